@@ -54,8 +54,9 @@ func TestCoreAlone(t *testing.T) {
 	}
 }
 
-// A visitor who asks for the log between the seal and the switch must not cost a sole party the
-// checkpoint of its final ledger, which the new key cannot sign again.
+// To change its key, a network's only party seals its log and then switches to a new network. A
+// request for the log between those two steps must not make it lose the old log's last checkpoint.
+// Receipts for old records need that checkpoint, and the new key cannot sign it again.
 func TestReceiptsSurviveARequestDuringAKeyChange(t *testing.T) {
 	t.Parallel()
 	c := &cluster{t: t}

@@ -21,8 +21,9 @@ type safeguards struct {
 
 	mu  sync.Mutex
 	off bool
-	// behind caches the state's Behind field, the only one that can be set while off is true. No
-	// command changes that field while off is true, so the cache stays valid.
+	// behind caches RestoreState.Behind. While off is true, the stored state's other safeguards are
+	// all zero, but Behind may not be. No command changes Behind during that time, so the cache
+	// stays valid.
 	behind health.Gap
 }
 

@@ -48,8 +48,9 @@ func (n *Node) Status() health.Status {
 		s.Records = s.Vouched.Events.Entries
 	}
 	counting := s.Vouched != nil && s.Vouched.Counting
-	// The totals above are incomplete while confirmations are still being counted. They also omit
-	// disputed records, which may have been confirmed. In both cases, count the listed records.
+	// s.Records may be too low in two cases. It is incomplete while confirmations are still being
+	// counted. And after a fork it omits disputed records, although some may have been confirmed.
+	// In both cases, use the number of records that a listing of the ledger would show.
 	if counting || len(n.ledger.Evidence()) > 0 {
 		s.Records = listedRecords(n.ledger.Store())
 	}

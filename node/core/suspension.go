@@ -19,9 +19,10 @@ import (
 	"pyvnode/p2p"
 )
 
-// Suspension returns which readers the node refuses at present, because its access records may lack
-// a removal. Holders of voting cards are refused only while the node can neither store nor forward
-// their votes.
+// Suspension returns which readers the node must refuse for now. A node suspends readers when its
+// ledger may be out of date, as after a restore, because it may have missed a record that revokes
+// somebody's access. Holders of voting cards are refused only while the node can neither store nor
+// forward their votes.
 func (a *Access) Suspension() readers.Suspension {
 	waiting, unreviewed := a.stale.restore()
 	switch {
@@ -105,8 +106,8 @@ type staleAccess struct {
 // restore returns the parts of the [health.RestoreState] that suspend readers.
 func (a *staleAccess) restore() (waiting, unreviewed bool) {
 	s := a.safeguards.state()
-	// A pause because of a twin suspends nobody, since it does not make the access records
-	// outdated.
+	// A node also pauses when another node is seen using its key. That kind of pause suspends no
+	// readers, because it does not mean that this node has lost any access records.
 	return p2p.IsCopy(s.Pause()), s.Unreviewed
 }
 

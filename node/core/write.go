@@ -49,9 +49,12 @@ func (w *writePath) submit(ctx context.Context, drafts ...*ledger.Draft) (store.
 	return pending, err
 }
 
-// awaitReady waits for the own-head check of a node that has just started. It then returns the
-// error that submit would return if the node may not sign, for example because its log may be
-// incomplete or is sealed for a handover.
+// awaitReady returns nil if the node may write, and otherwise the error that submit would
+// return. A node may not write if, for example, its log may be incomplete or is sealed for a
+// handover.
+//
+// A node that has just started must first ask its peers whether they hold newer entries of its own
+// log. awaitReady waits a limited time for their answers.
 func (w *writePath) awaitReady(ctx context.Context) error {
 	if err := w.awaitHeadCheck(ctx); err != nil {
 		return err

@@ -262,7 +262,8 @@ func TestCardsAreNotCalledEmailedWithoutTheOutbox(t *testing.T) {
 	ballot := lastPage(t, l.open(l.draft()))
 	l.WaitFor(l.officer, ballot, "2 cards emailed.")
 
-	// Like a restore, this keeps the counts, but not the record of which messages left.
+	// Delete the outbox, as a restore would. The node still knows how many emails it prepared, but
+	// no longer knows which of them were sent.
 	l.restart(func() { nodetest.Must(t, os.Remove(filepath.Join(l.Dir, vault.Dir, "outbox"))) })
 	l.Post(l.officer, "/unlock", "unlock-first", "1", "passphrase", mailPassphrase)
 	l.page(ballot+"/mail?kind=card", "2 emails may have gone out")

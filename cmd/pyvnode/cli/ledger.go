@@ -266,7 +266,8 @@ func (a *App) WithImporter(ctx context.Context, do func(Importer) error) error {
 		return err
 	}
 
-	// The entries may have completed a short log. Only a running node notices that by itself.
+	// If this node is known to have lost entries of its own log, the import may have brought them
+	// back. A running node would notice that by itself, but this one is stopped, so check now.
 	if health.ReadRestoreState(a.Config.Data()).Signed.Entries > 0 {
 		if _, err := datadir.ReviewLoss(ctx, a.NodeOptions(), nil); err != nil {
 			a.Log.Warn("cannot check whether this node's log is complete again", "error", err)

@@ -10,9 +10,13 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// KeptCopy returns the data directory of the last ledger that an observer copied before it followed a
-// handover. It does so only while the observer lacks the ended network's final ledger, because the
-// parties refuse it or it has not fetched the ledger yet. Otherwise it returns "".
+// KeptCopy returns the data directory of an older ledger to read in place of the current one, or ""
+// if there is no need or no such ledger.
+//
+// It is meant for an observer that has followed a handover to a new network, but lacks the final
+// ledger of the network that ended. Either the parties refuse to serve the observer, or the
+// observer has not fetched that ledger yet. The directory holds the last ledger that the observer
+// copied before the handover.
 func (d Dir) KeptCopy(ctx context.Context) string {
 	refused := health.HasMarker(d.Path, health.RefusedFile)
 	if !refused && !health.HasMarker(d.Path, health.FetchingFile) {
@@ -43,9 +47,9 @@ func (d Dir) KeptCopy(ctx context.Context) string {
 	return store.EarlierData(d.Path, kept.Genesis().Network())
 }
 
-// OpenLastCopy opens the newest non-empty ledger that the node in home has of an ended network. It
-// tries the network ended first, and then the earlier ones in the chain. It returns nil if there is
-// none.
+// OpenLastCopy opens a node's newest non-empty ledger of a past network. home is the node's data
+// directory. The search starts at the network whose ID is given as "ended", and goes backwards
+// through chain. OpenLastCopy returns nil if it finds no such ledger.
 func OpenLastCopy(ctx context.Context, home string, chain *handover.Chain, ended ledger.Hash) *Ledger {
 	for i := chain.Index(ended); i >= 0; i-- {
 		l, err := OpenCopy(ctx, home, chain.At(i).Network())

@@ -53,8 +53,11 @@ func (r *rebuilder) repairEarlier(ctx context.Context) (err error) {
 	return nil
 }
 
-// repairFinal repairs the ledger of the earlier network g, which must end as final says. If its
-// parties certified the change, a node needs that ledger even if it has never had it.
+// repairFinal repairs this node's copy of the final ledger of the earlier network g, if that copy
+// is damaged. final holds the digest that the repaired ledger must have.
+//
+// certified says whether the parties of g certified the handover to its successor. If they did, the
+// node needs the ledger even if it never had a copy, so a missing one is reported as incomplete.
 func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *ledger.Predecessor, certified bool) error {
 	o := r.Options
 	o.Data = store.EarlierData(r.Data, final.Network)

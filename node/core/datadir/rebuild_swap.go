@@ -162,9 +162,10 @@ func finishSwap(data string) (aside string, err error) {
 	return aside, nil
 }
 
-// setAsideDatabase moves the files of a data directory's database into the directory replaced, and
-// then moves replaced next to the database directory. If that fails, as it does across file systems,
-// replaced is set aside inside the database directory. It returns the new path.
+// setAsideDatabase moves the database of the data directory data out of the way, and returns its
+// new path. It first collects the database's files in the temporary directory given as "replaced".
+// It then renames that directory to an unused name beside the database directory. If the rename
+// fails, as it does across file systems, it uses a name inside the database directory.
 func setAsideDatabase(data, replaced string) (string, error) {
 	database := databaseOf(data)
 	if err := setAsideDescriptions(data); err != nil {

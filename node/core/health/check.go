@@ -37,9 +37,10 @@ func AnswersNeeded(r *ledger.Rules, others int) int {
 // Matching returns the number of parties whose answers count.
 func (a Answers) Matching() int { return len(a.matches()) }
 
-// matches returns the times of the answers that count, newest first. It includes answers from before
-// the sync only to reach a.Needed, because the oldest answer that it returns becomes the date of the
-// verdict.
+// matches returns the times at which parties were found to have the same ledger as this node,
+// newest first. It includes every accepted match from the current sync. It adds older matches only
+// while there are fewer than a.Needed, because the check's result is dated by the oldest time in
+// the list, and a needless old match would make it look stale.
 func (a Answers) matches() (times []time.Time) {
 	fresh := 0
 	for _, p := range a.Parties {
@@ -166,9 +167,12 @@ func (c *Check) checkAnswers(a Answers) {
 	}
 }
 
-// explainShortfall reports that too few parties had this ledger, and quotes the last answer of each
-// party that does not count. The hint suggests allowing older answers only if no party has declined
-// the comparison, because declining invalidates a party's earlier answers.
+// explainShortfall records that the check is inconclusive, because too few parties were recently
+// found to have the same ledger as this node. The message gives the last answer of each party that
+// was not.
+//
+// The hint suggests a larger --max-age only if none of them has declined to compare ledgers. Once a
+// party declines, its earlier answers no longer count, however old they are allowed to be.
 func (c *Check) explainShortfall(a Answers) {
 	missing := slices.DeleteFunc(slices.Clone(a.Parties), a.accepts)
 	var answers []string

@@ -50,10 +50,13 @@ type RestoreState struct {
 	// moved. It is set until the operator or all other parties have answered whether records were
 	// lost.
 	Doubt Gap `json:"doubt,omitzero"`
-	// Behind is a gap in which the node may have lost entries of other parties. While it is set, the
-	// node cannot assure another party that the party's own log is complete. Unlike Gap and Doubt, it
-	// stays set after the notices are written and the report is dismissed. It is cleared once all
-	// other parties, or the operator, have confirmed that nothing was lost.
+	// Behind is the period from which a rollback may have removed other parties' entries from this
+	// node. While it is set, another party cannot rely on this node to confirm that the party has
+	// lost none of its own entries from that period.
+	//
+	// Unlike Gap and Doubt, it stays set after the node has announced the rollback in its ballots
+	// and the operator has dismissed the RestoreReport. It is cleared once all other parties, or
+	// the operator, have confirmed that nothing was lost.
 	Behind Gap `json:"behind,omitzero"`
 	// Signed is set while the node's log is known to be shorter than it once was. The node then signs
 	// nothing, whatever its settings and its peers say.

@@ -74,7 +74,8 @@ func (s *RestoreState) RollBack(g *ledger.Genesis, r Rollback) {
 	if r.Signed.Entries > s.Signed.In(g) {
 		s.Signed = r.Signed
 	}
-	// A short log pauses even a node that is alone, because a backup may have the missing entries.
+	// If no other node can hold this node's log, there is usually nobody to wait for. But if the
+	// log is known to have lost entries, pause anyway, because a backup may still have them.
 	if !r.Alone || r.Signed.Entries > 0 {
 		s.SetPause(r.Cause)
 	}

@@ -33,7 +33,7 @@ func TestAuditAndCheckNeedAllTheirEvidence(t *testing.T) {
 	for name, c := range map[string]struct {
 		change    func(*Checks)
 		outcome   Outcome
-		qualified bool // the audit's summary is not the unqualified one
+		qualified bool // the summary must differ from the plain "nothing found" text
 		check     string
 	}{
 		"all evidence":       {func(*Checks) {}, OutcomePassed, false, CheckPassed},

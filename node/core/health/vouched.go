@@ -57,7 +57,9 @@ func VouchedIn(l *livecount.Ledger, now time.Time, witness time.Duration) *Vouch
 // Counting is the reason of the warning that a node has not finished counting after its start.
 const Counting = "counting"
 
-// countingMessage must stay true if the count ends between the warning and the read that it qualifies.
+// countingMessage is the text of the [Counting] warning. It says "may be" because the count can
+// finish after the warning is made, but before the data that it accompanies is read. The text must
+// still be true then.
 const countingMessage = "this node is still counting confirmations, so more records may be confirmed than it shows"
 
 func countingWarning() Warning {

@@ -7,7 +7,9 @@ import (
 	"pyvnode/node/frontend/web/scripttest"
 )
 
-// statusCase takes one piece of evidence away from a script's input.
+// statusCase is a test case for a JavaScript function that chooses the status to show to a voter.
+// The case changes the function's input, usually by removing one fact that a reassuring status
+// depends on, and gives the status that is expected then.
 type statusCase struct {
 	change string // JavaScript statements
 	want   string

@@ -133,7 +133,8 @@ func missingWarnings(data string) (all []health.Warning) {
 	return all
 }
 
-// hasVault also finds a vault that has stayed with an earlier network.
+// hasVault reports whether the data directory has a vault, either in the usual place or in the
+// directory of an earlier network.
 func hasVault(data string) bool {
 	for range Matches(data, earlierPattern+vault.Dir) {
 		return true

@@ -19,8 +19,10 @@ var errUnserved = errors.New("no neighbour has the cut")
 
 // missingCut says why this node lacks the cut that a signer signed. At most one field is set.
 type missingCut struct {
-	err      error     // why the last transfer failed
-	unserved time.Time // when the neighbours were first found to lack the cut while the signer was present
+	err error // why the last transfer failed
+	// unserved is the time since which no neighbour has been able to supply the cut (the proposed
+	// final ledger), although its signer was online.
+	unserved time.Time
 }
 
 // keepFetching fetches cuts apart from the other steps, which a slow peer must not delay.

@@ -229,8 +229,10 @@ const (
 	maxRowBytes  = 256
 )
 
-// sign signs the successor that names a stored cut. The signing record includes the cut's frontier,
-// unless that could exceed the size limit for records.
+// sign writes this party's signature of the successor network. The successor's genesis document
+// names the cut (the final ledger of the current network) by its digest, and this node must have
+// stored that cut. The record also lists the cut's frontier, unless that could exceed the size
+// limit for records.
 func (p *Party) sign(ctx context.Context, of *handover.Proposal, digest ledger.Hash) error {
 	next, err := of.Terms.Successor(digest)
 	if err != nil {

@@ -160,9 +160,12 @@ func lastCommon(a, b *handover.Chain) *ledger.Genesis {
 	return nil
 }
 
-// partyOf returns the current party that a peer with the given key represents. The key may also be a
-// retired one, or one that another certified successor names. It then represents the party of the
-// same name, but only while that party's current key is not connected.
+// partyOf returns the party of the current network for which a peer with the given key speaks.
+// theirs is the peer's chain of networks.
+//
+// Usually key is the party's current key. It may also be a key that the party has retired, or its
+// key in a rival successor network that was also certified. Such a key is matched to the party by
+// name, and is accepted only while no peer with the party's current key is connected.
 func (s *Survey) partyOf(key ledger.Origin, theirs *handover.Chain) (party ledger.Origin, ok bool) {
 	party, ok = s.currentKey(key, theirs)
 	return party, ok && (party == key || s.o.Network.Host().Network().Connectedness(party.PeerID()) != network.Connected)

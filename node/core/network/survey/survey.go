@@ -212,9 +212,10 @@ func (s *Survey) save() (changed bool) {
 	return true
 }
 
-// startProbes starts the probes that are due. It asks peers for evidence, and compares ledgers where
-// the exchanged digests are not enough: with possible parties that do not sync, and with parties
-// whose digests have not matched recently.
+// startProbes starts the background requests to peers that are due. Some ask for evidence of forks.
+// The others compare ledgers with peers about which normal syncing says too little. Those are peers
+// that may be parties but are not syncing with this node, and parties whose digest has not matched
+// this node's recently.
 func (s *Survey) startProbes(ctx context.Context, probing *sync.WaitGroup, peers []p2p.PeerInfo) {
 	syncing := map[peer.ID]p2p.PeerInfo{}
 	for _, p := range peers {

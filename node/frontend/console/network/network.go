@@ -119,7 +119,9 @@ func HeldBy(p health.Party, all uint64) *heldPart {
 		return &heldPart{Width: 100}
 	case p.Peer == nil || p.Peer.Digest == nil || all == 0:
 		return nil
-	case p.Peer.Entries >= all && !p.Peer.Agrees: // its entries may be other ones
+	case p.Peer.Entries >= all && !p.Peer.Agrees:
+		// The party has at least as many entries as this node, but a different ledger. The numbers
+		// do not show how many of this node's entries it has.
 		return nil
 	}
 	held := min(p.Peer.Entries, all)

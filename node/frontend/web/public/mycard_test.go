@@ -27,7 +27,8 @@ func (f fixedSafety) Safety(context.Context, record.ContentID, records.Place) (l
 	return f.safety, f.err
 }
 
-// paperWithVote returns the paper of a card whose vote decides, in a network with cosigners.
+// paperWithVote returns a node's answer about a voting card that has cast one vote, which is the
+// vote that counts for its voter. The network has cosigners, so the vote needs their confirmation.
 func paperWithVote() *casting.Paper {
 	vote := election.Statement{Action: election.ActionCast, N: 1}
 	p := &casting.Paper{
