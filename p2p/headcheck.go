@@ -37,8 +37,9 @@ type headCheck struct {
 	why    string
 	asking map[peer.ID]bool
 	knows  map[peer.ID]bool // peers that hold part or all of the local log and nothing newer
-	// none holds the peers that had no entry of this node's log when first asked. They may have
-	// received entries from this node since, which says nothing about newer ones.
+	// none holds the peers that had no entry of this node's log when first asked. A peer stays here
+	// even if it then fetches the log from this node. A copy that came from this node cannot show
+	// that no newer entries exist elsewhere.
 	none     map[peer.ID]bool
 	intact   map[peer.ID]uint64 // the last [have.intactSince] of each peer whose vote counts
 	settling bool
@@ -91,8 +92,9 @@ func newHeadCheck(n *Network) *headCheck {
 // cannot tell, because others may have joined after the copy was made.
 func (s *headCheck) nobodyToAsk() bool { return s.knowsNoPeer() && s.pause == "" }
 
-// knowsNoPeer reports whether the network is closed and has no peer whose vote counts. It ignores
-// former parties, which stay in the peer list although their nodes may never run again.
+// knowsNoPeer reports whether there is no peer to ask for the newest entry of this node's log. It
+// is always false in an open network, where any stranger may hold the log. It ignores former
+// parties, which stay in the peer list although their nodes may never run again.
 func (s *headCheck) knowsNoPeer() bool {
 	for id := range s.others {
 		if !s.hasLeft(id) {
@@ -167,9 +169,10 @@ func (n *Network) ConfirmOnlyCopy() error {
 	return n.MaySign()
 }
 
-// confirmable reports whether the node is waiting for peers, but has no reason to think that its
-// log is outdated. A paused node does have such a reason, unless it has no peer to wait for or
-// enough peers have answered. The caller holds mu.
+// confirmable reports whether the operator may end the node's wait for its peers with
+// [Network.ConfirmOnlyCopy], and so let it sign. The operator may not while entries of the node's
+// own log are known to be missing. If the node is paused, as after a restore, and has other parties
+// to ask, enough peers must also have answered. The caller holds mu.
 func (s *headCheck) confirmable() bool {
 	switch {
 	case s.stage != SigningWaiting:
@@ -378,10 +381,16 @@ func (s *headCheck) serves(id peer.ID, size uint64) {
 	}
 }
 
-// heard is called after each comparison with a neighbour, before any entries are fetched. It asks
-// the neighbour for its newest entry of this node's log. Even a neighbour without a vote is asked,
-// because a signed entry is proof whichever peer has it. The asking ends with the node's first
-// signature, unless the node started as a copy: [Network.AllPartiesVouch] then needs the answers.
+// heard asks a neighbour for the newest entry that it holds of this node's log, unless it has
+// answered already. It is called after each comparison with the neighbour, before any entries are
+// fetched.
+//
+// Every neighbour is asked, even one whose answer does not count towards letting this node sign.
+// Any of them could present a newer entry, and this node's signature on it would prove that it is
+// genuine.
+//
+// The asking stops once this node has signed an entry. The exception is a node that started from
+// restored, copied or rebuilt data, because [Network.AllPartiesVouch] still needs the answers then.
 func (s *headCheck) heard(b *neighbour, intactSince uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -77,12 +77,14 @@ func (s *headCheck) needsOperator() bool {
 	return IsCopy(s.pause) && !g.Open && len(g.Named()) == 1 && s.n.o.Confirmations == 0
 }
 
-// AllPartiesVouch reports whether every other party has confirmed that this node lacks none of its
-// own entries that the party received after since. It reports false if there is no other party.
+// AllPartiesVouch reports whether the other parties can rule out that this node has lost entries of
+// its own log since the given time. For that, each party must have answered that it holds no entry
+// of the log that this node lacks. The result is false if there is no other party.
 //
-// Three kinds of party cannot confirm this, although their answers do end the wait for signing: a
-// party that was itself rolled back after since, a party whose release does not report rollbacks,
-// and a party that has no entry of this node's log, unless the log was empty at the start.
+// Three kinds of party cannot rule out a loss, although their answers do let the node sign again: a
+// party that may itself have lost entries since that time, a party whose release does not report
+// its rollbacks, and a party that has no entry of this node's log, unless the log was empty when
+// this node started.
 func (n *Network) AllPartiesVouch(since time.Time) bool {
 	if n.MaySign() != nil {
 		return false

@@ -210,8 +210,9 @@ func (p *parties) hear(s network.Stream, from peer.ID) error {
 	p.mu.Unlock()
 
 	if b := p.n.neighbour(from); b != nil && lostSlot {
-		// This node has lost its slot, so the peer no longer reports its changes. The next
-		// comparison was scheduled on the assumption that it would.
+		// The peer has become full and has dropped this node from the observers that it keeps up to
+		// date, so it will no longer announce new entries. The next comparison was scheduled on the
+		// assumption that it would, and may be far off. Compare now.
 		b.kick()
 	}
 	p.n.servers.consider(s.Conn(), m.Offer)

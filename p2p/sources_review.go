@@ -16,7 +16,8 @@ type reviewer struct {
 	asked    time.Time     // when referrals were last requested
 	askPause time.Duration // until referrals may be requested again
 	marked   time.Time
-	// mark is the number of entries that both this node and a party had at the time in marked. An
+	// mark is the number of entries that an up-to-date observer should have had at the time
+	// r.marked. It is the highest count that a party reported, capped at this node's own. An
 	// observer that still has fewer after [lagTime] is lagging.
 	mark uint64
 }
@@ -113,10 +114,13 @@ func (r *reviewer) replaceLagging(candidates []*neighbour) {
 	r.marked = time.Now()
 }
 
-// neededParties returns the parties to dial or stay connected to. A party is needed if it is a
-// current source, if it may have a free slot while this node lacks sources, or if no other needed
-// party is connected to it. The last rule ensures that there is always one party to compare digests
-// with, and that this node gets the entries of a party that is cut off from the others.
+// neededParties returns the parties that this observer should dial or stay connected to. It starts
+// with the parties among the current sources. If there are too few sources, it adds every party
+// that is not known to be full.
+//
+// It then goes through the remaining parties, and adds those to which none of the chosen ones is
+// connected. That leaves at least one party to compare digests with, and lets this node get the
+// entries of a party that is cut off from the others.
 func (r *reviewer) neededParties(current []peer.ID) (needed []peer.ID) {
 	for _, id := range r.order {
 		_, full := r.lastFull(id)
@@ -169,8 +173,8 @@ func (r *reviewer) spareAllBut(needed []peer.ID) {
 		}
 		spared[id] = true
 		r.n.parties.noteSpared(id)
-		// Keep the party's addresses in the peerstore, because fetching a receipt dials the
-		// cosigners even if they are spared.
+		// This node will stop dialling the party, but keep its addresses in the peerstore. Fetching
+		// a receipt still has to dial the cosigners.
 		r.n.host.Peerstore().AddAddrs(id, r.n.parties.addrs(id), peerstore.TempAddrTTL)
 	}
 	r.spare(spared)

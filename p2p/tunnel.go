@@ -34,8 +34,9 @@ func newTunnel(known map[peer.ID]bool) *tunnel.Tunnel {
 // Tunnel returns the tunnel through which the node accepts WebSockets.
 func (n *Network) Tunnel() *tunnel.Tunnel { return n.tunnel }
 
-// tunnelOf returns the WebSocket address at which a peer was dialled, or else the newest that is
-// configured, or nil.
+// tunnelOf returns a peer's WebSocket address, or nil if none is known. It prefers the address at
+// which an open connection to the peer was dialled. Otherwise it returns the last WebSocket address
+// in the peer's entry in the peer list.
 func (n *Network) tunnelOf(id peer.ID) ma.Multiaddr {
 	for _, c := range n.host.Network().ConnsToPeer(id) {
 		if addr := tunnel.DialledAddr(c); addr != nil {

@@ -30,7 +30,7 @@ const (
 	queueTarget = 50 * time.Millisecond
 	// FarRoundTrip is the longest round trip that is attributed to distance, and not to a queue.
 	FarRoundTrip = 500 * time.Millisecond
-	// probeWait is the longest that a paced pull waits for others. It is less than
-	// the time after which the pulling peer gives up.
+	// probeWait is the longest that a throttled pull waits for its turn to send a batch. After that
+	// it sends anyway, so that the pulling peer does not time out.
 	probeWait = 3 * time.Second
 )
