@@ -290,6 +290,33 @@ test("a page that is cut off says so, and the records resume although the ledger
   assert.match(answers.at(-1).headers["content-range"], /^bytes [1-9]/);
 });
 
+/** holdRobbedMeeting holds a meeting of two items. In the second, "Huts", somebody else replaces the attendee's vote. */
+async function holdRobbedMeeting(t) {
+  const { ballot } = (await club.json("meeting", "define", "--title", "Spring meeting")).ballot;
+  const chair = (step, ...more) => until(`meeting ${step}`, () => club.json("meeting", step, ballot, ...more));
+  const [card] = await register(ballot, 1);
+  for (const title of ["Oars", "Huts"]) await chair("add", "--title", title, "--motion");
+  await chair("start");
+  await chair("check-in", "v0");
+
+  const attendee = await device(t);
+  await enter(attendee, linkOf(card));
+  await press(attendee, "Yes, it is mine");
+  for (const robbed of [false, true]) {
+    await chair("open");
+    await choose(attendee, "Yes");
+    await send(attendee);
+    if (robbed) {
+      await attendee.goto("about:blank");
+      await act(card, "--choice", "no");
+    }
+    await chair("close");
+    if (!robbed) await keeps(attendee, 1);
+  }
+  await chair("end");
+  return { attendee, card };
+}
+
 test("a card's link leads to its result after a change of parties, and an open page stays calm", async (t) => {
   expectFailures(/^(403|404|422) \w+ \/api\/v1\/(cards|passes)/);
   const { ballot, cards } = await hold(2, "--motion");
@@ -300,6 +327,7 @@ test("a card's link leads to its result after a change of parties, and an open p
   await act(cards[1], "--choice", "yes");
   await close(ballot);
   await shows(page, "Your vote was counted");
+  const meeting = await holdRobbedMeeting(t);
 
   const first = (await club.json("status")).network;
   await club.run(["identity", "--next"]);
@@ -317,4 +345,14 @@ test("a card's link leads to its result after a change of parties, and an open p
   await victim.goto(linkOf(cards[1]));
   await shows(victim, replaced);
   await looked(victim, "my-vote-earlier-network");
+
+  const { attendee } = meeting;
+  const warnings = attendee.locator("[data-vote-warning]:visible");
+  await attendee.goto(linkOf(meeting.card));
+  await attendee.locator("[data-vote-warning]:focus").waitFor();
+  assert.equal(await warnings.count(), 1);
+  await attendee.locator("section", { hasText: "Huts" }).getByText(replaced).waitFor();
+  await looked(attendee, "meeting-earlier-network");
+  await warnings.getByRole("link").click();
+  await attendee.locator("[data-found]").getByText(replaced).waitFor();
 });

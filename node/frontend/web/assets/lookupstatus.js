@@ -1,7 +1,7 @@
 // Decides what the look-ups on the public pages say about a vote or a gift. The functions are pure, and return keys of the
 // texts in myvote.html and mygift.html.
 
-/** @typedef {{action?: string, class: string}} StoryEvent */
+/** @typedef {{action?: string, class: string, at: {hash: string}}} StoryEvent */
 
 /**
  * A voter's history; see standingStory in package public.

@@ -3,16 +3,14 @@ import { CardError, cardKey, isForNetwork, parseCard, slipHash } from './card.js
 import { fact, fold, note } from './components.js';
 import { bdi, code, element, when } from './elements.js';
 import { looksFor, rowsOf } from './find.js';
-import { lookUpStatus, needsReading } from './lookupstatus.js';
-import { savedProofs } from './proofstore.js';
-import { browserStorage, storedEntries } from './signedstore.js';
+import { passingCard, statusOf, wasSentHere } from './lookup.js';
+import { needsReading } from './lookupstatus.js';
 import { parseTrackingCode, showTracker, trackingCode } from './tracker.js';
-import { hasLostVote } from './witness.js';
 import { knows, say } from './words.js';
 
 const root = document.querySelector('[data-my-vote]');
 const find = (selector) => root.querySelector(selector);
-const { network, bits, voters, quorum, result } = root.dataset;
+const { network, bits, voters, result } = root.dataset;
 const ballots = root.dataset.ballots.split(' '); // this one, and those of which it took the place: cards for them are good here
 
 // idsOf returns what a text can be: a tracking code, the code of a card or slip, or an ID.
@@ -41,19 +39,11 @@ async function storyOf(ids) {
 const choice = (labels) => (labels.length > 0 ? labels.flatMap((label, i) => [i > 0 ? ' + ' : '', bdi(label)]) : say('blank'));
 const chosen = (all = []) => element('span', {}, all.flatMap(({ question, labels }, i) => [i > 0 ? ' · ' : '', ...(all.length > 1 ? [bdi(question), ' '] : []), ...choice(labels)]));
 
-// wasSentHere reports whether this browser sent an event. On another site than the voting page, it never knows.
-const wasSentHere = ({ at }) => storedEntries(browserStorage()).includes(at.hash) || savedProofs().some(([, { hash }]) => hash === at.hash);
-
-// statusOf decides what to say about a story. asked is the text that the visitor looked for.
-async function statusOf(story, asked) {
-  return lookUpStatus(story, {
-    doubt: ['discarded', 'in-doubt'].find(knows), // the page has these texts only if they apply
-    alone: quorum === '0',
-    lostVote: await hasLostVote(root.dataset.ballot),
-    sentHere: wasSentHere,
-    named: ({ tracker }) => tracker && (tracker === asked.trim() || trackingCode(tracker) === parseTrackingCode(asked)),
-  });
-}
+// statusFor decides what to say about a story. asked is the text that the visitor looked for.
+const statusFor = (story, asked) => statusOf(story, root.dataset, {
+  doubt: ['discarded', 'in-doubt'].find(knows), // the page has these texts only if they apply
+  named: ({ tracker }) => tracker && (tracker === asked.trim() || trackingCode(tracker) === parseTrackingCode(asked)),
+});
 
 const answer = ({ mood, says, vote }) => note(mood, ...says.map((key) => say(key)), ...(vote ? describeVote(vote, wasSentHere(vote)) : []));
 
@@ -92,8 +82,6 @@ function offerReceipt(story) {
   if (vote && offer.dataset.receipt) offer.querySelector('a').href = `${offer.dataset.receipt}${vote.at.origin}/${vote.at.seq}@${vote.at.hash}`;
 }
 
-// After a change of parties, the voting page sends a card here on its way to the result.
-const [, passingCard] = location.hash.match(/^#result:(\w+)$/) ?? [];
 if (passingCard) window.history.replaceState(null, '', `#${passingCard}`);
 
 async function look(text) {
@@ -101,7 +89,7 @@ async function look(text) {
   const said = find('[data-found]');
   try {
     const story = ids.length > 0 ? await storyOf(ids) : undefined;
-    const status = story && await statusOf(story, text);
+    const status = story && await statusFor(story, text);
     if (text === passingCard && !(story && needsReading(story, status))) {
       location.replace(result);
       return;

@@ -23,6 +23,9 @@ type meetingData struct {
 type shownItem struct {
 	ballots.AgendaItem
 	Questions []shownQuestion // nil until it is counted
+	// Votes lets the page look up a card's vote. It is set only after a change of parties, when the
+	// voting page no longer answers for the meeting.
+	Votes *published.Published
 }
 
 // showMeeting lists a meeting's results. The agenda is the organiser's private draft, so items
@@ -49,6 +52,11 @@ func (s *server) showMeeting(x *web.Exchange, p *published.Published) error {
 		if item.Result != nil {
 			shown.Questions = questionsShown(item.Result)
 			results = append(results, item.Result)
+		}
+		if item.Result != nil && item.Draft.By == "" && !p.Status.Ended.IsZero() {
+			if shown.Votes, err = s.ballots.get(x.Context(), item.Ballot.String()); err != nil {
+				return err
+			}
 		}
 		data.Items = append(data.Items, shown)
 	}
