@@ -146,9 +146,14 @@ func restoreBackupLog(dir, from string, m *backup.Manifest) error {
 		BackedUp: health.BackedUp{Time: m.Time, Dir: from, Secrets: m.Secrets()},
 		Contents: contentsOf(m),
 	}
-	if log.Contents.VaultKey == "" { // releases up to 0.3.0 did not record it
-		log.Contents.VaultKey = vault.KeyID(dir)
+
+	// The node must not miss secrets that the restore left out. Also, releases up to 0.3.0 did not
+	// record the vault's key.
+	log.Contents.VaultKey = vault.KeyID(dir)
+	if !durable.Exists(filepath.Join(dir, identity.File)) {
+		log.Contents.Keys = nil
 	}
+
 	for _, d := range m.Destinations {
 		log.Destinations = append(log.Destinations, health.Destination{Dir: d})
 	}

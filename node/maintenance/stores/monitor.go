@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
@@ -112,7 +113,7 @@ func (m *Monitor) Warnings(data string) (all []health.Warning) {
 // missingWarnings reports a key or a vault that the node had at its last backup, and has no longer.
 func missingWarnings(data string) (all []health.Warning) {
 	log, err := health.ReadBackupLog(data)
-	if err != nil || log.Contents == nil || log.Disk == "" { // a restore may have left the secrets out on purpose
+	if err != nil || log.Contents == nil {
 		return nil
 	}
 
@@ -127,16 +128,27 @@ func missingWarnings(data string) (all []health.Warning) {
 	if len(log.Contents.Keys) > 0 && !durable.Exists(filepath.Join(data, identity.File)) {
 		report(identity.File)
 	}
-	if log.Contents.VaultKey != "" && !hasVault(data) {
+	if log.Contents.VaultKey != "" && !hasVault(data, log.Contents) {
 		report(vault.Dir)
 	}
 	return all
 }
 
-// hasVault also finds a vault that has stayed with an earlier network.
-func hasVault(data string) bool {
-	for range Matches(data, earlierPattern+vault.Dir) {
+// hasVault reports whether the node has a vault, or the one in a backup has stayed with an earlier
+// network. That vault has the backup's key, or belongs to the network in which the backup was made.
+func hasVault(data string, saved *health.BackupContents) bool {
+	if vault.Exists(data) {
 		return true
 	}
-	return vault.Exists(data)
+
+	for _, path := range Matches(data, earlierPattern+vault.Dir) {
+		earlier := filepath.Dir(path)
+		if vault.KeyID(earlier) == saved.VaultKey {
+			return true
+		}
+		if g, err := store.ReadGenesisFile(earlier); err == nil && g.Network() == saved.Network {
+			return true
+		}
+	}
+	return false
 }
