@@ -129,6 +129,8 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 		report.Add(store.LedgerDir, outdatedRolls)
 	case voting:
 		report.Add(store.LedgerDir, "all of this applies only if no other node returns the later records: "+outdatedRolls)
+	default:
+		report.Add(store.LedgerDir, importedRolls)
 	}
 	return report
 }
@@ -136,6 +138,10 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 const outdatedRolls = "cards that were cancelled after the backup work again, and cards made after it do not. " +
 	"Before voting continues, repeat later card replacements, proxies, check-ins, and additions and removals of voters. " +
 	"Members who voted after the backup must vote again, even if voting had closed"
+
+// importedRolls is the advice for a ballot that the backup lacks, and that therefore cannot be named.
+const importedRolls = "if an unfinished ballot comes back from an auditor's copy or another export, cards that were " +
+	"cancelled after that copy was made work again. Before voting continues, repeat later card replacements and changes to its voters"
 
 // caughtUpCheck is the interval at which a restored node looks whether it has caught up.
 const caughtUpCheck = 250 * time.Millisecond
