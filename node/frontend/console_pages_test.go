@@ -126,6 +126,7 @@ func TestAuditStartedFromPageIsStored(t *testing.T) {
 	}
 	nodetest.Must(t, health.NoteDamage(s.Dir, "a table"))
 	wantInstead("read a damaged file")
+	wantInstead("stays until an audit is clean")
 	nodetest.Must(t, os.Remove(filepath.Join(s.Dir, health.DamageFile)))
 	nodetest.Must(t, health.NewAudits(s.Dir).Keep(new(audit.Report)))
 	wantInstead("there are no entries")
