@@ -50,6 +50,26 @@ func TestBackupDownloadRequiresReauthentication(t *testing.T) {
 	s.Get(s.Officer("olga", users.Officer), "/backup").Want(t, http.StatusForbidden)
 }
 
+const backupQualified = "That does not cover the parts that are named below."
+
+func TestBackupTestNamesWhatItDidNotCover(t *testing.T) {
+	t.Parallel()
+	disk := t.TempDir()
+	s := webtest.NewSite(t, web.Options{}, func(o *node.RunOptions) {
+		o.Backup = recovery.BackupOptions{Dir: disk, Data: o.Data} // without recipients, it has no secrets
+		o.Settings = []settings.Value{{Setting: settings.Setting{Name: settings.BackupDir}, Text: disk}}
+	})
+	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
+	s.Post(admin, "/backup/now").Want(t, http.StatusSeeOther)
+	for strings.Contains(s.Get(admin, "/backup").Text, "<progress") {
+		runtime.Gosched()
+	}
+
+	s.Post(admin, "/backup/test", "secret", "any passphrase").Want(t, http.StatusSeeOther)
+	s.WaitFor(admin, "/backup", "The backup can be restored.")
+	s.Get(admin, "/backup").Want(t, http.StatusOK, backupQualified, "has no secrets")
+}
+
 func TestDailyBackupIsListedTestedAndPurged(t *testing.T) {
 	t.Parallel()
 	key, err := age.GenerateX25519Identity()
@@ -71,7 +91,10 @@ func TestDailyBackupIsListedTestedAndPurged(t *testing.T) {
 
 	s.Get(admin, "/backup").Want(t, http.StatusOK, "There are none yet.")
 	run("/backup/now").Want(t, http.StatusOK, "<td>1</td>")
-	run("/backup/test", "secret", key.String()).Want(t, http.StatusOK, "The backup can be restored.")
+	whole := run("/backup/test", "secret", key.String()).Want(t, http.StatusOK, "The backup can be restored.")
+	if strings.Contains(whole.Text, backupQualified) {
+		t.Error("the test of a whole backup is qualified")
+	}
 	page := run("/backup/test", "secret", "x"+key.String()).Want(t, http.StatusOK, "not a valid private key")
 	if strings.Contains(page.Text+s.Log.String(), key.String()) {
 		t.Error("the key was shown or logged")

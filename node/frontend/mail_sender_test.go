@@ -159,6 +159,22 @@ func TestRateLimit(t *testing.T) {
 	o.drain()
 }
 
+func TestTestMessageMustBeTakenWhole(t *testing.T) {
+	t.Parallel()
+	for name, answer := range map[string]error{
+		"accepts":  nil,
+		"refuses":  smtpError(554, smtp.EnhancedCode{5, 7, 1}, "Spam"),
+		"hangs up": mailtest.ErrHangUp,
+	} {
+		o := newMailOffice(t, mailtest.Options{Received: func(mailtest.Message) error { return answer }})
+		o.start()
+		o.configure(o.setup())
+		if _, err := o.client.Mail().Test(t.Context(), "me@example.org"); (err == nil) != (answer == nil) {
+			t.Errorf("the server %s, and the test returns %v", name, err)
+		}
+	}
+}
+
 func TestMailboxFailures(t *testing.T) {
 	t.Parallel()
 	o := newMailOffice(t, mailtest.Options{})

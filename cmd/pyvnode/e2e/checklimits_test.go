@@ -45,6 +45,7 @@ func TestChecksStateTheirLimits(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits":       exits,
 			"field":       field,
+			"flip":        flip,
 			"startnode":   startNode,
 			"stopnode":    stopNode,
 			"falsify":     falsifyMotion,

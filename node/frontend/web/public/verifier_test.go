@@ -6,6 +6,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -235,8 +236,13 @@ func TestVerifierCertificates(t *testing.T) {
 		return string(raw)
 	}
 	texts := []string{good, "", "{}", `{"certificate":1}`, good + "\n", " " + good, strings.Replace(good, `"rules":1`, `"rules":2`, 1), strings.Replace(good, `"certificate":1`, `"certificate":2`, 1),
-		written(stated("alice", doc.Domain)), written(stated("alice", doc.Domain), stated("alice", doc.Domain)),
-		written(stated("alice", doc.Domain), stated("bob", ledger.Hash{3})), written(stated("carol", doc.Domain), stated("bob", doc.Domain))}
+		written(stated("carol", doc.Domain), stated("bob", doc.Domain))}
+	lacksQuorum := []string{
+		written(stated("alice", doc.Domain)),
+		written(stated("alice", doc.Domain), stated("alice", doc.Domain)),
+		written(stated("alice", doc.Domain), stated("bob", ledger.Hash{3})),
+	}
+	texts = append(texts, lacksQuorum...)
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 200 {
 		at := random.IntN(len(good))
@@ -257,6 +263,9 @@ func TestVerifierCertificates(t *testing.T) {
 			digest, err := d.Digest()
 			must(t, err)
 			want = digest.String()
+		}
+		if slices.Contains(lacksQuorum, text) && want != "" {
+			t.Errorf("a certificate holds without a quorum: %s", text)
 		}
 		if said[i] != want || i == 0 && want == "" {
 			t.Errorf("the page says %q, want %q, of %s", said[i], want, text)

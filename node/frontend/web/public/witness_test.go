@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"pyvnode/ledger"
@@ -100,6 +101,10 @@ func TestBrowserFindsItsEntryInAnOutline(t *testing.T) {
 	whole := outline(long, size, true)
 	garbled := outline(long, 3, true)
 	garbled.Leaves[len(garbled.Leaves)-1] ^= 1
+	forged := outline(long, 3, true)
+	text, _, _ := strings.Cut(forged.Checkpoint, "\n\n")
+	_, signature, _ := strings.Cut(whole.Checkpoint, "\n\n")
+	forged.Checkpoint = text + "\n\n" + signature
 	first, err := long.signedUpTo(size).Block(t.Context(), g.Network().String(), ledgertest.Origin("alice"), 0)
 	long.must(err)
 
@@ -116,6 +121,8 @@ func TestBrowserFindsItsEntryInAnOutline(t *testing.T) {
 		{"an older block is fetched once", long.proofOf(block-1, block), whole, first, "present, block"},
 		{"a wrong block", long.proofOf(2, 3), whole, whole.Leaves[:len(first)], "unknown, block, block"},
 		{"garbled hashes", long.proofOf(2, 3), garbled, nil, "unknown"},
+		{"a wrong signature", long.proofOf(2, 3), forged, nil, "unknown"},
+		{"no outline", long.proofOf(2, 3), logOutline{}, nil, "unknown"},
 		{"a fork that kept the entry", long.proofOf(1, 9), outline(short, 3, true), nil, "present"},
 		{"a replaced entry", long.proofOf(2, 9), outline(short, 3, false), nil, "missing, proved"},
 		{"a replaced entry in an older block", short.proofOf(2, 3), whole, first, "missing, proved, block, block"},
