@@ -52,19 +52,15 @@ func (t *tallier) summaryAt(ballot record.ContentID, at ledger.Hash) (*election.
 
 // usualSummary summarises a meeting as of the last entry that matters (rule M12).
 func (t *tallier) usualSummary(meeting *election.Definition) (*election.Summarised, error) {
-	at, err := t.tip(meeting)
+	tip, err := t.tip(meeting)
 	if err != nil {
 		return nil, err
 	}
-	newest, err := t.summarise(meeting.ID, at)
-	if err != nil || !newest.Ended {
-		return newest, err
+	newest, err := t.summarise(meeting.ID, tip)
+	if err != nil {
+		return nil, err
 	}
-
-	for t.graph.Seq(at) > newest.Last {
-		at, _ = t.graph.Prev(at)
-	}
-	return t.summarise(meeting.ID, at)
+	return t.summarise(meeting.ID, ballotindex.UsualEntry(t.graph, tip, newest))
 }
 
 // summaryDigest returns the digest of a summary, unless computing the summary failed.
@@ -128,23 +124,15 @@ func (t *tallier) proceedings(item *election.Definition) (*election.Proceedings,
 		return nil, err
 	}
 
-	p, err := election.NewProceedings(log.Items, func(i int) (election.Disposal, error) { return t.disposal(&log.Items[i]) })
+	counts := election.ItemCounts{
+		Closed: func(item *election.Item) (*election.Result, error) { return t.closed(item.Definition.ID) },
+		Decisions: func(r *election.Result, upTo *election.Place) ([]election.Decision, error) {
+			digest, err := t.digest(r)
+			decisions, _ := t.index.Decisions(t.graph, r, digest, upTo)
+			return decisions, err
+		},
+	}
+	p, err := counts.Proceedings(log.Items)
 	t.meetings[*item.Item] = p
 	return p, err
-}
-
-func (t *tallier) disposal(item *election.Item) (election.Disposal, error) {
-	if item.Closing == nil || item.Stopped {
-		return item.Disposal(nil, nil)
-	}
-	closed, err := t.closed(item.Definition.ID)
-	if err != nil {
-		return election.Disposal{}, err
-	}
-
-	return item.Disposal(closed, func(upTo *election.Place) ([]election.Decision, error) {
-		digest, err := t.digest(closed)
-		decisions, _ := t.index.Decisions(t.graph, closed, digest, upTo)
-		return decisions, err
-	})
 }
