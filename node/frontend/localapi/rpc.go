@@ -119,7 +119,7 @@ func readJSON(w http.ResponseWriter, r *http.Request, limit int64, into any) err
 
 // call runs a unary operation on the running node.
 func call[T, In, Out any](ctx context.Context, c *Client, op operations.Operation[T, In, Out], in In, p problem.Progress) (out Out, err error) {
-	err = callEach(ctx, c, op, in, p, func(item Out) error {
+	err = exchange(ctx, c, op.Entry.Socket, in, p, func(item Out) error {
 		out = item
 		return nil
 	})
@@ -127,14 +127,19 @@ func call[T, In, Out any](ctx context.Context, c *Client, op operations.Operatio
 }
 
 // callEach runs a streaming operation on the running node.
-func callEach[T, In, Out any](ctx context.Context, c *Client, op operations.Operation[T, In, Out], in In, p problem.Progress, each func(Out) error) error {
+func callEach[T, In, Out any](ctx context.Context, c *Client, op operations.Stream[T, In, Out], in In, p problem.Progress, each func(Out) error) error {
+	return exchange(ctx, c, op.Entry.Socket, in, p, each)
+}
+
+// exchange posts an input to a path of the socket, and passes each output in the response to each.
+func exchange[Out any](ctx context.Context, c *Client, path string, in any, p problem.Progress, each func(Out) error) error {
 	raw, err := json.Marshal(in)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	answer, err := c.send(ctx, http.MethodPost, op.Entry.Socket, bytes.NewReader(raw))
+	answer, err := c.send(ctx, http.MethodPost, path, bytes.NewReader(raw))
 	if err != nil {
 		return err
 	}

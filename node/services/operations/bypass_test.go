@@ -29,6 +29,7 @@ var module = strings.TrimSuffix("pyvnode/node", "node")
 var byInterface = strings.NewReplacer(
 	"(*pyvnode/node/apps/books.Local)", "(pyvnode/node/apps/books.Books)",
 	"(*pyvnode/node/apps/ballots.Office)", "(pyvnode/node/apps/ballots.Elections)",
+	"(*pyvnode/node/apps/ballots.OfficeReader)", "(pyvnode/node/apps/ballots.Elections)",
 )
 
 func fullName(o types.Object) string {

@@ -133,27 +133,30 @@ func (e *Entry) DecodeBytes(c Caller, raw []byte, in any) error {
 	return nil
 }
 
-// Operation is an [Entry] with the types of its service, input and output.
+// Operation is an [Entry] that has one output, with the types of its service, input and output.
 //
-// Go compiles generic code again for each operation, so these functions only convert types. The entry
-// is not embedded, because all its methods would be compiled again too.
+// Go compiles generic code again for each operation, so its methods only convert types. Embedding the
+// entry, or using value receivers, would make Go generate more methods for each operation.
 type Operation[T, In, Out any] struct{ Entry *Entry }
 
-// Run runs an operation with one output. A failure may come with a partial output.
-func (op Operation[T, In, Out]) Run(ctx context.Context, c Caller, service T, in In) (Out, error) {
+// Run runs the operation. A failure may come with a partial output.
+func (op *Operation[T, In, Out]) Run(ctx context.Context, c Caller, service T, in In) (Out, error) {
 	item, err := op.Entry.runSingle(ctx, c, service, &in)
 	out, _ := item.(Out) // there is none if the caller was refused
 	return out, err
 }
 
 // Do is like Run, but discards the output.
-func (op Operation[T, In, Out]) Do(ctx context.Context, c Caller, service T, in In) error {
+func (op *Operation[T, In, Out]) Do(ctx context.Context, c Caller, service T, in In) error {
 	_, err := op.Entry.runSingle(ctx, c, service, &in)
 	return err
 }
 
+// Stream is like [Operation], for an entry with any number of outputs.
+type Stream[T, In, Out any] struct{ Entry *Entry }
+
 // Each runs the operation, and passes every output to each.
-func (op Operation[T, In, Out]) Each(ctx context.Context, c Caller, service T, in In, each func(Out) error) error {
+func (op *Stream[T, In, Out]) Each(ctx context.Context, c Caller, service T, in In, each func(Out) error) error {
 	return op.Entry.run(ctx, c, service, &in, func(out any) error { return each(out.(Out)) })
 }
 
@@ -172,13 +175,13 @@ func register(s Spec, service, input, output reflect.Type, do body) *Entry {
 }
 
 // defineStream adds an operation with any number of outputs to the table.
-func defineStream[T, In, Out any](s Spec, do func(context.Context, *call, T, In, func(Out) error) error) Operation[T, In, Out] {
+func defineStream[T, In, Out any](s Spec, do func(context.Context, *call, T, In, func(Out) error) error) Stream[T, In, Out] {
 	untyped := func(ctx context.Context, c *call, service, in any, each func(any) error) error {
 		return do(ctx, c, service.(T), *in.(*In), func(out Out) error { return each(out) })
 	}
 	e := register(s, reflect.TypeFor[T](), reflect.TypeFor[In](), reflect.TypeFor[Out](), untyped)
 	e.Streams = true
-	return Operation[T, In, Out]{e}
+	return Stream[T, In, Out]{e}
 }
 
 // define adds an operation with one output to the table.
@@ -206,7 +209,7 @@ func unary[T, In, Out any](method func(T, context.Context, In, problem.Progress)
 }
 
 // stream is like unary, for a method with any number of outputs.
-func stream[T, In, Out any](method func(T, context.Context, In, problem.Progress, func(Out) error) error, s Spec) Operation[T, In, Out] {
+func stream[T, In, Out any](method func(T, context.Context, In, problem.Progress, func(Out) error) error, s Spec) Stream[T, In, Out] {
 	return defineStream(s, func(ctx context.Context, c *call, service T, in In, each func(Out) error) error {
 		return method(service, ctx, in, c.Progress, each)
 	})
