@@ -115,12 +115,12 @@ func (r *reviewer) replaceLagging(candidates []*neighbour) {
 }
 
 // neededParties returns the parties that this observer should dial or stay connected to. It starts
-// with the parties among the current sources. If there are too few sources, it adds every party
-// that is not known to be full.
+// with the parties that it already syncs from. If it has too few sources, it adds every party that
+// may still have room for an observer.
 //
-// It then goes through the remaining parties, and adds those to which none of the chosen ones is
-// connected. That leaves at least one party to compare digests with, and lets this node get the
-// entries of a party that is cut off from the others.
+// It then adds each remaining party, unless a party that is already chosen has a connection to it.
+// So there is always a party to compare digests with, and this node also gets the entries of a
+// party that is cut off from the others.
 func (r *reviewer) neededParties(current []peer.ID) (needed []peer.ID) {
 	for _, id := range r.order {
 		_, full := r.lastFull(id)

@@ -146,11 +146,12 @@ func (c *collector) addCopy(ctx context.Context, source Source) error {
 // beginning of the log.
 type comparedLog struct {
 	size uint64
-	// shared counts up to the copy's last entry whose hash matches the one that the salvage already
-	// knows for that position.
+	// shared is a number of entries. It is the length of the copy's log up to the last entry that
+	// has the same hash as the entry already recovered for that position.
 	shared uint64
-	// trusted is like shared, but also counts up to the last entry that is not in doubt. An entry
-	// is in doubt if the node was rolled back after writing it, and so may have replaced it.
+	// trusted is the number of entries that may be taken from the copy's log. That prefix ends at
+	// the last entry that either matches a recovered entry, or is not in doubt. An entry is in
+	// doubt if the node was rolled back after writing it, and so may have replaced it.
 	trusted     uint64
 	contradicts bool
 }

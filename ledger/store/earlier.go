@@ -184,9 +184,8 @@ func (d *draft) compareWith(ctx context.Context, ledgers []Earlier) error {
 			i := slices.IndexFunc(refs, func(at Ref) bool {
 				party := e.genesis.Names(at.Origin) && !e.Disputed(at)
 				// A record is a duplicate if any party's log in the earlier network has the same
-				// content. Within one network, ballots and votes are exempt from that, so that a
-				// party can publish its own copy. That exemption is not needed here, because a
-				// ballot cannot continue after its network has ended.
+				// content. Ballots and votes need no exception here, unlike within one network,
+				// because a ballot cannot continue after its network has ended.
 				return party && key == d.contentKey || d.yieldsTo(at.Origin == e.Own, party)
 			})
 			switch {

@@ -30,7 +30,7 @@ type scriptedBallot struct {
 	genesis *ledger.Genesis
 	id      record.ContentID
 	logs    map[string]*ledger.Log
-	heads   map[string]ledger.Citation // what the next entry will cite of each party
+	heads   map[string]ledger.Citation // the head of each party's log, which the next entry will cite
 	entries []*ledger.Entry
 }
 
@@ -117,7 +117,8 @@ func (b *scriptedBallot) write(party, kind string, payload *record.Dict, err err
 	return draft.Facts.ContentID
 }
 
-// close closes the ballot. anna and bert back the close, but only anna has seen it backed.
+// close closes the ballot, but leaves the close record unconfirmed. The cosigners anna and bert
+// both cite it. Confirmation would need both to see the other's citation, and only anna does.
 func (b *scriptedBallot) close() {
 	payload, err := election.OfficerPayload(election.ActionClosing, b.id)
 	b.write("office", election.KindBallot, payload, err)
@@ -174,8 +175,8 @@ func TestPagesCallAResultFinalOnlyWithoutDoubt(t *testing.T) {
 	const final = "This result is final."
 	for name, c := range map[string]struct {
 		hold    func(*scriptedBallot)
-		console string // on the pages of the ballot and of its count
-		public  string // on the members' page and in the minutes
+		console string // text expected on the console's ballot and count pages
+		public  string // text expected on the members' page and in the minutes
 	}{
 		"confirmed": {
 			hold: func(b *scriptedBallot) {

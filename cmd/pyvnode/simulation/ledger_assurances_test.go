@@ -52,10 +52,12 @@ func deniedUnless(doubtful bool) answer {
 	return no
 }
 
-// noteIsConfirmed returns the model's answer to whether the newest confirmed note is confirmed. It
-// accepts any reply from a node that may not have received the confirmation yet, including one that
-// is catching up after a rollback. While a rolled-back node is still paused, though, it must not
-// deny the confirmation without a warning.
+// noteIsConfirmed returns the reply that a node must give about the newest note that the model
+// knows to be confirmed.
+//
+// Any reply is accepted from a node that may not have received the confirmation yet, such as one
+// that is catching up after a rollback. A rolled-back node that is still paused may reply "not
+// confirmed" only together with a warning.
 func (m *machine) noteIsConfirmed() answer {
 	catchingUp := m.rolledBack && m.process != nil && m.status().Paused == ""
 	if m.knownNotes < len(m.w.confirmed) || catchingUp {

@@ -77,7 +77,7 @@ type machine struct {
 	console string    // host and port; empty if it is off
 	process *exec.Cmd // nil while stopped
 
-	knownNotes int              // how many notes in model.confirmed it must know to be confirmed
+	knownNotes int              // the node must report this many notes of model.confirmed as confirmed
 	rolledBack bool             // it was restored, put back or rebuilt during the current event
 	rot        *rot             // usually nil
 	rebuilt    *finishedRebuild // usually nil

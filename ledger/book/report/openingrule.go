@@ -140,8 +140,8 @@ const (
 	// the first day of a month or financial year, it includes none of them. On the last day, it
 	// includes all of them, provided that the account also has movements on earlier days.
 	//
-	// In any other case, it includes a movement of that day only if the movement was imported from
-	// a bank statement, and was entered after one that cleared on an earlier day.
+	// Otherwise the order of entry decides. A movement of that day is included only if it was
+	// imported from a bank statement, and the book then already had a movement from an earlier day.
 	usualReading dayReading = iota
 	startOfDay
 	endOfDay

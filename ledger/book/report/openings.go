@@ -136,9 +136,10 @@ func (c *Clearing) Openings(also map[record.ContentID]book.Date) map[record.Cont
 	carried := r.readEntries()
 	for note, before := range c.v.HeldNotes() {
 		o := r.of(note.Account)
-		// f.first should be the balance that the treasurer first stated, and so far it comes from
-		// the fund's first opening entry. If that entry was written after this note, its amount was
-		// only calculated from the notes. Clear f.first then, so that a note can set it.
+		// f.first should be the balance that the treasurer first stated. At this point it is the
+		// amount of the fund's first opening entry. But if that entry is newer than the record of a
+		// stated balance (note), the program calculated its amount. Clear f.first then, so that
+		// Apply sets it from the stated balance.
 		if f := o.Of(note.Fund); !f.first.Noted && f.firstEntry >= before {
 			f.first = Fact{}
 		}

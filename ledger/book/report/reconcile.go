@@ -141,10 +141,10 @@ func (r *Review) compareEntries(assertion int) {
 
 	// An earlier statement whose lines cancel out extends the book without a new opening balance.
 	onlyEarlier := start < a.Date && !slices.ContainsFunc(added, func(p Posting) bool { return p.Day >= start })
-	// The treasurer may import old bank statements in any order, so a movement that was added later
-	// need not be older than all those that were reconciled. If the opening entries were adjusted
-	// too, accept added movements up to the latest date of an opening balance, but not beyond the
-	// date of the reconciliation.
+	// Old bank statements can be imported in any order. So a movement that was added after the
+	// reconciliation may have a date among the reconciled movements, instead of before them all. If
+	// the opening entries were adjusted too, accept added movements up to the latest date of an
+	// opening balance, but not beyond the date of the reconciliation.
 	if o := r.Openings[a.Account]; o != nil && o.Noted && reopened {
 		start = max(start, min(o.horizon, a.Date))
 	}

@@ -70,11 +70,10 @@ func (l *Ledger) Update(ctx context.Context, now time.Time) (anew bool, err erro
 	return anew, nil
 }
 
-// restart updates the count to match the ledger snapshot next, when adding the new entries may not
-// be enough because the count may include entries that are not in next. That can happen in the
-// first update, after an interrupted update, and after a log has been frozen.
+// restart rewinds the count, and then brings it up to the ledger snapshot next. It replaces the
+// usual incremental update whenever the count may include entries that next lacks: in the first
+// update, after an interrupted update, and after a log has been frozen.
 //
-// It goes back to a count that has no such entries, and adds the missing ones from there.
 // Meanwhile, queries are answered from the count that was last published.
 func (l *Ledger) restart(ctx context.Context, next *store.Held) (wider *marks.Counter, anew bool, err error) {
 	if anew, err = l.resume(ctx, next); err != nil {

@@ -59,8 +59,9 @@ func (c *Counter) mainMarks(o ledger.Origin) []uint64 {
 // Ahead reports whether c may confirm an entry that other does not, either now or after the same
 // entries are added to both. c must have counted every entry that other has.
 //
-// An entry is confirmed once a quorum of cosigners has seen that it is backed. So c is ahead if,
-// for an entry that other has not confirmed, c knows of such a cosigner and other does not.
+// Confirmation has two rounds: a quorum of cosigners cites the entry, and then a quorum sees those
+// citations. For some entry that other has not confirmed, c must know of more cosigners who have
+// completed the second round, or of different ones.
 func (c *Counter) Ahead(other *Counter) bool {
 	for _, ch := range c.Chains {
 		for cosigner, end := range ch.Best {

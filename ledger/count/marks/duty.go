@@ -47,9 +47,9 @@ func (c *Counter) ownCoverage() *coverage {
 	return new(coverage)
 }
 
-// SeenBacked returns how many entries of the log o the followed cosigner has seen to be backed by a
-// quorum; see [Counter.Follow]. A cosigner has seen everything in the causal past of its newest
-// entry. Only the log's main branch is counted, and the result is capped at the argument entries.
+// SeenBacked returns the length of a prefix of log o's main branch, which is at most entries. For
+// each entry of that prefix, one cosigner has seen that a quorum cites it. [Counter.Follow] selects
+// that cosigner. A cosigner has seen everything in the causal past of its newest entry.
 func (c *Counter) SeenBacked(o ledger.Origin, entries uint64) uint64 {
 	n, ok := c.mainOf(o)
 	if c.own < 0 || !ok {

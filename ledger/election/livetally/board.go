@@ -56,8 +56,9 @@ type closing struct {
 	ballot *ballot
 	shuts  map[ledger.Origin]bool
 	views  map[ledger.Origin][]count.ID // by cosigner; several if its log forked
-	// viewed caches, for each close record of the ballot, whether it follows both this closing and
-	// the view records with which a quorum of cosigners responded to it.
+	// viewed caches one answer for each close record of the ballot: whether a quorum of cosigners
+	// had responded, with view records, to this announcement of the ballot's end before that close
+	// record was written.
 	viewed map[count.ID]bool
 }
 

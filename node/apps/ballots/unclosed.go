@@ -17,9 +17,9 @@ import (
 // votes that voters were told are safe. It concerns only a result without a close record, for which
 // the officers choose the entry themselves.
 //
-// Once this node knows that the registrar has announced the end (the closing), the chosen entry
-// must follow that announcement, and the view records with which a quorum of cosigners responded.
-// Every safe vote precedes such an entry.
+// The rule applies once this node knows that the registrar has announced the end of voting (the
+// closing). The causal past of the chosen entry must then hold the announcement, as well as the
+// responses (view records) of a quorum of cosigners. Every safe vote precedes such an entry.
 func (o *OfficeReader) refuseEarlyResult(s *ballotState, r *election.Result) error {
 	const hint = "name a later entry, the same as the other officers"
 	rules := &o.reader.Genesis().Rules

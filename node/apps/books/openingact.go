@@ -244,10 +244,10 @@ func (p *openingPlan) stateTotal(fund record.ContentID, fact report.Fact) {
 	if p.Total == fact || p.Total.Noted && p.Total.Date < fact.Date {
 		return
 	}
-	// p.Rest is the fund that gets the part of the total that no other fund accounts for. The
-	// argument fund is only the import's default for its lines. So it does not take over that role
-	// if the account already has a total, if p.Rest already has opening entries, or if fund has an
-	// older stated balance of its own.
+	// p.Rest is the fund that gets the part of the total that no other fund accounts for. Normally
+	// the import's default fund takes over that role. But p.Rest keeps it if the account already
+	// has a total, if p.Rest already has opening entries, or if the default fund has an older
+	// stated balance of its own.
 	precedes := func(own report.Fact) bool { return own.Date != 0 && own.Date < fact.Date }
 	if p.Total.Date != 0 || p.Of(p.Rest).Entries != nil || precedes(p.Of(fund).Fact) {
 		fund = p.Rest

@@ -41,7 +41,9 @@ func TestBackupIsNotRestorableUnlessItsLedgerImports(t *testing.T) {
 	_, err := Verify(t.Context(), dir, restoring())
 	must(t, err)
 
-	// The store checks only the last signature of a range, so the backup's files have the right hashes.
+	// Store a log whose first entry has a bad signature. IngestRange accepts it, because it
+	// verifies only the last entry's signature. The backup then has correct checksums, and only
+	// importing it can find the forgery.
 	log := &ledger.Log{Origin: ledgertest.Origin("mallory")}
 	forged := ledgertest.Sign(t, n.Store.Genesis(), "mallory", log, 1)
 	forged.Signature[0] ^= 1

@@ -168,11 +168,12 @@ func (c *Check) checkAnswers(a Answers) {
 }
 
 // explainShortfall records that the check is inconclusive, because too few parties were recently
-// found to have the same ledger as this node. The message gives the last answer of each party that
-// was not.
+// found to have the same ledger as this node. The message quotes the last answer of each other
+// party.
 //
-// The hint suggests a larger --max-age only if none of them has declined to compare ledgers. Once a
-// party declines, its earlier answers no longer count, however old they are allowed to be.
+// The hint suggests a larger --max-age only if no party in the message has declined to compare
+// ledgers. Once a party declines, its earlier answers no longer count, however old they are allowed
+// to be.
 func (c *Check) explainShortfall(a Answers) {
 	missing := slices.DeleteFunc(slices.Clone(a.Parties), a.accepts)
 	var answers []string

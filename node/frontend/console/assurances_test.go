@@ -16,8 +16,8 @@ import (
 	"pyvnode/node/nodetest/ballottest"
 )
 
-// wantPart renders a part of a page. It must have the text want, and have the assurance only if that is
-// the wanted text.
+// wantPart renders a part of a page, and checks that it contains the text want. It also checks that
+// the text assurance is absent, unless the two texts are the same.
 func (s *listening) wantPart(t *testing.T, page, part string, data any, assurance, want string) {
 	t.Helper()
 	var out strings.Builder

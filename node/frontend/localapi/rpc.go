@@ -131,7 +131,8 @@ func callEach[T, In, Out any](ctx context.Context, c *Client, op operations.Stre
 	return exchange(ctx, c, op.Entry.Socket, in, p, each)
 }
 
-// exchange posts an input to a path of the socket, and passes each output in the response to each.
+// exchange posts an input to a path of the socket. It calls the function each for every output in
+// the response.
 func exchange[Out any](ctx context.Context, c *Client, path string, in any, p problem.Progress, each func(Out) error) error {
 	raw, err := json.Marshal(in)
 	if err != nil {

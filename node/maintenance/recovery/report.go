@@ -139,7 +139,8 @@ const outdatedRolls = "cards that were cancelled after the backup work again, an
 	"Before voting continues, repeat later card replacements, proxies, check-ins, and additions and removals of voters. " +
 	"Members who voted after the backup must vote again, even if voting had closed"
 
-// importedRolls is the advice for a ballot that the backup lacks, and that therefore cannot be named.
+// importedRolls is advice in a restore's report. It concerns ballots that are missing from the
+// backup, so it cannot give their titles.
 const importedRolls = "if an unfinished ballot comes back from an auditor's copy or another export, cards that were " +
 	"cancelled after that copy was made work again. Before voting continues, repeat later card replacements and changes to its voters"
 

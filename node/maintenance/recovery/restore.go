@@ -147,8 +147,9 @@ func restoreBackupLog(dir, from string, m *backup.Manifest) error {
 		Contents: contentsOf(m),
 	}
 
-	// The node must not miss secrets that the restore left out. Also, releases up to 0.3.0 did not
-	// record the vault's key.
+	// Record only the secrets that were really restored, so that the node does not later warn that
+	// the others are missing. The vault's key ID is read from disk, because backups of releases up
+	// to 0.3.0 do not have it.
 	log.Contents.VaultKey = vault.KeyID(dir)
 	if !durable.Exists(filepath.Join(dir, identity.File)) {
 		log.Contents.Keys = nil

@@ -133,10 +133,10 @@ func (e *Entry) DecodeBytes(c Caller, raw []byte, in any) error {
 	return nil
 }
 
-// Operation is an [Entry] that has one output, with the types of its service, input and output.
+// Operation is a typed wrapper of an [Entry] that has one output. T is the service that it runs on.
 //
-// Go compiles generic code again for each operation, so its methods only convert types. Embedding the
-// entry, or using value receivers, would make Go generate more methods for each operation.
+// Go compiles every method again for each of the many operations. To keep the program small, the
+// methods only convert types, they have pointer receivers, and the entry is not embedded.
 type Operation[T, In, Out any] struct{ Entry *Entry }
 
 // Run runs the operation. A failure may come with a partial output.

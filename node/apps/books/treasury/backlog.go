@@ -157,11 +157,13 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 		return nil
 	}
 
-	// Report the change if the book and the bank differ from their first comparison on. That they
-	// agree later proves nothing, because the opening balance may have been calculated backwards
-	// from the later balance. If they agree from the start, the change matters in only two cases:
-	// lines dated up to the opening entry are still waiting, or the change keeps the amount and
-	// corrects only its date or funds.
+	// Decide whether to propose this correction of the opening balance. It is proposed if the
+	// book's balance differs from the bank's on the first date that can be compared. Later
+	// agreement proves nothing, because the opening balance may have been calculated backwards from
+	// the later balance.
+	//
+	// It is also proposed if statement lines dated up to the opening entry have not been booked
+	// yet, or if it keeps the amount and corrects only the date or the funds.
 	startDiffers := agreed == 0 || len(gaps) > 0 && gaps[0].Agreed == 0
 	linesWait := len(a.waiting) > 0 && a.waiting[0].Date <= p.WasDate
 	misdated := p.Was == p.Amount && p.Obstacle == ""
@@ -171,10 +173,10 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 	return nil
 }
 
-// ownCorrections returns the corrections of opening balances that check has found from the book
-// alone, without the bank statements. It omits an account in two cases: the imported statements
-// already suggest a change to its opening balance, or that balance cannot be calculated until the
-// treasurer has classified the statement lines that wait in the inbox.
+// ownCorrections returns the corrections of opening balances in a book's check, which looks only at
+// the book and not at the bank statements. It omits an account in two cases: the imported
+// statements already suggest a change to its opening balance, or that balance cannot be calculated
+// until the treasurer has classified the statement lines that wait in the inbox.
 func (n Backlog) ownCorrections(check *books.BookCheck) []books.OpeningCorrection {
 	return slices.DeleteFunc(slices.Clone(check.OpeningCorrections), func(c books.OpeningCorrection) bool {
 		return changesAccountOf(n.Openings, c) || n.Lines > 0 && slices.Contains(n.Settling, c.AccountID.String())

@@ -50,10 +50,9 @@ func payeeKeyOf(units int64, text string) payeeKey {
 	return payeeKey{units > 0, strings.Join(words, " ")}
 }
 
-// textKeyOf returns the key under which a line is grouped with earlier lines that the bank
-// described in the same way. A description that names nobody usually gets a key without words, as
-// in payeeKeyOf. Cash deposits are the exception, because they tend to be booked the same way each
-// time.
+// textKeyOf returns the key that groups a line with earlier lines that the bank described in the
+// same way. It is the same as payeeKeyOf, except for cash deposits. Their description names no
+// payee, but they tend to be booked the same way each time, so their words become the key.
 func textKeyOf(units int64, text string) payeeKey {
 	if words := stableWords(text); units > 0 && slices.Contains(words, "cash") {
 		return payeeKey{true, strings.Join(words, " ")}
