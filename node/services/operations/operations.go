@@ -160,15 +160,16 @@ func (op *Stream[T, In, Out]) Each(ctx context.Context, c Caller, service T, in 
 	return op.Entry.run(ctx, c, service, &in, func(out any) error { return each(out.(Out)) })
 }
 
-// register adds an entry to the table.
-func register(s Spec, service, input, output reflect.Type, do body) *Entry {
+// register adds an entry to the table. do is a function whose third and fourth parameters are the
+// service and the input.
+func register(s Spec, do any, output reflect.Type, untyped body) *Entry {
 	s.MaxBody = cmp.Or(s.MaxBody, defaultMaxBody)
 	e := &Entry{
 		Spec:    s,
-		Service: service,
-		Input:   input,
+		Service: reflect.TypeOf(do).In(2),
+		Input:   reflect.TypeOf(do).In(3),
 		Output:  output,
-		do:      do,
+		do:      untyped,
 	}
 	table = append(table, e)
 	return e
@@ -179,19 +180,32 @@ func defineStream[T, In, Out any](s Spec, do func(context.Context, *call, T, In,
 	untyped := func(ctx context.Context, c *call, service, in any, each func(any) error) error {
 		return do(ctx, c, service.(T), *in.(*In), func(out Out) error { return each(out) })
 	}
-	e := register(s, reflect.TypeFor[T](), reflect.TypeFor[In](), reflect.TypeFor[Out](), untyped)
+	e := register(s, do, reflect.TypeFor[Out](), untyped)
 	e.Streams = true
 	return Stream[T, In, Out]{e}
 }
 
 // define adds an operation with one output to the table.
 func define[T, In, Out any](s Spec, do func(context.Context, *call, T, In) (Out, error)) Operation[T, In, Out] {
+	return Operation[T, In, Out]{registerSingle(s, do)}
+}
+
+// registerSingle is the body of define. It calls do through reflection, because a generic closure would
+// be compiled again for each operation.
+func registerSingle(s Spec, do any) *Entry {
+	function := reflect.ValueOf(do)
 	untyped := func(ctx context.Context, c *call, service, in any, each func(any) error) error {
-		out, err := do(ctx, c, service.(T), *in.(*In))
-		return cmp.Or(err, each(out))
+		results := function.Call([]reflect.Value{
+			reflect.ValueOf(ctx),
+			reflect.ValueOf(c),
+			reflect.ValueOf(service),
+			reflect.ValueOf(in).Elem(),
+		})
+
+		err, _ := results[1].Interface().(error) // a nil error has no type
+		return cmp.Or(err, each(results[0].Interface()))
 	}
-	e := register(s, reflect.TypeFor[T](), reflect.TypeFor[In](), reflect.TypeFor[Out](), untyped)
-	return Operation[T, In, Out]{e}
+	return register(s, do, function.Type().Out(0), untyped)
 }
 
 // action adds an operation without an output to the table.
