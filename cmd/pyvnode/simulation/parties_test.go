@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
+// maxPartners limits the size of the network in random sequences.
 const maxPartners = 2
 
 // invite starts a new node and has it answer an invitation.
@@ -84,12 +85,16 @@ func (w *world) switchTo(next []*machine, flags ...string) {
 	}
 }
 
+// addParty adds a party. If the office has [maxPartners] already, it removes one first.
 func (w *world) addParty([]string) {
 	if len(w.partners) == maxPartners {
 		w.removeParty(nil)
 	}
-	w.growTo(len(w.parties()) + 1)
+	w.grow(nil)
 }
+
+// grow adds a party in a single change, even beyond [maxPartners].
+func (w *world) grow([]string) { w.growTo(len(w.parties()) + 1) }
 
 func (w *world) removeParty([]string) {
 	if len(w.partners) == 0 {

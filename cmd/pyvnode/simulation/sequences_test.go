@@ -63,15 +63,20 @@ var upgradeSequences = map[string]string{
 	"upgrade outbox": "cards:limit upgrade move:0:list",
 }
 
-// pairSequences returns every ordered pair of a restore, a restart and a change of parties, with one party
-// and with three.
+// pairedEvents lists the restore, the restart and the changes of parties for each size of network.
+var pairedEvents = map[int][]string{
+	1: {"restore", "restart", "rotate-key", "grow"},
+	3: {"restore", "restart", "rotate-key", "grow", "remove-party"},
+}
+
+// pairSequences returns a sequence for every ordered pair of [pairedEvents].
 func pairSequences() map[string]string {
-	upheavals := []string{"restore", "restart", "rotate-key"}
 	pairs := map[string]string{}
-	for _, parties := range []int{1, 3} {
-		for _, first := range upheavals {
-			for _, second := range upheavals {
-				pairs[fmt.Sprint("pair ", parties, " ", first, " ", second)] = fmt.Sprintf("furnish:%d %s %s", parties, first, second)
+	for parties, steps := range pairedEvents {
+		for _, first := range steps {
+			for _, second := range steps {
+				name := fmt.Sprintf("pair %d %s %s", parties, first, second)
+				pairs[name] = fmt.Sprintf("furnish:%d %s %s", parties, first, second)
 			}
 		}
 	}
