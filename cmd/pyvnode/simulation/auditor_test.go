@@ -9,19 +9,25 @@ import (
 
 // appointAuditor gives an outsider a copy of the ledger, as docs/operating/verifying-node.md says. From then
 // on, the auditor runs "check" after every event. With the argument "node", they also keep a node running.
+// A party with a new key may dial that node. An auditor without one always has to find the key themselves.
 func (w *world) appointAuditor(args []string) {
 	if w.auditor == nil {
 		w.auditor = w.outsider()
-		if w.observer != nil && w.facts[observerFact] != admitted {
-			w.toggleObserver(nil)
-			w.settle()
-		}
+		w.admitAuditor()
 		w.briefAuditor()
 	}
 
 	w.auditor.stop()
 	if len(args) > 0 && args[0] == "node" {
 		w.auditor.startNode()
+	}
+}
+
+// admitAuditor admits the auditor as an observer, if the network is private and refuses them.
+func (w *world) admitAuditor() {
+	if !w.auditorReads() {
+		w.toggleObserver(nil)
+		w.settle()
 	}
 }
 
@@ -44,9 +50,10 @@ func (w *world) briefAuditor() {
 	w.auditor.run("sync", "--peers", list, "--listen", w.auditor.listen)
 }
 
-// auditorReads reports whether there is an auditor, and the parties serve them.
+// auditorReads reports whether there is an auditor, and the parties serve them. A rewrite always goes back
+// to a time when they did, even if it undoes a later admission.
 func (w *world) auditorReads() bool {
-	return w.auditor != nil && (w.observer == nil || w.facts[observerFact] == admitted)
+	return w.auditor != nil && (w.observer == nil || w.facts[observerFact] == admitted || w.rewritten)
 }
 
 // theAuditor leaves the auditor out while a party is stopped, because a check waits 15 seconds for it.

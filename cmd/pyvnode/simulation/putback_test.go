@@ -93,6 +93,7 @@ func (w *world) rewrite(args []string) {
 		w.removeParty(nil)
 	}
 	w.appointAuditor(nil)
+	w.admitAuditor()
 	w.openBallot(nil)
 	w.vote(nil)
 	title := w.currentBallot()
@@ -107,9 +108,7 @@ func (w *world) rewrite(args []string) {
 	case "go-private":
 		w.goPrivate(nil)
 	}
-	if !w.auditorReads() {
-		w.toggleObserver(nil)
-	}
+	w.admitAuditor()
 	w.askAndSettle()
 
 	defer w.useCopies(old)()

@@ -49,7 +49,7 @@ var soakSequences = map[string]string{
 	"year end":            "reconcile:cheque reconcile:cancelled reconcile:next-year",
 	"recount at start":    "add-party many:40000 note:0 damage:ledger/cache:remove",
 	"hanging party":       "hang",
-	"auditor and new key": "auditor:node rotate-key",
+	"auditor and new key": "auditor:node rotate-key auditor:timer rotate-key",
 	"auditor and copy":    "auditor:timer put-back:1",
 	"two of three":        "furnish:3 put-back:2",
 	"reopened result":     "rewrite:none",
