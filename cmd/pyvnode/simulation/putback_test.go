@@ -97,6 +97,7 @@ func (w *world) rewrite(args []string) {
 		w.removeParty(nil)
 	}
 	w.appointAuditor(nil)
+	w.admitAuditor()
 	w.openBallot(nil)
 	w.vote(nil)
 	title := w.currentBallot()
@@ -111,9 +112,7 @@ func (w *world) rewrite(args []string) {
 	case "go-private":
 		w.goPrivate(nil)
 	}
-	if !w.auditorReads() {
-		w.toggleObserver(nil)
-	}
+	w.admitAuditor()
 	w.askAndSettle()
 
 	defer w.useCopies(old)()
