@@ -33,9 +33,12 @@ test: ## run the Go tests of every package, without the long ones
 	$(GO_TEST) -short ./...
 	@printf '\n"make test-long" adds the long tests: simulations, walkthroughs, demos and exhaustive comparisons.\n'
 
-# p2p is named so that it starts early. Its tests mostly wait.
-test-long: ## run all Go tests, including simulations, walkthroughs, demos and exhaustive comparisons
-	$(GO_TEST) ./p2p ./...
+# Linking the other packages' tests again would add minutes to CI.
+HAVE_LONG_TESTS = $(sort $(dir $(shell grep -rlF --include='*_test.go' 'testing.Short()' .)))
+
+# p2p starts first, because its tests mostly wait.
+test-long: ## run the packages that have long tests: simulations, walkthroughs, demos and exhaustive comparisons
+	$(GO_TEST) ./p2p $(HAVE_LONG_TESTS)
 
 # Shuffling would disable Go's test cache. Three packages are left out, because the cache cannot see which files their
 # child processes read.

@@ -215,6 +215,10 @@ func TestOlderUpload(t *testing.T) {
 // TestInterruptedUpload leaves the earlier file, and nothing of the new one, whatever ends an
 // upload.
 func TestInterruptedUpload(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	w := start(t, func(o *legacy.Options) { o.Limits.FileSize = 100_000 })
 	check := w.login(t, "bob")

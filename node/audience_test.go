@@ -312,6 +312,10 @@ func TestAudienceIsDeclared(t *testing.T) {
 }
 
 func TestAudienceOfPublicNetwork(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	s := newMarkedSite(t, false)
 	s.walk("", nil).want(t, "a stranger", ledgerMarkers...)

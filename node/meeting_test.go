@@ -164,6 +164,10 @@ func TestMajorityOfMembers(t *testing.T) {
 }
 
 func TestMeetingOnThreeNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	r := newMeetingRig(t, 3, true)
 	r.convene(ballots.BallotDraft{Weights: true, Meeting: &ballots.DraftMeeting{Secret: true}}, 12, func(i int, in *ballots.Registering) {

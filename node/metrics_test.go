@@ -11,6 +11,10 @@ const alertRules = "../docs/alerts.yml"
 
 // TestAlertRules lets Prometheus' own tool judge the rules, and try them on series.
 func TestAlertRules(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	needtest.Program(t, "promtool")
 	for _, args := range [][]string{{"check", "rules", alertRules}, {"test", "rules", "testdata/alerts.yml"}} {

@@ -109,6 +109,10 @@ func (r *readersRig) awaitAdmitted(node int, want string) {
 }
 
 func TestSuspensionEndsWhenPartnerReturnsRecords(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	r := newReadersRig(t, 2)
 	restore := r.backUp()

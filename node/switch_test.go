@@ -47,6 +47,10 @@ func copyData(t *testing.T, from, to string) {
 
 // TestSwitchResumes interrupts a key rotation after each step of the switch.
 func TestSwitchResumes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	ctx, dir := t.Context(), shortTempDir(t)
 	old, _, err := FoundNetwork(ctx, dir, ledger.GenesisDoc{Name: "Relief", Strength: 1, Parties: ledger.Parties{{}: "Board"}})

@@ -102,6 +102,10 @@ func two(one, _ []*ledger.Entry) []*ledger.Entry { return one[:2] }
 
 // The sender does not serve sync, so the node has only what it took from gossip.
 func TestBusyPartyMayExceedTheRateLimit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	const entries = 200 // 8 MB, well over an origin's burst
 	for sender, wantAll := range map[string]bool{"mallory": true, "bob": false} {

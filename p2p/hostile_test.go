@@ -36,6 +36,10 @@ const heapBound = 64 << 20
 // on agreeing with an honest node all the while, and leave nothing running when it is closed. The
 // test runs by itself, because it looks at the heap and the goroutines of the process.
 func TestHostile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	idle := goleak.IgnoreCurrent()
 	t.Run("network", func(t *testing.T) {
 		h := newHostile(t)

@@ -153,6 +153,10 @@ func (o *observed) fail(n *p2ptest.Node, withhold bool) {
 }
 
 func TestADozenObserversFollowPromptly(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	simulateObserved(t, 4, 0, func(o *observed) {
 		o.join(12, 0)

@@ -50,6 +50,10 @@ func (h *hall) show(item func(*election.Definition), yes, no int64) *secret {
 
 // TestProceedings writes items that an honest office refuses. The second verifier must agree.
 func TestProceedings(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	h := newTellersHall(t)
 	h.defineItem(byHands("fee", "30 in May", ""))

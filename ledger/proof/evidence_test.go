@@ -306,6 +306,10 @@ func (w *world) doubles() []double {
 // TestLiarIsConvicted: each lie is proven by a constructor, passes through its bytes, and stops
 // proving anything when any part of it is changed.
 func TestLiarIsConvicted(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	w := newWorld(t)
 	for _, a := range w.accusations() {

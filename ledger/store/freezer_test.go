@@ -144,6 +144,10 @@ func TestEvidenceDoesNotStopWrites(t *testing.T) {
 // TestBetterEvidenceReadsLittle adds sixteen pieces of evidence, each better than the one before.
 // The ledger is read once for all of them, and not once for each.
 func TestBetterEvidenceReadsLittle(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	const entries, pieces = 6000, 16
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "mallory"))

@@ -27,6 +27,10 @@ func (c *scanCounter) Scan(ctx context.Context, lower, upper string) iter.Seq2[s
 }
 
 func TestOnlyTheNewestEntriesAreReadFromMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
 	history := ledgertest.NewNetwork(t, g)

@@ -23,6 +23,10 @@ func countOf(t *testing.T, l *legacytest.Ledger) uint64 {
 // TestFetch: what a server has and did not send is taken once, at the start, later, and when it is
 // back after it was away; it is not sent back to it; and how far it came is kept over a restart.
 func TestFetch(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		x, dir := newExchange(), t.TempDir()

@@ -235,6 +235,10 @@ func TestAuditor(t *testing.T) {
 
 // The exit codes follow from rule A3, and the balance from the two gifts.
 func TestBothRecountsFollowTheSpecification(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	const story = `
 club book create Ayşe
 club book account Ayşe Cash --class holding --asset USD/2

@@ -56,6 +56,10 @@ type promise struct{ what, of string }
 
 // TestPromises finds in the program of today all that releases have promised to programs.
 func TestPromises(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	today := promises(t)
 	if *release != "" {

@@ -36,6 +36,10 @@ func update(t *testing.T, l *livecount.Ledger) (read uint64) {
 // evidence arrive. The node restarts with or without saving, and its cache gets damaged. Each cache then
 // meets other arrival orders of the same history, as after a restore, a rebuild or a new sync.
 func TestResume(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	resumed, recounted := 0, 0
 

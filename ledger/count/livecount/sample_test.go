@@ -59,6 +59,10 @@ func partitioned(t *testing.T, r *rand.Rand, quorum, entries int) *ledgertest.Ne
 }
 
 func TestSampleAgreesWithAWholeCount(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	unlimited := func(uint64) bool { return true }
 	met := map[EntryStatus]bool{}

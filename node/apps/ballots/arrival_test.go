@@ -313,6 +313,10 @@ func observeInOrder(t *testing.T, r *rand.Rand, g *ledger.Genesis, first, second
 }
 
 func TestArrivalOrderChangesNoAnswer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	testArrivalOrders(t, 0, 8)
 }

@@ -371,6 +371,10 @@ func TestSetAsideIsKeptIfItCannotBeCompared(t *testing.T) {
 // The log has continued exactly up to the entries that were given up, so only their hash links show that
 // they belong to another history.
 func TestLeftoversNeverMakeALogShort(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	r := newRebuildRig(t)
 	r.harm("ledger/*.sst", os.Remove)

@@ -97,6 +97,10 @@ func scriptFor(e *sealed.Election) string {
 // TestSealedVotes has sealed.js encrypt votes: with the randomness that Go has they are the same, and with its own they
 // are valid.
 func TestSealedVotes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	type ballot struct {
 		Document string   `json:"document"`

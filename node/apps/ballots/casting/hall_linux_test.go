@@ -31,6 +31,10 @@ const hall = "203.0.113.5"
 // after each other. So they do while strangers take all places for neighbours, and a party of the
 // network has its place all the same.
 func TestHall(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	if os.Getenv(hallEnv) != "" {
 		inHall(t)
 		return

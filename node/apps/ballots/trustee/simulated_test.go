@@ -320,6 +320,10 @@ func (w *world) newest(p *party) string {
 // Officers accept in any order, and the nodes do the rest, though connections break and nodes are
 // restarted. Nothing is written twice.
 func TestTrusteesCompleteElection(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, "anna", "bert", "cora", "dora")
