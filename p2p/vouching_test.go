@@ -884,7 +884,7 @@ func TestWitnessFlood(t *testing.T) {
 		last := place{store.Ref{Origin: head.Header.Origin, Seq: head.Header.Seq}, head.Hash, true}
 		w.confirmed("was written last", []place{last}, 4*after)
 
-		// This is the budget of docs/design/confirmed.md, which holds at every instant: a burst of 20,
+		// This is the budget of docs/design/formats/network.md, which holds at every instant: a burst of 20,
 		// two more a second, and a cosigner's share of one for every eight records.
 		written, _ := w.witnesses()
 		cosigners := len(w.honest) + len(w.liars)

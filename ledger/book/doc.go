@@ -1,6 +1,6 @@
 // Package book implements double-entry fund accounting on the ledger, for charities, trusts and
 // anything else that is handed out and used up. Every node with the same entries computes the same
-// balances, and exactly one verdict for every event. docs/design/books.md specifies the rules.
+// balances, and exactly one verdict for every event. docs/design/spec/books.md specifies the rules.
 //
 // A [Transaction] consists of moves. Each [Move] is a balanced pair of postings, a credit to one
 // account and a debit to another, within one fund. Transactions are never edited; a correction is a

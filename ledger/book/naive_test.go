@@ -11,7 +11,7 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// naive is a second engine, written from the rules in docs/design/books.md and from nothing else. It works
+// naive is a second engine, written from the rules in docs/design/spec/books.md and from nothing else. It works
 // out everything from the beginning whenever it is asked, and keeps only verdicts, since those
 // depend on nothing but the past of an entry.
 type naive struct {

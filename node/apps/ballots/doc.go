@@ -8,8 +8,8 @@
 // their trustees, and meeting, which starts in meeting.go.
 //
 // [Elections] is the entry point, and [Reader] is its read-only part. Two types implement them.
-// [OfficeReader] answers queries and validates actions, and cannot write. [Office] embeds it, and adds
-// the methods that write records or save local state, such as agendas. Give a new method to
+// [OfficeReader] answers queries and validates actions, and is given no writer. [Office] embeds it, and
+// adds the methods that write records or save local state, such as agendas. Give a new method to
 // OfficeReader unless it writes.
 //
 // The counting rules live in package ledger/election. This package only anticipates them: it rejects,

@@ -32,7 +32,9 @@ func (k *Local) Act(ctx context.Context, a BookAct, p problem.Progress) (*BookAc
 	if err := records.MayWrite(k.reader); err != nil {
 		return nil, err
 	}
-	if err := k.awaitCarry(ctx); err != nil { // before the lock, which carrying needs
+
+	// Wait before taking the lock, because carrying a book into a new network takes the same lock.
+	if err := k.awaitCarry(ctx); err != nil {
 		return nil, err
 	}
 	k.live.Acting.Lock()

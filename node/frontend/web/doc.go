@@ -61,8 +61,8 @@
 // # Texts
 //
 // texts/PAGE.LANGUAGE.json holds a page's texts, and each key begins with the page's name.
-// TestTexts finds missing and unused keys. TestArabic checks that the public pages are fully
-// translated into Arabic.
+// TestTexts finds missing and unused keys. TestLanguages checks that the public pages are fully
+// translated into each language.
 //
 // # Rules
 //

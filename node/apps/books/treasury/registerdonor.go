@@ -82,7 +82,8 @@ func donorIn(description string, funds phrase) string {
 	return capitalised(strings.TrimRight(strings.Join(name, " "), " &"))
 }
 
-// fieldSeparators makes a word of each character that separates the fields of a description.
+// fieldSeparators puts spaces around the punctuation that separates the fields of a bank's description.
+// Splitting at spaces then yields each mark as a word of its own, which ends a name.
 var fieldSeparators = strings.NewReplacer(",", " , ", ";", " ; ", ":", " : ", "/", " / ", "*", " * ")
 
 // capitalised turns "ANN O'NEIL" into "Ann O'Neil". A name with any small letter stays as it is.

@@ -26,7 +26,8 @@ const (
 	Notice
 )
 
-// unfinished describes the work of one kind, except that of some parties.
+// unfinished returns a description of each unfinished task of the given kind. It skips the tasks of the
+// parties in except.
 func (p *Party) unfinished(ctx context.Context, kind WorkKind, except ...ledger.Origin) (texts []string, err error) {
 	all, err := p.o.Node.Unfinished(ctx, kind)
 	for _, work := range all {

@@ -1,4 +1,4 @@
-package frontend_test
+package client_test
 
 import (
 	"encoding/json"
