@@ -15,7 +15,6 @@ import io
 import json
 import sys
 import unicodedata
-from itertools import pairwise
 
 import caveats
 import definitions
@@ -90,7 +89,7 @@ def main():
     tried = failed = 0
     if unicodedata.unidata_version == "14.0.0":
         printable = bytes(map(str.isprintable, map(chr, range(sys.maxunicode + 1))))
-        runs = pairwise([0, *records.RUN_STARTS, len(printable)])
+        runs = zip([0, *records.RUN_STARTS], [*records.RUN_STARTS, len(printable)])
         assert printable == b"".join(bytes([i % 2]) * (end - start) for i, (start, end) in enumerate(runs))
     for name in sys.argv[1:]:
         with open(name, encoding="utf-8") as file:
