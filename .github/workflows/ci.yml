@@ -26,6 +26,14 @@ jobs:
           fetch-depth: 0 # earlier releases are built from history
           persist-credentials: false
       - run: git config --system --add safe.directory '*'
+      - uses: actions/cache@v4
+        with:
+          path: |
+            /go/pkg/mod
+            ~/.cache/go-build
+            ~/.cache/pyvnode
+          key: linux-${{ hashFiles('go.sum', '.ci/run') }}
+          restore-keys: linux-
       - run: .ci/run
         env:
           GOTOOLCHAIN: auto
@@ -40,6 +48,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: '1.26' # go.mod would select 1.26.0, without its later fixes
+          check-latest: true
       # With CI set, a test fails instead of skipping if an optional program is missing.
       - run: env -u CI make test
