@@ -55,7 +55,8 @@ that may be booked twice, and imported closing balances that the book does not r
 		return checkedBook{c.BookCheck, c.Backlog.Gaps, notChecked}, nil
 	}, func(w io.Writer, c checkedBook) error {
 		rows := cli.BookCheckRows(c.BookCheck)
-		if len(c.OpeningCorrections) > 0 || slices.ContainsFunc(c.Stated, func(s books.StatedBalance) bool { return s.Booked != "" }) {
+		canConfirm := slices.ContainsFunc(c.OpeningCorrections, func(o books.OpeningCorrection) bool { return o.Obstacle == "" })
+		if canConfirm || slices.ContainsFunc(c.Stated, func(s books.StatedBalance) bool { return s.Booked != "" }) {
 			rows = append(rows, [2]string{"next", `confirm or correct the opening balance with "pyvnode book opening BOOK ACCOUNT [AMOUNT]"`})
 		}
 		return terminal.Pairs(w, slices.Concat(rows, reconciliationRows(c.YearEnds), cli.NotCheckedRows(c.NotChecked))...)

@@ -149,7 +149,7 @@ const (
 
 // before returns a fund's balance before its movements: the given stated balance, minus the
 // movements that this balance includes. For the fund [Opening.Rest], it also subtracts those of funds
-// without a stated balance, so that the account's total stays right.
+// whose balance was not stated separately, so that the account's total stays right.
 func (o *Opening) before(fund record.ContentID, fact Fact, reading dayReading) int64 {
 	beginsPeriod := func(day book.Date) bool {
 		first, _ := o.yearStart.Around(day)
@@ -163,6 +163,7 @@ func (o *Opening) before(fund record.ContentID, fact Fact, reading dayReading) i
 		reading = endOfDay
 	}
 
+	separate := o.statedSeparately()
 	units := fact.Units
 	followsEarlier := false
 	for _, m := range o.Movements {
@@ -172,18 +173,25 @@ func (o *Opening) before(fund record.ContentID, fact Fact, reading dayReading) i
 		}
 		followsEarlier = followsEarlier || included
 
-		if included && (m.Fund == fund || fund == o.Rest && o.factOf(m.Fund).Date == 0) {
+		if included && (m.Fund == fund || fund == o.Rest && !separate[m.Fund]) {
 			units -= m.Units
 		}
 	}
 	return units
 }
 
-func (o *Opening) factOf(fund record.ContentID) Fact {
-	if f := o.byFund[fund]; f != nil {
-		return f.Fact
+// statedSeparately returns the funds whose money is not part of the balance stated for [Opening.Rest].
+//
+// Those are the funds with a stated balance, and those whose opening entry was cancelled although it
+// covered some of their movements. Cancelling is how such an entry is corrected to zero, and it must
+// not change the meaning of another fund's balance.
+func (o *Opening) statedSeparately() map[record.ContentID]bool {
+	separate := map[record.ContentID]bool{}
+	for _, f := range o.Funds {
+		isCovered := func(m Movement) bool { return m.Fund == f.Fund && clearedBy(m.Cleared, f.cancelled) }
+		separate[f.Fund] = f.Fact.Date != 0 || f.cancelled != 0 && slices.ContainsFunc(o.Movements, isCovered)
 	}
-	return Fact{}
+	return separate
 }
 
 // Restated returns the amount by which a fund's opening entries have changed because the treasurer

@@ -35,6 +35,7 @@ type FundOpening struct {
 	firstBooked Fact      // the date and amount of its first opening entry
 	firstEntry  int       // the number of its first opening entry
 	oldest      book.Date // the earliest date of any opening entry, reversed or not
+	cancelled   book.Date // the latest date of an opening entry that was reversed and not replaced
 	debits      int       // the number of Entries in each direction
 	credits     int
 }
@@ -172,6 +173,7 @@ type openingReader struct {
 	*Clearing
 	all       map[record.ContentID]*Opening
 	yearStart book.YearStart
+	newest    map[int]int // the last version of each transaction that was replaced, by its first version
 }
 
 func (r *openingReader) of(account record.ContentID) *Opening {
@@ -198,6 +200,11 @@ func eachSide(t *book.Transaction, do func(account, fund record.ContentID, units
 
 // readEntries reads the opening entries, and returns the accounts whose balances were brought forward.
 func (r *openingReader) readEntries() (carried []record.ContentID) {
+	r.newest = map[int]int{}
+	for version, first := range r.original {
+		r.newest[first] = max(r.newest[first], version)
+	}
+
 	for i := range r.v.Transactions() {
 		t := r.v.Body(i)
 		if t.Type != book.Opening {
@@ -225,6 +232,9 @@ func (r *openingReader) addEntry(o *Opening, transaction int, fund record.Conten
 	}
 	f.oldest = earlier(f.oldest, day)
 	if r.reversedBy[transaction] != 0 {
+		if r.newest[r.Original(transaction)] <= transaction {
+			f.cancelled = max(f.cancelled, day)
+		}
 		return
 	}
 

@@ -231,7 +231,11 @@ func (v *bookView) leftFeeWarnings(t *book.Transaction) []string {
 }
 
 func closedPeriodWarning(t *book.Transaction) string {
-	return fmt.Sprintf("its period is closed, so the accounts have it on %v; donors' statements and tax claims keep the date %v", t.Date, t.Happened)
+	text := fmt.Sprintf("its period is closed, so the accounts have it on %v", t.Date)
+	if t.Type == book.Opening {
+		return text
+	}
+	return text + fmt.Sprintf("; donors' statements and tax claims keep the date %v", t.Happened)
 }
 
 // correctionActs returns the reversal and the replacement, if any, as [bookView.withProposals] does.

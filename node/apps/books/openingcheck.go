@@ -122,7 +122,7 @@ func (v *bookView) openingCorrection(o *report.Opening, wanted []report.WantedOp
 		reasons = append(reasons, v.describeWanted(o, w))
 		switch {
 		case f.Closed || w.Units != 0 && w.Date <= v.Closed():
-			c.Obstacle = "that would change a closed period. " + v.closedRemedy(w)
+			c.Obstacle = "that would change a closed period. " + v.closedRemedy(o, wanted)
 		case v.Fund(f.Fund) == nil:
 			c.Obstacle = "the import must say which fund it belongs to"
 		case v.Retired(f.Fund):
@@ -152,20 +152,43 @@ func (v *bookView) openingCorrection(o *report.Opening, wanted []report.WantedOp
 	return c
 }
 
-// closedRemedy says how to make a correction that belongs in a closed period.
-func (v *bookView) closedRemedy(w report.WantedOpening) string {
-	changesSign := w.Units != 0 && (w.Units < 0) != (w.Of.Units < 0)
-	if len(w.Of.Entries) != 1 || len(v.Body(w.Of.Entries[0]).Moves) != 1 || changesSign {
-		return "Enter the difference in the open period, or correct the opening balance that you stated"
+// closedRemedy says how to make a correction that belongs in a closed period. It lists the steps for
+// all funds together, because an amended entry states a new balance: a check between two steps could
+// draw wrong conclusions from it.
+func (v *bookView) closedRemedy(o *report.Opening, wanted []report.WantedOpening) string {
+	var steps []string
+	for _, w := range wanted {
+		if !w.Changes() {
+			continue
+		}
+		step := v.remedyStep(o, w)
+		if step == "" {
+			return "No amendment is known to correct it. If a balance that you stated is wrong, correct that. " +
+				"Otherwise ask your examiner how to show the difference"
+		}
+		steps = append(steps, step)
+	}
+	return "To correct it in the open period, " + strings.Join(steps, ", and also ")
+}
+
+// remedyStep says how to get a fund's wanted opening entry by hand. It returns "" if it knows no way.
+func (v *bookView) remedyStep(o *report.Opening, w report.WantedOpening) string {
+	f := w.Of
+	amount := v.words.Amount(v.asset(o.Account).Text(max(w.Units, -w.Units)))
+	if f.Entries == nil && w.Units > 0 && v.Fund(f.Fund) != nil {
+		return fmt.Sprintf("enter an opening balance of %s for %s and then amend that entry’s date to %s",
+			amount, v.Label(f.Fund), v.words.Day(w.Date))
 	}
 
-	t := v.Body(w.Of.Entries[0])
-	change := "cancel entry " + t.Ref
-	if w.Units != 0 {
-		change = fmt.Sprintf("amend entry %s to %s on %s",
-			t.Ref, v.words.Amount(v.asset(t.Moves[0].From).Text(max(w.Units, -w.Units))), v.words.Day(w.Date))
+	changesSign := w.Units != 0 && (w.Units < 0) != (f.Units < 0)
+	if len(f.Entries) != 1 || len(v.Body(f.Entries[0]).Moves) != 1 || changesSign {
+		return ""
 	}
-	return "To correct it in the open period, " + change
+	ref := v.Body(f.Entries[0]).Ref
+	if w.Units == 0 {
+		return "cancel entry " + ref
+	}
+	return fmt.Sprintf("amend entry %s to %s on %s", ref, amount, v.words.Day(w.Date))
 }
 
 // reconciledObstacle explains that a correction would make an account disagree with a statement that
@@ -246,7 +269,9 @@ func (v *bookView) keptFactWarnings(t *book.Transaction) (warnings []string) {
 		if o == nil {
 			continue
 		}
-		if f := o.Of(key.Fund); f.Fact.Noted && len(f.Entries) == 1 {
+		// In a closed period, the check itself asks for the reversal.
+		isAskedFor := func(w report.WantedOpening) bool { return w.Of.Fund == key.Fund && w.Of.Closed && w.Changes() }
+		if f := o.Of(key.Fund); f.Fact.Noted && len(f.Entries) == 1 && !slices.ContainsFunc(o.Wanted(false), isAskedFor) {
 			warnings = append(warnings, fmt.Sprintf(
 				"%s is still said to have held %s for %s on %s. If that is wrong, correct the opening balance too, "+
 					"or the check will ask for this entry again",

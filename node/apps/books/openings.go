@@ -115,7 +115,9 @@ func (v *bookView) laterOpenings(end book.Date) (warnings []string) {
 			if end > v.Closed() {
 				text += ". If the money was there earlier, correct that date before you close the period"
 			}
-			warnings = append(warnings, text)
+			if !slices.Contains(warnings, text) { // several funds can open on one day
+				warnings = append(warnings, text)
+			}
 		}
 	}
 	return warnings

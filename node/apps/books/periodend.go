@@ -160,6 +160,16 @@ func RejectEarlyStatement(r *BankReconciliation) {
 	}
 }
 
+// WithholdAgreement marks a reconciliation as not agreeing, whatever the date of its statement. Callers
+// use it if the imported statements suggest another balance at the end of the period.
+func WithholdAgreement(r *BankReconciliation) {
+	if r.Agrees {
+		r.Agrees = false
+		r.Text = fmt.Sprintf("%s may differ from the bank on %s, because imported lines up to that day are waiting, skipped or missing",
+			r.Account, inEnglish().Day(r.Date))
+	}
+}
+
 // ReconciliationRows returns the sum of a reconciliation, as pairs of label and amount. The amount of a
 // missing statement is empty.
 func ReconciliationRows(r BankReconciliation) [][2]string {

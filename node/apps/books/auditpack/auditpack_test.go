@@ -67,6 +67,18 @@ func TestPackDoesNotAgreeWhileLinesWait(t *testing.T) {
 	if agrees() {
 		t.Error("the pack agrees although later lines of that year wait")
 	}
+
+	inbox, err := treasury.ListInbox(t.Context(), y, q, nil)
+	nodetest.Must(t, err)
+	skip := treasury.Decisions{BookQuestion: q, Change: treasury.Answer{What: treasury.AsSkipped}, Deriver: &deriver}
+	for _, g := range inbox.Groups {
+		skip.Accept = append(skip.Accept, g.ID)
+	}
+	_, err = treasury.Decide(t.Context(), y, skip, nil)
+	nodetest.Must(t, err)
+	if agrees() {
+		t.Error("the pack agrees although later lines of that year were skipped")
+	}
 }
 
 func TestVerifyNoticesEveryChange(t *testing.T) {

@@ -182,14 +182,16 @@ func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Prog
 	}
 	v.out.Receipts = len(v.digests)
 
-	annual, err := b.Report(ctx, books.ReportQuestion{BookQuestion: q, Kind: books.AnnualReport, Period: books.Period{Until: p.Until}}, progress)
-	if err != nil {
-		return nil, fmt.Errorf("reconciling the accounts: %w", err)
+	if v.out.Reconciliations, err = p.reconciliations(ctx, b, q, progress); err != nil {
+		return nil, err
 	}
-	v.out.Reconciliations = annual.Annual.Reconciliations
-	if len(p.Statements) > 0 { // any of these findings may be about money that the book lacks
-		for i := range v.out.Reconciliations {
-			books.RejectEarlyStatement(&v.out.Reconciliations[i])
+	for i := range v.out.Reconciliations {
+		r := &v.out.Reconciliations[i]
+		if len(p.Statements) > 0 { // any of these findings may be about money that the book lacks
+			books.RejectEarlyStatement(r)
+		}
+		if slices.Contains(p.Unconfirmed, keyOf(*r)) {
+			books.WithholdAgreement(r)
 		}
 	}
 

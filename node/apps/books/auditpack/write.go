@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
@@ -54,6 +55,31 @@ type manifest struct {
 	Statements []string `json:"statements,omitempty"`
 	// NotChecked lists the questions that the bank statements left open on the treasurer's node.
 	NotChecked []string `json:"not_checked,omitempty"`
+	// Unconfirmed lists the reconciliations that did not agree on the treasurer's node, which has the statements.
+	Unconfirmed []reconciliationKey `json:"unconfirmed,omitempty"`
+}
+
+// reconciliationKey identifies a [books.BankReconciliation].
+type reconciliationKey struct {
+	Account string     `json:"account"`
+	Asset   book.Asset `json:"asset"`
+	Date    book.Date  `json:"date"`
+}
+
+func keyOf(r books.BankReconciliation) reconciliationKey {
+	return reconciliationKey{r.Account, r.Asset, r.Date}
+}
+
+// reconciliations returns those of the annual report that ends with the pack's period, or else of the last year.
+func (m *manifest) reconciliations(
+	ctx context.Context, b books.Reader, q books.BookQuestion, p problem.Progress,
+) ([]books.BankReconciliation, error) {
+	period := books.Period{Until: m.Until}
+	annual, err := b.Report(ctx, books.ReportQuestion{BookQuestion: q, Kind: books.AnnualReport, Period: period}, p)
+	if err != nil {
+		return nil, fmt.Errorf("reconciling the accounts: %w", err)
+	}
+	return annual.Annual.Reconciliations, nil
 }
 
 // proof opens one commitment of an entry.
@@ -156,12 +182,23 @@ func (w *writer) addFindings(ctx context.Context, q books.BookQuestion, p proble
 	if _, _, err := treasury.CheckStatements(ctx, w.Treasury, q, p); err != nil {
 		return err
 	}
-	checked, err := treasury.Checker{Books: w.Books, Dir: w.Vault.DataDir()}.Review(ctx, q, days)
+	checker := treasury.Checker{Books: w.Books, Dir: w.Vault.DataDir()}
+	checked, err := checker.Review(ctx, q, days)
 	if err != nil {
 		return err
 	}
 	w.manifest.Statements = checked.Statements
 	w.manifest.NotChecked = checked.NotChecked
+
+	all, err := w.reconciliations(ctx, checker, q, p)
+	if err != nil {
+		return err
+	}
+	for _, r := range all {
+		if !r.Agrees {
+			w.manifest.Unconfirmed = append(w.manifest.Unconfirmed, keyOf(r))
+		}
+	}
 	return nil
 }
 

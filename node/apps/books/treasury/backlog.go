@@ -29,22 +29,30 @@ const BacklogDir = "waiting-lines"
 type Backlog struct {
 	Lines     int                `json:"lines"` // waiting
 	Since     book.Date          `json:"since,omitempty"`
+	Closed    int                `json:"closed,omitempty"` // the waiting lines that are in a closed period
 	Doubled   int                `json:"doubled,omitempty"`
 	Examples  []string           `json:"examples,omitempty"` // the account, date and amount of the first doubled entries
 	Gaps      []BalanceGap       `json:"gaps,omitempty"`
+	Skipped   []SkippedLine      `json:"skipped,omitempty"`
 	Dropped   []DroppedEntry     `json:"dropped,omitempty"`
 	Unchecked []UncheckedBalance `json:"unchecked,omitempty"`
 	Openings  []OpeningChange    `json:"openings,omitempty"`
 	Imported  []string           `json:"imported,omitempty"` // the IDs of the accounts that have statements
 	Settling  []string           `json:"settling,omitempty"` // the IDs of the accounts for which awaitsOpening is true
 
+	Version int    `json:"version,omitempty"` // see backlogVersion
 	UpTo    string `json:"up_to,omitempty"`   // the state of the book that was checked
 	Outline string `json:"outline,omitempty"` // the outline's hash; empty if release 0.5.0 or older wrote the file
 }
 
+// backlogVersion increases when the check learns to find more, so that a result which an older release
+// saved is computed again.
+const backlogVersion = 1
+
 // during returns the part of the backlog that can change the figures of a period.
 func (n Backlog) during(period books.Days) Backlog {
 	n.Gaps = slices.DeleteFunc(slices.Clone(n.Gaps), func(g BalanceGap) bool { return !g.affects(period) })
+	n.Skipped = slices.DeleteFunc(slices.Clone(n.Skipped), func(l SkippedLine) bool { return !l.affects(period) })
 	if period.Until == 0 {
 		return n
 	}
@@ -61,7 +69,11 @@ func (n Backlog) during(period books.Days) Backlog {
 func (n Backlog) findings() (all []string) {
 	if n.Lines > 0 {
 		waiting := problem.Plural(n.Lines, "statement line still waits", "statement lines still wait")
-		all = append(all, fmt.Sprintf("%s in the inbox, the oldest from %v", waiting, n.Since))
+		text := fmt.Sprintf("%s in the inbox, the oldest from %v", waiting, n.Since)
+		if n.Closed > 0 {
+			text += ". Lines of a closed period cannot be booked: match them with their entries, or else skip them"
+		}
+		all = append(all, text)
 	}
 	if n.Doubled > 0 {
 		text := problem.Plural(n.Doubled, "imported entry", "imported entries") + " may be in the book twice, as the inbox shows"
@@ -83,7 +95,7 @@ func (n Backlog) findings() (all []string) {
 			all = append(all, g.String())
 		}
 	}
-	return all
+	return append(all, n.SkippedFindings()...)
 }
 
 // CheckStatements compares a book with the statements in the vault, and saves the result for [Checker]. It
@@ -103,6 +115,7 @@ func CheckStatements(ctx context.Context, t *Treasury, q books.BookQuestion, p p
 // backlog checks all accounts. It needs an index of the whole book.
 func (ix *bookIndex) backlog(ctx context.Context) (n Backlog, err error) {
 	const maxExamples = 5
+	n.Version = backlogVersion
 	for _, a := range ix.own {
 		if len(a.imports) > 0 {
 			n.Imported = append(n.Imported, a.ID.String())
@@ -113,6 +126,9 @@ func (ix *bookIndex) backlog(ctx context.Context) (n Backlog, err error) {
 		for _, l := range a.waiting {
 			n.Lines++
 			n.Since = min(cmp.Or(n.Since, l.Date), l.Date)
+			if l.Date <= ix.balance.Closed {
+				n.Closed++
+			}
 		}
 		for _, l := range a.doubled {
 			if n.Doubled++; n.Doubled <= maxExamples {
@@ -134,6 +150,7 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 	results := check.compareAll(done)
 	gaps, agreed := check.gaps(results, done)
 	n.Gaps = append(n.Gaps, gaps...)
+	n.Skipped = append(n.Skipped, check.skippedLines(results, done)...)
 	if len(results) > 0 {
 		newest := results[len(results)-1]
 		n.Dropped = append(n.Dropped, newest.droppedEntries()...)
@@ -258,7 +275,8 @@ func readBacklog(ctx context.Context, from books.Books, dir string, b *books.Boo
 			saved.Gaps[i].Opening = false
 		}
 	}
-	if saved.Imported == nil || saved.UpTo == upTo || books.RequireHistory(b) != nil {
+	isCurrent := saved.UpTo == upTo && saved.Version == backlogVersion
+	if saved.Imported == nil || isCurrent || books.RequireHistory(b) != nil {
 		return saved, nil
 	}
 	cached, _ := rechecked.Load(path)

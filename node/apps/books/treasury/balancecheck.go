@@ -85,6 +85,7 @@ type balanceItem struct {
 	opening   bool
 	cancelled bool // a file lists it, but neither the book nor the inbox has it
 	unbooked  bool // it waits or is left out
+	skipped   bool // it is left out, and not as a repeat of another line
 	doubtful  bool // it is unbooked, and may be counted already
 	unseen    bool // it is an entry that neither a statement nor a person has shown to be cleared
 }
@@ -191,6 +192,7 @@ func (c *balanceCheck) addLine(l *line, place *placement, booked bool) {
 		date:     l.Date,
 		units:    l.Units,
 		unbooked: !booked,
+		skipped:  !booked && l.LeftOut != "" && l.Repeats == "",
 		doubtful: !booked && (mayMatch && !l.Distinct || l.Repeats+l.LeftOut != "" || l.twin.grade != unrelated),
 	})
 }
@@ -259,6 +261,7 @@ type balanceResult struct {
 	dropped  []*balanceItem        // entries that the balance lacks because the bank dropped their rows
 	asOf     bool                  // the balance is compared on its own day, which is after its file's lines
 	cleared  bool                  // the balance agrees without allowing for uncleared entries
+	sums     balanceSums           // the final ones
 }
 
 // expects reports whether the balance should include an item, and whether the files prove that.
@@ -380,6 +383,7 @@ func (r *balanceResult) compare(dropped []*balanceItem) (conclusive bool) {
 	if sums.explain(balance) != OffBefore { // the right amount on too late a date is wrong too
 		sums.booked -= sums.openedLater
 	}
+	r.sums = sums
 	r.describe(sums)
 
 	switch {

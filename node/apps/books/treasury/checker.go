@@ -48,13 +48,20 @@ func (c *Checked) Summary() []string {
 	return c.Warnings
 }
 
-// qualify calls [books.RejectEarlyStatement] if the book may lack movements up to the end of r's
-// period: the statements are unchecked, imported lines are still waiting, or the account has a gap.
+// qualify withdraws r's agreement if the book may lack movements up to the end of r's period: the
+// statements are unchecked, imported lines are waiting or were skipped, or the account has a gap.
 func (c *Checked) qualify(r *books.BankReconciliation) {
 	n := c.whole.during(books.Days{Until: r.Date})
 	hasGap := slices.ContainsFunc(n.Gaps, func(g BalanceGap) bool { return g.Account == r.Account })
 	if c.Unchecked || n.Lines > 0 || hasGap {
 		books.RejectEarlyStatement(r)
+	}
+
+	// A later statement leads back to the period's end only if the book has the bank's dates.
+	mayBeMisdated := r.StatementDate > r.Date && (n.Lines > 0 || hasGap)
+	isOwn := func(l SkippedLine) bool { return l.Account == r.Account && l.Asset == r.Asset }
+	if mayBeMisdated || slices.ContainsFunc(n.Skipped, isOwn) {
+		books.WithholdAgreement(r)
 	}
 }
 

@@ -22,6 +22,7 @@ func (w *writer) pendingMovements(classified bool) (all []books.PendingMovement)
 		switch {
 		case w.known[w.postingRef(l.ref)] || l.LeftOut+l.Repeats != "":
 		case !classified && l.Matched != nil:
+		case l.Date <= w.balance.Closed && l.twin.grade == unrelated: // it cannot be booked
 		case !classified:
 			add("", l.Date, l.Units)
 		case l.twin.grade != unrelated:
@@ -154,6 +155,13 @@ func (w *writer) warnOfNoOpening() {
 	a := w.account
 	file := w.file.listed
 	if !w.in.Opening || w.out.Opening != nil || file == nil || file.Closing == nil || file != a.firstStatement() {
+		return
+	}
+	isWaiting := func(l ImportedLine) bool { return l.State == LineWrong }
+	if a.hasClosedLineBeforeOpening(file, w.balance.Closed) && slices.ContainsFunc(w.out.Lines, isWaiting) {
+		w.out.Warnings = append(w.out.Warnings, fmt.Sprintf(
+			"the opening balance of %s stays as it is, because this file's earlier lines are in a closed period. "+
+				"That balance already includes them, so skip them", a.Label))
 		return
 	}
 	if !file.Closing.Later || slices.ContainsFunc(a.entries, a.isOpening) || w.out.Held != nil && w.out.Held.Explained() {

@@ -109,11 +109,11 @@ func (a *ownAccount) opened() (units int64, day book.Date) {
 //
 // It returns nil if the statement shows no balance, or should not decide the opening balance. That
 // is so if the statement begins before the book's opening entry, and the treasurer has skipped all
-// of its lines up to that entry's date. It is also so if the opening entry may really be the first
-// deposit into a new account.
-func (a *ownAccount) startingBalances() []int64 {
+// of its lines up to that entry's date, or one of them cannot be booked because its period is closed.
+// It is also so if the opening entry may really be the first deposit into a new account.
+func (a *ownAccount) startingBalances(closed book.Date) []int64 {
 	first := a.firstStatement()
-	if first == nil || !isOwn(a.BookAccount) || a.mayBeFirstDeposit() {
+	if first == nil || !isOwn(a.BookAccount) || a.mayBeFirstDeposit() || a.hasClosedLineBeforeOpening(first, closed) {
 		return nil
 	}
 	_, day := a.opened()
@@ -124,6 +124,16 @@ func (a *ownAccount) startingBalances() []int64 {
 		return nil
 	}
 	return a.openingsOf(first)
+}
+
+// hasClosedLineBeforeOpening reports whether a file has a line that the opening balance includes, and
+// that the book lacks and can no longer take. Moving the opening balance before it would lose its money.
+func (a *ownAccount) hasClosedLineBeforeOpening(file *feedImport, closed book.Date) bool {
+	_, opened := a.opened()
+	return file.first < opened && slices.ContainsFunc(file.rows, func(row importRow) bool {
+		isMatched := a.stored[row.Ref] != nil && a.stored[row.Ref].Matched != nil
+		return row.Date <= min(opened, closed) && a.byKey[row.Ref] == nil && !isMatched
+	})
 }
 
 // mayBeFirstDeposit reports whether the book's opening balance may really be the first deposit into a
@@ -150,7 +160,7 @@ func (a *ownAccount) totalRequest(units int64, fund string) books.NewOpening {
 // pending lines are booked, or nil.
 func (ix *bookIndex) planOpening(ctx context.Context, a *ownAccount, fund string, pending []books.PendingMovement) (*openingPlan, error) {
 	own, err := ix.tryOpening(ctx, books.NewOpening{Account: a.ID.String()}, pending)
-	possible := a.startingBalances()
+	possible := a.startingBalances(ix.balance.Closed)
 	if err != nil || len(possible) == 0 {
 		return own, err
 	}

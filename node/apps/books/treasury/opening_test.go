@@ -122,10 +122,29 @@ func TestOpeningLeavesClosedPeriodAlone(t *testing.T) {
 	y.start(march)
 	y.act(books.BookAct{Close: "2025-03-31"})
 	before := y.transactions()
-	if o := y.start(february).Opening; o.Confirmed || !strings.Contains(o.Obstacle, "closed period") || y.transactions() != before {
-		t.Errorf("got %+v and %d new transactions", o, y.transactions()-before)
+	out := y.start(february)
+	if out.Opening != nil || !strings.Contains(fmt.Sprint(out.Warnings), "so skip them") || y.transactions() != before {
+		t.Errorf("got %+v, %q and %d new transactions", out.Opening, out.Warnings, y.transactions()-before)
 	}
 	y.expectGaps("")
+	if got := y.checked(books.Days{}).Warnings; len(got) != 1 || !strings.Contains(got[0], "or else skip them") {
+		t.Errorf("the warnings are %q, want only the advice to skip the lines", got)
+	}
+
+	y.skipAll()
+	y.expectWarnings(books.Days{}, "")
+	y.expectWarnings(books.Days{Until: 20250228}, "")
+}
+
+func TestOpeningMovesBackOnlyOverBookableLines(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.start(march)
+	y.act(books.BookAct{Close: "2025-02-15"})
+	y.start(february)
+	y.skipAll()
+	y.expectTotals(map[string]int64{"Bank": 980, books.OpeningAccount: 950})
+	y.expectWarnings(books.Days{}, "")
 }
 
 func TestOpeningHidesNoMissingStatement(t *testing.T) {

@@ -300,3 +300,66 @@ func TestEarliestStatementCorrectsAnOpeningFromALaterOne(t *testing.T) {
 
 	y.expectWarnings(books.Days{Until: 20250331}, "Bank should open with 890.00 USD on 2025-02-09")
 }
+
+func TestCancelledOpeningLeavesOtherFundsAlone(t *testing.T) {
+	t.Parallel()
+	for name, cancel := range map[string]books.BookAct{
+		"cancelled": {Correct: &books.NewCorrection{Ref: "CashRoof", Cancel: true}},
+		"reversed":  {Post: &books.NewTransaction{Type: "correction", Target: "CashRoof"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			y := newRoofCharity(t)
+			y.openFund("Cash", "General", "2025-03-31", "1000")
+			y.openFund("Cash", "Roof", "2025-03-31", "300")
+			y.post(books.NewTransaction{Type: "donation", To: "Cash", Fund: "Roof", Date: "2025-02-01", Amount: "300"})
+			y.act(books.BookAct{Close: "2025-04-30"})
+			y.expectWarnings(books.Days{}, "cancel entry CashRoof")
+
+			y.act(cancel)
+			y.expectTotals(map[string]int64{"Cash General": 1000, "Cash Roof": 300})
+			y.expectWarnings(books.Days{}, "")
+		})
+	}
+}
+
+func TestClosedOpeningAdviceCoversAllFunds(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	y.openFund("Bank", "General", "2025-03-31", "100")
+	y.openFund("Bank", "Roof", "2025-03-31", "200")
+	y.enter("G", "2025-02-10", "30", "General")
+	y.enter("R", "2025-02-10", "200", "Roof")
+	y.act(books.BookAct{Close: "2025-04-30"})
+	y.expectWarnings(books.Days{}, "amend entry BankGeneral to 70.00 on 2025-02-09, and also cancel entry BankRoof")
+
+	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: "BankGeneral", Amount: "70", Date: "2025-02-09"}})
+	y.cancel("BankRoof")
+	y.expectTotals(map[string]int64{"Bank General": 100, "Bank Roof": 200})
+	y.expectWarnings(books.Days{}, "")
+}
+
+func TestMissingOpeningIsAddedAfterAClose(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	y.script("Bank", february)
+	y.act(books.BookAct{Close: "2025-03-31"})
+	y.expectWarnings(books.Days{}, "enter an opening balance of 900.00 for General and then amend that entry’s date to 2025-02-09")
+
+	y.openFund("Bank", "General", "2025-04-01", "900")
+	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: "BankGeneral", Date: "2025-02-09"}})
+	y.expectTotals(map[string]int64{"Bank": 1000})
+	y.expectWarnings(books.Days{}, "")
+}
+
+// An entry for the difference would lower the stated balance too, and the check would ask for it again.
+func TestClosedOpeningOfSeveralFundsGetsNoGuess(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	y.post(books.NewTransaction{Type: "opening", Date: "2025-03-31", Parts: []books.NewPart{
+		{Amount: "800", From: books.OpeningAccount, To: "Bank", Fund: "General"},
+		{Amount: "200", From: books.OpeningAccount, To: "Bank", Fund: "Roof"},
+	}})
+	y.enter("R", "2025-02-10", "150", "Roof")
+	y.act(books.BookAct{Close: "2025-04-30"})
+	y.expectWarnings(books.Days{}, "No amendment is known to correct it")
+}
