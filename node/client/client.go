@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"pyvnode/ledger"
 )
@@ -64,6 +65,16 @@ func New(nodeURL, token, network string) (*Client, error) {
 // The error is nil only if every record reached that state. A batch is not atomic: if the node
 // processed it, Put returns one result for each record, even with an error. See [Temporary] for retries.
 func (c *Client) Put(ctx context.Context, records []Record, wait State) ([]Result, error) {
+	for i, r := range records {
+		if !utf8.ValidString(r.Key) { // encoding/json would replace the invalid bytes, and so merge different keys
+			return nil, &Error{
+				Reason:  "usage",
+				Message: fmt.Sprintf("record %d of %d: the key is not valid UTF-8", i+1, len(records)),
+				Hint:    "encode a binary key in hex; nothing was stored",
+			}
+		}
+	}
+
 	request := map[string]any{"records": records, "wait": wait, "timeout": waitSeconds(ctx)}
 	var response struct{ Results []Result }
 	if err := c.call(ctx, http.MethodPost, batchPath, request, &response); err != nil {
@@ -201,10 +212,18 @@ func decodeResponse(ctx context.Context, response *http.Response, out any) error
 }
 
 func decodeError(response *http.Response, raw []byte) *Error {
-	var body struct{ Error Error }
+	var body struct {
+		marks
+		Error Error
+	}
 	e := &body.Error
 	if json.Unmarshal(raw, &body) != nil || e.Reason == "" { // from a proxy, for example
 		e = &Error{Reason: "failure", Message: "the server responded with " + response.Status}
+	}
+	if e.Reason == "not-found" && body.EarlierMissing {
+		e.Message += "; " + lacksEarlier + ", which may have the record"
+		e.Hint = lacksEarlierHint
+		e.earlierMissing = true
 	}
 	if e.Reason == "no-such-page" || e.Reason == "method" {
 		e.Hint = "check the node's address, and that its release is newer than 0.3.0"

@@ -18,6 +18,8 @@ type Error struct {
 	status int // of the HTTP response; 0 for one record of a batch
 
 	retryAfter time.Duration // 0 unless the response had a Retry-After header
+
+	earlierMissing bool // the record was not found, but may be in an earlier ledger that the node lacks
 }
 
 func (e *Error) Error() string {
@@ -60,6 +62,8 @@ func Temporary(err error) bool {
 	switch e.Reason {
 	case "not-ready", "not-confirmed", "not-cosigned", "not-admitted", "batch-timeout", "earlier-missing":
 		return true
+	case "not-found":
+		return e.earlierMissing
 	}
 	return e.status == http.StatusRequestTimeout || e.status == http.StatusTooManyRequests || e.status >= http.StatusInternalServerError
 }

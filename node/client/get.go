@@ -36,6 +36,8 @@ func (f *foundEntry) confirmed() bool {
 
 // Get returns the record that a reference names, preferring a confirmed copy. The error's reason is
 // "not-found" if the node has none, and "ambiguous" if the reference names different records.
+//
+// While the node lacks an earlier network's ledger, "not-found" is [Temporary]. See also [OnOutOfTouch].
 func (c *Client) Get(ctx context.Context, ref string) (*Entry, error) {
 	var response struct{ Rows []foundEntry }
 	if err := c.call(ctx, http.MethodGet, "/records/"+url.PathEscape(ref), nil, &response); err != nil {

@@ -19,9 +19,9 @@ func (c *Client) History(ctx context.Context, kind, key string) iter.Seq2[Entry,
 		incomplete := false
 		for {
 			var page struct {
-				Rows           []Entry
-				Next           string
-				EarlierMissing bool `json:"earlier_missing"`
+				marks
+				Rows []Entry
+				Next string
 			}
 			if err := c.call(ctx, http.MethodGet, historyPath+"?"+query.Encode(), nil, &page); err != nil {
 				yield(Entry{}, err)
@@ -43,8 +43,8 @@ func (c *Client) History(ctx context.Context, kind, key string) iter.Seq2[Entry,
 		if incomplete {
 			yield(Entry{}, &Error{
 				Reason:  "earlier-missing",
-				Message: "the history may be incomplete, because the node lacks the ledger of an earlier network",
-				Hint:    "wait until it has fetched that, or ask another node",
+				Message: "the history may be incomplete, because " + lacksEarlier,
+				Hint:    lacksEarlierHint,
 			})
 		}
 	}

@@ -12,10 +12,11 @@ const MaxBatch = 256
 type Record struct {
 	// Kind is the application's name for the type of record, such as "delivery".
 	Kind string `json:"kind"`
-	// JSON is any value that encoding/json can marshal into about 59 KiB.
+	// JSON is any value that encoding/json can marshal into about 59 KiB. That package replaces
+	// invalid UTF-8 in a string, so give binary data as a []byte.
 	JSON any `json:"json"`
 	// Key makes retries safe: records with the same Kind, Key and Time are the same record, for all
-	// parties. Its hash is published, so it must not contain a secret.
+	// parties. Its hash is published, so it must not contain a secret. It must be valid UTF-8.
 	Key string `json:"key,omitempty"`
 	// Time is the event's own time. With a Key it is required, and must be identical on every retry.
 	// Otherwise it defaults to the node's clock.

@@ -15,6 +15,7 @@ import (
 
 // Receipt returns the receipt of a confirmed record. It verifies the receipt, and that it proves the
 // record that ref names. Any node can provide it, also while the record's writer is offline.
+// The error "not-found" means the same as for [Client.Get].
 //
 // For a record that was stored some time ago, give its content ID. A place can hold another record after
 // its writer was restored from a backup.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -170,6 +171,63 @@ func TestIncompleteHistoryEndsWithAnError(t *testing.T) {
 	}
 	if want := []string{"onefalse", "true"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestMissingEarlierLedgerMakesNotFoundTemporary(t *testing.T) {
+	t.Parallel()
+	for _, missing := range []bool{false, true} {
+		warnings := 0
+		ctx := client.OnOutOfTouch(t.Context(), func(string) { warnings++ })
+		c := scriptedClient(t)
+		c.HTTP.Transport = transportFunc(func(r *http.Request) (*http.Response, error) {
+			w := httptest.NewRecorder()
+			if r.Method == http.MethodGet {
+				w.WriteHeader(http.StatusNotFound)
+			}
+			fmt.Fprintf(w, `{"earlier_missing":%t,"results":[{}],"error":{"reason":"not-found"}}`, missing)
+
+			response := w.Result()
+			response.Request = r
+			return response, nil
+		})
+
+		_, getErr := c.Get(ctx, "ref")
+		_, receiptErr := c.Receipt(ctx, "ref")
+		for _, err := range []error{getErr, receiptErr} {
+			if e, ok := errors.AsType[*client.Error](err); !ok || e.Reason != "not-found" || client.Temporary(err) != missing {
+				t.Errorf("earlier ledger missing: %t; got %#v", missing, err)
+			}
+		}
+
+		_, err := c.Put(ctx, []client.Record{noteRequest("a", 1)}, client.Recorded)
+		nodetest.Must(t, err)
+		if missing && warnings != 3 || !missing && warnings != 0 {
+			t.Errorf("earlier ledger missing: %t; three calls gave %d warnings", missing, warnings)
+		}
+	}
+}
+
+func TestKeysThatAreNotUnicodeAreRefused(t *testing.T) {
+	t.Parallel()
+	n := startNode(t, ledger.GenesisDoc{})
+	c := n.connect("app", 0, false)
+	_, err := c.Put(t.Context(), []client.Record{noteRequest("a", 1), noteRequest("M\xfcller", 1)}, client.Recorded)
+	wantRefusal(t, err, "usage")
+
+	raw := n.Program("app", false)
+	request := func(key string) string {
+		return `{"kind":"note","json":1,"time":"2020-01-01T00:00:00Z","key":"` + key + `"}`
+	}
+	for _, key := range []string{"M\xfcller", `M\udcfcller`, `\ud83d`, `\ud83d\u0041`, `\ude9a\ud83d`} {
+		raw.Send("POST", "records", request(key)).Want(t, http.StatusBadRequest, "not valid UTF-8")
+		raw.Send("POST", "records/batch", `{"records":[`+request(key)+`]}`).
+			Want(t, http.StatusBadRequest, "record 1", "not valid UTF-8")
+	}
+
+	for written, key := range map[string]string{`\ud83d\ude9a`: "🚚", `\ufffd`: "\ufffd", `\\ud83d`: `\ud83d`, "Müller": "Müller"} {
+		raw.Send("POST", "records/batch", `{"records":[`+request(written)+`]}`).Want(t, http.StatusOK, `"complete":true`)
+		raw.Send("GET", "history?kind=note&key="+url.QueryEscape(key), "").Want(t, http.StatusOK, `"json":1`)
 	}
 }
 

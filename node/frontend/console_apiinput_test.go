@@ -31,6 +31,7 @@ func TestAPIRejectsRequestsThatItWouldPartlyIgnore(t *testing.T) {
 		`"batch": [{` + fund + `, "dry_run": true}]`:          "asks for a dry run",
 		`"batch": [{` + fund + `, "book": "Clinic"}]`:         "names another book",
 		`"batch": [` + strings.Repeat("{},", 700_000) + `{}]`: "160 MiB",
+		`"fund": {"label": "Deep wells ` + "\xfc" + `"}`:      "not valid UTF-8",
 	} {
 		p.Send(http.MethodPost, "books", `{"book": "Relief", `+fields+`}`).Want(t, http.StatusBadRequest, want)
 	}

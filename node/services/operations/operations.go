@@ -18,6 +18,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records/intake"
 )
 
 // defaultMaxBody is the default size limit of a request in bytes. A ballot draft is the largest.
@@ -125,6 +126,9 @@ func (e *Entry) DecodeBytes(c Caller, raw []byte, in any) error {
 		return decoder.DecodeJSON(raw)
 	}
 	if err := jsonlimit.UnmarshalStrict(raw, in); err != nil {
+		return err
+	}
+	if err := intake.CheckUnicode(raw); err != nil {
 		return err
 	}
 	if checker, ok := in.(interface{ CheckJSON([]byte) error }); ok { // it tells empty fields from absent ones

@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -31,7 +32,7 @@ func ScanRequest(s *jsonscan.Scanner, req *PutRequest) error {
 		{Name: "json", Into: &req.JSON},
 		{Name: "record", Into: &req.Record},
 		{Name: "header", Into: &req.Header},
-		{Name: "key", Into: &req.Key},
+		{Name: "key", Into: jsonscan.Reader(req.scanKey)},
 		{Name: "time", Into: &req.Time},
 		{Name: "if_absent", Into: &req.IfAbsent},
 		{Name: "if_newest", Into: &req.IfNewest},
@@ -48,4 +49,23 @@ func ScanRequest(s *jsonscan.Scanner, req *PutRequest) error {
 		return fmt.Errorf("the time %q is not in RFC 3339 with a time zone, such as 2026-11-22T18:00:00Z", record.Shorten(bad.Value))
 	}
 	return err
+}
+
+// scanKey reads the key, and rejects one that decoding would alter.
+func (req *PutRequest) scanKey(s *jsonscan.Scanner) error {
+	text, err := s.Value()
+	if err != nil {
+		return err
+	}
+
+	if text[0] == '"' {
+		req.Key = jsonscan.Unquote(text)
+		err = CheckUnicode(text)
+	} else {
+		err = json.Unmarshal(text, &req.Key) // accepts null, and explains any other type
+	}
+	if err != nil {
+		return fmt.Errorf(`the field "key": %w`, err)
+	}
+	return nil
 }

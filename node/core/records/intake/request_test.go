@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"errors"
 	"reflect"
 	"strings"
 	"testing"
@@ -27,6 +28,9 @@ func FuzzDecodeRequest(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		var got PutRequest
 		err := DecodeRequest([]byte(text), &got)
+		if errors.Is(err, ErrNotUnicode) {
+			return // the general decoder accepts such a key, and alters it
+		}
 
 		want := PutRequest{IfNewest: new("\xff")}
 		if wantErr := jsonlimit.UnmarshalStrict([]byte(text), &want); (err == nil) != (wantErr == nil) {
