@@ -40,7 +40,8 @@ type Report struct {
 	Bytes    int64                  `json:"file_bytes"`
 	Findings uint64                 `json:"findings"` // including suppressed findings
 	Unused   uint64                 `json:"not_taken"`
-	Personal uint64                 `json:"personal_votes"` // current records that [Options.Personal] accepts
+	Personal uint64                 `json:"personal_votes"`      // current records that [Options.Personal] accepts
+	NonASCII uint64                 `json:"non_ascii,omitempty"` // intact current records; see [HasNonASCII]
 	Duration time.Duration          `json:"-"`
 	Millis   int64                  `json:"duration_ms"`
 }
@@ -158,6 +159,7 @@ type checkedRecord struct {
 	err   error
 
 	personal bool
+	nonASCII bool
 }
 
 // source checks a chain file and its replication queues.
@@ -202,6 +204,9 @@ func (c *check) chain(ctx context.Context, chain *Chain) error {
 			kind.Count(one.Verdict)
 			if one.personal {
 				c.report.Personal++
+			}
+			if one.nonASCII {
+				c.report.NonASCII++
 			}
 			if one.Verdict == Broken {
 				c.found(chain.Finding(one.Item))
@@ -276,6 +281,7 @@ func (c *check) records(kind string, batch []checkedRecord) {
 					one.facts, one.prev, one.link, one.err = checkRecord(&checker, one.Packed, c.Strength)
 				}
 				one.personal = one.Verdict == Shown && c.Personal != nil && c.Personal(kind, one.Packed)
+				one.nonASCII = one.Verdict == Shown && one.err == nil && HasNonASCII(one.Packed)
 				one.Packed = nil
 			}
 		})

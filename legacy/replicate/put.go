@@ -7,12 +7,35 @@ import (
 
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/client"
+	"pyvnode/legacy/dataroot"
 )
 
 // Put sends a record with `rput`. If the server finds its proof of work too weak, Put adds the work
 // that original servers require, and sends it again. The content ID excludes the proof, so it remains
 // the same record. A refusal is a [*client.RefusedError].
 func Put(ctx context.Context, server Caller, kind string, fields *record.Dict) error {
+	err := putWithWork(ctx, server, kind, fields)
+	if refusal(err) != nil && containsAny(err, "Error on block hash") && intactButNotASCII(fields) {
+		return &client.RefusedError{Command: "rput", Reply: record.List{record.Text("ERR"), record.Text(notASCII)}}
+	}
+	return err
+}
+
+// notASCII replaces an original server's refusal, which alone would suggest damage.
+const notASCII = "Error on block hash. The record is intact, but has non-ASCII text, which PyvServer 1.1.0 cannot verify"
+
+// intactButNotASCII reports whether a record is valid, and has text that an original server cannot hash.
+func intactButNotASCII(fields *record.Dict) bool {
+	packed, err := record.AppendPack(nil, fields)
+	if err != nil || !dataroot.HasNonASCII(packed) {
+		return false
+	}
+	_, _, err = record.Check(packed, 0)
+	return err == nil
+}
+
+// putWithWork sends a record, and sends it again with more proof of work if the server asks for that.
+func putWithWork(ctx context.Context, server Caller, kind string, fields *record.Dict) error {
 	_, err := server.Do(ctx, "rput", kind, fields)
 	if refusal(err) == nil || !wantsWork.MatchString(err.Error()) {
 		return err

@@ -54,3 +54,34 @@ func TestPutAddsProofOfWork(t *testing.T) {
 		}
 	}
 }
+
+func TestPutNamesNonASCIITextAsTheCause(t *testing.T) {
+	t.Parallel()
+	target := newShelf()
+	target.answer = "Error on block hash."
+
+	for _, c := range []struct {
+		text    string
+		altered bool
+		named   bool
+	}{
+		{text: "Núñez", named: true},
+		{text: "5 €", named: true},
+		{text: "Nunez"},
+		{text: "Núñez", altered: true},
+	} {
+		r, err := record.Parse(ledgertest.Minted(t, 0, 1))
+		must(t, err)
+		r.Set("name", record.Text(c.text))
+		minter := record.Minter{Strength: 1}
+		must(t, minter.Mint(t.Context(), r))
+		if c.altered {
+			r.Set("name", record.Text(c.text+"!"))
+		}
+
+		err = replicate.Put(t.Context(), target, "vote", r.Dict())
+		if err == nil || strings.Contains(err.Error(), "non-ASCII") != c.named {
+			t.Errorf("%+v: got %v", c, err)
+		}
+	}
+}

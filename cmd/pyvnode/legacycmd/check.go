@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/dataroot"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
 )
 
 func newCheckCmd(a *cli.App) *cobra.Command {
@@ -31,7 +32,7 @@ are printed; the rest are counted. The exit code is 4 if there are any. A damage
 
 The report ends with the items that an import would skip ("not taken") and a summary of the contents. These items are
 not findings. Nor are deleted or superseded records, which are only counted; the original server hides them too.
-It also counts the votes that contain a name or birth date.`,
+It also counts the votes that contain a name or birth date, and warns of non-ASCII text, which PyvServer cannot verify.`,
 		Example: `  pyvnode legacy check ~/pyvserver
   pyvnode --format json legacy check /srv/pyvserver`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
@@ -75,6 +76,7 @@ It also counts the votes that contain a name or birth date.`,
 			if err != nil {
 				return err
 			}
+			warnOfNonASCII(a, report.NonASCII)
 			if report.Findings > 0 {
 				return &terminal.Failure{Code: terminal.ExitBad, Reason: "check-findings", Message: fmt.Sprintf("%s: %s", args[0], problem.Plural(report.Findings, "finding", "findings")),
 					Hint: "keep an unmodified copy; pyvnode legacy import imports the intact records"}
@@ -84,6 +86,18 @@ It also counts the votes that contain a name or birth date.`,
 	}
 	cmd.Flags().IntVar(&strength, "strength", strength, "proof of work that every record must have, in zero hex digits")
 	return cmd
+}
+
+// warnOfNonASCII warns if a data directory has records that the original server cannot verify.
+func warnOfNonASCII(a *cli.App, records uint64) {
+	if records == 0 {
+		return
+	}
+	a.PrintWarning(health.Warning{
+		Reason:  "non-ascii",
+		Message: problem.Plural(records, "record has", "records have") + " non-ASCII text, which PyvServer 1.1.0 can read but cannot verify",
+		Hint:    "expect errors from its rcheck, and from its replication. To look for real damage, use: pyvnode legacy check",
+	})
 }
 
 // printFinding prints a finding on one line, labelled with what.

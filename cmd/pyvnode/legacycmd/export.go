@@ -37,8 +37,9 @@ An export with users but no administrator is rejected, because nobody could admi
 administrator, with a password from a prompt or a file. --administrators-only omits all other users; if none remains,
 the first client creates one with uini.
 
-Serve the result with "pyvserv -r /ABSOLUTE/DIRECTORY". Text outside code page 437, which PyvServer rejects, is exported
-unchanged.`,
+Serve the result with "pyvserv -r /ABSOLUTE/DIRECTORY". Records with non-ASCII text are exported unchanged, with a
+warning: PyvServer can read them, but its rcheck reports errors. It also needs a key pair to accept sessions, so run
+"pyvnode legacy keygen" first if this node has none.`,
 		Example: `  pyvnode legacy export /srv/pyvserver
   pyvnode legacy export --admin admin --password-file admin.txt /srv/pyvserver`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
@@ -104,6 +105,7 @@ func export(ctx context.Context, a *cli.App, n *node.Node, dir string, o origina
 		if err != nil {
 			return err
 		}
+		warnOfNonASCII(a, sum.NonASCII)
 		return printExported(a, w, dir, sum)
 	})
 }

@@ -67,10 +67,14 @@ func setPolicy(ctx context.Context, a *cli.App, policy original.PersonalPolicy) 
 	})
 }
 
-// adoptPolicy makes an import's treatment of personal votes the node's policy, and says how to change it.
+// adoptPolicy makes an import's treatment of personal votes the node's policy, and warns if that is a change.
 func adoptPolicy(ctx context.Context, a *cli.App, policy original.PersonalPolicy) error {
+	before := original.ReadPersonalPolicy(a.Config.Data())
 	if err := setPolicy(ctx, a, policy); err != nil {
 		return err
+	}
+	if policy == before {
+		return nil
 	}
 
 	other := original.PersonalAllowed

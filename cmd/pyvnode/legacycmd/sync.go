@@ -48,6 +48,7 @@ reads all records on both sides, which is much faster for original servers but t
 
 Skipped records are listed with the reason; --dry-run lists those that would be copied. The exit code is 4 if the target
 rejects a record or has a different one with the same header, or if the source cannot supply one.
+A dry run offers no record to the target, and exits with 0 even if records are missing: test "missing" in its summary.
 
 Servers do not list their kinds, so without --kind it copies ` + strings.Join(syncKinds, ", ") + `. Name any others, such as voter. A target node's private kinds are not copied.
 

@@ -71,6 +71,8 @@ type Exported struct {
 	Hosts        int  `json:"hosts"`
 	Files        int  `json:"files"`
 	LeftOut      int  `json:"files_left_out"`
+	// NonASCII counts the records that the original server cannot verify; see [dataroot.HasNonASCII].
+	NonASCII uint64 `json:"non_ascii,omitempty"`
 }
 
 // Export writes an original server's data directory with all of this node's records, in arrival
@@ -122,8 +124,11 @@ func (e *exporter) found(f dataroot.Finding) {
 	}
 }
 
-func (e *exporter) settled(kind string) {
+func (e *exporter) settled(kind string, packed []byte) {
 	e.sum.Kinds[kind]++
+	if dataroot.HasNonASCII(packed) {
+		e.sum.NonASCII++
+	}
 	if e.done++; e.Progress != nil {
 		e.Progress(e.done, e.total)
 	}
@@ -159,7 +164,7 @@ func (e *exporter) kind(ctx context.Context, kind string) (err error) {
 			return err
 		}
 		if !again {
-			e.settled(kind)
+			e.settled(kind, packed)
 		}
 	}
 	return nil
@@ -202,7 +207,7 @@ func (e *exporter) copyChain(ctx context.Context, kind, name string) (err error)
 		if err != nil {
 			return err
 		}
-		e.settled(kind)
+		e.settled(kind, r.Packed)
 	}
 	return nil
 }
