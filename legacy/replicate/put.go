@@ -15,14 +15,14 @@ import (
 // the same record. A refusal is a [*client.RefusedError].
 func Put(ctx context.Context, server Caller, kind string, fields *record.Dict) error {
 	err := putWithWork(ctx, server, kind, fields)
-	if refusal(err) != nil && containsAny(err, "Error on block hash") && intactButNotASCII(fields) {
+	if refusal(err) != nil && containsAny(err, "Error on block hash", "'charmap' codec") && intactButNotASCII(fields) {
 		return &client.RefusedError{Command: "rput", Reply: record.List{record.Text("ERR"), record.Text(notASCII)}}
 	}
 	return err
 }
 
-// notASCII replaces an original server's refusal, which alone would suggest damage.
-const notASCII = "Error on block hash. The record is intact, but has non-ASCII text, which PyvServer 1.1.0 cannot verify"
+// notASCII replaces an original server's refusal, which would suggest damage.
+const notASCII = "the record is intact, but has non-ASCII text, which PyvServer 1.1.0 cannot verify"
 
 // intactButNotASCII reports whether a record is valid, and has text that an original server cannot hash.
 func intactButNotASCII(fields *record.Dict) bool {

@@ -57,18 +57,19 @@ func TestPutAddsProofOfWork(t *testing.T) {
 
 func TestPutNamesNonASCIITextAsTheCause(t *testing.T) {
 	t.Parallel()
-	target := newShelf()
-	target.answer = "Error on block hash."
+	const badHash = "Error on block hash."
+	const noCodePage = `on processing request. 'charmap' codec can't encode character '\u20ac'`
 
 	for _, c := range []struct {
 		text    string
+		answer  string
 		altered bool
 		named   bool
 	}{
-		{text: "Núñez", named: true},
-		{text: "5 €", named: true},
-		{text: "Nunez"},
-		{text: "Núñez", altered: true},
+		{text: "Núñez", answer: badHash, named: true},
+		{text: "5 €", answer: noCodePage, named: true},
+		{text: "Nunez", answer: badHash},
+		{text: "Núñez", answer: badHash, altered: true},
 	} {
 		r, err := record.Parse(ledgertest.Minted(t, 0, 1))
 		must(t, err)
@@ -79,6 +80,8 @@ func TestPutNamesNonASCIITextAsTheCause(t *testing.T) {
 			r.Set("name", record.Text(c.text+"!"))
 		}
 
+		target := newShelf()
+		target.answer = c.answer
 		err = replicate.Put(t.Context(), target, "vote", r.Dict())
 		if err == nil || strings.Contains(err.Error(), "non-ASCII") != c.named {
 			t.Errorf("%+v: got %v", c, err)
