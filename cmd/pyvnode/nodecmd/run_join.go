@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/identity"
+	"pyvnode/node/core/records"
 	"pyvnode/node/maintenance/stores"
 )
 
@@ -51,6 +52,16 @@ func joinBeforeRun(ctx context.Context, a *cli.App, trust cli.TrustFlags) error 
 	}
 	a.Talk("Joined the network %q from %s.", chain.Last().Name, list.File)
 	return nil
+}
+
+// hasNoNetwork reports whether a node failed to start with err because it has yet to join or found a
+// network. A node that has lost only its database still has a network, and needs a rebuild.
+func hasNoNetwork(a *cli.App, err error) bool {
+	if !errors.As(err, new(*records.NoLedgerError)) {
+		return false
+	}
+	_, err = a.OwnGenesis()
+	return err != nil
 }
 
 // chainToJoin returns the chain that a node should join, or nil if it should start as it is. own is

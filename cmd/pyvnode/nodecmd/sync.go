@@ -144,7 +144,7 @@ func runUntilSynced(ctx context.Context, a *cli.App, trust cli.TrustFlags) (*cli
 	}
 
 	r, err := node.Run(ctx, o)
-	if errors.As(err, new(*records.NoLedgerError)) {
+	if hasNoNetwork(a, err) {
 		return nil, cli.ErrNoPeers
 	}
 	for ; err == nil; r, err = r.Again(ctx, options) {
