@@ -18,7 +18,7 @@ import (
 
 // In a private network, an observer's admission lapses when the party that admitted it forks. The
 // observer is then refused before it can sync the evidence, although catching that fork is its job.
-// So it may still fetch that one piece of evidence.
+// So it may still fetch that one piece of evidence, even if the fork disputes the admission itself.
 
 const (
 	lapseTimeout = 10 * time.Second
@@ -57,12 +57,13 @@ func (a *Access) lapseEvidence(ctx context.Context, observer peer.ID) *proof.Evi
 	if err != nil {
 		return nil
 	}
+	key, err := ledger.ParseOrigin(observer.String())
+	if err != nil {
+		return nil
+	}
 
-	for _, o := range state.Observers() {
-		if o.Peer.PeerID() != observer {
-			continue
-		}
-		ev := a.reader.Store().EvidenceOf(o.By)
+	for _, by := range state.AdmittedBy(key) {
+		ev := a.reader.Store().EvidenceOf(by)
 		if ev != nil && ev.Kind() != proof.KindInvalidEntry && ev.Kind() != proof.KindRepeated {
 			return ev
 		}

@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 )
@@ -50,10 +51,39 @@ func (s *State) applyObserver(h *ledger.Header, r *record.Record, mayGrant bool)
 	switch state := records.TextField(r, fieldState); {
 	case state == stateRemoved:
 		delete(s.observers, key)
+		delete(s.disputed, key)
 	case state == stateAdmitted && (mayGrant || !s.IsObserver(key)):
 		since := time.UnixMilli(int64(h.Time)).UTC()
 		s.observers[key] = Observer{Peer: key, Name: records.TextField(r, fieldName), By: h.Origin, Since: since, Lapsed: !mayGrant}
 	}
+}
+
+// noteDisputed records for [State.AdmittedBy] whom a disputed entry admits or removes. The entry has
+// no effect on access, because nodes hold different branches of a frozen log.
+func (s *State) noteDisputed(h *ledger.Header, r *record.Record) {
+	key, err := ledger.ParseOrigin(records.TextField(r, fieldPeer))
+	if err != nil || authority.ReadClaims(h.Kind, r.Payload(), nil).Action != actionObserver {
+		return
+	}
+
+	switch records.TextField(r, fieldState) {
+	case stateAdmitted:
+		s.disputed[key] = h.Origin
+	case stateRemoved:
+		delete(s.disputed, key)
+	}
+}
+
+// AdmittedBy returns the keys that have admitted an observer, even if the admission has lapsed or is
+// in a disputed entry. It returns none for a stranger or a removed observer. It grants no access.
+func (s *State) AdmittedBy(observer ledger.Origin) (keys []ledger.Origin) {
+	if o, ok := s.observers[observer]; ok {
+		keys = append(keys, o.By)
+	}
+	if by, ok := s.disputed[observer]; ok {
+		keys = append(keys, by)
+	}
+	return keys
 }
 
 // ParsePeer parses the peer ID of an observer, as a person enters it.

@@ -32,6 +32,7 @@ type State struct {
 	genesis   *ledger.Genesis
 	frozen    map[ledger.Origin]bool
 	observers map[ledger.Origin]Observer
+	disputed  map[ledger.Origin]ledger.Origin // by observer: the key that admitted it in a disputed entry
 	published map[ownedSubject]bool
 	latest    map[ledger.Origin]store.Ref // the latest record about each observer, in this network
 }
@@ -62,6 +63,7 @@ func Read(ctx context.Context, r *records.Reader) (*State, error) {
 		genesis:   r.Genesis(),
 		frozen:    map[ledger.Origin]bool{},
 		observers: map[ledger.Origin]Observer{},
+		disputed:  map[ledger.Origin]ledger.Origin{},
 		published: map[ownedSubject]bool{},
 		latest:    map[ledger.Origin]store.Ref{},
 	}
@@ -92,7 +94,7 @@ func (s *State) applyLedger(ctx context.Context, held *store.Store) error {
 	if err != nil {
 		return err
 	}
-	entries, err := held.GetAll(ctx, slices.DeleteFunc(refs, held.Disputed))
+	entries, err := held.GetAll(ctx, refs)
 	if err != nil {
 		return err
 	}
@@ -102,7 +104,12 @@ func (s *State) applyLedger(ctx context.Context, held *store.Store) error {
 
 	clear(s.latest) // entries cannot cite an earlier network
 	for _, e := range entries {
-		if r, err := record.Parse(e.Record); err == nil {
+		r, err := record.Parse(e.Record)
+		switch {
+		case err != nil:
+		case held.Disputed(store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq}):
+			s.noteDisputed(&e.Header, r)
+		default:
 			s.apply(&e.Header, r, held.EvidenceOf(e.Header.Origin) != nil || s.frozen[e.Header.Origin])
 		}
 	}
