@@ -95,6 +95,19 @@ func (n *Node) openHistory(ctx context.Context) {
 	}
 	n.history.service = earlier.Start(o)
 	n.tasks.Go(n.watchDamage)
+	n.tasks.Go(n.saveDroppedForks)
+}
+
+// saveDroppedForks saves the proof of each fork between an earlier network's final ledger and the
+// node's own copy. The proof is normally saved when the final ledger arrives, but not if release
+// 0.6.0 fetched that ledger, or if the node crashed just then.
+func (n *Node) saveDroppedForks(ctx context.Context) {
+	for _, e := range n.history.networks {
+		if err := e.Dropped(ctx).Save(n.o.Data, e.Genesis()); err != nil {
+			n.log.Warn("cannot save the proof of a fork; only a backup with secrets will have it",
+				"network", e.Genesis().Network().Short(), "error", err)
+		}
+	}
 }
 
 // fetchEarlier fetches the missing ledgers from want backwards, and restarts the node if it got any.

@@ -157,8 +157,7 @@ func (a *Archive) Import(ctx context.Context, f *ledger.EntryFileReader, want *l
 		return sum, errors.Join(err, held.Close())
 	}
 
-	dir := store.EarlierData(a.home, want.Network)
-	staging := dir + ".new"
+	staging := store.EarlierData(a.home, want.Network) + ".new"
 	if err := os.RemoveAll(staging); err != nil {
 		return sum, err
 	}
@@ -167,7 +166,7 @@ func (a *Archive) Import(ctx context.Context, f *ledger.EntryFileReader, want *l
 	if sum, err = intake.StageFinal(ctx, staging, f, want, 2*a.minFree, progress); err != nil {
 		return sum, err
 	}
-	if err := replaceLedger(ctx, staging, dir); err != nil {
+	if err := installFinal(ctx, a.home, staging, want.Network); err != nil {
 		return intake.EntrySummary{}, err
 	}
 	a.grown.Store(true)
@@ -179,6 +178,30 @@ func (a *Archive) Done() {
 	if a.reload != nil && a.grown.Load() {
 		a.reload()
 	}
+}
+
+// installFinal moves the final ledger of an earlier network from the directory "from" into the node's
+// data directory home. It saves the proof of any fork between that ledger and the node's own copy.
+func installFinal(ctx context.Context, home, from string, network ledger.Hash) error {
+	data := store.EarlierData(home, network)
+	if err := replaceLedger(ctx, from, data); err != nil {
+		return err
+	}
+
+	dropped, _ := health.FindDroppedIn(ctx, data) // an audit reports a copy that cannot be compared
+	if len(dropped.Forks) == 0 {
+		return nil
+	}
+
+	// Audits read the saved evidence only about networks that the stored chain lists.
+	if _, err := CompleteChain(home); err != nil {
+		return err
+	}
+	g, err := records.OwnGenesis(data)
+	if err != nil {
+		return err
+	}
+	return dropped.Save(home, g)
 }
 
 // replaceLedger moves a ledger into a data directory. An existing ledger is renamed, not deleted:

@@ -138,7 +138,7 @@ func completeSwitch(ctx context.Context, dir string, c *handover.Chain) error {
 	for i, link := range c.Links {
 		before := link.Genesis.Predecessor
 		if cut := change.CutDir(dir, before.Digest); durable.Exists(filepath.Join(cut, store.LedgerDir)) {
-			if err := replaceLedger(ctx, cut, store.EarlierData(dir, before.Network)); err != nil {
+			if err := installFinal(ctx, dir, cut, before.Network); err != nil {
 				return err
 			}
 		}

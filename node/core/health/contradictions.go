@@ -51,11 +51,14 @@ func ReadContradictions(data string, g *ledger.Genesis) (all []Contradiction, er
 		if !strings.HasPrefix(file.Name(), g.Network().Short()) || !strings.HasSuffix(file.Name(), evidenceSuffix) {
 			continue
 		}
-		c, damage := readContradiction(filepath.Join(dir, file.Name()), g)
+		path := filepath.Join(dir, file.Name())
+		c, damage := readContradiction(path, g)
 		if damage != nil {
 			err = errors.Join(err, fmt.Errorf("%s: %w", file.Name(), damage))
 			continue
 		}
+
+		err = errors.Join(err, addSavedFacts(&c.Fork, path))
 		all = append(all, c)
 	}
 

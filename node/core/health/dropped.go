@@ -21,7 +21,8 @@ import (
 
 // Parties could hide a rewrite by handing the rewritten ledger over to a successor network: a node
 // then takes that ledger as final, and sets its own copy aside. A final ledger cannot gain evidence,
-// so the proof is derived from the two copies whenever it is needed.
+// so the proof is derived from the two copies. It is also saved in [EvidenceDir], because a backup
+// without secrets leaves out the node's own copy.
 
 // DroppedFork is a party's fork of which an earlier network's final ledger shows nothing.
 type DroppedFork struct {
@@ -177,8 +178,8 @@ func firstDifference(ctx context.Context, o ledger.Origin, a, b *store.Store) (i
 	return inA, inB, nil
 }
 
-// findDroppedIn is like [FindDropped], and opens the final ledger itself.
-func findDroppedIn(ctx context.Context, data string) (Dropped, error) {
+// FindDroppedIn is like [FindDropped], and opens the final ledger itself.
+func FindDroppedIn(ctx context.Context, data string) (Dropped, error) {
 	if !hasReplacedCopy(data) {
 		return Dropped{}, nil
 	}
@@ -195,7 +196,7 @@ func findDroppedIn(ctx context.Context, data string) (Dropped, error) {
 // auditDropped adds the dropped forks in an earlier network's data directory to its audit, and returns
 // the warnings for the audit of the whole chain.
 func auditDropped(ctx context.Context, data string, r *audit.Report) (warnings []audit.Warning) {
-	d, err := findDroppedIn(ctx, data)
+	d, err := FindDroppedIn(ctx, data)
 	for _, f := range d.Forks {
 		r.Evidence = append(r.Evidence, f.Evidence)
 		r.Forks = append(r.Forks, f.Fork)
