@@ -29,7 +29,6 @@ type auditFlags struct {
 	against      string
 	noSignatures bool
 	recount      bool
-	compared     bool // the caller has compared the ledger with the parties
 }
 
 func newAuditCmd(a *cli.App) *cobra.Command {
@@ -148,7 +147,7 @@ func checkLedger(ctx context.Context, a *cli.App, path string, f auditFlags) (re
 	res.checks = health.Checks{
 		Report:       report,
 		KnownNetwork: network != nil,
-		Compared:     f.against != "" || f.compared,
+		Compared:     f.against != "",
 		Recount:      res.Recount.Summary(),
 	}
 	res.judge(a)

@@ -48,7 +48,8 @@ The last line is the verdict, with its date:
 
 It needs answers from one more party than the network tolerates as dishonest, or from one if there are no cosigners.
 A party's own ledger is no answer, so its node needs that number or all other parties, whichever is fewer.
-Only answers that arrive after the command has begun count, unless --max-age allows older ones.
+Only answers that arrive after the command has begun count, unless --max-age allows older ones. An older answer
+counts only if this copy has not changed since.
 
 A ballot or book whose rules are newer than this release cannot be counted. Upgrade, or accept that once with
 --acknowledge and the ID that the report shows.
@@ -89,7 +90,7 @@ func runCheck(ctx context.Context, a *cli.App, sync cli.SyncFunc, f checkFlags) 
 		return abandonCheck(ctx, a, err)
 	}
 
-	flags := auditFlags{recount: true, compared: answers.Matching() > 0}
+	flags := auditFlags{recount: true}
 	if network != nil {
 		flags.network = network.String()
 	}
@@ -100,6 +101,13 @@ func runCheck(ctx context.Context, a *cli.App, sync cli.SyncFunc, f checkFlags) 
 	if err := acknowledgeUncounted(ctx, a, res, f.acknowledge); err != nil {
 		return err
 	}
+
+	if res.report.Digest != nil {
+		answers.Digest = *res.report.Digest
+	}
+	res.checks.Compared = answers.Matching() > 0
+	res.checks.Grew = answers.CopyGrew()
+	res.judge(a)
 
 	res.Check = health.Conclude(res.Verdict, answers, time.Now())
 	if err := res.print(a); err != nil {
@@ -187,7 +195,7 @@ func isSoleParty(a *cli.App) bool {
 	return err == nil && len(g.Named()) == 1 && len(others) == 0
 }
 
-// acknowledgeUncounted stores the acknowledgements with the given IDs, and judges the audit again.
+// acknowledgeUncounted stores the acknowledgements with the given IDs.
 func acknowledgeUncounted(ctx context.Context, a *cli.App, res *auditResult, ids []string) error {
 	if res.Recount.Skipped != "" {
 		return nil // the verdict says why the IDs cannot be looked up
@@ -204,7 +212,6 @@ func acknowledgeUncounted(ctx context.Context, a *cli.App, res *auditResult, ids
 		if err := operations.AcknowledgeUncounted.Do(ctx, a.Caller(), a.Config.Data(), uncounted[i].ID); err != nil {
 			return err
 		}
-		res.judge(a)
 	}
 	return nil
 }

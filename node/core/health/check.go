@@ -11,6 +11,9 @@ import (
 	"pyvnode/node/base/problem"
 )
 
+// suggestedAgeDays is the --max-age that a hint suggests, in days.
+const suggestedAgeDays = 7
+
 // The results of a [Check].
 const (
 	CheckPassed    = "passed"
@@ -21,6 +24,7 @@ const (
 // Answers describes the parties' answers to a sync, and how recent an auditor needs them to be.
 type Answers struct {
 	Parties []PartySync
+	Digest  ledger.Hash      // of the audited copy; zero if the audit could not compute it
 	Needed  int              // see [AnswersNeeded]
 	Oldest  time.Time        // the time of the oldest answer that counts
 	Failure *problem.Problem // why the node could not ask the parties, or nil
@@ -58,10 +62,26 @@ func (a Answers) matches() (times []time.Time) {
 }
 
 // accepts reports whether a party has had the ledger recently enough. A match from before the sync is
-// accepted unless a later answer shows that this copy may be out of date.
+// accepted only if it was with the audited copy, and no later answer shows that this copy may be out
+// of date.
 func (a Answers) accepts(p PartySync) bool {
 	stands := p.Result == ResultSame || p.Result == ResultBehind
-	return (p.Same || stands) && isSince(p.Matched, a.Oldest)
+	return (p.Same || stands && a.hadCopy(p)) && isSince(p.Matched, a.Oldest)
+}
+
+// hadCopy reports whether a party's last match was with exactly the audited copy.
+func (a Answers) hadCopy(p PartySync) bool { return !a.Digest.IsZero() && p.MatchedDigest == a.Digest }
+
+// CopyGrew reports whether enough parties matched, but some of them only before the audited copy got
+// its last entries. That happens if the parties write during a check.
+func (a Answers) CopyGrew() bool {
+	exact := 0
+	for _, p := range a.Parties {
+		if a.accepts(p) && a.hadCopy(p) {
+			exact++
+		}
+	}
+	return exact < a.Needed && a.Matching() >= a.Needed
 }
 
 // Check is the result of an auditor's whole routine: a sync, an audit and a recount.
@@ -171,25 +191,35 @@ func (c *Check) checkAnswers(a Answers) {
 // found to have the same ledger as this node. The message quotes the last answer of each other
 // party.
 //
-// The hint suggests a larger --max-age only if no party in the message has declined to compare
-// ledgers. Once a party declines, its earlier answers no longer count, however old they are allowed
-// to be.
+// The hint suggests a larger --max-age only if enough answers would then count.
 func (c *Check) explainShortfall(a Answers) {
 	missing := slices.DeleteFunc(slices.Clone(a.Parties), a.accepts)
 	var answers []string
 	for _, p := range missing {
-		answers = append(answers, p.Sentence())
+		answer := p.Sentence()
+		if !p.Matched.IsZero() && !a.hadCopy(p) {
+			answer += ", but this copy has changed since"
+		}
+		answers = append(answers, answer)
 	}
 	why := fmt.Sprintf("%d of the %s needed had this ledger recently enough (%s)",
 		c.Matching, problem.Plural(c.Needed, "party", "parties"), strings.Join(answers, "; "))
 
+	lenient := a
+	lenient.Oldest = c.Time.AddDate(0, 0, -suggestedAgeDays)
+
 	switch {
 	case slices.ContainsFunc(missing, func(p PartySync) bool { return p.Result == ResultRefused }):
 		c.cannot(why, AdmissionHint)
+	case slices.ContainsFunc(missing, func(p PartySync) bool { return p.Result == ResultOtherNetwork }):
+		c.cannot(why, "ask those parties why: they may have founded a successor network, or gone back to an old copy")
 	case slices.ContainsFunc(missing, PartySync.Declined):
 		c.cannot(why, "ask those parties why, and whether they have gone back to an old copy")
+	case lenient.Matching() >= c.Needed:
+		c.cannot(why, "ask those parties why; if they are often offline, allow older answers",
+			"max-age", fmt.Sprintf("%dd", suggestedAgeDays))
 	default:
-		c.cannot(why, "ask those parties why; if they are often offline, allow older answers", "max-age", "7d")
+		c.cannot(why, "ask those parties why, and check again while they are online")
 	}
 }
 

@@ -2,8 +2,10 @@ package health_test
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -12,10 +14,14 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/handover/handovertest"
 	"pyvnode/ledger/ledgertest"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/nodetest"
 	"pyvnode/p2p"
 )
+
+// audited is the digest of the copy that is checked.
+var audited = ledger.Hash{1}
 
 func TestCheckNeedsEnoughRecentAnswers(t *testing.T) {
 	t.Parallel()
@@ -28,8 +34,9 @@ func TestCheckNeedsEnoughRecentAnswers(t *testing.T) {
 	began := time.Now().Add(-time.Minute)
 	var none health.Comparison
 	fresh := none.With(health.ResultSame, began)
-	old := none.With(health.ResultSame, began.Add(-time.Hour))
-	future := none.With(health.ResultSame, began.Add(24*time.Hour))
+	old := none.WithMatch(audited, began.Add(-time.Hour))
+	outgrown := none.WithMatch(ledger.Hash{2}, began.Add(-time.Hour))
+	future := none.WithMatch(audited, began.Add(24*time.Hour))
 
 	for name, c := range map[string]struct {
 		second health.Comparison // the first party's answer is fresh
@@ -40,6 +47,8 @@ func TestCheckNeedsEnoughRecentAnswers(t *testing.T) {
 		"two answers":          {second: fresh, asOf: began},
 		"old answer":           {second: old},
 		"old answer allowed":   {second: old, maxAge: 2 * time.Hour, asOf: old.Matched},
+		"copy has grown since": {second: outgrown, maxAge: 2 * time.Hour},
+		"behind since":         {second: outgrown.With(health.ResultBehind, began), maxAge: 2 * time.Hour},
 		"ahead since":          {second: old.With(health.ResultDiffers, began), maxAge: 2 * time.Hour},
 		"refuses since":        {second: old.With(health.ResultRefused, began), maxAge: 2 * time.Hour},
 		"writes on":            {second: fresh.With(health.ResultDiffers, began.Add(time.Second)), asOf: began},
@@ -50,6 +59,7 @@ func TestCheckNeedsEnoughRecentAnswers(t *testing.T) {
 		got := health.Conclude(clean, health.Answers{
 			Parties: health.PartySyncs(&g.Rules, "", last, began),
 			Needed:  health.AnswersNeeded(&g.Rules, len(g.Cosigners)),
+			Digest:  audited,
 			Oldest:  began.Add(-c.maxAge),
 		}, time.Now())
 
@@ -78,16 +88,53 @@ func TestCheckCountsOnlyAnswersSinceItsDate(t *testing.T) {
 	} {
 		last := health.Comparisons{}
 		for i, after := range c.answers {
-			last[g.Cosigners[i]] = health.Comparison{}.With(health.ResultSame, began.Add(after))
+			last[g.Cosigners[i]] = health.Comparison{}.WithMatch(audited, began.Add(after))
 		}
 		got := health.Conclude(clean, health.Answers{
 			Parties: health.PartySyncs(&g.Rules, "", last, began),
+			Digest:  audited,
 			Needed:  2,
 			Oldest:  began.Add(-24 * time.Hour),
 		}, time.Now())
 
 		if asOf := began.Add(c.answers[c.matching-1]); got.Matching != c.matching || !got.AsOf.Equal(asOf) {
 			t.Errorf("%s: got %d parties as of %v, want %d as of %v", name, got.Matching, got.AsOf, c.matching, asOf)
+		}
+	}
+}
+
+func TestCheckSuggestsMaxAgeOnlyIfItWouldPass(t *testing.T) {
+	t.Parallel()
+	clean := health.Judge(health.Checks{
+		Report:  &audit.Report{Entries: 1, Signatures: 1},
+		Recount: new(health.RecountSummary),
+	})
+	now := time.Now()
+
+	var none health.Comparison
+	for last, want := range map[health.Comparison]bool{
+		none: false,
+		none.WithMatch(audited, now.Add(-time.Hour)):        true,
+		none.WithMatch(audited, now.AddDate(0, 0, -8)):      false,
+		none.WithMatch(ledger.Hash{2}, now.Add(-time.Hour)): false,
+	} {
+		answers := health.Answers{Parties: []health.PartySync{{Comparison: last}}, Digest: audited, Needed: 1, Oldest: now}
+		p, ok := errors.AsType[*problem.Problem](health.Conclude(clean, answers, now).Err("copy"))
+		if !ok || (p.ToDo != nil) != want {
+			t.Errorf("after %+v: got %+v, want a hint with --max-age: %v", last, p, want)
+		}
+	}
+}
+
+func TestCheckSaysIfTheCopyGrewAfterTheAnswers(t *testing.T) {
+	t.Parallel()
+	for digest, want := range map[ledger.Hash]bool{audited: false, {2}: true} {
+		party := health.PartySync{Same: true, Comparison: health.Comparison{}.WithMatch(digest, time.Now())}
+		answers := health.Answers{Parties: []health.PartySync{party}, Digest: audited, Needed: 1}
+
+		v := health.Judge(health.Checks{Report: new(audit.Report), Grew: answers.CopyGrew()})
+		if got := strings.Contains(strings.Join(v.NotChecked, "; "), "arrived during this check"); got != want {
+			t.Errorf("after a match with %s, not checked: %q", digest.Short(), v.NotChecked)
 		}
 	}
 }

@@ -37,6 +37,8 @@ type Comparison struct {
 	Result   string    `json:"result,omitempty"`
 	// Matched is the time of the last answer whose result was [ResultSame].
 	Matched time.Time `json:"matched,omitzero"`
+	// MatchedDigest is the digest of this node's ledger that the party then had.
+	MatchedDigest ledger.Hash `json:"matched_digest,omitzero"`
 	// Evidence is the ID of the last evidence about an earlier network that involves the party.
 	Evidence ledger.Hash `json:"evidence,omitzero"`
 }
@@ -85,6 +87,12 @@ func (c Comparison) With(result string, at time.Time) Comparison {
 		c.Result = result
 	}
 	return c
+}
+
+// WithMatch is like [Comparison.With] for [ResultSame], and records the digest that the party had.
+func (c Comparison) WithMatch(digest ledger.Hash, at time.Time) Comparison {
+	c.MatchedDigest = digest
+	return c.With(ResultSame, at)
 }
 
 // isSince reports whether t lies between start and now. A later time was stored under a wrong clock,

@@ -35,7 +35,9 @@ type Checks struct {
 	KnownNetwork bool
 	// Compared means that the caller also reports a comparison with another copy.
 	Compared bool
-	Recount  *RecountSummary // nil if nothing was recounted
+	// Grew means that the copy got entries after that comparison.
+	Grew    bool
+	Recount *RecountSummary // nil if nothing was recounted
 }
 
 // RecountSummary is the part of a recount that bears on the verdict.
@@ -168,6 +170,9 @@ func notChecked(c Checks) []string {
 		all = append(all, "whether a third copy has newer or different entries")
 	} else {
 		all = append(all, "whether other copies have newer or different entries")
+	}
+	if c.Grew {
+		all = append(all, "whether enough parties have the entries that arrived during this check; the digest and the recount include them")
 	}
 
 	if c.Recount == nil {

@@ -6,7 +6,6 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
-	"pyvnode/node/core/health"
 	"pyvnode/p2p"
 )
 
@@ -17,7 +16,7 @@ func (s *Survey) probeFrontier(ctx context.Context, party ledger.Origin, retry b
 	ctx, cancel := context.WithTimeout(ctx, probeInterval)
 	defer cancel()
 
-	own := s.o.Store.Frontier()
+	own := s.o.Store.Held()
 	for pause(ctx, tick) { // in which the party can fetch this node's newest entries
 		asked := time.Now()
 		theirs, err := p2p.AskFrontier(ctx, s.o.Network.Host(), party.PeerID(), s.o.Store)
@@ -25,8 +24,11 @@ func (s *Survey) probeFrontier(ctx context.Context, party ledger.Origin, retry b
 			return err
 		}
 
-		if reaches(theirs, own) && s.awaitHeads(ctx, theirs) {
-			s.note(party, health.ResultSame, asked)
+		if reaches(theirs, own.Frontier) && s.awaitHeads(ctx, theirs) {
+			if now := s.o.Store.Held(); reaches(theirs, now.Frontier) {
+				own = now
+			}
+			s.noteMatch(party, own.Digest, asked)
 			return nil
 		}
 		if !retry {

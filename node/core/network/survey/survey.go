@@ -180,7 +180,7 @@ func (s *Survey) observe(peers []p2p.PeerInfo) {
 		switch {
 		case p.Digest == nil || !s.o.Store.Genesis().Names(party):
 		case p.Agrees:
-			s.note(party, health.ResultSame, p.LastHeard)
+			s.noteMatch(party, *p.Digest, p.LastHeard)
 		case p.Entries < entries:
 			s.note(party, health.ResultBehind, p.LastHeard)
 		default:
@@ -193,6 +193,12 @@ func (s *Survey) note(party ledger.Origin, result string, at time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.last[party] = s.last[party].With(result, at)
+}
+
+func (s *Survey) noteMatch(party ledger.Origin, digest ledger.Hash, at time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.last[party] = s.last[party].WithMatch(digest, at)
 }
 
 // save writes the comparisons to the data directory if they have changed, and reports whether they
