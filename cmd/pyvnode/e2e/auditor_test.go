@@ -95,6 +95,75 @@ exits 4 pyvnode --data restored audit
 auditor evidence acknowledge "$(club identity)"
 exits 0 auditor audit
 `,
+	"rewrite behind a new key, and a backup without secrets": `
+club put --kind gift amount=500
+exits 0 auditor check
+go_back
+soon writes 50
+new_key
+exits 4 auditor check
+restore_fails() {
+	rm -rf saved restored
+	auditor backup saved
+	pyvnode --data restored restore saved
+	exits 4 pyvnode --data restored audit
+	says 'Office signed two histories in the earlier network'
+}
+restore_fails
+
+rm -r auditor/evidence # as release 0.6.0 left it
+exits 4 auditor check
+restore_fails
+`,
+	"rewrite behind an imported successor": `
+club put --kind gift amount=500
+exits 0 auditor check
+club stop
+pyvnode --data older put --alone --kind gift amount=50
+pyvnode --data older network create --successor-of older --name Next --party Office --strength 1
+pyvnode --data older export --raw --output next.entries
+auditor network join older/genesis.json
+auditor import next.entries
+auditor backup saved
+pyvnode --data restored restore saved
+exits 4 pyvnode --data restored audit
+says 'Office signed two histories in the earlier network'
+`,
+	"the fork disputes the admission": `
+club stop; rm -r club older auditor
+club network create --name Fund --party Office --private --strength 1
+witness() { pyvnode --data witness "$@"; }
+club network observer admit Witness "$(witness identity --create)"
+cp -R club older
+club network observer admit Auditor "$(auditor identity --create)"
+start
+exits 0 auditor check --peers list.json
+exits 0 witness check --peers list.json
+
+go_back
+soon writes 50
+club restore --nothing-lost
+club network observer admit Auditor "$(auditor identity)"
+club network observer admit Former "$(second identity --create)"
+club network observer remove Former
+frozen() { witness sync || true; club evidence list | grep Office; }
+soon frozen
+exits 4 auditor check
+says 'WRONG on .*Office signed two histories'
+exits 0 auditor export
+[ "$(grep -c '"50"' out)" = 0 ]
+exits 6 second check --peers list.json
+[ "$(second evidence list)" = none ]
+`,
+	"lost ledger": `
+rm -r auditor/ledger
+exits 6 auditor check
+says 'COULD NOT CHECK on .*there is no ledger.*pyvnode rebuild'
+exits 3 auditor sync
+says 'pyvnode rebuild'
+auditor rebuild
+exits 0 auditor check
+`,
 	"back to a public network": `
 club put --kind gift amount=500
 club network propose --private
