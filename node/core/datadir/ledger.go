@@ -213,6 +213,7 @@ func newLedger(o Options, s *store.Store, own *ledger.Origin, recovery *store.Re
 		l.Importer = intake.NewChainImporter(s, l.Archive)
 		records.Link(l.Reader, l.Archive)
 	}
+	intake.RefuseGivenUp(l.Importer, func() intake.GivenUp { return givenUpIn(o.Data) })
 	return l
 }
 

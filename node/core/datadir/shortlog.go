@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
 	"pyvnode/p2p"
 )
 
@@ -230,6 +231,26 @@ func giveUp(data string, now fingerprint, missing uint64, file string) error {
 		s.GiveUp(missing, file)
 		s.SetPause("")
 	})
+}
+
+// givenUpIn identifies the entries that the node of a data directory has gone on without. It goes by the
+// time of the last loss, because the files in [AbandonedDir] can be moved, and are in no backup.
+func givenUpIn(data string) intake.GivenUp {
+	own := ownOrigin(data)
+	if own == nil {
+		return intake.GivenUp{}
+	}
+
+	var lost health.Gap
+	state := health.ReadRestoreState(data)
+	if state.Pause() == "" || durable.Exists(filepath.Join(data, AbandonedDir)) { // otherwise it still waits for them
+		lost = state.Gap
+	}
+	history, _ := health.ReadRestoreHistory(data) // a damaged history proves no loss
+	for _, restore := range history {
+		lost = lost.Union(restore.Gap)
+	}
+	return intake.GivenUp{Origin: *own, Until: lost.Until}
 }
 
 // exportSaved writes the entries that are saved in a database directory, and that s lacks, to a new

@@ -129,6 +129,7 @@ type Importer struct {
 	s       *store.Store
 	archive Archive                              // nil if earlier networks cannot be imported
 	follow  *func(*handover.Chain) (bool, error) // see OnBehind; a pointer keeps Importer comparable
+	givenUp *func() GivenUp                      // see RefuseGivenUp
 }
 
 // NewImporter returns an importer for a store.
@@ -179,9 +180,13 @@ func (i *Importer) importEntries(ctx context.Context, f *ledger.EntryFileReader,
 	}
 	run := &entryImport{s: i.s, ctx: ctx, addBatch: add, progress: progress}
 	run.pipeline = i.s.NewPipeline(ctx, 0, run.settled)
+	givenUp := i.newGivenUpCheck()
 	var failed error
 	for b := range readBatches(ctx, f) {
 		run.offset = b.offset
+		if failed = givenUp.check(ctx, b.entries); failed != nil {
+			break
+		}
 		if failed = cmp.Or(run.add(b), records.IgnoreEOF(b.end)); failed != nil {
 			break
 		}
