@@ -17,6 +17,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
 	"pyvnode/node/apps/ballots/trustee"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/backup"
@@ -35,7 +36,8 @@ func newBackupCmd(a *cli.App) *cobra.Command {
 node may keep running. The 3 newest, 7 daily, 4 weekly and 12 monthly generations are kept.
 
 Each store is checked first. If one is damaged, rolled back or missing, its last good copy is kept, everything else is
-backed up, and the exit code is 4. Repair it with "pyvnode restore --only", or give it up with --accept-loss.
+backed up, and the exit code is 4. Repair it with "pyvnode restore --only", or give it up with --accept-loss. A damaged
+ledger needs "pyvnode rebuild" instead. If it does not even open, nothing is backed up.
 
 Secrets, such as the node's key, users and the vault, are encrypted with age (https://age-encryption.org) for a
 passphrase, for --recipient, or for the setting backup_recipients. Without any of these they are not backed up. Voting
@@ -84,7 +86,16 @@ cards and key shares never are.
 				o.Copied = &copied
 			}
 			o.ReadCheckpoints()
-			return a.WithNode(cmd.Context(), func(n *node.Node) error { return backUp(cmd.Context(), a, n, o) })
+
+			opened := false
+			err = a.WithNode(cmd.Context(), func(n *node.Node) error {
+				opened = true
+				return backUp(cmd.Context(), a, n, o)
+			})
+			if err != nil && !opened && explain.Error(err).Class == problem.ClassBad {
+				return fmt.Errorf("nothing was backed up, because the ledger does not open: %w", err)
+			}
+			return err
 		},
 	}
 	flags := cmd.Flags()

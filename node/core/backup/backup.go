@@ -82,6 +82,7 @@ type writer struct {
 	last    *Manifest // zero if there is none
 	next    *Manifest
 	extends bool        // the ledger continues the segments of last
+	damage  error       // the damage that a read of the current ledger has met, or nil
 	key     *encryption // nil if secrets are skipped
 	moved   []string    // stores of last that have a new name
 	added   []string    // names of the new files
@@ -149,7 +150,9 @@ func newWriter(dir string, n Node, o Options) (*writer, error) {
 
 // write backs up a snapshot of the ledger, which may keep growing meanwhile, and then the stores.
 func (w *writer) write(ctx context.Context, held *store.Held) error {
-	if err := w.checkExtends(ctx); err != nil {
+	if err := w.checkExtends(ctx); isLedgerDamage(err) {
+		w.damage = err
+	} else if err != nil {
 		return err
 	}
 	if err := w.removeLeftovers(); err != nil {
@@ -180,7 +183,7 @@ func (w *writer) writeGeneration(ctx context.Context, held *store.Held) error {
 	if err := w.ledger(ctx, held); err != nil {
 		return err
 	}
-	if err := w.saved(ctx, held); err != nil {
+	if err := w.saved(ctx); err != nil {
 		return err
 	}
 	for _, network := range w.Predecessors {

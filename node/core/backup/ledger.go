@@ -8,10 +8,12 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 )
@@ -54,8 +56,70 @@ func (w *writer) checkExtends(ctx context.Context) error {
 		"the backup in %s holds more than this ledger, such as entry %d of %v: it was left as it is", w.dir, back.Held.Seq, back.Held.Origin)
 }
 
-// ledger writes a segment with the new entries, or with all entries if a segment is damaged.
+// isLedgerDamage reports whether an error in reading a ledger is due to its files or their disk.
+func isLedgerDamage(err error) bool {
+	return err != nil && (errors.Is(err, syscall.EIO) || explain.Error(err).Reason == "damaged-ledger")
+}
+
+// ledger backs up the ledger of the current network. If that is damaged, it keeps the last copy.
 func (w *writer) ledger(ctx context.Context, held *store.Held) error {
+	if w.damage == nil {
+		err := w.extendLedger(ctx, held)
+		if !errors.As(err, new(sourceError)) || !isLedgerDamage(err) {
+			return err
+		}
+		w.damage = err
+	}
+	return w.keepLedger(ctx, held)
+}
+
+// keepLedger gives the new generation the ledger of the last one, or an empty ledger if there is none.
+// It records a failure that cannot be accepted, because older generations would then expire.
+func (w *writer) keepLedger(ctx context.Context, held *store.Held) error {
+	var kept time.Time
+	if w.last.Held != nil && w.last.Held.Network == w.next.Held.Network {
+		w.next.Files = w.last.of(segment) // even if some are damaged, because a salvage can use the rest
+		w.next.Held = w.last.Held
+		w.next.Entries = w.last.Entries
+		if w.intact(ctx, w.next.Files...) {
+			kept = w.last.LedgerTime()
+		}
+	} else if err := w.emptyLedger(ctx); err != nil {
+		return err
+	}
+	w.next.Failures = append(w.next.Failures, Failure{store.LedgerDir, problem.MessageOf(w.damage), kept})
+
+	// A node that is restored from this generation must know what it lacks, or it could fork its log.
+	if w.next.GapFrom.IsZero() || kept.Before(w.next.GapFrom) {
+		w.next.GapFrom = kept
+	}
+	if w.Origin != nil {
+		now, _ := held.Frontier.Row(*w.Origin)
+		copied, _ := w.next.Held.Frontier.Row(*w.Origin)
+		if now.Size() > copied.Size() {
+			w.next.FormerSize = max(w.next.FormerSize, now.Size())
+		}
+	}
+	return nil
+}
+
+// emptyLedger gives the new generation a segment without entries, because every manifest needs one.
+func (w *writer) emptyLedger(ctx context.Context) error {
+	empty, err := w.add(ctx, segment+compressedSuffix, compressed(func(out io.Writer) error {
+		f, err := ledger.NewEntryFileWriter(out, w.Store.Genesis())
+		if err != nil {
+			return err
+		}
+		return f.Close()
+	}))
+	w.next.Files = []File{empty}
+	w.next.Held = w.Store.Watermark(&store.Held{Frontier: ledger.Frontier{}})
+	w.next.Entries = 0
+	return err
+}
+
+// extendLedger writes a segment with the new entries, or with all entries if a segment is damaged.
+func (w *writer) extendLedger(ctx context.Context, held *store.Held) error {
 	var before ledger.Frontier
 	if w.extends && w.intact(ctx, w.last.of(segment)...) {
 		before = w.last.Held.Frontier

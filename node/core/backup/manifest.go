@@ -10,6 +10,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -59,7 +60,7 @@ type Manifest struct {
 	Destinations []string `json:"destinations,omitempty"`
 	// GapFrom is the time of an earlier backup whose restore the node had not yet announced.
 	GapFrom time.Time `json:"gap_from,omitzero"`
-	// FormerSize is the size that the node's log once had, if the node knew that it lacked entries.
+	// FormerSize is the size that the node's log once had, if the generation is known to lack entries of it.
 	FormerSize uint64 `json:"former_size,omitempty"`
 	// FormerHeads are the heads that the logs had before the rebuild whose saved entries are among Files.
 	FormerHeads ledger.Frontier `json:"former_heads,omitempty"`
@@ -212,6 +213,17 @@ func (m *Manifest) Secrets() (last time.Time) {
 	return last.Truncate(time.Second)
 }
 
+// LedgerTime returns the time as of which the generation has the ledger of the current network. It is
+// older than m.Time if that ledger was damaged, and zero if the backup had no good copy of it.
+func (m *Manifest) LedgerTime() time.Time {
+	for _, f := range m.Failures {
+		if f.Store == store.LedgerDir && f.Kept.Before(m.Time) {
+			return f.Kept
+		}
+	}
+	return m.Time
+}
+
 // ErrRetiredKey describes a generation for which [Manifest.HasRetiredKey] is true.
 var ErrRetiredKey = problem.New(problem.ClassBad, "backup-incomplete", "the backup lacks the node's current key",
 	"back up again with a recipient or a passphrase", problem.Do(problem.BackUp))
@@ -251,9 +263,17 @@ func (m *Manifest) Err() error {
 	if more := len(m.Failures) - shown; more > 0 {
 		lines = append(lines, fmt.Sprintf("and %d more", more))
 	}
-	return problem.Refuse(problem.ClassBad, "backup-incomplete",
-		"everything else is backed up. Accept the loss of each store, or repair it",
-		"not backed up: %s", strings.Join(lines, "; ")).Try(problem.RestoreStore, "", m.Failures[0].Store)
+	refuse := func(hint string) *problem.RefusedError {
+		return problem.Refuse(problem.ClassBad, "backup-incomplete", "everything else is backed up. "+hint,
+			"not backed up: %s", strings.Join(lines, "; "))
+	}
+
+	first := m.Failures[0]
+	isEarlier, _ := path.Match(earlierStore("*"), first.Store) // the pattern is valid
+	if first.Store == store.LedgerDir || isEarlier && first.Kept.IsZero() {
+		return refuse("Now " + problem.HintRebuild).Try(problem.RebuildLedger)
+	}
+	return refuse("Accept the loss of each store, or repair it").Try(problem.RestoreStore, "", first.Store)
 }
 
 // sumTrailer follows the digits of the checksum.

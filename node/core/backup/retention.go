@@ -120,6 +120,9 @@ func (w *writer) checkPurge() error {
 		return problem.Refuse(problem.ClassFailure, "not-purged", hint, "the backup was made, but nothing was purged: %s", why)
 	}
 	switch {
+	case w.KeepAll && w.FormerSize > 0:
+		return refuse("the node's log lacks entries, which an older generation may have",
+			"stop the node and rebuild its ledger, which looks for them in the backups").Try(problem.RebuildLedger)
 	case w.KeepAll:
 		return refuse("the report of a restore is still open, or entries are missing after a rebuild",
 			"check that nothing more is needed from the backup, then dismiss the report").Try(problem.DismissRestore)

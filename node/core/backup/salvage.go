@@ -61,8 +61,8 @@ func sourceOf(dir string, network ledger.Hash, files []File) salvage.Source {
 	return salvage.EntryFiles("the backup in "+dir, network, readers...)
 }
 
-// saved backs up the entries that a rebuild has saved, and that the snapshot held lacks.
-func (w *writer) saved(ctx context.Context, held *store.Held) error {
+// saved backs up the entries that a rebuild has saved, and that the new generation's ledger lacks.
+func (w *writer) saved(ctx context.Context) error {
 	database := filepath.Join(w.Data, store.LedgerDir)
 	if !salvage.HasSaved(database) {
 		return nil
@@ -72,7 +72,7 @@ func (w *writer) saved(ctx context.Context, held *store.Held) error {
 		if w.next.FormerHeads, err = salvage.FormerHeads(ctx, database); err != nil {
 			return err
 		}
-		return salvage.Export(ctx, database, w.Store.Genesis(), held.Frontier, out)
+		return salvage.Export(ctx, database, w.Store.Genesis(), w.next.Held.Frontier, out)
 	}))
 	if errors.As(err, new(sourceError)) {
 		w.warn("the entries that a rebuild has saved are not in the backup, so rebuild again: %v", err)

@@ -45,7 +45,7 @@ func storeTime(m *backup.Manifest, name string) time.Time {
 func newRestoreReport(r *backup.Result) *health.RestoreReport {
 	report := &health.RestoreReport{
 		Restored:   time.Now().UTC(),
-		Backup:     r.Time,
+		Backup:     cmp.Or(r.LedgerTime(), r.Time),
 		Generation: r.Number,
 		Vault:      storeTime(r.Manifest, vault.Dir),
 	}
@@ -61,14 +61,19 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 	if !vault.Exists(dir) {
 		report.Vault = time.Time{}
 	}
+
+	lacking := "records and votes of the current network"
+	if asOf := r.LedgerTime(); !asOf.IsZero() {
+		lacking = "records and votes after " + backup.FormatTime(asOf)
+	}
 	if o.Alone {
-		report.Add(store.LedgerDir, "records and votes after %s are lost", backup.FormatTime(r.Time))
+		report.Add(store.LedgerDir, "%s are lost", lacking)
 	} else {
-		report.Add(store.LedgerDir, "records and votes after %s return only if another node has them", backup.FormatTime(r.Time))
+		report.Add(store.LedgerDir, "%s return only if another node has them", lacking)
 	}
 
 	if r.FormerSize > 0 {
-		report.Add(store.LedgerDir, "the node's log lacked entries when it was backed up, so the node signs nothing until they are back")
+		report.Add(store.LedgerDir, "the backup lacks entries that the node's log once had, so the node signs nothing until they are back")
 	}
 
 	if o.Unlock == nil || r.Secrets().IsZero() {

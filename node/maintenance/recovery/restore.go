@@ -82,7 +82,7 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 			s.RestoreReport = report
 			s.RollBack(g, health.Rollback{
 				Cause:  p2p.PauseRestored,
-				Since:  cmp.Or(r.GapFrom, r.Time), // the backup may have been made during an earlier gap
+				Since:  cmp.Or(r.GapFrom, r.LedgerTime()), // the backup may have been made during an earlier gap
 				Signed: former,
 				Alone:  o.Alone,
 			})
