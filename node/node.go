@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"path/filepath"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
@@ -35,6 +36,7 @@ type Node struct {
 
 	elections  electionapp.Offline
 	safeguards func() health.RestoreState
+	noteDamage func(data string) error
 	close      func() error
 }
 
@@ -45,6 +47,12 @@ func nodeOf(l *datadir.Ledger, data string) *Node {
 		Writer:   l.NewWriter(admission.Rules, l.SubmitOffline, nil),
 		Recovery: l.Recovery,
 		close:    l.Close,
+	}
+	n.noteDamage = func(own string) error {
+		if filepath.Clean(own) != filepath.Clean(data) {
+			return nil
+		}
+		return l.NoteDamage(data)
 	}
 	if l.Snapshot { // the other files belong to the running node
 		n.safeguards = func() health.RestoreState { return health.ReadRestoreState(data) }
@@ -141,6 +149,11 @@ func (n *Node) finishRestore(ctx context.Context, data string) error {
 // Safeguards returns a node's safeguards after a rollback, including those that a stopped node will turn
 // on at its next start. It is not a method, because [Node] is part of the stable API.
 func Safeguards(n *Node) health.RestoreState { return n.safeguards() }
+
+// NoteDamage raises the warning "damaged-ledger" if n was opened in the user's own data directory, and
+// a read has met a damaged file. It leaves any other directory, such as a copy under audit, unchanged.
+// It is not a method, because [Node] is part of the stable API.
+func NoteDamage(n *Node, own string) error { return n.noteDamage(own) }
 
 // RollbackWarning returns the reason why a node may lack records after a rollback, or nil. It is not a
 // method, because [Node] is part of the stable API.

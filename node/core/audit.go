@@ -6,10 +6,8 @@ import (
 	"time"
 
 	"pyvnode/ledger/audit"
-	"pyvnode/ledger/store"
 	"pyvnode/node/base/chores"
 	"pyvnode/node/core/health"
-	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/compare"
 )
 
@@ -54,19 +52,13 @@ func (n *Node) watchDamage(ctx context.Context) {
 		case <-time.After(damageCheck):
 		case <-ctx.Done():
 		}
-		n.noteDamage(ctx)
+		n.noteDamage()
 	}
 }
 
 // noteDamage stores the damage that reads of any ledger have met, so that it outlasts a restart.
-func (n *Node) noteDamage(ctx context.Context) {
-	for _, r := range records.Ledgers(ctx, n.ledger.Reader) {
-		file := store.TakeDamagedFile(r.Store())
-		if file == "" {
-			continue
-		}
-		if err := health.NoteDamage(n.o.Data, file); err != nil {
-			n.log.Error("cannot record that a file is damaged", "file", file, "error", err)
-		}
+func (n *Node) noteDamage() {
+	if err := n.ledger.NoteDamage(n.o.Data); err != nil {
+		n.log.Error("the warning about a damaged file was not stored", "error", err)
 	}
 }

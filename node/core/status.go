@@ -105,7 +105,7 @@ func (n *Node) OutOfTouch() *health.Warning {
 // and any more that the program has.
 func (n *Node) Warnings(s *health.Status, more ...health.Warning) []health.Warning {
 	ctx := context.Background()
-	n.noteDamage(ctx)
+	n.noteDamage()
 	n.host.Safeguards() // clears the warning of lost records if the parties have ruled out a loss
 	all := n.ledger.Warnings(ctx, s, n.audits, time.Now())
 	all = append(all, slices.Concat(

@@ -320,6 +320,9 @@ func (a *App) UseNode(n *node.Node, err error, do func(*node.Node) error) error 
 	warn := a.qualify(n.Reader)
 	err = do(n)
 	warn()
+	if err := node.NoteDamage(n, a.Config.Data()); err != nil {
+		a.Log.Warn("the warning about a damaged file was not stored", "error", err)
+	}
 	if closing := n.Close(); err == nil {
 		err = closing
 	}

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
@@ -85,11 +86,18 @@ func Rebuild(ctx context.Context, o RebuildOptions) (*RebuildReport, error) {
 		return nil, err
 	}
 
+	began := time.Now()
 	if err := r.repairCurrent(ctx); err != nil {
 		return nil, err
 	}
 	if err := r.repairEarlier(ctx); err != nil {
 		return nil, err
+	}
+
+	if !slices.ContainsFunc(r.report.Earlier, func(e EarlierRebuild) bool { return !e.Complete }) {
+		if err := health.ForgetDamage(o.Data, began); err != nil {
+			r.warn(err)
+		}
 	}
 	return &r.report, nil
 }
@@ -115,8 +123,8 @@ func checkGenesis(ctx context.Context, o Options, g *ledger.Genesis) error {
 func isDamaged(ctx context.Context, o Options) (bool, error) {
 	err := checkLedger(ctx, o)
 	switch {
-	case errors.Is(err, fs.ErrPermission), oserror.IsDiskFull(err), errors.Is(err, store.ErrOtherNetwork),
-		errors.As(err, new(*durable.NewerError)), errors.As(err, new(*upgrade.SpaceError)):
+	case errors.Is(err, fs.ErrPermission), oserror.IsDiskFull(err), oserror.IsExhausted(err),
+		errors.Is(err, store.ErrOtherNetwork), errors.As(err, new(*durable.NewerError)), errors.As(err, new(*upgrade.SpaceError)):
 		return false, err
 	case errors.Is(err, durable.ErrLocked):
 		return false, fmt.Errorf("stop the node first: %w", err)
@@ -138,6 +146,9 @@ func checkLedger(ctx context.Context, o Options) error {
 
 	report, err := audit.Directory(ctx, o.Data, audit.Options{})
 	if err != nil {
+		return err
+	}
+	if err := health.CheckConclusive(report); err != nil {
 		return err
 	}
 	if !report.Clean() {

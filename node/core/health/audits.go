@@ -130,15 +130,14 @@ func (a *Audits) Keep(r *audit.Report) error {
 }
 
 // CompleteAudit extends the report on a data directory's ledger to its earlier networks, and warns if
-// the node knows that it is behind.
+// the node knows that it is behind. It returns an error if the report is not conclusive.
 func CompleteAudit(ctx context.Context, dir string, r *audit.Report, o audit.Options) error {
 	if w, _ := Behind(dir, r.Parties, r.Frontier); w != nil && store.HomeOf(dir, r.Network) == dir {
 		r.Warnings = append(r.Warnings, audit.Warning{Reason: audit.WarnBehind, Message: w.Message})
 	}
 	warnOfShortLog(dir, r)
 	o.NotAdmitted = HasMarker(dir, RefusedFile)
-	defer addLocalKnowledge(dir, r)
-	return audit.Earlier(ctx, dir, r, o, func(ctx context.Context, dir string, o audit.Options) (one *audit.Report, err error) {
+	err := audit.Earlier(ctx, dir, r, o, func(ctx context.Context, dir string, o audit.Options) (one *audit.Report, err error) {
 		err = upgrade.Ledger(ctx, dir, upgrade.Options{}, func() (err error) {
 			one, err = audit.Directory(ctx, dir, o)
 			return err
@@ -148,6 +147,12 @@ func CompleteAudit(ctx context.Context, dir string, r *audit.Report, o audit.Opt
 		}
 		return one, err
 	})
+	if err != nil {
+		return err
+	}
+
+	addLocalKnowledge(dir, r)
+	return CheckConclusive(r)
 }
 
 // ErrAuditing means that an audit is already in progress.

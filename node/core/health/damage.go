@@ -14,7 +14,7 @@ import (
 )
 
 // DamageFile is a marker in a data directory: its node has read a damaged part of a ledger since the
-// last clean audit. It holds the path of the damaged file.
+// last clean audit or complete rebuild. It holds the path of the damaged file.
 const DamageFile = "damage-seen"
 
 // NoteDamage records that the node has read a damaged file.
@@ -24,6 +24,15 @@ func NoteDamage(data, file string) error {
 
 // ClearDamage forgets the damage that was seen before a clean audit began.
 func ClearDamage(data string, r *audit.Report, began time.Time) error {
+	if !r.Clean() {
+		return nil
+	}
+	return ForgetDamage(data, began)
+}
+
+// ForgetDamage forgets the damage that was seen before began. The caller has since checked or replaced
+// every ledger.
+func ForgetDamage(data string, began time.Time) error {
 	path := filepath.Join(data, DamageFile)
 	info, err := os.Stat(path)
 	switch {
@@ -31,7 +40,7 @@ func ClearDamage(data string, r *audit.Report, began time.Time) error {
 		return nil
 	case err != nil:
 		return fmt.Errorf("look for known damage: %w", err)
-	case !r.Clean() || isSince(info.ModTime(), began):
+	case isSince(info.ModTime(), began):
 		return nil
 	}
 	return os.Remove(path)

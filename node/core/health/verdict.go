@@ -217,7 +217,8 @@ func repairHint(findings []audit.Finding) (string, *problem.ToDo) {
 	for _, f := range findings {
 		lostHandovers := f.Where == handover.ChainFile && f.Reason == audit.ReasonMissing
 		if f.Where != store.OwnLedgerDir && f.Where != EvidenceDir && !lostHandovers {
-			return "keep an unmodified copy. Replace a damaged export; for a data directory, " + problem.HintRebuild, problem.Do(problem.RebuildLedger)
+			hint := "keep an unmodified copy, and audit again after the repair. Replace a damaged export; for a data directory, "
+			return hint + problem.HintRebuild, problem.Do(problem.RebuildLedger)
 		}
 	}
 	return "each finding says how to repair it; then audit again", nil
