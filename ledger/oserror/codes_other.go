@@ -14,4 +14,6 @@ var (
 	diskFull     = []error{syscall.ENOSPC, syscall.EDQUOT}
 	exhausted    = []error{syscall.EMFILE, syscall.ENOMEM}
 	fileInUse    []error
+	deviceFault  = []error{syscall.EIO}
+	cannotOpen   = []error{syscall.EACCES, syscall.EPERM, syscall.EMFILE, syscall.ENFILE}
 )

@@ -41,3 +41,12 @@ func IsFamilyUnsupported(err error) bool { return errors.Is(err, familyUnsupport
 func IsFileInUse(err error) bool {
 	return slices.ContainsFunc(fileInUse, func(code error) bool { return errors.Is(err, code) })
 }
+
+// IsDeviceFault reports whether err says that a disk failed to read or write.
+func IsDeviceFault(err error) bool {
+	return slices.ContainsFunc(deviceFault, func(code error) bool { return errors.Is(err, code) })
+}
+
+// CannotOpen returns the errors that keep a process from opening a file, but say nothing about the
+// file's content.
+func CannotOpen() []error { return slices.Clone(cannotOpen) }

@@ -8,10 +8,10 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/oserror"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
@@ -58,7 +58,7 @@ func (w *writer) checkExtends(ctx context.Context) error {
 
 // isLedgerDamage reports whether an error in reading a ledger is due to its files or their disk.
 func isLedgerDamage(err error) bool {
-	return err != nil && (errors.Is(err, syscall.EIO) || explain.Error(err).Reason == "damaged-ledger")
+	return err != nil && (oserror.IsDeviceFault(err) || explain.Error(err).Reason == "damaged-ledger")
 }
 
 // ledger backs up the ledger of the current network. If that is damaged, it keeps the last copy.

@@ -3,13 +3,10 @@ package health
 import (
 	"fmt"
 	"strings"
-	"syscall"
 
 	"pyvnode/ledger/audit"
+	"pyvnode/ledger/oserror"
 )
-
-// accessErrors keep a process from opening a file, but say nothing about the file's content.
-var accessErrors = []syscall.Errno{syscall.EACCES, syscall.EPERM, syscall.EMFILE, syscall.ENFILE}
 
 // CheckConclusive returns an error if the audit of a data directory could not open one of its files.
 // Its findings then prove no damage, because the entries in that file look missing.
@@ -17,7 +14,7 @@ var accessErrors = []syscall.Errno{syscall.EACCES, syscall.EPERM, syscall.EMFILE
 // It goes by the text of the findings, because the errors of a running node's reads arrive as text.
 func CheckConclusive(r *audit.Report) error {
 	for _, f := range r.Findings {
-		for _, errno := range accessErrors {
+		for _, errno := range oserror.CannotOpen() {
 			if before, _, found := strings.Cut(f.Detail, ": "+errno.Error()); found {
 				return fmt.Errorf("the audit could not read every file: %s: %w", before, errno)
 			}
