@@ -13,6 +13,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
@@ -81,4 +82,12 @@ func TestOnlyAnAdministratorMailsTheMemberLink(t *testing.T) {
 	link, err := localapi.MemberLink(t.Context(), client, false)
 	nodetest.Must(t, err)
 	wantText(t, linked, "\n"+link.URL+"\n", link.Code, "Count it again")
+
+	// A restore suspends member links. The page must say so before the administrator sends one.
+	const warning = "emailed member link does not work yet"
+	if strings.Contains(html, warning) {
+		t.Errorf("the page warns of a link that works:\n%s", html)
+	}
+	nodetest.Must(t, health.UpdateRestoreState(dir, func(state *health.RestoreState) { state.Unreviewed = true }))
+	s.Get(admin, page).Want(t, http.StatusOK, warning, `name="member-link" value="yes">`)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pyvnode/node/base/text/locale"
+	"pyvnode/node/core/health"
 )
 
 // checkMemberLink clears m.MemberLink unless the mailing can carry the link, and tells the sender
@@ -26,6 +27,21 @@ func (s *Service) checkMemberLink(a *audience, m *Mailing) {
 		m.MemberLink = false
 	}
 	a.Warnings = append(a.Warnings, warning)
+
+	if suspended := s.MemberLinkWarning(); m.MemberLink && suspended != "" {
+		a.Warnings = append(a.Warnings, suspended)
+	}
+}
+
+// MemberLinkWarning returns a warning if this node would refuse an emailed member link, as it does
+// after a restore. Otherwise it returns "".
+func (s *Service) MemberLinkWarning() string {
+	suspended := health.SuspendedWarnings(s.o.Data)
+	if len(suspended) == 0 {
+		return ""
+	}
+	return "an emailed member link does not work yet: " + suspended[0].Message +
+		". Replacing the link also ends the emailed one, so replace it first, or send the result again afterwards"
 }
 
 // addMemberLink returns a letter with the current member link, if there is one. The outbox never

@@ -116,6 +116,8 @@ type mailingData struct {
 	// NeedsLink means that members need the member link to recount. MayLink means that the user is
 	// allowed to send that link.
 	NeedsLink, MayLink bool
+	// LinkWarning says why an emailed member link would not work. It is empty if the link would work.
+	LinkWarning string
 }
 
 // recipientRow is a recipient with the words for their state.
@@ -142,6 +144,7 @@ func (h *Handlers) showMailingWith(x *web.Exchange, failure *problem.Problem) er
 	data.Status = h.Mail.Status()
 	data.NeedsLink = page.Kind == mail.Result && h.Reader().Genesis().Private
 	data.MayLink = data.NeedsLink && x.HasRole(operations.LinkKeepers)
+	data.LinkWarning = h.Mail.MemberLinkWarning()
 	skip, _ := strconv.Atoi(x.URL.Query().Get("after"))
 	found, find := 0, vault.Fold(data.Find)
 	for i := range data.Report.Recipients {
