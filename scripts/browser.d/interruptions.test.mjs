@@ -182,7 +182,7 @@ test("a lost vote stays on the phone through a reload and the next item, and is 
   await missed.waitFor();
   await page.reload();
   await missed.waitFor();
-  await page.getByRole("alert").getByText("Your card, ending in").waitFor();
+  await page.getByRole("alert").getByText("Card ending in").waitFor();
   await page.setViewportSize({ width: 1280, height: 800 });
   await looked(page, "meeting-lost");
 

@@ -17,6 +17,7 @@ import { choose, enter, send, vote } from "./voting.mjs";
 expectOutages();
 
 const replaced = "What you sent from this device was replaced";
+const notLatest = "What you last sent from this device is not in this count";
 let network, club, browser, site;
 
 const file = (name) => path.join(network.home, name);
@@ -127,6 +128,56 @@ test("only the device whose vote counts says so, on the voting page and in the l
   await onlooker.getByText("Not your phone?").click();
   await Promise.all([onlooker.waitForEvent("load"), press(onlooker, "Sign out")]);
   for (const page of [tablet, onlooker]) assert.deepEqual(await resultProofs(page), []);
+});
+
+/** loseChange changes a vote that the page has just sent, but the change never arrives. */
+async function loseChange(page, button, label) {
+  expectFailures(/^net::ERR_CONNECTION_RESET POST /);
+  await until("the vote's proof is kept", () => page.evaluate(() => Object.values(localStorage).some((text) => text.includes("vote_proof"))));
+  await press(page, button);
+  await choose(page, label);
+  await page.route("**/api/v1/votes*", (route) => route.abort("connectionreset"), { times: 1 });
+  await press(page, "Send my vote");
+  await shows(page, "Your vote may not have arrived");
+}
+
+test("the look-up warns if the browser's last vote is not the one that counts", async (t) => {
+  const { ballot, cards } = await hold(2, "--motion");
+  const phone = await device(t);
+  await vote(phone, linkOf(cards[0]), "Yes");
+  await loseChange(phone, "Change my vote", "No");
+  await close(ballot);
+  await shows(phone, "An earlier vote was counted, not the latest");
+  await phone.getByRole("link", { name: "Check my vote in the record" }).click();
+  await phone.locator("[data-found] .warn").getByText(notLatest).waitFor();
+  await looked(phone, "my-vote-not-latest");
+});
+
+test("the look-up still warns of a lost change once the meeting has moved on", async (t) => {
+  const { ballot } = (await club.json("meeting", "define", "--title", "Winter meeting")).ballot;
+  const chair = (step, ...more) => until(`meeting ${step}`, () => club.json("meeting", step, ballot, ...more));
+  const [card] = await register(ballot, 1);
+  for (const title of ["Ropes", "Sails"]) await chair("add", "--title", title, "--motion");
+  await chair("start");
+  await chair("check-in", "v0");
+  const { item } = await chair("open");
+
+  const phone = await device(t);
+  await enter(phone, linkOf(card));
+  await press(phone, "Yes, it is mine");
+  await choose(phone, "Yes");
+  await send(phone);
+  await loseChange(phone, "Vote again", "No");
+  await chair("close");
+  await shows(phone, "closed before this vote arrived");
+  await chair("open");
+  await choose(phone, "Yes");
+  await send(phone);
+  await chair("close");
+  await chair("end");
+
+  await reopen(phone, `${resultPage(item.ballot)}/my-vote#v0`);
+  await phone.locator("[data-found] .warn").getByText(notLatest).waitFor();
 });
 
 test("a meeting warns of a replaced vote, but never above another item's result", async (t) => {

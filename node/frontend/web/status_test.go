@@ -83,7 +83,7 @@ import { lookUpStatus, needsReading } from './lookupstatus.js';
 function judge(change) {
   const vote = { action: 'cast', class: 'counted', own: true };
   const story = { events: [{ action: 'register', class: 'administrative' }, vote], safe: true };
-  const context = { sentHere: ({ own }) => own, named: ({ asked }) => asked };
+  const context = { sentHere: ({ own }) => own, signedSince: ({ changed }) => changed, named: ({ asked }) => asked };
   const replace = () => {
     vote.class = 'superseded';
     story.events.push({ action: 'cast', class: 'counted' });
@@ -107,6 +107,11 @@ function judge(change) {
 		{"replace(); vote.own = false", "newer, stops"},
 		{"replace(); vote.own = false; vote.asked = true", "replaced, stops"},
 		{"vote.own = false; context.lostVote = true", "substitute, stops"},
+		{"vote.changed = true", "not-latest, stops"},
+		{"vote.changed = true; vote.class = 'uncast'", "not-latest, stops"},
+		{"context.unanswered = true", "counts"}, // another card on the same phone
+		{"context.unanswered = true; vote.own = false", "last-unsure, stops"},
+		{"context.unanswered = true; story.events.pop()", "last-unsure, stops"},
 	})
 }
 

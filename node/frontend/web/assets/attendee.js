@@ -29,6 +29,7 @@ import { say } from './words.js';
  * @property {SignedStore} store
  * @property {CardVote} [vote] its vote in the item in which it was last looked up
  * @property {boolean} [offered] whether that item was shown for it
+ * @property {boolean} justOpened whether its link or code opened this page, and no item was shown, opened or closed since
  */
 
 /**
@@ -50,6 +51,9 @@ const soon = 1000; // ms before a card is looked up again, if a change is on its
 const absentPause = 1000; // ms between the long polls of a phone that follows every arrival
 const later = 5000; // ms, if somebody else's check-in may have been the change
 const perAbsent = 30; // ms for each absent member, if the change was almost certainly somebody else's
+
+/** @type {Record<string, string | undefined>} the text in a card's row, by the card's presence */
+const presenceTexts = { absent: 'card-absent', door: 'card-absent', proxy: 'proxy-help', pending: 'pending' };
 
 export class Attendee {
   /**
@@ -83,13 +87,15 @@ export class Attendee {
    * add adds a card, whose paper the caller has checked.
    * @param {string} code
    * @param {Found} found
+   * @param {boolean} [justOpened] whether the card's link or code opened this page
    */
-  add(code, { printed, keys, paper }) {
+  add(code, { printed, keys, paper }, justOpened = false) {
     this.cards = this.cards.filter((card) => card.code !== code && !card.membership.ended);
-    const card = { code, printed, keys, membership: paper, last: 0, store: new SignedStore(this.shared ? undefined : browserStorage(), keys.seed) };
+    const store = new SignedStore(this.shared ? undefined : browserStorage(), keys.seed);
+    const card = { code, printed, keys, membership: paper, last: 0, store, justOpened };
     this.cards.push(card);
-    this.part('[data-cards]').replaceChildren(); // their buttons may belong to a card that was just dropped
-    for (const item of card.store.ballots()) this.voteOf(card, item).poll();
+    this.clearButtons();
+    for (const item of store.unreadBallots()) this.voteOf(card, item).poll();
     this.cards.sort((a, b) => Number(a.membership.proxy ?? false) - Number(b.membership.proxy ?? false));
     if (!this.shared) keepCards(this.cards);
     if (this.meeting) return this.advance();
@@ -132,6 +138,12 @@ export class Attendee {
     return /** @type {HTMLElement} */ (this.root.querySelector(selector));
   }
 
+  /** clearButtons removes the cards' buttons, which would otherwise keep a dropped card in use. */
+  clearButtons() {
+    this.part('[data-cards]').replaceChildren();
+    this.part('[data-departures]').replaceChildren();
+  }
+
   /** @param {import('./hall.js').Hall} hall */
   update(hall) {
     const before = this.hall ?? hall;
@@ -144,6 +156,7 @@ export class Attendee {
     if (this.voting && !this.isOpen(this.voting)) this.interrupt();
     this.poll(false);
     this.page.onChange();
+    if (before.open !== hall.open) this.forgetOpener();
     if (this.shared && before.open !== hall.open) this.forget(); // whoever scanned the card may have gone
     if (hall.status === 'closed' && !this.shared) keepCards([]);
     if (before.status === 'open' && hall.status !== 'open' && this.page.step() === 'done') this.wait();
@@ -230,10 +243,30 @@ export class Attendee {
       if (this.page.step() === 'loading') this.wait();
       // After a vote, the member reads the receipt before going on to their next card.
       const first = !this.cards.some((card) => card.offered && this.isOpen(card.vote));
-      const next = this.unvoted().find((card) => !card.offered);
+      const next = this.unvoted().find((card) => !card.offered && this.opensByItself(card));
       if (next && (this.page.step() === 'hall' || (first && ['done', 'failed'].includes(this.page.step())))) await this.offer(next);
     });
     return this.queue;
+  }
+
+  /**
+   * opensByItself reports whether the page may show a card's ballot without being asked. A phone with
+   * the cards of several members knows who is holding it only just after one of them opened their card.
+   * @param {Card} card
+   */
+  opensByItself(card) {
+    if (this.cards.some(({ justOpened }) => justOpened)) return card.justOpened;
+    return !this.hasSeveralMembers();
+  }
+
+  /** forgetOpener stops assuming that the member who opened the page is still holding the phone. */
+  forgetOpener() {
+    for (const card of this.cards) card.justOpened = false;
+  }
+
+  /** hasSeveralMembers reports whether more than one usable card is not a proxy's. */
+  hasSeveralMembers() {
+    return this.cards.filter(({ membership }) => !membership.proxy && !membership.ended).length > 1;
   }
 
   /**
@@ -299,6 +332,7 @@ export class Attendee {
       const vote = /** @type {CardVote} */ (card.vote);
       if (card.offered) await vote.refresh(); // it may have voted on another device since
       card.offered = true;
+      this.forgetOpener();
       const obstacle = vote.paper ? vote.paper.obstacles?.cast : 'not-registered';
       if (obstacle) throw new Error(obstacle);
 
@@ -318,7 +352,7 @@ export class Attendee {
     for (const old of this.votes.keys()) {
       if (old === vote || old.card !== vote.card || this.isOpen(old)) continue;
       if (!isAlarming(old.status) || (old.status.fate === 'unsure' && !old.answer.missing)) continue;
-      old.store.write(old.ballot);
+      old.store.markRead(old.ballot);
       this.votes.delete(old);
     }
     if (this.shared) this.forget();
@@ -339,21 +373,22 @@ export class Attendee {
   }
 
   /**
-   * attend signs a check-in or a departure for the member's own cards. Proxies follow their holder.
+   * attend signs a check-in or a departure for one member's card. Proxies follow their holder.
+   * @param {Card} card
    * @param {boolean} present
    */
-  async attend(present) {
-    for (const card of this.cards.filter(({ membership }) => !membership.proxy && !membership.ended)) {
-      if (!present) {
-        // A card can take back only its own check-in, not that of staff or of a card that it replaced.
-        card.membership = await this.box.paper(card.printed, card.keys.card);
-        const { action, source } = card.membership.vote ?? {};
-        if (action !== 'cast' || source !== 'this') await this.signPresence(card, true);
-      }
-      await this.signPresence(card, present);
-      card.delivered = true;
-      card.wanted = present;
+  async attend(card, present) {
+    if (!present) {
+      // A card can take back only its own check-in, not that of staff or of a card that it replaced.
+      card.membership = await this.box.paper(card.printed, card.keys.card);
+      const { action, source } = card.membership.vote ?? {};
+      if (action !== 'cast' || source !== 'this') await this.signPresence(card, true);
     }
+
+    await this.signPresence(card, present);
+    card.delivered = true;
+    card.wanted = present;
+
     if (!present) this.wait();
     await this.advance(true);
   }
@@ -378,7 +413,7 @@ export class Attendee {
   forget() {
     if (this.cards.length > 0) this.forgottenPresent = Boolean(this.cards[0].membership.present);
     this.cards = [];
-    this.part('[data-cards]').replaceChildren();
+    this.clearButtons();
     this.page.forget();
   }
 
@@ -395,9 +430,12 @@ export class Attendee {
     this.page.showStep('hall');
   }
 
-  /** @returns {string} the name of the member's state, for the attribute data-presence */
-  presence() {
-    const [card] = this.cards;
+  /**
+   * presenceOf returns the name of a card's state, as in the attribute data-presence.
+   * @param {Card | undefined} card
+   * @returns {string}
+   */
+  presenceOf(card) {
     if (this.hall?.status === 'defined') return 'early';
     if (this.hall?.status !== 'open') return 'ended';
     if (!card) return this.forgottenPresent ? 'forgotten' : 'unknown';
@@ -408,14 +446,20 @@ export class Attendee {
   }
 
   render() {
-    const state = this.presence();
+    const [first] = this.cards; // the heading is about this card
+    const state = this.presenceOf(first);
     const changed = state !== this.state;
     this.state = state;
-    const selfService = state === 'present' && !this.hall?.door && this.cards.some(({ membership }) => !membership.proxy);
+    const severalMembers = this.hasSeveralMembers();
+    const mayArrive = state === 'absent' && !severalMembers; // otherwise each card's row has the button
+    const mayLeave = this.cards.filter((card) => this.presenceOf(card) === 'present' && !card.membership.proxy && !this.hall?.door);
     const hasVoted = [...this.votes.keys()].some((vote) => this.isOpen(vote) && vote.status.voted);
     const needsCard = this.cards.length === 0 && this.hall?.open && !hasVoted;
-    this.page.only('data-presence', state, selfService && 'may-leave', needsCard && 'needs-card',
-      this.shared ? 'shared' : 'own', this.unvoted().length > 0 ? 'unvoted' : 'voted');
+    this.page.only('data-presence', state, mayArrive && 'may-arrive', mayLeave.length > 0 && 'may-leave', needsCard && 'needs-card',
+      severalMembers && 'several-members', this.shared ? 'shared' : 'own', this.unvoted().length > 0 ? 'unvoted' : 'voted');
+    replaceChanged(this.part('[data-first-card]'), severalMembers ? nameOf(first) : []);
+    replaceChanged(this.part('[data-departures]'), mayLeave.flatMap((card) => this.departureOf(card)));
+
     const several = this.cards.length > 1;
     const rows = this.cards.filter((card) => several || this.canVote(card) || card.membership.ended === 'card-replaced');
     replaceChanged(this.part('[data-cards]'), rows.map((card) => this.rowOf(card)));
@@ -440,11 +484,53 @@ export class Attendee {
     const row = element('li', { class: 'tight' }, element('b', {}, nameOf(card)));
     if (card.membership.ended === 'card-replaced') row.append(element('p', {}, say('card-replaced')));
     else if (card.vote && this.isOpen(card.vote)) row.append(...summaryOf(card.vote));
+    row.append(...this.attendanceOf(card));
     if (!this.canVote(card) || card.vote?.isExhausted) return row;
-    const button = element('button', { type: 'button', class: card === this.unvoted()[0] ? 'go' : undefined }, say(card.vote?.status.voted ? 'vote-again' : 'vote-with'));
+
+    const isNext = card === this.unvoted()[0] && this.opensByItself(card);
+    const button = element('button', { type: 'button', class: isNext ? 'go' : undefined }, say(card.vote?.status.voted ? 'vote-again' : 'vote-with'));
     button.addEventListener('click', () => this.offer(card, button));
     row.append(button);
     return row;
+  }
+
+  /**
+   * attendanceOf returns the lines in a card's row that say that the card is not checked in, and what to do about it.
+   * @param {Card} card
+   * @returns {HTMLElement[]}
+   */
+  attendanceOf(card) {
+    const state = this.presenceOf(card);
+    const text = presenceTexts[state];
+    const saidInHeading = card === this.cards[0] && !this.hasSeveralMembers();
+    if (!text || saidInHeading) return [];
+
+    const lines = [element('p', {}, say(text))];
+    if (state === 'door') lines.push(element('p', {}, say('door-help')));
+    if (state === 'absent') lines.push(this.attendButton(card, true));
+    return lines;
+  }
+
+  /**
+   * departureOf returns the button that checks a card out, below the card's name if several members use the phone.
+   * @param {Card} card
+   * @returns {HTMLElement[]}
+   */
+  departureOf(card) {
+    const button = this.attendButton(card, false);
+    return this.hasSeveralMembers() ? [element('b', {}, nameOf(card)), button] : [button];
+  }
+
+  /**
+   * attendButton returns a button that checks one card in or out.
+   * @param {Card} card
+   * @param {boolean} present
+   */
+  attendButton(card, present) {
+    const isNext = present && card === this.cards[0];
+    const button = element('button', { type: 'button', class: isNext ? 'go' : undefined }, say(present ? 'here' : 'leave'));
+    button.addEventListener('click', () => this.page.attempt(button, () => this.attend(card, present)));
+    return button;
   }
 }
 

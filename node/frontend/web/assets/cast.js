@@ -294,7 +294,7 @@ async function refresh() {
 // arrive takes a card for a meeting. Only a member's own phone keeps cards, so it asks about every new card but a proxy's.
 async function arrive(found) {
   const kept = keptCards().filter((other) => [found.paper.ballot, found.printed].includes(other.printed));
-  arriving = { code: card.code, found };
+  arriving = { code: card.code, found, justOpened: given !== '' }; // a reload enters no card
   find('[name=card]').value = given = '';
   card = undefined;
   if (atDesk) return join(true);
@@ -316,7 +316,7 @@ async function join(shared) {
   const page = { step: () => step, showStep: show, showItem: showBallot, shown, hasDraft, onChange: changed, only, fill, attempt, forget };
   attendee = new Attendee(root, box, page, shared);
   show('loading');
-  for (const { code, found } of cards) attendee.add(code, found);
+  for (const { code, found, justOpened } of cards) attendee.add(code, found, justOpened);
   if (shared && !atDesk) clearWhenIdle();
 }
 
@@ -587,7 +587,7 @@ onClick('[data-own]', ({ dataset }) => {
   setBorrowed(borrowed);
   return join(borrowed);
 });
-onClick('[data-attend]', ({ dataset }) => attendee.attend(dataset.attend === 'in'));
+onClick('[data-check-in]', () => attendee.attend(attendee.cards[0], true));
 onClick('[data-sign-out]', async () => {
   if (!mayLeave()) return;
   for (const { store } of [...allVotes(), ...attendee?.cards ?? []]) store.erase();

@@ -4,7 +4,7 @@ import { hex, joined, utf8 } from './bytes.js';
 import { sha256 } from './noble.js';
 import { proofPrefix } from './proofstore.js';
 
-/** @typedef {import('./votestatus.js').Signed & {title: string, unsure: boolean}} SignedRecord */
+/** @typedef {import('./votestatus.js').Signed & {title: string, unsure: boolean, read?: boolean}} SignedRecord */
 
 const prefix = 'signed/';
 const recent = 7 * 24 * 3600; // seconds
@@ -60,6 +60,23 @@ export function recentRecords(storage) {
  */
 export const storedEntries = (storage) => keysUnder(storage, prefix).flatMap((key) => readRecord(storage, key)?.entry ?? []);
 
+/**
+ * lastStatements returns the last statement of each card in a ballot. It needs no card.
+ * @param {Storage | undefined} storage
+ * @param {string[]} ballots the IDs under which the ballot's records can be stored
+ * @returns {(SignedRecord & {proofs: string})[]} each with the prefix of the keys of its card's proofs
+ */
+export function lastStatements(storage, ballots) {
+  return keysUnder(storage, prefix).flatMap((key) => {
+    const [owner, ballot] = key.slice(prefix.length).split('/');
+    const record = ballots.includes(ballot) && readRecord(storage, key);
+    return record ? [{ ...record, proofs: proofsOf(owner) }] : [];
+  });
+}
+
+/** @param {string} owner the hash that stands for a card */
+const proofsOf = (owner) => `${proofPrefix}${owner}/`;
+
 /** SignedStore holds the records of one card. The members of a family can therefore share a phone. */
 export class SignedStore {
   /**
@@ -70,12 +87,27 @@ export class SignedStore {
     this.storage = storage;
     const owner = hex(sha256(joined(utf8('pyvnode/signed-store/1\n'), seed)));
     this.prefix = `${prefix}${owner}/`;
-    this.proofs = `${proofPrefix}${owner}/`;
+    this.proofs = proofsOf(owner);
   }
 
   /** ballots returns the IDs of the ballots that have a record. */
   ballots() {
     return keysUnder(this.storage, this.prefix).map((key) => key.slice(this.prefix.length));
+  }
+
+  /** unreadBallots returns the IDs of the ballots that have a record, unless markRead has marked it. */
+  unreadBallots() {
+    return this.ballots().filter((ballot) => !this.read(ballot)?.read);
+  }
+
+  /**
+   * markRead notes that the member has read the warning about a ballot's last statement. The record
+   * stays, because the look-up would otherwise take an earlier vote for the last one.
+   * @param {string} ballot
+   */
+  markRead(ballot) {
+    const record = this.read(ballot);
+    if (record) this.write(ballot, { ...record, unsure: false, read: true });
   }
 
   /** @param {string} ballot */
