@@ -48,7 +48,7 @@ export function lookUpStatus({ events, safe, left_out: leftOut }, context) {
   if (!own && events.some((event) => event.class !== 'refused' && sentHere(event))) {
     return { mood: 'warn', says: ['overtaken', 'was-it-you', 'overtaken-help', vote ? 'other-counts' : 'none'], vote };
   }
-  if (signedSince(deciding)) return { mood: 'warn', says: ['not-latest', vote ? 'earlier-counts' : 'none', 'not-latest-help'], vote };
+  if (signedSince(deciding)) return { mood: 'warn', says: ['not-latest', 'not-latest-help', vote ? 'earlier-counts' : 'none'], vote };
   if (!vote) return { mood: 'none', says: [own ? deciding.class : `card-${deciding.class}`] };
 
   if (!own && (lostVote || events.some(sentHere))) return { mood: 'warn', says: ['substitute'], vote };
