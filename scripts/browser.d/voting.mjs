@@ -22,6 +22,7 @@ export async function enter(page, address, code) {
  * @param {...string} labels
  */
 export async function choose(page, ...labels) {
+  await page.locator("[data-step=choose]").waitFor(); // until then, the hidden answers of the previous item would match
   for (const label of labels) await page.locator("[data-question] label").filter({ has: page.locator("b").getByText(label, { exact: true }) }).last().locator("input").check();
   await page.locator("[data-step=choose] .go").click();
   await page.locator("[data-step=review]").waitFor();
