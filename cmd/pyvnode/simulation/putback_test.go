@@ -62,8 +62,14 @@ func (w *world) putBack(args []string) {
 	w.askAtOnce() // the pauses have ended, but the operator has not answered yet
 
 	w.reportLosses(nodes, lost)
-	// Make a new backup, because the previous one may hold entries that the rollback has discarded.
-	w.backUp(nil)
+
+	// A scheduled backup may have run since the copy was made. It then has journal lines, and perhaps
+	// entries, that the rollback has discarded. The operator gives them up, as the hint says.
+	acceptLoss := []string{"--accept-loss", "journal.jsonl"}
+	if lost {
+		acceptLoss = append(acceptLoss, "--accept-loss", "ledger")
+	}
+	w.backUp(acceptLoss)
 }
 
 // snapshotsOf copies the data directories of parties, which are all stopped for that time.
