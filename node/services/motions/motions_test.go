@@ -155,10 +155,3 @@ func TestFigureInTheWordingOnlyWarns(t *testing.T) {
 		t.Errorf("got %s, with the warnings %q", got, warnings)
 	}
 }
-
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}

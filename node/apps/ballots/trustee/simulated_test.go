@@ -538,10 +538,3 @@ func TestOneSumOnly(t *testing.T) {
 		cora.wantsSaid("key-offer", "key-deal", "key-ready", "count-sum", "count-share") // which is that of anna
 	})
 }
-
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
