@@ -594,10 +594,12 @@ func TestDeskForks(t *testing.T) {
 	})
 }
 
-// TestElections: whatever liars among the cosigners do, up to as many as the network withstands,
-// while nodes are cut off, slow, killed and restarted: what was safe before the end was announced
-// counts in the close, nothing made after enough views does, and all honest nodes compute the same
-// bytes. PYVNODE_SIMS is how many histories are tried.
+// TestElections holds elections with as many Byzantine cosigners as the network tolerates, while
+// nodes are cut off, slowed down, killed and restarted.
+//
+// A vote that was safe before the end was announced must count. A vote cast after a quorum has
+// responded to that announcement must not. All honest nodes must compute the same result.
+// PYVNODE_SIMS sets the number of histories.
 func TestElections(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test")

@@ -355,10 +355,12 @@ func (w *town) confirmed(what string, all []place, within time.Duration) time.Du
 	return time.Since(begin)
 }
 
-// TestConfirmed: whatever liars among the cosigners tell whom, and whoever is away, cut off, slow
-// or restarted: what was confirmed stays backed, never are two branches backed, nobody honest is
-// accused, and in the end all honest nodes say the same of every entry, have confirmed all of it in
-// time, and fall silent.
+// TestConfirmed runs networks with Byzantine cosigners, and with nodes that are offline, cut off,
+// slow or restarted.
+//
+// A confirmed entry must stay backed, two branches of a log must never both be backed, and no
+// honest party may be accused. In the end, all honest nodes must agree on every entry, have
+// confirmed it in time, and stop writing witness entries.
 func TestConfirmed(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test")
@@ -502,11 +504,15 @@ func (w *town) settle(copies []*party) {
 		len(w.honest[0].known), events, slices.Max(written), len(w.honest[0].Store.Evidence()), disputed, w.lapsed, agreed.Round(time.Millisecond), took.Round(time.Millisecond))
 }
 
-// TestTwoFaces: liars show each half of the honest cosigners, which cannot hear each other, another
-// branch of one log, and vouch for both. If there are no more of them than the network withstands,
-// only the branch that is shown to more of the others is backed and confirmed. When the liars are
-// frozen it lapses, where they are needed, and is confirmed again. With one liar more both branches are confirmed where they were
-// shown. Then there is an alarm on every honest node, and it names all liars and nobody else.
+// TestTwoFaces splits the honest cosigners into two groups that cannot reach each other. Byzantine
+// cosigners show each group a different branch of one log, and vouch for both.
+//
+// If the network tolerates that many faults, only the branch shown to the larger group is
+// confirmed. Freezing the Byzantine parties undoes a confirmation that depended on them, until the
+// others confirm it again.
+//
+// With one more Byzantine party, each group confirms its own branch. Every honest node must then
+// raise an alarm that names exactly the Byzantine parties.
 func TestTwoFaces(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test")

@@ -63,8 +63,9 @@ func (o *office) list(voters int) {
 	}
 }
 
-// TestRollKilled kills the entering of a roll at many moments. Whoever is registered by then has his
-// card in the file, and nobody is registered twice; the same command goes on until the roll is whole.
+// TestRollKilled kills the import of a voter list at many moments. Each registered voter must then
+// have a card in the file, and nobody may be registered twice. Repeating the command must complete
+// the list.
 func TestRollKilled(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test")

@@ -355,7 +355,8 @@ func TestImportOfFrozenLogs(t *testing.T) {
 	}
 }
 
-// TestImportOfRandomForks imports what random liars and honest parties signed, in several batches.
+// TestImportOfRandomForks imports random histories of Byzantine and honest parties, in several
+// batches.
 func TestImportOfRandomForks(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test")
