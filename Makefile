@@ -37,8 +37,8 @@ test: ## run the Go tests of every package, without the long ones
 HAVE_LONG_TESTS = $(sort $(dir $(shell grep -rlF --include='*_test.go' 'testing.Short()' .)))
 
 # p2p starts first, because its tests mostly wait.
-test-long: ## run the packages that have long tests: simulations, walkthroughs, demos and exhaustive comparisons
-	$(GO_TEST) ./p2p $(HAVE_LONG_TESTS)
+test-long: ## run the long tests: simulations, walkthroughs, demos and exhaustive comparisons
+	tests=$$(scripts/long-tests $(HAVE_LONG_TESTS)) && $(GO_TEST) -run "$$tests" ./p2p $(HAVE_LONG_TESTS)
 
 # Shuffling would disable Go's test cache. Three packages are left out, because the cache cannot see which files their
 # child processes read.
