@@ -73,7 +73,7 @@ func printRecount(w io.Writer, c *recount.Report) (err error) {
 	for _, b := range c.Ballots {
 		rows := [][2]string{cli.BallotRow(b.BallotName)}
 		for _, q := range b.Totals {
-			rows = append(rows, totalRows(q, b.Tally.Definition.Weights)...)
+			rows = append(rows, totalRows(q, b.Tally.Definition)...)
 		}
 		if !b.Digest.IsZero() {
 			rows = append(rows, [2]string{"digest", b.Digest.String()})
@@ -113,12 +113,12 @@ func printRecount(w io.Writer, c *recount.Report) (err error) {
 }
 
 // totalRows lists the votes for each option of a question.
-func totalRows(q ballots.QuestionTotals, weighted bool) [][2]string {
+func totalRows(q ballots.QuestionTotals, ballot *ballots.BallotDraft) [][2]string {
 	amount := func(votes election.Amount) string {
 		switch {
 		case q.WeightsOnly:
 			return fmt.Sprintf("weight %d", votes.Weight)
-		case weighted:
+		case ballot.Weights:
 			return fmt.Sprintf("%d, weight %d", votes.Number, votes.Weight)
 		}
 		return fmt.Sprint(votes.Number)
@@ -136,6 +136,10 @@ func totalRows(q ballots.QuestionTotals, weighted bool) [][2]string {
 			text += " (" + o.Outcome + ")"
 		}
 		rows = append(rows, [2]string{"", text})
+	}
+
+	if ballot.By != "" { // the count adds the tellers' spoilt papers to the blank ones
+		return append(rows, [2]string{"", "blank or spoilt: " + amount(q.Blank)})
 	}
 	return append(rows, [2]string{"", "blank: " + amount(q.Blank)})
 }
