@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
@@ -59,9 +60,18 @@ func TestDonors(t *testing.T) {
 		t.Errorf("want two receipts and the genesis document, got %v", statement.Files)
 	}
 
-	give(berta, "3", "2025-07-01")
-	messageTo(t, o.send(thanks, 1), berta.Email)
-	messageTo(t, o.send(statements, 1), berta.Email)
+	// Once the book has a legal name, letters use it instead of the party's name or the book's title.
+	rename := books.BookAct{Book: "Relief", Organisation: &book.Organisation{LegalName: "Hall Trust"}}
+	_, err := o.client.Books().Act(t.Context(), rename, nil)
+	nodetest.Must(t, err)
+	give(amina, "3", "2025-07-01")
+	acknowledgement := messageTo(t, o.send(thanks, 1), amina.Email)
+	wantText(t, acknowledgement.Subject, "your donation to Hall Trust")
+	wantText(t, acknowledgement.Text, "Received by: Hall Trust")
+	wantText(t, acknowledgement.HTML, "<bdi>Hall Trust</bdi></p>") // the letterhead
+	statement = messageTo(t, o.send(statements, 1), amina.Email)
+	wantText(t, statement.Subject, "Your donations to Hall Trust")
+	wantText(t, statement.Text, "Your donations to Hall Trust")
 
 	// A gift that is corrected while the vault is locked is not acknowledged.
 	give(amina, "4", "2025-08-01")

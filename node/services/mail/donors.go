@@ -35,7 +35,7 @@ func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken
 		return nil, err
 	}
 	a := &audience{Report: Report{Kind: m.Kind, ID: letters.ID, Title: letters.Title}, subjects: book.Aliases(), public: public}
-	organisation := s.o.Branding().Name
+	organisation := cmp.Or(letters.LegalName, s.o.Branding().Name)
 	for i, donor := range letters.Donors {
 		tag := cmp.Or(locale.Spoken(donor.Person.Language), spoken, english)
 		add := func(id, key string, gifts []*treasury.Acknowledged, page func() *paper.Page) {
@@ -53,6 +53,7 @@ func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken
 				entries: entries,
 				compose: func(bool) *Letter {
 					c := newLetter(tag, key+".subject", "Organisation", organisation)
+					c.Organisation = letters.LegalName
 					c.say("greeting", "Name", donor.Person.Name)
 					c.say(key + ".body")
 					addPage(c, page())

@@ -45,6 +45,9 @@ type Letter struct {
 	Subject  string  `json:"subject"`
 	Blocks   []Block `json:"blocks"`
 	Footer   string  `json:"footer,omitempty"`
+
+	// Organisation is the sender's legal name. If it is empty, the message carries the party's name.
+	Organisation string `json:"organisation,omitempty"`
 }
 
 // Block is a part of a letter: a heading, a paragraph, a link with Text as its label, a code, or
@@ -143,6 +146,8 @@ type email struct {
 
 // render returns the message in MIME format.
 func (m *email) render(from *Mailbox, to string, brand Branding) ([]byte, error) {
+	brand.Name = cmp.Or(m.Letter.Organisation, brand.Name)
+
 	var html, out bytes.Buffer
 	data := struct {
 		*Letter

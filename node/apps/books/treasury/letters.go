@@ -93,7 +93,8 @@ func (d *Donated) Page() *paper.Page {
 	if l.written.Format != nil {
 		days = l.written.Day(d.Days.Since) + " – " + l.written.Day(d.Days.Until)
 	}
-	p := &paper.Page{Language: d.Language, Title: l.say("gifts-to", "Title", d.Title), About: [][2]string{{l.say("donor"), d.Donor}, {l.say("period"), days}},
+	title := l.say("gifts-to", "Title", cmp.Or(d.LegalName, d.Title))
+	p := &paper.Page{Language: d.Language, Title: title, About: [][2]string{{l.say("donor"), d.Donor}, {l.say("period"), days}},
 		Logo: []byte(d.head.Logo), Notes: l.notes(d.Language, l.say("thanks"), l.say("kept-note"))}
 	if d.person != nil {
 		if address := postalOf(d.person); address != "" {
@@ -123,7 +124,7 @@ func (d *Donated) Page() *paper.Page {
 func (a *Acknowledged) Page() *paper.Page {
 	g, l := &a.Gift, letterIn(a.Language)
 	p := &paper.Page{Language: a.Language, Logo: []byte(a.head.Logo), Scan: a.Link(), Title: l.say("gift", "Number", a.Number),
-		About: [][2]string{{l.say("received-by"), cmp.Or(a.By, a.Title)}, {l.say("donor"), cmp.Or(a.Donor, l.say("private"))}}}
+		About: [][2]string{{l.say("received-by"), cmp.Or(a.LegalName, a.By, a.Title)}, {l.say("donor"), cmp.Or(a.Donor, l.say("private"))}}}
 	p.About = append(l.sender(a.BookName), p.About...)
 	add := func(key, value string) {
 		if value != "" {
