@@ -36,6 +36,10 @@ type classifier struct {
 	reserved  map[string]bool     // see reserveEnds
 	pending   fundChanges         // those of this run's lines
 	transfers map[payeeKey]string // see learnTransfers; nil until it is needed
+
+	// stated returns the book's stated balances. It may read the whole book, so it is called only
+	// for a line that depends on them.
+	stated func() []books.StatedBalance
 }
 
 func (ix *bookIndex) newClassifier(a *ownAccount, in Importing, d *vault.Deriver) *classifier {

@@ -115,7 +115,7 @@ type bookIndex struct {
 	changes  fundChanges
 	rules    *Rules
 	stale    []*line          // stored lines that have been booked since
-	err      error            // the first failure to read a name
+	err      error            // the first failure to read a name or the stated balances
 	check    *books.BookCheck // see bookIndex.ledgerCheck
 }
 

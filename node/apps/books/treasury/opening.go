@@ -1,6 +1,7 @@
 package treasury
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -102,6 +103,17 @@ func (a *ownAccount) opened() (units int64, day book.Date) {
 		}
 	}
 	return units, day
+}
+
+// statedBalances returns the balances that the book's opening entries must lead to. It records a
+// failure in ix.err.
+func (ix *bookIndex) statedBalances(ctx context.Context) []books.StatedBalance {
+	check, err := ix.ledgerCheck(ctx)
+	if err != nil {
+		ix.err = cmp.Or(ix.err, fmt.Errorf("reading the stated balances: %w", err))
+		return nil
+	}
+	return check.Stated
 }
 
 // startingBalances returns the account's balance before the first line of its first bank statement.

@@ -73,6 +73,41 @@ func TestEarlierMonthKeepsEachFundsBalance(t *testing.T) {
 	}
 }
 
+func TestTransferBeforeAStatedBalanceKeepsItsFund(t *testing.T) {
+	t.Parallel()
+	const earlier = balanceHeadings + "2025-02-14,Bob Stone,1500.00,3200.00\n2025-03-20,transfer to Cash,-500.00,2700.00\n"
+	for name, c := range map[string]struct {
+		in   treasury.Importing
+		fund string // of the balance that is stated for Cash
+	}{
+		"opening not confirmed": {treasury.Importing{Review: true}, "General"},
+		"opening confirmed":     {treasury.Importing{Review: true, Opening: true}, "General"},
+		"script":                {treasury.Importing{}, "General"},
+		"restricted cash box":   {treasury.Importing{Review: true}, "Roof"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			y := newRoofCharity(t)
+			y.openFund("Bank", "General", "2025-03-31", "200")
+			y.openFund("Bank", "Roof", "2025-03-31", "2500")
+			y.openFund("Cash", c.fund, "2025-03-31", "600")
+			_, err := y.SetRules(t.Context(), relief, []treasury.Rule{
+				{Says: "Bob Stone", Way: "in", Answer: treasury.Answer{What: treasury.AsGift, Fund: "Roof"}},
+				{Says: "transfer to Cash", Way: "out", Answer: treasury.Answer{What: treasury.AsTransfer, Account: "Cash"}},
+			}, nil)
+			nodetest.Must(t, err)
+
+			c.in.Account = "Bank"
+			y.file(c.in, bank.Mapping{}, earlier)
+			y.acceptAll()
+			y.confirmOpening("Bank")
+			y.confirmOpening("Cash")
+
+			y.expectTotals(map[string]int64{"Bank General": 200, "Bank Roof": 2500, "Cash": 600, "Cash " + c.fund: 600})
+			y.expectWarnings(books.Days{}, "")
+		})
+	}
+}
+
 func TestTypedEarlierEntriesCorrectTheCashBox(t *testing.T) {
 	t.Parallel()
 	y := newRoofCharity(t)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 )
 
@@ -203,9 +204,9 @@ func (c *classifier) endText(end otherEnd) (party string, said phrase) {
 
 // transferFunds chooses the funds of a transfer from those that the paying account holds.
 func (c *classifier) transferFunds(l *line, d *decision) {
-	from := c.account
+	from, to := c.account, c.otherAccount(d.Account)
 	if l.Units > 0 {
-		from = c.otherAccount(d.Account)
+		from, to = to, from
 	}
 	if from == nil || from.Class != book.Holding {
 		return
@@ -223,6 +224,7 @@ func (c *classifier) transferFunds(l *line, d *decision) {
 
 	// A payout empties an account, whereas other transfers leave restricted money where it is.
 	isPayout := l.Kind == bank.KindTransfer && l.Units < 0 && c.in.Review
+	usual := c.usualFund(l)
 	switch {
 	case total < l.size():
 		if from != c.account && slices.ContainsFunc(from.waiting, func(w *line) bool { return w.Units > 0 && w.Date <= l.Date && w.Kind == bank.KindPayment }) {
@@ -230,7 +232,17 @@ func (c *classifier) transferFunds(l *line, d *decision) {
 		} else if from != c.account && c.in.Review {
 			d.ask(from.Label + " does not hold this much yet, so import its statement first")
 		}
-	case d.Fund != "", held[c.usualFund(l)] >= l.size() && !isPayout:
+		return
+	case d.Fund != "", held[usual] >= l.size() && !isPayout:
+		return
+	case !isPayout && c.openingMayCover(from, to, usual, l.Date):
+		c.assume(d, "it precedes the stated balance of "+from.Label+", so check which fund it came from")
+		if usual != "" || c.in.Review { // without a default fund, a script's import would fail
+			return
+		}
+	}
+
+	switch {
 	case len(funds) == 1:
 		d.Fund = funds[0]
 	default:
@@ -251,6 +263,20 @@ func (c *classifier) transferFunds(l *line, d *decision) {
 		d.Answer = parts[0].And(parts[1:]...)
 		d.ask(from.Label + " holds several funds, so confirm how the transfer is split between them")
 	}
+}
+
+// openingMayCover reports whether a fund may have paid for a transfer although the book shows too
+// little for it on that day. That is so if the fund's balance in the paying account was stated for a
+// later day: its opening entry is not final until the earlier lines are booked. It reports false if the
+// receiving account, which may be nil, has later balances only for other funds. An empty fund means any.
+func (c *classifier) openingMayCover(from, to *ownAccount, fund string, day book.Date) bool {
+	statedLater := func(a *ownAccount, fund string) bool {
+		return a != nil && slices.ContainsFunc(c.stated(), func(s books.StatedBalance) bool {
+			includesFund := s.Fund == "" || fund == "" || strings.EqualFold(s.Fund, fund)
+			return s.Account == a.Label && s.Asset == a.Asset && s.Date > day && includesFund
+		})
+	}
+	return statedLater(from, fund) && (statedLater(to, fund) || !statedLater(to, ""))
 }
 
 // trackFunds adds a line to the balances that transferFunds reads, even if it is only suggested.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
 )
 
@@ -49,6 +50,7 @@ func (w *writer) draft(ctx context.Context, p problem.Progress) error {
 	if err := w.loadExpected(ctx, p); err != nil {
 		return err
 	}
+	w.stated = func() []books.StatedBalance { return w.statedBalances(ctx) }
 	w.addLines()
 	if w.err != nil {
 		return w.err
