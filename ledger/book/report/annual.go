@@ -75,10 +75,10 @@ func AnnualCash(v *book.Book, since, until book.Date) Year {
 		post(t, m.Fund, m.To, m.From, units)
 	})
 
-	eachSettlement(v, since, until, func(debt, origin Item, part settlement) {
-		y[debt] -= part.units
-		y[origin] += part.units
-	})
+	for part, units := range settlements(v, since, until) {
+		y[part.debt] -= units
+		y[part.origin] += units
+	}
 	for at, units := range owed(v, until) {
 		y[Item{Way: Net, Fund: at.Fund, Account: at.Of}] = units
 	}

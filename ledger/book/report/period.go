@@ -77,45 +77,20 @@ func hasDebts(v *book.Book) bool {
 	return false
 }
 
-// payDebts reclassifies settlements of bills and invoices from Debts to the original expense or
+// payDebts reclassifies the cash of bills, invoices and earned grants from Debts to the expense or
 // income.
 func (s sums) payDebts(v *book.Book, since, until book.Date) {
-	eachSettlement(v, since, until, func(debt, origin Item, part settlement) {
+	for part, units := range settlements(v, since, until) {
+		debt, origin := part.debt, part.origin
 		if debt.Way != Debts {
-			return
+			continue
 		}
-		if origin.Way == Received && v.EarnedBy(part.by, part.other) != "" {
+		if part.earned {
 			origin.Way = Earned
 		}
 		asset := v.Account(debt.Account).Asset
-		s.add(Sum{Fund: debt.Fund, Asset: asset, Of: debt.Account}, Debts, -part.units)
-		s.add(Sum{Fund: debt.Fund, Asset: asset, Of: origin.Account}, origin.Way, part.units)
-	})
-}
-
-// eachSettlement calls do for each part of a period's cash flows that settles earlier income or
-// spending. It passes the flow as it was booked, and the item that it settles. Outflows are negative.
-func eachSettlement(v *book.Book, since, until book.Date, do func(debt, origin Item, part settlement)) {
-	_, paid := debts(v, until)
-	for at, parts := range paid {
-		t := &datedTransaction{of: v.Body(at.transaction)}
-		m := t.of.Moves[at.move]
-		from, to := v.Account(m.From), v.Account(m.To)
-		if t.of.Date < since || (from.Class == book.Holding) == (to.Class == book.Holding) {
-			continue
-		}
-
-		account, sign := m.From, int64(1)
-		if from.Class == book.Holding {
-			account, sign = m.To, -1
-		}
-		for _, part := range parts {
-			bill := &datedTransaction{of: v.Body(part.by)}
-			if origin := bill.item(v, m.Fund, part.other); origin.Way == Received || origin.Way == Paid {
-				part.units *= sign
-				do(t.item(v, m.Fund, account), origin, part)
-			}
-		}
+		s.add(Sum{Fund: debt.Fund, Asset: asset, Of: debt.Account}, Debts, -units)
+		s.add(Sum{Fund: debt.Fund, Asset: asset, Of: origin.Account}, origin.Way, units)
 	}
 }
 

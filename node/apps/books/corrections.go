@@ -68,6 +68,11 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 				noted.Warnings = append(noted.Warnings, v.duplicateWarnings(t)...)
 				noted.Warnings = append(noted.Warnings, v.keptFactWarnings(t)...)
 				noted.Warnings = append(noted.Warnings, v.leftFeeWarnings(t)...)
+				if t.Replaces != nil {
+					noted.Warnings = append(noted.Warnings, v.leftPaymentWarnings(a.Correct.Ref, t)...)
+				} else if a.Correct.Cancel {
+					noted.Warnings = append(noted.Warnings, v.leftPaymentWarnings(a.Correct.Ref, nil)...)
+				}
 				for i, note := range v.keptClearings(t) {
 					clearings = append(clearings, BookAct{Header: itemHeader(*a.Header, i), prepared: &preparedBody{body: note}})
 				}

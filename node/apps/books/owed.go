@@ -2,6 +2,7 @@ package books
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -78,16 +79,17 @@ func (v *bookView) debtOf(t *book.Transaction, n *NewTransaction) ([2][]book.Cla
 	return [2][]book.Class{d.from, d.to}, v.settleOpen(t, n, name, classes)
 }
 
-// settleOpen links a transaction to the debt that it settles. The amount defaults to the
-// outstanding balance.
+// settleOpen links a transaction to the debt that it settles, which any of the debt's versions
+// can name. The amount defaults to the outstanding balance.
 func (v *bookView) settleOpen(t *book.Transaction, n *NewTransaction, account *string, classes []book.Class) error {
 	i, ok := v.Find(n.Settles)
 	if !ok {
 		return problem.Refuse(problem.ClassNotFound, "no-such-transaction", "see what is owed", "the book has no transaction %q", record.Shorten(n.Settles)).
 			Try(problem.ShowOwed, v.Short())
 	}
+	versions := report.ClearingOf(v.Book)
 	open := slices.DeleteFunc(report.Owing(v.Book, endOfDays), func(o report.Open) bool {
-		return o.Transaction != i || o.Units < 0 || !slices.Contains(classes, o.Class) ||
+		return versions.Original(o.Transaction) != versions.Original(i) || o.Units < 0 || !slices.Contains(classes, o.Class) ||
 			*account != "" && !Names(*account, o.Account, v.Label(o.Account)) || n.Fund != "" && !Names(n.Fund, o.Fund, v.Label(o.Fund))
 	})
 	switch {
@@ -96,7 +98,7 @@ func (v *bookView) settleOpen(t *book.Transaction, n *NewTransaction, account *s
 	case len(open) > 1:
 		return problem.Refuse(problem.ClassUsage, "ambiguous", "name the account, and the fund if necessary", "several amounts are owed for %s", v.Transaction(i).Ref)
 	}
-	o, id := &open[0], v.Transaction(i).ID
+	o, id := &open[0], v.Transaction(open[0].Transaction).ID
 	t.Settles, *account, n.Fund = &id, o.Account.String(), o.Fund.String()
 	if !n.hasAmount() {
 		n.Units = o.Units
@@ -108,6 +110,78 @@ func (v *bookView) settleOpen(t *book.Transaction, n *NewTransaction, account *s
 		err = problem.Refuse(problem.ClassFailure, "nothing-owed", "leave the amount out to settle all of it", "for %s, only %s is still owed", v.Transaction(i).Ref, v.money(asset, o.Units))
 	}
 	return err
+}
+
+// linkToDebt links a transaction without a debt operation to the debt that it settles, if it posts
+// to a debt account. A payment that is booked again after a change of parties has that form.
+func (v *bookView) linkToDebt(t *book.Transaction, ref string) {
+	m := t.Moves[0]
+	i, ok := v.Find(ref)
+	if ok && (v.Account(m.From).Class.Owed() || v.Account(m.To).Class.Owed()) {
+		t.Settles = new(v.Transaction(i).ID)
+	}
+}
+
+// leftPaymentWarnings warns if the correction of a debt no longer fits the payments that settle it.
+// The replacement is nil if the debt is cancelled.
+func (v *bookView) leftPaymentWarnings(ref string, replacement *book.Transaction) []string {
+	debt, ok := v.Find(ref)
+	if !ok {
+		return nil
+	}
+	refs, paid := v.paymentsOf(debt)
+	if refs == nil {
+		return nil
+	}
+	if replacement == nil {
+		return []string{fmt.Sprintf("it was settled by %s, which will be listed as an overpayment", listRefs(refs))}
+	}
+
+	owed := map[book.Cell]int64{}
+	v.addDebts(owed, replacement)
+	var warnings []string
+	for at, units := range paid {
+		switch excess := -units - owed[at]; {
+		case excess <= 0:
+		case owed[at] == 0:
+			warnings = append(warnings, fmt.Sprintf("it was settled by %s, which still uses the fund %s and the account %s. Correct that too",
+				listRefs(refs), v.Label(at.Fund), v.Label(at.Account)))
+		default:
+			warnings = append(warnings, fmt.Sprintf("it was settled by %s, so %s will be listed as an overpayment",
+				listRefs(refs), v.money(v.asset(at.Account), excess)))
+		}
+	}
+	slices.Sort(warnings)
+	return warnings
+}
+
+// paymentsOf returns the references of the transactions that settle any version of a debt, and
+// their total change to the debts.
+func (v *bookView) paymentsOf(debt int) (refs []string, change map[book.Cell]int64) {
+	versions := report.ClearingOf(v.Book)
+	change = map[book.Cell]int64{}
+	for i := range v.Transactions() {
+		t := v.Body(i)
+		if t.Settles == nil || v.Transaction(i).Reversed {
+			continue
+		}
+		if named, ok := v.FindID(*t.Settles); ok && versions.Original(named) == versions.Original(debt) {
+			refs = append(refs, t.Ref)
+			v.addDebts(change, t)
+		}
+	}
+	return refs, change
+}
+
+// addDebts adds a transaction's postings to debt accounts to sums. Positive units increase a debt.
+func (v *bookView) addDebts(sums map[book.Cell]int64, t *book.Transaction) {
+	for _, m := range t.Moves {
+		for account, debit := range map[record.ContentID]int64{m.From: -m.Units, m.To: m.Units} {
+			if class := v.Account(account).Class; class.Owed() {
+				sums[book.Cell{Account: account, Fund: m.Fund}] += SignOf(class) * debit
+			}
+		}
+	}
 }
 
 // owedLines lists the payables and receivables at the end of a day, with their counterparties and
@@ -123,6 +197,11 @@ func (v *bookView) owedLines(on book.Date) []ReportLine {
 		}
 		if line.Who == "" {
 			line.Who = t.Donor
+		}
+		if link := cmp.Or(t.Settles, t.Target); line.Who == "" && link != nil { // an overpayment
+			if debt, ok := v.FindID(*link); ok {
+				line.Who = v.Body(debt).Recipient
+			}
 		}
 		all = append(all, line)
 	}

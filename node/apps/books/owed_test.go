@@ -51,7 +51,7 @@ func TestDebts(t *testing.T) {
 		return append(all, r.Basis)
 	}
 	for kind, want := range map[string][]string{
-		books.ReceiptsReport: {"after debts  850.00", "closing  3000.00", "debts Grants in advance 3000.00", "received Gifts 100.00", "paid Aid -100.00", "opening  0.00", "owed to us Invoices 50.00", "we owe Bills -200.00", "we owe Grants in advance -2000.00", "cash"},
+		books.ReceiptsReport: {"after debts  850.00", "closing  3000.00", "debts Grants in advance 2000.00", "received Gifts 1100.00", "paid Aid -100.00", "opening  0.00", "owed to us Invoices 50.00", "we owe Bills -200.00", "we owe Grants in advance -2000.00", "cash"},
 		books.IncomeReport:   {"closing  850.00", "opening  0.00", "received Gifts 1150.00", "spent Aid -300.00", "accrual"},
 		books.OwedReport:     {"owed to us Invoices 50.00 I1 2026-11-05 Choir", "we owe Bills 200.00 B1 2026-11-03 Hill Street Shop", "we owe Grants in advance 2000.00 G1 2026-11-02 City council", "accrual"},
 	} {

@@ -104,6 +104,9 @@ func (v *bookView) singleMove(t *book.Transaction, n *NewTransaction, asset book
 	}
 	units, err := n.units(asset)
 	t.Moves = []book.Move{{From: from, To: to, Fund: fund, Units: units}}
+	if n.Debt == "" && n.Settles != "" {
+		v.linkToDebt(t, n.Settles)
+	}
 	return err
 }
 
@@ -153,6 +156,7 @@ func (v *bookView) refundOrCorrect(plan *BookActed, t *book.Transaction, n *NewT
 			}
 		}
 		v.warnOfEarlierLinks(plan, of.Ref)
+		plan.Warnings = append(plan.Warnings, v.leftPaymentWarnings(of.Ref, nil)...)
 		return nil
 	}
 	if of.Type == book.Correction {
