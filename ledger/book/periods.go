@@ -120,5 +120,10 @@ func (v *Book) allNotes() iter.Seq[placedNote] {
 				}
 			}
 		}
+		for _, i := range v.rehearsedNotes {
+			if e := &b.events[i]; !yield(placedNote{i + v.offset(), e.content, e.body}) {
+				return
+			}
+		}
 	}
 }

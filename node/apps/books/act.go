@@ -201,6 +201,9 @@ func (v *bookView) planRecord(plan *BookActed, own ledger.Origin, a *BookAct, tr
 		return toMake, nil
 	}
 	if a.kind() == book.KindNote {
+		if v.inBatch { // a note has no outcome, but the batch's later records must see it
+			try(event)
+		}
 		return toMake, nil
 	}
 	v.warn(plan, body)

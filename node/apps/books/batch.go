@@ -64,6 +64,8 @@ func (k *Local) simulateBatch(ctx context.Context, a *BookAct, out *BookActed) (
 		v.Rehearse(func(copied *book.Book, play func(book.Event) book.Outcome) {
 			ahead := &bookView{Book: copied, BookName: v.BookName, shelf: v.shelf, link: v.link, parties: v.parties, other: v.other, words: v.words, named: v.named, all: v.all}
 			ahead.inBatch = true
+			play = ahead.refreshingCaches(play)
+			headers := batchHeaders{}
 			for i := range a.Batch {
 				one := a.Batch[i] // copied, because it is given a header
 				if one.Header == nil && a.Header != nil {
@@ -78,6 +80,9 @@ func (k *Local) simulateBatch(ctx context.Context, a *BookAct, out *BookActed) (
 					if a.Header != nil {
 						out.Batch[i].Warnings = done.Warnings
 					}
+					continue
+				}
+				if out.Batch[i].Refused = headers.claim(&one, i); out.Batch[i].Refused != nil {
 					continue
 				}
 				plan := &BookActed{}
@@ -101,6 +106,49 @@ func (k *Local) simulateBatch(ctx context.Context, a *BookAct, out *BookActed) (
 		return err
 	})
 	return toMake, err
+}
+
+// refreshingCaches wraps a rehearsal's play function, so that the view's caches include each record
+// that is played.
+func (v *bookView) refreshingCaches(play func(book.Event) book.Outcome) func(book.Event) book.Outcome {
+	return func(e book.Event) book.Outcome {
+		v.clearings = nil
+		switch body := e.Body.(type) {
+		case *book.Attachment:
+			v.attachments = nil
+		case *book.Cited:
+			v.cited = nil
+		case *book.Rename: // bookings carry the labels of their holders
+			v.booked = nil
+		case *book.Booking:
+			v.updateBookings(e.Content, body)
+		}
+		return play(e)
+	}
+}
+
+// batchHeaders maps the headers that a batch has used so far to the indexes of their records.
+type batchHeaders map[kindAndHeader]int
+
+type kindAndHeader struct {
+	kind   string
+	header uuid.UUID
+}
+
+// claim reserves the header of a batch's i-th record, or returns a refusal if an earlier record has
+// it. The ledger would reject only the second record, and leave the batch partly written.
+func (h batchHeaders) claim(a *BookAct, i int) *problem.RefusedError {
+	if a.Header == nil {
+		return nil
+	}
+
+	key := kindAndHeader{a.kind(), *a.Header}
+	if first, taken := h[key]; taken {
+		return problem.Refuse(problem.ClassFailure, "header-conflict", "use a new header for each record",
+			"record %d of the batch has the same header", first+1)
+	}
+	h[key] = i
+	return nil
 }
 
 // planNext plans one record of a batch.

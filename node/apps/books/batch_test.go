@@ -93,3 +93,109 @@ func TestBatch(t *testing.T) {
 		}
 	}
 }
+
+// refusals returns the reason for which a dry run refuses each record of a batch, or "".
+func refusals(t *testing.T, b books.Books, title string, batch ...books.BookAct) (reasons []string) {
+	t.Helper()
+	tried, err := b.Act(t.Context(), books.BookAct{Book: title, DryRun: true, Batch: batch}, nil)
+	nodetest.Must(t, err)
+	for _, one := range tried.Batch {
+		reason := ""
+		if one.Refused != nil {
+			reason = one.Refused.Reason
+		}
+		reasons = append(reasons, reason)
+	}
+	return reasons
+}
+
+func TestBatchChecksBookingsAgainstEachOther(t *testing.T) {
+	t.Parallel()
+	b := treasurytest.New(t).Books
+	rooms := books.NewResource{Title: "Rooms", Unit: "hours", Holders: []string{"North", "South"}}
+	_, err := books.DefineResource(t.Context(), b, rooms, nil)
+	nodetest.Must(t, err)
+	reserve := func(since, until, what string) books.BookAct {
+		n := &books.NewBooking{Holder: "North", Since: "2027-03-09 " + since, Until: until, What: what}
+		return books.BookAct{Book: "Rooms", Booking: n}
+	}
+	stored, err := b.Act(t.Context(), reserve("08:00", "09:00", ""), nil)
+	nodetest.Must(t, err)
+	cancel := books.BookAct{Cancel: stored.ID.String()}
+
+	for name, c := range map[string]struct {
+		first, second books.BookAct
+		want          string
+	}{
+		"overlap":          {reserve("10:00", "12:00", ""), reserve("11:00", "13:00", ""), "taken"},
+		"one item and all": {reserve("10:00", "12:00", "Hall"), reserve("11:00", "13:00", ""), "taken"},
+		"two items":        {reserve("10:00", "12:00", "Hall"), reserve("11:00", "13:00", "Loft"), ""},
+		"moved":            {cancel, reserve("08:30", "09:30", ""), ""},
+		"cancelled twice":  {cancel, cancel, "no-such-booking"},
+	} {
+		if got := refusals(t, b, "Rooms", c.first, c.second); !slices.Equal(got, []string{"", c.want}) {
+			t.Errorf("%s: refused with %q, want %q for the second record", name, got, c.want)
+		}
+	}
+
+	overlapping := []books.BookAct{reserve("10:00", "12:00", ""), reserve("11:00", "13:00", "")}
+	refusedFor(t, b, books.BookAct{Book: "Rooms", Batch: overlapping}, "record 2 of 2: North has it")
+	moved := []books.BookAct{reserve("14:00", "15:00", ""), cancel, reserve("08:30", "09:30", "")}
+	_, err = b.Act(t.Context(), books.BookAct{Book: "Rooms", Batch: moved}, nil)
+	nodetest.Must(t, err)
+
+	has, err := b.Balance(t.Context(), books.BookQuestion{Book: "Rooms"}, nil)
+	nodetest.Must(t, err)
+	if all := has.Bookings; len(all) != 2 || all[0].Since != "2027-03-09 08:30" || all[1].Since != "2027-03-09 14:00" {
+		t.Errorf("calendar: %v", all)
+	}
+}
+
+func TestBatchSeesItsOwnTemplates(t *testing.T) {
+	t.Parallel()
+	b := treasurytest.New(t).Books
+	gift := books.BookAct{Post: &books.NewTransaction{Type: "donation", Amount: "10", Ref: "first"}}
+	define := books.BookAct{Template: &books.NewTemplate{Label: "Gift", Entry: "first"}}
+	drop := books.BookAct{Template: &books.NewTemplate{Label: "Gift", Drop: true}}
+	use := books.BookAct{Post: &books.NewTransaction{Template: "Gift"}}
+
+	got := refusals(t, b, "Relief", gift, define, use, drop, use)
+	if want := []string{"", "", "", "", "no-such-template"}; !slices.Equal(got, want) {
+		t.Errorf("refused with %q, want %q", got, want)
+	}
+
+	refusals(t, b, "Relief", gift, define)
+	if got := refusals(t, b, "Relief", use); got[0] != "no-such-template" {
+		t.Errorf("a dry run left its template in the book: %q", got)
+	}
+}
+
+func TestBatchComparesAnAssertionWithItsOwnClearings(t *testing.T) {
+	t.Parallel()
+	b := treasurytest.New(t).Books
+	batch := books.BookAct{Book: "Relief", DryRun: true, Batch: []books.BookAct{
+		{Post: &books.NewTransaction{Type: "donation", Amount: "10", Ref: "cheque", Date: "2026-03-01"}},
+		{Clear: &books.NewClearing{Of: "cheque", Account: "Cash"}},
+		{Assert: &books.NewAssertion{Account: "Cash", Date: "2026-03-31", Amount: "0"}},
+		{Close: "2026-03-31"},
+	}}
+	tried, err := b.Act(t.Context(), batch, nil)
+	nodetest.Must(t, err)
+	if closing := tried.Batch[3]; closing.Refused != nil || len(closing.Warnings) > 0 {
+		t.Errorf("the uncleared cheque explains the difference, but the close gives %+v", closing)
+	}
+}
+
+func TestBatchWithARepeatedHeaderWritesNothing(t *testing.T) {
+	t.Parallel()
+	b := treasurytest.New(t).Books
+	header := uuid.Must(uuid.NewUUID())
+	wells := books.BookAct{Header: &header, Fund: &books.NewFund{Label: "Wells"}}
+	roofs := books.BookAct{Header: &header, Fund: &books.NewFund{Label: "Roofs"}}
+	refusedFor(t, b, books.BookAct{Book: "Relief", Batch: []books.BookAct{wells, roofs}}, "record 1 of the batch has the same header")
+
+	wells.Header = nil
+	if got := refusals(t, b, "Relief", wells); got[0] != "" {
+		t.Errorf("the first record was written: a second fund of its name is refused with %q", got[0])
+	}
+}

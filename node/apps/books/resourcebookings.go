@@ -59,37 +59,60 @@ const maxBookings = 2000
 // bookings returns the bookings that were not cancelled, sorted by start time. If two overlap, the
 // one written first wins.
 func (v *bookView) bookings() []Booked {
-	all, written, n := []Booked{}, 0, 0
+	if v.booked != nil {
+		return v.booked
+	}
+
+	tooOld := -maxBookings
 	for _, note := range v.Notes() {
 		if _, ok := note.(*book.Booking); ok {
-			written++
+			tooOld++
 		}
 	}
+
+	v.booked = []Booked{}
 	for id, note := range v.Notes() {
 		b, ok := note.(*book.Booking)
 		if !ok {
 			continue
 		}
-		if n++; written-n >= maxBookings {
-			continue
-		}
-		if b.Cancels != nil {
-			all = slices.DeleteFunc(all, func(old Booked) bool { return old.ID == *b.Cancels })
-			continue
-		}
-		one := Booked{id, string(b.Since), string(b.Until), v.Label(b.Holder), b.What, b.Purpose}
-		if one.Holder != "" && !slices.ContainsFunc(all, one.overlaps) {
-			all = append(all, one)
+		if tooOld--; tooOld < 0 {
+			v.applyBooking(id, b)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Booked) int {
+	return v.booked
+}
+
+// applyBooking applies a booking or a cancellation to the cached calendar.
+func (v *bookView) applyBooking(id record.ContentID, b *book.Booking) {
+	if b.Cancels != nil {
+		v.booked = slices.DeleteFunc(v.booked, func(old Booked) bool { return old.ID == *b.Cancels })
+		return
+	}
+
+	one := Booked{id, string(b.Since), string(b.Until), v.Label(b.Holder), b.What, b.Purpose}
+	if one.Holder == "" || slices.ContainsFunc(v.booked, one.overlaps) {
+		return
+	}
+	at, _ := slices.BinarySearchFunc(v.booked, one, func(a, b Booked) int {
 		return cmp.Or(strings.Compare(a.Since, b.Since), strings.Compare(a.What, b.What))
 	})
-	return all
+	v.booked = slices.Insert(v.booked, at, one)
+}
+
+// updateBookings adds a batch's booking or cancellation to the cached calendar, because rebuilding
+// the calendar for each record would be slow. A calendar that has grown far beyond [maxBookings] is
+// dropped instead, which keeps the time for a large batch linear.
+func (v *bookView) updateBookings(id record.ContentID, b *book.Booking) {
+	if v.booked == nil || len(v.booked) >= 2*maxBookings {
+		v.booked = nil
+		return
+	}
+	v.applyBooking(id, b)
 }
 
 func (b Booked) overlaps(other Booked) bool {
-	return strings.EqualFold(b.What, other.What) && b.Since < other.Until && other.Since < b.Until
+	return b.Since < other.Until && other.Since < b.Until && strings.EqualFold(b.What, other.What)
 }
 
 // conflicts is like overlaps, but treats a booking that names no item as a booking of every item.
