@@ -98,9 +98,15 @@ func TestNearlyFullDisk(t *testing.T) {
 		if entries := bob.Overview().Entries; entries != 1 || len(peers) != 1 || !strings.Contains(peers[0].LastError, "nearly full") {
 			t.Errorf("without room it holds %d entries, and says of its peers: %+v", entries, peers)
 		}
+		if why := bob.Overview().FetchError; !strings.Contains(why, "nearly full") {
+			t.Errorf("without room, the fetch error is %q", why)
+		}
 		free.Store(1000)
 		begin := time.Now()
 		p2ptest.Agree(t, both, 11)
+		if why := bob.Overview().FetchError; why != "" {
+			t.Errorf("after catching up, the fetch error is still %q", why)
+		}
 		if took := time.Since(begin); took > time.Minute {
 			t.Errorf("it went on after %v", took)
 		}

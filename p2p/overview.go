@@ -124,6 +124,9 @@ type Overview struct {
 	Missing     uint64  `json:"missing,omitempty"`
 	MissingFrom peer.ID `json:"missing_from,omitempty"`
 	Stalled     bool    `json:"stalled,omitempty"`
+	// FetchError is the error of the last exchange with MissingFrom, if that peer is connected and the
+	// exchange failed. In JSON, it is the peer's [PeerInfo.LastError].
+	FetchError string `json:"-"`
 	// OtherNetwork lists the parties and configured peers that last reported another network.
 	OtherNetwork []peer.ID `json:"other_network,omitempty"`
 	// RefusedBy lists the parties and configured peers that do not let this node read their private

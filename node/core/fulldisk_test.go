@@ -23,3 +23,16 @@ func TestFullDiskIsReportedBeforeAWaitForPeers(t *testing.T) {
 		t.Errorf("MayWrite returns %v", err)
 	}
 }
+
+func TestFullDiskPutsANodeOutOfTouch(t *testing.T) {
+	t.Parallel()
+	c := &cluster{t: t}
+	office := c.found("Office", "North")[0]
+	office.options.MinFree = 1 << 60
+	c.start(office)
+
+	c.await("the disk to be named as the reason", func() bool {
+		w := office.OutOfTouch()
+		return w != nil && w.Reason == "disk-full"
+	})
+}

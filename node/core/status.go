@@ -32,18 +32,14 @@ func (n *Node) Status() health.Status {
 		data = n.o.Data
 	}
 
-	s := health.Status{
-		Overview: n.overview(),
-		Name:     g.Name,
-		Parties:  g.Parties,
-		Network:  g.Network(),
-		Process:  os.Getpid(),
-		Data:     data,
-		Started:  n.started.UTC(),
-		Recovery: n.ledger.Recovery,
-		Space:    held.Space(),
-	}
-	s.Vouched = n.vouched(s.Signing)
+	s := n.briefStatus()
+	s.Name = g.Name
+	s.Parties = g.Parties
+	s.Network = g.Network()
+	s.Process = os.Getpid()
+	s.Data = data
+	s.Started = n.started.UTC()
+	s.Recovery = n.ledger.Recovery
 	if s.Records = s.Entries; s.Vouched != nil {
 		s.Records = s.Vouched.Events.Entries
 	}
@@ -55,9 +51,6 @@ func (n *Node) Status() health.Status {
 		s.Records = listedRecords(n.ledger.Store())
 	}
 	s.Records += n.history.records()
-	if err := held.Failure(); err != nil {
-		s.Stopped = err.Error()
-	}
 	if n.originals != nil {
 		s.Legacy = n.originals.Addr().String()
 		s.NotTaken = n.originals.NotTaken()
@@ -70,6 +63,17 @@ func (n *Node) Status() health.Status {
 	}
 	if run, ok := n.audits.Run(); ok {
 		s.Audit = &run
+	}
+	return s
+}
+
+// briefStatus returns the cheap parts of the status: the network, the confirmations and the disk.
+func (n *Node) briefStatus() health.Status {
+	held := n.ledger.Store()
+	s := health.Status{Overview: n.overview(), Space: held.Space()}
+	s.Vouched = n.vouched(s.Signing)
+	if err := held.Failure(); err != nil {
+		s.Stopped = err.Error()
 	}
 	return s
 }
@@ -96,8 +100,7 @@ func (n *Node) OutOfTouch() *health.Warning {
 		return w
 	}
 
-	s := health.Status{Overview: n.overview()}
-	s.Vouched = n.vouched(s.Signing)
+	s := n.briefStatus()
 	return health.OutOfTouch(&s, n.ledger.Genesis(), n.own, time.Now())
 }
 

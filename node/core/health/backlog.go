@@ -37,12 +37,16 @@ func behindText(missing uint64, from peer.ID, parties ledger.Parties) string {
 	return fmt.Sprintf("this node is behind: it lacks at least %s that %s reported", problem.Plural(missing, "entry", "entries"), name)
 }
 
-// checkBacklog warns of missing entries. A few are normal while the peer that has them is connected.
+// checkBacklog warns of missing entries. A few are normal while the peer that has them is connected,
+// unless fetching them has failed.
 func (w *warnings) checkBacklog(s *Status) {
 	switch p := s.Syncing; {
 	case p != nil && p.Done+behindEntries <= p.Total:
 		w.warn("behind", "wait: it catches up by itself", "behind: %s still to be fetched, from %s",
 			problem.Plural(p.Total-p.Done, "entry", "entries"), w.partyName(p.Peer.String()))
+	case s.FetchError != "":
+		w.warn("behind", "if it does not catch up, see that peer's last error",
+			"%s, and the last attempt to sync failed", behindText(s.Missing, s.MissingFrom, w.parties)).try(problem.ShowPeers)
 	case p != nil:
 	case s.Stalled:
 		w.warn("behind", "it catches up when a peer that has them is online; see who is connected",

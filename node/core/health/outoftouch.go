@@ -4,14 +4,21 @@ import (
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/p2p"
 )
 
 // OutOfTouch returns the warning that says why a node may lack records that others have, or that they
-// have confirmed. It returns nil if the node has no reason to think so. Only the status's Overview and
-// Vouched are needed.
+// have confirmed. It returns nil if the node has no reason to think so. Only the status's Overview,
+// Vouched, Space and Stopped are needed.
 func OutOfTouch(s *Status, g *ledger.Genesis, own ledger.Origin, now time.Time) *Warning {
 	w := &warnings{parties: g.Parties, now: now}
 	w.checkCounting(s.Vouched)
+	lacksOwn := s.Signing == p2p.SigningBehind || s.OwnMissing > 0
+	cannotStore := s.Stopped != "" || s.Space.Short()
+	if lacksOwn || cannotStore && !g.OnlyWriter(own) {
+		w.checkWriting(s)
+		w.checkDiskSpace(s.Space)
+	}
 	if len(w.all) > 0 {
 		return &w.all[0]
 	}

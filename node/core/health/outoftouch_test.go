@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/store"
 	"pyvnode/node/core/health"
 	"pyvnode/p2p"
 )
@@ -30,6 +31,8 @@ func TestOutOfTouch(t *testing.T) {
 		sole     bool
 		overview p2p.Overview
 		cutOff   *livecount.Since
+		space    *store.Space
+		stopped  string
 		want     string
 	}{
 		{name: "connected", overview: p2p.Overview{Peers: 3}},
@@ -40,12 +43,18 @@ func TestOutOfTouch(t *testing.T) {
 		{name: "nobody vouches", overview: p2p.Overview{Peers: 1}, cutOff: new(livecount.Since), want: "cut-off"},
 		{name: "catching up", overview: p2p.Overview{Peers: 3, Missing: 5000, MissingFrom: bob}, want: "behind"},
 		{name: "only outdated peers", overview: p2p.Overview{Peers: 1, TooOld: []peer.ID{bob}}, want: "old-release"},
+		{name: "a failed fetch", overview: p2p.Overview{Peers: 3, Missing: 2, MissingFrom: bob, FetchError: "reset"}, want: "behind"},
+		{name: "a full disk", overview: p2p.Overview{Peers: 3}, space: &store.Space{Free: 1, Least: 2}, want: "disk-full"},
+		{name: "a disk that is filling up", overview: p2p.Overview{Peers: 3}, space: &store.Space{Free: 3, Least: 2}},
+		{name: "a failed store", overview: p2p.Overview{Peers: 3}, stopped: "input/output error", want: "disk"},
 		{name: "a sole party", sole: true},
+		{name: "a sole party with a full disk", sole: true, space: &store.Space{Free: 1, Least: 2}},
+		{name: "a sole party that lacks its own entries", sole: true, overview: p2p.Overview{Signing: p2p.SigningBehind}, want: "not-writing"},
 		{name: "its observer", own: "olga", sole: true, want: "alone"},
 		{name: "two observers", own: "olga", sole: true, overview: p2p.Overview{Peers: 1, Away: away("alice")}, want: "party-away"},
 	} {
 		g := sole
-		s := &health.Status{Overview: c.overview}
+		s := &health.Status{Overview: c.overview, Space: c.space, Stopped: c.stopped}
 		if !c.sole {
 			g = four
 			s.Vouched = &health.Vouched{Cosigners: 4, Quorum: 3, CutOff: c.cutOff}
