@@ -102,7 +102,7 @@ func (s pebbleSnapshot) Get(_ context.Context, key ds.Key) ([]byte, error) {
 		return nil, ds.ErrNotFound
 	}
 	if err != nil {
-		return nil, err
+		return nil, readError(key.String(), err)
 	}
 	value = bytes.Clone(value)
 	return value, closer.Close()
