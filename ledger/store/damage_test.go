@@ -174,9 +174,13 @@ func TestDamagedSmallFiles(t *testing.T) {
 		"garbage":          func(raw []byte) []byte { return bytes.Repeat([]byte{0xa5}, len(raw)) },
 		"zeros":            func(raw []byte) []byte { return make([]byte, len(raw)) },
 		"another line end": func(raw []byte) []byte { return append(raw, '\n') },
+		"removed":          nil,
 	}
 	for _, file := range files {
 		for way, damage := range ways {
+			if damage == nil && file != store.GenesisFile { // the other files are optional
+				continue
+			}
 			dir := t.TempDir()
 			must(t, store.CreateDir(t.Context(), dir, g))
 			d, _, err := store.OpenDir(t.Context(), dir, store.DirOptions{Options: store.Options{Key: ledgertest.Key("alice")}})
@@ -186,7 +190,11 @@ func TestDamagedSmallFiles(t *testing.T) {
 			path := filepath.Join(dir, file)
 			raw, err := os.ReadFile(path)
 			must(t, err)
-			must(t, os.WriteFile(path, damage(raw), 0o600))
+			if damage == nil {
+				must(t, os.Remove(path))
+			} else {
+				must(t, os.WriteFile(path, damage(raw), 0o600))
+			}
 
 			var damaged *durable.DamageError
 			if _, _, err := store.OpenDir(t.Context(), dir, store.DirOptions{}); !errors.As(err, &damaged) || damaged.Path != path {
