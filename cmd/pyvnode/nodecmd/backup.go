@@ -21,6 +21,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/backup"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/maintenance/recovery"
 	"pyvnode/node/services/operations"
 )
@@ -37,7 +38,7 @@ node may keep running. The 3 newest, 7 daily, 4 weekly and 12 monthly generation
 
 Each store is checked first. If one is damaged, rolled back or missing, its last good copy is kept, everything else is
 backed up, and the exit code is 4. Repair it with "pyvnode restore --only", or give it up with --accept-loss. A damaged
-ledger needs "pyvnode rebuild" instead. If it does not even open, nothing is backed up.
+ledger needs "pyvnode rebuild" instead.
 
 Secrets, such as the node's key, users and the vault, are encrypted with age (https://age-encryption.org) for a
 passphrase, for --recipient, or for the setting backup_recipients. Without any of these they are not backed up. Voting
@@ -87,15 +88,7 @@ cards and key shares never are.
 			}
 			o.ReadCheckpoints()
 
-			opened := false
-			err = a.WithNode(cmd.Context(), func(n *node.Node) error {
-				opened = true
-				return backUp(cmd.Context(), a, n, o)
-			})
-			if err != nil && !opened && explain.Error(err).Class == problem.ClassBad {
-				return fmt.Errorf("nothing was backed up, because the ledger does not open: %w", err)
-			}
-			return err
+			return backUpNode(cmd.Context(), a, o)
 		},
 	}
 	flags := cmd.Flags()
@@ -153,14 +146,39 @@ func readRecipients(text string) (all []age.Recipient, err error) {
 	return all, err
 }
 
-func backUp(ctx context.Context, a *cli.App, n *node.Node, o recovery.BackupOptions) error {
+// backUpNode backs up the node in the data directory, or its other stores if its ledger is too damaged
+// to open.
+func backUpNode(ctx context.Context, a *cli.App, o recovery.BackupOptions) error {
+	opened := false
+	err := a.WithNode(ctx, func(n *node.Node) error {
+		opened = true
+		o.Safeguards = new(node.Safeguards(n))
+		return backUp(ctx, a, o, func(o recovery.BackupOptions) (*backup.Result, error) {
+			return recovery.Backup(ctx, n.Reader, o)
+		})
+	})
+
+	switch {
+	case err == nil || opened:
+		return err
+	case datadir.NeedsRebuild(err):
+		return backUp(ctx, a, o, func(o recovery.BackupOptions) (*backup.Result, error) {
+			return recovery.BackupWithoutLedger(ctx, a.NodeOptions(), o, err)
+		})
+	case explain.Error(err).Class == problem.ClassBad:
+		return fmt.Errorf("nothing was backed up, because the ledger does not open: %w", err)
+	}
+	return err
+}
+
+// backUp calls write, records that in the journal, and prints the outcome.
+func backUp(ctx context.Context, a *cli.App, o recovery.BackupOptions, write func(recovery.BackupOptions) (*backup.Result, error)) error {
 	p := a.Progress("backing up", "entries", 0)
 	o.Progress = p.Tell
-	o.Safeguards = new(node.Safeguards(n))
 	var m *backup.Result
 	err := backupStep(&o).Do(ctx, a.Caller(), o.Dir, func(note *operations.Note) (err error) {
 		note.Detail = strings.Join(o.AcceptLoss, ", ")
-		m, err = recovery.Backup(ctx, n.Reader, o)
+		m, err = write(o)
 		return err
 	})
 	p.Stop()

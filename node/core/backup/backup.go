@@ -41,10 +41,20 @@ type Node struct {
 	// as the node has them.
 	Predecessors []ledger.Hash
 	Earlier      []*records.Reader
+	// EarlierError says why Earlier is incomplete. It is nil if the node only has yet to fetch a ledger.
+	EarlierError error
+	// Unopened is set if the ledger does not open. Store is then an empty ledger of the same network.
+	Unopened UnopenedLedger
 	// Omitted, Destinations, GapFrom and FormerSize are copied to the [Manifest].
 	Omitted, Destinations []string
 	GapFrom               time.Time
 	FormerSize            uint64
+}
+
+// UnopenedLedger describes a ledger that is too damaged to open.
+type UnopenedLedger struct {
+	Err     error
+	OwnSize uint64 // of the node's log, according to its other files
 }
 
 // Options configures [Write].
@@ -82,7 +92,7 @@ type writer struct {
 	last    *Manifest // zero if there is none
 	next    *Manifest
 	extends bool        // the ledger continues the segments of last
-	damage  error       // the damage that a read of the current ledger has met, or nil
+	damage  error       // the damage that opening or reading the current ledger has met, or nil
 	key     *encryption // nil if secrets are skipped
 	moved   []string    // stores of last that have a new name
 	added   []string    // names of the new files
@@ -135,7 +145,7 @@ func newWriter(dir string, n Node, o Options) (*writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &writer{Node: n, Options: o, Catalog: c, last: new(Manifest)}
+	w := &writer{Node: n, Options: o, Catalog: c, last: new(Manifest), damage: n.Unopened.Err}
 	if len(c.Generations) > 0 {
 		w.last = c.Generations[0]
 	}

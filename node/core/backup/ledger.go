@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,7 +38,7 @@ func (w *writer) checkExtends(ctx context.Context) error {
 	if last.Origin != nil && w.Origin != nil && *last.Origin != *w.Origin && (!ended || g.Names(*last.Origin)) {
 		return other("of another node, %v", last.Origin)
 	}
-	if ended {
+	if ended || w.damage != nil { // there is no ledger to compare
 		return nil
 	}
 
@@ -95,9 +96,10 @@ func (w *writer) keepLedger(ctx context.Context, held *store.Held) error {
 	}
 	if w.Origin != nil {
 		now, _ := held.Frontier.Row(*w.Origin)
+		size := max(now.Size(), w.Unopened.OwnSize)
 		copied, _ := w.next.Held.Frontier.Row(*w.Origin)
-		if now.Size() > copied.Size() {
-			w.next.FormerSize = max(w.next.FormerSize, now.Size())
+		if size > copied.Size() {
+			w.next.FormerSize = max(w.next.FormerSize, size)
 		}
 	}
 	return nil
@@ -188,7 +190,7 @@ func earlierStore(part string) string {
 func (w *writer) earlier(ctx context.Context, network ledger.Hash) error {
 	part := earlierPart(network)
 	held := slices.IndexFunc(w.Earlier, func(r *records.Reader) bool { return r.Genesis().Network() == network })
-	lost := errors.New("this node's ledger of an earlier network is missing or damaged")
+	lost := cmp.Or(w.EarlierError, errors.New("this node's ledger of an earlier network is missing or damaged"))
 
 	f, kept := w.lastGoodFile(ctx, part)
 	older := slices.IndexFunc(w.Generations, func(m *Manifest) bool { return m.Held.Network == network })
@@ -199,7 +201,7 @@ func (w *writer) earlier(ctx context.Context, network ledger.Hash) error {
 		m := w.Generations[older]
 		w.fail(earlierStore(part), fmt.Errorf("%w; a full restore of generation %d has its records", lost, m.Number), m.Time)
 		return nil
-	case held < 0 && (len(w.last.of(part)) > 0 || w.last.failed(earlierStore(part))):
+	case held < 0 && (w.EarlierError != nil || len(w.last.of(part)) > 0 || w.last.failed(earlierStore(part))):
 		w.fail(earlierStore(part), lost, time.Time{})
 		return nil
 	case held < 0:

@@ -58,7 +58,7 @@ type Manifest struct {
 	Omitted []string `json:"omitted,omitempty"`
 	// Destinations are the directories in which the node had backups.
 	Destinations []string `json:"destinations,omitempty"`
-	// GapFrom is the time of an earlier backup whose restore the node had not yet announced.
+	// GapFrom is the time from which the node may have lost records in a rollback that it had not yet announced.
 	GapFrom time.Time `json:"gap_from,omitzero"`
 	// FormerSize is the size that the node's log once had, if the generation is known to lack entries of it.
 	FormerSize uint64 `json:"former_size,omitempty"`
@@ -216,12 +216,25 @@ func (m *Manifest) Secrets() (last time.Time) {
 // LedgerTime returns the time as of which the generation has the ledger of the current network. It is
 // older than m.Time if that ledger was damaged, and zero if the backup had no good copy of it.
 func (m *Manifest) LedgerTime() time.Time {
+	if len(m.of(segment)) == 0 { // a salvage found no intact segment
+		return time.Time{}
+	}
 	for _, f := range m.Failures {
 		if f.Store == store.LedgerDir && f.Kept.Before(m.Time) {
 			return f.Kept
 		}
 	}
 	return m.Time
+}
+
+// CompleteUntil returns the time up to which the generation lacks none of the node's records, or zero if
+// that is unknown. It is older than [Manifest.LedgerTime] if the node was backed up after a rollback.
+func (m *Manifest) CompleteUntil() time.Time {
+	rolledBack := !m.GapFrom.IsZero() || m.FormerSize > 0
+	if rolledBack && m.GapFrom.Before(m.LedgerTime()) {
+		return m.GapFrom
+	}
+	return m.LedgerTime()
 }
 
 // ErrRetiredKey describes a generation for which [Manifest.HasRetiredKey] is true.
@@ -240,6 +253,17 @@ func (m *Manifest) TotalEntries() uint64 {
 		total += f.Entries
 	}
 	return total
+}
+
+// lackingEarlier returns the number of earlier networks whose ledgers the generation lacks.
+func (m *Manifest) lackingEarlier() int {
+	lacking := m.Predecessors
+	for _, f := range m.Files {
+		if f.isEarlier() {
+			lacking--
+		}
+	}
+	return max(0, lacking)
 }
 
 // Size returns the total size of the files in bytes, including those shared with other generations.
@@ -270,7 +294,7 @@ func (m *Manifest) Err() error {
 
 	first := m.Failures[0]
 	isEarlier, _ := path.Match(earlierStore("*"), first.Store) // the pattern is valid
-	if first.Store == store.LedgerDir || isEarlier && first.Kept.IsZero() {
+	if first.Store == store.LedgerDir || isEarlier {
 		return refuse("Now " + problem.HintRebuild).Try(problem.RebuildLedger)
 	}
 	return refuse("Accept the loss of each store, or repair it").Try(problem.RestoreStore, "", first.Store)

@@ -198,6 +198,10 @@ func (r *restorer) ledgers(ctx context.Context, data string) error {
 	if r.only != "" {
 		return nil
 	}
+	if lacking := r.m.lackingEarlier(); lacking > 0 {
+		r.warn("older records are left out: the backup lacks the ledger of %s",
+			problem.Plural(lacking, "earlier network", "earlier networks"))
+	}
 
 	for _, f := range r.m.of(savedPart) { // [RestoreOptions.Finish] reads them
 		if err := f.check(ctx, r.dir); err != nil {

@@ -14,7 +14,6 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/salvage"
 	"pyvnode/ledger/store"
-	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/records"
@@ -87,6 +86,9 @@ func openPredecessor(ctx context.Context, data string, want *ledger.Predecessor)
 		return nil, err
 	}
 	if err := records.CheckFinal(l.Store(), want); err != nil {
+		if len(l.Recovery.Lacks) > 0 { // the digest differs because only a part was readable
+			err = &store.DamageError{Key: store.EarlierData(data, want.Network), Detail: l.Recovery.Lacks[0]}
+		}
 		return nil, errors.Join(err, l.Close())
 	}
 	return l, nil
@@ -264,17 +266,4 @@ func keepArrivals(ctx context.Context, final, own string) (err error) {
 	}
 	scratch := filepath.Join(final, store.SortingDir)
 	return errors.Join(store.CopyArrivals(ctx, d.Store, old.Store(), scratch), d.Close())
-}
-
-// MissingWarnings warns that results are incomplete if r lacks an earlier ledger.
-func MissingWarnings(r *records.Reader) []health.Warning {
-	missing := records.Missing(context.Background(), r)
-	if missing == nil {
-		return nil
-	}
-	return []health.Warning{{
-		Reason:  problem.EarlierMissing,
-		Message: "older records are left out: this copy has no intact ledger of the earlier network " + missing.Network.Short(),
-		Hint:    "a running node fetches the ledger from any peer that has it; or import another party's export",
-	}}
 }

@@ -4,7 +4,11 @@ import (
 	"cmp"
 	"fmt"
 
+	"pyvnode/ledger"
+	"pyvnode/ledger/oserror"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 )
 
@@ -33,4 +37,27 @@ func (a *Archive) takeDamagedFile() (file string) {
 		file = cmp.Or(file, store.TakeDamagedFile(l.Store()))
 	}
 	return file
+}
+
+// NeedsRebuild reports whether a ledger failed to open with err because its files are damaged or lost.
+func NeedsRebuild(err error) bool {
+	toDo := explain.Error(err).ToDo
+	return toDo != nil && toDo.Task == problem.RebuildLedger || oserror.IsDeviceFault(err)
+}
+
+// GenesisWarnings warns unless a data directory's genesis file is held, the document in its ledger.
+func GenesisWarnings(data string, held *ledger.Genesis) []health.Warning {
+	file, err := store.ReadGenesisFile(data)
+	if err == nil && file.Network() == held.Network() {
+		return nil
+	}
+
+	p := explain.Error(cmp.Or(err, changedGenesisError(data)))
+	return []health.Warning{{
+		Reason:  "damaged-store",
+		Message: "the node cannot start: " + p.Message,
+		Hint:    p.Hint,
+		ToDo:    p.ToDo,
+		Grave:   true,
+	}}
 }

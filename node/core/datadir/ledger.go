@@ -76,7 +76,7 @@ type Ledger struct {
 	Snapshot bool            // it was read from a running node
 
 	// FormerSize is the size that the node's log once had, if it was shorter when the ledger was opened
-	// for signing. Otherwise it is 0.
+	// for signing or by [OpenPlaceholder]. Otherwise it is 0.
 	FormerSize uint64
 
 	close func() error

@@ -113,9 +113,13 @@ func checkGenesis(ctx context.Context, o Options, g *ledger.Genesis) error {
 	}
 
 	if network != g.Network() {
-		return &durable.DamageError{Path: filepath.Join(o.Data, store.GenesisFile), Detail: "it is not the one with which the ledger was founded"}
+		return changedGenesisError(o.Data)
 	}
 	return nil
+}
+
+func changedGenesisError(data string) error {
+	return &durable.DamageError{Path: filepath.Join(data, store.GenesisFile), Detail: "it is not the one with which the ledger was founded"}
 }
 
 // isDamaged audits a ledger and its saved entries. It returns an error if they cannot be read for a
@@ -174,11 +178,8 @@ func (r *rebuilder) repairCurrent(ctx context.Context) error {
 
 // fillNew fills the ledger s that will replace the damaged one, and turns the node's safeguards on.
 func (r *rebuilder) fillNew(ctx context.Context, database string, s *store.Store) error {
-	var marked ledger.Frontier
-	if mark, _ := store.ReadWatermark(r.Data); mark != nil && mark.Network == r.genesis.Network() { // it may be damaged too
-		marked = mark.Frontier
-	}
-	former := r.formerSize(marked)
+	marked := markedFrontier(r.Data, r.genesis)
+	former := formerSize(r.Data, r.genesis, r.own, marked)
 
 	o := r.salvageOptions(r.copiesOf(r.genesis.Network(), r.mayBeReplaced(former)))
 	o.Damaged = databaseOf(r.Data)
@@ -221,7 +222,7 @@ func (r *rebuilder) fillIntact(ctx context.Context) (err error) {
 
 	s := l.Store()
 	before := s.Held().Entries
-	copies := r.copiesOf(r.genesis.Network(), r.mayBeReplaced(r.formerSize(nil)))
+	copies := r.copiesOf(r.genesis.Network(), r.mayBeReplaced(formerSize(r.Data, r.genesis, r.own, nil)))
 	found, err := salvage.Fill(ctx, databaseOf(r.Data), s, r.salvageOptions(copies))
 	if err != nil {
 		return err
@@ -232,10 +233,19 @@ func (r *rebuilder) fillIntact(ctx context.Context) (err error) {
 	return nil
 }
 
+// markedFrontier returns the frontier in a data directory's watermark, or nil unless that is intact and
+// belongs to the network g.
+func markedFrontier(data string, g *ledger.Genesis) ledger.Frontier {
+	if mark, _ := store.ReadWatermark(data); mark != nil && mark.Network == g.Network() {
+		return mark.Frontier
+	}
+	return nil
+}
+
 // formerSize returns the size of the node's log according to a watermark's frontier and the node's other files.
-func (r *rebuilder) formerSize(marked ledger.Frontier) uint64 {
-	head, _ := marked.Row(r.own)
-	return max(head.Size(), fingerprintedSize(r.Data, r.genesis, r.own), health.ReadRestoreState(r.Data).Signed.In(r.genesis))
+func formerSize(data string, g *ledger.Genesis, own ledger.Origin, marked ledger.Frontier) uint64 {
+	head, _ := marked.Row(own)
+	return max(head.Size(), fingerprintedSize(data, g, own), health.ReadRestoreState(data).Signed.In(g))
 }
 
 func (r *rebuilder) salvageOptions(copies backup.Copies) salvage.Options {

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -42,6 +43,7 @@ type BackupOptions struct {
 
 	download    bool                                                    // the directory is temporary, and so is not remembered
 	checkpoints func(context.Context, string) (*backup.Snapshot, error) // see ReadCheckpoints
+	unopened    backup.UnopenedLedger                                   // see BackupWithoutLedger
 }
 
 // ReadCheckpoints reads the cosigned checkpoints that the backup will hold. A checkpoint is useless
@@ -194,6 +196,8 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 		Irreplaceable: []string{vault.Dir},
 		DigestKey:     []byte(rand.Text()),
 		Predecessors:  datadir.Predecessors(o.Data, reader.Genesis()),
+		EarlierError:  datadir.CheckEarlierLost(ctx, reader),
+		Unopened:      o.unopened,
 		Omitted:       omittedStores(o.Data),
 		Destinations:  log.Dirs(),
 		GapFrom:       restore.Gap.Union(restore.Doubt).From,
@@ -226,6 +230,19 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 		r.Warnings = append(r.Warnings, "the backup that was in "+dir+" is not there, so a new one was begun: check that its disk is mounted")
 	}
 	return r, err
+}
+
+// BackupWithoutLedger is [Backup] for a node whose ledger failed to open with the error damage. It
+// backs up the other stores and the earlier ledgers, and records the ledger as failed.
+func BackupWithoutLedger(ctx context.Context, node datadir.Options, o BackupOptions, damage error) (_ *backup.Result, err error) {
+	l, err := datadir.OpenPlaceholder(ctx, node)
+	if err != nil {
+		return nil, fmt.Errorf("nothing was backed up, because the ledger does not open: %w", err)
+	}
+	defer func() { err = errors.Join(err, l.Close()) }()
+
+	o.unopened = backup.UnopenedLedger{Err: damage, OwnSize: l.FormerSize}
+	return Backup(ctx, l.Reader, o)
 }
 
 // record stores the outcome of a backup, so that a failure is still reported after a restart.

@@ -82,7 +82,7 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 			s.RestoreReport = report
 			s.RollBack(g, health.Rollback{
 				Cause:  p2p.PauseRestored,
-				Since:  cmp.Or(r.GapFrom, r.LedgerTime()), // the backup may have been made during an earlier gap
+				Since:  r.CompleteUntil(),
 				Signed: former,
 				Alone:  o.Alone,
 			})
@@ -187,15 +187,16 @@ func VerifyBackup(ctx context.Context, from string, o RestoreOptions) (*backup.R
 // RestoreStore replaces one store of a stopped node, or one file of it, by its copy in a backup. The
 // old content is set aside.
 func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *backup.Result, err error) {
-	name = path.Clean(filepath.ToSlash(name))
-	s, root := stores.Find(name)
-	if root == "" || s.Backup == stores.BackupNever || s.Scope == stores.ScopeNetwork {
-		return nil, problem.Refuse(problem.ClassUsage, "usage", "name a path in the data directory, such as vault; the ledger needs a full restore",
-			"%q is not a store that can be restored by itself", name)
-	}
 	g, err := records.OwnGenesis(o.Data)
 	if err != nil {
 		return nil, err
+	}
+
+	name = path.Clean(filepath.ToSlash(name))
+	s, root := stores.Find(name)
+	if root == "" || s.Backup == stores.BackupNever || s.Scope == stores.ScopeNetwork {
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "name a path in the data directory, such as vault; a damaged ledger needs a rebuild",
+			"%q is not a store that can be restored by itself", name)
 	}
 	unlock, err := durable.LockDir(filepath.Join(o.Data, store.LedgerDir), false)
 	if err != nil {
