@@ -63,7 +63,7 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 	}
 
 	lacking := "records and votes of the current network"
-	if asOf := r.LedgerTime(); !asOf.IsZero() {
+	if asOf := lostAfter(r.Manifest); !asOf.IsZero() {
 		lacking = "records and votes after " + backup.FormatTime(asOf)
 	}
 	if o.Alone {
@@ -72,6 +72,10 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 		report.Add(store.LedgerDir, "%s return only if another node has them", lacking)
 	}
 
+	if since := r.CompleteUntil(); since.Before(lostAfter(r.Manifest)) {
+		report.Add(store.LedgerDir, "the node may have lost records and votes before it was backed up, so also check "+
+			"card replacements and other changes after %s", backup.FormatTime(since))
+	}
 	if r.FormerSize > 0 {
 		report.Add(store.LedgerDir, "the backup lacks entries that the node's log once had, so the node signs nothing until they are back")
 	}
@@ -131,18 +135,36 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 	}
 	switch {
 	case voting && o.Alone:
-		report.Add(store.LedgerDir, outdatedRolls)
+		report.Add(store.LedgerDir, "%s", outdatedRolls(r.Manifest))
 	case voting:
-		report.Add(store.LedgerDir, "all of this applies only if no other node returns the later records: "+outdatedRolls)
+		report.Add(store.LedgerDir, "all of this applies only if no other node returns the later records: %s", outdatedRolls(r.Manifest))
 	default:
 		report.Add(store.LedgerDir, importedRolls)
 	}
 	return report
 }
 
-const outdatedRolls = "cards that were cancelled after the backup work again, and cards made after it do not. " +
-	"Before voting continues, repeat later card replacements, proxies, check-ins, and additions and removals of voters. " +
-	"Members who voted after the backup must vote again, even if voting had closed"
+// lostAfter returns the time after which a restored ledger has none of the node's records, or zero if it
+// has none at all. A node signs nothing while its log is short, however often it is backed up.
+func lostAfter(m *backup.Manifest) time.Time {
+	if m.FormerSize > 0 {
+		return m.CompleteUntil()
+	}
+	return m.LedgerTime()
+}
+
+// outdatedRolls returns the advice for the unfinished ballots in a restored generation.
+func outdatedRolls(m *backup.Manifest) string {
+	since := "the backup"
+	if at := lostAfter(m); at.IsZero() {
+		since = "the last restored record"
+	} else if at.Before(m.Time) {
+		since = backup.FormatTime(at)
+	}
+	return "cards that were cancelled after " + since + " work again, and cards made after it do not. " +
+		"Before voting continues, repeat later card replacements, proxies, check-ins, and additions and removals of voters. " +
+		"Members who voted after " + since + " must vote again, even if voting had closed"
+}
 
 // importedRolls is advice in a restore's report. It concerns ballots that are missing from the
 // backup, so it cannot give their titles.
