@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"filippo.io/age"
@@ -187,6 +188,9 @@ func TestRestoredNodeKeepsSettingsAndMissesItsDisk(t *testing.T) {
 	report := health.ReadRestoreState(b.Data)
 	if !slices.ContainsFunc(report.Losses, func(l health.Loss) bool { return l.Store == "cards" }) {
 		t.Errorf("the report omits the cards: %+v", report.Losses)
+	}
+	if !slices.ContainsFunc(report.Losses, func(l health.Loss) bool { return strings.Contains(l.Message, "tax claims") }) {
+		t.Errorf("the report omits the tax claims: %+v", report.Losses)
 	}
 	if !durable.Exists(filepath.Join(b.Data, settings.ChosenFile)) {
 		t.Error("the chosen settings are lost")

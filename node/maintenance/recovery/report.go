@@ -83,8 +83,8 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 	if o.Unlock == nil || r.Secrets().IsZero() {
 		report.Add(identity.File, "no secrets were restored: the node has no key, users, vault, or settings from the console")
 	} else {
-		report.Add("", "users, settings and private details are as of %s: repeat any later changes and erasures, and check later mailings",
-			backup.FormatTime(r.Secrets()))
+		report.Add("", "users, settings and private details are as of %s: repeat any later changes and erasures, check later mailings, "+
+			"and record later tax claims again so that no gift is claimed twice", backup.FormatTime(r.Secrets()))
 		if _, err := os.Lstat(filepath.Join(dir, identity.File)); err != nil && r.Origin != nil {
 			report.Add(identity.File, "the backup lacks the node's current key")
 		}
