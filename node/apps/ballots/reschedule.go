@@ -24,9 +24,14 @@ type MovedEnd struct {
 func (s *ballotState) plan() election.Schedule { return s.course.Plan }
 
 // draft returns the definition as a draft, with the current planned end.
-func (s *ballotState) draft() *BallotDraft {
-	d, plan := DraftOf(s.Definition), s.plan()
-	d.Closes, d.Autoclose = plan.Closes, plan.Autoclose
+func (s *ballotState) draft() *BallotDraft { return rescheduledDraft(s.Definition, s.plan()) }
+
+// rescheduledDraft returns a definition as a draft, with the end that plan gives instead of the
+// original one.
+func rescheduledDraft(def *election.Definition, plan election.Schedule) *BallotDraft {
+	d := DraftOf(def)
+	d.Closes = plan.Closes
+	d.Autoclose = plan.Autoclose
 	return d
 }
 

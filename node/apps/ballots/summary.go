@@ -179,9 +179,14 @@ func (o *OfficeReader) summarise(ctx context.Context, def *election.Definition, 
 
 // tallyIn returns the count of an item as of a summary's entry.
 func (o *OfficeReader) tallyIn(ctx context.Context, s *Summary, r *election.Result, item *election.ItemSummary) (t *Tally, err error) {
+	course, err := o.tallies.Course(ctx, r.Definition.ID)
+	if err != nil {
+		return nil, err
+	}
+
 	t = &Tally{
 		BallotName: nameOf(r.Definition), Parties: s.Parties, Phase: r.Phase, Final: s.Final, Weights: r.Definition.Weights,
-		Definition: DraftOf(r.Definition), Document: item.Document, Beside: []string{},
+		Definition: rescheduledDraft(r.Definition, course.Plan), Document: item.Document, Beside: []string{},
 	}
 	if item.Tellers != nil {
 		t.Item = &ItemFacts{Meeting: s.ID, Number: item.Number, Attendance: *item.Attendance, Tellers: item.Tellers}
