@@ -5,8 +5,10 @@ import (
 	"testing"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/electiontest"
+	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
@@ -35,6 +37,49 @@ func TestResultIsFinalOnlyOnceConfirmed(t *testing.T) {
 		if tally := n.tally(); tally.Phase != election.PhaseClosed || tally.Final != want {
 			t.Errorf("after %d entries of cosigners: %s and %s, want closed and %s", vouching, tally.Phase, tally.Final, want)
 		}
+	}
+}
+
+// witness adds a witness entry of the registrar that cites the trustees, and that nobody cites.
+func (n *secretNode) witness() {
+	n.t.Helper()
+	d, err := livecount.Draft(n.t.Context(), n.Network.Genesis, ledger.KindWitness, new(record.Dict), nil)
+	nodetest.Must(n.t, err)
+	n.Network.PutDraft("registrar", d, "anna", "bert", "cora")
+	n.take()
+}
+
+func TestSummaryAtAWitnessEntryIsFinal(t *testing.T) {
+	t.Parallel()
+	n := newRiggedNode(t, 3)
+	n.play("anna:proved1 bert:proved2")
+	n.Network.Put("anna", "bert") // confirms the registrar's last record
+	n.witness()
+	witness := n.Network.Entries[len(n.Network.Entries)-1]
+
+	s, err := ballots.SummaryOf(t.Context(), n.e, n.q, nil)
+	nodetest.Must(t, err)
+	if s.At.Hash != witness.Hash || s.Final != ballots.Final {
+		t.Errorf("the summary is %s as of %v, want final as of %v", s.Final, s.At.Hash, witness.Hash)
+	}
+
+	_, err = n.e.Act(t.Context(), ballots.Act{Action: election.ActionCertify, Ballot: n.q.Ballot}, nil)
+	nodetest.Must(t, err)
+}
+
+func TestWitnessEntriesDoNotHideAnUnconfirmedRecord(t *testing.T) {
+	t.Parallel()
+	n := newRiggedNode(t, 3)
+	n.Network.Put("registrar")
+	n.witness()
+	n.play("anna:proved1")
+	n.witness()
+	n.q.At = n.Network.Entries[len(n.Network.Entries)-1].Hash.String()
+
+	s, err := ballots.SummaryOf(t.Context(), n.e, n.q, nil)
+	nodetest.Must(t, err)
+	if !s.Ended || s.Final != ballots.Provisional {
+		t.Errorf("ended is %v and the summary is %s, want true and provisional", s.Ended, s.Final)
 	}
 }
 

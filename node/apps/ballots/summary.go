@@ -98,7 +98,10 @@ func (o *OfficeReader) Summary(ctx context.Context, q BallotQuestion, p problem.
 	g := o.reader.Genesis()
 	s := &Summary{
 		BallotName: nameOf(def), Parties: g.Parties, Document: made.Summary, At: records.Place(made.Place), Ended: made.Ended,
-		Final: o.tallies.Certainty(made.Place), Lacks: made.Lacks, Items: make([]SummaryItem, len(made.Items)), Alone: OneParty(&g.Rules),
+		Lacks: made.Lacks, Items: make([]SummaryItem, len(made.Items)), Alone: OneParty(&g.Rules),
+	}
+	if s.Final, err = o.summaryFinality(ctx, made.Place); err != nil {
+		return nil, err
 	}
 	if !made.Ended && g.Quorum > 0 {
 		s.Final = Provisional
