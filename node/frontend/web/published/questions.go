@@ -9,6 +9,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/announce"
+	"pyvnode/node/apps/ballots/announce/sentence"
 )
 
 // Question is a ballot question with its options, sorted by votes in descending order.
@@ -36,6 +37,7 @@ type Question struct {
 	Differs          bool // the result document names other winners
 
 	Tally        *ballots.Tally // of the whole ballot; nil without a count
+	InDoubt      bool           // the count cannot be trusted, so no winner is highlighted
 	Decryption   election.Decryption
 	ProvedTotals []int64 // if the totals are contradicted: blank, then each option in ballot order
 	Zone         string  // for the times of tie-breaks; empty for the organisation's
@@ -61,7 +63,14 @@ func (q Question) TiedOptions() []ballots.DraftOption {
 // addOutcome adds the outcome of the question at an index, and how it came about.
 func (q *Question) addOutcome(t *ballots.Tally, i int) {
 	q.Outcome = t.OutcomeOf(i)
+	q.InDoubt = ballots.InDoubt(t)
 	q.Announced = announce.Outcome(t, i)
+	for n, s := range q.Announced {
+		if q.InDoubt && s.Tone == sentence.Good {
+			q.Announced[n].Tone = sentence.Neutral
+		}
+	}
+
 	q.Tally = t
 	q.Decryption = t.Decryption
 	if t.ProvedTotals != nil {
@@ -108,7 +117,7 @@ type Option struct {
 // setStanding sets the standing of the candidate with the given ID from the question's result.
 func (o *Option) setStanding(q *Question, id string) {
 	r := q.Result
-	if q.Motion || r.TurnoutMissed == 1 || q.Valid == 0 && !q.Closed || q.ProvedTotals != nil {
+	if q.Motion || r.TurnoutMissed == 1 || q.Valid == 0 && !q.Closed || q.InDoubt {
 		return
 	}
 	o.Elected = q.Closed && slices.Contains(r.Elected, id)
