@@ -177,6 +177,7 @@ func collectAnswers(ctx context.Context, a *cli.App, sync cli.SyncFunc, trust cl
 		return cmp.Or(failed, err)
 	case failed == nil:
 		answers.Parties = append([]health.PartySync{}, result.State.Parties...)
+		answers.Disk = result.Status.DiskWarning()
 	case ctx.Err() != nil, errors.As(failed, new(*records.WrongGenesisError)), errors.As(failed, new(*terminal.Failure)):
 		return failed
 	default:

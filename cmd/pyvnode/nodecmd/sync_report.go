@@ -111,9 +111,10 @@ func syncHeadline(parties []health.PartySync) string {
 
 // blameDisk replaces the error of a stalled sync if the cause is this node's disk, and not its peers.
 func blameDisk(stalled error, status *health.Status) error {
-	if stalled == nil || status.Stopped == "" && !status.Space.Short() {
+	disk := status.DiskWarning()
+	if stalled == nil || disk == nil {
 		return stalled
 	}
 	return problem.Refuse(problem.ClassUnreachable, "not-synced", "check the disk and run the command again; it resumes",
-		"the sync has stalled: %s", cmp.Or(status.Stopped, "the disk has too little free space"))
+		"the sync has stalled: %s", disk.Message)
 }

@@ -28,6 +28,7 @@ type Answers struct {
 	Needed  int              // see [AnswersNeeded]
 	Oldest  time.Time        // the time of the oldest answer that counts
 	Failure *problem.Problem // why the node could not ask the parties, or nil
+	Disk    *Warning         // see [Status.DiskWarning]
 }
 
 // AnswersNeeded returns how many other parties must report the same ledger so that at least one of
@@ -100,7 +101,8 @@ type Check struct {
 	verdict      *Verdict
 	hint         string // for the first of Unchecked
 	toDo         *problem.ToDo
-	acknowledged int // the number of uncounted ballots and books that the user has acknowledged
+	disk         *Warning // why the node cannot store entries, unless Unchecked says so
+	acknowledged int      // the number of uncounted ballots and books that the user has acknowledged
 }
 
 // Conclude combines the verdict on a copy with the parties' answers.
@@ -111,6 +113,7 @@ func Conclude(v *Verdict, answers Answers, now time.Time) *Check {
 		Parties:   answers.Parties,
 		Unchecked: []string{},
 		verdict:   v,
+		disk:      answers.Disk,
 	}
 	c.checkAnswers(answers)
 	c.checkCoverage(v)
@@ -182,6 +185,9 @@ func (c *Check) checkAnswers(a Answers) {
 		c.cannot("the network has no other party to compare with", "run the check on an auditor's node, or only audit this copy")
 	case len(a.Parties) < c.Needed:
 		c.cannot(fmt.Sprintf("%d parties must answer, but there are only %d others", c.Needed, len(a.Parties)), "ask for fewer", "parties", "NUMBER")
+	case a.Disk != nil: // honest parties look different to a node that cannot store their entries
+		c.cannot("this node cannot store the parties' entries: "+a.Disk.Message, a.Disk.Hint)
+		c.disk = nil
 	default:
 		c.explainShortfall(a)
 	}
@@ -258,14 +264,21 @@ func (c *Check) checkCoverage(v *Verdict) {
 	}
 }
 
-// Warnings returns the signs of a party's fault that do not fail the check, but deserve an alert.
+// Warnings returns the faults of a party or of this node's disk that do not fail the check, but
+// deserve an alert.
 func (c *Check) Warnings() (all []Warning) {
+	if c.disk != nil {
+		all = append(all, *c.disk)
+	}
 	for _, f := range c.verdict.forks(SeverityWarning) {
 		all = append(all, Warning{Reason: "frozen-log", Message: f.Message, Hint: f.Remedy})
 	}
 	for _, w := range c.verdict.checks.Report.Warnings {
-		if w.Reason == RecordsDropped {
+		switch w.Reason {
+		case RecordsDropped:
 			all = append(all, Warning{Reason: w.Reason, Message: w.Message, Hint: "ask its founder why"})
+		case audit.WarnSetAside:
+			all = append(all, Warning{Reason: w.Reason, Message: w.Message, Hint: "check the disk, which may be failing"})
 		}
 	}
 	return all

@@ -14,6 +14,7 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/handover/handovertest"
 	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/nodetest"
@@ -123,6 +124,56 @@ func TestCheckSuggestsMaxAgeOnlyIfItWouldPass(t *testing.T) {
 		if !ok || (p.ToDo != nil) != want {
 			t.Errorf("after %+v: got %+v, want a hint with --max-age: %v", last, p, want)
 		}
+	}
+}
+
+func TestCheckNamesItsOwnDisk(t *testing.T) {
+	t.Parallel()
+	clean := health.Judge(health.Checks{
+		Report:  &audit.Report{Entries: 1, Signatures: 1},
+		Recount: new(health.RecountSummary),
+	})
+	now := time.Now()
+	check := func(s *health.Status, result string) *health.Check {
+		party := health.PartySync{Name: "Office", Same: result == health.ResultSame}
+		party.Comparison = party.With(result, now)
+		answers := health.Answers{Parties: []health.PartySync{party}, Oldest: now, Disk: s.DiskWarning()}
+		return health.Conclude(clean, answers, now)
+	}
+
+	for want, s := range map[string]*health.Status{
+		"nearly full":        {Space: &store.Space{Free: 1, Least: 2}},
+		"input/output error": {Stopped: "input/output error"},
+	} {
+		behind := check(s, health.ResultDiffers)
+		p, ok := errors.AsType[*problem.Problem](behind.Err("copy"))
+		if !ok || !strings.Contains(p.Message, want) || strings.Contains(p.Message, "Office") || !strings.Contains(p.Hint, "disk") {
+			t.Errorf("%s, and the party is ahead: got %+v", want, p)
+		}
+		if warnings := behind.Warnings(); len(warnings) > 0 {
+			t.Errorf("%s: the error is repeated as %v", want, warnings)
+		}
+
+		current := check(s, health.ResultSame)
+		if warnings := current.Warnings(); current.Result != health.CheckPassed || len(warnings) != 1 {
+			t.Errorf("%s, and nothing is new: got %q with warnings %v", want, current.Summary, warnings)
+		}
+	}
+
+	filling := &health.Status{Space: &store.Space{Free: 3, Least: 2}}
+	if got := check(filling, health.ResultDiffers).Summary; !strings.Contains(got, "Office had a different ledger") {
+		t.Errorf("with room left: %s", got)
+	}
+}
+
+func TestCheckWarnsOfAReplacedEarlierLedger(t *testing.T) {
+	t.Parallel()
+	report := &audit.Report{Entries: 1, Signatures: 1, Warnings: []audit.Warning{{Reason: audit.WarnSetAside}}}
+	verdict := health.Judge(health.Checks{Report: report, Recount: new(health.RecountSummary)})
+
+	warnings := health.Conclude(verdict, health.Answers{}, time.Now()).Warnings()
+	if len(warnings) != 1 || warnings[0].Reason != audit.WarnSetAside {
+		t.Errorf("got warnings %v", warnings)
 	}
 }
 

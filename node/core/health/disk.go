@@ -1,0 +1,15 @@
+package health
+
+// DiskWarning returns the warning that says why the node cannot store entries, or nil if it can.
+func (s *Status) DiskWarning() *Warning {
+	var w warnings
+	w.checkWriting(s)
+	w.checkDiskSpace(s.Space)
+
+	for _, warning := range w.all {
+		if warning.Reason == "disk" || warning.Reason == "disk-full" {
+			return &warning
+		}
+	}
+	return nil
+}
