@@ -316,8 +316,11 @@ func (h *Handlers) readInvitation(x *web.Exchange) error {
 	if err != nil {
 		return h.showSetupProblem(x, err)
 	}
-	if err := h.becomeReachable(x); err != nil { // so that the founder learns this node's addresses
-		return err
+	// A future party listens, so that the founder learns its addresses. An observer only dials out.
+	if i.Founded == nil {
+		if err := h.becomeReachable(x); err != nil {
+			return err
+		}
 	}
 	return x.ShowPage("invited", invitedData{Invitation: i, Text: i.String(), Party: i.To, Now: h.endsBy(i)})
 }
