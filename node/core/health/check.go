@@ -193,6 +193,10 @@ func (c *Check) checkAnswers(a Answers) {
 	}
 }
 
+// movedHint is the advice about parties that did not answer. A relay routes by key, so a party's
+// address there changes with its key.
+const movedHint = "ask those parties why, and add their new address to the peer list if they have moved or replaced their key"
+
 // explainShortfall records that the check is inconclusive, because too few parties were recently
 // found to have the same ledger as this node. The message quotes the last answer of each other
 // party.
@@ -222,10 +226,10 @@ func (c *Check) explainShortfall(a Answers) {
 	case slices.ContainsFunc(missing, PartySync.Declined):
 		c.cannot(why, "ask those parties why, and whether they have gone back to an old copy")
 	case lenient.Matching() >= c.Needed:
-		c.cannot(why, "ask those parties why; if they are often offline, allow older answers",
+		c.cannot(why, movedHint+"; if they are only often offline, allow older answers",
 			"max-age", fmt.Sprintf("%dd", suggestedAgeDays))
 	default:
-		c.cannot(why, "ask those parties why, and check again while they are online")
+		c.cannot(why, movedHint+"; then check again while they are online")
 	}
 }
 

@@ -14,7 +14,7 @@ func OutOfTouch(s *Status, g *ledger.Genesis, own ledger.Origin, now time.Time) 
 	w := &warnings{parties: g.Parties, now: now}
 	w.checkCounting(s.Vouched)
 	lacksOwn := s.Signing == p2p.SigningBehind || s.OwnMissing > 0
-	cannotStore := s.Stopped != "" || s.Space.Short()
+	cannotStore := s.DiskWarning() != nil
 	if lacksOwn || cannotStore && !g.OnlyWriter(own) {
 		w.checkWriting(s)
 		w.checkDiskSpace(s.Space)
