@@ -122,7 +122,10 @@ func TestCheckSuggestsMaxAgeOnlyIfItWouldPass(t *testing.T) {
 		answers := health.Answers{Parties: []health.PartySync{{Comparison: last}}, Digest: audited, Needed: 1, Oldest: now}
 		p, ok := errors.AsType[*problem.Problem](health.Conclude(clean, answers, now).Err("copy"))
 		if !ok || (p.ToDo != nil) != want {
-			t.Errorf("after %+v: got %+v, want a hint with --max-age: %v", last, p, want)
+			t.Fatalf("after %+v: got %+v, want a hint with --max-age: %v", last, p, want)
+		}
+		if !strings.Contains(p.Hint, "replaced their key") {
+			t.Errorf("after %+v: the hint omits that the party may have a new key: %s", last, p.Hint)
 		}
 	}
 }
