@@ -112,10 +112,13 @@ func partHeader(of *uuid.UUID, part int) *uuid.UUID {
 // none. This makes retries idempotent.
 func (k *Local) writtenBefore(ctx context.Context, a *BookAct) (*BookActed, error) {
 	put, r, err := k.reader.WrittenUnder(ctx, a.kind(), a.Header)
+	if put == nil && err == nil && a.Opening != nil { // an opening that changes no entry ends with a note
+		put, r, err = k.reader.WrittenUnder(ctx, book.KindNote, a.Header)
+	}
 	if put == nil || err != nil {
 		return nil, err
 	}
-	e := book.Decode(a.kind(), r)
+	e := book.Decode(put.Kind, r)
 	acted := &BookActed{Book: BookName{ID: e.Book}, Action: e.Action, ID: *put.ContentID, Balances: []BalanceChange{}, Warnings: []string{}, MustCite: []records.Place{}, Put: put}
 	if !a.DryRun {
 		acted.Warnings = append(acted.Warnings, "nothing was written, because an earlier request had the same header")

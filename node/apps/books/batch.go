@@ -153,8 +153,12 @@ func (h batchHeaders) claim(a *BookAct, i int) *problem.RefusedError {
 
 // planNext plans one record of a batch.
 func (v *bookView) planNext(plan *BookActed, own ledger.Origin, a *BookAct, play func(book.Event) book.Outcome) (toMake records.ToMake, err error) {
-	if a.Create != nil || a.Continue != nil || a.Upgrade || a.Approve != "" || a.Reject != nil || a.Batch != nil || a.Correct != nil || a.Opening != nil {
+	if a.Create != nil || a.Continue != nil || a.Upgrade || a.Approve != "" || a.Reject != nil || a.Batch != nil {
 		return toMake, problem.Refuse(problem.ClassUsage, "usage", "write it by itself", "a batch can contain only records by the writer of a single book")
+	}
+	if a.Correct != nil || a.Opening != nil {
+		return toMake, problem.Refuse(problem.ClassUsage, "usage", "write it by itself",
+			`a batch cannot contain "correct" or "opening", because each can write several records`)
 	}
 	if err := a.ensureHeader(); err != nil {
 		return toMake, err

@@ -199,3 +199,11 @@ func TestBatchWithARepeatedHeaderWritesNothing(t *testing.T) {
 		t.Errorf("the first record was written: a second fund of its name is refused with %q", got[0])
 	}
 }
+
+func TestBatchSaysWhyItRefusesACorrection(t *testing.T) {
+	t.Parallel()
+	b := treasurytest.New(t).Books
+	for _, a := range []books.BookAct{{Correct: &books.NewCorrection{Ref: "1"}}, {Opening: &books.NewOpening{Account: "Cash"}}} {
+		refusedFor(t, b, books.BookAct{Book: "Relief", Batch: []books.BookAct{a}}, "can write several records")
+	}
+}

@@ -20,7 +20,7 @@ import (
 
 // NewOpening corrects an account's opening entries, so that the book agrees with the account's stated
 // balances. If Amount is set, it is first recorded as a stated balance. A correction that needs an
-// approval is proposed instead, as with a [NewCorrection].
+// approval is proposed instead. Once it is approved, a request with a new header makes it.
 type NewOpening = struct {
 	Account string `json:"account"`
 	Amount  string `json:"amount,omitempty"` // what the account held for Fund on Date; a debt is negative
@@ -68,15 +68,16 @@ type openingPlan struct {
 
 // setOpening carries out a [NewOpening]. A dry run only reads the book, so a check can use it.
 func (k *Local) setOpening(ctx context.Context, a *BookAct, p problem.Progress) (*BookActed, error) {
+	if done, err := k.writtenBefore(ctx, a); done != nil || err != nil {
+		return done, err
+	}
+
 	out := &BookActed{
 		DryRun:   a.DryRun,
 		Action:   book.ActionHeld,
 		Balances: []BalanceChange{},
 		Warnings: []string{},
 		MustCite: []records.Place{},
-	}
-	if err := a.ensureHeader(); err != nil {
-		return nil, err
 	}
 
 	var w openingRecords
@@ -89,13 +90,13 @@ func (k *Local) setOpening(ctx context.Context, a *BookAct, p problem.Progress) 
 		if a.DryRun {
 			return nil
 		}
-		w, err = plan.records(a, out.Opening)
+		w, err = plan.records(out.Opening)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	if err := k.writeOpening(ctx, a.Book, w, out, p); err != nil {
+	if err := k.writeOpening(ctx, a, w, out, p); err != nil {
 		return nil, err
 	}
 	return out, nil

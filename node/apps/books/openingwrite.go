@@ -20,7 +20,7 @@ type openingRecords struct {
 }
 
 // records builds the plan's records. The change is nil if no entry changes.
-func (p *openingPlan) records(a *BookAct, change *OpeningCorrection) (w openingRecords, err error) {
+func (p *openingPlan) records(change *OpeningCorrection) (w openingRecords, err error) {
 	if change != nil && change.Obstacle != "" {
 		return w, problem.Refuse(problem.ClassBad, "usage", "", "%s", change.Text)
 	}
@@ -32,8 +32,8 @@ func (p *openingPlan) records(a *BookAct, change *OpeningCorrection) (w openingR
 		p.notes = nil
 	}
 	p.keepFacts()
-	for i, note := range p.notes {
-		w.first = append(w.first, BookAct{Header: itemHeader(*a.Header, i), prepared: &preparedBody{body: note}})
+	for _, note := range p.notes {
+		w.first = append(w.first, BookAct{prepared: &preparedBody{body: note}})
 	}
 	if change == nil {
 		return w, nil
@@ -42,7 +42,10 @@ func (p *openingPlan) records(a *BookAct, change *OpeningCorrection) (w openingR
 	equity, ok := p.equity()
 	if !ok {
 		account := &book.Account{Label: OpeningAccount, Class: book.Equity, Asset: change.Asset}
-		act := BookAct{Header: itemHeader(*a.Header, -1), prepared: &preparedBody{body: account}}
+		act := BookAct{prepared: &preparedBody{body: account}}
+		if err := act.ensureHeader(); err != nil { // the account's ID depends on its header
+			return w, err
+		}
 		event, _, err := act.buildRecord(p.v.BookName.ID, account, "")
 		if err != nil {
 			return w, err
@@ -50,7 +53,7 @@ func (p *openingPlan) records(a *BookAct, change *OpeningCorrection) (w openingR
 		equity = event.Content
 		w.first = append(w.first, act)
 	}
-	w.parts, w.proposals = p.v.withProposals(a.Header, p.transactions(equity))
+	w.parts, w.proposals = p.v.withProposals(nil, p.transactions(equity))
 	return w, nil
 }
 
@@ -158,11 +161,15 @@ func (p *openingPlan) entryFor(w report.WantedOpening, equity record.ContentID) 
 
 // writeOpening writes the records in w as one batch. If any of the corrections needs an approval, the
 // batch has the notes and the necessary proposals, and none of the corrections.
-func (k *Local) writeOpening(ctx context.Context, name string, w openingRecords, out *BookActed, p problem.Progress) error {
+//
+// Only the last record gets the request's header, which thus marks the request as finished. The other
+// headers must not be derived from it: a retry of an interrupted request plans different records,
+// which would be dropped as duplicates.
+func (k *Local) writeOpening(ctx context.Context, a *BookAct, w openingRecords, out *BookActed, p problem.Progress) error {
 	if len(w.first)+len(w.parts) == 0 {
 		return nil
 	}
-	tried, err := k.actBatch(ctx, &BookAct{Book: name, DryRun: true, Batch: slices.Concat(w.first, w.parts)}, nil)
+	tried, err := k.actBatch(ctx, &BookAct{Book: a.Book, DryRun: true, Batch: slices.Concat(w.first, w.parts)}, nil)
 	if err != nil {
 		return err
 	}
@@ -170,7 +177,10 @@ func (k *Local) writeOpening(ctx context.Context, name string, w openingRecords,
 	if err != nil {
 		return err
 	}
-	done, err := k.actBatch(ctx, &BookAct{Book: name, Batch: slices.Concat(w.first, acts)}, p)
+
+	batch := slices.Concat(w.first, acts)
+	batch[len(batch)-1].Header = a.Header
+	done, err := k.actBatch(ctx, &BookAct{Book: a.Book, Batch: batch}, p)
 	if err != nil {
 		return err
 	}
