@@ -50,14 +50,23 @@ func (t *Treasury) DonorLetters(ctx context.Context, q books.BookQuestion, of bo
 			l.Entry = gift.entry
 		}
 	}
-	number := 0
+	serials := giftSerials{byRef: map[string]int{}}
 	err = t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
 		if len(one.Given) == 0 {
 			return nil
 		}
-		number++
+		number, replaces := serials.add(one)
 		if l := byRef[one.Ref]; l != nil {
-			l.Gifts = append(l.Gifts, &Acknowledged{BookName: givers.BookName, By: givers.head.parties[one.Place.Origin], Number: number, Gift: *one, Donor: l.Person.Name, Person: &l.Person, head: givers.head})
+			l.Gifts = append(l.Gifts, &Acknowledged{
+				BookName: givers.BookName,
+				By:       givers.head.parties[one.Place.Origin],
+				Number:   number,
+				Gift:     *one,
+				Donor:    l.Person.Name,
+				Person:   &l.Person,
+				head:     givers.head,
+				replaces: replaces,
+			})
 		}
 		return nil
 	})

@@ -152,7 +152,27 @@ type Acknowledged struct {
 	// Language is the language of the letter; see [Acknowledged.Page].
 	Language language.Tag `json:"-"`
 
-	head letterContext
+	head     letterContext
+	replaces []int // the serial numbers of the gift's earlier, corrected versions, oldest first
+}
+
+// giftSerials assigns serial numbers to a book's gifts, which must be added in the book's order.
+type giftSerials struct {
+	last  int
+	byRef map[string]int
+}
+
+// add returns the next gift's serial number, and those of its earlier versions, oldest first.
+func (s *giftSerials) add(gift *books.BookTransaction) (number int, replaces []int) {
+	for _, ref := range slices.Backward(gift.Replaces) {
+		if earlier, ok := s.byRef[ref]; ok {
+			replaces = append(replaces, earlier)
+		}
+	}
+
+	s.last++
+	s.byRef[gift.Ref] = s.last
+	return s.last, replaces
 }
 
 // Acknowledge returns the acknowledgement of the gift with the given reference.
@@ -166,12 +186,15 @@ func (t *Treasury) Acknowledge(ctx context.Context, q books.TraceQuestion, p pro
 		return nil, err
 	}
 
-	gifts := 0
+	serials := giftSerials{byRef: map[string]int{}}
 	if err := t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q.BookQuestion}, p, func(one *books.BookTransaction) error {
-		if len(one.Given) > 0 {
-			if gifts++; one.Ref == q.Ref {
-				out.Number, out.Gift = gifts, *one
-			}
+		if len(one.Given) == 0 {
+			return nil
+		}
+		if number, replaces := serials.add(one); one.Ref == q.Ref {
+			out.Gift = *one
+			out.Number = number
+			out.replaces = replaces
 		}
 		return nil
 	}); err != nil {

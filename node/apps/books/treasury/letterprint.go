@@ -136,7 +136,7 @@ func (a *Acknowledged) document(facts [][2]string) *paper.Document {
 		})
 	}
 
-	body := paper.Section{Paragraphs: []string{l.say("thanks")}, Facts: pick("amount", "given-back", "in-kind", "date", "for", "purpose")}
+	body := paper.Section{Paragraphs: a.sentences(l.letter), Facts: pick("amount", "given-back", "in-kind", "date", "for", "purpose")}
 	smallPrint := paper.Section{Facts: pick("received-by", "book", "reference", "content-id", "follow")}
 	if !a.head.MembersOnly {
 		smallPrint.Paragraphs = []string{l.say("public")}

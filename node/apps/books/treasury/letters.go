@@ -5,6 +5,7 @@ import (
 	"embed"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -120,6 +121,21 @@ func (d *Donated) Page() *paper.Page {
 	return p
 }
 
+// sentences returns the acknowledgement's thanks. For a corrected gift, it adds which receipts this
+// one replaces, so that the donor does not hold two valid receipts for one gift.
+func (a *Acknowledged) sentences(l letter) []string {
+	thanks := l.say("thanks")
+	if len(a.replaces) == 0 {
+		return []string{thanks}
+	}
+
+	numbers := make([]string, len(a.replaces))
+	for i, n := range a.replaces {
+		numbers[i] = strconv.Itoa(n)
+	}
+	return []string{thanks, l.say("replaces", "Numbers", strings.Join(numbers, ", "))}
+}
+
 // Page returns the acknowledgement as a printable page.
 func (a *Acknowledged) Page() *paper.Page {
 	g, l := &a.Gift, letterIn(a.Language)
@@ -150,7 +166,7 @@ func (a *Acknowledged) Page() *paper.Page {
 	add("reference", g.Ref)
 	add("content-id", g.ID.String())
 	add("follow", a.Link())
-	notes := []string{l.say("thanks")}
+	notes := a.sentences(l)
 	if !a.head.MembersOnly {
 		notes = append(notes, l.say("public"))
 	}
