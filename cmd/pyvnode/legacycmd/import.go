@@ -84,7 +84,7 @@ new key pairs after a restart.`,
 				Root:            root,
 				Kinds:           only,
 				Personal:        personal,
-				RefusedPersonal: sync.OnceValue(func() error { return adoptPolicy(ctx, a, original.PersonalRefused) }),
+				RefusedPersonal: sync.OnceValue(func() error { return notePersonalRefusal(ctx, a) }),
 				Dir:             a.Config.LegacyDir(),
 			}
 			if !cmd.Flags().Changed("personal") {

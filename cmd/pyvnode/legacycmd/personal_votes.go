@@ -67,6 +67,14 @@ func setPolicy(ctx context.Context, a *cli.App, policy original.PersonalPolicy) 
 	})
 }
 
+// notePersonalRefusal handles an import's first refusal of a personal vote. Such a vote is refused
+// before the ledger is searched for it, so the refusal does not show that the vote is unpublished.
+func notePersonalRefusal(ctx context.Context, a *cli.App) error {
+	a.Talk("A vote that is refused for its personal data may be public already, through replication or an earlier import. "+
+		"To find out: pyvnode have HEADER%s", a.DataFlag())
+	return adoptPolicy(ctx, a, original.PersonalRefused)
+}
+
 // adoptPolicy makes an import's treatment of personal votes the node's policy, and warns if that is a change.
 func adoptPolicy(ctx context.Context, a *cli.App, policy original.PersonalPolicy) error {
 	before := original.ReadPersonalPolicy(a.Config.Data())
