@@ -156,7 +156,4 @@ func (s *state) applyAdjustments(offset uint32) {
 			}
 		}
 	}
-	s.breaches = slices.DeleteFunc(s.breaches, func(b breach) bool { // a correction needs neither
-		return (b.kind == WrongCategory || b.kind == WrongPurpose) && s.journal[b.transaction].Type == Correction
-	})
 }

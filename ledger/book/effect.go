@@ -154,6 +154,15 @@ func (s *state) uses(w *effect) []usageDelta {
 	return all
 }
 
+// addUsage applies a transaction's changes to the totals that the funds' terms restrict.
+func (s *state) addUsage(uses []usageDelta) {
+	for _, u := range uses {
+		now := s.usage[u.usageKey]
+		now.add(u.more)
+		s.usage[u.usageKey] = now
+	}
+}
+
 func (u *usage) add(more usage) {
 	u.spent += more.spent
 	u.administration += more.administration

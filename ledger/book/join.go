@@ -1,6 +1,7 @@
 package book
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"maps"
@@ -250,11 +251,13 @@ func (j *joiner) sameAccount(id record.ContentID, now *Account) bool {
 }
 
 // sameFund reports whether a new fund has an old one's terms, with what is left of its budget.
+// That is computed from the old book's own network alone, so that every node expects the same amount.
 func (j *joiner) sameFund(id record.ContentID, now *Fund, payout int) bool {
-	want := *j.old.funds[id]
+	old := j.old.Unjoined()
+	want := *old.funds[id]
 	want.Label, want.Payout, want.Terms.Budget = now.Label, payout, slices.Clone(want.Terms.Budget)
 	for i, most := range want.Terms.Budget {
-		want.Terms.Budget[i].Units = max(0, most.Units-j.old.Spent(id, most.Asset))
+		want.Terms.Budget[i].Units = max(0, most.Units-old.Spent(id, most.Asset))
 	}
 	return reflect.DeepEqual(&want, now)
 }
@@ -290,7 +293,20 @@ func (j *joiner) compareBalances() {
 	}
 }
 
-// comparePromises checks that each open pledge or commitment was made again.
+// CarriedPromises yields the pledges and commitments that must be made again when the book is
+// brought forward. One whose fund or account is retired lapses, because the new book has neither.
+func (v *Book) CarriedPromises() iter.Seq[Promised] {
+	return func(yield func(Promised) bool) {
+		for p := range v.Promises() {
+			lapses := v.retired[p.Fund] || p.Account != nil && v.retired[*p.Account]
+			if p.Open > 0 && !lapses && !yield(p) {
+				return
+			}
+		}
+	}
+}
+
+// comparePromises checks that each carried pledge or commitment was made again.
 func (j *joiner) comparePromises() {
 	type terms struct {
 		at    Cell
@@ -310,11 +326,8 @@ func (j *joiner) comparePromises() {
 	for _, p := range j.now.promises {
 		made[termsOf(p.Promise, p.Units)]++
 	}
-	for _, p := range j.old.promises {
-		if p.open == 0 {
-			continue
-		}
-		want := termsOf(p.Promise, p.open)
+	for p := range j.old.CarriedPromises() {
+		want := termsOf(p.Promise, p.Open)
 		want.at = j.cell(want.at)
 		if made[want]--; made[want] < 0 {
 			j.differ("an open pledge or commitment is missing")
@@ -363,7 +376,7 @@ func (j *joiner) merge(offset uint32) *state {
 	s := newState(now.def)
 	s.last, s.closed = now.last, now.closed
 	s.done, s.booked, s.proposed, s.used = maps.Clone(now.done), maps.Clone(now.booked), maps.Clone(now.proposed), maps.Clone(now.used)
-	s.sums, s.usage = maps.Clone(now.sums), maps.Clone(now.usage)
+	s.sums = maps.Clone(now.sums)
 	for id, p := range now.promises {
 		s.promises[id] = new(*p)
 	}
@@ -371,7 +384,28 @@ func (j *joiner) merge(offset uint32) *state {
 	j.mergeBalances(s)
 	j.mergeJournals(s, offset)
 	s.applyAdjustments(offset)
+	j.judgeTerms(s)
 	return s
+}
+
+// judgeTerms checks the new book's transactions against the funds' terms, with the totals of the whole
+// history. The ledger knows one network only: it measures a cap against the balance brought forward,
+// and sees an adjustment as an opening. Its verdicts stay as they are.
+func (j *joiner) judgeTerms(s *state) {
+	for key, total := range j.old.usage {
+		s.usage[usageKey{j.id(key.fund), key.asset}] = total
+	}
+
+	for i := len(j.old.journal); i < len(s.journal); i++ {
+		t := s.journal[i].Transaction
+		uses := s.uses(s.effect(t))
+		for _, b := range s.breaks(t, uses) {
+			b.transaction = i
+			s.breaches = append(s.breaches, b)
+		}
+		s.addUsage(uses)
+	}
+	slices.SortStableFunc(s.breaches, func(a, b breach) int { return cmp.Compare(a.transaction, b.transaction) })
 }
 
 func (j *joiner) mergeAccounts(s *state) {
@@ -381,8 +415,9 @@ func (j *joiner) mergeAccounts(s *state) {
 		to, carried := j.ids[id]
 		if !carried {
 			to = id
-			s.made, s.labels[id], s.retired[id] = append(s.made, id), j.old.Label(id), true
+			s.labels[id], s.retired[id] = j.old.Label(id), true
 		}
+		s.made = append(s.made, to)
 		// Later changes of the type of income and of the payout period come from the old book's history.
 		switch a, f := old.accounts[id], old.funds[id]; {
 		case a != nil && carried:
@@ -393,6 +428,7 @@ func (j *joiner) mergeAccounts(s *state) {
 		case carried:
 			s.funds[to] = new(*now.funds[to])
 			s.funds[to].Payout = f.Payout
+			s.funds[to].Terms = f.Terms // with the whole budget
 		default:
 			s.funds[to] = f
 		}
@@ -400,7 +436,17 @@ func (j *joiner) mergeAccounts(s *state) {
 			s.earns[to] = change
 		}
 	}
-	s.made = append(s.made, now.made...)
+
+	carried := make(map[record.ContentID]bool, len(j.ids))
+	for _, id := range j.ids {
+		carried[id] = true
+	}
+	for _, id := range now.made {
+		if !carried[id] {
+			s.made = append(s.made, id)
+		}
+	}
+
 	for id, change := range now.earns {
 		s.earns[id] = incomeChange{change.Earning, j.number(change.since)}
 	}
@@ -441,7 +487,7 @@ func (j *joiner) mergeJournals(s *state, offset uint32) {
 		s.breaches = append(s.breaches, b)
 	}
 	for _, b := range now.breaches {
-		if !slices.Contains(j.openings, b.transaction) {
+		if b.kind == Overdrawn && !slices.Contains(j.openings, b.transaction) { // judgeTerms adds the others
 			b.transaction = j.number(b.transaction)
 			s.breaches = append(s.breaches, b)
 		}

@@ -174,11 +174,7 @@ func (s *state) post(i uint32, e *event, t *Transaction) (breached bool) {
 		broken[j].transaction = len(s.journal)
 	}
 	s.breaches = append(s.breaches, broken...)
-	for _, u := range uses {
-		now := s.usage[u.usageKey]
-		now.add(u.more)
-		s.usage[u.usageKey] = now
-	}
+	s.addUsage(uses)
 	p := journalEntry{Transaction: t, event: i}
 	if t.Promise != nil {
 		promise := s.promises[*t.Promise]

@@ -86,6 +86,8 @@ def mismatch(note: Note, earlier: Books, new: State) -> str:
 
     promises = [(p.action, p.asset, p.due, p.donor, p.amount, p.fund, p.account) for p in new.promises.values()]
     for p in old.promises.values():
+        if p.fund not in to or (p.account and p.account not in to):
+            continue  # its fund or account is retired
         wanted = (p.action, p.asset, p.due, p.donor, old.open[p.id], to.get(p.fund, ""), to.get(p.account, ""))
         if wanted in promises:
             promises.remove(wanted)

@@ -7,13 +7,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/bookshelf"
-	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
@@ -144,10 +142,8 @@ func (f *Forwarding) Bring(ctx context.Context, n NewForward, p problem.Progress
 			return problem.Refuse(problem.ClassFailure, "continued", "bring that one forward", "another book continues %q already: %s", v.Title, heirs[0].String()[:records.ShortVoter])
 		}
 		out.From, out.UpTo, out.Opening = v.BookName, records.Place(v.Newest()), v.opening()
-		for p := range v.Promises() {
-			if p.Open > 0 {
-				out.Promises++
-			}
+		for range v.CarriedPromises() {
+			out.Promises++
 		}
 		n.Title = cmp.Or(n.Title, v.Title)
 		if len(n.Trustees) == 0 {
@@ -167,7 +163,7 @@ func (f *Forwarding) Bring(ctx context.Context, n NewForward, p problem.Progress
 	if out.Book, err = f.create(ctx, &n, out.From.ID, rules, p); err != nil || n.DryRun {
 		return out, err
 	}
-	for _, step := range []func(*remainder) []BookAct{(*remainder).accounts, (*remainder).entries} {
+	for _, step := range []func(*remainder) []BookAct{(*remainder).funds, (*remainder).accounts, (*remainder).entries} {
 		written, err := f.write(ctx, out, p, step)
 		if err != nil {
 			return nil, err
@@ -251,14 +247,6 @@ func checkRules(created *BookActed, rules int) error {
 		"some nodes may not support this book's rules").Try(problem.ShowPeers)
 }
 
-// remainder computes the records that the new book still needs from the old one.
-type remainder struct {
-	old     *bookView
-	network ledger.Hash // the old book's network
-	now     *BookBalance
-	refs    map[string]bool // references already in the new book
-}
-
 // write writes the records of one step that the new book still lacks.
 func (f *Forwarding) write(ctx context.Context, out *Forwarded, p problem.Progress, step func(*remainder) []BookAct) (int, error) {
 	q := BookQuestion{Book: out.Book.ID.String(), Unjoined: true}
@@ -272,14 +260,39 @@ func (f *Forwarding) write(ctx context.Context, out *Forwarded, p problem.Progre
 	}
 	var batch []BookAct
 	err = f.viewEarlier(ctx, out.From.ID.String(), p, func(v *bookView) error {
-		batch = step(&remainder{v, v.shelf.Genesis.Network(), there, refs})
+		batch = step(newRemainder(v, there, refs))
 		return nil
 	})
+	if err != nil {
+		return 0, err
+	}
+
+	batch, err = f.withoutRefusedTemplates(ctx, q.Book, batch, p)
 	if err != nil || len(batch) == 0 {
 		return 0, err
 	}
 	_, err = f.Now.Act(ctx, BookAct{Book: q.Book, Batch: batch}, p)
 	return len(batch), err
+}
+
+// withoutRefusedTemplates drops the templates that a request cannot express, such as the copy of a gift
+// with a fee. They must not block the opening balances, and the joined book has the originals.
+func (f *Forwarding) withoutRefusedTemplates(ctx context.Context, id string, batch []BookAct, p problem.Progress) ([]BookAct, error) {
+	if !slices.ContainsFunc(batch, func(a BookAct) bool { return a.Template != nil }) {
+		return batch, nil
+	}
+	tried, err := f.Now.Act(ctx, BookAct{Book: id, Batch: batch, DryRun: true}, p)
+	if err != nil {
+		return nil, fmt.Errorf("trying the book's templates: %w", err)
+	}
+
+	var kept []BookAct
+	for i, a := range batch {
+		if a.Template == nil || tried.Batch[i].Refused == nil {
+			kept = append(kept, a)
+		}
+	}
+	return kept, nil
 }
 
 // ownBook returns this node's book with the given title, or nil if there is none.
@@ -294,129 +307,6 @@ func ownBook(ctx context.Context, now Books, title string, p problem.Progress) (
 		}
 	}
 	return nil, nil
-}
-
-// broughtForward is the label of the equity account that is added for an asset that has none.
-const broughtForward = "Brought forward"
-
-// accounts returns the note that names the old book, followed by the missing accounts and funds.
-func (r *remainder) accounts() (all []BookAct) {
-	old, now := r.old, r.now
-	if now.Forward == nil {
-		all = append(all, BookAct{Forward: &BookForward{Network: r.network, Book: old.BookName.ID, UpTo: records.Place(old.Newest())}})
-	}
-	has := func(label string, asset book.Asset) bool {
-		return slices.ContainsFunc(now.Accounts, func(a BookAccount) bool { return strings.EqualFold(a.Label, label) && a.Asset == asset })
-	}
-	equity := map[book.Asset]bool{}
-	for _, id := range old.Made() {
-		a, f := old.Account(id), old.Fund(id)
-		switch {
-		case old.Retired(id):
-		case a != nil:
-			equity[a.Asset] = equity[a.Asset] || a.Class == book.Equity
-			if !has(old.Label(id), a.Asset) {
-				all = append(all, BookAct{Account: &NewAccount{Label: old.Label(id), Class: string(a.Class), Asset: string(a.Asset), Refuse: a.Limit.Refuse, Income: string(old.Earns(id))}})
-			}
-		case !slices.ContainsFunc(now.Funds, func(one BookFund) bool { return strings.EqualFold(one.Label, old.Label(id)) }):
-			all = append(all, BookAct{Fund: old.fundForward(id, f)})
-		}
-	}
-	for _, o := range old.opening() {
-		if !equity[o.Asset] && !has(broughtForward, o.Asset) {
-			all = append(all, BookAct{Account: &NewAccount{Label: broughtForward, Class: string(book.Equity), Asset: string(o.Asset)}})
-			equity[o.Asset] = true
-		}
-	}
-	return all
-}
-
-// fundForward returns a copy of a fund, with its budget reduced by the amount spent.
-func (v *bookView) fundForward(id record.ContentID, f *book.Fund) *NewFund {
-	n := &NewFund{Label: v.Label(id), Purpose: f.Purpose, Restricted: f.Restricted, Categories: f.Terms.Categories, Purposes: f.Terms.Purposes, Administration: f.Terms.Administration}
-	n.Payout = strconv.Itoa(v.Payouts().Days(id))
-	if f.Terms.Administration != "" {
-		n.Cap = fmt.Sprintf("%d/%d", f.Terms.Cap[0], f.Terms.Cap[1])
-	}
-	for _, most := range f.Terms.Budget {
-		left := max(0, most.Units-v.Spent(id, most.Asset))
-		n.Budget = append(n.Budget, most.Asset.Text(left)+" "+string(most.Asset))
-	}
-	return n
-}
-
-// entries returns the records that depend on the accounts: opening balances, promises, templates
-// and the closing date.
-func (r *remainder) entries() (all []BookAct) {
-	old, now := r.old, r.now
-	accounts, equity, funds := map[string]string{}, map[book.Asset]string{}, map[string]string{}
-	for _, a := range now.Accounts {
-		if accounts[a.Label+"\x00"+string(a.Asset)] = a.ID.String(); a.Class == book.Equity {
-			equity[a.Asset] = a.ID.String()
-		}
-	}
-	for _, f := range now.Funds {
-		funds[f.Label] = f.ID.String()
-	}
-	account := func(id record.ContentID) string { return accounts[old.Label(id)+"\x00"+string(old.asset(id))] }
-	date := old.Closed()
-	for i := range old.Transactions() {
-		date = max(date, old.Transaction(i).Date)
-	}
-	var parts []NewPart
-	for _, o := range old.opening() {
-		part := NewPart{Amount: o.Asset.Text(max(o.units, -o.units)), From: equity[o.Asset], To: accounts[o.Account+"\x00"+string(o.Asset)], Fund: funds[o.Fund]}
-		if o.units < 0 {
-			part.From, part.To = part.To, part.From
-		}
-		parts = append(parts, part)
-	}
-	i := 0
-	for some := range slices.Chunk(parts, book.MaxMoves) {
-		if ref := book.OpeningRef(i); !r.refs[ref] {
-			all = append(all, BookAct{Post: &NewTransaction{Type: string(book.Opening), Ref: ref, Date: date.String(), Purpose: report.ForwardPurpose, Parts: some}})
-		}
-		i++
-	}
-	if written := len(now.Promises); now.Forward == nil || len(now.Forward.Differences) > 0 {
-		for p := range old.Promises() {
-			if p.Open == 0 {
-				continue
-			}
-			if written--; written >= 0 { // an interrupted call wrote them in this order
-				continue
-			}
-			n := &NewPromise{Amount: p.Asset.Text(p.Open), Asset: string(p.Asset), Fund: funds[old.Label(p.Fund)], Due: p.Due.String(), Donor: p.Donor}
-			if p.Account == nil {
-				all = append(all, BookAct{Pledge: n})
-				continue
-			}
-			a := old.asset(*p.Account)
-			n.Account, n.Asset, n.Amount = account(*p.Account), "", a.Text(p.Open)
-			all = append(all, BookAct{Commit: n})
-		}
-	}
-	if len(now.Templates) == 0 {
-		for _, t := range old.templates() {
-			n := &NewTemplate{Label: t.Label, Type: string(t.Type), Category: t.Category, Purpose: t.Purpose, Recipient: t.Recipient}
-			for _, m := range t.Moves {
-				n.Parts = append(n.Parts, NewPart{Amount: old.asset(m.From).Text(m.Units), From: account(m.From), To: account(m.To), Fund: funds[old.Label(m.Fund)]})
-			}
-			if !slices.ContainsFunc(n.Parts, func(p NewPart) bool { return p.From == "" || p.To == "" || p.Fund == "" }) {
-				all = append(all, BookAct{Template: n})
-			}
-		}
-	}
-	if start := old.YearStart(); start != 0 && now.YearStart == 0 {
-		all = append(all, BookAct{YearStart: start.String()})
-	}
-	if o := old.Organisation(); o.LegalName != "" && now.LegalName == "" {
-		all = append(all, BookAct{Organisation: &o})
-	}
-	if closed := old.Closed(); closed > now.Closed {
-		all = append(all, BookAct{Close: closed.String()})
-	}
-	return all
 }
 
 // OpeningChecked is the result of verifying a book's opening balances against the book that it was
