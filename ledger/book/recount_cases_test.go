@@ -95,6 +95,9 @@ func TestRecountBroughtForward(t *testing.T) {
 			t.Errorf("with the mistake %q, failing is %t", mistake, fails)
 		}
 	}
+	if v.Compare("forward-lapsed", broughtForward(t, "lapsed")).Fails {
+		t.Error("the recount asks for the pledge of a retired fund")
+	}
 }
 
 // broughtForward returns an entry file of two networks.
@@ -103,6 +106,11 @@ func broughtForward(t *testing.T, mistake string) []byte {
 	old := newSmallBook(t, ledgertest.Doc("writer"))
 	old.give(50)
 	old.write(&book.Promise{Fund: old.fund, Asset: first, Units: 7})
+	if mistake == "lapsed" {
+		retired := old.write(&book.Fund{Label: "Appeal"})
+		old.write(&book.Promise{Fund: retired, Asset: first, Units: 3})
+		old.write(&book.Retire{Of: retired})
+	}
 	old.write(&book.Close{Date: 20261130})
 	if mistake == "fund" {
 		old.write(&book.Fund{Label: "Forgotten"})
