@@ -320,7 +320,11 @@ func TestRestore(t *testing.T) {
 		t.Errorf("%d messages are unrecorded", report.Unrecorded)
 	}
 	o.send(mail.Mailing{Kind: mail.Reminder, Only: o.recipient(mail.Reminder, "Member 2").ID}, 1)
-	o.queue(mail.Mailing{Kind: mail.Reminder}, 0)
+	for _, r := range o.queue(mail.Mailing{Kind: mail.Reminder}, 0).Recipients {
+		if inDoubt := strings.Contains(r.Reply, "before the restore"); inDoubt == (r.Name == "Member 2") {
+			t.Errorf("%s is listed as %s, with the reply %q", r.Name, r.State, r.Reply)
+		}
+	}
 	o.send(mail.Mailing{Kind: mail.Reminder, Again: true}, 3)
 	if report := o.queue(mail.Mailing{Kind: mail.Reminder}, 0); report.Unrecorded != 0 {
 		t.Errorf("%d messages are still unrecorded", report.Unrecorded)

@@ -499,6 +499,9 @@ func (a *audience) finish() {
 	var example *target
 	moved := 0
 	for i, t := range a.targets {
+		if a.Unrecorded > 0 && t.State == NotSent && t.Address != "" {
+			t.Reply = "may have been sent before the restore"
+		}
 		a.Recipients[i] = t.Recipient
 		if t.Selected {
 			a.Selected++
