@@ -52,8 +52,8 @@ func (w *writer) checkExtends(ctx context.Context) error {
 		return nil
 	}
 	return problem.Refuse(problem.ClassDisagree, "newer-backup",
-		"let the node run until it has fetched what it lacks; or rebuild its ledger with this backup; "+
-			"or name another directory; or accept the loss of \"ledger\"",
+		"if you restored an older backup on purpose, name another directory; "+
+			"otherwise let the node run until it has fetched what it lacks, or rebuild its ledger with this backup",
 		"the backup in %s holds more than this ledger, such as entry %d of %v: it was left as it is", w.dir, back.Held.Seq, back.Held.Origin)
 }
 
