@@ -338,23 +338,54 @@ func TestModifiedOffice(t *testing.T) {
 	r.refused(err, "void-item")
 }
 
-func TestItemWithoutItsKeyIsStopped(t *testing.T) {
+// TestItemWaitsForItsLostKey restarts the office without the key of an open item, as after a restore.
+func TestItemWaitsForItsLostKey(t *testing.T) {
 	t.Parallel()
 	r := newMeetingRig(t, 1, true)
 	r.convene(ballots.BallotDraft{Meeting: new(ballots.DraftMeeting)}, 3, nil)
 	r.attend(voterIDs(0, 3), nil)
-	r.add(motion("Hall", true))
-	r.open()
-	r.stop(0)
-	must(t, os.RemoveAll(filepath.Join(r.options[0].Data, trustee.Dir)))
-	r.start(0)
-	r.follow(0, func(s *ballots.MeetingState) bool { return s.Item.Phase == ballots.ItemStopped })
-	if warnings := r.status(0).Warnings; len(warnings) != 1 || !strings.Contains(warnings[0], "lost its key") {
-		t.Errorf("the chair is told %q", warnings)
+	r.add(motion("Hall", true), motion("Roof", true))
+	secrets := trustee.In(r.options[0].Data)
+
+	openAndLoseKey := func() (saved *trustee.Secret) {
+		saved, err := secrets.Of(r.open().Ballot)
+		must(t, err)
+		r.vote(0, "yes", voterIDs(0, 3)...)
+		r.stop(0)
+		must(t, os.RemoveAll(filepath.Join(r.options[0].Data, trustee.Dir)))
+		r.start(0)
+		return saved
 	}
+	restoreKey := func(saved *trustee.Secret) error {
+		status, err := r.elections(0).Status(t.Context(), ballots.BallotQuestion{Ballot: saved.Ballot.String()}, nil)
+		must(t, err)
+		share, err := ballots.KeyPartOf(status, secrets)
+		must(t, err)
+		return share.Restore(t.Context(), saved)
+	}
+	wantWarning := func(want bool) {
+		t.Helper()
+		if warnings := r.status(0).Warnings; strings.Contains(fmt.Sprint(warnings), "restore the saved key share") != want {
+			t.Fatalf("the chair is told %q", warnings)
+		}
+	}
+
+	saved := openAndLoseKey()
+	wantWarning(true)
+	must(t, restoreKey(saved))
+	wantWarning(false)
+	r.want(r.close(), "yes 3, no 0, abstain 0 of 3: carried")
+
+	// Without the copy, the chair stops the item and repeats it.
+	saved = openAndLoseKey()
+	r.chair(ballots.Chairing{Action: ballots.ChairStop})
+	wantWarning(false)
 	r.open()
 	r.vote(0, "yes", voterIDs(0, 3)...)
 	r.want(r.close(), "yes 3, no 0, abstain 0 of 3: carried")
+	if err := restoreKey(saved); err == nil || !strings.Contains(err.Error(), "never be counted") {
+		t.Errorf("restoring the key of the stopped item: %v", err)
+	}
 }
 
 // TestChairGoesOnWithoutATrustee repeats an amendment whose decryption waits for an offline trustee.

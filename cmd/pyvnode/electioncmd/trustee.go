@@ -275,6 +275,8 @@ func trusteeRows(s *ballots.BallotStatus) (rows [][2]string) {
 	if s.Sealed.Sole() {
 		state := "holds the only key"
 		switch is := s.Sealed.StateOf(&s.Sealed.Trustees[0]); {
+		case s.Sealed.Void:
+			state = "never decrypts this item, because it was stopped or is invalid"
 		case s.Sealed.Destroyed:
 			state = "decrypted the totals, and destroyed the only key"
 		case !s.Sealed.Hides():

@@ -23,11 +23,10 @@ const maxAgenda = 200
 // agenda is the office's local plan for a meeting. It holds no progress: that is derived from the
 // ledger, so that a crash cannot make the two disagree.
 type agenda struct {
-	Version  int              `json:"version"`
-	Door     bool             `json:"door,omitempty"`
-	Entries  []agendaEntry    `json:"items"`
-	Arrivals arrivals         `json:"arrivals,omitzero"`
-	KeyLost  record.ContentID `json:"key_lost,omitzero"` // the last item that was stopped for lack of its key
+	Version  int           `json:"version"`
+	Door     bool          `json:"door,omitempty"`
+	Entries  []agendaEntry `json:"items"`
+	Arrivals arrivals      `json:"arrivals,omitzero"`
 
 	withdrawn []string // the item numbers that the ledger reports as withdrawn
 }

@@ -127,9 +127,6 @@ func (c *conductor) runOffice(ctx context.Context, m *sitting) (more bool, err e
 	if err != nil || m.mustBeOpen() != nil {
 		return closes, err
 	}
-	if stopped, err := c.stopIfKeyLost(ctx, m); stopped || err != nil {
-		return true, err
-	}
 	if err := c.admitArrivals(ctx, m); err != nil {
 		return false, err
 	}

@@ -125,6 +125,53 @@ func (o *OfficeReader) newTrustees(ctx context.Context, m *sitting, prepared *el
 	return nil, tooFew
 }
 
+// lostKeyWarnings names the items of a running meeting that cannot be counted because this node has
+// lost its key share, as by restoring a backup. The node never stops such an item by itself: a stop is
+// final, and an officer may have a saved copy.
+func (o *OfficeReader) lostKeyWarnings(ctx context.Context, m *sitting) ([]string, error) {
+	if m.closing != nil {
+		return nil, nil
+	}
+
+	var warnings []string
+	for _, item := range m.items {
+		d := item.Definition
+		undecided := slices.ContainsFunc(m.rows, func(r AgendaItem) bool {
+			return (r.Phase == ItemOpen || r.Phase == ItemCounting) && *r.Ballot == d.ID
+		})
+		if !undecided {
+			continue
+		}
+
+		lacks, err := o.lacksNeededShare(ctx, d, d.Trustee(m.own))
+		if err != nil {
+			return nil, fmt.Errorf("check the key share of item %s: %w", d.Number, err)
+		}
+		if lacks {
+			warnings = append(warnings, fmt.Sprintf("item %s cannot be counted, because this node has lost its key: "+
+				"restore the saved key share of ballot %s, or stop the item and open it again", d.Number, nameOf(d).Short()))
+		}
+	}
+	return warnings, nil
+}
+
+// lacksNeededShare reports whether an item needs a partial decryption from every trustee, and this node
+// lost its key share before publishing one. own is this node's trustee number, or 0.
+func (o *OfficeReader) lacksNeededShare(ctx context.Context, item *election.Definition, own int) (bool, error) {
+	if own == 0 || o.readSecret == nil || len(item.Sealed.Trustees) > item.Sealed.Threshold {
+		return false, nil
+	}
+	if secret, _ := o.secret(item.ID); secret != nil { // a damaged file counts as lost
+		return false, nil
+	}
+
+	published, err := o.partialDecryptions(ctx, item.ID)
+	if err != nil {
+		return false, err
+	}
+	return !published[own], nil
+}
+
 // refuseItemKey refuses to make a key for an item, unless this node's officer consented to its meeting
 // and the item is as secret as the meeting promises.
 func (o *OfficeReader) refuseItemKey(ctx context.Context, item *election.Definition) error {

@@ -157,19 +157,29 @@ func (o *OfficeReader) canDecrypt(ctx context.Context, s *ballotState) (bool, er
 	if s.SoleTrustee() && needsApproval(s.closed) {
 		return false, nil
 	}
-	said, err := o.tallies.Said(ctx, s.ID)
+	shares, err := o.partialDecryptions(ctx, s.ID)
 	if err != nil {
 		return false, err
-	}
-	shares := map[int]bool{}
-	for _, r := range said.Records {
-		if _, ok := r.Says.(ceremony.Share); ok {
-			shares[r.Trustee] = true
-		}
 	}
 	own := s.Trustee(s.own)
 	secret, _ := o.secret(s.ID) // a damaged file counts as lost
 	return secret != nil && !shares[own] && len(shares)+1 >= s.Sealed.Threshold, nil
+}
+
+// partialDecryptions returns the numbers of the trustees who have published a partial decryption.
+func (o *OfficeReader) partialDecryptions(ctx context.Context, ballot record.ContentID) (map[int]bool, error) {
+	said, err := o.tallies.Said(ctx, ballot)
+	if err != nil {
+		return nil, err
+	}
+
+	published := map[int]bool{}
+	for _, r := range said.Records {
+		if _, ok := r.Says.(ceremony.Share); ok {
+			published[r.Trustee] = true
+		}
+	}
+	return published, nil
 }
 
 // needsApproval reports whether so few voted in a secret item that officers decide on its decryption.
@@ -183,25 +193,4 @@ func (o *Office) reopenable(ctx context.Context, m *sitting, name string) (*Agen
 		return item, o.supersede(ctx, m, item)
 	}
 	return m.pending(name)
-}
-
-// stopIfKeyLost stops the open item if it needs a key share that this node has lost, as by restoring
-// a backup. It reports whether it did.
-func (o *Office) stopIfKeyLost(ctx context.Context, m *sitting) (bool, error) {
-	open := m.openItem()
-	if open == nil || o.secrets == nil {
-		return false, nil
-	}
-	d := open.Definition
-	if d.Trustee(m.own) == 0 || len(d.Sealed.Trustees) > d.Sealed.Threshold || open.Fault != "" {
-		return false, nil
-	}
-	if secret, err := o.secret(d.ID); secret != nil || err != nil {
-		return false, err
-	}
-	m.agenda.KeyLost = d.ID
-	if err := o.saveAgenda(m); err != nil {
-		return false, err
-	}
-	return true, o.stopItem(ctx, m.row(d.UUID))
 }

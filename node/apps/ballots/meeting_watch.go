@@ -243,11 +243,11 @@ func (o *OfficeReader) Meeting(ctx context.Context, q MeetingQuestion, p problem
 			s.Warnings = append(s.Warnings, problem.MessageOf(err))
 		}
 	}
-	for _, r := range m.rows {
-		if r.Phase == ItemStopped && *r.Ballot == m.agenda.KeyLost && m.closing == nil {
-			s.Warnings = append(s.Warnings, fmt.Sprintf("item %s was stopped, because this node has lost its key: open it again", r.Number))
-		}
+	lostKeys, err := o.lostKeyWarnings(ctx, m)
+	if err != nil {
+		return nil, err
 	}
+	s.Warnings = append(s.Warnings, lostKeys...)
 	if m.openItem() == nil {
 		return s, nil
 	}

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/problem"
 )
@@ -40,7 +41,11 @@ func (k *KeyPart) missing(err error) error {
 		return err
 	}
 	if k.of.Sealed.Sole() && !k.Needed() {
-		return problem.Refuse(problem.ClassNotFound, "no-secret", "destroy any copy that you saved", "this node destroyed the key after the count")
+		why := "this node destroyed the key after the count"
+		if k.of.Sealed.Count != ceremony.Opened {
+			why = "the ballot will never be counted, so its key is no longer needed"
+		}
+		return problem.Refuse(problem.ClassNotFound, "no-secret", "destroy any copy that you saved", "%s", why)
 	}
 	return problem.Refuse(problem.ClassNotFound, "no-secret", "there is one once its officer has accepted", "this node has no secret of the ballot").Try(problem.AcceptTrustee, k.of.Short())
 }
