@@ -1,6 +1,7 @@
 package treasury
 
 import (
+	"cmp"
 	"math/bits"
 	"slices"
 	"strings"
@@ -202,7 +203,8 @@ func (c *classifier) endText(end otherEnd) (party string, said phrase) {
 	return c.describe(end.entry).Who, c.entryText(end.entry)
 }
 
-// transferFunds chooses the funds of a transfer from those that the paying account holds.
+// transferFunds chooses the funds of a transfer from those that the paying account holds, or that owe
+// money on the card that it pays.
 func (c *classifier) transferFunds(l *line, d *decision) {
 	from, to := c.account, c.otherAccount(d.Account)
 	if l.Units > 0 {
@@ -211,16 +213,10 @@ func (c *classifier) transferFunds(l *line, d *decision) {
 	if from == nil || from.Class != book.Holding {
 		return
 	}
-	var funds []string
-	var total int64
-	held := map[string]int64{}
-	for _, f := range c.funds {
-		if units := c.changes.until(from, f.Label, l.Date) + c.pending.until(from, f.Label, l.Date); units > 0 {
-			funds = append(funds, f.Label)
-			held[f.Label] = units
-			total += units
-		}
+	if to != nil && books.SignOf(to.Class) < 0 && c.cardBillFunds(l, d, to) {
+		return
 	}
+	held, total := c.fundBalances(from, l.Date)
 
 	// A payout empties an account, whereas other transfers leave restricted money where it is.
 	isPayout := l.Kind == bank.KindTransfer && l.Units < 0 && c.in.Review
@@ -242,26 +238,92 @@ func (c *classifier) transferFunds(l *line, d *decision) {
 		}
 	}
 
-	switch {
-	case len(funds) == 1:
-		d.Fund = funds[0]
-	default:
-		var parts []Answer
-		rest := l.size()
-		for _, fund := range funds {
-			hi, lo := bits.Mul64(uint64(rest), uint64(held[fund]))
-			share, _ := bits.Div64(hi, lo, uint64(total))
-			rest -= int64(share)
-			total -= held[fund]
-			if share > 0 {
-				part := d.Answer
-				part.Fund = fund
-				part.Amount = c.account.Asset.Text(int64(share) * (l.Units / l.size()))
-				parts = append(parts, part)
-			}
-		}
-		d.Answer = parts[0].And(parts[1:]...)
+	c.splitByFund(l, d, held)
+	if len(held) > 1 {
 		d.ask(from.Label + " holds several funds, so confirm how the transfer is split between them")
+	}
+}
+
+// daysToPayCard is the longest time from the last purchase on a card's bill to the bill's payment.
+const daysToPayCard = 62
+
+// cardBillFunds splits the payment of a card's bill by what each fund owes on the card. It reports
+// false, and leaves the decision alone, if the line's usual fund can account for the payment.
+func (c *classifier) cardBillFunds(l *line, d *decision, card *ownAccount) bool {
+	usual := cmp.Or(d.Fund, c.usualFund(l))
+	owed, total := c.fundBalances(card, l.Date)
+
+	// A bill is the card's balance on an earlier day, and does not include later purchases.
+	for days := 1; days <= daysToPayCard && total > l.size(); days++ {
+		billed, sum := c.fundBalances(card, l.Date.AddDays(-days))
+		stillOwed := !slices.ContainsFunc(c.funds, func(f fundName) bool { return billed[f.Label] > owed[f.Label] })
+		if sum == l.size() && stillOwed {
+			owed, total = billed, sum
+		}
+	}
+
+	if f := c.fund(usual); f != nil {
+		usual = f.Label
+		owed[usual] += max(l.size()-total, 0) // purchases that are not in the book yet
+	} else if total < l.size() {
+		return false
+	}
+	if owed[usual] >= l.size() {
+		return false
+	}
+
+	c.splitByFund(l, d, owed)
+	if d.more != nil {
+		d.ask("several funds owe money on " + card.Label + ", so confirm how the payment is split between them")
+	} else if usual != "" {
+		c.assume(d, "it is paid from "+d.Fund+", which owes this amount on "+card.Label)
+	}
+	return true
+}
+
+// fundBalances returns what each fund holds in an account at the end of a day, or owes if it is a card,
+// and the total. It omits the funds whose amount is not positive.
+func (c *classifier) fundBalances(a *ownAccount, day book.Date) (byFund map[string]int64, total int64) {
+	byFund = map[string]int64{}
+	for _, f := range c.funds {
+		units := c.changes.until(a, f.Label, day) + c.pending.until(a, f.Label, day)
+		if units *= books.SignOf(a.Class); units > 0 {
+			byFund[f.Label] = units
+			total += units
+		}
+	}
+	return byFund, total
+}
+
+// splitByFund divides a line among funds in proportion to their weights, which must not all be zero.
+func (c *classifier) splitByFund(l *line, d *decision, weights map[string]int64) {
+	var total int64
+	for _, weight := range weights {
+		total += weight
+	}
+
+	var parts []Answer
+	rest := l.size()
+	for _, f := range c.funds {
+		if weights[f.Label] == 0 {
+			continue
+		}
+		hi, lo := bits.Mul64(uint64(rest), uint64(weights[f.Label]))
+		share, _ := bits.Div64(hi, lo, uint64(total))
+		rest -= int64(share)
+		total -= weights[f.Label]
+		if share > 0 {
+			part := d.Answer
+			part.Fund = f.Label
+			part.Amount = c.account.Asset.Text(int64(share) * (l.Units / l.size()))
+			parts = append(parts, part)
+		}
+	}
+
+	if len(parts) == 1 {
+		d.Fund = parts[0].Fund
+	} else {
+		d.Answer = parts[0].And(parts[1:]...)
 	}
 }
 
