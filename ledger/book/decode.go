@@ -498,6 +498,7 @@ func (f *fields) proposal() *Proposal {
 		p.Category, p.Purpose, p.Recipient, p.Commits = "", "", "", nil
 	}
 	p.Replaces, p.Motion = f.lenientID(fieldReplaces), f.lenientCitation()
+	p.Settles = f.lenientID(fieldSettles)
 	p.Adjusts = f.lenientAdjustment(p.Type)
 	return p
 }

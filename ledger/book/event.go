@@ -287,6 +287,7 @@ type Proposal struct {
 	Purpose   string
 	Recipient string
 	Commits   []ledger.Hash
+	Settles   *record.ContentID
 	Replaces  *record.ContentID
 	Motion    *Citation
 	Adjusts   *Adjustment

@@ -143,14 +143,17 @@ shown by "pyvnode book inbox".`,
 "pyvnode book inbox". AMOUNT is required unless the recorded amount is exact and the book has an account in its currency.`,
 		example: `  pyvnode book inbox "Relief fund"
   pyvnode book adopt "Relief fund" 12D3KooW…/12 25.00 --to Cash`},
-	{use: "propose BOOK [AMOUNT]", short: "Propose a book entry that needs an approval", preset: preset(book.Payment), flags: "type from to fund to-fund of gets category purpose recipient part template motion", proposes: true,
+	{use: "propose BOOK [AMOUNT]", short: "Propose a book entry that needs an approval", preset: preset(book.Payment), flags: "type from to fund to-fund of settles gets category purpose recipient part template motion", proposes: true,
 		long: `Proposes a payment above the book's approval limit or, with --type, a fee, refund, correction or
 exchange. Once it is approved, book it with "pyvnode book post BOOK --proposal ID". It can be booked only once, exactly
-as proposed.
+as proposed. Repeating the command that was refused also books it, unless its details differ from the approved ones.
+
+To pay a bill or another debt, give its reference with --settles, as for "pyvnode book repay".
 
 The ledger shows a random ID for the recipient, unless you give --named. The name and any --receipt are encrypted for
 the approver, whose node fetches them from this one.`,
 		example: `  pyvnode book propose "Relief fund" 900.00 --from Bank --purpose "two pumps" --recipient - --receipt invoice.pdf
+  pyvnode book propose "Relief fund" --settles B12 --from Bank
   pyvnode book propose "Relief fund" --type correction --of 17
   pyvnode book propose "Relief fund" "900.00 USD" --type exchange --gets "820.00 EUR" --fund General
   pyvnode book post "Relief fund" --proposal 4f1d22`},

@@ -10,6 +10,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/book"
 	"pyvnode/node"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
@@ -86,6 +87,10 @@ func newTransactionCmd(a *cli.App, c *transactionCmd) *cobra.Command {
 			*fields[names[i+1]].text = arg
 		}
 		if c.proposes {
+			if t.Settles != "" && t.Type == string(book.Payment) { // the debt supplies the account, fund and amount
+				t.Type = ""
+				t.Debt = books.DebtRepay
+			}
 			return books.BookAct{Book: args[0], Propose: &t}
 		}
 		return books.BookAct{Book: args[0], Post: &t}

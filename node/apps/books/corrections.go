@@ -277,13 +277,8 @@ func (v *bookView) reversalOf(of *book.Posted, reason string) *book.Transaction 
 func (v *bookView) withProposals(header *uuid.UUID, all []*book.Transaction) (parts, proposals []BookAct) {
 	for i, t := range all {
 		part := BookAct{Header: partHeader(header, i), prepared: &preparedBody{body: t}}
-		proposal := BookAct{Header: partHeader(header, len(all)+i), prepared: &preparedBody{body: &book.Proposal{
-			Type: t.Type, Moves: t.Moves, Target: t.Target, Category: t.Category, Purpose: t.Purpose, Recipient: t.Recipient, Commits: t.Commits, Replaces: t.Replaces, Motion: t.Motion,
-		}}}
-		for _, p := range v.Proposals() {
-			if p.Used || p.Rejection != nil || p.Type != t.Type || !slices.Equal(p.Moves, t.Moves) || !sameID(p.Target, t.Target) || !sameID(p.Replaces, t.Replaces) {
-				continue
-			}
+		proposal := BookAct{Header: partHeader(header, len(all)+i), prepared: &preparedBody{body: proposalOf(t)}}
+		for _, p := range v.proposalsFor(t) {
 			if proposal = (BookAct{}); p.Approval != nil {
 				t.Proposal, t.Approval, part.prepared.cites = &p.ID, p.Approval, []records.Place{records.Place(p.Approved)}
 			}

@@ -68,6 +68,9 @@ func (v *bookView) describeBody(body any) string {
 		s.addField("motion", v.describeMotion(b.Motion))
 	case *book.Proposal:
 		s.add("%s", v.describeMoves(b))
+		if ref := v.refOf(b.Settles); ref != "" {
+			s.add("settles %s", ref)
+		}
 		if b.Recipient != "" {
 			s.add("recipient %s", b.Recipient)
 		}

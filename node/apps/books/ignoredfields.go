@@ -29,7 +29,7 @@ func (v *bookView) ignoredFields(a *BookAct, body any) (warnings []string) {
 		if a.Continue != nil {
 			return ignored.Fields("title", "trustees", "approver", "above").Warnings(a.Continue)
 		}
-		return v.transactionEffects(a.Propose, &book.Transaction{Type: b.Type, Moves: b.Moves, Target: b.Target}).Warnings(a.Propose)
+		return v.transactionEffects(a.Propose, &book.Transaction{Type: b.Type, Moves: b.Moves, Target: b.Target, Settles: b.Settles}).Warnings(a.Propose)
 	case *book.Promise:
 		n, pledge := cmp.Or(a.Pledge, a.Commit), a.Pledge != nil
 		return ignored.Effects{"account": !pledge, "asset": n.Asset == string(b.Asset), "donor": pledge, "commits": pledge}.Warnings(n)

@@ -89,12 +89,21 @@ func (v *bookView) settleOpen(t *book.Transaction, n *NewTransaction, account *s
 	}
 	versions := report.ClearingOf(v.Book)
 	open := slices.DeleteFunc(report.Owing(v.Book, endOfDays), func(o report.Open) bool {
-		return versions.Original(o.Transaction) != versions.Original(i) || o.Units < 0 || !slices.Contains(classes, o.Class) ||
+		return versions.Original(o.Transaction) != versions.Original(i) || o.Units < 0
+	})
+	if len(open) == 0 {
+		return problem.Refuse(problem.ClassFailure, "nothing-owed", "see what is owed", "nothing is owed for %s any more", v.Transaction(i).Ref).Try(problem.ShowOwed, v.Short())
+	}
+
+	first := open[0]
+	open = slices.DeleteFunc(open, func(o report.Open) bool {
+		return !slices.Contains(classes, o.Class) ||
 			*account != "" && !Names(*account, o.Account, v.Label(o.Account)) || n.Fund != "" && !Names(n.Fund, o.Fund, v.Label(o.Fund))
 	})
 	switch {
 	case len(open) == 0:
-		return problem.Refuse(problem.ClassFailure, "nothing-owed", "see what is owed", "nothing is owed for %s any more", v.Transaction(i).Ref).Try(problem.ShowOwed, v.Short())
+		return problem.Refuse(problem.ClassFailure, "nothing-owed", "check the kind of entry, and leave out the accounts and the fund",
+			"%s is owed in the account %s and the fund %s, which this entry would not reduce", v.Transaction(i).Ref, v.Label(first.Account), v.Label(first.Fund))
 	case len(open) > 1:
 		return problem.Refuse(problem.ClassUsage, "ambiguous", "name the account, and the fund if necessary", "several amounts are owed for %s", v.Transaction(i).Ref)
 	}
@@ -120,6 +129,21 @@ func (v *bookView) linkToDebt(t *book.Transaction, ref string) {
 	if ok && (v.Account(m.From).Class.Owed() || v.Account(m.To).Class.Owed()) {
 		t.Settles = new(v.Transaction(i).ID)
 	}
+}
+
+// explainCardTransfer replaces the error for a transfer's unknown account if that account is a
+// payable, such as a card. The rules let only a payment reduce a payable.
+func (v *bookView) explainCardTransfer(err error, n *NewTransaction, asset book.Asset) error {
+	if n.Type != string(book.Transfer) || n.To == "" {
+		return err
+	}
+	for _, card := range v.accounts(asset, book.Payable) {
+		if v.isNamed(card, n.To) {
+			return problem.Refuse(problem.ClassNotFound, "no-such-account", "book it as the payment of a debt", "%s is an account for debts, so a transfer cannot go to it", v.Label(card)).
+				Try(problem.Repay, v.Short(), n.Amount, v.Label(card))
+		}
+	}
+	return err
 }
 
 // leftPaymentWarnings warns if the correction of a debt no longer fits the payments that settle it.

@@ -33,6 +33,8 @@ type BookProposal struct {
 	// balances brought forward from an earlier network.
 	Opening bool `json:"opening,omitempty"`
 
+	// Settles is the reference of the entry that recorded the debt which the proposal pays.
+	Settles string `json:"settles,omitempty"`
 	// Corrects is the reference of the entry that the proposal reverses or replaces.
 	Corrects string         `json:"corrects,omitempty"`
 	Commits  []ledger.Hash  `json:"commits,omitempty"`  // as in a [BookTransaction]
@@ -60,10 +62,9 @@ func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 		one := BookProposal{ID: p.ID, Place: records.Place(p.Place), What: v.describeBody(p.Proposal), Type: p.Type, Moves: v.toMoves(v.movesOf(p.Proposal)),
 			Category: p.Category, Purpose: p.Purpose, Recipient: p.Recipient, State: ProposalWaits, Needed: 1,
 			Commits: p.Commits, Motion: p.Motion, Attached: v.attachedTo(&book.Posted{Transaction: &book.Transaction{Replaces: p.Replaces}, ID: p.ID})}
-		if id := cmp.Or(p.Replaces, p.Target); id != nil && (p.Replaces != nil || p.Type == book.Correction) {
-			if i, ok := v.FindID(*id); ok {
-				one.Corrects = v.Transaction(i).Ref
-			}
+		one.Settles = v.refOf(p.Settles)
+		if p.Replaces != nil || p.Type == book.Correction {
+			one.Corrects = v.refOf(cmp.Or(p.Replaces, p.Target))
 		}
 		switch {
 		case p.Approval != nil:
@@ -91,6 +92,18 @@ func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 			Approvals: f.Trustees, Needed: f.Needed, Yours: f.Yours, Opening: true})
 	}
 	return all
+}
+
+// refOf returns a transaction's reference, or "" if id is nil or unknown.
+func (v *bookView) refOf(id *record.ContentID) string {
+	if id == nil {
+		return ""
+	}
+	i, ok := v.FindID(*id)
+	if !ok {
+		return ""
+	}
+	return v.Transaction(i).Ref
 }
 
 // inOneLine returns a one-line summary of the proposal and its state.
@@ -185,7 +198,7 @@ func (v *bookView) reject(plan *BookActed, own ledger.Origin, n *NewRejection) (
 
 // applyApprovedDetails copies a proposal's category, purpose, recipient and commitments to the
 // transaction. It rejects values that differ from the approved ones.
-func (v *bookView) applyApprovedDetails(t *book.Transaction, p *book.Proposal) error {
+func applyApprovedDetails(t *book.Transaction, p *book.Proposal) error {
 	for _, one := range []struct {
 		what     string
 		is, said *string

@@ -66,7 +66,8 @@ type BookAct struct {
 	// returned as the error, and nothing is written.
 	Batch []BookAct `json:"batch,omitempty"`
 
-	prepared *preparedBody // set for the parts of a correction, and for a book that is carried
+	prepared *preparedBody  // set for the parts of a correction, and for a book that is carried
+	approved *book.Proposed // the proposal whose approval Post uses, although Post does not name it
 }
 
 // MaxBatch is the maximum number of records in a batch. It is also the maximum number of lines in a

@@ -101,21 +101,3 @@ func (v *bookView) adoptGift(u *book.Unbooked, n *NewTransaction) (book.Asset, e
 	}
 	return "", problem.Refuse(problem.ClassUsage, "bad-amount", "say how much it is", "the gift cannot be taken over as it is: %s", what).Try(problem.AdoptGift, v.Short(), n.Source)
 }
-
-// useApproval fills in a transaction from an approved proposal.
-func (v *bookView) useApproval(plan *BookActed, t *book.Transaction, name string) error {
-	p, err := v.proposal(name, func(p *book.Proposed) bool { return !p.Used })
-	if err != nil {
-		return err
-	}
-	if p.Approval == nil {
-		return problem.Refuse(problem.ClassFailure, "not-approved", "the approver has to approve it first", "nobody has approved proposal %s yet", p.ID.String()[:records.ShortBallot]).
-			Try(problem.ApproveProposal, v.Short(), p.ID.String()[:records.ShortBallot])
-	}
-	if p.Replaces != nil {
-		return problem.Refuse(problem.ClassUsage, "usage", "make the correction again, which now uses the approval", "this proposal belongs to the correction of another entry")
-	}
-	t.Type, t.Moves, t.Target, t.Proposal, t.Approval, t.Rate = p.Type, p.Moves, p.Target, &p.ID, p.Approval, v.exchangeRate(p.Type, p.Moves)
-	plan.cite(p.Approved)
-	return v.applyApprovedDetails(t, p.Proposal)
-}

@@ -45,7 +45,7 @@ func (v *bookView) transaction(plan *BookActed, given *NewTransaction) (*book.Tr
 	case n.Proposal != "" && (n.hasAmount() || n.From+n.To+n.Fund+n.ToFund+n.Type != ""):
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "leave them out, or propose it again", "the proposal already fixes the type, amount, accounts and fund")
 	case n.Proposal != "":
-		return t, v.useApproval(plan, t, n.Proposal)
+		return t, v.useApproval(plan, t, &n)
 	case len(n.Parts) > 0 || n.Template != "":
 		return t, v.severalMoves(t, &n)
 	case t.Type == book.Correction || t.Type == book.Refund:
@@ -96,7 +96,7 @@ func (v *bookView) singleMove(t *book.Transaction, n *NewTransaction, asset book
 	others = slices.DeleteFunc(others, func(id record.ContentID) bool { return id == from || v.asset(id) != asset })
 	to, err := v.findOne("account", "to", n.To, others)
 	if err != nil {
-		return err
+		return v.explainCardTransfer(err, n, asset)
 	}
 	fund, err := v.findOne("fund", "fund", n.Fund, v.funds())
 	if err != nil {

@@ -170,7 +170,10 @@ const (
 	PlanBook         Task = "plan-book"
 	ListTemplates    Task = "list-templates"
 	ListProposals    Task = "list-proposals"
-	Propose          Task = "propose" // the transaction type
+	Propose          Task = "propose"           // the transaction type
+	ProposeBetween   Task = "propose-between"   // the amount, both accounts, the fund and the transaction type
+	ProposeRepayment Task = "propose-repayment" // the amount, both accounts, the fund and the debt's reference
+	Repay            Task = "repay"             // the amount and the debt's account
 	ShowBalance      Task = "show-balance"
 	ShowInbox        Task = "show-inbox"
 	ShowOwed         Task = "show-owed"

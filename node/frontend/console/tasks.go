@@ -84,6 +84,8 @@ var taskPages = map[problem.Task]string{
 	problem.PlanBook:         "/books/{book}/do/plan",
 	problem.ListTemplates:    "/books/{book}/new",
 	problem.Propose:          "/books/{book}/do/propose",
+	problem.ProposeRepayment: "/books/{book}/do/propose-repay",
+	problem.Repay:            "/books/{book}/do/repay",
 	problem.ShowBalance:      "/books/{book}/accounts",
 	problem.ShowInbox:        "/books/{book}/inbox",
 	problem.ShowOwed:         "/books/{book}/report/owed",

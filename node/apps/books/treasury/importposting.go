@@ -69,8 +69,8 @@ func (w *writer) addAct(l *line, d *decision) string {
 
 func (w *writer) addPart(act *bankAct, a Answer, units int64, ref string) {
 	post := w.transaction(act.line.Date, units, &a, ref)
-	if approved := w.approvedNamed(a.Settles); approved != nil && a.What == AsPayment {
-		post = &books.NewTransaction{Ref: ref, Date: post.Date, Proposal: approved.BookProposal.ID.String()}
+	if approved := w.approvedFor(a, units); approved != nil {
+		post = &books.NewTransaction{Ref: ref, Date: post.Date, Proposal: approved.BookProposal.ID.String(), Settles: approved.Settles}
 		if approved.Recipient != "" { // the approved payee stays
 			a.Who = ""
 		}

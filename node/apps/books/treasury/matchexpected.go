@@ -1,6 +1,7 @@
 package treasury
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -16,6 +17,7 @@ import (
 type expectedItem struct {
 	Answer
 	proposal *Proposal // if it is an approved payment
+	byAge    bool      // the approved payment fits several debts, and would settle the oldest
 	taken    bool
 }
 
@@ -28,52 +30,54 @@ func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error
 		}
 	}
 	c.expected = map[int64][]*expectedItem{}
-	add := func(units int64, a Answer, proposal *Proposal) {
-		if c.fund(a.Fund) != nil && !answered[a.Settles] {
-			c.expected[units] = append(c.expected[units], &expectedItem{Answer: a, proposal: proposal})
+	add := func(units int64, item *expectedItem) {
+		if c.fund(item.Fund) != nil && !answered[item.Settles] {
+			c.expected[units] = append(c.expected[units], item)
 		}
 	}
 
-	if c.balance.Approver != nil {
-		all, err := c.Proposals(ctx, c.question.Book, p)
-		if err != nil {
-			return err
-		}
-		c.approved = slices.DeleteFunc(all, func(p Proposal) bool {
-			return p.State != books.ProposalApproved || p.Type != book.Payment || p.Corrects != ""
-		})
+	debts, err := c.openDebts(ctx, p)
+	if err != nil {
+		return err
+	}
+	if err := c.loadApproved(ctx, p); err != nil {
+		return err
 	}
 	for i := range c.approved {
 		p := &c.approved[i]
-		var units int64
-		for _, m := range p.Moves {
-			if m.From == c.account.Label && m.Asset == c.account.Asset {
-				units -= m.Units
+		units := c.unitsOf(p)
+		item := &expectedItem{proposal: p}
+		item.Answer = Answer{
+			What:     AsPayment,
+			Who:      p.Payee,
+			Account:  p.Moves[0].To,
+			Fund:     p.Moves[0].Fund,
+			Category: p.Category,
+			Settles:  p.BookProposal.ID.String()[:records.ShortBallot],
+		}
+
+		debt, candidates := debtPaidBy(p, debts)
+		item.byAge = p.Settles == "" && candidates > 1
+		if debt != nil {
+			p.Settles = debt.Ref
+			item.Who = cmp.Or(p.Payee, debt.Who)
+			// The proposal stands for its debt, so that the two do not compete for a line.
+			debts = slices.DeleteFunc(debts, func(o books.ReportLine) bool { return o.Ref == p.Settles && o.Units == -units })
+			if answered[p.Settles] && debt.Units == -units {
+				continue
 			}
 		}
-		id := p.BookProposal.ID.String()[:records.ShortBallot]
-		add(units, Answer{What: AsPayment, Who: p.Payee, Account: p.Moves[0].To, Fund: p.Moves[0].Fund, Category: p.Category, Settles: id}, p)
+		add(units, item)
 	}
 	if c.isCard() {
 		return nil
 	}
 
-	debts := c.accounts(book.Liability, book.Receivable)
-	inUse := func(b books.FundBalance) bool { return slices.Contains(debts, b.Account) }
-	if slices.ContainsFunc(c.balance.Balances, inUse) { // the report reads the whole book
-		open, err := c.Books.Report(ctx, books.ReportQuestion{BookQuestion: c.question, Kind: books.OwedReport}, p)
-		if err != nil {
-			return err
+	for _, o := range debts {
+		if o.What != string(report.Owed) {
+			o.Units = -o.Units
 		}
-		for _, o := range open.Lines {
-			if o.Asset != c.account.Asset || o.Units <= 0 || !slices.Contains(debts, o.Of) {
-				continue
-			}
-			if o.What != string(report.Owed) {
-				o.Units = -o.Units
-			}
-			add(o.Units, Answer{What: AsOwed, Who: c.describe(&entry{party: o.Who}).Who, Account: o.Of, Fund: o.Fund, Settles: o.Ref}, nil)
-		}
+		add(o.Units, &expectedItem{Answer: Answer{What: AsOwed, Who: o.Who, Account: o.Of, Fund: o.Fund, Settles: o.Ref}})
 	}
 
 	for _, promise := range c.balance.Promises {
@@ -82,9 +86,104 @@ func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error
 		switch {
 		case err != nil || promise.Asset != c.account.Asset:
 		case promise.Account == "":
-			add(units, Answer{What: AsGift, Who: c.describe(&entry{party: promise.Donor}).Who, Fund: promise.Fund, Settles: id}, nil)
+			add(units, &expectedItem{Answer: Answer{What: AsGift, Who: c.describe(&entry{party: promise.Donor}).Who, Fund: promise.Fund, Settles: id}})
 		case promise.Account == c.account.Label:
-			add(-units, Answer{What: AsPayment, Fund: promise.Fund, Settles: id}, nil)
+			add(-units, &expectedItem{Answer: Answer{What: AsPayment, Fund: promise.Fund, Settles: id}})
+		}
+	}
+	return nil
+}
+
+// openDebts returns the open bills, invoices and loans in the account's asset, with names from the
+// vault. A card settles none.
+func (c *classifier) openDebts(ctx context.Context, p problem.Progress) (debts []books.ReportLine, err error) {
+	accounts := c.accounts(book.Liability, book.Receivable)
+	inUse := func(b books.FundBalance) bool { return slices.Contains(accounts, b.Account) }
+	if c.isCard() || !slices.ContainsFunc(c.balance.Balances, inUse) { // the report reads the whole book
+		return nil, nil
+	}
+
+	open, err := c.Books.Report(ctx, books.ReportQuestion{BookQuestion: c.question, Kind: books.OwedReport}, p)
+	if err != nil {
+		return nil, err
+	}
+	for _, o := range open.Lines {
+		if o.Asset == c.account.Asset && o.Units > 0 && slices.Contains(accounts, o.Of) {
+			o.Who = c.describe(&entry{party: o.Who}).Who
+			debts = append(debts, o)
+		}
+	}
+	return debts, nil
+}
+
+// loadApproved loads the approved payments. They include transfers that repay a debt or make a loan.
+func (c *classifier) loadApproved(ctx context.Context, p problem.Progress) error {
+	if c.balance.Approver == nil {
+		return nil
+	}
+	all, err := c.Proposals(ctx, c.question.Book, p)
+	if err != nil {
+		return err
+	}
+
+	debts := c.accounts(book.Liability, book.Receivable)
+	c.approved = slices.DeleteFunc(all, func(p Proposal) bool {
+		pays := p.Type == book.Payment || p.Type == book.Transfer && slices.Contains(debts, p.Moves[0].To)
+		return !pays || p.State != books.ProposalApproved || p.Corrects != ""
+	})
+	return nil
+}
+
+// unitsOf returns the amount of the statement line that would show a proposed payment.
+func (c *classifier) unitsOf(p *Proposal) (units int64) {
+	for _, m := range p.Moves {
+		if m.From == c.account.Label && m.Asset == c.account.Asset {
+			units -= m.Units
+		}
+	}
+	return units
+}
+
+// debtPaidBy returns the open debt that an approved payment is for, or else the number of debts in
+// the payment's account and fund. A payment that names no debt is for its payee's oldest debt of the
+// same amount, or for the payee's only debt if that is larger.
+func debtPaidBy(p *Proposal, debts []books.ReportLine) (debt *books.ReportLine, candidates int) {
+	if len(p.Moves) != 1 {
+		return nil, 0
+	}
+
+	m := p.Moves[0]
+	var payees []books.ReportLine
+	for _, o := range debts {
+		if o.What != string(report.Owes) || o.Of != m.To || o.Fund != m.Fund {
+			continue
+		}
+		candidates++
+		if o.Ref == p.Settles {
+			return &o, 0
+		}
+		if p.Settles == "" && p.Payee != "" && nameWords(o.Who) == nameWords(p.Payee) {
+			payees = append(payees, o)
+		}
+	}
+
+	for _, o := range payees {
+		if o.Units == m.Units || len(payees) == 1 && o.Units > m.Units {
+			return &o, 0
+		}
+	}
+	return nil, candidates
+}
+
+// approvedFor returns the approved payment that an answer books, or nil. The answer names either the
+// proposal or the debt that the proposal pays.
+func (c *classifier) approvedFor(a Answer, units int64) *Proposal {
+	if a.What == AsPayment {
+		return c.approvedNamed(a.Settles)
+	}
+	for i := range c.approved {
+		if p := &c.approved[i]; a.What == AsOwed && a.Settles != "" && p.Settles == a.Settles && c.unitsOf(p) == units {
+			return p
 		}
 	}
 	return nil
@@ -148,6 +247,9 @@ func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) 
 		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
 	case !m.certain():
 		c.assume(d, "only its amount shows which pledge, commitment or bill it settles")
+		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
+	case item.byAge:
+		c.assume(d, "the approved payment names no bill, and several are open, so it settles the oldest")
 		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
 	case item.proposal != nil:
 		d.remark = "it is the approved payment " + item.Settles

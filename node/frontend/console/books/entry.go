@@ -25,18 +25,18 @@ import (
 // entryData is what the page "entry" shows: a form, or the review of its effect.
 type entryData struct {
 	entryForm
-	Book          bookpage.View
-	Typed         map[string]string
-	Form          *web.Form            // the same values, with their errors
-	Problem       *problem.Problem     // an error of no field
-	NeedsApproval bool                 // the payment is above the book's limit
-	Waiting       []books.BookProposal // loaded if the form offers proposals
-	Open          []books.ReportLine   // loaded if the form offers open items
-	Motions       []books.Motion       // loaded if the form offers motions
-	Preview       *books.BookActed     // nil until there is one
-	Locked        bool                 // a receipt can be attached only after unlocking the vault
-	Header        uuid.UUID
-	words         printed.Words // formats dates and amounts
+	Book         bookpage.View
+	Typed        map[string]string
+	Form         *web.Form            // the same values, with their errors
+	Problem      *problem.Problem     // an error of no field
+	ProposalForm string               // the form that asks for approval, if the entry is above the book's limit
+	Waiting      []books.BookProposal // loaded if the form offers proposals
+	Open         []books.ReportLine   // loaded if the form offers open items
+	Motions      []books.Motion       // loaded if the form offers motions
+	Preview      *books.BookActed     // nil until there is one
+	Locked       bool                 // a receipt can be attached only after unlocking the vault
+	Header       uuid.UUID
+	words        printed.Words // formats dates and amounts
 }
 
 // readEntryForm returns the form that the path names, with the submitted values.
@@ -160,7 +160,9 @@ func (d *entryData) showError(x *web.Exchange, err error) error {
 		return err
 	}
 	p := explain.Error(err)
-	d.NeedsApproval = p.Reason == string(book.ReasonNotApproved) && d.Name == "pay"
+	if p.Reason == string(book.ReasonNotApproved) {
+		d.ProposalForm = proposalForms[d.Name]
+	}
 	if field := fieldOfError(err, d.Form.Values.Has); field != "" {
 		d.Form.FailWith(field, err)
 	} else {
@@ -209,7 +211,7 @@ func (d *entryData) pageAfter(done *books.BookActed) string {
 		return path
 	case d.Name == "cite":
 		return bookpage.EntryPath(done.Book.ID, d.Typed["target"])
-	case group == "", d.Name == "propose":
+	case group == "", d.Proposes():
 		return path + "/inbox"
 	case d.Name == "template":
 		return path + "/new"
@@ -228,7 +230,7 @@ func (d *entryData) Reconciliations() []bookpage.Reconciliation {
 
 // TakesReceipt reports whether a receipt can be attached to what the form writes.
 func (d *entryData) TakesReceipt() bool {
-	return d.Preview.Action == book.ActionPost || d.Name == "propose"
+	return d.Preview.Action == book.ActionPost || d.Proposes()
 }
 
 // LacksEquity reports whether the form needs an account for opening balances, and the book has none.

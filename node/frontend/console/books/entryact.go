@@ -116,6 +116,11 @@ func buildProposal(in entryInput) books.BookAct {
 	return books.BookAct{Propose: in.transaction(book.Payment)}
 }
 
+// buildDebtProposal returns a builder of proposals for a debt operation such as [books.DebtRepay].
+func buildDebtProposal(operation string) actBuilder {
+	return func(in entryInput) books.BookAct { return books.BookAct{Propose: buildDebt(operation)(in).Post} }
+}
+
 func buildPledge(in entryInput) books.BookAct { return books.BookAct{Pledge: in.promise()} }
 
 func buildCommit(in entryInput) books.BookAct { return books.BookAct{Commit: in.promise()} }

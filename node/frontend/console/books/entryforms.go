@@ -1,6 +1,7 @@
 package books
 
 import (
+	"maps"
 	"slices"
 
 	"pyvnode/ledger/book"
@@ -14,6 +15,14 @@ type entryForm struct {
 	Fields []entryField
 	build  actBuilder
 	debt   bool // the form creates or settles a debt
+}
+
+// proposalForms maps a form's name to the form that asks for approval of the same entry.
+var proposalForms = map[string]string{"pay": "propose", "repay": "propose-repay", "lend": "propose-lend"}
+
+// Proposes reports whether the form asks for an entry's approval.
+func (f entryForm) Proposes() bool {
+	return slices.Contains(slices.Collect(maps.Values(proposalForms)), f.Name)
 }
 
 // Fields shared by several forms.
@@ -181,6 +190,14 @@ var entryForms = []entryForm{
 		amountField, fundField, accountField("from", "entry.out-of", holdingAccounts),
 		accountField("to", "entry.spent-on", spendingAccounts, payableAccounts), boardField, purposeField,
 		categoryField, motionField,
+	}},
+	{Name: "propose-repay", Text: "entry.propose", build: buildDebtProposal(books.DebtRepay), Fields: []entryField{
+		openItemField("to", liabilityAccounts, payableAccounts), partField,
+		accountField("from", "entry.out-of", holdingAccounts), boardField,
+	}},
+	{Name: "propose-lend", Text: "entry.propose", build: buildDebtProposal(books.DebtLend), Fields: []entryField{
+		amountField, fundField, accountField("from", "entry.out-of", holdingAccounts),
+		accountField("to", "entry.owed-in", receivableAccounts), boardField, purposeField,
 	}},
 	{Name: "proposed", Text: "entry.proposed", build: buildPost(""), Fields: []entryField{
 		{Name: "proposal", Text: "entry.proposal", Kind: kindProposal, states: []books.ProposalState{books.ProposalApproved}, Must: true},

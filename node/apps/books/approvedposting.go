@@ -1,0 +1,165 @@
+package books
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+)
+
+// proposalOf returns the proposal that asks for a transaction's approval.
+func proposalOf(t *book.Transaction) *book.Proposal {
+	return &book.Proposal{
+		Type:      t.Type,
+		Moves:     t.Moves,
+		Target:    t.Target,
+		Category:  t.Category,
+		Purpose:   t.Purpose,
+		Recipient: t.Recipient,
+		Commits:   t.Commits,
+		Settles:   t.Settles,
+		Replaces:  t.Replaces,
+		Motion:    t.Motion,
+	}
+}
+
+// proposalsFor returns the waiting and approved proposals that have a transaction's type, postings
+// and target, and that replace the same entry.
+func (v *bookView) proposalsFor(t *book.Transaction) []book.Proposed {
+	return slices.DeleteFunc(v.Proposals(), func(p book.Proposed) bool {
+		same := p.Type == t.Type && slices.Equal(p.Moves, t.Moves) && sameID(p.Target, t.Target) && sameID(p.Replaces, t.Replaces)
+		return !same || p.Used || p.Rejection != nil
+	})
+}
+
+// approvalFor returns the approved proposal for a request that was refused for lack of an approval,
+// or nil. The proposal must not contradict the request's details or debt.
+//
+// In a batch, only debt operations qualify. An import builds its other payments from an amount
+// alone, and they may be unrelated to an approved payment of that amount.
+func (v *bookView) approvalFor(a *BookAct, body any) *book.Proposed {
+	t, ok := body.(*book.Transaction)
+	if !ok || a.Post == nil || t.Proposal != nil || v.inBatch && a.Post.Debt == "" {
+		return nil
+	}
+
+	var found *book.Proposed
+	for _, p := range v.proposalsFor(t) {
+		trial := *t
+		if p.Approval == nil || v.paysOtherDebt(p.Proposal, t) || applyApprovedDetails(&trial, p.Proposal) != nil {
+			continue
+		}
+		if found == nil || found.Settles == nil && p.Settles != nil && t.Settles != nil {
+			found = &p
+		}
+	}
+	return found
+}
+
+// paysOtherDebt reports whether a proposal is known to be for another debt than the one that a
+// transaction settles: it names a different debt, or a different public payee.
+func (v *bookView) paysOtherDebt(p *book.Proposal, t *book.Transaction) bool {
+	if t.Settles == nil {
+		return false
+	}
+	debt, _ := v.FindID(*t.Settles)
+	if p.Settles != nil {
+		named, ok := v.FindID(*p.Settles)
+		versions := report.ClearingOf(v.Book)
+		return !ok || versions.Original(named) != versions.Original(debt)
+	}
+
+	isPublic := func(name string) bool { return name != "" && !IsPrivateID(name) }
+	creditor := v.Body(debt).Recipient
+	return isPublic(creditor) && isPublic(p.Recipient) && creditor != p.Recipient
+}
+
+// refuseUnapproved returns the refusal of a transaction that needs an approval. Its hint keeps the
+// account of a debt, because a proposal that omits the account would book the amount as spending.
+func (v *bookView) refuseUnapproved(t *book.Transaction) error {
+	hint := "once it is approved, you can book it; propose it first"
+	refuse := func() *problem.RefusedError {
+		return problem.Refuse(problem.ClassFailure, string(book.ReasonNotApproved), hint, "an amount this large needs the approval of another party")
+	}
+
+	for _, p := range v.proposalsFor(t) {
+		if !v.paysOtherDebt(p.Proposal, t) {
+			hint = fmt.Sprintf("if proposal %s is for this entry, book that proposal once it is approved; otherwise propose it first", p.ID.String()[:records.ShortBallot])
+		}
+	}
+	if len(t.Moves) != 1 || t.Target != nil || !v.Account(t.Moves[0].To).Class.Owed() {
+		return refuse().Try(problem.Propose, v.Short(), "", string(t.Type))
+	}
+
+	m := t.Moves[0]
+	args := []string{v.Short(), v.asset(m.From).Text(m.Units), v.Label(m.From), v.Label(m.To), v.Label(m.Fund)}
+	if t.Settles != nil {
+		return refuse().Try(problem.ProposeRepayment, append(args, v.refOf(t.Settles))...)
+	}
+	return refuse().Try(problem.ProposeBetween, append(args, string(t.Type))...)
+}
+
+// useApproval fills in a transaction from the approved proposal that a request names.
+func (v *bookView) useApproval(plan *BookActed, t *book.Transaction, n *NewTransaction) error {
+	p, err := v.proposal(n.Proposal, func(p *book.Proposed) bool { return !p.Used })
+	if err != nil {
+		return err
+	}
+	if p.Approval == nil {
+		return problem.Refuse(problem.ClassFailure, "not-approved", "the approver has to approve it first", "nobody has approved proposal %s yet", p.ID.String()[:records.ShortBallot]).
+			Try(problem.ApproveProposal, v.Short(), p.ID.String()[:records.ShortBallot])
+	}
+	if p.Replaces != nil {
+		return problem.Refuse(problem.ClassUsage, "usage", "make the correction again, which now uses the approval", "this proposal belongs to the correction of another entry")
+	}
+
+	t.Type = p.Type
+	t.Moves = p.Moves
+	t.Target = p.Target
+	t.Rate = v.exchangeRate(p.Type, p.Moves)
+	if p.Settles == nil && n.Settles != "" && len(t.Moves) > 0 {
+		v.linkToDebt(t, n.Settles)
+	}
+	return v.applyApproval(plan, t, p)
+}
+
+// applyApproval links a transaction to its approved proposal, and copies the proposal's details.
+func (v *bookView) applyApproval(plan *BookActed, t *book.Transaction, p *book.Proposed) error {
+	t.Proposal = &p.ID
+	t.Approval = p.Approval
+	t.Settles = cmp.Or(t.Settles, p.Settles)
+	plan.cite(p.Approved)
+	if err := applyApprovedDetails(t, p.Proposal); err != nil {
+		return err
+	}
+
+	if !v.inBatch && v.settlesByAge(t) { // that check reads the whole book
+		plan.Warnings = append(plan.Warnings, "the proposal names no debt, and several are open, so it settles the oldest. To choose, book it as the payment of that debt instead")
+	}
+	return nil
+}
+
+// settlesByAge reports whether a transaction pays into a liability with several open debts, and
+// names neither a debt nor a creditor.
+func (v *bookView) settlesByAge(t *book.Transaction) bool {
+	if t.Settles != nil || len(t.Moves) != 1 || v.Account(t.Moves[0].To).Class != book.Liability {
+		return false
+	}
+
+	m := t.Moves[0]
+	open := 0
+	for _, o := range report.Owing(v.Book, endOfDays) {
+		if o.Account != m.To || o.Fund != m.Fund || o.Units <= 0 {
+			continue
+		}
+		if t.Recipient != "" && v.Body(o.Transaction).Recipient == t.Recipient {
+			return false
+		}
+		open++
+	}
+	return open > 1
+}

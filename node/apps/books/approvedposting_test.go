@@ -1,0 +1,140 @@
+package books_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
+)
+
+// billsNetwork returns a book with an approval limit of 80, and two bills of 90: the printer's B1,
+// and the landlord's newer B2.
+func billsNetwork(t *testing.T) *network {
+	n := reliefNetwork(t)
+	n.act("alice", posting("donation", "G2", "2026-01-10", "500"),
+		books.BookAct{Account: &books.NewAccount{Label: "Bills", Class: "liability", Asset: "USD/2"}},
+		books.BookAct{Post: &books.NewTransaction{Debt: books.DebtBill, Ref: "B1", Date: "2026-01-11", Amount: "90", Recipient: "Print Shop"}},
+		books.BookAct{Post: &books.NewTransaction{Debt: books.DebtBill, Ref: "B2", Date: "2026-01-12", Amount: "90", Recipient: "Land Lord"}})
+	return n
+}
+
+func repayment(ref string) books.BookAct {
+	return books.BookAct{Book: "Relief", Post: &books.NewTransaction{Debt: books.DebtRepay, Settles: ref, Ref: "P", Date: "2026-02-01"}}
+}
+
+// importPayment imports the bank's line for the landlord's bill.
+func (n *network) importPayment() {
+	n.t.Helper()
+	deriver, err := vault.NewDeriver([]byte("seed"))
+	nodetest.Must(n.t, err)
+	tr := treasurytest.New(n.t)
+	tr.Books = n.books["alice"]
+
+	in := treasury.Importing{BookQuestion: books.BookQuestion{Book: "Relief"}, Account: "Bank", Review: true}
+	file := strings.NewReader("date,payee,description,amount\n2026-02-01,Land Lord,rent,-90\n")
+	_, err = tr.Import(n.t.Context(), in, file, bank.Mapping{Out: "-"}, &deriver, nil)
+	nodetest.Must(n.t, err)
+}
+
+func TestApprovedPaymentSettlesItsBill(t *testing.T) {
+	t.Parallel()
+	linked := repayment("B2").Post
+	unlinked := &books.NewTransaction{Type: "payment", Amount: "90", To: "Bills"}
+	toPayee := &books.NewTransaction{Type: "payment", Amount: "90", To: "Bills", Recipient: "LAND LORD"}
+	transfer := &books.NewTransaction{Type: "transfer", Amount: "90", To: "Bills", Recipient: "Land Lord"}
+
+	repeat := func(n *network, _ string) { n.act("alice", repayment("B2")) }
+	byImport := func(n *network, _ string) { n.importPayment() }
+	byID := func(n *network, id string) {
+		n.act("alice", books.BookAct{Post: &books.NewTransaction{Proposal: id}})
+	}
+
+	for name, c := range map[string]struct {
+		proposed *books.NewTransaction
+		book     func(n *network, proposal string)
+	}{
+		"linked, repeated":   {linked, repeat},
+		"linked, by its ID":  {linked, byID},
+		"linked, imported":   {linked, byImport},
+		"unlinked, repeated": {unlinked, repeat},
+		"unlinked, imported": {unlinked, byImport},
+		"payee, imported":    {toPayee, byImport},
+		"transfer, imported": {transfer, byImport},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := billsNetwork(t)
+			n.act("alice", books.BookAct{Propose: c.proposed})
+			c.book(n, n.approve().ID.String())
+
+			q := books.ReportQuestion{BookQuestion: books.BookQuestion{Book: "Relief"}, Kind: books.OwedReport}
+			owed, err := n.books["alice"].Report(t.Context(), q, nil)
+			nodetest.Must(t, err)
+			if len(owed.Lines) != 1 || owed.Lines[0].Ref != "B1" || owed.Lines[0].Amount != "90.00" {
+				t.Errorf("owed: %+v, want only B1", owed.Lines)
+			}
+			refusedFor(t, n.books["alice"], books.BookAct{Book: "Relief", Post: unlinked}, "needs the approval")
+		})
+	}
+}
+
+func TestApprovalIsNotUsedForAnotherBill(t *testing.T) {
+	t.Parallel()
+	for _, proposed := range []*books.NewTransaction{
+		repayment("B2").Post,
+		{Type: "payment", Amount: "90", To: "Bills", Recipient: "Land Lord"},
+	} {
+		n := billsNetwork(t)
+		n.act("alice", books.BookAct{Propose: proposed})
+		refusedFor(t, n.books["alice"], repayment("B2"), "needs the approval")
+
+		n.approve()
+		refusedFor(t, n.books["alice"], repayment("B1"), "needs the approval")
+	}
+}
+
+func TestHintForLargeBillKeepsItsDebt(t *testing.T) {
+	t.Parallel()
+	_, err := billsNetwork(t).books["alice"].Act(t.Context(), repayment("B2"), nil)
+
+	var refused *problem.RefusedError
+	if !errors.As(err, &refused) {
+		t.Fatalf("got %v, want a refusal", err)
+	}
+	want := []string{"90.00", "Bank", "Bills", "Wells", "B2"}
+	if do := refused.ToDo; do.Task != problem.ProposeRepayment || !slices.Equal(do.On[1:], want) {
+		t.Errorf("the hint is %+v, want a proposal with %q", do, want)
+	}
+}
+
+func TestProposalWithoutDebtWarnsOfSeveralBills(t *testing.T) {
+	t.Parallel()
+	n := billsNetwork(t)
+	n.act("alice", books.BookAct{Propose: &books.NewTransaction{Type: "payment", Amount: "90", To: "Bills"}})
+	post := &books.NewTransaction{Proposal: n.approve().ID.String()}
+
+	done, err := n.books["alice"].Act(t.Context(), books.BookAct{Book: "Relief", Post: post}, nil)
+	nodetest.Must(t, err)
+	if !strings.Contains(strings.Join(done.Warnings, "\n"), "settles the oldest") {
+		t.Errorf("the warnings are %q", done.Warnings)
+	}
+}
+
+func TestWrongAccountForDebtIsExplained(t *testing.T) {
+	t.Parallel()
+	n := billsNetwork(t)
+	n.act("alice", books.BookAct{Account: &books.NewAccount{Label: "Card", Class: "payable", Asset: "USD/2"}})
+
+	transfer := &books.NewTransaction{Type: "transfer", Amount: "5", To: "Card"}
+	refusedFor(t, n.books["alice"], books.BookAct{Book: "Relief", Post: transfer}, "Card is an account for debts")
+
+	reversed := &books.NewTransaction{Debt: books.DebtRepay, Settles: "B1", From: "Bills", To: "Bank"}
+	refusedFor(t, n.books["alice"], books.BookAct{Book: "Relief", Post: reversed}, "B1 is owed in the account Bills")
+}
