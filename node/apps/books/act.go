@@ -174,6 +174,7 @@ func (k *Local) planBook(ctx context.Context, plan *BookActed, own ledger.Origin
 // planRecord plans a record that this node wants to write about a book. It calls try to predict the
 // record's outcome.
 func (v *bookView) planRecord(plan *BookActed, own ledger.Origin, a *BookAct, try func(book.Event) book.Outcome) (toMake records.ToMake, err error) {
+	unplanned := *plan
 	body, err := v.planBody(plan, own, a)
 	if err != nil {
 		return toMake, err
@@ -221,6 +222,14 @@ func (v *bookView) planRecord(plan *BookActed, own ledger.Origin, a *BookAct, tr
 			return toMake, err
 		}
 		outcome = try(event)
+	}
+	if outcome.Reason == book.ReasonNotApproved {
+		if p := v.approvalFor(a, body); p != nil {
+			again := *a
+			again.approved = p
+			*plan = unplanned
+			return v.planRecord(plan, own, &again, try)
+		}
 	}
 	return toMake, v.applyOutcome(plan, body, outcome)
 }
@@ -355,13 +364,8 @@ func (v *bookView) applyOutcome(plan *BookActed, body any, o book.Outcome) error
 		plan.Breaches = append(plan.Breaches, told)
 		plan.Warnings = append(plan.Warnings, told.Text+consequence)
 	}
-	if o.Reason == book.ReasonNotApproved {
-		kind := book.Payment
-		if t, ok := body.(*book.Transaction); ok {
-			kind = t.Type
-		}
-		return problem.Refuse(problem.ClassFailure, string(o.Reason), "once it is approved, you can book it; propose it first",
-			"an amount this large needs the approval of another party").Try(problem.Propose, v.Short(), "", string(kind))
+	if t, ok := body.(*book.Transaction); ok && o.Reason == book.ReasonNotApproved {
+		return v.refuseUnapproved(t)
 	}
 	if o.Class == book.Refused {
 		hint := map[count.Reason]string{

@@ -124,6 +124,11 @@ func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 		}
 		v.matchFundTerms(t)
 		v.linkByReference(plan, t)
+		if a.approved != nil {
+			if err := v.applyApproval(plan, t, a.approved); err != nil {
+				return nil, err
+			}
+		}
 		return t, v.citeMotion(plan, t, a.Post.Motion)
 	case a.Propose != nil && v.Definition().Approver == (ledger.Origin{}):
 		return nil, problem.Refuse(problem.ClassUsage, "no-approver", "book it", "the book %q has no approver, so nothing in it needs an approval", v.Title).Try(problem.BookTransaction, v.Short())
@@ -136,7 +141,7 @@ func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 		if err := v.citeMotion(plan, t, a.Propose.Motion); err != nil {
 			return nil, err
 		}
-		return &book.Proposal{Type: t.Type, Moves: t.Moves, Target: t.Target, Category: t.Category, Purpose: t.Purpose, Recipient: t.Recipient, Commits: t.Commits, Motion: t.Motion}, nil
+		return proposalOf(t), nil
 	}
 	return v.otherBodyOf(plan, a)
 }
