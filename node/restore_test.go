@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"pyvnode/ledger"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/maintenance/stores"
@@ -35,6 +37,9 @@ func TestRestoreInPlace(t *testing.T) {
 	_, _, err = FoundNetwork(t.Context(), lost, ledger.GenesisDoc{Name: "Village"})
 	must(t, err)
 	putNote(t, lost)
+	key, err := vault.CreateKeyFile(filepath.Join(home, "key"), lost)
+	must(t, err)
+	must(t, registry.CreateVault(t.Context(), lost, key))
 	old, _ := run(lost)
 	saved, brought := filepath.Join(home, "saved"), filepath.Join(home, "brought")
 	_, err = old.backups.BackUpTo(t.Context(), saved, backup.Options{Passphrase: "four words of a friend", WorkFactor: 10})
@@ -53,6 +58,7 @@ func TestRestoreInPlace(t *testing.T) {
 
 	_, err = stores.Dir(fresh).FoundProvisional(t.Context())
 	must(t, err)
+	must(t, registry.CreateVault(t.Context(), fresh, key))
 	r, options := run(fresh)
 	open := func(passphrase string) backup.RestoreOptions {
 		return backup.RestoreOptions{Unlock: backup.UnlockWith(passphrase)}
@@ -69,6 +75,9 @@ func TestRestoreInPlace(t *testing.T) {
 	defer func() { must(t, r.Close()) }()
 	if !datadir.Restored(fresh) {
 		t.Error("after a restore in the console, the node would not wait for all parties")
+	}
+	if _, err := os.Stat(filepath.Join(fresh, vault.Dir+backup.SetAsideInfix+"1", vault.Sealed)); err != nil {
+		t.Errorf("the vault from before the restore was not kept: %v", err)
 	}
 	must(t, r.core.ConfirmOnlyCopy())
 	if is := r.Status(); is.ID != was.ID || is.Digest != was.Digest || is.Entries != 1 || is.Signing != p2p.SigningReady {

@@ -1,7 +1,9 @@
 package vault
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"path/filepath"
 	"slices"
@@ -41,7 +43,31 @@ func earlierNetworks(data string, network ledger.Hash) (all []ledger.Hash, err e
 
 // belongs reports whether a vault that was created in a network may be opened as v.
 func (v *Vault) belongs(network ledger.Hash) bool {
-	return v.anyNetwork || network == v.network || slices.Contains(v.earlier, network)
+	return network == v.network || slices.Contains(v.earlier, network)
+}
+
+// bindToNetwork checks the network of a vault that was read with anyNetwork set, and clears the flag.
+//
+// A node that is not set up yet runs in a provisional network, which the set-up replaces. A vault from
+// that time has no entries of a ballot or book, so its header is rewritten to name the node's network.
+// For a vault of another network that has such entries, bindToNetwork returns [ErrNetwork].
+func (v *Vault) bindToNetwork(ctx context.Context) error {
+	defer func() { v.anyNetwork = false }()
+	if v.belongs(v.file.Network) {
+		return nil
+	}
+
+	return v.update(ctx, func() error {
+		if slices.ContainsFunc(v.order, func(h *memEntry) bool { return h.ballot != "" && h.ballot != MemberList }) {
+			return ErrNetwork
+		}
+		next := v.file.header
+		next.Network = v.network
+		if _, err := v.rewrite(next, v.wrapping, v.storedExcept(nil)); err != nil {
+			return fmt.Errorf("move the vault to this network: %w", err)
+		}
+		return nil
+	})
 }
 
 // Commitments returns an entry's commitment in the vault's network, and then in each earlier one.

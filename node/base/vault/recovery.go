@@ -107,6 +107,7 @@ func Recover(ctx context.Context, data string, network ledger.Hash, secret strin
 	if err != nil {
 		return err
 	}
+	v.anyNetwork = true
 	wrapped, err := v.readRecovery()
 	if err != nil {
 		return err
@@ -119,7 +120,13 @@ func Recover(ctx context.Context, data string, network ledger.Hash, secret strin
 		return ErrWrongRecoveryKey
 	}
 
-	_, err = v.Rotate(ctx, next)
+	err = v.refresh()
+	if err == nil {
+		err = v.bindToNetwork(ctx)
+	}
+	if err == nil {
+		_, err = v.Rotate(ctx, next)
+	}
 	return errors.Join(err, v.Close())
 }
 

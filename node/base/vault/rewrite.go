@@ -50,7 +50,7 @@ func (v *Vault) Replace(ctx context.Context, ids []uuid.UUID, add []Entry) (over
 			kept, added[e.ID] = append(kept, e.stored()), true
 		}
 		files := slices.DeleteFunc(slices.Clone(ids), func(id uuid.UUID) bool { return v.byID[id].FileKey == Salt{} })
-		if overwritten, err = v.rewrite(v.file.derivation, v.wrapping, kept); err != nil {
+		if overwritten, err = v.rewrite(v.file.header, v.wrapping, kept); err != nil {
 			return err
 		}
 		return v.removeFiles(files)
@@ -80,7 +80,9 @@ func (v *Vault) Rotate(ctx context.Context, key Key) (overwritten bool, err erro
 	err = v.update(ctx, func() error {
 		return outboxKey.rewrap(v, wrapping, func() error {
 			return codesKey.rewrap(v, wrapping, func() error {
-				if overwritten, err = v.rewrite(how, wrapping, v.storedExcept(nil)); err != nil {
+				next := v.file.header
+				next.derivation = how
+				if overwritten, err = v.rewrite(next, wrapping, v.storedExcept(nil)); err != nil {
 					return err
 				}
 				v.key = key
@@ -91,11 +93,10 @@ func (v *Vault) Rotate(ctx context.Context, key Key) (overwritten bool, err erro
 	return overwritten, err
 }
 
-// rewrite replaces the file with one that has only the kept entries, then overwrites the old
-// file.
-func (v *Vault) rewrite(how derivation, wrapping []byte, kept []storedEntry) (overwritten bool, err error) {
-	next := v.file.header
-	next.derivation, next.Before = how, v.writes+1
+// rewrite replaces the file with one that has the header next and only the kept entries, then
+// overwrites the old file.
+func (v *Vault) rewrite(next header, wrapping []byte, kept []storedEntry) (overwritten bool, err error) {
+	next.Before = v.writes + 1
 	raw, writes, err := next.sealAll(wrapping, kept)
 	if err != nil {
 		return false, err

@@ -44,7 +44,7 @@ type Vault struct {
 	dir     string // absolute path
 	network ledger.Hash
 	earlier []ledger.Hash // the networks before it
-	// anyNetwork is set for a copy, whose commitments are not needed.
+	// anyNetwork is set for a copy, whose commitments are not needed, and until [Vault.bindToNetwork].
 	anyNetwork bool
 
 	mu       sync.Mutex // guards the remaining fields
@@ -148,13 +148,21 @@ func in(data string, network ledger.Hash) (*Vault, error) {
 
 // Open opens the vault in a data directory, reading and authenticating all of it. In addition to
 // the errors listed for [Vault], it can return [ErrNoVault], [ErrWrongKey], [ErrKeyKind] and
-// [ErrNetwork].
+// [ErrNetwork]. A vault of another network is moved to this one if it has no entries of a ballot or book.
 func Open(ctx context.Context, data string, network ledger.Hash, key Key) (*Vault, error) {
 	v, err := in(data, network)
 	if err != nil {
 		return nil, err
 	}
-	return v.open(ctx, key)
+
+	v.anyNetwork = true
+	if _, err := v.open(ctx, key); err != nil {
+		return nil, err
+	}
+	if err := v.bindToNetwork(ctx); err != nil {
+		return nil, errors.Join(err, v.Close())
+	}
+	return v, nil
 }
 
 // OpenBeside opens the copy of a vault in the directory dir with the key that opened v, in order to
@@ -293,7 +301,7 @@ func (v *Vault) readOpening(f *os.File) (*preamble, error) {
 	if err != nil {
 		return nil, v.damaged(Sealed, err)
 	}
-	if !v.belongs(file.Network) {
+	if !v.anyNetwork && !v.belongs(file.Network) {
 		return nil, ErrNetwork
 	}
 	return file, nil

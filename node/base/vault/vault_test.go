@@ -221,9 +221,6 @@ func TestRefused(t *testing.T) {
 	if _, err := Open(t.Context(), data, network, Key{file: make([]byte, keySize)}); !errors.Is(err, ErrKeyKind) {
 		t.Errorf("a key file: %v", err)
 	}
-	if _, err := Open(t.Context(), data, ledger.Hash{9}, passphrase(t, first)); !errors.Is(err, ErrNetwork) {
-		t.Errorf("of another network: %v", err)
-	}
 	for _, text := range []string{"", "eleven char", strings.Repeat("x", MaxPassphrase+1)} {
 		if _, err := Passphrase(text); !errors.Is(err, ErrPassphrase) {
 			t.Errorf("a passphrase of %d: %v", len(text), err)

@@ -3,12 +3,14 @@ package datadir
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
 
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/network/founding"
 )
@@ -87,5 +89,24 @@ func (d Dir) settleRestored(ctx context.Context, log *slog.Logger) error {
 	if err := os.RemoveAll(filepath.Join(d.Path, FingerprintFile)); err != nil { // it describes the discarded node
 		return err
 	}
+	if err := d.setVaultAside(making, log); err != nil {
+		return err
+	}
 	return backup.PutInPlace(making, d.Path)
+}
+
+// setVaultAside renames the node's vault if the restore staged in making would overwrite it. The vault
+// may hold members who were entered before the restore.
+func (d Dir) setVaultAside(making string, log *slog.Logger) error {
+	if !vault.Exists(making) {
+		return nil
+	}
+	aside, err := backup.SetAside(filepath.Join(d.Path, vault.Dir))
+	if err != nil {
+		return fmt.Errorf("set the vault aside: %w", err)
+	}
+	if aside != "" {
+		log.Warn("the backup's vault replaces this node's, which was set aside", "path", aside)
+	}
+	return nil
 }
