@@ -1,6 +1,7 @@
 package members
 
 import (
+	"slices"
 	"strings"
 
 	"pyvnode/node/apps/ballots/roll"
@@ -11,10 +12,18 @@ import (
 // set of paired members.
 //
 // Stronger evidence is tried first. Apart from identical details, a key pairs a row and a member
-// only if nobody else who is still unpaired shares it.
-func match(list []Member, rows []roll.Row) (matched []*Member, taken map[*Member]bool) {
+// only if nobody else who is still unpaired shares it. If renumbered is set, numbers neither pair people
+// nor tell them apart.
+func match(list []Member, rows []roll.Row, renumbered bool) (matched []*Member, taken map[*Member]bool) {
 	matched, taken = make([]*Member, len(rows)), map[*Member]bool{}
-	for pass, key := range []func(*vault.Person) string{byDetails, byNumber, byBirth, byNameAndEmail, byName, byEmail} {
+	keys := []func(*vault.Person) string{byDetails, byNumber, byBirth, roll.NameAndEmailKey, byName, byEmail}
+	differ := distinct
+	if renumbered {
+		keys = []func(*vault.Person) string{byDetails, byBirth, roll.NameAndEmailKey, byNameAndNumber, byName, byEmail}
+		differ = bornApart
+	}
+
+	for pass, key := range keys {
 		members, lines := map[string][]*Member{}, map[string][]int{}
 		for i := range list {
 			if m := &list[i]; !taken[m] {
@@ -38,7 +47,7 @@ func match(list []Member, rows []roll.Row) (matched []*Member, taken map[*Member
 				continue
 			}
 			for n, i := range same[:min(len(same), len(candidates))] {
-				if !distinct(&rows[i].Person, &candidates[n].Person) {
+				if !differ(&rows[i].Person, &candidates[n].Person) {
 					matched[i], taken[candidates[n]] = candidates[n], true
 				}
 			}
@@ -47,11 +56,56 @@ func match(list []Member, rows []roll.Row) (matched []*Member, taken map[*Member
 	return matched, taken
 }
 
+// isRenumbered reports whether a file gives a member's number to somebody else, while one of the two
+// appears under another number. That happens when a row is inserted above running numbers.
+func isRenumbered(list []Member, rows []roll.Row) bool {
+	onList := map[string]bool{}
+	for i := range list {
+		onList[byNameAndNumber(&list[i].Person)] = true
+	}
+
+	// People who keep their name and number are skipped, so that a namesake is no evidence.
+	inFile := map[string]bool{}
+	rowNames := map[string]bool{}
+	nameByNumber := map[string]string{}
+	for i := range rows {
+		p := &rows[i].Person
+		key := byNameAndNumber(p)
+		inFile[key] = true
+		if key != "" && !onList[key] {
+			rowNames[byName(p)] = true
+			nameByNumber[roll.NumberKey(p.Number)] = byName(p)
+		}
+	}
+
+	memberNames := map[string]bool{}
+	var newHolders []string
+	for i := range list {
+		p := &list[i].Person
+		if key := byNameAndNumber(p); key == "" || inFile[key] {
+			continue
+		}
+		memberNames[byName(p)] = true
+		if holder, ok := nameByNumber[roll.NumberKey(p.Number)]; ok {
+			if rowNames[byName(p)] {
+				return true
+			}
+			newHolders = append(newHolders, holder)
+		}
+	}
+	return slices.ContainsFunc(newHolders, func(name string) bool { return memberNames[name] })
+}
+
 // distinct reports whether two people's numbers, or failing those their birth dates, tell them apart.
 func distinct(a, b *vault.Person) bool {
 	if a.Number != "" && b.Number != "" {
-		return byNumber(a) != byNumber(b)
+		return roll.NumberKey(a.Number) != roll.NumberKey(b.Number)
 	}
+	return bornApart(a, b)
+}
+
+// bornApart reports whether two people have different birth dates.
+func bornApart(a, b *vault.Person) bool {
 	return a.Born != "" && b.Born != "" && a.Born != b.Born
 }
 
@@ -67,9 +121,9 @@ func byBirth(p *vault.Person) string {
 	return byName(p) + "|" + p.Born
 }
 
-func byNameAndEmail(p *vault.Person) string {
-	if p.Email == "" {
+func byNameAndNumber(p *vault.Person) string {
+	if p.Number == "" {
 		return ""
 	}
-	return byName(p) + "|" + byEmail(p)
+	return byName(p) + "|" + roll.NumberKey(p.Number)
 }

@@ -24,7 +24,7 @@ import (
 
 // Member is a person on the member list.
 type Member struct {
-	ID     uuid.UUID    `json:"id"` // stays the same when the member's details change
+	ID     uuid.UUID    `json:"id"` // changes only if an import changes both name and email address
 	Person vault.Person `json:"person"`
 	Weight int64        `json:"weight,omitempty"` // for weighted votes; 0 if none was given
 }

@@ -91,6 +91,57 @@ func TestCompare(t *testing.T) {
 	}
 }
 
+// TestNumbersThatChange checks that a member's ID, by which ballots find the address for a card, never
+// passes to another person.
+func TestNumbersThatChange(t *testing.T) {
+	t.Parallel()
+	const list = "number,name,email\n01,Ann,ann@example.org\n02,Bob,bob@example.org\n"
+	const both = "Ann=Ann,ann@example.org Bob=Bob,bob@example.org"
+	for _, c := range []struct {
+		name, file string
+		asked      int
+		want       string // each earlier member's name, and the details now stored under their ID
+		members    int
+	}{
+		{"a row is inserted", "number,name,email\n01,Al,al@example.org\n02,Ann,ann@example.org\n03,Bob,bob@example.org\n", 1, both, 3},
+		{"a row is inserted, without addresses", "number,name\n01,Al\n02,Ann\n03,Bob\n", 1, both, 3},
+		{"a row is deleted", "number,name,email\n01,Bob,bob@example.org\n", 1, both, 2},
+		{"two rows are swapped", "number,name\n1,Bob\n2,Ann\n", 1, both, 2},
+		{"a number is reused", "number,name,email\n02,Cy,cy@example.org\n", 1, "Ann=Ann,ann@example.org", 2},
+		{"leading zeros are lost", "number,name,email\n1,Ann,ann@example.org\n2,Bob,bob@example.org\n", 0, both, 2},
+		{"a member gets an unused number", "number,name,email\n07,Ann,ann@example.org\n", 1, both, 3},
+		{"a name or an address changes", "number,name,email\n01,Anna,ann@example.org\n02,Bob,new@example.org\n", 0,
+			"Ann=Anna,ann@example.org Bob=Bob,new@example.org", 2},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			v := listOf(t, list)
+			before := must(members.List(v))
+
+			u := compare(v, c.file)
+			if u.Asked != c.asked {
+				t.Errorf("%d questions, want %d: %v", u.Asked, c.asked, u.Findings)
+			}
+			if err := compare(v, c.file).Apply(t.Context(), v, u.Token, false); err != nil {
+				t.Fatal(err)
+			}
+
+			var got []string
+			for _, old := range before {
+				if now, err := members.Get(v, old.ID); err == nil {
+					got = append(got, old.Person.Name+"="+now.Person.Name+","+now.Person.Email)
+				}
+			}
+			if n := len(must(members.List(v))); strings.Join(got, " ") != c.want || n != c.members {
+				t.Errorf("got %q among %d members, want %q among %d", got, n, c.want, c.members)
+			}
+			if again := compare(v, c.file); again.Asked+len(again.Added)+len(again.Changed) > 0 {
+				t.Errorf("a second import finds %q and %v", describe(again), again.Findings)
+			}
+		})
+	}
+}
+
 func TestMissingMembersAreKeptUnlessAsked(t *testing.T) {
 	t.Parallel()
 	v := listOf(t, "name\nAda\nBen\n")

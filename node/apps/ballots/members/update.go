@@ -37,6 +37,8 @@ type Update struct {
 type Change struct {
 	Member               // with the new details
 	Fields []FieldChange `json:"fields"`
+
+	savedAs uuid.UUID // the member's ID after the update; see idAfter
 }
 
 // FieldChange is one changed value.
@@ -80,30 +82,44 @@ func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
 		return nil, err
 	}
 	given := givenFields(file.Columns)
-	matched, taken := match(list, file.Rows)
+	renumbered := isRenumbered(list, file.Rows)
+	matched, taken := match(list, file.Rows, renumbered)
 	for i := range file.Rows {
 		old := Member{ID: uuid.New()}
 		if matched[i] != nil {
 			old = *matched[i]
 		}
 		now := old.updated(&file.Rows[i], given)
+		id := now.ID
 		switch {
 		case matched[i] == nil:
 			u.Added = append(u.Added, now)
 		case now == old:
 			u.Unchanged++
 		default:
-			u.Changed = append(u.Changed, Change{now, differences(&old, &now)})
+			id = idAfter(&old, &now)
+			u.Changed = append(u.Changed, Change{now, differences(&old, &now), id})
 		}
-		u.ids = append(u.ids, now.ID)
+		u.ids = append(u.ids, id)
 	}
 	for i := range list {
 		if !taken[&list[i]] {
 			u.Missing = append(u.Missing, list[i])
 		}
 	}
+	u.askAboutIdentities(file.Rows, matched, renumbered)
 	u.Token = u.token()
 	return u, nil
+}
+
+// idAfter returns the ID under which a changed member is saved. Existing ballots find a voter's current
+// email address by the member's ID. A member whose name and address both change may be another person,
+// and gets a new ID so that they do not receive the earlier member's cards.
+func idAfter(old, now *Member) uuid.UUID {
+	if byName(&old.Person) != byName(&now.Person) && byEmail(&old.Person) != byEmail(&now.Person) {
+		return uuid.New()
+	}
+	return old.ID
 }
 
 // givenFields returns the fields for which a file has a column. The others keep their values, so a
@@ -196,7 +212,10 @@ func (u *Update) Apply(ctx context.Context, v *vault.Vault, agreed string, remov
 		add = append(add, u.Added[i].entry())
 	}
 	for i := range u.Changed {
-		erase, add = append(erase, u.Changed[i].ID), append(add, u.Changed[i].entry())
+		entry := u.Changed[i].entry()
+		entry.ID = u.Changed[i].savedAs
+		erase = append(erase, u.Changed[i].ID)
+		add = append(add, entry)
 	}
 	for i := 0; removeMissing && i < len(u.Missing); i++ {
 		erase = append(erase, u.Missing[i].ID)

@@ -39,6 +39,7 @@ func (e *importer) recognise() {
 	}
 	e.recogniseChanged(claimed)
 	e.countUnlisted(claimed)
+	e.reportPossibleDuplicates()
 	if at := slices.IndexFunc(e.rows, func(row importRow) bool { return row.Weight != 1 }); at >= 0 && !e.about.Weights {
 		e.report(&e.rows[at], roll.Weight, false, roll.BadWeight, "votes of this ballot do not count by weight, and the list has weights, which are published", "leave the column out, unless everybody may know them")
 	}
@@ -101,10 +102,18 @@ func (e *importer) recogniseChanged(claimed map[string]bool) {
 		if n := vault.Fold(p.Number); n != "" {
 			commit = numbers[n]
 		}
-		for _, named := range names[vault.PersonKey(p.Name)] {
+		namesakes := names[vault.PersonKey(p.Name)]
+		if commit != "" && len(namesakes) > 0 && !slices.Contains(namesakes, commit) {
+			e.report(row, roll.Number, true, roll.SameNumber, "this name is on the roll already with another number, and this number is another voter's",
+				"keep the numbers that the voters were registered with, and give new voters unused ones")
+			continue
+		}
+		for _, named := range namesakes {
 			other := &e.vault[named].Person
 			switch {
 			case commit != "" || claimed[named]:
+			case p.Number != "" && roll.NumberKey(p.Number) == roll.NumberKey(other.Number):
+				commit = named
 			case p.Number != "" && other.Number != "": // two numbers, two people
 			case p.Born != "" && p.Born == other.Born:
 				commit = named
@@ -121,6 +130,32 @@ func (e *importer) recogniseChanged(claimed map[string]bool) {
 		case doubt:
 			e.report(row, roll.Name, true, roll.SameName, "somebody of this name is on the roll already, and it is unclear whether it is the same person",
 				"leave the line out if it is; otherwise register this voter separately")
+		}
+	}
+}
+
+// reportPossibleDuplicates warns about each new voter who has the name and email address of a registered
+// voter or of another member. Package roll reports the duplicates within a file.
+func (e *importer) reportPossibleDuplicates() {
+	known := map[string]*vault.Person{}
+	for _, commit := range e.sortedCommitments() {
+		if p := &e.vault[commit].Person; e.voters[commit] != nil {
+			known[roll.NameAndEmailKey(p)] = p
+		}
+	}
+
+	for i := range e.rows {
+		row := &e.rows[i]
+		if row.voter != nil {
+			continue
+		}
+		key := roll.NameAndEmailKey(&row.Person)
+		if other := known[key]; other != nil && roll.MayBeOnePerson(other, &row.Person) {
+			e.report(row, roll.Name, false, roll.SameName, "another voter has the same name and email address",
+				"check that they are two people; otherwise one person gets two votes")
+		}
+		if e.members != nil {
+			known[key] = &row.Person
 		}
 	}
 }

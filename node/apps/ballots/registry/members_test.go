@@ -64,3 +64,50 @@ func TestMembersAreReused(t *testing.T) {
 		t.Errorf("the two ballots have %d distinct IDs, commitments and keys, want 21", len(seen))
 	}
 }
+
+func TestMemberWhoIsListedTwiceIsReported(t *testing.T) {
+	t.Parallel()
+	r, ballot := registryOf(t, nodetest.NewNode(t), ballottest.Roof())
+	for _, p := range []vault.Person{
+		{Name: "Ann Reed", Number: "098", Email: "ann@example.org"},
+		{Name: "Ann Reed", Number: "98", Email: "ann@example.org"},
+		{Name: "Bob Reed", Number: "99", Email: "ann@example.org"},
+		{Name: "Cy Tan", Born: "1950-01-02", Email: "tan@example.org"},
+		{Name: "Cy Tan", Born: "1980-01-02", Email: "tan@example.org"},
+	} {
+		_, err := members.Save(t.Context(), r.Vault, members.Member{Person: p})
+		nodetest.Must(t, err)
+	}
+
+	ask := registry.EnterRoll{Ballot: ballot, Cards: t.TempDir()}
+	ask.Read.Otherwise = "card"
+	entered, err := r.EnterMembers(t.Context(), ask, nil)
+	nodetest.Must(t, err)
+	if entered.Doubtful != 1 || entered.Findings[0].Line != 2 {
+		t.Errorf("the roll reports %v", entered.Findings)
+	}
+
+	check, err := registry.CheckBallot(t.Context(), r.Elections, ballots.BallotQuestion{Ballot: ballot}, r.Vault, nil)
+	nodetest.Must(t, err)
+	if len(check.Findings) != 1 || check.Findings[0].What != registry.SamePerson {
+		t.Errorf("the check reports %+v", check.Findings)
+	}
+}
+
+func TestChangedNumbersRegisterNobodyTwice(t *testing.T) {
+	t.Parallel()
+	r, ballot := registryOf(t, nodetest.NewNode(t), ballottest.Roof())
+	dir := t.TempDir()
+	_, _, err := enter(t, r, ballot, dir, "number,name,card\n01,Ann,card\n02,Bob,card\n")
+	nodetest.Must(t, err)
+
+	got, found, err := enter(t, r, ballot, dir, "number,name,card\n1,Ann,card\n2,Bob,card\n")
+	if err != nil || got.New != 0 {
+		t.Errorf("without leading zeros: %+v, %s, %v", got, found, err)
+	}
+
+	_, found, err = enter(t, r, ballot, dir, "number,name,card\n01,Al,card\n02,Ann,card\n03,Bob,card\n")
+	if err == nil || !strings.Contains(found, "3 same-number true") {
+		t.Errorf("renumbered: %s, %v", found, err)
+	}
+}

@@ -258,5 +258,6 @@ func (t *table) areTwoPeople(row *Row, line int) bool {
 		return false
 	}
 	a, b := &row.Person, &t.rows[at].Person
-	return a.Number != "" && b.Number != "" && slices.Equal(vault.SortedWords(a.Name), vault.SortedWords(b.Name))
+	twoNumbers := a.Number != "" && b.Number != "" && NumberKey(a.Number) != NumberKey(b.Number)
+	return twoNumbers && slices.Equal(vault.SortedWords(a.Name), vault.SortedWords(b.Name))
 }
