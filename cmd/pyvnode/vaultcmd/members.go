@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +15,7 @@ import (
 	"pyvnode/node/apps/ballots/roll"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/health"
 	"pyvnode/node/services/operations"
 )
 
@@ -122,6 +124,10 @@ func importMembers(ctx context.Context, a *cli.App, v *vault.Vault, in io.Reader
 	if err != nil {
 		return err
 	}
+	for _, doubt := range u.IdentityDoubts {
+		a.PrintWarning(health.Warning{Reason: string(doubt.Reason), Message: doubt.String(), Hint: doubt.Hint})
+	}
+
 	// This output may end up in a log, so it has no names.
 	done := struct {
 		Added     int `json:"added"`
@@ -162,6 +168,6 @@ func printUpdate(a *cli.App, u *members.Update) error {
 		rows = append(rows, cli.AgreeRow(u.Token))
 	}
 	return a.Buffered(func(w io.Writer) error {
-		return errors.Join(cli.PrintFindings(w, u.Findings), terminal.Pairs(w, rows...))
+		return errors.Join(cli.PrintFindings(w, slices.Concat(u.IdentityDoubts, u.Findings)), terminal.Pairs(w, rows...))
 	})
 }

@@ -99,7 +99,7 @@ func TestNumbersThatChange(t *testing.T) {
 	const both = "Ann=Ann,ann@example.org Bob=Bob,bob@example.org"
 	for _, c := range []struct {
 		name, file string
-		asked      int
+		doubts     int
 		want       string // each earlier member's name, and the details now stored under their ID
 		members    int
 	}{
@@ -119,8 +119,8 @@ func TestNumbersThatChange(t *testing.T) {
 			before := must(members.List(v))
 
 			u := compare(v, c.file)
-			if u.Asked != c.asked {
-				t.Errorf("%d questions, want %d: %v", u.Asked, c.asked, u.Findings)
+			if len(u.IdentityDoubts) != c.doubts || u.Asked > 0 {
+				t.Errorf("got %v, want %d doubts that need no confirmation", u.IdentityDoubts, c.doubts)
 			}
 			if err := compare(v, c.file).Apply(t.Context(), v, u.Token, false); err != nil {
 				t.Fatal(err)
@@ -135,7 +135,7 @@ func TestNumbersThatChange(t *testing.T) {
 			if n := len(must(members.List(v))); strings.Join(got, " ") != c.want || n != c.members {
 				t.Errorf("got %q among %d members, want %q among %d", got, n, c.want, c.members)
 			}
-			if again := compare(v, c.file); again.Asked+len(again.Added)+len(again.Changed) > 0 {
+			if again := compare(v, c.file); len(again.IdentityDoubts)+len(again.Added)+len(again.Changed) > 0 {
 				t.Errorf("a second import finds %q and %v", describe(again), again.Findings)
 			}
 		})

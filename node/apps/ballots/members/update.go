@@ -29,6 +29,8 @@ type Update struct {
 	Lapsed   int            `json:"lapsed"` // see [roll.Roll]
 	// Token identifies these differences and doubts. Passing it to [Update.Apply] confirms them.
 	Token string `json:"token"`
+	// IdentityDoubts warns of rows whose numbers do not identify a member reliably. It contains no names.
+	IdentityDoubts []roll.Finding `json:"identity_doubts,omitempty"`
 
 	ids []uuid.UUID // the member of each row
 }
@@ -107,7 +109,7 @@ func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
 			u.Missing = append(u.Missing, list[i])
 		}
 	}
-	u.askAboutIdentities(file.Rows, matched, renumbered)
+	u.checkIdentities(file.Rows, matched, renumbered)
 	u.Token = u.token()
 	return u, nil
 }

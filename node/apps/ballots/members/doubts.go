@@ -5,21 +5,22 @@ import (
 	"pyvnode/node/base/vault"
 )
 
-// The questions that an import asks when a file's numbers do not identify the members reliably.
+// The doubts that an import reports when a file's numbers do not identify the members reliably. They
+// need no confirmation, because no card can reach the wrong person: see idAfter and isRenumbered.
 var (
-	askRenumbered = roll.Finding{
+	doubtRenumbered = roll.Finding{
 		Field:   roll.Number,
 		Reason:  roll.SameNumber,
 		Message: "the members have been renumbered, so they are recognised by their names and email addresses",
 		Hint:    "check the changes; if you keep members who are not in the file, give them unused numbers",
 	}
-	askReplaced = roll.Finding{
+	doubtReplaced = roll.Finding{
 		Field:   roll.Number,
 		Reason:  roll.SameNumber,
 		Message: "this number now has another name and another email address, so it may be another person",
 		Hint:    "existing votes keep the earlier name and address; if it is the same person, also fix the address in each open vote",
 	}
-	askDuplicate = roll.Finding{
+	doubtDuplicate = roll.Finding{
 		Field:   roll.Name,
 		Reason:  roll.SameName,
 		Message: "a member with this name and email address is on the list under another number",
@@ -27,25 +28,23 @@ var (
 	}
 )
 
-// ask adds a question about some lines of the file. It does nothing if there are no lines.
-func (u *Update) ask(question roll.Finding, lines []int) {
+// addDoubt adds a doubt about some lines of the file. It does nothing if there are no lines.
+func (u *Update) addDoubt(doubt roll.Finding, lines []int) {
 	if len(lines) == 0 {
 		return
 	}
-	question.Asks = true
-	question.Line = lines[0]
+	doubt.Line = lines[0]
 	if len(lines) > 1 {
-		question.Lines = lines[:min(len(lines), roll.MaxLines)]
-		question.Rows = len(lines)
+		doubt.Lines = lines[:min(len(lines), roll.MaxLines)]
+		doubt.Rows = len(lines)
 	}
 
-	u.Findings = append(u.Findings, question)
-	u.Asked++
+	u.IdentityDoubts = append(u.IdentityDoubts, doubt)
 }
 
-// askAboutIdentities adds the questions about rows that may have been paired with the wrong member,
+// checkIdentities adds the doubts about rows that may have been paired with the wrong member,
 // or with none. matched holds the member of each row. u.Missing must be complete.
-func (u *Update) askAboutIdentities(rows []roll.Row, matched []*Member, renumbered bool) {
+func (u *Update) checkIdentities(rows []roll.Row, matched []*Member, renumbered bool) {
 	missing := map[string]*vault.Person{}
 	for i := range u.Missing {
 		p := &u.Missing[i].Person
@@ -67,7 +66,7 @@ func (u *Update) askAboutIdentities(rows []roll.Row, matched []*Member, renumber
 		}
 	}
 
-	u.ask(askRenumbered, moved)
-	u.ask(askReplaced, replaced)
-	u.ask(askDuplicate, duplicates)
+	u.addDoubt(doubtRenumbered, moved)
+	u.addDoubt(doubtReplaced, replaced)
+	u.addDoubt(doubtDuplicate, duplicates)
 }
