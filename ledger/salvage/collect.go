@@ -170,6 +170,12 @@ func (c *collector) compare(
 		if err != nil {
 			return nil
 		}
+		if c.Own != nil {
+			if err := proveFork(ctx, c.s, *c.Own, e); err != nil {
+				return err
+			}
+		}
+
 		h := &e.Header
 		known, err := c.knownHash(ctx, h.Origin, h.Seq)
 		if err != nil {

@@ -68,6 +68,9 @@ type Options struct {
 	Frontier ledger.Frontier
 	// Final means that nothing beyond Frontier belongs to the ledger.
 	Final bool
+	// Own is the node's origin. If it is set, a copy or leftover that contradicts the stored log of any
+	// other origin becomes evidence of a fork, as in [ProveForks].
+	Own *ledger.Origin
 	// Progress receives the number of entries found.
 	Progress func(done uint64)
 	// Warn is told of each copy that could not be used in full.

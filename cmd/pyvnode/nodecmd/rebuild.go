@@ -71,6 +71,8 @@ func runRebuild(ctx context.Context, a *cli.App, f rebuildFlags) error {
 		return err
 	}
 
+	defer warnOfForks(ctx, a)
+
 	// An interrupted rebuild can leave an intact ledger that still lacks the peers' entries.
 	data := a.Config.Data()
 	incomplete := slices.ContainsFunc(report.Earlier, func(e datadir.EarlierRebuild) bool { return !e.Complete })
@@ -187,6 +189,19 @@ func fetchAfterRebuild(ctx context.Context, a *cli.App) {
 			Message: "the ledger is usable, but has not caught up: " + explain.Error(err).Message,
 			Hint:    "the node fetches the rest when it runs and a peer is online",
 		})
+	}
+}
+
+// warnOfForks reports the forks in the ledger, since a rebuild may have just proved one.
+func warnOfForks(ctx context.Context, a *cli.App) {
+	l, err := datadir.OpenForReading(ctx, a.NodeOptions())
+	if err != nil {
+		return // the rebuild's other steps report a ledger that does not open
+	}
+	defer func() { _ = l.Close() }() // nothing was written
+
+	for _, w := range records.ForkWarnings(ctx, l.Reader, a.Config.Data()) {
+		a.PrintWarning(w)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
@@ -156,9 +158,31 @@ func runUntilSynced(ctx context.Context, a *cli.App, trust cli.TrustFlags) (*cli
 			_ = r.Close() // the first failure says more
 			return result, err
 		}
-		return result, cmp.Or(r.Close(), checkExpectedNetwork(a, trust))
+		if err := cmp.Or(r.Close(), checkExpectedNetwork(a, trust)); err != nil {
+			return result, err
+		}
+		return result, compareSaved(ctx, a)
 	}
 	return nil, err
+}
+
+// compareSaved compares the entries that a rebuild has saved with those that a sync has fetched. The
+// node does that in the background, but a sync can end before the node gets to it.
+func compareSaved(ctx context.Context, a *cli.App) error {
+	uncompared, err := datadir.CompareSaved(ctx, a.NodeOptions())
+	if err != nil {
+		return fmt.Errorf("compare the entries that a rebuild has saved with the ledger: %w", err)
+	}
+
+	if uncompared > 0 {
+		a.PrintWarning(health.Warning{
+			Reason: "not-synced",
+			Message: "the ledger still lacks " + problem.Plural(uncompared, "signed entry", "signed entries") +
+				" that a rebuild has saved, because no peer has sent the entries before them",
+			Hint: "sync while all parties are online; if this stays, ask them whether they have gone back to an old copy",
+		})
+	}
+	return nil
 }
 
 // syncNetwork waits for a node to catch up. It returns [node.ErrDecided] if the node has to restart first.

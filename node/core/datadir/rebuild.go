@@ -60,7 +60,8 @@ type rebuilder struct {
 
 // Rebuild repairs the ledgers of a stopped node, from the entries that can still be read and from its
 // backups. It replaces a damaged ledger, sets the damaged files aside, and turns the safeguards on.
-// To an intact ledger it only adds missing entries. After any failure it can be called again.
+// To an intact ledger it only adds missing entries, and evidence of other logs' forks. After any failure
+// it can be called again.
 func Rebuild(ctx context.Context, o RebuildOptions) (*RebuildReport, error) {
 	g, err := records.OwnGenesis(o.Data)
 	if err != nil {
@@ -223,11 +224,15 @@ func (r *rebuilder) fillIntact(ctx context.Context) (err error) {
 	s := l.Store()
 	before := s.Held().Entries
 	copies := r.copiesOf(r.genesis.Network(), r.mayBeReplaced(formerSize(r.Data, r.genesis, r.own, nil)))
-	found, err := salvage.Fill(ctx, databaseOf(r.Data), s, r.salvageOptions(copies))
+	o := r.salvageOptions(copies)
+	if givenUpIn(r.Data).Until.IsZero() { // after a shared loss, old copies would freeze honest parties
+		o.Own = &r.own
+	}
+	found, err := salvage.Fill(ctx, databaseOf(r.Data), s, o)
 	if err != nil {
 		return err
 	}
-	r.report.Entries = s.Held().Entries - before
+	r.report.Entries = max(s.Held().Entries, before) - before // freezing a log can lower the count
 	r.report.Stranded = found.Stranded
 	r.report.Missing = found.Missing(s)
 	return nil

@@ -76,10 +76,13 @@ func RestoreSaved(ctx context.Context, o Options, from string, r *backup.Result)
 	return err
 }
 
-// StoreSaved stores the saved entries whose dependencies have arrived, and records whether the node's
-// log is still short.
+// StoreSaved stores the saved entries whose dependencies have arrived, and evidence against other logs
+// that contradict saved entries. It records whether the node's log is still short.
 func StoreSaved(ctx context.Context, data string, r *records.Reader) (*salvage.Result, error) {
 	own, _ := r.Own()
+	if err := salvage.ProveForks(ctx, databaseOf(data), r.Store(), own); err != nil {
+		return nil, err
+	}
 	found, err := salvage.Retry(ctx, databaseOf(data), r.Store())
 	if err != nil {
 		return nil, err
@@ -96,6 +99,31 @@ func StoreSaved(ctx context.Context, data string, r *records.Reader) (*salvage.R
 	}
 	_, err = reviewShortLog(ctx, data, r)
 	return found, err
+}
+
+// CompareSaved calls [StoreSaved] for a stopped node. It returns how many saved entries could be neither
+// stored nor compared with the ledger, not counting those of frozen logs and of the node's own log.
+func CompareSaved(ctx context.Context, o Options) (uncompared uint64, err error) {
+	own := ownOrigin(o.Data)
+	if own == nil || !HasSaved(o.Data) {
+		return 0, nil
+	}
+	l, err := open(ctx, o, own, store.Options{})
+	if err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, l.Close()) }()
+
+	found, err := StoreSaved(ctx, o.Data, l.Reader)
+	if err != nil {
+		return 0, err
+	}
+	for origin, stranded := range found.StrandedIn {
+		if origin != *own && l.Store().EvidenceOf(origin) == nil {
+			uncompared += stranded
+		}
+	}
+	return uncompared, nil
 }
 
 // settleSaved opens a ledger that is not in use, and calls [StoreSaved]. Once no entry is missing, it
