@@ -85,8 +85,10 @@ func printRecount(w io.Writer, c *recount.Report) (err error) {
 		case b.Agreeing > 0:
 			rows = append(rows, [2]string{"compared", problem.Plural(b.Agreeing, "signed result matches", "signed results match")})
 		case b.Skipped != "" || len(b.Failures) > 0:
-		case b.ItemOf != nil:
+		case b.ItemOf != nil && b.Signed:
 			rows = append(rows, [2]string{"compared", "as part of its meeting's summary"})
+		case b.ItemOf != nil:
+			rows = append(rows, [2]string{"compared", "with nothing: no signed summary of its meeting has this result"})
 		default:
 			rows = append(rows, [2]string{"compared", "with nothing: nobody has signed a result"})
 		}

@@ -30,6 +30,8 @@ type Recounted struct {
 	Totals     []QuestionTotals    `json:"totals,omitempty"`
 	// Unverified says why the totals were taken on trust. It is empty if they were computed or proved.
 	Unverified string `json:"unverified,omitempty"`
+	// Signed means that a signed result, or a signed summary of its meeting, covers Digest.
+	Signed bool `json:"-"`
 	// Tally is the whole count. It is nil for a meeting, and if the ballot was skipped.
 	Tally *Tally `json:"-"`
 }
@@ -59,6 +61,7 @@ func DescribeRecount(ctx context.Context, r *records.Reader, counted []recount.B
 			Skipped:    b.Skipped,
 			Digest:     b.Digest,
 			Agreeing:   b.Agreeing,
+			Signed:     b.Signed,
 			Failures:   append([]string{}, b.Failures...),
 			Warnings:   []string{},
 			Decryption: b.Decryption,
