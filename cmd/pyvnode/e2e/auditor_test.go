@@ -236,6 +236,8 @@ head -n 1 split.evidence >half.evidence
 exits 4 pyvnode --data nobody evidence verify half.evidence --genesis older/genesis.json
 exits 6 auditor doctor
 says 'Office signed two successors'
+exits 0 auditor export --raw --output all.entries
+says 'the export leaves out [0-9]* proof'
 `,
 	"incomplete": `
 new_key

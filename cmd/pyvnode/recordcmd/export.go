@@ -10,6 +10,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 )
 
@@ -44,6 +45,9 @@ The file is written atomically. It may replace an older export of this ledger; a
 				}
 			}
 			return a.WithChainReader(cmd.Context(), "", network, func(r *records.Reader) error {
+				if raw {
+					warnOfOmittedEvidence(cmd.Context(), a, r)
+				}
 				if output == "" {
 					_, err := export(cmd.Context(), a, r, a.RawOut(), raw, kind)
 					return err
@@ -59,6 +63,22 @@ The file is written atomically. It may replace an older export of this ledger; a
 	flags.StringVar(&kind, "kind", "", "only records of this kind")
 	cli.AddNetworkFlag(cmd, &network)
 	return cmd
+}
+
+// warnOfOmittedEvidence warns if the node has evidence outside its ledgers, for which an entry file has
+// no place.
+func warnOfOmittedEvidence(ctx context.Context, a *cli.App, r *records.Reader) {
+	omitted := len(records.LateEvidence(ctx, r))
+	if omitted == 0 {
+		return
+	}
+
+	a.PrintWarning(health.Warning{
+		Reason: "evidence-omitted",
+		Message: "the export leaves out " + problem.Plural(omitted, "proof", "proofs") +
+			" of forks or second successors in earlier networks, so an audit of the file may find nothing",
+		Hint: `send the proofs separately: "pyvnode evidence list" names them, and "pyvnode evidence show ID --output FILE" saves one`,
+	})
 }
 
 func exportFile(ctx context.Context, a *cli.App, r *records.Reader, output string, force, raw bool, kind string) error {
