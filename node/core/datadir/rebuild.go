@@ -60,8 +60,8 @@ type rebuilder struct {
 
 // Rebuild repairs the ledgers of a stopped node, from the entries that can still be read and from its
 // backups. It replaces a damaged ledger, sets the damaged files aside, and turns the safeguards on.
-// To an intact ledger it only adds missing entries, and evidence of other logs' forks. After any failure
-// it can be called again.
+// To an intact ledger it only adds missing entries, and an observer also adds evidence of forks. After
+// any failure it can be called again.
 func Rebuild(ctx context.Context, o RebuildOptions) (*RebuildReport, error) {
 	g, err := records.OwnGenesis(o.Data)
 	if err != nil {
@@ -225,7 +225,7 @@ func (r *rebuilder) fillIntact(ctx context.Context) (err error) {
 	before := s.Held().Entries
 	copies := r.copiesOf(r.genesis.Network(), r.mayBeReplaced(formerSize(r.Data, r.genesis, r.own, nil)))
 	o := r.salvageOptions(copies)
-	if givenUpIn(r.Data).Until.IsZero() { // after a shared loss, old copies would freeze honest parties
+	if !r.genesis.Names(r.own) { // a party's old copies may hold a history that all parties have lost
 		o.Own = &r.own
 	}
 	found, err := salvage.Fill(ctx, databaseOf(r.Data), s, o)

@@ -13,15 +13,17 @@ import (
 	"pyvnode/node/core/identity"
 )
 
-// newForkRig returns an empty node in a network with one other party, bob.
-func newForkRig(t *testing.T) *rebuildRig {
+// newForkRig returns an empty node, which is a party or an observer, in a network with the party bob.
+func newForkRig(t *testing.T, party bool) *rebuildRig {
 	r := &rebuildRig{T: t, Options: Options{Data: filepath.Join(t.TempDir(), "data"), Frugal: true}}
 	key, _, err := identity.Create(r.Data, rand.Reader)
 	r.must(err)
 	r.signer.Key = key
 
 	doc := ledgertest.Doc("bob")
-	doc.Members = append(doc.Members, ledger.OriginOf(key))
+	if party {
+		doc.Members = append(doc.Members, ledger.OriginOf(key))
+	}
 	r.genesis = ledgertest.Genesis(t, doc)
 	r.must(store.CreateDir(t.Context(), r.Data, r.genesis))
 	return r
@@ -97,7 +99,7 @@ func TestSavedEntriesAreComparedWithFetchedOnes(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := newForkRig(t)
+			r := newForkRig(t, true)
 			key := ledgertest.Key("bob")
 			if c.own {
 				key = r.signer.Key
@@ -114,27 +116,25 @@ func TestSavedEntriesAreComparedWithFetchedOnes(t *testing.T) {
 	}
 }
 
-func TestRebuildProvesForksWithOtherCopies(t *testing.T) {
+func TestOnlyObserversProveForksWithOldCopies(t *testing.T) {
 	t.Parallel()
-	r := newForkRig(t)
-	original, rewritten := r.twoHistories(r.signer.Key)
-	r.fetch(rewritten)
-	r.rebuildFrom(original)
-	r.expectEvidence(0)
+	for party, evidence := range map[bool]int{false: 1, true: 0} {
+		r := newForkRig(t, party)
+		original, rewritten := r.twoHistories(ledgertest.Key("bob"))
+		r.fetch(rewritten)
+		r.rebuildFrom(rewritten)
+		r.expectEvidence(0)
 
-	original, rewritten = r.twoHistories(ledgertest.Key("bob"))
-	r.fetch(rewritten)
-	r.rebuildFrom(rewritten)
-	r.expectEvidence(0)
-	if report := r.rebuildFrom(original[:3]); report.Entries != 0 {
-		t.Errorf("the report is %+v", report)
+		if report := r.rebuildFrom(original[:3]); report.Entries != 0 {
+			t.Errorf("the report is %+v", report)
+		}
+		r.expectEvidence(evidence)
 	}
-	r.expectEvidence(1)
 }
 
 func TestRebuildProvesNoForkAfterALoss(t *testing.T) {
 	t.Parallel()
-	r := newForkRig(t)
+	r := newForkRig(t, true)
 	own, ownAgain := r.twoHistories(r.signer.Key)
 	bobs, bobsAgain := r.twoHistories(ledgertest.Key("bob"))
 	r.rebuildFrom([]*ledger.Entry{own[3], bobs[3]})
