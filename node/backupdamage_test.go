@@ -32,7 +32,8 @@ func breakLedger(t *testing.T, data string) {
 	}
 }
 
-// succeed moves the node into an uncertified successor, and returns the directory of its earlier ledger.
+// succeed moves the node into a new network without the old network's signatures, and returns the
+// directory of the old ledger.
 func (b *backupRig) succeed() string {
 	b.t.Helper()
 	n, err := OpenForReading(b.t.Context(), Options{Data: b.Data})

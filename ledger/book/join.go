@@ -250,8 +250,9 @@ func (j *joiner) sameAccount(id record.ContentID, now *Account) bool {
 	return now.Class == old.Class && now.Limit == old.Limit && maps.Equal(now.Except, except) && now.Income == j.old.Earns(id)
 }
 
-// sameFund reports whether a new fund has an old one's terms, with what is left of its budget.
-// That is computed from the old book's own network alone, so that every node expects the same amount.
+// sameFund reports whether a new fund has the terms of an old one, with its budget reduced by the
+// amount spent. Only spending in the old book's own network counts, because some nodes lack earlier
+// ledgers.
 func (j *joiner) sameFund(id record.ContentID, now *Fund, payout int) bool {
 	old := j.old.Unjoined()
 	want := *old.funds[id]
@@ -388,9 +389,9 @@ func (j *joiner) merge(offset uint32) *state {
 	return s
 }
 
-// judgeTerms checks the new book's transactions against the funds' terms, with the totals of the whole
-// history. The ledger knows one network only: it measures a cap against the balance brought forward,
-// and sees an adjustment as an opening. Its verdicts stay as they are.
+// judgeTerms finds the new book's breaches of the funds' terms, using the totals of all networks.
+// The counting rules use the current network alone, so they miss some breaches and report false
+// ones. The counted outcomes do not change.
 func (j *joiner) judgeTerms(s *state) {
 	for key, total := range j.old.usage {
 		s.usage[usageKey{j.id(key.fund), key.asset}] = total
@@ -487,7 +488,7 @@ func (j *joiner) mergeJournals(s *state, offset uint32) {
 		s.breaches = append(s.breaches, b)
 	}
 	for _, b := range now.breaches {
-		if b.kind == Overdrawn && !slices.Contains(j.openings, b.transaction) { // judgeTerms adds the others
+		if b.kind == Overdrawn && !slices.Contains(j.openings, b.transaction) { // judgeTerms recomputes the other kinds of breach
 			b.transaction = j.number(b.transaction)
 			s.breaches = append(s.breaches, b)
 		}

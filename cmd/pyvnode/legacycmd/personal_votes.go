@@ -67,15 +67,16 @@ func setPolicy(ctx context.Context, a *cli.App, policy original.PersonalPolicy) 
 	})
 }
 
-// notePersonalRefusal handles an import's first refusal of a personal vote. Such a vote is refused
-// before the ledger is searched for it, so the refusal does not show that the vote is unpublished.
+// notePersonalRefusal is called when an import first refuses a vote with a name or a birth date. It
+// warns that the vote may be in the ledger already, because the import refuses it without looking.
 func notePersonalRefusal(ctx context.Context, a *cli.App) error {
 	a.Talk("A vote that is refused for its personal data may be public already, through replication or an earlier import. "+
 		"To find out: pyvnode have HEADER%s", a.DataFlag())
 	return adoptPolicy(ctx, a, original.PersonalRefused)
 }
 
-// adoptPolicy makes an import's treatment of personal votes the node's policy, and warns if that is a change.
+// adoptPolicy saves an import's choice about votes with names or birth dates as the node's policy,
+// and warns if the policy changes.
 func adoptPolicy(ctx context.Context, a *cli.App, policy original.PersonalPolicy) error {
 	before := original.ReadPersonalPolicy(a.Config.Data())
 	if err := setPolicy(ctx, a, policy); err != nil {

@@ -147,9 +147,9 @@ const (
 	endOfDay
 )
 
-// before returns a fund's balance before its movements: the given stated balance, minus the
-// movements that this balance includes. For the fund [Opening.Rest], it also subtracts those of funds
-// whose balance was not stated separately, so that the account's total stays right.
+// before works back from a fund's stated balance to its opening balance, by subtracting the
+// movements that the stated balance includes. The balance stated for [Opening.Rest] also covers the
+// funds that have none of their own, so their movements are subtracted from it too.
 func (o *Opening) before(fund record.ContentID, fact Fact, reading dayReading) int64 {
 	beginsPeriod := func(day book.Date) bool {
 		first, _ := o.yearStart.Around(day)
@@ -180,11 +180,12 @@ func (o *Opening) before(fund record.ContentID, fact Fact, reading dayReading) i
 	return units
 }
 
-// statedSeparately returns the funds whose money is not part of the balance stated for [Opening.Rest].
+// statedSeparately returns the funds whose money is not part of the balance stated for
+// [Opening.Rest].
 //
-// Those are the funds with a stated balance, and those whose opening entry was cancelled although it
-// covered some of their movements. Cancelling is how such an entry is corrected to zero, and it must
-// not change the meaning of another fund's balance.
+// Those are the funds with a stated balance, and the funds whose opening entry was cancelled after
+// money had moved. A treasurer corrects such an entry to zero by cancelling it, so that counts as
+// stating a balance.
 func (o *Opening) statedSeparately() map[record.ContentID]bool {
 	separate := map[record.ContentID]bool{}
 	for _, f := range o.Funds {

@@ -18,10 +18,10 @@ func Settled(f Finality) bool {
 
 // summaryFinality returns the finality of a summary as of an entry of the office's log.
 //
-// That entry is often the witness entry in which the office first cited the partial decryptions.
-// Cosigners do not respond to witness entries, so on an idle network it is never confirmed. The
-// office's last record before it decides instead, which covers every close, note and decision in the
-// summary. Signatures cite the witness entry itself, so a certificate still proves that it is backed.
+// That entry is often a witness entry, which is never confirmed on an idle network, because
+// cosigners do not respond to witness entries. The function then returns the finality of the
+// office's last ordinary record. That is enough, because the office's closes, notes and decisions
+// are all ordinary records, and each signature of the summary cites the witness entry.
 func (o *OfficeReader) summaryFinality(ctx context.Context, at election.Place) (Finality, error) {
 	for {
 		if f := o.tallies.Certainty(at); Settled(f) || at.Seq == 0 {

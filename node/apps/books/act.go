@@ -112,7 +112,7 @@ func partHeader(of *uuid.UUID, part int) *uuid.UUID {
 // none. This makes retries idempotent.
 func (k *Local) writtenBefore(ctx context.Context, a *BookAct) (*BookActed, error) {
 	put, r, err := k.reader.WrittenUnder(ctx, a.kind(), a.Header)
-	if put == nil && err == nil && a.Opening != nil { // an opening that changes no entry ends with a note
+	if put == nil && err == nil && a.Opening != nil { // if no correction was needed, the request's last record is a note
 		put, r, err = k.reader.WrittenUnder(ctx, book.KindNote, a.Header)
 	}
 	if put == nil || err != nil {

@@ -78,8 +78,9 @@ func (v *bookView) paysOtherDebt(p *book.Proposal, t *book.Transaction) bool {
 	return isPublic(creditor) && isPublic(p.Recipient) && creditor != p.Recipient
 }
 
-// refuseUnapproved returns the refusal of a transaction that needs an approval. Its hint keeps the
-// account of a debt, because a proposal that omits the account would book the amount as spending.
+// refuseUnapproved returns the refusal of a transaction that needs an approval. For the payment of
+// a debt, the suggested command names the debt's account. Without it, the amount would be booked as
+// spending.
 func (v *bookView) refuseUnapproved(t *book.Transaction) error {
 	hint := "once it is approved, you can book it; propose it first"
 	refuse := func() *problem.RefusedError {

@@ -275,8 +275,9 @@ func (f *Forwarding) write(ctx context.Context, out *Forwarded, p problem.Progre
 	return len(batch), err
 }
 
-// withoutRefusedTemplates drops the templates that a request cannot express, such as the copy of a gift
-// with a fee. They must not block the opening balances, and the joined book has the originals.
+// withoutRefusedTemplates drops the templates that the API would refuse, such as one for a gift
+// with a fee, so that they do not block the opening balances. Users still see them, because a book
+// is shown together with its earlier networks.
 func (f *Forwarding) withoutRefusedTemplates(ctx context.Context, id string, batch []BookAct, p problem.Progress) ([]BookAct, error) {
 	if !slices.ContainsFunc(batch, func(a BookAct) bool { return a.Template != nil }) {
 		return batch, nil

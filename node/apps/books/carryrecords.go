@@ -73,8 +73,9 @@ func (r *remainder) funds() (all []BookAct) {
 	return all
 }
 
-// fund returns the act that copies an old fund, with its budget reduced by the amount spent. A request
-// rejects a budget of zero, so a fund that has used it up is copied only if this process writes the book.
+// fund returns the act that copies an old fund, with its budget reduced by the amount spent. The
+// API rejects a budget of zero, so a fund without any budget left can be copied only in-process,
+// not through a running node.
 func (r *remainder) fund(id record.ContentID) BookAct {
 	f := *r.old.Fund(id)
 	f.Label = r.old.Label(id)
@@ -213,8 +214,9 @@ func (r *remainder) openingDate() book.Date {
 	return date
 }
 
-// promises returns the missing pledges and commitments. They are written after the opening balances,
-// so until the book is opened, any promise that it has is a new one of its writer's.
+// promises returns the pledges and commitments that have yet to be copied. opened reports whether
+// the new book has its opening balances. Copies are written after those, so any promises that exist
+// before then are not copies.
 func (r *remainder) promises(opened bool) (all []BookAct) {
 	if f := r.now.Forward; f != nil && len(f.Differences) == 0 {
 		return nil

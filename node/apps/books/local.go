@@ -88,7 +88,7 @@ type bookView struct {
 	clearings   *report.Clearing                    // see bookView.clearing
 	attachments map[record.ContentID][]ledger.Hash  // by transaction or proposal; nil until it is needed
 	cited       map[record.ContentID]*book.Citation // by transaction; likewise
-	booked      []Booked                            // see bookView.bookings; likewise
+	booked      []Booked                            // see bookView.bookings; nil until it is needed
 	named       map[string]*Motion                  // as in Local
 	all         func() []*book.Book                 // the books of the ledger
 }

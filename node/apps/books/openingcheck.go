@@ -152,9 +152,9 @@ func (v *bookView) openingCorrection(o *report.Opening, wanted []report.WantedOp
 	return c
 }
 
-// closedRemedy says how to make a correction that belongs in a closed period. It lists the steps for
-// all funds together, because an amended entry states a new balance: a check between two steps could
-// draw wrong conclusions from it.
+// closedRemedy says how to make a correction that belongs in a closed period. It lists the steps
+// for all funds at once, because the check would give wrong advice if it ran again after only some
+// of them.
 func (v *bookView) closedRemedy(o *report.Opening, wanted []report.WantedOpening) string {
 	var steps []string
 	for _, w := range wanted {
@@ -269,7 +269,7 @@ func (v *bookView) keptFactWarnings(t *book.Transaction) (warnings []string) {
 		if o == nil {
 			continue
 		}
-		// In a closed period, the check itself asks for the reversal.
+		// Do not warn if the check of opening balances has told the user to reverse this entry.
 		isAskedFor := func(w report.WantedOpening) bool { return w.Of.Fund == key.Fund && w.Of.Closed && w.Changes() }
 		if f := o.Of(key.Fund); f.Fact.Noted && len(f.Entries) == 1 && !slices.ContainsFunc(o.Wanted(false), isAskedFor) {
 			warnings = append(warnings, fmt.Sprintf(

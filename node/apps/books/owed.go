@@ -121,8 +121,9 @@ func (v *bookView) settleOpen(t *book.Transaction, n *NewTransaction, account *s
 	return err
 }
 
-// linkToDebt links a transaction without a debt operation to the debt that it settles, if it posts
-// to a debt account. A payment that is booked again after a change of parties has that form.
+// linkToDebt links a plain transaction that posts to a debt account to the debt that it settles. It
+// is needed for payments that were not made with a command such as repay, like those entered again
+// after a change of parties.
 func (v *bookView) linkToDebt(t *book.Transaction, ref string) {
 	m := t.Moves[0]
 	i, ok := v.Find(ref)

@@ -44,7 +44,8 @@ type Vault struct {
 	dir     string // absolute path
 	network ledger.Hash
 	earlier []ledger.Hash // the networks before it
-	// anyNetwork is set for a copy, whose commitments are not needed, and until [Vault.bindToNetwork].
+	// anyNetwork disables the check of the file's network. It stays set for a backup's copy of a
+	// vault. For the node's own vault, [Vault.bindToNetwork] clears it.
 	anyNetwork bool
 
 	mu       sync.Mutex // guards the remaining fields

@@ -74,8 +74,9 @@ func (w *writer) ledger(ctx context.Context, held *store.Held) error {
 	return w.keepLedger(ctx, held)
 }
 
-// keepLedger gives the new generation the ledger of the last one, or an empty ledger if there is none.
-// It records a failure that cannot be accepted, because older generations would then expire.
+// keepLedger gives the new generation the ledger of the last one, or an empty ledger if there is
+// none. It marks the backup as failed, and the operator cannot override that: a successful backup
+// would let the older, good generations expire.
 func (w *writer) keepLedger(ctx context.Context, held *store.Held) error {
 	var kept time.Time
 	if w.last.Held != nil && w.last.Held.Network == w.next.Held.Network {

@@ -58,7 +58,8 @@ type Manifest struct {
 	Omitted []string `json:"omitted,omitempty"`
 	// Destinations are the directories in which the node had backups.
 	Destinations []string `json:"destinations,omitempty"`
-	// GapFrom is the time from which the node may have lost records in a rollback that it had not yet announced.
+	// GapFrom is the time from which the node may have lost records, if it was restored before this
+	// backup and had not yet published a notice of that loss.
 	GapFrom time.Time `json:"gap_from,omitzero"`
 	// FormerSize is the size that the node's log once had, if the generation is known to lack entries of it.
 	FormerSize uint64 `json:"former_size,omitempty"`

@@ -45,7 +45,8 @@ func NeedsRebuild(err error) bool {
 	return toDo != nil && toDo.Task == problem.RebuildLedger || oserror.IsDeviceFault(err)
 }
 
-// GenesisWarnings warns unless a data directory's genesis file is held, the document in its ledger.
+// GenesisWarnings warns if a data directory's genesis file is unreadable, or differs from the
+// genesis document that is stored in its ledger.
 func GenesisWarnings(data string, held *ledger.Genesis) []health.Warning {
 	file, err := store.ReadGenesisFile(data)
 	if err == nil && file.Network() == held.Network() {

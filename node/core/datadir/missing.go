@@ -56,8 +56,9 @@ func isUnfetched(missing *records.MissingError) bool {
 	return errors.As(missing.Cause, new(*records.NoLedgerError)) || explain.Error(missing.Cause).Reason == "wrong-digest"
 }
 
-// hasNoPartyToAsk reports whether r's node is the only party, and needs the missing ledger. The founder
-// of an uncertified successor may never have had it.
+// hasNoPartyToAsk reports whether r's node is the only party, so that nobody can send it the
+// missing ledger. It reports false if the earlier network's parties did not certify the change,
+// because the node may then never have had that ledger.
 func hasNoPartyToAsk(r *records.Reader, missing *records.MissingError) bool {
 	own, hasKey := r.Own()
 	return missing.Certified && hasKey && r.Genesis().OnlyWriter(own)

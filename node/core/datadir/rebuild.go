@@ -58,10 +58,10 @@ type rebuilder struct {
 	named  *backup.Catalog // the named backup, or nil
 }
 
-// Rebuild repairs the ledgers of a stopped node, from the entries that can still be read and from its
-// backups. It replaces a damaged ledger, sets the damaged files aside, and turns the safeguards on.
-// To an intact ledger it only adds missing entries, and an observer also adds evidence of forks. After
-// any failure it can be called again.
+// Rebuild repairs the ledgers of a stopped node, from the entries that can still be read and from
+// its backups. It replaces a damaged ledger, sets the damaged files aside, and pauses signing as
+// after a restore. To an intact ledger it only adds missing entries; on an observer, it also adds
+// evidence of forks. After any failure it can be called again.
 func Rebuild(ctx context.Context, o RebuildOptions) (*RebuildReport, error) {
 	g, err := records.OwnGenesis(o.Data)
 	if err != nil {
@@ -225,7 +225,7 @@ func (r *rebuilder) fillIntact(ctx context.Context) (err error) {
 	before := s.Held().Entries
 	copies := r.copiesOf(r.genesis.Network(), r.mayBeReplaced(formerSize(r.Data, r.genesis, r.own, nil)))
 	o := r.salvageOptions(copies)
-	if !r.genesis.Names(r.own) { // a party's old copies may hold a history that all parties have lost
+	if !r.genesis.Names(r.own) { // after all parties were restored, a party's old copies would accuse honest partners
 		o.Own = &r.own
 	}
 	found, err := salvage.Fill(ctx, databaseOf(r.Data), s, o)

@@ -271,7 +271,7 @@ func givenUpIn(data string) intake.GivenUp {
 
 	var lost health.Gap
 	state := health.ReadRestoreState(data)
-	if state.Pause() == "" || durable.Exists(filepath.Join(data, AbandonedDir)) { // otherwise it still waits for them
+	if state.Pause() == "" || durable.Exists(filepath.Join(data, AbandonedDir)) { // a paused node that has abandoned nothing still expects its entries back
 		lost = state.Gap
 	}
 	history, _ := health.ReadRestoreHistory(data) // a damaged history proves no loss

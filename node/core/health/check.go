@@ -62,9 +62,9 @@ func (a Answers) matches() (times []time.Time) {
 	return times[:min(len(times), max(fresh, a.Needed))]
 }
 
-// accepts reports whether a party has had the ledger recently enough. A match from before the sync is
-// accepted only if it was with the audited copy, and no later answer shows that this copy may be out
-// of date.
+// accepts reports whether a party has reported the same ledger as this node's, recently enough. A
+// report from before this check's sync counts only if it has the audited copy's digest, and no
+// later answer shows that the party is ahead or different.
 func (a Answers) accepts(p PartySync) bool {
 	stands := p.Result == ResultSame || p.Result == ResultBehind
 	return (p.Same || stands && a.hadCopy(p)) && isSince(p.Matched, a.Oldest)
@@ -101,7 +101,7 @@ type Check struct {
 	verdict      *Verdict
 	hint         string // for the first of Unchecked
 	toDo         *problem.ToDo
-	disk         *Warning // why the node cannot store entries, unless Unchecked says so
+	disk         *Warning // why the node cannot store entries; nil if Unchecked already has that reason
 	acknowledged int      // the number of uncounted ballots and books that the user has acknowledged
 }
 

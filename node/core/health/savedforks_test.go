@@ -12,7 +12,8 @@ import (
 	"pyvnode/node/nodetest"
 )
 
-// In an earlier network, a fork by one of several parties fails an audit only if it has an alarm.
+// If one of several parties forked its log in an earlier network, an audit fails only if the fork
+// raised an alarm, such as a confirmed entry on the lost branch.
 func TestSavedForkKeepsItsAlarms(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("a", "b", "c", "d")))

@@ -35,7 +35,8 @@ type Checks struct {
 	KnownNetwork bool
 	// Compared means that the caller also reports a comparison with another copy.
 	Compared bool
-	// Grew means that the copy got entries after that comparison.
+	// Grew means that the copy got new entries after it was last compared with the parties'
+	// ledgers.
 	Grew    bool
 	Recount *RecountSummary // nil if nothing was recounted
 }

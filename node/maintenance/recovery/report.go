@@ -144,8 +144,9 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 	return report
 }
 
-// lostAfter returns the time after which a restored ledger has none of the node's records, or zero if it
-// has none at all. A node signs nothing while its log is short, however often it is backed up.
+// lostAfter returns the time after which a restored ledger has none of the node's records, or zero
+// if it has none at all. A node that lacks entries of its own log writes nothing, so later backups
+// of it do not move that time.
 func lostAfter(m *backup.Manifest) time.Time {
 	if m.FormerSize > 0 {
 		return m.CompleteUntil()

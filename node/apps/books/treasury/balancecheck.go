@@ -261,7 +261,7 @@ type balanceResult struct {
 	dropped  []*balanceItem        // entries that the balance lacks because the bank dropped their rows
 	asOf     bool                  // the balance is compared on its own day, which is after its file's lines
 	cleared  bool                  // the balance agrees without allowing for uncleared entries
-	sums     balanceSums           // the final ones
+	sums     balanceSums           // the totals after flipped and dropped are applied
 }
 
 // expects reports whether the balance should include an item, and whether the files prove that.

@@ -129,8 +129,9 @@ func (c *balanceCheck) mayNeedNoEntry(item *balanceItem) bool {
 	return item.date <= c.opened || p != nil && (p.posted == len(c.files) || p.isDropped(c.files))
 }
 
-// evidence returns the day of the first balance that agrees without a skipped line, and that of the
-// last one before it which shows that the book lacks the line. A day is zero if there is no such balance.
+// evidence returns two days for a skipped line. lacked is the last day on which a bank balance
+// shows that the line's money is missing from the book. agreed is the first later day on which the
+// book matches the bank without the line. Either is zero if there is no such balance.
 func (item *balanceItem) evidence(results []*balanceResult) (lacked, agreed book.Date) {
 	for _, r := range results {
 		switch {

@@ -57,7 +57,8 @@ func (c *Checked) qualify(r *books.BankReconciliation) {
 		books.RejectEarlyStatement(r)
 	}
 
-	// A later statement leads back to the period's end only if the book has the bank's dates.
+	// The period's closing balance can be derived from a later statement only if the book's entries
+	// have the same dates as the bank's lines.
 	mayBeMisdated := r.StatementDate > r.Date && (n.Lines > 0 || hasGap)
 	isOwn := func(l SkippedLine) bool { return l.Account == r.Account && l.Asset == r.Asset }
 	if mayBeMisdated || slices.ContainsFunc(n.Skipped, isOwn) {

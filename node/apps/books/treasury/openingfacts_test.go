@@ -386,7 +386,8 @@ func TestMissingOpeningIsAddedAfterAClose(t *testing.T) {
 	y.expectWarnings(books.Days{}, "")
 }
 
-// An entry for the difference would lower the stated balance too, and the check would ask for it again.
+// The check must not suggest an entry for the difference. Such an entry would also lower the stated
+// balance, so the same difference would come back.
 func TestClosedOpeningOfSeveralFundsGetsNoGuess(t *testing.T) {
 	t.Parallel()
 	y := newRoofCharity(t)

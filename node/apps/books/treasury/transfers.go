@@ -233,7 +233,7 @@ func (c *classifier) transferFunds(l *line, d *decision) {
 		return
 	case !isPayout && c.openingMayCover(from, to, usual, l.Date):
 		c.assume(d, "it precedes the stated balance of "+from.Label+", so check which fund it came from")
-		if usual != "" || c.in.Review { // without a default fund, a script's import would fail
+		if usual != "" || c.in.Review { // an unattended import without a default fund needs the split below
 			return
 		}
 	}
@@ -327,10 +327,13 @@ func (c *classifier) splitByFund(l *line, d *decision, weights map[string]int64)
 	}
 }
 
-// openingMayCover reports whether a fund may have paid for a transfer although the book shows too
-// little for it on that day. That is so if the fund's balance in the paying account was stated for a
-// later day: its opening entry is not final until the earlier lines are booked. It reports false if the
-// receiving account, which may be nil, has later balances only for other funds. An empty fund means any.
+// openingMayCover reports whether a fund may have paid for a transfer, although the book shows too
+// little money in that fund on the day. That is possible if the fund's balance in the paying
+// account was stated for a later day, because its opening entry is provisional until the earlier
+// lines are booked.
+//
+// It reports false if the balances stated for the receiving account show that only other funds have
+// money there. The receiving account may be nil, and an empty fund means any fund.
 func (c *classifier) openingMayCover(from, to *ownAccount, fund string, day book.Date) bool {
 	statedLater := func(a *ownAccount, fund string) bool {
 		return a != nil && slices.ContainsFunc(c.stated(), func(s books.StatedBalance) bool {
