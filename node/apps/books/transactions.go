@@ -156,7 +156,9 @@ func (v *bookView) refundOrCorrect(plan *BookActed, t *book.Transaction, n *NewT
 			}
 		}
 		v.warnOfEarlierLinks(plan, of.Ref)
-		plan.Warnings = append(plan.Warnings, v.leftPaymentWarnings(of.Ref, nil)...)
+		if !v.inBatch { // that check reads the whole book, which would make undoing an import quadratic
+			plan.Warnings = append(plan.Warnings, v.leftPaymentWarnings(of.Ref, nil)...)
+		}
 		return nil
 	}
 	if of.Type == book.Correction {
