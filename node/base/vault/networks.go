@@ -49,8 +49,8 @@ func (v *Vault) belongs(network ledger.Hash) bool {
 // bindToNetwork checks the network of a vault that was read with anyNetwork set, and clears the flag.
 //
 // A node that is not set up yet runs in a provisional network, which the set-up replaces. A vault from
-// that time has no entries of a ballot or book, so its header is rewritten to name the node's network.
-// For a vault of another network that has such entries, bindToNetwork returns [ErrNetwork].
+// that time holds only the member list, so its header is rewritten to name the node's network. Other
+// entries may have published commitments, which depend on the network, so they give [ErrNetwork].
 func (v *Vault) bindToNetwork(ctx context.Context) error {
 	defer func() { v.anyNetwork = false }()
 	if v.belongs(v.file.Network) {
@@ -58,7 +58,7 @@ func (v *Vault) bindToNetwork(ctx context.Context) error {
 	}
 
 	return v.update(ctx, func() error {
-		if slices.ContainsFunc(v.order, func(h *memEntry) bool { return h.ballot != "" && h.ballot != MemberList }) {
+		if slices.ContainsFunc(v.order, func(h *memEntry) bool { return h.ballot != MemberList }) {
 			return ErrNetwork
 		}
 		next := v.file.header

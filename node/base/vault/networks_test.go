@@ -8,7 +8,7 @@ import (
 )
 
 // TestVaultFollowsTheSetUp checks that a vault from a provisional network opens in the network that
-// replaces it, with the passphrase or the recovery key, until it holds a ballot's entries.
+// replaces it, with the passphrase or the recovery key, while it holds only the member list.
 func TestVaultFollowsTheSetUp(t *testing.T) {
 	t.Parallel()
 	provisional := ledger.Hash{1}
@@ -21,7 +21,7 @@ func TestVaultFollowsTheSetUp(t *testing.T) {
 		v, err := Open(ctx, data, provisional, key)
 		must(t, err)
 		member := NewEntry(MemberList, Person{Name: "Ann"})
-		_, err = v.Put(ctx, member, NewEntry("", Person{Name: "Bob"}))
+		_, err = v.Put(ctx, member)
 		must(t, err)
 		secret, err := NewRecoveryKey(ctx, v)
 		must(t, errors.Join(err, v.Close()))
@@ -38,11 +38,11 @@ func TestVaultFollowsTheSetUp(t *testing.T) {
 		if !recovered && !HasRecoveryKey(data) {
 			t.Error("the recovery key was revoked")
 		}
-		_, err = v.Put(ctx, NewEntry(ledger.Hash{3}.String(), Person{Name: "Ann"}))
+		_, err = v.Put(ctx, NewEntry("", Person{Name: "Ann"}))
 		must(t, errors.Join(err, v.Close()))
 
 		if _, err := Open(ctx, data, provisional, key); !errors.Is(err, ErrNetwork) {
-			t.Errorf("recovered %v: a vault with a voter, in another network: %v", recovered, err)
+			t.Errorf("recovered %v: a vault with another entry, in another network: %v", recovered, err)
 		}
 		v, err = Open(ctx, data, chosen, key)
 		must(t, err)

@@ -149,7 +149,7 @@ func in(data string, network ledger.Hash) (*Vault, error) {
 
 // Open opens the vault in a data directory, reading and authenticating all of it. In addition to
 // the errors listed for [Vault], it can return [ErrNoVault], [ErrWrongKey], [ErrKeyKind] and
-// [ErrNetwork]. A vault of another network is moved to this one if it has no entries of a ballot or book.
+// [ErrNetwork]. A vault of another network is moved to this one if it holds only the member list.
 func Open(ctx context.Context, data string, network ledger.Hash, key Key) (*Vault, error) {
 	v, err := in(data, network)
 	if err != nil {
