@@ -17,7 +17,7 @@ var (
 	doubtReplaced = roll.Finding{
 		Field:   roll.Number,
 		Reason:  roll.SameNumber,
-		Message: "this number now has another name and another email address, so it may be another person",
+		Message: "the email address has changed together with the name or number, so this may be another person",
 		Hint:    "existing votes keep the earlier name and address; if it is the same person, also fix the address in each open vote",
 	}
 	doubtDuplicate = roll.Finding{

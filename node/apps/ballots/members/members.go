@@ -24,7 +24,7 @@ import (
 
 // Member is a person on the member list.
 type Member struct {
-	ID     uuid.UUID    `json:"id"` // changes only if an import changes both name and email address
+	ID     uuid.UUID    `json:"id"` // can change in an import; see idAfter
 	Person vault.Person `json:"person"`
 	Weight int64        `json:"weight,omitempty"` // for weighted votes; 0 if none was given
 }

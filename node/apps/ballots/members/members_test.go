@@ -107,6 +107,7 @@ func TestNumbersThatChange(t *testing.T) {
 		{"a row is inserted, without addresses", "number,name\n01,Al\n02,Ann\n03,Bob\n", 1, both, 3},
 		{"a row is deleted", "number,name,email\n01,Bob,bob@example.org\n", 1, both, 2},
 		{"two rows are swapped", "number,name\n1,Bob\n2,Ann\n", 1, both, 2},
+		{"a namesake replaces a member", "number,name,email\n01,Bob,bob@example.org\n02,Ann,junior@example.org\n", 2, "Bob=Bob,bob@example.org", 2},
 		{"a number is reused", "number,name,email\n02,Cy,cy@example.org\n", 1, "Ann=Ann,ann@example.org", 2},
 		{"leading zeros are lost", "number,name,email\n1,Ann,ann@example.org\n2,Bob,bob@example.org\n", 0, both, 2},
 		{"a member gets an unused number", "number,name,email\n07,Ann,ann@example.org\n", 1, both, 3},

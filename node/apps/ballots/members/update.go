@@ -115,10 +115,12 @@ func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
 }
 
 // idAfter returns the ID under which a changed member is saved. Existing ballots find a voter's current
-// email address by the member's ID. A member whose name and address both change may be another person,
-// and gets a new ID so that they do not receive the earlier member's cards.
+// email address by the member's ID. A member whose address changes together with their name or number
+// may be another person, and gets a new ID so that they do not receive the earlier member's cards.
 func idAfter(old, now *Member) uuid.UUID {
-	if byName(&old.Person) != byName(&now.Person) && byEmail(&old.Person) != byEmail(&now.Person) {
+	a, b := &old.Person, &now.Person
+	renumbered := a.Number != "" && b.Number != "" && roll.NumberKey(a.Number) != roll.NumberKey(b.Number)
+	if byEmail(a) != byEmail(b) && (renumbered || byName(a) != byName(b)) {
 		return uuid.New()
 	}
 	return old.ID
