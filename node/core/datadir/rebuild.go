@@ -225,7 +225,7 @@ func (r *rebuilder) fillIntact(ctx context.Context) (err error) {
 	before := s.Held().Entries
 	copies := r.copiesOf(r.genesis.Network(), r.mayBeReplaced(formerSize(r.Data, r.genesis, r.own, nil)))
 	o := r.salvageOptions(copies)
-	if !r.genesis.Names(r.own) { // after all parties were restored, a party's old copies would accuse honest partners
+	if provesForks(r.genesis, r.own) {
 		o.Own = &r.own
 	}
 	found, err := salvage.Fill(ctx, databaseOf(r.Data), s, o)

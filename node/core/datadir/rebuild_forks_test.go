@@ -87,7 +87,7 @@ func (r *rebuildRig) expectEvidence(want int) {
 func TestSavedEntriesAreComparedWithFetchedOnes(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		own        bool
+		party      bool
 		fetched    int // entries of the rewritten log
 		evidence   int
 		uncompared uint64
@@ -95,16 +95,12 @@ func TestSavedEntriesAreComparedWithFetchedOnes(t *testing.T) {
 		"another entry in its place": {fetched: 4, evidence: 1},
 		"another entry before it":    {fetched: 3, evidence: 1},
 		"the hole stays":             {fetched: 2, uncompared: 1},
-		"the node's own log":         {own: true, fetched: 4},
+		"on a party":                 {party: true, fetched: 4},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := newForkRig(t, true)
-			key := ledgertest.Key("bob")
-			if c.own {
-				key = r.signer.Key
-			}
-			original, rewritten := r.twoHistories(key)
+			r := newForkRig(t, c.party)
+			original, rewritten := r.twoHistories(ledgertest.Key("bob"))
 			r.rebuildFrom(original[3:])
 			r.fetch(rewritten[:c.fetched])
 

@@ -76,13 +76,16 @@ func RestoreSaved(ctx context.Context, o Options, from string, r *backup.Result)
 	return err
 }
 
-// StoreSaved stores the saved entries whose dependencies have arrived, and evidence against other logs
-// that contradict saved entries. It records whether the node's log is still short.
+// StoreSaved stores the saved entries whose dependencies have arrived. On an observer, it also stores
+// evidence against logs that contradict saved entries. It records whether the node's log is still short.
 func StoreSaved(ctx context.Context, data string, r *records.Reader) (*salvage.Result, error) {
 	own, _ := r.Own()
-	if err := salvage.ProveForks(ctx, databaseOf(data), r.Store(), own); err != nil {
-		return nil, err
+	if provesForks(r.Genesis(), own) {
+		if err := salvage.ProveForks(ctx, databaseOf(data), r.Store(), own); err != nil {
+			return nil, err
+		}
 	}
+
 	found, err := salvage.Retry(ctx, databaseOf(data), r.Store())
 	if err != nil {
 		return nil, err
@@ -100,6 +103,10 @@ func StoreSaved(ctx context.Context, data string, r *records.Reader) (*salvage.R
 	_, err = reviewShortLog(ctx, data, r)
 	return found, err
 }
+
+// provesForks reports whether a node may turn its old copies into evidence of forks. A party may not:
+// if all parties were restored together, its copies would freeze honest partners for good.
+func provesForks(g *ledger.Genesis, own ledger.Origin) bool { return !g.Names(own) }
 
 // CompareSaved calls [StoreSaved] for a stopped node. It returns how many saved entries could be neither
 // stored nor compared with the ledger, not counting those of frozen logs and of the node's own log.
