@@ -36,6 +36,8 @@ type state struct {
 	breaches []breach
 
 	work effect // scratch space for state.effect
+
+	rehearsedNotes []uint32 // event indexes of the unwritten notes that [Book.Rehearse] has played
 }
 
 // Cell identifies the part of an account's balance that belongs to one fund.

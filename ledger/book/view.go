@@ -24,8 +24,6 @@ type Book struct {
 	domain *Domain
 	*state
 	history *history // nil unless it is joined
-
-	rehearsedNotes []uint32 // event indexes of the unwritten notes that [Book.Rehearse] has played
 }
 
 // All returns the IDs of the books created in a domain, oldest first.
