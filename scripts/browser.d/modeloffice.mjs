@@ -120,9 +120,8 @@ export class Office {
     await until("the restore is announced", async () => (await this.call("elections/list", {}))[0].gaps);
     if (!this.kind.meeting || !this.kind.secret) return;
 
-    // Backups leave out the keys of items, so the node stops the open one.
-    await until("the item is stopped", async () => (await this.call("meetings/state", { meeting: this.printed })).stopped?.includes(this.current.id));
-    Object.assign(this.current, { closed: true, stopped: true });
+    // Backups leave out the keys of items. This office has saved no copy, so its chair stops the open item.
+    await this.stopItem();
     await this.openItem();
   }
 
