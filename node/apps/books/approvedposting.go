@@ -69,7 +69,7 @@ func (v *bookView) paysOtherDebt(p *book.Proposal, t *book.Transaction) bool {
 	debt, _ := v.FindID(*t.Settles)
 	if p.Settles != nil {
 		named, ok := v.FindID(*p.Settles)
-		versions := report.ClearingOf(v.Book)
+		versions := v.clearing()
 		return !ok || versions.Original(named) != versions.Original(debt)
 	}
 

@@ -87,7 +87,7 @@ func (v *bookView) settleOpen(t *book.Transaction, n *NewTransaction, account *s
 		return problem.Refuse(problem.ClassNotFound, "no-such-transaction", "see what is owed", "the book has no transaction %q", record.Shorten(n.Settles)).
 			Try(problem.ShowOwed, v.Short())
 	}
-	versions := report.ClearingOf(v.Book)
+	versions := v.clearing()
 	open := slices.DeleteFunc(report.Owing(v.Book, endOfDays), func(o report.Open) bool {
 		return versions.Original(o.Transaction) != versions.Original(i) || o.Units < 0
 	})
@@ -183,7 +183,7 @@ func (v *bookView) leftPaymentWarnings(ref string, replacement *book.Transaction
 // paymentsOf returns the references of the transactions that settle any version of a debt, and
 // their total change to the debts.
 func (v *bookView) paymentsOf(debt int) (refs []string, change map[book.Cell]int64) {
-	versions := report.ClearingOf(v.Book)
+	versions := v.clearing()
 	change = map[book.Cell]int64{}
 	for i := range v.Transactions() {
 		t := v.Body(i)
