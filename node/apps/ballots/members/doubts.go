@@ -6,7 +6,7 @@ import (
 )
 
 // The doubts that an import reports when a file's numbers do not identify the members reliably. They
-// need no confirmation, because no card can reach the wrong person: see idAfter and isRenumbered.
+// need no confirmation, because existing votes keep such members' earlier addresses; see idAfter.
 var (
 	doubtRenumbered = roll.Finding{
 		Field:   roll.Number,

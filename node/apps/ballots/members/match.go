@@ -20,7 +20,7 @@ func match(list []Member, rows []roll.Row, renumbered bool) (matched []*Member, 
 	differ := distinct
 	if renumbered {
 		keys = []func(*vault.Person) string{byDetails, byBirth, roll.NameAndEmailKey, byNameAndNumber, byName, byEmail}
-		differ = bornApart
+		differ = roll.BirthDatesDiffer
 	}
 
 	for pass, key := range keys {
@@ -99,14 +99,9 @@ func isRenumbered(list []Member, rows []roll.Row) bool {
 // distinct reports whether two people's numbers, or failing those their birth dates, tell them apart.
 func distinct(a, b *vault.Person) bool {
 	if a.Number != "" && b.Number != "" {
-		return roll.NumberKey(a.Number) != roll.NumberKey(b.Number)
+		return roll.NumbersDiffer(a, b)
 	}
-	return bornApart(a, b)
-}
-
-// bornApart reports whether two people have different birth dates.
-func bornApart(a, b *vault.Person) bool {
-	return a.Born != "" && b.Born != "" && a.Born != b.Born
+	return roll.BirthDatesDiffer(a, b)
 }
 
 func byDetails(p *vault.Person) string { return string(p.Canonical()) }

@@ -119,8 +119,7 @@ func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
 // may be another person, and gets a new ID so that they do not receive the earlier member's cards.
 func idAfter(old, now *Member) uuid.UUID {
 	a, b := &old.Person, &now.Person
-	renumbered := a.Number != "" && b.Number != "" && roll.NumberKey(a.Number) != roll.NumberKey(b.Number)
-	if byEmail(a) != byEmail(b) && (renumbered || byName(a) != byName(b)) {
+	if byEmail(a) != byEmail(b) && (roll.NumbersDiffer(a, b) || byName(a) != byName(b)) {
 		return uuid.New()
 	}
 	return old.ID

@@ -16,6 +16,17 @@ func NumberKey(number string) string {
 	return strings.TrimLeft(key[:len(key)-1], "0") + key[len(key)-1:]
 }
 
+// NumbersDiffer reports whether two people both have member numbers, and those differ in more than
+// leading zeros.
+func NumbersDiffer(a, b *vault.Person) bool {
+	return a.Number != "" && b.Number != "" && NumberKey(a.Number) != NumberKey(b.Number)
+}
+
+// BirthDatesDiffer reports whether two people both have birth dates, and those differ.
+func BirthDatesDiffer(a, b *vault.Person) bool {
+	return a.Born != "" && b.Born != "" && a.Born != b.Born
+}
+
 // NameAndEmailKey normalises a person's name and email address for duplicate detection. It returns ""
 // if the person has no address.
 func NameAndEmailKey(p *vault.Person) string {
@@ -28,8 +39,5 @@ func NameAndEmailKey(p *vault.Person) string {
 // MayBeOnePerson reports whether two people have the same name and email address, and no birth dates
 // that tell them apart.
 func MayBeOnePerson(a, b *vault.Person) bool {
-	if a.Born != "" && b.Born != "" && a.Born != b.Born {
-		return false
-	}
-	return a.Email != "" && NameAndEmailKey(a) == NameAndEmailKey(b)
+	return a.Email != "" && NameAndEmailKey(a) == NameAndEmailKey(b) && !BirthDatesDiffer(a, b)
 }

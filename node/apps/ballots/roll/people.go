@@ -258,6 +258,5 @@ func (t *table) areTwoPeople(row *Row, line int) bool {
 		return false
 	}
 	a, b := &row.Person, &t.rows[at].Person
-	twoNumbers := a.Number != "" && b.Number != "" && NumberKey(a.Number) != NumberKey(b.Number)
-	return twoNumbers && slices.Equal(vault.SortedWords(a.Name), vault.SortedWords(b.Name))
+	return NumbersDiffer(a, b) && slices.Equal(vault.SortedWords(a.Name), vault.SortedWords(b.Name))
 }
