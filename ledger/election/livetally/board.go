@@ -27,6 +27,7 @@ type board struct {
 	closings map[ledger.Hash]*closing  // closings that need a response
 	unshut   map[*closing]bool         // closings that this node still owes a shut
 	unviewed map[*closing]bool         // closings that this node still owes a view
+	shares   map[ledger.Origin]fact    // each party's last partial decryption that this node must cite
 	// carriers holds, for each ballot, the strangers' logs that carry card statements, with the
 	// first such entry in each.
 	carriers map[record.ContentID]map[ledger.Origin]count.ID
@@ -73,6 +74,7 @@ func (b *board) clear() {
 	b.ballots = map[record.ContentID]*ballot{}
 	b.parts, b.closings = map[record.ContentID]bool{}, map[ledger.Hash]*closing{}
 	b.unshut, b.unviewed = map[*closing]bool{}, map[*closing]bool{}
+	b.shares = map[ledger.Origin]fact{}
 }
 
 // add processes a ballot event or a registration. The events of its dependencies must be added first.
@@ -159,6 +161,8 @@ func (b *board) apply(g *count.Graph, f fact) bool {
 		return indexed
 	case election.ActionServe:
 		return b.served(g, f)
+	case election.ActionCountShare:
+		return b.shared(f)
 	}
 	return false
 }

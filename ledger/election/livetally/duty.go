@@ -16,17 +16,18 @@ import (
 
 // dutyContext holds the inputs for deciding which entries this node must write.
 type dutyContext struct {
+	graph   *count.Graph
 	counter *count.Counter
 	held    *store.Held
 	now     time.Time
 
 	viewAfter, pace time.Duration
-	shut, viewed    time.Time // when this node last wrote a shut and a view
+	shut, viewed    time.Time // when this node last wrote a shut, and a view or witness entry
 	most            int       // maximum closings per record
 }
 
-// step is an entry that this node must write: a shut, a view, or a witness entry for citations that
-// do not fit in the following view.
+// step is an entry that this node must write: a shut, a view or a witness entry. A witness entry
+// cites partial decryptions, or logs that do not fit in the following view.
 type step struct {
 	action   election.Action // empty for a witness entry
 	closings []ledger.Hash
@@ -50,6 +51,13 @@ func (b *board) due(o *dutyContext) (steps []step, again time.Time) {
 			later(next)
 		} else if s, ok := b.shutting(o); ok {
 			return []step{s}, again
+		}
+	}
+	if cite := b.uncitedShares(o.graph, o.held); len(cite) > 0 {
+		if next := o.viewed.Add(o.pace); next.After(o.now) {
+			later(next)
+		} else {
+			return []step{{cite: cite}}, again
 		}
 	}
 	if len(b.unviewed) == 0 {

@@ -138,7 +138,7 @@ func (w *world) due() (steps []step, again time.Time) {
 	must(w.t, w.elections.Update(w.t.Context()))
 	e := w.elections
 	e.counted.View(func(_ *count.Graph, c *count.Counter, _ *store.Held) {
-		steps, again = e.board.due(&dutyContext{counter: c, held: e.held, now: w.now, viewAfter: time.Minute, pace: 5 * time.Second,
+		steps, again = e.board.due(&dutyContext{graph: e.graph, counter: c, held: e.held, now: w.now, viewAfter: time.Minute, pace: 5 * time.Second,
 			shut: w.shut, viewed: w.viewed, most: election.MaxClosings})
 	})
 	return steps, again

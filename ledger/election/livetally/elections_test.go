@@ -139,7 +139,7 @@ func said(t *testing.T, e *Elections, ballot record.ContentID) string {
 		fmt.Fprintf(text, "%+v\n", a)
 	}
 	e.counted.View(func(_ *count.Graph, c *count.Counter, _ *store.Held) {
-		steps, _ := e.board.due(&dutyContext{counter: c, held: e.held, now: time.Now().Add(time.Hour), viewAfter: time.Minute, pace: time.Second, most: 64})
+		steps, _ := e.board.due(&dutyContext{graph: e.graph, counter: c, held: e.held, now: time.Now().Add(time.Hour), viewAfter: time.Minute, pace: time.Second, most: 64})
 		for i := range steps {
 			slices.SortFunc(steps[i].closings, ledger.Hash.Compare)
 		}

@@ -33,13 +33,13 @@ func (e *Elections) noteIdle(ctx context.Context) error {
 	return nil
 }
 
-// finished reports whether all official ballots have ended, and this node owes them no shut or view.
+// finished reports whether all official ballots have ended, and this node owes them no entry.
 func (e *Elections) finished() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
 	b := e.board
-	if len(b.unshut) > 0 || len(b.unviewed) > 0 {
+	if len(b.unshut) > 0 || len(b.unviewed) > 0 || len(b.uncitedShares(e.graph, e.held)) > 0 {
 		return false
 	}
 	for id, of := range b.ballots {

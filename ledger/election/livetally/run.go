@@ -39,9 +39,9 @@ type Options struct {
 	Logger  *slog.Logger
 }
 
-// Run writes this node's shuts and views and keeps the counts up to date, until ctx is done or a
-// read fails. On a node that writes to the ledger, it starts working once a ballot is unfinished.
-// On other nodes it waits for the first query.
+// Run writes the entries that this node owes to ballots, such as shuts and views, and keeps the
+// counts up to date, until ctx is done or a read fails. On a node that writes to the ledger, it starts
+// working once a ballot is unfinished. On other nodes it waits for the first query.
 func (e *Elections) Run(ctx context.Context, o Options) error {
 	if o.ViewAfter == 0 {
 		o.ViewAfter = DefaultViewAfter
@@ -90,7 +90,7 @@ type runLoop struct {
 	*Elections
 	Options
 	begun        bool
-	shut, viewed time.Time     // when this node last wrote a shut and a view
+	shut, viewed time.Time     // when this node last wrote a shut, and a view or witness entry
 	warming      chan struct{} // full while a background count is running
 	running      sync.WaitGroup
 }
@@ -202,8 +202,17 @@ func (r *runLoop) due() (steps []step, again time.Time) {
 		return nil, again
 	}
 	r.causal.View(func(_ *count.Graph, c *count.Counter, _ *store.Held) {
-		steps, again = r.board.due(&dutyContext{counter: c, held: r.held, now: time.Now(), viewAfter: r.ViewAfter, pace: r.WitnessAfter,
-			shut: r.shut, viewed: r.viewed, most: maxClosings(r.board.rules.RecordLimit())})
+		steps, again = r.board.due(&dutyContext{
+			graph:     r.graph,
+			counter:   c,
+			held:      r.held,
+			now:       time.Now(),
+			viewAfter: r.ViewAfter,
+			pace:      r.WitnessAfter,
+			shut:      r.shut,
+			viewed:    r.viewed,
+			most:      maxClosings(r.board.rules.RecordLimit()),
+		})
 	})
 	return steps, again
 }
@@ -216,6 +225,7 @@ func maxClosings(limit int) int {
 
 func (r *runLoop) write(ctx context.Context, s step) error {
 	if s.action == "" {
+		r.viewed = time.Now()
 		return r.Write(ctx, ledger.KindWitness, new(record.Dict), s.cite)
 	}
 	payload, err := election.ClosingsPayload(s.action, s.closings)

@@ -85,6 +85,24 @@ func TestSealedCount(t *testing.T) {
 		t.Errorf("with both shares the totals are %+v", r.Questions[0].All)
 	}
 
+	// The registrar is no cosigner, so it cites the other trustee's share only because of the summary.
+	lacks := func() string {
+		t.Helper()
+		s, err := w.elections.Summary(t.Context(), d.ID, nil, nil)
+		must(t, err)
+		return s.Lacks
+	}
+	w.reopen()
+	steps := w.expect("a share is not cited", "")
+	if lacks() == "" || w.elections.finished() {
+		t.Error("the summary is complete, or the ballot finished, before the registrar has cited the share")
+	}
+	w.write(steps[0])
+	w.expect("the share is cited")
+	if lacks() != "" || !w.elections.finished() {
+		t.Errorf("after the citation the summary lacks %q, or the ballot is unfinished", lacks())
+	}
+
 	// Every check that runs is appended to the proof cache, so its size counts them.
 	file := filepath.Join(t.TempDir(), "proofs")
 	restart := func(name string, wantIDs int) []byte {

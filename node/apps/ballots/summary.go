@@ -327,7 +327,8 @@ func (o *OfficeReader) certify(ctx context.Context, p *recordPlan, b *ballotStat
 		return err
 	}
 	wait := func(format string, args ...any) error {
-		return problem.Refuse(problem.ClassFailure, "not-final", "try again in a moment", format, args...).Try(problem.ShowBallot, s.Short())
+		const hint = "try again in a moment, while the nodes of the registrar and the cosigners are running"
+		return problem.Refuse(problem.ClassFailure, "not-final", hint, format, args...).Try(problem.ShowBallot, s.Short())
 	}
 	switch {
 	case !slices.Contains(s.Signers, b.own):
