@@ -288,6 +288,7 @@ func (v *bookView) warn(plan *BookActed, body any) {
 	if !v.inBatch { // these checks read the whole book, which is too slow for a batch
 		plan.Warnings = append(plan.Warnings, v.earlierEntryWarnings(t)...)
 		plan.Warnings = append(plan.Warnings, v.keptFactWarnings(t)...)
+		plan.Warnings = append(plan.Warnings, v.cardBillWarnings(t)...)
 	}
 	if t.Date > book.DateOf(time.Now()) {
 		plan.Warnings = append(plan.Warnings, fmt.Sprintf("%s is in the future", v.words.Day(t.Date)))

@@ -344,6 +344,8 @@ func (c *classifier) takeAnswer(l *line, a Answer) decision {
 	if p := c.approvedNamed(a.Settles); p != nil {
 		d.Account = cmp.Or(d.Account, p.Moves[0].To)
 		d.Fund = cmp.Or(d.Fund, p.Moves[0].Fund)
+	} else if d.What == AsTransfer && d.more == nil {
+		c.checkCardBillAnswer(l, &d)
 	}
 	if d.more == nil && d.needsFund() && d.Fund == "" {
 		if mentions := c.mentions(l); mentions.restricted() {

@@ -222,6 +222,9 @@ func (out *Decided) count(lines []ImportedLine, answered []bool) {
 		case l.State == LineBooked:
 			out.Booked++
 			out.Warnings = append(out.Warnings, l.Findings...)
+			if answered[i] && l.assumed {
+				out.Warnings = append(out.Warnings, l.Remark)
+			}
 		case l.State == LineSkipped:
 			out.Skipped++
 		case l.State == LineWrong && answered[i]:

@@ -203,17 +203,24 @@ func (c *classifier) endText(end otherEnd) (party string, said phrase) {
 	return c.describe(end.entry).Who, c.entryText(end.entry)
 }
 
+// transferEnds returns the paying and the receiving account of a transfer. The one that is not the
+// statement's is nil while it is unknown.
+func (c *classifier) transferEnds(l *line, d *decision) (from, to *ownAccount) {
+	if l.Units > 0 {
+		return c.otherAccount(d.Account), c.account
+	}
+	return c.account, c.otherAccount(d.Account)
+}
+
 // transferFunds chooses the funds of a transfer from those that the paying account holds, or that owe
 // money on the card that it pays.
 func (c *classifier) transferFunds(l *line, d *decision) {
-	from, to := c.account, c.otherAccount(d.Account)
-	if l.Units > 0 {
-		from, to = to, from
-	}
-	if from == nil || from.Class != book.Holding {
+	if card := c.paidCard(l, d); card != nil && c.cardBillFunds(l, d, card) {
 		return
 	}
-	if to != nil && books.SignOf(to.Class) < 0 && c.cardBillFunds(l, d, to) {
+
+	from, to := c.transferEnds(l, d)
+	if from == nil || from.Class != book.Holding {
 		return
 	}
 	held, total := c.fundBalances(from, l.Date)
@@ -247,11 +254,20 @@ func (c *classifier) transferFunds(l *line, d *decision) {
 // daysToPayCard is the longest time from the last purchase on a card's bill to the bill's payment.
 const daysToPayCard = 62
 
-// cardBillFunds splits the payment of a card's bill by what each fund owes on the card. It reports
-// false, and leaves the decision alone, if the line's usual fund can account for the payment.
-func (c *classifier) cardBillFunds(l *line, d *decision, card *ownAccount) bool {
-	usual := cmp.Or(d.Fund, c.usualFund(l))
-	owed, total := c.fundBalances(card, l.Date)
+// paidCard returns the card whose bill a transfer pays, or nil. The paying account may be unknown,
+// because the funds depend on the card alone.
+func (c *classifier) paidCard(l *line, d *decision) *ownAccount {
+	from, to := c.transferEnds(l, d)
+	if to == nil || books.SignOf(to.Class) > 0 || from != nil && from.Class != book.Holding {
+		return nil
+	}
+	return to
+}
+
+// cardBill returns what each fund owes of the bill that a line pays, and the total. If no recent
+// balance of the card equals the payment, it returns the debts on the line's day.
+func (c *classifier) cardBill(l *line, card *ownAccount) (owed map[string]int64, total int64) {
+	owed, total = c.fundBalances(card, l.Date)
 
 	// A bill is the card's balance on an earlier day, and does not include later purchases.
 	for days := 1; days <= daysToPayCard && total > l.size(); days++ {
@@ -261,6 +277,36 @@ func (c *classifier) cardBillFunds(l *line, d *decision, card *ownAccount) bool 
 			owed, total = billed, sum
 		}
 	}
+	return owed, total
+}
+
+// checkCardBillAnswer handles an answer that pays a card's bill from one fund although others owe a
+// part of it. Forms require a fund, and fill in the default one, so the answer may not be a choice.
+// The payment is split if it is exactly what the funds owe. Any other split would be a guess, so
+// the answer then stands, with a warning.
+func (c *classifier) checkCardBillAnswer(l *line, d *decision) {
+	card := c.paidCard(l, d)
+	fund := c.fund(c.label(d.Fund))
+	if card == nil || fund == nil {
+		return
+	}
+
+	owed, total := c.cardBill(l, card)
+	switch own := owed[fund.Label]; {
+	case own >= l.size(), own == total:
+	case total == l.size():
+		c.splitByFund(l, d, owed)
+		d.warning = "the bill of " + card.Label + " is paid from the funds that owe it, instead of from " + fund.Label + " alone"
+	default:
+		d.warning = books.CardOverpaidWarning(card.Label, fund.Label)
+	}
+}
+
+// cardBillFunds splits the payment of a card's bill by what each fund owes on the card. It reports
+// false, and leaves the decision alone, if the line's usual fund can account for the payment.
+func (c *classifier) cardBillFunds(l *line, d *decision, card *ownAccount) bool {
+	usual := cmp.Or(d.Fund, c.usualFund(l))
+	owed, total := c.cardBill(l, card)
 
 	if f := c.fund(usual); f != nil {
 		usual = f.Label
