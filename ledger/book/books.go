@@ -63,6 +63,8 @@ type book struct {
 type predecessorRef struct {
 	from *book
 	at   count.ID
+	// lateNotes has the event indexes of the notes that the successor keeps although they follow at.
+	lateNotes []uint32
 }
 
 // maxCachedPasts limits the cache of causal pasts. Each takes one bit per entry in the graph. An evicted
@@ -317,7 +319,7 @@ func (b *Books) continued(e *event, d *Definition) (predecessorRef, verdictCode)
 		return predecessorRef{}, notApproved
 	}
 	last, _ := b.g.Find(writer, from.Seq, from.Hash)
-	return predecessorRef{old, last}, counted
+	return predecessorRef{from: old, at: last, lateNotes: b.lateNotes(proposal, last)}, counted
 }
 
 // proposeToContinue evaluates a proposal to take over a book (rule B7). Any party may make one.

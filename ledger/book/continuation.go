@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/count"
 	"pyvnode/ledger/record"
 )
 
@@ -43,4 +44,33 @@ func (v *Book) Continuations() (all []Continuation) {
 		all = append(all, c)
 	}
 	return all
+}
+
+// lateNotes returns the writer's notes after the cut of a takeover that the successor keeps.
+//
+// A proposal to keep the whole book names the book's newest event as its cut, and notes may follow
+// that event. The successor keeps those in the proposal's causal past. It keeps none if the proposal
+// drops an event, because the proposer then distrusts everything after the cut.
+func (b *Books) lateNotes(proposal *event, cut count.ID) (kept []uint32) {
+	past := b.Past(proposal.id)
+	isLate := func(e *event) bool {
+		return e.id != cut && b.g.Precedes(cut, e.id) && past.Has(e.id)
+	}
+
+	for _, i := range proposal.book.events {
+		e := &b.events[i]
+		_, isApproval := e.body.(*Approval)
+		p, isProposal := e.body.(*Proposal)
+		changesBook := !e.verdict.refused() && !isApproval && (!isProposal || p.Continues == nil)
+		if changesBook && isLate(e) {
+			return nil
+		}
+	}
+
+	for _, i := range b.notes[proposal.book.id] {
+		if isLate(&b.events[i]) {
+			kept = append(kept, i)
+		}
+	}
+	return kept
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"math"
+	"slices"
 	"sort"
 	"time"
 
@@ -84,7 +85,7 @@ func (v *Book) NotesAfterClose() iter.Seq2[any, Date] {
 	}
 }
 
-// afterTakeover is the position of a former writer's note that follows the takeover of their book.
+// afterTakeover is the position of a former writer's note that a takeover keeps after its cut.
 // It has no order relative to the successor's events, so it is placed after all of them.
 const afterTakeover = math.MaxUint32
 
@@ -100,6 +101,7 @@ func (v *Book) placedNotes() iter.Seq2[uint32, any] {
 }
 
 // allNotes yields the notes from earlier networks, from the book's predecessors and from the book.
+// It omits a former writer's notes after the cut of a takeover, except for [Books.lateNotes].
 func (v *Book) allNotes() iter.Seq[placedNote] {
 	b := v.books
 	return func(yield func(placedNote) bool) {
@@ -112,8 +114,14 @@ func (v *Book) allNotes() iter.Seq[placedNote] {
 		for n, id := range lineage {
 			for i := range v.notesOf(id) {
 				e, position := &b.events[i], i+v.offset()
-				if n+1 < len(lineage) && !b.g.Precedes(e.id, b.heirs[b.books[lineage[n+1]].creates[0]].at) {
-					position = afterTakeover
+				if n+1 < len(lineage) {
+					switch cut := b.heirs[b.books[lineage[n+1]].creates[0]]; {
+					case b.g.Precedes(e.id, cut.at):
+					case slices.Contains(cut.lateNotes, i):
+						position = afterTakeover
+					default:
+						continue
+					}
 				}
 				if !yield(placedNote{position, e.content, e.body}) {
 					return

@@ -33,5 +33,5 @@ func (b *Books) renewed(e *event, d *Definition) (predecessorRef, verdictCode) {
 	if was := old.def; was.Approver != d.Approver || !slices.Equal(was.Above, d.Above) || !slices.Equal(was.Trustees, d.Trustees) {
 		return predecessorRef{}, notApproved
 	}
-	return predecessorRef{old, e.id}, counted
+	return predecessorRef{from: old, at: e.id}, counted
 }
