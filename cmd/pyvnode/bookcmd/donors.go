@@ -46,7 +46,7 @@ claim, fill in "title", "first name", "last name" and "house" for their newest g
 		var changed *treasury.Donors
 		err := terminal.WithFile(table, func(in *os.File) (err error) {
 			if changed, err = operations.NameDonors.Run(ctx, a.Caller().Showing(p), t, operations.In[io.Reader](args[0], in)); err == nil {
-				a.Talk("%s another donor now.", problem.Plural(len(changed.Gifts), "gift has", "gifts have"))
+				a.Talk("The name or details of the donor have changed for %s.", problem.Plural(len(changed.Gifts), "gift", "gifts"))
 			}
 			return err
 		})

@@ -165,6 +165,9 @@ func summariseCorrection(done *BookActed, parts []BookAct, action book.Action, r
 	done.Action, done.Ref, done.What = action, ref, "entry "+ref+" is reversed"
 	if action == book.ActionPropose {
 		done.What = "the correction of entry " + ref + " needs an approval, and is proposed; make it again once it is approved"
+		if done.DryRun {
+			done.What = "the correction of entry " + ref + " needs an approval, and would be proposed"
+		}
 	}
 	for i, one := range done.Batch {
 		if done.Put == nil || one.Put.Fate != records.Duplicate { // a repeated request reports what it added
