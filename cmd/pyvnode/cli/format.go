@@ -118,6 +118,7 @@ func BookCheckRows(c *books.BookCheck) [][2]string {
 		}
 	}
 	rows = append(rows, LabelledRows("proposal", c.Proposals)...)
+	rows = append(rows, LabelledRows("takeover", c.Takeovers)...)
 	switch {
 	case len(rows) > 2:
 	case len(c.NotChecked) > 0:

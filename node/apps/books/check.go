@@ -23,6 +23,10 @@ type BookCheck struct {
 	Opening    []string        `json:"opening,omitempty"` // differences from the book of an earlier network
 	Parties    ledger.Parties  `json:"parties,omitempty"`
 
+	// Takeovers describes each takeover of the book and the transactions that it dropped, oldest first.
+	// They are not findings.
+	Takeovers []string `json:"takeovers,omitempty"`
+
 	Shortfalls []Shortfall      `json:"shortfalls,omitempty"` // by date
 	Stale      []UnclearedEntry `json:"stale,omitempty"`      // entries that should have cleared by now
 

@@ -196,6 +196,7 @@ func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p prob
 		for _, id := range v.Successors() {
 			out.Successors = append(out.Successors, id.String())
 		}
+		out.Takeovers = v.takeovers()
 		return nil
 	})
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
@@ -76,6 +77,10 @@ func (v *bookView) proposeToContinue(plan *BookActed, own ledger.Origin, after s
 				Try(problem.ShowTransactions, v.Short())
 		}
 		last = v.Transaction(i).Place
+		if last == v.Newest() {
+			plan.Warnings = append(plan.Warnings, "this drops no entry, so the settings written after it still count: "+
+				"check the legal name, financial year, budgets and exchange rates in the new book")
+		}
 	}
 	plan.cite(last)
 	plan.What = v.describeSuccession(&book.Continuation{Place: book.Place{Origin: own}, After: last})
@@ -110,4 +115,54 @@ func (v *bookView) successorDefinition(plan *BookActed, own ledger.Origin, n *Co
 		plan.Warnings = append(plan.Warnings, "this node was the approver, and the new book has none; name another one")
 	}
 	return d, nil
+}
+
+// takeovers describes the takeovers that led to the book, oldest first. It includes those in earlier
+// networks if the book is joined with its parts there.
+func (v *bookView) takeovers() (all []string) {
+	ids := v.Aliases(v.BookName.ID)
+	for s := v.shelf; s != nil; s = s.Before {
+		for _, id := range slices.Backward(ids) {
+			heir, err := s.Books.Book(s.Domain, id)
+			if err != nil || heir.Definition().Continues == nil { // the error means that it is in another network
+				continue
+			}
+			if old, err := s.Books.Book(s.Domain, heir.Predecessors()[0]); err == nil {
+				former := viewOf(s, old)
+				former.words = v.words
+				all = append(all, former.describeTakeover(heir))
+			}
+		}
+	}
+	slices.Reverse(all)
+	return all
+}
+
+// describeTakeover says where heir cut the book, and which of the book's transactions it lacks.
+func (v *bookView) describeTakeover(heir *book.Book) string {
+	cut := "before its first transaction"
+	var dropped []string
+	for i := range v.Transactions() {
+		t := v.Transaction(i)
+		if _, kept := heir.FindID(t.ID); kept {
+			cut = "after transaction " + t.Ref
+		} else {
+			dropped = append(dropped, t.Ref)
+		}
+	}
+
+	text := fmt.Sprintf("%s took the book over from %s %s", v.parties.Of(heir.Definition().Writer), v.parties.Of(v.Writer), cut)
+	if len(dropped) == 0 {
+		return text + ". No transaction was dropped"
+	}
+
+	var listed []string
+	for _, ref := range dropped[:min(len(dropped), maxRefsListed)] {
+		listed = append(listed, ref+" ("+v.describeEntry(ref)+")")
+	}
+	if len(dropped) > len(listed) {
+		listed = append(listed, "and others")
+	}
+	return fmt.Sprintf("%s. That drops %s of the old book %s: %s",
+		text, problem.Plural(len(dropped), "transaction", "transactions"), v.Short(), strings.Join(listed, "; "))
 }
