@@ -1,6 +1,7 @@
 package book_test
 
 import (
+	"slices"
 	"testing"
 
 	"pyvnode/ledger/book"
@@ -33,8 +34,29 @@ func named(e book.Event) record.ContentID {
 	return e.Book
 }
 
-// TestNotes: what the writer says beside a book is there in the order of its log, also in the books that continue it, and what others
-// say is not.
+// inherits reports whether the book that heir creates keeps a note of its predecessor's writer.
+func (n *naive) inherits(heir, note *item) bool {
+	d := heir.event.Body.(*book.Definition)
+	if d.Renews != nil {
+		return follows(heir, note)
+	}
+	old, cut := n.continued(heir, d)
+	if follows(cut, note) {
+		return true
+	}
+
+	seen := n.past(n.find(n.past(heir), *d.Continues, func(p *item) bool { return follows(heir, p) }))
+	dropsEvent := slices.ContainsFunc(n.items, func(e *item) bool {
+		if !seen[e] || e == cut || !follows(e, cut) || e.event.Kind != book.Kind || namedBook(e) != old.event.Content {
+			return false
+		}
+		p, isProposal := e.event.Body.(*book.Proposal)
+		return e.event.Action != book.ActionApprove && (!isProposal || p.Continues == nil) && !refused(n.verdict(e))
+	})
+	return seen[note] && follows(note, cut) && !dropsEvent
+}
+
+// TestNotes checks that a book has its writer's notes and those that it inherits, and no others.
 func TestNotes(t *testing.T) {
 	t.Parallel()
 	notes := 0
@@ -43,16 +65,21 @@ func TestNotes(t *testing.T) {
 		for _, e := range h.items {
 			f.add(t, e)
 		}
+		n := &naive{rules: &h.rules, items: h.items, verdicts: map[*item]string{}, pasts: map[*item]set{}}
 		f.eachBook(t, func(v *book.Book) {
 			want := map[record.ContentID]bool{}
-			for _, id := range append(v.Predecessors(), v.ID) {
+			var heir *item // the creation of the book that continues id
+			for _, id := range append([]record.ContentID{v.ID}, v.Predecessors()...) {
 				of, err := f.books.Book(f.domain, id)
 				must(t, err)
 				for _, e := range h.items {
 					if e.event.Kind == book.KindNote && e.event.Malformed == "" && e.event.Book == id && e.Origin == of.Definition().Writer && f.domain.Counts(f.ids[e]) {
-						want[e.event.Content] = true
+						if heir == nil || n.inherits(heir, e) {
+							want[e.event.Content] = true
+						}
 					}
 				}
+				heir = h.items[slices.IndexFunc(h.items, func(e *item) bool { return e.event.Content == id && !refused(n.verdict(e)) })]
 			}
 			for id := range v.Notes() {
 				if notes++; !want[id] {
