@@ -2,15 +2,19 @@ package bookcmd
 
 import (
 	"cmp"
+	"context"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
 	"pyvnode/node/services/operations"
 )
 
@@ -54,6 +58,34 @@ approver's node fetches them from there. Save the invoices with "pyvnode book re
 	s.AddFlags(cmd.Flags())
 	key.AddFlags(cmd.Flags())
 	return cmd
+}
+
+// discloseDebt encrypts for the approver the payee and invoices that a new proposal has from its
+// debt. It opens the vault only if there are any. A failure is only a warning, because the proposal
+// has been written.
+func discloseDebt(ctx context.Context, a *cli.App, key *cli.KeySource, proposed *books.BookActed) {
+	if !vault.Exists(a.Config.Data()) {
+		return
+	}
+
+	q := books.BookQuestion{Book: proposed.Book.ID.String()}
+	var all []books.ProposalOf
+	err := a.WithBooks(ctx, cli.Source{}, func(b books.Books) (err error) {
+		all, err = books.Proposals(ctx, b, q.Book, nil)
+		return err
+	})
+	hasDetails := func(p books.ProposalOf) bool {
+		return p.BookProposal.ID == proposed.ID && len(p.Commits)+len(p.Attached) > 0
+	}
+	if slices.ContainsFunc(all, hasDetails) {
+		err = withNames(ctx, a, cli.Source{}, key, true, func(t *treasury.Treasury) error {
+			return operations.Disclose.Do(ctx, a.Caller(), t, q)
+		})
+	}
+	if err != nil {
+		a.Log.Warn(`the approver cannot see the bill's private payee and invoices yet. Unlock the vault in the console `+
+			`and open To do, or attach the invoice to the proposal with "pyvnode book attach"`, "error", err)
+	}
 }
 
 func printProposals(w io.Writer, all []treasury.Proposal, names bool) error {

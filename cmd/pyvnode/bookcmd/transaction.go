@@ -137,9 +137,15 @@ func actInBook(a *cli.App, cmd *cobra.Command, w *bookFlags, act books.BookAct) 
 		return err
 	}
 	if private == nil {
-		return actInBooks(ctx, a, w, func(b books.Books, p problem.Progress) (*books.BookActed, error) {
-			return operations.ActInBook.Run(ctx, a.Caller().Showing(p), checkerFor(a, cmd, b), act)
+		var done *books.BookActed
+		err := actInBooks(ctx, a, w, func(b books.Books, p problem.Progress) (_ *books.BookActed, err error) {
+			done, err = operations.ActInBook.Run(ctx, a.Caller().Showing(p), checkerFor(a, cmd, b), act)
+			return done, err
 		})
+		if done != nil && done.Put != nil && act.Propose != nil && act.Propose.Settles != "" {
+			discloseDebt(ctx, a, &w.key, done)
+		}
+		return err
 	}
 	if err := a.Config.DataError(); err != nil {
 		return err

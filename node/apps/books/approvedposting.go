@@ -80,19 +80,24 @@ func (v *bookView) paysOtherDebt(p *book.Proposal, t *book.Transaction) bool {
 
 // refuseUnapproved returns the refusal of a transaction that needs an approval. For the payment of
 // a debt, the suggested command names the debt's account. Without it, the amount would be booked as
-// spending.
+// spending. A proposal cannot name a commitment, so the hint for one says to repeat the request.
 func (v *bookView) refuseUnapproved(t *book.Transaction) error {
 	hint := "once it is approved, you can book it; propose it first"
+	booking := "book that proposal"
+	if t.Promise != nil {
+		hint = "to use the money set aside, repeat this entry once it is approved; propose it first"
+		booking = "repeat this entry"
+	}
 	refuse := func() *problem.RefusedError {
 		return problem.Refuse(problem.ClassFailure, string(book.ReasonNotApproved), hint, "an amount this large needs the approval of another party")
 	}
 
 	for _, p := range v.proposalsFor(t) {
 		if !v.paysOtherDebt(p.Proposal, t) {
-			hint = fmt.Sprintf("if proposal %s is for this entry, book that proposal once it is approved; otherwise propose it first", p.ID.String()[:records.ShortBallot])
+			hint = fmt.Sprintf("if proposal %s is for this entry, %s once it is approved; otherwise propose it first", p.ID.String()[:records.ShortBallot], booking)
 		}
 	}
-	if len(t.Moves) != 1 || t.Target != nil || !v.Account(t.Moves[0].To).Class.Owed() {
+	if len(t.Moves) != 1 || t.Target != nil || t.Promise == nil && !v.Account(t.Moves[0].To).Class.Owed() {
 		return refuse().Try(problem.Propose, v.Short(), "", string(t.Type))
 	}
 
@@ -141,7 +146,30 @@ func (v *bookView) applyApproval(plan *BookActed, t *book.Transaction, p *book.P
 	if !v.inBatch && v.settlesByAge(t) { // that check reads the whole book
 		plan.Warnings = append(plan.Warnings, "the proposal names no debt, and several are open, so it settles the oldest. To choose, book it as the payment of that debt instead")
 	}
+	plan.Warnings = append(plan.Warnings, v.commitmentWarnings(t)...)
 	return nil
+}
+
+// StillSetAside starts the warning that an approved payment leaves a commitment open.
+const StillSetAside = "money is still set aside"
+
+// commitmentWarnings lists the open commitments of the accounts and funds that pay for a transaction,
+// unless it settles one of them. A proposal cannot name a commitment, so the payment may have been
+// meant for one.
+func (v *bookView) commitmentWarnings(t *book.Transaction) (warnings []string) {
+	for p := range v.Promises() {
+		paysFromIt := func(m book.Move) bool { return m.From == *p.Account && m.Fund == p.Fund }
+		if p.Open == 0 || p.Account == nil || !slices.ContainsFunc(t.Moves, paysFromIt) {
+			continue
+		}
+		if sameID(t.Promise, &p.ID) {
+			return nil
+		}
+
+		warnings = append(warnings, fmt.Sprintf("%s: %s in %s for %s (%s). If that was for this payment, release it once the payment is booked",
+			StillSetAside, v.money(v.asset(*p.Account), p.Open), v.Label(*p.Account), v.Label(p.Fund), p.ID.String()[:records.ShortBallot]))
+	}
+	return warnings
 }
 
 // settlesByAge reports whether a transaction pays into a liability with several open debts, and

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/ledger/durable"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
@@ -31,7 +32,7 @@ func repayment(ref string) books.BookAct {
 }
 
 // importPayment imports the bank's line for the landlord's bill.
-func (n *network) importPayment() {
+func (n *network) importPayment() *treasury.ImportedStatement {
 	n.t.Helper()
 	deriver, err := vault.NewDeriver([]byte("seed"))
 	nodetest.Must(n.t, err)
@@ -40,8 +41,9 @@ func (n *network) importPayment() {
 
 	in := treasury.Importing{BookQuestion: books.BookQuestion{Book: "Relief"}, Account: "Bank", Review: true}
 	file := strings.NewReader("date,payee,description,amount\n2026-02-01,Land Lord,rent,-90\n")
-	_, err = tr.Import(n.t.Context(), in, file, bank.Mapping{Out: "-"}, &deriver, nil)
+	imported, err := tr.Import(n.t.Context(), in, file, bank.Mapping{Out: "-"}, &deriver, nil)
 	nodetest.Must(n.t, err)
+	return imported
 }
 
 func TestApprovedPaymentSettlesItsBill(t *testing.T) {
@@ -137,4 +139,118 @@ func TestWrongAccountForDebtIsExplained(t *testing.T) {
 
 	reversed := &books.NewTransaction{Debt: books.DebtRepay, Settles: "B1", From: "Bills", To: "Bank"}
 	refusedFor(t, n.books["alice"], books.BookAct{Book: "Relief", Post: reversed}, "B1 is owed in the account Bills")
+}
+
+func TestProposalShowsItsBill(t *testing.T) {
+	t.Parallel()
+	n := billsNetwork(t)
+	tr := treasurytest.New(t)
+	tr.Books = n.books["alice"]
+
+	bill := &books.NewTransaction{Debt: books.DebtBill, Ref: "B3", Date: "2026-01-13", Amount: "95", Purpose: "deep clean"}
+	private := treasury.Private{
+		Recipient: &vault.Person{Name: "Beta Cleaning"},
+		Receipts:  []treasury.File{{Name: "invoice.pdf", Content: []byte("%PDF-1.4")}},
+	}
+	_, err := tr.Act(t.Context(), books.BookAct{Book: "Relief", Post: bill}, private, nil)
+	nodetest.Must(t, err)
+
+	// The invoice is given again, so there is nothing new to attach.
+	propose := books.BookAct{Book: "Relief", Propose: repayment("B3").Post}
+	_, err = tr.Act(t.Context(), propose, treasury.Private{Receipts: private.Receipts}, nil)
+	nodetest.Must(t, err)
+
+	all, err := tr.Proposals(t.Context(), "Relief", nil)
+	nodetest.Must(t, err)
+	if p := all[0]; p.Payee != "Beta Cleaning" || p.Purpose != "deep clean" || len(p.Receipts) != 1 {
+		t.Errorf("the proposal is %+v", p)
+	}
+	sealed, err := durable.Glob(tr.Vault.DataDir(), "disclosures/*/*")
+	if err != nil || len(sealed) != 2 {
+		t.Errorf("encrypted for the approver: %q, %v; want the payee and the invoice", sealed, err)
+	}
+}
+
+func TestImportedPaymentKeepsItsBillsPayee(t *testing.T) {
+	t.Parallel()
+	n := billsNetwork(t)
+	n.act("alice", books.BookAct{Propose: repayment("B2").Post})
+	n.approve()
+
+	q := books.EntriesQuestion{BookQuestion: books.BookQuestion{Book: "Relief"}, Ref: n.importPayment().Lines[0].Ref}
+	found, err := books.Search(t.Context(), n.books["alice"], q, nil)
+	nodetest.Must(t, err)
+	if found.Entries[0].Recipient == "" {
+		t.Errorf("the payment has no recipient: %+v", found.Entries[0])
+	}
+}
+
+// commitmentNetwork returns a book with an approval limit of 80, and the ID of a commitment of 90.
+func commitmentNetwork(t *testing.T) (*network, string) {
+	n := reliefNetwork(t)
+	n.act("alice", posting("donation", "G2", "2026-01-10", "500"))
+
+	done, err := n.books["alice"].Act(t.Context(), books.BookAct{Book: "Relief", Commit: &books.NewPromise{Amount: "90"}}, nil)
+	nodetest.Must(t, err)
+	return n, done.ID.String()
+}
+
+func TestHintForLargeCommitmentSettlesIt(t *testing.T) {
+	t.Parallel()
+	n, commitment := commitmentNetwork(t)
+	settle := books.BookAct{Book: "Relief", Post: &books.NewTransaction{Promise: commitment}}
+	_, err := n.books["alice"].Act(t.Context(), settle, nil)
+
+	var refused *problem.RefusedError
+	if !errors.As(err, &refused) {
+		t.Fatalf("got %v, want a refusal", err)
+	}
+	want := []string{"90.00", "Bank", "Aid", "Wells", "payment"}
+	if !slices.Equal(refused.ToDo.On[1:], want) || !strings.Contains(refused.Hint, "repeat this entry") {
+		t.Errorf("the hint is %q with %+v, want a proposal with %q", refused.Hint, refused.ToDo, want)
+	}
+}
+
+func TestApprovedPaymentSettlesCommitmentOrWarns(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ proposal, commitment bool }{
+		"repeated":       {commitment: true},
+		"both IDs":       {proposal: true, commitment: true},
+		"proposal alone": {proposal: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n, commitment := commitmentNetwork(t)
+			n.act("alice", books.BookAct{Propose: &books.NewTransaction{Promise: commitment}})
+			proposal := n.approve().ID.String()
+
+			post := new(books.NewTransaction)
+			if c.proposal {
+				post.Proposal = proposal
+			}
+			if c.commitment {
+				post.Promise = commitment
+			}
+			done, err := n.books["alice"].Act(t.Context(), books.BookAct{Book: "Relief", Post: post}, nil)
+			nodetest.Must(t, err)
+
+			balance, err := n.books["alice"].Balance(t.Context(), books.BookQuestion{Book: "Relief"}, nil)
+			nodetest.Must(t, err)
+			open := len(balance.Promises) > 0
+			warned := strings.Contains(strings.Join(done.Warnings, "\n"), "still set aside")
+			if open == c.commitment || warned != open {
+				t.Errorf("open promises: %+v, warnings: %q", balance.Promises, done.Warnings)
+			}
+		})
+	}
+}
+
+func TestImportedApprovedPaymentWarnsOfCommitment(t *testing.T) {
+	t.Parallel()
+	n, _ := commitmentNetwork(t)
+	n.act("alice", books.BookAct{Propose: &books.NewTransaction{Type: "payment", Amount: "90", Recipient: "Land Lord"}})
+	n.approve()
+
+	if l := n.importPayment().Lines[0]; !strings.Contains(strings.Join(l.Findings, "\n"), "still set aside") {
+		t.Errorf("the line is %+v", l)
+	}
 }

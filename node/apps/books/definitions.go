@@ -141,6 +141,11 @@ func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 		if err := v.citeMotion(plan, t, a.Propose.Motion); err != nil {
 			return nil, err
 		}
+		if IsPrivateID(t.Recipient) {
+			shown := proposalOf(t)
+			shown.Recipient = privateParty
+			plan.What = v.describeBody(shown)
+		}
 		return proposalOf(t), nil
 	}
 	return v.otherBodyOf(plan, a)

@@ -23,10 +23,13 @@ func (s *description) addField(what, text string) {
 	}
 }
 
+// privateParty replaces a private ID in the description of a record that is about to be written.
+const privateParty = "stays private, behind a random ID"
+
 // addParty adds a donor or a recipient.
 func (s *description) addParty(what, text string) {
 	if IsPrivateID(text) {
-		text = "stays private, behind a random ID"
+		text = privateParty
 	}
 	s.addField(what, text)
 }

@@ -29,7 +29,12 @@ func (v *bookView) ignoredFields(a *BookAct, body any) (warnings []string) {
 		if a.Continue != nil {
 			return ignored.Fields("title", "trustees", "approver", "above").Warnings(a.Continue)
 		}
-		return v.transactionEffects(a.Propose, &book.Transaction{Type: b.Type, Moves: b.Moves, Target: b.Target, Settles: b.Settles}).Warnings(a.Propose)
+		effects := v.transactionEffects(a.Propose, &book.Transaction{Type: b.Type, Moves: b.Moves, Target: b.Target, Settles: b.Settles})
+		if n := a.Propose; n.Promise != "" && n.Type+n.Debt+n.Proposal == "" { // the promise has supplied the omitted fields
+			effects["promise"] = true
+			warnings = []string{"the proposal does not name the money set aside. Once it is approved, choose that money again when you book the payment"}
+		}
+		return append(warnings, effects.Warnings(a.Propose)...)
 	case *book.Promise:
 		n, pledge := cmp.Or(a.Pledge, a.Commit), a.Pledge != nil
 		return ignored.Effects{"account": !pledge, "asset": n.Asset == string(b.Asset), "donor": pledge, "commits": pledge}.Warnings(n)

@@ -59,9 +59,10 @@ func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 		if p.Used {
 			continue
 		}
-		one := BookProposal{ID: p.ID, Place: records.Place(p.Place), What: v.describeBody(p.Proposal), Type: p.Type, Moves: v.toMoves(v.movesOf(p.Proposal)),
-			Category: p.Category, Purpose: p.Purpose, Recipient: p.Recipient, State: ProposalWaits, Needed: 1,
-			Commits: p.Commits, Motion: p.Motion, Attached: v.attachedTo(&book.Posted{Transaction: &book.Transaction{Replaces: p.Replaces}, ID: p.ID})}
+		shown, attached := v.withDebtDetails(&p)
+		one := BookProposal{ID: p.ID, Place: records.Place(p.Place), What: v.describeBody(shown), Type: p.Type, Moves: v.toMoves(v.movesOf(p.Proposal)),
+			Category: p.Category, Purpose: shown.Purpose, Recipient: shown.Recipient, State: ProposalWaits, Needed: 1,
+			Commits: shown.Commits, Motion: p.Motion, Attached: attached}
 		one.Settles = v.refOf(p.Settles)
 		if p.Replaces != nil || p.Type == book.Correction {
 			one.Corrects = v.refOf(cmp.Or(p.Replaces, p.Target))
@@ -92,6 +93,30 @@ func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 			Approvals: f.Trustees, Needed: f.Needed, Yours: f.Yours, Opening: true})
 	}
 	return all
+}
+
+// withDebtDetails returns a proposal as its approver sees it, and its attachments. A proposal that
+// pays a debt also has the debt's attachments and, unless it has its own, the debt's recipient and
+// purpose. The record itself is unchanged.
+func (v *bookView) withDebtDetails(p *book.Proposed) (*book.Proposal, []ledger.Hash) {
+	attached := v.attachedTo(&book.Posted{Transaction: &book.Transaction{Replaces: p.Replaces}, ID: p.ID})
+	if p.Settles == nil || p.Replaces != nil {
+		return p.Proposal, attached
+	}
+	i, ok := v.FindID(*p.Settles)
+	if !ok {
+		return p.Proposal, attached
+	}
+
+	debt := v.Transaction(i)
+	shown := *p.Proposal
+	shown.Purpose = cmp.Or(p.Purpose, debt.Purpose)
+	shown.Recipient = cmp.Or(p.Recipient, debt.Recipient)
+	// The approver is sent the opening of every commitment, so none may hide a donor's name.
+	if p.Recipient == "" && IsPrivateID(debt.Recipient) && debt.Donor == "" {
+		shown.Commits = slices.Concat(p.Commits, debt.Commits)
+	}
+	return &shown, slices.Concat(v.attachedTo(&debt), attached)
 }
 
 // refOf returns a transaction's reference, or "" if id is nil or unknown.

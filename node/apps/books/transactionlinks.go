@@ -39,6 +39,9 @@ func (v *bookView) settlePromise(t *book.Transaction, n *NewTransaction) (book.A
 		return "", err
 	}
 	t.Promise = &p.ID
+	if n.Proposal != "" { // the proposal supplies the type, amount, accounts and fund
+		return "", nil
+	}
 	n.Fund = cmp.Or(n.Fund, p.Fund.String())
 	asset := p.Asset
 	if p.Account != nil {

@@ -122,7 +122,8 @@ type ImportedLine struct {
 	RuleNumber int      `json:"rule_number,omitempty"` // the position of its rule in [Rules.All], from 1
 	Parts      []Answer `json:"parts,omitempty"`       // all parts of a split line
 
-	// Findings are the Breaches that do not depend on the order of entry.
+	// Findings are the Breaches that do not depend on the order of entry, and warnings that an approved
+	// payment leaves a commitment open.
 	Findings []string `json:"-"`
 
 	unruled    bool   // only its direction suggests Answer

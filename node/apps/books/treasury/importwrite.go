@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -103,6 +104,11 @@ func (w *writer) judge(a *bankAct, results []books.BatchedAct, incomeWaits bool)
 			told.Breaches = append(told.Breaches, b.Text)
 			if !b.ByEntryOrder {
 				told.Findings = append(told.Findings, b.Text)
+			}
+		}
+		for _, warning := range one.Warnings {
+			if strings.HasPrefix(warning, books.StillSetAside) {
+				told.Findings = append(told.Findings, warning)
 			}
 		}
 		for _, b := range one.Balances {

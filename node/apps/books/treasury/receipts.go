@@ -121,13 +121,13 @@ func (t *Treasury) Attach(ctx context.Context, q books.BookQuestion, of string, 
 	}
 	if len(stored) == 0 {
 		plan.DryRun, plan.What = false, "it has these receipts already"
-		return plan, nil
+		return plan, t.Disclose(ctx, q, p) // a proposal can have them from its debt, and not have sent them yet
 	}
 	done, err := t.Books.Act(ctx, act, p)
 	if errors.As(err, new(*problem.RefusedError)) {
 		err = errors.Join(err, t.forget(ctx, stored))
 	}
-	if err == nil && plan.Ref == "" {
+	if err == nil { // a waiting proposal also shows the receipts of the debt that it pays
 		err = t.Disclose(ctx, q, p)
 	}
 	return done, err

@@ -116,6 +116,11 @@ func buildProposal(in entryInput) books.BookAct {
 	return books.BookAct{Propose: in.transaction(book.Payment)}
 }
 
+// buildCommitmentProposal builds a proposal whose type, account and fund are those of a commitment.
+func buildCommitmentProposal(in entryInput) books.BookAct {
+	return books.BookAct{Propose: in.transaction("")}
+}
+
 // buildDebtProposal returns a builder of proposals for a debt operation such as [books.DebtRepay].
 func buildDebtProposal(operation string) actBuilder {
 	return func(in entryInput) books.BookAct { return books.BookAct{Propose: buildDebt(operation)(in).Post} }

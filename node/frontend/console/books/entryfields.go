@@ -101,7 +101,7 @@ const idDigits = 2 * len(record.ContentID{})
 // fieldChoice is an option of a field.
 type fieldChoice struct {
 	Value  string
-	Text   string // a label that a user wrote; empty if Key is set
+	Text   string // a label that a user wrote; it follows the label of Key, if both are set
 	Key    string // text key of a translated label
 	Chosen bool
 }
@@ -158,7 +158,12 @@ func (d *entryData) Choices(f entryField) (all []fieldChoice) {
 	case kindPromise:
 		all = append(all, emptyChoice)
 		for _, p := range d.Book.Promises {
-			add(p.ID.String(), d.words.Amount(p.Open)+" "+p.Asset.Name()+", "+p.Fund)
+			kind := "entry.pledge"
+			if p.Account != "" {
+				kind = "entry.set-aside"
+			}
+			text := d.words.Amount(p.Open) + " " + p.Asset.Name() + ", " + p.Fund
+			all = append(all, fieldChoice{Value: p.ID.String(), Key: kind, Text: text})
 		}
 	case kindCarried:
 		all = append(all, emptyChoice)

@@ -18,7 +18,12 @@ type entryForm struct {
 }
 
 // proposalForms maps a form's name to the form that asks for approval of the same entry.
-var proposalForms = map[string]string{"pay": "propose", "repay": "propose-repay", "lend": "propose-lend"}
+var proposalForms = map[string]string{
+	"pay":    "propose",
+	"repay":  "propose-repay",
+	"lend":   "propose-lend",
+	"settle": "propose-settle",
+}
 
 // Proposes reports whether the form asks for an entry's approval.
 func (f entryForm) Proposes() bool {
@@ -199,8 +204,13 @@ var entryForms = []entryForm{
 		amountField, fundField, accountField("from", "entry.out-of", holdingAccounts),
 		accountField("to", "entry.owed-in", receivableAccounts), boardField, purposeField,
 	}},
+	{Name: "propose-settle", Text: "entry.propose", build: buildCommitmentProposal, Fields: []entryField{
+		{Name: "promise", Text: "entry.promise", Kind: kindPromise, Must: true},
+		partField, boardField, purposeField,
+	}},
 	{Name: "proposed", Text: "entry.proposed", build: buildPost(""), Fields: []entryField{
 		{Name: "proposal", Text: "entry.proposal", Kind: kindProposal, states: []books.ProposalState{books.ProposalApproved}, Must: true},
+		{Name: "promise", Text: "entry.promise", Kind: kindPromise},
 		dateField, refField,
 	}},
 	{Name: "account", Text: "entry.account", build: buildAccount, Fields: []entryField{
