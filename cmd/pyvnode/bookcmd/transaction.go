@@ -212,7 +212,8 @@ func printBookAct(a *cli.App, done *books.BookActed) error {
 		for _, warning := range done.Warnings {
 			rows = append(rows, [2]string{"warning", warning})
 		}
-		if err := terminal.Pairs(w, rows...); err != nil || !done.DryRun || done.Payload == nil {
+		hasRecord := done.Payload != nil && string(done.Payload) != "null" // a running node sends nil as null
+		if err := terminal.Pairs(w, rows...); err != nil || !done.DryRun || !hasRecord {
 			return err
 		}
 		text, err := cli.PrettyRecord(done.Payload)

@@ -109,11 +109,14 @@ func (v *bookView) withDebtDetails(p *book.Proposed) (*book.Proposal, []ledger.H
 	}
 
 	debt := v.Transaction(i)
+	if debt.Donor != "" { // its private details and attachments would tell the approver the donor's name
+		return p.Proposal, attached
+	}
+
 	shown := *p.Proposal
 	shown.Purpose = cmp.Or(p.Purpose, debt.Purpose)
 	shown.Recipient = cmp.Or(p.Recipient, debt.Recipient)
-	// The approver is sent the opening of every commitment, so none may hide a donor's name.
-	if p.Recipient == "" && IsPrivateID(debt.Recipient) && debt.Donor == "" {
+	if p.Recipient == "" && IsPrivateID(debt.Recipient) {
 		shown.Commits = slices.Concat(p.Commits, debt.Commits)
 	}
 	return &shown, slices.Concat(v.attachedTo(&debt), attached)
