@@ -74,5 +74,12 @@ func TestMemberListCanBeEditedUpdatedAndReused(t *testing.T) {
 	check(s.Get(c, second+"/list").Want(t, http.StatusOK, "2 members from your member list"))
 	s.Post(c, second+"/list/enter", "source", "members").Want(t, http.StatusSeeOther)
 	s.WaitFor(c, second+"/voters", "2 members")
+
+	// A member who may be another person is named, and the page does not claim that all can vote.
+	page = s.Upload(c, "/members/import", "Name;Number;Email\nDana Oak;3;oak@example.org\n").Want(t, http.StatusOK, "Dana (3) → Dana Oak (3)")
+	s.Post(c, "/members/import", "file", page.Value(t, "file"), "apply", page.Value(t, "apply"), "missing", "keep").Want(t, http.StatusSeeOther)
+	if page = check(s.Get(c, second+"/list").Want(t, http.StatusOK, "Dana (3) → Dana Oak (3)")); strings.Contains(page.Text, "can already vote") {
+		t.Error("the page says that everybody can vote")
+	}
 	s.KeepsSecret(passphrase, "Plantagenet", "PLANT-7731", "planted.example", "Benjamin")
 }

@@ -33,8 +33,8 @@ decision come first.
 Without a ballot, it lists and explains votes that belong to no ballot, such as those that the original server accepted
 earlier.
 
---vault also finds people stored twice in this node's vault with the same name, and the same birth date or email
-address. This shows names, and needs the vault's passphrase or key file.`,
+--vault also finds people stored twice in this node's vault with the same name, and the same birth date, email
+address or street. This shows names, and needs the vault's passphrase or key file.`,
 		Example: `  pyvnode election check
   pyvnode election check 4f1d22
   pyvnode election check 4f1d22 --vault`,

@@ -84,7 +84,8 @@ func newMembersImportCmd(a *cli.App) *cobra.Command {
 		Short: "Create or update the member list from a spreadsheet",
 		Long: `Compares a spreadsheet (CSV, XLSX or ODS) with the member list in the vault, then adds new members and updates changed
 ones, all or none. The columns are those of "pyvnode election roll". Members are recognised by their number, then by
-name and birth date, then by a name or email address that nobody else has. Details for which the file has no column
+their name with a birth date, email address or street, then by a name or email address that nobody else has. If the
+file has been renumbered, numbers come last. Doubtful rows are reported. Details for which the file has no column
 are kept. Members who are not in the file stay on the list unless you give --remove-missing.
 
 --dry-run shows the differences, and any questions that need --agree. To register the members for a ballot, use
@@ -125,7 +126,7 @@ func importMembers(ctx context.Context, a *cli.App, v *vault.Vault, in io.Reader
 		return err
 	}
 	for _, doubt := range u.IdentityDoubts {
-		a.PrintWarning(health.Warning{Reason: string(doubt.Reason), Message: doubt.String(), Hint: doubt.Hint})
+		a.PrintWarning(health.Warning{Reason: string(doubt.Reason), Message: doubt.Unquoted().String(), Hint: doubt.Hint})
 	}
 
 	// This output may end up in a log, so it has no names.

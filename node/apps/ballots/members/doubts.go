@@ -1,72 +1,68 @@
 package members
 
 import (
+	"slices"
+
 	"pyvnode/node/apps/ballots/roll"
 	"pyvnode/node/base/vault"
 )
 
-// The doubts that an import reports when a file's numbers do not identify the members reliably. They
-// need no confirmation, because existing votes keep such members' earlier addresses; see idAfter.
+// The doubts that an import reports when a file does not identify the members reliably. They need no
+// confirmation, because existing votes keep such members' earlier addresses; see Change.savedAs.
 var (
 	doubtRenumbered = roll.Finding{
 		Field:   roll.Number,
 		Reason:  roll.SameNumber,
-		Message: "the members have been renumbered, so they are recognised by their names and email addresses",
+		Message: "the members have been renumbered, so they are recognised by their names and addresses",
 		Hint:    "check the changes; if you keep members who are not in the file, give them unused numbers",
 	}
 	doubtReplaced = roll.Finding{
-		Field:   roll.Number,
-		Reason:  roll.SameNumber,
-		Message: "the email address has changed together with the name or number, so this may be another person",
-		Hint:    "existing votes keep the earlier name and address; if it is the same person, also fix the address in each open vote",
+		Field:   roll.Name,
+		Reason:  roll.UnsureMatch,
+		Message: "a row replaces a member's details, but may be another person",
+		Hint: "existing votes keep the earlier name and address. If it is the same person, also fix the address in each open vote; " +
+			"if not, add the member list to those votes again, and withdraw the earlier member before the opening",
 	}
 	doubtDuplicate = roll.Finding{
 		Field:   roll.Name,
 		Reason:  roll.SameName,
-		Message: "a member with this name and email address is on the list under another number",
+		Message: "a new member may be the same person as a member who is not in the file",
 		Hint:    "if they are one person, remove the member who is not in the file, or they will get two cards",
 	}
 )
 
-// addDoubt adds a doubt about some lines of the file. It does nothing if there are no lines.
-func (u *Update) addDoubt(doubt roll.Finding, lines []int) {
-	if len(lines) == 0 {
-		return
-	}
-	doubt.Line = lines[0]
-	if len(lines) > 1 {
-		doubt.Lines = lines[:min(len(lines), roll.MaxLines)]
-		doubt.Rows = len(lines)
-	}
+// maxNamed is the number of rows whose people a doubt names. Further rows are given by their lines.
+const maxNamed = 100
 
-	u.IdentityDoubts = append(u.IdentityDoubts, doubt)
-}
-
-// checkIdentities adds the doubts about rows that may have been paired with the wrong member,
-// or with none. matched holds the member of each row. u.Missing must be complete.
-func (u *Update) checkIdentities(rows []roll.Row, matched []*Member, renumbered bool) {
-	missing := map[string]*vault.Person{}
-	for i := range u.Missing {
-		p := &u.Missing[i].Person
-		missing[roll.NameAndEmailKey(p)] = p
-	}
-
-	var moved, replaced, duplicates []int
-	for i := range rows {
+// identityDoubts returns the doubts about rows that may have been paired with the wrong member, or
+// with none.
+func identityDoubts(list []Member, rows []roll.Row, pairs []roll.Pairing, renumbered bool) []roll.Finding {
+	moved, replaced, duplicate := doubtRenumbered, doubtReplaced, doubtDuplicate
+	for i, pair := range pairs {
 		row := &rows[i]
-		switch member := matched[i]; {
-		case member == nil:
-			if other := missing[roll.NameAndEmailKey(&row.Person)]; other != nil && roll.MayBeOnePerson(other, &row.Person) {
-				duplicates = append(duplicates, row.Line)
-			}
-		case u.ids[i] != member.ID:
-			replaced = append(replaced, row.Line)
-		case renumbered && byNumber(&member.Person) != byNumber(&row.Person):
-			moved = append(moved, row.Line)
+		switch {
+		case pair.Like >= 0:
+			addRow(&duplicate, row, &list[pair.Like].Person)
+		case pair.Unsure:
+			addRow(&replaced, row, &list[pair.Known].Person)
+		case pair.Known >= 0 && renumbered && roll.NumbersDiffer(&list[pair.Known].Person, &row.Person):
+			addRow(&moved, row, nil)
 		}
 	}
+	return slices.DeleteFunc([]roll.Finding{moved, replaced, duplicate}, func(f roll.Finding) bool { return f.Rows == 0 })
+}
 
-	u.addDoubt(doubtRenumbered, moved)
-	u.addDoubt(doubtReplaced, replaced)
-	u.addDoubt(doubtDuplicate, duplicates)
+// addRow adds a row to a doubt. If a member is given, the doubt names both.
+func addRow(doubt *roll.Finding, row *roll.Row, member *vault.Person) {
+	if doubt.Rows == 0 {
+		doubt.Line = row.Line
+	}
+	doubt.Rows++
+
+	if len(doubt.Lines) < roll.MaxLines {
+		doubt.Lines = append(doubt.Lines, row.Line)
+	}
+	if member != nil && len(doubt.Examples) < maxNamed {
+		doubt.Examples = append(doubt.Examples, roll.Transition(member, &row.Person))
+	}
 }

@@ -13,6 +13,7 @@ import (
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -24,7 +25,7 @@ import (
 
 // Member is a person on the member list.
 type Member struct {
-	ID     uuid.UUID    `json:"id"` // can change in an import; see idAfter
+	ID     uuid.UUID    `json:"id"` // can change in an import; see Change.savedAs
 	Person vault.Person `json:"person"`
 	Weight int64        `json:"weight,omitempty"` // for weighted votes; 0 if none was given
 }
@@ -111,18 +112,21 @@ func (m *Member) check(all []Member) error {
 	if m.Weight < 0 || m.Weight > roll.MaxWeight {
 		return &vault.FieldError{Field: "weight", Detail: fmt.Sprintf("it is not a whole number from 1 to %d", roll.MaxWeight)}
 	}
-	number, birth := byNumber(&m.Person), byBirth(&m.Person)
+	number := plainNumber(&m.Person)
+	name := vault.PersonKey(m.Person.Name)
 	for i := range all {
 		switch other := &all[i]; {
 		case other.ID == m.ID:
-		case number != "" && number == byNumber(&other.Person):
+		case number != "" && number == plainNumber(&other.Person):
 			return &vault.FieldError{Field: "number", Detail: "another member has this number"}
-		case other.Person == m.Person, birth != "" && other.Person.Born == m.Person.Born && birth == byBirth(&other.Person):
+		case other.Person == m.Person, m.Person.Born != "" && other.Person.Born == m.Person.Born && name == vault.PersonKey(other.Person.Name):
 			return &vault.FieldError{Field: "name", Detail: "this member is already on the list"}
 		}
 	}
 	return nil
 }
+
+func plainNumber(p *vault.Person) string { return strings.ReplaceAll(vault.Fold(p.Number), " ", "") }
 
 // ErrEmpty is returned where members are needed and the list has none.
 var ErrEmpty = problem.Refuse(problem.ClassUsage, "no-members", "import a list of members first", "the member list is empty")

@@ -143,6 +143,42 @@ func TestNumbersThatChange(t *testing.T) {
 	}
 }
 
+func TestNamesakesKeepTheirEntries(t *testing.T) {
+	t.Parallel()
+	const heading = "number,name,email,street\n"
+	for _, c := range []struct{ name, list, file, want, named string }{
+		{
+			"renumbered without email addresses",
+			"1,Jo Li,,Mill Lane\n2,Jo Li,,High St\n", "1,Al,,Quay\n2,Jo Li,,Mill Lane\n3,Jo Li,,High St\n",
+			"+Al number:1>2 number:2>3", "",
+		},
+		{
+			"swapped numbers",
+			"1,Jo Li,a@example.org,\n2,Jo Li,b@example.org,\n", "1,Jo Li,b@example.org,\n2,Jo Li,a@example.org,\n",
+			"number:2>1 number:1>2", "",
+		},
+		{
+			"a leaver's number and a new email address",
+			"1,Jo Li,a@example.org,Mill Lane\n2,Jo Li,b@example.org,High St\n", "1,Jo Li,c@example.org,High St\n",
+			"email:b@example.org>c@example.org number:2>1 -Jo Li", "Jo Li (2) → Jo Li (1)",
+		},
+		{
+			"a reused number without email addresses",
+			"1,Uma Ulm,,\n", "1,Pia Pine,,\n",
+			"name:Uma Ulm>Pia Pine", "Uma Ulm (1) → Pia Pine (1)",
+		},
+	} {
+		u := compare(listOf(t, heading+c.list), heading+c.file)
+		var named []string
+		for _, doubt := range u.IdentityDoubts {
+			named = append(named, doubt.Examples...)
+		}
+		if describe(u) != c.want || len(u.IdentityDoubts) != 1 || strings.Join(named, ", ") != c.named {
+			t.Errorf("%s: got %q with %v", c.name, describe(u), u.IdentityDoubts)
+		}
+	}
+}
+
 func TestMissingMembersAreKeptUnlessAsked(t *testing.T) {
 	t.Parallel()
 	v := listOf(t, "name\nAda\nBen\n")

@@ -29,7 +29,8 @@ type Update struct {
 	Lapsed   int            `json:"lapsed"` // see [roll.Roll]
 	// Token identifies these differences and doubts. Passing it to [Update.Apply] confirms them.
 	Token string `json:"token"`
-	// IdentityDoubts warns of rows whose numbers do not identify a member reliably. It contains no names.
+	// IdentityDoubts warns of rows that may have been paired with the wrong member, or with none. It names
+	// them in fields that [roll.Finding.Unquoted] removes.
 	IdentityDoubts []roll.Finding `json:"identity_doubts,omitempty"`
 
 	ids []uuid.UUID // the member of each row
@@ -40,7 +41,10 @@ type Change struct {
 	Member               // with the new details
 	Fields []FieldChange `json:"fields"`
 
-	savedAs uuid.UUID // the member's ID after the update; see idAfter
+	// savedAs is the member's ID after the update. Existing ballots find a voter's current email address
+	// by that ID. A row that may describe another person gets a new one, so that they do not receive the
+	// earlier member's cards.
+	savedAs uuid.UUID
 }
 
 // FieldChange is one changed value.
@@ -64,13 +68,13 @@ func Compare(v *vault.Vault, in io.Reader, o roll.Options) (*Update, error) {
 }
 
 // Merge adds the people of a ballot's roll to the list and updates those who are on it. It removes
-// nobody, and returns the member of each row.
-func Merge(ctx context.Context, v *vault.Vault, file *roll.Roll) ([]uuid.UUID, error) {
+// nobody, and returns the member of each row and the [Update.IdentityDoubts].
+func Merge(ctx context.Context, v *vault.Vault, file *roll.Roll) ([]uuid.UUID, []roll.Finding, error) {
 	u, err := compare(v, file)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return u.ids, u.Apply(ctx, v, u.Token, false) // the roll's doubts were confirmed with the roll
+	return u.ids, u.IdentityDoubts, u.Apply(ctx, v, u.Token, false) // the roll's doubts were confirmed with the roll
 }
 
 func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
@@ -84,45 +88,50 @@ func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
 		return nil, err
 	}
 	given := givenFields(file.Columns)
-	renumbered := isRenumbered(list, file.Rows)
-	matched, taken := match(list, file.Rows, renumbered)
-	for i := range file.Rows {
+	pairs, renumbered := match(list, file.Rows)
+	taken := make([]bool, len(list))
+	for i, pair := range pairs {
 		old := Member{ID: uuid.New()}
-		if matched[i] != nil {
-			old = *matched[i]
+		if pair.Known >= 0 {
+			old = list[pair.Known]
+			taken[pair.Known] = true
 		}
 		now := old.updated(&file.Rows[i], given)
 		id := now.ID
 		switch {
-		case matched[i] == nil:
+		case pair.Known < 0:
 			u.Added = append(u.Added, now)
 		case now == old:
 			u.Unchanged++
 		default:
-			id = idAfter(&old, &now)
+			if pair.Unsure {
+				id = uuid.New()
+			}
 			u.Changed = append(u.Changed, Change{now, differences(&old, &now), id})
 		}
 		u.ids = append(u.ids, id)
 	}
 	for i := range list {
-		if !taken[&list[i]] {
+		if !taken[i] {
 			u.Missing = append(u.Missing, list[i])
 		}
 	}
-	u.checkIdentities(file.Rows, matched, renumbered)
+	u.IdentityDoubts = identityDoubts(list, file.Rows, pairs, renumbered)
 	u.Token = u.token()
 	return u, nil
 }
 
-// idAfter returns the ID under which a changed member is saved. Existing ballots find a voter's current
-// email address by the member's ID. A member whose address changes together with their name or number
-// may be another person, and gets a new ID so that they do not receive the earlier member's cards.
-func idAfter(old, now *Member) uuid.UUID {
-	a, b := &old.Person, &now.Person
-	if byEmail(a) != byEmail(b) && (roll.NumbersDiffer(a, b) || byName(a) != byName(b)) {
-		return uuid.New()
+// match pairs the rows of a file with members; see [roll.Match].
+func match(list []Member, rows []roll.Row) (pairs []roll.Pairing, renumbered bool) {
+	known := make([]*vault.Person, len(list))
+	for i := range list {
+		known[i] = &list[i].Person
 	}
-	return old.ID
+	listed := make([]*vault.Person, len(rows))
+	for i := range rows {
+		listed[i] = &rows[i].Person
+	}
+	return roll.Match(known, listed, nil)
 }
 
 // givenFields returns the fields for which a file has a column. The others keep their values, so a

@@ -46,7 +46,7 @@ const (
 	OneCard          CheckWhat = "card"          // two voters with one card
 	OneEntry         CheckWhat = "entry"         // two voters who are one person in the vault
 	VotedTwice       CheckWhat = "voted-twice"
-	SamePerson       CheckWhat = "same-person" // two people in the vault with one name, and one birth date or email address
+	SamePerson       CheckWhat = "same-person" // two people in the vault with one name, and one birth date, email address or street
 )
 
 // CheckBallot looks for duplicates in a ballot. Given a vault, it also looks for duplicates among
@@ -198,8 +198,8 @@ func (c *BallotCheck) people(v *vault.Vault, events []*ballots.ToldEvent) error 
 			committed[e.Registers.Commit] = e.Voter
 		}
 	}
-	byBirth := map[string]VaultEntry{}
-	byEmail := map[string]VaultEntry{}
+	var seen roll.Duplicates
+	entries := map[*vault.Person]*VaultEntry{}
 	n := 0
 	for one, err := range v.All() {
 		if err != nil {
@@ -212,19 +212,13 @@ func (c *BallotCheck) people(v *vault.Vault, events []*ballots.ToldEvent) error 
 		}
 		n++
 
-		other, bornTwice := firstWithKey(byBirth, vault.PersonKey(one.Person.Name)+"|"+one.Person.Born, entry)
-		sameEmail, emailTwice := firstWithKey(byEmail, roll.NameAndEmailKey(&one.Person), entry)
-		var shared string
-		switch {
-		case bornTwice && one.Person.Born != "":
-			shared = "birth date"
-		case emailTwice && roll.MayBeOnePerson(&sameEmail.Person, &one.Person):
-			shared = "email address"
-			other = sameEmail
-		default:
-			continue // a name alone is not evidence
+		entries[&entry.Person] = &entry
+		earlier, shared := seen.Add(&entry.Person)
+		if earlier == nil {
+			continue
 		}
 
+		other := *entries[earlier]
 		f := CheckFound{What: SamePerson, Wrong: true, Entries: []VaultEntry{other, entry},
 			Text: "Two people in the vault have the same name and " + shared + ". They may be one person, who could vote twice.",
 			Hint: "ask them; if they are one person, take one voter off the roll before the opening", ToDo: problem.Do(problem.WithdrawVoter, c.Short())}
@@ -235,15 +229,6 @@ func (c *BallotCheck) people(v *vault.Vault, events []*ballots.ToldEvent) error 
 	}
 	c.People = &n
 	return nil
-}
-
-// firstWithKey returns the entry that first had a key. For a new key, it records entry and returns false.
-func firstWithKey(seen map[string]VaultEntry, key string, entry VaultEntry) (VaultEntry, bool) {
-	first, ok := seen[key]
-	if !ok {
-		seen[key] = entry
-	}
-	return first, ok
 }
 
 // Facts is a record as name-value pairs, for comparison with another that has the same names.

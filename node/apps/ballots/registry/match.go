@@ -82,65 +82,94 @@ func (e *importer) sortedCommitments() []string {
 // recogniseChanged matches rows to voters who are registered with different details, such as an old
 // address. Registering them again would let them vote twice.
 func (e *importer) recogniseChanged(claimed map[string]bool) {
-	names, numbers := map[string][]string{}, map[string]string{}
+	var commits []string
+	var voters []*vault.Person
+	index := map[string]int{} // in commits and voters
 	for _, commit := range e.sortedCommitments() {
-		if p := &e.vault[commit].Person; !claimed[commit] && e.voters[commit] != nil {
-			key := vault.PersonKey(p.Name)
-			names[key] = append(names[key], commit)
-			if n := vault.Fold(p.Number); n != "" {
-				numbers[n] = commit
-			}
+		if e.voters[commit] != nil {
+			index[commit] = len(commits)
+			commits = append(commits, commit)
+			voters = append(voters, &e.vault[commit].Person)
 		}
 	}
+
+	rows := make([]*vault.Person, len(e.rows))
+	linked := map[int]int{}
 	for i := range e.rows {
+		rows[i] = &e.rows[i].Person
+		if e.rows[i].voter != nil {
+			linked[i] = index[e.rows[i].as]
+		}
+	}
+	if len(linked) == len(rows) || len(linked) == len(voters) {
+		return
+	}
+
+	pairs, renumbered := roll.Match(voters, rows, linked)
+	for i, pair := range pairs {
 		row := &e.rows[i]
-		if row.voter != nil {
+		at := max(pair.Known, pair.Like)
+		if row.voter != nil || at < 0 || !e.judge(row, voters[at], pair, renumbered) {
 			continue
 		}
-		p := &row.Person
-		commit, doubt := "", false
-		if n := vault.Fold(p.Number); n != "" {
-			commit = numbers[n]
-		}
-		namesakes := names[vault.PersonKey(p.Name)]
-		if commit != "" && len(namesakes) > 0 && !slices.Contains(namesakes, commit) {
-			e.report(row, roll.Number, true, roll.SameNumber, "this name is on the roll already with another number, and this number is another voter's",
-				"keep the numbers that the voters were registered with, and give new voters unused ones")
-			continue
-		}
-		for _, named := range namesakes {
-			other := &e.vault[named].Person
-			switch {
-			case commit != "" || claimed[named]:
-			case p.Number != "" && roll.NumberKey(p.Number) == roll.NumberKey(other.Number):
-				commit = named
-			case p.Number != "" && other.Number != "": // two numbers, two people
-			case p.Born != "" && p.Born == other.Born:
-				commit = named
-			case p.Born == "" || other.Born == "":
-				doubt = true
-			}
-		}
-		switch {
-		case commit != "" && !claimed[commit]:
-			claimed[commit] = true
-			row.voter, row.as, row.changed = e.voters[commit], commit, true
-			e.report(row, roll.Name, false, roll.SamePerson, "this voter is on the roll already, with other details; those stay as they are",
-				"check that it is the same person")
-		case doubt:
-			e.report(row, roll.Name, true, roll.SameName, "somebody of this name is on the roll already, and it is unclear whether it is the same person",
-				"leave the line out if it is; otherwise register this voter separately")
+		claimed[commits[at]] = true
+		row.voter, row.as, row.changed = e.voters[commits[at]], commits[at], true
+		if e.members != nil {
+			row.Desk = e.desk(row.voter) // the member list does not say how a member votes
 		}
 	}
 }
 
-// reportPossibleDuplicates warns about each new voter who has the name and email address of a registered
-// voter or of another member. Package roll reports the duplicates within a file.
+// judge reports whether a row is taken for the voter whom [roll.Match] found for it, and adds a finding
+// that names both. A roll needs more evidence than the member list, because its file may list only
+// latecomers, and a second vote cannot be taken back.
+func (e *importer) judge(row *importRow, voter *vault.Person, pair roll.Pairing, renumbered bool) (same bool) {
+	p := &row.Person
+	fromMembers := e.members != nil
+	sameName := vault.PersonKey(p.Name) == vault.PersonKey(voter.Name)
+	numbered := p.Number != "" && voter.Number != ""
+	dated := p.Born != "" && voter.Born != ""
+	successor := fromMembers && !roll.NamesOverlap(voter, p)
+
+	f := roll.Finding{Line: row.Line, Field: roll.Name, Reason: roll.UnsureMatch, Cell: roll.Transition(voter, p)}
+	switch {
+	case sameName && !numbered && !dated:
+		f.Wrong, f.Reason = true, roll.SameName
+		f.Message = "somebody of this name is on the roll already, and it is unclear whether it is the same person"
+		f.Hint = "leave the line out if it is; otherwise register this voter separately"
+	case pair.Known >= 0 && !fromMembers && roll.NumbersDiffer(voter, p):
+		f.Wrong, f.Reason, f.Field = true, roll.SameNumber, roll.Number
+		f.Message = "this voter seems to be on the roll already with another number, and one of the two numbers is another voter's"
+		f.Hint = "keep the numbers that the voters were registered with, and give new voters unused ones"
+	case pair.Known < 0 || successor || !sameName && !numbered:
+		f.Asks = fromMembers && e.out.Open || renumbered && !successor
+		f.Message = "this person is added as a new voter, but resembles or replaces a voter who is on the roll already"
+		f.Hint = "both can vote unless you withdraw the earlier voter, which is possible only before the opening; do so if that voter has left, or is the same person"
+	case pair.Unsure:
+		same = true
+		f.Message = "this person is not added, because they may be on the roll already with other details"
+		f.Hint = "if they are two people, give the new one an unused number, or withdraw the earlier voter before the opening; then add the list again"
+	default:
+		same = true
+		f.Reason = roll.SamePerson
+		f.Message = "this voter is on the roll already, with other details; those stay as they are"
+		f.Hint = "check that it is the same person"
+	}
+	e.add(f)
+	return same
+}
+
+// reportPossibleDuplicates warns about each new voter who may be on the member list twice. Package roll
+// reports the duplicates within a file.
 func (e *importer) reportPossibleDuplicates() {
-	known := map[string]*vault.Person{}
-	for _, commit := range e.sortedCommitments() {
-		if p := &e.vault[commit].Person; e.voters[commit] != nil {
-			known[roll.NameAndEmailKey(p)] = p
+	if e.members == nil {
+		return
+	}
+
+	var seen roll.Duplicates
+	for i := range e.rows {
+		if row := &e.rows[i]; row.voter != nil {
+			seen.Add(&row.Person)
 		}
 	}
 
@@ -149,13 +178,15 @@ func (e *importer) reportPossibleDuplicates() {
 		if row.voter != nil {
 			continue
 		}
-		key := roll.NameAndEmailKey(&row.Person)
-		if other := known[key]; other != nil && roll.MayBeOnePerson(other, &row.Person) {
-			e.report(row, roll.Name, false, roll.SameName, "another voter has the same name and email address",
-				"check that they are two people; otherwise one person gets two votes")
-		}
-		if e.members != nil {
-			known[key] = &row.Person
+		if other, shared := seen.Add(&row.Person); other != nil {
+			e.add(roll.Finding{
+				Line:    row.Line,
+				Field:   roll.Name,
+				Reason:  roll.UnsureMatch,
+				Cell:    roll.Transition(other, &row.Person),
+				Message: "another member has the same name and " + shared,
+				Hint:    "check that they are two people; otherwise one person gets two votes",
+			})
 		}
 	}
 }
@@ -223,12 +254,20 @@ func (e *importer) askToKeep(row *importRow, field roll.Column, reason roll.Find
 
 // report adds a finding about a row.
 func (e *importer) report(row *importRow, field roll.Column, wrong bool, reason roll.FindingReason, message, hint string) {
-	if wrong {
+	e.add(roll.Finding{Line: row.Line, Field: field, Wrong: wrong, Reason: reason, Message: message, Hint: hint})
+}
+
+// add counts a finding, and lists it unless there are too many.
+func (e *importer) add(f roll.Finding) {
+	if f.Wrong {
 		e.out.Wrong++
 	} else {
 		e.out.Doubtful++
 	}
+	if f.Asks {
+		e.out.Asked++
+	}
 	if len(e.out.Findings) < roll.MaxFindings {
-		e.out.Findings = append(e.out.Findings, roll.Finding{Line: row.Line, Field: field, Wrong: wrong, Reason: reason, Message: message, Hint: hint})
+		e.out.Findings = append(e.out.Findings, f)
 	}
 }

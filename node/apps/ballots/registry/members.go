@@ -101,8 +101,12 @@ func (e *importer) countUnlisted(claimed map[string]bool) {
 
 // keepMembers adds the people of the file to the member list, if that was asked for.
 func (e *importer) keepMembers(ctx context.Context) (err error) {
+	var doubts []roll.Finding
 	if e.ask.KeepMembers {
-		e.members, err = members.Merge(ctx, e.Vault, e.list)
+		e.members, doubts, err = members.Merge(ctx, e.Vault, e.list)
+	}
+	for _, doubt := range doubts {
+		e.add(doubt.Unquoted())
 	}
 	e.list = nil
 	return err

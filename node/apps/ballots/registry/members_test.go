@@ -8,6 +8,7 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/members"
 	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/apps/ballots/roll"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
@@ -72,6 +73,9 @@ func TestMemberWhoIsListedTwiceIsReported(t *testing.T) {
 		{Name: "Ann Reed", Number: "098", Email: "ann@example.org"},
 		{Name: "Ann Reed", Number: "98", Email: "ann@example.org"},
 		{Name: "Bob Reed", Number: "99", Email: "ann@example.org"},
+		{Name: "Di Wu", Number: "1", Address: "3 Mill Lane"},
+		{Name: "Di Wu", Number: "2", Address: "3 mill lane"},
+		{Name: "Di Wu", Number: "3", Address: "5 High St"},
 		{Name: "Cy Tan", Born: "1950-01-02", Email: "tan@example.org"},
 		{Name: "Cy Tan", Born: "1980-01-02", Email: "tan@example.org"},
 	} {
@@ -83,14 +87,58 @@ func TestMemberWhoIsListedTwiceIsReported(t *testing.T) {
 	ask.Read.Otherwise = "card"
 	entered, err := r.EnterMembers(t.Context(), ask, nil)
 	nodetest.Must(t, err)
-	if entered.Doubtful != 1 || entered.Findings[0].Line != 2 {
+	if entered.Doubtful != 2 || entered.Findings[0].Line != 2 {
 		t.Errorf("the roll reports %v", entered.Findings)
 	}
 
 	check, err := registry.CheckBallot(t.Context(), r.Elections, ballots.BallotQuestion{Ballot: ballot}, r.Vault, nil)
 	nodetest.Must(t, err)
-	if len(check.Findings) != 1 || check.Findings[0].What != registry.SamePerson {
+	if len(check.Findings) != 2 || check.Findings[0].What != registry.SamePerson {
 		t.Errorf("the check reports %+v", check.Findings)
+	}
+}
+
+// TestUpdatedMembersAreAddedOnce updates the member list after it was added to a vote, and adds it again.
+func TestUpdatedMembersAreAddedOnce(t *testing.T) {
+	t.Parallel()
+	const heading = "number,name,email\n"
+	const ann = "1,Ann Abel,ann@example.org\n"
+	for _, c := range []struct {
+		name, file      string
+		added, unlisted int
+		named           string
+	}{
+		{"a leaver's number is reused", ann + "2,Pia Pine,pia@example.org\n", 1, 1, "Uma Ulm (2) → Pia Pine (2)"},
+		{"a new name and address", ann + "2,Uma Oak,oak@example.org\n", 0, 0, "Uma Ulm (2) → Uma Oak (2)"},
+		{"a new number and address", "1,Uma Ulm,new@example.org\n2,Ann Abel,ann@example.org\n", 0, 0, "Uma Ulm (2) → Uma Ulm (1)"},
+		{"an unused number and a new address", ann + "7,Uma Ulm,new@example.org\n", 1, 1, "Uma Ulm (2) → Uma Ulm (7)"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			r, ballot := registryOf(t, nodetest.NewNode(t), ballottest.Roof())
+			update := func(file string) {
+				u, err := members.Compare(r.Vault, strings.NewReader(heading+file), roll.Options{})
+				nodetest.Must(t, err)
+				nodetest.Must(t, u.Apply(t.Context(), r.Vault, u.Token, true))
+			}
+			ask := registry.EnterRoll{Ballot: ballot, Cards: t.TempDir()}
+			ask.Read.Otherwise = "card"
+
+			update(ann + "2,Uma Ulm,uma@example.org\n")
+			_, err := r.EnterMembers(t.Context(), ask, nil)
+			nodetest.Must(t, err)
+
+			update(c.file)
+			ask.DryRun = true
+			e, err := r.EnterMembers(t.Context(), ask, nil)
+			nodetest.Must(t, err)
+			if e.New != c.added || e.Unlisted != c.unlisted || len(e.Findings) != 1 {
+				t.Fatalf("got %+v", e)
+			}
+			if f := e.Findings[0]; f.Reason != roll.UnsureMatch || f.Cell != c.named {
+				t.Errorf("got the finding %v", f)
+			}
+		})
 	}
 }
 

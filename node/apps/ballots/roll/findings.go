@@ -19,6 +19,7 @@ const (
 	SamePerson   FindingReason = "same-person"   // another row has the same name and birth date
 	SameName     FindingReason = "same-name"     // another row has the same name, and one of the two has no birth date
 	SameNumber   FindingReason = "same-number"   // another row has the same membership number
+	UnsureMatch  FindingReason = "unsure-match"  // the row may or may not describe a registered voter
 	SameVoter    FindingReason = "same-voter"    // another row has the same voter ID
 	NoName       FindingReason = "no-name"       // the name is empty or has no letters
 	BadDate      FindingReason = "bad-date"      // an invalid or implausible birth date

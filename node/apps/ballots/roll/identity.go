@@ -1,6 +1,7 @@
 package roll
 
 import (
+	"cmp"
 	"strings"
 
 	"pyvnode/node/base/vault"
@@ -27,17 +28,118 @@ func BirthDatesDiffer(a, b *vault.Person) bool {
 	return a.Born != "" && b.Born != "" && a.Born != b.Born
 }
 
-// NameAndEmailKey normalises a person's name and email address for duplicate detection. It returns ""
-// if the person has no address.
-func NameAndEmailKey(p *vault.Person) string {
-	if p.Email == "" {
-		return ""
-	}
-	return vault.PersonKey(p.Name) + "|" + strings.ToLower(p.Email)
+// NamesOverlap reports whether two people's names have a word in common, as they do after a marriage
+// or a correction.
+func NamesOverlap(a, b *vault.Person) bool {
+	return namesOverlap(vault.PersonKey(a.Name), vault.PersonKey(b.Name))
 }
 
-// MayBeOnePerson reports whether two people have the same name and email address, and no birth dates
-// that tell them apart.
-func MayBeOnePerson(a, b *vault.Person) bool {
-	return a.Email != "" && NameAndEmailKey(a) == NameAndEmailKey(b) && !BirthDatesDiffer(a, b)
+// namesOverlap is [NamesOverlap] for normalised names. A short form, such as Ben for Benjamin, counts
+// as the same word, but an initial does not.
+func namesOverlap(a, b string) bool {
+	const shortest = 3 // bytes
+	for x := range strings.FieldsSeq(a) {
+		for y := range strings.FieldsSeq(b) {
+			n := min(len(x), len(y))
+			if x[:n] == y[:n] && (n >= shortest || n > 1 && x == y) {
+				return true
+			}
+		}
+	}
+	return a == b
+}
+
+// Transition names a known person and the row that may describe them, for a finding's quotations.
+func Transition(old, now *vault.Person) string { return label(old) + " → " + label(now) }
+
+// label returns a person's name, with a detail that tells namesakes apart.
+func label(p *vault.Person) string {
+	if detail := cmp.Or(p.Number, p.Email, p.Address); detail != "" {
+		return quoted(p.Name + " (" + detail + ")")
+	}
+	return quoted(p.Name)
+}
+
+// A detail is a field that helps to identify a person.
+type detail int
+
+const (
+	personName detail = iota
+	birthDate
+	email
+	street
+	number        // without leading zeros
+	writtenNumber // with them
+	everything    // all fields, exactly as written
+)
+
+// identity holds a person's normalised details. A missing detail is empty.
+type identity [everything + 1]string
+
+func identityOf(p *vault.Person) identity {
+	return identity{
+		personName:    vault.PersonKey(p.Name),
+		birthDate:     p.Born,
+		email:         strings.ToLower(p.Email),
+		street:        headingKey(p.Address),
+		number:        NumberKey(p.Number),
+		writtenNumber: headingKey(p.Number),
+		everything:    string(p.Canonical()),
+	}
+}
+
+func identitiesOf(people []*vault.Person) []identity {
+	all := make([]identity, len(people))
+	for i, p := range people {
+		all[i] = identityOf(p)
+	}
+	return all
+}
+
+// key joins some of a person's details. It returns "" if one of them is missing.
+func (id *identity) key(details ...detail) string {
+	key := ""
+	for _, d := range details {
+		if id[d] == "" {
+			return ""
+		}
+		key += id[d] + "\n"
+	}
+	return key
+}
+
+// personal returns the details that come before the number: the name, birth date, email address and street.
+func (id *identity) personal() [number]string { return [number]string(id[:number]) }
+
+// shares reports whether two people both have a detail, and it is the same.
+func (id *identity) shares(other *identity, d detail) bool { return id[d] != "" && id[d] == other[d] }
+
+// differs reports whether two people both have a detail, and it is not the same.
+func (id *identity) differs(other *identity, d detail) bool {
+	return id[d] != "" && other[d] != "" && id[d] != other[d]
+}
+
+// Duplicates finds people who may be on one list twice. The zero value is an empty list.
+type Duplicates struct{ first map[string]*vault.Person }
+
+// Add adds a person to the list. If an earlier person has the same name and the same birth date, email
+// address or street, and no other birth date, Add returns that person and the shared detail in words.
+func (d *Duplicates) Add(p *vault.Person) (earlier *vault.Person, shared string) {
+	if d.first == nil {
+		d.first = map[string]*vault.Person{}
+	}
+
+	id := identityOf(p)
+	words := [...]string{birthDate: "birth date", email: "email address", street: "street"}
+	for _, detail := range []detail{birthDate, email, street} {
+		key := id.key(personName, detail)
+		switch other := d.first[key]; {
+		case key == "":
+		case other == nil:
+			d.first[key] = p
+		case earlier == nil && !BirthDatesDiffer(other, p):
+			earlier, shared = other, words[detail]
+		}
+	}
+	return earlier, shared
 }

@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/node/apps/ballots/members"
 	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/apps/ballots/roll"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/ballotpage"
@@ -24,6 +25,7 @@ type listData struct {
 	Members int               // on the member list
 	Entered *registry.Entered // the dry run; nil if there is nothing to preview
 	Refused bool              // the previewed voters cannot be added
+	Unsure  []roll.Finding    // rows that may or may not be registered voters; shown above the preview
 }
 
 func (h *Handlers) readListPage(x *web.Exchange) (listData, error) {
@@ -91,7 +93,14 @@ func (h *Handlers) previewList(x *web.Exchange, data *listData, raw []byte) erro
 		return err
 	})
 	if data.Entered != nil {
-		data.Findings, data.Lapsed = data.Entered.Findings, data.Entered.Lapsed
+		data.Lapsed = data.Entered.Lapsed
+		for _, f := range data.Entered.Findings {
+			if f.Reason == roll.UnsureMatch && !f.Asks {
+				data.Unsure = append(data.Unsure, f)
+			} else {
+				data.Findings = append(data.Findings, f)
+			}
+		}
 	}
 	if data.Refused = errors.As(err, new(*problem.RefusedError)); err != nil && !data.Refused {
 		return err
