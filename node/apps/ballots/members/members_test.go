@@ -160,7 +160,7 @@ func TestNamesakesKeepTheirEntries(t *testing.T) {
 		{
 			"a leaver's number and a new email address",
 			"1,Jo Li,a@example.org,Mill Lane\n2,Jo Li,b@example.org,High St\n", "1,Jo Li,c@example.org,High St\n",
-			"email:b@example.org>c@example.org number:2>1 -Jo Li", "Jo Li (2) → Jo Li (1)",
+			"addr1:Mill Lane>High St email:a@example.org>c@example.org -Jo Li", "Jo Li (1) → Jo Li (1)",
 		},
 		{
 			"a reused number without email addresses",
@@ -176,6 +176,41 @@ func TestNamesakesKeepTheirEntries(t *testing.T) {
 		if describe(u) != c.want || len(u.IdentityDoubts) != 1 || strings.Join(named, ", ") != c.named {
 			t.Errorf("%s: got %q with %v", c.name, describe(u), u.IdentityDoubts)
 		}
+	}
+}
+
+func TestOrdinaryChangesRaiseNoDoubts(t *testing.T) {
+	t.Parallel()
+	const heading = "number,name,email,date of birth\n"
+	for _, c := range []struct{ name, list, file, want string }{
+		{
+			"a son joins with his father's former address",
+			"1,Jo Li,a@example.org,\n", "1,Jo Li,b@example.org,\n4,Jo Li,a@example.org,\n",
+			"+Jo Li email:a@example.org>b@example.org",
+		},
+		{
+			"a married name without a common word",
+			"1,田中花子,a@example.org,1980-01-20\n", "1,鈴木花子,a@example.org,1980-01-20\n",
+			"name:田中花子>鈴木花子",
+		},
+		{
+			"a corrected birth date",
+			"1,Jo Li,a@example.org,1980-01-20\n", "1,Jo Li,a@example.org,1980-01-21\n",
+			"dob:1980-01-20>1980-01-21",
+		},
+	} {
+		u := compare(listOf(t, heading+c.list), heading+c.file)
+		if describe(u) != c.want || len(u.IdentityDoubts) != 0 {
+			t.Errorf("%s: got %q with %v", c.name, describe(u), u.IdentityDoubts)
+		}
+	}
+}
+
+func TestNewcomerInheritsOnlyTheNumber(t *testing.T) {
+	t.Parallel()
+	u := compare(listOf(t, "number,name,email\n1,Ann Lee,ann@example.org\n"), "number,name\n1,Carl Diaz\n")
+	if len(u.Changed) != 1 || u.Changed[0].Person.Email != "" || len(u.IdentityDoubts) != 1 {
+		t.Errorf("got %q with %v", describe(u), u.IdentityDoubts)
 	}
 }
 

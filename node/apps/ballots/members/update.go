@@ -96,7 +96,14 @@ func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
 			old = list[pair.Known]
 			taken[pair.Known] = true
 		}
-		now := old.updated(&file.Rows[i], given)
+
+		// A newcomer who takes over a number must not inherit details such as the email address.
+		kept := old
+		if pair.Unsure && roll.Unrelated(&old.Person, &file.Rows[i].Person) {
+			kept = Member{ID: old.ID}
+		}
+
+		now := kept.updated(&file.Rows[i], given)
 		id := now.ID
 		switch {
 		case pair.Known < 0:

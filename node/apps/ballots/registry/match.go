@@ -129,7 +129,7 @@ func (e *importer) judge(row *importRow, voter *vault.Person, pair roll.Pairing,
 	sameName := vault.PersonKey(p.Name) == vault.PersonKey(voter.Name)
 	numbered := p.Number != "" && voter.Number != ""
 	dated := p.Born != "" && voter.Born != ""
-	successor := fromMembers && !roll.NamesOverlap(voter, p)
+	successor := fromMembers && roll.Unrelated(voter, p)
 
 	f := roll.Finding{Line: row.Line, Field: roll.Name, Reason: roll.UnsureMatch, Cell: roll.Transition(voter, p)}
 	switch {

@@ -110,6 +110,7 @@ func TestUpdatedMembersAreAddedOnce(t *testing.T) {
 	}{
 		{"a leaver's number is reused", ann + "2,Pia Pine,pia@example.org\n", 1, 1, "Uma Ulm (2) → Pia Pine (2)"},
 		{"a new name and address", ann + "2,Uma Oak,oak@example.org\n", 0, 0, "Uma Ulm (2) → Uma Oak (2)"},
+		{"an entirely new name", ann + "2,U. Oak,uma@example.org\n", 0, 0, "Uma Ulm (2) → U. Oak (2)"},
 		{"a new number and address", "1,Uma Ulm,new@example.org\n2,Ann Abel,ann@example.org\n", 0, 0, "Uma Ulm (2) → Uma Ulm (1)"},
 		{"an unused number and a new address", ann + "7,Uma Ulm,new@example.org\n", 1, 1, "Uma Ulm (2) → Uma Ulm (7)"},
 	} {

@@ -28,14 +28,15 @@ func BirthDatesDiffer(a, b *vault.Person) bool {
 	return a.Born != "" && b.Born != "" && a.Born != b.Born
 }
 
-// NamesOverlap reports whether two people's names have a word in common, as they do after a marriage
-// or a correction.
-func NamesOverlap(a, b *vault.Person) bool {
-	return namesOverlap(vault.PersonKey(a.Name), vault.PersonKey(b.Name))
+// Unrelated reports whether two people share no word of their names, no birth date and no email
+// address. If they have the same member number, it has probably been given to a newcomer.
+func Unrelated(a, b *vault.Person) bool {
+	x, y := identityOf(a), identityOf(b)
+	return !namesOverlap(x[personName], y[personName]) && !x.shares(&y, birthDate) && !x.shares(&y, email)
 }
 
-// namesOverlap is [NamesOverlap] for normalised names. A short form, such as Ben for Benjamin, counts
-// as the same word, but an initial does not.
+// namesOverlap reports whether two normalised names have a word in common, as they do after a marriage
+// or a correction. A short form, such as Ben for Benjamin, counts as the same word, but an initial does not.
 func namesOverlap(a, b string) bool {
 	const shortest = 3 // bytes
 	for x := range strings.FieldsSeq(a) {

@@ -43,8 +43,10 @@ func Match(known, rows []*vault.Person, linked map[int]int) (pairs []Pairing, re
 
 	m.run(renumberedPasses, linked)
 	if !m.numbersMoved() {
+		byDetails := m.pairs
 		m.renumbered = false
 		m.run(stablePasses, linked)
+		m.doubtDisagreements(byDetails)
 	}
 
 	m.doubtWorseFits()
@@ -125,11 +127,15 @@ func (m *matcher) areTwoPeople(a, b *identity) bool {
 // mayBeSuccessor reports whether a person's details have changed too much to be sure that they are
 // still the same person. One change at a time, such as a marriage or a move, raises no doubt.
 func (m *matcher) mayBeSuccessor(old, now *identity) bool {
-	if old.differs(now, birthDate) || !namesOverlap(old[personName], now[personName]) {
-		return true
+	if old.differs(now, birthDate) {
+		corrected := old.shares(now, personName) && old.shares(now, email)
+		return !corrected
 	}
 	if old.shares(now, birthDate) {
 		return false
+	}
+	if !namesOverlap(old[personName], now[personName]) {
+		return true
 	}
 	if m.renumbered && old.differs(now, personName) {
 		return true // relatives can share everything else
@@ -141,22 +147,50 @@ func (m *matcher) mayBeSuccessor(old, now *identity) bool {
 }
 
 // numbersMoved reports whether a paired person has kept their name and has a new number, while either
-// that number or their old one also belongs to somebody else.
+// that number or their old one also belongs to somebody else. If that other person is a namesake, it
+// takes two such pairs, because a son who is given his father's email address looks the same.
 func (m *matcher) numbersMoved() bool {
 	nobody := func(int) bool { return false }
 	before := pass{number}.group(m.known, nobody)
 	after := pass{number}.group(m.rows, nobody)
+
+	amongNamesakes := 0
 	for row, pair := range m.pairs {
 		if pair.Known < 0 {
 			continue
 		}
 		old, now := &m.known[pair.Known], &m.rows[row]
-		passedOn := len(before[now.key(number)])+len(after[old.key(number)]) > 0
-		if old.shares(now, personName) && old.differs(now, number) && passedOn {
+		if !old.shares(now, personName) || !old.differs(now, number) {
+			continue
+		}
+
+		var otherHolders []string
+		if earlier := before[now.key(number)]; len(earlier) > 0 {
+			otherHolders = append(otherHolders, m.known[earlier[0]][personName])
+		}
+		if later := after[old.key(number)]; len(later) > 0 {
+			otherHolders = append(otherHolders, m.rows[later[0]][personName])
+		}
+
+		if slices.ContainsFunc(otherHolders, func(name string) bool { return name != now[personName] }) {
 			return true
 		}
+		if len(otherHolders) > 0 {
+			amongNamesakes++
+		}
 	}
-	return false
+	return amongNamesakes > 1
+}
+
+// doubtDisagreements marks a pair as unsure if its row's other details chose a namesake instead.
+// byDetails holds the pairs that were made with the numbers last.
+func (m *matcher) doubtDisagreements(byDetails []Pairing) {
+	for row, other := range byDetails {
+		pair := &m.pairs[row]
+		if pair.Known >= 0 && other.Known >= 0 && other.Known != pair.Known {
+			pair.Unsure = pair.Unsure || m.known[other.Known].shares(&m.rows[row], personName)
+		}
+	}
 }
 
 // doubtWorseFits marks a pair as unsure if its row, apart from the number, fits another known person

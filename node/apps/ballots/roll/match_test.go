@@ -136,12 +136,15 @@ func (c *club) looksLike(row, member int) bool {
 	if own := c.truth[row]; own >= 0 && distance(c.before[own], now) < distance(old, now) {
 		return false
 	}
-	if old.Born != now.Born || !NamesOverlap(old, now) {
-		return false
-	}
 
 	sameName := old.Name == now.Name
 	sameNumber := old.Number == now.Number
+	if old.Born != now.Born { // it looks like a corrected birth date only if little else has changed
+		return sameName && sameNumber && old.Email == now.Email
+	}
+	if !namesOverlap(vault.PersonKey(old.Name), vault.PersonKey(now.Name)) {
+		return false
+	}
 	return sameName && sameNumber || (sameName || sameNumber) && distance(old, now) <= 1
 }
 
