@@ -57,3 +57,23 @@ func proveFork(ctx context.Context, s *store.Store, own ledger.Origin, e *ledger
 	}
 	return nil
 }
+
+// EachLacking calls visit for each entry that is saved in the database directory dir, and that s does not
+// have. It skips the logs that s has frozen.
+func EachLacking(ctx context.Context, dir string, s *store.Store, visit func(*ledger.Entry)) error {
+	return eachEntry(ctx, dir, prefixSaved, func(ctx context.Context, _ store.Pebble, e *ledger.Entry) error {
+		at := store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq}
+		if s.EvidenceOf(at.Origin) != nil {
+			return nil
+		}
+
+		held, err := s.Get(ctx, at)
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return fmt.Errorf("compare entry %v with the ledger: %w", at, err)
+		}
+		if err != nil || held.Hash != e.Hash {
+			visit(e)
+		}
+		return nil
+	})
+}

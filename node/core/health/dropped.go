@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
+	"pyvnode/ledger/salvage"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 )
@@ -34,7 +35,8 @@ type DroppedFork struct {
 type Dropped struct {
 	Forks []DroppedFork
 	// Omissions warns of records that were final in the copy, and that the final ledger simply lacks.
-	// Nobody signed anything that contradicts them, so there is no evidence.
+	// Nobody signed anything that contradicts them, so there is no evidence. It also warns of records
+	// that a rebuild of the copy had saved, and that the final ledger lacks.
 	Omissions []Warning
 }
 
@@ -80,10 +82,48 @@ func FindDropped(ctx context.Context, data string, final *store.Store) (d Droppe
 			return d, fmt.Errorf("read the log of %s: %w", g.Parties.Of(party), err)
 		}
 		if omitted > 0 {
-			d.Omissions = append(d.Omissions, omissionWarning(data, g, party, omitted))
+			records := problem.Plural(omitted, "final record", "final records")
+			d.Omissions = append(d.Omissions, omissionWarning(data, g, party, records))
 		}
 	}
-	return d, nil
+
+	unmatched, err := savedOmissions(ctx, data, final, d.Forks)
+	d.Omissions = append(d.Omissions, unmatched...)
+	return d, err
+}
+
+// savedOmissions warns of the parties' records that a rebuild had saved before their network ended, and
+// that the final ledger lacks. It skips the logs with known forks. It makes no evidence, because a party
+// may hold saved entries of a history that all parties have lost.
+func savedOmissions(ctx context.Context, data string, final *store.Store, forks []DroppedFork) (all []Warning, err error) {
+	lacking := map[ledger.Origin]int{}
+	err = salvage.EachLacking(ctx, filepath.Join(data, store.OwnLedgerDir), final, func(e *ledger.Entry) {
+		if isRecord(e) {
+			lacking[e.Header.Origin]++
+		}
+	})
+	if err != nil {
+		return nil, fmt.Errorf("compare the entries that a rebuild has saved: %w", err)
+	}
+	for _, f := range forks {
+		delete(lacking, f.Origin)
+	}
+
+	g := final.Genesis()
+	for _, party := range slices.SortedFunc(slices.Values(g.Named()), ledger.Origin.Compare) {
+		if lacking[party] > 0 {
+			records := problem.Plural(lacking[party], "signed record", "signed records")
+			w := omissionWarning(data, g, party, records)
+			w.Message += " saved in a rebuild, so that history may have been rewritten"
+			all = append(all, w)
+		}
+	}
+	return all, nil
+}
+
+// isRecord reports whether an entry is more than the network's own bookkeeping.
+func isRecord(e *ledger.Entry) bool {
+	return e.Header.Kind != ledger.KindWitness && e.Header.Kind != handover.Kind
 }
 
 // countOmitted returns how many records of a party were final in own, and come after the end of its log
@@ -99,7 +139,7 @@ func countOmitted(ctx context.Context, party ledger.Origin, own, final *store.St
 		if err != nil {
 			return 0, err
 		}
-		if e.Header.Kind == ledger.KindWitness || e.Header.Kind == handover.Kind {
+		if !isRecord(e) {
 			continue
 		}
 
@@ -113,11 +153,11 @@ func countOmitted(ctx context.Context, party ledger.Origin, own, final *store.St
 	return n, nil
 }
 
-func omissionWarning(data string, g *ledger.Genesis, party ledger.Origin, records int) Warning {
+func omissionWarning(data string, g *ledger.Genesis, party ledger.Origin, records string) Warning {
 	return Warning{
 		Reason: RecordsDropped,
 		Message: fmt.Sprintf("the successor of network %s leaves out %s of %s that this node had",
-			g.Network().Short(), problem.Plural(records, "final record", "final records"), g.Parties.Of(party)),
+			g.Network().Short(), records, g.Parties.Of(party)),
 		Hint: "ask its founder why. The records are still in " + filepath.Join(data, store.OwnLedgerDir) +
 			"; to end this warning, stop the node and move that directory to a safe place",
 	}
