@@ -112,8 +112,11 @@ restore_fails() {
 restore_fails
 
 rm -r auditor/evidence # as release 0.6.0 left it
-exits 4 auditor check
 restore_fails
+
+rm -r auditor/evidence
+exits 4 auditor check
+[ -d auditor/evidence ]
 `,
 	"rewrite behind an imported successor": `
 club put --kind gift amount=500
@@ -252,6 +255,11 @@ start
 exits 0 auditor check
 `,
 	"refused": `
+new_key
+exits 0 auditor check
+club put --kind gift amount=700
+exits 0 auditor check
+auditor backup saved
 club network propose --private
 soon grep '"private"' club/genesis.json
 soon club status
@@ -259,8 +267,21 @@ exits 6 auditor check --max-age 1d
 says 'Office refused this node.*hint: ask a party to admit this node'
 exits 6 auditor audit --recount
 says 'recount of 0 ballots.*this copy is incomplete.*hint: ask a party to admit this node'
+
+# A backup has the last copy, and the final ledger before it.
+exits 0 auditor backup saved
+says 'last copy of the earlier network'
+auditor backup fresh
+pyvnode --data restored restore fresh
+pyvnode --data restored export >restored.txt
+auditor export | cmp - restored.txt
+[ "$(grep -c '"gift"' restored.txt)" = 2 ]
+exits 6 pyvnode --data restored audit
+
 club network observer admit Auditor "$(auditor identity)"
 exits 0 auditor check
+exits 0 auditor backup saved --purge
+exits 1 compgen -G 'saved/*incomplete*'
 `,
 	"damage": `
 seq 600 | sed 's/.*/{"kind":"order","json":&}/' >orders

@@ -41,6 +41,8 @@ type Node struct {
 	// as the node has them.
 	Predecessors []ledger.Hash
 	Earlier      []*records.Reader
+	// Incomplete are the node's copies of the earlier networks whose final ledgers it lacks.
+	Incomplete []*records.Reader
 	// EarlierError says why Earlier is incomplete. It is nil if the node only has yet to fetch a ledger.
 	EarlierError error
 	// Unopened is set if the ledger does not open. Store is then an empty ledger of the same network.

@@ -1,14 +1,11 @@
 package backup
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"pyvnode/ledger"
@@ -16,7 +13,6 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/core/records"
 )
 
 // checkExtends returns an error unless the last generation is this node's, and the ledger extends it.
@@ -176,55 +172,4 @@ func (w *writer) segment(ctx context.Context, out io.Writer, before ledger.Front
 		}
 	}
 	return f.Close()
-}
-
-// earlierPart returns the part name of an earlier network's ledger.
-func earlierPart(network ledger.Hash) string { return earlierPrefix + network.Short() + ".entries" }
-
-// earlierStore returns the store that an earlier ledger's part is restored to.
-func earlierStore(part string) string {
-	network := strings.TrimSuffix(strings.TrimPrefix(part, earlierPrefix), ".entries")
-	return path.Join(store.EarlierDir, network, store.LedgerDir)
-}
-
-// earlier backs up the final ledger of an earlier network. A copy is never dropped.
-func (w *writer) earlier(ctx context.Context, network ledger.Hash) error {
-	part := earlierPart(network)
-	held := slices.IndexFunc(w.Earlier, func(r *records.Reader) bool { return r.Genesis().Network() == network })
-	lost := cmp.Or(w.EarlierError, errors.New("this node's ledger of an earlier network is missing or damaged"))
-
-	f, kept := w.lastGoodFile(ctx, part)
-	older := slices.IndexFunc(w.Generations, func(m *Manifest) bool { return m.Held.Network == network })
-	switch {
-	case kept && held < 0:
-		w.fail(earlierStore(part), lost, f.Time)
-	case held < 0 && older >= 0:
-		m := w.Generations[older]
-		w.fail(earlierStore(part), fmt.Errorf("%w; a full restore of generation %d has its records", lost, m.Number), m.Time)
-		return nil
-	case held < 0 && (w.EarlierError != nil || len(w.last.of(part)) > 0 || w.last.failed(earlierStore(part))):
-		w.fail(earlierStore(part), lost, time.Time{})
-		return nil
-	case held < 0:
-		w.warn("the backup lacks the ledger of the earlier network %s, because this node does not have it", network.Short())
-		return nil
-	case !kept:
-		var err error
-		f, err = w.add(ctx, part+compressedSuffix, compressed(func(out io.Writer) error {
-			_, err := w.Earlier[held].ExportEntries(ctx, out, nil)
-			return err
-		}))
-		if errors.As(err, new(sourceError)) {
-			w.fail(earlierStore(part), err, time.Time{})
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-	}
-	if held >= 0 {
-		f.Entries = w.Earlier[held].Store().Held().Entries
-	}
-	w.next.Files = append(w.next.Files, f)
-	return nil
 }

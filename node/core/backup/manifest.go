@@ -129,12 +129,13 @@ type File struct {
 
 // Part names, which follow the generation's number in file names.
 const (
-	segment       = "ledger.entries"  // an entry file that continues the previous segment
-	savedPart     = "saved.entries"   // an entry file with the entries that a rebuild could not store yet
-	earlierPrefix = "earlier-"        // begins the name of an earlier network's ledger
-	storePrefix   = "store-"          // begins the name of a piece of a store
-	oldSecrets    = "secrets.tar.age" // all secrets, in the old formats
-	manifestPart  = "manifest.json"
+	segment          = "ledger.entries"  // an entry file that continues the previous segment
+	savedPart        = "saved.entries"   // an entry file with the entries that a rebuild could not store yet
+	earlierPrefix    = "earlier-"        // begins the name of an earlier network's final ledger
+	incompletePrefix = "incomplete-"     // begins the name of a copy of such a ledger that is not final
+	storePrefix      = "store-"          // begins the name of a piece of a store
+	oldSecrets       = "secrets.tar.age" // all secrets, in the old formats
+	manifestPart     = "manifest.json"
 )
 
 // fileName matches backup files. Format 2 put those of each later network in a subdirectory.
@@ -158,6 +159,8 @@ func (f *File) part() string {
 }
 
 func (f *File) isEarlier() bool { return strings.HasPrefix(f.part(), earlierPrefix) }
+
+func (f *File) isIncomplete() bool { return strings.HasPrefix(f.part(), incompletePrefix) }
 
 func (m *Manifest) fileName() string { return nameOf(m.Number, manifestPart+compressedSuffix) }
 
@@ -256,9 +259,20 @@ func (m *Manifest) TotalEntries() uint64 {
 	return total
 }
 
-// lackingEarlier returns the number of earlier networks whose ledgers the generation lacks.
+// IncompleteLedgers returns the number of earlier networks of which the generation has only a copy that
+// is not final.
+func (m *Manifest) IncompleteLedgers() (n int) {
+	for _, f := range m.Files {
+		if f.isIncomplete() {
+			n++
+		}
+	}
+	return n
+}
+
+// lackingEarlier returns the number of earlier networks of which the generation has no ledger at all.
 func (m *Manifest) lackingEarlier() int {
-	lacking := m.Predecessors
+	lacking := m.Predecessors - m.IncompleteLedgers()
 	for _, f := range m.Files {
 		if f.isEarlier() {
 			lacking--

@@ -189,7 +189,8 @@ func Verify(ctx context.Context, from string, o RestoreOptions) (*Result, error)
 // ledgers imports the ledgers of all networks into a data directory.
 func (r *restorer) ledgers(ctx context.Context, data string) error {
 	for _, f := range r.m.Files {
-		if f.isEarlier() && r.wants(earlierStore(f.part())) {
+		// A repair of one store must not put an incomplete ledger in the place of a final one.
+		if f.isEarlier() && r.wants(earlierStore(f.part())) || f.isIncomplete() && r.only == "" {
 			if err := r.earlier(ctx, &f, data); err != nil {
 				return err
 			}
@@ -201,6 +202,10 @@ func (r *restorer) ledgers(ctx context.Context, data string) error {
 	if lacking := r.m.lackingEarlier(); lacking > 0 {
 		r.warn("older records are left out: the backup lacks the ledger of %s",
 			problem.Plural(lacking, "earlier network", "earlier networks"))
+	}
+	if incomplete := r.m.IncompleteLedgers(); incomplete > 0 {
+		r.warn("records may be missing: the backup has the node's last copy of %s, but not the final ledger",
+			problem.Plural(incomplete, "earlier network", "earlier networks"))
 	}
 
 	for _, f := range r.m.of(savedPart) { // [RestoreOptions.Finish] reads them

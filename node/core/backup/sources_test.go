@@ -58,3 +58,52 @@ func TestBackupKeepsAnEarlierLedgerThatTheNodeLost(t *testing.T) {
 	}
 	must(t, kept.check(t.Context(), dir))
 }
+
+func TestBackupKeepsTheBestCopyOfAnEarlierLedger(t *testing.T) {
+	t.Parallel()
+	n, dir := node(t), t.TempDir()
+	g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
+	n.Predecessors = []ledger.Hash{g.Network()}
+	copyWith := func(entries int) []*records.Reader {
+		s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{})
+		must(t, err)
+		t.Cleanup(func() { must(t, s.Close()) })
+
+		log := &ledger.Log{Origin: ledgertest.Origin("alice")}
+		for i := range entries {
+			e := ledgertest.Sign(t, g, "alice", log, i)
+			log.Advance(e)
+			_, err := s.IngestRange(t.Context(), []*ledger.Entry{e})
+			must(t, err)
+		}
+		return []*records.Reader{records.NewReader(s, nil)}
+	}
+
+	for _, step := range []struct {
+		name              string
+		final, incomplete []*records.Reader
+		wantPart          string
+		wantEntries       uint64
+		wantFailure       bool
+	}{
+		{"first copy", nil, copyWith(1), incompletePart(g.Network()), 1, false},
+		{"longer copy", nil, copyWith(2), incompletePart(g.Network()), 2, false},
+		{"shorter copy", nil, copyWith(1), incompletePart(g.Network()), 2, true},
+		{"no copy", nil, nil, incompletePart(g.Network()), 2, true},
+		{"copy is back", nil, copyWith(2), incompletePart(g.Network()), 2, false},
+		{"final ledger", copyWith(3), nil, earlierPart(g.Network()), 3, false},
+		{"copy after the final ledger", nil, copyWith(4), earlierPart(g.Network()), 3, true},
+	} {
+		n.Earlier = step.final
+		n.Incomplete = step.incomplete
+		r, err := Write(t.Context(), dir, n, Options{})
+		if r == nil || (err != nil) != step.wantFailure {
+			t.Fatalf("%s: got the error %v", step.name, err)
+		}
+
+		got := slices.DeleteFunc(slices.Clone(r.Files), func(f File) bool { return f.part() == segment })
+		if len(got) != 1 || got[0].part() != step.wantPart || got[0].Entries != step.wantEntries {
+			t.Errorf("%s: the generation has %+v, want %s with %d entries", step.name, got, step.wantPart, step.wantEntries)
+		}
+	}
+}

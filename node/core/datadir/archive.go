@@ -185,11 +185,16 @@ func (a *Archive) Done() {
 // installFinal moves the final ledger of an earlier network from the directory "from" into the node's
 // data directory home. It saves the proof of any fork between that ledger and the node's own copy.
 func installFinal(ctx context.Context, home, from string, network ledger.Hash) error {
-	data := store.EarlierData(home, network)
-	if err := replaceLedger(ctx, from, data); err != nil {
+	if err := replaceLedger(ctx, from, store.EarlierData(home, network)); err != nil {
 		return err
 	}
+	return SaveDroppedForks(ctx, home, network)
+}
 
+// SaveDroppedForks saves the proof of any fork between an earlier network's final ledger and the copy
+// that it replaced. home is the node's data directory.
+func SaveDroppedForks(ctx context.Context, home string, network ledger.Hash) error {
+	data := store.EarlierData(home, network)
 	dropped, _ := health.FindDroppedIn(ctx, data) // an audit reports a copy that cannot be compared
 	if len(dropped.Forks) == 0 {
 		return nil

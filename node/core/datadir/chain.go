@@ -111,10 +111,20 @@ func CertifiedSuccessor(c *handover.Chain, g *ledger.Genesis) *ledger.Genesis {
 // Predecessors returns the IDs of the known networks before g, the network of a data directory. A
 // damaged chain must not hide them, so it also reads the earlier genesis documents.
 func Predecessors(data string, g *ledger.Genesis) (all []ledger.Hash) {
+	for _, final := range finalsBefore(data, g) {
+		all = append(all, final.Network)
+	}
+	return all
+}
+
+// finalsBefore is like [Predecessors], and also returns the digest of each network's final ledger.
+func finalsBefore(data string, g *ledger.Genesis) (all []*ledger.Predecessor) {
 	chain, _ := ReadStoredChain(data)
-	for g != nil && g.Predecessor != nil && !slices.Contains(all, g.Predecessor.Network) {
+	seen := map[ledger.Hash]bool{}
+	for g != nil && g.Predecessor != nil && !seen[g.Predecessor.Network] {
 		network := g.Predecessor.Network
-		all = append(all, network)
+		seen[network] = true
+		all = append(all, g.Predecessor)
 		if chain != nil && chain.Find(network) != nil {
 			g = chain.Find(network)
 		} else {

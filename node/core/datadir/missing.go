@@ -41,8 +41,8 @@ func MissingWarnings(r *records.Reader) []health.Warning {
 	}}
 }
 
-// CheckEarlierLost returns an error if r lacks an earlier ledger, unless the node only has yet to fetch it.
-func CheckEarlierLost(ctx context.Context, r *records.Reader) error {
+// checkEarlierLost returns an error if r lacks an earlier ledger, unless the node only has yet to fetch it.
+func checkEarlierLost(ctx context.Context, r *records.Reader) error {
 	missing := records.Missing(ctx, r)
 	if missing == nil || isUnfetched(missing) && !hasNoPartyToAsk(r, missing) {
 		return nil

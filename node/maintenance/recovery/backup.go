@@ -188,6 +188,10 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	if o.checkpoints == nil {
 		o.ReadCheckpoints()
 	}
+	earlier := datadir.OpenEarlierLedgers(ctx, o.Data, reader)
+	defer earlier.Close()
+	unsaved := saveProofs(ctx, o.Data, earlier.Final) // before the stores are listed, because it can add one
+
 	of := backup.Node{
 		Store:         reader.Store(),
 		Data:          o.Data,
@@ -196,7 +200,9 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 		Irreplaceable: []string{vault.Dir},
 		DigestKey:     []byte(rand.Text()),
 		Predecessors:  datadir.Predecessors(o.Data, reader.Genesis()),
-		EarlierError:  datadir.CheckEarlierLost(ctx, reader),
+		Earlier:       earlier.Final,
+		Incomplete:    earlier.Incomplete,
+		EarlierError:  earlier.Lost,
 		Unopened:      o.unopened,
 		Omitted:       omittedStores(o.Data),
 		Destinations:  log.Dirs(),
@@ -215,9 +221,6 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	if !o.download && log.Destination(dir) == nil {
 		of.Destinations = append(of.Destinations, dir)
 	}
-	for e := range records.History(ctx, reader) {
-		of.Earlier = append(of.Earlier, e.Reader)
-	}
 
 	r, err := backup.Write(ctx, dir, of, o.Options)
 	if r == nil && ctx.Err() != nil {
@@ -229,7 +232,19 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	if vanished && r != nil {
 		r.Warnings = append(r.Warnings, "the backup that was in "+dir+" is not there, so a new one was begun: check that its disk is mounted")
 	}
+	if unsaved != nil && r != nil {
+		r.Warnings = append(r.Warnings, "a backup without secrets may lack the proof of a fork, which could not be saved: "+unsaved.Error())
+	}
 	return r, err
+}
+
+// saveProofs writes the proofs of forks in the given final ledgers to [health.EvidenceDir]. Release 0.6.0
+// left them only in the node's own copies, which a backup without secrets leaves out.
+func saveProofs(ctx context.Context, data string, finals []*records.Reader) (err error) {
+	for _, final := range finals {
+		err = cmp.Or(err, datadir.SaveDroppedForks(ctx, data, final.Genesis().Network()))
+	}
+	return err
 }
 
 // BackupWithoutLedger is [Backup] for a node whose ledger failed to open with the error damage. It

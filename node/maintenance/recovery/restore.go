@@ -61,6 +61,11 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 		if err := restoreBackupLog(dir, from, r.Manifest); err != nil {
 			return err
 		}
+		if r.IncompleteLedgers() > 0 { // so that commands read the last copy, and audits do not call it damaged
+			if err := durable.WriteFile(filepath.Join(dir, health.FetchingFile), nil, 0o600); err != nil {
+				return fmt.Errorf("record that a final ledger is missing: %w", err)
+			}
+		}
 		g, err := store.ReadGenesisFile(dir)
 		if err != nil {
 			return err

@@ -97,6 +97,9 @@ func snapshotVault(ctx context.Context, dir string) (*backup.Snapshot, error) {
 // needsOwnCopy reports whether the copy that a final ledger replaced may hold anything of value: the
 // proof of a rewrite, or records that missed the end of their network.
 func needsOwnCopy(ctx context.Context, r *records.Reader) bool {
+	if records.Missing(ctx, r) != nil { // the copies of older networks cannot be judged
+		return true
+	}
 	for e := range records.History(ctx, r) {
 		if d := e.Dropped(ctx); len(d.Forks) > 0 || len(d.Omissions) > 0 {
 			return true
