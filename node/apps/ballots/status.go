@@ -468,6 +468,10 @@ func (o *OfficeReader) Certificate(ctx context.Context, q BallotQuestion, p prob
 	if err != nil && !records.Ended(o.reader).IsZero() {
 		return nil, ErrNeverCertified
 	}
+	if err != nil && o.reader.Genesis().Quorum == 0 {
+		return nil, problem.Refuse(problem.ClassFailure, "no-certificate", "officers can sign the ballot's summary instead",
+			"there is no certificate yet: %v", err).Try(problem.CertifySummary, nameOf(s.Definition).Short())
+	}
 	if err != nil {
 		return nil, problem.Refuse(problem.ClassFailure, "no-certificate", "officers of cosigners have to state the result", "there is no certificate yet: %v", err).Try(problem.StateResult, nameOf(s.Definition).Short())
 	}

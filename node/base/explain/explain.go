@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/oserror"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
@@ -323,6 +324,9 @@ func explainDamage(name string) *problem.Problem {
 	case store.WatermarkFile, store.AcknowledgedFile:
 		p.Hint = "if there is no newer copy of this directory, and an audit finds nothing else, move the file away; a new one is made"
 		return p.Try(problem.Audit)
+	case handover.ChainFile:
+		p.Hint = "copy it from another node, or restore it from a backup"
+		return p.Try(problem.RestoreStore, "", name)
 	case "api.json": // written by package localapi
 		p.Hint = "if no node runs on this directory, remove it"
 	}

@@ -179,6 +179,7 @@ func (c *Check) checkAnswers(a Answers) {
 	switch {
 	case a.Failure != nil:
 		c.cannot("the sync failed: "+a.Failure.Message, a.Failure.Hint)
+		c.toDo = a.Failure.ToDo
 	case c.Matching >= c.Needed:
 		c.AsOf = times[c.Matching-1]
 	case len(a.Parties) == 0:

@@ -14,7 +14,7 @@ import (
 const RefusedFile = "not-admitted"
 
 // AdmissionHint is the hint for a node that the parties refuse.
-const AdmissionHint = "ask a party to admit this node as an observer"
+const AdmissionHint = "ask a party to admit this node as an observer; if it is admitted, ask whether they have yet to finish a restore"
 
 // HasMarker reports whether a marker file exists in a data directory. It returns true if it cannot tell.
 func HasMarker(data, name string) bool {

@@ -190,7 +190,7 @@ func (v *Verdict) Err(name string) error {
 		return nil
 	case OutcomeDamaged:
 		p.Reason = "audit-findings"
-		p.Message = fmt.Sprintf("%s: %s", name, problem.Plural(v.checks.Report.FindingsAll, "finding", "findings"))
+		p.Message = fmt.Sprintf("%s: %s of damaged or invalid data", name, problem.Plural(v.checks.Report.FindingsAll, "finding", "findings"))
 		p.Hint, p.ToDo = repairHint(v.checks.Report.Findings)
 	case OutcomeForked:
 		first := v.forks(SeverityFailure)[0]
@@ -221,11 +221,17 @@ func (v *Verdict) Err(name string) error {
 // repairHint suggests a rebuild only if a finding needs one.
 func repairHint(findings []audit.Finding) (string, *problem.ToDo) {
 	for _, f := range findings {
+		if f.Where == handover.ChainFile && f.Reason == audit.ReasonFile { // a rebuild needs this file
+			return "copy " + handover.ChainFile + " from another node, or restore it from a backup; then audit again",
+				problem.Do(problem.RestoreStore, "", handover.ChainFile)
+		}
+	}
+	for _, f := range findings {
 		lostHandovers := f.Where == handover.ChainFile && f.Reason == audit.ReasonMissing
 		if f.Where != store.OwnLedgerDir && f.Where != EvidenceDir && !lostHandovers {
 			hint := "keep an unmodified copy, and audit again after the repair. Replace a damaged export; for a data directory, "
 			return hint + problem.HintRebuild, problem.Do(problem.RebuildLedger)
 		}
 	}
-	return "each finding says how to repair it; then audit again", nil
+	return "an audit prints each finding, and how to repair it; then audit again", nil
 }
