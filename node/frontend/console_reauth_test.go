@@ -82,3 +82,33 @@ func TestReauthenticationNeedsOwnFreshCodePerSession(t *testing.T) {
 	s.Post(other, "/administration/users/enrol", append(enrol, oneTimeCode("anna"))...).Want(t, http.StatusOK, `<svg class="qr"`)
 	s.Get(other, "/administration").Want(t, http.StatusOK)
 }
+
+func TestReauthenticationRefusesMistypedPassword(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	code := s.AddUser("anna", users.Administrator)
+	admin := s.Login("anna", code)
+
+	const password, typo = "a boat for every member", "a boat for evrey member"
+	s.Post(admin, "/administration/users", "name", "bob", "password", password).Want(t, http.StatusForbidden, `name="reauth-repeat"`)
+
+	form := []string{"name", "bob", "password", password, "reauth", code(), "reauth-repeat"}
+	page := s.Post(admin, "/administration/users", append(form, typo)...).Want(t, http.StatusUnprocessableEntity, "not the same")
+	webtest.CheckPage(t, "reauth", page.Text)
+	if strings.Contains(page.Text, password) || strings.Contains(page.Text, typo) {
+		t.Error("the page sends a password back")
+	}
+
+	// The name is still free, and the code is still unused.
+	s.Post(admin, "/administration/users", append(form, password)...).Want(t, http.StatusSeeOther)
+}
+
+func TestLockingOutTheOnlyAdministratorIsNoServerError(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	code := s.AddUser("anna", users.Administrator)
+	admin := s.Login("anna", code)
+
+	s.Post(admin, "/administration/users/disable", "name", "anna", "disabled", "yes", "reauth", code()).
+		Want(t, http.StatusConflict, "only administrator")
+}

@@ -81,6 +81,8 @@ func statusOf(err error, p *problem.Problem) int {
 		return http.StatusRequestEntityTooLarge
 	case p.Class == problem.ClassFailure && errors.As(err, new(*problem.RefusedError)): // a refusal, not a server failure
 		return http.StatusConflict
+	case errors.Is(err, users.ErrLastAdministrator):
+		return http.StatusConflict
 	}
 	switch p.Reason {
 	case "duplicate", "header-conflict", "condition-failed", "user-exists", "searching", "auditing", "goes-on":

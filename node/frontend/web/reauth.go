@@ -14,12 +14,17 @@ import (
 // reauthField is the form field with the code that reauthenticates a user.
 const reauthField = "reauth"
 
+// repeatField is the form field in which the page "reauth" asks for a new password a second time.
+// The page cannot send back the password that was typed first, so it asks for it twice.
+const repeatField = "reauth-repeat"
+
 // reauthForm is the data of the page "reauth", which sends a form again together with a code.
 type reauthForm struct {
 	Path     string
 	Fields   url.Values
 	Problem  *problem.Problem
 	Enrolled bool // the user gives a code, and not their password
+	Mistyped bool // the two copies of the new password differ
 }
 
 // reauthenticate reports whether the user of a session has given a code within reauthLife, or gives
@@ -28,11 +33,18 @@ type reauthForm struct {
 // The login does not count, so a session that was left open or stolen is never enough by itself.
 func (x *Exchange) reauthenticate() (ok bool, err error) {
 	code := x.PostFormValue(reauthField)
+	mistyped := x.PostForm.Has(repeatField) && x.PostForm.Get(repeatField) != x.PostForm.Get("password")
 	x.PostForm.Del(reauthField)
+	x.PostForm.Del(repeatField)
+
+	form := reauthForm{Path: x.URL.Path, Fields: x.PostForm, Enrolled: x.User.Enrolled, Mistyped: mistyped}
+	if mistyped { // checked first, so that the code is not used up
+		return false, x.ShowPageAs(http.StatusUnprocessableEntity, "reauth", form)
+	}
+
 	if ok, err := x.server.sessions.reauthenticated(x); ok || err != nil {
 		return ok, err
 	}
-	form := reauthForm{Path: x.URL.Path, Fields: x.PostForm, Enrolled: x.User.Enrolled}
 	if code != "" {
 		switch err := x.VerifyUser(code); {
 		case err == nil:

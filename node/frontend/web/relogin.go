@@ -237,7 +237,7 @@ func (f *reloginForm) read(contentType string, body io.Reader, limit int64) erro
 // withholdSecrets removes passwords from the fields that the page carries, and lists those to ask for.
 // more is [Route.Secret].
 func (f *reloginForm) withholdSecrets(more string) {
-	for _, name := range append(loginFields[:], reauthField) { // the page "reauth" asks for its own
+	for _, name := range append(loginFields[:], reauthField, repeatField) { // the page "reauth" asks for its own
 		f.Fields.Del(name)
 	}
 
