@@ -63,7 +63,9 @@ func UnlockWith(secret string) func(passphrase bool) ([]age.Identity, error) {
 		if passphrase {
 			return Passphrase(secret)
 		}
-		return ParseIdentities(strings.NewReader(strings.ReplaceAll(strings.TrimSpace(secret), " AGE-", "\nAGE-")))
+
+		keys := strings.ToUpper(strings.TrimSpace(secret)) // age accepts only upper case
+		return ParseIdentities(strings.NewReader(strings.ReplaceAll(keys, " AGE-", "\nAGE-")))
 	}
 }
 

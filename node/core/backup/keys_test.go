@@ -1,0 +1,19 @@
+package backup
+
+import (
+	"strings"
+	"testing"
+
+	"filippo.io/age"
+)
+
+func TestTypedKeyMayBeInLowerCase(t *testing.T) {
+	t.Parallel()
+	key, err := age.GenerateX25519Identity()
+	must(t, err)
+
+	keys, err := UnlockWith(" " + strings.ToLower(key.String()) + " ")(false)
+	if err != nil || len(keys) != 1 {
+		t.Errorf("got %d keys and %v, want 1 key", len(keys), err)
+	}
+}
