@@ -237,8 +237,11 @@ func (s *Service) pause(p *problem.Problem) {
 	s.o.Log.Warn("sending email is paused", "reason", p.Message, "until", s.resumeAt.Truncate(time.Second))
 }
 
+// reasonDisk is the reason of a pause because the outbox cannot be written.
+const reasonDisk = "disk"
+
 func diskProblem(err error) *problem.Problem {
-	return &problem.Problem{Reason: "disk", Message: "the outbox cannot be written: " + err.Error(), Hint: "check that the disk has room"}
+	return &problem.Problem{Reason: reasonDisk, Message: "the outbox cannot be written: " + err.Error(), Hint: "check that the disk has room"}
 }
 
 // deliver makes one attempt to send a message.

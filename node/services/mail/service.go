@@ -156,7 +156,8 @@ func (s *Service) Warnings() []health.Warning {
 			Hint: "give the passphrase of the private details, and sending continues", ToDo: problem.Do(problem.ResumeMail)}}
 	case status.Problem != nil:
 		task := problem.SetUpMail
-		if reason := status.Problem.Reason; reason == causeLimit.reason || reason == causeRepeated.reason {
+		switch status.Problem.Reason {
+		case causeLimit.reason, causeRepeated.reason, reasonDisk:
 			task = problem.ResumeMail // other settings would not help
 		}
 		return []health.Warning{{Reason: reasonPaused, Message: problem.Plural(status.Queued, "email waits", "emails wait") + ": " + status.Problem.Message,
