@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/store"
@@ -235,4 +236,27 @@ func TestPartiesPutBackTogetherKeepTheirDoubt(t *testing.T) {
 	if !r.consequences().Asks {
 		t.Error("the partner has settled the office's doubt")
 	}
+}
+
+func TestOwnCheckInsWaitUntilNothingIsKnownToBeLost(t *testing.T) {
+	t.Parallel()
+	r := &readersRig{meetingRig: newMeetingRig(t, 1, true)}
+	r.convene(ballots.BallotDraft{Meeting: &ballots.DraftMeeting{Recorded: true}}, 2, nil)
+	r.chair(ballots.Chairing{Action: ballots.ChairDoor, Door: true})
+	must(t, r.send(0, r.key(voterID(0)), true, election.ActionCast, election.AttendancePresent))
+
+	r.whileStopped(func(data string) { // as if the copy were older than the setting
+		must(t, os.RemoveAll(filepath.Join(data, ballots.AgendaDir)))
+		must(t, health.UpdateRestoreState(data, func(s *health.RestoreState) { s.Doubt.Until = time.Now() }))
+	})
+	r.until("the node may write", func() bool { return r.nodes[0].host.MayWrite() == nil })
+	r.attend([]string{voterID(1)}, nil)
+	s, err := r.meetings(0).State(t.Context(), ballots.MeetingQuestion{Meeting: r.id.String()}, nil)
+	must(t, err)
+	if !s.Door || s.Attendance.Present.Number != 1 {
+		t.Fatalf("got staff-only check-in %v and %d present, want true and 1", s.Door, s.Attendance.Present.Number)
+	}
+
+	r.answer(false)
+	r.follow(0, func(s *ballots.MeetingState) bool { return !s.Door && s.Attendance.Present.Number == 2 })
 }

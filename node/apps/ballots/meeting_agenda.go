@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -27,6 +28,8 @@ type agenda struct {
 	Door     bool          `json:"door,omitempty"`
 	Entries  []agendaEntry `json:"items"`
 	Arrivals arrivals      `json:"arrivals,omitzero"`
+	// DoorAfter is the time of the last restore before the chair set Door; see [sitting.staffOnly].
+	DoorAfter time.Time `json:"door_after,omitzero"`
 
 	withdrawn []string // the item numbers that the ledger reports as withdrawn
 }

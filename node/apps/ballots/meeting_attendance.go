@@ -191,7 +191,7 @@ func (o *OfficeReader) unanswered(ctx context.Context, m *sitting) ([]election.C
 
 // answerCheckIns turns the members' new statements into attendance, and reports whether there were any.
 func (o *Office) answerCheckIns(ctx context.Context, m *sitting) (bool, error) {
-	if m.agenda.Door {
+	if m.staffOnly() {
 		return false, nil
 	}
 	unanswered, err := o.unanswered(ctx, m)

@@ -119,6 +119,7 @@ func (o *Office) applyChairing(ctx context.Context, m *sitting, c *Chairing) (en
 		return nil, o.changeItem(m, c)
 	case ChairDoor:
 		m.agenda.Door = c.Door
+		m.agenda.DoorAfter = m.restored
 		return nil, o.saveAgenda(m)
 	case ChairWithdraw:
 		return nil, o.withdrawItem(ctx, m, c)

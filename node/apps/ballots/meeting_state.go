@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
@@ -29,6 +30,7 @@ type sitting struct {
 	members         []member
 	attendance      Attendance
 	agenda          *agenda
+	restored        time.Time    // see [OfficeReader.lastRestore]
 	rows            []AgendaItem // parallel to the agenda's entries as they were loaded
 }
 
@@ -74,6 +76,9 @@ func (o *OfficeReader) loadSitting(ctx context.Context, name string) (*sitting, 
 		return nil, err
 	}
 	if err := o.loadAgenda(m); err != nil {
+		return nil, err
+	}
+	if m.restored, err = o.lastRestore(ctx, m, b); err != nil {
 		return nil, err
 	}
 	if m.proceedings, err = o.proceedingsOf(ctx, m.items); err != nil {

@@ -35,7 +35,7 @@ type Venue struct {
 // meetingCache is the part of a [Venue] that queries use. It loads agendas but cannot save them, and
 // keeps everything else in memory.
 type meetingCache struct {
-	dir string // empty if agendas cannot be stored
+	data string // the data directory; empty if agendas cannot be stored
 
 	mu        sync.Mutex
 	agendas   map[record.ContentID]*agenda // by the meeting's first ID; immutable
@@ -57,6 +57,7 @@ type Crowd struct {
 // NewVenue returns the venue of a data directory. If data is empty, it has no agendas.
 func NewVenue(data string) *Venue {
 	v := &Venue{meetingCache: meetingCache{
+		data:      data,
 		agendas:   map[record.ContentID]*agenda{},
 		changed:   make(chan struct{}),
 		watches:   map[record.ContentID]*stateWatch{},
@@ -65,9 +66,6 @@ func NewVenue(data string) *Venue {
 		keys:      map[record.ContentID]keyProgress{},
 	}}
 	v.crowd.Store(new(Crowd))
-	if data != "" {
-		v.dir = filepath.Join(data, AgendaDir)
-	}
 	return v
 }
 
@@ -82,7 +80,7 @@ func (v *meetingCache) agendaChanged() <-chan struct{} {
 }
 
 func (v *meetingCache) file(meeting record.ContentID) string {
-	return filepath.Join(v.dir, meeting.String()+".json")
+	return filepath.Join(v.data, AgendaDir, meeting.String()+".json")
 }
 
 // agenda returns a copy of a meeting's agenda, which is empty if none was saved.
@@ -101,7 +99,7 @@ func (v *meetingCache) agenda(meeting record.ContentID) (*agenda, error) {
 
 func (v *meetingCache) read(meeting record.ContentID) (*agenda, error) {
 	a := &agenda{Version: agendaVersion}
-	if v.dir == "" {
+	if v.data == "" {
 		return a, nil
 	}
 	raw, err := durable.ReadFile(v.file(meeting), maxAgendaFile)
@@ -124,7 +122,7 @@ func (v *meetingCache) read(meeting record.ContentID) (*agenda, error) {
 
 // save stores a meeting's agenda durably.
 func (v *Venue) save(meeting record.ContentID, a *agenda) error {
-	if v.dir == "" {
+	if v.data == "" {
 		return errors.ErrUnsupported
 	}
 	raw, err := json.Marshal(a)
@@ -134,7 +132,7 @@ func (v *Venue) save(meeting record.ContentID, a *agenda) error {
 	if len(a.Entries) > maxAgenda || len(raw) > maxAgendaFile {
 		return problem.Refuse(problem.ClassUsage, "agenda-full", "hold another meeting", "an agenda has at most %d items", maxAgenda)
 	}
-	if err := durable.MkdirAll(v.dir); err != nil {
+	if err := durable.MkdirAll(filepath.Join(v.data, AgendaDir)); err != nil {
 		return err
 	}
 	if err := durable.WriteFile(v.file(meeting), raw, 0o600); err != nil {

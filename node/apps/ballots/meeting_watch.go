@@ -36,6 +36,7 @@ type stateWatch struct {
 type watchedState struct {
 	*MeetingState
 	began          time.Time
+	gapUntil       time.Time       // end of the unsigned gap, whose withdrawal changes neither ledger nor agenda
 	ledger, agenda <-chan struct{} // closed when the state may have changed
 	replaced       chan struct{}   // closed when there is one with another Version
 	stepped        chan struct{}   // closed when there is one with another Step
@@ -129,10 +130,18 @@ func (o *OfficeReader) refresh(ctx context.Context, w *stateWatch, meeting recor
 	w.computing.Lock()
 	defer w.computing.Unlock()
 	old := w.current.Load()
-	if old != nil && (!old.outdated() || old.began.After(asked)) {
+	gapUntil := o.unsignedGap().Until
+	if old != nil && old.gapUntil.Equal(gapUntil) && (!old.outdated() || old.began.After(asked)) {
 		return nil
 	}
-	s := &watchedState{began: time.Now(), ledger: o.tallies.Changed(), agenda: o.meetings.agendaChanged(), replaced: make(chan struct{}), stepped: make(chan struct{})}
+	s := &watchedState{
+		began:    time.Now(),
+		gapUntil: gapUntil,
+		ledger:   o.tallies.Changed(),
+		agenda:   o.meetings.agendaChanged(),
+		replaced: make(chan struct{}),
+		stepped:  make(chan struct{}),
+	}
 	m, err := o.loadSitting(ctx, meeting.String())
 	if err != nil {
 		return err
@@ -156,7 +165,7 @@ func (o *OfficeReader) refresh(ctx context.Context, w *stateWatch, meeting recor
 
 // stateOf returns the public state of a meeting.
 func (o *OfficeReader) stateOf(ctx context.Context, m *sitting) (*MeetingState, error) {
-	s := &MeetingState{BallotName: nameOf(m.Definition), Phase: m.phase, Attendance: m.attendance, Door: m.agenda.Door}
+	s := &MeetingState{BallotName: nameOf(m.Definition), Phase: m.phase, Attendance: m.attendance, Door: m.staffOnly()}
 	for _, r := range m.members {
 		if r.present {
 			s.arrivals[r.Card[0]]++
@@ -238,6 +247,7 @@ func (o *OfficeReader) Meeting(ctx context.Context, q MeetingQuestion, p problem
 		MeetingState: *state, Office: m.isOffice(), Definition: DraftOf(m.Definition), Agenda: m.rows, Trustees: o.trusteesOf(m),
 		Notes: m.noteTexts(), Warnings: append([]string{}, textsOf(o.gapCaveats(m.ID))...),
 	}
+	s.Warnings = append(s.Warnings, m.restoreWarnings()...)
 	if m.Meeting.Sealed != nil && m.closing == nil && (m.opened != nil || o.live) {
 		if _, err := o.availableTrustees(m); err != nil {
 			s.Warnings = append(s.Warnings, problem.MessageOf(err))

@@ -14,6 +14,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
@@ -89,6 +90,7 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 			report.Add(identity.File, "the backup lacks the node's current key")
 		}
 	}
+	report.Add(ballots.AgendaDir, outdatedMeetings)
 	if g, err := store.ReadGenesisFile(dir); err == nil && g.Private {
 		report.Add(store.LedgerDir, "access is as of the backup, so member links, observers and pages for everyone are suspended "+
 			"until the node has caught up with another party. Without one, replace the member link, "+
@@ -171,6 +173,12 @@ func outdatedRolls(m *backup.Manifest) string {
 // backup, so it cannot give their titles.
 const importedRolls = "if an unfinished ballot comes back from an auditor's copy or another export, cards that were " +
 	"cancelled after that copy was made work again. Before voting continues, repeat later card replacements and changes to its voters"
+
+// outdatedMeetings is advice in a restore's report. It is given even if the backup has no meeting,
+// because another node may return one.
+const outdatedMeetings = "if this node runs an unfinished meeting, agenda items that are not in the ledger yet are as of the backup, " +
+	"like all drafts, even if another node returns every record. Only staff can now check members in to such a meeting: " +
+	`to change that, use its attendance page, or run "pyvnode meeting door MEETING off"`
 
 // caughtUpCheck is the interval at which a restored node looks whether it has caught up.
 const caughtUpCheck = 250 * time.Millisecond

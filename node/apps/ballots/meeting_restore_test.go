@@ -1,0 +1,65 @@
+package ballots_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/core/health"
+	"pyvnode/node/nodetest"
+)
+
+// recordRestore adds a restore to the office's history, and writes no notice into the ledger.
+func (o *mortalOffice) recordRestore(at time.Time) {
+	o.Helper()
+	nodetest.Must(o.T, health.RecordRestore(o.data, health.PastRestore{Gap: health.Gap{Until: at}}))
+}
+
+// wantStaffOnly restarts the office, checks who can check members in, and returns the warnings.
+func (o *mortalOffice) wantStaffOnly(when string, want bool) string {
+	o.Helper()
+	o.restart()
+	s, err := ballots.MeetingsOf(o.e).Meeting(o.Context(), ballots.MeetingQuestion{Meeting: o.id.String()}, nil)
+	nodetest.Must(o.T, err)
+	if s.Door != want {
+		o.Errorf("%s: staff-only check-in is %v, want %v", when, s.Door, want)
+	}
+	return fmt.Sprint(s.Warnings)
+}
+
+func TestEachRestoreTurnsOnStaffOnlyCheckIn(t *testing.T) {
+	t.Parallel()
+	o := defineMeeting(t, &ballots.DraftMeeting{Recorded: true})
+	o.recordRestore(time.Now().Add(-time.Hour))
+	if warnings := o.wantStaffOnly("defined after a restore", false); warnings != "[]" {
+		t.Errorf("a meeting that was defined after the restore warns: %s", warnings)
+	}
+
+	for i := range 2 {
+		o.recordRestore(time.Now().Add(time.Duration(i+1) * time.Minute))
+		o.chair(chairElection())
+		if warnings := o.wantStaffOnly("restored", true); !strings.Contains(warnings, "meeting door") {
+			t.Errorf("the warnings do not say how to switch back: %s", warnings)
+		}
+
+		o.chair(ballots.Chairing{Action: ballots.ChairDoor, Door: false})
+		warnings := o.wantStaffOnly("switched back", false)
+		if strings.Contains(warnings, "meeting door") || !strings.Contains(warnings, "as of the backup") {
+			t.Errorf("want a warning about the agenda only, got %s", warnings)
+		}
+	}
+}
+
+func TestSetStaffOnlyKeepsTheAgenda(t *testing.T) {
+	t.Parallel()
+	o := defineMeeting(t, &ballots.DraftMeeting{Recorded: true})
+	o.chair(chairElection())
+
+	nodetest.Must(t, ballots.SetStaffOnly(o.data, ballots.AgendaDir+"/"+o.id.String()+".json"))
+	o.wantStaffOnly("set", true)
+	if s, _ := o.chair(ballots.Chairing{Action: ballots.ChairDoor, Door: false}); s.Door || len(s.Agenda) != 1 {
+		t.Errorf("got staff-only check-in %v and %d items, want false and 1", s.Door, len(s.Agenda))
+	}
+}
