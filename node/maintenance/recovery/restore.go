@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
@@ -211,7 +212,13 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 
 	target := cmp.Or((&BackupOptions{LegacyDir: o.LegacyDir}).elsewhere(name), filepath.Join(o.Data, name))
 	opts := o.backup()
-	opts.Finish = func(staged string, _ *backup.Result) error { return checkKeepsKey(o.Data, staged, g) }
+	isAgenda := path.Dir(name) == ballots.AgendaDir
+	opts.Finish = func(staged string, _ *backup.Result) error {
+		if isAgenda && durable.Exists(filepath.Join(staged, name)) {
+			return ballots.SetStaffOnly(staged, name)
+		}
+		return checkKeepsKey(o.Data, staged, g)
+	}
 	r, aside, err := backup.Repair(ctx, from, name, target, opts, func(m *backup.Manifest) error {
 		return checkOwnBackup(o.Data, g, m)
 	})
@@ -223,6 +230,9 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 	r.Warnings = append(r.Warnings, fmt.Sprintf("changes to %s after %s are lost", name, backup.FormatTime(asOf)))
 	if key, err := identity.Read(o.Data); err == nil && name == identity.File && g.Predecessor != nil && !g.Names(ledger.OriginOf(key)) {
 		r.Warnings = append(r.Warnings, "the current network does not name the restored key, which may be a retired one")
+	}
+	if isAgenda {
+		r.Warnings = append(r.Warnings, `only staff can now check members in: to change that, run "pyvnode meeting door MEETING off"`)
 	}
 	if aside != "" {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("the replaced copy is now %s: delete it once all is well", aside))
