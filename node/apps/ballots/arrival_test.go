@@ -222,7 +222,7 @@ func (n *councillor) answers(entries []*ledger.Entry) map[string]string {
 		q := ballots.BallotQuestion{Ballot: b.ID.String()}
 		note("phase of ", b.ID)(b, nil)
 		note("status of ", b.ID)(n.office.Status(ctx, q, nil))
-		note("tally of ", b.ID)(n.office.Tally(ctx, ballots.TallyQuestion{BallotQuestion: q}, nil))
+		note("tally of ", b.ID)(n.tallyWithFinality(q))
 		note("summary of ", b.ID)(n.office.Summary(ctx, q, nil))
 		note("voter of ", b.ID)(n.office.Explain(ctx, ballots.ExplainQuestion{BallotQuestion: q, What: "v0"}, nil))
 		if b.IsMeeting {
@@ -245,6 +245,21 @@ func (n *councillor) answers(entries []*ledger.Entry) map[string]string {
 		note("check of ", b.ID)(n.books.Check(ctx, q, nil))
 	}
 	return all
+}
+
+// tallyWithFinality returns a tally and the finality of its decisions on ties. A decision that has lapsed
+// still applies, but the tally does not say that it has lapsed.
+func (n *councillor) tallyWithFinality(q ballots.BallotQuestion) (any, error) {
+	tally, err := n.office.Tally(n.t.Context(), ballots.TallyQuestion{BallotQuestion: q}, nil)
+	if err != nil {
+		return nil, err
+	}
+
+	answer := []any{tally}
+	for _, d := range tally.Decisions {
+		answer = append(answer, n.tallies.Certainty(election.Place(d.At)))
+	}
+	return answer, nil
 }
 
 // wantSameAnswers reports the first line of each answer that differs.
