@@ -171,7 +171,7 @@ func TestProposalShowsItsBill(t *testing.T) {
 	}
 }
 
-func TestImportedPaymentKeepsItsBillsPayee(t *testing.T) {
+func TestImportedPaymentOfBillKeepsTheBanksPayee(t *testing.T) {
 	t.Parallel()
 	n := billsNetwork(t)
 	n.act("alice", books.BookAct{Propose: repayment("B2").Post})
@@ -180,8 +180,8 @@ func TestImportedPaymentKeepsItsBillsPayee(t *testing.T) {
 	q := books.EntriesQuestion{BookQuestion: books.BookQuestion{Book: "Relief"}, Ref: n.importPayment().Lines[0].Ref}
 	found, err := books.Search(t.Context(), n.books["alice"], q, nil)
 	nodetest.Must(t, err)
-	if found.Entries[0].Recipient == "" {
-		t.Errorf("the payment has no recipient: %+v", found.Entries[0])
+	if e := found.Entries[0]; !books.IsPrivateID(e.Recipient) || len(e.Commits) == 0 {
+		t.Errorf("the payment does not commit to the name in the statement: %+v", e)
 	}
 }
 

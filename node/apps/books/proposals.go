@@ -35,6 +35,8 @@ type BookProposal struct {
 
 	// Settles is the reference of the entry that recorded the debt which the proposal pays.
 	Settles string `json:"settles,omitempty"`
+	// RecipientOfDebt means that the proposal names no recipient, and Recipient is that of its debt.
+	RecipientOfDebt bool `json:"recipient_of_debt,omitempty"`
 	// Corrects is the reference of the entry that the proposal reverses or replaces.
 	Corrects string         `json:"corrects,omitempty"`
 	Commits  []ledger.Hash  `json:"commits,omitempty"`  // as in a [BookTransaction]
@@ -64,6 +66,7 @@ func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 			Category: p.Category, Purpose: shown.Purpose, Recipient: shown.Recipient, State: ProposalWaits, Needed: 1,
 			Commits: shown.Commits, Motion: p.Motion, Attached: attached}
 		one.Settles = v.refOf(p.Settles)
+		one.RecipientOfDebt = shown.Recipient != p.Recipient
 		if p.Replaces != nil || p.Type == book.Correction {
 			one.Corrects = v.refOf(cmp.Or(p.Replaces, p.Target))
 		}

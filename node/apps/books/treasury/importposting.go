@@ -71,10 +71,8 @@ func (w *writer) addPart(act *bankAct, a Answer, units int64, ref string) {
 	post := w.transaction(act.line.Date, units, &a, ref)
 	if approved := w.approvedFor(a, units); approved != nil {
 		post = &books.NewTransaction{Ref: ref, Date: post.Date, Proposal: approved.BookProposal.ID.String(), Settles: approved.Settles}
-		if approved.Recipient != "" { // the approved payee stays
+		if approved.Recipient != "" && !approved.RecipientOfDebt { // the approved payee stays
 			a.Who = ""
-			post.Recipient = approved.Recipient // it may be the debt's, which the book does not copy
-			post.Named = true
 		}
 	} else if units < 0 && post.Type != string(book.Transfer) {
 		act.spent -= units
