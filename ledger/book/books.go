@@ -63,7 +63,8 @@ type book struct {
 type predecessorRef struct {
 	from *book
 	at   count.ID
-	// lateNotes has the event indexes of the notes that the successor keeps although they follow at.
+	// lateNotes holds the event indexes of the notes that were written after the entry at, and that
+	// the successor still keeps; see [Books.lateNotes].
 	lateNotes []uint32
 }
 

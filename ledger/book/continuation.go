@@ -46,11 +46,12 @@ func (v *Book) Continuations() (all []Continuation) {
 	return all
 }
 
-// lateNotes returns the writer's notes after the cut of a takeover that the successor keeps.
+// lateNotes returns the event indexes of the notes that follow cut, and that a successor book still
+// keeps. cut is the last entry of the old book that the takeover proposal accepts.
 //
-// A proposal to keep the whole book names the book's newest event as its cut, and notes may follow
-// that event. The successor keeps those in the proposal's causal past. It keeps none if the proposal
-// drops an event, because the proposer then distrusts everything after the cut.
+// A proposal to keep the whole book names the book's newest event as its cut, but the writer may have
+// added notes since. The successor keeps such a note if it is in the proposal's causal past. It keeps
+// none if the proposal drops an event, because the proposer then distrusts everything after the cut.
 func (b *Books) lateNotes(proposal *event, cut count.ID) (kept []uint32) {
 	past := b.Past(proposal.id)
 	isLate := func(e *event) bool {

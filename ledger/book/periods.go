@@ -85,8 +85,9 @@ func (v *Book) NotesAfterClose() iter.Seq2[any, Date] {
 	}
 }
 
-// afterTakeover is the position of a former writer's note that a takeover keeps after its cut.
-// It has no order relative to the successor's events, so it is placed after all of them.
+// afterTakeover is the position of a former writer's note that the successor keeps although it follows
+// the entry at which the book was taken over. Such a note has no order relative to the successor's
+// events, so it is placed after all of them.
 const afterTakeover = math.MaxUint32
 
 // placedNotes is like [Book.Notes], but yields each note with its position among the book's events.
@@ -101,7 +102,8 @@ func (v *Book) placedNotes() iter.Seq2[uint32, any] {
 }
 
 // allNotes yields the notes from earlier networks, from the book's predecessors and from the book.
-// It omits a former writer's notes after the cut of a takeover, except for [Books.lateNotes].
+// It omits the notes that a former writer added after the entry at which their book was taken over,
+// except those that [Books.lateNotes] returns.
 func (v *Book) allNotes() iter.Seq[placedNote] {
 	b := v.books
 	return func(yield func(placedNote) bool) {

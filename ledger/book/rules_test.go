@@ -34,7 +34,8 @@ func named(e book.Event) record.ContentID {
 	return e.Book
 }
 
-// inherits reports whether the book that heir creates keeps a note of its predecessor's writer.
+// inherits reports whether a successor book keeps a note by its predecessor's writer. heir is the
+// event that creates the successor.
 func (n *naive) inherits(heir, note *item) bool {
 	d := heir.event.Body.(*book.Definition)
 	if d.Renews != nil {

@@ -58,8 +58,8 @@ func proveFork(ctx context.Context, s *store.Store, own ledger.Origin, e *ledger
 	return nil
 }
 
-// EachLacking calls visit for each entry that is saved in the database directory dir, and that s does not
-// have. It skips the logs that s has frozen.
+// EachLacking calls visit for each entry that a rebuild saved in the database directory dir, and that
+// s lacks. It skips the logs for which s has evidence of a fork.
 func EachLacking(ctx context.Context, dir string, s *store.Store, visit func(*ledger.Entry)) error {
 	return eachEntry(ctx, dir, prefixSaved, func(ctx context.Context, _ store.Pebble, e *ledger.Entry) error {
 		at := store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq}

@@ -60,9 +60,9 @@ approver's node fetches them from there. Save the invoices with "pyvnode book re
 	return cmd
 }
 
-// discloseDebt encrypts for the approver the payee and invoices that a new proposal has from its
-// debt. It opens the vault only if there are any. A failure is only a warning, because the proposal
-// has been written.
+// discloseDebt encrypts, for the approver, the private payee and invoices of the debt that a new
+// proposal pays. It opens the vault only if the proposal has private details or attachments. A failure
+// is logged as a warning, because the proposal has already been written.
 func discloseDebt(ctx context.Context, a *cli.App, key *cli.KeySource, proposed *books.BookActed) {
 	if !vault.Exists(a.Config.Data()) {
 		return

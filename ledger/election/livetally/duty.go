@@ -22,7 +22,7 @@ type dutyContext struct {
 	now     time.Time
 
 	viewAfter, pace time.Duration
-	shut, viewed    time.Time // when this node last wrote a shut, and a view or witness entry
+	shut, viewed    time.Time // times of this node's last shut, and of its last view or witness entry
 	most            int       // maximum closings per record
 }
 

@@ -33,7 +33,8 @@ func (e *Elections) noteIdle(ctx context.Context) error {
 	return nil
 }
 
-// finished reports whether all official ballots have ended, and this node owes them no entry.
+// finished reports whether all official ballots have ended, and this node has no shut, view or witness
+// entry left to write for them.
 func (e *Elections) finished() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()

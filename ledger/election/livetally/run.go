@@ -39,7 +39,7 @@ type Options struct {
 	Logger  *slog.Logger
 }
 
-// Run writes the entries that this node owes to ballots, such as shuts and views, and keeps the
+// Run writes the entries that ballots require of this node, such as shuts and views, and keeps the
 // counts up to date, until ctx is done or a read fails. On a node that writes to the ledger, it starts
 // working once a ballot is unfinished. On other nodes it waits for the first query.
 func (e *Elections) Run(ctx context.Context, o Options) error {
@@ -90,7 +90,7 @@ type runLoop struct {
 	*Elections
 	Options
 	begun        bool
-	shut, viewed time.Time     // when this node last wrote a shut, and a view or witness entry
+	shut, viewed time.Time     // times of this node's last shut, and of its last view or witness entry
 	warming      chan struct{} // full while a background count is running
 	running      sync.WaitGroup
 }

@@ -85,7 +85,8 @@ func TestSealedCount(t *testing.T) {
 		t.Errorf("with both shares the totals are %+v", r.Questions[0].All)
 	}
 
-	// The registrar is no cosigner, so it cites the other trustee's share only because of the summary.
+	// The registrar is not a cosigner, so it cites the other trustee's partial decryption only because
+	// the summary needs it.
 	lacks := func() string {
 		t.Helper()
 		s, err := w.elections.Summary(t.Context(), d.ID, nil, nil)

@@ -11,9 +11,10 @@ import (
 
 // shared processes a partial decryption, and reports whether this node must cite it.
 //
-// A summary takes partial decryptions only from the past of the registrar's log. A cosigner cites
-// every record anyway, but any other registrar may write nothing more after the close. Strangers
-// are ignored, so that they cannot make the registrar write.
+// A ballot's summary uses only the partial decryptions in the causal past of the registrar's log, so
+// the registrar must cite them. A registrar that is a cosigner cites every record anyway, but any
+// other registrar might never write again after the close. Origins that the genesis document does not
+// name are ignored, so that they cannot make the registrar write.
 func (b *board) shared(f fact) bool {
 	of := b.ballots[f.event.Ballot]
 	if of == nil || of.Registrar != b.own || slices.Contains(b.rules.Cosigners, b.own) {
@@ -27,8 +28,9 @@ func (b *board) shared(f fact) bool {
 	return true
 }
 
-// uncitedShares returns the citations with which this node's next entry gets the other parties'
-// partial decryptions into its past. It forgets those that are there already.
+// uncitedShares returns the citations that this node's next entry needs to have the other parties'
+// partial decryptions in its causal past. It deletes from b.shares those that are already in the
+// causal past of this node's log.
 func (b *board) uncitedShares(g *count.Graph, held *store.Held) map[ledger.Origin]uint64 {
 	log, ok := g.LogOf(b.own)
 	if !ok || len(b.shares) == 0 {

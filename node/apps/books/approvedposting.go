@@ -80,7 +80,8 @@ func (v *bookView) paysOtherDebt(p *book.Proposal, t *book.Transaction) bool {
 
 // refuseUnapproved returns the refusal of a transaction that needs an approval. For the payment of
 // a debt, the suggested command names the debt's account. Without it, the amount would be booked as
-// spending. A proposal cannot name a commitment, so the hint for one says to repeat the request.
+// spending. A proposal cannot name a commitment, so if the transaction settles one, the hint says to
+// repeat the request after the approval.
 func (v *bookView) refuseUnapproved(t *book.Transaction) error {
 	hint := "once it is approved, you can book it; propose it first"
 	booking := "book that proposal"
@@ -153,9 +154,9 @@ func (v *bookView) applyApproval(plan *BookActed, t *book.Transaction, p *book.P
 // StillSetAside starts the warning that an approved payment leaves a commitment open.
 const StillSetAside = "money is still set aside"
 
-// commitmentWarnings lists the open commitments of the accounts and funds that pay for a transaction,
-// unless it settles one of them. A proposal cannot name a commitment, so the payment may have been
-// meant for one.
+// commitmentWarnings returns a warning for each open commitment in an account and fund that t pays
+// from, or nil if t settles one of them. A proposal cannot name a commitment, so an approved payment
+// may have been meant to settle one.
 func (v *bookView) commitmentWarnings(t *book.Transaction) (warnings []string) {
 	for p := range v.Promises() {
 		paysFromIt := func(m book.Move) bool { return m.From == *p.Account && m.Fund == p.Fund }

@@ -98,9 +98,9 @@ func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 	return all
 }
 
-// withDebtDetails returns a proposal as its approver sees it, and its attachments. A proposal that
-// pays a debt also has the debt's attachments and, unless it has its own, the debt's recipient and
-// purpose. The record itself is unchanged.
+// withDebtDetails returns a proposal as its approver sees it, and its attachments. If the proposal
+// pays a debt, the result includes the debt's attachments, and uses the debt's recipient and purpose
+// where the proposal has none. It does not modify p.
 func (v *bookView) withDebtDetails(p *book.Proposed) (*book.Proposal, []ledger.Hash) {
 	attached := v.attachedTo(&book.Posted{Transaction: &book.Transaction{Replaces: p.Replaces}, ID: p.ID})
 	if p.Settles == nil || p.Replaces != nil {
@@ -112,7 +112,7 @@ func (v *bookView) withDebtDetails(p *book.Proposed) (*book.Proposal, []ledger.H
 	}
 
 	debt := v.Transaction(i)
-	if debt.Donor != "" { // its private details and attachments would tell the approver the donor's name
+	if debt.Donor != "" { // the debt's private details and attachments would reveal the donor's name
 		return p.Proposal, attached
 	}
 

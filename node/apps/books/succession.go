@@ -118,13 +118,13 @@ func (v *bookView) successorDefinition(plan *BookActed, own ledger.Origin, n *Co
 }
 
 // takeovers describes the takeovers that led to the book, oldest first. It includes those in earlier
-// networks if the book is joined with its parts there.
+// networks if the view covers the book's history in those networks.
 func (v *bookView) takeovers() (all []string) {
 	ids := v.Aliases(v.BookName.ID)
 	for s := v.shelf; s != nil; s = s.Before {
 		for _, id := range slices.Backward(ids) {
 			heir, err := s.Books.Book(s.Domain, id)
-			if err != nil || heir.Definition().Continues == nil { // the error means that it is in another network
+			if err != nil || heir.Definition().Continues == nil { // an error means that the book is in another network
 				continue
 			}
 			if old, err := s.Books.Book(s.Domain, heir.Predecessors()[0]); err == nil {
@@ -138,7 +138,8 @@ func (v *bookView) takeovers() (all []string) {
 	return all
 }
 
-// describeTakeover says where heir cut the book, and which of the book's transactions it lacks.
+// describeTakeover describes the takeover of this book by its successor heir: the last transaction
+// that heir kept, and those that it dropped.
 func (v *bookView) describeTakeover(heir *book.Book) string {
 	cut := "before its first transaction"
 	var dropped []string

@@ -13,8 +13,9 @@ func legalName(name string) books.BookAct {
 	return books.BookAct{Organisation: &book.Organisation{LegalName: name}}
 }
 
-// takeOver has dave take the book over after a transaction, or whole if after is empty. Alice, the
-// former writer, sets another legal name while the proposal waits, and again after the takeover.
+// takeOver has dave take the book over after the given transaction, or keep all of it if after is
+// empty. Alice, the former writer, changes the legal name while the proposal waits, and again after
+// the takeover.
 func (n *network) takeOver(after string) {
 	n.sync()
 	old := n.balance("dave").ID.String()

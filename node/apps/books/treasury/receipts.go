@@ -121,7 +121,7 @@ func (t *Treasury) Attach(ctx context.Context, q books.BookQuestion, of string, 
 	}
 	if len(stored) == 0 {
 		plan.DryRun, plan.What = false, "it has these receipts already"
-		return plan, t.Disclose(ctx, q, p) // a proposal can have them from its debt, and not have sent them yet
+		return plan, t.Disclose(ctx, q, p) // they may be a debt's receipts that the approver still lacks
 	}
 	done, err := t.Books.Act(ctx, act, p)
 	if errors.As(err, new(*problem.RefusedError)) {

@@ -203,8 +203,8 @@ func (c *classifier) endText(end otherEnd) (party string, said phrase) {
 	return c.describe(end.entry).Who, c.entryText(end.entry)
 }
 
-// transferEnds returns the paying and the receiving account of a transfer. The one that is not the
-// statement's is nil while it is unknown.
+// transferEnds returns the paying and the receiving account of a transfer. One of them is the account
+// of the imported statement. The other is nil if it is not known yet.
 func (c *classifier) transferEnds(l *line, d *decision) (from, to *ownAccount) {
 	if l.Units > 0 {
 		return c.otherAccount(d.Account), c.account
@@ -264,8 +264,8 @@ func (c *classifier) paidCard(l *line, d *decision) *ownAccount {
 	return to
 }
 
-// cardBill returns what each fund owes of the bill that a line pays, and the total. If no recent
-// balance of the card equals the payment, it returns the debts on the line's day.
+// cardBill returns each fund's share of the card bill that a statement line pays, and the total. If no
+// recent balance of the card equals the payment, it returns what the funds owe on the line's date.
 func (c *classifier) cardBill(l *line, card *ownAccount) (owed map[string]int64, total int64) {
 	owed, total = c.fundBalances(card, l.Date)
 
@@ -280,10 +280,10 @@ func (c *classifier) cardBill(l *line, card *ownAccount) (owed map[string]int64,
 	return owed, total
 }
 
-// checkCardBillAnswer handles an answer that pays a card's bill from one fund although others owe a
-// part of it. Forms require a fund, and fill in the default one, so the answer may not be a choice.
-// The payment is split if it is exactly what the funds owe. Any other split would be a guess, so
-// the answer then stands, with a warning.
+// checkCardBillAnswer handles a user's answer that pays a card's bill from one fund although other
+// funds owe part of it. The user may not have chosen that fund, because forms require one and fill in
+// the default. If the payment equals the total that the funds owe, it is split among them. Otherwise a
+// split would be a guess, so the answer is kept. Both cases set a warning.
 func (c *classifier) checkCardBillAnswer(l *line, d *decision) {
 	card := c.paidCard(l, d)
 	fund := c.fund(c.label(d.Fund))

@@ -101,7 +101,7 @@ const idDigits = 2 * len(record.ContentID{})
 // fieldChoice is an option of a field.
 type fieldChoice struct {
 	Value  string
-	Text   string // a label that a user wrote; it follows the label of Key, if both are set
+	Text   string // untranslated label; shown after Key's label if both are set
 	Key    string // text key of a translated label
 	Chosen bool
 }
