@@ -245,7 +245,7 @@ func TestOwnCheckInsWaitUntilNothingIsKnownToBeLost(t *testing.T) {
 	r.chair(ballots.Chairing{Action: ballots.ChairDoor, Door: true})
 	must(t, r.send(0, r.key(voterID(0)), true, election.ActionCast, election.AttendancePresent))
 
-	r.whileStopped(func(data string) { // as if the copy were older than the setting
+	r.whileStopped(func(data string) { // simulate a copy from before staff-only check-in was set
 		must(t, os.RemoveAll(filepath.Join(data, ballots.AgendaDir)))
 		must(t, health.UpdateRestoreState(data, func(s *health.RestoreState) { s.Doubt.Until = time.Now() }))
 	})

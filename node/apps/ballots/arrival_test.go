@@ -247,8 +247,8 @@ func (n *councillor) answers(entries []*ledger.Entry) map[string]string {
 	return all
 }
 
-// tallyWithFinality returns a tally and the finality of its decisions on ties. A decision that has lapsed
-// still applies, but the tally does not say that it has lapsed.
+// tallyWithFinality returns a tally and the finality of each of its decisions on ties. The tally alone
+// does not show that a decision's confirmation has lapsed, because the decision still applies.
 func (n *councillor) tallyWithFinality(q ballots.BallotQuestion) (any, error) {
 	tally, err := n.office.Tally(n.t.Context(), ballots.TallyQuestion{BallotQuestion: q}, nil)
 	if err != nil {

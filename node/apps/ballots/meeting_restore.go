@@ -12,15 +12,15 @@ import (
 	"pyvnode/node/core/health"
 )
 
-// lastRestore returns the time of the last rollback that may have undone changes to a meeting's
-// agenda file, or zero if there was none since the meeting was defined. A move of the data directory
-// counts only until it is known that nothing was lost.
+// lastRestore returns the time of the last rollback that may have undone changes to a meeting's agenda
+// file, or zero if there was none since the meeting was defined. A moved or copied data directory
+// counts as a rollback until the node knows that nothing was lost.
 func (o *OfficeReader) lastRestore(ctx context.Context, m *sitting, b *livetally.Ballot) (time.Time, error) {
 	if !m.isOffice() || m.closing != nil {
 		return time.Time{}, nil
 	}
 
-	gap := o.unsignedGap() // first, because a gap moves from the node's state to its history
+	gap := o.unsignedGap() // read before the history, so that a gap that moves there meanwhile is not missed
 	gap = gap.Union(o.meetings.pastGap())
 	gap = gap.Union(health.Gap{Until: o.tallies.Gaps(b.ID)[m.own].Until})
 	if gap.IsZero() {
@@ -34,8 +34,9 @@ func (o *OfficeReader) lastRestore(ctx context.Context, m *sitting, b *livetally
 	return gap.Until, nil
 }
 
-// pastGap returns the period that covers the node's past restores. An unreadable history counts as
-// empty, so that it cannot stop a meeting: one that had members also has a notice in the ledger.
+// pastGap returns one period that covers the gaps of all restores in the node's restore history. An
+// unreadable history is treated as empty, so that it cannot stop a meeting. If the meeting had
+// members, a notice in the ledger records the gap too.
 func (v *meetingCache) pastGap() (gap health.Gap) {
 	if v.data == "" {
 		return gap
@@ -48,14 +49,16 @@ func (v *meetingCache) pastGap() (gap health.Gap) {
 	return gap
 }
 
-// staffOnly reports whether only staff check members in. A check-in is permanent, so a setting that
-// a restore may have reverted counts as on until the chair chooses it again.
+// staffOnly reports whether only staff can check members in. A restore may have reverted that setting,
+// and a check-in cannot be undone, so after a restore it is true until the chair chooses again.
 func (m *sitting) staffOnly() bool { return m.agenda.Door || m.doorOutdated() }
 
-// doorOutdated reports whether the office was restored after the chair last chose who checks in.
+// doorOutdated reports whether this node was restored after the chair last set staff-only check-in on
+// or off.
 func (m *sitting) doorOutdated() bool { return m.restored.After(m.agenda.DoorAfter) }
 
-// restoreWarnings tells the chair what a restore may have changed in an unfinished meeting.
+// restoreWarnings returns warnings for the chair about the agenda items and the check-in setting that
+// a restore may have reverted in an unfinished meeting.
 func (m *sitting) restoreWarnings() []string {
 	if m.restored.IsZero() {
 		return nil
@@ -71,8 +74,9 @@ func (m *sitting) restoreWarnings() []string {
 	return all
 }
 
-// SetStaffOnly turns on staff-only check-in in the agenda file with the given name, in a data
-// directory that no node is using. It is for an agenda that is restored by itself, which leaves no gap.
+// SetStaffOnly turns on staff-only check-in in the named agenda file. No node may be using the data
+// directory. Call it after restoring only that file: such a restore records no [health.Gap], so the
+// node would not notice it.
 func SetStaffOnly(data, name string) error {
 	meeting, err := record.ParseContentID(strings.TrimSuffix(path.Base(name), ".json"))
 	if err != nil {

@@ -11,13 +11,15 @@ import (
 	"pyvnode/node/nodetest"
 )
 
-// recordRestore adds a restore to the office's history, and writes no notice into the ledger.
+// recordRestore adds a restore to the office's restore history, without writing a notice to the
+// ledger.
 func (o *mortalOffice) recordRestore(at time.Time) {
 	o.Helper()
 	nodetest.Must(o.T, health.RecordRestore(o.data, health.PastRestore{Gap: health.Gap{Until: at}}))
 }
 
-// wantStaffOnly restarts the office, checks who can check members in, and returns the warnings.
+// wantStaffOnly restarts the office, checks that staff-only check-in is as wanted, and returns the
+// meeting's warnings.
 func (o *mortalOffice) wantStaffOnly(when string, want bool) string {
 	o.Helper()
 	o.restart()

@@ -36,7 +36,7 @@ type stateWatch struct {
 type watchedState struct {
 	*MeetingState
 	began          time.Time
-	gapUntil       time.Time       // end of the unsigned gap, whose withdrawal changes neither ledger nor agenda
+	gapUntil       time.Time       // end of [OfficeReader.unsignedGap], which can change without a signal below
 	ledger, agenda <-chan struct{} // closed when the state may have changed
 	replaced       chan struct{}   // closed when there is one with another Version
 	stepped        chan struct{}   // closed when there is one with another Step

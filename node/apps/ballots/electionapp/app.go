@@ -115,7 +115,8 @@ func (a *App) Warnings() (all []health.Warning) {
 	return append(all, a.keptShareWarnings()...)
 }
 
-// count keeps the tally up to date, and writes the entries that the node owes to ballots, until ctx is done.
+// count keeps the tally up to date, and writes the entries that ballots require of this node, until
+// ctx is done.
 func (a *App) count(ctx context.Context) {
 	defer func() { _ = a.proofs.Close() }() // losing the cache only costs time
 	err := a.tally.Run(ctx, livetally.Options{

@@ -7,8 +7,9 @@ import (
 	"pyvnode/node/base/vault"
 )
 
-// The doubts that an import reports when a file does not identify the members reliably. They need no
-// confirmation, because existing votes keep such members' earlier addresses; see Change.savedAs.
+// The warnings ("doubts") that an import reports when a file does not identify the members reliably.
+// They need no confirmation, because existing votes keep such members' earlier addresses; see
+// Change.savedAs.
 var (
 	doubtRenumbered = roll.Finding{
 		Field:   roll.Number,
@@ -31,7 +32,7 @@ var (
 	}
 )
 
-// maxNamed is the number of rows whose people a doubt names. Further rows are given by their lines.
+// maxNamed limits the rows for which a doubt gives names. Further rows get at most a line number.
 const maxNamed = 100
 
 // identityDoubts returns the doubts about rows that may have been paired with the wrong member, or
@@ -52,7 +53,8 @@ func identityDoubts(list []Member, rows []roll.Row, pairs []roll.Pairing, renumb
 	return slices.DeleteFunc([]roll.Finding{moved, replaced, duplicate}, func(f roll.Finding) bool { return f.Rows == 0 })
 }
 
-// addRow adds a row to a doubt. If a member is given, the doubt names both.
+// addRow adds a row to a doubt. If member is not nil, the doubt names both the member and the person
+// in the row.
 func addRow(doubt *roll.Finding, row *roll.Row, member *vault.Person) {
 	if doubt.Rows == 0 {
 		doubt.Line = row.Line

@@ -41,9 +41,9 @@ type Change struct {
 	Member               // with the new details
 	Fields []FieldChange `json:"fields"`
 
-	// savedAs is the member's ID after the update. Existing ballots find a voter's current email address
-	// by that ID. A row that may describe another person gets a new one, so that they do not receive the
-	// earlier member's cards.
+	// savedAs is the member's ID after the update. Existing ballots find a voter's current email
+	// address by that ID. If the row may describe another person, the ID is new, so that this person
+	// does not receive the earlier member's cards.
 	savedAs uuid.UUID
 }
 

@@ -120,9 +120,9 @@ func (e *importer) recogniseChanged(claimed map[string]bool) {
 	}
 }
 
-// judge reports whether a row is taken for the voter whom [roll.Match] found for it, and adds a finding
-// that names both. A roll needs more evidence than the member list, because its file may list only
-// latecomers, and a second vote cannot be taken back.
+// judge reports whether to treat a row as the registered voter that [roll.Match] found for it, and
+// adds a finding that names both people. It requires more evidence than an update of the member list
+// does, because a roll's file may list only latecomers, and a second vote cannot be undone.
 func (e *importer) judge(row *importRow, voter *vault.Person, pair roll.Pairing, renumbered bool) (same bool) {
 	p := &row.Person
 	fromMembers := e.members != nil

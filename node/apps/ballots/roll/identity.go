@@ -50,7 +50,8 @@ func namesOverlap(a, b string) bool {
 	return a == b
 }
 
-// Transition names a known person and the row that may describe them, for a finding's quotations.
+// Transition formats a known person and the row that may describe them as "old → new", for
+// [Finding.Cell] or [Finding.Examples].
 func Transition(old, now *vault.Person) string { return label(old) + " → " + label(now) }
 
 // label returns a person's name, with a detail that tells namesakes apart.
@@ -69,8 +70,8 @@ const (
 	birthDate
 	email
 	street
-	number        // without leading zeros
-	writtenNumber // with them
+	number        // the member number without leading zeros
+	writtenNumber // the member number with its leading zeros
 	everything    // all fields, exactly as written
 )
 
@@ -109,7 +110,8 @@ func (id *identity) key(details ...detail) string {
 	return key
 }
 
-// personal returns the details that come before the number: the name, birth date, email address and street.
+// personal returns the name, birth date, email address and street, which are the details declared
+// before number.
 func (id *identity) personal() [number]string { return [number]string(id[:number]) }
 
 // shares reports whether two people both have a detail, and it is the same.
@@ -123,8 +125,9 @@ func (id *identity) differs(other *identity, d detail) bool {
 // Duplicates finds people who may be on one list twice. The zero value is an empty list.
 type Duplicates struct{ first map[string]*vault.Person }
 
-// Add adds a person to the list. If an earlier person has the same name and the same birth date, email
-// address or street, and no other birth date, Add returns that person and the shared detail in words.
+// Add adds a person to the list, and returns an earlier person who may be the same, or nil. The two
+// must share their name and a birth date, email address or street, and must not have different birth
+// dates. shared names the common detail, such as "birth date".
 func (d *Duplicates) Add(p *vault.Person) (earlier *vault.Person, shared string) {
 	if d.first == nil {
 		d.first = map[string]*vault.Person{}

@@ -10,8 +10,8 @@ import (
 // Pairing is the result of [Match] for one row.
 type Pairing struct {
 	Known  int  // index of the known person whom the row describes, or -1
-	Unsure bool // the row may instead describe a successor or a namesake of Known
-	Like   int  // for an unpaired row, an unpaired known person who may be the same, or -1
+	Unsure bool // the row may instead describe a namesake of Known, or a newcomer in their place
+	Like   int  // if Known is -1, the index of an unpaired known person who may be the same, or -1
 }
 
 // A pass is a combination of details that pairs a row with a known person.
@@ -30,13 +30,14 @@ var (
 	}
 )
 
-// Match decides which known person each row of a list describes. linked maps the rows that the
-// caller has already identified to their known people.
+// Match decides which known person each row of a list describes. linked maps the index of each row
+// that the caller has already identified to its index in known.
 //
-// Each pass pairs a row and a person if they agree in its details and no other unpaired row or
-// person does. Member numbers come first, and two numbers mean two people. The exception is a
-// renumbered list: one in which somebody, recognised by their other details, has taken another
-// person's number or lost their own to another person. There, numbers come last.
+// Match makes several passes, each of which compares a few details. A pass pairs a row and a person if
+// those details are equal, and no other unpaired row or person has them. Normally, member numbers are
+// compared first, and different numbers mean different people. In a renumbered list, numbers are
+// compared last. A list is renumbered if somebody, recognised by their other details, has taken
+// another person's number or lost their own to another person.
 func Match(known, rows []*vault.Person, linked map[int]int) (pairs []Pairing, renumbered bool) {
 	m := &matcher{known: identitiesOf(known), rows: identitiesOf(rows), renumbered: true}
 	m.hasEmails = slices.ContainsFunc(rows, func(p *vault.Person) bool { return p.Email != "" })
@@ -89,7 +90,8 @@ func (m *matcher) run(passes []pass, linked map[int]int) {
 	}
 }
 
-// group returns the indexes of the unpaired people who have all of the pass's details, by those details.
+// group returns the indexes of the unpaired people, grouped by their values of the pass's details. It
+// skips people who lack one of those details.
 func (p pass) group(people []identity, isPaired func(int) bool) map[string][]int {
 	groups := map[string][]int{}
 	for i := range people {
@@ -116,7 +118,8 @@ func (m *matcher) pair(p pass, row, known int) {
 	m.taken[known] = true
 }
 
-// areTwoPeople reports whether reliable numbers, or failing those birth dates, tell two people apart.
+// areTwoPeople reports whether a and b are clearly different people. It compares their numbers if both
+// have one and the list is not renumbered, and otherwise their birth dates.
 func (m *matcher) areTwoPeople(a, b *identity) bool {
 	if !m.renumbered && a[number] != "" && b[number] != "" {
 		return a[number] != b[number]
@@ -146,9 +149,10 @@ func (m *matcher) mayBeSuccessor(old, now *identity) bool {
 	return newAddress && !old.shares(now, email) && (m.renumbered || old.differs(now, personName))
 }
 
-// numbersMoved reports whether a paired person has kept their name and has a new number, while either
-// that number or their old one also belongs to somebody else. If that other person is a namesake, it
-// takes two such pairs, because a son who is given his father's email address looks the same.
+// numbersMoved reports whether the list was renumbered. The evidence is a paired person with the same
+// name and a new number, where another person had the new number or now has the old one. If the two
+// are namesakes, a second such pair is required, because a son who is given his father's email address
+// would look the same.
 func (m *matcher) numbersMoved() bool {
 	nobody := func(int) bool { return false }
 	before := pass{number}.group(m.known, nobody)
@@ -182,8 +186,8 @@ func (m *matcher) numbersMoved() bool {
 	return amongNamesakes > 1
 }
 
-// doubtDisagreements marks a pair as unsure if its row's other details chose a namesake instead.
-// byDetails holds the pairs that were made with the numbers last.
+// doubtDisagreements marks a pair as unsure if byDetails pairs the same row with a different person
+// who has the row's name. byDetails is the result of the passes that compare numbers last.
 func (m *matcher) doubtDisagreements(byDetails []Pairing) {
 	for row, other := range byDetails {
 		pair := &m.pairs[row]
@@ -220,7 +224,8 @@ func (m *matcher) doubtWorseFits() {
 // maxLookalikes limits the candidates that are examined for each trait, which keeps matching linear.
 const maxLookalikes = 50
 
-// findLookalikes sets Like for each unpaired row that shares a trait with an unpaired known person.
+// findLookalikes sets Like for each unpaired row that resembles an unpaired known person; see
+// [identity.traits].
 func (m *matcher) findLookalikes() {
 	byTrait := map[string][]int{}
 	for i := range m.known {
@@ -254,8 +259,9 @@ func (m *matcher) lookalike(now *identity, byTrait map[string][]int) int {
 	return -1
 }
 
-// traits returns what a person may keep through several changes at once, the strongest first: their
-// name, or a word of it together with another detail.
+// traits returns lookup keys that may still match after several of a person's details have changed,
+// the strongest first. A key is the name with the email address or street, the name alone, or one word
+// of the name with another detail.
 func (id *identity) traits() []string {
 	var traits []string
 	for _, p := range []pass{{personName, email}, {personName, street}, {personName}} {

@@ -11,10 +11,10 @@ import (
 	"pyvnode/node/base/vault"
 )
 
-// club generates a member list and its update, and knows who is who.
+// club generates a member list and its update, and records the correct pairing between them.
 type club struct {
 	*rand.Rand
-	names         int  // possible forenames, and surnames; few of them make many namesakes
+	names         int  // number of possible forenames and of surnames; a low one gives many namesakes
 	streets, born bool // the files have these columns
 	serial        int
 
@@ -129,8 +129,9 @@ func distance(a, b *vault.Person) (n int) {
 	return n
 }
 
-// looksLike reports whether the files cannot tell that a row is not a given member: it has that member's
-// name and number, or one of the two and at most one other change. It must be no closer to its own entry.
+// looksLike reports whether a row is indistinguishable from a member, given only the two files. The
+// row must have the member's name and number, or one of the two and at most one differing detail
+// besides the number. It must also be no closer to the member that it really describes.
 func (c *club) looksLike(row, member int) bool {
 	now, old := c.after[row], c.before[member]
 	if own := c.truth[row]; own >= 0 && distance(c.before[own], now) < distance(old, now) {
@@ -148,8 +149,9 @@ func (c *club) looksLike(row, member int) bool {
 	return sameName && sameNumber || (sameName || sameNumber) && distance(old, now) <= 1
 }
 
-// looksNew reports whether the files cannot tell that a row is a member. That is so if their name has
-// changed and either no other detail is left, or their number has changed too, as it would for a relative.
+// looksNew reports whether a member's row is indistinguishable from a newcomer, given only the two
+// files. Both the name and the number must have changed. In a renumbered list, the row must also have
+// kept no email address, street or birth date.
 func (c *club) looksNew(row int, renumbered bool) bool {
 	now, old := c.after[row], c.before[c.truth[row]]
 	kept := func(a, b string) bool { return a != "" && a == b }
