@@ -99,7 +99,7 @@ func TestReauthenticationRefusesMistypedPassword(t *testing.T) {
 		t.Error("the page sends a password back")
 	}
 
-	// The name is still free, and the code is still unused.
+	// The refused request has neither created the user nor used up the code.
 	s.Post(admin, "/administration/users", append(form, password)...).Want(t, http.StatusSeeOther)
 }
 

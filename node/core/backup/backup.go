@@ -41,7 +41,7 @@ type Node struct {
 	// as the node has them.
 	Predecessors []ledger.Hash
 	Earlier      []*records.Reader
-	// Incomplete are the node's copies of the earlier networks whose final ledgers it lacks.
+	// Incomplete holds the node's own last copy of each earlier network whose final ledger it lacks.
 	Incomplete []*records.Reader
 	// EarlierError says why Earlier is incomplete. It is nil if the node only has yet to fetch a ledger.
 	EarlierError error

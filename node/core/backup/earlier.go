@@ -71,7 +71,7 @@ func (w *writer) earlier(ctx context.Context, network ledger.Hash) (err error) {
 	return err
 }
 
-// incomplete backs up an earlier network whose final ledger neither the node nor the backup has. It
+// incomplete backs up an earlier network when neither the node nor the backup has its final ledger. It
 // saves the node's own copy, unless the backup already has one that is at least as long. The backup
 // fails if the node has lost entries.
 func (w *writer) incomplete(ctx context.Context, network ledger.Hash) error {

@@ -132,7 +132,7 @@ const (
 	segment          = "ledger.entries"  // an entry file that continues the previous segment
 	savedPart        = "saved.entries"   // an entry file with the entries that a rebuild could not store yet
 	earlierPrefix    = "earlier-"        // begins the name of an earlier network's final ledger
-	incompletePrefix = "incomplete-"     // begins the name of a copy of such a ledger that is not final
+	incompletePrefix = "incomplete-"     // begins the name of a non-final copy of an earlier network's ledger
 	storePrefix      = "store-"          // begins the name of a piece of a store
 	oldSecrets       = "secrets.tar.age" // all secrets, in the old formats
 	manifestPart     = "manifest.json"
@@ -259,8 +259,8 @@ func (m *Manifest) TotalEntries() uint64 {
 	return total
 }
 
-// IncompleteLedgers returns the number of earlier networks of which the generation has only a copy that
-// is not final.
+// IncompleteLedgers returns the number of earlier networks for which the generation has only an
+// incomplete copy, and not the final ledger.
 func (m *Manifest) IncompleteLedgers() (n int) {
 	for _, f := range m.Files {
 		if f.isIncomplete() {

@@ -11,12 +11,13 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// EarlierLedgers are all the ledgers that a node has of its earlier networks. Unlike [records.History],
-// they do not end at the first network whose final ledger is missing.
+// EarlierLedgers holds all of a node's ledgers of earlier networks. Unlike [records.History], it does
+// not stop at the first network whose final ledger is missing.
 type EarlierLedgers struct {
 	Final      []*records.Reader
 	Incomplete []*records.Reader // intact copies that are not final
-	// Lost says why a ledger is lacking. It is nil if the node only has yet to fetch final ledgers.
+	// Lost is the reason why a ledger is missing or unreadable. It is nil if the only ledgers missing
+	// are final ones that the node has not fetched yet.
 	Lost error
 
 	opened []*Ledger

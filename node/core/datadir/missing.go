@@ -41,7 +41,8 @@ func MissingWarnings(r *records.Reader) []health.Warning {
 	}}
 }
 
-// checkEarlierLost returns an error if r lacks an earlier ledger, unless the node only has yet to fetch it.
+// checkEarlierLost returns an error if r lacks an earlier ledger. A ledger that the node has not
+// fetched yet is no error, as long as there is a party to fetch it from.
 func checkEarlierLost(ctx context.Context, r *records.Reader) error {
 	missing := records.Missing(ctx, r)
 	if missing == nil || isUnfetched(missing) && !hasNoPartyToAsk(r, missing) {

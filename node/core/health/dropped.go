@@ -92,9 +92,9 @@ func FindDropped(ctx context.Context, data string, final *store.Store) (d Droppe
 	return d, err
 }
 
-// savedOmissions warns of the parties' records that a rebuild had saved before their network ended, and
-// that the final ledger lacks. It skips the logs with known forks. It makes no evidence, because a party
-// may hold saved entries of a history that all parties have lost.
+// savedOmissions returns a warning for each party with records that a rebuild saved before the network
+// ended, and that the final ledger lacks. It skips logs with known forks. It creates no fork evidence,
+// because the saved entries may belong to a history that all parties have lost.
 func savedOmissions(ctx context.Context, data string, final *store.Store, forks []DroppedFork) (all []Warning, err error) {
 	lacking := map[ledger.Origin]int{}
 	err = salvage.EachLacking(ctx, filepath.Join(data, store.OwnLedgerDir), final, func(e *ledger.Entry) {
@@ -121,7 +121,7 @@ func savedOmissions(ctx context.Context, data string, final *store.Store, forks 
 	return all, nil
 }
 
-// isRecord reports whether an entry is more than the network's own bookkeeping.
+// isRecord reports whether an entry is neither a witness entry nor a handover entry.
 func isRecord(e *ledger.Entry) bool {
 	return e.Header.Kind != ledger.KindWitness && e.Header.Kind != handover.Kind
 }

@@ -52,8 +52,8 @@ func TestSavedEntriesAreComparedWithTheFinalLedger(t *testing.T) {
 	}
 }
 
-// replacedCopyWithSaved returns an earlier network's data directory, whose replaced copy is empty but
-// for one entry that a rebuild has saved.
+// replacedCopyWithSaved returns the data directory of an earlier network. The node's own copy of the
+// ledger in it is empty, apart from one entry that a rebuild has saved.
 func replacedCopyWithSaved(t *testing.T, g *ledger.Genesis, saved *ledger.Entry) string {
 	t.Helper()
 	var file bytes.Buffer

@@ -190,7 +190,7 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	}
 	earlier := datadir.OpenEarlierLedgers(ctx, o.Data, reader)
 	defer earlier.Close()
-	unsaved := saveProofs(ctx, o.Data, earlier.Final) // before the stores are listed, because it can add one
+	unsaved := saveProofs(ctx, o.Data, earlier.Final) // can create a store, so it must run before o.sources
 
 	of := backup.Node{
 		Store:         reader.Store(),
@@ -238,8 +238,9 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	return r, err
 }
 
-// saveProofs writes the proofs of forks in the given final ledgers to [health.EvidenceDir]. Release 0.6.0
-// left them only in the node's own copies, which a backup without secrets leaves out.
+// saveProofs writes to [health.EvidenceDir] the proof of each fork between a final ledger and the
+// node's own copy of it. Release 0.6.0 kept such proof only in that copy, which a backup without
+// secrets omits.
 func saveProofs(ctx context.Context, data string, finals []*records.Reader) (err error) {
 	for _, final := range finals {
 		err = cmp.Or(err, datadir.SaveDroppedForks(ctx, data, final.Genesis().Network()))

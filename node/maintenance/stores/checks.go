@@ -97,7 +97,7 @@ func snapshotVault(ctx context.Context, dir string) (*backup.Snapshot, error) {
 // needsOwnCopy reports whether the copy that a final ledger replaced may hold anything of value: the
 // proof of a rewrite, or records that missed the end of their network.
 func needsOwnCopy(ctx context.Context, r *records.Reader) bool {
-	if records.Missing(ctx, r) != nil { // the copies of older networks cannot be judged
+	if records.Missing(ctx, r) != nil { // older copies cannot be compared with their final ledgers
 		return true
 	}
 	for e := range records.History(ctx, r) {

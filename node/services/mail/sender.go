@@ -237,7 +237,7 @@ func (s *Service) pause(p *problem.Problem) {
 	s.o.Log.Warn("sending email is paused", "reason", p.Message, "until", s.resumeAt.Truncate(time.Second))
 }
 
-// reasonDisk is the reason of a pause because the outbox cannot be written.
+// reasonDisk is the problem reason when sending is paused because the outbox cannot be written.
 const reasonDisk = "disk"
 
 func diskProblem(err error) *problem.Problem {
