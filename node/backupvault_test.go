@@ -189,7 +189,7 @@ func TestRestoredNodeKeepsSettingsAndMissesItsDisk(t *testing.T) {
 	if !slices.ContainsFunc(report.Losses, func(l health.Loss) bool { return l.Store == "cards" }) {
 		t.Errorf("the report omits the cards: %+v", report.Losses)
 	}
-	if !slices.ContainsFunc(report.Losses, func(l health.Loss) bool { return strings.Contains(l.Message, "meeting door") }) {
+	if !slices.ContainsFunc(report.Losses, func(l health.Loss) bool { return strings.Contains(l.Message, "check in themselves") }) {
 		t.Errorf("the report omits the meetings: %+v", report.Losses)
 	}
 	if !slices.ContainsFunc(report.Losses, func(l health.Loss) bool { return strings.Contains(l.Message, "tax claims") }) {

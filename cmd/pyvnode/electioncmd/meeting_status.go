@@ -46,7 +46,7 @@ func meetingRows(s *ballots.MeetingStatus) [][2]string {
 		rows = append(rows, [2]string{"quorum", fmt.Sprintf("%d, not met", a.Quorum)})
 	}
 	if s.Door {
-		rows = append(rows, [2]string{"check-in", "by staff only"})
+		rows = append(rows, [2]string{"check-in", `by staff only; "pyvnode meeting door" changes that`})
 	}
 	return rows
 }

@@ -67,9 +67,8 @@ func (m *sitting) restoreWarnings() []string {
 	all := []string{"agenda items that are not in the ledger yet are as of the backup or copy: " +
 		"before you open an item, check its wording, majority and secrecy, and repeat later additions, removals and amendments"}
 	if m.doorOutdated() && !m.agenda.Door {
-		all = append(all, fmt.Sprintf("only staff can check members in, because the backup or copy may lack a change of that setting. "+
-			`To let members check in themselves, including those who have already tried, press "Let members check in" on the attendance page, `+
-			`or run "pyvnode meeting door %s off"`, m.short()))
+		all = append(all, "only staff can check members in, because the backup or copy may lack a change of that setting. "+
+			"If you let members check in themselves again, that includes those who have already tried")
 	}
 	return all
 }

@@ -42,13 +42,13 @@ func TestEachRestoreTurnsOnStaffOnlyCheckIn(t *testing.T) {
 	for i := range 2 {
 		o.recordRestore(time.Now().Add(time.Duration(i+1) * time.Minute))
 		o.chair(chairElection())
-		if warnings := o.wantStaffOnly("restored", true); !strings.Contains(warnings, "meeting door") {
+		if warnings := o.wantStaffOnly("restored", true); !strings.Contains(warnings, "check in themselves") {
 			t.Errorf("the warnings do not say how to switch back: %s", warnings)
 		}
 
 		o.chair(ballots.Chairing{Action: ballots.ChairDoor, Door: false})
 		warnings := o.wantStaffOnly("switched back", false)
-		if strings.Contains(warnings, "meeting door") || !strings.Contains(warnings, "as of the backup") {
+		if strings.Contains(warnings, "check in themselves") || !strings.Contains(warnings, "as of the backup") {
 			t.Errorf("want a warning about the agenda only, got %s", warnings)
 		}
 	}

@@ -159,8 +159,9 @@ func omissionWarning(data string, g *ledger.Genesis, party ledger.Origin, record
 		Message: fmt.Sprintf("the successor of network %s leaves out %s of %s that this node had",
 			g.Network().Short(), records, g.Parties.Of(party)),
 		Hint: "ask its founder why. The records are still in " + filepath.Join(data, store.OwnLedgerDir) +
-			`. First resubmit any of this node's records that "pyvnode network unconfirmed" lists, because it reads them from there. ` +
-			"Then, to end this warning, stop the node and move that directory to a safe place",
+			". To end this warning, stop the node and move that directory to a safe place. " +
+			"Before that, resubmit this node's own missing records, which are read from there",
+		ToDo: problem.Do(problem.ListUnconfirmed),
 	}
 }
 

@@ -177,8 +177,8 @@ const importedRolls = "if an unfinished ballot comes back from an auditor's copy
 // outdatedMeetings is advice in a restore's report. It is given even if the backup has no meeting,
 // because another node may return one.
 const outdatedMeetings = "if this node runs an unfinished meeting, agenda items that are not in the ledger yet are as of the backup, " +
-	"like all drafts, even if another node returns every record. Only staff can now check members in to such a meeting: " +
-	`to change that, use its attendance page, or run "pyvnode meeting door MEETING off"`
+	"like all drafts, even if another node returns every record. Only staff can now check members in to such a meeting, " +
+	"until its chair lets members check in themselves again"
 
 // caughtUpCheck is the interval at which a restored node looks whether it has caught up.
 const caughtUpCheck = 250 * time.Millisecond

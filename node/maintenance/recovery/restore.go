@@ -232,7 +232,7 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 		r.Warnings = append(r.Warnings, "the current network does not name the restored key, which may be a retired one")
 	}
 	if isAgenda {
-		r.Warnings = append(r.Warnings, `only staff can now check members in: to change that, run "pyvnode meeting door MEETING off"`)
+		r.Warnings = append(r.Warnings, "only staff can now check members in, until the chair lets members check in themselves again")
 	}
 	if aside != "" {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("the replaced copy is now %s: delete it once all is well", aside))
