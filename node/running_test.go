@@ -807,7 +807,10 @@ func TestMetrics(t *testing.T) {
 func TestRunRemovesUnfinished(t *testing.T) {
 	t.Parallel()
 	dir := founded(t)
-	left := []string{datadir.RememberedFile + ".unfinished-1", localapi.File + ".unfinished-2", store.WatermarkFile + ".unfinished-3"}
+	left := []string{
+		datadir.RememberedFile + ".unfinished-1", localapi.File + ".unfinished-2", store.WatermarkFile + ".unfinished-3",
+		health.ComparisonsFile + ".unfinished-4",
+	}
 	kept := []string{datadir.RememberedFile + ".1", settings.BootstrapFile + ".unfinished-1"}
 	for _, name := range slices.Concat(left, kept) {
 		must(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))

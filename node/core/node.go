@@ -165,7 +165,7 @@ func (n *Node) cleanUp() {
 	}
 	files := []string{
 		datadir.RememberedFile, datadir.SharedFile, datadir.CosignedFile, datadir.CheckpointsFile,
-		health.BacklogFile, settings.StartedFile,
+		health.BacklogFile, health.ComparisonsFile, settings.StartedFile,
 	}
 	if err := durable.RemoveUnfinished(n.o.Data, files...); err != nil {
 		n.log.Warn("cannot remove the temporary files of a killed process", "error", err)
