@@ -22,7 +22,7 @@ import (
 // enters each book's facts in several random orders, and closes each year after its facts. Every order
 // must end with the true balances, the same reports and no warning.
 //
-//	go test ./node/apps/books/treasury -run OrderModel -feed.books 2000 -timeout 2h
+// "scripts/release-check books" runs it with 2,000 books.
 func TestOrderModel(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test")
