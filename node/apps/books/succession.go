@@ -141,16 +141,18 @@ func (v *bookView) takeovers() (all []string) {
 // describeTakeover describes the takeover of this book by its successor heir: the last transaction
 // that heir kept, and those that it dropped.
 func (v *bookView) describeTakeover(heir *book.Book) string {
+	// This runs for every page of a book. The heir keeps the oldest transactions, so the search starts at the end.
 	cut := "before its first transaction"
 	var dropped []string
-	for i := range v.Transactions() {
+	for i := v.Transactions() - 1; i >= 0; i-- {
 		t := v.Transaction(i)
 		if _, kept := heir.FindID(t.ID); kept {
 			cut = "after transaction " + t.Ref
-		} else {
-			dropped = append(dropped, t.Ref)
+			break
 		}
+		dropped = append(dropped, t.Ref)
 	}
+	slices.Reverse(dropped)
 
 	text := fmt.Sprintf("%s took the book over from %s %s", v.parties.Of(heir.Definition().Writer), v.parties.Of(v.Writer), cut)
 	if len(dropped) == 0 {
