@@ -168,7 +168,12 @@ func newClub(seed uint64, names int) *club {
 func TestMatchIsNeverSilentlyWrong(t *testing.T) {
 	t.Parallel()
 	rows, excused := 0, 0
+	seeds := []uint64{10719, 13967} // a row fits another member exactly, which none of the first thousand has
 	for seed := range uint64(1000) {
+		seeds = append(seeds, seed)
+	}
+
+	for _, seed := range seeds {
 		c := newClub(seed, 8)
 		c.generate(20, 2)
 		c.mixNumbers()
