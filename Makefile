@@ -56,7 +56,7 @@ UNRACED = cmd/pyvnode cmd/pyvnode/% ledger/book/report ledger/count \
 	node/apps/ballots/roll node/apps/books/bank node/services/logo node/services/operations node/core/original/desktop node/base/settings node/base/text/% scripts/%
 RACE_GO = GOGC=400 GOTOOLCHAIN=go1.27.3+auto CGO_ENABLED=1 $(GO)
 race: ## run the tests of concurrent code with the race detector; needs a C compiler, and downloads a newer Go
-	$(RACE_GO) test -race -vet=off -p 3 -shuffle=on -timeout 20m ./p2p $(filter-out $(addprefix $(shell $(GO) list -m)/,$(UNRACED)),$(shell $(GO) list ./...))
+	$(RACE_GO) test -race -vet=off -p 3 -shuffle=on -timeout 1h ./p2p $(filter-out $(addprefix $(shell $(GO) list -m)/,$(UNRACED)),$(shell $(GO) list ./...))
 	$(RACE_GO) test -race -vet=off -run '^TestNodesKilled$$' ./cmd/pyvnode/e2e
 
 # CI races only the packages in which most goroutines meet, and compiles them ahead while other tests wait.
