@@ -34,6 +34,8 @@ type PeerInfo struct {
 	Full bool `json:"full,omitempty"`
 	// Serves means that the peer is a reachable observer, to which this party refers others when it is full.
 	Serves bool `json:"serves,omitempty"`
+	// Refuses means that the peer does not let this node read its private network.
+	Refuses bool `json:"-"`
 	// Ahead is how far the peer's clock is ahead of the local one, or nil if unknown.
 	Ahead *time.Duration `json:"clock_ahead_ns,omitempty"`
 	// Upgrade identifies the node whose release is too old. It is omitted if the nodes are

@@ -16,28 +16,25 @@ import (
 	"pyvnode/p2p"
 )
 
-// In a private network, an observer's admission lapses when the party that admitted it forks. The
-// observer is then refused before it can sync the evidence, although catching that fork is its job.
-// So it may still fetch that one piece of evidence, even if the fork disputes the admission itself.
+// In a private network, a fork ends the access of the party that forked, and of the observers that it
+// admitted. They are refused before they can sync the evidence. But the party needs it to stop writing,
+// and catching that fork is an observer's job. So both may still fetch that one piece of evidence.
 
 const (
 	lapseTimeout = 10 * time.Second
-	lapseCheck   = time.Second      // how often an observer looks whether it is refused
-	lapseRetry   = 20 * time.Second // how long a refused observer waits before it asks again
+	lapseCheck   = time.Second      // how often a node looks whether it is refused
+	lapseRetry   = 20 * time.Second // how long a refused node waits before it asks again
 )
 
-// exchangeLapses serves and fetches the evidence behind lapsed admissions until ctx is done.
+// exchangeLapses serves and fetches the evidence that has ended a reader's access, until ctx is done.
 func (a *Access) exchangeLapses(ctx context.Context, net Network, log *slog.Logger) {
-	g := a.reader.Genesis()
-	switch {
-	case !g.Private:
-	case g.Names(a.own):
-		net.Host().SetStreamHandler(p2p.LapseProtocolID, func(s libp2pnet.Stream) { a.serveLapse(ctx, s) })
-		<-ctx.Done()
-		net.Host().RemoveStreamHandler(p2p.LapseProtocolID)
-	default:
-		a.fetchLapses(ctx, net, log)
+	if !a.reader.Genesis().Private {
+		return
 	}
+
+	net.Host().SetStreamHandler(p2p.LapseProtocolID, func(s libp2pnet.Stream) { a.serveLapse(ctx, s) })
+	defer net.Host().RemoveStreamHandler(p2p.LapseProtocolID)
+	a.fetchLapses(ctx, net, log)
 }
 
 func (a *Access) serveLapse(ctx context.Context, s libp2pnet.Stream) {
@@ -49,21 +46,25 @@ func (a *Access) serveLapse(ctx context.Context, s libp2pnet.Stream) {
 	}
 }
 
-// lapseEvidence returns the evidence against the key that admitted an observer, or nil. It
-// withholds evidence that contains a record, because a thief may have used the key to admit the
-// observer, who must then not see the ledger's contents.
-func (a *Access) lapseEvidence(ctx context.Context, observer peer.ID) *proof.Evidence {
+// lapseEvidence returns the evidence against a peer's key or the key that admitted it, or nil. It
+// withholds evidence that contains a record, because the peer may be a thief of that key, who must
+// not see the ledger's contents.
+func (a *Access) lapseEvidence(ctx context.Context, id peer.ID) *proof.Evidence {
 	state, err := a.Records.State(ctx)
 	if err != nil {
 		return nil
 	}
-	key, err := ledger.ParseOrigin(observer.String())
+	key, err := ledger.ParseOrigin(id.String())
 	if err != nil {
 		return nil
 	}
 
-	for _, by := range state.AdmittedBy(key) {
-		ev := a.reader.Store().EvidenceOf(by)
+	accused := []ledger.Origin{key}
+	if a.reader.Genesis().Names(a.own) { // an observer may have missed the removal of another
+		accused = append(accused, state.AdmittedBy(key)...)
+	}
+	for _, origin := range accused {
+		ev := a.reader.Store().EvidenceOf(origin)
 		if ev != nil && ev.Kind() != proof.KindInvalidEntry && ev.Kind() != proof.KindRepeated {
 			return ev
 		}
@@ -71,18 +72,19 @@ func (a *Access) lapseEvidence(ctx context.Context, observer peer.ID) *proof.Evi
 	return nil
 }
 
-// fetchLapses asks each party that refuses this node for the evidence against the key that admitted
-// this node. It keeps doing so until ctx is done.
+// fetchLapses asks each peer that refuses this node for the evidence behind the refusal. It keeps
+// doing so until ctx is done.
 func (a *Access) fetchLapses(ctx context.Context, net Network, log *slog.Logger) {
 	for {
 		pause := lapseCheck
-		for _, id := range net.Overview().RefusedBy {
-			if key, err := ledger.ParseOrigin(id.String()); err != nil || !a.reader.Genesis().Names(key) {
+		for _, p := range net.Peers() {
+			if !p.Refuses {
 				continue
 			}
+
 			pause = lapseRetry
-			if err := a.fetchLapse(ctx, net.Host(), id); err != nil {
-				log.Debug("a party that refuses this node sent no evidence", "peer", id, "error", err)
+			if err := a.fetchLapse(ctx, net.Host(), p.ID, log); err != nil {
+				log.Debug("a peer that refuses this node sent no evidence", "peer", p.ID, "error", err)
 			}
 		}
 
@@ -94,11 +96,11 @@ func (a *Access) fetchLapses(ctx context.Context, net Network, log *slog.Logger)
 	}
 }
 
-func (a *Access) fetchLapse(ctx context.Context, h host.Host, party peer.ID) error {
+func (a *Access) fetchLapse(ctx context.Context, h host.Host, from peer.ID, log *slog.Logger) error {
 	ctx, cancel := context.WithTimeout(ctx, lapseTimeout)
 	defer cancel()
 
-	s, err := h.NewStream(libp2pnet.WithAllowLimitedConn(ctx, "evidence"), party, p2p.LapseProtocolID)
+	s, err := h.NewStream(libp2pnet.WithAllowLimitedConn(ctx, "evidence"), from, p2p.LapseProtocolID)
 	if err != nil {
 		return fmt.Errorf("open a stream: %w", err)
 	}
@@ -112,6 +114,10 @@ func (a *Access) fetchLapse(ctx context.Context, h host.Host, party peer.ID) err
 	if err != nil {
 		return err
 	}
-	_, err = a.reader.Store().AddEvidence(ctx, ev) // which verifies it
+
+	added, err := a.reader.Store().AddEvidence(ctx, ev) // which verifies it
+	if added {
+		log.Warn("a peer refuses this node because a log is frozen", "peer", from, "evidence", ev.ID(), "what", ev.String())
+	}
 	return err
 }

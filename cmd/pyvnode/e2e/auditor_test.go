@@ -17,7 +17,13 @@ export PYVNODE_LISTEN=/ip4/127.0.0.1/tcp/0 PYVNODE_WEB_LISTEN=off PYVNODE_LEGACY
 club() { pyvnode --data club "$@"; }
 auditor() { pyvnode --data auditor "$@"; }
 second() { pyvnode --data second "$@"; }
-soon() { for _ in $(seq 300); do "$@" >out 2>&1 && return; sleep 0.2; done; cat out; echo "never: $*"; exit 1; }
+soon() {
+	local deadline=$((SECONDS + 180))
+	until "$@" >out 2>&1; do
+		[ $SECONDS -lt $deadline ] || { cat out; echo "never: $*"; exit 1; }
+		sleep 0.2
+	done
+}
 exits() { code=0; "${@:2}" >out 2>&1 || code=$?; cat out; [ $code = $1 ] || { echo "exit $code: $*"; exit 1; }; }
 says() { tr -s ' \n' ' ' <out | grep -E "$1" >/dev/null || { echo "missing: $1"; exit 1; }; }
 start() {
@@ -149,8 +155,19 @@ club restore --nothing-lost
 club network observer admit Auditor "$(auditor identity)"
 club network observer admit Former "$(second identity --create)"
 club network observer remove Former
-frozen() { witness sync || true; club evidence list | grep Office; }
-soon frozen
+
+# The witness refuses the party once it has the evidence. The party may or may not have fetched the
+# evidence by then, so it goes back to a copy that certainly lacks it.
+club stop; rm -r older; cp -R club older; start
+has_evidence() { "$1" evidence list | grep Office; }
+witness run >witness.log 2>&1 &
+soon has_evidence witness
+go_back
+soon has_evidence club
+exits 5 club put --kind gift amount=60
+says 'its own log is frozen'
+witness stop
+
 exits 4 auditor check
 says 'WRONG on .*Office signed two histories'
 exits 0 auditor export
