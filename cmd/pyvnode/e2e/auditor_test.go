@@ -14,6 +14,7 @@ import (
 const auditedClub = `
 umask 077
 export PYVNODE_LISTEN=/ip4/127.0.0.1/tcp/0 PYVNODE_WEB_LISTEN=off PYVNODE_LEGACY_LISTEN=off
+address=/ip4/127.0.0.1/tcp/$CLUB_PORT
 club() { pyvnode --data club "$@"; }
 auditor() { pyvnode --data auditor "$@"; }
 second() { pyvnode --data second "$@"; }
@@ -27,10 +28,9 @@ soon() {
 exits() { code=0; "${@:2}" >out 2>&1 || code=$?; cat out; [ $code = $1 ] || { echo "exit $code: $*"; exit 1; }; }
 says() { tr -s ' \n' ' ' <out | grep -E "$1" >/dev/null || { echo "missing: $1"; exit 1; }; }
 start() {
-	club run --listen "${address:-$PYVNODE_LISTEN}" >>club.log 2>&1 &
+	club run --listen "$address" >>club.log 2>&1 &
 	soon club status
 	club peers --bootstrap >list.json
-	address=$(grep -o -m 1 '/ip4/127.0.0.1/tcp/[0-9]*' list.json)
 }
 watch() { auditor run >>auditor.log 2>&1 & soon auditor status; }
 has_key() { [ "$(club identity)" = "$1" ] && club status; }
@@ -325,7 +325,7 @@ exits 6 club doctor
 func runAuditorStory(t *testing.T, story string, env ...string) {
 	t.Helper()
 	t.Parallel()
-	env = append(env, "PATH="+binary(t)+string(os.PathListSeparator)+os.Getenv("PATH"))
+	env = append(env, "PATH="+binary(t)+string(os.PathListSeparator)+os.Getenv("PATH"), "CLUB_PORT="+freePort(t))
 	if out, err := bash(t, t.TempDir(), env, auditedClub+story); err != nil {
 		t.Errorf("%v:\n%s", err, out)
 	}
