@@ -3,6 +3,7 @@ package books_test
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -205,5 +206,37 @@ func TestBatchSaysWhyItRefusesACorrection(t *testing.T) {
 	b := treasurytest.New(t).Books
 	for _, a := range []books.BookAct{{Correct: &books.NewCorrection{Ref: "1"}}, {Opening: &books.NewOpening{Account: "Cash"}}} {
 		refusedFor(t, b, books.BookAct{Book: "Relief", Batch: []books.BookAct{a}}, "can write several records")
+	}
+}
+
+// Undoing an import cancels all its entries in one batch. The test compares allocated bytes, because
+// they do not depend on the machine's load.
+func TestCancellingABatchIsLinear(t *testing.T) {
+	allocated := func(entries int) uint64 {
+		var gifts, cancellations []books.BookAct
+		for i := range entries {
+			ref := fmt.Sprint("I", i)
+			gifts = append(gifts, posting("donation", ref, "2026-02-01", "1"))
+			cancellations = append(cancellations, books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: ref}})
+		}
+		n := reliefNetwork(t)
+		n.act("alice", books.BookAct{Batch: gifts})
+		n.balance("alice") // reads the gifts into the book
+
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		tried, err := n.books["alice"].Act(t.Context(), books.BookAct{Book: "Relief", DryRun: true, Batch: cancellations}, nil)
+		runtime.ReadMemStats(&after)
+
+		nodetest.Must(t, err)
+		if why := tried.Batch[entries-1].Refused; why != nil {
+			t.Fatal(why)
+		}
+		return after.TotalAlloc - before.TotalAlloc
+	}
+
+	small, large := allocated(100), allocated(1600)
+	if large > 32*small {
+		t.Errorf("cancelling 100 entries allocates %d bytes, and cancelling 1,600 allocates %d", small, large)
 	}
 }
