@@ -194,6 +194,7 @@ func (v *bookView) annual(out *BookReport, q *ReportQuestion) (err error) {
 	review := report.ReviewOf(v.Book)
 	out.Annual.Reconciliations = v.bankReconciliations(review, out.Days)
 	v.reviewEntries(review, out)
+	v.noteTakeovers(out)
 	for _, text := range v.laterOpenings(out.Until) {
 		out.Annual.Concerns = append(out.Annual.Concerns, Sentence(text))
 	}

@@ -63,6 +63,15 @@ func (v *bookView) reviewEntries(review *report.Review, out *BookReport) {
 	}
 }
 
+// noteTakeovers names each takeover that dropped a transaction of the year, which the figures leave out.
+func (v *bookView) noteTakeovers(out *BookReport) {
+	for _, t := range v.takeovers() {
+		if slices.ContainsFunc(t.dropped, out.contains) {
+			out.Annual.Notes = append(out.Annual.Notes, t.text+".")
+		}
+	}
+}
+
 // onlyMovesOpening reports whether t only recalculates an opening entry, as happens when older
 // transactions are added to the book. That takes no money from any fund, so the annual report need
 // not mention it.

@@ -196,7 +196,9 @@ func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p prob
 		for _, id := range v.Successors() {
 			out.Successors = append(out.Successors, id.String())
 		}
-		out.Takeovers = v.takeovers()
+		for _, t := range v.takeovers() {
+			out.Takeovers = append(out.Takeovers, t.text)
+		}
 		return nil
 	})
 	if err != nil {

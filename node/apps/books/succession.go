@@ -117,9 +117,15 @@ func (v *bookView) successorDefinition(plan *BookActed, own ledger.Origin, n *Co
 	return d, nil
 }
 
-// takeovers describes the takeovers that led to the book, oldest first. It includes those in earlier
+// takeover is one party's takeover of a book from another.
+type takeover struct {
+	text    string
+	dropped []book.Date // the dates of the transactions that it dropped
+}
+
+// takeovers returns the takeovers that led to the book, oldest first. It includes those in earlier
 // networks if the view covers the book's history in those networks.
-func (v *bookView) takeovers() (all []string) {
+func (v *bookView) takeovers() (all []takeover) {
 	ids := v.Aliases(v.BookName.ID)
 	for s := v.shelf; s != nil; s = s.Before {
 		for _, id := range slices.Backward(ids) {
@@ -140,7 +146,7 @@ func (v *bookView) takeovers() (all []string) {
 
 // describeTakeover describes the takeover of this book by its successor heir: the last transaction
 // that heir kept, and those that it dropped.
-func (v *bookView) describeTakeover(heir *book.Book) string {
+func (v *bookView) describeTakeover(heir *book.Book) (out takeover) {
 	// This runs for every page of a book. The heir keeps the oldest transactions, so the search starts at the end.
 	cut := "before its first transaction"
 	var dropped []string
@@ -151,12 +157,14 @@ func (v *bookView) describeTakeover(heir *book.Book) string {
 			break
 		}
 		dropped = append(dropped, t.Ref)
+		out.dropped = append(out.dropped, t.Date)
 	}
 	slices.Reverse(dropped)
 
-	text := fmt.Sprintf("%s took the book over from %s %s", v.parties.Of(heir.Definition().Writer), v.parties.Of(v.Writer), cut)
+	out.text = fmt.Sprintf("%s took the book over from %s %s", v.parties.Of(heir.Definition().Writer), v.parties.Of(v.Writer), cut)
 	if len(dropped) == 0 {
-		return text + ". No transaction was dropped"
+		out.text += ". No transaction was dropped"
+		return out
 	}
 
 	var listed []string
@@ -166,6 +174,7 @@ func (v *bookView) describeTakeover(heir *book.Book) string {
 	if len(dropped) > len(listed) {
 		listed = append(listed, "and others")
 	}
-	return fmt.Sprintf("%s. That drops %s of the old book %s: %s",
-		text, problem.Plural(len(dropped), "transaction", "transactions"), v.Short(), strings.Join(listed, "; "))
+	out.text += fmt.Sprintf(". That drops %s of the old book %s: %s",
+		problem.Plural(len(dropped), "transaction", "transactions"), v.Short(), strings.Join(listed, "; "))
+	return out
 }

@@ -56,6 +56,13 @@ func TestTakeoverCutsNotes(t *testing.T) {
 				if len(got) != 1 || !strings.Contains(got[0], c.takeover) {
 					t.Errorf("%s, the takeovers are %q, want %q", when, got, c.takeover)
 				}
+
+				for year, want := range map[string]bool{"2025": false, "2026": c.after != ""} {
+					r := reportOf(t, n.books["dave"], books.ReportQuestion{Kind: books.AnnualReport, Year: year})
+					if notes := strings.Join(r.Annual.Notes, "\n"); strings.Contains(notes, c.takeover) != want {
+						t.Errorf("%s, the notes for %s are %q", when, year, notes)
+					}
+				}
 			}
 			expect("after the takeover")
 
