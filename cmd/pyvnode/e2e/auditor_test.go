@@ -174,6 +174,16 @@ exits 0 auditor export
 [ "$(grep -c '"50"' out)" = 0 ]
 exits 6 second check --peers list.json
 [ "$(second evidence list)" = none ]
+
+# The party founds a successor, and follows the advice about its key.
+club stop
+exits 0 pyvnode --data elsewhere network create --successor-of club --name Fund --party Office
+[ "$(grep -c 'keeps the key' out)" = 0 ]
+exits 0 club network create --successor-of club --name Fund --party Office
+says 'Office keeps the key whose log is frozen'
+start
+soon writes 70
+new_key
 `,
 	"lost ledger": `
 rm -r auditor/ledger

@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
@@ -42,7 +43,8 @@ func joinNetwork(a *cli.App, cmd *cobra.Command, j joinFlags) error {
 		return err
 	}
 	if ended != nil && datadir.Extension(a.Config.Data(), chain) == nil {
-		if proceed, err := confirmSuccession(cmd.Context(), a, ended, &g.GenesisDoc, false); err != nil || !proceed {
+		warnings := ended.Warnings(ledger.Origin{}, &g.GenesisDoc)
+		if proceed, err := confirmSuccession(cmd.Context(), a, ended, warnings, false); err != nil || !proceed {
 			return err
 		}
 	}

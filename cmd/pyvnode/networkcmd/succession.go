@@ -11,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
 	"pyvnode/node/maintenance/founder"
 )
@@ -42,7 +43,12 @@ func planSuccessor(a *cli.App, cmd *cobra.Command, f *networkFlags) (proceed boo
 	if cmd.Flags().Changed("max-hops") {
 		f.doc.MaxHops = given.MaxHops
 	}
-	return confirmSuccession(ctx, a, s, &f.doc, f.force)
+
+	var own ledger.Origin
+	if key, err := identity.Read(a.Config.Data()); err == nil { // founding creates a missing key, and reports a bad one
+		own = ledger.OriginOf(key)
+	}
+	return confirmSuccession(ctx, a, s, s.Warnings(own, &f.doc), f.force)
 }
 
 // readPredecessor parses the value of --successor-of. The succession is nil if the old ledger is
@@ -91,10 +97,10 @@ func localSuccession(ctx context.Context, a *cli.App, named *ledger.Predecessor)
 }
 
 // confirmSuccession names the network that ends and, on a terminal, asks whether to go ahead.
-func confirmSuccession(ctx context.Context, a *cli.App, s *founder.Succession, next *ledger.GenesisDoc, force bool) (bool, error) {
+func confirmSuccession(ctx context.Context, a *cli.App, s *founder.Succession, warnings []string, force bool) (bool, error) {
 	a.Talk("This ends the network %q (%s).", s.Old.Name, s.Old.Network().Short())
 	a.Talk("Its parties did not approve the successor: nobody signs it, and other nodes do not follow by themselves.")
-	for _, warning := range s.Warnings(next) {
+	for _, warning := range warnings {
 		a.Talk("Warning: %s.", warning)
 	}
 	if force || a.JSON() || !terminal.IsTerminal(a.Stdin) || !terminal.IsTerminal(a.Stderr) {

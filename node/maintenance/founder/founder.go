@@ -61,7 +61,7 @@ func (f *Founder) FoundingWarnings(ctx context.Context) ([]string, error) {
 	if s == nil {
 		return nil, err
 	}
-	return s.Warnings(&doc), nil
+	return s.Warnings(f.host.Own, &doc), nil
 }
 
 // plannedGenesis drafts the genesis document of the planned network, once all parties have answered.

@@ -28,6 +28,8 @@ type Succession struct {
 	Unfinished []ballots.ListedBallot
 	// Unopened reports whether a ballot has yet to open.
 	Unopened bool
+	// Frozen lists the keys whose logs are frozen.
+	Frozen []ledger.Origin
 }
 
 // ReadSuccession describes the network in a data directory.
@@ -45,6 +47,12 @@ func successionOf(ctx context.Context, r *records.Reader, e ballots.Reader) (*Su
 	if err != nil {
 		return nil, err
 	}
+
+	var frozen []ledger.Origin
+	for _, ev := range r.Store().Evidence() {
+		frozen = append(frozen, ev.Origin())
+	}
+
 	held := r.Holding()
 	return &Succession{
 		Old:         r.Genesis(),
@@ -53,6 +61,7 @@ func successionOf(ctx context.Context, r *records.Reader, e ballots.Reader) (*Su
 			return b.Official && b.Phase == election.PhaseDefined && b.Ended.IsZero()
 		}),
 		Unfinished: electionapp.Uncounted(all),
+		Frozen:     frozen,
 	}, nil
 }
 
@@ -74,7 +83,7 @@ func (s *Succession) Inherit(doc *ledger.GenesisDoc) {
 func (s *Succession) CheckBallots(own ledger.Origin, doc *ledger.GenesisDoc) error {
 	var titles []string
 	for _, b := range s.Unfinished {
-		if b.Registrar == own || slices.Contains(doc.Members, b.Registrar) || slices.Contains(doc.Cosigners, b.Registrar) {
+		if stays(b.Registrar, own, doc) {
 			titles = append(titles, b.Title)
 		}
 	}
@@ -86,8 +95,14 @@ func (s *Succession) CheckBallots(own ledger.Origin, doc *ledger.GenesisDoc) err
 		"these ballots are not closed and counted yet: %s", strings.Join(titles, ", ")).Try(problem.GiveOption, "force")
 }
 
-// Warnings lists the losses that come with the successor doc.
-func (s *Succession) Warnings(doc *ledger.GenesisDoc) []string {
+// stays reports whether a key belongs to a party of the successor doc, founded by own.
+func stays(key, own ledger.Origin, doc *ledger.GenesisDoc) bool {
+	return key == own || slices.Contains(doc.Members, key) || slices.Contains(doc.Cosigners, key)
+}
+
+// Warnings lists the losses and risks that come with the successor doc. own is its founder's key, which
+// may be zero if doc already names all parties.
+func (s *Succession) Warnings(own ledger.Origin, doc *ledger.GenesisDoc) []string {
 	var all []string
 	for _, b := range s.Unfinished {
 		all = append(all, fmt.Sprintf("the ballot %q is unfinished, and can never be completed once the network ends", b.Title))
@@ -95,6 +110,12 @@ func (s *Succession) Warnings(doc *ledger.GenesisDoc) []string {
 	for _, kind := range s.Old.PrivateKinds {
 		if !slices.Contains(doc.PrivateKinds, kind) {
 			all = append(all, fmt.Sprintf("records of kind %q are private in the old network, but the new one publishes them", kind))
+		}
+	}
+	for _, key := range s.Frozen {
+		if stays(key, own, doc) {
+			all = append(all, fmt.Sprintf("%s keeps the key whose log is frozen in the old network. If somebody else may have that key, "+
+				"replace it in a change of parties as soon as the new network runs", s.Old.Parties.Of(key)))
 		}
 	}
 	return all
