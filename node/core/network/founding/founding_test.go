@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -65,6 +66,26 @@ func refusedAs(t testing.TB, err error, why Refusal) {
 	var p *problem.Problem
 	if !errors.As(err, &p) || p.Reason != "invitation-"+string(why) {
 		t.Errorf("got %v, want the refusal %q", err, why)
+	}
+}
+
+func TestAnswerSurvivesALostConnection(t *testing.T) {
+	t.Parallel()
+	founder, guest := start(t, "founder"), start(t, "oak")
+	invitation := begin(t, founder, "Oak")[0]
+
+	var dropped atomic.Bool
+	founder.o.Host.SetStreamHandler(ProtocolID, func(s network.Stream) {
+		if dropped.Swap(true) {
+			founder.serve(s)
+		} else {
+			_ = s.Conn().Close()
+		}
+	})
+
+	must(t, guest.Answer(t.Context(), invitation, "Oak"))
+	if ours, theirs := founder.State().Plan.Guests[0].Answer, guest.State().Joining; ours.Phrase != theirs.Phrase {
+		t.Errorf("the founder sees %+v, the guest %+v", ours, theirs)
 	}
 }
 

@@ -82,8 +82,6 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 	if s.o.Private && !i.Private {
 		return ErrPublicSuccessor
 	}
-	var own nonce
-	_, _ = rand.Read(own[:]) // never fails
 	key := s.o.Key
 	if i.Handover {
 		var err error
@@ -91,6 +89,27 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 			return err
 		}
 	}
+
+	// The founder disconnects a peer of another network. If this node has the founder in its peer list,
+	// that can happen in the middle of the exchange.
+	ctx, cancel := context.WithTimeout(ctx, exchangeTime)
+	defer cancel()
+	for attempt := 1; ; attempt++ {
+		joining, err := s.sendAnswer(ctx, i, party, key)
+		switch {
+		case err == nil:
+			return s.change(func(now *State) error { return s.begin(now, nil, joining) })
+		case errors.As(err, new(refusedError)), ctx.Err() != nil, attempt == answerAttempts:
+			return s.explain(i, err)
+		}
+	}
+}
+
+// sendAnswer runs one exchange with the founder. Each needs a new nonce, because it reveals its own.
+func (s *Service) sendAnswer(ctx context.Context, i *Invitation, party string, key ed25519.PrivateKey) (*Joining, error) {
+	var own nonce
+	_, _ = rand.Read(own[:]) // never fails
+
 	joining := &Joining{Invitation: i, Party: party, Key: ledger.OriginOf(key)}
 	self := joining.Key.PeerID()
 	addrs := someAddrs(s.o.Addrs())
@@ -119,10 +138,7 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 		}
 		return err
 	})
-	if err != nil {
-		return s.explain(i, err)
-	}
-	return s.change(func(now *State) error { return s.begin(now, nil, joining) })
+	return joining, err
 }
 
 // explain converts a failure to answer an invitation into a problem for the user.

@@ -8,6 +8,8 @@ const (
 	// MaxInvitation is the maximum size in bytes of a text passed to [Parse].
 	MaxInvitation = 16 << 10
 
+	answerAttempts = 3 // exchanges that a guest starts before it reports the founder as unreachable
+
 	maxTries   = 16        // attempts per invitation
 	maxAddrs   = 16        // addresses per node
 	maxAddr    = 256       // bytes of an address
