@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"os"
+	"strings"
 	"testing"
 
 	"pyvnode/ledger/ledgertest"
@@ -13,6 +14,7 @@ import (
 // restarts, and has a copy of its directory to go back to.
 const auditedClub = `
 umask 077
+trap 'echo "failed: $BASH_COMMAND"' ERR
 export PYVNODE_LISTEN=/ip4/127.0.0.1/tcp/0 PYVNODE_WEB_LISTEN=off PYVNODE_LEGACY_LISTEN=off
 address=/ip4/127.0.0.1/tcp/$CLUB_PORT
 club() { pyvnode --data club "$@"; }
@@ -337,7 +339,10 @@ func runAuditorStory(t *testing.T, story string, env ...string) {
 	t.Parallel()
 	env = append(env, "PATH="+binary(t)+string(os.PathListSeparator)+os.Getenv("PATH"), "CLUB_PORT="+freePort(t))
 	if out, err := bash(t, t.TempDir(), env, auditedClub+story); err != nil {
-		t.Errorf("%v:\n%s", err, out)
+		// The end comes first, because a viewer may cut a long log short.
+		lines := strings.SplitAfter(out, "\n")
+		t.Errorf("%v, after these lines:\n%s", err, strings.Join(lines[max(0, len(lines)-30):], ""))
+		t.Logf("the whole output:\n%s", out)
 	}
 }
 

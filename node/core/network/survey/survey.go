@@ -87,6 +87,7 @@ type probe struct {
 	running   bool
 	searching bool      // the peer is a party in another network, whose logs are being compared
 	began     time.Time // of the last run
+	covers    time.Time // when the last run that has ended began
 
 	// searched is the digest of the last final ledger that was read from the peer. Only the running
 	// probe uses it, so it needs no lock.
@@ -165,9 +166,9 @@ func (s *Survey) Refresh(state health.SyncState, began time.Time) health.SyncSta
 	for _, p := range s.probes {
 		state.Comparing = state.Comparing || p.searching
 	}
-	for _, id := range sources {
+	for _, id := range sources { // a sync waits for one request to each, or a slow peer could delay it for ever
 		p := s.evidence[id]
-		state.Comparing = state.Comparing || p == nil || p.running || p.began.Before(began)
+		state.Comparing = state.Comparing || p == nil || p.covers.Before(began)
 	}
 	return state
 }
@@ -238,7 +239,7 @@ func (s *Survey) startProbes(ctx context.Context, probing *sync.WaitGroup, peers
 	maps.DeleteFunc(s.evidence, gone)
 
 	for _, id := range s.evidenceSources() {
-		s.start(probing, s.evidence, id, s.due(evidenceInterval), func(*probe) error { return s.fetchEvidence(ctx, id) })
+		s.start(probing, s.evidence, id, s.evidenceDue(), func(*probe) error { return s.fetchEvidence(ctx, id) })
 	}
 
 	due := s.due(probeInterval)
@@ -291,6 +292,7 @@ func (s *Survey) start(probing *sync.WaitGroup, all probes, id peer.ID, due time
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		p.running = false
+		p.covers = p.began
 		p.searching = false
 	})
 }
