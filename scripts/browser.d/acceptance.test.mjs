@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { looked, meter, open, picture, visitor, welcome } from "./browser.mjs";
-import { freePort } from "./ca.mjs";
+import { freePort } from "./ports.mjs";
 import { startCaddy } from "./caddy.mjs";
 import { crowd } from "./crowd.mjs";
 import { expectFailures, expectOutages } from "./failures.mjs";

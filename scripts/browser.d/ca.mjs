@@ -2,22 +2,10 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-
-/**
- * freePort returns a port that nothing listens on.
- * @returns {Promise<number>}
- */
-export async function freePort() {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
-  await once(server.close(), 'close');
-  return port;
-}
+import { freePort } from './ports.mjs';
 
 /**
  * startCA builds and starts the authority. Run a node with flags, and give it url as its public address. Browsers do not

@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import { connect } from "node:net";
 import path from "node:path";
 import { createInterface } from "node:readline";
-import { freePort } from "./ca.mjs";
+import { freePort } from "./ports.mjs";
 
 /**
  * startCaddy serves url, and forwards it to target. roots is the PEM file of its certificate authority. A browser that

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { looked, open, visitor } from "./browser.mjs";
-import { freePort } from "./ca.mjs";
+import { freePort } from "./ports.mjs";
 import { expectFailures } from "./failures.mjs";
 import { found, until } from "./nodes.mjs";
 import { choose, enter, send } from "./voting.mjs";

@@ -2,7 +2,6 @@
 // amendment and a run-off. The test counts the votes by itself, and compares what the pages and every node say.
 import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, describe, test } from "node:test";
@@ -10,6 +9,7 @@ import { firstUser, login, looked, meter, open, visitor } from "./browser.mjs";
 import { crowd } from "./crowd.mjs";
 import { expectFailures, expectOutages } from "./failures.mjs";
 import { Node, found, until, user } from "./nodes.mjs";
+import { freeAddress } from "./ports.mjs";
 import { choose, enter, send } from "./voting.mjs";
 
 expectOutages(); // a node is stopped while its pages are open
@@ -49,15 +49,6 @@ after(() => browser?.close());
 const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 const follow = (page, name) => page.getByRole("link", { name, exact: true }).click();
 const shows = (page, text) => page.getByText(text).locator("visible=true").first().waitFor({ timeout: 60_000 });
-
-/** freeAddress returns an address on loopback for a listener that has to come back after a restart. */
-async function freeAddress() {
-  const server = createServer();
-  await new Promise((listens) => server.listen(0, "127.0.0.1", listens));
-  const { port } = server.address();
-  await new Promise((closed) => server.close(closed));
-  return `127.0.0.1:${port}`;
-}
 
 const listeners = async () => ["--web-listen", await freeAddress(), "--web-cast-listen", await freeAddress(), "--web-public-listen", await freeAddress()];
 

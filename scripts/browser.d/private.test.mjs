@@ -8,7 +8,7 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { login, looked, open, visitor } from "./browser.mjs";
-import { freePort } from "./ca.mjs";
+import { freePort } from "./ports.mjs";
 import { expectFailures } from "./failures.mjs";
 import { Node, until, user } from "./nodes.mjs";
 import { choose, enter, send } from "./voting.mjs";

@@ -9,7 +9,7 @@ import { buffer } from "node:stream/consumers";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { asMember, looked, open, visitor } from "./browser.mjs";
-import { freePort } from "./ca.mjs";
+import { freePort } from "./ports.mjs";
 import { expectFailures, expectOutages } from "./failures.mjs";
 import { found, until } from "./nodes.mjs";
 import { choose, enter, send, vote } from "./voting.mjs";

@@ -5,7 +5,7 @@ import { request } from "node:http";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { freePort } from "./ca.mjs";
+import { freePort } from "./ports.mjs";
 import { startCaddy } from "./caddy.mjs";
 import { Node, until } from "./nodes.mjs";
 

@@ -13,7 +13,7 @@ import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { gunzipSync } from "node:zlib";
-import { freePort } from "./ca.mjs";
+import { freePort } from "./ports.mjs";
 import { startCaddy } from "./caddy.mjs";
 import { Node, until } from "./nodes.mjs";
 import { slowLink } from "./slowlink.mjs";

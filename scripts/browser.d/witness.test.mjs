@@ -1,9 +1,7 @@
 // A club with one laptop puts back a copy of its folder, to reverse two results and shrink a gift. Members' phones and the
 // files in their emails expose that. Nothing else that happens to a network raises an alarm.
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
@@ -11,6 +9,7 @@ import { pathToFileURL } from "node:url";
 import { asMember, looked, open, visitor } from "./browser.mjs";
 import { expectFailures, expectOutages } from "./failures.mjs";
 import { found, until } from "./nodes.mjs";
+import { freeAddress } from "./ports.mjs";
 import { startSMTP } from "./smtp.mjs";
 import { enter, vote } from "./voting.mjs";
 
@@ -28,14 +27,6 @@ const withVault = (...args) => club.run([...args, "--key-file", file("key")]);
 const alarm = (page) => page.locator("[data-proof-alarm]");
 const storedProofs = (page) => page.evaluate(() => Object.keys(localStorage).filter((key) => key.startsWith("proof/")).map((key) => JSON.parse(localStorage[key])));
 const filesOf = (subject) => until(subject, () => inbox.find((message) => message.subject.includes(subject))?.files);
-
-async function freeAddress() {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address();
-  await new Promise((closed) => server.close(closed));
-  return `127.0.0.1:${port}`;
-}
 
 /** voteAndLeave votes, and leaves once the phone has its proof. */
 async function voteAndLeave(page, card, label) {
