@@ -17,9 +17,6 @@ import (
 const (
 	// evidenceInterval is how often a peer is asked for its evidence while no sync waits.
 	evidenceInterval = 10 * time.Minute
-	// evidenceRetry replaces evidenceInterval while a sync waits. A request can fail, or reach a peer
-	// just before that peer finds the evidence.
-	evidenceRetry = 2 * time.Second
 	// evidenceTime limits one request for evidence, because a sync waits for the answer.
 	evidenceTime = 10 * time.Second
 )
@@ -30,14 +27,6 @@ func (s *Survey) evidenceSources() []peer.ID {
 		return nil
 	}
 	return slices.DeleteFunc(s.o.Network.Host().Network().Peers(), func(id peer.ID) bool { return !s.mayBeParty(id) })
-}
-
-// evidenceDue is like [Survey.due] for requests for evidence. The caller holds mu.
-func (s *Survey) evidenceDue() time.Time {
-	if s.syncWaits() {
-		return s.due(evidenceRetry)
-	}
-	return s.due(evidenceInterval)
 }
 
 // fetchEvidence fetches and stores a peer's evidence about earlier networks. A party that rewrote its

@@ -36,6 +36,9 @@ const (
 	saveInterval = 15 * time.Second
 	// probeInterval is how often a peer is probed while no sync waits.
 	probeInterval = 15 * time.Second
+	// syncInterval is how often every probe is repeated while a sync waits. One probe is not enough: it
+	// can meet a peer that is restarting, or that finds evidence a moment later.
+	syncInterval = 2 * time.Second
 	// probeTime limits one probe, except for the download of a ledger.
 	probeTime = 30 * time.Second
 )
@@ -239,7 +242,7 @@ func (s *Survey) startProbes(ctx context.Context, probing *sync.WaitGroup, peers
 	maps.DeleteFunc(s.evidence, gone)
 
 	for _, id := range s.evidenceSources() {
-		s.start(probing, s.evidence, id, s.evidenceDue(), func(*probe) error { return s.fetchEvidence(ctx, id) })
+		s.start(probing, s.evidence, id, s.due(evidenceInterval), func(*probe) error { return s.fetchEvidence(ctx, id) })
 	}
 
 	due := s.due(probeInterval)
@@ -272,13 +275,15 @@ func (s *Survey) due(interval time.Duration) time.Time {
 	return due
 }
 
-// start runs a probe, unless one is running or has begun since due. The caller holds mu.
+// start runs a probe, unless one is running or has begun since due. While a sync waits, it also repeats
+// a probe after syncInterval. The caller holds mu.
 func (s *Survey) start(probing *sync.WaitGroup, all probes, id peer.ID, due time.Time, run func(*probe) error) {
 	if all[id] == nil {
 		all[id] = new(probe)
 	}
 	p := all[id]
-	if p.running || p.began.After(due) {
+	repeats := s.syncWaits() && time.Since(p.began) >= syncInterval
+	if p.running || p.began.After(due) && !repeats {
 		return
 	}
 
