@@ -185,7 +185,13 @@ exits 0 club network create --successor-of club --name Fund --party Office
 says 'Office keeps the key whose log is frozen'
 start
 soon writes 70
+frozen=$(club identity)
 new_key
+
+# A later successor gets the same warning if that key returns.
+club stop
+exits 0 pyvnode --data later network create --successor-of club --name Fund --party Office --member "Old=$frozen"
+says "$frozen keeps the key whose log is frozen"
 `,
 	"lost ledger": `
 rm -r auditor/ledger

@@ -113,7 +113,7 @@ func (s *State) Admit(ctx context.Context, w records.Writer, key ledger.Origin, 
 	if s.genesis.Names(key) {
 		return usage("give the key of the observer's own node", "this key belongs to the party %s", s.genesis.Parties.Of(key))
 	}
-	if s.accused[key] {
+	if slices.Contains(s.accused, key) {
 		return problem.Refuse(problem.ClassFailure, "frozen-key", "ask the observer to start a node in a new data directory, and admit that node's key",
 			"this key was revoked or frozen in an earlier network, so a thief may have it")
 	}

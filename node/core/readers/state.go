@@ -31,7 +31,7 @@ type State struct {
 	own       ledger.Origin
 	genesis   *ledger.Genesis
 	frozen    map[ledger.Origin]bool // the current parties that are frozen in this network
-	accused   map[ledger.Origin]bool // the keys that are frozen in this network or an earlier one
+	accused   []ledger.Origin        // the keys that are frozen in this network or an earlier one
 	observers map[ledger.Origin]Observer
 	disputed  map[ledger.Origin]ledger.Origin // by observer: the key that admitted it in a disputed entry
 	published map[ownedSubject]bool
@@ -63,7 +63,6 @@ func Read(ctx context.Context, r *records.Reader) (*State, error) {
 		Salts:     map[ledger.Origin]string{},
 		genesis:   r.Genesis(),
 		frozen:    map[ledger.Origin]bool{},
-		accused:   map[ledger.Origin]bool{},
 		observers: map[ledger.Origin]Observer{},
 		disputed:  map[ledger.Origin]ledger.Origin{},
 		published: map[ownedSubject]bool{},
@@ -75,11 +74,9 @@ func Read(ctx context.Context, r *records.Reader) (*State, error) {
 	for _, party := range s.genesis.Named() {
 		s.frozen[party] = r.Store().EvidenceOf(party) != nil
 	}
+	s.accused = records.FrozenKeys(ctx, r)
 
 	for _, l := range records.Ledgers(ctx, r) {
-		for _, ev := range l.Store().Evidence() {
-			s.accused[ev.Origin()] = true
-		}
 		if !l.Genesis().Private {
 			continue // any user could write the kind there
 		}

@@ -81,6 +81,19 @@ func ledgerEvidence(ctx context.Context, r *Reader) (all []*proof.Evidence) {
 	return all
 }
 
+// FrozenKeys returns the keys whose logs are frozen in the ledger of any network that r has. A revoked
+// key is frozen too.
+func FrozenKeys(ctx context.Context, r *Reader) (all []ledger.Origin) {
+	for _, l := range Ledgers(ctx, r) {
+		for _, ev := range l.Store().Evidence() {
+			if !slices.Contains(all, ev.Origin()) {
+				all = append(all, ev.Origin())
+			}
+		}
+	}
+	return all
+}
+
 // LateEvidence returns the encoded evidence about earlier networks that their final ledgers lack.
 func LateEvidence(ctx context.Context, r *Reader) (all [][]byte) {
 	for e := range History(ctx, r) {

@@ -28,7 +28,7 @@ type Succession struct {
 	Unfinished []ballots.ListedBallot
 	// Unopened reports whether a ballot has yet to open.
 	Unopened bool
-	// Frozen lists the keys whose logs are frozen.
+	// Frozen lists the keys whose logs are frozen in this network or an earlier one.
 	Frozen []ledger.Origin
 }
 
@@ -48,11 +48,6 @@ func successionOf(ctx context.Context, r *records.Reader, e ballots.Reader) (*Su
 		return nil, err
 	}
 
-	var frozen []ledger.Origin
-	for _, ev := range r.Store().Evidence() {
-		frozen = append(frozen, ev.Origin())
-	}
-
 	held := r.Holding()
 	return &Succession{
 		Old:         r.Genesis(),
@@ -61,7 +56,7 @@ func successionOf(ctx context.Context, r *records.Reader, e ballots.Reader) (*Su
 			return b.Official && b.Phase == election.PhaseDefined && b.Ended.IsZero()
 		}),
 		Unfinished: electionapp.Uncounted(all),
-		Frozen:     frozen,
+		Frozen:     records.FrozenKeys(ctx, r),
 	}, nil
 }
 
@@ -114,7 +109,7 @@ func (s *Succession) Warnings(own ledger.Origin, doc *ledger.GenesisDoc) []strin
 	}
 	for _, key := range s.Frozen {
 		if stays(key, own, doc) {
-			all = append(all, fmt.Sprintf("%s keeps the key whose log is frozen in the old network. If somebody else may have that key, "+
+			all = append(all, fmt.Sprintf("%s keeps the key whose log is frozen in an earlier network. If somebody else may have that key, "+
 				"replace it in a change of parties as soon as the new network runs", s.Old.Parties.Of(key)))
 		}
 	}
