@@ -90,7 +90,7 @@ type probe struct {
 	running   bool
 	searching bool      // the peer is a party in another network, whose logs are being compared
 	began     time.Time // of the last run
-	covers    time.Time // when the last run that has ended began
+	covers    time.Time // the start of the last completed run
 
 	// searched is the digest of the last final ledger that was read from the peer. Only the running
 	// probe uses it, so it needs no lock.
