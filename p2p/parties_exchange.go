@@ -203,12 +203,13 @@ func (p *parties) hear(s network.Stream, from peer.ID) error {
 	}
 
 	p.mu.Lock()
-	lostSlot := m.Full && p.reports[from].poll == 0
-	if p.sent[from] != nil && !p.reports[from].overtook(heard) {
+	before := p.reports[from]
+	if p.sent[from] != nil && !before.overtook(heard) {
 		p.reports[from] = heard
 	}
 	p.mu.Unlock()
 
+	lostSlot := m.Full && before.poll == 0
 	if b := p.n.neighbour(from); b != nil && lostSlot {
 		// The peer has become full and has dropped this node from the observers that it keeps up to
 		// date, so it will no longer announce new entries. The next comparison was scheduled on the
@@ -224,6 +225,12 @@ func (p *parties) hear(s network.Stream, from peer.ID) error {
 	}
 	if news {
 		kick(p.wake)
+	}
+
+	for id := range heard.connected {
+		if p.tracks(from) && !before.connected[id] && p.n.sources.reviewed() {
+			kick(p.news[id]) // see [Network.surveyRoutesTo]
+		}
 	}
 	return nil
 }

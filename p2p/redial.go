@@ -14,7 +14,10 @@ import (
 	"github.com/libp2p/go-libp2p/core/peerstore"
 	"github.com/libp2p/go-libp2p/core/sec"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
+	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/proto"
 	ma "github.com/multiformats/go-multiaddr"
+
+	"pyvnode/p2p/relay"
 )
 
 // keepConnected stays connected to a configured peer, a party or a relay, redialling with backoff.
@@ -47,7 +50,7 @@ func (n *Network) keepConnected(p peer.AddrInfo) {
 		}
 
 		redial := n.redial.next()
-		if n.connect(n.routesTo(p, time.Since(first)), redial) {
+		if n.connect(n.routesTo(p, time.Since(first)), redial) || n.connect(n.surveyRoutesTo(p.ID), redial) {
 			since := time.Now()
 			for n.host.Network().Connectedness(p.ID) == network.Connected { // it can have several connections
 				select {
@@ -91,6 +94,33 @@ func (n *Network) routesTo(p peer.AddrInfo, trying time.Duration) peer.AddrInfo 
 		p.Addrs = append(p.Addrs, n.relays.circuitsTo(p.ID)...)
 	}
 	return p
+}
+
+// surveyRoutesTo returns circuits to a party through each party that reports a connection to it. They
+// let an observer compare ledgers with parties that advertise no address that it can dial, as on a LAN
+// with one listening party.
+//
+// An observer's circuits are slow, and share their limits with voters. It therefore uses them only
+// during a survey, and only after the party's own addresses have failed.
+func (n *Network) surveyRoutesTo(party peer.ID) peer.AddrInfo {
+	routes := peer.AddrInfo{ID: party}
+	if !n.sources.reviewed() || !n.sources.surveying() {
+		return routes
+	}
+
+	for _, via := range n.parties.kept {
+		if n.parties.reportsConnection(via, party) && n.speaks(via, proto.ProtoIDv2Hop) && n.isDirect(via) {
+			routes.Addrs = append(routes.Addrs, circuitAddr(nil, via))
+		}
+	}
+	return routes
+}
+
+// isDirect reports whether this node is connected to a peer without a relay.
+func (n *Network) isDirect(id peer.ID) bool {
+	return slices.ContainsFunc(n.host.Network().ConnsToPeer(id), func(c network.Conn) bool {
+		return !relay.IsCircuit(c.RemoteMultiaddr())
+	})
 }
 
 // connect dials a peer and reports whether it is connected. It gives up when abort is closed, since a
