@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/p2ptest"
 )
 
 func TestRun(t *testing.T) {
@@ -57,4 +58,20 @@ func TestRun(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestCloseDeliversLastEntries(t *testing.T) {
+	t.Parallel()
+	nodes := start(t, "alice", "bob")
+	alice := nodes[0]
+	p2ptest.Ready(t, nodes...)
+	alice.Put(t, 0)
+	p2ptest.Agree(t, nodes, 1)
+
+	const entries = 40 // enough for the pacer to hold some back
+	for i := 1; i < entries; i++ {
+		alice.Put(t, i)
+	}
+	must(t, alice.Close())
+	p2ptest.Agree(t, nodes, entries)
 }
