@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/netip"
 	"net/url"
 	"slices"
 
-	gorilla "github.com/gorilla/websocket"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/transport"
@@ -40,20 +40,22 @@ func IsWebSocket(a ma.Multiaddr) bool {
 	return slices.ContainsFunc(a, func(c ma.Component) bool { return c.Code() == ma.P_WS || c.Code() == ma.P_WSS })
 }
 
-// Transport dials like libp2p's transport, but listens only through a [Tunnel].
+// Transport accepts the same addresses as libp2p's WebSocket transport. It dials through more kinds of
+// proxy, and listens only through a [Tunnel].
 type Transport struct {
 	*websocket.WebsocketTransport
-	upgrader transport.Upgrader
-	tunnel   *Tunnel // nil if the host is not a node's
+	upgrader  transport.Upgrader
+	resources network.ResourceManager
+	tunnel    *Tunnel // nil if the host is not a node's
 }
 
 // NewTransport is a constructor for libp2p.Transport. t may be nil.
 func (t *Tunnel) NewTransport(u transport.Upgrader, m network.ResourceManager) (*Transport, error) {
-	dialer, err := websocket.New(u, m, nil)
+	base, err := websocket.New(u, m, nil)
 	if err != nil {
 		return nil, fmt.Errorf("create the WebSocket transport: %w", err)
 	}
-	return &Transport{WebsocketTransport: dialer, upgrader: u, tunnel: t}, nil
+	return &Transport{WebsocketTransport: base, upgrader: u, resources: m, tunnel: t}, nil
 }
 
 // SkipResolve implements [transport.SkipResolver]. The name is resolved during the dial instead, so
@@ -62,18 +64,23 @@ func (t *Transport) SkipResolve(context.Context, ma.Multiaddr) bool { return tru
 
 // Dial implements [transport.Transport].
 func (t *Transport) Dial(ctx context.Context, addr ma.Multiaddr, id peer.ID) (transport.CapableConn, error) {
-	c, err := t.WebsocketTransport.Dial(ctx, addr, id)
-	if errors.Is(err, gorilla.ErrBadHandshake) {
-		return nil, errNoWebSocket
-	}
+	scope, err := t.resources.OpenConnection(network.DirOutbound, true, addr)
 	if err != nil {
+		return nil, err
+	}
+
+	raw, err := dialWebSocket(ctx, addr, http.ProxyFromEnvironment)
+	if err != nil {
+		scope.Done()
+		return nil, err
+	}
+	c, err := t.upgrader.Upgrade(ctx, t, raw, network.DirOutbound, id, scope)
+	if err != nil {
+		scope.Done()
 		return nil, err
 	}
 	return dialledConn{CapableConn: c, addr: dialledAddr(addr)}, nil
 }
-
-var errNoWebSocket = errors.New("the web server answers, but refuses the WebSocket: " +
-	"the node behind it is off, or its proxy does not pass on WebSocket upgrades")
 
 // dialledConn is an outbound WebSocket that remembers the address at which it was dialled.
 type dialledConn struct {

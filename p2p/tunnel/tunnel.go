@@ -104,10 +104,7 @@ func (t *Tunnel) accept(w http.ResponseWriter, r *http.Request, client netip.Add
 	if err != nil {
 		return
 	}
-	conn := acceptedConn{
-		Conn:   &websocket.Conn{Conn: raw, DefaultMessageType: gorilla.BinaryMessage},
-		remote: remote.Encapsulate(localAddr),
-	}
+	conn := newSocket(raw, localAddr, remote.Encapsulate(localAddr))
 
 	select {
 	case t.listener.conns <- conn:
@@ -135,15 +132,19 @@ func IsLocalAddr(a ma.Multiaddr) bool { return a.Equal(localAddr) }
 
 func isTunnelled(c network.Conn) bool { return IsLocalAddr(c.LocalMultiaddr()) }
 
-// acceptedConn is an accepted WebSocket, with the address of the proxy's client.
-type acceptedConn struct {
+// socket is a WebSocket as a [manet.Conn].
+type socket struct {
 	*websocket.Conn
-	remote ma.Multiaddr
+	local, remote ma.Multiaddr
 }
 
-func (c acceptedConn) Close() error                  { return c.NetConn().Close() }
-func (c acceptedConn) LocalMultiaddr() ma.Multiaddr  { return localAddr }
-func (c acceptedConn) RemoteMultiaddr() ma.Multiaddr { return c.remote }
+func newSocket(raw *gorilla.Conn, local, remote ma.Multiaddr) socket {
+	return socket{&websocket.Conn{Conn: raw, DefaultMessageType: gorilla.BinaryMessage}, local, remote}
+}
+
+func (s socket) Close() error                  { return s.NetConn().Close() }
+func (s socket) LocalMultiaddr() ma.Multiaddr  { return s.local }
+func (s socket) RemoteMultiaddr() ma.Multiaddr { return s.remote }
 
 // listener hands accepted WebSockets to libp2p.
 type listener struct {
