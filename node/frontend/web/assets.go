@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"strings"
 	"sync"
 
 	"pyvnode/node/services/logo"
@@ -95,9 +94,4 @@ func (x *Exchange) sendAsset() error {
 	}
 	_, _ = x.Answer.Write(body)
 	return nil
-}
-
-// takesGzip reports whether the client accepts gzip.
-func (x *Exchange) takesGzip() bool {
-	return strings.Contains(x.Header.Get("Accept-Encoding"), "gzip")
 }

@@ -100,8 +100,25 @@ func (x *Exchange) SendStatic(f *StaticFile) {
 	content, hash := encoding()
 
 	h.Set("Content-Type", f.mediaType)
-	h.Set("Content-Length", strconv.Itoa(len(content))) // ServeContent omits it for encoded content
 	h.Set("Vary", "Accept-Encoding")
 	x.SetExactHeaders(hash)
-	http.ServeContent(x.LongAnswer(), x.Request, "", time.Time{}, bytes.NewReader(content))
+	http.ServeContent(sizedAnswer{x.LongAnswer(), len(content)}, x.Request, "", time.Time{}, bytes.NewReader(content))
+}
+
+// sizedAnswer adds the Content-Length that [http.ServeContent] omits for encoded content. Only a response
+// with the whole content gets it: a refused precondition has no body.
+type sizedAnswer struct {
+	http.ResponseWriter
+	size int
+}
+
+func (a sizedAnswer) WriteHeader(status int) {
+	switch status {
+	case http.StatusOK:
+		a.Header().Set("Content-Length", strconv.Itoa(a.size))
+	case http.StatusPreconditionFailed:
+		a.Header().Del("Content-Encoding")
+		a.Header().Del("Content-Type")
+	}
+	a.ResponseWriter.WriteHeader(status)
 }

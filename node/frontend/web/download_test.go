@@ -5,7 +5,9 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
+	"strconv"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -39,4 +41,34 @@ func TestDownloadEndsOnlyWhenItStalls(t *testing.T) {
 			t.Errorf("wrote %d bytes in %v: %v", n, time.Since(start), err)
 		}
 	})
+}
+
+func TestStaticFileNegotiates(t *testing.T) {
+	t.Parallel()
+	file := NewStaticFile("text/plain", "content")
+	get := func(accepted, ifMatch string) *httptest.ResponseRecorder {
+		r, w := httptest.NewRequest(http.MethodGet, "/", nil), httptest.NewRecorder()
+		r.Header.Set("Accept-Encoding", accepted)
+		r.Header.Set("If-Match", ifMatch)
+		(&Exchange{Request: r, Answer: w, server: new(Server)}).SendStatic(file)
+		return w
+	}
+
+	for accepted, want := range map[string]string{
+		"":                "",
+		"br, gzip":        "gzip",
+		"GZIP ; q=0.5":    "gzip",
+		"gzip;q=0":        "",
+		"br, gzip; q=0.0": "",
+		"notgzip":         "",
+	} {
+		w := get(accepted, "")
+		if h := w.Header(); h.Get("Content-Encoding") != want || h.Get("Content-Length") != strconv.Itoa(w.Body.Len()) {
+			t.Errorf("%q: got %d bytes with the header %v", accepted, w.Body.Len(), h)
+		}
+	}
+
+	if w := get("gzip", `"other"`); w.Code != http.StatusPreconditionFailed || w.Header().Get("Content-Length") != "" {
+		t.Errorf("got status %d with the header %v", w.Code, w.Header())
+	}
 }
