@@ -31,7 +31,6 @@ func TestAPIRejectsRequestsThatItWouldPartlyIgnore(t *testing.T) {
 		`"batch": [{` + fund + `, "dry_run": true}]`:          "asks for a dry run",
 		`"batch": [{` + fund + `, "book": "Clinic"}]`:         "names another book",
 		`"batch": [` + strings.Repeat("{},", 700_000) + `{}]`: "160 MiB",
-		`"fund": {"label": "Deep wells ` + "\xfc" + `"}`:      "not valid UTF-8",
 	} {
 		p.Send(http.MethodPost, "books", `{"book": "Relief", `+fields+`}`).Want(t, http.StatusBadRequest, want)
 	}
@@ -78,4 +77,22 @@ func TestRepeatedBatchIsWrittenOnce(t *testing.T) {
 	if len(balance.Promises) != 2 {
 		t.Errorf("the book has %d pledges, want 2", len(balance.Promises))
 	}
+}
+
+func TestAPIWarnsOfAlteredText(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	s.EmptyBook("Relief")
+	p := s.As("shop", users.Treasurer)
+
+	for label, altered := range map[string]bool{"Caf\xe9": true, `Party \ud83c`: true, `Roof \ud83c\udf89`: false} {
+		answer := p.Send(http.MethodPost, "books", `{"book": "Relief", "fund": {"label": "`+label+`"}}`)
+		answer.Want(t, http.StatusOK, `"put"`)
+		if strings.Contains(answer.Text, "U+FFFD") != altered || strings.Contains(answer.Header.Get("Warning"), "U+FFFD") != altered {
+			t.Errorf("%q: got %s with the header %q", label, answer.Text, answer.Header.Get("Warning"))
+		}
+	}
+
+	keyed := `{"kind": "note", "json": 1, "key": "order-\ud83c", "time": "2026-11-22T18:00:00Z"}`
+	p.Send(http.MethodPost, "records", keyed).Want(t, http.StatusBadRequest, "not valid UTF-8")
 }

@@ -104,14 +104,24 @@ func On[T any]() []*Entry {
 // NewInput returns a pointer to a zero input.
 func (e *Entry) NewInput() any { return reflect.New(e.Input).Interface() }
 
+// alteredText is the warning about an input that fails [intake.CheckUnicode].
+const alteredText = "text that is not valid UTF-8, or has an unpaired surrogate such as half an emoji, was replaced with U+FFFD"
+
 // Decode reads a caller's JSON input within the operation's limits. It rejects unknown and repeated
-// fields, which would have no effect.
-func (e *Entry) Decode(c Caller, r io.ReadCloser, in any) error {
+// fields, which would have no effect, and warns if decoding has altered any text.
+func (e *Entry) Decode(c Caller, r io.ReadCloser, in any) (warnings []string, err error) {
 	raw, err := io.ReadAll(http.MaxBytesReader(nil, r, e.MaxBody))
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return e.DecodeBytes(c, raw, in)
+	if err := e.DecodeBytes(c, raw, in); err != nil {
+		return nil, err
+	}
+
+	if intake.CheckUnicode(raw) != nil {
+		warnings = append(warnings, alteredText)
+	}
+	return warnings, nil
 }
 
 // DecodeBytes is like Decode, for a body that was read within [Spec.MaxBody].
@@ -126,9 +136,6 @@ func (e *Entry) DecodeBytes(c Caller, raw []byte, in any) error {
 		return decoder.DecodeJSON(raw)
 	}
 	if err := jsonlimit.UnmarshalStrict(raw, in); err != nil {
-		return err
-	}
-	if err := intake.CheckUnicode(raw); err != nil {
 		return err
 	}
 	if checker, ok := in.(interface{ CheckJSON([]byte) error }); ok { // it tells empty fields from absent ones

@@ -83,11 +83,11 @@ func TestEveryInputIsBounded(t *testing.T) {
 	}
 
 	walk(t, func(t *testing.T, e Entry) {
-		err := e.Decode(Caller{}, io.NopCloser(spaces{}), e.NewInput())
+		_, err := e.Decode(Caller{}, io.NopCloser(spaces{}), e.NewInput())
 		if large, ok := errors.AsType[*http.MaxBytesError](err); !ok || large.Limit != e.MaxBody {
 			t.Errorf("an endless input gives %v, want the limit of %d bytes", err, e.MaxBody)
 		}
-		if err := e.Decode(Caller{}, io.NopCloser(strings.NewReader(`{"unheard_of":1}`)), e.NewInput()); err == nil {
+		if _, err := e.Decode(Caller{}, io.NopCloser(strings.NewReader(`{"unheard_of":1}`)), e.NewInput()); err == nil {
 			t.Error("an unknown field was accepted")
 		}
 	})

@@ -61,14 +61,20 @@ func routesOf[T any](h *Handlers, service func(*web.Exchange) T) (routes []opera
 		}
 		r.Handle = func(x *web.Exchange) error {
 			in := op.NewInput()
-			if err := readInput(x, h.Caller(x), op, in); err != nil {
+			warnings, err := readBody(x, h.Caller(x), op, in)
+			if err != nil {
 				return err
 			}
+			warn(x, warnings...)
+			if err := readURL(x, op, in); err != nil {
+				return err
+			}
+
 			x.AllowMoreTime()
 			run := func(each func(any) error) error { return op.Serve(x.Context(), h.Caller(x), service(x), in, each) }
 			switch {
 			case !op.Streams:
-				return run(func(out any) error { return h.sendOutput(x, out) })
+				return run(func(out any) error { return h.sendOutput(x, withWarnings(out, warnings)) })
 			case op.Output.Kind() == reflect.String:
 				return streamText(x, run)
 			}
@@ -83,17 +89,39 @@ func takesBody(method string, input reflect.Type) bool {
 	return (method == http.MethodPost || method == http.MethodPut) && input != reflect.TypeFor[operations.None]()
 }
 
-// readInput fills the struct that in points to from the request's body, path and query.
-func readInput(x *web.Exchange, c operations.Caller, op *operations.Entry, in any) error {
-	if takesBody(x.Method, op.Input) {
-		err := op.Decode(c, x.Body, in)
-		if refused, ok := errors.AsType[*problem.RefusedError](err); ok && refused.Class == problem.ClassDenied {
-			return err
-		}
-		if err != nil {
-			return web.BadBody(err)
+// readBody fills the struct that in points to from the request's body, if the operation takes one.
+func readBody(x *web.Exchange, c operations.Caller, op *operations.Entry, in any) (warnings []string, err error) {
+	if !takesBody(x.Method, op.Input) {
+		return nil, nil
+	}
+
+	warnings, err = op.Decode(c, x.Body, in)
+	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && refused.Class == problem.ClassDenied {
+		return nil, err
+	}
+	if err != nil {
+		return nil, web.BadBody(err)
+	}
+	return warnings, nil
+}
+
+// withWarnings adds warnings to an output that points to a struct with a list of them, and returns it.
+func withWarnings(out any, warnings []string) any {
+	value := reflect.Indirect(reflect.ValueOf(out))
+	if len(warnings) == 0 || value.Kind() != reflect.Struct {
+		return out
+	}
+
+	if field := value.FieldByName("Warnings"); field.CanSet() {
+		if list, ok := field.Addr().Interface().(*[]string); ok {
+			*list = append(slices.Clip(*list), warnings...)
 		}
 	}
+	return out
+}
+
+// readURL fills the struct that in points to from the request's path and query.
+func readURL(x *web.Exchange, op *operations.Entry, in any) error {
 	query, parameters, input := x.URL.Query(), strings.Fields(op.Query), reflect.ValueOf(in).Elem()
 	if slices.Contains(parameters, "rows") {
 		p, err := x.ReadPaging()
