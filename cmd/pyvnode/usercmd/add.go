@@ -11,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/health"
 	"pyvnode/node/services/operations"
 )
 
@@ -74,6 +75,13 @@ revoke its tokens with "pyvnode web token".`,
 				secret, err := password.Read(cmd.Context(), &a.Terminal)
 				if err != nil {
 					return err
+				}
+				if webOnly && users.CheckWebPassword(secret) != nil {
+					a.PrintWarning(health.Warning{
+						Reason:  "short-password",
+						Message: fmt.Sprintf("%s cannot log in with this password: the console requires %d characters or more", name, users.MinWebPassword),
+						Hint:    "set a longer one: pyvnode user password " + name + a.DataFlag(),
+					})
 				}
 				return operations.AddUser.Do(cmd.Context(), a.Caller(), accounts, operations.Login{Name: name, Password: secret, Flags: flags, From: prefixes})
 			})
