@@ -13,6 +13,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/base/timerslack"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/maintenance/stores"
 )
@@ -90,7 +91,7 @@ func startBrowser(ctx context.Context, what string) error {
 		command = []string{"rundll32", "url.dll,FileProtocolHandler", what}
 	}
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
-	if err := cmd.Start(); err != nil {
+	if err := timerslack.Start(cmd); err != nil {
 		return err
 	}
 	go func() { _ = cmd.Wait() }() // do not block: the process may be the browser itself

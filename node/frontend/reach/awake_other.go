@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/node/base/timerslack"
 )
 
 const sleepReason = "Voting is open"
@@ -56,7 +57,7 @@ func holdLock(ctx context.Context, program string, options ...string) error {
 	cmd := exec.CommandContext(ctx, program, append(options, "cat")...)
 	_, err := cmd.StdinPipe()
 	if err == nil {
-		err = cmd.Run()
+		err = timerslack.Run(cmd)
 	}
 
 	switch {

@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"strings"
 	"time"
+
+	"pyvnode/node/base/timerslack"
 )
 
 // Exit codes of sendmail, from sysexits.h.
@@ -31,7 +33,7 @@ func (path sendmail) send(ctx context.Context, from, _ string, message []byte, p
 	cmd := exec.CommandContext(ctx, string(path), "-i", "-t", "-f", from)
 	cmd.Stdin = bytes.NewReader(bytes.ReplaceAll(message, []byte("\r\n"), []byte("\n")))
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &output, &output, time.Second
-	err := cmd.Run()
+	err := timerslack.Run(cmd)
 	if err == nil || errors.Is(err, exec.ErrWaitDelay) { // the latter: it left a child to deliver the message
 		return nil
 	}
