@@ -22,6 +22,7 @@ import (
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/maintenance/stores"
+	"pyvnode/p2p"
 )
 
 // Options configures how a node is opened.
@@ -134,7 +135,7 @@ func checkMayWriteStopped(o Options, g *ledger.Genesis, own ledger.Origin) error
 		return nil
 	}
 	restored := datadir.Restored(o.Data) || datadir.Copied(o.Data, g, own)
-	return &problem.NeedsNodeError{Network: g.Name, Data: o.Data, Restored: restored}
+	return &problem.NeedsNodeError{Network: g.Name, Data: o.Data, Restored: restored, SoleParty: p2p.HasSoleParty(g)}
 }
 
 // finishRestore ends a paused node's wait for its peers, and tells voters of any restore.

@@ -161,12 +161,17 @@ func keyWarnings(data string, r *records.Reader, state health.RestoreState) []he
 		})
 	}
 	if pause := state.Pause(); r.Genesis().MayWrite(own) && pause != "" {
-		all = append(all, health.Warning{
+		w := health.Warning{
 			Reason:  "not-writing",
 			Message: "this node signs nothing until its pause has ended, because " + p2p.DescribePause(pause),
 			Hint:    "start it to see what it waits for",
 			ToDo:    problem.Do(problem.RunNode, data),
-		})
+		}
+		if p2p.HasSoleParty(r.Genesis()) {
+			w.Hint = problem.HintStoppedSoleParty
+			w.ToDo = problem.Do(problem.ConfirmOnlyCopy)
+		}
+		all = append(all, w)
 	}
 	return all
 }

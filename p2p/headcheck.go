@@ -224,6 +224,7 @@ func (s *headCheck) check() *NotReadyError {
 	}
 
 	refusal := &NotReadyError{State: s.stage, Why: s.why, Confirmable: s.confirmable(), Paused: s.pause}
+	refusal.SoleParty = s.needsOperator()
 	missing := s.ownMissing()
 	switch awaited := s.awaited(); {
 	case s.stage == SigningReady:
@@ -463,6 +464,8 @@ type NotReadyError struct {
 	Confirmable bool
 	// Paused is the cause of the node's pause, such as [PauseCopied]. It is empty for other refusals.
 	Paused string
+	// SoleParty reports whether the network has no other party, whose answer could end a pause.
+	SoleParty bool
 	// Twin reports whether the node waits because parties see another node with its key.
 	Twin bool
 	// OwnMissing is the number of entries that the node's log once had and now lacks.

@@ -73,9 +73,11 @@ func (s *headCheck) becomeReady() {
 // needsOperator reports whether no answer can end the pause. The peers of a sole party are observers,
 // and one observer cannot tell whether another has newer entries. The caller holds mu.
 func (s *headCheck) needsOperator() bool {
-	g := s.n.genesis
-	return IsCopy(s.pause) && !g.Open && len(g.Named()) == 1 && s.n.o.Confirmations == 0
+	return IsCopy(s.pause) && HasSoleParty(s.n.genesis) && s.n.o.Confirmations == 0
 }
+
+// HasSoleParty reports whether a network has only one party. No other party's answer can then end a pause.
+func HasSoleParty(g *ledger.Genesis) bool { return !g.Open && len(g.Named()) == 1 }
 
 // AllPartiesVouch reports whether the other parties can rule out that this node has lost entries of
 // its own log since the given time. For that, each party must have answered that it holds no entry

@@ -76,7 +76,7 @@ func (w *writePath) awaitHeadCheck(ctx context.Context) error {
 	returned := w.store.OwnLog().Returned
 	for time.Now().Before(w.patientUntil) {
 		notYet := w.waitingForPeers()
-		if notYet == nil {
+		if notYet == nil || notYet.SoleParty { // no answer can end a sole party's pause
 			break
 		}
 		select {

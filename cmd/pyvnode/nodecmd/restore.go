@@ -25,6 +25,7 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/maintenance/recovery"
 	"pyvnode/node/services/operations"
+	"pyvnode/p2p"
 )
 
 func newRestoreCmd(a *cli.App) *cobra.Command {
@@ -230,7 +231,15 @@ func markCopied(ctx context.Context, a *cli.App) error {
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, map[string]string{"paused": datadir.Pause(a.Config.Data())})
 	}
-	return terminal.PrintLine(a.Stdout, "When the node starts, it signs nothing until all other parties have answered.")
+	return terminal.PrintLine(a.Stdout, "When the node starts, it signs nothing until %s.", endOfPause(a))
+}
+
+// endOfPause says what lets a restored or copied node sign again.
+func endOfPause(a *cli.App) string {
+	if g, err := a.OwnGenesis(); err == nil && p2p.HasSoleParty(g) {
+		return `you run "pyvnode confirm-only-copy` + a.DataFlag() + `"`
+	}
+	return "all other parties have answered"
 }
 
 func answerDoubt(ctx context.Context, a *cli.App, lost bool) error {
@@ -245,7 +254,7 @@ func answerDoubt(ctx context.Context, a *cli.App, lost bool) error {
 	}
 
 	if datadir.Restored(a.Config.Data()) {
-		a.Talk("The node still waits for its peers before it signs. To see for whom: pyvnode doctor%s", a.DataFlag())
+		a.Talk("The node still signs nothing until %s.", endOfPause(a))
 	}
 	if lost {
 		return terminal.PrintLine(a.Stdout, "Unfinished ballots keep their notice. To see what you must repeat: pyvnode doctor%s", a.DataFlag())

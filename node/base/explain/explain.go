@@ -206,6 +206,9 @@ func explainSigning(e *p2p.NotReadyError) *problem.Problem {
 	if e.Twin { // confirming would let both nodes sign
 		return problem.Because(problem.ClassFailure, "not-ready", "stop the other node with this key, and wait").Try(problem.ShowStatus)
 	}
+	if e.Confirmable && e.SoleParty {
+		return problem.Because(problem.ClassFailure, "not-ready", problem.HintSoleParty).Try(problem.ConfirmOnlyCopy)
+	}
 	if e.Confirmable && e.Paused != "" {
 		return problem.Because(problem.ClassFailure, "not-ready",
 			"wait for any party that has not answered. If no other node can have newer records, confirm that this is the only copy").Try(problem.ConfirmOnlyCopy)

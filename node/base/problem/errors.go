@@ -28,9 +28,15 @@ func (e *NotMemberError) Explain() *Problem {
 type NeedsNodeError struct {
 	Network, Data string
 	Restored      bool // the directory was restored from a backup, or copied
+	SoleParty     bool // there is no other party to ask
 }
 
 func (e *NeedsNodeError) Error() string {
+	if e.Restored && e.SoleParty {
+		return "this directory was copied, rebuilt or restored from a backup, so this node signs nothing until you " +
+			"confirm that it is the only copy, and no node runs on " + e.Data
+	}
+
 	why := fmt.Sprintf("others write in network %q too", e.Network)
 	if e.Restored {
 		why = "this directory was copied, rebuilt or restored from a backup, and others may hold what was signed since"
@@ -40,6 +46,9 @@ func (e *NeedsNodeError) Error() string {
 
 // Explain implements [Explained].
 func (e *NeedsNodeError) Explain() *Problem {
+	if e.Restored && e.SoleParty {
+		return Because(ClassDenied, "needs-node", HintStoppedSoleParty).Try(ConfirmOnlyCopy)
+	}
 	return Because(ClassDenied, "needs-node", "start the node").Try(RunNode, e.Data)
 }
 
@@ -48,6 +57,13 @@ const HintPaused = "ask everybody who has a node of this network to start it. " 
 	"If you are the only party, restart this node once they have synced, and confirm that it is the only copy. " +
 	"If the directory was only moved, and the original will never run again, " +
 	`you can instead start the node once with the setting "alone". See who is connected`
+
+// HintSoleParty is the advice for the only party of a network after a move, a copy or a restore. Waiting
+// does not end its pause. It goes with [ConfirmOnlyCopy].
+const HintSoleParty = "if the original is stopped for good, and wrote nothing that this node lacks, confirm that this is the only copy"
+
+// HintStoppedSoleParty is [HintSoleParty] for a node that is not running.
+const HintStoppedSoleParty = "start the node. Then, " + HintSoleParty
 
 // HintShortLog is the advice for a node whose log lacks entries that it once had. It goes with
 // [RebuildLedger], and names only steps that lose nothing.
