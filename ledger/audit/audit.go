@@ -15,6 +15,9 @@
 // is unreadable, the audit takes its hash from its successor, so that one damaged entry does not
 // cause findings for all later ones.
 //
+// With [Options.Since], the audit of a data directory trusts one stored result: its own earlier one. It
+// then reads only what is new; see incremental.go.
+//
 // The audit of a large ledger keeps about 200 bytes per entry in a temporary file, so that its memory
 // does not grow with the ledger.
 //
@@ -49,6 +52,10 @@ type Options struct {
 	// Data is the data directory whose ledger [Datastore] audits, if there is one. The audit then also
 	// checks the count of confirmations that is saved there. [Directory] sets it.
 	Data string
+	// Since makes the audit of a data directory incremental: it skips the undisputed entries that were
+	// checked before the last call of [Report.SaveBaseline]. If a ledger lacks this baseline, the audit
+	// returns [ErrFullAuditNeeded]. After any finding, only a full audit can describe the damage.
+	Since *Baseline
 }
 
 // Progress reports how far an audit has come.
@@ -68,7 +75,7 @@ type Report struct {
 	Network     ledger.Hash     `json:"network"`        // zero if the source does not name one
 	Name        string          `json:"name,omitempty"` // of the network
 	Parties     ledger.Parties  `json:"parties,omitempty"`
-	Entries     uint64          `json:"entries"`             // entries read
+	Entries     uint64          `json:"entries"`             // entries read, or skipped by an incremental audit
 	Records     uint64          `json:"records"`             // valid records
 	Signatures  uint64          `json:"signatures"`          // signatures verified
 	IndexRows   uint64          `json:"index_rows"`          // index rows compared
@@ -89,9 +96,13 @@ type Report struct {
 	Warnings []Warning `json:"warnings"`
 	// Forks classifies each piece of Evidence. A clean report can have grave forks.
 	Forks []Fork `json:"-"`
+	// Incremental is nil after a full audit. Otherwise Signatures and IndexRows count only this run's.
+	Incremental *Incremental `json:"incremental,omitempty"`
 
 	genesis   *ledger.Genesis  // nil if it is unreadable
 	handovers []handover.Entry // in the signers' logs
+
+	resumePoints []*resumePoint // one for each clean ledger of a data directory
 
 	lacksSignatures bool // an earlier ledger is sealed, but its handover is not certified
 }

@@ -240,6 +240,8 @@ type chain struct {
 	led        map[ledger.Hash]ledger.Citation   // disputed entries that undisputed ones cite
 	onward     map[logPosition][]ledger.Citation // disputed entries cited by each disputed main-branch entry
 	vouched    map[ledger.Origin][]madeCitation  // citations of disputed entries by undisputed ones, by citing log; only with cosigners
+
+	citedDisputed []savedCitation // all citations of disputed entries by undisputed ones
 }
 
 func newChain(g *ledger.Genesis, report *Report, checked bool, s *scratch) *chain {
@@ -280,6 +282,8 @@ type logState struct {
 	undisputed ledger.Citation // the newest undisputed entry
 	said       logCitations
 	soundness  *ledger.Soundness // of its disputed entries, see [chain.isSound]
+
+	beforeFreeze *auditedPrefix // set once a disputed entry follows an undisputed one
 }
 
 // logPosition is a position in a log.
@@ -320,6 +324,9 @@ func (c *chain) accept(it *item) {
 	e, h := it.entry, &it.entry.Header
 	c.gap(l, h.Seq)
 	disputed := c.disputed(h.Origin, h.Seq)
+	if disputed && l.any && l.newest == l.undisputed {
+		l.beforeFreeze = l.prefix()
+	}
 	valid := c.checkStateless(l, it, disputed)
 	c.link(l, h.Seq, h)
 	c.checkHeight(l, h)

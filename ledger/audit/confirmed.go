@@ -41,7 +41,7 @@ func (a Alarm) Describe(parties ledger.Parties) string {
 
 // logCitations stores the citations and flags of one log's entries.
 type logCitations struct {
-	entries table                  // by sequence number: the flags, and the end of its rows in cited
+	entries table                  // for each entry that was read: the flags, and the end of its rows in cited
 	cited   table                  // positions
 	hashes  map[uint64]ledger.Hash // by row of cited, if the position is disputed
 }
@@ -58,15 +58,19 @@ func newLogCitations(s *scratch) logCitations {
 	return logCitations{s.newTable(entryBytes), s.newTable(positionBytes), map[uint64]ledger.Hash{}}
 }
 
-func (l *logCitations) at(seq uint64) (flags byte, end uint64) {
-	row := l.entries.row(seq)
+// noted returns the sequence number after the last entry that [chain.note] has saved.
+func (l *logState) noted() uint64 { return l.refs.skipped.size + l.said.entries.rows }
+
+// saidAt returns the row of a noted entry.
+func (l *logState) saidAt(seq uint64) (flags byte, end uint64) {
+	row := l.said.entries.row(seq - l.refs.skipped.size)
 	return row[0], binary.LittleEndian.Uint64(row[1:])
 }
 
 // note saves an entry's citations and flags for counting.
 func (c *chain) note(l *logState, e *ledger.Entry, valid bool) {
 	said := &l.said
-	if c.genesis.Quorum == 0 || e.Header.Seq != said.entries.rows {
+	if c.genesis.Quorum == 0 || e.Header.Seq != l.noted() {
 		return // no cosigners, or an earlier entry was unreadable
 	}
 
@@ -92,11 +96,11 @@ func (c *chain) note(l *logState, e *ledger.Entry, valid bool) {
 // entry returns a main-branch entry in the form needed for counting.
 func (c *chain) entry(l *logState, seq uint64) (count.Entry, bool) {
 	held := l.refs.at(seq)
-	if seq >= l.said.entries.rows || held == nil {
+	if seq >= l.noted() || held == nil {
 		return count.Entry{}, false
 	}
 
-	flags, _ := l.said.at(seq)
+	flags, _ := l.saidAt(seq)
 	e := count.Entry{
 		Citation: ledger.Citation{Origin: l.Origin, Seq: seq, Hash: held.hash, Height: held.height},
 		Seen:     c.citedBy(l, seq),
@@ -115,16 +119,16 @@ func (c *chain) entry(l *logState, seq uint64) (count.Entry, bool) {
 // of disputed positions have a hash.
 func (c *chain) citedBy(l *logState, seq uint64) []ledger.Citation {
 	var from uint64
-	if seq > 0 {
-		_, from = l.said.at(seq - 1)
+	if seq > l.refs.skipped.size {
+		_, from = l.saidAt(seq - 1)
 	}
-	_, to := l.said.at(seq)
+	_, to := l.saidAt(seq)
 
 	seen := make([]ledger.Citation, 0, min(to-from, ledger.MaxSeen))
 	for row := from; row < to && c.scratch.readErr == nil; row++ {
 		at := c.origins.parsePosition(l.said.cited.row(row))
 		hash, disputed := l.said.hashes[row]
-		if _, read := c.log(at.Origin).refs.rowOf(at.Seq); read || disputed {
+		if c.log(at.Origin).refs.has(at.Seq) || disputed {
 			seen = append(seen, ledger.Citation{Origin: at.Origin, Seq: at.Seq, Hash: hash})
 		}
 	}
@@ -133,8 +137,16 @@ func (c *chain) citedBy(l *logState, seq uint64) []ledger.Citation {
 
 // citations implements [marks.Source].
 func (c *chain) citations(o ledger.Origin, from, to uint64) (all [][]ledger.Citation, _ error) {
+	l := c.logs[o]
+	if skipped := l.refs.skipped; from < skipped.size {
+		for _, e := range skipped.read(from, min(to, skipped.size)) {
+			all = append(all, e.Header.Seen)
+		}
+		from = skipped.size
+	}
+
 	for seq := from; seq < to; seq++ {
-		all = append(all, c.citedBy(c.logs[o], seq))
+		all = append(all, c.citedBy(l, seq))
 	}
 	return all, c.scratch.readErr
 }

@@ -4,6 +4,7 @@ package audit
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,7 +64,9 @@ func Directory(ctx context.Context, path string, o Options) (*Report, error) {
 	var damaged []Finding
 	var reading sync.WaitGroup
 	tablesCtx, stop := context.WithCancel(ctx)
-	reading.Go(func() { damaged = checkTables(tablesCtx, db) })
+	if o.Since == nil {
+		reading.Go(func() { damaged = checkTables(tablesCtx, db) })
+	}
 	o.Data = path
 	scratch := scratchFor(o)
 	defer scratch.close()
@@ -142,15 +145,7 @@ func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o O
 	report.setGenesis(g)
 	saved := savedCounts(g, o) // now, before a running node saves counts that are newer than d
 	heads, total := readHeads(ctx, d, report)
-	a := &datastoreAudit{d: d, heads: heads, report: report, seed: maphash.MakeSeed(), o: o, g: g}
-
-	// The indexes are read while the entries are checked.
-	var actual, wanted indexes
-	var reading sync.WaitGroup
-	indexCtx, stop := context.WithCancel(ctx)
-	defer reading.Wait()
-	defer stop()
-	reading.Go(func() { actual = a.readIndexes(indexCtx) })
+	a := &datastoreAudit{d: d, heads: heads, report: report, seed: maphash.MakeSeed(), o: o, g: g, positions: map[string]uint64{}}
 
 	chain := newChain(g, report, !o.SkipSignatures, scratch)
 	a.readEvidence(ctx, chain)
@@ -158,22 +153,12 @@ func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o O
 		chain.expected[h.Log.Origin] = h.Log.Size()
 	}
 	a.readBranches(ctx, chain)
-	progress := progressOf(o, total)
-	positions := map[string]uint64{}
-	whole := true
-	err := checkAll(ctx, a.entries(ctx), o, g, a.fingerprint, func(it *item) {
-		chain.accept(it)
-		if it.hasRows {
-			wanted.sum += it.rows
-			wanted.rows += 3
-			kind := it.entry.Header.Kind
-			positions[kind] = max(positions[kind], it.position+1)
-		} else {
-			whole = false
-		}
-		progress(report.Entries)
-	})
-	if err != nil {
+
+	read := a.readAll
+	if o.Since != nil {
+		read = a.readNew
+	}
+	if err := read(ctx, chain, progressOf(o, total)); err != nil {
 		return nil, err
 	}
 	report.Frontier = chain.finish()
@@ -181,7 +166,11 @@ func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o O
 	a.checkBranchSoundness(ctx, chain)
 
 	recount := chain.newRecount()
-	if err := recount.checkSaved(ctx, saved); err != nil {
+	err := recount.checkSaved(ctx, saved)
+	if a.resumed != nil {
+		err = recount.resumeCount(a.resumed)
+	}
+	if err != nil {
 		return nil, err
 	}
 	if report.Counted, err = recount.finish(ctx); err != nil {
@@ -190,16 +179,51 @@ func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o O
 
 	report.Forks = chain.forks()
 	a.checkHeads(chain)
-	a.checkCounts(ctx, positions, whole)
+	a.checkCounts(ctx)
+	a.checkOtherKeys(ctx)
+	return chain, cmp.Or(ctx.Err(), a.keepResumePoint(chain, recount.counter))
+}
+
+// readAll checks every entry, and the indexes.
+func (a *datastoreAudit) readAll(ctx context.Context, c *chain, progress func(done uint64)) error {
+	// The indexes are read while the entries are checked.
+	var actual, wanted indexes
+	var reading sync.WaitGroup
+	indexCtx, stop := context.WithCancel(ctx)
+	defer reading.Wait()
+	defer stop()
+	reading.Go(func() { actual = a.readIndexes(indexCtx) })
+
+	err := a.readEntries(ctx, c, a.entries(ctx), progress, func(it *item) {
+		wanted.sum += it.rows
+		wanted.rows += 3
+	})
+	if err != nil {
+		return err
+	}
+
 	reading.Wait()
 	if err := ctx.Err(); err != nil {
-		return nil, err
+		return err
 	}
-	if err := a.checkIndexes(ctx, actual, wanted, whole); err != nil {
-		return nil, err
-	}
-	a.checkOtherKeys(ctx)
-	return chain, ctx.Err()
+	return a.checkIndexes(ctx, actual, wanted, !a.partial)
+}
+
+// readEntries checks the entries of a source, and calls indexed for each one that must have index rows.
+func (a *datastoreAudit) readEntries(
+	ctx context.Context, c *chain, source iter.Seq2[rawEntry, error], progress func(done uint64), indexed func(*item),
+) error {
+	return checkAll(ctx, source, a.o, a.g, a.fingerprint, func(it *item) {
+		c.accept(it)
+		if it.hasRows {
+			kind := it.entry.Header.Kind
+			a.positions[kind] = max(a.positions[kind], it.position+1)
+			indexed(it)
+		} else {
+			a.partial = true
+		}
+		progress(a.report.Entries)
+	})
 }
 
 // genesisOf returns the datastore's genesis document or, if that is unreadable, file, which may be
@@ -224,6 +248,13 @@ type datastoreAudit struct {
 	report *Report
 	seed   maphash.Seed
 	o      Options
+
+	positions map[string]uint64 // by kind, the position after the last entry
+	partial   bool              // some entries are unreadable or invalid
+
+	// Only in an incremental audit:
+	resumed         *resumePoint
+	unconfirmedRows []raw.Row
 }
 
 func readHeads(ctx context.Context, d store.Datastore, report *Report) (heads map[uint32]raw.HeadRow, total uint64) {
@@ -367,14 +398,15 @@ func (a *datastoreAudit) checkHeads(c *chain) {
 }
 
 // checkCounts compares each kind's stored count with the positions of its entries.
-func (a *datastoreAudit) checkCounts(ctx context.Context, positions map[string]uint64, whole bool) {
+func (a *datastoreAudit) checkCounts(ctx context.Context) {
+	positions := a.positions
 	seen := map[string]bool{}
 	for kind, count := range raw.ScanKinds(ctx, a.d) {
 		n, err := count()
 		switch {
 		case err != nil:
 			a.report.where(raw.KindKey(kind), ReasonUnreadable, "%v", err)
-		case n != positions[kind] && (whole || n < positions[kind]): // the last entries may be among the unreadable ones
+		case n != positions[kind] && (!a.partial || n < positions[kind]): // the last entries may be among the unreadable ones
 			a.report.where(raw.KindKey(kind), ReasonIndex, "counts %d records, there are %d", n, positions[kind])
 		}
 		seen[kind] = true

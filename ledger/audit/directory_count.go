@@ -10,16 +10,16 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/marks"
 	"pyvnode/ledger/store"
-	"pyvnode/ledger/store/cache"
 )
 
 // savedCounts returns the counts that the node has saved, the largest first. Without signatures the
-// audit cannot tell which entries are sound, so it has nothing to compare them with.
+// audit cannot tell which entries are sound, so it has nothing to compare them with. Neither has an
+// incremental audit, which cannot recount from the start.
 func savedCounts(g *ledger.Genesis, o Options) []marks.Saved {
-	if o.Data == "" || o.SkipSignatures || g.Quorum == 0 {
+	if o.Data == "" || o.SkipSignatures || o.Since != nil || g.Quorum == 0 {
 		return nil
 	}
-	return marks.Load(cache.Dir{Path: store.CachePath(o.Data), Network: g.Network()}, &g.Rules)
+	return marks.Load(cacheOf(o.Data, g.Network()), &g.Rules)
 }
 
 // checkSaved compares each saved count with a recount of the same entries. It skips a saved count
@@ -30,7 +30,7 @@ func (r *recount) checkSaved(ctx context.Context, all []marks.Saved) error {
 	}
 
 	for _, saved := range slices.Backward(all) {
-		if slices.ContainsFunc(saved.Branches(), func(b marks.Branch) bool { return !r.coversBranch(b) }) {
+		if !r.coversAll(saved.Counter) {
 			continue
 		}
 
@@ -49,6 +49,11 @@ func (r *recount) checkSaved(ctx context.Context, all []marks.Saved) error {
 		}
 	}
 	return nil
+}
+
+// coversAll reports whether the frontier covers every entry of a count.
+func (r *recount) coversAll(counter *marks.Counter) bool {
+	return !slices.ContainsFunc(counter.Branches(), func(b marks.Branch) bool { return !r.coversBranch(b) })
 }
 
 // coversBranch reports whether the frontier covers a branch, and agrees on whether it is a main branch.

@@ -45,7 +45,9 @@ func Earlier(ctx context.Context, path string, r *Report, o Options, directory f
 		} else if err != nil {
 			return nil, err
 		}
-		one.checkOwnLedger(ctx, dir)
+		if o.Since == nil {
+			one.checkOwnLedger(ctx, dir)
+		}
 		damaged := filepath.Join(dir, store.DamagedLedgerDir)
 		if _, err := os.Stat(damaged); err == nil {
 			r.warn(WarnSetAside, "%s is a damaged copy that was replaced; delete it unless this node wrote records that came too late for the handover", damaged)

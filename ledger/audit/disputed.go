@@ -69,6 +69,7 @@ func (c *chain) cites(by logPosition, seen []ledger.Citation) {
 			c.onward[by] = append(c.onward[by], s)
 		default:
 			c.led[s.Hash] = s
+			c.citedDisputed = append(c.citedDisputed, savedCitation{by, s})
 			if c.genesis.Quorum > 0 {
 				c.vouched[by.Origin] = append(c.vouched[by.Origin], madeCitation{by, s})
 			}

@@ -187,6 +187,10 @@ func (r *Report) merge(network ledger.Hash, one *Report) {
 	r.Signatures += one.Signatures
 	r.IndexRows += one.IndexRows
 	r.Disputed += one.Disputed
+	r.resumePoints = append(r.resumePoints, one.resumePoints...)
+	if r.Incremental != nil && one.Incremental != nil {
+		r.Incremental.Skipped += one.Incremental.Skipped
+	}
 
 	for _, ev := range one.Evidence {
 		ev.Ended = network

@@ -31,6 +31,7 @@ type refs struct {
 	table     table
 	runs      []refRun
 	corrected map[uint64]ledger.Hash // the hashes of damaged entries, according to their successors
+	skipped   skippedPrefix          // the entries before the first run, in an incremental audit
 }
 
 type refRun struct {
@@ -65,8 +66,22 @@ func (r *refs) rowOf(seq uint64) (row uint64, ok bool) {
 	return r.runs[i].row + seq - r.runs[i].seq, true
 }
 
+// has reports whether an entry was read, by this audit or by the one that it continues.
+func (r *refs) has(seq uint64) bool {
+	_, ok := r.rowOf(seq)
+	return ok || seq < r.skipped.size
+}
+
 // at returns a copy of an entry's ref, or nil if the entry was not read.
 func (r *refs) at(seq uint64) *ref {
+	if seq < r.skipped.size {
+		found := r.skipped.read(seq, seq+1)
+		if len(found) == 0 {
+			return nil
+		}
+		return &ref{found[0].Hash, found[0].Header.Height}
+	}
+
 	row, ok := r.rowOf(seq)
 	if !ok {
 		return nil

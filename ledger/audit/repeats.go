@@ -55,6 +55,16 @@ func (c *chain) records(partitions ...table) iter.Seq2[ledger.Hash, logPosition]
 // undisputedRecords returns a function that reports whether a frozen log has a record before its freeze.
 // Most forks dispute few entries, so it loads all the log's records only after many calls.
 func (c *chain) undisputedRecords(o ledger.Origin) func(string, record.ContentID) (bool, error) {
+	if skipped := c.log(o).refs.skipped; skipped.size > 0 { // those records were not noted
+		return func(kind string, content record.ContentID) (bool, error) {
+			seqs, err := skipped.find(kind, content)
+			if err != nil {
+				c.report.where("indexes", ReasonUnreadable, "%v", err)
+			}
+			return len(seqs) > 0 && !c.disputed(o, seqs[0]), nil
+		}
+	}
+
 	keys := map[ledger.Hash]bool{}
 	load := func(partitions ...table) {
 		clear(keys)

@@ -20,8 +20,8 @@ type ManyReader interface {
 	GetMany(ctx context.Context, keys []ds.Key) ([][]byte, error)
 }
 
-// getMany calls GetMany, or falls back to one Get per key.
-func getMany(ctx context.Context, r Reader, keys []ds.Key) ([][]byte, error) {
+// GetMany calls [ManyReader.GetMany], or falls back to one Get per key.
+func GetMany(ctx context.Context, r Reader, keys []ds.Key) ([][]byte, error) {
 	if many, ok := r.(ManyReader); ok {
 		return many.GetMany(ctx, keys)
 	}
@@ -66,7 +66,7 @@ func ReadOnly(r Reader) Datastore { return readOnly{r} }
 type readOnly struct{ Reader }
 
 func (r readOnly) GetMany(ctx context.Context, keys []ds.Key) ([][]byte, error) {
-	return getMany(ctx, r.Reader, keys)
+	return GetMany(ctx, r.Reader, keys)
 }
 
 func (r readOnly) Has(ctx context.Context, key ds.Key) (bool, error) {

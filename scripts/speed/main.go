@@ -31,7 +31,7 @@ var (
 	chosen    = flag.String("measure", "latency,stream,catchup,down", "measurements of each run, in order")
 	window    = flag.Duration("window", 10*time.Second, "length of one measurement")
 	records   = flag.Int("records", 200_000, "records that \"fill\" writes")
-	entries   = flag.Uint64("entries", 1_000_000, "entries in the ledger of \"aged\"")
+	entries   = flag.Uint64("entries", 1_000_000, "entries in the ledger of \"aged\" and \"hourly\"")
 	observers = flag.Int("observers", 24, "observers in \"uplink\" and \"audience\"")
 	bridge    = flag.Bool("bridge", false, "give each node an interface on a bridge, instead of loopback")
 	delay     = flag.Duration("delay", 0, "one-way delay between nodes; needs -hub")

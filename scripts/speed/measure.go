@@ -25,6 +25,7 @@ var measurements = map[string]func(*run) error{
 	"catchup":  (*run).catchUp,
 	"restart":  (*run).restart,
 	"aged":     onlyPyvnode((*run).aged),
+	"hourly":   onlyPyvnode((*run).hourly),
 	"follow":   onlyPyvnode((*run).follow),
 	"idle":     onlyPyvnode((*run).idle),
 	"cost":     onlyPyvnode((*run).cost),

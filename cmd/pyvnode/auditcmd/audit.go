@@ -29,6 +29,10 @@ type auditFlags struct {
 	against      string
 	noSignatures bool
 	recount      bool
+
+	// Only "check" sets these.
+	keepBaseline bool          // save the audit, so that a later one can continue it
+	fullEvery    time.Duration // continue a full audit up to this age; 0 means never
 }
 
 func newAuditCmd(a *cli.App) *cobra.Command {
@@ -123,11 +127,23 @@ func checkLedger(ctx context.Context, a *cli.App, path string, f auditFlags) (re
 	}
 
 	began := time.Now()
-	report, runs, err := auditLedger(ctx, a, path, network, f.noSignatures)
+	var runs bool
+	run := func(since *audit.Baseline) (r *audit.Report, err error) {
+		r, runs, err = auditLedger(ctx, a, path, network, audit.Options{SkipSignatures: f.noSignatures, Since: since})
+		return r, err
+	}
+	var report *audit.Report
+	if f.keepBaseline {
+		report, err = auditWithBaseline(ctx, a, f.fullEvery, run)
+	} else {
+		report, err = run(nil)
+	}
 	if err != nil {
 		return nil, err
 	}
-	if runs || filepath.Clean(path) == filepath.Clean(a.Config.Data()) {
+
+	own := runs || filepath.Clean(path) == filepath.Clean(a.Config.Data())
+	if own && report.Incremental == nil {
 		if err := keepResult(path, report, began, runs); err != nil {
 			a.Log.Warn("the result of this audit was not stored", "error", err)
 		}
@@ -233,9 +249,15 @@ func isFinal(chain *handover.Chain, r *audit.Report) *bool {
 }
 
 // auditLedger audits the ledger at path. runs reports whether it audited a running node's snapshot.
-func auditLedger(ctx context.Context, a *cli.App, path string, network *ledger.Hash, noSignatures bool) (r *audit.Report, runs bool, err error) {
+func auditLedger(ctx context.Context, a *cli.App, path string, network *ledger.Hash, o audit.Options) (r *audit.Report, runs bool, err error) {
 	p := a.Progress("auditing", "entries", 0)
 	defer p.Stop()
+	o.Workers = a.Config.Workers()
+	o.Progress = func(now audit.Progress) {
+		p.Expect(now.Total)
+		p.Set(now.Done)
+	}
+
 	r, err = compare.Audit(ctx, path, compare.Auditing{
 		Network: network,
 		Logger:  a.Log,
@@ -244,14 +266,7 @@ func auditLedger(ctx context.Context, a *cli.App, path string, network *ledger.H
 			runs = err == nil && s != nil
 			return s, err
 		},
-		Options: audit.Options{
-			SkipSignatures: noSignatures,
-			Workers:        a.Config.Workers(),
-			Progress: func(now audit.Progress) {
-				p.Expect(now.Total)
-				p.Set(now.Done)
-			},
-		},
+		Options: o,
 	})
 	switch {
 	case errors.Is(err, compare.ErrNoNetwork):

@@ -116,7 +116,12 @@ func printFork(w io.Writer, f health.JudgedFork) error {
 // rows describes the ledger and the extent of the audit.
 func (res *auditResult) rows() [][2]string {
 	r := res.report
-	rate := float64(r.Entries) / max(r.Duration.Seconds(), 1e-6)
+	read, entries := r.Entries, fmt.Sprint(r.Entries)
+	if r.Incremental != nil {
+		read -= r.Incremental.Skipped
+		entries += fmt.Sprintf(", of which this audit read %d; earlier ones checked the rest", read)
+	}
+	rate := float64(read) / max(r.Duration.Seconds(), 1e-6)
 	rows := [][2]string{{"audited", res.path}, {"source", r.Source}}
 	if r.Name != "" {
 		rows = append(rows, [2]string{"network", fmt.Sprintf("%s (%s)", r.Name, r.Network)})
@@ -128,7 +133,7 @@ func (res *auditResult) rows() [][2]string {
 	}
 	rows = append(rows, coverageRows(r.Networks)...)
 	rows = append(rows,
-		[2]string{"entries", fmt.Sprint(r.Entries)},
+		[2]string{"entries", entries},
 		[2]string{"records", fmt.Sprintf("%d sound", r.Records)},
 		[2]string{"signatures", fmt.Sprintf("%d checked", r.Signatures)},
 	)

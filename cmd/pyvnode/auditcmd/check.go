@@ -28,6 +28,7 @@ import (
 type checkFlags struct {
 	trust       cli.TrustFlags
 	maxAge      string
+	fullEvery   string
 	parties     int
 	acknowledge []string
 }
@@ -54,10 +55,18 @@ counts only if this copy has not changed since.
 A ballot or book whose rules are newer than this release cannot be counted. Upgrade, or accept that once with
 --acknowledge and the ID that the report shows.
 
-With --quiet, a check that passes without warnings prints nothing on standard error, so cron sends no mail.`,
+With --full-every, it audits only the entries that are new since the last check, as long as a check has audited
+everything within that time and found no damage. The verdict then has the date of that full audit too. Forks are still
+judged, and everything is still recounted. A rebuild, restore, import, upgrade, change of parties, new evidence or sign
+of damage causes a full audit.
+
+If another check or sync is running on the data directory, this one waits up to ten minutes for it.
+
+With --quiet, a check that passes prints only its warnings, so cron sends no mail unless there is a problem.`,
 		Example: `  pyvnode check --peers bootstrap.json
   pyvnode check
-  pyvnode check --max-age 7d`,
+  pyvnode check --max-age 7d
+  pyvnode check --quiet --full-every 1d`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -70,13 +79,18 @@ With --quiet, a check that passes without warnings prints nothing on standard er
 	flags := cmd.Flags()
 	cli.AddSyncFlags(flags, &f.trust)
 	flags.StringVar(&f.maxAge, "max-age", "0", "also count answers from this long before the command began, such as 36h or 7d")
+	flags.StringVar(&f.fullEvery, "full-every", "0", "audit only new entries until the last full audit is this old, such as 1d; 0 audits everything")
 	flags.IntVar(&f.parties, "parties", 0, "how many parties must have the same ledger (default: one more than may be dishonest)")
 	flags.StringSliceVar(&f.acknowledge, "acknowledge", nil, "from now on, pass without the uncounted ballot or book with this ID")
 	return cmd
 }
 
 func runCheck(ctx context.Context, a *cli.App, sync cli.SyncFunc, f checkFlags) error {
-	maxAge, err := parseAge(f.maxAge)
+	maxAge, err := parseAge("--max-age", f.maxAge)
+	if err != nil {
+		return err
+	}
+	fullEvery, err := parseAge("--full-every", f.fullEvery)
 	if err != nil {
 		return err
 	}
@@ -85,12 +99,18 @@ func runCheck(ctx context.Context, a *cli.App, sync cli.SyncFunc, f checkFlags) 
 		return err
 	}
 
+	endTurn, err := a.AwaitSyncTurn(ctx)
+	if err != nil {
+		return abandonCheck(ctx, a, err)
+	}
+	defer endTurn()
+
 	answers := health.Answers{Needed: f.parties, Oldest: time.Now().Add(-maxAge)}
 	if err := collectAnswers(ctx, a, sync, f.trust, &answers); err != nil {
 		return abandonCheck(ctx, a, err)
 	}
 
-	flags := auditFlags{recount: true}
+	flags := auditFlags{recount: true, keepBaseline: true, fullEvery: fullEvery}
 	if network != nil {
 		flags.network = network.String()
 	}
@@ -106,12 +126,15 @@ func runCheck(ctx context.Context, a *cli.App, sync cli.SyncFunc, f checkFlags) 
 		answers.Digest = *res.report.Digest
 	}
 	res.checks.Compared = answers.Matching() > 0
+	res.checks.Unanimous = answers.Unanimous()
 	res.checks.Grew = answers.CopyGrew()
 	res.judge(a)
 
 	res.Check = health.Conclude(res.Verdict, answers, time.Now())
-	if err := res.print(a); err != nil {
-		return err
+	if silent := a.Quiet && !a.JSON() && res.Check.Result == health.CheckPassed; !silent {
+		if err := res.print(a); err != nil {
+			return err
+		}
 	}
 	for _, w := range res.Check.Warnings() {
 		a.PrintWarning(w)
@@ -137,8 +160,8 @@ func abandonCheck(ctx context.Context, a *cli.App, cause error) error {
 	return cmp.Or[error](printCheck(a.Stdout, c), &p)
 }
 
-// parseAge parses a duration, which may also be a number of days.
-func parseAge(text string) (time.Duration, error) {
+// parseAge parses the value of a flag as a duration, which may also be a number of days.
+func parseAge(flag, text string) (time.Duration, error) {
 	const mostDays = int(math.MaxInt64 / (24 * time.Hour))
 
 	age, err := time.ParseDuration(text)
@@ -148,7 +171,7 @@ func parseAge(text string) (time.Duration, error) {
 		}
 	}
 	if err != nil || age < 0 {
-		return 0, terminal.UsageError(fmt.Sprintf("--max-age %q is not a length of time", text), "give one such as 90m, 36h or 7d")
+		return 0, terminal.UsageError(fmt.Sprintf("%s %q is not a length of time", flag, text), "give one such as 90m, 36h or 7d")
 	}
 	return age, nil
 }

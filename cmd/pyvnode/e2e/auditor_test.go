@@ -77,8 +77,75 @@ says 'No party answered: this node has the same ledger as 0 of 1 party and 1 oth
 exits 6 auditor check
 says 'COULD NOT CHECK on .*Office had the same ledger on'
 auditor stop
-auditor check --max-age 1d --quiet 2>mail
+auditor check --max-age 1d --quiet >mail 2>&1
 [ ! -s mail ]
+`,
+	"moved sole party": `
+club stop
+mv club original && cp -R original club
+names_the_step() { says 'only copy: pyvnode confirm-only-copy'; [ "$(grep -c 'any party\|its peers' out)" = 0 ]; }
+exits 7 club put --kind gift amount=1
+names_the_step
+start
+exits 1 club put --kind gift amount=1
+names_the_step
+grep -q 'pyvnode confirm-only-copy' club.log
+exits 0 club restore --nothing-lost
+says 'until you run "pyvnode confirm-only-copy'
+club confirm-only-copy
+club put --kind gift amount=1
+
+echo short >password
+exits 0 club user add anna --web-only --password-file password
+says 'WARNING anna cannot log in with this password'
+`,
+	"overlapping checks": `
+auditor check >first 2>&1 &
+first=$!
+auditor sync >second 2>&1 &
+second=$!
+exits 0 auditor check
+wait $first || { cat first; exit 1; }
+wait $second || { cat second; exit 1; }
+[ "$(cat first out | grep -c WARN)" = 0 ]
+`,
+	"only new entries": `
+hourly() { exits "${1:-0}" auditor check --full-every 1d; }
+continues() { hourly; says 'PASSED as of .* UTC.*; last full audit on .* UTC, and older entries were not read again'; }
+starts_again() { hourly; says "Auditing everything: .*$1"; [ "$(grep -c 'not read again' out)" = 0 ]; continues; }
+
+club put --kind gift amount=500
+continues
+says 'entries 2, of which this audit read 1;'
+exits 0 auditor check --full-every 1ms
+says 'Auditing everything: the last full audit was on'
+
+club export --raw --output all.entries
+auditor import all.entries
+starts_again 'imported'
+mv auditor moved && cp -R moved auditor
+starts_again 'another copy'
+auditor backup saved && rm -r auditor && auditor restore saved && cp moved/identity.pem auditor
+starts_again 'restored'
+rm auditor/ledger/MANIFEST-* && auditor rebuild
+starts_again 'rebuilt'
+echo table >auditor/damage-seen
+starts_again 'sign of damage'
+
+watch
+club put --kind gift amount=7
+continues
+auditor import all.entries
+starts_again 'imported'
+auditor stop
+
+new_key
+starts_again 'no check has done so'
+says '2 of 2 networks'
+go_back
+soon writes 50
+hourly 4
+says 'WRONG on .*Office signed two histories in the earlier network.*not read again'
 `,
 	"new key, and back to the old one": `
 club put --kind gift amount=500

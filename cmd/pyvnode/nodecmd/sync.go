@@ -41,6 +41,15 @@ verdict on the ledger; "pyvnode check" does.`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			// A check opens the ledger several times, and a node that this command started would be in its way.
+			if a.WithClient(cmd.Context(), func(*localapi.Client) error { return nil }) != nil {
+				endTurn, err := a.AwaitSyncTurn(cmd.Context())
+				if err != nil {
+					return err
+				}
+				defer endTurn()
+			}
+
 			result, err := Sync(cmd.Context(), a, trust)
 			if err != nil {
 				return err

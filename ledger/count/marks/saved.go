@@ -3,7 +3,10 @@
 package marks
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/gob"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -54,6 +57,27 @@ func Load(dir cache.Dir, rules *ledger.Rules) (all []Saved) {
 
 	slices.SortFunc(all, func(a, b Saved) int { return cmp.Compare(b.entries, a.entries) })
 	return all
+}
+
+// Encode returns the count in the form that [Decode] reads.
+func (c *Counter) Encode() ([]byte, error) {
+	var encoded bytes.Buffer
+	if err := gob.NewEncoder(&encoded).Encode(c.state); err != nil {
+		return nil, fmt.Errorf("encode the count of confirmations: %w", err)
+	}
+	return encoded.Bytes(), nil
+}
+
+// Decode returns a count that the same release has encoded.
+func Decode(rules *ledger.Rules, encoded []byte) (*Counter, error) {
+	var s state
+	if err := gob.NewDecoder(bytes.NewReader(encoded)).Decode(&s); err != nil {
+		return nil, fmt.Errorf("decode the count of confirmations: %w", err)
+	}
+	if !s.wellFormed(len(rules.Cosigners)) {
+		return nil, errors.New("the count of confirmations is malformed")
+	}
+	return restore(rules, s), nil
 }
 
 // wellFormed reports whether the sizes and references in a decoded state are in range.

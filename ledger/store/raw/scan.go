@@ -197,6 +197,23 @@ func HasRow(ctx context.Context, d Reader, key string, value []byte) (bool, erro
 	return bytes.Equal(stored, value), nil
 }
 
+// FindRecord returns the sequence numbers under which the content index lists a record in one log.
+func FindRecord(ctx context.Context, d Reader, log uint32, kind string, id record.ContentID) (seqs []uint64, err error) {
+	content := ContentKey(kind, id)
+	prefix := string(AppendHex([]byte(content), uint64(log), 8)) + "/"
+	for pair, err := range d.Scan(ctx, prefix, After(prefix)) {
+		if err != nil {
+			return nil, fmt.Errorf("read %s: %w", prefix, err)
+		}
+		p, err := ParsePlace(pair.Key[len(content):])
+		if err != nil {
+			return nil, err
+		}
+		seqs = append(seqs, p.Seq)
+	}
+	return seqs, nil
+}
+
 // ScanUnknown yields the keys that no version of this package writes.
 func ScanUnknown(ctx context.Context, d Reader) iter.Seq2[string, error] {
 	known := []string{ // in order

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"log/slog"
@@ -56,6 +57,19 @@ func (id fileID) differs(other fileID) bool {
 		return false
 	}
 	return id.Inode != other.Inode || id.Born != 0 && other.Born != 0 && id.Born != other.Born
+}
+
+// LedgerDirID returns a text that differs between a data directory's ledger and any copy of it, on the file
+// systems that have stable IDs.
+func LedgerDirID(data string) string {
+	dir, err := os.Open(filepath.Join(data, store.LedgerDir))
+	if err != nil {
+		return ""
+	}
+	defer func() { _ = dir.Close() }()
+
+	id := fileIDOf(dir)
+	return fmt.Sprintf("%d-%d", id.Inode, id.Born)
 }
 
 // readFingerprint returns the fingerprint of a data directory, and reports whether the file is a

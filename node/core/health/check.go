@@ -42,6 +42,10 @@ func AnswersNeeded(r *ledger.Rules, others int) int {
 // Matching returns the number of parties whose answers count.
 func (a Answers) Matching() int { return len(a.matches()) }
 
+// Unanimous reports whether there are several other parties, and the answers of all of them count. A
+// single party could still show another ledger to somebody else.
+func (a Answers) Unanimous() bool { return len(a.Parties) > 1 && a.Matching() == len(a.Parties) }
+
 // matches returns the times at which parties were found to have the same ledger as this node,
 // newest first. It includes every accepted match from the current sync. It adds older matches only
 // while there are fewer than a.Needed, because the check's result is dated by the oldest time in
@@ -130,6 +134,10 @@ func Conclude(v *Verdict, answers Answers, now time.Time) *Check {
 		if c.acknowledged > 0 {
 			c.Summary += "; not counted: " + problem.Plural(c.acknowledged, "ballot or book", "ballots or books") + " that you acknowledged"
 		}
+	}
+
+	if part := v.checks.Report.Incremental; part != nil {
+		c.Summary += "; last full audit on " + dateAndTime(part.FullAudit) + ", and older entries were not read again"
 	}
 	return c
 }

@@ -66,6 +66,15 @@ func (p PartySync) since(began time.Time, last Comparison) PartySync {
 	return p
 }
 
+// Describe describes the answer that counts. A party that is busy writing differs again right after it has
+// matched, which says nothing against the match.
+func (p PartySync) Describe() string {
+	if p.Same {
+		return Comparison{Answered: p.Matched, Result: ResultSame, Matched: p.Matched, Evidence: p.Evidence}.Describe()
+	}
+	return p.Comparison.Describe()
+}
+
 // Sentence names the party, and describes its last answer.
 func (p PartySync) Sentence() string { return cmp.Or(p.Name, p.Origin.String()) + " " + p.Describe() }
 

@@ -35,6 +35,8 @@ type Checks struct {
 	KnownNetwork bool
 	// Compared means that the caller also reports a comparison with another copy.
 	Compared bool
+	// Unanimous means that the copy was compared with several parties, and that there is no other party.
+	Unanimous bool
 	// Grew means that the copy got new entries after it was last compared with the parties'
 	// ledgers.
 	Grew    bool
@@ -109,7 +111,9 @@ func Judge(c Checks) *Verdict {
 // CheckedNothing reports whether an audit was clean only because the ledger was empty.
 func CheckedNothing(r *audit.Report) bool { return r.Clean() && r.Entries == 0 && len(r.Evidence) == 0 }
 
-func skippedSignatures(r *audit.Report) bool { return r.Signatures == 0 && r.Entries > 0 }
+func skippedSignatures(r *audit.Report) bool {
+	return r.Signatures == 0 && r.Entries > 0 && r.Incremental == nil
+}
 
 func (v *Verdict) forks(s Severity) []JudgedFork {
 	return slices.DeleteFunc(slices.Clone(v.Forks), func(f JudgedFork) bool { return f.Severity != s })
@@ -146,7 +150,7 @@ func (v *Verdict) passedSummary() string {
 		return "nothing found: every record is sound, but a readable export does not prove who published it"
 	case slices.ContainsFunc(v.Forks, func(f JudgedFork) bool { return !f.Acknowledged.IsZero() }):
 		return "nothing new found, but see the acknowledged evidence above"
-	case r.Signatures == 0:
+	case r.Signatures == 0 && r.Incremental == nil:
 		return "nothing found; signatures were not checked"
 	case warnings > 0:
 		return "nothing found in this copy, but see the " + problem.Plural(warnings, "warning", "warnings") + " above"
@@ -167,9 +171,14 @@ func notChecked(c Checks) []string {
 	if !c.KnownNetwork {
 		all = append(all, "whether this is the network that you expect")
 	}
-	if c.Compared {
-		all = append(all, "whether a third copy has newer or different entries")
-	} else {
+	if c.Report.Incremental != nil {
+		all = append(all, "whether the older entries, their indexes and the saved count of confirmations are still intact on disk")
+	}
+	switch {
+	case c.Unanimous:
+	case c.Compared:
+		all = append(all, "whether a copy that was not compared has newer or different entries")
+	default:
 		all = append(all, "whether other copies have newer or different entries")
 	}
 	if c.Grew {

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/audit"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
@@ -150,6 +151,9 @@ func NewImporter(s *store.Store) *Importer { return &Importer{s: s} }
 func (i *Importer) ImportEntries(ctx context.Context, in io.Reader, progress func(ImportProgress)) (EntrySummary, error) {
 	f, err := ledger.NewEntryFileReader(in)
 	if err != nil {
+		return EntrySummary{}, err
+	}
+	if err := audit.ForgetBaseline(store.CacheOf(i.s).Path); err != nil {
 		return EntrySummary{}, err
 	}
 	return i.importChain(ctx, f, progress)
