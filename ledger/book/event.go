@@ -130,7 +130,7 @@ type Account struct {
 	Limit  Limit                      // for a holding account; applies to each fund separately
 	Except map[record.ContentID]Limit // per-fund overrides of Limit
 	// Income is an income account's type of income, or "" for gifts. It affects reports but not
-	// verdicts.
+	// verdicts. The zero ID marks a payment on account, which settles none of the debts.
 	Income Earning
 }
 

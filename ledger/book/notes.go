@@ -33,12 +33,14 @@ const (
 	ActionCompare  Action = "compare"  // *OpeningCompared, by a party other than the writer
 
 	ActionOrganisation Action = "organisation" // *Organisation
+	ActionAllocate     Action = "allocate"     // *Allocation
 )
 
 // isNote reports whether a body is that of a note.
 func isNote(body any) bool {
 	switch body.(type) {
-	case *Template, *Plan, *Rate, *Booking, *Attachment, *YearStart, *Payout, *Cited, *BroughtForward, *OpeningCompared, *Organisation, *Cleared, *Held:
+	case *Template, *Plan, *Rate, *Booking, *Attachment, *YearStart, *Payout, *Cited, *BroughtForward, *OpeningCompared, *Organisation, *Cleared, *Held,
+		*Allocation:
 		return true
 	}
 	return false
@@ -48,6 +50,22 @@ func isNote(body any) bool {
 type Attachment struct {
 	Of      record.ContentID
 	Commits []ledger.Hash // a salted commitment to each document's name and SHA-256
+}
+
+// Allocation says which debts a payment settles, in place of the payment's own Settles. It applies to
+// every version of the payment.
+type Allocation struct {
+	Of    record.ContentID
+	Debts []record.ContentID // in the order in which they are paid; empty for a payment on account
+}
+
+// MaxAllocated is the maximum number of debts in an [Allocation].
+const MaxAllocated = 100
+
+func (f *fields) allocation() *Allocation {
+	a := &Allocation{Of: f.ID(fieldOf)}
+	f.each(fieldSettles, MaxAllocated, func(one *fields) { a.Debts = append(a.Debts, one.ID(fieldSettles)) })
+	return a
 }
 
 // Organisation names the legal entity whose accounts a book holds.
@@ -172,6 +190,8 @@ func (f *fields) note(a Action) any {
 		return &Cleared{f.ID(fieldAccount), f.ID(fieldOf), f.date(fieldDate, false)}
 	case ActionHeld:
 		return f.held()
+	case ActionAllocate:
+		return f.allocation()
 	case ActionCite:
 		return &Cited{f.ID(fieldOf), f.citation()}
 	case ActionCompare:
@@ -229,6 +249,8 @@ func noteFields(body any) (a Action, p payload) {
 		return ActionCleared, p.id(fieldAccount, &b.Account).id(fieldOf, &b.Of).text(fieldDate, b.Date.String())
 	case *Held:
 		return ActionHeld, p.held(b)
+	case *Allocation:
+		return ActionAllocate, p.id(fieldOf, &b.Of).list(fieldSettles, texts(b.Debts, record.ContentID.String))
 	case *Cited:
 		return ActionCite, p.id(fieldOf, &b.Of).citation(&b.Motion)
 	case *OpeningCompared:

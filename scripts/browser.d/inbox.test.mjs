@@ -330,3 +330,59 @@ test("To do keeps an opening balance true, moves a payment into its year, and sh
   await page.goto(`${book}/inbox`);
   await page.getByText("There is nothing to do.").waitFor();
 });
+
+test("payments name their bills, and the year's mistakes are corrected in that year", async (t) => {
+  const { node, page } = await startBook(t, ["Relief"]);
+  const book = page.url().match(/^.*\/books\/[0-9a-f]+/)[0];
+  const command = (name, ...args) => node.json("book", name, "Relief", ...args);
+  await command("account", "Owed", "--class", "liability", "--asset", "GBP");
+  await command("donate", "900", "--to", "Bank", "--from", "Donations", "--date", "2025-01-05");
+  const bills = [["Pat Print", "40", "09-01"], ["Pat Print", "45", "09-02"], ["Pat Print", "7", "09-03"], ["Dora Finch", "80", "12-28"], ["Northern Water", "30", "09-01"]];
+  for (const [i, [who, amount, day]] of bills.entries()) {
+    await command("bill", amount, "--from", "Owed", "--ref", `B${i + 1}`, "--date", `2025-${day}`, "--with", who, "--named");
+  }
+
+  await page.goto(book);
+  await upload(page, "Bank", "date,payee,amount\n2025-10-05,Pat Print,-85.00\n2025-10-06,Dora Finch,-80.00\n2025-10-07,Northern Water,-35.00\n");
+  await openWaiting(page);
+  await looked(page, "register-debts");
+  await waitingLine(page, "Pat Print").getByRole("radio", { name: "Yes" }).check();
+  await waitingLine(page, "Dora").getByRole("radio", { name: "No" }).check();
+  await waitingLine(page, "Water").getByRole("checkbox", { name: "B5" }).check();
+  await press(page, "Add completed lines to the book");
+  await page.getByRole("heading", { name: "1 line is waiting" }).waitFor();
+  await answerAll(page);
+
+  await command("repay", "7", "--from", "Bank", "--settles", "B4", "--ref", "P", "--date", "2025-11-03");
+  await command("close-period", "2025-11-30");
+  await tab(page, "To do");
+  await page.getByText("It settles a debt that is dated after it").waitFor();
+  await looked(page, "inbox-debts");
+  await choose(page, "Choose its debt");
+  const debt = page.getByLabel("What is being paid");
+  await debt.selectOption(await debt.locator("option", { hasText: "B3" }).getAttribute("value"));
+  await looked(page, "allocate");
+  await write(page);
+  await page.getByText("There is nothing to do.").waitFor();
+
+  await command("repay", "2", "--from", "Bank", "--to", "Owed", "--with", "Slate Roofing", "--named", "--date", "2025-12-03");
+  await page.reload();
+  await press(page, "This is right");
+  await page.getByText("There is nothing to do.").waitFor();
+  await page.goto(`${book}/report/owed`);
+  await page.getByRole("row", { name: /Slate Roofing.*2\.00/ }).waitFor();
+  await page.getByRole("row", { name: /Dora Finch.*80\.00/ }).waitFor();
+  assert.equal(await page.getByRole("row", { name: /Pat Print/ }).count(), 0);
+
+  await page.goto(`${book}/entry?ref=B1`);
+  await page.getByText("Correct this entry").click();
+  await page.getByText(/the accounts will show the correction on .*31.*2025/).waitFor();
+  await fill(page, { Category: "Printing" });
+  await press(page, "Save correction");
+  await page.getByText(/the accounts show the correction on .*31.*2025/).waitFor();
+
+  await page.goto(`${book}/import`);
+  await page.locator("details:has(form[action$='/reverse']) > summary").first().click();
+  await page.getByText("3 lines are in a closed period").waitFor();
+  await looked(page, "undo-closed");
+});

@@ -17,6 +17,7 @@ func newBookAmendCmd(a *cli.App) *cobra.Command {
 	var w bookFlags
 	var n books.NewCorrection
 	var category, purpose, name string
+	var settles []string
 	cmd := &cobra.Command{
 		Use:   "amend BOOK REFERENCE",
 		Short: "Correct a book entry in one step",
@@ -24,10 +25,17 @@ func newBookAmendCmd(a *cli.App) *cobra.Command {
 the book. Fields that you do not give are copied.
 
 If the entry's period is closed, the accounts show the correction today, but donor statements and tax claims keep the
-original date. If the correction needs approval, it is proposed: run the same command again once it is approved.
+original date. With --in-year, the accounts show it in the entry's own financial year, if that still has an open day. If
+--date names an open day, the reversal gets that date too, or the last open day of the entry's year if that is earlier.
+If the correction needs approval, it is proposed: run the same command again once it is approved.
+
+--settles confirms or changes the debt that a payment settles, and reverses nothing. Repeat it for several debts, or give
+"none" for a deposit that stays the payee's credit.
 
 --name changes only the vault, and writes nothing to the ledger.`,
 		Example: `  pyvnode book amend "Relief fund" 17 --fund Wells --reason "given for the wells"
+  pyvnode book amend "Relief fund" 17 --category repairs --in-year
+  pyvnode book amend "Relief fund" 18 --settles B12
   pyvnode book amend "Relief fund" 17 --name -`,
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		PreRunE: a.RequireData,
@@ -38,6 +46,12 @@ original date. If the correction needs approval, it is proposed: run the same co
 			}
 			if cmd.Flags().Changed("purpose") {
 				n.Purpose = &purpose
+			}
+			if settles != nil {
+				if n != (books.NewCorrection{Ref: n.Ref}) || name != "" {
+					return terminal.UsageError("--settles cannot be combined with other changes", "make them one after the other")
+				}
+				return actInBook(a, cmd, &w, books.BookAct{Book: args[0], Allocate: &books.NewAllocation{Ref: n.Ref, Debts: settles}})
 			}
 			if name == "" {
 				return actInBook(a, cmd, &w, books.BookAct{Book: args[0], Correct: &n})
@@ -51,6 +65,8 @@ original date. If the correction needs approval, it is proposed: run the same co
 	flags := cmd.Flags()
 	flags.StringVar(&n.Amount, "amount", "", "corrected amount")
 	flags.StringVar(&n.Date, "date", "", "corrected date, YYYY-MM-DD")
+	flags.BoolVar(&n.InYear, "in-year", false, "if the entry's period is closed, date the correction in its financial year instead of today")
+	flags.StringArrayVar(&settles, "settles", nil, "reference of the debt that this payment settles, or none; repeat for more")
 	flags.StringVar(&n.Fund, "fund", "", "corrected fund")
 	flags.StringVar(&n.From, "from", "", "corrected source account")
 	flags.StringVar(&n.To, "to", "", "corrected destination account")

@@ -35,6 +35,11 @@ const aboutAmounts = `
 Write AMOUNT as 1250, 1,250.00 or 1.250,00. An ambiguous amount, such as 1,250, is rejected. The entry is
 permanently public, so leave out people's names.`
 
+const aboutSettles = `
+
+Without --settles, the entry names the payee's debt if only one fits. Otherwise you are warned, and "pyvnode book check"
+lists the entry until you choose with "pyvnode book amend --settles".`
+
 // Flags shared by all transactions, and by those that post an amount.
 const (
 	ofAll   = "ref date "
@@ -70,12 +75,12 @@ acknowledgement, and reports list it separately. Add an account for it with "pyv
 		example: `  pyvnode book bill "Relief fund" 240.00 --from "Unpaid bills" --ref B12 --with "Hill Street Shop" --named`},
 	{use: "repay BOOK [AMOUNT]", short: "Pay a bill, a loan, a deposit or withheld tax", preset: owing(books.DebtRepay), flags: ofMoves + "settles with",
 		long: `Books the payment of a debt. --settles takes the account, fund and outstanding amount from the given
-entry.` + aboutAmounts,
+entry.` + aboutSettles + aboutAmounts,
 		example: `  pyvnode book repay "Relief fund" --settles B12
   pyvnode book repay "Relief fund" 500.00 --from Bank --to Loan`},
-	{use: "borrow BOOK AMOUNT", short: "Book a loan, a deposit or a grant in advance", preset: owing(books.DebtBorrow), flags: ofMoves + "with",
+	{use: "borrow BOOK AMOUNT", short: "Book a loan, a deposit or a grant in advance", preset: owing(books.DebtBorrow), flags: ofMoves + "settles with",
 		long: `Books a loan, a deposit or an advance grant that you received. It is not income until you run "pyvnode
-book earn".` + aboutAmounts + aboutPeople,
+book earn". With --settles, it books a supplier's refund of that overpayment or credit note.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book borrow "Relief fund" 3,000.00 --from "Grants in advance" --to Bank --ref G1 --with "City council" --named`},
 	{use: "earn BOOK [AMOUNT]", short: "Book a grant in advance as income", preset: owing(books.DebtEarn), flags: ofMoves + "settles donor",
 		long: `Books part of an advance grant as income, once it has been used as agreed. AMOUNT defaults to the
@@ -87,11 +92,11 @@ books the payment.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book invoice "Relief fund" 150.00 --from "Hall hire" --ref I7 --with -`},
 	{use: "collect BOOK [AMOUNT]", short: "Book the payment of an invoice, or a repaid loan", preset: owing(books.DebtCollect), flags: ofMoves + "settles with",
 		long: `Books the arrival of money owed to you. --settles takes the account, fund and outstanding amount from
-the given entry.` + aboutAmounts,
+the given entry.` + aboutSettles + aboutAmounts,
 		example: `  pyvnode book collect "Relief fund" --settles I7 --to Bank`},
-	{use: "lend BOOK AMOUNT", short: "Book a loan, a deposit or an advance that you gave", preset: owing(books.DebtLend), flags: ofMoves + "with",
+	{use: "lend BOOK AMOUNT", short: "Book a loan, a deposit or an advance that you gave", preset: owing(books.DebtLend), flags: ofMoves + "settles with",
 		long: `Books a payment that you expect back, such as a loan, a deposit or an advance for expenses. It does not
-count as spending.` + aboutAmounts + aboutPeople,
+count as spending. With --settles, it books your refund of a customer's overpayment or credit note.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book lend "Relief fund" 200.00 --from Bank --to Deposits --with -`},
 	{use: "fee BOOK AMOUNT", short: "Book a fee", preset: preset(book.Fee), flags: ofMoves + "category",
 		long:    `Books a fee, such as a bank's: an amount moves from a holding account to spending.` + aboutAmounts,

@@ -23,6 +23,7 @@ type checkedBook struct {
 }
 
 func newBookCheckCmd(a *cli.App) *cobra.Command {
+	var key cli.KeySource
 	cmd := &cobra.Command{
 		Use:   "check BOOK",
 		Short: "Find problems in a book",
@@ -33,9 +34,23 @@ takeover of the book.
 
 It also finds opening balances that are doubled or need correcting, and entries that the bank dates in an earlier year.
 On the treasurer's node, it lists waiting statement lines, entries
-that may be booked twice, and imported closing balances that the book does not reach. Reports show the same warnings.`,
+that may be booked twice, and imported closing balances that the book does not reach. Reports show the warnings
+of their own period.
+
+It names the payments that settle somebody else's debt, a later one, or none. Confirm or change each with "pyvnode book
+amend --settles". To compare private names, give the vault's key file or passphrase file.`,
 		Example: `  pyvnode book check "Relief fund"`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+	}
+	key.AddFlags(cmd.Flags())
+	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
+		if key.File+key.Passphrase.File == "" || cmd.Flags().Changed("in") {
+			return nil
+		}
+		return withNames(cmd.Context(), a, cli.Source{}, &key, true, func(t *treasury.Treasury) error {
+			_, _, err := treasury.CheckStatements(cmd.Context(), t, books.BookQuestion{Book: args[0]}, nil)
+			return err
+		})
 	}
 	return newBookQuestion(a, cmd, func(ctx context.Context, b books.Books, args []string, p problem.Progress) (checkedBook, error) {
 		c, err := checkerFor(a, cmd, b).ReviewAll(ctx, books.BookQuestion{Book: args[0]}, p)
@@ -43,8 +58,12 @@ that may be booked twice, and imported closing balances that the book does not r
 			return checkedBook{}, err
 		}
 		notChecked := []string{"whether the stored ledger is intact: audit it", cli.UncheckedCopies}
-		if c.Backlog.Outline == "" && !c.Unchecked {
+		if c.Backlog.Imported == nil && !c.Unchecked {
 			notChecked = append(notChecked, "imported bank statements, because there are none of this book here")
+		}
+		if n := c.UncomparedPayees; n > 0 {
+			notChecked = append(notChecked, "whether the private payees of "+problem.Plural(n, "payment", "payments")+
+				" are those of their debts: give --key-file or --passphrase-file")
 		}
 		for _, text := range c.NotChecked {
 			if text == treasury.UncheckedStatements {
@@ -58,6 +77,9 @@ that may be booked twice, and imported closing balances that the book does not r
 		canConfirm := slices.ContainsFunc(c.OpeningCorrections, func(o books.OpeningCorrection) bool { return o.Obstacle == "" })
 		if canConfirm || slices.ContainsFunc(c.Stated, func(s books.StatedBalance) bool { return s.Booked != "" }) {
 			rows = append(rows, [2]string{"next", `confirm or correct the opening balance with "pyvnode book opening BOOK ACCOUNT [AMOUNT]"`})
+		}
+		if len(c.DebtPayments) > 0 {
+			rows = append(rows, [2]string{"next", `confirm or change a payment's debt with "pyvnode book amend BOOK REFERENCE --settles DEBT"`})
 		}
 		return terminal.Pairs(w, slices.Concat(rows, reconciliationRows(c.YearEnds), cli.NotCheckedRows(c.NotChecked))...)
 	})

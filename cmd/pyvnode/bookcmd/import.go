@@ -49,10 +49,12 @@ and date; the bank's other details stay in this node's vault.
 With --review, a line is booked only by your answer, a rule or an exact match. The others wait; see "pyvnode book inbox"
 and "pyvnode book rules". Without it, other incoming money becomes gifts and other outgoing money payments, and a line
 is matched with an entry, pledge or bill by its amount alone. Warnings give the number and total of those lines. A line
-whose type, name or fund contradicts this still waits, and the exit code is then 4.
+whose type, name or fund contradicts this still waits, and so does one that is dated before its bill. The exit code is
+then 4.
 
 To decide line by line, write a plan with --dry-run --output. In a spreadsheet, edit each line's type (` + strings.Join(treasury.LineKinds, ", ") + `), name, other account, fund, category and settled item. To split a line, copy its row and
-change the amounts. Then book it with --plan. Edited rows become rules.
+change the amounts. Then book it with --plan. A plan has the same suggestions as the console, which come from the book's
+entries. Its edited rows also become rules for later imports without --review.
 
 Files may overlap, even with different wording: each movement at the bank is booked once. If the files cannot tell one
 payment from two, the inbox asks. Rerunning the command resumes an interrupted import.
@@ -164,6 +166,7 @@ func importStatement(ctx context.Context, a *cli.App, s *statementFlags) error {
 		return err
 	}
 	s.LeaveRest = s.plan != ""
+	s.ForPlan = s.plan != "" || s.to.Output != ""
 	return a.WithInput(s.file, func(in io.Reader) error {
 		return a.WithVault(ctx, &s.key, func(v *vault.Vault) error {
 			return writingBooks(ctx, a, &cli.ActionFlags{DryRun: s.DryRun}, func(b books.Books) error {
@@ -203,13 +206,18 @@ func reverseImport(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 	if err != nil {
 		return err
 	}
+	if !a.JSON() {
+		a.WarnBesideFile(done.Warnings)
+	}
 	if done.Shared > 0 {
 		a.Talk("%s, because another imported statement overlaps this one.", problem.Plural(done.Shared, "line stays", "lines stay"))
 	}
 	if done.Unrecorded {
 		a.Talk("The import was not recorded, so its lines were found by reading the file. Check the account's balance.")
 	}
-	a.Talk("If release 0.4.0 or older imported an overlapping statement, import that again.")
+	if !s.DryRun {
+		a.Talk("If release 0.4.0 or older imported an overlapping statement, import that again.")
+	}
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, done)
 	}
@@ -231,7 +239,7 @@ func writePlan(a *cli.App, s *statementFlags, out *treasury.ImportedStatement, e
 	if err := a.WriteFile(&s.to, out.Plan); err != nil {
 		return err
 	}
-	sum, unreadable := out.Sum(), out.Unreadable()
+	sum, unreadable := out.PlanSum(), out.Unreadable()
 	told := [][2]string{
 		{"dry run", "nothing was written into the book"},
 		{"proposed", problem.Plural(sum.Booked, "line", "lines")},
@@ -240,9 +248,6 @@ func writePlan(a *cli.App, s *statementFlags, out *treasury.ImportedStatement, e
 	}
 	for i := range unreadable {
 		told = append(told, [2]string{"unreadable", fmt.Sprintf("line %d: %s", unreadable[i].Line, unreadable[i].Why)})
-	}
-	if refused := new(problem.RefusedError); errors.As(err, &refused) && refused.Class == problem.ClassUsage {
-		told = append(told, [2]string{"hint", refused.Detail + "; " + refused.Hint + " for all lines"})
 	}
 	return terminal.Pairs(a.Stdout, append(told, [2]string{"next", "change the plan in a spreadsheet, and import the same file with --plan"})...)
 }

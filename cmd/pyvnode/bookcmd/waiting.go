@@ -38,6 +38,7 @@ func (f *waitingFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Change.Account, "account", "", "with --accept: the other account")
 	flags.StringVar(&f.Change.Fund, "fund", "", "with --accept: the fund")
 	flags.StringVar(&f.Change.Category, "category", "", "with --accept: the category")
+	flags.StringVar(&f.Change.Settles, "settles", "", "with --accept: the reference of the debt that they settle, or none for a deposit")
 	flags.StringVar(&f.always, "always", "", "with --accept: also save a rule for lines with this name, these *words*, or * for all others")
 	flags.StringVarP(&f.to.Output, "output", "o", "", "write the lines to this file as a plan, with all of the bank's details")
 	flags.BoolVar(&f.to.Force, "force", false, "replace an existing plan")
@@ -54,7 +55,7 @@ func (f *waitingFlags) given() bool {
 func (f *waitingFlags) check() error {
 	switch {
 	case f.Change != (treasury.Answer{}) && len(f.Accept) == 0:
-		return terminal.UsageError("--what, --account, --fund and --category require --accept", "name a group")
+		return terminal.UsageError("--what, --account, --fund, --category and --settles require --accept", "name a group")
 	case f.always != "" && len(f.Accept) != 1:
 		return terminal.UsageError("--always requires --accept with one group", "name a group")
 	case f.to.Output != "" && f.answers(), f.plan != "" && len(f.Accept) > 0:
@@ -184,6 +185,9 @@ func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
 		for i := range g.Lines {
 			for _, part := range g.Lines[i].Parts {
 				pairs = append(pairs, [2]string{"part", fmt.Sprintf("%v: %s %s", g.Lines[i].Date, part.Amount, treasury.Summarise(part))})
+			}
+			for _, o := range g.Lines[i].Debts {
+				pairs = append(pairs, [2]string{"open debt", fmt.Sprintf("%v: %s of %v, %s in %s", g.Lines[i].Date, o.Ref, o.Date, o.Amount, o.Account)})
 			}
 		}
 		_, failed := fmt.Fprintln(w)

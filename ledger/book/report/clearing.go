@@ -14,6 +14,8 @@ type Clearing struct {
 	reversedBy map[int]int
 	original   map[int]int                    // the first version of each transaction that replaces another
 	notes      map[clearingKey][]clearingNote // in log order
+
+	allocations map[int][]allocation // by the payment's first version, in log order
 }
 
 type clearingKey struct {
@@ -26,7 +28,7 @@ type clearingNote struct {
 	assertions int // the number that precede it
 }
 
-// ClearingOf reads a book's corrections and [book.Cleared] notes.
+// ClearingOf reads a book's corrections, and its [book.Cleared] and [book.Allocation] notes.
 func ClearingOf(v *book.Book) *Clearing {
 	c := &Clearing{v: v, reversedBy: map[int]int{}, original: map[int]int{}, notes: map[clearingKey][]clearingNote{}}
 	for i := range v.Transactions() {
@@ -46,6 +48,7 @@ func ClearingOf(v *book.Book) *Clearing {
 			c.notes[key] = append(c.notes[key], clearingNote{note.Date, assertions})
 		}
 	}
+	c.readAllocations()
 	return c
 }
 

@@ -20,15 +20,17 @@ type debtPosting struct {
 	open        int64 // the part of units that is not matched yet
 	party       string
 
-	// earmarked marks a payment or credit note for one particular debt. Its excess is that party's
-	// credit, and must not settle another party's debt.
+	// earmarked marks a payment or credit note for one particular debt or party. Its excess is that
+	// party's credit, and must not settle another party's debt.
 	earmarked bool
+	ambiguous bool // it names no debt, and several were open
 }
 
 // debtMatch records that two postings offset each other by a positive amount.
 type debtMatch struct {
-	a, b  *debtPosting
-	units int64
+	debt, payment *debtPosting
+	units         int64
+	guessed       bool // neither posting names the other
 }
 
 // debtMatcher matches debts with the postings that settle them (open-item accounting).
@@ -37,13 +39,14 @@ type debtMatcher struct {
 	versions *Clearing
 	postings []*debtPosting // oldest first
 	matches  []debtMatch
+	guessing bool // all links have been followed
 }
 
 // matchDebts matches the postings up to the end of a day. Transactions corrected by then are
 // excluded, along with their corrections.
 func matchDebts(v *book.Book, on book.Date) *debtMatcher {
 	m := &debtMatcher{v: v}
-	if !hasDebts(v) {
+	if !postsToDebts(v) {
 		return m
 	}
 
@@ -58,10 +61,26 @@ func matchDebts(v *book.Book, on book.Date) *debtMatcher {
 		return cmp.Or(cmp.Compare(a.day, b.day), cmp.Compare(a.original, b.original))
 	})
 
-	m.matchLinked()
+	m.matchLinked(on)
+	m.guessing = true
 	m.matchByPartyAndAge()
 	m.matchDeductedCredits()
 	return m
+}
+
+// postsToDebts reports whether any transaction posts to a debt account. Many books have such accounts,
+// and never use them.
+func postsToDebts(v *book.Book) bool {
+	if !hasDebts(v) {
+		return false
+	}
+	isDebt := func(m book.Move) bool { return v.Account(m.From).Class.Owed() || v.Account(m.To).Class.Owed() }
+	for i := range v.Transactions() {
+		if slices.ContainsFunc(v.Body(i).Moves, isDebt) {
+			return true
+		}
+	}
+	return false
 }
 
 // appendPostings appends a transaction's postings to debt accounts.
@@ -112,12 +131,13 @@ func (m *debtMatcher) offset(a, b *debtPosting) {
 	units := min(a.open, -b.open)
 	a.open -= units
 	b.open += units
-	m.matches = append(m.matches, debtMatch{a, b, units})
+	m.matches = append(m.matches, debtMatch{a, b, units, m.guessing})
 }
 
-// matchLinked matches each payment with the debt that it names, and each refund with its target.
-// The link follows corrections of the debt, even to another fund, account or date.
-func (m *debtMatcher) matchLinked() {
+// matchLinked matches each payment with the debts that it names, and each credit note with its target.
+// Then it matches returned money with the credit that it names. A link follows corrections of the
+// debt, even to another fund, account or date.
+func (m *debtMatcher) matchLinked(on book.Date) {
 	byOriginal := map[int][]*debtPosting{}
 	byDay := map[book.Date][]*debtPosting{}
 	for _, p := range m.postings {
@@ -125,26 +145,39 @@ func (m *debtMatcher) matchLinked() {
 		byDay[p.day] = append(byDay[p.day], p)
 	}
 
-	for _, p := range m.postings {
-		t := m.v.Body(p.transaction)
-		link := cmp.Or(t.Settles, t.Target)
-		if link == nil || p.units > 0 {
-			continue
-		}
-		named, ok := m.v.FindID(*link)
-		if !ok {
-			continue
-		}
-
-		debt := m.v.Body(named)
-		p.party = cmp.Or(p.party, debt.Recipient)
-		p.earmarked = debt.Type != book.Opening // an opening balance can cover many parties
-
+	follow := func(p *debtPosting, named int) {
 		candidates := byOriginal[m.versions.Original(named)]
 		if len(candidates) == 0 {
-			candidates = m.reentered(named, byDay[dayOf(debt)])
+			candidates = m.reentered(named, byDay[dayOf(m.v.Body(named))])
 		}
 		m.offsetLinked(p, candidates)
+	}
+
+	for _, p := range m.postings {
+		if p.units > 0 {
+			continue
+		}
+		link := m.versions.LinkOf(p.transaction, on)
+		if target := m.v.Body(p.transaction).Target; target != nil && link.Debts == nil && !link.OnAccount {
+			link.Debts = m.versions.numbers(*target)
+		}
+
+		p.earmarked = link.OnAccount
+		for _, named := range link.Debts {
+			debt := m.v.Body(named)
+			p.party = cmp.Or(p.party, debt.Recipient)
+			p.earmarked = debt.Type != book.Opening // an opening balance can cover many parties
+			follow(p, named)
+		}
+	}
+
+	for _, p := range m.postings {
+		if p.units < 0 {
+			continue
+		}
+		for _, credit := range m.versions.LinkOf(p.transaction, on).Debts {
+			follow(p, credit)
+		}
 	}
 }
 
@@ -203,11 +236,13 @@ func (m *debtMatcher) matchByPartyAndAge() {
 			cells[p.at] = items
 		}
 
+		p.ambiguous = p.open < 0 && severalOpen(items.byParty[p.party])
 		items.byParty[p.party] = m.offsetOldest(p, items.byParty[p.party])
 		if p.inflow != 0 { // cash can return an overpayment
 			items.earmarked = m.offsetOldest(p, items.earmarked)
 		}
 		if !p.earmarked {
+			p.ambiguous = p.ambiguous || p.open < 0 && severalOpen(items.others)
 			items.others = m.offsetOldest(p, items.others)
 		}
 		if p.open == 0 {
@@ -223,6 +258,13 @@ func (m *debtMatcher) matchByPartyAndAge() {
 			items.others = append(items.others, p)
 		}
 	}
+}
+
+// severalOpen reports whether a queue has more than one open debt.
+func severalOpen(queue []*debtPosting) bool {
+	isOpen := func(p *debtPosting) bool { return p.open > 0 }
+	first := slices.IndexFunc(queue, isOpen)
+	return first >= 0 && slices.ContainsFunc(queue[first+1:], isOpen)
 }
 
 // offsetOldest matches a posting with the front of a queue, and returns the rest of the queue.

@@ -61,7 +61,7 @@ func settlements(v *book.Book, since, until book.Date) map[settlement]int64 {
 	all := map[settlement]int64{}
 	addSettlements(all, v, until, 1)
 	if since > 0 {
-		addSettlements(all, v, since-1, -1)
+		addSettlements(all, v, since.AddDays(-1), -1)
 	}
 	maps.DeleteFunc(all, func(_ settlement, units int64) bool { return units == 0 })
 	return all
@@ -71,7 +71,7 @@ func settlements(v *book.Book, since, until book.Date) map[settlement]int64 {
 // can come second, as for a bill, or first, as for a grant in advance.
 func addSettlements(sums map[settlement]int64, v *book.Book, on book.Date, sign int64) {
 	for _, m := range matchDebts(v, on).matches {
-		cash, origin := m.a, m.b
+		cash, origin := m.debt, m.payment
 		if cash.inflow == 0 {
 			cash, origin = origin, cash
 		}

@@ -284,7 +284,7 @@ func (v *bookView) warn(plan *BookActed, body any) {
 	plan.Ref, plan.Warnings = t.Ref, append(plan.Warnings, v.privacyWarnings(t)...)
 	plan.Warnings = append(plan.Warnings, v.openingWarnings(t)...)
 	plan.Warnings = append(plan.Warnings, v.duplicateWarnings(t)...)
-	plan.Warnings = append(plan.Warnings, v.lateReversalWarnings(t)...)
+	plan.Warnings = append(plan.Warnings, v.lateReversalWarnings(t, dateAdvice)...)
 	if !v.inBatch { // these checks read the whole book, which is too slow for a batch
 		plan.Warnings = append(plan.Warnings, v.earlierEntryWarnings(t)...)
 		plan.Warnings = append(plan.Warnings, v.keptFactWarnings(t)...)

@@ -198,6 +198,7 @@ func (v *bookView) annual(out *BookReport, q *ReportQuestion) (err error) {
 	for _, text := range v.laterOpenings(out.Until) {
 		out.Annual.Concerns = append(out.Annual.Concerns, Sentence(text))
 	}
+	out.Annual.Notes = append(out.Annual.Notes, v.openingsWithin(out.Days)...)
 
 	slices.SortFunc(out.Rates, func(a, b BookRate) int { return strings.Compare(a.String(), b.String()) })
 	return nil

@@ -131,6 +131,7 @@ func (r *BookReport) addChecks(c *BookCheck) {
 	a := r.Annual
 	minor := a.Concerns
 	a.Concerns = nil
+	LimitToPeriod(c, r.Days)
 
 	others := *c
 	others.Assertions, others.Shortfalls, others.Stale, others.Overdue = nil, nil, nil, nil
@@ -152,13 +153,12 @@ func (r *BookReport) addChecks(c *BookCheck) {
 	}
 }
 
-// checkStatements reports the reconciliations and uncleared entries that need attention. It includes
-// earlier years, because their faults carry over.
+// checkStatements reports the reconciliations and uncleared entries that need attention.
 func (r *BookReport) checkStatements(c *BookCheck) {
 	concerns := &r.Annual.Concerns
 	for _, a := range c.Assertions {
 		switch day := inEnglish().Day(a.Date); {
-		case !a.Unexplained() || a.Date > r.Until:
+		case !a.Unexplained():
 		case a.ChangedBy != nil:
 			addSentence(concerns, "%s has changed since it was reconciled to %s: see %s", a.Account, day, listRefs(*a.ChangedBy)+c.details(*a.ChangedBy...))
 		case !r.reconcilesWith(a):
@@ -167,9 +167,7 @@ func (r *BookReport) checkStatements(c *BookCheck) {
 		}
 	}
 	for _, e := range c.Stale {
-		if e.Date <= r.Until {
-			addSentence(concerns, "%s has still not cleared in %s", describeUncleared(e), e.Account)
-		}
+		addSentence(concerns, "%s has still not cleared in %s", describeUncleared(e), e.Account)
 	}
 }
 
@@ -205,7 +203,6 @@ func (r *BookReport) checkShortfalls(c *BookCheck) {
 	found := map[string]bool{}
 	for _, s := range c.Shortfalls {
 		switch text := Sentence(describeShortfall(inEnglish(), &s) + c.details(s.CoveredBy)); {
-		case s.Since > r.Until || s.Until != 0 && s.Until < r.Since:
 		case s.Verified:
 			a.Notes = append(a.Notes, text)
 		default:

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"pyvnode/ledger/book"
-	"pyvnode/ledger/book/report"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 )
@@ -50,7 +49,10 @@ func (v *bookView) approvalFor(a *BookAct, body any) *book.Proposed {
 	var found *book.Proposed
 	for _, p := range v.proposalsFor(t) {
 		trial := *t
-		if p.Approval == nil || v.paysOtherDebt(p.Proposal, t) || applyApprovedDetails(&trial, p.Proposal) != nil {
+		if a.Post.Settles == "" { // the proposal's debt takes precedence over the one that merely fits
+			trial.Settles = nil
+		}
+		if p.Approval == nil || v.paysOtherDebt(p.Proposal, &trial) || applyApprovedDetails(&trial, p.Proposal) != nil {
 			continue
 		}
 		if found == nil || found.Settles == nil && p.Settles != nil && t.Settles != nil {
@@ -66,7 +68,10 @@ func (v *bookView) paysOtherDebt(p *book.Proposal, t *book.Transaction) bool {
 	if t.Settles == nil {
 		return false
 	}
-	debt, _ := v.FindID(*t.Settles)
+	debt, ok := v.FindID(*t.Settles)
+	if !ok { // a payment on account
+		return p.Settles != nil && !sameID(p.Settles, t.Settles)
+	}
 	if p.Settles != nil {
 		named, ok := v.FindID(*p.Settles)
 		versions := v.clearing()
@@ -104,8 +109,8 @@ func (v *bookView) refuseUnapproved(t *book.Transaction) error {
 
 	m := t.Moves[0]
 	args := []string{v.Short(), v.asset(m.From).Text(m.Units), v.Label(m.From), v.Label(m.To), v.Label(m.Fund)}
-	if t.Settles != nil {
-		return refuse().Try(problem.ProposeRepayment, append(args, v.refOf(t.Settles))...)
+	if debt := v.refOf(t.Settles); debt != "" {
+		return refuse().Try(problem.ProposeRepayment, append(args, debt)...)
 	}
 	return refuse().Try(problem.ProposeBetween, append(args, string(t.Type))...)
 }
@@ -144,9 +149,6 @@ func (v *bookView) applyApproval(plan *BookActed, t *book.Transaction, p *book.P
 		return err
 	}
 
-	if !v.inBatch && v.settlesByAge(t) { // that check reads the whole book
-		plan.Warnings = append(plan.Warnings, "the proposal names no debt, and several are open, so it settles the oldest. To choose, book it as the payment of that debt instead")
-	}
 	plan.Warnings = append(plan.Warnings, v.commitmentWarnings(t)...)
 	return nil
 }
@@ -171,25 +173,4 @@ func (v *bookView) commitmentWarnings(t *book.Transaction) (warnings []string) {
 			StillSetAside, v.money(v.asset(*p.Account), p.Open), v.Label(*p.Account), v.Label(p.Fund), p.ID.String()[:records.ShortBallot]))
 	}
 	return warnings
-}
-
-// settlesByAge reports whether a transaction pays into a liability with several open debts, and
-// names neither a debt nor a creditor.
-func (v *bookView) settlesByAge(t *book.Transaction) bool {
-	if t.Settles != nil || len(t.Moves) != 1 || v.Account(t.Moves[0].To).Class != book.Liability {
-		return false
-	}
-
-	m := t.Moves[0]
-	open := 0
-	for _, o := range report.Owing(v.Book, endOfDays) {
-		if o.Account != m.To || o.Fund != m.Fund || o.Units <= 0 {
-			continue
-		}
-		if t.Recipient != "" && v.Body(o.Transaction).Recipient == t.Recipient {
-			return false
-		}
-		open++
-	}
-	return open > 1
 }

@@ -124,7 +124,7 @@ func TestProposalWithoutDebtWarnsOfSeveralBills(t *testing.T) {
 
 	done, err := n.books["alice"].Act(t.Context(), books.BookAct{Book: "Relief", Post: post}, nil)
 	nodetest.Must(t, err)
-	if !strings.Contains(strings.Join(done.Warnings, "\n"), "settles the oldest") {
+	if !strings.Contains(strings.Join(done.Warnings, "\n"), "reports will guess") {
 		t.Errorf("the warnings are %q", done.Warnings)
 	}
 }

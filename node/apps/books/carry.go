@@ -161,8 +161,8 @@ func (k *Local) Repost(ctx context.Context, old record.ContentID, t *book.Transa
 			n.Ref = now.freeRef(t.Ref + "/late")
 		}
 		if t.Settles != nil {
-			if i, ok := now.FindID(*t.Settles); ok {
-				n.Settles = now.Transaction(i).Ref
+			if n.Settles = now.refOf(t.Settles); *t.Settles == (record.ContentID{}) {
+				n.Settles = NoDebt
 			}
 		}
 		act = &BookAct{Book: now.BookName.ID.String(), Post: n}

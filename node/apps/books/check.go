@@ -35,6 +35,8 @@ type BookCheck struct {
 	Stated             []StatedBalance     `json:"stated,omitempty"`
 	OpeningCorrections []OpeningCorrection `json:"opening_corrections,omitempty"`
 	Misdated           []MisdatedEntry     `json:"misdated,omitempty"`
+	// DebtPayments lists the payments that may settle the wrong debt.
+	DebtPayments []DebtPayment `json:"debt_payments,omitempty"`
 	// YearEnds reconciles the accounts that differ from their statements at the end of a year that is still open.
 	YearEnds []BankReconciliation `json:"year_ends,omitempty"`
 
@@ -59,6 +61,9 @@ type BookBreach struct {
 	// ByEntryOrder marks an overdraft that follows from the order of the log. It is no finding:
 	// [BookCheck] has the shortfalls by date instead.
 	ByEntryOrder bool `json:"by_entry_order,omitempty"`
+	// Corrected marks a breach whose entry has been reversed. It keeps its verdict, but is no finding.
+	Corrected bool      `json:"corrected,omitempty"`
+	Date      book.Date `json:"date,omitempty"` // that of its entry; only a check has it
 }
 
 // BookAssertion is a balance assertion: an account's balance according to an outside source, such

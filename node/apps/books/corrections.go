@@ -28,6 +28,9 @@ type NewCorrection struct {
 	Ref    string `json:"ref"`
 	Reason string `json:"reason,omitempty"` // permanently public
 	Cancel bool   `json:"cancel,omitempty"` // the transaction never happened, so nothing replaces it
+	// InYear dates the correction of a closed entry in that entry's financial year, if the year still has
+	// an open day. Otherwise it is dated today.
+	InYear bool `json:"in_year,omitempty"`
 
 	Date     string  `json:"date,omitempty"` // when the money moved; it may be in a closed period
 	Amount   string  `json:"amount,omitempty"`
@@ -62,12 +65,14 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 	}
 	err := k.view(ctx, a.Book, nil, func(v *bookView) (err error) {
 		v.warnOfEarlierLinks(&noted, a.Correct.Ref)
+		noted.Warnings = append(noted.Warnings, v.ignoredInYear(a.Correct)...)
 		parts, proposals, err = v.correctionActs(a)
 		for _, part := range parts {
 			if t, ok := part.prepared.body.(*book.Transaction); ok {
 				noted.Warnings = append(noted.Warnings, v.duplicateWarnings(t)...)
 				noted.Warnings = append(noted.Warnings, v.keptFactWarnings(t)...)
 				noted.Warnings = append(noted.Warnings, v.leftFeeWarnings(t)...)
+				noted.Warnings = append(noted.Warnings, v.lateReversalWarnings(t, inYearAdvice)...)
 				if t.Replaces != nil {
 					noted.Warnings = append(noted.Warnings, v.leftPaymentWarnings(a.Correct.Ref, t)...)
 				} else if a.Correct.Cancel {
@@ -254,6 +259,9 @@ func (v *bookView) correctionActs(a *BookAct) (parts, proposals []BookAct, err e
 		return nil, nil, err
 	}
 	reversal := v.reversalOf(&of, n.Reason)
+	if reversal.Date, err = v.reversalDate(&of, n); err != nil {
+		return nil, nil, err
+	}
 	all := []*book.Transaction{reversal}
 	if !n.Cancel {
 		t, err := v.replacement(&of, n, reversal.Date)
@@ -268,11 +276,50 @@ func (v *bookView) correctionActs(a *BookAct) (parts, proposals []BookAct, err e
 
 // reversalOf returns the correction that cancels a transaction on its own date, or today if that is closed.
 func (v *bookView) reversalOf(of *book.Posted, reason string) *book.Transaction {
-	t := &book.Transaction{Type: book.Correction, Target: &of.ID, Ref: v.freeRef(of.Ref + "/corrected"), Date: of.Date, Purpose: reason}
-	if of.Date <= v.Closed() {
-		t.Date = max(book.DateOf(time.Now()), v.Closed().AddDays(1))
+	return &book.Transaction{
+		Type:    book.Correction,
+		Target:  &of.ID,
+		Ref:     v.freeRef(of.Ref + "/corrected"),
+		Date:    CorrectionDate(of.Date, v.Closed(), v.YearStart(), false),
+		Purpose: reason,
 	}
-	return t
+}
+
+// reversalDate returns the date of a correction's reversal. If the entry is closed and its replacement
+// gets an open date, the reversal gets that date too, so that no day counts both.
+func (v *bookView) reversalDate(of *book.Posted, n *NewCorrection) (book.Date, error) {
+	if n.Date != "" && !n.Cancel && of.Date <= v.Closed() {
+		chosen, err := readDate(n.Date)
+		if err != nil {
+			return 0, err
+		}
+		if chosen > v.Closed() {
+			return keepInYear(chosen, of.Date, v.Closed(), v.YearStart()), nil
+		}
+	}
+	return CorrectionDate(of.Date, v.Closed(), v.YearStart(), n.InYear), nil
+}
+
+// CorrectionDate returns the default date for correcting an entry, in a book that is closed up to a day.
+// That is the entry's own date if it is open, and otherwise today. With inYear, it is never later than
+// the last open day of the entry's financial year, if there is one.
+func CorrectionDate(entry, closed book.Date, start book.YearStart, inYear bool) book.Date {
+	if entry > closed {
+		return entry
+	}
+	day := max(book.DateOf(time.Now()), closed.AddDays(1))
+	if inYear {
+		return keepInYear(day, entry, closed, start)
+	}
+	return day
+}
+
+// keepInYear returns day, or the last day of an entry's financial year if that is earlier and still open.
+func keepInYear(day, entry, closed book.Date, start book.YearStart) book.Date {
+	if _, last := start.Around(entry); last > closed {
+		return min(day, last)
+	}
+	return day
 }
 
 // withProposals returns the acts that post some transactions, and for each the act that would propose
@@ -355,6 +402,12 @@ func (v *bookView) correctMoves(t *book.Transaction, n *NewCorrection) (err erro
 		if *field.id, err = v.findOne(field.what, field.option, field.name, field.among); err != nil {
 			return err
 		}
+	}
+	if t.Settles != nil && !v.touchesDebt(*m) { // it turned out to be ordinary spending or income
+		t.Settles = nil
+	}
+	if t.Type == book.Transfer && v.Account(m.From).Class == book.Income {
+		t.Type = book.Donation
 	}
 	if n.Amount != "" {
 		m.Units, err = readAmount(asset, n.Amount)

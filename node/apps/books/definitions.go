@@ -90,6 +90,8 @@ func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 		return a.prepared.body, nil
 	case a.Clear != nil:
 		return v.clear(plan, a.Clear)
+	case a.Allocate != nil:
+		return v.allocation(plan, a.Allocate)
 	case a.Attach != nil:
 		return v.attach(plan, a.Attach)
 	case a.Account != nil:
@@ -129,6 +131,7 @@ func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 				return nil, err
 			}
 		}
+		v.nameDebt(plan, t)
 		return t, v.citeMotion(plan, t, a.Post.Motion)
 	case a.Propose != nil && v.Definition().Approver == (ledger.Origin{}):
 		return nil, problem.Refuse(problem.ClassUsage, "no-approver", "book it", "the book %q has no approver, so nothing in it needs an approval", v.Title).Try(problem.BookTransaction, v.Short())

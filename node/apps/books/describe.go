@@ -64,6 +64,9 @@ func (v *bookView) describeBody(body any) string {
 	case *book.Transaction:
 		s.add("%s", v.describeMoves(&book.Proposal{Type: b.Type, Moves: b.Moves, Target: b.Target}))
 		s.add("reference %s, on %s", b.Ref, v.words.Day(b.Date))
+		if ref := v.refOf(b.Settles); ref != "" {
+			s.add("settles %s", ref)
+		}
 		s.addField("purpose", b.Purpose)
 		s.addField("category", b.Category)
 		s.addParty("who gave it", b.Donor)

@@ -53,6 +53,7 @@ const entryKinds = `"create": {"title": "Other"}
 "organisation": {"legal_name": "Relief Trust"}
 "clear": {"account": "Bank", "of": "P1"}
 "opening": {"account": "Bank", "fund": "Wells", "amount": "500"}
+"allocate": {"ref": "R1", "debts": ["B1"]}
 "attach": {"of": "P1", "commits": ["PLEDGE"]}
 "correct": {"ref": "P1", "amount": "6"}
 "correct": {"ref": "P1", "cancel": true}
@@ -79,6 +80,7 @@ func bookForAllKinds(t *testing.T) (*network, *strings.Replacer) {
 		"propose": {"type": "payment", "amount": "86"}
 		"account": {"label": "Bills", "class": "liability", "asset": "USD"}
 		"post": {"debt": "bill", "ref": "B1", "amount": "9"}
+		"post": {"debt": "repay", "ref": "R1", "settles": "B1", "amount": "1"}
 		"account": {"label": "Cash", "class": "holding", "asset": "USD"}
 		"account": {"label": "Euros", "class": "holding", "asset": "EUR"}
 		"account": {"label": "Capital", "class": "equity", "asset": "USD"}

@@ -10,7 +10,6 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
-	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 )
@@ -67,13 +66,9 @@ func (v *bookView) toTransaction(number int, t *book.Posted) BookTransaction {
 	for _, r := range t.Refunded {
 		out.Refunded = append(out.Refunded, BalanceOf(r.Asset, r.Units))
 	}
-	for id, ref := range map[*record.ContentID]*string{t.Target: &out.Target, t.Settles: &out.Settles} {
-		if id == nil {
-			continue
-		}
-		if of, ok := v.FindID(*id); ok {
-			*ref = v.Transaction(of).Ref
-		}
+	out.Target = v.refOf(t.Target)
+	if debts := v.clearing().LinkOf(number, endOfDays).Debts; debts != nil {
+		out.Settles = v.Body(debts[0]).Ref
 	}
 	return out
 }
@@ -148,10 +143,7 @@ func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p prob
 		out.Parties = k.reader.Genesis().Parties
 		for b := range v.Breaches() {
 			told := v.toBreach(&b)
-			by := v.Transaction(b.Transaction)
-			if told.Ref = by.Ref; by.Reversed {
-				told.Text += "; it was corrected since"
-			}
+			told.Ref = v.Body(b.Transaction).Ref
 			out.Breaches = append(out.Breaches, told)
 		}
 		review := report.ReviewOf(v.Book)
@@ -179,6 +171,10 @@ func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p prob
 			out.NearLimit = append(out.NearLimit, fmt.Sprintf("%d payments, %s together, %s", n.Payments, v.money(n.Amount.Asset, n.Amount.Units), to))
 		}
 		out.Breaches = append(append(out.Breaches, v.notAsApproved()...), v.falseAdjustments()...)
+		for i := range out.Breaches {
+			v.describeBreachingEntry(&out.Breaches[i])
+		}
+		out.DebtPayments = v.debtPayments()
 		out.Overdue, uses = v.overdue(book.DateOf(time.Now())), v.motionUses()
 		own, _ := k.reader.Own()
 		for _, ev := range k.reader.Evidence() {

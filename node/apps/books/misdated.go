@@ -44,6 +44,8 @@ func (v *bookView) misdatedEntries(review *report.Review) (all []MisdatedEntry) 
 // keptClearings returns the clearing notes to write when a transfer is moved back to the date on
 // which it cleared in one of its accounts. The notes keep the old date for the other account, where
 // the transfer would otherwise seem to have cleared on the new date too.
+//
+// A closed entry that moves to an open day keeps its clearing date too, if the bank has confirmed it.
 func (v *bookView) keptClearings(replacement *book.Transaction) (notes []*book.Cleared) {
 	if replacement.Replaces == nil {
 		return nil
@@ -62,6 +64,9 @@ func (v *bookView) keptClearings(replacement *book.Transaction) (notes []*book.C
 			}
 		}
 	}
+	if of.Date <= v.Closed() && replacement.Happened == 0 {
+		return v.confirmedClearings(&of, accounts)
+	}
 	if !takesBankDate || replacement.Date >= of.Date {
 		return nil
 	}
@@ -69,6 +74,20 @@ func (v *bookView) keptClearings(replacement *book.Transaction) (notes []*book.C
 	for _, account := range accounts {
 		if report.IsImported(of.Ref) || v.hasStatementLines(account) {
 			notes = append(notes, &book.Cleared{Account: account, Of: of.ID, Date: of.Date})
+		}
+	}
+	return notes
+}
+
+// confirmedClearings returns notes that keep an entry's clearing date in those of some accounts in which
+// a statement or a reconciliation has confirmed it.
+func (v *bookView) confirmedClearings(of *book.Posted, accounts []record.ContentID) (notes []*book.Cleared) {
+	review := report.ReviewOf(v.Book)
+	day := dayOf(of.Transaction)
+	for _, account := range accounts {
+		isImported := report.IsImported(of.Ref) && v.hasStatementLines(account)
+		if isImported || review.AgreesUntil(account) >= day {
+			notes = append(notes, &book.Cleared{Account: account, Of: of.ID, Date: day})
 		}
 	}
 	return notes
@@ -86,9 +105,15 @@ func (v *bookView) hasStatementLines(account record.ContentID) bool {
 	return false
 }
 
+// The ways to date a reversal in its entry's year: for a reversal alone, and for a [NewCorrection].
+const (
+	dateAdvice   = "--date"
+	inYearAdvice = "--in-year or --date"
+)
+
 // lateReversalWarnings warns if a reversal is dated in a later year than the entry that it reverses,
 // while the entry's year is still open. The report for that year then still includes the entry.
-func (v *bookView) lateReversalWarnings(t *book.Transaction) []string {
+func (v *bookView) lateReversalWarnings(t *book.Transaction, flags string) []string {
 	if t.Type != book.Correction || t.Target == nil {
 		return nil
 	}
@@ -111,6 +136,6 @@ func (v *bookView) lateReversalWarnings(t *book.Transaction) []string {
 	}
 	return []string{fmt.Sprintf(
 		"the reversal is dated %s, so the report for %s, which is still open, keeps entry %s. "+
-			"Only a reversal dated in that year, such as %v, takes it out, and an entry can be reversed only once",
-		v.words.Day(t.Date), yearName(first), of.Ref, better)}
+			"Only a reversal dated in that year, such as %v, takes it out, and an entry can be reversed only once. Give %s for that",
+		v.words.Day(t.Date), yearName(first), of.Ref, better, flags)}
 }

@@ -100,25 +100,50 @@ func (v *bookView) openingWarnings(t *book.Transaction) (warnings []string) {
 // laterOpenings warns of the opening balances that are dated within a year after the end of a period. An
 // import opens an account just before its first movement, which can be months late for a savings account.
 func (v *bookView) laterOpenings(end book.Date) (warnings []string) {
-	following := Days{Since: end.AddDays(1), Until: end.AddMonths(12)}
+	for _, o := range v.openingsDuring(Days{Since: end.AddDays(1), Until: end.AddMonths(12)}) {
+		text := fmt.Sprintf("%s has an opening balance dated %s, which this period leaves out", o.account, inEnglish().Day(o.date))
+		if end > v.Closed() {
+			text += ". If the money was there earlier, correct that date before you close the period"
+		}
+		warnings = append(warnings, text)
+	}
+	return warnings
+}
+
+// openingsWithin returns a note for each opening balance that is dated within a period, and is therefore
+// not brought forward. It returns none once the day before the period is closed.
+func (v *bookView) openingsWithin(period Days) (notes []string) {
+	eve := period.Since.AddDays(-1)
+	if eve <= v.Closed() {
+		return nil
+	}
+	for _, o := range v.openingsDuring(period) {
+		notes = append(notes, fmt.Sprintf("The opening balance of %s is dated %s, so it is not under “Brought forward”. "+
+			"If the money was there on %s, give it that date before you close any month.",
+			o.account, inEnglish().Day(o.date), inEnglish().Day(eve)))
+	}
+	return notes
+}
+
+// openingDay is a day on which a holding account has an opening balance, for one fund or several.
+type openingDay struct {
+	account string
+	date    book.Date
+}
+
+func (v *bookView) openingsDuring(period Days) (all []openingDay) {
 	for i := range v.Transactions() {
 		t := v.Body(i)
-		if !following.contains(t.Date) {
+		if !period.contains(t.Date) {
 			continue
 		}
 		for _, key := range v.openingKeys(t) {
-			if !key.debit || v.Account(key.Account).Class != book.Holding || v.Transaction(i).Reversed {
-				continue
-			}
-			text := fmt.Sprintf("%s has an opening balance dated %s, which this period leaves out",
-				v.Label(key.Account), inEnglish().Day(t.Date))
-			if end > v.Closed() {
-				text += ". If the money was there earlier, correct that date before you close the period"
-			}
-			if !slices.Contains(warnings, text) { // several funds can open on one day
-				warnings = append(warnings, text)
+			o := openingDay{v.Label(key.Account), t.Date}
+			holdsMoney := key.debit && v.Account(key.Account).Class == book.Holding
+			if holdsMoney && !v.Transaction(i).Reversed && !slices.Contains(all, o) {
+				all = append(all, o)
 			}
 		}
 	}
-	return warnings
+	return all
 }

@@ -73,14 +73,18 @@ func (v *bookView) debtOf(t *book.Transaction, n *NewTransaction) ([2][]book.Cla
 		return [2][]book.Class{}, problem.Refuse(problem.ClassFailure, "no-such-account", "add one", "the book has no account of class %s yet", class).
 			Try(problem.AddAccount, v.Short(), "", string(class), asset)
 	}
-	if n.Settles == "" {
+	if v.isNoDebt(n.Settles) {
+		v.linkToDebt(t, n.Settles)
+	}
+	if n.Settles == "" || t.Settles != nil {
 		return [2][]book.Class{d.from, d.to}, nil
 	}
 	return [2][]book.Class{d.from, d.to}, v.settleOpen(t, n, name, classes)
 }
 
 // settleOpen links a transaction to the debt that it settles, which any of the debt's versions
-// can name. The amount defaults to the outstanding balance.
+// can name. The amount defaults to the outstanding balance. If the entry left a credit, as an
+// overpayment or a credit note can, borrowing or lending returns that credit.
 func (v *bookView) settleOpen(t *book.Transaction, n *NewTransaction, account *string, classes []book.Class) error {
 	i, ok := v.Find(n.Settles)
 	if !ok {
@@ -89,8 +93,11 @@ func (v *bookView) settleOpen(t *book.Transaction, n *NewTransaction, account *s
 	}
 	versions := v.clearing()
 	open := slices.DeleteFunc(report.Owing(v.Book, endOfDays), func(o report.Open) bool {
-		return versions.Original(o.Transaction) != versions.Original(i) || o.Units < 0
+		return versions.Original(o.Transaction) != versions.Original(i)
 	})
+	isCredit := func(o report.Open) bool { return o.Units < 0 }
+	returnsCredit := (n.Debt == DebtBorrow || n.Debt == DebtLend) && slices.ContainsFunc(open, isCredit)
+	open = slices.DeleteFunc(open, func(o report.Open) bool { return isCredit(o) != returnsCredit })
 	if len(open) == 0 {
 		return problem.Refuse(problem.ClassFailure, "nothing-owed", "see what is owed", "nothing is owed for %s any more", v.Transaction(i).Ref).Try(problem.ShowOwed, v.Short())
 	}
@@ -109,6 +116,7 @@ func (v *bookView) settleOpen(t *book.Transaction, n *NewTransaction, account *s
 	}
 	o, id := &open[0], v.Transaction(open[0].Transaction).ID
 	t.Settles, *account, n.Fund = &id, o.Account.String(), o.Fund.String()
+	o.Units = max(o.Units, -o.Units)
 	if !n.hasAmount() {
 		n.Units = o.Units
 		return nil
@@ -121,15 +129,21 @@ func (v *bookView) settleOpen(t *book.Transaction, n *NewTransaction, account *s
 	return err
 }
 
-// linkToDebt links a plain transaction that posts to a debt account to the debt that it settles. It
-// is needed for payments that were not made with a command such as repay, like those entered again
-// after a change of parties.
+// linkToDebt links a transaction to the debt with a reference, or to [NoDebt]. It ignores an unknown
+// reference, and a transaction that posts to no debt account.
 func (v *bookView) linkToDebt(t *book.Transaction, ref string) {
-	m := t.Moves[0]
-	i, ok := v.Find(ref)
-	if ok && (v.Account(m.From).Class.Owed() || v.Account(m.To).Class.Owed()) {
-		t.Settles = new(v.Transaction(i).ID)
+	if len(t.Moves) > 0 && !v.touchesDebt(t.Moves[0]) {
+		return
 	}
+	if i, ok := v.Find(ref); ok {
+		t.Settles = new(v.Transaction(i).ID)
+	} else if v.isNoDebt(ref) {
+		t.Settles = new(record.ContentID)
+	}
+}
+
+func (v *bookView) touchesDebt(m book.Move) bool {
+	return v.Account(m.From).Class.Owed() || v.Account(m.To).Class.Owed()
 }
 
 // explainCardTransfer replaces the error for a transfer's unknown account if that account is a
@@ -184,13 +198,11 @@ func (v *bookView) leftPaymentWarnings(ref string, replacement *book.Transaction
 // their total change to the debts.
 func (v *bookView) paymentsOf(debt int) (refs []string, change map[book.Cell]int64) {
 	versions := v.clearing()
+	isDebt := func(named int) bool { return versions.Original(named) == versions.Original(debt) }
 	change = map[book.Cell]int64{}
 	for i := range v.Transactions() {
 		t := v.Body(i)
-		if t.Settles == nil || v.Transaction(i).Reversed {
-			continue
-		}
-		if named, ok := v.FindID(*t.Settles); ok && versions.Original(named) == versions.Original(debt) {
+		if slices.ContainsFunc(versions.LinkOf(i, endOfDays).Debts, isDebt) && !v.Transaction(i).Reversed {
 			refs = append(refs, t.Ref)
 			v.addDebts(change, t)
 		}
@@ -216,17 +228,16 @@ func (v *bookView) owedLines(on book.Date) []ReportLine {
 	for _, o := range report.Owing(v.Book, on) {
 		a, t := v.Account(o.Account), v.Transaction(o.Transaction)
 		line := ReportLine{FundID: o.Fund, Fund: v.Label(o.Fund), What: string(report.Owes), Of: v.Label(o.Account), Asset: a.Asset, Amount: a.Asset.Text(o.Units), Units: o.Units,
-			Ref: t.Ref, Since: t.Date, Who: t.Recipient, Purpose: t.Purpose}
+			Ref: t.Ref, Since: dayOf(t.Transaction), Who: t.Recipient, Purpose: t.Purpose}
+		line.Withheld = v.isWithheld(t.Transaction)
 		if a.Class == book.Receivable {
 			line.What = string(report.Owed)
 		}
 		if line.Who == "" {
 			line.Who = t.Donor
 		}
-		if link := cmp.Or(t.Settles, t.Target); line.Who == "" && link != nil { // an overpayment
-			if debt, ok := v.FindID(*link); ok {
-				line.Who = v.Body(debt).Recipient
-			}
+		if debt, ok := v.linkedDebt(o.Transaction, on); ok && line.Who == "" { // an overpayment
+			line.Who = v.Body(debt).Recipient
 		}
 		all = append(all, line)
 	}
@@ -234,4 +245,15 @@ func (v *bookView) owedLines(on book.Date) []ReportLine {
 		return cmp.Or(-strings.Compare(a.What, b.What), strings.Compare(a.Of, b.Of), cmp.Compare(a.Since, b.Since))
 	})
 	return all
+}
+
+// linkedDebt returns the first debt that a payment names, or the one that a credit note refunds.
+func (v *bookView) linkedDebt(transaction int, on book.Date) (debt int, ok bool) {
+	if debts := v.clearing().LinkOf(transaction, on).Debts; debts != nil {
+		return debts[0], true
+	}
+	if target := v.Body(transaction).Target; target != nil {
+		return v.FindID(*target)
+	}
+	return 0, false
 }

@@ -86,7 +86,7 @@ func (r *BookReport) owedPage(w paper.Words, p *paper.Page) *paper.Page {
 	if r.Until == endOfDays {
 		p.About[2][1] = "the newest entry"
 	}
-	p.Notes = []string{"A payment settles the bill that it names, else those of the same party, else the oldest. A negative amount means that more was paid than was owed."}
+	p.Notes = append([]string{"A negative amount means that more was paid than was owed."}, r.guessNotes()...)
 	type sum struct {
 		what  string
 		asset book.Asset
@@ -193,6 +193,8 @@ func (r *BookReport) PageIn(w paper.Words) *paper.Page {
 		}
 	}
 	switch r.Kind {
+	case ReceiptsReport:
+		p.Notes = append(p.Notes, r.guessNotes()...)
 	case AnnualReport:
 		return r.annualPage(w, p)
 	case BudgetReport:

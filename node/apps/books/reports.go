@@ -182,6 +182,7 @@ func (k *Local) Report(ctx context.Context, q ReportQuestion, p problem.Progress
 		switch q.Kind {
 		case ReceiptsReport:
 			out.Basis = CashBasis
+			out.Guessed = v.guessedPayments(days)
 			for _, s := range report.Receipts(v.Book, days.Since, days.Until) {
 				add(s.Fund, string(s.Way), v.Label(s.Of), s.Asset, s.Units)
 			}
@@ -208,8 +209,12 @@ func (k *Local) Report(ctx context.Context, q ReportQuestion, p problem.Progress
 			return v.planned(out, q.By)
 		case AnnualReport:
 			overdue = v.overdue(min(book.DateOf(time.Now()), days.Until+1))
+			if q.Basis == CashBasis {
+				out.Guessed = v.guessedPayments(days)
+			}
 			return v.annual(out, &q)
 		case OwedReport:
+			out.Guessed = v.guessedPayments(Days{Until: days.Until})
 			if out.Lines = v.owedLines(days.Until); q.Currency != "" {
 				return v.convertReport(out, q.Currency)
 			}
@@ -235,5 +240,6 @@ func (k *Local) Report(ctx context.Context, q ReportQuestion, p problem.Progress
 	}
 	check.Overdue = overdue
 	out.addChecks(check)
+	out.Annual.Notes = append(out.Annual.Notes, out.guessNotes()...)
 	return out, nil
 }

@@ -71,6 +71,8 @@ type BookReport struct {
 	Annual   *AnnualAccounts `json:"annual,omitempty"`   // [AnnualReport] only
 	Currency book.Asset      `json:"currency,omitempty"` // the currency of all amounts that could be converted
 	Rates    []BookRate      `json:"rates,omitempty"`    // the exchange rates used
+	// Guessed has the references of the payments whose debts the report had to guess.
+	Guessed []string `json:"guessed,omitempty"`
 
 	Warnings []string `json:"warnings,omitempty"` // reasons to doubt the book, from its check
 }
@@ -90,6 +92,8 @@ type ReportLine struct {
 	Since   book.Date `json:"since,omitempty"`
 	Who     string    `json:"who,omitempty"` // as in a [BookTransaction]; the real name if the caller has the vault unlocked
 	Purpose string    `json:"purpose,omitempty"`
+	// Withheld marks a debt that is only a part of its entry, such as the tax on wages. It may not be owed to Who.
+	Withheld bool `json:"withheld,omitempty"`
 }
 
 // BookStatement lists the postings to an account, or to the holding accounts of a fund.

@@ -49,6 +49,8 @@ type BookAct struct {
 	Payout *NewPayout     `json:"payout,omitempty"`
 	Attach *NewAttachment `json:"attach,omitempty"`
 	Clear  *NewClearing   `json:"clear,omitempty"`
+	// Allocate confirms or changes the debts that a payment settles.
+	Allocate *NewAllocation `json:"allocate,omitempty"`
 	// Organisation sets the legal name and registration number for reports and letters.
 	Organisation *book.Organisation `json:"organisation,omitempty"`
 	// Correct reverses a transaction and books the right one, which takes two records.
@@ -82,7 +84,7 @@ func (a *BookAct) kind() string {
 	case a.Reject != nil:
 		return book.KindRejection
 	case a.Template != nil || a.Plan != nil || a.Rate != nil || a.Booking != nil || a.Cancel != "" || a.Forward != nil || a.Compared || a.Attach != nil ||
-		a.YearStart != "" || a.Cite != nil || a.Payout != nil || a.Organisation != nil || a.Clear != nil:
+		a.YearStart != "" || a.Cite != nil || a.Payout != nil || a.Organisation != nil || a.Clear != nil || a.Allocate != nil:
 		return book.KindNote
 	}
 	return book.Kind
@@ -153,7 +155,7 @@ type NewTransaction struct {
 	// templates, Parts overrides its amounts.
 	Parts    []NewPart `json:"parts,omitempty"`
 	Template string    `json:"template,omitempty"`
-	Settles  string    `json:"settles,omitempty"` // reference of the transaction that created the debt being paid
+	Settles  string    `json:"settles,omitempty"` // reference of the transaction that created the debt being paid, or "none"
 	Holder   string    `json:"holder,omitempty"`  // for a resource: [HolderGives] or [HolderGets]; that side cannot be the pool
 	Motion   string    `json:"motion,omitempty"`  // as in a [NewCitation]
 

@@ -55,6 +55,11 @@ func (c *BookCheck) findings() (all []finding) {
 	for _, e := range c.Misdated {
 		add("wrong year", "%s", DescribeMisdated(e)).refs = []string{e.Ref}
 	}
+	for _, p := range c.DebtPayments {
+		if p.Doubt != "" {
+			add("debt", "%s", DescribeDebtPayment(p)).refs = append([]string{p.Ref}, p.Debts...)
+		}
+	}
 	for _, text := range c.Statements {
 		add("statement", "%s", text)
 	}
@@ -88,7 +93,36 @@ func (c *BookCheck) findings() (all []finding) {
 
 // ReportedBreaches returns the breaches that are findings.
 func ReportedBreaches(c *BookCheck) []BookBreach {
-	return slices.DeleteFunc(slices.Clone(c.Breaches), func(b BookBreach) bool { return b.ByEntryOrder })
+	return slices.DeleteFunc(slices.Clone(c.Breaches), func(b BookBreach) bool { return b.ByEntryOrder || b.Corrected })
+}
+
+// describeBreachingEntry adds the date of a breach's entry, and whether it was corrected.
+func (v *bookView) describeBreachingEntry(b *BookBreach) {
+	i, ok := v.Find(b.Ref)
+	if !ok {
+		return
+	}
+	entry := v.Transaction(i)
+	b.Date = entry.Date
+	if entry.Reversed {
+		b.Corrected = true
+		b.Text += "; it was corrected since"
+	}
+}
+
+// LimitToPeriod removes the findings of other periods from a check. It keeps those without a date, such
+// as alarms, and earlier ones that last into the period, such as a cheque that has still not cleared.
+func LimitToPeriod(c *BookCheck, period Days) {
+	period.Until = cmp.Or(period.Until, endOfDays)
+	c.Breaches = slices.DeleteFunc(c.Breaches, func(b BookBreach) bool { return b.Date != 0 && !period.contains(b.Date) })
+	c.Assertions = slices.DeleteFunc(c.Assertions, func(a BookAssertion) bool { return !period.contains(a.Date) })
+	c.DebtPayments = slices.DeleteFunc(c.DebtPayments, func(p DebtPayment) bool { return !period.contains(p.Date) })
+	c.Misdated = slices.DeleteFunc(c.Misdated, func(e MisdatedEntry) bool { return !period.contains(e.Date) && !period.contains(e.Cleared) })
+	c.Overdue = slices.DeleteFunc(c.Overdue, func(o OverdueMoney) bool { return o.Due > period.Until })
+	c.Stale = slices.DeleteFunc(c.Stale, func(e UnclearedEntry) bool { return e.Date > period.Until })
+	c.Shortfalls = slices.DeleteFunc(c.Shortfalls, func(s Shortfall) bool {
+		return s.Since > period.Until || s.Until != 0 && s.Until < period.Since
+	})
 }
 
 // details describes the entries with the given references, in brackets, up to [maxRefsListed] of
@@ -121,6 +155,11 @@ func (k *Local) describeEntries(ctx context.Context, q BookQuestion, c *BookChec
 	return k.unjoinedIf(q.Unjoined).view(ctx, q.Book, nil, func(v *bookView) error {
 		for _, ref := range refs {
 			c.Entries[ref] = v.describeEntry(ref)
+		}
+		for i := range c.Breaches {
+			if b := &c.Breaches[i]; b.Date == 0 { // a breach of a motion is found outside the book's view
+				v.describeBreachingEntry(b)
+			}
 		}
 		return nil
 	})

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 )
@@ -54,8 +55,23 @@ func (a Answer) general() Answer {
 
 // mark returns a short hash of the answer, used to detect edits.
 func (a *Answer) mark() string {
-	sum := sha256.Sum256([]byte(strings.Join(valuesOf(a.fields()), "\x00")))
+	values := valuesOf(a.fields())
+	if a.more != nil {
+		for _, part := range a.parts() {
+			values = append(values, valuesOf(part.fields())...)
+			values = append(values, plainAmount(part.Amount))
+		}
+	}
+	sum := sha256.Sum256([]byte(strings.Join(values, "\x00")))
 	return hex.EncodeToString(sum[:4])
+}
+
+// plainAmount removes the zeros that a spreadsheet drops from the end of a number.
+func plainAmount(amount string) string {
+	if !strings.Contains(amount, ".") {
+		return amount
+	}
+	return strings.TrimSuffix(strings.TrimRight(amount, "0"), ".")
 }
 
 // Since returns the answer tagged with its line's [ImportedLine.Mark], so that Import can tell
@@ -68,6 +84,39 @@ func (a Answer) Since(mark string) Answer {
 // isUnchanged reports whether the answer equals the proposed one, in which case there is no rule to
 // learn.
 func (a *Answer) isUnchanged() bool { return a.since == a.mark() }
+
+// acceptsTransfer reports whether the answer is an unchanged suggestion of a transfer.
+func (a *Answer) acceptsTransfer() bool { return a.What == AsTransfer && a.isUnchanged() }
+
+// followsOthers reports whether the answer is an unchanged suggestion that depends on other lines. A fee
+// has the fund of its gift, for example, and a payout is split by the funds of all gifts.
+func (a *Answer) followsOthers(l *line) bool {
+	isRelated := l.Kind == bank.KindFee || l.Kind == bank.KindHold || l.Kind == bank.KindReinstated
+	return a.acceptsTransfer() || isRelated && a.What != AsSkipped && a.isUnchanged()
+}
+
+// inferKind classifies the parts of an answer that say only which debt they settle, or only their category.
+func (a Answer) inferKind(l *line) Answer {
+	parts := a.parts()
+	for i := range parts {
+		switch part := &parts[i]; {
+		case part.What != "":
+		case part.Settles != "":
+			part.What = AsOwed
+		case part.Category != "" && l.Units < 0:
+			part.What = AsPayment
+		}
+	}
+	return parts[0].And(parts[1:]...)
+}
+
+// isComplete reports whether the answer can be booked for a line with the given amount.
+func (a Answer) isComplete(units int64) bool {
+	return !slices.ContainsFunc(a.parts(), func(part Answer) bool {
+		isInvalid := part.Amount == "" && part.check(units) != ""
+		return isInvalid || part.needsFund() && (part.Fund == "" || part.Account == "")
+	})
+}
 
 // answerHeadings are the column headings for an answer's fields.
 var answerHeadings = []string{"what", "who", "account", "fund", "category", "settles"}
@@ -199,6 +248,23 @@ type LineSum struct {
 	Booked int `json:"booked"`
 	Wrong  int `json:"wrong"`
 	Known  int `json:"known"` // includes likely duplicates
+}
+
+// PlanSum is like [ImportedStatement.Sum], for the result of booking the statement's plan unedited.
+func (s *ImportedStatement) PlanSum() LineSum {
+	sum := s.Sum()
+	for i := range s.Lines {
+		switch l := &s.Lines[i]; {
+		case l.State != LineWrong || l.bankRef == "":
+		case l.Doubt == DoubtDuplicate:
+			sum.Wrong--
+			sum.Known++
+		case l.acceptable() || l.Doubt == DoubtFollows:
+			sum.Wrong--
+			sum.Booked++
+		}
+	}
+	return sum
 }
 
 // Sum counts the lines by outcome.

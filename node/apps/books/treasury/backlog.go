@@ -40,6 +40,9 @@ type Backlog struct {
 	Imported  []string           `json:"imported,omitempty"` // the IDs of the accounts that have statements
 	Settling  []string           `json:"settling,omitempty"` // the IDs of the accounts for which awaitsOpening is true
 
+	// OtherPayee says, by paymentKey, whether the private name of a payment differs from its debt's.
+	OtherPayee map[string]bool `json:"other_payee,omitempty"`
+
 	Version int    `json:"version,omitempty"` // see backlogVersion
 	UpTo    string `json:"up_to,omitempty"`   // the state of the book that was checked
 	Outline string `json:"outline,omitempty"` // the outline's hash; empty if release 0.5.0 or older wrote the file
@@ -243,6 +246,10 @@ func (ix *bookIndex) saveBacklog(ctx context.Context) (Backlog, error) {
 		return n, err
 	}
 
+	if n.OtherPayee, err = ix.comparePayees(ctx); err != nil {
+		return n, fmt.Errorf("comparing the payees of payments and debts: %w", err)
+	}
+
 	path := backlogPath(ix.Vault.DataDir(), ix.balance)
 	n.UpTo = fmt.Sprint(ix.balance.UpTo)
 	if n.Outline, err = writeJSON(path+outlineSuffix, outline); err != nil {
@@ -281,6 +288,7 @@ func readBacklog(ctx context.Context, from books.Books, dir string, b *books.Boo
 	}
 	cached, _ := rechecked.Load(path)
 	if n, ok := cached.(Backlog); ok && n.Outline == saved.Outline && n.UpTo == upTo {
+		n.OtherPayee = saved.OtherPayee
 		return n, nil
 	}
 
@@ -298,6 +306,7 @@ func readBacklog(ctx context.Context, from books.Books, dir string, b *books.Boo
 	}
 	n.UpTo = upTo
 	n.Outline = saved.Outline
+	n.OtherPayee = saved.OtherPayee
 	rechecked.Store(path, n)
 	return n, nil
 }

@@ -43,6 +43,8 @@ func (g BalanceGap) String() string {
 		advice = fmt.Sprintf("The bank no longer lists entry %s (%s). Cancel it if it was only pending", g.Dropped, g.DroppedText)
 	case g.Agreed != 0:
 		advice += ", after " + g.Agreed.String()
+	case g.Since != 0: // no balance has ever agreed; release 0.5.0 saved no Since
+		advice = "Check the amount of the opening balance first. " + advice
 	}
 	return fmt.Sprintf("%s had %s %s at the bank on %v, and the book is off by %s. %s", g.Account, g.Bank, g.Asset.Name(), g.Date, g.Off, advice)
 }

@@ -32,6 +32,8 @@ type Checked struct {
 	Backlog Backlog
 	// Unchecked means that the book has imported entries, but this release has not seen its statements yet.
 	Unchecked bool
+	// UncomparedPayees counts the payments whose private names have not been compared with their debts' yet.
+	UncomparedPayees int
 
 	whole Backlog // Backlog before it was limited to a period
 }
@@ -66,8 +68,7 @@ func (c *Checked) qualify(r *books.BankReconciliation) {
 	}
 }
 
-// Review returns the warnings for a period, whose ends are open if they are zero. The ledger's findings
-// always cover the whole book, because a fault in one period carries over into the balances of the next.
+// Review returns the warnings for a period, whose ends are open if they are zero.
 func (k Checker) Review(ctx context.Context, q books.BookQuestion, period books.Days) (*Checked, error) {
 	c, err := books.QuickCheck(ctx, k.Books, q)
 	if err != nil {
@@ -95,9 +96,8 @@ func (k Checker) complete(ctx context.Context, q books.BookQuestion, check *book
 	for i := range c.YearEnds {
 		c.qualify(&c.YearEnds[i])
 	}
-	if period.Until != 0 {
-		c.Overdue = slices.DeleteFunc(c.Overdue, func(o books.OverdueMoney) bool { return o.Due > period.Until })
-	}
+	c.addPayees()
+	books.LimitToPeriod(c.BookCheck, period)
 	for _, finding := range c.Findings() {
 		c.Warnings = append(c.Warnings, finding[0]+": "+finding[1])
 	}
@@ -243,6 +243,11 @@ func (k Checker) Report(ctx context.Context, q books.ReportQuestion, p problem.P
 		if c.qualify(r); r.Agrees != was.Agrees {
 			out.Annual.Passed = slices.DeleteFunc(out.Annual.Passed, func(text string) bool { return text == books.Sentence(was.Text) })
 			out.Annual.Concerns = append(out.Annual.Concerns, books.Sentence(r.Text))
+		}
+	}
+	for _, p := range c.DebtPayments {
+		if c.whole.OtherPayee[paymentKey(p)] { // the report has only the findings of the ledger
+			out.Annual.Concerns = replaceDebtConcern(out.Annual.Concerns, p)
 		}
 	}
 	for _, text := range c.Statements {

@@ -30,6 +30,7 @@ type classifier struct {
 	taught    ruleSet // with the lessons
 	lessons   map[*line]Rule
 	expected  map[int64][]*expectedItem
+	debts     *debtIndex
 	approved  []Proposal
 	originals originals
 	paired    map[string]bool     // the references of the other ends of transfers
@@ -50,13 +51,29 @@ func (ix *bookIndex) newClassifier(a *ownAccount, in Importing, d *vault.Deriver
 		deriver:   d,
 		account:   a,
 		funds:     fundNames(ix.balance.Funds),
-		ruleSet:   newRuleSet(ix.rules.All(), a.Label),
 		originals: originals{all: slices.Clip(a.entries)},
 		paired:    map[string]bool{},
 		pending:   fundChanges{},
 	}
+	c.ruleSet = c.applicableRules()
 	c.others = c.otherAccounts()
 	return c
+}
+
+// applicableRules returns the rules for this run. A review ignores the rules that were learned from
+// plans: it learns from the book's entries instead, and so from their corrections too.
+func (c *classifier) applicableRules(lessons ...Rule) ruleSet {
+	rules := c.rules
+	if len(lessons) > 0 {
+		rules = rules.with(lessons...)
+	}
+	isLesson := map[Rule]bool{}
+	for _, r := range lessons {
+		isLesson[r] = true
+	}
+	return newRuleSet(rules.All(), c.account.Label, func(r *Rule) bool {
+		return !c.in.Review || r.Origin != PlanRule || isLesson[*r]
+	})
 }
 
 // isCard reports whether the account is a debt account, such as a credit card.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/base/problem"
@@ -38,6 +39,8 @@ type decision struct {
 	after      *line  // the line that must be booked first
 	refunds    *entry // the target of a refund
 	learned    bool   // it repeats an earlier transfer
+	history    learning
+	debts      []OpenDebt // those that are offered
 
 	why                   string // why it waits
 	doubt, like, evidence string
@@ -93,7 +96,7 @@ func (c *classifier) claimEntry(l *line) {
 func (c *classifier) startMatch(l *line) (unmatched bool) {
 	answer, answered := c.in.Answers[l.ref]
 	switch {
-	case c.in.Alike, answered && answer.What != AsSkipped && answer.What != "":
+	case c.in.Alike, answered && answer.What != AsSkipped && answer.What != "" && !answer.acceptsTransfer():
 		l.Matched = nil
 	case l.Matched != nil:
 		l.twin.grade = sameID
@@ -123,6 +126,7 @@ func (c *classifier) prepare(open, unmatched []*line) {
 	slices.SortStableFunc(open, func(a, b *line) int {
 		return cmp.Or(cmp.Compare(a.Date, b.Date), slices.Index(later, a.Kind)-slices.Index(later, b.Kind))
 	})
+	c.reserveDebts(open)
 }
 
 // classify decides an unbooked line by the first step that applies: it matches existing entries
@@ -130,7 +134,8 @@ func (c *classifier) prepare(open, unmatched []*line) {
 // outcome to [classifier.remember] before it classifies the next line.
 func (c *classifier) classify(l *line) (d decision, linked bool) {
 	answer, answered := c.in.Answers[l.ref]
-	d, linked = c.link(l, answer.What == AsSkipped)
+	isOtherEnd := answer.acceptsTransfer() && l.twin.grade != unrelated && l.twin.found[0].crosses
+	d, linked = c.link(l, answer.What == AsSkipped || isOtherEnd)
 	switch {
 	case linked:
 	case answer.What == AsLater:
@@ -204,12 +209,19 @@ func (c *classifier) decide(l *line, rules ruleSet) decision {
 		c.assume(&d, mayBeInterest)
 	}
 	mentions := c.mentions(l)
-	if l.Kind == bank.KindPayment && !l.Distinct && l.twin.grade == unrelated && !c.asksAboutRepeat(l) && len(c.expected[l.Units]) > 0 {
-		c.matchExpected(l, &d, mentions)
+	if c.mayBeExpected(l) {
+		if l.Kind == bank.KindPayment {
+			c.matchExpected(l, &d, mentions)
+		}
+		if d.by != ByMatch {
+			c.matchDebts(l, &d, mentions)
+		}
 	}
-	c.repeatTransfer(l, &d)
-	if d.What == "" {
-		c.fallBack(l, &d)
+	if d.by != ByMatch {
+		c.repeatTransfer(l, &d)
+		if d.What == "" {
+			c.fallBack(l, &d)
+		}
 	}
 
 	switch {
@@ -268,6 +280,9 @@ func (c *classifier) decide(l *line, rules ruleSet) decision {
 	}
 	if c.account.inBatch(l) && !c.in.Alike {
 		c.askAboutBatch(l, &d)
+	}
+	if c.in.Review {
+		c.applyHistory(l, &d)
 	}
 	return d
 }
@@ -335,12 +350,17 @@ func (c *classifier) fallBack(l *line, d *decision) {
 // takeAnswer completes a person's answer. A plan's row that was neither complete nor edited is no answer,
 // but the answer to a similar line applies to it.
 func (c *classifier) takeAnswer(l *line, a Answer) decision {
-	d := decision{Answer: a, by: ByPerson}
-	if a.isUnchanged() && l.Kind == bank.KindFee && c.applyRules(c.ruleSet, l).Fund == "" { // its gift's fund may have been edited
-		d.Fund = ""
-		c.followRelated(l, &d)
-		d.Fund = cmp.Or(d.Fund, a.Fund)
+	if a.followsOthers(l) {
+		if d, ok := c.acceptAfresh(l, a); ok {
+			return d
+		}
 	}
+	lacksFund := a.more == nil && a.needsFund() && cmp.Or(a.Fund, c.in.Fund) == ""
+	if a.isUnchanged() && lacksFund {
+		return c.decide(l, c.taught)
+	}
+
+	d := decision{Answer: c.withDebtDetails(a.inferKind(l)), by: ByPerson}
 	if p := c.approvedNamed(a.Settles); p != nil {
 		d.Account = cmp.Or(d.Account, p.Moves[0].To)
 		d.Fund = cmp.Or(d.Fund, p.Moves[0].Fund)
@@ -361,6 +381,41 @@ func (c *classifier) takeAnswer(l *line, a Answer) decision {
 		return c.decide(l, c.taught)
 	}
 	return d
+}
+
+// acceptAfresh decides a line again whose suggestion a person has accepted, because the answers to other
+// lines may have changed its funds. It reports false if the line is now something else.
+func (c *classifier) acceptAfresh(l *line, a Answer) (d decision, ok bool) {
+	d = c.decide(l, c.taught)
+	isSame := d.What == a.What && d.Account == cmp.Or(a.Account, d.Account)
+	switch {
+	case d.doubt == DoubtFollows, d.doubt == DoubtDuplicate:
+		return d, true
+	case !isSame || !d.isComplete(l.Units):
+		return d, false
+	}
+
+	d.why = ""
+	d.doubt = ""
+	if d.What != AsFee { // a fee is asked about if it breaks its fund's terms; see writer.judge
+		d.by = ByPerson
+	}
+	if d.What == AsTransfer && d.more == nil {
+		c.checkCardBillAnswer(l, &d)
+	}
+	return d, true
+}
+
+// withDebtDetails gives each part of an answer the account and fund of the debt that it names.
+func (c *classifier) withDebtDetails(a Answer) Answer {
+	parts := a.parts()
+	for i := range parts {
+		if o := c.debts.named(parts[i]); o != nil {
+			parts[i].Account = o.Account
+			parts[i].Fund = o.Fund
+		}
+	}
+	return parts[0].And(parts[1:]...)
 }
 
 // completeAll fills in the accounts and funds that a decision leaves open.
@@ -401,6 +456,12 @@ func (c *classifier) complete(l *line, a *Answer, withFund bool) (option string,
 			gifts = c.accounts(book.Income)
 		}
 		choose(&a.Account, l.Source.From, "from", gifts)
+	case AsOwed:
+		if a.Settles == books.NoDebt && l.Units > 0 {
+			choose(&a.Account, "", "from", c.accounts(book.Receivable))
+		} else if a.Settles == books.NoDebt {
+			choose(&a.Account, "", "to", c.accounts(book.Liability))
+		}
 	case AsIncome:
 		a.Account = c.inCurrency(a.Account)
 		choose(&a.Account, "", "from", c.income(book.Earnings...))
@@ -413,7 +474,24 @@ func (c *classifier) complete(l *line, a *Answer, withFund bool) (option string,
 	if withFund {
 		choose(&a.Fund, c.usualFund(l), "fund", labelsOf(c.funds))
 	}
+	if a.What == AsFee && a.Category == "" {
+		a.Category = feeCategory(c.fund(a.Fund))
+	}
 	return option, fit
+}
+
+// feeCategory returns the category under which a fund's terms allow a fee. It returns "" if the fund
+// needs none, or has none. The fund may be nil.
+func feeCategory(f *books.BookFund) string {
+	if f == nil || f.Terms == nil || len(f.Terms.Categories) == 0 {
+		return ""
+	}
+	for _, category := range f.Terms.Categories {
+		if strings.EqualFold(category, report.FeeCategory) {
+			return category
+		}
+	}
+	return f.Terms.Administration
 }
 
 // inCurrency replaces an income account in another currency with one of its type in the statement's.

@@ -12,6 +12,7 @@
 //	feed      merging overlapping statements into one list of movements
 //	classify  deciding how to book a line
 //	match     finding the entry, bill or pledge that a line belongs to
+//	debt      comparing the private names of payments and their debts
 //	rule      the user's rules for lines
 //	inbox     lines that wait for an answer
 //	register  an account's entries and waiting lines, with suggested answers

@@ -32,6 +32,9 @@ type Importing struct {
 	// skipped if LeaveRest is set.
 	Answers   map[string]Answer `json:"-"`
 	LeaveRest bool              `json:"-"`
+	// ForPlan decides the lines as Review does, so that a plan has the console's suggestions. Unlike
+	// Review, it does not change how the file is read.
+	ForPlan bool `json:"-"`
 	// AskPerLine reports a missing From, To or Fund on each line that needs it, and books the other
 	// lines. Otherwise the whole import is refused.
 	AskPerLine bool `json:"-"`
@@ -121,16 +124,17 @@ type ImportedLine struct {
 	By         string   `json:"by,omitempty"`          // what decided it: a person, a rule, a match or the fallback
 	RuleNumber int      `json:"rule_number,omitempty"` // the position of its rule in [Rules.All], from 1
 	Parts      []Answer `json:"parts,omitempty"`       // all parts of a split line
+	// Debts are those that a waiting line may settle.
+	Debts []OpenDebt `json:"debts,omitempty"`
 
 	// Findings are the Breaches that do not depend on the order of entry, and warnings that an approved
 	// payment leaves a commitment open.
 	Findings []string `json:"-"`
 
-	unruled    bool   // only its direction suggests Answer
-	fundChosen bool   // see decision
-	assumed    bool   // Remark is a warning
-	bankRef    string // its own reference, even if it is a likely duplicate
-	mark       string // hash of the proposed answer
+	history learning // see decision
+	assumed bool     // Remark is a warning
+	bankRef string   // its own reference, even if it is a likely duplicate
+	mark    string   // hash of the proposed answer
 }
 
 // Import books the lines of a bank statement, which must cover whole days. The bank's text is
@@ -161,6 +165,8 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	}
 	options := optionRules(&m, of.Of)
 	ix.rules.add(options...)
+	m.Review = m.Review || in.Review
+	in.Review = in.Review || in.ForPlan
 	w := newWriter(ix.newClassifier(account, in, d))
 
 	read, err := w.read(file, m)

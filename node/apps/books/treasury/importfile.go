@@ -26,7 +26,6 @@ type statementFile struct {
 // read parses the file into w.lines.
 func (w *writer) read(file io.Reader, m bank.Mapping) (*bank.Statement, error) {
 	m.Card = w.account.Class == book.Payable
-	m.Review = m.Review || w.in.Review
 	digest := sha256.New()
 	read, err := bank.Read(io.TeeReader(file, digest), w.account.Asset, m)
 	if bad := new(sheet.FileError); errors.As(err, &bad) {

@@ -82,6 +82,10 @@ type PastImport struct {
 	Shared int `json:"shared,omitempty"`
 	// Unrecorded is set if its lines were found by reading the file again; see [ReverseFile].
 	Unrecorded bool `json:"unrecorded,omitempty"`
+	// Closed counts the booked lines in a closed period. Once they are reversed, no import can book them again.
+	Closed int `json:"closed,omitempty"`
+	// Warnings says what a reversal cannot restore.
+	Warnings []string `json:"warnings,omitempty"`
 
 	position int
 	notes    []uuid.UUID // its rules
@@ -138,6 +142,9 @@ func (ix *bookIndex) summarise(a *ownAccount, file *feedImport, feed map[string]
 		case !counts(f):
 		case l == nil && slices.ContainsFunc(ix.own, isBooked):
 			i.Lines++
+			if row.Date <= ix.balance.Closed {
+				i.Closed++
+			}
 			if e := a.byKey[row.Ref]; e != nil {
 				units += e.units * books.SignOf(a.Class)
 			}

@@ -154,7 +154,15 @@ func (w *writer) rehearseOpening() (acts []books.BookAct) {
 func (w *writer) warnOfNoOpening() {
 	a := w.account
 	file := w.file.listed
-	if !w.in.Opening || w.out.Opening != nil || file == nil || file.Closing == nil || file != a.firstStatement() {
+	if !w.in.Opening || w.out.Opening != nil || file == nil || file != a.firstStatement() {
+		return
+	}
+	if file.Closing == nil && file.PossibleOpenings == nil && !slices.ContainsFunc(a.entries, a.isOpening) {
+		w.out.Warnings = append(w.out.Warnings, fmt.Sprintf(
+			"this file gives no opening balance, because it has no balances or its rows are out of order. "+
+				"If %s held money before its first entry, add an opening balance yourself", a.Label))
+	}
+	if file.Closing == nil {
 		return
 	}
 	isWaiting := func(l ImportedLine) bool { return l.State == LineWrong }

@@ -18,6 +18,7 @@ type bankAct struct {
 	ref     string // in the book
 	after   *line  // see decision
 	posts   []*books.NewTransaction
+	notes   []*books.NewAllocation // they follow the posts
 	entries []lineEntry
 	units   int64 // their effect on the account
 	spent   int64 // what counts towards the approval limit
@@ -53,6 +54,9 @@ func (w *writer) addAct(l *line, d *decision) string {
 			ref = w.partRef(ref)
 		}
 		w.addPart(&act, part, amounts[i], ref)
+		if note := w.confirmation(l, part, ref); note != nil && d.by == ByPerson {
+			act.notes = append(act.notes, note)
+		}
 	}
 	if len(written) > 0 {
 		return "some of its parts are in the book already. Split it as before, or reverse the import"
@@ -115,7 +119,11 @@ func (w *writer) joinOtherEnd(act *bankAct, a Answer) (why string) {
 		return ""
 	}
 
-	act.posts = append(act.posts, reversal(w.balance, e.ref, e.date))
+	day := books.CorrectionDate(e.date, w.balance.Closed, w.balance.YearStart, true)
+	if e.date <= w.balance.Closed { // no day may count both the transfer and the entry that it replaces
+		day = min(day, act.line.Date)
+	}
+	act.posts = append(act.posts, reversal(e.ref, day))
 	act.end = e.link
 	if act.end == nil && derivedRef.MatchString(e.key) {
 		about := w.describe(e)
@@ -156,7 +164,7 @@ func (w *writer) transaction(date book.Date, units int64, a *Answer, ref string)
 			t.Type = string(book.Payment)
 		}
 	case AsOwed:
-		w.settlesOwed(t, units, a)
+		w.settlesOwed(t, date, units, a)
 	case AsExchange:
 		exchanged(t, units, a.Settles, w.out.Asset)
 	case AsRefund:

@@ -84,6 +84,9 @@ func (l *ImportedLine) notes() (notes []string) {
 	if l.Like != "" {
 		notes = append(notes, "see "+l.Like)
 	}
+	for _, o := range l.Debts {
+		notes = append(notes, fmt.Sprintf("open: %s of %v, %s", o.Ref, o.Date, o.Amount))
+	}
 	if l.Parts != nil {
 		notes = append(notes, problem.Plural(len(l.Parts), "part", "parts"))
 	}

@@ -39,8 +39,7 @@ func (l *ImportedLine) record(d *decision) {
 		l.Answer.Amount = ""
 	}
 	l.By = d.by
-	l.unruled = d.by == ByFallback
-	l.fundChosen = d.fundChosen
+	l.history = d.history
 	l.Remark = cmp.Or(d.warning, d.remark)
 	l.assumed = d.warning != ""
 	if d.more != nil {
@@ -54,6 +53,7 @@ func (l *ImportedLine) record(d *decision) {
 		l.wait(d.why, d.doubt)
 		l.Like = d.like
 		l.Evidence = d.evidence
+		l.Debts = d.debts
 	}
 }
 

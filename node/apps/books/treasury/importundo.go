@@ -52,14 +52,9 @@ func ReverseFile(ctx context.Context, t *Treasury, in Importing, file io.Reader,
 		"the account has no recorded lines from this file, and %s", obstacle)
 }
 
-// reversal returns the correction after which a line can be imported again. It has the date of its
-// transaction, or today's if that period is closed.
-func reversal(b *books.BookBalance, ref string, date book.Date) *books.NewTransaction {
-	post := &books.NewTransaction{Type: string(book.Correction), Ref: ref + reversalSuffix, Target: ref}
-	if date > b.Closed {
-		post.Date = date.String()
-	}
-	return post
+// reversal returns the correction after which a line can be imported again.
+func reversal(ref string, date book.Date) *books.NewTransaction {
+	return &books.NewTransaction{Type: string(book.Correction), Ref: ref + reversalSuffix, Target: ref, Date: date.String()}
 }
 
 // ReverseImport removes an import with its rules, and the lines that no other import lists. It reverses their
@@ -104,6 +99,11 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 	})
 	found := ix.summarise(a, file, feed, rules, func(f *feedLine) bool { return gone[f.ref] })
 	found.Unrecorded = unrecorded != nil
+	if found.Closed > 0 {
+		found.Warnings = []string{fmt.Sprintf(
+			"the book is closed until %v, so %s cannot be booked again by importing the file. To fix single entries, amend them instead",
+			b.Closed, problem.Plural(found.Closed, "line", "lines"))}
+	}
 	if err := ix.reverseLines(ctx, gone, dryRun, p); err != nil {
 		return nil, err
 	}
@@ -181,7 +181,8 @@ func (ix *bookIndex) reverseLines(ctx context.Context, refs map[string]bool, dry
 	act := books.BookAct{Book: ix.balance.ID.String(), DryRun: true}
 	err := ix.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: ix.question}, p, func(one *books.BookTransaction) error {
 		if refs[entryKey(one)] && !one.Reversed && one.Type != book.Correction {
-			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Post: reversal(ix.balance, one.Ref, one.Date)})
+			day := books.CorrectionDate(one.Date, ix.balance.Closed, ix.balance.YearStart, ix.CorrectInYear)
+			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Post: reversal(one.Ref, day)})
 		}
 		return nil
 	})

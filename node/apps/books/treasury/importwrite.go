@@ -22,6 +22,9 @@ func (w *writer) batch(first []books.BookAct, lines []bankAct, dryRun bool) book
 		for _, post := range lines[i].posts {
 			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Post: post})
 		}
+		for _, note := range lines[i].notes {
+			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Allocate: note})
+		}
 	}
 	return act
 }
@@ -71,7 +74,7 @@ func (w *writer) try(ctx context.Context, p problem.Progress) error {
 				return err
 			}
 			again = again || repeat
-			results = results[len(a.posts):]
+			results = results[len(a.posts)+len(a.notes):]
 		}
 	}
 	if len(w.acts) == 0 {
@@ -92,6 +95,7 @@ func (w *writer) judge(a *bankAct, results []books.BatchedAct, incomeWaits bool)
 	var refused *problem.RefusedError
 	var units int64
 	counted := false
+	breaksTerms := ""
 	told.Breaches = nil
 	told.Findings = nil
 	for _, one := range results {
@@ -102,6 +106,9 @@ func (w *writer) judge(a *bankAct, results []books.BatchedAct, incomeWaits bool)
 		counted = true
 		for _, b := range one.Breaches {
 			told.Breaches = append(told.Breaches, b.Text)
+			if f := w.fund(b.Fund); b.Account == "" && f != nil && f.Restricted {
+				breaksTerms = f.Label
+			}
 			if !b.ByEntryOrder {
 				told.Findings = append(told.Findings, b.Text)
 			}
@@ -122,6 +129,8 @@ func (w *writer) judge(a *bankAct, results []books.BatchedAct, incomeWaits bool)
 	switch {
 	case a.after != nil && w.out.Lines[a.after.at].State == LineWrong:
 		told.wait(followsLine, DoubtFollows)
+	case breaksTerms != "" && told.Fee && told.By != ByPerson: // a breach would stay public
+		told.askAboutFee(breaksTerms)
 	case short && incomeWaits && told.Units < 0 && told.By != ByPerson && (w.in.Review || told.Transfer != ""):
 		told.wait(followsMoney, DoubtFollows) // a breach would stay public
 		told.Findings = nil
@@ -134,6 +143,16 @@ func (w *writer) judge(a *bankAct, results []books.BatchedAct, incomeWaits bool)
 		told.wait("what it settles is not of this account; book it by hand", DoubtRefused)
 	}
 	return counted && told.State == LineWrong, nil
+}
+
+// askAboutFee makes a fee wait that would break the terms of a fund, and withdraws the suggestion of that fund.
+func (l *ImportedLine) askAboutFee(fund string) {
+	l.wait("this fee would break the terms of "+fund+", so choose another fund, or a category that the terms allow", DoubtFund)
+	l.Answer.Fund = ""
+	l.Answer.Category = ""
+	l.mark = l.Answer.mark()
+	l.Findings = nil
+	l.Breaches = nil
 }
 
 func (w *writer) dropWaiting() {
@@ -240,6 +259,7 @@ func (w *writer) release() {
 	w.account.waiting = nil
 	w.account.pairable = nil
 	w.account.imports = nil
+	w.account.payees = nil
 	blank := new(bank.Line)
 	for i := range w.acts {
 		if l := w.acts[i].line; l.Repeats == "" {

@@ -49,8 +49,10 @@ type InboxGroup struct {
 }
 
 // IsMatch reports whether the suggestion is a match, which a person can reject.
-func (g *InboxGroup) IsMatch() bool {
-	return slices.Contains([]string{DoubtDuplicate, DoubtApproved, DoubtSettles, DoubtTransfer}, g.Doubt)
+func (g *InboxGroup) IsMatch() bool { return isMatch(g.Doubt) }
+
+func isMatch(doubt string) bool {
+	return slices.Contains([]string{DoubtDuplicate, DoubtApproved, DoubtSettles, DoubtTransfer}, doubt)
 }
 
 // suggestion returns the answer that accepting a waiting line gives.
@@ -61,13 +63,14 @@ func (l *ImportedLine) suggestion() Answer {
 	return l.Answer
 }
 
-// fingerprint changes with what a person sees of a waiting line.
-func (l *ImportedLine) fingerprint() string { return fmt.Sprint(l.bankRef, l.mark, l.Like, l.Parts) }
+// fingerprint changes with what a person sees of a waiting line. It ignores the fields that were filled in
+// from earlier entries, of which the register may have read only some.
+func (l *ImportedLine) fingerprint() string {
+	return fmt.Sprint(l.bankRef, cmp.Or(l.history.markBefore, l.mark), l.Like, l.Parts, l.Debts)
+}
 
 func (l *ImportedLine) acceptable() bool {
-	return l.Doubt != DoubtFollows && l.Doubt != DoubtRefused && !slices.ContainsFunc(l.suggestion().parts(), func(a Answer) bool {
-		return a.Amount == "" && a.check(l.Units) != "" || a.needsFund() && (a.Fund == "" || a.Account == "")
-	})
+	return l.Doubt != DoubtFollows && l.Doubt != DoubtRefused && l.suggestion().isComplete(l.Units)
 }
 
 // indexInbox is like [Treasury.indexBook], but does not read the book if the vault has neither lines nor
@@ -175,11 +178,15 @@ func (w *writer) groups() (groups []InboxGroup) {
 		suggestion       Answer
 		why, way, column string
 		acceptable       bool
+		alone            string // the reference of a line that needs its own answer
 	}
 	position := map[key]int{}
 	for _, l := range w.lines {
 		told := &w.out.Lines[l.at]
-		k := key{told.suggestion().general(), cmp.Or(told.Why, "a rule or an exact match decides it now"), l.way(), l.Fund, told.acceptable()}
+		k := key{told.suggestion().general(), cmp.Or(told.Why, "a rule or an exact match decides it now"), l.way(), l.Fund, told.acceptable(), ""}
+		if told.Debts != nil && !k.acceptable {
+			k.alone = l.ref
+		}
 		if told.Doubt == DoubtFollows {
 			k = key{why: k.why, way: k.way}
 		} else if told.Parts != nil {
@@ -208,7 +215,7 @@ func (w *writer) groups() (groups []InboxGroup) {
 		for j := range g.Lines {
 			l := &g.Lines[j]
 			units += l.Units
-			shown.WriteString(l.fingerprint())
+			shown.WriteString(l.fingerprint() + l.mark)
 		}
 		g.ID = shortHash(shown.String())[:8]
 		g.Total = g.Asset.Text(units)

@@ -22,7 +22,7 @@ type Decisions struct {
 	Change Answer `json:"change,omitzero"`
 	// Parts splits each accepted line, in place of Change. Their amounts must add up to the line's.
 	Parts []Answer `json:"parts,omitempty"`
-	// Plan answers lines by reference. Its edited rows become rules. [Decide] may remove the answers that
+	// Plan answers lines by reference. Its edited rows become a [PlanRule] each. [Decide] may remove the answers that
 	// it has used, to free their memory.
 	Plan map[string]Answer `json:"-"`
 	// Rows answers lines of the register by reference, in place of the fields above. They become no rules.
@@ -100,6 +100,8 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 			case len(d.Only) > 0 && !slices.Contains(d.Only, l.bankRef) && !slices.Contains(d.Only, l.Ref):
 			case rejected:
 				distinct[l.bankRef] = true
+			case d.Change == Answer{}:
+				answers[l.bankRef] = l.suggestion().changed(d.Change, l).Since(l.mark)
 			default:
 				answers[l.bankRef] = l.suggestion().changed(d.Change, l)
 			}
@@ -150,44 +152,34 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	waited := inbox.Waiting
 	inbox.Groups = nil // each run loads its own lines
 
-	done := map[accountKey]bool{}
+	var accounts []accountKey
 	for _, key := range append(first, rest...) {
-		if done[key] {
-			continue
-		}
-		done[key] = true
-		ix, err := t.indexInbox(ctx, d.BookQuestion, p)
-		if err != nil {
-			return nil, err
-		}
-		if ix.byLabel[key] == nil {
-			continue
-		}
-		w := ix.review(ix.byLabel[key], d.Deriver)
-		w.in.Answers = answers
-		w.once = d.Plan == nil
-		for _, l := range w.lines {
-			if distinct[l.ref] && l.Repeats != "" { // it may still match a typed entry
-				l.Repeats = ""
-			} else if distinct[l.ref] {
-				l.Distinct = true
-			}
-		}
-		if err := w.draft(ctx, p); err != nil {
-			return nil, err
-		}
-		answered := w.releaseAnswers()
-		if err := w.try(ctx, p); err != nil {
-			return nil, err
-		}
-		out.Warnings = append(out.Warnings, w.shortfalls...)
-		out.count(w.out.Lines, answered)
-		if err := w.write(ctx, p); err != nil {
-			return nil, err
+		if !slices.Contains(accounts, key) {
+			accounts = append(accounts, key)
 		}
 	}
 
-	if err := t.updateInbox(ctx, d.BookQuestion, len(done) > 1 || doubled, p); err != nil {
+	// An accepted transfer may need the money of an account that comes later, so it gets another run.
+	for todo := accounts; len(todo) > 0; {
+		booked := out.Booked
+		var again []accountKey
+		for _, key := range todo {
+			follows, err := t.decideAccount(ctx, &d, key, answers, distinct, out, p)
+			if err != nil {
+				return nil, err
+			}
+			if follows {
+				again = append(again, key)
+			}
+		}
+		if out.Booked == booked {
+			break
+		}
+		todo = again
+		distinct = nil // the rejections are stored now
+	}
+
+	if err := t.updateInbox(ctx, d.BookQuestion, len(accounts) > 1 || doubled, p); err != nil {
 		return nil, err
 	}
 	if inbox, err = t.settledInbox(ctx, d.BookQuestion, inbox.settling, out, p); err != nil {
@@ -202,17 +194,55 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	return out, nil
 }
 
-// releaseAnswers frees the used answers and the indexes of waiting lines before the simulation, in
-// which memory peaks. It reports which of w.out.Lines had an answer.
-func (w *writer) releaseAnswers() []bool {
-	answered := make([]bool, len(w.out.Lines))
+// decideAccount books the answered lines of one account, and removes their answers. It reports whether
+// some answers remain, because their lines follow others that still wait.
+func (t *Treasury) decideAccount(
+	ctx context.Context, d *Decisions, key accountKey, answers map[string]Answer, distinct map[string]bool, out *Decided, p problem.Progress,
+) (follows bool, err error) {
+	ix, err := t.indexInbox(ctx, d.BookQuestion, p)
+	if err != nil || ix.byLabel[key] == nil {
+		return false, err
+	}
+	w := ix.review(ix.byLabel[key], d.Deriver)
+	w.in.Answers = answers
+	w.once = d.Plan == nil
 	for _, l := range w.lines {
-		_, answered[l.at] = w.in.Answers[l.ref]
+		if distinct[l.ref] && l.Repeats != "" { // it may still match a typed entry
+			l.Repeats = ""
+		} else if distinct[l.ref] {
+			l.Distinct = true
+		}
+	}
+
+	if err := w.draft(ctx, p); err != nil {
+		return false, err
+	}
+	answered, follows := w.releaseAnswers()
+	if err := w.try(ctx, p); err != nil {
+		return false, err
+	}
+	out.Warnings = append(out.Warnings, w.shortfalls...)
+	out.count(w.out.Lines, answered)
+	return follows, w.write(ctx, p)
+}
+
+// releaseAnswers frees the used answers and the indexes of waiting lines before the simulation, in
+// which memory peaks. It reports which of w.out.Lines used an answer, and whether it kept any answer
+// for a line that follows others.
+func (w *writer) releaseAnswers() (answered []bool, kept bool) {
+	answered = make([]bool, len(w.out.Lines))
+	for _, l := range w.lines {
+		a, ok := w.in.Answers[l.ref]
+		if ok && a.followsOthers(l) && w.out.Lines[l.at].Doubt == DoubtFollows {
+			kept = true
+			continue
+		}
+		answered[l.at] = ok
 		delete(w.in.Answers, l.ref)
 	}
 	w.account.stored = nil
 	w.account.pairable = nil
-	return answered
+	return answered, kept
 }
 
 func (out *Decided) count(lines []ImportedLine, answered []bool) {
@@ -249,7 +279,7 @@ func (t *Treasury) saveRule(ctx context.Context, d *Decisions, inbox *Inbox, p p
 	}
 	var source string
 	for _, g := range inbox.Groups {
-		set := newRuleSet(rules, g.Account)
+		set := newRuleSet(rules, g.Account, func(*Rule) bool { return true })
 		if at := slices.IndexFunc(g.lines, func(l *line) bool { return len(set.matching(l)) > 0 }); at >= 0 {
 			source = cmp.Or(source, g.lines[at].Source.Import)
 		}

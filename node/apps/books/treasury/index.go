@@ -34,6 +34,8 @@ type entry struct {
 	amended  bool
 	partRefs []string // the references of a split line's other transactions
 
+	severalMoves bool // its name may then not be the creditor's, as with wages and withheld tax
+
 	source *lineSource // its first import; nil if it was typed in, or if release 0.1.0 booked it
 	id     providerID
 
@@ -90,6 +92,7 @@ type ownAccount struct {
 	doubled    []*line           // the booked lines that may be repeats
 	oldRecords []oldRecord
 	imports    []*feedImport // oldest first
+	payees     *payees       // see bookIndex.learnPayees
 }
 
 // hasLine reports whether a line of the account already stands for an entry.
@@ -238,6 +241,7 @@ func (ix *bookIndex) add(t *books.BookTransaction, party string) {
 		if !again {
 			e = &entry{key: key, kind: t.Type, other: other, fund: m.Fund, date: cmp.Or(t.Happened, t.Date), party: party, commits: t.Commits}
 			e.category = t.Category
+			e.severalMoves = len(t.Moves) > 1
 			e.amended = len(t.Replaces) > 0
 			if e.cleared, e.noted = t.Cleared[a.ID]; !e.noted {
 				e.cleared = e.date

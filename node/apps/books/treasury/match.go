@@ -140,6 +140,9 @@ func (c *classifier) matchEntries(lines []*line) {
 			if m.grade == unrelated && least == doubtful {
 				m = c.matchDeposit(l, within(byHand, first, l.Date.AddDays(daysApart)))
 			}
+			if m.grade == unrelated && least == doubtful {
+				m = c.matchPayingIn(l, byHand)
+			}
 			l.score = m.score
 			if m.grade >= least {
 				l.twin = m
@@ -217,6 +220,45 @@ func (c *classifier) matchDeposit(l *line, byHand []*entry) match[*entry] {
 		}
 	}
 	return match[*entry]{}
+}
+
+// matchPayingIn finds entries of several days that add up to a deposit without a name, such as cheques
+// that were banked together. Amounts can add up by chance, so only a review asks about them.
+func (c *classifier) matchPayingIn(l *line, byHand []*entry) match[*entry] {
+	if !c.in.Review || l.Units < 0 || l.Party() != "" {
+		return match[*entry]{}
+	}
+	recent := slices.DeleteFunc(slices.Clone(within(byHand, l.Date.AddDays(-daysToSend), l.Date)), func(e *entry) bool {
+		return e.taken || e.units <= 0 || e.kind == book.Opening
+	})
+	found := subsetAddingUpTo(recent, func(e *entry) int64 { return e.units }, l.Units)
+	if len(found) < 2 {
+		return match[*entry]{}
+	}
+	return match[*entry]{found: found, grade: doubtful}
+}
+
+// subsetAddingUpTo returns some items whose amounts add up to units, or nil. It prefers the first items.
+func subsetAddingUpTo[T any](items []T, amount func(T) int64, units int64) []T {
+	const maxItems = 10 // among more, some combination would fit by chance
+	if len(items) > maxItems {
+		return nil
+	}
+
+	for set := range 1 << len(items) {
+		var chosen []T
+		rest := units
+		for i, item := range items {
+			if set&(1<<i) != 0 {
+				chosen = append(chosen, item)
+				rest -= amount(item)
+			}
+		}
+		if rest == 0 {
+			return chosen
+		}
+	}
+	return nil
 }
 
 func addingUpTo(entries []*entry, units int64) []*entry {

@@ -12,12 +12,13 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// expectedItem is money that the book expects to move: an approved payment, a bill, an invoice, a
-// pledge or a commitment.
+// expectedItem is money that the book expects to move: an approved payment, a pledge or a
+// commitment. matchdebts.go has the bills and invoices.
 type expectedItem struct {
 	Answer
 	proposal *Proposal // if it is an approved payment
-	byAge    bool      // the approved payment fits several debts, and would settle the oldest
+	debt     *openDebt // the one that the approved payment settles, or nil
+	byAge    bool      // the approved payment fits several debts, and names none
 	taken    bool
 }
 
@@ -40,6 +41,8 @@ func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error
 	if err != nil {
 		return err
 	}
+	c.debts = newDebtIndex(debts)
+	debts = slices.DeleteFunc(slices.Clone(debts), func(o books.ReportLine) bool { return o.Units < 0 })
 	if err := c.loadApproved(ctx, p); err != nil {
 		return err
 	}
@@ -61,7 +64,8 @@ func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error
 		if debt != nil {
 			p.Settles = debt.Ref
 			item.Who = cmp.Or(p.Payee, debt.Who)
-			// The proposal stands for its debt, so that the two do not compete for a line.
+			item.debt = c.debts.named(Answer{What: AsOwed, Account: debt.Of, Fund: debt.Fund, Settles: debt.Ref})
+			// Another proposal of the same amount must be for another debt.
 			debts = slices.DeleteFunc(debts, func(o books.ReportLine) bool { return o.Ref == p.Settles && o.Units == -units })
 			if answered[p.Settles] && debt.Units == -units {
 				continue
@@ -71,13 +75,6 @@ func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error
 	}
 	if c.isCard() {
 		return nil
-	}
-
-	for _, o := range debts {
-		if o.What != string(report.Owed) {
-			o.Units = -o.Units
-		}
-		add(o.Units, &expectedItem{Answer: Answer{What: AsOwed, Who: o.Who, Account: o.Of, Fund: o.Fund, Settles: o.Ref}})
 	}
 
 	for _, promise := range c.balance.Promises {
@@ -94,26 +91,18 @@ func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error
 	return nil
 }
 
-// openDebts returns the open bills, invoices and loans in the account's asset, with names from the
-// vault. A card settles none.
-func (c *classifier) openDebts(ctx context.Context, p problem.Progress) (debts []books.ReportLine, err error) {
+// openDebts returns the open bills, invoices, loans and credits in the account's asset, with names from
+// the vault. A card settles none.
+func (c *classifier) openDebts(ctx context.Context, p problem.Progress) ([]books.ReportLine, error) {
 	accounts := c.accounts(book.Liability, book.Receivable)
-	inUse := func(b books.FundBalance) bool { return slices.Contains(accounts, b.Account) }
-	if c.isCard() || !slices.ContainsFunc(c.balance.Balances, inUse) { // the report reads the whole book
+	if c.isCard() || len(accounts) == 0 {
 		return nil, nil
 	}
 
-	open, err := c.Books.Report(ctx, books.ReportQuestion{BookQuestion: c.question, Kind: books.OwedReport}, p)
-	if err != nil {
-		return nil, err
-	}
-	for _, o := range open.Lines {
-		if o.Asset == c.account.Asset && o.Units > 0 && slices.Contains(accounts, o.Of) {
-			o.Who = c.describe(&entry{party: o.Who}).Who
-			debts = append(debts, o)
-		}
-	}
-	return debts, nil
+	open, err := c.openItems(ctx, c.balance, p)
+	return slices.DeleteFunc(open, func(o books.ReportLine) bool {
+		return o.Asset != c.account.Asset || !slices.Contains(accounts, o.Of) || c.fund(o.Fund) == nil
+	}), err
 }
 
 // loadApproved loads the approved payments. They include transfers that repay a debt or make a loan.
@@ -199,12 +188,14 @@ func (c *classifier) approvedNamed(prefix string) *Proposal {
 	return nil
 }
 
+const onlyAmount = "only its amount shows which pledge, commitment or bill it settles"
+
 // matchExpected lets a line settle an expected item of its amount.
 func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) {
 	m := best(c.expected[l.Units], func(item *expectedItem) grade {
 		g := gradeName(item.Who, l, d.Who)
 		switch {
-		case item.taken:
+		case item.taken, c.debts.exact[l] != nil && c.debts.exact[l] != item.debt:
 			return unrelated
 		case g == exact && item.What != AsGift:
 			return g
@@ -231,6 +222,9 @@ func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) 
 	item.taken = m.grade > doubtful
 	*d = decision{Answer: item.Answer, by: ByMatch}
 	d.Who = ruled.Who
+	if item.debt != nil && item.taken && c.debts.exact[l] == nil {
+		item.debt.Units -= l.size()
+	}
 	if item.Account == "" && ruled.What == item.What {
 		d.Account = ruled.Account
 		d.Category = ruled.Category
@@ -242,14 +236,17 @@ func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) 
 	case m.grade == doubtful:
 		d.ask("it has the amount of an approved payment, but not its payee's name. Confirm the line if it is that payment; otherwise clear what it settles")
 		d.doubtAbout(DoubtApproved, item.Settles, item.Who)
+	case item.debt != nil && item.debt.Date > l.Date:
+		d.ask("it seems to be an approved payment, but that settles a debt which is dated after it")
+		d.doubtAbout(DoubtApproved, item.Settles, item.Who)
 	case m.certain() && isPledge: // a donor can also give besides their pledge
 		c.assume(d, "its amount and donor suggest that it settles a pledge")
 		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
 	case !m.certain():
-		c.assume(d, "only its amount shows which pledge, commitment or bill it settles")
+		c.assume(d, onlyAmount)
 		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
 	case item.byAge:
-		c.assume(d, "the approved payment names no bill, and several are open, so it settles the oldest")
+		c.assume(d, "the approved payment names no bill, and several are open, so reports will guess which one it settles")
 		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
 	case item.proposal != nil:
 		d.remark = "it is the approved payment " + item.Settles

@@ -30,22 +30,90 @@ func (t *Treasury) Owed(ctx context.Context, q books.ReportQuestion, p problem.P
 	return out, err
 }
 
+// openItems returns a book's open debts and credits, with their names. Unlike [Treasury.Owed], it reads
+// only the vault entries that it needs.
+func (t *Treasury) openItems(ctx context.Context, b *books.BookBalance, p problem.Progress) ([]books.ReportLine, error) {
+	q := books.ReportQuestion{BookQuestion: books.BookQuestion{Book: b.ID.String()}, Kind: books.OwedReport}
+	open, err := t.Books.Report(ctx, q, p)
+	if err != nil || len(open.Lines) == 0 {
+		return nil, err
+	}
+	renamed, err := t.attributions(b)
+	if err != nil {
+		return nil, err
+	}
+
+	for i := range open.Lines {
+		o := &open.Lines[i]
+		o.Who = renamed.of(&books.BookTransaction{Ref: o.Ref}, o.Who)
+		details, err := t.details(books.Creditor(o), nil)
+		if err != nil {
+			return nil, err
+		}
+		o.Who = details.Who
+	}
+	return open.Lines, nil
+}
+
 // settlesOwed sets the debt operation for a line: repay or collect if it reduces a debt, and
-// otherwise borrow or lend.
-func (w *writer) settlesOwed(t *books.NewTransaction, units int64, a *Answer) {
+// otherwise borrow or lend. The latter two can return a credit.
+func (w *writer) settlesOwed(t *books.NewTransaction, date book.Date, units int64, a *Answer) {
 	i := slices.IndexFunc(w.balance.Accounts, func(b books.BookAccount) bool { return b.Label == a.Account && b.Asset == w.account.Asset })
-	t.Settles = a.Settles
 	toUs := i >= 0 && w.balance.Accounts[i].Class == book.Receivable
 	switch {
 	case toUs && units > 0:
 		t.Debt = books.DebtCollect
 	case toUs:
-		t.Debt, t.Settles = books.DebtLend, ""
+		t.Debt = books.DebtLend
 	case units < 0:
 		t.Debt = books.DebtRepay
 	default:
-		t.Debt, t.Settles = books.DebtBorrow, ""
+		t.Debt = books.DebtBorrow
 	}
+
+	reduces := t.Debt == books.DebtCollect || t.Debt == books.DebtRepay
+	debt := w.debts.named(*a)
+	switch {
+	case reduces && a.Settles == "":
+		t.Settles = w.debts.choose(*a, date, t.Units)
+	case reduces, debt != nil && debt.isCredit:
+		t.Settles = a.Settles
+	}
+}
+
+// choose returns the only debt that fits an answer which names none, as [books.ChooseDebt] does.
+func (x *debtIndex) choose(a Answer, date book.Date, units int64) string {
+	var open []books.ReportLine
+	for _, l := range x.lines {
+		o := x.named(Answer{What: AsOwed, Account: l.Of, Fund: l.Fund, Settles: l.Ref})
+		if l.Of == a.Account && l.Fund == a.Fund && l.Units > 0 && o.Units > 0 {
+			l.Units = o.Units
+			open = append(open, l)
+		}
+	}
+	if open == nil { // an earlier line of the statement may create the debt
+		return ""
+	}
+
+	a.Settles = books.ChooseDebt(open, a.Who, date, units)
+	if o := x.named(a); o != nil {
+		o.Units -= units
+	}
+	return a.Settles
+}
+
+// confirmation returns the note that confirms the debt which a person chose for a line, if the book's
+// check would otherwise ask about it again. It returns nil if no note is needed.
+func (w *writer) confirmation(l *line, a Answer, ref string) *books.NewAllocation {
+	debt := w.debts.named(a)
+	switch {
+	case a.What == AsOwed && a.Settles == books.NoDebt:
+	case debt == nil, debt.isCredit:
+		return nil
+	case debt.Date <= l.Date && !namesOtherPayee(debt.Who, &books.PrivateDetails{Who: a.Who, Text: l.Text}):
+		return nil
+	}
+	return &books.NewAllocation{Ref: ref, Debts: []string{a.Settles}}
 }
 
 // settledBy returns the short reference of the debt or promise that a transaction settles.

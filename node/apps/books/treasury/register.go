@@ -119,16 +119,15 @@ func (r *Register) readWaiting(ctx context.Context, t *Treasury, b *books.BookBa
 			continue
 		}
 
-		known := ix.learnPayees(a)
 		for n := range inbox.Groups {
 			if g := &inbox.Groups[n]; g.Account == a.Label && g.Asset == a.Asset {
 				for i := range g.Lines {
-					r.Waiting = append(r.Waiting, newWaitingRow(g, i, known))
+					r.Waiting = append(r.Waiting, newWaitingRow(g, i))
 				}
 			}
 		}
 		r.Categories = ix.categories(a)
-		r.Names = slices.Sorted(maps.Keys(known.names))
+		r.Names = slices.Sorted(maps.Keys(ix.learnPayees(a).names))
 	}
 
 	r.Similar = similarRows(r.Waiting)

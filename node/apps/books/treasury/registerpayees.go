@@ -70,6 +70,10 @@ type payees struct {
 
 // learnPayees indexes the newest entries in an account's currency.
 func (ix *bookIndex) learnPayees(of *ownAccount) *payees {
+	if of.payees != nil {
+		return of.payees
+	}
+
 	var newest []*entry
 	for _, a := range ix.own {
 		if a.Asset != of.Asset || !isOwn(a.BookAccount) {
@@ -98,6 +102,7 @@ func (ix *bookIndex) learnPayees(of *ownAccount) *payees {
 		answer.Who = about.Who
 		p.add(e.units, about.Text, answer)
 	}
+	of.payees = p
 	return p
 }
 

@@ -39,22 +39,20 @@ type WaitingRow struct {
 func (r *WaitingRow) Ready() bool { return RowAnswer{Category: r.Category, Fund: r.Fund}.Complete() }
 
 // IsComplex reports whether the line's own suggestion has more than a category and a fund.
-func (r *WaitingRow) IsComplex() bool {
-	if r.Why == likeEarlierTransfer {
-		return false
-	}
-	return r.Parts != nil || r.Answer.Settles != "" || slices.Contains([]string{AsRefund, AsExchange, AsOwed}, r.Answer.What)
-}
+func (r *WaitingRow) IsComplex() bool { return isComplex(r.Answer, r.Why) }
 
-// newWaitingRow fills in a row. Matches, rules and mentions of a fund take precedence over earlier entries.
-func newWaitingRow(g *InboxGroup, i int, known *payees) *WaitingRow {
-	told, l := &g.Lines[i], g.lines[i]
+// newWaitingRow fills in a row from its line's suggestion.
+func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
+	told := &g.Lines[i]
 	r := &WaitingRow{
 		ImportedLine: told,
 		Seen:         shortHash(told.fingerprint()),
 		Who:          told.Answer.Who,
 		IsMatch:      g.IsMatch(),
 		Acceptable:   g.Acceptable,
+		Earlier:      told.history.entries,
+		Repeats:      told.history.repeats,
+		KnownDonor:   told.history.knownDonor,
 		group:        g.ID,
 	}
 	if told.Why != noRule {
@@ -64,51 +62,11 @@ func newWaitingRow(g *InboxGroup, i int, known *payees) *WaitingRow {
 		return r
 	}
 
-	var learned Answer
-	learned, r.Earlier = known.suggest(l)
-	if r.Who == l.Party() {
-		r.Who = cmp.Or(learned.Who, r.Who)
+	r.Fund = told.Answer.Fund
+	if told.history.hasCategory && told.Doubt != DoubtRefused {
+		r.Category = CategoryOf(told.Answer)
 	}
-	if told.Answer.What == AsGift && cmp.Or(learned.What, AsGift) == AsGift && r.Who == l.Party() && learned.Who == "" {
-		donor := known.donorOf(l)
-		r.KnownDonor = donor != ""
-		r.Who = cmp.Or(donor, r.Who, donorIn(l.Text, known.funds))
-	}
-	if l.Question == "" {
-		r.Category = suggestedCategory(told, CategoryOf(learned))
-	}
-
-	switch {
-	case told.Why == unknownCampaign:
-	case told.unruled && r.Earlier > 0 && !told.fundChosen && told.Doubt != DoubtFund:
-		r.Fund = learned.Fund
-	default:
-		r.Fund = told.Answer.Fund
-	}
-	r.Repeats = r.Ready() && r.Category == CategoryOf(learned) && r.Fund == learned.Fund
 	return r
-}
-
-// suggestedCategory chooses between a line's own suggestion and that of earlier entries. It returns
-// neither if the line waits for a reason that they do not answer.
-func suggestedCategory(l *ImportedLine, learned Category) Category {
-	own := CategoryOf(l.Answer)
-	onlyFund := l.Doubt == DoubtFund || l.Why == unknownCampaign || strings.HasPrefix(l.Why, namesFund)
-	routine := l.Why == "" || l.Why == noRule || l.Why == likeEarlierTransfer || onlyFund
-
-	switch {
-	case routine && (!l.unruled || own.Name != ""):
-		return own
-	case routine && learned.What != AsTransfer:
-		return learned
-	case l.Why == mayBeInterest && learned.What != AsTransfer: // the treasurer has answered that before
-		return learned
-	case own == learned && own.What == AsTransfer && l.Doubt == "":
-		return own
-	case own.What == AsTransfer && l.Doubt == "" && (learned.What == AsGift || learned.What == AsIncome):
-		return learned // such as the payouts of a service that has no account in the book
-	}
-	return Category{}
 }
 
 // RowAnswer is a person's answer to a [WaitingRow].
@@ -119,11 +77,18 @@ type RowAnswer struct {
 	Who      string
 	Category Category
 	Fund     string
+	Debts    string // the references of the offered debts that it settles, one on each line; overrides the others
 }
 
 // Complete reports whether the answer decides its line.
 func (a RowAnswer) Complete() bool {
-	return a.Accept || a.Reject || a.Category.What == AsSkipped || a.Category.What != "" && a.Fund != ""
+	return a.Accept || a.Reject || a.Debts != "" || a.Category.What == AsSkipped || a.Category.What != "" && a.Fund != ""
+}
+
+// keepsTransfer reports whether a row that was filled in with a transfer is sent as it was. That accepts
+// the suggestion, which also names the transfer's other end.
+func (a RowAnswer) keepsTransfer(l *ImportedLine) bool {
+	return l.Answer.What == AsTransfer && l.Parts == nil && a.Category == CategoryOf(l.Answer) && a.Fund == l.Answer.Fund
 }
 
 // resolveRows is [Decisions.resolve] for rows. Incomplete ones keep waiting. Lines that no longer wait
@@ -139,13 +104,19 @@ func resolveRows(rows map[string]RowAnswer, inbox *Inbox) (answers map[string]An
 			case row.Seen != shortHash(l.fingerprint()):
 				return nil, nil, problem.Refuse(problem.ClassNotFound, "inbox-changed", "check it, and add the lines again",
 					"the line of %v for %s has changed since it was shown; nothing was written", l.Date, l.Amount)
-			case row.Reject:
+			case row.Reject && row.Debts == "":
 				distinct[l.bankRef] = true
-			case row.Accept:
-				answers[l.bankRef] = l.suggestion().changed(Answer{Who: row.Who}, l)
+			case row.Debts != "":
+				refs := strings.Split(row.Debts, "\n")
+				chosen := slices.DeleteFunc(slices.Clone(l.Debts), func(o OpenDebt) bool { return !slices.Contains(refs, o.Ref) })
+				if len(chosen) > 0 {
+					answers[l.bankRef] = settling(chosen, l.Units, g.Asset, l.Answer.Who)
+				}
+			case row.Accept, row.keepsTransfer(l):
+				answers[l.bankRef] = l.suggestion().changed(Answer{Who: row.Who}, l).Since(l.mark)
 			default:
 				c := row.Category
-				answers[l.bankRef] = Answer{What: c.What, Who: row.Who, Account: c.Account, Category: c.Name, Fund: row.Fund}
+				answers[l.bankRef] = Answer{What: c.What, Who: row.Who, Account: c.Account, Category: c.Name, Fund: row.Fund}.Since(l.mark)
 			}
 		}
 	}

@@ -14,10 +14,11 @@ func (c *classifier) learnFromAnswers(lines []*line) {
 	for _, l := range lines {
 		a, ok := c.in.Answers[l.ref]
 		if !ok || c.once || a.isUnchanged() || a.more != nil || a.check(l.Units) != "" || l.Kind == bank.KindAsk ||
-			a.What == AsSkipped || a.What == AsRefund || a.What == AsExchange {
+			a.What == AsSkipped || a.What == AsRefund || a.What == AsExchange || a.What == AsOwed && a.Settles != "" {
 			continue
 		}
 		r := ruleFrom(l, a)
+		r.Origin = PlanRule
 		if !c.mentions(l).coveredBy(&r) || l.Fund != "" || l.Kind == bank.KindFee { // the fund is this line's, not its counterparty's
 			r.Fund = ""
 		}
@@ -29,7 +30,7 @@ func (c *classifier) learnFromAnswers(lines []*line) {
 
 	c.taught = c.ruleSet
 	if len(fresh) > 0 {
-		c.taught = newRuleSet(c.rules.with(fresh...).All(), c.account.Label)
+		c.taught = c.applicableRules(fresh...)
 	}
 }
 

@@ -26,7 +26,7 @@ type Rule struct {
 	Field     string `json:"field,omitempty"`
 	Statement string `json:"statement,omitempty"` // the label of the statement's account; default: any
 	Kind      string `json:"kind,omitempty"`      // one of [bank.Kinds]; default: those that suit What
-	Origin    string `json:"origin,omitempty"`    // [StarterRule], [OldRule] or empty
+	Origin    string `json:"origin,omitempty"`    // [StarterRule], [OldRule], [PlanRule] or empty
 }
 
 // Directions of the lines that a rule applies to.
@@ -40,6 +40,7 @@ const (
 const (
 	StarterRule = "starter" // every book begins with it
 	OldRule     = "old"     // from a release that ignored words with digits
+	PlanRule    = "plan"    // from an edited row of a plan; only imports without a review apply it
 )
 
 // The fields of a line that a rule can test.
@@ -82,8 +83,8 @@ func (r *Rule) check() string {
 		return "the field of a rule is one of " + strings.Join(RuleFields, ", ")
 	case r.Kind != "" && !slices.Contains(bank.Kinds, r.Kind):
 		return "the kind of a rule is one of " + strings.Join(bank.Kinds, ", ")
-	case r.Origin != "" && r.Origin != StarterRule && r.Origin != OldRule:
-		return "the origin of a rule is starter, old or empty"
+	case !slices.Contains([]string{"", StarterRule, OldRule, PlanRule}, r.Origin):
+		return "the origin of a rule is starter, old, plan or empty"
 	}
 	return ""
 }
@@ -139,11 +140,11 @@ type ruleSet struct {
 	scanned   []*numberedRule
 }
 
-func newRuleSet(rules []Rule, account string) ruleSet {
+func newRuleSet(rules []Rule, account string, keep func(*Rule) bool) ruleSet {
 	set := ruleSet{bySubject: map[phrase][]*numberedRule{}}
 	for i := range rules {
 		r := &numberedRule{Rule: &rules[i], number: i + 1}
-		if r.Statement != "" && !strings.EqualFold(r.Statement, account) {
+		if !keep(r.Rule) || r.Statement != "" && !strings.EqualFold(r.Statement, account) {
 			continue
 		}
 		r.patterns = []phrase{phraseOf(r.Says)}

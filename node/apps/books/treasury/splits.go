@@ -144,7 +144,7 @@ func (w *writer) checkApprovalLimit(ctx context.Context, p problem.Progress) err
 	}
 	for i, one := range tried.Batch {
 		if one.Refused != nil && one.Refused.Reason == string(book.ReasonNotApproved) {
-			w.out.Lines[whole[i].line.at].wait("its parts together are above the approval limit; propose the payment first", DoubtRefused)
+			w.out.Lines[whole[i].line.at].wait("its parts together are above the approval limit; propose the payment first, or that of each debt", DoubtRefused)
 		}
 	}
 	w.dropWaiting()

@@ -229,6 +229,9 @@ func (c *classifier) transferFunds(l *line, d *decision) {
 	isPayout := l.Kind == bank.KindTransfer && l.Units < 0 && c.in.Review
 	usual := c.usualFund(l)
 	switch {
+	case d.Fund == "" && c.awaitsPayout(l, from):
+		d.follow(followsMoney)
+		return
 	case total < l.size():
 		if from != c.account && slices.ContainsFunc(from.waiting, func(w *line) bool { return w.Units > 0 && w.Date <= l.Date && w.Kind == bank.KindPayment }) {
 			d.follow(followsMoney)
@@ -249,6 +252,13 @@ func (c *classifier) transferFunds(l *line, d *decision) {
 	if len(held) > 1 {
 		d.ask(from.Label + " holds several funds, so confirm how the transfer is split between them")
 	}
+}
+
+// awaitsPayout reports whether a line receives a provider's payout that still waits, and whose split
+// between funds is confirmed at the provider's end.
+func (c *classifier) awaitsPayout(l *line, from *ownAccount) bool {
+	isPayout := func(end otherEnd) bool { return end.account == from && end.line.Kind == bank.KindTransfer }
+	return c.in.Review && len(c.funds) > 1 && l.Units > 0 && slices.ContainsFunc(c.otherEnds(l, false), isPayout)
 }
 
 // daysToPayCard is the longest time from the last purchase on a card's bill to the bill's payment.

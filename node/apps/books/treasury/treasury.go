@@ -27,6 +27,9 @@ type Treasury struct {
 	// Disclosed, if not nil, has the details that other parties sent with their proposals.
 	Disclosed  *disclosure.Reader
 	Letterhead Letterhead
+
+	// CorrectInYear dates the reversals of closed entries as [books.NewCorrection.InYear] does.
+	CorrectInYear bool
 }
 
 // Private is the data about a transaction that stays in the vault. Only commitments to it are
@@ -81,11 +84,14 @@ func (t *Treasury) act(ctx context.Context, a books.BookAct, of Private, p probl
 
 // writeWith writes an act and the vault entries to which it commits.
 func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []privateEntry, p problem.Progress) (*books.BookActed, error) {
-	dry := a
-	dry.DryRun = true
-	plan, err := t.Books.Act(ctx, dry, p)
-	if err != nil || a.DryRun || plan.Put != nil { // Put is set if it was already written
-		return plan, err
+	r, err := t.rehearse(ctx, &a, entries, p)
+	if err != nil {
+		return nil, err
+	}
+	plan, entries := r.plan, r.entries
+	if a.DryRun || plan.Put != nil { // Put is set if it was already written
+		plan.Warnings = append(plan.Warnings, r.warnings...)
+		return plan, nil
 	}
 	if len(a.Batch) > 0 {
 		entries = slices.DeleteFunc(entries, func(e privateEntry) bool { return plan.Batch[e.item].Put != nil })
@@ -98,7 +104,56 @@ func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []pri
 	if errors.As(err, new(*problem.RefusedError)) { // refused after all, because of a concurrent write
 		err = errors.Join(err, t.forget(ctx, fresh))
 	}
+	if err == nil {
+		done.Warnings = append(done.Warnings, r.warnings...)
+	}
 	return done, err
+}
+
+// rehearse makes an act's dry run. If the act has a private payee, rehearse also completes it with the
+// approval or the debt that has the same name.
+func (t *Treasury) rehearse(ctx context.Context, a *books.BookAct, entries []privateEntry, p problem.Progress) (*rehearsal, error) {
+	r := &rehearsal{entries: entries}
+	try := func() (err error) {
+		dry := *a
+		dry.DryRun = true
+		r.plan, err = t.Books.Act(ctx, dry, p)
+		return err
+	}
+
+	refused := try()
+	at := recipientEntry(a, entries)
+	if at < 0 || refused == nil && r.plan.Put != nil {
+		return r, refused
+	}
+	payee := entries[at]
+
+	if refused != nil {
+		approved, err := t.withApprovedPayee(ctx, a, &payee)
+		if !approved {
+			return nil, cmp.Or(err, refused)
+		}
+		r.entries = slices.Delete(slices.Clone(entries), at, at+1)
+		return r, try()
+	}
+
+	given := a.Post
+	var err error
+	if r.warnings, err = t.withPayeesDebt(ctx, a, r.plan, payee.Person.Name, p); err != nil {
+		return nil, err
+	}
+	if a.Post.Settles == given.Settles || try() == nil {
+		return r, nil
+	}
+	a.Post = given // its approval is for another debt
+	return r, try()
+}
+
+// rehearsal is the result of [Treasury.rehearse].
+type rehearsal struct {
+	plan     *books.BookActed
+	entries  []privateEntry // those that the act still needs
+	warnings []string       // those that only the vault's names reveal
 }
 
 // put stores entries in the vault and returns the IDs of those that are new.

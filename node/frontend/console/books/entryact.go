@@ -186,6 +186,14 @@ func buildCitation(in entryInput) books.BookAct {
 	return books.BookAct{Cite: &books.NewCitation{Ref: in.value("target"), Motion: in.value("motion")}}
 }
 
+func buildAllocation(in entryInput) books.BookAct {
+	allocation := &books.NewAllocation{Ref: in.value("target")}
+	if debt := in.value("settles"); debt != "" {
+		allocation.Debts = []string{debt}
+	}
+	return books.BookAct{Allocate: allocation}
+}
+
 func buildTemplate(in entryInput) books.BookAct {
 	return books.BookAct{Template: &books.NewTemplate{
 		Label: in.value("label"), Type: in.value("type"), Parts: in.parts,

@@ -147,6 +147,9 @@ func (d *entryData) Choices(f entryField) (all []fieldChoice) {
 		all = d.accountsIn(f.accounts)
 	case kindOpenItem:
 		all = d.openItemsIn(f.accounts)
+		if !f.Must {
+			all = append(all, fieldChoice{Value: books.NoDebt, Key: "entry.no-debt"})
+		}
 	case kindFund:
 		all = d.FundChoices("")
 	case kindItem:

@@ -238,6 +238,11 @@ var entryForms = []entryForm{
 		targetField,
 		{Name: "motion", Text: "entry.motion", Kind: kindCarried, Must: true, Hint: "entry.cite-hint"},
 	}},
+	{Name: "allocate", Text: "entry.allocate", build: buildAllocation, Fields: []entryField{
+		targetField,
+		{Name: "settles", Text: "entry.settles", Kind: kindOpenItem, Hint: "entry.allocate-hint", accountName: "account",
+			accounts: []accountSet{liabilityAccounts, payableAccounts, receivableAccounts}},
+	}},
 	{Name: "rename", Text: "entry.rename", build: buildRename, Fields: []entryField{
 		{Name: "of", Text: "entry.of", Kind: kindItem, Must: true},
 		labelField,

@@ -146,7 +146,7 @@ func (d *transactionData) correction(typed *web.Form) *books.NewCorrection {
 	}
 	value := func(name string) string { return *cmp.Or(changed(name), new(string)) }
 	return &books.NewCorrection{
-		Ref: d.Entry.Ref, Reason: validUTF8(typed.Value("reason")), Cancel: typed.Has("do", "cancel"),
+		Ref: d.Entry.Ref, Reason: validUTF8(typed.Value("reason")), Cancel: typed.Has("do", "cancel"), InYear: true,
 		Date: value("date"), Amount: value("amount"), Fund: value("fund"), From: value("from"), To: value("to"), Category: changed("category"), Purpose: changed("purpose"),
 	}
 }
@@ -214,12 +214,44 @@ func (d *transactionData) CanRefund() bool {
 // InClosedPeriod reports whether the money moved in a period that is closed.
 func (d *transactionData) InClosedPeriod() bool { return d.Entry.Day() <= d.Closed }
 
-// Alike returns the labels of the accounts that could take the place of one of the entry's.
+// CorrectionDay returns the day on which the accounts would show a correction.
+func (d *transactionData) CorrectionDay() book.Date {
+	return books.CorrectionDate(d.Entry.Date, d.Closed, d.YearStart, true)
+}
+
+// PaysDebt reports whether the entry pays a bill or another debt, or collects one.
+func (d *transactionData) PaysDebt() bool {
+	if len(d.Entry.Moves) != 1 || d.Entry.Type == book.Opening || d.Entry.Type == book.Refund {
+		return false
+	}
+	m := d.Entry.Moves[0]
+	return d.classOf(m.To) == book.Liability || d.classOf(m.From) == book.Receivable
+}
+
+func (d *transactionData) classOf(label string) book.Class {
+	for _, a := range d.Accounts {
+		if a.Label == label && a.Asset == d.Entry.Moves[0].Asset {
+			return a.Class
+		}
+	}
+	return ""
+}
+
+// Alike returns the labels of the accounts that could take the place of one of the entry's. The payment
+// of a debt may have been ordinary spending or income.
 func (d *transactionData) Alike(label string) (labels []string) {
 	asset := d.Entry.Moves[0].Asset
-	i := slices.IndexFunc(d.Accounts, func(a books.BookAccount) bool { return a.Label == label && a.Asset == asset })
+	classes := []book.Class{d.classOf(label)}
+	switch {
+	case !d.PaysDebt():
+	case classes[0] == book.Liability && d.Entry.Type == book.Payment:
+		classes = append(classes, book.Spending)
+	case classes[0] == book.Receivable && d.Entry.Type == book.Transfer:
+		classes = append(classes, book.Income)
+	}
+
 	for _, a := range d.Accounts {
-		if i >= 0 && a.Class == d.Accounts[i].Class && a.Asset == asset && (!a.Retired || a.Label == label) {
+		if slices.Contains(classes, a.Class) && a.Asset == asset && (!a.Retired || a.Label == label) {
 			labels = append(labels, a.Label)
 		}
 	}

@@ -258,7 +258,7 @@ func (h *Handlers) reverseImport(x *web.Exchange) error {
 	caller := h.Caller(x)
 	err = h.StartJob(bookpage.ImportJob(b.ID), func(ctx context.Context, p problem.Progress) (done any, err error) {
 		err = h.Vault.Use(func(open *vault.Vault) (err error) {
-			done, err = operations.ReverseImport.Run(ctx, caller.Showing(p), &treasury.Treasury{Books: writing, Vault: open}, operations.BookItem{Book: b.ID.String(), ID: id})
+			done, err = operations.ReverseImport.Run(ctx, caller.Showing(p), &treasury.Treasury{Books: writing, Vault: open, CorrectInYear: true}, operations.BookItem{Book: b.ID.String(), ID: id})
 			return err
 		})
 		return done, err

@@ -15,7 +15,7 @@ import (
 const asSuggested = "suggested"
 
 // rowValues are the values of the fields of a waiting row.
-type rowValues struct{ Who, Category, Fund, Same string }
+type rowValues struct{ Who, Category, Fund, Same, Debts string }
 
 func typedValues(form url.Values, id string) rowValues {
 	return rowValues{
@@ -23,6 +23,7 @@ func typedValues(form url.Values, id string) rowValues {
 		Category: form.Get("category-" + id),
 		Fund:     form.Get("fund-" + id),
 		Same:     form.Get("same-" + id),
+		Debts:    strings.Join(form["debt-"+id], "\n"),
 	}
 }
 
@@ -44,6 +45,7 @@ func typedAnswer(form url.Values, id string) treasury.RowAnswer {
 		Who:      v.Who,
 		Category: parseCategory(v.Category),
 		Fund:     v.Fund,
+		Debts:    v.Debts,
 	}
 }
 
@@ -58,7 +60,7 @@ func typedSet(form url.Values, set *treasury.SimilarRows) map[string]treasury.Ro
 
 		own := typedAnswer(form, ref)
 		switch {
-		case own.Accept, own.Reject, own.Category != filled.Category:
+		case own.Accept, own.Reject, own.Debts != "", own.Category != filled.Category:
 			answer = own
 		case own.Fund != filled.Fund:
 			answer.Fund = own.Fund
@@ -108,11 +110,31 @@ func (d *registerData) Fields(row *treasury.WaitingRow, id string) rowFields {
 	f.Filled = f.digest()
 
 	typed := typedAnswer(d.typed, id)
-	outdated := (typed.Accept || typed.Reject) && typed.Seen != row.Seen // it answered another question
+	outdated := (typed.Accept || typed.Reject || typed.Debts != "") && typed.Seen != row.Seen // it answered another question
 	if isEdited(d.typed, id) && !outdated {
 		f.rowValues = typedValues(d.typed, id)
 	}
 	return f
+}
+
+// OffersDebts reports whether the row lets a person choose debts. A set of similar rows does not, and
+// neither does a row whose only debt is the suggested one.
+func (f rowFields) OffersDebts() bool {
+	isSuggested := f.Row.Acceptable && len(f.Row.Debts) == 1
+	return f.ID == f.Row.BankRef() && len(f.Row.Debts) > 0 && !isSuggested
+}
+
+// HasDebt reports whether a debt is ticked.
+func (f rowFields) HasDebt(ref string) bool {
+	return slices.Contains(strings.Split(f.Debts, "\n"), ref)
+}
+
+// SuggestedDebts returns the offered debts that the row's suggestion settles.
+func (f rowFields) SuggestedDebts() []treasury.OpenDebt {
+	return slices.DeleteFunc(slices.Clone(f.Row.Debts), func(o treasury.OpenDebt) bool {
+		settles := func(a treasury.Answer) bool { return a.Settles == o.Ref }
+		return !settles(f.Row.Answer) && !slices.ContainsFunc(f.Row.Parts, settles)
+	})
 }
 
 // categoryOption is an option of a row's category field.

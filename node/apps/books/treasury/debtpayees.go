@@ -1,0 +1,183 @@
+package treasury
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+)
+
+// The ledger has only random IDs for most payees, so the names of a payment and its debt can be compared
+// only while the vault is open.
+
+// namesOtherPayee reports whether a payment's name, or else the bank's text, names somebody other than
+// a creditor.
+func namesOtherPayee(creditor string, payment *books.PrivateDetails) bool {
+	name := nameWords(creditor)
+	text := phraseOf(payment.Text)
+	switch {
+	case creditor == "" || text.hasWords(name):
+		return false
+	case payment.Who != "":
+		return books.DifferentPayees(creditor, payment.Who)
+	}
+	isShared := func(word string) bool { return isNameWord(word) && text.hasWord(word) }
+	return namingWords(payment.Text) != nil && !slices.ContainsFunc(name.words(), isShared)
+}
+
+// paymentKey identifies a payment together with its debts.
+func paymentKey(p books.DebtPayment) string { return shortHash(fmt.Sprintf("%q %q", p.Ref, p.Debts)) }
+
+// comparePayees returns the value of [Backlog.OtherPayee].
+func (ix *bookIndex) comparePayees(ctx context.Context) (map[string]bool, error) {
+	hasDebts := slices.ContainsFunc(ix.balance.Accounts, func(a books.BookAccount) bool { return a.Class.Owed() })
+	if !hasDebts {
+		return nil, nil
+	}
+	check, err := ix.ledgerCheck(ctx)
+	if err != nil || len(check.DebtPayments) == 0 {
+		return nil, err
+	}
+	if ix.own == nil { // the index of a book without statements has no entries
+		if ix, err = ix.indexLedger(ctx, ix.question, ix.balance, nil, nil); err != nil {
+			return nil, err
+		}
+	}
+
+	entries := ix.debtEntries()
+	other := map[string]bool{}
+	for _, p := range check.DebtPayments {
+		other[paymentKey(p)] = slices.ContainsFunc(p.Debts, func(ref string) bool {
+			payment, debt := entries[p.Ref], entries[ref]
+			if payment == nil || debt == nil || debt.severalMoves {
+				return false
+			}
+			return namesOtherPayee(ix.describe(debt).Who, ix.describe(payment))
+		})
+	}
+	return other, ix.err
+}
+
+// debtEntries returns the entries of the debt accounts by reference.
+func (ix *bookIndex) debtEntries() map[string]*entry {
+	entries := map[string]*entry{}
+	for _, a := range ix.own {
+		if !a.Class.Owed() {
+			continue
+		}
+		for _, e := range a.entries {
+			entries[e.ref] = e
+			for _, ref := range e.partRefs {
+				entries[ref] = e
+			}
+		}
+	}
+	return entries
+}
+
+// addPayees applies the saved comparisons of private names, and drops the payments without a doubt.
+func (c *Checked) addPayees() {
+	for i := range c.DebtPayments {
+		p := &c.DebtPayments[i]
+		isOther, compared := c.whole.OtherPayee[paymentKey(*p)]
+		if isOther {
+			p.Doubt = books.DoubtOtherPayee
+			for ref, text := range p.Entries {
+				c.describeEntry(ref, text)
+			}
+			p.Entries = nil
+		} else if !compared && p.Doubt == "" {
+			c.UncomparedPayees++
+		}
+	}
+	c.DebtPayments = slices.DeleteFunc(c.DebtPayments, func(p books.DebtPayment) bool { return p.Doubt == "" })
+}
+
+// recipientEntry returns the index of the entry that holds the private name of a single transaction's
+// recipient, or -1.
+func recipientEntry(a *books.BookAct, entries []privateEntry) int {
+	return slices.IndexFunc(entries, func(e privateEntry) bool { return a.Post != nil && e.ID.String() == a.Post.Recipient })
+}
+
+// withApprovedPayee rewrites a refused transaction so that it uses the private ID of an approved proposal
+// for the same payee, if the book then accepts it. Each mention of a name gets a new ID, so the book
+// cannot tell that the payee is the approved one. It reports whether it changed a.
+func (t *Treasury) withApprovedPayee(ctx context.Context, a *books.BookAct, payee *privateEntry) (bool, error) {
+	proposals, err := t.Proposals(ctx, a.Book, nil)
+	if err != nil {
+		return false, err
+	}
+	for i := range proposals {
+		p := &proposals[i]
+		if p.State != books.ProposalApproved || p.RecipientOfDebt || nameWords(p.Payee) != nameWords(payee.Person.Name) {
+			continue
+		}
+
+		post := *a.Post
+		post.Recipient = p.Recipient
+		post.Commits = slices.Clone(post.Commits)
+		if at := slices.Index(post.Commits, payee.Commitment(t.Vault.Network())); at >= 0 {
+			post.Commits = slices.Delete(post.Commits, at, at+1)
+		}
+		if _, err := t.Books.Act(ctx, books.BookAct{Book: a.Book, DryRun: true, Post: &post}, nil); err == nil {
+			a.Post = &post
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// withPayeesDebt names the debt of a payment whose payee is private, if only one fits. The book does that
+// itself for other payments. If the payment names somebody else's debt, it returns a warning.
+func (t *Treasury) withPayeesDebt(ctx context.Context, a *books.BookAct, plan *books.BookActed, payee string, p problem.Progress) (warnings []string, err error) {
+	post := *a.Post
+	b, err := t.Books.Balance(ctx, books.BookQuestion{Book: a.Book}, p)
+	if err != nil {
+		return nil, err
+	}
+	at := slices.IndexFunc(plan.Balances, func(change books.BalanceChange) bool {
+		isDebt := func(of books.BookAccount) bool {
+			return of.Class.Owed() && of.Class != book.Payable && of.Label == change.Account && of.Asset == change.Asset
+		}
+		return change.Units < 0 && slices.ContainsFunc(b.Accounts, isDebt)
+	})
+	if at < 0 || len(plan.Balances) != 2 || post.Proposal+post.Target != "" || post.Type == string(book.Opening) {
+		return nil, nil
+	}
+
+	paid := plan.Balances[at]
+	open, err := t.openItems(ctx, b, p)
+	if err != nil {
+		return nil, err
+	}
+	open = slices.DeleteFunc(open, func(o books.ReportLine) bool {
+		return o.Of != paid.Account || o.Fund != paid.Fund || o.Asset != paid.Asset
+	})
+	if post.Settles != "" {
+		if slices.ContainsFunc(open, func(o books.ReportLine) bool { return o.Ref == post.Settles && books.DifferentPayees(o.Who, payee) }) {
+			doubt := books.DebtPayment{Ref: plan.Ref, Debts: []string{post.Settles}, Doubt: books.DoubtOtherPayee}
+			return []string{books.DescribeDebtPayment(doubt)}, nil
+		}
+		return nil, nil
+	}
+
+	day, err := book.ParseDate(post.Date)
+	if err != nil { // the book has accepted the request, so it has no date
+		day = book.DateOf(time.Now())
+	}
+	post.Settles = books.ChooseDebt(open, payee, day, -paid.Units)
+	a.Post = &post
+	return nil, nil
+}
+
+// replaceDebtConcern puts the finding about a payment into an annual report's concerns, in place of any
+// that the ledger alone gave.
+func replaceDebtConcern(concerns []string, p books.DebtPayment) []string {
+	concerns = slices.DeleteFunc(concerns, func(text string) bool { return strings.HasPrefix(text, "Debt: entry "+p.Ref+" ") })
+	return append(concerns, books.Sentence("debt: "+books.DescribeDebtPayment(p)))
+}

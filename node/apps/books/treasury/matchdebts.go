@@ -1,0 +1,297 @@
+package treasury
+
+import (
+	"cmp"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+)
+
+// OpenDebt is a bill, an invoice, a loan or a refund that is due, which a line may settle. It is an
+// alias, because node/api must not grow.
+type OpenDebt = struct {
+	Ref     string    `json:"ref"`
+	Date    book.Date `json:"date"`
+	Amount  string    `json:"amount"` // what is outstanding, without a sign
+	Units   int64     `json:"units"`  // likewise
+	Account string    `json:"account"`
+	Fund    string    `json:"fund"`
+	Who     string    `json:"-"`
+}
+
+// openDebt is an [OpenDebt], with what the lines of this run do to it.
+type openDebt struct {
+	OpenDebt
+	incoming  bool  // money in settles it
+	isCredit  bool  // it is the refund of an overpayment or a credit note
+	suggested int64 // the part of Units that waiting lines would settle
+	position  int   // by date
+}
+
+func (o *openDebt) available() int64 { return o.Units - o.suggested }
+
+// answer returns the answer that settles the debt.
+func (o *openDebt) answer(who string) Answer {
+	return Answer{What: AsOwed, Who: who, Account: o.Account, Fund: o.Fund, Settles: o.Ref}
+}
+
+// debtIndex holds a book's open debts. Each list is oldest first.
+type debtIndex struct {
+	lines    []books.ReportLine // as the book has them
+	byRef    map[string][]*openDebt
+	byAmount map[int64][]*openDebt
+	byWord   map[string][]*openDebt // by the words of their names
+	exact    map[*line]*openDebt    // see classifier.reserveDebts
+}
+
+func newDebtIndex(lines []books.ReportLine) *debtIndex {
+	x := &debtIndex{
+		lines:    lines,
+		byRef:    map[string][]*openDebt{},
+		byAmount: map[int64][]*openDebt{},
+		byWord:   map[string][]*openDebt{},
+		exact:    map[*line]*openDebt{},
+	}
+	byDate := func(a, b books.ReportLine) int { return cmp.Compare(a.Since, b.Since) }
+	for i, l := range slices.SortedStableFunc(slices.Values(lines), byDate) {
+		o := &openDebt{isCredit: l.Units < 0, position: i}
+		o.incoming = (l.What == string(report.Owed)) != o.isCredit
+		o.OpenDebt = OpenDebt{Ref: l.Ref, Date: l.Since, Units: max(l.Units, -l.Units), Account: l.Of, Fund: l.Fund, Who: l.Who}
+
+		x.byRef[o.Ref] = append(x.byRef[o.Ref], o)
+		x.byAmount[o.Units] = append(x.byAmount[o.Units], o)
+		for _, word := range nameWords(o.Who).words() {
+			x.byWord[word] = append(x.byWord[word], o)
+		}
+	}
+	return x
+}
+
+// named returns the debt that an answer names, or nil.
+func (x *debtIndex) named(a Answer) *openDebt {
+	found := x.byRef[a.Settles]
+	if a.What != AsOwed || len(found) == 0 {
+		return nil
+	}
+	at := slices.IndexFunc(found, func(o *openDebt) bool { return o.Account == a.Account && o.Fund == a.Fund })
+	if at < 0 && len(found) > 1 { // the entry has debts in several accounts or funds
+		return nil
+	}
+	return found[max(at, 0)]
+}
+
+// isOpenFor reports whether a line's money goes the way that would settle the debt.
+func (o *openDebt) isOpenFor(l *line) bool { return o.Units > 0 && o.incoming == (l.Units > 0) }
+
+// ofPayee returns the open debts of a line's payee, whom a rule may give another name.
+func (x *debtIndex) ofPayee(l *line, alias string) (found []*openDebt) {
+	if len(x.byWord) == 0 {
+		return nil
+	}
+	for _, word := range slices.Concat(l.said.words(), nameWords(alias).words()) {
+		found = append(found, x.byWord[word]...)
+	}
+	slices.SortFunc(found, func(a, b *openDebt) int { return a.position - b.position })
+	return slices.DeleteFunc(slices.Compact(found), func(o *openDebt) bool {
+		return !o.isOpenFor(l) || gradeName(o.Who, l, alias) < likely
+	})
+}
+
+// exactMatch returns the debt that a line settles without a question, or nil. That is the only earlier
+// debt with the line's amount and its payee's full name.
+func exactMatch(l *line, alias string, payees []*openDebt) *openDebt {
+	m := best(payees, func(o *openDebt) grade {
+		if o.Date > l.Date || o.Units != l.size() {
+			return unrelated
+		}
+		return gradeName(o.Who, l, alias)
+	})
+	if !m.certain() || m.found[0].suggested > 0 {
+		return nil
+	}
+	return m.found[0]
+}
+
+// mayBeExpected reports whether a line can settle something: it is not in the book, and nobody has
+// rejected a match for it.
+func (c *classifier) mayBeExpected(l *line) bool {
+	isPlain := l.Kind == bank.KindPayment || l.Kind == bank.KindRefund
+	return isPlain && !l.Distinct && l.twin.grade == unrelated && !c.asksAboutRepeat(l)
+}
+
+// reserveDebts deducts the answered lines from the debts, and then assigns the exact matches. Both
+// take precedence over a suggestion for an earlier line. The lines must be sorted by date.
+func (c *classifier) reserveDebts(lines []*line) {
+	if len(c.debts.lines) == 0 {
+		return
+	}
+	for _, l := range lines {
+		a := c.in.Answers[l.ref].inferKind(l)
+		amounts, _ := c.partUnits(l, a)
+		for i, units := range amounts {
+			if o := c.debts.named(a.parts()[i]); o != nil {
+				o.Units -= max(units, -units)
+			}
+		}
+	}
+
+	for _, l := range lines {
+		if _, answered := c.in.Answers[l.ref]; answered || c.in.LeaveRest || l.LeftOut != "" || !c.mayBeExpected(l) {
+			continue
+		}
+		ruled := c.applyRules(c.ruleSet, l)
+		if o := exactMatch(l, ruled.Who, c.debts.ofPayee(l, ruled.Who)); o != nil && ruled.What != AsSkipped {
+			c.debts.exact[l] = o
+			o.Units = 0
+		}
+	}
+}
+
+// matchDebts lets a line settle the debt that matches it exactly. Otherwise it asks about the debts of
+// the line's payee, or else about those with the line's amount.
+func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
+	payees := c.debts.ofPayee(l, d.Who)
+	if o := cmp.Or(c.debts.exact[l], exactMatch(l, d.Who, payees)); o != nil {
+		o.Units = 0
+		*d = decision{Answer: o.answer(d.Who), by: ByMatch}
+		return
+	}
+	if d.What == AsOwed || d.What == AsTransfer || d.What == AsFee { // a rule says so, as for a loan's instalments
+		payees = nil
+	}
+	if len(payees) > 0 {
+		c.askAboutPayeesDebts(l, d, payees)
+		return
+	}
+
+	isRuled := d.What != "" && d.What != AsOwed && !d.rule.catchesAll()
+	sameAmount := slices.DeleteFunc(slices.Clone(c.debts.byAmount[l.size()]), func(o *openDebt) bool {
+		isOthers := o.Who != "" && l.Party() != ""
+		inOtherFund := mentions.restricted() && !mentions.only(o.Fund)
+		return !o.isOpenFor(l) || o.available() != l.size() || o.isCredit || isOthers || inOtherFund
+	})
+	if len(sameAmount) > 0 && !isRuled && l.Kind == bank.KindPayment {
+		c.askAboutSameAmount(l, d, sameAmount)
+	}
+}
+
+const onlyLaterDebts = "the debts that it may settle are dated after it, so say whether it pays one in advance"
+
+// askAboutPayeesDebts offers a payee's debts, and suggests the earlier ones that explain the line's amount.
+func (c *classifier) askAboutPayeesDebts(l *line, d *decision, debts []*openDebt) {
+	earlier := slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool { return o.Date > l.Date || o.available() <= 0 })
+	chosen := debtsAddingUpTo(earlier, l.size())
+	hasAmount := func(o *openDebt) bool { return o.Units == l.size() }
+
+	switch {
+	case len(chosen) == 1:
+		c.offerDebts(l, d, debts, chosen)
+		c.assume(d, "its payee and amount suggest which bill, invoice or loan it settles")
+	case len(chosen) > 1:
+		c.offerDebts(l, d, debts, chosen)
+		d.ask("it adds up to several of its payee's debts, so confirm its parts")
+	case slices.ContainsFunc(debts, func(o *openDebt) bool { return o.Date > l.Date && hasAmount(o) }):
+		c.offerDebts(l, d, debts, nil)
+		d.ask(onlyLaterDebts)
+	case !c.in.Review: // scripts rely on such a line being booked
+		d.warning = "its payee has open debts of other amounts, but it settles none of them"
+		return
+	case len(earlier) == 1 && earlier[0].available() > l.size():
+		c.offerDebts(l, d, debts, earlier)
+		d.ask("it is less than its payee's debt, so it may be a part payment")
+	default:
+		c.offerDebts(l, d, debts, nil)
+		d.ask("its payee has open debts, so say whether it settles any of them")
+	}
+	d.doubtAbout(DoubtSettles, d.Settles, "")
+}
+
+// askAboutSameAmount offers debts that share only their amount with a line.
+func (c *classifier) askAboutSameAmount(l *line, d *decision, debts []*openDebt) {
+	isEarlier := func(o *openDebt) bool { return o.Date <= l.Date }
+	fits := slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool {
+		return !isEarlier(o) || namesOtherPayee(o.Who, &books.PrivateDetails{Text: l.Text})
+	})
+
+	switch {
+	case len(fits) > 1 && !c.in.Review:
+		return
+	case len(fits) > 0:
+		c.offerDebts(l, d, debts, fits[:1])
+		c.assume(d, onlyAmount)
+	case slices.ContainsFunc(debts, isEarlier):
+		c.offerDebts(l, d, debts, nil)
+		d.ask("it has the amount of a debt, but not its payee's name, so say whether it settles that debt")
+	default:
+		c.offerDebts(l, d, debts, nil)
+		d.ask(onlyLaterDebts)
+	}
+	d.doubtAbout(DoubtSettles, d.Settles, "")
+}
+
+// maxOffered bounds the debts that are offered for one line.
+const maxOffered = MaxParts - 1
+
+// offerDebts replaces a decision with the offer of some debts, and suggests settling the chosen ones.
+func (c *classifier) offerDebts(l *line, d *decision, offered, chosen []*openDebt) {
+	*d = decision{Answer: Answer{Who: d.Who}, by: ByMatch}
+	for _, o := range offered[:min(len(offered), maxOffered)] {
+		shown := o.OpenDebt
+		shown.Amount = c.account.Asset.Text(o.Units)
+		d.debts = append(d.debts, shown)
+	}
+
+	var shares []OpenDebt
+	for _, o := range chosen {
+		share := o.OpenDebt
+		share.Units = min(o.available(), l.size())
+		o.suggested += share.Units
+		shares = append(shares, share)
+	}
+	if shares != nil {
+		d.Answer = settling(shares, l.Units, c.account.Asset, d.Who)
+	}
+}
+
+// settling returns the answer that pays some debts in order, with one part for each. If the line has
+// more money than they need, a further part becomes the payee's credit.
+func settling(debts []OpenDebt, units int64, asset book.Asset, who string) Answer {
+	var parts []Answer
+	rest := max(units, -units)
+	sign := units / rest
+	add := func(o OpenDebt, who string) {
+		share := min(o.Units, rest)
+		if share == 0 {
+			return
+		}
+		rest -= share
+		parts = append(parts, Answer{What: AsOwed, Who: who, Account: o.Account, Fund: o.Fund, Settles: o.Ref, Amount: asset.Text(sign * share)})
+	}
+
+	for _, o := range debts {
+		add(o, who)
+	}
+	last := debts[len(debts)-1]
+	add(OpenDebt{Ref: books.NoDebt, Units: rest, Account: last.Account, Fund: last.Fund}, cmp.Or(who, last.Who))
+	return parts[0].And(parts[1:]...)
+}
+
+// debtsAddingUpTo returns debts whose available amounts add up to units, or nil. It prefers a single
+// debt, and then the oldest ones.
+func debtsAddingUpTo(debts []*openDebt, units int64) []*openDebt {
+	if at := slices.IndexFunc(debts, func(o *openDebt) bool { return o.available() == units }); at >= 0 {
+		return debts[at : at+1]
+	}
+
+	var sum int64
+	for i, o := range debts[:min(len(debts), maxOffered)] {
+		if sum += o.available(); sum == units {
+			return debts[:i+1]
+		}
+	}
+
+	return subsetAddingUpTo(debts, (*openDebt).available, units)
+}

@@ -1,0 +1,248 @@
+package treasury_test
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/nodetest"
+)
+
+// newDebtCharity returns a book with accounts for bills, invoices and a provider, and a fund with terms.
+func newDebtCharity(t *testing.T) *importer {
+	y := newRoofCharity(t)
+	zakat := &books.NewFund{Label: "Zakat", Restricted: true, Categories: []string{"poor"}, Administration: "amil", Cap: "1/8", Payout: "0"}
+	y.act(books.BookAct{Batch: []books.BookAct{
+		{Fund: zakat},
+		{Account: &books.NewAccount{Label: "Stripe", Class: "holding", Asset: "USD/2"}},
+		{Account: &books.NewAccount{Label: "Bills", Class: "liability", Asset: "USD/2"}},
+		{Account: &books.NewAccount{Label: "Invoices", Class: "receivable", Asset: "USD/2"}},
+		{Account: &books.NewAccount{Label: "Hire", Class: "income", Asset: "USD/2", Income: "fees"}},
+	}})
+	return y
+}
+
+// newDebtor returns such a book with money, and with bills from Dora Finch and Northern Water.
+func newDebtor(t *testing.T) *importer {
+	y := newDebtCharity(t)
+	y.openFund("Bank", "General", "2024-12-31", "5000")
+	y.withPayee("Dora Finch", books.NewTransaction{Debt: books.DebtBill, Ref: "B1", Date: "2025-02-01", Amount: "80"})
+	y.withPayee("Dora Finch", books.NewTransaction{Debt: books.DebtBill, Ref: "B2", Date: "2025-03-01", Amount: "50"})
+	y.withPayee("Northern Water", books.NewTransaction{Debt: books.DebtBill, Ref: "W", Date: "2025-02-01", Amount: "300"})
+	return y
+}
+
+// withPayee books a transaction of the general fund with a private name, and returns its warnings.
+func (y *importer) withPayee(who string, n books.NewTransaction) string {
+	y.t.Helper()
+	n.Fund = "General"
+	done, err := y.Act(y.t.Context(), books.BookAct{Book: "Relief", Post: &n}, treasury.Private{Recipient: &vault.Person{Name: who}}, nil)
+	nodetest.Must(y.t, err)
+	return strings.Join(done.Warnings, "\n")
+}
+
+// expectOwed checks the payees and amounts of the open items.
+func (y *importer) expectOwed(want string) {
+	y.t.Helper()
+	r, err := y.Owed(y.t.Context(), books.ReportQuestion{BookQuestion: relief}, nil)
+	nodetest.Must(y.t, err)
+	var got []string
+	for _, l := range r.Lines {
+		got = append(got, strings.Fields(l.Who + " nobody")[0]+" "+l.Amount)
+	}
+	if got := strings.Join(got, ", "); got != want {
+		y.t.Errorf("the open items are %q, want %q", got, want)
+	}
+}
+
+// bookUnedited books the inbox's plan as it is.
+func (y *importer) bookUnedited() error {
+	y.t.Helper()
+	var plan bytes.Buffer
+	nodetest.Must(y.t, y.inbox().Plan(&plan))
+	answers, err := treasury.ReadPlan(&plan)
+	nodetest.Must(y.t, err)
+	_, err = y.tryDeciding(treasury.Decisions{Plan: answers})
+	return err
+}
+
+const allOwed = "Dora 80.00, Northern 300.00, Dora 50.00"
+
+func TestLinesAndDebts(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		line     string
+		script   string // what is owed after an import without a review
+		unedited string // and after a review, and its unedited plan
+	}{
+		"exact":         {"2025-02-05,DORA FINCH FEB,-80", "Northern 300.00, Dora 50.00", "Northern 300.00, Dora 50.00"},
+		"before a bill": {"2025-01-05,DORA FINCH DEC,-80", allOwed, allOwed},
+		"another payee": {"2025-02-05,SLATE ROOFING DEPOSIT,-300", allOwed, allOwed},
+		"no name":       {"2025-02-05,CHEQUE 104,-300", "Dora 80.00, Dora 50.00", "Dora 80.00, Dora 50.00"},
+		"part":          {"2025-02-05,NORTHERN WATER,-100", allOwed, "Dora 80.00, Northern 200.00, Dora 50.00"},
+		"several":       {"2025-03-05,DORA FINCH,-130", allOwed, "Northern 300.00"},
+		"too much":      {"2025-03-05,NORTHERN WATER,-310", allOwed, allOwed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtor(t)
+			y.script("Bank", textHeadings+c.line)
+			y.expectOwed(c.script)
+			y.undo("Bank", textHeadings+c.line)
+
+			y.review("Bank", textHeadings+c.line)
+			if waits := y.inbox().Waiting > 0; waits == (name == "exact") {
+				t.Errorf("waiting is %v", waits)
+			}
+			if err := y.bookUnedited(); (err != nil) != (c.unedited == allOwed) {
+				t.Errorf("the unedited plan gives %v", err)
+			}
+			y.expectOwed(c.unedited)
+		})
+	}
+}
+
+func TestChosenDebtsAreNotAskedAboutAgain(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.review("Bank", textHeadings+"2025-01-05,DORA FINCH,-80\n2025-03-05,NORTHERN WATER,-310\n")
+	rows := map[string]treasury.RowAnswer{}
+	for i, row := range y.register().Waiting {
+		rows[row.BankRef()] = treasury.RowAnswer{Seen: row.Seen, Debts: []string{"B1", "W"}[i]}
+	}
+	y.decide(treasury.Decisions{Rows: rows})
+	y.expectOwed("Dora 50.00, Northern -10.00")
+	y.expectWarnings(books.Days{}, "")
+
+	y.review("Bank", textHeadings+"2025-03-20,NORTHERN WATER REFUND,10\n")
+	y.expectOwed("Dora 50.00")
+}
+
+func TestPrivatePayeeChoosesTheDebt(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	repay := func(who, ref, amount, settles string) string {
+		return y.withPayee(who, books.NewTransaction{Debt: books.DebtRepay, From: "Bank", Ref: ref, Date: "2025-04-01", Amount: amount, Settles: settles})
+	}
+	if warnings := repay("Northern Water Ltd", "P1", "80", ""); strings.Contains(warnings, "debt") {
+		t.Errorf("the only debt of a payee gives %q", warnings)
+	}
+	if warnings := repay("Slate Roofing", "P2", "50", ""); !strings.Contains(warnings, "settles no debt") {
+		t.Errorf("a deposit gives %q", warnings)
+	}
+	y.expectOwed("Dora 80.00, Northern 220.00, Dora 50.00, Slate -50.00")
+	y.expectWarnings(books.Days{}, "entry P2 settles no debt")
+	y.act(books.BookAct{Allocate: &books.NewAllocation{Ref: "P2"}})
+	y.expectWarnings(books.Days{}, "")
+
+	if warnings := repay("Slate Roofing", "P3", "80", "B1"); !strings.Contains(warnings, "somebody else") {
+		t.Errorf("another payee's debt gives %q", warnings)
+	}
+	if n := y.checked(books.Days{}).UncomparedPayees; n != 2 {
+		t.Errorf("%d payments are not compared, want 2", n)
+	}
+	y.inbox() // compares the names
+	y.expectWarnings(books.Days{}, "entry P3 settles somebody else's debt: entry B1")
+	y.expectWarnings(books.Days{Until: 20250331}, "")
+	y.act(books.BookAct{Allocate: &books.NewAllocation{Ref: "P3", Debts: []string{books.NoDebt}}})
+	y.expectWarnings(books.Days{}, "")
+	y.expectOwed("Dora 80.00, Northern 220.00, Dora 50.00, Slate -50.00, Slate -80.00")
+}
+
+func TestPayeeIsNotAlwaysTheCreditor(t *testing.T) {
+	t.Parallel()
+	y := newDebtCharity(t)
+	y.openFund("Bank", "General", "2024-12-31", "5000")
+	y.act(books.BookAct{Account: &books.NewAccount{Label: "Card", Class: "payable", Asset: "USD/2"}})
+	wages := []books.NewPart{{Amount: "800", From: "Bank", To: "Aid"}, {Amount: "200", From: "Bills", To: "Aid"}}
+	y.withPayee("Ann Reed", books.NewTransaction{Date: "2025-01-31", Parts: wages})
+	y.withPayee("Hill Street Shop", books.NewTransaction{Type: "payment", Date: "2025-01-31", Amount: "30", From: "Card", To: "Aid"})
+
+	y.withPayee("Tax office", books.NewTransaction{Debt: books.DebtRepay, Date: "2025-02-20", Amount: "200", From: "Bank", To: "Bills"})
+	y.withPayee("Plastic Ltd", books.NewTransaction{Debt: books.DebtRepay, Date: "2025-02-20", Amount: "30", From: "Bank", To: "Card"})
+	y.inbox() // compares the names
+	y.expectOwed("")
+	y.expectWarnings(books.Days{}, "")
+}
+
+func TestPlanAndRegisterLearnFromCorrections(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.openFund("Bank", "Roof", "2024-12-31", "500")
+	line := y.review("Bank", statementHeadings+"2025-01-05,Hill Street Shop,,-10\n").Lines[0]
+	y.decide(treasury.Decisions{Plan: map[string]treasury.Answer{line.BankRef(): {What: treasury.AsPayment, Who: "Hill Street Shop", Fund: "General", Category: "Food"}}})
+	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: line.Ref, Fund: "Roof", Category: new("Repairs")}})
+
+	const february = statementHeadings + "2025-02-05,Hill Street Shop,,-11\n"
+	planned := y.file(treasury.Importing{Account: "Bank", ForPlan: true, DryRun: true}, bank.Mapping{}, february).Lines[0].Answer
+	y.review("Bank", february)
+	row := y.register().Waiting[0]
+	if got := fmt.Sprintln(planned.Fund, planned.Category, row.Fund, row.Category.Name); got != "Roof Repairs Roof Repairs\n" {
+		t.Errorf("the plan and the register suggest %s", got)
+	}
+	nodetest.Must(t, y.bookUnedited())
+	y.expectTotals(map[string]int64{"Aid Roof": 21})
+}
+
+func TestFeeDoesNotBreakTermsUnasked(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.act(books.BookAct{Fund: &books.NewFund{Label: "Wells", Restricted: true, Categories: []string{"pumps"}}})
+	y.script("Stripe", exportHeadings["Stripe"]+
+		"txn_1,2025-03-01 10:00:00,usd,100.00,2.00,98.00,charge,ch_1,ch_1,Zakat,Ann\n"+
+		"txn_2,2025-03-02 10:00:00,usd,50.00,1.00,49.00,charge,ch_2,ch_2,Wells,Ben\n")
+	y.expectTotals(map[string]int64{"Aid Zakat": 2, "Aid Wells": 0})
+	if err := y.bookUnedited(); err == nil || !strings.Contains(err.Error(), "would break the terms of Wells") {
+		t.Errorf("the unedited plan gives %v", err)
+	}
+
+	y.decide(treasury.Decisions{Accept: y.expectInbox("1 fee, Aid fund"), Change: treasury.Answer{Fund: "General"}})
+	y.expectWarnings(books.Days{}, "")
+}
+
+func TestUndoWarnsOfClosedLines(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	const file = statementHeadings + "2025-01-05,Ann,,10\n2025-02-05,Ann,,20\n"
+	y.script("Bank", file)
+	y.act(books.BookAct{Close: "2025-01-31"})
+	past, err := y.Imports(t.Context(), relief, nil)
+	nodetest.Must(t, err)
+	dry, err := y.ReverseImport(t.Context(), relief, past[0].ID, true, nil)
+	nodetest.Must(t, err)
+	if past[0].Closed != 1 || !strings.Contains(fmt.Sprint(dry.Warnings), "1 line cannot be booked again") {
+		t.Errorf("%d lines are closed, and the warnings are %q", past[0].Closed, dry.Warnings)
+	}
+
+	y.CorrectInYear = true
+	y.undo("Bank", file)
+	for _, l := range y.annual("2025").Annual.Lines {
+		if l.Label == "Gifts" {
+			t.Errorf("the year still has gifts of %s", l.Total)
+		}
+	}
+}
+
+func TestChequesOfSeveralDaysBankedTogether(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.enter("C1", "2025-03-01", "20", "General")
+	y.enter("C2", "2025-03-03", "35", "General")
+	y.enter("C3", "2025-03-08", "11", "General")
+	y.review("Bank", textHeadings+"2025-03-09,CHEQUES PAID IN,66\n")
+	y.acceptFirst("1 skip duplicate")
+	y.expectTotals(map[string]int64{"Gifts": 66})
+}
+
+func TestShuffledStatementSaysThatItGivesNoOpening(t *testing.T) {
+	t.Parallel()
+	out := newCharity(t).start("Date,Description,Amount,Balance\n2025-03-05,B,5,115\n2025-03-09,C,7,122\n2025-03-01,A,10,110\n2025-03-10,D,1,123\n")
+	if out.Opening == nil && !strings.Contains(fmt.Sprint(out.Warnings), "out of order") {
+		t.Errorf("the warnings are %q", out.Warnings)
+	}
+}
