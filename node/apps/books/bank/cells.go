@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"unicode"
@@ -38,6 +39,9 @@ func parse(text string) (a amount, ok bool) {
 	if digits, minus := strings.CutPrefix(text, "-"); strings.Trim(digits, "0123456789.,") == "" {
 		return amount{number: digits, negative: minus}, true // the usual case, without the pattern
 	}
+	if a, ok := parseScientific(text); ok {
+		return a, true
+	}
 	m := written().FindStringSubmatch(marks.Replace(vault.ASCIIDigits(text)))
 	if m == nil {
 		return a, false
@@ -47,6 +51,28 @@ func parse(text string) (a amount, ok bool) {
 	a.negative = strings.ContainsAny(beside, "-(") || slices.ContainsFunc(a.words, func(word string) bool { return sides()[word] < 0 })
 	a.positive = !a.negative && (strings.Contains(beside, "+") || slices.ContainsFunc(a.words, func(word string) bool { return sides()[word] > 0 }))
 	return a, a.number != "" || len(a.words) == 0 || strings.Contains(beside, "-") // a dash means no amount
+}
+
+var scientific = sheet.Pattern(`^(-?)(\d)([.,])(\d+)[eE]\+(\d\d)$`)
+
+// parseScientific parses an amount such as 4.500E+01. It rejects one whose digits end before the cents,
+// because a spreadsheet may have rounded it.
+func parseScientific(text string) (a amount, ok bool) {
+	m := scientific().FindStringSubmatch(text)
+	if m == nil {
+		return a, false
+	}
+	sign, first, mark, rest := m[1], m[2], m[3], m[4]
+	exponent, _ := strconv.Atoi(m[5]) // the pattern matches two digits
+	if len(rest) < exponent+2 {
+		return a, false
+	}
+
+	decimals := rest[exponent:]
+	if len(decimals) == 3 { // three digits would look like a group of thousands
+		decimals += "0"
+	}
+	return amount{number: first + rest[:exponent] + mark + decimals, negative: sign == "-"}, true
 }
 
 // foreign reports whether word is the code of a currency other than the account's.

@@ -74,6 +74,9 @@ func (r *parser) parseDates() error {
 		of := &r.rows[i]
 		text := r.cell(of, Date)
 		d, bad := readDate(text)
+		if day, ok := sheet.ReadSerialDate(text); ok {
+			d, bad = day, ""
+		}
 		switch {
 		case text == "":
 			of.badDate = "it has an amount and no date; write it, or remove the line if it is a total or pending"

@@ -117,6 +117,21 @@ func ReadDate(text string) (d Date, bad BadDate) {
 	return d, bad
 }
 
+// serialDay matches a spreadsheet's number for a day from 1982 to 2064, with an optional time of day.
+var serialDay = Pattern(`^([345]\d{4})(?:[.,]\d+)?$`)
+
+// ReadSerialDate parses a spreadsheet's internal number for a date, such as 46328.4167. Any amount can
+// look like that, so it suits only a column that is known to hold dates.
+func ReadSerialDate(text string) (d Date, ok bool) {
+	m := serialDay().FindStringSubmatch(text)
+	if m == nil {
+		return d, false
+	}
+	days, _ := strconv.Atoi(m[1]) // the pattern matches five digits
+	t := time.Date(1899, time.December, 30+days, 0, 0, 0, 0, time.UTC)
+	return Date{Year: t.Year(), Month: int(t.Month()), Day: t.Day()}, true
+}
+
 func checked(d Date) (Date, BadDate) {
 	t := time.Date(d.Year, time.Month(d.Month), d.Day, 0, 0, 0, 0, time.UTC)
 	if d.Month < 1 || d.Month > 12 || d.Day < 1 || t.Day() != d.Day || t.Year() != d.Year {
