@@ -4,9 +4,12 @@ import (
 	"context"
 	"io"
 	"os"
+	"slices"
 	"sync"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/recount"
 	"pyvnode/node/base/problem"
@@ -25,6 +28,10 @@ type counted struct {
 
 // count recounts an entry file or, if file is empty, an export of r.
 func count(ctx context.Context, r *records.Reader, file string, p problem.Progress) (*counted, error) {
+	if all := records.Ledgers(ctx, r); file == "" && !slices.ContainsFunc(all, mayHaveDefinitions) {
+		return &counted{open: slices.ContainsFunc(all, func(l *records.Reader) bool { return l.Genesis().Open })}, nil
+	}
+
 	var (
 		c          counted
 		mu         sync.Mutex // guards c.verified
@@ -55,6 +62,14 @@ func count(ctx context.Context, r *records.Reader, file string, p problem.Progre
 	c.uncounted = l.Uncounted()
 	c.malformed = l.Unreadable() - len(c.uncounted)
 	return &c, nil
+}
+
+// mayHaveDefinitions reports whether a ledger may define a ballot or book. If none does, there is no need to
+// read the entries. The audit has verified the number of records of each kind, but those numbers leave out
+// the side branches of a fork.
+func mayHaveDefinitions(r *records.Reader) bool {
+	s := r.Store()
+	return s.Count(election.KindBallot) > 0 || s.Count(book.Kind) > 0 || len(s.Evidence()) > 0
 }
 
 func load(ctx context.Context, r *records.Reader, file string, o recount.Options) (*recount.Ledger, error) {
