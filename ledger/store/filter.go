@@ -80,11 +80,12 @@ const (
 )
 
 // filterThreshold returns how many new entries per [demandPeriod] justify a filter for a ledger.
+// Looking one entry up costs about as much as scanning 32, so a short sync does not pay for a scan.
 func filterThreshold(entries uint64) uint64 {
 	if entries <= alwaysFiltered {
 		return 0
 	}
-	return min(max(entries/500, 4096), 100_000)
+	return min(max(entries/32, 4096), 100_000)
 }
 
 // filterDemand measures the load in the current period.
