@@ -132,7 +132,7 @@ func TestBatchChecksBookingsAgainstEachOther(t *testing.T) {
 		"one item and all": {reserve("10:00", "12:00", "Hall"), reserve("11:00", "13:00", ""), "taken"},
 		"two items":        {reserve("10:00", "12:00", "Hall"), reserve("11:00", "13:00", "Loft"), ""},
 		"moved":            {cancel, reserve("08:30", "09:30", ""), ""},
-		"cancelled twice":  {cancel, cancel, "no-such-booking"},
+		"cancelled twice":  {cancel, cancel, ""},
 	} {
 		if got := refusals(t, b, "Rooms", c.first, c.second); !slices.Equal(got, []string{"", c.want}) {
 			t.Errorf("%s: refused with %q, want %q for the second record", name, got, c.want)
@@ -141,9 +141,13 @@ func TestBatchChecksBookingsAgainstEachOther(t *testing.T) {
 
 	overlapping := []books.BookAct{reserve("10:00", "12:00", ""), reserve("11:00", "13:00", "")}
 	refusedFor(t, b, books.BookAct{Book: "Rooms", Batch: overlapping}, "record 2 of 2: North has it")
-	moved := []books.BookAct{reserve("14:00", "15:00", ""), cancel, reserve("08:30", "09:30", "")}
-	_, err = b.Act(t.Context(), books.BookAct{Book: "Rooms", Batch: moved}, nil)
+	moved := []books.BookAct{reserve("14:00", "15:00", ""), cancel, reserve("08:30", "09:30", ""), cancel}
+	acted, err := b.Act(t.Context(), books.BookAct{Book: "Rooms", Batch: moved}, nil)
 	nodetest.Must(t, err)
+	if first, second := acted.Batch[1], acted.Batch[3]; len(first.Warnings) > 0 || len(second.Warnings) != 1 || second.Put == nil {
+		t.Errorf("the two cancellations: %+v and %+v", first, second)
+	}
+	refusedFor(t, b, books.BookAct{Book: "Rooms", Batch: []books.BookAct{cancel}}, "nothing is booked")
 
 	has, err := b.Balance(t.Context(), books.BookQuestion{Book: "Rooms"}, nil)
 	nodetest.Must(t, err)

@@ -161,6 +161,17 @@ func (v *bookView) cancelBooking(plan *BookActed, name string) (any, error) {
 			return &book.Booking{Cancels: &b.ID}, nil
 		}
 	}
+
+	if v.inBatch { // a batch may cancel a booking twice, which has the same effect as once
+		beforeBatch, err := v.other(v.BookName.ID.String())
+		if err != nil {
+			return nil, err
+		}
+		if cancellation, err := beforeBatch.cancelBooking(plan, name); err == nil {
+			plan.Warnings = append(plan.Warnings, "an earlier record of this batch has already cancelled this booking")
+			return cancellation, nil
+		}
+	}
 	return nil, problem.Refuse(problem.ClassNotFound, "no-such-booking", "see the calendar", "nothing is booked under %q", record.Shorten(name)).Try(problem.ShowCalendar, v.Short())
 }
 
