@@ -3,6 +3,8 @@ package operations
 import (
 	"context"
 
+	"pyvnode/ledger/audit"
+	"pyvnode/ledger/store"
 	"pyvnode/node/base/access/users"
 )
 
@@ -17,6 +19,17 @@ func step(effect Effect, journal string, needs users.Roles) Step {
 	s := Spec{Effect: effect, Journal: journal, Needs: needs, AnyUser: needs == anyUser}
 	return Step{action(s, func(_ context.Context, c *call, work func(*Note) error, n Note) error {
 		c.On = n.On
+		return work(&c.Note)
+	})}
+}
+
+// importStep is the step of an import from any kind of file, after which the next check audits everything.
+func importStep() Step {
+	return Step{action(changes("import", users.Admin), func(_ context.Context, c *call, work func(*Note) error, n Note) error {
+		c.On = n.On
+		if err := audit.ForgetBaseline(store.CachePath(c.Data)); err != nil {
+			return err
+		}
 		return work(&c.Note)
 	})}
 }
@@ -37,7 +50,7 @@ var (
 	PurgeBackups  = step(Changes, "backup purged", users.Admin)
 	TestBackup    = step(Reads, "", users.Admin)
 	Restore       = step(Creates, "restore", users.Admin)
-	ImportRecords = step(Changes, "import", users.Admin)
+	ImportRecords = importStep()
 	CheckCopy     = step(Changes, "copy checked", Staff)
 	EndSession    = step(Changes, "session ended", users.Admin)
 
