@@ -8,14 +8,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"time"
 )
 
 // hourlyEntries is the least number of entries that the ledger gains between two checks.
 const hourlyEntries = 10_000
 
-// hourly measures an auditor's checks of an old ledger: a full one, and then incremental ones without and
-// with a running node. It must be a run's only measurement, because it leaves no node running.
+// hourly measures an auditor's checks of an old ledger: a full one, and then an incremental one.
+// It must be a run's only measurement, because it leaves no node running.
 func (r *run) hourly(p *pyvnode) error {
 	for node := range r.up {
 		r.stop(node)
@@ -38,21 +37,7 @@ func (r *run) hourly(p *pyvnode) error {
 	if _, _, err := growLedger(size + hourlyEntries); err != nil {
 		return err
 	}
-	if size, err = r.timeCheck(p, "incremental check"); err != nil {
-		return err
-	}
-
-	if _, _, err := growLedger(size + hourlyEntries); err != nil {
-		return err
-	}
-	if err := r.startCommand(auditor, append(r.command(auditor), "--audit-every", "0")); err != nil {
-		return err
-	}
-	defer r.stop(auditor)
-	if err := r.awaitStart(p, auditor); err != nil {
-		return err
-	}
-	_, err = r.timeCheck(p, "incremental check beside a node")
+	_, err = r.timeCheck(p, "incremental check")
 	return err
 }
 
@@ -85,37 +70,20 @@ func (r *run) startAlone() error {
 	return await("the node has counted its ledger", func() bool { return r.final(0) > 0 })
 }
 
-func (r *run) awaitStart(p *pyvnode, node int) error {
-	return await(nameOf(node)+" runs", func() bool {
-		_, err := p.at(node, "status")
-		return err == nil
-	})
-}
-
 // timeCheck runs the auditor's check against node 0, and returns the size of the ledger. The processor time
-// includes the sync, and that of the auditor's node if it runs.
+// includes the sync.
 func (r *run) timeCheck(p *pyvnode, figure string) (entries uint64, err error) {
 	if err := r.startAlone(); err != nil {
 		return 0, err
 	}
 	defer r.stop(0)
 
-	auditor := *parties
-	nodeTime := func() time.Duration {
-		if r.nodes[auditor] == nil {
-			return 0
-		}
-		used, _ := r.processorTimeOf(auditor) // if the node has ended, the check says so
-		return used
-	}
-
-	before := nodeTime()
-	cmd := exec.Command(p.program, "--data", nameOf(auditor), "--format", "json", "check", "--parties", "1", "--full-every", "1d")
+	cmd := exec.Command(p.program, "--data", nameOf(*parties), "--format", "json", "check", "--parties", "1", "--full-every", "1d")
 	out, err := cmd.Output()
 	if err != nil {
 		return 0, fmt.Errorf("%s: %w: %s", figure, err, out)
 	}
-	used := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime() + nodeTime() - before
+	used := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 
 	var report struct{ Entries, Signatures uint64 }
 	if err := json.Unmarshal(out, &report); err != nil {
