@@ -8,16 +8,16 @@ import (
 
 // learning says what a line's suggestion owes to the payee's earlier entries.
 type learning struct {
-	markBefore  string // the suggestion's mark without them; empty if they were not consulted
-	entries     int    // the number that were compared
-	hasCategory bool   // the category is more than a guess from the money's direction
-	repeats     bool   // the category and the fund are theirs
-	knownDonor  bool   // the name is that of a known donor, which appears in the line
+	before      *Answer // the suggestion without them; nil if they were not consulted
+	entries     int     // the number that were compared
+	hasCategory bool    // the category is more than a guess from the money's direction
+	repeats     bool    // the category and the fund are theirs
+	knownDonor  bool    // the name is that of a known donor, which appears in the line
 }
 
 // applyHistory fills in a waiting line's name, category and fund from its payee's earlier entries, and
 // clears those on which the entries disagree. Matches, rules and mentions of a fund take precedence.
-// The register, plans and the inbox all show this one suggestion.
+// The register and plans both show this suggestion, beside the bank's text.
 func (c *classifier) applyHistory(l *line, d *decision) {
 	if isMatch(d.doubt) || d.doubt == DoubtFollows || isComplex(d.Answer, d.why) {
 		return
@@ -29,7 +29,7 @@ func (c *classifier) applyHistory(l *line, d *decision) {
 
 	known := c.learnPayees(c.account)
 	learned, entries := known.suggest(l)
-	d.history = learning{markBefore: d.mark(), entries: entries}
+	d.history = learning{before: new(d.Answer), entries: entries}
 
 	if d.Who == l.Party() {
 		d.Who = cmp.Or(learned.Who, d.Who)
@@ -59,6 +59,18 @@ func (c *classifier) applyHistory(l *line, d *decision) {
 	}
 	d.history.hasCategory = category.What != ""
 	d.history.repeats = category.What != "" && category == CategoryOf(learned) && d.Fund != "" && d.Fund == learned.Fund
+}
+
+// withoutHistory returns the line with the suggestion that its own text and the rules give. Groups use
+// that, because a person or a script accepts a group without seeing whose lines it has.
+func (l *ImportedLine) withoutHistory() *ImportedLine {
+	if l.history.before == nil {
+		return l
+	}
+	plain := *l
+	plain.Answer = *l.history.before
+	plain.mark = plain.Answer.mark()
+	return &plain
 }
 
 // isComplex reports whether a suggestion has more than a category and a fund. why is the reason for waiting.

@@ -66,7 +66,7 @@ func (l *ImportedLine) suggestion() Answer {
 // fingerprint changes with what a person sees of a waiting line. It ignores the fields that were filled in
 // from earlier entries, of which the register may have read only some.
 func (l *ImportedLine) fingerprint() string {
-	return fmt.Sprint(l.bankRef, cmp.Or(l.history.markBefore, l.mark), l.Like, l.Parts, l.Debts)
+	return fmt.Sprint(l.bankRef, l.withoutHistory().mark, l.Like, l.Parts, l.Debts)
 }
 
 func (l *ImportedLine) acceptable() bool {
@@ -183,7 +183,8 @@ func (w *writer) groups() (groups []InboxGroup) {
 	position := map[key]int{}
 	for _, l := range w.lines {
 		told := &w.out.Lines[l.at]
-		k := key{told.suggestion().general(), cmp.Or(told.Why, "a rule or an exact match decides it now"), l.way(), l.Fund, told.acceptable(), ""}
+		plain := told.withoutHistory()
+		k := key{plain.suggestion().general(), cmp.Or(told.Why, "a rule or an exact match decides it now"), l.way(), l.Fund, plain.acceptable(), ""}
 		if told.Debts != nil && !k.acceptable {
 			k.alone = l.ref
 		}
@@ -215,7 +216,7 @@ func (w *writer) groups() (groups []InboxGroup) {
 		for j := range g.Lines {
 			l := &g.Lines[j]
 			units += l.Units
-			shown.WriteString(l.fingerprint() + l.mark)
+			shown.WriteString(l.fingerprint())
 		}
 		g.ID = shortHash(shown.String())[:8]
 		g.Total = g.Asset.Text(units)

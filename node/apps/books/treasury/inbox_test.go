@@ -228,7 +228,7 @@ func TestFundAndCategoryAreAskedOnce(t *testing.T) {
 	y := newCharity(t)
 	const file = "Date,Name,Fund,Category,Amount\n2025-0%d-01,Ann,Ramadan,,50\n2025-0%[1]d-02,Shop,,Utilities,-5\n"
 	y.review("Bank", fmt.Sprintf(file, 3))
-	ids := y.expectInbox("1 gift, Gifts; 1 payment, Aid, General, Utilities")
+	ids := y.expectInbox("1 gift, Gifts, General; 1 payment, Aid, General, Utilities")
 	y.decide(treasury.Decisions{Accept: ids[:1], Change: treasury.Answer{Fund: "Zakat"}})
 	y.decide(treasury.Decisions{Accept: ids[1:]})
 	if l := y.script("Bank", fmt.Sprintf(file, 4)).Lines; l[0].Answer.Fund != "Zakat" || l[1].Answer.Category != "Utilities" {

@@ -96,7 +96,7 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what its lines are", "group %s has no complete suggestion: %s", id, g.Why)
 		}
 		for j := range g.Lines {
-			switch l := &g.Lines[j]; {
+			switch l := g.Lines[j].withoutHistory(); {
 			case len(d.Only) > 0 && !slices.Contains(d.Only, l.bankRef) && !slices.Contains(d.Only, l.Ref):
 			case rejected:
 				distinct[l.bankRef] = true
