@@ -33,7 +33,7 @@ import (
 const (
 	format = "pyvnode-audit-pack"
 	// A pack of networkVersion holds one network, and one of chainVersion all of them. Release 0.2.0
-	// reads only the first, so the second is used only for books that were brought forward.
+	// reads only the first, so the second is used only if there is an earlier network.
 	networkVersion = 1
 	chainVersion   = 2
 
@@ -137,7 +137,8 @@ func Write(ctx context.Context, to io.Writer, t *treasury.Treasury, r *records.R
 	}
 	r = records.InNetwork(ctx, r, before.EndedIn)
 	version, export := networkVersion, r.ExportEntries
-	if before.Forward != nil {
+	// Even a book that began in this network can cite the motions of an earlier one.
+	if before.Forward != nil || len(records.Ledgers(ctx, r)) > 1 {
 		version, export = chainVersion, r.ExportChain
 	}
 	w := &writer{Treasury: t, manifest: manifest{Format: format, Version: version, Book: before.ID, Period: of, Proofs: []proof{}},
