@@ -1,10 +1,14 @@
 package node
 
 import (
+	"context"
 	"crypto/hmac"
 	"crypto/sha256"
+	"fmt"
 
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/records"
 	"pyvnode/node/services/audience"
 )
@@ -19,6 +23,7 @@ func (r *Running) newVisitorGate() *audience.Gate {
 	secret.Write([]byte("pyvnode/visitors/1"))
 	gate := &audience.Gate{
 		Access:    r.core.Access().Records,
+		Ledger:    r.host.Reader,
 		Node:      r.host.Own,
 		Secret:    secret.Sum(nil),
 		Suspended: r.core.Access().Suspension,
@@ -43,4 +48,29 @@ func (r *Running) audiences(w records.Writer) *audience.Service {
 		Books:   r.books.Books(nil),
 		Pages:   publicNode{r}.PublicPages,
 	}
+}
+
+// audienceApp lets the core name the pages that a change of parties closes. It has no other work.
+type audienceApp struct{ *audience.Service }
+
+func (audienceApp) Run(context.Context)        {}
+func (audienceApp) Warnings() []health.Warning { return nil }
+
+// Unfinished lists the subjects that are open to everyone, each of which closes with its owner's key.
+func (a audienceApp) Unfinished(ctx context.Context, kind change.WorkKind) (work []change.Unfinished, err error) {
+	if kind != change.KeyBound || a.Gate == nil {
+		return nil, nil
+	}
+	all, err := a.List(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("list the audiences: %w", err)
+	}
+
+	for _, l := range all {
+		if l.Audience == audience.Everyone {
+			text := fmt.Sprintf("the %s %q is open to everyone, and the change limits it to members until it is published again", l.Kind, l.Title)
+			work = append(work, change.Unfinished{Text: text, Party: l.Owner()})
+		}
+	}
+	return work, nil
 }

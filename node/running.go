@@ -123,6 +123,7 @@ func (r *Running) start(ctx context.Context) error {
 	// Nothing can fail from here on, so no book is left half carried. The books stop with the chores,
 	// after the pages that wait for them.
 	r.core.Attach(r.chores.Context(), r.books)
+	r.core.Attach(r.chores.Context(), audienceApp{r.audiences(nil)})
 	r.serveRequests()
 	r.core.Start()
 	r.startChores()

@@ -42,6 +42,7 @@ const (
 	fieldAccount        = "account"
 	fieldAction         = "Action"
 	fieldAdjusts        = "adjusts"
+	fieldAdopts         = "adopts"
 	fieldAdministration = "administration"
 	fieldAmount         = "amount"
 	fieldApproval       = "approval"
@@ -457,6 +458,7 @@ func (f *fields) transaction() *Transaction {
 	}
 	t.Settles, t.Replaces = f.lenientID(fieldSettles), f.lenientID(fieldReplaces)
 	t.Motion, t.Adjusts = f.lenientCitation(), f.lenientAdjustment(t.Type)
+	t.Adopts = f.lenientID(fieldAdopts)
 	if t.Replaces != nil {
 		t.Happened = newFields(f.Dict).date(fieldHappened, false) // 0 if it is invalid
 	}

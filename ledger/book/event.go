@@ -244,6 +244,9 @@ type Transaction struct {
 	Motion *Citation
 	// Adjusts is the correction or refund that an opening stands for. No verdict depends on it.
 	Adjusts *Adjustment
+	// Adopts is the gift of an earlier network that is booked here, which Source cannot name. No
+	// verdict depends on it.
+	Adopts *record.ContentID
 
 	packed ledger.Hash      // hash of the packed PayLoad
 	source record.ContentID // content ID of Source, once resolved

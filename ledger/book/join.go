@@ -38,7 +38,7 @@ type history struct {
 	offset   uint32
 	notes    []placedNote // of earlier, naming own's accounts and funds
 	accepted []Accepted   // by earlier
-	// former maps the ID of each account and fund that was brought forward to its ID in earlier.
+	// former maps the ID of each account, fund and promise that was brought forward to its ID in earlier.
 	former map[record.ContentID]record.ContentID
 }
 
@@ -98,8 +98,9 @@ func (v *Book) Earlier() (all []record.ContentID) {
 	return all
 }
 
-// Aliases returns every ID that the book, or one of its accounts or funds, has had, given the current
-// one. They are oldest first. The first is the stable ID, which no change of parties or writer alters.
+// Aliases returns every ID that the book, or one of its accounts, funds or promises, has had, given the
+// current one. They are oldest first. The first is the stable ID, which no change of parties or writer
+// alters.
 func (v *Book) Aliases(id record.ContentID) []record.ContentID {
 	all := []record.ContentID{id}
 	if id == v.ID {
@@ -144,7 +145,7 @@ func (v *Book) earlierNotes() iter.Seq[placedNote] {
 // joiner compares a book with the one it was brought forward from, and merges them (rule B16).
 type joiner struct {
 	now, old    *Book
-	ids         map[record.ContentID]record.ContentID // accounts and funds, from old to now
+	ids         map[record.ContentID]record.ContentID // accounts, funds and promises, from old to now
 	openings    []int                                 // the transactions of now that bring balances forward
 	opening     map[Cell]int64                        // their effect
 	differences []string
@@ -307,7 +308,7 @@ func (v *Book) CarriedPromises() iter.Seq[Promised] {
 	}
 }
 
-// comparePromises checks that each carried pledge or commitment was made again.
+// comparePromises pairs each carried pledge or commitment with its copy. Equal ones pair in order.
 func (j *joiner) comparePromises() {
 	type terms struct {
 		at    Cell
@@ -323,17 +324,20 @@ func (j *joiner) comparePromises() {
 		}
 		return t
 	}
-	made := map[terms]int{}
-	for _, p := range j.now.promises {
-		made[termsOf(p.Promise, p.Units)]++
+	made := map[terms][]record.ContentID{}
+	for p := range j.now.Promises() {
+		t := termsOf(p.Promise, p.Units)
+		made[t] = append(made[t], p.ID)
 	}
 	for p := range j.old.CarriedPromises() {
 		want := termsOf(p.Promise, p.Open)
 		want.at = j.cell(want.at)
-		if made[want]--; made[want] < 0 {
+		if len(made[want]) == 0 {
 			j.differ("an open pledge or commitment is missing")
 			return
 		}
+		j.ids[p.ID] = made[want][0]
+		made[want] = made[want][1:]
 	}
 }
 

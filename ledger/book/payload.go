@@ -157,7 +157,8 @@ func (t *Transaction) payload() payload {
 		id(fieldTarget, t.Target).id(fieldPromise, t.Promise).id(fieldProposal, t.Proposal).id(fieldApproval, t.Approval).id(fieldPays, t.Pays).
 		text(fieldCategory, t.Category).text(fieldPurpose, t.Purpose).text(fieldDonor, t.Donor).text(fieldRecipient, t.Recipient).text(fieldRate, t.Rate).
 		list(fieldCommits, texts(t.Commits, ledger.Hash.String)).id(fieldSettles, t.Settles).
-		id(fieldReplaces, t.Replaces).text(fieldHappened, t.Happened.String()).citation(t.Motion).adjustment(t.Adjusts)
+		id(fieldReplaces, t.Replaces).text(fieldHappened, t.Happened.String()).citation(t.Motion).adjustment(t.Adjusts).
+		id(fieldAdopts, t.Adopts)
 	if t.Source != nil {
 		p.part(fieldSource, newPayload().text(fieldOrigin, t.Source.Origin.String()).number(fieldSeq, int64(t.Source.Seq)).text(fieldHash, t.Source.Hash.String()))
 	}

@@ -147,11 +147,9 @@ func (a *apps) warnings() (all []health.Warning) {
 
 func (a *apps) unfinished(ctx context.Context, kind change.WorkKind) (all []change.Unfinished, err error) {
 	for _, app := range a.all() {
-		work, err := app.Unfinished(ctx, kind)
-		if err != nil {
-			return nil, err
-		}
+		work, failed := app.Unfinished(ctx, kind)
 		all = append(all, work...)
+		err = errors.Join(err, failed)
 	}
-	return all, nil
+	return all, err
 }

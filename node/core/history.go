@@ -41,12 +41,13 @@ func (n *Node) Earlier() []*Earlier { return n.history.networks }
 // EarlierMissing reports whether the node is still fetching the ledger of an earlier network.
 func (n *Node) EarlierMissing() bool { return n.history.missing }
 
-// FormerParties returns the names that parties had in earlier networks.
+// FormerParties names the keys of earlier networks, including those whose ledgers this node lacks.
 func (n *Node) FormerParties() ledger.Parties {
 	all := ledger.Parties{}
 	for i := range n.parties.chain.Links {
 		maps.Copy(all, n.parties.chain.At(i).Parties)
 	}
+	maps.Copy(all, records.FormerNames(context.Background(), n.ledger.Reader))
 	return all
 }
 

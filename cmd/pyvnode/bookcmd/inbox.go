@@ -12,8 +12,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/store"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
 )
 
 func newBookInboxCmd(a *cli.App) *cobra.Command {
@@ -58,7 +60,8 @@ balances to add or correct, and entries that the bank dates in an earlier year. 
 			if !in.Backed {
 				state = "not vouched for yet"
 			}
-			rows = append(rows, []string{amount, from, state, cli.PlaceText(in.Place.Origin, in.Place.Seq)})
+			place := records.PlaceRef(in.Ended, store.Ref{Origin: in.Origin, Seq: in.Seq})
+			rows = append(rows, []string{amount, from, state, place})
 		}
 		err := terminal.RowsOrNone(w, []int{16, 20, 19, 0}, []string{"AMOUNT", "FROM", "STATE", "PLACE"}, rows)
 		for _, sum := range books.SumUnbooked(all) {

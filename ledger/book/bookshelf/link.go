@@ -6,6 +6,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/record"
 )
 
@@ -86,7 +87,7 @@ func (s *Shelf) compare(b *book.Book) *Link {
 	}
 	l.From = from
 	older, has := from.Link(old), rolesOf(l.First.Definition())
-	l.Changes = append(older.Changes, rolesOf(old.Definition()).ChangesTo(has, from.Genesis.Parties, s.Genesis.Parties)...)
+	l.Changes = append(older.Changes, rolesOf(old.Definition()).ChangesTo(has, s.namesOfKeysIn(from), s.Genesis.Parties)...)
 	l.Older = older
 	l.Incomplete = older.Incomplete
 	want, named := s.RolesFor(old, from)
@@ -117,4 +118,23 @@ func (s *Shelf) compare(b *book.Book) *Link {
 		l.Changes = nil
 	}
 	return l
+}
+
+// namesOfKeysIn names the keys of an earlier shelf as s names their parties, so that neither a new key
+// nor a new name counts as a change of roles. A party that has left keeps its old name.
+func (s *Shelf) namesOfKeysIn(from *Shelf) ledger.Parties {
+	var changes []*handover.Terms
+	for at := s; at != from; at = at.Before {
+		changes = append(changes, at.Before.Terms)
+	}
+	slices.Reverse(changes)
+
+	names := ledger.Parties{}
+	for _, old := range from.Genesis.Named() {
+		names[old] = from.Genesis.Parties[old]
+		if key := handover.KeyAfter(old, changes); s.Genesis.Names(key) {
+			names[old] = s.Genesis.Parties.Of(key)
+		}
+	}
+	return names
 }

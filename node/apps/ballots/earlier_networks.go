@@ -71,14 +71,38 @@ func (o *OfficeReader) refuseEnded(ctx context.Context, name string, p problem.P
 	return err
 }
 
-// listEarlier returns the official ballots of earlier networks that were opened, oldest first.
+// changeEarlierTopic adds, moves or removes a topic of a meeting that ended in an earlier network. That
+// only changes the local agenda. It returns errEnded for any other action.
+func (o *Office) changeEarlierTopic(ctx context.Context, c *Chairing, p problem.Progress) (*MeetingStatus, error) {
+	o.acting.Lock()
+	defer o.acting.Unlock()
+
+	earlier, err := o.holder(ctx, c.Meeting, p)
+	if err != nil {
+		return nil, err
+	}
+	m, err := earlier.loadSitting(ctx, c.Meeting)
+	if err != nil {
+		return nil, err
+	}
+	if !m.isOffice() || m.closing == nil || !m.changesTopic(c) {
+		return nil, errEnded
+	}
+
+	if _, err := o.applyChairing(ctx, m, c); err != nil {
+		return nil, err
+	}
+	return earlier.Meeting(ctx, MeetingQuestion{Meeting: m.ID.String()}, p)
+}
+
+// listEarlier returns the official ballots of earlier networks, oldest first.
 func (o *OfficeReader) listEarlier(ctx context.Context, p problem.Progress) (all []ListedBallot, err error) {
 	for e := range records.History(ctx, o.reader) {
 		some, err := earlierOffice(e).List(ctx, ListBallots{}, p)
 		if err != nil {
 			return nil, err
 		}
-		all = append(slices.DeleteFunc(some, func(b ListedBallot) bool { return !b.Official || b.Phase == election.PhaseDefined }), all...)
+		all = append(slices.DeleteFunc(some, func(b ListedBallot) bool { return !b.Official }), all...)
 	}
 	return all, nil
 }
@@ -87,6 +111,9 @@ func (o *OfficeReader) listEarlier(ctx context.Context, p problem.Progress) (all
 func (b ListedBallot) Interrupted() bool {
 	return !b.Ended.IsZero() && (b.Phase != election.PhaseClosed || b.Hidden)
 }
+
+// Cancelled reports whether the ballot's network ended before the ballot opened.
+func (b ListedBallot) Cancelled() bool { return b.Interrupted() && b.Phase == election.PhaseDefined }
 
 // Interrupted is like [ListedBallot.Interrupted]. An item of a meeting that is void or was never
 // opened had no count to interrupt.
@@ -109,13 +136,17 @@ func (o *OfficeReader) markEnded(b *BallotStatus) {
 	if b.uncounted() {
 		b.Roles = []string{}
 	}
-	if b.Interrupted() {
+	switch {
+	case !b.Interrupted():
+	case b.Phase == election.PhaseDefined:
+		b.Warnings = []string{"cancelled: the parties changed before it opened, so it has to be defined again, with new cards"}
+	default:
 		b.Warnings = []string{"interrupted: the parties changed before this ballot was counted, so it has to be defined again"}
 	}
 }
 
 // DestroySpentShares destroys this node's key shares of the ballots that were counted in an earlier
-// network, or that its final ledger lacks. It returns the ballots whose shares it kept.
+// network, never opened there, or that its final ledger lacks. It returns the ballots whose shares it kept.
 func DestroySpentShares(ctx context.Context, e *records.Earlier) (kept []BallotName, err error) {
 	o := earlierOffice(e)
 	secrets := trustee.In(e.Data)
@@ -129,7 +160,7 @@ func DestroySpentShares(ctx context.Context, e *records.Earlier) (kept []BallotN
 		switch {
 		case err != nil && (refused == nil || refused.Class != problem.ClassNotFound):
 			return nil, err
-		case err == nil && s.ID == id && s.Interrupted():
+		case err == nil && s.ID == id && s.Interrupted() && s.Phase != election.PhaseDefined:
 			kept = append(kept, s.BallotName)
 		default:
 			if err := secrets.Forget(ctx, id); err != nil {

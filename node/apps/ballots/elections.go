@@ -55,7 +55,7 @@ type ListBallots struct {
 	// Deciding limits the list to ballots that may need a decision from this node's officer as a
 	// trustee. It is much faster.
 	Deciding bool `json:"deciding,omitempty"`
-	// Earlier starts the list with the ballots that were opened before the parties last changed.
+	// Earlier starts the list with the ballots from before the parties last changed.
 	Earlier bool `json:"earlier,omitempty"`
 }
 

@@ -49,6 +49,9 @@ func (o *Office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*Me
 		ended, err = o.applyChairing(ctx, m, &c)
 		return err
 	})
+	if errors.Is(err, errEnded) {
+		return o.changeEarlierTopic(ctx, &c, p)
+	}
 	if err == nil && (c.Action == ChairOpen || c.Action == ChairRunOff || c.Action == ChairAnnounce) {
 		err = o.openItem(ctx, &c, p)
 	}

@@ -360,7 +360,7 @@ func (o *OfficeReader) certify(ctx context.Context, p *recordPlan, b *ballotStat
 			p.warns("%q has no result", item.Title)
 		case item.State == election.StateInvalid:
 			p.warns("%q is invalid: %s", item.Title, s.Items[i].Invalid)
-		case slices.ContainsFunc(item.Outcome, func(o election.SummaryOutcome) bool { return len(o.Tied) > 0 }):
+		case HasOpenTie(&item):
 			p.warns("%q has a tie that is not settled; a later decision needs new signatures", item.Title)
 		}
 	}

@@ -72,6 +72,11 @@ func (o *OfficeReader) decide(ctx context.Context, p *recordPlan, s *ballotState
 	return o.citeShares(ctx, p, s)
 }
 
+// HasOpenTie reports whether an item of a summary has a tie that is not settled.
+func HasOpenTie(item *election.ItemSummary) bool {
+	return slices.ContainsFunc(item.Outcome, func(o election.SummaryOutcome) bool { return len(o.Tied) > 0 })
+}
+
 func badDecision(format string, args ...any) error {
 	return problem.Refuse(problem.ClassUsage, "bad-decision", "", format, args...)
 }

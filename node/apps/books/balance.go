@@ -41,6 +41,8 @@ type BookBalance struct {
 	// Aliases lists all IDs that the book, its accounts and its funds have had, by their current ID.
 	// The first in each list is the stable ID. Those whose ID has never changed are omitted.
 	Aliases map[record.ContentID][]record.ContentID `json:"aliases,omitempty"`
+	// FormerNames has the name of the party behind each key of an earlier network.
+	FormerNames ledger.Parties `json:"former_names,omitempty"`
 
 	Warnings []string `json:"warnings,omitempty"` // reasons to doubt the book, from its check
 }
@@ -107,6 +109,8 @@ type BookIncoming struct {
 	Amount   string `json:"amount,omitempty"`
 	Currency string `json:"currency,omitempty"`
 	Backed   bool   `json:"backed"` // ready to be accepted
+	// Ended is the ID of a gift's network if the parties have changed since, and otherwise zero.
+	Ended ledger.Hash `json:"ended,omitzero"`
 }
 
 // FundBalance is an account's balance for one fund.

@@ -148,7 +148,7 @@ func (k *Local) Repost(ctx context.Context, old record.ContentID, t *book.Transa
 			says += fmt.Sprintf(", %s %s", asset.Text(m.Units), asset.Name())
 		}
 		says += " in " + was.Title
-		if t.Target != nil || t.Adjusts != nil || t.Promise != nil || t.Proposal != nil || t.Pays != nil || t.Source != nil {
+		if t.Target != nil || t.Adjusts != nil || t.Promise != nil || t.Proposal != nil || t.Pays != nil || t.Source != nil || t.Adopts != nil {
 			return refuse("it refers to another record of the earlier network")
 		}
 		now, err := k.find(ctx, s, old.String(), true)

@@ -2,6 +2,7 @@ package books
 
 import (
 	"context"
+	"slices"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/bookshelf"
@@ -87,9 +88,18 @@ func (v *bookView) warnOfEarlierLinks(plan *BookActed, ref string) {
 	if t.Promise != nil {
 		plan.Warnings = append(plan.Warnings, "entry "+ref+" settled a pledge or commitment before the parties changed, whose open amount stays as it is")
 	}
-	if t.Pays != nil || t.Source != nil {
+	if t.Pays != nil || t.Source != nil && !v.isEarlierGift(*t.Source) {
 		plan.Warnings = append(plan.Warnings, "entry "+ref+" was linked to another party's record before the parties changed: tell them of this correction")
 	}
+}
+
+// LapsingPromises counts the open pledges and commitments that would not be brought forward.
+func LapsingPromises(ctx context.Context, k *Local, q BookQuestion) (n int, err error) {
+	err = k.view(ctx, q.Book, nil, func(v *bookView) error {
+		n = len(v.promises()) - len(slices.Collect(v.CarriedPromises()))
+		return nil
+	})
+	return n, err
 }
 
 // falseAdjustment is the breach kind of an opening that claims to be a correction or refund, but is none.

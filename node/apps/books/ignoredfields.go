@@ -89,7 +89,7 @@ func (v *bookView) transactionEffects(n *NewTransaction, t *book.Transaction) ig
 		"target":   found && t.Target != nil && *t.Target == v.Transaction(target).ID,
 		"promise":  t.Promise != nil,
 		"pays":     t.Pays != nil,
-		"source":   t.Source != nil,
+		"source":   t.Source != nil || t.Adopts != nil,
 		"settles":  t.Settles != nil,
 		"donor":    t.Donor != "",
 		"earned":   anyMove(func(m book.Move) bool { return v.Earns(m.From) != "" }),

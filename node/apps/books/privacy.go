@@ -1,6 +1,8 @@
 package books
 
 import (
+	"slices"
+
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/book"
@@ -55,8 +57,9 @@ func (v *bookView) privacyWarnings(t *book.Transaction) (warnings []string) {
 	if t.Promise == nil {
 		return warnings
 	}
+	ids := v.Aliases(*t.Promise)
 	for i := v.Transactions() - 1; i >= 0; i-- {
-		if other := v.Transaction(i); other.Type == t.Type && !other.Reversed && other.Promise != nil && *other.Promise == *t.Promise {
+		if other := v.Transaction(i); other.Type == t.Type && !other.Reversed && other.Promise != nil && slices.Contains(ids, *other.Promise) {
 			return append(warnings, "it settles the same promise as "+other.Ref+": every reader can see that both are from one person")
 		}
 	}

@@ -28,7 +28,8 @@ type Continuing struct {
 func (v *bookView) describeSuccession(c *book.Continuation) string {
 	after := "its beginning"
 	for i := range v.Transactions() {
-		if t := v.Transaction(i); t.Place.Origin == c.After.Origin && t.Place.Seq <= c.After.Seq {
+		t := v.Transaction(i)
+		if !t.Ended.IsZero() || t.Place.Origin == c.After.Origin && t.Place.Seq <= c.After.Seq {
 			after = "transaction " + t.Ref
 		}
 	}
@@ -75,6 +76,10 @@ func (v *bookView) proposeToContinue(plan *BookActed, own ledger.Origin, after s
 		if !ok {
 			return nil, problem.Refuse(problem.ClassNotFound, "no-such-transaction", v.See("transactions"), "the book has no transaction %q", record.Shorten(after)).
 				Try(problem.ShowTransactions, v.Short())
+		}
+		if !v.Transaction(i).Ended.IsZero() {
+			return nil, problem.Refuse(problem.ClassUsage, "usage", "name a later one, or keep all and correct the wrong ones afterwards",
+				"transaction %s is from before the parties changed, and a takeover cannot begin there", after)
 		}
 		last = v.Transaction(i).Place
 		if last == v.Newest() {
@@ -144,6 +149,21 @@ func (v *bookView) takeovers() (all []takeover) {
 	return all
 }
 
+// shownRef returns the reference of the i-th transaction. Readers do not see the opening of a joined book,
+// so for that it returns the last transaction of the earlier network.
+func (v *bookView) shownRef(i int) string {
+	ref := v.Body(i).Ref
+	if ref != book.OpeningRef(i) {
+		return ref
+	}
+	if l := v.shelf.Link(v.Unjoined()); l.Joined != nil {
+		if earlier := l.Older.Shown(); earlier.Transactions() > 0 {
+			return earlier.Body(earlier.Transactions() - 1).Ref
+		}
+	}
+	return ref
+}
+
 // describeTakeover describes the takeover of this book by its successor heir: the last transaction
 // that heir kept, and those that it dropped.
 func (v *bookView) describeTakeover(heir *book.Book) (out takeover) {
@@ -153,7 +173,7 @@ func (v *bookView) describeTakeover(heir *book.Book) (out takeover) {
 	for i := v.Transactions() - 1; i >= 0; i-- {
 		t := v.Transaction(i)
 		if _, kept := heir.FindID(t.ID); kept {
-			cut = "after transaction " + t.Ref
+			cut = "after transaction " + v.shownRef(i)
 			break
 		}
 		dropped = append(dropped, t.Ref)

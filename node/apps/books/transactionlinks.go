@@ -3,12 +3,12 @@ package books
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/core/records"
 )
 
 // linkToOthers links a transaction to the promise that it settles, the book that it pays into, or
@@ -65,10 +65,13 @@ func (v *bookView) settlePromise(t *book.Transaction, n *NewTransaction) (book.A
 // acceptIncoming links a transaction to the inbox item that it accepts, and copies the item's
 // amount.
 func (v *bookView) acceptIncoming(plan *BookActed, t *book.Transaction, n *NewTransaction) (book.Asset, error) {
-	for _, in := range v.Inbox() {
-		at := fmt.Sprintf("%v/%d", in.Place.Origin, in.Place.Seq)
-		if at != n.Source && (len(n.Source) < records.MinPrefix || !strings.HasPrefix(in.Place.Hash.String(), strings.ToLower(n.Source))) {
+	for _, in := range slices.Backward(v.inbox()) {
+		if !in.isNamed(n.Source) {
 			continue
+		}
+		if !in.ended.IsZero() {
+			t.Adopts = &in.content
+			return v.adoptGift(in.Unbooked, n)
 		}
 		t.Source = &in.Place
 		plan.cite(in.Place)

@@ -35,6 +35,7 @@ type State struct {
 	observers map[ledger.Origin]Observer
 	disputed  map[ledger.Origin]ledger.Origin // by observer: the key that admitted it in a disputed entry
 	published map[ownedSubject]bool
+	lapsed    map[ownedSubject]bool       // by the owner's current key
 	latest    map[ledger.Origin]store.Ref // the latest record about each observer, in this network
 }
 
@@ -52,6 +53,13 @@ func (s *State) Audience(owner ledger.Origin, subject record.ContentID) Audience
 	return Members
 }
 
+// Lapsed reports whether an earlier key of the party that now has the key owner opened a subject to
+// everyone, and the party has made no choice since. The choice lapsed because the key may have been
+// stolen.
+func (s *State) Lapsed(owner ledger.Origin, subject record.ContentID) bool {
+	return s.lapsed[ownedSubject{owner, subject}]
+}
+
 // IsParty reports whether a key belongs to a current party and is not frozen. Any evidence counts,
 // because a thief could forestall a revocation by forking the log.
 func (s *State) IsParty(key ledger.Origin) bool { return s.genesis.Names(key) && !s.frozen[key] }
@@ -66,6 +74,7 @@ func Read(ctx context.Context, r *records.Reader) (*State, error) {
 		observers: map[ledger.Origin]Observer{},
 		disputed:  map[ledger.Origin]ledger.Origin{},
 		published: map[ownedSubject]bool{},
+		lapsed:    map[ownedSubject]bool{},
 		latest:    map[ledger.Origin]store.Ref{},
 	}
 	if !s.genesis.Private {
@@ -80,7 +89,8 @@ func Read(ctx context.Context, r *records.Reader) (*State, error) {
 		if !l.Genesis().Private {
 			continue // any user could write the kind there
 		}
-		if err := s.applyLedger(ctx, l.Store()); err != nil {
+		currentKey := func(key ledger.Origin) ledger.Origin { return records.CurrentKey(ctx, r, l.Genesis().Network(), key) }
+		if err := s.applyLedger(ctx, l.Store(), currentKey); err != nil {
 			return nil, fmt.Errorf("reading the access records: %w", err)
 		}
 	}
@@ -91,7 +101,7 @@ func Read(ctx context.Context, r *records.Reader) (*State, error) {
 
 // applyLedger applies one network's records in an order that respects causality and is the same on
 // every node.
-func (s *State) applyLedger(ctx context.Context, held *store.Store) error {
+func (s *State) applyLedger(ctx context.Context, held *store.Store, currentKey func(ledger.Origin) ledger.Origin) error {
 	refs, err := held.Arrivals(ctx, authority.KindAccess, 0, held.Count(authority.KindAccess))
 	if err != nil {
 		return err
@@ -112,7 +122,7 @@ func (s *State) applyLedger(ctx context.Context, held *store.Store) error {
 		case held.Disputed(store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq}):
 			s.noteDisputed(&e.Header, r)
 		default:
-			s.apply(&e.Header, r, held.EvidenceOf(e.Header.Origin) != nil || s.frozen[e.Header.Origin])
+			s.apply(&e.Header, r, currentKey(e.Header.Origin), held.EvidenceOf(e.Header.Origin) != nil || s.frozen[e.Header.Origin])
 		}
 	}
 	for _, party := range held.Genesis().Named() {
@@ -121,8 +131,9 @@ func (s *State) applyLedger(ctx context.Context, held *store.Store) error {
 	return nil
 }
 
-// apply applies one record. A frozen key's records can take access away, but grant none.
-func (s *State) apply(h *ledger.Header, r *record.Record, frozen bool) {
+// apply applies one record, whose author now has the key current. A frozen key's records can take
+// access away, but grant none.
+func (s *State) apply(h *ledger.Header, r *record.Record, current ledger.Origin, frozen bool) {
 	mayGrant := !frozen && s.genesis.Names(h.Origin)
 	switch claims := authority.ReadClaims(h.Kind, r.Payload(), nil); claims.Action {
 	case actionObserver:
@@ -134,7 +145,9 @@ func (s *State) apply(h *ledger.Header, r *record.Record, frozen bool) {
 		}
 	case authority.ActionAudience:
 		if claims.Subject != nil {
-			s.published[ownedSubject{h.Origin, *claims.Subject}] = !frozen && Audience(records.TextField(r, fieldAudience)) == Everyone
+			opens := !frozen && Audience(records.TextField(r, fieldAudience)) == Everyone
+			s.published[ownedSubject{h.Origin, *claims.Subject}] = opens
+			s.lapsed[ownedSubject{current, *claims.Subject}] = opens && current != h.Origin
 		}
 	}
 }

@@ -17,6 +17,11 @@ func SetAudience(ctx context.Context, c *Client, choice operations.AudienceChoic
 	return call(ctx, c, operations.SetAudience, choice, nil)
 }
 
+// Republish opens to everyone again what closed when the party's key was replaced.
+func Republish(ctx context.Context, c *Client) ([]audience.ListedSubject, error) {
+	return call(ctx, c, operations.Republish, operations.None{}, nil)
+}
+
 // MemberLink returns the party's member link, after replacing it if asked to.
 func MemberLink(ctx context.Context, c *Client, replace bool) (*audience.MemberLink, error) {
 	if replace {

@@ -12,8 +12,11 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/electionapp"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookapp"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
 )
@@ -26,6 +29,8 @@ type Succession struct {
 	Predecessor ledger.Predecessor
 	// Unfinished lists the ballots that are open, or closed but not yet decrypted.
 	Unfinished []ballots.ListedBallot
+	// Losses describes all other work that ends with the old network.
+	Losses []string
 	// Unopened reports whether a ballot has yet to open.
 	Unopened bool
 	// Frozen lists the keys whose logs are frozen in this network or an earlier one.
@@ -56,8 +61,31 @@ func successionOf(ctx context.Context, r *records.Reader, e ballots.Reader) (*Su
 			return b.Official && b.Phase == election.PhaseDefined && b.Ended.IsZero()
 		}),
 		Unfinished: electionapp.Uncounted(all),
+		Losses:     lossesOf(ctx, r, e),
 		Frozen:     records.FrozenKeys(ctx, r),
 	}, nil
+}
+
+// lossesOf describes the loose ends and notices that a change of parties would name. An error becomes
+// one more description, because a successor may be the only way out of a damaged network.
+func lossesOf(ctx context.Context, r *records.Reader, e ballots.Reader) (texts []string) {
+	add := func(all []change.Unfinished, err error) {
+		for _, work := range all {
+			if work.Party == (ledger.Origin{}) { // a successor waits for no ballot
+				texts = append(texts, work.Text)
+			}
+		}
+		if err != nil {
+			texts = append(texts, "the change may end work that could not be listed: "+problem.MessageOf(err))
+		}
+	}
+
+	shelf := books.NewBooks(r, nil, nil, nil)
+	for _, kind := range []change.WorkKind{change.LooseEnd, change.Notice} {
+		add(electionapp.Unfinished(ctx, e, r.Genesis(), kind))
+		add(bookapp.Unfinished(ctx, shelf, kind))
+	}
+	return texts
 }
 
 // Inherit makes doc the successor of the old network, with the same rules for records. Private
@@ -102,6 +130,7 @@ func (s *Succession) Warnings(own ledger.Origin, doc *ledger.GenesisDoc) []strin
 	for _, b := range s.Unfinished {
 		all = append(all, fmt.Sprintf("the ballot %q is unfinished, and can never be completed once the network ends", b.Title))
 	}
+	all = append(all, s.Losses...)
 	for _, kind := range s.Old.PrivateKinds {
 		if !slices.Contains(doc.PrivateKinds, kind) {
 			all = append(all, fmt.Sprintf("records of kind %q are private in the old network, but the new one publishes them", kind))

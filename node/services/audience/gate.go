@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/readers"
+	"pyvnode/node/core/records"
 )
 
 // Network holds the subjects of the current network or of an earlier one.
@@ -27,6 +28,7 @@ type Network struct {
 // Gate checks visitors' credentials. A public network has none.
 type Gate struct {
 	Access    *readers.Cache
+	Ledger    *records.Reader
 	Networks  []Network // the current one first
 	Node      ledger.Origin
 	Secret    []byte // authenticates challenges and passes; it must survive a restart
@@ -36,12 +38,16 @@ type Gate struct {
 // ErrSuspended refuses a visitor whom another node may admit.
 var ErrSuspended error = refusal(casting.RefusedCannot, "this node cannot tell at present who may read")
 
-// addAudience fills in whether a subject's owner has opened it to everyone. The choice lapses with
-// the owner's key, because nobody could undo it afterwards. Unreadable records open nothing.
-func (g *Gate) addAudience(ctx context.Context, s *Subject) *Subject {
+// addAudience completes a subject whose Owner is a key of the given network. It sets the owner's current
+// key, and whether that key has opened the subject to everyone. The choice of an earlier key has lapsed,
+// because that key may have been stolen. Unreadable records open nothing.
+func (g *Gate) addAudience(ctx context.Context, network ledger.Hash, s *Subject) *Subject {
+	s.Owner = records.CurrentKey(ctx, g.Ledger, network, s.Owner)
+
 	current := g.Suspended() == readers.SuspendNone
 	state, err := g.Access.State(ctx)
 	s.published = err == nil && state.IsParty(s.Owner) && state.Audience(s.Owner, s.ID) == readers.Everyone
+	s.lapsed = err == nil && state.Lapsed(s.Owner, s.ID)
 	s.Everyone = s.published && current
 	return s
 }
@@ -84,13 +90,14 @@ func (g *Gate) HidesBook(ctx context.Context, id record.ContentID) bool {
 // Subject is a book, or a vote or meeting with all its versions and items.
 type Subject struct {
 	ID       record.ContentID // the first that it had
-	Owner    ledger.Origin
+	Owner    ledger.Origin    // its party's current key
 	Everyone bool
 	// A card's key derives from the network and one of the versions. Books have neither.
 	Network  ledger.Hash
 	Versions []record.ContentID // oldest first
 
 	published bool // like Everyone, but regardless of a suspension
+	lapsed    bool // see [readers.State.Lapsed]
 	in        Network
 }
 
@@ -116,7 +123,7 @@ func (g *Gate) Ballot(ctx context.Context, id record.ContentID) (*Subject, error
 		}
 		s.Versions = append(s.Versions, d.ID)
 		s.ID = s.Versions[0]
-		return g.addAudience(ctx, s), nil
+		return g.addAudience(ctx, n.ID, s), nil
 	}
 	return nil, nil
 }
@@ -157,7 +164,7 @@ func (g *Gate) Book(ctx context.Context, id record.ContentID) (*Subject, error) 
 			continue
 		}
 		b := all[slices.IndexFunc(all, func(b books.ListedBook) bool { return b.StableID == all[i].StableID })]
-		return g.addAudience(ctx, &Subject{ID: b.StableID, Owner: b.Writer}), nil
+		return g.addAudience(ctx, b.Ended, &Subject{ID: b.StableID, Owner: b.Writer}), nil
 	}
 	return nil, nil
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
@@ -45,9 +46,16 @@ type ListedSubject struct {
 	Title    string           `json:"title"`
 	Audience string           `json:"audience"` // members or everyone
 	Own      bool             `json:"own"`      // this party can change the audience
+	// Lapsed means that it was open to everyone until its party's key was replaced.
+	Lapsed bool `json:"lapsed,omitempty"`
 
-	first record.ContentID
+	first     record.ContentID
+	owner     ledger.Origin
+	cancelled bool // by a change of parties, before it opened
 }
+
+// Owner returns the current key of the party that chooses the audience. It is zero in a public network.
+func (l *ListedSubject) Owner() ledger.Origin { return l.owner }
 
 // List returns all subjects, including those of earlier networks.
 func (s *Service) List(ctx context.Context) ([]ListedSubject, error) {
@@ -66,7 +74,7 @@ func (s *Service) List(ctx context.Context) ([]ListedSubject, error) {
 			kind = KindMeeting
 		}
 		if b.Official {
-			all = append(all, ListedSubject{ID: b.ID, Kind: kind, Title: b.Title})
+			all = append(all, ListedSubject{ID: b.ID, Kind: kind, Title: b.Title, cancelled: b.Cancelled()})
 		}
 	}
 	for _, b := range shelf {
@@ -95,7 +103,10 @@ func (s *Service) addAudience(ctx context.Context, l *ListedSubject) error {
 		l.Audience = Members
 	}
 	if subject != nil {
-		l.first, l.Own = subject.ID, subject.Owner == s.Gate.Node
+		l.first = subject.ID
+		l.owner = subject.Owner
+		l.Own = subject.Owner == s.Gate.Node
+		l.Lapsed = subject.lapsed
 	}
 	return err
 }
@@ -112,6 +123,11 @@ func (s *Service) Find(ctx context.Context, name string) (*ListedSubject, error)
 	all = slices.DeleteFunc(all, func(l ListedSubject) bool {
 		return l.Title != name && (len(name) < minPrefix || !strings.HasPrefix(l.ID.String(), name))
 	})
+	// A vote that a change cancelled is usually defined again with the same title.
+	if standing := slices.DeleteFunc(slices.Clone(all), func(l ListedSubject) bool { return l.cancelled }); len(standing) > 0 {
+		all = standing
+	}
+
 	switch len(all) {
 	case 0:
 		return nil, problem.Refuse(problem.ClassNotFound, "not-found", "give its whole title or its ID; an item has the audience of its meeting",
@@ -127,7 +143,7 @@ func (s *Service) Set(ctx context.Context, l *ListedSubject, audience string) er
 	switch {
 	case audience != Members && audience != Everyone:
 		return problem.Refuse(problem.ClassUsage, "usage", "give members or everyone", "%q is not an audience", record.Shorten(audience))
-	case audience == l.Audience:
+	case audience == l.Audience && !(l.Lapsed && l.Own):
 		return nil
 	case s.Gate == nil:
 		return readers.RequirePrivate(s.Writer.Genesis())
@@ -138,6 +154,7 @@ func (s *Service) Set(ctx context.Context, l *ListedSubject, audience string) er
 		return err
 	}
 	l.Audience = audience
+	l.Lapsed = false
 	return nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/services/audience"
 )
 
@@ -32,6 +33,8 @@ var (
 		})
 	SetAudience = define(changes("audience chosen", VaultUsers).onSocket("/v1/audiences/set").
 			inAPI("POST /audiences", "Choose who may read a vote, meeting or book of a private network."), setAudience)
+	Republish = define(changes("audiences restored", VaultUsers).onSocket("/v1/audiences/republish").
+			inAPI("POST /audiences/republish", "Open to everyone again what closed when this party's key was replaced."), republish)
 
 	ShowMemberLink = define(changes("member link shown", LinkKeepers).onSocket("/v1/member-link").
 			inAPI("POST /member-link", "Return this party's member link, making one if there is none."),
@@ -59,4 +62,25 @@ func setAudience(ctx context.Context, c *call, s *audience.Service, in AudienceC
 	}
 	c.Detail = subject.Audience
 	return subject, nil
+}
+
+// republish opens the party's lapsed subjects again, as far as the caller's roles allow, and returns them.
+func republish(ctx context.Context, c *call, s *audience.Service, _ None) ([]audience.ListedSubject, error) {
+	all, err := s.List(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	opened := []audience.ListedSubject{}
+	for _, subject := range all {
+		if !subject.Lapsed || !subject.Own || c.require(AudienceRole(subject.Kind)) != nil {
+			continue
+		}
+		if err := s.Set(ctx, &subject, audience.Everyone); err != nil {
+			return nil, err
+		}
+		opened = append(opened, subject)
+		c.Detail = problem.Plural(len(opened), "subject", "subjects")
+	}
+	return opened, nil
 }

@@ -34,6 +34,8 @@ type Options struct {
 	Vouching records.Vouching
 	Entry    func(context.Context, store.Ref, ledger.Hash) (*ledger.Entry, error)
 	Writer   records.Writer // appends to the node's own log
+	// Earlier has the Genesis, Counts, Gate, Vouching and Entry of each earlier network, newest first.
+	Earlier []Options
 	// Forward, if not nil, returns the parties that store statements for this node. It returns none
 	// if the node may write them itself.
 	Forward func() []peer.ID
@@ -90,6 +92,7 @@ type Server struct {
 	storing *statementQueue
 	events  ballotCache[election.Event]
 	papers  paperCache // for in-process clients
+	earlier []*Server  // they only look things up, and are never started
 
 	mu      sync.Mutex // prevents starting work after Close
 	running sync.WaitGroup
@@ -100,6 +103,9 @@ func Serve(o Options) *Server {
 	s := &Server{opts: o, limits: newLimiter()}
 	if o.Crowd != nil {
 		s.limits.crowd = o.Crowd
+	}
+	for _, earlier := range o.Earlier {
+		s.earlier = append(s.earlier, &Server{opts: earlier})
 	}
 	s.ctx, s.stop = context.WithCancel(context.Background())
 	s.storing = newStatementQueue(s)
@@ -213,7 +219,7 @@ func (s *Server) answer(q *Request, from p2p.Address, waits func() bool) *Answer
 		s.opts.Log.Warn("a ballot cannot be looked up", "ballot", q.Ballot, "error", err)
 		return s.statementAnswer(q, nil, refuse(RefusedCannot, "the node cannot look it up: %s", problem.MessageOf(err)))
 	case held == nil:
-		return s.statementAnswer(q, nil, refuse(RefusedNoBallot, "this node knows no ballot %v of network %q", q.Ballot, s.opts.Genesis.Name))
+		return s.earlierAnswer(ctx, q)
 	case q.Statement == nil:
 		return s.ballotAnswer(q, held)
 	}

@@ -38,6 +38,15 @@ func (a *App) ServeCards(o CardOptions) *casting.Server {
 		Gate:     o.Gate,
 		Log:      o.Log,
 	}
+	for e := range records.History(context.Background(), a.host.Reader) {
+		server.Earlier = append(server.Earlier, casting.Options{
+			Genesis:  e.Genesis(),
+			Counts:   casting.Counted(ballots.TallyOf(e), e.Store()),
+			Gate:     o.Gate,
+			Vouching: records.Counting(e.Counted),
+			Entry:    e.Store().Exact,
+		})
+	}
 	if o.Count != nil {
 		server.Count = func(refused casting.RefusalReason, stored bool) { o.Count(string(refused), stored) }
 	}

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/book"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
@@ -14,36 +14,86 @@ import (
 	"pyvnode/node/core/network/change"
 )
 
-// Unfinished implements [core.App]. Payments that wait for another party are loose ends.
+// Unfinished implements [core.App].
 func (a *App) Unfinished(ctx context.Context, kind change.WorkKind) ([]change.Unfinished, error) {
-	if kind != change.LooseEnd {
-		return nil, nil
-	}
-	return a.pendingPayments(ctx)
+	return Unfinished(ctx, a.Unchecked(), kind)
 }
 
-func (a *App) pendingPayments(ctx context.Context) (work []change.Unfinished, err error) {
-	all, err := a.Unchecked().List(ctx, books.ListBooks{}, nil)
+// Unfinished lists the work of one kind that ends with the network. A book is unfinished until nothing
+// waits for it. A payment that waits for another party is a loose end, and everything else a notice.
+func Unfinished(ctx context.Context, k *books.Local, kind change.WorkKind) (work []change.Unfinished, err error) {
+	if kind != change.LooseEnd && kind != change.Notice {
+		return nil, nil
+	}
+	all, err := k.List(ctx, books.ListBooks{}, nil)
+	if err != nil {
+		return nil, fmt.Errorf("list the books: %w", err)
+	}
+
 	for _, b := range all {
 		if !b.Official || b.Continued {
 			continue
 		}
-		for _, proposal := range b.Proposals {
-			if proposal.State != books.ProposalRejected && !proposal.Opening {
-				text := fmt.Sprintf("in the book %q, a proposal is not booked yet: %s", b.Title, proposal.What)
-				work = append(work, change.Unfinished{Text: text})
-			}
-		}
-		incoming, err := a.Unchecked().Inbox(ctx, books.BookQuestion{Book: b.ID.String()}, nil)
+		texts, err := waitingFor(ctx, k, &b)
 		if err != nil {
-			return nil, err
+			return work, fmt.Errorf("read the book %q: %w", b.Title, err)
 		}
-		if n := len(slices.DeleteFunc(incoming, func(i books.BookIncoming) bool { return len(i.Paid) == 0 })); n > 0 {
-			text := fmt.Sprintf("the book %q has not accepted %s", b.Title, problem.Plural(n, "payment", "payments"))
+		for _, text := range texts[kind] {
 			work = append(work, change.Unfinished{Text: text})
 		}
 	}
-	return work, err
+	return work, nil
+}
+
+// waitingFor describes everything that waits for a book, by kind.
+func waitingFor(ctx context.Context, k *books.Local, b *books.ListedBook) (map[change.WorkKind][]string, error) {
+	texts := map[change.WorkKind][]string{}
+	add := func(kind change.WorkKind, format string, args ...any) {
+		texts[kind] = append(texts[kind], fmt.Sprintf(format, args...))
+	}
+
+	for _, proposal := range b.Proposals {
+		switch {
+		case proposal.Opening || proposal.State == books.ProposalRejected: // its approver may still think again
+			add(change.Notice, "in the book %q, a proposal lapses with the change: %s", b.Title, proposal.What)
+		default:
+			add(change.LooseEnd, "in the book %q, a proposal is not booked yet: %s", b.Title, proposal.What)
+		}
+	}
+
+	q := books.BookQuestion{Book: b.ID.String()}
+	incoming, err := k.Inbox(ctx, q, nil)
+	if err != nil {
+		return nil, err
+	}
+	var gifts, payments, empty int
+	for _, in := range incoming {
+		switch {
+		case in.Kind == book.KindCharity:
+			gifts++
+		case len(in.Paid) > 0:
+			payments++
+		default:
+			empty++
+		}
+	}
+	if payments > 0 {
+		add(change.LooseEnd, "the book %q has not accepted %s", b.Title, problem.Plural(payments, "payment", "payments"))
+	}
+	if empty > 0 {
+		add(change.Notice, "the change removes %s without an amount from the inbox of the book %q", problem.Plural(empty, "payment", "payments"), b.Title)
+	}
+	if gifts > 0 {
+		add(change.Notice, "the book %q has %s in its inbox. A gift stays there, but after the change it is booked without a checked link to its record",
+			b.Title, problem.Plural(gifts, "unbooked gift", "unbooked gifts"))
+	}
+
+	lapsing, err := books.LapsingPromises(ctx, k, q)
+	if lapsing > 0 {
+		add(change.Notice, "in the book %q, the change ends %s of a retired fund or account",
+			b.Title, problem.Plural(lapsing, "open pledge or commitment", "open pledges or commitments"))
+	}
+	return texts, err
 }
 
 // FindBook implements [core.BookRoles].

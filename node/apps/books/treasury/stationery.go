@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strings"
 
 	"github.com/google/uuid"
@@ -87,6 +88,7 @@ func (t *Treasury) letterContext(ctx context.Context, b *books.BookBalance) (c l
 	}
 
 	c = letterContext{Letterhead: t.Letterhead, parties: map[ledger.Origin]string{}, funds: b.Funds}
+	maps.Copy(c.parties, b.FormerNames)
 	for _, one := range listed {
 		c.parties[one.Writer] = one.Party
 	}

@@ -81,7 +81,7 @@ type Proposal struct {
 	// LooseEnds cannot be completed after the change. The proposer must accept that with Finish.
 	LooseEnds []string `json:"loose_ends,omitempty"`
 	Outdated  []string `json:"outdated,omitempty"` // nodes that are not known to support handovers
-	// Warnings are like LooseEnds, but do not delay the change.
+	// Warnings name everything else that the change ends. They do not delay it.
 	Warnings []string `json:"warnings,omitempty"`
 }
 
@@ -221,13 +221,13 @@ func (p *Party) describe(ctx context.Context, s *livehandover.State, of *handove
 		d.Next = next.text
 		d.TakeOver = next.takeOver
 	}
+	if !d.Withdrawn {
+		d.Warnings = p.losses(ctx, of)
+	}
 	if d.UnderWay || d.Withdrawn {
 		return d, nil
 	}
 	if d.Waiting, err = p.obstacles(ctx, s, of); err != nil {
-		return nil, err
-	}
-	if d.Warnings, err = p.unfinished(ctx, Notice); err != nil {
 		return nil, err
 	}
 	if finish := p.decided().Finish; finish.IsZero() || finish != of.ID {
@@ -317,7 +317,10 @@ func privacyChanges(old, next *ledger.Genesis) []string {
 	leaves := func(o ledger.Origin) bool { return !next.Names(o) }
 	switch {
 	case next.Private && !old.Private:
-		return []string{"the network becomes private, for good: observers must be admitted, and existing copies stay readable"}
+		return []string{
+			"the network becomes private, for good: observers must be admitted, and existing copies stay readable",
+			"the pages of all votes and books close to everyone but members, until their owners open them again",
+		}
 	case old.Private && slices.ContainsFunc(old.Members, leaves):
 		return []string{"the observers and the member link of a key that is replaced or removed lose their access"}
 	}

@@ -25,7 +25,7 @@ type agendaData struct {
 }
 
 // EditsTopics reports whether the user can add and remove items without a vote.
-func (d agendaData) EditsTopics() bool { return d.Registers() && d.Ended.IsZero() }
+func (d agendaData) EditsTopics() bool { return d.Registers() && !d.Interrupted() }
 
 // agendaRow is an item, with the places that it can move to.
 type agendaRow struct {

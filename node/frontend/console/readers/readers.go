@@ -6,6 +6,7 @@ package readers
 
 import (
 	"embed"
+	"slices"
 
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records/intake"
@@ -36,6 +37,7 @@ func (h *Handlers) Routes() []web.Route {
 	return []web.Route{
 		{Pattern: "GET /readers", Needs: operations.Staff, Handle: func(x *web.Exchange) error { return h.show(x, nil) }},
 		{Pattern: "POST /readers/audience", Needs: operations.VaultUsers, Handle: h.setAudience},
+		{Pattern: "POST /readers/republish", Needs: operations.VaultUsers, Handle: h.republish},
 		{Pattern: "POST /readers/link", Needs: operations.LinkKeepers, Handle: h.showLink},
 		{Pattern: "POST /readers/link/replace", Needs: operations.LinkKeepers, Handle: h.replaceLink},
 	}
@@ -48,6 +50,11 @@ type readersData struct {
 	Replaced  bool
 	Suspended []health.Warning
 	Link      *audience.MemberLink // nil until the user asks for it
+}
+
+// Lapsed returns the subjects that closed with an earlier key, and that the user can open again.
+func (d readersData) Lapsed() []audience.ListedSubject {
+	return slices.DeleteFunc(slices.Clone(d.Subjects), func(s audience.ListedSubject) bool { return !s.Lapsed || !s.Own })
 }
 
 func (h *Handlers) service(x *web.Exchange) *audience.Service {
@@ -82,6 +89,13 @@ func (h *Handlers) setAudience(x *web.Exchange) error {
 			Changes: []string{x.Text(shown), x.Text("readers.copies")}})
 	}
 	if err := operations.SetAudience.Do(x.Context(), h.Caller(x), h.service(x), choice); err != nil {
+		return err
+	}
+	return x.Redirect("/readers")
+}
+
+func (h *Handlers) republish(x *web.Exchange) error {
+	if err := operations.Republish.Do(x.Context(), h.Caller(x), h.service(x), operations.None{}); err != nil {
 		return err
 	}
 	return x.Redirect("/readers")

@@ -101,9 +101,6 @@ func (v voteProgress) holdVotes() *Task {
 }
 
 func (v voteProgress) signMinutes() *Task {
-	if !v.Ended.IsZero() { // nobody can sign after a change of parties
-		return v.task("tasks.publish", stateOf(false, v.closed()), v.action("meeting.minutes-do", "/count"))
-	}
 	t := v.task("meeting.minutes", stateOf(false, v.closed()), v.action("meeting.minutes-do", "/count"))
 	// The page that the task leads to reports a summary that cannot be made.
 	if summary, _ := v.lister.Ballots.SummaryOf(v.x, v.View); summary != nil {
@@ -111,6 +108,9 @@ func (v voteProgress) signMinutes() *Task {
 		if t.Urgent = page.MaySign(); page.Signed(v.Node) {
 			t.State, t.Path = taskDone, v.Path()+"/count"
 		}
+	}
+	if t.State != taskDone && !v.Ended.IsZero() { // nobody can sign after a change of parties
+		return v.task("tasks.publish", stateOf(false, v.closed()), v.action("meeting.minutes-do", "/count"))
 	}
 	return t
 }

@@ -1,0 +1,47 @@
+package records
+
+import (
+	"context"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
+)
+
+// CurrentKey returns the key that a party has in r's network, given its key in an earlier one. A party
+// is the same party under a new key, so use it before comparing an owner or looking up a name.
+//
+// It returns key itself if network is r's own or unknown, and the last key of a party that has left.
+func CurrentKey(ctx context.Context, r *Reader, network ledger.Hash, key ledger.Origin) ledger.Origin {
+	var changes []*handover.Terms
+	for e := range History(ctx, r) {
+		changes = append(changes, e.Terms)
+		if e.Genesis().Network() == network {
+			slices.Reverse(changes)
+			return handover.KeyAfter(key, changes)
+		}
+	}
+	return key
+}
+
+// FormerNames names the keys of r's earlier networks. Each gets its party's current name or, if the
+// party has left or has no name now, the last one that went with the key. It is nil if there are none.
+func FormerNames(ctx context.Context, r *Reader) (names ledger.Parties) {
+	for e := range History(ctx, r) {
+		old := e.Genesis()
+		for _, key := range old.Named() {
+			name := r.Genesis().Parties[CurrentKey(ctx, r, old.Network(), key)]
+			if name == "" {
+				name = old.Parties[key]
+			}
+			if name == "" || names[key] != "" {
+				continue
+			}
+			if names == nil {
+				names = ledger.Parties{}
+			}
+			names[key] = name
+		}
+	}
+	return names
+}
