@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"time"
 	"unicode/utf8"
 
@@ -24,7 +25,10 @@ type JSONLine struct {
 	Time      time.Time // of the entry, in UTC and to milliseconds
 	ContentID *record.ContentID
 	Disputed  bool // at or after the freeze in a frozen log
-	Record    *record.Record
+	// Dropped, if not empty, says why the record is no longer part of the ledger: "fork", "handover" or
+	// "loss". Imports skip such a line.
+	Dropped string
+	Record  *record.Record
 }
 
 // MaxJSONLine is the maximum length of an export line in bytes, including the newline.
@@ -32,6 +36,11 @@ const MaxJSONLine = record.MaxJSON + 2<<10
 
 // jsonLineTime is RFC 3339 with milliseconds, the precision of Header.Time.
 const jsonLineTime = "2006-01-02T15:04:05.000Z"
+
+// isDroppedMark accepts any word, so that a later release can add reasons.
+var isDroppedMark = regexp.MustCompile(`^[a-z-]{1,32}$`).MatchString
+
+var errDroppedMark = errors.New(`the mark of a dropped record must be a word such as "fork"`)
 
 // NewJSONLine returns the export line for an entry.
 func NewJSONLine(e *Entry) (*JSONLine, error) {
@@ -66,7 +75,7 @@ func EntryTime(h *Header) time.Time {
 }
 
 // AppendJSONLine appends l and a newline to dst. The key order is fixed: kind, origin, seq, hash,
-// height, time, content_id, disputed (omitted when false), record.
+// height, time, content_id, disputed (omitted when false), dropped (omitted when empty), record.
 func AppendJSONLine(dst []byte, l *JSONLine) ([]byte, error) {
 	if err := CheckKind(l.Kind); err != nil {
 		return dst, err
@@ -101,6 +110,12 @@ func AppendJSONLine(dst []byte, l *JSONLine) ([]byte, error) {
 	}
 	if l.Disputed {
 		out = append(out, `,"disputed":true`...)
+	}
+	if l.Dropped != "" {
+		if !isDroppedMark(l.Dropped) {
+			return dst, errDroppedMark
+		}
+		out = fmt.Appendf(out, `,"dropped":"%s"`, l.Dropped)
 	}
 	out = append(out, `,"record":`...)
 	return append(append(out, raw...), "}\n"...), nil
@@ -158,10 +173,14 @@ func ParseJSONLine(line []byte) (*JSONLine, error) {
 			err = notNull(value, l.ContentID)
 		case "disputed":
 			err = notNull(value, &l.Disputed)
+		case "dropped":
+			if err = notNull(value, &l.Dropped); err == nil && !isDroppedMark(l.Dropped) {
+				err = errDroppedMark
+			}
 		case "record":
 			l.Record, err = record.ParseJSON(value)
 		default:
-			err = errors.New("unknown key; a line has kind, origin, seq, hash, height, time, content_id, disputed and record")
+			err = errors.New("unknown key; a line has kind, origin, seq, hash, height, time, content_id, disputed, dropped and record")
 		}
 		return err
 	})

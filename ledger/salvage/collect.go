@@ -89,7 +89,12 @@ func (c *collector) addDamaged(ctx context.Context) error {
 		return err
 	}
 
-	return scanFiles(ctx, filepath.Join(c.Damaged, SavedDir), []string{prefixArrival, prefixSaved, prefixHead}, func(r row) error {
+	saved := scanner{prefixes: []string{prefixArrival, prefixSaved, prefixHead}}
+	return saved.scanDir(ctx, filepath.Join(c.Damaged, SavedDir), func(r row) error {
+		if r.carved { // without its key, a saved entry cannot be told from a leftover
+			return nil
+		}
+
 		var head ledger.Citation
 		if bytes.HasPrefix(r.key, []byte(prefixHead)) && json.Unmarshal(r.value, &head) == nil {
 			return c.addHead(ctx, head)

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"iter"
 	"os"
@@ -15,60 +14,65 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/batchrepr"
-	"github.com/cockroachdb/pebble/v2/record"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"pyvnode/ledger/oserror"
 )
 
-// logBlockBytes is the block size of a write-ahead log. Reading can resume at the start of any block.
-const logBlockBytes = 32 << 10
-
 // row is a row of a database. Its bytes are valid until the next one is read.
 type row struct {
 	key, value []byte
 	version    uint64 // Pebble's sequence number, which is higher for a later write to the key
+	// carved means that value is an encoded entry that was found among bytes whose structure is lost.
+	// Such a row has no key and no version.
+	carved bool
 }
 
 type rows = iter.Seq[row]
 
-// scanFiles calls found with the readable rows in the tables and write-ahead logs of a Pebble directory
-// that have one of the prefixes. Rows come in any order, and may repeat. A missing directory is empty.
-func scanFiles(ctx context.Context, dir string, prefixes []string, found func(row) error) error {
+// scanner reads the tables and write-ahead logs of a Pebble directory one by one.
+type scanner struct {
+	prefixes []string // of the keys to read
+	skipped  bool     // some bytes could not be read as rows, and so may have held anything
+}
+
+// scanDir calls found with the readable rows of a directory that have one of the prefixes, and with
+// all carved rows. Rows come in any order, and may repeat. A missing directory is empty.
+func (s *scanner) scanDir(ctx context.Context, dir string, found func(row) error) error {
 	files, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	for _, file := range files {
-		if err := scanFile(ctx, filepath.Join(dir, file.Name()), prefixes, found); err != nil {
+		if err := s.scanFile(ctx, filepath.Join(dir, file.Name()), found); err != nil {
 			return fmt.Errorf("salvage %s: %w", file.Name(), err)
 		}
 	}
 	return nil
 }
 
-func scanFile(ctx context.Context, path string, prefixes []string, found func(row) error) error {
+func (s *scanner) scanFile(ctx context.Context, path string, found func(row) error) error {
 	name, extension, _ := strings.Cut(filepath.Base(path), ".")
 	number, err := strconv.ParseUint(name, 10, 64)
-	if err != nil || extension != "sst" && extension != "log" {
+	holdsRows := extension == "sst" || extension == "log"
+	if err != nil || !holdsRows {
 		return nil
 	}
 
 	opened, err := vfs.Default.Open(path)
 	if err != nil {
+		s.skipped = true
 		return ifFixable(err)
 	}
 	defer func() { _ = opened.Close() }()
 
 	f := &watchedFile{File: opened}
-	all := tableRows(ctx, f, prefixes)
+	all := s.tableRows(ctx, f)
 	if extension == "log" {
-		all = logRows(f, number)
+		all = s.logRows(f, number)
 	}
 	for r := range all {
-		if !slices.ContainsFunc(prefixes, func(p string) bool { return bytes.HasPrefix(r.key, []byte(p)) }) {
+		if !s.wants(r) {
 			continue
 		}
 		if err := cmp.Or(found(r), ctx.Err()); err != nil {
@@ -76,6 +80,40 @@ func scanFile(ctx context.Context, path string, prefixes []string, found func(ro
 		}
 	}
 	return cmp.Or(f.fixable, ctx.Err())
+}
+
+func (s *scanner) wants(r row) bool {
+	hasPrefix := func(prefix string) bool { return bytes.HasPrefix(r.key, []byte(prefix)) }
+	return r.carved || slices.ContainsFunc(s.prefixes, hasPrefix)
+}
+
+const (
+	// sectorBytes is the unit in which a disk fails to read.
+	sectorBytes = 4 << 10
+	// maxFileBytes is well above the size of any table or log that Pebble writes with our options.
+	maxFileBytes = 1 << 30
+)
+
+// readWhole returns the content of a file, with zeros in place of the sectors that the disk cannot read.
+func (s *scanner) readWhole(f vfs.File) []byte {
+	info, err := f.Stat()
+	if err != nil || info.Size() > maxFileBytes {
+		s.skipped = true
+		return nil
+	}
+
+	content := make([]byte, info.Size())
+	if n, _ := f.ReadAt(content, 0); n == len(content) {
+		return content
+	}
+
+	s.skipped = true
+	for at := 0; at < len(content); at += sectorBytes {
+		sector := content[at:min(at+sectorBytes, len(content))]
+		n, _ := f.ReadAt(sector, int64(at)) // the file remembers an error that the operator can fix
+		clear(sector[n:])
+	}
+	return content
 }
 
 // ifFixable returns err if the operator can remove its cause, and nil if it means that data is lost.
@@ -103,61 +141,4 @@ func (f *watchedFile) Stat() (vfs.FileInfo, error) {
 	info, err := f.File.Stat()
 	f.fixable = cmp.Or(f.fixable, ifFixable(err))
 	return info, err
-}
-
-// logRows yields the rows that the batches of a write-ahead log set.
-func logRows(f vfs.File, number uint64) rows {
-	return func(yield func(row) bool) {
-		for batch := range logBatches(f, number) {
-			for changes := batchrepr.Read(batch); ; {
-				kind, key, value, ok, _ := changes.Next()
-				if !ok {
-					break
-				}
-				if kind == pebble.InternalKeyKindSet && !yield(row{key, value, uint64(batchrepr.ReadSeqNum(batch))}) {
-					return
-				}
-			}
-		}
-	}
-}
-
-// logBatches yields the batches of a write-ahead log. After damage, it goes on at the next block.
-func logBatches(f vfs.File, number uint64) iter.Seq[[]byte] {
-	return func(yield func([]byte) bool) {
-		info, err := f.Stat()
-		if err != nil {
-			return
-		}
-
-		for start := int64(0); start < info.Size(); {
-			log := newLogReader(record.NewReader, io.NewSectionReader(f, start, info.Size()-start), number)
-			var intact int64 // bytes after start
-			batch, err := nextBatch(log)
-			for ; err == nil; batch, err = nextBatch(log) {
-				if !yield(batch) {
-					return
-				}
-				intact = log.Offset()
-			}
-
-			if errors.Is(err, io.EOF) || errors.Is(err, record.ErrUnexpectedEOF) { // no valid block follows
-				return
-			}
-			start += (intact/logBlockBytes + 1) * logBlockBytes
-		}
-	}
-}
-
-// newLogReader calls [record.NewReader], whose type for the log's number is internal to Pebble.
-func newLogReader[N ~uint64](open func(io.Reader, N) *record.Reader, r io.Reader, number uint64) *record.Reader {
-	return open(r, N(number))
-}
-
-func nextBatch(log *record.Reader) ([]byte, error) {
-	batch, err := log.Next()
-	if err != nil {
-		return nil, err
-	}
-	return io.ReadAll(batch)
 }

@@ -6,9 +6,9 @@ import (
 	"context"
 	"errors"
 	"io"
+	"path/filepath"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/raw"
 )
 
@@ -27,34 +27,30 @@ func (source Source) Doubting(doubts func(*ledger.Header) bool) Source {
 	return source
 }
 
-// errFoundMore ends the search of [Source.HasMoreThan].
-var errFoundMore = errors.New("found an entry that the ledger lacks")
-
-// HasMoreThan reports whether the source has a valid entry of the network of s that s lacks.
-func (source Source) HasMoreThan(ctx context.Context, s *store.Store) (bool, error) {
-	checker := ledger.Checker{Genesis: s.Genesis()}
-	err := source.read(ctx, func(it item) error {
+// Entries calls visit for each entry of the network g in the source, unless known reports true for it,
+// or it is invalid. Entries come in any order, and may repeat. visit may keep them.
+func (source Source) Entries(
+	ctx context.Context, g *ledger.Genesis, known func(*ledger.Entry) (bool, error), visit func(*ledger.Entry) error,
+) error {
+	checker := ledger.Checker{Genesis: g}
+	return source.read(ctx, func(it item) error {
 		if it.kind != ledger.EntryItem {
 			return nil
 		}
-		e, err := ledger.DecodeEntry(it.encoded)
-		if err != nil {
+		e, err := ledger.DecodeEntry(bytes.Clone(it.encoded))
+		if err != nil || e.Header.Network != g.Network() {
 			return nil
 		}
 
-		held, err := s.Get(ctx, store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq})
-		switch {
-		case err != nil && !errors.Is(err, store.ErrNotFound):
+		// Verifying a signature takes longer than a lookup, so it comes last.
+		if skip, err := known(e); skip || err != nil {
 			return err
-		case err == nil && held.Hash == e.Hash, !isValid(&checker, e):
+		}
+		if !isValid(&checker, e) {
 			return nil
 		}
-		return errFoundMore
+		return visit(e)
 	})
-	if errors.Is(err, errFoundMore) {
-		return true, nil
-	}
-	return false, err
 }
 
 // item is an unverified entry or piece of evidence. Its bytes are valid only during the visit.
@@ -66,15 +62,25 @@ type item struct {
 }
 
 // Database returns the source for a ledger's database directory. A missing directory is empty.
-func Database(dir string) Source {
-	prefixes := []string{raw.PrefixBranch, raw.PrefixEntry, raw.PrefixEvidence}
+func Database(dir string) Source { return newLedgerScanner().source(dir) }
+
+func newLedgerScanner() *scanner {
+	return &scanner{prefixes: []string{raw.PrefixBranch, raw.PrefixEntry, raw.PrefixEvidence}}
+}
+
+// source returns the source for the ledger in a database directory.
+func (s *scanner) source(dir string) Source {
 	return Source{name: dir, read: func(ctx context.Context, visit func(item) error) error {
-		return scanFiles(ctx, dir, prefixes, func(r row) error {
+		return s.scanDir(ctx, dir, func(r row) error {
+			if r.carved {
+				return visit(item{kind: ledger.EntryItem, encoded: r.value})
+			}
 			if bytes.HasPrefix(r.key, []byte(raw.PrefixEvidence)) {
 				return visit(item{kind: ledger.EvidenceItem, encoded: r.value})
 			}
 			v, err := raw.ParseValue(r.value)
 			if err != nil {
+				s.skipped = true
 				return nil
 			}
 
@@ -84,6 +90,18 @@ func Database(dir string) Source {
 			}
 			return visit(found)
 		})
+	}}
+}
+
+// Saved returns the source for the entries that a rebuild has saved in a ledger's database directory.
+func Saved(dir string) Source { return newSavedScanner().savedSource(dir) }
+
+func newSavedScanner() *scanner { return &scanner{prefixes: []string{prefixSaved}} }
+
+func (s *scanner) savedSource(dir string) Source {
+	saved := filepath.Join(dir, SavedDir)
+	return Source{name: saved, read: func(ctx context.Context, visit func(item) error) error {
+		return s.scanDir(ctx, saved, func(r row) error { return visit(item{kind: ledger.EntryItem, encoded: r.value}) })
 	}}
 }
 

@@ -12,17 +12,30 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// tableRows yields the readable rows of a table that have one of the prefixes.
-func tableRows(ctx context.Context, f vfs.File, prefixes []string) rows {
+// tableRows yields the readable rows of a table that have one of the prefixes. If it meets damage, it
+// also carves the entries out of the table's blocks, which needs neither the footer nor the index.
+func (s *scanner) tableRows(ctx context.Context, f vfs.File) rows {
 	return func(yield func(row) bool) {
-		table := openTable(ctx, f)
-		if table == nil {
+		damaged := true
+		if table := openTable(ctx, f); table != nil {
+			defer func() { _ = table.Close() }()
+
+			damaged = false
+			for _, prefix := range s.prefixes {
+				for r := range prefixRows(table, prefix, &damaged) {
+					if !yield(r) {
+						return
+					}
+				}
+			}
+		}
+		if !damaged {
 			return
 		}
-		defer func() { _ = table.Close() }()
 
-		for _, prefix := range prefixes {
-			for r := range prefixRows(table, prefix) {
+		s.skipped = true
+		for block := range leadingBlocks(s.readWhole(f)) {
+			for r := range carve(block) {
 				if !yield(r) {
 					return
 				}
@@ -45,12 +58,14 @@ func openTable(ctx context.Context, f vfs.File) *sstable.Reader {
 	return table
 }
 
-// prefixRows yields a table's rows with a prefix, skipping damaged blocks.
-func prefixRows(table *sstable.Reader, prefix string) rows {
+// prefixRows yields a table's rows with a prefix, skipping damaged blocks. If there are any, it sets
+// *damaged.
+func prefixRows(table *sstable.Reader, prefix string, damaged *bool) rows {
 	return func(yield func(row) bool) {
 		lower, upper := []byte(prefix), []byte(raw.After(prefix))
 		it, err := table.NewIter(sstable.NoTransforms, lower, upper, sstable.AssertNoBlobHandles)
 		if err != nil {
+			*damaged = true
 			return
 		}
 		defer func() { _ = it.Close() }()
@@ -58,18 +73,23 @@ func prefixRows(table *sstable.Reader, prefix string) rows {
 		for at := bytes.Clone(lower); at != nil; at = nextBlock(table, at, upper) {
 			for kv := it.SeekGE(at, 0); kv != nil; kv = it.Next() {
 				at = append(at[:0], kv.K.UserKey...)
-				if value, _, err := kv.Value(nil); err == nil && !yield(row{at, value, uint64(kv.SeqNum())}) {
+				value, _, err := kv.Value(nil)
+				if err != nil {
+					*damaged = true
+				} else if !yield(row{key: at, value: value, version: uint64(kv.SeqNum())}) {
 					return
 				}
 			}
 			if it.Error() == nil {
 				return
 			}
+			*damaged = true
 		}
 
 		// A part of the index may be damaged, so read from the other end too.
 		for kv := it.SeekLT(upper, 0); kv != nil; kv = it.Prev() {
-			if value, _, err := kv.Value(nil); err == nil && !yield(row{kv.K.UserKey, value, uint64(kv.SeqNum())}) {
+			value, _, err := kv.Value(nil)
+			if err == nil && !yield(row{key: kv.K.UserKey, value: value, version: uint64(kv.SeqNum())}) {
 				return
 			}
 		}

@@ -25,7 +25,6 @@ const EarlierDir = "earlier"
 const OwnLedgerDir = LedgerDir + ".own"
 
 // DamagedLedgerDir is the subdirectory that holds a damaged copy after an intact one has replaced it.
-// Nothing reads it.
 const DamagedLedgerDir = LedgerDir + ".damaged"
 
 // CheckDatabase verifies the checksums of the closed database in a directory, if that exists.

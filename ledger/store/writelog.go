@@ -3,13 +3,11 @@ package store
 import (
 	"bytes"
 	"cmp"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/crc32"
 	"io"
 	"io/fs"
-	"math"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -18,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/store/wal"
 )
 
 // On opening, Pebble replays the write-ahead logs (WALs) that have not been flushed. It treats the
@@ -210,101 +209,30 @@ func readLogFile(files vfs.FS, path string) (end, promised int64, err error) {
 		return 0, 0, err
 	}
 	number, _ := logNumber(path)
-	end, promised, err = scanLog(f, uint32(number))
+	end, promised, err = scanLog(f, number)
 	return end, promised, errors.Join(err, f.Close())
 }
-
-// The format of Pebble's write-ahead log, from its package record: 32 KiB blocks of chunks, each
-// with a masked CRC-32C, a length, a type and the low 32 bits of the log's number. The newer chunk
-// types also record the offset up to which the log was synced when they were written.
-const (
-	logBlock = 32 << 10
-
-	chunkHeader     = 4 + 2 + 1 + 4
-	syncChunkHeader = chunkHeader + 8
-
-	chunkFull     = 5 // first type that includes the log's number
-	chunkSyncFull = 9 // first type that includes the synced offset
-	chunkTypes    = 13
-)
 
 // scanLog returns the length of a write-ahead log's intact prefix, and the highest synced offset
 // recorded in any intact chunk, including chunks after a gap. If promised > end, durable data is
 // corrupt. Otherwise a gap may be due to a power failure, because unsynced writes can reach the
 // disk in any order.
-func scanLog(r io.Reader, number uint32) (end, promised int64, err error) {
-	block := make([]byte, logBlock)
-	gap := false
-	for at := int64(0); ; at += logBlock {
-		n, err := io.ReadFull(r, block)
-		if errors.Is(err, io.EOF) {
-			return end, promised, nil
-		}
-		if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) {
+func scanLog(r io.Reader, number uint64) (end, promised int64, err error) {
+	intact := true
+	for span, err := range wal.Spans(r, number) {
+		if err != nil {
 			return end, promised, err
 		}
-		for i := 0; i < n; {
-			rest := block[i:n]
-			length, synced := parseChunk(rest, number)
-			switch {
-			case length > 0:
-				i += length
-				promised = max(promised, synced)
-			case !gap && isTrailer(rest, number):
-				return at + int64(i) + chunkHeader, promised, nil // the log was closed cleanly
-			case at+int64(i)+syncChunkHeader > at+logBlock && allZero(rest):
-				i = n // no room for another chunk
-			default:
-				if !gap {
-					gap, end = true, at+int64(i)
-				}
-				i++ // the next chunk may start at any offset
-			}
-			if !gap {
-				end = at + int64(i)
-			}
+
+		promised = max(promised, span.Synced)
+		intact = intact && span.Kind != wal.Gap
+		if !intact {
+			continue
+		}
+		end = span.End
+		if span.Kind == wal.Trailer {
+			break
 		}
 	}
-}
-
-// parseChunk returns the length of the chunk at the start of b, or 0 if there is no valid one, and
-// the synced offset that it records.
-func parseChunk(b []byte, number uint32) (length int, synced int64) {
-	if len(b) < chunkHeader || b[6] < chunkFull || b[6] >= chunkTypes || binary.LittleEndian.Uint32(b[7:]) != number {
-		return 0, 0
-	}
-	header := chunkHeader
-	if b[6] >= chunkSyncFull {
-		header = syncChunkHeader
-	}
-	length = header + int(binary.LittleEndian.Uint16(b[4:]))
-	if length > len(b) || binary.LittleEndian.Uint32(b) != maskedCRC(b[6:length]) {
-		return 0, 0
-	}
-	if header == syncChunkHeader {
-		synced = int64(min(binary.LittleEndian.Uint64(b[chunkHeader:]), math.MaxInt64))
-	}
-	return length, synced
-}
-
-// isTrailer reports whether b starts with the marker of a cleanly closed log: an empty chunk with
-// the next log's number and no checksum.
-func isTrailer(b []byte, number uint32) bool {
-	return len(b) >= chunkHeader && allZero(b[:6]) && b[6] == chunkFull && binary.LittleEndian.Uint32(b[7:]) == number+1
-}
-
-// maskedCRC returns a chunk's checksum: a CRC-32C, masked so that it stays effective on data that
-// itself contains CRCs.
-func maskedCRC(b []byte) uint32 {
-	c := crc32.Checksum(b, castagnoli)
-	return (c>>15 | c<<17) + 0xa282ead8
-}
-
-func allZero(b []byte) bool {
-	for _, c := range b {
-		if c != 0 {
-			return false
-		}
-	}
-	return true
+	return end, promised, nil
 }

@@ -10,13 +10,12 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/ledger"
+	"pyvnode/ledger/salvage"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
-	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
 	"pyvnode/node/services/operations"
 )
@@ -32,11 +31,11 @@ func newRebuildCmd(a *cli.App) *cobra.Command {
 		Use:   "rebuild",
 		Short: "Rebuild a damaged ledger from its files, backups and peers",
 		Long: `Repairs the ledgers of the stopped node, including those of earlier networks. It saves every entry that can still be
-read, fills the holes from the node's backups, and fetches the rest from its peers, like "pyvnode sync". If no peer
-answers within a minute, the node fetches it when it next runs. A backup needs no passphrase or key for this.
+read, fills the holes from the node's backups, and fetches the rest from every peer that it knows, auditors included.
+If no peer answers within a minute, the node fetches it when it next runs. A backup needs no passphrase or key for this.
 
 The key, users, vault and settings stay as they are. The damaged files are kept in ledger.set-aside-N, and the command
-says when you can delete them. If it is interrupted, or you find another backup, run it again: it then also reads the
+says whether you can delete them. If it is interrupted, or you find another backup, run it again: it then also reads the
 files that earlier rebuilds have left. It needs free space of twice the ledger's size, plus the reserve that the setting
 min_free_mib keeps free.
 
@@ -172,12 +171,15 @@ func printRebuild(a *cli.App, r *datadir.RebuildReport) error {
 	return terminal.Pairs(a.Stdout, rows...)
 }
 
-// fetchAfterRebuild syncs with the other writers, if there are any. A failure is only a warning, because
-// the ledger is usable and a running node catches up by itself.
+// fetchAfterRebuild syncs with the node's peers, if it knows any. A failure is only a warning, because the
+// ledger is usable and a running node catches up by itself.
 func fetchAfterRebuild(ctx context.Context, a *cli.App) {
 	g, err := a.OwnGenesis()
-	key, noKey := identity.Read(a.Config.Data())
-	if err != nil || noKey != nil || g.OnlyWriter(ledger.OriginOf(key)) {
+	if err != nil {
+		return
+	}
+	listed, _ := a.Config.PeerList() // the sync reports a list that cannot be read
+	if len(listed.Addrs) == 0 && !datadir.KnowsPeers(ctx, a.NodeOptions(), g) {
 		return
 	}
 
@@ -207,15 +209,22 @@ func warnOfForks(ctx context.Context, a *cli.App) {
 
 // adviseOnSetAside says which of the set-aside ledgers can be deleted.
 func adviseOnSetAside(ctx context.Context, a *cli.App) error {
-	spare, needed, err := datadir.ReviewSetAside(ctx, a.NodeOptions())
+	all, err := datadir.ReviewSetAside(ctx, a.NodeOptions())
 	if err != nil {
 		return fmt.Errorf("compare the set-aside files with the ledger: %w", err)
 	}
-	for _, dir := range spare {
-		a.Talk("You can delete %s: the ledger has every entry that is readable there.", dir)
-	}
-	for _, dir := range needed {
-		a.Talk("Keep %s: it may have the only copy of entries that the ledger lacks.", dir)
+
+	for _, files := range all {
+		switch files.Worth {
+		case salvage.Spare:
+			a.Talk("You can delete %s: the ledger has every entry that it holds.", files.Dir)
+		case salvage.Needed:
+			a.Talk("Keep %s: it may have the only copy of entries that the ledger lacks. "+
+				"To read them: pyvnode list%s --include-dropped", files.Dir, a.DataFlag())
+		case salvage.Unaccounted:
+			a.Talk("Keep %s, here or in an archive: the ledger has every entry that could be read there, "+
+				"but nothing shows what the unreadable parts hold.", files.Dir)
+		}
 	}
 	return nil
 }

@@ -14,11 +14,13 @@ import (
 	"pyvnode/node/core/records"
 )
 
+type exportFlags struct {
+	raw, force, dropped   bool
+	output, kind, network string
+}
+
 func newExportCmd(a *cli.App) *cobra.Command {
-	var (
-		raw, force            bool
-		output, kind, network string
-	)
+	var f exportFlags
 	cmd := &cobra.Command{
 		Use:   "export",
 		Short: "Write the ledger to a file",
@@ -28,41 +30,89 @@ the genesis document and every signature. An auditor can verify an entry file, a
 If the parties have changed, the export covers every network of the chain, and an entry file includes the handovers.
 To export only one of those networks, give --network.
 
+A fork, a change of parties or a rebuild can drop records that this node once held. The export leaves them out, with a
+warning. --include-dropped adds them at the end, each with the key "dropped".
+
 The file is written atomically. It may replace an older export of this ledger; any other file needs --force.`,
 		Example: `  pyvnode export --output ledger.ndjson
-  pyvnode export --raw --output backup.entries`,
+  pyvnode export --raw --output backup.entries
+  pyvnode export --include-dropped --output records.ndjson`,
 		Args: terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			switch {
-			case raw && kind != "":
-				return terminal.UsageError("--kind cannot be used with --raw: a part of a log cannot be checked", "leave out --raw to export records of one kind")
-			case raw && output == "" && terminal.IsTerminal(a.Stdout):
-				return terminal.UsageError("an entry file is binary and would garble the terminal", "name a file with --output")
+			if err := f.check(a); err != nil {
+				return err
 			}
-			if kind != "" {
-				if err := ledger.CheckKind(kind); err != nil {
-					return terminal.UsageError("--kind: "+err.Error(), "")
-				}
-			}
-			return a.WithChainReader(cmd.Context(), "", network, func(r *records.Reader) error {
-				if raw {
-					warnOfOmittedEvidence(cmd.Context(), a, r)
-				}
-				if output == "" {
-					_, err := export(cmd.Context(), a, r, a.RawOut(), raw, kind)
-					return err
-				}
-				return exportFile(cmd.Context(), a, r, output, force, raw, kind)
+			return a.WithChainReader(cmd.Context(), "", f.network, func(r *records.Reader) error {
+				return runExport(cmd.Context(), a, r, f)
 			})
 		},
 	}
 	flags := cmd.Flags()
-	flags.BoolVar(&raw, "raw", false, "write an entry file, with all signatures")
-	flags.StringVarP(&output, "output", "o", "", "file to write (default: standard output)")
-	flags.BoolVar(&force, "force", false, "replace any existing file")
-	flags.StringVar(&kind, "kind", "", "only records of this kind")
-	cli.AddNetworkFlag(cmd, &network)
+	flags.BoolVar(&f.raw, "raw", false, "write an entry file, with all signatures")
+	flags.StringVarP(&f.output, "output", "o", "", "file to write (default: standard output)")
+	flags.BoolVar(&f.force, "force", false, "replace any existing file")
+	flags.StringVar(&f.kind, "kind", "", "only records of this kind")
+	addDroppedFlag(flags, &f.dropped)
+	cli.AddNetworkFlag(cmd, &f.network)
 	return cmd
+}
+
+func (f exportFlags) check(a *cli.App) error {
+	switch {
+	case f.raw && f.kind != "":
+		return terminal.UsageError("--kind cannot be used with --raw: a part of a log cannot be checked",
+			"leave out --raw to export records of one kind")
+	case f.raw && f.dropped:
+		return terminal.UsageError("--include-dropped cannot be used with --raw: an entry file holds exactly the ledger",
+			"leave out --raw, or make a backup, which keeps dropped records with their signatures")
+	case f.raw && f.output == "" && terminal.IsTerminal(a.Stdout):
+		return terminal.UsageError("an entry file is binary and would garble the terminal", "name a file with --output")
+	case f.kind == "":
+		return nil
+	}
+
+	if err := ledger.CheckKind(f.kind); err != nil {
+		return terminal.UsageError("--kind: "+err.Error(), "")
+	}
+	return nil
+}
+
+func runExport(ctx context.Context, a *cli.App, r *records.Reader, f exportFlags) error {
+	if f.raw {
+		warnOfOmittedEvidence(ctx, a, r)
+	}
+	if !f.dropped {
+		warnOfOmittedRecords(ctx, a, r, f)
+	}
+
+	if f.output != "" {
+		return exportFile(ctx, a, r, f)
+	}
+	_, err := export(ctx, a, r, a.RawOut(), f)
+	return err
+}
+
+// warnOfOmittedRecords warns if the node has records that the export leaves out.
+func warnOfOmittedRecords(ctx context.Context, a *cli.App, r *records.Reader, f exportFlags) {
+	dropped := droppedOf(a, r, "")
+	var omits bool
+	var err error
+	if f.raw {
+		omits, err = dropped.MissingFromEntryFile(ctx)
+	} else {
+		omits, err = dropped.MissingFromLines(ctx, f.kind)
+	}
+
+	if err != nil && ctx.Err() == nil {
+		warnOfUnreadDropped(a, err)
+	}
+	if omits {
+		a.PrintWarning(health.Warning{
+			Reason:  "dropped-omitted",
+			Message: "the export leaves out records that this node once held, because a fork, a change of parties or a loss has dropped them",
+			Hint:    "to keep them too: pyvnode export" + a.DataFlag() + " --include-dropped --output records.ndjson",
+		})
+	}
 }
 
 // warnOfOmittedEvidence warns if the node has evidence outside its ledgers, for which an entry file has
@@ -81,13 +131,14 @@ func warnOfOmittedEvidence(ctx context.Context, a *cli.App, r *records.Reader) {
 	})
 }
 
-func exportFile(ctx context.Context, a *cli.App, r *records.Reader, output string, force, raw bool, kind string) error {
-	f, err := cli.RecreateOutput(output, force, func(old io.Reader) bool { return r.Exported(ctx, old) })
+func exportFile(ctx context.Context, a *cli.App, r *records.Reader, flags exportFlags) error {
+	output := flags.output
+	f, err := cli.RecreateOutput(output, flags.force, func(old io.Reader) bool { return r.Exported(ctx, old) })
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Abort() }() // no-op after Commit
-	count, err := export(ctx, a, r, f, raw, kind)
+	count, err := export(ctx, a, r, f, flags)
 	if err == nil {
 		err = f.Commit()
 	}
@@ -110,15 +161,21 @@ func exportFile(ctx context.Context, a *cli.App, r *records.Reader, output strin
 	return terminal.PrintLine(a.Stdout, "%s in %s%s", problem.Plural(count, "entry", "entries"), output, caveat)
 }
 
-func export(ctx context.Context, a *cli.App, r *records.Reader, w io.Writer, raw bool, kind string) (uint64, error) {
+func export(ctx context.Context, a *cli.App, r *records.Reader, w io.Writer, f exportFlags) (uint64, error) {
 	var total uint64
 	for _, l := range records.Ledgers(ctx, r) {
 		total += l.Holding().Entries
 	}
 	p := a.Progress("exporting", "entries", total)
 	defer p.Stop()
-	if raw {
+	if f.raw {
 		return r.ExportChain(ctx, w, p.Set)
 	}
-	return r.ExportLines(ctx, w, kind, p.Set)
+
+	lines, err := r.ExportLines(ctx, w, f.kind, p.Set)
+	if err != nil || !f.dropped {
+		return lines, err
+	}
+	more, err := droppedOf(a, r, "").ExportLines(ctx, w, f.kind)
+	return lines + more, err
 }

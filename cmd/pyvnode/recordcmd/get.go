@@ -12,12 +12,13 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 )
 
 func newGetCmd(a *cli.App) *cobra.Command {
 	var kind, file string
-	var packed bool
+	var packed, dropped bool
 	cmd := &cobra.Command{
 		Use:   "get REF",
 		Short: "Show a record and its place in the ledger",
@@ -34,7 +35,10 @@ The first copy of a record in canonical order is "held", further copies are "dup
 the ledger also has records of the same kind with the same header and different contents; all of them remain valid.
 
 "Vouched" shows how far the network's cosigners vouch for an entry: recorded, backed or confirmed. "Arrived" shows
-how the entry reached this node, with its hop count if that is known.`,
+how the entry reached this node, with its hop count if that is known.
+
+--include-dropped also finds records that this node once held, and that a fork, a change of parties or a rebuild has
+dropped. Their status is "dropped".`,
 		Example: `  pyvnode get 37e108b0-e613-11f1-aa1b-02fc00000001
   pyvnode get 37e108b0-e613-11f1-aa1b-02fc00000001 --file backup.entries`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
@@ -44,7 +48,11 @@ how the entry reached this node, with its hop count if that is known.`,
 				return err
 			}
 			return a.WithChainReader(cmd.Context(), file, "", func(r *records.Reader) error {
-				found, err := r.Find(cmd.Context(), ref, kind)
+				find := r.Find
+				if dropped {
+					find = droppedOf(a, r, file).FindAll
+				}
+				found, err := find(cmd.Context(), ref, kind)
 				if err != nil {
 					return err
 				}
@@ -67,11 +75,15 @@ how the entry reached this node, with its hop count if that is known.`,
 	cmd.Flags().StringVar(&kind, "kind", "", "look only among records of this kind")
 	cli.AddEntriesFlag(cmd.Flags(), &file)
 	cmd.Flags().BoolVar(&packed, "packed", false, "print only the packed text of the original protocol")
+	addDroppedFlag(cmd.Flags(), &dropped)
 	return cmd
 }
 
 func printFound(a *cli.App, w io.Writer, parties ledger.Parties, i int, f records.Found, packed bool) error {
 	if packed {
+		if f.Dropped != "" { // the packed form has no room for a mark
+			a.PrintWarning(health.Warning{Reason: "dropped-record", Message: f.Header.String() + " is " + records.DroppedText(f.Dropped)})
+		}
 		if terminal.IsTerminal(a.Stdout) {
 			w = terminal.PrintableWriter(w)
 		}
@@ -95,6 +107,9 @@ func printFound(a *cli.App, w io.Writer, parties ledger.Parties, i int, f record
 	}
 	if f.Disputed {
 		status += ", disputed"
+	}
+	if f.Dropped != "" {
+		status = records.DroppedText(f.Dropped)
 	}
 	rows := [][2]string{
 		{"header", f.Header.String()},

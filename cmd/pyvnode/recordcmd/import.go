@@ -12,6 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/original"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
@@ -31,7 +32,8 @@ belong to this node's chain of networks. The node also takes any earlier ledgers
 into a new data directory, first run "pyvnode network join FILE".
 
 JSON lines, from "pyvnode export", are added to this node's own log, as with "pyvnode put". So are the records in a chain
-file of the original server (chain/KIND/initial.pydb). Records that do not name their kind need --kind.`,
+file of the original server (chain/KIND/initial.pydb). Records that do not name their kind need --kind. Lines that are
+marked as dropped are skipped.`,
 		Example: `  pyvnode import backup.entries
   pyvnode import ledger.ndjson
   pyvnode import --kind vote dataroot/chain/vote/initial.pydb`,
@@ -163,19 +165,27 @@ func importRecords(ctx context.Context, a *cli.App, w *intake.Writer, name strin
 	p := a.Progress("importing", "records", 0)
 	var out intake.Imported
 	var sum records.Summary
+	var skipped int
 	err := operations.ImportRecords.Do(ctx, a.Caller(), name, func(n *operations.Note) (err error) {
 		n.Detail = string(format)
-		out, sum, err = w.ImportRecords(ctx, format, inputs, p.Set)
+		out, sum, err = w.ImportRecords(ctx, format, records.WithoutDropped(inputs, &skipped), p.Set)
 		return err
 	})
 	p.Stop()
+	if skipped > 0 {
+		a.PrintWarning(health.Warning{
+			Reason:  "dropped-skipped",
+			Message: "skipped " + problem.Plural(skipped, "line that is", "lines that are") + " marked as dropped",
+			Hint:    `to store such a record again in this node's name, remove the key "dropped" from its line`,
+		})
+	}
 	if printing := printImported(a, out); printing != nil {
 		return printing
 	}
 	if err != nil {
 		return err
 	}
-	if sum.Total() == 0 {
+	if sum.Total() == 0 && skipped == 0 {
 		return problem.Empty(problem.ClassBad, name, "nothing was imported: it has no records")
 	}
 	return sum.Err()

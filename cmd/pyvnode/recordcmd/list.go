@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"iter"
 	"maps"
 	"slices"
 	"strings"
@@ -22,7 +23,7 @@ func newListCmd(a *cli.App) *cobra.Command {
 		kinds                       kindsFlag
 		from, to, by, file, network string
 		limit                       int
-		reverse, witness            bool
+		reverse, witness, dropped   bool
 		following                   follower
 	)
 	cmd := &cobra.Command{
@@ -38,6 +39,9 @@ Write times as 2026-11-22 or 2026-11-22T18:00:00Z. --from is inclusive and --to 
 includes that whole day in UTC.
 
 An entry that the cosigners have not confirmed is followed by its state. Witness entries are shown only with --witness.
+
+--include-dropped adds the records that this node once held, and that a fork, a change of parties or a rebuild has
+dropped. Each is marked. They come last, unless the order is by time.
 
 --follow prints every confirmed record with its contents, and then waits for new ones. The node must be running; the
 command outlasts its restarts, and changes of parties. Each writer's records are in order. The command warns while
@@ -65,7 +69,11 @@ after the cursor, and do not wait.`,
 				return following.run(cmd.Context(), a, kinds, limit)
 			}
 			return a.WithChainReader(cmd.Context(), file, network, func(r *records.Reader) error {
-				return listRecords(cmd.Context(), a, r, l, limit)
+				list := r.List
+				if dropped {
+					list = droppedOf(a, r, file).ListAll
+				}
+				return listRecords(cmd.Context(), a, r, list(cmd.Context(), l), limit)
 			})
 		},
 	}
@@ -79,6 +87,7 @@ after the cursor, and do not wait.`,
 	cli.AddNetworkFlag(cmd, &network)
 	flags.BoolVar(&witness, "witness", false, "include witness entries, which only say that a node has seen others")
 	flags.BoolVar(&reverse, "reverse", false, "newest first; only with --by arrival")
+	addDroppedFlag(flags, &dropped)
 	following.addFlags(flags)
 	return cmd
 }
@@ -106,11 +115,11 @@ func (k *kindsFlag) String() string {
 
 // listRecords prints up to limit records, or all if it is 0. A row has no room for its party's name,
 // so the names follow on standard error.
-func listRecords(ctx context.Context, a *cli.App, r *records.Reader, l records.Listing, limit int) error {
+func listRecords(ctx context.Context, a *cli.App, r *records.Reader, all iter.Seq2[records.Listed, error], limit int) error {
 	named := ledger.Parties{}
 	err := a.Buffered(func(w io.Writer) error {
 		count := 0
-		for e, err := range r.List(ctx, l) {
+		for e, err := range all {
 			if err != nil {
 				return err
 			}
@@ -186,6 +195,10 @@ func printListed(a *cli.App, w io.Writer, i int, e records.Listed) error {
 	if err := terminal.Columns(w, widths, terminal.ShortUTC(e.RecordTime.Time), e.Header.String(), e.Origin.Short(), e.Kind); err != nil {
 		return err
 	}
+	if e.Dropped != "" {
+		return terminal.Indented(w, records.DroppedText(e.Dropped))
+	}
+
 	var notes []string
 	if e.Disputed {
 		notes = append(notes, "disputed")

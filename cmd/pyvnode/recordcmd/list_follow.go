@@ -55,7 +55,7 @@ func (f *follower) checkFlags(flags *pflag.FlagSet) error {
 	if f.unconfirmed && !f.wanted() {
 		return terminal.UsageError("--unconfirmed requires --follow, --cursor or --cursor-file", "a plain list has all records")
 	}
-	for _, name := range []string{"from", "to", "by", "file", "network", "witness", "reverse"} {
+	for _, name := range []string{"from", "to", "by", "file", "network", "witness", "reverse", droppedFlag} {
 		if f.wanted() && flags.Changed(name) {
 			return terminal.UsageError(fmt.Sprintf("--%s cannot be used with --follow or a cursor", name), "to skip old records, give --cursor now")
 		}

@@ -18,6 +18,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/salvage"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
@@ -45,6 +46,8 @@ type Node struct {
 	Incomplete []*records.Reader
 	// EarlierError says why Earlier is incomplete. It is nil if the node only has yet to fetch a ledger.
 	EarlierError error
+	// Remains returns the node's other files that may hold entries of a ledger's network. It may be nil.
+	Remains func(*store.Store) []salvage.Source
 	// Unopened is set if the ledger does not open. Store is then an empty ledger of the same network.
 	Unopened UnopenedLedger
 	// Omitted, Destinations, GapFrom and FormerSize are copied to the [Manifest].
@@ -202,6 +205,9 @@ func (w *writer) writeGeneration(ctx context.Context, held *store.Held) error {
 		if err := w.earlier(ctx, network); err != nil {
 			return err
 		}
+	}
+	if err := w.dropped(ctx); err != nil {
+		return err
 	}
 	if err := w.stores(ctx); err != nil {
 		return err

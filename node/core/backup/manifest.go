@@ -133,6 +133,7 @@ const (
 	savedPart        = "saved.entries"   // an entry file with the entries that a rebuild could not store yet
 	earlierPrefix    = "earlier-"        // begins the name of an earlier network's final ledger
 	incompletePrefix = "incomplete-"     // begins the name of a non-final copy of an earlier network's ledger
+	droppedPrefix    = "dropped-"        // begins the name of a file with a network's dropped entries
 	storePrefix      = "store-"          // begins the name of a piece of a store
 	oldSecrets       = "secrets.tar.age" // all secrets, in the old formats
 	manifestPart     = "manifest.json"

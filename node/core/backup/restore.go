@@ -213,6 +213,9 @@ func (r *restorer) ledgers(ctx context.Context, data string) error {
 			return err
 		}
 	}
+	if err := r.dropped(ctx, data); err != nil {
+		return err
+	}
 	return r.m.restoreLedger(ctx, r.dir, data, &r.RestoreOptions)
 }
 

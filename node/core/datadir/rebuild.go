@@ -54,6 +54,8 @@ type rebuilder struct {
 	own     ledger.Origin
 	report  RebuildReport
 
+	knowsPeers bool // see [KnowsPeers]; set before the earlier ledgers are repaired
+
 	export string          // the named entry file, or ""
 	named  *backup.Catalog // the named backup, or nil
 }

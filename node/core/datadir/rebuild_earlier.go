@@ -39,6 +39,8 @@ func (r *rebuilder) repairEarlier(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	r.knowsPeers = KnowsPeers(ctx, r.Options, r.genesis)
+
 	unlock, err := lockStopped(r.Data)
 	if err != nil {
 		return err
@@ -102,8 +104,8 @@ func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *l
 		// Try again with only the copies that were made after the network ended. Older copies may
 		// have entries that came too late for the final ledger. If the result is still incomplete, it
 		// replaces the damaged ledger anyway, which makes the node fetch the final one. But a node
-		// that is the only writer has no party to fetch from, so it keeps the damaged ledger.
-		keepIncomplete := damaged && durable.Exists(database) && !r.genesis.OnlyWriter(r.own)
+		// that knows no peer has nobody to fetch from, so it keeps the damaged ledger.
+		keepIncomplete := damaged && durable.Exists(database) && r.knowsPeers
 		err = attempt(backup.Copies{Final: copies.Final}, keepIncomplete)
 	}
 	if err != nil && !errors.Is(err, errIncomplete) {
@@ -163,7 +165,7 @@ func (r *RebuildReport) CheckEarlier(ctx context.Context, data string) error {
 			err = errors.Join(l.Close(), checkLedger(ctx, Options{Data: store.EarlierData(data, e.Network)}))
 		}
 		if err != nil {
-			const hint = "a running node fetches it from any other party. Otherwise name a backup, or another node's raw export"
+			const hint = "a running node fetches it from any peer that has it. Otherwise name a backup, or another node's raw export"
 			return problem.Refuse(problem.ClassBad, problem.EarlierMissing, hint,
 				"the ledger of the earlier network %s still lacks entries", e.Network.Short()).Try(problem.RebuildFromBackup)
 		}

@@ -50,16 +50,18 @@ func gapsOfOldRebuilds(home string) (gaps []health.Gap) {
 	return gaps
 }
 
-// leftoversIn returns the set-aside ledgers and the abandoned entries of a data directory, as sources of
-// one network's entries; see [salvage.Options.Leftovers].
+// leftoversIn returns the set-aside ledgers of a data directory, and its files with abandoned or dropped
+// entries, as sources of one network's entries; see [salvage.Options.Leftovers].
 func leftoversIn(home string, network ledger.Hash) (all []salvage.Source) {
 	for _, dir := range setAsideLedgers(home) {
-		all = append(all, salvage.Database(dir))
+		all = append(all, salvage.Database(dir), salvage.Saved(dir))
 	}
 
-	abandoned, _ := durable.Glob(home, AbandonedDir+"/*.entries") // the pattern is valid
-	for _, path := range abandoned {
-		all = append(all, entryFile(path, network))
+	for _, dir := range []string{AbandonedDir, backup.DroppedDir} {
+		files, _ := durable.Glob(home, dir+"/*.entries") // the pattern is valid
+		for _, path := range files {
+			all = append(all, entryFile(path, network))
+		}
 	}
 	return all
 }
@@ -74,39 +76,38 @@ func leftoversHaveMore(ctx context.Context, o Options) bool {
 	defer func() { _ = l.Close() }() // nothing was written
 
 	return slices.ContainsFunc(leftoversIn(o.Data, l.Genesis().Network()), func(leftover salvage.Source) bool {
-		return mayHaveMore(ctx, leftover, l.Reader)
+		more, err := leftover.HasMoreThan(ctx, l.Store())
+		return more || err != nil
 	})
 }
 
-// mayHaveMore reports whether a source has entries that a ledger lacks, or could not be compared with it.
-func mayHaveMore(ctx context.Context, source salvage.Source, r *records.Reader) bool {
-	more, err := source.HasMoreThan(ctx, r.Store())
-	return more || err != nil
+// SetAside is a damaged ledger that a rebuild has replaced.
+type SetAside struct {
+	Dir   string
+	Worth salvage.Worth
 }
 
-// ReviewSetAside compares the set-aside ledgers of a stopped node with the ledgers that replaced
-// them. spare lists the set-aside ledgers whose readable entries are all stored again, and needed
-// lists the rest.
-func ReviewSetAside(ctx context.Context, o Options) (spare, needed []string, err error) {
+// ReviewSetAside compares the set-aside ledgers of a stopped node with the ledgers that replaced them.
+func ReviewSetAside(ctx context.Context, o Options) (all []SetAside, err error) {
 	l, err := OpenForReading(ctx, o)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	defer func() { err = errors.Join(err, l.Close()) }()
 
-	if records.Missing(ctx, l.Reader) != nil {
-		// An earlier network's ledger is missing, and any set-aside ledger may have its entries.
-		return nil, setAsideLedgers(o.Data), nil
+	var ledgers []*store.Store
+	for _, r := range records.Ledgers(ctx, l.Reader) {
+		ledgers = append(ledgers, r.Store())
 	}
+
 	for _, dir := range setAsideLedgers(o.Data) {
-		lacksSome := func(r *records.Reader) bool { return mayHaveMore(ctx, salvage.Database(dir), r) }
-		if slices.ContainsFunc(records.Ledgers(ctx, l.Reader), lacksSome) {
-			needed = append(needed, dir)
-		} else {
-			spare = append(spare, dir)
+		worth := salvage.Needed // any of them may have the entries of a missing ledger
+		if records.Missing(ctx, l.Reader) == nil {
+			worth, _ = salvage.Review(ctx, dir, ledgers) // after an error, the files are unaccounted for
 		}
+		all = append(all, SetAside{Dir: dir, Worth: worth})
 	}
-	return spare, needed, ctx.Err()
+	return all, ctx.Err()
 }
 
 // SetAsideWarnings names the damaged ledgers that rebuilds have left in a data directory.
@@ -120,7 +121,7 @@ func SetAsideWarnings(home string) []health.Warning {
 		Reason:  "set-aside-ledger",
 		Message: "the damaged files from a rebuild are still in " + strings.Join(found, ", "),
 		Hint: "delete them only if the rebuild said that you can. Otherwise stop the node and rebuild again, " +
-			"which takes back any records that fit, and says whether the files have others. If so, archive them elsewhere",
+			"which takes back any records that fit, and says whether the files may have others. If so, archive them elsewhere",
 		ToDo: problem.Do(problem.RebuildLedger),
 	}}
 }

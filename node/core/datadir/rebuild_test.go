@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/needtest"
+	"pyvnode/ledger/salvage"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
@@ -328,9 +329,15 @@ func TestRebuildIgnoresEntriesThatWereGivenUp(t *testing.T) {
 // expectSetAside checks how many set-aside ledgers can be deleted, and how many cannot.
 func (r *rebuildRig) expectSetAside(wantSpare, wantNeeded int) {
 	r.Helper()
-	spare, needed, err := ReviewSetAside(r.Context(), r.Options)
-	if err != nil || len(spare) != wantSpare || len(needed) != wantNeeded {
-		r.Errorf("spare %q, needed %q: %v", spare, needed, err)
+	all, err := ReviewSetAside(r.Context(), r.Options)
+	spare := 0
+	for _, files := range all {
+		if files.Worth == salvage.Spare {
+			spare++
+		}
+	}
+	if err != nil || spare != wantSpare || len(all)-spare != wantNeeded {
+		r.Errorf("the set-aside ledgers are %v: %v", all, err)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"path/filepath"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
@@ -25,16 +26,37 @@ func MarkShared(data string) error {
 	return durable.WriteFile(file, []byte("Another node has a copy of this ledger.\n"), 0o600)
 }
 
+// KnowsPeers reports whether a stopped node knows of another node that may hold its ledger. If the ledger
+// does not open, it goes by the node's other files.
+func KnowsPeers(ctx context.Context, o Options, g *ledger.Genesis) bool {
+	l, err := OpenForReading(ctx, o)
+	if err != nil {
+		return filesNamePeers(o.Data, g)
+	}
+	defer func() { _ = l.Close() }() // nothing was written
+
+	own, _ := l.Own()
+	return !g.MayWrite(own) || othersMayHoldLog(ctx, o.Data, l.Reader)
+}
+
+// filesNamePeers reports whether the genesis document g or the files of a data directory show that there
+// are other nodes.
+func filesNamePeers(data string, g *ledger.Genesis) bool {
+	if g.Open || len(g.Named()) > 1 {
+		return true
+	}
+	return health.HasMarker(data, SharedFile) ||
+		health.HasMarker(data, settings.BootstrapFile) ||
+		p2p.RemembersPeers(filepath.Join(data, RememberedFile))
+}
+
 // othersMayHoldLog reports whether a node writes a log, and knows of another node that may hold it.
 func othersMayHoldLog(ctx context.Context, data string, r *records.Reader) bool {
-	g := r.Genesis()
 	own, _ := r.Own()
-	switch {
-	case !g.MayWrite(own):
+	if !r.Genesis().MayWrite(own) {
 		return false
-	case g.Open, len(g.Named()) > 1, health.HasMarker(data, SharedFile):
-		return true
-	case health.HasMarker(data, settings.BootstrapFile), p2p.RemembersPeers(filepath.Join(data, RememberedFile)):
+	}
+	if filesNamePeers(data, r.Genesis()) {
 		return true
 	}
 

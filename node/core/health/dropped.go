@@ -52,20 +52,15 @@ func FindDropped(ctx context.Context, data string, final *store.Store) (d Droppe
 	if !hasReplacedCopy(data) {
 		return d, nil
 	}
-	options := store.PebbleOptions{ReadOnly: true, MustExist: true, Frugal: true, CacheBytes: droppedCache}
-	db, err := store.OpenPebble(filepath.Join(data, store.OwnLedgerDir), options)
-	if err != nil {
-		return d, err
-	}
-	defer func() { err = errors.Join(err, db.Close()) }()
+	err = store.WithOwnCopy(ctx, data, final.Genesis(), func(own *store.Store) (err error) {
+		d, err = compareCopies(ctx, data, own, final)
+		return err
+	})
+	return d, err
+}
 
+func compareCopies(ctx context.Context, data string, own, final *store.Store) (d Dropped, err error) {
 	g := final.Genesis()
-	own, _, err := store.Open(ctx, db, g, store.Options{ReadOnly: true})
-	if err != nil {
-		return d, err
-	}
-	defer func() { err = errors.Join(err, own.Close()) }()
-
 	counted := livecount.New(own, ledger.Origin{})
 	for _, party := range slices.SortedFunc(slices.Values(g.Named()), ledger.Origin.Compare) {
 		fork, err := droppedFork(ctx, party, own, final, counted)
@@ -159,7 +154,7 @@ func omissionWarning(data string, g *ledger.Genesis, party ledger.Origin, record
 		Message: fmt.Sprintf("the successor of network %s leaves out %s of %s that this node had",
 			g.Network().Short(), records, g.Parties.Of(party)),
 		Hint: "ask its founder why. The records are still in " + filepath.Join(data, store.OwnLedgerDir) +
-			". To end this warning, stop the node and move that directory to a safe place. " +
+			", and lists and exports can include them as dropped records. To end this warning, stop the node and move that directory to a safe place. " +
 			"Before that, resubmit this node's own missing records, which are read from there",
 		ToDo: problem.Do(problem.ListUnconfirmed),
 	}
@@ -199,25 +194,19 @@ func droppedFork(ctx context.Context, party ledger.Origin, own, final *store.Sto
 }
 
 // firstDifference returns the first undisputed entries in which two copies of a log differ, or nil.
-// Entries are hash-linked, so a binary search finds them.
 func firstDifference(ctx context.Context, o ledger.Origin, a, b *store.Store) (inA, inB *ledger.Entry, err error) {
-	low, high := uint64(0), min(a.Held().Undisputed(o), b.Held().Undisputed(o))
-	for low < high {
-		middle := store.Ref{Origin: o, Seq: low + (high-low)/2}
-		x, errA := a.Get(ctx, middle)
-		y, errB := b.Get(ctx, middle)
-		if err := errors.Join(errA, errB); err != nil {
-			return nil, nil, err
-		}
-
-		if x.Hash == y.Hash {
-			low = middle.Seq + 1
-			continue
-		}
-		high = middle.Seq
-		inA, inB = x.Entry, y.Entry
+	shared, err := store.SharedPrefix(ctx, a, b, o)
+	if err != nil || shared == min(a.Held().Undisputed(o), b.Held().Undisputed(o)) {
+		return nil, nil, err
 	}
-	return inA, inB, nil
+
+	at := store.Ref{Origin: o, Seq: shared}
+	x, errA := a.Get(ctx, at)
+	y, errB := b.Get(ctx, at)
+	if err := errors.Join(errA, errB); err != nil {
+		return nil, nil, err
+	}
+	return x.Entry, y.Entry, nil
 }
 
 // FindDroppedIn is like [FindDropped], and opens the final ledger itself.

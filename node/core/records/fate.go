@@ -16,13 +16,14 @@ type Fate string
 
 // The fates of records.
 const (
-	Stored    Fate = "stored"    // newly stored in this node's own log
-	Held      Fate = "held"      // the first copy in canonical order
-	Duplicate Fate = "duplicate" // the record is already stored, or this is a later copy
-	Conflict  Fate = "conflict"  // a different record with the same kind and header is stored
-	Refused   Fate = "refused"   // rejected because of its content
-	Failed    Fate = "failed"    // not stored for another reason
-	LeftOut   Fate = "left-out"  // valid, but skipped because its destination is occupied or its parent was skipped
+	Stored       Fate = "stored"    // newly stored in this node's own log
+	Held         Fate = "held"      // the first copy in canonical order
+	NoLongerHeld Fate = "dropped"   // see [Dropped]
+	Duplicate    Fate = "duplicate" // the record is already stored, or this is a later copy
+	Conflict     Fate = "conflict"  // a different record with the same kind and header is stored
+	Refused      Fate = "refused"   // rejected because of its content
+	Failed       Fate = "failed"    // not stored for another reason
+	LeftOut      Fate = "left-out"  // valid, but skipped because its destination is occupied or its parent was skipped
 )
 
 // Summary tallies the fates of submitted records.

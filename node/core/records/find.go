@@ -70,6 +70,22 @@ func ParseReference(text string) (Reference, error) {
 	return r, fmt.Errorf("%q is not a record reference: want a header (a UUID), a content ID (64 hex digits) or a place (ORIGIN/SEQ)", record.Shorten(text))
 }
 
+// matches reports whether the reference names an entry.
+func (r Reference) matches(e *ledger.Entry) (bool, error) {
+	h := &e.Header
+	switch {
+	case r.Header != nil:
+		return h.RecordUUID == *r.Header, nil
+	case r.Place != nil:
+		inNetwork := strings.HasPrefix(h.Network.String(), strings.ToLower(r.network))
+		atPlace := *r.Place == store.Ref{Origin: h.Origin, Seq: h.Seq}
+		return inNetwork && atPlace && r.accepts(e.Hash), nil
+	}
+
+	_, id, err := ContentOf(&store.Stored{Entry: e})
+	return id == *r.Content, err
+}
+
 // PlaceRef formats a position for [ParseReference]. ended is zero in the current network.
 func PlaceRef(ended ledger.Hash, at store.Ref) string {
 	if ended.IsZero() {
@@ -98,6 +114,7 @@ type Found struct {
 	HopsKnown  bool             `json:"hops_known"`
 	Arrival    string           `json:"arrival"` // local, link, original-server, gossip, sync, import or unknown
 	Disputed   bool             `json:"disputed,omitempty"`
+	Dropped    string           `json:"dropped,omitempty"`  // the mark of a dropped record; see [DroppedByFork]
 	Standing   *Standing        `json:"standing,omitempty"` // omitted if the network has no cosigners
 	Network    ledger.Hash      `json:"network"`
 	Ended      ledger.Hash      `json:"ended,omitzero"`  // the earlier network that holds it, if not the current one
@@ -257,27 +274,52 @@ func (r *Reader) matches(ctx context.Context, ref Reference, kind string) ([]*st
 	return all, nil
 }
 
-// describe builds the result for an entry, checking for duplicates and header conflicts.
-func (r *Reader) describe(ctx context.Context, e *store.Stored) (Found, error) {
-	h := &e.Header
-	in := r.holder(ctx, e.Entry)
+// summarise returns the fields of a result that the entry alone determines.
+func (r *Reader) summarise(ctx context.Context, e *store.Stored) (Found, error) {
 	parsed, id, err := ContentOf(e)
 	if err != nil {
 		return Found{}, err
 	}
-	f := Found{
-		Fate: Held, Kind: h.Kind, Header: h.RecordUUID, ContentID: id, Origin: h.Origin, Seq: h.Seq, Hash: e.Hash, Height: h.Height,
-		Time: problem.Moment{Time: ledger.EntryTime(h)}, RecordTime: problem.Moment{Time: record.HeaderTime(h.RecordUUID)},
-		Position: e.Position, Packed: e.Record, Disputed: in.s.Disputed(store.Ref{Origin: h.Origin, Seq: h.Seq}),
-		Network: h.Network,
-		Ended:   in.ended,
-		Final:   IsFinal(ctx, r, in.ended, e.Ref()),
-		JSON:    document.Of(h.Kind, parsed.Payload()),
-	}
-	f.setArrival(in, e)
-	if f.Record, err = parsed.MarshalJSON(); err != nil {
+	text, err := parsed.MarshalJSON()
+	if err != nil {
 		return Found{}, err
 	}
+
+	h := &e.Header
+	in := r.holder(ctx, e.Entry)
+	return Found{
+		Kind:       h.Kind,
+		Header:     h.RecordUUID,
+		ContentID:  id,
+		Origin:     h.Origin,
+		Seq:        h.Seq,
+		Hash:       e.Hash,
+		Height:     h.Height,
+		Time:       problem.Moment{Time: ledger.EntryTime(h)},
+		RecordTime: problem.Moment{Time: record.HeaderTime(h.RecordUUID)},
+		Disputed:   in.s.Disputed(e.Ref()),
+		Network:    h.Network,
+		Ended:      in.ended,
+		Record:     text,
+		JSON:       document.Of(h.Kind, parsed.Payload()),
+		Packed:     e.Record,
+	}, nil
+}
+
+// describe builds the result for an entry, checking for duplicates and header conflicts.
+func (r *Reader) describe(ctx context.Context, e *store.Stored) (Found, error) {
+	f, err := r.summarise(ctx, e)
+	if err != nil {
+		return Found{}, err
+	}
+
+	h := &e.Header
+	in := r.holder(ctx, e.Entry)
+	f.Fate = Held
+	f.Position = e.Position
+	f.Final = IsFinal(ctx, r, in.ended, e.Ref())
+	f.setArrival(in, e)
+
 	ofKind, err := in.sequenceOf(ctx, h.Kind)
 	if err != nil {
 		return Found{}, err
@@ -302,7 +344,7 @@ func (r *Reader) describe(ctx context.Context, e *store.Stored) (Found, error) {
 		switch {
 		case err != nil:
 			return Found{}, err
-		case otherID != id:
+		case otherID != f.ContentID:
 			f.Conflict = true
 		case r.compare(ctx, other.Entry, e.Entry) < 0:
 			f.Fate = Duplicate

@@ -71,6 +71,7 @@ const (
 	RecordTooLong   InputReason = "record-too-long"
 	DamagedRecord   InputReason = "damaged-record"
 	HeaderMismatch  InputReason = "header-mismatch"
+	DroppedRecord   InputReason = "dropped-record"
 	PersonalData    InputReason = "personal-data"
 	NotText         InputReason = "not-text"    // applies to a whole file
 	NotEntries      InputReason = "not-entries" // applies to a whole file
@@ -205,6 +206,16 @@ func (in Input) isPacked() bool {
 	return in.Packed || in.KeptAs != "" || bytes.HasPrefix(in.Text, []byte("pg "))
 }
 
+// isDropped reports whether the input is the export line of a dropped record.
+func (in Input) isDropped() bool {
+	if !bytes.Contains(in.Text, []byte(`"dropped"`)) { // saves parsing every line twice
+		return false
+	}
+	_, _, err := in.Record()
+	refusal, ok := errors.AsType[*InputError](err)
+	return ok && refusal.Reason == DroppedRecord
+}
+
 func (in Input) checkKind() error {
 	if in.Kind == "" {
 		return &InputError{Reason: KindMissing, Detail: "the record does not say its kind", Hint: "name the kind", ToDo: problem.Do(problem.GiveOption, "kind")}
@@ -248,6 +259,12 @@ func (in Input) readJSON() (kind string, r *record.Record, err error) {
 		return in.Kind, nil, err
 	case err != nil:
 		return in.Kind, nil, &InputError{Reason: BadLine, Detail: err.Error()}
+	case l.Dropped != "":
+		return l.Kind, nil, &InputError{
+			Reason: DroppedRecord,
+			Detail: "the line is marked as a record that was dropped from its ledger",
+			Hint:   `to store the record again in this node's name, remove the key "dropped" from the line`,
+		}
 	case in.Kind != "" && in.Kind != l.Kind:
 		return l.Kind, nil, &InputError{Reason: KindMismatch, Detail: fmt.Sprintf("the line says kind %q, not %q", l.Kind, in.Kind),
 			Hint: "omit the kind to use the one given on each line"}

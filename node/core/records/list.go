@@ -48,6 +48,7 @@ type Listed struct {
 	Height     uint64         `json:"height"`
 	Time       problem.Moment `json:"time,omitzero"` // the entry's timestamp
 	Disputed   bool           `json:"disputed,omitempty"`
+	Dropped    string         `json:"dropped,omitempty"`  // the mark of a dropped record; see [DroppedByFork]
 	Standing   *Standing      `json:"standing,omitempty"` // omitted if the network has no cosigners
 	Says       string         `json:"says,omitempty"`     // content preview, set only by [Arrivals]
 	Ended      ledger.Hash    `json:"ended,omitzero"`     // its network, if that is an earlier one

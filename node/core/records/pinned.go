@@ -2,6 +2,7 @@ package records
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,11 +17,18 @@ import (
 // After a restore or a fork, a position in a log can hold another entry than before. A position that is
 // kept for later is therefore pinned to its entry's hash, as ORIGIN/SEQ@HASH.
 
+const reasonHistoryDiffers = "history-differs"
+
 // HistoryDiffers returns the error for a position that holds another entry than the caller expects.
 func HistoryDiffers(at store.Ref) error {
-	return problem.Refuse(problem.ClassDisagree, "history-differs",
+	return problem.Refuse(problem.ClassDisagree, reasonHistoryDiffers,
 		"the log has forked, or lost entries in a restore. Keep any receipt of the entry as proof, and compare with another node",
 		"the history differs: this node has another entry at %v", at)
+}
+
+func isHistoryDiffers(err error) bool {
+	refused, ok := errors.AsType[*problem.RefusedError](err)
+	return ok && refused.Reason == reasonHistoryDiffers
 }
 
 // PinnedRef returns a reference to exactly one entry.

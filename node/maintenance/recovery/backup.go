@@ -203,6 +203,7 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 		Earlier:       earlier.Final,
 		Incomplete:    earlier.Incomplete,
 		EarlierError:  earlier.Lost,
+		Remains:       datadir.RemainsIn(o.Data),
 		Unopened:      o.unopened,
 		Omitted:       omittedStores(o.Data),
 		Destinations:  log.Dirs(),

@@ -372,9 +372,12 @@ var storeTable = []Store{
 		Contents: "records that another node has synced with this one, so that a copy of the directory pauses. Never delete it",
 	},
 	{
-		Path: datadir.AbandonedDir, Scope: ScopeNode, Backup: BackupNever, Dir: true,
+		Path: datadir.AbandonedDir, Scope: ScopeNode, Backup: BackupLedger, Dir: true,
 		Contents: "entry files with the intact records that were given up after a rebuild",
-		Loss:     "the files with the records that were given up after a rebuild are not restored",
+	},
+	{
+		Path: backup.DroppedDir, Scope: ScopeNode, Backup: BackupLedger, Dir: true,
+		Contents: "entry files with the dropped records that a restore brought back, including those from `abandoned/`",
 	},
 	{
 		Path: health.OldWaitingFile, Scope: ScopeNode, Backup: BackupNever,

@@ -1,0 +1,81 @@
+package salvage
+
+import (
+	"bytes"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/batchrepr"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"pyvnode/ledger/store/wal"
+)
+
+// logRows yields the rows that the intact batches of a write-ahead log set, and carves the entries out
+// of all other parts.
+func (s *scanner) logRows(f vfs.File, number uint64) rows {
+	return func(yield func(row) bool) {
+		var batch []byte // the payloads since the end of the last batch
+		intact := false  // they are consecutive chunks, starting with a batch's first
+		afterGap := false
+
+		// flush reports false if the caller has stopped.
+		flush := func(complete bool) bool {
+			found := carve(batch)
+			if complete {
+				found = batchRows(batch)
+			} else if !wal.AllZero(batch) {
+				s.skipped = true
+			}
+
+			for r := range found {
+				if !yield(r) {
+					return false
+				}
+			}
+			batch = batch[:0]
+			intact = false
+			return true
+		}
+
+		for span := range wal.Spans(bytes.NewReader(s.readWhole(f)), number) { // reading memory cannot fail
+			if span.StartsBatch {
+				if !flush(false) {
+					return
+				}
+				intact = true
+			}
+
+			switch {
+			case span.Kind == wal.Gap:
+				intact = false
+				afterGap = true
+			case span.Kind == wal.Chunk && afterGap: // so even a gap of zeros once held data
+				s.skipped = true
+			}
+
+			batch = append(batch, span.Payload...)
+			if span.EndsBatch && !flush(intact) {
+				return
+			}
+		}
+		flush(false)
+	}
+}
+
+// batchRows yields the rows that an intact batch sets.
+func batchRows(batch []byte) rows {
+	return func(yield func(row) bool) {
+		for changes := batchrepr.Read(batch); ; {
+			kind, key, value, ok, _ := changes.Next() // after an error, ok is false
+			if !ok {
+				return
+			}
+			if kind != pebble.InternalKeyKindSet {
+				continue
+			}
+			if !yield(row{key: key, value: value, version: uint64(batchrepr.ReadSeqNum(batch))}) {
+				return
+			}
+		}
+	}
+}
