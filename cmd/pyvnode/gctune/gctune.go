@@ -25,11 +25,11 @@ func SetPercent(percent int) {
 // node's heap is a few large database buffers, which cost nothing to scan but would allow twice
 // their size in garbage.
 func PaceNode() {
-	now := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/heap:bytes"}}
+	now := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/heap:bytes"}, {Name: "/gc/scan/stack:bytes"}}
 	last := DefaultPercent
 	afterEachCollection(func() {
 		metrics.Read(now)
-		percent := garbagePercentOf(now[0].Value.Uint64(), now[1].Value.Uint64())
+		percent := garbagePercentOf(now[0].Value.Uint64(), now[1].Value.Uint64(), now[2].Value.Uint64())
 		if percent != last { // setting it stops the world
 			SetPercent(percent)
 			last = percent
@@ -45,9 +45,18 @@ const leastGarbage = 40 << 20
 // large heap may grow by only half of its scannable part.
 const ampleGarbage = 256 << 20
 
-func garbagePercentOf(held, searched uint64) int {
-	room := max(leastGarbage, min(searched*DefaultPercent/100, ampleGarbage), searched/2)
-	return int(min(DefaultPercent, max(1, 100*room/max(1, held))))
+// stackWeight is how many bytes of garbage each scanned byte of stack takes away. Thousands of waiting
+// clients have stacks that are several times as large as the part in use.
+const stackWeight = 4
+
+// garbagePercentOf returns the GC percentage for a live heap, its scannable part, and the scanned stacks.
+func garbagePercentOf(held, searched, stacks uint64) int {
+	room := min(searched*DefaultPercent/100, ampleGarbage)
+	room -= min(room, stackWeight*stacks)
+	room = max(room, leastGarbage, searched/2)
+
+	// The collector applies the percentage to the stacks too.
+	return int(min(DefaultPercent, max(1, 100*room/max(1, held+stacks))))
 }
 
 // afterEachCollection calls do after every garbage collection.

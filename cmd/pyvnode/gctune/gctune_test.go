@@ -18,10 +18,18 @@ func TestHeapGrowthFollowsScannableHeap(t *testing.T) {
 		{8000 * mib, 20 * mib, 80 * mib},    // a large cache
 		{0, 0, 0},
 	} {
-		room := c.held * uint64(garbagePercentOf(c.held, c.searched)) / 100
+		room := c.held * uint64(garbagePercentOf(c.held, c.searched, 0)) / 100
 		if room > c.most || room < c.most*9/10 {
 			t.Errorf("a heap of %d MiB, %d MiB scannable, may grow by %d MiB, want %d", c.held/mib, c.searched/mib, room/mib, c.most/mib)
 		}
+	}
+}
+
+func TestWaitingClientsLeaveLittleRoomForGarbage(t *testing.T) {
+	t.Parallel()
+	const held, searched, stacks = 180 << 20, 70 << 20, 40 << 20 // about 8,000 followers
+	if room := (held + stacks) * garbagePercentOf(held, searched, stacks) / 100; room > leastGarbage {
+		t.Errorf("the heap may grow by %d MiB", room>>20)
 	}
 }
 

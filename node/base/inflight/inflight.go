@@ -1,4 +1,4 @@
-// Package inflight bounds the memory that the bodies of a node's requests take together.
+// Package inflight bounds the memory that a node's requests and answers take together.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
@@ -6,6 +6,8 @@
 // little costs little, whatever length it has announced. Once the body is complete, the request waits
 // for its turn to be processed, which takes several times the body's size. No turn is ever held while
 // waiting for a body.
+//
+// The answer to a long poll passes the same two limits in reverse; see [Answer].
 package inflight
 
 import (
@@ -13,7 +15,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"sync"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -29,11 +30,6 @@ const (
 
 	// bufferBytes limits the bodies that are arriving, waiting or being processed.
 	bufferBytes = 96 << 20
-	// slowBytes is the part of a full buffer that slow uploads may keep. No body is charged more than
-	// slowBytes, so that a body of any permitted size can succeed.
-	slowBytes = bufferBytes / 2
-	// slowAfter is the time after which an unfinished upload counts as slow.
-	slowAfter = 2 * time.Second
 
 	// turnBytes limits the bodies that are being processed. No body counts for more than maxTurn, so
 	// that a single long task does not stop all others.
@@ -46,31 +42,27 @@ var ErrBusy = fmt.Errorf("%w: too many large requests are in progress", problem.
 
 // Budget is the memory that all of a node's listeners share. It is safe for concurrent use.
 type Budget struct {
-	turns *semaphore.Weighted
-
-	mu       sync.Mutex
-	buffered int
-	arriving map[*Body]bool
+	turns   *semaphore.Weighted
+	bodies  *buffer
+	answers *buffer
 }
 
 // NewBudget returns an unused budget.
 func NewBudget() *Budget {
-	return &Budget{turns: semaphore.NewWeighted(turnBytes), arriving: map[*Body]bool{}}
+	return &Budget{
+		turns:   semaphore.NewWeighted(turnBytes),
+		bodies:  newBuffer(bufferBytes),
+		answers: newBuffer(answerBytes),
+	}
 }
 
 // Body is the body of one request. Its methods must not be called concurrently.
 type Body struct {
-	budget    *Budget
-	interrupt func()
-	started   time.Time
-	chunks    [][]byte
-	size      int
-	turn      int64 // its weight, while it has a turn
-
-	// These are guarded by budget.mu.
-	charged    int
-	progressed time.Time
-	evicted    bool
+	budget *Budget
+	upload transfer
+	chunks [][]byte
+	size   int
+	turn   int64 // its weight, while it has a turn
 }
 
 // Receive reads a body, whose length the caller must limit. It returns [ErrBusy] if there is no room.
@@ -78,7 +70,7 @@ type Body struct {
 //
 // Unless there is an error, the caller must release the body.
 func (b *Budget) Receive(r io.Reader, interrupt func()) (*Body, error) {
-	body := &Body{budget: b, interrupt: interrupt, started: time.Now()}
+	body := &Body{budget: b, upload: transfer{started: time.Now(), interrupt: interrupt}}
 	first, err := io.ReadAll(io.LimitReader(r, chunkBytes+1))
 	if err != nil {
 		return nil, err
@@ -89,7 +81,7 @@ func (b *Budget) Receive(r io.Reader, interrupt func()) (*Body, error) {
 	}
 
 	err = body.readRest(r)
-	if evicted := b.endArrival(body); evicted {
+	if evicted := b.bodies.finish(&body.upload); evicted {
 		err = ErrBusy
 	}
 	if err != nil {
@@ -105,7 +97,7 @@ func (body *Body) add(chunk []byte) {
 }
 
 func (body *Body) readRest(r io.Reader) error {
-	for body.budget.charge(body, min(body.size+chunkBytes, slowBytes)) {
+	for body.budget.bodies.charge(&body.upload, body.size+chunkBytes) {
 		chunk := make([]byte, chunkBytes)
 		filled := 0
 
@@ -126,62 +118,6 @@ func (body *Body) readRest(r io.Reader) error {
 		}
 	}
 	return ErrBusy
-}
-
-// charge raises the charge for an arriving body to a total, and reports whether there was room.
-func (b *Budget) charge(body *Body, total int) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-
-	now := time.Now()
-	body.progressed = now
-	for !body.evicted && b.buffered-body.charged+total > bufferBytes {
-		if !b.evictSlowest(now) {
-			return false
-		}
-	}
-	if body.evicted {
-		return false
-	}
-
-	b.buffered += total - body.charged
-	body.charged = total
-	b.arriving[body] = true
-	return true
-}
-
-// evictSlowest ends the slow upload that has been idle for longest. It reports false if slow uploads
-// are within their share of the buffer.
-func (b *Budget) evictSlowest(now time.Time) bool {
-	var slowest *Body
-	total := 0
-	for body := range b.arriving {
-		if now.Sub(body.started) < slowAfter {
-			continue
-		}
-		total += body.charged
-		if slowest == nil || body.progressed.Before(slowest.progressed) {
-			slowest = body
-		}
-	}
-	if total <= slowBytes {
-		return false
-	}
-
-	b.buffered -= slowest.charged
-	slowest.charged = 0
-	slowest.evicted = true
-	delete(b.arriving, slowest)
-	slowest.interrupt()
-	return true
-}
-
-// endArrival protects a body from eviction, and reports whether it has been evicted already.
-func (b *Budget) endArrival(body *Body) (evicted bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	delete(b.arriving, body)
-	return body.evicted
 }
 
 // AwaitTurn waits until the body may be processed, and returns its bytes. It returns [ErrBusy] if ctx is
@@ -218,10 +154,5 @@ func (body *Body) Release() {
 	}
 	body.EndTurn()
 	body.chunks = nil
-
-	b := body.budget
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.buffered -= body.charged
-	body.charged = 0
+	body.budget.bodies.release(&body.upload)
 }

@@ -13,6 +13,8 @@ import (
 
 const batch = 4 << 20
 
+const slowBytes = bufferBytes / 2
+
 func receive(b *Budget, size int) (*Body, error) {
 	return b.Receive(bytes.NewReader(make([]byte, size)), func() {})
 }
@@ -51,8 +53,8 @@ func TestBodyArrivesWholeOrFails(t *testing.T) {
 			t.Errorf("a body that is cut off after %d bytes gives the error %v", size, err)
 		}
 	}
-	if b.buffered != 0 || len(b.arriving) != 0 || !b.turns.TryAcquire(turnBytes) {
-		t.Errorf("the budget is not free again: %d bytes are charged", b.buffered)
+	if b.bodies.used != 0 || len(b.bodies.moving) != 0 || !b.turns.TryAcquire(turnBytes) {
+		t.Errorf("the budget is not free again: %d bytes are charged", b.bodies.used)
 	}
 }
 
@@ -125,7 +127,7 @@ func TestSlowUploadsLockNobodyOut(t *testing.T) {
 			stall(t, b, 1000)
 		}
 		first := stall(t, b, batch-2*chunkBytes)
-		for b.buffered+batch <= bufferBytes {
+		for b.bodies.used+batch <= bufferBytes {
 			time.Sleep(time.Millisecond)
 			stall(t, b, batch-2*chunkBytes)
 		}
@@ -139,8 +141,8 @@ func TestSlowUploadsLockNobodyOut(t *testing.T) {
 		if err := <-first; !errors.Is(err, ErrBusy) {
 			t.Errorf("the upload that stalled first ends with %v", err)
 		}
-		if len(b.arriving) < slowBytes/batch-1 {
-			t.Errorf("only %d slow uploads are left", len(b.arriving))
+		if len(b.bodies.moving) < slowBytes/batch-1 {
+			t.Errorf("only %d slow uploads are left", len(b.bodies.moving))
 		}
 	})
 }

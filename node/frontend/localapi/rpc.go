@@ -69,12 +69,33 @@ func rpcHandler(s *Server, service any, op *operations.Entry) func(http.Response
 				_ = out.send(responseLine[any]{Work: &work}) // a disconnected client is detected at the end
 			}
 		}
-		err = op.Serve(out.ctx, s.caller(r).Showing(progress), service, in, func(item any) error { return out.enc.Encode(responseLine[any]{Item: &item}) })
+
+		answer := s.answers.NewAnswer(func() { _ = out.rc.SetWriteDeadline(time.Now()) })
+		defer answer.EndTurn()
+		items := newEncoder(answerWriter{ctx: out.ctx, answer: answer, to: w})
+		emit := func(item any) error { return items.Encode(responseLine[any]{Item: &item}) }
+
+		err = op.Serve(inflight.WithAnswer(out.ctx, answer), s.caller(r).Showing(progress), service, in, emit)
+		answer.EndTurn()
 		if err != nil && (op.Service == reflect.TypeFor[*mail.Service]() || op.Service == reflect.TypeFor[mail.Sender]()) {
 			err = asRefusal(err)
 		}
 		return errors.Join(err, out.send(responseLine[any]{End: true, Error: carry(err)}))
 	}
+}
+
+// answerWriter sends each write within the node's budget.
+type answerWriter struct {
+	ctx    context.Context
+	answer *inflight.Answer
+	to     io.Writer
+}
+
+func (w answerWriter) Write(p []byte) (int, error) {
+	if err := w.answer.Send(w.ctx, w.to, p); err != nil {
+		return 0, err
+	}
+	return len(p), nil
 }
 
 // readInput decodes an operation's input within the node's budget. The caller must release body, even

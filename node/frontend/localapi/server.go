@@ -111,6 +111,7 @@ type Server struct {
 	o       Options
 	log     *slog.Logger
 	server  *http.Server
+	answers *inflight.Queue
 	streams chan struct{} // semaphore for streams
 	active  atomic.Int64  // requests in flight
 
@@ -128,6 +129,7 @@ func NewServer(o Options) *Server {
 	}
 	s := &Server{
 		o: o, log: o.Log,
+		answers:   o.Budget.NewQueue(),
 		streams:   make(chan struct{}, maxStreams),
 		snapshots: map[string]*heldSnapshot{},
 	}

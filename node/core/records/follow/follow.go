@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/handover"
+	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
 	"pyvnode/node/core/records"
@@ -79,6 +80,9 @@ func (q *Query) check() error {
 
 // Next returns the page after a cursor. While there are no events, it waits until ctx is done, and then
 // returns an empty page.
+//
+// If ctx has an [inflight.Answer], pages are read during its turns, and the caller must end the last one.
+// If no turn comes in time, the page is empty and has More set.
 func (s *Source) Next(ctx context.Context, q Query) (page *Page, err error) {
 	reading := context.WithoutCancel(ctx) // ctx limits only the wait
 	if err := q.check(); err != nil {
@@ -92,9 +96,14 @@ func (s *Source) Next(ctx context.Context, q Query) (page *Page, err error) {
 		return nil, err
 	}
 
+	turn := turn{answer: inflight.AnswerOf(ctx), wait: ctx, atLeast: time.Now().Add(turnPatience)}
 	records.Await(ctx, s.Reader.Store(), s.Live, func() bool {
-		page, err = s.read(reading, &q, c)
-		return err != nil || len(page.Events) > 0 || page.More
+		page, err = s.read(reading, &q, c, turn)
+		if err != nil || len(page.Events) > 0 || page.More {
+			return true
+		}
+		turn.answer.EndTurn()
+		return false
 	})
 	if err != nil {
 		return nil, err
@@ -145,7 +154,7 @@ func (s *Source) startOf(network ledger.Hash, q *Query) *cursor {
 }
 
 // read returns the events that are available now, and advances c past them.
-func (s *Source) read(ctx context.Context, q *Query, c *cursor) (*Page, error) {
+func (s *Source) read(ctx context.Context, q *Query, c *cursor, t turn) (*Page, error) {
 	successor := s.Reader.Genesis().Network()
 	if c.Network == successor {
 		var complete ledger.Origin // decided before the pager looks at the logs
@@ -154,11 +163,11 @@ func (s *Source) read(ctx context.Context, q *Query, c *cursor) (*Page, error) {
 		}
 		p := newPager(q, s.Reader.Store(), s.Live, c)
 		p.complete = complete
-		return p.fill(ctx)
+		return t.fill(ctx, p)
 	}
 	for e := range records.History(ctx, s.Reader) {
 		if c.Network == e.Genesis().Network() {
-			return s.readEarlier(ctx, q, c, e, successor)
+			return s.readEarlier(ctx, q, c, e, successor, t)
 		}
 		successor = e.Genesis().Network()
 	}
@@ -174,7 +183,9 @@ func (s *Source) read(ctx context.Context, q *Query, c *cursor) (*Page, error) {
 }
 
 // readEarlier reads a network that has ended. After its last record, it moves c to the successor.
-func (s *Source) readEarlier(ctx context.Context, q *Query, c *cursor, e *records.Earlier, successor ledger.Hash) (*Page, error) {
+func (s *Source) readEarlier(
+	ctx context.Context, q *Query, c *cursor, e *records.Earlier, successor ledger.Hash, t turn,
+) (*Page, error) {
 	if !e.Certified() || len(e.Evidence()) > 0 { // otherwise every entry is final, and needs no count
 		if _, err := e.Counted.Update(ctx, time.Now()); err != nil {
 			return nil, fmt.Errorf("count the confirmations of an earlier network: %w", err)
@@ -183,7 +194,7 @@ func (s *Source) readEarlier(ctx context.Context, q *Query, c *cursor, e *record
 	p := newPager(q, e.Store(), e.Counted, c)
 	p.ended = true
 	p.certified = e.Certified()
-	page, err := p.fill(ctx)
+	page, err := t.fill(ctx, p)
 	if err != nil || page.More {
 		return page, err
 	}

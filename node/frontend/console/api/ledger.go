@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"pyvnode/node/base/explain"
+	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records/ledgerapi"
 	"pyvnode/node/frontend/web"
@@ -31,7 +32,7 @@ func (h *Handlers) apiPutBatch(x *web.Exchange) error {
 	service := h.Node.Ledger(h.Writer(x))
 	service.NoWait = !mayWait
 
-	response, err := runWaiting(h, x, service, operations.PutBatch)
+	response, err := runWaiting(x.Context(), h, x, service, operations.PutBatch)
 	if err != nil && explain.Error(err).Reason == "not-ready" {
 		return &web.StatusError{Status: http.StatusServiceUnavailable, Err: err}
 	}
@@ -43,7 +44,8 @@ func (h *Handlers) apiPutBatch(x *web.Exchange) error {
 
 func (h *Handlers) apiFollow(x *web.Exchange) error {
 	defer web.HoldPoll(x.Context())()
-	page, err := runWaiting(h, x, h.Node.Ledger(h.Writer(x)), operations.Follow)
+	ctx := inflight.WithAnswer(x.Context(), x.QueueAnswer())
+	page, err := runWaiting(ctx, h, x, h.Node.Ledger(h.Writer(x)), operations.Follow)
 	if err != nil {
 		return err
 	}
@@ -52,7 +54,9 @@ func (h *Handlers) apiFollow(x *web.Exchange) error {
 
 // runWaiting runs an operation that may wait. It ends the wait when the node stops, so that the caller
 // gets an answer and does not delay a restart.
-func runWaiting[In, Out any](h *Handlers, x *web.Exchange, service *ledgerapi.Service, op operations.Operation[*ledgerapi.Service, In, Out]) (out Out, err error) {
+func runWaiting[In, Out any](
+	ctx context.Context, h *Handlers, x *web.Exchange, service *ledgerapi.Service, op operations.Operation[*ledgerapi.Service, In, Out],
+) (out Out, err error) {
 	var in In
 	if err := op.Entry.DecodeBytes(h.Caller(x), x.WholeBody(), &in); errors.As(err, new(*problem.RefusedError)) {
 		return out, err
@@ -60,7 +64,7 @@ func runWaiting[In, Out any](h *Handlers, x *web.Exchange, service *ledgerapi.Se
 		return out, web.BadBody(err)
 	}
 
-	ctx, cancel := context.WithCancel(x.Context())
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(h.Stopping(), cancel)()
 

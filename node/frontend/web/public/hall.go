@@ -9,6 +9,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/explain"
+	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/frontend/web/published"
@@ -28,8 +29,9 @@ type hallData struct {
 }
 
 // readHall returns the state of the meeting in the path. If after is its current step or version,
-// readHall first waits for a change.
-func (s *castingServer) readHall(x *web.Exchange, after string) (hallData, error) {
+// readHall first waits for a change. A change wakes every phone at once, so it then waits for the turn
+// of answer, which may be nil.
+func (s *castingServer) readHall(x *web.Exchange, after string, answer *inflight.Answer) (hallData, error) {
 	id, err := record.ParseContentID(x.PathValue("ballot"))
 	if err != nil {
 		return hallData{}, errNoBallot
@@ -45,6 +47,10 @@ func (s *castingServer) readHall(x *web.Exchange, after string) (hallData, error
 	case err != nil:
 		return hallData{}, err
 	}
+	if !answer.AwaitTurn(ctx) {
+		return hallData{}, problem.ErrStopping
+	}
+
 	data := hallData{MeetingState: state, Page: x.LinkTo(s.node.CastingPage())}
 	if state.Item != nil && state.Item.Phase == ballots.ItemCounted && state.Result != nil {
 		data.Questions = questionsShown(state.Result)
@@ -67,7 +73,7 @@ func (d hallData) Upcoming() *ballots.UpcomingItem {
 }
 
 func (s *castingServer) showProjector(x *web.Exchange) error {
-	data, err := s.readHall(x, "")
+	data, err := s.readHall(x, "", nil)
 	if err != nil {
 		return err
 	}
@@ -114,7 +120,7 @@ func (s *castingServer) sendHall(x *web.Exchange) error {
 		return err
 	}
 	defer web.HoldPoll(x.Context())()
-	data, err := s.readHall(x, query.Get("after"))
+	data, err := s.readHall(x, query.Get("after"), x.QueueAnswer())
 	if err != nil {
 		return err
 	}
