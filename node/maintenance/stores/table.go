@@ -68,7 +68,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: store.LedgerDir + "/" + store.CacheDir, Scope: ScopeNetwork, Backup: BackupNever, Dir: true, Cache: true,
-		Contents: "the saved count of confirmations, and other files that make a start quick",
+		Contents: "the saved count of confirmations, how far `check` has audited, and other files that save time",
 	},
 	{
 		Path: store.WatermarkFile, Scope: ScopeNetwork, Backup: BackupNever,
@@ -454,7 +454,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: "*.lock", Scope: ScopeTemporary, Backup: BackupNever,
-		Contents: "empty locks: `accounts.lock`, `journal.lock`, `commands.lock`, `restart.lock` and `restore.lock`",
+		Contents: "empty locks: `accounts.lock`, `journal.lock`, `commands.lock`, `restart.lock`, `sync.lock` and `restore.lock`",
 	},
 	{
 		Path: durable.LockFile, Scope: ScopeTemporary, Backup: BackupNever,
