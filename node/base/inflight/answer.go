@@ -26,6 +26,7 @@ const (
 type Queue struct {
 	turns  *semaphore.Weighted
 	buffer *buffer
+	recent recentAnswers
 }
 
 // NewQueue returns a queue whose answers are charged to the budget.
@@ -41,6 +42,12 @@ type Answer struct {
 	queue     *Queue
 	interrupt func()
 	hasTurn   bool
+	turnBegun time.Time
+
+	// See [Answer.ShareAs].
+	key    requestKey
+	asked  time.Time
+	shared []byte
 }
 
 // NewAnswer returns an answer that has no turn yet. To evict a slow reader, it calls interrupt, which
@@ -65,8 +72,14 @@ func (a *Answer) AwaitTurn(ctx context.Context) bool {
 	if a == nil || a.hasTurn {
 		return true
 	}
-	a.hasTurn = a.queue.turns.TryAcquire(1) || a.queue.turns.Acquire(ctx, 1) == nil
-	return a.hasTurn
+	if !a.queue.turns.TryAcquire(1) && a.queue.turns.Acquire(ctx, 1) != nil {
+		return false
+	}
+
+	a.hasTurn = true
+	a.turnBegun = time.Now()
+	a.shared = a.queue.recent.find(a.key, a.asked)
+	return true
 }
 
 // EndTurn lets the next answer be built. It does nothing if the answer has no turn.
@@ -85,6 +98,8 @@ func (a *Answer) Send(ctx context.Context, w io.Writer, encoded []byte) error {
 		_, err := w.Write(encoded)
 		return err
 	}
+
+	a.offer(encoded)
 
 	buffer := a.queue.buffer
 	sending := &transfer{started: time.Now(), interrupt: a.interrupt}

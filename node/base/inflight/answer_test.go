@@ -57,6 +57,36 @@ func TestAnswersShareTheBudget(t *testing.T) {
 	})
 }
 
+func TestIdenticalRequestsShareOnlyFreshAnswers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := NewBudget().NewQueue()
+		ask := func(request string) *Answer {
+			a := q.NewAnswer(nil)
+			a.ShareAs([]byte(request))
+			time.Sleep(time.Millisecond)
+			return a
+		}
+		getsShared := func(a *Answer) bool {
+			defer a.EndTurn()
+			return a.AwaitTurn(t.Context()) && len(a.Shared()) == page
+		}
+
+		first, same, other := ask("a"), ask("a"), ask("b")
+		first.AwaitTurn(t.Context())
+		later := ask("a") // the page may lack a record that this client has just written
+		if err := first.Send(t.Context(), io.Discard, make([]byte, page)); err != nil {
+			t.Fatal(err)
+		}
+
+		if !getsShared(same) {
+			t.Error("the same request builds its own page")
+		}
+		if getsShared(other) || getsShared(later) || getsShared(q.NewAnswer(nil)) {
+			t.Error("another request, or a later one, gets that page")
+		}
+	})
+}
+
 func TestStalledReadersLockNobodyOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := NewBudget()

@@ -82,7 +82,8 @@ func (q *Query) check() error {
 // returns an empty page.
 //
 // If ctx has an [inflight.Answer], pages are read during its turns, and the caller must end the last one.
-// If no turn comes in time, the page is empty and has More set.
+// If no turn comes in time, the page is empty and has More set. If the answer is shared, Next returns
+// [inflight.ErrShared].
 func (s *Source) Next(ctx context.Context, q Query) (page *Page, err error) {
 	reading := context.WithoutCancel(ctx) // ctx limits only the wait
 	if err := q.check(); err != nil {

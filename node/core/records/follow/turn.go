@@ -26,6 +26,9 @@ func (t turn) fill(ctx context.Context, p *pager) (*Page, error) {
 		p.page.More = true
 		return &p.page, nil
 	}
+	if t.answer.Shared() != nil {
+		return nil, inflight.ErrShared
+	}
 	return p.fill(ctx)
 }
 

@@ -44,8 +44,14 @@ func (h *Handlers) apiPutBatch(x *web.Exchange) error {
 
 func (h *Handlers) apiFollow(x *web.Exchange) error {
 	defer web.HoldPoll(x.Context())()
-	ctx := inflight.WithAnswer(x.Context(), x.QueueAnswer())
+	answer := x.QueueAnswer()
+	answer.ShareAs(x.WholeBody())
+
+	ctx := inflight.WithAnswer(x.Context(), answer)
 	page, err := runWaiting(ctx, h, x, h.Node.Ledger(h.Writer(x)), operations.Follow)
+	if errors.Is(err, inflight.ErrShared) {
+		return x.SendEncodedJSON(http.StatusOK, answer.Shared())
+	}
 	if err != nil {
 		return err
 	}
