@@ -210,7 +210,7 @@ func printBookAct(a *cli.App, done *books.BookActed) error {
 		}
 		rows = append(rows, reconciliationRows(done.Reconciliations)...)
 		for _, warning := range done.Warnings {
-			rows = append(rows, [2]string{"warning", warning})
+			rows = append(rows, [2]string{"warning", withCommand(warning, done.ToDo)})
 		}
 		hasRecord := done.Payload != nil && string(done.Payload) != "null" // a running node sends nil as null
 		if err := terminal.Pairs(w, rows...); err != nil || !done.DryRun || !hasRecord {
@@ -223,4 +223,9 @@ func printBookAct(a *cli.App, done *books.BookActed) error {
 		_, err = io.WriteString(w, text+"\n")
 		return err
 	})
+}
+
+// withCommand returns a warning with the command or flag that deals with it, if there is one.
+func withCommand(warning string, tasks map[string]*problem.ToDo) string {
+	return problem.Commands(cli.CommandOf).Hint(warning, tasks[warning])
 }

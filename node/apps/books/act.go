@@ -284,7 +284,7 @@ func (v *bookView) warn(plan *BookActed, body any) {
 	plan.Ref, plan.Warnings = t.Ref, append(plan.Warnings, v.privacyWarnings(t)...)
 	plan.Warnings = append(plan.Warnings, v.openingWarnings(t)...)
 	plan.Warnings = append(plan.Warnings, v.duplicateWarnings(t)...)
-	plan.Warnings = append(plan.Warnings, v.lateReversalWarnings(t, dateAdvice)...)
+	v.warnOfLateReversal(plan, t, problem.Do(problem.GiveOption, "date"))
 	if !v.inBatch { // these checks read the whole book, which is too slow for a batch
 		plan.Warnings = append(plan.Warnings, v.earlierEntryWarnings(t)...)
 		plan.Warnings = append(plan.Warnings, v.keptFactWarnings(t)...)
@@ -406,3 +406,12 @@ func lowerFirst(text string) string { return strings.ToLower(text[:1]) + text[1:
 
 // cite records that the new entry must have the entry at the given place in its causal past.
 func (plan *BookActed) cite(at book.Place) { plan.MustCite = append(plan.MustCite, records.Place(at)) }
+
+// warnWith adds a warning, and the task that deals with it.
+func (plan *BookActed) warnWith(warning string, do *problem.ToDo) {
+	if plan.ToDo == nil {
+		plan.ToDo = map[string]*problem.ToDo{}
+	}
+	plan.Warnings = append(plan.Warnings, warning)
+	plan.ToDo[warning] = do
+}

@@ -157,18 +157,19 @@ func (v *bookView) nameDebt(plan *BookActed, t *book.Transaction) {
 		v.linkToDebt(t, ChooseDebt(debts, t.Recipient, t.Date, t.Moves[0].Units))
 	}
 
-	const advice = `. Confirm or change that under "To do", or amend the entry with --settles`
+	const advice = `. Confirm or change that under "To do", or amend the entry to name its debt`
+	do := problem.Do(problem.GiveOption, "settles")
 	switch {
 	case t.Settles == nil:
-		plan.Warnings = append(plan.Warnings, "it names no debt, so reports will guess which one it settles"+advice)
+		plan.warnWith("it names no debt, so reports will guess which one it settles"+advice, do)
 	case *t.Settles == record.ContentID{}:
-		plan.Warnings = append(plan.Warnings, "it settles no debt, so it is listed as its payee's credit"+advice)
+		plan.warnWith("it settles no debt, so it is listed as its payee's credit"+advice, do)
 	default:
 		i, _ := v.FindID(*t.Settles)
 		payment := report.Payment{Link: report.Link{Debts: []int{i}}, Settled: []int{i}}
 		if doubt := v.doubtAbout(t, &payment); doubt != "" {
 			text := DescribeDebtPayment(DebtPayment{Ref: t.Ref, Debts: v.refsOf(payment.Debts), Doubt: doubt})
-			plan.Warnings = append(plan.Warnings, text+advice)
+			plan.warnWith(text+advice, do)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package books_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,6 +31,13 @@ func allocateAct(ref string, debts ...string) books.BookAct {
 	return books.BookAct{Allocate: &books.NewAllocation{Ref: ref, Debts: debts}}
 }
 
+// offersOption reports whether one of an act's warnings comes with an option.
+func offersOption(done *books.BookActed, option string) bool {
+	return slices.ContainsFunc(done.Warnings, func(warning string) bool {
+		return done.ToDo[warning] != nil && done.ToDo[warning].On[0] == option
+	})
+}
+
 func TestPaymentWithoutDebt(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -46,7 +54,7 @@ func TestPaymentWithoutDebt(t *testing.T) {
 			t.Parallel()
 			b := bookWithBills(t)
 			done := actAll(t, b, debtAct("repay", "P", c.date, c.amount, ""))
-			warned := strings.Contains(fmt.Sprint(done.Warnings), "names no debt")
+			warned := strings.Contains(fmt.Sprint(done.Warnings), "names no debt") && offersOption(done, "settles")
 			guessed := reportOf(t, b, books.ReportQuestion{Kind: books.OwedReport}).Guessed != nil
 			if found := findingsOf(t, b); !strings.Contains(found, c.finding) || warned != (c.finding != "") || guessed != warned || warned == (found == "[]") {
 				t.Errorf("warned is %v, guessed is %v, and the findings are %s", warned, guessed, found)
@@ -124,7 +132,7 @@ func TestDatesOfCorrections(t *testing.T) {
 			if dates["P/corrected"] != c.reversal || dates["P/2"] != c.replacement {
 				t.Errorf("the dates are %v", dates)
 			}
-			if warned := strings.Contains(fmt.Sprint(done.Warnings), "--in-year"); warned != (name == "by default") {
+			if warned := offersOption(done, "in-year"); warned != (name == "by default") {
 				t.Errorf("the warnings are %q", done.Warnings)
 			}
 		})

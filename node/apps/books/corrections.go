@@ -72,7 +72,7 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 				noted.Warnings = append(noted.Warnings, v.duplicateWarnings(t)...)
 				noted.Warnings = append(noted.Warnings, v.keptFactWarnings(t)...)
 				noted.Warnings = append(noted.Warnings, v.leftFeeWarnings(t)...)
-				noted.Warnings = append(noted.Warnings, v.lateReversalWarnings(t, inYearAdvice)...)
+				v.warnOfLateReversal(&noted, t, problem.Do(problem.GiveOption, "in-year"))
 				if t.Replaces != nil {
 					noted.Warnings = append(noted.Warnings, v.leftPaymentWarnings(a.Correct.Ref, t)...)
 				} else if a.Correct.Cancel {
@@ -105,6 +105,7 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 		return nil, err
 	}
 	done.Warnings = append(done.Warnings, noted.Warnings...)
+	done.ToDo = noted.ToDo
 	return summariseCorrection(done, batch.Batch, action, a.Correct.Ref), nil
 }
 

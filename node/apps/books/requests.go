@@ -212,6 +212,8 @@ type BookActed struct {
 	Put      *records.PutResult `json:"put,omitempty"`      // nil if nothing was written
 	Batch    []BatchedAct       `json:"batch,omitempty"`    // the result of each record of a batch; apart from Book, the other fields are then empty
 
+	// ToDo has the task that deals with a warning, by the warning's text. Most warnings have none.
+	ToDo map[string]*problem.ToDo `json:"to_do,omitempty"`
 	// Shortfalls are those that a batch would cause or deepen. Only a dry run has them.
 	Shortfalls []Shortfall `json:"shortfalls,omitempty"`
 	// Opening is the change that a [NewOpening] makes, or nil if the entries stay as they are.
