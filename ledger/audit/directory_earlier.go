@@ -83,6 +83,7 @@ func (r *Report) readHandovers(home string) *handover.Chain {
 // Its entries are not part of the chain, so they are not audited.
 func (r *Report) checkOwnLedger(ctx context.Context, dir string) {
 	if err := store.CheckDatabase(ctx, filepath.Join(dir, store.OwnLedgerDir)); err != nil {
-		r.where(store.OwnLedgerDir, ReasonUnreadable, "%v; the chain does not need this copy, so you can move it away", err)
+		r.where(store.OwnLedgerDir, ReasonUnreadable, "%v; the chain does not need this copy, but it may have dropped records that "+
+			"exist nowhere else. Make a backup, which keeps the readable ones, and then move it to an archive", err)
 	}
 }

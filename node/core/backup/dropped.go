@@ -99,22 +99,32 @@ func (w *writer) addDropped(ctx context.Context, s *store.Store) error {
 	return err
 }
 
-// dropped copies the files with dropped entries into [DroppedDir] in a data directory.
-func (r *restorer) dropped(ctx context.Context, data string) error {
+// RestoreDropped copies the newest generation's files with dropped entries into a data directory, unless
+// they are there already.
+func (c *Catalog) RestoreDropped(ctx context.Context, data string) error {
+	return c.Generations[0].restoreDropped(ctx, c.dir, data)
+}
+
+// restoreDropped copies the files with dropped entries from the backup in "from" into [DroppedDir]. It
+// names each after its hash, because files from several backups can meet there.
+func (m *Manifest) restoreDropped(ctx context.Context, from, data string) error {
 	dir := filepath.Join(data, DroppedDir)
-	for _, f := range r.m.Files {
-		if !f.isDropped() {
+	for _, f := range m.Files {
+		path := filepath.Join(dir, f.SHA256.Short()+".entries")
+		if !f.isDropped() || durable.Exists(path) {
 			continue
 		}
-		if err := f.check(ctx, r.dir); err != nil {
-			return err
-		}
-		if err := durable.MkdirAll(dir); err != nil {
+		if err := f.check(ctx, from); err != nil {
 			return err
 		}
 
-		name := strings.TrimSuffix(filepath.Base(f.Name), compressedSuffix)
-		if err := f.read(r.dir, func(in io.Reader) error { return copyEntryFile(filepath.Join(dir, name), in) }); err != nil {
+		if err := durable.MkdirAll(dir); err != nil {
+			return err
+		}
+		if err := durable.Give(dir, data); err != nil {
+			return err
+		}
+		if err := f.read(from, func(in io.Reader) error { return copyEntryFile(path, in) }); err != nil {
 			return err
 		}
 	}
@@ -132,6 +142,9 @@ func copyEntryFile(path string, in io.Reader) error {
 		return err
 	}
 	defer func() { _ = f.Abort() }() // no-op after Commit
+	if err := durable.Give(f.Name(), filepath.Dir(path)); err != nil {
+		return err
+	}
 	to, err := ledger.NewEntryFileWriter(f, from.Genesis())
 	if err != nil {
 		return err

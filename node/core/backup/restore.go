@@ -213,7 +213,7 @@ func (r *restorer) ledgers(ctx context.Context, data string) error {
 			return err
 		}
 	}
-	if err := r.dropped(ctx, data); err != nil {
+	if err := r.m.restoreDropped(ctx, r.dir, data); err != nil {
 		return err
 	}
 	return r.m.restoreLedger(ctx, r.dir, data, &r.RestoreOptions)

@@ -35,7 +35,6 @@ func (c *Catalog) Ledgers(network ledger.Hash) (copies Copies) {
 	for _, m := range c.Generations {
 		copies.Final = add(copies.Final, m.of(earlierPart(network)))
 		copies.Others = add(copies.Others, m.of(incompletePart(network)))
-		copies.Leftovers = add(copies.Leftovers, m.of(droppedPart(network)))
 		if m.Held.Network == network {
 			copies.Others = add(copies.Others, m.of(segment))
 			copies.Leftovers = add(copies.Leftovers, m.of(savedPart))

@@ -167,10 +167,12 @@ func checkLedger(ctx context.Context, o Options) error {
 // repairCurrent repairs the ledger of the current network.
 func (r *rebuilder) repairCurrent(ctx context.Context) error {
 	damaged, err := isDamaged(ctx, r.Options)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case !damaged:
+	}
+
+	r.restoreDropped(ctx)
+	if !damaged {
 		return r.fillIntact(ctx)
 	}
 

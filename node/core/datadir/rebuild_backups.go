@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -78,6 +79,24 @@ func (r *rebuilder) copiesOf(network ledger.Hash, doubts func(*ledger.Header) bo
 	}
 	return all
 }
+
+// restoreDropped takes the dropped entries out of the node's backups. The ledger could not store them all
+// again, because they may depend on entries that are lost.
+func (r *rebuilder) restoreDropped(ctx context.Context) {
+	catalogs := r.ownBackups()
+	if r.named != nil && r.isOwn(r.named.Generations[0]) {
+		catalogs = append(catalogs, r.named)
+	}
+
+	for _, c := range catalogs {
+		if err := c.RestoreDropped(ctx, r.Data); err != nil {
+			r.warn(fmt.Errorf("the dropped records of a backup were not restored: %w", err))
+		}
+	}
+}
+
+// isOwn reports whether a generation was made of this node.
+func (r *rebuilder) isOwn(m *backup.Manifest) bool { return m.Origin != nil && *m.Origin == r.own }
 
 // mayBeReplaced returns a function that reports whether the node may have dropped an entry of its log
 // and signed another in its place. That is possible if the entry was written during the gap of a past

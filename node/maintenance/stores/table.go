@@ -112,7 +112,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: earlierPattern + store.DamagedLedgerDir, Scope: ScopeNode, Backup: BackupNever, Dir: true,
-		Contents: "a damaged copy that was replaced; you may delete it",
+		Contents: "a damaged copy that was replaced. It may have dropped records, so make a backup before you delete it",
 	},
 	{
 		Path: earlierPattern + "unconfirmed-dismissed", Scope: ScopeNode, Backup: BackupSecret, Optional: true,
@@ -377,7 +377,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: backup.DroppedDir, Scope: ScopeNode, Backup: BackupLedger, Dir: true,
-		Contents: "entry files with the dropped records that a restore brought back, including those from `abandoned/`",
+		Contents: "entry files with the dropped records that a restore or rebuild took from a backup, including those from `abandoned/`",
 	},
 	{
 		Path: health.OldWaitingFile, Scope: ScopeNode, Backup: BackupNever,

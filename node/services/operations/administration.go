@@ -12,6 +12,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
+	"pyvnode/ledger/store"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
@@ -108,7 +109,10 @@ var (
 		return l.Set(levels...)
 	})
 	MarkCopied = action(changes("marked as a copy", users.Admin), func(ctx context.Context, _ *call, data string, _ None) error {
-		return datadir.MarkCopied(ctx, data)
+		if err := datadir.MarkCopied(ctx, data); err != nil {
+			return err
+		}
+		return audit.ForgetBaseline(store.CachePath(data))
 	})
 	AnswerDoubt = define(changes("question of lost records answered", users.Admin), func(ctx context.Context, c *call, data string, lost bool) (bool, error) {
 		c.Detail = "nothing was lost"
