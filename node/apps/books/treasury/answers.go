@@ -256,6 +256,7 @@ func (s *ImportedStatement) PlanSum() LineSum {
 	for i := range s.Lines {
 		switch l := &s.Lines[i]; {
 		case l.State != LineWrong || l.bankRef == "":
+		case l.Doubt == DoubtDuplicate && l.Answer.What == "": // the plan suggests nothing
 		case l.Doubt == DoubtDuplicate:
 			sum.Wrong--
 			sum.Known++

@@ -269,7 +269,11 @@ func (c *classifier) decide(l *line, rules ruleSet) decision {
 	}
 	if l.twin.grade != unrelated {
 		d.why = "the book has an entry with this amount. Skip the line if it is the same money; otherwise say what it is"
-		if c.in.Review { // an unedited plan must not book it again
+		switch {
+		case !c.in.Review:
+		case c.twinNamesOthers(l, d.Who): // an unedited plan must neither drop it nor book it again
+			d.Answer = Answer{Who: d.Who}
+		default: // an unedited plan must not book it again
 			d.Answer = Answer{What: AsSkipped, Who: d.Who}
 		}
 		var evidence []string

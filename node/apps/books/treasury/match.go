@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
 	"pyvnode/node/base/vault"
 )
 
@@ -186,6 +187,13 @@ func (c *classifier) matchEntry(l *line, candidates []*entry) match[*entry] {
 		m.tied = false
 	}
 	return m
+}
+
+// twinNamesOthers reports whether the entries that resemble a line all name somebody other than its payee.
+func (c *classifier) twinNamesOthers(l *line, payee string) bool {
+	said := &books.PrivateDetails{Who: payee, Text: l.Text}
+	mayBePayees := func(e *entry) bool { return !namesOtherPayee(c.describe(e).Who, said) }
+	return l.twin.grade == doubtful && !slices.ContainsFunc(l.twin.found, mayBePayees)
 }
 
 // gradeLate compares a line with an older entry that has not cleared. Only a person can match them,

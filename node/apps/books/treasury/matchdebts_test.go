@@ -107,6 +107,31 @@ func TestLinesAndDebts(t *testing.T) {
 	}
 }
 
+func TestUneditedPlanDoesNotSkipAnotherPayeesLine(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		file    string
+		waiting int
+	}{
+		"another name":  {statementHeadings + "2025-03-20,Northern Water,W,-300\n", 1},
+		"another text":  {textHeadings + "2025-03-20,NORTHERN WATER,-300\n", 1},
+		"nobody's name": {textHeadings + "2025-03-20,CHEQUE 104,-300\n", 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtor(t)
+			y.withPayee("Slate Roofing", books.NewTransaction{Type: "payment", From: "Bank", Date: "2025-03-18", Amount: "300"})
+			y.review("Bank", c.file)
+
+			err := y.bookUnedited()
+			if got := y.inbox().Waiting; got != c.waiting || (err != nil) != (c.waiting > 0) {
+				t.Errorf("%d lines wait, and the unedited plan gives %v", got, err)
+			}
+			y.expectOwed(allOwed)
+		})
+	}
+}
+
 func TestChosenDebtsAreNotAskedAboutAgain(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)
