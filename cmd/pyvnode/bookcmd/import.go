@@ -36,6 +36,7 @@ type statementFlags struct {
 	types   []string
 	dates   string
 	reverse bool
+	inYear  bool
 }
 
 func newBookImportCmd(a *cli.App) *cobra.Command {
@@ -89,6 +90,9 @@ The flags that you choose are saved for the account. Put your own profiles in
 			if s.reverse && (s.plan != "" || s.to.Output != "") {
 				return terminal.UsageError("--reverse cannot be combined with --plan or --output", terminal.HelpHint(cmd))
 			}
+			if s.inYear && !s.reverse {
+				return terminal.UsageError("--in-year requires --reverse", terminal.HelpHint(cmd))
+			}
 			if err := cli.CheckOneStdin(s.file, s.plan, s.key.Passphrase.File); err != nil {
 				return err
 			}
@@ -125,6 +129,7 @@ The flags that you choose are saved for the account. Put your own profiles in
 	flags.BoolVar(&s.Opening, "opening", false, "if this is the account's earliest statement, take the opening balance from it, or move that back")
 	flags.BoolVar(&s.Alike, "alike", false, "also book lines that seem to be in the book already")
 	flags.BoolVar(&s.reverse, "reverse", false, "undo this file's import: reverse its lines, and remove its waiting lines and rules")
+	flags.BoolVar(&s.inYear, "in-year", false, "with --reverse: date the reversal of a closed line in its financial year instead of today")
 	flags.BoolVar(&s.DryRun, "dry-run", false, "write nothing; show how each line would be booked")
 	flags.StringVarP(&s.to.Output, "output", "o", "", "with --dry-run: write a plan to this file, with all of the bank's details")
 	flags.BoolVar(&s.to.Force, "force", false, "replace an existing plan")
@@ -170,7 +175,7 @@ func importStatement(ctx context.Context, a *cli.App, s *statementFlags) error {
 	return a.WithInput(s.file, func(in io.Reader) error {
 		return a.WithVault(ctx, &s.key, func(v *vault.Vault) error {
 			return writingBooks(ctx, a, &cli.ActionFlags{DryRun: s.DryRun}, func(b books.Books) error {
-				t := &treasury.Treasury{Books: b, Vault: v}
+				t := &treasury.Treasury{Books: b, Vault: v, CorrectInYear: s.inYear}
 				if s.reverse {
 					return reverseImport(ctx, a, s, t, in, &d)
 				}
@@ -207,7 +212,9 @@ func reverseImport(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 		return err
 	}
 	if !a.JSON() {
-		a.WarnBesideFile(done.Warnings)
+		for _, warning := range done.Warnings {
+			a.WarnBesideFile([]string{withCommand(warning, done.ToDo)})
+		}
 	}
 	if done.Shared > 0 {
 		a.Talk("%s, because another imported statement overlaps this one.", problem.Plural(done.Shared, "line stays", "lines stay"))

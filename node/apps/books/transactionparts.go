@@ -35,7 +35,7 @@ func ParsePart(text string) (p NewPart, err error) {
 }
 
 // severalMoves builds the postings of a split transaction from its parts or its template.
-func (v *bookView) severalMoves(t *book.Transaction, n *NewTransaction) error {
+func (v *bookView) severalMoves(plan *BookActed, t *book.Transaction, n *NewTransaction) error {
 	if n.Template != "" {
 		if err := v.useTemplate(t, n); err != nil {
 			return err
@@ -51,7 +51,7 @@ func (v *bookView) severalMoves(t *book.Transaction, n *NewTransaction) error {
 	for _, p := range n.Parts {
 		one := *n
 		one.Amount, one.Units, one.From, one.To, one.Fund = p.Amount, 0, cmp.Or(p.From, n.From), cmp.Or(p.To, n.To), cmp.Or(p.Fund, n.Fund)
-		if err := v.singleMove(t, &one, ""); err != nil {
+		if err := v.singleMove(plan, t, &one, ""); err != nil {
 			return err
 		}
 		moves = append(moves, t.Moves...)
@@ -169,7 +169,7 @@ func (v *bookView) template(plan *BookActed, n *NewTemplate) (any, error) {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name an entry to copy, or give its parts", "the template %q has no parts", out.Label)
 	default:
 		t := &book.Transaction{Type: book.Type(n.Type)}
-		if err := v.severalMoves(t, &NewTransaction{Parts: n.Parts}); err != nil {
+		if err := v.severalMoves(plan, t, &NewTransaction{Parts: n.Parts}); err != nil {
 			return nil, err
 		}
 		out.Type, out.Moves = t.Type, t.Moves

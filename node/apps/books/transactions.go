@@ -47,7 +47,7 @@ func (v *bookView) transaction(plan *BookActed, given *NewTransaction) (*book.Tr
 	case n.Proposal != "":
 		return t, v.useApproval(plan, t, &n)
 	case len(n.Parts) > 0 || n.Template != "":
-		return t, v.severalMoves(t, &n)
+		return t, v.severalMoves(plan, t, &n)
 	case t.Type == book.Correction || t.Type == book.Refund:
 		return t, v.refundOrCorrect(plan, t, &n)
 	case t.Type == book.FundChange:
@@ -55,7 +55,7 @@ func (v *bookView) transaction(plan *BookActed, given *NewTransaction) (*book.Tr
 	case t.Type == book.Exchange:
 		return t, v.exchange(t, &n)
 	}
-	return t, v.singleMove(t, &n, asset)
+	return t, v.singleMove(plan, t, &n, asset)
 }
 
 // nextRef returns the first number greater than after that is not in use as a reference, both as text
@@ -70,7 +70,7 @@ func (v *bookView) nextRef(after int) (ref string, number int) {
 
 // singleMove builds a transaction with one posting. If asset is not empty, the accounts must hold
 // it.
-func (v *bookView) singleMove(t *book.Transaction, n *NewTransaction, asset book.Asset) error {
+func (v *bookView) singleMove(plan *BookActed, t *book.Transaction, n *NewTransaction, asset book.Asset) error {
 	classes, ok := classesByType[t.Type]
 	if n.Debt != "" {
 		var err error

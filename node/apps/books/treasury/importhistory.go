@@ -86,6 +86,8 @@ type PastImport struct {
 	Closed int `json:"closed,omitempty"`
 	// Warnings says what a reversal cannot restore.
 	Warnings []string `json:"warnings,omitempty"`
+	// ToDo is as in [books.BookActed].
+	ToDo map[string]*problem.ToDo `json:"to_do,omitempty"`
 
 	position int
 	notes    []uuid.UUID // its rules

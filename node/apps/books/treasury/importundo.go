@@ -104,8 +104,15 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 			"the book is closed until %v, so %s cannot be booked again by importing the file. To fix single entries, amend them instead",
 			b.Closed, problem.Plural(found.Closed, "line", "lines"))}
 	}
-	if err := ix.reverseLines(ctx, gone, dryRun, p); err != nil {
+	late, err := ix.reverseLines(ctx, gone, dryRun, p)
+	if err != nil {
 		return nil, err
+	}
+	if late > 0 {
+		warning := fmt.Sprintf("the reversals are dated in a later year, so the report for a year that is still open keeps %s. "+
+			"An entry can be reversed only once. Date the reversals in that year", problem.Plural(late, "entry", "entries"))
+		found.Warnings = append(found.Warnings, warning)
+		found.ToDo = map[string]*problem.ToDo{warning: problem.Do(problem.GiveOption, "in-year")}
 	}
 	if dryRun {
 		return &found, nil
@@ -174,37 +181,41 @@ func (ix *bookIndex) removeImport(ctx context.Context, a *ownAccount, file *feed
 }
 
 // reverseLines reverses the transactions of some feed lines. It tries all corrections before it writes any.
-func (ix *bookIndex) reverseLines(ctx context.Context, refs map[string]bool, dryRun bool, p problem.Progress) error {
+// It returns the number of reversals that are dated after their entry's year, although that is still open.
+func (ix *bookIndex) reverseLines(ctx context.Context, refs map[string]bool, dryRun bool, p problem.Progress) (late int, err error) {
 	if len(refs) == 0 {
-		return nil
+		return 0, nil
 	}
 	act := books.BookAct{Book: ix.balance.ID.String(), DryRun: true}
-	err := ix.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: ix.question}, p, func(one *books.BookTransaction) error {
+	err = ix.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: ix.question}, p, func(one *books.BookTransaction) error {
 		if refs[entryKey(one)] && !one.Reversed && one.Type != book.Correction {
 			day := books.CorrectionDate(one.Date, ix.balance.Closed, ix.balance.YearStart, ix.CorrectInYear)
+			if day > books.CorrectionDate(one.Date, ix.balance.Closed, ix.balance.YearStart, true) {
+				late++
+			}
 			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Post: reversal(one.Ref, day)})
 		}
 		return nil
 	})
 	if err != nil || len(act.Batch) == 0 {
-		return err
+		return 0, err
 	}
 	slices.Reverse(act.Batch)
 
 	tried, err := ix.Books.Act(ctx, act, p)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	for i := range tried.Batch {
 		if why := tried.Batch[i].Refused; why != nil {
 			refused := *why
 			refused.Detail = fmt.Sprintf("%s cannot be reversed, so nothing was written: %s", act.Batch[i].Post.Target, why.Detail)
 			refused.Hint = "first reverse the later imports or transactions that depend on it"
-			return &refused
+			return 0, &refused
 		}
 	}
 	if dryRun {
-		return nil
+		return late, nil
 	}
-	return ix.writeRecords(ctx, ix.balance, act.Batch, p)
+	return late, ix.writeRecords(ctx, ix.balance, act.Batch, p)
 }
