@@ -37,8 +37,8 @@ permanently public, so leave out people's names.`
 
 const aboutSettles = `
 
-Without --settles, the entry names the payee's debt if only one fits. Otherwise you are warned, and "pyvnode book check"
-lists the entry until you choose with "pyvnode book amend --settles".`
+Without --settles, the entry settles its payee's earlier debt of exactly that amount. Otherwise you are warned, and
+"pyvnode book check" lists a doubtful entry until you choose with "pyvnode book amend --settles".`
 
 // Flags shared by all transactions, and by those that post an amount.
 const (

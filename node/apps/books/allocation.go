@@ -177,8 +177,8 @@ func (v *bookView) nameDebt(plan *BookActed, t *book.Transaction) {
 // ChooseDebt returns the reference of the only open item that fits a payment, or "" if the payment
 // needs a person's choice. It returns [NoDebt] if all debts belong to other payees.
 //
-// A debt fits if it is the payee's, and is not dated after the payment. The payment must not exceed it,
-// and must equal it if there are others. The payee may be empty, and then every debt may be theirs.
+// A debt fits if it is the payee's, has exactly the payment's amount, and is not dated after the payment.
+// Withheld tax names no creditor, so it fits any payee. No debt fits a payment without a payee.
 func ChooseDebt(open []ReportLine, payee string, day book.Date, units int64) string {
 	open = slices.DeleteFunc(slices.Clone(open), func(o ReportLine) bool { return o.Units < 0 })
 	for i := range open {
@@ -189,14 +189,9 @@ func ChooseDebt(open []ReportLine, payee string, day book.Date, units int64) str
 		return NoDebt
 	}
 
-	open = slices.DeleteFunc(open, func(o ReportLine) bool { return o.Since > day || DifferentPayees(o.Who, payee) })
-	isOnly := len(open) == 1
 	open = slices.DeleteFunc(open, func(o ReportLine) bool {
-		isPayees := payee == "" || o.Who == payee || samePayee(o.Who, payee)
-		if !isPayees { // a debt without a name needs the exact amount as evidence
-			return o.Who != "" || o.Units != units
-		}
-		return o.Units != units && !(isOnly && o.Units > units)
+		isPayees := payee != "" && (o.Withheld || o.Who == payee || samePayee(o.Who, payee))
+		return !isPayees || o.Since > day || o.Units != units
 	})
 	if len(open) != 1 {
 		return ""

@@ -42,10 +42,10 @@ func TestPaymentWithoutDebt(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		date, amount, owed string
-		finding            string // none if the payment names its debt
+		finding            string
 	}{
-		"only one is earlier":     {"2024-02-01", "100", "GAS 200.00, TAP 400.00", ""},
-		"only one has the amount": {"2024-05-01", "400", "GAS 300.00", ""},
+		"only one is earlier":     {"2024-02-01", "100", "GAS 200.00, TAP 400.00", "reports guess that it settles entry GAS"},
+		"only one has the amount": {"2024-05-01", "400", "TAP 300.00", "reports guess that it settles entries GAS, TAP"},
 		"several fit":             {"2024-05-01", "100", "GAS 200.00, TAP 400.00", "reports guess that it settles entry GAS"},
 		"it pays both":            {"2024-05-01", "700", "", "reports guess that it settles entries GAS, TAP"},
 		"all are later":           {"2024-01-01", "300", "TAP 400.00", "dated after it: entry GAS"},
@@ -56,7 +56,7 @@ func TestPaymentWithoutDebt(t *testing.T) {
 			done := actAll(t, b, debtAct("repay", "P", c.date, c.amount, ""))
 			warned := strings.Contains(fmt.Sprint(done.Warnings), "names no debt") && offersOption(done, "settles")
 			guessed := reportOf(t, b, books.ReportQuestion{Kind: books.OwedReport}).Guessed != nil
-			if found := findingsOf(t, b); !strings.Contains(found, c.finding) || warned != (c.finding != "") || guessed != warned || warned == (found == "[]") {
+			if found := findingsOf(t, b); !strings.Contains(found, c.finding) || !warned || !guessed {
 				t.Errorf("warned is %v, guessed is %v, and the findings are %s", warned, guessed, found)
 			}
 
@@ -66,6 +66,43 @@ func TestPaymentWithoutDebt(t *testing.T) {
 				t.Errorf("once confirmed, %q is owed, guessed is %v, and the findings are %s", owed, guessed, found)
 			}
 		})
+	}
+}
+
+func TestOnlyAnExactMatchIsSettledSilently(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		payee, amount string
+		silent        bool
+	}{
+		"exact":             {"Thames Water", "120", true},
+		"part":              {"Thames Water", "100", false},
+		"no payee":          {"", "120", false},
+		"no payee and less": {"", "100", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := treasurytest.New(t).Books
+			bill := debtAct("bill", "W", "2024-03-01", "120", "Water")
+			bill.Post.Recipient = "Thames Water"
+			payment := debtAct("repay", "P", "2024-03-10", c.amount, "")
+			payment.Post.Recipient = c.payee
+
+			done := actAll(t, b, account("Owed", "liability", "USD/2"), post("donation", "5000", "2023-01-01"), bill, payment)
+			if found := findingsOf(t, b); offersOption(done, "settles") == c.silent || (found == "[]") != c.silent {
+				t.Errorf("the warnings are %q, and the findings %s", done.Warnings, found)
+			}
+		})
+	}
+}
+
+func TestPaymentWithoutPayeeLeavesDebtOfItsAmountOpen(t *testing.T) {
+	t.Parallel()
+	b := bookWithBills(t)
+	actAll(t, b, debtAct("bill", "OIL", "2024-04-02", "50", "Oil"), debtAct("repay", "P", "2024-05-01", "50", ""),
+		settleAct("repay", "OIL", "2024-05-02", ""))
+	if owed := owedSummary(t, b); owed != "GAS 250.00, TAP 400.00" {
+		t.Errorf("%q is owed", owed)
 	}
 }
 

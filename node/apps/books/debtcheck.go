@@ -79,7 +79,13 @@ func (v *bookView) doubtAbout(t *book.Transaction, p *report.Payment) string {
 	}
 	isOthers := func(debt *book.Transaction) bool { return DifferentPayees(v.creditorOf(debt), t.Recipient) }
 	isLater := func(debt *book.Transaction) bool { return debt.Type != book.Opening && dayOf(debt) > dayOf(t) }
-	lacksName := func(debt *book.Transaction) bool { return t.Recipient != "" && debt.Recipient == "" }
+	lacksName := func(debt *book.Transaction) bool {
+		if t.Recipient != "" {
+			return debt.Recipient == ""
+		}
+		return v.creditorOf(debt) != "" && !report.IsImported(t.Ref) // an imported entry has the bank's text
+	}
+	hasOtherAmount := func(debt *book.Transaction) bool { return v.debtChange(debt) != -v.debtChange(t) }
 
 	switch {
 	case namesNone && p.Settled == nil:
@@ -88,10 +94,20 @@ func (v *bookView) doubtAbout(t *book.Transaction, p *report.Payment) string {
 		return DoubtOtherPayee
 	case anyDebt(isLater) && (namesNone || !p.Guessed):
 		return DoubtLaterDebt
-	case namesNone && (p.Ambiguous || p.OnAccount || anyDebt(lacksName)):
+	case namesNone && (p.Ambiguous || p.OnAccount || anyDebt(lacksName) || anyDebt(hasOtherAmount)):
 		return DoubtGuessed
 	}
 	return ""
+}
+
+// debtChange returns the amount by which a transaction increases the debts.
+func (v *bookView) debtChange(t *book.Transaction) (units int64) {
+	changes := map[book.Cell]int64{}
+	v.addDebts(changes, t)
+	for _, change := range changes {
+		units += change
+	}
+	return units
 }
 
 // dayOf returns the day on which a transaction's money moved.

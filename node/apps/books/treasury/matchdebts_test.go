@@ -154,13 +154,13 @@ func TestPrivatePayeeChoosesTheDebt(t *testing.T) {
 	repay := func(who, ref, amount, settles string) string {
 		return y.withPayee(who, books.NewTransaction{Debt: books.DebtRepay, From: "Bank", Ref: ref, Date: "2025-04-01", Amount: amount, Settles: settles})
 	}
-	if warnings := repay("Northern Water Ltd", "P1", "80", ""); strings.Contains(warnings, "debt") {
-		t.Errorf("the only debt of a payee gives %q", warnings)
+	if warnings := repay("Northern Water Ltd", "P1", "300", ""); strings.Contains(warnings, "debt") {
+		t.Errorf("an exact match gives %q", warnings)
 	}
 	if warnings := repay("Slate Roofing", "P2", "50", ""); !strings.Contains(warnings, "settles no debt") {
 		t.Errorf("a deposit gives %q", warnings)
 	}
-	y.expectOwed("Dora 80.00, Northern 220.00, Dora 50.00, Slate -50.00")
+	y.expectOwed("Dora 80.00, Dora 50.00, Slate -50.00")
 	y.expectWarnings(books.Days{}, "entry P2 settles no debt")
 	y.act(books.BookAct{Allocate: &books.NewAllocation{Ref: "P2"}})
 	y.expectWarnings(books.Days{}, "")
@@ -176,7 +176,7 @@ func TestPrivatePayeeChoosesTheDebt(t *testing.T) {
 	y.expectWarnings(books.Days{Until: 20250331}, "")
 	y.act(books.BookAct{Allocate: &books.NewAllocation{Ref: "P3", Debts: []string{books.NoDebt}}})
 	y.expectWarnings(books.Days{}, "")
-	y.expectOwed("Dora 80.00, Northern 220.00, Dora 50.00, Slate -50.00, Slate -80.00")
+	y.expectOwed("Dora 80.00, Dora 50.00, Slate -50.00, Slate -80.00")
 }
 
 func TestPayeeIsNotAlwaysTheCreditor(t *testing.T) {
