@@ -106,6 +106,16 @@ func TestPaymentWithoutPayeeLeavesDebtOfItsAmountOpen(t *testing.T) {
 	}
 }
 
+func TestDebtThatAGuessSettlesCanBePaid(t *testing.T) {
+	t.Parallel()
+	b := bookWithBills(t)
+	done := actAll(t, b, settleAct("repay", "GAS", "2024-04-20", "100"), debtAct("repay", "P", "2024-05-01", "200", ""),
+		books.BookAct{Post: &books.NewTransaction{Debt: "repay", Settles: "GAS", Date: "2024-05-02"}})
+	if owed := owedSummary(t, b); owed != "TAP 200.00" || !strings.Contains(fmt.Sprint(done.Warnings), "another payment settles entry GAS") {
+		t.Errorf("%q is owed, and the warnings are %q", owed, done.Warnings)
+	}
+}
+
 func TestAllocationLeavesClosedReportsAlone(t *testing.T) {
 	t.Parallel()
 	b := bookWithBills(t)

@@ -47,18 +47,13 @@ func DescribeDebtPayment(p DebtPayment) string {
 func (v *bookView) debtPayments() (all []DebtPayment) {
 	for _, p := range report.Payments(v.Book, endOfDays) {
 		t := v.Body(p.Transaction)
-		if p.Confirmed || t.Settles == nil && !v.shouldNameDebt(t) {
+		if !v.needsReview(t, &p) {
 			continue
 		}
 
-		hasName := t.Recipient != "" || report.IsImported(t.Ref) // an imported entry has the bank's text
-		isPrivate := func(debt int) bool {
-			creditor := v.creditorOf(v.Body(debt))
-			return hasName && creditor != "" && (t.Recipient == "" || IsPrivateID(t.Recipient) || IsPrivateID(creditor))
-		}
 		one := DebtPayment{Ref: t.Ref, Date: dayOf(t), Debts: v.refsOf(p.Settled), Doubt: v.doubtAbout(t, &p)}
 		if one.Doubt == "" {
-			if !slices.ContainsFunc(p.Settled, isPrivate) {
+			if !v.hasPrivateNames(t, &p) {
 				continue
 			}
 			one.Entries = map[string]string{t.Ref: v.describeEntry(t.Ref)}
@@ -69,6 +64,20 @@ func (v *bookView) debtPayments() (all []DebtPayment) {
 		all = append(all, one)
 	}
 	return all
+}
+
+// needsReview reports whether the book's check looks at a payment's debts.
+func (v *bookView) needsReview(t *book.Transaction, p *report.Payment) bool {
+	return !p.Confirmed && (t.Settles != nil || v.shouldNameDebt(t))
+}
+
+// hasPrivateNames reports whether only the vault can compare the names of a payment and its debts.
+func (v *bookView) hasPrivateNames(t *book.Transaction, p *report.Payment) bool {
+	hasName := t.Recipient != "" || report.IsImported(t.Ref) // an imported entry has the bank's text
+	return hasName && slices.ContainsFunc(p.Settled, func(debt int) bool {
+		creditor := v.creditorOf(v.Body(debt))
+		return creditor != "" && (t.Recipient == "" || IsPrivateID(t.Recipient) || IsPrivateID(creditor))
+	})
 }
 
 // doubtAbout returns the doubt that the ledger alone raises about a payment, or "".

@@ -52,7 +52,7 @@ func (d debt) owedAt(from, to *string) (name *string, classes []book.Class) {
 
 // debtOf sets a transaction's type from its debt operation, and returns the account classes that it
 // moves from and to. Omitted fields are filled in from the transaction that it settles.
-func (v *bookView) debtOf(t *book.Transaction, n *NewTransaction) ([2][]book.Class, error) {
+func (v *bookView) debtOf(plan *BookActed, t *book.Transaction, n *NewTransaction) ([2][]book.Class, error) {
 	d, ok := debts[n.Debt]
 	if !ok || n.Type != "" {
 		return [2][]book.Class{}, problem.Refuse(problem.ClassUsage, "usage", "", "invalid debt operation %q", record.Shorten(n.Debt+n.Type))
@@ -79,22 +79,19 @@ func (v *bookView) debtOf(t *book.Transaction, n *NewTransaction) ([2][]book.Cla
 	if n.Settles == "" || t.Settles != nil {
 		return [2][]book.Class{d.from, d.to}, nil
 	}
-	return [2][]book.Class{d.from, d.to}, v.settleOpen(t, n, name, classes)
+	return [2][]book.Class{d.from, d.to}, v.settleOpen(plan, t, n, name, classes)
 }
 
 // settleOpen links a transaction to the debt that it settles, which any of the debt's versions
 // can name. The amount defaults to the outstanding balance. If the entry left a credit, as an
 // overpayment or a credit note can, borrowing or lending returns that credit.
-func (v *bookView) settleOpen(t *book.Transaction, n *NewTransaction, account *string, classes []book.Class) error {
+func (v *bookView) settleOpen(plan *BookActed, t *book.Transaction, n *NewTransaction, account *string, classes []book.Class) error {
 	i, ok := v.Find(n.Settles)
 	if !ok {
 		return problem.Refuse(problem.ClassNotFound, "no-such-transaction", "see what is owed", "the book has no transaction %q", record.Shorten(n.Settles)).
 			Try(problem.ShowOwed, v.Short())
 	}
-	versions := v.clearing()
-	open := slices.DeleteFunc(report.Owing(v.Book, endOfDays), func(o report.Open) bool {
-		return versions.Original(o.Transaction) != versions.Original(i)
-	})
+	open := v.payableItems(plan, i, n)
 	isCredit := func(o report.Open) bool { return o.Units < 0 }
 	returnsCredit := (n.Debt == DebtBorrow || n.Debt == DebtLend) && slices.ContainsFunc(open, isCredit)
 	open = slices.DeleteFunc(open, func(o report.Open) bool { return isCredit(o) != returnsCredit })
@@ -224,8 +221,13 @@ func (v *bookView) addDebts(sums map[book.Cell]int64, t *book.Transaction) {
 // owedLines lists the payables and receivables at the end of a day, with their counterparties and
 // dates.
 func (v *bookView) owedLines(on book.Date) []ReportLine {
+	return v.openLines(report.Owing(v.Book, on), on)
+}
+
+// openLines describes some open items.
+func (v *bookView) openLines(items []report.Open, on book.Date) []ReportLine {
 	all := []ReportLine{}
-	for _, o := range report.Owing(v.Book, on) {
+	for _, o := range items {
 		a, t := v.Account(o.Account), v.Transaction(o.Transaction)
 		line := ReportLine{FundID: o.Fund, Fund: v.Label(o.Fund), What: string(report.Owes), Of: v.Label(o.Account), Asset: a.Asset, Amount: a.Asset.Text(o.Units), Units: o.Units,
 			Ref: t.Ref, Since: dayOf(t.Transaction), Who: t.Recipient, Purpose: t.Purpose}

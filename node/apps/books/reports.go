@@ -218,6 +218,9 @@ func (k *Local) Report(ctx context.Context, q ReportQuestion, p problem.Progress
 			if out.Lines = v.owedLines(days.Until); q.Currency != "" {
 				return v.convertReport(out, q.Currency)
 			}
+			if out.Guessed != nil {
+				out.GuessedDebts = v.openLines(v.guessedDebts(), endOfDays)
+			}
 			return nil
 		default:
 			return problem.Refuse(problem.ClassUsage, "usage", "", "there is no report %q; want %s, %s, %s, %s, %s or %s", record.Shorten(q.Kind), AnnualReport, ReceiptsReport, IncomeReport, SpendingReport, BudgetReport, OwedReport)

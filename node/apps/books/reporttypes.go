@@ -73,6 +73,9 @@ type BookReport struct {
 	Rates    []BookRate      `json:"rates,omitempty"`    // the exchange rates used
 	// Guessed has the references of the payments whose debts the report had to guess.
 	Guessed []string `json:"guessed,omitempty"`
+	// GuessedDebts are the debts that only a doubtful guess settles, with the amounts that are owed if it is
+	// wrong. They are as of now, and only an [OwedReport] without a Currency has them.
+	GuessedDebts []ReportLine `json:"guessed_debts,omitempty"`
 
 	Warnings []string `json:"warnings,omitempty"` // reasons to doubt the book, from its check
 }

@@ -74,7 +74,7 @@ func (v *bookView) singleMove(plan *BookActed, t *book.Transaction, n *NewTransa
 	classes, ok := classesByType[t.Type]
 	if n.Debt != "" {
 		var err error
-		if classes, err = v.debtOf(t, n); err != nil {
+		if classes, err = v.debtOf(plan, t, n); err != nil {
 			return err
 		}
 	} else if !ok {

@@ -151,7 +151,7 @@ func (t *Treasury) withPayeesDebt(ctx context.Context, a *books.BookAct, plan *b
 	}
 
 	paid := plan.Balances[at]
-	open, err := t.openItems(ctx, b, p)
+	open, _, err := t.openItems(ctx, b, p)
 	if err != nil {
 		return nil, err
 	}

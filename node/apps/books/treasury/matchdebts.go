@@ -45,6 +45,7 @@ type debtIndex struct {
 	byAmount map[int64][]*openDebt
 	byWord   map[string][]*openDebt // by the words of their names
 	exact    map[*line]*openDebt    // see classifier.reserveDebts
+	guessed  *debtIndex             // the debts that only a guess settles; they are offered, but never suggested
 }
 
 func newDebtIndex(lines []books.ReportLine) *debtIndex {
@@ -73,6 +74,9 @@ func newDebtIndex(lines []books.ReportLine) *debtIndex {
 // named returns the debt that an answer names, or nil.
 func (x *debtIndex) named(a Answer) *openDebt {
 	found := x.byRef[a.Settles]
+	if len(found) == 0 && x.guessed != nil {
+		return x.guessed.named(a)
+	}
 	if a.What != AsOwed || len(found) == 0 {
 		return nil
 	}
@@ -154,6 +158,7 @@ func (c *classifier) reserveDebts(lines []*line) {
 // the line's payee, or else about those with the line's amount.
 func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 	payees := c.debts.ofPayee(l, d.Who)
+	guessed := c.debts.guessed.ofPayee(l, d.Who)
 	if o := cmp.Or(c.debts.exact[l], exactMatch(l, d.Who, payees)); o != nil {
 		o.Units = 0
 		*d = decision{Answer: o.answer(d.Who), by: ByMatch}
@@ -161,6 +166,14 @@ func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 	}
 	if d.What == AsOwed || d.What == AsTransfer || d.What == AsFee { // a rule says so, as for a loan's instalments
 		payees = nil
+		guessed = nil
+	}
+	if mayPayGuessed(l, payees, guessed) {
+		if c.in.Review {
+			c.askAboutGuessedDebts(l, d, payees, guessed)
+			return
+		}
+		d.warning = onlyGuessed // scripts rely on such a line being booked
 	}
 	if len(payees) > 0 {
 		c.askAboutPayeesDebts(l, d, payees)
@@ -176,6 +189,28 @@ func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 	if len(sameAmount) > 0 && !isRuled && l.Kind == bank.KindPayment {
 		c.askAboutSameAmount(l, d, sameAmount)
 	}
+}
+
+const onlyGuessed = "it may settle a debt of its payee that reports only guess to be paid"
+
+// mayPayGuessed reports whether the debts that only a guess settles explain a line better than its payee's
+// open debts do.
+func mayPayGuessed(l *line, open, guessed []*openDebt) bool {
+	if len(guessed) == 0 || debtsAddingUpTo(open, l.size()) != nil {
+		return false
+	}
+	covers := func(o *openDebt) bool { return o.Units >= l.size() }
+	isPartPayment := slices.ContainsFunc(guessed, covers) && !slices.ContainsFunc(open, covers)
+	return isPartPayment || debtsAddingUpTo(slices.Concat(guessed, open), l.size()) != nil
+}
+
+// askAboutGuessedDebts offers a payee's debts, including those that only a guess settles. It suggests none,
+// because the guess may be right.
+func (c *classifier) askAboutGuessedDebts(l *line, d *decision, open, guessed []*openDebt) {
+	open = slices.DeleteFunc(open, func(o *openDebt) bool { return c.debts.guessed.byRef[o.Ref] != nil })
+	c.offerDebts(l, d, slices.Concat(open, guessed), nil)
+	d.ask(onlyGuessed)
+	d.doubtAbout(DoubtSettles, "", "")
 }
 
 const onlyLaterDebts = "the debts that it may settle are dated after it, so say whether it pays one in advance"

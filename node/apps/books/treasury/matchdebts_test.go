@@ -148,6 +148,31 @@ func TestChosenDebtsAreNotAskedAboutAgain(t *testing.T) {
 	y.expectOwed("Dora 50.00")
 }
 
+func TestDebtThatAGuessSettlesIsStillOffered(t *testing.T) {
+	t.Parallel()
+	for _, deposit := range []string{"120", "100"} {
+		t.Run(deposit, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtCharity(t)
+			y.openFund("Bank", "General", "2024-12-31", "5000")
+			y.withPayee("Thames Water", books.NewTransaction{Debt: books.DebtBill, Ref: "W", Date: "2025-03-01", Amount: "120"})
+			// A batch names no debt, as in release 0.7.0.
+			y.act(books.BookAct{Batch: []books.BookAct{{Post: &books.NewTransaction{
+				Debt: books.DebtRepay, From: "Bank", Fund: "General", Date: "2025-03-10", Amount: deposit, Recipient: "Slate Roofing",
+			}}}})
+
+			y.review("Bank", statementHeadings+"2025-04-20,Thames Water,W,-120\n")
+			if err := y.bookUnedited(); err == nil {
+				t.Fatal("the unedited plan books the line")
+			}
+			row := y.register().Waiting[0]
+			y.decide(treasury.Decisions{Rows: map[string]treasury.RowAnswer{row.BankRef(): {Seen: row.Seen, Debts: "W"}}})
+			y.expectOwed("Slate -" + deposit + ".00")
+			y.expectTotals(map[string]int64{"Aid": 120})
+		})
+	}
+}
+
 func TestPrivatePayeeChoosesTheDebt(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)

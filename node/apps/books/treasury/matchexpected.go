@@ -37,11 +37,12 @@ func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error
 		}
 	}
 
-	debts, err := c.openDebts(ctx, p)
+	debts, guessed, err := c.openDebts(ctx, p)
 	if err != nil {
 		return err
 	}
 	c.debts = newDebtIndex(debts)
+	c.debts.guessed = newDebtIndex(guessed)
 	debts = slices.DeleteFunc(slices.Clone(debts), func(o books.ReportLine) bool { return o.Units < 0 })
 	if err := c.loadApproved(ctx, p); err != nil {
 		return err
@@ -92,17 +93,18 @@ func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error
 }
 
 // openDebts returns the open bills, invoices, loans and credits in the account's asset, with names from
-// the vault. A card settles none.
-func (c *classifier) openDebts(ctx context.Context, p problem.Progress) ([]books.ReportLine, error) {
+// the vault, and likewise the debts that only a guess settles. A card settles none.
+func (c *classifier) openDebts(ctx context.Context, p problem.Progress) (open, guessed []books.ReportLine, err error) {
 	accounts := c.accounts(book.Liability, book.Receivable)
 	if c.isCard() || len(accounts) == 0 {
-		return nil, nil
+		return nil, nil, nil
 	}
 
-	open, err := c.openItems(ctx, c.balance, p)
-	return slices.DeleteFunc(open, func(o books.ReportLine) bool {
+	open, guessed, err = c.openItems(ctx, c.balance, p)
+	isForeign := func(o books.ReportLine) bool {
 		return o.Asset != c.account.Asset || !slices.Contains(accounts, o.Of) || c.fund(o.Fund) == nil
-	}), err
+	}
+	return slices.DeleteFunc(open, isForeign), slices.DeleteFunc(guessed, isForeign), err
 }
 
 // loadApproved loads the approved payments. They include transfers that repay a debt or make a loan.

@@ -30,29 +30,31 @@ func (t *Treasury) Owed(ctx context.Context, q books.ReportQuestion, p problem.P
 	return out, err
 }
 
-// openItems returns a book's open debts and credits, with their names. Unlike [Treasury.Owed], it reads
-// only the vault entries that it needs.
-func (t *Treasury) openItems(ctx context.Context, b *books.BookBalance, p problem.Progress) ([]books.ReportLine, error) {
+// openItems returns a book's open debts and credits, and its [books.BookReport.GuessedDebts], with their names.
+// Unlike [Treasury.Owed], it reads only the vault entries that it needs.
+func (t *Treasury) openItems(ctx context.Context, b *books.BookBalance, p problem.Progress) (open, guessed []books.ReportLine, err error) {
 	q := books.ReportQuestion{BookQuestion: books.BookQuestion{Book: b.ID.String()}, Kind: books.OwedReport}
-	open, err := t.Books.Report(ctx, q, p)
-	if err != nil || len(open.Lines) == 0 {
-		return nil, err
+	owed, err := t.Books.Report(ctx, q, p)
+	if err != nil || len(owed.Lines)+len(owed.GuessedDebts) == 0 {
+		return nil, nil, err
 	}
 	renamed, err := t.attributions(b)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 
-	for i := range open.Lines {
-		o := &open.Lines[i]
-		o.Who = renamed.of(&books.BookTransaction{Ref: o.Ref}, o.Who)
-		details, err := t.details(books.Creditor(o), nil)
-		if err != nil {
-			return nil, err
+	for _, lines := range [][]books.ReportLine{owed.Lines, owed.GuessedDebts} {
+		for i := range lines {
+			o := &lines[i]
+			o.Who = renamed.of(&books.BookTransaction{Ref: o.Ref}, o.Who)
+			details, err := t.details(books.Creditor(o), nil)
+			if err != nil {
+				return nil, nil, err
+			}
+			o.Who = details.Who
 		}
-		o.Who = details.Who
 	}
-	return open.Lines, nil
+	return owed.Lines, owed.GuessedDebts, nil
 }
 
 // settlesOwed sets the debt operation for a line: repay or collect if it reduces a debt, and

@@ -1,0 +1,107 @@
+package books
+
+import (
+	"maps"
+	"slices"
+
+	"pyvnode/ledger/book/report"
+)
+
+// guessedDebts returns the debts that reports match with a payment only by a guess that may be wrong.
+// Each has the amount that would be outstanding without any guess.
+func (v *bookView) guessedDebts() (all []report.Open) {
+	payments := report.Payments(v.Book, endOfDays)
+	doubted := map[int]bool{}
+	for _, p := range payments {
+		if p.Guessed && v.mayBeMisallocated(&p) {
+			for _, debt := range p.Settled[len(v.namedDebts(&p)):] {
+				doubted[debt] = true
+			}
+		}
+	}
+
+	unpaid := v.unpaidByLinks(payments)
+	for _, debt := range slices.Sorted(maps.Keys(doubted)) {
+		cells := slices.Compact(v.debtCells(v.Body(debt), 1))
+		if len(cells) != 1 || unpaid[debt] <= 0 { // a payment cannot tell several accounts or funds apart
+			continue
+		}
+		all = append(all, report.Open{
+			Account:     cells[0].Account,
+			Fund:        cells[0].Fund,
+			Transaction: debt,
+			Units:       unpaid[debt],
+			Class:       v.Account(cells[0].Account).Class,
+		})
+	}
+	return all
+}
+
+// mayBeMisallocated reports whether the book's check asks about a payment, or compares its private names.
+func (v *bookView) mayBeMisallocated(p *report.Payment) bool {
+	t := v.Body(p.Transaction)
+	return v.needsReview(t, p) && (v.doubtAbout(t, p) != "" || v.hasPrivateNames(t, p))
+}
+
+// namedDebts returns those of a payment's settled debts that are no guess. They come first.
+func (v *bookView) namedDebts(p *report.Payment) []int {
+	if !p.Guessed {
+		return p.Settled
+	}
+	named := p.Debts
+	if debt, ok := v.linkedDebt(p.Transaction, endOfDays); ok && named == nil {
+		named = []int{debt}
+	}
+
+	versions := v.clearing()
+	for i, debt := range p.Settled {
+		if !slices.ContainsFunc(named, func(n int) bool { return versions.Original(n) == versions.Original(debt) }) {
+			return p.Settled[:i]
+		}
+	}
+	return p.Settled
+}
+
+// unpaidByLinks returns the amount of each matched debt, less the payments that name it.
+func (v *bookView) unpaidByLinks(payments []report.Payment) map[int]int64 {
+	unpaid := map[int]int64{}
+	for _, p := range payments {
+		for _, debt := range p.Settled {
+			unpaid[debt] = v.debtChange(v.Body(debt))
+		}
+	}
+
+	for _, p := range payments {
+		rest := -v.debtChange(v.Body(p.Transaction))
+		for _, debt := range v.namedDebts(&p) {
+			share := min(rest, unpaid[debt])
+			unpaid[debt] -= share
+			rest -= share
+		}
+	}
+	return unpaid
+}
+
+// payableItems returns the open items of any version of a transaction, for a payment that names it. If the
+// payment needs more than is open, they include the amount that only a guess settles, with a warning.
+func (v *bookView) payableItems(plan *BookActed, named int, n *NewTransaction) []report.Open {
+	versions := v.clearing()
+	isOther := func(o report.Open) bool { return versions.Original(o.Transaction) != versions.Original(named) }
+	open := slices.DeleteFunc(report.Owing(v.Book, endOfDays), isOther)
+
+	suffices := func(o report.Open) bool {
+		units, err := n.units(v.asset(o.Account))
+		return !n.hasAmount() || err != nil || units <= o.Units
+	}
+	if slices.ContainsFunc(open, suffices) || n.Debt == DebtBorrow || n.Debt == DebtLend {
+		return open
+	}
+
+	guessed := slices.DeleteFunc(v.guessedDebts(), isOther)
+	if len(guessed) == 0 {
+		return open
+	}
+	plan.Warnings = append(plan.Warnings,
+		"reports guessed that another payment settles entry "+v.Body(named).Ref+`. Check that payment under "To do"`)
+	return guessed
+}
