@@ -46,17 +46,22 @@ start
 pyvnode peers add $(grep -o '/ip4[^"]*' bootstrap.json)
 `
 	script, promised := prepare, ""
+	var cron string
 	for _, b := range blocks(t, "docs/operating/verifying-node.md", "") {
 		switch b.language {
 		case "sh":
+			if strings.Contains(b.text, "exit code") { // the guide's part about a check that fails
+				script += cheat + cron
+				promised += "mail: …Office signed two histories…\n"
+			}
 			script += b.text
 		case "text":
 			promised += b.text
 		case "crontab":
 			_, line, _ := strings.Cut(b.text, "* * * * ")
-			cron := "mail=$({ " + line + "} 2>&1 || true); echo mail: $mail.\n"
-			script += cron + cheat + cron
-			promised += "mail: .\nmail: …Office signed two histories…\n"
+			cron = "mail=$({ " + line + "} 2>&1 || true); echo mail: $mail.\n"
+			script += cron
+			promised += "mail: .\n"
 		}
 	}
 
