@@ -148,9 +148,12 @@ func TestFrontEndsDoNotBypassTheTable(t *testing.T) {
 		}
 	}
 
-	// "election check" opens the vault too, but prints only IDs.
+	// These open the vault too, but print no names from it. "election check" prints only IDs. "book check"
+	// saves only whether two names differ, and makes its report without the vault.
+	printsNoNames := []string{"electioncmd.newElectionCheckCmd", "bookcmd.newBookCheckCmd"}
 	for entry, names := range s.entries {
-		if needed[entry] && entry != "electioncmd.newElectionCheckCmd" && slices.Contains(s.reach(names...), "(*pyvnode/cmd/pyvnode/cli.App).WithVault") {
+		opensVault := slices.Contains(s.reach(names...), "(*pyvnode/cmd/pyvnode/cli.App).WithVault")
+		if needed[entry] && opensVault && !slices.Contains(printsNoNames, entry) {
 			t.Errorf("%s opens the vault, but runs no operation that could journal it", entry)
 		}
 	}
