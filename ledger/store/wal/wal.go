@@ -52,8 +52,8 @@ const (
 type Span struct {
 	Kind Kind
 	End  int64 // the offset after the span
-	// Payload is the content of a chunk. For a gap, it is what follows the place of a chunk's header.
-	// It is valid until the next span is read.
+	// Payload is the content of a chunk. For a gap, it is the gap's bytes after the length of one chunk
+	// header. It is valid until the next span is read.
 	Payload []byte
 
 	// The remaining fields describe a chunk.

@@ -56,8 +56,8 @@ func (r *recentAnswers) find(key requestKey, after time.Time) []byte {
 	return nil
 }
 
-// ShareAs lets the answer be shared with the same request from other clients. The request's bytes must
-// determine the answer, whoever asks. Call it when the request arrives.
+// ShareAs lets the answer be shared with the same request from other clients. The answer must depend
+// only on the request's bytes, and not on the user. Call it when the request arrives.
 func (a *Answer) ShareAs(request []byte) {
 	a.key = sha256.Sum256(request)
 	a.asked = time.Now()

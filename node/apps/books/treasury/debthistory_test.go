@@ -65,7 +65,7 @@ type figure struct {
 	restricted   bool
 }
 
-// debtHistory is what happened, and the figures that follow from it.
+// debtHistory holds a model book's events, and the figures that follow from them.
 type debtHistory struct {
 	random *rand.Rand
 	months []*trueMonth

@@ -63,7 +63,7 @@ func (l *ImportedLine) suggestion() Answer {
 	return l.Answer
 }
 
-// fingerprint changes with what a person sees of a waiting line. It ignores the fields that were filled in
+// fingerprint identifies the visible content of a waiting line. It ignores the fields that were filled in
 // from earlier entries, of which the register may have read only some.
 func (l *ImportedLine) fingerprint() string {
 	return fmt.Sprint(l.bankRef, l.withoutHistory().mark, l.Like, l.Parts, l.Debts)

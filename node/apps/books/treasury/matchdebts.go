@@ -22,7 +22,7 @@ type OpenDebt = struct {
 	Who     string    `json:"-"`
 }
 
-// openDebt is an [OpenDebt], with what the lines of this run do to it.
+// openDebt is an [OpenDebt], together with the effect of this run's lines on it.
 type openDebt struct {
 	OpenDebt
 	incoming  bool  // money in settles it
