@@ -1,7 +1,6 @@
 package treasury_test
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -254,35 +253,40 @@ func compareWithRelease(t *testing.T, y *importer, program string) {
 	balance, err := y.Books.Balance(t.Context(), relief, nil)
 	nodetest.Must(t, err)
 
-	for command, today := range map[string]any{"balance": balance, "check": y.check()} {
-		type verdicts struct {
-			UpTo       any `json:"up_to"`
-			Balances   []books.FundBalance
-			Breaches   any
-			Assertions []struct{ Account, Date, Off string }
-		}
-		var got, want verdicts
-		cmd := exec.CommandContext(t.Context(), program, "book", command, "Relief", "--data", dir, "--format", "json")
-		cmd.Env = []string{"HOME=" + dir} // it would take this test's variables for settings
-		cmd.Stderr = t.Output()
-		out, err := cmd.Output()
-		if err != nil {
-			t.Fatalf("book %s: %v: %s", command, err, out)
-		}
-		nodetest.Must(t, json.Unmarshal(withoutNewFields(out), &got))
-
-		out, err = json.Marshal(today)
-		nodetest.Must(t, err)
-		nodetest.Must(t, json.Unmarshal(withoutNewFields(out), &want))
-		if !reflect.DeepEqual(got, want) {
-			t.Errorf("book %s: the release has %+v, want %+v", command, got, want)
-		}
+	// These are the fields that every release prints.
+	type balanceVerdicts struct {
+		UpTo       any `json:"up_to"`
+		Balances   []books.FundBalance
+		Breaches   int
+		Assertions []struct{ Account, Date, Off string }
 	}
+	type checkVerdicts struct {
+		UpTo       any `json:"up_to"`
+		Breaches   []struct{ Kind, Ref, Account, Fund, Text string }
+		Assertions []struct{ Account, Date, Off string }
+	}
+	compareAnswer[balanceVerdicts](t, program, dir, "balance", balance)
+	compareAnswer[checkVerdicts](t, program, dir, "check", y.check())
 }
 
-// withoutNewFields removes the JSON fields that only some releases print.
-func withoutNewFields(out []byte) []byte {
-	return bytes.ReplaceAll(out, []byte(`,"by_entry_order":true`), nil)
+// compareAnswer compares the fields of T in a release's answer to a book command with today's answer.
+func compareAnswer[T any](t *testing.T, program, dir, command string, today any) {
+	var got, want T
+	cmd := exec.CommandContext(t.Context(), program, "book", command, "Relief", "--data", dir, "--format", "json")
+	cmd.Env = []string{"HOME=" + dir} // it would take this test's variables for settings
+	cmd.Stderr = t.Output()
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("book %s: %v: %s", command, err, out)
+	}
+	nodetest.Must(t, json.Unmarshal(out, &got))
+
+	out, err = json.Marshal(today)
+	nodetest.Must(t, err)
+	nodetest.Must(t, json.Unmarshal(out, &want))
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("book %s: the release has %+v, want %+v", command, got, want)
+	}
 }
 
 // TestYearInAnyOrder also compares the book with the program that PYVNODE_RELEASE names, if it is set.
