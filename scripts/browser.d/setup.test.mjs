@@ -215,6 +215,8 @@ test("the treasurer leaves, and another party goes on with the book in a new net
   for (const guest of [office, next]) await invite(elm, guest);
   await page.getByRole("button", { name: "Finish setting up" }).click();
   await page.getByText("City election ends.").waitFor();
+  await page.getByText('The result of "City council" has no certificate.').waitFor();
+  await page.getByLabel("Continue, although").check();
   await page.getByRole("button", { name: "Finish setting up" }).click();
   await until("the new network runs", async () => (await next.json("status")).name === "City election 2");
 
