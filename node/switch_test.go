@@ -171,7 +171,6 @@ func TestRestoredNodeFollowsTwoHandovers(t *testing.T) {
 	must(t, err)
 	must(t, c.Close())
 	must(t, os.WriteFile(filepath.Join(dir("c"), health.OldWaitingFile), nil, 0o600))
-	must(t, settings.AddPeers(dir("c"), b.Status().Listen...))
 	_, _, err = identity.CreateNext(dir("a"))
 	must(t, err)
 
@@ -189,6 +188,8 @@ func TestRestoredNodeFollowsTwoHandovers(t *testing.T) {
 		b.again(t)
 	}
 
+	// Only now is b's address certain: another test can be given its port during a restart.
+	must(t, settings.AddPeers(dir("c"), b.Status().Listen...))
 	c = runParty(t, dir("c"))
 	for len(c.core.Earlier()) < 2 {
 		c.again(t)

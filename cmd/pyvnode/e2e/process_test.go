@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/reach/acmetest"
 
 	"github.com/rogpeppe/go-internal/testscript"
 )
@@ -136,7 +137,13 @@ func startNode(ts *testscript.TestScript, _ bool, args []string) {
 	stderr, err := os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	ts.Check(err)
 	defer func() { _ = stderr.Close() }() // the process has its own
-	listen := []string{"--format", "json", "--listen", "/ip4/127.0.0.1/tcp/0,/ip4/127.0.0.1/udp/0/quic-v1", "--legacy-listen", "127.0.0.1:0", "--web-listen", "127.0.0.1:0"}
+
+	// A change of parties restarts the node. Meanwhile, the system could give an ephemeral port to another test.
+	port, err := acmetest.FreePortIn(9200, 2800)
+	ts.Check(err)
+	addrs := fmt.Sprintf("/ip4/127.0.0.1/tcp/%d,/ip4/127.0.0.1/udp/%[1]d/quic-v1", port)
+
+	listen := []string{"--format", "json", "--listen", addrs, "--legacy-listen", "127.0.0.1:0", "--web-listen", "127.0.0.1:0"}
 	cmd := exec.Command(cmp.Or(*program, "pyvnode"), append(args[1:], listen...)...)
 	cmd.Dir = ts.MkAbs(".")
 	cmd.Stderr = stderr
