@@ -62,6 +62,9 @@ func nodeOf(l *datadir.Ledger, data string) *Node {
 		n.elections = electionapp.OfflineIn(data)
 	}
 	n.elections.Gap = electionapp.UnsignedGap(n.safeguards)
+	if l.Gate != nil {
+		n.elections.ChangePending = l.Gate.Pending
+	}
 	return n
 }
 

@@ -34,13 +34,14 @@ const (
 
 	ActionOrganisation Action = "organisation" // *Organisation
 	ActionAllocate     Action = "allocate"     // *Allocation
+	ActionAdopted      Action = "adopted"      // *Adoption
 )
 
 // isNote reports whether a body is that of a note.
 func isNote(body any) bool {
 	switch body.(type) {
 	case *Template, *Plan, *Rate, *Booking, *Attachment, *YearStart, *Payout, *Cited, *BroughtForward, *OpeningCompared, *Organisation, *Cleared, *Held,
-		*Allocation:
+		*Allocation, *Adoption:
 		return true
 	}
 	return false
@@ -66,6 +67,13 @@ func (f *fields) allocation() *Allocation {
 	a := &Allocation{Of: f.ID(fieldOf)}
 	f.each(fieldSettles, MaxAllocated, func(one *fields) { a.Debts = append(a.Debts, one.ID(fieldSettles)) })
 	return a
+}
+
+// Adoption says that a stored transaction, in any of its versions, books a gift of an earlier network.
+// It has the meaning of [Transaction.Adopts].
+type Adoption struct {
+	Of   record.ContentID
+	Gift record.ContentID
 }
 
 // Organisation names the legal entity whose accounts a book holds.
@@ -192,6 +200,8 @@ func (f *fields) note(a Action) any {
 		return f.held()
 	case ActionAllocate:
 		return f.allocation()
+	case ActionAdopted:
+		return &Adoption{Of: f.ID(fieldOf), Gift: f.ID(fieldAdopts)}
 	case ActionCite:
 		return &Cited{f.ID(fieldOf), f.citation()}
 	case ActionCompare:
@@ -251,6 +261,8 @@ func noteFields(body any) (a Action, p payload) {
 		return ActionHeld, p.held(b)
 	case *Allocation:
 		return ActionAllocate, p.id(fieldOf, &b.Of).list(fieldSettles, texts(b.Debts, record.ContentID.String))
+	case *Adoption:
+		return ActionAdopted, p.id(fieldOf, &b.Of).id(fieldAdopts, &b.Gift)
 	case *Cited:
 		return ActionCite, p.id(fieldOf, &b.Of).citation(&b.Motion)
 	case *OpeningCompared:

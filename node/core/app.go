@@ -94,6 +94,9 @@ func (h *Host) Sealed(ctx context.Context) bool {
 	return errors.As(h.writes.gate.Check(ctx), new(*p2p.NotReadyError))
 }
 
+// ChangePending reports whether a change of parties has been proposed, and not withdrawn.
+func (h *Host) ChangePending(ctx context.Context) bool { return h.writes.gate.Pending(ctx) }
+
 // Observer reports whether the network never lets this node write.
 func (h *Host) Observer() bool {
 	refusal, ok := errors.AsType[*p2p.NotReadyError](h.net.MaySign())

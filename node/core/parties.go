@@ -20,6 +20,7 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/network/survey"
+	"pyvnode/node/core/records"
 	"pyvnode/p2p"
 )
 
@@ -179,6 +180,10 @@ func (p *parties) Outdated() (names []string) {
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+func (p *parties) ReplacedKeys(ctx context.Context) map[ledger.Hash]map[ledger.Origin]ledger.Origin {
+	return records.ReplacedKeys(ctx, p.node.ledger.Reader)
 }
 
 func (p *parties) Unfinished(ctx context.Context, kind change.WorkKind) ([]change.Unfinished, error) {

@@ -143,9 +143,12 @@ PROMISE is a prefix of its ID, as shown by "pyvnode book balance".`,
 shown by "pyvnode book inbox".`,
 		example: `  pyvnode book inbox "Relief fund"
   pyvnode book accept "Relief fund" 12D3KooW…/17 --to Bank`},
-	{use: "adopt BOOK PLACE [AMOUNT]", short: "Book a gift recorded by a program of the original server", preset: preset(book.Donation), flags: ofMoves + "donor",
+	{use: "adopt BOOK PLACE [AMOUNT]", short: "Book a gift recorded by a program of the original server", preset: preset(book.Donation), flags: ofMoves + "donor as",
 		long: `Books a gift recorded by a PyvServer client, only once. PLACE identifies its ledger entry, as shown by
-"pyvnode book inbox". AMOUNT is required unless the recorded amount is exact and the book has an account in its currency.`,
+"pyvnode book inbox". AMOUNT is required unless the recorded amount is exact and the book has an account in its currency.
+
+If you have typed in a gift from before a change of parties by hand, name that entry with --as. The gift then leaves
+the inbox, and nothing is booked.`,
 		example: `  pyvnode book inbox "Relief fund"
   pyvnode book adopt "Relief fund" 12D3KooW…/12 25.00 --to Cash`},
 	{use: "propose BOOK [AMOUNT]", short: "Propose a book entry that needs an approval", preset: preset(book.Payment), flags: "type from to fund to-fund of settles gets category purpose recipient part template motion", proposes: true,

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -57,6 +58,9 @@ balances to add or correct, and entries that the bank dates in an earlier year. 
 			if in.Kind == book.KindCharity {
 				from, state = "a gift, unbooked", "can be adopted"
 			}
+			if in.MayBe != "" {
+				state = "may be entry " + in.MayBe
+			}
 			if !in.Backed {
 				state = "not vouched for yet"
 			}
@@ -64,6 +68,10 @@ balances to add or correct, and entries that the bank dates in an earlier year. 
 			rows = append(rows, []string{amount, from, state, place})
 		}
 		err := terminal.RowsOrNone(w, []int{16, 20, 19, 0}, []string{"AMOUNT", "FROM", "STATE", "PLACE"}, rows)
+		if slices.ContainsFunc(all, func(in books.BookIncoming) bool { return in.MayBe != "" }) {
+			hint := `if a gift is booked already, say so with "pyvnode book adopt BOOK PLACE --as REFERENCE"`
+			err = errors.Join(err, terminal.Pairs(w, [2]string{"next", hint}))
+		}
 		for _, sum := range books.SumUnbooked(all) {
 			text := fmt.Sprintf("%s, %s %s in all", problem.Plural(sum.Gifts, "gift", "gifts"), sum.Amount, sum.Currency)
 			if sum.Inexact > 0 {

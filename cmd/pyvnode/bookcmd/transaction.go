@@ -69,12 +69,15 @@ func transactionFields(t *books.NewTransaction) map[string]transactionField {
 
 func newTransactionCmd(a *cli.App, c *transactionCmd) *cobra.Command {
 	var w bookFlags
+	var bookedAs string
 	t := c.preset
 	fields := transactionFields(&t)
 	cmd := &cobra.Command{Use: c.use, Short: c.short, Long: c.long, Example: c.example}
 	for _, name := range strings.Fields(c.flags) {
 		if name == "part" {
 			addParts(cmd, &t.Parts)
+		} else if name == "as" {
+			cmd.Flags().StringVar(&bookedAs, name, "", "reference of the entry that already books the gift")
 		} else if f, ok := fields[name]; ok {
 			cmd.Flags().StringVar(f.text, name, *f.text, f.usage)
 		} else {
@@ -85,6 +88,9 @@ func newTransactionCmd(a *cli.App, c *transactionCmd) *cobra.Command {
 	return newBookWriting(a, cmd, &w, func(args []string) books.BookAct {
 		for i, arg := range args[1:] {
 			*fields[names[i+1]].text = arg
+		}
+		if bookedAs != "" {
+			return books.BookAct{Book: args[0], Adopted: &books.NewAdoption{Source: t.Source, Ref: bookedAs}}
 		}
 		if c.proposes {
 			if t.Settles != "" && t.Type == string(book.Payment) { // the debt supplies the account, fund and amount

@@ -55,10 +55,8 @@ func printBallots(a *cli.App, w io.Writer, ballots []ballots.ListedBallot) error
 		if b.Test {
 			title += " (a rehearsal)"
 		}
-		if b.Cancelled() {
-			title += " (cancelled when the parties changed)"
-		} else if b.Interrupted() {
-			title += " (interrupted when the parties changed)"
+		if b.EndedAs != "" {
+			title += " (" + b.EndedAs + " when the parties changed)"
 		} else if b.Hidden {
 			title += " (secret; its count is not open)"
 		} else if b.Decryption.Doubtful() {

@@ -1,6 +1,7 @@
 package electioncmd
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -39,7 +40,7 @@ func meetingRows(s *ballots.MeetingStatus) [][2]string {
 	if a.ByProxy.Number > 0 {
 		present += fmt.Sprintf(" (%d by proxy)", a.ByProxy.Number)
 	}
-	rows := [][2]string{{"meeting", s.Title + " (" + s.Short() + ")"}, {"status", string(s.Phase)}, {"present", present}}
+	rows := [][2]string{{"meeting", s.Title + " (" + s.Short() + ")"}, {"status", cmp.Or(s.EndedAs, string(s.Phase))}, {"present", present}}
 	if a.Quorum > 0 && a.QuorumMet {
 		rows = append(rows, [2]string{"quorum", fmt.Sprintf("%d, met", a.Quorum)})
 	} else if a.Quorum > 0 {

@@ -287,6 +287,7 @@ func printEntered(a *cli.App, e *registry.Entered) error {
 		if e.Early != "" {
 			rows = append(rows, [2]string{"warning", e.Early})
 		}
+		rows = append(rows, cli.LabelledRows("warning", e.Warnings)...)
 		rows = append(rows, cardRows(e.Cards, e.Sheets)...)
 		if e.Missing > 0 {
 			rows = append(rows, [2]string{"cards elsewhere", fmt.Sprintf("%d of the unchanged voters; if one is lost: pyvnode election reissue", e.Missing)})

@@ -45,6 +45,10 @@ late, replaced or contested voters could have changed it. Your statutes then dec
 
 // printTally prints a count, question by question.
 func printTally(w io.Writer, t *ballots.Tally) error {
+	if t.EndedAs == ballots.Cancelled {
+		return terminal.Pairs(w, cli.BallotRow(t.BallotName), [2]string{"count", ballots.EndedWarning(t.EndedAs)})
+	}
+
 	count := string(t.Final)
 	switch {
 	case t.Phase == election.PhaseClosed && t.Final == ballots.Provisional:
@@ -55,7 +59,7 @@ func printTally(w io.Writer, t *ballots.Tally) error {
 		count += "; the ballot is " + string(t.Phase)
 	}
 	secrecy := t.Secrecy()
-	rows := [][2]string{cli.BallotRow(t.BallotName), {"count", cmp.Or(secrecy, count)}}
+	rows := [][2]string{cli.BallotRow(t.BallotName), {"count", cmp.Or(ballots.EndedWarning(t.EndedAs), secrecy, count)}}
 	rows = append(rows, decryptionRows(t.Decryption)...)
 	rows = append(rows, cli.LabelledRows("warning", ballots.MergeWarnings(t.Warnings, t.Beside))...) // older nodes keep them apart
 	if t.Test {

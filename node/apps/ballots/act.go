@@ -47,6 +47,9 @@ func (o *Office) perform(ctx context.Context, a *Act, p problem.Progress) (*Acte
 		return nil, err
 	}
 	plan.Action, plan.DryRun = a.Action, a.DryRun
+	if err := o.warnOfChange(ctx, plan, p); err != nil {
+		return nil, err
+	}
 	if plan.Payload, err = record.AppendJSON(nil, plan.payload); err != nil {
 		return nil, err
 	}

@@ -107,25 +107,47 @@ func (o *OfficeReader) listEarlier(ctx context.Context, p problem.Progress) (all
 	return all, nil
 }
 
-// Interrupted reports whether the ballot's network ended before the ballot was closed and counted.
-func (b ListedBallot) Interrupted() bool {
-	return !b.Ended.IsZero() && (b.Phase != election.PhaseClosed || b.Hidden)
+// The values of [ListedBallot.EndedAs].
+const (
+	Cancelled   = "cancelled"
+	Interrupted = "interrupted"
+)
+
+// endedAs returns the [ListedBallot.EndedAs] of a ballot in this reader's network. hidden means that its
+// totals are encrypted. item is nil unless the ballot is an item of a meeting.
+func (o *OfficeReader) endedAs(phase election.Phase, hidden bool, item *ItemFacts) string {
+	counted := phase == election.PhaseClosed && !hidden
+	switch {
+	case records.Ended(o.reader).IsZero() || counted:
+		return ""
+	case item != nil && (item.Void() || phase == election.PhaseDefined): // it had no count to interrupt
+		return ""
+	case phase == election.PhaseDefined:
+		return Cancelled
+	}
+	return Interrupted
 }
+
+// EndedWarning explains a value of [ListedBallot.EndedAs]. It returns "" for an empty one.
+func EndedWarning(endedAs string) string {
+	switch endedAs {
+	case Cancelled:
+		return "cancelled: the parties changed before it opened, so it has to be defined again, with new cards"
+	case Interrupted:
+		return "interrupted: the parties changed before this ballot was counted, so it has to be defined again"
+	}
+	return ""
+}
+
+// Interrupted reports whether the ballot's network ended before the ballot was closed and counted.
+// That includes a cancelled ballot.
+func (b ListedBallot) Interrupted() bool { return b.EndedAs != "" }
 
 // Cancelled reports whether the ballot's network ended before the ballot opened.
-func (b ListedBallot) Cancelled() bool { return b.Interrupted() && b.Phase == election.PhaseDefined }
+func (b ListedBallot) Cancelled() bool { return b.EndedAs == Cancelled }
 
-// Interrupted is like [ListedBallot.Interrupted]. An item of a meeting that is void or was never
-// opened had no count to interrupt.
-func (b *BallotStatus) Interrupted() bool {
-	return !b.Ended.IsZero() && b.uncounted() && !b.Item.Void() && !b.unopenedItem()
-}
-
-func (b *BallotStatus) uncounted() bool {
-	return b.Phase != election.PhaseClosed || b.Sealed != nil && b.Sealed.Hides()
-}
-
-func (b *BallotStatus) unopenedItem() bool { return b.Item != nil && b.Phase == election.PhaseDefined }
+// Interrupted is like [ListedBallot.Interrupted].
+func (b *BallotStatus) Interrupted() bool { return b.EndedAs != "" }
 
 // markEnded notes in the status of an earlier network's ballot that nothing more can happen to it.
 func (o *OfficeReader) markEnded(b *BallotStatus) {
@@ -133,15 +155,11 @@ func (o *OfficeReader) markEnded(b *BallotStatus) {
 		return
 	}
 	b.Awaited = []Awaited{}
-	if b.uncounted() {
+	if b.Phase != election.PhaseClosed || b.Sealed.Hides() {
 		b.Roles = []string{}
 	}
-	switch {
-	case !b.Interrupted():
-	case b.Phase == election.PhaseDefined:
-		b.Warnings = []string{"cancelled: the parties changed before it opened, so it has to be defined again, with new cards"}
-	default:
-		b.Warnings = []string{"interrupted: the parties changed before this ballot was counted, so it has to be defined again"}
+	if b.EndedAs = o.endedAs(b.Phase, b.Sealed.Hides(), b.Item); b.Interrupted() {
+		b.Warnings = []string{EndedWarning(b.EndedAs)}
 	}
 }
 

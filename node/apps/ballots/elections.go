@@ -93,6 +93,9 @@ type ListedBallot struct {
 	Decides election.Action `json:"decides,omitempty"`
 	// Ended is the ID of the ballot's network if the parties have changed since, and otherwise zero.
 	Ended ledger.Hash `json:"ended,omitzero"`
+	// EndedAs is "cancelled" if the parties changed before the ballot opened, and "interrupted" if they
+	// changed later, but before it was counted.
+	EndedAs string `json:"ended_as,omitempty"`
 	// Decryption says whether the totals of a secret ballot are proved, unproved or contradicted.
 	Decryption election.Decryption `json:"decryption,omitempty"`
 	// Gaps lists the restores in which votes may have been lost.
@@ -255,9 +258,12 @@ type BallotStatus struct {
 	Challenges int            `json:"challenges"`
 	Warnings   []string       `json:"warnings"` // problems that need attention
 	// Sealed is the progress of a secret ballot's trustees. It is nil for an open ballot.
-	Sealed *SealedStatus `json:"sealed,omitempty"`
-	Item   *ItemFacts    `json:"item,omitempty"` // set for an item of a meeting
-	Ended  ledger.Hash   `json:"ended,omitzero"` // as in a [ListedBallot]
+	Sealed  *SealedStatus `json:"sealed,omitempty"`
+	Item    *ItemFacts    `json:"item,omitempty"`     // set for an item of a meeting
+	Ended   ledger.Hash   `json:"ended,omitzero"`     // as in a [ListedBallot]
+	EndedAs string        `json:"ended_as,omitempty"` // as in a [ListedBallot]
+	// PendingChange is the one of the Warnings that says what a waiting change of parties would cancel.
+	PendingChange string `json:"pending_change,omitempty"`
 	// Decryption says whether the totals of a secret ballot are proved, unproved or contradicted.
 	Decryption election.Decryption `json:"decryption,omitempty"`
 	// ClosingHeld is set on the registrar's node if the deadline has passed after an outage. Votes are
@@ -361,6 +367,7 @@ type Tally struct {
 	Item   *ItemFacts    `json:"item,omitempty"` // set for an item of a meeting
 	// Decryption says whether the totals of a secret ballot are proved, unproved or contradicted.
 	Decryption election.Decryption `json:"decryption,omitempty"`
+	EndedAs    string              `json:"ended_as,omitempty"` // as in a [ListedBallot]
 	// ProvedTotals holds the true totals if those of the document are contradicted: for each question,
 	// the blank votes and then each option.
 	ProvedTotals [][]int64 `json:"proved_totals,omitempty"`

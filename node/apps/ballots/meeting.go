@@ -169,6 +169,7 @@ type MeetingStatus struct {
 	Awaited    int      `json:"awaited"` // all members present who have yet to vote in it
 	Notes      []string `json:"notes"`
 	Warnings   []string `json:"warnings"`
+	EndedAs    string   `json:"ended_as,omitempty"` // as in a [ListedBallot]
 }
 
 // MeetingTrustee is a trustee of a meeting's secret items.

@@ -247,6 +247,15 @@ func (o *OfficeReader) Meeting(ctx context.Context, q MeetingQuestion, p problem
 		MeetingState: *state, Office: m.isOffice(), Definition: DraftOf(m.Definition), Agenda: m.rows, Trustees: o.trusteesOf(m),
 		Notes: m.noteTexts(), Warnings: append([]string{}, textsOf(o.gapCaveats(m.ID))...),
 	}
+	if s.EndedAs = o.endedAs(m.phase, false, nil); s.EndedAs != "" {
+		s.Warnings = append(s.Warnings, EndedWarning(s.EndedAs))
+		return s, nil
+	}
+	pending, err := o.changeWarning(ctx, s.BallotName, m.phase)
+	if err != nil {
+		return nil, err
+	}
+	s.Warnings = appendWarning(s.Warnings, pending)
 	s.Warnings = append(s.Warnings, m.restoreWarnings()...)
 	if m.Meeting.Sealed != nil && m.closing == nil && (m.opened != nil || o.live) {
 		if _, err := o.availableTrustees(m); err != nil {

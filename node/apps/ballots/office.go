@@ -52,6 +52,8 @@ type ElectionOptions struct {
 	Gap func() health.Gap
 	// Reachable reports whether this node is connected to a party. If it is nil, it is to none.
 	Reachable func(ledger.Origin) bool
+	// ChangePending reports whether a change of parties has been proposed. It may be nil.
+	ChangePending func(context.Context) bool
 	// NodeWrite writes a record on the node's own behalf. If it is nil, the node cannot be a sole
 	// trustee.
 	NodeWrite func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error

@@ -29,10 +29,11 @@ type OfficeReader struct {
 	readSecret func(ballot record.ContentID) (*trustee.Secret, error)
 
 	// These fields are described in [ElectionOptions].
-	viewAfter time.Duration
-	rules     RuleSupport
-	gap       func() health.Gap
-	reachable func(ledger.Origin) bool
+	viewAfter     time.Duration
+	rules         RuleSupport
+	gap           func() health.Gap
+	reachable     func(ledger.Origin) bool
+	changePending func(context.Context) bool
 }
 
 // Callers find these interfaces by type assertion, so the compiler would not notice a missing method.
@@ -55,15 +56,16 @@ func newOfficeReader(r *records.Reader, opts ElectionOptions) *OfficeReader {
 	}
 
 	o := &OfficeReader{
-		reader:    r,
-		tallies:   opts.Follows,
-		live:      opts.Follows != nil,
-		meetings:  &opts.Venue.meetingCache,
-		holdsBack: opts.Holds.holdsBack,
-		viewAfter: cmp.Or(opts.ViewAfter, livetally.DefaultViewAfter),
-		rules:     opts.Rules,
-		gap:       opts.Gap,
-		reachable: opts.Reachable,
+		reader:        r,
+		tallies:       opts.Follows,
+		live:          opts.Follows != nil,
+		meetings:      &opts.Venue.meetingCache,
+		holdsBack:     opts.Holds.holdsBack,
+		viewAfter:     cmp.Or(opts.ViewAfter, livetally.DefaultViewAfter),
+		rules:         opts.Rules,
+		gap:           opts.Gap,
+		reachable:     opts.Reachable,
+		changePending: opts.ChangePending,
 	}
 	if !o.live {
 		own, _ := r.Own()

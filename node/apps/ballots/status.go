@@ -81,6 +81,7 @@ func (o *OfficeReader) List(ctx context.Context, q ListBallots, p problem.Progre
 			l.Decryption = r.Sealed.Decryption()
 			l.pastDeadline = !PassedDeadline(s.plan()).IsZero()
 			l.Gaps = o.gapCaveats(b.ID)
+			l.EndedAs = o.endedAs(l.Phase, l.Hidden, nil)
 		}
 		list = append(list, l)
 	}
@@ -168,6 +169,12 @@ func (o *OfficeReader) Status(ctx context.Context, q BallotQuestion, p problem.P
 	b.warn()
 	if warning, _ := o.outdatedParties(s.Definition); warning != "" && s.closed == nil {
 		b.Warnings = append(b.Warnings, warning)
+	}
+	if s.closed == nil {
+		if b.PendingChange, err = o.changeWarning(ctx, b.BallotName, b.Phase); err != nil {
+			return nil, err
+		}
+		b.Warnings = appendWarning(b.Warnings, b.PendingChange)
 	}
 	o.markEnded(b)
 	return b, o.warnOfNamedSum(ctx, b, s)
@@ -398,7 +405,9 @@ func (o *OfficeReader) Tally(ctx context.Context, q TallyQuestion, p problem.Pro
 	if t.Sealed, err = o.sealedStatus(ctx, s, r); err != nil {
 		return nil, err
 	}
-	if q.At != "" {
+	if q.At == "" {
+		t.EndedAs = o.endedAs(t.Phase, t.Sealed.Hides(), t.Item)
+	} else {
 		t.Phase, t.At = r.Phase, new(records.Place)
 		*t.At = records.Place(r.Domain)
 	}

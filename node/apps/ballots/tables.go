@@ -277,6 +277,9 @@ func (t *Tally) Outcome(r *election.QuestionResult, id string) string {
 
 // MotionOutcome describes a motion's outcome.
 func (t *Tally) MotionOutcome(r *election.QuestionResult) string {
+	if t.EndedAs != "" {
+		return "not decided, because the vote was " + t.EndedAs
+	}
 	words := string(r.Motion)
 	if t.Phase != election.PhaseClosed {
 		words += " so far"

@@ -111,6 +111,8 @@ type BookIncoming struct {
 	Backed   bool   `json:"backed"` // ready to be accepted
 	// Ended is the ID of a gift's network if the parties have changed since, and otherwise zero.
 	Ended ledger.Hash `json:"ended,omitzero"`
+	// MayBe is the reference of an entry that may have booked such a gift by hand.
+	MayBe string `json:"may_be,omitempty"`
 }
 
 // FundBalance is an account's balance for one fund.

@@ -439,3 +439,21 @@ func TestStrangerCannotContinueABookWithoutTrustees(t *testing.T) {
 		}
 	}
 }
+
+func TestTakeoverCannotBeginInAnEarlierNetwork(t *testing.T) {
+	t.Parallel()
+	n := reliefNetwork(t).next(&handover.Terms{}, "alice", "bob", "carol", "dave")
+	n.carry("alice")
+	n.act("alice", posting("donation", "G2", "2026-02-10", "20"))
+	n.sync()
+
+	continueAfter := func(ref string) error {
+		act := books.BookAct{Book: "Relief", Continue: &books.Continuing{After: ref}, DryRun: true}
+		_, err := n.books["bob"].Act(t.Context(), act, nil)
+		return err
+	}
+	if err := continueAfter("G1"); err == nil || !strings.Contains(err.Error(), "from before the parties changed") {
+		t.Errorf("a takeover after a transaction of the earlier network: %v", err)
+	}
+	nodetest.Must(t, continueAfter("G2"))
+}

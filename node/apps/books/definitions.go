@@ -92,6 +92,8 @@ func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 		return v.clear(plan, a.Clear)
 	case a.Allocate != nil:
 		return v.allocation(plan, a.Allocate)
+	case a.Adopted != nil:
+		return v.adoption(plan, a.Adopted)
 	case a.Attach != nil:
 		return v.attach(plan, a.Attach)
 	case a.Account != nil:

@@ -23,6 +23,7 @@ type inboxItem struct {
 	content record.ContentID // set with ended
 	// shadowed means that a newer network has a gift at the same ORIGIN/SEQ.
 	shadowed bool
+	mayBe    string // see [BookIncoming.MayBe]
 }
 
 // isNamed reports whether name is the item's place, or a prefix of its entry's hash.
@@ -44,6 +45,7 @@ func (v *bookView) inbox() []inboxItem {
 			adopted[in.content] = adopted[in.content] || in.Backed // two parties may have stored one gift
 			return repeats || !in.Backed
 		})
+		v.guessTypedGifts(all)
 	}
 	for _, in := range v.Inbox() {
 		all = append(all, inboxItem{Incoming: in})
@@ -84,8 +86,12 @@ func (v *bookView) adoptedGifts(gifts []inboxItem) map[record.ContentID]bool {
 	for _, in := range gifts {
 		contents[in.Place] = in.content
 	}
+	noted := v.notedGifts()
 	adopted := map[record.ContentID]bool{}
 	note := func(t book.Posted) {
+		for _, gift := range noted[t.ID] {
+			adopted[gift] = true
+		}
 		if t.Adopts != nil {
 			adopted[*t.Adopts] = true
 		}

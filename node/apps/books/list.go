@@ -105,7 +105,7 @@ func (k *Local) Inbox(ctx context.Context, q BookQuestion, p problem.Progress) (
 	all := []BookIncoming{}
 	err := k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		for _, in := range v.inbox() {
-			one := BookIncoming{Place: records.Place(in.Place), Kind: book.Kind, Paid: []AssetBalance{}, Backed: in.Backed, Ended: in.ended}
+			one := BookIncoming{Place: records.Place(in.Place), Kind: book.Kind, Paid: []AssetBalance{}, Backed: in.Backed, Ended: in.ended, MayBe: in.mayBe}
 			if in.Unbooked != nil {
 				one.Kind, one.Amount, one.Currency = book.KindCharity, in.Unbooked.Amount, in.Unbooked.Currency
 			} else if from, err := v.other(in.Book.String()); err == nil {

@@ -65,28 +65,41 @@ func (v *bookView) settlePromise(t *book.Transaction, n *NewTransaction) (book.A
 // acceptIncoming links a transaction to the inbox item that it accepts, and copies the item's
 // amount.
 func (v *bookView) acceptIncoming(plan *BookActed, t *book.Transaction, n *NewTransaction) (book.Asset, error) {
-	for _, in := range slices.Backward(v.inbox()) {
-		if !in.isNamed(n.Source) {
-			continue
-		}
-		if !in.ended.IsZero() {
-			t.Adopts = &in.content
-			return v.adoptGift(in.Unbooked, n)
-		}
-		t.Source = &in.Place
-		plan.cite(in.Place)
-		if in.Unbooked != nil {
-			return v.adoptGift(in.Unbooked, n)
-		}
-		for _, paid := range in.Paid {
-			if paid.Units > 0 {
-				n.Amount, n.Units = "", paid.Units
-				return paid.Asset, nil
-			}
-		}
-		return "", nil
+	in, err := v.findIncoming(n.Source)
+	if err != nil {
+		return "", err
 	}
-	return "", problem.Refuse(problem.ClassNotFound, "no-such-payment", v.See("inbox"), "nothing is waiting for this book at %q", record.Shorten(n.Source)).Try(problem.ShowInbox, v.Short())
+	if !in.ended.IsZero() {
+		t.Adopts = &in.content
+		if in.mayBe != "" {
+			plan.Warnings = append(plan.Warnings, "entry "+in.mayBe+" has this amount too, and may be the same gift, which would then count twice")
+		}
+		return v.adoptGift(in.Unbooked, n)
+	}
+
+	t.Source = &in.Place
+	plan.cite(in.Place)
+	if in.Unbooked != nil {
+		return v.adoptGift(in.Unbooked, n)
+	}
+	for _, paid := range in.Paid {
+		if paid.Units > 0 {
+			n.Amount, n.Units = "", paid.Units
+			return paid.Asset, nil
+		}
+	}
+	return "", nil
+}
+
+// findIncoming returns the newest inbox item with the given name.
+func (v *bookView) findIncoming(name string) (inboxItem, error) {
+	for _, in := range slices.Backward(v.inbox()) {
+		if in.isNamed(name) {
+			return in, nil
+		}
+	}
+	return inboxItem{}, problem.Refuse(problem.ClassNotFound, "no-such-payment", v.See("inbox"),
+		"nothing is waiting for this book at %q", record.Shorten(name)).Try(problem.ShowInbox, v.Short())
 }
 
 // adoptGift fills in the amount of a gift recorded by an original-protocol client. The amount must

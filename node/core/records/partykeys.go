@@ -45,3 +45,15 @@ func FormerNames(ctx context.Context, r *Reader) (names ledger.Parties) {
 	}
 	return names
 }
+
+// ReplacedKeys returns, for each earlier network that a certified change ended, the new key of each key
+// that the change replaced.
+func ReplacedKeys(ctx context.Context, r *Reader) map[ledger.Hash]map[ledger.Origin]ledger.Origin {
+	all := map[ledger.Hash]map[ledger.Origin]ledger.Origin{}
+	for e := range History(ctx, r) {
+		if e.Terms != nil {
+			all[e.Genesis().Network()] = e.Terms.Keys
+		}
+	}
+	return all
+}

@@ -77,17 +77,18 @@ func (a *App) Reader() *ballots.OfficeReader { return a.Office(nil).OfficeReader
 // behalf.
 func (a *App) Office(w records.Writer) *ballots.Office {
 	return ballots.NewElections(a.host.Reader, ballots.ElectionOptions{
-		Writer:    w,
-		NodeWrite: a.host.Write,
-		Follows:   a.tally,
-		ViewAfter: a.viewAfter,
-		Acting:    &a.acting,
-		Secrets:   a.secrets,
-		Rules:     func(version int) records.Counts { return a.host.Supports(p2p.BallotRulesProtocol(version)) },
-		Venue:     a.venue,
-		Holds:     a.holds,
-		Gap:       UnsignedGap(a.host.Safeguards),
-		Reachable: a.host.Reachable,
+		Writer:        w,
+		NodeWrite:     a.host.Write,
+		Follows:       a.tally,
+		ViewAfter:     a.viewAfter,
+		Acting:        &a.acting,
+		Secrets:       a.secrets,
+		Rules:         func(version int) records.Counts { return a.host.Supports(p2p.BallotRulesProtocol(version)) },
+		Venue:         a.venue,
+		Holds:         a.holds,
+		Gap:           UnsignedGap(a.host.Safeguards),
+		Reachable:     a.host.Reachable,
+		ChangePending: a.host.ChangePending,
 	})
 }
 

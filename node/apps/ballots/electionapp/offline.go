@@ -19,7 +19,9 @@ import (
 // Offline is the election state of a node that is not running. The zero value has no key shares or
 // agendas, and knows nothing of other parties.
 type Offline struct {
-	Gap func() health.Gap // see [ballots.ElectionOptions]
+	// These fields are described in [ballots.ElectionOptions].
+	Gap           func() health.Gap
+	ChangePending func(context.Context) bool
 
 	secrets *trustee.Secrets
 	venue   *ballots.Venue
@@ -35,11 +37,12 @@ func OfflineIn(data string) Offline {
 // acts through own.
 func (o Offline) Office(r *records.Reader, w records.Writer, own *intake.Writer) *ballots.Office {
 	return ballots.NewElections(r, ballots.ElectionOptions{
-		Writer:  w,
-		Secrets: o.secrets,
-		Venue:   o.venue,
-		Rules:   o.rules,
-		Gap:     o.Gap,
+		Writer:        w,
+		Secrets:       o.secrets,
+		Venue:         o.venue,
+		Rules:         o.rules,
+		Gap:           o.Gap,
+		ChangePending: o.ChangePending,
 		NodeWrite: func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error {
 			return core.WriteAsNode(ctx, own, records.ToMake{Kind: kind, Payload: payload, MustCite: cite})
 		},

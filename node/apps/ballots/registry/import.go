@@ -94,6 +94,7 @@ type Entered struct {
 	Last     *records.Place     `json:"last,omitempty"`    // the last registration; confirming it confirms them all
 	Open     bool               `json:"open,omitempty"`    // the ballot is open already
 	Early    string             `json:"early,omitempty"`   // why it is too early to print cards
+	Warnings []string           `json:"warnings,omitempty"`
 }
 
 // Placed counts the voters who use one voting method.
@@ -298,6 +299,9 @@ func (e *importer) read(source listSource) error {
 	}
 	e.out = &Entered{Status: "checked", Ballot: e.ballot.BallotName, Rows: list.Read, Places: []Placed{}, Columns: list.Columns, Encoding: list.Encoding, Open: e.ballot.Opened != nil, Early: e.ballot.KeyDoubt()}
 	e.out.Findings, e.out.Wrong, e.out.Doubtful, e.out.Asked = append([]roll.Finding{}, list.Findings...), list.Wrong, list.Doubtful, list.Asked
+	if e.ballot.PendingChange != "" && e.ballot.Opened == nil {
+		e.out.Warnings = []string{e.ballot.PendingChange}
+	}
 	e.list, e.out.Lapsed = list, list.Lapsed
 	e.rows = make([]importRow, len(list.Rows))
 	for i := range list.Rows {

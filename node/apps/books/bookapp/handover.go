@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
+	"strconv"
+	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
@@ -12,6 +15,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/records"
 )
 
 // Unfinished implements [core.App].
@@ -30,11 +34,12 @@ func Unfinished(ctx context.Context, k *books.Local, kind change.WorkKind) (work
 		return nil, fmt.Errorf("list the books: %w", err)
 	}
 
+	var gifts giftWarning
 	for _, b := range all {
 		if !b.Official || b.Continued {
 			continue
 		}
-		texts, err := waitingFor(ctx, k, &b)
+		texts, err := waitingFor(ctx, k, &b, &gifts)
 		if err != nil {
 			return work, fmt.Errorf("read the book %q: %w", b.Title, err)
 		}
@@ -42,11 +47,35 @@ func Unfinished(ctx context.Context, k *books.Local, kind change.WorkKind) (work
 			work = append(work, change.Unfinished{Text: text})
 		}
 	}
+	if kind == change.Notice && len(gifts.books) > 0 {
+		work = append(work, change.Unfinished{Text: gifts.String()})
+	}
 	return work, nil
 }
 
-// waitingFor describes everything that waits for a book, by kind.
-func waitingFor(ctx context.Context, k *books.Local, b *books.ListedBook) (map[change.WorkKind][]string, error) {
+// giftWarning collects the unbooked gifts of all books, since a gift waits in the inbox of each.
+type giftWarning struct {
+	places map[records.Place]bool
+	books  []string // quoted titles
+}
+
+func (w *giftWarning) add(title string, gift records.Place) {
+	if w.places == nil {
+		w.places = map[records.Place]bool{}
+	}
+	w.places[gift] = true
+	if quoted := strconv.Quote(title); !slices.Contains(w.books, quoted) {
+		w.books = append(w.books, quoted)
+	}
+}
+
+func (w *giftWarning) String() string {
+	return fmt.Sprintf("%s in the inbox of %s. A gift stays there, but after the change it is booked without a checked link to its record",
+		problem.Plural(len(w.places), "unbooked gift waits", "unbooked gifts wait"), strings.Join(w.books, ", "))
+}
+
+// waitingFor describes everything that waits for a book, by kind. It adds the book's gifts to gifts instead.
+func waitingFor(ctx context.Context, k *books.Local, b *books.ListedBook, gifts *giftWarning) (map[change.WorkKind][]string, error) {
 	texts := map[change.WorkKind][]string{}
 	add := func(kind change.WorkKind, format string, args ...any) {
 		texts[kind] = append(texts[kind], fmt.Sprintf(format, args...))
@@ -66,11 +95,11 @@ func waitingFor(ctx context.Context, k *books.Local, b *books.ListedBook) (map[c
 	if err != nil {
 		return nil, err
 	}
-	var gifts, payments, empty int
+	var payments, empty int
 	for _, in := range incoming {
 		switch {
 		case in.Kind == book.KindCharity:
-			gifts++
+			gifts.add(b.Title, in.Place)
 		case len(in.Paid) > 0:
 			payments++
 		default:
@@ -82,10 +111,6 @@ func waitingFor(ctx context.Context, k *books.Local, b *books.ListedBook) (map[c
 	}
 	if empty > 0 {
 		add(change.Notice, "the change removes %s without an amount from the inbox of the book %q", problem.Plural(empty, "payment", "payments"), b.Title)
-	}
-	if gifts > 0 {
-		add(change.Notice, "the book %q has %s in its inbox. A gift stays there, but after the change it is booked without a checked link to its record",
-			b.Title, problem.Plural(gifts, "unbooked gift", "unbooked gifts"))
 	}
 
 	lapsing, err := books.LapsingPromises(ctx, k, q)

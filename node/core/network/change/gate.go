@@ -2,10 +2,12 @@ package change
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/handover/livehandover"
 	"pyvnode/ledger/store"
 	"pyvnode/p2p"
@@ -43,6 +45,16 @@ func (g *Gate) Check(ctx context.Context) error {
 		return sealedError()
 	}
 	return nil
+}
+
+// Pending reports whether a proposal stands that may yet close the gate. It serves warnings, and so
+// returns false if the ledger cannot be read.
+func (g *Gate) Pending(ctx context.Context) bool {
+	s, err := g.reader.State(ctx)
+	if err != nil {
+		return false
+	}
+	return slices.ContainsFunc(s.Proposals, func(p *handover.Proposal) bool { return !p.Withdrawn() })
 }
 
 // CheckUnsealed returns a [*p2p.NotReadyError] once the node's own log has a seal. Later entries of

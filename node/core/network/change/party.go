@@ -64,6 +64,9 @@ type Node interface {
 	FindBook(ctx context.Context, name string, above []string) (record.ContentID, []handover.Amount, error)
 	// BookChanges describes the effects of the terms on the roles of books.
 	BookChanges(ctx context.Context, t *handover.Terms, next *ledger.Genesis) ([]BookChange, error)
+	// ReplacedKeys returns, for each earlier network whose terms the node holds, the new key of each
+	// key that those terms replaced.
+	ReplacedKeys(context.Context) map[ledger.Hash]map[ledger.Origin]ledger.Origin
 	// Invited returns the invitations for new keys that this node has issued.
 	Invited() []Invited
 	// BeforeSeal is called just before the node seals its log.

@@ -159,7 +159,7 @@ func (p *Party) Status(ctx context.Context) (*Status, error) {
 	}
 	c := p.o.Chain
 	out := &Status{Network: p.genesis.Network(), First: c.Root(len(c.Links)).Network(), State: Active, Signer: handover.IsSigner(p.genesis, p.own),
-		Proposals: []*Proposal{}, Invited: append([]Invited{}, p.o.Node.Invited()...), History: History(c), Warnings: p.Warnings(ctx)}
+		Proposals: []*Proposal{}, Invited: append([]Invited{}, p.o.Node.Invited()...), History: History(c, p.o.Node.ReplacedKeys(ctx)), Warnings: p.Warnings(ctx)}
 	p.mu.Lock()
 	out.Foreign = p.foreign != nil
 	p.mu.Unlock()
@@ -327,20 +327,17 @@ func privacyChanges(old, next *ledger.Genesis) []string {
 	return nil
 }
 
-// History describes each network of a chain, oldest first. The chain does not hold the terms, so a
-// party that keeps its name under another key is shown as having replaced its key.
-func History(c *handover.Chain) []Period {
+// History describes each network of a chain, oldest first. replaced has the result of
+// [Node.ReplacedKeys], and may be nil.
+func History(c *handover.Chain, replaced map[ledger.Hash]map[ledger.Origin]ledger.Origin) []Period {
 	all := []Period{{Network: c.First.Network(), Outcome: outcomeOf(nil, c.First, nil)}}
 	if c.First.Predecessor != nil {
 		all[0].Certified = new(bool)
 	}
 	for i, link := range c.Links {
-		old, next, keys := c.At(i), link.Genesis, map[ledger.Origin]ledger.Origin{}
-		for from, name := range old.Parties {
-			if to, err := next.Parties.Parse(name); err == nil && !next.Names(from) && !old.Names(to) {
-				keys[from] = to
-			}
-		}
+		old, next := c.At(i), link.Genesis
+		keys := keysByName(old, next)
+		maps.Copy(keys, replaced[old.Network()])
 		period := Period{Network: next.Network(), Outcome: outcomeOf(old, next, keys), Certified: &link.Certified}
 		for o := range link.Signatures {
 			period.SignedBy = append(period.SignedBy, cmp.Or(old.Parties[o], next.Parties.Of(o)))
@@ -349,4 +346,16 @@ func History(c *handover.Chain) []Period {
 		all = append(all, period)
 	}
 	return all
+}
+
+// keysByName maps the old key of each party that has kept its name under another key to the new one.
+// It stands in for the terms of a change, which only the earlier ledger holds.
+func keysByName(old, next *ledger.Genesis) map[ledger.Origin]ledger.Origin {
+	keys := map[ledger.Origin]ledger.Origin{}
+	for from, name := range old.Parties {
+		if to, err := next.Parties.Parse(name); err == nil && !next.Names(from) && !old.Names(to) {
+			keys[from] = to
+		}
+	}
+	return keys
 }

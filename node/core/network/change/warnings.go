@@ -70,17 +70,32 @@ func (p *Party) progressWarnings(ctx context.Context) (all []health.Warning) {
 		}
 		return []health.Warning{w}
 	}
+	if !p.genesis.Names(p.own) {
+		return nil
+	}
 	for _, proposal := range p.pending(s) {
 		approvers, by := handover.Undisputed(proposal.Approvals), proposal.Terms.Proposer
-		switch {
-		case !signer || p.frozen(by):
-		case !slices.Contains(approvers, p.own):
-			all = append(all, health.Warning{Reason: "change-proposed", ToDo: show,
-				Message: p.genesis.Parties.Of(by) + " proposes to change the network's parties", Hint: "check the proposal by phone, and approve it if you agree"})
-		case by == p.own && len(approvers) >= s.Quorum:
-			all = append(all, health.Warning{Reason: "change-waiting", ToDo: show,
-				Message: "your change of parties is approved, but has not begun", Hint: "see what it is waiting for"})
+		if p.frozen(by) {
+			continue
 		}
+
+		w := health.Warning{
+			Reason:  "change-pending",
+			Message: "a change of parties is waiting",
+			Hint:    "see what it is waiting for",
+			ToDo:    show,
+		}
+		switch {
+		case signer && !slices.Contains(approvers, p.own):
+			w.Reason = "change-proposed"
+			w.Message = p.genesis.Parties.Of(by) + " proposes to change the network's parties"
+			w.Hint = "check the proposal by phone, and approve it if you agree"
+		case by == p.own && len(approvers) >= s.Quorum:
+			w.Reason = "change-waiting"
+			w.Message = "your change of parties is approved, but has not begun"
+		}
+		w.Message += ". The change will cancel every vote and meeting that has not opened by then"
+		all = append(all, w)
 	}
 	return all
 }

@@ -186,6 +186,10 @@ func buildCitation(in entryInput) books.BookAct {
 	return books.BookAct{Cite: &books.NewCitation{Ref: in.value("target"), Motion: in.value("motion")}}
 }
 
+func buildAdoption(in entryInput) books.BookAct {
+	return books.BookAct{Adopted: &books.NewAdoption{Source: in.value("source"), Ref: in.value("target")}}
+}
+
 func buildAllocation(in entryInput) books.BookAct {
 	allocation := &books.NewAllocation{Ref: in.value("target")}
 	if debt := in.value("settles"); debt != "" {

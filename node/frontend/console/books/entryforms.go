@@ -270,6 +270,10 @@ var entryForms = []entryForm{
 		{Name: "proposal", Text: "entry.proposal", Kind: kindProposal, states: []books.ProposalState{books.ProposalWaits}, Must: true},
 		{Name: "reason", Text: "entry.reason", Kind: kindText, Hint: "entry.purpose-hint"},
 	}},
+	{Name: "adopted", Text: "entry.adopted", build: buildAdoption, Fields: []entryField{
+		{Name: "source", Text: "entry.source", Kind: kindText, Must: true},
+		targetField,
+	}},
 	{Name: "accept", Text: "entry.accept", build: buildPost(book.Donation), Fields: []entryField{
 		{Name: "source", Text: "entry.source", Kind: kindText, Must: true},
 		{Name: "amount", Text: "entry.inexact", Kind: kindText},
