@@ -124,25 +124,68 @@ func TestHeldClosingSurvivesARestartAndARestore(t *testing.T) {
 	t.Parallel()
 	l := newLaptop(t)
 	ballot := lastPage(t, l.open(l.draft("cards", "paper", "closes", "2099-01-18T20:00")))
-	wantHeld := func(after string) {
+	wantHeld := func(after, nextStep string) {
 		t.Helper()
 		if s := l.statusOf(ballot); !s.ClosingHeld || s.Phase != election.PhaseOpen {
 			t.Fatalf("after %s, held is %v and the phase is %q", after, s.ClosingHeld, s.Phase)
 		}
-		l.page(ballot, "On hold", "Extend the deadline", "Count the votes now")
+		l.page(ballot, "On hold", nextStep, "Count the votes now")
 	}
 
 	l.restart(func() {
 		letDeadlinesPass(t, l.Dir, strings.TrimPrefix(ballot, "/elections/"))
 		backdateLastRun(t, l.Dir)
 	})
-	wantHeld("the outage")
+	wantHeld("the outage", "Extend the deadline")
 
 	l.restart(func() {})
-	wantHeld("a restart")
+	wantHeld("a restart", "Extend the deadline")
 
 	l.restart(func() { replaceByBackup(t, l.Dir) })
-	wantHeld("a restore")
+	wantHeld("a restore", "Restore the key")
+}
+
+// TestRestoreGetsOneNotice restores a secret vote that an outage has put on hold. The restore loses its
+// key, and may lose votes and changes to its roll.
+func TestRestoreGetsOneNotice(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
+	t.Parallel()
+	l := newLaptop(t)
+	ballot := lastPage(t, l.open(l.draft("cards", "paper", "closes", "2099-01-18T20:00", "zone", "Asia/Tokyo")))
+	l.restart(func() {
+		letDeadlinesPass(t, l.Dir, strings.TrimPrefix(ballot, "/elections/"))
+		backdateLastRun(t, l.Dir)
+		replaceByBackup(t, l.Dir)
+	})
+	l.WaitFor(l.officer, "/", "These votes were unfinished")
+
+	for path, want := range map[string]struct {
+		boxes int
+		step  string
+	}{
+		"/":               {0, "restore the copy"},
+		ballot:            {1, "Restore the key"},
+		ballot + "/count": {1, "may be missing"},
+	} {
+		page := l.page(path, want.step).Text
+		if boxes := strings.Count(page, `<div class="note warn"`); boxes != want.boxes {
+			t.Errorf("%s has %d warning boxes, want %d", path, boxes, want.boxes)
+		}
+		if n := strings.Count(page, "was restored from"); n != 1 {
+			t.Errorf("%s mentions the restore %d times", path, n)
+		}
+		for _, claim := range []string{"are kept", "holds the only key"} {
+			if strings.Contains(page, claim) {
+				t.Errorf("%s says %q", path, claim)
+			}
+		}
+		if path != "/" && strings.Contains(page, " UTC") {
+			t.Errorf("%s has a time outside the vote's zone", path)
+		}
+	}
 }
 
 // backdateLastRun makes a stopped node believe that it has been off for an hour.

@@ -32,9 +32,14 @@ test("a restored roll is pointed out to the officer and in the result", async (t
   await page.getByLabel("Name").fill("ana");
   await page.getByLabel("Password").fill(password);
   await page.getByRole("button", { name: "Log in" }).click();
-  await page.getByRole("link", { name: "Check who can vote" }).waitFor();
+  await page.getByRole("link", { name: "Read the report" }).waitFor();
   await looked(page, "home-restored");
 
+  await page.getByText("These votes were unfinished").getByRole("link", { name: "Roof" }).click();
+  await page.getByRole("link", { name: "Check who can vote" }).waitFor();
+  await looked(page, "vote-restored");
+
+  await page.goto(fresh.ready.web);
   await page.getByRole("link", { name: "Back up now" }).click();
   await page.getByRole("button", { name: "Make a backup" }).waitFor();
   await page.getByText("on the same disk as the records").waitFor();
@@ -76,7 +81,8 @@ test("the report of a restore leads to unlocking, and back", async (t) => {
   await page.getByLabel("Name").fill("ana");
   await page.getByLabel("Password").fill(password);
   await page.getByRole("button", { name: "Log in" }).click();
-  await page.getByRole("link", { name: "Unlock the vault to check" }).click();
+  await page.getByText("Only some of its files were replaced").waitFor();
+  await page.getByRole("link", { name: "Read the report" }).click();
   await page.getByText("of 2 records are presumed missing").waitFor();
   await looked(page, "restore-report-locked");
 

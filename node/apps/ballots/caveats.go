@@ -44,6 +44,9 @@ const (
 	CaveatLate       = "late"
 )
 
+// IsRestore reports whether a caveat follows from a restore.
+func IsRestore(c Caveat) bool { return c.Kind == CaveatRestored || c.Kind == CaveatRoll }
+
 // notInCertificate lists the things that the check of a certificate file leaves open.
 const notInCertificate = "the votes themselves, restores from backups, and later challenges, evidence, decisions and proofs: a certificate does not contain them"
 

@@ -257,6 +257,8 @@ type BallotStatus struct {
 	Awaited    []Awaited      `json:"awaited"`
 	Challenges int            `json:"challenges"`
 	Warnings   []string       `json:"warnings"` // problems that need attention
+	// Caveats repeats the warnings that are reasons to doubt the result, with their kinds.
+	Caveats []Caveat `json:"caveats,omitempty"`
 	// Sealed is the progress of a secret ballot's trustees. It is nil for an open ballot.
 	Sealed  *SealedStatus `json:"sealed,omitempty"`
 	Item    *ItemFacts    `json:"item,omitempty"`     // set for an item of a meeting

@@ -164,7 +164,8 @@ func (o *OfficeReader) Status(ctx context.Context, q BallotQuestion, p problem.P
 		}
 		questions = d.Questions
 	}
-	b.Warnings = append(b.Warnings, textsOf(o.caveatsOf(r, questions, b.Item, beside))...)
+	b.Caveats = o.caveatsOf(r, questions, b.Item, beside)
+	b.Warnings = append(b.Warnings, textsOf(b.Caveats)...)
 	o.addAwaited(b, s)
 	b.warn()
 	if warning, _ := o.outdatedParties(s.Definition); warning != "" && s.closed == nil {
@@ -286,7 +287,7 @@ func (o *OfficeReader) addAwaited(b *BallotStatus, s *ballotState) {
 		if b.Overdue() {
 			what := "%s, to end the voting: the planned end is over, and people can still vote"
 			if b.ClosingHeld {
-				what = "%s, to extend the deadline or end the voting after an outage: the planned end is over"
+				what = "%s, to extend the deadline or end the voting after an outage or a restore: the planned end is over"
 			} else if b.Definition.Autoclose {
 				what = "the node of %s, to end the voting by itself: the planned end is over"
 			}

@@ -113,7 +113,14 @@ func (s RestoreState) Warnings() []Warning {
 	if w := s.DoubtWarning(); w != nil {
 		all = append(all, *w)
 	}
+	markRollback(all)
 	return all
+}
+
+func markRollback(all []Warning) {
+	for i := range all {
+		all[i].FromRollback = true
+	}
 }
 
 func reportWarnings(r *RestoreReport) []Warning {

@@ -6,6 +6,19 @@ import (
 )
 
 func (w *warnings) checkWriting(s *Status) {
+	before := len(w.all)
+	w.checkSigning(s)
+	if p2p.IsCopy(s.Paused) && s.Twin == "" && s.Stopped == "" {
+		markRollback(w.all[before:])
+	}
+
+	if s.Twin != "" {
+		w.grave("same-key", "stop one of them now: two nodes with one key sign two histories",
+			"%s says that another node runs with this node's key", w.partyName(s.Twin.String()))
+	}
+}
+
+func (w *warnings) checkSigning(s *Status) {
 	switch {
 	case s.Stopped != "":
 		w.grave("disk", "check the disk, then start the node again", "nothing is stored any more: %s", s.Stopped)
@@ -32,9 +45,5 @@ func (w *warnings) checkWriting(s *Status) {
 		w.grave("not-writing", problem.HintPaused, "this node does not write yet: %s", s.SigningWhy).try(problem.ShowPeers)
 	case s.Signing == p2p.SigningWaiting:
 		w.grave("not-writing", "check that other nodes run and can be reached", "this node does not write yet: %s", s.SigningWhy).try(problem.ShowPeers)
-	}
-	if s.Twin != "" {
-		w.grave("same-key", "stop one of them now: two nodes with one key sign two histories",
-			"%s says that another node runs with this node's key", w.partyName(s.Twin.String()))
 	}
 }

@@ -27,6 +27,8 @@ type Warning struct {
 	// Grave means that something does not work until this is fixed: nothing is written or
 	// confirmed, or the ledger cannot be trusted.
 	Grave bool `json:"grave,omitempty"`
+	// FromRollback marks the consequences of a [Rollback], which pages join in one notice.
+	FromRollback bool `json:"-"`
 }
 
 // onDay is the date layout in messages.

@@ -21,6 +21,7 @@ type Caveat struct {
 // contradicted totals are part of the [Outcome] instead.
 func Caveats(t *ballots.Tally) (all []Caveat) {
 	dependsSaid := false
+	restoresSaid := false
 	for _, c := range t.Caveats {
 		switch c.Kind {
 		case ballots.CaveatReversed:
@@ -35,11 +36,47 @@ func Caveats(t *ballots.Tally) (all []Caveat) {
 				all = append(all, rollChanges(t))
 			}
 			dependsSaid = true
+		case ballots.CaveatRestored, ballots.CaveatRoll:
+			if !restoresSaid {
+				all = append(all, Restores(t.Caveats, t.Parties, Zone(t.Definition, t.Item))...)
+			}
+			restoresSaid = true
 		default:
 			all = append(all, Of(c, t.Parties, Zone(t.Definition, t.Item)))
 		}
 	}
 	return all
+}
+
+// Restores returns one caveat for each party that was restored, with its lost votes and the changes to its
+// roll together. It skips caveats of other kinds.
+func Restores(caveats []ballots.Caveat, parties ledger.Parties, zone string) (all []Caveat) {
+	indexOf := map[ledger.Origin]int{}
+	for _, c := range caveats {
+		if !ballots.IsRestore(c) {
+			continue
+		}
+
+		if i, said := indexOf[c.Party]; said && c.Kind == ballots.CaveatRoll {
+			all[i].Text = append(all[i].Text, sayGap("roll-cards", c, parties, zone))
+			continue
+		}
+		indexOf[c.Party] = len(all)
+		all = append(all, Of(c, parties, zone))
+	}
+	return all
+}
+
+// sayGap returns a sentence about the party and the period of a restore.
+func sayGap(key string, c ballots.Caveat, parties ledger.Parties, zone string) Sentence {
+	from := sentence.Instant{At: c.From, Zone: zone}
+	until := sentence.Instant{At: c.Until, Zone: zone}
+	return say(key, "Party", partyName(parties, c.Party), "From", from, "Until", until)
+}
+
+// Untranslated returns a warning that has no translation as a caveat.
+func Untranslated(text string) Caveat {
+	return warn(ballots.Caveat{}, say("untranslated", "Text", text))
 }
 
 // Of returns the sentences for a caveat that can be explained without a tally. A caveat of a kind
@@ -53,10 +90,10 @@ func Of(c ballots.Caveat, parties ledger.Parties, zone string) Caveat {
 		return warn(c, say(c.Kind, "Party", party))
 	case ballots.CaveatChallenges, ballots.CaveatLater:
 		return warn(c, say(c.Kind, "Count", c.Count))
-	case ballots.CaveatRestored, ballots.CaveatRoll:
-		from := sentence.Instant{At: c.From, Zone: zone}
-		until := sentence.Instant{At: c.Until, Zone: zone}
-		return warn(c, say(c.Kind, "Party", party, "From", from, "Until", until))
+	case ballots.CaveatRestored:
+		return warn(c, sayGap("restored", c, parties, zone))
+	case ballots.CaveatRoll:
+		return warn(c, say("roll"), sayGap("roll-cards", c, parties, zone))
 	case ballots.CaveatLate:
 		return warn(c, sentence.Count("late-votes", c.Count, "Party", party), say("late-votes-help"))
 	}

@@ -1,6 +1,8 @@
 package announce
 
 import (
+	"slices"
+
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/announce/sentence"
@@ -14,6 +16,8 @@ func Deadline(b *ballots.BallotStatus) []Sentence {
 	switch {
 	case b.Phase != election.PhaseDefined && b.Phase != election.PhaseOpen:
 		return nil
+	case b.ClosingHeld && slices.ContainsFunc(b.Caveats, ballots.IsRestore): // the caveat gives the reason
+		return []Sentence{sentence.Say(sentence.Warning, "on-hold", "When", when)}
 	case b.ClosingHeld:
 		return []Sentence{sentence.Say(sentence.Warning, "on-hold", "When", when), say("held")}
 	case ballots.DeadlinePassed(b):

@@ -25,6 +25,7 @@ type overviewData struct {
 	Officer, Treasurer bool
 	Admin              bool
 
+	Restore     *restoreNotice // nil unless a restore still needs attention
 	Waiting     []pendingTask
 	AllTasks    bool // the search for pending tasks finished in time
 	Warnings    []health.Warning
@@ -38,7 +39,11 @@ type overviewData struct {
 
 // Needed returns the number of things that need the user.
 func (d overviewData) Needed() int {
-	return len(d.Waiting) + len(d.Warnings)
+	needed := len(d.Waiting) + len(d.Warnings)
+	if d.Restore != nil {
+		needed++
+	}
+	return needed
 }
 
 // NothingNeeded reports whether the page may say that nothing needs the user.
@@ -121,11 +126,13 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 		if w.ToDo != nil && w.ToDo.Task == problem.Invite { // working alone is a choice, which the status line shows
 			return true
 		}
-		return data.Admin && (w.Reason == health.Restored || w.ToDo != nil && w.ToDo.Task == problem.BackUp) // it is among the pending tasks
+		return data.Admin && w.ToDo != nil && w.ToDo.Task == problem.BackUp // it is among the pending tasks
 	})
 	if data.Practice != nil { // it needs neither partners nor backups
 		data.Warnings = nil
 	}
+	data.gatherRestore(health.ReadRestoreState(h.Data).RestoreReport)
+
 	ctx, cancel := context.WithTimeout(x.Context(), waitingTime)
 	defer cancel()
 	if data.SeesVotes && (h.HasEarlier() || holdsKind(s, election.KindBallot)) {

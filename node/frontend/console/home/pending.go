@@ -28,6 +28,9 @@ type pendingTask struct {
 	What string // a description
 	Of   string // title of the ballot or book; may be empty
 	Bad  bool   // something is wrong until it is done
+
+	// FromRollback marks a consequence of a restore; see [restoreNotice].
+	FromRollback bool
 }
 
 const (
@@ -64,7 +67,12 @@ func (h *Handlers) waitingFor(x *web.Exchange, s *health.Status) (all []pendingT
 			all = append(all, pendingTask{Do: x.Text("overview.back-up"), Path: "/backup", What: web.Sentence(w.Message), Bad: w.Reason == health.BackupFailed})
 		}
 		if w.Reason == health.Restored && x.HasRole(users.Admin) {
-			all = append(all, pendingTask{Do: x.Text("overview.read-report"), Path: "/backup/report", What: x.Text("overview.restored")})
+			all = append(all, pendingTask{
+				Do:           x.Text("overview.read-report"),
+				Path:         reportPath,
+				What:         x.Text("overview.restored"),
+				FromRollback: true,
+			})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b pendingTask) int {
@@ -142,10 +150,12 @@ func (h *Handlers) waitingBallots(ctx context.Context, x *web.Exchange, s *healt
 		hasGap := slices.ContainsFunc(one.Gaps, func(c ballots.Caveat) bool { return c.Party == own })
 		if restored && hasGap && b.Registrar == own && b.Closing == nil {
 			all = append(all, pendingTask{
-				Do:   x.Text("overview.check-roll"),
-				Path: "/elections/" + b.ID.String() + "/voters",
-				What: x.Text("overview.roll-restored"),
-				Of:   b.Title,
+				Do:           x.Text("overview.see-vote"),
+				Path:         "/elections/" + b.ID.String(),
+				What:         x.Text("overview.roll-restored"),
+				Of:           b.Title,
+				Bad:          b.ClosingHeld,
+				FromRollback: true,
 			})
 		}
 		kept := x.Text("overview.kept", "Party", b.Parties.Of(b.Registrar))
@@ -202,12 +212,17 @@ func (h *Handlers) interruptions(x *web.Exchange, b ballotpage.View) (all []pend
 	}
 
 	if !b.PlannedEnd().IsZero() && h.Tasks.LostTime(b) > 0 {
-		all = append(all, pendingTask{
+		extend := pendingTask{
 			Do:   x.Text("ballot.extend"),
-			Path: b.Path() + "#outages",
+			Path: b.Path() + "#notice",
 			What: x.Text("ballot.outages"),
 			Of:   b.Title,
-		})
+		}
+		if len(h.Tasks.Outages(b)) == 0 { // only a restore holds up the closing
+			extend.What = x.Text("overview.held-restored")
+			extend.FromRollback = true
+		}
+		all = append(all, extend)
 	}
 	return all
 }

@@ -1,6 +1,7 @@
 package tasklist
 
 import (
+	"slices"
 	"time"
 
 	"pyvnode/ledger/election"
@@ -10,20 +11,34 @@ import (
 )
 
 // Outages returns the times before the deadline at which members could not vote in a ballot that
-// this node organises.
+// this node organises. It leaves out the time since a restored backup, which only looks like an outage:
+// the node may have run, and taken votes that are now lost.
 func (l *Lister) Outages(b ballotpage.View) []reach.Outage {
 	period, ok := ballots.VotingPeriod(b.BallotStatus)
 	if !ok {
 		return nil
 	}
-	return l.Node.Address().Outages(period.Opened, period.Until)
+	return withoutRestore(l.Node.Address().Outages(period.Opened, period.Until), b.OwnRestore())
+}
+
+// withoutRestore removes the outages that overlap the period of a restore, which may be nil.
+func withoutRestore(all []reach.Outage, restore *ballots.Caveat) []reach.Outage {
+	if restore == nil {
+		return all
+	}
+	return slices.DeleteFunc(all, func(o reach.Outage) bool {
+		return o.Until.After(restore.From) && !o.From.After(restore.Until)
+	})
 }
 
 // LostTime returns how long members could not vote in a ballot that this node organises, since its
-// deadline was last moved.
+// deadline was last moved. A restore counts only if it has put the closing on hold.
 func (l *Lister) LostTime(b ballotpage.View) time.Duration {
 	period, ok := ballots.VotingPeriod(b.BallotStatus)
 	if !ok {
+		return 0
+	}
+	if !b.ClosingHeld && len(l.Outages(b)) == 0 {
 		return 0
 	}
 	return l.Node.Address().LostTime(period)

@@ -201,6 +201,9 @@ func (v voteProgress) makeKey() *Task {
 		}
 	case v.Sealed.Sole() && !v.isSoleTrustee():
 		return nil
+	case v.OwnTrusteeState() == ballots.TrusteeLost: // the page's notice explains it
+		t.Path = v.Path() + "/key"
+		t.Detail = v.x.Text("tasks.key-lost")
 	case v.Sealed.Sole():
 		if t.Detail = v.x.Text("tasks.key-sole"); v.hasKey() {
 			t.State, t.Path = taskDone, v.Path()+"/key"
@@ -316,10 +319,11 @@ func (v voteProgress) close() *Task {
 	}
 	t := v.task("tasks.close", stateOf(v.closed(), v.opened()), v.action("step.closing", "/do/closing"))
 	t.Urgent = passed(v.Definition.Closes)
-	if v.ClosingHeld { // the note on the outage has the buttons
+	if v.ClosingHeld { // the notice advises extending the deadline instead
 		t.Detail = v.x.Text("tasks.close-held")
 		t.Urgent = false
-		t.Actions = nil
+		t.optional = true
+		t.Actions = []taskAction{v.action("ballot.count-now", "/do/closing")}
 	}
 	if v.Closing == nil || v.closed() {
 		return t

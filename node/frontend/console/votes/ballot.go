@@ -2,17 +2,14 @@ package votes
 
 import (
 	"slices"
-	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/core/records"
-	"pyvnode/node/frontend/console/ballotform"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/console/tasklist"
-	"pyvnode/node/frontend/reach"
 	"pyvnode/node/frontend/web"
 )
 
@@ -23,38 +20,14 @@ type ballotPageData struct {
 	Job   *site.Job // the job that closes the ballot
 	Entry string    // the entry as of which to count without the registrar: one already named, or this node's newest
 
-	Outages  []reach.Outage
-	Lost     time.Duration          // the length of the outages that no extension has made up for
-	MaySleep bool                   // voting is open, and nothing keeps this machine awake
-	Opening  *ballotform.Unfinished // nil unless "Open and send" has steps left
-	Running  bool                   // see [tasklist.Lister.RunsAlone]
-	Result   *ballots.Tally         // nil until a vote is counted
+	Notice  notice
+	Running bool           // see [tasklist.Lister.RunsAlone]
+	Result  *ballots.Tally // nil until a vote is counted
 }
 
 // InDoubt reports whether the result must not be called final; see [ballots.InDoubt].
 func (b ballotPageData) InDoubt() bool {
 	return b.Contradicted() || b.Result != nil && ballots.InDoubt(b.Result)
-}
-
-// OtherWarnings returns the warnings that are not shown with the result.
-func (b ballotPageData) OtherWarnings() []string {
-	return slices.DeleteFunc(slices.Clone(b.Warnings), func(text string) bool {
-		return b.Result != nil && !b.Contradicted() && slices.Contains(b.Result.Warnings, text)
-	})
-}
-
-// ExtendedEnd returns a deadline that makes up for the outages, for a datetime-local input. It is empty
-// if there is nothing to make up for.
-func (b ballotPageData) ExtendedEnd() string {
-	end := b.PlannedEnd()
-	if b.Lost == 0 || end.IsZero() || !b.Reschedules() {
-		return ""
-	}
-	if b.Overdue() {
-		end = time.Now()
-	}
-	end = end.Add(b.Lost + time.Hour).Truncate(time.Hour)
-	return ballotpage.FormTime(end.Format(time.RFC3339), b.Definition.Zone)
 }
 
 // WithoutRegistrar reports whether this party's officer can state a result that does not need the registrar.
@@ -95,10 +68,6 @@ func (h *Handlers) readBallotPage(x *web.Exchange) (any, error) {
 		return nil, err
 	}
 	data := ballotPageData{View: b, Tasks: h.Tasks.List(x, b), Job: h.Job(ballotpage.ClosingJobName(b.ID))}
-	data.Outages = h.Tasks.Outages(b)
-	data.Lost = h.Tasks.LostTime(b)
-	data.MaySleep = h.Tasks.MaySleep(b)
-	data.Opening = h.Editor.UnfinishedOpening(b)
 	data.Running = h.Tasks.RunsAlone(b)
 	if b.Counted() && !b.IsMeeting && b.ItemOf == nil {
 		q := ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}}
@@ -106,6 +75,7 @@ func (h *Handlers) readBallotPage(x *web.Exchange) (any, error) {
 			return nil, err
 		}
 	}
+	data.Notice = h.noticeOf(x, b, data.Result)
 
 	if len(b.Results) > 0 {
 		data.Entry = b.Results[0].Of.Short()

@@ -14,6 +14,7 @@ func Functions() template.FuncMap {
 		"questions": Questions,
 		"deadline":  announce.Deadline,
 		"caveatsOf": announce.Caveats,
+		"restores":  announce.Restores,
 		"caveat":    announce.Of,
 		"zoneOf":    announce.Zone,
 		"inDoubt":   ballots.InDoubt,

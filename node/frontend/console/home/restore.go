@@ -1,0 +1,93 @@
+package home
+
+import (
+	"slices"
+
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+)
+
+const reportPath = "/backup/report"
+
+// restoreNotice is all that the home page says about a restore, or another rollback: what happened, what
+// may be lost, and what to do first. Any warning or task that is marked FromRollback joins it.
+type restoreNotice struct {
+	Report *health.RestoreReport // nil if it is not known yet whether anything was lost
+	Facts  []string              // the messages of the warnings that are not first
+	Votes  []pendingTask         // one task for each vote that may have lost something
+	Losses []health.Loss         // the report's lines, for a user who cannot open it
+
+	// At most one of these is set. Once it is done, the next takes its place.
+	FirstWarning *health.Warning
+	FirstTask    *pendingTask
+}
+
+// MayLackRecords reports whether the ledger went back too, and not only a store such as the vault.
+func (n *restoreNotice) MayLackRecords() bool {
+	return slices.ContainsFunc(n.Report.Losses, func(l health.Loss) bool { return l.Store == store.LedgerDir })
+}
+
+// gatherRestore moves the warnings and tasks that follow from a rollback into one notice. report may be nil.
+func (d *overviewData) gatherRestore(report *health.RestoreReport) {
+	followsRollback := func(w health.Warning) bool {
+		lostKey := report != nil && hasTask(w, problem.RestoreTrustee) // backups contain no key shares
+		return w.FromRollback || lostKey
+	}
+	warnings := extract(&d.Warnings, followsRollback)
+	if len(warnings) == 0 {
+		return
+	}
+	tasks := extract(&d.Waiting, func(t pendingTask) bool { return t.FromRollback })
+
+	n := &restoreNotice{Report: report}
+	if report != nil && !d.Admin {
+		n.Losses = report.Losses
+	}
+	n.addWarnings(warnings)
+	n.addTasks(tasks)
+	d.Restore = n
+}
+
+// addWarnings takes warnings that are sorted by urgency.
+func (n *restoreNotice) addWarnings(all []health.Warning) {
+	for _, w := range all {
+		switch {
+		case w.Reason == health.Restored: // its message is the whole report
+		case n.FirstWarning == nil && !hasTask(w, problem.DismissRestore):
+			n.FirstWarning = &w
+		default:
+			n.Facts = append(n.Facts, w.Message)
+		}
+	}
+}
+
+// addTasks lists the votes among the tasks. Unless a warning comes first, it chooses a task: a vote that
+// is on hold, then the report, then any vote.
+func (n *restoreNotice) addTasks(all []pendingTask) {
+	for _, t := range all {
+		isListed := slices.ContainsFunc(n.Votes, func(other pendingTask) bool { return other.Of == t.Of })
+		if t.Of != "" && !isListed {
+			n.Votes = append(n.Votes, t)
+		}
+	}
+	if n.FirstWarning != nil || len(all) == 0 {
+		return
+	}
+
+	first := slices.IndexFunc(all, func(t pendingTask) bool { return t.Bad || t.Path == reportPath })
+	n.FirstTask = &all[max(first, 0)]
+}
+
+func hasTask(w health.Warning, task problem.Task) bool { return w.ToDo != nil && w.ToDo.Task == task }
+
+// extract removes the matching elements from a list, and returns them.
+func extract[T any](list *[]T, matches func(T) bool) (found []T) {
+	for _, element := range *list {
+		if matches(element) {
+			found = append(found, element)
+		}
+	}
+	*list = slices.DeleteFunc(*list, matches)
+	return found
+}
