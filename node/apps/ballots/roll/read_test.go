@@ -177,6 +177,11 @@ func TestOptions(t *testing.T) {
 			t.Errorf("%s: %+v, and told by its headings %+v", encoding, given, told)
 		}
 	}
+	for weight, want := range map[string]int64{"4.500E+01": 45, "1,20E+02": 120, "4.55E+01": 0, "1.2E+03": 0, "1.0E+99999999999999999999": 0} {
+		if got, _ := parseWeight(weight); got != want {
+			t.Errorf("the weight %s is read as %d, want %d", weight, got, want)
+		}
+	}
 	for total, asked := range map[string]int{"50": 0, "50.00": 0, "60": 1} {
 		if r := read("name;weight\nAna;20\nBen;30\nTotal;"+total+"\nEva;7\nTotal;57", Options{Otherwise: Card}); len(r.Rows) != 3 || r.Asked != asked {
 			t.Errorf("with a total of %s: %+v", total, r)

@@ -347,12 +347,26 @@ func parseWeight(text string) (n int64, ambiguous bool) {
 		text = strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r < '0' || r > '9' }), "")
 	case thousands().MatchString(text):
 		return 0, true
+	case short().MatchString(text):
+		text = expandExponent(text)
 	}
 	n, err := strconv.ParseInt(noCents().ReplaceAllString(text, ""), 10, 64)
 	if err != nil || n < 1 || n > MaxWeight {
 		return 0, false
 	}
 	return n, false
+}
+
+// expandExponent returns the digits of a whole number such as 4.500E+01. It returns "" for a fraction, and
+// if the number's digits end before its units, because a spreadsheet may then have rounded it.
+func expandExponent(text string) string {
+	mantissa, power, _ := strings.Cut(text, "E")
+	decimals := strings.TrimLeft(mantissa[1:], ".,")
+	exponent, err := strconv.Atoi(power)
+	if err != nil || exponent > len(decimals) || strings.Trim(decimals[exponent:], "0") != "" {
+		return ""
+	}
+	return mantissa[:1] + decimals[:exponent]
 }
 
 // language parses the language of a voter's letter.
