@@ -158,7 +158,7 @@ func (v *bookView) annual(out *BookReport, q *ReportQuestion) (err error) {
 	sheets, spellings := map[book.Asset]*annualSheet{}, map[string]string{}
 	rate := v.ratesFor(out)
 	for _, period := range []Days{out.Days, out.Annual.Previous} {
-		items := accounts(v.Book, period.Since, period.Until)
+		items := accounts(v.Book, v.firstDayOfFlows(period), period.Until)
 		for _, at := range slices.SortedFunc(maps.Keys(items), func(a, b report.Item) int { return strings.Compare(a.Category, b.Category) }) {
 			asset, units := v.asset(at.Account), items[at]
 			if closing := rate(asset, period.Until); closing != nil {

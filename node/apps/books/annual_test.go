@@ -75,8 +75,7 @@ func TestAnnualReport(t *testing.T) {
 		"Income (USD),,,,", "Gifts,300.00,500.00,800.00,200.00", "Total income,300.00,500.00,800.00,200.00",
 		"Spending (USD),,,,", "Aid (no category),7.00,0.00,7.00,0.00", "pumps,0.00,100.00,100.00,0.00", "Rent,90.00,0.00,90.00,40.00",
 		"Total spending,97.00,100.00,197.00,40.00",
-		"Movement in funds (USD),,,,", "Brought forward,1160.00,0.00,1160.00,0.00", "Opening balances entered,0.00,0.00,0.00,1000.00",
-		"Income less spending,203.00,400.00,603.00,160.00", "Transfers and exchanges,-25.00,25.00,0.00,0.00", "Carried forward,1338.00,425.00,1763.00,1160.00",
+		"Movement in funds (USD),,,,", "Brought forward,1160.00,0.00,1160.00,1000.00", "Income less spending,203.00,400.00,603.00,160.00", "Transfers and exchanges,-25.00,25.00,0.00,0.00", "Carried forward,1338.00,425.00,1763.00,1160.00",
 		"Funds at the end (USD),,,,", "General,1338.00,0.00,1338.00,1160.00", "Wells,0.00,425.00,425.00,0.00", "Total funds,1338.00,425.00,1763.00,1160.00",
 		"Assets and debts at the end (USD),,,,", "Bills,-30.00,0.00,-30.00,0.00", "Cash,1368.00,425.00,1793.00,1160.00", "Net assets,1338.00,425.00,1763.00,1160.00",
 	}
@@ -217,6 +216,23 @@ func TestFirstAnnualReportHasNoComparison(t *testing.T) {
 		nodetest.Must(t, reportOf(t, b, books.ReportQuestion{Kind: books.AnnualReport, Year: year}).Page().HTML(&printed))
 		if got := strings.Contains(printed.String(), "the year before"); got != want {
 			t.Errorf("%s is compared with the year before: %t, want %t", year, got, want)
+		}
+	}
+}
+
+func TestFirstOpeningBalanceIsBroughtForward(t *testing.T) {
+	t.Parallel()
+	for opened, want := range map[string]string{"2024-01-04": "500.00", "2024-01-05": "0.00", "2024-06-01": "0.00"} {
+		b := treasurytest.New(t).Books
+		opening := post("opening", "500", opened)
+		opening.Post.To = "Cash"
+		actAll(t, b, account("Capital", "equity", "USD/2"), opening, post("donation", "20", "2024-01-05"))
+
+		annual := reportOf(t, b, books.ReportQuestion{Kind: books.AnnualReport, Year: "2024"}).Annual
+		at := slices.IndexFunc(annual.Lines, func(l books.AnnualLine) bool { return l.Label == "Brought forward" })
+		noted := slices.ContainsFunc(annual.Notes, func(note string) bool { return strings.Contains(note, "is not under") })
+		if got := annual.Lines[at].Total; got != want || noted != (want == "0.00") {
+			t.Errorf("opened on %s, %s is brought forward, and the notes are %q", opened, got, annual.Notes)
 		}
 	}
 }

@@ -110,14 +110,46 @@ func (v *bookView) laterOpenings(end book.Date) (warnings []string) {
 	return warnings
 }
 
-// openingsWithin returns a note for each opening balance that is dated within a period, and is therefore
-// not brought forward. It returns none once the day before the period is closed.
+// firstDayOfFlows returns the day from which an annual report counts a period's income and spending, and
+// before which money is brought forward. That is the period's first day, except in a book's first year:
+// if the book begins with opening balances, it is the day after the last of those that precede all else.
+func (v *bookView) firstDayOfFlows(period Days) book.Date {
+	firstOther := endOfDays
+	var openings []book.Date
+	for i := range v.Transactions() {
+		t := v.Body(i)
+		date := t.Date
+		if date < period.Since {
+			return period.Since
+		}
+		if t.Type == book.Correction {
+			target, _ := v.FindID(*t.Target) // an accepted correction's target exists
+			t = v.Body(target)
+		}
+		if len(v.openingKeys(t)) > 0 {
+			openings = append(openings, date)
+		} else {
+			firstOther = min(firstOther, date)
+		}
+	}
+
+	first := period.Since
+	for _, date := range openings {
+		if date < firstOther && date <= period.Until {
+			first = max(first, date.AddDays(1))
+		}
+	}
+	return first
+}
+
+// openingsWithin returns a note for each opening balance that is dated within a period, and is not
+// brought forward. It returns none once the day before the period is closed.
 func (v *bookView) openingsWithin(period Days) (notes []string) {
 	eve := period.Since.AddDays(-1)
 	if eve <= v.Closed() {
 		return nil
 	}
-	for _, o := range v.openingsDuring(period) {
+	for _, o := range v.openingsDuring(Days{Since: v.firstDayOfFlows(period), Until: period.Until}) {
 		notes = append(notes, fmt.Sprintf("The opening balance of %s is dated %s, so it is not under “Brought forward”. "+
 			"If the money was there on %s, give it that date before you close any month.",
 			o.account, inEnglish().Day(o.date), inEnglish().Day(eve)))
