@@ -129,13 +129,31 @@ func (v *bookView) refsOf(transactions []int) (refs []string) {
 	return refs
 }
 
-// shouldNameDebt reports whether a transaction pays a debt, and is expected to say which. A payable
-// account is a card, whose bill is paid as a whole.
+// shouldNameDebt reports whether a transaction pays a debt, and is expected to say which.
 func (v *bookView) shouldNameDebt(t *book.Transaction) bool {
 	if t.Target != nil || t.Type == book.Opening {
 		return false
 	}
-	return slices.ContainsFunc(v.debtCells(t, -1), func(at book.Cell) bool { return v.Account(at.Account).Class != book.Payable })
+	namesPayee := t.Recipient != "" && !report.IsImported(t.Ref)
+	return slices.ContainsFunc(v.debtCells(t, -1), func(at book.Cell) bool {
+		return v.Account(at.Account).Class != book.Payable || namesPayee && v.holdsBills(at.Account)
+	})
+}
+
+// holdsBills reports whether a payable account seems to hold suppliers' bills, and not a card, whose bill is
+// paid as a whole. It does if the book has no liability account for them, or if a payment into the account
+// has named its debt.
+func (v *bookView) holdsBills(payable record.ContentID) bool {
+	if len(v.accounts("", book.Liability)) == 0 {
+		return true
+	}
+	paysInto := func(m book.Move) bool { return m.To == payable }
+	for i := range v.Transactions() {
+		if t := v.Body(i); t.Settles != nil && slices.ContainsFunc(t.Moves, paysInto) {
+			return true
+		}
+	}
+	return false
 }
 
 // nameDebt links a payment that names no debt to the only one that fits. It warns if the payment still
@@ -154,9 +172,13 @@ func (v *bookView) nameDebt(plan *BookActed, t *book.Transaction) {
 		debts := slices.DeleteFunc(v.owedLines(endOfDays), func(o ReportLine) bool {
 			return o.FundID != at.Fund || o.Of != v.Label(at.Account) || o.Asset != v.asset(at.Account)
 		})
-		v.linkToDebt(t, ChooseDebt(debts, t.Recipient, t.Date, t.Moves[0].Units))
+		v.linkToDebt(t, ChooseDebt(debts, v.Account(at.Account).Class, t.Recipient, t.Date, t.Moves[0].Units))
 	}
+	v.warnOfDebt(plan, t)
+}
 
+// warnOfDebt warns if the check of the book will ask about a new payment's debt.
+func (v *bookView) warnOfDebt(plan *BookActed, t *book.Transaction) {
 	const advice = `. Confirm or change that under "To do", or amend the entry to name its debt`
 	do := problem.Do(problem.GiveOption, "settles")
 	switch {
@@ -175,17 +197,18 @@ func (v *bookView) nameDebt(plan *BookActed, t *book.Transaction) {
 }
 
 // ChooseDebt returns the reference of the only open item that fits a payment, or "" if the payment
-// needs a person's choice. It returns [NoDebt] if all debts belong to other payees.
+// needs a person's choice. It returns [NoDebt] if all debts belong to other payees, except in
+// a payable account, where the payee may be a card's issuer.
 //
 // A debt fits if it is the payee's, has exactly the payment's amount, and is not dated after the payment.
 // Withheld tax names no creditor, so it fits any payee. No debt fits a payment without a payee.
-func ChooseDebt(open []ReportLine, payee string, day book.Date, units int64) string {
+func ChooseDebt(open []ReportLine, class book.Class, payee string, day book.Date, units int64) string {
 	open = slices.DeleteFunc(slices.Clone(open), func(o ReportLine) bool { return o.Units < 0 })
 	for i := range open {
 		open[i].Who = Creditor(&open[i])
 	}
 	mayBePayees := func(o ReportLine) bool { return !DifferentPayees(o.Who, payee) || shareWord(o.Who, payee) }
-	if len(payeeWords(payee)) > 0 && !slices.ContainsFunc(open, mayBePayees) {
+	if class != book.Payable && len(payeeWords(payee)) > 0 && !slices.ContainsFunc(open, mayBePayees) {
 		return NoDebt
 	}
 

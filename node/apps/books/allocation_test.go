@@ -186,6 +186,24 @@ func TestDatesOfCorrections(t *testing.T) {
 	}
 }
 
+func TestBillsInAPayableAccountGetTasks(t *testing.T) {
+	t.Parallel()
+	b := treasurytest.New(t).Books
+	bill := debtAct("bill", "TAP", "2024-04-01", "120", "Water")
+	bill.Post.Recipient = "Thames Water"
+	deposit := debtAct("repay", "P", "2024-04-10", "120", "")
+	deposit.Post.Recipient = "Slate Roofing"
+	actAll(t, b, account("Owed", "payable", "USD/2"), post("donation", "5000", "2023-01-01"), bill, deposit)
+	if found := findingsOf(t, b); !strings.Contains(found, "entry P settles somebody else's debt: entry TAP") {
+		t.Errorf("the findings are %s", found)
+	}
+
+	actAll(t, b, allocateAct("P", books.NoDebt))
+	if owed, found := owedSummary(t, b), findingsOf(t, b); owed != "TAP 120.00, P -120.00" || found != "[]" {
+		t.Errorf("%q is owed, and the findings are %s", owed, found)
+	}
+}
+
 func TestBreachIsAFindingOfItsYearUntilCorrected(t *testing.T) {
 	t.Parallel()
 	b := treasurytest.New(t).Books

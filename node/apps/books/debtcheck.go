@@ -1,6 +1,7 @@
 package books
 
 import (
+	"cmp"
 	"slices"
 
 	"pyvnode/ledger/book"
@@ -16,8 +17,8 @@ type DebtPayment = struct {
 	// Doubt is no-debt, other-payee, later-debt or guessed. It is empty if the only open question is
 	// whether the private names agree, which is no finding.
 	Doubt string `json:"doubt,omitempty"`
-	// Entries describes the payment and its debts by reference, as long as [BookCheck] does not because
-	// Doubt is empty.
+	// Entries describes the payment and its debts by reference if Doubt is empty. Otherwise they are in
+	// [BookCheck.Entries].
 	Entries map[string]string `json:"entries,omitempty"`
 }
 
@@ -95,6 +96,7 @@ func (v *bookView) doubtAbout(t *book.Transaction, p *report.Payment) string {
 		return v.creditorOf(debt) != "" && !report.IsImported(t.Ref) // an imported entry has the bank's text
 	}
 	hasOtherAmount := func(debt *book.Transaction) bool { return v.debtChange(debt) != -v.debtChange(t) }
+	isUnsure := p.Ambiguous || p.OnAccount || anyDebt(lacksName) || anyDebt(hasOtherAmount)
 
 	switch {
 	case namesNone && p.Settled == nil:
@@ -103,7 +105,7 @@ func (v *bookView) doubtAbout(t *book.Transaction, p *report.Payment) string {
 		return DoubtOtherPayee
 	case anyDebt(isLater) && (namesNone || !p.Guessed):
 		return DoubtLaterDebt
-	case namesNone && (p.Ambiguous || p.OnAccount || anyDebt(lacksName) || anyDebt(hasOtherAmount)):
+	case namesNone && isUnsure:
 		return DoubtGuessed
 	}
 	return ""
@@ -121,10 +123,7 @@ func (v *bookView) debtChange(t *book.Transaction) (units int64) {
 
 // dayOf returns the day on which a transaction's money moved.
 func dayOf(t *book.Transaction) book.Date {
-	if t.Happened != 0 {
-		return t.Happened
-	}
-	return t.Date
+	return cmp.Or(t.Happened, t.Date)
 }
 
 // guessedPayments returns the references of the payments whose debts a report on some days guesses.

@@ -185,24 +185,35 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 		if l.State == LineKnown {
 			continue
 		}
-		notes := l.notes()
-		if l.Evidence != "" {
-			notes = append(notes, l.Evidence)
+		date, ref := l.Date.String(), l.bankRef+"/"+l.mark
+		if l.bankRef == "" { // unreadable: without a reference, ReadPlan skips the row
+			date, ref = "", ""
 		}
-		if l.State == LineAlike {
-			notes = append(notes, "looks like "+l.Ref+", which is in the book")
-		}
+		note := l.planNote()
 		for _, part := range l.Answer.parts() {
-			row := slices.Concat([]string{strconv.Itoa(l.Line), l.Date.String(), cmp.Or(part.Amount, l.Amount), l.Said}, valuesOf(part.fields()), []string{strings.Join(notes, "; "), l.bankRef + "/" + l.mark})
-			if l.bankRef == "" { // unreadable: without a reference, ReadPlan skips the row
-				row[1], row[len(row)-1] = "", ""
-			}
+			fromBank := []string{strconv.Itoa(l.Line), date, cmp.Or(part.Amount, l.Amount), l.Said}
+			row := slices.Concat(fromBank, valuesOf(part.fields()), []string{note, ref})
 			if err := w.Row(row...); err != nil {
 				return err
 			}
 		}
 	}
 	return w.Flush()
+}
+
+// planNote returns the text of a line's column "note".
+func (l *ImportedLine) planNote() string {
+	notes := l.notes()
+	if l.isGuess() {
+		notes = append(notes, "this row is only a guess")
+	}
+	if l.Evidence != "" {
+		notes = append(notes, l.Evidence)
+	}
+	if l.State == LineAlike {
+		notes = append(notes, "looks like "+l.Ref+", which is in the book")
+	}
+	return strings.Join(notes, "; ")
 }
 
 // ReadPlan parses a plan and returns its answers by line reference. Rows with the same reference are

@@ -29,6 +29,7 @@ type classifier struct {
 	ruleSet   ruleSet
 	taught    ruleSet // with the lessons
 	lessons   map[*line]Rule
+	revised   map[*line]Rule // see followCorrection
 	expected  map[int64][]*expectedItem
 	debts     *debtIndex
 	approved  []Proposal
@@ -52,6 +53,7 @@ func (ix *bookIndex) newClassifier(a *ownAccount, in Importing, d *vault.Deriver
 		account:   a,
 		funds:     fundNames(ix.balance.Funds),
 		originals: originals{all: slices.Clip(a.entries)},
+		revised:   map[*line]Rule{},
 		paired:    map[string]bool{},
 		pending:   fundChanges{},
 	}

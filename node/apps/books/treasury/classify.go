@@ -313,6 +313,9 @@ func (c *classifier) applyRules(rules ruleSet, l *line) (d decision) {
 		d.Who = d.rule.Who
 		d.fundKnown = d.rule.Field == fieldFund && d.Fund != ""
 	}
+	if d.rule != nil && d.rule.Origin == PlanRule && !c.in.Review {
+		c.followCorrection(l, &d)
+	}
 	for _, r := range slices.Backward(found) {
 		if r.What != "" {
 			continue

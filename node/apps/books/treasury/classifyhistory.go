@@ -31,21 +31,14 @@ func (c *classifier) applyHistory(l *line, d *decision) {
 	learned, entries := known.suggest(l)
 	d.history = learning{before: new(d.Answer), entries: entries}
 
-	if d.Who == l.Party() {
-		d.Who = cmp.Or(learned.Who, d.Who)
-	}
-	if d.What == AsGift && cmp.Or(learned.What, AsGift) == AsGift && d.Who == l.Party() && learned.Who == "" {
-		donor := known.donorOf(l)
-		d.history.knownDonor = donor != ""
-		d.Who = cmp.Or(donor, d.Who, donorIn(l.Text, known.funds))
-	}
+	d.suggestName(l, known, learned)
 
 	var category Category
 	if l.Question == "" {
 		category = d.suggestedCategory(CategoryOf(learned))
 	}
-	isGuess := d.by == ByFallback && entries > 0
-	if category.What != "" || isGuess {
+	overridesFallback := d.by == ByFallback && entries > 0
+	if category.What != "" || overridesFallback {
 		d.What = category.What
 		d.Account = category.Account
 		d.Category = category.Name
@@ -54,11 +47,27 @@ func (c *classifier) applyHistory(l *line, d *decision) {
 	switch {
 	case d.why == unknownCampaign:
 		d.Fund = ""
-	case isGuess && !d.fundChosen && d.doubt != DoubtFund:
+	case overridesFallback && !d.fundChosen && d.doubt != DoubtFund:
 		d.Fund = learned.Fund
 	}
 	d.history.hasCategory = category.What != ""
-	d.history.repeats = category.What != "" && category == CategoryOf(learned) && d.Fund != "" && d.Fund == learned.Fund
+	repeatsFund := d.Fund != "" && d.Fund == learned.Fund
+	d.history.repeats = d.history.hasCategory && category == CategoryOf(learned) && repeatsFund
+}
+
+// suggestName replaces the bank's name for a payee with that of their earlier entries. A gift without such
+// entries gets the name of a known donor, or else a name from the line's text.
+func (d *decision) suggestName(l *line, known *payees, learned Answer) {
+	mayBeGift := d.What == AsGift && cmp.Or(learned.What, AsGift) == AsGift
+	switch {
+	case d.Who != l.Party(): // a rule has named the payee
+	case learned.Who != "":
+		d.Who = learned.Who
+	case mayBeGift:
+		donor := known.donorOf(l)
+		d.history.knownDonor = donor != ""
+		d.Who = cmp.Or(donor, d.Who, donorIn(l.Text, known.funds))
+	}
 }
 
 // withoutHistory returns the line with the suggestion that its own text and the rules give. Groups use
@@ -71,6 +80,37 @@ func (l *ImportedLine) withoutHistory() *ImportedLine {
 	plain.Answer = *l.history.before
 	plain.mark = plain.Answer.mark()
 	return &plain
+}
+
+// isGuess reports whether nothing but a line's direction or wording supports its suggested category. The
+// register leaves such a category empty.
+func (l *ImportedLine) isGuess() bool {
+	isPlain := !isMatch(l.Doubt) && l.Doubt != DoubtFollows && !isComplex(l.Answer, l.Why)
+	if l.State != LineWrong || l.Answer.What == "" || !isPlain {
+		return false
+	}
+	return !l.history.hasCategory || l.Doubt == DoubtRefused
+}
+
+// DropGuesses empties the guessed categories of some lines, so that their plan is filled in exactly as the
+// register is. Other plans keep them, because scripts book those plans unedited.
+func DropGuesses(lines []ImportedLine) {
+	for i := range lines {
+		if l := &lines[i]; l.isGuess() {
+			l.Answer = Answer{Who: l.Answer.Who, Fund: l.Answer.Fund}
+			l.mark = l.Answer.mark()
+		}
+	}
+}
+
+// CountGuesses returns the number of lines that an unedited plan would book with a guessed category.
+func CountGuesses(lines []ImportedLine) (n int) {
+	for i := range lines {
+		if lines[i].isGuess() && lines[i].acceptable() {
+			n++
+		}
+	}
+	return n
 }
 
 // isComplex reports whether a suggestion has more than a category and a fund. why is the reason for waiting.

@@ -140,17 +140,11 @@ func (t *Treasury) withPayeesDebt(ctx context.Context, a *books.BookAct, plan *b
 	if err != nil {
 		return nil, err
 	}
-	at := slices.IndexFunc(plan.Balances, func(change books.BalanceChange) bool {
-		isDebt := func(of books.BookAccount) bool {
-			return of.Class.Owed() && of.Class != book.Payable && of.Label == change.Account && of.Asset == change.Asset
-		}
-		return change.Units < 0 && slices.ContainsFunc(b.Accounts, isDebt)
-	})
-	if at < 0 || len(plan.Balances) != 2 || post.Proposal+post.Target != "" || post.Type == string(book.Opening) {
+	paid, class := paidDebt(b, plan.Balances)
+	if paid == nil || post.Proposal != "" || post.Target != "" || post.Type == string(book.Opening) {
 		return nil, nil
 	}
 
-	paid := plan.Balances[at]
 	open, _, err := t.openItems(ctx, b, p)
 	if err != nil {
 		return nil, err
@@ -159,7 +153,8 @@ func (t *Treasury) withPayeesDebt(ctx context.Context, a *books.BookAct, plan *b
 		return o.Of != paid.Account || o.Fund != paid.Fund || o.Asset != paid.Asset
 	})
 	if post.Settles != "" {
-		if slices.ContainsFunc(open, func(o books.ReportLine) bool { return o.Ref == post.Settles && books.DifferentPayees(o.Who, payee) }) {
+		isOthers := func(o books.ReportLine) bool { return o.Ref == post.Settles && books.DifferentPayees(o.Who, payee) }
+		if slices.ContainsFunc(open, isOthers) {
 			doubt := books.DebtPayment{Ref: plan.Ref, Debts: []string{post.Settles}, Doubt: books.DoubtOtherPayee}
 			return []string{books.DescribeDebtPayment(doubt)}, nil
 		}
@@ -170,9 +165,25 @@ func (t *Treasury) withPayeesDebt(ctx context.Context, a *books.BookAct, plan *b
 	if err != nil { // the book has accepted the request, so it has no date
 		day = book.DateOf(time.Now())
 	}
-	post.Settles = books.ChooseDebt(open, payee, day, -paid.Units)
+	post.Settles = books.ChooseDebt(open, class, payee, day, -paid.Units)
 	a.Post = &post
 	return nil, nil
+}
+
+// paidDebt returns the change by which a transaction with a single move reduces a debt, and the class of
+// that account. The change is nil for any other transaction.
+func paidDebt(b *books.BookBalance, changes []books.BalanceChange) (*books.BalanceChange, book.Class) {
+	if len(changes) != 2 {
+		return nil, ""
+	}
+	for i, change := range changes {
+		for _, a := range b.Accounts {
+			if change.Units < 0 && a.Class.Owed() && a.Label == change.Account && a.Asset == change.Asset {
+				return &changes[i], a.Class
+			}
+		}
+	}
+	return nil, ""
 }
 
 // replaceDebtConcern puts the finding about a payment into an annual report's concerns, in place of any

@@ -132,6 +132,7 @@ type ImportedLine struct {
 	Findings []string `json:"-"`
 
 	history learning // see decision
+	edited  bool     // a person changed its suggestion
 	assumed bool     // Remark is a warning
 	bankRef string   // its own reference, even if it is a likely duplicate
 	mark    string   // hash of the proposed answer

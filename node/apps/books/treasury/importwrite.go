@@ -129,6 +129,10 @@ func (w *writer) judge(a *bankAct, results []books.BatchedAct, incomeWaits bool)
 	switch {
 	case a.after != nil && w.out.Lines[a.after.at].State == LineWrong:
 		told.wait(followsLine, DoubtFollows)
+	case w.payoutMustWait(a.line):
+		told.wait(followsMoney, DoubtFollows)
+		told.Findings = nil
+		told.Breaches = nil
 	case breaksTerms != "" && told.Fee && told.By != ByPerson: // a breach would stay public
 		told.askAboutFee(breaksTerms)
 	case short && incomeWaits && told.Units < 0 && told.By != ByPerson && (w.in.Review || told.Transfer != ""):
@@ -143,6 +147,19 @@ func (w *writer) judge(a *bankAct, results []books.BatchedAct, incomeWaits bool)
 		told.wait("what it settles is not of this account; book it by hand", DoubtRefused)
 	}
 	return counted && told.State == LineWrong, nil
+}
+
+// payoutMustWait reports whether a line is a provider's payout that follows a waiting gift or fee. Their
+// answers decide how the payout is split between funds, unless a person has given that split.
+func (w *writer) payoutMustWait(l *line) bool {
+	isPayout := l.Kind == bank.KindTransfer && l.Units < 0
+	if !isPayout || !w.in.Review || len(w.funds) < 2 || w.out.Lines[l.at].edited {
+		return false
+	}
+	return slices.ContainsFunc(w.lines, func(other *line) bool {
+		isIncluded := other.Date <= l.Date && (other.Units > 0 || other.Kind == bank.KindFee)
+		return isIncluded && w.out.Lines[other.at].State == LineWrong
+	})
 }
 
 // askAboutFee makes a fee wait that would break the terms of a fund, and withdraws the suggestion of that fund.

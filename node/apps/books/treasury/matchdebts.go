@@ -5,104 +5,9 @@ import (
 	"slices"
 
 	"pyvnode/ledger/book"
-	"pyvnode/ledger/book/report"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 )
-
-// OpenDebt is a bill, an invoice, a loan or a refund that is due, which a line may settle. It is an
-// alias, because node/api must not grow.
-type OpenDebt = struct {
-	Ref     string    `json:"ref"`
-	Date    book.Date `json:"date"`
-	Amount  string    `json:"amount"` // what is outstanding, without a sign
-	Units   int64     `json:"units"`  // likewise
-	Account string    `json:"account"`
-	Fund    string    `json:"fund"`
-	Who     string    `json:"-"`
-}
-
-// openDebt is an [OpenDebt], together with the effect of this run's lines on it.
-type openDebt struct {
-	OpenDebt
-	incoming  bool  // money in settles it
-	isCredit  bool  // it is the refund of an overpayment or a credit note
-	suggested int64 // the part of Units that waiting lines would settle
-	position  int   // by date
-}
-
-func (o *openDebt) available() int64 { return o.Units - o.suggested }
-
-// answer returns the answer that settles the debt.
-func (o *openDebt) answer(who string) Answer {
-	return Answer{What: AsOwed, Who: who, Account: o.Account, Fund: o.Fund, Settles: o.Ref}
-}
-
-// debtIndex holds a book's open debts. Each list is oldest first.
-type debtIndex struct {
-	lines    []books.ReportLine // as the book has them
-	byRef    map[string][]*openDebt
-	byAmount map[int64][]*openDebt
-	byWord   map[string][]*openDebt // by the words of their names
-	exact    map[*line]*openDebt    // see classifier.reserveDebts
-	guessed  *debtIndex             // the debts that only a guess settles; they are offered, but never suggested
-}
-
-func newDebtIndex(lines []books.ReportLine) *debtIndex {
-	x := &debtIndex{
-		lines:    lines,
-		byRef:    map[string][]*openDebt{},
-		byAmount: map[int64][]*openDebt{},
-		byWord:   map[string][]*openDebt{},
-		exact:    map[*line]*openDebt{},
-	}
-	byDate := func(a, b books.ReportLine) int { return cmp.Compare(a.Since, b.Since) }
-	for i, l := range slices.SortedStableFunc(slices.Values(lines), byDate) {
-		o := &openDebt{isCredit: l.Units < 0, position: i}
-		o.incoming = (l.What == string(report.Owed)) != o.isCredit
-		o.OpenDebt = OpenDebt{Ref: l.Ref, Date: l.Since, Units: max(l.Units, -l.Units), Account: l.Of, Fund: l.Fund, Who: l.Who}
-
-		x.byRef[o.Ref] = append(x.byRef[o.Ref], o)
-		x.byAmount[o.Units] = append(x.byAmount[o.Units], o)
-		for _, word := range nameWords(o.Who).words() {
-			x.byWord[word] = append(x.byWord[word], o)
-		}
-	}
-	return x
-}
-
-// named returns the debt that an answer names, or nil.
-func (x *debtIndex) named(a Answer) *openDebt {
-	found := x.byRef[a.Settles]
-	if len(found) == 0 && x.guessed != nil {
-		return x.guessed.named(a)
-	}
-	if a.What != AsOwed || len(found) == 0 {
-		return nil
-	}
-	at := slices.IndexFunc(found, func(o *openDebt) bool { return o.Account == a.Account && o.Fund == a.Fund })
-	if at < 0 && len(found) > 1 { // the entry has debts in several accounts or funds
-		return nil
-	}
-	return found[max(at, 0)]
-}
-
-// isOpenFor reports whether a line's money goes the way that would settle the debt.
-func (o *openDebt) isOpenFor(l *line) bool { return o.Units > 0 && o.incoming == (l.Units > 0) }
-
-// ofPayee returns the open debts of a line's payee, whom a rule may give another name.
-func (x *debtIndex) ofPayee(l *line, alias string) (found []*openDebt) {
-	if len(x.byWord) == 0 {
-		return nil
-	}
-	for _, word := range slices.Concat(l.said.words(), nameWords(alias).words()) {
-		found = append(found, x.byWord[word]...)
-	}
-	slices.SortFunc(found, func(a, b *openDebt) int { return a.position - b.position })
-	return slices.DeleteFunc(slices.Compact(found), func(o *openDebt) bool {
-		return !o.isOpenFor(l) || gradeName(o.Who, l, alias) < likely
-	})
-}
 
 // exactMatch returns the debt that a line settles without a question, or nil. That is the only earlier
 // debt with the line's amount and its payee's full name.
@@ -143,11 +48,16 @@ func (c *classifier) reserveDebts(lines []*line) {
 	}
 
 	for _, l := range lines {
-		if _, answered := c.in.Answers[l.ref]; answered || c.in.LeaveRest || l.LeftOut != "" || !c.mayBeExpected(l) {
+		_, answered := c.in.Answers[l.ref]
+		isLeftOut := c.in.LeaveRest || l.LeftOut != ""
+		if answered || isLeftOut || !c.mayBeExpected(l) {
 			continue
 		}
 		ruled := c.applyRules(c.ruleSet, l)
-		if o := exactMatch(l, ruled.Who, c.debts.ofPayee(l, ruled.Who)); o != nil && ruled.What != AsSkipped {
+		if ruled.What == AsSkipped {
+			continue
+		}
+		if o := exactMatch(l, ruled.Who, c.debts.ofPayee(l, ruled.Who)); o != nil {
 			c.debts.exact[l] = o
 			o.Units = 0
 		}
@@ -161,7 +71,7 @@ func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 	guessed := c.debts.guessed.ofPayee(l, d.Who)
 	if o := cmp.Or(c.debts.exact[l], exactMatch(l, d.Who, payees)); o != nil {
 		o.Units = 0
-		*d = decision{Answer: o.answer(d.Who), by: ByMatch}
+		*d = decision{Answer: debtAnswer(o.OpenDebt, d.Who), by: ByMatch}
 		return
 	}
 	if d.What == AsOwed || d.What == AsTransfer || d.What == AsFee { // a rule says so, as for a loan's instalments
@@ -182,7 +92,7 @@ func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 
 	isRuled := d.What != "" && d.What != AsOwed && !d.rule.catchesAll()
 	sameAmount := slices.DeleteFunc(slices.Clone(c.debts.byAmount[l.size()]), func(o *openDebt) bool {
-		isOthers := o.Who != "" && l.Party() != ""
+		isOthers := o.Who != "" && l.Party() != "" // it would be among payees if the names agreed
 		inOtherFund := mentions.restricted() && !mentions.only(o.Fund)
 		return !o.isOpenFor(l) || o.available() != l.size() || o.isCredit || isOthers || inOtherFund
 	})
@@ -224,7 +134,7 @@ func (c *classifier) askAboutPayeesDebts(l *line, d *decision, debts []*openDebt
 	switch {
 	case len(chosen) == 1:
 		c.offerDebts(l, d, debts, chosen)
-		c.assume(d, "its payee and amount suggest which bill, invoice or loan it settles")
+		d.ask("its payee and amount suggest which bill, invoice or loan it settles")
 	case len(chosen) > 1:
 		c.offerDebts(l, d, debts, chosen)
 		d.ask("it adds up to several of its payee's debts, so confirm its parts")
@@ -252,11 +162,9 @@ func (c *classifier) askAboutSameAmount(l *line, d *decision, debts []*openDebt)
 	})
 
 	switch {
-	case len(fits) > 1 && !c.in.Review:
-		return
 	case len(fits) > 0:
 		c.offerDebts(l, d, debts, fits[:1])
-		c.assume(d, onlyAmount)
+		d.ask(onlyAmount)
 	case slices.ContainsFunc(debts, isEarlier):
 		c.offerDebts(l, d, debts, nil)
 		d.ask("it has the amount of a debt, but not its payee's name, so say whether it settles that debt")
@@ -294,23 +202,25 @@ func (c *classifier) offerDebts(l *line, d *decision, offered, chosen []*openDeb
 // settling returns the answer that pays some debts in order, with one part for each. If the line has
 // more money than they need, a further part becomes the payee's credit.
 func settling(debts []OpenDebt, units int64, asset book.Asset, who string) Answer {
-	var parts []Answer
 	rest := max(units, -units)
 	sign := units / rest
-	add := func(o OpenDebt, who string) {
-		share := min(o.Units, rest)
-		if share == 0 {
-			return
+	var parts []Answer
+	for _, o := range debts {
+		if share := min(o.Units, rest); share > 0 {
+			part := debtAnswer(o, who)
+			part.Amount = asset.Text(sign * share)
+			parts = append(parts, part)
+			rest -= share
 		}
-		rest -= share
-		parts = append(parts, Answer{What: AsOwed, Who: who, Account: o.Account, Fund: o.Fund, Settles: o.Ref, Amount: asset.Text(sign * share)})
 	}
 
-	for _, o := range debts {
-		add(o, who)
+	if rest > 0 {
+		last := debts[len(debts)-1]
+		credit := debtAnswer(last, cmp.Or(who, last.Who))
+		credit.Settles = books.NoDebt
+		credit.Amount = asset.Text(sign * rest)
+		parts = append(parts, credit)
 	}
-	last := debts[len(debts)-1]
-	add(OpenDebt{Ref: books.NoDebt, Units: rest, Account: last.Account, Fund: last.Fund}, cmp.Or(who, last.Who))
 	return parts[0].And(parts[1:]...)
 }
 

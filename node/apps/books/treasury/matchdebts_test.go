@@ -83,7 +83,8 @@ func TestLinesAndDebts(t *testing.T) {
 		"exact":         {"2025-02-05,DORA FINCH FEB,-80", "Northern 300.00, Dora 50.00", "Northern 300.00, Dora 50.00"},
 		"before a bill": {"2025-01-05,DORA FINCH DEC,-80", allOwed, allOwed},
 		"another payee": {"2025-02-05,SLATE ROOFING DEPOSIT,-300", allOwed, allOwed},
-		"no name":       {"2025-02-05,CHEQUE 104,-300", "Dora 80.00, Dora 50.00", "Dora 80.00, Dora 50.00"},
+		"no name":       {"2025-02-05,CHEQUE 104,-300", allOwed, "Dora 80.00, Dora 50.00"},
+		"short name":    {"2025-02-05,D FINCH,-80", allOwed, "Northern 300.00, Dora 50.00"},
 		"part":          {"2025-02-05,NORTHERN WATER,-100", allOwed, "Dora 80.00, Northern 200.00, Dora 50.00"},
 		"several":       {"2025-03-05,DORA FINCH,-130", allOwed, "Northern 300.00"},
 		"too much":      {"2025-03-05,NORTHERN WATER,-310", allOwed, allOwed},
@@ -237,6 +238,84 @@ func TestPlanAndRegisterLearnFromCorrections(t *testing.T) {
 	}
 	nodetest.Must(t, y.bookUnedited())
 	y.expectTotals(map[string]int64{"Aid Roof": 21})
+}
+
+func TestRuleFromAPlanFollowsACorrection(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.openFund("Bank", "Roof", "2024-12-31", "500")
+	line := y.review("Bank", statementHeadings+"2025-01-05,Hill Street Shop,,-10\n").Lines[0]
+	food := treasury.Answer{What: treasury.AsPayment, Who: "Hill Street Shop", Fund: "General", Category: "Food"}
+	y.decide(treasury.Decisions{Plan: map[string]treasury.Answer{line.BankRef(): food}})
+	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: line.Ref, Fund: "Roof", Category: new("Repairs")}})
+	y.review("Bank", statementHeadings+"2025-02-05,Hill Street Shop,,-11\n")
+	nodetest.Must(t, y.bookUnedited())
+
+	y.script("Bank", statementHeadings+"2025-03-05,Hill Street Shop,,-12\n")
+	y.expectTotals(map[string]int64{"Aid Roof": 33})
+	rules, err := y.Rules(t.Context(), relief, nil)
+	nodetest.Must(t, err)
+	if len(rules.Rules) != 1 || rules.Rules[0].Category != "Repairs" {
+		t.Errorf("the rules are %+v", rules.Rules)
+	}
+}
+
+func TestPlanWithoutGuessesBooksWhatTheRegisterDoes(t *testing.T) {
+	t.Parallel()
+	prepare := func() *importer {
+		y := newDebtor(t)
+		y.script("Bank", statementHeadings+"2025-01-05,Hill Street Shop,,-10\n2025-01-06,Ann Reed,,20\n")
+		y.review("Bank", statementHeadings+"2025-04-01,Hill Street Shop,,-11\n2025-04-02,Ann Reed,,21\n"+
+			"2025-04-03,Slate Roofing,,-120\n2025-04-04,Ben Okafor,,155\n2025-04-05,Eva Lind,Zakat,40\n2025-04-06,,Transfer to savings,-70\n")
+		return y
+	}
+
+	console := prepare()
+	rows := map[string]treasury.RowAnswer{}
+	for _, row := range console.register().Waiting {
+		rows[row.BankRef()] = treasury.RowAnswer{Seen: row.Seen, Who: row.Who, Category: row.Category, Fund: row.Fund}
+	}
+	console.decide(treasury.Decisions{Rows: rows})
+
+	planned := prepare()
+	inbox := planned.inbox()
+	guesses := 0
+	for _, g := range inbox.Groups {
+		guesses += treasury.CountGuesses(g.Lines)
+		treasury.DropGuesses(g.Lines)
+	}
+	var plan bytes.Buffer
+	nodetest.Must(t, inbox.Plan(&plan))
+	answers, err := treasury.ReadPlan(&plan)
+	nodetest.Must(t, err)
+	left, _ := planned.tryDeciding(treasury.Decisions{Plan: answers}) // the error names the lines that wait
+
+	expectSame(t, "balances", console.totals(), planned.totals())
+	if waiting := console.inbox().Waiting; left.Waiting != waiting || waiting != 4 || guesses < 3 {
+		t.Errorf("%d lines wait after the plan and %d after the register, and %d were guesses", left.Waiting, waiting, guesses)
+	}
+}
+
+func TestPayoutWaitsForItsFee(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.act(books.BookAct{Fund: &books.NewFund{Label: "Wells", Restricted: true, Categories: []string{"pumps"}}})
+	y.review("Stripe", exportHeadings["Stripe"]+
+		"txn_1,2025-03-01 10:00:00,usd,100.00,2.00,98.00,charge,ch_1,ch_1,Gift,Ann\n"+
+		"txn_2,2025-03-02 10:00:00,usd,50.00,1.00,49.00,charge,ch_2,ch_2,Wells,Ben\n"+
+		"txn_3,2025-03-05 10:00:00,usd,-147.00,0.00,-147.00,payout,po_1,,Payout to Bank,\n")
+	if err := y.bookUnedited(); err == nil {
+		t.Error("the unedited plan books a fee against its fund's terms")
+	}
+	y.expectTotals(map[string]int64{"Stripe Wells": 50, "Stripe General": 98})
+
+	fee := y.inbox().Groups[0]
+	if fee.Doubt != treasury.DoubtFund {
+		fee = y.inbox().Groups[1]
+	}
+	y.decide(treasury.Decisions{Accept: []string{fee.ID}, Change: treasury.Answer{Fund: "General"}})
+	nodetest.Must(t, y.bookUnedited())
+	y.expectTotals(map[string]int64{"Stripe Wells": 0, "Stripe General": 0, "Bank Wells": 50})
 }
 
 func TestFeeDoesNotBreakTermsUnasked(t *testing.T) {

@@ -83,36 +83,16 @@ func (w *writer) settlesOwed(t *books.NewTransaction, date book.Date, units int6
 	}
 }
 
-// choose returns the only debt that fits an answer which names none, as [books.ChooseDebt] does.
-func (x *debtIndex) choose(a Answer, date book.Date, units int64) string {
-	var open []books.ReportLine
-	for _, l := range x.lines {
-		o := x.named(Answer{What: AsOwed, Account: l.Of, Fund: l.Fund, Settles: l.Ref})
-		if l.Of == a.Account && l.Fund == a.Fund && l.Units > 0 && o.Units > 0 {
-			l.Units = o.Units
-			open = append(open, l)
-		}
-	}
-	if open == nil { // an earlier line of the statement may create the debt
-		return ""
-	}
-
-	a.Settles = books.ChooseDebt(open, a.Who, date, units)
-	if o := x.named(a); o != nil {
-		o.Units -= units
-	}
-	return a.Settles
-}
-
 // confirmation returns the note that confirms the debt which a person chose for a line, if the book's
 // check would otherwise ask about it again. It returns nil if no note is needed.
 func (w *writer) confirmation(l *line, a Answer, ref string) *books.NewAllocation {
 	debt := w.debts.named(a)
-	switch {
-	case a.What == AsOwed && a.Settles == books.NoDebt:
-	case debt == nil, debt.isCredit:
-		return nil
-	case debt.Date <= l.Date && !namesOtherPayee(debt.Who, &books.PrivateDetails{Who: a.Who, Text: l.Text}):
+	isDeposit := a.What == AsOwed && a.Settles == books.NoDebt
+	isDoubtful := false
+	if debt != nil && !debt.isCredit {
+		isDoubtful = debt.Date > l.Date || namesOtherPayee(debt.Who, &books.PrivateDetails{Who: a.Who, Text: l.Text})
+	}
+	if !isDeposit && !isDoubtful {
 		return nil
 	}
 	return &books.NewAllocation{Ref: ref, Debts: []string{a.Settles}}

@@ -35,7 +35,7 @@ func TestImportPaysBills(t *testing.T) {
 	}
 	act(books.BookAct{Account: &books.NewAccount{Label: "Interest", Class: "income", Asset: "USD/2", Income: "interest"}}, "")
 	for ref, n := range map[string]books.NewTransaction{
-		"B1": {Debt: books.DebtBill, Amount: "240", Recipient: "Hill Street Shop"}, "B2": {Debt: books.DebtBill, Amount: "99.50"}, "I1": {Debt: books.DebtInvoice, Amount: "80", From: "Gifts"},
+		"B1": {Debt: books.DebtBill, Amount: "240", Recipient: "Hill Street Shop"}, "B2": {Debt: books.DebtBill, Amount: "99.50"}, "I1": {Debt: books.DebtInvoice, Amount: "80", From: "Gifts", Recipient: "Choir"},
 	} {
 		n.Ref, n.Date = ref, "2026-11-02"
 		who := ""

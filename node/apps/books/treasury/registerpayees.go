@@ -60,9 +60,15 @@ func textKeyOf(units int64, text string) payeeKey {
 	return payeeKeyOf(units, text)
 }
 
+// precedent is how an earlier entry was booked.
+type precedent struct {
+	Answer
+	amended bool
+}
+
 // payees indexes how earlier entries were booked, newest first.
 type payees struct {
-	byName, byText map[payeeKey][]Answer
+	byName, byText map[payeeKey][]precedent
 	byWord         map[string][]payeeKey // the keys of byName
 	names          map[string]bool
 	funds          phrase // the labels of all funds
@@ -88,8 +94,8 @@ func (ix *bookIndex) learnPayees(of *ownAccount) *payees {
 	slices.SortStableFunc(newest, func(a, b *entry) int { return cmp.Compare(a.date, b.date) })
 
 	p := &payees{
-		byName: map[payeeKey][]Answer{},
-		byText: map[payeeKey][]Answer{},
+		byName: map[payeeKey][]precedent{},
+		byText: map[payeeKey][]precedent{},
 		byWord: map[string][]payeeKey{},
 		names:  map[string]bool{},
 		funds:  phraseOf(labelsOf(fundNames(ix.balance.Funds))...),
@@ -100,13 +106,13 @@ func (ix *bookIndex) learnPayees(of *ownAccount) *payees {
 		about := ix.describe(e)
 		answer := ix.answerOf(e)
 		answer.Who = about.Who
-		p.add(e.units, about.Text, answer)
+		p.add(e.units, about.Text, precedent{answer, e.amended})
 	}
 	of.payees = p
 	return p
 }
 
-func (p *payees) add(units int64, text string, a Answer) {
+func (p *payees) add(units int64, text string, a precedent) {
 	if key := textKeyOf(units, text); key.words != "" {
 		p.byText[key] = append(p.byText[key], a)
 	}
@@ -157,7 +163,7 @@ func incomeKind(a *books.BookAccount) string {
 }
 
 // history returns the earlier answers for a line's payee, newest first.
-func (p *payees) history(l *line) []Answer {
+func (p *payees) history(l *line) []precedent {
 	byText := p.byText[textKeyOf(l.Units, l.Text)]
 	key := payeeKeyOf(l.Units, l.subject())
 	if len(byText) > 0 && (l.Party() == "" || phraseOf(l.Text).has(phraseOf(l.Party()))) {
@@ -190,13 +196,13 @@ func (p *payees) suggest(l *line) (agreed Answer, entries int) {
 		return agreed, 0
 	}
 
-	agreed = history[0]
+	agreed = history[0].Answer
 	entries = min(len(history), entriesCompared)
 	for _, a := range history[:entries] {
 		if a.Fund != agreed.Fund {
 			agreed.Fund = ""
 		}
-		if CategoryOf(a) != CategoryOf(agreed) {
+		if CategoryOf(a.Answer) != CategoryOf(agreed) {
 			agreed = Answer{Fund: agreed.Fund}
 		}
 	}
@@ -205,7 +211,7 @@ func (p *payees) suggest(l *line) (agreed Answer, entries int) {
 }
 
 // soleName returns the one person whom some answers name, if a line shares a word with their name.
-func soleName(history []Answer, l *line) (name string) {
+func soleName(history []precedent, l *line) (name string) {
 	for _, a := range history {
 		if name = cmp.Or(name, a.Who); a.Who != "" && a.Who != name {
 			return ""

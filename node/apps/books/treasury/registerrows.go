@@ -63,7 +63,7 @@ func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
 	}
 
 	r.Fund = told.Answer.Fund
-	if told.history.hasCategory && told.Doubt != DoubtRefused {
+	if !told.isGuess() {
 		r.Category = CategoryOf(told.Answer)
 	}
 	return r

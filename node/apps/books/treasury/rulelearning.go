@@ -34,6 +34,27 @@ func (c *classifier) learnFromAnswers(lines []*line) {
 	}
 }
 
+// followCorrection revises a decision by a [PlanRule] if a correction has changed how its payee is booked:
+// the payee's newest entry is a corrected one, or repeats one. The rule is revised too, once the line is booked.
+func (c *classifier) followCorrection(l *line, d *decision) {
+	history := c.learnPayees(c.account).history(l)
+	repeatsNewest := func(p precedent) bool { return p.amended && p.general() == history[0].general() }
+	if !slices.ContainsFunc(history, repeatsNewest) || history[0].What == "" {
+		return
+	}
+
+	revised := *d.rule.Rule
+	revised.Answer = history[0].general()
+	revised.Who = d.rule.Who
+	if d.rule.Fund == "" { // each line has its own fund
+		revised.Fund = ""
+	}
+	if revised != *d.rule.Rule && revised.check() == "" {
+		d.Answer = revised.Answer
+		c.revised[l] = revised
+	}
+}
+
 // with returns a copy of the rules, with more added.
 func (r Rules) with(more ...Rule) *Rules {
 	r.Rules = slices.Clone(r.Rules)
@@ -44,6 +65,9 @@ func (r Rules) with(more ...Rule) *Rules {
 // learned returns the rules that follow from a person's answer to a line.
 func (w *writer) learned(l *line) (rules []Rule) {
 	told := &w.out.Lines[l.at]
+	if r, ok := w.revised[l]; ok && told.State == LineBooked && told.By == ByRule {
+		return []Rule{r}
+	}
 	switch {
 	case told.By != ByPerson || told.State == LineAlike || told.State == LineSkipped && l.Repeats != "" || told.Parts != nil:
 		return nil

@@ -1,0 +1,133 @@
+package treasury
+
+import (
+	"cmp"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
+	"pyvnode/node/apps/books"
+)
+
+// OpenDebt is a bill, an invoice, a loan or a refund that is due, which a line may settle. It is an
+// alias, because node/api must not grow.
+type OpenDebt = struct {
+	Ref     string    `json:"ref"`
+	Date    book.Date `json:"date"`
+	Amount  string    `json:"amount"` // what is outstanding, without a sign
+	Units   int64     `json:"units"`  // Amount in the asset's smallest units
+	Account string    `json:"account"`
+	Fund    string    `json:"fund"`
+	Who     string    `json:"-"`
+}
+
+// openDebt is an [OpenDebt], together with the effect of this run's lines on it.
+type openDebt struct {
+	OpenDebt
+	incoming  bool  // money in settles it
+	isCredit  bool  // it is the refund of an overpayment or a credit note
+	suggested int64 // the part of Units that waiting lines would settle
+	position  int   // by date
+}
+
+func (o *openDebt) available() int64 { return o.Units - o.suggested }
+
+// debtAnswer returns the answer that settles a debt.
+func debtAnswer(o OpenDebt, who string) Answer {
+	return Answer{What: AsOwed, Who: who, Account: o.Account, Fund: o.Fund, Settles: o.Ref}
+}
+
+// debtIndex holds a book's open debts. Each list is oldest first.
+type debtIndex struct {
+	lines    []books.ReportLine // as the book has them
+	byRef    map[string][]*openDebt
+	byAmount map[int64][]*openDebt
+	byWord   map[string][]*openDebt // by the words of their names
+	exact    map[*line]*openDebt    // see classifier.reserveDebts
+	guessed  *debtIndex             // the debts that only a guess settles; they are offered, but never suggested
+}
+
+func newDebtIndex(lines []books.ReportLine) *debtIndex {
+	x := &debtIndex{
+		lines:    lines,
+		byRef:    map[string][]*openDebt{},
+		byAmount: map[int64][]*openDebt{},
+		byWord:   map[string][]*openDebt{},
+		exact:    map[*line]*openDebt{},
+	}
+	byDate := func(a, b books.ReportLine) int { return cmp.Compare(a.Since, b.Since) }
+	for i, l := range slices.SortedStableFunc(slices.Values(lines), byDate) {
+		o := &openDebt{isCredit: l.Units < 0, position: i}
+		o.incoming = (l.What == string(report.Owed)) != o.isCredit
+		o.OpenDebt = OpenDebt{
+			Ref:     l.Ref,
+			Date:    l.Since,
+			Units:   max(l.Units, -l.Units),
+			Account: l.Of,
+			Fund:    l.Fund,
+			Who:     l.Who,
+		}
+
+		x.byRef[o.Ref] = append(x.byRef[o.Ref], o)
+		x.byAmount[o.Units] = append(x.byAmount[o.Units], o)
+		for _, word := range nameWords(o.Who).words() {
+			x.byWord[word] = append(x.byWord[word], o)
+		}
+	}
+	return x
+}
+
+// named returns the debt that an answer names, or nil.
+func (x *debtIndex) named(a Answer) *openDebt {
+	found := x.byRef[a.Settles]
+	if len(found) == 0 && x.guessed != nil {
+		return x.guessed.named(a)
+	}
+	if a.What != AsOwed || len(found) == 0 {
+		return nil
+	}
+	at := slices.IndexFunc(found, func(o *openDebt) bool { return o.Account == a.Account && o.Fund == a.Fund })
+	if at < 0 && len(found) > 1 { // the entry has debts in several accounts or funds
+		return nil
+	}
+	return found[max(at, 0)]
+}
+
+// isOpenFor reports whether a line's money goes the way that would settle the debt.
+func (o *openDebt) isOpenFor(l *line) bool { return o.Units > 0 && o.incoming == (l.Units > 0) }
+
+// ofPayee returns the open debts of a line's payee, whom a rule may give another name.
+func (x *debtIndex) ofPayee(l *line, alias string) (found []*openDebt) {
+	if len(x.byWord) == 0 {
+		return nil
+	}
+	for _, word := range slices.Concat(l.said.words(), nameWords(alias).words()) {
+		found = append(found, x.byWord[word]...)
+	}
+	slices.SortFunc(found, func(a, b *openDebt) int { return a.position - b.position })
+	return slices.DeleteFunc(slices.Compact(found), func(o *openDebt) bool {
+		return !o.isOpenFor(l) || gradeName(o.Who, l, alias) < likely
+	})
+}
+
+// choose returns the only debt that fits an answer which names none, as [books.ChooseDebt] does.
+func (x *debtIndex) choose(a Answer, date book.Date, units int64) string {
+	var open []books.ReportLine
+	for _, l := range x.lines {
+		o := x.named(Answer{What: AsOwed, Account: l.Of, Fund: l.Fund, Settles: l.Ref})
+		if l.Of == a.Account && l.Fund == a.Fund && l.Units > 0 && o.Units > 0 {
+			l.Units = o.Units
+			open = append(open, l)
+		}
+	}
+	if open == nil { // an earlier line of the statement may create the debt
+		return ""
+	}
+
+	// The index has no payable accounts, and the other classes are treated alike.
+	a.Settles = books.ChooseDebt(open, book.Liability, a.Who, date, units)
+	if o := x.named(a); o != nil {
+		o.Units -= units
+	}
+	return a.Settles
+}
