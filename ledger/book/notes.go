@@ -35,13 +35,14 @@ const (
 	ActionOrganisation Action = "organisation" // *Organisation
 	ActionAllocate     Action = "allocate"     // *Allocation
 	ActionAdopted      Action = "adopted"      // *Adoption
+	ActionExplain      Action = "explain"      // *Explanation
 )
 
 // isNote reports whether a body is that of a note.
 func isNote(body any) bool {
 	switch body.(type) {
 	case *Template, *Plan, *Rate, *Booking, *Attachment, *YearStart, *Payout, *Cited, *BroughtForward, *OpeningCompared, *Organisation, *Cleared, *Held,
-		*Allocation, *Adoption:
+		*Allocation, *Adoption, *Explanation:
 		return true
 	}
 	return false
@@ -74,6 +75,13 @@ func (f *fields) allocation() *Allocation {
 type Adoption struct {
 	Of   record.ContentID
 	Gift record.ContentID
+}
+
+// Explanation is the writer's account of a finding that no correction can undo, such as a past
+// overdraft. The newest one for a finding applies.
+type Explanation struct {
+	Finding string // the finding's ID, which the check of the book assigns
+	Reason  string
 }
 
 // Organisation names the legal entity whose accounts a book holds.
@@ -202,6 +210,8 @@ func (f *fields) note(a Action) any {
 		return f.allocation()
 	case ActionAdopted:
 		return &Adoption{Of: f.ID(fieldOf), Gift: f.ID(fieldAdopts)}
+	case ActionExplain:
+		return &Explanation{f.Text(fieldRef, MaxName, true), f.Text(fieldReason, MaxLabel, true)}
 	case ActionCite:
 		return &Cited{f.ID(fieldOf), f.citation()}
 	case ActionCompare:
@@ -263,6 +273,8 @@ func noteFields(body any) (a Action, p payload) {
 		return ActionAllocate, p.id(fieldOf, &b.Of).list(fieldSettles, texts(b.Debts, record.ContentID.String))
 	case *Adoption:
 		return ActionAdopted, p.id(fieldOf, &b.Of).id(fieldAdopts, &b.Gift)
+	case *Explanation:
+		return ActionExplain, p.text(fieldRef, b.Finding).text(fieldReason, b.Reason)
 	case *Cited:
 		return ActionCite, p.id(fieldOf, &b.Of).citation(&b.Motion)
 	case *OpeningCompared:

@@ -326,6 +326,20 @@ func (b breach) report() Breach {
 	return out
 }
 
+// WithinLimit reports whether a fund is now within the budget or the cap that it once breached. It
+// reports false for other kinds of breach, which do not concern totals.
+func (v *Book) WithinLimit(b Breach) bool {
+	terms := &v.Fund(b.Fund).Terms
+	now := v.usage[usageKey{b.Fund, b.Asset}]
+	switch b.Kind {
+	case OverBudget:
+		return now.spent <= unitsOf(terms.Budget, b.Asset)
+	case OverCap:
+		return !terms.exceeded(now)
+	}
+	return false
+}
+
 // Accepted is a payment from another book that this book has accepted.
 type Accepted struct {
 	Transaction int
@@ -410,48 +424,6 @@ func (v *Book) Predecessors() (all []record.ContentID) {
 		b = from.from
 		all = append(all, b.id)
 	}
-}
-
-// NearLimit totals the payments to one recipient that were just below the approval threshold.
-type NearLimit struct {
-	Recipient string
-	Payments  int
-	Amount    Amount
-}
-
-// NearLimit totals, per recipient, the payments above 90% of an approval threshold but not above
-// the threshold. They may indicate split payments that evade approval.
-func (v *Book) NearLimit() (all []NearLimit) {
-	if len(v.def.Above) == 0 {
-		return nil
-	}
-	type key struct {
-		recipient string
-		asset     Asset
-	}
-	at := map[key]int{}
-	for i := range v.journal {
-		p := &v.journal[i]
-		if p.reversed || p.Type != Payment {
-			continue
-		}
-		out := v.effect(p.Transaction).out
-		for _, most := range v.def.Above {
-			units := unitsOf(out, most.Asset)
-			if units > most.Units || units <= most.Units-most.Units/10 {
-				continue
-			}
-			k := key{p.Recipient, most.Asset}
-			n, ok := at[k]
-			if !ok {
-				n, all = len(all), append(all, NearLimit{Recipient: p.Recipient, Amount: Amount{Asset: most.Asset}})
-				at[k] = n
-			}
-			all[n].Payments++
-			all[n].Amount.Units += units
-		}
-	}
-	return all
 }
 
 // Outcome is the predicted result of an event.

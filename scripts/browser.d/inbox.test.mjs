@@ -369,6 +369,20 @@ test("payments name their bills, and the year's mistakes are corrected in that y
   await page.reload();
   await press(page, "This is right");
   await page.getByText("There is nothing to do.").waitFor();
+
+  await command("fund", "Organ", "--restricted");
+  await command("pay", "3", "--from", "Bank", "--fund", "Organ", "--date", "2025-12-04");
+  await page.reload();
+  await page.getByText("Organ is overspent").waitFor();
+  await looked(page, "inbox-to-explain");
+  await choose(page, "Explain");
+  await fill(page, { "What happened": "The grant was late" });
+  await looked(page, "explain");
+  await write(page);
+  await page.getByText("There is nothing to do.").waitFor();
+  await page.getByText("The grant was late").waitFor();
+  await looked(page, "inbox-explained");
+
   await page.goto(`${book}/report/owed`);
   await page.getByRole("row", { name: /Slate Roofing.*2\.00/ }).waitFor();
   await page.getByRole("row", { name: /Dora Finch.*80\.00/ }).waitFor();

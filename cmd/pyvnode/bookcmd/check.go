@@ -81,7 +81,7 @@ amend --settles". To compare private names, give the vault's key file or passphr
 		if len(c.DebtPayments) > 0 {
 			rows = append(rows, [2]string{"next", `confirm or change a payment's debt with "pyvnode book amend BOOK REFERENCE --settles DEBT"`})
 		}
-		return terminal.Pairs(w, slices.Concat(rows, reconciliationRows(c.YearEnds), cli.NotCheckedRows(c.NotChecked))...)
+		return terminal.Pairs(w, slices.Concat(rows, explainRows(c.BookCheck), reconciliationRows(c.YearEnds), cli.NotCheckedRows(c.NotChecked))...)
 	})
 }
 

@@ -126,6 +126,7 @@ func BookCheckRows(c *books.BookCheck) [][2]string {
 	default:
 		rows = append(rows, [2]string{"found", "nothing needs attention"})
 	}
+	rows = append(rows, LabelledRows("explained", books.ExplainedFindings(c))...)
 	for i := range c.Motions {
 		rows = append(rows, LabelledRows("motion", describeCitations(&c.Motions[i]))...)
 	}

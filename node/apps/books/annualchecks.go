@@ -147,6 +147,10 @@ func (r *BookReport) addChecks(c *BookCheck) {
 			printedMoney(o.Amount, o.Asset), o.Fund, inEnglish().Day(o.Due))
 	}
 
+	for _, text := range ExplainedFindings(c) {
+		a.Notes = append(a.Notes, strings.TrimSuffix(Sentence(text), ".")) // it ends with a quotation
+	}
+
 	a.Concerns = append(a.Concerns, minor...)
 	if a.Closed {
 		addSentence(&a.Passed, "the year is closed, so its figures are final")
@@ -201,10 +205,13 @@ func describeUncleared(e UnclearedEntry) string {
 func (r *BookReport) checkShortfalls(c *BookCheck) {
 	a := r.Annual
 	found := map[string]bool{}
+	explained := explainedIDs(c)
 	for _, s := range c.Shortfalls {
 		switch text := Sentence(describeShortfall(inEnglish(), &s) + c.details(s.CoveredBy)); {
 		case s.Verified:
 			a.Notes = append(a.Notes, text)
+		case explained[shortfallFinding(s).id]: // the notes have it
+			found[s.Kind] = true
 		default:
 			a.Concerns = append(a.Concerns, text)
 			found[s.Kind] = true

@@ -39,9 +39,15 @@ type BookCheck struct {
 	DebtPayments []DebtPayment `json:"debt_payments,omitempty"`
 	// YearEnds reconciles the accounts that differ from their statements at the end of a year that is still open.
 	YearEnds []BankReconciliation `json:"year_ends,omitempty"`
+	// NearLimitGroups has the payments behind NearLimit, by month and recipient.
+	NearLimitGroups []NearLimitGroup `json:"near_limit_groups,omitempty"`
+	// Explainable lists the findings that an explanation ends, including those that have one.
+	Explainable []ExplainableFinding `json:"explainable,omitempty"`
 
 	// Entries has the date, amount and public text of the entries that findings name, by reference.
 	Entries map[string]string `json:"entries,omitempty"`
+	// EntryDates has the dates of the same entries.
+	EntryDates map[string]book.Date `json:"entry_dates,omitempty"`
 	// Statements has the findings about imported bank statements. Only the treasurer's node knows them.
 	Statements []string `json:"statements,omitempty"`
 	// NotChecked lists the questions that the imported statements leave open. They are not findings.
@@ -61,9 +67,10 @@ type BookBreach struct {
 	// ByEntryOrder marks an overdraft that follows from the order of the log. It is no finding:
 	// [BookCheck] has the shortfalls by date instead.
 	ByEntryOrder bool `json:"by_entry_order,omitempty"`
-	// Corrected marks a breach whose entry has been reversed. It keeps its verdict, but is no finding.
+	// Corrected marks a breach that has been undone, as by a reversal or a full refund. It keeps its verdict, but is no finding.
 	Corrected bool      `json:"corrected,omitempty"`
-	Date      book.Date `json:"date,omitempty"` // that of its entry; only a check has it
+	Date      book.Date `json:"date,omitempty"`  // that of its entry, or the first day of its budget; only a check has it
+	Until     book.Date `json:"until,omitempty"` // the last day of its budget
 }
 
 // BookAssertion is a balance assertion: an account's balance according to an outside source, such

@@ -2,7 +2,6 @@ package books
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"math/big"
 	"slices"
@@ -137,15 +136,12 @@ func QuickCheck(ctx context.Context, r Reader, q BookQuestion) (*BookCheck, erro
 
 func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p problem.Progress) (out *BookCheck, err error) {
 	var uses []motionUse
+	var explanations map[string]string
 	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
-		out = &BookCheck{BookName: v.BookName, UpTo: records.Place(v.Newest()), Breaches: []BookBreach{}, Assertions: []BookAssertion{},
+		out = &BookCheck{BookName: v.BookName, UpTo: records.Place(v.Newest()), Assertions: []BookAssertion{},
 			Doubtful: []string{}, NearLimit: []string{}, Proposals: []string{}, Successors: []string{}}
 		out.Parties = k.reader.Genesis().Parties
-		for b := range v.Breaches() {
-			told := v.toBreach(&b)
-			told.Ref = v.Body(b.Transaction).Ref
-			out.Breaches = append(out.Breaches, told)
-		}
+		out.Breaches = v.breaches()
 		review := report.ReviewOf(v.Book)
 		out.Assertions = v.reconciliations(review)
 		if asLogged {
@@ -163,19 +159,12 @@ func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p prob
 				out.Doubtful = append(out.Doubtful, v.Transaction(a.Transaction).Ref)
 			}
 		}
-		for _, n := range v.NearLimit() {
-			to := "to unnamed recipients"
-			if n.Recipient != "" {
-				to = fmt.Sprintf("to %q", n.Recipient)
-			}
-			out.NearLimit = append(out.NearLimit, fmt.Sprintf("%d payments, %s together, %s", n.Payments, v.money(n.Amount.Asset, n.Amount.Units), to))
-		}
-		out.Breaches = append(append(out.Breaches, v.notAsApproved()...), v.falseAdjustments()...)
-		for i := range out.Breaches {
-			v.describeBreachingEntry(&out.Breaches[i])
-		}
+		v.checkNearLimit(out)
 		out.DebtPayments = v.debtPayments()
-		out.Overdue, uses = v.overdue(book.DateOf(time.Now())), v.motionUses()
+		out.Overdue = v.overdue(book.DateOf(time.Now()))
+		uses = v.motionUses()
+		explanations = v.explanations()
+
 		own, _ := k.reader.Own()
 		for _, ev := range k.reader.Evidence() {
 			if o := ev.Origin(); o == v.Writer || slices.Contains(k.reader.Genesis().Cosigners, o) {
@@ -203,6 +192,7 @@ func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p prob
 	if err := k.checkMotions(ctx, out, uses, p); err != nil {
 		return out, err
 	}
+	out.listExplainable(explanations)
 	return out, k.describeEntries(ctx, q, out)
 }
 

@@ -308,6 +308,7 @@ type motionUse struct {
 	kind      useKind
 	ref       string // of a payment
 	fund      string
+	days      Days // the date of a payment, or the period of a budget
 	elsewhere bool // it is in another book of the same writer
 }
 
@@ -346,7 +347,7 @@ func (v *bookView) ownMotionUses() (all []motionUse) {
 		t := v.Transaction(i)
 		if c := v.citationOf(&t); c != nil && !t.Reversed {
 			for _, paid := range v.paidBy(&t) {
-				all = append(all, motionUse{Citation: *c, Amount: paid, ref: t.Ref, fund: v.Label(t.Moves[0].Fund)})
+				all = append(all, motionUse{Citation: *c, Amount: paid, ref: t.Ref, fund: v.Label(t.Moves[0].Fund), days: oneDay(t.Date)})
 			}
 		}
 	}
@@ -359,6 +360,7 @@ func (v *bookView) ownMotionUses() (all []motionUse) {
 	for _, note := range v.Notes() {
 		if p, ok := note.(*book.Plan); ok && p.Motion != nil && applied[p] > 0 {
 			u := motionUse{Citation: *p.Motion, Amount: book.Amount{Asset: p.Asset}, kind: usedByPlan, fund: v.Label(p.Fund)}
+			u.days = Days{Since: p.Since, Until: p.Until}
 			if p.Account == nil { // planned income needs no authority
 				u.Units = applied[p]
 			}
@@ -408,6 +410,10 @@ func (k *Local) checkMotions(ctx context.Context, out *BookCheck, uses []motionU
 		m.Amounts[sum.at] = CitedAmount{a, textIfAny(a, sum.limit), a.Text(sum.paid), textIfAny(a, sum.planned)}
 		m.Warning = cmp.Or(m.doubt(a, sum.paid), m.Warning)
 		breach := BookBreach{Ref: u.ref, Kind: OverMotion, Fund: u.fund, Text: subject + " cites the motion " + m.String() + ", which "}
+		breach.Date = u.days.Since
+		if u.kind == usedByPlan {
+			breach.Until = u.days.Until
+		}
 		switch {
 		case u.elsewhere, u.kind == usedByProposal:
 			continue

@@ -53,6 +53,8 @@ type BookAct struct {
 	Allocate *NewAllocation `json:"allocate,omitempty"`
 	// Adopted takes a gift of an earlier network out of the inbox, because the book holds it already.
 	Adopted *NewAdoption `json:"adopted,omitempty"`
+	// Explain ends a finding that no correction can undo.
+	Explain *NewExplanation `json:"explain,omitempty"`
 	// Organisation sets the legal name and registration number for reports and letters.
 	Organisation *book.Organisation `json:"organisation,omitempty"`
 	// Correct reverses a transaction and books the right one, which takes two records.
@@ -86,7 +88,8 @@ func (a *BookAct) kind() string {
 	case a.Reject != nil:
 		return book.KindRejection
 	case a.Template != nil || a.Plan != nil || a.Rate != nil || a.Booking != nil || a.Cancel != "" || a.Forward != nil || a.Compared || a.Attach != nil ||
-		a.YearStart != "" || a.Cite != nil || a.Payout != nil || a.Organisation != nil || a.Clear != nil || a.Allocate != nil || a.Adopted != nil:
+		a.YearStart != "" || a.Cite != nil || a.Payout != nil || a.Organisation != nil || a.Clear != nil || a.Allocate != nil ||
+		a.Adopted != nil || a.Explain != nil:
 		return book.KindNote
 	}
 	return book.Kind

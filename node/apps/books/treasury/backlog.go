@@ -27,18 +27,19 @@ const BacklogDir = "waiting-lines"
 
 // Backlog holds the open questions and findings about a book's imported statements.
 type Backlog struct {
-	Lines     int                `json:"lines"` // waiting
-	Since     book.Date          `json:"since,omitempty"`
-	Closed    int                `json:"closed,omitempty"` // the waiting lines that are in a closed period
-	Doubled   int                `json:"doubled,omitempty"`
-	Examples  []string           `json:"examples,omitempty"` // the account, date and amount of the first doubled entries
-	Gaps      []BalanceGap       `json:"gaps,omitempty"`
-	Skipped   []SkippedLine      `json:"skipped,omitempty"`
-	Dropped   []DroppedEntry     `json:"dropped,omitempty"`
-	Unchecked []UncheckedBalance `json:"unchecked,omitempty"`
-	Openings  []OpeningChange    `json:"openings,omitempty"`
-	Imported  []string           `json:"imported,omitempty"` // the IDs of the accounts that have statements
-	Settling  []string           `json:"settling,omitempty"` // the IDs of the accounts for which awaitsOpening is true
+	Lines        int                `json:"lines"` // waiting
+	Since        book.Date          `json:"since,omitempty"`
+	Closed       int                `json:"closed,omitempty"` // the waiting lines that are in a closed period
+	Doubled      int                `json:"doubled,omitempty"`
+	DoubledSince book.Date          `json:"doubled_since,omitempty"` // the date of the oldest doubled entry
+	Examples     []string           `json:"examples,omitempty"`      // the account, date and amount of the first doubled entries
+	Gaps         []BalanceGap       `json:"gaps,omitempty"`
+	Skipped      []SkippedLine      `json:"skipped,omitempty"`
+	Dropped      []DroppedEntry     `json:"dropped,omitempty"`
+	Unchecked    []UncheckedBalance `json:"unchecked,omitempty"`
+	Openings     []OpeningChange    `json:"openings,omitempty"`
+	Imported     []string           `json:"imported,omitempty"` // the IDs of the accounts that have statements
+	Settling     []string           `json:"settling,omitempty"` // the IDs of the accounts for which awaitsOpening is true
 
 	// OtherPayee says, by paymentKey, whether the private name of a payment differs from its debt's.
 	OtherPayee map[string]bool `json:"other_payee,omitempty"`
@@ -64,6 +65,9 @@ func (n Backlog) during(period books.Days) Backlog {
 	n.Unchecked = slices.DeleteFunc(slices.Clone(n.Unchecked), func(u UncheckedBalance) bool { return u.Agreed >= period.Until })
 	if n.Since > period.Until {
 		n.Lines = 0
+	}
+	if n.DoubledSince > period.Until {
+		n.Doubled = 0
 	}
 	return n
 }
@@ -134,6 +138,7 @@ func (ix *bookIndex) backlog(ctx context.Context) (n Backlog, err error) {
 			}
 		}
 		for _, l := range a.doubled {
+			n.DoubledSince = min(cmp.Or(n.DoubledSince, l.Date), l.Date)
 			if n.Doubled++; n.Doubled <= maxExamples {
 				n.Examples = append(n.Examples, a.publicText(a.byKey[l.ref])+" in "+a.Label)
 			}

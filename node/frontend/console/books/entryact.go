@@ -198,6 +198,10 @@ func buildAllocation(in entryInput) books.BookAct {
 	return books.BookAct{Allocate: allocation}
 }
 
+func buildExplanation(in entryInput) books.BookAct {
+	return books.BookAct{Explain: &books.NewExplanation{Finding: in.value("finding"), Reason: in.value("reason")}}
+}
+
 func buildTemplate(in entryInput) books.BookAct {
 	return books.BookAct{Template: &books.NewTemplate{
 		Label: in.value("label"), Type: in.value("type"), Parts: in.parts,

@@ -243,6 +243,10 @@ var entryForms = []entryForm{
 		{Name: "settles", Text: "entry.settles", Kind: kindOpenItem, Hint: "entry.allocate-hint", accountName: "account",
 			accounts: []accountSet{liabilityAccounts, payableAccounts, receivableAccounts}},
 	}},
+	{Name: "explain", Text: "entry.explain", build: buildExplanation, Fields: []entryField{
+		{Name: "reason", Text: "entry.explanation", Kind: kindText, Must: true, Hint: "entry.explanation-hint"},
+		{Name: "finding", Text: "entry.finding", Kind: kindText, Must: true, rare: true},
+	}},
 	{Name: "rename", Text: "entry.rename", build: buildRename, Fields: []entryField{
 		{Name: "of", Text: "entry.of", Kind: kindItem, Must: true},
 		labelField,

@@ -40,7 +40,7 @@ func (f *entryForm) group() string {
 	switch f.Name {
 	case "donate", "pay", "income", "transfer", "propose":
 		return dailyForms
-	case "accept", "approve", "reject", "propose-repay", "propose-lend", "propose-settle", "proposed", "continue", "take-over", "cite", "allocate", "confirm-opening":
+	case "accept", "approve", "reject", "propose-repay", "propose-lend", "propose-settle", "proposed", "continue", "take-over", "cite", "allocate", "explain", "confirm-opening":
 		return "" // other pages have them
 	case "pledge", "commit", "settle", "release":
 		return "newentry.promising"

@@ -96,12 +96,19 @@ func (d inboxData) YearEnds() []bookpage.Reconciliation {
 // Header returns a new record header for a form, so that a second click writes nothing.
 func (inboxData) Header() (uuid.UUID, error) { return site.NewRecordHeader() }
 
-// Breaches returns the breaches that need attention.
-func (d inboxData) Breaches() []books.BookBreach { return books.ReportedBreaches(d.Checked.BookCheck) }
+// ToExplain returns the open findings that an explanation can end.
+func (d inboxData) ToExplain() []books.ExplainableFinding {
+	return slices.DeleteFunc(slices.Clone(d.Checked.Explainable), func(f books.ExplainableFinding) bool { return f.Explanation != "" })
+}
 
-// Shortfalls returns the shortfalls that need attention.
-func (d inboxData) Shortfalls() []books.Shortfall {
-	return slices.DeleteFunc(slices.Clone(d.Checked.Shortfalls), func(s books.Shortfall) bool { return s.Verified })
+// Explained returns the findings that have an explanation.
+func (d inboxData) Explained() []books.ExplainableFinding {
+	return slices.DeleteFunc(slices.Clone(d.Checked.Explainable), func(f books.ExplainableFinding) bool { return f.Explanation == "" })
+}
+
+// IsExplained reports whether the correction of an opening balance has an explanation instead.
+func (d inboxData) IsExplained(c books.OpeningCorrection) bool {
+	return slices.ContainsFunc(d.Explained(), func(f books.ExplainableFinding) bool { return f.Text == c.Text })
 }
 
 // shownProposal is a proposal, and what the user can do with it.

@@ -149,6 +149,7 @@ func (p *PublishedBook) addAuthorities() {
 // cut truncates lists that would make the page too long. Of the findings, it keeps the newest.
 func (p *PublishedBook) cut() {
 	f := p.Found
+	f.Explainable = nil // the treasurer must not be able to take a finding off the public page
 	f.Breaches = slices.DeleteFunc(f.Breaches, func(b books.BookBreach) bool { return b.Corrected })
 	f.DebtPayments = nil                  // they are tasks for the treasurer, and affect no balance
 	if len(f.Breaches) > publishedLines { // those that are no findings must not push out one that is
