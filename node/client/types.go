@@ -102,6 +102,11 @@ type Event struct {
 	Type    EventType `json:"type"`
 	Network string    `json:"network"` // the ID of the network that it concerns
 	Entry
+
+	// These fields say how a record first reached the node that answers, so they differ between nodes.
+	Hops      uint32 `json:"hops"` // transfers between nodes; 0 unless HopsKnown
+	HopsKnown bool   `json:"hops_known"`
+	Arrival   string `json:"arrival,omitempty"` // local, link, original-server, gossip, sync, import or unknown
 }
 
 // EventType says what an [Event] means, and which of its fields are set.

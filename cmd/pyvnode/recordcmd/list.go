@@ -24,6 +24,7 @@ func newListCmd(a *cli.App) *cobra.Command {
 		from, to, by, file, network string
 		limit                       int
 		reverse, witness, dropped   bool
+		hops                        bool
 		following                   follower
 	)
 	cmd := &cobra.Command{
@@ -39,6 +40,9 @@ Write times as 2026-11-22 or 2026-11-22T18:00:00Z. --from is inclusive and --to 
 includes that whole day in UTC.
 
 An entry that the cosigners have not confirmed is followed by its state. Witness entries are shown only with --witness.
+
+On a terminal, or with --hops, each line also has the record's hop count: how many transfers between nodes brought it
+here. It is 0 for this node's own records, and "?" if it is not known, as after an import. JSON always has "hops".
 
 --include-dropped adds the records that this node once held, and that a fork, a change of parties or a rebuild has
 dropped. Each is marked. They come last, unless the order is by time.
@@ -65,7 +69,12 @@ after the cursor, and do not wait.`,
 			if err := following.checkFlags(cmd.Flags()); err != nil {
 				return err
 			}
+			if !cmd.Flags().Changed("hops") {
+				hops = terminal.IsTerminal(a.Stdout)
+			}
+
 			if following.wanted() {
+				following.hops = hops
 				return following.run(cmd.Context(), a, kinds, limit)
 			}
 			return a.WithChainReader(cmd.Context(), file, network, func(r *records.Reader) error {
@@ -73,7 +82,7 @@ after the cursor, and do not wait.`,
 				if dropped {
 					list = droppedOf(a, r, file).ListAll
 				}
-				return listRecords(cmd.Context(), a, r, list(cmd.Context(), l), limit)
+				return listRecords(cmd.Context(), a, r, list(cmd.Context(), l), limit, hops)
 			})
 		},
 	}
@@ -87,6 +96,7 @@ after the cursor, and do not wait.`,
 	cli.AddNetworkFlag(cmd, &network)
 	flags.BoolVar(&witness, "witness", false, "include witness entries, which only say that a node has seen others")
 	flags.BoolVar(&reverse, "reverse", false, "newest first; only with --by arrival")
+	flags.BoolVar(&hops, "hops", false, "show hop counts (default: only on a terminal)")
 	addDroppedFlag(flags, &dropped)
 	following.addFlags(flags)
 	return cmd
@@ -115,7 +125,7 @@ func (k *kindsFlag) String() string {
 
 // listRecords prints up to limit records, or all if it is 0. A row has no room for its party's name,
 // so the names follow on standard error.
-func listRecords(ctx context.Context, a *cli.App, r *records.Reader, all iter.Seq2[records.Listed, error], limit int) error {
+func listRecords(ctx context.Context, a *cli.App, r *records.Reader, all iter.Seq2[records.Listed, error], limit int, hops bool) error {
 	named := ledger.Parties{}
 	err := a.Buffered(func(w io.Writer) error {
 		count := 0
@@ -123,7 +133,7 @@ func listRecords(ctx context.Context, a *cli.App, r *records.Reader, all iter.Se
 			if err != nil {
 				return err
 			}
-			if err := printListed(a, w, count, e); err != nil {
+			if err := printListed(a, w, count, e, hops); err != nil {
 				return err
 			}
 			if name := partiesOf(ctx, r, e.Ended)[e.Origin]; name != "" {
@@ -182,17 +192,33 @@ func checkListing(l *records.Listing, from, to string, limit int) error {
 	return nil
 }
 
-func printListed(a *cli.App, w io.Writer, i int, e records.Listed) error {
+func hopsText(hops uint32, known bool) string {
+	if !known {
+		return "?"
+	}
+	return fmt.Sprint(hops)
+}
+
+func printListed(a *cli.App, w io.Writer, i int, e records.Listed, hops bool) error {
 	if a.JSON() {
 		return terminal.PrintJSON(w, e)
 	}
+
 	widths := []int{19, 36, 8, 0}
+	heads := []string{"MADE (UTC)", "HEADER", "ORIGIN", "KIND"}
+	cells := []string{terminal.ShortUTC(e.RecordTime.Time), e.Header.String(), e.Origin.Short(), e.Kind}
+	if hops {
+		const at = 3 // before the kind, whose width is not fixed
+		widths = slices.Insert(widths, at, 4)
+		heads = slices.Insert(heads, at, "HOPS")
+		cells = slices.Insert(cells, at, hopsText(e.Hops, e.HopsKnown))
+	}
 	if i == 0 {
-		if err := terminal.Columns(w, widths, "MADE (UTC)", "HEADER", "ORIGIN", "KIND"); err != nil {
+		if err := terminal.Columns(w, widths, heads...); err != nil {
 			return err
 		}
 	}
-	if err := terminal.Columns(w, widths, terminal.ShortUTC(e.RecordTime.Time), e.Header.String(), e.Origin.Short(), e.Kind); err != nil {
+	if err := terminal.Columns(w, widths, cells...); err != nil {
 		return err
 	}
 	if e.Dropped != "" {

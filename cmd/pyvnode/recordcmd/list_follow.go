@@ -33,6 +33,7 @@ type follower struct {
 	cursorGiven bool // an empty cursor means the beginning
 	cursorFile  string
 	unconfirmed bool
+	hops        bool // text shows hop counts
 
 	request    ledgerapi.FollowRequest
 	saved      string // the cursor in the file
@@ -77,7 +78,7 @@ func (f *follower) run(ctx context.Context, a *cli.App, kinds []string, limit in
 			return err
 		}
 		f.warn(a, page)
-		printed, err := printPage(a, page)
+		printed, err := f.printPage(a, page)
 		if err != nil {
 			return err
 		}
@@ -173,13 +174,13 @@ func (f *follower) warn(a *cli.App, page *follow.Page) {
 }
 
 // printPage prints a page, and returns its number of records.
-func printPage(a *cli.App, page *follow.Page) (records int, err error) {
+func (f *follower) printPage(a *cli.App, page *follow.Page) (records int, err error) {
 	err = a.Buffered(func(w io.Writer) error {
 		for i, e := range page.Events {
 			if e.Type == client.EventRecord {
 				records++
 			}
-			if err := printEvent(a, w, &e, cursorAfter(page, i)); err != nil {
+			if err := f.printEvent(a, w, &e, cursorAfter(page, i)); err != nil {
 				return err
 			}
 		}
@@ -205,7 +206,7 @@ type followedEvent struct {
 	Cursor string `json:"cursor,omitempty"`
 }
 
-func printEvent(a *cli.App, w io.Writer, e *client.Event, cursor string) error {
+func (f *follower) printEvent(a *cli.App, w io.Writer, e *client.Event, cursor string) error {
 	switch {
 	case a.JSON():
 		return terminal.PrintJSON(w, followedEvent{Event: e, Cursor: cursor})
@@ -213,6 +214,9 @@ func printEvent(a *cli.App, w io.Writer, e *client.Event, cursor string) error {
 		return terminal.PrintLine(w, "network %s", e.Network)
 	case e.Type != client.EventRecord:
 		return terminal.PrintLine(w, "%s %s/%d", e.Type, e.Origin, e.Seq)
+	case f.hops:
+		hops := hopsText(e.Hops, e.HopsKnown)
+		return terminal.PrintLine(w, "%s %s hops=%s %s %s", stateText(&e.Entry), e.Ref, hops, e.Kind, contentText(&e.Entry))
 	}
 	return terminal.PrintLine(w, "%s %s %s %s", stateText(&e.Entry), e.Ref, e.Kind, contentText(&e.Entry))
 }

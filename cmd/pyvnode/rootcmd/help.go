@@ -34,7 +34,7 @@ var rootGroups = []terminal.CommandGroup{
 var synonyms = map[string][]string{
 	"audit":   {"fsck"},
 	"doctor":  {"health"},
-	"list":    {"follow", "watch"},
+	"list":    {"follow", "tail", "watch"},
 	"receipt": {"prove", "proof"},
 	"run":     {"start", "daemon"},
 }

@@ -106,7 +106,7 @@ func (a *Arrivals) Next(ctx context.Context, most int) (entries []Listed, others
 
 	slices.SortStableFunc(stored, func(x, y *store.Stored) int { return a.r.compare(ctx, y.Entry, x.Entry) })
 	for _, e := range stored {
-		l := a.r.listed(ctx, e.Entry)
+		l := a.r.listedStored(ctx, e)
 		l.Says = contentLine(e)
 		entries = append(entries, l)
 	}

@@ -318,7 +318,7 @@ func (r *Reader) describe(ctx context.Context, e *store.Stored) (Found, error) {
 	f.Fate = Held
 	f.Position = e.Position
 	f.Final = IsFinal(ctx, r, in.ended, e.Ref())
-	f.setArrival(in, e)
+	f.setRoute(in.routeOf(e))
 
 	ofKind, err := in.sequenceOf(ctx, h.Kind)
 	if err != nil {

@@ -47,6 +47,9 @@ type Listed struct {
 	Hash       ledger.Hash    `json:"hash"`
 	Height     uint64         `json:"height"`
 	Time       problem.Moment `json:"time,omitzero"` // the entry's timestamp
+	Hops       uint32         `json:"hops"`          // 0 unless HopsKnown
+	HopsKnown  bool           `json:"hops_known"`
+	Arrival    string         `json:"arrival"` // local, link, original-server, gossip, sync, import or unknown
 	Disputed   bool           `json:"disputed,omitempty"`
 	Dropped    string         `json:"dropped,omitempty"`  // the mark of a dropped record; see [DroppedByFork]
 	Standing   *Standing      `json:"standing,omitempty"` // omitted if the network has no cosigners
@@ -61,7 +64,7 @@ func (r *Reader) List(ctx context.Context, l Listing) iter.Seq2[Listed, error] {
 		size := firstBlock
 		block := make([]Listed, 0, firstBlock)
 		flush := func() bool {
-			if err := r.addStandings(ctx, block); err != nil {
+			if err := r.addDetails(ctx, block); err != nil {
 				yield(Listed{}, err)
 				return false
 			}
@@ -97,7 +100,15 @@ func (r *Reader) listed(ctx context.Context, e *ledger.Entry) Listed {
 		Kind: h.Kind, Header: h.RecordUUID, RecordTime: problem.Moment{Time: record.HeaderTime(h.RecordUUID)},
 		Origin: h.Origin, Seq: h.Seq, Hash: e.Hash, Height: h.Height, Time: problem.Moment{Time: ledger.EntryTime(h)},
 		Disputed: in.s.Disputed(store.Ref{Origin: h.Origin, Seq: h.Seq}), Ended: in.ended,
+		Arrival: arrivedUnknown,
 	}
+}
+
+// listedStored is like [Reader.listed], and includes the entry's route.
+func (r *Reader) listedStored(ctx context.Context, e *store.Stored) Listed {
+	l := r.listed(ctx, e.Entry)
+	l.setRoute(r.holder(ctx, e.Entry).routeOf(e))
+	return l
 }
 
 func (r *Reader) list(ctx context.Context, l Listing) iter.Seq2[*ledger.Entry, error] {

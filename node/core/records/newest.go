@@ -38,7 +38,7 @@ func (r *Reader) listBefore(ctx context.Context, all sequence, before uint64, mo
 		return nil, 0, err
 	}
 	for _, e := range slices.Backward(stored) {
-		entries = append(entries, r.listed(ctx, e.Entry))
+		entries = append(entries, r.listedStored(ctx, e))
 	}
 	return entries, from, r.addStandings(ctx, entries)
 }
@@ -52,18 +52,29 @@ func (r *Reader) Refresh(ctx context.Context, entries []Listed) error {
 	return r.addStandings(ctx, entries)
 }
 
+// addDetails looks up the routes and the confirmation states of entries.
+func (r *Reader) addDetails(ctx context.Context, entries []Listed) error {
+	if err := r.addRoutes(ctx, entries); err != nil {
+		return err
+	}
+	return r.addStandings(ctx, entries)
+}
+
+// placesIn returns the indexes and places of the entries that belong to r's own network.
+func (r *Reader) placesIn(entries []Listed) (indexes []int, places []Place) {
+	for i, e := range entries {
+		if e.Ended == r.ended {
+			indexes = append(indexes, i)
+			places = append(places, Place{Origin: e.Origin, Seq: e.Seq, Hash: e.Hash})
+		}
+	}
+	return indexes, places
+}
+
 // addStandings asks each entry's network for its confirmation state.
 func (r *Reader) addStandings(ctx context.Context, entries []Listed) error {
 	for _, l := range Ledgers(ctx, r) {
-		var indexes []int
-		var places []Place
-		for i, e := range entries {
-			if e.Ended == l.ended {
-				indexes = append(indexes, i)
-				places = append(places, Place{Origin: e.Origin, Seq: e.Seq, Hash: e.Hash})
-			}
-		}
-
+		indexes, places := l.placesIn(entries)
 		standings, err := l.Standings(ctx, places)
 		if err != nil {
 			return err

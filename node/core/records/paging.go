@@ -195,7 +195,7 @@ func (r *Reader) pageOfAll(ctx context.Context, p Paged) (entries []Listed, next
 				return nil, "", err
 			}
 			if len(entries) == p.Rows || looked == maxScanned {
-				return entries, in.cursorAt(e), r.addStandings(ctx, entries)
+				return entries, in.cursorAt(e), r.addDetails(ctx, entries)
 			}
 			if e.Header.Kind != ledger.KindWitness {
 				entries = append(entries, in.listed(ctx, e))
@@ -203,7 +203,7 @@ func (r *Reader) pageOfAll(ctx context.Context, p Paged) (entries []Listed, next
 			looked++
 		}
 	}
-	return entries, "", r.addStandings(ctx, entries)
+	return entries, "", r.addDetails(ctx, entries)
 }
 
 func (r *Reader) cursorAt(e *ledger.Entry) string {

@@ -1,6 +1,9 @@
 package records
 
 import (
+	"context"
+	"fmt"
+
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 )
@@ -16,32 +19,95 @@ const (
 	arrivedUnknown = "unknown"
 )
 
-// setArrival fills in how an entry of r's ledger reached this node.
-func (f *Found) setArrival(r *Reader, e *store.Stored) {
+// Route describes how an entry first reached this node.
+type Route struct {
+	Arrival   string // see [Found.Arrival]
+	Hops      uint32 // 0 unless HopsKnown
+	HopsKnown bool
+}
+
+// routeOf returns the route of an entry of r's own ledger.
+func (r *Reader) routeOf(e *store.Stored) Route {
 	own, _ := r.Own()
-	f.HopsKnown = e.HopsKnown(own)
+	route := Route{HopsKnown: e.HopsKnown(own)}
 
 	switch {
 	case e.Route == store.ByLink:
-		f.Arrival = arrivedLink
+		route.Arrival = arrivedLink
 	case e.Route == store.ByGossip:
-		f.Arrival = arrivedGossip
+		route.Arrival = arrivedGossip
 	case e.Route == store.BySync:
-		f.Arrival = arrivedSync
-	case f.Disputed, e.Header.Origin != own && e.Hops > 0: // perhaps on a side branch; stored by an older release
-		f.Arrival = arrivedUnknown
-		f.HopsKnown = false
+		route.Arrival = arrivedSync
+	case r.s.Disputed(e.Ref()), e.Header.Origin != own && e.Hops > 0: // perhaps on a side branch; stored by an older release
+		return Route{Arrival: arrivedUnknown}
 	case e.Header.Origin != own:
-		f.Arrival = arrivedImport
+		route.Arrival = arrivedImport
 	case e.Hops > 0:
-		f.Arrival = arrivedServer
+		route.Arrival = arrivedServer
 	default:
-		f.Arrival = arrivedLocal
+		route.Arrival = arrivedLocal
 	}
 
-	if f.HopsKnown {
-		f.Hops = e.Hops
+	if route.HopsKnown {
+		route.Hops = e.Hops
 	}
+	return route
+}
+
+// Routes returns the routes of entries of r's own ledger. The store keeps no route for an entry on a
+// side branch of a forked log.
+func Routes(ctx context.Context, r *Reader, places []Place) ([]Route, error) {
+	routes := make([]Route, len(places))
+	var refs []store.Ref
+	var indexes []int
+	for i, p := range places {
+		routes[i].Arrival = arrivedUnknown
+		if log, ok := r.s.LogInfo(p.Origin); ok && p.Seq <= log.Seq {
+			refs = append(refs, store.Ref{Origin: p.Origin, Seq: p.Seq})
+			indexes = append(indexes, i)
+		}
+	}
+	if len(refs) == 0 {
+		return routes, nil
+	}
+
+	stored, err := r.s.GetAll(ctx, refs)
+	if err != nil {
+		return nil, fmt.Errorf("read the routes of entries: %w", err)
+	}
+	for i, e := range stored {
+		if at := indexes[i]; e.Hash == places[at].Hash {
+			routes[at] = r.routeOf(e)
+		}
+	}
+	return routes, nil
+}
+
+// addRoutes looks up the route of each entry in the ledger of its network.
+func (r *Reader) addRoutes(ctx context.Context, entries []Listed) error {
+	for _, l := range Ledgers(ctx, r) {
+		indexes, places := l.placesIn(entries)
+		routes, err := Routes(ctx, l, places)
+		if err != nil {
+			return err
+		}
+		for i, route := range routes {
+			entries[indexes[i]].setRoute(route)
+		}
+	}
+	return nil
+}
+
+func (l *Listed) setRoute(route Route) {
+	l.Arrival = route.Arrival
+	l.Hops = route.Hops
+	l.HopsKnown = route.HopsKnown
+}
+
+func (f *Found) setRoute(route Route) {
+	f.Arrival = route.Arrival
+	f.Hops = route.Hops
+	f.HopsKnown = route.HopsKnown
 }
 
 // ArrivalText says in words how the record reached this node.

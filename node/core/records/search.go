@@ -83,15 +83,16 @@ func (s *Searches) run(ctx context.Context, is *Search, l Listing, done chan str
 			failed = err
 			break
 		}
-		hit := false
-		if r, err := record.Parse(e.Record); err == nil {
-			hit = mentions(r.Payload(), text)
+		var hits []Listed
+		if r, err := record.Parse(e.Record); err == nil && mentions(r.Payload(), text) {
+			hits = []Listed{s.r.listed(ctx, e)}
+			if failed = s.r.addRoutes(ctx, hits); failed != nil {
+				break
+			}
 		}
 		s.mu.Lock()
 		is.Done++
-		if hit {
-			is.Hits = append(is.Hits, s.r.listed(ctx, e))
-		}
+		is.Hits = append(is.Hits, hits...)
 		is.Full = len(is.Hits) == MaxHits
 		s.mu.Unlock()
 		if is.Full {

@@ -120,7 +120,7 @@ func (s *Source) present(ctx context.Context, q *Query) (*Page, error) {
 	}
 	q.EventCursors = false
 	c := s.startOf(s.Reader.Genesis().Network(), q)
-	if err := newPager(q, s.Reader.Store(), s.Live, c).skip(ctx); err != nil {
+	if err := newPager(q, s.Reader, s.Live, c).skip(ctx); err != nil {
 		return nil, err
 	}
 	return &Page{Page: client.Page{Events: []client.Event{}, Cursor: c.String()}}, nil
@@ -162,7 +162,7 @@ func (s *Source) read(ctx context.Context, q *Query, c *cursor, t turn) (*Page, 
 		if own, ok := s.Reader.Own(); ok && s.MaySign != nil && s.MaySign() == nil {
 			complete = own
 		}
-		p := newPager(q, s.Reader.Store(), s.Live, c)
+		p := newPager(q, s.Reader, s.Live, c)
 		p.complete = complete
 		return t.fill(ctx, p)
 	}
@@ -192,7 +192,7 @@ func (s *Source) readEarlier(
 			return nil, fmt.Errorf("count the confirmations of an earlier network: %w", err)
 		}
 	}
-	p := newPager(q, e.Store(), e.Counted, c)
+	p := newPager(q, e.Reader, e.Counted, c)
 	p.ended = true
 	p.certified = e.Certified()
 	page, err := t.fill(ctx, p)

@@ -30,6 +30,7 @@ const (
 // pager fills one page from the logs of one network.
 type pager struct {
 	query     *Query
+	reader    *records.Reader
 	store     *store.Store
 	genesis   *ledger.Genesis
 	held      *store.Held
@@ -45,9 +46,11 @@ type pager struct {
 	cursorBytes int
 }
 
-func newPager(q *Query, s *store.Store, count *livecount.Ledger, c *cursor) *pager {
+func newPager(q *Query, r *records.Reader, count *livecount.Ledger, c *cursor) *pager {
+	s := r.Store()
 	return &pager{
 		query:       q,
+		reader:      r,
 		store:       s,
 		genesis:     s.Genesis(),
 		held:        s.Held(),
@@ -134,7 +137,7 @@ func (p *pager) readLog(ctx context.Context, at *position) error {
 			if err != nil {
 				return err
 			}
-			if err := p.pass(at, e, e.Header.Seq < confirmed); err != nil || p.page.More {
+			if err := p.pass(ctx, at, e, e.Header.Seq < confirmed); err != nil || p.page.More {
 				return err
 			}
 		}
@@ -163,7 +166,7 @@ func (p *pager) readDisputed(ctx context.Context, at *position) error {
 		if !at.Last.IsZero() && e.Header.Prev != at.Last {
 			return p.alarm(at.Origin)
 		}
-		if err := p.pass(at, e, true); err != nil || p.page.More {
+		if err := p.pass(ctx, at, e, true); err != nil || p.page.More {
 			return err
 		}
 	}
@@ -243,7 +246,7 @@ func (p *pager) rewind(ctx context.Context, at *position, to uint64) error {
 }
 
 // pass moves a position past the next entry, and delivers its record if the query selects it.
-func (p *pager) pass(at *position, e *ledger.Entry, confirmed bool) error {
+func (p *pager) pass(ctx context.Context, at *position, e *ledger.Entry, confirmed bool) error {
 	at.Passed++
 	at.Last = e.Hash
 	state := client.Recorded
@@ -255,7 +258,7 @@ func (p *pager) pass(at *position, e *ledger.Entry, confirmed bool) error {
 	if p.query.selects(e.Header.Kind) {
 		at.Delivered = at.Passed
 		p.cursor.logs[at.Origin] = *at
-		if err := p.deliver(e, state); err != nil {
+		if err := p.deliver(ctx, e, state); err != nil {
 			return fmt.Errorf("entry %v/%d: %w", at.Origin, e.Header.Seq, err)
 		}
 		p.recordsLeft--
@@ -265,12 +268,24 @@ func (p *pager) pass(at *position, e *ledger.Entry, confirmed bool) error {
 	return nil
 }
 
-func (p *pager) deliver(e *ledger.Entry, state client.State) error {
+func (p *pager) deliver(ctx context.Context, e *ledger.Entry, state client.State) error {
 	entry, err := EntryOf(e, state, p.held.Disputed(store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq}))
 	if err != nil {
 		return err
 	}
-	p.add(client.Event{Type: client.EventRecord, Network: p.genesis.Network().String(), Entry: entry})
+	routes, err := records.Routes(ctx, p.reader, []records.Place{records.PlaceOf(e)})
+	if err != nil {
+		return err
+	}
+
+	p.add(client.Event{
+		Type:      client.EventRecord,
+		Network:   p.genesis.Network().String(),
+		Entry:     entry,
+		Hops:      routes[0].Hops,
+		HopsKnown: routes[0].HopsKnown,
+		Arrival:   routes[0].Arrival,
+	})
 	return nil
 }
 
