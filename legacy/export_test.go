@@ -46,13 +46,6 @@ var NewServer = newServer
 // Serve takes a connection that a test made.
 func (s *Server) Serve(conn net.Conn) { s.serve(conn) }
 
-// Connections returns how many connections are open.
-func (s *Server) Connections() int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return len(s.open)
-}
-
 // Commands returns the names of all commands.
 func Commands() (names []string) {
 	for _, c := range commands {

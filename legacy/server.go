@@ -129,6 +129,13 @@ func (s *Server) announce() {
 // Addr returns the address on which the server listens.
 func (s *Server) Addr() net.Addr { return s.listener.Addr() }
 
+// Connections returns how many connections are open.
+func (s *Server) Connections() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.open)
+}
+
 // Hosts returns the configured replication hosts.
 func (s *Server) Hosts() []string { return s.site.hosts() }
 

@@ -57,6 +57,7 @@ func (r *Running) socketOptions() localapi.Options {
 		Snapshot:        r.host.Reader.Store().Snapshot,
 		Status:          r.Status,
 		Peers:           r.core.Peers,
+		Holdings:        r.core.Holdings,
 		Links:           r.core.Links,
 		Replication:     r.core.Replication,
 		Address:         r.address,

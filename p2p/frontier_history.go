@@ -37,18 +37,24 @@ func (h *history) note(v *view) {
 	}
 }
 
+// find returns the frontier with a digest, if it is still stored.
+func (h *history) find(digest ledger.Hash) (f ledger.Frontier, ok bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+
+	i := slices.IndexFunc(h.list, func(s snapshot) bool { return s.digest == digest })
+	if i < 0 {
+		return nil, false
+	}
+	return h.list[i].frontier, true
+}
+
 // changes returns the rows of f that differ from the frontier with digest since, plus a tombstone
 // for each removed row (see [isGone]). ok is false if that frontier is no longer stored. A row is
 // removed when evidence disputes its entire log and nothing cites it.
 func (h *history) changes(f ledger.Frontier, since ledger.Hash) (changed []ledger.Row, ok bool) {
-	h.mu.Lock()
-	i := slices.IndexFunc(h.list, func(s snapshot) bool { return s.digest == since })
-	var old ledger.Frontier
-	if i >= 0 {
-		old = h.list[i].frontier
-	}
-	h.mu.Unlock()
-	if i < 0 {
+	old, ok := h.find(since)
+	if !ok {
 		return nil, false
 	}
 	for _, row := range f {

@@ -204,6 +204,9 @@ func (n *Network) answerHave(a *serverStream, body []byte) error {
 		}
 		b.hearRun(theirs.run, a.s.Conn())
 		news = b.hear(&theirs)
+		if held, ok := n.history.find(theirs.digest); ok { // otherwise this node asks for the rows next
+			n.noteReport(from, Report{At: time.Now(), Frontier: held})
+		}
 		own = b.have(mine)
 	}
 	if err := f.write(frameHave, own.append(nil)); err != nil {

@@ -35,6 +35,7 @@ type Network interface {
 	AllPartiesVouch(since time.Time) bool
 	Overview() p2p.Overview
 	Peers() []p2p.PeerInfo
+	Reports() map[peer.ID]p2p.Report
 	Links() []p2p.LinkInfo
 	Host() host.Host
 	Tunnel() *tunnel.Tunnel

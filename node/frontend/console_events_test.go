@@ -66,9 +66,9 @@ func TestEventStreamReportsEachRecordOnce(t *testing.T) {
 	}
 	end()
 
-	next, end = p.Hear("events?topics=status&page=network")
-	if h := next(); !strings.Contains(h.HTML["status"], "<table") {
-		t.Errorf("event = %+v, want the status as an HTML table", h)
+	next, end = p.Hear("events?topics=status,network&page=network")
+	if h := next(); !strings.Contains(h.HTML["status"], "This computer") || !strings.Contains(h.HTML["network"], "<table") {
+		t.Errorf("event = %+v, want the status and the network as HTML", h)
 	}
 	end()
 

@@ -24,7 +24,6 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
-	"pyvnode/node/frontend/console/network"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
@@ -57,7 +56,7 @@ func TestPagesShowPartnerConnectionAndEquivocation(t *testing.T) {
 	other, err := node.Run(t.Context(), node.RunOptions{Options: node.Options{Data: south}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Peers: []peer.AddrInfo{*first}}})
 	nodetest.Must(t, err)
 	s.Store("vote", "name", "Ana")
-	s.WaitFor(c, "/network", "</span> same records</span>") // the help text has these words too
+	s.WaitFor(c, "/network", "<small>the same as here</small>")
 	if home := s.Get(c, "/").Text; strings.Contains(home, "is offline") {
 		t.Errorf("the partner is connected, but the home page says otherwise:\n%s", home)
 	}
@@ -132,24 +131,6 @@ func TestAuditStartedFromPageIsStored(t *testing.T) {
 	wantInstead("there are no entries")
 	nodetest.Must(t, os.WriteFile(filepath.Join(s.Dir, health.AuditFile), []byte("{"), 0o600))
 	wantInstead("cannot be read")
-}
-
-func TestPartnerHasEverythingOnlyWithTheSameDigest(t *testing.T) {
-	t.Parallel()
-	for name, c := range map[string]struct {
-		peer p2p.PeerInfo
-		want bool
-	}{
-		"same digest":     {p2p.PeerInfo{Digest: new(ledger.Hash), Entries: 5, Agrees: true}, true},
-		"as many entries": {p2p.PeerInfo{Digest: new(ledger.Hash), Entries: 5}, false},
-		"fewer entries":   {p2p.PeerInfo{Digest: new(ledger.Hash), Entries: 4}, false},
-		"no digest":       {p2p.PeerInfo{}, false},
-	} {
-		held := network.HeldBy(health.Party{Peer: &health.Peer{PeerInfo: c.peer}}, 5)
-		if everything := held != nil && held.Lacks == 0; everything != c.want {
-			t.Errorf("%s: got %+v", name, held)
-		}
-	}
 }
 
 func TestUserChangesTakeEffectAndAreJournaled(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 )
 
 func newPeersCmd(a *cli.App) *cobra.Command {
-	var bootstrap bool
+	var bootstrap, table bool
 	cmd := &cobra.Command{
 		Use:   "peers",
 		Short: "List the running node's peers, or print a peer list",
@@ -25,14 +25,25 @@ func newPeersCmd(a *cli.App) *cobra.Command {
 reported. A configured peer that is not connected is listed with the reason, such as a failed dial or another network.
 Cosigners are marked, with how long their next witness entry has been overdue.
 
+With --table, it prints the "I have / you have" table: how many entries of each party's log each party had when it
+last reported to this node. A number in brackets is the difference from this node. A party that has not reported since
+this node started is "not compared".
+
 With --bootstrap, it prints a peer list for "pyvnode run --peers": the network ID, and the addresses of this node and of
 its peers. That includes this node's public address, through which observers can follow it without an open port.
 The list is not secret, but it decides which network a new node joins, so pass it on in a way you trust.`,
 		Example: `  pyvnode peers
+  pyvnode peers --table
   pyvnode peers --bootstrap > bootstrap.json`,
 		Args: terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if table && bootstrap {
+				return terminal.UsageError("--table cannot be used with --bootstrap", terminal.HelpHint(cmd))
+			}
 			return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
+				if table {
+					return showHoldings(cmd.Context(), a, c)
+				}
 				peers, err := c.Peers(cmd.Context())
 				if err != nil {
 					return err
@@ -45,6 +56,7 @@ The list is not secret, but it decides which network a new node joins, so pass i
 		},
 	}
 	cmd.Flags().BoolVar(&bootstrap, "bootstrap", false, "print a peer list from which other nodes can join")
+	cmd.Flags().BoolVar(&table, "table", false, "print how much of each log each party holds")
 	cmd.AddCommand(newPeersAddCmd(a))
 	return cmd
 }

@@ -94,6 +94,9 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 // Addr returns the address on which the server listens.
 func (s *Server) Addr() net.Addr { return s.server.Addr() }
 
+// Connections returns how many clients are connected.
+func (s *Server) Connections() int { return s.server.Connections() }
+
 // NotTaken returns the refused records from original servers, or nil if there are none.
 func (s *Server) NotTaken() *health.NotTaken { return s.ledger.not.summary() }
 

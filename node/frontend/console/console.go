@@ -191,7 +191,7 @@ func templateFunctions() template.FuncMap {
 		"standing":     explorer.StandingText,
 		"lines":        ballotpage.TextLines,
 		"paceChart":    feed.PaceChart,
-		"heldBy":       network.HeldBy,
+		"draw":         network.Draw,
 	})
 	return all
 }

@@ -235,6 +235,12 @@ func (c *Client) Peers(ctx context.Context) (peers []health.Peer, err error) {
 	return peers, err
 }
 
+// Holdings returns the node's "I have / you have" table.
+func (c *Client) Holdings(ctx context.Context) (*health.Holdings, error) {
+	h := new(health.Holdings)
+	return h, c.call(ctx, http.MethodGet, "/v1/holdings", nil, h)
+}
+
 // Replication returns the status of replication to original servers, sorted by host.
 func (c *Client) Replication(ctx context.Context) (hosts []replicate.HostInfo, err error) {
 	err = c.call(ctx, http.MethodGet, "/v1/replication", nil, &hosts)

@@ -84,6 +84,7 @@ type Options struct {
 	Snapshot    func() (store.Snapshot, error)
 	Status      func() health.Status
 	Peers       func() []health.Peer
+	Holdings    func(context.Context, *health.Status) *health.Holdings
 	Links       func() []p2p.LinkInfo
 	Replication func(context.Context) ([]replicate.HostInfo, error)
 	Levels      *settings.Levels
@@ -194,6 +195,7 @@ func (s *Server) routes() http.Handler {
 		handle("GET "+route, func(w http.ResponseWriter, _ *http.Request) error { return reply(w, value()) })
 	}
 	get("/v1/status", func() any { return s.o.Status() })
+	get("/v1/holdings", func() any { return s.o.Holdings(context.Background(), new(s.o.Status())) })
 	get("/v1/peers", func() any { return append([]health.Peer{}, s.o.Peers()...) })
 	get("/v1/links", func() any { return append([]p2p.LinkInfo{}, s.o.Links()...) })
 	get("/v1/levels", func() any { return s.o.Levels.Levels() })

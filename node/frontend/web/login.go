@@ -149,7 +149,9 @@ func (x *Exchange) logOut() error {
 	return x.Redirect("/login")
 }
 
-func (x *Exchange) showCodeLogin() error { return x.ShowPage("code", loginForm{}) }
+func (x *Exchange) showCodeLogin() error {
+	return x.ShowPage("code", loginForm{Next: x.PageAfterLogin()})
+}
 
 func (x *Exchange) logInByCode() error {
 	if err := x.ParseForm(); err != nil {
@@ -158,14 +160,14 @@ func (x *Exchange) logInByCode() error {
 	u, ok := x.server.loginCodes.redeem(x.PostFormValue("code"))
 	if !ok {
 		x.server.o.Log.Warn("login refused", "from", x.From, "reason", "no such one-time code")
-		return x.ShowPageAs(http.StatusForbidden, "code", loginForm{Refused: true})
+		return x.ShowPageAs(http.StatusForbidden, "code", loginForm{Next: x.PageAfterLogin(), Refused: true})
 	}
 	now, err := x.server.o.Users.User(x.Context(), u.Name)
 	if err != nil {
 		return err
 	}
 	if now.Generation != u.Generation || mayEnter(now, x.Local()) != nil {
-		return x.ShowPageAs(http.StatusForbidden, "code", loginForm{Refused: true})
+		return x.ShowPageAs(http.StatusForbidden, "code", loginForm{Next: x.PageAfterLogin(), Refused: true})
 	}
 	return x.enterAs(now)
 }

@@ -136,7 +136,7 @@ var parameters = map[string]string{
 	"reason":       "Only events with this reason.",
 	"rows":         "How many rows, at most.",
 	"to":           "Only records made before this time; a date includes the day.",
-	"topics":       "Some of records, standings (of the newest ones), log (for administrators), replicator (its log), replication, pace (records that came in), status and search, with commas between them.",
+	"topics":       "Some of records, standings (of the newest ones), log (for administrators), replicator (its log), replication, pace (records that came in), status, network (the status, and what each party holds) and search, with commas between them.",
 	"as":           "hledger (the default), beancount, csv, 360giving or 360giving-csv.",
 	"by":           "Break a budget report down by month or year.",
 	"category":     "The spending category of grants.",

@@ -55,7 +55,7 @@ func (f *Feed) readSubscription(x *web.Exchange) (*subscription, error) {
 		switch {
 		case !ok:
 			return nil, &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "topics names an unknown topic",
-				Hint: "give a comma-separated list of records, standings, log, replicator, replication, pace, status or search"}
+				Hint: "give a comma-separated list of records, standings, log, replicator, replication, pace, status, network or search"}
 		case needs != 0 && !x.HasRole(needs):
 			return nil, &web.Refusal{Status: http.StatusForbidden, Reason: web.RoleNeeded, Text: "error.role", On: needs.String()}
 		case w.page != "" && !f.site.HasPart(w.page, name):

@@ -25,6 +25,7 @@ type Node interface {
 	Reader() *records.Reader
 	Status() health.Status
 	Peers() []health.Peer
+	Holdings(context.Context, *health.Status) *health.Holdings
 	Links() []p2p.LinkInfo
 	Replication(context.Context) ([]replicate.HostInfo, error)
 }
@@ -53,6 +54,7 @@ const (
 	topicReplication topic = "replication"
 	topicPace        topic = "pace" // records per second
 	topicStatus      topic = "status"
+	topicNetwork     topic = "network"   // the status, with what each party holds
 	topicStandings   topic = "standings" // the newest records with their current confirmation states
 	topicSearch      topic = "search"
 )
@@ -60,6 +62,7 @@ const (
 // topics are all topics, with the roles that may follow them; 0 for everybody.
 var topics = map[topic]users.Roles{
 	topicRecords: 0, topicLog: users.Admin, topicReplicator: 0, topicReplication: 0, topicPace: 0, topicStatus: 0, topicStandings: 0, topicSearch: 0,
+	topicNetwork: 0,
 }
 
 // News holds the updates since a cursor.
@@ -78,6 +81,17 @@ type Rows[T any] struct {
 	More uint64 `json:"more"` // the number of rows omitted
 }
 
+// Network is a node's status, and its view of the other nodes.
+type Network struct {
+	Status   *health.Status   `json:"status"`
+	Holdings *health.Holdings `json:"holdings"`
+}
+
+// Network returns the state of the network, given the node's status s.
+func (f *Feed) Network(ctx context.Context, s *health.Status) *Network {
+	return &Network{Status: s, Holdings: f.node.Holdings(ctx, s)}
+}
+
 // Replication is the replication state of other nodes.
 type Replication struct {
 	Peers []health.Peer        `json:"peers"`
@@ -85,6 +99,15 @@ type Replication struct {
 	Hosts []replicate.HostInfo `json:"hosts"` // original servers
 	// Received counts the entries received from peers.
 	Received p2p.Received `json:"received"`
+}
+
+// Failing returns the parties and configured peers that are not connected, or whose last exchange failed.
+func (r *Replication) Failing() []health.Peer {
+	return slices.DeleteFunc(slices.Clone(r.Peers), func(p health.Peer) bool {
+		matters := p.Protected || p.Cosigner || p.Party != ""
+		works := !p.Since.IsZero() && p.LastError == ""
+		return !matters || works
+	})
 }
 
 // Replication returns the replication state, given the node's status s.
@@ -256,7 +279,7 @@ func eventsOf[T any](t topic, rows []T, others uint64) []feedEvent {
 // readStates reads the states of all topics. newest are the records whose confirmation pages show.
 func (f *Feed) readStates(ctx context.Context, newest []records.Listed) map[topic]any {
 	status := f.node.Status()
-	states := map[topic]any{topicStatus: &status, topicPace: f.pace.columns()}
+	states := map[topic]any{topicStatus: &status, topicNetwork: f.Network(ctx, &status), topicPace: f.pace.columns()}
 	if r, err := f.Replication(ctx, &status); err == nil {
 		states[topicReplication] = r
 	}
@@ -349,10 +372,7 @@ func (f *Feed) newsFor(w *subscription) (n *News, more <-chan struct{}, err erro
 			if n.News == nil {
 				n.News = map[topic]any{}
 			}
-			if s, ok := value.(*health.Status); ok {
-				value = s.With(f.site.Commands)
-			}
-			n.News[t] = value
+			n.News[t] = f.withCommands(value)
 		default:
 			if n.HTML == nil {
 				n.HTML = map[topic]string{}
@@ -364,6 +384,17 @@ func (f *Feed) newsFor(w *subscription) (n *News, more <-chan struct{}, err erro
 	}
 	w.after, w.new, w.lost = f.n, false, false
 	return n, f.next, nil
+}
+
+// withCommands adds command lines to the hints in a topic's state, for clients that get JSON.
+func (f *Feed) withCommands(value any) any {
+	switch v := value.(type) {
+	case *health.Status:
+		return v.With(f.site.Commands)
+	case *Network:
+		return Network{Status: new(v.Status.With(f.site.Commands)), Holdings: v.Holdings}
+	}
+	return value
 }
 
 // empty reports whether nothing is new.

@@ -85,6 +85,7 @@ func (h *Handlers) Routes() []web.Route {
 type networkData struct {
 	Now         string // where live updates start
 	Status      *health.Status
+	Network     *feed.Network
 	Replication *feed.Replication
 	Evidence    []records.Accusation
 	Originals   bool // the user can change the original servers
@@ -98,34 +99,13 @@ func (h *Handlers) showNetwork(x *web.Exchange) error {
 	data := networkData{Private: h.Reader().Genesis().Private, Now: h.Feed.CurrentID(), Status: h.Status(), Originals: x.HasRole(users.Admin) && h.Node.Originals() != nil,
 		Admin: x.HasRole(users.Admin), Earlier: h.HasEarlier() && x.HasRole(users.Officer|users.Treasurer)}
 	data.Reach = h.reachData(data.Status, "/network")
+	data.Network = h.Feed.Network(x.Context(), data.Status)
 	var err error
 	if data.Replication, err = h.Feed.Replication(x.Context(), data.Status); err != nil {
 		return err
 	}
 	data.Evidence = records.Accusations(x.Context(), h.Reader())
 	return x.ShowPage("network", data)
-}
-
-// heldPart is the share of this node's ledger that another party has.
-type heldPart struct {
-	Width int    // width of its bar, in percent
-	Lacks uint64 // entries
-}
-
-// HeldBy returns a party's share of all entries as its node last reported, or nil if that is not known.
-func HeldBy(p health.Party, all uint64) *heldPart {
-	switch {
-	case p.Own:
-		return &heldPart{Width: 100}
-	case p.Peer == nil || p.Peer.Digest == nil || all == 0:
-		return nil
-	case p.Peer.Entries >= all && !p.Peer.Agrees:
-		// The party has at least as many entries as this node, but a different ledger. The numbers
-		// do not show how many of this node's entries it has.
-		return nil
-	}
-	held := min(p.Peer.Entries, all)
-	return &heldPart{Width: int(held * 100 / all), Lacks: all - held}
 }
 
 // sendEvidence responds with the proof of a node's misbehaviour, as a file that anyone can verify.

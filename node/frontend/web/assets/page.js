@@ -178,6 +178,7 @@ function formKey(form) {
 
 /**
  * showState replaces the content of a live part. A form that is filled in stays, if the new content has it too.
+ * An element with data-scrolls stays scrolled sideways.
  * @param {Element} part
  * @param {string} html
  */
@@ -201,8 +202,10 @@ function showState(part, html) {
   if (now.isEqualNode(part)) return;
 
   const focused = document.activeElement;
+  const scrolled = [...part.querySelectorAll('[data-scrolls]')].map((element) => element.scrollLeft);
   for (const { form, copy } of kept) copy.replaceWith(form);
   part.replaceChildren(...now.childNodes);
+  part.querySelectorAll('[data-scrolls]').forEach((element, i) => (element.scrollLeft = scrolled[i] ?? 0));
   const successor = focused?.isConnected ? focused : document.getElementById(focused?.id);
   if (part.contains(successor)) successor.focus({ preventScroll: true });
 }
