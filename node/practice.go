@@ -81,12 +81,13 @@ func (p *Practice) start(ctx context.Context, lan bool) error {
 func (p *Practice) options(lan bool) RunOptions {
 	local := &web.Options{Listen: "127.0.0.1:0"}
 	o := RunOptions{
-		Options:  Options{Data: p.dir.Data(), Logger: slog.New(slog.DiscardHandler)},
-		Network:  p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}},
-		Address:  reach.Config{Fixed: true},
-		Web:      local,
-		Cast:     true,
-		practice: p,
+		Options:    Options{Data: p.dir.Data(), Logger: slog.New(slog.DiscardHandler)},
+		Network:    p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}},
+		Address:    reach.Config{Fixed: true},
+		Web:        local,
+		Cast:       true,
+		Disposable: true,
+		practice:   p,
 	}
 	if lan {
 		o.Address.Address.LAN, o.Address.Listen = true, ":0"

@@ -72,6 +72,9 @@ type RunOptions struct {
 	// instead of failing.
 	Patience time.Duration
 
+	// Disposable means that the node will be deleted soon, so it does not warn that it has no backup.
+	Disposable bool
+
 	practice *Practice // set if this is a practice node
 	syncOnly bool      // see [RunOptions.SyncOnly]
 

@@ -33,7 +33,7 @@ func (r *Running) Status() health.Status {
 
 	var backups *health.Backups
 	var more []health.Warning
-	if r.o.practice == nil {
+	if !r.o.Disposable {
 		backups, more = r.backups.Check()
 	}
 	more = slices.Concat(more, r.mail.Warnings(), r.stores.Warnings(r.o.Data), r.unconfirmed.Warnings())

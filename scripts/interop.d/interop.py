@@ -25,6 +25,7 @@ import pyotp
 import desktop
 import export
 import network
+import practice
 import steps
 from servers import BIN, PACKAGES, ROOT, Failed, Node, Original, Outcome
 
@@ -284,6 +285,7 @@ def run_all(report, work, original, node):
         side.stop()
 
     network.run(report, work, node.pyvnode)
+    practice.run(report, work, node.pyvnode, how_to_run("pyvcli_rput", files))
     export.run(report, work, node.pyvnode)
     desktop.run(report, work, node.pyvnode)
 

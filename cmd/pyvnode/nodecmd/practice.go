@@ -3,6 +3,7 @@ package nodecmd
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -13,16 +14,30 @@ import (
 
 func newPracticeCmd(a *cli.App) *cobra.Command {
 	var lan, noBrowser bool
+	var parties int
 	cmd := &cobra.Command{
 		Use:     "practice",
 		Aliases: []string{"practise"},
-		Short:   "Try a meeting and a book on a throw-away node",
+		Short:   "Try a throw-away network, or a meeting and a book",
 		Long: `Starts a node with invented members, a meeting and a book, and opens its console in a browser. It uses neither your
-data directory nor your settings, and has no peers, email or backups. Ctrl-C stops it and deletes everything.`,
+data directory nor your settings, and has no peers, email or backups. Ctrl-C stops it and deletes everything.
+
+With --parties, it starts a network instead: a node for each party, and a verifying node for an auditor. They listen on
+free ports of this machine only. The first party also serves original clients. The command opens that party's Network
+page, and prints the other consoles, a peer list, and commands to try in another terminal. The data directories are
+ordinary ones, so every command works on them. Ctrl-C also stops the nodes that you have started again yourself.`,
 		Example: `  pyvnode practice
-  pyvnode practice --lan`,
+  pyvnode practice --lan
+  pyvnode practice --parties 4`,
 		Args: terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if cmd.Flags().Changed("parties") {
+				if err := checkPracticeParties(parties, lan); err != nil {
+					return err
+				}
+				return practiseNetwork(cmd.Context(), a, parties, !noBrowser)
+			}
+
 			p, err := node.StartPractice(cmd.Context(), lan)
 			if err != nil {
 				return err
@@ -31,8 +46,20 @@ data directory nor your settings, and has no peers, email or backups. Ctrl-C sto
 		},
 	}
 	cmd.Flags().BoolVar(&lan, "lan", false, "let phones on the local network vote")
+	cmd.Flags().IntVar(&parties, "parties", 0, "start a network of this many parties, 2 to 7")
 	cmd.Flags().BoolVar(&noBrowser, "no-browser", false, "only print the link")
 	return cmd
+}
+
+func checkPracticeParties(parties int, lan bool) error {
+	if parties < node.MinPracticeParties || parties > node.MaxPracticeParties {
+		message := fmt.Sprintf("--parties is %d; want %d to %d", parties, node.MinPracticeParties, node.MaxPracticeParties)
+		return terminal.UsageError(message, "for a single node, leave out --parties")
+	}
+	if lan {
+		return terminal.UsageError("--lan cannot be used with --parties: a practice network stays on this machine", "")
+	}
+	return nil
 }
 
 func practise(ctx context.Context, a *cli.App, p *node.Practice, browser bool) error {

@@ -36,7 +36,7 @@ that runs as a systemd service stays stopped until you start the service, or the
 				return err
 			}
 
-			if err := awaitUnlocked(ctx, a.Config.Data()); err != nil {
+			if err := awaitUnlocked(ctx, a.Config.Data(), func() {}); err != nil {
 				return err
 			}
 
@@ -48,8 +48,9 @@ that runs as a systemd service stays stopped until you start the service, or the
 	}
 }
 
-// awaitUnlocked waits until no process has the ledger of a data directory open for writing.
-func awaitUnlocked(ctx context.Context, data string) error {
+// awaitUnlocked waits until no process has the ledger of a data directory open for writing. It calls
+// whileLocked each time that one has.
+func awaitUnlocked(ctx context.Context, data string, whileLocked func()) error {
 	const (
 		patience = 2 * time.Minute
 		retry    = 50 * time.Millisecond
@@ -68,6 +69,7 @@ func awaitUnlocked(ctx context.Context, data string) error {
 			return fmt.Errorf("wait for the node to stop: %w", err)
 		}
 
+		whileLocked()
 		select {
 		case <-time.After(retry):
 		case <-ctx.Done():

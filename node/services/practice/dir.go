@@ -10,7 +10,7 @@ import (
 
 const dirPattern = "pyvnode-practice-*"
 
-// Dir is the temporary directory of a practice node. It is locked while it is in use.
+// Dir is the temporary directory of a practice node or network. It is locked while it is in use.
 type Dir struct {
 	path   string
 	unlock func() error
@@ -30,8 +30,11 @@ func NewDir() (*Dir, error) {
 	return &Dir{path, unlock}, nil
 }
 
-// Data returns the node's data directory.
-func (d *Dir) Data() string { return filepath.Join(d.path, "node") }
+// Data returns a single node's data directory.
+func (d *Dir) Data() string { return d.Path("node") }
+
+// Path returns the path of a file in the directory.
+func (d *Dir) Path(name string) string { return filepath.Join(d.path, name) }
 
 // Remove deletes the directory.
 func (d *Dir) Remove() error { return errors.Join(d.unlock(), os.RemoveAll(d.path)) }
@@ -45,7 +48,7 @@ func removeAbandoned() {
 			continue
 		}
 		d := &Dir{path: path}
-		if _, err := os.Lstat(d.Data()); err != nil {
+		if files, _ := os.ReadDir(path); len(files) == 0 {
 			continue // a node that is starting has not locked its directory yet
 		}
 		if d.unlock, err = durable.LockDir(path, false); err == nil {
