@@ -1,13 +1,12 @@
-# The README's tour, for scripts that try a way of installing the program; to be sourced by them before they change directory.
+# The manual's tour, for scripts that try a way of installing the program; to be sourced by them before they change directory.
 
-readme=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../README.md")
-tour_continued=$(dirname "$readme")/docs/operating/tour.md
+tour_page=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../docs/operating/tour.md")
 
-# tour stores a record, counts a vote and audits the ledger, with the documents' own commands. The caller has created a node, and
+# tour stores a record, counts a vote and audits the ledger, with the page's own commands. The caller has created a node, and
 # made pyvnode a function that runs the installed program.
 tour() {
     local commands said
-    commands=$(awk '/^#/ {wanted = /^##+ (A record|A vote|An audit)$/} /^```/ {inside = /^```sh/; next} wanted && inside && !/--data second/ {print $0 " || exit"}' "$readme" "$tour_continued")
+    commands=$(awk '/^#/ {wanted = /^##+ (A record|A vote|An audit)$/} /^```/ {inside = /^```sh/; next} wanted && inside && !/--data second/ {print $0 " || exit"}' "$tour_page")
     said=$(eval "$commands" 2>&1) || { echo "$said" >&2; return 1; }
     grep 'Ana Núñez' <<<"$said" && grep 'The motion is carried: 2 of 3' <<<"$said" && grep 'nothing found' <<<"$said"
 }

@@ -12,7 +12,7 @@ import (
 
 var platforms = flag.String("platforms", "linux/"+runtime.GOARCH, "comma-separated `platforms` for TestPlatforms")
 
-// TestPlatforms builds the program for each platform, and takes it through the README's tour, a
+// TestPlatforms builds the program for each platform, and takes it through the manual's tour, a
 // running node, a backup and a restore. Every foreign platform needs a full build and an emulator, so
 // only "make release-check" asks for those. It is not parallel, because it uses the default ports.
 func TestPlatforms(t *testing.T) {

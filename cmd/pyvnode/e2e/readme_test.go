@@ -12,10 +12,59 @@ import (
 	"testing"
 )
 
-// TestReadmeTour runs every command of the tour and of its continuation, in one shell, as a reader would.
+// TestReadmeTour starts the README's practice network, checks that it prints the README's commands, and
+// pastes them.
 func TestReadmeTour(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
-	blocks := slices.Concat(shells(t, "README.md", "Two-minute tour"), shells(t, "docs/operating/tour.md", ""))
+	blocks := shells(t, "README.md", "Tour")
+	start, steps := strings.TrimSpace(blocks[0]), strings.Join(blocks[1:], "")
+	if n := strings.Count(steps, "\n"); n > 6 {
+		t.Errorf("the tour has %d commands after the first", n)
+	}
+
+	// The user's settings must reach neither the network, nor the commands' choice of a data directory.
+	temp, work := t.TempDir(), t.TempDir()
+	env := []string{"TMPDIR=" + temp, "PATH=" + binary(t) + ":" + os.Getenv("PATH"), "PYVNODE_DATA=" + filepath.Join(temp, "real")}
+	out, err := bash(t, work, env, `
+		: >guide
+		PYVNODE_LISTEN=/ip4/192.0.2.1/tcp/1 `+start+` --no-browser >guide 2>&1 & practice=$!
+		until grep -q Ctrl-C guide; do kill -0 $practice; sleep 0.1; done
+		sed -n 's/^   pyvnode/pyvnode/p' guide >steps
+		. ./steps
+		south=$!
+
+		dir=$(echo "$TMPDIR"/pyvnode-practice-*)
+		until pyvnode --data "$dir/south" list | grep -c note | grep -x 2; do sleep 0.1; done
+		pyvnode --data visitor check --peers "$dir/bootstrap.json"
+		sed "s|$dir|DIR|g; s/127.0.0.1:[0-9]*/127.0.0.1:PORT/" steps >general
+
+		kill -INT $practice
+		wait $practice
+		wait $south`)
+	if err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+
+	if printed, err := os.ReadFile(filepath.Join(work, "general")); string(printed) != steps {
+		t.Errorf("practice prints (%v):\n%s\nThe README has:\n%s", err, printed, steps)
+	}
+	const promised = "stored …\nconfirmed … hops=… note …Hello from an original client…\nThe node has stopped.\nstored …\nPASSED …\nPASSED …"
+	if missing := lacks(out, promised); missing != "" {
+		t.Errorf("the tour does not show %q:\n%s", missing, out)
+	}
+	if left, err := os.ReadDir(temp); err != nil || len(left) > 0 {
+		t.Errorf("left behind: %v, %v", left, err)
+	}
+}
+
+// TestManualTour runs every command of the manual's tour in one shell, as a reader would.
+func TestManualTour(t *testing.T) {
+	t.Parallel()
+	blocks := shells(t, "docs/operating/tour.md", "")
 	if len(blocks) < 5 {
 		t.Fatalf("the tour has only %d blocks", len(blocks))
 	}
