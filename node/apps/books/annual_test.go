@@ -236,3 +236,13 @@ func TestFirstOpeningBalanceIsBroughtForward(t *testing.T) {
 		}
 	}
 }
+
+func TestOpeningBalanceAtAYearsEndIsBroughtIntoTheNext(t *testing.T) {
+	t.Parallel()
+	b := treasurytest.New(t).Books
+	actAll(t, b, account("Capital", "equity", "USD/2"), post("opening", "500", "2023-12-31"), post("donation", "20", "2024-01-05"))
+	lines := annualLines(t, reportOf(t, b, books.ReportQuestion{Kind: books.AnnualReport, Year: "2024"}))
+	if !slices.Contains(lines, "Brought forward,500.00,0.00,500.00,0.00") {
+		t.Errorf("the report has %q", lines)
+	}
+}

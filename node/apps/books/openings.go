@@ -134,8 +134,11 @@ func (v *bookView) firstDayOfFlows(period Days) book.Date {
 	}
 
 	first := period.Since
+	if firstOther > period.Until { // the balances open a later year, and say nothing about the start of this one
+		return first
+	}
 	for _, date := range openings {
-		if date < firstOther && date <= period.Until {
+		if date < firstOther {
 			first = max(first, date.AddDays(1))
 		}
 	}
