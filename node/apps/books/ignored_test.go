@@ -155,8 +155,8 @@ func TestEveryFieldTakesEffect(t *testing.T) {
 	}
 
 	for action := range reflect.TypeFor[books.BookAct]().Fields() {
-		// Both fields of a citation and of an explanation are required, and other tests cover them.
-		if !action.IsExported() || action.Type.Kind() != reflect.Pointer || slices.Contains([]string{"Header", "Cite", "Explain"}, action.Name) {
+		// Both fields of a citation, an explanation and an adoption are required, so none can be ignored.
+		if !action.IsExported() || action.Type.Kind() != reflect.Pointer || slices.Contains([]string{"Header", "Cite", "Explain", "Adopted"}, action.Name) {
 			continue
 		}
 		examples := slices.DeleteFunc(slices.Clone(kinds), func(k string) bool { return !strings.HasPrefix(k, `"`+jsonName(action)+`"`) })
