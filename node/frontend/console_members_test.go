@@ -67,7 +67,8 @@ func TestMemberListCanBeEditedUpdatedAndReused(t *testing.T) {
 	if table := s.Post(c, "/members/table").Want(t, http.StatusOK, "ben@example.org", "Emil").Text; strings.Contains(table, "Zephyrine") {
 		t.Error("a removed member is still in the table")
 	}
-	s.Get(c, first+"/list").Want(t, http.StatusOK, "1 person is no longer on your member list")
+	page = s.Get(c, first+"/list").Want(t, http.StatusOK, "1 person is no longer on your member list", "Zephyrine")
+	s.Get(c, first+regexp.MustCompile(`/voter/[0-9a-f]+`).FindString(page.Text)).Want(t, http.StatusOK, "Zephyrine", "Remove from this vote")
 	s.Confirm(c, ben+"/remove", "Benjamin")
 
 	second := define("Second")

@@ -22,7 +22,7 @@ var (
 		Reason:  roll.UnsureMatch,
 		Message: "a row replaces a member's details, but may be another person",
 		Hint: "existing votes keep the earlier name and address. If it is the same person, also fix the address in each open vote; " +
-			"if not, add the member list to those votes again, and withdraw the earlier member before the opening",
+			"if not, remove the earlier member from each vote that has not opened, and then add the member list to it again",
 	}
 	doubtDuplicate = roll.Finding{
 		Field:   roll.Name,

@@ -95,6 +95,8 @@ type Entered struct {
 	Open     bool               `json:"open,omitempty"`    // the ballot is open already
 	Early    string             `json:"early,omitempty"`   // why it is too early to print cards
 	Warnings []string           `json:"warnings,omitempty"`
+
+	leavers []Leaver // see LeaversOf
 }
 
 // Placed counts the voters who use one voting method.

@@ -148,7 +148,7 @@ func (e *importer) judge(row *importRow, voter *vault.Person, pair roll.Pairing,
 	case pair.Unsure:
 		same = true
 		f.Message = "this person is not added, because they may be on the roll already with other details"
-		f.Hint = "if they are two people, give the new one an unused number, or withdraw the earlier voter before the opening; then add the list again"
+		f.Hint = twoPeopleHint(renumbered, e.out.Open)
 	default:
 		same = true
 		f.Reason = roll.SamePerson
@@ -157,6 +157,18 @@ func (e *importer) judge(row *importRow, voter *vault.Person, pair roll.Pairing,
 	}
 	e.add(f)
 	return same
+}
+
+// twoPeopleHint says how to add a newcomer who was mistaken for a registered voter. In a renumbered
+// list, different numbers do not tell two people apart, so a new number helps only in another file.
+func twoPeopleHint(renumbered, open bool) string {
+	switch {
+	case !renumbered:
+		return "if they are two people, give the new one an unused number, and add the list again"
+	case open:
+		return "if they are two people, add the new one from a file that lists only them, with a number that nobody has had"
+	}
+	return "if they are two people, remove the earlier voter from this vote, and add the list again"
 }
 
 // reportPossibleDuplicates warns about each new voter who may be on the member list twice. Package roll

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/google/uuid"
 
@@ -95,8 +96,22 @@ func (e *importer) countUnlisted(claimed map[string]bool) {
 	for commit, entry := range e.vault {
 		if e.members != nil && entry.Member != uuid.Nil && e.voters[commit] != nil && !claimed[commit] {
 			e.out.Unlisted++
+			e.out.leavers = append(e.out.leavers, Leaver{e.voters[commit].Reg.String(), entry.Person.Name})
 		}
 	}
+}
+
+// Leaver is a voter who is no longer on the member list.
+type Leaver struct {
+	Reg  string // the ID of their registration
+	Name string
+}
+
+// LeaversOf returns the voters whom [Entered.Unlisted] counts, sorted by name.
+func LeaversOf(e *Entered) []Leaver {
+	return slices.SortedFunc(slices.Values(e.leavers), func(a, b Leaver) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Reg, b.Reg))
+	})
 }
 
 // keepMembers adds the people of the file to the member list, if that was asked for.

@@ -111,7 +111,7 @@ func TestUpdatedMembersAreAddedOnce(t *testing.T) {
 		{"a leaver's number is reused", ann + "2,Pia Pine,pia@example.org\n", 1, 1, "Uma Ulm (2) → Pia Pine (2)"},
 		{"a new name and address", ann + "2,Uma Oak,oak@example.org\n", 0, 0, "Uma Ulm (2) → Uma Oak (2)"},
 		{"an entirely new name", ann + "2,U. Oak,uma@example.org\n", 0, 0, "Uma Ulm (2) → U. Oak (2)"},
-		{"a new number and address", "1,Uma Ulm,new@example.org\n2,Ann Abel,ann@example.org\n", 0, 0, "Uma Ulm (2) → Uma Ulm (1)"},
+		{"a new number and name", "1,Uma Oak,uma@example.org\n2,Ann Abel,ann@example.org\n", 0, 0, "Uma Ulm (2) → Uma Oak (1)"},
 		{"an unused number and a new address", ann + "7,Uma Ulm,new@example.org\n", 1, 1, "Uma Ulm (2) → Uma Ulm (7)"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -140,6 +140,94 @@ func TestUpdatedMembersAreAddedOnce(t *testing.T) {
 				t.Errorf("got the finding %v", f)
 			}
 		})
+	}
+}
+
+// TestRenumberedList covers a file whose first column counts its rows, so that a new row renumbers it.
+func TestRenumberedList(t *testing.T) {
+	t.Parallel()
+	const (
+		before   = "1,Bea Cole,bea@example.org\n2,Cal Dunn,cal@example.org\n3,Grace Ford,fords@example.org\n"
+		newFirst = "1,Abe Bell,abe@example.org\n2,Bea Cole,bea@example.org\n3,Cal Dunn,cal@example.org\n"
+		gemma    = ",Gemma Ford,fords@example.org\n"
+	)
+	t.Run("a new email address raises no doubt", func(t *testing.T) {
+		t.Parallel()
+		v := newListedVote(t, before)
+		u := v.update(newFirst + "4,Grace Ford,grace@example.org\n")
+		if e := v.addList(); len(u.IdentityDoubts) != 1 || e.New != 1 || len(e.Findings) != 0 {
+			t.Errorf("got the doubts %v, and then %+v", u.IdentityDoubts, e)
+		}
+	})
+
+	t.Run("the hint works before the opening", func(t *testing.T) {
+		t.Parallel()
+		v := newListedVote(t, before)
+		v.update(newFirst + "4" + gemma)
+		v.wantHint("remove the earlier voter from this vote, and add the list again")
+
+		grace, err := v.FindVoter(t.Context(), v.ballot, "Grace", nil)
+		nodetest.Must(t, err)
+		ballottest.Act(t, v.Elections, ballots.Act{Action: election.ActionWithdraw, Ballot: v.ballot, Voter: grace.VoterID})
+		if e := v.addList(); e.New != 1 || len(e.Findings) != 0 {
+			t.Errorf("got %+v", e)
+		}
+	})
+
+	t.Run("the hint works after the opening", func(t *testing.T) {
+		t.Parallel()
+		v := newListedVote(t, before)
+		ballottest.Act(t, v.Elections, ballots.Act{Action: election.ActionOpen, Ballot: v.ballot})
+		v.update(newFirst + "4" + gemma)
+		v.wantHint("a file that lists only them")
+
+		e, found, err := enter(t, v.Registry, v.ballot, t.TempDir(), "number,name,email,card\n99,Gemma Ford,fords@example.org,card\n")
+		if err != nil || e.New != 1 {
+			t.Errorf("got %+v, %s, %v", e, found, err)
+		}
+		if e := v.addList(); e.New != 0 {
+			t.Errorf("the list adds somebody twice: %+v", e)
+		}
+	})
+}
+
+// listedVote is a vote that takes its voters from the member list, also after the opening.
+type listedVote struct {
+	*registry.Registry
+	t      *testing.T
+	ballot string
+}
+
+func newListedVote(t *testing.T, rows string) *listedVote {
+	draft := ballottest.Roof()
+	draft.Late = true
+	v := &listedVote{t: t}
+	v.Registry, v.ballot = registryOf(t, nodetest.NewNode(t), draft)
+	v.update(rows)
+	v.addList()
+	return v
+}
+
+func (v *listedVote) update(rows string) *members.Update {
+	u, err := members.Compare(v.Vault, strings.NewReader("number,name,email\n"+rows), roll.Options{})
+	nodetest.Must(v.t, err)
+	nodetest.Must(v.t, u.Apply(v.t.Context(), v.Vault, u.Token, true))
+	return u
+}
+
+func (v *listedVote) addList() *registry.Entered {
+	ask := registry.EnterRoll{Ballot: v.ballot, Cards: v.t.TempDir()}
+	ask.Read.Otherwise = "card"
+	e, err := v.EnterMembers(v.t.Context(), ask, nil)
+	nodetest.Must(v.t, err)
+	return e
+}
+
+// wantHint adds the member list, which must leave one member out with the given hint.
+func (v *listedVote) wantHint(hint string) {
+	v.t.Helper()
+	if e := v.addList(); len(e.Findings) != 1 || !strings.Contains(e.Findings[0].Hint, hint) {
+		v.t.Fatalf("got %+v, want the hint %q", e, hint)
 	}
 }
 

@@ -145,8 +145,12 @@ func (m *matcher) mayBeSuccessor(old, now *identity) bool {
 	}
 
 	// Gaining or losing an email address counts as a change, because it decides where cards go.
-	newAddress := m.hasEmails && old[email] != now[email] || old.differs(now, street)
-	return newAddress && !old.shares(now, email) && (m.renumbered || old.differs(now, personName))
+	newEmail := m.hasEmails && old[email] != now[email]
+	moved := old.differs(now, street)
+	if old.differs(now, personName) {
+		return (newEmail || moved) && !old.shares(now, email)
+	}
+	return m.renumbered && newEmail && moved
 }
 
 // numbersMoved reports whether the list was renumbered. The evidence is a paired person with the same

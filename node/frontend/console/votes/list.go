@@ -28,6 +28,9 @@ type listData struct {
 	Unsure  []roll.Finding    // rows that may or may not be registered voters; shown above the preview
 }
 
+// Leavers returns the voters who are no longer on the member list.
+func (d listData) Leavers() []registry.Leaver { return registry.LeaversOf(d.Entered) }
+
 func (h *Handlers) readListPage(x *web.Exchange) (listData, error) {
 	b, err := h.Ballots.FromPath(x, "list")
 	if err != nil {
