@@ -70,6 +70,7 @@ function translate(...wishes) {
     const values = {
       Size: maxMegabytes,
       File: code('chain.entries'),
+      Command: command(),
       Write: code('pyvnode receipt page --recount --output recount.html'),
       Version: code('pyvnode version'),
     };

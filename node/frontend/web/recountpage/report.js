@@ -205,7 +205,7 @@ function limitsOf({ ballots = [], books, unreadable, partial }) {
   if (ballots.length > 0) limits.push(say('real-voters'));
   if (books) limits.push(say('real-money'));
   if (partial) limits.push(say('others'));
-  limits.push(say('advice', { Command: command() }));
+  limits.push(say('advice'));
   return limits;
 }
 
