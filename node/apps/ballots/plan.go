@@ -185,7 +185,7 @@ func (o *Office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 		case b.UUID == def.UUID:
 			p.changes("another ballot has the uuid %s already; programs of the original server cannot tell them apart", def.UUID)
 		case b.Standing == livetally.Official && b.Newest == b.ID && b.Title == def.Title:
-			p.changes("another ballot has this title already, %s; name them by their IDs", b.ID.String()[:records.ShortBallot])
+			p.changes("another ballot has this title already; adding the year or the date would tell them apart")
 		}
 	}
 	p.Definition = DraftOf(def)

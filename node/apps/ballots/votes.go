@@ -147,7 +147,7 @@ func (p *recordPlan) registers(s *ballotState, r *election.Registration, old *el
 	case r.Replaces != nil && s.word.Opened != nil:
 		p.changes("voter %s gets another way to vote; the old one is void from then on, and an existing vote counts until the new one is used", r.VoterID)
 	case r.Replaces != nil:
-		p.changes("voter %s gets another way to vote in place of registration %s, which is void from then on", r.VoterID, r.Replaces.String()[:records.ShortVoter])
+		p.changes("voter %s gets another way to vote; the old one is void from then on", r.VoterID)
 	case s.word.Opened != nil:
 		p.changes("voter %s is registered late, with the weight %d; the result says what the late ones change", r.VoterID, r.Weight)
 	default:

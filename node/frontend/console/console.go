@@ -152,7 +152,7 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 		Treasuries: treasuries,
 	}
 	votePages := &votes.Handlers{Site: s, Node: o.Node, Ballots: ballots, Editor: editor, Tasks: tasks, Mail: o.Mail}
-	meetingPages := &meetings.Handlers{Site: s, Node: o.Node, Ballots: ballots, Editor: editor}
+	meetingPages := &meetings.Handlers{Site: s, Node: o.Node, Ballots: ballots, Editor: editor, Mail: o.Mail}
 	memberPages := &members.Handlers{Site: s, Ballots: ballots, Mail: o.Mail}
 	bookPages := &books.Handlers{Site: s, Treasuries: treasuries}
 	statementPages := &statements.Handlers{Site: s, Treasuries: treasuries}

@@ -47,6 +47,11 @@ func (s Sender) replaceCard(ctx context.Context, v *vault.Vault, o *outbox, a *a
 	if err != nil {
 		return err
 	}
+	if m.DryRun {
+		if err := r.NameVoters(ctx, done); err != nil {
+			return err
+		}
+	}
 	a.Changes = slices.Concat(done.Changes, []string{"the new card goes to " + t.Address}, a.Changes)
 	a.Warnings = append(a.Warnings, done.Warnings...)
 	if t.voted {

@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
-	"strings"
 
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/cards"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 )
 
@@ -85,7 +85,10 @@ func (r *Registry) FindVoter(ctx context.Context, ballot, text string, p problem
 	case len(some) == 1:
 		return &some[0], nil
 	case len(some) > 1:
-		return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "give the member's number, or the voter ID", "%s have that name", problem.Plural(len(some), "voter", "voters"))
+		return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "give the member's full name or number", "%s have that name", problem.Plural(len(some), "voter", "voters"))
+	case explain.Error(err).Reason == "not-registered":
+		return nil, problem.Refuse(problem.ClassNotFound, "not-registered", "check the spelling, or see who is registered",
+			"nobody in this vote has the name, number or ID %q", record.Shorten(text)).Try(problem.ListVoters, record.Shorten(ballot))
 	}
 	return nil, err
 }
@@ -116,34 +119,6 @@ func (r *Registry) sayProxies(ctx context.Context, b *ballots.BallotStatus, all 
 	for i := range all {
 		v := &all[i]
 		v.Holder, v.Holds = names[holders[v.VoterID]], slices.Sorted(slices.Values(holds[v.VoterID]))
-	}
-	return nil
-}
-
-// randomVoterID matches a generated voter ID in the description of an act.
-var randomVoterID = regexp.MustCompile(`voter [0-9a-f-]{36}`)
-
-// NameVoters replaces the generated voter IDs in a plan's changes and warnings by names, where the
-// vault has them.
-func (r *Registry) NameVoters(ctx context.Context, plan *ballots.Acted) error {
-	mentioned := randomVoterID.FindAllString(strings.Join(slices.Concat(plan.Changes, plan.Warnings), "\n"), -1)
-	if len(mentioned) == 0 {
-		return nil
-	}
-	var pairs []string
-	err := r.EachVoter(ctx, OfVoters{Ballot: plan.Ballot.ID.String()}, nil, func(v *NamedVoter) {
-		if id := "voter " + v.VoterID; v.Person != nil && v.Person.Name != "" && slices.Contains(mentioned, id) {
-			pairs = append(pairs, id, v.Person.Name)
-		}
-	})
-	if err != nil {
-		return err
-	}
-	names := strings.NewReplacer(pairs...)
-	for _, lines := range [][]string{plan.Changes, plan.Warnings} {
-		for i := range lines {
-			lines[i] = names.Replace(lines[i])
-		}
 	}
 	return nil
 }

@@ -126,7 +126,7 @@ func (l *Loader) WithRegistry(x *web.Exchange, do func(*registry.Registry) error
 	}
 	err := use(func(open *vault.Vault) error {
 		r.Vault = open
-		return do(r)
+		return r.NameVotersInError(x.Context(), x.PathValue("ballot"), do(r))
 	})
 	if r.Vault == nil && errors.Is(err, vault.ErrLocked) {
 		return do(r)

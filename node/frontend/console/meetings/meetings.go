@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/audience"
+	"pyvnode/node/services/mail"
 )
 
 // Files holds the package's templates and texts.
@@ -31,6 +32,7 @@ type Handlers struct {
 	Node    Node
 	Ballots *ballotpage.Loader
 	Editor  *ballotform.Editor
+	Mail    *mail.Service
 }
 
 // Routes returns the pages that only meetings have. A meeting is a ballot, so its members and

@@ -181,8 +181,10 @@ func (h *Handlers) showDeskRefusal(x *web.Exchange, data *deskData, err error) e
 	if !errors.As(err, &refused) {
 		return err
 	}
-	data.Problem = explain.Error(err)
-	return x.ShowPage("desk", data)
+	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+		data.Problem = explain.Error(r.NameVotersInError(x.Context(), data.ID.String(), err))
+		return x.ShowPage("desk", data)
+	})
 }
 
 // findVoters finds voters of the ballot, at any desk: by ID, or by name while the vault is unlocked.

@@ -22,6 +22,7 @@ func (h *Handlers) rollRoutes() []web.Route {
 		{Pattern: "GET /elections/{ballot}/voter/{reg}", Handle: h.showVoter},
 		{Pattern: "POST /elections/{ballot}/voter/{reg}/card", Handle: h.reissueCard},
 		{Pattern: "POST /elections/{ballot}/voter/{reg}/proxy", Handle: h.giveProxy},
+		{Pattern: "POST /elections/{ballot}/proxy", Handle: h.giveProxy},
 		{Pattern: "POST /voters/person/{id}/register", Handle: h.registerPerson},
 		{Pattern: "GET /elections/{ballot}/move", Handle: h.showMove},
 		{Pattern: "POST /elections/{ballot}/move", MaxBody: web.MaxUpload, Handle: h.moveVoters},

@@ -6,6 +6,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/frontend/console/ballotpage"
@@ -90,7 +91,11 @@ func (h *Handlers) confirmStep(x *web.Exchange) error {
 	if a.Voter != "" {
 		q.Fields = append(q.Fields, site.Field{Name: "voter", Value: plan.Reg})
 		q.Back += "/voter/" + plan.Reg
-		if q.Who, err = h.voterName(x, plan); err != nil {
+		err = h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+			q.Who = r.NameOf(plan)
+			return r.NameVoters(x.Context(), plan) // the step shares the plan's lists
+		})
+		if err != nil {
 			return err
 		}
 	}

@@ -15,15 +15,6 @@ import (
 	"pyvnode/node/services/operations"
 )
 
-// voterName returns the name of a voter; empty if it is unknown here.
-func (h *Handlers) voterName(x *web.Exchange, a *ballots.Acted) (name string, err error) {
-	err = h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
-		name = r.NameOf(a)
-		return nil
-	})
-	return name, err
-}
-
 // voterData is what the page "voter" shows: what happened to one voter.
 type voterData struct {
 	ballotpage.View
@@ -33,6 +24,7 @@ type voterData struct {
 	Page    string               // the casting page's URL
 	NewCard bool                 // their card was just made
 	Present bool                 // at the meeting, if the ballot is one
+	Emailed bool                 // their card was just emailed to their proxy holder
 	Emails  bool                 // a mailbox is set up
 	registry.Proxies
 }
@@ -53,6 +45,7 @@ func (h *Handlers) showVoter(x *web.Exchange) error {
 		return err
 	}
 	data := voterData{View: b, Reg: x.PathValue("reg"), Page: h.Ballots.VotingPage(), NewCard: x.URL.Query().Has("card")}
+	data.Emailed = x.URL.Query().Has("emailed")
 	data.Emails = h.Mail.Status().Mailbox != nil
 	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
 		data.Story, err = r.Elections.Explain(x.Context(), ballots.ExplainQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}, What: data.Reg, NoProofs: true}, nil)
@@ -84,72 +77,41 @@ func (h *Handlers) showVoter(x *web.Exchange) error {
 	})
 }
 
-// giveProxy grants or revokes a proxy. A card voter who revokes one after the opening gets a new
-// card, because the holder has the old one. In a meeting, so does the new holder of a proxy.
-func (h *Handlers) giveProxy(x *web.Exchange) error {
-	b, err := h.Ballots.FromPath(x, "voter")
-	if err != nil {
-		return err
-	}
-	holder, back := strings.TrimSpace(x.PostFormValue("holder")), "/elections/"+b.ID.String()+"/voters"
-	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
-		voter, err := r.FindVoter(x.Context(), b.ID.String(), x.PathValue("reg"), nil)
-		if err != nil {
-			return err
-		}
-		if holder == "" && b.Opened != nil && voter.Card != nil {
-			return h.reissue(x, r, registry.Reissue{Ballot: b.ID.String(), Voter: voter.Reg.String(), InPerson: true}, "voter.in-person")
-		}
-		if b.InSession() {
-			return h.reissue(x, r, registry.Reissue{Ballot: b.ID.String(), Voter: voter.Reg.String(), Holder: holder}, "voter.give")
-		}
-		of := registry.Proxy{Ballot: b.ID.String(), Voter: voter.Reg.String(), InPerson: holder == "", DryRun: !site.IsConfirmed(x)}
-		do := "voter.in-person"
-		if holder != "" {
-			found, err := r.FindVoter(x.Context(), b.ID.String(), holder, nil)
-			if err != nil {
-				return err
-			}
-			of.Holder, do = found.Reg.String(), "voter.give"
-		}
-		done, err := operations.GiveProxy.Run(x.Context(), h.Caller(x), r, of)
-		if err != nil {
-			return err
-		}
-		if of.DryRun {
-			if err := r.NameVoters(x.Context(), done); err != nil {
-				return err
-			}
-			return site.ShowStep(x, site.Step{Do: do, Who: r.NameOf(done), Of: b.Title, Back: back, Kept: true, Changes: done.Changes, Notes: done.Warnings})
-		}
-		return x.Redirect("/elections/" + b.ID.String() + "/voter/" + done.Reg)
-	})
-}
-
 // reissueCard makes a new card for a voter, or registers one that the voter made.
 func (h *Handlers) reissueCard(x *web.Exchange) error {
+	of := registry.Reissue{
+		Ballot: x.PathValue("ballot"),
+		Voter:  x.PathValue("reg"),
+		Key:    strings.ReplaceAll(x.PostFormValue("key"), " ", ""),
+	}
 	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
-		return h.reissue(x, r, registry.Reissue{Ballot: x.PathValue("ballot"), Voter: x.PathValue("reg"), Key: strings.ReplaceAll(x.PostFormValue("key"), " ", "")}, "voter.card")
+		done, err := h.reissue(x, r, of)
+		if err != nil {
+			return err
+		}
+		if !site.IsConfirmed(x) {
+			return site.ShowStep(x, h.describeNewCard(x, r, done, site.Step{Do: "voter.card", Back: voterPath(of.Ballot, of.Voter)}))
+		}
+		return x.Redirect(voterPath(of.Ballot, done.Voter) + "?card=new")
 	})
 }
 
-// reissue issues the card after confirmation. do is the text key of the action.
-func (h *Handlers) reissue(x *web.Exchange, r *registry.Registry, of registry.Reissue, do string) error {
+// voterPath returns the path of the page "voter". voter is the ID of a voter or of their registration.
+func voterPath(ballot, voter string) string {
+	return "/elections/" + ballot + "/voter/" + url.PathEscape(voter)
+}
+
+// reissue issues a card if the user has confirmed that, and otherwise returns the plan, with names.
+func (h *Handlers) reissue(x *web.Exchange, r *registry.Registry, of registry.Reissue) (*ballots.Acted, error) {
 	of.DryRun = !site.IsConfirmed(x)
 	if err := h.setVotingPage(x, r); err != nil {
-		return err
+		return nil, err
 	}
 	done, err := operations.ReissueCard.Run(x.Context(), h.Caller(x), r, operations.NewCard{Reissue: of, Keep: cardSaver(x, r.Vault)})
-	if err != nil {
-		return err
+	if err != nil || !of.DryRun {
+		return done, err
 	}
-	if of.DryRun {
-		if err := r.NameVoters(x.Context(), done); err != nil {
-			return err
-		}
-		return site.ShowStep(x, h.describeNewCard(x, r, done, site.Step{Do: do, Back: "/elections/" + of.Ballot + "/voter/" + of.Voter}))
-	}
-	return x.Redirect("/elections/" + of.Ballot + "/voter/" + url.PathEscape(done.Voter) + "?card=new")
+	return done, r.NameVoters(x.Context(), done)
 }
 
 // describeNewCard says what a new card changes.
@@ -180,12 +142,15 @@ func (h *Handlers) registerPerson(x *web.Exchange) error {
 			if err != nil {
 				return err
 			}
+			if err := r.NameVoters(x.Context(), plan); err != nil {
+				return err
+			}
 			return site.ShowStep(x, h.describeNewCard(x, r, plan, site.Step{Do: "person.register", Back: "/voters/person/" + e.ID.String()}))
 		}
 		done, err := operations.RegisterVoter.Run(x.Context(), h.Caller(x), r, operations.Registration{Entry: &e, By: by, Keep: cardSaver(x, r.Vault)})
 		if err != nil {
 			return err
 		}
-		return x.Redirect("/elections/" + e.Ballot + "/voter/" + url.PathEscape(done.Voter) + "?card=new")
+		return x.Redirect(voterPath(e.Ballot, done.Voter) + "?card=new")
 	})
 }
