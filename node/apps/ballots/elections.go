@@ -3,6 +3,7 @@ package ballots
 import (
 	"context"
 	"encoding/json"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -101,8 +102,12 @@ type ListedBallot struct {
 	// Gaps lists the restores in which votes may have been lost.
 	Gaps []Caveat `json:"gaps,omitempty"`
 
-	pastDeadline bool // see AwaitsClosing
+	pastDeadline bool      // see AwaitsClosing
+	date         time.Time // see DateOf
 }
+
+// DateOf returns the time at which an official ballot was opened or, until then, published.
+func DateOf(b *ListedBallot) time.Time { return b.date }
 
 // BallotQuestion identifies a ballot and, optionally, the entry as of which to count it.
 type BallotQuestion struct {

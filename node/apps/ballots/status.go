@@ -82,6 +82,9 @@ func (o *OfficeReader) List(ctx context.Context, q ListBallots, p problem.Progre
 			l.pastDeadline = !PassedDeadline(s.plan()).IsZero()
 			l.Gaps = o.gapCaveats(b.ID)
 			l.EndedAs = o.endedAs(l.Phase, l.Hidden, nil)
+			if l.date, err = o.timeOf(ctx, *cmp.Or(s.word.Opened, &s.at)); err != nil {
+				return nil, err
+			}
 		}
 		list = append(list, l)
 	}

@@ -2,6 +2,7 @@ package public
 
 import (
 	"slices"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/node/apps/ballots"
@@ -22,6 +23,11 @@ type homeData struct {
 	Digest  ledger.Hash
 	Before  []*networkLink // earlier networks
 	After   *networkLink   // the successor network; nil for the current one
+}
+
+// DateOf returns a ballot's date, which tells apart the votes that have the same title each year.
+func (homeData) DateOf(b ballots.ListedBallot) string {
+	return ballots.DateOf(&b).Local().Format(time.DateOnly)
 }
 
 func (s *server) showHome(x *web.Exchange) error {
