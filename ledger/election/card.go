@@ -48,7 +48,10 @@ func (c *Card) Compact() string {
 	return base64.RawURLEncoding.EncodeToString(ids) + "." + strings.ReplaceAll(c.Code.Print(), "-", "")
 }
 
-func parseCompact(ids, code string) (*Card, error) {
+// parseCompact parses the compact form. A link may add a dot and a label for the voting page, which
+// is ignored.
+func parseCompact(ids, rest string) (*Card, error) {
+	code, _, _ := strings.Cut(rest, ".")
 	raw, err := base64.RawURLEncoding.DecodeString(ids)
 	if err != nil {
 		return nil, errors.New("the link is damaged")

@@ -17,7 +17,36 @@ func (l *Live) Voter(card CardKey) (VoterState, error) {
 		return nil, nil
 	}
 
-	voter := t.regs[n].voter
+	return t.voterState(t.regs[n].voter), nil
+}
+
+// CastTogether returns the other voters whose votes are cast by the same person as a card's: the
+// card's proxy holder, and everybody whom that person represents. It fails like [Live.Brief].
+func (l *Live) CastTogether(card CardKey) (others []VoterState, err error) {
+	t, err := l.current()
+	if err != nil {
+		return nil, err
+	}
+	own := t.ofCard(card)
+	if own < 0 || t.regs[own].voter < 0 {
+		return nil, nil
+	}
+	person := t.def.CastBy(t.regs[own].Registration)
+	if t.holds[person] == 0 {
+		return nil, nil
+	}
+
+	for n := range t.regs {
+		r := &t.regs[n]
+		isOther := r.voter != t.regs[own].voter && t.def.CastBy(r.Registration) == person
+		if isOther && t.active(r.VoterID) == int32(n) {
+			others = append(others, t.voterState(r.voter))
+		}
+	}
+	return others, nil
+}
+
+func (t *tally) voterState(voter int32) VoterState {
 	t.paperOf(voter) // resolves this voter without verifying the proofs of all others
 
 	var state VoterState
@@ -25,7 +54,7 @@ func (l *Live) Voter(card CardKey) (VoterState, error) {
 		state = append(state, t.state(n))
 	}
 	slices.Reverse(state)
-	return state, nil
+	return state
 }
 
 // VoterIn selects a voter's registrations from a list that is in the order of the registrar's log.

@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { looked, open, visitor } from "./browser.mjs";
 import { expectFailures } from "./failures.mjs";
 import { Node } from "./nodes.mjs";
-import { choose, enter, received, send } from "./voting.mjs";
+import { choose, enter, moreOptions, received, send } from "./voting.mjs";
 
 let browser;
 before(async () => (browser = await open()));
@@ -197,7 +197,7 @@ test("a member whom staff checked in can leave", async (t) => {
   await enter(page, site, code);
   await press(page, "Yes, it is mine");
 
-  await page.getByText("Leave the meeting").click();
+  await moreOptions(page, "Leave the meeting");
   await press(page, "I am leaving");
   await heading(page, "You are not checked in").waitFor();
 });

@@ -10,7 +10,7 @@ import { crowd } from "./crowd.mjs";
 import { expectFailures, expectOutages } from "./failures.mjs";
 import { Node, found, until, user } from "./nodes.mjs";
 import { freeAddress } from "./ports.mjs";
-import { choose, enter, send } from "./voting.mjs";
+import { choose, enter, moreOptions, send } from "./voting.mjs";
 
 expectOutages(); // a node is stopped while its pages are open
 
@@ -285,7 +285,7 @@ for (const [name, setUp] of networks) {
         await press(member.phone, "I am here");
         await shows(member.phone, "You are checked in");
       }));
-      await holder.phone.getByText("Add a proxy’s card").click();
+      await moreOptions(holder.phone, "Add a proxy’s card");
       await holder.phone.getByLabel("Code on the other card").fill(represented.code);
       await press(holder.phone, "Add this card");
       await shows(holder.phone, "Proxy card, ending in");
@@ -423,7 +423,7 @@ for (const [name, setUp] of networks) {
 
     step("motions go on, and a member leaves", async () => {
       await motion(7, 100, 3, "Carried");
-      await leaver.phone.getByText("Leave the meeting").click();
+      await moreOptions(leaver.phone, "Leave the meeting");
       await press(leaver.phone, "I am leaving");
       await shows(leaver.phone, "You are not checked in");
       present.delete(leaver);
@@ -465,7 +465,7 @@ for (const [name, setUp] of networks) {
       await shows(chair, "This cannot be undone.");
       await press(chair, "End the meeting");
       await shows(holder.phone, "The meeting has ended");
-      assert.equal(await holder.phone.evaluate(() => sessionStorage.length), 0);
+      assert.equal(await holder.phone.evaluate(() => localStorage.getItem("meeting-cards")), null);
 
       assert.equal(counts.length, 15);
       for (const node of network.nodes.slice(0, 2)) {

@@ -58,6 +58,16 @@ export async function vote(page, card, ...labels) {
 }
 
 /**
+ * moreOptions unfolds a meeting's further options on a phone, and then one of them.
+ * @param {Page} page
+ * @param {string} name
+ */
+export async function moreOptions(page, name) {
+  await page.getByText("More options").click();
+  await page.getByText(name).click();
+}
+
+/**
  * meter forwards connections to a site on loopback, and counts the bytes that the site sends, headers included.
  * @param {string} address
  */

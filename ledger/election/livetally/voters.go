@@ -33,6 +33,15 @@ func (e *Elections) Registrations(ctx context.Context, ballot record.ContentID, 
 	return some, err
 }
 
+// CastTogether is [election.Live.CastTogether]. It does not require cosigners.
+func (e *Elections) CastTogether(ctx context.Context, ballot record.ContentID, card election.CardKey) (others []election.VoterState, err error) {
+	err = e.count(ctx, countKey{ballot, true}, nil, func(l *election.Live) (err error) {
+		others, err = l.CastTogether(card)
+		return err
+	})
+	return others, err
+}
+
 // Story returns the events that match a name, and all other events of the same voters; see
 // [election.Events.Story].
 func (e *Elections) Story(ctx context.Context, ballot record.ContentID, name string) ([]election.Subject, error) {

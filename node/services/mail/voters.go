@@ -335,7 +335,8 @@ func (bm *ballotMailing) addLink(c composer, l voterLetter, sample bool) {
 		code = election.NewCode()
 		c.say("sample")
 	}
-	c.add(Block{Text: c.text("vote"), URL: cards.Link(bm.page+"/", l.Language, code, bm.s.o.Genesis.Network(), l.card.Ballot)})
+	link := cards.Link(bm.page+"/", l.Language, code, bm.s.o.Genesis.Network(), l.card.Ballot)
+	c.add(Block{Text: c.text("vote"), URL: cards.WithName(link, l.Name)})
 	c.add(Block{Text: c.text("type-code", "Page", isolate(c, bm.page)), Code: code.Print()})
 	c.sayIf(isOnLocalNetwork(bm.page), "wifi")
 	if l.Holder != "" && !l.toProxy {

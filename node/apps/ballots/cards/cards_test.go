@@ -2,6 +2,7 @@ package cards
 
 import (
 	"bytes"
+	"encoding/base64"
 	"encoding/csv"
 	"fmt"
 	"io"
@@ -187,7 +188,7 @@ func TestShortLink(t *testing.T) {
 	t.Parallel()
 	about, voters := sample()
 	about.ShortLinks, about.Language = true, language.English
-	link := (&sheetData{About: about, Voter: &voters[0]}).scanned()
+	link := about.shortLink(&voters[0])
 	c, err := election.ParseCard(link)
 	must(t, err)
 	if len(link) != 113 || c.Code != voters[0].Code || c.Ballot != about.ID || !bytes.Equal(c.NetworkPrefix, about.Network[:16]) {
@@ -197,6 +198,28 @@ func TestShortLink(t *testing.T) {
 	for _, damaged := range []string{fragment[1:], fragment[:len(fragment)-1], "!" + fragment[1:], fragment[:62] + "==" + fragment[64:], fragment + "0"} {
 		if _, err := election.ParseCard(page + "#" + damaged); err == nil {
 			t.Errorf("%s is accepted", damaged)
+		}
+	}
+}
+
+func TestScannedLinkNamesTheVoter(t *testing.T) {
+	t.Parallel()
+	about, voters := sample()
+	about.ShortLinks = true
+	voter := &voters[0]
+
+	for name, want := range map[string]string{
+		"Zoë O’Neil #1?":        "Zoë O’Neil #1?",
+		strings.Repeat("م", 40): strings.Repeat("م", 22) + "…",
+	} {
+		voter.Person.Name = name
+		link := (&sheetData{About: about, Voter: voter}).scanned()
+		got, err := base64.RawURLEncoding.DecodeString(strings.TrimPrefix(link, about.shortLink(voter)+"."))
+		if err != nil || string(got) != want {
+			t.Errorf("%s names %q, want %q: %v", link, got, want, err)
+		}
+		if c, err := election.ParseCard(link); err != nil || c.Code != voter.Code {
+			t.Errorf("%s is read as %v: %v", link, c, err)
 		}
 	}
 }

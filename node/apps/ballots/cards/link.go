@@ -1,7 +1,7 @@
 package cards
 
 import (
-	"cmp"
+	"encoding/base64"
 	"strings"
 
 	"golang.org/x/text/language"
@@ -18,9 +18,31 @@ func Link(page string, lang language.Tag, code election.Code, network ledger.Has
 	return localized(page, lang) + "#" + (&election.Card{Code: code, Network: network, Ballot: ballot}).Compact()
 }
 
-// Link returns a voter's link, which their QR code holds too. It is the card's full text if the
-// page might not read short links, or if there is no page or no code.
-func (a *About) Link(v *Voter) string { return cmp.Or(a.shortLink(v), a.Text(v)) }
+// maxLinkName limits the bytes of a name in a link, so that a small QR code stays easy to scan.
+const maxLinkName = 48
+
+// WithName adds the voter's name to a short link, so that the voting page can say whose card it is.
+// The name is in the fragment too, so the node never receives it.
+func WithName(link, name string) string {
+	if name == "" {
+		return link
+	}
+	if len(name) > maxLinkName {
+		const ellipsis = "…"
+		name = strings.ToValidUTF8(name[:maxLinkName-len(ellipsis)], "") + ellipsis
+	}
+	return link + "." + base64.RawURLEncoding.EncodeToString([]byte(name))
+}
+
+// Link returns the link in a voter's QR code. It is the card's full text if the page might not read
+// short links, or if there is no page or no code.
+func (a *About) Link(v *Voter) string {
+	link := a.shortLink(v)
+	if link == "" {
+		return a.Text(v)
+	}
+	return WithName(link, v.Person.Name)
+}
 
 // shortLink returns a voter's short link, or "" if they have none.
 func (a *About) shortLink(v *Voter) string {

@@ -4,14 +4,14 @@ import { nextNumber, signed } from './card.js';
 import { CardVote } from './cardvote.js';
 import { note } from './components.js';
 import { readBallot } from './definition.js';
-import { bdi, element } from './elements.js';
+import { bdi, element, seen } from './elements.js';
 import { followHall } from './hall.js';
 import { replaceChanged, sentences } from './mycard.js';
 import { fragment } from './page.js';
 import { SignedStore, browserStorage } from './signedstore.js';
 import { showTracker } from './tracker.js';
 import { isAlarming, placeInMeeting } from './votestatus.js';
-import { keepCards } from './wallet.js';
+import { dropCards, keptCards } from './wallet.js';
 import { check as checkProofs } from './witness.js';
 import { say } from './words.js';
 
@@ -20,6 +20,7 @@ import { say } from './words.js';
 /**
  * @typedef {object} Card
  * @property {string} code
+ * @property {string} [name] the member's name, if a link brought it
  * @property {string} printed the ID of the meeting on the card, from which its keys derive
  * @property {Found['keys']} keys
  * @property {any} membership its paper in the meeting
@@ -29,7 +30,13 @@ import { say } from './words.js';
  * @property {SignedStore} store
  * @property {CardVote} [vote] its vote in the item in which it was last looked up
  * @property {boolean} [offered] whether that item was shown for it
+ * @property {string} [shownElsewhere] the item that was open when another tab brought the card, and showed that item
  * @property {boolean} justOpened whether its link or code opened this page, and no item was shown, opened or closed since
+ */
+
+/**
+ * Another card that the same person votes with; see RelatedCard in package ballots.
+ * @typedef {{card: string, proxy?: boolean, voted?: boolean}} RelatedCard
  */
 
 /**
@@ -76,6 +83,7 @@ export class Attendee {
     /** @type {CardVote | undefined} the vote whose questions were shown, until the node has it */
     this.voting = undefined;
     this.meeting = '';
+    this.isKept = false; // whether the browser's storage has had one of the cards, while the meeting lasts
     this.forgottenPresent = false; // whether the card that a shared device forgot was checked in
     this.state = '';
     this.queue = Promise.resolve();
@@ -85,19 +93,17 @@ export class Attendee {
 
   /**
    * add adds a card, whose paper the caller has checked.
-   * @param {string} code
-   * @param {Found} found
-   * @param {boolean} [justOpened] whether the card's link or code opened this page
+   * @param {{code: string, name?: string, found: Found, justOpened?: boolean, shownElsewhere?: string}} entered see Card
    */
-  add(code, { printed, keys, paper }, justOpened = false) {
+  add({ code, name, found: { printed, keys, paper }, justOpened = false, shownElsewhere }) {
     this.cards = this.cards.filter((card) => card.code !== code && !card.membership.ended);
     const store = new SignedStore(this.shared ? undefined : browserStorage(), keys.seed);
-    const card = { code, printed, keys, membership: paper, last: 0, store, justOpened };
+    const card = { code, name, printed, keys, membership: paper, last: 0, store, justOpened, shownElsewhere };
     this.cards.push(card);
     this.clearButtons();
     for (const item of store.unreadBallots()) this.voteOf(card, item).poll();
     this.cards.sort((a, b) => Number(a.membership.proxy ?? false) - Number(b.membership.proxy ?? false));
-    if (!this.shared) keepCards(this.cards);
+    if (!this.shared && keptCards().some((kept) => kept.code === code)) this.isKept = true;
     if (this.meeting) return this.advance();
     this.meeting = paper.ballot;
     this.page.fill('[data-meeting-title]', () => [bdi(paper.definition.title)]);
@@ -158,11 +164,25 @@ export class Attendee {
     this.page.onChange();
     if (before.open !== hall.open) this.forgetOpener();
     if (this.shared && before.open !== hall.open) this.forget(); // whoever scanned the card may have gone
-    if (hall.status === 'closed' && !this.shared) keepCards([]);
+    if (hall.status === 'closed') this.forgetNames();
     if (before.status === 'open' && hall.status !== 'open' && this.page.step() === 'done') this.wait();
     if (before.status !== hall.status) this.recheck(soon);
     else if (before.present !== hall.present || before.roll !== hall.roll) this.recheck(this.pauseAfter(before, hall));
     this.advance();
+  }
+
+  /** forgetNames removes the cards from the browser's storage, and their names from the page, once the meeting has ended. */
+  forgetNames() {
+    this.isKept = false;
+    if (!this.shared) dropCards(({ printed }) => this.cards.some((card) => card.printed === printed));
+
+    for (const card of this.cards) {
+      card.name = undefined;
+      for (const [vote, label] of this.votes) {
+        if (vote.card === card.keys.card) label.replaceChildren(...nameOf(card));
+      }
+    }
+    this.page.fill('[data-which-card], [data-status]', () => []);
   }
 
   /**
@@ -239,7 +259,7 @@ export class Attendee {
       } catch {
         this.recheck(2 * soon); // the node is offline or busy
       }
-      this.render();
+      this.page.onChange();
       if (this.page.step() === 'loading') this.wait();
       // After a vote, the member reads the receipt before going on to their next card.
       const first = !this.cards.some((card) => card.offered && this.isOpen(card.vote));
@@ -255,6 +275,7 @@ export class Attendee {
    * @param {Card} card
    */
   opensByItself(card) {
+    if (card.shownElsewhere && card.shownElsewhere === this.hall?.open) return false;
     if (this.cards.some(({ justOpened }) => justOpened)) return card.justOpened;
     return !this.hasSeveralMembers();
   }
@@ -322,6 +343,32 @@ export class Attendee {
   }
 
   /**
+   * missingCards returns the cards that the member has to vote with, but that are not on this device. While an item is
+   * open, it leaves out those that have voted elsewhere.
+   * @returns {RelatedCard[]}
+   */
+  missingCards() {
+    if (this.hall?.status !== 'defined' && this.hall?.status !== 'open') return [];
+
+    // A shared device has forgotten its card by the time of the receipt, but not the vote.
+    const votes = [...this.votes.keys()].filter((vote) => this.isOpen(vote) && vote.paper);
+    const usable = this.cards.filter(({ membership }) => !membership.ended);
+    const papers = votes.length > 0 ? votes.map(({ paper }) => paper) : usable.map(({ vote, membership }) => vote?.paper ?? membership);
+
+    /** @type {Map<string, RelatedCard>} */
+    const missing = new Map(papers.flatMap(({ related = [] }) => related).map((other) => [other.card, other]));
+    for (const { keys } of this.cards) missing.delete(keys.card);
+    return [...missing.values()].filter(({ voted }) => !voted || votes.length === 0);
+  }
+
+  /** isUnfinished reports whether a member with several cards has not voted with all of them in the open item. */
+  isUnfinished() {
+    if (![...this.votes.keys()].some((vote) => this.isOpen(vote) && vote.paper?.open)) return false;
+    const canStillVote = this.unvoted().some(({ vote }) => !vote?.isExhausted);
+    return this.missingCards().length > 0 || (canStillVote && this.cards.length > 1);
+  }
+
+  /**
    * offer shows the open item for a card.
    * @param {Card} card
    * @param {HTMLButtonElement} [button] that was pressed for it
@@ -337,7 +384,8 @@ export class Attendee {
       if (obstacle) throw new Error(obstacle);
 
       this.voting = vote;
-      this.page.fill('[data-which-card]', () => (this.cards.length > 1 || card.membership.proxy ? nameOf(card) : []));
+      const needsName = card.name || this.cards.length > 1 || card.membership.proxy || vote.paper.related;
+      this.page.fill('[data-which-card]', () => (needsName ? nameOf(card) : []));
       await this.page.showItem({ printed, keys, paper: { ...vote.paper, meeting: { definition_entry, former } } }, vote);
       if (!this.isOpen(vote)) this.endVote(); // it closed meanwhile
     });
@@ -428,6 +476,7 @@ export class Attendee {
   wait() {
     this.render();
     this.page.showStep('hall');
+    this.renderCards(); // the heading no longer gives a vote's status
   }
 
   /**
@@ -447,26 +496,48 @@ export class Attendee {
 
   render() {
     const [first] = this.cards; // the heading is about this card
-    const state = this.presenceOf(first);
+    const unfinished = this.isUnfinished();
+    const presence = this.presenceOf(first);
+    const state = unfinished && ['present', 'forgotten'].includes(presence) ? 'unfinished' : presence;
     const changed = state !== this.state;
     this.state = state;
     const severalMembers = this.hasSeveralMembers();
     const mayArrive = state === 'absent' && !severalMembers; // otherwise each card's row has the button
     const mayLeave = this.cards.filter((card) => this.presenceOf(card) === 'present' && !card.membership.proxy && !this.hall?.door);
     const hasVoted = [...this.votes.keys()].some((vote) => this.isOpen(vote) && vote.status.voted);
-    const needsCard = this.cards.length === 0 && this.hall?.open && !hasVoted;
+    const needsCard = this.cards.length === 0 && this.hall?.open && (!hasVoted || unfinished);
     this.page.only('data-presence', state, mayArrive && 'may-arrive', mayLeave.length > 0 && 'may-leave', needsCard && 'needs-card',
-      severalMembers && 'several-members', this.shared ? 'shared' : 'own', this.unvoted().length > 0 ? 'unvoted' : 'voted');
-    replaceChanged(this.part('[data-first-card]'), severalMembers ? nameOf(first) : []);
+      severalMembers && 'several-members', this.shared ? 'shared' : 'own', !unfinished && 'finished', unfinished && this.shared && 'more-cards');
+    const namesHeading = state !== 'unfinished' && (severalMembers || (first?.name && !this.hasRow(first)));
+    replaceChanged(this.part('[data-first-card]'), namesHeading ? nameOf(first) : []);
+    this.part('[data-first-card]').hidden = !namesHeading;
     replaceChanged(this.part('[data-departures]'), mayLeave.flatMap((card) => this.departureOf(card)));
 
-    const several = this.cards.length > 1;
-    const rows = this.cards.filter((card) => several || this.canVote(card) || card.membership.ended === 'card-replaced');
-    replaceChanged(this.part('[data-cards]'), rows.map((card) => this.rowOf(card)));
-    this.part('[data-cards]').hidden = rows.length === 0;
+    this.renderCards();
     this.renderNotices();
     this.dropLogin();
     if (changed && this.page.step() === 'hall') this.page.showStep('hall'); // it has another heading
+  }
+
+  /**
+   * hasRow reports whether the list of cards has anything to say about a card.
+   * @param {Card} card
+   */
+  hasRow(card) {
+    if (this.hall?.status === 'closed') return false;
+    return this.cards.length > 1 || this.canVote(card) || card.membership.ended === 'card-replaced';
+  }
+
+  /** renderCards lists the cards, with those that still have to vote first. */
+  renderCards() {
+    const unvoted = this.unvoted();
+    const others = this.cards.filter((card) => !unvoted.includes(card) && this.hasRow(card));
+    const missing = this.shared ? [] : this.missingCards().map((card) => this.missingRowOf(card));
+    const own = (/** @type {Card[]} */ cards) => cards.map((card) => this.rowOf(card)).filter((row) => row.hasChildNodes());
+    const rows = this.hall?.open ? [...own(unvoted), ...missing, ...own(others)] : [...own(others), ...missing];
+
+    replaceChanged(this.part('[data-cards]'), rows);
+    this.part('[data-cards]').hidden = rows.length === 0;
   }
 
   /** renderNotices warns of every vote that has failed, may have, or was replaced, whichever step the page is at. */
@@ -481,17 +552,34 @@ export class Attendee {
 
   /** @param {Card} card */
   rowOf(card) {
-    const row = element('li', { class: 'tight' }, element('b', {}, nameOf(card)));
+    const inHeading = card.vote !== undefined && card.vote === this.page.shown();
+    const row = element('li', { class: 'tight' });
+    if (!inHeading || this.cards.length > 1 || this.missingCards().length > 0) row.append(element('b', {}, nameOf(card)));
     if (card.membership.ended === 'card-replaced') row.append(element('p', {}, say('card-replaced')));
-    else if (card.vote && this.isOpen(card.vote)) row.append(...summaryOf(card.vote));
+    else if (card.vote && this.isOpen(card.vote) && !inHeading) row.append(...summaryOf(card.vote));
     row.append(...this.attendanceOf(card));
     if (!this.canVote(card) || card.vote?.isExhausted) return row;
 
-    const isNext = card === this.unvoted()[0] && this.opensByItself(card);
+    const isNext = card === this.unvoted()[0] && (!this.hasSeveralMembers() || card.justOpened);
     const button = element('button', { type: 'button', class: isNext ? 'go' : undefined }, say(card.vote?.status.voted ? 'vote-again' : 'vote-with'));
     button.addEventListener('click', () => this.offer(card, button));
     row.append(button);
     return row;
+  }
+
+  /**
+   * missingRowOf returns the row of a card that is not on this phone, with a button that leads to the field for its code.
+   * @param {RelatedCard} card
+   */
+  missingRowOf({ proxy }) {
+    const isNext = this.isUnfinished() && this.unvoted().length === 0;
+    const button = element('button', { type: 'button', class: isNext ? 'go' : undefined }, say('enter-code'));
+    button.addEventListener('click', () => {
+      for (const fold of ['[data-more]', '[data-add-fold]']) this.part(fold).setAttribute('open', '');
+      this.part('[name=other]').focus();
+    });
+    const heading = element('b', {}, say(proxy ? 'missing-proxy' : 'missing-own'));
+    return element('li', { class: 'tight' }, heading, element('p', {}, say('missing-help')), button);
   }
 
   /**
@@ -547,11 +635,14 @@ function drawNotices(place, votes) {
 }
 
 /**
- * nameOf names a card by the end of its code, because the phone does not know whose it is.
+ * nameOf names a card by its member or, if no link has brought their name, by the end of its code.
  * @param {Card} card
  * @returns {Node[]}
  */
-const nameOf = ({ code, membership }) => say(membership.proxy ? 'proxy-card' : 'own-card', { end: code.slice(-5) });
+function nameOf({ code, name, membership }) {
+  if (!name) return say(membership.proxy ? 'proxy-card' : 'own-card', { end: code.slice(-5) });
+  return membership.proxy ? say('proxy-for', { name: seen(name) }) : [seen(name)];
+}
 
 /**
  * summaryOf returns a vote's status in one line. Failures have their own notices.

@@ -11,6 +11,7 @@ hashes.sha512 = sha512;
 const alphabet = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const codeLength = 20;
 const scheme = 'pyvnode:card/1?';
+const maxEncodedName = 64; // characters; see cards.WithName
 const greatest = 2 ** 32; // number of a statement
 
 // CardError says what is wrong with a card: its fault is the key of a text.
@@ -44,15 +45,30 @@ export function newCode() {
   return drawn + checkOf(drawn);
 }
 
+/**
+ * nameIn decodes the name at the end of a link. It is only a label, so a damaged one is left out.
+ * @param {string} [encoded] base64url
+ * @returns {{name?: string}}
+ */
+function nameIn(encoded = '') {
+  try {
+    const raw = atob(encoded.slice(0, maxEncodedName).replace(/-/g, '+').replace(/_/g, '/'));
+    const name = new TextDecoder('utf-8', { fatal: true }).decode(Uint8Array.from(raw, (c) => c.charCodeAt(0)));
+    return name.trim() ? { name } : {};
+  } catch {
+    return {};
+  }
+}
+
 // parseCard reads the text of a card, also after the address of a page, or a code alone. What the card
 // does not say is left out.
 export function parseCard(text) {
   let whole = text.replace(/[\s\ufeff]/g, '');
   if (/^https?:\/\//.test(whole) && whole.includes('#')) whole = whole.slice(whole.indexOf('#') + 1);
-  const compact = /^([\w-]{64})\.(.*)$/.exec(whole);
+  const compact = /^([\w-]{64})\.([^.]*)(?:\.(.*))?$/.exec(whole);
   if (compact) {
     const ids = hex(unbase64(compact[1].replace(/-/g, '+').replace(/_/g, '/')));
-    return { code: parseCode(compact[2]), ballot: ids.slice(0, 64), network: ids.slice(64) };
+    return { code: parseCode(compact[2]), ballot: ids.slice(0, 64), network: ids.slice(64), ...nameIn(compact[3]) };
   }
   if (!whole.startsWith(scheme)) {
     if (whole.startsWith('pyvnode:')) throw new CardError('version');

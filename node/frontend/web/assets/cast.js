@@ -8,17 +8,17 @@ import { fact, note, saveFile } from './components.js';
 import { readBallot } from './definition.js';
 import { bdi, code, element, seen, when } from './elements.js';
 import { keepProof } from './keepproof.js';
-import { isOutdated, replaceChanged, sentences, statusBox, voteItems } from './mycard.js';
+import { isOutdated, replaceChanged, sentences, statusBox, unfinishedBox, voteItems } from './mycard.js';
 import { fragment } from './page.js';
 import { logIn } from './pass.js';
 import { choicesIn, chosenText, questionOf, summaryOf } from './questions.js';
 import { Refused } from './refused.js';
-import { forgetResultProofs, setBorrowed } from './resultproof.js';
+import { forgetResultProofs, isBorrowed, setBorrowed } from './resultproof.js';
 import { SignedStore, browserStorage, recentRecords } from './signedstore.js';
 import { addressAfter, clearItself } from './tablet.js';
 import { showTracker } from './tracker.js';
 import { cautionFor, describeReplaced, hasClosed, isAlarming, votesOf } from './votestatus.js';
-import { keepCards, keptCards } from './wallet.js';
+import { dropCards, forgetEndedMeetings, hasEnded, isFamiliar, keepCard, keptCards, lookUpKept, lookUpToResume, onCardsChange } from './wallet.js';
 import { check as checkProofs } from './witness.js';
 import { carries, knows, say } from './words.js';
 import { Sealer } from './worker.js';
@@ -60,6 +60,7 @@ function show(name) {
   only('data-step', name);
   only('data-at', attendee ? 'meeting' : 'single');
   find('[data-problem]').hidden = true;
+  find('[data-more]').hidden = isShared() && name !== 'done'; // a shared device has only a receipt to offer
   const heading = all('h1').find((one) => !one.closest('[hidden]'));
   heading.focus({ preventScroll: true });
   attendee?.renderNotices();
@@ -124,6 +125,7 @@ async function take(found) {
   if (!withheld && ended !== 'card-replaced' && (await readBallot(found.printed, found.paper)).meeting) return arrive(found);
 
   setBorrowed(atDesk);
+  fill('[data-which-card]', () => (card.name && !atDesk ? [seen(card.name)] : []));
   const store = new SignedStore(atDesk ? undefined : browserStorage(), found.keys.seed);
   const own = new CardVote(box, { printed: found.printed, card: found.keys.card }, store, changed);
   await own.refresh(found.paper);
@@ -151,6 +153,7 @@ async function showBallot(found, own, revote = false) {
   fill('[data-ended]', () => (ended ? say(ended) : []));
   fill('[data-questions]', () => questions.map((question) => questionOf(question, { title, seed: keys.seed, shared: atDesk || attendee?.shared })));
   for (const link of all('[data-finder]')) link.href = `${link.dataset.finder}/elections/${ballot}/my-vote#${keys.card}`;
+  closeMore();
   drawNotes();
   drawActions();
   keepProof(vote);
@@ -222,7 +225,9 @@ function drawMine() {
 
 // drawStatus draws the page's heading, and reports whether it is new. The level is that of a receipt.
 function drawStatus(status, level) {
-  const heading = statusBox(status, vote.title);
+  const whose = [...find('[data-which-card]').cloneNode(true).childNodes];
+  const looksFinished = ['good', 'waiting'].includes(status.mood);
+  const heading = looksFinished && attendee?.isUnfinished() ? unfinishedBox(status, vote.title, whose) : statusBox(status, vote.title, whose);
   if (level) heading.dataset.level = level;
   replaceChanged(find('[data-change]'), say(vote.status.voted ? 'change' : 'vote-again'));
   return replaceChanged(find('[data-status]'), [heading]);
@@ -291,46 +296,84 @@ async function refresh() {
   return showCard();
 }
 
-// arrive takes a card for a meeting. Only a member's own phone keeps cards, so it asks about every new card but a proxy's.
+// arrive takes a card for a meeting. Only a member's own phone keeps cards, so it asks unless it has this card already, or
+// another that the same person votes with.
 async function arrive(found) {
-  const kept = keptCards().filter((other) => [found.paper.ballot, found.printed].includes(other.printed));
-  arriving = { code: card.code, found, justOpened: given !== '' }; // a reload enters no card
+  const name = atDesk ? undefined : card.name; // the next voter may see the screen
+  arriving = { code: card.code, name, found, justOpened: given !== '' }; // a reload enters no card
   find('[name=card]').value = given = '';
   card = undefined;
   if (atDesk) return join(true);
-  if (found.paper.ended || kept.some(({ code }) => code === arriving.code) || (kept.length > 0 && found.paper.proxy)) return join(false);
-  return show('own');
+  if (found.paper.ended) return join(false); // it is not kept
+  return isFamiliar(found, network) ? join(false) : show('own');
 }
 
 // join starts to follow the meeting with the card that has arrived and, on the member's own phone, the kept ones.
 async function join(shared) {
-  const cards = [arriving];
-  for (const { code, printed: other } of shared ? [] : keptCards()) {
-    if (code === arriving.code) continue;
-    const found = await box.lookUp(code, other).catch((error) => {
-      if (!['not-registered', 'no-such-ballot'].includes(error.message)) throw error;
-    });
-    if (found?.paper.ballot === arriving.found.paper.ballot && !found.paper.ended) cards.push({ code, found });
-  }
+  const { code, found } = arriving;
+  const cards = [arriving, ...(shared ? [] : await lookUpKept(box, found.paper.ballot, [code]))];
   arriving = undefined;
+  if (!shared) keepCard(cards[0]);
+  if (!found.paper.ended) setBorrowed(shared);
+
   const page = { step: () => step, showStep: show, showItem: showBallot, shown, hasDraft, onChange: changed, only, fill, attempt, forget };
   attendee = new Attendee(root, box, page, shared);
+  find('[data-extras]').append(...document.querySelectorAll('[data-extra], [data-proofs]'));
   show('loading');
-  for (const { code, found, justOpened } of cards) attendee.add(code, found, justOpened);
+  for (const one of cards) attendee.add(one);
   if (shared && !atDesk) clearWhenIdle();
 }
 
-// addCard adds a proxy's card, or one that replaces a lost card, on the member's own phone.
+// followOtherTabs adds the cards that other tabs have kept. If they have signed out, it drops this tab's keys too.
+async function followOtherTabs() {
+  if (!attendee || attendee.shared) return;
+  const codes = () => attendee.cards.map(({ code }) => code);
+
+  if (attendee.isKept && !keptCards().some(({ code }) => codes().includes(code))) {
+    const isOver = await hasEnded(box, attendee.cards[0]).catch(() => false); // which empties the storage too
+    if (!isOver) leave();
+    return;
+  }
+
+  const others = await lookUpKept(box, attendee.meeting, codes()).catch(() => []); // meanwhile, the page lists them as missing
+  for (const other of others) {
+    if (!codes().includes(other.code)) attendee.add({ ...other, shownElsewhere: attendee.hall?.open });
+  }
+}
+
+// resume returns to a meeting with the kept cards, or else asks for a card.
+async function resume() {
+  const kept = await lookUpToResume(box);
+  if (!kept) {
+    show('card');
+    return recallLastVote();
+  }
+  card = kept;
+  return take(kept.found);
+}
+
+// closeMore folds a meeting's further options away again.
+const closeMore = () => all('[data-more], [data-add-fold]').forEach((fold) => (fold.open = false));
+
+// addCard adds a proxy's card, or one that replaces a lost card, on the member's own phone. Another vote's card opens
+// that vote.
 async function addCard() {
   const field = find('[name=other]');
   const other = parseCard(field.value);
   const found = (await box.find(other)).find((one) => one.paper.ballot === attendee.meeting);
-  if (!found) throw new Refused('not-registered');
+  if (!found) {
+    history.replaceState(null, '', `#${other.code}`);
+    location.reload();
+    return;
+  }
   if (found.paper.withheld) throw new Refused(found.paper.ended);
   await readBallot(found.printed, found.paper);
+
   field.value = '';
-  field.closest('details').open = false;
-  await attendee.add(other.code, found);
+  closeMore();
+  const entered = { code: other.code, name: other.name, found };
+  keepCard(entered);
+  await attendee.add(entered);
 }
 
 // forget drops everything that a shared device could vote with, or show of a secret vote.
@@ -555,7 +598,7 @@ function leave() {
 // recallLastVote says what a page without a card knows of the votes that were made here before.
 function recallLastVote() {
   const dropped = new URLSearchParams(location.search).get('last');
-  const records = atDesk || fromLink() || keptCards().length > 0 ? [] : recentRecords(browserStorage());
+  const records = atDesk || fromLink() ? [] : recentRecords(browserStorage());
   const last = ['unsent', 'unsure'].includes(dropped) ? dropped : records.some(({ unsure }) => unsure) && 'unsure';
   if (!last && records.length === 0) return;
 
@@ -582,18 +625,14 @@ onClick('[data-change]', async () => {
   await showCard(true);
 });
 onClick('[data-again]', () => mayLeave() && leave());
-onClick('[data-own]', ({ dataset }) => {
-  const borrowed = dataset.own === 'no';
-  setBorrowed(borrowed);
-  return join(borrowed);
-});
+onClick('[data-own]', ({ dataset }) => join(dataset.own === 'no'));
 onClick('[data-check-in]', () => attendee.attend(attendee.cards[0], true));
 onClick('[data-sign-out]', async () => {
   if (!mayLeave()) return;
   for (const { store } of [...allVotes(), ...attendee?.cards ?? []]) store.erase();
   forgetResultProofs(attendee?.meeting ?? ballot);
   setBorrowed(true);
-  keepCards([]);
+  dropCards();
   root.hidden = true;
   await box.logOut().catch(() => {}); // the keys must go even without a connection; clearing the history removes the cookie
   leave();
@@ -605,7 +644,11 @@ find('[data-add-card]').addEventListener('submit', (event) => {
 addEventListener('popstate', () => ['review', 'opened'].includes(step) && !fromLink() && back());
 document.addEventListener('visibilitychange', reconnect);
 for (const event of ['online', 'pageshow']) addEventListener(event, reconnect);
-addEventListener('beforeprint', () => (find('[data-receipt]').parentNode.open = true));
+onCardsChange(followOtherTabs);
+addEventListener('beforeprint', () => {
+  find('[data-receipt]').parentNode.open = true;
+  find('[data-more]').open = true;
+});
 addEventListener('beforeunload', (event) => {
   const atStake = draftSteps.includes(step) ? draft || step === 'opened' : shown()?.status.fate === 'unsure';
   if (root.hidden || !atStake) return;
@@ -629,14 +672,17 @@ addEventListener('hashchange', () => { // another card was scanned into this pag
   if (isShared()) history.replaceState(null, '', addressAfter(unfinished()) + location.hash);
   location.reload();
 });
-recallLastVote();
+const hasKeptCards = keptCards().length > 0;
+if (hasKeptCards && !fromLink() && !isBorrowed()) {
+  show('loading');
+  attempt(undefined, resume);
+} else {
+  if (hasKeptCards) forgetEndedMeetings(box).catch(() => {}); // the next visit tries again
+  recallLastVote();
+}
 if (fromLink()) {
   const link = fromLink();
   history.replaceState(null, '', location.pathname); // Back cannot return to it, but the browser's list of visited pages keeps it
   show('loading');
   attempt(undefined, () => enter((find('[name=card]').value = decodeURIComponent(link))));
-} else if (!atDesk && keptCards().length > 0) {
-  [card] = keptCards();
-  show('loading');
-  attempt(undefined, async () => take(await box.lookUp(card.code, card.printed)));
 }

@@ -34,16 +34,31 @@ export const sentences = (keys, title) => keys.map((key) => element('p', {}, say
  * statusBox returns a status as the heading of the page.
  * @param {Message} status
  * @param {string} title of the ballot
+ * @param {Node[]} whose the card's name; empty if it needs none
  * @returns {HTMLElement}
  */
-export function statusBox({ says, mood }, title) {
+export function statusBox({ says, mood }, title, whose) {
   const heading = element('h1', { tabindex: '-1' }, say(says[0], { title }));
   const details = sentences(says.slice(1), title);
+  if (whose.length > 0) details.unshift(element('p', {}, element('b', {}, whose)));
   const box = mood === 'good' || mood === 'waiting'
     ? element('div', { class: `hero ${mood}` }, element('span', { class: 'disc' }, icon(mood)), heading, details)
     : element('div', { class: `note ${mood}` }, icon(mood), element('div', { class: 'tight' }, heading, details));
   box.dataset.says = says.join(' ');
   return box;
+}
+
+/**
+ * unfinishedBox returns the heading for a member who has voted with one card, and still has to with another.
+ * @param {Message} status of the vote that was sent
+ * @param {string} title of the ballot
+ * @param {Node[]} whose the name of that vote's card
+ * @returns {HTMLElement}
+ */
+export function unfinishedBox({ says }, title, whose) {
+  const heading = element('h1', { tabindex: '-1' }, say('unfinished'));
+  const sent = element('p', {}, whose, ' · ', say(says[0], { title }));
+  return element('div', { class: 'note warn' }, icon('warn'), element('div', { class: 'tight' }, heading, sent));
 }
 
 /**

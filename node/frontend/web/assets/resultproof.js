@@ -17,6 +17,8 @@ export function setBorrowed(borrowed) {
   window.name = borrowed ? borrowedName : '';
 }
 
+export const isBorrowed = () => window.name === borrowedName;
+
 /**
  * keepResultProofs verifies and stores the proofs that accompany a result. It throws if storage is blocked or full.
  * @param {string} text the attribute data-result-proofs
@@ -28,7 +30,7 @@ export async function keepResultProofs(text) {
   for (const { kind, ballot, title, leaf } of entries) {
     /** @type {import('./proofstore.js').ResultProof} */
     const proof = { result_proof: 1, ...await openLeaf(leaf), leaf, kind, ballot, title, genesis };
-    if (window.name === borrowedName) break;
+    if (isBorrowed()) break;
 
     const key = prefixOf(subject) + proof.hash;
     if (!(key in localStorage)) localStorage.setItem(key, JSON.stringify(proof));

@@ -220,6 +220,8 @@ type cardPaper struct {
 	// In a meeting: whether the member is present, and whether a proxy holds the card.
 	Present bool `json:"present,omitempty"`
 	Proxy   bool `json:"proxy,omitempty"`
+	// Related lists, in a meeting and its items, the other cards that the same person votes with.
+	Related []ballots.RelatedCard `json:"related,omitempty"`
 }
 
 // knownStatement is a statement that a card has signed.
@@ -338,6 +340,9 @@ func (s *castingServer) sendCard(x *web.Exchange) error {
 	out := cardPaperOf(p)
 	out.PassTag = fmt.Sprintf("%.4x", sha256.Sum256([]byte(x.Scope)))
 	if out.Unconfirmed, err = awaitsConfirmation(x.Context(), s.node.Elections(), p); err != nil {
+		return err
+	}
+	if out.Related, err = ballots.RelatedCards(x.Context(), s.node.Elections(), p.Definition, p.Registration.Card); err != nil {
 		return err
 	}
 	if p.Definition.Meeting != nil {
