@@ -32,6 +32,7 @@ func (r *Running) openMail(context.Context) (err error) {
 		HidesBook:      r.visitors.HidesBook,
 		MemberLink:     r.memberLink,
 		MakeMemberLink: r.makeMemberLink,
+		ResultSecret:   r.visitors.ResultSecret,
 		IsOfficer:      r.isOfficer,
 		Branding: func() mail.Branding {
 			image, _ := logo.Read(r.o.Data) // a message is better sent without it than not at all

@@ -155,7 +155,7 @@ test("the others are reminded, and everybody gets the result", async () => {
   await officer.goto(`${node.ready.web}/elections/${ballot}`);
   await officer.getByRole("link", { name: "Email the result" }).click();
   await press(`Send ${members} emails`);
-  await delivered(/elections/, members);
+  await delivered(/results/, members);
   const [result] = messagesTo(addressOf(0));
   assert.match(result.text, /Ada is elected\.\n- Ada: 6\n- Ben: 3[^]*Turnout: 9 of 120\./);
   assert.equal((await phone.goto(linkIn(result))).status(), 200);

@@ -17,7 +17,9 @@ func newMemberLinkCmd(a *cli.App) *cobra.Command {
 		Use:   "member-link",
 		Short: "Show or replace the link that opens a private network",
 		Long: `Prints the running node's member link, and makes one if there is none. Its holder can read and download
-all records of the private network, at every party. Each party has its own link.`,
+all records of the private network, at every party. Each party has its own link.
+
+Making or replacing the link ends the links in the result emails that this node has sent.`,
 		Example: `  pyvnode member-link
   pyvnode member-link --replace`,
 		Args: terminal.Arguments(cobra.NoArgs),

@@ -77,6 +77,11 @@ func HasOpenTie(item *election.ItemSummary) bool {
 	return slices.ContainsFunc(item.Outcome, func(o election.SummaryOutcome) bool { return len(o.Tied) > 0 })
 }
 
+// IsTied reports whether a count has a tie that is not settled.
+func IsTied(t *Tally) bool {
+	return slices.ContainsFunc(t.Outcomes, func(o election.QuestionOutcome) bool { return len(o.Tied) > 0 })
+}
+
 func badDecision(format string, args ...any) error {
 	return problem.Refuse(problem.ClassUsage, "bad-decision", "", format, args...)
 }

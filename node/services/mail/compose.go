@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/problem"
 )
 
@@ -43,12 +42,15 @@ func (s *Service) compose(ctx context.Context, o *outbox, d *delivery) (*Letter,
 		}
 		return nil, outdatedError(p.Message)
 	}
-	if d.Kind == Result && view.tally == nil {
-		tally, err := s.tally(ctx, view.status)
+	if d.Kind == Result && view.results == nil {
+		counted, err := s.readResults(ctx, view.status)
 		if err != nil {
 			return nil, err
 		}
-		view.tally = tally
+		if p := counted.blocked(); p != nil {
+			return nil, outdatedError(p.Message)
+		}
+		view.results = counted
 	}
 
 	l := voterLetter{
@@ -64,11 +66,7 @@ func (s *Service) compose(ctx context.Context, o *outbox, d *delivery) (*Letter,
 	if view.voters[d.Recipient].proxy != l.Proxy { // only the vault has the new holder's name
 		l.Holder = ""
 	}
-	return bm.letter(d.Kind, l, view.tally, false), nil
-}
-
-func (s *Service) tally(ctx context.Context, b *ballots.BallotStatus) (*ballots.Tally, error) {
-	return s.o.Elections.Tally(ctx, ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}}, nil)
+	return bm.letter(d.Kind, l, view.results, false), nil
 }
 
 // relinked returns the stored letter with links to the given public pages, or without links if there

@@ -155,10 +155,11 @@ type Report struct {
 // audience is everybody whom a mailing concerns.
 type audience struct {
 	Report
-	subjects []record.ContentID // the Subject of new deliveries, and then its aliases
-	targets  []*target
-	public   string // the URL of the public pages
-	inVault  int    // the letters of this kind that the vault records as queued or accepted
+	subjects  []record.ContentID // the Subject of new deliveries, and then its aliases
+	targets   []*target
+	public    string // the URL of the public pages
+	inVault   int    // the letters of this kind that the vault records as queued or accepted
+	isMeeting bool   // set for a result only
 }
 
 // target is a recipient with the means to write to them.
@@ -231,7 +232,7 @@ func (s Sender) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report, e
 					return err
 				}
 			}
-			if warning := s.signResult(ctx, a.ID, !sends); warning != "" {
+			if warning := s.signResult(ctx, a, !sends); warning != "" {
 				a.Warnings = append(a.Warnings, warning)
 			}
 		}
@@ -274,7 +275,11 @@ func (s Sender) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report, e
 		if a.Preview == nil {
 			return nil, problem.Refuse(problem.ClassFailure, "no-recipients", "", "there is no message to show yet")
 		}
-		if err := s.sendNow(ctx, m.SampleTo, a.Preview); err != nil {
+		sample, err := s.addResultSecret(ctx, a.Preview, a.subjects[0])
+		if err != nil {
+			return nil, err
+		}
+		if err := s.sendNow(ctx, m.SampleTo, sample); err != nil {
 			return nil, err
 		}
 	}

@@ -53,6 +53,8 @@ type delivery struct {
 	Undelivered bool `json:"bad_address,omitempty"`
 	// Proxy is the ID of the proxy holder, if the card went to them. Entry and the addresses are then theirs.
 	Proxy string `json:"proxy,omitempty"`
+	// Tied is set if an accepted result announced a tie that was not settled.
+	Tied bool `json:"tied,omitempty"`
 	// Unclear is set if the refusal may have been the mailbox's fault.
 	Unclear bool        `json:"unclear,omitempty"`
 	Card    *storedCard `json:"card,omitempty"` // until it is erased

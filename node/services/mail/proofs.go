@@ -55,9 +55,13 @@ func (s *Service) giftEntries(gifts []*treasury.Acknowledged, membersOnly bool) 
 
 // signResult makes sure that a result has a certificate, if this node is the only party. It returns a
 // warning for the sender, or "". With dryRun it signs nothing.
-func (s Sender) signResult(ctx context.Context, ballot record.ContentID, dryRun bool) string {
+func (s Sender) signResult(ctx context.Context, a *audience, dryRun bool) string {
+	ballot := a.ID
 	if _, err := s.o.Elections.Certificate(ctx, ballots.BallotQuestion{Ballot: ballot.String()}, nil); err == nil {
 		return ""
+	}
+	if a.isMeeting { // signing minutes attests more than the count, so an officer has to do it
+		return "the emails carry no certificate, because the minutes are not signed yet"
 	}
 	if s.o.Genesis.Quorum > 0 || !ballots.OneParty(&s.o.Genesis.Rules) {
 		return "the emails carry no certificate, because too few organisations have signed the result so far"

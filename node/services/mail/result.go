@@ -2,46 +2,153 @@ package mail
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strconv"
 	"strings"
 
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/announce"
 	"pyvnode/node/apps/ballots/announce/sentence"
+	"pyvnode/node/base/problem"
+	visitors "pyvnode/node/services/audience"
 )
 
 // maxOptions is how many options of a question a message lists. The result page has all of them.
 const maxOptions = 30
 
-func (bm *ballotMailing) resultLetter(l voterLetter, t *ballots.Tally) *Letter {
-	c := bm.begin(l, "result.subject", l.Name)
-	c.say("result.closed", "Title", t.Title)
-	addResult(c, t)
+// results is the content of a result email.
+type results struct {
+	tally *ballots.Tally       // of the vote, or of the meeting's own ballot
+	items []ballots.AgendaItem // the agenda of a meeting
+}
 
-	turnout, key := bm.ballot.Turnout, "result.turnout"
-	if turnout.ByWeight {
-		key = "result.turnout-weight"
+// readResults counts a closed vote, or the items of a meeting.
+func (s *Service) readResults(ctx context.Context, b *ballots.BallotStatus) (*results, error) {
+	tally, err := s.o.Elections.Tally(ctx, ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}}, nil)
+	if err != nil {
+		return nil, err
 	}
-	c.say(key, "Voted", c.Number(turnout.Voted), "Registered", c.Number(turnout.Registered))
-	if bm.results != "" {
-		c.add(Block{Text: c.text("result.page"), URL: bm.results + "/" + c.Language + "/elections/" + t.ID.String()})
+	r := &results{tally: tally}
+	if !b.IsMeeting {
+		return r, nil
+	}
+
+	m, err := ballots.MeetingsOf(s.o.Elections).Meeting(ctx, ballots.MeetingQuestion{Meeting: b.ID.String()}, nil)
+	if err != nil {
+		return nil, err
+	}
+	r.items = m.Agenda
+	return r, nil
+}
+
+// blocked returns the reason why the results of a meeting's items cannot be sent, or nil.
+func (r *results) blocked() *problem.Problem {
+	for _, item := range r.items {
+		switch {
+		case item.Phase == ballots.ItemCounting:
+			return &problem.Problem{Reason: "not-counted", Message: "item " + item.Number + " has not been counted yet", Hint: "wait for its result"}
+		case item.Result != nil && item.Result.Decryption == election.DecryptionContradicted:
+			return &problem.Problem{Reason: "contradicted", Message: "the keyholders' proofs contradict the result of item " + item.Number,
+				Hint: "see the proved totals on the result page"}
+		}
+	}
+	return nil
+}
+
+// tied reports whether the results have a tie that is not settled. A nil r has none.
+func (r *results) tied() bool {
+	itemIsTied := func(item ballots.AgendaItem) bool { return item.Result != nil && ballots.IsTied(item.Result) }
+	return r != nil && (ballots.IsTied(r.tally) || slices.ContainsFunc(r.items, itemIsTied))
+}
+
+// tieWarnings tells the sender of an open tie, or of emails that announced a tie which is now settled.
+func tieWarnings(r *results, sent Summary) []string {
+	switch {
+	case r.tied():
+		return []string{"a tie is not settled yet, and the emails say so"}
+	case sent.Tied > 0:
+		return []string{problem.Plural(sent.Tied, "member was", "members were") + " told of a tie that has since been settled: email everyone again"}
+	}
+	return nil
+}
+
+func (bm *ballotMailing) resultLetter(l voterLetter, r *results) *Letter {
+	c := bm.begin(l, "result.subject", l.Name)
+	if bm.ballot.IsMeeting {
+		c.say("result.ended", "Title", bm.ballot.Title)
+		addItems(c, r)
+	} else {
+		c.say("result.closed", "Title", bm.ballot.Title)
+		addResult(c, r.tally, "")
+		addTurnout(c, bm.ballot)
+	}
+
+	switch pages := bm.results + "/" + c.Language; {
+	case bm.results == "":
+	case bm.s.o.Genesis.Private: // see addResultSecret
+		c.add(Block{Text: c.text("result.totals"), URL: pages + visitors.ResultPath(bm.ballot.First())})
+	default:
+		c.add(Block{Text: c.text("result.page"), URL: pages + "/elections/" + bm.ballot.ID.String()})
 	}
 	return c.Letter
 }
 
-// addResult adds the outcome of each question, and then the caveats. The result page has their details.
-func addResult(c composer, t *ballots.Tally) {
-	for i := range t.Document.Questions {
-		addQuestion(c, t, i)
+// addResultSecret returns a letter whose result link for a ballot has its current secret. The outbox never
+// stores the secret, which changes with the member link.
+func (s *Service) addResultSecret(ctx context.Context, l *Letter, ballot record.ContentID) (*Letter, error) {
+	i := slices.IndexFunc(l.Blocks, func(b Block) bool { return strings.HasSuffix(b.URL, visitors.ResultPath(ballot)) })
+	if i < 0 {
+		return l, nil
 	}
+	secret, err := s.o.ResultSecret(ctx, ballot)
+	if err != nil {
+		return nil, err
+	}
+
+	complete := *l
+	complete.Blocks = slices.Clone(l.Blocks)
+	complete.Blocks[i].URL += "#" + secret
+	return &complete, nil
+}
+
+func addTurnout(c composer, b *ballots.BallotStatus) {
+	key := "result.turnout"
+	if b.Turnout.ByWeight {
+		key = "result.turnout-weight"
+	}
+	c.say(key, "Voted", c.Number(b.Turnout.Voted), "Registered", c.Number(b.Turnout.Registered))
+}
+
+// addItems adds the result of each counted item of a meeting, and then the meeting's own caveats.
+func addItems(c composer, r *results) {
+	for _, item := range r.items {
+		if item.Result != nil {
+			addResult(c, item.Result, item.Number+". ")
+		}
+	}
+	addCaveats(c, r.tally)
+}
+
+// addResult adds the outcome of each question, under a heading that begins with prefix, and then the caveats.
+func addResult(c composer, t *ballots.Tally, prefix string) {
+	for i := range t.Document.Questions {
+		addQuestion(c, t, i, prefix)
+	}
+	addCaveats(c, t)
+}
+
+// addCaveats adds the caveats of a count. The result page has their details.
+func addCaveats(c composer, t *ballots.Tally) {
 	for _, caveat := range announce.Caveats(t) {
 		c.announce(caveat.Text)
 	}
 }
 
 // addQuestion adds the outcome and the votes of the question at an index.
-func addQuestion(c composer, t *ballots.Tally, question int) {
+func addQuestion(c composer, t *ballots.Tally, question int, prefix string) {
 	q, r := &t.Definition.Questions[question], t.ResultOf(question)
 	labels := map[string]string{}
 	for _, o := range q.Options {
@@ -63,10 +170,13 @@ func addQuestion(c composer, t *ballots.Tally, question int) {
 			options[i].Votes, _ = strconv.ParseInt(whole, 10, 64)
 		}
 	}
+	if count := t.Tellers(); count != nil && count.Declared != "" { // the chair gave no figures
+		options = nil
+	}
 	if r.Motion == "" {
 		slices.SortStableFunc(options, func(a, b ballots.OptionFigures) int { return cmp.Compare(b.Votes, a.Votes) })
 	}
-	b := Block{Heading: q.Text, Text: outcome}
+	b := Block{Heading: prefix + q.Text, Text: outcome}
 	for line := range strings.Lines(q.Details) { // a motion's wording comes before its outcome
 		if line = strings.TrimSpace(line); q.Motion && line != "" {
 			c.add(Block{Heading: b.Heading, Text: line})

@@ -24,7 +24,7 @@ func resultText(t *testing.T, e ballots.Elections, o ballottest.Outcome) map[lan
 	texts := map[language.Tag]string{}
 	for _, tag := range locale.Languages() {
 		c := newLetter(tag, "result.subject", "Title", o.Name)
-		addResult(c, tally)
+		addResult(c, tally, "")
 		texts[tag] = c.Letter.Text()
 	}
 	return texts

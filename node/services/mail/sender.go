@@ -84,6 +84,7 @@ type attempt struct {
 	email email
 	setup *Setup
 	first bool // its code had not left the node before
+	tied  bool // see [delivery.Tied]
 }
 
 // next returns the delivery to attempt now, or else how long to wait. Timers stop while a laptop
@@ -124,12 +125,19 @@ func (s *Service) next(ctx context.Context, setup *Setup, last time.Time) (*atte
 	}
 
 	letter, err := s.compose(ctx, o, d)
+	if err == nil && d.Kind == Result {
+		letter, err = s.addResultSecret(ctx, letter, d.Subject)
+	}
 	if err == nil && d.Message.MemberLink {
 		letter, err = s.addMemberLink(ctx, letter)
 	}
 	switch {
 	case err == nil:
-		return &attempt{delivery: d, email: email{ID: d.Message.ID, Name: d.Message.Name, Letter: letter}, setup: setup}, 0
+		a := &attempt{delivery: d, email: email{ID: d.Message.ID, Name: d.Message.Name, Letter: letter}, setup: setup}
+		if view := o.ballots[d.Subject]; d.Kind == Result && view != nil {
+			a.tied = view.results.tied()
+		}
+		return a, 0
 	case errors.As(err, new(outdatedError)):
 		s.store(d.ended(Cancelled, err.Error()))
 	case ctx.Err() == nil:
@@ -195,6 +203,7 @@ func (s *Service) record(a *attempt, f *failure) {
 		s.outbox.streak.succeeded()
 		s.notePage(d.Kind, d.Subject, false)
 		next = d.ended(Accepted, "")
+		next.Tied = a.tied
 	case f.temporary && d.Message.Attempts+1 < maxAttempts:
 		m := *d.Message
 		m.Attempts++

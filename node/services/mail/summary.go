@@ -16,6 +16,8 @@ type Summary struct {
 	Queued   int `json:"queued,omitempty"`
 	Accepted int `json:"accepted,omitempty"`
 	Refused  int `json:"refused,omitempty"`
+	// Tied counts the accepted results that announced a tie which was not settled.
+	Tied int `json:"tied,omitempty"`
 	// Moved counts the voters whose address has changed since their card was emailed.
 	Moved int `json:"moved,omitempty"`
 	// Unrecorded counts the messages that were sent or queued before the node was restored from a
@@ -50,6 +52,9 @@ func (o *outbox) count(d *delivery, n int) {
 		sum.Accepted += n
 	case Refused:
 		sum.Refused += n
+	}
+	if d.Tied {
+		sum.Tied += n
 	}
 	o.summaries[key] = sum
 }

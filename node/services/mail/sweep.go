@@ -86,8 +86,8 @@ func (o *outbox) sweepForgotten(v *vault.Vault) error {
 
 // ballotView is a ballot as a sweep found it.
 type ballotView struct {
-	status *ballots.BallotStatus
-	tally  *ballots.Tally // read when it is first needed
+	status  *ballots.BallotStatus
+	results *results // read when it is first needed
 
 	// These are empty once the ballot is closed.
 	voters     map[string]voterState // by ID

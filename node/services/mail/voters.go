@@ -84,15 +84,20 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 		a.Warnings = append(a.Warnings, problem.MessageOf(health.ErrNoPhone))
 	}
 	var printed map[election.CardKey]cards.Held
-	var tally *ballots.Tally
+	var counted *results
 	switch {
 	case m.Kind == Card && allCodes && b.Phase != election.PhaseClosed:
 		printed, err = s.printedCards(v, b, m.Cards)
 	case m.Kind == Result && a.Blocked == nil:
-		tally, err = s.tally(ctx, b)
+		counted, err = s.readResults(ctx, b)
 	}
 	if err != nil {
 		return nil, err
+	}
+	if counted != nil {
+		a.Blocked = counted.blocked()
+		a.Warnings = append(a.Warnings, tieWarnings(counted, o.summaries[summaryKey(Result, b.First())])...)
+		a.isMeeting = b.IsMeeting
 	}
 	byID := make(map[string]*registry.NamedVoter, len(voters))
 	var entries []uuid.UUID
@@ -160,8 +165,8 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 		}
 		l.card = t.card
 		t.voter = &l.voterFacts
-		if m.Kind == Reminder || t.card != nil || tally != nil {
-			t.compose = func(sample bool) *Letter { return bm.letter(m.Kind, l, tally, sample) }
+		if m.Kind == Reminder || t.card != nil || counted != nil {
+			t.compose = func(sample bool) *Letter { return bm.letter(m.Kind, l, counted, sample) }
 		}
 		a.targets = append(a.targets, t)
 	}
@@ -260,8 +265,10 @@ func (bm *ballotMailing) blocked(kind Kind) *problem.Problem {
 	switch {
 	case kind == Result && b.Decryption == election.DecryptionContradicted:
 		return refuse("contradicted", "the keyholders' proofs contradict this result", "see the proved totals on the result page")
-	case b.IsMeeting && kind != Card:
-		return refuse("is-meeting", "only the cards of a meeting can be emailed", "send members the link to its result page yourself")
+	case b.IsMeeting && kind == Reminder:
+		return refuse("is-meeting", "a meeting has no reminders", "email its cards again instead")
+	case b.IsMeeting && kind == Result && b.Phase != election.PhaseClosed:
+		return refuse("not-closed", "the meeting has not ended", "send its results afterwards")
 	case kind == Result && b.Phase != election.PhaseClosed:
 		return refuse("not-closed", "there is no result yet", "send it once voting has closed")
 	case kind == Result && b.Sealed != nil && b.Sealed.Hides():
@@ -310,14 +317,14 @@ func (s *Service) printedCards(v *vault.Vault, b *ballots.BallotStatus, extra st
 }
 
 // letter writes a message of any kind. A sample has no working code.
-func (bm *ballotMailing) letter(kind Kind, l voterLetter, tally *ballots.Tally, sample bool) *Letter {
+func (bm *ballotMailing) letter(kind Kind, l voterLetter, counted *results, sample bool) *Letter {
 	switch kind {
 	case Card:
 		return bm.cardLetter(l, sample)
 	case Reminder:
 		return bm.reminderLetter(l, sample)
 	}
-	return bm.resultLetter(l, tally)
+	return bm.resultLetter(l, counted)
 }
 
 // begin starts a letter about the ballot.

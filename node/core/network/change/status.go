@@ -322,7 +322,7 @@ func privacyChanges(old, next *ledger.Genesis) []string {
 			"the pages of all votes and books close to everyone but members, until their owners open them again",
 		}
 	case old.Private && slices.ContainsFunc(old.Members, leaves):
-		return []string{"the observers and the member link of a key that is replaced or removed lose their access"}
+		return []string{"the observers, the member link and the emailed result links of a key that is replaced or removed lose their access"}
 	}
 	return nil
 }

@@ -103,6 +103,7 @@ func (e *Editor) ShowForm(x *web.Exchange) error {
 	data.Form.Values.Set("header", header.String())
 	if data.Amends == nil {
 		AddQuestion(data.Form, x.URL.Query().Get("kind"))
+		data.Form.Values.Set("late", "on") // so that a forgotten member can still be added
 		if e.Practice {
 			data.Form.Values.Set(cardsField, cardsOnPaper)
 		}

@@ -76,6 +76,44 @@ func (v voteProgress) closeWithReminder() *Task {
 	return v.withEmail(v.close(), mail.Reminder, "mailing.task.reminder", "mailing.task.reminders-sent")
 }
 
+// publishWithEmail offers the result email, but asks for an open tie to be settled first.
 func (v voteProgress) publishWithEmail() *Task {
-	return v.withEmail(v.publish(), mail.Result, "mailing.task.result", "mailing.task.results-sent")
+	if v.Is("registrar") && v.Ended.IsZero() && v.hasOpenTie() {
+		return v.task("tasks.tie", taskReady, v.action("tasks.tie-do", "/count"))
+	}
+	return v.withResultEmail(v.publish())
+}
+
+// emailResults is the last task of a meeting.
+func (v voteProgress) emailResults() *Task {
+	if !v.Is("registrar") {
+		return nil
+	}
+	t := v.task("meeting.email", stateOf(false, v.closed()))
+	t.optional = true
+	return v.withResultEmail(t)
+}
+
+// withResultEmail adds the result email to a task. It says if that announced a tie which is now settled.
+func (v voteProgress) withResultEmail(t *Task) *Task {
+	t = v.withEmail(t, mail.Result, "mailing.task.result", "mailing.task.results-sent")
+	if told := v.lister.Mail.Summary(mail.Result, v.First()).Tied; told > 0 && !v.hasOpenTie() {
+		t.Detail += " " + v.x.Text("mailing.task.told-tie", "Count", told)
+	}
+	return t
+}
+
+// hasOpenTie reports whether a counted vote, or an item of a meeting, has a tie that is not settled.
+func (v voteProgress) hasOpenTie() bool {
+	if v.IsMeeting {
+		return slices.ContainsFunc(v.Meeting.Agenda, func(item ballots.AgendaItem) bool {
+			return item.Result != nil && ballots.IsTied(item.Result)
+		})
+	}
+	if !v.Counted() || v.Contradicted() {
+		return false
+	}
+	q := ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: v.ID.String()}}
+	t, err := v.lister.Elections(v.x).Tally(v.x.Context(), q, nil)
+	return err == nil && ballots.IsTied(t) // the result page reports the error
 }

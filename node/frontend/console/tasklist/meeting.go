@@ -19,6 +19,7 @@ var meetingTasks = []func(voteProgress) *Task{
 	voteProgress.startCheckIn,
 	voteProgress.holdVotes,
 	voteProgress.signMinutes,
+	voteProgress.emailResults,
 }
 
 func (v voteProgress) meetingDetails() *Task {

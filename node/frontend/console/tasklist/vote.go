@@ -307,7 +307,7 @@ func (v voteProgress) open() *Task {
 	if !v.Is("registrar") {
 		return nil
 	}
-	ready := v.hasKey() && (v.hasMembers() || v.Definition.Late)
+	ready := v.hasKey() && v.hasMembers()
 	t := v.task("tasks.open", stateOf(v.opened(), ready), v.action("step.open", "/do/open"))
 	t.Urgent = passed(v.Definition.Opens)
 	return t

@@ -130,7 +130,7 @@ func (s *server) site(dir string) web.Site {
 func Routes() []web.Route { return new(server).routes() }
 
 func (s *server) routes() []web.Route {
-	return slices.Concat(s.loginRoutes(), s.witnessRoutes(), s.bookRoutes(), []web.Route{
+	return slices.Concat(s.loginRoutes(), s.resultLinkRoutes(), s.witnessRoutes(), s.bookRoutes(), []web.Route{
 		web.AssetsRoute,
 		{Pattern: "GET /{$}", Open: true, Audience: web.Anybody, Localized: true, Shared: true, Handle: s.showHome},
 		{Pattern: "GET /check", Open: true, Audience: web.Anybody, Localized: true, Shared: true, Handle: s.showCheck},
