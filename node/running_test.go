@@ -110,8 +110,9 @@ func (n *stubNetwork) Awaited(ledger.Origin) (entries uint64, known bool) { retu
 
 func (n *stubNetwork) Hurried() <-chan struct{} { return nil }
 
-func (n *stubNetwork) Links() []p2p.LinkInfo           { return nil }
-func (s *stubNetwork) Reports() map[peer.ID]p2p.Report { return nil }
+func (n *stubNetwork) Links() []p2p.LinkInfo { return nil }
+
+func (n *stubNetwork) Reports() map[peer.ID]p2p.Report { return nil }
 
 func (n *stubNetwork) Host() host.Host { return n.host }
 

@@ -7,18 +7,18 @@ import pathlib
 import subprocess
 from typing import Any
 
-from servers import Failed, Side
+import servers
 
 
 def run(report: Any, work: pathlib.Path, pyvnode: pathlib.Path, rput: list[str]) -> None:
     """Writes a record with the command rput at one party of a practice network, and follows it at another."""
     report.heading("A practice network:")
-    side: Any = Side("practice", work)
+    side: Any = servers.Side("practice", work)  # type: ignore[no-untyped-call]
     side.launch([pyvnode, "practice", "--parties", "2", "--no-browser", "--format", "json"], stdout=subprocess.PIPE)
     try:
         line = side.process.stdout.readline()
         if not line:
-            raise Failed("the practice network does not start")
+            raise servers.Failed("the practice network does not start")
         guide = json.loads(line)
 
         port = guide["legacy"].rpartition(":")[2]

@@ -38,7 +38,7 @@ func TestReadmeTour(t *testing.T) {
 		south=$!
 
 		dir=$(echo "$TMPDIR"/pyvnode-practice-*)
-		until pyvnode --data "$dir/south" list | grep -c note | grep -x 2; do sleep 0.1; done
+		until pyvnode --data "$dir/south" status | grep '2 of kind note'; do sleep 0.1; done
 		pyvnode --data visitor check --peers "$dir/bootstrap.json"
 		sed "s|$dir|DIR|g; s/127.0.0.1:[0-9]*/127.0.0.1:PORT/" steps >general
 

@@ -72,6 +72,7 @@ after the cursor, and do not wait.`,
 			if !cmd.Flags().Changed("hops") {
 				hops = terminal.IsTerminal(a.Stdout)
 			}
+			l.SkipRoutes = !hops && !a.JSON()
 
 			if following.wanted() {
 				following.hops = hops

@@ -35,6 +35,8 @@ type Listing struct {
 	// Witness includes witness entries, which only attest that a node has seen other entries. See
 	// docs/design/confirmed.md.
 	Witness bool
+	// SkipRoutes leaves each entry's arrival and hop count unknown, which saves reading the entry twice.
+	SkipRoutes bool
 }
 
 // Listed is the summary of an entry in a list.
@@ -61,10 +63,15 @@ type Listed struct {
 // [ByChain].
 func (r *Reader) List(ctx context.Context, l Listing) iter.Seq2[Listed, error] {
 	return func(yield func(Listed, error) bool) {
+		complete := r.addDetails
+		if l.SkipRoutes {
+			complete = r.addStandings
+		}
+
 		size := firstBlock
 		block := make([]Listed, 0, firstBlock)
 		flush := func() bool {
-			if err := r.addDetails(ctx, block); err != nil {
+			if err := complete(ctx, block); err != nil {
 				yield(Listed{}, err)
 				return false
 			}
