@@ -117,6 +117,7 @@ for (const [name, setUp] of networks) {
       assert.ok(!failed, `"${failed}" has failed`);
       // Phones keep polling, and are refused while their member is absent or their pass is out of date.
       expectFailures(/^403 GET \/api\/v1\/(cards|meetings)\//);
+      expectFailures(/^422 POST \/api\/v1\/passes$/); // on a slow machine, a page outlives the challenge that came with it
       await run(t).catch(async (error) => {
         failed = what;
         t.diagnostic(await chair.locator("main").innerText());

@@ -50,11 +50,37 @@ func readAssets() (*assets, error) {
 		if err != nil {
 			return nil, err
 		}
+		if path.Ext(name) == ".js" && name != vendoredScript {
+			raw = withoutJSDoc(raw)
+		}
 		_, _ = fmt.Fprintf(sum, "%s %d\n%s", name, len(raw), raw) // writing to a hash cannot fail
 		all.byName[name] = file{mediaType: mediaTypes[path.Ext(name)], plain: raw, gzipped: sync.OnceValue(func() []byte { return Gzip(raw) })}
 	}
 	all.version = hex.EncodeToString(sum.Sum(nil)[:6])
 	return all, nil
+}
+
+// vendoredScript is served unchanged, with its licences.
+const vendoredScript = "noble.js"
+
+// withoutJSDoc blanks the JSDoc comments that have lines of their own, which are a tenth of what a
+// phone downloads. Line numbers stay those of the source.
+func withoutJSDoc(script []byte) []byte {
+	var out []byte
+	inComment := false
+	for line := range bytes.Lines(script) {
+		text := bytes.TrimSpace(line)
+		_, after, closes := bytes.Cut(text, []byte("*/"))
+		opens := bytes.HasPrefix(text, []byte("/**")) && len(after) == 0
+
+		if !inComment && !opens {
+			out = append(out, line...)
+			continue
+		}
+		out = append(append(out, after...), '\n')
+		inComment = !closes
+	}
+	return out
 }
 
 // Gzip compresses raw at the highest level, for content that is sent many times.
