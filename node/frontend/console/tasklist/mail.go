@@ -79,7 +79,7 @@ func (v voteProgress) closeWithReminder() *Task {
 // publishWithEmail offers the result email, but asks for an open tie to be settled first.
 func (v voteProgress) publishWithEmail() *Task {
 	if v.Is("registrar") && v.Ended.IsZero() && v.hasOpenTie() {
-		return v.task("tasks.tie", taskReady, v.action("tasks.tie-do", "/count"))
+		return v.task("tasks.tie", taskReady, v.action("tasks.publish-do", "/count"))
 	}
 	return v.withResultEmail(v.publish())
 }
