@@ -109,6 +109,7 @@ func (p *Practice) addSamples(ctx context.Context, v *vault.Vault) error {
 		Vault:      v,
 		Page:       page + "/",
 		ShortLinks: true,
+		NamedLinks: true,
 	})
 	if err != nil {
 		return err

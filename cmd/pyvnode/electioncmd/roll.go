@@ -18,6 +18,7 @@ import (
 	"pyvnode/node/apps/ballots/roll"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/services/logo"
 	"pyvnode/node/services/operations"
@@ -31,6 +32,8 @@ type rollRegistry struct {
 	page  string
 	// ownPage says that page is the running node's public address.
 	ownPage bool
+	// namedLinks says that page reads links that carry the voter's name.
+	namedLinks bool
 	// language is the language of letters to voters for whom the list gives none.
 	language string
 }
@@ -59,6 +62,7 @@ func (r *rollRegistry) findPage(ctx context.Context, a *cli.App) {
 		s, err := c.Status(ctx)
 		if err == nil && s.CastPage != "" {
 			r.page, r.ownPage = s.CastPage+"/", true
+			r.namedLinks = health.ReadsNames(s.Address)
 		}
 		return err
 	})
@@ -74,7 +78,7 @@ func (r *rollRegistry) open(ctx context.Context, a *cli.App, withVault bool, ele
 	if err != nil {
 		return err
 	}
-	office := &registry.Registry{Genesis: g, Nodes: r.nodes, Page: r.page, ShortLinks: r.ownPage, Commands: cli.CommandOf}
+	office := &registry.Registry{Genesis: g, Nodes: r.nodes, Page: r.page, ShortLinks: r.ownPage, NamedLinks: r.namedLinks, Commands: cli.CommandOf}
 	if office.Language, err = cli.ParseLanguage(r.language); err != nil {
 		return err
 	}

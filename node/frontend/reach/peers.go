@@ -54,6 +54,7 @@ type offer struct {
 	Pages    string `json:"pages,omitempty"`    // URL of the public pages
 	Forwards bool   `json:"forwards,omitempty"` // it is a relay that forwards requests to a node
 	Taken    bool   `json:"taken,omitempty"`    // that node is not the one that asked
+	Names    bool   `json:"names,omitempty"`    // the voting page reads links that carry a name
 }
 
 // cleaned returns the offer without invalid URLs. They end up on cards and pages.
@@ -183,6 +184,7 @@ func (s *Service) ownOffer(from peer.ID, q request) (o offer) {
 			o.URL = own
 		}
 	}
+	o.Names = o.URL != ""
 	return o
 }
 

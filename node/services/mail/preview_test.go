@@ -1,12 +1,30 @@
 package mail
 
 import (
+	"encoding/base64"
 	"strings"
 	"testing"
 
 	"pyvnode/ledger"
 	"pyvnode/node/apps/ballots"
 )
+
+func TestLinkToAnOlderPageHasNoName(t *testing.T) {
+	t.Parallel()
+	name := "." + base64.RawURLEncoding.EncodeToString([]byte("Ana"))
+	for _, isOld := range []bool{false, true} {
+		s := &Service{o: Options{
+			Genesis:   new(ledger.Genesis),
+			Links:     func() (string, string) { return "https://vote.example.org", "" },
+			PageIsOld: func() bool { return isOld },
+			Branding:  func() Branding { return Branding{} },
+		}}
+		text := s.Preview(Sample{Name: "Ana", Draft: &ballots.BallotDraft{Title: "Roof"}}).Text()
+		if hasName := strings.Contains(text, name); hasName == isOld {
+			t.Errorf("the page is old: %v, and the link has a name: %v", isOld, hasName)
+		}
+	}
+}
 
 func TestCardSaysWhereALocalLinkWorks(t *testing.T) {
 	t.Parallel()

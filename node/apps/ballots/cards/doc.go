@@ -67,6 +67,8 @@ type About struct {
 	Page string
 	// ShortLinks says that Page reads the compact form of cards. That of release 0.1.0 does not.
 	ShortLinks bool `json:",omitempty"`
+	// NamedLinks says that Page also reads a name after that form. Those of releases up to 0.7.0 do not.
+	NamedLinks bool `json:",omitempty"`
 	// Vote is the command for voting without a page, and Needs are its options. MakeCard is the
 	// page or command with which voters generate their own card. All are optional.
 	Vote, MakeCard string

@@ -41,6 +41,9 @@ func (a *About) Link(v *Voter) string {
 	if link == "" {
 		return a.Text(v)
 	}
+	if !a.NamedLinks {
+		return link
+	}
 	return WithName(link, v.Person.Name)
 }
 
@@ -60,10 +63,12 @@ func localized(page string, lang language.Tag) string {
 	return strings.TrimSuffix(page, "/") + "/" + lang.String()
 }
 
-// SetPage points the cards at another voting page of this release.
+// SetPage points the cards at another voting page that reads short links.
 func (a *About) SetPage(page string) {
 	if rest, ok := strings.CutPrefix(a.MakeCard, strings.TrimSuffix(a.Page, "/")+"/"); ok && a.Page != "" {
 		a.MakeCard = strings.TrimSuffix(page, "/") + "/" + rest
 	}
-	a.Page, a.ShortLinks = page, true
+	a.Page = page
+	a.ShortLinks = true
+	a.NamedLinks = false // the page may belong to an older partner
 }

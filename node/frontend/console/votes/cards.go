@@ -7,6 +7,7 @@ import (
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
@@ -26,10 +27,12 @@ func cardSaver(x *web.Exchange, v *vault.Vault) func(*cards.About, *cards.Voter)
 
 // setVotingPage sets the addresses, language and logo that are printed on cards.
 func (h *Handlers) setVotingPage(x *web.Exchange, r *registry.Registry) (err error) {
-	if i := h.Status().Invite(); i.Address != "" {
+	status := h.Status()
+	if i := status.Invite(); i.Address != "" {
 		r.Nodes = []string{i.Address}
 	}
 	r.Language, r.Page, r.ShortLinks = locale.Spoken(x.PostFormValue("language")), h.Ballots.VotingPage(), true
+	r.NamedLinks = health.ReadsNames(status.Address)
 	if r.Logo, err = logo.Read(h.Data); err != nil {
 		return err
 	}
