@@ -54,7 +54,7 @@ type PracticeNetwork struct {
 type PracticeNode struct {
 	Name   string
 	Data   string // the data directory
-	Config string // the configuration file, which keeps the node on loopback and free ports
+	Config string // the configuration file, which keeps the node on loopback and on its ports
 }
 
 // NewPracticeNetwork founds a network of the given number of parties, which must be within the limits. The
@@ -93,9 +93,16 @@ func (p *PracticeNetwork) create(ctx context.Context) error {
 	if err := p.found(ctx); err != nil {
 		return err
 	}
+
+	const portsPerNode = 3
+	ports, err := practice.FreePorts(ctx, portsPerNode*len(p.Nodes))
+	if err != nil {
+		return err
+	}
 	for i, n := range p.Nodes {
 		hasAdapter := i == 0
-		if err := n.writeConfig(hasAdapter); err != nil {
+		own := ports[portsPerNode*i:]
+		if err := n.writeConfig(practicePorts{peers: own[0], console: own[1], adapter: own[2]}, hasAdapter); err != nil {
 			return err
 		}
 		if err := n.addAccounts(ctx, p.Password, hasAdapter); err != nil {
@@ -137,17 +144,19 @@ func (p *PracticeNetwork) found(ctx context.Context) error {
 	return nil
 }
 
-func (n PracticeNode) writeConfig(hasAdapter bool) error {
-	const freePort = "127.0.0.1:0"
+// practicePorts are fixed in a node's configuration, so that the printed addresses outlast a restart.
+type practicePorts struct{ peers, console, adapter int }
+
+func (n PracticeNode) writeConfig(ports practicePorts, hasAdapter bool) error {
 	config := map[string]any{
 		settings.Data:         filepath.Base(n.Data), // relative to the file
-		settings.Listen:       []string{"/ip4/127.0.0.1/tcp/0"},
-		settings.WebListen:    freePort,
+		settings.Listen:       []string{fmt.Sprint("/ip4/127.0.0.1/tcp/", ports.peers)},
+		settings.WebListen:    fmt.Sprint("127.0.0.1:", ports.console),
 		settings.LegacyListen: settings.Off,
 		settings.LogLevel:     "error", // a node that the user starts shares a terminal with other commands
 	}
 	if hasAdapter {
-		config[settings.LegacyListen] = freePort
+		config[settings.LegacyListen] = fmt.Sprint("127.0.0.1:", ports.adapter)
 	}
 
 	raw, err := json.MarshalIndent(config, "", "  ")

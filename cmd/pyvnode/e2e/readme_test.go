@@ -39,6 +39,8 @@ func TestReadmeTour(t *testing.T) {
 
 		dir=$(echo "$TMPDIR"/pyvnode-practice-*)
 		until pyvnode --data "$dir/south" status | grep '2 of kind note'; do sleep 0.1; done
+		console=$(awk '$1 == "South" { print $2 }' guide)
+		pyvnode --data "$dir/south" status | grep -F "$console" # the printed address outlasts the restart
 		pyvnode --data visitor check --peers "$dir/bootstrap.json"
 		sed "s|$dir|DIR|g; s/127.0.0.1:[0-9]*/127.0.0.1:PORT/" steps >general
 

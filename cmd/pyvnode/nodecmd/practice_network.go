@@ -44,6 +44,9 @@ func practiseNetwork(ctx context.Context, a *cli.App, parties int, browser bool)
 	}()
 
 	if err := p.start(ctx); err != nil {
+		if ctx.Err() != nil { // Ctrl-C is how every practice ends
+			return nil
+		}
 		return err
 	}
 	guide, err := p.guide(ctx)
