@@ -212,6 +212,12 @@ func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
 			suggestion += " (incomplete)"
 		}
 		pairs := [][2]string{{"group", g.ID}, {"lines", lines}, {"why", g.Why}, {"suggestion", cmp.Or(suggestion, "none")}}
+		if g.Doubt == treasury.DoubtDuplicate && !g.Acceptable {
+			pairs = append(pairs,
+				[2]string{"may be", g.Lines[0].Like},
+				[2]string{"next", "--output writes a plan with both names. If it is the same money, give --accept with --what skip; " +
+					"otherwise give --reject"})
+		}
 		for i := range g.Lines {
 			for _, part := range g.Lines[i].Parts {
 				pairs = append(pairs, [2]string{"part", fmt.Sprintf("%v: %s %s", g.Lines[i].Date, part.Amount, treasury.Summarise(part))})

@@ -271,7 +271,8 @@ func (c *classifier) decide(l *line, rules ruleSet) decision {
 		d.why = "the book has an entry with this amount. Skip the line if it is the same money; otherwise say what it is"
 		switch {
 		case !c.in.Review:
-		case c.twinNamesOthers(l, d.Who): // an unedited plan must neither drop it nor book it again
+		case c.twinNamesOthers(l, d.Who): // only a person may drop it, or book it again
+			d.why = "the book has an entry with this amount, under another name. Skip the line if it is the same money; otherwise say what it is"
 			d.Answer = Answer{Who: d.Who}
 		default: // an unedited plan must not book it again
 			d.Answer = Answer{What: AsSkipped, Who: d.Who}

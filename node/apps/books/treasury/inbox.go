@@ -55,22 +55,17 @@ func isMatch(doubt string) bool {
 	return slices.Contains([]string{DoubtDuplicate, DoubtApproved, DoubtSettles, DoubtTransfer}, doubt)
 }
 
-// suggestion returns the answer that accepting a waiting line gives.
-func (l *ImportedLine) suggestion() Answer {
-	if l.Doubt == DoubtDuplicate {
-		return Answer{What: AsSkipped}
-	}
-	return l.Answer
-}
-
 // fingerprint identifies the visible content of a waiting line. It ignores the fields that were filled in
 // from earlier entries, of which the register may have read only some.
 func (l *ImportedLine) fingerprint() string {
 	return fmt.Sprint(l.bankRef, l.withoutHistory().mark, l.Like, l.Parts, l.Debts)
 }
 
+// acceptable reports whether a waiting line's suggestion may be taken without looking at the line, as an
+// accepted group and an unedited plan do. The suggestion is always l.Answer, which the classifier leaves
+// incomplete if a person has to decide.
 func (l *ImportedLine) acceptable() bool {
-	return l.Doubt != DoubtFollows && l.Doubt != DoubtRefused && l.suggestion().isComplete(l.Units)
+	return l.Doubt != DoubtFollows && l.Doubt != DoubtRefused && l.Answer.isComplete(l.Units)
 }
 
 // indexInbox is like [Treasury.indexBook], but does not read the book if the vault has neither lines nor
@@ -184,8 +179,8 @@ func (w *writer) groups() (groups []InboxGroup) {
 	for _, l := range w.lines {
 		told := &w.out.Lines[l.at]
 		plain := told.withoutHistory()
-		k := key{plain.suggestion().general(), cmp.Or(told.Why, "a rule or an exact match decides it now"), l.way(), l.Fund, plain.acceptable(), ""}
-		if told.Debts != nil && !k.acceptable {
+		k := key{plain.Answer.general(), cmp.Or(told.Why, "a rule or an exact match decides it now"), l.way(), l.Fund, plain.acceptable(), ""}
+		if !k.acceptable && (told.Debts != nil || told.Doubt == DoubtDuplicate) {
 			k.alone = l.ref
 		}
 		if told.Doubt == DoubtFollows {

@@ -101,9 +101,9 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 			case rejected:
 				distinct[l.bankRef] = true
 			case d.Change == Answer{}:
-				answers[l.bankRef] = l.suggestion().changed(d.Change, l).Since(l.mark)
+				answers[l.bankRef] = l.Answer.changed(d.Change, l).Since(l.mark)
 			default:
-				answers[l.bankRef] = l.suggestion().changed(d.Change, l)
+				answers[l.bankRef] = l.Answer.changed(d.Change, l)
 			}
 		}
 	}

@@ -133,6 +133,33 @@ func TestUneditedPlanDoesNotSkipAnotherPayeesLine(t *testing.T) {
 	}
 }
 
+func TestOnlyAPersonMatchesAnotherPayeesEntry(t *testing.T) {
+	t.Parallel()
+	for name, confirm := range map[string]func(*importer) treasury.Decisions{
+		"in a group": func(y *importer) treasury.Decisions {
+			return treasury.Decisions{Accept: y.expectInbox("1 duplicate"), Change: treasury.Answer{What: treasury.AsSkipped}}
+		},
+		"in the register": func(y *importer) treasury.Decisions {
+			row := y.register().Waiting[0]
+			return treasury.Decisions{Rows: map[string]treasury.RowAnswer{row.BankRef(): {Seen: row.Seen, Accept: row.Acceptable}}}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtor(t)
+			y.withPayee("Slate Roofing", books.NewTransaction{Type: "payment", From: "Bank", Date: "2025-03-18", Amount: "300"})
+			y.review("Bank", statementHeadings+"2025-03-20,Northern Water,W,-300\n")
+
+			if _, err := y.tryDeciding(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}}); err == nil {
+				t.Fatal("accepting the group merged the payments")
+			}
+			if out := y.decide(confirm(y)); out.Matched != 1 {
+				t.Errorf("after the confirmation, %d lines are matched", out.Matched)
+			}
+		})
+	}
+}
+
 func TestChosenDebtsAreNotAskedAboutAgain(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)

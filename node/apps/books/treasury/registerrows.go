@@ -26,7 +26,7 @@ type WaitingRow struct {
 	Fund     string
 
 	IsMatch    bool   // it asks whether a suggested match is right
-	Acceptable bool   // the line's own suggestion is complete
+	Acceptable bool   // the line's own suggestion is complete, or it asks whether the line is a duplicate
 	Reason     string // why it waits, unless that is only the lack of a rule
 	Earlier    int    // the number of earlier entries that were compared
 	Repeats    bool   // Category and Fund are theirs
@@ -49,7 +49,7 @@ func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
 		Seen:         shortHash(told.fingerprint()),
 		Who:          told.Answer.Who,
 		IsMatch:      g.IsMatch(),
-		Acceptable:   g.Acceptable,
+		Acceptable:   g.Acceptable || g.Doubt == DoubtDuplicate,
 		Earlier:      told.history.entries,
 		Repeats:      told.history.repeats,
 		KnownDonor:   told.history.knownDonor,
@@ -112,8 +112,10 @@ func resolveRows(rows map[string]RowAnswer, inbox *Inbox) (answers map[string]An
 				if len(chosen) > 0 {
 					answers[l.bankRef] = settling(chosen, l.Units, g.Asset, l.Answer.Who)
 				}
+			case row.Accept && l.Doubt == DoubtDuplicate: // the row showed the line beside the entry
+				answers[l.bankRef] = Answer{What: AsSkipped}.changed(Answer{Who: row.Who}, l).Since(l.mark)
 			case row.Accept, row.keepsTransfer(l):
-				answers[l.bankRef] = l.suggestion().changed(Answer{Who: row.Who}, l).Since(l.mark)
+				answers[l.bankRef] = l.Answer.changed(Answer{Who: row.Who}, l).Since(l.mark)
 			default:
 				c := row.Category
 				answers[l.bankRef] = Answer{What: c.What, Who: row.Who, Account: c.Account, Category: c.Name, Fund: row.Fund}.Since(l.mark)
