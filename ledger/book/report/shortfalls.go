@@ -24,6 +24,7 @@ type Shortfall struct {
 	Since book.Date
 	Until book.Date // its last day; 0 if it continues
 	Units int64     // the largest amount that was missing
+	Lows  []Low     // the days on which more was missing than ever before, starting with Since
 
 	// Covered means that entries with earlier dates have since removed or reduced the shortfall.
 	// CoveredBy is the first of them, or -1 if it is not known.
@@ -31,6 +32,20 @@ type Shortfall struct {
 	CoveredBy int
 	// Verified means that outside income covered it, and that a reconciliation confirms the dates.
 	Verified bool
+}
+
+// Low is the amount that was missing at the end of a day.
+type Low struct {
+	Day   book.Date
+	Units int64
+}
+
+// deepen notes the amount that was missing on a later day, if it is the largest so far.
+func (s *Shortfall) deepen(day book.Date, units int64) {
+	if units > s.Units {
+		s.Units = units
+		s.Lows = append(s.Lows, Low{day, units})
+	}
 }
 
 // Shortfalls returns the book's shortfalls by date.
@@ -69,11 +84,11 @@ func periods(subject Shortfall, days []book.Date, balanceOn func(book.Date) int6
 		switch balance := balanceOn(day); {
 		case balance < 0 && open == nil:
 			subject.Since = day
-			subject.Units = -balance
 			all = append(all, subject)
 			open = &all[len(all)-1]
+			open.deepen(day, -balance)
 		case balance < 0:
-			open.Units = max(open.Units, -balance)
+			open.deepen(day, -balance)
 		case open != nil:
 			open.Until = day.AddDays(-1)
 			open = nil
@@ -152,7 +167,7 @@ func (p *pool) covered() (all []Shortfall) {
 
 		s := p.subject
 		s.Since, s.Until = day, day
-		s.Units = -d.lowest
+		s.deepen(day, -d.lowest)
 		s.Covered = true
 		s.Verified = d.withoutIncome+p.income.on(day) >= min(p.balances.on(day), 0)
 		s.CoveredBy = -1
@@ -163,7 +178,7 @@ func (p *pool) covered() (all []Shortfall) {
 
 		if last := len(all) - 1; last >= 0 && all[last].CoveredBy == s.CoveredBy && all[last].Verified == s.Verified {
 			all[last].Until = day
-			all[last].Units = max(all[last].Units, s.Units)
+			all[last].deepen(day, s.Units)
 			continue
 		}
 		all = append(all, s)

@@ -41,6 +41,8 @@ type BookCheck struct {
 	YearEnds []BankReconciliation `json:"year_ends,omitempty"`
 	// NearLimitGroups has the payments behind NearLimit, by month and recipient.
 	NearLimitGroups []NearLimitGroup `json:"near_limit_groups,omitempty"`
+	// ShortfallStages has the earlier states of the Shortfalls that deepened.
+	ShortfallStages []ShortfallStage `json:"shortfall_stages,omitempty"`
 	// Explainable lists the findings that an explanation ends, including those that have one.
 	Explainable []ExplainableFinding `json:"explainable,omitempty"`
 

@@ -56,16 +56,19 @@ func (v *bookView) explanations() map[string]string {
 // listExplainable fills in [BookCheck.Explainable].
 func (c *BookCheck) listExplainable(explanations map[string]string) {
 	for _, f := range c.allFindings() {
-		if f.id == "" {
-			continue
+		if f.id != "" {
+			c.Explainable = append(c.Explainable, f.explainable(explanations[f.id]))
 		}
-		c.Explainable = append(c.Explainable, ExplainableFinding{
-			ID:          f.id,
-			Label:       f.label,
-			Text:        f.text,
-			Refs:        slices.DeleteFunc(slices.Clone(f.refs), func(ref string) bool { return ref == "" }),
-			Explanation: explanations[f.id],
-		})
+	}
+}
+
+func (f *finding) explainable(explanation string) ExplainableFinding {
+	return ExplainableFinding{
+		ID:          f.id,
+		Label:       f.label,
+		Text:        f.text,
+		Refs:        slices.DeleteFunc(slices.Clone(f.refs), func(ref string) bool { return ref == "" }),
+		Explanation: explanation,
 	}
 }
 

@@ -242,6 +242,7 @@ func TestEveryListOfACheckHasAStory(t *testing.T) {
 		[]string{"Frozen", "Successors", "Opening"}, // they concern the whole book, and its writer must not be able to end them
 		[]string{"Statements"},                      // package treasury tests those
 		[]string{"NearLimit"},                       // the totals of NearLimitGroups
+		[]string{"ShortfallStages"},                 // earlier states of Shortfalls
 	)
 	for _, story := range findingStories {
 		covered = append(covered, story.field)
@@ -280,5 +281,58 @@ func TestExplanationHidesNothing(t *testing.T) {
 	n.tell(strings.Replace(overspend, "Zakat", "Alms", 1))
 	if _, labels := n.checkDuring("alice", year2024); !slices.Equal(labels, []string{"shortfall"}) {
 		t.Errorf("after it got worse, the findings are %q", labels)
+	}
+}
+
+func TestLaterSpendingLeavesAYearsShortfallAlone(t *testing.T) {
+	t.Parallel()
+	const (
+		first  = `"post": {"type": "payment", "from": "Bank", "fund": "Zakat", "amount": "5", "date": "2024-03-01"}`
+		second = `"post": {"type": "payment", "from": "Bank", "fund": "Zakat", "amount": "2", "date": "2025-01-02"}`
+	)
+	for _, explained := range []string{"never", "before", "afterwards"} {
+		t.Run("explained "+explained, func(t *testing.T) {
+			t.Parallel()
+			n := newFindingsNetwork(t)
+			n.tell(first)
+			if explained == "before" {
+				n.explainAll()
+			}
+			n.tell(second)
+			if explained == "afterwards" {
+				n.explainAll()
+			}
+
+			annual := reportOf(t, n.books["alice"], books.ReportQuestion{Kind: books.AnnualReport, Year: "2024"}).Annual
+			has, lacks := fmt.Sprint(annual.Notes), fmt.Sprint(annual.Concerns)
+			if explained == "never" {
+				has, lacks = lacks, has
+			}
+			if !strings.Contains(has, "overspent by up to") || !strings.Contains(has, "5.00") || strings.Contains(lacks, "overspent") {
+				t.Errorf("2024 has the notes %q and the concerns %q", annual.Notes, annual.Concerns)
+			}
+
+			c, labels := n.checkDuring("alice", year2025)
+			if c.Shortfalls[0].Amount != "7.00" || (labels == nil) != (explained == "afterwards") {
+				t.Errorf("2025 has the shortfalls %v and the findings %q", c.Shortfalls, labels)
+			}
+		})
+	}
+}
+
+func TestPrivatePaymentsNearTheLimitAreOneFinding(t *testing.T) {
+	t.Parallel()
+	n := newFindingsNetwork(t)
+	for _, recipient := range []string{"231a4b82-2811-4ba7-b043-4b0e62a54e82", "80bf4649-6f6a-4477-91fd-b642e8fdfeb9", "Shop"} {
+		n.tell(`"post": {"type": "payment", "from": "Bank", "fund": "General", "amount": "79", "date": "2024-03-01", "recipient": "` + recipient + `"}`)
+	}
+
+	var got []string
+	for _, g := range n.check("alice").NearLimitGroups {
+		got = append(got, g.Text)
+	}
+	want := []string{"2 payments, 158.00 USD together, to private recipients", `1 payment of 79.00 USD to "Shop"`}
+	if !slices.Equal(got, want) {
+		t.Errorf("the groups are %q, want %q", got, want)
 	}
 }

@@ -115,7 +115,9 @@ func (c *BookCheck) allFindings() (all []finding) {
 
 // LimitToPeriod removes the findings of other periods from a check. It keeps those about the whole book,
 // such as alarms, and earlier ones that last into the period, such as a cheque that has still not cleared.
+// A shortfall has the amount that it had reached by the period's end.
 func LimitToPeriod(c *BookCheck, period Days) {
+	c.rewindShortfalls(cmp.Or(period.Until, endOfDays))
 	for _, list := range c.lists() {
 		list.limitTo(period)
 	}

@@ -147,7 +147,10 @@ func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p prob
 		if asLogged {
 			v.compareAsLogged(out.Assertions)
 		}
-		out.Shortfalls = v.shortfalls(review)
+		explanations = v.explanations()
+		shortfalls := review.Shortfalls()
+		out.Shortfalls = v.shortfalls(shortfalls)
+		out.ShortfallStages = v.shortfallStages(shortfalls, explanations)
 		out.RepeatedOpenings = v.repeatedOpenings()
 		v.checkOpenings(review, out)
 		out.Misdated = v.misdatedEntries(review)
@@ -163,7 +166,6 @@ func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p prob
 		out.DebtPayments = v.debtPayments()
 		out.Overdue = v.overdue(book.DateOf(time.Now()))
 		uses = v.motionUses()
-		explanations = v.explanations()
 
 		own, _ := k.reader.Own()
 		for _, ev := range k.reader.Evidence() {

@@ -7,7 +7,7 @@ import (
 )
 
 // NearLimitGroup holds one month's payments to one recipient that are just below the approval threshold.
-// It is an alias, because node/api must not grow.
+// Private recipients count as one. It is an alias, because node/api must not grow.
 type NearLimitGroup = struct {
 	Refs  []string  `json:"refs"`
 	Since book.Date `json:"since"` // the date of the first payment
@@ -18,7 +18,7 @@ type NearLimitGroup = struct {
 // checkNearLimit adds the payments that are just below the approval threshold to a check.
 func (v *bookView) checkNearLimit(out *BookCheck) {
 	for _, total := range v.NearLimit() {
-		out.NearLimit = append(out.NearLimit, v.describeNearLimit(total))
+		out.NearLimit = append(out.NearLimit, v.describeNearLimit(total.Payments, total.Amount, describeRecipient(total.Recipient)))
 	}
 
 	type key struct {
@@ -29,7 +29,11 @@ func (v *bookView) checkNearLimit(out *BookCheck) {
 	units := map[key]int64{}
 	for i, paid := range v.NearLimitPayments() {
 		t := v.Body(i)
-		k := key{t.Recipient, t.Date.Time().Format("2006-01"), paid.Asset}
+		recipient := describeRecipient(t.Recipient)
+		if IsPrivateID(t.Recipient) { // each payment has its own ID, so the ledger cannot tell these payees apart
+			recipient = "private recipients"
+		}
+		k := key{recipient, t.Date.Time().Format("2006-01"), paid.Asset}
 		if _, ok := positions[k]; !ok {
 			positions[k] = len(out.NearLimitGroups)
 			out.NearLimitGroups = append(out.NearLimitGroups, NearLimitGroup{Since: t.Date})
@@ -40,18 +44,21 @@ func (v *bookView) checkNearLimit(out *BookCheck) {
 		g.Refs = append(g.Refs, t.Ref)
 		g.Since = min(g.Since, t.Date)
 		g.Until = max(g.Until, t.Date)
-		g.Text = v.describeNearLimit(book.NearLimit{
-			Recipient: t.Recipient,
-			Payments:  len(g.Refs),
-			Amount:    book.Amount{Asset: paid.Asset, Units: units[k]},
-		})
+		g.Text = v.describeNearLimit(len(g.Refs), book.Amount{Asset: paid.Asset, Units: units[k]}, recipient)
 	}
 }
 
-func (v *bookView) describeNearLimit(n book.NearLimit) string {
-	to := "to unnamed recipients"
-	if n.Recipient != "" {
-		to = fmt.Sprintf("to %q", n.Recipient)
+func (v *bookView) describeNearLimit(payments int, total book.Amount, recipient string) string {
+	money := v.money(total.Asset, total.Units)
+	if payments == 1 {
+		return fmt.Sprintf("1 payment of %s to %s", money, recipient)
 	}
-	return fmt.Sprintf("%d payments, %s together, %s", n.Payments, v.money(n.Amount.Asset, n.Amount.Units), to)
+	return fmt.Sprintf("%d payments, %s together, to %s", payments, money, recipient)
+}
+
+func describeRecipient(name string) string {
+	if name == "" {
+		return "unnamed recipients"
+	}
+	return fmt.Sprintf("%q", name)
 }

@@ -26,30 +26,34 @@ type Shortfall = struct {
 	Text      string     `json:"text"`
 }
 
-func (v *bookView) shortfalls(review *report.Review) (all []Shortfall) {
-	for _, s := range review.Shortfalls() {
-		one := Shortfall{
-			Kind:     s.Kind,
-			Of:       v.Label(s.Of),
-			Asset:    s.Asset,
-			Amount:   s.Asset.Text(s.Units),
-			Since:    s.Since,
-			Until:    s.Until,
-			Covered:  s.Covered,
-			Verified: s.Verified,
-		}
-		if s.Covered && s.CoveredBy >= 0 {
-			one.CoveredBy = v.Body(s.CoveredBy).Ref
-		}
-		one.Text = describeShortfall(v.words, &one)
-		all = append(all, one)
+func (v *bookView) shortfalls(found []report.Shortfall) (all []Shortfall) {
+	for _, s := range found {
+		all = append(all, v.shortfall(s))
 	}
 	return all
 }
 
+func (v *bookView) shortfall(s report.Shortfall) Shortfall {
+	out := Shortfall{
+		Kind:     s.Kind,
+		Of:       v.Label(s.Of),
+		Asset:    s.Asset,
+		Amount:   s.Asset.Text(s.Units),
+		Since:    s.Since,
+		Until:    s.Until,
+		Covered:  s.Covered,
+		Verified: s.Verified,
+	}
+	if s.Covered && s.CoveredBy >= 0 {
+		out.CoveredBy = v.Body(s.CoveredBy).Ref
+	}
+	out.Text = describeShortfall(v.words, &out)
+	return out
+}
+
 // shortfallsSince returns the shortfalls that an earlier state of the book did not have.
 func (v *bookView) shortfallsSince(earlier *bookView) []Shortfall {
-	now := slices.DeleteFunc(v.shortfalls(report.ReviewOf(v.Book)), func(s Shortfall) bool { return s.Covered })
+	now := slices.DeleteFunc(v.shortfalls(report.ReviewOf(v.Book).Shortfalls()), func(s Shortfall) bool { return s.Covered })
 	if len(now) == 0 {
 		return nil
 	}
@@ -58,7 +62,7 @@ func (v *bookView) shortfallsSince(earlier *bookView) []Shortfall {
 		return Shortfall{Kind: s.Kind, Of: s.Of, Asset: s.Asset, Amount: s.Amount, Since: s.Since}
 	}
 	known := map[Shortfall]bool{}
-	for _, s := range earlier.shortfalls(report.ReviewOf(earlier.Book)) {
+	for _, s := range earlier.shortfalls(report.ReviewOf(earlier.Book).Shortfalls()) {
 		known[start(s)] = true
 	}
 	return slices.DeleteFunc(now, func(s Shortfall) bool { return known[start(s)] })

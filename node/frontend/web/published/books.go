@@ -174,6 +174,7 @@ func (p *PublishedBook) cut() {
 	f.OpeningCorrections = last(f.OpeningCorrections)
 	f.Misdated = last(f.Misdated)
 	f.YearEnds = nil
+	f.ShortfallStages = nil
 
 	f.Entries = nil // the page names entries by reference
 	f.Shortfalls, f.Stale = last(f.Shortfalls), last(f.Stale)
