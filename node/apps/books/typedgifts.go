@@ -43,11 +43,44 @@ func (v *bookView) adoption(plan *BookActed, n *NewAdoption) (*book.Adoption, er
 		return nil, problem.Refuse(problem.ClassUsage, "usage", v.See("transactions"), "entry %s is not a gift", t.Ref)
 	}
 
+	// A wrong link would hide a gift from the inbox, and only reversing the entry undoes it.
+	others, hasSource := v.linkedGifts(t)
+	left, ok := v.unitsBeyond(t.Transaction, append(others, in.Unbooked)...)
+	hasRoom := ok && left >= 0
+	if hasSource || len(others) > 0 && !hasRoom {
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "book this gift from the inbox, or name another entry",
+			"entry %s already books another gift, and does not cover this one too", t.Ref)
+	}
+
 	plan.What = "the gift is booked already, as entry " + t.Ref
-	if !v.hasAmountOf(t.Transaction, in.Unbooked) {
+	if !ok || left != 0 {
 		plan.Warnings = append(plan.Warnings, "entry "+t.Ref+" does not have the amount that was recorded for the gift")
 	}
 	return &book.Adoption{Of: t.ID, Gift: in.content}, nil
+}
+
+// linkedGifts returns the gifts of earlier networks that a transaction books, in any of its versions.
+// hasSource means that the transaction was made from an item of its own network's inbox.
+func (v *bookView) linkedGifts(t book.Posted) (gifts []*book.Unbooked, hasSource bool) {
+	noted := v.notedGifts()
+	linked := map[record.ContentID]bool{}
+	for _, version := range slices.AppendSeq([]book.Posted{t}, v.replaced(t.Replaces)) {
+		hasSource = hasSource || version.Source != nil
+		if version.Adopts != nil {
+			linked[*version.Adopts] = true
+		}
+		for _, gift := range noted[version.ID] {
+			linked[gift] = true
+		}
+	}
+
+	for _, in := range v.earlierGifts() {
+		if linked[in.content] {
+			gifts = append(gifts, in.Unbooked)
+			delete(linked, in.content) // two parties may have stored one gift
+		}
+	}
+	return gifts, hasSource
 }
 
 // notedGifts maps the ID of a transaction to the gifts that [book.Adoption] notes link to it.
@@ -96,13 +129,27 @@ func (v *bookView) guessTypedGifts(gifts []inboxItem) {
 
 // hasAmountOf reports whether the moves of a transaction add up to a gift's amount, in its currency.
 func (v *bookView) hasAmountOf(t *book.Transaction, gift *book.Unbooked) bool {
+	left, ok := v.unitsBeyond(t, gift)
+	return ok && left == 0
+}
+
+// unitsBeyond returns the sum of a transaction's moves less the amounts of some gifts. It reports false
+// unless all of those are amounts in one currency.
+func (v *bookView) unitsBeyond(t *book.Transaction, gifts ...*book.Unbooked) (left int64, ok bool) {
 	asset := v.soleAsset(t)
-	if asset == "" || !strings.EqualFold(asset.Name(), gift.Currency) {
-		return false
+	if asset == "" {
+		return 0, false
 	}
-	units, err := asset.Units(gift.Amount)
 	for _, m := range t.Moves {
-		units -= m.Units
+		left += m.Units
 	}
-	return err == nil && units == 0
+
+	for _, gift := range gifts {
+		units, err := asset.Units(gift.Amount)
+		if err != nil || !strings.EqualFold(asset.Name(), gift.Currency) {
+			return 0, false
+		}
+		left -= units
+	}
+	return left, true
 }
