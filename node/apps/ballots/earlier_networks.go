@@ -15,8 +15,9 @@ import (
 // noSuchBallot is the reason code for an unknown ballot.
 const noSuchBallot = "no-such-ballot"
 
-// errEnded refuses an action on a ballot of an earlier network.
-var errEnded = problem.Refuse(problem.ClassFailure, "network-ended", "if it was not counted, define it again",
+// ErrEnded refuses an action on a ballot of an earlier network.
+var ErrEnded = problem.Refuse(problem.ClassFailure, "network-ended",
+	"unless it was counted, the change has cancelled it: define it again",
 	"this ballot is from before the parties changed, and can only be read")
 
 // ErrNeverCertified refuses the certificate of a result that too few parties signed in an earlier network.
@@ -62,17 +63,17 @@ func (o *OfficeReader) knows(ctx context.Context, name string) bool {
 	return err == nil
 }
 
-// refuseEnded returns errEnded if name is a ballot of an earlier network.
+// refuseEnded returns ErrEnded if name is a ballot of an earlier network.
 func (o *OfficeReader) refuseEnded(ctx context.Context, name string, p problem.Progress) error {
 	of, err := o.holder(ctx, name, p)
 	if err == nil && of != o && name != "" {
-		return errEnded
+		return ErrEnded
 	}
 	return err
 }
 
 // changeEarlierTopic adds, moves or removes a topic of a meeting that ended in an earlier network. That
-// only changes the local agenda. It returns errEnded for any other action.
+// only changes the local agenda. It returns ErrEnded for any other action.
 func (o *Office) changeEarlierTopic(ctx context.Context, c *Chairing, p problem.Progress) (*MeetingStatus, error) {
 	o.acting.Lock()
 	defer o.acting.Unlock()
@@ -86,7 +87,7 @@ func (o *Office) changeEarlierTopic(ctx context.Context, c *Chairing, p problem.
 		return nil, err
 	}
 	if !m.isOffice() || m.closing == nil || !m.changesTopic(c) {
-		return nil, errEnded
+		return nil, ErrEnded
 	}
 
 	if _, err := o.applyChairing(ctx, m, c); err != nil {

@@ -49,7 +49,7 @@ func (o *Office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*Me
 		ended, err = o.applyChairing(ctx, m, &c)
 		return err
 	})
-	if errors.Is(err, errEnded) {
+	if errors.Is(err, ErrEnded) {
 		return o.changeEarlierTopic(ctx, &c, p)
 	}
 	if err == nil && (c.Action == ChairOpen || c.Action == ChairRunOff || c.Action == ChairAnnounce) {

@@ -67,7 +67,10 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 	}
 	a := &audience{Report: Report{Kind: m.Kind, ID: b.ID, Title: b.Title, Blocked: bm.blocked(m.Kind)}, subjects: []record.ContentID{b.First()}}
 	a.public = bm.results
-	if !b.Is("registrar") { // not in blocked, because queued messages outlast a change of this node's key
+	switch { // not in blocked, because queued messages outlast a change of this node's key
+	case b.Interrupted():
+		a.Blocked = &problem.Problem{Reason: "network-ended", Message: "a change of parties ended this vote before it was counted", Hint: "define it again"}
+	case !b.Is("registrar"):
 		a.Blocked = &problem.Problem{Reason: "not-registrar", Message: "another organisation runs this vote", Hint: "only its organiser can email the members"}
 	}
 	restored := slices.ContainsFunc(status.Warnings, func(w health.Warning) bool { return w.Reason == "restored" })

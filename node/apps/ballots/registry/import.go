@@ -229,7 +229,10 @@ func (e *importer) readBallot(ctx context.Context) (err error) {
 	if e.ballot, err = e.Elections.Status(ctx, ballots.BallotQuestion{Ballot: e.ask.Ballot}, e.p); err != nil {
 		return err
 	}
-	if !slices.Contains(e.ballot.Roles, "registrar") {
+	if !e.ballot.Is("registrar") {
+		if !e.ballot.Ended.IsZero() { // nobody has a role in a ballot that a change has ended
+			return ballots.ErrEnded
+		}
 		return problem.Refuse(problem.ClassDenied, "not-registrar", "do it on the registrar's node", "only the ballot's registrar, %v, can register voters",
 			e.ballot.Parties.Of(e.ballot.Registrar))
 	}

@@ -45,6 +45,9 @@ func (r *Registry) Remind(ctx context.Context, ballot string, p problem.Progress
 	if err != nil {
 		return nil, err
 	}
+	if b.Interrupted() {
+		return nil, ballots.ErrEnded
+	}
 	if b.Phase != election.PhaseOpen {
 		return nil, problem.Refuse(problem.ClassFailure, "not-open", "check its status", "the ballot is %s: nobody can vote now, so nobody is reminded", b.Phase).Try(problem.ShowBallot, b.Short())
 	}
