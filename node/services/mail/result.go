@@ -64,9 +64,20 @@ func (r *results) tied() bool {
 	return r != nil && (ballots.IsTied(r.tally) || slices.ContainsFunc(r.items, itemIsTied))
 }
 
+// hasTiedMotion reports whether a motion has a tie that is not settled. Such a motion is not carried.
+func (r *results) hasTiedMotion() bool {
+	isTiedMotion := func(o election.QuestionOutcome) bool { return o.Motion != "" && len(o.Tied) > 0 }
+	itemHasOne := func(item ballots.AgendaItem) bool {
+		return item.Result != nil && slices.ContainsFunc(item.Result.Outcomes, isTiedMotion)
+	}
+	return slices.ContainsFunc(r.tally.Outcomes, isTiedMotion) || slices.ContainsFunc(r.items, itemHasOne)
+}
+
 // tieWarnings tells the sender of an open tie, or of emails that announced a tie which is now settled.
 func tieWarnings(r *results, sent Summary) []string {
 	switch {
+	case r.hasTiedMotion():
+		return []string{"a tie is not settled yet, so the emails say that the motion is not carried"}
 	case r.tied():
 		return []string{"a tie is not settled yet, and the emails say so"}
 	case sent.Tied > 0:

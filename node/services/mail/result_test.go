@@ -66,3 +66,20 @@ func TestResultHasWordingAndDecidingRound(t *testing.T) {
 		t.Errorf("the letters are %s", got)
 	}
 }
+
+func TestTieWarningAgreesWithTheEmailOfAMotion(t *testing.T) {
+	t.Parallel()
+	e := ballottest.Elections(nodetest.NewNode(t))
+	motion := ballottest.Outcome{Name: "Roof", Question: ballots.DraftQuestion{Motion: true}, Votes: []string{"yes", "no"}}
+	tally, err := e.Tally(t.Context(), ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: motion.Hold(t, e)}}, nil)
+	nodetest.Must(t, err)
+
+	c := newLetter(english, "result.subject", "Title", motion.Name)
+	addResult(c, tally, "")
+	warnings := strings.Join(tieWarnings(&results{tally: tally}, Summary{}), " ")
+	for _, text := range []string{c.Letter.Text(), warnings} {
+		if !strings.Contains(text, "motion is not carried") {
+			t.Errorf("the outcome is missing from %q", text)
+		}
+	}
+}
