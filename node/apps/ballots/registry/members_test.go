@@ -180,6 +180,7 @@ func TestRenumberedList(t *testing.T) {
 		ballottest.Act(t, v.Elections, ballots.Act{Action: election.ActionOpen, Ballot: v.ballot})
 		v.update(newFirst + "4" + gemma)
 		v.wantHint("a file that lists only them")
+		v.wantHint("do not add that file to the member list")
 
 		e, found, err := enter(t, v.Registry, v.ballot, t.TempDir(), "number,name,email,card\n99,Gemma Ford,fords@example.org,card\n")
 		if err != nil || e.New != 1 {
