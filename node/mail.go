@@ -33,6 +33,7 @@ func (r *Running) openMail(context.Context) (err error) {
 		HidesBook:      r.visitors.HidesBook,
 		MemberLink:     r.memberLink,
 		MakeMemberLink: r.makeMemberLink,
+		HasMemberLink:  r.hasMemberLink,
 		ResultSecret:   r.visitors.ResultSecret,
 		IsOfficer:      r.isOfficer,
 		Branding: func() mail.Branding {
@@ -54,6 +55,12 @@ func (r *Running) memberLink(ctx context.Context) (string, error) {
 		return "", err
 	}
 	return audience.LinkURL(pages, code), nil
+}
+
+// hasMemberLink implements [mail.Options.HasMemberLink].
+func (r *Running) hasMemberLink(ctx context.Context) (bool, error) {
+	_, ok, err := r.visitors.CurrentLink(ctx)
+	return ok, err
 }
 
 // makeMemberLink implements [mail.Options.MakeMemberLink]. The mailing has checked its sender's role.

@@ -65,6 +65,10 @@ func TestOnlyAnAdministratorMailsTheMemberLink(t *testing.T) {
 		all := server.Messages()
 		return all[len(all)-1].Text
 	}
+	const endsLinks = "result emails that you have already sent stop working"
+	if step := s.Post(admin, "/readers/link/replace").Want(t, http.StatusOK); strings.Contains(step.Text, endsLinks) {
+		t.Errorf("the page warns before any result was emailed:\n%s", step.Text)
+	}
 	usual := send()
 	sample := send("member-link", "yes", "sample-to", mailtest.User)
 	wantText(t, sample, "The member link goes here")
@@ -78,7 +82,15 @@ func TestOnlyAnAdministratorMailsTheMemberLink(t *testing.T) {
 		t.Errorf("Resend ignores the tick:\n%s", html)
 	}
 
-	linked := send("member-link", "yes", "again", "yes")
+	// Every way to a new link asks first, because it ends the link that was just emailed.
+	s.Post(admin, "/readers/link").Want(t, http.StatusOK, endsLinks)
+	s.Post(admin, "/readers/link/replace").Want(t, http.StatusOK, endsLinks)
+	step := s.Post(admin, form, "member-link", "yes", "again", "yes").Want(t, http.StatusOK, endsLinks, `action="`+form+`"`)
+	webtest.CheckPage(t, form, step.Text)
+
+	linked := send(step.FilledForm(t)...)
+	s.Post(admin, "/readers/link").Want(t, http.StatusOK, "Send this only to members")
+	send("member-link", "yes", "again", "yes") // the link exists now, so nothing ends
 	link, err := localapi.MemberLink(t.Context(), client, false)
 	nodetest.Must(t, err)
 	wantText(t, linked, "\n"+link.URL+"\n", link.Code, "Count it again")

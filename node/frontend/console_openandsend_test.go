@@ -335,3 +335,28 @@ func TestDraftErrorsCiteNoIDs(t *testing.T) {
 	refused("motion", "Enter a share above zero", "q0-turnout", "0%")
 	refused("election", "too long for a name", "q0-list", strings.Repeat("Ana Lee, ", 200))
 }
+
+func TestTaskOffersToEmailALateMember(t *testing.T) {
+	t.Parallel()
+	l := newLaptop(t)
+	ballot := lastPage(t, l.open(l.draft()))
+	addMember := func(row string) {
+		l.importMembers(row)
+		l.post(ballot+"/list/enter", "source", "members")
+		l.WaitFor(l.officer, ballot, "Email 1 card")
+	}
+	l.WaitFor(l.officer, ballot, "2 cards emailed.")
+	l.page(ballot, "Print 3 cards", "See who")
+
+	addMember("Fay,fay@example.org\n")
+	l.page(ballot+"/mail?kind=card", "Send 1 email")
+	l.post(ballot + "/mail/send")
+	l.WaitFor(l.officer, ballot, "3 cards emailed.")
+	l.page(ballot, "Print 3 cards", "See who")
+
+	// The task cannot read addresses. It learns that one is missing when the mailing's page is opened.
+	addMember("Gus,\n")
+	l.page(ballot+"/mail?kind=card", "2 have no email address")
+	l.restart(func() {})
+	l.page(ballot, "Print 4 cards", "See who")
+}

@@ -98,6 +98,11 @@ every book and recorded vote to anyone who has the email. Previews and samples h
 				return err
 			}
 		}
+		if f.MemberLink && !f.DryRun && f.SampleTo == "" {
+			if sure, err := confirmMemberLink(ctx, a, send, f.Mailing, yes); err != nil || !sure {
+				return err
+			}
+		}
 		report, err := send(f.Mailing)
 		if err != nil {
 			return err
@@ -116,7 +121,7 @@ every book and recorded vote to anyone who has the email. Previews and samples h
 	flags.StringVar(&f.Address, "address", "", "with --only: send the card to this address")
 	flags.BoolVar(&f.Replace, "replace", false, "with --only: cancel the card, and send a new one")
 	flags.BoolVar(&f.MemberLink, "member-link", false, "with result: add the member link, so that members can recount")
-	flags.BoolVar(&yes, "yes", false, "do not ask about missing, malformed or shared addresses")
+	flags.BoolVar(&yes, "yes", false, "do not ask about missing, malformed or shared addresses, or before ending result links")
 	cli.AddLanguageFlag(flags, &f.Language, "those whose language is not in the vault", " (default: that of the ballot, or English)")
 	return cmd
 }
@@ -143,6 +148,20 @@ func confirmMailing(ctx context.Context, a *cli.App, send mailer, m mail.Mailing
 		a.Talk("Nothing was sent.")
 	}
 	return sure, err
+}
+
+// confirmMemberLink warns if the mailing would make a member link that ends the emailed result links, and
+// reports whether to send it.
+func confirmMemberLink(ctx context.Context, a *cli.App, send mailer, m mail.Mailing, yes bool) (bool, error) {
+	m.DryRun = true
+	plan, err := send(m)
+	if err != nil {
+		return false, err
+	}
+	if !plan.EndsResultLinks() {
+		return true, nil
+	}
+	return a.ConfirmNewMemberLink(ctx, yes)
 }
 
 func doubtfulRecipients(r *mail.Report) []mail.Recipient {

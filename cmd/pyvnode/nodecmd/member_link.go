@@ -12,19 +12,30 @@ import (
 )
 
 func newMemberLinkCmd(a *cli.App) *cobra.Command {
-	var replace bool
+	var replace, yes bool
 	cmd := &cobra.Command{
 		Use:   "member-link",
 		Short: "Show or replace the link that opens a private network",
 		Long: `Prints the running node's member link, and makes one if there is none. Its holder can read and download
 all records of the private network, at every party. Each party has its own link.
 
-Making or replacing the link ends the links in the result emails that this node has sent.`,
+Making or replacing the link ends the links in the result emails that this node has sent. If there are any,
+the command warns first, and asks for confirmation at a terminal.`,
 		Example: `  pyvnode member-link
   pyvnode member-link --replace`,
 		Args: terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
+				ends, err := c.Mail().EndsResultLinks(cmd.Context(), replace)
+				if err != nil {
+					return err
+				}
+				if ends {
+					if sure, err := a.ConfirmNewMemberLink(cmd.Context(), yes); err != nil || !sure {
+						return err
+					}
+				}
+
 				link, err := localapi.MemberLink(cmd.Context(), c, replace)
 				if err != nil {
 					return err
@@ -45,5 +56,6 @@ Making or replacing the link ends the links in the result emails that this node 
 		},
 	}
 	cmd.Flags().BoolVar(&replace, "replace", false, "revoke the link, and print a new one")
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask before ending the links in result emails")
 	return cmd
 }

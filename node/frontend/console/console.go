@@ -161,7 +161,7 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	explorerPages := &explorer.Handlers{Site: s, Node: o.Node, Feed: live, Tail: o.Tail, Searches: searches}
 	adminPages := &admin.Handlers{Site: s, Node: o.Node, Users: w.Users, Settings: o.Settings}
 	jsonAPI := &api.Handlers{Site: s, Node: o.Node, Users: w.Users, Feed: live, Searches: searches, Mail: o.Mail, Deriver: o.Deriver}
-	readerPages := &readers.Handlers{Site: s, Node: o.Node}
+	readerPages := &readers.Handlers{Site: s, Node: o.Node, Mail: o.Mail}
 
 	// Subjects do not import each other. These are the only links between them.
 	homePages.SettingUp = networkPages.SettingUp

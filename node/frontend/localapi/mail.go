@@ -37,6 +37,11 @@ func (m Mail) Status(ctx context.Context) (mail.Status, error) {
 	return call(ctx, m.c, operations.MailStatus, struct{}{}, nil)
 }
 
+// EndsResultLinks calls [mail.Service.EndsResultLinks].
+func (m Mail) EndsResultLinks(ctx context.Context, replace bool) (bool, error) {
+	return call(ctx, m.c, operations.EndsResultLinks, replace, nil)
+}
+
 // Configure calls [mail.Service.Configure].
 func (m Mail) Configure(ctx context.Context, setup mail.Setup) (mail.Status, error) {
 	return call(ctx, m.c, operations.ConfigureMail, setup, nil)

@@ -152,6 +152,9 @@ type Report struct {
 	Preview *Letter `json:"preview,omitempty"`
 }
 
+// EndsResultLinks reports whether the mailing makes a member link; see [Service.EndsResultLinks].
+func (r *Report) EndsResultLinks() bool { return slices.Contains(r.Warnings, ResultLinksWarning) }
+
 // audience is everybody whom a mailing concerns.
 type audience struct {
 	Report
@@ -219,6 +222,7 @@ func (s Sender) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report, e
 			a.Blocked = explain.Error(errNoMailbox)
 		}
 		a.Unrecorded = s.unrecorded(a)
+		defer func() { err = cmp.Or(err, s.saveLeftOut(o, a)) }() // once the messages are queued or cancelled
 		if m.Cancel && !m.DryRun {
 			return a.cancel(o)
 		}
@@ -227,8 +231,8 @@ func (s Sender) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report, e
 		}
 		s.checkMemberLink(a, &m)
 		if m.Kind == Result && a.Blocked == nil && slices.ContainsFunc(a.targets, func(t *target) bool { return t.Selected }) {
-			if sends && m.MemberLink {
-				if err := s.o.MakeMemberLink(ctx); err != nil {
+			if m.MemberLink {
+				if err := s.ensureMemberLink(ctx, a, !sends); err != nil {
 					return err
 				}
 			}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/core/health"
@@ -42,6 +43,56 @@ func (s *Service) MemberLinkWarning() string {
 	}
 	return "an emailed member link does not work yet: " + suspended[0].Message +
 		". Replacing the link also ends the emailed one, so replace it first, or send the result again afterwards"
+}
+
+// ResultLinksWarning is the warning for a request for which [Service.EndsResultLinks] is true.
+const ResultLinksWarning = "a new member link ends the links in all result emails that were sent before it; " +
+	"members who still need one must be emailed that result again"
+
+// EndsResultLinks reports whether asking for the member link, or replacing it, would make a new link
+// after results were emailed. The links in those emails would stop working.
+func (s *Service) EndsResultLinks(ctx context.Context, replace bool) (bool, error) {
+	if !s.o.Genesis.Private || !s.hasEmailedResults() {
+		return false, nil
+	}
+	if replace {
+		return true, nil
+	}
+
+	exists, err := s.o.HasMemberLink(ctx)
+	if err != nil {
+		return false, fmt.Errorf("read the member link: %w", err)
+	}
+	return !exists, nil
+}
+
+// hasEmailedResults reports whether any result email may have arrived. It needs no vault.
+func (s *Service) hasEmailedResults() bool {
+	for _, summaries := range []map[string]Summary{s.progress.Load().summaries, s.config.Load().Summaries} {
+		for key, sum := range summaries {
+			if strings.HasPrefix(key, string(Result)+"/") && sum.Accepted+sum.Unrecorded > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// ensureMemberLink makes the member link for a mailing if there is none, and warns if that ends result
+// links. A preview only warns.
+func (s *Service) ensureMemberLink(ctx context.Context, a *audience, preview bool) error {
+	ends, err := s.EndsResultLinks(ctx, false)
+	if err != nil {
+		return err
+	}
+	if ends {
+		a.Warnings = append(a.Warnings, ResultLinksWarning)
+	}
+
+	if preview {
+		return nil
+	}
+	return s.o.MakeMemberLink(ctx)
 }
 
 // addMemberLink returns a letter with the current member link, if there is one. The outbox never

@@ -36,6 +36,8 @@ type Options struct {
 	// makes one if there is none.
 	MemberLink     func(context.Context) (string, error)
 	MakeMemberLink func(context.Context) error
+	// HasMemberLink reports whether this party has a member link, even if it has no URL now.
+	HasMemberLink func(context.Context) (bool, error)
 	// ResultSecret returns the secret of the link to a result. Only a private network needs it.
 	ResultSecret func(ctx context.Context, ballot record.ContentID) (string, error)
 

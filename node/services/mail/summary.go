@@ -20,6 +20,9 @@ type Summary struct {
 	Tied int `json:"tied,omitempty"`
 	// Moved counts the voters whose address has changed since their card was emailed.
 	Moved int `json:"moved,omitempty"`
+	// LeftOut counts the voters whose card could not be emailed, or was held back for a shared address,
+	// when the recipients were last listed. Voters who were added since are not in any count.
+	LeftOut int `json:"left_out,omitempty"`
 	// Unrecorded counts the messages that were sent or queued before the node was restored from a
 	// backup. Backups have no outbox, so their recipients are unknown.
 	Unrecorded int `json:"unrecorded,omitempty"`
@@ -36,6 +39,7 @@ func (s *Service) Summary(kind Kind, subject record.ContentID) Summary {
 	stored := s.config.Load().Summaries[key]
 	if live, ok := s.progress.Load().summaries[key]; ok {
 		live.Unrecorded = stored.Unrecorded
+		live.LeftOut = stored.LeftOut
 		return live
 	}
 	return stored
@@ -89,6 +93,26 @@ func (o *outbox) countMoved(v *vault.Vault) error {
 	return nil
 }
 
+// saveLeftOut updates [Summary.LeftOut] of a mailing of cards that has begun. The caller must hold mu.
+func (s *Service) saveLeftOut(o *outbox, a *audience) error {
+	key := summaryKey(a.Kind, a.subjects[0])
+	if _, begun := o.summaries[key]; !begun || a.Kind != Card {
+		return nil
+	}
+
+	leftOut := 0
+	for _, t := range a.targets {
+		if t.NeedsAttention() && t.State != Refused {
+			leftOut++
+		}
+	}
+	return s.changeSummaries(func(all map[string]Summary) {
+		sum := all[key]
+		sum.LeftOut = leftOut
+		all[key] = sum
+	})
+}
+
 // changeSummaries applies change to a copy of the stored summaries, and stores it if it differs.
 func (s *Service) changeSummaries(change func(map[string]Summary)) error {
 	old, next := s.config.Load().Summaries, map[string]Summary{}
@@ -107,6 +131,7 @@ func (s *Service) saveSummaries() error {
 	return s.changeSummaries(func(all map[string]Summary) {
 		for key, sum := range s.outbox.summaries {
 			sum.Unrecorded = all[key].Unrecorded
+			sum.LeftOut = all[key].LeftOut
 			all[key] = sum
 		}
 	})

@@ -169,3 +169,10 @@ func (k *KeyedMailing) withVault(ctx context.Context, s *mail.Service, do func(*
 	}
 	return s.WithVault(ctx, key, do)
 }
+
+// EndsResultLinks reports whether asking for the member link would end emailed result links. Its
+// request is true if the link is to be replaced.
+var EndsResultLinks = define(Spec{Socket: "/v1/mail/ends-result-links", Needs: LinkKeepers},
+	func(ctx context.Context, _ *call, s *mail.Service, replace bool) (bool, error) {
+		return s.EndsResultLinks(ctx, replace)
+	})

@@ -263,6 +263,14 @@ func (h *Handlers) sendMailing(x *web.Exchange) error {
 	}
 
 	m.MemberLink = form.Value("member-link") != ""
+	if m.MemberLink && m.SampleTo == "" && !m.Cancel && !site.IsConfirmed(x) {
+		dryRun := m
+		dryRun.DryRun = true
+		if plan, err := h.mailing(x, dryRun); err == nil && plan.EndsResultLinks() { // sending reports any error
+			return confirmMemberLink(x, page, plan)
+		}
+	}
+
 	m.ToProxy = form.Value("to-proxy") != ""
 	if m.Kind == mail.Card && m.Only != "" {
 		m.Replace, m.Shared = h.checkAddress(x, m)
@@ -277,6 +285,17 @@ func (h *Handlers) sendMailing(x *web.Exchange) error {
 		return x.Redirect(page.Link("", "sampled", "1"))
 	}
 	return x.Redirect(page.Link(""))
+}
+
+// confirmMemberLink asks before a mailing makes the member link, which ends the emailed result links.
+func confirmMemberLink(x *web.Exchange, page mailingPage, plan *mail.Report) error {
+	return site.ShowStep(x, site.Step{
+		Do:      "mailing.link-make",
+		Of:      plan.Title,
+		Back:    page.Link(""),
+		Path:    page.Link("/send"),
+		Changes: []string{x.Text("readers.no-link"), x.Text("readers.ends-results")},
+	})
 }
 
 // checkAddress reports whether an address needs a new card, and whether another voter has it. Asking

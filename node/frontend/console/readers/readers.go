@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/audience"
+	"pyvnode/node/services/mail"
 	"pyvnode/node/services/operations"
 )
 
@@ -30,6 +31,7 @@ type Node interface {
 type Handlers struct {
 	*site.Site
 	Node Node
+	Mail *mail.Service
 }
 
 // Routes returns the page and its forms.
@@ -102,6 +104,15 @@ func (h *Handlers) republish(x *web.Exchange) error {
 }
 
 func (h *Handlers) showLink(x *web.Exchange) error {
+	ends, err := operations.EndsResultLinks.Run(x.Context(), h.Caller(x), h.Mail, false)
+	if err != nil {
+		return err
+	}
+	if ends && !site.IsConfirmed(x) {
+		return site.ShowStep(x, site.Step{Do: "readers.make", Of: x.Text("readers.title"), Back: "/readers",
+			Changes: []string{x.Text("readers.no-link"), x.Text("readers.ends-results")}})
+	}
+
 	link, err := operations.ShowMemberLink.Run(x.Context(), h.Caller(x), h.service(x), operations.None{})
 	if err != nil {
 		return err
@@ -111,11 +122,24 @@ func (h *Handlers) showLink(x *web.Exchange) error {
 
 func (h *Handlers) replaceLink(x *web.Exchange) error {
 	if !site.IsConfirmed(x) {
-		return site.ShowStep(x, site.Step{Do: "readers.replace", Of: x.Text("readers.title"), Back: "/readers",
-			Changes: []string{x.Text("readers.revokes"), x.Text("readers.stays")}})
+		return h.confirmReplacement(x)
 	}
 	if err := operations.ReplaceMemberLink.Do(x.Context(), h.Caller(x), h.service(x), operations.None{}); err != nil {
 		return err
 	}
 	return x.Redirect("/readers?replaced") // so that reloading does not replace it again
+}
+
+func (h *Handlers) confirmReplacement(x *web.Exchange) error {
+	ends, err := operations.EndsResultLinks.Run(x.Context(), h.Caller(x), h.Mail, true)
+	if err != nil {
+		return err
+	}
+
+	changes := []string{x.Text("readers.revokes")}
+	if ends {
+		changes = append(changes, x.Text("readers.ends-results"))
+	}
+	changes = append(changes, x.Text("readers.stays"))
+	return site.ShowStep(x, site.Step{Do: "readers.replace", Of: x.Text("readers.title"), Back: "/readers", Changes: changes})
 }

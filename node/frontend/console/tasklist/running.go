@@ -32,7 +32,7 @@ func (v voteProgress) brokenAddress() *Task {
 	return nil
 }
 
-// delivery shows the progress of the emails, and offers to print the cards that they did not cover.
+// delivery shows the progress of the emails, and offers to email or print the cards that they did not cover.
 func (v voteProgress) delivery() *Task {
 	t := v.cardsWithEmail()
 	if t == nil || v.Closing != nil || v.ClosingHeld {
@@ -57,13 +57,19 @@ func (v voteProgress) delivery() *Task {
 			NewTab: true,
 		}
 	}
+	options := v.action("cards.task-options", "/cards")
 	email := v.action("mailing.task.cards", "/mail?kind=card")
-	if emailed > 0 {
-		email = v.action("mailing.see-who", "/mail?kind=card&show=attention")
-	}
 
 	t.State = taskReady
-	t.Actions = []taskAction{printRest, v.action("cards.task-options", "/cards"), email}
+	switch unsent := rest - sum.Refused - sum.LeftOut; {
+	case emailed == 0:
+		t.Actions = []taskAction{printRest, options, email}
+	case unsent > 0: // voters were added after the mailing, or it was stopped
+		email.Label = v.x.Text("mailing.task.cards-unsent", "Count", unsent)
+		t.Actions = []taskAction{email, printRest, options}
+	default:
+		t.Actions = []taskAction{printRest, options, v.action("mailing.see-who", "/mail?kind=card&show=attention")}
+	}
 	return t
 }
 
