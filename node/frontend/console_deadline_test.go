@@ -162,6 +162,11 @@ func TestRestoreGetsOneNotice(t *testing.T) {
 	})
 	l.WaitFor(l.officer, "/", "These votes were unfinished")
 
+	closing := l.page(ballot+"/do/closing", "cannot be counted without the copy").Text
+	if strings.Contains(closing, "then decrypts the totals") {
+		t.Error("the confirmation promises a count without the key")
+	}
+
 	for path, want := range map[string]struct {
 		boxes int
 		step  string

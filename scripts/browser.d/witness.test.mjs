@@ -214,7 +214,10 @@ test("phones and emails expose a copy that was put back", async () => {
   // A page that has stayed open notices when it next asks about its card.
   expectFailures(/^403 \w+ \/api\/v1\/(cards|passes)/); // a restart ends passes and challenges
   await phones[2].evaluate(() => dispatchEvent(new Event("pageshow")));
-  await alarm(phones[2]).waitFor();
+  await alarm(phones[2]).locator("details.fold").waitFor(); // the status is the only box, and the proof is one tap away
+  await phones[2].getByRole("heading", { name: "What you last sent from this device was lost" }).waitFor();
+  assert.equal(await phones[2].locator(".note:visible").count(), 1);
+  await looked(phones[2], "vote-lost");
   await phones[2].goto("about:blank");
 
   const page = phones[1];

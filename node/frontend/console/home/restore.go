@@ -19,8 +19,9 @@ type restoreNotice struct {
 	Losses []health.Loss         // the report's lines, for a user who cannot open it
 
 	// At most one of these is set. Once it is done, the next takes its place.
-	FirstWarning *health.Warning
-	FirstTask    *pendingTask
+	AwaitsPartners bool // the node writes nothing until its partners have answered
+	FirstWarning   *health.Warning
+	FirstTask      *pendingTask
 }
 
 // MayLackRecords reports whether the ledger went back too, and not only a store such as the vault.
@@ -47,14 +48,26 @@ func (d *overviewData) gatherRestore(report *health.RestoreReport) {
 	n.addWarnings(warnings)
 	n.addTasks(tasks)
 	d.Restore = n
+
+	if n.AwaitsPartners { // these have the same next step, and the Network page has their details
+		d.Warnings = slices.DeleteFunc(d.Warnings, func(w health.Warning) bool { return slices.Contains(offlineReasons, w.Reason) })
+	}
 }
+
+// offlineReasons are the reasons of the warnings about partners that do not answer.
+var offlineReasons = []string{"alone", "party-away", "cosigner-away", "cut-off"}
+
+// hasStep reports whether a warning has set the next step.
+func (n *restoreNotice) hasStep() bool { return n.AwaitsPartners || n.FirstWarning != nil }
 
 // addWarnings takes warnings that are sorted by urgency.
 func (n *restoreNotice) addWarnings(all []health.Warning) {
 	for _, w := range all {
 		switch {
 		case w.Reason == health.Restored: // its message is the whole report
-		case n.FirstWarning == nil && !hasTask(w, problem.DismissRestore):
+		case !n.hasStep() && hasTask(w, problem.ShowPeers):
+			n.AwaitsPartners = true
+		case !n.hasStep() && !hasTask(w, problem.DismissRestore):
 			n.FirstWarning = &w
 		default:
 			n.Facts = append(n.Facts, w.Message)
@@ -71,7 +84,7 @@ func (n *restoreNotice) addTasks(all []pendingTask) {
 			n.Votes = append(n.Votes, t)
 		}
 	}
-	if n.FirstWarning != nil || len(all) == 0 {
+	if n.hasStep() || len(all) == 0 {
 		return
 	}
 

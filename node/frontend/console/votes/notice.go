@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/announce"
+	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/console/ballotform"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/reach"
@@ -116,6 +117,10 @@ func (h *Handlers) addNextStep(x *web.Exchange, n *notice, b ballotpage.View) {
 	canRestoreKey := loss != nil && loss.Own && b.Officer
 
 	switch {
+	case b.OwnRestore() != nil && health.ReadRestoreState(h.Data).Waiting: // every other step would be refused
+		n.add(x.Text("ballot.paused"))
+		n.Link = "/"
+		n.LinkText = "ballot.see-pause"
 	case opening != nil && opening.Opened:
 		n.add(x.Text("ballot.unsent"))
 		n.Resume = opening

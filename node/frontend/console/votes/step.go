@@ -142,7 +142,9 @@ func (h *Handlers) describeStep(x *web.Exchange, b ballotpage.View, a ballots.Ac
 		if b.Quorum > 0 {
 			q.Changes = append(q.Changes, x.Text("step.closing-partners"))
 		}
-		if b.Sealed.Sole() {
+		if loss := ownShareLoss(b); loss != nil && loss.TooFew() {
+			q.Changes = append(q.Changes, x.Text("ballot.key-lost")+" "+x.Text("ballot.key-needed"))
+		} else if b.Sealed.Sole() {
 			q.Changes = append(q.Changes, x.Text("step.closing-sole"))
 		}
 	case election.ActionCertify:

@@ -19,7 +19,7 @@ import { addressAfter, clearItself } from './tablet.js';
 import { showTracker } from './tracker.js';
 import { cautionFor, describeReplaced, hasClosed, isAlarming, votesOf } from './votestatus.js';
 import { dropCards, forgetEndedMeetings, hasEnded, isFamiliar, keepCard, keptCards, lookUpKept, lookUpToResume, onCardsChange } from './wallet.js';
-import { check as checkProofs } from './witness.js';
+import { check as checkProofs, noteLossShown } from './witness.js';
 import { carries, knows, say } from './words.js';
 import { Sealer } from './worker.js';
 
@@ -148,6 +148,7 @@ async function showBallot(found, own, revote = false) {
   find('[name=card]').value = '';
   only('data-secrecy', ...(sealed ? ['secret', ...(paper.risks ?? [])] : [!withheld && 'open']));
   only('data-if', test && 'test', sealed && 'sealed', ended ? 'ended' : 'usable', paper.amended && 'amended',
+    paper.restored && !ended && 'restored',
     sealed ? 'secret' : 'recorded', withheld ? 'withheld' : 'readable');
   fill('[data-title]', () => [bdi(title)]);
   fill('[data-ended]', () => (ended ? say(ended) : []));
@@ -229,6 +230,10 @@ function drawStatus(status, level) {
   const looksFinished = ['good', 'waiting'].includes(status.mood);
   const heading = looksFinished && attendee?.isUnfinished() ? unfinishedBox(status, vote.title, whose) : statusBox(status, vote.title, whose);
   if (level) heading.dataset.level = level;
+  if (vote.status.fate === 'lost') { // the status now says all that the other notices about a restore would
+    all('[data-if=restored]').forEach((part) => (part.hidden = true));
+    noteLossShown();
+  }
   replaceChanged(find('[data-change]'), say(vote.status.voted ? 'change' : 'vote-again'));
   return replaceChanged(find('[data-status]'), [heading]);
 }

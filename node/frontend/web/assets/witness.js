@@ -20,6 +20,7 @@ const states = new Map();
 /** @type {{origin: string, time: string, from?: string}[] | undefined} */
 let restores;
 let checkedAt = 0;
+let lossShown = false; // see noteLossShown
 let firstCheck = Promise.resolve();
 let shownResult = ''; // the attribute data-result-proofs, when it was last read
 
@@ -59,6 +60,13 @@ export async function check() {
 export async function hasLostVote(ballot) {
   await firstCheck;
   return savedProofs().some(([key, proof]) => !proof.kind && proof.ballot === ballot && states.get(key) === 'missing');
+}
+
+/** noteLossShown records that the page has told the member of a lost vote. A restore then needs no second box. */
+export function noteLossShown() {
+  if (lossShown) return;
+  lossShown = true;
+  draw();
 }
 
 /**
@@ -115,19 +123,37 @@ function warning(lost) {
     for (const one of lost) amendProof(one.key, { dismissed: one.state });
     draw();
   };
-  return note(state === 'missing' ? 'bad' : 'warn', say(heading), ...others.map((key) => say(key)), causeOf(proof), say(advice),
-    ...lost.map((one) => describe(one.proof)), button('proof-dismiss', 'link', dismiss));
+  const details = [
+    ...others.map((key) => say(key)),
+    causeOf(proof),
+    say(advice),
+    ...lost.map((one) => describe(one.proof)),
+    button('proof-dismiss', 'link', dismiss),
+  ];
+
+  if (lossShown && lost.every((one) => restoreOf(one.proof))) {
+    return fold(say(heading), element('div', { class: 'tight' }, details.map((part) => element('p', {}, part))));
+  }
+  return note(state === 'missing' ? 'bad' : 'warn', say(heading), ...details);
+}
+
+/**
+ * restoreOf returns the reported restore that lost an entry, if there is one.
+ * @param {Proof} proof
+ */
+function restoreOf({ origin, time }) {
+  const written = new Date(time).setMilliseconds(0); // notices of restores have whole seconds
+  const later = (restores ?? []).filter((one) => one.origin === origin && Date.parse(one.time) >= written);
+  return later.find(({ from }) => !from || Date.parse(from) <= Date.parse(time)) ?? later[0];
 }
 
 /**
  * causeOf names the restore that lost an entry, or says that the node reports none.
  * @param {Proof} proof
  */
-function causeOf({ origin, time }) {
+function causeOf(proof) {
   if (!restores) return '';
-  const written = new Date(time).setMilliseconds(0); // notices of restores have whole seconds
-  const later = restores.filter((one) => one.origin === origin && Date.parse(one.time) >= written);
-  const restore = later.find(({ from }) => !from || Date.parse(from) <= Date.parse(time)) ?? later[0];
+  const restore = restoreOf(proof);
   return restore ? say('proof-restored', { when: when(restore.time) }) : say('proof-unexplained');
 }
 
