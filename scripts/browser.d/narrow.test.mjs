@@ -209,6 +209,7 @@ test("that was every page", async () => {
   others.push("review"); // practice.test.mjs checks its width
   others.push("moved"); // restoredroll.test.mjs checks its width
   others.push("relogin"); // ties.test.mjs checks its width
+  others.push("resultlink", "totals"); // resultlink.test.mjs checks their width
   const all = templates.map((file) => path.basename(file, ".html")).filter((name) => !others.includes(name) && !name.startsWith("parts"));
   assert.deepEqual(all.filter((name) => !seen.has(name)), []);
 });
