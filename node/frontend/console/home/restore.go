@@ -2,6 +2,7 @@ package home
 
 import (
 	"slices"
+	"strings"
 
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
@@ -24,8 +25,11 @@ type restoreNotice struct {
 	FirstTask      *pendingTask
 }
 
-// MayLackRecords reports whether the ledger went back too, and not only a store such as the vault.
+// MayLackRecords reports whether the ledger may have gone back too, and not only a store such as the vault.
 func (n *restoreNotice) MayLackRecords() bool {
+	if n.Report.Backup.IsZero() { // the report may be unreadable, and then it lists no losses
+		return true
+	}
 	return slices.ContainsFunc(n.Report.Losses, func(l health.Loss) bool { return l.Store == store.LedgerDir })
 }
 
@@ -79,7 +83,8 @@ func (n *restoreNotice) addWarnings(all []health.Warning) {
 // is on hold, then the report, then any vote.
 func (n *restoreNotice) addTasks(all []pendingTask) {
 	for _, t := range all {
-		isListed := slices.ContainsFunc(n.Votes, func(other pendingTask) bool { return other.Of == t.Of })
+		t.Path, _, _ = strings.Cut(t.Path, "#")
+		isListed := slices.ContainsFunc(n.Votes, func(other pendingTask) bool { return other.Path == t.Path })
 		if t.Of != "" && !isListed {
 			n.Votes = append(n.Votes, t)
 		}

@@ -1,6 +1,8 @@
 package home
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	"pyvnode/node/base/problem"
@@ -42,5 +44,31 @@ func TestRestoreHasOneNextStep(t *testing.T) {
 		if len(steps) != 1 || steps[0] != test.step || data.Needed() != test.needed {
 			t.Errorf("%s: the steps are %q among %d notices, want %q among %d", name, steps, data.Needed(), test.step, test.needed)
 		}
+	}
+}
+
+func TestUnreadableReportPromisesNothing(t *testing.T) {
+	t.Parallel()
+	data := t.TempDir()
+	if err := os.WriteFile(filepath.Join(data, health.RestoreFile), []byte("{"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	notice := restoreNotice{Report: health.ReadRestoreState(data).RestoreReport}
+	if !notice.MayLackRecords() {
+		t.Error("the home page would say that the records are as they were")
+	}
+}
+
+func TestRestoreListsEachVoteOnce(t *testing.T) {
+	t.Parallel()
+	var notice restoreNotice
+	notice.addTasks([]pendingTask{
+		{Of: "Chair", Path: "/elections/first"},
+		{Of: "Chair", Path: "/elections/first#notice"},
+		{Of: "Chair", Path: "/elections/second"},
+	})
+	if len(notice.Votes) != 2 {
+		t.Errorf("the votes are %+v, want both that have this title", notice.Votes)
 	}
 }
