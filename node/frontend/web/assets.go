@@ -63,8 +63,8 @@ func readAssets() (*assets, error) {
 // vendoredScript is served unchanged, with its licences.
 const vendoredScript = "noble.js"
 
-// withoutJSDoc blanks the JSDoc comments that have lines of their own, which are a tenth of what a
-// phone downloads. Line numbers stay those of the source.
+// withoutJSDoc replaces each line of a JSDoc comment with an empty line, so line numbers do not change.
+// It skips comments that share a line with code. This makes a phone's download about 10% smaller.
 func withoutJSDoc(script []byte) []byte {
 	var out []byte
 	inComment := false

@@ -54,7 +54,7 @@ const (
 	topicReplication topic = "replication"
 	topicPace        topic = "pace" // records per second
 	topicStatus      topic = "status"
-	topicNetwork     topic = "network"   // the status, with what each party holds
+	topicNetwork     topic = "network"   // the status, and the "I have / you have" table
 	topicStandings   topic = "standings" // the newest records with their current confirmation states
 	topicSearch      topic = "search"
 )
