@@ -181,7 +181,7 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 		return err
 	}
 	for i := range s.Lines {
-		l := &s.Lines[i]
+		l := s.Lines[i].withoutGuess()
 		if l.State == LineKnown {
 			continue
 		}
@@ -204,9 +204,6 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 // planNote returns the text of a line's column "note".
 func (l *ImportedLine) planNote() string {
 	notes := l.notes()
-	if l.isGuess() {
-		notes = append(notes, "this row is only a guess")
-	}
 	if l.Evidence != "" {
 		notes = append(notes, l.Evidence)
 	}
@@ -265,7 +262,7 @@ type LineSum struct {
 func (s *ImportedStatement) PlanSum() LineSum {
 	sum := s.Sum()
 	for i := range s.Lines {
-		switch l := &s.Lines[i]; {
+		switch l := s.Lines[i].withoutGuess(); {
 		case l.State != LineWrong || l.bankRef == "":
 		case l.Doubt == DoubtDuplicate && l.Answer.What == "": // the plan suggests nothing
 		case l.Doubt == DoubtDuplicate:

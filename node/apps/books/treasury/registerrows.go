@@ -63,9 +63,7 @@ func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
 	}
 
 	r.Fund = told.Answer.Fund
-	if !told.isGuess() {
-		r.Category = CategoryOf(told.Answer)
-	}
+	r.Category = CategoryOf(told.withoutGuess().Answer)
 	return r
 }
 
