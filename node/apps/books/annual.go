@@ -312,7 +312,8 @@ func (r *BookReport) annualPage(w paper.Words, p *paper.Page) *paper.Page {
 	if !r.Annual.Closed {
 		p.About = append(p.About, [2]string{"draft", "the period is not closed, so these figures can still change"})
 	}
-	p.Notes, p.Signatures = nil, []string{"Approved by the board on", "Chair", "Treasurer"}
+	p.Notes = r.Annual.Notes
+	p.Signatures = []string{"Approved by the board on", "Chair", "Treasurer"}
 	for i, l := range r.Annual.Lines {
 		if i == 0 || l.Section != r.Annual.Lines[i-1].Section {
 			p.Strong[len(p.Rows)] = true
