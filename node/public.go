@@ -34,7 +34,12 @@ func (n publicNode) Status() health.Status { return n.r.Status() }
 func (n publicNode) Writer() public.Writer {
 	host := n.r.host
 	inTouch := host.Genesis().OnlyWriter(host.Own) || n.r.core.OutOfTouch() == nil
-	return public.Writer{Origin: host.Own, UpToDate: inTouch && host.MayWrite() == nil}
+	mayWrite := host.MayWrite() == nil
+	return public.Writer{
+		Origin:   host.Own,
+		UpToDate: inTouch && mayWrite,
+		Paused:   !mayWrite && !host.Observer(),
+	}
 }
 
 func (n publicNode) Restores() ([]health.PastRestore, error) {

@@ -92,6 +92,7 @@ type castData struct {
 	Quorum  int
 	Ballots []ballots.ListedBallot  // that are open
 	Gaps    []ballots.Caveat        // the restores during the open ballots
+	Paused  bool                    // see [Writer]
 	Refused []casting.RefusalReason // refusal reasons that the script may have to explain
 	Public  string                  // address of the public pages; empty without them
 	Others  []string                // public pages of other members
@@ -117,6 +118,7 @@ func (s *castingServer) showPage(x *web.Exchange, desk bool) error {
 	links := linksFor(x, s.node)
 	data := castData{Network: g.Network(), Quorum: g.Quorum, Refused: casting.Reasons(), Others: links.partners, Desk: desk, Ballots: open}
 	data.Gaps = distinctGaps(open)
+	data.Paused = s.node.Writer().Paused
 	data.Public = links.public
 	if s.gate != nil {
 		data.Challenge = s.gate.Challenge(time.Now())

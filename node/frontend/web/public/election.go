@@ -80,6 +80,7 @@ type electionData struct {
 	Questions []shownQuestion
 	Refused   []refusedEvents
 	Cast      string // address of the page on which cards vote; empty without it
+	Paused    bool   // see [Writer]
 	Signers   []signer
 	Archive   string // name of a secret ballot's archive, once its tally is decrypted
 
@@ -115,9 +116,14 @@ type refusedEvents struct {
 	N      int64
 }
 
+// InVotingPeriod reports whether the ballot is open, and its deadline has not passed.
+func (d electionData) InVotingPeriod() bool {
+	return d.Status.Phase == election.PhaseOpen && !ballots.DeadlinePassed(d.Status)
+}
+
 // TakesVotes reports whether the page can link to a voting page that accepts votes.
 func (d electionData) TakesVotes() bool {
-	return d.Cast != "" && d.Status.Phase == election.PhaseOpen && !ballots.DeadlinePassed(d.Status)
+	return d.Cast != "" && d.InVotingPeriod() && !d.Paused
 }
 
 // Proofs returns the name of the file that accompanies the archive.
@@ -134,6 +140,7 @@ func (s *server) showElection(x *web.Exchange) error {
 	data := electionData{Published: p, Questions: questionsShown(p.Tally), Refused: refusedOf(p.Tally)}
 	data.Signers = signersOf(s.genesis(), p.Status, p.Tally)
 	data.Cast = linksFor(x, s.node).cast
+	data.Paused = s.node.Writer().Paused
 	if secret := p.Status.Sealed; secret != nil && !secret.Hides() {
 		data.Archive = sealed.ArchiveName(p.Status.ID)
 	}

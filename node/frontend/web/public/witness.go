@@ -20,6 +20,7 @@ import (
 type Writer struct {
 	Origin   ledger.Origin
 	UpToDate bool // it does not expect to recover any of its entries from peers
+	Paused   bool // it refuses votes for now, as it does while it waits for its peers after a restore
 }
 
 // witnessRoutes let a voter's browser check that the ledger still has their vote; see assets/witness.js.
