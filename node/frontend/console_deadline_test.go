@@ -163,8 +163,10 @@ func TestRestoreGetsOneNotice(t *testing.T) {
 	l.WaitFor(l.officer, "/", "These votes were unfinished")
 
 	closing := l.page(ballot+"/do/closing", "cannot be counted without the copy").Text
-	if strings.Contains(closing, "then decrypts the totals") {
-		t.Error("the confirmation promises a count without the key")
+	for _, promise := range []string{"then decrypts the totals", "agree to decrypt", "needs your approval"} {
+		if strings.Contains(closing, promise) {
+			t.Errorf("without the key, the confirmation says %q", promise)
+		}
 	}
 
 	for path, want := range map[string]struct {
@@ -182,7 +184,7 @@ func TestRestoreGetsOneNotice(t *testing.T) {
 		if n := strings.Count(page, "was restored from"); n != 1 {
 			t.Errorf("%s mentions the restore %d times", path, n)
 		}
-		for _, claim := range []string{"are kept", "holds the only key"} {
+		for _, claim := range []string{"are kept", "holds the only key", " held, "} {
 			if strings.Contains(page, claim) {
 				t.Errorf("%s says %q", path, claim)
 			}

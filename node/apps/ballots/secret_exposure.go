@@ -34,6 +34,10 @@ func (o *OfficeReader) warnOfClosing(ctx context.Context, p *recordPlan, s *ball
 		return err
 	}
 	p.warnOfExposure(exposure, votes)
+
+	if lacksKey, err := o.lacksKeyShares(ctx, s); err != nil || lacksKey {
+		return err // there is no decryption to approve until the key is restored
+	}
 	if p.NeedsApproval = s.SoleTrustee(); p.NeedsApproval {
 		p.warns("decrypting the totals needs your approval")
 	} else {

@@ -80,12 +80,12 @@ func (l *ShareLoss) Message(parties ledger.Parties) string {
 	if l.Own && len(l.Lost) == 1 {
 		who = "this node"
 	}
-	consequence := "it can still be counted"
+	consequence := fmt.Sprintf("it can still be counted with the remaining %s", problem.Plural(l.Left, "share", "shares"))
 	if l.TooFew() {
 		consequence = "it cannot be counted until a saved copy is restored"
 	}
-	return fmt.Sprintf("%s lost %s of the secret ballot %q: %s (%d held, %d needed)", who,
-		problem.PluralWord(len(l.Lost), "its key share", "their key shares"), l.Ballot.Title, consequence, l.Left, l.Threshold)
+	return fmt.Sprintf("%s lost %s of the secret ballot %q: %s", who,
+		problem.PluralWord(len(l.Lost), "its key share", "their key shares"), l.Ballot.Title, consequence)
 }
 
 // ShareLossOf returns the lost key shares of a ballot, or nil if none that matter are lost.
@@ -117,6 +117,12 @@ func (o *OfficeReader) shareLoss(ctx context.Context, ballot record.ContentID) (
 	}
 	status, err := o.sealedStatus(ctx, s, s.closed)
 	return status.loss(nameOf(s.Definition)), err
+}
+
+// lacksKeyShares reports whether too many key shares of a ballot are lost to decrypt its count.
+func (o *OfficeReader) lacksKeyShares(ctx context.Context, s *ballotState) (bool, error) {
+	loss, err := o.shareLoss(ctx, s.ID)
+	return loss != nil && loss.TooFew(), err
 }
 
 // LostShares returns the unfinished secret ballots for which key shares are lost.

@@ -94,6 +94,15 @@ func (o *Office) advanceSoleTrustee(ctx context.Context, ballot record.ContentID
 
 // planSoleDecryption says what follows the close of a ballot with a sole trustee.
 func (o *OfficeReader) planSoleDecryption(ctx context.Context, p *recordPlan, s *ballotState) error {
+	lacksKey, err := o.lacksKeyShares(ctx, s)
+	if err != nil {
+		return err
+	}
+	if lacksKey {
+		p.next("the totals stay encrypted until you restore the saved copy of the key", problem.RestoreTrustee)
+		return nil
+	}
+
 	closing, err := o.timeOf(ctx, *s.word.Closing)
 	if err != nil {
 		return err
