@@ -18,6 +18,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 	"pyvnode/node"
+	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/datadir"
@@ -277,7 +278,7 @@ func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.Rest
 	if err != nil {
 		return err
 	}
-	warnOfLostShares(ctx, a)
+	warnedOfShares := warnOfLostShares(ctx, a)
 	data, whose := a.Config.Data(), "without its key"
 	report := cmp.Or(health.ReadRestoreState(data).RestoreReport, new(health.RestoreReport))
 	secrets := o.Unlock != nil && !m.Secrets().IsZero()
@@ -312,6 +313,9 @@ func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.Rest
 		return err
 	}
 	for _, loss := range report.Losses {
+		if warnedOfShares && loss.Store == trustee.Dir {
+			continue
+		}
 		if err := terminal.PrintLine(a.Stdout, "! %s", loss.Message); err != nil {
 			return err
 		}
@@ -330,10 +334,12 @@ func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.Rest
 	return nil
 }
 
-// warnOfLostShares names the secret ballots whose key shares a restored node lacks.
-func warnOfLostShares(ctx context.Context, a *cli.App) {
+// warnOfLostShares names the secret ballots whose key shares a restored node lacks, and reports
+// whether there are any.
+func warnOfLostShares(ctx context.Context, a *cli.App) (warned bool) {
 	err := a.WithNode(ctx, func(n *node.Node) error {
 		warnings, err := n.ShareWarnings(ctx)
+		warned = len(warnings) > 0
 		for _, w := range (health.Status{Warnings: warnings}).With(cli.CommandOf).Warnings {
 			a.Talk("Warning: %s.", w.Message)
 			a.Talk("  %s", w.Hint)
@@ -343,4 +349,5 @@ func warnOfLostShares(ctx context.Context, a *cli.App) {
 	if err != nil {
 		a.Log.Warn("the node is restored, but its key shares could not be checked", "error", err)
 	}
+	return warned
 }

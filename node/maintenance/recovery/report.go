@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"pyvnode/ledger"
@@ -15,6 +17,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
@@ -56,46 +59,100 @@ func newRestoreReport(r *backup.Result) *health.RestoreReport {
 	return report
 }
 
-// report lists what the restored data directory dir lacks.
+// report lists what the restored data directory dir lacks. Its first line says which records may be
+// lost. The others follow in the order in which the operator should deal with them.
 func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Result) *health.RestoreReport {
 	report := newRestoreReport(r)
 	if !vault.Exists(dir) {
 		report.Vault = time.Time{}
 	}
 
-	lacking := "records and votes of the current network"
-	if asOf := lostAfter(r.Manifest); !asOf.IsZero() {
-		lacking = "records and votes after " + backup.FormatTime(asOf)
-	}
-	if o.Alone {
-		report.Add(store.LedgerDir, "%s are lost", lacking)
-	} else {
-		report.Add(store.LedgerDir, "%s return only if another node has them", lacking)
-	}
+	unfinished, voting, listErr := o.unfinishedBallots(ctx, dir)
+	lead := health.Loss{Store: store.LedgerDir, Message: o.lostRecords(r.Manifest, unfinished)}
+	report.Losses = slices.Insert(report.Losses, 0, lead)
 
-	if since := r.CompleteUntil(); since.Before(lostAfter(r.Manifest)) {
-		report.Add(store.LedgerDir, "the node may have lost records and votes before it was backed up, so also check "+
-			"card replacements and other changes after %s", backup.FormatTime(since))
+	hasSecrets := o.Unlock != nil && !r.Secrets().IsZero()
+	if !hasSecrets {
+		report.Add(identity.File, "no secrets were restored: the node has no key, users, vault, or settings from the console")
+	} else if _, err := os.Lstat(filepath.Join(dir, identity.File)); err != nil && r.Origin != nil {
+		report.Add(identity.File, "the backup lacks the node's current key")
 	}
 	if r.FormerSize > 0 {
 		report.Add(store.LedgerDir, "the backup lacks entries that the node's log once had, so the node signs nothing until they are back")
 	}
+	keyShares, _ := stores.Find(trustee.Dir)
+	addOmitted(report, r, keyShares)
 
-	if o.Unlock == nil || r.Secrets().IsZero() {
-		report.Add(identity.File, "no secrets were restored: the node has no key, users, vault, or settings from the console")
-	} else {
-		report.Add("", "users, settings and private details are as of %s: repeat any later changes and erasures, check later mailings, "+
-			"and record later tax claims again so that no gift is claimed twice", backup.FormatTime(r.Secrets()))
-		if _, err := os.Lstat(filepath.Join(dir, identity.File)); err != nil && r.Origin != nil {
-			report.Add(identity.File, "the backup lacks the node's current key")
-		}
+	switch {
+	case listErr != nil:
+		report.Add(store.LedgerDir, "the unfinished ballots could not be listed: %v", listErr)
+	case voting && o.Alone:
+		report.Add(store.LedgerDir, outdatedRolls)
+	case voting:
+		report.Add(store.LedgerDir, "if those records do not return, %s", outdatedRolls)
+	}
+	if since := r.CompleteUntil(); since.Before(lostAfter(r.Manifest)) {
+		report.Add(store.LedgerDir, "the node may have lost records and votes before it was backed up, so also check "+
+			"card replacements and other changes after %s", backup.FormatTime(since))
+	}
+
+	if g, err := store.ReadGenesisFile(dir); err == nil && g.Private {
+		report.Add(store.LedgerDir, suspendedAccess)
+	}
+	if hasSecrets {
+		report.Add("", outdatedSecrets, describeTime(r.Secrets(), r.Manifest))
 	}
 	report.Add(ballots.AgendaDir, outdatedMeetings)
-	if g, err := store.ReadGenesisFile(dir); err == nil && g.Private {
-		report.Add(store.LedgerDir, "access is as of the backup, so member links, observers and pages for everyone are suspended "+
-			"until the node has caught up with another party. Without one, replace the member link, "+
-			"check the observers and what everyone can read, and then dismiss this report")
+	addMissingStores(report, r)
+	if listErr == nil && !voting {
+		report.Add(store.LedgerDir, importedRolls)
 	}
+	return report
+}
+
+// unfinishedBallots returns the quoted titles of the open ballots in a restored data directory. voting
+// also covers those that have not opened, because cards are handed out before that.
+func (o *RestoreOptions) unfinishedBallots(ctx context.Context, dir string) (titles []string, voting bool, err error) {
+	s, err := founder.ReadSuccession(ctx, datadir.Options{Data: dir, Logger: o.Logger})
+	if err != nil {
+		return nil, false, err
+	}
+	for _, b := range s.Unfinished {
+		if b.Ended == (ledger.Hash{}) {
+			titles = append(titles, strconv.Quote(b.Title))
+		}
+	}
+	return titles, s.Unopened || len(titles) > 0, nil
+}
+
+// lostRecords says which records a restore may have lost, and names the unfinished ballots.
+func (o *RestoreOptions) lostRecords(m *backup.Manifest, unfinished []string) string {
+	text := "records and votes of the current network"
+	if asOf := lostAfter(m); !asOf.IsZero() {
+		text = "records and votes after " + backup.FormatTime(asOf)
+	}
+
+	if o.Alone {
+		text += " are lost"
+	} else {
+		text += " return only if another node has them"
+	}
+	if len(unfinished) > 0 {
+		text += ". Voting was unfinished in " + strings.Join(unfinished, ", ")
+	}
+	return text
+}
+
+// describeTime returns "the backup" if a generation was made at the given time, and otherwise the time.
+func describeTime(at time.Time, m *backup.Manifest) string {
+	if at.Equal(m.Time) {
+		return "the backup"
+	}
+	return backup.FormatTime(at)
+}
+
+// addMissingStores reports the stores that a generation lacks, or that need the operator.
+func addMissingStores(report *health.RestoreReport, r *backup.Result) {
 	for _, f := range r.Failures {
 		report.Add(f.Store, "the last backup could not include %v", f)
 	}
@@ -109,9 +166,7 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 	}
 
 	for _, s := range stores.All() {
-		if s.Loss != "" && slices.Contains(r.Omitted, s.Path) {
-			report.Add(s.Path, "%s", s.Loss)
-		}
+		addOmitted(report, r, s)
 	}
 	if r.Genesis == nil {
 		report.Add(settings.ChosenFile, "an older release made this backup, without the settings from the console: choose the public address, "+
@@ -122,28 +177,14 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 			"move %s from the data directory to %s, since its relative paths start there",
 			backup.FormatTime(c.Time), stores.SettingsFile, cmp.Or(c.From, "its original place"))
 	}
+}
 
-	s, err := founder.ReadSuccession(ctx, datadir.Options{Data: dir, Logger: o.Logger})
-	if err != nil {
-		report.Add(store.LedgerDir, "the unfinished ballots could not be listed: %v", err)
-		return report
+// addOmitted reports the loss of a store that backups leave out, unless the report has that line already.
+func addOmitted(report *health.RestoreReport, r *backup.Result, s stores.Store) {
+	isReported := slices.ContainsFunc(report.Losses, func(l health.Loss) bool { return l.Message == s.Loss })
+	if s.Loss != "" && !isReported && slices.Contains(r.Omitted, s.Path) {
+		report.Add(s.Path, "%s", s.Loss)
 	}
-	voting := s.Unopened // cards are handed out before a ballot opens
-	for _, b := range s.Unfinished {
-		if b.Ended == (ledger.Hash{}) {
-			voting = true
-			report.Add(store.LedgerDir, "the ballot %q was unfinished in the backup: any later votes are lost unless another node has them", b.Title)
-		}
-	}
-	switch {
-	case voting && o.Alone:
-		report.Add(store.LedgerDir, "%s", outdatedRolls(r.Manifest))
-	case voting:
-		report.Add(store.LedgerDir, "all of this applies only if no other node returns the later records: %s", outdatedRolls(r.Manifest))
-	default:
-		report.Add(store.LedgerDir, importedRolls)
-	}
-	return report
 }
 
 // lostAfter returns the time after which a restored ledger has none of the node's records, or zero
@@ -156,18 +197,19 @@ func lostAfter(m *backup.Manifest) time.Time {
 	return m.LedgerTime()
 }
 
-// outdatedRolls returns the advice for the unfinished ballots in a restored generation.
-func outdatedRolls(m *backup.Manifest) string {
-	since := "the backup"
-	if at := lostAfter(m); at.IsZero() {
-		since = "the last restored record"
-	} else if at.Before(m.Time) {
-		since = backup.FormatTime(at)
-	}
-	return "cards that were cancelled after " + since + " work again, and cards made after it do not. " +
-		"Before voting continues, repeat later card replacements, proxies, check-ins, and additions and removals of voters. " +
-		"Members who voted after " + since + " must vote again, even if voting had closed"
-}
+// outdatedRolls is advice in a restore's report, for the unfinished ballots.
+const outdatedRolls = "repeat later card replacements, proxies, check-ins, and additions and removals of voters " +
+	"before voting continues: cards that were cancelled since then work again, and newer cards do not. " +
+	"Then ask members who voted in that time to vote again, even if voting had closed"
+
+// suspendedAccess is advice in the report of a private network's restore.
+const suspendedAccess = "access is as of the backup, so member links, observers and pages for everyone are suspended " +
+	"until the node has caught up with another party. Without one, replace the member link, " +
+	"check the observers and what everyone can read, and then dismiss this report"
+
+// outdatedSecrets is advice in a restore's report. Its argument is the time of the restored secrets.
+const outdatedSecrets = "repeat any changes to users, settings and private details since %s, including erasures. " +
+	"Check later mailings, and record later tax claims again so that no gift is claimed twice"
 
 // importedRolls is advice in a restore's report. It concerns ballots that are missing from the
 // backup, so it cannot give their titles.
@@ -176,9 +218,8 @@ const importedRolls = "if an unfinished ballot comes back from an auditor's copy
 
 // outdatedMeetings is advice in a restore's report. It is given even if the backup has no meeting,
 // because another node may return one.
-const outdatedMeetings = "if this node runs an unfinished meeting, agenda items that are not in the ledger yet are as of the backup, " +
-	"like all drafts, even if another node returns every record. Only staff can now check members in to such a meeting, " +
-	"until its chair lets members check in themselves again"
+const outdatedMeetings = "check drafts and the agenda of any unfinished meeting: no other node returns later edits to them. " +
+	"Only staff can now check members in to such a meeting, until its chair lets members check in themselves again"
 
 // caughtUpCheck is the interval at which a restored node looks whether it has caught up.
 const caughtUpCheck = 250 * time.Millisecond

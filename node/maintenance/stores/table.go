@@ -177,7 +177,7 @@ var storeTable = []Store{
 		Path: vault.Dir + "/codes*", Scope: ScopeChain, Backup: BackupNever, Dir: true, Private: true,
 		Erase:    privacy.FromCards,
 		Contents: "the codes of voting cards made in the console, encrypted",
-		Loss:     "the stored codes are lost, so cards cannot be printed again: replace those that were not handed out",
+		Loss:     cardsLoss,
 	},
 	{
 		Path: vault.ImportPattern, Scope: ScopeTemporary, Backup: BackupNever, Dir: true, Private: true,
@@ -202,7 +202,7 @@ var storeTable = []Store{
 		Path: "cards", Scope: ScopeNode, Backup: BackupNever, Dir: true, Private: true,
 		Erase:    privacy.FromCards,
 		Contents: "the address on printed cards, and plain card files of 0.2.0 until the vault is unlocked",
-		Loss:     "voting cards cannot be printed again: replace those that were not handed out",
+		Loss:     cardsLoss,
 	},
 	{
 		Path: ballots.AgendaDir + "/*.json", Scope: ScopeNode, Backup: BackupSecret, Private: true,
@@ -465,3 +465,6 @@ var storeTable = []Store{
 		Contents: "an empty lock",
 	},
 }
+
+// cardsLoss is the Loss of both stores of voting cards, which a restore reports in one line.
+const cardsLoss = "voting cards cannot be printed again: replace those that were not handed out"
