@@ -126,6 +126,7 @@ func TestPagesShowDecryptionState(t *testing.T) {
 
 	proofs := sealed.ProofsName(secret.Definition.ID)
 	o.Get(o.Browser(), "/files/"+secret.Definition.ID.String()+"/"+proofs).Want(t, http.StatusOK, `"trustee":3`)
+	wantCommandFolded(t, o.Get(o.Browser(), "/en/elections/"+secret.Definition.ID.String()))
 	console.Get(officer, path+"/files/"+proofs).Want(t, http.StatusOK, `"trustee":3`)
 }
 
@@ -145,4 +146,13 @@ func (o *open) aboutBallot(id string, look func(path, text string)) map[string]b
 		}
 	}
 	return seen
+}
+
+// wantCommandFolded fails unless the verifier's command has a fold of its own within the list of files.
+func wantCommandFolded(t *testing.T, page webtest.Answer) {
+	t.Helper()
+	before, _, found := strings.Cut(page.Text, "verify.py")
+	if depth := strings.Count(before, "<details") - strings.Count(before, "</details>"); !found || depth != 2 {
+		t.Errorf("the command is missing, or in %d folds", depth)
+	}
 }
