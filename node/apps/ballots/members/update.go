@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -64,20 +65,23 @@ func Compare(v *vault.Vault, in io.Reader, o roll.Options) (*Update, error) {
 	if err != nil {
 		return nil, err
 	}
-	return compare(v, file)
+	return compare(v, file, nil)
 }
 
 // Merge adds the people of a ballot's roll to the list and updates those who are on it. It removes
-// nobody, and returns the member of each row and the [Update.IdentityDoubts].
-func Merge(ctx context.Context, v *vault.Vault, file *roll.Roll) ([]uuid.UUID, []roll.Finding, error) {
-	u, err := compare(v, file)
+// nobody, and returns the member of each row and the [Update.IdentityDoubts]. voting has the members
+// who are registered in the ballot already.
+func Merge(ctx context.Context, v *vault.Vault, file *roll.Roll, voting map[uuid.UUID]bool) ([]uuid.UUID, []roll.Finding, error) {
+	u, err := compare(v, file, func(member uuid.UUID) bool { return !voting[member] })
 	if err != nil {
 		return nil, nil, err
 	}
 	return u.ids, u.IdentityDoubts, u.Apply(ctx, v, u.Token, false) // the roll's doubts were confirmed with the roll
 }
 
-func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
+// compare compares a file with the list. For a ballot's roll, lacksVote reports whether the ballot still
+// lacks a member. It is nil for a file of members.
+func compare(v *vault.Vault, file *roll.Roll, lacksVote func(member uuid.UUID) bool) (*Update, error) {
 	u := &Update{Added: []Member{}, Changed: []Change{}, Missing: []Member{}, Findings: append([]roll.Finding{}, file.Findings...),
 		Wrong: file.Wrong, Asked: file.Asked, Lapsed: file.Lapsed}
 	if file.Wrong > 0 {
@@ -89,6 +93,11 @@ func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
 	}
 	given := givenFields(file.Columns)
 	pairs, renumbered := match(list, file.Rows)
+	rows := file.Rows
+	if lacksVote != nil {
+		rows = pairLatecomers(list, rows, pairs, lacksVote)
+	}
+
 	taken := make([]bool, len(list))
 	for i, pair := range pairs {
 		old := Member{ID: uuid.New()}
@@ -99,11 +108,11 @@ func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
 
 		// A newcomer who takes over a number must not inherit details such as the email address.
 		kept := old
-		if pair.Unsure && roll.Unrelated(&old.Person, &file.Rows[i].Person) {
+		if pair.Unsure && roll.Unrelated(&old.Person, &rows[i].Person) {
 			kept = Member{ID: old.ID}
 		}
 
-		now := kept.updated(&file.Rows[i], given)
+		now := kept.updated(&rows[i], given)
 		id := now.ID
 		switch {
 		case pair.Known < 0:
@@ -123,7 +132,7 @@ func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
 			u.Missing = append(u.Missing, list[i])
 		}
 	}
-	u.IdentityDoubts = identityDoubts(list, file.Rows, pairs, renumbered)
+	u.IdentityDoubts = identityDoubts(list, rows, pairs, renumbered)
 	u.Token = u.token()
 	return u, nil
 }
@@ -139,6 +148,34 @@ func match(list []Member, rows []roll.Row) (pairs []roll.Pairing, renumbered boo
 		listed[i] = &rows[i].Person
 	}
 	return roll.Match(known, listed, nil)
+}
+
+// pairLatecomers pairs each new row of a ballot's roll with a member who has the same details under
+// another number, and whom the ballot lacks. After a renumbering, such a member's number may be taken in
+// the ballot, so they can join it only with another. It returns the rows with the members' own numbers.
+func pairLatecomers(list []Member, rows []roll.Row, pairs []roll.Pairing, lacksVote func(uuid.UUID) bool) []roll.Row {
+	rows = slices.Clone(rows)
+	paired := map[int]bool{}
+	for i, pair := range pairs {
+		if pair.Like < 0 || paired[pair.Like] {
+			continue
+		}
+		member := &list[pair.Like]
+		if lacksVote(member.ID) && agreeApartFromNumber(&member.Person, &rows[i].Person) {
+			paired[pair.Like] = true
+			pairs[i] = roll.Pairing{Known: pair.Like, Like: -1}
+			rows[i].Person.Number = member.Person.Number
+		}
+	}
+	return rows
+}
+
+// agreeApartFromNumber reports whether two people have the same name, and no conflicting birth date,
+// email address or street.
+func agreeApartFromNumber(a, b *vault.Person) bool {
+	agree := func(x, y string) bool { return x == "" || y == "" || strings.EqualFold(x, y) }
+	sameName := vault.PersonKey(a.Name) == vault.PersonKey(b.Name)
+	return sameName && agree(a.Born, b.Born) && agree(a.Email, b.Email) && agree(a.Address, b.Address)
 }
 
 // givenFields returns the fields for which a file has a column. The others keep their values, so a

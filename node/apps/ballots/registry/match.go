@@ -166,8 +166,7 @@ func twoPeopleHint(renumbered, open bool) string {
 	case !renumbered:
 		return "if they are two people, give the new one an unused number, and add the list again"
 	case open:
-		return "if they are two people, add the new one from a file that lists only them, with a number that nobody has had; " +
-			"do not add that file to the member list, or they may be on it twice"
+		return "if they are two people, add the new one from a file that lists only them, with a number that nobody has had"
 	}
 	return "if they are two people, remove the earlier voter from this vote, and add the list again"
 }

@@ -118,11 +118,22 @@ func LeaversOf(e *Entered) []Leaver {
 func (e *importer) keepMembers(ctx context.Context) (err error) {
 	var doubts []roll.Finding
 	if e.ask.KeepMembers {
-		e.members, doubts, err = members.Merge(ctx, e.Vault, e.list)
+		e.members, doubts, err = members.Merge(ctx, e.Vault, e.list, e.votingMembers())
 	}
 	for _, doubt := range doubts {
 		e.add(doubt.Unquoted())
 	}
 	e.list = nil
 	return err
+}
+
+// votingMembers returns the members who are registered in the ballot.
+func (e *importer) votingMembers() map[uuid.UUID]bool {
+	voting := map[uuid.UUID]bool{}
+	for commit, entry := range e.vault {
+		if e.voters[commit] != nil {
+			voting[entry.Member] = true
+		}
+	}
+	return voting
 }

@@ -180,14 +180,24 @@ func TestRenumberedList(t *testing.T) {
 		ballottest.Act(t, v.Elections, ballots.Act{Action: election.ActionOpen, Ballot: v.ballot})
 		v.update(newFirst + "4" + gemma)
 		v.wantHint("a file that lists only them")
-		v.wantHint("do not add that file to the member list")
 
-		e, found, err := enter(t, v.Registry, v.ballot, t.TempDir(), "number,name,email,card\n99,Gemma Ford,fords@example.org,card\n")
-		if err != nil || e.New != 1 {
-			t.Errorf("got %+v, %s, %v", e, found, err)
+		if e := v.addFile("99" + gemma); e.New != 1 {
+			t.Errorf("got %+v", e)
+		}
+		if u := v.update(newFirst + "4" + gemma); !u.Empty() {
+			t.Errorf("the file has changed the member list: %s", u.Summary())
 		}
 		if e := v.addList(); e.New != 0 {
 			t.Errorf("the list adds somebody twice: %+v", e)
+		}
+	})
+
+	t.Run("the namesake of a voter joins the list", func(t *testing.T) {
+		t.Parallel()
+		v := newListedVote(t, before)
+		v.addFile("99,Grace Ford,fords@example.org\n")
+		if all, err := members.List(v.Vault); err != nil || len(all) != 4 {
+			t.Errorf("got %+v, %v", all, err)
 		}
 	})
 }
@@ -220,6 +230,15 @@ func (v *listedVote) addList() *registry.Entered {
 	ask := registry.EnterRoll{Ballot: v.ballot, Cards: v.t.TempDir()}
 	ask.Read.Otherwise = "card"
 	e, err := v.EnterMembers(v.t.Context(), ask, nil)
+	nodetest.Must(v.t, err)
+	return e
+}
+
+// addFile adds the people of a file to the vote, and to the member list.
+func (v *listedVote) addFile(rows string) *registry.Entered {
+	ask := registry.EnterRoll{Ballot: v.ballot, Cards: v.t.TempDir(), KeepMembers: true}
+	ask.Read.Otherwise = "card"
+	e, err := v.EnterRoll(v.t.Context(), strings.NewReader("number,name,email\n"+rows), ask, nil)
 	nodetest.Must(v.t, err)
 	return e
 }
