@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/records"
 	"pyvnode/node/services/audience"
+	"pyvnode/node/services/mail"
 )
 
 // newVisitorGate returns the gate of the pages and the cast protocol, or nil in a public network.
@@ -47,7 +48,18 @@ func (r *Running) audiences(w records.Writer) *audience.Service {
 		Ballots: r.elections.Reader(),
 		Books:   r.books.Books(nil),
 		Pages:   publicNode{r}.PublicPages,
+
+		LinkWarnings: r.memberLinkWarnings,
 	}
+}
+
+// memberLinkWarnings warns if asking for the member link, or replacing it, ends emailed result links.
+func (r *Running) memberLinkWarnings(ctx context.Context, replace bool) ([]string, error) {
+	ends, err := r.mail.EndsResultLinks(ctx, replace)
+	if err != nil || !ends {
+		return nil, err
+	}
+	return []string{mail.ResultLinksWarning}, nil
 }
 
 // audienceApp lets the core name the pages that a change of parties closes. It has no other work.

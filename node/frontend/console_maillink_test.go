@@ -95,6 +95,12 @@ func TestOnlyAnAdministratorMailsTheMemberLink(t *testing.T) {
 	nodetest.Must(t, err)
 	wantText(t, linked, "\n"+link.URL+"\n", link.Code, "Count it again")
 
+	program := s.As("api", users.Admin)
+	if shown := program.Send(http.MethodPost, "member-link", "").Want(t, http.StatusOK); strings.Contains(shown.Text, "warnings") {
+		t.Errorf("the API warns although the link stays: %s", shown.Text)
+	}
+	program.Send(http.MethodPost, "member-link/replace", "").Want(t, http.StatusOK, `"warnings":["a new member link ends`)
+
 	// A restore suspends member links. The page must say so before the administrator sends one.
 	const warning = "emailed member link does not work yet"
 	if strings.Contains(html, warning) {

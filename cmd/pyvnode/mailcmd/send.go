@@ -98,7 +98,8 @@ every book and recorded vote to anyone who has the email. Previews and samples h
 				return err
 			}
 		}
-		if f.MemberLink && !f.DryRun && f.SampleTo == "" {
+		sendsLink := f.MemberLink && !f.DryRun && f.SampleTo == ""
+		if sendsLink {
 			if sure, err := confirmMemberLink(ctx, a, send, f.Mailing, yes); err != nil || !sure {
 				return err
 			}
@@ -109,6 +110,9 @@ every book and recorded vote to anyone who has the email. Previews and samples h
 		}
 		if a.JSON() {
 			return terminal.PrintJSON(a.Stdout, report)
+		}
+		if sendsLink { // confirmMemberLink has printed this warning
+			report.Warnings = slices.DeleteFunc(report.Warnings, func(w string) bool { return w == mail.ResultLinksWarning })
 		}
 		return a.Buffered(func(w io.Writer) error { return printMailing(w, report, &f.Mailing) })
 	})

@@ -37,6 +37,8 @@ type Service struct {
 	Ballots ballots.Reader
 	Books   books.Reader
 	Pages   func() string // the URL of the public pages, or ""
+	// LinkWarnings returns the side effects that a call of [Service.Link] would have.
+	LinkWarnings func(ctx context.Context, replace bool) ([]string, error)
 }
 
 // ListedSubject is a vote, meeting or book with its audience.
@@ -162,6 +164,8 @@ func (s *Service) Set(ctx context.Context, l *ListedSubject, audience string) er
 type MemberLink struct {
 	Code string `json:"code"`           // works on any party's pages
 	URL  string `json:"link,omitempty"` // empty without a public address
+	// Warnings says if this request made a new link, which ended the links in result emails.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // Link returns the member link. It makes a new one if there is none, or to replace the old one.
@@ -169,6 +173,11 @@ func (s *Service) Link(ctx context.Context, replace bool) (*MemberLink, error) {
 	if s.Gate == nil {
 		return nil, readers.RequirePrivate(s.Writer.Genesis())
 	}
+	warnings, err := s.LinkWarnings(ctx, replace)
+	if err != nil {
+		return nil, err
+	}
+
 	code, ok, err := s.Gate.CurrentLink(ctx)
 	if err == nil && (replace || !ok) {
 		code, err = s.newLink(ctx)
@@ -176,7 +185,7 @@ func (s *Service) Link(ctx context.Context, replace bool) (*MemberLink, error) {
 	if err != nil {
 		return nil, err
 	}
-	link := &MemberLink{Code: code.Print()}
+	link := &MemberLink{Code: code.Print(), Warnings: warnings}
 	if pages := s.Pages(); pages != "" {
 		link.URL = LinkURL(pages, code)
 	}

@@ -37,12 +37,12 @@ var (
 			inAPI("POST /audiences/republish", "Open to everyone again what closed when this party's key was replaced."), republish)
 
 	ShowMemberLink = define(changes("member link shown", LinkKeepers).onSocket("/v1/member-link").
-			inAPI("POST /member-link", "Return this party's member link, making one if there is none."),
+			inAPI("POST /member-link", "Return this party's member link, making one if there is none. A new link ends the links in result emails."),
 		func(ctx context.Context, _ *call, s *audience.Service, _ None) (*audience.MemberLink, error) {
 			return s.Link(ctx, false)
 		})
 	ReplaceMemberLink = define(changes("member link replaced", LinkKeepers).onSocket("/v1/member-link/replace").
-				inAPI("POST /member-link/replace", "Revoke this party's member link, and return a new one."),
+				inAPI("POST /member-link/replace", "Revoke this party's member link, and return a new one. That ends the links in result emails."),
 		func(ctx context.Context, _ *call, s *audience.Service, _ None) (*audience.MemberLink, error) {
 			return s.Link(ctx, true)
 		})
