@@ -114,6 +114,7 @@ func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) 
 	server, err := web.Listen(ctx, w, web.Site{
 		Name: "console", Languages: []language.Tag{language.English}, Files: files, Functions: templateFunctions(),
 		Routes: c.routes, Menu: menu(w.Private), Find: "/find", Sections: sections, Bare: []string{"start"}, TaskPages: taskPages,
+		StandInNames: true,
 		Close: func() error {
 			searches.Stop()
 			return c.site.Vault.Lock()

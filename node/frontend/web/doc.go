@@ -45,7 +45,8 @@
 //	{{mood .Mood .State}}                 the same for text from other packages
 //	{{phrase .Message}}                   a message as a sentence
 //	{{hint .Hint .ToDo}}                  a problem's hint, linked to the page that resolves it
-//	{{party .Origin}}                     a party's name, or the end of its peer ID
+//	{{party .Origin}}                     a party's name; public pages show an unnamed one by the end of its ID
+//	{{named .Message}}                    the text, with names in place of the IDs of unnamed parties
 //	{{t "key" "Word" (bold .Word)}}           a text with an emphasised value
 //	{{icon "check"}}, {{tag "good" .Text}}    an icon; a state in a word or two
 //	{{note "warn" .First .More}}          a message; {{template "problem" .Problem}} shows an error

@@ -40,7 +40,6 @@ func (w *texts) functions() template.FuncMap {
 		"date":     func(value any) template.HTML { return w.written(value, time.DateOnly, w.Date) },
 		"month":    func(value any) template.HTML { return w.written(value, "2006-01", w.Month) },
 		"amount":   w.amount,
-		"say":      w.say,
 		"headline": w.headline,
 		"state":    w.state,
 		"form":     NewForm,
@@ -50,7 +49,6 @@ func (w *texts) functions() template.FuncMap {
 		"note":     note,
 
 		"mood":    StateText,
-		"phrase":  Sentence,
 		"digest":  digestText,
 		"printed": paperDigest,
 		"clock":   w.clock,

@@ -7,11 +7,11 @@ import (
 	"pyvnode/node/apps/ballots/announce/sentence"
 )
 
-// say renders sentences as running text.
-func (w *texts) say(sentences []sentence.Sentence) (template.HTML, error) {
+// say renders sentences as running text. render renders the untrusted texts in them.
+func (w *texts) say(sentences []sentence.Sentence, render func(string) template.HTML) (template.HTML, error) {
 	var all []string
 	for _, s := range sentences {
-		text, err := w.html(s.Key, sentence.Localize(w.Texts, s, wholeText)...)
+		text, err := w.html(s.Key, sentence.Localize(w.Texts, s, render)...)
 		if err != nil {
 			return "", err
 		}

@@ -14,6 +14,7 @@ import (
 	"sync"
 
 	"pyvnode/ledger"
+	"pyvnode/node/apps/ballots/announce/sentence"
 	"pyvnode/node/base/problem"
 )
 
@@ -119,9 +120,8 @@ func (s *Server) HasPart(page, part string) bool {
 
 // functions returns the template functions of every site.
 func (s *Server) functions(w *texts) template.FuncMap {
-	parties := ledger.Parties{}
-	maps.Copy(parties, s.o.Former)
-	maps.Copy(parties, s.o.Genesis.Parties)
+	parties, standIns := s.partyNames()
+	named := replaceIDs(standIns)
 	all := w.functions()
 	maps.Copy(all, template.FuncMap{
 		"private": func() bool { return s.o.Private },
@@ -133,6 +133,11 @@ func (s *Server) functions(w *texts) template.FuncMap {
 		},
 		"parties": func() ledger.Parties { return parties },
 		"party":   func(value any) template.HTML { return partyText(parties, fmt.Sprint(value)) },
+		"named":   named,
+		"phrase":  func(text string) string { return Sentence(named(text)) },
+		"say": func(sentences []sentence.Sentence) (template.HTML, error) {
+			return w.say(sentences, func(text string) template.HTML { return wholeText(named(text)) })
+		},
 	})
 	return all
 }

@@ -105,9 +105,7 @@ func partyName(parties ledger.Parties, party ledger.Origin) string {
 	if name := parties[party]; name != "" {
 		return name
 	}
-	const shown = 8
-	id := party.String()
-	return "…" + id[max(0, len(id)-shown):]
+	return sentence.ShortID(party.String())
 }
 
 func warn(c ballots.Caveat, text ...Sentence) Caveat {

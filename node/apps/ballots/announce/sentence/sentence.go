@@ -123,3 +123,9 @@ func Plain(in *locale.Texts, sentences []Sentence) string {
 	}
 	return strings.Join(texts, " ")
 }
+
+// ShortID returns the distinctive end of a peer ID, by which sentences refer to a party without a name.
+func ShortID(id string) string {
+	const shown = 8
+	return "…" + id[max(0, len(id)-shown):]
+}
