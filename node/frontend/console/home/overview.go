@@ -29,7 +29,8 @@ type overviewData struct {
 	Waiting     []pendingTask
 	AllTasks    bool // the search for pending tasks finished in time
 	Warnings    []health.Warning
-	OfferFactor bool // the user logs in with a password alone
+	ForAdmin    *adminNotice // nil unless the user must ask an administrator
+	OfferFactor bool         // the user logs in with a password alone
 
 	SeesVotes bool
 	Votes     []ballots.ListedBallot
@@ -41,6 +42,9 @@ type overviewData struct {
 func (d overviewData) Needed() int {
 	needed := len(d.Waiting) + len(d.Warnings)
 	if d.Restore != nil {
+		needed++
+	}
+	if d.ForAdmin != nil {
 		needed++
 	}
 	return needed
@@ -132,6 +136,7 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 		data.Warnings = nil
 	}
 	data.gatherRestore(health.ReadRestoreState(h.Data).RestoreReport)
+	data.gatherTechnical()
 
 	ctx, cancel := context.WithTimeout(x.Context(), waitingTime)
 	defer cancel()

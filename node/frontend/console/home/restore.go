@@ -23,6 +23,7 @@ type restoreNotice struct {
 	AwaitsPartners bool // the node writes nothing until its partners have answered
 	FirstWarning   *health.Warning
 	FirstTask      *pendingTask
+	AsksAdmin      bool // the first warning needs an administrator, and the user is none
 }
 
 // MayLackRecords reports whether the ledger may have gone back too, and not only a store such as the vault.
@@ -51,6 +52,11 @@ func (d *overviewData) gatherRestore(report *health.RestoreReport) {
 	}
 	n.addWarnings(warnings)
 	n.addTasks(tasks)
+	if w := n.FirstWarning; w != nil && !d.Admin && isTechnical(*w) {
+		n.Facts = append(n.Facts, w.Message)
+		n.FirstWarning = nil
+		n.AsksAdmin = true
+	}
 	d.Restore = n
 
 	if n.AwaitsPartners { // these have the same next step, and the Network page has their details
