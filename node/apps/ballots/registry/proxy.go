@@ -85,7 +85,7 @@ func (r *Registry) FindVoter(ctx context.Context, ballot, text string, p problem
 	case len(some) == 1:
 		return &some[0], nil
 	case len(some) > 1:
-		return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "give the member's full name or number", "%s have that name", problem.Plural(len(some), "voter", "voters"))
+		return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "give the member's full name or number", "%s have that name or number", problem.Plural(len(some), "voter", "voters"))
 	case explain.Error(err).Reason == "not-registered":
 		return nil, problem.Refuse(problem.ClassNotFound, "not-registered", "check the spelling, or see who is registered",
 			"nobody in this vote has the name, number or ID %q", record.Shorten(text)).Try(problem.ListVoters, record.Shorten(ballot))

@@ -34,6 +34,7 @@ type attendingMember struct {
 	registry.NamedVoter
 	At     ballots.Attendee
 	Holder string // name of the member who holds their proxy
+	Number string // their member number; empty if another voter has it too
 }
 
 var attendanceFilters = map[string]func(ballots.Attendee) bool{
@@ -115,6 +116,14 @@ func (h *Handlers) readAttendance(x *web.Exchange, form *web.Form) (*attendanceD
 		if err != nil {
 			return err
 		}
+		everyone := found
+		if form.Value("find") != "" {
+			if everyone, err = r.Voters(x.Context(), registry.OfVoters{Ballot: b.ID.String()}, nil); err != nil {
+				return err
+			}
+		}
+		numbers := uniqueNumbers(everyone)
+
 		if keep := attendanceFilters[x.FormValue("show")]; keep != nil {
 			data.Show = x.FormValue("show")
 			found = slices.DeleteFunc(found, func(v registry.NamedVoter) bool { return !keep(byID[v.VoterID]) })
@@ -132,7 +141,7 @@ func (h *Handlers) readAttendance(x *web.Exchange, form *web.Form) (*attendanceD
 			return name
 		}
 		for _, v := range found {
-			data.Members = append(data.Members, attendingMember{v, byID[v.VoterID], nameOf(v.Proxy)})
+			data.Members = append(data.Members, attendingMember{v, byID[v.VoterID], nameOf(v.Proxy), numbers[v.VoterID]})
 		}
 		if !form.Failed() {
 			data.Changed = nameOf(form.Value("in") + form.Value("out"))
@@ -140,4 +149,23 @@ func (h *Handlers) readAttendance(x *web.Exchange, form *web.Form) (*attendanceD
 		data.Live = data.liveQuery(x)
 		return err
 	})
+}
+
+// uniqueNumbers returns the member numbers that identify one voter, by voter ID. Voters keep the number
+// that they were registered with, so after the member list is renumbered, a newcomer can share one.
+func uniqueNumbers(voters []registry.NamedVoter) map[string]string {
+	holders := map[string][]string{}
+	for _, v := range voters {
+		if v.Person != nil {
+			holders[v.Person.Number] = append(holders[v.Person.Number], v.VoterID)
+		}
+	}
+
+	numbers := map[string]string{}
+	for number, ids := range holders {
+		if len(ids) == 1 {
+			numbers[ids[0]] = number
+		}
+	}
+	return numbers
 }

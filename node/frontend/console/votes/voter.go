@@ -2,6 +2,7 @@ package votes
 
 import (
 	"net/url"
+	"slices"
 	"strings"
 
 	"pyvnode/ledger/election"
@@ -37,6 +38,30 @@ func (d voterData) TrackingCode() string {
 		}
 	}
 	return ""
+}
+
+// RegistrationText returns the text key of a registration in the history. One that replaces another is
+// named for what it changed.
+func (d voterData) RegistrationText(now *ballots.Registers) string {
+	if now == nil || now.Replaces == nil {
+		return "voter.registered"
+	}
+	at := slices.IndexFunc(d.Story.Events, func(e ballots.ToldEvent) bool {
+		return e.Registers != nil && e.Reg != nil && *e.Reg == *now.Replaces
+	})
+	if at < 0 {
+		return "voter.changed"
+	}
+
+	switch before := d.Story.Events[at].Registers; {
+	case now.Proxy != before.Proxy && now.Proxy == "":
+		return "voter.proxy-ended"
+	case now.Proxy != before.Proxy:
+		return "voter.proxy-appointed"
+	case now.Card != nil && before.Card != nil:
+		return "voter.card-replaced"
+	}
+	return "voter.changed"
 }
 
 func (h *Handlers) showVoter(x *web.Exchange) error {
