@@ -335,11 +335,11 @@ func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.Rest
 }
 
 // warnOfLostShares names the secret ballots whose key shares a restored node lacks, and reports
-// whether there are any.
+// whether it printed any.
 func warnOfLostShares(ctx context.Context, a *cli.App) (warned bool) {
 	err := a.WithNode(ctx, func(n *node.Node) error {
 		warnings, err := n.ShareWarnings(ctx)
-		warned = len(warnings) > 0
+		warned = len(warnings) > 0 && !a.Quiet
 		for _, w := range (health.Status{Warnings: warnings}).With(cli.CommandOf).Warnings {
 			a.Talk("Warning: %s.", w.Message)
 			a.Talk("  %s", w.Hint)
