@@ -89,7 +89,7 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 	case voting && o.Alone:
 		report.Add(store.LedgerDir, outdatedRolls)
 	case voting:
-		report.Add(store.LedgerDir, "if those records do not return, %s", outdatedRolls)
+		report.Add(store.LedgerDir, "if the missing records do not return, %s", outdatedRolls)
 	}
 	if since := r.CompleteUntil(); since.Before(lostAfter(r.Manifest)) {
 		report.Add(store.LedgerDir, "the node may have lost records and votes before it was backed up, so also check "+
