@@ -2,6 +2,7 @@ package bank
 
 import (
 	"errors"
+	"fmt"
 	"reflect"
 	"strings"
 	"testing"
@@ -135,4 +136,135 @@ func TestOversizedStatementsNameTheLimit(t *testing.T) {
 			t.Errorf("got %v, want an error with %q", err, want)
 		}
 	}
+}
+
+// formatCase is a file in a format with named fields, and its statements as [formatParts] lists them.
+type formatCase struct{ file, want string }
+
+// formatParts lists each statement in brackets, followed by its rows with their non-empty cells.
+func formatParts(r *parser) string {
+	var all []string
+	for i, p := range r.parts {
+		head := joined(p.account, p.currency)
+		if p.opening != nil {
+			head = joined(head, "opens "+p.opening.text)
+		}
+		if p.closing != nil {
+			head = joined(head, "closes "+p.closing.text)
+		}
+		all = append(all, "["+head+"]")
+
+		for _, of := range r.rowsOf(i) {
+			mark := map[state]string{unmoved: " pending", summary: " balance"}[of.state]
+			all = append(all, fmt.Sprintf("%d%s: %s", of.line, mark, joined(of.cells...)))
+		}
+	}
+	for _, f := range r.Findings {
+		all = append(all, fmt.Sprintf("%d is wrong", f.Line))
+	}
+	return strings.Join(all, " ")
+}
+
+func checkFormat(t *testing.T, parse func(*parser, string) error, cases map[string]formatCase) {
+	t.Helper()
+	for name, c := range cases {
+		r := newParser("EUR/2", Mapping{})
+		err := parse(r, c.file)
+		got := formatParts(r)
+		if err != nil {
+			got = "error: " + err.Error()
+		}
+		if got != c.want {
+			t.Errorf("%s:\n got %q\nwant %q", name, got, c.want)
+		}
+	}
+}
+
+func TestOFXElements(t *testing.T) {
+	t.Parallel()
+	const gift = "<STMTTRN><TRNAMT>5"
+	longMemo := "<MEMO>" + strings.Repeat("m", 2*maxText)
+	checkFormat(t, (*parser).ofx, map[string]formatCase{
+		"a statement gives its account and currency": {"<STMTRS><CURDEF>EUR<ACCTID>11" + gift, "[11; EUR] 1: 5; EUR"},
+		"end tags are optional":                      {gift + "\n<stmttrn><trnamt>6", "[] 1: 5 2: 6"},
+		"a transaction can be pending":               {"<STMTTRNP><TRNAMT>5\n" + gift, "[] 1 pending: 5 2: 5"},
+		"fields after a transaction are skipped":     {gift + "</STMTTRN><NAME>Bank", "[] 1: 5"},
+		"lines are counted within tags and values":   {"<A\n>a\nb<![CDATA[\n]]>" + gift, "[] 4: 5"},
+
+		"an account in a transaction is not ours": {"<STMTRS><ACCTID>11" + gift + "<ACCTID>22", "[11] 1: 5"},
+		"a target account is not ours":            {"<STMTRS><ACCTID>11<BANKACCTTO><ACCTID>22", "[11]"},
+		"an account after a target is ours":       {"<STMTRS><BANKACCTTO></BANKACCTTO><ACCTID>11", "[11]"},
+
+		"a foreign amount keeps its currency":  {gift + "<CURRENCY><CURSYM>USD", "[] 1: 5 USD"},
+		"a converted amount is in ours":        {gift + "<ORIGCURRENCY><CURSYM>USD", "[] 1: 5"},
+		"a currency ends with its transaction": {gift + "<CURRENCY>" + gift + "<CURSYM>USD", "[] 1: 5 1: 5"},
+
+		"the ledger balance closes a statement": {
+			"<STMTRS><LEDGERBAL><BALAMT>9<DTASOF>20260613<AVAILBAL><BALAMT>7<DTASOF>20260613", "[closes 9]",
+		},
+		"a balance needs a statement": {"<LEDGERBAL><BALAMT>9<DTASOF>20260613", ""},
+
+		"a long description stops growing": {
+			"<STMTTRN>" + strings.Repeat(longMemo, 4) + "<MEMO>more<TRNTYPE>FEE<TRNAMT>5",
+			"[] 1: 5" + strings.Repeat("; "+strings.Repeat("m", 2*maxText), 4),
+		},
+
+		"securities alone are refused": {
+			"<INVSTMTRS>", "error: this is the OFX of an investment account, and has no cash transactions",
+		},
+		"cash beside securities is read": {"<INVSTMTRS>\n<INVTRAN>" + gift, "[] 2: 5 2 is wrong"},
+	})
+}
+
+func TestMT940Fields(t *testing.T) {
+	t.Parallel()
+	const (
+		gift = ":61:260613C5,NTRFX\n"
+		read = "2026-06-13; +5,"
+	)
+	fullLine := strings.Repeat("a", 65)
+	checkFormat(t, (*parser).mt940, map[string]formatCase{
+		"balances give the currency": {
+			":20:1\n:25:11\n:60F:D260613EUR1,\n" + gift + ":62F:C260613USD4,",
+			"[11; EUR; opens -1,; closes +4,] 4: " + read + "; EUR; TRF",
+		},
+		"MT942 gives the currency in its limit": {":34F:EUR0,\n" + gift, "[] 2: " + read + "; EUR; TRF"},
+		"an unreadable balance is a finding":    {":20:1\n:60F:none", "[] 2 is wrong"},
+		"field 20 begins a statement":           {":20:1\n" + gift + ":20:2", "[] 2: " + read + "; TRF []"},
+
+		"field 86 describes the entry before it": {gift + ":86:gift\n:86:advert", "[] 1: " + read + "; gift; TRF"},
+		"field 86 does not begin a statement":    {":86:advert", ""},
+		"a short line ends a word":               {gift + ":86:a\nb", "[] 1: " + read + "; a b; TRF"},
+		"a full line continues":                  {gift + ":86:" + fullLine + "\nb", "[] 1: " + read + "; " + fullLine + "b; TRF"},
+		"an entry's second line describes it":    {gift + "gift", "[] 1: " + read + "; gift; TRF"},
+		"other fields continue without a break":  {":25:11\n22", "[1122]"},
+		"the envelope is skipped":                {"940\n:25:11\n-\n-}\n{1:F01}", "[11]"},
+
+		"a long field stops growing": {
+			":25:" + strings.Repeat(strings.Repeat("1", maxFieldBytes/2)+"\n", 3),
+			"[" + strings.Repeat("1", maxFieldBytes) + "]",
+		},
+		"a long line is refused": {"\n" + strings.Repeat("a", maxFieldBytes+1), "error: line 2 is longer than 8000 bytes"},
+	})
+}
+
+func TestQIFFields(t *testing.T) {
+	t.Parallel()
+	const bank = "!Type:Bank\n"
+	checkFormat(t, (*parser).qif, map[string]formatCase{
+		"a transaction begins at its first field": {bank + "\nD6/13'26\nT5\nPIda\nMgift\nLRoof\n^", "[] 3: 6/13/2026; 5; Ida; gift; Roof"},
+		"the end of a section or file ends it":    {bank + "T5\n!Type:Cash\nT6", "[] 2: 5 [] 4: 6"},
+		"T takes precedence over U":               {bank + "T5\nU6\n^\nU7\n^", "[] 2: 5 5: 7"},
+
+		"an account applies to the next section": {"!Account\nNMain\nTBank\n^\n" + bank + "T5\nN101\n^\n" + bank, "[Main] 6: 5 [Main]"},
+		"lists are skipped":                      {bank + "!Type:Cat\nT5\n^", "[]"},
+		"an option does not end a section":       {bank + "!Option:AutoSwitch\nT5\n^", "[] 3: 5"},
+		"only the first record opens the account": {
+			bank + "T5\nPOpening Balance\n^\nT6\nPOpening Balance\n^",
+			"[] 2 balance: 5; Opening Balance 5: 6; Opening Balance",
+		},
+
+		"investments are refused": {"!Type:Invst", "error: this is the QIF of an investment account, which is not supported"},
+		"splits are limited":      {bank + strings.Repeat("E\n", 3*MaxLines+1), "error: the statement has more than 100000 lines"},
+	})
 }
