@@ -5,13 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"path/filepath"
 	"reflect"
 	"slices"
 
-	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 )
 
 // MappingsFile is the file in a data directory that stores the mappings, by the account's stable
@@ -19,8 +18,9 @@ import (
 const MappingsFile = "statements.json"
 
 const (
-	maxMappings = 1 << 20 // bytes
-	maxChanges  = 12      // imports per account whose answers can be undone
+	maxMappings = 1 << 20 // in bytes
+	// maxChanges is the number of imports per account whose answers can be undone.
+	maxChanges = 12
 )
 
 // storedMapping is an entry of [MappingsFile].
@@ -156,14 +156,9 @@ func added[T any](old, now []T) []T {
 
 func readMappings(dir string) (map[string]storedMapping, error) {
 	var stored map[string]storedMapping
+	_, err := jsonfile.Read(filepath.Join(dir, MappingsFile), maxMappings, &stored)
+
 	all := map[string]storedMapping{}
-	raw, err := durable.ReadFile(filepath.Join(dir, MappingsFile), maxMappings)
-	if errors.Is(err, fs.ErrNotExist) {
-		return all, nil
-	}
-	if err == nil {
-		err = json.Unmarshal(raw, &stored)
-	}
 	for account, s := range stored {
 		if len(s.Details) > 0 {
 			s.Columns = merge(s.Details, s.Columns)
@@ -180,12 +175,14 @@ func writeMappings(dir string, all map[string]storedMapping) error {
 		maps.DeleteFunc(s.Details, func(_ string, c Column) bool { return !isDetail(c) })
 		all[account] = s
 	}
-	raw, err := json.MarshalIndent(all, "", " ")
+
+	// A file over the limit could not be read again. The writer adds a newline.
+	raw, err := json.Marshal(all)
 	if err != nil {
 		return err
 	}
-	if len(raw) > maxMappings {
+	if len(raw)+1 > maxMappings {
 		return fmt.Errorf("%s would have more than %d bytes", MappingsFile, maxMappings)
 	}
-	return durable.WriteFile(filepath.Join(dir, MappingsFile), raw, 0o600)
+	return jsonfile.Write(filepath.Join(dir, MappingsFile), json.RawMessage(raw), 0o600)
 }

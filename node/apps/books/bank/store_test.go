@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"strings"
 	"testing"
 )
 
@@ -48,6 +49,30 @@ func TestForget(t *testing.T) {
 		all, err := Mappings(dir)
 		if got, _ := json.Marshal(all["a"]); err != nil || string(got) != c.want {
 			t.Errorf("without import %s: %s, %v, want %s", c.id, got, err, c.want)
+		}
+	}
+}
+
+func TestKeepLeavesTheFileOnError(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		stored string
+		m      Mapping
+	}{
+		"a damaged file":           {"{", Mapping{Out: "-"}},
+		"a mapping over the limit": {"{}", Mapping{Out: strings.Repeat("a", maxMappings)}},
+	} {
+		dir := t.TempDir()
+		path := filepath.Join(dir, MappingsFile)
+		if err := os.WriteFile(path, []byte(c.stored), 0o600); err != nil {
+			t.Fatal(err)
+		}
+
+		if err := Keep(dir, "a", "1", c.m); err == nil || !strings.Contains(err.Error(), MappingsFile) {
+			t.Errorf("%s: got %v, want an error that names the file", name, err)
+		}
+		if got, err := os.ReadFile(path); err != nil || string(got) != c.stored {
+			t.Errorf("%s: the file holds %.40q, %v", name, got, err)
 		}
 	}
 }
