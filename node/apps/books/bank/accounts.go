@@ -79,16 +79,8 @@ func (r *parser) chooseAccount() error {
 		return err
 	}
 	r.findNumber()
-	accounts, ignore := map[string]string{}, map[string]Column{}
-	for _, column := range r.accountColumns() {
-		name, named := r.name(column), ownName()[key(r.headings[column])] || r.details[column] == Account
-		for i := range r.rows {
-			of := &r.rows[i]
-			if cell := shown(of.at(column)); of.account == "" && of.state != summary && (named && cell != "" || isAccount(cell)) {
-				of.account, ignore[name], r.details[column] = cell, Ignore, Account
-			}
-		}
-	}
+	ignore := r.readAccountColumns()
+	accounts := map[string]string{}
 	for i := range r.rows {
 		if of := &r.rows[i]; !of.other && of.account != "" {
 			accounts[key(of.account)] = of.account
@@ -122,6 +114,30 @@ func (r *parser) chooseAccount() error {
 		r.parts[i].other = r.parts[i].other || !is(r.parts[i].account)
 	}
 	return nil
+}
+
+// readAccountColumns gives each row the account in the first column that has one. It returns the
+// answer that would ignore the columns that it used.
+func (r *parser) readAccountColumns() (ignore map[string]Column) {
+	ignore = map[string]Column{}
+	for _, column := range r.accountColumns() {
+		name := r.name(column)
+		allowsNames := ownName()[key(r.headings[column])] || r.details[column] == Account
+		for i := range r.rows {
+			of := &r.rows[i]
+			if of.account != "" || of.state == summary {
+				continue
+			}
+
+			cell := shown(of.at(column))
+			if isName := allowsNames && cell != ""; isName || isAccount(cell) {
+				of.account = cell
+				ignore[name] = Ignore
+				r.details[column] = Account
+			}
+		}
+	}
+	return ignore
 }
 
 func (r *parser) askAccount(accounts map[string]string, ignore map[string]Column) error {
@@ -169,7 +185,7 @@ func (r *parser) markForeign() error {
 	if code == "" || own {
 		return nil
 	}
-	r.findDoubts() // a column may have the amounts in the account's currency
+	r.findDoubts() // An unread column may have the amounts in the account's currency.
 	return cmp.Or[error](r.askUnread(), sheet.Unreadable(fmt.Sprintf("the lines are in %s, but the account is in %s", code, r.asset.Name()),
 		"choose the account in their currency"))
 }
@@ -197,14 +213,19 @@ func currencyWord(mark string) string {
 // warns, unless the currency column cannot mean the account's currency.
 func (r *parser) raiseCurrencies() error {
 	var marks []string
-	lines := map[string]int{} // the first with each mark
+	firstLine := map[string]int{}
 	for _, of := range r.moving(func(of *row) bool { return of.hasAmount() && of.badAmount == "" }) {
-		if mark := currencyCode(r.currencyMark(of)); mark != "" && lines[mark] == 0 && len(marks) < maxCodes {
-			marks, lines[mark] = append(marks, mark), of.line
+		if mark := currencyCode(r.currencyMark(of)); mark != "" && firstLine[mark] == 0 && len(marks) < maxCodes {
+			marks, firstLine[mark] = append(marks, mark), of.line
 		}
 	}
 	held, unknown := currency.ParseISO(r.asset.Name())
-	if mixed := len(marks) > 1; r.has(Settled) || mixed && r.proven || !mixed && unknown != nil {
+	switch mixed := len(marks) > 1; {
+	case r.has(Settled): // The settled amounts are in the account's currency.
+		return nil
+	case mixed && r.proven: // The rows add up, so their marks mean the same currency.
+		return nil
+	case !mixed && unknown != nil: // The account has no ISO currency that a single mark could contradict.
 		return nil
 	}
 
@@ -222,11 +243,12 @@ func (r *parser) raiseCurrencies() error {
 		}
 		contradicts := listed || sharedSymbols.Replace(mark) != mark && !strings.ContainsAny(symbol, mark)
 		if r.Review || r.has(Currency) && contradicts {
-			return r.ask(fmt.Sprintf("line %d is in %.20q; is that %s?", lines[mark], mark, r.asset.Name()),
+			return r.ask(fmt.Sprintf("line %d is in %.20q; is that %s?", firstLine[mark], mark, r.asset.Name()),
 				Choice{"it is", marked(Booked)}, Choice{"it is another currency", marked(Skipped)})
 		}
 		r.warn("line %d is in %.20q, but is read as %s. Confirm that with %s, or leave such lines out with %s",
-			lines[mark], mark, r.asset.Name(), r.Say(SayMarked, name+"="+Booked), r.Say(SayMarked, name+"="+Skipped))
+			firstLine[mark], mark, r.asset.Name(),
+			r.Say(SayMarked, name+"="+Booked), r.Say(SayMarked, name+"="+Skipped))
 	}
 	return nil
 }

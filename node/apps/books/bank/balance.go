@@ -16,13 +16,13 @@ import (
 type entry struct {
 	Line       int
 	Date       book.Date
-	Units      int64 // including fees and refunds
-	late       int64 // a fee that the balance may not include yet
-	gap        bool  // its amount is unknown
+	Units      int64 // Units includes fees and refunds.
+	late       int64 // late is a fee that the balance may not include yet.
+	gap        bool  // gap means that the row's amount or date cannot be read.
 	balance    int64
 	hasBalance bool
-	later      bool      // the balance is from a day after the last row
-	asOf       book.Date // see [Held.AsOf]
+	later      bool      // later means that the balance is from a day after the last row.
+	asOf       book.Date // See [Held.AsOf].
 }
 
 // withDates returns the entries that are not mere balances.
@@ -33,7 +33,7 @@ func withDates(entries []entry) []entry {
 // firstMismatch returns the number of the first line whose balance does not follow from the
 // preceding lines, or 0 if there is none.
 func firstMismatch(entries []entry) int {
-	var held, late int64 // the account holds either held or held+late
+	var held, late int64 // The account holds either held or held+late.
 	known := false
 	for i := range entries {
 		e := &entries[i]
@@ -92,7 +92,7 @@ func isShuffled(opening *entry, entries []entry, closing *entry) bool {
 		}
 	}
 	for _, e := range entries {
-		if _, reached := open[e.balance]; e.hasBalance && !reached { // it changed without an amount
+		if _, reached := open[e.balance]; e.hasBalance && !reached { // The balance changed without an amount.
 			return false
 		}
 	}
@@ -111,7 +111,8 @@ func isShuffled(opening *entry, entries []entry, closing *entry) bool {
 }
 
 // findContradiction returns the number of the first line at which a file's balances and amounts
-// disagree, or 0 if they agree. The file may be sorted oldest first or newest first.
+// disagree, or 0 if they agree. The file may be sorted oldest first or newest first. If ordered is
+// set, the rows must add up in the order of their dates. Otherwise any order will do.
 func findContradiction(opening *entry, entries []entry, closing *entry, ordered bool) int {
 	between := func(entries []entry) (all []entry) {
 		if opening != nil {
@@ -133,7 +134,13 @@ func findContradiction(opening *entry, entries []entry, closing *entry, ordered 
 		first, second = second, first
 	}
 	at := firstMismatch(between(first))
-	if at == 0 || (!ordered || way == 0) && firstMismatch(between(second)) == 0 || !ordered && isShuffled(opening, entries, closing) {
+	mayBeReversed := !ordered || way == 0
+	switch {
+	case at == 0:
+		return 0
+	case mayBeReversed && firstMismatch(between(second)) == 0:
+		return 0
+	case !ordered && isShuffled(opening, entries, closing):
 		return 0
 	}
 	return at
@@ -141,7 +148,8 @@ func findContradiction(opening *entry, entries []entry, closing *entry, ordered 
 
 // Held is an account's balance after all lines of a file.
 type Held struct {
-	Date  book.Date // of the newest line
+	// Date is the date of the newest line.
+	Date  book.Date
 	Units int64
 	// Pending has the sorted numbers of the rows after the last balance that the file states. Units includes
 	// their amounts, but the bank may still drop them.
@@ -164,7 +172,8 @@ func heldAtEnd(opening *entry, entries []entry, closing *entry) (held *Held, pos
 	first, last := entries[0], backwards[0]
 	first.Date, last.Date = dated[0].Date, dated[len(dated)-1].Date
 	switch {
-	case firstMismatch(entries) == 0 && firstMismatch(backwards) != 0: // a late payment can be last, with an early date
+	case firstMismatch(entries) == 0 && firstMismatch(backwards) != 0:
+		// The balances overrule the dates, because a late payment can be last and have an early date.
 	case first.Date > last.Date, firstMismatch(entries) != 0:
 		entries = backwards
 	case first.Date == last.Date && opening == nil && closing == nil && first.hasBalance && first.balance != last.balance && firstMismatch(backwards) == 0:
@@ -196,11 +205,11 @@ func heldAfter(opening *entry, entries []entry, closing *entry) *Held {
 	if opening != nil {
 		entries = slices.Insert(entries, 0, *opening)
 	}
-	if firstMismatch(entries) != 0 { // the lines of a day are shuffled
+	if firstMismatch(entries) != 0 { // The lines of a day are shuffled.
 		return nil
 	}
 	known := false
-	running := false // the rows have balances of their own
+	running := false // It is set once a dated row has had a balance of its own.
 	for i := range entries {
 		e := &entries[i]
 		if at.Units += e.Units; e.hasBalance {

@@ -99,7 +99,8 @@ func TestRead(t *testing.T) {
 	}
 }
 
-// FuzzRead: whatever somebody calls a statement is read or refused, and no amount comes out of nowhere.
+// FuzzRead: whatever somebody calls a statement is read or refused, and no amount comes out of
+// nowhere.
 func FuzzRead(f *testing.F) {
 	f.Add("date,amount\n2026-12-17,1.00\n")
 	f.Add("Datum;Soll;Haben\n17.12.26;;1.250,00\n")

@@ -81,10 +81,10 @@ func badXML(line int, err error) error {
 
 // camt parses CAMT.053 and CAMT.052. Only XML's predefined entities are expanded.
 func (r *parser) camt(text string) error {
-	if strings.Count(text, "TxDtls") > 2*MaxLines { // an entry is decoded whole, with all its payments
+	if strings.Count(text, "TxDtls") > 2*MaxLines { // An entry is decoded whole, with all its payments.
 		return tooLong()
 	}
-	if strings.Count(text, "Ustrd")+strings.Count(text, "Ref") > 4*maxFields { // most have two tags
+	if strings.Count(text, "Ustrd")+strings.Count(text, "Ref") > 4*maxFields { // Most elements have two tags.
 		return sheet.Unreadable(fmt.Sprintf("the statement has more than %d descriptions and references", 2*maxFields), "split it into whole days")
 	}
 	in := sheet.NewXMLScanner(strings.NewReader(text))
@@ -227,7 +227,8 @@ func (r *parser) camtAmounts(e *camtEntry) (amounts []string) {
 			amount = p.Within
 		}
 		units, why := r.units(amount.Value)
-		if why != "" || units <= 0 || amount.Currency != e.Amount.Currency || p.Side != "" && p.Side != e.Side {
+		hasOtherSide := p.Side != "" && p.Side != e.Side
+		if why != "" || units <= 0 || amount.Currency != e.Amount.Currency || hasOtherSide {
 			return nil
 		}
 		sum -= units

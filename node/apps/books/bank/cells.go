@@ -27,17 +27,17 @@ var marks = strings.NewReplacer("\u00a0", " ", "\u2009", " ", "\u202f", " ", "\u
 
 // amount is an amount split into its textual parts.
 type amount struct {
-	number   string // "" if there is none
+	number   string // number is empty if the text has none.
 	negative bool
-	positive bool     // explicitly marked as positive
-	words    []string // lower-case words beside the number, such as a currency
+	positive bool     // A plus or a credit word marks the amount.
+	words    []string // words holds the words beside the number, such as a currency, in lower case.
 }
 
 // parse splits an amount into its parts. The result ok reports whether text is an amount or a
 // placeholder for none.
 func parse(text string) (a amount, ok bool) {
 	if digits, minus := strings.CutPrefix(text, "-"); strings.Trim(digits, "0123456789.,") == "" {
-		return amount{number: digits, negative: minus}, true // the usual case, without the pattern
+		return amount{number: digits, negative: minus}, true // The usual case needs no pattern.
 	}
 	if a, ok := parseScientific(text); ok {
 		return a, true
@@ -50,7 +50,7 @@ func parse(text string) (a amount, ok bool) {
 	a = amount{number: strings.TrimSpace(m[2]), words: strings.FieldsFunc(beside, func(r rune) bool { return strings.ContainsRune("-+(). ", r) })}
 	a.negative = strings.ContainsAny(beside, "-(") || slices.ContainsFunc(a.words, func(word string) bool { return sides()[word] < 0 })
 	a.positive = !a.negative && (strings.Contains(beside, "+") || slices.ContainsFunc(a.words, func(word string) bool { return sides()[word] > 0 }))
-	return a, a.number != "" || len(a.words) == 0 || strings.Contains(beside, "-") // a dash means no amount
+	return a, a.number != "" || len(a.words) == 0 || strings.Contains(beside, "-") // A dash means no amount.
 }
 
 var scientific = sheet.Pattern(`^(-?)(\d)([.,])(\d+)[eE]\+(\d\d)$`)
@@ -63,13 +63,13 @@ func parseScientific(text string) (a amount, ok bool) {
 		return a, false
 	}
 	sign, first, mark, rest := m[1], m[2], m[3], m[4]
-	exponent, _ := strconv.Atoi(m[5]) // the pattern matches two digits
+	exponent, _ := strconv.Atoi(m[5]) // The pattern matches two digits.
 	if len(rest) < exponent+2 {
 		return a, false
 	}
 
 	decimals := rest[exponent:]
-	if len(decimals) == 3 { // three digits would look like a group of thousands
+	if len(decimals) == 3 { // Three digits would look like a group of thousands.
 		decimals += "0"
 	}
 	return amount{number: first + rest[:exponent] + mark + decimals, negative: sign == "-"}, true
@@ -109,7 +109,7 @@ func markOf(text string) string {
 	}
 	before, mark, after := number[:at], number[at:at+1], number[at+1:]
 	switch {
-	case strings.Contains(before, mark): // a repeated mark separates groups, so the other one is the decimal mark
+	case strings.Contains(before, mark): // A repeated mark separates groups, so the other is the decimal mark.
 		return map[string]string{",": ".", ".": ","}[mark]
 	case len(after) != 3 || strings.ContainsAny(before, ",.' ") || len(before) > 3 || before == "0":
 		return mark
@@ -138,7 +138,7 @@ func (r *parser) units(text string) (int64, string) {
 	whole, decimals := number, ""
 	if at := strings.LastIndexAny(number, ",."); at >= 0 {
 		mark := cmp.Or(r.Decimal, markOf(text))
-		if r.sheet != nil { // stored numbers have a point, whatever the text cells have
+		if r.sheet != nil { // A workbook's stored numbers have a point, even if its text cells have a comma.
 			mark = cmp.Or(markOf(text), mark)
 		}
 		switch mark {

@@ -99,7 +99,7 @@ func (r *parser) parseDates() error {
 
 // Limits of plausible dates.
 const (
-	earliestDay = book.Date(1970_01_02) // 1 January is what programs write for a missing date
+	earliestDay = book.Date(1970_01_02) // Programs write 1 January 1970 for a missing date.
 	daysAhead   = 31
 	yearsApart  = 5
 )
@@ -116,7 +116,7 @@ func implausible(day, today book.Date) string {
 	return ""
 }
 
-// doubtDates holds back the rows whose dates are implausible, or years away from all others.
+// doubtDates gives a finding to each row whose date is implausible, or years away from all others.
 func (r *parser) doubtDates() {
 	rows := r.moving(func(of *row) bool { return of.date != 0 && of.hasAmount() })
 	slices.SortFunc(rows, func(a, b *row) int { return int(a.date - b.date) })

@@ -14,13 +14,13 @@ import (
 // Detail columns fill the fields of a [Line] that its reference does not depend on. To keep
 // references stable, they count as unread wherever the name and the description are chosen.
 const (
-	Account  Column = "account" // which of the holder's accounts the row belongs to
+	Account  Column = "account" // Account says which of the holder's accounts the row belongs to.
 	ID       Column = "id"
-	Related  Column = "related" // the ID of the payment that the row refunds or holds
-	Name     Column = "name"    // the counterparty, if no other column has it
+	Related  Column = "related" // Related is the ID of the payment that the row refunds or holds.
+	Name     Column = "name"    // Name is the counterparty, if no other column has it.
 	Fund     Column = "fund"
 	Category Column = "category"
-	Note     Column = "note" // text that does not decide whether or how a row counts
+	Note     Column = "note" // Note is text that does not decide whether or how a row counts.
 )
 
 var detailColumns = []Column{Account, ID, Related, Name, Fund, Category, Note}
@@ -62,7 +62,8 @@ func (r *parser) findDetails() {
 	}
 }
 
-// useNearProfile takes from a profile that nearly matches what the known headings leave open.
+// useNearProfile takes the amount and date columns from a profile that nearly matches, if no known
+// heading names them. It also takes the type column, unless the user has named one.
 func (r *parser) useNearProfile() {
 	find := func(c Column) int {
 		for _, heading := range r.near.Columns[c] {
@@ -88,7 +89,8 @@ func (r *parser) describe(l *Line, of *row) {
 	var notes, related []string
 	dates := l.Dates[:0]
 	for i, c := range r.columns {
-		if r.details[i] == "" && c != "" && c != Type && c != Who || of.at(i) == "" {
+		mayHoldDetail := r.details[i] != "" || c == "" || c == Type || c == Who
+		if !mayHoldDetail || of.at(i) == "" {
 			continue
 		}
 		switch cell := shorten(shown(of.at(i))); r.details[i] {
@@ -133,10 +135,12 @@ func (r *parser) describe(l *Line, of *row) {
 func (r *parser) joinContinuations() {
 	var above *row
 	for i := range r.rows {
-		switch of := &r.rows[i]; {
+		of := &r.rows[i]
+		followsGap := i > 0 && of.line != r.rows[i-1].line+1
+		switch {
 		case of.hasAmount():
 			above = of
-		case !of.isMoving() || r.cell(of, Date) != "" || i > 0 && of.line != r.rows[i-1].line+1:
+		case !of.isMoving() || r.cell(of, Date) != "" || followsGap:
 			above = nil
 		case above != nil:
 			above.continued = shorten(joined(above.continued, r.who(of, 1), r.description(of)))

@@ -11,13 +11,15 @@ import (
 
 // direction is one way to tell credits from debits. The zero value takes the signs as written.
 type direction struct {
-	minusCredits bool // money in is written with a minus
+	minusCredits bool // Money in is written with a minus.
+	turned       bool // Amounts without a minus are debits.
+	marked       bool // Amounts without a plus or CR are debits.
+	assumed      bool // Nothing in the file confirms this direction.
 
-	turned  bool           // amounts without a minus are debits
-	marked  bool           // amounts without a plus or CR are debits
-	assumed bool           // nothing in the file confirms it
-	column  int            // the column that words refers to
-	words   map[string]int // -1 or 1 for each word that gives the sign; nil if no column does
+	// words maps the words in column to -1 for a debit and 1 for a credit. It is nil if no column
+	// gives the sign.
+	words  map[string]int
+	column int
 }
 
 // sides maps the words with which banks mark debits to -1, and credits to 1. "Lastschrift" (direct
@@ -58,24 +60,77 @@ func (d *direction) apply(of *row) int64 {
 
 // directions lists the ways in which the file may mark debits. If sure, the first one stands unless
 // the balances refute it. Otherwise only the balances or the user can choose.
+//
+// The first kind of evidence that the file has decides:
+//
+//   - The format marks every entry, as CAMT and MT940 do.
+//   - Money in and money out have separate columns, as in "Debit,Credit".
+//   - The user or the profile says how debits are marked: see [Mapping.Out].
+//   - The format is OFX, whose transaction types can reveal missing signs.
+//   - A direction or type column has a known word in every row, as in "5.00,Debit".
+//   - Only the amounts' signs are left, as in "-5.00".
 func (r *parser) directions() (all []direction, sure bool) {
 	written := []direction{{}}
 	rows := r.moving(func(of *row) bool { return of.amount != 0 && of.in == 0 && of.out == 0 })
-	some := func(is func(*row) bool) bool { return slices.ContainsFunc(rows, is) }
-	minus := some(func(of *row) bool { return of.amount < 0 })
-	plus := some(func(of *row) bool { return of.plus })
-	bare := some(func(of *row) bool { return of.amount > 0 && !of.plus })
-	out := r.Out
-	if (out == "-" || out == "+") && !minus && !plus && r.hasBothDirections(rows) {
-		out = "" // the answer was about a file in which all money went one way
-	}
-	if out == "" {
-		out = r.profile.Out
-	}
+	has := signsIn(rows)
+	out := r.debitMark(rows, has)
 	switch {
 	case r.format == signedByCode:
 		return written, true
-	case len(rows) == 0 && r.hasOnlyNegativeCredits():
+	case len(rows) == 0:
+		return r.twoColumnDirections(out)
+	case out == "-":
+		return written, true
+	case r.format == formatOFX:
+		return r.ofxDirections(rows, has.minus)
+	case out == "+":
+		return []direction{{turned: true}}, true
+	case out != "":
+		if d, ok := r.byAnswer(rows, out, has.minus); ok {
+			return []direction{d}, true
+		}
+	}
+
+	d, ok := r.byHeading(rows)
+	if !ok {
+		return r.signDirections(rows, has)
+	}
+
+	// A sign that contradicts its word leaves two readings. So does a missing one among signs.
+	contradicts := func(of *row) bool { return (has.minus || of.plus) && d.apply(of) != of.amount }
+	if slices.ContainsFunc(rows, contradicts) {
+		return []direction{{}, d}, false
+	}
+	return []direction{d}, true
+}
+
+// signs says whether a file has amounts with a minus, with a plus, and without any sign.
+type signs struct{ minus, plus, bare bool }
+
+func signsIn(rows []*row) (has signs) {
+	for _, of := range rows {
+		has.minus = has.minus || of.amount < 0
+		has.plus = has.plus || of.plus
+		has.bare = has.bare || (of.amount > 0 && !of.plus)
+	}
+	return has
+}
+
+// debitMark returns the [Mapping.Out] that applies to this file: the user's, or else the profile's.
+func (r *parser) debitMark(rows []*row, has signs) string {
+	isAboutSigns := r.Out == "-" || r.Out == "+"
+	if isAboutSigns && !has.minus && !has.plus && r.hasBothDirections(rows) {
+		return r.profile.Out // The user's answer was about a file in which all money went one way.
+	}
+	return cmp.Or(r.Out, r.profile.Out)
+}
+
+// twoColumnDirections implements [parser.directions] for separate columns of money in and money
+// out. Only a minus in one of them can have two meanings. The argument is the result of
+// [parser.debitMark].
+func (r *parser) twoColumnDirections(out string) (all []direction, sure bool) {
+	switch {
+	case r.hasOnlyNegativeCredits():
 		asDebts := direction{turned: true, minusCredits: true}
 		switch out {
 		case "":
@@ -83,45 +138,51 @@ func (r *parser) directions() (all []direction, sure bool) {
 		case "+":
 			return []direction{asDebts}, true
 		}
-		return written, true
-	case len(rows) == 0 && r.hasMixedDebits():
+	case r.hasMixedDebits():
 		if r.Out == "" {
 			return []direction{{}, {turned: true}}, false
 		}
 		return []direction{{turned: r.Out == "+"}}, true
-	case len(rows) == 0, out == "-":
-		return written, true
-	case r.format == formatOFX:
-		return r.ofxDirections(rows, minus)
-	case out == "+":
-		return []direction{{turned: true}}, true
-	case out != "":
-		if d, ok := r.byAnswer(rows, out, minus); ok {
-			return []direction{d}, true
-		}
 	}
-	if d, ok := r.byHeading(rows); ok {
-		// A sign that contradicts its word leaves two readings. So does a missing one among signs.
-		if !some(func(of *row) bool { return (minus || of.plus) && d.apply(of) != of.amount }) {
-			return []direction{d}, true
-		}
-		return []direction{{}, d}, false
-	}
-	card := r.format == formatTable && (r.Card || !r.has(Balance) && (r.has(Cardholder) || r.hasUnsignedPurchases(rows) || some(r.isNegativeReceipt)))
+	return []direction{{}}, true
+}
+
+// signDirections implements [parser.directions] for a file in which no known column marks the debits.
+func (r *parser) signDirections(rows []*row, has signs) (all []direction, sure bool) {
+	card := r.mayHaveCardSigns(rows)
 	switch {
-	case plus && bare && !minus:
+	case has.plus && has.bare && !has.minus:
 		return []direction{{marked: true}}, true
-	case minus && bare && card:
+	case has.minus && has.bare && card:
 		return []direction{{}, {turned: true}}, false
-	case minus || plus:
-		return []direction{{assumed: r.Card && (r.format == formatQIF || !bare && !plus)}}, true
+	case has.minus || has.plus:
+		// Nothing confirms a card's signs if all amounts are negative, or if only QIF's convention
+		// does.
+		allNegative := !has.bare && !has.plus
+		return []direction{{assumed: r.Card && (r.format == formatQIF || allNegative)}}, true
 	}
+
+	// No amount has a sign.
 	suggested := r.suggestions(rows)
 	if len(suggested) == 0 && r.Card {
 		return []direction{{turned: true, assumed: true}}, true
 	}
 	sure = len(suggested) == 0 && !card && !r.inferred && !r.has(Direction)
 	return append([]direction{{assumed: !r.Card}, {turned: true}}, suggested...), sure
+}
+
+// mayHaveCardSigns reports whether a table may write purchases without a minus, as card statements
+// do. Hints in the table count only if it has no balances to test the signs against.
+func (r *parser) mayHaveCardSigns(rows []*row) bool {
+	switch {
+	case r.format != formatTable:
+		return false
+	case r.Card:
+		return true
+	case r.has(Balance):
+		return false
+	}
+	return r.has(Cardholder) || r.hasUnsignedPurchases(rows) || slices.ContainsFunc(rows, r.isNegativeReceipt)
 }
 
 // raiseSigns reports the assumption that a file with one sign lists only income, or only a card's
@@ -173,7 +234,7 @@ func (r *parser) askContradictedSide(d *direction) error {
 		}
 		for _, of := range rows {
 			if mark := shown(of.at(i)); int64(words[word(mark)])*of.moved(d) < 0 {
-				if r.columns[i] != Direction && !r.Review { // it may only tell debit cards from credit cards
+				if r.columns[i] != Direction && !r.Review { // The column may only tell debit cards from credit cards.
 					r.warn("line %d is read as %s, but is marked %q; check its sign", of.line, r.asset.Text(of.moved(d)), mark)
 					return nil
 				}
@@ -254,7 +315,8 @@ func (r *parser) byHeading(rows []*row) (direction, bool) {
 			if r.columns[i] == Direction && side == 0 && len(w) <= 1 && unknown == 1 && len(words) == 2 {
 				words[w], unknown = debits-credits, 0
 			}
-			if r.columns[i] == Type && len(w) <= 2 && len(words) == 1 { // a code of the bank's own
+			// In a type column, a single short word may be one of the bank's own codes.
+			if r.columns[i] == Type && len(w) <= 2 && len(words) == 1 {
 				unknown = 1
 			}
 		}
@@ -273,16 +335,21 @@ func (r *parser) byAnswer(rows []*row, answer string, signed bool) (direction, b
 		debits[word(w)] = true
 	}
 	debits[""] = debits[""] || debits[blankWord]
-	reversed := sides()[word(answer)] > 0 // the answer reverses the usual meaning of a word
+	reversed := sides()[word(answer)] > 0 // The user says that a usual credit word marks debits.
 	candidates := r.indexes(Direction)
 	if len(candidates) == 0 {
 		candidates = slices.Concat(r.indexes(Type), r.indexes(""), r.indexes(Text), r.indexes(Status))
 	}
+	isDebit := func(column int, w string) bool {
+		keepsUsualMeaning := r.columns[column] == Direction && !reversed
+		return debits[w] || (keepsUsualMeaning && sides()[w] < 0)
+	}
+
 	best, most := direction{}, 0
 	for _, i := range candidates {
 		d, n := direction{column: i, words: map[string]int{}}, 0
 		for _, of := range rows {
-			if w := word(shown(of.at(i))); debits[w] || r.columns[i] == Direction && sides()[w] < 0 && !reversed {
+			if w := word(shown(of.at(i))); isDebit(i, w) {
 				d.words[w] = -1
 				n++
 			} else if sides()[w] > 0 || !signed {
@@ -301,7 +368,7 @@ func (r *parser) byAnswer(rows []*row, answer string, signed bool) (direction, b
 func (r *parser) suggestions(rows []*row) (all []direction) {
 	const longest, most = 16, 8
 	for _, i := range slices.Concat(r.indexes(Direction), r.indexes(Type), r.indexes("")) {
-		if c := r.details[i]; c == Fund || c == Account || c == Name || c != "" && r.format != formatTable {
+		if r.detailRulesOutDirection(i) {
 			continue
 		}
 		words := wordsIn(rows, i)
@@ -324,7 +391,7 @@ func (r *parser) suggestions(rows []*row) (all []direction) {
 			with(func(w string) bool { return words[w] < 0 })
 		case credits > 0 && len(words) > credits:
 			with(func(w string) bool { return words[w] == 0 })
-		case blank && len(words) == 2 && r.Card && len(names[1]) <= len("true"): // a flag marks the credits
+		case blank && len(words) == 2 && r.Card && len(names[1]) <= len("true"): // A flag marks the credits.
 			with(func(w string) bool { return w == "" })
 		case credits > 0, len(words) < 2, blank && len(words) == 2:
 		case r.columns[i] != "", len(rows) > len(words), len(words) == 2 && !slices.Contains(r.describing, i):
@@ -338,12 +405,25 @@ func (r *parser) suggestions(rows []*row) (all []direction) {
 	return all[:min(len(all), most)]
 }
 
-// askDirection asks which of the directions is right, by a line on which they differ.
+// detailRulesOutDirection reports whether a detail column cannot mark debits: it names a fund, an
+// account or a person, or its meaning is fixed by the file's format.
+func (r *parser) detailRulesOutDirection(column int) bool {
+	c := r.details[column]
+	if r.format != formatTable {
+		return c != ""
+	}
+	return c == Fund || c == Account || c == Name
+}
+
+// askDirection asks which of the directions is right. Its example is a line on which they differ.
 func (r *parser) askDirection(all []direction) error {
 	rows := r.moving(func(of *row) bool { return of.amount != 0 || of.out != 0 || of.in < 0 })
 	example, last := rows[0], &all[len(all)-1]
 	inDoubt := func(of *row) bool {
-		return of.moved(&all[0]) > 0 && of.moved(last) < 0 || of.out < 0 || of.in < 0 && last.minusCredits
+		changesSide := of.moved(&all[0]) > 0 && of.moved(last) < 0
+		mayBeReversal := of.out < 0
+		mayBeRefund := of.in < 0 && last.minusCredits
+		return changesSide || mayBeReversal || mayBeRefund
 	}
 	if i := slices.IndexFunc(rows, inDoubt); i >= 0 {
 		example = rows[i]
@@ -370,7 +450,7 @@ func (r *parser) askDirection(all []direction) error {
 				c.Answer.Columns = map[string]Column{r.name(d.column): Direction}
 			}
 			c.Label += fmt.Sprintf(", and %q under %q marks money out", c.Answer.Out, r.name(d.column))
-			if len(debits) == 0 { // the words contradict a minus, so any debit word will do
+			if len(debits) == 0 { // The words contradict a minus, so any debit word will do.
 				c.Label, c.Answer.Out = fmt.Sprintf("money in, as %q says", r.name(d.column)), "debit"
 			}
 		}

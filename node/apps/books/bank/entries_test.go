@@ -16,7 +16,8 @@ func withRows(t *testing.T, file string, m Mapping) *parser {
 	return r
 }
 
-// withValues returns a parser that has parsed a file's amounts and dates, but has not chosen a reading.
+// withValues returns a parser that has parsed a file's amounts and dates, but has not chosen a
+// reading.
 func withValues(t *testing.T, file string, m Mapping) *parser {
 	t.Helper()
 	r := withRows(t, file, m)

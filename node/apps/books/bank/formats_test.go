@@ -88,7 +88,8 @@ func TestFormats(t *testing.T) {
 	}
 }
 
-// TestHeldAtEnd: what the account held after the newest line is told where the file says it, and only there.
+// TestHeldAtEnd: what the account held after the newest line is told where the file says it, and
+// only there.
 func TestHeldAtEnd(t *testing.T) {
 	t.Parallel()
 	ofx := func(asOf string) string {

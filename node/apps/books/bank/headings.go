@@ -20,35 +20,39 @@ type Column string
 // Column meanings.
 const (
 	Date   Column = "date"
-	Amount Column = "amount" // negative for a debit
+	Amount Column = "amount" // It is negative for a debit.
 	In     Column = "in"
 	Out    Column = "out"
-	Who    Column = "who"   // the counterparty
-	Payer  Column = "payer" // the counterparty of a credit, if another column has the payee
+	Who    Column = "who"   // Who is the counterparty.
+	Payer  Column = "payer" // Payer is the counterparty of a credit, and Payee that of a debit.
 	Payee  Column = "payee"
-	Text   Column = "text" // the description; can span several columns
+	Text   Column = "text" // Text is the description, which can span several columns.
 
-	Direction Column = "direction" // a word that marks an unsigned amount as a debit or a credit
-	Status    Column = "status"    // completed, pending or failed
-	Fee       Column = "fee"       // the bank's fee, in addition to the amount
-	Net       Column = "net"       // the amount less the fee
-	Balance   Column = "balance"   // the running balance
+	Direction Column = "direction" // Direction marks an unsigned amount as a debit or a credit.
+	Status    Column = "status"    // Status says whether a payment is completed, pending or failed.
+	Fee       Column = "fee"       // Fee is charged by the bank in addition to the amount.
+	Net       Column = "net"       // Net is the amount less the fee.
+	Balance   Column = "balance"   // Balance is the running balance.
 	Currency  Column = "currency"
 	Ignore    Column = "ignore"
 
-	Settled         Column = "settled" // the amount in the account's currency, if Amount can be in another
+	// Settled is the amount in the account's currency, if Amount can be in another.
+	Settled         Column = "settled"
 	SettledCurrency Column = "settled-currency"
-	InCurrency      Column = "in-currency" // the currencies of In and Out, if each row has both
-	OutCurrency     Column = "out-currency"
-	FeeDirection    Column = "fee-direction" // a credit word here means that the fee was returned
-	Refunded        Column = "refunded"      // the part of the amount that was paid back
-	RefundDate      Column = "refund-date"
-	Match           Column = "match"    // an employer's matching gift, in addition to the amount
-	Employer        Column = "employer" // the donor of the matching gift
-	FirstName       Column = "first-name"
-	LastName        Column = "last-name"
-	Type            Column = "type"       // the kind of transaction
-	Cardholder      Column = "cardholder" // shows that the file may have a credit card's signs
+
+	// InCurrency and OutCurrency are the currencies of In and Out, if each row has both.
+	InCurrency  Column = "in-currency"
+	OutCurrency Column = "out-currency"
+
+	FeeDirection Column = "fee-direction" // A credit word here means that the fee was returned.
+	Refunded     Column = "refunded"      // Refunded is the part of the amount that was paid back.
+	RefundDate   Column = "refund-date"
+	Match        Column = "match"    // Match is an employer's gift, in addition to the amount.
+	Employer     Column = "employer" // Employer is the donor of the matching gift.
+	FirstName    Column = "first-name"
+	LastName     Column = "last-name"
+	Type         Column = "type"       // Type is the kind of transaction.
+	Cardholder   Column = "cardholder" // Such a column suggests a credit card's signs.
 )
 
 // Columns lists all column meanings.
@@ -134,7 +138,7 @@ func knownWords(text string) (n int) {
 // key normalises a heading for comparison.
 func key(heading string) string { return strings.ReplaceAll(vault.Fold(heading), " ", "") }
 
-// containsKey reports whether a list has a text, however it is spelled.
+// containsKey reports whether a list has a text, comparing them by [key].
 func containsKey(list []string, text string) bool {
 	return slices.ContainsFunc(list, func(item string) bool { return key(item) == key(text) })
 }
@@ -172,26 +176,45 @@ func (r *parser) columnsOf(cells []string, p *profile) []Column {
 	r.ownName(cells, columns)
 	isPlain := func(cell string) bool { return known()[key(cell)] == Amount }
 	if !taken[Amount] && slices.ContainsFunc(cells, isPlain) {
-		for i, c := range columns { // "Amount (EUR)" beside "Amount" is the amount in the account's currency
+		for i, c := range columns { // "Amount (EUR)" beside "Amount" is the amount in the account's currency.
 			if c == Amount && !isPlain(cells[i]) {
 				columns[i] = Settled
 			}
 		}
 	}
 	if !hasAmounts(columns) {
-		// These name the amount only if nothing else does: "Value" can also be the value date.
-		for i, cell := range cells {
-			if columns[i] == Settled || columns[i] == Net && !slices.Contains(columns, Fee) ||
-				columns[i] == "" && (key(cell) == "value" || key(cell) == "valor") {
-				if at := slices.Index(columns, SettledCurrency); at >= 0 && columns[i] == Settled && !slices.Contains(columns, Currency) {
-					columns[at] = Currency
-				}
-				columns[i] = Amount
-				break
-			}
-		}
+		useFallbackAmount(cells, columns)
 	}
 	return columns
+}
+
+// useFallbackAmount chooses an amount column for a table in which no heading names one.
+func useFallbackAmount(headings []string, columns []Column) {
+	for i, heading := range headings {
+		if !isFallbackAmount(heading, columns[i], columns) {
+			continue
+		}
+
+		at := slices.Index(columns, SettledCurrency)
+		if at >= 0 && columns[i] == Settled && !slices.Contains(columns, Currency) {
+			columns[at] = Currency
+		}
+		columns[i] = Amount
+		return
+	}
+}
+
+// isFallbackAmount reports whether a column with the meaning c holds the amounts if no other does.
+func isFallbackAmount(heading string, c Column, columns []Column) bool {
+	switch c {
+	case Settled:
+		return true
+	case Net:
+		return !slices.Contains(columns, Fee)
+	case "": // "Value" is not a known heading, because it can also be the value date.
+		return key(heading) == "value" || key(heading) == "valor"
+	}
+	return false
 }
 
 // repeats reports whether several columns of a meaning complement each other instead of competing.
@@ -205,8 +228,8 @@ func hasAmounts(columns []Column) bool {
 // setColumn gives a column a meaning.
 func (r *parser) setColumn(column int, c Column) { r.columns[column], r.byMeaning = c, nil }
 
-// indexes returns the columns of a meaning. Those of "" are the unread ones. The caller must not
-// modify the result.
+// indexes returns the columns of a meaning. For "", it returns the unread columns. The caller must
+// not modify the result.
 func (r *parser) indexes(c Column) []int {
 	if r.byMeaning == nil {
 		r.byMeaning = map[Column][]int{}

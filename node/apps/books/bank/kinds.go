@@ -13,16 +13,16 @@ import (
 
 // Values of [Line.Kind].
 const (
-	KindPayment    = "payment"    // an ordinary credit or debit; the file does not say what it is for
-	KindRefund     = "refund"     // a refund or chargeback of the payment in Related
-	KindReinstated = "reinstated" // a refund that failed, or a dispute that was won
-	KindTransfer   = "transfer"   // to or from another of the holder's accounts
-	KindHold       = "hold"       // money that the provider holds back, or releases
-	KindFee        = "fee"        // positive if the fee was returned
+	KindPayment    = "payment"    // The line is an ordinary credit or debit.
+	KindRefund     = "refund"     // The payment in Related was refunded or charged back.
+	KindReinstated = "reinstated" // A refund failed, or a dispute was won.
+	KindTransfer   = "transfer"   // Money moved to or from another of the holder's accounts.
+	KindHold       = "hold"       // The provider held money back, or released it.
+	KindFee        = "fee"        // The amount is positive if the fee was returned.
 	KindInterest   = "interest"
-	KindExchange   = "exchange" // one side of a currency conversion
-	KindAsk        = "ask"      // a person must decide; see [Line.Why]
-	KindNone       = "none"     // the row moves no money, so no line has this kind
+	KindExchange   = "exchange" // The line is one side of a currency conversion.
+	KindAsk        = "ask"      // A person must decide; see [Line.Why].
+	KindNone       = "none"     // The row moves no money, so no line has this kind.
 )
 
 // Kinds lists the kinds that a row type can have.
@@ -78,7 +78,7 @@ func (r *parser) typeKind(name string, units int64) string {
 	case r.Card && units > 0 && providerTypes()[cardTypes][key(name)] == KindTransfer:
 		return KindTransfer
 	case r.profile.own && !r.profile.hasTypes(), sides()[word(name)] != 0,
-		kind == KindFee && units > 0: // such as a membership fee
+		kind == KindFee && units > 0: // A fee that comes in is income, such as a membership fee.
 		return KindPayment
 	case kind == "" && isUnsettled(name):
 		return KindAsk
@@ -118,8 +118,8 @@ func (r *parser) kindOf(of *row, units int64) (kind, why string) {
 // RowType is a value of a table's type column.
 type RowType struct {
 	Name string
-	Kind string // empty if the type is unknown
-	Line int    // its first row
+	Kind string // Kind is empty if the type is unknown.
+	Line int    // Line is the first line with this type.
 }
 
 // maxTypes bounds the types that are listed. A column with more values holds free text.
@@ -127,14 +127,18 @@ const maxTypes = 50
 
 // rowTypes returns the types of this account's rows, in order of appearance.
 func (r *parser) rowTypes(d *direction) (all []RowType) {
-	if !r.typed().hasTypes() && slices.Contains(r.describing, r.typeColumn) { // it may hold names
+	if !r.typed().hasTypes() && slices.Contains(r.describing, r.typeColumn) { // The column may hold people's names.
 		return nil
 	}
 	seen := map[string]bool{"": true}
 	for i := range r.rows {
 		of := &r.rows[i]
 		name := r.value(of, r.typeColumn)
-		if seen[name] || len(all) == maxTypes || !of.hasAmount() || !of.isMoving() && r.listedKind(name) != KindNone {
+		if seen[name] || len(all) == maxTypes || !of.hasAmount() {
+			continue
+		}
+		// A type that leaves its rows out is listed too, so that the user can change its kind.
+		if !of.isMoving() && r.listedKind(name) != KindNone {
 			continue
 		}
 		seen[name] = true

@@ -9,11 +9,10 @@ import (
 	"pyvnode/node/base/text/sheet"
 )
 
+// Limits of the sample that is examined to find a table and its columns.
 const (
-	maxSampleRows     = 500     // rows examined to find the columns
-	maxSampleCells    = 100_000 // cells examined to find the table
-	maxMoney          = 8       // numeric columns tried against each other
-	minBalanceMatches = 2       // balances that must add up to rule out coincidence
+	maxSampleRows  = 500
+	maxSampleCells = 100_000
 )
 
 // completeLayout settles the date and amount columns. A column without a known heading is read
@@ -39,12 +38,23 @@ func (r *parser) completeLayout() error {
 		if days := r.count(sample, i, isDay); days > 0 && days+r.count(sample, i, isZero) == len(sample) && !r.headingSuggests(i, Refunded) {
 			r.dated = append(r.dated, i)
 		}
-		if heading := shorten(r.headings[i]); heading != "" && (r.details[i] == "" || r.details[i] == Note && !r.isNamedDetail(i)) &&
-			!slices.Contains(r.describing, i) && !slices.Contains(accounts, i) {
+		if heading := shorten(r.headings[i]); heading != "" && !r.isDescriptive(i) && !slices.Contains(accounts, i) {
 			r.Unread = append(r.Unread, heading)
 		}
 	}
 	return nil
+}
+
+// isDescriptive reports whether an unread column is used for a detail or for the description. A note
+// counts only if the user has called it one.
+func (r *parser) isDescriptive(column int) bool {
+	switch {
+	case slices.Contains(r.describing, column):
+		return true
+	case r.details[column] == Note:
+		return r.isNamedDetail(column)
+	}
+	return r.details[column] != ""
 }
 
 // isDated reports whether a row has a date in a column that may be the date column.
@@ -60,7 +70,8 @@ func (r *parser) isDated(of *row) bool {
 // isMoney reports whether a cell is clearly an amount, because it has decimals or a sign.
 func isMoney(cell string) bool {
 	a, _ := parse(cell)
-	return isNumber(cell) && (a.negative || a.positive || strings.ContainsAny(a.number, ".,"))
+	hasSignOrDecimals := a.negative || a.positive || strings.ContainsAny(a.number, ".,")
+	return hasSignOrDecimals && isNumber(cell)
 }
 
 // isNumber reports whether a cell could be an amount.
@@ -108,9 +119,10 @@ func (r *parser) keepOnly(column int) {
 	}
 }
 
-// dropRefutedHeadings forgets all amount headings if one stands above words only, as happens when
-// the headings are misaligned. If none names the amount, it forgets a heading such as "Debit/Credit"
-// that stands above money.
+// dropRefutedHeadings removes the meanings that a column's values contradict. If an amount or
+// balance column holds only words, the headings are misaligned, and all such columns become unread.
+// If no heading names the amount, a direction column such as "Debit/Credit" that holds money
+// becomes unread too.
 func (r *parser) dropRefutedHeadings(sample []*row) {
 	for _, i := range r.indexes(Direction) {
 		if !hasAmounts(r.columns) && r.count(sample, i, isMoney) > 0 && r.count(sample, i, isNumber) == len(sample) {
@@ -177,15 +189,21 @@ func (r *parser) chooseAmounts(sample []*row) error {
 			return err
 		}
 	}
-	if fees := r.indexes(Fee); len(fees) > 1 && !r.confirmed(Fee) { // only a profile or the user adds fees up
+	// Several fee columns are added up only if a profile or the user names them.
+	if fees := r.indexes(Fee); len(fees) > 1 && !r.confirmed(Fee) {
 		r.keepOnly(fees[0])
 	}
-	empty := slices.DeleteFunc(slices.Clone(sample), func(of *row) bool {
-		return r.cell(of, Amount)+r.cell(of, In)+r.cell(of, Out) != "" && (r.has(Amount) || !isZero(r.cell(of, In)) || !isZero(r.cell(of, Out)))
-	})
-	if r.has(Amount) && len(empty) < len(sample) || r.has(In) && r.has(Out) || hasAmounts(r.columns) && len(empty) == 0 {
+
+	empty := slices.DeleteFunc(slices.Clone(sample), r.fillsAmountColumn)
+	switch {
+	case r.has(Amount) && len(empty) < len(sample): // The amount column is in use.
+		return nil
+	case r.has(In) && r.has(Out): // Both directions have a column.
+		return nil
+	case hasAmounts(r.columns) && len(empty) == 0: // No row lacks an amount.
 		return nil
 	}
+
 	numeric := r.unread(func(i int) bool {
 		return r.count(sample, i, func(cell string) bool { return isZero(cell) || isNumber(cell) }) == len(sample) &&
 			r.count(empty, i, isZero) < len(empty) && !r.headingRulesOut(sample, i)
@@ -195,7 +213,7 @@ func (r *parser) chooseAmounts(sample []*row) error {
 	case r.proveByBalance(sample, slices.Concat(numeric, r.indexes(In), r.indexes(Out), r.indexes(Balance))):
 		return nil
 	case hasAmounts(r.columns):
-		return nil // see [parser.doubtAmounts]
+		return nil // [parser.doubtAmounts] examines the other columns later.
 	case len(numeric) == 0:
 		return r.noAmounts()
 	case len(money) == 0:
@@ -207,13 +225,34 @@ func (r *parser) chooseAmounts(sample []*row) error {
 	if r.differing(sample, money, number) == nil {
 		money = money[:1]
 	}
-	signed := r.count(sample, money[0], isSigned) > 0
-	if len(money) == 1 && (signed || len(numeric) == 1 && (r.Card || r.Out != "" || r.has(Direction) || r.has(Type)) || len(r.suggestions(sample)) > 0) {
+	if len(money) == 1 && r.mayTellDirection(sample, money[0], len(numeric) == 1) {
 		r.take(money[0], Amount)
 		r.inferred = true
 		return nil
 	}
 	return r.askAmounts(sample, money)
+}
+
+// fillsAmountColumn reports whether a row has a value in a known amount column. If there are only
+// columns for money in or out, a zero does not count: the row's amount may be in the column of the
+// other side.
+func (r *parser) fillsAmountColumn(of *row) bool {
+	if r.has(Amount) {
+		return r.cell(of, Amount)+r.cell(of, In)+r.cell(of, Out) != ""
+	}
+	return !isZero(r.cell(of, In)) || !isZero(r.cell(of, Out))
+}
+
+// mayTellDirection reports whether something could tell debits from credits if one column held all
+// amounts. The user's answers and the headings count only if no other unread column is numeric.
+func (r *parser) mayTellDirection(sample []*row, column int, isOnlyNumeric bool) bool {
+	if r.count(sample, column, isSigned) > 0 {
+		return true
+	}
+	if isStated := r.Card || r.Out != "" || r.has(Direction) || r.has(Type); isStated && isOnlyNumeric {
+		return true
+	}
+	return len(r.suggestions(sample)) > 0
 }
 
 // headingRulesOut reports whether a numeric column is headed as an account number, or with the code of
@@ -293,7 +332,7 @@ func (r *parser) askAmounts(sample []*row, money []int) error {
 			example = of
 		}
 	}
-	if one := filled(example); len(one) == 1 && len(money) <= 2 { // one column for each direction
+	if one := filled(example); len(one) == 1 && len(money) <= 2 { // There is one column for each direction.
 		in, out := r.mapped(one[0], In), r.mapped(one[0], Out)
 		for _, i := range money {
 			if i != one[0] {
@@ -313,62 +352,4 @@ func (r *parser) askAmounts(sample []*row, money []int) error {
 		choices = append(choices, Choice{"money in, " + in.Label, in.Answer}, Choice{"money out, " + out.Label, out.Answer})
 	}
 	return r.ask(fmt.Sprintf("how much did line %d move?", example.line), choices...)
-}
-
-// proveByBalance looks for amount and balance columns that add up, and reports whether it found
-// them.
-func (r *parser) proveByBalance(sample []*row, columns []int) bool {
-	if len(columns) < 2 || len(columns) > maxMoney {
-		return false
-	}
-	trial := &parser{Mapping: Mapping{Decimal: r.decimalMark(columns...)}, asset: r.asset, sheet: r.sheet}
-	units := map[int][]int64{}
-	for _, i := range columns {
-		for _, of := range sample {
-			if n, why := trial.units(r.value(of, i)); why == "" {
-				units[i] = append(units[i], n)
-			}
-		}
-	}
-	can := func(c Column) []int {
-		return slices.DeleteFunc(slices.Clone(columns), func(i int) bool {
-			return len(units[i]) < len(sample) || r.columns[i] != c && (r.columns[i] != "" || r.has(c))
-		})
-	}
-	fits := func(balance int, move func(n int) int64) bool {
-		entries, moved := make([]entry, len(sample)), 0
-		for n, of := range sample {
-			entries[n] = entry{Line: n + 1, Units: move(n), balance: units[balance][n], hasBalance: r.value(of, balance) != ""}
-			if entries[n].Units != 0 && entries[n].hasBalance {
-				moved++
-			}
-		}
-		return moved >= minBalanceMatches && !heldAll(entries) && findContradiction(nil, entries, nil, false) == 0
-	}
-	for _, balance := range can(Balance) {
-		for _, one := range can(Amount) {
-			switch {
-			case one == balance:
-			case fits(balance, func(n int) int64 { return units[one][n] }):
-				r.take(one, Amount)
-				r.take(balance, Balance)
-				return true
-			case slices.Min(units[one]) < 0 && r.columns[balance] == "" && fits(balance, func(n int) int64 { return units[one][max(0, n-1)] }):
-				r.take(one, Amount)
-				r.take(balance, Ignore) // the balance before each line
-				return true
-			}
-		}
-		for _, in := range can(In) {
-			for _, out := range can(Out) {
-				if in != out && in != balance && out != balance && fits(balance, func(n int) int64 { return abs(units[in][n]) - abs(units[out][n]) }) {
-					r.take(in, In)
-					r.take(out, Out)
-					r.take(balance, Balance)
-					return true
-				}
-			}
-		}
-	}
-	return false
 }

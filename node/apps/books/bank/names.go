@@ -69,7 +69,8 @@ func (r *parser) who(of *row, units int64) string {
 	return cmp.Or(all...)
 }
 
-// description joins a row's text columns. It continues beyond the last heading if that is one.
+// description joins a row's text columns. If the last column is one of them, it includes the
+// cells after it.
 func (r *parser) description(of *row) string {
 	var texts []string
 	for i, cell := range of.cells {
@@ -99,20 +100,32 @@ func (r *parser) findDescriptions(sample []*row) {
 		if c != "" && c != Type && c != Cardholder {
 			continue
 		}
-		phrases, distinct, long := 0, map[string]bool{}, false
-		for _, of := range sample {
-			cell := shown(of.at(i))
-			spaced, size := strings.Contains(cell, " "), len([]rune(cell))
-			distinct[cell], long = true, long || spaced || size > 12
-			if strings.ContainsFunc(cell, unicode.IsLetter) && !isAccount(cell) && (size > 3 || spaced) {
-				phrases++
-			}
-		}
-		// One value throughout, or two short words, are codes rather than descriptions.
-		if 2*phrases >= len(sample) && (len(distinct) > 2 || long) && (len(distinct) > 1 || len(sample) <= 2) {
-			r.describing, r.Told = append(r.describing, i), append(r.Told, r.name(i)+"="+string(Text))
+		if holdsDescriptions(sample, i) {
+			r.describing = append(r.describing, i)
+			r.Told = append(r.Told, r.name(i)+"="+string(Text))
 		}
 	}
+}
+
+// holdsDescriptions reports whether at least half of a column's cells are phrases. One value
+// throughout, or two short words, are codes rather than descriptions.
+func holdsDescriptions(sample []*row, column int) bool {
+	phrases, distinct, long := 0, map[string]bool{}, false
+	for _, of := range sample {
+		cell := shown(of.at(column))
+		spaced, size := strings.Contains(cell, " "), len([]rune(cell))
+		distinct[cell] = true
+		long = long || spaced || size > 12
+
+		isAbbreviation := size <= 3 && !spaced
+		if strings.ContainsFunc(cell, unicode.IsLetter) && !isAccount(cell) && !isAbbreviation {
+			phrases++
+		}
+	}
+
+	isConstant := len(distinct) <= 1 && len(sample) > 2
+	hasTwoShortWords := len(distinct) <= 2 && !long
+	return 2*phrases >= len(sample) && !isConstant && !hasTwoShortWords
 }
 
 var account = sheet.Pattern(`^([A-Z]{2}\d{2}[A-Z0-9]{8,30}|[\d-]{5,})$`)

@@ -10,98 +10,162 @@ import (
 )
 
 // ofx parses OFX, also known as QFX or QBO: both 1.x, which is SGML with optional end tags, and
-// 2.x, which is XML.
+// 2.x, which is XML. It reads the tags one by one, without building a tree:
+//
+//	<STMTRS><CURDEF>EUR<ACCTID>11             a statement, with its currency and account
+//	<STMTTRN><DTPOSTED>20260613<TRNAMT>5.00   a transaction; STMTTRNP is a pending one
+//	<LEDGERBAL><BALAMT>9.00<DTASOF>20260630   the closing balance
+//
+// A transaction in securities is a finding. An investment account without cash transactions is an
+// error.
 func (r *parser) ofx(text string) error {
-	var (
-		cells      map[Column]string // the current transaction
-		line       int
-		s          state
-		currency   string
-		to, other  bool        // inside the counterparty's account element, or a foreign currency element
-		until      string      // the end date of the transaction list
-		balance    *rawBalance // the ledger balance being parsed
-		securities bool        // the file is about an investment account
-	)
-	end := func() error {
-		if cells == nil {
-			return nil
-		}
-		done := cells
-		cells = nil
-		return r.add(line, s, done)
-	}
-	at := 1
+	o := ofxReader{parser: r, line: 1}
 	for {
 		before, rest, ok := strings.Cut(text, "<")
-		at += strings.Count(before, "\n")
-		if !ok && securities && len(r.parts) == 0 {
-			return sheet.Unreadable("this is the OFX of an investment account, and has no cash transactions", askFor)
-		} else if !ok {
-			return end()
+		if !ok {
+			break
 		}
 		tag, rest, _ := strings.Cut(rest, ">")
-		at += strings.Count(tag, "\n")
 		value, size := ofxValue(rest)
-		at += strings.Count(rest[:size], "\n")
+		o.line += strings.Count(before, "\n") + strings.Count(tag, "\n") + strings.Count(rest[:size], "\n")
 		text = rest[size:]
-		var err error
-		switch name := strings.ToUpper(strings.TrimSpace(tag)); name {
-		case "STMTRS", "CCSTMTRS":
-			r.begin()
-		case "INVSTMTRS", "SECLIST":
-			securities = true
-		case "INVTRAN":
-			r.wrong(at, "it is a transaction in securities, which cannot be imported; book it by hand")
-		case "CURDEF":
-			if currency = value; len(r.parts) > 0 {
-				r.parts[len(r.parts)-1].currency = value
-			}
-		case "BANKACCTTO", "CCACCTTO":
-			to = true
-		case "/BANKACCTTO", "/CCACCTTO":
-			to = false
-		case "ACCTID":
-			if !to && cells == nil {
-				r.ofAccount(value)
-			}
-		case "STMTTRN", "STMTTRNP": // P is for pending
-			err = end()
-			cells, line, s, to, other = map[Column]string{Currency: currency}, at, moves, false, false
-			if name == "STMTTRNP" {
-				s = unmoved
-			}
-			if len(r.parts) == 0 {
-				r.begin()
-			}
-		case "/STMTTRN", "/STMTTRNP", "/BANKTRANLIST", "/BANKTRANLISTP", "AVAILBAL":
-			err, balance = end(), nil
-		case "LEDGERBAL":
-			err, balance = end(), &rawBalance{line: at}
-		case "DTEND":
-			until = value
-		case "BALAMT":
-			if balance != nil {
-				balance.text = value
-			}
-		case "DTASOF":
-			if balance != nil && len(r.parts) > 0 {
-				r.parts[len(r.parts)-1].setOFXClosing(balance, value, until)
-			}
-		case "CURRENCY":
-			other = true
-		case "CURSYM":
-			if cells != nil && other && r.foreign(value) { // this account's line, but not in its currency
-				cells[Amount] += " " + value
-			}
-		default:
-			if cells != nil && (len(cells[Text]) < 8*maxText || name != "MEMO" && name != "TRNTYPE") { // these two add to the text
-				ofxField(cells, name, value)
-			}
-		}
-		if err != nil {
+
+		if err := o.readTag(strings.ToUpper(strings.TrimSpace(tag)), value); err != nil {
 			return err
 		}
 	}
+
+	if o.hasSecurities && len(r.parts) == 0 {
+		return sheet.Unreadable("this is the OFX of an investment account, and has no cash transactions", askFor)
+	}
+	return o.endTransaction()
+}
+
+// ofxReader holds the state of parsing an OFX file.
+type ofxReader struct {
+	parser        *parser
+	line          int
+	currency      string
+	hasSecurities bool
+
+	// listEnd is the end date of the transaction list.
+	listEnd string
+	// balance is the ledger balance that is being parsed, or nil.
+	balance *rawBalance
+
+	// cells holds the fields of the current transaction. It is nil between transactions.
+	cells     map[Column]string
+	firstLine int
+	state     state
+	// inTarget is set inside the element that names the counterparty's account.
+	inTarget bool
+	// hasOwnCurrency means that the transaction's amount is not converted to the statement's
+	// currency.
+	hasOwnCurrency bool
+}
+
+// readTag handles one start or end tag, and the text that follows it.
+func (o *ofxReader) readTag(name, value string) error {
+	r := o.parser
+	switch name {
+	case "STMTRS", "CCSTMTRS":
+		r.begin()
+	case "CURDEF":
+		o.currency = value
+		if len(r.parts) > 0 {
+			r.parts[len(r.parts)-1].currency = value
+		}
+	case "DTEND":
+		o.listEnd = value
+
+	case "INVSTMTRS", "SECLIST":
+		o.hasSecurities = true
+	case "INVTRAN":
+		r.wrong(o.line, "it is a transaction in securities, which cannot be imported; book it by hand")
+
+	case "BANKACCTTO", "CCACCTTO":
+		o.inTarget = true
+	case "/BANKACCTTO", "/CCACCTTO":
+		o.inTarget = false
+	case "ACCTID":
+		if !o.inTarget && o.cells == nil {
+			r.ofAccount(value)
+		}
+
+	case "STMTTRN":
+		return o.beginTransaction(moves)
+	case "STMTTRNP":
+		return o.beginTransaction(unmoved)
+	case "/STMTTRN", "/STMTTRNP", "/BANKTRANLIST", "/BANKTRANLISTP", "AVAILBAL":
+		o.balance = nil
+		return o.endTransaction()
+	case "CURRENCY":
+		o.hasOwnCurrency = true
+
+	case "LEDGERBAL":
+		o.balance = &rawBalance{line: o.line}
+		return o.endTransaction()
+	case "BALAMT":
+		if o.balance != nil {
+			o.balance.text = value
+		}
+	case "DTASOF":
+		if o.balance != nil && len(r.parts) > 0 {
+			r.parts[len(r.parts)-1].setOFXClosing(o.balance, value, o.listEnd)
+		}
+
+	default:
+		o.readField(name, value)
+	}
+	return nil
+}
+
+// readField stores a field of the current transaction, if there is one.
+func (o *ofxReader) readField(name, value string) {
+	if o.cells == nil {
+		return
+	}
+
+	switch name {
+	case "CURSYM":
+		// The line belongs to this account, so a foreign amount must become a finding.
+		if o.hasOwnCurrency && o.parser.foreign(value) {
+			o.cells[Amount] += " " + value
+		}
+	case "MEMO", "TRNTYPE": // These add to the text, which must not grow without limit.
+		if len(o.cells[Text]) < 8*maxText {
+			ofxField(o.cells, name, value)
+		}
+	default:
+		ofxField(o.cells, name, value)
+	}
+}
+
+// beginTransaction starts a transaction. It first ends the previous one, whose end tag is optional.
+func (o *ofxReader) beginTransaction(s state) error {
+	if err := o.endTransaction(); err != nil {
+		return err
+	}
+	if len(o.parser.parts) == 0 {
+		o.parser.begin()
+	}
+
+	o.cells = map[Column]string{Currency: o.currency}
+	o.firstLine = o.line
+	o.state = s
+	o.inTarget = false
+	o.hasOwnCurrency = false
+	return nil
+}
+
+// endTransaction adds the current transaction as a row, if there is one.
+func (o *ofxReader) endTransaction() error {
+	if o.cells == nil {
+		return nil
+	}
+	cells := o.cells
+	o.cells = nil
+	return o.parser.add(o.firstLine, o.state, cells)
 }
 
 // setOFXClosing stores a ledger balance. Its date, asOf, is often the day of the download, so it may
@@ -173,7 +237,7 @@ func (r *parser) ofxDirections(rows []*row, signed bool) (all []direction, sure 
 		}
 	}
 	switch {
-	case r.Out == "+" && !has(true): // otherwise the answer was about this account's tables
+	case r.Out == "+" && !has(true): // With a negative debit, the answer was about this account's tables.
 		return []direction{{turned: true}}, true
 	case signed || !has(false):
 		return []direction{{}}, true

@@ -22,7 +22,7 @@ import (
 // ProfilesDir is the directory in a data directory that holds the user's own profiles.
 const ProfilesDir = "statement-profiles"
 
-const maxProfile = 1 << 20 // bytes
+const maxProfile = 1 << 20 // in bytes
 
 // profile describes the export of one payment service or bank. docs/reference/statements.md explains the
 // fields to users.
@@ -33,24 +33,24 @@ type profile struct {
 	// Columns lists the headings of each meaning. Those of a meaning that cannot repeat are
 	// alternatives, in order of preference. Meanings that are missing here use the known headings.
 	Columns  map[Column][]string `json:"columns"`
-	Out      string              `json:"out"` // as in [Mapping]
+	Out      string              `json:"out"` // See [Mapping.Out].
 	Dates    sheet.DateOrder     `json:"dates"`
-	Cents    bool                `json:"cents"`    // amounts are in cents, if the currency has them
-	Net      bool                `json:"net"`      // the columns in and out are after fees, and a negative fee is a credit
-	Accounts bool                `json:"accounts"` // a file can hold several accounts
-	Booked   []string            `json:"booked"`   // statuses of rows that moved money
-	Skipped  []string            `json:"skipped"`  // statuses of rows that did not
-	Frame    []string            `json:"frame"`    // first cells of the rows that are not transactions
-	Notes    map[string]string   `json:"notes"`    // by type, a word to add to the description
+	Cents    bool                `json:"cents"`    // Amounts are in cents, if the currency has them.
+	Net      bool                `json:"net"`      // In and out are net of fees, and a negative fee is a credit.
+	Accounts bool                `json:"accounts"` // A file can hold several accounts.
+	Booked   []string            `json:"booked"`   // Rows with these statuses moved money.
+	Skipped  []string            `json:"skipped"`  // Rows with these statuses moved no money.
+	Frame    []string            `json:"frame"`    // Rows that begin with these cells are not transactions.
+	Notes    map[string]string   `json:"notes"`    // Notes maps a row type to a word for the description.
 
-	Hundredths bool              `json:"hundredths"` // like Cents, but also in a currency without decimals
-	Provider   string            `json:"provider"`   // selects row types from types.txt
-	Types      map[string]string `json:"types"`      // further row types and their kinds
-	Kind       string            `json:"kind"`       // of all other rows
+	Hundredths bool              `json:"hundredths"` // It is like Cents, also for currencies without decimals.
+	Provider   string            `json:"provider"`   // Provider selects row types from types.txt.
+	Types      map[string]string `json:"types"`      // Types maps further row types to their kinds.
+	Kind       string            `json:"kind"`       // Kind is the kind of all other rows.
 	Flags      []flag            `json:"flags"`
-	Swapped    []string          `json:"swapped"`   // types whose payer and payee are the other way round
-	MoreFees   bool              `json:"more_fees"` // the net amount can be after fees that have no column
-	LateFees   bool              `json:"late_fees"` // a row's balance may not include its fee yet
+	Swapped    []string          `json:"swapped"`   // Rows of these types have payer and payee swapped.
+	MoreFees   bool              `json:"more_fees"` // The net amount can be after fees that have no column.
+	LateFees   bool              `json:"late_fees"` // A row's balance may not include its fee yet.
 
 	// Sample is an invented file with the lines that it must yield. The tests check both.
 	Sample struct {
@@ -59,7 +59,7 @@ type profile struct {
 		Lines []string   `json:"lines"`
 	} `json:"sample"`
 
-	own bool // from the user's directory
+	own bool // The profile is from the user's directory.
 }
 
 // flag is a column that changes a payment's kind unless it is empty, zero or one of Except.
@@ -67,7 +67,7 @@ type flag struct {
 	Heading string   `json:"heading"`
 	Except  []string `json:"except"`
 	Kind    string   `json:"kind"`
-	Why     string   `json:"why"` // see [Line.Why]
+	Why     string   `json:"why"` // See [Line.Why].
 
 	column int
 }
@@ -158,7 +158,8 @@ func matchProfile(profiles []*profile, headings []string) *profile {
 	isMissing := missingFrom(headings)
 	best := new(profile)
 	for _, p := range profiles {
-		if len(p.Match) > len(best.Match) && (p.own || !best.own) && !slices.ContainsFunc(p.Match, isMissing) {
+		isOutranked := best.own && !p.own
+		if len(p.Match) > len(best.Match) && !isOutranked && !slices.ContainsFunc(p.Match, isMissing) {
 			best = p
 		}
 	}
@@ -176,8 +177,9 @@ func missingFrom(headings []string) func(wanted string) bool {
 	}
 }
 
-// nearProfile returns a profile that lacks only one or a third of its headings, and those headings.
-// Headings that any bank could use do not make a file resemble it.
+// nearProfile returns the profile that a file nearly matches, and the headings that the file lacks.
+// It may lack one heading, or up to a third of them, and must have at least one that is
+// distinctive.
 func nearProfile(profiles []*profile, headings []string) (best *profile, lacks []string) {
 	isMissing, most := missingFrom(headings), 0
 	for _, p := range profiles {
@@ -186,7 +188,7 @@ func nearProfile(profiles []*profile, headings []string) (best *profile, lacks [
 		for _, wanted := range p.Match {
 			if name, _, _ := strings.Cut(wanted, "|"); isMissing(wanted) {
 				missing = append(missing, name)
-			} else if k := key(name); known()[k] == "" && k != "id" && !ownNumber()[k] && (knownDetails()[k] == "" || k == "timezone") {
+			} else if isDistinctive(name) {
 				distinctive++
 			}
 		}
@@ -197,6 +199,15 @@ func nearProfile(profiles []*profile, headings []string) (best *profile, lacks [
 	return best, lacks
 }
 
+// isDistinctive reports whether a heading suggests a particular provider, rather than any bank.
+func isDistinctive(heading string) bool {
+	k := key(heading)
+	if known()[k] != "" || k == "id" || ownNumber()[k] {
+		return false
+	}
+	return knownDetails()[k] == "" || k == "timezone"
+}
+
 // assign gives the profile's meanings to the columns that have none, and marks them as taken.
 func (p *profile) assign(headings []string, columns []Column, taken map[Column]bool) {
 	for _, c := range slices.Sorted(maps.Keys(p.Columns)) {
@@ -205,9 +216,12 @@ func (p *profile) assign(headings []string, columns []Column, taken map[Column]b
 		}
 		adds := repeats(c) || c == Fee
 		for _, heading := range p.Columns[c] {
+			if taken[c] && !adds {
+				break
+			}
 			wanted := key(heading)
 			i := slices.IndexFunc(headings, func(h string) bool { return key(h) == wanted })
-			if i >= 0 && columns[i] == "" && (adds || !taken[c]) {
+			if i >= 0 && columns[i] == "" {
 				columns[i], taken[c] = c, true
 			}
 		}

@@ -8,91 +8,144 @@ import (
 	"pyvnode/node/base/text/sheet"
 )
 
-// qif parses QIF, which has one field per line, identified by its first letter, and ^ after each
-// transaction.
+// qif parses QIF, which has one field per line, identified by its first character:
+//
+//	!Type:Bank   a section of transactions, which becomes a statement
+//	D6/13'26     a transaction's date; T or U is its amount, P its payee, M its memo, L its category
+//	SRoof        the category of a split; E is its memo, and $ its amount
+//	^            the end of a transaction
+//	!Account     a section whose N field names the account of the sections after it
+//
+// Other sections are skipped, except that an investment account is an error.
 func (r *parser) qif(text string) error {
-	cells, begun, line := map[Column]string{}, 0, 0
-	kind, fields := "", 0
 	r.splits = map[int][]qifSplit{}
-	end := func() (err error) {
-		if len(cells) > 0 && kind == "transactions" {
-			first := r.parts[len(r.parts)-1].from == len(r.rows)
-			err = r.add(begun, moves, cells)
-			if err == nil && first && heldWord(cells[Who]) == opens { // Quicken's record of the opening balance
-				of := &r.rows[len(r.rows)-1]
-				of.state, of.label = summary, cells[Who]
-			}
-		}
-		cells, begun = map[Column]string{}, 0
-		return err
-	}
+	q := qifReader{parser: r, cells: map[Column]string{}}
+	line := 0
 	for one := range strings.SplitSeq(text, "\n") {
 		line++
 		if one = strings.TrimSpace(one); one == "" {
 			continue
 		}
-		field, value := one[:1], strings.TrimSpace(one[1:])
-		switch {
+
+		var err error
+		switch field, value := one[:1], strings.TrimSpace(one[1:]); {
 		case field == "!":
-			if err := end(); err != nil {
-				return err
-			}
-			name := strings.ToLower(value)
-			switch {
-			case slices.Contains([]string{"type:bank", "type:ccard", "type:cash", "type:oth a", "type:oth l"}, name):
-				kind = "transactions"
-				r.begin()
-			case name == "account":
-				kind = name
-			case strings.HasPrefix(name, "type:invst"):
-				return sheet.Unreadable("this is the QIF of an investment account, which is not supported", askFor)
-			case strings.HasPrefix(name, "type:"):
-				kind = "" // category lists and the like
-			}
-			continue
+			err = q.readHeader(strings.ToLower(value))
 		case field == "^":
-			if err := end(); err != nil {
-				return err
-			}
-			continue
-		case kind == "account" && field == "N":
-			r.account = value // applies to the next section
-		case kind != "transactions":
-			continue
+			err = q.endTransaction()
+		case q.section == qifAccount && field == "N":
+			r.account = value
+		case q.section == qifTransactions:
+			err = q.readField(line, field, value)
 		}
-		if begun == 0 {
-			begun = line
-		}
-		switch field {
-		case "D":
-			cells[Date] = qifDate(value)
-		case "T":
-			cells[Amount] = value
-		case "U":
-			if cells[Amount] == "" {
-				cells[Amount] = value
-			}
-		case "P":
-			cells[Who] = value
-		case "M":
-			cells[Text] = value
-		case "L":
-			cells[Category] = value
-		case "S", "E", "$":
-			if fields++; fields > 3*MaxLines {
-				return tooLong()
-			}
-			r.splits[begun] = addSplitField(r.splits[begun], field, value)
+		if err != nil {
+			return err
 		}
 	}
-	return end()
+	return q.endTransaction()
+}
+
+// qifSection is the kind of records in a section of a QIF file.
+type qifSection int
+
+const (
+	qifSkipped qifSection = iota
+	qifAccount
+	qifTransactions
+)
+
+// qifReader holds the state of parsing a QIF file.
+type qifReader struct {
+	parser  *parser
+	section qifSection
+	// splitFields counts the fields of all splits in the file, to limit them.
+	splitFields int
+
+	// cells holds the fields of the current transaction.
+	cells map[Column]string
+	// firstLine is the line of the current transaction's first field, or 0 between transactions.
+	firstLine int
+}
+
+// readHeader handles a line that begins with "!", given in lower case. Unknown headers, such as
+// options, leave the section as it is.
+func (q *qifReader) readHeader(name string) error {
+	if err := q.endTransaction(); err != nil {
+		return err
+	}
+
+	switch {
+	case slices.Contains([]string{"type:bank", "type:ccard", "type:cash", "type:oth a", "type:oth l"}, name):
+		q.section = qifTransactions
+		q.parser.begin()
+	case name == "account":
+		q.section = qifAccount
+	case strings.HasPrefix(name, "type:invst"):
+		return sheet.Unreadable("this is the QIF of an investment account, which is not supported", askFor)
+	case strings.HasPrefix(name, "type:"): // This is a list, such as that of the categories.
+		q.section = qifSkipped
+	}
+	return nil
+}
+
+// readField stores a field of the current transaction.
+func (q *qifReader) readField(line int, field, value string) error {
+	q.firstLine = cmp.Or(q.firstLine, line)
+	switch field {
+	case "D":
+		q.cells[Date] = qifDate(value)
+	case "T":
+		q.cells[Amount] = value
+	case "U":
+		q.cells[Amount] = cmp.Or(q.cells[Amount], value)
+	case "P":
+		q.cells[Who] = value
+	case "M":
+		q.cells[Text] = value
+	case "L":
+		q.cells[Category] = value
+	case "S", "E", "$":
+		q.splitFields++
+		if q.splitFields > 3*MaxLines {
+			return tooLong()
+		}
+		splits := q.parser.splits
+		splits[q.firstLine] = addSplitField(splits[q.firstLine], field, value)
+	}
+	return nil
+}
+
+// endTransaction adds the current transaction as a row, if there is one.
+func (q *qifReader) endTransaction() error {
+	r, cells, line := q.parser, q.cells, q.firstLine
+	q.cells = map[Column]string{}
+	q.firstLine = 0
+	if len(cells) == 0 {
+		return nil
+	}
+
+	isFirst := r.parts[len(r.parts)-1].from == len(r.rows)
+	if err := r.add(line, moves, cells); err != nil {
+		return err
+	}
+
+	// Quicken writes the opening balance as an account's first transaction.
+	if isFirst && heldWord(cells[Who]) == opens {
+		of := &r.rows[len(r.rows)-1]
+		of.state = summary
+		of.label = cells[Who]
+	}
+	return nil
 }
 
 // qifSplit is one part of a split transaction.
 type qifSplit struct{ category, memo, amount string }
 
+// addSplitField stores a field in the last split. A category or a second amount begins a new split.
 func addSplitField(splits []qifSplit, field, value string) []qifSplit {
-	if n := len(splits); n == 0 || field == "S" || field == "$" && splits[n-1].amount != "" {
+	n := len(splits)
+	isSecondAmount := field == "$" && n > 0 && splits[n-1].amount != ""
+	if n == 0 || field == "S" || isSecondAmount {
 		splits = append(splits, qifSplit{})
 	}
 	switch s := &splits[len(splits)-1]; field {
@@ -111,7 +164,7 @@ func (r *parser) describeQIF(l *Line, splits []qifSplit) {
 	var parts []Line
 	var sum int64
 	for _, s := range splits {
-		if units, _ := r.units(s.amount); units != 0 { // an invalid amount shows in the sum
+		if units, _ := r.units(s.amount); units != 0 { // An invalid amount makes the sum differ.
 			part := Line{Line: l.Line, Date: l.Date, Units: units, Who: l.Who, Text: cmp.Or(s.memo, l.Text), Kind: KindPayment}
 			part.setQIFCategory(s.category)
 			parts, sum = append(parts, part), sum+units

@@ -11,13 +11,17 @@ import (
 // reading is one interpretation of everything that the headings leave open.
 type reading struct {
 	direction   direction
-	way         int  // index of the direction among the candidates
-	feeIncluded bool // the amounts already include the fees
-	feeUnsigned bool // a fee with the opposite sign was charged too, not returned
-	daily       bool // the balances are those at the end of each day
-	labelsMove  bool // dated rows with a balance label are ordinary movements
-	owed        bool // the balances show a debt, as on a card statement
-	pending     int  // if not 0, pending rows count if the balance moved; -1 if the newest row is first
+	way         int  // way is the index of the direction in the result of [parser.directions].
+	feeIncluded bool // The amounts already include the fees.
+	feeUnsigned bool // A fee with the opposite sign was charged too, not returned.
+	daily       bool // The balances are those at the end of each day.
+	labelsMove  bool // Dated rows with a balance label are ordinary movements.
+	owed        bool // The balances show a debt, as on a card statement.
+
+	// pending is 0 if pending rows never count. Otherwise one counts if the balance changed by its
+	// amount since the previous row, and pending gives the file's order: 1 for oldest first, -1 for
+	// newest first.
+	pending int
 }
 
 // chooseReading tries every possible reading against the file's balances. If those that fit best
@@ -52,10 +56,12 @@ func (r *parser) chooseReading() (*reading, error) {
 	}
 	how := &fit[0]
 	differ := func(is func(other reading) bool) bool { return slices.ContainsFunc(fit, is) }
-	// Balances prove a direction only up to the sign of the whole: they may show what is owed.
-	proven := checks > 0 && !how.owed && !how.direction.turned && (!r.Card || how.direction.words != nil) &&
-		!differ(func(other reading) bool { return other.way != how.way })
-	stated := sure && how.way == 0 && (!how.owed || r.isExplicit(how))
+	proven := checks > 0 && !r.mayShowDebts(how) && !differ(func(other reading) bool { return other.way != how.way })
+
+	// The balances refute the first direction if another fits better, or if they add up only as debts
+	// and nothing but the signs supports it.
+	refuted := how.way != 0 || (how.owed && !r.isExplicit(how))
+	stated := sure && !refuted
 	switch {
 	case !proven && !stated:
 		if len(directions) == 1 {
@@ -69,6 +75,13 @@ func (r *parser) chooseReading() (*reading, error) {
 		return nil, r.askFee(fees[0])
 	}
 	return how, cmp.Or(r.askStatus(checks > 0), r.askContradictedSide(&how.direction), r.raiseSigns(&how.direction))
+}
+
+// mayShowDebts reports whether the balances may show what is owed. They then cannot prove a
+// direction, because a file also adds up with all its amounts and balances negated.
+func (r *parser) mayShowDebts(how *reading) bool {
+	isCardWithoutWords := r.Card && how.direction.words == nil
+	return how.owed || how.direction.turned || isCardWithoutWords
 }
 
 // varied returns changed copies of the readings.
@@ -189,88 +202,6 @@ func (of *row) total(how *reading) int64 {
 	return of.moved(&how.direction) + of.match + of.charged(how) + of.refunded(how)
 }
 
-// entries returns a part's movements and balances under a reading.
-func (r *parser) entries(part int, how *reading) (opening *entry, entries []entry, closing *entry) {
-	rows := r.rowsOf(part)
-	opening, closing = r.beside(r.parts[part].opening), r.beside(r.parts[part].closing)
-	last := lastMovement(rows)
-	if day := r.parts[part].closingDay; closing != nil && day != 0 {
-		closing.later = true
-		closing.asOf = day
-	} else if closing != nil {
-		closing.asOf, closing.later = r.laterDay(r.parts[part].closingLabel, 0, last)
-	}
-
-	for i := range rows {
-		of := &rows[i]
-		e := entry{Line: of.line, balance: of.balance, hasBalance: of.hasBalance}
-		switch s := stateUnder(rows, i, how); {
-		case of.other, s == unmoved, s == summary && heldWord(of.label) == 0:
-			continue
-		case s == summary:
-			if !e.hasBalance {
-				e.balance, e.hasBalance = r.statedBalance(of, how)
-			}
-			if e.hasBalance && of.date == 0 && i == len(rows)-1 && opening == nil && heldWord(of.label) == opens {
-				opening = new(e) // some banks put it in the footer, whatever the order of the rows
-				continue
-			}
-			for _, cell := range of.cells {
-				if !e.later {
-					e.asOf, e.later = r.laterDay(shown(cell), of.date, last)
-				}
-			}
-			if e.later && e.hasBalance {
-				closing = cmp.Or(closing, new(e))
-				continue
-			}
-		case of.hasAmount():
-			e.Date, e.Units, e.gap = of.date, of.total(how), of.badAmount != "" || of.date == 0
-			if r.typed().LateFees {
-				e.late = of.charged(how)
-			}
-		case !e.hasBalance: // with one, a change would reveal a missing amount
-			continue
-		}
-		entries = append(entries, e)
-	}
-	constant := heldAll(entries) // every line shows the current balance
-	for i := range entries {
-		if entries[i].hasBalance = entries[i].hasBalance && !constant; how.owed {
-			entries[i].balance = -entries[i].balance
-		}
-	}
-	for _, e := range []*entry{opening, closing} {
-		if e != nil && how.owed {
-			e.balance = -e.balance
-		}
-	}
-	if how.daily {
-		keepDailyBalances(entries)
-	}
-	running := slices.ContainsFunc(entries, func(e entry) bool { return e.hasBalance && e.Date != 0 })
-	if closing != nil && closing.later && running {
-		closing.later = false
-		if findContradiction(opening, entries, closing, false) != 0 { // money has moved since the last row
-			closing = nil
-		}
-	}
-	return opening, entries, closing
-}
-
-// statedBalance returns the balance that a labelled row gives outside the balance column.
-func (r *parser) statedBalance(of *row, how *reading) (int64, bool) {
-	if of.hasAmount() {
-		return of.moved(&direction{column: how.direction.column, words: how.direction.words}), of.badAmount == ""
-	}
-	if i := slices.IndexFunc(of.cells, func(cell string) bool { return heldWord(shown(cell)) != 0 }); i >= 0 && of.date == 0 {
-		if e := r.beside(&rawBalance{of.line, stored(of.at(i + 1))}); e != nil {
-			return e.balance, true
-		}
-	}
-	return 0, false
-}
-
 func (r *parser) askLabel(labelled []*row) error {
 	all := func(mark string) Mapping {
 		m := Mapping{Marks: map[string]string{}}
@@ -292,7 +223,10 @@ func (r *parser) askFee(of *row) error {
 
 // askStatus asks about the first unknown status, unless the balances prove that its row moved.
 func (r *parser) askStatus(checked bool) error {
-	rows := r.moving(func(of *row) bool { return of.state == unclear && of.hasAmount() && (!checked || !of.hasBalance) })
+	rows := r.moving(func(of *row) bool {
+		isProven := checked && of.hasBalance
+		return of.state == unclear && of.hasAmount() && !isProven
+	})
 	if len(rows) == 0 {
 		return nil
 	}

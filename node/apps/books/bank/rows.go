@@ -2,9 +2,7 @@ package bank
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 
@@ -17,27 +15,29 @@ import (
 type row struct {
 	line      int
 	cells     []string
-	account   string // its account, if the file names one
-	label     string // words that call it a balance or a turnover
-	note      string // added to its description
-	continued string // the text of the rows that continue it
-	kind      string // if something other than its type gives it
-	currency  string // set only if it is not the account's
-	other     bool   // it belongs to a different account or currency
-	sumsUp    bool   // it has a date, but seems to be the total of other rows
+	account   string // account is empty unless the file names the row's account.
+	label     string // label holds the words that call the row a balance or a turnover.
+	note      string // note is added to the row's description.
+	continued string // continued is the text of the rows that continue this one.
+	kind      string // kind overrides the kind of the row's type.
+	currency  string // currency is set only if it is not the account's.
+	other     bool   // The row belongs to a different account or currency.
+	sumsUp    bool   // The row has a date, but seems to be the total of other rows.
 	state     state
 
 	// The parsed cells. Amounts have their signs as written, except that a charged fee is negative.
 	amount, in, out, fee, net, refund, match, balance int64
-	feeBack                                           int64 // the part of the fee whose sign says that it was returned
+	// feeBack is the part of the fee whose sign says that it was returned.
+	feeBack int64
 
-	plus, hasNet, hasBalance bool // plus means that the amount is explicitly positive
-	netOnly                  bool // the amount is taken from the net column
+	plus, hasNet, hasBalance bool // plus means that the amount is explicitly positive.
+	netOnly                  bool // The amount is taken from the net column.
 	date                     book.Date
-	badAmount, badDate       string // findings
+	badAmount, badDate       string // These are the row's findings, if any.
 }
 
-// Words added to descriptions. References depend on them.
+// These words are added to descriptions. They must not change, because the references of lines depend
+// on them: see [Line].
 const (
 	noteFee      = "fee"
 	noteRefund   = "refund"
@@ -51,6 +51,11 @@ func (of *row) at(column int) string {
 		return ""
 	}
 	return of.cells[column]
+}
+
+// fillsAny reports whether a row has text in any of the columns.
+func (of *row) fillsAny(columns []int) bool {
+	return slices.ContainsFunc(columns, func(column int) bool { return shown(of.at(column)) != "" })
 }
 
 // shown returns the text that a cell displays.
@@ -122,184 +127,12 @@ func only[T ~string](set map[T]bool) T {
 	return slices.Collect(maps.Keys(set))[0]
 }
 
-// decimalMark returns the mark that the amounts in the given columns prove, if they agree on one.
-func (r *parser) decimalMark(columns ...int) string {
-	marks := map[string]bool{}
-	for i := range r.rows {
-		for _, column := range columns {
-			if mark := markOf(r.value(&r.rows[i], column)); mark != "" {
-				marks[mark] = true
-			}
-		}
-	}
-	return only(marks)
-}
-
-// parseAmounts parses the amounts of all rows, and asks if the decimal mark is ambiguous.
-func (r *parser) parseAmounts() error {
-	if r.format != signedByCode {
-		r.Decimal = cmp.Or(r.decimalMark(r.amountColumns()...),
-			r.decimalMark(slices.Concat(r.indexes(Balance), r.indexes(Fee), r.indexes(Net))...), r.Decimal)
-	}
-	for i := range r.rows {
-		of := &r.rows[i]
-		if of.other {
-			continue
-		}
-		if text := r.parseRow(of); of.badAmount == twoReadings && of.isMoving() {
-			a, _ := parse(text)
-			mark := a.number[strings.LastIndexAny(a.number, ".,"):][:1]
-			return r.ask(fmt.Sprintf("how much is line %d, %s?", of.line, a.number),
-				Choice{groups.Replace(a.number), Mapping{Decimal: strings.Trim(".,", mark)}},
-				Choice{"less than a thousand, with decimals", Mapping{Decimal: mark}})
-		}
-	}
-	r.findReturnedFees()
-	r.warnCents()
-	return nil
-}
-
-// findReturnedFees marks the fees whose sign is the opposite of that on incoming payments.
-func (r *parser) findReturnedFees() {
-	if r.profile.Net || r.has(FeeDirection) {
-		return
-	}
-	rows := r.moving(func(of *row) bool { return of.fee != 0 })
-	for _, column := range r.indexes(Fee) {
-		fees, usual := make([]int64, len(rows)), 0
-		for i, of := range rows {
-			if fees[i], _ = r.units(r.value(of, column)); of.amount+of.in > 0 {
-				usual += cmp.Compare(fees[i], 0)
-			}
-		}
-		for i, of := range rows {
-			if usual*cmp.Compare(fees[i], 0) < 0 {
-				of.feeBack += abs(fees[i]) / r.scale()
-			}
-		}
-	}
-}
-
-func (r *parser) inCents() bool {
-	return r.profile.Cents || r.profile.Hundredths || r.Decimal == Cents && r.format == formatTable
-}
-
-// scale returns the number by which the file's amounts are divided.
-func (r *parser) scale() int64 {
-	switch {
-	case r.profile.Hundredths:
-		return 100
-	case r.inCents():
-		return int64(math.Pow10(min(2, r.asset.Places())))
-	}
-	return 1
-}
-
-// warnCents reports a table whose amounts could be in cents, as those of many payment services are.
-func (r *parser) warnCents() {
-	if r.format != formatTable || r.Decimal != "" || r.Headings != "" || r.Profile != "" || r.asset.Places() == 0 {
-		return
-	}
-	rows := r.moving((*row).hasAmount)
-	if len(rows) > 0 && r.count(rows, r.first(Amount), couldBeCents().MatchString) == len(rows) {
-		r.warn("no amount has decimals, so they are read as whole %s. Confirm that with %s, or say %s",
-			r.asset.Name(), r.Say(SayDecimal, "."), r.Say(SayDecimal, Cents))
-	}
-}
-
-var couldBeCents = sheet.Pattern(`^-?\d{3,}$`)
-
-// parseRow parses a row's amounts. It returns the first cell that it cannot parse, if any.
-func (r *parser) parseRow(of *row) (bad string) {
-	units := func(text string) int64 {
-		n, why := r.units(text)
-		if why == "" && r.inCents() && (strings.ContainsAny(text, ".,") || n%r.scale() != 0) {
-			why = "its amount has decimals, but the file is read as whole cents"
-		}
-		if why != "" && of.badAmount == "" {
-			of.badAmount, bad = why, text
-		}
-		return n / r.scale()
-	}
-	of.in, of.out = units(r.cell(of, In)), units(r.cell(of, Out))
-	of.refund, of.match = abs(units(r.cell(of, Refunded))), units(r.cell(of, Match))
-	for _, i := range r.indexes(Fee) {
-		if fee := units(r.value(of, i)); r.profile.Net {
-			of.fee -= fee
-		} else {
-			of.fee -= abs(fee)
-		}
-	}
-	if r.profile.Net {
-		gross := of.in - abs(of.out) - of.fee
-		of.in, of.out = max(gross, 0), max(-gross, 0)
-	}
-	if sides()[word(r.cell(of, FeeDirection))] > 0 {
-		of.fee = -of.fee
-	}
-	if net, why := r.units(r.cell(of, Net)); why == "" && net != 0 {
-		of.net, of.hasNet = units(r.cell(of, Net)), true
-	}
-	if text := r.cell(of, Balance); strings.ContainsAny(vault.ASCIIDigits(text), "0123456789") {
-		_, why := r.units(text)
-		if of.hasBalance = why == ""; of.hasBalance {
-			of.balance = units(text)
-		}
-	}
-	text := r.cell(of, Amount)
-	a, _ := parse(text)
-	of.plus = a.positive
-	if settled := r.cell(of, Settled); isZero(settled) {
-		of.amount = units(text)
-	} else if of.amount = units(settled); r.foreign(r.cell(of, Currency)) {
-		of.in, of.out, of.hasNet = 0, 0, false
-		if of.refund != 0 || of.fee != 0 {
-			of.badAmount = cmp.Or(of.badAmount, "the currency of its fee or refund is unknown; remove the line, and book it by hand")
-		}
-	}
-	if a.negative {
-		of.amount = -abs(of.amount)
-	}
-	if r.has(InCurrency) && r.has(OutCurrency) {
-		r.keepOwnSide(of)
-	}
-	if of.hasNet && !of.hasAmount() {
-		of.amount, of.netOnly = of.net, true
-	}
-	if both := of.in - abs(of.out); of.in != 0 && of.out != 0 || of.amount != 0 && both != 0 && of.amount != both && of.amount != abs(both) {
-		of.badAmount = cmp.Or(of.badAmount, "it has two amounts, which differ; correct one, or split the line")
-	}
-	return bad
-}
-
-// keepOwnSide reduces a row with a source and a target to the side that affects the account.
-func (r *parser) keepOwnSide(of *row) {
-	left, came := r.sidesOf(of)
-	if exchange := sides()[word(r.cell(of, Direction))] == 0 && left != came; exchange && left {
-		of.note = "exchanged to " + r.cell(of, In) + " " + r.cell(of, InCurrency)
-	} else if exchange {
-		of.note = "exchanged from " + r.cell(of, Out) + " " + r.cell(of, OutCurrency)
-	}
-	if of.note != "" {
-		of.kind = KindExchange
-	}
-	if !left {
-		of.fee = 0
-	}
-	if !left || came {
-		of.out = 0
-	}
-	if !came || left {
-		of.in = 0
-	}
-}
-
 // moved returns a row's signed amount, without fees and refunds.
 func (of *row) moved(d *direction) int64 {
 	switch {
 	case of.in < 0 && d.minusCredits:
 		return -of.in
-	case of.out < 0 && of.amount == 0 && d.turned: // a reversal among debits without a minus
+	case of.out < 0 && of.amount == 0 && d.turned: // It is a reversal among debits without a minus.
 		return -of.out
 	case of.in != 0 || of.out != 0:
 		return of.in - abs(of.out)
@@ -324,7 +157,7 @@ func (of *row) charged(how *reading) int64 {
 
 // refunded returns the signed amount that a row says was paid back.
 func (of *row) refunded(how *reading) int64 {
-	if of.moved(&how.direction) < 0 { // the row is the refund itself
+	if of.moved(&how.direction) < 0 { // The row is the refund itself.
 		return 0
 	}
 	return -of.refund

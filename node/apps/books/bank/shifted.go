@@ -43,7 +43,7 @@ func (r *parser) markShiftedRows() {
 	}
 
 	rows := r.moving(func(of *row) bool { return of.date != 0 })
-	narrowest := math.MaxInt // some banks end every row with a separator
+	narrowest := math.MaxInt // Some banks end every row with a separator.
 	for _, of := range rows {
 		narrowest = min(narrowest, len(of.cells))
 	}
@@ -84,16 +84,19 @@ func (r *parser) markUnreadRows() {
 	}
 	amounts := r.amountColumns()
 	isRead := func(of row) bool {
-		isFilled := func(column int) bool { return shown(of.at(column)) != "" }
-		return of.state != summary && (!of.isMoving() || of.hasAmount() || of.hasBalance || slices.ContainsFunc(amounts, isFilled))
+		if of.state == summary {
+			return false
+		}
+		return !of.isMoving() || of.hasAmount() || of.hasBalance || of.fillsAny(amounts)
 	}
 	someRead := slices.ContainsFunc(r.rows, isRead)
 
 	for _, of := range r.moving(func(of *row) bool { return of.label == "" && !isRead(*of) }) {
 		hasMoney := slices.ContainsFunc(of.cells, func(cell string) bool { return isMoney(shown(cell)) })
 		mayBeDated := anyDate().MatchString(r.cell(of, Date))
+		mayBeLostPayment := !someRead || (mayBeDated && !r.proven)
 		switch {
-		case hasMoney && r.isShort(of) && (!someRead || mayBeDated && !r.proven):
+		case hasMoney && r.isShort(of) && mayBeLostPayment:
 			of.badAmount = missingCells
 		case !someRead && (hasMoney || mayBeDated):
 			of.badAmount = "it has no amount, and neither has any other row. Check the columns, or export the file again"
@@ -118,8 +121,7 @@ func (r *parser) mayBeGarbled(of *row) bool {
 		return false
 	}
 
-	isFilled := func(column int) bool { return shown(of.at(column)) != "" }
-	fillsColumns := len(of.cells) == len(r.columns) && slices.ContainsFunc(r.amountColumns(), isFilled)
+	fillsColumns := len(of.cells) == len(r.columns) && of.fillsAny(r.amountColumns())
 	return fillsColumns || anyDate().MatchString(r.cell(of, Date))
 }
 
@@ -129,10 +131,13 @@ var anyDate = sheet.Pattern(`^\d+\W\w+\W\d+`)
 // the end of a row, so a short row is fine if its amount is in place. Workbooks always omit them.
 func (r *parser) isShort(of *row) bool {
 	amounts := r.amountColumns()
-	if r.sheet != nil || len(of.cells) >= len(r.columns) || len(amounts) == 0 || r.isProven(of) && of.hasAmount() {
+	if r.sheet != nil || len(of.cells) >= len(r.columns) || len(amounts) == 0 {
 		return false
 	}
-	if !slices.ContainsFunc(amounts, func(column int) bool { return shown(of.at(column)) != "" }) {
+	if r.isProven(of) && of.hasAmount() { // The balances confirm that its amount is in place.
+		return false
+	}
+	if !of.fillsAny(amounts) {
 		return !of.hasAmount() && !of.hasBalance
 	}
 
@@ -152,8 +157,7 @@ func (r *parser) warnOfEmptyAmounts() {
 	}
 	amounts := r.amountColumns()
 	empty := r.moving(func(of *row) bool {
-		isFilled := func(column int) bool { return shown(of.at(column)) != "" }
-		return of.date != 0 && !of.hasAmount() && !of.hasBalance && !slices.ContainsFunc(amounts, isFilled)
+		return of.date != 0 && !of.hasAmount() && !of.hasBalance && !of.fillsAny(amounts)
 	})
 	if len(empty) > 0 {
 		r.warn("%s left out for having no amount, first line %d. If money moved, add the amount and import the file again",
@@ -231,7 +235,7 @@ func (r *parser) isShifted(of *row, usualWidth int) bool {
 	if !of.hasAmount() {
 		return len(of.cells) > usualWidth || r.hasSurplus(of)
 	}
-	if r.hasSurplus(of) { // it waits anyway
+	if r.hasSurplus(of) { // Its lines will need a person's decision anyway.
 		return false
 	}
 
@@ -241,7 +245,7 @@ func (r *parser) isShifted(of *row, usualWidth int) bool {
 		if r.columns[column] == Date || shown(text) == "" || shown(rest) == "" {
 			continue
 		}
-		if unusual || strings.HasPrefix(rest, " ") && !strings.HasPrefix(text, " ") { // as in "Marsh, Ida"
+		if unusual || strings.HasPrefix(rest, " ") && !strings.HasPrefix(text, " ") { // "Marsh, Ida" splits like this.
 			return true
 		}
 	}

@@ -12,9 +12,9 @@ type state uint8
 
 const (
 	moves   state = iota
-	unclear       // its status word is unknown
-	unmoved       // pending or failed
-	summary       // a total or a balance
+	unclear       // The row's status word is unknown.
+	unmoved       // The row is pending or failed.
+	summary       // The row is a total or a balance.
 )
 
 // Words in a status column.
@@ -48,16 +48,24 @@ func (r *parser) markRows() {
 	}
 	for i := range r.rows {
 		of := &r.rows[i]
-		date, mark := r.cell(of, Date), r.Marks[key(of.label)]
+		mark := r.Marks[key(of.label)]
 		switch {
 		case of.state == unmoved:
 			of.label = ""
-		case !isDay(date) && (of.label != "" || r.isTotal(of) || r.isRemark(of)), of.label != "" && mark == Skipped:
+		case r.isUndatedSummary(of), of.label != "" && mark == Skipped:
 			of.state = summary
 		case mark == Booked, !balances:
 			of.label = ""
 		}
 	}
+}
+
+// isUndatedSummary reports whether a row has no date, and is a balance, a total or a remark.
+func (r *parser) isUndatedSummary(of *row) bool {
+	if isDay(r.cell(of, Date)) {
+		return false
+	}
+	return of.label != "" || r.isTotal(of) || r.isRemark(of)
 }
 
 // stateOf returns the state that a row's status implies. Some banks write it in place of the date.
@@ -88,11 +96,11 @@ func (r *parser) stateIn(of *row, column int) state {
 		return moves
 	case waiting()[status], failed()[status]:
 		return unmoved
-	case returned()[status]: // the gift stands only if the file also has its refund
+	case returned()[status]: // A refunded payment counts only if the file also has its refund.
 		if a, _ := parse(r.cell(of, Amount)); a.negative || r.has(Balance) || !isZero(r.cell(of, Refunded)) {
 			return moves
 		}
-	case len(status) == 2 && key(r.headings[column]) == "state": // part of an address
+	case len(status) == 2 && key(r.headings[column]) == "state": // The column is part of an address.
 		return moves
 	}
 	return unclear

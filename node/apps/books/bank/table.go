@@ -14,11 +14,11 @@ import (
 	"pyvnode/node/base/text/sheet"
 )
 
-// header says where a table begins and how its columns are called.
+// header says where a table begins and what its columns are called.
 type header struct {
-	line      int // the rows after this line are the table's
+	line      int // The table's rows come after this line.
 	separator rune
-	headings  []string // empty strings if the table has none
+	headings  []string // They are empty strings if the table has no headings.
 	profile   *profile
 }
 
@@ -65,7 +65,7 @@ func (r *parser) explainNoTable(text, separators string) error {
 				continue
 			}
 			for i, cell := range cells {
-				if r.given[strconv.Itoa(i+1)] == Date || len(r.given) == 0 && !isMoney(cell) && dateLike().MatchString(cell) {
+				if r.isMeantAsDate(i, cell) {
 					return sheet.Unreadable(fmt.Sprintf("line %d has an amount, but %.30q is not a known form of date", line, cell),
 						"write the dates as YYYY-MM-DD")
 				}
@@ -73,6 +73,15 @@ func (r *parser) explainNoTable(text, separators string) error {
 		}
 	}
 	return noTable()
+}
+
+// isMeantAsDate reports whether the user has called a cell's column the date. If they have named no
+// columns, it reports whether the cell resembles a date.
+func (r *parser) isMeantAsDate(column int, cell string) bool {
+	if len(r.given) > 0 {
+		return r.given[strconv.Itoa(column+1)] == Date
+	}
+	return !isMoney(cell) && dateLike().MatchString(cell)
 }
 
 // table parses CSV.
@@ -215,7 +224,10 @@ func (r *parser) findRows(text string, separator rune, isAmount func(string) boo
 	var all []sampled
 	widths, usual, seen := map[int]int{}, 0, 0
 	for line, cells := range rows(text, separator, nil) {
-		if seen += len(cells); len(all) == maxSampleRows || seen > maxSampleCells || found == 0 && line > headingWithin {
+		seen += len(cells)
+		isSampleFull := len(all) == maxSampleRows || seen > maxSampleCells
+		isTooLateToBegin := found == 0 && line > headingWithin
+		if isSampleFull || isTooLateToBegin {
 			break
 		}
 		data := slices.ContainsFunc(cells, func(cell string) bool { return isDay(shown(cell)) || waiting()[word(cell)] }) &&

@@ -13,7 +13,7 @@ import (
 // Total is a number of rows, and the money in them.
 type Total struct {
 	Rows    int
-	In, Out int64 // neither is negative
+	In, Out int64 // Neither is negative.
 }
 
 // Add adds an amount to In or Out.
@@ -48,7 +48,7 @@ const (
 // lines are returned.
 func (r *parser) collect(how *reading) {
 	r.File = map[book.Asset]Total{}
-	for _, f := range r.Findings { // these could not even be split into cells
+	for _, f := range r.Findings { // These rows could not even be split into cells.
 		r.File[r.asset] = Total{Rows: r.File[r.asset].Rows + 1}
 		r.omit(f.Line, OmitInvalid, r.asset, Total{Rows: 1})
 	}
@@ -74,7 +74,7 @@ func (r *parser) collect(how *reading) {
 			switch reason := r.collectRow(of, stateUnder(rows, i, how), how, mismatch); {
 			case reason != "":
 				r.omit(of.line, reason, asset, cells)
-			case of.line == previous: // the payments of a batch share one row
+			case of.line == previous: // The payments of a batch share one row.
 				cells.Rows = 0
 			default:
 				previous = of.line
@@ -135,7 +135,9 @@ func (r *parser) isBlankAtEdge(of *row) bool {
 		return false
 	}
 	first, last := &r.rows[0], &r.rows[len(r.rows)-1]
-	return of.line == first.line && (last.date == 0 || of.date <= last.date) || of.line == last.line && of.date <= first.date
+	isOldestAtTop := of.line == first.line && (last.date == 0 || of.date <= last.date)
+	isOldestAtBottom := of.line == last.line && of.date <= first.date
+	return isOldestAtTop || isOldestAtBottom
 }
 
 func (r *parser) omit(line int, reason string, asset book.Asset, cells Total) {
@@ -149,10 +151,11 @@ func (r *parser) omit(line int, reason string, asset book.Asset, cells Total) {
 
 // sumCells returns the money in a row's cells, whatever becomes of the row.
 func (r *parser) sumCells(of *row, how *reading) (asset book.Asset, t Total) {
-	if asset = r.asset; r.profile.isFrame(of) || of.badAmount == missingCells { // a balance may stand in its place
+	// In a row with missing cells, the balance may stand in the amount's place.
+	if asset = r.asset; r.profile.isFrame(of) || of.badAmount == missingCells {
 		return asset, t
 	}
-	if of.other { // not parsed yet
+	if of.other { // [parser.parseAmounts] skipped this row.
 		if unit, err := currency.ParseISO(currencyCode(of.currency)); err == nil {
 			places, _ := currency.Standard.Rounding(unit)
 			asset = book.Asset(fmt.Sprintf("%s/%d", unit, places))
@@ -202,10 +205,17 @@ func (r *parser) inconsistency(of *row, how *reading) string {
 		gap = abs(gross - of.net)
 	}
 	rest := gap - abs(of.fee)
-	if rest == 0 || rest == of.refund || gap == abs(of.fee+2*of.feeBack) || r.profile.MoreFees && of.net < gross+of.fee {
+	switch {
+	case rest == 0, rest == of.refund: // The fee explains the gap, alone or with the refund.
+		return ""
+	case gap == abs(of.fee+2*of.feeBack): // A part of the fee was returned.
+		return ""
+	case r.profile.MoreFees && of.net < gross+of.fee: // The provider has fees without a column.
 		return ""
 	}
-	var others int64 // further fees in unread columns
+
+	// Unread columns may hold further fees.
+	var others int64
 	for _, i := range r.indexes("") {
 		units, _ := r.units(r.value(of, i))
 		if abs(units) <= rest {

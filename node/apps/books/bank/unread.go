@@ -3,15 +3,10 @@ package bank
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
-	"golang.org/x/text/currency"
-
-	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 )
 
@@ -19,9 +14,10 @@ import (
 // values, so the language of its heading does not matter.
 type doubt struct {
 	column int
-	roles  []Column // what it could be, most likely first
-	// line is the first row that would be booked differently if it were. It is 0 if the values only
-	// have the right form, which is a warning rather than a question.
+	// roles lists the meanings that the column could have, most likely first.
+	roles []Column
+	// line is the first row that would be booked differently if the column were read. It is 0 if the
+	// values only have the right form, which is a warning rather than a question.
 	line int
 }
 
@@ -32,12 +28,6 @@ var roleLabels = map[Column]string{
 	Fee: "a fee in addition to the amount", Refunded: "the part that was paid back", Net: "the amount less fees",
 	Amount: "the amount", In: "money in", Out: "money out", Settled: "the amount in this account's currency",
 }
-
-// Limits of a column that holds codes rather than free text.
-const (
-	maxCodes      = 12
-	maxCodeLength = 40
-)
 
 // isRead reports whether a column has a meaning that is used. Most meanings use only their first
 // column.
@@ -61,7 +51,7 @@ func (r *parser) findDoubts() {
 		if r.format != formatTable || r.isRead(i) {
 			continue
 		}
-		if slices.Contains(r.dated, i) { // a date in only some rows may be that of a refund
+		if slices.Contains(r.dated, i) { // A date in only some rows may be that of a refund.
 			if empty := r.count(rows, i, isZero); !r.proven && r.Profile == "" && 2*empty >= len(rows) && empty < len(rows) {
 				r.doubts = append(r.doubts, doubt{column: i, roles: []Column{RefundDate}})
 			}
@@ -71,7 +61,7 @@ func (r *parser) findDoubts() {
 		if d.roles == nil {
 			d = r.doubtCodes(rows, i)
 		}
-		if r.profile.Name != "" { // its author has chosen the columns
+		if r.profile.Name != "" { // The profile's author has chosen the columns.
 			d.line = 0
 		}
 		if d.column = i; d.roles != nil {
@@ -119,9 +109,14 @@ func (r *parser) doubtAmounts(rows []*row, column int) doubt {
 	if line := r.settledLine(column); line != 0 {
 		return doubt{roles: []Column{Settled}, line: line}
 	}
-	var alone, part int // the first rows in which it is the only amount, and a part of the amount
+
+	// alone is the first line in which the column has the only amount, and part is the first in which
+	// its value could be a part of the amount.
+	var alone, part int
 	var numbers, words, larger int
-	var filled, differs [3]bool // by the sign of the amount: a column may repeat only the debits or the credits
+	// These are indexed by the amount's sign, because a column may repeat only the debits or the
+	// credits.
+	var filled, differs [3]bool
 	named := r.headingSuggests(column, Fee, Refunded, Net)
 	money := named
 	for _, of := range rows {
@@ -131,7 +126,8 @@ func (r *parser) doubtAmounts(rows []*row, column int) doubt {
 		amount, side := abs(moved)*r.scale(), cmp.Compare(moved, 0)+1
 		filled[side], differs[side] = filled[side] || units != 0, differs[side] || abs(units) != amount
 		switch {
-		case why != "", !named && !strings.ContainsAny(cell, ".,") && strings.ContainsFunc(cell, unicode.IsLetter): // such as INV-7
+		case why != "", !named && !strings.ContainsAny(cell, ".,") && strings.ContainsFunc(cell, unicode.IsLetter):
+			// A cell such as INV-7 can be parsed as an amount, but counts as a word.
 			if words++; words > numbers+maxSampleRows {
 				return doubt{}
 			}
@@ -152,12 +148,18 @@ func (r *parser) doubtAmounts(rows []*row, column int) doubt {
 		repeated = repeated && (!filled[side] || !differs[side])
 	}
 	deductions := []Column{Fee, Refunded, Net}
+	// Beside a profile's columns, only money that could be deducted from the amount is doubtful. A
+	// net amount already accounts for all deductions.
+	isTooLarge := !named && larger > 0
+	mayHoldDeduction := money && !isTooLarge && !r.has(Net)
 	switch {
 	case numbers == 0, r.proven, !money && words > 0, repeated && !r.headingSuggests(column, Fee, Refunded):
 		return doubt{}
 	case alone != 0 && (money || part+larger == 0):
 		return doubt{roles: append(slices.DeleteFunc([]Column{Out, In}, r.has), Amount, Fee, Refunded), line: alone}
-	case r.profile.Name != "" && (r.has(Net) || !money || !named && larger > 0), !money && larger > 0:
+	case !money && larger > 0: // Plain numbers above the amount are not a part of it.
+		return doubt{}
+	case r.profile.Name != "" && !mayHoldDeduction:
 		return doubt{}
 	case r.has(Net) && !r.headingSuggests(column, Refunded), !money, !named && larger+words > 0,
 		isTaxHeading(r.headings[column]):
@@ -174,8 +176,7 @@ func (r *parser) settledLine(column int) (line int) {
 	}
 	for i := range r.rows {
 		if of := &r.rows[i]; of.currency != "" {
-			// A workbook's stored numbers have no trailing zeros.
-			if cell := r.value(of, column); isZero(cell) && !isZero(r.cell(of, Amount)) || !isMoney(cell) && (r.sheet == nil || !isNumber(cell)) {
+			if !r.mayBeSettledAmount(of, r.value(of, column)) {
 				return 0
 			}
 			line = cmp.Or(line, of.line)
@@ -184,108 +185,16 @@ func (r *parser) settledLine(column int) (line int) {
 	return line
 }
 
-// ownAccount matches a long account number, or the end of a masked one.
-var ownAccount = sheet.Pattern(`^([A-Z]{2}\d\d[A-Z\d ]{10,}|\d[\d /.-]{8,}\d)$|(?i)(xx|\*|•|\.\.|…) ?\d{3,4}\)?$`)
-
-// doubtCodes checks whether a column holds currencies, statuses, types or accounts.
-func (r *parser) doubtCodes(rows []*row, column int) doubt {
-	const maxValues = 200     // more than there are currencies
-	lines := map[string]int{} // the first row with each value
-	for _, of := range rows {
-		if cell := shown(of.at(column)); lines[cell] == 0 && of.hasAmount() {
-			if lines[cell] = of.line; len(lines) > maxValues {
-				return doubt{}
-			}
-		}
+// mayBeSettledAmount reports whether a cell could be a foreign row's amount in the account's
+// currency.
+func (r *parser) mayBeSettledAmount(of *row, cell string) bool {
+	if isZero(cell) && !isZero(r.cell(of, Amount)) {
+		return false
 	}
-	distinct, sparse := len(lines), lines[""] != 0
-	delete(lines, "")
-	first := func(is func(string) bool) (line int) {
-		for cell, at := range lines {
-			if is(cell) && (line == 0 || at < line) {
-				line = at
-			}
-		}
-		return line
+	if r.sheet != nil { // A workbook's stored numbers have no trailing zeros.
+		return isNumber(cell)
 	}
-	all := func(is func(string) bool) bool { return first(func(cell string) bool { return !is(cell) }) == 0 }
-	found := func(role Column, line int, contradicts bool) doubt {
-		if !contradicts {
-			line = 0
-		}
-		return doubt{roles: []Column{role}, line: line}
-	}
-	if all(isCurrency) {
-		if line := first(r.foreign); line != 0 && !r.proven && (r.profile.Name == "" || !r.has(Currency)) {
-			stated := r.has(Currency) || slices.ContainsFunc(strings.Fields(vault.Fold(r.heading(Amount))), isCurrency)
-			return found(Currency, line, !stated && !sparse)
-		}
-		return doubt{}
-	}
-	if line := first(isUnsettled); line != 0 && !r.proven {
-		return found(Status, line, distinct <= maxCodes && !r.has(Status))
-	}
-	if r.profile.Name != "" || slices.Contains(r.describing, column) && distinct == len(rows) {
-		return doubt{}
-	}
-	if line := first(isSpecialType); line != 0 {
-		typical := r.headingSuggests(column, Type) || all(isSpecialType) ||
-			first(func(cell string) bool { return providerTypes()[commonTypes][word(cell)] == KindPayment }) != 0
-		return found(Type, line, typical && distinct <= maxCodes && !r.has(Type) && !slices.Contains(r.describing, column))
-	}
-	switch {
-	case distinct > maxCodes && 4*distinct > len(rows):
-	case all(ownAccount().MatchString):
-		if len(lines) > 1 && !sparse && !r.proven && !slices.Contains(r.details, Account) {
-			return found(Account, slices.Max(slices.Collect(maps.Values(lines))), r.spansParties(rows, column))
-		}
-	case r.headingSuggests(column, Refunded) && distinct > 1 && !r.proven:
-		return doubt{roles: []Column{Status, RefundDate}}
-	case sparse && all(isNumber) && !all(func(cell string) bool { return len(cell) == 1 }): // such as cheque numbers
-	case len(lines) > 1 && ownNumber()[key(r.headings[column])]:
-		return doubt{roles: []Column{Account}}
-	case distinct > 1 && all(isCode), distinct == 1 && r.headingSuggests(column, Status, Currency) && !all(isSettled):
-		return doubt{roles: []Column{Status, Type, Account, Currency}}
-	}
-	return doubt{}
-}
-
-// spansParties reports whether one value of a column occurs with different counterparties, which
-// the counterparty's own account number would not.
-func (r *parser) spansParties(rows []*row, column int) bool {
-	parties := map[string]string{}
-	for _, of := range rows {
-		party := key(undated(cmp.Or(r.who(of, of.moved(new(direction))), r.description(of))))
-		if other, ok := parties[of.at(column)]; ok && other != party {
-			return true
-		}
-		parties[of.at(column)] = party
-	}
-	return false
-}
-
-func isCurrency(cell string) bool {
-	_, err := currency.ParseISO(currencyCode(cell))
-	return err == nil
-}
-
-func isSettled(cell string) bool { return settled()[word(cell)] }
-
-func isUnsettled(cell string) bool {
-	w := word(cell)
-	return waiting()[w] || failed()[w] || returned()[w]
-}
-
-// isSpecialType reports whether a cell names a type that is neither income nor spending.
-func isSpecialType(cell string) bool {
-	return slices.Contains([]string{KindRefund, KindReinstated, KindTransfer, KindHold}, providerTypes()[commonTypes][word(cell)])
-}
-
-var notCode = sheet.Pattern(`@|\d[.,:/]\d|(\d\D*){5}`)
-
-// isCode reports whether a cell could be one of a fixed set of words or short numbers.
-func isCode(cell string) bool {
-	return utf8.RuneCountInString(cell) <= maxCodeLength && !notCode().MatchString(cell)
+	return isMoney(cell)
 }
 
 // askUnread asks about the first doubtful column that needs an answer.
@@ -298,7 +207,7 @@ func (r *parser) askUnread() error {
 	var choices []Choice
 	for _, role := range d.roles {
 		answer := r.mapped(d.column, role)
-		if role == Fee || role == Status && r.has(Status) { // it adds to the known ones
+		if role == Fee || role == Status && r.has(Status) { // The column is read in addition to the known ones.
 			for _, i := range r.indexes(role) {
 				answer.Columns[r.name(i)] = role
 			}
