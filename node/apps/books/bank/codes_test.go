@@ -73,3 +73,19 @@ func TestDoubtCodes(t *testing.T) {
 		})
 	}
 }
+
+func TestDoubtCodesLimitsTheValues(t *testing.T) {
+	t.Parallel()
+	r := newParser("EUR/2", Mapping{})
+	rows := []*row{{line: 1, amount: 1, cells: []string{"failed"}}}
+	for line := 2; line <= 201; line++ {
+		rows = append(rows, &row{line: line, amount: 1, cells: []string{fmt.Sprint("code ", line)}})
+	}
+
+	if d := r.doubtCodes(rows[:200], 0); d.roles == nil {
+		t.Error("a status among 200 values raises no doubt")
+	}
+	if d := r.doubtCodes(rows, 0); d.roles != nil {
+		t.Errorf("201 values could be %v", d.roles)
+	}
+}

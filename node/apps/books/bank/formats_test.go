@@ -245,6 +245,7 @@ func TestMT940Fields(t *testing.T) {
 			":25:" + strings.Repeat(strings.Repeat("1", maxFieldBytes/2)+"\n", 3),
 			"[" + strings.Repeat("1", maxFieldBytes) + "]",
 		},
+		"fields are limited":     {strings.Repeat("\n:", maxFields+1), "error: the statement has more than 100000 lines"},
 		"a long line is refused": {"\n" + strings.Repeat("a", maxFieldBytes+1), "error: line 2 is longer than 8000 bytes"},
 	})
 }
@@ -268,4 +269,26 @@ func TestQIFFields(t *testing.T) {
 		"investments are refused": {"!Type:Invst", "error: this is the QIF of an investment account, which is not supported"},
 		"splits are limited":      {bank + strings.Repeat("E\n", 3*MaxLines+1), "error: the statement has more than 100000 lines"},
 	})
+}
+
+// TestFormatsStopAtTheTextLimit ends a transaction in each way that a format allows.
+func TestFormatsStopAtTheTextLimit(t *testing.T) {
+	t.Parallel()
+	for file, parse := range map[string]func(*parser, string) error{
+		"<STMTTRN><TRNAMT>5":            (*parser).ofx,
+		"<STMTTRN><TRNAMT>5</STMTTRN>":  (*parser).ofx,
+		"<STMTTRN><TRNAMT>5<STMTTRN>":   (*parser).ofx,
+		"<STMTTRN><TRNAMT>5<LEDGERBAL>": (*parser).ofx,
+		":61:260613C5,NTRFX":            (*parser).mt940,
+		":61:260613C5,NTRFX\n:86:gift":  (*parser).mt940,
+		"!Type:Bank\nT5":                (*parser).qif,
+		"!Type:Bank\nT5\n^":             (*parser).qif,
+		"!Type:Bank\nT5\n!Type:Cat":     (*parser).qif,
+	} {
+		r := newParser("EUR/2", Mapping{})
+		r.size = MaxBytes
+		if err := parse(r, file); err == nil || err.Error() != tooLong().Error() {
+			t.Errorf("%q: got %v, want %v", file, err, tooLong())
+		}
+	}
 }
