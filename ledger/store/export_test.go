@@ -1,6 +1,8 @@
 package store
 
 import (
+	"context"
+	"slices"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -42,3 +44,19 @@ const TailBytes = tailBytes
 
 // LibraryDB returns the library's handle of a database.
 func LibraryDB(db Pebble) *pebble.DB { return db.(*pebbleDB).DB }
+
+// UpgradeBatch is the number of entries that a migration indexes in one batch.
+const UpgradeBatch = upgradeBatch
+
+// IndexContents runs the step of a migration that rebuilds the content index.
+func IndexContents(ctx context.Context, db Pebble, progress func(done, total uint64)) error {
+	return db.(*pebbleDB).indexContents(ctx, progress)
+}
+
+// Reaches reports whether e is disputed, and reachable from an undisputed entry.
+func (s *Store) Reaches(e *ledger.Entry) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	z := s.frozen[e.Header.Origin]
+	return z != nil && slices.Contains(z.disputed, e.Citation())
+}

@@ -3,6 +3,7 @@ package store_test
 import (
 	"context"
 	"iter"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -15,6 +16,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/raw"
 	"pyvnode/ledger/store/storetest"
 )
 
@@ -174,4 +176,75 @@ func TestBetterEvidenceReadsLittle(t *testing.T) {
 		t.Errorf("the audit finds digest %v, the store had %v", report.Digest, digest)
 	}
 	must(t, db.Close())
+}
+
+// TestEarlierFreezeFollowsIndirectReferences moves the freeze of mallory's log from entry 3 to
+// entry 1, and checks which of its five entries are reachable then. Trudy has forked at entry 0.
+func TestEarlierFreezeFollowsIndirectReferences(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "mallory", "trudy"))
+
+	for _, c := range []struct {
+		name        string
+		aliceCites  string // "mallory" for mallory's entry 4, "branch" for trudy's side branch
+		branchCites uint64 // the entry of mallory that trudy's side branch cites
+		want        []uint64
+	}{
+		{"the predecessors of a reachable entry are reachable", "mallory", 0, []uint64{1, 2, 3, 4}},
+		{"a reachable side branch passes on its citations", "branch", 2, []uint64{1, 2}},
+		{"a citation of an undisputed entry reaches nothing", "branch", 0, nil},
+		{"an unreachable side branch reaches nothing", "", 2, nil},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			ctx := t.Context()
+			d := storetest.NewMemory()
+			s := open(t, d, g, "alice")
+			pieces := forks(t, g, s, 5)
+			var mallory []*ledger.Entry
+			for seq := range uint64(len(pieces)) {
+				e, err := s.Get(ctx, store.Ref{Origin: ledgertest.Origin("mallory"), Seq: seq})
+				must(t, err)
+				mallory = append(mallory, e.Entry)
+			}
+
+			first := func(party string, n int, seen ...ledger.Citation) *ledger.Entry {
+				return ledgertest.Sign(t, g, party, &ledger.Log{Origin: ledgertest.Origin(party)}, n, seen...)
+			}
+			trunk := first("trudy", 1)
+			branch := first("trudy", 2, mallory[c.branchCites].Citation())
+			_, err := s.Ingest(ctx, trunk)
+			must(t, err)
+			fork, err := proof.Fork(g, trunk, branch)
+			must(t, err)
+			_, err = s.AddEvidence(ctx, fork)
+			must(t, err)
+
+			switch c.aliceCites {
+			case "mallory":
+				_, err = s.Ingest(ctx, first("alice", 3, mallory[4].Citation()))
+			case "branch":
+				_, err = s.IngestDisputed(ctx, branch, first("alice", 3, branch.Citation()))
+			default:
+				value := raw.EncodeValue(branch)
+				raw.SetHops(value, raw.BranchHops)
+				err = d.Put(ctx, raw.Key(raw.BranchKey(branch.Header.Origin, 0, branch.Hash)), value)
+			}
+			must(t, err)
+
+			for _, seq := range []int{3, 1} {
+				_, err = s.AddEvidence(ctx, pieces[seq])
+				must(t, err)
+			}
+
+			var got []uint64
+			for _, e := range mallory {
+				if s.Reaches(e) {
+					got = append(got, e.Header.Seq)
+				}
+			}
+			if !slices.Equal(got, c.want) {
+				t.Errorf("entries %v are reachable, want %v", got, c.want)
+			}
+		})
+	}
 }
