@@ -3,7 +3,6 @@
 package audit
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -15,11 +14,8 @@ import (
 	"sync"
 	"time"
 
-	ds "github.com/ipfs/go-datastore"
-
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
-	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/raw"
 )
@@ -143,7 +139,8 @@ func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o O
 		return nil, nil
 	}
 	report.setGenesis(g)
-	saved := savedCounts(g, o) // now, before a running node saves counts that are newer than d
+	// Load the saved counts first, before a running node saves counts that are newer than d.
+	saved := savedCounts(g, o)
 	heads, total := readHeads(ctx, d, report)
 	a := &datastoreAudit{d: d, heads: heads, report: report, seed: maphash.MakeSeed(), o: o, g: g, positions: map[string]uint64{}}
 
@@ -249,10 +246,11 @@ type datastoreAudit struct {
 	seed   maphash.Seed
 	o      Options
 
-	positions map[string]uint64 // by kind, the position after the last entry
-	partial   bool              // some entries are unreadable or invalid
+	// positions holds, for each kind, the position after its last entry.
+	positions map[string]uint64
+	partial   bool // some entries are unreadable or invalid
 
-	// Only in an incremental audit:
+	// These fields are set only in an incremental audit.
 	resumed         *resumePoint
 	unconfirmedRows []raw.Row
 }
@@ -276,94 +274,6 @@ func readHeads(ctx context.Context, d store.Datastore, report *Report) (heads ma
 		total += h.Log.Size()
 	}
 	return heads, total
-}
-
-// entries yields all entries in the datastore. An unreadable entry is yielded with its storage
-// error.
-func (a *datastoreAudit) entries(ctx context.Context) iter.Seq2[rawEntry, error] {
-	return func(yield func(rawEntry, error) bool) {
-		var log uint32
-		var seq uint64
-		for {
-			var failed error
-			for e, err := range raw.ScanEntries(ctx, a.d, log, seq) {
-				if err != nil {
-					failed = err
-					break
-				}
-				if e.Bytes == nil && e.Err != nil && e.Log == 0 && e.Seq == 0 { // a malformed key
-					if !yield(rawEntry{err: e.Err, where: "/e"}, nil) {
-						return
-					}
-					continue
-				}
-				if !yield(a.unchecked(e), nil) {
-					return
-				}
-				log, seq = e.Log, e.Seq+1
-			}
-			if failed == nil {
-				return
-			}
-			if err := ctx.Err(); err != nil {
-				yield(rawEntry{}, err)
-				return
-			}
-			// Try the following entries one by one until one is readable, then resume scanning.
-			for found, absent := false, 0; !found; {
-				if head := a.heads[log]; seq >= head.Log.Size() || absent > maxAbsent {
-					next, ok := a.nextLog(log)
-					if !ok {
-						yield(rawEntry{err: storageError(failed), where: "/e"}, nil)
-						return
-					}
-					log, seq, absent = next, 0, 0
-					continue
-				}
-				e, err := raw.GetEntry(ctx, a.d, log, seq)
-				if ctx.Err() != nil {
-					yield(rawEntry{}, ctx.Err())
-					return
-				}
-				if errors.Is(err, ds.ErrNotFound) {
-					seq++
-					absent++
-					continue
-				}
-				if found = err == nil; !found {
-					e.Log, e.Seq, e.Err = log, seq, storageError(err)
-				}
-				if !yield(a.unchecked(e), nil) {
-					return
-				}
-				seq++
-			}
-		}
-	}
-}
-
-// maxAbsent is the number of absent entries after a corrupt block at which the audit gives up on
-// the rest of a log. A corrupt head can claim any size.
-const maxAbsent = 1 << 16
-
-// nextLog returns the number of the next log that has a head.
-func (a *datastoreAudit) nextLog(log uint32) (next uint32, ok bool) {
-	for number := range a.heads {
-		if number > log && (!ok || number < next) {
-			next, ok = number, true
-		}
-	}
-	return next, ok
-}
-
-func (a *datastoreAudit) unchecked(e raw.Entry) rawEntry {
-	r := rawEntry{bytes: e.Bytes, err: e.Err, where: raw.EntryKey(raw.Place{Log: e.Log, Seq: e.Seq}), placed: true, log: e.Log, seq: e.Seq, position: e.Position}
-	if h, ok := a.heads[e.Log]; ok {
-		r.origin = h.Log.Origin
-	} else if entry, err := ledger.DecodeEntry(e.Bytes); err == nil { // the head is damaged, so use the entry's origin
-		r.origin = entry.Header.Origin
-	}
-	return r
 }
 
 // checkHeads compares the stored heads with those computed from the entries.
@@ -418,37 +328,6 @@ func (a *datastoreAudit) checkCounts(ctx context.Context) {
 	}
 }
 
-// indexes is a fingerprint of a datastore's actual or expected index rows.
-type indexes struct {
-	sum, rows uint64      // sum of the row fingerprints, and the number of rows
-	repeated  []store.Ref // records that appear twice in one log
-	err       error       // set if the scan was incomplete
-}
-
-// checkIndexes compares the actual indexes with those derived from the entries. whole reports
-// whether all entries were readable.
-func (a *datastoreAudit) checkIndexes(ctx context.Context, actual, wanted indexes, whole bool) error {
-	r := a.report
-	r.IndexRows = actual.rows
-	for _, ref := range actual.repeated {
-		r.at(ref.Origin, ref.Seq, ledger.ReasonRepeated, "an earlier entry of this log has the same kind and content")
-	}
-	if actual.err == nil && actual.sum == wanted.sum && actual.rows == wanted.rows {
-		return nil
-	}
-	if actual.err != nil {
-		r.where("indexes", ReasonUnreadable, "%v", actual.err)
-	}
-	before := r.FindingsAll
-	if err := a.compareIndexes(ctx); err != nil {
-		return err
-	}
-	if r.FindingsAll == before && whole { // should not happen, but never hide a mismatch
-		r.where("indexes", ReasonIndex, "%d rows that do not match the %d expected from the entries", actual.rows, wanted.rows)
-	}
-	return nil
-}
-
 // checkOtherKeys checks the floor and reports unknown keys.
 func (a *datastoreAudit) checkOtherKeys(ctx context.Context) {
 	if f, ok, err := raw.ReadFloor(ctx, a.d); err != nil {
@@ -463,120 +342,6 @@ func (a *datastoreAudit) checkOtherKeys(ctx context.Context) {
 		}
 		a.report.where(fmt.Sprintf("%q", key), ReasonSurplus, "no version of pyvnode writes such a key")
 	}
-}
-
-// fingerprint implements [rowFingerprint].
-func (a *datastoreAudit) fingerprint(w *worker, it *item) uint64 {
-	var ends [3]int
-	w.scratch, ends = raw.AppendRows(w.scratch[:0], it.log, it.seq, it.entry.Header.Kind, it.position, it.facts)
-	var sum uint64
-	from := 0
-	for _, end := range ends {
-		sum += maphash.Bytes(a.seed, w.scratch[from:end])
-		from = end
-	}
-	return sum
-}
-
-// readIndexes sums the fingerprints of all index rows and finds records that appear twice in one
-// log. The fingerprints use a random seed for each run, so an attacker cannot craft rows with the
-// right sum.
-func (a *datastoreAudit) readIndexes(ctx context.Context) (x indexes) {
-	var scratch []byte
-	for _, index := range []raw.Index{raw.ContentIndex, raw.HeaderIndex, raw.PositionIndex} {
-		var lastKey []byte
-		logs := map[uint32]bool{}
-		for row, err := range raw.ScanRows(ctx, a.d, index) {
-			if err != nil && row.Key == nil {
-				x.err = err
-				return x
-			}
-			x.rows++
-			if err != nil {
-				continue // the sums will differ, which triggers a row-by-row comparison
-			}
-			scratch = row.Append(scratch[:0])
-			x.sum += maphash.Bytes(a.seed, scratch)
-			if index != raw.ContentIndex {
-				continue
-			}
-			prefix := row.Key[:bytes.LastIndexByte(row.Key[:len(row.Key)-13], '/')] // the key without the place
-			if !bytes.Equal(lastKey, prefix) {
-				lastKey = append(lastKey[:0], prefix...)
-				clear(logs)
-			}
-			if logs[row.Log] {
-				x.repeated = append(x.repeated, store.Ref{Origin: a.heads[row.Log].Log.Origin, Seq: row.Seq})
-			}
-			logs[row.Log] = true
-		}
-	}
-	return x
-}
-
-// compareIndexes compares the index rows one by one, after their sums differed.
-func (a *datastoreAudit) compareIndexes(ctx context.Context) error {
-	r, d := a.report, &badBlockCache{a.d, map[string]*[2]string{}}
-	checker := ledger.Checker{Genesis: a.g}
-	describe := func(e raw.Entry) (*ledger.Entry, record.Facts, error) {
-		if e.Err != nil {
-			return nil, record.Facts{}, e.Err
-		}
-		entry, err := ledger.DecodeEntry(e.Bytes)
-		if err != nil {
-			return nil, record.Facts{}, err
-		}
-		facts, err := checker.Check(entry)
-		return entry, facts, err
-	}
-	for one, err := range a.entries(ctx) {
-		if err != nil {
-			return err
-		}
-		entry, facts, err := describe(raw.Entry{Bytes: one.bytes, Err: one.err})
-		if err != nil {
-			continue // reported by the entry checks
-		}
-		for _, row := range raw.RowsOf(one.log, one.seq, entry.Header.Kind, one.position, facts) {
-			if ok, err := raw.HasRow(ctx, d, string(row.Key), row.Value); err != nil {
-				r.add(Finding{Origin: &one.origin, Seq: one.seq, Where: string(row.Key), Reason: ReasonUnreadable, Detail: err.Error()})
-			} else if !ok {
-				r.add(Finding{Origin: &one.origin, Seq: one.seq, Where: string(row.Key), Reason: ReasonIndex, Detail: "the index has no row for this entry"})
-			}
-		}
-	}
-	for _, index := range []raw.Index{raw.ContentIndex, raw.HeaderIndex, raw.PositionIndex} {
-		for row, err := range raw.ScanRows(ctx, a.d, index) {
-			if err != nil {
-				if ctx.Err() != nil {
-					return ctx.Err()
-				}
-				r.where(string(row.Key), ReasonUnreadable, "%v", err)
-				continue
-			}
-			e, err := raw.GetEntry(ctx, d, row.Log, row.Seq)
-			if errors.Is(err, ds.ErrNotFound) {
-				r.where(string(row.Key), ReasonSurplus, "refers to entry %d of log %d, which does not exist", row.Seq, row.Log)
-				continue
-			}
-			if err != nil {
-				continue // reported by the entry scan
-			}
-			entry, facts, err := describe(e)
-			if err != nil {
-				continue
-			}
-			wanted := false
-			for _, w := range raw.RowsOf(e.Log, e.Seq, entry.Header.Kind, e.Position, facts) {
-				wanted = wanted || bytes.Equal(w.Key, row.Key) && bytes.Equal(w.Value, row.Value)
-			}
-			if !wanted {
-				origin := entry.Header.Origin
-				r.add(Finding{Origin: &origin, Seq: e.Seq, Where: string(row.Key), Reason: ReasonSurplus, Detail: "the index has a row for this entry that does not match it"})
-			}
-		}
-	}
-	return nil
 }
 
 // checkWatermark checks that the ledger still has everything that its watermark records.
@@ -596,7 +361,7 @@ func checkWatermark(path string, c *chain, report *Report) {
 	for _, row := range mark.Frontier {
 		l := c.logs[row.Origin]
 		switch {
-		case row.Size() == 0: // frozen at its first entry
+		case row.Size() == 0: // The log is frozen at its first entry.
 		case l == nil || row.Seq >= l.next:
 			report.at(row.Origin, row.Seq, ReasonRollback, "it was held when "+store.WatermarkFile+" was written, and is not there")
 		default:
