@@ -148,60 +148,30 @@ func (p *pebbleDB) change(write func(*pebble.Batch) error) error {
 	})
 }
 
-// indexContents rebuilds the content index.
+// indexContents rebuilds the content index, in batches that each record where the next one starts.
+// It calls progress before each batch and at the end.
+//
+//   - A new migration deletes the old index, and starts at the first entry.
+//   - An interrupted one resumes. With logs of 3 and 2 entries, and the first 4 indexed, progress is
+//     called with 4 of 5 and then with 5 of 5.
+//   - A damaged head, entry or record stops it. Nothing of the current batch is written then.
 func (p *pebbleDB) indexContents(ctx context.Context, progress func(done, total uint64)) error {
 	next, err := p.upgradedTo(ctx)
 	if err != nil {
 		return err
 	}
-	var done, total uint64
-	for h, err := range raw.ScanHeads(ctx, p) {
-		if err == nil {
-			err = h.Err
-		}
-		if err != nil {
-			return damage(raw.PrefixLog, "%v", err)
-		}
-		total += h.Log.Size()
-		switch {
-		case h.Number < next.Log:
-			done += h.Log.Size()
-		case h.Number == next.Log:
-			done += next.Seq
-		}
+	done, total, err := p.countEntries(ctx, next)
+	if err != nil {
+		return err
 	}
-	var contents record.Checker
-	var decoder ledger.Decoder
-	var e ledger.Entry
+
+	indexer := contentIndexer{db: p, next: next}
 	for more := true; more; {
 		progress(done, total)
-		count := 0
-		err := p.change(func(b *pebble.Batch) error {
-			for entry, err := range raw.ScanEntries(ctx, p, next.Log, next.Seq) {
-				if err != nil {
-					return err
-				}
-				at := raw.Place{Log: entry.Log, Seq: entry.Seq}
-				if entry.Err == nil {
-					entry.Err = decoder.Decode(&e, entry.Bytes)
-				}
-				var id record.ContentID
-				if entry.Err == nil {
-					id, _, entry.Err = contents.Content(e.Record)
-				}
-				if entry.Err != nil {
-					return damage(raw.EntryKey(at), "%v", entry.Err)
-				}
-				row := raw.RowUnder(raw.ContentKey(e.Header.Kind, id), at)
-				if err := b.Set([]byte(row.Key), row.Value, nil); err != nil {
-					return err
-				}
-				next = raw.Place{Log: at.Log, Seq: at.Seq + 1}
-				if count++; count == upgradeBatch {
-					break
-				}
-			}
-			return b.Set([]byte(keyUpgrade), next.Append(nil), nil)
+		var count int
+		err := p.change(func(b *pebble.Batch) (err error) {
+			count, err = indexer.fillBatch(ctx, b)
+			return err
 		})
 		if err != nil {
 			return err
@@ -211,6 +181,78 @@ func (p *pebbleDB) indexContents(ctx context.Context, progress func(done, total 
 	}
 	progress(done, total)
 	return nil
+}
+
+// countEntries returns the number of entries that are stored before a place, and the number of all.
+func (p *pebbleDB) countEntries(ctx context.Context, at raw.Place) (before, total uint64, err error) {
+	for h, err := range raw.ScanHeads(ctx, p) {
+		if err == nil {
+			err = h.Err
+		}
+		if err != nil {
+			return 0, 0, damage(raw.PrefixLog, "%v", err)
+		}
+
+		total += h.Log.Size()
+		switch {
+		case h.Number < at.Log:
+			before += h.Log.Size()
+		case h.Number == at.Log:
+			before += at.Seq
+		}
+	}
+	return before, total, nil
+}
+
+// contentIndexer computes the content index rows of stored entries. It reuses its buffers.
+type contentIndexer struct {
+	db   *pebbleDB
+	next raw.Place // the next entry to index
+
+	decoder  ledger.Decoder
+	entry    ledger.Entry
+	contents record.Checker
+}
+
+// fillBatch adds to b the rows of up to [upgradeBatch] entries, and the place at which to resume.
+// It returns the number of entries.
+func (x *contentIndexer) fillBatch(ctx context.Context, b *pebble.Batch) (count int, err error) {
+	for stored, err := range raw.ScanEntries(ctx, x.db, x.next.Log, x.next.Seq) {
+		if err != nil {
+			return 0, err
+		}
+
+		at := raw.Place{Log: stored.Log, Seq: stored.Seq}
+		key, err := x.contentKey(stored)
+		if err != nil {
+			return 0, damage(raw.EntryKey(at), "%v", err)
+		}
+		row := raw.RowUnder(key, at)
+		if err := b.Set([]byte(row.Key), row.Value, nil); err != nil {
+			return 0, err
+		}
+
+		x.next = raw.Place{Log: at.Log, Seq: at.Seq + 1}
+		if count++; count == upgradeBatch {
+			break
+		}
+	}
+	return count, b.Set([]byte(keyUpgrade), x.next.Append(nil), nil)
+}
+
+// contentKey returns the key under which an entry's content is indexed.
+func (x *contentIndexer) contentKey(stored raw.Entry) (string, error) {
+	if stored.Err != nil {
+		return "", stored.Err
+	}
+	if err := x.decoder.Decode(&x.entry, stored.Bytes); err != nil {
+		return "", err
+	}
+	id, _, err := x.contents.Content(x.entry.Record)
+	if err != nil {
+		return "", err
+	}
+	return raw.ContentKey(x.entry.Header.Kind, id), nil
 }
 
 // upgradedTo returns the next entry to index. At the start of a migration it deletes the old index.

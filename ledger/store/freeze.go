@@ -31,7 +31,7 @@ type frozenLog struct {
 
 type reachableEntry struct {
 	ledger.Citation
-	followed bool // it is the predecessor of another reachable entry
+	followed bool // The entry is the predecessor of another reachable entry.
 }
 
 // undisputed returns how many entries of a log are before the freeze.
@@ -214,6 +214,16 @@ func (s *Store) reach(ctx context.Context, now map[ledger.Origin]*frozenLog, fro
 		}
 		return &e.Header, nil
 	})
+}
+
+// reachedAt returns the reachable entries with a sequence number, of which each branch may have one.
+func (f *frozenLog) reachedAt(seq uint64) (entries []ledger.Citation) {
+	for _, r := range f.reached {
+		if r.Seq == seq {
+			entries = append(entries, r.Citation)
+		}
+	}
+	return entries
 }
 
 // sorted returns a copy of f with disputed and cited recomputed from reached.

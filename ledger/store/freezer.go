@@ -303,13 +303,24 @@ func (f *freezer) followCitations(ctx context.Context, now map[ledger.Origin]*fr
 					continue
 				}
 			}
-			for _, c := range e.seen {
-				if wanted.have(c) {
-					if err := f.s.reach(ctx, now, ledger.Named{Citation: c}, changed); err != nil {
-						return err
-					}
-				}
+			if err := f.reachWanted(ctx, now, e.seen, wanted, changed); err != nil {
+				return err
 			}
+		}
+	}
+	return nil
+}
+
+// reachWanted marks as reachable the cited entries that are in wanted, with their disputed past.
+func (f *freezer) reachWanted(
+	ctx context.Context, now map[ledger.Origin]*frozenLog, cited []ledger.Citation, wanted spans, changed map[ledger.Origin]bool,
+) error {
+	for _, c := range cited {
+		if !wanted.have(c) {
+			continue
+		}
+		if err := f.s.reach(ctx, now, ledger.Named{Citation: c}, changed); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -328,43 +339,52 @@ func (f *freezer) citesDisputed(ctx context.Context, h *raw.Head, in span, befor
 	return false, nil
 }
 
-// followIndirect follows the references from reachable entries to newly disputed ones
-// that followCitations does not cover: predecessor links, and citations made on side branches.
+// followIndirect follows the references from reachable entries to the newly disputed ones in wanted
+// that followCitations does not cover. There are two kinds. If a freeze moves from entry 3 to 1:
+//
+//   - A reachable entry 3 makes its predecessors 2 and 1 reachable.
+//   - So does a reachable entry on any log's side branch that cites entry 2.
 func (f *freezer) followIndirect(ctx context.Context, now map[ledger.Origin]*frozenLog, wanted spans, changed map[ledger.Origin]bool) error {
 	for o, w := range wanted {
-		var first []ledger.Citation // entries whose predecessors became disputed
-		for hash, r := range now[o].reached {
-			if r.Seq == w.to {
-				first = append(first, ledger.Citation{Origin: o, Seq: r.Seq, Hash: hash})
-			}
-		}
-		for _, c := range first {
-			e, err := f.s.exact(ctx, Ref{o, c.Seq}, c.Hash, true)
-			if err == nil && c.Seq > 0 {
-				before := ledger.Citation{Origin: o, Seq: c.Seq - 1, Hash: e.Header.Prev}
-				err = f.s.reach(ctx, now, ledger.Named{Citation: before, Predecessor: true}, changed)
-			}
-			if err != nil {
+		for _, c := range now[o].reachedAt(w.to) {
+			if err := f.followPredecessor(ctx, now, c, changed); err != nil {
 				return err
 			}
 		}
 	}
-	for raw, err := range raw.ScanBranches(ctx, f.s.ds) {
-		if err == nil && raw.Err != nil {
-			err = damage(raw.Key, "%v", raw.Err)
-		}
+	return f.followSideBranches(ctx, now, wanted, changed)
+}
+
+// followPredecessor marks the predecessor of a reachable entry as reachable, if it has one.
+func (f *freezer) followPredecessor(
+	ctx context.Context, now map[ledger.Origin]*frozenLog, c ledger.Citation, changed map[ledger.Origin]bool,
+) error {
+	e, err := f.s.exact(ctx, Ref{c.Origin, c.Seq}, c.Hash, true)
+	if err != nil || c.Seq == 0 {
+		return err
+	}
+	before := ledger.Citation{Origin: c.Origin, Seq: c.Seq - 1, Hash: e.Header.Prev}
+	return f.s.reach(ctx, now, ledger.Named{Citation: before, Predecessor: true}, changed)
+}
+
+// followSideBranches follows the citations of entries in wanted that are made by reachable entries
+// on side branches.
+func (f *freezer) followSideBranches(
+	ctx context.Context, now map[ledger.Origin]*frozenLog, wanted spans, changed map[ledger.Origin]bool,
+) error {
+	for branch, err := range raw.ScanBranches(ctx, f.s.ds) {
 		if err != nil {
 			return err
 		}
-		if z := now[raw.Origin]; z == nil || z.reached[raw.Hash] == nil {
+		if branch.Err != nil {
+			return damage(branch.Key, "%v", branch.Err)
+		}
+
+		if z := now[branch.Origin]; z == nil || z.reached[branch.Hash] == nil {
 			continue
 		}
-		for _, c := range raw.Entry.Header.Seen {
-			if wanted.have(c) {
-				if err := f.s.reach(ctx, now, ledger.Named{Citation: c}, changed); err != nil {
-					return err
-				}
-			}
+		if err := f.reachWanted(ctx, now, branch.Entry.Header.Seen, wanted, changed); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -196,60 +196,29 @@ func concurrent(t *testing.T, d store.Datastore) {
 	}
 }
 
-// keepsLedger writes a short three-party history to a store, reopens it and audits it.
+// keepsLedger writes a short three-party history to a store, reopens it and audits it. The history
+// has 110 entries: 100 that bob and carol wrote, and 10 that the store appends as alice.
 func keepsLedger(t *testing.T, d store.Datastore) {
 	ctx := t.Context()
 	n := ledgertest.NewNetwork(t, ledgertest.Genesis(t, ledgertest.Doc("alice", "bob", "carol")))
 	n.Random(1, 100, "bob", "carol")
-	var want ledger.Frontier
-	for round := range 2 {
-		s, r, err := store.Open(ctx, d, n.Genesis, store.Options{Key: ledgertest.Key("alice")})
-		must(t, err)
-		if round == 1 && (r.Created || r.Entries != 110 || len(r.Mended) > 0 || r.Checked == 0) {
-			t.Errorf("opened again: %+v", *r)
-		}
-		if round == 0 {
-			result, err := s.IngestRange(ctx, n.Entries[:60])
-			if err != nil || result.Joined != 60 {
-				t.Fatalf("range: %+v, %v", result, err)
-			}
-			result, err = s.Ingest(ctx, n.Entries[50:]...)
-			if err != nil || result.Joined != 40 || result.Held != 10 {
-				t.Fatalf("entries: %+v, %v", result, err)
-			}
-			for i := range 10 {
-				_, err := s.Append(ctx, ledgertest.Draft(t, n.Genesis, "vote", 1000+i))
-				must(t, err)
-			}
-			must(t, s.VerifySignatures(ctx, nil))
-			for _, log := range s.Logs() {
-				if log.Verified != log.Seq+1 {
-					t.Errorf("%d of %d signatures of %v verified", log.Verified, log.Seq+1, log.Origin)
-				}
-			}
-			want = s.Frontier()
-		}
-		if got := s.Frontier(); !slices.Equal(got, want) {
-			t.Errorf("frontier is %v, want %v", got, want)
-		}
-		var last *ledger.Entry
-		count := 0
-		for e, err := range s.Chain(ctx) {
-			must(t, err)
-			if last != nil && ledger.CompareCanonical(last, e) >= 0 {
-				t.Fatalf("chain goes from %v to %v", last.Citation(), e.Citation())
-			}
-			last = e
-			count++
-		}
-		if count != 110 || s.Count("vote") != 110 {
-			t.Errorf("chain has %d entries, kind vote %d, want 110", count, s.Count("vote"))
-		}
-		must(t, s.Close())
-		if _, err := s.Append(ctx, ledgertest.Draft(t, n.Genesis, "vote", 5000)); !errors.Is(err, store.ErrClosed) {
-			t.Errorf("Append after Close: %v", err)
-		}
+	options := store.Options{Key: ledgertest.Key("alice")}
+
+	s, _, err := store.Open(ctx, d, n.Genesis, options)
+	must(t, err)
+	writeHistory(t, s, n)
+	want := s.Frontier()
+	checkHistory(t, s, want)
+	checkClose(t, s, n.Genesis)
+
+	s, r, err := store.Open(ctx, d, n.Genesis, options)
+	must(t, err)
+	if r.Created || r.Entries != 110 || len(r.Mended) > 0 || r.Checked == 0 {
+		t.Errorf("opened again: %+v", *r)
 	}
+	checkHistory(t, s, want)
+	checkClose(t, s, n.Genesis)
+
 	report, err := audit.Datastore(ctx, d, nil, audit.Options{})
 	must(t, err)
 	if !report.Clean() || report.Entries != 110 || report.IndexRows != 330 || report.Signatures != 110 {
@@ -257,6 +226,61 @@ func keepsLedger(t *testing.T, d store.Datastore) {
 	}
 	if report.Digest == nil || *report.Digest != want.Digest(n.Genesis.Network()) {
 		t.Errorf("audit finds digest %v, the store had %v", report.Digest, want.Digest(n.Genesis.Network()))
+	}
+}
+
+// writeHistory stores the 100 entries of n in two overlapping parts, appends 10 more, and verifies
+// all signatures.
+func writeHistory(t *testing.T, s *store.Store, n *ledgertest.Network) {
+	ctx := t.Context()
+	result, err := s.IngestRange(ctx, n.Entries[:60])
+	if err != nil || result.Joined != 60 {
+		t.Fatalf("range: %+v, %v", result, err)
+	}
+	result, err = s.Ingest(ctx, n.Entries[50:]...)
+	if err != nil || result.Joined != 40 || result.Held != 10 {
+		t.Fatalf("entries: %+v, %v", result, err)
+	}
+
+	for i := range 10 {
+		_, err := s.Append(ctx, ledgertest.Draft(t, n.Genesis, "vote", 1000+i))
+		must(t, err)
+	}
+
+	must(t, s.VerifySignatures(ctx, nil))
+	for _, log := range s.Logs() {
+		if log.Verified != log.Seq+1 {
+			t.Errorf("%d of %d signatures of %v verified", log.Verified, log.Seq+1, log.Origin)
+		}
+	}
+}
+
+// checkHistory checks that s has the given frontier, and lists 110 votes in canonical order.
+func checkHistory(t *testing.T, s *store.Store, want ledger.Frontier) {
+	if got := s.Frontier(); !slices.Equal(got, want) {
+		t.Errorf("frontier is %v, want %v", got, want)
+	}
+
+	var last *ledger.Entry
+	count := 0
+	for e, err := range s.Chain(t.Context()) {
+		must(t, err)
+		if last != nil && ledger.CompareCanonical(last, e) >= 0 {
+			t.Fatalf("chain goes from %v to %v", last.Citation(), e.Citation())
+		}
+		last = e
+		count++
+	}
+	if count != 110 || s.Count("vote") != 110 {
+		t.Errorf("chain has %d entries, kind vote %d, want 110", count, s.Count("vote"))
+	}
+}
+
+// checkClose closes s, and checks that it then refuses to write.
+func checkClose(t *testing.T, s *store.Store, g *ledger.Genesis) {
+	must(t, s.Close())
+	if _, err := s.Append(t.Context(), ledgertest.Draft(t, g, "vote", 5000)); !errors.Is(err, store.ErrClosed) {
+		t.Errorf("Append after Close: %v", err)
 	}
 }
 
