@@ -277,7 +277,33 @@ func parseEscape(text []byte) rune {
 	return rune(n)
 }
 
+// check returns an error for the first rule that the document breaks. In this order:
+//
+//   - Each single field is within its limits, and the network is either open or has members.
+//   - The members are distinct, valid keys.
+//   - So are the cosigners, who must be able to write. The quorum is a majority of them.
+//   - Only members and cosigners have party names.
+//   - The settings for kinds name valid kinds.
+//
+// For example, a closed network with four cosigners must list them as members, with a quorum of 3 or 4.
 func (d *GenesisDoc) check() error {
+	if err := d.checkFields(); err != nil {
+		return err
+	}
+	if err := checkDistinct("members", d.Members); err != nil {
+		return err
+	}
+	if err := d.checkCosigners(); err != nil {
+		return err
+	}
+	if err := d.Parties.check(slices.Concat(d.Members, d.Cosigners)); err != nil {
+		return err
+	}
+	return d.checkKinds()
+}
+
+// checkFields checks the limits of single fields, and the fields that depend on Open.
+func (d *GenesisDoc) checkFields() error {
 	switch {
 	case d.Format != GenesisFormat:
 		return fmt.Errorf("pyvnode_genesis is %d; this version reads %d", d.Format, GenesisFormat)
@@ -304,27 +330,34 @@ func (d *GenesisDoc) check() error {
 	case d.Predecessor != nil && (d.Predecessor.Network.IsZero() || d.Predecessor.Digest.IsZero()):
 		return errors.New("predecessor: network and digest are required and must not be zero")
 	}
-	if err := checkDistinct("members", d.Members); err != nil {
-		return err
-	}
+	return nil
+}
+
+// checkCosigners checks the cosigners and the quorum.
+func (d *GenesisDoc) checkCosigners() error {
 	if err := checkDistinct("cosigners", d.Cosigners); err != nil {
 		return err
 	}
-	if n := len(d.Cosigners); n == 0 && d.Quorum != 0 {
+
+	n := len(d.Cosigners)
+	isMajority := 2*d.Quorum > n && d.Quorum <= n
+	switch {
+	case n == 0 && d.Quorum != 0:
 		return errors.New("quorum without cosigners")
-	} else if n > 0 && (d.Quorum > n || 2*d.Quorum <= n) {
+	case n > 0 && !isMajority:
 		return fmt.Errorf("quorum is %d of %d cosigners; it must be more than half and at most all", d.Quorum, n)
 	}
-	if !d.Open {
-		for _, o := range d.Cosigners {
-			if !slices.Contains(d.Members, o) {
-				return fmt.Errorf("cosigner %v is not a member, so it cannot write; list it as a member too", o)
-			}
+
+	for _, o := range d.Cosigners {
+		if !d.Open && !slices.Contains(d.Members, o) {
+			return fmt.Errorf("cosigner %v is not a member, so it cannot write; list it as a member too", o)
 		}
 	}
-	if err := d.Parties.check(slices.Concat(d.Members, d.Cosigners)); err != nil {
-		return err
-	}
+	return nil
+}
+
+// checkKinds checks the settings that apply to single kinds.
+func (d *GenesisDoc) checkKinds() error {
 	for kind, strength := range d.KindStrength {
 		if err := CheckKind(kind); err != nil {
 			return fmt.Errorf("kind_strength: %w", err)
@@ -375,7 +408,8 @@ func CheckKind(kind string) error {
 	for i := range len(kind) {
 		c := kind[i]
 		alnum := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9'
-		if !alnum && (i == 0 || c != '_' && c != '-' && c != '.') {
+		punctuation := c == '_' || c == '-' || c == '.'
+		if allowed := alnum || (punctuation && i > 0); !allowed {
 			return fmt.Errorf("kind %q: character %q at %d; use letters, digits, '_', '-' and '.', starting with a letter or digit",
 				clip(kind, MaxKind), c, i)
 		}

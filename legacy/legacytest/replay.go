@@ -180,28 +180,31 @@ func Equal(a, b record.Value) bool {
 
 const recordedSite = "50541286-29cb-48db-87a4-c6081b6f351a"
 
-// compare describes how a reply differs from the recorded one, or returns "".
+// compare describes how a reply differs from the recorded one, or returns "". The two must have the
+// same type and items, except for these:
+//
+//   - A listing may have any order: [OK b a] matches [OK a b].
+//   - In the reply to stat, any number may stand for an ID, a link count or a time.
+//   - Where the original's error showed a path on the server, any text without a path matches.
+//   - The text after "on processing request." may be anything.
+//   - The site ID may be any UUID, but must not change during the replay.
+//   - The connection ID must be the one that greeted p.
 func (r *replay) compare(p *Peer, command string, recorded, reply record.Value) string {
-	want := Items(recorded)
-	got := Items(reply)
+	want := slices.Clone(Items(recorded))
+	got := slices.Clone(Items(reply))
 	differ := fmt.Sprintf("got %s, want %s", Show(reply), Show(recorded))
 	if fmt.Sprintf("%T", recorded) != fmt.Sprintf("%T", reply) || len(want) != len(got) {
 		return differ
 	}
-	want, got = slices.Clone(want), slices.Clone(got)
+
 	isOK := IsOK(recorded)
 	switch {
-	case (command == "ls" || command == "lsd" || command == "dir") && isOK:
+	case isOK && slices.Contains(listingCommands, command):
 		sortTexts(want)
 		sortTexts(got)
-	case command == "stat" && isOK:
-		for i := range got {
-			if i == 3 || i == 4 || i == 5 || i == 6 || i == 7 || i >= 9 {
-				if text, _ := got[i].(record.Text); !decimal.MatchString(string(text)) {
-					return differ
-				}
-				got[i] = want[i]
-			}
+	case isOK && command == "stat":
+		if !acceptStatNumbers(want, got) {
+			return differ
 		}
 	case command == "stat" && strings.Contains(Show(want[1]), "<dataroot>"):
 		if strings.Contains(Show(got[1]), "/") {
@@ -211,30 +214,60 @@ func (r *replay) compare(p *Peer, command string, recorded, reply record.Value) 
 	case len(want) == 3 && want[1] == record.Text("on processing request."):
 		got[2] = want[2]
 	}
-	for i := range want {
-		if want[i] == record.Text(recordedSite) {
-			text, _ := got[i].(record.Text)
-			if _, err := uuid.Parse(string(text)); err != nil {
-				return differ
-			}
-			if r.site == "" {
-				r.site = string(text)
-			}
-			want[i] = record.Text(r.site)
-		}
+
+	if !r.expectOwnSite(want, got) {
+		return differ
 	}
-	switch command {
-	case "hello", "helo", "ver", "id", "quit":
-		if isOK {
-			want[len(want)-1] = record.Text(connectionID(p))
-		}
+	if isOK && slices.Contains(connectionIDCommands, command) {
+		want[len(want)-1] = record.Text(connectionID(p))
 	}
-	for i := range want {
-		if !record.Equal(want[i], got[i]) {
-			return differ
-		}
+
+	if !slices.EqualFunc(want, got, record.Equal) {
+		return differ
 	}
 	return ""
+}
+
+var (
+	// listingCommands reply with names in no particular order.
+	listingCommands = []string{"ls", "lsd", "dir"}
+	// connectionIDCommands end their reply with the connection ID.
+	connectionIDCommands = []string{"hello", "helo", "ver", "id", "quit"}
+)
+
+// acceptStatNumbers copies from want to got the fields of a stat reply that depend on the machine.
+// It reports false if one of them is not a number in got.
+func acceptStatNumbers(want, got []record.Value) bool {
+	const modeField, sizeField = 2, 8
+	for i := modeField + 1; i < len(got); i++ {
+		if i == sizeField {
+			continue
+		}
+		if text, _ := got[i].(record.Text); !decimal.MatchString(string(text)) {
+			return false
+		}
+		got[i] = want[i]
+	}
+	return true
+}
+
+// expectOwnSite replaces the recorded site ID in want by the first one that the server reported. It
+// reports false if got has no UUID in that place.
+func (r *replay) expectOwnSite(want, got []record.Value) bool {
+	for i := range want {
+		if want[i] != record.Text(recordedSite) {
+			continue
+		}
+		text, _ := got[i].(record.Text)
+		if _, err := uuid.Parse(string(text)); err != nil {
+			return false
+		}
+		if r.site == "" {
+			r.site = string(text)
+		}
+		want[i] = record.Text(r.site)
+	}
+	return true
 }
 
 var decimal = regexp.MustCompile(`^[0-9]+$`)
