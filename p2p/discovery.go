@@ -3,9 +3,6 @@ package p2p
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
-	"io/fs"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -18,8 +15,7 @@ import (
 	drouting "github.com/libp2p/go-libp2p/p2p/discovery/routing"
 	ma "github.com/multiformats/go-multiaddr"
 
-	"pyvnode/ledger/durable"
-	"pyvnode/ledger/record"
+	"pyvnode/ledger/durable/jsonfile"
 )
 
 // discover starts peer discovery. Configured peers and parties are redialled whenever they are
@@ -208,11 +204,7 @@ func UpdatePeersFile(name string, replaced map[peer.ID]peer.ID, added []peer.Add
 }
 
 func (f *peersFile) write(name string) error {
-	raw, err := json.MarshalIndent(f, "", "  ")
-	if err != nil {
-		return err
-	}
-	return durable.WriteFile(name, append(raw, '\n'), 0o600)
+	return jsonfile.WriteIndented(name, f, 0o600)
 }
 
 // maxPeersFile is the maximum size of the peers file in bytes.
@@ -224,7 +216,7 @@ func (n *Network) loadPeers() {
 		return
 	}
 	file, err := readPeersFile(n.o.PeersFile)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err != nil {
 		n.log.Warn("cannot read the peers file; ignoring it", "file", n.o.PeersFile, "error", err)
 	}
 	n.savedPeers = file.Peers
@@ -241,13 +233,10 @@ func RemembersPeers(name string) bool {
 	return len(file.Peers) > 0
 }
 
+// readPeersFile reads a peers file. A missing file is empty. So is the result after an error.
 func readPeersFile(name string) (file peersFile, err error) {
-	raw, err := durable.ReadFile(name, maxPeersFile)
-	if err != nil {
-		return file, err
-	}
-	if err := json.Unmarshal(raw, &file); err != nil {
-		return peersFile{}, errors.New(record.ExplainJSON(raw, err))
+	if _, err := jsonfile.Read(name, maxPeersFile, &file); err != nil {
+		return peersFile{}, err
 	}
 	file.Peers = file.Peers[:min(len(file.Peers), rememberedPeers)]
 	return file, nil

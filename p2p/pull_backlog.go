@@ -1,9 +1,7 @@
 package p2p
 
 import (
-	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"slices"
@@ -13,7 +11,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 )
 
 const (
@@ -71,12 +69,8 @@ func (f *backlogFile) backlog(held func(ledger.Origin) (ledger.Row, bool), entri
 
 func readBacklogFile(name string) (backlogFile, error) {
 	var f backlogFile
-	raw, err := durable.ReadFile(name, maxBacklogFile)
-	if err == nil {
-		err = json.Unmarshal(raw, &f)
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return backlogFile{}, fmt.Errorf("%s: %w", name, err)
+	if _, err := jsonfile.Read(name, maxBacklogFile, &f); err != nil {
+		return backlogFile{}, err
 	}
 	return f, nil
 }
@@ -91,11 +85,7 @@ func (f *backlogFile) write(name string) error {
 		}
 		return nil
 	}
-	raw, err := json.Marshal(f)
-	if err != nil {
-		return err
-	}
-	return durable.WriteFile(name, append(raw, '\n'), 0o644)
+	return jsonfile.Write(name, f, 0o644)
 }
 
 // ReadBacklog compares a node's [Options.BacklogFile] with the frontier of its ledger. The node may

@@ -2,10 +2,8 @@ package replicate
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"maps"
 	"math/rand/v2"
@@ -18,7 +16,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/ledger/record"
 	"pyvnode/legacy"
 	"pyvnode/legacy/client"
@@ -184,29 +182,31 @@ func Start(o Options, source Source) (*Replication, error) {
 
 func readReplication(dir string) (map[string]*hostState, error) {
 	file := filepath.Join(dir, replicationFile)
-	raw, err := durable.ReadFile(file, maxReplicationFile)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	states := map[string]*hostState{}
+	var states map[string]*hostState
+	_, err := jsonfile.Read(file, maxReplicationFile, &states)
 	if err == nil {
-		err = json.Unmarshal(raw, &states)
+		err = prepareStates(file, states)
 	}
+	if err != nil {
+		return nil, fmt.Errorf("replication state: %w; it is safe to delete the file, and all records are then offered again", err)
+	}
+	return states, nil
+}
+
+// prepareStates validates the states that were read from a file, and creates their missing maps.
+func prepareStates(file string, states map[string]*hostState) error {
 	for host, state := range states {
-		if err == nil && (!dataroot.IsHost(host) || state == nil || len(state.Refused) > maxRefused) {
-			err = fmt.Errorf("entry %q is damaged", host)
+		if !dataroot.IsHost(host) || state == nil || len(state.Refused) > maxRefused {
+			return fmt.Errorf("%s: entry %q is damaged", file, host)
 		}
-		if err == nil && state.Next == nil {
+		if state.Next == nil {
 			state.Next = map[string]uint64{}
 		}
-		if err == nil && state.Fetched == nil {
+		if state.Fetched == nil {
 			state.Fetched = map[string]uint64{}
 		}
 	}
-	if err != nil {
-		return nil, fmt.Errorf("replication state %s: %w; it is safe to delete the file, and all records are then offered again", file, err)
-	}
-	return states, nil
+	return nil
 }
 
 // Close stops replication, waits for its goroutines and saves the state.
@@ -332,10 +332,7 @@ func (r *Replication) save() error {
 		t.mu.Unlock()
 		states[host] = &state
 	}
-	raw, err := json.Marshal(states)
-	if err == nil {
-		err = durable.WriteFile(filepath.Join(r.o.Dir, replicationFile), raw, 0o600)
-	}
+	err := jsonfile.Write(filepath.Join(r.o.Dir, replicationFile), states, 0o600)
 	if err == nil {
 		r.changed = false
 	}

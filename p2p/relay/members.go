@@ -3,9 +3,7 @@ package relay
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"slices"
 	"strings"
@@ -13,7 +11,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/ledger/handover"
 )
 
@@ -118,16 +116,9 @@ func readEnrolments(file string) (enrolments, error) {
 	if file == "" {
 		return all, nil
 	}
-	raw, err := durable.ReadFile(file, maxFile)
-	if errors.Is(err, fs.ErrNotExist) {
-		return all, nil
-	}
 	var saved enrolments
-	if err == nil {
-		err = json.Unmarshal(raw, &saved)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read the relay's members from %s: %w", file, err)
+	if _, err := jsonfile.Read(file, maxFile, &saved); err != nil {
+		return nil, fmt.Errorf("read the relay's members: %w", err)
 	}
 	maps.Copy(all, saved)
 	return all, nil
@@ -137,9 +128,5 @@ func (all enrolments) write(file string) error {
 	if file == "" {
 		return nil
 	}
-	raw, err := json.MarshalIndent(all, "", "  ")
-	if err != nil {
-		return err
-	}
-	return durable.WriteFile(file, append(raw, '\n'), 0o600)
+	return jsonfile.WriteIndented(file, all, 0o600)
 }
