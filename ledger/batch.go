@@ -19,7 +19,7 @@ func CheckSignatures(entries []*Entry) []error {
 	var errs []error
 	for from := 0; from < len(entries); from += signatureBatch {
 		batch := entries[from:min(from+signatureBatch, len(entries))]
-		if len(batch) == 1 && batch[0].VerifySignature() || len(batch) > 1 && verifyBatch(batch) { // batching does not pay for one entry
+		if allSigned(batch) {
 			continue
 		}
 		if errs == nil {
@@ -30,6 +30,14 @@ func CheckSignatures(entries []*Entry) []error {
 		}
 	}
 	return errs
+}
+
+// allSigned reports whether every signature in a non-empty batch is valid.
+func allSigned(batch []*Entry) bool {
+	if len(batch) == 1 { // Batch verification is slower for a single entry.
+		return batch[0].VerifySignature()
+	}
+	return verifyBatch(batch)
 }
 
 // verifyBatch reports whether all signatures are valid, by the equation of ZIP 215:

@@ -53,7 +53,14 @@ func (r *Rules) Named() []Origin { return slices.Collect(maps.Keys(r.named)) }
 // other origin: keys are free, so no node is obliged to store it, and a frontier that included it
 // would never match the nodes that declined.
 func (r *Rules) Covers(row *Row) bool {
-	return row.Size() > 0 || row.Frozen != nil && (!row.Frozen.Cited.IsZero() || r.Names(row.Origin))
+	switch {
+	case row.Size() > 0:
+		return true
+	case row.Frozen == nil:
+		return false
+	}
+	isReachable := !row.Frozen.Cited.IsZero()
+	return isReachable || r.Names(row.Origin)
 }
 
 // IsPrivate reports whether records of a kind must not be published.

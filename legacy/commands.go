@@ -223,10 +223,15 @@ func (s *session) may(n authLevel) bool {
 	case needPassword:
 		return s.state >= statePassword
 	case needProof:
-		// Replicators have no second factor; the command table restricts them instead.
-		return s.state >= stateProven || s.state >= statePassword && (!s.server.options.Production || s.account.Is(Replicator))
+		return s.state >= stateProven || (s.state >= statePassword && !s.needsSecondFactor())
 	}
 	return true
+}
+
+// needsSecondFactor reports whether the logged-in account needs more than a password. Replicators
+// have no second factor; the command table restricts them instead.
+func (s *session) needsSecondFactor() bool {
+	return s.server.options.Production && !s.account.Is(Replicator)
 }
 
 // help lists the commands or explains one.

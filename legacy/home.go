@@ -173,7 +173,11 @@ func (u *home) list(dir string, directories bool) ([]string, error) {
 			mode = info.Mode()
 		}
 		hidden := dir == "." && e.Name() == partDir
-		if !hidden && (directories && mode.IsDir() || !directories && mode.IsRegular()) {
+		wanted := mode.IsRegular()
+		if directories {
+			wanted = mode.IsDir()
+		}
+		if wanted && !hidden {
 			names = append(names, e.Name())
 		}
 	}

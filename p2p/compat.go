@@ -95,8 +95,10 @@ func (n *Network) compatibilityOf(id peer.ID) compatibility {
 // readsRuns reports whether a peer understands this node's run ID encoding. Among peers on the
 // older protocol, those are the releases that support [CastProtocolID].
 func readsRuns(listed []protocol.ID) bool {
-	return slices.Contains(listed, PackedProtocolID) || slices.Contains(listed, ProtocolID) ||
-		slices.Contains(listed, OlderProtocolID) && slices.Contains(listed, CastProtocolID)
+	if slices.Contains(listed, PackedProtocolID) || slices.Contains(listed, ProtocolID) {
+		return true
+	}
+	return slices.Contains(listed, OlderProtocolID) && slices.Contains(listed, CastProtocolID)
 }
 
 // checkCompatible returns nil if the peer is compatible, and otherwise the reason. If that is not

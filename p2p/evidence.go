@@ -315,7 +315,9 @@ func (n *Network) answerAccuse(f *framer, from peer.ID, body []byte) error {
 		return fmt.Errorf("%w: %w", errFrame, err)
 	}
 	o := ev.Origin()
-	if held := n.store.EvidenceOf(o); (held == nil || held.Compare(ev) > 0) && n.accusable(o) && n.limits.allowEvidence(o, false) {
+	held := n.store.EvidenceOf(o)
+	isBetter := held == nil || held.Compare(ev) > 0
+	if isBetter && n.accusable(o) && n.limits.allowEvidence(o, false) {
 		if err := ev.Verify(n.genesis); err != nil {
 			return fmt.Errorf("%w: %w", errFrame, err)
 		}

@@ -43,10 +43,14 @@ type headCheck struct {
 	none     map[peer.ID]bool
 	intact   map[peer.ID]uint64 // the last [have.intactSince] of each peer whose vote counts
 	settling bool
-	returned uint64 // own entries received from peers when voting began
+	// returned is the number of entries of this node's log that peers had sent back when voting
+	// began.
+	returned uint64
 
-	pause           string    // the cause of the current pause, or ""
-	startCause      string    // the cause of the pause in which the node started, or should have started
+	pause string // the cause of the current pause, or ""
+	// startCause is the cause of the pause in which the node started. It is also set if the node
+	// learns later that it should have started paused.
+	startCause      string
 	startedEmpty    bool      // the node had no entry of its own log at the start
 	twinBelieved    bool      // the current reports of a twin keep the node paused
 	firstTwinReport time.Time // zero until a party has reported a twin
@@ -92,6 +96,10 @@ func newHeadCheck(n *Network) *headCheck {
 // cannot tell, because others may have joined after the copy was made.
 func (s *headCheck) nobodyToAsk() bool { return s.knowsNoPeer() && s.pause == "" }
 
+// pausedWithoutPeers reports whether the node is paused, as after a restore, and has no peer whose
+// answer could end the pause. The caller holds mu.
+func (s *headCheck) pausedWithoutPeers() bool { return s.pause != "" && s.knowsNoPeer() }
+
 // knowsNoPeer reports whether there is no peer to ask for the newest entry of this node's log. It
 // is always false in an open network, where any stranger may hold the log. It ignores former
 // parties, which stay in the peer list although their nodes may never run again.
@@ -123,7 +131,7 @@ const noPeerHint = ". No peer is configured: list other nodes in bootstrap.json,
 func (s *headCheck) wait() {
 	clear(s.knows)
 	s.stage = SigningWaiting
-	if s.needsOperator() || s.pause != "" && s.knowsNoPeer() && s.confirmable() {
+	if s.needsOperator() || (s.pausedWithoutPeers() && s.confirmable()) {
 		s.why = DescribePause(s.pause) + ", and cannot tell whether another node has newer records"
 		return
 	}
@@ -247,7 +255,7 @@ func (s *headCheck) check() *NotReadyError {
 		if len(s.n.configured) == 0 && !s.enough() {
 			refusal.Why += noPeerHint
 		}
-	case s.pause != "" && (s.knowsNoPeer() || s.needsOperator()) && !refusal.Confirmable:
+	case (s.pausedWithoutPeers() || s.needsOperator()) && !refusal.Confirmable:
 		refusal.Why = DescribePause(s.pause) + ", and another node has returned newer records. " +
 			"Once every node with a copy has synced, restart this one, and confirm that it may write"
 	}
@@ -316,14 +324,15 @@ func (s *headCheck) followOwnLog() {
 
 // enough reports whether the votes suffice. The caller holds mu.
 func (s *headCheck) enough() bool {
-	none := len(s.none)
+	answered := len(s.knows) + len(s.none)
 	if row, _ := s.n.store.Row(s.n.own); row.Size() == 0 {
 		// The local log is empty, so a peer that has no entry of it agrees, and counts as a full
 		// vote.
-		return len(s.knows)+none >= s.wanted || s.nobodyToAsk()
+		return answered >= s.wanted || s.nobodyToAsk()
 	}
-	return len(s.knows) >= s.wanted || s.nobodyToAsk() ||
-		len(s.knows)+none >= s.wanted && len(s.knows)+none > len(s.others)/2
+
+	majorityAnswered := answered >= s.wanted && answered > len(s.others)/2
+	return len(s.knows) >= s.wanted || s.nobodyToAsk() || majorityAnswered
 }
 
 // waitForNewerEntries gives all connected voting peers time to present a newer entry, then enables

@@ -41,9 +41,9 @@ type relays struct {
 
 // reservation is the state of this node's slot at one relay. It ends with the connection.
 type reservation struct {
-	since     time.Time // zero unless the relay has granted it
+	since     time.Time // when the relay granted the slot; zero if it has not
 	renewAt   time.Time
-	err       error     // of the last attempt
+	err       error     // the error of the last attempt
 	observers []peer.ID // the observers at the last attempt; a change triggers a renewal
 }
 
@@ -141,7 +141,11 @@ func (r *relays) renewReservations() {
 	offers := slices.DeleteFunc(n.host.Network().Conns(), func(c network.Conn) bool {
 		id, remote := c.RemotePeer(), c.RemoteMultiaddr()
 		early := !punching && n.punches && manet.IsPublicAddr(remote) && time.Since(c.Stat().Opened) < punchStartTime
-		return early || relay.IsCircuit(remote) || !n.isTrusted(id) && !r.has(id) || !n.speaks(id, proto.ProtoIDv2Hop)
+		if early || relay.IsCircuit(remote) {
+			return true
+		}
+		isStranger := !n.isTrusted(id) && !r.has(id)
+		return isStranger || !n.speaks(id, proto.ProtoIDv2Hop)
 	})
 	observers := n.observers()
 	r.mu.Lock()
@@ -173,7 +177,7 @@ func (r *relays) enrol(ctx context.Context, id peer.ID, c *handover.Chain) error
 		return relay.Enrol(ctx, r.n.host, id, token, c, r.n.observers()...)
 	}
 	if !r.n.speaks(id, ProtocolID) { // a relay that is also a node learns of handovers by itself
-		_ = relay.Enrol(ctx, r.n.host, id, "", c) // release 0.2.0 refuses this
+		_ = relay.Enrol(ctx, r.n.host, id, "", c) // Release 0.2.0 refuses an enrolment without a token.
 	}
 	return nil
 }

@@ -90,7 +90,8 @@ func (n *Network) enter(s network.Stream) (leave func(), ok bool) {
 		}
 	}
 	known := n.known[id]
-	if n.ctx.Err() != nil || open > most || n.banRemaining(id) > 0 || !known && n.streams >= allStreams {
+	tooManyStrangers := !known && n.streams >= allStreams
+	if n.ctx.Err() != nil || open > most || n.banRemaining(id) > 0 || tooManyStrangers {
 		_ = s.Reset()
 		return nil, false
 	}
@@ -193,7 +194,8 @@ func (n *Network) answerHave(a *serverStream, body []byte) error {
 	}
 	n.noteNetwork(from, theirs.network)
 	mine := n.view()
-	if n.neighbour(from) == nil { // otherwise this have message would be lost
+	// The peer may not be registered as a neighbour yet, and its have message would then be lost.
+	if n.neighbour(from) == nil {
 		n.assignSlot(from, theirs.digest != mine.Digest)
 	}
 	n.history.note(mine)
@@ -204,7 +206,9 @@ func (n *Network) answerHave(a *serverStream, body []byte) error {
 		}
 		b.hearRun(theirs.run, a.s.Conn())
 		news = b.hear(&theirs)
-		if held, ok := n.history.find(theirs.digest); ok { // otherwise this node asks for the rows next
+		// If the digest matches none of this node's recent frontiers, this node asks for the rows
+		// next.
+		if held, ok := n.history.find(theirs.digest); ok {
 			n.noteReport(from, Report{At: time.Now(), Frontier: held})
 		}
 		own = b.have(mine)

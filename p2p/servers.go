@@ -28,7 +28,7 @@ type servers struct {
 type offer struct {
 	made   time.Time
 	cancel context.CancelFunc // ends the check
-	addr   ma.Multiaddr       // at which the observer answered; nil if it has not
+	addr   ma.Multiaddr       // the address at which the observer answered; nil if it has not
 }
 
 func newServers(n *Network) *servers {
@@ -58,7 +58,8 @@ func (s *servers) consider(c network.Conn, signed []byte) {
 
 	s.mu.Lock()
 	last := s.offers[id]
-	if c.IsClosed() || last != nil && (last.addr != nil || time.Since(last.made) < minStay) {
+	acceptedOrRecent := last != nil && (last.addr != nil || time.Since(last.made) < minStay)
+	if c.IsClosed() || acceptedOrRecent {
 		s.mu.Unlock()
 		return
 	}

@@ -190,7 +190,10 @@ func (s *session) readRows(kind frameKind, body []byte, most int) (list []ledger
 		if first {
 			changes = r.changes
 		}
-		if r.changes != changes || r.gone && !changes || len(r.rows) == 0 && !r.last || r.cut && !r.last {
+		// Only a list of changes has tombstones, and only the last frame may be empty or truncated.
+		inconsistent := r.changes != changes || (r.gone && !changes)
+		unterminated := !r.last && (len(r.rows) == 0 || r.cut)
+		if inconsistent || unterminated {
 			return nil, false, false, fmt.Errorf("%w: inconsistent or unterminated rows", errFrame)
 		}
 		list = append(list, r.rows...)

@@ -125,9 +125,10 @@ type have struct {
 	network ledger.Hash
 	digest  ledger.Hash
 	entries uint64
-	known   *ledger.Hash // an earlier digest of the receiver whose rows the sender has cached
-	run     runID        // the sender's run ID; zero if not sent
-	twin    bool         // the sender has seen two nodes with the receiver's key
+	// known is an earlier digest of the receiver, whose rows the sender has cached.
+	known *ledger.Hash
+	run   runID // the sender's run ID; zero if not sent
+	twin  bool  // the sender has seen two nodes with the receiver's key
 
 	// intactSince is the time in Unix milliseconds since which the sender has lost no entry that it received.
 	// It is 1 if the sender never has, and zero if not sent.
@@ -336,7 +337,9 @@ func parseRanges(body []byte) ([]originRange, error) {
 		var r originRange
 		copy(r.from[:], body)
 		copy(r.before[:], body[len(r.from):])
-		if i := len(ranges); (r.before != ledger.Origin{} && r.before.Compare(r.from) <= 0) || i > 0 && ranges[i-1].holds(r.from) {
+		isEmpty := r.before != ledger.Origin{} && r.before.Compare(r.from) <= 0
+		overlaps := len(ranges) > 0 && ranges[len(ranges)-1].holds(r.from)
+		if isEmpty || overlaps {
 			return nil, fmt.Errorf("%w: origin ranges out of order", errFrame)
 		}
 		ranges = append(ranges, r)

@@ -16,12 +16,13 @@ import (
 
 // rawEntry is an encoded entry as read from its source.
 type rawEntry struct {
-	bytes    []byte
-	err      error // set if it is unreadable
-	where    string
-	placed   bool // log, seq and position come from a datastore key
-	log      uint32
-	origin   ledger.Origin // of the log, if known independently of the entry
+	bytes  []byte
+	err    error // set if it is unreadable
+	where  string
+	placed bool // log, seq and position come from a datastore key
+	log    uint32
+	// origin is the origin of the entry's log, or zero if the source does not tell.
+	origin   ledger.Origin
 	seq      uint64
 	position uint64
 }
@@ -41,7 +42,8 @@ type chunk struct {
 	items []item
 	buf   []byte
 	done  chan struct{}
-	err   error // from the source, after the items
+	// err is an error of the source that came after the items.
+	err error
 }
 
 const chunkItems = 256
@@ -145,7 +147,8 @@ func splitChunks(ctx context.Context, source iter.Seq2[rawEntry, error], free <-
 // add copies an entry into the chunk, because the source reuses its bytes.
 func (c *chunk) add(r rawEntry) {
 	if cap(c.buf)-len(c.buf) < len(r.bytes) {
-		c.buf = make([]byte, 0, max(512<<10, len(r.bytes))) // earlier items keep the old one alive
+		// Earlier items still point into the old buffer, so it cannot be reused.
+		c.buf = make([]byte, 0, max(512<<10, len(r.bytes)))
 	}
 	at := len(c.buf)
 	c.buf = append(c.buf, r.bytes...)
@@ -228,18 +231,23 @@ type chain struct {
 	// reported as missing.
 	expected map[ledger.Origin]uint64
 
-	scratch  *scratch
-	origins  originNumbers
-	deferred table // citations of entries that had not been read
+	scratch *scratch
+	origins originNumbers
+	// deferred holds the citations of entries that had not been read yet. finish checks them.
+	deferred table
 	repeats  [repeatPartitions]table
 
 	frozen     map[ledger.Origin]*freeze
 	branches   map[ledger.Hash]*branch
-	branched   map[ledger.Origin]bool            // logs that have side branches
-	branchList []*branch                         // the values of branches, in read order
-	led        map[ledger.Hash]ledger.Citation   // disputed entries that undisputed ones cite
-	onward     map[logPosition][]ledger.Citation // disputed entries cited by each disputed main-branch entry
-	vouched    map[ledger.Origin][]madeCitation  // citations of disputed entries by undisputed ones, by citing log; only with cosigners
+	branched   map[ledger.Origin]bool // logs that have side branches
+	branchList []*branch              // the values of branches, in read order
+	// led holds the disputed entries that undisputed ones cite, by hash.
+	led map[ledger.Hash]ledger.Citation
+	// onward holds, for each disputed entry on a main branch, the disputed entries that it cites.
+	onward map[logPosition][]ledger.Citation
+	// vouched holds, for each log, the citations that its undisputed entries make of disputed
+	// ones. It is filled only in a network with cosigners.
+	vouched map[ledger.Origin][]madeCitation
 
 	citedDisputed []savedCitation // all citations of disputed entries by undisputed ones
 }
@@ -269,9 +277,13 @@ func newChain(g *ledger.Genesis, report *Report, checked bool, s *scratch) *chai
 
 // logState is the audit's running state for one log.
 type logState struct {
-	ledger.Log             // tree over all but the newest entry; Head and Height of the newest
-	next       uint64      // the sequence number that comes next
-	leaf       ledger.Hash // of entry next−1, when leafKnown; not in the tree yet
+	// Log has the Head and Height of the newest entry, but its tree does not include that entry
+	// yet.
+	ledger.Log
+	next uint64 // the sequence number that comes next
+	// leaf is the hash of entry next−1, which is not in the tree yet. It is valid if leafKnown is
+	// set.
+	leaf       ledger.Hash
 	leafKnown  bool
 	heightOK   bool
 	treeLost   bool // an earlier leaf is unknown, so roots cannot be checked
@@ -281,9 +293,12 @@ type logState struct {
 	any        bool
 	undisputed ledger.Citation // the newest undisputed entry
 	said       logCitations
-	soundness  *ledger.Soundness // of its disputed entries, see [chain.isSound]
+	// soundness decides whether the log's disputed entries are sound; see [chain.isSound].
+	soundness *ledger.Soundness
 
-	beforeFreeze *auditedPrefix // set once a disputed entry follows an undisputed one
+	// beforeFreeze is the log's undisputed part. It is set when a disputed entry follows an
+	// undisputed one.
+	beforeFreeze *auditedPrefix
 }
 
 // logPosition is a position in a log.
@@ -376,13 +391,18 @@ func (c *chain) continued(it *item) *logState {
 		c.acceptDisputed(it)
 		return nil
 	}
-	l := c.logs[origin]
-	if !it.placed && (l == nil && seq > 0 || l != nil && seq != l.next) && isForged(it.invalid) {
+
+	var due uint64
+	if l := c.logs[origin]; l != nil {
+		due = l.next
+	}
+	if !it.placed && seq != due && isForged(it.invalid) {
 		// The entry is unsigned and out of place, so it says nothing about any log.
 		r.where(it.where, ledger.ReasonSignature, "claims to be entry %d of %v, which did not sign it", seq, origin)
 		return nil
 	}
-	l = c.log(origin)
+
+	l := c.log(origin)
 	if seq >= l.next {
 		return l
 	}

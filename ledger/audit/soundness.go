@@ -10,7 +10,11 @@ import "pyvnode/ledger"
 // has cosigners and the log may have side branches.
 func (c *chain) needsSoundness(o ledger.Origin) bool {
 	z := c.frozen[o]
-	return c.genesis.Quorum > 0 && z != nil && z.evidence != nil && (c.file || c.branched[o])
+	isFrozen := z != nil && z.evidence != nil
+	if c.genesis.Quorum <= 0 || !isFrozen {
+		return false
+	}
+	return c.file || c.branched[o]
 }
 
 // isSound reports whether a disputed entry is sound. Its predecessor and all undisputed entries must

@@ -85,7 +85,7 @@ func (s *state) throughEquity(a *Adjustment, equity func(Asset) (record.ContentI
 		switch {
 		case err != nil:
 			return nil, err
-		case c.Account == through: // the other moves add up to its change
+		case c.Account == through: // The other moves already add up to this account's change.
 		case c.units > 0:
 			moves = append(moves, Move{through, c.Account, c.Fund, c.units})
 		case c.units < 0:
@@ -132,7 +132,8 @@ func (s *state) resolve(body any, offset uint32) any {
 // targets. One that the rules would refuse, such as a second refund, stays an opening with Adjusts set.
 func (s *state) applyAdjustments(offset uint32) {
 	retired := s.retired
-	s.retired = nil // the ledger accepted the moves, so their accounts were in use then
+	// The ledger accepted the moves, so none of their accounts was retired at the time.
+	s.retired = nil
 	defer func() { s.retired = retired }()
 
 	for id, p := range s.proposed {
@@ -143,8 +144,11 @@ func (s *state) applyAdjustments(offset uint32) {
 		case p.event < offset:
 		case p.Adjusts != nil:
 			t := s.resolve(p.Transaction, offset).(*Transaction)
-			if t.Adjusts != nil || t.Type == Correction && (p.reversed || t.Date < s.posting(*t.Target).Date) {
-				continue
+			if t.Adjusts != nil {
+				continue // The adjustment could not be resolved.
+			}
+			if t.Type == Correction && (p.reversed || t.Date < s.posting(*t.Target).Date) {
+				continue // A correction cannot be reversed itself, or be dated before its target.
 			}
 			if w := s.effect(t); !s.judgeTarget(t, w).refused() {
 				p.Transaction = t

@@ -71,11 +71,11 @@ func (a Asset) number(text string) (string, error) {
 		return r
 	}, text))
 	for _, name := range []string{string(a), a.Name()} {
-		if n := len(number) - len(name); n > 0 && strings.EqualFold(number[n:], name) && (number[n-1] == ' ' || !isDigit(name[0])) {
+		if n := len(number) - len(name); n > 0 && strings.EqualFold(number[n:], name) && standsApart(name[0], number[n-1]) {
 			number = strings.TrimSpace(number[:n])
 			break
 		}
-		if n := len(name); n < len(number) && strings.EqualFold(number[:n], name) && (number[n] == ' ' || !isDigit(name[n-1])) {
+		if n := len(name); n < len(number) && strings.EqualFold(number[:n], name) && standsApart(name[n-1], number[n]) {
 			number = strings.TrimSpace(number[n:])
 			break
 		}
@@ -86,16 +86,25 @@ func (a Asset) number(text string) (string, error) {
 	return number, nil
 }
 
+// standsApart reports whether an asset's name can be told from the number next to it, given the two
+// characters that meet. "5USD" is clear, but the asset "A4" needs a space in "A4 500".
+func standsApart(ofName, ofNumber byte) bool {
+	return ofNumber == ' ' || !isDigit(ofName)
+}
+
 func isDigit(c byte) bool { return c >= '0' && c <= '9' }
 
 // splitNumber splits a number into the digits before and after the decimal mark, for an asset with
 // the given decimal places.
 func splitNumber(number string, places int) (whole, decimals string, err error) {
 	mark := strings.LastIndexAny(number, ",.")
-	plain := strings.ContainsAny(number, " '") || mark >= 0 && number[mark] == '.' && places == 3 // mark is unambiguously the decimal mark
 	if mark >= 0 {
 		kind := number[mark : mark+1]
 		before, after := number[:mark], number[mark+1:]
+
+		// The mark cannot separate thousands if another character does, as in "1'250,000". A point
+		// is also taken as the decimal mark if the asset has three decimal places.
+		plain := strings.ContainsAny(number, " '") || (kind == "." && places == 3)
 		switch {
 		case strings.Contains(before, kind): // a thousands separator, as in 1,250,000
 			mark = -1
@@ -124,7 +133,11 @@ func joinGroups(number string) (string, error) {
 	}
 	groups := strings.Split(number, number[at:at+1])
 	for i, g := range groups {
-		if strings.Trim(g, "0123456789") != "" || i > 0 && len(g) != 3 || i == 0 && (g == "" || len(g) > 3) {
+		shortest := 3
+		if i == 0 {
+			shortest = 1
+		}
+		if strings.Trim(g, "0123456789") != "" || len(g) < shortest || len(g) > 3 {
 			return "", fmt.Errorf("thousands separators must all be the same and separate groups of three digits, as in 1,250.00")
 		}
 	}

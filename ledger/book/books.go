@@ -15,11 +15,12 @@ type Books struct {
 	g     *count.Graph
 	rules *ledger.Rules
 
-	events   []event
-	at       []uint32 // by count.ID: index in events plus one; 0 if the entry is not an event
+	events []event
+	// at maps a count.ID to its index in events plus one, or to 0 if the entry is not an event.
+	at       []uint32
 	books    map[record.ContentID]*book
 	agreed   map[record.ContentID][]uint32 // accepted proposals and approvals, by content ID
-	approved map[record.ContentID][]uint32 // those approvals, by proposal
+	approved map[record.ContentID][]uint32 // accepted approvals, by proposal
 	rejected map[record.ContentID][]uint32 // rejections, by proposal
 	notes    map[record.ContentID][]uint32 // notes, by book
 	undone   map[uint32][]uint32           // accepted corrections, by reversed transaction
@@ -34,7 +35,7 @@ type event struct {
 	verdict verdictCode
 	hash    ledger.Hash
 	content record.ContentID
-	book    *book // nil if it names none
+	book    *book // nil if the event names no book
 	body    any
 }
 
@@ -55,8 +56,10 @@ type book struct {
 	events    []uint32    // all events that refer to it
 	takeovers []uint32    // accepted proposals to continue it
 	branches  map[uint32]*state
-	cut       *state   // cached state at an earlier entry, usually because the log is frozen
-	cutAt     count.ID // that entry
+	// cut caches the state as of the earlier entry cutAt, which is usually needed because the log
+	// is frozen.
+	cut   *state
+	cutAt count.ID
 }
 
 // predecessorRef identifies the book, and the entry in it, that a successor book starts from.
@@ -82,9 +85,12 @@ func (b *Books) Grow(events int) { b.events = count.GrowTo(b.events, events) }
 
 // Add adds an entry's event. The events of the entry's dependencies must have been added first.
 func (b *Books) Add(id count.ID, hash ledger.Hash, e Event) {
-	if int(id) < len(b.at) && b.at[id] != 0 || (e.Kind == KindRejection || e.Kind == KindNote) && e.Body == nil {
+	alreadyAdded := int(id) < len(b.at) && b.at[id] != 0
+	needsBody := e.Kind == KindRejection || e.Kind == KindNote
+	if alreadyAdded || (needsBody && e.Body == nil) {
 		return
 	}
+
 	if int(id) >= len(b.at) {
 		b.at = append(b.at, make([]uint32, int(id)+1-len(b.at))...)
 	}
@@ -109,7 +115,8 @@ func (b *Books) Add(id count.ID, hash ledger.Hash, e Event) {
 	if e.Action == ActionCreate && e.Malformed == "" {
 		name = e.Content
 	}
-	if name != (record.ContentID{}) || e.Body != nil { // a well-formed record may name a book of zeros
+	// A well-formed record may name a book whose ID is all zeros.
+	if name != (record.ContentID{}) || e.Body != nil {
 		b.events[i].book = b.named(name)
 	}
 	b.events[i].verdict = b.judge(i)
@@ -429,7 +436,8 @@ func (b *Books) Verdicts(d *Domain) count.Verdicts {
 // verdictIn returns an event's verdict in a domain (rule B5). It differs from the original verdict
 // only if the writer forked its log.
 func (b *Books) verdictIn(d *Domain, e *event) verdictCode {
-	if (e.verdict > notAuthorised || !e.verdict.refused()) && b.inWritersLog(e) && !d.Counts(e.id) {
+	outranksForked := e.verdict.refused() && e.verdict <= notAuthorised
+	if !outranksForked && b.inWritersLog(e) && !d.Counts(e.id) {
 		return forked
 	}
 	return e.verdict

@@ -62,7 +62,8 @@ func (b *Books) lateNotes(proposal *event, cut count.ID) (kept []uint32) {
 		e := &b.events[i]
 		_, isApproval := e.body.(*Approval)
 		p, isProposal := e.body.(*Proposal)
-		changesBook := !e.verdict.refused() && !isApproval && (!isProposal || p.Continues == nil)
+		proposesTakeover := isProposal && p.Continues != nil
+		changesBook := !e.verdict.refused() && !isApproval && !proposesTakeover
 		if changesBook && isLate(e) {
 			return nil
 		}

@@ -436,9 +436,14 @@ func (f *fields) shape(t Type, moves []Move, target *record.ContentID) {
 		f.Bad("an entry of type %s takes two moves", t)
 	case t == Exchange && (moves[0].Fund != moves[1].Fund || moves[0].To == moves[1].From):
 		f.Bad("an exchange must stay within one fund and use two accounts")
-	case t == FundChange && (moves[0].Fund == moves[1].Fund || moves[0].To != moves[1].From || moves[0].Units != moves[1].Units):
+	case t == FundChange && !changesFund(&moves[0], &moves[1]):
 		f.Bad("a change of funds must move one amount from one fund to another through one account")
 	}
+}
+
+// changesFund reports whether two moves pass one amount through one account into another fund.
+func changesFund(first, second *Move) bool {
+	return first.Fund != second.Fund && first.To == second.From && first.Units == second.Units
 }
 
 func (f *fields) transaction() *Transaction {

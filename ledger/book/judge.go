@@ -125,23 +125,35 @@ func (s *state) judgePromise(p *Promise) verdictCode {
 // refund is further restricted by its target; see state.returns.
 func allowed(t Type, i int, from, to Class) bool {
 	// Liabilities and receivables are allowed wherever a holding account is.
-	gives, gets := from == Holding || from.needsOwedRules(), to == Holding || to.needsOwedRules()
-	owed := gives && gets && (from.needsOwedRules() || to.needsOwedRules())
+	gives := from == Holding || from.needsOwedRules()
+	gets := to == Holding || to.needsOwedRules()
+
+	spends := gives && to == Spending
+	transfers := gives && gets
+	changesDebt := transfers && (from.needsOwedRules() || to.needsOwedRules())
+
 	switch t {
 	case Donation, InKind:
-		return from == Income && gets || gives && to == Spending || owed // spending here is a fee
+		receivesGift := from == Income && gets
+		return receivesGift || spends || changesDebt // Spending here is a fee.
 	case Payment:
-		return (gives || from == Payable) && to == Spending || gives && to == Payable || owed
+		entersBill := from == Payable && to == Spending
+		paysBill := gives && to == Payable
+		return spends || entersBill || paysBill || changesDebt
 	case Fee:
-		return gives && to == Spending
+		return spends
 	case Transfer:
-		return gives && gets
+		return transfers
 	case Opening:
 		return from == Equity || to == Equity
 	case Refund:
-		return gives && to == Income || from == Spending && gets
+		returnsGift := gives && to == Income
+		recoversSpending := from == Spending && gets
+		return returnsGift || recoversSpending
 	case Exchange, FundChange:
-		return i == 0 && from == Holding && to == Equity || i == 1 && from == Equity && to == Holding
+		entersEquity := i == 0 && from == Holding && to == Equity
+		leavesEquity := i == 1 && from == Equity && to == Holding
+		return entersEquity || leavesEquity
 	}
 	return t == Correction
 }
@@ -168,7 +180,9 @@ func (s *state) checkReferences(t Type, moves []Move, target *record.ContentID) 
 		gives = gives || from.Class == Income
 		assets[i%2] = from.Asset
 	}
-	if (t == Donation || t == InKind) && !gives || t == Exchange && assets[0] == assets[1] {
+	giftWithoutIncome := (t == Donation || t == InKind) && !gives
+	exchangeOfOneAsset := t == Exchange && assets[0] == assets[1]
+	if giftWithoutIncome || exchangeOfOneAsset {
 		return unknownAccount
 	}
 	for i := range moves {
@@ -252,7 +266,8 @@ func (s *state) judgeTarget(t *Transaction, w *effect) verdictCode {
 		}
 		return counted
 	}
-	if of.reversed || of.Type != Donation && of.Type != InKind && of.Type != Payment {
+	isGiftOrPayment := of.Type == Donation || of.Type == InKind || of.Type == Payment
+	if of.reversed || !isGiftOrPayment {
 		return notRefundable
 	}
 	var given []Amount
@@ -283,13 +298,21 @@ func (s *state) approved(j *evalContext, t *Transaction) bool {
 		return false
 	}
 	p := s.proposed[*t.Proposal]
-	if p == nil || p.Type != t.Type || !slices.Equal(p.Moves, t.Moves) || (p.Target == nil) != (t.Target == nil) || p.Target != nil && *p.Target != *t.Target {
+	if p == nil || p.Type != t.Type || !slices.Equal(p.Moves, t.Moves) || !sameTarget(p.Target, t.Target) {
 		return false
 	}
 	return j.agreement(j.past(), *t.Approval, func(e *event) bool {
 		a, ok := e.body.(*Approval)
 		return ok && a.Proposal == *t.Proposal && e.book.id == j.book
 	}) != nil
+}
+
+// sameTarget reports whether two optional targets are both absent, or are equal.
+func sameTarget(a, b *record.ContentID) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	return *a == *b
 }
 
 // source checks a transaction's Source (rule B11). It must be a gift recorded by an original client,

@@ -23,7 +23,7 @@ type Book struct {
 	books  *Books
 	domain *Domain
 	*state
-	history *history // nil unless it is joined
+	history *history // nil unless the book is joined with an earlier one
 }
 
 // All returns the IDs of the books created in a domain, oldest first.
@@ -186,7 +186,9 @@ type Posted struct {
 	Place    Place
 	Reversed bool
 	Refunded []Amount
-	Ended    ledger.Hash // in a joined book, its network if that is an earlier one
+	// Ended is the ID of the transaction's network if that is an earlier one, as it can be in a
+	// joined book.
+	Ended ledger.Hash
 }
 
 // Transactions returns the number of accepted transactions.
@@ -300,7 +302,7 @@ const (
 
 // Breach is an overdraft or a violation of a fund's terms.
 type Breach struct {
-	Transaction int // its number
+	Transaction int // the number of the transaction
 	Kind        BreachKind
 	Account     *record.ContentID // nil for a violation of terms
 	Fund        record.ContentID
@@ -460,7 +462,10 @@ func (v *Book) Try(e Event) Outcome {
 func (v *Book) try(e Event) Outcome {
 	out := v.judge(&evalContext{Books: v.books, book: v.ID, content: e.Content, past: func() *Domain { return v.domain }}, e.Body)
 	t, ok := e.Body.(*Transaction)
-	if !ok || out > insufficient || out.refused() && out != insufficient && out != notApproved {
+
+	// A transaction that only lacks money or an approval still shows what it would change.
+	showsEffect := !out.refused() || out == insufficient || out == notApproved
+	if !ok || !showsEffect {
 		return Outcome{Words: Catalogue[out]}
 	}
 	o := Outcome{}

@@ -72,7 +72,10 @@ func (c *Counter) Duty(o ledger.Origin, undisputed uint64) (d Duty) {
 		d.Unbacked = true
 		seq, known := c.g.entries[id].seq, past.of(chain)
 		for i, to := range c.whole.of(chain) {
-			if to > seq && i != c.own && (known == nil || known[i] <= seq) {
+			if to <= seq || i == c.own {
+				continue
+			}
+			if inOwnPast := known != nil && known[i] > seq; !inOwnPast {
 				d.Lacking = append(d.Lacking, c.rules.Cosigners[i])
 			}
 		}

@@ -11,14 +11,18 @@ import (
 
 // CardState is the state of a ballot and of one card in it. It reveals nothing about other votes.
 type CardState struct {
-	Definition   Place
-	Opened       *Place // nil if not opened
-	Closed       bool   // no further vote can count: the views or the close exist
+	Definition Place
+	Opened     *Place // nil if not opened
+	// Closed reports that no further vote can count, because enough cosigners have published their
+	// views or the close exists.
+	Closed       bool
 	Registration *Place // newest accepted registration of the card; nil if none
 	Replaced     bool   // replaced by another registration
 	Withdrawn    bool   // withdrawn by the card, or by the registrar before the opening
 	Spent        bool   // the vote was replaced as often as the ballot allows
-	Revoked      int    // registrations in the whole ballot that the registrar replaced or took off the roll
+	// Revoked counts the registrations in the whole ballot that the registrar replaced or took off
+	// the roll.
+	Revoked int
 	// Carriers holds one entry for each valid statement of the card, highest number first. Entries
 	// with the opening in their causal past are preferred.
 	Carriers []Carrier
@@ -100,7 +104,10 @@ func (l *Live) Basis(id count.ID) (b VoteBasis, ok bool, err error) {
 	b.Opened = t.entryOf(*t.opened)
 	for _, c := range t.votesOf(&t.regs[n]) {
 		same := e.is(carrier) && c.is(carrier) && c.statementID == e.statementID
-		if same && t.checkStateless(c) == undecided && (c.action != doesCast || t.hasOpen(c.id)) {
+		if !same || t.checkStateless(c) != undecided {
+			continue
+		}
+		if castBeforeOpening := c.action == doesCast && !t.hasOpen(c.id); !castBeforeOpening {
 			b.Carriers = append(b.Carriers, t.entryOf(c.id))
 		}
 	}

@@ -139,7 +139,7 @@ func (s *Statement) Validate() error {
 		return fmt.Errorf("n is %d; want 1 to %d", s.N, uint64(MaxN))
 	case s.Action != ActionCast && len(s.Choices) > 0:
 		return fmt.Errorf("%s has choices, which only a cast has", s.Action)
-	case s.Sealed != nil && (s.Action != ActionCast || len(s.Choices) > 0 || len(s.Sealed) == 0 || len(s.Sealed) > sealed.MaxVote):
+	case s.Sealed != nil && !s.isSealedCast():
 		return fmt.Errorf("invalid sealed vote of %d bytes: it must be in a cast without other choices, and have 1 to %d bytes", len(s.Sealed), sealed.MaxVote)
 	case s.Action != ActionChallenge && s.Text != "":
 		return fmt.Errorf("%s has a text, which only a challenge has", s.Action)
@@ -149,6 +149,11 @@ func (s *Statement) Validate() error {
 		return fmt.Errorf("the challenge's text is not UTF-8")
 	}
 	return s.Choices.Validate()
+}
+
+// isSealedCast reports whether s casts a sealed vote of a valid size, and no other choices.
+func (s *Statement) isSealedCast() bool {
+	return s.Action == ActionCast && len(s.Choices) == 0 && len(s.Sealed) > 0 && len(s.Sealed) <= sealed.MaxVote
 }
 
 // The keys of the signed dict, in bytewise order. Some are spelled differently from the record's

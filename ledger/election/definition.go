@@ -12,11 +12,11 @@ import (
 // Limits on a ballot. Records that exceed them are malformed. Lengths are in bytes.
 const (
 	MaxQuestions = 64
-	MaxOptions   = 256 // for a question
+	MaxOptions   = 256 // options per question
 	MaxID        = 64  // length of a question or option ID
 	MaxDesks     = 256
 	MaxLabel     = 500     // length of an option label, title or contact
-	MaxText      = 4000    // for a question
+	MaxText      = 4000    // length of a question's text
 	MaxName      = 128     // length of a voter ID, electronic ID, ballot uuid, commitment or time
 	MaxWeight    = 1e6     // weight of a registration
 	MaxClosings  = 64      // closings per shut or view
@@ -112,11 +112,24 @@ func (d *Definition) KeepsSecrecy(old *Definition) bool {
 	if old.Rules() >= ProofRulesVersion && d.Rules() < ProofRulesVersion {
 		return false
 	}
-	return (old.Meeting == nil || d.keepsMeeting(old)) && (old.Sealed == nil || d.Sealed != nil && d.Sealed.within(old.Sealed))
+	if old.Meeting != nil && !d.keepsMeeting(old) {
+		return false
+	}
+	return keepsSealing(d.Sealed, old.Sealed)
 }
 
-// hiddenFrom reports whether some release counts the other ballot but cannot see this one, which
-// therefore must not affect that count.
+// keepsSealing reports whether votes are sealed at least as well as they were. A nil argument
+// stands for votes that are not sealed.
+func keepsSealing(now, was *Sealed) bool {
+	if was == nil {
+		return true
+	}
+	return now != nil && now.within(was)
+}
+
+// hiddenFrom reports whether there is a release that can count the other ballot, but does not see
+// this ballot at all. This ballot must then have no effect on the other's count, or the releases
+// would disagree.
 func (d *Definition) hiddenFrom(other *Definition) bool {
 	return d.Rules() > max(other.Rules(), StatutesRulesVersion)
 }
@@ -180,8 +193,8 @@ type Registration struct {
 	ID           record.ContentID // content ID of its record; the reg field of events
 	Ballot       record.ContentID
 	BUUID        string
-	VoterID      string // nuuid
-	ElectronicID string // uuid
+	VoterID      string // the record's field nuuid
+	ElectronicID string // the record's field uuid
 	Weight       int64
 	Commit       string        // commitment to the vault entry
 	Card         CardKey       // zero if a desk acts for the voter

@@ -28,8 +28,8 @@ func ValidLink(link string) bool {
 		return false
 	}
 	u, err := url.Parse(link)
-	return err == nil && u.Hostname() != "" && u.User == nil &&
-		(strings.HasPrefix(link, "https://") || strings.HasPrefix(link, "http://"))
+	isWeb := strings.HasPrefix(link, "https://") || strings.HasPrefix(link, "http://")
+	return err == nil && isWeb && u.Hostname() != "" && u.User == nil
 }
 
 // validateExplanation rejects the values that decoding would drop.

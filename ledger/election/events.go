@@ -19,7 +19,8 @@ type Events struct {
 	network ledger.Hash
 
 	list []event
-	at   []uint32 // by count.ID: index in list plus one; 0 if the entry is not an event
+	// at maps a count.ID to its index in list plus one, or to 0 if the entry is not an event.
+	at []uint32
 
 	ballotNumbers map[record.ContentID]uint32 // numbers of defined or referenced ballots
 	ballots       []*ballotIndex              // by number; 0 means none
@@ -38,7 +39,7 @@ type Events struct {
 
 	byUUID   map[string][]uint32 // votes without a ballot ID, by buuid
 	closings map[ledger.Hash]*closingIndex
-	serves   map[uint32][]uint32 // by log
+	serves   map[uint32][]uint32 // serve events, by log
 
 	remarked count.Set // entries with a remark
 
@@ -49,19 +50,22 @@ type Events struct {
 type ballotIndex struct {
 	definition *Definition // nil if unknown
 	events     []uint32    // events that refer to it or define it
-	closes     []uint32    // subset: closes
-	said       []uint32    // subset: results and challenges
-	trustees   []uint32    // subset: trustee statements
+	closes     []uint32    // the closes among events
+	said       []uint32    // the results and challenges among events
+	trustees   []uint32    // the trustees' statements among events
 	official   []count.ID  // entries that define it in its registrar's log
-	items      []uint32    // for a meeting: the numbers of the official ballots that name it in item
-	remarks    []remark    // for a meeting
+	// items holds, for a meeting, the numbers of the official ballots that are its items.
+	items   []uint32
+	remarks []remark // set only for a meeting
 }
 
 // regIndex indexes the votes that refer to one registration ID.
 type regIndex struct {
 	id           record.ContentID
 	registration *Registration // nil if unknown
-	last         uint32        // index plus one of the newest authorized vote; event.before links to the older ones
+	// last is the index plus one of the newest authorized vote. event.before links to the older
+	// ones.
+	last uint32
 }
 
 // closingIndex indexes the shuts and views that refer to one closing hash.
@@ -157,10 +161,14 @@ func (ev *Events) Prepare(e *Event) {
 // Only ballot and vote entries have events.
 func (ev *Events) Add(id count.ID, hash ledger.Hash, e *Event) {
 	ev.addRemark(id, hash, e)
-	free := e.Kind == KindVote && !e.NamesBallot && e.BUUID != "" // may belong to a ballot that the desk serves
-	if ev.known(id) || !e.NamesBallot && e.Definition == nil && len(e.Closings) == 0 && !free {
+
+	// A free vote names no ballot, but may belong to one that its desk serves.
+	free := e.Kind == KindVote && !e.NamesBallot && e.BUUID != ""
+	concernsBallot := e.NamesBallot || e.Definition != nil || len(e.Closings) > 0 || free
+	if ev.known(id) || !concernsBallot {
 		return
 	}
+
 	ev.Prepare(e)
 	i := uint32(len(ev.list))
 	if missing := int(id) + 1 - len(ev.at); missing > 0 {
@@ -282,7 +290,7 @@ func (ev *Events) acts(i uint32, p *event, r *Registration, valid bool) bool {
 func (ev *Events) register(number uint32, r *Registration) {
 	name := &ev.regs[number]
 	if name.registration != nil {
-		return // a copy in another log
+		return // This is a copy of the registration in another log.
 	}
 	name.registration = r
 	early := ev.early[number]

@@ -20,7 +20,9 @@ func (ev *Events) fits(p *event, m *eventExtras) bool {
 // fit reports whether a vote's labels are consistent with the registration and the choices
 // (rule V6). If the choices are invalid, any option label is accepted.
 func (l *Labels) fit(d *Definition, r *Registration, a actionNumber, c Choices) bool {
-	if l.VoterID != "" && l.VoterID != r.VoterID || l.ElectronicID != "" && l.ElectronicID != r.ElectronicID {
+	wrongVoterID := l.VoterID != "" && l.VoterID != r.VoterID
+	wrongElectronicID := l.ElectronicID != "" && l.ElectronicID != r.ElectronicID
+	if wrongVoterID || wrongElectronicID {
 		return false
 	}
 	if !l.HasPrim || a != doesCast || len(d.Questions) != 1 {
@@ -28,7 +30,9 @@ func (l *Labels) fit(d *Definition, r *Registration, a actionNumber, c Choices) 
 	}
 	of := c[d.Questions[0].ID]
 	option, blank, ok := d.originalChoice(l.Prim)
-	if blank && len(of) == 0 || ok && len(of) == 1 && of[0] == option {
+	bothBlank := blank && len(of) == 0
+	sameOption := ok && len(of) == 1 && of[0] == option
+	if bothBlank || sameOption {
 		return true
 	}
 	return d.evaluate(c).bad

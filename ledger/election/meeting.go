@@ -60,8 +60,11 @@ func (d *Definition) Trustees() *Sealed {
 // keepsMeeting reports whether the items of this ballot are at least as secret as those of a meeting.
 func (d *Definition) keepsMeeting(old *Definition) bool {
 	m, was := d.Meeting, old.Meeting
-	return m != nil && (m.Secret || !was.Secret) && d.Weights == old.Weights &&
-		(was.Sealed == nil || m.Sealed != nil && m.Sealed.within(was.Sealed))
+	if m == nil {
+		return false
+	}
+	dropsSecrecy := was.Secret && !m.Secret
+	return !dropsSecrecy && d.Weights == old.Weights && keepsSealing(m.Sealed, was.Sealed)
 }
 
 // ConsentPayload returns the payload of the record in which a trustee's officer agrees that its node

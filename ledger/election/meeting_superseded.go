@@ -19,18 +19,27 @@ func (s *Supersession) Payload() (*record.Dict, error) {
 // Abandoned reports whether the item was stopped, or superseded before its decryption (rule M6). The
 // result may be nil if there is no close.
 func (i *Item) Abandoned(r *Result) bool {
-	return i.Stopped || i.Superseded != nil && (r == nil || r.knownAt() > i.Superseded.Seq)
+	switch {
+	case i.Stopped:
+		return true
+	case i.Superseded == nil:
+		return false
+	}
+	knownInTime := r != nil && r.knownAt() <= i.Superseded.Seq
+	return !knownInTime
 }
 
 // knownAt returns the first position in the registrar's log whose causal past has the totals.
 func (r *Result) knownAt() uint64 {
 	switch {
-	case r.Close == nil || !r.Known() || r.Sealed != nil && r.Sealed.Settled == nil:
+	case r.Close == nil || !r.Known():
 		return math.MaxUint64
-	case r.Sealed != nil:
-		return max(r.Close.Seq, r.Sealed.Settled.Seq)
+	case r.Sealed == nil:
+		return r.Close.Seq
+	case r.Sealed.Settled == nil: // The registrar's log has not seen enough partial decryptions.
+		return math.MaxUint64
 	}
-	return r.Close.Seq
+	return max(r.Close.Seq, r.Sealed.Settled.Seq)
 }
 
 // Disposal is the part of an item's result on which later items depend.
@@ -41,7 +50,8 @@ type Disposal struct {
 }
 
 // Disposal returns the disposal of the item, given its result, which is nil without a close. The
-// function returns the decisions that count up to an entry, or all of them for nil.
+// function argument returns the registrar's decisions that count up to a given entry, or all of
+// them if that entry is nil.
 func (i *Item) Disposal(r *Result, decisions func(upTo *Place) ([]Decision, error)) (d Disposal, err error) {
 	if r == nil {
 		return Disposal{Void: i.Abandoned(nil) || i.Fault != ""}, nil
@@ -81,7 +91,8 @@ type Proceedings struct {
 // motion.
 func NewProceedings(items []Item, disposalOf func(index int) (Disposal, error)) (*Proceedings, error) {
 	p := &Proceedings{Adopted: map[string]*Definition{}, Faults: map[record.ContentID]string{}}
-	taken := map[string]bool{} // by uuid: a vote on it stands
+	// taken holds the uuid of each agenda item that already has a valid vote.
+	taken := map[string]bool{}
 	for i := range items {
 		d := items[i].Definition
 		if fault := p.check(&items[i], taken); fault != "" {

@@ -239,7 +239,13 @@ func (q *Question) rankingDepends(r *ranked.Result, t *QuestionTotals, all, doub
 // same tie.
 func sameSeats(a, b *ranked.Result) bool {
 	set := func(options []int) []int { return slices.Sorted(slices.Values(options)) }
-	return slices.Equal(set(a.Elected), set(b.Elected)) && (a.Open == nil) == (b.Open == nil) && (a.Open == nil || slices.Equal(set(a.Open.Lot), set(b.Open.Lot)))
+	if !slices.Equal(set(a.Elected), set(b.Elected)) {
+		return false
+	}
+	if a.Open == nil || b.Open == nil {
+		return a.Open == nil && b.Open == nil
+	}
+	return slices.Equal(set(a.Open.Lot), set(b.Open.Lot))
 }
 
 // rankings returns a question's counted votes with identical ones grouped: all of them, and those

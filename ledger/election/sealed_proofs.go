@@ -134,8 +134,9 @@ func (c *Certificate) statingProved(g *ledger.Genesis) (n int, err error) {
 		if err != nil {
 			return 0, err
 		}
-		if ev.Result != nil && ev.Result.Decryption == DecryptionProved ||
-			ev.Certification != nil && ev.Certification.Decryption == DecryptionProved {
+		inResult := ev.Result != nil && ev.Result.Decryption == DecryptionProved
+		inCertification := ev.Certification != nil && ev.Certification.Decryption == DecryptionProved
+		if inResult || inCertification {
 			n++
 		}
 	}

@@ -15,8 +15,8 @@ import (
 type shareRule int
 
 const (
-	provedShares shareRule = iota // those with a valid share proof, in any log: the strict count
-	allShares                     // also those without one, as in release 0.2.0
+	provedShares shareRule = iota // shares with a valid share proof, in any log: the strict count
+	allShares                     // shares with or without a proof, as in release 0.2.0
 	ownShares                     // like allShares, but only in their trustees' own logs
 )
 
@@ -263,9 +263,14 @@ func (c *shareCount) settling(r *Result, sum *sealed.Sum, domain *count.Set) (fi
 		shares[at].given = append(shares[at].given, e.id)
 	}
 	for id := range domain.All() {
-		if c.g.Log(id) != c.log || id == closed || !c.g.Sound(id) || !c.g.Precedes(closed, id) || found && c.compare(first, id) < 0 {
+		followsClose := c.g.Log(id) == c.log && id != closed && c.g.Sound(id) && c.g.Precedes(closed, id)
+		if !followsClose {
 			continue
 		}
+		if found && c.compare(first, id) < 0 {
+			continue // An earlier entry already has enough shares.
+		}
+
 		there := 0
 		for _, s := range shares {
 			if s.after.has(c.g, id, s.given) {

@@ -25,15 +25,18 @@ type SealedVotes struct {
 	Voters  []sealed.Voter       // all eligible voters, each with the vote that counts, if any
 	CastBy  []string             // for each of Voters, the person who casts the vote; see [Definition.CastBy]
 	Opening *ceremony.CountState // progress of the decryption; nil if not computed
-	Settled *Place               // see [Result.Open]; nil until settled; Hash is zero if the entry is not an event
+	// Settled is the entry that settles which partial decryptions are used, or nil until there is
+	// one; see [Result.Open]. Its Hash is zero if the entry is not an event.
+	Settled *Place
 
 	// Proved is the decryption by proved shares alone, or nil if there are too few. If the totals are
 	// known anyway, Unproved lists the trustees without such a share. See [SealedVotes.Decryption].
 	Proved   *ceremony.CountState
 	Unproved []ledger.Origin
 
-	sum          func() (*sealed.Sum, error)
-	proofSettled bool             // like Settled, for Proved
+	sum func() (*sealed.Sum, error)
+	// proofSettled reports that the partial decryptions used for Proved can no longer change.
+	proofSettled bool
 	turnout      []QuestionTotals // the result's questions before the totals were added; nil until then
 }
 
@@ -119,7 +122,9 @@ func (t *tally) resultOf(close *tally, domain *count.Set) (*Result, error) {
 	if t.def.Sealed != nil && len(t.g.Chains(t.log)) > 1 {
 		for _, i := range slices.SortedFunc(slices.Values(t.ballot.closes), t.byPlace) {
 			id := t.ev.list[i].id
-			if !domain.Has(id) || !t.plain.Backed(id) || t.g.Log(id) != t.log || close != nil && id == *close.tip {
+			backedInLog := domain.Has(id) && t.plain.Backed(id) && t.g.Log(id) == t.log
+			alreadyListed := close != nil && id == *close.tip
+			if !backedInLog || alreadyListed {
 				continue
 			}
 			if other := t.closedAt(id); other != nil {
@@ -179,7 +184,8 @@ func (r *Result) Open(g *count.Graph, rules *ledger.Rules, ev *Events, domain *c
 // because the set of proved partial decryptions is not settled yet. It is false during voting,
 // unless the result is for the causal past of a specific entry.
 func (r *Result) Unsettled() bool {
-	return r.Sealed != nil && !r.Sealed.proofSettled && (r.Closing != nil || r.Domain != Place{})
+	duringVoting := r.Closing == nil && r.Domain == Place{}
+	return r.Sealed != nil && !r.Sealed.proofSettled && !duringVoting
 }
 
 // TrusteeRecords returns the number of trustees' records about a ballot. While it stays the same, no

@@ -32,9 +32,12 @@ type tally struct {
 	timed *count.Backing // backing by citations in time; same as plain until there is a closing
 	tip   *count.ID      // the close that selects the branch; nil if backing selects it
 
-	log    uint32            // the registrar's log
-	branch map[uint32]uint64 // the registrar's branch: for each chain, the sequence number at which it ends (exclusive)
-	sees   []uint32          // by entry: number of branch entries in its causal past
+	log uint32 // the registrar's log
+	// branch is the registrar's branch. It holds, for each chain, the sequence number after the
+	// last entry that is on the branch.
+	branch map[uint32]uint64
+	// sees holds, for each entry, the number of entries of the branch that are in its causal past.
+	sees []uint32
 
 	walk
 	closed *count.ID       // the tip, if it is a valid close
@@ -116,7 +119,7 @@ func (t *tally) chooseBranch() {
 	switch tips := t.plain.Tips(t.log); {
 	case t.tip != nil:
 		chain, end = t.g.Chain(*t.tip), t.g.Seq(*t.tip)+1
-	case len(tips) == 0: // none of it will count
+	case len(tips) == 0: // No part of the log is backed, so nothing will count.
 		chain = t.g.Chains(t.log)[0]
 	case len(tips) == 1:
 		chain = t.g.Chain(tips[0])
@@ -204,7 +207,13 @@ func (t *tally) afterFork(id count.ID) bool {
 		return false
 	}
 	f := t.forkOf(log)
-	return f.forked && (f.all || f.last != id && t.g.Precedes(f.last, id))
+	switch {
+	case !f.forked:
+		return false
+	case f.all: // The branches share no entry.
+		return true
+	}
+	return f.last != id && t.g.Precedes(f.last, id)
 }
 
 func (t *tally) forkOf(log uint32) fork {
@@ -326,7 +335,8 @@ func (t *tally) servable(e *event) *Definition {
 		!t.sawDefinition(e.id, e.ballot) {
 		return nil
 	}
-	if d.hiddenFrom(t.def) { // it must not take the uuid
+	// Some release cannot see d, so serving d must not use up a uuid that this ballot may need.
+	if d.hiddenFrom(t.def) {
 		return nil
 	}
 	return d

@@ -38,7 +38,7 @@ func (t *tally) contradicts(e *event) bool {
 func (t *tally) excluded(e *event) bool {
 	switch {
 	case e.is(original):
-		return !t.def.Original // it refers to the ballot but to no registration
+		return !t.def.Original // Such a vote refers to the ballot, but to no registration.
 	case e.action == doesReschedule:
 		return t.def.Rules() < StatutesRulesVersion // older rules lack this record
 	case e.action == makesKey || e.action == doesSum || e.action == doesShare:
@@ -48,10 +48,21 @@ func (t *tally) excluded(e *event) bool {
 	case e.action != doesRegister:
 		return false
 	}
-	r := t.ev.regs[e.reg].registration
-	byCard := r.Card != CardKey{}
-	return t.def.Voters == ByCard && !byCard || t.def.Voters == ByDesk && byCard ||
-		t.def.needsSealedRoll() && (!t.def.Weights && r.Weight != 1 || !t.ev.curve.validCard(r.Card))
+	return t.excludesVoter(t.ev.regs[e.reg].registration)
+}
+
+// excludesVoter reports whether the ballot does not allow a voter with this registration.
+func (t *tally) excludesVoter(r *Registration) bool {
+	hasCard := r.Card != CardKey{}
+	switch {
+	case t.def.Voters == ByCard && !hasCard, t.def.Voters == ByDesk && hasCard:
+		return true
+	case !t.def.needsSealedRoll():
+		return false
+	case !t.def.Weights && r.Weight != 1:
+		return true
+	}
+	return !t.ev.curve.validCard(r.Card)
 }
 
 // uuidFits reports whether an event's buuid, if it has one, matches the ballot's.
@@ -114,7 +125,7 @@ func (t *tally) voteFate(e *event) fate {
 		return isCarrier
 	case e.action == doesChallenge:
 		return challenges
-	case t.editsRoll(e): // and the walk has not reached it
+	case t.editsRoll(e): // The walk would have judged it if it had reached it.
 		if t.regs[n].voter < 0 && t.inLog(e.id) {
 			return notRegistered
 		}

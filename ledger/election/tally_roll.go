@@ -11,18 +11,22 @@ import (
 type walk struct {
 	next int // number of the ballot's events processed
 
-	regs   []voterReg
-	byName []int32            // by registration number: index in regs plus one
-	newest map[string]int32   // by voter ID: index plus one of the newest registration; see active
-	desks  map[string][]int32 // by voter ID: desk registrations, if original clients may vote
-	roll   Amount             // active registrations, up to the opening
+	regs []voterReg
+	// byName maps a registration's number to its index in regs plus one.
+	byName []int32
+	// newest maps a voter ID to the index plus one of its newest registration; see [walk.active].
+	newest map[string]int32
+	// desks maps a voter ID to its desk registrations. It is filled only if original clients may
+	// vote.
+	desks map[string][]int32
+	roll  Amount // active registrations, up to the opening
 	proxies
 
 	opened, closing *count.ID
 	key             *ceremony.KeyState // a sealed ballot's key, once it is opened
 	ready           []Place            // see readyPlaces
 	weight          int64              // total weight of all eligible voters
-	told            []fate             // by event: verdicts assigned during the walk
+	told            []fate             // the verdicts that the walk has assigned, by event
 
 	cards  map[CardKey]int32 // newest registration by card; built lazily
 	carded int               // number of registrations in cards
@@ -44,7 +48,7 @@ type voterReg struct {
 	older     int32 // the registration it replaced after the opening, or -1
 	newer     int32 // the registration that replaced it, or -1
 	contested bool
-	standing  regStatus // as last counted
+	standing  regStatus // the outcome of its events when it was last counted
 }
 
 // regStatus is the stored resolution of a registration's events.
@@ -57,7 +61,8 @@ type regStatus struct {
 // decides reports whether a registration determines its voter's vote. Withdrawing a replaced
 // registration ends only that registration.
 func (s regStatus) decides(newest bool) bool {
-	return s.annulled || s.last >= 0 && (!s.withdrawn || newest)
+	endsOnlyItself := s.withdrawn && !newest
+	return s.annulled || (s.last >= 0 && !endsOnlyItself)
 }
 
 // newWalk returns an empty walk with capacity for the given number of registrations.
@@ -141,7 +146,11 @@ func (t *tally) ofRegistrar(e *event) bool {
 // registration's desk.
 func (t *tally) ofOwnDesk(e *event) bool {
 	n := t.registration(e.reg)
-	return e.is(original) || t.opened != nil && n >= 0 && t.regs[n].Desk == t.def.Registrar && t.serves(e.id)
+	if e.is(original) {
+		return true // Original clients write only through a desk.
+	}
+	registrarIsDesk := n >= 0 && t.regs[n].Desk == t.def.Registrar
+	return t.opened != nil && registrarIsDesk && t.serves(e.id)
 }
 
 // step judges one of the registrar's events (rules V7 and V11).
@@ -186,7 +195,9 @@ func (t *tally) register(i uint32, e *event) fate {
 	}
 	out = registered
 	switch {
-	case old < 0 && t.active(r.VoterID) >= 0 || t.def.needsSealedRoll() && t.cardTaken(r.Card, old):
+	case old < 0 && t.active(r.VoterID) >= 0: // The voter is already registered, and this replaces nothing.
+		return duplicateRegistration
+	case t.def.needsSealedRoll() && t.cardTaken(r.Card, old): // Another voter has this card.
 		return duplicateRegistration
 	case t.def.needsSealedRoll() && old < 0 && r.Weight > sealed.MaxWeight-t.weight:
 		return isMalformed
@@ -227,7 +238,11 @@ func (t *tally) replacedBy(e *event) (old int32, out fate) {
 // but a sealed ballot is verified by card, so the two voters would be indistinguishable.
 func (t *tally) cardTaken(card CardKey, old int32) bool {
 	n := t.ofCard(card)
-	return n >= 0 && t.regs[n].voter >= 0 && (old < 0 || t.regs[n].voter != t.regs[old].voter)
+	if n < 0 || t.regs[n].voter < 0 {
+		return false
+	}
+	sameVoter := old >= 0 && t.regs[n].voter == t.regs[old].voter
+	return !sameVoter
 }
 
 // take adds a registration, replacing old unless that is -1.

@@ -11,7 +11,7 @@ import (
 // QuestionOutcome says who is elected, or whether a motion is carried, once ties are settled as far
 // as possible. Unlike the result document, it changes when the registrar records a [Decision].
 type QuestionOutcome struct {
-	Question      string        `json:"question"` // its ID
+	Question      string        `json:"question"` // the question's ID
 	Elected       []string      `json:"elected"`
 	Motion        MotionOutcome `json:"motion,omitempty"`
 	TurnoutMissed bool          `json:"turnout_missed,omitempty"`
@@ -53,7 +53,8 @@ func (r *Result) Outcomes(decisions []Decision) ([]QuestionOutcome, error) {
 		if s.Rule == "" {
 			all[i] = *s.plainOutcome(totals)
 			s.tryDoubtful(&all[i], totals, doubtful, r.Definition.Sealed != nil)
-			// Older rules are more cautious, and the outcome must not contradict their document.
+			// Older rules are more cautious in deciding whether doubtful voters could have changed
+			// the result. The outcome must not contradict their result document.
 			all[i].Depends = all[i].Depends || r.Definition.Rules() < StatutesRulesVersion && r.outcome(s.Question, t).Depends
 			continue
 		}
@@ -111,7 +112,11 @@ func (s *settler) plainOutcome(b *measuredTotals) *QuestionOutcome {
 		if votes[i] <= 0 {
 			o.NoVotes = append(o.NoVotes, s.Options[i].ID)
 		}
-		if !o.TurnoutMissed && (votes[i] > 0 || !s.needsVote) && (s.Threshold == nil || s.Threshold.passed(votes[i], b)) {
+		lacksVote := s.needsVote && votes[i] <= 0
+		if o.TurnoutMissed || lacksVote {
+			continue
+		}
+		if s.Threshold == nil || s.Threshold.passed(votes[i], b) {
 			standing = append(standing, i)
 		}
 	}

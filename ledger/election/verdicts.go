@@ -30,7 +30,8 @@ func (t *tally) report() (*Result, error) {
 	t.recountChanged()
 	r := t.begin()
 	var beside sync.WaitGroup
-	beside.Go(func() { r.result.Flags = t.flags() }) // needs only the roll
+	// The flags need only the roll, so they are computed concurrently.
+	beside.Go(func() { r.result.Flags = t.flags() })
 	r.result.Verdicts = make(count.Verdicts, 0, t.verdicts())
 	r.events()
 	r.votes()
@@ -231,7 +232,8 @@ func (r *report) entryFate(i uint32, e *event) fate {
 	case e.action == doesServe:
 		return r.serveFate(e)
 	}
-	if e.action == doesRegister && r.inLog(e.id) { // and the walk has not reached it
+	// The walk judges every registration that it reaches, so this one is beyond its end.
+	if e.action == doesRegister && r.inLog(e.id) {
 		if _, out := r.replacedBy(e); out != undecided {
 			return out
 		}
@@ -268,7 +270,17 @@ func (t *tally) closeFate(e *event) fate {
 // inLog reports whether an entry is on the registrar's line (rule V4): on the branch of
 // the close, or else backed. That suffices for a close. Other events also need citations in time.
 func (t *tally) inLog(id count.ID) bool {
-	return t.onBranch(id) && (t.tip != nil || t.plain.Backed(id) && (t.k > 0 || !t.afterFork(id)))
+	switch {
+	case !t.onBranch(id):
+		return false
+	case t.tip != nil: // The close has selected the branch.
+		return true
+	case !t.plain.Backed(id):
+		return false
+	}
+
+	// Without cosigners every branch is backed, so the line ends where the log forks.
+	return t.k > 0 || !t.afterFork(id)
 }
 
 // copies adds the verdicts on events that are unauthorized in their own log. Such an event is a copy

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"pyvnode/ledger/jsonscan"
 )
 
 // Approximate sizes in bytes of a Go map's own structures.
@@ -85,8 +87,7 @@ func (w *walker) object(fields []reflect.StructField, depth int) error {
 			return err
 		}
 		text := start[:len(start)-len(w.rest)]
-		// Two equal objects may be two equal gifts, but a repeated scalar loses nothing.
-		if earlier, ok := seen[i]; ok && (text[0] == '{' || text[0] == '[' || !bytes.Equal(earlier, text)) {
+		if earlier, ok := seen[i]; ok && !jsonscan.MayRepeat(earlier, text) {
 			return fmt.Errorf("the field %q is given twice", key)
 		}
 		seen[i] = text

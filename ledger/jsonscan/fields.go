@@ -38,22 +38,27 @@ func (s *Scanner) Fields(fields []Field) error {
 			return fmt.Errorf("unknown field %.60q", name)
 		}
 
-		first := s.Peek()
+		s.Peek() // skips white space
 		from := s.at
 		if err := s.field(fields[i]); err != nil {
 			return err
 		}
 
-		// A scalar that is repeated with the same value is harmless. A repeated object or array is
-		// rejected even if it is equal, because it may be meant as a second item, such as a second
-		// gift of the same amount.
 		text := s.text[from:s.at]
-		if seen[i] != nil && (first == '{' || first == '[' || !bytes.Equal(seen[i], text)) {
+		if seen[i] != nil && !MayRepeat(seen[i], text) {
 			return fmt.Errorf("the field %q is given twice", name)
 		}
 		seen[i] = text
 		return nil
 	})
+}
+
+// MayRepeat reports whether an object may give a field twice, with these two JSON values. A scalar
+// that is repeated with the same value is harmless. A repeated object or array is rejected even if
+// it is equal, because it may be meant as a second item, such as a second gift of the same amount.
+func MayRepeat(first, second []byte) bool {
+	isScalar := !bytes.HasPrefix(second, []byte("{")) && !bytes.HasPrefix(second, []byte("["))
+	return isScalar && bytes.Equal(first, second)
 }
 
 // field reads the next value into f.

@@ -215,6 +215,7 @@ func (t *turn) obtainAndSign(c int) {
 	step := HandoverStep{Proposal: int(cut.proposal), Cut: c}
 	holds := t.own().holds.Has(c)
 	served := t.served(&t.state).Has(c)
+	byzantineMayServe := t.Byzantine != 0 && !t.calm
 	next := t.state
 
 	switch {
@@ -222,7 +223,7 @@ func (t *turn) obtainAndSign(c int) {
 		step.Action = Reproduce
 	case t.own().progress == Signed || AssemblerOf(c) == t.signer:
 		return
-	case !holds && (served || t.Byzantine != 0 && !t.calm):
+	case !holds && (served || byzantineMayServe):
 		step.Action = Fetch
 	case holds && t.own().progress == Sealed && cut.signatures&t.leaders(step.Proposal) != 0:
 		step.Action = Sign
@@ -306,7 +307,8 @@ func (t *turn) fail() {
 		}
 
 		complete := survives >= t.own().heard
-		if int(next.restores) < t.Restores && t.own().progress > Active && (complete || t.Override) {
+		mayResume := complete || t.Override
+		if int(next.restores) < t.Restores && t.own().progress > Active && mayResume {
 			restored := next
 			restored.restores++
 			t.take(HandoverStep{Action: Restore, Survives: survives}, restored)

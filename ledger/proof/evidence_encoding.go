@@ -48,8 +48,15 @@ func (e *Evidence) encode() []byte {
 
 // parts reports whether statement i of this kind may have a record and an inclusion proof.
 func (k Kind) parts(i int) (record, inclusion bool) {
-	return k == KindInvalidEntry || k == KindRepeated,
-		k == KindConflict || i == 0 && (k == KindBadSignature || k == KindRepeated) || i == 2
+	record = k == KindInvalidEntry || k == KindRepeated
+
+	switch {
+	case k == KindConflict || i == 2:
+		inclusion = true
+	case k == KindBadSignature || k == KindRepeated:
+		inclusion = i == 0
+	}
+	return record, inclusion
 }
 
 func (c Claim) encode(record, inclusion bool) []byte {

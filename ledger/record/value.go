@@ -74,7 +74,8 @@ func canonicalInt[T string | []byte](text T) bool {
 			return false
 		}
 	}
-	if len(digits) == 0 || len(digits) > MaxIntDigits || digits[0] == '0' && len(digits) > 1 {
+	leadingZero := len(digits) > 1 && digits[0] == '0'
+	if len(digits) == 0 || len(digits) > MaxIntDigits || leadingZero {
 		return false
 	}
 	for i := range len(digits) {
@@ -234,7 +235,8 @@ func equal(a, b Value, depth int) bool {
 		return ok && a == b
 	case Float:
 		b, ok := b.(Float)
-		return ok && (math.Float64bits(float64(a)) == math.Float64bits(float64(b)) || a != a && b != b)
+		bothNaN := math.IsNaN(float64(a)) && math.IsNaN(float64(b))
+		return ok && (math.Float64bits(float64(a)) == math.Float64bits(float64(b)) || bothNaN)
 	case Text:
 		b, ok := b.(Text)
 		return ok && a == b

@@ -10,8 +10,9 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Book is a book that was computed from its records, with its parts in earlier networks. The only
-// totals that a book signs are the opening balances after a change of parties, so those are compared.
+// Book is a book that was computed from its records, together with its parts in earlier networks.
+// A recount can compare only the opening balances after a change of parties, because a book's
+// writer signs no other totals.
 type Book struct {
 	ID           record.ContentID
 	Earlier      []record.ContentID // the IDs of its parts in earlier networks
@@ -36,7 +37,10 @@ func (l *Ledger) Books(only record.ContentID) (all []Book) {
 				return []Book{recountBook(s.Link(b))}
 			}
 			official := s.Genesis.Names(b.Definition().Writer)
-			if only == (record.ContentID{}) && official && (s == now || !now.Replaced(b, s)) {
+			if only != (record.ContentID{}) || !official {
+				continue
+			}
+			if broughtForward := s != now && now.Replaced(b, s); !broughtForward {
 				all = append(all, recountBook(s.Link(b)))
 			}
 		}

@@ -125,7 +125,9 @@ func (s *Scalar) UnmarshalText(text []byte) error {
 		return fmt.Errorf("a scalar of %d digits is too long", len(text))
 	}
 	n, ok := new(big.Int).SetString(string(text), 10)
-	if !ok || n.Sign() < 0 || n.Cmp(groupOrder) >= 0 || text[0] == '+' || text[0] == '-' || text[0] == '0' && len(text) > 1 {
+	hasSign := len(text) > 0 && (text[0] == '+' || text[0] == '-')
+	leadingZero := len(text) > 1 && text[0] == '0'
+	if !ok || hasSign || leadingZero || n.Cmp(groupOrder) >= 0 {
 		return errors.New("a scalar is out of range or not in canonical form")
 	}
 	n.FillBytes(s[:])

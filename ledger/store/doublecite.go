@@ -24,7 +24,7 @@ import (
 // branches of another log. [Store.ProveDoubleCitation] turns it into evidence.
 type DoubleCitationError struct {
 	Earlier, Later *ledger.Entry   // the citing entries; Later is the rejected one
-	First, Second  ledger.Citation // their citations, on two branches of one log
+	First, Second  ledger.Citation // their citations, which are on two branches of one log
 }
 
 func (e *DoubleCitationError) Error() string {
@@ -197,8 +197,12 @@ func (b *builder) citedBefore(by, of ledger.Origin) (newest madeCitation, ok boo
 	}
 	newest, ok = c.newest[of]
 	for _, e := range b.ahead {
+		if e.Header.Origin != by {
+			continue
+		}
 		for _, s := range e.Header.Seen {
-			if e.Header.Origin == by && s.Origin == of && (!ok || s.Seq > newest.Seq) {
+			isNewest := !ok || s.Seq > newest.Seq
+			if s.Origin == of && isNewest {
 				newest, ok = madeCitation{s, e.Header.Seq}, true
 			}
 		}
@@ -267,7 +271,8 @@ func (b *builder) inLog(c ledger.Citation) (bool, error) {
 // lineage returns a side-branch entry's ancestry, back to where it leaves the main branch. It
 // returns nil for an entry on the main branch.
 func (b *builder) lineage(c ledger.Citation) (*ledger.Lineage, error) {
-	var path []ledger.Citation // back to a cached entry or the main branch
+	// path collects the entries back to a cached one, or to the main branch.
+	var path []ledger.Citation
 	var l *ledger.Lineage
 	for {
 		if l = b.branching.others[c.Hash]; l != nil {

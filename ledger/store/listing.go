@@ -161,7 +161,7 @@ func (l *Listing) headers(ctx context.Context, span TimeSpan) iter.Seq2[Timed, e
 		}
 
 		for id := range unseen {
-			if t := raw.UUIDTime(id); t >= span.From && (span.To == 0 || t < span.To) && !yield(Timed{Header: id}, nil) {
+			if span.contains(raw.UUIDTime(id)) && !yield(Timed{Header: id}, nil) {
 				return
 			}
 		}
@@ -248,6 +248,6 @@ func rankWithout(gaps []uint64, n uint64) uint64 {
 
 // nthWithout is the inverse of rankWithout: it returns the n-th number, from 0, that is not a gap.
 func nthWithout(gaps []uint64, n uint64) uint64 {
-	// gaps[i]-i other numbers precede the i-th gap.
+	// The number of non-gaps that precede the i-th gap is gaps[i]-i.
 	return n + uint64(sort.Search(len(gaps), func(i int) bool { return gaps[i]-uint64(i) > n }))
 }

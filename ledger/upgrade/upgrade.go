@@ -273,7 +273,9 @@ func (u *upgrade) convert(ctx context.Context) error {
 // watermark migrates the watermark to the current format.
 func (u *upgrade) watermark(passed []*proof.Evidence) error {
 	if durable.Exists(filepath.Join(u.work, store.WatermarkFile)) {
-		return nil // written by an interrupted run, which may have removed the evidence since
+		// An interrupted run has already migrated the watermark. It may have removed the evidence
+		// since, so the migration cannot be repeated.
+		return nil
 	}
 	for _, ev := range passed {
 		u.Logger.Warn("evidence from an earlier release proves nothing under the current rules; its log is no longer frozen", "origin", ev.Origin(), "evidence", ev.String())
@@ -329,7 +331,11 @@ func (u *upgrade) swap() error {
 
 // logProgress logs progress at most once per progressPause.
 func (u *upgrade) logProgress(what string, done, total uint64) {
-	if time.Since(u.lastLogged) >= progressPause && !u.lastLogged.IsZero() || u.lastLogged.IsZero() && time.Since(u.begin) >= progressPause {
+	quietSince := u.lastLogged
+	if quietSince.IsZero() {
+		quietSince = u.begin
+	}
+	if time.Since(quietSince) >= progressPause {
 		u.lastLogged = time.Now()
 		u.Logger.Info(what, "entries", done, "of", total)
 	}

@@ -73,19 +73,21 @@ type SyncOutcome string
 const (
 	SyncMissing    SyncOutcome = "missing"    // skipped because of DryRun
 	SyncConflict   SyncOutcome = "conflict"   // the target has a different record with the same header
-	SyncRefused    SyncOutcome = "refused"    // by the target
-	SyncUnreadable SyncOutcome = "unreadable" // at the source
+	SyncRefused    SyncOutcome = "refused"    // the target refused the record
+	SyncUnreadable SyncOutcome = "unreadable" // the source could not read the record
 )
 
 // SyncSummary tallies the outcomes for the records of one kind.
 type SyncSummary struct {
-	Kind   string     `json:"kind"`
-	By     SyncMethod `json:"by"`
-	Why    string     `json:"why,omitempty"` // why that method was used
-	Source uint64     `json:"source"`        // records on the source at the start, limited to From and To if it can tell
-	Seen   uint64     `json:"seen"`          // records examined
-	Held   uint64     `json:"held"`          // already on the target
-	Stored uint64     `json:"stored"`
+	Kind string     `json:"kind"`
+	By   SyncMethod `json:"by"`
+	Why  string     `json:"why,omitempty"` // why that method was used
+	// Source is the number of records on the source at the start. It is limited to From and To if
+	// the source can count by time.
+	Source uint64 `json:"source"`
+	Seen   uint64 `json:"seen"` // records examined
+	Held   uint64 `json:"held"` // already on the target
+	Stored uint64 `json:"stored"`
 
 	Missing    uint64 `json:"missing"`
 	Conflicts  uint64 `json:"conflicts"`
@@ -288,7 +290,10 @@ func (s *syncer) byTime(ctx context.Context) (complete bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if !complete || s.sum.Seen == now || s.timed && s.sum.Seen >= s.sum.Source && s.sum.Seen <= now {
+
+	sawAll := s.sum.Seen == now
+	sawAllButNew := s.timed && s.sum.Seen >= s.sum.Source && s.sum.Seen <= now
+	if !complete || sawAll || sawAllButNew {
 		return complete, nil
 	}
 	s.sum.Why = fmt.Sprintf("listing by time found %d records, but the source reports %d", s.sum.Seen, now)
@@ -399,7 +404,8 @@ func (s *syncer) byPosition(ctx context.Context, after bool) error {
 		s.sum.Seen++
 		s.progress()
 		has := known.has(h.key)
-		if !has && !s.empty && (after || known.partial) {
+		targetMayHaveOthers := !s.empty && (after || known.partial)
+		if !has && targetMayHaveOthers {
 			if has, err = s.target.have(ctx, header); err != nil {
 				return err
 			}
@@ -421,7 +427,7 @@ func (s *syncer) byPosition(ctx context.Context, after bool) error {
 func (s *syncer) load(ctx context.Context, known *headerSet) error {
 	err := s.target.positions(ctx, 0, s.targetSize, func(_ uint64, header string, _ []byte, err error) error {
 		if err != nil {
-			known.partial = true // header unknown
+			known.partial = true // The target has a record whose header is unknown.
 			return nil
 		}
 		known.add(newSyncHeader(header).key)

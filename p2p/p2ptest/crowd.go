@@ -75,7 +75,8 @@ func (c *Crowd) sign(s *stranger, log *ledger.Log, d *ledger.Draft) *ledger.Entr
 	var seen []ledger.Citation
 	for range 2 {
 		other := c.logs[c.rand.IntN(max(1, len(c.logs)))]
-		if other != s && other.log.Size() > 0 && (len(seen) == 0 || seen[0].Origin != other.log.Origin) {
+		alreadyCited := len(seen) > 0 && seen[0].Origin == other.log.Origin
+		if other != s && other.log.Size() > 0 && !alreadyCited {
 			seen = append(seen, other.head)
 		}
 	}

@@ -36,9 +36,10 @@ type Sim struct {
 
 	mu      sync.Mutex
 	rand    *rand.Rand
-	packets uint64                   // packets sent
-	loss    float64                  // packet loss rate, 0 to 1
-	sides   map[string]int           // by IP address; packets between different sides are lost
+	packets uint64  // packets sent
+	loss    float64 // packet loss rate, 0 to 1
+	// sides maps an IP address to its side. Packets between different sides are lost.
+	sides   map[string]int
 	slow    map[string]time.Duration // extra latency in both directions, by IP address
 	name    map[string]string        // host names by IP address
 	addr    map[string]net.IP        // IP addresses by host name, stable across restarts
@@ -85,7 +86,8 @@ func (s *Sim) latency(p *simnet.Packet) time.Duration {
 	s.packets++
 	from, to := p.From.(*net.UDPAddr).IP.String(), p.To.(*net.UDPAddr).IP.String()
 	a, b := s.sides[from], s.sides[to]
-	if a != b && a != EverySide && b != EverySide || s.rand.Float64() < s.loss {
+	partitioned := a != b && a != EverySide && b != EverySide
+	if partitioned || s.rand.Float64() < s.loss {
 		return simLost
 	}
 	return simLatency/2 + time.Duration(s.rand.Int64N(int64(simLatency))) + s.slow[from] + s.slow[to]

@@ -24,8 +24,10 @@ import (
 const ProtocolID = "/pyvnode/relay/1"
 
 const (
-	maxEnrolment = 32 << 10  // bytes
-	maxChain     = 192 << 10 // bytes; fits a stream's window, so a relay that ignores it does not block the sender
+	maxEnrolment = 32 << 10 // bytes
+	// maxChain is the largest chain of handovers, in bytes. It fits in a stream's window, so a
+	// relay that does not read it does not block the sender.
+	maxChain     = 192 << 10
 	maxLinks     = 64
 	maxEnrollers = 16
 	enrolTimeout = 10 * time.Second
@@ -106,7 +108,10 @@ func (s *Service) serveEnrolment(stream network.Stream) {
 func (s *Service) enrol(from peer.ID, request enrolRequest, rest io.Reader) error {
 	token := s.o.Token()
 	trusted := token != "" && subtle.ConstantTimeCompare([]byte(token), []byte(request.Token)) == 1
-	if !trusted && (token == "" || request.Token != "" || request.Chain == 0) {
+
+	// A node without the relay code may still report handovers, if the relay accepts enrolments.
+	onlyReportsHandovers := token != "" && request.Token == "" && request.Chain != 0
+	if !trusted && !onlyReportsHandovers {
 		return errors.New("wrong relay code")
 	}
 	if !trusted && !s.strangers.Allow() {
@@ -123,7 +128,8 @@ func (s *Service) enrol(from peer.ID, request enrolRequest, rest io.Reader) erro
 	if chain != nil {
 		next.follow(chain)
 	}
-	if trusted && !next.hasEnded(request.Network) { // a node that is behind would bring retired keys back
+	// Ignore a network that has ended, or a node that is behind would bring retired keys back.
+	if trusted && !next.hasEnded(request.Network) {
 		next.dropRetired(request.Network)
 		if _, known := next[from.String()]; !known && len(next) >= maxEnrollers {
 			return fmt.Errorf("%d other nodes already use this relay code", maxEnrollers)

@@ -23,10 +23,11 @@ type Shelf struct {
 	Genesis *ledger.Genesis
 	Books   *book.Books
 	Domain  *book.Domain
-	Ended   ledger.Hash     // the network's ID if it has ended
-	Terms   *handover.Terms // of the handover that ended it; nil if its successor is uncertified
-	Before  *Shelf          // nil if there is no earlier network, or its ledger is missing
-	Gap     bool            // the ledger of a certified network before this one is missing
+	Ended   ledger.Hash // the network's ID if it has ended
+	// Terms are the terms of the handover that ended the network, or nil if that is uncertified.
+	Terms  *handover.Terms
+	Before *Shelf // nil if there is no earlier network, or its ledger is missing
+	Gap    bool   // the ledger of a certified network before this one is missing
 }
 
 // EventOf decodes an entry's book event, or returns nil if it has none.
@@ -91,9 +92,12 @@ func (s *Shelf) Unfinished(b *book.Book) bool {
 	}
 	if b.Forward() != nil {
 		l := s.Link(b)
-		return l.Joined == nil && (l.From == nil || l.Named && l.RolesMatch)
+		followsTerms := l.Named && l.RolesMatch
+		return l.Joined == nil && (l.From == nil || followsTerms)
 	}
-	for from := s.Before; from != nil && len(b.Made()) == 0; from = from.Before { // not even the note was written
+	// A book that is still empty may be a copy that was interrupted before its forward note was
+	// written.
+	for from := s.Before; from != nil && len(b.Made()) == 0; from = from.Before {
 		for _, old := range from.All() {
 			roles, named := s.RolesFor(old, from)
 			if _, l := s.Carried(old.ID, from); l == nil && named && roles.Writer == b.Definition().Writer && s.TitleFor(old, roles) == b.Definition().Title {
@@ -113,15 +117,21 @@ func (s *Shelf) TitleFor(old *book.Book, roles Roles) string {
 			if def := b.Definition(); def.Writer != roles.Writer || !strings.EqualFold(def.Title, title) {
 				return false
 			}
-			f := b.Forward()
-			resumes := f != nil && f.Book == old.ID || f == nil && len(b.Made()) == 0
-			return !resumes || !roles.equal(rolesOf(b.Definition()))
+			return !mayBeCopyOf(b, old) || !roles.equal(rolesOf(b.Definition()))
 		})
 		if !taken {
 			return title
 		}
 		title = fmt.Sprintf("%s (%d)", old.Definition().Title, n)
 	}
+}
+
+// mayBeCopyOf reports whether b says that it was brought forward from old, or is still empty.
+func mayBeCopyOf(b, old *book.Book) bool {
+	if f := b.Forward(); f != nil {
+		return f.Book == old.ID
+	}
+	return len(b.Made()) == 0
 }
 
 // Held returns the totals of a book's holding accounts.

@@ -60,8 +60,9 @@ func (o *Opening) Wanted(redate bool) []WantedOpening {
 			w.Date = f.Fact.Date
 		}
 
+		cannotRedate := f.Repeated() || f.Closed || w.Date <= o.closed
 		switch {
-		case w.Units == f.Units && (f.Repeated() || f.Closed || w.Date <= o.closed):
+		case w.Units == f.Units && cannotRedate:
 			w.Date = f.Date
 		case !redate:
 			w.Date = earlier(w.Date, f.Date)
@@ -164,16 +165,21 @@ func (o *Opening) before(fund record.ContentID, fact Fact, reading dayReading) i
 	}
 
 	separate := o.statedSeparately()
+	covers := func(other record.ContentID) bool {
+		return other == fund || (fund == o.Rest && !separate[other])
+	}
+
 	units := fact.Units
 	followsEarlier := false
 	for _, m := range o.Movements {
 		included := clearedBy(m.Cleared, fact.Date)
 		if m.Cleared == fact.Date {
-			included = reading == endOfDay || reading == usualReading && m.Imported && followsEarlier
+			continuesStatement := m.Imported && followsEarlier
+			included = reading == endOfDay || (reading == usualReading && continuesStatement)
 		}
 		followsEarlier = followsEarlier || included
 
-		if included && (m.Fund == fund || fund == o.Rest && !separate[m.Fund]) {
+		if included && covers(m.Fund) {
 			units -= m.Units
 		}
 	}

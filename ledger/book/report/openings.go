@@ -22,12 +22,14 @@ type Fact struct {
 
 // FundOpening is the opening balance of one fund in one account.
 type FundOpening struct {
-	Fund      record.ContentID
-	Fact      Fact
-	Withdrawn Fact // the last fact that was withdrawn, as when a statement overrode it
+	Fund record.ContentID
+	Fact Fact
+	// Withdrawn is the last stated balance that was withdrawn, for example because a statement
+	// overrode it.
+	Withdrawn Fact
 
 	Entries []int     // the opening transactions that are not reversed
-	Units   int64     // their sum
+	Units   int64     // the sum of Entries
 	Date    book.Date // the earliest date among Entries
 	Closed  bool      // one of Entries is in a closed period
 
@@ -36,8 +38,9 @@ type FundOpening struct {
 	firstEntry  int       // the number of its first opening entry
 	oldest      book.Date // the earliest date of any opening entry, reversed or not
 	cancelled   book.Date // the latest date of an opening entry that was reversed and not replaced
-	debits      int       // the number of Entries in each direction
-	credits     int
+	// debits and credits count the Entries in each direction.
+	debits  int
+	credits int
 }
 
 // Repeated reports whether the fund has several opening entries in the same direction. Its stated
@@ -57,9 +60,10 @@ type Movement struct {
 type Opening struct {
 	Account record.ContentID
 	Funds   []*FundOpening
-	Total   Fact             // of all funds, according to a statement
-	Rest    record.ContentID // the fund that gets the money outside the other funds' stated balances
-	Noted   bool             // the account has notes
+	// Total is the balance of all funds together, according to a statement.
+	Total Fact
+	Rest  record.ContentID // the fund that gets the money outside the other funds' stated balances
+	Noted bool             // the account has notes
 
 	Movements []Movement // in log order; omits those after horizon
 
@@ -79,7 +83,7 @@ func (o *Opening) Of(fund record.ContentID) *FundOpening {
 	return o.byFund[fund]
 }
 
-// Apply takes a note into account.
+// Apply updates the stated balances from a [book.Held] note.
 func (o *Opening) Apply(note *book.Held) {
 	o.Noted = true
 	o.horizon = max(o.horizon, note.Date)
@@ -121,8 +125,9 @@ func (c *Clearing) opens(transaction int, account record.ContentID) bool {
 		return false
 	}
 	class := c.v.Account(account).Class
-	_, matched := c.Date(transaction, account)
-	return class.Carried() && !matched && (!class.Owed() || t.Donor+t.Recipient == "")
+	_, isDeposit := c.Date(transaction, account)
+	isSingleDebt := class.Owed() && (t.Donor != "" || t.Recipient != "")
+	return class.Carried() && !isDeposit && !isSingleDebt
 }
 
 // Openings returns the opening balances of the accounts that have any. It omits an account whose earlier

@@ -25,12 +25,14 @@ const (
 type Reconciliation struct {
 	*book.Assertion
 	State      string
-	Difference int64     // asserted minus cleared
-	Superseded bool      // a newer assertion has the same account and day
-	Uncleared  []Posting // entered by its day, but not cleared by then
-	ChangedBy  []int     // the transactions that were added, reversed or cleared differently
+	Difference int64 // the asserted balance minus the cleared balance
+	Superseded bool  // a newer assertion has the same account and day
+	// Uncleared lists the postings that are dated up to the assertion's day, but had not cleared
+	// by then.
+	Uncleared []Posting
+	ChangedBy []int // the transactions that were added, reversed or cleared differently
 
-	before int // the number of transactions that precede it
+	before int // the number of transactions that precede the assertion
 }
 
 // Review examines a book by date. Verdicts follow the order of the log, which depends on the order in
@@ -134,7 +136,8 @@ func (r *Review) compareEntries(assertion int) {
 
 	reopened := slices.ContainsFunc(added, r.isOpening) || slices.ContainsFunc(removed, r.isOpening)
 
-	// Another version of an entry, or another entry for the same line, is no change to the bank.
+	// An entry that was replaced by another version, or by another entry that cleared on the same
+	// day, leaves the bank's view unchanged. Ignore such pairs.
 	added, removed = cancelPairs(added, removed, func(p Posting) int { return r.Original(p.Transaction) })
 	added, removed = cancelPairs(added, removed, func(p Posting) int { return int(p.Cleared) })
 	changes := append(removed, added...)
@@ -148,7 +151,8 @@ func (r *Review) compareEntries(assertion int) {
 	if o := r.Openings[a.Account]; o != nil && o.Noted && reopened {
 		start = max(start, min(o.horizon, a.Date))
 	}
-	if (reopened || onlyEarlier) && a.Difference == 0 && r.extendsBackwards(added, removed, start) {
+	mayExtendBook := reopened || onlyEarlier
+	if mayExtendBook && a.Difference == 0 && r.extendsBackwards(added, removed, start) {
 		return
 	}
 	for _, p := range changes[:min(len(changes), maxListed)] {

@@ -133,7 +133,8 @@ func (b *board) shutting(o *dutyContext) (step, bool) {
 	s := step{action: election.ActionShut, cite: map[ledger.Origin]uint64{}}
 	for _, c := range inOrder(b.unshut) {
 		_, cited := s.cite[c.at.Origin]
-		if len(s.closings) == o.most || !b.citable(o, c) || !cited && len(s.cite) == ledger.MaxSeen {
+		noRoomToCite := !cited && len(s.cite) == ledger.MaxSeen
+		if len(s.closings) == o.most || !b.citable(o, c) || noRoomToCite {
 			continue
 		}
 		s.closings = append(s.closings, c.at.Hash)

@@ -47,9 +47,12 @@ func (e *Elections) Meeting(ctx context.Context, meeting record.ContentID, use f
 		return &election.UnknownBallotError{Ballot: meeting}
 	}
 	known := e.meetings[meeting]
-	branched := len(e.graph.Chains(e.graph.Log(tip))) > 1 // a replay can be extended only along a single chain
+	cached := known != nil && known.generation == e.generation
+
+	// A replay can be extended only along a single chain.
+	branched := len(e.graph.Chains(e.graph.Log(tip))) > 1
 	switch {
-	case known == nil || known.generation != e.generation || branched && known.tip != tip:
+	case !cached || (branched && known.tip != tip):
 		m, err := election.ReplayMeeting(e.graph, e.board.rules, e.events, meeting, tip)
 		if err != nil {
 			return err
@@ -171,7 +174,8 @@ func (b *board) hurryUntil(g *count.Graph, now time.Time) (until time.Time) {
 		}
 		last := of.stepped
 		if b.phase(g, of.ID) != election.PhaseClosed {
-			last = now // renewed with every new entry
+			// The item is not closed yet, so each new entry extends the time.
+			last = now
 		}
 		if end := last.Add(itemAftermath); end.After(until) {
 			until = end

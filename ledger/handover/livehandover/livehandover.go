@@ -24,11 +24,12 @@ type State struct {
 type Reader struct {
 	store *store.Store
 
-	mu      sync.Mutex
-	state   *State
-	next    uint64           // arrival position of the first unread record
-	freezes []ledger.Freeze  // of the signers' logs, as of state
-	entries []handover.Entry // in the signers' logs
+	mu    sync.Mutex
+	state *State
+	next  uint64 // arrival position of the first unread record
+	// freezes holds the freezes of the signers' logs at the time when state was computed.
+	freezes []ledger.Freeze
+	entries []handover.Entry // the handover records in the signers' logs
 	past    map[[2]ledger.Hash]bool
 }
 
@@ -137,7 +138,10 @@ func (r *Reader) inPast(ctx context.Context, x, of handover.Entry) (bool, error)
 	for queue := []ledger.Citation{of.Citation}; len(queue) > 0; queue = queue[1:] {
 		c := queue[0]
 		ref := store.Ref{Origin: c.Origin, Seq: c.Seq}
-		if c.Hash == x.Hash || c.Origin == x.Origin && c.Seq > x.Seq && !r.store.Disputed(ref) && !x.Disputed {
+
+		// The undisputed entries of a log form one chain, so a later one has x in its past.
+		laterInLog := c.Origin == x.Origin && c.Seq > x.Seq && !r.store.Disputed(ref) && !x.Disputed
+		if c.Hash == x.Hash || laterInLog {
 			r.past[key] = true
 			return true, nil
 		}
@@ -150,7 +154,8 @@ func (r *Reader) inPast(ctx context.Context, x, of handover.Entry) (bool, error)
 			return false, err
 		}
 		queue = append(queue, e.Header.Seen...)
-		if c.Seq > 0 { // the predecessor's height is at most this
+		// The predecessor's height is not known, so use its upper bound.
+		if c.Seq > 0 {
 			queue = append(queue, ledger.Citation{Origin: c.Origin, Seq: c.Seq - 1, Hash: e.Header.Prev, Height: e.Header.Height - 1})
 		}
 	}

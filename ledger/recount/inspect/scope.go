@@ -73,7 +73,9 @@ func (r *Report) addReceipt(f File, state recount.Presence, asked record.Content
 	hasReceipt := r.receiptFlag(about.subject)
 	elsewhere := asked != none && about.subject != none && about.subject != asked && hasReceipt == nil
 
-	if usable && elsewhere || !usable && f.Saved {
+	ofOtherSubject := usable && elsewhere
+	savedButUnusable := !usable && f.Saved
+	if ofOtherSubject || savedButUnusable {
 		r.Others = append(r.Others, receipt)
 		r.Noted = r.Noted || !f.Saved && state != recount.Present
 		return

@@ -361,24 +361,31 @@ func ScanBranches(ctx context.Context, d Reader) iter.Seq2[Branch, error] {
 func branchOf(key string, value []byte) Branch {
 	found := Branch{Key: key}
 	found.Origin, found.Seq, found.Hash, found.Err = parseBranchKey(key)
-	if found.Err != nil {
-		return found
-	}
-	st, err := ParseValue(value)
-	if err == nil && (st.Position != 0 || st.Hops != BranchHops || st.Route != NoRoute) { // accept only the canonical form
-		err = fmt.Errorf("local position %d and hop count %d are damaged", st.Position, st.Hops)
-	}
-	var e *ledger.Entry
-	if err == nil {
-		e, err = ledger.DecodeEntry(st.Entry)
-	}
-	if err == nil && (e.Header.Origin != found.Origin || e.Header.Seq != found.Seq || e.Hash != found.Hash) {
-		err = fmt.Errorf("it holds entry %d of %v with hash %s", e.Header.Seq, e.Header.Origin, e.Hash.Short())
-	}
-	if found.Err = err; err == nil {
-		found.Entry = e
+	if found.Err == nil {
+		found.Entry, found.Err = found.decode(value)
 	}
 	return found
+}
+
+// decode returns the entry in a side-branch row. It must be the entry that the row's key names.
+func (b *Branch) decode(value []byte) (*ledger.Entry, error) {
+	st, err := ParseValue(value)
+	if err != nil {
+		return nil, err
+	}
+	canonical := st.Position == 0 && st.Hops == BranchHops && st.Route == NoRoute
+	if !canonical {
+		return nil, fmt.Errorf("local position %d and hop count %d are damaged", st.Position, st.Hops)
+	}
+
+	e, err := ledger.DecodeEntry(st.Entry)
+	if err != nil {
+		return nil, err
+	}
+	if e.Header.Origin != b.Origin || e.Header.Seq != b.Seq || e.Hash != b.Hash {
+		return nil, fmt.Errorf("it holds entry %d of %v with hash %s", e.Header.Seq, e.Header.Origin, e.Hash.Short())
+	}
+	return e, nil
 }
 
 func parseBranchKey(key string) (o ledger.Origin, seq uint64, hash ledger.Hash, err error) {

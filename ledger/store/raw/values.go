@@ -85,7 +85,10 @@ func ParseValue(value []byte) (Value, error) {
 	if st.Hops > ledger.MaxHops {
 		return Value{}, errors.New("local hop count is damaged")
 	}
-	if st.Route > BySync || value[9] > 1 || st.Route == NoRoute && st.Direct || st.Route != NoRoute && st.Hops == 0 {
+	outOfRange := st.Route > BySync || value[9] > 1
+	directWithoutRoute := st.Direct && st.Route == NoRoute
+	routeWithoutHops := st.Route != NoRoute && st.Hops == 0
+	if outOfRange || directWithoutRoute || routeWithoutHops {
 		return Value{}, errors.New("local route is damaged")
 	}
 	return st, nil
