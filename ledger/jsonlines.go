@@ -20,9 +20,9 @@ type JSONLine struct {
 	Kind      string
 	Origin    *Origin
 	Seq       *uint64
-	Hash      *Hash // of the entry
+	Hash      *Hash // the entry's hash
 	Height    uint64
-	Time      time.Time // of the entry, in UTC and to milliseconds
+	Time      time.Time // the entry's time, in UTC and in whole milliseconds
 	ContentID *record.ContentID
 	Disputed  bool // at or after the freeze in a frozen log
 	// Dropped, if not empty, says why the record is no longer part of the ledger: "fork", "handover" or

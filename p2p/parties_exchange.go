@@ -165,7 +165,8 @@ func (p *parties) sendAddresses(s network.Stream, to peer.ID) error {
 		p.mu.Lock()
 		if t := p.sent[to]; t != nil {
 			t.change = change
-			if len(m.Records) == messageRecords { // more may be due
+			// The message was full, so more records may be due.
+			if len(m.Records) == messageRecords {
 				t.tried = -1
 				kick(p.wake)
 			}
@@ -243,7 +244,8 @@ func (n *Network) serveParties(s network.Stream) {
 	}
 	defer leave()
 	from := s.Conn().RemotePeer()
-	n.updateNeighbour(from) // the stream may have overtaken the event of the connection
+	// The stream may have arrived before the event that announces its connection.
+	n.updateNeighbour(from)
 
 	err := s.Scope().SetService("parties")
 	if err == nil && n.neighbour(from) == nil && !n.isWaiting(from) {

@@ -60,7 +60,7 @@ type Options struct {
 
 // Progress reports how far an audit has come.
 type Progress struct {
-	Done  uint64 // entries
+	Done  uint64 // in entries
 	Total uint64 // 0 if unknown
 }
 
@@ -73,7 +73,7 @@ const MaxFindings = 1000
 type Report struct {
 	Source      string          `json:"source"`         // data directory, entries or records
 	Network     ledger.Hash     `json:"network"`        // zero if the source does not name one
-	Name        string          `json:"name,omitempty"` // of the network
+	Name        string          `json:"name,omitempty"` // Name is the network's name.
 	Parties     ledger.Parties  `json:"parties,omitempty"`
 	Entries     uint64          `json:"entries"`             // entries read, or skipped by an incremental audit
 	Records     uint64          `json:"records"`             // valid records
@@ -83,7 +83,7 @@ type Report struct {
 	Disputed    uint64          `json:"disputed"`            // entries at or after their log's freeze
 	Frontier    ledger.Frontier `json:"frontier"`            // derived from the entries and evidence
 	Counted     *Counted        `json:"counted,omitempty"`   // omitted without cosigners
-	Digest      *ledger.Hash    `json:"digest,omitempty"`    // of the frontier
+	Digest      *ledger.Hash    `json:"digest,omitempty"`    // Digest is the frontier's digest.
 	Leftovers   []string        `json:"leftovers,omitempty"` // partially written files; not part of the ledger
 	Findings    []Finding       `json:"findings"`            // sorted by location; at most [MaxFindings]
 	FindingsAll uint64          `json:"findings_all"`        // total number of findings
@@ -99,17 +99,19 @@ type Report struct {
 	// Incremental is nil after a full audit. Otherwise Signatures and IndexRows count only this run's.
 	Incremental *Incremental `json:"incremental,omitempty"`
 
-	genesis   *ledger.Genesis  // nil if it is unreadable
-	handovers []handover.Entry // in the signers' logs
+	genesis *ledger.Genesis // nil if it is unreadable
+	// handovers holds the handover records that were found in the signers' logs.
+	handovers []handover.Entry
 
-	resumePoints []*resumePoint // one for each clean ledger of a data directory
+	// resumePoints holds the state that SaveBaseline saves, one for each ledger without findings.
+	resumePoints []*resumePoint
 
 	lacksSignatures bool // an earlier ledger is sealed, but its handover is not certified
 }
 
 // MarshalJSON encodes the report, with its frontier as [ledger.ShownRow] values.
 func (r Report) MarshalJSON() ([]byte, error) {
-	type plain Report // without this method
+	type plain Report // plain lacks this method, which would recurse.
 	r.Networks = append([]Network{}, r.Networks...)
 	r.Warnings = append([]Warning{}, r.Warnings...)
 	return json.Marshal(struct {
@@ -124,17 +126,18 @@ func (r *Report) Clean() bool { return r.FindingsAll == 0 }
 
 // Finding is one problem found by an audit.
 type Finding struct {
-	Origin *ledger.Origin `json:"origin,omitempty"` // with Seq, identifies the entry
+	Origin *ledger.Origin `json:"origin,omitempty"` // Origin and Seq identify the entry.
 	Seq    uint64         `json:"seq"`              // omitted from JSON if Origin is nil
 	Where  string         `json:"where,omitempty"`  // key, file, byte offset or line
 	Reason ledger.Reason  `json:"reason"`
 	Detail string         `json:"detail"`
-	Ended  ledger.Hash    `json:"ended,omitzero"` // the network, if it is an earlier one
+	// Ended is the ID of the finding's network if that is an earlier one, and otherwise zero.
+	Ended ledger.Hash `json:"ended,omitzero"`
 }
 
 // MarshalJSON includes Seq, even if it is 0, exactly when the finding is about an entry.
 func (f Finding) MarshalJSON() ([]byte, error) {
-	type plain Finding // without this method
+	type plain Finding // plain lacks this method, which would recurse.
 	form := struct {
 		Origin *ledger.Origin `json:"origin,omitempty"`
 		Seq    *uint64        `json:"seq,omitempty"`

@@ -28,8 +28,9 @@ type CountedLog struct {
 // Alarm reports a safety violation: two conflicting branches of one log are both backed, so more
 // cosigners are Byzantine than the network tolerates.
 type Alarm struct {
-	Origin    ledger.Origin   `json:"origin"`
-	Seqs      [2]uint64       `json:"seqs"`      // of the newest backed entries of the two branches
+	Origin ledger.Origin `json:"origin"`
+	// Seqs holds the sequence number of the newest backed entry on each branch.
+	Seqs      [2]uint64       `json:"seqs"`
 	Cosigners []ledger.Origin `json:"cosigners"` // the cosigners that vouch for both
 }
 
@@ -41,9 +42,13 @@ func (a Alarm) Describe(parties ledger.Parties) string {
 
 // logCitations stores the citations and flags of one log's entries.
 type logCitations struct {
-	entries table                  // for each entry that was read: the flags, and the end of its rows in cited
-	cited   table                  // positions
-	hashes  map[uint64]ledger.Hash // by row of cited, if the position is disputed
+	// entries has a row for each entry that was read, with its flags and the end of its rows in
+	// cited.
+	entries table
+	// cited has a row for each citation, with the cited position.
+	cited table
+	// hashes holds the cited hash for each row of cited that names a disputed position.
+	hashes map[uint64]ledger.Hash
 }
 
 const entryBytes = 1 + 8
@@ -158,7 +163,8 @@ func (c *chain) counted(counter *marks.Counter) *Counted {
 		if z := c.frozen[l.Origin]; z != nil {
 			undisputed = min(undisputed, z.seq)
 		}
-		if undisputed == 0 { // only disputed entries, which a directory may have but a file omits
+		// A directory may hold a log that has only disputed entries, but a file omits it.
+		if undisputed == 0 {
 			continue
 		}
 		reach := counter.Reach(l.Origin, undisputed)

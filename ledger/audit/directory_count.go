@@ -12,9 +12,9 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// savedCounts returns the counts that the node has saved, the largest first. Without signatures the
-// audit cannot tell which entries are sound, so it has nothing to compare them with. Neither has an
-// incremental audit, which cannot recount from the start.
+// savedCounts returns the counts of confirmations that the node has saved, the largest first. It
+// returns none if the audit cannot reproduce them: without signatures it cannot tell which entries
+// are sound, and an incremental audit cannot recount from the start.
 func savedCounts(g *ledger.Genesis, o Options) []marks.Saved {
 	if o.Data == "" || o.SkipSignatures || o.Since != nil || g.Quorum == 0 {
 		return nil

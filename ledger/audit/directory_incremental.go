@@ -139,7 +139,8 @@ func (a *datastoreAudit) resume(ctx context.Context, c *chain) error {
 	r.Entries += r.Incremental.Skipped
 	r.Records += r.Incremental.Skipped
 
-	for _, made := range p.Citations { // checked again, in case a disputed entry has been lost
+	// Check these citations again, in case a disputed entry has been lost.
+	for _, made := range p.Citations {
 		c.cites(made.By, []ledger.Citation{made.Cited})
 		c.deferCitation(madeCitation{made.By, made.Cited})
 	}

@@ -23,8 +23,9 @@ type Evidence struct {
 	Seq    uint64        `json:"seq"`    // the first disputed entry
 	Kind   string        `json:"kind"`
 	ID     ledger.Hash   `json:"id"`
-	What   string        `json:"what"`           // the misbehavior, as a phrase without a subject
-	Ended  ledger.Hash   `json:"ended,omitzero"` // the network, if it is an earlier one
+	What   string        `json:"what"` // the misbehavior, as a phrase without a subject
+	// Ended is the ID of the evidence's network if that is an earlier one, and otherwise zero.
+	Ended ledger.Hash `json:"ended,omitzero"`
 }
 
 // freeze is the position at which a log is frozen. If the evidence is damaged, the position is
@@ -46,10 +47,10 @@ type node struct {
 type branch struct {
 	node
 	where  string // its key, or its offset in a file
-	entry  bool   // it was readable
-	valid  bool   // it is sound; computed only with cosigners
+	entry  bool   // The entry was readable.
+	valid  bool   // The entry is sound. This is computed only with cosigners.
 	event  bool   // see [count.Entry]
-	signed bool   // it has a valid signature; checked only if no evidence disputes it
+	signed bool   // The signature is valid. This is checked only if no evidence disputes the entry.
 }
 
 func (c *chain) disputed(o ledger.Origin, seq uint64) bool {
@@ -120,7 +121,7 @@ func (c *chain) reached() map[ledger.Hash]*reachableEntry {
 		}
 		n, _ := c.exact(at)
 		if n == nil {
-			continue // reported at the entry that refers to it
+			continue // The entry that refers to it has already been reported.
 		}
 		all[at.Hash] = &reachableEntry{Citation: n.Citation}
 		todo = append(todo, n.seen...)

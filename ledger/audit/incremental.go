@@ -35,10 +35,11 @@ var ErrFullAuditNeeded = errors.New("a ledger was replaced or has new evidence")
 
 // resumePoint is the state of one ledger's clean audit. Its fields are exported for encoding/gob.
 type resumePoint struct {
-	Baseline  Baseline
-	Evidence  []Evidence
-	Logs      []auditedPrefix
-	Citations []savedCitation   // of disputed entries, by entries in Logs
+	Baseline Baseline
+	Evidence []Evidence
+	Logs     []auditedPrefix
+	// Citations holds the citations that the entries in Logs make of disputed entries.
+	Citations []savedCitation
 	Handovers []ledger.Citation // the signers' handover entries in Logs
 	Positions map[string]uint64 // the number of entries of each kind
 	Counter   []byte            // the count of confirmations; empty without cosigners
@@ -49,8 +50,9 @@ type resumePoint struct {
 
 // auditedPrefix is the undisputed part of a log.
 type auditedPrefix struct {
-	Tip   ledger.Citation
-	Peaks []ledger.Hash // of the Merkle tree over the entries before Tip
+	Tip ledger.Citation
+	// Peaks are the peaks of the Merkle tree over the entries before Tip.
+	Peaks []ledger.Hash
 }
 
 type savedCitation struct {

@@ -44,7 +44,7 @@ type Warning struct {
 const (
 	WarnBehind      = "behind"       // the node knows that its copy is incomplete
 	WarnNotAudited  = "not-audited"  // an earlier ledger is not available
-	WarnNotAdmitted = "not-admitted" // see [Options]
+	WarnNotAdmitted = "not-admitted" // see [Options.NotAdmitted]
 	WarnUncertified = "uncertified"  // a network was replaced without its parties' signatures
 	WarnSetAside    = "set-aside"    // a damaged copy of an earlier ledger was replaced, and is still on disk
 	WarnAlarm       = "alarm"        // an earlier network has an [Alarm]
@@ -105,9 +105,10 @@ func (r *Report) addEarlier(handovers *handover.Chain, o Options, next func(ledg
 	return nil
 }
 
-// addPredecessor adds one, the report on the network before successor, and checks the handover. one
-// is nil if the ledger is not available. It returns that network's genesis document, if it is known.
-// With refused, the ledger need not be the final one.
+// addPredecessor adds one, the report on the network before successor, and checks the handover.
+// one is nil if the ledger is not available. It returns that network's genesis document, if it is
+// known. refused means that the parties do not admit this node, so its copy may end before the
+// handover.
 func (r *Report) addPredecessor(handovers *handover.Chain, successor *ledger.Genesis, one *Report, refused bool) *ledger.Genesis {
 	id := successor.Predecessor.Network
 	link := &Handover{Certified: handovers.Certifies(successor.Network())}

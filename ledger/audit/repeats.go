@@ -16,7 +16,8 @@ const (
 	repeatBytes      = sha256.Size + positionBytes
 )
 
-// maxSearches is how often the partitions are searched for one log's records, before those are loaded.
+// maxSearches is how often the partitions are searched for a record of one log. After that, all
+// records of the log are loaded into memory.
 const maxSearches = 4 * repeatPartitions
 
 // recordKey identifies a record within a log.
@@ -55,7 +56,9 @@ func (c *chain) records(partitions ...table) iter.Seq2[ledger.Hash, logPosition]
 // undisputedRecords returns a function that reports whether a frozen log has a record before its freeze.
 // Most forks dispute few entries, so it loads all the log's records only after many calls.
 func (c *chain) undisputedRecords(o ledger.Origin) func(string, record.ContentID) (bool, error) {
-	if skipped := c.log(o).refs.skipped; skipped.size > 0 { // those records were not noted
+	// An incremental audit did not note the records that it skipped, so the content index must be
+	// asked.
+	if skipped := c.log(o).refs.skipped; skipped.size > 0 {
 		return func(kind string, content record.ContentID) (bool, error) {
 			seqs, err := skipped.find(kind, content)
 			if err != nil {

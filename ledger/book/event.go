@@ -130,7 +130,7 @@ type Account struct {
 	Limit  Limit                      // for a holding account; applies to each fund separately
 	Except map[record.ContentID]Limit // per-fund overrides of Limit
 	// Income is an income account's type of income, or "" for gifts. It affects reports but not
-	// verdicts. The zero ID marks a payment on account, which settles none of the debts.
+	// verdicts.
 	Income Earning
 }
 
@@ -141,7 +141,7 @@ type Earning string
 const (
 	Sales       Earning = "sales"
 	Fees        Earning = "fees"     // membership, participation and hall fees
-	Interest    Earning = "interest" // and dividends
+	Interest    Earning = "interest" // interest and dividends
 	Refunds     Earning = "refunds"  // from suppliers, insurers or the tax office
 	OtherIncome Earning = "other"
 )
@@ -175,8 +175,8 @@ type Fund struct {
 // Terms are the restrictions on spending from a fund. A transaction that breaks them still counts,
 // but is marked as a breach.
 type Terms struct {
-	Categories     []string // any if empty
-	Purposes       []string // any if empty
+	Categories     []string // allowed categories; empty allows all
+	Purposes       []string // allowed purposes; empty allows all
 	Administration string   // the category that Cap limits, or ""
 	Cap            [2]int64 // maximum share of the fund's income, such as 125 of 1000
 	Budget         []Amount // maximum spending
@@ -219,9 +219,10 @@ type Transaction struct {
 	Type  Type
 	Moves []Move // the postings, in pairs; empty for a correction
 
-	Target   *record.ContentID // the transaction that is refunded or corrected
-	Promise  *record.ContentID // the pledge or commitment that is settled
-	Proposal *record.ContentID // with the approver's Approval, for large amounts
+	Target  *record.ContentID // the transaction that is refunded or corrected
+	Promise *record.ContentID // the pledge or commitment that is settled
+	// A large payment names an approved Proposal, and the approver's Approval of it.
+	Proposal *record.ContentID
 	Approval *record.ContentID
 	Pays     *record.ContentID // the book that receives this payment
 	Source   *Place            // the other book's payment that it accepts, or the gift that it adopts
@@ -229,12 +230,12 @@ type Transaction struct {
 	Category  string
 	Purpose   string
 	Donor     string // a name, or a pseudonym that the writer's vault maps to a person
-	Recipient string // likewise
-	Rate      string // of an exchange
+	Recipient string // a name or a pseudonym, like Donor
+	Rate      string // the rate of an exchange
 	// Commits are salted commitments to the related personal data and documents in the vault.
 	Commits []ledger.Hash
 	// Settles is the transaction that created the debt paid here. It affects reports but not
-	// verdicts.
+	// verdicts. The zero ID marks a payment on account, which settles none of the debts.
 	Settles *record.ContentID
 	// Replaces is the reversed transaction in whose place this one was booked. Happened is the date
 	// on which the money moved, if a closed period forced a later Date. No verdict depends on either.
@@ -267,13 +268,14 @@ type Place struct {
 
 // Promise is a donor's pledge, or a commitment (encumbrance) that sets aside the book's own money.
 type Promise struct {
-	Account *record.ContentID // of a commitment; nil for a pledge
+	Account *record.ContentID // the account that a commitment draws on; nil for a pledge
 	Fund    record.ContentID
 	Asset   Asset // for a pledge; a commitment uses its account's asset
 	Units   int64
-	Due     Date          // 0 if there is no due date
-	Donor   string        // of a pledge, as in a [Transaction]
-	Commits []ledger.Hash // likewise
+	Due     Date // 0 if there is no due date
+	// Donor and Commits identify the donor of a pledge, as in a [Transaction].
+	Donor   string
+	Commits []ledger.Hash
 }
 
 // Release cancels the open remainder of a promise.

@@ -33,11 +33,12 @@ func OpeningRef(i int) string {
 // history holds the data that a joined book keeps in addition to its state.
 type history struct {
 	own, earlier *Book
-	network      ledger.Hash // of earlier
+	network      ledger.Hash // the network of earlier
 	// offset is added to the positions of own's events, so that they follow those of earlier.
-	offset   uint32
-	notes    []placedNote // of earlier, naming own's accounts and funds
-	accepted []Accepted   // by earlier
+	offset uint32
+	// notes holds the notes of earlier, changed to name the accounts and funds of own.
+	notes    []placedNote
+	accepted []Accepted // the payments that earlier accepted
 	// former maps the ID of each account, fund and promise that was brought forward to its ID in earlier.
 	former map[record.ContentID]record.ContentID
 }
@@ -144,10 +145,11 @@ func (v *Book) earlierNotes() iter.Seq[placedNote] {
 
 // joiner compares a book with the one it was brought forward from, and merges them (rule B16).
 type joiner struct {
-	now, old    *Book
-	ids         map[record.ContentID]record.ContentID // accounts, funds and promises, from old to now
-	openings    []int                                 // the transactions of now that bring balances forward
-	opening     map[Cell]int64                        // their effect
+	now, old *Book
+	// ids maps the ID of each account, fund and promise in old to its ID in now.
+	ids         map[record.ContentID]record.ContentID
+	openings    []int          // the transactions of now that bring balances forward
+	opening     map[Cell]int64 // the amounts that the openings book
 	differences []string
 }
 
@@ -200,8 +202,8 @@ func (j *joiner) moves(old []Move) []Move {
 	return all
 }
 
-// matchFundsAndAccounts pairs them by the labels that they had when the book was brought forward, and
-// compares their terms and limits.
+// matchFundsAndAccounts pairs the funds and accounts of the two books by the labels that they had
+// when the book was brought forward, and compares their terms and limits.
 func (j *joiner) matchFundsAndAccounts() {
 	type name struct {
 		label string
@@ -433,7 +435,9 @@ func (j *joiner) mergeAccounts(s *state) {
 		case carried:
 			s.funds[to] = new(*now.funds[to])
 			s.funds[to].Payout = f.Payout
-			s.funds[to].Terms = f.Terms // with the whole budget
+			// The old terms have the whole budget, whereas the new ones have only its unspent
+			// part.
+			s.funds[to].Terms = f.Terms
 		default:
 			s.funds[to] = f
 		}

@@ -90,7 +90,7 @@ type Organisation struct {
 	Registration string `json:"registration,omitempty"` // such as a charity number
 }
 
-// Organisation returns the newest such note, or the zero value.
+// Organisation returns the book's newest [Organisation] note, or the zero value.
 func (v *Book) Organisation() (o Organisation) {
 	for _, note := range v.Notes() {
 		if newer, ok := note.(*Organisation); ok {

@@ -21,7 +21,8 @@ const entryFields = 3
 // carve yields everything in b that has the form of an entry.
 func carve(b []byte) rows {
 	return func(yield func(row) bool) {
-		// The search goes on at the next byte even after a find, whose length may be what is damaged.
+		// The search continues at the next byte even after an entry is found, because that entry's
+		// length may be damaged.
 		for at := range b {
 			encoded := entryAt(b[at:])
 			if encoded != nil && !yield(row{value: encoded, carved: true}) {

@@ -24,7 +24,9 @@ import (
 const (
 	rankCopy    = 0
 	rankDamaged = 1 << 56
-	rankSaved   = math.MaxUint64 // saved by an earlier rebuild, before holes shifted the positions
+	// rankSaved is the rank of metadata that an earlier rebuild saved, before missing entries
+	// shifted the positions.
+	rankSaved = math.MaxUint64
 )
 
 // collector validates the items of all sources. It stores evidence in s, and saves entries in db.
@@ -112,7 +114,8 @@ func (c *collector) addDamaged(ctx context.Context) error {
 // addCopy reads another copy of the ledger. A copy that cannot be read is only a warning.
 func (c *collector) addCopy(ctx context.Context, source Source) error {
 	read := func(visit func(item) error) error {
-		var failed error // of visit, as opposed to the source
+		// failed is an error of visit, which must not be mistaken for damage in the source.
+		var failed error
 		err := source.read(ctx, func(it item) error {
 			if failed == nil {
 				failed = visit(it)

@@ -32,7 +32,7 @@ type rows = iter.Seq[row]
 
 // scanner reads the tables and write-ahead logs of a Pebble directory one by one.
 type scanner struct {
-	prefixes []string // of the keys to read
+	prefixes []string // Only keys with one of these prefixes are read.
 	skipped  bool     // some bytes could not be read as rows, and so may have held anything
 }
 

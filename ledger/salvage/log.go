@@ -15,7 +15,9 @@ import (
 func (s *scanner) logRows(f vfs.File, number uint64) rows {
 	return func(yield func(row) bool) {
 		var batch []byte // the payloads since the end of the last batch
-		intact := false  // they are consecutive chunks, starting with a batch's first
+		// intact reports that the payloads come from consecutive chunks, starting with the first
+		// of a batch.
+		intact := false
 		afterGap := false
 
 		// flush reports false if the caller has stopped.
@@ -49,7 +51,9 @@ func (s *scanner) logRows(f vfs.File, number uint64) rows {
 			case span.Kind == wal.Gap:
 				intact = false
 				afterGap = true
-			case span.Kind == wal.Chunk && afterGap: // so even a gap of zeros once held data
+			// A valid chunk follows the gap, so the gap once held data, even if it is all zeros
+			// now.
+			case span.Kind == wal.Chunk && afterGap:
 				s.skipped = true
 			}
 

@@ -17,11 +17,12 @@ type Source struct {
 	name string
 	read func(ctx context.Context, visit func(item) error) error // can be called repeatedly
 
-	doubts func(*ledger.Header) bool // may be nil
+	doubts func(*ledger.Header) bool // doubts may be nil; see [Source.Doubting].
 }
 
-// Doubting returns a source whose log may end in entries that their writer has since replaced. An entry
-// for which doubts is true is used only if its hash is known, or the source has a later one that is used.
+// Doubting returns a source whose log may end in entries that their writer has since replaced. If
+// doubts is true for an entry, the entry is used only if its hash is already known, or if a later
+// entry of the same log is used.
 func (source Source) Doubting(doubts func(*ledger.Header) bool) Source {
 	source.doubts = doubts
 	return source

@@ -30,7 +30,8 @@ func EachUncovered(
 	ctx context.Context, s *store.Store, remains Remains, seen map[ledger.Hash]bool, visit func(*ledger.Entry) error,
 ) error {
 	covered := coverageOf(ctx, s)
-	var failed error // of s or of visit, as opposed to a source
+	// failed is an error of s or of visit, which must not be mistaken for damage in a source.
+	var failed error
 	known := func(e *ledger.Entry) (skip bool, err error) {
 		if failed != nil || seen[e.Hash] {
 			return true, failed

@@ -61,7 +61,8 @@ type Earlier struct {
 	*Store
 	Own ledger.Origin // this node's key in that network
 
-	entries uint64 // number of entries of the kind passed to earlierWith, which sets it
+	// entries is set by earlierWith, to the number of entries of the requested kind.
+	entries uint64
 }
 
 // SetEarlier tells s about the ledgers that precede it, oldest first, so that it neither appends nor
@@ -165,7 +166,8 @@ func (s *Store) checkEarlier(ctx context.Context, drafts []draft) error {
 	return nil
 }
 
-// compareWith sets d.offset and d.repeats.
+// compareWith looks a draft up in the earlier ledgers. It sets d.offset to their number of entries
+// of its kind, and d.repeats to an error if one of them has a duplicate or a conflicting record.
 func (d *draft) compareWith(ctx context.Context, ledgers []Earlier) error {
 	for _, e := range ledgers {
 		d.offset += e.entries

@@ -75,7 +75,9 @@ func (f *filter) add(prefix string) {
 // Building a filter scans the indexes, so a large ledger has one only while it grows fast enough to repay
 // that work.
 const (
-	alwaysFiltered = 1 << 15 // entries in a ledger whose scan takes a fraction of a second
+	// alwaysFiltered is the number of entries up to which a ledger always has a filter, because
+	// its scan takes a fraction of a second.
+	alwaysFiltered = 1 << 15
 	demandPeriod   = 10 * time.Minute
 )
 
@@ -91,8 +93,8 @@ func filterThreshold(entries uint64) uint64 {
 // filterDemand measures the load in the current period.
 type filterDemand struct {
 	since   time.Time
-	size    uint64 // of the ledger when the period began
-	offered uint64 // entries
+	size    uint64 // the number of entries in the ledger when the period began
+	offered uint64 // the number of entries that were offered in the period
 	tried   bool   // a build has been started, which may have failed
 }
 

@@ -46,7 +46,8 @@ func onlyPyvnode(measure func(*run, *pyvnode) error) func(*run) error {
 func (r *run) latency(figure string) error {
 	var took []float64
 	for began := time.Now(); time.Since(began) < *window; {
-		time.Sleep(300*time.Millisecond + rand.N(700*time.Millisecond)) // at any point of a block's interval
+		// The random pause makes the record arrive at any point between two blocks.
+		time.Sleep(300*time.Millisecond + rand.N(700*time.Millisecond))
 		ms, err := r.put(len(took)%r.up, true)
 		if err != nil {
 			return err

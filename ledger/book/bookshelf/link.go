@@ -12,21 +12,34 @@ import (
 
 // Link is the relation of a book to the one that it was brought forward from.
 type Link struct {
-	Own    *book.Book
-	First  *book.Book // the book of Own's network that was brought forward: Own or a predecessor
-	Joined *book.Book // nil unless the two are one book
-	From   *Shelf     // the earlier book's; nil if Own was not brought forward, or the ledger is missing
-	Older  *Link      // the earlier book's own link; nil if From is
+	Own *book.Book
+	// First is the book that was brought forward into Own's network. That is Own itself, or a book
+	// that Own has since renewed or taken over.
+	First *book.Book
+	// Joined shows Own and the earlier book as one. It is nil if they cannot be joined.
+	Joined *book.Book
+	// From is the earlier book's shelf. It is nil if Own was not brought forward, or if the
+	// earlier ledger is missing.
+	From *Shelf
+	// Older is the earlier book's own link. It is nil if From is nil.
+	Older *Link
 
-	Incomplete  bool            // a certified earlier ledger with a part of the book is missing
-	Named       bool            // terms name the writer, so no trustee has to agree
-	RolesMatch  bool            // and the roles are those of the terms
-	Deciding    []ledger.Origin // without terms, the old trustees that remain, while too few have agreed
+	// Incomplete reports that a part of the book is in a certified earlier ledger that is missing.
+	Incomplete bool
+	// Named reports that the terms of a handover name the writer, so no trustee has to agree.
+	Named bool
+	// RolesMatch reports that the book has the writer, trustees and approver that [Shelf.RolesFor]
+	// expects.
+	RolesMatch bool
+	// Deciding lists the trustees who have not agreed yet, while too few have. It is empty if
+	// Named is set.
+	Deciding    []ledger.Origin
 	Differences []string
 	Changes     []RoleChange // oldest first
 }
 
-// These reasons keep two books apart, but say nothing against the opening balances.
+// These differences prevent two books from being joined, but do not mean that the opening balances
+// are wrong.
 const (
 	NoEarlierLedger = "this node lacks the ledger of the earlier network"
 	nobodyRemains   = "neither the writer nor any trustee of the earlier book remains to agree to its new writer"

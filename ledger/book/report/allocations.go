@@ -9,8 +9,10 @@ import (
 
 // allocation is a [book.Allocation] note.
 type allocation struct {
-	debts  []record.ContentID
-	sealed book.Date // reports up to this day were final when the note was written, and ignore it
+	debts []record.ContentID
+	// sealed is the last day whose reports were final when the note was written. Reports up to
+	// that day ignore the note.
+	sealed book.Date
 }
 
 func (c *Clearing) readAllocations() {
@@ -30,7 +32,7 @@ func (c *Clearing) readAllocations() {
 // Link says which debts a transaction names.
 type Link struct {
 	Debts     []int // transaction numbers
-	OnAccount bool  // it says that it settles no debt
+	OnAccount bool  // The transaction is marked as settling no particular debt.
 	Confirmed bool  // the link comes from a [book.Allocation] note
 }
 

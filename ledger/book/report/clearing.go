@@ -25,7 +25,7 @@ type clearingKey struct {
 
 type clearingNote struct {
 	date       book.Date
-	assertions int // the number that precede it
+	assertions int // the number of assertions that precede the note
 }
 
 // ClearingOf reads a book's corrections, and its [book.Cleared] and [book.Allocation] notes.
@@ -88,7 +88,9 @@ type Posting struct {
 	Cleared     book.Date // 0 if it has not cleared
 	Units       int64
 
-	reversedBy int // 0 if it is not reversed; no correction has that number
+	// reversedBy is the number of the correction that reversed the posting, or 0 if none did.
+	// Transaction 0 is never a correction.
+	reversedBy int
 	noted      bool
 }
 
@@ -115,7 +117,9 @@ func (c *Clearing) Postings(selected func(record.ContentID) bool) map[record.Con
 		}
 		p := Posting{Transaction: i, Day: dayOf(c.v.Body(i)), Units: units, reversedBy: c.reversedBy[i]}
 		p.Cleared, p.noted = c.Date(i, account)
-		if len(*list) == cap(*list) { // append grows a long list in small steps, and copies it each time
+		// Grow the list here, because append grows a long one in small steps and copies it each
+		// time.
+		if len(*list) == cap(*list) {
 			*list = slices.Grow(*list, min(7*len(*list), c.v.Transactions()-i))
 		}
 		*list = append(*list, p)

@@ -23,7 +23,7 @@ type debtPosting struct {
 	// earmarked marks a payment or credit note for one particular debt or party. Its excess is that
 	// party's credit, and must not settle another party's debt.
 	earmarked bool
-	ambiguous bool // it names no debt, and several were open
+	ambiguous bool // The posting names no debt, and several were open.
 }
 
 // debtMatch records that two postings offset each other by a positive amount.
@@ -39,7 +39,8 @@ type debtMatcher struct {
 	versions *Clearing
 	postings []*debtPosting // oldest first
 	matches  []debtMatch
-	guessing bool // all links have been followed
+	// guessing is set once all links have been followed, so that every further match is a guess.
+	guessing bool
 }
 
 // matchDebts matches the postings up to the end of a day. Transactions corrected by then are

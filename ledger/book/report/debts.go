@@ -20,7 +20,8 @@ type Open struct {
 
 // Owing returns the open items at the end of a day, by account and fund, oldest first.
 func Owing(v *book.Book, on book.Date) (all []Open) {
-	index := map[Open]int{} // keyed without Units
+	// index finds an item in the result. Units is zero in its keys.
+	index := map[Open]int{}
 	for _, p := range matchDebts(v, on).postings {
 		if p.open == 0 {
 			continue

@@ -105,12 +105,12 @@ type pool struct {
 	restricted *dailyBalances // all restricted funds in the asset together
 
 	dips    map[book.Date]dip
-	inflows []*fundFlow // those entered since the first dip
+	inflows []*fundFlow // the inflows that were entered since the first dip
 }
 
 // dip describes a day that was below zero at some point in the log.
 type dip struct {
-	step          int // when that first happened
+	step          int // the step in the log at which the day first fell below zero
 	lowest        int64
 	withoutIncome int64 // the lowest balance, less the verified income that was known at the time
 }

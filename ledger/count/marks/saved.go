@@ -26,8 +26,10 @@ const (
 // Saved is a count in a ledger's cache. It may be used only if the ledger contains all its branches.
 type Saved struct {
 	*Counter
-	Generation int                      // selects the file; less than [Generations]
-	BuiltIn    map[ledger.Origin]uint64 // each log's length up to its newest record of a built-in kind
+	Generation int // selects the file; less than [Generations]
+	// BuiltIn holds, for each log, the number of entries up to and including its newest record of
+	// a built-in kind.
+	BuiltIn map[ledger.Origin]uint64
 }
 
 type savedFile struct {

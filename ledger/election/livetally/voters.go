@@ -112,7 +112,8 @@ func (e *Elections) Card(ctx context.Context, ballot record.ContentID, card elec
 	e.mu.Lock()
 	counted := e.counts[countKey{ballot: ballot}] != nil
 	if of := e.board.ballots[ballot]; of != nil && of.Item != nil && e.board.phase(e.graph, ballot) == election.PhaseOpen {
-		counted = true // a whole hall asks for it at once
+		// Do not limit the rate, because a whole hall asks for this ballot at once.
+		counted = true
 	}
 	e.mu.Unlock()
 	if !counted && !e.strangers.Allow() {
