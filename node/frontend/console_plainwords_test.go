@@ -124,7 +124,9 @@ func TestHistoryNamesWhatChanged(t *testing.T) {
 	ada = l.post(ada+"/proxy", "sure", "yes")
 
 	page := l.page(ada, "Proxy appointed", "Proxy ended").Text
-	if n := strings.Count(page, "Added to the vote"); n != 1 {
-		t.Errorf("the member was added %d times", n)
+	for _, added := range []string{"Added to the vote", "was added to the roll"} {
+		if n := strings.Count(page, added); n != 1 {
+			t.Errorf("the history says %q %d times", added, n)
+		}
 	}
 }
