@@ -201,11 +201,32 @@ func (a *ownAccount) isUnseen(e *entry) bool {
 	return !a.hasLine(e) && !e.noted && e.kind != book.Opening
 }
 
-// includes reports whether the balance of the nth file includes an item, and whether the files prove that.
+// includes reports whether the balance of the nth file includes an item, and whether the files prove
+// that. [balanceResult.resolve] may reverse an answer that is not certain. The first case that
+// applies decides:
+//
+//  1. An opening balance is included, whatever its date. It stands for the money before all lines.
+//  2. An entry that no file lists is included if it had cleared by the file's last day.
+//  3. A cancelled line is not included. That is uncertain while the files list it as posted.
+//  4. A line that this file or an earlier one lists as posted is included. That is uncertain if the
+//     line is unbooked, and the bank seems to have dropped it before this file.
+//  5. A line that is pending in this file, or is dated after it, is not included.
+//  6. A line that was pending earlier, and is not listed again, is included if it is booked.
+//     Otherwise it probably is not.
+//  7. A line that first appears in the next file is not included if that file continues this one.
+//
+// In the other cases only newer files list the line, although its date is no later than this file's
+// last day:
+//
+//  8. It is probably not included if the bank may have posted it after making this file.
+//  9. Otherwise it is included. That is uncertain on the file's first day, and for a recent payment.
+//
+// For example, a file ends on 31 March, and a newer one that overlaps it has a card payment of 29
+// March that the first lacks. By case 8, the balance of 31 March probably excludes that payment.
 func (c *balanceCheck) includes(n int, item *balanceItem) (included, certain bool) {
 	file, p := &c.files[n], item.place
 	switch {
-	case item.opening: // whatever its date, it stands for the money before all lines
+	case item.opening:
 		return true, true
 	case p == nil:
 		return item.date <= file.day, true
@@ -213,19 +234,26 @@ func (c *balanceCheck) includes(n int, item *balanceItem) (included, certain boo
 		return false, n < p.posted || n > p.last
 	case p.posted <= n:
 		return true, n <= p.last || !item.unbooked || !p.isDropped(c.files)
-	case p.first <= n && n <= p.last, p.date > file.day: // it is pending, or later
+	case p.first <= n && n <= p.last, p.date > file.day:
 		return false, true
-	case p.last < n: // it was pending, and is not listed again
+	case p.last < n:
 		return !item.unbooked, !item.unbooked
 	case p.first == n+1 && c.continued[n]:
 		return false, true
-	}
-
-	// Only newer files list the line, although its date is no later than the end of file n.
-	if p.date == file.day || p.date > file.first && (p.checked || mayBeLate(p.date, p.units, file.day)) {
+	case p.mayBePostedAfter(file):
 		return false, false
 	}
 	return true, p.date != file.first && !mayBeLate(p.date, p.units, file.day)
+}
+
+// mayBePostedAfter reports whether the bank may have posted a line after it made a file that lacks
+// the line. A file can end in the middle of its last day. For a day inside the file, the line must
+// be a recent payment, or come from a file with a balance.
+func (p *placement) mayBePostedAfter(file *sequencedFile) bool {
+	if p.date == file.day {
+		return true
+	}
+	return p.date > file.first && (p.checked || mayBeLate(p.date, p.units, file.day))
 }
 
 // balanceSums adds up the items that a balance includes.

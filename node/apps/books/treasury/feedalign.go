@@ -90,24 +90,6 @@ type aligner struct {
 	idsKept, idsChanged, idsReused bool
 }
 
-// overlap describes how the file relates to an earlier import.
-type overlap struct {
-	agreeing, others     int               // pairs with the same name or ID, and the rest
-	onlyFile, onlyImport int               // lines that the other side lacks on days that it fully covers
-	agreeingOn           map[book.Date]int // by day
-	repeated             map[int]bool      // see [repeatedRows]
-	shared               int64             // the sum of the pairs
-	contradicted         bool              // the balances rule out the sum in shared
-	lateUntil            book.Date         // see [feedImport.lateUntil]; 0 if both files begin with a deposit
-}
-
-func (o *overlap) gaps() int { return o.onlyFile + o.onlyImport }
-
-// complementary reports whether the two exports list different parts of an account's movements.
-func (o *overlap) complementary() bool {
-	return o.onlyFile > 0 && o.onlyImport > 0 && o.agreeing+o.others < o.gaps()
-}
-
 func (a *aligner) index(feed []*feedLine) {
 	rowsByID := map[string][]importRow{}
 	for _, row := range a.file.rows {
@@ -255,84 +237,6 @@ func (a *aligner) namesDate(i int, in listing) bool {
 // should have listed both.
 func (a *aligner) isMissing(row importRow, in listing) bool {
 	return in.file.coversWhole(row.Date) || a.file.coversWhole(in.date) || in.file.covers(row.Date) && a.file.covers(in.date)
-}
-
-// measureOverlaps counts the proposed pairs and the gaps for each import, and returns the missing lines.
-func (a *aligner) measureOverlaps(feed []*feedLine) (missing []*feedLine) {
-	for i, p := range a.pairs {
-		day := a.file.rows[i].Date
-		if p.line == nil {
-			for other, o := range a.overlaps {
-				if other.coversWhole(day) {
-					o.onlyFile++
-				}
-			}
-			continue
-		}
-		for _, in := range p.line.listings {
-			if !in.pending && !a.file.rows[i].Pending && (!p.nearby || p.sameID) {
-				a.overlaps[in.file].shared += p.line.units
-			}
-			switch o := a.overlaps[in.file]; {
-			case p.nearby:
-			case p.sameID || p.likeness >= sameName:
-				o.agreeing++
-				o.agreeingOn[day]++
-			default:
-				o.others++
-			}
-		}
-	}
-
-	for _, f := range feed {
-		for _, in := range f.listings {
-			if !a.taken[f] && a.file.coversWhole(in.date) {
-				a.overlaps[in.file].onlyImport++
-			}
-		}
-	}
-
-	// A file without balances may be filtered, unless it has nearly all of an import's lines.
-	const linesPerMissing = 3
-	start := a.provenStart()
-	for _, f := range feed {
-		isExpected := func(in listing) bool {
-			if in.pending || in.file.last > a.file.last && mayBeLate(in.date, f.units, a.file.last) {
-				return false
-			}
-			o := a.overlaps[in.file]
-			return in.date > start && a.file.coversWhole(in.date) && !in.file.is(a.file) &&
-				(a.file.Closing != nil || o.agreeing+o.others >= linesPerMissing*o.gaps())
-		}
-		if !a.taken[f] && slices.ContainsFunc(f.listings, isExpected) {
-			missing = append(missing, f)
-		}
-	}
-	return missing
-}
-
-// checkOverlaps compares the proposed pairs with the balances.
-func (a *aligner) checkOverlaps() {
-	for other, o := range a.overlaps {
-		o.contradicted = a.file.hasBalances() && other.hasBalances() && !a.file.canShare(other, o.shared)
-		for _, f := range []*feedImport{a.file, other} {
-			if until := f.lateUntil(); until > f.first {
-				o.lateUntil = max(o.lateUntil, until)
-			}
-		}
-	}
-}
-
-// provenStart returns the day by which the file has certainly begun. New rows with earlier dates may
-// be card payments that were posted late.
-func (a *aligner) provenStart() book.Date {
-	start := a.file.lateUntil()
-	for i, p := range a.pairs {
-		if p.line != nil {
-			start = min(start, a.file.rows[i].Date)
-		}
-	}
-	return start
 }
 
 // mayBeTwin reports whether the balances suggest that a pair at the start of a file is two equal

@@ -5,11 +5,9 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/google/uuid"
 
-	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/base/problem"
@@ -45,135 +43,6 @@ func (w *writer) newAccounts() (records []books.BookAct) {
 		records = append(records, books.BookAct{Book: w.bookID, Account: &account})
 	}
 	return records
-}
-
-// try simulates the batch, and makes the lines that the book would refuse wait. It returns an error if
-// the import options themselves are wrong.
-func (w *writer) try(ctx context.Context, p problem.Progress) error {
-	if err := w.checkApprovalLimit(ctx, p); err != nil {
-		return err
-	}
-	incoming := slices.IndexFunc(w.out.Lines, func(l ImportedLine) bool { return l.State == LineWrong && l.Units > 0 && l.Doubt != DoubtFollows })
-	for again := true; again && len(w.acts) > 0; w.dropWaiting() {
-		first := append(w.newAccounts(), w.rehearseOpening()...)
-		would, err := w.Books.Act(ctx, w.batch(first, w.acts, true), p)
-		if err != nil {
-			return err
-		}
-		again = false
-		w.shortfalls = nil
-		for _, short := range would.Shortfalls {
-			w.shortfalls = append(w.shortfalls, short.Text)
-		}
-
-		results := would.Batch[len(first):]
-		for i := range w.acts {
-			a := &w.acts[i]
-			repeat, err := w.judge(a, results[:len(a.posts)], incoming >= 0 && w.out.Lines[incoming].Date <= a.line.Date)
-			if err != nil {
-				return err
-			}
-			again = again || repeat
-			results = results[len(a.posts)+len(a.notes):]
-		}
-	}
-	if len(w.acts) == 0 {
-		w.shortfalls = nil
-	}
-	return nil
-}
-
-// judge applies the simulated results of one line. It reports whether the simulation must be repeated,
-// because it counted a transaction that will not be written.
-func (w *writer) judge(a *bankAct, results []books.BatchedAct, incomeWaits bool) (repeat bool, err error) {
-	told := &w.out.Lines[a.line.at]
-	if a.posts[0].Type == string(book.Correction) && (results[0].Refused != nil || len(results[0].Breaches) > 0) {
-		a.posts = append(a.posts[1:], a.posts[0]) // the gift is spent, so the transfer must arrive first
-		return true, nil
-	}
-
-	var refused *problem.RefusedError
-	var units int64
-	counted := false
-	breaksTerms := ""
-	told.Breaches = nil
-	told.Findings = nil
-	for _, one := range results {
-		if one.Refused != nil {
-			refused = one.Refused
-			continue
-		}
-		counted = true
-		for _, b := range one.Breaches {
-			told.Breaches = append(told.Breaches, b.Text)
-			if f := w.fund(b.Fund); b.Account == "" && f != nil && f.Restricted {
-				breaksTerms = f.Label
-			}
-			if !b.ByEntryOrder {
-				told.Findings = append(told.Findings, b.Text)
-			}
-		}
-		for _, warning := range one.Warnings {
-			if strings.HasPrefix(warning, books.StillSetAside) {
-				told.Findings = append(told.Findings, warning)
-			}
-		}
-		for _, b := range one.Balances {
-			if b.Account == w.account.Label && b.Asset == w.account.Asset {
-				units += b.Units * books.SignOf(w.account.Class)
-			}
-		}
-	}
-
-	short := told.Breaches != nil || refused != nil && refused.Reason == string(book.ReasonInsufficient)
-	switch {
-	case a.after != nil && w.out.Lines[a.after.at].State == LineWrong:
-		told.wait(followsLine, DoubtFollows)
-	case w.payoutMustWait(a.line):
-		told.wait(followsMoney, DoubtFollows)
-		told.Findings = nil
-		told.Breaches = nil
-	case breaksTerms != "" && told.Fee && told.By != ByPerson: // a breach would stay public
-		told.askAboutFee(breaksTerms)
-	case short && incomeWaits && told.Units < 0 && told.By != ByPerson && (w.in.Review || told.Transfer != ""):
-		told.wait(followsMoney, DoubtFollows) // a breach would stay public
-		told.Findings = nil
-		told.Breaches = nil
-	case refused != nil && refused.Class == problem.ClassUsage && told.By != ByPerson && !told.Rule && !w.in.AskPerLine:
-		return false, refused
-	case refused != nil:
-		told.wait(refused.Error(), DoubtRefused)
-	case units != a.units:
-		told.wait("what it settles is not of this account; book it by hand", DoubtRefused)
-	}
-	return counted && told.State == LineWrong, nil
-}
-
-// payoutMustWait reports whether a line is a provider's payout that follows a waiting gift or fee. Their
-// answers decide how the payout is split between funds, unless a person has given that split.
-func (w *writer) payoutMustWait(l *line) bool {
-	isPayout := l.Kind == bank.KindTransfer && l.Units < 0
-	if !isPayout || !w.in.Review || len(w.funds) < 2 || w.out.Lines[l.at].edited {
-		return false
-	}
-	return slices.ContainsFunc(w.lines, func(other *line) bool {
-		isIncluded := other.Date <= l.Date && (other.Units > 0 || other.Kind == bank.KindFee)
-		return isIncluded && w.out.Lines[other.at].State == LineWrong
-	})
-}
-
-// askAboutFee makes a fee wait that would break the terms of a fund, and withdraws the suggestion of that fund.
-func (l *ImportedLine) askAboutFee(fund string) {
-	l.wait("this fee would break the terms of "+fund+", so choose another fund, or a category that the terms allow", DoubtFund)
-	l.Answer.Fund = ""
-	l.Answer.Category = ""
-	l.mark = l.Answer.mark()
-	l.Findings = nil
-	l.Breaches = nil
-}
-
-func (w *writer) dropWaiting() {
-	w.acts = slices.DeleteFunc(w.acts, func(a bankAct) bool { return w.out.Lines[a.line.at].State == LineWrong })
 }
 
 // write stores the lines that are not booked, books the others, and stores the new rules. Lines leave

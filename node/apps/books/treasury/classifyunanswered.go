@@ -1,0 +1,161 @@
+package treasury
+
+import (
+	"slices"
+	"strings"
+
+	"pyvnode/node/apps/books/bank"
+)
+
+// decide classifies a line that no person has answered. Each step can revise the earlier ones:
+//
+//  1. The rules apply. If one skips the line, that is final.
+//  2. The line may settle something that the book expects, such as a pledge or a bill.
+//  3. Otherwise it may repeat an earlier transfer, or is classified by its direction. A refund, a
+//     fee or a transfer is then connected with the entry or line to which it belongs.
+//  4. Its fund and its account are chosen.
+//  5. It waits if it may be in the book already.
+//  6. In a review, the payee's earlier entries improve the suggestion.
+//
+// For example, "Ann Lee, Zakat, 5.00" matches no rule. It settles her pledge of 5.00 to the fund
+// Zakat if there is one. Otherwise step 3 makes it a gift, and step 4 gives it that fund.
+func (c *classifier) decide(l *line, rules ruleSet) decision {
+	d := c.applyRules(rules, l)
+	if d.What == AsSkipped && d.why == "" {
+		if l.Question == leftOutBefore {
+			c.assume(&d, l.Question)
+		}
+		return d
+	}
+	if d.rule.guessesInterest(l) {
+		c.assume(&d, mayBeInterest)
+	}
+
+	mentions := c.mentions(l)
+	c.settleExpected(l, &d, mentions)
+	if d.by != ByMatch {
+		c.repeatTransfer(l, &d)
+		if d.What == "" {
+			c.fallBack(l, &d)
+		}
+		c.connect(l, &d)
+	}
+
+	c.chooseFund(l, &d, mentions)
+	c.addQuestions(l, &d)
+	d.fundChosen = d.Fund != ""
+	d.citesNote = len(mentions.funds) > 0 && l.Note != ""
+	c.completeAll(l, &d)
+	if d.more == nil && c.missingAccount(d.Answer) {
+		d.ask("it needs the account " + d.Account + ", which confirming the line adds to the book")
+	}
+
+	c.askAboutDuplicates(l, &d)
+	if c.in.Review {
+		c.applyHistory(l, &d)
+	}
+	return d
+}
+
+// guessesInterest reports whether r is a starter rule that takes a line for interest because of a
+// word within a longer text, as in "Local Interest Society". The rule may be nil.
+func (r *numberedRule) guessesInterest(l *line) bool {
+	isInterestWord := r != nil && r.Origin == StarterRule && r.Kind == "" && r.What == AsIncome
+	return isInterestWord && !slices.Contains(r.patterns, phraseOf(l.Text))
+}
+
+// settleExpected matches a line with a pledge, a commitment or an approved payment, or else with a
+// debt.
+func (c *classifier) settleExpected(l *line, d *decision, mentions fundMentions) {
+	if !c.mayBeExpected(l) {
+		return
+	}
+	if l.Kind == bank.KindPayment {
+		c.matchExpected(l, d, mentions)
+	}
+	if d.by != ByMatch {
+		c.matchDebts(l, d, mentions)
+	}
+}
+
+// connect finds what belongs with a line: its parts, the entry that it refunds or follows, or the
+// other end of an exchange or a transfer.
+func (c *classifier) connect(l *line, d *decision) {
+	switch {
+	case l.Parts != nil:
+		c.suggestParts(l, d)
+	case d.What == AsRefund:
+		c.matchRefund(l, d)
+	case d.What == AsExchange:
+		c.findExchange(l, d)
+	case l.followsPayment():
+		c.followRelated(l, d)
+	default:
+		c.guardAccounts(l, d)
+		if d.What == AsTransfer && d.Account == "" {
+			c.transferAccount(l, d)
+		}
+		if !l.Distinct && !c.asksAboutRepeat(l) {
+			c.matchOtherEnd(l, d)
+		}
+	}
+}
+
+// chooseFund chooses a line's fund from the file's columns, from the line's text, or for a transfer
+// from the funds' balances. A match and the parts of a split line have their funds already.
+func (c *classifier) chooseFund(l *line, d *decision, mentions fundMentions) {
+	if d.by == ByMatch || d.more != nil || !d.needsFund() {
+		return
+	}
+	c.applyColumns(l, d)
+	c.guardFunds(l, d, mentions)
+	if d.What == AsTransfer && d.doubt != DoubtFund && !d.fundKnown {
+		c.transferFunds(l, d)
+	}
+}
+
+// addQuestions makes a line wait if it has a stored question, or if a review has only guessed what
+// it is.
+func (c *classifier) addQuestions(l *line, d *decision) {
+	if d.by == ByFallback && c.in.Review && l.Question != detailsErased {
+		d.ask(noRule)
+	}
+	d.ask(l.Question)
+	if d.learned {
+		c.assume(d, likeEarlierTransfer)
+	}
+}
+
+// askAboutDuplicates asks whether a line is the same money as another statement's line, an entry or
+// a batch. These questions replace any other, and the last that applies wins.
+func (c *classifier) askAboutDuplicates(l *line, d *decision) {
+	if l.Repeats != "" {
+		c.askAboutRepeat(l, d)
+	}
+	if l.twin.grade != unrelated {
+		c.askAboutTwin(l, d)
+	}
+	if c.account.inBatch(l) && !c.in.Alike {
+		c.askAboutBatch(l, d)
+	}
+}
+
+// askAboutTwin asks whether a line is the same money as the entries that it resembles.
+func (c *classifier) askAboutTwin(l *line, d *decision) {
+	const advice = ". Skip the line if it is the same money; otherwise say what it is"
+	d.why = "the book has an entry with this amount" + advice
+	switch {
+	case !c.in.Review:
+	case c.twinNamesOthers(l, d.Who): // Only a person may drop it, or book it again.
+		d.why = "the book has an entry with this amount, under another name" + advice
+		d.Answer = Answer{Who: d.Who}
+	default: // An unedited plan must not book it again.
+		d.Answer = Answer{What: AsSkipped, Who: d.Who}
+	}
+
+	var evidence []string
+	for _, e := range l.twin.found {
+		evidence = append(evidence, c.summary(c.account, e))
+	}
+	d.doubtAbout(DoubtDuplicate, refsOf(l.twin.found), strings.Join(evidence, "; "))
+}
