@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 )
@@ -91,8 +90,10 @@ func (a *Answer) acceptsTransfer() bool { return a.What == AsTransfer && a.isUnc
 // followsOthers reports whether the answer is an unchanged suggestion that depends on other lines. A fee
 // has the fund of its gift, for example, and a payout is split by the funds of all gifts.
 func (a *Answer) followsOthers(l *line) bool {
-	isRelated := l.Kind == bank.KindFee || l.Kind == bank.KindHold || l.Kind == bank.KindReinstated
-	return a.acceptsTransfer() || isRelated && a.What != AsSkipped && a.isUnchanged()
+	if l.followsPayment() {
+		return a.What != AsSkipped && a.isUnchanged()
+	}
+	return a.acceptsTransfer()
 }
 
 // inferKind classifies the parts of an answer that say only which debt they settle, or only their category.
@@ -114,7 +115,8 @@ func (a Answer) inferKind(l *line) Answer {
 func (a Answer) isComplete(units int64) bool {
 	return !slices.ContainsFunc(a.parts(), func(part Answer) bool {
 		isInvalid := part.Amount == "" && part.check(units) != ""
-		return isInvalid || part.needsFund() && (part.Fund == "" || part.Account == "")
+		hasBlanks := part.Fund == "" || part.Account == ""
+		return isInvalid || (part.needsFund() && hasBlanks)
 	})
 }
 

@@ -131,7 +131,9 @@ func (ix *bookIndex) newBalanceCheck(a *ownAccount, run *writer) *balanceCheck {
 
 	seen := map[string]bool{}
 	for _, l := range lines {
-		if !seen[l.ref] && l.Matched == nil && !ix.known[ix.postingRef(l.ref)] && (booking[l] || batches[l.ref] == nil) {
+		isOpen := !seen[l.ref] && l.Matched == nil && !ix.known[ix.postingRef(l.ref)]
+		countedInBatch := !booking[l] && batches[l.ref] != nil
+		if isOpen && !countedInBatch {
 			c.addLine(l, places[l.ref], booking[l])
 		}
 		seen[l.ref] = true
@@ -187,13 +189,14 @@ func (c *balanceCheck) addLine(l *line, place *placement, booked bool) {
 	// lacks the match, but the ledger still has the entry's clearing date.
 	wasMatched := func(e *entry) bool { return e.noted && e.cleared == l.Date && !c.account.hasLine(e) }
 	mayMatch := slices.ContainsFunc(near, isRecent) || slices.ContainsFunc(near, wasMatched)
+	mayBeEntry := (mayMatch && !l.Distinct) || l.twin.grade != unrelated
 	c.add(balanceItem{
 		place:    place,
 		date:     l.Date,
 		units:    l.Units,
 		unbooked: !booked,
 		skipped:  !booked && l.LeftOut != "" && l.Repeats == "",
-		doubtful: !booked && (mayMatch && !l.Distinct || l.Repeats+l.LeftOut != "" || l.twin.grade != unrelated),
+		doubtful: !booked && (mayBeEntry || l.Repeats+l.LeftOut != ""),
 	})
 }
 

@@ -55,7 +55,9 @@ func (g BalanceGap) affects(period books.Days) bool {
 	if g.ClosedOn == 0 {
 		return period.Until == 0 || cmp.Or(g.Since, g.Agreed+1) <= period.Until // release 0.5.0 saved no Since
 	}
-	return g.Since <= period.Until && period.Until < g.ClosedOn || g.Since < period.Since && period.Since <= g.ClosedOn
+	endsWithin := g.Since <= period.Until && period.Until < g.ClosedOn
+	beginsWithin := g.Since < period.Since && period.Since <= g.ClosedOn
+	return endsWithin || beginsWithin
 }
 
 // reconciliation is a balance that a person has recorded in the book.
@@ -187,7 +189,11 @@ func (r *balanceResult) provesDistinct(l *line) bool {
 	found := 0
 	for i := range r.check.items {
 		item := &r.check.items[i]
-		if item.entry != nil && (item.entry.key == l.ref || item.entry.key == l.Repeats) && r.includes(item) {
+		if item.entry == nil {
+			continue
+		}
+		isOneOfPair := item.entry.key == l.ref || item.entry.key == l.Repeats
+		if isOneOfPair && r.includes(item) {
 			found++
 		}
 	}

@@ -270,5 +270,8 @@ func (p *placement) isDropped(files []sequencedFile) bool {
 		return false
 	}
 	next := files[p.last+1]
-	return p.posted == len(files) || next.first < p.date || next.Opening != nil && *next.Opening == files[p.last].balance-p.units
+	neverPosted := p.posted == len(files)
+	nextCoversIt := next.first < p.date
+	nextOpensWithoutIt := next.Opening != nil && *next.Opening == files[p.last].balance-p.units
+	return neverPosted || nextCoversIt || nextOpensWithoutIt
 }

@@ -125,8 +125,11 @@ func (c *balanceCheck) skippedLines(results []*balanceResult, done []reconciliat
 
 // mayNeedNoEntry reports whether a line is part of the opening balance, or the bank may never have posted it.
 func (c *balanceCheck) mayNeedNoEntry(item *balanceItem) bool {
+	if item.date <= c.opened {
+		return true
+	}
 	p := item.place
-	return item.date <= c.opened || p != nil && (p.posted == len(c.files) || p.isDropped(c.files))
+	return p != nil && (p.posted == len(c.files) || p.isDropped(c.files))
 }
 
 // evidence returns two days for a skipped line. lacked is the last day on which a bank balance
@@ -153,5 +156,13 @@ func (r *balanceResult) lacks(item *balanceItem) bool {
 	if s.explain(r.file.balance) == OffByUncleared {
 		rest += s.unseen
 	}
-	return r.Off != "" && rest != -s.doubtful && (rest == 0 || item.date > r.check.opened)
+	switch {
+	case r.Off == "": // The book agrees with the bank as it is.
+		return false
+	case rest == -s.doubtful: // The book has the money of the doubtful lines already.
+		return false
+	case rest == 0: // The book lacks all unbooked lines.
+		return true
+	}
+	return item.date > r.check.opened // The opening balance includes the earlier lines.
 }

@@ -17,7 +17,8 @@ const maxSubsets = 1 << 14
 // isCovered reports whether the files would list a movement on a day.
 func (c *balanceCheck) isCovered(day book.Date) bool {
 	for n, f := range c.files {
-		if f.coversWhole(day) || c.continued[n] && f.last <= day && day <= c.files[n+1].first {
+		betweenSuccessiveFiles := c.continued[n] && f.last <= day && day <= c.files[n+1].first
+		if f.coversWhole(day) || betweenSuccessiveFiles {
 			return true
 		}
 	}

@@ -109,13 +109,23 @@ func declarationsOf(gifts []*GiftOf) (all []declaration) {
 			if other.made == d.made || other.made == 0 {
 				d.from = max(d.from, other.from)
 			}
-			if other.until != 0 && (other.made == d.made || other.until >= d.made && other.made < d.made) {
+			if other.ends(d) {
 				d.until = min(other.until, cmp.Or(d.until, other.until))
 			}
 		}
 		all = append(all, d)
 	}
 	return all
+}
+
+// ends reports whether d has an end date that limits another declaration too. The other must be
+// from the same day, or have been made while d was in force.
+func (d declaration) ends(other declaration) bool {
+	if d.until == 0 {
+		return false
+	}
+	madeWhileInForce := d.made < other.made && other.made <= d.until
+	return d.made == other.made || madeWhileInForce
 }
 
 // covers reports whether the declaration covers a gift. Unless it says otherwise, it reaches back

@@ -279,13 +279,18 @@ func (b *claimBuilder) addDonor(donor *donorGroup) {
 	}
 
 	name, unconfirmed := donor.claimName(b.Scheme)
-	if unconfirmed && len(rows) > 0 && (b.Scheme.Rules != hmrcRules || couldFitHMRC(&donor.person)) {
+	if unconfirmed && len(rows) > 0 && b.couldClaimFor(&donor.person) {
 		b.Unconfirmed = append(b.Unconfirmed, name)
 	}
 	for _, period := range slices.Sorted(maps.Keys(rows)) {
 		slices.SortStableFunc(rows[period], func(a, b DonatedGift) int { return cmp.Compare(a.Date, b.Date) })
 		b.addRow(donor, &donorTotal{donor.person, name.ClaimName, declared, rows[period]}, name.Doubtful)
 	}
+}
+
+// couldClaimFor reports whether the scheme would accept a donor once their name is confirmed.
+func (b *claimBuilder) couldClaimFor(p *vault.Person) bool {
+	return b.Scheme.Rules != hmrcRules || couldFitHMRC(p)
 }
 
 // giftFault returns why a gift cannot be claimed, or "".

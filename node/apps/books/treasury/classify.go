@@ -289,7 +289,8 @@ func (c *classifier) takeAnswer(l *line, a Answer) decision {
 		}
 	}
 	c.completeAll(l, &d)
-	if a.isUnchanged() && a.more == nil && (d.why != "" || d.check(l.Units) != "") {
+	isUneditedRow := a.isUnchanged() && a.more == nil
+	if isUneditedRow && (d.why != "" || d.check(l.Units) != "") {
 		return c.decide(l, c.taught)
 	}
 	return d

@@ -103,19 +103,51 @@ func (c *classifier) mentions(l *line) (m fundMentions) {
 	}
 	text, who := foldedWords(l.Text+string(l.noted)), foldedWords(l.Party())
 	for _, f := range c.funds {
-		if f.namedIn(text) || f.Restricted && (f.namedIn(who) || l.Units > 0 && (f.hintedIn(text) || f.hintedIn(who))) {
+		if f.mentionedIn(text, who, l.Units > 0) {
 			m.funds = append(m.funds, f)
 		}
 	}
-	m.limited = m.restricted() && l.Units > 0 && (c.itemises(l) || m.mixesZakat(foldedWords(l.Text)))
+
+	mixesPurposes := m.restricted() && l.Units > 0 && c.namesSeveralPurposes(l, m)
+	m.limited = mixesPurposes || m.negatedIn(text)
+	m.certain = l.Units > 0 && len(m.funds) == 1 && m.funds[0].namedIn(text) &&
+		!slices.ContainsFunc(foldedWords(l.Text), isNegation) && !m.limited
+	return m
+}
+
+// mentionedIn reports whether a line mentions the fund, given the folded words of its text and of its
+// counterparty. Any fund counts if the text names it in full. A restricted fund also counts if the
+// counterparty does, or if the money came in and either has a hint of it.
+func (f *fundName) mentionedIn(text, who []string, cameIn bool) bool {
+	switch {
+	case f.namedIn(text):
+		return true
+	case !f.Restricted:
+		return false
+	case f.namedIn(who):
+		return true
+	}
+	return cameIn && (f.hintedIn(text) || f.hintedIn(who))
+}
+
+// namesSeveralPurposes reports whether a line's text suggests that only a part of the money is for
+// the funds in m, which must not be empty.
+func (c *classifier) namesSeveralPurposes(l *line, m fundMentions) bool {
+	return c.itemises(l) || m.mixesZakat(foldedWords(l.Text))
+}
+
+func isNegation(word string) bool { return slices.Contains(negations, word) }
+
+// negatedIn reports whether a text has one of the funds within three words after a negation.
+func (m fundMentions) negatedIn(text []string) bool {
 	for i := 1; i < len(text); i++ {
 		next := text[i:min(i+3, len(text))]
-		m.limited = m.limited || slices.Contains(negations, text[i-1]) &&
-			slices.ContainsFunc(m.funds, func(f fundName) bool { return f.hintedIn(next) || f.namedIn(next) })
+		isNext := func(f fundName) bool { return f.hintedIn(next) || f.namedIn(next) }
+		if isNegation(text[i-1]) && slices.ContainsFunc(m.funds, isNext) {
+			return true
+		}
 	}
-	m.certain = l.Units > 0 && len(m.funds) == 1 && m.funds[0].namedIn(text) &&
-		!slices.ContainsFunc(foldedWords(l.Text), func(word string) bool { return slices.Contains(negations, word) }) && !m.limited
-	return m
+	return false
 }
 
 var amountInText = sheet.Pattern(`\d+([-/.,]\d+)*`)
@@ -163,5 +195,11 @@ func (m fundMentions) coveredBy(r *Rule) bool {
 // needsFund reports whether the user chooses the answer's fund. A refund or the payment of a debt
 // has the fund of the original transaction.
 func (a *Answer) needsFund() bool {
-	return a.What != "" && a.What != AsSkipped && a.What != AsRefund && (a.What != AsOwed || a.Settles == "")
+	switch a.What {
+	case "", AsSkipped, AsRefund:
+		return false
+	case AsOwed:
+		return a.Settles == ""
+	}
+	return true
 }

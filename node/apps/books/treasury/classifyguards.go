@@ -8,7 +8,8 @@ import (
 	"pyvnode/node/apps/books/bank"
 )
 
-// The guard makes a line wait if it mentions a restricted fund or another account that its rule does not.
+// The guards in this file make a line wait if its text mentions a restricted fund or another account,
+// and its rule does not.
 
 // commonLabels are words of account labels that ordinary lines have too, as in "card payment".
 const commonLabels phrase = " bank card cash credit debit current checking savings account main online deposit " +
@@ -18,7 +19,8 @@ const commonLabels phrase = " bank card cash credit debit current checking savin
 var movingWords = []phrase{" transfer ", " transfers ", " withdrawal ", " ubertrag ", " virement ", " overboeking ",
 	" traspaso ", " transferencia ", " giroconto ", " przelew ", " overforing ", " overforsel "}
 
-// names reports whether a line names an account.
+// names reports whether a line's text or counterparty names the account with a label. A label made of
+// common words, such as "Savings", needs more than their occurrence in the text.
 func names(said phrase, party, label string) bool {
 	name := phraseOf(label)
 	switch {
@@ -26,16 +28,24 @@ func names(said phrase, party, label string) bool {
 		return false
 	case !commonLabels.hasWords(name), said == name, phraseOf(party) == name:
 		return true
+	case said.has(" to" + name), said.has(" from" + name):
+		return true
+	case name == " bank ": // Any payment can be called a "bank transfer".
+		return false
 	}
-	return said.has(" to"+name) || said.has(" from"+name) || name != " bank " && slices.ContainsFunc(movingWords, said.has)
+	return slices.ContainsFunc(movingWords, said.has)
 }
 
+// guardAccounts makes a gift or a payment wait if it names an own account or an account for earned
+// income. Outside a review, it trusts a rule that the user wrote for such lines.
 func (c *classifier) guardAccounts(l *line, d *decision) {
 	var covered phrase
 	if d.rule != nil {
 		covered = phraseOf(d.rule.Says)
 	}
-	if d.What != AsGift && d.What != AsPayment || c.isCard() || d.rule != nil && d.rule.isSpecific() && !c.in.Review {
+	isGiftOrPayment := d.What == AsGift || d.What == AsPayment
+	trustsRule := d.rule != nil && d.rule.isSpecific() && !c.in.Review
+	if !isGiftOrPayment || c.isCard() || trustsRule {
 		return
 	}
 	suggest := func(what, label string) {
@@ -58,12 +68,15 @@ func (c *classifier) guardAccounts(l *line, d *decision) {
 	}
 }
 
+// guardFunds checks a decision's fund against the funds that the line mentions. If they disagree, the
+// line gets the fund that it clearly names, or else waits.
 func (c *classifier) guardFunds(l *line, d *decision, m fundMentions) {
+	isMoneyIn := d.What == AsGift || d.What == AsIncome
 	switch {
 	case d.fundKnown && (l.Kind != bank.KindPayment || !m.restrictedBesides(d.Fund, l.Fund)):
 	case len(m.funds) == 0, m.only(d.Fund) && !m.limited, d.Fund == "" && !m.restricted():
 	case d.rule != nil && d.rule.Fund != "" && m.coveredBy(d.rule.Rule) && !m.limited:
-	case m.certain && !d.fundKnown && (d.What == AsGift || d.What == AsIncome):
+	case m.certain && !d.fundKnown && isMoneyIn:
 		d.Fund = m.funds[0].Label
 		d.remark = namesFund + d.Fund
 		if c.in.Review {

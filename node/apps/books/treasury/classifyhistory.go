@@ -118,6 +118,7 @@ func (d *decision) suggestedCategory(learned Category) Category {
 	own := CategoryOf(d.Answer)
 	onlyFund := d.doubt == DoubtFund || d.why == unknownCampaign || strings.HasPrefix(d.why, namesFund)
 	routine := d.why == noRule || d.why == likeEarlierTransfer || onlyFund
+	isPlainTransfer := own.What == AsTransfer && d.doubt == ""
 
 	switch {
 	case routine && (d.by != ByFallback || own.Name != ""):
@@ -126,10 +127,10 @@ func (d *decision) suggestedCategory(learned Category) Category {
 		return learned
 	case d.why == mayBeInterest && learned.What != AsTransfer: // the treasurer has answered that before
 		return learned
-	case own == learned && own.What == AsTransfer && d.doubt == "":
+	case isPlainTransfer && own == learned:
 		return own
-	case own.What == AsTransfer && d.doubt == "" && (learned.What == AsGift || learned.What == AsIncome):
-		return learned // such as the payouts of a service that has no account in the book
+	case isPlainTransfer && (learned.What == AsGift || learned.What == AsIncome):
+		return learned // The payouts of a service without an account in the book are booked like this.
 	}
 	return Category{}
 }

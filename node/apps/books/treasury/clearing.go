@@ -41,7 +41,7 @@ func (c *balanceCheck) clearingDates(results []*balanceResult, done []reconcilia
 
 	for _, one := range done {
 		r := one.statementOf(results)
-		if r == nil || clearedBy(dates, one.date) == one.units && (one.agrees || one.date > r.Date) {
+		if r == nil || one.fitsDates(dates, r) {
 			continue
 		}
 		for i := range c.items {
@@ -58,6 +58,13 @@ func (c *balanceCheck) clearingDates(results []*balanceResult, done []reconcilia
 		}
 	}
 	return dates
+}
+
+// fitsDates reports whether a reconciliation of the statement in r needs no change to the clearing
+// dates. They must add up to its balance, and it must agree or be dated after the statement.
+func (one reconciliation) fitsDates(dates map[*entry]book.Date, r *balanceResult) bool {
+	addsUp := clearedBy(dates, one.date) == one.units
+	return addsUp && (one.agrees || one.date > r.Date)
 }
 
 // clearedBy returns the sum of the entries that had cleared by a day.

@@ -258,11 +258,16 @@ func dateOrder(rows []map[string]string, gifts map[string]*GiftOf) sheet.DateOrd
 		if d, ok := cellDate(row[declaredHeading]); ok {
 			seen[d.Shows] = true
 		}
-		if d, ok := cellDate(row["date"]); ok && gifts[row[refHeading]] != nil && (d.Unclear || d.Shows != sheet.Told) {
-			for _, order := range []sheet.DateOrder{sheet.DayFirst, sheet.MonthFirst} {
-				if d.In(order).String() == gifts[row[refHeading]].Date.String() && (d.Unclear || d.Shows == order) {
-					seen[order] = true
-				}
+
+		gift := gifts[row[refHeading]]
+		d, ok := cellDate(row["date"])
+		if !ok || gift == nil {
+			continue
+		}
+		for _, order := range []sheet.DateOrder{sheet.DayFirst, sheet.MonthFirst} {
+			allowsOrder := d.Unclear || d.Shows == order
+			if allowsOrder && d.In(order).String() == gift.Date.String() {
+				seen[order] = true
 			}
 		}
 	}

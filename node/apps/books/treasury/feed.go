@@ -126,9 +126,15 @@ func (i *feedImport) cover(day book.Date) {
 	i.last = max(i.last, day)
 }
 
+// is reports whether two imports are of the same file and the same account at the bank.
 func (i *feedImport) is(other *feedImport) bool {
-	a, b := &i.source, &other.source
-	return a.Import == b.Import && (a.Number == "" || b.Number == "" || a.Number == b.Number)
+	return i.source.Import == other.source.Import && i.source.fitsNumber(other.source.Number)
+}
+
+// fitsNumber reports whether the source can be for the account with a number at the bank. An empty
+// number fits any other.
+func (s *lineSource) fitsNumber(number string) bool {
+	return s.Number == "" || number == "" || s.Number == number
 }
 
 func (i *feedImport) covers(day book.Date) bool { return i.first <= day && day <= i.last }
@@ -325,7 +331,10 @@ func (ix *bookIndex) alignWith(a *ownAccount, feed []*feedLine, file *feedImport
 	for _, f := range feed {
 		date := f.listings[0].date
 		isNear := file.first.AddDays(-daysToSend) <= date && (date <= file.last.AddDays(daysToSend) || date >= centuryLater(file.first))
-		if isNear && amounts[f.units] && (!refs[f.ref] || !f.listedBy(file)) {
+		if !isNear || !amounts[f.units] {
+			continue
+		}
+		if isSettled := refs[f.ref] && f.listedBy(file); !isSettled {
 			compared = append(compared, f)
 			comparedRefs = append(comparedRefs, f.ref)
 		}
@@ -377,7 +386,9 @@ func (ix *bookIndex) listUnrecorded(a *ownAccount, postings *books.BookStatement
 	known := len(all.rows)
 	for _, row := range ix.bookedRows(a, postings) {
 		// A transfer may come from the other account's statement.
-		if e := a.byKey[row.Ref]; !listed[row.Ref] && (e == nil || e.source == nil && !e.crosses) {
+		e := a.byKey[row.Ref]
+		mayHaveSource := e != nil && (e.source != nil || e.crosses)
+		if !listed[row.Ref] && !mayHaveSource {
 			all.add(row)
 		}
 	}
@@ -398,7 +409,12 @@ func (ix *bookIndex) bookedRows(a *ownAccount, postings *books.BookStatement) (r
 		l := &postings.Lines[i]
 		key := withoutSuffix(l.Ref)
 		e := a.byKey[key]
-		if (e == nil && l.Type != book.Transfer || e != nil && e.amended) && isLineRef(key) && ix.postingRef(key) == l.Ref {
+		wasCancelled := e == nil && l.Type != book.Transfer
+		wasAmended := e != nil && e.amended
+		if !wasCancelled && !wasAmended {
+			continue
+		}
+		if isLineRef(key) && ix.postingRef(key) == l.Ref {
 			rows = append(rows, importRow{Ref: key, Date: l.Date, Units: l.Units*books.SignOf(a.Class) + sum(a.parts[key])})
 		}
 	}

@@ -113,7 +113,8 @@ func (a *aligner) index(feed []*feedLine) {
 
 			rows := rowsByID[in.id.ID]
 			isLine := func(row importRow) bool { return row.Units == f.units && daysBetween(row.Date, in.date) <= daysApart }
-			a.idsReused = a.idsReused || len(rows) > 0 && in.id.Kind == bank.KindPayment && !slices.ContainsFunc(rows, isLine)
+			sharesID := len(rows) > 0 && in.id.Kind == bank.KindPayment
+			a.idsReused = a.idsReused || (sharesID && !slices.ContainsFunc(rows, isLine))
 			if in.id.ID != "" && in.file.Export == a.file.Export {
 				a.idsKept = a.idsKept || firstID == in.id.ID
 				a.idsChanged = a.idsChanged || firstID != "" && firstID != in.id.ID
@@ -127,7 +128,11 @@ func daysBetween(a, b book.Date) int { return max(a.Sub(b), b.Sub(a)) }
 
 // isSettled reports whether the file is known to list a line, from an earlier reading or an earlier release.
 func (a *aligner) isSettled(row importRow, p pairing) bool {
-	return !p.nearby && (p.line.listedBy(a.file) || a.file.converted && p.line.ref == row.Ref)
+	if p.nearby {
+		return false
+	}
+	listedByOldRelease := a.file.converted && p.line.ref == row.Ref
+	return p.line.listedBy(a.file) || listedByOldRelease
 }
 
 // propose pairs the remaining rows with the acceptable lines of their own days, or of nearby ones. The rows
@@ -236,7 +241,9 @@ func (a *aligner) namesDate(i int, in listing) bool {
 // isMissing reports whether, if a row and a listed line were different payments, one of the two files
 // should have listed both.
 func (a *aligner) isMissing(row importRow, in listing) bool {
-	return in.file.coversWhole(row.Date) || a.file.coversWhole(in.date) || in.file.covers(row.Date) && a.file.covers(in.date)
+	eitherCoversWholeDay := in.file.coversWhole(row.Date) || a.file.coversWhole(in.date)
+	eachCoversOthersDay := in.file.covers(row.Date) && a.file.covers(in.date)
+	return eitherCoversWholeDay || eachCoversOthersDay
 }
 
 // mayBeTwin reports whether the balances suggest that a pair at the start of a file is two equal
@@ -331,8 +338,10 @@ func (a *aligner) judgeDividedDay(i int, p pairing, in listing) doubt {
 
 	// A download that includes its whole first day repeats every earlier row of that day.
 	agreeing := o.agreeingOn[row.Date]
-	wholeDay := a.file.follows(in.file, row.Date) && agreeing == in.file.rowsOn(row.Date) ||
-		in.file.follows(a.file, row.Date) && agreeing == a.file.rowsOn(row.Date)
+	repeatsDay := func(later, earlier *feedImport) bool {
+		return later.follows(earlier, row.Date) && agreeing == earlier.rowsOn(row.Date)
+	}
+	wholeDay := repeatsDay(a.file, in.file) || repeatsDay(in.file, a.file)
 	renumbered := a.idsChanged || a.idsReused || agreeing > 1
 	if wholeDay && (renumbered || !a.hasOtherID(row, in)) {
 		return noDoubt
@@ -391,8 +400,13 @@ func repeatedRows(file, other *feedImport) map[int]bool {
 			shared -= file.rows[rows[n]].Units
 		}
 	}
-	ordered := file.first != file.last // a file of one day may be sorted either way
-	if len(fitting) != 1 || !ordered && fitting[0] > 0 && fitting[0] < len(rows) {
+	if len(fitting) != 1 {
+		return nil
+	}
+
+	// A file of one day may be sorted either way, so it can only share all of its rows or none.
+	sharesSomeRows := fitting[0] > 0 && fitting[0] < len(rows)
+	if file.first == file.last && sharesSomeRows {
 		return nil
 	}
 

@@ -186,7 +186,9 @@ func (c *conversion) listBooked(postings *books.BookStatement) {
 			if n < len(r.IDs) {
 				row.ID = r.IDs[n]
 			}
-			if exists && (n >= len(r.Refs) || owners[row.Ref] == file && c.account.stored[row.Ref] == nil) {
+			isShared := n >= len(r.Refs)
+			bookedByFile := owners[row.Ref] == file && c.account.stored[row.Ref] == nil
+			if exists && (isShared || bookedByFile) {
 				file.add(row)
 			}
 		}
@@ -232,7 +234,8 @@ func (c *conversion) listStored() {
 func (c *conversion) settle(file *feedImport, row importRow, p pairing) {
 	later, earlier := c.store[row.Ref], c.store[p.line.ref]
 	waits := func(l *line) bool { return l != nil && l.Matched == nil && c.account.byKey[l.ref] == nil }
-	if later != nil && later.Distinct || earlier != nil && earlier.Distinct {
+	matchRejected := func(l *line) bool { return l != nil && l.Distinct }
+	if matchRejected(later) || matchRejected(earlier) {
 		return
 	}
 
@@ -247,6 +250,7 @@ func (c *conversion) settle(file *feedImport, row importRow, p pairing) {
 	// A skipped copy leaves a hole in its file, so the donor's next gift can look like the missing line.
 	skipped := func(in listing) bool { return c.skipping[in.file.source.Import] }
 	hasHole := c.skipping[file.source.Import] || p.nearby && slices.ContainsFunc(p.line.listings, skipped)
+	looksRepeated := p.doubt != unclear && (certain || !p.likeness.conflicts())
 
 	switch {
 	case waits(repeat) && certain:
@@ -255,7 +259,7 @@ func (c *conversion) settle(file *feedImport, row importRow, p pairing) {
 		repeat.Repeats = original
 		repeat.Doubt = max(p.doubt, unclear)
 	case hasHole && !p.sameID:
-	case bothBooked && p.doubt != unclear && (certain || !p.likeness.conflicts()):
+	case bothBooked && looksRepeated:
 		doubled := &line{Line: &bank.Line{Date: row.Date, Units: row.Units}, Source: &file.source, ref: row.Ref}
 		doubled.Repeats = original
 		doubled.Doubt = redated

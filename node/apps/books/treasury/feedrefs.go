@@ -117,12 +117,17 @@ func (c *classifier) describeFile(read *bank.Statement) *feedImport {
 // isIDSeparator finds the end of the prefix by which providers tell their kinds of ID apart, as in "ch_1".
 func isIDSeparator(r rune) bool { return r == '_' || unicode.IsSpace(r) }
 
+// insistsOnBooking reports whether a person edited the answer so that it books its line.
+func (a *Answer) insistsOnBooking() bool {
+	return a.What != AsSkipped && a.What != AsLater && !a.isUnchanged()
+}
+
 // join gives a line the reference of the feed line that it repeats, or else an unused reference.
 func (c *classifier) join(l *line, p pairing, feed map[string]*feedLine) {
 	answer, answered := c.in.Answers[l.ref]
 	reworded := p.likeness != identical
 	if p.line != nil && p.doubt == noDoubt {
-		insists := c.in.Alike || answered && answer.What != AsSkipped && answer.What != AsLater && !answer.isUnchanged()
+		insists := c.in.Alike || (answered && answer.insistsOnBooking())
 		booked := c.known[c.postingRef(p.line.ref)]
 		if !insists || !booked || !reworded || c.sameFile(&p.line.listings[0].file.source) {
 			cancelled := booked && c.account.byKey[p.line.ref] == nil // the index has no text for a cancelled entry

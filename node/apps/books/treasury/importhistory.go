@@ -49,8 +49,10 @@ func (ix *bookIndex) postingRef(ref string) string {
 
 // sameFile reports whether a line came from the file that is being imported.
 func (c *classifier) sameFile(source *lineSource) bool {
-	return c.file != nil && source != nil && slices.Contains(c.file.ids, source.Import) &&
-		(source.Number == "" || c.file.Number == "" || source.Number == c.file.Number)
+	if c.file == nil || source == nil {
+		return false
+	}
+	return slices.Contains(c.file.ids, source.Import) && source.fitsNumber(c.file.Number)
 }
 
 // checkReading refuses to take more lines from a file while the book has lines from it that the

@@ -43,7 +43,8 @@ func ImportAndRemember(ctx context.Context, t *Treasury, in Importing, file io.R
 	out, err := t.Import(ctx, in, file, m, d, p)
 	m.Fees, m.Transfers = nil, nil // they are rules now
 	refused, _ := errors.AsType[*problem.RefusedError](err)
-	if out == nil || in.DryRun || refused != nil && refused.Class == problem.ClassUsage {
+	hasWrongOptions := refused != nil && refused.Class == problem.ClassUsage
+	if out == nil || in.DryRun || hasWrongOptions {
 		return out, err
 	}
 	m.Assumed = cmp.Or(out.cardSign, m.Assumed)

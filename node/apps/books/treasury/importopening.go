@@ -172,7 +172,8 @@ func (w *writer) warnOfNoOpening() {
 				"That balance already includes them, so skip them", a.Label))
 		return
 	}
-	if !file.Closing.Later || slices.ContainsFunc(a.entries, a.isOpening) || w.out.Held != nil && w.out.Held.Explained() {
+	agreesWithBank := w.out.Held != nil && w.out.Held.Explained()
+	if !file.Closing.Later || slices.ContainsFunc(a.entries, a.isOpening) || agreesWithBank {
 		return
 	}
 	w.out.Warnings = append(w.out.Warnings, fmt.Sprintf(

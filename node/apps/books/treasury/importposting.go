@@ -212,8 +212,14 @@ func (w *writer) appendEntries(all []privateEntry, line []lineEntry) []privateEn
 // private builds a line's vault entries: the counterparty and the bank's description.
 func (w *writer) private(l *line, a *Answer, ref string) (all []lineEntry) {
 	add := func(as, text string) {
+		fromBank := l.Who
+		if as == asPaper {
+			fromBank = l.Text
+		}
+
+		// A text that differs from the bank's gets a vault entry with another ID.
 		what := as + "0"
-		if as != asPaper && text != l.Who || as == asPaper && text != l.Text { // what differs from the bank's gets its own entry
+		if text != fromBank {
 			what += " " + text
 		}
 		derived := w.deriver.Entry(w.bookID, ref, what, vault.Person{})

@@ -56,7 +56,10 @@ func (a Answer) changed(by Answer, line *ImportedLine) Answer {
 			}
 		}
 		parts[i].Who = cmp.Or(parts[i].Who, line.Answer.Who)
-		if parts[i].What == a.What && parts[i].Account == a.Account && (a.What == AsTransfer || a.What == AsRefund) {
+
+		// A transfer keeps its other end, and a refund its original, unless the kind or account changed.
+		hasCounterpart := a.What == AsTransfer || a.What == AsRefund
+		if hasCounterpart && parts[i].What == a.What && parts[i].Account == a.Account {
 			parts[i].Settles = cmp.Or(parts[i].Settles, a.Settles)
 		}
 	}
@@ -81,14 +84,16 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 	distinct = map[string]bool{}
 	maps.Copy(answers, d.Plan)
 	for i, id := range slices.Concat(d.Accept, d.Reject) {
-		if inbox.isDoubled(id) || (inbox.isOpening(id) || inbox.isDateChange(id)) && i < len(d.Accept) {
+		// These are not groups of lines, so Decide handles them separately.
+		rejected := i >= len(d.Accept)
+		isCorrection := inbox.isOpening(id) || inbox.isDateChange(id)
+		if inbox.isDoubled(id) || (isCorrection && !rejected) {
 			continue
 		}
 		g, err := inbox.Group(id)
 		if err != nil {
 			return nil, nil, err
 		}
-		rejected := i >= len(d.Accept)
 		switch {
 		case rejected && !g.IsMatch():
 			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what its lines are", "group %s suggests no match to reject", id)

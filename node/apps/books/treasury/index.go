@@ -250,7 +250,8 @@ func (ix *bookIndex) add(t *books.BookTransaction, party string) {
 			a.entries = append(a.entries, e)
 		}
 		counter := ix.byLabel[accountKey{other, m.Asset}]
-		simple := counter == nil && len(t.Moves) == 1 && (t.Type == book.Donation || t.Type == book.Payment)
+		isGiftOrPayment := t.Type == book.Donation || t.Type == book.Payment
+		simple := counter == nil && len(t.Moves) == 1 && isGiftOrPayment
 		if again && e.simple {
 			e.parts = []entryPart{{e.ref, e.fund, e.units}}
 		}
@@ -262,7 +263,8 @@ func (ix *bookIndex) add(t *books.BookTransaction, party string) {
 		}
 		e.ref = t.Ref
 		e.units += units
-		e.crosses = e.crosses || t.Type == book.Exchange || counter != nil && isOwn(counter.BookAccount)
+		counterIsOwn := counter != nil && isOwn(counter.BookAccount)
+		e.crosses = e.crosses || t.Type == book.Exchange || counterIsOwn
 		e.simple = simple && !again
 		for _, back := range t.Refunded {
 			e.refunded += back.Units

@@ -119,7 +119,10 @@ func (c *classifier) matchEntries(lines []*line) {
 	free := map[int64][]*entry{}
 	var byHand []*entry
 	for _, e := range c.account.entries {
-		if e.taken || c.account.hasLine(e) || e.kind == book.Opening && c.account.heldMoneyAtStart() {
+		if e.taken || c.account.hasLine(e) {
+			continue
+		}
+		if e.kind == book.Opening && c.account.heldMoneyAtStart() { // That money precedes all lines.
 			continue
 		}
 		free[e.units] = append(free[e.units], e)

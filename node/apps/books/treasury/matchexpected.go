@@ -216,7 +216,8 @@ func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) 
 		return
 	}
 	isPledge := m.found[0].What == AsGift
-	if m.tied && !c.in.Review && (m.grade == likely || isPledge) {
+	isAmbiguous := m.tied && (m.grade == likely || isPledge)
+	if isAmbiguous && !c.in.Review {
 		return
 	}
 

@@ -127,7 +127,8 @@ func (l likeness) conflicts() bool { return l < nameless }
 
 // compareWords compares a row with a feed line. A transfer is stored without its name.
 func compareWords(row, line *wording) likeness {
-	if row.text == line.text && (row.who == line.who || line.who == "" && line.text != "") {
+	storedWithoutName := line.who == "" && line.text != ""
+	if row.text == line.text && (row.who == line.who || storedWithoutName) {
 		return identical
 	}
 

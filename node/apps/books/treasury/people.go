@@ -195,9 +195,9 @@ func (t *Treasury) Of(ctx context.Context, q books.BookQuestion, who string, p p
 	if len(named) > 0 { // attributed gifts have another donor, or none, in the ledger
 		ask.People = nil
 	}
+	isPerson := func(party string) bool { return party != "" && slices.Contains(people, party) }
 	err = t.Books.Transactions(ctx, ask, p, func(one *books.BookTransaction) error {
-		donor := named.of(one, one.Donor)
-		if donor != "" && slices.Contains(people, donor) || one.Recipient != "" && slices.Contains(people, one.Recipient) {
+		if isPerson(named.of(one, one.Donor)) || isPerson(one.Recipient) {
 			of.Transactions = append(of.Transactions, *one)
 		}
 		return nil

@@ -93,7 +93,8 @@ func (t *Treasury) storeNames(ctx context.Context, a books.BookAct, fields []nam
 
 	done, err := t.writeWith(ctx, a, entries, p)
 	proposes := func(a books.BookAct) bool { return a.Propose != nil }
-	if err == nil && !a.DryRun && (proposes(a) || slices.ContainsFunc(a.Batch, proposes)) {
+	hasProposal := proposes(a) || slices.ContainsFunc(a.Batch, proposes)
+	if err == nil && !a.DryRun && hasProposal {
 		err = t.Disclose(ctx, books.BookQuestion{Book: b.ID.String()}, p)
 	}
 	return done, err

@@ -163,8 +163,11 @@ func (r *reconciler) useImportedBalance(results []*balanceResult, done []reconci
 	recorded := last.statementOf(results)
 
 	for _, result := range results {
-		isNew := result.Date > last.date || result.Date == last.date && recorded != nil && result.position > recorded.position
-		if isNew && (r.Date == 0 || result.Date == r.Date) && (result.Explained() || result.Date >= agreed) {
+		isLaterThatDay := result.Date == last.date && recorded != nil && result.position > recorded.position
+		isNew := result.Date > last.date || isLaterThatDay
+		isOnOldestDay := r.Date == 0 || result.Date == r.Date
+		inClosedGap := !result.Explained() && result.Date < agreed
+		if isNew && isOnOldestDay && !inClosedGap {
 			r.Date = result.Date
 			r.Closing = r.sign * result.file.balance
 			r.Imported = true
@@ -203,9 +206,11 @@ func (r *reconciler) compare(ticks map[string]bool, clearingDates map[*entry]boo
 		r.Booked += item.Units
 
 		// A statement's date is a fact, unless the entry was given another one afterwards.
-		certain := e.link != nil || r.account.hasLine(e) && !e.amended && !e.noted
+		keepsImportedDate := r.account.imported(e) && !e.amended && !e.noted
+		certain := e.link != nil || keepsImportedDate
+		needsNoTick := certain || date <= settledTo || e.kind == book.Opening
 		switch {
-		case item.Cleared && (certain || date <= settledTo || e.kind == book.Opening):
+		case item.Cleared && needsNoTick:
 		case certain:
 			item.ClearedOn = date
 			r.addItem(e, item)
@@ -237,7 +242,8 @@ func (r *reconciler) compare(ticks map[string]bool, clearingDates map[*entry]boo
 
 // wasSeen reports whether a statement or a person has already shown that an entry cleared.
 func (r *reconciler) wasSeen(e *entry) bool {
-	return e.noted || e.presumed || r.account.hasLine(e) || e.cleared <= r.reconciledTo && !r.changedSince[e.ref]
+	wasReconciled := e.cleared <= r.reconciledTo && !r.changedSince[e.ref]
+	return e.noted || e.presumed || r.account.hasLine(e) || wasReconciled
 }
 
 func (r *reconciler) addItem(e *entry, item OpenItem) {

@@ -86,7 +86,8 @@ func newRelevance(b *books.BookBalance, stored []*line) *relevance {
 }
 
 func (r *relevance) keep(t *book.Transaction, following int) bool {
-	plain := len(t.Moves) == 1 && !r.cards[t.Moves[0].To] && (t.Type == book.Donation || t.Type == book.Payment || t.Type == book.Fee)
+	isIncomeOrSpending := t.Type == book.Donation || t.Type == book.Payment || t.Type == book.Fee
+	plain := len(t.Moves) == 1 && !r.cards[t.Moves[0].To] && isIncomeOrSpending
 	if !isLineRef(t.Ref) || !plain || following < entriesLearned || r.named[t.Ref] || r.near[dayAmount{t.Date, t.Moves[0].Units}] {
 		return true
 	}

@@ -80,7 +80,8 @@ type RowAnswer struct {
 
 // Complete reports whether the answer decides its line.
 func (a RowAnswer) Complete() bool {
-	return a.Accept || a.Reject || a.Debts != "" || a.Category.What == AsSkipped || a.Category.What != "" && a.Fund != ""
+	isFilledIn := a.Category.What != "" && a.Fund != ""
+	return a.Accept || a.Reject || a.Debts != "" || a.Category.What == AsSkipped || isFilledIn
 }
 
 // keepsTransfer reports whether a row that was filled in with a transfer is sent as it was. That accepts

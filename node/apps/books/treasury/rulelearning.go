@@ -13,8 +13,7 @@ func (c *classifier) learnFromAnswers(lines []*line) {
 	var fresh []Rule
 	for _, l := range lines {
 		a, ok := c.in.Answers[l.ref]
-		if !ok || c.once || a.isUnchanged() || a.more != nil || a.check(l.Units) != "" || l.Kind == bank.KindAsk ||
-			a.What == AsSkipped || a.What == AsRefund || a.What == AsExchange || a.What == AsOwed && a.Settles != "" {
+		if !ok || c.once || a.isUnchanged() || !a.canBecomeRule(l) {
 			continue
 		}
 		r := ruleFrom(l, a)
@@ -32,6 +31,20 @@ func (c *classifier) learnFromAnswers(lines []*line) {
 	if len(fresh) > 0 {
 		c.taught = c.applicableRules(fresh...)
 	}
+}
+
+// canBecomeRule reports whether the answer to a line is valid, and can apply to similar lines too.
+func (a *Answer) canBecomeRule(l *line) bool {
+	if a.more != nil || a.check(l.Units) != "" || l.Kind == bank.KindAsk {
+		return false
+	}
+	switch a.What {
+	case AsSkipped, AsRefund, AsExchange:
+		return false
+	case AsOwed:
+		return a.Settles == ""
+	}
+	return true
 }
 
 // followCorrection revises a decision by a [PlanRule] if a correction has changed how its payee is booked:
@@ -69,7 +82,9 @@ func (w *writer) learned(l *line) (rules []Rule) {
 		return []Rule{r}
 	}
 	switch {
-	case told.By != ByPerson || told.State == LineAlike || told.State == LineSkipped && l.Repeats != "" || told.Parts != nil:
+	case told.By != ByPerson || told.Parts != nil:
+		return nil
+	case told.State == LineAlike || w.isMerged(l): // The answer only says that it is a duplicate.
 		return nil
 	case told.State == LineSkipped: // skipping does not carry over to similar lines
 		return []Rule{{Says: l.ref, Way: l.way(), Answer: Answer{What: AsSkipped}}}

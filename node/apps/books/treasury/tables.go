@@ -98,13 +98,15 @@ func editedDate(text, was string, order sheet.DateOrder) (date, bad string) {
 		return "", ""
 	}
 	d, ok := cellDate(text)
-	switch {
-	case !ok:
+	if !ok {
 		return "", "this is not a date"
-	case d.Unclear && order == sheet.Told && (d.String() == was || d.In(sheet.MonthFirst).String() == was):
-		return was, ""
-	case d.Unclear && order == sheet.Told:
-		return "", "the date can be " + d.String() + " or " + d.In(sheet.MonthFirst).String()
+	}
+	if d.Unclear && order == sheet.Told {
+		dayFirst, monthFirst := d.String(), d.In(sheet.MonthFirst).String()
+		if was == dayFirst || was == monthFirst { // The cell was only reformatted.
+			return was, ""
+		}
+		return "", "the date can be " + dayFirst + " or " + monthFirst
 	}
 	date = d.In(order).String()
 	if _, err := book.ParseDate(date); err != nil {

@@ -30,7 +30,8 @@ func (c *classifier) otherEnds(l *line, booked bool) (ends []otherEnd) {
 	}
 	for _, a := range c.others {
 		for _, other := range a.pairable[-l.Units] {
-			if first <= other.Date && other.Date <= last && (other.Kind == bank.KindPayment || other.Kind == bank.KindTransfer) {
+			mayBeTransfer := other.Kind == bank.KindPayment || other.Kind == bank.KindTransfer
+			if first <= other.Date && other.Date <= last && mayBeTransfer {
 				ends = append(ends, otherEnd{account: a, line: other})
 			}
 		}
@@ -56,14 +57,22 @@ func (c *classifier) reserveEnds(lines []*line) {
 		}
 		ruled := c.applyRules(c.ruleSet, l)
 		for _, end := range ends {
-			label := end.account.Label
-			byRule := ruled.What == AsTransfer && (ruled.Account == "" || strings.EqualFold(ruled.Account, label))
-			if !c.reserved[end.ref()] && (byRule || (ruled.rule == nil || ruled.rule.catchesAll()) && names(l.said, l.Party(), label)) {
+			if !c.reserved[end.ref()] && ruled.suggestsTransferWith(l, end.account.Label) {
 				c.reserved[end.ref()] = true
 				break
 			}
 		}
 	}
+}
+
+// suggestsTransferWith reports whether a line looks like a transfer with the account that has a
+// label. Either its rule says so, or it names that account and has no rule of its own.
+func (d *decision) suggestsTransferWith(l *line, label string) bool {
+	if d.What == AsTransfer && (d.Account == "" || strings.EqualFold(d.Account, label)) {
+		return true
+	}
+	unruled := d.rule == nil || d.rule.catchesAll()
+	return unruled && names(l.said, l.Party(), label)
 }
 
 // matchOtherEnd looks in the other own accounts for the opposite end of a line. The cases are:

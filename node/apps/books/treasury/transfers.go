@@ -141,7 +141,9 @@ const daysToPayCard = 62
 // because the funds depend on the card alone.
 func (c *classifier) paidCard(l *line, d *decision) *ownAccount {
 	from, to := c.transferEnds(l, d)
-	if to == nil || books.SignOf(to.Class) > 0 || from != nil && from.Class != book.Holding {
+	goesToCard := to != nil && books.SignOf(to.Class) <= 0
+	mayComeFromBank := from == nil || from.Class == book.Holding
+	if !goesToCard || !mayComeFromBank {
 		return nil
 	}
 	return to
@@ -331,10 +333,11 @@ func (c *classifier) learnTransfers() map[payeeKey]string {
 		} else if e.crosses {
 			key, _ = transferKey(e.units, "", strings.Replace(e.kept, columnsSeparator, "", 1))
 		}
+		isFromOtherStatement := e.source != nil && !c.account.hasLine(e) // It then has the other end's words.
 		switch {
 		case !e.crosses:
 			delete(learned, key)
-		case key.words != "" && c.otherAccount(e.other) != nil && (c.account.hasLine(e) || e.source == nil):
+		case key.words != "" && c.otherAccount(e.other) != nil && !isFromOtherStatement:
 			learned[key] = e.other
 		}
 	}
@@ -343,8 +346,12 @@ func (c *classifier) learnTransfers() map[payeeKey]string {
 
 // repeatTransfer makes a line a transfer if it is worded like an earlier one, and no rule says otherwise.
 func (c *classifier) repeatTransfer(l *line, d *decision) {
-	open := d.What == "" && l.Kind == bank.KindPayment || d.What == AsTransfer && d.Account == ""
-	if !open || l.Distinct || l.Account != "" || l.Parts != nil || c.isCard() && d.What == AsTransfer {
+	unclassified := d.What == "" && l.Kind == bank.KindPayment
+	lacksAccount := d.What == AsTransfer && d.Account == "" && !c.isCard() // transferAccount handles cards.
+	if !unclassified && !lacksAccount {
+		return
+	}
+	if l.Distinct || l.Account != "" || l.Parts != nil { // A person or the file has said what it is.
 		return
 	}
 	if c.transfers == nil {
@@ -356,7 +363,11 @@ func (c *classifier) repeatTransfer(l *line, d *decision) {
 
 	// Commands book without review, and a person who withdraws cash may also be repaid for expenses.
 	key, specific := transferKey(l.Units, l.Party(), l.Text)
-	if other := c.transfers[key]; other != "" && (c.in.Review || specific && !isCash(other)) {
+	other := c.transfers[key]
+	if other == "" {
+		return
+	}
+	if c.in.Review || (specific && !isCash(other)) {
 		d.What = AsTransfer
 		d.Account = other
 		d.by = ByRule
