@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,6 +15,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
 )
@@ -218,29 +218,24 @@ func backlogPath(dir string, b *books.BookBalance) string {
 	return filepath.Join(dir, BacklogDir, books.StableIDOf(b, b.ID).String())
 }
 
-func readJSON(file string, into any) error {
-	const maxBytes = 256 << 20
-	raw, err := durable.ReadFile(file, maxBytes)
-	if err != nil {
-		return err
-	}
-	return json.Unmarshal(raw, into)
-}
+// maxBacklogFile limits the size of a file in [BacklogDir]. An outline has a row for every line.
+const maxBacklogFile = 256 << 20
 
-// writeJSON writes a file unless it has that content already, and returns the content's hash.
-func writeJSON(file string, value any) (hash string, err error) {
+// saveIfChanged writes a value to a JSON file, unless the file holds that value already. It returns
+// the hash of the value's encoding.
+func saveIfChanged(file string, value any) (hash string, err error) {
 	raw, err := json.Marshal(value)
 	if err != nil {
 		return "", err
 	}
 	hash = shortHash(string(raw))
-	if was, err := os.ReadFile(file); err == nil && bytes.Equal(was, raw) {
+	if was, err := os.ReadFile(file); err == nil && bytes.Equal(bytes.TrimSpace(was), raw) {
 		return hash, nil
 	}
 	if err := durable.MkdirAll(filepath.Dir(file)); err != nil {
 		return "", err
 	}
-	return hash, durable.WriteFile(file, raw, 0o600)
+	return hash, jsonfile.Write(file, json.RawMessage(raw), 0o600)
 }
 
 // saveBacklog checks all accounts, and saves the result with the outline of the feeds.
@@ -257,10 +252,10 @@ func (ix *bookIndex) saveBacklog(ctx context.Context) (Backlog, error) {
 
 	path := backlogPath(ix.Vault.DataDir(), ix.balance)
 	n.UpTo = fmt.Sprint(ix.balance.UpTo)
-	if n.Outline, err = writeJSON(path+outlineSuffix, outline); err != nil {
+	if n.Outline, err = saveIfChanged(path+outlineSuffix, outline); err != nil {
 		return n, fmt.Errorf("saving the outline of the statements: %w", err)
 	}
-	if _, err := writeJSON(path+backlogSuffix, n); err != nil {
+	if _, err := saveIfChanged(path+backlogSuffix, n); err != nil {
 		return n, fmt.Errorf("saving the check of the statements: %w", err)
 	}
 	return n, nil
@@ -279,7 +274,7 @@ var rechecked sync.Map
 func readBacklog(ctx context.Context, from books.Books, dir string, b *books.BookBalance) (Backlog, error) {
 	path, upTo := backlogPath(dir, b), fmt.Sprint(b.UpTo)
 	var saved Backlog
-	if err := readJSON(path+backlogSuffix, &saved); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if _, err := jsonfile.Read(path+backlogSuffix, maxBacklogFile, &saved); err != nil {
 		return Backlog{}, errBadBacklog
 	}
 	if saved.Outline == "" { // release 0.5.0 took a late opening balance for a missing one
@@ -298,7 +293,7 @@ func readBacklog(ctx context.Context, from books.Books, dir string, b *books.Boo
 	}
 
 	var outline feedOutline
-	if readJSON(path+outlineSuffix, &outline) != nil {
+	if found, err := jsonfile.Read(path+outlineSuffix, maxBacklogFile, &outline); err != nil || !found {
 		return Backlog{}, errBadBacklog
 	}
 	ix, err := outline.index(ctx, from, b)
