@@ -25,7 +25,7 @@ const (
 	AsOwed     = "owed"     // creates or settles a debt: a bill, a loan, a deposit or an invoice
 	AsSkipped  = "skip"     // not to be booked
 
-	// AsLater is no classification: it leaves a line in the inbox.
+	// AsLater is not a classification. It leaves a line in the inbox.
 	AsLater = "later"
 )
 
@@ -40,11 +40,20 @@ type Answer struct {
 	Account  string `json:"account,omitempty"`  // the counter-account
 	Fund     string `json:"fund,omitempty"`     // the fund that the money belongs to
 	Category string `json:"category,omitempty"` // payments only
-	Settles  string `json:"settles,omitempty"`  // a pledge or commitment; for a refund or debt, the original's reference; for an exchange, the other amount
-	Amount   string `json:"amount,omitempty"`   // of a part; see [Answer.And]
 
-	since string    // the mark of the proposed answer
-	more  *[]Answer // a pointer keeps answers comparable
+	// Settles names the pledge or commitment that the line fulfils. For a refund or a debt it is
+	// the original entry's reference, and for an exchange it is the amount in the other currency.
+	Settles string `json:"settles,omitempty"`
+
+	// Amount is set for each part of a split line; see [Answer.And].
+	Amount string `json:"amount,omitempty"`
+
+	// since is the mark of the suggestion that the user saw; see [Answer.Since].
+	since string
+
+	// more holds the further parts of a split line. It is a pointer so that answers stay
+	// comparable.
+	more *[]Answer
 }
 
 // general returns the fields that can apply to other lines too.
@@ -96,7 +105,8 @@ func (a *Answer) followsOthers(l *line) bool {
 	return a.acceptsTransfer()
 }
 
-// inferKind classifies the parts of an answer that say only which debt they settle, or only their category.
+// inferKind fills in What where an answer's part lacks it. A part that names a debt settles it, and
+// money out with a category is a payment.
 func (a Answer) inferKind(l *line) Answer {
 	parts := a.parts()
 	for i := range parts {
@@ -175,8 +185,8 @@ const (
 )
 
 // Plan writes the lines that are not yet in the book as a table, with their proposed
-// classifications, and the unreadable lines with their causes. The user edits it in a spreadsheet, and [ReadPlan] reads it back. The table
-// contains personal data from the bank.
+// classifications, and the unreadable lines with their causes. The user edits it in a spreadsheet,
+// and [ReadPlan] reads it back. The table contains personal data from the bank.
 func (s *ImportedStatement) Plan(to io.Writer) error {
 	w, err := sheet.New(to, slices.Concat([]string{"line", "date", "amount", saysHeading}, answerHeadings, []string{"note", refHeading})...)
 	if err != nil {
@@ -188,7 +198,7 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 			continue
 		}
 		date, ref := l.Date.String(), l.bankRef+"/"+l.mark
-		if l.bankRef == "" { // unreadable: without a reference, ReadPlan skips the row
+		if l.bankRef == "" { // The line is unreadable. ReadPlan skips a row without a reference.
 			date, ref = "", ""
 		}
 		note := l.planNote()

@@ -27,26 +27,45 @@ const BacklogDir = "waiting-lines"
 
 // Backlog holds the open questions and findings about a book's imported statements.
 type Backlog struct {
-	Lines        int                `json:"lines"` // waiting
-	Since        book.Date          `json:"since,omitempty"`
-	Closed       int                `json:"closed,omitempty"` // the waiting lines that are in a closed period
-	Doubled      int                `json:"doubled,omitempty"`
-	DoubledSince book.Date          `json:"doubled_since,omitempty"` // the date of the oldest doubled entry
-	Examples     []string           `json:"examples,omitempty"`      // the account, date and amount of the first doubled entries
-	Gaps         []BalanceGap       `json:"gaps,omitempty"`
-	Skipped      []SkippedLine      `json:"skipped,omitempty"`
-	Dropped      []DroppedEntry     `json:"dropped,omitempty"`
-	Unchecked    []UncheckedBalance `json:"unchecked,omitempty"`
-	Openings     []OpeningChange    `json:"openings,omitempty"`
-	Imported     []string           `json:"imported,omitempty"` // the IDs of the accounts that have statements
-	Settling     []string           `json:"settling,omitempty"` // the IDs of the accounts for which awaitsOpening is true
+	// Lines counts the waiting lines, and Since is the date of the oldest.
+	Lines int       `json:"lines"`
+	Since book.Date `json:"since,omitempty"`
+
+	// Closed counts the waiting lines that are dated in a closed period.
+	Closed int `json:"closed,omitempty"`
+
+	// Doubled counts the entries that may be in the book twice.
+	Doubled int `json:"doubled,omitempty"`
+
+	// DoubledSince is the date of the oldest doubled entry.
+	DoubledSince book.Date `json:"doubled_since,omitempty"`
+
+	// Examples gives the account, date and amount of the first few doubled entries.
+	Examples []string `json:"examples,omitempty"`
+
+	Gaps      []BalanceGap       `json:"gaps,omitempty"`
+	Skipped   []SkippedLine      `json:"skipped,omitempty"`
+	Dropped   []DroppedEntry     `json:"dropped,omitempty"`
+	Unchecked []UncheckedBalance `json:"unchecked,omitempty"`
+	Openings  []OpeningChange    `json:"openings,omitempty"`
+
+	// Imported lists the IDs of the accounts that have statements.
+	Imported []string `json:"imported,omitempty"`
+
+	// Settling lists the IDs of the accounts whose opening balance is not final until their waiting
+	// lines are answered.
+	Settling []string `json:"settling,omitempty"`
 
 	// OtherPayee says, by paymentKey, whether the private name of a payment differs from its debt's.
 	OtherPayee map[string]bool `json:"other_payee,omitempty"`
 
-	Version int    `json:"version,omitempty"` // see backlogVersion
-	UpTo    string `json:"up_to,omitempty"`   // the state of the book that was checked
-	Outline string `json:"outline,omitempty"` // the outline's hash; empty if release 0.5.0 or older wrote the file
+	Version int `json:"version,omitempty"` // see backlogVersion
+
+	// UpTo identifies the state of the book that was checked.
+	UpTo string `json:"up_to,omitempty"`
+
+	// Outline is the hash of the outline. It is empty if release 0.5.0 or older wrote the file.
+	Outline string `json:"outline,omitempty"`
 }
 
 // backlogVersion increases when the check learns to find more, so that a result which an older release
@@ -105,8 +124,8 @@ func (n Backlog) findings() (all []string) {
 	return append(all, n.SkippedFindings()...)
 }
 
-// CheckStatements compares a book with the statements in the vault, and saves the result for [Checker]. It
-// returns the open gaps, and the entries that may be doubled.
+// CheckStatements compares a book with the statements in the vault, and saves the result for
+// [Checker]. It returns the open gaps, and the entries that may be doubled.
 func CheckStatements(ctx context.Context, t *Treasury, q books.BookQuestion, p problem.Progress) (gaps []BalanceGap, doubled []DoubledEntry, err error) {
 	ix, err := t.indexInbox(ctx, q, p)
 	if err != nil {
@@ -119,7 +138,7 @@ func CheckStatements(ctx context.Context, t *Treasury, q books.BookQuestion, p p
 	return n.during(books.Days{}).Gaps, doubled, cmp.Or(err, ix.err)
 }
 
-// backlog checks all accounts. It needs an index of the whole book.
+// backlog collects the open questions and findings of all accounts. It needs an index of the whole book.
 func (ix *bookIndex) backlog(ctx context.Context) (n Backlog, err error) {
 	const maxExamples = 5
 	n.Version = backlogVersion
@@ -178,7 +197,8 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 		return err
 	}
 	isSame := func(c books.OpeningCorrection) bool { return c.AccountID == a.ID && slices.Equal(c.Parts, p.parts) }
-	if slices.ContainsFunc(ix.check.OpeningCorrections, isSame) { // the statement adds nothing to the ledger's finding
+	// The book's own check may propose the same correction already.
+	if slices.ContainsFunc(ix.check.OpeningCorrections, isSame) {
 		return nil
 	}
 
@@ -208,7 +228,7 @@ func (n Backlog) ownCorrections(check *books.BookCheck) []books.OpeningCorrectio
 	})
 }
 
-// The endings of a book's two files in [BacklogDir].
+// These suffixes name a book's two files in [BacklogDir].
 const (
 	backlogSuffix = ".json"
 	outlineSuffix = ".outline.json"
@@ -240,7 +260,9 @@ func saveIfChanged(file string, value any) (hash string, err error) {
 
 // saveBacklog checks all accounts, and saves the result with the outline of the feeds.
 func (ix *bookIndex) saveBacklog(ctx context.Context) (Backlog, error) {
-	outline := ix.outline() // before the check drops questions, which a later entry can raise again
+	// The outline is taken first, because the check drops questions that a later entry can raise
+	// again.
+	outline := ix.outline()
 	n, err := ix.backlog(ctx)
 	if err != nil || books.RequireHistory(ix.balance) != nil {
 		return n, err

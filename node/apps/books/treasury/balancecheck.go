@@ -79,25 +79,30 @@ func (w *writer) compareHeld(file *feedImport) {
 type balanceItem struct {
 	entry *entry     // nil for a line
 	place *placement // nil if no file lists it
-	date  book.Date  // on which it cleared
+	date  book.Date  // the day on which it cleared
 	units int64
 
 	opening   bool
-	cancelled bool // a file lists it, but neither the book nor the inbox has it
-	unbooked  bool // it waits or is left out
-	skipped   bool // it is left out, and not as a repeat of another line
-	doubtful  bool // it is unbooked, and may be counted already
-	unseen    bool // it is an entry that neither a statement nor a person has shown to be cleared
+	cancelled bool // A file lists the line, but neither the book nor the inbox has it.
+	unbooked  bool // The line waits or is left out.
+	skipped   bool // The line is left out, and not as a repeat of another line.
+	doubtful  bool // The line is unbooked, but the book may have its money already.
+	unseen    bool // Neither a statement nor a person has shown that the entry cleared.
 }
 
 // balanceCheck compares an account's closing balances with its entries and unbooked lines.
 type balanceCheck struct {
-	account    *ownAccount
-	files      []sequencedFile
-	continued  map[int]bool // by file position: the next file begins exactly where this one ends
-	overlapped map[int]bool // by position: the next file has balances, and repeats rows of this one
-	items      []balanceItem
-	opened     book.Date // the date of the latest opening balance, or 0
+	account *ownAccount
+	files   []sequencedFile
+
+	// continued says, by a file's position, whether the next file begins exactly where it ends.
+	continued map[int]bool
+
+	// overlapped says likewise whether the next file has balances, and repeats some of its rows.
+	overlapped map[int]bool
+
+	items  []balanceItem
+	opened book.Date // the date of the latest opening balance, or 0
 }
 
 // newBalanceCheck collects an account's items. If run is not nil, the check assumes that this import
@@ -286,7 +291,7 @@ type balanceResult struct {
 	*ComparedHeld
 	check    *balanceCheck
 	file     sequencedFile
-	position int                   // of the file in the sequence
+	position int                   // the file's index in check.files
 	since    book.Date             // unseen entries from this day on may not have cleared
 	flipped  map[*balanceItem]bool // the uncertain items whose inclusion resolve has reversed
 	dropped  []*balanceItem        // entries that the balance lacks because the bank dropped their rows
@@ -396,8 +401,8 @@ func (r *balanceResult) sum() (sums balanceSums, uncertain []*balanceItem) {
 	return sums, uncertain
 }
 
-// compare fills in the result, allowing for the dropped entries if the balance differs. It reports whether
-// the result says anything about the book.
+// compare fills in the result, allowing for the dropped entries if the balance differs. It reports
+// whether the result says anything about the book.
 func (r *balanceResult) compare(dropped []*balanceItem) (conclusive bool) {
 	balance := r.file.balance
 	sums, uncertain := r.sum()
@@ -411,7 +416,7 @@ func (r *balanceResult) compare(dropped []*balanceItem) (conclusive bool) {
 	if sums.explain(balance) == OffBefore && r.presumeCleared(sums) {
 		sums, uncertain = r.sum()
 	}
-	if sums.explain(balance) != OffBefore { // the right amount on too late a date is wrong too
+	if sums.explain(balance) != OffBefore { // An opening balance that is dated too late does not count.
 		sums.booked -= sums.openedLater
 	}
 	r.sums = sums
@@ -492,8 +497,9 @@ func (r *balanceResult) resolve(sums balanceSums, uncertain []*balanceItem) bala
 	return sums
 }
 
-// lacksOpening reports whether the account held money before a file, while the book has neither an opening
-// balance nor anything earlier. A converted import may lack its skipped lines, so its opening is unknown.
+// lacksOpening reports whether the account held money before a file, while the book has neither an
+// opening balance nor anything earlier. A converted import may lack its skipped lines, so its
+// opening is unknown.
 func (c *balanceCheck) lacksOpening(file *feedImport) bool {
 	isEarlier := func(item balanceItem) bool { return item.date < file.first }
 	return c.opened == 0 && file.Opening != nil && *file.Opening != 0 && !slices.ContainsFunc(c.items, isEarlier)

@@ -11,19 +11,25 @@ import (
 	"pyvnode/node/apps/books"
 )
 
-// BalanceGap is the first of a run of imported closing balances that the book does not account for.
+// BalanceGap is a period in which the book differs from the bank's closing balances. Date, Bank and
+// Off describe the first balance that differs.
 type BalanceGap struct {
-	Account  string     `json:"account"`
-	Asset    book.Asset `json:"asset"`
-	Date     book.Date  `json:"date"`
-	Bank     string     `json:"bank"`                // with the bank's sign
-	Off      string     `json:"off"`                 // Bank minus the book, its waiting lines and those left out
-	Agreed   book.Date  `json:"agreed,omitempty"`    // the latest earlier balance that agrees
-	Since    book.Date  `json:"since,omitempty"`     // the first day on which book and bank may differ
-	ClosedOn book.Date  `json:"closed_on,omitempty"` // the next balance that agrees, if there is one
+	Account string     `json:"account"`
+	Asset   book.Asset `json:"asset"`
+	Date    book.Date  `json:"date"`
+	Bank    string     `json:"bank"` // with the bank's sign
 
-	// The likely cause, if it is known.
-	Opening     bool   `json:"opening,omitempty"`      // the book has nothing from before the statement
+	// Off is Bank minus the book's balance, after allowing for waiting and skipped lines.
+	Off string `json:"off"`
+
+	Agreed   book.Date `json:"agreed,omitempty"`    // the latest earlier balance that agrees
+	Since    book.Date `json:"since,omitempty"`     // the first day on which book and bank may differ
+	ClosedOn book.Date `json:"closed_on,omitempty"` // the next balance that agrees, if there is one
+
+	// The following fields give the likely cause, if it is known.
+
+	Opening bool `json:"opening,omitempty"` // the book has nothing from before the statement
+
 	LateOpening bool   `json:"late_opening,omitempty"` // an opening balance is dated after imported lines
 	Dropped     string `json:"dropped,omitempty"`      // the reference of an entry that the bank no longer lists
 	DroppedText string `json:"dropped_text,omitempty"` // the date, amount and public text of that entry
@@ -43,7 +49,7 @@ func (g BalanceGap) String() string {
 		advice = fmt.Sprintf("The bank no longer lists entry %s (%s). Cancel it if it was only pending", g.Dropped, g.DroppedText)
 	case g.Agreed != 0:
 		advice += ", after " + g.Agreed.String()
-	case g.Since != 0: // no balance has ever agreed; release 0.5.0 saved no Since
+	case g.Since != 0: // No balance has ever agreed. A gap saved by release 0.5.0 has no Since.
 		advice = "Check the amount of the opening balance first. " + advice
 	}
 	return fmt.Sprintf("%s had %s %s at the bank on %v, and the book is off by %s. %s", g.Account, g.Bank, g.Asset.Name(), g.Date, g.Off, advice)
@@ -180,8 +186,8 @@ func (r *balanceResult) gap(agreed book.Date) *BalanceGap {
 	return g
 }
 
-// provesDistinct reports whether the balance agrees exactly with both a booked line and the entry that it
-// may repeat, so that they are two payments.
+// provesDistinct reports whether the bank's balance matches the book exactly while including both a
+// booked line and the entry that it may repeat. If so, they are two payments.
 func (r *balanceResult) provesDistinct(l *line) bool {
 	if r.Off != "" {
 		return false

@@ -76,7 +76,8 @@ func describeSkipped(lines []SkippedLine) string {
 	return text + "Enter that money by hand, unless you have done so already. Then reconcile the account to a later day"
 }
 
-// skippedLines returns the skipped lines whose money the book may lack at the end of some day, oldest first.
+// skippedLines returns the skipped lines whose money the book may lack at the end of some day,
+// oldest first.
 func (c *balanceCheck) skippedLines(results []*balanceResult, done []reconciliation) (all []SkippedLine) {
 	typed := map[int64][]book.Date{} // the clearing dates of the entries without a line, by amount
 	for _, item := range c.items {
@@ -123,7 +124,8 @@ func (c *balanceCheck) skippedLines(results []*balanceResult, done []reconciliat
 	return all
 }
 
-// mayNeedNoEntry reports whether a line is part of the opening balance, or the bank may never have posted it.
+// mayNeedNoEntry reports whether a line is part of the opening balance, or the bank may never have
+// posted it.
 func (c *balanceCheck) mayNeedNoEntry(item *balanceItem) bool {
 	if item.date <= c.opened {
 		return true

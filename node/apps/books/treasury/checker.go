@@ -30,12 +30,16 @@ type Checker struct {
 type Checked struct {
 	*books.BookCheck
 	Backlog Backlog
-	// Unchecked means that the book has imported entries, but this release has not seen its statements yet.
+	// Unchecked means that the book has imported entries, but this release has not seen its
+	// statements yet.
 	Unchecked bool
-	// UncomparedPayees counts the payments whose private names have not been compared with their debts' yet.
+
+	// UncomparedPayees counts the payments whose private names have not been compared with their
+	// debts' yet.
 	UncomparedPayees int
 
-	whole Backlog // Backlog before it was limited to a period
+	// whole is the backlog before it was limited to a period.
+	whole Backlog
 }
 
 // UncheckedStatements says what is unknown while [Checked.Unchecked] is set.
@@ -113,7 +117,7 @@ func (k Checker) complete(ctx context.Context, q books.BookQuestion, check *book
 
 func (k Checker) addStatements(ctx context.Context, q books.BookQuestion, c *Checked, period books.Days) error {
 	b, err := k.Books.Balance(ctx, q, nil)
-	if err != nil || len(b.After) > 0 { // the statements now belong to its successor
+	if err != nil || len(b.After) > 0 { // A continued book's statements belong to its successor.
 		return err
 	}
 	n, err := readBacklog(ctx, k.Books, k.Dir, b)
@@ -246,7 +250,7 @@ func (k Checker) Report(ctx context.Context, q books.ReportQuestion, p problem.P
 		}
 	}
 	for _, p := range c.DebtPayments {
-		if c.whole.OtherPayee[paymentKey(p)] { // the report has only the findings of the ledger
+		if c.whole.OtherPayee[paymentKey(p)] { // The report was made without the private names.
 			out.Annual.Concerns = replaceDebtConcern(out.Annual.Concerns, p)
 		}
 	}

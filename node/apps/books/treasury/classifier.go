@@ -20,24 +20,40 @@ type classifier struct {
 	in      Importing
 	deriver *vault.Deriver
 	file    *statementFile // nil for the inbox
-	once    bool           // answers do not become rules
+
+	// once is set if the answers apply only to their own lines, and must not become rules.
+	once bool
+
 	account *ownAccount
 	others  []*ownAccount
 	funds   []fundName
 	lines   []*line
 
-	ruleSet   ruleSet
-	taught    ruleSet // with the lessons
-	lessons   map[*line]Rule
-	revised   map[*line]Rule // see followCorrection
+	ruleSet ruleSet
+
+	// lessons are the rules derived from this run's answers, and taught is ruleSet with them added.
+	lessons map[*line]Rule
+	taught  ruleSet
+
+	// revised holds the rules that followCorrection has changed, by the line that used them.
+	revised map[*line]Rule
+
 	expected  map[int64][]*expectedItem
 	debts     *debtIndex
 	approved  []Proposal
 	originals originals
-	paired    map[string]bool     // the references of the other ends of transfers
-	reserved  map[string]bool     // see reserveEnds
-	pending   fundChanges         // those of this run's lines
-	transfers map[payeeKey]string // see learnTransfers; nil until it is needed
+
+	// paired holds the references of the transfer ends that a line of this run has taken.
+	paired map[string]bool
+
+	// reserved holds the references of the ends that reserveEnds has set aside.
+	reserved map[string]bool
+
+	// pending holds the changes that this run's lines will make to the funds' balances.
+	pending fundChanges
+
+	// transfers caches the result of learnTransfers. It is nil until it is needed.
+	transfers map[payeeKey]string
 
 	// stated returns the book's stated balances. It may read the whole book, so it is called only
 	// for a line that depends on them.

@@ -20,7 +20,7 @@ const (
 	ByFallback = "fallback" // money in is a gift, and money out a payment
 )
 
-// Reasons for waiting that the register tells apart.
+// These reasons for waiting have names, because they affect what the register suggests.
 const (
 	noRule              = "no rule says what it is"
 	likeEarlierTransfer = "it has the same words as an earlier transfer between your accounts"
@@ -32,27 +32,46 @@ const (
 // decision is how a line is booked, or the suggestion for one that waits.
 type decision struct {
 	Answer
-	by         string
-	rule       *numberedRule
-	fundKnown  bool   // the fund does not depend on the line's text
-	fundChosen bool   // the fund is not merely the default
-	after      *line  // the line that must be booked first
-	refunds    *entry // the target of a refund
-	learned    bool   // it repeats an earlier transfer
-	history    learning
-	debts      []OpenDebt // those that are offered
+	by   string
+	rule *numberedRule
 
-	why                   string // why it waits
+	// fundKnown is set if the fund comes from a column or a related entry, not from the line's
+	// text.
+	fundKnown bool
+
+	// fundChosen is set if the line had a fund before the defaults were filled in.
+	fundChosen bool
+
+	after   *line  // the line that must be booked first
+	refunds *entry // the target of a refund
+
+	// learned is set if the line is taken for a transfer because it is worded like an earlier one.
+	learned bool
+
+	history learning
+
+	// debts are the open debts that the user is offered for the line.
+	debts []OpenDebt
+
+	// why is the reason for which the line waits. It is empty if the line can be booked.
+	why string
+
 	doubt, like, evidence string
-	warning               string // what was assumed
-	remark                string
-	citesNote             bool // the line's note may be the evidence for a fund, so the report shows it
+
+	// warning says what was assumed in order to book the line.
+	warning string
+
+	remark string
+
+	// citesNote is set if the line's note may be the evidence for a fund. The report then shows it.
+	citesNote bool
+
 	// unnamed is set if several accounts or funds fit the line, and the user has not named a
 	// default. The import then fails with this error.
 	unnamed error
 }
 
-// ask makes the line wait. The first reason stays.
+// ask makes the line wait. If it already waits, the earlier reason is kept.
 func (d *decision) ask(why string) { d.why = cmp.Or(d.why, why) }
 
 // follow makes the line wait for other lines.
@@ -143,7 +162,7 @@ func (c *classifier) classify(l *line) (d decision, linked bool) {
 		d = c.decide(l, c.ruleSet)
 	case answered:
 		d = c.takeAnswer(l, answer)
-		if answer.What != AsSkipped && !answer.isUnchanged() { // so it is another payment
+		if answer.What != AsSkipped && !answer.isUnchanged() { // The user says that it is a separate payment.
 			l.Repeats = ""
 		}
 	case l.LeftOut != "":
@@ -174,7 +193,8 @@ func refsOf(entries []*entry) string {
 	return strings.Join(refs, ", ")
 }
 
-// link matches a line with the entry that it resembles, if the evidence or a person says so.
+// link matches a line with the entries that it resembles, if the match is certain or a person has
+// confirmed it. Outside a review, it also takes a likely match, with a warning.
 func (c *classifier) link(l *line, confirmed bool) (d decision, ok bool) {
 	d = decision{Answer: Answer{What: AsSkipped, Who: l.Party()}, by: ByMatch}
 	switch {
@@ -203,7 +223,7 @@ func (c *classifier) applyRules(rules ruleSet, l *line) (d decision) {
 		found = slices.Insert(found, 0, old)
 		c.assume(&d, "an old rule matches it only if digits are ignored")
 	}
-	// A bank that once made a gift still pays interest.
+	// A rule that takes the bank for a donor must not turn its interest into a gift.
 	if at := slices.IndexFunc(found, func(r *numberedRule) bool { return r.Origin == StarterRule && r.What == AsIncome }); at > 0 {
 		words := found[at].patterns
 		found = slices.DeleteFunc(found, func(r *numberedRule) bool {
@@ -237,7 +257,8 @@ func (c *classifier) applyRules(rules ruleSet, l *line) (d decision) {
 	return d
 }
 
-// fallBack classifies a line that no rule matches by its direction, unless that is known to be wrong.
+// fallBack classifies a line that no rule matches: money in is a gift, and money out a payment. It
+// makes exceptions for special kinds of line, for credits on a card and for top-ups.
 func (c *classifier) fallBack(l *line, d *decision) {
 	switch {
 	case l.Kind != bank.KindPayment:
@@ -259,8 +280,8 @@ func (c *classifier) fallBack(l *line, d *decision) {
 	}
 }
 
-// takeAnswer completes a person's answer. A plan's row that was neither complete nor edited is no answer,
-// but the answer to a similar line applies to it.
+// takeAnswer completes a person's answer. An incomplete row of a plan that nobody edited does not
+// count as an answer. Its line is decided again, with the rules learned from the edited rows.
 func (c *classifier) takeAnswer(l *line, a Answer) decision {
 	if a.followsOthers(l) {
 		if d, ok := c.acceptAfresh(l, a); ok {
@@ -296,8 +317,9 @@ func (c *classifier) takeAnswer(l *line, a Answer) decision {
 	return d
 }
 
-// acceptAfresh decides a line again whose suggestion a person has accepted, because the answers to other
-// lines may have changed its funds. It reports false if the line is now something else.
+// acceptAfresh recomputes a suggestion that a person has accepted, because the answers to other
+// lines may have changed its funds. It reports false if the new suggestion is incomplete, or has
+// another kind or account.
 func (c *classifier) acceptAfresh(l *line, a Answer) (d decision, ok bool) {
 	d = c.decide(l, c.taught)
 	isSame := d.What == a.What && d.Account == cmp.Or(a.Account, d.Account)
@@ -310,7 +332,8 @@ func (c *classifier) acceptAfresh(l *line, a Answer) (d decision, ok bool) {
 
 	d.why = ""
 	d.doubt = ""
-	if d.What != AsFee { // a fee is asked about if it breaks its fund's terms; see writer.judge
+	// A fee does not count as a person's answer, so writer.judge still checks its fund's terms.
+	if d.What != AsFee {
 		d.by = ByPerson
 	}
 	if d.What == AsTransfer && d.more == nil {
@@ -407,7 +430,8 @@ func feeCategory(f *books.BookFund) string {
 	return f.Terms.Administration
 }
 
-// inCurrency replaces an income account in another currency with one of its type in the statement's.
+// inCurrency returns the income account to use in the statement's currency. If label names one in
+// another currency, it returns an account of the same type, or "" if there is none.
 func (c *classifier) inCurrency(label string) string {
 	at := slices.IndexFunc(c.balance.Accounts, func(a books.BookAccount) bool { return a.Label == label && a.Income != "" })
 	if at < 0 {

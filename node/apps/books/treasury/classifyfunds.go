@@ -166,7 +166,8 @@ func (c *classifier) itemises(l *line) bool {
 // voluntaryGiving has the folded words for gifts that are not Zakat.
 var voluntaryGiving = []string{"sadaqah", "sadaqa", "sadaka", "sadqa", "lillah"}
 
-// mixesZakat reports whether a text names both Zakat and another kind of gift that its fund does not take.
+// mixesZakat reports whether a text names both Zakat and another kind of gift that its fund does not
+// take.
 func (m fundMentions) mixesZakat(text []string) bool {
 	isVoluntary := func(word string) bool { return slices.Contains(voluntaryGiving, word) }
 	return slices.Contains(text, zakatSpellings()[0]) && slices.ContainsFunc(text, isVoluntary) &&

@@ -6,13 +6,22 @@ import (
 	"strings"
 )
 
-// learning says what a line's suggestion owes to the payee's earlier entries.
+// learning records how the payee's earlier entries have changed a line's suggestion.
 type learning struct {
-	before      *Answer // the suggestion without them; nil if they were not consulted
-	entries     int     // the number that were compared
-	hasCategory bool    // the category is more than a guess from the money's direction
-	repeats     bool    // the category and the fund are theirs
-	knownDonor  bool    // the name is that of a known donor, which appears in the line
+	// before is the suggestion without the earlier entries. It is nil if they were not consulted.
+	before *Answer
+
+	// entries is the number of earlier entries that were compared.
+	entries int
+
+	// hasCategory is set if the category is more than a guess from the money's direction.
+	hasCategory bool
+
+	// repeats is set if the category and the fund are those of the earlier entries.
+	repeats bool
+
+	// knownDonor is set if the suggested name is that of a known donor, and appears in the line.
+	knownDonor bool
 }
 
 // applyHistory fills in a waiting line's name, category and fund from its payee's earlier entries, and
@@ -55,8 +64,8 @@ func (c *classifier) applyHistory(l *line, d *decision) {
 	d.history.repeats = d.history.hasCategory && category == CategoryOf(learned) && repeatsFund
 }
 
-// suggestName replaces the bank's name for a payee with that of their earlier entries. A gift without such
-// entries gets the name of a known donor, or else a name from the line's text.
+// suggestName replaces the bank's name for a payee with that of their earlier entries. A gift
+// without such entries gets the name of a known donor, or else a name from the line's text.
 func (d *decision) suggestName(l *line, known *payees, learned Answer) {
 	mayBeGift := d.What == AsGift && cmp.Or(learned.What, AsGift) == AsGift
 	switch {
@@ -104,7 +113,8 @@ func (l *ImportedLine) withoutGuess() *ImportedLine {
 	return &shown
 }
 
-// isComplex reports whether a suggestion has more than a category and a fund. why is the reason for waiting.
+// isComplex reports whether a suggestion has more than a category and a fund. why is the reason for
+// waiting.
 func isComplex(a Answer, why string) bool {
 	if why == likeEarlierTransfer {
 		return false
@@ -113,7 +123,7 @@ func isComplex(a Answer, why string) bool {
 }
 
 // suggestedCategory chooses between a line's own suggestion and that of earlier entries. It returns
-// neither if the line waits for a reason that they do not answer.
+// an empty category if the line waits for a reason that earlier entries cannot settle.
 func (d *decision) suggestedCategory(learned Category) Category {
 	own := CategoryOf(d.Answer)
 	onlyFund := d.doubt == DoubtFund || d.why == unknownCampaign || strings.HasPrefix(d.why, namesFund)

@@ -21,13 +21,13 @@ type OpenDebt = struct {
 	Who     string    `json:"-"`
 }
 
-// openDebt is an [OpenDebt], together with the effect of this run's lines on it.
+// openDebt is an [OpenDebt] whose Units are reduced as the lines of this run settle it.
 type openDebt struct {
 	OpenDebt
-	incoming  bool  // money in settles it
-	isCredit  bool  // it is the refund of an overpayment or a credit note
+	incoming  bool  // Incoming money settles the debt.
+	isCredit  bool  // The debt is an overpayment or a credit note that is to be refunded.
 	suggested int64 // the part of Units that waiting lines would settle
-	position  int   // by date
+	position  int   // its index among the debts, sorted by date
 }
 
 func (o *openDebt) available() int64 { return o.Units - o.suggested }
@@ -39,12 +39,15 @@ func debtAnswer(o OpenDebt, who string) Answer {
 
 // debtIndex holds a book's open debts. Each list is oldest first.
 type debtIndex struct {
-	lines    []books.ReportLine // as the book has them
+	lines    []books.ReportLine // the debts before this run's lines
 	byRef    map[string][]*openDebt
 	byAmount map[int64][]*openDebt
 	byWord   map[string][]*openDebt // by the words of their names
 	exact    map[*line]*openDebt    // see classifier.reserveDebts
-	guessed  *debtIndex             // the debts that only a guess settles; they are offered, but never suggested
+
+	// guessed holds the debts that count as paid only because reports guess which debt a payment
+	// settled. They are offered to the user, but never suggested.
+	guessed *debtIndex
 }
 
 func newDebtIndex(lines []books.ReportLine) *debtIndex {
@@ -96,7 +99,7 @@ func (x *debtIndex) named(a Answer) *openDebt {
 // isOpenFor reports whether a line's money goes the way that would settle the debt.
 func (o *openDebt) isOpenFor(l *line) bool { return o.Units > 0 && o.incoming == (l.Units > 0) }
 
-// ofPayee returns the open debts of a line's payee, whom a rule may give another name.
+// ofPayee returns the open debts of a line's payee. alias is the name that a rule gives the payee.
 func (x *debtIndex) ofPayee(l *line, alias string) (found []*openDebt) {
 	if len(x.byWord) == 0 {
 		return nil
@@ -110,7 +113,8 @@ func (x *debtIndex) ofPayee(l *line, alias string) (found []*openDebt) {
 	})
 }
 
-// choose returns the only debt that fits an answer which names none, as [books.ChooseDebt] does.
+// choose picks the debt for an answer that names none, as [books.ChooseDebt] does, and deducts the
+// payment from it. It returns the debt's reference, or "" if there is no clear choice.
 func (x *debtIndex) choose(a Answer, date book.Date, units int64) string {
 	var open []books.ReportLine
 	for _, l := range x.lines {

@@ -80,7 +80,8 @@ func (ix *bookIndex) debtEntries() map[string]*entry {
 	return entries
 }
 
-// addPayees applies the saved comparisons of private names, and drops the payments without a doubt.
+// addPayees flags the debt payments whose private name differs from their debt's, according to the
+// saved comparisons. It then removes the payments about which there is no doubt.
 func (c *Checked) addPayees() {
 	for i := range c.DebtPayments {
 		p := &c.DebtPayments[i]
@@ -132,8 +133,9 @@ func (t *Treasury) withApprovedPayee(ctx context.Context, a *books.BookAct, paye
 	return false, nil
 }
 
-// withPayeesDebt names the debt of a payment whose payee is private, if only one fits. The book does that
-// itself for other payments. If the payment names somebody else's debt, it returns a warning.
+// withPayeesDebt sets the debt that a payment settles, if exactly one fits its payee. The book
+// cannot do that itself, because the payee's name is private. If the payment already names a debt of
+// another payee, withPayeesDebt returns a warning.
 func (t *Treasury) withPayeesDebt(ctx context.Context, a *books.BookAct, plan *books.BookActed, payee string, p problem.Progress) (warnings []string, err error) {
 	post := *a.Post
 	b, err := t.Books.Balance(ctx, books.BookQuestion{Book: a.Book}, p)
@@ -162,7 +164,7 @@ func (t *Treasury) withPayeesDebt(ctx context.Context, a *books.BookAct, plan *b
 	}
 
 	day, err := book.ParseDate(post.Date)
-	if err != nil { // the book has accepted the request, so it has no date
+	if err != nil { // The book rejects invalid dates, so this one is empty.
 		day = book.DateOf(time.Now())
 	}
 	post.Settles = books.ChooseDebt(open, class, payee, day, -paid.Units)
@@ -186,8 +188,8 @@ func paidDebt(b *books.BookBalance, changes []books.BalanceChange) (*books.Balan
 	return nil, ""
 }
 
-// replaceDebtConcern puts the finding about a payment into an annual report's concerns, in place of any
-// that the ledger alone gave.
+// replaceDebtConcern adds the finding about a payment to an annual report's concerns. It removes any
+// concern about that payment that was made without the private names.
 func replaceDebtConcern(concerns []string, p books.DebtPayment) []string {
 	concerns = slices.DeleteFunc(concerns, func(text string) bool { return strings.HasPrefix(text, "Debt: entry "+p.Ref+" ") })
 	return append(concerns, books.Sentence("debt: "+books.DescribeDebtPayment(p)))

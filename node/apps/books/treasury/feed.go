@@ -19,7 +19,8 @@ import (
 
 // An account's feed has one line for each movement at the bank. A line exists while an import lists it.
 // Only importing, undoing and merging two lines change the feed, so nothing else can change how many
-// payments there are. A line is booked if a transaction has its reference, and otherwise has a [lineNote].
+// payments there are. A line is booked if a transaction has its reference, and otherwise has a
+// [lineNote].
 
 const (
 	// importNote is the Name of a vault entry that holds an importRecord as JSON. Its Number is the
@@ -31,7 +32,7 @@ const (
 )
 
 type importRecord struct {
-	Account string `json:"account"`          // one of its aliases
+	Account string `json:"account"`          // one of the account's aliases
 	Number  string `json:"number,omitempty"` // the account at the bank, if the user selected one
 	importHeader
 	Part int         `json:"part,omitempty"`
@@ -45,13 +46,16 @@ type importRecord struct {
 
 // importHeader describes an import. Each of its records repeats it.
 type importHeader struct {
-	Revision int             `json:"revision"`         // the highest wins; adopting a vault can bring back older ones
-	Export   string          `json:"export,omitempty"` // its profile and the form of its IDs
-	Opening  *int64          `json:"opening,omitempty"`
-	Closing  *closingBalance `json:"closing,omitempty"`
+	// Only the highest revision counts, because adopting a vault can bring back older ones.
+	Revision int `json:"revision"`
+
+	Export  string          `json:"export,omitempty"` // a hash of the file's profile and ID prefix
+	Opening *int64          `json:"opening,omitempty"`
+	Closing *closingBalance `json:"closing,omitempty"`
 	// PossibleOpenings is set instead of Opening if the order of the file's rows is unknown.
 	PossibleOpenings []int64 `json:"possible_openings,omitempty"`
-	// NotesOpening is false if release 0.6.0 or older made the import, and so wrote no note for its opening balance.
+	// NotesOpening is false if release 0.6.0 or older made the import, and so wrote no note for its
+	// opening balance.
 	NotesOpening bool `json:"notes_opening,omitempty"`
 }
 
@@ -107,10 +111,10 @@ type feedImport struct {
 	first, last book.Date
 	rows        []importRow
 
-	position  int // among the book's imports
+	position  int // its index among the book's imports
 	notes     []uuid.UUID
 	parts     int  // the number of records of its revision that were read
-	changed   bool // it must be saved
+	changed   bool // The import must be saved.
 	converted bool // it is being converted from the records of an earlier release
 }
 
@@ -236,7 +240,8 @@ func (ix *bookIndex) attribute(row importRow, source *lineSource) {
 
 // encode returns an import's vault entries.
 func (i *feedImport) encode(b *books.BookBalance) (notes []vault.Entry, err error) {
-	const room, bytesPerRow = vault.MaxNotes - 600, 68 // apart from the header, and from a row's ID
+	// A note keeps 600 bytes for the header. A row takes bytesPerRow and the length of its IDs.
+	const room, bytesPerRow = vault.MaxNotes - 600, 68
 	r := importRecord{Account: i.source.Account, Number: i.source.Number, importHeader: i.importHeader}
 	r.Revision++
 	for rest := i.rows; len(rest) > 0 || r.Part == 0 && i.Closing != nil; r.Part++ {
@@ -257,8 +262,8 @@ func (i *feedImport) encode(b *books.BookBalance) (notes []vault.Entry, err erro
 	return notes, nil
 }
 
-// saveFeed stores an account's changed imports and some lines, and erases other entries, in one atomic write.
-// The imports must be loaded again before they are saved a second time.
+// saveFeed stores an account's changed imports and some lines, and erases other entries, in one
+// atomic write. The imports must be loaded again before they are saved a second time.
 func (ix *bookIndex) saveFeed(ctx context.Context, a *ownAccount, lines []*line, erase []uuid.UUID) error {
 	var notes []vault.Entry
 	for _, i := range a.imports {
@@ -319,7 +324,8 @@ func feedOf(imports []*feedImport) (all []*feedLine, byRef map[string]*feedLine)
 	return all, byRef
 }
 
-// alignWith aligns a file with an account's feed. It reads the words of only those lines that it may compare.
+// alignWith aligns a file with an account's feed. It reads the words of only those lines that it may
+// compare.
 func (ix *bookIndex) alignWith(a *ownAccount, feed []*feedLine, file *feedImport, words []wording) ([]pairing, []*feedLine) {
 	amounts, refs := map[int64]bool{}, file.refs()
 	for _, row := range file.rows {

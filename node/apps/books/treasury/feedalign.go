@@ -80,8 +80,8 @@ type dayAmount struct {
 // aligner holds the state of [align].
 type aligner struct {
 	file     *feedImport
-	words    []wording // of each row
-	pairs    []pairing // for each row
+	words    []wording // the wording of each row
+	pairs    []pairing // the pairing of each row
 	byDay    map[dayAmount][]*feedLine
 	taken    map[*feedLine]bool
 	overlaps map[*feedImport]*overlap
@@ -126,7 +126,8 @@ func (a *aligner) index(feed []*feedLine) {
 
 func daysBetween(a, b book.Date) int { return max(a.Sub(b), b.Sub(a)) }
 
-// isSettled reports whether the file is known to list a line, from an earlier reading or an earlier release.
+// isSettled reports whether the file is known to list a line, from an earlier reading or an earlier
+// release.
 func (a *aligner) isSettled(row importRow, p pairing) bool {
 	if p.nearby {
 		return false
@@ -135,8 +136,8 @@ func (a *aligner) isSettled(row importRow, p pairing) bool {
 	return p.line.listedBy(a.file) || listedByOldRelease
 }
 
-// propose pairs the remaining rows with the acceptable lines of their own days, or of nearby ones. The rows
-// that have the closest candidates choose first.
+// propose pairs the remaining rows with the acceptable lines of their own days, or of nearby ones.
+// The rows that have the closest candidates choose first.
 func (a *aligner) propose(nearby bool, accept func(row int, p pairing) bool) {
 	var rows []int
 	scores := map[int]int{}
@@ -381,7 +382,7 @@ func repeatedRows(file, other *feedImport) map[int]bool {
 		return nil
 	}
 
-	var rows []int // from the file's edge inwards
+	var rows []int // The day's rows, starting at the end that touches the other file.
 	for i, row := range file.rows {
 		if row.Date == day && (!row.Pending || other.hasRowLike(row)) {
 			rows = append(rows, i)

@@ -8,13 +8,19 @@ import (
 
 // overlap describes how the file relates to an earlier import.
 type overlap struct {
-	agreeing, others     int               // pairs with the same name or ID, and the rest
-	onlyFile, onlyImport int               // lines that the other side lacks on days that it fully covers
-	agreeingOn           map[book.Date]int // by day
-	repeated             map[int]bool      // see [repeatedRows]
-	shared               int64             // the sum of the pairs
-	contradicted         bool              // the balances rule out the sum in shared
-	lateUntil            book.Date         // see [feedImport.lateUntil]; 0 if both files begin with a deposit
+	// agreeing counts the pairs with the same day and the same name or ID, and others the remaining
+	// pairs of one day.
+	agreeing, others int
+
+	// onlyFile and onlyImport count the lines that the other side lacks on days that it fully
+	// covers.
+	onlyFile, onlyImport int
+
+	agreeingOn   map[book.Date]int // agreeing, by day
+	repeated     map[int]bool      // see [repeatedRows]
+	shared       int64             // the sum of the pairs
+	contradicted bool              // The balances rule out the sum in shared.
+	lateUntil    book.Date         // see [feedImport.lateUntil]; 0 if both files begin with a deposit
 }
 
 func (o *overlap) gaps() int { return o.onlyFile + o.onlyImport }

@@ -114,7 +114,8 @@ func (c *classifier) describeFile(read *bank.Statement) *feedImport {
 	return file
 }
 
-// isIDSeparator finds the end of the prefix by which providers tell their kinds of ID apart, as in "ch_1".
+// isIDSeparator finds the end of the prefix by which providers tell their kinds of ID apart, as in
+// "ch_1".
 func isIDSeparator(r rune) bool { return r == '_' || unicode.IsSpace(r) }
 
 // insistsOnBooking reports whether a person edited the answer so that it books its line.
@@ -150,7 +151,8 @@ func (c *classifier) join(l *line, p pairing, feed map[string]*feedLine) {
 	}
 }
 
-// mayBeTyped reports whether a line resembles an entry that was not booked from a statement of the account.
+// mayBeTyped reports whether a line resembles an entry that was not booked from a statement of the
+// account.
 func (c *classifier) mayBeTyped(l *line) bool {
 	near := within(c.account.byAmount[l.Units], l.Date.AddDays(-daysToClear), l.Date.AddDays(daysToClear))
 	return c.matchEntry(l, slices.DeleteFunc(slices.Clone(near), c.account.imported)).grade != unrelated

@@ -10,8 +10,9 @@ import (
 	"pyvnode/node/base/problem"
 )
 
-// If the files cannot tell one payment from two, the later row becomes a feed line that keeps the question
-// in [lineState.Repeats]. "It is the same" merges the two lines, and "it is not" drops the question.
+// If the files do not show whether two rows are one payment or two, the later row becomes its own
+// feed line, with the other's reference in [lineState.Repeats]. If the user says that they are the
+// same, the two lines are merged. Otherwise Repeats is cleared.
 
 // DoubledEntry is an imported entry that may repeat another line of its account.
 type DoubledEntry struct {
@@ -61,8 +62,8 @@ func (ix *bookIndex) describeOriginal(a *ownAccount, l *line) (ref, evidence str
 	return ix.postingRef(l.Repeats), "an entry that was cancelled"
 }
 
-// dropSettledQuestions drops the questions that need no answer any more: the other line is gone, or one file
-// lists both, so that they are two payments.
+// dropSettledQuestions drops the questions that need no answer any more: the other line is gone, or
+// one file lists both, so that they are two payments.
 func (ix *bookIndex) dropSettledQuestions(a *ownAccount, lines []*line) {
 	if !slices.ContainsFunc(lines, func(l *line) bool { return l.Repeats != "" }) {
 		return
@@ -70,7 +71,9 @@ func (ix *bookIndex) dropSettledQuestions(a *ownAccount, lines []*line) {
 	_, feed := feedOf(a.imports)
 	for _, l := range lines {
 		exists := a.byKey[l.Repeats] != nil || a.stored[l.Repeats] != nil
-		cancelled := a.byKey[l.ref] == nil && ix.known[ix.postingRef(l.Repeats)] // booking l would revive the cancelled entry
+		// If the other line's entry was cancelled, booking l would revive it, so the question
+		// stays.
+		cancelled := a.byKey[l.ref] == nil && ix.known[ix.postingRef(l.Repeats)]
 		if !exists && !cancelled || listedTogether(feed[l.ref], feed[l.Repeats]) {
 			l.Repeats = ""
 		}

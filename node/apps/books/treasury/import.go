@@ -22,9 +22,10 @@ type Importing struct {
 	Category string `json:"category,omitempty"` // category for payments
 	Alike    bool   `json:"alike,omitempty"`    // also book likely duplicates of existing entries
 	DryRun   bool   `json:"dry_run,omitempty"`
-	// Review books only what a person, a rule or an exact match decides. Otherwise other money in is a gift
-	// and other money out a payment, and likely matches are taken, all with a warning.
+	// Review books only what a person, a rule or an exact match decides. Otherwise other money in is
+	// a gift and other money out a payment, and likely matches are taken, all with a warning.
 	Review bool `json:"review,omitempty"`
+
 	// Opening confirms the change to the opening balance that the statement calls for, if any.
 	Opening bool `json:"opening,omitempty"`
 
@@ -39,8 +40,8 @@ type Importing struct {
 	// lines. Otherwise the whole import is refused.
 	AskPerLine bool `json:"-"`
 
-	keepRules      bool // store the mapping's fee and transfer phrases as rules
-	signRemembered bool // an earlier import said that amounts without a minus went out
+	keepRules      bool // The mapping's fee and transfer phrases are stored as rules.
+	signRemembered bool // An earlier import said that amounts without a minus went out.
 }
 
 // Outcomes of a statement line.
@@ -82,15 +83,20 @@ type ImportedStatement struct {
 	Held     *ComparedHeld  `json:"held,omitempty"`     // nil if the file has no balances
 	// Opening is the change to the opening balance that the statement calls for, or nil.
 	Opening *OpeningChange `json:"opening,omitempty"`
-	// Sums accounts for every row and cent: in each currency, the outcome "file" is the sum of the others.
+
+	// Sums totals the rows by outcome. In each currency, the outcome "file" is the sum of the others.
 	Sums []OutcomeSum `json:"sums,omitempty"`
-	// Warnings says what was assumed, with the number and total of those lines.
+
+	// Warnings lists each assumption, with the number and total of the lines that it affects.
 	Warnings []string `json:"warnings,omitempty"`
 
-	options    problem.Options // how hints spell options for this caller
-	importID   string
-	unrecorded *feedImport // its lines in the [unrecordedImport]
-	cardSign   string      // see [bank.Statement.CardSign]
+	options  problem.Options // how hints spell options for this caller
+	importID string
+
+	// unrecorded holds those of the file's lines that the [unrecordedImport] lists.
+	unrecorded *feedImport
+
+	cardSign string // see [bank.Statement.CardSign]
 }
 
 // SayAlike is the option to book likely duplicates too.
@@ -112,8 +118,12 @@ type ImportedLine struct {
 	Rule     bool      `json:"rule,omitempty"`     // the answer comes from one of the user's rules
 	Why      string    `json:"why,omitempty"`      // why it cannot be booked
 	Remark   string    `json:"remark,omitempty"`   // explains the proposal
-	Breaches []string  `json:"breaches,omitempty"` // breaches that booking it causes, given the preceding lines
-	Said     string    `json:"-"`                  // the bank's counterparty and description
+
+	// Breaches lists the overdrafts and violations of fund terms that the line causes when it is
+	// booked after the preceding lines.
+	Breaches []string `json:"breaches,omitempty"`
+
+	Said string `json:"-"` // the bank's counterparty and description
 	// Doubt is set if Why is a question with fixed answers. Like is the reference of the entry, or the
 	// ID of the proposal, that the line may be.
 	Doubt string `json:"doubt,omitempty"`
@@ -131,20 +141,19 @@ type ImportedLine struct {
 	// payment leaves a commitment open.
 	Findings []string `json:"-"`
 
-	history learning // see decision
-	edited  bool     // a person changed its suggestion
-	assumed bool     // Remark is a warning
-	bankRef string   // its own reference, even if it is a likely duplicate
-	mark    string   // hash of the proposed answer
+	history learning
+	edited  bool   // A person changed the line's suggestion.
+	assumed bool   // Remark is a warning about an assumption.
+	bankRef string // the line's own reference, even if Ref is that of another entry
+	mark    string // hash of the proposed answer
 }
 
 // Import books the lines of a bank statement, which must cover whole days. The bank's text is
 // stored only in the vault.
 //
 // The file is aligned with the account's feed, so lines already in the book are skipped and an
-// interrupted import can be repeated.
-// A line that cannot be booked waits in the inbox: Import books the others
-// and then returns an error. If the statement is inconsistent, nothing is booked.
+// interrupted import can be repeated. A line that cannot be booked waits in the inbox: Import books
+// the others and then returns an error. If the statement is inconsistent, nothing is booked.
 func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m bank.Mapping, d *vault.Deriver, p problem.Progress) (*ImportedStatement, error) {
 	if err := ctx.Err(); err != nil { // nothing else checks ctx if all lines are already booked
 		return nil, err

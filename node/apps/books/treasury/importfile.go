@@ -18,9 +18,16 @@ import (
 // statementFile identifies the file that is being imported.
 type statementFile struct {
 	lineSource
-	ids     []string    // see importIDs
-	listed  *feedImport // nil if it has no lines
-	misread int         // the number of entries that only an earlier reading of the file produced
+
+	// ids holds the import's ID under each of the account's aliases.
+	ids []string
+
+	// listed is the file as the feed records it. It is nil if the file has no lines.
+	listed *feedImport
+
+	// misread counts the entries that an earlier import of this file booked, but that the file does
+	// not yield as it is read now.
+	misread int
 }
 
 // read parses the file into w.lines.
@@ -102,7 +109,8 @@ func (w *writer) joinFeed(read *bank.Statement, postings *books.BookStatement) e
 	w.in.Answers = maps.Clone(w.in.Answers)
 	for i, l := range w.lines {
 		w.join(l, pairs[i], byRef)
-		if e := w.account.byKey[l.ref]; e != nil && e.source == nil && byRef[l.ref] == nil { // a transfer
+		// An entry that no import lists is a transfer, so it is added to the unrecorded import here.
+		if e := w.account.byKey[l.ref]; e != nil && e.source == nil && byRef[l.ref] == nil {
 			unrecorded.add(importRow{Ref: l.ref, Date: l.Date, Units: l.Units})
 			unrecorded.changed = true
 		}

@@ -55,8 +55,8 @@ func (c *classifier) sameFile(source *lineSource) bool {
 	return slices.Contains(c.file.ids, source.Import) && source.fitsNumber(c.file.Number)
 }
 
-// checkReading refuses to take more lines from a file while the book has lines from it that the
-// current reading does not yield: the same money would be booked twice.
+// checkReading refuses a file that was imported before and is now parsed differently, if it would
+// add any lines. The same money could otherwise be booked twice.
 func (w *writer) checkReading() error {
 	stale := w.file.misread
 	if stale == 0 || len(w.acts) == 0 && !slices.ContainsFunc(w.lines, func(l *line) bool { return w.out.Lines[l.at].State == LineWrong }) {
@@ -66,33 +66,36 @@ func (w *writer) checkReading() error {
 		"this file was imported before and read differently (%s), so nothing was written", problem.Plural(stale, "line differs", "lines differ"))
 }
 
-// PastImport summarises what remains of the import of one file.
+// PastImport summarises the import of one file, with the current state of its lines.
 type PastImport struct {
 	ID      string     `json:"import"`
 	Account string     `json:"account"`
 	Asset   book.Asset `json:"asset"`
-	Listed  int        `json:"listed"` // all lines of its file
-	Lines   int        `json:"lines"`  // booked, and not reversed
+	Listed  int        `json:"listed"` // the number of lines in the file
+	Lines   int        `json:"lines"`  // the number that are booked, and not reversed
 	Since   book.Date  `json:"since"`
 	Until   book.Date  `json:"until"`
 	Net     string     `json:"net"` // the change in the account's balance
 	Waiting int        `json:"waiting,omitempty"`
 	Matched int        `json:"matched,omitempty"`
-	Rules   int        `json:"rules,omitempty"` // those that it created
-	// Shared counts the lines that another imported statement has too. They stay until that is reversed too,
-	// and the other figures of a reversal exclude them.
+	Rules   int        `json:"rules,omitempty"` // the number of rules that the import created
+	// Shared counts the lines that another imported statement has too. They stay until that is
+	// reversed too, and the other figures of a reversal exclude them.
 	Shared int `json:"shared,omitempty"`
+
 	// Unrecorded is set if its lines were found by reading the file again; see [ReverseFile].
 	Unrecorded bool `json:"unrecorded,omitempty"`
-	// Closed counts the booked lines in a closed period. Once they are reversed, no import can book them again.
+	// Closed counts the booked lines in a closed period. Once they are reversed, no import can book
+	// them again.
 	Closed int `json:"closed,omitempty"`
+
 	// Warnings says what a reversal cannot restore.
 	Warnings []string `json:"warnings,omitempty"`
 	// ToDo is as in [books.BookActed].
 	ToDo map[string]*problem.ToDo `json:"to_do,omitempty"`
 
 	position int
-	notes    []uuid.UUID // its rules
+	notes    []uuid.UUID // the vault entries of the import's rules
 }
 
 // Imports lists the imports into a book that are not reversed, newest first.
@@ -124,7 +127,7 @@ func (t *Treasury) Imports(ctx context.Context, q books.BookQuestion, p problem.
 	return all, err
 }
 
-// summarise describes an import. Its totals are those of the lines that count.
+// summarise describes an import. Its totals include only the lines for which counts returns true.
 func (ix *bookIndex) summarise(a *ownAccount, file *feedImport, feed map[string]*feedLine, rules []vault.Entry, counts func(*feedLine) bool) PastImport {
 	i := PastImport{
 		ID:       file.source.Import,
@@ -141,7 +144,8 @@ func (ix *bookIndex) summarise(a *ownAccount, file *feedImport, feed map[string]
 		if slices.ContainsFunc(f.listings, func(in listing) bool { return in.file != file }) {
 			i.Shared++
 		}
-		isBooked := func(in *ownAccount) bool { return in.byKey[row.Ref] != nil } // it may have been amended into another account
+		// An amendment may have moved the entry to another account.
+		isBooked := func(in *ownAccount) bool { return in.byKey[row.Ref] != nil }
 		switch {
 		case !counts(f):
 		case l == nil && slices.ContainsFunc(ix.own, isBooked):
@@ -166,7 +170,8 @@ func (ix *bookIndex) summarise(a *ownAccount, file *feedImport, feed map[string]
 		if note.Person.Number != i.ID || json.Unmarshal([]byte(note.Person.Notes), &r) != nil {
 			continue
 		}
-		if f := feed[r.Says]; f == nil || counts(f) { // a rule that leaves out a line stays with it
+		// A rule that skips a single line belongs to the import for which that line counts.
+		if f := feed[r.Says]; f == nil || counts(f) {
 			i.Rules++
 			i.notes = append(i.notes, note.ID)
 		}

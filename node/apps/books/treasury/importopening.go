@@ -22,7 +22,7 @@ func (w *writer) pendingMovements(classified bool) (all []books.PendingMovement)
 		switch {
 		case w.known[w.postingRef(l.ref)] || l.LeftOut+l.Repeats != "":
 		case !classified && l.Matched != nil:
-		case l.Date <= w.balance.Closed && l.twin.grade == unrelated: // it cannot be booked
+		case l.Date <= w.balance.Closed && l.twin.grade == unrelated: // A closed period takes no new entries.
 		case !classified:
 			add("", l.Date, l.Units)
 		case l.twin.grade != unrelated:
@@ -149,8 +149,8 @@ func (w *writer) rehearseOpening() (acts []books.BookAct) {
 	return acts
 }
 
-// warnOfNoOpening explains why an account's first statement gives no opening balance, if one was asked
-// for and the account seems to need it.
+// warnOfNoOpening explains why an account's first statement gives no opening balance. It warns only
+// if the user asked for one, and the account seems to need it.
 func (w *writer) warnOfNoOpening() {
 	a := w.account
 	file := w.file.listed
@@ -181,7 +181,8 @@ func (w *writer) warnOfNoOpening() {
 			"If %s held money before its first entry, add an opening balance yourself", a.Label))
 }
 
-// writeOpening makes the confirmed change before the lines are booked, since they may need its money.
+// writeOpening makes the confirmed change to the opening balance. It runs before the lines are
+// booked, since they may need that money.
 func (w *writer) writeOpening(ctx context.Context) error {
 	if w.opening == nil {
 		return nil

@@ -15,13 +15,13 @@ import (
 // bankAct is a line that is to be booked. Its transactions pass or fail together.
 type bankAct struct {
 	line    *line
-	ref     string // in the book
-	after   *line  // see decision
+	ref     string // the line's reference in the book
+	after   *line  // the line that must be booked first, or nil
 	posts   []*books.NewTransaction
-	notes   []*books.NewAllocation // they follow the posts
+	notes   []*books.NewAllocation // These are written after the posts.
 	entries []lineEntry
-	units   int64 // their effect on the account
-	spent   int64 // what counts towards the approval limit
+	units   int64 // the change that the posts make to the account
+	spent   int64 // the amount that counts towards the approval limit
 	end     *line // the other end of a transfer, to be matched with it
 }
 
@@ -37,7 +37,8 @@ func (w *writer) addAct(l *line, d *decision) string {
 		return why
 	}
 
-	written := slices.Clone(w.account.parts[l.ref]) // before an interruption
+	// An interrupted import may have written some of the parts already.
+	written := slices.Clone(w.account.parts[l.ref])
 	for i, part := range slices.Backward(d.parts()) {
 		if why := part.check(amounts[i]); why != "" {
 			return why
@@ -75,7 +76,7 @@ func (w *writer) addPart(act *bankAct, a Answer, units int64, ref string) {
 	post := w.transaction(act.line.Date, units, &a, ref)
 	if approved := w.approvedFor(a, units); approved != nil {
 		post = &books.NewTransaction{Ref: ref, Date: post.Date, Proposal: approved.BookProposal.ID.String(), Settles: approved.Settles}
-		if approved.Recipient != "" && !approved.RecipientOfDebt { // the approved payee stays
+		if approved.Recipient != "" && !approved.RecipientOfDebt { // The proposal's payee is kept.
 			a.Who = ""
 		}
 	} else if units < 0 && post.Type != string(book.Transfer) {
@@ -102,8 +103,8 @@ func (w *writer) addPart(act *bankAct, a Answer, units int64, ref string) {
 	act.units += units
 }
 
-// joinOtherEnd matches the line that a transfer settles. If that was booked as a gift or payment, it is
-// reversed.
+// joinOtherEnd matches a transfer with its other end, which a.Settles names. If that end was booked
+// as a gift or payment, it adds a reversal of that entry. It returns why it failed, or "".
 func (w *writer) joinOtherEnd(act *bankAct, a Answer) (why string) {
 	if a.What != AsTransfer || a.Settles == "" {
 		return ""
@@ -138,7 +139,7 @@ func (w *writer) joinOtherEnd(act *bankAct, a Answer) (why string) {
 // columnsSeparator precedes the file's fund and category in the text that the vault keeps for a line.
 const columnsSeparator = "¦ "
 
-// bankText returns that text without them.
+// bankText returns the text that the vault keeps for a line, without the file's fund and category.
 func bankText(kept string) string {
 	text, _, _ := strings.Cut(kept, columnsSeparator)
 	return strings.TrimSpace(text)
@@ -235,7 +236,8 @@ func (w *writer) private(l *line, a *Answer, ref string) (all []lineEntry) {
 	}
 	columns := excerpt(l.Fund + " " + l.Category)
 	if a.What == AsTransfer && columns == "" && !strings.Contains(l.Text, l.Party()) {
-		columns = excerpt(l.Party()) // a transfer has no counterparty, but the next one is recognised by this name
+		// A transfer stores no counterparty, but this name is needed to recognise the next one.
+		columns = excerpt(l.Party())
 	}
 	if columns != "" {
 		add(asPaper, strings.TrimSpace(l.Text+" "+columnsSeparator+columns))

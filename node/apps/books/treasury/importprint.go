@@ -65,7 +65,8 @@ func (s *ImportedStatement) Page() *paper.Page {
 	return p
 }
 
-// outcome returns a line's state for a person. Programs know both of these as [LineWrong].
+// outcome returns a line's state as it is shown to a person. It divides [LineWrong] into
+// "unreadable" and "waiting".
 func (l *ImportedLine) outcome() string {
 	switch {
 	case l.State != LineWrong:
@@ -90,7 +91,8 @@ func (l *ImportedLine) notes() (notes []string) {
 	if l.Parts != nil {
 		notes = append(notes, problem.Plural(len(l.Parts), "part", "parts"))
 	}
-	if l.Remark != "" && (!l.assumed || l.Promise == "") { // a warning covers those
+	// An assumption that the line settles a promise is listed among the import's warnings instead.
+	if l.Remark != "" && (!l.assumed || l.Promise == "") {
 		notes = append(notes, l.Remark)
 	}
 	if l.Promise != "" {
@@ -127,7 +129,7 @@ func Summarise(a Answer) string {
 	return strings.Join(slices.DeleteFunc([]string{a.What, a.Account, a.Fund, a.Category}, func(text string) bool { return text == "" }), ", ")
 }
 
-// SayReview is the option to assume nothing.
+// SayReview is the option that makes a line wait instead of booking it on an assumption.
 const SayReview problem.Option = "review"
 
 // warnOfAssumptions adds a warning for each assumption, with the number and total of its lines.

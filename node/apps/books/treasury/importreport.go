@@ -28,7 +28,7 @@ func (w *writer) reportLine(l *line) *ImportedLine {
 // book already has the line, but from an import in which the bank described it differently.
 func (l *ImportedLine) recordReworded(of *line) {
 	l.State = LineAlike
-	l.bankRef = of.rewordedAs // so that a plan can book it after all
+	l.bankRef = of.rewordedAs // A plan can use this reference to book the line anyway.
 	l.record(&decision{Answer: Answer{What: AsSkipped, Who: of.Party()}, by: ByMatch})
 	l.mark = l.Answer.mark()
 }

@@ -182,7 +182,8 @@ func (w *writer) payoutMustWait(l *line) bool {
 	})
 }
 
-// askAboutFee makes a fee wait that would break the terms of a fund, and withdraws the suggestion of that fund.
+// askAboutFee makes a fee wait that would break the terms of a fund, and withdraws the suggestion of
+// that fund.
 func (l *ImportedLine) askAboutFee(fund string) {
 	l.wait("this fee would break the terms of "+fund+", so choose another fund, or a category that the terms allow", DoubtFund)
 	l.Answer.Fund = ""

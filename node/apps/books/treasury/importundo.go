@@ -19,8 +19,8 @@ import (
 	"pyvnode/node/base/vault"
 )
 
-// ReverseFile is like [Treasury.ReverseImport], for the import of a file. Release 0.1.0 did not record its
-// imports, so their lines are found by reading the file again.
+// ReverseFile is like [Treasury.ReverseImport], for the import of a file. Release 0.1.0 did not
+// record its imports, so their lines are found by reading the file again.
 func ReverseFile(ctx context.Context, t *Treasury, in Importing, file io.Reader, m bank.Mapping, d *vault.Deriver, p problem.Progress) (*PastImport, error) {
 	raw, err := io.ReadAll(io.LimitReader(file, bank.MaxBytes))
 	if err != nil {
@@ -44,7 +44,7 @@ func ReverseFile(ctx context.Context, t *Treasury, in Importing, file io.Reader,
 		return nil, notFound
 	case out.Sum().Booked+out.Wrong == 0:
 		return t.reverse(ctx, in.BookQuestion, out.importID, out.unrecorded, in.DryRun, p)
-	default: // it may be another file, which merely overlaps
+	default: // This may be another file, which merely overlaps the imported one.
 		obstacle = "only some of its lines are in the book"
 	}
 	return nil, problem.Refuse(problem.ClassNotFound, "no-such-import",
@@ -57,9 +57,10 @@ func reversal(ref string, date book.Date) *books.NewTransaction {
 	return &books.NewTransaction{Type: string(book.Correction), Ref: ref + reversalSuffix, Target: ref, Date: date.String()}
 }
 
-// ReverseImport removes an import with its rules, and the lines that no other import lists. It reverses their
-// transactions, as amended. If the book refuses one correction, nothing changes. Afterwards the lines can be
-// imported again, and the other ends of their transfers wait in the inbox.
+// ReverseImport removes an import with its rules, and the lines that no other import lists. It
+// reverses their transactions, as amended. If the book refuses one correction, nothing changes.
+// Afterwards the lines can be imported again, and the other ends of their transfers wait in the
+// inbox.
 func (t *Treasury) ReverseImport(ctx context.Context, q books.BookQuestion, id string, dryRun bool, p problem.Progress) (*PastImport, error) {
 	return t.reverse(ctx, q, id, nil, dryRun, p)
 }
@@ -154,7 +155,8 @@ func (ix *bookIndex) removeImport(ctx context.Context, a *ownAccount, file *feed
 
 	var clearings []books.BookAct
 	var changed []*line
-	heirs := map[string]string{} // the first repeat of a line that is gone takes its place
+	// If several lines may repeat a removed line, the first takes its place for the others.
+	heirs := map[string]string{}
 	for _, l := range slices.Concat(slices.SortedFunc(maps.Values(a.stored), compareLines), a.doubled, ix.stale) {
 		if gone[l.ref] {
 			clearings = append(clearings, a.restoredClearings(l)...)
@@ -165,7 +167,9 @@ func (ix *bookIndex) removeImport(ctx context.Context, a *ownAccount, file *feed
 			continue
 		}
 		if l.Source.Import == file.source.Import {
-			l.Source = &feed[l.ref].listings[0].file.source // without the defaults of the reversed import
+			// The line passes to another import that lists it, and loses the reversed import's
+			// defaults.
+			l.Source = &feed[l.ref].listings[0].file.source
 		}
 		if original := l.Repeats; gone[original] {
 			l.Repeats = heirs[original]
@@ -180,8 +184,9 @@ func (ix *bookIndex) removeImport(ctx context.Context, a *ownAccount, file *feed
 	return ix.saveFeed(ctx, a, changed, erase)
 }
 
-// reverseLines reverses the transactions of some feed lines. It tries all corrections before it writes any.
-// It returns the number of reversals that are dated after their entry's year, although that is still open.
+// reverseLines reverses the transactions of some feed lines. It tries all corrections before it
+// writes any. It returns the number of reversals that are dated in a later year than their entry,
+// although the entry's year is still open.
 func (ix *bookIndex) reverseLines(ctx context.Context, refs map[string]bool, dryRun bool, p problem.Progress) (late int, err error) {
 	if len(refs) == 0 {
 		return 0, nil

@@ -72,10 +72,10 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 			l.LeftOut = ""
 		case told.By != "":
 			l.LeftOut = leftOutForGood
-			if l.Question == leftOutBefore { // it is answered
+			if l.Question == leftOutBefore { // The user has now answered that question.
 				l.Question = ""
 			}
-		case l.earlier != nil: // a plan omits it, which changes nothing
+		case l.earlier != nil: // The plan omits a stored line, so it stays as it is.
 			continue
 		default:
 			l.LeftOut = leftOutOfPlan
@@ -126,7 +126,8 @@ func (w *writer) mergeRepeats(ctx context.Context) error {
 	for _, l := range w.lines {
 		if w.isMerged(l) {
 			merged = append(merged, l)
-		} else if l.Repeats != "" && l.earlier != nil { // it is newer than its stored form
+			// The line from the file is newer than its stored form, and replaces it.
+		} else if l.Repeats != "" && l.earlier != nil {
 			if at := slices.Index(w.account.waiting, l.earlier); at >= 0 {
 				w.account.waiting[at] = l
 			}
@@ -135,7 +136,8 @@ func (w *writer) mergeRepeats(ctx context.Context) error {
 	return w.merge(ctx, w.account, merged)
 }
 
-// release drops what only classification needed. Memory peaks while a large statement is written.
+// release frees the data that only classification needed, because memory peaks while a large
+// statement is written.
 func (w *writer) release() {
 	if w.file == nil { // only an import reports each line
 		w.out.Lines = nil

@@ -20,8 +20,11 @@ import (
 // are not stored, so they always follow from the current book and rules.
 type Inbox struct {
 	books.BookName
-	Waiting   int                `json:"waiting"`
-	Groups    []InboxGroup       `json:"groups"` // in the order in which to answer them: duplicates, then money in
+	Waiting int `json:"waiting"`
+
+	// Groups are in the order in which to answer them. Duplicates come first, and then money in.
+	Groups []InboxGroup `json:"groups"`
+
 	Gaps      []BalanceGap       `json:"gaps,omitempty"`
 	Doubled   []DoubledEntry     `json:"doubled,omitempty"`
 	Dropped   []DroppedEntry     `json:"dropped,omitempty"`
@@ -34,8 +37,9 @@ type Inbox struct {
 
 // InboxGroup holds the waiting lines of an account that have the same reason and suggestion.
 type InboxGroup struct {
-	// ID changes with the group's lines and suggestions, so a person accepts only what they saw.
-	ID         string         `json:"group"`
+	// ID changes whenever the group's lines or suggestions do, so an outdated group cannot be accepted.
+	ID string `json:"group"`
+
 	Account    string         `json:"account"`
 	Asset      book.Asset     `json:"asset"`
 	Total      string         `json:"total"`
@@ -55,8 +59,8 @@ func isMatch(doubt string) bool {
 	return slices.Contains([]string{DoubtDuplicate, DoubtApproved, DoubtSettles, DoubtTransfer}, doubt)
 }
 
-// fingerprint identifies the visible content of a waiting line. It ignores the fields that were filled in
-// from earlier entries, of which the register may have read only some.
+// fingerprint identifies the visible content of a waiting line. It ignores the fields that were
+// filled in from earlier entries, because the register may have read only some of those entries.
 func (l *ImportedLine) fingerprint() string {
 	return fmt.Sprint(l.bankRef, l.withoutHistory().mark, l.Like, l.Parts, l.Debts)
 }
@@ -108,7 +112,8 @@ func ListInbox(ctx context.Context, t *Treasury, q books.BookQuestion, p problem
 	if err != nil {
 		return nil, err
 	}
-	backlog, err := ix.saveBacklog(ctx) // before classification changes the lines
+	// The backlog is saved first, because classification changes the lines.
+	backlog, err := ix.saveBacklog(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -140,7 +145,7 @@ func (ix *bookIndex) inbox(ctx context.Context, p problem.Progress) (*Inbox, err
 		if len(a.waiting) == 0 {
 			continue
 		}
-		w := ix.review(a, new(vault.Deriver)) // nothing that it derives is written
+		w := ix.review(a, new(vault.Deriver)) // Nothing is written, so any key will do.
 		if err := w.plan(ctx, p); err != nil {
 			return nil, err
 		}
@@ -219,19 +224,21 @@ func (w *writer) groups() (groups []InboxGroup) {
 	return groups
 }
 
-// RuleFor returns a rule that gives the group's answer, with a person's changes, to the lines with a
-// text. See [Rule.Says] and [Decisions.Change].
+// RuleFor returns a rule for the lines that match says. Its answer is the group's suggestion with a
+// person's changes. See [Rule.Says] and [Decisions.Change].
 func (g *InboxGroup) RuleFor(says string, change Answer) Rule {
 	first := g.lines[0]
 	r := ruleFrom(first, g.Suggestion.changed(change, new(ImportedLine)))
 	r.Says = says
 	r.Statement = g.Account
-	if r.What == AsTransfer || first.Kind != bank.KindPayment { // their funds follow from the book
+	// The fund of a transfer, a fee or a refund follows from the book, unless the person chose one.
+	if r.What == AsTransfer || first.Kind != bank.KindPayment {
 		r.Fund = change.Fund
 	}
 
 	differs := func(l *line) bool { return l.subject() == "" || l.subject() != first.subject() }
-	if first.Kind != bank.KindPayment && slices.ContainsFunc(g.lines, differs) { // only their kind unites them
+	// If the lines have no name or text in common, the rule must match their kind.
+	if first.Kind != bank.KindPayment && slices.ContainsFunc(g.lines, differs) {
 		r.Kind = first.Kind
 	}
 	return r
@@ -256,8 +263,8 @@ func (in *Inbox) Group(id string) (*InboxGroup, error) {
 	return &in.Groups[at], nil
 }
 
-// TryRule returns the waiting lines that a rule applies to. It is tried as one of among, or if that is
-// nil, as an addition to the book's rules.
+// TryRule returns the waiting lines that a rule applies to. If among is not nil, it is the whole
+// list of rules to try, and includes r. Otherwise r is added to the book's rules for the trial.
 func TryRule(ctx context.Context, t *Treasury, q books.BookQuestion, r Rule, among []Rule) (lines []ImportedLine, err error) {
 	if err := checkRules([]Rule{r}); err != nil {
 		return nil, err
@@ -322,8 +329,8 @@ func (ix *bookIndex) eachWaiting(ctx context.Context, p problem.Progress, each f
 	return ix.err
 }
 
-// updateInbox recounts the waiting lines, and notes when the matched ones cleared. With link, it first
-// takes out those that now match an entry exactly.
+// updateInbox records the clearing dates of matched lines, and saves the backlog again. If link is
+// set, it first matches the waiting lines that now fit an entry exactly.
 func (t *Treasury) updateInbox(ctx context.Context, q books.BookQuestion, link bool, p problem.Progress) error {
 	ix, err := t.indexInbox(ctx, q, p)
 	if err != nil {

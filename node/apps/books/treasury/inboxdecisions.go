@@ -17,16 +17,20 @@ type Decisions struct {
 	Accept []string `json:"accept,omitempty"` // groups to book as suggested
 	Reject []string `json:"reject,omitempty"` // groups whose suggested match is wrong
 	Only   []string `json:"only,omitempty"`   // the references of some lines in those groups; default: all
-	// Change overrides the suggestion for the accepted groups. With a What it replaces the suggestion, and
-	// otherwise only the fields that it has.
+	// Change overrides the suggestion for the accepted groups. If its What is set, it replaces the
+	// whole suggestion. Otherwise only its non-empty fields apply.
 	Change Answer `json:"change,omitzero"`
+
 	// Parts splits each accepted line, in place of Change. Their amounts must add up to the line's.
 	Parts []Answer `json:"parts,omitempty"`
-	// Plan answers lines by reference. Its edited rows become a [PlanRule] each. [Decide] may remove the answers that
-	// it has used, to free their memory.
+	// Plan answers lines by reference. Its edited rows become a [PlanRule] each. [Decide] may remove
+	// the answers that it has used, to free their memory.
 	Plan map[string]Answer `json:"-"`
-	// Rows answers lines of the register by reference, in place of the fields above. They become no rules.
+
+	// Rows answers lines of the register by reference, in place of the fields above. No rules are
+	// learned from them.
 	Rows map[string]RowAnswer `json:"-"`
+
 	// Rule is saved first. Undoing the import of the first line that it matches removes it.
 	Rule *Rule `json:"rule,omitempty"`
 
@@ -212,7 +216,7 @@ func (t *Treasury) decideAccount(
 	w.in.Answers = answers
 	w.once = d.Plan == nil
 	for _, l := range w.lines {
-		if distinct[l.ref] && l.Repeats != "" { // it may still match a typed entry
+		if distinct[l.ref] && l.Repeats != "" { // It is no repeat, but may still match a typed entry.
 			l.Repeats = ""
 		} else if distinct[l.ref] {
 			l.Distinct = true

@@ -16,38 +16,56 @@ import (
 
 // entry is the effect of a transaction on one account, or that of all parts of a split line.
 type entry struct {
-	key      string // see entryKey
-	ref      string
-	date     book.Date
-	units    int64 // with the bank's sign
-	kind     book.Type
-	other    string // the counter-account
-	fund     string
-	crosses  bool        // it involves another own account, which has a line for it too
-	simple   bool        // a gift or payment with one move
+	key   string // the result of entryKey
+	ref   string
+	date  book.Date
+	units int64 // with the bank's sign
+	kind  book.Type
+	other string // the counter-account
+	fund  string
+
+	// crosses is set if the entry involves another own account, whose statement lists it too.
+	crosses bool
+
+	// simple is set for a gift or payment with one move.
+	simple bool
+
 	parts    []entryPart // the gifts or payments of a split line
 	refunded int64
 	category string
 	cleared  book.Date // 0 if it has not cleared
-	noted    bool      // a note gives that date
-	presumed bool      // a later balance shows that it cleared; see balanceResult.presumeCleared
+
+	// noted is set if the book has a note that gives the clearing date.
+	noted bool
+
+	// presumed is set if a later balance shows that the entry cleared; see
+	// balanceResult.presumeCleared.
+	presumed bool
+
 	amended  bool
 	partRefs []string // the references of a split line's other transactions
 
-	severalMoves bool // its name may then not be the creditor's, as with wages and withheld tax
+	// severalMoves is set if the transaction has more than one move. Its name may then not be the
+	// creditor's, as with wages and withheld tax.
+	severalMoves bool
 
-	source *lineSource // its first import; nil if it was typed in, or if release 0.1.0 booked it
-	id     providerID
+	// source is the first import that lists the entry. It is nil if the entry was typed in, or if
+	// release 0.1.0 booked it.
+	source *lineSource
+
+	id providerID
 
 	party   string // a name or a private ID
 	commits []ledger.Hash
-	details *books.PrivateDetails // see bookIndex.describe
-	kept    string                // the bank's text with its further columns; set with details
-	said    phrase                // see bookIndex.entryText
+
+	// These fields are caches, which bookIndex.describe and bookIndex.entryText fill.
+	details *books.PrivateDetails
+	kept    string // the bank's text with the file's fund and category columns
+	said    phrase
 
 	link  *line // the stored line that is matched with it
 	from  *line // the line of this run that books it
-	taken bool  // a line of this run is, or may be, this entry
+	taken bool  // A line of this run is, or may be, this entry.
 }
 
 type entryPart struct {
@@ -81,7 +99,7 @@ type accountKey struct {
 type ownAccount struct {
 	*books.BookAccount
 	id         books.StableID
-	aliases    []string // the stored forms of id; new data uses the first
+	aliases    []string // Stored data may have any of these forms of id. New data uses the first.
 	entries    []*entry
 	byKey      map[string]*entry
 	byAmount   map[int64][]*entry
@@ -92,10 +110,10 @@ type ownAccount struct {
 	doubled    []*line           // the booked lines that may be repeats
 	oldRecords []oldRecord
 	imports    []*feedImport // oldest first
-	payees     *payees       // see bookIndex.learnPayees
+	payees     *payees       // cached by bookIndex.learnPayees
 }
 
-// hasLine reports whether a line of the account already stands for an entry.
+// hasLine reports whether an entry was booked from, or matched with, a statement line of the account.
 func (a *ownAccount) hasLine(e *entry) bool { return e.link != nil || a.imported(e) }
 
 // imported reports whether an entry was booked from a statement of the account.
@@ -119,7 +137,7 @@ type bookIndex struct {
 	rules    *Rules
 	stale    []*line          // stored lines that have been booked since
 	err      error            // the first failure to read a name or the stated balances
-	check    *books.BookCheck // see bookIndex.ledgerCheck
+	check    *books.BookCheck // cached by bookIndex.ledgerCheck
 }
 
 // indexAll is like [Treasury.indexBook], and reads the stored lines itself.
@@ -131,8 +149,8 @@ func (t *Treasury) indexAll(ctx context.Context, q books.BookQuestion, b *books.
 	return t.indexBook(ctx, q, b, stored, p)
 }
 
-// indexBook reads a book in one pass. The stored lines are those of [Treasury.storedLines]. It first converts
-// the data of releases without a feed.
+// indexBook reads a book in one pass. The stored lines are those of [Treasury.storedLines]. It first
+// converts the data of releases without a feed.
 func (t *Treasury) indexBook(ctx context.Context, q books.BookQuestion, b *books.BookBalance, stored []*line, p problem.Progress) (*bookIndex, error) {
 	ix, err := t.indexLedger(ctx, q, b, stored, p)
 	if err != nil {
@@ -303,7 +321,8 @@ func (c fundChanges) until(a *ownAccount, fund string, date book.Date) (units in
 	return units
 }
 
-// place checks a stored line against the ledger.
+// place sorts a stored line into the account's lists. The ledger decides whether it is booked, still
+// matched or waiting.
 func (ix *bookIndex) place(a *ownAccount, l *line) {
 	if ix.known[ix.postingRef(l.ref)] {
 		if l.Repeats != "" && a.byKey[l.ref] != nil {
@@ -342,8 +361,8 @@ func (ix *bookIndex) describe(e *entry) *books.PrivateDetails {
 	return e.details
 }
 
-// describeAll looks up the details of many entries at once. It leaves a name that was corrected
-// afterwards to [bookIndex.describe].
+// describeAll looks up the details of many entries at once. It skips an entry whose name was
+// corrected afterwards, which [bookIndex.describe] looks up when it is needed.
 func (ix *bookIndex) describeAll(entries []*entry) {
 	var commits []ledger.Hash
 	var owners []int
@@ -372,7 +391,7 @@ func (ix *bookIndex) describeAll(entries []*entry) {
 	}
 }
 
-// within returns the entries, which are sorted by date, from first to last.
+// within returns the entries that are dated from first to last. The entries must be sorted by date.
 func within(entries []*entry, first, last book.Date) []*entry {
 	byDate := func(e *entry, d book.Date) int { return cmp.Compare(e.date, d) }
 	from, _ := slices.BinarySearchFunc(entries, first, byDate)

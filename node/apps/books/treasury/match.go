@@ -16,13 +16,13 @@ type grade int
 
 const (
 	unrelated grade = iota
-	doubtful        // something contradicts it, so the line waits
-	likely          // nothing contradicts it; the line waits in a review, and is otherwise taken with a warning
-	exact           // the same full name, or for a transfer the same accounts
+	doubtful        // Something contradicts the match, so the line waits.
+	likely          // Nothing contradicts it. A review asks, and other imports take it with a warning.
+	exact           // The full names agree, or for a transfer the accounts do.
 	sameID
 )
 
-// match is the best candidate for a line. Only a deposit of several entries has more than one.
+// match holds the best candidate for a line. It has several only if they add up to one deposit.
 type match[T any] struct {
 	found []T
 	grade grade
@@ -45,7 +45,8 @@ func best[T any](candidates []T, gradeOf func(T) grade) (m match[T]) {
 // certain reports whether the match needs no person.
 func (m match[T]) certain() bool { return m.grade >= exact && !m.tied }
 
-// gradeName compares a candidate's counterparty with a line, whose rule may give it another name.
+// gradeName compares a candidate's counterparty with a line. alias is the name that a rule gives the
+// line's counterparty.
 func gradeName(name string, l *line, alias string) grade {
 	if name == "" || l.said.empty() {
 		return likely
@@ -97,7 +98,7 @@ func (l *line) isCheque() bool {
 		slices.ContainsFunc(chequeTypes, kind.has)
 }
 
-// near reports whether an entry that was made by hand can have this date.
+// near reports whether a typed entry with this date is close enough to be the same money as the line.
 func (l *line) near(date book.Date) bool {
 	late, most := l.Date.Sub(date), daysApart
 	switch {
@@ -171,7 +172,7 @@ func (c *classifier) matchEntry(l *line, candidates []*entry) match[*entry] {
 		switch {
 		case e.taken:
 			return unrelated
-		case e.cleared == 0 && l.Date > e.date && !l.near(e.date): // it is known to be late
+		case e.cleared == 0 && l.Date > e.date && !l.near(e.date): // The entry is marked as not cleared.
 			return c.gradeLate(e, l, ruled)
 		case e.crosses:
 			return gradeTransfer(e, l, ruled.Answer)
@@ -179,7 +180,8 @@ func (c *classifier) matchEntry(l *line, candidates []*entry) match[*entry] {
 			return unrelated
 		}
 		g := gradeName(c.describe(e).Who, l, ruled.Who)
-		if l.Party() == "" || l.Units < 0 { // a shop has several names
+		// A different name does not rule out a payment, because a shop may have several names.
+		if l.Party() == "" || l.Units < 0 {
 			g = max(g, doubtful)
 		}
 		return g
@@ -192,7 +194,8 @@ func (c *classifier) matchEntry(l *line, candidates []*entry) match[*entry] {
 	return m
 }
 
-// twinNamesOthers reports whether the entries that resemble a line all name somebody other than its payee.
+// twinNamesOthers reports whether the entries that resemble a line all name somebody other than its
+// payee.
 func (c *classifier) twinNamesOthers(l *line, payee string) bool {
 	said := &books.PrivateDetails{Who: payee, Text: l.Text}
 	mayBePayees := func(e *entry) bool { return !namesOtherPayee(c.describe(e).Who, said) }

@@ -74,7 +74,9 @@ func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 		*d = decision{Answer: debtAnswer(o.OpenDebt, d.Who), by: ByMatch}
 		return
 	}
-	if d.What == AsOwed || d.What == AsTransfer || d.What == AsFee { // a rule says so, as for a loan's instalments
+	// A rule that gives one of these kinds, as for a loan's instalments, overrides the payee's
+	// debts.
+	if d.What == AsOwed || d.What == AsTransfer || d.What == AsFee {
 		payees = nil
 		guessed = nil
 	}
@@ -92,7 +94,8 @@ func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 
 	isRuled := d.What != "" && d.What != AsOwed && !d.rule.catchesAll()
 	sameAmount := slices.DeleteFunc(slices.Clone(c.debts.byAmount[l.size()]), func(o *openDebt) bool {
-		isOthers := o.Who != "" && l.Party() != "" // it would be among payees if the names agreed
+		// If both have a name, the names differ. Otherwise the debt would be in payees.
+		isOthers := o.Who != "" && l.Party() != ""
 		inOtherFund := mentions.restricted() && !mentions.only(o.Fund)
 		return !o.isOpenFor(l) || o.available() != l.size() || o.isCredit || isOthers || inOtherFund
 	})
@@ -103,8 +106,8 @@ func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 
 const onlyGuessed = "it may settle a debt of its payee that reports only guess to be paid"
 
-// mayPayGuessed reports whether the debts that only a guess settles explain a line better than its payee's
-// open debts do.
+// mayPayGuessed reports whether a line's amount fits the guessed debts of its payee better than the
+// open ones. A guessed debt counts as paid only because reports guess so; see [debtIndex].
 func mayPayGuessed(l *line, open, guessed []*openDebt) bool {
 	if len(guessed) == 0 || debtsAddingUpTo(open, l.size()) != nil {
 		return false
@@ -114,8 +117,8 @@ func mayPayGuessed(l *line, open, guessed []*openDebt) bool {
 	return isPartPayment || debtsAddingUpTo(slices.Concat(guessed, open), l.size()) != nil
 }
 
-// askAboutGuessedDebts offers a payee's debts, including those that only a guess settles. It suggests none,
-// because the guess may be right.
+// askAboutGuessedDebts offers a payee's debts, including those that reports only guess to be paid.
+// It suggests none, because the guess may be right.
 func (c *classifier) askAboutGuessedDebts(l *line, d *decision, open, guessed []*openDebt) {
 	open = slices.DeleteFunc(open, func(o *openDebt) bool { return c.debts.guessed.byRef[o.Ref] != nil })
 	c.offerDebts(l, d, slices.Concat(open, guessed), nil)
@@ -125,7 +128,8 @@ func (c *classifier) askAboutGuessedDebts(l *line, d *decision, open, guessed []
 
 const onlyLaterDebts = "the debts that it may settle are dated after it, so say whether it pays one in advance"
 
-// askAboutPayeesDebts offers a payee's debts, and suggests the earlier ones that explain the line's amount.
+// askAboutPayeesDebts offers a payee's debts, and suggests the earlier ones that explain the line's
+// amount.
 func (c *classifier) askAboutPayeesDebts(l *line, d *decision, debts []*openDebt) {
 	earlier := slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool { return o.Date > l.Date || o.available() <= 0 })
 	chosen := debtsAddingUpTo(earlier, l.size())

@@ -16,9 +16,9 @@ import (
 // commitment. matchdebts.go has the bills and invoices.
 type expectedItem struct {
 	Answer
-	proposal *Proposal // if it is an approved payment
-	debt     *openDebt // the one that the approved payment settles, or nil
-	byAge    bool      // the approved payment fits several debts, and names none
+	proposal *Proposal // nil unless the item is an approved payment
+	debt     *openDebt // the debt that the approved payment settles, or nil
+	byAge    bool      // The approved payment fits several debts, and names none.
 	taken    bool
 }
 
@@ -93,7 +93,8 @@ func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error
 }
 
 // openDebts returns the open bills, invoices, loans and credits in the account's asset, with names from
-// the vault, and likewise the debts that only a guess settles. A card settles none.
+// the vault. It also returns the debts that reports only guess to be paid. Both lists are empty for
+// a card, whose lines settle no debts.
 func (c *classifier) openDebts(ctx context.Context, p problem.Progress) (open, guessed []books.ReportLine, err error) {
 	accounts := c.accounts(book.Liability, book.Receivable)
 	if c.isCard() || len(accounts) == 0 {
@@ -192,7 +193,7 @@ func (c *classifier) approvedNamed(prefix string) *Proposal {
 
 const onlyAmount = "only its amount shows which pledge, commitment or bill it settles"
 
-// matchExpected lets a line settle an expected item of its amount.
+// matchExpected matches a line with an approved payment, a pledge or a commitment of the same amount.
 func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) {
 	m := best(c.expected[l.Units], func(item *expectedItem) grade {
 		g := gradeName(item.Who, l, d.Who)

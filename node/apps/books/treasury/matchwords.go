@@ -43,7 +43,8 @@ func fittingInitials(short, full phrase) (n int) {
 
 func isInitial(word string) bool { return utf8.RuneCountInString(word) == 1 }
 
-// closestEntry is like [best], but among inexact candidates it prefers the one that resembles the line most.
+// closestEntry is like [best], but among inexact candidates it prefers the one that resembles the
+// line most.
 func (ix *bookIndex) closestEntry(l *line, candidates []*entry, gradeOf func(*entry) grade) (m match[*entry]) {
 	for i, e := range candidates {
 		next := match[*entry]{found: candidates[i : i+1], grade: gradeOf(e)}

@@ -30,8 +30,8 @@ func (t *Treasury) Owed(ctx context.Context, q books.ReportQuestion, p problem.P
 	return out, err
 }
 
-// openItems returns a book's open debts and credits, and its [books.BookReport.GuessedDebts], with their names.
-// Unlike [Treasury.Owed], it reads only the vault entries that it needs.
+// openItems returns a book's open debts and credits, and its [books.BookReport.GuessedDebts], with
+// their names. Unlike [Treasury.Owed], it reads only the vault entries that it needs.
 func (t *Treasury) openItems(ctx context.Context, b *books.BookBalance, p problem.Progress) (open, guessed []books.ReportLine, err error) {
 	q := books.ReportQuestion{BookQuestion: books.BookQuestion{Book: b.ID.String()}, Kind: books.OwedReport}
 	owed, err := t.Books.Report(ctx, q, p)
@@ -58,7 +58,7 @@ func (t *Treasury) openItems(ctx context.Context, b *books.BookBalance, p proble
 }
 
 // settlesOwed sets the debt operation for a line: repay or collect if it reduces a debt, and
-// otherwise borrow or lend. The latter two can return a credit.
+// otherwise borrow or lend. A line that borrows or lends may name a credit that it pays back.
 func (w *writer) settlesOwed(t *books.NewTransaction, date book.Date, units int64, a *Answer) {
 	i := slices.IndexFunc(w.balance.Accounts, func(b books.BookAccount) bool { return b.Label == a.Account && b.Asset == w.account.Asset })
 	toUs := i >= 0 && w.balance.Accounts[i].Class == book.Receivable
@@ -83,8 +83,8 @@ func (w *writer) settlesOwed(t *books.NewTransaction, date book.Date, units int6
 	}
 }
 
-// confirmation returns the note that confirms the debt which a person chose for a line, if the book's
-// check would otherwise ask about it again. It returns nil if no note is needed.
+// confirmation returns a note that confirms a person's choice of debt for a line, so that the book's
+// check does not question it. It returns nil if the check would not do so anyway.
 func (w *writer) confirmation(l *line, a Answer, ref string) *books.NewAllocation {
 	debt := w.debts.named(a)
 	isDeposit := a.What == AsOwed && a.Settles == books.NoDebt

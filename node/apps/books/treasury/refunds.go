@@ -66,7 +66,8 @@ func (c *classifier) related(l *line) (found []*entry) {
 	return found
 }
 
-// addOriginal makes a line of this run available to later ones, as an entry with the reference ref.
+// addOriginal makes a line of this run available to later refunds and fees, as an entry with the
+// reference ref.
 func (c *classifier) addOriginal(l *line, d *decision, ref string) {
 	a := d.Answer
 	if d.refunds != nil {

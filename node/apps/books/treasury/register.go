@@ -15,7 +15,7 @@ import (
 const (
 	// RegisterPage is the number of rows on a page of a register.
 	RegisterPage = 50
-	// contextRows are shown before the oldest waiting line.
+	// contextRows is the number of rows that are shown before the oldest waiting line.
 	contextRows = 3
 )
 
@@ -33,13 +33,14 @@ type Register struct {
 	From    int
 	Total   int   // rows on all pages
 	Opening int64 // the balance before the first row
-	Closing int64 // and after the last
+	Closing int64 // the balance after the last row
 
-	// These cover all pages, and are empty without the vault.
-	Waiting    []*WaitingRow
+	// The following fields cover all pages. They are empty without the vault.
+	Waiting []*WaitingRow
+
 	Similar    []*SimilarRows
 	Categories []Category
-	Names      []string                 // of recent payees and donors
+	Names      []string                 // the names of recent payees and donors
 	WaitingIn  map[record.ContentID]int // the number of waiting lines in each account
 }
 
@@ -102,7 +103,7 @@ func registerAccount(b *books.BookBalance, id record.ContentID, stored []*line) 
 	return accounts[at], nil
 }
 
-// readWaiting adds the account's waiting lines, and what is needed to answer them.
+// readWaiting adds the account's waiting lines, and the categories and names that their rows offer.
 func (r *Register) readWaiting(ctx context.Context, t *Treasury, b *books.BookBalance, stored []*line) error {
 	if t.Vault == nil {
 		return nil

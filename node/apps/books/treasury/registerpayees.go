@@ -14,8 +14,10 @@ import (
 // undoing an import or correcting an entry therefore changes them at once.
 
 const (
-	entriesLearned  = 2000 // the newest ones
-	entriesCompared = 3    // of one payee
+	// entriesLearned is the number of recent entries from which suggestions are derived.
+	entriesLearned = 2000
+	// entriesCompared is the number of a payee's latest entries that must agree on a suggestion.
+	entriesCompared = 3
 )
 
 // genericWords say how money moved, but not who paid or was paid.
@@ -39,7 +41,7 @@ func stableWords(text string) []string {
 // payeeKey identifies a payee or donor, by name or by the bank's text.
 type payeeKey struct {
 	in    bool
-	words string // empty if they identify nobody
+	words string // This is empty if the text identifies nobody.
 }
 
 func payeeKeyOf(units int64, text string) payeeKey {
@@ -210,7 +212,8 @@ func (p *payees) suggest(l *line) (agreed Answer, entries int) {
 	return agreed, entries
 }
 
-// soleName returns the one person whom some answers name, if a line shares a word with their name.
+// soleName returns the name in a payee's history, if there is only one and the line shares a word
+// with it. It returns "" otherwise, or if the name has a number that the line lacks.
 func soleName(history []precedent, l *line) (name string) {
 	for _, a := range history {
 		if name = cmp.Or(name, a.Who); a.Who != "" && a.Who != name {

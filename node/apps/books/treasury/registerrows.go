@@ -17,20 +17,35 @@ type Category struct{ What, Account, Name string }
 // CategoryOf returns the category of an answer.
 func CategoryOf(a Answer) Category { return Category{a.What, a.Account, a.Category} }
 
-// WaitingRow is a waiting line with the values that the register fills in. Doubtful ones are empty.
+// WaitingRow is a waiting line with the values that the register fills in. A value that would be a
+// guess is left empty.
 type WaitingRow struct {
 	*ImportedLine
-	Seen     string // changes with the line's suggestion
+
+	// Seen is a hash of the line's suggestion, by which an outdated answer is detected.
+	Seen string
+
 	Who      string
 	Category Category
 	Fund     string
 
-	IsMatch    bool   // it asks whether a suggested match is right
-	Acceptable bool   // the line's own suggestion is complete, or it asks whether the line is a duplicate
-	Reason     string // why it waits, unless that is only the lack of a rule
-	Earlier    int    // the number of earlier entries that were compared
-	Repeats    bool   // Category and Fund are theirs
-	KnownDonor bool   // the field Who names a known donor, whose name appears in the line
+	// IsMatch is set if the row asks whether a suggested match is right.
+	IsMatch bool
+
+	// Acceptable is set if the suggestion is complete, or the row asks whether it is a duplicate.
+	Acceptable bool
+
+	// Reason says why the line waits. It is empty if the line only lacks a rule.
+	Reason string
+
+	// Earlier is the number of the payee's earlier entries that were compared.
+	Earlier int
+
+	// Repeats is set if Category and Fund are those of the earlier entries.
+	Repeats bool
+
+	// KnownDonor is set if Who is a known donor, whose name appears in the line.
+	KnownDonor bool
 
 	group string
 }
@@ -70,12 +85,15 @@ func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
 // RowAnswer is a person's answer to a [WaitingRow].
 type RowAnswer struct {
 	Seen     string
-	Accept   bool // the line's own suggestion or match
-	Reject   bool // its match
+	Accept   bool // The person accepts the line's suggestion or match.
+	Reject   bool // The person rejects the suggested match.
 	Who      string
 	Category Category
 	Fund     string
-	Debts    string // the references of the offered debts that it settles, one on each line; overrides the others
+
+	// Debts holds the references of the offered debts that the line settles, separated by newlines.
+	// If it is set, it overrides the other choices.
+	Debts string
 }
 
 // Complete reports whether the answer decides its line.
@@ -84,8 +102,8 @@ func (a RowAnswer) Complete() bool {
 	return a.Accept || a.Reject || a.Debts != "" || a.Category.What == AsSkipped || isFilledIn
 }
 
-// keepsTransfer reports whether a row that was filled in with a transfer is sent as it was. That accepts
-// the suggestion, which also names the transfer's other end.
+// keepsTransfer reports whether the row suggested a transfer, and was submitted unchanged. That
+// counts as accepting the suggestion, which also names the transfer's other end.
 func (a RowAnswer) keepsTransfer(l *ImportedLine) bool {
 	return l.Answer.What == AsTransfer && l.Parts == nil && a.Category == CategoryOf(l.Answer) && a.Fund == l.Answer.Fund
 }
@@ -126,7 +144,7 @@ func resolveRows(rows map[string]RowAnswer, inbox *Inbox) (answers map[string]An
 
 // SimilarRows are waiting rows with the same reason and the same values, which one answer can cover.
 type SimilarRows struct {
-	ID    string        // changes with the rows
+	ID    string        // a hash of the rows and their suggestions
 	Rows  []*WaitingRow // the largest amount first
 	Units int64
 }
@@ -167,7 +185,7 @@ func (set *SimilarRows) Answer(a RowAnswer) map[string]RowAnswer {
 	return all
 }
 
-// commonCategories are offered until a book has as many of its own.
+// commonCategories are offered as long as the book has fewer categories than this list.
 var commonCategories = []string{
 	report.FeeCategory, "Equipment", "Events", "Grants", "Insurance", "Printing and postage",
 	"Rent", "Repairs", "Supplies", "Travel", "Utilities", "Wages",

@@ -7,7 +7,8 @@ import (
 	"pyvnode/node/base/vault"
 )
 
-// learnFromAnswers derives rules from the edited rows of a plan. They are stored if their lines are booked.
+// learnFromAnswers derives rules from the edited rows of a plan. They are stored if their lines are
+// booked.
 func (c *classifier) learnFromAnswers(lines []*line) {
 	c.lessons = map[*line]Rule{}
 	var fresh []Rule
@@ -18,7 +19,9 @@ func (c *classifier) learnFromAnswers(lines []*line) {
 		}
 		r := ruleFrom(l, a)
 		r.Origin = PlanRule
-		if !c.mentions(l).coveredBy(&r) || l.Fund != "" || l.Kind == bank.KindFee { // the fund is this line's, not its counterparty's
+		// A fund that follows from this line's text, column or gift says nothing about the payee's
+		// other lines.
+		if !c.mentions(l).coveredBy(&r) || l.Fund != "" || l.Kind == bank.KindFee {
 			r.Fund = ""
 		}
 		if r.check() == "" {
@@ -47,8 +50,9 @@ func (a *Answer) canBecomeRule(l *line) bool {
 	return true
 }
 
-// followCorrection revises a decision by a [PlanRule] if a correction has changed how its payee is booked:
-// the payee's newest entry is a corrected one, or repeats one. The rule is revised too, once the line is booked.
+// followCorrection revises a decision by a [PlanRule] if a correction has changed how its payee is
+// booked: the payee's newest entry is a corrected one, or repeats one. The rule is revised too, once
+// the line is booked.
 func (c *classifier) followCorrection(l *line, d *decision) {
 	history := c.learnPayees(c.account).history(l)
 	repeatsNewest := func(p precedent) bool { return p.amended && p.general() == history[0].general() }
@@ -59,7 +63,7 @@ func (c *classifier) followCorrection(l *line, d *decision) {
 	revised := *d.rule.Rule
 	revised.Answer = history[0].general()
 	revised.Who = d.rule.Who
-	if d.rule.Fund == "" { // each line has its own fund
+	if d.rule.Fund == "" { // The rule leaves the fund to each line.
 		revised.Fund = ""
 	}
 	if revised != *d.rule.Rule && revised.check() == "" {

@@ -38,9 +38,9 @@ const (
 
 // Values of [Rule.Origin].
 const (
-	StarterRule = "starter" // every book begins with it
-	OldRule     = "old"     // from a release that ignored words with digits
-	PlanRule    = "plan"    // from an edited row of a plan; only imports without a review apply it
+	StarterRule = "starter" // Every book begins with these rules.
+	OldRule     = "old"     // The rule is from a release that ignored words with digits.
+	PlanRule    = "plan"    // The rule is from an edited row of a plan. A review ignores it.
 )
 
 // The fields of a line that a rule can test.
@@ -133,8 +133,8 @@ func (p phrase) hasWords(other phrase) bool {
 	return !other.empty() && !slices.ContainsFunc(other.words(), func(w string) bool { return !p.hasWord(w) })
 }
 
-// ruleSet holds the rules for one account. A book can have a rule for each of thousands of donors, so
-// those are indexed.
+// ruleSet holds the rules for one account. A book can have a rule for each of thousands of donors,
+// so the rules for an exact name or text are indexed. The others are scanned.
 type ruleSet struct {
 	bySubject map[phrase][]*numberedRule
 	scanned   []*numberedRule
@@ -211,7 +211,9 @@ func (r *numberedRule) matchesText(l *line) bool {
 	switch {
 	case r.Says == anyText:
 		return true
-	case r.Field == "": // a starter rule's words are too common for a donor's message
+	// Only the user's own rules search the note, because a starter rule's words are too common
+	// there.
+	case r.Field == "":
 		return slices.ContainsFunc(r.patterns, l.said.has) || r.Origin == "" && slices.ContainsFunc(r.patterns, l.noted.has)
 	case r.contains():
 		return slices.ContainsFunc(r.patterns, phraseOf(l.field(r.Field)).has)

@@ -34,7 +34,8 @@ func (w *writer) partRef(ref string) string {
 	}
 }
 
-// And returns an answer that splits a line into a and more parts. Their amounts must add up to the line's.
+// And returns an answer that splits a line into a and more parts. Their amounts must add up to the
+// line's.
 func (a Answer) And(more ...Answer) Answer {
 	if len(more) > 0 {
 		all := slices.Concat(a.parts()[1:], more)
@@ -89,7 +90,8 @@ func (c *classifier) partUnits(l *line, a Answer) (amounts []int64, why string) 
 	return amounts, ""
 }
 
-// suggestParts takes over the split that the file gives.
+// suggestParts suggests splitting a line as the file does. Outside a review, the line is booked
+// whole if no part has its own fund or another kind.
 func (c *classifier) suggestParts(l *line, d *decision) {
 	var parts []Answer
 	contradicts := false
@@ -121,7 +123,7 @@ func (c *classifier) suggestParts(l *line, d *decision) {
 	*d = decision{Answer: parts[0].And(parts[1:]...), why: "the file splits it, so confirm its parts"}
 }
 
-// checkApprovalLimit holds up the split lines that would need an approval if they were booked whole.
+// checkApprovalLimit makes a split line wait if it would need an approval when booked whole.
 func (w *writer) checkApprovalLimit(ctx context.Context, p problem.Progress) error {
 	spending := w.accounts(book.Spending)
 	if w.balance.Approver == nil || len(spending) == 0 || len(w.funds) == 0 {

@@ -21,11 +21,11 @@ const stationeryNote = "stationery of a book"
 // Stationery holds an organisation's own words for its letters and annual report. It is in the vault,
 // because a small charity's address is often somebody's home.
 type Stationery struct {
-	Address   string `json:"address,omitempty"` // several lines
+	Address   string `json:"address,omitempty"` // It may have several lines.
 	Signatory string `json:"signatory,omitempty"`
 	Role      string `json:"role,omitempty"`
-	Message   string `json:"message,omitempty"` // for annual letters; each line is a paragraph
-	Notes     string `json:"notes,omitempty"`   // for the annual report; likewise
+	Message   string `json:"message,omitempty"` // Annual letters show each line as a paragraph.
+	Notes     string `json:"notes,omitempty"`   // The annual report shows each line as a paragraph.
 }
 
 // ReadStationery returns a book's stationery. It is empty without the vault.
@@ -62,7 +62,7 @@ func SaveStationery(ctx context.Context, t *Treasury, q books.BookQuestion, s St
 	return t.replace(ctx, superseded, []vault.Entry{note})
 }
 
-// Lines returns the lines of some texts that are not empty.
+// Lines splits texts into lines, trims them, and omits the empty ones.
 func Lines(texts ...string) (lines []string) {
 	for line := range strings.Lines(strings.Join(texts, "\n")) {
 		if line = strings.TrimSpace(line); line != "" {
@@ -72,7 +72,7 @@ func Lines(texts ...string) (lines []string) {
 	return lines
 }
 
-// letterContext is what the letters of one book have in common.
+// letterContext holds the data that all letters of one book share.
 type letterContext struct {
 	Letterhead
 	Stationery

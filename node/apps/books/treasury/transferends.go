@@ -46,8 +46,8 @@ func (c *classifier) otherEnds(l *line, booked bool) (ends []otherEnd) {
 	return ends
 }
 
-// reserveEnds sets aside a waiting end for each line that looks like a transfer, so that an earlier gift or
-// payment of the same amount does not take it.
+// reserveEnds sets aside a waiting end for each line that looks like a transfer, so that an earlier
+// gift or payment of the same amount does not take it.
 func (c *classifier) reserveEnds(lines []*line) {
 	c.reserved = map[string]bool{}
 	for _, l := range lines {

@@ -53,7 +53,8 @@ func (c *classifier) otherAccount(label string) *ownAccount {
 	return nil
 }
 
-// transferAccount finds the other account of a transfer whose rule names none.
+// transferAccount finds the other account of a transfer, if its rule does not name one. The line
+// waits unless the file names the account, or it pays a card from the only bank account.
 func (c *classifier) transferAccount(l *line, d *decision) {
 	if a := c.otherAccount(l.Account); a != nil {
 		d.Account = a.Label
@@ -127,8 +128,8 @@ func (c *classifier) transferFunds(l *line, d *decision) {
 	}
 }
 
-// awaitsPayout reports whether a line receives a provider's payout that still waits, and whose split
-// between funds is confirmed at the provider's end.
+// awaitsPayout reports whether a line receives a payout whose own line still waits in the provider's
+// account. The user confirms the split between funds on that line.
 func (c *classifier) awaitsPayout(l *line, from *ownAccount) bool {
 	isPayout := func(end otherEnd) bool { return end.account == from && end.line.Kind == bank.KindTransfer }
 	return c.in.Review && len(c.funds) > 1 && l.Units > 0 && slices.ContainsFunc(c.otherEnds(l, false), isPayout)
@@ -195,7 +196,7 @@ func (c *classifier) cardBillFunds(l *line, d *decision, card *ownAccount) bool 
 
 	if f := c.fund(usual); f != nil {
 		usual = f.Label
-		owed[usual] += max(l.size()-total, 0) // purchases that are not in the book yet
+		owed[usual] += max(l.size()-total, 0) // The excess pays for purchases that are not in the book yet.
 	} else if total < l.size() {
 		return false
 	}
@@ -275,7 +276,7 @@ func (c *classifier) openingMayCover(from, to *ownAccount, fund string, day book
 	return statedLater(from, fund) && (statedLater(to, fund) || !statedLater(to, ""))
 }
 
-// trackFunds adds a line to the balances that transferFunds reads, even if it is only suggested.
+// trackFunds adds a line to the fund balances that transferFunds reads, even if the line waits.
 func (c *classifier) trackFunds(l *line, d *decision) {
 	amounts, why := c.partUnits(l, d.Answer)
 	if why != "" {
@@ -315,8 +316,9 @@ func transferKey(units int64, party, text string) (key payeeKey, specific bool) 
 	return payeeKey{units > 0, strings.Join(slices.Compact(words), " ")}, specific
 }
 
-// learnTransfers returns the other account for each wording whose newest line was a transfer. It learns
-// from matched lines too, so it knows both ends.
+// learnTransfers maps the wordings of earlier transfers to their other accounts. A wording is
+// dropped if a later line with it was not a transfer. Matched lines count too, so a transfer is
+// recognised in both of its accounts.
 func (c *classifier) learnTransfers() map[payeeKey]string {
 	learned := map[payeeKey]string{}
 	recent := c.account.entries[max(0, len(c.account.entries)-entriesLearned):]

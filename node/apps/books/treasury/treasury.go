@@ -101,7 +101,7 @@ func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []pri
 		return nil, err
 	}
 	done, err := t.Books.Act(ctx, a, p)
-	if errors.As(err, new(*problem.RefusedError)) { // refused after all, because of a concurrent write
+	if errors.As(err, new(*problem.RefusedError)) { // A concurrent write has invalidated the dry run.
 		err = errors.Join(err, t.forget(ctx, fresh))
 	}
 	if err == nil {
@@ -145,15 +145,15 @@ func (t *Treasury) rehearse(ctx context.Context, a *books.BookAct, entries []pri
 	if a.Post.Settles == given.Settles || try() == nil {
 		return r, nil
 	}
-	a.Post = given // its approval is for another debt
+	a.Post = given // The book refuses that debt, because the approval is for another.
 	return r, try()
 }
 
 // rehearsal is the result of [Treasury.rehearse].
 type rehearsal struct {
 	plan     *books.BookActed
-	entries  []privateEntry // those that the act still needs
-	warnings []string       // those that only the vault's names reveal
+	entries  []privateEntry // the vault entries that the act still needs
+	warnings []string       // the warnings that depend on private names
 }
 
 // put stores entries in the vault and returns the IDs of those that are new.
@@ -194,7 +194,7 @@ func (t *Treasury) forget(ctx context.Context, ids []uuid.UUID) (err error) {
 	return err
 }
 
-// notes returns a book's vault entries with some names.
+// notes returns a book's vault entries whose Name is one of names.
 func (t *Treasury) notes(b *books.BookBalance, names ...string) (all []vault.Entry, err error) {
 	if t.Vault == nil {
 		return nil, nil

@@ -19,8 +19,10 @@ type writer struct {
 
 	out        *ImportedStatement
 	acts       []bankAct
-	shortfalls []string // those that the acts would cause
-	unnamed    error    // asks for a default account or fund for the unanswered lines
+	shortfalls []string // the shortfalls that the acts would cause
+
+	// unnamed is the error that asks the user for a default account or fund, if a line needs one.
+	unnamed error
 }
 
 func newWriter(c *classifier) *writer {
@@ -37,7 +39,7 @@ func newWriter(c *classifier) *writer {
 	}
 }
 
-// plan classifies the lines, and tries their transactions.
+// plan classifies the lines, and simulates their transactions.
 func (w *writer) plan(ctx context.Context, p problem.Progress) error {
 	if err := w.draft(ctx, p); err != nil {
 		return err
