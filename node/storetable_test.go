@@ -53,7 +53,12 @@ func TestStoreTable(t *testing.T) {
 	const page = "../docs/reference/data-directory.md"
 	have, err := os.ReadFile(page)
 	must(t, err)
-	want := regexp.MustCompile(`(?m)(^\|.*\n)+`).ReplaceAllLiteral(have, []byte(table))
+	inPage := regexp.MustCompile(`(?m)^\| path \|.*\n(\|.*\n)+`)
+	if !inPage.Match(have) {
+		t.Fatalf("%s has no table of files", page)
+	}
+
+	want := inPage.ReplaceAllLiteral(have, []byte(table))
 	if *updateDocs {
 		must(t, os.WriteFile(page, want, 0o600))
 	} else if !bytes.Equal(have, want) {

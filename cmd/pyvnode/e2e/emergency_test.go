@@ -168,10 +168,10 @@ func emergencySteps(t *testing.T) *strings.Replacer {
 	return strings.NewReplacer(pairs...)
 }
 
-// TestManualRepairs follows docs/operating/backup.md after damage to a store, and to the backup.
+// TestManualRepairs follows the manual's repairs after damage to a store, and to the backup.
 func TestManualRepairs(t *testing.T) {
 	t.Parallel()
-	failed := shells(t, backupManual, "A failed backup")
+	failed := shells(t, restoreManual, "A failed backup")
 	script := `export PYVNODE_DATA=$PWD/node
 fails() { if "$@"; then echo "succeeded: $*"; exit 1; fi; }
 pyvnode init --strength 1
@@ -186,7 +186,7 @@ rm -r node/vault
 rm backup/*2-store-identity.pem.age
 export PYVNODE_DATA=$PWD/new
 fails pyvnode restore backup --passphrase-file passphrase
-` + shells(t, backupManual, "A damaged backup")[0] + `
+` + shells(t, restoreManual, "A damaged backup")[0] + `
 cmp node/identity.pem new/identity.pem
 `
 	if out, err := bash(t, t.TempDir(), []string{"PATH=" + binary(t) + ":/usr/bin:/bin"}, script); err != nil {

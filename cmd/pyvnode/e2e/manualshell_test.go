@@ -3,20 +3,26 @@
 package e2e
 
 import (
+	"slices"
 	"strings"
 	"testing"
 )
 
-const backupManual = "docs/operating/backup.md"
+const (
+	backupManual  = "docs/guides/make-backups.md"
+	restoreManual = "docs/operating/restore-and-repair.md"
+)
 
-// TestManualRestore runs the commands of docs/operating/backup.md, and checks that the restored ledger equals
-// the original.
+// TestManualRestore runs the manual's commands for a backup and a restore, and checks that the restored
+// ledger equals the original.
 func TestManualRestore(t *testing.T) {
 	t.Parallel()
-	var texts []string
-	for _, section := range []string{"Make a backup", "Is the backup good enough?", "Restore"} {
-		texts = append(texts, shells(t, backupManual, section)...)
-	}
+	texts := slices.Concat(
+		shells(t, backupManual, "Make a backup"),
+		shells(t, backupManual, "Test a backup"),
+		shells(t, restoreManual, "Restore"),
+		shells(t, restoreManual, "After a restore"),
+	)
 
 	script := `export PYVNODE_DATA=$PWD/node
 pyvnode init --strength 1

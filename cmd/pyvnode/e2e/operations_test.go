@@ -34,7 +34,7 @@ systemctl() {
 }
 `
 
-// TestOperations follows docs/operating/operations.md on three machines, which are directories here, and
+// TestOperations follows docs/operating/run-a-server.md on three machines, which are directories here, and
 // checks that each command says what is written there.
 func TestOperations(t *testing.T) {
 	if testing.Short() {
@@ -43,7 +43,7 @@ func TestOperations(t *testing.T) {
 
 	t.Parallel()
 	needtest.Program(t, "promtool")
-	const document = "docs/operating/operations.md"
+	const server = "docs/operating/run-a-server.md"
 	docs, err := filepath.Abs("../../../docs")
 	if err != nil {
 		t.Fatal(err)
@@ -62,7 +62,7 @@ func TestOperations(t *testing.T) {
 	script.WriteString(standIns)
 	type step struct{ commands, promised string }
 	var steps []step
-	follow := func(section string, machines ...string) {
+	follow := func(document, section string, machines ...string) {
 		for _, root := range machines {
 			fmt.Fprintf(&script, "root=%q\n", root)
 			for _, b := range blocks(t, document, section) {
@@ -76,15 +76,17 @@ func TestOperations(t *testing.T) {
 			}
 		}
 	}
-	follow("Install", office, oak, observers)
+	follow(server, "Install", office, oak, observers)
+	follow(server, "Configure", office, oak, observers)
 	fmt.Fprintf(&script, "OAK=$(pyvnode --data %q identity) OBSERVERS=$(pyvnode --data %q identity)\n", oak+"/data", observers+"/data")
-	follow("Found the network", office)
+	follow(server, "Found the network", office)
 	script.WriteString(`read -r ADDRESS HASH < <(echo $(node invite) | sed -nE 's/.*--from ([^ ]+) --network ([^ ]+).*/\1 \2/p')` + "\n")
-	follow("Join it", oak, observers)
+	follow(server, "Join it", oak, observers)
 	script.WriteString("RECIPIENT=age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p\n")
-	for _, section := range []string{"The console", "Watching", "Backup", "Upgrading", "When something is wrong"} {
-		follow(section, office)
+	for _, section := range []string{"Open the console", "Back up every day", "Set up alerts", "Check the server"} {
+		follow(server, section, office)
 	}
+	follow("docs/operating/upgrading.md", "On a server", office)
 
 	out, err := bash(t, work, []string{"PATH=" + binary(t) + ":" + os.Getenv("PATH")}, script.String())
 	if err != nil {
