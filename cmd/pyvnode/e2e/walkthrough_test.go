@@ -33,12 +33,12 @@ func TestBookWalkthrough(t *testing.T) {
 	walk(t, "docs/operating/command-line.md", "A month of a book", []string{"PATH=" + path}, strings.NewReplacer("4712", freePort(t)))
 }
 
-// TestResourcesGuide does the same with docs/guides/resources.md.
+// TestResourcesGuide does the same with docs/guides/share-resources.md.
 func TestResourcesGuide(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test")
 	}
 
 	t.Parallel()
-	walk(t, "docs/guides/resources.md", "", []string{"PATH=" + binary(t) + string(os.PathListSeparator) + os.Getenv("PATH")}, strings.NewReplacer())
+	walk(t, "docs/guides/share-resources.md", "", []string{"PATH=" + binary(t) + string(os.PathListSeparator) + os.Getenv("PATH")}, strings.NewReplacer())
 }
