@@ -9,7 +9,7 @@ import (
 )
 
 // TestClaims checks that the quotations and tests in testdata/claims.txt exist, and that every list
-// item with a bold heading in its documents has a line there.
+// item with a bold heading, and every row of the assurances, has a line there.
 func TestClaims(t *testing.T) {
 	t.Parallel()
 	texts := repositoryTexts(t)
@@ -38,8 +38,14 @@ func TestClaims(t *testing.T) {
 	}
 
 	boldItem := regexp.MustCompile(`(?m)^\* \*\*.*(?:\n  .*)*`)
-	for _, document := range []string{"README.md", "docs/design/threat-model.md", "docs/reference/assurances.md"} {
-		for _, item := range boldItem.FindAllString(texts[document], -1) {
+	boldRow := regexp.MustCompile(`(?m)^\| \*\*.*`)
+	promises := map[string]*regexp.Regexp{
+		"README.md":                    boldItem,
+		"docs/design/threat-model.md":  boldItem,
+		"docs/reference/assurances.md": boldRow,
+	}
+	for document, promise := range promises {
+		for _, item := range promise.FindAllString(texts[document], -1) {
 			if !slices.ContainsFunc(quoted[document], func(claim string) bool { return containsWords(item, claim) }) {
 				t.Errorf("testdata/claims.txt names no test for this item of %s:\n%s", document, item)
 			}
