@@ -38,7 +38,7 @@ func TestManual(t *testing.T) {
 	t.Parallel()
 	pages := commandPages(t, New(&cli.App{}))
 	pages["settings.md"] = generatedNotice + "# Settings\n\n" +
-		"[Configuration](../operating/install.md#configuration) explains where to set them.\n\n" + settingsTable()
+		"[Run a server](../operating/run-a-server.md#change-a-setting) explains where to set them.\n\n" + settingsTable()
 	pages["errors.md"] = withExitCodes(t, readText(t, filepath.Join(referenceDir, "errors.md")))
 
 	for name, want := range pages {
@@ -69,13 +69,13 @@ func TestManual(t *testing.T) {
 func commandPages(t *testing.T, root *cobra.Command) map[string]string {
 	t.Helper()
 	m := manual{
-		notes:  readText(t, filepath.Join(referenceDir, "command-notes.md")),
+		notes:  readText(t, filepath.Join(referenceDir, "scripting.md")),
 		shared: findSharedFlags(root),
 	}
 	pages := map[string]string{"commands/" + sharedFlagsFile: m.shared.page()}
 	index := generatedNotice + "# Commands\n\n" +
 		"`pyvnode help COMMAND` prints the same text with every flag, and `pyvnode COMMAND --help` with the usual ones.\n" +
-		"See also the [shared flags](" + sharedFlagsFile + ") and the [notes on commands](../command-notes.md).\n"
+		"See also the [shared flags](" + sharedFlagsFile + ") and the [notes on scripting](../scripting.md).\n"
 
 	for _, group := range root.Groups() {
 		index += "\n## " + group.Title + "\n\n" + commandTableHead
@@ -131,7 +131,7 @@ func commandTable(commands []*cobra.Command) string {
 
 // manual renders the sections of the command reference.
 type manual struct {
-	notes  string // the text of command-notes.md
+	notes  string // the text of scripting.md
 	shared sharedFlags
 }
 
@@ -147,7 +147,7 @@ func (m manual) sections(t *testing.T, commands ...*cobra.Command) string {
 		heading := "\n## " + cmd.CommandPath() + "\n\n"
 		b.WriteString(heading + description(cmd) + examples(cmd) + m.flags(cmd))
 		if strings.Contains(m.notes, heading) {
-			fmt.Fprintf(&b, "\nSee also the [notes](../command-notes.md%s).\n", commandAnchor(cmd))
+			fmt.Fprintf(&b, "\nSee also the [notes](../scripting.md%s).\n", commandAnchor(cmd))
 		}
 
 		if subcommands := visibleCommands(cmd); len(subcommands) > 0 {
@@ -231,7 +231,7 @@ func (s sharedFlags) page() string {
 	page := generatedNotice + "# Shared flags\n\n" +
 		"These flags have the same meaning in every [command](README.md) that lists them as shared.\n" +
 		"Flags that all commands accept, such as `--data` and `--format`, are under [settings](../settings.md)\n" +
-		"and [input and output](../command-notes.md#input-and-output).\n\n" +
+		"and [input and output](../scripting.md#input-and-output).\n\n" +
 		"| flag | meaning |\n| --- | --- |\n"
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		page += s[name]
