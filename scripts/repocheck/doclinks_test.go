@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"pyvnode/docs"
 )
 
 // TestLinks checks the links in the documents, and the paths under docs/ that any source file names.
@@ -18,7 +20,7 @@ func TestLinks(t *testing.T) {
 	for file, text := range texts {
 		if path.Ext(file) == ".md" {
 			for _, match := range heading.FindAllStringSubmatch(text, -1) {
-				anchors[file+"#"+Anchor(match[1])] = true
+				anchors[file+"#"+docs.Anchor(match[1])] = true
 			}
 			for _, match := range explicitAnchor.FindAllStringSubmatch(text, -1) {
 				anchors[file+"#"+match[1]] = true

@@ -27,7 +27,7 @@ var layers = []patterns{
 	{"p2p/...", "legacy/..."},
 	{"scripts/..."},
 	{"node/client"},
-	{"ledger/..."},
+	{"ledger/...", "docs"},
 }
 
 // An importRule keeps some packages from importing others, even indirectly.

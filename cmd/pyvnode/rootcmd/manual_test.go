@@ -16,9 +16,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/docs"
 	"pyvnode/ledger/durable"
 	"pyvnode/node/base/settings"
-	"pyvnode/scripts/repocheck"
 )
 
 var update = flag.Bool("update", false, "write the generated pages of docs/reference instead of checking them")
@@ -79,7 +79,7 @@ func commandPages(t *testing.T, root *cobra.Command) map[string]string {
 
 	for _, group := range root.Groups() {
 		index += "\n## " + group.Title + "\n\n" + commandTableHead
-		groupFile := repocheck.Anchor(group.Title) + ".md"
+		groupFile := docs.Anchor(group.Title) + ".md"
 
 		var onGroupPage []*cobra.Command
 		for _, top := range visibleCommands(root) {
@@ -118,7 +118,7 @@ func commandRow(cmd *cobra.Command, link string) string {
 	return fmt.Sprintf("| [%s](%s) | %s |\n", cmd.CommandPath(), link, cmd.Short)
 }
 
-func commandAnchor(cmd *cobra.Command) string { return "#" + repocheck.Anchor(cmd.CommandPath()) }
+func commandAnchor(cmd *cobra.Command) string { return "#" + docs.Anchor(cmd.CommandPath()) }
 
 // commandTable links to the sections of commands on the same page.
 func commandTable(commands []*cobra.Command) string {

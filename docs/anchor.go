@@ -1,4 +1,4 @@
-package repocheck
+package docs
 
 import (
 	"regexp"
@@ -7,7 +7,7 @@ import (
 
 var notInAnchor = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
 
-// Anchor returns the URL fragment of a Markdown heading.
+// Anchor returns the URL fragment of a Markdown heading, by the same rule as GitHub.
 func Anchor(heading string) string {
 	return strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(heading), ""), " ", "-")
 }
