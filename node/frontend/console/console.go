@@ -115,6 +115,7 @@ func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) 
 		Name: "console", Languages: []language.Tag{language.English}, Files: files, Functions: templateFunctions(),
 		Routes: c.routes, Menu: menu(w.Private), Find: "/find", Sections: sections, Bare: []string{"start"}, TaskPages: taskPages,
 		StandInNames: true,
+		Help:         helpSections,
 		Close: func() error {
 			searches.Stop()
 			return c.site.Vault.Lock()
@@ -170,7 +171,7 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	jsonAPI.SubjectRoutes = votePages.APIRoutes()
 
 	routes := slices.Concat(
-		[]web.Route{web.AssetsRoute}, web.LoginRoutes(), web.WelcomeRoutes(), s.Routes(), redirectRoutes(),
+		[]web.Route{web.AssetsRoute}, web.LoginRoutes(), web.WelcomeRoutes(), s.Routes(), redirectRoutes(), helpRoutes(),
 		homePages.Routes(), votePages.Routes(), meetingPages.Routes(), memberPages.Routes(),
 		bookPages.Routes(), statementPages.Routes(), readerPages.Routes(),
 		mailPages.Routes(), networkPages.Routes(), explorerPages.Routes(), adminPages.Routes(), jsonAPI.Routes(),

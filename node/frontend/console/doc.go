@@ -40,13 +40,14 @@
 //
 // # Adding a page
 //
-// The page "records" consists of three files and two lines:
+// The page "records" consists of three files and three lines:
 //
 //	explorer/records.go              showRecords, which calls x.ShowPage("records", data)
 //	explorer/templates/records.html  the HTML; package web documents the functions
 //	explorer/texts/records.en.json   the texts: {"records": {"title": "Records", …}}
 //	explorer/explorer.go             in Routes: {Pattern: "GET /records", Handle: h.showRecords}
 //	menu.go                          in menu: {Page: "records", Path: "/records"}
+//	helpsections.go                  the section of the manual that its Help link opens
 //
 // A route without Needs is open to every user. If a page's path does not begin with that of a menu
 // entry, list it in sections. Add it to scripts/browser.d/narrow.test.mjs too, which opens every

@@ -2,6 +2,7 @@ package web
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"crypto/sha256"
 	"embed"
@@ -32,9 +33,15 @@ type file struct {
 	gzipped   func() []byte // compressed on first use
 }
 
-// mediaTypes lists the assets' media types, because the operating system's table may be wrong.
+// mediaTypes lists the embedded files' media types, because the operating system's table may be wrong.
 var mediaTypes = map[string]string{
 	".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8", ".svg": "image/svg+xml",
+	".html": "text/html; charset=utf-8", ".png": "image/png",
+}
+
+// MediaType returns the media type of an embedded file. A file with an unknown extension is plain text.
+func MediaType(name string) string {
+	return cmp.Or(mediaTypes[path.Ext(name)], "text/plain; charset=utf-8")
 }
 
 func readAssets() (*assets, error) {
@@ -54,7 +61,7 @@ func readAssets() (*assets, error) {
 			raw = withoutJSDoc(raw)
 		}
 		_, _ = fmt.Fprintf(sum, "%s %d\n%s", name, len(raw), raw) // writing to a hash cannot fail
-		all.byName[name] = file{mediaType: mediaTypes[path.Ext(name)], plain: raw, gzipped: sync.OnceValue(func() []byte { return Gzip(raw) })}
+		all.byName[name] = file{mediaType: MediaType(name), plain: raw, gzipped: sync.OnceValue(func() []byte { return Gzip(raw) })}
 	}
 	all.version = hex.EncodeToString(sum.Sum(nil)[:6])
 	return all, nil

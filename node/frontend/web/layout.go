@@ -29,6 +29,7 @@ type layout struct {
 	KeptCopy  bool // see [Options]
 	Menu      []menuLink
 	Find      string         // path of the search form
+	Help      string         // the page's section of the manual; empty for none
 	Languages []languageLink // of the same page, if there are several
 	Data      any            // of the page
 }
@@ -51,6 +52,7 @@ func (x *Exchange) layout(page string, data any) layout {
 		Page: page, Language: x.Language, Direction: locale.Direction(language.Make(x.Language)),
 		Network: s.o.Genesis.Name, Name: cmp.Or(s.o.Genesis.Parties[s.o.Own], s.o.Genesis.Name),
 		Logo: s.logoPath(), User: x.User.Name, Find: s.site.Find, Languages: x.languageLinks(), Data: data,
+		Help:     s.site.Help[page],
 		Practice: s.o.Practice,
 		Behind:   x.warnsOfRollback(),
 		Counting: x.warnsOfCounting(),

@@ -118,7 +118,7 @@ func CheckHeaders(t testing.TB, a Answer, cache string) {
 }
 
 // CheckPage checks that a page has no injected scripts, styles or external links, and returns its
-// links.
+// links, except those to the manual.
 func CheckPage(t testing.TB, path, text string) (links []string) {
 	t.Helper()
 	for _, r := range text {
@@ -149,7 +149,8 @@ func CheckPage(t testing.TB, path, text string) (links []string) {
 		if n.Data == "title" && n.FirstChild != nil && strings.Contains(n.FirstChild.Data, "<bdi") { // a title cannot contain elements
 			t.Errorf("%s is called %q", path, n.FirstChild.Data)
 		}
-		if link, _, _ := strings.Cut(attributes["href"], "#"); n.Data == "a" && link != "" {
+		link, _, _ := strings.Cut(attributes["href"], "#")
+		if n.Data == "a" && link != "" && !strings.HasPrefix(link, "/help/") {
 			links = append(links, link)
 		}
 	}

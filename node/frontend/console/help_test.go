@@ -1,0 +1,101 @@
+package console
+
+import (
+	"io/fs"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+
+	"pyvnode/docs"
+	"pyvnode/node/frontend/manual"
+)
+
+func TestEveryPageHasHelp(t *testing.T) {
+	t.Parallel()
+	var pages []string
+	for _, from := range append([]fs.FS{os.DirFS("../web")}, files...) {
+		templates, err := fs.Glob(from, "templates/*.html")
+		must(t, err)
+		for _, file := range templates {
+			source, err := fs.ReadFile(from, file)
+			must(t, err)
+			if strings.Contains(string(source), `define "main"`) {
+				pages = append(pages, strings.TrimSuffix(path.Base(file), ".html"))
+			}
+		}
+	}
+	for _, page := range pages {
+		if helpSections[page] == "" {
+			t.Errorf("helpSections lacks the page %q", page)
+		}
+	}
+
+	site, err := manual.Site()
+	must(t, err)
+	for page, section := range helpSections {
+		if !slices.Contains(pages, page) {
+			t.Errorf("helpSections lists %q, which is no page", page)
+		}
+
+		topic, anchor, _ := strings.Cut(section, "#")
+		file, ok := docs.Find(topic)
+		hasAnchor := anchor == "" || strings.Contains(string(site[manual.SitePath(file)]), ` id="`+anchor+`"`)
+		if !ok || !hasAnchor {
+			t.Errorf("the page %q links to %s, which the manual lacks", page, section)
+		}
+	}
+}
+
+func TestHelpNeedsNoLogin(t *testing.T) {
+	t.Parallel()
+	s := listen(t, Options{Node: &auditedNode{}})
+
+	for target, mediaType := range map[string]string{
+		"/help/guides/install.html":       "text/html",
+		"/help/assets/sections.js":        "text/javascript",
+		"/help/images/ballot-phases.svg":  "image/svg+xml",
+		"/help/design/verifier/verify.py": "text/plain",
+	} {
+		got := s.ask(http.MethodGet, target, nil, nil)
+		hasPolicy := got.Header().Get("Content-Security-Policy") != ""
+		if got.Code != http.StatusOK || !strings.HasPrefix(got.Header().Get("Content-Type"), mediaType) || !hasPolicy {
+			t.Errorf("%s: status %d, headers %v; want %s with a security policy", target, got.Code, got.Header(), mediaType)
+		}
+	}
+
+	for target, want := range map[string]string{
+		"/help":              "/help/index.html",
+		"/help/install":      "/help/guides/install.html",
+		"/help/spec/ballots": "/help/design/spec/ballots.html",
+	} {
+		if got := s.ask(http.MethodGet, target, nil, nil).Header().Get("Location"); got != want {
+			t.Errorf("%s redirects to %q, want %q", target, got, want)
+		}
+	}
+
+	if page := s.ask(http.MethodGet, "/login", nil, nil).Body.String(); !strings.Contains(page, `href="/help/`+helpSections["login"]+`"`) {
+		t.Errorf("the login page has no Help link:\n%s", page)
+	}
+}
+
+func TestHelpServesOnlyTheManual(t *testing.T) {
+	t.Parallel()
+	s := listen(t, Options{Node: &auditedNode{}})
+	for _, name := range []string{"guides", "docs.go", "README.md", "../go.mod", "%2e%2e/go.mod", "..%2fgo.mod", `..%5cgo.mod`, "/etc/passwd"} {
+		if code := s.ask(http.MethodGet, "/help/"+name, nil, nil).Code; code != http.StatusNotFound {
+			t.Errorf("/help/%s: status %d, want 404", name, code)
+		}
+	}
+
+	r := httptest.NewRequest(http.MethodGet, "http://elsewhere.example/help/index.html", nil)
+	r.RemoteAddr = "127.0.0.1:1"
+	w := httptest.NewRecorder()
+	s.ServeHTTP(w, r)
+	if w.Code != http.StatusMisdirectedRequest {
+		t.Errorf("another host: status %d, want 421", w.Code)
+	}
+}

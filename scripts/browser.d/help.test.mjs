@@ -1,0 +1,68 @@
+// The manual: in the console of a node that is not set up yet, and as files.
+import assert from "node:assert/strict";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { after, before, test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { looked, open, visitor, welcome } from "./browser.mjs";
+import { Node } from "./nodes.mjs";
+
+let home, node, browser;
+
+before(async () => {
+  home = await mkdtemp(path.join(tmpdir(), "pyvnode-browser-"));
+  node = await new Node(home, "Club", "club").start("--web-public-listen", "127.0.0.1:0");
+  browser = await open();
+});
+after(async () => {
+  await browser?.close();
+  await node?.stop();
+  if (home) await rm(home, { recursive: true });
+});
+
+// search types a query, and returns the best result.
+async function search(page, query) {
+  await page.getByRole("searchbox").fill(query);
+  await page.keyboard.press("Enter");
+  const best = page.locator("#results a").first();
+  await best.waitFor();
+  return best;
+}
+
+test("a page's Help link opens its section, where the manual can be searched", async () => {
+  const page = await visitor(browser);
+  await welcome(page, node);
+  const [help] = await Promise.all([page.waitForEvent("popup"), page.getByRole("link", { name: "Help" }).click()]);
+  await help.waitForURL(/\/help\/guides\/first-start\.html#./);
+  assert.match(await help.locator(":target").innerText(), /log in/);
+
+  const best = await search(help, "stolen keys");
+  await looked(help, "help-search");
+  await best.click();
+  await help.waitForURL(/emergencies\.html#a-stolen-key$/);
+
+  await help.goto(new URL("help/joining", node.ready.web).href); // it has a drawing, a table and code
+  await looked(help, "help-page");
+  await page.leave();
+});
+
+test("the public pages do not serve the manual", async () => {
+  const response = await fetch(new URL("help/index.html", node.ready.web_public));
+  assert.equal(response.status, 404);
+});
+
+test("the search works without a server", async () => {
+  const site = path.join(home, "site");
+  await node.run(["man", "--html", "--dir", site]);
+  const page = await visitor(browser);
+  await page.goto(pathToFileURL(path.join(site, "guides", "install.html")).href);
+
+  await (await search(page, "stolen key")).click();
+  await page.waitForURL(/emergencies\.html#a-stolen-key$/);
+
+  await page.goBack();
+  await page.getByRole("searchbox").fill("<b>xyzzy(");
+  await page.getByText("No section has all of these words").waitFor();
+  await page.leave();
+});
