@@ -86,7 +86,7 @@ func (e *nodeRunsError) Unwrap() error { return e.cause }
 // Explain implements [problem.Explained].
 func (e *nodeRunsError) Explain() *Problem {
 	p := Explain(e.cause)
-	return problem.Because(p.Class, p.Reason, "see docs/guides/build-on-the-ledger.md")
+	return problem.Because(p.Class, p.Reason, "see the tutorial: pyvnode help build-on-the-ledger")
 }
 
 // FoundNetwork creates a network from doc and initialises dir as its first node. It returns the

@@ -24,6 +24,7 @@ var commands = map[problem.Task]string{
 	problem.JoinNetwork:      "network join FILE",
 	problem.OpenConsole:      "open",
 	problem.PrintService:     "service print",
+	problem.ReadManual:       "help TOPIC",
 	problem.ResumeMail:       "mail resume",
 	problem.RunNode:          "run --data DIR",
 	problem.RunRelay:         "relay",

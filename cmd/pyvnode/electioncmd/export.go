@@ -46,7 +46,7 @@ programs read. Candidates without a vote are marked as withdrawn, unless the bal
 
 --as belenios writes two files into the current directory, once a secret ballot's totals are decrypted: a
 .bel archive with the encrypted votes and their proofs, and a .proofs.json file with the proofs of decryption. The archive
-alone does not prove the totals. Check both files with the verifier in docs/design/verifier:
+alone does not prove the totals. Check both files with the Python verifier, which "pyvnode help verifier" describes:
 
   python3 verify.py count FILE.bel --require-proof
 

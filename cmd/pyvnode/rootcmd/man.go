@@ -11,15 +11,18 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/frontend/manual"
 )
 
 func newManCmd() *cobra.Command {
 	var dir string
+	var asHTML bool
 	cmd := &cobra.Command{
-		Use:     "man",
-		Short:   "Write the manual pages of all commands",
-		Example: `  pyvnode man --dir /usr/local/share/man/man1`,
-		Args:    terminal.Arguments(cobra.NoArgs),
+		Use:   "man",
+		Short: "Write the man pages of all commands, or the manual as a web site",
+		Example: `  pyvnode man --dir /usr/local/share/man/man1
+  pyvnode man --html --dir manual`,
+		Args: terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if dir == "" {
 				return terminal.UsageError("no directory given", "name it with --dir")
@@ -27,11 +30,34 @@ func newManCmd() *cobra.Command {
 			if err := os.MkdirAll(dir, 0o755); err != nil {
 				return err
 			}
+			if asHTML {
+				return writeSite(dir)
+			}
 			return writeManPages(cmd.Root(), dir)
 		},
 	}
 	cmd.Flags().StringVar(&dir, "dir", "", "directory for the pages; created if it is missing")
+	cmd.Flags().BoolVar(&asHTML, "html", false, "write the whole manual as a web site, which starts at index.html and needs no server")
 	return cmd
+}
+
+// writeSite writes the files that the console serves at /help.
+func writeSite(dir string) error {
+	site, err := manual.Site()
+	if err != nil {
+		return err
+	}
+
+	for name, content := range site {
+		file := filepath.Join(dir, filepath.FromSlash(name))
+		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+			return err
+		}
+		if err := os.WriteFile(file, content, 0o644); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // writeManPages writes a man page for each command. Common sections go on the main page.

@@ -105,7 +105,9 @@ func New(a *cli.App) *cobra.Command {
 		Long: `pyvnode keeps one node's copy of a shared, append-only, hash-linked ledger: records that any reader can check and
 nobody, this node included, can change unnoticed.
 
-Start a node with "pyvnode run", store a record with "pyvnode put", and check everything with "pyvnode audit".`,
+Start a node with "pyvnode run", store a record with "pyvnode put", and check everything with "pyvnode audit".
+
+"pyvnode help manual" lists the topics of the manual. The console has the same pages, with pictures and a search, at /help.`,
 		SilenceUsage:      true,
 		SilenceErrors:     true,
 		DisableAutoGenTag: true,
@@ -138,6 +140,7 @@ Start a node with "pyvnode run", store a record with "pyvnode put", and check ev
 	root.AddCommand(vaultcmd.Commands(a)...)
 	root.AddCommand(newVersionCmd(a), newManCmd())
 	arrangeHelp(root)
+	addTopics(root)
 	return root
 }
 

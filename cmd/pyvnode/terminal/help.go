@@ -106,7 +106,7 @@ func commandList(cmd *cobra.Command, group *cobra.Group) string {
 func hanging(text string) string {
 	const indent = 2
 	var b strings.Builder
-	for i, line := range wrap(text, Screen-2*indent) {
+	for i, line := range Wrap(text, Screen-2*indent) {
 		b.WriteString(strings.Repeat(" ", indent*min(i+1, 2)) + line + "\n")
 	}
 	return b.String()
@@ -128,7 +128,7 @@ func paragraphs(text string) string {
 	var open string // the current paragraph
 	end := func() {
 		if open != "" {
-			out = append(out, wrap(open, Screen)...)
+			out = append(out, Wrap(open, Screen)...)
 		}
 		open = ""
 	}
@@ -143,7 +143,7 @@ func paragraphs(text string) string {
 			if gap := strings.LastIndex(line, "  "); gap > at {
 				at = gap + columnGap
 			}
-			for i, part := range wrap(line[at:], Screen-ColumnsOf(line[:at])) {
+			for i, part := range Wrap(line[at:], Screen-ColumnsOf(line[:at])) {
 				if i == 0 {
 					part = line[:at] + part
 				} else {

@@ -60,8 +60,8 @@ func ColumnsOf(text string) int {
 	return n
 }
 
-// wrap breaks text at spaces into lines of at most columns. Words are never split.
-func wrap(text string, columns int) []string {
+// Wrap breaks text at spaces into lines of at most columns. Words are never split.
+func Wrap(text string, columns int) []string {
 	if ColumnsOf(text) <= columns {
 		return []string{text}
 	}
@@ -104,7 +104,7 @@ func (l *layout) put(column int, text string) {
 	if text == "" {
 		return
 	}
-	lines := wrap(text, Screen-column)
+	lines := Wrap(text, Screen-column)
 	first := ColumnsOf(lines[0])
 	if l.used > 0 && (l.used+columnGap > column || column+first > Screen) {
 		l.end()

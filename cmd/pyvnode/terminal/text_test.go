@@ -13,12 +13,12 @@ func FuzzPrintable(f *testing.F) {
 	f.Add("a\nb\x1b\u202e\xff")
 	f.Fuzz(func(t *testing.T, text string) {
 		got := Printable(text)
-		for _, line := range wrap(got, 20) {
+		for _, line := range Wrap(got, 20) {
 			if ColumnsOf(line) > 20 && strings.Contains(line, " ") {
 				t.Fatalf("%q has a line of %d columns: %q", got, ColumnsOf(line), line)
 			}
 		}
-		if joined := strings.Join(wrap(got, 20), " "); strings.ReplaceAll(joined, " ", "") != strings.ReplaceAll(got, " ", "") {
+		if joined := strings.Join(Wrap(got, 20), " "); strings.ReplaceAll(joined, " ", "") != strings.ReplaceAll(got, " ", "") {
 			t.Fatalf("%q is wrapped to %q", got, joined)
 		}
 		if !utf8.ValidString(text) {

@@ -262,7 +262,9 @@ func explainStore(err error) *problem.Problem {
 	)
 	switch {
 	case errors.As(err, new(*durable.NewerError)):
-		return problem.Because(problem.ClassBad, "newer-release", "use the newest pyvnode that this directory was ever used with; or restore a backup from before the upgrade: docs/operating/upgrading.md says how")
+		const hint = "use the newest pyvnode that this directory was ever used with, " +
+			"or restore a backup from before the upgrade. The manual says how"
+		return problem.Because(problem.ClassBad, "newer-release", hint).Try(problem.ReadManual, "upgrading")
 	case errors.As(err, new(*upgrade.SpaceError)):
 		return problem.Because(problem.ClassBad, "no-room-to-upgrade", "free up disk space, then start again; the release that wrote the ledger can still use it")
 	case errors.As(err, new(*upgrade.AuditError)):

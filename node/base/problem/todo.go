@@ -28,6 +28,7 @@ const (
 	JoinNetwork      Task = "join-network"
 	OpenConsole      Task = "open-console"
 	PrintService     Task = "print-service"
+	ReadManual       Task = "read-manual" // the topic
 	ResumeMail       Task = "resume-mail"
 	RunNode          Task = "run-node"     // the data directory
 	RunRelay         Task = "run-relay"    // on a server with a public address

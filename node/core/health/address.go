@@ -112,7 +112,7 @@ func NoWebSocketsWarning() Warning {
 	return Warning{
 		Reason:  "no-websockets",
 		Message: "observers cannot follow this node through its public address: the proxy blocks WebSockets",
-		Hint:    "voters are not affected. Make the proxy pass on WebSocket upgrades, as docs/reference/public-address.md shows, and test again",
+		Hint:    `voters are not affected. Make the proxy pass on WebSocket upgrades, as the help topic "addresses" shows, and test again`,
 		ToDo:    problem.Do(problem.TestAddress),
 	}
 }

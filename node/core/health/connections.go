@@ -96,12 +96,12 @@ func (w *warnings) checkObserverSlots(s *Status, g *ledger.Genesis) {
 	}
 
 	hint := fmt.Sprintf("ask one observer in %d to serve the others, by opening a port and setting "+
-		`"listen" to /ip4/0.0.0.0/tcp/4711. docs/operating/observers.md says how`, p2p.FollowersPerServer)
+		`"listen" to /ip4/0.0.0.0/tcp/4711. The manual says how`, p2p.FollowersPerServer)
 	if g.Private {
 		hint = "only parties serve a private network: make another party reachable, or have some observers sync on a timer instead of running"
 	}
 	w.warn("full", hint, "this node is full: %s no place here, and may get new records up to a minute and a half late",
-		problem.Plural(s.Waiting, "observer has", "observers have"))
+		problem.Plural(s.Waiting, "observer has", "observers have")).try(problem.ReadManual, "observers")
 }
 
 // isolated reports whether the network has other parties and none of them is connected.

@@ -243,8 +243,9 @@ func (w *warnings) checkNoPeers(s *Status, g *ledger.Genesis, isParty bool) {
 // checkReleases warns of peers whose release is incompatible with this one.
 func (w *warnings) checkReleases(s *Status) {
 	if len(s.TooNew) > 0 {
-		w.grave("upgrade", "upgrade this node: docs/operating/upgrading.md says how",
-			"this node's release of pyvnode is too old for %s: nothing is exchanged with them", w.partyNames(s.TooNew))
+		w.grave("upgrade", "upgrade this node, as the manual describes",
+			"this node's release of pyvnode is too old for %s: nothing is exchanged with them", w.partyNames(s.TooNew)).
+			try(problem.ReadManual, "upgrading")
 	}
 	if len(s.TooOld) > 0 {
 		w.warn("old-release", "ask them to upgrade: nodes of two successive releases work together, older ones need not",

@@ -11,6 +11,7 @@ var taskPages = map[problem.Task]string{
 	problem.BackUp:              "/backup",
 	problem.DismissRestore:      "/backup/report",
 	problem.Invite:              "/network/invite",
+	problem.ReadManual:          "/help/{topic}",
 	problem.ResumeMail:          "/mail",
 	problem.SetUpMail:           "/mail",
 	problem.ListObservers:       "/network/observers",
