@@ -68,8 +68,7 @@ cp "$from"/man/man1/* "$prefix/share/man/man1/"
 cp "$from/completion/pyvnode.bash" "$bash/pyvnode"
 cp "$from/completion/_pyvnode" "$zsh/"
 cp "$from/completion/pyvnode.fish" "$fish/"
-rm -rf "$prefix/share/doc/pyvnode/docs" "$prefix/share/doc/pyvnode/source" # pages of an earlier release may have moved
+(cd "$prefix/share/doc/pyvnode" && rm -rf docs source README.md CONTRIBUTING.md) # pages of an earlier release may have moved
 cp -R "$from"/*.md "$from/LICENSE" "$from/THIRD-PARTY-LICENSES" "$from/sbom.cdx.json" "$from/docs" "$prefix/share/doc/pyvnode/"
-[ ! -d "$from/source" ] || cp -R "$from/source" "$prefix/share/doc/pyvnode/" # the files that the pages link to
 "$prefix/bin/pyvnode" --version
 case :$PATH: in *":$prefix/bin:"*) ;; *) echo "add $prefix/bin to your PATH" >&2 ;; esac
