@@ -1,13 +1,19 @@
 package docs
 
 import (
-	"regexp"
 	"strings"
+	"unicode"
 )
-
-var notInAnchor = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
 
 // Anchor returns the URL fragment of a Markdown heading, by the same rule as GitHub.
 func Anchor(heading string) string {
-	return strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(heading), ""), " ", "-")
+	return strings.Map(func(r rune) rune {
+		switch {
+		case r == ' ':
+			return '-'
+		case r == '-' || r == '_' || unicode.IsLetter(r) || unicode.IsNumber(r):
+			return unicode.ToLower(r)
+		}
+		return -1 // dropped
+	}, heading)
 }
