@@ -62,7 +62,7 @@ test("the search works without a server", async () => {
   await page.waitForURL(/emergencies\.html#a-stolen-key$/);
 
   await page.goBack();
-  await page.getByRole("searchbox").fill("<b>xyzzy(");
-  await page.getByText("No section has all of these words").waitFor();
+  await page.getByRole("searchbox").fill("(xyzzy");
+  await page.getByText("Nothing was found").waitFor();
   await page.leave();
 });

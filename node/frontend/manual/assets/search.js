@@ -5,6 +5,7 @@
 
 const maxResults = 30;
 const excerptLength = 220;
+const missingWordPenalty = 4; // divides a score
 
 /** @type {Section[]} */
 const sections = Reflect.get(globalThis, 'manualSections'); // set by sections.js
@@ -35,7 +36,7 @@ const startingWith = (source) => new RegExp(`\\b(${source})`, 'gi');
 const count = (text, pattern) => text.match(pattern)?.length ?? 0;
 
 /**
- * score rates a section, and returns 0 unless the section has every word.
+ * score rates a section, and returns 0 if it has none of the words.
  * @param {Section} section
  * @param {RegExp[]} words
  * @param {RegExp} phrase all the words in a row
@@ -48,11 +49,12 @@ function score(section, words, phrase) {
     Math.min(3, count(section.text, pattern));
 
   const rates = words.map(rate);
-  if (rates.includes(0)) return 0;
+  const total = rates.reduce((sum, one) => sum + one, 2 * rate(phrase));
+  const missing = rates.filter((one) => one === 0).length;
 
   // Most readers want a guide, so the guides come before the reference, and the design comes last.
   const weight = { guides: 3, operating: 3, reference: 2 }[section.url.split('/')[0]] ?? 1;
-  return weight * rates.reduce((sum, one) => sum + one, 2 * rate(phrase));
+  return (weight * total) / missingWordPenalty ** missing;
 }
 
 /**
@@ -94,7 +96,7 @@ function showResults() {
     .filter((result) => result.score > 0)
     .sort((a, b) => b.score - a.score);
 
-  summary.textContent = found.length === 0 ? 'No section has all of these words. Try fewer.' : `Sections found: ${found.length}`;
+  summary.textContent = found.length === 0 ? 'Nothing was found. Try other words.' : `Sections found: ${found.length}`;
   if (found.length > maxResults) summary.append(`. These are the best ${maxResults}.`);
 
   for (const { section } of found.slice(0, maxResults)) {
