@@ -68,7 +68,7 @@ func TestManual(t *testing.T) {
 // referenceDir. A command that has help groups of its own gets a separate page.
 func commandPages(t *testing.T, root *cobra.Command) map[string]string {
 	t.Helper()
-	m := manual{
+	m := reference{
 		notes:  readText(t, filepath.Join(referenceDir, "scripting.md")),
 		shared: findSharedFlags(root),
 	}
@@ -129,14 +129,14 @@ func commandTable(commands []*cobra.Command) string {
 	return table
 }
 
-// manual renders the sections of the command reference.
-type manual struct {
+// reference renders the sections of the command reference.
+type reference struct {
 	notes  string // the text of scripting.md
 	shared sharedFlags
 }
 
 // sections renders a section for each command, followed by those of its subcommands.
-func (m manual) sections(t *testing.T, commands ...*cobra.Command) string {
+func (m reference) sections(t *testing.T, commands ...*cobra.Command) string {
 	t.Helper()
 	var b strings.Builder
 	for _, cmd := range commands {
@@ -158,7 +158,7 @@ func (m manual) sections(t *testing.T, commands ...*cobra.Command) string {
 }
 
 // flags renders a table of the command's own flags. It only names those that another page explains.
-func (m manual) flags(cmd *cobra.Command) string {
+func (m reference) flags(cmd *cobra.Command) string {
 	var rows string
 	var shared, settingFlags []string
 	for _, f := range visibleFlags(cmd) {
