@@ -8,8 +8,8 @@ var helpSections = map[string]string{
 	"login":    "use-the-console#if-somebody-cannot-log-in",
 	"code":     "use-the-console#if-somebody-cannot-log-in",
 	"onetime":  "use-the-console#if-somebody-cannot-log-in",
-	"reauth":   "users#sessions",
-	"relogin":  "users#sessions",
+	"reauth":   "users#second-factors",
+	"relogin":  "users#second-factors",
 	"role":     "users#roles",
 	"error":    "troubleshooting",
 	"step":     "manual",
@@ -92,9 +92,9 @@ var helpSections = map[string]string{
 	"records": "use-the-console#the-pages",
 	"search":  "use-the-console#the-pages",
 	"live":    "use-the-console#the-pages",
-	"record":  "assurances#records",
-	"audit":   "assurances#audits",
-	"recount": "assurances#certificates-and-recounts",
+	"record":  "assurances#records-and-audits",
+	"audit":   "assurances#records-and-audits",
+	"recount": "assurances#votes-and-results",
 
 	// Administration
 	"administration": "use-the-console#add-a-user",
