@@ -10,5 +10,5 @@
 // entry that was ever confirmed. The signers sign the successor that names the cut, and their
 // signatures become a [Link] of the [Chain] that leads from the first network to the current one.
 //
-// The package does no I/O. docs/design/formats.md specifies the bytes, and docs/operating/parties.md the rules.
+// The package does no I/O. docs/design/formats.md specifies the bytes, and docs/design/handover.md the rules.
 package handover

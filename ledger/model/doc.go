@@ -1,5 +1,5 @@
 // Package model checks the claims of the protocol by visiting every state of small networks. Only
-// tests use it. docs/design/models.md lists the claims and the bounds.
+// tests use it. docs/design/confirmed.md#models-of-the-protocol lists the claims and the bounds.
 //
 // This package is internal to pyvnode, and can change with every release.
 //

@@ -9,7 +9,7 @@ const (
 	CanFinish      Claim = "once an honest signer has sealed, the honest signers can finish"
 )
 
-// Handover follows rules R1 to R7 of docs/operating/parties.md. A record, once written, can reach any
+// Handover follows rules R1 to R7 of docs/design/handover.md. A record, once written, can reach any
 // signer at any time or never. So a step may rely on a record's existence, but no signer can be
 // relied on to know of one. A restart changes nothing, because every step is durable.
 //

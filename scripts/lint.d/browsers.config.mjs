@@ -1,5 +1,5 @@
 // ESLint configuration that rejects JavaScript and CSS which the oldest supported browsers lack.
-// docs/operating/console.md promises these versions.
+// docs/operating/use-the-console.md promises these versions.
 import css from '@eslint/css';
 import compat from 'eslint-plugin-compat';
 import esx from 'eslint-plugin-es-x';

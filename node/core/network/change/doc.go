@@ -1,6 +1,6 @@
 // Package change carries out a handover on a running node: it proposes, approves, seals, assembles
 // and checks the cut, signs, and learns of certified successors. Package handover defines the
-// records, and docs/operating/parties.md the rules R1 to R7 that comments here refer to.
+// records, and docs/design/handover.md the rules R1 to R7 that comments here refer to.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
