@@ -91,7 +91,7 @@ func TestPausedNodeAsksNobodyToVoteAgain(t *testing.T) {
 	}
 
 	for _, page := range pages("en", "This site cannot take votes yet.") {
-		wantUnseen(t, page, "If it is missing, vote again.")
+		wantUnseen(t, page, "If it is missing, vote again.", "The latest records may be missing")
 	}
 
 	// The officers' page of the same restore names the party.
