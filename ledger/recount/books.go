@@ -40,7 +40,7 @@ func (l *Ledger) Books(only record.ContentID) (all []Book) {
 			if only != (record.ContentID{}) || !official {
 				continue
 			}
-			if broughtForward := s != now && now.Replaced(b, s); !broughtForward {
+			if replaced := s != now && now.Replaced(b, s); !replaced {
 				all = append(all, recountBook(s.Link(b)))
 			}
 		}

@@ -188,7 +188,8 @@ func readReplication(dir string) (map[string]*hostState, error) {
 		err = prepareStates(file, states)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("replication state: %w; it is safe to delete the file, and all records are then offered again", err)
+		// The cause is not wrapped, because its hint would be to restore the file.
+		return nil, fmt.Errorf("replication state: %v; it is safe to delete the file, and all records are then offered again", err)
 	}
 	return states, nil
 }

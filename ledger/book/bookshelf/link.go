@@ -29,7 +29,7 @@ type Link struct {
 	// Named reports that the terms of a handover name the writer, so no trustee has to agree.
 	Named bool
 	// RolesMatch reports that the book has the writer, trustees and approver that [Shelf.RolesFor]
-	// expects.
+	// expects, or those that release 0.2.0 assigned.
 	RolesMatch bool
 	// Deciding lists the trustees who have not agreed yet, while too few have. It is empty if
 	// Named is set.

@@ -59,9 +59,9 @@ type ofxReader struct {
 	state     state
 	// inTarget is set inside the element that names the counterparty's account.
 	inTarget bool
-	// hasOwnCurrency means that the transaction's amount is not converted to the statement's
+	// unconverted means that the transaction's amount is not converted to the statement's
 	// currency.
-	hasOwnCurrency bool
+	unconverted bool
 }
 
 // readTag handles one start or end tag, and the text that follows it.
@@ -100,7 +100,7 @@ func (o *ofxReader) readTag(name, value string) error {
 		o.balance = nil
 		return o.endTransaction()
 	case "CURRENCY":
-		o.hasOwnCurrency = true
+		o.unconverted = true
 
 	case "LEDGERBAL":
 		o.balance = &rawBalance{line: o.line}
@@ -129,7 +129,7 @@ func (o *ofxReader) readField(name, value string) {
 	switch name {
 	case "CURSYM":
 		// The line belongs to this account, so a foreign amount must become a finding.
-		if o.hasOwnCurrency && o.parser.foreign(value) {
+		if o.unconverted && o.parser.foreign(value) {
 			o.cells[Amount] += " " + value
 		}
 	case "MEMO", "TRNTYPE": // These add to the text, which must not grow without limit.
@@ -154,7 +154,7 @@ func (o *ofxReader) beginTransaction(s state) error {
 	o.firstLine = o.line
 	o.state = s
 	o.inTarget = false
-	o.hasOwnCurrency = false
+	o.unconverted = false
 	return nil
 }
 
