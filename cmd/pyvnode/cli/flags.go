@@ -83,3 +83,14 @@ func (a *App) DataFlag() string {
 	}
 	return ""
 }
+
+// CountTrue returns the number of true values. Commands use it to reject flags that exclude each
+// other.
+func CountTrue(values ...bool) (n int) {
+	for _, value := range values {
+		if value {
+			n++
+		}
+	}
+	return n
+}

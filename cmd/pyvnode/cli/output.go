@@ -161,7 +161,9 @@ func narrowColumns(heads []paper.Head, widths []int) {
 	for {
 		all, widest := -gap, -1
 		for i, width := range widths {
-			if all += width + gap; !heads[i].Amount && width > least && (widest < 0 || width > widths[widest]) {
+			all += width + gap
+			canShrink := !heads[i].Amount && width > least
+			if canShrink && (widest < 0 || width > widths[widest]) {
 				widest = i
 			}
 		}

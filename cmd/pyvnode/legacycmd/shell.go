@@ -229,7 +229,8 @@ func (e *editor) candidates(before, word string) (found []string) {
 		}
 		for _, entry := range entries {
 			name := entry.Name()
-			if !strings.HasPrefix(name, start) || start == "" && strings.HasPrefix(name, ".") || strings.ContainsFunc(name, unicode.IsSpace) {
+			hidden := start == "" && strings.HasPrefix(name, ".") // Typing the dot reveals such a file.
+			if !strings.HasPrefix(name, start) || hidden || strings.ContainsFunc(name, unicode.IsSpace) {
 				continue
 			}
 			if entry.IsDir() {

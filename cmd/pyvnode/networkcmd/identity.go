@@ -40,8 +40,9 @@ refuses unless a quorum remains to approve that.
 		Args:    terminal.Arguments(cobra.NoArgs),
 		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			makesKey := create || next
 			switch {
-			case (create || next) && (revoke || dismiss), revoke && dismiss:
+			case cli.CountTrue(makesKey, revoke, dismiss) > 1:
 				return terminal.UsageError("--revoke and --dismiss-alarm cannot be combined with other actions", terminal.HelpHint(cmd))
 			case revoke:
 				return revokeKey(cmd.Context(), a, revoking)

@@ -84,14 +84,16 @@ directory was only moved, and otherwise --lost.`,
 				}
 			}
 
+			modes := cli.CountTrue(dryRun, dismiss, only != "")
+			answersDoubt := lost || nothingLost
 			switch {
-			case dryRun && (dismiss || only != "") || dismiss && only != "":
+			case modes > 1:
 				return terminal.UsageError("--dry-run, --only and --dismiss cannot be combined", "give one of them")
-			case copied && (dryRun || dismiss || only != ""):
+			case copied && modes > 0:
 				return terminal.UsageError("--copied cannot be combined with --dry-run, --only or --dismiss", "give one of them")
-			case lost && nothingLost, (lost || nothingLost) && (copied || dryRun || dismiss || only != ""):
+			case lost && nothingLost, answersDoubt && (copied || modes > 0):
 				return terminal.UsageError("--lost and --nothing-lost cannot be combined with each other or with another action", "give one of them")
-			case lost, nothingLost:
+			case answersDoubt:
 				return answerDoubt(cmd.Context(), a, lost)
 			case copied:
 				return markCopied(cmd.Context(), a)

@@ -230,11 +230,21 @@ func printListed(a *cli.App, w io.Writer, i int, e records.Listed, hops bool) er
 	if e.Disputed {
 		notes = append(notes, "disputed")
 	}
-	if s := e.Standing; s != nil && (e.Disputed || s.State != records.Confirmed && e.Kind != ledger.KindWitness) {
+	if showsStanding(&e) {
 		notes = append(notes, e.Standing.String())
 	}
 	if len(notes) == 0 {
 		return nil
 	}
 	return terminal.Indented(w, strings.Join(notes, "; "))
+}
+
+// showsStanding reports whether a list says how far the cosigners vouch for an entry. It does so for
+// a disputed entry, and for an unconfirmed one unless that is a witness entry.
+func showsStanding(e *records.Listed) bool {
+	if e.Standing == nil {
+		return false
+	}
+	unconfirmedRecord := e.Standing.State != records.Confirmed && e.Kind != ledger.KindWitness
+	return e.Disputed || unconfirmedRecord
 }

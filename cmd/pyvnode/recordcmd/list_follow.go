@@ -89,7 +89,9 @@ func (f *follower) run(ctx context.Context, a *cli.App, kinds []string, limit in
 		if limit > 0 {
 			f.request.Limit -= printed
 		}
-		if limit > 0 && f.request.Limit == 0 || !f.keepGoing && !page.More {
+		reachedLimit := limit > 0 && f.request.Limit == 0
+		reachedEnd := !f.keepGoing && !page.More
+		if reachedLimit || reachedEnd {
 			return nil
 		}
 		if f.keepGoing {

@@ -99,7 +99,7 @@ records while this one is offline.`,
 			if len(source.files) == 0 && !stdin {
 				return a.PutAndWait(cmd.Context(), &waiting, func() error { return putOne(a, cmd, kind, args, payload, &waiting) })
 			}
-			if len(args) > 0 || cmd.Flags().Changed("payload") || len(source.files) > 0 && stdin {
+			if cli.CountTrue(len(args) > 0, cmd.Flags().Changed("payload"), len(source.files) > 0, stdin) > 1 {
 				return terminal.UsageError("give one of: key=value arguments, --payload, --file, --stdin", terminal.HelpHint(cmd))
 			}
 			return a.PutAndWait(cmd.Context(), &waiting, func() error {

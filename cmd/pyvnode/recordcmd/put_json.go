@@ -35,8 +35,9 @@ func (d *documentFlags) addFlags(flags *pflag.FlagSet) {
 // check rejects flags that would have no effect.
 func (d *documentFlags) check(cmd *cobra.Command, args []string) error {
 	given := cmd.Flags().Changed
+	hasOtherInput := len(args) > 0 || given("payload") || given("file") || given("stdin")
 	switch {
-	case given("json") && (len(args) > 0 || given("payload") || given("file") || given("stdin")):
+	case given("json") && hasOtherInput:
 		return terminal.UsageError("give one of: --json, key=value arguments, --payload, --file, --stdin", terminal.HelpHint(cmd))
 	case !given("json") && (given("key") || given("time")):
 		return terminal.UsageError("--key and --time require --json", terminal.HelpHint(cmd))

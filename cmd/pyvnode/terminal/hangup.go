@@ -55,7 +55,7 @@ func (h *Hangups) follow() {
 	for gone := 0; ; {
 		select {
 		case <-h.signals:
-			if !h.node.Load() || !h.ignored && h.terminal && terminalIsGone() {
+			if h.endsCommand() {
 				h.end()
 				return
 			}
@@ -70,6 +70,15 @@ func (h *Hangups) follow() {
 			h.terminal = h.terminal && gone < 2 // wait one more tick: the signal may be in flight
 		}
 	}
+}
+
+// endsCommand reports whether a SIGHUP ends the command. It ends any command that runs no node. It
+// ends a node only if the node's terminal has closed, and the node was not started with nohup.
+func (h *Hangups) endsCommand() bool {
+	if !h.node.Load() {
+		return true
+	}
+	return !h.ignored && h.terminal && terminalIsGone()
 }
 
 // terminalIsGone reports whether the terminal closes within terminalCloseDelay.

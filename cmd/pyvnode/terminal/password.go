@@ -114,7 +114,9 @@ func ReadLine(in io.Reader) (string, error) {
 	var line []byte
 	for one := make([]byte, 1); len(line) < maxTyped; {
 		n, err := in.Read(one)
-		if n == 1 && one[0] == '\n' || errors.Is(err, io.EOF) && len(line) > 0 {
+		atNewline := n == 1 && one[0] == '\n'
+		endsWithoutNewline := errors.Is(err, io.EOF) && len(line) > 0
+		if atNewline || endsWithoutNewline {
 			return strings.TrimSuffix(string(line), "\r"), nil
 		}
 		if err != nil {

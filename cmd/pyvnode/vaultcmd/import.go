@@ -79,8 +79,9 @@ func importVault(ctx context.Context, a *cli.App, key, own *cli.KeySource, in op
 		return printVault(a, vaultStatus{Status: "imported", Entries: &added}, "took over "+problem.Plural(added, "entry", "entries"))
 	}
 
-	typed := key.File == "" && key.Passphrase.File == ""
-	if own.File != "" || own.Passphrase.File != "" || typed && vault.Exists(a.Config.Data()) {
+	ownKeyGiven := own.File != "" || own.Passphrase.File != ""
+	earlierKeyTyped := key.File == "" && key.Passphrase.File == ""
+	if ownKeyGiven || (earlierKeyTyped && vault.Exists(a.Config.Data())) {
 		return a.WithVault(ctx, own, adopt)
 	}
 	return adopt(nil)

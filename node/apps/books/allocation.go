@@ -213,11 +213,18 @@ func ChooseDebt(open []ReportLine, class book.Class, payee string, day book.Date
 	}
 
 	open = slices.DeleteFunc(open, func(o ReportLine) bool {
-		isPayees := payee != "" && (o.Withheld || o.Who == payee || samePayee(o.Who, payee))
-		return !isPayees || o.Since > day || o.Units != units
+		return !isOwedTo(&o, payee) || o.Since > day || o.Units != units
 	})
 	if len(open) != 1 {
 		return ""
 	}
 	return open[0].Ref
+}
+
+// isOwedTo reports whether a payment to a payee can settle an open item, judging by the names alone.
+func isOwedTo(item *ReportLine, payee string) bool {
+	if payee == "" {
+		return false
+	}
+	return item.Withheld || item.Who == payee || samePayee(item.Who, payee)
 }

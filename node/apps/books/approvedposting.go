@@ -42,7 +42,10 @@ func (v *bookView) proposalsFor(t *book.Transaction) []book.Proposed {
 // alone, and they may be unrelated to an approved payment of that amount.
 func (v *bookView) approvalFor(a *BookAct, body any) *book.Proposed {
 	t, ok := body.(*book.Transaction)
-	if !ok || a.Post == nil || t.Proposal != nil || v.inBatch && a.Post.Debt == "" {
+	if !ok || a.Post == nil || t.Proposal != nil {
+		return nil
+	}
+	if v.inBatch && a.Post.Debt == "" {
 		return nil
 	}
 
@@ -55,7 +58,9 @@ func (v *bookView) approvalFor(a *BookAct, body any) *book.Proposed {
 		if p.Approval == nil || v.paysOtherDebt(p.Proposal, &trial) || applyApprovedDetails(&trial, p.Proposal) != nil {
 			continue
 		}
-		if found == nil || found.Settles == nil && p.Settles != nil && t.Settles != nil {
+		// The first proposal wins, unless a later one names the debt and the first does not.
+		namesDebt := p.Settles != nil && t.Settles != nil
+		if found == nil || (namesDebt && found.Settles == nil) {
 			found = &p
 		}
 	}
@@ -103,7 +108,7 @@ func (v *bookView) refuseUnapproved(t *book.Transaction) error {
 			hint = fmt.Sprintf("if proposal %s is for this entry, %s once it is approved; otherwise propose it first", p.ID.String()[:records.ShortBallot], booking)
 		}
 	}
-	if len(t.Moves) != 1 || t.Target != nil || t.Promise == nil && !v.Account(t.Moves[0].To).Class.Owed() {
+	if !v.hintNamesAccounts(t) {
 		return refuse().Try(problem.Propose, v.Short(), "", string(t.Type))
 	}
 
@@ -113,6 +118,16 @@ func (v *bookView) refuseUnapproved(t *book.Transaction) error {
 		return refuse().Try(problem.ProposeRepayment, append(args, debt)...)
 	}
 	return refuse().Try(problem.ProposeBetween, append(args, string(t.Type))...)
+}
+
+// hintNamesAccounts reports whether the command that is suggested for proposing a transaction lists
+// its accounts. It does for a single posting that settles a promise or pays into a debt account, but
+// not for a refund or a correction.
+func (v *bookView) hintNamesAccounts(t *book.Transaction) bool {
+	if len(t.Moves) != 1 || t.Target != nil {
+		return false
+	}
+	return t.Promise != nil || v.Account(t.Moves[0].To).Class.Owed()
 }
 
 // useApproval fills in a transaction from the approved proposal that a request names.

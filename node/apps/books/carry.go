@@ -89,7 +89,8 @@ func nextDuty(s *bookshelf.Shelf, own ledger.Origin, skip map[record.ContentID]b
 		for _, old := range from.All() {
 			roles, named := s.RolesFor(old, from)
 			trustee := slices.Contains(roles.Trustees, own)
-			if skip[old.ID] || !named || roles.Writer != own && !trustee || len(old.Successors()) > 0 || from.Unfinished(old) {
+			hasRole := named && (roles.Writer == own || trustee)
+			if skip[old.ID] || !hasRole || len(old.Successors()) > 0 || from.Unfinished(old) {
 				continue
 			}
 			d := &duty{old: old.ID, title: old.Definition().Title}

@@ -76,6 +76,16 @@ type BookForward struct {
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
+// awaitsTrustees reports whether trustees have yet to compare the opening of the book that def
+// defines: its own, or those of the earlier book. None are needed if a handover approved the writer.
+func (f *BookForward) awaitsTrustees(def *book.Definition) bool {
+	if f.Approved {
+		return false
+	}
+	lacksMajority := len(def.Trustees) > 0 && f.Trustees < f.Needed
+	return lacksMajority || len(f.Awaited) > 0
+}
+
 // mismatches returns the differences that speak against the book's opening.
 func (f *BookForward) mismatches() []string {
 	return bookshelf.Mismatches(f.Differences)
@@ -227,7 +237,9 @@ func (f *Forwarding) create(ctx context.Context, n *NewForward, from record.Cont
 		}
 		return created.Book, nil
 	}
-	if was := mine.Forward; was == nil && len(mine.Accounts)+len(mine.Funds) > 0 || was != nil && was.Book != from {
+	startedAfresh := mine.Forward == nil && len(mine.Accounts)+len(mine.Funds) > 0
+	continuesAnother := mine.Forward != nil && mine.Forward.Book != from
+	if startedAfresh || continuesAnother {
 		return BookName{}, problem.Refuse(problem.ClassFailure, "already", "give the new one another title", "this node writes another book %q already", n.Title)
 	}
 	return mine.BookName, nil

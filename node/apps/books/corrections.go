@@ -339,7 +339,13 @@ func (v *bookView) withProposals(header *uuid.UUID, all []*book.Transaction) (pa
 	return parts, proposals
 }
 
-func sameID(a, b *record.ContentID) bool { return a == b || a != nil && b != nil && *a == *b }
+// sameID reports whether two optional IDs are equal, or both absent.
+func sameID(a, b *record.ContentID) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	return *a == *b
+}
 
 // nextVersion returns a copy of a transaction that can take its place.
 func (v *bookView) nextVersion(of *book.Posted) *book.Transaction {

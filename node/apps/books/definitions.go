@@ -282,7 +282,9 @@ func (v *bookView) retire(name string, all []record.ContentID) (any, error) {
 	}
 	for at, b := range v.Balances() {
 		a := v.Account(at.Account)
-		if b.Units != 0 && (at.Account == id || at.Fund == id && (a.Class == book.Holding || a.Class.Owed())) {
+		// A fund is empty without money and debts. Its past income and spending do not count.
+		ofFund := at.Fund == id && (a.Class == book.Holding || a.Class.Owed())
+		if b.Units != 0 && (at.Account == id || ofFund) {
 			return nil, problem.Refuse(problem.ClassFailure, "not-empty", "move it elsewhere first", "%s still has %s for %s", v.Label(at.Account), v.money(a.Asset, b.Units), v.Label(at.Fund))
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
+	"pyvnode/ledger/record"
 )
 
 const alreadyImported = "the book already has this amount from a bank statement"
@@ -47,5 +48,6 @@ func (v *bookView) sameAtBank(a, b book.Move) bool {
 	if a.Units != b.Units {
 		return false
 	}
-	return a.From == b.From && v.Account(a.From).Class.Carried() || a.To == b.To && v.Account(a.To).Class.Carried()
+	sameBankAccount := func(x, y record.ContentID) bool { return x == y && v.Account(x).Class.Carried() }
+	return sameBankAccount(a.From, b.From) || sameBankAccount(a.To, b.To)
 }

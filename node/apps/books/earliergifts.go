@@ -31,7 +31,8 @@ func (in *inboxItem) isNamed(name string) bool {
 	at := store.Ref{Origin: in.Place.Origin, Seq: in.Place.Seq}
 	byHash := len(name) >= records.MinPrefix && strings.HasPrefix(in.Place.Hash.String(), strings.ToLower(name))
 	byPlace := name == fmt.Sprintf("%v/%d", at.Origin, at.Seq) && !in.shadowed
-	return byHash || byPlace || !in.ended.IsZero() && name == records.PlaceRef(in.ended, at)
+	byEarlierPlace := !in.ended.IsZero() && name == records.PlaceRef(in.ended, at)
+	return byHash || byPlace || byEarlierPlace
 }
 
 // inbox returns the items that wait for the book: the gifts of earlier networks, oldest first, and then
@@ -56,7 +57,10 @@ func (v *bookView) inbox() []inboxItem {
 // earlierGifts returns all gifts of the networks before the book's, oldest first. It returns none for a
 // view that lacks a part of the book's history, in which they may have been adopted.
 func (v *bookView) earlierGifts() (all []inboxItem) {
-	if v.shelf.Before == nil || v.link == nil || v.link.Joined != nil && v.Book == v.Unjoined() {
+	if v.shelf.Before == nil || v.link == nil {
+		return nil
+	}
+	if lacksHistory := v.link.Joined != nil && v.Book == v.Unjoined(); lacksHistory {
 		return nil
 	}
 

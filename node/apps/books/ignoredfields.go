@@ -75,6 +75,15 @@ func (v *bookView) transactionEffects(n *NewTransaction, t *book.Transaction) ig
 		return err == nil && units == m.Units
 	}
 	isHolder := func(account record.ContentID) bool { return !strings.EqualFold(v.Label(account), ResourcePool) }
+	hasHolder := func(m book.Move) bool {
+		switch n.Holder {
+		case HolderGives:
+			return isHolder(m.From)
+		case HolderGets:
+			return isHolder(m.To)
+		}
+		return false
+	}
 	target, found := v.Find(n.Target)
 	return ignored.Effects{
 		"ref":      t.Ref != "",
@@ -96,9 +105,7 @@ func (v *bookView) transactionEffects(n *NewTransaction, t *book.Transaction) ig
 		"debt":     n.Proposal == "" && n.Type == "",
 		"parts":    n.Proposal == "",
 		"template": n.Proposal == "",
-		"holder": anyMove(func(m book.Move) bool {
-			return n.Holder == HolderGives && isHolder(m.From) || n.Holder == HolderGets && isHolder(m.To)
-		}),
+		"holder":   anyMove(hasHolder),
 	}
 }
 

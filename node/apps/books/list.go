@@ -21,13 +21,15 @@ func (k *Local) Transactions(ctx context.Context, q TransactionsQuestion, p prob
 		for _, who := range q.People {
 			people[who] = true
 		}
+		isListed := func(who string) bool { return who != "" && people[who] }
+
 		first := 0
 		if q.Newest > 0 {
 			first = max(0, v.Transactions()-q.Newest)
 		}
 		var numbers []int
 		for i := first; i < v.Transactions(); i++ {
-			if t := v.Transaction(i); len(people) == 0 || t.Donor != "" && people[t.Donor] || t.Recipient != "" && people[t.Recipient] {
+			if t := v.Transaction(i); len(people) == 0 || isListed(t.Donor) || isListed(t.Recipient) {
 				all, numbers = append(all, v.toTransaction(i, &t)), append(numbers, i)
 			}
 		}
@@ -54,8 +56,9 @@ func (v *bookView) toTransaction(number int, t *book.Posted) BookTransaction {
 		out.Replaces = append(out.Replaces, earlier.Ref)
 	}
 	given := map[book.Asset]int64{}
+	isGift := t.Type == book.Donation || t.Type == book.InKind
 	for _, m := range t.Moves {
-		if a := v.Account(m.From); a.Class == book.Income && (t.Type == book.Donation || t.Type == book.InKind) && v.EarnedBy(number, m.From) == "" {
+		if a := v.Account(m.From); a.Class == book.Income && isGift && v.EarnedBy(number, m.From) == "" {
 			given[a.Asset] += m.Units
 		}
 	}

@@ -115,6 +115,12 @@ func (v *bookView) isNamed(id record.ContentID, name string) bool {
 	return slices.ContainsFunc(v.Aliases(id), func(alias record.ContentID) bool { return Names(name, alias, v.Label(id)) })
 }
 
+// fitsName reports whether an optional name allows an account or a fund. An empty name allows any, and
+// other names are matched as in [Names].
+func (v *bookView) fitsName(id record.ContentID, name string) bool {
+	return name == "" || Names(name, id, v.Label(id))
+}
+
 // labelOfID returns the label of the account or fund whose whole ID is text, or "".
 func (v *bookView) labelOfID(text string) string {
 	id, err := record.ParseContentID(text)
@@ -127,7 +133,9 @@ func (v *bookView) labelOfID(text string) string {
 // accounts returns the accounts that are not retired, optionally filtered by asset and class.
 func (v *bookView) accounts(asset book.Asset, classes ...book.Class) (all []record.ContentID) {
 	for id, a := range v.Accounts() {
-		if !v.Retired(id) && (asset == "" || a.Asset == asset) && (len(classes) == 0 || slices.Contains(classes, a.Class)) {
+		hasAsset := asset == "" || a.Asset == asset
+		hasClass := len(classes) == 0 || slices.Contains(classes, a.Class)
+		if !v.Retired(id) && hasAsset && hasClass {
 			all = append(all, id)
 		}
 	}

@@ -221,7 +221,9 @@ func (v *bookView) citeMotion(plan *BookActed, t *book.Transaction, name string)
 	for _, paid := range v.paidBy(&posted) {
 		limit, total := m.limit(paid.Asset), paid.Units
 		for _, u := range uses {
-			if u.Citation == m.Citation && u.Asset == paid.Asset && u.kind == usedByPayment && (u.elsewhere || u.ref != t.Ref) {
+			paysUnderMotion := u.Citation == m.Citation && u.Asset == paid.Asset && u.kind == usedByPayment
+			isThisPayment := !u.elsewhere && u.ref == t.Ref
+			if paysUnderMotion && !isThisPayment {
 				total = addCapped(total, u.Units)
 			}
 		}

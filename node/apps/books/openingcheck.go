@@ -218,10 +218,11 @@ func (v *bookView) describeWanted(o *report.Opening, w report.WantedOpening) str
 		text += fmt.Sprintf(" instead of %s on %s", amount(f.Units), v.words.Day(f.Date))
 	}
 
+	entryStatesFact := f.Fact.Date == w.Date && f.Fact.Units == w.Units
 	switch {
 	case f.Fact.Date == 0 && o.Total.Date != 0:
 		return text + fmt.Sprintf(", so that the account has its statement’s %s on %s", amount(o.Total.Units), v.words.Day(o.Total.Date))
-	case f.Fact.Date == 0 || w.Off != 0 || f.Fact.Date == w.Date && f.Fact.Units == w.Units:
+	case f.Fact.Date == 0 || w.Off != 0 || entryStatesFact:
 		return text
 	case f.Fact.Date == f.Date && f.Fact.Units == f.Units:
 		return text + ", which already includes the earlier entries"

@@ -61,7 +61,10 @@ func (p *openingPlan) records(change *OpeningCorrection) (w openingRecords, err 
 // the stated balance. No note is written then, so that amending the entry later also corrects the
 // stated balance.
 func (p *openingPlan) entrySuffices() bool {
-	if !p.opensFund || p.stated.Units == 0 || p.Total.Date != 0 && p.stated.Fund == p.Rest {
+	if !p.opensFund || p.stated.Units == 0 {
+		return false
+	}
+	if takesRestOfStatement := p.Total.Date != 0 && p.stated.Fund == p.Rest; takesRestOfStatement {
 		return false
 	}
 	return slices.ContainsFunc(p.wanted, func(w report.WantedOpening) bool {
@@ -76,7 +79,10 @@ func (p *openingPlan) keepFacts() {
 		p.note(p.Rest, p.Total, true)
 	}
 	for _, w := range p.wanted {
-		if f := w.Of; f.Fact.Date != 0 && !f.Fact.Noted && (w.Changes() || f.Fact.Date != f.Date) {
+		f := w.Of
+		onlyInferred := f.Fact.Date != 0 && !f.Fact.Noted
+		mayBeLost := w.Changes() || f.Fact.Date != f.Date
+		if onlyInferred && mayBeLost {
 			p.note(f.Fund, f.Fact, false)
 		}
 	}

@@ -101,8 +101,7 @@ func (v *bookView) settleOpen(plan *BookActed, t *book.Transaction, n *NewTransa
 
 	first := open[0]
 	open = slices.DeleteFunc(open, func(o report.Open) bool {
-		return !slices.Contains(classes, o.Class) ||
-			*account != "" && !Names(*account, o.Account, v.Label(o.Account)) || n.Fund != "" && !Names(n.Fund, o.Fund, v.Label(o.Fund))
+		return !slices.Contains(classes, o.Class) || !v.fitsName(o.Account, *account) || !v.fitsName(o.Fund, n.Fund)
 	})
 	switch {
 	case len(open) == 0:

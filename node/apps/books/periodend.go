@@ -247,7 +247,8 @@ func (v *bookView) openYearEnds(review *report.Review, today book.Date) (all []B
 			repeats := slices.ContainsFunc(all, func(later BankReconciliation) bool {
 				return later.Account == r.Account && later.Asset == r.Asset && later.StatementDate == r.StatementDate
 			})
-			if r.StatementDate >= year.Since && (hasEntries || r.Difference != "" && !repeats) {
+			hasNewDifference := r.Difference != "" && !repeats
+			if r.StatementDate >= year.Since && (hasEntries || hasNewDifference) {
 				all = append(all, r)
 			}
 		}

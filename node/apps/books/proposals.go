@@ -91,7 +91,7 @@ func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 			all = append(all, one)
 		}
 	}
-	if f := v.forwardStatus(own); f != nil && !f.Approved && (f.Trustees < f.Needed && len(def.Trustees) > 0 || len(f.Awaited) > 0) {
+	if f := v.forwardStatus(own); f != nil && f.awaitsTrustees(def) {
 		all = append(all, BookProposal{ID: v.Forward().ID, Place: f.UpTo, What: "the opening is what the earlier network had", Moves: []BookMove{}, State: ProposalWaits,
 			Approvals: f.Trustees, Needed: f.Needed, Yours: f.Yours, Opening: true})
 	}

@@ -84,7 +84,9 @@ func (v *bookView) rate(plan *BookActed, n *NewRate) (any, error) {
 // one written later wins.
 func (v *bookView) rateOn(of, in book.Asset, on book.Date) (value *big.Rat, said BookRate) {
 	rates := notesFor(v, on, func(r *book.Rate) bool {
-		return r.Date <= on && (r.Of == of && r.In == in || r.Of == in && r.In == of)
+		direct := r.Of == of && r.In == in
+		inverse := r.Of == in && r.In == of
+		return r.Date <= on && (direct || inverse)
 	})
 	for _, r := range rates {
 		if r.Date < said.Date {

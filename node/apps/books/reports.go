@@ -48,7 +48,8 @@ type statementLine struct {
 func (v *bookView) linesOf(of record.ContentID) (lines []statementLine) {
 	v.Moves(func(i int, at book.Cell, units int64) {
 		a := v.Account(at.Account)
-		if at.Account != of && (at.Fund != of || a.Class != book.Holding) || units == 0 {
+		belongs := at.Account == of || (at.Fund == of && a.Class == book.Holding)
+		if !belongs || units == 0 {
 			return
 		}
 		units *= SignOf(a.Class)

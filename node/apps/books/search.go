@@ -122,9 +122,11 @@ func (v *bookView) search(q *EntriesQuestion) (*BookEntries, error) {
 		if lacks {
 			out.NoReceipt++
 		}
+		wantsCorrected := q.Ref != "" || q.Corrected
+		stillCounts := !t.Reversed && t.Type != book.Correction
 		switch {
 		case q.NoReceipt && !lacks, !f.matches(&t):
-		case q.Ref != "" || q.Corrected || !t.Reversed && t.Type != book.Correction:
+		case wantsCorrected || stillCounts:
 			hits = append(hits, hit{cmp.Or(t.Happened, t.Date), i})
 			total.add(v, v.postings(&t), f.fund)
 		case t.Reversed:
@@ -288,7 +290,10 @@ func setOf[T comparable](all []T) map[T]bool {
 }
 
 func (f *entryFilter) matches(t *book.Posted) bool {
-	if day := cmp.Or(t.Happened, t.Date); f.ref != "" && t.Ref != f.ref || day < f.days.Since || day > f.days.Until {
+	if f.ref != "" && t.Ref != f.ref {
+		return false
+	}
+	if !f.days.contains(cmp.Or(t.Happened, t.Date)) {
 		return false
 	}
 	if f.fund != nil && !slices.ContainsFunc(f.v.postings(t), func(m book.Move) bool { return m.Fund == *f.fund }) {

@@ -28,7 +28,10 @@ func ParsePart(text string) (p NewPart, err error) {
 		to, p.Fund = to[:i], strings.TrimSpace(to[i+1:])
 	}
 	p.Amount, p.From, p.To = strings.TrimSpace(amount), strings.TrimSpace(from), strings.TrimSpace(to)
-	if p.Amount == "" || strings.Contains(p.Amount, ">") || !both && strings.TrimSpace(way) != "" {
+
+	lacksAmount := p.Amount == "" || strings.Contains(p.Amount, ">")
+	lacksArrow := !both && strings.TrimSpace(way) != ""
+	if lacksAmount || lacksArrow {
 		return p, problem.Refuse(problem.ClassUsage, "usage", "write it like \"1,500.00: Bank > Wages: General\"", "%q is not a part of an entry", record.Shorten(text))
 	}
 	return p, nil

@@ -115,7 +115,7 @@ func (v *bookView) singleMove(plan *BookActed, t *book.Transaction, n *NewTransa
 func (v *bookView) filterByCounterAccount(accounts []record.ContentID, name string, others []record.ContentID) []record.ContentID {
 	fit := slices.DeleteFunc(slices.Clone(accounts), func(id record.ContentID) bool {
 		return !slices.ContainsFunc(others, func(other record.ContentID) bool {
-			return other != id && v.asset(other) == v.asset(id) && (name == "" || Names(name, other, v.Label(other)))
+			return other != id && v.asset(other) == v.asset(id) && v.fitsName(other, name)
 		})
 	})
 	if len(fit) == 0 {
