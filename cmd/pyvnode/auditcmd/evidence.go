@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -22,14 +21,9 @@ import (
 )
 
 func newEvidenceCmd(a *cli.App) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "evidence",
-		Short: "Show and verify proof that a node signed conflicting entries",
-		Args:  terminal.SubcommandOnly,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
-	cmd.AddCommand(newEvidenceListCmd(a), newEvidenceShowCmd(a), newEvidenceVerifyCmd(a), newEvidenceAcknowledgeCmd(a))
-	return cmd
+	return cli.Group("evidence", "Show and verify proof that a node signed conflicting entries",
+		newEvidenceListCmd(a), newEvidenceShowCmd(a), newEvidenceVerifyCmd(a), newEvidenceAcknowledgeCmd(a),
+	)
 }
 
 func newEvidenceListCmd(a *cli.App) *cobra.Command {
@@ -42,45 +36,43 @@ change of parties is included, and names its network. So is the evidence that a 
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithReader(cmd.Context(), func(r *records.Reader) error {
-				return a.Buffered(func(w io.Writer) error { return listEvidence(cmd.Context(), a, w, r) })
+				return listEvidence(cmd.Context(), a, r)
 			})
 		},
 	}
 }
 
-func listEvidence(ctx context.Context, a *cli.App, w io.Writer, r *records.Reader) error {
+func listEvidence(ctx context.Context, a *cli.App, r *records.Reader) (err error) {
 	all := records.Accusations(ctx, r)
-	if a.JSON() {
-		return terminal.EachJSON(w, all)
-	}
-	if len(all) == 0 {
-		return terminal.PrintLine(w, "none")
-	}
 
-	chain, err := a.ReadChain("")
-	if err != nil {
-		return err
-	}
-
-	widths := []int{cli.PeerIDColumns, 0}
-	err = terminal.Columns(w, widths, "ORIGIN", "FROZEN AT")
-	for _, x := range all {
-		name := partiesIn(chain, x.Network)[x.Origin]
-		frozen := fmt.Sprint(x.Seq)
-		if x.Kind == health.KindTwoSuccessors {
-			frozen = "-"
+	// Only the rows of the table need the chain, for the names of the parties.
+	var chain *handover.Chain
+	if len(all) > 0 && !a.JSON() {
+		if chain, err = a.ReadChain(""); err != nil {
+			return err
 		}
-		var ended ledger.Hash
-		if x.Network != r.Genesis().Network() {
-			ended = x.Network
-		}
-
-		err = errors.Join(err,
-			terminal.Columns(w, widths, x.Origin.String(), frozen),
-			terminal.Indented(w, strings.TrimSpace(name+" "+x.What)),
-			terminal.Indented(w, fmt.Sprintf("evidence %s, kind %s%s", x.ID.Short(), x.Kind, cli.InNetwork(ended))))
 	}
-	return err
+
+	return cli.Table[records.Accusation]{
+		Heads:  []string{"ORIGIN", "FROZEN AT"},
+		Widths: []int{cli.PeerIDColumns, 0},
+		Row: func(x records.Accusation) (cells, details []string) {
+			name := partiesIn(chain, x.Network)[x.Origin]
+			frozen := fmt.Sprint(x.Seq)
+			if x.Kind == health.KindTwoSuccessors {
+				frozen = "-"
+			}
+			var ended ledger.Hash
+			if x.Network != r.Genesis().Network() {
+				ended = x.Network
+			}
+
+			return []string{x.Origin.String(), frozen}, []string{
+				strings.TrimSpace(name + " " + x.What),
+				fmt.Sprintf("evidence %s, kind %s%s", x.ID.Short(), x.Kind, cli.InNetwork(ended)),
+			}
+		},
+	}.Print(a, all)
 }
 
 // partiesIn returns the names of the parties in one network of a chain.

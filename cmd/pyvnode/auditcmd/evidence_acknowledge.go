@@ -27,10 +27,7 @@ cosigners turn out to have backed another branch of it.`,
 					return err
 				}
 
-				if a.JSON() {
-					return terminal.PrintJSON(a.Stdout, f)
-				}
-				return terminal.PrintLine(a.Stdout, "acknowledged evidence %s against %s", f.ID.Short(), accused(f))
+				return a.Say(f, "acknowledged evidence %s against %s", f.ID.Short(), accused(f))
 			})
 		},
 	}

@@ -10,12 +10,7 @@ import (
 )
 
 func newBookCmd(a *cli.App) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "book",
-		Short: "Keep accounts, funds, gifts and payments, and trace money",
-		Args:  terminal.SubcommandOnly,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
+	cmd := cli.Group("book", "Keep accounts, funds, gifts and payments, and trace money")
 	for i := range transactionCmds {
 		cmd.AddCommand(newTransactionCmd(a, &transactionCmds[i]))
 	}

@@ -3,7 +3,6 @@ package bookcmd
 import (
 	"context"
 	"fmt"
-	"io"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -103,26 +102,21 @@ func openingRows(all []books.OpeningBalance) (rows [][2]string) {
 }
 
 func printForwarded(a *cli.App, done *books.Forwarded) error {
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, done)
+	rows := [][2]string{{"book", done.Book.Title}, {"from", fmt.Sprintf("%s, up to %s", done.From.Short(), cli.PlaceText(done.UpTo.Origin, done.UpTo.Seq))}}
+	if done.DryRun {
+		rows = append([][2]string{{"dry run", "nothing was written"}}, rows...)
+	} else {
+		rows = append(rows, [2]string{"id", done.Book.ID.String()}, [2]string{"written", problem.Plural(done.Records, "record", "records")})
 	}
-	return a.Buffered(func(w io.Writer) error {
-		rows := [][2]string{{"book", done.Book.Title}, {"from", fmt.Sprintf("%s, up to %s", done.From.Short(), cli.PlaceText(done.UpTo.Origin, done.UpTo.Seq))}}
-		if done.DryRun {
-			rows = append([][2]string{{"dry run", "nothing was written"}}, rows...)
-		} else {
-			rows = append(rows, [2]string{"id", done.Book.ID.String()}, [2]string{"written", problem.Plural(done.Records, "record", "records")})
-		}
-		rows = append(rows, openingRows(done.Opening)...)
-		if done.Promises > 0 {
-			rows = append(rows, [2]string{"promises", problem.Plural(done.Promises, "open pledge or commitment", "open pledges and commitments")})
-		}
-		for _, trustee := range done.Trustees {
-			rows = append(rows, [2]string{"trustee", trustee + " compares it"})
-		}
-		for _, warning := range done.Warnings {
-			rows = append(rows, [2]string{"warning", warning})
-		}
-		return terminal.Pairs(w, rows...)
-	})
+	rows = append(rows, openingRows(done.Opening)...)
+	if done.Promises > 0 {
+		rows = append(rows, [2]string{"promises", problem.Plural(done.Promises, "open pledge or commitment", "open pledges and commitments")})
+	}
+	for _, trustee := range done.Trustees {
+		rows = append(rows, [2]string{"trustee", trustee + " compares it"})
+	}
+	for _, warning := range done.Warnings {
+		rows = append(rows, [2]string{"warning", warning})
+	}
+	return a.Show(done, rows...)
 }

@@ -1,8 +1,6 @@
 package bookcmd
 
 import (
-	"io"
-
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
@@ -42,21 +40,16 @@ publishes this party's confirmation. Otherwise it lists the differences and exit
 }
 
 func printOpeningChecked(a *cli.App, done *books.OpeningChecked) error {
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, done)
+	rows := append([][2]string{{"book", done.Title}}, openingRows(done.Opening)...)
+	for _, difference := range done.Differences {
+		rows = append(rows, [2]string{"differs", difference})
 	}
-	return a.Buffered(func(w io.Writer) error {
-		rows := append([][2]string{{"book", done.Title}}, openingRows(done.Opening)...)
-		for _, difference := range done.Differences {
-			rows = append(rows, [2]string{"differs", difference})
-		}
-		switch {
-		case len(done.Differences) > 0:
-		case done.Put == nil:
-			rows = append(rows, [2]string{"opening", "agrees with this node's copy; nothing was written"})
-		default:
-			rows = append(rows, [2]string{"opening", "agrees with this node's copy"}, [2]string{"written", cli.PlaceText(*done.Put.Origin, *done.Put.Seq)})
-		}
-		return terminal.Pairs(w, rows...)
-	})
+	switch {
+	case len(done.Differences) > 0:
+	case done.Put == nil:
+		rows = append(rows, [2]string{"opening", "agrees with this node's copy; nothing was written"})
+	default:
+		rows = append(rows, [2]string{"opening", "agrees with this node's copy"}, [2]string{"written", cli.PlaceText(*done.Put.Origin, *done.Put.Seq)})
+	}
+	return a.Show(done, rows...)
 }

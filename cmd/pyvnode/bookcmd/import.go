@@ -226,17 +226,15 @@ func reverseImport(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 	if !s.DryRun {
 		a.Talk("If release 0.4.0 or older imported an overlapping statement, import that again.")
 	}
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, done)
-	}
+
 	lines := fmt.Sprintf("%s from %v to %v, %s %s in all", problem.Plural(done.Lines, "line", "lines"), done.Since, done.Until, done.Net, done.Asset.Name())
 	if done.Waiting+done.Matched+done.Rules > 0 {
 		lines += fmt.Sprintf("; also %d waiting, %d matched and %s", done.Waiting, done.Matched, problem.Plural(done.Rules, "rule", "rules"))
 	}
 	if s.DryRun {
-		return terminal.Pairs(a.Stdout, [2]string{"dry run", "nothing was written"}, [2]string{"would reverse", lines})
+		return a.Show(done, [2]string{"dry run", "nothing was written"}, [2]string{"would reverse", lines})
 	}
-	return terminal.Pairs(a.Stdout, [2]string{"account", done.Account}, [2]string{"reversed", lines})
+	return a.Show(done, [2]string{"account", done.Account}, [2]string{"reversed", lines})
 }
 
 // writePlan writes the statement's lines, with any open questions, as a spreadsheet.

@@ -3,7 +3,6 @@ package bookcmd
 import (
 	"cmp"
 	"context"
-	"io"
 	"slices"
 	"strings"
 
@@ -45,12 +44,7 @@ approver's node fetches them from there. Save the invoices with "pyvnode book re
 				if err != nil {
 					return err
 				}
-				return a.Buffered(func(w io.Writer) error {
-					if a.JSON() {
-						return terminal.EachJSON(w, all)
-					}
-					return printProposals(w, all, names)
-				})
+				return proposalTable(names).Print(a, all)
 			})
 		},
 	}
@@ -88,20 +82,23 @@ func discloseDebt(ctx context.Context, a *cli.App, key *cli.KeySource, proposed 
 	}
 }
 
-func printProposals(w io.Writer, all []treasury.Proposal, names bool) error {
-	var rows [][]string
-	for _, p := range all {
-		state, what := string(p.State), p.What
-		if p.Yours {
-			state = "waits for you"
-		}
-		if names && p.Recipient != "" {
-			what = strings.Replace(what, p.Recipient, cmp.Or(p.Payee, "not available here"), 1)
-		}
-		if names && len(p.Receipts) > 0 {
-			what += "; " + problem.Plural(len(p.Receipts), "invoice", "invoices")
-		}
-		rows = append(rows, []string{p.BookProposal.ID.String()[:8], state, p.Title, what})
+// proposalTable lays out a list of proposals. If names is set, it shows private payees and invoices.
+func proposalTable(names bool) cli.Table[treasury.Proposal] {
+	return cli.Table[treasury.Proposal]{
+		Heads:  []string{"PROPOSAL", "STATE", "BOOK", "WHAT"},
+		Widths: []int{8, 13, 20, 0},
+		Row: func(p treasury.Proposal) (cells, details []string) {
+			state, what := string(p.State), p.What
+			if p.Yours {
+				state = "waits for you"
+			}
+			if names && p.Recipient != "" {
+				what = strings.Replace(what, p.Recipient, cmp.Or(p.Payee, "not available here"), 1)
+			}
+			if names && len(p.Receipts) > 0 {
+				what += "; " + problem.Plural(len(p.Receipts), "invoice", "invoices")
+			}
+			return []string{p.BookProposal.ID.String()[:8], state, p.Title, what}, nil
+		},
 	}
-	return terminal.RowsOrNone(w, []int{8, 13, 20, 0}, []string{"PROPOSAL", "STATE", "BOOK", "WHAT"}, rows)
 }

@@ -1,6 +1,7 @@
 package bookcmd
 
 import (
+	"cmp"
 	"context"
 	"path/filepath"
 
@@ -37,23 +38,21 @@ To list the payments that have no receipt, use "pyvnode book entries --no-receip
 				if err != nil {
 					return err
 				}
-				if a.JSON() {
-					return terminal.EachJSON(a.Stdout, all)
-				}
-				var rows [][]string
-				for _, r := range all {
-					if r.Name == "" {
-						r.Name = "not on this node"
-					}
-					rows = append(rows, []string{r.Commit.String()[:8], r.Name})
-				}
-				return terminal.RowsOrNone(a.Stdout, []int{8, 0}, []string{"HASH", "FILE"}, rows)
+				return receiptTable.Print(a, all)
 			})
 		},
 	}
 	cmd.Flags().StringVarP(&dir, "output", "o", "", "directory to save the files in")
 	key.AddFlags(cmd.Flags())
 	return cmd
+}
+
+var receiptTable = cli.Table[treasury.Receipt]{
+	Heads:  []string{"HASH", "FILE"},
+	Widths: []int{8, 0},
+	Row: func(r treasury.Receipt) (cells, details []string) {
+		return []string{r.Commit.String()[:8], cmp.Or(r.Name, "not on this node")}, nil
+	},
 }
 
 // saveReceipts saves the files that this node has. Their names start with the hash, so they are

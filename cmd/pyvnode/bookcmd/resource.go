@@ -2,7 +2,6 @@ package bookcmd
 
 import (
 	"context"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -17,12 +16,7 @@ import (
 )
 
 func newResourceCmd(a *cli.App) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "resource",
-		Short: "Track who has hours, machines, vouchers and other resources",
-		Args:  terminal.SubcommandOnly,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
+	cmd := cli.Group("resource", "Track who has hours, machines, vouchers and other resources")
 	cmd.AddCommand(newResourceDefineCmd(a))
 	for i := range resourceCmds {
 		cmd.AddCommand(newTransactionCmd(a, &resourceCmds[i]))
@@ -92,20 +86,15 @@ Rerun the command to add holders, or to resume after an interruption. Holders' n
 }
 
 func printDefined(a *cli.App, d *books.ResourceDefined) error {
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, d)
+	rows := [][2]string{{"resource", d.Title}}
+	if d.DryRun {
+		rows = append(rows, [2]string{"dry run", "nothing was written"})
 	}
-	return a.Buffered(func(w io.Writer) error {
-		rows := [][2]string{{"resource", d.Title}}
-		if d.DryRun {
-			rows = append(rows, [2]string{"dry run", "nothing was written"})
-		}
-		made := "nothing: all of it is there"
-		if len(d.Made) > 0 {
-			made = strings.Join(d.Made, ", ")
-		}
-		return terminal.Pairs(w, append(rows, [2]string{"new", made})...)
-	})
+	made := "nothing: all of it is there"
+	if len(d.Made) > 0 {
+		made = strings.Join(d.Made, ", ")
+	}
+	return a.Show(d, append(rows, [2]string{"new", made})...)
 }
 
 func newResourceBookCmd(a *cli.App) *cobra.Command {

@@ -48,10 +48,7 @@ the last ledger entry with another party's copy.`,
 				if err != nil {
 					return err
 				}
-				if a.JSON() {
-					return terminal.PrintJSON(a.Stdout, out)
-				}
-				return terminal.Pairs(a.Stdout, out.rows()...)
+				return a.Show(out, out.rows()...)
 			})
 		},
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"io"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
@@ -65,13 +64,13 @@ func NamedPlace(parties ledger.Parties, o ledger.Origin, seq uint64) string {
 	return PlaceText(o, seq) + nameSuffix(parties[o])
 }
 
-// PrintPartyName prints a party's name, if it has one, below its row of a table. Beside the ID it
-// would move the other columns.
-func PrintPartyName(w io.Writer, name string) error {
+// PartyDetails returns the line that names a party below its row of a [Table], or nothing if the
+// party has no name. A name beside the ID would move the other columns.
+func PartyDetails(name string) []string {
 	if name == "" {
 		return nil
 	}
-	return terminal.Indented(w, "party "+name)
+	return []string{"party " + name}
 }
 
 // nameSuffix returns the text that follows a party's peer ID.

@@ -204,12 +204,10 @@ func (a *App) entryOf(ctx context.Context, id logID, wanted awaitedRecord) (at r
 }
 
 func (a *App) printStanding(o ledger.Origin, seq uint64, s records.Standing) error {
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, struct {
-			Origin   ledger.Origin    `json:"origin"`
-			Seq      uint64           `json:"seq"`
-			Standing records.Standing `json:"standing"`
-		}{o, seq, s})
-	}
-	return terminal.PrintLine(a.Stdout, "%s %s", s.State, PlaceText(o, seq))
+	result := struct {
+		Origin   ledger.Origin    `json:"origin"`
+		Seq      uint64           `json:"seq"`
+		Standing records.Standing `json:"standing"`
+	}{o, seq, s}
+	return a.Say(result, "%s %s", s.State, PlaceText(o, seq))
 }

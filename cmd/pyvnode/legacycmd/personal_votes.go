@@ -52,10 +52,8 @@ yes, import or sync again to get the votes that were refused.`,
 			}
 
 			policy := original.ReadPersonalPolicy(a.Config.Data())
-			if a.JSON() {
-				return terminal.PrintJSON(a.Stdout, map[string]original.PersonalPolicy{"publish": policy})
-			}
-			return terminal.PrintLine(a.Stdout, "%s: %s", policy, policyMeanings[policy])
+			result := map[string]original.PersonalPolicy{"publish": policy}
+			return a.Say(result, "%s: %s", policy, policyMeanings[policy])
 		},
 	}
 }

@@ -3,7 +3,6 @@ package mailcmd
 import (
 	"context"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -18,15 +17,10 @@ import (
 )
 
 func newMailCmd(a *cli.App) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "mail",
-		Short: "Email voters, donors and officers",
-		Args:  terminal.SubcommandOnly,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
-	cmd.AddCommand(newMailSetupCmd(a), newMailTestCmd(a), newMailStatusCmd(a), newMailSendCmd(a), newMailListCmd(a), newMailCancelCmd(a),
-		newMailResumeCmd(a), newMailNotifyCmd(a))
-	return cmd
+	return cli.Group("mail", "Email voters, donors and officers",
+		newMailSetupCmd(a), newMailTestCmd(a), newMailStatusCmd(a), newMailSendCmd(a), newMailListCmd(a),
+		newMailCancelCmd(a), newMailResumeCmd(a), newMailNotifyCmd(a),
+	)
 }
 
 // changeMail performs an action in the running node, records it in the journal and prints the status.
@@ -212,9 +206,6 @@ func newMailNotifyCmd(a *cli.App) *cobra.Command {
 }
 
 func printMailStatus(a *cli.App, s mail.Status) error {
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, s)
-	}
 	rows := [][2]string{{"mailbox", "none; set one with: " + cli.CommandOf(problem.Do(problem.SetUpMail))}}
 	if m := s.Mailbox; m != nil {
 		through := fmt.Sprintf("%s, port %d, %s", m.Host, m.Port, m.Security)
@@ -234,5 +225,5 @@ func printMailStatus(a *cli.App, s mail.Status) error {
 	for _, user := range slices.Sorted(maps.Keys(s.Notices)) {
 		rows = append(rows, [2]string{"notices", user + ", at " + s.Notices[user]})
 	}
-	return a.Buffered(func(w io.Writer) error { return terminal.Pairs(w, rows...) })
+	return a.Show(s, rows...)
 }

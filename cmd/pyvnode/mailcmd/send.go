@@ -144,7 +144,7 @@ func confirmMailing(ctx context.Context, a *cli.App, send mailer, m mail.Mailing
 		return false, terminal.UsageError(problem.Plural(len(doubtfulRecipients(plan)), "recipient needs", "recipients need")+" attention",
 			"see who with --dry-run, then send to the others with --yes")
 	}
-	if err := printRecipients(a.Stderr, doubtfulRecipients(plan)); err != nil {
+	if err := recipientTable.WriteText(a.Stderr, doubtfulRecipients(plan)); err != nil {
 		return false, err
 	}
 	sure, err := a.Confirm(ctx, "Send "+problem.Plural(plan.Selected, "message", "messages")+"?")
@@ -196,7 +196,7 @@ func printMailing(w io.Writer, r *mail.Report, m *mail.Mailing) error {
 	}
 	err := terminal.Pairs(w, rows...)
 	if doubtful := doubtfulRecipients(r); err == nil && len(doubtful) > 0 && m.Only == "" {
-		err = errors.Join(terminal.PrintLine(w, ""), printRecipients(w, doubtful))
+		err = errors.Join(terminal.PrintLine(w, ""), recipientTable.WriteText(w, doubtful))
 	}
 	if err == nil && m.DryRun && r.Preview != nil {
 		_, err = io.WriteString(w, terminal.PrintableLines("\nSubject: "+r.Preview.Subject+"\n\n"+r.Preview.Text()))
@@ -204,29 +204,25 @@ func printMailing(w io.Writer, r *mail.Report, m *mail.Mailing) error {
 	return err
 }
 
-func printRecipients(w io.Writer, all []mail.Recipient) error {
-	rows := make([][]string, len(all))
-	for i, r := range all {
-		details := []string{r.Name, r.Address, r.Reply}
+var recipientTable = cli.Table[mail.Recipient]{
+	Heads:  []string{"ID", "STATE", "RECIPIENT"},
+	Widths: []int{36, 9, 0},
+	Row: func(r mail.Recipient) (cells, details []string) {
+		facts := []string{r.Name, r.Address, r.Reply}
 		if r.State != mail.Accepted {
-			details = append(details, r.Obstacle.Describe())
+			facts = append(facts, r.Obstacle.Describe())
 		}
 		if r.NewAddress != "" {
-			details = append(details, "needs a new card for "+r.NewAddress)
+			facts = append(facts, "needs a new card for "+r.NewAddress)
 		}
 		if r.Shared {
-			details = append(details, "shared address")
+			facts = append(facts, "shared address")
 		}
-		rows[i] = []string{r.ID, string(r.State), strings.Join(slices.DeleteFunc(details, func(text string) bool { return text == "" }), "; ")}
-	}
-	return terminal.RowsOrNone(w, []int{36, 9, 0}, []string{"ID", "STATE", "RECIPIENT"}, rows)
+		facts = slices.DeleteFunc(facts, func(text string) bool { return text == "" })
+		return []string{r.ID, string(r.State), strings.Join(facts, "; ")}, nil
+	},
 }
 
 func printStates(a *cli.App, r *mail.Report) error {
-	return a.Buffered(func(w io.Writer) error {
-		if a.JSON() {
-			return terminal.EachJSON(w, r.Recipients)
-		}
-		return printRecipients(w, r.Recipients)
-	})
+	return recipientTable.Print(a, r.Recipients)
 }

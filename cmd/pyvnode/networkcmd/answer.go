@@ -41,10 +41,7 @@ Read the printed key to the parties that approve the change. Once they have, the
 			if err != nil {
 				return err
 			}
-			if a.JSON() {
-				return terminal.PrintJSON(a.Stdout, answered)
-			}
-			return terminal.Pairs(a.Stdout, answerRows(answered)...)
+			return a.Show(answered, answerRows(answered)...)
 		},
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 
 	"pyvnode/cmd/pyvnode/cli"
-	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
 	"pyvnode/node/core"
 	"pyvnode/node/core/health"
@@ -51,7 +50,7 @@ func revokeKey(ctx context.Context, a *cli.App, f revokeFlags) error {
 	for _, warning := range r.Warnings {
 		a.Talk("Warning: %s.", warning)
 	}
-	if !f.force && !a.JSON() && terminal.IsTerminal(a.Stdin) && terminal.IsTerminal(a.Stderr) {
+	if !f.force && a.CanAsk() {
 		if sure, err := a.Asker().Yes(ctx, fmt.Sprintf("Revoke the key of %s for good?", party)); err != nil || !sure {
 			return err
 		}
@@ -71,28 +70,25 @@ func revokeKey(ctx context.Context, a *cli.App, f revokeFlags) error {
 	if err != nil {
 		return err
 	}
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, r)
-	}
 	rows := [][2]string{{"revoked", fmt.Sprintf("the key of %s, from entry %d on", party, r.Seq)}}
 	if f.output != "" {
 		rows = append(rows, [2]string{"file", f.output + `; any party can store it with "pyvnode import"`})
 	} else if running == nil {
 		rows = append(rows, [2]string{"next", "start this node, so that the others learn of it"})
 	}
-	return terminal.Pairs(a.Stdout, append(rows, [2]string{"next", `another party proposes the replacement: "pyvnode network propose --replace"`})...)
+	return a.Show(r, append(rows, [2]string{"next", `another party proposes the replacement: "pyvnode network propose --replace"`})...)
 }
 
 // dismissAlarm dismisses the alarm about entries that this node did not write.
 func dismissAlarm(ctx context.Context, a *cli.App) error {
 	dismissed, err := operations.DismissKeyAlarm.Run(ctx, a.Caller(), a.Config.Data(), operations.None{})
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case a.JSON():
-		return terminal.PrintJSON(a.Stdout, map[string]bool{"dismissed": dismissed})
-	case dismissed:
-		return terminal.PrintLine(a.Stdout, "the alarm is dismissed")
 	}
-	return terminal.PrintLine(a.Stdout, "there is no alarm")
+
+	text := "there is no alarm"
+	if dismissed {
+		text = "the alarm is dismissed"
+	}
+	return a.Say(map[string]bool{"dismissed": dismissed}, "%s", text)
 }

@@ -26,12 +26,10 @@ its key. Inviting a party again replaces its earlier invitation.`,
 			if err != nil {
 				return err
 			}
-			if a.JSON() {
-				return terminal.PrintJSON(a.Stdout, struct {
-					Invitation string `json:"invitation"`
-				}{text})
-			}
-			return terminal.PrintLine(a.Stdout, "%s", text)
+			result := struct {
+				Invitation string `json:"invitation"`
+			}{text}
+			return a.Say(result, "%s", text)
 		},
 	}
 }

@@ -16,14 +16,9 @@ import (
 )
 
 func newObserverCmd(a *cli.App) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "observer",
-		Short: "Admit, list and remove the observers of a private network",
-		Args:  terminal.SubcommandOnly,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
-	cmd.AddCommand(newObserverAdmitCmd(a), newObserverListCmd(a), newObserverRemoveCmd(a))
-	return cmd
+	return cli.Group("observer", "Admit, list and remove the observers of a private network",
+		newObserverAdmitCmd(a), newObserverListCmd(a), newObserverRemoveCmd(a),
+	)
 }
 
 func newObserverAdmitCmd(a *cli.App) *cobra.Command {

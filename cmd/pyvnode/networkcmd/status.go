@@ -159,10 +159,7 @@ func proposalRows(p *change.Proposal) (rows [][2]string) {
 }
 
 func printProposal(a *cli.App, p *change.Proposal) error {
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, p)
-	}
-	return terminal.Pairs(a.Stdout, proposalRows(p)...)
+	return a.Show(p, proposalRows(p)...)
 }
 
 // changeParties runs an action on the running node, and records it in the journal.
@@ -183,7 +180,7 @@ func confirmProposal(ctx context.Context, a *cli.App, question string, dryRun bo
 		if dryRun {
 			return printProposal(a, p)
 		}
-		if !a.JSON() && terminal.IsTerminal(a.Stdin) && terminal.IsTerminal(a.Stderr) {
+		if a.CanAsk() {
 			if err := terminal.Pairs(a.Stderr, proposalRows(p)...); err != nil {
 				return err
 			}

@@ -103,7 +103,7 @@ func confirmSuccession(ctx context.Context, a *cli.App, s *founder.Succession, w
 	for _, warning := range warnings {
 		a.Talk("Warning: %s.", warning)
 	}
-	if force || a.JSON() || !terminal.IsTerminal(a.Stdin) || !terminal.IsTerminal(a.Stderr) {
+	if force || !a.CanAsk() {
 		return true, nil
 	}
 	sure, err := a.Asker().Yes(ctx, fmt.Sprintf("End %q for good?", s.Old.Name))

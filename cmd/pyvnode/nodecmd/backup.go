@@ -273,12 +273,6 @@ func listGenerations(a *cli.App, from backupSource) error {
 
 // printBackup prints a summary of a generation that was written or tested.
 func printBackup(a *cli.App, dir string, m *backup.Result) error {
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, struct {
-			generationSummary
-			Warnings []string `json:"warnings"`
-		}{summariseGeneration(dir, m.Manifest), m.Warnings})
-	}
 	secrets := "encrypted"
 	switch at := m.Secrets(); {
 	case at.IsZero():
@@ -286,7 +280,12 @@ func printBackup(a *cli.App, dir string, m *backup.Result) error {
 	case !at.Equal(m.Time):
 		secrets = "encrypted, as they were on " + terminal.UTC(at)
 	}
-	return terminal.Pairs(a.Stdout,
+
+	result := struct {
+		generationSummary
+		Warnings []string `json:"warnings"`
+	}{summariseGeneration(dir, m.Manifest), m.Warnings}
+	return a.Show(result,
 		[2]string{"backup", dir},
 		[2]string{"generation", fmt.Sprint(m.Number)},
 		[2]string{"entries", fmt.Sprint(m.TotalEntries())},

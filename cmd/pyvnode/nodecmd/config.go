@@ -20,12 +20,7 @@ type setting struct {
 }
 
 func newConfigCmd(a *cli.App) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "config",
-		Short: "Show the settings",
-		Args:  terminal.SubcommandOnly,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
+	cmd := cli.Group("config", "Show the settings")
 	cmd.AddCommand(&cobra.Command{
 		Use:   "show",
 		Short: "Show every setting and where its value comes from",

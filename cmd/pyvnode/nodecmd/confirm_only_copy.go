@@ -47,7 +47,7 @@ It refuses while the node's log lacks entries that it once had; see "pyvnode reb
 						risk = pausedRisk
 					}
 					a.Talk("%s", strings.ReplaceAll(risk, "\n", " "))
-					if !yes && !a.JSON() && terminal.IsTerminal(a.Stdin) && terminal.IsTerminal(a.Stderr) {
+					if !yes && a.CanAsk() {
 						if sure, err := a.Asker().Yes(ctx, "Is this the only copy of the node?"); err != nil || !sure {
 							return err
 						}
@@ -57,10 +57,8 @@ It refuses while the node's log lacks entries that it once had; see "pyvnode reb
 				if err := c.ConfirmOnlyCopy(ctx); err != nil {
 					return err
 				}
-				if a.JSON() {
-					return terminal.PrintJSON(a.Stdout, map[string]p2p.SigningState{"signing": p2p.SigningReady})
-				}
-				return terminal.PrintLine(a.Stdout, "The node can write.")
+				result := map[string]p2p.SigningState{"signing": p2p.SigningReady}
+				return a.Say(result, "The node can write.")
 			})
 		},
 	}

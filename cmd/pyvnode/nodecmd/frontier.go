@@ -43,34 +43,29 @@ the same digest have the same entries and evidence, unless a copy is damaged. "p
 	}
 }
 
+// printFrontier prints the end of each log, and then a blank line. It prints nothing without logs.
 func printFrontier(w io.Writer, parties ledger.Parties, f ledger.Frontier) error {
-	widths := []int{cli.PeerIDColumns, 12, 0}
-	for i, row := range f {
-		if i == 0 {
-			if err := terminal.Columns(w, widths, "ORIGIN", "SEQ", "HEIGHT"); err != nil {
-				return err
-			}
-		}
-		cells, hash := []string{row.Origin.String(), fmt.Sprint(row.Seq), fmt.Sprint(row.Height)}, row.Hash.String()
-		if row.Size() == 0 { // frozen at its first entry
-			cells, hash = []string{row.Origin.String(), "none"}, ""
-		}
-		err := terminal.Columns(w, widths, cells...)
-		if err == nil && hash != "" {
-			err = terminal.Indented(w, hash)
-		}
-		if err == nil {
-			err = cli.PrintPartyName(w, parties[row.Origin])
-		}
-		if err != nil {
-			return err
-		}
+	if len(f) == 0 {
+		return nil
 	}
-	if len(f) > 0 {
-		_, err := io.WriteString(w, "\n")
+
+	table := cli.Table[ledger.Row]{
+		Heads:  []string{"ORIGIN", "SEQ", "HEIGHT"},
+		Widths: []int{cli.PeerIDColumns, 12, 0},
+		Row: func(row ledger.Row) (cells, details []string) {
+			party := cli.PartyDetails(parties[row.Origin])
+			if row.Size() == 0 { // The log is frozen at its first entry.
+				return []string{row.Origin.String(), "none"}, party
+			}
+			cells = []string{row.Origin.String(), fmt.Sprint(row.Seq), fmt.Sprint(row.Height)}
+			return cells, append([]string{row.Hash.String()}, party...)
+		},
+	}
+	if err := table.WriteText(w, f); err != nil {
 		return err
 	}
-	return nil
+	_, err := io.WriteString(w, "\n")
+	return err
 }
 
 // printFreezes prints the other inputs to the digest for each frozen log: the first disputed entry,

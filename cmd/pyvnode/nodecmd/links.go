@@ -1,9 +1,7 @@
 package nodecmd
 
 import (
-	"errors"
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
@@ -33,39 +31,30 @@ A link skips entries that have reached the network's hop limit, or whose hop cou
 				if err != nil {
 					return err
 				}
-				return a.Buffered(func(w io.Writer) error { return printLinks(a, w, g.Parties, links) })
+				return linkTable(g.Parties).Print(a, links)
 			})
 		},
 	}
 }
 
-func printLinks(a *cli.App, w io.Writer, parties ledger.Parties, links []p2p.LinkInfo) error {
-	if a.JSON() {
-		return terminal.EachJSON(w, links)
+func linkTable(parties ledger.Parties) cli.Table[p2p.LinkInfo] {
+	return cli.Table[p2p.LinkInfo]{
+		Heads:  []string{"PEER", "SENT", "PENDING"},
+		Widths: []int{cli.PeerIDColumns, 12, 0},
+		Row: func(l p2p.LinkInfo) (cells, details []string) {
+			state := "connected"
+			if !l.Connected {
+				state = "not connected, next try " + terminal.UTC(l.NextTry)
+			}
+			if l.NotSent > 0 {
+				state += fmt.Sprintf("; %d not sent because of the hop limit", l.NotSent)
+			}
+
+			details = append([]string{state}, cli.PartyDetails(cli.PeerName(parties, l.ID))...)
+			if l.LastError != "" {
+				details = append(details, "last error: "+l.LastError)
+			}
+			return []string{l.ID.String(), fmt.Sprint(l.Sent), fmt.Sprint(l.Pending)}, details
+		},
 	}
-	if len(links) == 0 {
-		return terminal.PrintLine(w, "none")
-	}
-	widths := []int{cli.PeerIDColumns, 12, 0}
-	if err := terminal.Columns(w, widths, "PEER", "SENT", "PENDING"); err != nil {
-		return err
-	}
-	for _, l := range links {
-		state := "connected"
-		if !l.Connected {
-			state = "not connected, next try " + terminal.UTC(l.NextTry)
-		}
-		if l.NotSent > 0 {
-			state += fmt.Sprintf("; %d not sent because of the hop limit", l.NotSent)
-		}
-		err := errors.Join(terminal.Columns(w, widths, l.ID.String(), fmt.Sprint(l.Sent), fmt.Sprint(l.Pending)), terminal.Indented(w, state))
-		err = errors.Join(err, cli.PrintPartyName(w, cli.PeerName(parties, l.ID)))
-		if l.LastError != "" {
-			err = errors.Join(err, terminal.Indented(w, "last error: "+l.LastError))
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -34,14 +34,11 @@ all parts. Parts are ` + strings.Join(settings.LogParts(), ", ") + `; levels are
 				if err != nil {
 					return err
 				}
-				if a.JSON() {
-					return terminal.PrintJSON(a.Stdout, levels)
-				}
 				var rows [][2]string
 				for _, part := range slices.Sorted(maps.Keys(levels)) {
 					rows = append(rows, [2]string{part, levels[part]})
 				}
-				return terminal.Pairs(a.Stdout, rows...)
+				return a.Show(levels, rows...)
 			})
 		},
 	}

@@ -11,14 +11,9 @@ import (
 )
 
 func newLogoCmd(a *cli.App) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "logo",
-		Short: "Put the organisation's logo on pages and letters",
-		Args:  terminal.SubcommandOnly,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
-	cmd.AddCommand(newLogoSetCmd(a), newLogoRemoveCmd(a))
-	return cmd
+	return cli.Group("logo", "Put the organisation's logo on pages and letters",
+		newLogoSetCmd(a), newLogoRemoveCmd(a),
+	)
 }
 
 func newLogoSetCmd(a *cli.App) *cobra.Command {
@@ -62,10 +57,8 @@ func newLogoRemoveCmd(a *cli.App) *cobra.Command {
 }
 
 func printLogoChange(a *cli.App, status, text string) error {
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, struct {
-			Status string `json:"status"`
-		}{status})
-	}
-	return terminal.PrintLine(a.Stdout, "%s", text)
+	result := struct {
+		Status string `json:"status"`
+	}{status}
+	return a.Say(result, "%s", text)
 }

@@ -2,9 +2,7 @@ package nodecmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -51,7 +49,10 @@ The list is not secret, but it decides which network a new node joins, so pass i
 				if bootstrap {
 					return printPeerList(cmd.Context(), a, c, peers)
 				}
-				return a.Buffered(func(w io.Writer) error { return printPeers(a, w, peers, time.Now()) })
+				if len(peers) == 0 && !a.JSON() {
+					a.Talk("No peer is connected, and no peer list names one. Give a list with: pyvnode run --peers FILE")
+				}
+				return peerTable(time.Now()).Print(a, peers)
 			})
 		},
 	}
@@ -79,33 +80,19 @@ func printPeerList(ctx context.Context, a *cli.App, c *localapi.Client, peers []
 	return err
 }
 
-func printPeers(a *cli.App, w io.Writer, peers []health.Peer, now time.Time) error {
-	if a.JSON() {
-		return terminal.EachJSON(w, peers)
+func peerTable(now time.Time) cli.Table[health.Peer] {
+	return cli.Table[health.Peer]{
+		Heads:  []string{"PEER", "SAME", "ENTRIES"},
+		Widths: []int{cli.PeerIDColumns, 4, 0},
+		Row: func(p health.Peer) (cells, details []string) {
+			same, entries := "-", "-"
+			if p.Digest != nil {
+				same = map[bool]string{true: "yes", false: "no"}[p.Agrees]
+				entries = fmt.Sprint(p.Entries)
+			}
+			return []string{p.ID.String(), same, entries}, peerLines(p, now)
+		},
 	}
-	if len(peers) == 0 {
-		a.Talk("No peer is connected, and no peer list names one. Give a list with: pyvnode run --peers FILE")
-		return terminal.PrintLine(w, "none")
-	}
-	widths := []int{cli.PeerIDColumns, 4, 0}
-	if err := terminal.Columns(w, widths, "PEER", "SAME", "ENTRIES"); err != nil {
-		return err
-	}
-	for _, p := range peers {
-		same, entries := "-", "-"
-		if p.Digest != nil {
-			same = map[bool]string{true: "yes", false: "no"}[p.Agrees]
-			entries = fmt.Sprint(p.Entries)
-		}
-		err := terminal.Columns(w, widths, p.ID.String(), same, entries)
-		for _, more := range peerLines(p, now) {
-			err = errors.Join(err, terminal.Indented(w, more))
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // peerLines returns the details printed below a peer's row.

@@ -57,14 +57,11 @@ func printAddedPeers(a *cli.App, added addedPeers) error {
 		a.Talk("Warning: a node that is started with the peer list %s reads only that list. "+
 			"Add the addresses there too, or start the node without it.", other)
 	}
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, added)
-	}
 
 	next := "The node will dial at its next start or sync."
 	if added.Dialling {
 		next = "The node is dialling now."
 	}
 	count := problem.Plural(len(added.Peers), "address", "addresses")
-	return terminal.PrintLine(a.Stdout, "Saved %s in %s. %s", count, added.File, next)
+	return a.Say(added, "Saved %s in %s. %s", count, added.File, next)
 }

@@ -67,12 +67,10 @@ func practise(ctx context.Context, a *cli.App, p *node.Practice, browser bool) e
 	if err != nil {
 		return err
 	}
-	if a.JSON() {
-		err = terminal.PrintJSON(a.Stdout, map[string]string{"link": link, "user": node.PracticeUser, "password": p.Password})
-	} else {
-		err = terminal.Pairs(a.Stdout, [2]string{"link", link}, [2]string{"user", node.PracticeUser}, [2]string{"password", p.Password})
-	}
-	if err != nil {
+
+	login := map[string]string{"link": link, "user": node.PracticeUser, "password": p.Password}
+	rows := [][2]string{{"link", link}, {"user", node.PracticeUser}, {"password", p.Password}}
+	if err := a.Show(login, rows...); err != nil {
 		return err
 	}
 

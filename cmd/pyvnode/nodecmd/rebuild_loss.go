@@ -52,8 +52,7 @@ func acceptLoss(ctx context.Context, a *cli.App, yes bool) error {
 func confirmLoss(ctx context.Context, a *cli.App, loss string, yes bool) error {
 	refusal := problem.Refuse(problem.ClassFailure, "loss-not-accepted", lossRisk+". To accept the loss, add --yes",
 		"nothing was given up: %s", loss)
-	canAsk := !a.JSON() && terminal.IsTerminal(a.Stdin) && terminal.IsTerminal(a.Stderr)
-	if !yes && !canAsk {
+	if !yes && !a.CanAsk() {
 		return refusal
 	}
 

@@ -204,37 +204,33 @@ func restoreStore(ctx context.Context, a *cli.App, from backupSource, store stri
 	}
 
 	printBackupWarnings(a, r.Warnings)
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, struct {
-			Store      string   `json:"store"`
-			Generation int      `json:"generation"`
-			Warnings   []string `json:"warnings"`
-		}{store, r.Number, r.Warnings})
-	}
-	return terminal.PrintLine(a.Stdout, "restored %s from generation %d", store, r.Number)
+	result := struct {
+		Store      string   `json:"store"`
+		Generation int      `json:"generation"`
+		Warnings   []string `json:"warnings"`
+	}{store, r.Number, r.Warnings}
+	return a.Say(result, "restored %s from generation %d", store, r.Number)
 }
 
 func dismissRestoreReport(ctx context.Context, a *cli.App) error {
 	dismissed, err := operations.DismissRestoreReport.Run(ctx, a.Caller(), a.Config.Data(), operations.None{})
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case a.JSON():
-		return terminal.PrintJSON(a.Stdout, map[string]bool{"dismissed": dismissed})
-	case dismissed:
-		return terminal.PrintLine(a.Stdout, "dismissed the report")
 	}
-	return terminal.PrintLine(a.Stdout, "there is no report")
+
+	text := "there is no report"
+	if dismissed {
+		text = "dismissed the report"
+	}
+	return a.Say(map[string]bool{"dismissed": dismissed}, "%s", text)
 }
 
 func markCopied(ctx context.Context, a *cli.App) error {
 	if err := operations.MarkCopied.Do(ctx, a.Caller(), a.Config.Data(), operations.None{}); err != nil {
 		return err
 	}
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, map[string]string{"paused": datadir.Pause(a.Config.Data())})
-	}
-	return terminal.PrintLine(a.Stdout, "When the node starts, it signs nothing until %s.", endOfPause(a))
+	result := map[string]string{"paused": datadir.Pause(a.Config.Data())}
+	return a.Say(result, "When the node starts, it signs nothing until %s.", endOfPause(a))
 }
 
 // endOfPause says what lets a restored or copied node sign again.

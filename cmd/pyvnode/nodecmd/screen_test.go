@@ -32,7 +32,6 @@ func TestHostileValuesFitScreenAndAreEscaped(t *testing.T) {
 		t.Fatal(err)
 	}
 	addr := "/dns4/" + strings.Repeat("a", 60) + "/tcp/65535/p2p/" + id.String()
-	a := new(cli.App)
 	var b bytes.Buffer
 	peers := []health.Peer{
 		{Silent: &livecount.Since{At: now.Add(-100000 * time.Hour), AtStart: true}, PeerInfo: p2p.PeerInfo{ID: id, Addr: addr, Direction: "outbound", Since: now.Add(-100000 * time.Hour), Protected: true, Agent: evil, Latency: time.Hour,
@@ -53,10 +52,10 @@ func TestHostileValuesFitScreenAndAreEscaped(t *testing.T) {
 			Viewed: 1, Quorum: math.MaxInt}},
 		Metrics: "http://127.0.0.1:9471/metrics", Space: &store.Space{Free: math.MaxUint64}, Process: math.MaxInt32, Recovery: &store.Recovery{Unclean: true, Checked: math.MaxInt},
 	}
-	if err := printPeers(a, &b, peers, now); err != nil {
+	if err := peerTable(now).WriteText(&b, peers); err != nil {
 		t.Fatal(err)
 	}
-	if err := printLinks(a, &b, nil, links); err != nil {
+	if err := linkTable(nil).WriteText(&b, links); err != nil {
 		t.Fatal(err)
 	}
 	if err := terminal.Pairs(&b, statusRows(status, now)...); err != nil {
@@ -73,6 +72,7 @@ func TestHostileValuesFitScreenAndAreEscaped(t *testing.T) {
 	}
 
 	b.Reset()
+	a := new(cli.App)
 	a.Stdout, a.Stderr = &b, &b
 	a.Talk("There is %s.", evil)
 	a.Fail(cli.FailureOf(fmt.Errorf("peer says: %s", evil)), false)

@@ -9,14 +9,9 @@ import (
 )
 
 func newServiceCmd(a *cli.App) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "service",
-		Short: "Run a node as a systemd service",
-		Args:  terminal.SubcommandOnly,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
-	cmd.AddCommand(newServicePrintCmd(a), newServiceInstallCmd(a), newServiceUninstallCmd(a), newServiceStatusCmd(a))
-	return cmd
+	return cli.Group("service", "Run a node as a systemd service",
+		newServicePrintCmd(a), newServiceInstallCmd(a), newServiceUninstallCmd(a), newServiceStatusCmd(a),
+	)
 }
 
 // unitFile returns the systemd unit for the service commands.
@@ -103,14 +98,11 @@ itself, see "pyvnode status".`,
 			if err != nil {
 				return err
 			}
-			if a.JSON() {
-				return terminal.PrintJSON(a.Stdout, s)
-			}
 			file := s.File
 			if !s.Current {
 				file += ", not as this program writes it: pyvnode service install"
 			}
-			return terminal.Pairs(a.Stdout, [2]string{"file", file}, [2]string{"at boot", s.Enabled}, [2]string{"state", s.Active})
+			return a.Show(s, [2]string{"file", file}, [2]string{"at boot", s.Enabled}, [2]string{"state", s.Active})
 		},
 	}
 }

@@ -2,7 +2,6 @@ package nodecmd
 
 import (
 	"fmt"
-	"io"
 	"strings"
 	"time"
 
@@ -31,10 +30,7 @@ to write, and warnings.`,
 					return err
 				}
 				*s = s.With(cli.CommandOf)
-				if a.JSON() {
-					return terminal.PrintJSON(a.Stdout, s)
-				}
-				return a.Buffered(func(w io.Writer) error { return terminal.Pairs(w, statusRows(s, time.Now())...) })
+				return a.Show(s, statusRows(s, time.Now())...)
 			})
 		},
 	}

@@ -40,10 +40,7 @@ that runs as a systemd service stays stopped until you start the service, or the
 				return err
 			}
 
-			if a.JSON() {
-				return terminal.PrintJSON(a.Stdout, map[string]bool{"stopped": true})
-			}
-			return terminal.PrintLine(a.Stdout, "The node has stopped.")
+			return a.Say(map[string]bool{"stopped": true}, "The node has stopped.")
 		},
 	}
 }

@@ -151,14 +151,12 @@ func exportFile(ctx context.Context, a *cli.App, r *records.Reader, flags export
 		lacks = missing.Network
 		caveat = "; INCOMPLETE: it lacks network " + lacks.Short() + " and any before it"
 	}
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, struct {
-			File    string      `json:"file"`
-			Entries uint64      `json:"entries"`
-			Missing ledger.Hash `json:"missing_network,omitzero"`
-		}{output, count, lacks})
-	}
-	return terminal.PrintLine(a.Stdout, "%s in %s%s", problem.Plural(count, "entry", "entries"), output, caveat)
+	result := struct {
+		File    string      `json:"file"`
+		Entries uint64      `json:"entries"`
+		Missing ledger.Hash `json:"missing_network,omitzero"`
+	}{output, count, lacks}
+	return a.Say(result, "%s in %s%s", problem.Plural(count, "entry", "entries"), output, caveat)
 }
 
 func export(ctx context.Context, a *cli.App, r *records.Reader, w io.Writer, f exportFlags) (uint64, error) {

@@ -130,33 +130,21 @@ func printLog(ctx context.Context, a *cli.App, w io.Writer, parts []logPart, fro
 }
 
 func listLogs(ctx context.Context, a *cli.App, r *records.Reader) error {
-	return a.Buffered(func(w io.Writer) error {
-		widths := []int{cli.PeerIDColumns, 12, 0}
-		var logs []records.LogInfo
-		for _, l := range records.Ledgers(ctx, r) {
-			logs = append(logs, l.Logs()...)
-		}
-		if len(logs) == 0 && !a.JSON() {
-			return terminal.PrintLine(w, "none")
-		}
-		for i, info := range logs {
-			var err error
-			if a.JSON() {
-				err = terminal.PrintJSON(w, info)
-			} else {
-				if i == 0 {
-					err = terminal.Columns(w, widths, "ORIGIN", "ENTRIES", "HEIGHT")
-				}
-				err = errors.Join(err, terminal.Columns(w, widths, info.Origin.String(), fmt.Sprint(info.Entries), fmt.Sprint(info.Height)),
-					terminal.Indented(w, fmt.Sprintf("head %s, %s verified", info.Head.Short(), problem.Plural(info.Verified, "signature", "signatures"))+cli.InNetwork(info.Ended)),
-					cli.PrintPartyName(w, partiesOf(ctx, r, info.Ended)[info.Origin]))
-			}
-			if err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	var logs []records.LogInfo
+	for _, l := range records.Ledgers(ctx, r) {
+		logs = append(logs, l.Logs()...)
+	}
+
+	return cli.Table[records.LogInfo]{
+		Heads:  []string{"ORIGIN", "ENTRIES", "HEIGHT"},
+		Widths: []int{cli.PeerIDColumns, 12, 0},
+		Row: func(info records.LogInfo) (cells, details []string) {
+			cells = []string{info.Origin.String(), fmt.Sprint(info.Entries), fmt.Sprint(info.Height)}
+			verified := problem.Plural(info.Verified, "signature", "signatures")
+			details = []string{fmt.Sprintf("head %s, %s verified%s", info.Head.Short(), verified, cli.InNetwork(info.Ended))}
+			return cells, append(details, cli.PartyDetails(partiesOf(ctx, r, info.Ended)[info.Origin])...)
+		},
+	}.Print(a, logs)
 }
 
 func printLogged(a *cli.App, w io.Writer, e records.LogEntry, first bool) error {

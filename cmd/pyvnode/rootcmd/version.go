@@ -68,9 +68,6 @@ SHA-256 of verify.html and recount.html (see "pyvnode receipt page"). "pyvnode -
 			if hash := public.RecountPageHash(); !hash.IsZero() {
 				b.RecountPage = hash.String()
 			}
-			if a.JSON() {
-				return terminal.PrintJSON(a.Stdout, b)
-			}
 			revision := b.Revision
 			if revision == "" {
 				revision = "unknown"
@@ -78,7 +75,7 @@ SHA-256 of verify.html and recount.html (see "pyvnode receipt page"). "pyvnode -
 			if b.Modified {
 				revision += " (modified)"
 			}
-			return terminal.Pairs(a.Stdout,
+			return a.Show(b,
 				[2]string{"pyvnode", b.Version},
 				[2]string{"revision", revision},
 				[2]string{"go", b.Go + " " + b.Platform},

@@ -34,6 +34,10 @@ type Terminal struct {
 // JSON reports whether the output format is JSON.
 func (t *Terminal) JSON() bool { return t.Format == settings.FormatJSON }
 
+// CanAsk reports whether a command may ask for a confirmation: a person is at the terminal, and the
+// output is not JSON for a program.
+func (t *Terminal) CanAsk() bool { return !t.JSON() && IsTerminal(t.Stdin) && IsTerminal(t.Stderr) }
+
 // Fail prints an error and returns its exit code.
 func (t *Terminal) Fail(f *Failure, asJSON bool) int {
 	to := t.Stderr

@@ -48,12 +48,9 @@ func parseEntryName(text string) (operations.EntryName, error) {
 }
 
 func printEntry(a *cli.App, e registry.VaultEntry) error {
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, e)
-	}
 	rows := [][2]string{{"id", e.ID.String()}, {"commitment", e.Commit.String()}}
 	if e.Ballot != "" {
 		rows = append(rows, [2]string{"ballot", e.Ballot})
 	}
-	return terminal.Pairs(a.Stdout, append(rows, personRows(&e.Person)...)...)
+	return a.Show(e, append(rows, personRows(&e.Person)...)...)
 }

@@ -20,14 +20,9 @@ import (
 )
 
 func newMembersCmd(a *cli.App) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "members",
-		Short: "Keep the member list, from which ballots take their voters",
-		Args:  terminal.SubcommandOnly,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
-	cmd.AddCommand(newMembersImportCmd(a), newMembersListCmd(a))
-	return cmd
+	return cli.Group("members", "Keep the member list, from which ballots take their voters",
+		newMembersImportCmd(a), newMembersListCmd(a),
+	)
 }
 
 func newMembersListCmd(a *cli.App) *cobra.Command {
@@ -46,7 +41,10 @@ read back with "pyvnode members import".`,
 				if err != nil {
 					return err
 				}
-				return a.Buffered(func(w io.Writer) error { return printMembers(a, w, all, table) })
+				if table {
+					return a.Buffered(func(w io.Writer) error { return members.WriteTable(w, all) })
+				}
+				return memberTable.Print(a, all)
 			})
 		},
 	}
@@ -55,18 +53,12 @@ read back with "pyvnode members import".`,
 	return cmd
 }
 
-func printMembers(a *cli.App, w io.Writer, all []members.Member, table bool) error {
-	switch {
-	case table:
-		return members.WriteTable(w, all)
-	case a.JSON():
-		return terminal.EachJSON(w, all)
-	}
-	rows := make([][]string, len(all))
-	for i, m := range all {
-		rows[i] = []string{m.ID.String(), m.Person.Number, m.Person.Name}
-	}
-	return terminal.RowsOrNone(w, []int{36, 10, 0}, []string{"ID", "NUMBER", "NAME"}, rows)
+var memberTable = cli.Table[members.Member]{
+	Heads:  []string{"ID", "NUMBER", "NAME"},
+	Widths: []int{36, 10, 0},
+	Row: func(m members.Member) (cells, details []string) {
+		return []string{m.ID.String(), m.Person.Number, m.Person.Name}, nil
+	},
 }
 
 // memberImport holds the flags of "members import".
@@ -139,10 +131,8 @@ func importMembers(ctx context.Context, a *cli.App, v *vault.Vault, in io.Reader
 	if !m.removeMissing {
 		done.Removed, done.Unchanged = 0, u.Unchanged+len(u.Missing)
 	}
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, done)
-	}
-	return terminal.PrintLine(a.Stdout, "%s added, %d changed, %d removed, %d unchanged", problem.Plural(done.Added, "member", "members"), done.Changed, done.Removed, done.Unchanged)
+	added := problem.Plural(done.Added, "member", "members")
+	return a.Say(done, "%s added, %d changed, %d removed, %d unchanged", added, done.Changed, done.Removed, done.Unchanged)
 }
 
 // printUpdate prints the findings and differences of a dry run.

@@ -3,7 +3,6 @@ package vaultcmd
 import (
 	"errors"
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
@@ -61,21 +60,18 @@ which other users could see. Search by:
 }
 
 func printPeople(a *cli.App, v *vault.Vault, found []vault.Entry, more int) error {
-	err := a.Buffered(func(w io.Writer) error {
-		rows := make([][]string, len(found))
-		for i, e := range found {
-			if a.JSON() {
-				if err := terminal.PrintJSON(w, registry.VaultEntryOf(v, e)); err != nil {
-					return err
-				}
-			}
-			rows[i] = []string{e.ID.String(), e.Person.Born, e.Person.Name}
-		}
-		if a.JSON() {
-			return nil
-		}
-		return terminal.RowsOrNone(w, []int{36, 10, 0}, []string{"ID", "BORN", "NAME"}, rows)
-	})
+	entries := make([]registry.VaultEntry, len(found))
+	for i, e := range found {
+		entries[i] = registry.VaultEntryOf(v, e)
+	}
+
+	err := cli.Table[registry.VaultEntry]{
+		Heads:  []string{"ID", "BORN", "NAME"},
+		Widths: []int{36, 10, 0},
+		Row: func(e registry.VaultEntry) (cells, details []string) {
+			return []string{e.ID.String(), e.Person.Born, e.Person.Name}, nil
+		},
+	}.Print(a, entries)
 	if err == nil && more > 0 {
 		a.Talk("and %d more", more)
 	}

@@ -23,16 +23,11 @@ import (
 )
 
 func newVaultCmd(a *cli.App) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "vault",
-		Short: "Store the private data behind the ledger's random IDs",
-		Args:  terminal.SubcommandOnly,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
-	cmd.AddCommand(newVaultInitCmd(a), newVaultPutCmd(a), newVaultGetCmd(a), newVaultSearchCmd(a), newVaultRevealCmd(a), newVaultVerifyCmd(a),
-		newVaultForgetCmd(a), newVaultRotateCmd(a), newVaultImportCmd(a), newVaultExportCmd(a),
-		newVaultRecoveryKeyCmd(a), newVaultRecoverCmd(a), newVaultSetAsideCmd(a))
-	return cmd
+	return cli.Group("vault", "Store the private data behind the ledger's random IDs",
+		newVaultInitCmd(a), newVaultPutCmd(a), newVaultGetCmd(a), newVaultSearchCmd(a), newVaultRevealCmd(a),
+		newVaultVerifyCmd(a), newVaultForgetCmd(a), newVaultRotateCmd(a), newVaultImportCmd(a),
+		newVaultExportCmd(a), newVaultRecoveryKeyCmd(a), newVaultRecoverCmd(a), newVaultSetAsideCmd(a),
+	)
 }
 
 // installKey gets a new key for a vault, and passes it to install. It creates the key file if it is
@@ -84,10 +79,7 @@ type vaultStatus struct {
 
 // printVault prints the result of a vault command.
 func printVault(a *cli.App, status vaultStatus, text string) error {
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, status)
-	}
-	return terminal.PrintLine(a.Stdout, "%s", text)
+	return a.Say(status, "%s", text)
 }
 
 // warnOfOldCopies warns about the copies that rewriting a vault cannot erase.
