@@ -244,3 +244,74 @@ func TestCancellingABatchIsLinear(t *testing.T) {
 		t.Errorf("cancelling 100 entries allocates %d bytes, and cancelling 1,600 allocates %d", small, large)
 	}
 }
+
+// batchOutcome describes what became of one record of a batch.
+func batchOutcome(one books.BatchedAct) string {
+	switch {
+	case one.Refused != nil:
+		return "refused: " + one.Refused.Reason
+	case one.Put != nil:
+		return fmt.Sprintf("written before, %d warnings", len(one.Warnings))
+	}
+	return "leaves " + one.Balances[0].After
+}
+
+func TestBatchOutcomes(t *testing.T) {
+	t.Parallel()
+	header := uuid.Must(uuid.NewUUID())
+	gift := post("donation", "10", "")
+	giftWithHeader := gift
+	giftWithHeader.Header = &header
+
+	tests := []struct {
+		name    string
+		batch   books.BookAct
+		written int // this many of the records are written before the batch is tried
+		want    []string
+	}{
+		{
+			name:  "a record sees the records before it",
+			batch: books.BookAct{DryRun: true, Batch: []books.BookAct{gift, spend("4", "", "")}},
+			want:  []string{"leaves 10.00", "leaves 6.00"},
+		},
+		{
+			name:  "a refused record has no effect on the next",
+			batch: books.BookAct{DryRun: true, Batch: []books.BookAct{gift, spend("11", "", ""), spend("4", "", "")}},
+			want:  []string{"leaves 10.00", "refused: " + string(book.ReasonInsufficient), "leaves 6.00"},
+		},
+		{
+			name:  "the second record with a header is refused",
+			batch: books.BookAct{DryRun: true, Batch: []books.BookAct{giftWithHeader, giftWithHeader}},
+			want:  []string{"leaves 10.00", "refused: header-conflict"},
+		},
+		{
+			name:    "a record whose own header was written is skipped silently",
+			batch:   books.BookAct{Batch: []books.BookAct{giftWithHeader}},
+			written: 1,
+			want:    []string{"written before, 0 warnings"},
+		},
+		{
+			name:    "a batch whose header was written is skipped with warnings",
+			batch:   books.BookAct{Header: &header, Batch: []books.BookAct{gift, gift}},
+			written: 2,
+			want:    []string{"written before, 1 warnings", "written before, 1 warnings"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			b := treasurytest.New(t).Books
+			if tt.written > 0 {
+				actAll(t, b, books.BookAct{Header: tt.batch.Header, Batch: tt.batch.Batch[:tt.written]})
+			}
+
+			var got []string
+			for _, one := range actAll(t, b, tt.batch).Batch {
+				got = append(got, batchOutcome(one))
+			}
+			if !slices.Equal(got, tt.want) {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
