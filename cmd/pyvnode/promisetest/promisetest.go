@@ -30,79 +30,114 @@ type Source struct {
 	sinks map[*types.Func]int      // functions that print their nth argument as JSON
 }
 
-// ReadSource parses and type-checks the packages of this module.
+// ReadSource parses and type-checks the packages that the program imports. It reads only as much of
+// each as can shape the JSON that a command prints:
+//
+//   - Of a package below cmd, such as cmd/pyvnode/usercmd, it reads every function.
+//   - Of another package of this module, such as ledger, it reads the types and MarshalJSON methods.
+//   - Of a package of another module, it reads only the types, from the compiler's export data.
 func ReadSource(t *testing.T) *Source {
 	t.Helper()
-	list := exec.CommandContext(t.Context(), "go", "list", "-export", "-deps", "-json=ImportPath,Export,Dir,GoFiles,Module", "pyvnode/cmd/pyvnode")
-	out, err := list.Output()
-	if err != nil {
-		t.Fatalf("go list: %v", err)
+	s := &Source{
+		funcs: map[*types.Func]*ast.FuncDecl{},
+		of:    map[string][]*types.Func{},
+		sinks: map[*types.Func]int{},
+		info: &types.Info{
+			Types:     map[ast.Expr]types.TypeAndValue{},
+			Uses:      map[*ast.Ident]types.Object{},
+			Defs:      map[*ast.Ident]types.Object{},
+			Instances: map[*ast.Ident]types.Instance{},
+		},
 	}
-	type listed struct {
-		ImportPath, Export, Dir string
-		GoFiles                 []string
-		Module                  struct{ Main bool }
-	}
-	exported, own, order := map[string]string{}, map[string]*types.Package{}, []listed(nil)
-	for dec := json.NewDecoder(strings.NewReader(string(out))); ; {
-		var p listed
-		if err := dec.Decode(&p); err == io.EOF {
-			break
-		} else if err != nil {
-			t.Fatal(err)
-		}
-		exported[p.ImportPath] = p.Export
-		if p.Module.Main {
-			order = append(order, p)
-		}
-	}
+
 	files := token.NewFileSet()
+	exported := map[string]string{}
 	others := importer.ForCompiler(files, "gc", func(path string) (io.ReadCloser, error) { return os.Open(exported[path]) })
-	s := &Source{funcs: map[*types.Func]*ast.FuncDecl{}, of: map[string][]*types.Func{}, sinks: map[*types.Func]int{},
-		info: &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Uses: map[*ast.Ident]types.Object{}, Defs: map[*ast.Ident]types.Object{}, Instances: map[*ast.Ident]types.Instance{}}}
+	own := map[string]*types.Package{}
 	imports := importing(func(path string) (*types.Package, error) {
 		if p := own[path]; p != nil {
 			return p, nil
 		}
 		return others.Import(path)
 	})
-	for _, p := range order {
-		var parsed []*ast.File
-		for _, name := range p.GoFiles {
-			f, err := parser.ParseFile(files, filepath.Join(p.Dir, name), nil, parser.SkipObjectResolution)
-			if err != nil {
-				t.Fatal(err)
-			}
-			parsed = append(parsed, f)
+
+	for _, p := range listPackages(t) {
+		exported[p.ImportPath] = p.Export
+		if !p.Module.Main {
+			continue
 		}
-		command := strings.Contains(p.ImportPath, "/cmd/")
-		if !command { // in other packages, only MarshalJSON methods matter
-			for _, f := range parsed {
-				for _, d := range f.Decls {
-					if d, ok := d.(*ast.FuncDecl); ok && d.Name.Name != "MarshalJSON" {
-						d.Body = nil
-					}
-				}
-			}
-		}
-		config := types.Config{Importer: imports, Error: func(error) {}} // removing bodies leaves imports unused
+
+		parsed := p.parse(t, files)
+		config := types.Config{Importer: imports, Error: func(error) {}} // Removing bodies leaves imports unused.
 		own[p.ImportPath], _ = config.Check(p.ImportPath, files, parsed, s.info)
-		for _, f := range parsed {
-			for _, d := range f.Decls {
-				d, ok := d.(*ast.FuncDecl)
-				if !ok || d.Body == nil {
-					continue
-				}
-				is, _ := s.info.Defs[d.Name].(*types.Func)
-				s.funcs[is] = d
-				if command {
-					s.of[d.Name.Name] = append(s.of[d.Name.Name], is)
-				}
-			}
-		}
+		s.addFuncs(parsed, p.isCommand())
 	}
 	s.findSinks()
 	return s
+}
+
+// listedPackage is a package as "go list" describes it.
+type listedPackage struct {
+	ImportPath, Export, Dir string
+	GoFiles                 []string
+	Module                  struct{ Main bool }
+}
+
+// listPackages returns the packages of the program, each after those that it imports.
+func listPackages(t *testing.T) (all []listedPackage) {
+	t.Helper()
+	list := exec.CommandContext(t.Context(), "go", "list", "-export", "-deps", "-json=ImportPath,Export,Dir,GoFiles,Module", "pyvnode/cmd/pyvnode")
+	out, err := list.Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+
+	for dec := json.NewDecoder(strings.NewReader(string(out))); dec.More(); {
+		var p listedPackage
+		if err := dec.Decode(&p); err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, p)
+	}
+	return all
+}
+
+func (p *listedPackage) isCommand() bool { return strings.Contains(p.ImportPath, "/cmd/") }
+
+// parse parses a package's files. Outside the commands, it keeps only the bodies of MarshalJSON
+// methods.
+func (p *listedPackage) parse(t *testing.T, files *token.FileSet) (parsed []*ast.File) {
+	t.Helper()
+	for _, name := range p.GoFiles {
+		f, err := parser.ParseFile(files, filepath.Join(p.Dir, name), nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, d := range f.Decls {
+			if d, ok := d.(*ast.FuncDecl); ok && !p.isCommand() && d.Name.Name != "MarshalJSON" {
+				d.Body = nil
+			}
+		}
+		parsed = append(parsed, f)
+	}
+	return parsed
+}
+
+// addFuncs indexes the functions that have a body. Those of a command are also indexed by name.
+func (s *Source) addFuncs(parsed []*ast.File, isCommand bool) {
+	for _, f := range parsed {
+		for _, d := range f.Decls {
+			d, ok := d.(*ast.FuncDecl)
+			if !ok || d.Body == nil {
+				continue
+			}
+			defined, _ := s.info.Defs[d.Name].(*types.Func)
+			s.funcs[defined] = d
+			if isCommand {
+				s.of[d.Name.Name] = append(s.of[d.Name.Name], defined)
+			}
+		}
+	}
 }
 
 type importing func(path string) (*types.Package, error)
@@ -167,12 +202,8 @@ func (s *Source) findSinks() {
 				if arg == nil {
 					return true
 				}
-				id, _ := ast.Unparen(arg).(*ast.Ident)
-				_, generic := s.info.TypeOf(arg).(*types.TypeParam)
 				for i := range params.Len() {
-					p := params.At(i)
-					_, open := p.Type().Underlying().(*types.Interface)
-					if id != nil && open && s.info.Uses[id] == p || generic && mentions(p.Type(), s.info.TypeOf(arg)) {
+					if s.comesFrom(arg, params.At(i)) {
 						s.sinks[f], again = i, true
 					}
 				}
@@ -182,12 +213,24 @@ func (s *Source) findSinks() {
 	}
 }
 
-// mentions reports whether t is the type of, or a slice of it.
-func mentions(t, of types.Type) bool {
-	if list, ok := t.(*types.Slice); ok {
-		t = list.Elem()
+// comesFrom reports whether the type of a printed value depends on what the caller passes for a
+// parameter. It does if the value is the parameter itself and has an interface type, or if both have
+// the same type parameter, alone or as the element of a slice.
+func (s *Source) comesFrom(value ast.Expr, param *types.Var) bool {
+	id, _ := ast.Unparen(value).(*ast.Ident)
+	if id != nil && s.info.Uses[id] == param && types.IsInterface(param.Type()) {
+		return true
 	}
-	return types.Identical(t, of)
+	item, generic := itemType(s.info.TypeOf(value)).(*types.TypeParam)
+	return generic && types.Identical(itemType(param.Type()), item)
+}
+
+// itemType returns the element type of a slice, and any other type unchanged.
+func itemType(t types.Type) types.Type {
+	if list, ok := t.(*types.Slice); ok {
+		return list.Elem()
+	}
+	return t
 }
 
 // PrintedBy returns the fields printed by every function reachable from a command's constructor.

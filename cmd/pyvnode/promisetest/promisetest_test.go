@@ -35,7 +35,9 @@ func say(result any) { show("", result) }
 
 type table[T any] struct{}
 
-func (table[T]) print(items []T) {
+func (table[T]) print(items []T) { each(items) }
+
+func each[T any](items []T) {
 	for _, item := range items {
 		say(item)
 	}

@@ -56,49 +56,36 @@ func (k *Local) actBatch(ctx context.Context, a *BookAct, p problem.Progress) (*
 }
 
 // simulateBatch applies the records of a batch in order to a copy of the book, and returns the
-// records to mint. It skips records whose header has already been written.
+// records to mint. Each record has one of four outcomes in out.Batch:
+//
+//   - The ledger already has its header: it is skipped, and reported as it was written.
+//   - An earlier record of the batch has its header: it is refused.
+//   - The book refuses it: it has no effect on the records after it.
+//   - The book accepts it: the records after it see its effect.
+//
+// For example, after a gift of 10 to an empty account that allows no overdraft, a payment of 11 is
+// refused, and a payment of 4 then leaves 6. Any error other than a refusal ends the simulation.
 func (k *Local) simulateBatch(ctx context.Context, a *BookAct, out *BookActed) (toMake []records.ToMake, err error) {
 	own, _ := k.reader.Own()
 	err = k.view(ctx, a.Book, nil, func(v *bookView) error {
 		out.Book = v.BookName
 		v.Rehearse(func(copied *book.Book, play func(book.Event) book.Outcome) {
-			ahead := &bookView{Book: copied, BookName: v.BookName, shelf: v.shelf, link: v.link, parties: v.parties, other: v.other, words: v.words, named: v.named, all: v.all}
-			ahead.inBatch = true
-			play = ahead.refreshingCaches(play)
-			headers := batchHeaders{}
-			for i := range a.Batch {
-				one := a.Batch[i] // copied, because it is given a header
-				if one.Header == nil && a.Header != nil {
-					one.Header = itemHeader(*a.Header, i)
-				}
-				var done *BookActed
-				if done, err = k.writtenBefore(ctx, &one); err != nil {
-					return
-				}
-				if done != nil {
-					out.Batch[i].ID, out.Batch[i].Put = done.ID, done.Put
-					if a.Header != nil {
-						out.Batch[i].Warnings = done.Warnings
-					}
-					continue
-				}
-				if out.Batch[i].Refused = headers.claim(&one, i); out.Batch[i].Refused != nil {
-					continue
-				}
-				plan := &BookActed{}
-				var made records.ToMake
-				if made, err = ahead.planNext(plan, own, &one, play); errors.As(err, &out.Batch[i].Refused) {
-					err = nil
-					continue
-				} else if err != nil {
-					return
-				}
-				if made.Line = i + 1; !a.DryRun { // payloads are the largest part of a batch
-					toMake = append(toMake, made)
-				}
-				out.Batch[i].ID, out.Batch[i].Ref = plan.ID, plan.Ref
-				out.Batch[i].Balances, out.Batch[i].Warnings, out.Batch[i].Breaches = plan.Balances, plan.Warnings, plan.Breaches
+			ahead := v.batchView(copied)
+			s := &batchSimulation{
+				local:   k,
+				own:     own,
+				batch:   a,
+				ahead:   ahead,
+				play:    ahead.refreshingCaches(play),
+				headers: batchHeaders{},
 			}
+			for i := range a.Batch {
+				if err = s.apply(ctx, i, &out.Batch[i]); err != nil {
+					return
+				}
+			}
+
+			toMake = s.toMake
 			if a.DryRun {
 				out.Shortfalls = ahead.shortfallsSince(v)
 			}
@@ -106,6 +93,76 @@ func (k *Local) simulateBatch(ctx context.Context, a *BookAct, out *BookActed) (
 		return err
 	})
 	return toMake, err
+}
+
+// batchView returns a view of the copy of v's book on which a batch is simulated.
+func (v *bookView) batchView(copied *book.Book) *bookView {
+	return &bookView{
+		Book:     copied,
+		BookName: v.BookName,
+		shelf:    v.shelf,
+		link:     v.link,
+		parties:  v.parties,
+		other:    v.other,
+		words:    v.words,
+		named:    v.named,
+		all:      v.all,
+		inBatch:  true,
+	}
+}
+
+// batchSimulation is the state of a batch while its records are applied to a copy of the book.
+type batchSimulation struct {
+	local   *Local
+	own     ledger.Origin
+	batch   *BookAct
+	ahead   *bookView
+	play    func(book.Event) book.Outcome
+	headers batchHeaders
+	toMake  []records.ToMake
+}
+
+// apply simulates the batch's i-th record, and stores its outcome in result. A refusal is an
+// outcome, and not an error.
+func (s *batchSimulation) apply(ctx context.Context, i int, result *BatchedAct) error {
+	one := s.batch.Batch[i] // The copy keeps the new header out of the caller's request.
+	if one.Header == nil && s.batch.Header != nil {
+		one.Header = itemHeader(*s.batch.Header, i)
+	}
+
+	done, err := s.local.writtenBefore(ctx, &one)
+	if err != nil {
+		return err
+	}
+	if done != nil {
+		result.ID, result.Put = done.ID, done.Put
+		if s.batch.Header != nil {
+			result.Warnings = done.Warnings
+		}
+		return nil
+	}
+
+	if result.Refused = s.headers.claim(&one, i); result.Refused != nil {
+		return nil
+	}
+
+	plan := &BookActed{}
+	made, err := s.ahead.planNext(plan, s.own, &one, s.play)
+	if errors.As(err, &result.Refused) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+
+	// A dry run drops the records, whose payloads take most of a batch's memory.
+	if !s.batch.DryRun {
+		made.Line = i + 1
+		s.toMake = append(s.toMake, made)
+	}
+	result.ID, result.Ref = plan.ID, plan.Ref
+	result.Balances, result.Warnings, result.Breaches = plan.Balances, plan.Warnings, plan.Breaches
+	return nil
 }
 
 // refreshingCaches wraps a rehearsal's play function, so that the view's caches include each record
