@@ -31,8 +31,10 @@ type auditFlags struct {
 	recount      bool
 
 	// Only "check" sets these.
-	keepBaseline bool          // save the audit, so that a later one can continue it
-	fullEvery    time.Duration // continue a full audit up to this age; 0 means never
+	keepBaseline bool // save the audit, so that a later one can continue it
+	// fullEvery is the greatest age of a full audit that may be continued. If it is 0, every audit
+	// is a full one.
+	fullEvery time.Duration
 }
 
 func newAuditCmd(a *cli.App) *cobra.Command {
@@ -103,7 +105,8 @@ func runAudit(ctx context.Context, a *cli.App, path string, f auditFlags) error 
 	if f.against != "" {
 		differ = diff(ctx, a, path, f.against, listedMissing)
 	}
-	if differ != nil && res.Verdict.Outcome == health.OutcomeEmpty { // the difference says more
+	// An empty ledger is better explained by its difference from the other copy.
+	if differ != nil && res.Verdict.Outcome == health.OutcomeEmpty {
 		return differ
 	}
 	return cmp.Or(compare.VerdictError(path, res.Verdict), differ)
@@ -209,9 +212,9 @@ func auditChain(path, genesis string) (*handover.Chain, error) {
 	return given, err
 }
 
-// expectedNetwork returns the ID that the audited ledger's network must have, or nil if any will do.
-// That is want, unless certified handovers connect want with the ledger's own network. If strict is
-// set, that network must be in the chain.
+// expectedNetwork returns the ID that the audited ledger's network must have, or nil if any will
+// do. The result is want, unless certified handovers connect want with the ledger's own network. If
+// strict is set, the ledger's network must be in the chain.
 func expectedNetwork(path string, chain *handover.Chain, want *ledger.Hash, strict bool) (*ledger.Hash, error) {
 	if chain == nil {
 		return want, nil

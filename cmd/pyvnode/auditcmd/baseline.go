@@ -19,7 +19,8 @@ type auditFunc func(since *audit.Baseline) (*audit.Report, error)
 func auditWithBaseline(ctx context.Context, a *cli.App, fullEvery time.Duration, run auditFunc) (*audit.Report, error) {
 	fresh := audit.Baseline{
 		Time: time.Now(),
-		// With the directory's ID, a saved audit is worthless in a copy, whose files nobody has read.
+		// The directory's ID makes the saved audit invalid in a copy of the directory, because no
+		// audit has read the copy's files.
 		Auditor: a.Version + " " + datadir.LedgerDirID(a.Config.Data()),
 	}
 

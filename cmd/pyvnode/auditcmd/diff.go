@@ -62,7 +62,8 @@ func checkLimit(limit int) error {
 
 // diff prints the differences between two ledgers, and returns an error if there are any.
 func diff(ctx context.Context, a *cli.App, nameA, nameB string, limit int) error {
-	key, _ := identity.Read(a.Config.Data()) // without one, a private network refuses and says why
+	// Without a key, a peer of a private network refuses the request and says why.
+	key, _ := identity.Read(a.Config.Data())
 	sides := compare.Sides{
 		Key: key,
 		Open: func(ctx context.Context, dir string) (*records.Reader, func() error, error) {

@@ -197,7 +197,8 @@ func takeStatement(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 	if s.to.Output != "" {
 		return writePlan(a, s, out, err)
 	}
-	if refused := new(problem.RefusedError); errors.As(err, &refused) && refused.Class == problem.ClassUsage { // report it once, not for every line
+	// Report a usage error once, and not for every line.
+	if refused := new(problem.RefusedError); errors.As(err, &refused) && refused.Class == problem.ClassUsage {
 		return err
 	}
 	return errors.Join(a.PrintReport(&cli.ReportFlags{As: "text"}, out), err)

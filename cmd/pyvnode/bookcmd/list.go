@@ -39,8 +39,11 @@ func newBookListCmd(a *cli.App) *cobra.Command {
 			if !b.Ended.IsZero() {
 				who += " (not continued)"
 			}
-			id := cmp.Or(b.StableID, b.ID) // a node of release 0.2.0 reports none
-			if listed[id] {                // a book that was upgraded or taken over is listed after its predecessor
+			// A node of release 0.2.0 reports no stable ID.
+			id := cmp.Or(b.StableID, b.ID)
+			// A book that was upgraded or taken over shares the stable ID of its predecessor, which
+			// is listed first. Show its own ID instead.
+			if listed[id] {
 				id = b.ID
 			}
 			listed[id] = true

@@ -73,7 +73,8 @@ func verifyPack(ctx context.Context, a *cli.App, f *os.File, s cli.Source) (out 
 	if err := errors.Join(pack.ExtractLedger(entries), entries.Close()); err != nil {
 		return out, err
 	}
-	s.In = entries.Name() // its handovers can lead from --genesis to its network
+	// The pack's handovers can link the network of --genesis to the pack's own network.
+	s.In = entries.Name()
 	err = a.WithFileReader(ctx, entries.Name(), func(r *records.Reader) (err error) {
 		if err := s.Check(r.Genesis()); err != nil {
 			if wrong, ok := errors.AsType[*records.WrongGenesisError](err); ok {

@@ -32,14 +32,15 @@ type App struct {
 	Environ   []string
 	ConfigDir string // the user's configuration directory, or empty
 	Home      string // the user's home directory, or empty
-	Version   string // of this program
-	Revision  string // the program's Git commit, or empty
-	Hangups   *terminal.Hangups
+	// Version is this program's version.
+	Version  string
+	Revision string // the program's Git commit, or empty
+	Hangups  *terminal.Hangups
 
 	// Set before a command runs, from flags and configuration.
 	Config *settings.Config
-	Levels *settings.Levels // log levels
-	bulk   bool             // see LimitBulkMemory
+	Levels *settings.Levels
+	bulk   bool // see LimitBulkMemory
 
 	endCommand func() // lets a running node restart; nil if the command does not delay that
 
@@ -92,7 +93,8 @@ func isServer(cmd *cobra.Command) bool {
 func (a *App) LoadConfig(cmd *cobra.Command) (*settings.Config, error) {
 	src := settings.Sources{Environ: a.Environ, Flags: terminal.GivenSettings(cmd), ConfigDir: a.ConfigDir, Home: a.Home, OfNode: cmd.Name() != "run" && cmd.Name() != "open"}
 	if isServer(cmd) && cmd.Name() == "sync" {
-		// Like run, it does not inherit the flags of the last start. Cron would mail every log line.
+		// Like "run", "sync" does not inherit the flags of the node's last start. It logs only
+		// errors, because cron would mail every line.
 		src.OfNode = false
 		src.Defaults = map[string]string{settings.LogLevel: "error"}
 	}
@@ -100,7 +102,8 @@ func (a *App) LoadConfig(cmd *cobra.Command) (*settings.Config, error) {
 		src.Defaults = map[string]string{settings.LogLevel: "error"}
 	}
 	if isServer(cmd) && cmd.Name() == "open" {
-		// The owner is about to use the set-up link, and uini needs no code.
+		// Disable the original protocol's uini command. The owner is about to create the first user
+		// through the set-up link, and uini would let any client do so without that link's code.
 		src.Defaults = map[string]string{settings.LegacyUini: "false"}
 	}
 	src.File, _ = cmd.Flags().GetString("config")

@@ -71,7 +71,7 @@ type Lineage struct {
 	// First is the earliest network from which only certified handovers lead to the file's network.
 	// It is zero if that is the file's network itself.
 	First ledger.Hash `json:"first_network,omitzero"`
-	// Uncertified is set if the chain has an uncertified link before that.
+	// Uncertified is set if the chain has an uncertified link before First.
 	Uncertified bool `json:"uncertified,omitempty"`
 
 	root *ledger.Genesis
@@ -125,8 +125,9 @@ func (a *App) WithChainReader(ctx context.Context, file, network string, do func
 	})
 }
 
-// qualify marks the JSON results from now on if r lacks an earlier ledger. It looks only when a result
-// is printed, since an import can complete the chain. Call the returned function before closing r.
+// qualify marks all later JSON results as incomplete if r lacks an earlier ledger. It checks r only
+// when a result is printed, since an import can complete the chain. Call the returned function
+// before closing r.
 func (a *App) qualify(r *records.Reader) (warn func()) {
 	if r.Genesis().Predecessor != nil {
 		a.MarkResults(func() bool { return len(datadir.MissingWarnings(r)) > 0 })

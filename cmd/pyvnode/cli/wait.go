@@ -44,7 +44,9 @@ type logID struct {
 type awaitedRecord struct {
 	seq     uint64
 	content record.ContentID
-	hash    ledger.Hash // of its entry; zero for a duplicate, which must be looked up
+	// hash is the hash of the record's entry. It is zero for a duplicate, whose entry must be
+	// looked up.
+	hash ledger.Hash
 }
 
 // AddFlags adds --wait and --timeout.
@@ -146,7 +148,8 @@ func (a *App) wait(ctx context.Context, c *localapi.Client, w *WaitFlags, want r
 		case err != nil:
 		case id.ended.IsZero():
 			places = append(places, records.Place{Origin: f.Origin, Seq: seq, Hash: f.Hash})
-		case f.Standing == nil, f.Final && !f.Standing.State.AtLeast(want): // no cosigner will vouch for it, or needs to
+		case f.Standing == nil, f.Final && !f.Standing.State.AtLeast(want):
+			// Waiting is pointless: either no cosigner will vouch for the entry, or none needs to.
 			a.Talk("%s is final%s", PlaceText(f.Origin, seq), InNetwork(id.ended))
 		case f.Standing.State.AtLeast(want):
 			err = a.printStanding(f.Origin, seq, *f.Standing)

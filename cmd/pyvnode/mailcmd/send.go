@@ -36,7 +36,8 @@ func newMailingCmd(a *cli.App, f *mailingFlags, cmd *cobra.Command, run func(con
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx := cmd.Context()
 		f.Kind, f.Of = mail.Kind(args[0]), args[1]
-		for _, name := range []string{"only", "sample-to"} { // without these, everybody is emailed
+		// Reject an empty value for these flags, because it would send the email to everybody.
+		for _, name := range []string{"only", "sample-to"} {
 			if flag := cmd.Flags().Lookup(name); flag != nil && flag.Changed && flag.Value.String() == "" {
 				return terminal.UsageError("--"+name+" is empty, so nobody was emailed", "give it a value, or leave it out to email everybody")
 			}
@@ -138,7 +139,8 @@ func confirmMailing(ctx context.Context, a *cli.App, send mailer, m mail.Mailing
 		return false, err
 	}
 	if plan.Blocked != nil || plan.Selected == 0 || len(doubtfulRecipients(plan)) == 0 {
-		return true, nil // the real request reports what blocks it
+		// The real request will report why the mailing is blocked.
+		return true, nil
 	}
 	if !terminal.IsTerminal(a.Stdin) {
 		return false, terminal.UsageError(problem.Plural(len(doubtfulRecipients(plan)), "recipient needs", "recipients need")+" attention",

@@ -43,7 +43,8 @@ func printChangeStatus(w io.Writer, s *change.Status) error {
 	blocks := [][][2]string{{{"first network", s.First.String()}, {"state", string(s.State)}}}
 	for _, warning := range s.Warnings {
 		hint := problem.Commands(cli.CommandOf).Hint(warning.Hint, warning.ToDo)
-		if warning.ToDo != nil && warning.ToDo.Task == problem.ShowChange { // that is this command
+		// The suggested task is this very command.
+		if warning.ToDo != nil && warning.ToDo.Task == problem.ShowChange {
 			hint = warning.Hint + " (details below)"
 		}
 		blocks[0] = append(blocks[0], [2]string{"warning", warning.Message}, [2]string{"hint", hint})

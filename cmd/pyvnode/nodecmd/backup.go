@@ -186,7 +186,8 @@ func backUp(ctx context.Context, a *cli.App, o recovery.BackupOptions, write fun
 		return err
 	}
 	printBackupWarnings(a, m.Warnings)
-	if a.Quiet && !a.JSON() { // cron should still send them
+	// Log the warnings even with --quiet, so that cron mails them.
+	if a.Quiet && !a.JSON() {
 		for _, w := range m.Warnings {
 			a.Log.Warn(w)
 		}

@@ -26,7 +26,8 @@ import (
 type practiceRun struct {
 	app     *cli.App
 	network *node.PracticeNetwork
-	nodes   []*node.Running // as they were first started, in the order of network.Nodes
+	// nodes has the nodes as they were first started, in the order of network.Nodes.
+	nodes   []*node.Running
 	running sync.WaitGroup
 }
 
@@ -179,7 +180,8 @@ func (p *practiceRun) close(ctx context.Context) (err error) {
 // stopIfRunning stops the node on a data directory, and waits until its ledger is closed. A node that is
 // still starting has the ledger open before it answers, so the request is repeated.
 func stopIfRunning(ctx context.Context, data string) error {
-	if !durable.Exists(filepath.Join(data, store.LedgerDir)) { // the user has deleted it
+	// The user may have deleted the data directory.
+	if !durable.Exists(filepath.Join(data, store.LedgerDir)) {
 		return nil
 	}
 	return awaitUnlocked(ctx, data, func() {

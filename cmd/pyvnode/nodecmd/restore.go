@@ -304,7 +304,8 @@ func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.Rest
 		{"network", fmt.Sprintf("%s (%s)", m.Name, m.Held.Network)},
 		{"entries", fmt.Sprintf("%d, as of %s", m.TotalEntries(), terminal.UTC(m.Time))},
 	}
-	if chain, err := datadir.ReadChain(data); err == nil { // the report names a chain that was not restored
+	// A chain that cannot be read is no error here, because the report lists it as a loss.
+	if chain, err := datadir.ReadChain(data); err == nil {
 		rows = append(rows, cli.LineageOf(chain, m.Held.Network).Rows()...)
 	}
 	if err := terminal.Pairs(a.Stdout, rows...); err != nil {

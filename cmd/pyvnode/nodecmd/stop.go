@@ -45,8 +45,8 @@ that runs as a systemd service stays stopped until you start the service, or the
 	}
 }
 
-// awaitUnlocked waits until no process has the ledger of a data directory open for writing. It calls
-// whileLocked each time that one has.
+// awaitUnlocked waits until no process has the ledger of a data directory open for writing. It
+// calls whileLocked each time that it finds the ledger locked.
 func awaitUnlocked(ctx context.Context, data string, whileLocked func()) error {
 	const (
 		patience = 2 * time.Minute

@@ -41,7 +41,8 @@ verdict on the ledger; "pyvnode check" does.`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			// A check opens the ledger several times, and a node that this command started would be in its way.
+			// If no node is running, take turns with "check". It opens the ledger several times,
+			// which would fail while this command's node has the ledger locked.
 			if a.WithClient(cmd.Context(), func(*localapi.Client) error { return nil }) != nil {
 				endTurn, err := a.AwaitSyncTurn(cmd.Context())
 				if err != nil {
@@ -92,7 +93,9 @@ func syncRunning(ctx context.Context, a *cli.App, c *localapi.Client, trust cli.
 	}
 
 	state, stalled := awaitSync(ctx, a, syncAllParties, func() (health.SyncState, error) {
-		defer localapi.BeginCommand(ctx, a.Config.Data())() // the node restarts to follow a change of parties
+		// Delay the node's restart only during each request, because it must restart to follow a
+		// change of parties.
+		defer localapi.BeginCommand(ctx, a.Config.Data())()
 		return c.SyncState(ctx, began)
 	})
 	status, err := c.Status(ctx)
@@ -164,7 +167,8 @@ func runUntilSynced(ctx context.Context, a *cli.App, trust cli.TrustFlags) (*cli
 			continue
 		}
 		if err != nil || result.Stalled != nil {
-			_ = r.Close() // the first failure says more
+			// The earlier error is more useful than one from closing.
+			_ = r.Close()
 			return result, err
 		}
 		if err := cmp.Or(r.Close(), checkExpectedNetwork(a, trust)); err != nil {

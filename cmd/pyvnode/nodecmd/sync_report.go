@@ -15,17 +15,18 @@ import (
 
 // syncReport is the result of "sync".
 type syncReport struct {
-	Synced   bool               `json:"synced"` // at least one peer has the same ledger
-	Network  ledger.Hash        `json:"network"`
-	Name     string             `json:"name"`
-	Entries  uint64             `json:"entries"`
-	Digest   ledger.Hash        `json:"digest"`
-	Agreeing int                `json:"agreeing"` // peers with that digest, including those that are not parties
-	Parties  []health.PartySync `json:"parties"`  // without this node
+	Synced   bool        `json:"synced"` // at least one peer has the same ledger
+	Network  ledger.Hash `json:"network"`
+	Name     string      `json:"name"`
+	Entries  uint64      `json:"entries"`
+	Digest   ledger.Hash `json:"digest"`
+	Agreeing int         `json:"agreeing"` // peers with that digest, including those that are not parties
+	// Parties lists the other parties.
+	Parties  []health.PartySync `json:"parties"`
 	Warnings []health.Warning   `json:"warnings"`
 }
 
-// syncReasons are the reasons of the node's warnings that bear on a sync.
+// syncReasons are the reason codes of the node's warnings that matter for a sync.
 var syncReasons = []string{
 	"frozen-log", "alarm", health.KindTwoSuccessors, health.RecordsDropped, "not-admitted", "other-network", "upgrade", "old-release",
 }

@@ -209,7 +209,8 @@ func printImported(a *cli.App, out intake.Imported) error {
 	return a.Buffered(func(w io.Writer) error {
 		for _, p := range out.Problems {
 			if p.Line == 0 {
-				continue // the error itself says it
+				// A problem without a line is reported by the command's error.
+				continue
 			}
 			if err := terminal.PrintLine(w, "%s %s %d: %s", p.Fate, unit, p.Line, p.Why); err != nil {
 				return err

@@ -109,7 +109,8 @@ type kindsFlag []string
 func (k *kindsFlag) Type() string { return "string" }
 
 func (k *kindsFlag) Set(kind string) error {
-	if kind == "" { // all kinds
+	// An empty kind selects all kinds.
+	if kind == "" {
 		*k = nil
 	} else {
 		*k = append(*k, kind)
@@ -209,7 +210,8 @@ func printListed(a *cli.App, w io.Writer, i int, e records.Listed, hops bool) er
 	heads := []string{"MADE (UTC)", "HEADER", "ORIGIN", "KIND"}
 	cells := []string{terminal.ShortUTC(e.RecordTime.Time), e.Header.String(), e.Origin.Short(), e.Kind}
 	if hops {
-		const at = 3 // before the kind, whose width is not fixed
+		// The column goes before the kind, whose width is not fixed.
+		const at = 3
 		widths = slices.Insert(widths, at, 4)
 		heads = slices.Insert(heads, at, "HOPS")
 		cells = slices.Insert(cells, at, hopsText(e.Hops, e.HopsKnown))

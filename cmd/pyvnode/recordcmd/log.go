@@ -92,7 +92,7 @@ func logParts(ctx context.Context, r *records.Reader, origin *ledger.Origin) (pa
 	return parts
 }
 
-// partWith returns the newest part that has an entry, or else the newest of all.
+// partWith returns the newest part that has an entry at seq, or else the newest of all.
 func partWith(ctx context.Context, parts []logPart, seq uint64) logPart {
 	for _, p := range slices.Backward(parts) {
 		if _, err := store.EntriesAt(ctx, p.Store(), store.Ref{Origin: p.origin, Seq: seq}); err == nil {

@@ -24,9 +24,10 @@ import (
 // putResult is the output of "put" for one record.
 type putResult struct {
 	records.PutResult
-	Ref    string            `json:"ref,omitempty"`    // NETWORK/ORIGIN/SEQ, with --json and --batch
-	Newest string            `json:"newest,omitempty"` // if a condition has failed: this party's newest record with the key
-	Error  *terminal.Failure `json:"error,omitempty"`  // includes the exit code
+	Ref string `json:"ref,omitempty"` // NETWORK/ORIGIN/SEQ, with --json and --batch
+	// Newest is this party's newest record with the key. It is set only if a condition has failed.
+	Newest string            `json:"newest,omitempty"`
+	Error  *terminal.Failure `json:"error,omitempty"` // includes the exit code
 }
 
 func putResultOf(r records.PutResult) putResult {
@@ -103,7 +104,9 @@ records while this one is offline.`,
 				return terminal.UsageError("give one of: key=value arguments, --payload, --file, --stdin", terminal.HelpHint(cmd))
 			}
 			return a.PutAndWait(cmd.Context(), &waiting, func() error {
-				localapi.AwaitSwitch(cmd.Context(), a.Config.Data()) // the input cannot be read twice
+				// Wait out any switch of networks first, because the input cannot be read again for
+				// a retry.
+				localapi.AwaitSwitch(cmd.Context(), a.Config.Data())
 				return a.WithWriter(cmd.Context(), func(w *intake.Writer) error {
 					return putFiles(cmd.Context(), a, w, kind, source, &waiting)
 				})

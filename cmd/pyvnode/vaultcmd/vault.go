@@ -31,7 +31,7 @@ func newVaultCmd(a *cli.App) *cobra.Command {
 }
 
 // installKey gets a new key for a vault, and passes it to install. It creates the key file if it is
-// missing, and removes it again if the vault has certainly not taken it.
+// missing, and removes it again if it is certain that the vault does not use the key.
 func installKey(ctx context.Context, a *cli.App, passphrase *terminal.PasswordSource, file string, install func(vault.Key) error) (vault.Key, error) {
 	key, created, err := newKey(ctx, a, passphrase, file)
 	if err != nil {
@@ -135,7 +135,8 @@ func aliasesOf(ctx context.Context, a *cli.App, ballot string) []string {
 	}
 	_ = a.WithReader(ctx, func(r *records.Reader) error { // the ID need not be a book's
 		b, err := books.NewBooks(r, nil, nil, nil).Balance(ctx, books.BookQuestion{Book: ballot}, nil)
-		if err == nil && slices.Contains(books.VaultKeys(b), ballot) { // and not merely its title
+		// The name must be one of the book's IDs, and not merely its title.
+		if err == nil && slices.Contains(books.VaultKeys(b), ballot) {
 			all = books.StableIDOf(b, b.ID).Keys()
 		}
 		return err

@@ -107,7 +107,8 @@ func partHeader(of *uuid.UUID, part int) *uuid.UUID {
 		return nil
 	}
 	header := *of
-	header[len(header)-1] ^= byte(part) // the last bytes are random
+	// The last bytes of a header are random, so changing one keeps the header's time and version.
+	header[len(header)-1] ^= byte(part)
 	return &header
 }
 
@@ -163,7 +164,9 @@ func (k *Local) planBook(ctx context.Context, plan *BookActed, own ledger.Origin
 	if len(def.Trustees) == 0 {
 		plan.Warnings = append(plan.Warnings, "without trustees nobody can continue the book if this node's key is lost")
 	}
-	if a.prepared != nil { // a book that is carried keeps its rules, without waiting for absent parties
+	// A book that continues after a handover keeps its rules, so it need not wait for offline
+	// parties.
+	if a.prepared != nil {
 		def = a.prepared.body.(*book.Definition)
 	} else if why := k.newestRules(def); why != "" {
 		plan.Warnings = append(plan.Warnings, "the book is counted by older rules, which have no accounts for loans, grants in advance and invoices; for the newest, "+why+". It can be upgraded later")
@@ -220,7 +223,8 @@ func (v *bookView) planRecord(plan *BookActed, own ledger.Origin, a *BookAct, tr
 
 	outcome := try(event)
 	if outcome.Reason == book.ReasonRefConflict {
-		// Releases up to 0.5.0 named no asset, and a repeat of their transaction is still a duplicate.
+		// Releases up to 0.5.0 wrote no asset into a transaction. Try that form too, so that
+		// repeating one of their transactions is a duplicate and not a conflict.
 		if event, _, err = a.buildRecord(plan.Book.ID, written, ""); err != nil {
 			return toMake, err
 		}

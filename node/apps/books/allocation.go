@@ -140,9 +140,9 @@ func (v *bookView) shouldNameDebt(t *book.Transaction) bool {
 	})
 }
 
-// holdsBills reports whether a payable account seems to hold suppliers' bills, and not a card, whose bill is
-// paid as a whole. It does if the book has no liability account for them, or if a payment into the account
-// has named its debt.
+// holdsBills reports whether a payable account seems to hold suppliers' bills, and not a card,
+// whose bill is paid as a whole. The account holds bills if the book has no liability account for
+// them, or if a payment into the account has named its debt.
 func (v *bookView) holdsBills(payable record.ContentID) bool {
 	if len(v.accounts("", book.Liability)) == 0 {
 		return true
@@ -162,12 +162,14 @@ func (v *bookView) nameDebt(plan *BookActed, t *book.Transaction) {
 	if !v.shouldNameDebt(t) {
 		return
 	}
-	if i, repeated := v.Find(t.Ref); repeated { // it must stay a duplicate, although its debt is paid now
+	// A repeated request must stay a duplicate, although the first one has paid its debt.
+	if i, repeated := v.Find(t.Ref); repeated {
 		t.Settles = cmp.Or(t.Settles, v.Body(i).Settles)
 		return
 	}
 
-	if t.Settles == nil && len(t.Moves) == 1 && !v.inBatch { // this reads the whole book
+	// Choosing a debt reads the whole book, which is too slow for a batch.
+	if t.Settles == nil && len(t.Moves) == 1 && !v.inBatch {
 		at := v.debtCells(t, -1)[0]
 		debts := slices.DeleteFunc(v.owedLines(endOfDays), func(o ReportLine) bool {
 			return o.FundID != at.Fund || o.Of != v.Label(at.Account) || o.Asset != v.asset(at.Account)

@@ -22,10 +22,11 @@ type AnnualAccounts struct {
 	Closed   bool         `json:"closed"`   // the report's period is closed, so its figures are final
 	Lines    []AnnualLine `json:"lines"`    // by asset, in the order in which they are printed
 
-	Organisation string       `json:"organisation,omitempty"` // its legal name, or else its name as a party
+	// Organisation is the writer's legal name, or else its name as a party.
+	Organisation string       `json:"organisation,omitempty"`
 	Funds        []AnnualFund `json:"funds,omitempty"`
 
-	// Reconciliations has one for each account, in the account's own currency.
+	// Reconciliations has a bank reconciliation for each account, in the account's own currency.
 	Reconciliations []BankReconciliation `json:"reconciliations,omitempty"`
 
 	// The results of the automatic checks, and the notes to the accounts, as English sentences.
@@ -48,9 +49,10 @@ type AnnualFund = struct {
 
 // AnnualLine is a line of [AnnualAccounts]. Spending is positive, and debts to others are negative.
 type AnnualLine struct {
-	Section      string     `json:"section"` // income, spending, movement, funds or assets; on a cash basis also debts
-	Label        string     `json:"label"`
-	Sum          bool       `json:"sum,omitempty"` // it adds up other lines
+	Section string `json:"section"` // income, spending, movement, funds or assets; on a cash basis also debts
+	Label   string `json:"label"`
+	// Sum marks a line that adds up other lines.
+	Sum          bool       `json:"sum,omitempty"`
 	Asset        book.Asset `json:"asset"`
 	Unrestricted string     `json:"unrestricted"`
 	Restricted   string     `json:"restricted"`

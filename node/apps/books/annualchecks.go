@@ -148,7 +148,8 @@ func (r *BookReport) addChecks(c *BookCheck) {
 	}
 
 	for _, text := range ExplainedFindings(c) {
-		a.Notes = append(a.Notes, strings.TrimSuffix(Sentence(text), ".")) // it ends with a quotation
+		// The text ends with the quoted explanation, so it gets no further full stop.
+		a.Notes = append(a.Notes, strings.TrimSuffix(Sentence(text), "."))
 	}
 
 	a.Concerns = append(a.Concerns, minor...)
@@ -210,7 +211,8 @@ func (r *BookReport) checkShortfalls(c *BookCheck) {
 		switch text := Sentence(describeShortfall(inEnglish(), &s) + c.details(s.CoveredBy)); {
 		case s.Verified:
 			a.Notes = append(a.Notes, text)
-		case explained[shortfallFinding(s).id]: // the notes have it
+		case explained[shortfallFinding(s).id]:
+			// The notes already describe this shortfall, together with its explanation.
 			found[s.Kind] = true
 		default:
 			a.Concerns = append(a.Concerns, text)

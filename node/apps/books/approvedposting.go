@@ -52,7 +52,9 @@ func (v *bookView) approvalFor(a *BookAct, body any) *book.Proposed {
 	var found *book.Proposed
 	for _, p := range v.proposalsFor(t) {
 		trial := *t
-		if a.Post.Settles == "" { // the proposal's debt takes precedence over the one that merely fits
+		// If the request names no debt, the proposal's debt replaces the one that was chosen for
+		// it.
+		if a.Post.Settles == "" {
 			trial.Settles = nil
 		}
 		if p.Approval == nil || v.paysOtherDebt(p.Proposal, &trial) || applyApprovedDetails(&trial, p.Proposal) != nil {
@@ -74,7 +76,8 @@ func (v *bookView) paysOtherDebt(p *book.Proposal, t *book.Transaction) bool {
 		return false
 	}
 	debt, ok := v.FindID(*t.Settles)
-	if !ok { // a payment on account
+	// The transaction is a payment on account, which names no debt.
+	if !ok {
 		return p.Settles != nil && !sameID(p.Settles, t.Settles)
 	}
 	if p.Settles != nil {

@@ -10,8 +10,8 @@ import (
 // BookQuestion selects a book.
 type BookQuestion struct {
 	Book string `json:"book"`
-	// Unjoined limits a book that spans a change of parties to the network in which it has this name or
-	// ID. It then starts with the opening that was brought forward.
+	// Unjoined selects only one network's part of a book that spans a change of parties: the part
+	// that has the name or ID in Book. That part starts with the opening that was brought forward.
 	Unjoined bool `json:"unjoined,omitempty"`
 }
 
@@ -24,19 +24,22 @@ type BookBalance struct {
 	YearStart book.YearStart     `json:"year_start,omitempty"` // the first day of the financial year, if it was set
 	Before    []record.ContentID `json:"continues,omitempty"`  // the book's predecessors, nearest first
 	After     []record.ContentID `json:"continued_by,omitempty"`
-	Forward   *BookForward       `json:"forward,omitempty"`  // set if brought forward from an earlier network
-	Ended     bool               `json:"ended,omitempty"`    // the book's network has ended
-	EndedIn   ledger.Hash        `json:"ended_in,omitzero"`  // that network's ID
-	Trustees  []ledger.Origin    `json:"trustees,omitempty"` // a majority of them can let another party continue the book
-	Approver  *ledger.Origin     `json:"approver,omitempty"` // approves large payments
-	Accounts  []BookAccount      `json:"accounts"`
-	Balances  []FundBalance      `json:"balances"`
-	Promises  []OpenPromise      `json:"promises"` // not yet fully settled
-	Templates []BookTemplate     `json:"templates,omitempty"`
-	Bookings  []Booked           `json:"bookings,omitempty"` // reservations of a resource
-	Breaches  int                `json:"breaches"`           // number of overdrafts and violations of fund terms
-	Held      []HeldAmount       `json:"held"`               // totals over all holding accounts
-	Funds     []BookFund         `json:"funds"`
+	Forward   *BookForward       `json:"forward,omitempty"` // set if brought forward from an earlier network
+	Ended     bool               `json:"ended,omitempty"`   // the book's network has ended
+	// EndedIn is the ID of the book's network if that has ended.
+	EndedIn ledger.Hash `json:"ended_in,omitzero"`
+	// A majority of the Trustees can let another party continue the book.
+	Trustees []ledger.Origin `json:"trustees,omitempty"`
+	Approver *ledger.Origin  `json:"approver,omitempty"` // approves large payments
+	Accounts []BookAccount   `json:"accounts"`
+	Balances []FundBalance   `json:"balances"`
+	// Promises lists the pledges and commitments that are not fully settled.
+	Promises  []OpenPromise  `json:"promises"`
+	Templates []BookTemplate `json:"templates,omitempty"`
+	Bookings  []Booked       `json:"bookings,omitempty"` // reservations of a resource
+	Breaches  int            `json:"breaches"`           // number of overdrafts and violations of fund terms
+	Held      []HeldAmount   `json:"held"`               // totals over all holding accounts
+	Funds     []BookFund     `json:"funds"`
 
 	// Aliases lists all IDs that the book, its accounts and its funds have had, by their current ID.
 	// The first in each list is the stable ID. Those whose ID has never changed are omitted.
@@ -75,7 +78,8 @@ type BookFund struct {
 	Retired    bool             `json:"retired,omitempty"`
 	Terms      *BookTerms       `json:"terms,omitempty"`
 	Held       []HeldAmount     `json:"held"`
-	Payout     int              `json:"payout,omitempty"` // it promises to pay money out within this many days
+	// Payout is the number of days within which the fund promises to pay money out.
+	Payout int `json:"payout,omitempty"`
 }
 
 // BookTerms are the restrictions that spending from a fund is checked against.
@@ -89,29 +93,33 @@ type BookTerms struct {
 
 // OpenPromise is a pledge or commitment that is not fully settled.
 type OpenPromise struct {
-	ID      record.ContentID `json:"promise"`
-	Account string           `json:"account,omitempty"` // commitments only
-	Fund    string           `json:"fund"`
-	Asset   book.Asset       `json:"asset"`
-	Open    string           `json:"open"`
-	Due     book.Date        `json:"due,omitempty"`
-	Donor   string           `json:"donor,omitempty"` // of a pledge; as in a [BookTransaction]
+	ID record.ContentID `json:"promise"`
+	// Account is set only for a commitment.
+	Account string     `json:"account,omitempty"`
+	Fund    string     `json:"fund"`
+	Asset   book.Asset `json:"asset"`
+	Open    string     `json:"open"`
+	Due     book.Date  `json:"due,omitempty"`
+	// Donor is a pledge's donor, in the same form as in a [BookTransaction].
+	Donor string `json:"donor,omitempty"`
 }
 
 // BookIncoming is an inbox item: a payment or gift waiting for the book's writer to accept it.
 type BookIncoming struct {
 	records.Place
-	Kind string         `json:"kind"` // "book" or "charity"
-	From string         `json:"from,omitempty"`
-	Paid []AssetBalance `json:"paid"` // payments only
+	Kind string `json:"kind"` // "book" or "charity"
+	From string `json:"from,omitempty"`
+	// Paid is set only for a payment.
+	Paid []AssetBalance `json:"paid"`
 	// Amount is a gift's amount as its client recorded it. It is empty unless that is an integer or
 	// an exact decimal.
 	Amount   string `json:"amount,omitempty"`
 	Currency string `json:"currency,omitempty"`
-	Backed   bool   `json:"backed"` // ready to be accepted
+	// Backed reports that the cosigners vouch for the item, so that it can be accepted.
+	Backed bool `json:"backed"`
 	// Ended is the ID of a gift's network if the parties have changed since, and otherwise zero.
 	Ended ledger.Hash `json:"ended,omitzero"`
-	// MayBe is the reference of an entry that may have booked such a gift by hand.
+	// MayBe is the reference of an entry that may have booked an earlier network's gift by hand.
 	MayBe string `json:"may_be,omitempty"`
 }
 

@@ -226,6 +226,7 @@ func (v *bookView) planNext(plan *BookActed, own ledger.Origin, a *BookAct, play
 // itemHeader derives the header of a batch's record, so that a repeated batch is written once.
 func itemHeader(batch uuid.UUID, item int) *uuid.UUID {
 	sum := sha256.Sum256(strconv.AppendInt(batch[:], int64(item), 10))
-	copy(batch[9:], sum[:]) // the first bytes hold the time, version and variant
+	// Keep the first nine bytes, which hold the time, version and variant.
+	copy(batch[9:], sum[:])
 	return &batch
 }

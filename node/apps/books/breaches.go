@@ -11,14 +11,16 @@ func ReportedBreaches(c *BookCheck) []BookBreach {
 	return slices.DeleteFunc(slices.Clone(c.Breaches), func(b BookBreach) bool { return breachFinding(b).settled })
 }
 
-// breaches returns the breaches that a check finds within the book. Those of motions need the ballots too.
+// breaches returns the breaches that a check finds within the book. It omits the breaches of
+// motions, which cannot be found without the ballots.
 func (v *bookView) breaches() []BookBreach {
 	all := []BookBreach{}
 	for b := range v.Breaches() {
 		told := v.toBreach(&b)
 		t := v.Transaction(b.Transaction)
 		told.Ref = t.Ref
-		// A reversal cannot be reversed, but its replacement or a later entry can make room again.
+		// A reversal cannot be reversed. Its breach counts as corrected once its replacement or a
+		// later entry brings the book back within the limit.
 		if t.Type == book.Correction && v.WithinLimit(b) {
 			told.Corrected = true
 			told.Text += "; it is within its limit again"

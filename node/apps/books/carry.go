@@ -77,7 +77,7 @@ func (k *Local) awaitCarry(ctx context.Context) error {
 type duty struct {
 	old   record.ContentID
 	title string
-	// Either the node confirms the opening of a book, or it creates one.
+	// Only one of these fields is set: the node either confirms a book's opening or creates a book.
 	confirm record.ContentID
 	create  *book.Definition
 }
@@ -133,7 +133,8 @@ func (k *Local) Repost(ctx context.Context, old record.ContentID, t *book.Transa
 	refuse := func(why string) error {
 		return problem.Refuse(problem.ClassFailure, "enter-again", "", "%s, so it has to be entered again", why)
 	}
-	// Commitments are bound to their network, so they are left out. Names still resolve through the vault.
+	// The hash commitments to private data are bound to their network, so they are left out. Names
+	// still resolve through the vault.
 	n := &NewTransaction{Type: string(t.Type), Ref: t.Ref, Date: t.Date.String(), Category: t.Category, Purpose: t.Purpose, Donor: t.Donor, Recipient: t.Recipient}
 	err = k.shelves(ctx, nil, func(s *bookshelf.Shelf) error {
 		was, err := k.find(ctx, s, old.String(), false)

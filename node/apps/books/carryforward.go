@@ -62,8 +62,9 @@ type BookForward struct {
 	Trustees   int             `json:"trustees"` // number of trustees in ComparedBy
 	Needed     int             `json:"needed"`
 	Yours      bool            `json:"yours,omitempty"` // this node's verification is pending
-	// Joined reports that the two are shown as one book. Otherwise Differences says why not, or Awaited
-	// lists the trustees of the earlier book that may still agree.
+	// Joined reports that this book and the earlier one are shown as one book. Otherwise
+	// Differences says why not, or Awaited lists the trustees of the earlier book that may still
+	// agree.
 	Joined      bool            `json:"joined,omitempty"`
 	Differences []string        `json:"differences,omitempty"`
 	Awaited     []ledger.Origin `json:"awaited,omitempty"`
@@ -133,7 +134,8 @@ type Forwarding struct {
 	Here   *ledger.Genesis
 	Own    ledger.Origin
 
-	definition *book.Definition // of the new book, if a handover has settled it
+	// definition is the new book's definition, if a handover has settled it.
+	definition *book.Definition
 }
 
 // viewEarlier calls look with a book of the earlier network.
@@ -417,8 +419,8 @@ func (v *bookView) compared(plan *BookActed, own ledger.Origin) (any, error) {
 	return &book.OpeningCompared{Of: f.ID}, nil
 }
 
-// adjustments returns the IDs of a joined book's corrections and refunds. Those of earlier networks'
-// entries are stored as openings, but are no part of the opening balances.
+// adjustments returns the IDs of a joined book's corrections and refunds. If they concern an entry
+// of an earlier network, they are stored as openings, but are no part of the opening balances.
 func (f *Forwarding) adjustments(ctx context.Context, id record.ContentID, p problem.Progress) (map[record.ContentID]bool, error) {
 	ids := map[record.ContentID]bool{}
 	return ids, f.Now.Transactions(ctx, TransactionsQuestion{BookQuestion: BookQuestion{Book: id.String()}}, p, func(t *BookTransaction) error {

@@ -12,7 +12,7 @@ import (
 )
 
 // shelves calls look with the shelf of k's ledger, which links to the shelves of earlier networks.
-// They are valid only during the call.
+// The shelves are valid only during the call.
 func (k *Local) shelves(ctx context.Context, p problem.Progress, look func(*bookshelf.Shelf) error) error {
 	if err := k.awaitCarry(ctx); err != nil {
 		return err
@@ -33,7 +33,8 @@ func (k *Local) shelves(ctx context.Context, p problem.Progress, look func(*book
 	for _, s := range all {
 		s.Gap = missing != nil && missing.Certified
 	}
-	var lock func(i int) error // newest first, as everywhere
+	// lock locks the ledgers from the i-th on. All code locks the newest first, to avoid deadlocks.
+	var lock func(i int) error
 	lock = func(i int) (err error) {
 		if i == len(all) {
 			return look(all[0])

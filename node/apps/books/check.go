@@ -11,17 +11,19 @@ type BookCheck struct {
 	BookName
 	UpTo       records.Place   `json:"up_to"`
 	Breaches   []BookBreach    `json:"breaches"`
-	Assertions []BookAssertion `json:"assertions"`        // balances reported by outside sources
-	Doubtful   []string        `json:"doubtful"`          // references of transactions that accept payments which are no longer valid
-	NearLimit  []string        `json:"near_limit"`        // descriptions of payments just below the approval threshold, per recipient
-	Proposals  []string        `json:"proposals"`         // descriptions of pending proposals
-	Proposed   []BookProposal  `json:"proposed"`          // the same proposals, structured
-	Successors []string        `json:"successors"`        // books that continue this one; more than one is an alarm
-	Motions    []CitedMotion   `json:"motions,omitempty"` // the motions that payments, proposals and budgets cite
-	Overdue    []OverdueMoney  `json:"overdue,omitempty"` // money that funds hold for longer than they promised
-	Frozen     []ledger.Origin `json:"frozen,omitempty"`  // the writer and cosigners, if there is evidence against them
-	Opening    []string        `json:"opening,omitempty"` // differences from the book of an earlier network
-	Parties    ledger.Parties  `json:"parties,omitempty"`
+	Assertions []BookAssertion `json:"assertions"` // balances reported by outside sources
+	Doubtful   []string        `json:"doubtful"`   // references of transactions that accept payments which are no longer valid
+	NearLimit  []string        `json:"near_limit"` // descriptions of payments just below the approval threshold, per recipient
+	Proposals  []string        `json:"proposals"`  // descriptions of pending proposals
+	// Proposed has the proposals that Proposals describes as text.
+	Proposed   []BookProposal `json:"proposed"`
+	Successors []string       `json:"successors"`        // books that continue this one; more than one is an alarm
+	Motions    []CitedMotion  `json:"motions,omitempty"` // the motions that payments, proposals and budgets cite
+	Overdue    []OverdueMoney `json:"overdue,omitempty"` // money that funds hold for longer than they promised
+	// Frozen lists the writer and any cosigners against whom there is evidence of a fork.
+	Frozen  []ledger.Origin `json:"frozen,omitempty"`
+	Opening []string        `json:"opening,omitempty"` // differences from the book of an earlier network
+	Parties ledger.Parties  `json:"parties,omitempty"`
 
 	// Takeovers describes each takeover of the book and the transactions that it dropped, oldest first.
 	// They are not findings.
@@ -31,7 +33,8 @@ type BookCheck struct {
 	Stale      []UnclearedEntry `json:"stale,omitempty"`      // entries that should have cleared by now
 
 	RepeatedOpenings []RepeatedOpening `json:"repeated_openings,omitempty"`
-	// Stated has the facts behind the opening balances, and OpeningCorrections the changes that keep them true.
+	// Stated has the balances that the treasurer stated as opening balances. OpeningCorrections has
+	// the changes to opening entries that make the book agree with them.
 	Stated             []StatedBalance     `json:"stated,omitempty"`
 	OpeningCorrections []OpeningCorrection `json:"opening_corrections,omitempty"`
 	Misdated           []MisdatedEntry     `json:"misdated,omitempty"`
@@ -43,7 +46,8 @@ type BookCheck struct {
 	NearLimitGroups []NearLimitGroup `json:"near_limit_groups,omitempty"`
 	// ShortfallStages has the earlier states of the Shortfalls that deepened.
 	ShortfallStages []ShortfallStage `json:"shortfall_stages,omitempty"`
-	// Explainable lists the findings that an explanation ends, including those that have one.
+	// Explainable lists the findings that the treasurer can resolve with an explanation, including
+	// those that already have one.
 	Explainable []ExplainableFinding `json:"explainable,omitempty"`
 
 	// Entries has the date, amount and public text of the entries that findings name, by reference.
@@ -70,9 +74,12 @@ type BookBreach struct {
 	// [BookCheck] has the shortfalls by date instead.
 	ByEntryOrder bool `json:"by_entry_order,omitempty"`
 	// Corrected marks a breach that has been undone, as by a reversal or a full refund. It keeps its verdict, but is no finding.
-	Corrected bool      `json:"corrected,omitempty"`
-	Date      book.Date `json:"date,omitempty"`  // that of its entry, or the first day of its budget; only a check has it
-	Until     book.Date `json:"until,omitempty"` // the last day of its budget
+	Corrected bool `json:"corrected,omitempty"`
+	// Date is the date of the entry, or the first day of the budget. It is set only in a
+	// [BookCheck].
+	Date book.Date `json:"date,omitempty"`
+	// Until is the budget's last day, if a budget caused the breach.
+	Until book.Date `json:"until,omitempty"`
 }
 
 // BookAssertion is a balance assertion: an account's balance according to an outside source, such
@@ -87,10 +94,11 @@ type BookAssertion struct {
 	// Superseded reports that a newer assertion for the same account and day counts instead.
 	Superseded bool `json:"superseded,omitempty"`
 
-	// Off and Explained compare the balance with the book as it was at the time. These fields compare it
-	// with today's book, by clearing date. The pointers keep the type comparable.
+	// Off and Explained compare the balance with the book as it was at the time. The following
+	// fields compare it with today's book, by clearing date. The pointers keep the type comparable.
 	State      string            `json:"state,omitempty"`      // agrees, differs or changed
 	Difference string            `json:"difference,omitempty"` // asserted minus cleared balance
 	Uncleared  *[]UnclearedEntry `json:"uncleared,omitempty"`
-	ChangedBy  *[]string         `json:"changed_by,omitempty"` // references
+	// ChangedBy has the references of the entries that changed the balance.
+	ChangedBy *[]string `json:"changed_by,omitempty"`
 }

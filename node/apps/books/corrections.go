@@ -139,7 +139,7 @@ func partsOrProposals(tried []BatchedAct, parts, proposals []BookAct) ([]BookAct
 }
 
 // bestOrder simulates the parts of a correction. It swaps them, and their proposals, if that avoids
-// a passing overdraft, as it does for a gift that has been spent.
+// a temporary overdraft, as it does for a gift that has been spent.
 func (k *Local) bestOrder(ctx context.Context, name string, parts, proposals []BookAct) (*BookActed, error) {
 	try := func(parts []BookAct) (tried *BookActed, faults int, err error) {
 		if tried, err = k.actBatch(ctx, &BookAct{Book: name, DryRun: true, Batch: parts}, nil); err != nil {
@@ -147,7 +147,8 @@ func (k *Local) bestOrder(ctx context.Context, name string, parts, proposals []B
 		}
 		for _, one := range tried.Batch {
 			if faults += len(one.Breaches); one.Refused != nil {
-				faults += 2 * book.MaxMoves // outweighs any breaches
+				// A refusal counts for more than any number of breaches.
+				faults += 2 * book.MaxMoves
 			}
 		}
 		return tried, faults, nil
@@ -352,11 +353,13 @@ func (v *bookView) nextVersion(of *book.Posted) *book.Transaction {
 	t := *of.Transaction
 	t.Proposal, t.Approval, t.Replaces, t.Moves = nil, nil, &of.ID, slices.Clone(of.Moves)
 	t.Motion = v.citationOf(of)
-	if !of.Ended.IsZero() { // these name records of its own network
+	// These links name records of the original's network, which has ended.
+	if !of.Ended.IsZero() {
 		t.Promise, t.Pays, t.Source = nil, nil, nil
 	}
 	base, version := splitVersion(of.Ref)
-	if !v.hasRef(base) { // a reference such as 2026/17
+	// In a reference such as 2026/17, the suffix is not a version.
+	if !v.hasRef(base) {
 		base, version = of.Ref, 1
 	}
 	t.Ref = v.freeRef(base + "/" + strconv.Itoa(version+1))
@@ -410,7 +413,8 @@ func (v *bookView) correctMoves(t *book.Transaction, n *NewCorrection) (err erro
 			return err
 		}
 	}
-	if t.Settles != nil && !v.touchesDebt(*m) { // it turned out to be ordinary spending or income
+	// The entry has turned out to be ordinary spending or income, so it settles no debt.
+	if t.Settles != nil && !v.touchesDebt(*m) {
 		t.Settles = nil
 	}
 	if t.Type == book.Transfer && v.Account(m.From).Class == book.Income {

@@ -74,7 +74,8 @@ func (v *bookView) needsReview(t *book.Transaction, p *report.Payment) bool {
 
 // hasPrivateNames reports whether only the vault can compare the names of a payment and its debts.
 func (v *bookView) hasPrivateNames(t *book.Transaction, p *report.Payment) bool {
-	hasName := t.Recipient != "" || report.IsImported(t.Ref) // an imported entry has the bank's text
+	// The vault has the bank's text of an imported entry, which may name the payee.
+	hasName := t.Recipient != "" || report.IsImported(t.Ref)
 	return hasName && slices.ContainsFunc(p.Settled, func(debt int) bool {
 		creditor := v.creditorOf(v.Body(debt))
 		return creditor != "" && (t.Recipient == "" || IsPrivateID(t.Recipient) || IsPrivateID(creditor))
@@ -93,7 +94,8 @@ func (v *bookView) doubtAbout(t *book.Transaction, p *report.Payment) string {
 		if t.Recipient != "" {
 			return debt.Recipient == ""
 		}
-		return v.creditorOf(debt) != "" && !report.IsImported(t.Ref) // an imported entry has the bank's text
+		// The vault has the bank's text of an imported entry, which may name the payee.
+		return v.creditorOf(debt) != "" && !report.IsImported(t.Ref)
 	}
 	hasOtherAmount := func(debt *book.Transaction) bool { return v.debtChange(debt) != -v.debtChange(t) }
 	isUnsure := p.Ambiguous || p.OnAccount || anyDebt(lacksName) || anyDebt(hasOtherAmount)

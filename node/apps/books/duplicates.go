@@ -20,7 +20,8 @@ func IsDuplicateWarning(warning string) bool { return strings.HasPrefix(warning,
 func (v *bookView) duplicateWarnings(t *book.Transaction) []string {
 	const (
 		maxSearched = 5000 // keeps the time for a large batch linear
-		daysEarlier = 4    // by which the bank's date may precede the typed one
+		// The bank's date may precede the typed one by this many days.
+		daysEarlier = 4
 		daysLater   = 10
 	)
 	if report.IsImported(t.Ref) || t.Type == book.Opening || len(t.Moves) != 1 {

@@ -12,15 +12,16 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// A verdict cannot depend on another network, so a transaction cannot name an earlier network's gift as
-// its source. Such a gift is booked as an ordinary one. Its field "adopts" names the gift for readers,
-// and the writer's node uses that to book the gift only once.
+// The rules cannot look into another network when they count a transaction, so a transaction cannot
+// name an earlier network's gift as its source. Such a gift is booked as an ordinary one. Its field
+// "adopts" names the gift for readers, and the writer's node uses that to book the gift only once.
 
 // inboxItem is a payment or gift that waits for a book.
 type inboxItem struct {
 	book.Incoming
-	ended   ledger.Hash      // the gift's network, if that is earlier than the book's
-	content record.ContentID // set with ended
+	ended ledger.Hash // the gift's network, if that is earlier than the book's
+	// content is the gift's content ID. It is set only for a gift of an earlier network.
+	content record.ContentID
 	// shadowed means that a newer network has a gift at the same ORIGIN/SEQ.
 	shadowed bool
 	mayBe    string // see [BookIncoming.MayBe]
@@ -43,7 +44,8 @@ func (v *bookView) inbox() []inboxItem {
 		adopted := v.adoptedGifts(all)
 		all = slices.DeleteFunc(all, func(in inboxItem) bool {
 			repeats := adopted[in.content]
-			adopted[in.content] = adopted[in.content] || in.Backed // two parties may have stored one gift
+			// Two parties may have stored the same gift, which is then listed only once.
+			adopted[in.content] = adopted[in.content] || in.Backed
 			return repeats || !in.Backed
 		})
 		v.guessTypedGifts(all)
@@ -104,7 +106,8 @@ func (v *bookView) adoptedGifts(gifts []inboxItem) map[record.ContentID]bool {
 		}
 	}
 
-	// A book that is not shown as one with its predecessor still opened with the money of its gifts.
+	// Search the predecessors that are not joined with this book too, because its opening balance
+	// includes the gifts that they adopted.
 	parts := []*bookView{v}
 	for l := v.link; l.Older != nil; l = l.Older {
 		if l.Joined == nil {

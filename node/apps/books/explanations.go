@@ -19,12 +19,13 @@ import (
 //
 // The types in this file are aliases, because node/api must not grow.
 
-// ExplainableFinding is a finding that a [NewExplanation] ends.
+// ExplainableFinding is a finding that a [NewExplanation] can resolve.
 type ExplainableFinding = struct {
-	ID          string   `json:"id"`
-	Label       string   `json:"label"`
-	Text        string   `json:"text"`
-	Refs        []string `json:"refs,omitempty"`        // the entries that it names
+	ID    string `json:"id"`
+	Label string `json:"label"`
+	Text  string `json:"text"`
+	// Refs has the references of the entries that the finding names.
+	Refs        []string `json:"refs,omitempty"`
 	Explanation string   `json:"explanation,omitempty"` // empty while the finding is open
 }
 

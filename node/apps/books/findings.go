@@ -25,10 +25,13 @@ func (c *BookCheck) Findings() (all [][2]string) {
 // finding is one reason to doubt a book.
 type finding struct {
 	label, text string
-	refs        []string // the entries that it names
-	days        Days     // the reports that it concerns; an end that is zero is open
-	id          string   // set if it can be explained; see findingID
-	settled     bool     // the check lists the item, but it needs no attention
+	// refs has the references of the entries that the finding names.
+	refs []string
+	// days is the period whose reports show the finding. A zero date leaves that end open.
+	days Days
+	// id is set only if the treasurer can explain the finding; see findingID.
+	id      string
+	settled bool // the check lists the item, but it needs no attention
 }
 
 func oneDay(day book.Date) Days { return Days{Since: day, Until: day} }
@@ -83,7 +86,7 @@ func (c *BookCheck) lists() []findingList {
 	}
 
 	return []findingList{
-		// These concern the book as a whole.
+		// The following findings concern the book as a whole.
 		listOf(&c.Frozen, c.frozenFinding),
 		listOf(&rivals, undatedFinding("ALARM")),
 		listOf(&c.Successors, undatedFinding("continued by")),
@@ -94,7 +97,8 @@ func (c *BookCheck) lists() []findingList {
 		listOf(&c.Stated, statedFinding),
 		listOf(&c.Misdated, misdatedFinding),
 		listOf(&c.DebtPayments, debtFinding),
-		listOf(&c.Statements, undatedFinding("statement")), // the treasury lists only those of the period
+		// The treasury has already limited the findings about statements to the period.
+		listOf(&c.Statements, undatedFinding("statement")),
 		listOf(&c.Assertions, assertionFinding),
 		listOf(&c.Overdue, overdueFinding),
 		listOf(&c.Shortfalls, shortfallFinding),

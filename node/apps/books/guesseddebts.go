@@ -43,7 +43,8 @@ func (v *bookView) mayBeMisallocated(p *report.Payment) bool {
 	return v.needsReview(t, p) && (v.doubtAbout(t, p) != "" || v.hasPrivateNames(t, p))
 }
 
-// namedDebts returns those of a payment's settled debts that are no guess. They come first.
+// namedDebts returns the debts that a payment settles for certain, and not by a guess. They are at
+// the start of p.Settled.
 func (v *bookView) namedDebts(p *report.Payment) []int {
 	if !p.Guessed {
 		return p.Settled

@@ -82,15 +82,18 @@ type bookView struct {
 	other   func(name string) (*bookView, error) // looks up another book
 	newest  func(*book.Definition) (why string)  // sets the newest rules on a definition, or returns why it cannot
 	alike   amountIndex
-	inBatch bool // it is the copy on which a batch is simulated
+	// inBatch marks the copy of a book on which a batch is simulated.
+	inBatch bool
 	words   paper.Words
 
-	clearings   *report.Clearing                    // see bookView.clearing
-	attachments map[record.ContentID][]ledger.Hash  // by transaction or proposal; nil until it is needed
-	cited       map[record.ContentID]*book.Citation // by transaction; likewise
-	booked      []Booked                            // see bookView.bookings; nil until it is needed
-	named       map[string]*Motion                  // as in Local
-	all         func() []*book.Book                 // the books of the ledger
+	clearings   *report.Clearing                   // see bookView.clearing
+	attachments map[record.ContentID][]ledger.Hash // by transaction or proposal; nil until it is needed
+	// cited has the motion that each transaction cites. It is nil until it is needed.
+	cited  map[record.ContentID]*book.Citation
+	booked []Booked // see bookView.bookings; nil until it is needed
+	// named has the motions that the current act cites, by the names that the act gives.
+	named map[string]*Motion
+	all   func() []*book.Book // the books of the ledger
 }
 
 // unjoinedIf returns k, or a copy that shows each network's part of a book by itself.

@@ -16,7 +16,8 @@ type MisdatedEntry = struct {
 	Ref     string    `json:"ref"`
 	Account string    `json:"account"`
 	Date    book.Date `json:"date"`
-	Cleared book.Date `json:"cleared"` // the date that it should have
+	// Cleared is the bank's date, which the entry should have.
+	Cleared book.Date `json:"cleared"`
 }
 
 // DescribeMisdated names a misdated entry, and says what to do about it.
@@ -80,8 +81,8 @@ func (v *bookView) keptClearings(replacement *book.Transaction) (notes []*book.C
 	return notes
 }
 
-// confirmedClearings returns notes that keep an entry's clearing date in those of some accounts in which
-// a statement or a reconciliation has confirmed it.
+// confirmedClearings returns notes that keep an entry's clearing date in each of the given accounts
+// where a statement or a reconciliation has confirmed that date.
 func (v *bookView) confirmedClearings(of *book.Posted, accounts []record.ContentID) (notes []*book.Cleared) {
 	review := report.ReviewOf(v.Book)
 	day := dayOf(of.Transaction)

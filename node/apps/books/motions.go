@@ -22,8 +22,8 @@ type Motions interface {
 	Of(ctx context.Context, ballot string, p problem.Progress) ([]Motion, error)
 }
 
-// WithMotions returns a copy of k that can cite and check motions. Without them, every citation is
-// [MotionUnknown].
+// WithMotions returns a copy of k that can cite and check motions. Without a [Motions], every
+// citation is [MotionUnknown].
 func (k *Local) WithMotions(m Motions) *Local {
 	other := *k
 	other.motions = m
@@ -33,7 +33,8 @@ func (k *Local) WithMotions(m Motions) *Local {
 // Motion is a question that a ballot carries or rejects.
 type Motion struct {
 	book.Citation
-	Title   string      `json:"title,omitempty"` // of the ballot
+	// Title is the ballot's title.
+	Title   string      `json:"title,omitempty"`
 	Text    string      `json:"text,omitempty"`
 	Details string      `json:"details,omitempty"`
 	State   MotionState `json:"state"`
@@ -47,8 +48,10 @@ type MotionState string
 
 // The states of a motion.
 const (
-	MotionCarried   MotionState = "carried"     // and the result is final
-	MotionRejected  MotionState = "not-carried" // or its vote was abandoned
+	// MotionCarried means that the motion was carried, and that the result is final.
+	MotionCarried MotionState = "carried"
+	// MotionRejected means that the motion was not carried, or that its vote was abandoned.
+	MotionRejected  MotionState = "not-carried"
 	MotionPending   MotionState = "not-final"
 	MotionRehearsal MotionState = "rehearsal"
 	MotionAmendment MotionState = "amendment" // it only rewords another motion of a meeting
@@ -116,10 +119,12 @@ type CitedMotion struct {
 
 // CitedAmount compares a motion's amount with its citations in all books of the same writer.
 type CitedAmount struct {
-	Asset   book.Asset `json:"asset"`
-	Limit   string     `json:"limit,omitempty"`   // empty if the motion states no amount of the asset
-	Paid    string     `json:"paid"`              // less refunds
-	Planned string     `json:"planned,omitempty"` // by budgets for spending
+	Asset book.Asset `json:"asset"`
+	Limit string     `json:"limit,omitempty"` // empty if the motion states no amount of the asset
+	// Paid is the total of the payments, less refunds.
+	Paid string `json:"paid"`
+	// Planned is the total of the budgets for spending.
+	Planned string `json:"planned,omitempty"`
 }
 
 // The breach kinds of citations. The breach of a budget has no reference.
@@ -267,7 +272,8 @@ func (v *bookView) citeInPlan(plan *BookActed, p *book.Plan, name string) {
 	}
 }
 
-// citationOf returns the motion that a payment cites, or nil. The newest note overrides its own field.
+// citationOf returns the motion that a payment cites, or nil. The newest note about the payment
+// overrides the payment's own Motion field.
 func (v *bookView) citationOf(t *book.Posted) *book.Citation {
 	if t.Type != book.Payment {
 		return nil
@@ -300,18 +306,21 @@ func (v *bookView) paidBy(t *book.Posted) (all []book.Amount) {
 	return all
 }
 
-// addCapped adds two amounts that are not negative. Books bound their own sums, but not each other's.
+// addCapped adds two amounts that are not negative. It stops at the largest int64, because the
+// rules limit only the sums within one book.
 func addCapped(a, b int64) int64 { return a + min(b, math.MaxInt64-a) }
 
 // motionUse is an amount that cites a motion.
 type motionUse struct {
 	book.Citation
 	book.Amount
-	kind      useKind
-	ref       string // of a payment
-	fund      string
-	days      Days // the date of a payment, or the period of a budget
-	elsewhere bool // it is in another book of the same writer
+	kind useKind
+	// ref is the reference of a payment.
+	ref  string
+	fund string
+	days Days // the date of a payment, or the period of a budget
+	// elsewhere marks a use in another book of the same writer.
+	elsewhere bool
 }
 
 type useKind int
@@ -389,7 +398,8 @@ func (k *Local) checkMotions(ctx context.Context, out *BookCheck, uses []motionU
 		asset book.Asset
 	}
 	type totals struct {
-		at                   int // in the motion's Amounts
+		// at is the index in the motion's Amounts.
+		at                   int
 		limit, paid, planned int64
 	}
 	sums := map[key]*totals{}

@@ -31,14 +31,16 @@ type OpeningCorrection = struct {
 	Account   string           `json:"account"`
 	Asset     book.Asset       `json:"asset"`
 	Date      book.Date        `json:"date"`
-	Amount    string           `json:"amount"`        // in all funds together
-	Was       string           `json:"was,omitempty"` // empty if the account has no opening entry
-	WasDate   book.Date        `json:"was_date,omitempty"`
-	Rest      string           `json:"rest"`               // the fund that holds what the others do not
-	Shared    bool             `json:"shared,omitempty"`   // other funds have opening balances too
-	Parts     []OpeningPart    `json:"parts"`              // the funds that change
-	Obstacle  string           `json:"obstacle,omitempty"` // why the change cannot be made
-	Text      string           `json:"text"`
+	// Amount is the total of all funds.
+	Amount  string    `json:"amount"`
+	Was     string    `json:"was,omitempty"` // empty if the account has no opening entry
+	WasDate book.Date `json:"was_date,omitempty"`
+	// Rest is the fund that gets the part of the balance that no other fund has.
+	Rest     string        `json:"rest"`
+	Shared   bool          `json:"shared,omitempty"`   // other funds have opening balances too
+	Parts    []OpeningPart `json:"parts"`              // the funds that change
+	Obstacle string        `json:"obstacle,omitempty"` // why the change cannot be made
+	Text     string        `json:"text"`
 }
 
 // OpeningPart is one fund's part of an [OpeningCorrection].

@@ -21,7 +21,8 @@ type RepeatedOpening = struct {
 // openingKey identifies a balance that should be opened only once.
 type openingKey struct {
 	book.Cell
-	debit bool   // an amount in the other direction adjusts the opening balance
+	// debit is the direction. An amount in the other direction is an adjustment, and no repeat.
+	debit bool
 	debt  string // tells apart the bills or loans that share an account
 }
 
@@ -110,9 +111,10 @@ func (v *bookView) laterOpenings(end book.Date) (warnings []string) {
 	return warnings
 }
 
-// firstDayOfFlows returns the day from which an annual report counts a period's income and spending, and
-// before which money is brought forward. That is the period's first day, except in a book's first year:
-// if the book begins with opening balances, it is the day after the last of those that precede all else.
+// firstDayOfFlows returns the day from which an annual report counts a period's income and
+// spending, and before which money is brought forward. That is the period's first day, except in a
+// book's first year: if the book begins with opening balances, it is the day after the last opening
+// balance that precedes every other entry.
 func (v *bookView) firstDayOfFlows(period Days) book.Date {
 	firstOther := endOfDays
 	var openings []book.Date
@@ -134,7 +136,8 @@ func (v *bookView) firstDayOfFlows(period Days) book.Date {
 	}
 
 	first := period.Since
-	if firstOther > period.Until { // the balances open a later year, and say nothing about the start of this one
+	// Without other entries up to the period's end, the opening balances belong to a later year.
+	if firstOther > period.Until {
 		return first
 	}
 	for _, date := range openings {

@@ -34,9 +34,10 @@ type BankReconciliation = struct {
 
 // OutstandingItem is a line of a [BankReconciliation].
 type OutstandingItem = struct {
-	Kind   string    `json:"kind"` // uncleared, dated-later, reversed-later or between
-	Ref    string    `json:"ref,omitempty"`
-	Date   book.Date `json:"date,omitempty"` // in the book
+	Kind string `json:"kind"` // uncleared, dated-later, reversed-later or between
+	Ref  string `json:"ref,omitempty"`
+	// Date is the item's date in the book.
+	Date   book.Date `json:"date,omitempty"`
 	Amount string    `json:"amount"`
 	Text   string    `json:"text"`
 }

@@ -38,10 +38,11 @@ type BookProposal struct {
 	// RecipientOfDebt means that the proposal names no recipient, and Recipient is that of its debt.
 	RecipientOfDebt bool `json:"recipient_of_debt,omitempty"`
 	// Corrects is the reference of the entry that the proposal reverses or replaces.
-	Corrects string         `json:"corrects,omitempty"`
-	Commits  []ledger.Hash  `json:"commits,omitempty"`  // as in a [BookTransaction]
-	Attached []ledger.Hash  `json:"attached,omitempty"` // likewise
-	Motion   *book.Citation `json:"motion,omitempty"`   // likewise
+	Corrects string `json:"corrects,omitempty"`
+	// Commits, Attached and Motion have the same meaning as in a [BookTransaction].
+	Commits  []ledger.Hash  `json:"commits,omitempty"`
+	Attached []ledger.Hash  `json:"attached,omitempty"`
+	Motion   *book.Citation `json:"motion,omitempty"`
 }
 
 // ProposalState is the approval state of a proposal.

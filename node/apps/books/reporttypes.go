@@ -73,8 +73,9 @@ type BookReport struct {
 	Rates    []BookRate      `json:"rates,omitempty"`    // the exchange rates used
 	// Guessed has the references of the payments whose debts the report had to guess.
 	Guessed []string `json:"guessed,omitempty"`
-	// GuessedDebts are the debts that only a doubtful guess settles, with the amounts that are owed if it is
-	// wrong. They are as of now, and only an [OwedReport] without a Currency has them.
+	// GuessedDebts are the debts that only a doubtful guess settles, with the amounts that are owed
+	// if it is wrong. The amounts are today's, and only an [OwedReport] without a Currency has
+	// them.
 	GuessedDebts []ReportLine `json:"guessed_debts,omitempty"`
 
 	Warnings []string `json:"warnings,omitempty"` // reasons to doubt the book, from its check
@@ -103,9 +104,10 @@ type ReportLine struct {
 type BookStatement struct {
 	BookName
 	Days
-	UpTo    records.Place     `json:"up_to"`
-	OfID    record.ContentID  `json:"of_id"`   // the account or fund
-	Of      string            `json:"of"`      // its label
+	UpTo records.Place    `json:"up_to"`
+	OfID record.ContentID `json:"of_id"` // the account or fund
+	// Of is the label of the account or fund.
+	Of      string            `json:"of"`
 	Account bool              `json:"account"` // true for an account, false for a fund
 	Totals  []StatementTotals `json:"totals"`
 	Lines   []BookLine        `json:"lines"` // in date order
@@ -137,5 +139,6 @@ type BookLine struct {
 	Reversed bool         `json:"reversed,omitempty"`
 	Breach   bool         `json:"breach,omitempty"` // the transaction overdrew an account or violated a fund's terms
 
-	ByEntryOrder bool `json:"by_entry_order,omitempty"` // as in a [BookBreach], for all of its breaches
+	// ByEntryOrder is set if all of the transaction's breaches have [BookBreach.ByEntryOrder].
+	ByEntryOrder bool `json:"by_entry_order,omitempty"`
 }

@@ -105,8 +105,9 @@ type NewRejection struct {
 type NewBook struct {
 	Title    string   `json:"title"`
 	Trustees []string `json:"trustees,omitempty"` // peer IDs or party names
-	Approver string   `json:"approver,omitempty"` // likewise
-	Above    []string `json:"above,omitempty"`    // amounts with their assets, such as 500.00 USD/2
+	// Approver is a peer ID or a party name.
+	Approver string   `json:"approver,omitempty"`
+	Above    []string `json:"above,omitempty"` // amounts with their assets, such as 500.00 USD/2
 }
 
 // NewAccount describes an account to create.
@@ -129,7 +130,8 @@ type NewFund struct {
 	Budget         []string `json:"budget,omitempty"`         // amounts with their assets, such as 500.00 USD/2
 	Administration string   `json:"administration,omitempty"` // the spending category that Cap limits
 	Cap            string   `json:"cap,omitempty"`            // maximum fraction of the fund's income, such as 1/8
-	// Payout is as Days in a [NewPayout]. If it is empty, only a fund for Zakat makes a promise.
+	// Payout has the same meaning as [NewPayout.Days]. If it is empty, only a fund for Zakat makes
+	// a promise.
 	Payout string `json:"payout,omitempty"`
 }
 
@@ -161,8 +163,10 @@ type NewTransaction struct {
 	Parts    []NewPart `json:"parts,omitempty"`
 	Template string    `json:"template,omitempty"`
 	Settles  string    `json:"settles,omitempty"` // reference of the transaction that created the debt being paid, or "none"
-	Holder   string    `json:"holder,omitempty"`  // for a resource: [HolderGives] or [HolderGets]; that side cannot be the pool
-	Motion   string    `json:"motion,omitempty"`  // as in a [NewCitation]
+	// Holder is [HolderGives] or [HolderGets] for a resource. The holder's side of the posting
+	// cannot be the pool.
+	Holder string `json:"holder,omitempty"`
+	Motion string `json:"motion,omitempty"` // as in a [NewCitation]
 
 	// Named publishes the name of the donor or recipient for good. Without it, the HTTP API moves
 	// a name to the vault. The Go library always publishes it.
@@ -176,14 +180,17 @@ type NewTransaction struct {
 // NewPromise describes a pledge, or a commitment if it names an account. An omitted field is filled
 // in if there is only one possible value.
 type NewPromise struct {
-	Amount  string `json:"amount"`
-	Asset   string `json:"asset,omitempty"`   // pledges only
-	Account string `json:"account,omitempty"` // commitments only
+	Amount string `json:"amount"`
+	// Asset is set only for a pledge.
+	Asset string `json:"asset,omitempty"`
+	// Account is set only for a commitment.
+	Account string `json:"account,omitempty"`
 	Fund    string `json:"fund,omitempty"`
 	Due     string `json:"due,omitempty"`
 
-	Named   bool          `json:"named,omitempty"` // as in a [NewTransaction]
-	Donor   string        `json:"donor,omitempty"` // pledges only; as in a [NewTransaction]
+	Named bool `json:"named,omitempty"` // as in a [NewTransaction]
+	// Donor is a pledge's donor, in the same form as in a [NewTransaction].
+	Donor   string        `json:"donor,omitempty"`
 	Commits []ledger.Hash `json:"commits,omitempty"`
 }
 
@@ -203,27 +210,29 @@ type NewAssertion struct {
 
 // BookActed is the result of an act, or its predicted result in a dry run.
 type BookActed struct {
-	DryRun   bool               `json:"dry_run,omitempty"`
-	Book     BookName           `json:"book"`
-	Action   book.Action        `json:"action"`
-	ID       record.ContentID   `json:"id"` // the record's content ID; a dry run's differs from the final one
-	Ref      string             `json:"ref,omitempty"`
-	What     string             `json:"what,omitempty"` // human-readable description of the record
-	Payload  json.RawMessage    `json:"payload"`
-	Balances []BalanceChange    `json:"balances"` // the balances that change
-	Warnings []string           `json:"warnings"`
-	Breaches []BookBreach       `json:"breaches,omitempty"` // also mentioned in Warnings
-	MustCite []records.Place    `json:"must_cite"`          // entries in other logs that the new entry must cite
-	Put      *records.PutResult `json:"put,omitempty"`      // nil if nothing was written
-	Batch    []BatchedAct       `json:"batch,omitempty"`    // the result of each record of a batch; apart from Book, the other fields are then empty
+	DryRun   bool             `json:"dry_run,omitempty"`
+	Book     BookName         `json:"book"`
+	Action   book.Action      `json:"action"`
+	ID       record.ContentID `json:"id"` // the record's content ID; a dry run's differs from the final one
+	Ref      string           `json:"ref,omitempty"`
+	What     string           `json:"what,omitempty"` // human-readable description of the record
+	Payload  json.RawMessage  `json:"payload"`
+	Balances []BalanceChange  `json:"balances"` // the balances that change
+	Warnings []string         `json:"warnings"`
+	// Each of the Breaches is also mentioned in Warnings.
+	Breaches []BookBreach       `json:"breaches,omitempty"`
+	MustCite []records.Place    `json:"must_cite"`       // entries in other logs that the new entry must cite
+	Put      *records.PutResult `json:"put,omitempty"`   // nil if nothing was written
+	Batch    []BatchedAct       `json:"batch,omitempty"` // the result of each record of a batch; apart from Book, the other fields are then empty
 
 	// ToDo has the task that deals with a warning, by the warning's text. Most warnings have none.
 	ToDo map[string]*problem.ToDo `json:"to_do,omitempty"`
-	// Shortfalls are those that a batch would cause or deepen. Only a dry run has them.
+	// Shortfalls lists the shortfalls that a batch would cause or deepen. Only a dry run has them.
 	Shortfalls []Shortfall `json:"shortfalls,omitempty"`
 	// Opening is the change that a [NewOpening] makes, or nil if the entries stay as they are.
 	Opening *OpeningCorrection `json:"opening,omitempty"`
-	// Reconciliations are those for the last day of a period that is being closed.
+	// Reconciliations has the bank reconciliations for the last day of a period that is being
+	// closed.
 	Reconciliations []BankReconciliation `json:"reconciliations,omitempty"`
 }
 

@@ -19,7 +19,8 @@ import (
 // EntriesQuestion selects entries of a book. An entry must pass every filter that is set.
 type EntriesQuestion struct {
 	BookQuestion
-	Period           // by [BookTransaction.Day]
+	// The period is compared with [BookTransaction.Day].
+	Period
 	Ref       string `json:"ref,omitempty"` // only this entry, even if it was corrected
 	Fund      string `json:"fund,omitempty"`
 	NoReceipt bool   `json:"no_receipt,omitempty"` // only payments without a receipt
@@ -62,7 +63,8 @@ type BookEntry struct {
 	BookTransaction
 	Flow
 	NoReceipt bool `json:"no_receipt,omitempty"`
-	Approved  bool `json:"approved,omitempty"` // it books an approved proposal
+	// Approved reports that the entry books an approved proposal.
+	Approved bool `json:"approved,omitempty"`
 	// These are set only if the question names the entry by its reference.
 	ReversedBy string `json:"reversed_by,omitempty"`
 	Reason     string `json:"reason,omitempty"` // why it was reversed
@@ -179,7 +181,8 @@ func (v *bookView) addCorrection(e *BookEntry) {
 // flowSum adds up a [Flow].
 type flowSum struct {
 	in, out map[book.Asset]int64
-	net     []book.Amount // of one transaction; reused
+	// net is a buffer for the net effect of one transaction.
+	net []book.Amount
 }
 
 // add adds a transaction's net effect on the holding accounts, in one fund or, if fund is nil, in
@@ -231,9 +234,10 @@ type entryFilter struct {
 	days Days
 	fund *record.ContentID
 
-	words    []string                   // in lower case; empty matches every entry
-	amounts  map[record.ContentID]int64 // the text as an amount, by account
-	accounts map[record.ContentID]bool  // those whose label has the words
+	words   []string                   // in lower case; empty matches every entry
+	amounts map[record.ContentID]int64 // the text as an amount, by account
+	// accounts has the accounts whose label contains the words.
+	accounts map[record.ContentID]bool
 	people   map[string]bool
 	commits  map[uint64]bool // by [commitKey]
 	refs     map[string]bool
@@ -256,7 +260,8 @@ func (v *bookView) newFilter(q *EntriesQuestion) (f *entryFilter, err error) {
 		}
 	}
 	if q.Fund != "" {
-		var all []record.ContentID // retired funds too
+		// A search can name a retired fund too.
+		var all []record.ContentID
 		for id := range v.Funds() {
 			all = append(all, id)
 		}

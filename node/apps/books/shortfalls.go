@@ -14,16 +14,20 @@ import (
 // [report.Shortfall]. It is an alias, because a named type would have to be added to node/api, which
 // must not grow.
 type Shortfall = struct {
-	Kind      string     `json:"kind"`         // overdrawn, overspent or borrowed
-	Of        string     `json:"of,omitempty"` // the account or the restricted fund
-	Asset     book.Asset `json:"asset"`
-	Amount    string     `json:"amount"` // the most that was missing
-	Since     book.Date  `json:"since"`
-	Until     book.Date  `json:"until,omitempty"`      // empty if it continues
-	Covered   bool       `json:"covered,omitempty"`    // by an entry that was made afterwards
-	CoveredBy string     `json:"covered_by,omitempty"` // its reference
-	Verified  bool       `json:"verified,omitempty"`   // a reconciliation confirms the cover, so it is no warning
-	Text      string     `json:"text"`
+	Kind  string     `json:"kind"`         // overdrawn, overspent or borrowed
+	Of    string     `json:"of,omitempty"` // the account or the restricted fund
+	Asset book.Asset `json:"asset"`
+	// Amount is the largest amount that was missing on any day.
+	Amount string    `json:"amount"`
+	Since  book.Date `json:"since"`
+	Until  book.Date `json:"until,omitempty"` // empty if it continues
+	// Covered reports that an entry which was made afterwards covers the shortfall.
+	Covered bool `json:"covered,omitempty"`
+	// CoveredBy is the reference of the entry that covers the shortfall.
+	CoveredBy string `json:"covered_by,omitempty"`
+	// Verified reports that a reconciliation confirms the covering entry, so no warning is needed.
+	Verified bool   `json:"verified,omitempty"`
+	Text     string `json:"text"`
 }
 
 func (v *bookView) shortfalls(found []report.Shortfall) (all []Shortfall) {
@@ -58,7 +62,8 @@ func (v *bookView) shortfallsSince(earlier *bookView) []Shortfall {
 		return nil
 	}
 
-	start := func(s Shortfall) Shortfall { // ending a shortfall does not make it a new one
+	// Compare only how shortfalls start, so that one which now ends does not count as new.
+	start := func(s Shortfall) Shortfall {
 		return Shortfall{Kind: s.Kind, Of: s.Of, Asset: s.Asset, Amount: s.Amount, Since: s.Since}
 	}
 	known := map[Shortfall]bool{}

@@ -12,9 +12,10 @@ import (
 // shows the stage instead, so that later spending does not change it. It is an alias, because node/api
 // must not grow.
 type ShortfallStage = struct {
-	Shortfall   Shortfall `json:"shortfall"`
-	Deepened    book.Date `json:"deepened"`              // the day on which more was missing
-	Explanation string    `json:"explanation,omitempty"` // of this stage, or else of the next one that has one
+	Shortfall Shortfall `json:"shortfall"`
+	Deepened  book.Date `json:"deepened"` // the day on which more was missing
+	// Explanation is that of this stage, or else that of the next stage that has an explanation.
+	Explanation string `json:"explanation,omitempty"`
 }
 
 // shortfallStages returns the stages of each shortfall, oldest first.
@@ -26,7 +27,8 @@ func (v *bookView) shortfallStages(found []report.Shortfall, explanations map[st
 			earlier := s
 			earlier.Units = s.Lows[i].Units
 			earlier.Until = 0
-			if s.Covered { // it is known only for single days, so it never continues
+			// A covered shortfall is known only for single days, so each stage ends on its own day.
+			if s.Covered {
 				earlier.Until = s.Lows[i].Day
 			}
 

@@ -57,7 +57,9 @@ func (k *Local) Statement(ctx context.Context, q StatementQuestion, p problem.Pr
 			return err
 		}
 		out = &BookStatement{BookName: v.BookName, Days: days, UpTo: records.Place(v.Newest()), OfID: of, Of: v.Label(of), Account: v.Account(of) != nil, Lines: []BookLine{}, Totals: []StatementTotals{}}
-		breaches := map[int]bool{} // true if one of them is a finding
+		// breaches has each transaction with a breach. The value is true if one of its breaches is
+		// a finding.
+		breaches := map[int]bool{}
 		for b := range v.Breaches() {
 			breaches[b.Transaction] = breaches[b.Transaction] || !v.toBreach(&b).ByEntryOrder
 		}

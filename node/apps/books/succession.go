@@ -149,8 +149,9 @@ func (v *bookView) takeovers() (all []takeover) {
 	return all
 }
 
-// shownRef returns the reference of the i-th transaction. Readers do not see the opening of a joined book,
-// so for that it returns the last transaction of the earlier network.
+// shownRef returns the reference of the i-th transaction. Readers do not see the opening entries of
+// a joined book. For one of those, it returns the reference of the last transaction of the earlier
+// network.
 func (v *bookView) shownRef(i int) string {
 	ref := v.Body(i).Ref
 	if ref != book.OpeningRef(i) {

@@ -77,7 +77,8 @@ func (v *bookView) linkedGifts(t book.Posted) (gifts []*book.Unbooked, hasSource
 	for _, in := range v.earlierGifts() {
 		if linked[in.content] {
 			gifts = append(gifts, in.Unbooked)
-			delete(linked, in.content) // two parties may have stored one gift
+			// Two parties may have stored the same gift, which must count only once.
+			delete(linked, in.content)
 		}
 	}
 	return gifts, hasSource

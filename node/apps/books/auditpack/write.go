@@ -32,8 +32,8 @@ import (
 
 const (
 	format = "pyvnode-audit-pack"
-	// A pack of networkVersion holds one network, and one of chainVersion all of them. Release 0.2.0
-	// reads only the first, so the second is used only if there is an earlier network.
+	// A pack of networkVersion holds one network, and one of chainVersion all of them. Release
+	// 0.2.0 reads only networkVersion, so chainVersion is used only if there is an earlier network.
 	networkVersion = 1
 	chainVersion   = 2
 
@@ -41,7 +41,7 @@ const (
 	ledgerFile   = "ledger.entries"
 )
 
-// reports are the files that follow from the ledger and the proofs.
+// reports are the files that a verifier recomputes from the ledger and the proofs.
 var reports = []struct{ file, as string }{{"entries.csv", books.AsTable}, {"book.journal", books.AsHledger}, {"book.beancount", books.AsBeancount}}
 
 // manifest is the content of proofs.json.
@@ -70,7 +70,8 @@ func keyOf(r books.BankReconciliation) reconciliationKey {
 	return reconciliationKey{r.Account, r.Asset, r.Date}
 }
 
-// reconciliations returns those of the annual report that ends with the pack's period, or else of the last year.
+// reconciliations returns the bank reconciliations of the annual report that ends with the pack's
+// period. If the period has no end, they are those of the last financial year.
 func (m *manifest) reconciliations(
 	ctx context.Context, b books.Reader, q books.BookQuestion, p problem.Progress,
 ) ([]books.BankReconciliation, error) {
@@ -84,8 +85,9 @@ func (m *manifest) reconciliations(
 
 // proof opens one commitment of an entry.
 type proof struct {
-	Ref        string          `json:"ref"`
-	File       string          `json:"file,omitempty"` // set for a receipt
+	Ref string `json:"ref"`
+	// File is set only if the commitment is to a receipt.
+	File       string          `json:"file,omitempty"`
 	Revelation json.RawMessage `json:"revelation"`
 }
 
@@ -122,7 +124,9 @@ type writer struct {
 	manifest
 	zip     *zip.Writer
 	details map[string]books.PrivateDetails
-	files   map[ledger.Hash]string // a corrected entry shares its receipts with the original
+	// files has the name of each receipt that was added. A receipt is added once, although a
+	// corrected entry shares it with the original.
+	files map[ledger.Hash]string
 }
 
 // Write writes the pack for a book and a period. The reader must be that of t's ledger. Receipts

@@ -23,8 +23,9 @@ func (a *App) Unfinished(ctx context.Context, kind change.WorkKind) ([]change.Un
 	return Unfinished(ctx, a.Unchecked(), kind)
 }
 
-// Unfinished lists the work of one kind that ends with the network. A book is unfinished until nothing
-// waits for it. A payment that waits for another party is a loose end, and everything else a notice.
+// Unfinished lists the work of one kind that ends with the network. A book is unfinished while
+// anything waits for it. A payment that waits for another party is of the kind [change.LooseEnd],
+// and everything else is a [change.Notice].
 func Unfinished(ctx context.Context, k *books.Local, kind change.WorkKind) (work []change.Unfinished, err error) {
 	if kind != change.LooseEnd && kind != change.Notice {
 		return nil, nil
@@ -83,7 +84,8 @@ func waitingFor(ctx context.Context, k *books.Local, b *books.ListedBook, gifts 
 
 	for _, proposal := range b.Proposals {
 		switch {
-		case proposal.Opening || proposal.State == books.ProposalRejected: // its approver may still think again
+		case proposal.Opening || proposal.State == books.ProposalRejected:
+			// A rejected proposal is listed too, because its approver could still approve it.
 			add(change.Notice, "in the book %q, a proposal lapses with the change: %s", b.Title, proposal.What)
 		default:
 			add(change.LooseEnd, "in the book %q, a proposal is not booked yet: %s", b.Title, proposal.What)
