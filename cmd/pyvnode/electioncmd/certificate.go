@@ -40,8 +40,9 @@ or if the ledger closes the same ballot with another result.`,
   pyvnode election certificate --check certificate.json --genesis genesis.json`,
 		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			asksToWrite := len(args) > 0 || q.At != "" || output != "" || toPrint != ""
 			switch {
-			case check != "" && (len(args) > 0 || q.At != "" || output != "" || toPrint != ""):
+			case check != "" && asksToWrite:
 				return terminal.UsageError("--check can only be combined with --genesis and --in", "the file says which ballot it is about")
 			case check != "":
 				return checkCertificate(cmd.Context(), a, check, s)

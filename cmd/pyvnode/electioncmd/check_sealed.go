@@ -73,7 +73,7 @@ be audited, so each check has an even chance of catching it.`,
 				case len(args) > 1 && !sealed.MatchesTracker(args[1], tracker):
 					return badDevice("its tracker is " + tracker + " (tracking code " + sealed.TrackingCode(tracker) + "), and the device had shown another one")
 				}
-				if err := a.Buffered(func(w io.Writer) error { return printChecked(a, w, vote, e, tracker) }); err != nil || a.JSON() {
+				if err := printChecked(a, vote, e, tracker); err != nil || a.JSON() {
 					return err
 				}
 				compare := "Compare them with what you chose"
@@ -121,15 +121,12 @@ func readOpened(a *cli.App, name string) (vote *casting.OpenedVote, e *sealed.El
 		Hint: "it is the file that the casting page saves when you check the device, or that pyvnode vote writes"}
 }
 
-func printChecked(a *cli.App, w io.Writer, vote *casting.OpenedVote, e *sealed.Election, tracker string) error {
+func printChecked(a *cli.App, vote *casting.OpenedVote, e *sealed.Election, tracker string) error {
 	out := checkedVote{Ballot: e.Ballot, Title: e.Title, Tracker: tracker}
 	rows := [][2]string{{"ballot", e.Title}, {"ballot ID", e.Ballot.String()}, {"tracker", tracker}, {"tracking code", sealed.TrackingCode(tracker)}}
 	for i, chosen := range vote.Chosen(e) {
 		out.Choices = append(out.Choices, checkedChoice{e.Questions[i].Text, append([]string{}, chosen...)})
 		rows = append(rows, [2]string{"question", e.Questions[i].Text}, [2]string{"  chosen", cmp.Or(strings.Join(chosen, ", "), "blank")})
 	}
-	if a.JSON() {
-		return terminal.PrintJSON(w, out)
-	}
-	return terminal.Pairs(w, rows...)
+	return a.Show(out, rows...)
 }

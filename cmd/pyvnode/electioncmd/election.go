@@ -24,12 +24,7 @@ import (
 )
 
 func newElectionCmd(a *cli.App) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "election",
-		Short: "Run ballots: define, open, vote at a desk, close, count",
-		Args:  terminal.SubcommandOnly,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
+	cmd := cli.Group("election", "Run ballots: define, open, vote at a desk, close, count")
 	cmd.AddCommand(
 		newElectionDefineCmd(a), newElectionAmendCmd(a), newElectionTrusteeCmd(a), newElectionServeCmd(a), newElectionRollCmd(a), newElectionRegisterCmd(a), newElectionCardsCmd(a), newElectionReissueCmd(a), newElectionMoveCmd(a), newElectionProxyCmd(a), newElectionVotersCmd(a), newElectionOpenCmd(a), newElectionRemindCmd(a),
 		newElectionCastCmd(a), newElectionUncastCmd(a), newElectionWithdrawCmd(a), newElectionChallengeCmd(a),
@@ -120,7 +115,7 @@ On a terminal the command asks first before the planned end, if at least half of
 not voted, if a minimum turnout is not reached, or if the totals of a secret ballot could reveal individual votes.`)
 	end := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if dry, _ := cmd.Flags().GetBool("dry-run"); !yes && !dry && !a.JSON() && terminal.IsTerminal(a.Stdin) && terminal.IsTerminal(a.Stderr) {
+		if dry, _ := cmd.Flags().GetBool("dry-run"); !yes && !dry && a.CanAsk() {
 			if sure, err := confirmsEnd(cmd.Context(), a, args[0]); err != nil || !sure {
 				return err
 			}
@@ -213,7 +208,8 @@ func printActed(a *cli.App, done *ballots.Acted) error {
 			return printPlan(a, w, done)
 		}
 		rows := [][2]string{cli.BallotRow(done.Ballot)}
-		if done.Action == election.ActionDefine || done.Action == ballots.ActionAmend { // the ID is new
+		// The ballot's ID is new, so print it in full.
+		if done.Action == election.ActionDefine || done.Action == ballots.ActionAmend {
 			rows = fullBallotRows(done.Ballot)
 		}
 		if done.Definition != nil {
@@ -289,7 +285,8 @@ func printPlan(a *cli.App, w io.Writer, plan *ballots.Acted) error {
 	if len(plan.Drawn) > 0 {
 		rows = append(rows, [2]string{"note", strings.Join(plan.Drawn, ", ") + ": random, will differ when written"})
 	}
-	if plan.Put == nil && plan.Kind == election.KindVote && plan.Action == ballots.ActionAmend { // it only resumes copying the roll
+	// The amendment is already written, so the command would only resume copying the roll.
+	if plan.Put == nil && plan.Kind == election.KindVote && plan.Action == ballots.ActionAmend {
 		return terminal.Pairs(w, rows...)
 	}
 	text, err := cli.PrettyRecord(plan.Payload)

@@ -2,7 +2,6 @@ package electioncmd
 
 import (
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
@@ -31,7 +30,7 @@ separately.`,
 				if err != nil {
 					return err
 				}
-				return a.Buffered(func(w io.Writer) error { return printBallots(a, w, ballots) })
+				return ballotTable.Print(a, ballots)
 			})
 		},
 	}
@@ -39,18 +38,10 @@ separately.`,
 	return cmd
 }
 
-func printBallots(a *cli.App, w io.Writer, ballots []ballots.ListedBallot) error {
-	if a.JSON() {
-		return terminal.EachJSON(w, ballots)
-	}
-	if len(ballots) == 0 {
-		return terminal.PrintLine(w, "none")
-	}
-	widths := []int{8, 8, 10, 7, 0}
-	if err := terminal.Columns(w, widths, "BALLOT", "STATUS", "REGISTERED", "VOTED", "TITLE"); err != nil {
-		return err
-	}
-	for _, b := range ballots {
+var ballotTable = cli.Table[ballots.ListedBallot]{
+	Heads:  []string{"BALLOT", "STATUS", "REGISTERED", "VOTED", "TITLE"},
+	Widths: []int{8, 8, 10, 7, 0},
+	Row: func(b ballots.ListedBallot) (cells, details []string) {
 		title := b.Title
 		if b.Test {
 			title += " (a rehearsal)"
@@ -62,18 +53,14 @@ func printBallots(a *cli.App, w io.Writer, ballots []ballots.ListedBallot) error
 		} else if b.Decryption.Doubtful() {
 			title += " (totals " + string(b.Decryption) + ")"
 		}
-		cells := []string{b.Short(), string(b.Phase), fmt.Sprint(b.Registered), fmt.Sprint(b.Voted), title}
+
+		cells = []string{b.Short(), string(b.Phase), fmt.Sprint(b.Registered), fmt.Sprint(b.Voted), title}
 		if !b.Official {
 			cells[1], cells[2], cells[3] = "-", "-", "-"
 		}
-		if err := terminal.Columns(w, widths, cells...); err != nil {
-			return err
-		}
 		if b.Why != "" {
-			if err := terminal.Indented(w, b.Why); err != nil {
-				return err
-			}
+			details = []string{b.Why}
 		}
-	}
-	return nil
+		return cells, details
+	},
 }

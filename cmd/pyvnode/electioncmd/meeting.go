@@ -15,16 +15,12 @@ import (
 )
 
 func newMeetingCmd(a *cli.App) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "meeting",
-		Short: "Hold a general meeting: agenda, attendance, and one card for all votes",
-		Long: `A meeting is a ballot whose roll is the membership, so "pyvnode election roll", "reissue", "proxy" and
+	cmd := cli.Group("meeting", "Hold a general meeting: agenda, attendance, and one card for all votes")
+	cmd.Long = `A meeting is a ballot whose roll is the membership, so "pyvnode election roll", "reissue", "proxy" and
 "amend" apply to it. Each item is a ballot of the members present, and works with "pyvnode election tally" and "decide".
 
-MEETING is the meeting's title or a prefix of its ID. ITEM is an agenda number, such as 2 or 2a.`,
-		Args: terminal.SubcommandOnly,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
+MEETING is the meeting's title or a prefix of its ID. ITEM is an agenda number, such as 2 or 2a.`
+
 	cmd.AddCommand(
 		newMeetingDefineCmd(a), newMeetingConsentCmd(a), newMeetingAddCmd(a), newMeetingTopicCmd(a),
 		newMeetingEditCmd(a), newMeetingMoveCmd(a), newMeetingRemoveCmd(a),

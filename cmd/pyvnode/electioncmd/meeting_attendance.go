@@ -1,8 +1,6 @@
 package electioncmd
 
 import (
-	"io"
-
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
@@ -36,14 +34,11 @@ func newMeetingAttendanceCmd(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if a.JSON() {
-				return terminal.PrintJSON(a.Stdout, all)
-			}
 			rows := make([][2]string, len(all))
 			for i := range all {
 				rows[i] = [2]string{all[i].VoterID, attendeeText(&all[i])}
 			}
-			return a.Buffered(func(w io.Writer) error { return terminal.Pairs(w, rows...) })
+			return a.Show(all, rows...)
 		},
 	}
 	cmd.Flags().BoolVar(&named, "names", false, "instead, print everybody who attended as CSV, with names from the vault and no voter IDs")

@@ -3,7 +3,6 @@ package electioncmd
 import (
 	"context"
 	"fmt"
-	"io"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -86,9 +85,6 @@ func moveVoters(ctx context.Context, a *cli.App, r *rollRegistry, w *cli.ActionF
 }
 
 func printMoved(a *cli.App, m *registry.Moved) error {
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, m)
-	}
 	voters := func(n int) string { return problem.Plural(n, "voter", "voters") }
 	rows := [][2]string{cli.BallotRow(m.Ballot)}
 	what := "moved"
@@ -116,7 +112,7 @@ func printMoved(a *cli.App, m *registry.Moved) error {
 	if m.Last != nil {
 		rows = append(rows, [2]string{"last entry", cli.PlaceText(m.Last.Origin, m.Last.Seq)})
 	}
-	return a.Buffered(func(w io.Writer) error { return terminal.Pairs(w, append(rows, cardRows(m.Cards, m.Sheets)...)...) })
+	return a.Show(m, append(rows, cardRows(m.Cards, m.Sheets)...)...)
 }
 
 // cardRows lists the files that contain cards and letters.

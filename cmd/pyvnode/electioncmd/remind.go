@@ -1,8 +1,6 @@
 package electioncmd
 
 import (
-	"io"
-
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
@@ -57,18 +55,13 @@ Send the reminders before they go out of date. Then delete the directory, becaus
 }
 
 func printReminders(a *cli.App, out *registry.Reminders) error {
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, out)
+	rows := [][2]string{cli.BallotRow(out.Ballot), {"not voted", problem.Plural(out.Voters, "voter", "voters")}}
+	if out.Unknown > 0 {
+		rows = append(rows, [2]string{"unknown", problem.Plural(out.Unknown, "other", "others") + ", who are not in the vault"})
 	}
-	return a.Buffered(func(w io.Writer) error {
-		rows := [][2]string{cli.BallotRow(out.Ballot), {"not voted", problem.Plural(out.Voters, "voter", "voters")}}
-		if out.Unknown > 0 {
-			rows = append(rows, [2]string{"unknown", problem.Plural(out.Unknown, "other", "others") + ", who are not in the vault"})
-		}
-		if len(out.Files) > 0 {
-			rows = append(rows, [2]string{"mail merge", out.Files[0]}, [2]string{"to print", out.Files[1] + ", for the " + problem.Plural(out.Voters-out.Email, "voter", "voters") + " without an e-mail address"},
-				[2]string{"private", "these files say who has not voted; send the reminders soon, since some will vote in the meantime"})
-		}
-		return terminal.Pairs(w, rows...)
-	})
+	if len(out.Files) > 0 {
+		rows = append(rows, [2]string{"mail merge", out.Files[0]}, [2]string{"to print", out.Files[1] + ", for the " + problem.Plural(out.Voters-out.Email, "voter", "voters") + " without an e-mail address"},
+			[2]string{"private", "these files say who has not voted; send the reminders soon, since some will vote in the meantime"})
+	}
+	return a.Show(out, rows...)
 }

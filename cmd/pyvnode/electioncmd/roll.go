@@ -30,9 +30,9 @@ type rollRegistry struct {
 	names []string
 	nodes []string
 	page  string
-	// ownPage says that page is the running node's public address.
+	// ownPage reports that the page field holds the running node's public address.
 	ownPage bool
-	// namedLinks says that page reads links that carry the voter's name.
+	// namedLinks reports that the voting page understands links that carry the voter's name.
 	namedLinks bool
 	// language is the language of letters to voters for whom the list gives none.
 	language string
@@ -219,7 +219,8 @@ func enterRoll(ctx context.Context, a *cli.App, r *rollRegistry, file string, as
 	defer func() { _ = in.Close() }() // opened for reading only
 	withVault, elections := true, writeOpener(ctx, a)
 	if ask.DryRun {
-		withVault, elections = vault.Exists(a.Config.Data()), readOpener(ctx, a) // to report voters who are already registered
+		// A dry run reads the vault too, so that it can report voters who are already registered.
+		withVault, elections = vault.Exists(a.Config.Data()), readOpener(ctx, a)
 	}
 	r.findPage(ctx, a)
 	return r.open(ctx, a, withVault, elections, func(office *registry.Registry) error {

@@ -2,7 +2,6 @@ package electioncmd
 
 import (
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
@@ -54,9 +53,6 @@ A single ballot has a summary too. Every party gets the same digest, and so does
 }
 
 func printSummary(a *cli.App, s *ballots.Summary) error {
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, s)
-	}
 	rows := append(ballots.DescribeSummary(s.Document, s.Parties), [2]string{"digest", s.Digest.String()}, [2]string{"status", string(s.Final)})
 	rows = append(rows, decryptionRows(s.Decryption)...)
 	rows = append(rows, cli.LabelledRows("warning", s.Warnings)...)
@@ -74,5 +70,5 @@ func printSummary(a *cli.App, s *ballots.Summary) error {
 	} else if s.Needed > 0 {
 		rows = append(rows, [2]string{"signatures", fmt.Sprintf("%d; a certificate needs %d", len(s.Signed), s.Needed)})
 	}
-	return a.Buffered(func(w io.Writer) error { return terminal.Pairs(w, rows...) })
+	return a.Show(s, rows...)
 }

@@ -21,20 +21,16 @@ import (
 )
 
 func newElectionTrusteeCmd(a *cli.App) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "trustee",
-		Short: "Act as a trustee of a secret ballot",
-		Long: `The trustees of a secret ballot jointly generate its key (distributed key generation) and decrypt only
+	cmd := cli.Group("trustee", "Act as a trustee of a secret ballot")
+	cmd.Long = `The trustees of a secret ballot jointly generate its key (distributed key generation) and decrypt only
 its totals. Fewer trustees than the threshold can decrypt nothing, but that many could conspire to read every vote.
 
 Each trustee's officer accepts once, before cards are printed. The nodes do the rest automatically, in any order.
 "pyvnode election status" shows whom they are waiting for.
 
 In a one-party network this node is the sole trustee. Defining the ballot accepts the role, and the node destroys the
-key after the count.`,
-		Args: terminal.SubcommandOnly,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
+key after the count.`
+
 	cmd.AddCommand(newTrusteeAcceptCmd(a), newTrusteeCountCmd(a), newTrusteeShareCmd(a), newTrusteeSaveCmd(a), newTrusteeRestoreCmd(a), newTrusteeForgetCmd(a))
 	return cmd
 }
@@ -138,9 +134,6 @@ type trusteeSecret struct {
 
 // printSecret prints what was done with a trustee's key share.
 func printSecret(a *cli.App, done trusteeSecret, text string) error {
-	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, done)
-	}
 	rows := [][2]string{cli.BallotRow(done.Ballot), {"secret", text}}
 	for _, warning := range done.Warnings {
 		rows = append(rows, [2]string{"warning", warning})
@@ -148,7 +141,7 @@ func printSecret(a *cli.App, done trusteeSecret, text string) error {
 	if done.Next != "" {
 		rows = append(rows, [2]string{"next", done.Next})
 	}
-	return terminal.Pairs(a.Stdout, rows...)
+	return a.Show(done, rows...)
 }
 
 // keyPart returns this node's key share for a secret ballot.

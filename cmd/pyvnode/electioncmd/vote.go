@@ -408,10 +408,11 @@ func (v *voteCommand) askNode(ctx context.Context, c *casting.Client) (*casting.
 // the member checks in or leaves.
 func (v *voteCommand) inMeeting(ctx context.Context, c *casting.Client, p *casting.Paper, card election.CardKey) (*casting.Paper, error) {
 	attends := v.checkIn || v.leave
+	challengesMeeting := p.Item == nil && v.action == election.ActionChallenge
 	switch {
 	case p.Definition.Meeting == nil && attends:
 		return nil, terminal.UsageError("--check-in and --leave need the card of a meeting", "")
-	case p.Definition.Meeting == nil || attends || p.Item == nil && v.action == election.ActionChallenge:
+	case p.Definition.Meeting == nil || attends || challengesMeeting:
 		return p, nil
 	}
 	item, err := c.Item(ctx, p, card)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
-	"io"
 
 	"github.com/spf13/cobra"
 
@@ -94,16 +93,15 @@ func shortID(v *registry.NamedVoter) string {
 }
 
 func printVoters(a *cli.App, voters []registry.NamedVoter) error {
-	return a.Buffered(func(w io.Writer) error {
-		if a.JSON() {
-			return terminal.EachJSON(w, voters)
-		}
-		var rows [][]string
-		names := map[string]string{} // by voter ID
-		for i := range voters {
-			names[voters[i].VoterID] = voters[i].Name()
-		}
-		for _, v := range voters {
+	names := map[string]string{} // by voter ID
+	for i := range voters {
+		names[voters[i].VoterID] = voters[i].Name()
+	}
+
+	return cli.Table[registry.NamedVoter]{
+		Heads:  []string{"VOTER", "VOTES BY", "VOTE", "NAME"},
+		Widths: []int{shownID, 16, 10, 0},
+		Row: func(v registry.NamedVoter) (cells, details []string) {
 			name := "(not in the vault)"
 			if v.Person != nil {
 				name = v.Person.Name
@@ -111,8 +109,7 @@ func printVoters(a *cli.App, voters []registry.NamedVoter) error {
 			if v.Proxy != "" {
 				name += ", for whom " + cmp.Or(names[v.Proxy], v.Proxy) + " votes"
 			}
-			rows = append(rows, []string{shortID(&v), cutTo(v.By, 16), standsText[v.Stands], name})
-		}
-		return terminal.RowsOrNone(w, []int{shownID, 16, 10, 0}, []string{"VOTER", "VOTES BY", "VOTE", "NAME"}, rows)
-	})
+			return []string{shortID(&v), cutTo(v.By, 16), standsText[v.Stands], name}, nil
+		},
+	}.Print(a, voters)
 }
