@@ -120,23 +120,8 @@ func itemText(s *ballots.MeetingStatus, item *ballots.AgendaItem) string {
 // outcomeSummary describes the outcome of an item in one line.
 func outcomeSummary(t *ballots.Tally) string {
 	var parts []string
-	for i, o := range t.Outcomes {
-		q := &t.Definition.Questions[i]
-		list := func(word string, ids []string) {
-			if len(ids) > 0 {
-				parts = append(parts, word+" "+strings.Join(q.Labels(ids), ", "))
-			}
-		}
-		switch {
-		case o.Motion != "":
-			parts = append(parts, t.MotionOutcome(t.ResultOf(i)))
-		case len(o.Elected)+len(o.Tied)+len(o.RunOff) == 0:
-			parts = append(parts, "nobody elected")
-		default:
-			list("elected", o.Elected)
-		}
-		list("tie between", o.Tied)
-		list("run-off between", o.RunOff)
+	for i := range t.Outcomes {
+		parts = append(parts, questionSummary(t, i)...)
 	}
 	if a := t.Item.Attendance; !a.QuorumMet {
 		parts = append(parts, "without a quorum")
@@ -148,4 +133,30 @@ func outcomeSummary(t *ballots.Tally) string {
 		parts = append(parts, problem.Plural(n, "warning", "warnings")+" in its tally")
 	}
 	return strings.Join(parts, "; ")
+}
+
+// questionSummary describes the outcome of the question at an index, in a few words for each part.
+func questionSummary(t *ballots.Tally, question int) (parts []string) {
+	if ballots.InDoubt(t) {
+		return []string{string(ballots.Undetermined)}
+	}
+
+	q, o := &t.Definition.Questions[question], t.OutcomeOf(question)
+	list := func(word string, ids []string) {
+		if len(ids) > 0 {
+			parts = append(parts, word+" "+strings.Join(q.Labels(ids), ", "))
+		}
+	}
+	r := t.ResultOf(question)
+	switch {
+	case o.Motion != "":
+		parts = append(parts, t.MotionOutcome(r))
+	case len(o.Elected) > 0:
+		list(string(ballots.StandingOf(t, r, o.Elected[0])), o.Elected) // All winners have the same standing.
+	case len(o.Tied)+len(o.RunOff) == 0:
+		parts = append(parts, "nobody elected")
+	}
+	list("tie between", o.Tied)
+	list("run-off between", o.RunOff)
+	return parts
 }

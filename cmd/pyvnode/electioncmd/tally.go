@@ -142,7 +142,7 @@ func printQuestion(w io.Writer, t *ballots.Tally, question int) error {
 		cells = append(cells, fmt.Sprintf("%7s", cmp.Or(f.Options[i].Share(), "-")), optionText(q, i)+markText(t, question, q.Options[i].ID))
 		err = errors.Join(err, terminal.Columns(w, widths, cells...))
 	}
-	err = errors.Join(err, printRounds(w, q, r))
+	err = errors.Join(err, printRounds(w, t, q, r))
 	all := &r.All
 	voted := fmt.Sprintf("valid %s, blank %s", amountText(all.Valid, weights), amountText(all.Blank, weights))
 	if alone {
@@ -162,25 +162,15 @@ func printQuestion(w io.Writer, t *ballots.Tally, question int) error {
 
 // markText returns the note after an option's label, such as "(elected)".
 func markText(t *ballots.Tally, question int, id string) string {
-	r := t.ResultOf(question)
-	switch {
-	case slices.Contains(t.OutcomeOf(question).RunOff, id):
-		return "  (run-off)"
-	case slices.Contains(r.Elected, id) && t.Phase == election.PhaseClosed:
-		return "  (elected)"
-	case slices.Contains(r.Elected, id):
-		return "  (ahead)"
-	case slices.Contains(r.Tie(), id):
-		return "  (tied)"
-	case r.Motion != "":
-	case r.Threshold != nil && !slices.Contains(r.Passed, id):
-		return "  (below the threshold)"
+	standing := ballots.StandingOf(t, t.ResultOf(question), id)
+	if standing == ballots.NoStanding {
+		return ""
 	}
-	return ""
+	return "  (" + string(standing) + ")"
 }
 
 // printRounds prints the rounds of a ranked count. The table above them shows first preferences.
-func printRounds(w io.Writer, q *ballots.DraftQuestion, r *election.QuestionResult) (err error) {
+func printRounds(w io.Writer, t *ballots.Tally, q *ballots.DraftQuestion, r *election.QuestionResult) (err error) {
 	if r.Ranked == nil {
 		return nil
 	}
@@ -204,7 +194,9 @@ func printRounds(w io.Writer, q *ballots.DraftQuestion, r *election.QuestionResu
 		}
 		text += ". " + strings.Join(votes, ", ") + "; without a further preference " + round.Exhausted + "; needed " + round.Needed + "."
 		for _, id := range round.Elected {
-			text += " " + labels[id] + " is elected."
+			if !ballots.InDoubt(t) {
+				text += " " + labels[id] + " is elected."
+			}
 		}
 		err = errors.Join(err, terminal.Indented(w, text))
 	}
@@ -258,7 +250,7 @@ func outcomeLines(t *ballots.Tally, question int) (lines []string) {
 	if len(leftOut) > 0 {
 		lines = append(lines, "Not elected without a vote, although the result document lists them: "+strings.Join(q.Labels(leftOut), "; ")+".")
 	}
-	if len(elected) > 0 && t.Phase == election.PhaseClosed {
+	if len(elected) > 0 && ballots.StandingOf(t, t.ResultOf(question), elected[0]) == ballots.Elected {
 		lines = append(lines, "WARNING: elected without a single vote, which this ballot allows: "+strings.Join(q.Labels(elected), "; ")+".")
 	}
 	decided := false // but not confirmed yet
@@ -337,7 +329,11 @@ func printAttested(w io.Writer, t *ballots.Tally, question int) (err error) {
 	}
 	lines := []string{"Voted on " + ballots.DescribeAttested(t.Definition.By, c) + "."}
 	if c.Declared != "" {
-		lines = append(lines, fmt.Sprintf("The %s is %s.", motionKind(t), c.Declared))
+		declared := string(c.Declared)
+		if ballots.InDoubt(t) {
+			declared = string(ballots.Undetermined)
+		}
+		lines = append(lines, fmt.Sprintf("The %s is %s.", motionKind(t), declared))
 	} else {
 		q, r, f, totals := &t.Definition.Questions[question], t.ResultOf(question), t.FiguresOf(question), c.Totals[question]
 		for i, votes := range totals.Options {

@@ -542,7 +542,7 @@ func (c *CheckedCertificate) question(i int) *DraftQuestion {
 // the ballot is not stored here.
 func (c *CheckedCertificate) Results() (all [][2]string) {
 	d := c.Document
-	t := Tally{Phase: election.PhaseClosing}
+	t := Tally{Phase: election.PhaseClosing, Document: d, Decryption: c.Decryption}
 	if d.Close != nil {
 		t.Phase = election.PhaseClosed
 	}

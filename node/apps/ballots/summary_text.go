@@ -3,7 +3,6 @@ package ballots
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"pyvnode/ledger"
@@ -13,7 +12,10 @@ import (
 
 // DescribeSummary describes a summary in English, as pairs of name and text. It needs nothing else,
 // so it also serves a certificate whose ledger is not at hand. Show the items' warnings with it.
-func DescribeSummary(s *election.Summary, parties ledger.Parties) [][2]string {
+//
+// A caller that has recounted the summary passes its [Summary.Items] as recounted, because only a
+// recount shows that the trustees' proofs contradict an item's totals.
+func DescribeSummary(s *election.Summary, parties ledger.Parties, recounted ...SummaryItem) [][2]string {
 	d := &description{}
 	if m := s.Meeting; m != nil {
 		d.add("meeting", "%s (%v)", s.Title, s.Ballot)
@@ -32,7 +34,16 @@ func DescribeSummary(s *election.Summary, parties ledger.Parties) [][2]string {
 		d.add("test", "this was a rehearsal")
 	}
 	for i := range s.Items {
-		d.addItem(&s.Items[i], i, parties)
+		item := &s.Items[i]
+		d.addItem(item, i, parties)
+
+		t := Tally{Phase: election.PhaseClosed, Document: item.Document}
+		if i < len(recounted) && recounted[i].Tally != nil {
+			t.Decryption = recounted[i].Tally.Decryption
+		}
+		for question := range item.Outcome {
+			d.addQuestion(t, item, question)
+		}
 	}
 	return d.rows
 }
@@ -69,13 +80,17 @@ func (d *description) addItem(item *election.ItemSummary, index int, parties led
 		d.add("", "checked in by the office alone: %d; signed in but not on the roll: %d; members added: %d; cards replaced: %d",
 			r.Unsigned, r.LeftOff, r.Added, r.Replaced)
 	}
-	for i := range item.Outcome {
-		d.addQuestion(item, i)
-	}
 }
 
-func (d *description) addQuestion(item *election.ItemSummary, i int) {
+// addQuestion describes the question at an index. t holds the item's document and decryption state.
+func (d *description) addQuestion(t Tally, item *election.ItemSummary, i int) {
 	result, outcome := &item.Document.Questions[i], &item.Outcome[i]
+	t.Outcomes = []election.QuestionOutcome{{Question: result.ID, RunOff: outcome.RunOff}}
+	signed := &election.QuestionResult{
+		ID:      result.ID,
+		Outcome: election.Outcome{Elected: outcome.Elected, Tied: outcome.Tied, Motion: outcome.Motion},
+	}
+
 	q := summaryQuestion(item, i)
 	if q.Text != "" && q.Text != item.Title {
 		d.add("", "%s", q.Text)
@@ -97,15 +112,13 @@ func (d *description) addQuestion(item *election.ItemSummary, i int) {
 		case o.Weight != o.Number:
 			votes += fmt.Sprintf(" (weight %d)", o.Weight)
 		}
-		switch {
+		switch standing := StandingOf(&t, signed, o.ID); {
 		case q.Motion:
 			label += " (" + q.Role(n) + ")"
-		case slices.Contains(outcome.Elected, o.ID):
-			votes += ", elected"
-		case slices.Contains(outcome.Tied, o.ID):
-			votes += ", tied"
-		case slices.Contains(outcome.RunOff, o.ID):
+		case standing == InRunOff:
 			votes += ", in a run-off"
+		case standing != NoStanding:
+			votes += ", " + string(standing)
 		}
 		d.add("", "  %s: %s", label, votes)
 	}
@@ -115,9 +128,9 @@ func (d *description) addQuestion(item *election.ItemSummary, i int) {
 		d.add("", "  %s", q.DescribeDecision(decision))
 	}
 	if q.Motion && IsAmendment(item.Rewords, item.Number) {
-		d.add("", "  the amendment is %s", outcome.Motion)
+		d.add("", "  the amendment is %s", t.MotionOutcome(signed))
 	} else if q.Motion {
-		d.add("", "  the motion is %s", outcome.Motion)
+		d.add("", "  the motion is %s", t.MotionOutcome(signed))
 	}
 }
 

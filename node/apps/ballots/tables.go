@@ -231,11 +231,16 @@ func writeRounds(w *sheet.Writer, t *Tally, q *DraftQuestion, r *election.Questi
 	}
 	for i, round := range r.Ranked.Rounds {
 		for n, o := range q.Options {
+			elected := slices.Contains(round.Elected, o.ID)
+			excluded := round.From == o.ID && round.Action == ranked.Exclusion
 			outcome := ""
 			switch {
-			case slices.Contains(round.Elected, o.ID):
-				outcome = "elected"
-			case round.From == o.ID && round.Action == ranked.Exclusion:
+			case !elected && !excluded:
+			case InDoubt(t):
+				outcome = string(Undetermined)
+			case elected:
+				outcome = string(Elected)
+			default:
 				outcome = "excluded"
 			}
 			if err := w.Row(t.Title, string(t.Final), q.Text, fmt.Sprintf("round %d", i+1), o.ID, o.Label, round.Votes[n], "", outcome); err != nil {
@@ -244,50 +249,6 @@ func writeRounds(w *sheet.Writer, t *Tally, q *DraftQuestion, r *election.Questi
 		}
 	}
 	return nil
-}
-
-// Outcome describes an option's outcome, given [Tally.ResultOf] its question. It is empty for most
-// options.
-func (t *Tally) Outcome(r *election.QuestionResult, id string) string {
-	var words []string
-	switch {
-	case r.Motion != "":
-		if id != r.All.Options[0].ID {
-			return ""
-		}
-		words = append(words, "motion "+t.MotionOutcome(r))
-	case r.TurnoutMissed == 1:
-		words = append(words, "too few voted")
-	case slices.Contains(r.Tie(), id):
-		words = append(words, "tied")
-	case t.inRunOff(r.ID, id):
-		words = append(words, "run-off")
-	case slices.Contains(r.Elected, id) && t.Phase == election.PhaseClosed:
-		words = append(words, "elected")
-	case slices.Contains(r.Elected, id):
-		words = append(words, "ahead")
-	case r.Threshold != nil && !slices.Contains(r.Passed, id):
-		words = append(words, "below the threshold")
-	}
-	if t.isDoubtful(r.ID, id) {
-		words = append(words, "depends on late, replaced or contested voters")
-	}
-	return strings.Join(words, "; ")
-}
-
-// MotionOutcome describes a motion's outcome.
-func (t *Tally) MotionOutcome(r *election.QuestionResult) string {
-	if t.EndedAs != "" {
-		return "not decided, because the vote was " + t.EndedAs
-	}
-	words := string(r.Motion)
-	if t.Phase != election.PhaseClosed {
-		words += " so far"
-	}
-	if r.TurnoutMissed == 1 {
-		words += ", because too few voted"
-	}
-	return words
 }
 
 // writeEvents writes every event with its verdict. Secret votes show their trackers instead of

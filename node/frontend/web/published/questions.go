@@ -114,17 +114,20 @@ type Option struct {
 	RunOff               bool // it is in a tie that was left to another ballot
 }
 
-// setStanding sets the standing of the candidate with the given ID from the question's result.
+// setStanding sets the tag of the candidate with the given ID. Pages show no tags if too few voted,
+// before the first vote, or while the count is in doubt.
 func (o *Option) setStanding(q *Question, id string) {
-	r := q.Result
-	if q.Motion || r.TurnoutMissed == 1 || q.Valid == 0 && !q.Closed || q.InDoubt {
+	awaitsFirstVote := q.Valid == 0 && !q.Closed
+	if q.Motion || q.Result.TurnoutMissed == 1 || awaitsFirstVote {
 		return
 	}
-	o.Elected = q.Closed && slices.Contains(r.Elected, id)
-	o.Ahead = !q.Closed && slices.Contains(r.Elected, id)
-	o.Tied = slices.Contains(r.Tie(), id)
-	o.RunOff = slices.Contains(q.Outcome.RunOff, id)
-	o.Fails = r.Threshold != nil && !slices.Contains(r.Passed, id)
+
+	standing := ballots.StandingOf(q.Tally, q.Result, id)
+	o.Elected = standing == ballots.Elected
+	o.Ahead = standing == ballots.Ahead
+	o.Tied = standing == ballots.Tied
+	o.RunOff = standing == ballots.InRunOff
+	o.Fails = standing == ballots.BelowThreshold
 }
 
 // Round is a round of a ranked count, with labels instead of IDs.
