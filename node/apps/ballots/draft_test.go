@@ -153,6 +153,9 @@ func TestBadDraft(t *testing.T) {
 		`{"title": "x", "questions": [{"text": "y", "options": ["a", "b"]}], "opens": "2026-12-01T20:00:00+01:00", "closes": "2026-12-01T08:00:00+01:00"}`: "which is not later",
 		`{"title": "x", "questions": [{"text": "y", "options": ["a", "b"], "max": -1}]}`:                                                                   "at least 1",
 		`{"title": "x", "questions": [{"text": "y", "options": ["a", "b"], "max": 3}]}`:                                                                    "3",
+		`{"title": "x", "questions": [{"text": "y", "options": ["a", "b"]}], "personal": true}`:                                                            "set original too",
+		`{"title": "x", "questions": [{"text": "y", "options": ["a", "b"]}], "autoclose": true}`:                                                           "no planned end",
+		`{"title": "x", "questions": [{"text": "y", "options": ["a", "b"]}], "language": "tlh"}`:                                                           "language: want one of",
 		`{"title": "x", "questions": [{"text": "y", "options": ["a", "b"]}], "voters": "mail"}`:                                                            "mail",
 		`{"title": "x", "questions": [{"text": "y", "options": ["a", "None"]}], "original": true}`:                                                         "blank vote to the original server's programs",
 	} {
@@ -160,6 +163,32 @@ func TestBadDraft(t *testing.T) {
 		nodetest.Must(t, err)
 		if _, err := d.Definition(ledgertest.Origin("alice"), nil); err == nil || !strings.Contains(err.Error(), want) || nodetest.InputReason(err) != records.BadDraft {
 			t.Errorf("%s: %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestDefaultsOfADefinition(t *testing.T) {
+	t.Parallel()
+	own := ledgertest.Origin("alice")
+	secret := `, "sealed": {"trustees": ["this"], "threshold": 1}`
+	for _, c := range []struct {
+		name      string
+		fields    string
+		voters    election.Voters
+		overwrite int
+	}{
+		{"voters use cards, and may change their votes at will", "", election.ByCard, -1},
+		{"a desk is offered beside cards", `, "desks": ["this"]`, election.ByBoth, -1},
+		{"the draft can allow desks alone", `, "desks": ["this"], "voters": "desk"`, election.ByDesk, -1},
+		{"a secret vote can be changed a few times", secret, election.ByCard, election.MaxSealedOverwrite},
+		{"the draft can forbid changes", secret + `, "overwrite": 0`, election.ByCard, 0},
+	} {
+		d, err := ballots.ReadBallotDraft([]byte(`{"title": "x", "questions": [{"text": "y", "options": ["a", "b"]}]` + c.fields + `}`))
+		nodetest.Must(t, err)
+		def, err := d.Definition(own, nil)
+		nodetest.Must(t, err)
+		if def.Voters != c.voters || def.Overwrite != c.overwrite {
+			t.Errorf("%s: voters %s, overwrite %d", c.name, def.Voters, def.Overwrite)
 		}
 	}
 }

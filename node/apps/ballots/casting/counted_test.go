@@ -222,3 +222,41 @@ func TestReplacedTooOften(t *testing.T) {
 		}
 	}
 }
+
+func TestHeldCases(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name       string
+		options    worldOptions
+		stranger   bool
+		votes      bool
+		open       bool
+		key        bool
+		statements int
+	}{
+		{name: "a card is known before the opening", options: worldOptions{cards: 1, closed: true}},
+		{name: "an unknown card has no registration", options: worldOptions{cards: 1}, stranger: true, open: true},
+		{name: "a vote is listed as a statement", options: worldOptions{cards: 1}, votes: true, open: true, statements: 1},
+		{name: "a secret ballot has a key", options: worldOptions{cards: 1, secret: true}, open: true, key: true},
+	} {
+		w, _ := following(t, c.options)
+		if c.votes {
+			if _, err := w.send(w.dial(), 0, election.ActionCast, now); err != nil {
+				t.Fatal(err)
+			}
+		}
+		card := w.card(0)
+		if c.stranger {
+			card = election.CardKey{1}
+		}
+
+		h, err := w.server.opts.Counts.Held(t.Context(), w.ballot.ID, &card)
+		if err != nil {
+			t.Fatal(err)
+		}
+		hasKey := h.Key != nil && len(h.Key.Ready) > 0
+		if (h.Open != nil) != c.open || hasKey != c.key || (h.Registration == nil) != c.stranger || len(h.Statements) != c.statements {
+			t.Errorf("%s: %+v", c.name, h)
+		}
+	}
+}
