@@ -51,8 +51,12 @@ func (o *OfficeReader) holder(ctx context.Context, name string, p problem.Progre
 	})
 	// A query may accept a name that find refuses, and otherwise refuses it in its own words. Only
 	// the hint about a missing ledger has to come from here.
-	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && (name == "" || refused.Class != problem.ClassNotFound || records.Missing(ctx, o.reader) == nil) {
-		return found, nil
+	if refused, ok := errors.AsType[*problem.RefusedError](err); ok {
+		unknownName := name != "" && refused.Class == problem.ClassNotFound
+		mayBeInMissingLedger := unknownName && records.Missing(ctx, o.reader) != nil
+		if !mayBeInMissingLedger {
+			return found, nil
+		}
 	}
 	return found, err
 }

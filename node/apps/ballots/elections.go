@@ -441,12 +441,13 @@ type ToldRegistration struct {
 
 // DeskOf returns the desk with the given peer ID. An empty name or "this" means this node.
 func (b *BallotStatus) DeskOf(name string) (ledger.Origin, error) {
+	meansThisNode := name == "" || name == "this"
 	for _, d := range b.Desks {
-		if d.Own && (name == "" || name == "this") || d.Origin.String() == name {
+		if (d.Own && meansThisNode) || d.Origin.String() == name {
 			return d.Origin, nil
 		}
 	}
-	if name == "" || name == "this" {
+	if meansThisNode {
 		return ledger.Origin{}, problem.Refuse(problem.ClassUsage, "not-a-desk", "name one; see which there are", "this node is not a desk of the ballot").Try(problem.ShowBallot, b.Short())
 	}
 	return ledger.Origin{}, problem.Refuse(problem.ClassNotFound, "not-a-desk", "see which desks there are", "%q is not a desk of the ballot", record.Shorten(name)).Try(problem.ShowBallot, b.Short())

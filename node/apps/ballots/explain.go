@@ -176,15 +176,20 @@ func (t *eventReader) describe(v *count.Verdict) ToldEvent {
 			told.Slip = &e.Vote.Slip
 		}
 	}
+	if e.Action != election.ActionCast {
+		return told
+	}
+
+	encrypted := e.Statement != nil && e.Statement.Sealed != nil
 	switch {
-	case e.Action == election.ActionCast && (t.Definition.Sealed != nil || e.Statement != nil && e.Statement.Sealed != nil):
+	case t.Definition.Sealed != nil || encrypted:
 		if e.Statement != nil {
 			told.Tracker = t.track(t.cards[e.Statement.Reg], e.Statement.Sealed)
 		}
-	case e.Action == election.ActionCast && e.IsOriginal():
+	case e.IsOriginal():
 		told.Chosen = t.Definition.SayOriginal(e)
 		told.Choices, _ = t.Definition.OriginalChoices(e)
-	case e.Action == election.ActionCast:
+	default:
 		told.Chosen, told.Choices = t.Definition.Say(choices), choices.Canonical()
 	}
 	return told
@@ -192,9 +197,7 @@ func (t *eventReader) describe(v *count.Verdict) ToldEvent {
 
 // Events implements [Elections].
 func (o *OfficeReader) Events(ctx context.Context, q EventsQuestion, p problem.Progress, each func(*ToldEvent) error) error {
-	if !slices.ContainsFunc(election.Catalogue, func(w election.Words) bool {
-		return (q.Class == "" || w.Class == q.Class) && (q.Reason == "" || w.Reason == q.Reason)
-	}) {
+	if !slices.ContainsFunc(election.Catalogue, func(w election.Words) bool { return q.selects(w.Class, w.Reason) }) {
 		return problem.Refuse(problem.ClassUsage, "usage", "see which classes and reasons there are", "no event can have the verdict %q",
 			strings.TrimSpace(string(q.Class)+" "+string(q.Reason))).Try(problem.ShowEvents, q.Ballot)
 	}
@@ -219,6 +222,13 @@ func (o *OfficeReader) Events(ctx context.Context, q EventsQuestion, p problem.P
 	return nil
 }
 
+// selects reports whether a verdict passes the question's filters. An empty filter passes all.
+func (q *EventsQuestion) selects(class count.Class, reason count.Reason) bool {
+	classMatches := q.Class == "" || class == q.Class
+	reasonMatches := q.Reason == "" || reason == q.Reason
+	return classMatches && reasonMatches
+}
+
 // eventsFor selects the requested events. While voting is in progress, an unfiltered page is judged
 // on its own. Listing everything or filtering by class or reason needs a full count.
 func (o *OfficeReader) eventsFor(ctx context.Context, s *ballotState, q *EventsQuestion, p problem.Progress) (*eventReader, error) {
@@ -236,7 +246,7 @@ func (o *OfficeReader) eventsFor(ctx context.Context, s *ballotState, q *EventsQ
 	r := *whole
 	r.Verdicts = nil
 	for _, v := range whole.Verdicts {
-		if (q.Class == "" || v.Class == q.Class) && (q.Reason == "" || v.Reason == q.Reason) && (q.After.IsZero() || v.Event.Compare(q.After) > 0) {
+		if q.selects(v.Class, v.Reason) && (q.After.IsZero() || v.Event.Compare(q.After) > 0) {
 			if r.Verdicts = append(r.Verdicts, v); len(r.Verdicts) == q.Rows {
 				break
 			}

@@ -103,7 +103,9 @@ func (m *sitting) refuseEdit(item *AgendaItem) error {
 		return badAgenda("the meeting has amended item %s, so only another amendment can change it", item.Number)
 	}
 	for _, r := range m.rows {
-		if r.Amends == item.ID && (r.Phase == ItemOpen || r.Phase == ItemCounting || r.Number == item.Lapses) {
+		beingDecided := r.Phase == ItemOpen || r.Phase == ItemCounting
+		awaitsCastingVote := r.Number == item.Lapses
+		if r.Amends == item.ID && (beingDecided || awaitsCastingVote) {
 			return badAgenda("the vote on amendment %s is not settled, and would undo an edit", r.Number)
 		}
 	}

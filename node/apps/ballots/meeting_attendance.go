@@ -215,7 +215,10 @@ func (o *Office) writeAttendance(ctx context.Context, m *sitting, changes map[st
 	moves := map[string]bool{}
 	for _, r := range m.members {
 		recorded := r.present && !r.queued
-		if c, ok := changes[r.VoterID]; c.force || ok && c.present != recorded && m.Holder(r.Registration) == "" {
+		c, ok := changes[r.VoterID]
+		differs := ok && c.present != recorded
+		// A member who has given a proxy comes and goes with its holder.
+		if c.force || (differs && m.Holder(r.Registration) == "") {
 			moves[r.VoterID] = true
 		} else if ok && c.statement.IsZero() {
 			delete(changes, r.VoterID)

@@ -74,7 +74,9 @@ func (c *conductor) turn(ctx context.Context) (active, busy bool) {
 	var crowd Crowd
 	for i := range all {
 		b := &all[i]
-		if !b.IsMeeting || b.Standing != livetally.Official || b.Newest != b.ID || b.Phase == election.PhaseClosed && !closing[b.ID] {
+		isCurrentMeeting := b.IsMeeting && b.Standing == livetally.Official && b.Newest == b.ID
+		finished := b.Phase == election.PhaseClosed && !closing[b.ID]
+		if !isCurrentMeeting || finished {
 			continue
 		}
 		if active = true; b.Phase == election.PhaseDefined {

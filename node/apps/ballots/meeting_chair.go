@@ -52,7 +52,8 @@ func (o *Office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*Me
 	if errors.Is(err, ErrEnded) {
 		return o.changeEarlierTopic(ctx, &c, p)
 	}
-	if err == nil && (c.Action == ChairOpen || c.Action == ChairRunOff || c.Action == ChairAnnounce) {
+	publishesItem := c.Action == ChairOpen || c.Action == ChairRunOff || c.Action == ChairAnnounce
+	if err == nil && publishesItem {
 		err = o.openItem(ctx, &c, p)
 	}
 	if err != nil {

@@ -68,7 +68,7 @@ func (d *BallotDraft) addMeeting(def *election.Definition, parties ledger.Partie
 		return errors.New("a meeting does not close by itself: the chair ends it")
 	case m.Quorum < 0:
 		return errors.New("the quorum is negative")
-	case m.Recorded && (m.Secret || len(m.Trustees) > 0 || m.Threshold != 0):
+	case m.Recorded && m.plansSecretItems():
 		return errors.New("a meeting with recorded votes only has neither secret items nor trustees")
 	}
 	def.Meeting, def.Late, def.Overwrite, def.NeedsVote = &election.Meeting{Secret: m.Secret, Quorum: m.Quorum}, true, -1, true
@@ -78,6 +78,11 @@ func (d *BallotDraft) addMeeting(def *election.Definition, parties ledger.Partie
 	}}
 	def.Meeting.Sealed, err = m.sealed().trustees(def.Registrar, parties)
 	return err
+}
+
+// plansSecretItems reports whether the draft has any setting that only secret items need.
+func (m *DraftMeeting) plansSecretItems() bool {
+	return m.Secret || len(m.Trustees) > 0 || m.Threshold != 0
 }
 
 // draftMeeting is the inverse of addMeeting. It returns nil for any other ballot.
@@ -141,7 +146,8 @@ func isMeetingTrustee(d *election.Definition, o ledger.Origin) bool {
 // owesConsent reports whether this node's officer has yet to consent to a meeting.
 func (o *OfficeReader) owesConsent(d *election.Definition, phase election.Phase) bool {
 	own, _ := o.reader.Own()
-	return (phase == election.PhaseDefined || phase == election.PhaseOpen) && isMeetingTrustee(d, own) && !o.tallies.Consented(d.ID, own)
+	unfinished := phase == election.PhaseDefined || phase == election.PhaseOpen
+	return unfinished && isMeetingTrustee(d, own) && !o.tallies.Consented(d.ID, own)
 }
 
 func notMeeting(title string) error {

@@ -61,7 +61,8 @@ func (o *Office) closeDue(ctx context.Context, meeting record.ContentID) (waits 
 	}
 	own, _ := o.reader.Own()
 	for _, b := range slices.Backward(all) { // items before their meeting
-		if b.Phase != election.PhaseClosing || b.Registrar != own || b.ID != meeting && (b.ItemOf == nil || *b.ItemOf != meeting) {
+		ofMeeting := b.ID == meeting || (b.ItemOf != nil && *b.ItemOf == meeting)
+		if !ofMeeting || b.Phase != election.PhaseClosing || b.Registrar != own {
 			continue
 		}
 		closed, err := o.closeIfDue(ctx, b.ID)

@@ -48,7 +48,8 @@ func (o *Office) updateRoll(ctx context.Context, m *sitting, item *election.Defi
 	for _, r := range m.inRollOrder() {
 		// A holder cannot be taken off the roll while they hold a proxy, so the proxy goes with them.
 		old, holder := roll.voters[r.VoterID], m.Holder(r.Registration)
-		if r.present && old != nil && m.SameVoter(r.Registration, old.Registration) && (holder == "" || kept[holder]) {
+		holderLeaves := holder != "" && !kept[holder]
+		if r.present && old != nil && m.SameVoter(r.Registration, old.Registration) && !holderLeaves {
 			kept[r.VoterID] = true
 		} else if r.present {
 			missing = append(missing, r)
@@ -91,7 +92,10 @@ func (o *Office) admitArrivals(ctx context.Context, m *sitting) error {
 	}
 	due := func(r member) bool {
 		old := roll.voters[r.VoterID]
-		return old == nil && r.present || old != nil && !m.SameVoter(r.Registration, old.Registration)
+		if old == nil {
+			return r.present
+		}
+		return !m.SameVoter(r.Registration, old.Registration)
 	}
 	if !slices.ContainsFunc(m.members, due) {
 		return nil

@@ -162,7 +162,8 @@ func (m *sitting) isWithdrawn(e *agendaEntry) bool {
 		return e.Withdrawn
 	}
 	motion := m.latest(e.Amends)
-	return motion != nil && !motion.Stopped && motion.Fault == "" || m.isWithdrawn(&m.agenda.Entries[m.agenda.index(e.Amends)])
+	putToVote := motion != nil && !motion.Stopped && motion.Fault == ""
+	return putToVote || m.isWithdrawn(&m.agenda.Entries[m.agenda.index(e.Amends)])
 }
 
 // isPending reports whether the item has yet to be voted on.
@@ -202,7 +203,7 @@ func (m *sitting) named(name string) (*AgendaItem, error) {
 		name = open.Definition.UUID
 	}
 	for i := range m.rows {
-		if r := &m.rows[i]; name == "" && r.Next || name != "" && (r.ID == name || strings.EqualFold(r.Number, name)) {
+		if r := &m.rows[i]; r.isCalled(name) {
 			return r, nil
 		}
 	}
@@ -210,6 +211,14 @@ func (m *sitting) named(name string) (*AgendaItem, error) {
 		return nil, problem.Refuse(problem.ClassNotFound, "no-such-item", "add one", "no item is left on the agenda").Try(problem.AddItem, m.short())
 	}
 	return nil, problem.Refuse(problem.ClassNotFound, "no-such-item", "see the agenda", "there is no item %q", record.Shorten(name)).Try(problem.ShowMeeting, m.short())
+}
+
+// isCalled reports whether name is the item's ID or number. An empty name means the next item.
+func (r *AgendaItem) isCalled(name string) bool {
+	if name == "" {
+		return r.Next
+	}
+	return r.ID == name || strings.EqualFold(r.Number, name)
 }
 
 // pending is like named, but refuses an item that is not waiting for a vote.
@@ -367,7 +376,7 @@ func (o *OfficeReader) refuseVoid(ctx context.Context, r *election.Result) error
 // refuseItemAct refuses to change an item other than through its meeting, which keeps it valid.
 func (o *OfficeReader) refuseItemAct(ctx context.Context, a *Act) error {
 	const hint = "the chair adds items to the agenda, and opens them there"
-	if a.Draft != nil && (a.Draft.Item != nil || a.Draft.Members != 0 || a.Draft.Number != "" || a.Draft.Rewords != nil || a.Draft.By != "") {
+	if a.Draft != nil && a.Draft.hasItemFields() {
 		return problem.Refuse(problem.ClassUsage, "meeting-item", hint, "item, members, number, rewords and by are set by a meeting")
 	}
 	switch a.Action {
@@ -380,4 +389,9 @@ func (o *OfficeReader) refuseItemAct(ctx context.Context, a *Act) error {
 			Try(problem.ShowMeeting, BallotName{ID: *b.ItemOf}.Short())
 	}
 	return nil
+}
+
+// hasItemFields reports whether the draft has any field that only a meeting may set.
+func (d *BallotDraft) hasItemFields() bool {
+	return d.Item != nil || d.Members != 0 || d.Number != "" || d.Rewords != nil || d.By != ""
 }

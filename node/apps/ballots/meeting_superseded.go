@@ -63,7 +63,8 @@ func (o *OfficeReader) cachedDisposal(ctx context.Context, item *election.Item, 
 	}
 
 	confirmed := o.tallies.Certainty(*r.Close) != Provisional
-	if confirmed && !d.Late && (d.Void || r.Known()) {
+	awaitsDecryption := !d.Void && !r.Known()
+	if confirmed && !d.Late && !awaitsDecryption {
 		cache.mu.Lock()
 		cache.disposals[key] = d
 		cache.mu.Unlock()

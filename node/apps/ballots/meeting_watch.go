@@ -131,9 +131,13 @@ func (o *OfficeReader) refresh(ctx context.Context, w *stateWatch, meeting recor
 	defer w.computing.Unlock()
 	old := w.current.Load()
 	gapUntil := o.unsignedGap().Until
-	if old != nil && old.gapUntil.Equal(gapUntil) && (!old.outdated() || old.began.After(asked)) {
-		return nil
+	if old != nil && old.gapUntil.Equal(gapUntil) {
+		computedSinceAsked := old.began.After(asked)
+		if !old.outdated() || computedSinceAsked {
+			return nil
+		}
 	}
+
 	s := &watchedState{
 		began:    time.Now(),
 		gapUntil: gapUntil,
@@ -257,7 +261,8 @@ func (o *OfficeReader) Meeting(ctx context.Context, q MeetingQuestion, p problem
 	}
 	s.Warnings = appendWarning(s.Warnings, pending)
 	s.Warnings = append(s.Warnings, m.restoreWarnings()...)
-	if m.Meeting.Sealed != nil && m.closing == nil && (m.opened != nil || o.live) {
+	needsTrustees := m.Meeting.Sealed != nil && m.closing == nil
+	if needsTrustees && (m.opened != nil || o.live) {
 		if _, err := o.availableTrustees(m); err != nil {
 			s.Warnings = append(s.Warnings, problem.MessageOf(err))
 		}

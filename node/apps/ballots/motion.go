@@ -139,7 +139,9 @@ func (q DraftQuestion) LooksReversed() bool {
 	for position, o := range q.Options {
 		role, match := recogniseAnswer(o.Label)
 		// A generated ID is the label's first word, and adds nothing to it.
-		if idRole, idMatch := recogniseAnswer(o.ID); idMatch == certain && idRole != position && (match == unknown || idRole != role) {
+		idRole, idMatch := recogniseAnswer(o.ID)
+		idRepeatsLabel := match != unknown && idRole == role
+		if idMatch == certain && idRole != position && !idRepeatsLabel {
 			return true
 		}
 		switch {

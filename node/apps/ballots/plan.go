@@ -166,8 +166,11 @@ func (o *Office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 	}
 	p := &recordPlan{Acted: &Acted{Ballot: nameOf(def), Kind: election.KindBallot, MustCite: []records.Place{}, Changes: []string{}}}
 	p.checkDraft(d, def)
-	older := d.OlderRules || former != nil && former.AcceptsUnproved() // its voters may rely on older programs
-	tellers := d.Meeting != nil && (d.Meeting.Tellers || former != nil && former.Rules() >= election.ProofRulesVersion)
+
+	// An amendment keeps the rules of the former ballot, whose voters may rely on older programs.
+	older := d.OlderRules || (former != nil && former.AcceptsUnproved())
+	formerAllowsTellers := former != nil && former.Rules() >= election.ProofRulesVersion
+	tellers := d.Meeting != nil && (d.Meeting.Tellers || formerAllowsTellers)
 	if err := o.chooseRules(p, def, older, tellers); err != nil {
 		return nil, nil, err
 	}

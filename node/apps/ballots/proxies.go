@@ -40,7 +40,8 @@ func concerning(batch []Registering) func(*election.RegState) bool {
 		voters[in.VoterID], voters[in.Proxy], commits[in.Commit] = true, true, true
 	}
 	return func(r *election.RegState) bool {
-		return voters[r.VoterID] || commits[r.Commit] || r.Proxy != "" && voters[r.Proxy]
+		sharesHolder := r.Proxy != "" && voters[r.Proxy]
+		return voters[r.VoterID] || commits[r.Commit] || sharesHolder
 	}
 }
 

@@ -89,7 +89,10 @@ func RecountSummaryCertificate(ctx context.Context, e Reader, c *CheckedSummary)
 // ledger can lack a close, but only a rewritten one has another.
 func resultsConflict(a, b *election.Document) bool {
 	for _, d := range []*election.Document{a, b} {
-		if d == nil || d.Close == nil || d.Sealed != nil && d.Sealed.Opened == 0 {
+		if d == nil || d.Close == nil {
+			return false
+		}
+		if encrypted := d.Sealed != nil && d.Sealed.Opened == 0; encrypted {
 			return false
 		}
 	}

@@ -226,7 +226,8 @@ func (s *SealedStatus) Own() int {
 
 // Over reports whether the trustees' secrets are no longer needed, given the finality of the count.
 func (s *SealedStatus) Over(worth Finality) bool {
-	return s.Key == ceremony.Failed || s.Void || s.Count == ceremony.Opened && worth != Provisional
+	decryptedForGood := s.Count == ceremony.Opened && worth != Provisional
+	return s.Key == ceremony.Failed || s.Void || decryptedForGood
 }
 
 // TrusteeState summarises a trustee's progress.

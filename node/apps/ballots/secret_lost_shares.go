@@ -183,7 +183,8 @@ func (w *shareWatcher) checkBallot(ctx context.Context, b *livetally.Ballot) (*S
 	if err != nil {
 		return nil, err
 	}
-	if loss == nil && b.Phase == election.PhaseClosed && (secret == nil || !reported[own]) {
+	mustReportRecovery := secret != nil && reported[own]
+	if loss == nil && b.Phase == election.PhaseClosed && !mustReportRecovery {
 		w.finished = append(w.finished, b.ID)
 	} else if lost := loss != nil && loss.Own; lost != reported[own] && w.report != nil {
 		w.report(ctx, b.ID, shareReport(b.ID, lost))

@@ -29,7 +29,11 @@ func (s *SealedStatus) Sole() bool { return s != nil && len(s.Trustees) == 1 }
 // refuseSoleTrustee returns a refusal if a ballot has a sole trustee although the key could be shared.
 func (o *OfficeReader) refuseSoleTrustee(d *election.Definition) error {
 	own, _ := o.reader.Own()
-	if s := d.Trustees(); s == nil || len(s.Trustees) > 1 || OneParty(&o.reader.Genesis().Rules) && s.Trustees[0] == own {
+	s := d.Trustees()
+	if s == nil || len(s.Trustees) > 1 {
+		return nil
+	}
+	if isOnlyParty := OneParty(&o.reader.Genesis().Rules) && s.Trustees[0] == own; isOnlyParty {
 		return nil
 	}
 	return problem.Refuse(problem.ClassUsage, "sole-trustee", "name at least two trustees",

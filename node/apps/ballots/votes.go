@@ -180,7 +180,9 @@ func (s *ballotState) replacing(r *election.Registration, in *Registering) (*ele
 // takeOver copies to r the fields that it inherits from old. These include the card or desk and the
 // proxy, unless the request sets them.
 func (in *Registering) takeOver(r *election.Registration, old *election.RegState) error {
-	if in.VoterID != "" && in.VoterID != old.VoterID || in.Weight != 0 && in.Weight != old.Weight {
+	changesID := in.VoterID != "" && in.VoterID != old.VoterID
+	changesWeight := in.Weight != 0 && in.Weight != old.Weight
+	if changesID || changesWeight {
 		return problem.Refuse(problem.ClassUsage, "malformed", "leave both out", "a registration keeps the voter ID and the weight of the one that it replaces: %s and %d",
 			old.VoterID, old.Weight)
 	}
@@ -396,7 +398,9 @@ func (o *OfficeReader) withdraw(ctx context.Context, p *recordPlan, s *ballotSta
 	if err != nil {
 		return err
 	}
-	desk := r.Desk == s.own && s.own != ledger.Origin{} && (s.own != s.Registrar || s.word.Opened != nil)
+	isVotersDesk := r.Desk == s.own && s.own != ledger.Origin{}
+	actsAsRegistrar := s.own == s.Registrar && s.word.Opened == nil
+	desk := isVotersDesk && !actsAsRegistrar
 	if desk {
 		if r, err = o.atDesk(s, a.Voter); err != nil {
 			return err

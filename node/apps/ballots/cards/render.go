@@ -42,5 +42,8 @@ func plainASCII(text []byte) bool {
 // unprintable reports whether r is a control character other than a newline, or a bidirectional
 // embedding, override or isolate.
 func unprintable(r rune) bool {
-	return unicode.IsControl(r) && r != '\n' || '\u202a' <= r && r <= '\u202e' || '\u2066' <= r && r <= '\u2069'
+	control := unicode.IsControl(r) && r != '\n'
+	embedsOrOverrides := '\u202a' <= r && r <= '\u202e'
+	isolates := '\u2066' <= r && r <= '\u2069'
+	return control || embedsOrOverrides || isolates
 }

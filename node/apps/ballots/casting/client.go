@@ -206,8 +206,13 @@ func (c *Client) CardOf(ctx context.Context, network ledger.Hash, id record.Cont
 		if err != nil {
 			return nil, older, err
 		}
+		if q.Registration == nil {
+			continue
+		}
 		d := q.Definition
-		if q.Registration != nil && d.ID == versions[len(versions)-1] && (d.ID == id || slices.Contains(d.Amends, id)) {
+		isNewest := d.ID == versions[len(versions)-1]
+		isRequestedBallot := d.ID == id || slices.Contains(d.Amends, id)
+		if isNewest && isRequestedBallot {
 			return q, older, nil
 		}
 	}

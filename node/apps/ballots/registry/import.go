@@ -394,6 +394,7 @@ func (e *importer) mayEnter() error {
 			needs = int(p.Voters.Number)
 		}
 	}
+	dryRunWithoutVault := e.ask.DryRun && e.Vault == nil
 	switch {
 	case e.out.New == 0:
 	case e.ballot.Closing != nil:
@@ -403,7 +404,7 @@ func (e *importer) mayEnter() error {
 		return problem.Refuse(problem.ClassFailure, "late", "leave them out of the list; if one is on the roll by another name or birth date, write it as before",
 			"the ballot is open and takes no late registrations, and the list has %s not on the roll, the first in line %d",
 			problem.Plural(e.out.New, "voter who is", "voters who are"), e.rows[first].Line)
-	case strangers > 0 && !e.ask.BesideOthers && (e.Vault != nil || !e.ask.DryRun):
+	case strangers > 0 && !e.ask.BesideOthers && !dryRunWithoutVault:
 		return problem.Refuse(problem.ClassFailure, "unknown-voters", "open the vault from which they were registered. If they are surely not on this list, enter it beside them",
 			"%s on the roll and not in the vault, so nobody can tell whether the list would register them twice", problem.Plural(strangers, "voter is", "voters are")).Try(problem.GiveOption, "beside-others")
 	case needs > 0 && e.ask.Cards == "" && !e.ask.StoreCodes && !e.ask.DryRun:

@@ -130,6 +130,7 @@ func (e *importer) judge(row *importRow, voter *vault.Person, pair roll.Pairing,
 	numbered := p.Number != "" && voter.Number != ""
 	dated := p.Born != "" && voter.Born != ""
 	successor := fromMembers && roll.Unrelated(voter, p)
+	weakMatch := !sameName && !numbered
 
 	f := roll.Finding{Line: row.Line, Field: roll.Name, Reason: roll.UnsureMatch, Cell: roll.Transition(voter, p)}
 	switch {
@@ -141,8 +142,10 @@ func (e *importer) judge(row *importRow, voter *vault.Person, pair roll.Pairing,
 		f.Wrong, f.Reason, f.Field = true, roll.SameNumber, roll.Number
 		f.Message = "this voter seems to be on the roll already with another number, and one of the two numbers is another voter's"
 		f.Hint = "keep the numbers that the voters were registered with, and give new voters unused ones"
-	case pair.Known < 0 || successor || !sameName && !numbered:
-		f.Asks = fromMembers && e.out.Open || renumbered && !successor
+	case pair.Known < 0 || successor || weakMatch:
+		tooLateToWithdraw := fromMembers && e.out.Open
+		mayBeRenumbered := renumbered && !successor
+		f.Asks = tooLateToWithdraw || mayBeRenumbered
 		f.Message = "this person is added as a new voter, but resembles or replaces a voter who is on the roll already"
 		f.Hint = "both can vote unless you withdraw the earlier voter, which is possible only before the opening; do so if that voter has left, or is the same person"
 	case pair.Unsure:
@@ -205,7 +208,11 @@ func (e *importer) reportPossibleDuplicates() {
 
 // isAsListed reports whether a voter's registration matches the row.
 func (e *importer) isAsListed(row *importRow, v *ballots.Voter) bool {
-	return v != nil && (v.Weight == row.Weight || !e.about.Weights) && e.desk(v) == row.Desk
+	if v == nil {
+		return false
+	}
+	weightDiffers := e.about.Weights && v.Weight != row.Weight
+	return !weightDiffers && e.desk(v) == row.Desk
 }
 
 // desk returns the name of a voter's desk, or "" for a card voter.

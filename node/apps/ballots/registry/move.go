@@ -147,7 +147,9 @@ func (m *mover) check(ctx context.Context) error {
 	if more := m.ballot.Held.Voted.Number - m.ballot.Roll.Voted.Number; m.done.Voted > 0 && more > 0 {
 		warn(problem.Plural(uint64(more), "vote", "votes") + " of the ballot are not confirmed yet; if they do not reach the other parties, those voters have to vote again")
 	}
-	if m.desk != (ledger.Origin{}) && m.asked.Cards == "" || m.asked.DryRun && m.Vault == nil {
+	printsNothing := m.desk != (ledger.Origin{}) && m.asked.Cards == ""
+	dryRunWithoutVault := m.asked.DryRun && m.Vault == nil
+	if printsNothing || dryRunWithoutVault {
 		return nil
 	}
 	nameless := 0

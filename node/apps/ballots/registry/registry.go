@@ -61,7 +61,8 @@ func (r *Registry) Check() error {
 	if _, err := election.ParseCard(card.Print()); len(r.Nodes) > 0 && err != nil {
 		return problem.Refuse(problem.ClassUsage, "bad-node", "a node's address ends in its peer ID: /dns4/node.example/tcp/4711/p2p/12D3KooW…", "%v", err)
 	}
-	if r.Page != "" && !strings.HasPrefix(r.Page, "https://") && !strings.HasPrefix(r.Page, "http://") || strings.ContainsAny(r.Page, "# \t\n") {
+	isWebAddress := strings.HasPrefix(r.Page, "https://") || strings.HasPrefix(r.Page, "http://")
+	if (r.Page != "" && !isWebAddress) || strings.ContainsAny(r.Page, "# \t\n") {
 		return problem.Refuse(problem.ClassUsage, "bad-page", "give it as https://vote.example.org/", "%q is not the address of a page", record.Shorten(r.Page))
 	}
 	return nil
@@ -194,7 +195,7 @@ func (r *Registry) EachVoter(ctx context.Context, of OfVoters, p problem.Progres
 			}
 			n.By = labels[*v.Desk]
 		}
-		there := of.Desk == "" || strings.EqualFold(of.Desk, n.By) || v.Desk != nil && of.Desk == v.Desk.String()
+		there := of.Desk == "" || n.votesBy(of.Desk)
 		known = known || there
 		switch {
 		case !there, v.Class == election.OffRoll:
@@ -212,6 +213,11 @@ func (r *Registry) EachVoter(ctx context.Context, of OfVoters, p problem.Progres
 		return err
 	}
 	return r.isDesk(ctx, of, p)
+}
+
+// votesBy reports whether method is the voter's way to vote: "card", or a desk's name or peer ID.
+func (v *NamedVoter) votesBy(method string) bool {
+	return strings.EqualFold(method, v.By) || (v.Desk != nil && method == v.Desk.String())
 }
 
 // isDesk returns a refusal unless of.Desk names one of the ballot's desks.
@@ -447,7 +453,8 @@ func (n *names) matches(v *NamedVoter) (yes bool) {
 	for _, name := range n.wanted {
 		lower := strings.ToLower(name)
 		byReg := len(lower) >= records.MinPrefix && strings.HasPrefix(reg, lower)
-		if v.VoterID == name || byReg || v.Entry != nil && v.Entry.String() == lower {
+		byEntry := v.Entry != nil && v.Entry.String() == lower
+		if v.VoterID == name || byReg || byEntry {
 			n.found[name]++
 			yes = true
 		}

@@ -215,10 +215,11 @@ func (h *heading) readQualified(unknown []int) []int {
 				c = secondColumn[c]
 			}
 			ofAddress := slices.Contains(addressColumns, c) && core.contact != ""
+			mixesAddresses := ofAddress && address != "" && address != core.contact
+			decidesVoting := slices.Contains([]Column{Voter, Weight, At, Key, Proxy}, c)
+			identifies := c == Number || (c.ofName() && named)
 			switch {
-			case h.has(c), ofAddress && address != "" && address != core.contact,
-				slices.Contains([]Column{Voter, Weight, At, Key, Proxy}, c),
-				!core.ofMember && (c == Number || c.ofName() && named):
+			case h.has(c), mixesAddresses, decidesVoting, identifies && !core.ofMember:
 				return false
 			case ofAddress:
 				address = core.contact

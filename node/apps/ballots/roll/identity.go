@@ -42,7 +42,9 @@ func namesOverlap(a, b string) bool {
 	for x := range strings.FieldsSeq(a) {
 		for y := range strings.FieldsSeq(b) {
 			n := min(len(x), len(y))
-			if x[:n] == y[:n] && (n >= shortest || n > 1 && x == y) {
+			shortForm := n >= shortest && x[:n] == y[:n]
+			sameWord := n > 1 && x == y
+			if shortForm || sameWord {
 				return true
 			}
 		}

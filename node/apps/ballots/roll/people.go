@@ -157,7 +157,13 @@ func pageNumber(text string) bool {
 
 func isRemark(text string) bool {
 	for phrase := range known().remarks {
-		if rest, ok := strings.CutPrefix(text, phrase); ok && (rest == "" || rest[0] == ' ' || !strings.Contains(phrase, " ")) {
+		rest, ok := strings.CutPrefix(text, phrase)
+		if !ok {
+			continue
+		}
+		// A phrase of several words must end where a word ends. A single word may be a stem.
+		endsAtWord := rest == "" || rest[0] == ' '
+		if endsAtWord || !strings.Contains(phrase, " ") {
 			return true
 		}
 	}
@@ -181,7 +187,7 @@ func (c *cell) doubtName() {
 	switch {
 	case strings.Contains(c.text, "?"):
 		c.reportQuestion(Garbled, "this name contains a question mark: perhaps a letter was lost when the list was saved", "write the letter; agree only if the name is correct")
-	case strings.ContainsAny(c.text, crosses) || len(words) > 1 && (words[0] == "late" || isGone(words)):
+	case strings.ContainsAny(c.text, crosses) || nameSaysGone(words):
 		c.reportQuestion(Gone, hasGone, removeGone)
 	case len(words) > 2 && hasPhrase(words[2:], known().lapsed):
 		c.reportQuestion(Gone, hasLapsed, removeGone)
@@ -190,6 +196,12 @@ func (c *cell) doubtName() {
 	case unicode.IsDigit([]rune(c.text)[0]), strings.ContainsAny(c.text, "@{}|=\\"):
 		c.reportQuestion(NoPerson, "this does not look like a name", orRemove)
 	}
+}
+
+// nameSaysGone reports whether the words of a name include a note that the person has died or left,
+// as in "late Ana Ruiz". A single word is taken as a name.
+func nameSaysGone(words []string) bool {
+	return len(words) > 1 && (words[0] == "late" || isGone(words))
 }
 
 // isGone reports whether words say that a person has died or left.
@@ -201,8 +213,12 @@ func severalNames(name string, words []string) bool {
 		return true
 	}
 	for i, word := range words {
-		inside := 0 < i && i < len(words)-1
-		if inside && (known().ands[word] || known().maybeAnds[word] && i == 1 && len(words) > 3 && !strings.Contains(name, ",")) {
+		if inside := 0 < i && i < len(words)-1; !inside {
+			continue
+		}
+		// Some words for "and" also join two surnames, so they count only between two first names.
+		betweenFirstNames := i == 1 && len(words) > 3 && !strings.Contains(name, ",")
+		if known().ands[word] || (betweenFirstNames && known().maybeAnds[word]) {
 			return true
 		}
 	}

@@ -32,7 +32,8 @@ func (t *table) askVoterIDs() {
 		random = random && uuid.Validate(id) == nil
 	}
 	key := headingKey(h.cells[at])
-	if len(examples) == 0 || random && (key == "uuid" || key == "nuuid") {
+	holdsUUIDs := random && (key == "uuid" || key == "nuuid")
+	if len(examples) == 0 || holdsUUIDs {
 		return
 	}
 	t.add(Finding{Line: h.line, Column: Letter(at), Field: Voter, Asks: true, Reason: Published, Cell: quoted(h.cells[at]), Examples: examples,

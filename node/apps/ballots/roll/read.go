@@ -190,7 +190,8 @@ func readTable(raw []byte, o Options, omit map[int]bool) (t *table, name string,
 	if err := t.indexDesks(); err != nil {
 		return nil, "", err
 	}
-	if o.Encoding == "" && (name == "latin-1" || name == "windows-1252") && sheet.Doubtful(t.text) {
+	guessedWestern := o.Encoding == "" && (name == "latin-1" || name == "windows-1252")
+	if guessedWestern && sheet.Doubtful(t.text) {
 		t.add(Finding{Line: t.heading.line, Wrong: true, Reason: Garbled,
 			Message: "letters of the file are not what " + name + " would make of them: it seems to have another encoding", Hint: sheet.SaveAsUTF8})
 	}

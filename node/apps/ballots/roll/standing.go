@@ -47,7 +47,7 @@ func (t *table) doubtStanding(c *cell) {
 		kind == lapsedColumn && key != "" && !known().no[key] && !isFuture(c.text, t.opts.Now),
 		kind == expiryColumn && isPast(c.text, t.opts.Now):
 		c.reportQuestion(Gone, hasLapsed, removeGone)
-	case kind == statusColumn && key != "" && !known().yes[key] && (!hasPhrase(words, known().active) || known().no[words[0]]):
+	case kind == statusColumn && key != "" && !saysActive(key, words):
 		c.reportQuestion(Gone, unknownStatus, removeGone)
 	}
 }
@@ -88,4 +88,10 @@ func isPast(text string, now time.Time) bool {
 // isFuture reports whether a cell is a date that cannot be in the past.
 func isFuture(text string, now time.Time) bool {
 	return possibleDays(text) != nil && !isPast(text, now)
+}
+
+// saysActive reports whether a status means that the member is active: it is a word for yes, or has
+// a phrase such as "active" and does not begin with a word for no. key is its words, joined.
+func saysActive(key string, words []string) bool {
+	return known().yes[key] || (hasPhrase(words, known().active) && !known().no[words[0]])
 }

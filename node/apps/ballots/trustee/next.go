@@ -77,8 +77,9 @@ func (c *Count) ByNodes() bool { return c.Confirmed && !c.Void && !c.Exposure.An
 // Awaits reports whether the sum is agreed, and it is a trustee's turn to publish its partial decryption.
 func (c *Count) Awaits(trustee int) bool {
 	waits := c.Opening.Waits
-	return !c.Void && c.Opening.Stage == ceremony.AwaitsShares && c.Opening.Sum == c.Sum && slices.Contains(waits, trustee) &&
-		(trustee == c.first || !slices.Contains(waits, c.first))
+	sumAgreed := c.Opening.Stage == ceremony.AwaitsShares && c.Opening.Sum == c.Sum
+	anotherGoesFirst := trustee != c.first && slices.Contains(waits, c.first)
+	return !c.Void && sumAgreed && slices.Contains(waits, trustee) && !anotherGoesFirst
 }
 
 // decrypted reports whether the totals of this sum are public.
@@ -88,7 +89,8 @@ func (c *Count) decrypted() bool { return c.Opening.Stage == ceremony.Opened && 
 // exposes any wrong share. named is the sum that it named last. Unproved shares can be forged, so they
 // alone are no reason to decrypt a sum.
 func (c *Count) TakesProof(named ledger.Hash) bool {
-	return c.decrypted() && !c.Void && (c.Confirmed || named == c.Sum)
+	trustsSum := c.Confirmed || named == c.Sum
+	return c.decrypted() && !c.Void && trustsSum
 }
 
 // Step is a trustee's next message. Count is set if the message concerns a sum.
@@ -126,7 +128,12 @@ func (own sentMessages) opens(counts []Count, secret *Secret, named ledger.Hash)
 	}
 	for i := range counts {
 		c := &counts[i]
-		if c.ByNodes() && (secret.Sum.IsZero() || secret.Sum == c.Sum) && (c.Opening.Stage == ceremony.AwaitsSum || c.Opening.Stage == ceremony.AwaitsShares) && !own.named() {
+		boundToOtherSum := !secret.Sum.IsZero() && secret.Sum != c.Sum
+		if !c.ByNodes() || boundToOtherSum {
+			continue
+		}
+		awaitsTrustees := c.Opening.Stage == ceremony.AwaitsSum || c.Opening.Stage == ceremony.AwaitsShares
+		if awaitsTrustees && !own.named() {
 			return Step{election.ActionCountSum, c}
 		}
 	}

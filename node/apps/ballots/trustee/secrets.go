@@ -291,12 +291,20 @@ func (s *Secrets) Decide(ctx context.Context, ballot record.ContentID, counted *
 		if err != nil {
 			return err
 		}
-		if secret.Counted == counted || secret.Counted != nil && counted != nil && *secret.Counted == *counted {
+		if samePlace(secret.Counted, counted) {
 			return nil
 		}
 		secret.Counted = counted
 		return s.writeProgress(secret)
 	})
+}
+
+// samePlace reports whether a and b are both nil, or name the same entry.
+func samePlace(a, b *election.Place) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	return *a == *b
 }
 
 // Forget overwrites and deletes a ballot's secret, and any copy that an interrupted write left behind.
