@@ -3,12 +3,12 @@ package ballots
 import (
 	"encoding/json"
 	"errors"
-	"io/fs"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
@@ -102,15 +102,14 @@ func (v *meetingCache) read(meeting record.ContentID) (*agenda, error) {
 	if v.data == "" {
 		return a, nil
 	}
-	raw, err := durable.ReadFile(v.file(meeting), maxAgendaFile)
-	if errors.Is(err, fs.ErrNotExist) {
-		return a, nil
-	} else if err != nil {
+	found, err := jsonfile.Read(v.file(meeting), maxAgendaFile, a)
+	if err != nil {
 		return nil, err
 	}
-	if err := json.Unmarshal(raw, a); err != nil {
-		return nil, &durable.DamageError{Path: v.file(meeting), Detail: record.ExplainJSON(raw, err)}
+	if !found {
+		return a, nil
 	}
+
 	if a.Version > agendaVersion {
 		return nil, &durable.NewerError{Version: a.Version, Known: agendaVersion}
 	}

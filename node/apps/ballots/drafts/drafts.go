@@ -5,7 +5,6 @@
 package drafts
 
 import (
-	"encoding/json"
 	"errors"
 	"io/fs"
 	"net/url"
@@ -16,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/node/base/problem"
 )
 
@@ -43,24 +43,22 @@ func pathOf(data string, id uuid.UUID) string { return filepath.Join(data, Dir, 
 
 // Save creates or replaces a draft.
 func Save(data string, d Draft) error {
-	raw, err := json.Marshal(d)
-	if err != nil {
-		return err
-	}
 	if err := durable.MkdirAll(filepath.Join(data, Dir)); err != nil {
 		return err
 	}
-	return durable.WriteFile(pathOf(data, d.ID), raw, 0o600)
+	return jsonfile.Write(pathOf(data, d.ID), d, 0o600)
 }
 
 // Load returns a draft, or [ErrNoDraft].
 func Load(data string, id uuid.UUID) (Draft, error) {
 	d := Draft{ID: id}
-	raw, err := durable.ReadFile(pathOf(data, id), maxSize)
-	if errors.Is(err, fs.ErrNotExist) {
+	found, err := jsonfile.Read(pathOf(data, id), maxSize, &d)
+	if !found {
 		return d, ErrNoDraft
 	}
-	if err == nil && (json.Unmarshal(raw, &d) != nil || d.Form == nil) {
+
+	_, damaged := errors.AsType[*durable.DamageError](err)
+	if damaged || (err == nil && d.Form == nil) {
 		err = &durable.DamageError{Path: pathOf(data, id), Detail: "it is not a draft"}
 	}
 	return d, err

@@ -17,6 +17,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
@@ -189,17 +190,9 @@ func (s *Secrets) Of(ballot record.ContentID) (*Secret, error) {
 
 // readProgress updates a secret from its progress file, if there is one.
 func (s *Secrets) readProgress(secret *Secret) error {
-	file := s.progressFile(secret.Ballot)
-	raw, err := durable.ReadFile(file, maxFile)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
 	var p progress
-	if err := json.Unmarshal(raw, &p); err != nil {
-		return &durable.DamageError{Path: file, Detail: err.Error()}
+	if found, err := jsonfile.Read(s.progressFile(secret.Ballot), maxFile, &p); err != nil || !found {
+		return err
 	}
 	secret.Sum = cmp.Or(p.Sum, secret.Sum)
 	secret.Counted = (*election.Place)(p.Counted)
@@ -232,27 +225,28 @@ func (s *Secrets) Keep(ctx context.Context, secret *Secret) error {
 		if err != nil {
 			return err
 		}
-		return s.write(s.file(secret.Ballot), raw)
+		if err := durable.WriteFile(s.file(secret.Ballot), raw, 0o600); err != nil {
+			return err
+		}
+		s.signalChange()
+		return nil
 	})
 }
 
 func (s *Secrets) writeProgress(secret *Secret) error {
-	raw, err := json.Marshal(secret.progress())
-	if err != nil {
+	if err := jsonfile.Write(s.progressFile(secret.Ballot), secret.progress(), 0o600); err != nil {
 		return err
 	}
-	return s.write(s.progressFile(secret.Ballot), raw)
+	s.signalChange()
+	return nil
 }
 
-func (s *Secrets) write(file string, raw []byte) error {
-	if err := durable.WriteFile(file, raw, 0o600); err != nil {
-		return err
-	}
+// signalChange wakes the callers that wait for a secret to change.
+func (s *Secrets) signalChange() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	close(s.changed)
 	s.changed = make(chan struct{})
-	return nil
 }
 
 // OtherSumError reports an attempt to partially decrypt a second sum.
