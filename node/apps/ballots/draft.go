@@ -209,33 +209,87 @@ func draftOfOriginal(p *record.Dict) (*BallotDraft, bool) {
 	return d, len(q.Options) > 0
 }
 
-// Definition converts the draft into a definition with this node as the registrar, filling in
-// defaults. The error is an [*records.InputError].
+// Definition converts the draft into a definition with this node as the registrar. The error is an
+// [*records.InputError]. It fills in these defaults:
+//
+//   - The UUID is random.
+//   - Voters use cards and, if the draft names any, desks.
+//   - A vote can be replaced any number of times, or [election.MaxSealedOverwrite] times if it is secret.
+//
+// So a title and one question with two labels, such as "Yes" and "No", are a complete draft.
 func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*election.Definition, error) {
-	bad := func(format string, args ...any) error {
-		detail := d.numberQuestions(fmt.Sprintf(format, args...))
-		return &records.InputError{Reason: records.BadDraft, Detail: "this ballot cannot be defined: " + detail}
+	def, err := d.define(own, parties)
+	if err != nil {
+		detail := d.numberQuestions(err.Error())
+		return nil, &records.InputError{Reason: records.BadDraft, Detail: "this ballot cannot be defined: " + detail}
 	}
+	return def, nil
+}
+
+// define builds and validates the definition.
+func (d *BallotDraft) define(own ledger.Origin, parties ledger.Parties) (*election.Definition, error) {
 	if err := d.checkSize(); err != nil {
-		return nil, bad("%v", err)
+		return nil, err
+	}
+	def, err := d.settings(own, parties)
+	if err != nil {
+		return nil, err
+	}
+	if err := d.addVotingMethods(def, parties); err != nil {
+		return nil, err
 	}
 
+	for i := range d.Questions {
+		q, err := d.Questions[i].question(i, d.Language)
+		if err != nil {
+			return nil, err
+		}
+		def.Questions = append(def.Questions, q)
+	}
+	if err := d.addMeeting(def, parties); err != nil {
+		return nil, err
+	}
+
+	if err := d.checkOriginal(def); err != nil {
+		return nil, err
+	}
+	if err := d.addTimes(def); err != nil {
+		return nil, err
+	}
+	return def, checkEncodedSizes(def)
+}
+
+// settings returns a definition with the draft's plain settings, trustees and language.
+func (d *BallotDraft) settings(own ledger.Origin, parties ledger.Parties) (*election.Definition, error) {
 	sealed, err := d.Sealed.trustees(own, parties)
 	if err != nil {
-		return nil, bad("%v", err)
+		return nil, err
 	}
 	def := &election.Definition{
-		Sealed: sealed, Registrar: own, Title: strings.TrimSpace(d.Title), UUID: d.UUID, Zone: d.Zone, Contact: d.Contact,
-		Weights: d.Weights, Late: d.Late, Original: d.Original, Personal: d.Personal, Test: d.Test, Proxies: d.Proxies, Autoclose: d.Autoclose, Overwrite: -1,
+		Sealed:    sealed,
+		Registrar: own,
+		Title:     strings.TrimSpace(d.Title),
+		UUID:      d.UUID,
+		Zone:      d.Zone,
+		Contact:   d.Contact,
+		Weights:   d.Weights,
+		Late:      d.Late,
+		Original:  d.Original,
+		Personal:  d.Personal,
+		Test:      d.Test,
+		Proxies:   d.Proxies,
+		Autoclose: d.Autoclose,
+		Overwrite: -1,
 		NeedsVote: !d.Unopposed,
 	}
+
 	if def.UUID == "" {
 		def.UUID = uuid.NewString()
 	}
 	if d.Language != "" {
 		tag, ok := locale.Find(d.Language)
 		if !ok {
-			return nil, bad("language: want one of %s", locale.Names())
+			return nil, fmt.Errorf("language: want one of %s", locale.Names())
 		}
 		def.Language = tag.String()
 	}
@@ -244,63 +298,78 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 	} else if sealed != nil {
 		def.Overwrite = election.MaxSealedOverwrite
 	}
+	return def, nil
+}
+
+// addVotingMethods adds the desks, and whether voters use cards, desks or both.
+func (d *BallotDraft) addVotingMethods(def *election.Definition, parties ledger.Parties) error {
 	for _, text := range d.Desks {
-		o, err := parseDesk(text, own, parties)
+		o, err := parseDesk(text, def.Registrar, parties)
 		if err != nil {
-			return nil, bad("%v", err)
+			return err
 		}
 		def.Desks = append(def.Desks, o)
 	}
-	switch def.Voters = election.Voters(d.Voters); {
+
+	switch {
 	case d.Voters != "":
+		def.Voters = election.Voters(d.Voters)
 	case len(def.Desks) > 0:
 		def.Voters = election.ByBoth
 	default:
 		def.Voters = election.ByCard
 	}
-	for i := range d.Questions {
-		q, err := d.Questions[i].question(i, d.Language)
-		if err != nil {
-			return nil, bad("%v", err)
-		}
-		def.Questions = append(def.Questions, q)
-	}
-	if err := d.addMeeting(def, parties); err != nil {
-		return nil, bad("%v", err)
-	}
-	if d.Original && slices.ContainsFunc(def.Questions, func(q election.Question) bool { return slices.ContainsFunc(q.Options, isNone) }) {
-		return nil, bad("an option is called None, which is a blank vote to the original server's programs: give it another label, such as None of them")
+	return nil
+}
+
+// checkOriginal validates the settings for votes from the original server's programs.
+func (d *BallotDraft) checkOriginal(def *election.Definition) error {
+	offersNone := func(q election.Question) bool { return slices.ContainsFunc(q.Options, isNone) }
+	if d.Original && slices.ContainsFunc(def.Questions, offersNone) {
+		return errors.New("an option is called None, which is a blank vote to the original server's programs: give it another label, such as None of them")
 	}
 	if d.Personal && !d.Original {
-		return nil, bad("personal applies only to votes from the original server's programs: set original too")
+		return errors.New("personal applies only to votes from the original server's programs: set original too")
 	}
+	return nil
+}
+
+// addTimes parses and validates the planned start and end of voting.
+func (d *BallotDraft) addTimes(def *election.Definition) (err error) {
 	if def.Opens, _, err = parseTime(d.Opens, d.Zone); err != nil {
-		return nil, bad("opens: %v", err)
+		return fmt.Errorf("opens: %w", err)
 	}
 	if def.Closes, _, err = parseTime(d.Closes, d.Zone); err != nil {
-		return nil, bad("closes: %v", err)
+		return fmt.Errorf("closes: %w", err)
 	}
+
 	if def.Autoclose && def.Closes == "" {
-		return nil, bad("it should close by itself, but has no planned end: give the planned end (closes)")
+		return errors.New("it should close by itself, but has no planned end: give the planned end (closes)")
 	}
 	if def.Opens != "" && def.Closes != "" {
 		opens, _ := time.Parse(time.RFC3339, def.Opens)
 		if closes, _ := time.Parse(time.RFC3339, def.Closes); !closes.After(opens) {
-			return nil, bad("it opens at %s and closes at %s, which is not later", def.Opens, def.Closes)
+			return fmt.Errorf("it opens at %s and closes at %s, which is not later", def.Opens, def.Closes)
 		}
 	}
+	return nil
+}
+
+// checkEncodedSizes rejects a definition that is invalid or too large as a record, or whose votes
+// could be too large for nodes to accept.
+func checkEncodedSizes(def *election.Definition) error {
 	if _, err := def.Payload(); err != nil {
 		var large *record.Error
 		if errors.As(err, &large) && large.Reason == record.TooLarge {
-			return nil, bad("%s. Shorten the texts, or divide the questions among several ballots", large.Detail)
+			return fmt.Errorf("%s. Shorten the texts, or divide the questions among several ballots", large.Detail)
 		}
-		return nil, bad("%v", err)
+		return err
 	}
 	if size := def.LargestCast(); def.Sealed == nil && def.Voters != election.ByDesk && size > election.MaxCast {
-		return nil, bad("a vote by card could take %d bytes, and nodes take %d. Give the options shorter IDs, let fewer be chosen, "+
+		return fmt.Errorf("a vote by card could take %d bytes, and nodes take %d. Give the options shorter IDs, let fewer be chosen, "+
 			"divide the questions among several ballots, or take votes at desks only (voters: desk)", size, election.MaxCast)
 	}
-	return def, nil
+	return nil
 }
 
 // generatedID matches an error's reference to a question by a generated ID.

@@ -266,7 +266,14 @@ func (o *OfficeReader) eventsFor(ctx context.Context, s *ballotState, q *EventsQ
 	return o.readSomeEvents(ctx, s, &r, of)
 }
 
-// Explain implements [Elections].
+// Explain implements [Elections]. q.What can name:
+//
+//   - a voter, by voter ID, such as "v0". The story has all their registrations and events;
+//   - a registration, an event, an entry or a tracker, which gives the story of its voter;
+//   - an event that concerns no voter, such as the opening. The story has that event alone.
+//
+// A name that matches nothing, or several voters, is refused. After the close, or with q.At, each
+// event comes with a proof, unless q.NoProofs is set.
 func (o *OfficeReader) Explain(ctx context.Context, q ExplainQuestion, p problem.Progress) (*Story, error) {
 	o, err := o.holder(ctx, q.Ballot, p)
 	if err != nil {
@@ -276,19 +283,11 @@ func (o *OfficeReader) Explain(ctx context.Context, q ExplainQuestion, p problem
 	if err != nil {
 		return nil, err
 	}
-	name := q.What
-	if ref, err := records.ParseReference(name); err == nil && ref.Place != nil {
-		if at, err := o.entry(ctx, name); err == nil {
-			name = at.Hash.String()
-		}
-	}
-	if name, err = o.findTracker(ctx, s, name, p); err != nil {
-		return nil, err
-	}
-	of, err := o.tallies.Story(ctx, s.ID, name)
+	of, err := o.eventsNamed(ctx, s, q.What, p)
 	if err != nil {
 		return nil, err
 	}
+
 	story := &Story{BallotName: nameOf(s.Definition), Parties: o.reader.Genesis().Parties, Phase: s.phase(), Final: s.worth, Registrations: []ToldRegistration{}, Events: []ToldEvent{}}
 	var r *election.Result
 	if q.At == "" && s.closed == nil {
@@ -313,29 +312,60 @@ func (o *OfficeReader) Explain(ctx context.Context, q ExplainQuestion, p problem
 	if err != nil {
 		return nil, err
 	}
-	for i := range r.Registrations {
-		if reg := &r.Registrations[i]; story.Voter != "" && reg.VoterID == story.Voter {
-			story.Registrations = append(story.Registrations, toldRegistration(s.Definition, reg))
-			if reg.Decides {
-				story.Outcome = t.outcome(reg)
-			}
-		}
-	}
-	if story.Voter != "" && story.Outcome == "" {
-		story.Outcome = "nothing counts for this voter"
+	if story.Voter != "" {
+		t.addRegistrations(story, s.Definition, r)
 	}
 	if r.Domain != (election.Place{}) && !q.NoProofs {
-		doc, err := o.tallies.Document(r)
-		if err != nil {
+		if err := o.addRoot(story, r); err != nil {
 			return nil, err
-		}
-		if story.Root = doc.VerdictsRoot; r.Known() { // decryption changes the document, but not the verdicts
-			if story.Digest, err = doc.Digest(); err != nil {
-				return nil, err
-			}
 		}
 	}
 	return story, t.describeStory(story, of)
+}
+
+// eventsNamed returns the events of every voter or event that name can refer to.
+func (o *OfficeReader) eventsNamed(ctx context.Context, s *ballotState, name string, p problem.Progress) ([]election.Subject, error) {
+	if ref, err := records.ParseReference(name); err == nil && ref.Place != nil {
+		if at, err := o.entry(ctx, name); err == nil {
+			name = at.Hash.String()
+		}
+	}
+	name, err := o.findTracker(ctx, s, name, p)
+	if err != nil {
+		return nil, err
+	}
+	return o.tallies.Story(ctx, s.ID, name)
+}
+
+// addRegistrations adds the registrations of the story's voter, and says what finally counts.
+func (t *eventReader) addRegistrations(story *Story, def *election.Definition, r *election.Result) {
+	for i := range r.Registrations {
+		reg := &r.Registrations[i]
+		if reg.VoterID != story.Voter {
+			continue
+		}
+		story.Registrations = append(story.Registrations, toldRegistration(def, reg))
+		if reg.Decides {
+			story.Outcome = t.outcome(reg)
+		}
+	}
+	if story.Outcome == "" {
+		story.Outcome = "nothing counts for this voter"
+	}
+}
+
+// addRoot adds the Merkle root of the verdicts, and the digest of the result document that holds it.
+// An encrypted tally has no digest yet, because decryption changes the document but not the verdicts.
+func (o *OfficeReader) addRoot(story *Story, r *election.Result) error {
+	doc, err := o.tallies.Document(r)
+	if err != nil {
+		return err
+	}
+	story.Root = doc.VerdictsRoot
+	if r.Known() {
+		story.Digest, err = doc.Digest()
+	}
+	return err
 }
 
 // describeStory adds its events to a story, with their proofs if it has a root.

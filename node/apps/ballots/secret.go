@@ -133,6 +133,10 @@ type TrusteeStatus struct {
 
 // sealedStatus returns the progress of a ballot's trustees, or nil for an open ballot. r is the
 // result to decrypt, as of the close or another entry; it may be nil.
+//
+// Until there is a sum to decrypt, the status describes key generation, and then decryption. For
+// example, all three trustees of a ballot are awaited once its close is confirmed, and none once the
+// totals are decrypted. Nobody is awaited while the close is unconfirmed, or for a void item.
 func (o *OfficeReader) sealedStatus(ctx context.Context, s *ballotState, r *election.Result) (*SealedStatus, error) {
 	if s.Sealed == nil {
 		return nil, nil
@@ -142,49 +146,89 @@ func (o *OfficeReader) sealedStatus(ctx context.Context, s *ballotState, r *elec
 		return nil, err
 	}
 	st := &SealedStatus{Threshold: s.Sealed.Threshold, Key: key.Stage, Officers: key.Stage == ceremony.AwaitsOffers}
-	waits, guilty, problems := key.Waits, key.Guilty, key.Problems
 	if key.Stage == ceremony.Made {
 		st.Election = key.Election.Hash()
 	}
+
+	step := ceremonyStep{key.Waits, key.Guilty, key.Problems}
 	if r != nil && r.Domain != (election.Place{}) {
 		c, err := trustee.CountOf(ctx, o.tallies, r, r.Close != nil && s.worth == Final)
 		if err != nil {
 			return nil, err
 		}
 		if c != nil {
-			st.Count, waits, guilty, problems = c.Opening.Stage, c.Opening.Waits, c.Opening.Guilty, c.Opening.Problems
-			st.Officers = st.Count == ceremony.AwaitsSum && !c.ByNodes()
-			if st.Count == ceremony.AwaitsSum && r.Close != nil && s.worth == Provisional { // the close must be confirmed first
-				st.Officers, waits = false, nil
-			}
-			if st.Void = c.Void; c.Void {
-				st.Officers, waits = false, nil
-			}
+			step = st.setDecryption(c, r.Close != nil && s.worth == Provisional)
 		}
 	}
+
 	lost, err := o.reportedLost(ctx, s.Definition)
 	if err != nil {
 		return nil, err
 	}
 	for i, t := range s.Sealed.Trustees {
-		one := TrusteeStatus{Origin: t, Own: t == s.own, Lost: lost[t], Awaited: slices.Contains(waits, i+1), Guilty: slices.Contains(guilty, i+1)}
+		one := step.statusOf(i + 1)
+		one.Origin = t
+		one.Own = t == s.own
+		one.Lost = lost[t]
 		one.Unproved = r != nil && r.Sealed != nil && slices.Contains(r.Sealed.Unproved, t)
-		for _, p := range problems {
-			if p.Trustee == i+1 {
-				one.Problem = p.Why.Error()
-			}
-		}
 		if one.Own {
 			if err := o.addOwn(s, &one, i+1, key); err != nil {
 				return nil, err
 			}
 		}
-		if one.Own && one.Lost && one.Problem == "" && (s.SoleTrustee() || s.Item != nil) && s.closed != nil && (s.closed.Known() || st.Void) {
-			one.Lost, st.Destroyed = false, true
+
+		ownShareGone := one.Own && one.Lost && one.Problem == ""
+		if ownShareGone && s.destroysShareByNow(st.Void) {
+			one.Lost = false
+			st.Destroyed = true
 		}
 		st.Trustees = append(st.Trustees, one)
 	}
 	return st, nil
+}
+
+// ceremonyStep is the current step of key generation or decryption. It names trustees by their
+// 1-based numbers.
+type ceremonyStep struct {
+	waits    []int
+	guilty   []int
+	problems []ceremony.Problem
+}
+
+// statusOf returns the part of a trustee's status that follows from the step.
+func (step ceremonyStep) statusOf(number int) TrusteeStatus {
+	t := TrusteeStatus{Awaited: slices.Contains(step.waits, number), Guilty: slices.Contains(step.guilty, number)}
+	for _, p := range step.problems {
+		if p.Trustee == number {
+			t.Problem = p.Why.Error()
+		}
+	}
+	return t
+}
+
+// setDecryption records the stage of the decryption, and returns its current step.
+func (s *SealedStatus) setDecryption(c *trustee.Count, closeUnconfirmed bool) ceremonyStep {
+	s.Count = c.Opening.Stage
+	s.Void = c.Void
+	s.Officers = s.Count == ceremony.AwaitsSum && !c.ByNodes()
+	step := ceremonyStep{c.Opening.Waits, c.Opening.Guilty, c.Opening.Problems}
+
+	awaitsCosigners := s.Count == ceremony.AwaitsSum && closeUnconfirmed
+	if awaitsCosigners || c.Void {
+		s.Officers = false
+		step.waits = nil
+	}
+	return step
+}
+
+// destroysShareByNow reports whether a trustee's node has had reason to destroy its key share. A sole
+// trustee and the trustees of an item do so once the closed ballot is decrypted or void.
+func (s *ballotState) destroysShareByNow(void bool) bool {
+	destroysAfterCount := s.SoleTrustee() || s.Item != nil
+	if !destroysAfterCount || s.closed == nil {
+		return false
+	}
+	return s.closed.Known() || void
 }
 
 // addOwn adds the state that only this trustee knows: whether it still has the secret matching its

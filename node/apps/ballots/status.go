@@ -11,85 +11,11 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/ballotindex"
-	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 )
-
-// List implements [Elections].
-func (o *OfficeReader) List(ctx context.Context, q ListBallots, p problem.Progress) ([]ListedBallot, error) {
-	if err := o.countHeld(ctx, p); err != nil {
-		return nil, err
-	}
-	all, err := o.tallies.Ballots(ctx)
-	if err != nil {
-		return nil, err
-	}
-	list := make([]ListedBallot, 0, len(all))
-	if q.Earlier {
-		earlier, err := o.listEarlier(ctx, p)
-		if err != nil {
-			return nil, err
-		}
-		list = append(list, earlier...)
-	}
-	for _, b := range all {
-		if q.Deciding {
-			if may, err := o.mayDecide(ctx, &b); err != nil || !may {
-				if err != nil {
-					return nil, err
-				}
-				continue
-			}
-		}
-		if b.Standing == livetally.Official && (b.Newest != b.ID || b.ItemOf != nil && !q.Deciding) {
-			continue // superseded, or listed by its meeting
-		}
-		l := ListedBallot{BallotName: BallotName{ID: b.ID, Title: b.Title, UUID: b.UUID, Test: b.Test}, Registrar: b.Registrar, Official: b.Standing == livetally.Official, At: records.Place(b.At)}
-		l.Ended = records.Ended(o.reader)
-		switch b.Standing {
-		case livetally.Copied:
-			l.Why = fmt.Sprintf("a copy in the log of %v; its registrar is %v", b.At.Origin, b.Registrar)
-		case livetally.Other:
-			l.Why = fmt.Sprintf("its registrar, %v, is not named in the genesis document", b.Registrar)
-		default:
-			s, err := o.loadState(ctx, b.ID.String(), p)
-			if err != nil {
-				return nil, err
-			}
-			r := s.closed
-			if r == nil {
-				if r, err = o.tallies.Brief(ctx, b.ID, false, p.Counting); err != nil {
-					return nil, err
-				}
-			}
-			l.BallotName, l.Phase = nameOf(s.Definition), s.phase()
-			roll := rollOf(r)
-			sealed, err := o.sealedStatus(ctx, s, s.closed)
-			if err != nil {
-				return nil, err
-			}
-			if sealed != nil {
-				l.Election, l.Decides = sealed.Election, sealed.decides()
-			}
-			if o.owesConsent(s.Definition, l.Phase) {
-				l.Decides = election.ActionConsent
-			}
-			l.Registered, l.Voted, l.Hidden = roll.Registered.Number, roll.Voted.Number, !r.Known()
-			l.Decryption = r.Sealed.Decryption()
-			l.pastDeadline = !PassedDeadline(s.plan()).IsZero()
-			l.Gaps = o.gapCaveats(b.ID)
-			l.EndedAs = o.endedAs(l.Phase, l.Hidden, nil)
-			if l.date, err = o.timeOf(ctx, *cmp.Or(s.word.Opened, &s.at)); err != nil {
-				return nil, err
-			}
-		}
-		list = append(list, l)
-	}
-	return list, nil
-}
 
 // rollOf returns the numbers of registered and participating voters. They are the same for every
 // question.

@@ -5,18 +5,15 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
-	"pyvnode/ledger/election/ranked"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
@@ -147,108 +144,6 @@ func writeFile(path string, force bool, mode fs.FileMode, write func(io.Writer) 
 		return errors.Join(err, f.Abort())
 	}
 	return f.Commit()
-}
-
-// writeResults writes each option's votes and the number of non-voters, in total and for each class
-// of voter. Without totals, the rows of the options have empty cells.
-func writeResults(to io.Writer, t *Tally, totals bool) error {
-	w, err := sheet.New(to, "ballot", "count", "question", "voters", "option", "label", "votes", "weight", "outcome")
-	if err != nil {
-		return err
-	}
-	for i := range t.Document.Questions {
-		r, q := t.ResultOf(i), &t.Definition.Questions[i]
-		for _, group := range []struct {
-			name string
-			of   *election.DocumentTotals
-		}{{"all", &r.All}, {"without contested", &r.WithoutContested}, {"roll", &r.Roll}, {"late", &r.Late}, {"replaced", &r.Replaced}, {"contested", &r.Contested}} {
-			all := group.of
-			row := func(option, label string, a election.Amount, outcome string) error {
-				switch c := t.Tellers(); {
-				case !totals && option != "":
-					return w.Row(t.Title, string(t.Final), q.Text, group.name, option, label, "", "", "")
-				case c != nil && c.Declared != "":
-					return w.Row(t.Title, string(t.Final), q.Text, group.name, option, label, "", "", outcome)
-				}
-				votes := strconv.FormatInt(a.Number, 10)
-				if a.Number == 0 && a.Weight > 0 { // the number of votes is unknown
-					votes = ""
-				}
-				return w.Row(t.Title, string(t.Final), q.Text, group.name, option, label, votes, strconv.FormatInt(a.Weight, 10), outcome)
-			}
-			for n, o := range all.Options {
-				outcome := ""
-				if group.name == "all" {
-					outcome = t.Outcome(r, o.ID)
-					if n == roleFor && q.LooksReversed() {
-						outcome += "; " + q.ReversalWarning()
-					}
-					if c := t.Tellers(); c != nil {
-						outcome = strings.TrimPrefix(outcome+"; "+DescribeAttested(t.Definition.By, c), "; ")
-					}
-					if t.Decryption.Doubtful() {
-						outcome = strings.TrimPrefix(outcome+"; totals "+string(t.Decryption), "; ")
-					}
-				}
-				if err := row(o.ID, q.Options[n].Label, o.Amount, outcome); err != nil {
-					return err
-				}
-			}
-			type sum struct {
-				name string
-				a    election.Amount
-			}
-			voted := []sum{{"valid votes", all.Valid}, {"blank votes", all.Blank}}
-			switch {
-			case all.Options == nil:
-				if err := row("", "secret votes", all.Voted(), t.Secrecy()); err != nil {
-					return err
-				}
-				voted = nil
-			case all.WeightsAlone():
-				voted = append(voted, sum{"secret votes", all.Voted()})
-			}
-			for _, sum := range append(voted, sum{"not voted", all.NotVoted}, sum{"withdrawn", all.Withdrawn}, sum{"registered", all.Registered}) {
-				if err := row("", sum.name, sum.a, ""); err != nil {
-					return err
-				}
-			}
-		}
-		if !totals {
-			continue
-		}
-		if err := writeRounds(w, t, q, r); err != nil {
-			return err
-		}
-	}
-	return w.Flush()
-}
-
-// writeRounds writes each option's votes in every round of a ranked count.
-func writeRounds(w *sheet.Writer, t *Tally, q *DraftQuestion, r *election.QuestionResult) error {
-	if r.Ranked == nil {
-		return nil
-	}
-	for i, round := range r.Ranked.Rounds {
-		for n, o := range q.Options {
-			elected := slices.Contains(round.Elected, o.ID)
-			excluded := round.From == o.ID && round.Action == ranked.Exclusion
-			outcome := ""
-			switch {
-			case !elected && !excluded:
-			case InDoubt(t):
-				outcome = string(Undetermined)
-			case elected:
-				outcome = string(Elected)
-			default:
-				outcome = "excluded"
-			}
-			if err := w.Row(t.Title, string(t.Final), q.Text, fmt.Sprintf("round %d", i+1), o.ID, o.Label, round.Votes[n], "", outcome); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }
 
 // writeEvents writes every event with its verdict. Secret votes show their trackers instead of

@@ -183,7 +183,14 @@ func (o *Office) enter(ctx context.Context, ballot record.ContentID, toMake []re
 }
 
 // newRegistrations validates all voters and returns the records to write for those not yet
-// registered.
+// registered. Each voter is one of these:
+//
+//   - registered already in exactly this way, and skipped, so that a batch can be repeated;
+//   - a replacement, such as a new card, which needs a voter with that ID on the roll;
+//   - a new voter, whose ID and commitment must be unused, and who must not be too late.
+//
+// For example, if Ana is registered at a desk, a batch with Ana at that desk and Ben yields one
+// record, for Ben. A batch with Ana on a card is refused, unless it says that it replaces her.
 func (o *OfficeReader) newRegistrations(ctx context.Context, s *ballotState, voters []Registering) (toMake []records.ToMake, err error) {
 	roll, err := o.partOfRoll(ctx, s, concerning(voters))
 	if err != nil {
@@ -196,25 +203,10 @@ func (o *OfficeReader) newRegistrations(ctx context.Context, s *ballotState, vot
 	SortRegistrations(voters)
 	for i := range voters {
 		in := &voters[i]
-		r := &election.Registration{
-			Ballot: s.ID, BUUID: s.UUID, VoterID: in.VoterID, ElectronicID: uuid.NewString(), Weight: max(in.Weight, 1), Commit: in.Commit, Proxy: in.Proxy,
-		}
-		other := roll.voters[r.VoterID]
-		if in.Replaces != "" {
-			if other == nil || in.Replaces != in.VoterID {
-				return nil, problem.Refuse(problem.ClassNotFound, "not-registered", "see who is registered", "voter %s is not on the roll any more", r.VoterID).Try(problem.ListVoters, nameOf(s.Definition).Short())
-			}
-			if err := o.refuseRevival(ctx, s, other); err != nil {
-				return nil, err
-			}
-			if err := in.takeOver(r, other); err != nil {
-				return nil, err
-			}
-		}
-		if in.hasMethod() || in.Replaces == "" {
-			if err := s.actingFor(&recordPlan{Acted: &Acted{}}, r, in, o.reader.Genesis().Network()); err != nil {
-				return nil, err
-			}
+		other := roll.voters[in.VoterID]
+		r, err := o.batchRegistration(ctx, s, in, other)
+		if err != nil {
+			return nil, err
 		}
 		if err := roll.mayHold(r); err != nil {
 			return nil, err
@@ -223,20 +215,12 @@ func (o *OfficeReader) newRegistrations(ctx context.Context, s *ballotState, vot
 		if err != nil {
 			return nil, problem.Refuse(problem.ClassUsage, "bad-registration", "", "voter %s cannot be registered this way: %v", r.VoterID, err)
 		}
-		switch {
-		case other != nil && sameRegistration(other.Registration, r):
+
+		if other != nil && sameRegistration(other.Registration, r) {
 			continue
-		case in.Replaces != "":
-		case other != nil:
-			return nil, problem.Refuse(problem.ClassFailure, "duplicate-registration", "see who is registered",
-				"voter %s is registered already, in another way", r.VoterID).Try(problem.ListVoters, s.ID.String()[:records.ShortBallot])
-		}
-		if other := roll.commits[r.Commit]; other != nil && in.Replaces == "" {
-			return nil, problem.Refuse(problem.ClassFailure, "duplicate-registration", "somebody else may be registering the same people; when that is done, run this again",
-				"the person behind voter ID %s is registered already, as voter %s", r.VoterID, other.VoterID)
 		}
 		if in.Replaces == "" {
-			if err := s.notLate(); err != nil {
+			if err := s.mayJoin(r, other, roll.commits[r.Commit]); err != nil {
 				return nil, err
 			}
 		}
@@ -244,6 +228,50 @@ func (o *OfficeReader) newRegistrations(ctx context.Context, s *ballotState, vot
 		toMake = append(toMake, records.ToMake{Kind: election.KindVote, Payload: payload})
 	}
 	return toMake, nil
+}
+
+// batchRegistration builds the registration that one voter of a batch asks for. old is the current
+// registration with that voter ID, or nil.
+func (o *OfficeReader) batchRegistration(ctx context.Context, s *ballotState, in *Registering, old *election.RegState) (*election.Registration, error) {
+	r := &election.Registration{
+		Ballot:       s.ID,
+		BUUID:        s.UUID,
+		VoterID:      in.VoterID,
+		ElectronicID: uuid.NewString(),
+		Weight:       max(in.Weight, 1),
+		Commit:       in.Commit,
+		Proxy:        in.Proxy,
+	}
+	if in.Replaces != "" {
+		if old == nil || in.Replaces != in.VoterID {
+			return nil, problem.Refuse(problem.ClassNotFound, "not-registered", "see who is registered",
+				"voter %s is not on the roll any more", r.VoterID).Try(problem.ListVoters, nameOf(s.Definition).Short())
+		}
+		if err := o.refuseRevival(ctx, s, old); err != nil {
+			return nil, err
+		}
+		if err := in.takeOver(r, old); err != nil {
+			return nil, err
+		}
+		if !in.hasMethod() {
+			return r, nil // The voter keeps their card or desk.
+		}
+	}
+	return r, s.actingFor(&recordPlan{Acted: &Acted{}}, r, in, o.reader.Genesis().Network())
+}
+
+// mayJoin refuses a new voter who is too late, or already on the roll. sameID and samePerson are the
+// registrations with their voter ID and with their commitment, or nil.
+func (s *ballotState) mayJoin(r *election.Registration, sameID, samePerson *election.RegState) error {
+	if sameID != nil {
+		return problem.Refuse(problem.ClassFailure, "duplicate-registration", "see who is registered",
+			"voter %s is registered already, in another way", r.VoterID).Try(problem.ListVoters, s.ID.String()[:records.ShortBallot])
+	}
+	if samePerson != nil {
+		return problem.Refuse(problem.ClassFailure, "duplicate-registration", "somebody else may be registering the same people; when that is done, run this again",
+			"the person behind voter ID %s is registered already, as voter %s", r.VoterID, samePerson.VoterID)
+	}
+	return s.notLate()
 }
 
 // RegisteringVoters is the progress label used while voters are being registered.

@@ -23,7 +23,14 @@ type counted struct {
 	shared    ballotCache[*ledger.Entry]
 }
 
-// Held implements [Counts].
+// Held implements [Counts]. The answer is:
+//
+//   - nil for an unknown ballot, and for an invalid item of a meeting;
+//   - only the definition and its successor for a ballot that was amended;
+//   - otherwise the ballot's entries, whether the card can still vote, and the card's statements.
+//
+// For example, a card that has voted once in an open ballot gets the definition, the opening, its
+// registration and one statement. An unknown card gets only the first two.
 func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *election.CardKey) (*Held, error) {
 	// The answer must reflect a statement that was acknowledged a moment ago.
 	if err := c.elections.Update(ctx); err != nil {
@@ -61,44 +68,64 @@ func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *elect
 			return nil, err
 		}
 	}
-	if h.Definition, err = c.ballotEntry(ctx, state.Definition); err != nil {
+
+	if err := c.addBallotEntries(ctx, &state, h); err != nil {
 		return nil, err
+	}
+	if err := c.addCard(ctx, def, key, &state, h); err != nil {
+		return nil, err
+	}
+	return h, nil
+}
+
+// addBallotEntries adds the definition, the opening and a secret ballot's key, as far as they exist.
+func (c *counted) addBallotEntries(ctx context.Context, state *election.CardState, h *Held) (err error) {
+	if h.Definition, err = c.ballotEntry(ctx, state.Definition); err != nil {
+		return err
 	}
 	if state.Opened != nil {
 		if h.Open, err = c.ballotEntry(ctx, *state.Opened); err != nil {
-			return nil, err
+			return err
 		}
 	}
+	if state.Election == nil {
+		return nil
+	}
+
+	h.Key = &Key{Election: state.Election}
+	for _, at := range state.Ready {
+		e, err := c.ballotEntry(ctx, at)
+		if err != nil {
+			return err
+		}
+		h.Key.Ready = append(h.Key.Ready, e)
+	}
+	return nil
+}
+
+// addCard adds the card's registration and vote, and as many of its statements as fit in an answer.
+func (c *counted) addCard(ctx context.Context, def *election.Definition, key election.CardKey, state *election.CardState, h *Held) (err error) {
 	if state.Registration != nil {
 		if h.Registration, err = c.entry(ctx, *state.Registration); err != nil {
-			return nil, err
+			return err
 		}
 		if h.Vote, err = livetally.VoteOf(ctx, c.elections, def, key); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	if state.Election != nil {
-		h.Key = &Key{Election: state.Election}
-		for _, at := range state.Ready {
-			e, err := c.ballotEntry(ctx, at)
-			if err != nil {
-				return nil, err
-			}
-			h.Key.Ready = append(h.Key.Ready, e)
-		}
-	}
+
 	room := maxKnown
 	for _, carrier := range state.Carriers[:min(len(state.Carriers), MaxStatements)] {
 		k, err := c.known(ctx, carrier)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if room -= len(k.Statement.Sealed); room < 0 {
 			break
 		}
 		h.Statements = append(h.Statements, k)
 	}
-	return h, nil
+	return nil
 }
 
 // addDeadline ends voting if an automatic end has passed. The closing may come much later, because

@@ -216,7 +216,7 @@ func severalNames(name string, words []string) bool {
 		if inside := 0 < i && i < len(words)-1; !inside {
 			continue
 		}
-		// Some words for "and" also join two surnames, so they count only between two first names.
+		// Some words for "and" are also names, so they count only between two first names.
 		betweenFirstNames := i == 1 && len(words) > 3 && !strings.Contains(name, ",")
 		if known().ands[word] || (betweenFirstNames && known().maybeAnds[word]) {
 			return true

@@ -46,79 +46,117 @@ func (c *cell) reportQuestion(reason FindingReason, message, hint string) {
 	c.t.add(Finding{Line: c.line, Column: Letter(c.at), Field: c.column, Asks: true, Reason: reason, Message: message, Hint: hint, Cell: quoted(c.text)})
 }
 
-// readRow reads and checks a row.
+// readRow reads and checks a row, and reports its problems as findings.
+//
+//   - A row with the wrong number of cells is skipped.
+//   - A name or an address that is split over several columns is joined: "High St" and "12" become
+//     "High St 12", in the order of their columns.
+//   - A row without a voting method gets the default one, or a card if it has a public key.
+//   - A missing name, or a public key for a voter at a desk, is an error.
 func (t *table) readRow(line int, cells []string) {
-	columns := t.heading.columns
 	if !t.rightCells(line, cells) {
 		return
 	}
-	row := Row{Line: line, Weight: 1, Desk: t.opts.Otherwise}
+	row := rowReader{Row: Row{Line: line, Weight: 1, Desk: t.opts.Otherwise}}
 	if t.shares != nil {
-		row.Shares, _ = parseWeight(strings.TrimSpace(cells[*t.shares])) // a weighted vote will ask for a missing one
+		// An invalid number is ignored here, because a weighted vote will ask for it.
+		row.Shares, _ = parseWeight(strings.TrimSpace(cells[*t.shares]))
 	}
 	t.doubtRow(line, cells)
+
 	texts := map[Column]string{}
-	placed, named := false, true
-	var keyed *cell
-	for i, column := range columns {
+	for i, column := range t.heading.columns {
 		c := &cell{t: t, line: line, at: i, column: column}
-		if column == "" || column == Ignore || !c.setText(cells[i]) {
-			if column == Weight && !c.wrong {
-				t.light, row.NoWeight = append(t.light, line), true
-			}
-			named = named && !(c.wrong && column.ofName())
-			continue
+		if column != "" && column != Ignore && c.setText(cells[i]) {
+			row.readCell(c, cells[i], texts)
+		} else if column == Weight && !c.wrong {
+			t.light = append(t.light, line)
+			row.NoWeight = true
 		}
-		switch column {
-		case Born:
-			row.Person.Born = c.born(len(t.rows))
-		case Weight:
-			row.Weight = c.weight()
-		case At:
-			row.Desk, placed = c.desk(), true
-		case Key:
-			row.Key, keyed = c.key(), c
-		case Language:
-			if row.Language = c.language(); row.Language != language.Und {
-				texts[Language] = row.Language.String()
-			}
-		case Proxy:
-			t.given = append(t.given, givenVote{len(t.rows), c})
-		default:
-			if column.ofName() && strings.ContainsAny(strings.TrimSpace(cells[i]), "\n"+sheet.LineInCell) {
-				c.reportQuestion(SeveralNames, "the name has several lines, and perhaps there are several people", "give each voter a line; agree only if it is one voter")
-			}
-			c.checkField()
-			texts[column] = strings.TrimSpace(texts[column] + " " + c.text) // a house number may span two columns
-			named = named && !(c.wrong && column.ofName())
+		if c.wrong && column.ofName() {
+			row.badName = true
 		}
 	}
-	if keyed != nil && !placed {
-		row.Desk, placed = "", true
+
+	row.settleMethod(t)
+	t.fillPerson(&row.Person, texts)
+	if !row.badName {
+		t.checkName(&row.Row)
 	}
-	t.fillDesk(&row, placed)
-	if keyed != nil && row.Desk != "" {
-		keyed.report(true, BadKey, "a voter of a desk has no use for a key", "leave the key out, or write "+Card+" in place of the desk")
+	t.rows = append(t.rows, row.Row)
+}
+
+// rowReader is a row whose cells are being read.
+type rowReader struct {
+	Row
+	placed  bool  // A cell gave the voting method.
+	keyed   *cell // This is the cell with a public key, or nil.
+	badName bool  // An error in the name has been reported.
+}
+
+// readCell parses a cell that has text. raw is the cell before cleaning. The person's details are
+// collected in texts.
+func (r *rowReader) readCell(c *cell, raw string, texts map[Column]string) {
+	t := c.t
+	switch c.column {
+	case Born:
+		r.Person.Born = c.born(len(t.rows))
+	case Weight:
+		r.Weight = c.weight()
+	case At:
+		r.Desk = c.desk()
+		r.placed = true
+	case Key:
+		r.Key = c.key()
+		r.keyed = c
+	case Language:
+		if r.Language = c.language(); r.Language != language.Und {
+			texts[Language] = r.Language.String()
+		}
+	case Proxy:
+		t.given = append(t.given, givenVote{len(t.rows), c})
+	default:
+		if c.column.ofName() && strings.ContainsAny(strings.TrimSpace(raw), "\n"+sheet.LineInCell) {
+			c.reportQuestion(SeveralNames, "the name has several lines, and perhaps there are several people", "give each voter a line; agree only if it is one voter")
+		}
+		c.checkField()
+		// The text is appended, because a house number may span two columns.
+		texts[c.column] = strings.TrimSpace(texts[c.column] + " " + c.text)
 	}
-	for _, f := range row.Person.Fields() {
+}
+
+// settleMethod decides between a card and a desk. A public key implies a card.
+func (r *rowReader) settleMethod(t *table) {
+	if r.keyed != nil && !r.placed {
+		r.Desk = ""
+		r.placed = true
+	}
+	t.fillDesk(&r.Row, r.placed)
+	if r.keyed != nil && r.Desk != "" {
+		r.keyed.report(true, BadKey, "a voter of a desk has no use for a key", "leave the key out, or write "+Card+" in place of the desk")
+	}
+}
+
+// fillPerson copies the texts of a row to its person, and joins a split name or address.
+func (t *table) fillPerson(p *vault.Person, texts map[Column]string) {
+	for _, f := range p.Fields() {
 		if text, ok := texts[Column(f.Name)]; ok {
 			*f.Text = text
 		}
 	}
 	if full := fullName(texts); full != "" {
-		row.Person.Name = full
+		p.Name = full
 	}
-	if house := texts[House]; house != "" {
-		if slices.Index(columns, House) < slices.Index(columns, "addr1") {
-			row.Person.Address = vault.Clean(house + " " + row.Person.Address)
-		} else {
-			row.Person.Address = vault.Clean(row.Person.Address + " " + house)
-		}
+
+	house := texts[House]
+	if house == "" {
+		return
 	}
-	if named { // otherwise an error was already reported
-		t.checkName(&row)
+	if columns := t.heading.columns; slices.Index(columns, House) < slices.Index(columns, "addr1") {
+		p.Address = vault.Clean(house + " " + p.Address)
+	} else {
+		p.Address = vault.Clean(p.Address + " " + house)
 	}
-	t.rows = append(t.rows, row)
 }
 
 // rightCells reports whether a row has a cell for each heading, and nothing after them.
@@ -411,77 +449,4 @@ func (t *table) deskChoices() string {
 		return fmt.Sprintf("write %s or the label of a desk: %s, or one of %d more", Card, strings.Join(t.opts.Desks[:shown], ", "), n-shown)
 	}
 	return "write " + Card + " or the label of a desk: " + strings.Join(t.opts.Desks, ", ")
-}
-
-// findSame looks for duplicate people, numbers, keys and voter IDs.
-func (t *table) findSame() {
-	people, dated, undated := map[string]int{}, map[string]int{}, map[string]int{}
-	numbers, voters, keys := map[string]int{}, map[string]int{}, map[string]int{}
-	column := func(c Column) int {
-		return slices.IndexFunc(t.heading.columns, func(other Column) bool { return c == other || c == Name && other.ofName() })
-	}
-	find := func(row *Row, c Column, wrong bool, reason FindingReason, other int, what, hint string) {
-		f := Finding{Line: row.Line, Field: c, Wrong: wrong, Reason: reason, Message: fmt.Sprintf("%s in line %d", what, other), Hint: hint}
-		switch c {
-		case Name:
-			f.Cell = quoted(row.Person.Name)
-			f.Asks = !wrong && !t.areTwoPeople(row, other)
-		case Number:
-			f.Cell = quoted(row.Person.Number)
-		case Voter:
-			f.Cell = quoted(row.Person.Voter)
-		}
-		if at := column(c); at >= 0 {
-			f.Column = Letter(at)
-		}
-		t.add(f)
-	}
-	for i := range t.rows {
-		row := &t.rows[i]
-		p := &row.Person
-		if name := vault.PersonKey(p.Name); name != "" {
-			same := people[name+"|"+p.Born]
-			other := dated[name]
-			if other == 0 || p.Born != "" {
-				other = undated[name]
-			}
-			switch {
-			case p.Born != "" && same > 0:
-				find(row, Name, true, SamePerson, same, "the same name and birth date appear", "remove one of them; if they are two people, tell them apart by a second name")
-			case other > 0:
-				find(row, Name, false, SameName, other, "the same name is", "check that they are two people; birth dates would show it")
-			}
-			firstLine(people, name+"|"+p.Born, row.Line)
-			if p.Born == "" {
-				firstLine(undated, name, row.Line)
-			} else {
-				firstLine(dated, name, row.Line)
-			}
-		}
-		if key := headingKey(p.Number); key != "" {
-			if other := firstLine(numbers, key, row.Line); other > 0 {
-				find(row, Number, true, SameNumber, other, "the same number appears", "correct one of them, or remove a line")
-			}
-		}
-		if row.Key != (election.CardKey{}) {
-			if other := firstLine(keys, row.Key.String(), row.Line); other > 0 {
-				find(row, Key, true, SameKey, other, "the same public key appears", "each voter needs a different key")
-			}
-		}
-		if p.Voter != "" {
-			if other := firstLine(voters, p.Voter, row.Line); other > 0 {
-				find(row, Voter, true, SameVoter, other, "the same voter ID appears", "correct one of them, or remove a line")
-			}
-		}
-	}
-}
-
-// firstLine returns the line on which key first appeared. For a new key, it records line and
-// returns 0.
-func firstLine(lines map[string]int, key string, line int) int {
-	if other := lines[key]; other > 0 {
-		return other
-	}
-	lines[key] = line
-	return 0
 }

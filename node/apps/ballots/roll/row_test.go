@@ -57,7 +57,9 @@ func TestDuplicateCases(t *testing.T) {
 	} {
 		var got []FindingReason
 		for _, f := range readAtNorthDesk(t, "name,born,member number\n"+c.rows+"\n").Findings {
-			got = append(got, f.Reason)
+			if strings.HasPrefix(string(f.Reason), "same-") {
+				got = append(got, f.Reason)
+			}
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
