@@ -22,8 +22,9 @@ type Caveat struct {
 	Text  string        `json:"text"`
 	Party ledger.Origin `json:"party,omitzero"`
 	Count int           `json:"count,omitempty"`
-	From  time.Time     `json:"from,omitzero"` // with Until, the time in which a restored node may have lost votes
-	Until time.Time     `json:"until,omitzero"`
+	// From and Until bound the time in which a restored node may have lost votes.
+	From  time.Time `json:"from,omitzero"`
+	Until time.Time `json:"until,omitzero"`
 }
 
 // The kinds of caveats. Package announce words them for pages and emails.
@@ -114,7 +115,8 @@ func documentCaveats(d *election.Document, parties ledger.Parties, inMeeting boo
 			all.addTexts(CaveatDepends, text)
 		}
 	}
-	if d.Close != nil { // until then, they may still answer
+	// Before the close, missing cosigners and desks may still answer.
+	if d.Close != nil {
 		for _, o := range d.Missing.Cosigners {
 			all.add(Caveat{Kind: CaveatNoView, Party: o}, "the ballot was closed without the views of %s", parties.Of(o))
 		}

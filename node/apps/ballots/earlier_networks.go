@@ -125,7 +125,8 @@ func (o *OfficeReader) endedAs(phase election.Phase, hidden bool, item *ItemFact
 	switch {
 	case records.Ended(o.reader).IsZero() || counted:
 		return ""
-	case item != nil && (item.Void() || phase == election.PhaseDefined): // it had no count to interrupt
+	// Such an item had no count to interrupt.
+	case item != nil && (item.Void() || phase == election.PhaseDefined):
 		return ""
 	case phase == election.PhaseDefined:
 		return Cancelled

@@ -79,9 +79,12 @@ type BallotName struct {
 // ListedBallot is an item in a list of ballots.
 type ListedBallot struct {
 	BallotName
-	Registrar  ledger.Origin  `json:"registrar"`
-	Official   bool           `json:"official"`      // it is in its registrar's log, and the genesis document names that registrar
-	Why        string         `json:"why,omitempty"` // why it is not official
+	Registrar ledger.Origin `json:"registrar"`
+	// Official is set if the ballot is in its registrar's log, and the genesis document names that
+	// registrar.
+	Official bool `json:"official"`
+	// Why says why the ballot is not official.
+	Why        string         `json:"why,omitempty"`
 	At         records.Place  `json:"at"`
 	Phase      election.Phase `json:"status,omitempty"` // set for official ballots only
 	Registered int64          `json:"registered"`
@@ -155,15 +158,27 @@ type Act struct {
 	// repeated with the same header writes nothing. If nil, one is generated.
 	Header *uuid.UUID `json:"header,omitempty"`
 
-	Draft    *BallotDraft `json:"draft,omitempty"`    // define and amend; an amend without a draft resumes an interrupted one
-	Register *Registering `json:"register,omitempty"` // register
-	Decide   *TieBreak    `json:"decide,omitempty"`   // decide
-	Voter    string       `json:"voter,omitempty"`    // cast, uncast, withdraw: a voter ID, or a prefix of a registration's content ID
-	Chosen   []string     `json:"chosen,omitempty"`   // cast: [QUESTION=]OPTION[,OPTION …]; none is blank
-	Code     string       `json:"code,omitempty"`     // challenge: the code on the slip
-	Text     string       `json:"text,omitempty"`     // challenge
-	At       string       `json:"at,omitempty"`       // result and count-sum, for a ballot that has no close; certify
-	NoWait   bool         `json:"no_wait,omitempty"`  // close: do not wait for views
+	// Draft is for define and amend. An amend without a draft resumes an interrupted one.
+	Draft *BallotDraft `json:"draft,omitempty"`
+	// Register is the voter for the action register.
+	Register *Registering `json:"register,omitempty"`
+	// Decide is the decision on a tie for the action decide.
+	Decide *TieBreak `json:"decide,omitempty"`
+	// Voter is for cast, uncast and withdraw. It is a voter ID, or a prefix of a registration's
+	// content ID.
+	Voter string `json:"voter,omitempty"`
+	// Chosen holds the choices of a cast, each as [QUESTION=]OPTION[,OPTION …]. Without any, the
+	// vote is blank.
+	Chosen []string `json:"chosen,omitempty"`
+	// Code is the code on the voter's slip, for a challenge.
+	Code string `json:"code,omitempty"`
+	// Text is the voter's objection, for a challenge.
+	Text string `json:"text,omitempty"`
+	// At names the entry as of which to count. It is for certify and, if the ballot has no close,
+	// for result and count-sum.
+	At string `json:"at,omitempty"`
+	// NoWait makes a close go ahead without the cosigners' views.
+	NoWait bool `json:"no_wait,omitempty"`
 
 	// RegistrarLost lets count-sum name an entry although the end was never announced. Once enough
 	// trustees do so, voting is over.
@@ -196,31 +211,33 @@ type Registering struct {
 
 // Acted describes the record that was written or, in a dry run, would be.
 type Acted struct {
-	Action     election.Action    `json:"action"`
-	DryRun     bool               `json:"dry_run,omitempty"`
-	Ballot     BallotName         `json:"ballot"`
-	Kind       string             `json:"kind"`
-	Payload    json.RawMessage    `json:"payload"`
-	MustCite   []records.Place    `json:"must_cite"`          // entries of other logs that must be in the entry's causal past
-	Changes    []string           `json:"changes"`            // descriptions of the record's effects
-	Warnings   []string           `json:"warnings,omitempty"` // reasons not to do this now
-	Voter      string             `json:"voter,omitempty"`
-	Proxy      string             `json:"proxy,omitempty"`      // voter ID of the proxy holder
-	Stood      election.Action    `json:"stood,omitempty"`      // the voter's previous effective action: cast, uncast or withdraw
-	Reg        string             `json:"reg,omitempty"`        // content ID of the registration
-	Commit     string             `json:"commit,omitempty"`     // the commitment that the registration published
-	Slip       string             `json:"slip,omitempty"`       // the slip's code; only the voter may see it
-	Code       string             `json:"code,omitempty"`       // the new card's code; only the voter may see it
-	CardText   string             `json:"card_text,omitempty"`  // the new card, equally secret; see [election.Card]
+	Action   election.Action `json:"action"`
+	DryRun   bool            `json:"dry_run,omitempty"`
+	Ballot   BallotName      `json:"ballot"`
+	Kind     string          `json:"kind"`
+	Payload  json.RawMessage `json:"payload"`
+	MustCite []records.Place `json:"must_cite"`          // entries of other logs that must be in the entry's causal past
+	Changes  []string        `json:"changes"`            // descriptions of the record's effects
+	Warnings []string        `json:"warnings,omitempty"` // reasons not to do this now
+	Voter    string          `json:"voter,omitempty"`
+	Proxy    string          `json:"proxy,omitempty"`  // voter ID of the proxy holder
+	Stood    election.Action `json:"stood,omitempty"`  // the voter's previous effective action: cast, uncast or withdraw
+	Reg      string          `json:"reg,omitempty"`    // content ID of the registration
+	Commit   string          `json:"commit,omitempty"` // the commitment that the registration published
+	Slip     string          `json:"slip,omitempty"`   // the slip's code; only the voter may see it
+	Code     string          `json:"code,omitempty"`   // the new card's code; only the voter may see it
+	// CardText is the new card as text; see [election.Card]. Only the voter may see it.
+	CardText   string             `json:"card_text,omitempty"`
 	Put        *records.PutResult `json:"put,omitempty"`        // nil if nothing was written
 	Definition *BallotDraft       `json:"definition,omitempty"` // the ballot as defined
 	Motions    []MotionAnswers    `json:"motions,omitempty"`    // how the options of its motions are counted
 	Amended    []Change           `json:"amended,omitempty"`    // differences from the superseded ballot
 	TakenOver  *Enrolled          `json:"taken_over,omitempty"` // voters carried over from the superseded ballot
-	Drawn      []string           `json:"drawn,omitempty"`      // fields of the payload that are random
-	Safe       []records.Place    `json:"safe,omitempty"`       // the entries that must be confirmed before a vote can be safe
-	Next       string             `json:"next,omitempty"`       // the suggested next step
-	ToDo       *problem.ToDo      `json:"to_do,omitempty"`      // Next in machine-readable form; see [Acted.With]
+	// Drawn names the fields of the payload that are random.
+	Drawn []string        `json:"drawn,omitempty"`
+	Safe  []records.Place `json:"safe,omitempty"`  // the entries that must be confirmed before a vote can be safe
+	Next  string          `json:"next,omitempty"`  // the suggested next step
+	ToDo  *problem.ToDo   `json:"to_do,omitempty"` // Next in machine-readable form; see [Acted.With]
 
 	// NeedsApproval is set for a closing or close after which this node, the sole trustee, decrypts
 	// the totals only on a count-sum, because they could reveal votes.
@@ -253,7 +270,8 @@ type BallotStatus struct {
 	Closing    *Step          `json:"closing"`
 	Close      *Step          `json:"close"`
 	Roll       Roll           `json:"roll"`
-	Held       Roll           `json:"held"`    // like Roll, but including entries that are not vouched for yet
+	// Held is like Roll, but includes entries that cosigners have not vouched for yet.
+	Held       Roll           `json:"held"`
 	Turnout    Turnout        `json:"turnout"` // computed from Roll, by weight if votes are weighted
 	Desks      []DeskStatus   `json:"desks"`
 	Views      []ViewStatus   `json:"views"` // one per cosigner, once the end is announced
@@ -265,10 +283,12 @@ type BallotStatus struct {
 	// Caveats repeats the warnings that are reasons to doubt the result, with their kinds.
 	Caveats []Caveat `json:"caveats,omitempty"`
 	// Sealed is the progress of a secret ballot's trustees. It is nil for an open ballot.
-	Sealed  *SealedStatus `json:"sealed,omitempty"`
-	Item    *ItemFacts    `json:"item,omitempty"`     // set for an item of a meeting
-	Ended   ledger.Hash   `json:"ended,omitzero"`     // as in a [ListedBallot]
-	EndedAs string        `json:"ended_as,omitempty"` // as in a [ListedBallot]
+	Sealed *SealedStatus `json:"sealed,omitempty"`
+	Item   *ItemFacts    `json:"item,omitempty"` // set for an item of a meeting
+	// Ended has the same meaning as in a [ListedBallot].
+	Ended ledger.Hash `json:"ended,omitzero"`
+	// EndedAs has the same meaning as in a [ListedBallot].
+	EndedAs string `json:"ended_as,omitempty"`
 	// PendingChange is the one of the Warnings that says what a waiting change of parties would cancel.
 	PendingChange string `json:"pending_change,omitempty"`
 	// Decryption says whether the totals of a secret ballot are proved, unproved or contradicted.
@@ -291,13 +311,15 @@ const (
 // Step is an officer's record and its confirmation state.
 type Step struct {
 	records.Place
-	Time     problem.Moment    `json:"time,omitzero"`      // by its author's clock
+	// Time is when the record was written, by its author's clock.
+	Time     problem.Moment    `json:"time,omitzero"`
 	Standing *records.Standing `json:"standing,omitempty"` // omitted if the network has no cosigners
 }
 
 // Roll says how many voters there are, and how many voted.
 type Roll struct {
-	Registered election.Amount `json:"registered"` // excluding voters removed before the opening
+	// Registered excludes voters who were removed before the opening.
+	Registered election.Amount `json:"registered"`
 	Late       election.Amount `json:"late"`
 	Replaced   election.Amount `json:"replaced"`
 	Contested  election.Amount `json:"contested"`
@@ -329,8 +351,11 @@ type StatedResult struct {
 	At     records.Place `json:"at"`
 	Of     ledger.Hash   `json:"of"` // the entry as of which the ballot was counted
 	Digest ledger.Hash   `json:"digest"`
-	Agrees bool          `json:"agrees"` // it matches this node's own count
-	Counts bool          `json:"counts"` // it is the cosigner's first result record or, for a closed ballot, its first about the close
+	// Agrees is set if the stated result matches this node's own count.
+	Agrees bool `json:"agrees"`
+	// Counts is set for the cosigner's first result record or, in a closed ballot, its first about
+	// the close.
+	Counts bool `json:"counts"`
 }
 
 // Awaited is an action that a party must take before a ballot can proceed.
@@ -350,8 +375,10 @@ type Tally struct {
 	Definition *BallotDraft       `json:"definition"`
 	At         *records.Place     `json:"at,omitempty"` // the entry as of which the ballot was counted, if one was given
 	Document   *election.Document `json:"document"`
-	Digest     ledger.Hash        `json:"digest"` // of the document
-	Bytes      []byte             `json:"bytes"`  // the document
+	// Digest is the hash of Bytes.
+	Digest ledger.Hash `json:"digest"`
+	// Bytes is the document in its canonical encoding.
+	Bytes []byte `json:"bytes"`
 	// LeftOut is the number of voters whose confirmed vote is missing from a count as of an entry. It is
 	// set only for such a count without a close, in a network with cosigners.
 	LeftOut *int `json:"left_out,omitempty"`
@@ -374,7 +401,8 @@ type Tally struct {
 	Item   *ItemFacts    `json:"item,omitempty"` // set for an item of a meeting
 	// Decryption says whether the totals of a secret ballot are proved, unproved or contradicted.
 	Decryption election.Decryption `json:"decryption,omitempty"`
-	EndedAs    string              `json:"ended_as,omitempty"` // as in a [ListedBallot]
+	// EndedAs has the same meaning as in a [ListedBallot].
+	EndedAs string `json:"ended_as,omitempty"`
 	// ProvedTotals holds the true totals if those of the document are contradicted: for each question,
 	// the blank votes and then each option.
 	ProvedTotals [][]int64 `json:"proved_totals,omitempty"`
@@ -392,9 +420,11 @@ type Certificate struct {
 // ToldEvent is an event's verdict together with its content, if this node stores it.
 type ToldEvent struct {
 	count.Verdict
-	Words  string            `json:"words"` // an explanation of the verdict
-	Action election.Action   `json:"action,omitempty"`
-	At     *records.Place    `json:"at,omitempty"`  // for a card statement, the first entry carrying it that arrived here
+	Words  string          `json:"words"` // an explanation of the verdict
+	Action election.Action `json:"action,omitempty"`
+	// At is the event's entry. For a card statement, it is the first entry carrying it that arrived
+	// here.
+	At     *records.Place    `json:"at,omitempty"`
 	Time   problem.Moment    `json:"time,omitzero"` // the time of the entry at At
 	Voter  string            `json:"voter,omitempty"`
 	Reg    *record.ContentID `json:"reg,omitempty"`
@@ -402,11 +432,13 @@ type ToldEvent struct {
 	Chosen string            `json:"chosen,omitempty"` // a cast's choices as text
 	// Choices holds the same choices by ID. It is empty if the vote matches no option.
 	Choices election.Choices `json:"choices,omitempty"`
-	Tracker string           `json:"tracker,omitempty"`   // replaces the choices of a secret vote; the voter's device showed it
-	Text    string           `json:"text,omitempty"`      // the text of a challenge
-	Bad     string           `json:"malformed,omitempty"` // why it is malformed
-	Slip    *ledger.Hash     `json:"slip,omitempty"`      // for a desk vote, the hash of the code on the voter's slip
-	Proof   *count.Proof     `json:"proof,omitempty"`     // set if the story has a root
+	// Tracker replaces the choices of a secret vote. The voter's device showed the same tracker.
+	Tracker string `json:"tracker,omitempty"`
+	Text    string `json:"text,omitempty"` // the text of a challenge
+	// Bad says why the event is malformed, if it is.
+	Bad   string       `json:"malformed,omitempty"`
+	Slip  *ledger.Hash `json:"slip,omitempty"`  // for a desk vote, the hash of the code on the voter's slip
+	Proof *count.Proof `json:"proof,omitempty"` // set if the story has a root
 	// Registers is the content of a registration event.
 	Registers *Registers `json:"registers,omitempty"`
 }
@@ -421,8 +453,12 @@ type Story struct {
 	Registrations []ToldRegistration `json:"registrations"`
 	Outcome       string             `json:"outcome,omitempty"` // a description of what finally counts
 	Events        []ToldEvent        `json:"events"`            // in canonical order
-	Root          ledger.Hash        `json:"root,omitzero"`     // Merkle root of the verdicts, for the proofs; before the close, set only with at
-	Digest        ledger.Hash        `json:"digest,omitzero"`   // digest of the result document containing Root; before the close, set only with at
+	// Root is the Merkle root of the verdicts, which the proofs lead to. Before the close, it is
+	// set only if the question names an entry.
+	Root ledger.Hash `json:"root,omitzero"`
+	// Digest is the digest of the result document that contains Root. Before the close, it is set
+	// only if the question names an entry.
+	Digest ledger.Hash `json:"digest,omitzero"`
 }
 
 // ToldRegistration is the state of a registration.

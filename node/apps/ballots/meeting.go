@@ -90,13 +90,17 @@ type MeetingState struct {
 	Phase election.Phase `json:"status"`
 	// Version changes with every field. Step changes with all but the attendance and the number of
 	// votes, so that a hall full of phones is not woken by each vote.
-	Version    string        `json:"version"`
-	Step       string        `json:"step"`
-	Attendance Attendance    `json:"attendance"`
-	Door       bool          `json:"door"`   // only staff check members in; known at the office only
-	Next       *UpcomingItem `json:"next"`   // known at the office only
-	Item       *ItemState    `json:"item"`   // the latest valid item whose opening is backed
-	Result     *Tally        `json:"result"` // of the latest counted item, without Bytes
+	Version    string     `json:"version"`
+	Step       string     `json:"step"`
+	Attendance Attendance `json:"attendance"`
+	// Door is set if only staff check members in. Only the office's node knows it.
+	Door bool `json:"door"`
+	// Next is the next item on the agenda. Only the office's node knows it.
+	Next *UpcomingItem `json:"next"`
+	// Item is the latest valid item whose opening the cosigners back.
+	Item *ItemState `json:"item"`
+	// Result is the tally of the latest counted item, without its Bytes.
+	Result *Tally `json:"result"`
 	// Stopped lists the ballots of the items that were abandoned without a count. An item that is
 	// opened again has a new ballot.
 	Stopped []record.ContentID `json:"stopped,omitempty"`
@@ -138,18 +142,21 @@ type ItemState struct {
 	Opened     problem.Moment   `json:"opened"`
 	Registered int64            `json:"registered"`
 	Voted      int64            `json:"voted"`
-	Attendance Attendance       `json:"attendance"` // at the opening
+	// Attendance is as of the item's opening.
+	Attendance Attendance `json:"attendance"`
 	// NeedsApproval is set if so few have voted that the trustees' officers decide on the decryption.
 	NeedsApproval bool `json:"needs_approval,omitempty"`
 }
 
 // ItemFacts holds the extra status and tally fields of a meeting item.
 type ItemFacts struct {
-	Meeting    record.ContentID `json:"meeting"`
-	Number     string           `json:"number,omitempty"`
-	Attendance Attendance       `json:"attendance,omitzero"` // at the opening; zero before it
-	Stopped    bool             `json:"stopped,omitempty"`
-	Invalid    string           `json:"invalid,omitempty"` // the reason
+	Meeting record.ContentID `json:"meeting"`
+	Number  string           `json:"number,omitempty"`
+	// Attendance is as of the item's opening, and zero before that.
+	Attendance Attendance `json:"attendance,omitzero"`
+	Stopped    bool       `json:"stopped,omitempty"`
+	// Invalid says why the item is invalid, if it is.
+	Invalid string `json:"invalid,omitempty"`
 	// Tellers is the result of a closed item that was voted on by hands or on paper.
 	Tellers *election.TellersCount `json:"tellers,omitempty"`
 	// Zone is the name of the meeting's time zone, if it has one.
@@ -159,17 +166,20 @@ type ItemFacts struct {
 // MeetingStatus is the state of a meeting for its officers.
 type MeetingStatus struct {
 	MeetingState
-	Office     bool             `json:"office"` // this node is the office
-	Definition *BallotDraft     `json:"definition"`
-	Agenda     []AgendaItem     `json:"agenda"` // other nodes know only the opened items
-	Trustees   []MeetingTrustee `json:"trustees"`
+	Office     bool         `json:"office"` // this node is the office
+	Definition *BallotDraft `json:"definition"`
+	// Agenda lists the items. Nodes other than the office know only those that were opened.
+	Agenda   []AgendaItem     `json:"agenda"`
+	Trustees []MeetingTrustee `json:"trustees"`
 	// Unassisted counts the voters of the open item who have not voted and may need a device, because
 	// they or their proxy holder checked in with staff or at a shared device.
-	Unassisted int      `json:"unassisted"`
-	Awaited    int      `json:"awaited"` // all members present who have yet to vote in it
-	Notes      []string `json:"notes"`
-	Warnings   []string `json:"warnings"`
-	EndedAs    string   `json:"ended_as,omitempty"` // as in a [ListedBallot]
+	Unassisted int `json:"unassisted"`
+	// Awaited counts all members present who have yet to vote in the open item.
+	Awaited  int      `json:"awaited"`
+	Notes    []string `json:"notes"`
+	Warnings []string `json:"warnings"`
+	// EndedAs has the same meaning as in a [ListedBallot].
+	EndedAs string `json:"ended_as,omitempty"`
 }
 
 // MeetingTrustee is a trustee of a meeting's secret items.
@@ -183,17 +193,22 @@ type MeetingTrustee struct {
 
 // AgendaItem is an item of the agenda, and its progress.
 type AgendaItem struct {
-	ID        string            `json:"id"` // the uuid of its ballots
-	Number    string            `json:"number"`
-	Draft     *BallotDraft      `json:"draft"` // with the wording of any carried amendment
-	Secret    bool              `json:"secret"`
-	Phase     ItemPhase         `json:"status"`
-	Next      bool              `json:"next,omitempty"`
-	Amends    string            `json:"amends,omitempty"`     // ID of the motion that it amends
-	RunOffOf  string            `json:"run_off_of,omitempty"` // ID of the item whose tie it settles
-	Ballot    *record.ContentID `json:"ballot,omitempty"`     // of its latest opening
-	Result    *Tally            `json:"result,omitempty"`     // once it is counted; without Bytes
-	Announced bool              `json:"announced,omitempty"`  // it is waiting, and a version of it is published
+	// ID is the UUID that all ballots of the item share.
+	ID     string `json:"id"`
+	Number string `json:"number"`
+	// Draft includes the wording of any amendment that was carried.
+	Draft    *BallotDraft `json:"draft"`
+	Secret   bool         `json:"secret"`
+	Phase    ItemPhase    `json:"status"`
+	Next     bool         `json:"next,omitempty"`
+	Amends   string       `json:"amends,omitempty"`     // ID of the motion that it amends
+	RunOffOf string       `json:"run_off_of,omitempty"` // ID of the item whose tie it settles
+	// Ballot is the ballot of the item's latest opening.
+	Ballot *record.ContentID `json:"ballot,omitempty"`
+	// Result is set once the item is counted. It has no Bytes.
+	Result *Tally `json:"result,omitempty"`
+	// Announced is set if the item is waiting, and a version of it is published.
+	Announced bool `json:"announced,omitempty"`
 	// Outdated marks an amendment whose motion has changed. It must be restated before it can open.
 	Outdated bool `json:"outdated,omitempty"`
 	// Lapses is the number of a tied amendment that is lost if this item opens before a casting vote.
@@ -202,22 +217,27 @@ type AgendaItem struct {
 
 // AttendeesQuestion requests the members of a meeting.
 type AttendeesQuestion struct {
-	Meeting string            `json:"meeting"`
-	Card    *election.CardKey `json:"card,omitempty"` // only the member whose current card this is
+	Meeting string `json:"meeting"`
+	// Card, if set, selects only the member whose current card it is.
+	Card *election.CardKey `json:"card,omitempty"`
 }
 
 // Attendee is a member of a meeting.
 type Attendee struct {
-	VoterID      string `json:"nuuid"`
-	Commit       string `json:"commit"`
-	Weight       int64  `json:"weight"`
-	Proxy        string `json:"proxy,omitempty"` // voter ID of the proxy holder
-	Holds        int    `json:"holds,omitempty"` // the number of proxies that the member holds
-	Present      bool   `json:"present"`
-	Signed       bool   `json:"signed"`                  // the card's own check-in stands
-	SharedDevice bool   `json:"shared_device,omitempty"` // it was made at a shared device
-	OnRoll       bool   `json:"on_roll"`                 // of the open item
-	Voted        bool   `json:"voted"`                   // in the open item
+	VoterID string `json:"nuuid"`
+	Commit  string `json:"commit"`
+	Weight  int64  `json:"weight"`
+	Proxy   string `json:"proxy,omitempty"` // voter ID of the proxy holder
+	Holds   int    `json:"holds,omitempty"` // the number of proxies that the member holds
+	Present bool   `json:"present"`
+	// Signed is set if a check-in signed by the member's own card is in effect.
+	Signed bool `json:"signed"`
+	// SharedDevice is set if the check-in was made at a shared device.
+	SharedDevice bool `json:"shared_device,omitempty"`
+	// OnRoll is set if the member is on the roll of the open item.
+	OnRoll bool `json:"on_roll"`
+	// Voted is set if the member has voted in the open item.
+	Voted bool `json:"voted"`
 	// Came reports whether the member was ever checked in. RepresentedBy is the voter ID of the last
 	// proxy holder who was present for them.
 	Came          bool   `json:"came,omitempty"`
@@ -239,22 +259,40 @@ type ChairAction string
 
 // The chair's actions. The first seven change only the office's local agenda.
 const (
-	ChairAdd      ChairAction = "add"      // Drafts, Before
-	ChairTopic    ChairAction = "topic"    // Text, Before; adds an item without a vote
-	ChairEdit     ChairAction = "edit"     // Item, and one of Drafts
-	ChairMove     ChairAction = "move"     // Item, Before
-	ChairRemove   ChairAction = "remove"   // Item, which was never opened
-	ChairDoor     ChairAction = "door"     // Door
-	ChairRestate  ChairAction = "restate"  // Item, which is an amendment; Text and Amount as for amend
-	ChairAnnounce ChairAction = "announce" // Item; publishes and prepares it, so that it opens quickly
-	ChairWithdraw ChairAction = "withdraw" // Item, Text; the minutes say so
-	ChairNote     ChairAction = "note"     // Text for the minutes, About
-	ChairOpen     ChairAction = "open"     // Item, By, WithoutQuorum
-	ChairClose    ChairAction = "close"    // Figures or Declared, NoWait
-	ChairStop     ChairAction = "stop"     // abandons the open item, or an Item that cannot be decrypted
-	ChairAmend    ChairAction = "amend"    // Item, Amount, and in Text the motion as it would read
-	ChairRunOff   ChairAction = "run-off"  // Item, Question, By, WithoutQuorum
-	ChairEnd      ChairAction = "end"      // closes the meeting; NoWait
+	// ChairAdd adds Drafts to the agenda, ahead of the item Before.
+	ChairAdd ChairAction = "add"
+	// ChairTopic adds an item without a vote, with the title Text, ahead of the item Before.
+	ChairTopic ChairAction = "topic"
+	// ChairEdit replaces Item by the single element of Drafts.
+	ChairEdit ChairAction = "edit"
+	// ChairMove moves Item ahead of the item Before.
+	ChairMove ChairAction = "move"
+	// ChairRemove removes Item, which must never have been opened.
+	ChairRemove ChairAction = "remove"
+	// ChairDoor sets whether only staff check members in, according to Door.
+	ChairDoor ChairAction = "door"
+	// ChairRestate rewords Item, which is an amendment. It uses Text and Amount as ChairAmend does.
+	ChairRestate ChairAction = "restate"
+	// ChairAnnounce publishes and prepares Item, so that it opens quickly.
+	ChairAnnounce ChairAction = "announce"
+	// ChairWithdraw withdraws Item, and notes that in the minutes with Text.
+	ChairWithdraw ChairAction = "withdraw"
+	// ChairNote adds Text to the minutes, for the item About.
+	ChairNote ChairAction = "note"
+	// ChairOpen opens Item. It also uses By and WithoutQuorum.
+	ChairOpen ChairAction = "open"
+	// ChairClose closes the open item. It uses NoWait, and Figures or Declared.
+	ChairClose ChairAction = "close"
+	// ChairStop abandons the open item, or an Item that cannot be decrypted.
+	ChairStop ChairAction = "stop"
+	// ChairAmend proposes to amend the motion Item. Text and Amount give the motion as it would
+	// read.
+	ChairAmend ChairAction = "amend"
+	// ChairRunOff opens a run-off for the tie in Question of Item. It also uses By and
+	// WithoutQuorum.
+	ChairRunOff ChairAction = "run-off"
+	// ChairEnd closes the meeting. It uses NoWait.
+	ChairEnd ChairAction = "end"
 )
 
 // Chairing is one action of the chair. [ChairAction] says which fields each uses.
@@ -263,18 +301,24 @@ type Chairing struct {
 	Action  ChairAction `json:"action"`
 	// Item is the ID or the number of an agenda item. It defaults to the item that is open or, if
 	// there is none, to the next one. For a run-off it defaults to the item that was opened last.
-	Item          string        `json:"item,omitempty"`
-	Before        string        `json:"before,omitempty"` // another item; empty means at the end
-	Drafts        []BallotDraft `json:"drafts,omitempty"` // title, questions, sealed and unopposed; the meeting sets the rest
-	Text          string        `json:"text,omitempty"`
-	About         string        `json:"about,omitempty"`    // the item that a note belongs to
-	Question      string        `json:"question,omitempty"` // its ID; default: the only one with a tie
-	Door          bool          `json:"door,omitempty"`
-	WithoutQuorum bool          `json:"without_quorum,omitempty"` // open although the quorum is missed
-	NoWait        bool          `json:"no_wait,omitempty"`        // return after the closing; a running node does the rest
+	Item string `json:"item,omitempty"`
+	// Before names the item ahead of which to insert. If it is empty, the item goes at the end.
+	Before string `json:"before,omitempty"`
+	// Drafts give each item's title, questions, sealed and unopposed. The meeting sets the rest.
+	Drafts []BallotDraft `json:"drafts,omitempty"`
+	Text   string        `json:"text,omitempty"`
+	About  string        `json:"about,omitempty"` // the item that a note belongs to
+	// Question is a question's ID. It defaults to the only question with a tie.
+	Question      string `json:"question,omitempty"`
+	Door          bool   `json:"door,omitempty"`
+	WithoutQuorum bool   `json:"without_quorum,omitempty"` // open although the quorum is missed
+	// NoWait returns once the closing is written. A running node does the rest.
+	NoWait bool `json:"no_wait,omitempty"`
 
-	Amount   string                 `json:"amount,omitempty"`   // such as 4000 GBP, or none; required if the motion has one
-	By       election.Method        `json:"by,omitempty"`       // hands or paper; default: cards
-	Figures  []TellersFigures       `json:"figures,omitempty"`  // by question
-	Declared election.MotionOutcome `json:"declared,omitempty"` // instead of figures, for an unweighted motion by hands
+	Amount string          `json:"amount,omitempty"` // such as 4000 GBP, or none; required if the motion has one
+	By     election.Method `json:"by,omitempty"`     // hands or paper; default: cards
+	// Figures holds the tellers' figures for each question.
+	Figures []TellersFigures `json:"figures,omitempty"`
+	// Declared replaces Figures for an unweighted motion that was voted on by hands.
+	Declared election.MotionOutcome `json:"declared,omitempty"`
 }

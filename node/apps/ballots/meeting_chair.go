@@ -60,7 +60,8 @@ func (o *Office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*Me
 		return nil, err
 	}
 
-	offline := !o.live // there is no conductor to continue
+	// Without a running node, nothing continues the work in the background.
+	offline := !o.live
 	wantsResult := ended != nil && !c.NoWait && c.Action != ChairStop
 	if offline || wantsResult {
 		if err := o.finish(ctx, c.Meeting, ended, p); err != nil {
@@ -257,7 +258,8 @@ func (o *Office) writeOpening(ctx context.Context, m *sitting, item *election.De
 	if item.By == "" {
 		plan, err = o.plan(ctx, &Act{Action: election.ActionOpen, Ballot: item.ID.String()}, p)
 	} else {
-		plan.payload, err = new(election.Open).Payload(item.ID) // no card is on its roll
+		// The opening is empty, because no card is on the item's roll.
+		plan.payload, err = new(election.Open).Payload(item.ID)
 	}
 	if err != nil {
 		return err

@@ -28,18 +28,23 @@ const (
 // follows the ledger for the others, so there is no goroutine to stop.
 type stateWatch struct {
 	computing sync.Mutex
-	following chan struct{} // full while a caller follows the ledger
+	// following holds a token while one of the callers follows the ledger.
+	following chan struct{}
 	current   atomic.Pointer[watchedState]
 }
 
-// watchedState is a state, with the signals for its becoming outdated.
+// watchedState is a meeting's state, with the channels that signal when it is outdated.
 type watchedState struct {
 	*MeetingState
-	began          time.Time
-	gapUntil       time.Time       // end of [OfficeReader.unsignedGap], which can change without a signal below
+	began time.Time
+	// gapUntil is the end of [OfficeReader.unsignedGap], which can change without closing any of
+	// the channels.
+	gapUntil       time.Time
 	ledger, agenda <-chan struct{} // closed when the state may have changed
-	replaced       chan struct{}   // closed when there is one with another Version
-	stepped        chan struct{}   // closed when there is one with another Step
+	// replaced is closed when a newer state has another Version.
+	replaced chan struct{}
+	// stepped is closed when a newer state has another Step.
+	stepped chan struct{}
 }
 
 func (s *watchedState) outdated() bool {

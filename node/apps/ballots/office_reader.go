@@ -19,9 +19,10 @@ import (
 // It answers queries and validates actions. It has no writer, does not share the lock of actions, and
 // saves no local state. A field that allows any of that belongs in Office.
 type OfficeReader struct {
-	reader    *records.Reader
-	tallies   *livetally.Elections
-	live      bool // a running node keeps tallies up to date, so new entries can arrive
+	reader  *records.Reader
+	tallies *livetally.Elections
+	// live is set if a running node keeps tallies up to date, so that new entries can arrive.
+	live      bool
 	meetings  *meetingCache
 	holdsBack func(*BallotStatus) (bool, error) // see [Holds.holdsBack]
 

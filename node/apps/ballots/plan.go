@@ -18,12 +18,14 @@ import (
 // recordPlan is a record that is about to be written.
 type recordPlan struct {
 	*Acted
-	payload  *record.Dict
-	blocked  error                       // prevents writing but not a dry run; usually nil
+	payload *record.Dict
+	// blocked, if not nil, prevents writing but not a dry run.
+	blocked  error
 	admitted func(context.Context) error // runs once the record is authorised, before it is stored; may be nil
 	written  func(context.Context) error // runs after the record is stored; may be nil
 
-	changesProxy bool // it grants or ends the proxy of Voter
+	// changesProxy is set if the record grants or ends the proxy of Voter.
+	changesProxy bool
 }
 
 // cites requires an entry to be in the record's causal past. Entries of the node's own log always

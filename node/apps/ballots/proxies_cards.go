@@ -8,9 +8,10 @@ import (
 
 // RelatedCard is a card that the same person votes with as another card, because they hold a proxy.
 type RelatedCard struct {
-	Card  election.CardKey `json:"card"`
-	Proxy bool             `json:"proxy,omitempty"` // false for the proxy holder's own card
-	Voted bool             `json:"voted,omitempty"` // a vote counts for the card's voter
+	Card election.CardKey `json:"card"`
+	// Proxy is set for a card that is held as a proxy, and not for the holder's own card.
+	Proxy bool `json:"proxy,omitempty"`
+	Voted bool `json:"voted,omitempty"` // a vote counts for the card's voter
 }
 
 // relatedCardsReader is a [Reader] that has the live count.

@@ -64,10 +64,12 @@ func (o *OfficeReader) reportedLost(ctx context.Context, d *election.Definition)
 
 // ShareLoss describes a secret ballot whose count still needs key shares that trustees have lost.
 type ShareLoss struct {
-	Ballot    BallotName
-	Lost      []ledger.Origin // the trustees without their share
-	Own       bool            // this node is one of them
-	Left      int             // the number of trustees that still hold theirs
+	Ballot BallotName
+	Lost   []ledger.Origin // the trustees without their share
+	// Own is set if this node is one of the trustees in Lost.
+	Own bool
+	// Left is the number of trustees that still hold their key share.
+	Left      int
 	Threshold int
 }
 

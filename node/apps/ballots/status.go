@@ -498,7 +498,8 @@ func (c *CheckedCertificate) Results() (all [][2]string) {
 			all = append(all, [2]string{r.ID, "a certificate covers the count alone: the tally shows how ties and candidates without votes were settled"})
 		}
 	}
-	if c.LeftOut != nil && *c.LeftOut == 0 { // any other number is a warning
+	// Any other number is reported among the warnings.
+	if c.LeftOut != nil && *c.LeftOut == 0 {
 		all = append(all, [2]string{"no close", describeLeftOut(0)})
 	}
 	for _, text := range c.Warnings {

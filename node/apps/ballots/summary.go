@@ -20,11 +20,14 @@ type Summary struct {
 	BallotName
 	Parties  ledger.Parties    `json:"parties,omitempty"`
 	Document *election.Summary `json:"document"`
-	Bytes    []byte            `json:"bytes"`  // the document
-	Digest   ledger.Hash       `json:"digest"` // of the document
-	At       records.Place     `json:"at"`     // the entry as of which it was computed
-	Final    Finality          `json:"final"`
-	Ended    bool              `json:"ended"` // the meeting or ballot is closed
+	// Bytes is the document in its canonical encoding.
+	Bytes []byte `json:"bytes"`
+	// Digest is the hash of Bytes.
+	Digest ledger.Hash `json:"digest"`
+	// At is the entry as of which the summary was computed.
+	At    records.Place `json:"at"`
+	Final Finality      `json:"final"`
+	Ended bool          `json:"ended"` // the meeting or ballot is closed
 	// Lacks describes something that this node holds and the summary does not report, if anything.
 	Lacks string        `json:"lacks,omitempty"`
 	Items []SummaryItem `json:"items"` // in the order of the document's items
@@ -36,10 +39,13 @@ type Summary struct {
 	Gaps []Caveat `json:"gaps,omitempty"`
 
 	Signers []ledger.Origin `json:"signers"` // the parties that can sign
-	Signed  []ledger.Origin `json:"signed"`  // those that signed this summary
-	Differ  []ledger.Origin `json:"differ"`  // those that signed a different summary as of the same entry
-	Needed  int             `json:"needed"`  // signatures for a certificate; 0 if the network can have none
-	Alone   bool            `json:"alone"`   // the office is the only party
+	// Signed lists the parties that signed this summary.
+	Signed []ledger.Origin `json:"signed"`
+	// Differ lists the parties that signed a different summary as of the same entry.
+	Differ []ledger.Origin `json:"differ"`
+	// Needed is the number of signatures for a certificate, or 0 if the network can have none.
+	Needed int  `json:"needed"`
+	Alone  bool `json:"alone"` // the office is the only party
 	// ReadOnly means that the parties have changed since, so nobody can sign any more.
 	ReadOnly bool `json:"read_only,omitempty"`
 	// Certificate is the certificate of format 2. It is empty until enough parties have signed.
@@ -48,15 +54,19 @@ type Summary struct {
 
 // SummaryItem holds the details of an item that minutes show beside the signed summary.
 type SummaryItem struct {
-	Invalid string         `json:"invalid,omitempty"` // the reason
-	Opened  problem.Moment `json:"opened,omitzero"`   // by the office's clock; zero without a close
-	Tally   *Tally         `json:"tally,omitempty"`   // nil unless the item is counted
+	// Invalid says why the item is invalid, if it is.
+	Invalid string `json:"invalid,omitempty"`
+	// Opened is the time of the opening by the office's clock. It is zero without a close.
+	Opened problem.Moment `json:"opened,omitzero"`
+	Tally  *Tally         `json:"tally,omitempty"` // nil unless the item is counted
 
 	// The remaining fields are empty for a single ballot.
-	Definition  *BallotDraft `json:"definition,omitempty"`
-	Moved       *BallotDraft `json:"moved,omitempty"`        // for an amendment, its motion as last published
-	Superseded  bool         `json:"superseded,omitempty"`   // set aside after its closing
-	NotesBefore int          `json:"notes_before,omitempty"` // how many of the meeting's notes precede its opening
+	Definition *BallotDraft `json:"definition,omitempty"`
+	// Moved is the motion that an amendment amends, as it was last published.
+	Moved *BallotDraft `json:"moved,omitempty"`
+	// Superseded is set if the item was set aside after its closing.
+	Superseded  bool `json:"superseded,omitempty"`
+	NotesBefore int  `json:"notes_before,omitempty"` // how many of the meeting's notes precede its opening
 }
 
 // Certified reports whether enough parties have signed the summary.

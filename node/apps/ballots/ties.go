@@ -14,14 +14,16 @@ import (
 
 // TieBreak is an officer's report of how a tie was settled.
 type TieBreak struct {
-	Question string             `json:"question,omitempty"` // its ID; default: the only question with a tie
+	// Question is a question's ID. It defaults to the only question with a tie.
+	Question string             `json:"question,omitempty"`
 	By       election.DecidedBy `json:"by"`
 	// Order lists tied options by ID or label, the most favoured first. It may stop after the winners:
 	// the others follow in the order of the ballot. A run-off needs none.
 	Order []string `json:"order,omitempty"`
 	// Exclude names the option that drops out of a ranked count, instead of Order.
 	Exclude string `json:"exclude,omitempty"`
-	Note    string `json:"note,omitempty"` // published; for example, who drew the lot
+	// Note is published. It can say, for example, who drew the lot.
+	Note string `json:"note,omitempty"`
 }
 
 // decide plans the record of a decision on a tie.

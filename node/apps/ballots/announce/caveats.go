@@ -11,10 +11,13 @@ import (
 
 // Caveat is a warning that accompanies a result.
 type Caveat struct {
-	Kind    string // as in [ballots.Caveat]
-	Tone    sentence.Tone
-	Text    []Sentence // what happened
-	Details []Sentence // why it matters. Screens fold them away, and paper prints them
+	// Kind is a value of [ballots.Caveat.Kind].
+	Kind string
+	Tone sentence.Tone
+	// Text says what happened.
+	Text []Sentence
+	// Details say why it matters. Screens fold them away, and printed pages show them.
+	Details []Sentence
 }
 
 // Caveats returns each caveat of a tally once, however many questions it concerns. Reversed answers and

@@ -36,20 +36,29 @@ import (
 
 // About holds the data shared by all sheets of a ballot.
 type About struct {
-	ID             record.ContentID // of the ballot
-	First          record.ContentID // the ballot's ID before any amendment
-	Title          string
-	Questions      []Question
-	Language       language.Tag // for voters who have no language of their own
-	BallotLanguage language.Tag // the fallback for Language; without either, sheets use English and pages follow the browser
-	Opens, Closes  string       // RFC 3339; this and the following fields are optional
-	Zone           string       // time zone name for Opens and Closes
-	Autoclose      bool         // voting ends at Closes; otherwise that is only a request
-	Contact        string
-	Weights        bool // votes count by weight
-	Secret         bool // votes are encrypted
-	Test           bool // this is a rehearsal
-	Overwrite      int  // how often a vote may be replaced; -1 means unlimited
+	// ID is the ballot's current ID.
+	ID record.ContentID
+	// First is the ballot's ID before any amendment.
+	First     record.ContentID
+	Title     string
+	Questions []Question
+	// Language is used for voters who have no language of their own.
+	Language language.Tag
+	// BallotLanguage is used if Language is unset. Without either, sheets use English and pages
+	// follow the browser.
+	BallotLanguage language.Tag
+	// Opens and Closes are in RFC 3339 format. They and the following fields are optional.
+	Opens, Closes string
+	// Zone names the time zone in which Opens and Closes are shown.
+	Zone string
+	// Autoclose means that voting ends at Closes. Otherwise that time is only a request.
+	Autoclose bool
+	Contact   string
+	Weights   bool // votes count by weight
+	Secret    bool // votes are encrypted
+	Test      bool // this is a rehearsal
+	// Overwrite is how often a vote may be replaced; -1 means unlimited.
+	Overwrite int
 	// Meeting marks the cards of a meeting, which has no Questions. Secret then applies to all of its
 	// items, and Mixed says that each can be secret or not.
 	Meeting, Mixed bool `json:",omitempty"`
@@ -86,15 +95,19 @@ type Voter struct {
 	Person vault.Person
 	// Language overrides the person's language, which overrides [About.Language].
 	Language language.Tag
-	Entry    uuid.UUID // in the vault
-	VoterID  string
-	Weight   int64
-	Code     election.Code    // of the card
-	Ballot   record.ContentID // the ballot that the card was issued for, if it has since been amended; otherwise zero
-	Key      election.CardKey // a key that the voter generated
-	Desk     string           // the desk's name
-	Holder   string           // name of the voter's proxy holder, if any
-	Holds    []string         // names of the voters whom this voter represents
+	// Entry is the ID of the voter's entry in the vault.
+	Entry   uuid.UUID
+	VoterID string
+	Weight  int64
+	// Code is the secret code on the voter's card.
+	Code election.Code
+	// Ballot is the ballot that the card was issued for, if that has since been amended. Otherwise
+	// it is zero.
+	Ballot record.ContentID
+	Key    election.CardKey // a key that the voter generated
+	Desk   string           // the desk's name
+	Holder string           // name of the voter's proxy holder, if any
+	Holds  []string         // names of the voters whom this voter represents
 }
 
 // Text returns a voter's card as text, prefixed with the page's URL if there is one. It contains no

@@ -70,5 +70,6 @@ func (a *About) SetPage(page string) {
 	}
 	a.Page = page
 	a.ShortLinks = true
-	a.NamedLinks = false // the page may belong to an older partner
+	// The page may be served by a partner whose release cannot read names.
+	a.NamedLinks = false
 }

@@ -60,10 +60,11 @@ type Counts interface {
 
 // Held is a node's state of a ballot and a card. All entries are from the registrar's log.
 type Held struct {
-	Definition   *ledger.Entry
-	Open         *ledger.Entry // nil until the ballot is opened
-	Registration *ledger.Entry // the newest that names the card; nil if none does
-	Key          *Key          // set once a secret ballot has opened
+	Definition *ledger.Entry
+	Open       *ledger.Entry // nil until the ballot is opened
+	// Registration is the newest registration that names the card, or nil.
+	Registration *ledger.Entry
+	Key          *Key // set once a secret ballot has opened
 	// AmendedBy is the ballot that superseded this one, if any. Only Definition is set in that
 	// case.
 	AmendedBy *record.ContentID
@@ -80,7 +81,8 @@ type Held struct {
 	// verified signatures. Place is nil if no carrier of a statement has the opening in its causal
 	// past. Such a statement does not count yet and can be stored again.
 	Statements []Known
-	Restored   bool // see [Answer]
+	// Restored is set if a restore from a backup may have lost votes; see [Answer].
+	Restored bool
 }
 
 // Server serves [ProtocolID] on a host.
@@ -91,8 +93,11 @@ type Server struct {
 	limits  *limiter
 	storing *statementQueue
 	events  ballotCache[election.Event]
-	papers  paperCache // for in-process clients
-	earlier []*Server  // they only look things up, and are never started
+	// papers caches the ballots that in-process clients have read.
+	papers paperCache
+	// earlier holds the servers of earlier networks. They only look things up, and are never
+	// started.
+	earlier []*Server
 
 	mu      sync.Mutex // prevents starting work after Close
 	running sync.WaitGroup
@@ -257,7 +262,8 @@ func (s *Server) ballotAnswer(q *Request, h *Held) *Answer {
 	if ev, err := s.eventOf(h.Definition); err == nil && ev.Definition != nil && ev.Definition.Rules() > max(q.Rules, election.RulesVersion) {
 		return &Answer{Refused: refuse(RefusedRules, "your program is too old to vote in this ballot: get the newest one, or vote in a browser")}
 	}
-	if h.AmendedBy != nil && q.Rules < election.StatutesRulesVersion { // such a client would report that the ballot is not open
+	// A client that does not know amendments would report that the ballot is not open.
+	if h.AmendedBy != nil && q.Rules < election.StatutesRulesVersion {
 		return &Answer{Refused: refuse(RefusedRules, "the ballot was amended, and your program is too old to find the new version: get the newest one, or vote in a browser")}
 	}
 	a := &Answer{Genesis: s.opts.Genesis.Bytes(), AmendedBy: h.AmendedBy, Item: h.Item, Ended: h.Ended, Statements: h.Statements}
@@ -321,7 +327,8 @@ func (s *Server) check(q *Request, h *Held) (*ballot, *Refusal) {
 	}
 	signed := sync.OnceValue(func() bool { return st.Check(*q.Card) })
 	forged := &Refusal{Reason: RefusedSignature, Message: "the statement's signature does not match the card"}
-	if s.opts.Gate != nil && !signed() { // the other refusals describe the card's registration
+	// In a private network, only the card's holder may learn about its registration.
+	if s.opts.Gate != nil && !signed() {
 		return nil, forged
 	}
 	b, err := readBallot(h.Definition, h.Open, h.Registration, s.eventOf)

@@ -39,9 +39,11 @@ type App struct {
 	venue     *ballots.Venue
 	holds     *ballots.Holds
 
-	acting     sync.Mutex                          // serialises election actions
-	lostShares atomic.Pointer[[]ballots.ShareLoss] // as of the scheduler's last check
-	keptShares atomic.Pointer[[]keptShare]         // as of the start
+	acting sync.Mutex // serialises election actions
+	// lostShares holds the lost key shares that the scheduler's last check found.
+	lostShares atomic.Pointer[[]ballots.ShareLoss]
+	// keptShares holds the key shares of earlier networks that were kept when the node started.
+	keptShares atomic.Pointer[[]keptShare]
 }
 
 // New returns the application, which the caller must attach to the node. viewAfter is how long the node

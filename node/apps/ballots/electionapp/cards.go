@@ -17,8 +17,9 @@ import (
 
 // CardOptions configures [App.ServeCards].
 type CardOptions struct {
-	Gate  casting.Gate                      // nil in a public network
-	Count func(refused string, stored bool) // is told of each statement; may be nil
+	Gate casting.Gate // nil in a public network
+	// Count, if not nil, is called for each submitted statement.
+	Count func(refused string, stored bool)
 	Log   *slog.Logger
 }
 

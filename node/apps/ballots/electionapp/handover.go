@@ -55,7 +55,8 @@ func Unfinished(ctx context.Context, office ballots.Reader, g *ledger.Genesis, k
 	return work, err
 }
 
-// notices describes what a ballot lacks to be closed, decided and signed, where no change waits for it.
+// notices describes the steps that a ballot still needs to be closed, decided and signed, leaving out
+// those that hold up a change of parties.
 func notices(ctx context.Context, office ballots.Reader, g *ledger.Genesis, b ballots.ListedBallot) (texts []string, err error) {
 	add := func(format string, args ...any) { texts = append(texts, fmt.Sprintf(format, args...)) }
 	signsAlone := len(g.Cosigners) == 0 && ballots.OneParty(&g.Rules)

@@ -83,18 +83,23 @@ type Entered struct {
 	Wrong    int                `json:"wrong"`
 	Doubtful int                `json:"doubtful"`
 	Asked    int                `json:"asked,omitempty"` // doubtful findings that need confirmation
-	Agree    string             `json:"agree,omitempty"` // the token that confirms them; only a dry run, which shows them, returns it
-	Findings []roll.Finding     `json:"findings"`        // they quote the list only in a dry run
-	Columns  []roll.Column      `json:"columns"`
-	Encoding string             `json:"encoding"`
-	Preview  []Previewed        `json:"preview,omitempty"` // the first rows, in a dry run
-	Cards    string             `json:"cards,omitempty"`   // path of the cards file
-	Sheets   []string           `json:"sheets,omitempty"`  // paths of the files to print
-	Missing  int                `json:"missing,omitempty"` // voters of the list whose cards are not in that file
-	Last     *records.Place     `json:"last,omitempty"`    // the last registration; confirming it confirms them all
-	Open     bool               `json:"open,omitempty"`    // the ballot is open already
-	Early    string             `json:"early,omitempty"`   // why it is too early to print cards
-	Warnings []string           `json:"warnings,omitempty"`
+	// Agree is the token that confirms those findings. Only a dry run, which shows them, returns
+	// it.
+	Agree string `json:"agree,omitempty"`
+	// Findings quote the list only in a dry run.
+	Findings []roll.Finding `json:"findings"`
+	Columns  []roll.Column  `json:"columns"`
+	Encoding string         `json:"encoding"`
+	Preview  []Previewed    `json:"preview,omitempty"` // the first rows, in a dry run
+	Cards    string         `json:"cards,omitempty"`   // path of the cards file
+	Sheets   []string       `json:"sheets,omitempty"`  // paths of the files to print
+	// Missing counts the voters of the list whose cards are not in the cards file.
+	Missing int `json:"missing,omitempty"`
+	// Last is the last registration. Confirming it confirms all of them.
+	Last     *records.Place `json:"last,omitempty"`
+	Open     bool           `json:"open,omitempty"`  // the ballot is open already
+	Early    string         `json:"early,omitempty"` // why it is too early to print cards
+	Warnings []string       `json:"warnings,omitempty"`
 
 	leavers []Leaver // see LeaversOf
 }
@@ -127,10 +132,12 @@ type importer struct {
 	p      problem.Progress
 	desks  map[string]ledger.Origin // by label
 
-	voters map[string]*ballots.Voter // active ones, by commitment
-	gone   map[string]bool           // commitments of voters removed from the roll
-	ids    map[string]bool           // voter IDs that were ever used
-	vault  map[string]*vault.Entry   // for this ballot, by commitment
+	// voters holds the active voters by commitment.
+	voters map[string]*ballots.Voter
+	gone   map[string]bool // commitments of voters removed from the roll
+	ids    map[string]bool // voter IDs that were ever used
+	// vault holds this ballot's vault entries by commitment.
+	vault map[string]*vault.Entry
 
 	asked   []roll.Finding             // findings that need confirmation
 	kept    map[roll.FindingReason]int // index of each finding about unchanged voters; see askToKeep
@@ -144,12 +151,15 @@ type importer struct {
 // importRow pairs a row with the voter it describes.
 type importRow struct {
 	*roll.Row
-	voter   *ballots.Voter   // nil if not registered yet
-	as      string           // commitment of the vault entry under which the voter is registered
-	changed bool             // that entry's details differ from the row
-	card    *cards.Voter     // of a new voter
-	key     election.CardKey // of that card, once derived
-	entry   *vault.Entry
+	voter *ballots.Voter // nil if not registered yet
+	as    string         // commitment of the vault entry under which the voter is registered
+	// changed is set if the details in the voter's vault entry differ from the row.
+	changed bool
+	// card is the card of a new voter.
+	card *cards.Voter
+	// key is the public key of the new card, once it has been derived.
+	key   election.CardKey
+	entry *vault.Entry
 }
 
 // EnterRoll reads a voter list and registers its voters. Every row is validated before anything is
@@ -418,7 +428,8 @@ func (e *importer) mayEnter() error {
 func (e *importer) preview(list *roll.Roll) {
 	for i := 0; i < len(list.Seen) && len(e.out.Preview) < cmp.Or(e.ask.Shown, 10); i++ {
 		row := &list.Seen[i]
-		if e.members != nil && e.rows[i].voter != nil { // of the member list, only the additions are of interest
+		// A preview of the member list shows only the members who would be added.
+		if e.members != nil && e.rows[i].voter != nil {
 			continue
 		}
 		shown := Previewed{Line: row.Line, Person: row.Person, Weight: row.Weight, By: voteWay(row), Held: i < len(e.rows) && e.rows[i].voter != nil}
@@ -616,7 +627,8 @@ func heldCards(file []cards.Held) map[uuid.UUID]cards.Held {
 	return held
 }
 
-// othersIn returns the file's cards and letters that are in left and still valid, in file order.
+// othersIn returns those of the file's cards and letters that are still valid and remain in the index
+// left, in file order.
 func (e *importer) othersIn(file []cards.Held, left map[uuid.UUID]cards.Held) (all []cards.Voter) {
 	commits := make(map[uuid.UUID]string, len(e.vault))
 	for commit, entry := range e.vault {

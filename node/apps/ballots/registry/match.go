@@ -84,7 +84,8 @@ func (e *importer) sortedCommitments() []string {
 func (e *importer) recogniseChanged(claimed map[string]bool) {
 	var commits []string
 	var voters []*vault.Person
-	index := map[string]int{} // in commits and voters
+	// index maps a commitment to its position in commits and voters.
+	index := map[string]int{}
 	for _, commit := range e.sortedCommitments() {
 		if e.voters[commit] != nil {
 			index[commit] = len(commits)

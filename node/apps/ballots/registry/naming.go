@@ -18,7 +18,8 @@ var voterMention = regexp.MustCompile(`\bvoter [^\s,;:]+`)
 // NameVoters replaces the voter IDs in a plan's changes and warnings by names, where the vault has
 // them.
 func (r *Registry) NameVoters(ctx context.Context, plan *ballots.Acted) error {
-	names := map[string]string{"voter " + plan.Voter: r.NameOf(plan)} // who may not be on the roll yet
+	// The plan's own voter may not be on the roll yet.
+	names := map[string]string{"voter " + plan.Voter: r.NameOf(plan)}
 	return r.nameVotersIn(ctx, plan.Ballot.ID.String(), names, plan.Changes, plan.Warnings)
 }
 

@@ -17,10 +17,12 @@ import (
 
 // Proxy is a request to grant or revoke a proxy.
 type Proxy struct {
-	Ballot   string
-	Voter    string // named as in [Reissue]
-	Holder   string // named as in [Reissue]
-	InPerson bool   // revoke the proxy; if the holder has the card, a new one is needed, see [Reissue]
+	Ballot string
+	Voter  string // named as in [Reissue]
+	Holder string // named as in [Reissue]
+	// InPerson revokes the proxy. If the holder has the card, the voter needs a new one; see
+	// [Reissue].
+	InPerson bool
 	DryRun   bool
 }
 

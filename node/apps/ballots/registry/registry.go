@@ -185,7 +185,8 @@ func (r *Registry) EachVoter(ctx context.Context, of OfVoters, p problem.Progres
 	}
 
 	var n NamedVoter
-	labels := map[ledger.Origin]string{} // of desks
+	// labels caches the name of each desk.
+	labels := map[ledger.Origin]string{}
 	known := of.Desk == "" || strings.EqualFold(of.Desk, byCard)
 	err := r.Elections.Voters(ctx, ballots.VotersQuestion{Ballot: of.Ballot, Voter: of.Voter}, p, func(v *ballots.Voter) error {
 		n = NamedVoter{Voter: *v, By: byCard}
@@ -433,7 +434,8 @@ func (r *Registry) voterNamed(ctx context.Context, ballot, voter string, p probl
 // names matches user-supplied identifiers against voters.
 type names struct {
 	wanted []string
-	found  map[string]int // the number of voters that each one matched
+	// found counts the voters that each name matched.
+	found map[string]int
 }
 
 func newNames(wanted []string) *names {

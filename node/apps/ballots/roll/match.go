@@ -60,8 +60,10 @@ type matcher struct {
 	known, rows []identity
 	hasEmails   bool // some row has an email address
 	renumbered  bool
-	pairs       []Pairing // by row
-	taken       []bool    // by known person
+	// pairs has one element for each row.
+	pairs []Pairing
+	// taken says of each known person whether they are paired.
+	taken []bool
 }
 
 // run discards all pairs except the linked ones, and applies the passes in order.

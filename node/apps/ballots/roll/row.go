@@ -162,7 +162,8 @@ func (t *table) fillPerson(p *vault.Person, texts map[Column]string) {
 // rightCells reports whether a row has a cell for each heading, and nothing after them.
 func (t *table) rightCells(line int, cells []string) bool {
 	headings := len(t.heading.columns)
-	what := "a separator" // probably inside an unquoted cell
+	// Extra cells usually come from a separator inside an unquoted cell.
+	what := "a separator"
 	switch {
 	case len(cells) < headings:
 		what = "a line break"
