@@ -161,30 +161,42 @@ func (o *OfficeReader) sealedStatus(ctx context.Context, s *ballotState, r *elec
 		}
 	}
 
+	if err := o.addTrustees(ctx, st, s, key, step); err != nil {
+		return nil, err
+	}
+	if r != nil && r.Sealed != nil {
+		for i := range st.Trustees {
+			st.Trustees[i].Unproved = slices.Contains(r.Sealed.Unproved, st.Trustees[i].Origin)
+		}
+	}
+	return st, nil
+}
+
+// addTrustees adds the progress of each trustee in the current step.
+func (o *OfficeReader) addTrustees(ctx context.Context, st *SealedStatus, s *ballotState, key *ceremony.KeyState, step ceremonyStep) error {
 	lost, err := o.reportedLost(ctx, s.Definition)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	for i, t := range s.Sealed.Trustees {
 		one := step.statusOf(i + 1)
 		one.Origin = t
 		one.Own = t == s.own
 		one.Lost = lost[t]
-		one.Unproved = r != nil && r.Sealed != nil && slices.Contains(r.Sealed.Unproved, t)
 		if one.Own {
 			if err := o.addOwn(s, &one, i+1, key); err != nil {
-				return nil, err
+				return err
 			}
 		}
 
 		ownShareGone := one.Own && one.Lost && one.Problem == ""
-		if ownShareGone && s.destroysShareByNow(st.Void) {
+		if ownShareGone && s.shareIsSpent(st.Void) {
 			one.Lost = false
 			st.Destroyed = true
 		}
 		st.Trustees = append(st.Trustees, one)
 	}
-	return st, nil
+	return nil
 }
 
 // ceremonyStep is the current step of key generation or decryption. It names trustees by their
@@ -221,9 +233,9 @@ func (s *SealedStatus) setDecryption(c *trustee.Count, closeUnconfirmed bool) ce
 	return step
 }
 
-// destroysShareByNow reports whether a trustee's node has had reason to destroy its key share. A sole
-// trustee and the trustees of an item do so once the closed ballot is decrypted or void.
-func (s *ballotState) destroysShareByNow(void bool) bool {
+// shareIsSpent reports whether a trustee's node destroys its key share on purpose. A sole trustee and
+// the trustees of an item do so once the closed ballot is decrypted or void.
+func (s *ballotState) shareIsSpent(void bool) bool {
 	destroysAfterCount := s.SoleTrustee() || s.Item != nil
 	if !destroysAfterCount || s.closed == nil {
 		return false
