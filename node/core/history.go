@@ -9,6 +9,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/datadir"
@@ -97,6 +98,18 @@ func (n *Node) openHistory(ctx context.Context) {
 	n.history.service = earlier.Start(o)
 	n.tasks.Go(n.watchDamage)
 	n.tasks.Go(n.saveDroppedForks)
+	n.tasks.Go(n.saveEarlierCounts)
+}
+
+// saveEarlierCounts saves a count of confirmations for each earlier network that lacks one. A final
+// ledger arrives without a count, and each command that reads it would otherwise count all its entries.
+func (n *Node) saveEarlierCounts(ctx context.Context) {
+	for _, e := range n.history.networks {
+		if err := livecount.SaveFinal(ctx, e.Counted); err != nil && ctx.Err() == nil {
+			n.log.Warn("cannot count the confirmations of an earlier network",
+				"network", e.Genesis().Network().Short(), "error", err)
+		}
+	}
 }
 
 // saveDroppedForks saves the proof of each fork between an earlier network's final ledger and the

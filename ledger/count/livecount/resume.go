@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/marks"
@@ -22,8 +23,8 @@ type saveState struct {
 	entries    uint64 // in the newest file
 }
 
-// resume sets l.working to the largest count that can be continued towards held. anew reports that this
-// is not the count in memory.
+// resume sets l.working to a count whose entries are all in the view held. It prefers the count in
+// memory. anew reports that it had to use a saved or an empty count instead.
 func (l *Ledger) resume(ctx context.Context, held *store.Held) (anew bool, err error) {
 	if l.working != nil {
 		c := l.working.Clone()
@@ -52,7 +53,8 @@ func (l *Ledger) resume(ctx context.Context, held *store.Held) (anew bool, err e
 	return true, nil
 }
 
-// load returns the largest saved count that can be continued towards held, or an empty one.
+// load returns the largest saved count whose entries are all still in the view held, after trimming.
+// If there is none, it returns an empty count.
 func (l *Ledger) load(ctx context.Context, held *store.Held) (marks.Saved, error) {
 	dir := store.CacheOf(l.store)
 	for _, saved := range marks.Load(dir, l.rules) {
@@ -130,13 +132,38 @@ func (l *Ledger) saveIfDue() {
 	}
 }
 
-// save saves the count, unless it is unchanged. The caller holds l.updating.
+// save saves the count if [Ledger.Run] has begun. The caller holds l.updating.
 func (l *Ledger) save() {
-	if !l.running.Load() || l.working == nil || l.working.Entries() == l.saves.entries {
+	if l.running.Load() {
+		l.saveTo(store.CacheOf(l.store))
+	}
+}
+
+// SaveFinal counts the final ledger of an earlier network and saves the count, so that later readers
+// need not count it again. It writes nothing if a complete count is already saved. If it is
+// interrupted, it saves the entries counted so far, and the next call continues from there.
+//
+// A final ledger is always opened read-only, but SaveFinal writes to its cache. Only the node that
+// runs on the data directory may therefore call it.
+func SaveFinal(ctx context.Context, l *Ledger) error {
+	_, err := l.Update(ctx, time.Now())
+
+	dir := store.CacheOf(l.store)
+	dir.ReadOnly = false
+
+	l.updating <- struct{}{}
+	defer l.updating.unlock()
+	l.saveTo(dir)
+	return err
+}
+
+// saveTo saves the count in dir, unless the count is unchanged. The caller holds l.updating.
+func (l *Ledger) saveTo(dir cache.Dir) {
+	if l.working == nil || l.working.Entries() == l.saves.entries {
 		return
 	}
 
 	saved := marks.Saved{Counter: l.working, Generation: l.saves.generation, BuiltIn: l.builtIn}
-	saved.Save(store.CacheOf(l.store))
+	saved.Save(dir)
 	l.saves.entries = saved.Entries()
 }

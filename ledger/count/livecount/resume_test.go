@@ -174,6 +174,36 @@ func TestStartReadsOnlyNewEntries(t *testing.T) {
 	})
 }
 
+func TestSaveFinalSavesAReadOnlyLedgerOnce(t *testing.T) {
+	t.Parallel()
+	n := ledgertest.Vouching(t, 60)
+	d := storetest.NewMemory()
+	writable, _, err := store.Open(t.Context(), d, n.Genesis, store.Options{})
+	must(t, err)
+	_, err = writable.Ingest(t.Context(), n.Entries...)
+	must(t, err)
+	must(t, writable.Close())
+	s := open(t, d, n.Genesis, store.Options{ReadOnly: true, CachePath: t.TempDir()})
+	all := uint64(len(n.Entries))
+
+	update(t, livecount.New(s, alice))
+	if read := update(t, livecount.New(s, alice)); read != all {
+		t.Errorf("a plain reader saved its count: the next one read %d entries, want %d", read, all)
+	}
+
+	must(t, livecount.SaveFinal(t.Context(), livecount.New(s, alice)))
+	reader := livecount.New(s, alice)
+	if read := update(t, reader); read != 0 {
+		t.Errorf("after a complete count, a reader read %d entries", read)
+	}
+	compareWithGraph(t, reader, s, n.Entries)
+
+	must(t, livecount.SaveFinal(t.Context(), livecount.New(s, alice)))
+	if saved := marks.Load(store.CacheOf(s), reader.Rules()); len(saved) != 1 {
+		t.Errorf("%d counts are saved, want 1", len(saved))
+	}
+}
+
 func TestAuditFindsWrongSavedCount(t *testing.T) {
 	t.Parallel()
 	n := ledgertest.Vouching(t, 60)

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	ds "github.com/ipfs/go-datastore"
 
@@ -88,7 +87,7 @@ func withRareRecords(t *testing.T, doc ledger.GenesisDoc, others int) (*store.St
 	nodetest.Must(t, s.Close())
 
 	counter := &entryCounter{Memory: memory}
-	s, _, err = store.Open(t.Context(), counter, g, store.Options{ReadOnly: true})
+	s, _, err = store.Open(t.Context(), counter, g, store.Options{ReadOnly: true, CachePath: t.TempDir()})
 	nodetest.Must(t, err)
 	t.Cleanup(func() { nodetest.Must(t, s.Close()) })
 	return s, counter
@@ -129,10 +128,9 @@ func TestStatesOfARareKindNeedFewEntries(t *testing.T) {
 		{State: records.Recorded, Backers: 1, Quorum: 2, Cosigners: 3},
 	}
 
-	// A running node has counted everything.
+	// A running node has counted everything. The other readers start from the count that it saves.
 	live := livecount.New(s, ledger.Origin{})
-	_, err := live.Update(t.Context(), time.Now())
-	nodetest.Must(t, err)
+	nodetest.Must(t, livecount.SaveFinal(t.Context(), live))
 	running := records.NewReader(s, nil)
 	running.VouchedBy(records.Counting(live))
 
