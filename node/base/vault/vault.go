@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"iter"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -590,79 +589,6 @@ func (v *Vault) found(h *memEntry) (Entry, error) {
 func (v *Vault) Len() (n int, err error) {
 	err = v.read(func() error { n = len(v.order); return nil })
 	return n, err
-}
-
-// All yields the entries that exist when iteration starts, in insertion order, skipping any that
-// are forgotten in the meantime. An error ends the sequence.
-func (v *Vault) All() iter.Seq2[Entry, error] { return v.filter(func(*memEntry) bool { return true }) }
-
-// Of is like [Vault.All], but yields only the entries of some ballots or books.
-func (v *Vault) Of(ballots ...string) iter.Seq2[Entry, error] {
-	return v.filter(func(h *memEntry) bool { return slices.Contains(ballots, h.ballot) })
-}
-
-// Named is like [Vault.Of], but yields only the entries with exactly the given name. It does not
-// decode the others.
-func (v *Vault) Named(name string, ballots ...string) iter.Seq2[Entry, error] {
-	named := func() []*memEntry { return v.named(name) }
-	return v.filterAmong(named, func(h *memEntry) bool { return slices.Contains(ballots, h.ballot) })
-}
-
-// GetAll is like [Vault.All], but yields only the entries with the given IDs. For many IDs it is
-// faster than [Vault.Get], which checks the vault's files on every call.
-func (v *Vault) GetAll(ids ...uuid.UUID) iter.Seq2[Entry, error] {
-	wanted := make(map[uuid.UUID]bool, len(ids))
-	for _, id := range ids {
-		wanted[id] = true
-	}
-	return v.filter(func(h *memEntry) bool { return wanted[h.id] })
-}
-
-func (v *Vault) filter(keep func(*memEntry) bool) iter.Seq2[Entry, error] {
-	return v.filterAmong(func() []*memEntry { return v.order }, keep)
-}
-
-// filterAmong is like filter for some entries. It calls candidates with the lock held.
-func (v *Vault) filterAmong(candidates func() []*memEntry, keep func(*memEntry) bool) iter.Seq2[Entry, error] {
-	return func(yield func(Entry, error) bool) {
-		var ids []uuid.UUID
-		err := v.read(func() error {
-			for _, h := range candidates() {
-				if keep(h) {
-					ids = append(ids, h.id)
-				}
-			}
-			return nil
-		})
-		for chunk := range slices.Chunk(ids, 1000) {
-			var entries []Entry
-			err = v.read(func() error {
-				for _, id := range chunk {
-					h := v.byID[id]
-					if h == nil {
-						continue
-					}
-					e, err := h.entry()
-					if err != nil {
-						return err
-					}
-					entries = append(entries, e)
-				}
-				return nil
-			})
-			if err != nil {
-				break
-			}
-			for _, e := range entries {
-				if !yield(e, nil) {
-					return
-				}
-			}
-		}
-		if err != nil {
-			yield(Entry{}, err)
-		}
-	}
 }
 
 // DataDir returns the data directory that holds the vault.

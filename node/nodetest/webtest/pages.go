@@ -117,36 +117,33 @@ func CheckHeaders(t testing.TB, a Answer, cache string) {
 	}
 }
 
-// CheckPage checks that a page has no injected scripts, styles or external links, and returns its
-// links, except those to the manual.
+// CheckPage checks that a page shows no sign of injection, and returns the targets of its <a> elements
+// without their fragments, except for links to the manual. It fails the test for:
+//
+//   - an invisible character, such as U+202E;
+//   - an event handler or inline style, such as <p onclick=…>;
+//   - a URL that may leave the site, such as href="//example.org/";
+//   - an inline script, or the image that [Hostile] tries to inject;
+//   - markup in the title, which a browser would show as text.
 func CheckPage(t testing.TB, path, text string) (links []string) {
 	t.Helper()
 	for _, r := range text {
-		if unicode.Is(unicode.Cf, r) || unicode.IsControl(r) && r != '\n' {
+		if isHidden(r) {
 			t.Errorf("%s has a hidden %U", path, r)
 		}
 	}
+
 	doc, err := html.Parse(strings.NewReader(text))
 	nodetest.Must(t, err)
-	allowed := map[string]bool{"svg": true, "img": true, "script": true}
 	for n := range doc.Descendants() {
 		if n.Type != html.ElementNode {
 			continue
 		}
-		attributes := map[string]string{}
-		for _, a := range n.Attr {
-			attributes[a.Key] = a.Val
-			if strings.HasPrefix(a.Key, "on") || a.Key == "style" {
-				t.Errorf("%s: <%s> has %s=%q", path, n.Data, a.Key, a.Val)
-			}
-			if (a.Key == "href" || a.Key == "src" || a.Key == "action") && (!strings.HasPrefix(a.Val, "/") || strings.HasPrefix(a.Val, "//")) && !strings.HasPrefix(a.Val, "#") {
-				t.Errorf("%s: <%s> leads to %q", path, n.Data, a.Val)
-			}
-		}
-		if n.Data == "script" && (attributes["src"] == "" || n.FirstChild != nil) || allowed[n.Data] && attributes["src"] == "x" {
+		attributes := checkAttributes(t, path, n)
+		if isInjected(n, attributes["src"]) {
 			t.Errorf("%s: <%s> is not ours", path, n.Data)
 		}
-		if n.Data == "title" && n.FirstChild != nil && strings.Contains(n.FirstChild.Data, "<bdi") { // a title cannot contain elements
+		if n.Data == "title" && n.FirstChild != nil && strings.Contains(n.FirstChild.Data, "<bdi") {
 			t.Errorf("%s is called %q", path, n.FirstChild.Data)
 		}
 		link, _, _ := strings.Cut(attributes["href"], "#")
@@ -155,6 +152,48 @@ func CheckPage(t testing.TB, path, text string) (links []string) {
 		}
 	}
 	return links
+}
+
+// isHidden reports whether r is a formatting character, or a control character other than a newline.
+func isHidden(r rune) bool {
+	return unicode.Is(unicode.Cf, r) || (unicode.IsControl(r) && r != '\n')
+}
+
+// checkAttributes checks that no attribute of an element holds code or an external URL. It returns
+// the attributes by name.
+func checkAttributes(t testing.TB, path string, n *html.Node) map[string]string {
+	t.Helper()
+	attributes := map[string]string{}
+	for _, a := range n.Attr {
+		attributes[a.Key] = a.Val
+		if strings.HasPrefix(a.Key, "on") || a.Key == "style" {
+			t.Errorf("%s: <%s> has %s=%q", path, n.Data, a.Key, a.Val)
+		}
+		holdsURL := a.Key == "href" || a.Key == "src" || a.Key == "action"
+		if holdsURL && !staysOnSite(a.Val) {
+			t.Errorf("%s: <%s> leads to %q", path, n.Data, a.Val)
+		}
+	}
+	return attributes
+}
+
+// staysOnSite reports whether a URL is a fragment, or an absolute path without a host.
+func staysOnSite(target string) bool {
+	isPath := strings.HasPrefix(target, "/") && !strings.HasPrefix(target, "//")
+	return isPath || strings.HasPrefix(target, "#")
+}
+
+// isInjected reports whether an element with the given src attribute cannot come from a template.
+func isInjected(n *html.Node, src string) bool {
+	const hostileSource = "x" // The image in Hostile has this source.
+	switch n.Data {
+	case "script":
+		isInline := src == "" || n.FirstChild != nil
+		return isInline || src == hostileSource
+	case "img", "svg":
+		return src == hostileSource
+	}
+	return false
 }
 
 // OtherHosts are Host headers that a node must reject.
