@@ -43,7 +43,7 @@ type Client struct {
 // sends no request. network is the ID from which receipts are verified; see [Verify].
 func New(nodeURL, token, network string) (*Client, error) {
 	u, err := url.Parse(nodeURL)
-	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+	if err != nil || !isWebURL(u) {
 		return nil, fmt.Errorf("node address %q: want a URL such as http://127.0.0.1:4780", nodeURL)
 	}
 	if _, err := ledger.ParseHash(network); err != nil {
@@ -57,6 +57,11 @@ func New(nodeURL, token, network string) (*Client, error) {
 		token:   strings.TrimSpace(token),
 		network: network,
 	}, nil
+}
+
+// isWebURL reports whether u is an HTTP or HTTPS URL with a host.
+func isWebURL(u *url.URL) bool {
+	return u.Host != "" && (u.Scheme == "http" || u.Scheme == "https")
 }
 
 // Put stores up to [MaxBatch] records of up to 4 MiB in all, in order. It waits until they reach a state,
@@ -86,7 +91,11 @@ func (c *Client) Put(ctx context.Context, records []Record, wait State) ([]Resul
 
 	var err error
 	for i, r := range response.Results {
-		if r.Error != nil && (err == nil || Temporary(err) && !Temporary(r.Error)) { // a permanent error matters more
+		if r.Error == nil {
+			continue
+		}
+		// The first permanent error is returned or, if there is none, the first temporary one.
+		if err == nil || (Temporary(err) && !Temporary(r.Error)) {
 			err = fmt.Errorf("record %d of %d: %w", i+1, len(records), r.Error)
 		}
 	}

@@ -59,7 +59,8 @@ func Revoke(reader *records.Reader, key ed25519.PrivateKey, running *health.Stat
 // countPresent returns how many of the given parties are online.
 func countPresent(all []health.Party, wanted []ledger.Origin) (n int) {
 	for _, p := range all {
-		if slices.Contains(wanted, p.Origin) && (p.Own || p.Away == nil && p.Connection != health.NotConnected) {
+		online := p.Own || (p.Away == nil && p.Connection != health.NotConnected)
+		if online && slices.Contains(wanted, p.Origin) {
 			n++
 		}
 	}

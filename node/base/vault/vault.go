@@ -495,12 +495,12 @@ func (v *Vault) Put(ctx context.Context, entries ...Entry) (added int, err error
 		for i := range entries {
 			e := &entries[i]
 			person := e.Person.Canonical()
-			twice := seen[e.ID] != nil && (seen[e.ID].Salt != e.Salt || seen[e.ID].Ballot != e.Ballot || seen[e.ID].Person != e.Person)
-			h := v.byID[e.ID]
-			if twice || h != nil && (h.salt != e.Salt || h.ballot != e.Ballot || !bytes.Equal(h.person, person)) {
+			inBatch := seen[e.ID]
+			stored := v.byID[e.ID]
+			if differsFromRepeat(e, inBatch) || differsFromStored(e, person, stored) {
 				return fmt.Errorf("entry %d: %w", i+1, ErrOther)
 			}
-			if h == nil && seen[e.ID] == nil {
+			if stored == nil && inBatch == nil {
 				fresh = append(fresh, storedEntry{e.ID, e.Ballot, e.Salt, person, e.Details})
 			}
 			seen[e.ID] = e
@@ -517,6 +517,24 @@ func (v *Vault) Put(ctx context.Context, entries ...Entry) (added int, err error
 		added = 0
 	}
 	return added, err
+}
+
+// differsFromRepeat reports whether e conflicts with an earlier entry of its batch that has the same
+// ID. earlier is nil if there is none.
+func differsFromRepeat(e, earlier *Entry) bool {
+	if earlier == nil {
+		return false
+	}
+	return earlier.Salt != e.Salt || earlier.Ballot != e.Ballot || earlier.Person != e.Person
+}
+
+// differsFromStored reports whether e conflicts with the stored entry that has the same ID. person is
+// the canonical form of e.Person, and stored is nil if there is no such entry.
+func differsFromStored(e *Entry, person []byte, stored *memEntry) bool {
+	if stored == nil {
+		return false
+	}
+	return stored.salt != e.Salt || stored.ballot != e.Ballot || !bytes.Equal(stored.person, person)
 }
 
 // append adds a frame to the file.

@@ -75,7 +75,11 @@ func (r *restorer) foreign(name string) error {
 func (r *restorer) extractItem(ctx context.Context, s *Source, it *Item) error {
 	name := path.Join(s.Name, it.Name)
 	// An altered manifest must not plant a plain file as a secret, or turn a secret into a public file.
-	if s.Secret != (it.Key != "") || it.Name != "" && (s.Snapshot == nil || !fs.ValidPath(it.Name)) {
+	if isEncrypted := it.Key != ""; isEncrypted != s.Secret {
+		return r.foreign(name)
+	}
+	// Only a store with its own snapshots has named items, and their names must stay inside it.
+	if it.Name != "" && (s.Snapshot == nil || !fs.ValidPath(it.Name)) {
 		return r.foreign(name)
 	}
 	if !r.wants(name) {
@@ -109,14 +113,15 @@ func (r *restorer) extractOldSecrets(ctx context.Context) error {
 	}
 	defer in.close()
 
-	superseded := slices.ContainsFunc(r.m.Stores, func(c Copy) bool { return c.secret() })
+	hasNewerSecrets := slices.ContainsFunc(r.m.Stores, func(c Copy) bool { return c.secret() })
 	return r.untar(in, func(h *tar.Header, content io.Reader) error {
 		s, _ := r.Describe(h.Name)
 		if !s.Secret {
 			r.warn("%q is left out: it is not part of a backup", h.Name)
 			return nil
 		}
-		if superseded && !r.m.failed(s.Name) && !r.m.failed(h.Name) || r.m.has(s.Name, h.Name) {
+		superseded := hasNewerSecrets && !r.m.failed(s.Name) && !r.m.failed(h.Name)
+		if superseded || r.m.has(s.Name, h.Name) {
 			return nil
 		}
 		return r.create(h.Name, h.ModTime, content)

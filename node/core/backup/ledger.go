@@ -30,9 +30,11 @@ func (w *writer) checkExtends(ctx context.Context) error {
 	if !ended && last.Held.Network != g.Network() {
 		return other("of the network %q (%v)", last.Name, last.Held.Network)
 	}
-	// A change of parties may have replaced the key.
-	if last.Origin != nil && w.Origin != nil && *last.Origin != *w.Origin && (!ended || g.Names(*last.Origin)) {
-		return other("of another node, %v", last.Origin)
+	if otherKey := last.Origin != nil && w.Origin != nil && *last.Origin != *w.Origin; otherKey {
+		replacedByHandover := ended && !g.Names(*last.Origin)
+		if !replacedByHandover {
+			return other("of another node, %v", last.Origin)
+		}
 	}
 	if ended || w.damage != nil { // there is no ledger to compare
 		return nil

@@ -189,8 +189,10 @@ func Verify(ctx context.Context, from string, o RestoreOptions) (*Result, error)
 // ledgers imports the ledgers of all networks into a data directory.
 func (r *restorer) ledgers(ctx context.Context, data string) error {
 	for _, f := range r.m.Files {
+		wantedFinal := f.isEarlier() && r.wants(earlierStore(f.part()))
 		// A repair of one store must not put an incomplete ledger in the place of a final one.
-		if f.isEarlier() && r.wants(earlierStore(f.part())) || f.isIncomplete() && r.only == "" {
+		wantedIncomplete := f.isIncomplete() && r.only == ""
+		if wantedFinal || wantedIncomplete {
 			if err := r.earlier(ctx, &f, data); err != nil {
 				return err
 			}

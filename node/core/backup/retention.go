@@ -165,7 +165,11 @@ func (w *writer) orphanedStores() (names []string) {
 			continue
 		}
 		s, ok := w.storeOfPart(part)
-		if ok && (!s.Optional || s.External) && w.next.Store(s.Name) == nil && !w.accepts(s.Name) {
+		if !ok {
+			continue
+		}
+		mayBeRemoved := s.Optional && !s.External
+		if !mayBeRemoved && w.next.Store(s.Name) == nil && !w.accepts(s.Name) {
 			names = append(names, s.Name)
 		}
 	}
@@ -254,7 +258,9 @@ func (w *writer) sweep(sub string, needed map[string]bool, now time.Time) error 
 func (w *writer) removeLeftovers() (err error) {
 	w.names = slices.DeleteFunc(w.names, func(name string) bool {
 		number, part := splitName(name)
-		left := strings.HasSuffix(part, ".part") || w.published && w.newestLost == nil && number > w.last.Number
+		// A file with a higher number is a leftover only if no newer manifest can have been lost.
+		lastIsNewest := w.published && w.newestLost == nil
+		left := strings.HasSuffix(part, ".part") || (lastIsNewest && number > w.last.Number)
 		if left {
 			err = errors.Join(err, w.remove(name))
 		}

@@ -102,7 +102,9 @@ func (w *writer) store(ctx context.Context, s *Source) error {
 			w.next.Stores = append(w.next.Stores, *c)
 		}
 		return nil
-	case snap == nil && (s.Optional || previous == nil && !w.last.failed(s.Name)):
+	case snap == nil && s.Optional: // Users may remove this store.
+		return nil
+	case snap == nil && previous == nil && !w.last.failed(s.Name): // The last backup did not expect it either.
 		return nil
 	case snap == nil:
 		err = errMissing

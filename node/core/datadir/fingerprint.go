@@ -56,7 +56,13 @@ func (id fileID) differs(other fileID) bool {
 	if id.Inode == 0 || other.Inode == 0 {
 		return false
 	}
-	return id.Inode != other.Inode || id.Born != 0 && other.Born != 0 && id.Born != other.Born
+	if id.Inode != other.Inode {
+		return true
+	}
+
+	// A new file can reuse an inode, which only its time of creation reveals.
+	birthsKnown := id.Born != 0 && other.Born != 0
+	return birthsKnown && id.Born != other.Born
 }
 
 // LedgerDirID returns a text that differs between a data directory's ledger and any copy of it, on the file

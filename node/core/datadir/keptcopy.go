@@ -36,7 +36,11 @@ func (d Dir) KeptCopy(ctx context.Context) string {
 	}
 	entries := current.Holding().Entries
 	missing := records.Missing(ctx, current.Reader)
-	if current.Close() != nil || missing == nil || entries > 0 && (refused || !missing.Certified) {
+	if current.Close() != nil || missing == nil {
+		return ""
+	}
+	// A current ledger with entries gives way only while a certified final ledger is on its way.
+	if awaitsFinal := !refused && missing.Certified; entries > 0 && !awaitsFinal {
 		return ""
 	}
 

@@ -233,7 +233,7 @@ func moveDatabase(from, to string) error {
 		return err
 	}
 	for _, f := range files {
-		if f.Name() == durable.LockFile || f.IsDir() && f.Name() != salvage.SavedDir && f.Name() != store.CacheDir {
+		if !movesWithDatabase(f) {
 			continue
 		}
 		if err := durable.Rename(filepath.Join(from, f.Name()), filepath.Join(to, f.Name())); err != nil {
@@ -241,6 +241,14 @@ func moveDatabase(from, to string) error {
 		}
 	}
 	return errors.Join(durable.SyncDir(to), durable.SyncDir(from))
+}
+
+// movesWithDatabase reports whether an entry of a database directory belongs to the ledger in it.
+func movesWithDatabase(f fs.DirEntry) bool {
+	if f.IsDir() {
+		return f.Name() == salvage.SavedDir || f.Name() == store.CacheDir
+	}
+	return f.Name() != durable.LockFile
 }
 
 // finishRebuilds completes the rebuilds that were interrupted after their commit points.

@@ -70,8 +70,9 @@ func (a Answers) matches() (times []time.Time) {
 // report from before this check's sync counts only if it has the audited copy's digest, and no
 // later answer shows that the party is ahead or different.
 func (a Answers) accepts(p PartySync) bool {
-	stands := p.Result == ResultSame || p.Result == ResultBehind
-	return (p.Same || stands && a.hadCopy(p)) && isSince(p.Matched, a.Oldest)
+	notContradicted := p.Result == ResultSame || p.Result == ResultBehind
+	matchesCopy := p.Same || (notContradicted && a.hadCopy(p))
+	return matchesCopy && isSince(p.Matched, a.Oldest)
 }
 
 // hadCopy reports whether a party's last match was with exactly the audited copy.

@@ -222,13 +222,14 @@ const peerListHint = "ask another node's operator for a peer list, save it as bo
 
 // checkNoPeers warns of a node that has no peer.
 func (w *warnings) checkNoPeers(s *Status, g *ledger.Genesis, isParty bool) {
+	lacksPeerList := s.NoPeers && (len(s.Named) > 1 || g.Open)
 	switch {
 	case s.Peers > 0, len(s.Full) > 0:
 	case len(s.OtherNetwork) > 0 && len(s.OtherNetwork) >= s.Absent:
 		w.warn("alone", "its peers belong to another network", "alone: no other node is connected").try(problem.ShowPeers)
-	case s.NoPeers && (len(s.Named) > 1 || g.Open) && listensOnLoopback(s):
+	case lacksPeerList && listensOnLoopback(s):
 		w.warn("alone", listenHint+". Or "+peerListHint, "alone: no other node is connected, and no peers are configured. Also, "+onLoopback)
-	case s.NoPeers && (len(s.Named) > 1 || g.Open):
+	case lacksPeerList:
 		w.warn("alone", peerListHint, "alone: no other node is connected, and no peers are configured")
 	case isolated(s) && isParty:
 		w.warn("alone", "the others may be running but unreachable. Start the machine through which the parties connect; or forward port 4711 "+

@@ -123,8 +123,11 @@ func (r *Reader) Exported(ctx context.Context, file io.Reader) bool {
 	}
 	if start[0] != '{' {
 		f, err := ledger.NewEntryFileReader(in)
-		if err != nil || len(f.Handovers()) > 0 && (r.past == nil || Missing(ctx, r) != nil) {
-			return false // the file may have networks that r lacks
+		if err != nil {
+			return false
+		}
+		if len(f.Handovers()) > 0 && !r.hasWholeChain(ctx) {
+			return false // The file may have networks that r lacks.
 		}
 		network := f.Genesis().Network()
 		return InNetwork(ctx, r, network).Genesis().Network() == network
@@ -141,6 +144,11 @@ func (r *Reader) Exported(ctx context.Context, file io.Reader) bool {
 		_, err := in.s.Exact(ctx, store.Ref{Origin: *l.Origin, Seq: *l.Seq}, *l.Hash)
 		return err == nil
 	})
+}
+
+// hasWholeChain reports whether r has earlier networks, and has the ledgers of all of them.
+func (r *Reader) hasWholeChain(ctx context.Context) bool {
+	return r.past != nil && Missing(ctx, r) == nil
 }
 
 // SameAccusation reports whether a file holds evidence against the same origin as ev.

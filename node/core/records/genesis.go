@@ -185,19 +185,30 @@ func FetchGenesis(ctx context.Context, from peer.AddrInfo, network *ledger.Hash)
 // may also be that of an earlier network, if certified links lead from it.
 func FetchChain(ctx context.Context, from peer.AddrInfo, network *ledger.Hash) (*handover.Chain, error) {
 	g, err := FetchGenesis(ctx, from, network)
-	wrong, other := errors.AsType[*WrongGenesisError](err)
-	if err != nil && !other {
-		return nil, err
-	}
-	if other || g.Predecessor != nil {
-		raw, _ := p2p.FetchChain(ctx, from) // release 0.1.0 has none
-		c, invalid := handover.ParseChain(raw)
-		if invalid == nil && (other && c.Last().Network() == wrong.Is && c.Continues(*network) || !other && c.Last().Network() == g.Network()) {
+	if wrong, ok := errors.AsType[*WrongGenesisError](err); ok {
+		// The node may have moved on to a successor of the expected network.
+		if c := fetchChainTo(ctx, from, wrong.Is); c != nil && c.Continues(*network) {
 			return c, nil
 		}
 	}
 	if err != nil {
 		return nil, err
 	}
+
+	if g.Predecessor != nil {
+		if c := fetchChainTo(ctx, from, g.Network()); c != nil {
+			return c, nil
+		}
+	}
 	return handover.NewChain(g), nil
+}
+
+// fetchChainTo returns a node's chain if that is valid and ends with the network last, and otherwise nil.
+func fetchChainTo(ctx context.Context, from peer.AddrInfo, last ledger.Hash) *handover.Chain {
+	raw, _ := p2p.FetchChain(ctx, from) // Release 0.1.0 serves no chain.
+	c, err := handover.ParseChain(raw)
+	if err != nil || c.Last().Network() != last {
+		return nil
+	}
+	return c
 }

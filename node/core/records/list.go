@@ -175,8 +175,13 @@ func (l Listing) excludes(kind string) bool {
 
 // selects reports whether the listing includes a record.
 func (l Listing) selects(kind string, header uuid.UUID) bool {
+	if l.excludes(kind) {
+		return false
+	}
 	made := record.HeaderTime(header)
-	return !l.excludes(kind) && !made.Before(l.From) && (l.To.IsZero() || made.Before(l.To))
+	tooEarly := made.Before(l.From)
+	tooLate := !l.To.IsZero() && !made.Before(l.To)
+	return !tooEarly && !tooLate
 }
 
 // filter drops the entries that the listing does not select.

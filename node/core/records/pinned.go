@@ -46,7 +46,8 @@ func cutHash(text string) (seq, hash string, err error) {
 	seq, hash, pinned := strings.Cut(text, "@")
 	hash = strings.ToLower(hash)
 	isHex := strings.Trim(hash, "0123456789abcdef") == ""
-	if pinned && (!isHex || len(hash) < MinPrefix || len(hash) > 2*len(ledger.Hash{})) {
+	isHashPrefix := isHex && MinPrefix <= len(hash) && len(hash) <= 2*len(ledger.Hash{})
+	if pinned && !isHashPrefix {
 		return "", "", fmt.Errorf("%q is not an entry's hash: want %d to 64 hex digits", record.Shorten(hash), MinPrefix)
 	}
 	return seq, hash, nil

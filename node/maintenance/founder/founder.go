@@ -64,11 +64,20 @@ func (f *Founder) FoundingWarnings(ctx context.Context) ([]string, error) {
 	return s.Warnings(f.host.Own, &doc), nil
 }
 
+// mayReplaceNetwork reports whether a planned network may take the place of the node's current one.
+// Any network may replace a vacant one, but only its successor may replace one that is in use.
+func (f *Founder) mayReplaceNetwork(plan *founding.Plan) bool {
+	if f.node.Vacant() {
+		return true
+	}
+	return plan.Succeeds != nil && *plan.Succeeds == f.host.Genesis().Network()
+}
+
 // plannedGenesis drafts the genesis document of the planned network, once all parties have answered.
 // The succession is nil if the network is the node's first.
 func (f *Founder) plannedGenesis(ctx context.Context) (doc ledger.GenesisDoc, peers []string, s *Succession, err error) {
 	plan := f.node.Founding().State().Plan
-	if plan == nil || plan.Handover || !f.node.Vacant() && (plan.Succeeds == nil || *plan.Succeeds != f.host.Genesis().Network()) {
+	if plan == nil || plan.Handover || !f.mayReplaceNetwork(plan) {
 		return doc, nil, nil, founding.ErrInUse
 	}
 	doc = datadir.DefaultGenesis()

@@ -265,7 +265,8 @@ func BackupWithoutLedger(ctx context.Context, node datadir.Options, o BackupOpti
 // record stores the outcome of a backup, so that a failure is still reported after a restart.
 func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
 	log, _ := health.ReadBackupLog(o.Data) // a damaged one is replaced
-	if log.Destination(dir) == nil && !o.download && (r != nil || o.Expected) {
+	holdsBackup := r != nil || o.Expected
+	if holdsBackup && !o.download && log.Destination(dir) == nil {
 		log.Destinations = append(log.Destinations, health.Destination{Dir: dir})
 	}
 	d := cmp.Or(log.Destination(dir), new(health.Destination))

@@ -114,7 +114,8 @@ func (o *BackupOptions) check(reader *records.Reader, every time.Duration, probe
 	// A disk for manual backups may be in a drawer. But if it is here, it must have the backup.
 	found := probe.look(log.Dir)
 	scheduled := destination == configured && every > 0
-	if found.exists || scheduled || log.Disk != "" && log.Disk == found.disk {
+	diskIsMounted := log.Disk != "" && log.Disk == found.disk
+	if found.exists || scheduled || diskIsMounted {
 		c.Missing = cmp.Or(found.err, checkUnreplaced(log, found.newest))
 	}
 	c.SameDisk = log.SameDisk || found.exists && o.holdsData(found.disk)

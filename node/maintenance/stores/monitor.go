@@ -52,7 +52,8 @@ func stampOf(path string, info fs.FileInfo) string {
 }
 
 func (m *Monitor) check(s *Store, path string, info fs.FileInfo) error {
-	if s.Check == nil || s.Cache || !info.IsDir() && !info.Mode().IsRegular() { // a pipe would block
+	mayBlock := !info.IsDir() && !info.Mode().IsRegular() // Reading a pipe, for example, would block.
+	if s.Check == nil || s.Cache || mayBlock {
 		return nil
 	}
 	m.mu.Lock()

@@ -108,15 +108,21 @@ func hasBirthDate(vote *record.Dict) bool {
 func hasName(vote *record.Dict) bool {
 	voter, _ := vote.Get(fieldVoterID)
 	name, _ := vote.Get(record.Text(FieldName))
-	if voter == nil || voter == record.Text("") || name == record.Text("None") || !has(vote, fieldBUUID) && !has(vote, fieldBallot) {
+	hasVoterID := voter != nil && voter != record.Text("")
+	if !hasVoterID || name == record.Text("None") {
 		return false
 	}
+	if inBallot := has(vote, fieldBUUID) || has(vote, fieldBallot); !inBallot {
+		return false
+	}
+
 	text, ok := name.(record.Text)
 	if !ok {
 		return name != nil
 	}
 	for word := range strings.FieldsSeq(string(text)) {
-		if word[0] != '#' && (word[0] < '0' || word[0] > '9') && strings.ContainsFunc(word, unicode.IsLetter) {
+		isNumber := word[0] == '#' || ('0' <= word[0] && word[0] <= '9')
+		if !isNumber && strings.ContainsFunc(word, unicode.IsLetter) {
 			return true
 		}
 	}

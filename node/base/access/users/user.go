@@ -118,7 +118,9 @@ func NormalName(name string) (string, error) {
 		return refuse("%q begins or ends with a space", name)
 	}
 	for _, r := range name {
-		if r == '/' || r == '\\' || !unicode.IsPrint(r) && r != zwnj && r != zwj {
+		separatesPaths := r == '/' || r == '\\'
+		isWritable := unicode.IsPrint(r) || r == zwnj || r == zwj
+		if separatesPaths || !isWritable {
 			return refuse("it may not contain %q", r)
 		}
 	}

@@ -85,11 +85,24 @@ func Parse(text string) (*Invitation, error) {
 	return i, nil
 }
 
-func (i *Invitation) check() error {
-	if i.Handover && (i.Succeeds == nil || i.Founded != nil) || i.Node.Validate() != nil || i.Network == "" || len(i.Network) > ledger.MaxName {
-		return errors.New("a field is missing")
+// hasRequiredFields reports whether an invitation has all the fields that its kind needs.
+func (i *Invitation) hasRequiredFields() bool {
+	validName := i.Network != "" && len(i.Network) <= ledger.MaxName
+	if !validName || i.Node.Validate() != nil {
+		return false
 	}
-	if i.Founded == nil && (len(i.Token) != tokenSize || ledger.CheckParty(i.From) != nil || ledger.CheckParty(i.To) != nil) {
+
+	switch {
+	case i.Founded != nil: // An invitation to read needs no answer, and cannot be part of a handover.
+		return !i.Handover
+	case i.Handover && i.Succeeds == nil: // A handover must name the network whose parties change.
+		return false
+	}
+	return len(i.Token) == tokenSize && ledger.CheckParty(i.From) == nil && ledger.CheckParty(i.To) == nil
+}
+
+func (i *Invitation) check() error {
+	if !i.hasRequiredFields() {
 		return errors.New("a field is missing")
 	}
 	_, err := checkAddrs(i.Node, i.Addrs)

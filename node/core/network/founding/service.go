@@ -121,7 +121,9 @@ var errDecided = usage("load the page again", "this node has its network already
 // Active reports whether this node is in the process of founding or joining a network.
 func (s *Service) Active() bool {
 	state := s.State()
-	return state.Decided == nil && (state.Plan != nil && !state.Plan.Handover || state.Joining != nil && !state.Joining.Invitation.Handover)
+	isFounding := state.Plan != nil && !state.Plan.Handover
+	isJoining := state.Joining != nil && !state.Joining.Invitation.Handover
+	return state.Decided == nil && (isFounding || isJoining)
 }
 
 // settled reports whether the node already runs in the chosen network, so that a new plan can

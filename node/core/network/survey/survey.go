@@ -252,11 +252,13 @@ func (s *Survey) startProbes(ctx context.Context, probing *sync.WaitGroup, peers
 		info, syncs := syncing[id]
 		_, retired := s.standsIn(id)
 		unmatched := !info.Agrees && s.o.Store.Genesis().Names(party) && s.last[party].Matched.Before(due)
+		// A party that is full is only compared while a sync waits for its answer.
+		worthAsking := waiting || !info.Full
 
 		switch {
 		case retired, !syncs && s.mayBeParty(id):
 			s.start(probing, s.probes, id, due, func(p *probe) error { return s.probeNetwork(ctx, id, p) })
-		case syncs && unmatched && (waiting || !info.Full):
+		case syncs && unmatched && worthAsking:
 			s.start(probing, s.probes, id, due, func(*probe) error { return s.probeFrontier(ctx, party, waiting) })
 		}
 	}

@@ -217,7 +217,8 @@ func (p *pager) resume(ctx context.Context, at *position) (bool, error) {
 
 	// A final ledger can lack the end of a log, but no record that was delivered as confirmed.
 	kept := min(at.Confirmed, undisputed)
-	if p.ended && kept < at.Passed && (at.Delivered <= kept || !p.query.confirmedOnly()) {
+	lacksConfirmedRecord := at.Delivered > kept && p.query.confirmedOnly()
+	if p.ended && kept < at.Passed && !lacksConfirmedRecord {
 		return true, p.rewind(ctx, at, kept)
 	}
 	return false, problem.Refuse(problem.ClassDisagree, "cursor-diverged",

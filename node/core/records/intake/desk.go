@@ -166,9 +166,13 @@ func (d *Desk) learn(ctx context.Context, ref store.Ref) error {
 		return err
 	}
 	e, err := d.decode(authority.KindBallot, entry.Record)
-	serves := e.Step == authority.StepServe && ref.Origin == d.own
-	if err != nil || !e.NamesBallot || !serves && e.Step != authority.StepOpen {
+	if err != nil || !e.NamesBallot {
 		return err
+	}
+	serves := e.Step == authority.StepServe && ref.Origin == d.own
+	opens := e.Step == authority.StepOpen
+	if !serves && !opens {
+		return nil
 	}
 	if serves {
 		d.ballots[e.Ballot] = true
@@ -178,7 +182,7 @@ func (d *Desk) learn(ctx context.Context, ref store.Ref) error {
 	if err != nil || len(defined) == 0 {
 		return err
 	}
-	if !serves {
+	if opens {
 		if slices.ContainsFunc(defined, func(at *store.Stored) bool { return at.Header.Origin == ref.Origin }) {
 			d.opened[e.Ballot] = ref
 		}

@@ -96,7 +96,8 @@ func (c *givenUpCheck) follow(ctx context.Context, h *ledger.Header) error {
 // require sets c.hasHole unless an entry is stored, or the file has supplied its position.
 func (c *givenUpCheck) require(ctx context.Context, entry ledger.Citation) error {
 	read, ok := c.read[entry.Origin]
-	if c.hasHole || ok && read.first <= entry.Seq && entry.Seq <= read.last {
+	inFile := ok && read.first <= entry.Seq && entry.Seq <= read.last
+	if c.hasHole || inFile {
 		return nil
 	}
 	stored, err := c.isStored(ctx, entry)
