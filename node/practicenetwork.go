@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -12,6 +11,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/settings"
@@ -159,11 +159,7 @@ func (n PracticeNode) writeConfig(ports practicePorts, hasAdapter bool) error {
 		config[settings.LegacyListen] = fmt.Sprint("127.0.0.1:", ports.adapter)
 	}
 
-	raw, err := json.MarshalIndent(config, "", "  ")
-	if err != nil {
-		return err
-	}
-	return durable.WriteFile(n.Config, append(raw, '\n'), 0o600)
+	return jsonfile.WriteIndented(n.Config, config, 0o600)
 }
 
 func (n PracticeNode) addAccounts(ctx context.Context, password string, hasAdapter bool) (err error) {

@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,6 +9,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 )
 
 // ChosenFile is the file in a data directory that stores the settings chosen in the console. It has
@@ -48,11 +48,7 @@ func Choose(dir string, chosen map[string]string) error {
 			all[v.Name] = v.Text
 		}
 	}
-	raw, err := json.MarshalIndent(all, "", "  ")
-	if err != nil {
-		return err
-	}
-	return durable.WriteFile(file, append(raw, '\n'), 0o600)
+	return jsonfile.WriteIndented(file, all, 0o600)
 }
 
 // CheckChosen reports damage to the [ChosenFile] at path.

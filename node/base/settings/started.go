@@ -1,13 +1,13 @@
 package settings
 
 import (
-	"encoding/json"
 	"errors"
 	"io/fs"
 	"path/filepath"
 	"slices"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 )
 
 // StartedFile is the file in a data directory that records the settings its node was started with.
@@ -49,11 +49,7 @@ func (c *Config) KeepStarted() error {
 		}
 		s.Settings[v.Name] = v.Text
 	}
-	raw, err := json.MarshalIndent(s, "", " ")
-	if err != nil {
-		return err
-	}
-	return durable.WriteFile(filepath.Join(data, StartedFile), append(raw, '\n'), 0o600)
+	return jsonfile.WriteIndented(filepath.Join(data, StartedFile), s, 0o600)
 }
 
 // addStarted fills unset settings with the values that the node was started with. A missing or
@@ -64,9 +60,8 @@ func (c *Config) addStarted(home string) error {
 		return err
 	}
 	file := filepath.Join(data, StartedFile)
-	raw, err := durable.ReadFile(file, MaxFile)
 	var s started
-	if err != nil || json.Unmarshal(raw, &s) != nil || s.Data != data {
+	if _, err := jsonfile.Read(file, MaxFile, &s); err != nil || s.Data != data {
 		return nil
 	}
 	node := defaults()

@@ -19,6 +19,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 )
 
 // Names of the vault's directory and of the files in it.
@@ -439,11 +440,7 @@ func (v *Vault) readMark() (m mark, ok bool, err error) {
 // acknowledge records the number of writes in the mark. It must be called before a write is
 // reported as successful.
 func (v *Vault) acknowledge(vault uuid.UUID, writes uint64) error {
-	raw, err := json.Marshal(mark{markFormat, sealedVersion, vault, writes})
-	if err != nil {
-		return err
-	}
-	return durable.WriteFile(v.path(Mark), append(raw, '\n'), 0o600)
+	return jsonfile.Write(v.path(Mark), mark{markFormat, sealedVersion, vault, writes}, 0o600)
 }
 
 // read refreshes the vault and calls do with mu held.

@@ -2,14 +2,12 @@ package original
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"path/filepath"
 	"slices"
 
-	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/legacy"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
@@ -41,11 +39,11 @@ type personalFile struct {
 // because publishing cannot be undone.
 func ReadPersonalPolicy(data string) PersonalPolicy {
 	var saved personalFile
-	raw, err := durable.ReadFile(filepath.Join(data, PersonalFile), maxPersonalFile)
+	found, err := jsonfile.Read(filepath.Join(data, PersonalFile), maxPersonalFile, &saved)
 	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	case !found:
 		return PersonalUndecided
-	case err == nil && json.Unmarshal(raw, &saved) == nil && saved.Publish == PersonalAllowed:
+	case err == nil && saved.Publish == PersonalAllowed:
 		return PersonalAllowed
 	}
 	return PersonalRefused
@@ -53,11 +51,7 @@ func ReadPersonalPolicy(data string) PersonalPolicy {
 
 // SetPersonalPolicy changes the policy of a data directory. A running node applies it at once.
 func SetPersonalPolicy(data string, p PersonalPolicy) error {
-	raw, err := json.Marshal(personalFile{p})
-	if err == nil {
-		err = durable.WriteFile(filepath.Join(data, PersonalFile), append(raw, '\n'), 0o600)
-	}
-	if err != nil {
+	if err := jsonfile.Write(filepath.Join(data, PersonalFile), personalFile{p}, 0o600); err != nil {
 		return fmt.Errorf("save the decision on personal votes: %w", err)
 	}
 	return nil

@@ -2,10 +2,8 @@ package original
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"path/filepath"
 	"slices"
@@ -15,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/ledger/record"
 	"pyvnode/legacy"
 	"pyvnode/node/core/health"
@@ -43,14 +42,12 @@ const (
 // else.
 func openRefusals(dir string, log *slog.Logger) (*refusals, error) {
 	r := &refusals{file: filepath.Join(dir, refusalsFile), log: log}
-	raw, err := durable.ReadFile(r.file, maxRefusals)
-	if errors.Is(err, fs.ErrNotExist) {
-		return r, nil
-	}
-	if err != nil {
+	_, err := jsonfile.Read(r.file, maxRefusals, &r.NotTaken)
+	damaged := errors.As(err, new(*durable.DamageError))
+	if err != nil && !damaged {
 		return nil, fmt.Errorf("list of refused records from original servers: %w", err)
 	}
-	if err := json.Unmarshal(raw, &r.NotTaken); err != nil || len(r.Last) > health.MaxNotTaken {
+	if damaged || len(r.Last) > health.MaxNotTaken {
 		log.Warn("the list of refused records of original servers cannot be read, so a new one is started", "file", r.file)
 		r.NotTaken = health.NotTaken{}
 	}
@@ -135,11 +132,7 @@ func (r *refusals) note(ctx context.Context, kind string, header uuid.UUID, pack
 }
 
 func (r *refusals) save() {
-	raw, err := json.Marshal(&r.NotTaken)
-	if err == nil {
-		err = durable.WriteFile(r.file, raw, 0o600)
-	}
-	if err != nil {
+	if err := jsonfile.Write(r.file, &r.NotTaken, 0o600); err != nil {
 		r.log.Error("cannot save the list of refused records from original servers", "error", err)
 	}
 }

@@ -3,10 +3,8 @@ package change
 import (
 	"context"
 	"crypto/ed25519"
-	"encoding/json"
 	"errors"
 	"io"
-	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -17,6 +15,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/handover/livehandover"
 	"pyvnode/ledger/record"
@@ -136,7 +135,7 @@ func New(o Options) *Party {
 	p.cuts = cuts{data: o.Data, genesis: g, minFree: o.MinFree}
 	var err error
 	p.decisions, err = readDecisions(o.Data)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err != nil {
 		o.Log.Warn("cannot read the decisions about the change of parties; make them again", "error", err)
 	}
 	if err != nil || p.decisions.Network != g.Network() {
@@ -145,11 +144,9 @@ func New(o Options) *Party {
 	return p
 }
 
+// readDecisions returns the stored decisions. They name no network if there are none.
 func readDecisions(data string) (d decisions, err error) {
-	raw, err := durable.ReadFile(filepath.Join(data, Dir, decisionsFile), maxDecisions)
-	if err == nil {
-		err = json.Unmarshal(raw, &d)
-	}
+	_, err = jsonfile.Read(filepath.Join(data, Dir, decisionsFile), maxDecisions, &d)
 	return d, err
 }
 
@@ -174,15 +171,12 @@ func (p *Party) decide(change func(*decisions)) error {
 	defer p.mu.Unlock()
 	next := p.decisions
 	change(&next)
-	raw, err := json.Marshal(next)
-	if err != nil {
-		return err
-	}
+
 	dir := filepath.Join(p.o.Data, Dir)
 	if err := durable.MkdirAll(dir); err != nil {
 		return err
 	}
-	if err := durable.WriteFile(filepath.Join(dir, decisionsFile), raw, 0o600); err != nil {
+	if err := jsonfile.Write(filepath.Join(dir, decisionsFile), next, 0o600); err != nil {
 		return err
 	}
 	p.decisions = next

@@ -2,9 +2,6 @@ package founding
 
 import (
 	"encoding/json"
-	"errors"
-	"fmt"
-	"io/fs"
 	"path/filepath"
 	"slices"
 	"time"
@@ -12,7 +9,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 )
 
 // File is the file in a data directory that holds the founding state. It contains the tokens, so
@@ -107,26 +104,15 @@ func (p *Plan) named(without *Guest) []string {
 // Read returns the state in a data directory, or an empty state if the file is missing.
 func Read(dir string) (*State, error) {
 	s := new(State)
-	raw, err := durable.ReadFile(filepath.Join(dir, File), maxFile)
-	if errors.Is(err, fs.ErrNotExist) {
-		return s, nil
-	}
-	if err == nil {
-		err = json.Unmarshal(raw, s)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", File, err)
+	if _, err := jsonfile.Read(filepath.Join(dir, File), maxFile, s); err != nil {
+		return nil, err
 	}
 	return s, nil
 }
 
 // Write stores the state in a data directory.
 func (s *State) Write(dir string) error {
-	raw, err := json.MarshalIndent(s, "", " ")
-	if err != nil {
-		return err
-	}
-	return durable.WriteFile(filepath.Join(dir, File), append(raw, '\n'), 0o600)
+	return jsonfile.WriteIndented(filepath.Join(dir, File), s, 0o600)
 }
 
 // clone returns a deep copy.

@@ -2,16 +2,12 @@ package cosign
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io/fs"
 	"maps"
 	"slices"
 	"sync"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/tlog/tiles"
@@ -66,12 +62,8 @@ func (k *kept) load() error {
 		return nil
 	}
 	var saved keptFile
-	raw, err := durable.ReadFile(k.file, maxKeptFile)
-	if err == nil {
-		err = json.Unmarshal(raw, &saved)
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s: %w", k.file, err)
+	if _, err := jsonfile.Read(k.file, maxKeptFile, &saved); err != nil {
+		return err
 	}
 
 	g := k.store.Genesis()
@@ -147,10 +139,7 @@ func (k *kept) save() error {
 		return nil
 	}
 
-	raw, err := json.Marshal(keptFile{notes})
-	if err == nil {
-		err = durable.WriteFile(k.file, append(raw, '\n'), 0o600)
-	}
+	err := jsonfile.Write(k.file, keptFile{notes}, 0o600)
 	if err != nil {
 		k.mu.Lock()
 		defer k.mu.Unlock()

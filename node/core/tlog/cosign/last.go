@@ -1,15 +1,11 @@
 package cosign
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"sync"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/durable"
-	"pyvnode/ledger/record"
+	"pyvnode/ledger/durable/jsonfile"
 )
 
 // maxLast is the maximum number of tracked logs, in addition to those of named parties. maxLastFile
@@ -70,14 +66,8 @@ func (l *signedSizes) load() error {
 	}
 	var file lastFile
 	if l.file != "" {
-		raw, err := durable.ReadFile(l.file, maxLastFile)
-		if err == nil {
-			if err = json.Unmarshal(raw, &file); err != nil {
-				err = errors.New(record.ExplainJSON(raw, err))
-			}
-		}
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("the list of checkpoints that this node has signed cannot be read: %s: %w", l.file, err)
+		if _, err := jsonfile.Read(l.file, maxLastFile, &file); err != nil {
+			return fmt.Errorf("the list of checkpoints that this node has signed cannot be read: %w", err)
 		}
 	}
 	if l.logs = file.Logs; l.logs == nil {
@@ -96,11 +86,7 @@ func (l *signedSizes) save() error {
 	if l.file == "" {
 		return nil
 	}
-	raw, err := json.MarshalIndent(lastFile{l.logs}, "", "  ")
-	if err == nil {
-		err = durable.WriteFile(l.file, append(raw, '\n'), 0o600)
-	}
-	if err != nil {
+	if err := jsonfile.WriteIndented(l.file, lastFile{l.logs}, 0o600); err != nil {
 		return fmt.Errorf("the checkpoint that this node signs cannot be recorded: %w", err)
 	}
 	return nil
