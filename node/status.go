@@ -38,7 +38,8 @@ func (r *Running) Status() health.Status {
 	}
 	more = slices.Concat(more, r.mail.Warnings(), r.stores.Warnings(r.o.Data), r.unconfirmed.Warnings())
 	s.Warnings = r.core.Warnings(&s, more...)
-	s.Backups = backups // only now, or the call above would repeat a part of their check
+	// The backups are added only now, or the call above would repeat a part of their check.
+	s.Backups = backups
 	return s
 }
 

@@ -18,11 +18,13 @@ import (
 )
 
 const (
-	maxWait        = 30 * time.Second // how long a node is asked to wait
-	requestTimeout = 2 * time.Minute  // for a node that stops responding
+	maxWait = 30 * time.Second // how long a node is asked to wait
+	// requestTimeout ends a request to a node that has stopped responding.
+	requestTimeout = 2 * time.Minute
 	retryPause     = time.Second
-	maxRetryAfter  = 2 * time.Minute // for one pause, and for all repetitions of a call
-	maxResponse    = 64 << 20        // bytes
+	// maxRetryAfter limits each Retry-After pause, and also the time for all repetitions of a call.
+	maxRetryAfter = 2 * time.Minute
+	maxResponse   = 64 << 20 // bytes
 
 	batchPath   = "/records/batch"
 	historyPath = "/history"
@@ -226,7 +228,8 @@ func decodeError(response *http.Response, raw []byte) *Error {
 		Error Error
 	}
 	e := &body.Error
-	if json.Unmarshal(raw, &body) != nil || e.Reason == "" { // from a proxy, for example
+	if json.Unmarshal(raw, &body) != nil || e.Reason == "" {
+		// A proxy, for example, answers without the node's error object.
 		e = &Error{Reason: "failure", Message: "the server responded with " + response.Status}
 	}
 	if e.Reason == "not-found" && body.EarlierMissing {

@@ -47,13 +47,16 @@ const (
 
 // Result is the outcome of storing one record.
 type Result struct {
-	Ref       string `json:"ref,omitempty"` // the record's place, as NETWORK/ORIGIN/SEQ
-	ID        string `json:"content_id,omitempty"`
-	Header    string `json:"header,omitempty"`
-	State     State  `json:"state,omitempty"`     // empty if the record was not stored
-	Duplicate bool   `json:"duplicate,omitempty"` // it was stored before
-	Error     *Error `json:"error,omitempty"`     // why it was not stored, or did not reach the wanted state
-	Newest    string `json:"newest,omitempty"`    // if a condition has failed: the party's newest record with the key, if any
+	Ref    string `json:"ref,omitempty"` // the record's place, as NETWORK/ORIGIN/SEQ
+	ID     string `json:"content_id,omitempty"`
+	Header string `json:"header,omitempty"`
+	State  State  `json:"state,omitempty"` // empty if the record was not stored
+	// Duplicate means that the record was already stored.
+	Duplicate bool `json:"duplicate,omitempty"`
+	// Error says why the record was not stored, or did not reach the wanted state.
+	Error *Error `json:"error,omitempty"`
+	// Newest is set if a condition has failed. It names the party's newest record with the key, if any.
+	Newest string `json:"newest,omitempty"`
 }
 
 // Entry is a record in the ledger.
@@ -62,13 +65,15 @@ type Entry struct {
 	Origin string `json:"origin,omitempty"` // the peer ID of the node that wrote it
 	Seq    uint64 `json:"seq"`              // its position in that node's log, from 0
 
-	Kind   string    `json:"kind,omitempty"`
-	ID     string    `json:"content_id,omitempty"` // the same for all copies of a record
-	Header string    `json:"header,omitempty"`     // a UUID
-	Time   time.Time `json:"time,omitzero"`        // as its author claims
+	Kind   string `json:"kind,omitempty"`
+	ID     string `json:"content_id,omitempty"` // the same for all copies of a record
+	Header string `json:"header,omitempty"`     // a UUID
+	// Time is the time that the record's author claims.
+	Time time.Time `json:"time,omitzero"`
 
-	JSON    json.RawMessage `json:"json,omitempty"`    // the document, if the record has one
-	Payload json.RawMessage `json:"payload,omitempty"` // otherwise its fields
+	JSON json.RawMessage `json:"json,omitempty"` // the document, if the record has one
+	// Payload holds the fields of a record that has no JSON document.
+	Payload json.RawMessage `json:"payload,omitempty"`
 
 	State    State `json:"state,omitempty"`
 	Disputed bool  `json:"disputed,omitempty"` // its writer has forked the log at or before this entry

@@ -18,9 +18,12 @@ import (
 
 // saveState tracks the files of the count.
 type saveState struct {
-	generation int    // the file for the next save
-	rotated    uint64 // the number of entries counted when saving last moved to the next file
-	entries    uint64 // in the newest file
+	// generation selects the file for the next save.
+	generation int
+	// rotated is the number of entries that were counted when generation last changed.
+	rotated uint64
+	// entries is the number of entries in the newest saved count.
+	entries uint64
 }
 
 // resume sets l.working to a count whose entries are all in the view held. It prefers the count in

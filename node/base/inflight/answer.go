@@ -118,7 +118,8 @@ func (a *Answer) Send(ctx context.Context, w io.Writer, encoded []byte) error {
 		if _, err := w.Write(chunk); err != nil {
 			return err
 		}
-		buffer.charge(sending, len(encoded)) // notes the progress; after an eviction, the next write fails
+		// This call only records the progress. If the answer was evicted, the next write fails.
+		buffer.charge(sending, len(encoded))
 	}
 	return nil
 }

@@ -22,8 +22,9 @@ func newBuffer(limit int) *buffer { return &buffer{limit: limit, moving: map[*tr
 
 // transfer is a body that arrives, or an answer that leaves.
 type transfer struct {
-	started   time.Time
-	interrupt func() // makes its blocked read or write fail
+	started time.Time
+	// interrupt makes a blocked read or write of the transfer fail.
+	interrupt func()
 
 	// These are guarded by the buffer's mu.
 	charged    int

@@ -62,7 +62,8 @@ type Body struct {
 	upload transfer
 	chunks [][]byte
 	size   int
-	turn   int64 // its weight, while it has a turn
+	// turn is the share of turnBytes that the body holds while it is processed.
+	turn int64
 }
 
 // Receive reads a body, whose length the caller must limit. It returns [ErrBusy] if there is no room.

@@ -21,8 +21,9 @@ var ErrShared = errors.New("an identical request has built the answer")
 type requestKey [sha256.Size]byte
 
 type sharedAnswer struct {
-	key     requestKey
-	begun   time.Time // when the turn began in which it was built
+	key requestKey
+	// begun is the start of the turn in which the answer was built.
+	begun   time.Time
 	encoded []byte
 }
 

@@ -17,9 +17,11 @@ const StartedFile = "started.json"
 
 // started is the content of [StartedFile].
 type started struct {
-	Data     string            `json:"data"` // detects a copied directory, which is a different node
-	Config   string            `json:"config,omitempty"`
-	Settings map[string]string `json:"settings,omitempty"` // from variables and flags, by name
+	// Data is the path of the data directory. A copy has another path, and so ignores the file.
+	Data   string `json:"data"`
+	Config string `json:"config,omitempty"`
+	// Settings has the values that came from environment variables and flags, by name.
+	Settings map[string]string `json:"settings,omitempty"`
 }
 
 // perCommand lists the settings that commands do not inherit from the node. Alone and Confirmations

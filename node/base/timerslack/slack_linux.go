@@ -38,5 +38,6 @@ func threadSlack() int {
 }
 
 func setThreadSlack(nanoseconds int) {
-	_ = unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(nanoseconds), 0, 0, 0) // only precision is at stake
+	// A failure is ignored, because it affects only the precision of timers.
+	_ = unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(nanoseconds), 0, 0, 0)
 }

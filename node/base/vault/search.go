@@ -22,7 +22,8 @@ func Fold(text string) string {
 	gap := false
 	if strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII }) { // ASCII only needs lower-casing
 		text = strings.ToValidUTF8(text, " ") // normalisation would skip the character after an invalid byte
-		text = norm.NFKD.String(text)         // before folding, since it turns some characters, such as ™, into capitals
+		// Normalise before folding too, because that turns some characters, such as ™, into capitals.
+		text = norm.NFKD.String(text)
 		text = norm.NFKD.String(cases.Fold().String(text))
 	}
 	out.Grow(len(text))

@@ -43,15 +43,17 @@ const (
 type Vault struct {
 	dir     string // absolute path
 	network ledger.Hash
-	earlier []ledger.Hash // the networks before it
+	// earlier lists the networks before the vault's own.
+	earlier []ledger.Hash
 	// anyNetwork disables the check of the file's network. It stays set for a backup's copy of a
 	// vault. For the node's own vault, [Vault.bindToNetwork] clears it.
 	anyNetwork bool
 
-	mu       sync.Mutex // guards the remaining fields
-	key      Key        // for [OpenBeside]
-	wrapping []byte     // the wrapping key, valid across rewrites
-	file     *preamble  // preamble of the current file
+	mu sync.Mutex // guards the remaining fields
+	// key is kept so that [OpenBeside] can open a copy of the vault.
+	key      Key
+	wrapping []byte    // the wrapping key, valid across rewrites
+	file     *preamble // preamble of the current file
 	sealer   *sealer
 	size     int64  // bytes of the file read so far
 	writes   uint64 // writes read so far
@@ -60,7 +62,8 @@ type Vault struct {
 	order    []*memEntry // in insertion order
 	closed   bool
 
-	chain     chain       // over the bytes read so far
+	// chain is the hash chain over the bytes read so far.
+	chain     chain
 	withFiles []*memEntry // the entries that have a stored file
 
 	nameRanks map[ledger.Hash]int     // cached by [Vault.NameRanks]
@@ -72,7 +75,8 @@ type memEntry struct {
 	id     uuid.UUID
 	ballot string
 	salt   Salt
-	person []byte // canonical
+	// person is the result of [Person.Canonical].
+	person []byte
 	commit ledger.Hash
 	Details
 	folded []byte // cached by [Vault.Match]

@@ -58,8 +58,9 @@ type Node struct {
 
 // UnopenedLedger describes a ledger that is too damaged to open.
 type UnopenedLedger struct {
-	Err     error
-	OwnSize uint64 // of the node's log, according to its other files
+	Err error
+	// OwnSize is the length of the node's log, as recorded outside the ledger.
+	OwnSize uint64
 }
 
 // Options configures [Write].
@@ -96,11 +97,13 @@ type writer struct {
 	*Catalog
 	last    *Manifest // zero if there is none
 	next    *Manifest
-	extends bool        // the ledger continues the segments of last
-	damage  error       // the damage that opening or reading the current ledger has met, or nil
-	key     *encryption // nil if secrets are skipped
-	moved   []string    // stores of last that have a new name
-	added   []string    // names of the new files
+	extends bool // the ledger continues the segments of last
+	// damage is the error from opening or reading a damaged current ledger, or nil.
+	damage error
+	key    *encryption // nil if secrets are skipped
+	// moved lists the stores of the last generation that now have another name.
+	moved []string
+	added []string // names of the new files
 }
 
 // Write adds a generation to the backup in dir, creating the directory if necessary. It returns once
@@ -212,7 +215,8 @@ func (w *writer) writeGeneration(ctx context.Context, held *store.Held) error {
 	if err := w.stores(ctx); err != nil {
 		return err
 	}
-	if ctx.Err() != nil { // interrupted checks look like damage
+	if ctx.Err() != nil {
+		// A check that was interrupted would be mistaken for damage.
 		return context.Cause(ctx)
 	}
 

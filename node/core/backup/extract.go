@@ -104,8 +104,8 @@ func (r *restorer) extractItem(ctx context.Context, s *Source, it *Item) error {
 	})
 }
 
-// extractOldSecrets extracts the archive of an old format. Beside newer secrets, it supplies only the
-// stores that failed.
+// extractOldSecrets extracts the single archive of secrets that old formats had. If the generation
+// also has newer secrets, the archive supplies only the stores whose backup failed.
 func (r *restorer) extractOldSecrets(ctx context.Context) error {
 	in := &itemReader{ctx: ctx, r: r, key: oldSecrets, pieces: r.m.of(oldSecrets)}
 	if len(in.pieces) == 0 || r.Unlock == nil {
@@ -162,10 +162,11 @@ func (r *restorer) create(name string, modTime time.Time, content io.Reader) err
 
 // itemReader reads the verified and decrypted pieces of an item, with one file open at a time.
 type itemReader struct {
-	ctx    context.Context
-	r      *restorer
-	key    string
-	pieces []File // not opened yet
+	ctx context.Context
+	r   *restorer
+	key string
+	// pieces lists the files that have not been opened yet.
+	pieces []File
 	file   *os.File
 	plain  io.Reader
 }

@@ -78,7 +78,8 @@ func (w *writer) ledger(ctx context.Context, held *store.Held) error {
 func (w *writer) keepLedger(ctx context.Context, held *store.Held) error {
 	var kept time.Time
 	if w.last.Held != nil && w.last.Held.Network == w.next.Held.Network {
-		w.next.Files = w.last.of(segment) // even if some are damaged, because a salvage can use the rest
+		// Keep all segments even if some are damaged, because a salvage can use the rest.
+		w.next.Files = w.last.of(segment)
 		w.next.Held = w.last.Held
 		w.next.Entries = w.last.Entries
 		if w.intact(ctx, w.next.Files...) {
@@ -145,7 +146,8 @@ func (w *writer) segment(ctx context.Context, out io.Writer, before ledger.Front
 	for _, now := range w.Store.Evidence() {
 		o := now.Origin()
 		ev := held.Evidence(o)
-		if ev == nil { // arrived after the snapshot
+		if ev == nil {
+			// The evidence arrived after the snapshot was taken.
 			continue
 		}
 		was, _ := before.Row(o)

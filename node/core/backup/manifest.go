@@ -33,7 +33,8 @@ const manifestFormat = "pyvnode-backup-3"
 var oldFormats = []string{"pyvnode-backup-1", "pyvnode-backup-2"}
 
 const (
-	maxManifest = 128 << 20 // bytes; a log takes about 200, and a receipt 500
+	// maxManifest is the size limit in bytes. Each log takes about 200 bytes, and each receipt 500.
+	maxManifest = 128 << 20
 	maxNumber   = 999_999_999
 )
 
@@ -44,10 +45,12 @@ type Manifest struct {
 	Name    string         `json:"name"`   // the network's name
 	Origin  *ledger.Origin `json:"origin"` // the node that was backed up; nil if it has no key
 	Entries uint64         `json:"entries"`
-	Number  int            `json:"number"` // of the generation, used in the names of its new files
-	Files   []File         `json:"files"`  // the ledgers, and any archive of an old format
-	Stores  []Copy         `json:"stores,omitempty"`
-	// Keys has, for each [Item.Key] that belongs to a passphrase, the age identity that it encrypts.
+	// Number is the generation's number, which is part of the names of its new files.
+	Number int    `json:"number"`
+	Files  []File `json:"files"` // the ledgers, and any archive of an old format
+	Stores []Copy `json:"stores,omitempty"`
+	// Keys maps each [Item.Key] that belongs to a passphrase to its age identity, encrypted with that
+	// passphrase.
 	Keys     map[string]string `json:"keys,omitempty"`
 	Failures []Failure         `json:"failures,omitempty"`
 	// SavedOrigins identifies the node's keys among the secrets, which may be older than Origin.
@@ -74,7 +77,8 @@ type Manifest struct {
 	// Sum is the SHA-256 of this document with Sum set to zero. It must be encoded last.
 	Sum ledger.Hash `json:"sum"`
 
-	partial bool // salvaged without some segments, so Held is not reached
+	// partial means that a salvage had to skip segments, so the restored ledger falls short of Held.
+	partial bool
 }
 
 // Copy is the backed-up content of one store.
@@ -93,10 +97,12 @@ type Copy struct {
 
 // Item is a file of a store, or a directory as a tar archive.
 type Item struct {
-	Name   string      `json:"name,omitempty"` // within the store; empty for the store itself
-	Key    string      `json:"key,omitempty"`  // identifies the encryption key; empty for plain text
-	Length int64       `json:"length"`
-	Digest ledger.Hash `json:"digest"` // keyed; see [Node.DigestKey]
+	// Name is the item's path within the store. It is empty if the item is the whole store.
+	Name   string `json:"name,omitempty"`
+	Key    string `json:"key,omitempty"` // identifies the encryption key; empty for plain text
+	Length int64  `json:"length"`
+	// Digest is a hash of the content, keyed with [Node.DigestKey].
+	Digest ledger.Hash `json:"digest"`
 	Pieces []File      `json:"pieces"` // the content is their concatenation
 }
 
@@ -119,8 +125,9 @@ func FormatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05
 
 // File is a file of a backup.
 type File struct {
-	Name   string      `json:"name"`
-	Time   time.Time   `json:"time"` // of the backup that wrote it
+	Name string `json:"name"`
+	// Time is the time of the backup that wrote the file.
+	Time   time.Time   `json:"time"`
 	Size   int64       `json:"size"`
 	SHA256 ledger.Hash `json:"sha256"`
 	// Entries is set for the ledger of an earlier network.
@@ -365,7 +372,8 @@ func readManifest(dir, name string) (*Manifest, error) {
 		return nil, err
 	}
 
-	m, err := parseManifest(raw) // after a read error, the checksum is wrong
+	// A read error needs no check of its own, because it makes the checksum wrong.
+	m, err := parseManifest(raw)
 	if err != nil && !errors.Is(err, errNewer) {
 		return nil, damaged(filepath.Join(dir, name), err.Error())
 	}

@@ -137,7 +137,8 @@ func Restore(ctx context.Context, from, data string, o RestoreOptions) (*Result,
 	if err != nil {
 		return nil, err
 	}
-	there = slices.DeleteFunc(there, func(e fs.DirEntry) bool { return e.Name() == "lost+found" }) // as on a new disk
+	// A newly formatted disk has this directory, and still counts as empty.
+	there = slices.DeleteFunc(there, func(e fs.DirEntry) bool { return e.Name() == "lost+found" })
 	if len(there) > 0 {
 		return nil, &problem.Problem{Reason: "not-empty", Message: fmt.Sprintf("%s is not empty, and was left as it is: there is %s", data, there[0].Name()),
 			Hint: "restore into a new directory", ToDo: problem.Do(problem.GiveOption, "data")}
@@ -154,7 +155,8 @@ func (r *restorer) stage(ctx context.Context, dir string) error {
 	if err := r.extractInto(ctx, dir); err != nil {
 		return err
 	}
-	if err := r.ledgers(ctx, dir); err != nil { // after the secrets, because it is slow
+	// The ledgers come after the secrets, because importing them is slow.
+	if err := r.ledgers(ctx, dir); err != nil {
 		return err
 	}
 	if r.Finish != nil {
@@ -162,7 +164,8 @@ func (r *restorer) stage(ctx context.Context, dir string) error {
 			return err
 		}
 	}
-	return durable.GiveAll(dir) // to the data directory's owner
+	// The restored files must belong to the owner of the data directory.
+	return durable.GiveAll(dir)
 }
 
 // Verify tests a backup and its key as [Restore] would. It imports the ledgers into a temporary

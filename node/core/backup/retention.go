@@ -35,8 +35,10 @@ func Expiry(t time.Time) time.Time { return t.AddDate(0, 14, 0) }
 
 // Intervals between two successive generations.
 const (
-	usualInterval    = 62 * 24 * time.Hour  // the longest between two monthly generations
-	credibleInterval = 366 * 24 * time.Hour // the longest between two yearly backups
+	// usualInterval is the longest time between two monthly generations.
+	usualInterval = 62 * 24 * time.Hour
+	// credibleInterval is the longest time between two yearly backups.
+	credibleInterval = 366 * 24 * time.Hour
 )
 
 // expiryClock returns the time against which generations expire; all is sorted newest first.
@@ -182,7 +184,8 @@ func (w *writer) storeOfPart(part string) (Source, bool) {
 	if strings.HasPrefix(part, earlierPrefix) {
 		return Source{Name: earlierStore(part)}, true
 	}
-	if w.Describe == nil { // a ledger without stores
+	if w.Describe == nil {
+		// The backup is of a ledger that has no stores.
 		return Source{}, false
 	}
 	name := strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(part, storePrefix), ".age"), ".tar")
@@ -211,7 +214,8 @@ func (w *writer) prune() error {
 		keep = retained(all)
 	}
 
-	needed := map[string]bool{} // has the files of expired generations too
+	// needed also has the files of expired generations, with the value false.
+	needed := map[string]bool{}
 	for _, m := range all {
 		for _, f := range append(m.AllFiles(), File{Name: m.fileName()}) {
 			needed[f.Name] = needed[f.Name] || keep[m]

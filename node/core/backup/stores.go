@@ -37,7 +37,8 @@ func (w *writer) stores(ctx context.Context) (err error) {
 	for _, name := range w.last.storeNames() {
 		s, ok := w.Describe(name)
 		if ok && !slices.ContainsFunc(sources, func(have Source) bool { return have.Name == s.Name }) {
-			s.Path = "" // it is missing
+			// An empty path marks the store as missing.
+			s.Path = ""
 			sources = append(sources, s)
 		}
 	}
@@ -68,7 +69,8 @@ func (w *writer) listSavedOrigins() {
 		if w.NextOrigin != nil {
 			w.next.SavedOrigins = append(w.next.SavedOrigins, *w.NextOrigin)
 		}
-	case w.last.SavedOrigins == nil && w.last.Origin != nil && !w.last.Secrets().IsZero(): // an older release
+	case w.last.SavedOrigins == nil && w.last.Origin != nil && !w.last.Secrets().IsZero():
+		// An older release wrote the last generation, and did not list the saved keys.
 		w.next.SavedOrigins = []ledger.Origin{*w.last.Origin}
 	default:
 		w.next.SavedOrigins = w.last.SavedOrigins
@@ -196,7 +198,8 @@ func (w *writer) fail(name string, cause error, kept time.Time) bool {
 	return true
 }
 
-// carry keeps a secret store as the last generation had it, for a backup without a key.
+// carry keeps the last generation's copy of a secret store. It is used if the backup has no key with
+// which to encrypt a new copy.
 func (w *writer) carry(ctx context.Context, name string) {
 	for _, f := range w.last.Failures {
 		if within(f.Store, name) && !w.next.failed(f.Store) {
@@ -296,8 +299,8 @@ func (w *writer) wholeItem(ctx context.Context, s *Source, before Item) (Item, e
 	})
 }
 
-// item stores what content writes. If that begins with the content of the previous item, it shares
-// that item's pieces and adds only the rest.
+// item stores the bytes that the function content writes. If they begin with the content of the
+// previous item, the new item shares that item's pieces, and only the rest is written.
 func (w *writer) item(ctx context.Context, s *Source, it Item, content func(io.Writer) error) (Item, error) {
 	fresh := Item{Name: it.Name}
 	part := storePrefix + strings.ReplaceAll(path.Join(s.Name, it.Name), "/", "-")

@@ -29,8 +29,9 @@ import (
 const FingerprintFile = "fingerprint.json"
 
 const (
-	maxFingerprint  = 4 << 10     // bytes
-	fingerprintRest = time.Second // between renewals, each of which costs two fsyncs
+	maxFingerprint = 4 << 10 // bytes
+	// fingerprintRest is the pause between renewals, each of which costs two fsyncs.
+	fingerprintRest = time.Second
 )
 
 // fingerprint is the content of [FingerprintFile].
@@ -48,7 +49,8 @@ type fingerprint struct {
 // IDs across mounts. Device numbers are left out, because they change at a reboot.
 type fileID struct {
 	Inode uint64 `json:"inode"`
-	Born  int64  `json:"born,omitempty"` // in Unix nanoseconds, if known; needed because inodes are reused
+	// Born is the file's creation time in Unix nanoseconds, or 0 if that is unknown.
+	Born int64 `json:"born,omitempty"`
 }
 
 // differs reports whether two IDs are known to belong to different files.

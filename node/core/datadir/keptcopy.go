@@ -24,7 +24,8 @@ func (d Dir) KeptCopy(ctx context.Context) string {
 	}
 	chain, err := ReadChain(d.Path)
 	if err != nil {
-		return "" // reported when the ledger is opened
+		// Opening the ledger reports the error.
+		return ""
 	}
 	if own := ownOrigin(d.Path); !refused && own != nil && chain.Last().Names(*own) {
 		return "" // a party's pages must show the current network, in which it writes

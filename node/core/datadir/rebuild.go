@@ -37,14 +37,18 @@ type RebuildOptions struct {
 
 // RebuildReport is the result of [Rebuild]. Its first fields are about the current network.
 type RebuildReport struct {
-	Rebuilt  bool   `json:"rebuilt"`           // false if the ledger was intact
-	Entries  uint64 `json:"entries"`           // stored from the damaged files and the backups
-	Stranded uint64 `json:"stranded"`          // intact, but dependent on entries that are missing
-	Missing  uint64 `json:"missing"`           // that the ledger once had, and that were found nowhere
-	Damaged  string `json:"damaged,omitempty"` // the directory that now holds the damaged files
+	Rebuilt bool `json:"rebuilt"` // false if the ledger was intact
+	// Entries counts the entries that were stored from the damaged files and the backups.
+	Entries uint64 `json:"entries"`
+	// Stranded counts the intact entries that depend on missing ones.
+	Stranded uint64 `json:"stranded"`
+	// Missing counts the entries that the ledger once had, and that were found nowhere.
+	Missing uint64 `json:"missing"`
+	Damaged string `json:"damaged,omitempty"` // the directory that now holds the damaged files
 
-	Earlier  []EarlierRebuild `json:"earlier,omitempty"`  // the earlier ledgers that were damaged or missing
-	Warnings []string         `json:"warnings,omitempty"` // about backups that could not be used in full
+	Earlier []EarlierRebuild `json:"earlier,omitempty"` // the earlier ledgers that were damaged or missing
+	// Warnings describes the backups that could not be used in full.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // rebuilder is the state of one call of [Rebuild].

@@ -127,7 +127,8 @@ func (r *rebuilder) ownBackups() (all []*backup.Catalog) {
 	}
 
 	dirs := log.Dirs()
-	for _, dir := range []string{log.Dir, r.Scheduled} { // these need not hold a backup
+	// These directories need not hold a backup.
+	for _, dir := range []string{log.Dir, r.Scheduled} {
 		if backup.Exists(dir) && !slices.Contains(dirs, dir) {
 			dirs = append(dirs, dir)
 		}

@@ -20,9 +20,10 @@ import (
 // EarlierRebuild describes the repair of an earlier network's ledger.
 type EarlierRebuild struct {
 	Network  ledger.Hash `json:"network"`
-	Complete bool        `json:"complete"`          // the ledger is again the one that its successor names
-	Entries  uint64      `json:"entries"`           // that could be put together
-	Damaged  string      `json:"damaged,omitempty"` // the directory that now holds the damaged files
+	Complete bool        `json:"complete"` // the ledger is again the one that its successor names
+	// Entries counts the entries that could be recovered.
+	Entries uint64 `json:"entries"`
+	Damaged string `json:"damaged,omitempty"` // the directory that now holds the damaged files
 
 	final *ledger.Predecessor
 }
@@ -116,7 +117,8 @@ func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *l
 		return nil
 	}
 
-	_, err = backup.SetAside(filepath.Join(r.Data, health.AuditFile)) // it describes the damaged ledger
+	// The last audit describes the damaged ledger, so it no longer applies.
+	_, err = backup.SetAside(filepath.Join(r.Data, health.AuditFile))
 	return err
 }
 

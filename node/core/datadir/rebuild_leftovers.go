@@ -101,7 +101,8 @@ func ReviewSetAside(ctx context.Context, o Options) (all []SetAside, err error) 
 	}
 
 	for _, dir := range setAsideLedgers(o.Data) {
-		worth := salvage.Needed // any of them may have the entries of a missing ledger
+		// If a ledger is missing, any set-aside ledger may have its entries.
+		worth := salvage.Needed
 		if records.Missing(ctx, l.Reader) == nil {
 			worth, _ = salvage.Review(ctx, dir, ledgers) // after an error, the files are unaccounted for
 		}

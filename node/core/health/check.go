@@ -24,7 +24,8 @@ const (
 // Answers describes the parties' answers to a sync, and how recent an auditor needs them to be.
 type Answers struct {
 	Parties []PartySync
-	Digest  ledger.Hash      // of the audited copy; zero if the audit could not compute it
+	// Digest is the digest of the audited copy, or zero if the audit could not compute it.
+	Digest  ledger.Hash
 	Needed  int              // see [AnswersNeeded]
 	Oldest  time.Time        // the time of the oldest answer that counts
 	Failure *problem.Problem // why the node could not ask the parties, or nil
@@ -103,8 +104,9 @@ type Check struct {
 	// Unchecked lists the reasons why the check cannot pass, apart from anything that is wrong.
 	Unchecked []string `json:"unchecked"`
 
-	verdict      *Verdict
-	hint         string // for the first of Unchecked
+	verdict *Verdict
+	// hint is the advice for the first reason in Unchecked.
+	hint         string
 	toDo         *problem.ToDo
 	disk         *Warning // why the node cannot store entries; nil if Unchecked already has that reason
 	acknowledged int      // the number of uncounted ballots and books that the user has acknowledged

@@ -19,8 +19,9 @@ type Holdings struct {
 	Holders []Holder      `json:"holders"`          // this node, and then the other parties
 	Newest  *NewestRecord `json:"newest,omitempty"` // omitted if there are no records
 
-	Observers         int  `json:"observers"`                  // connected nodes that are not parties
-	ObserversAgreeing int  `json:"observers_agreeing"`         // those whose last digest equals this node's
+	Observers int `json:"observers"` // connected nodes that are not parties
+	// ObserversAgreeing counts the observers whose last digest equals this node's.
+	ObserversAgreeing int  `json:"observers_agreeing"`
 	OriginalClients   *int `json:"original_clients,omitempty"` // open connections; omitted if the adapter is off
 }
 
@@ -47,9 +48,12 @@ type Holder struct {
 
 // Held is how much of a log a party had.
 type Held struct {
-	Entries uint64 `json:"entries"`          // undisputed ones, including witness entries
-	Behind  uint64 `json:"behind,omitempty"` // how many fewer than this node has now
-	Ahead   uint64 `json:"ahead,omitempty"`  // how many more
+	// Entries counts the undisputed entries, including witness entries.
+	Entries uint64 `json:"entries"`
+	// Behind is the number of entries that this node has now, and the party lacked.
+	Behind uint64 `json:"behind,omitempty"`
+	// Ahead is the number of entries that the party had, and this node lacks.
+	Ahead uint64 `json:"ahead,omitempty"`
 }
 
 // NewestRecord says who wrote a node's newest record, and how far it has travelled.
@@ -124,7 +128,8 @@ func (h *Holdings) sizes(f ledger.Frontier) []uint64 {
 
 	sizes := make([]uint64, len(h.Logs))
 	for i, column := range h.Logs {
-		if column.Others() { // always the last
+		if column.Others() {
+			// The column of the other logs is always the last one.
 			sizes[i] = remaining
 		} else if row, ok := f.Row(column.Origin); ok {
 			sizes[i] = row.Size()

@@ -26,8 +26,9 @@ type RestoreReport struct {
 	Vault      time.Time `json:"vault,omitzero"` // time of the restored vault; zero if there is none
 	Losses     []Loss    `json:"losses"`
 
-	// Later counts the node's own records with private details that are newer than the vault. Names
-	// lists the first of them, and once Verified, only those whose details the vault really lacks.
+	// Later counts the node's own records with private details that are newer than the vault. Names lists
+	// the first few of them. Once Verified is set, it lists only those whose details the vault really
+	// lacks.
 	Later    int        `json:"later_records"`
 	Names    []LostName `json:"names,omitempty"`
 	Verified bool       `json:"verified"`

@@ -15,12 +15,15 @@ import (
 
 // SyncState says how far a running node has caught up with its peers.
 type SyncState struct {
-	Entries  uint64 // held in the current network
-	Total    uint64 // the most that a peer has reported, and at least Entries
-	Peers    int    // connected peers of this network
-	Agreeing int    // peers that have the same digest
-	Unheard  int    // listed or connected peers that may yet turn out to have more
-	Earlier  bool   // a ledger or handover of the chain is still missing
+	// Entries counts this node's entries in the current network.
+	Entries uint64
+	// Total is the largest number of entries that a peer has reported, and at least Entries.
+	Total    uint64
+	Peers    int // connected peers of this network
+	Agreeing int // peers that have the same digest
+	// Unheard counts the listed or connected peers that may yet turn out to have more entries.
+	Unheard int
+	Earlier bool // a ledger or handover of the chain is still missing
 	// EarlierEntries counts the entries of missing ledgers that have arrived.
 	EarlierEntries uint64
 	// Withheld means that the missing entries were reported by a peer that is still connected.
@@ -35,10 +38,12 @@ type SyncState struct {
 
 // PartySync says whether a node has synced with a party.
 type PartySync struct {
-	Origin  ledger.Origin `json:"origin"`
-	Name    string        `json:"name,omitempty"`
-	Reached bool          `json:"reached"` // it has answered during this sync
-	Same    bool          `json:"same"`    // its ledger has matched this node's during this sync
+	Origin ledger.Origin `json:"origin"`
+	Name   string        `json:"name,omitempty"`
+	// Reached means that the party has answered during this sync.
+	Reached bool `json:"reached"`
+	// Same means that the party's ledger has matched this node's during this sync.
+	Same bool `json:"same"`
 	Comparison
 }
 

@@ -158,8 +158,8 @@ func (w *warnings) checkOfflineParties(away []p2p.Away, rules *ledger.Rules) (co
 
 const awayHint = "call them: is their computer on and connected?"
 
-// checkCosigners warns of silent or offline cosigners. Those in gone count as missing even
-// if there is nothing to vouch for yet.
+// checkCosigners warns of silent or offline cosigners. The offline cosigners, listed in gone, count
+// as missing even if there is no entry to vouch for yet.
 func (w *warnings) checkCosigners(v *Vouched, gone []ledger.Origin) {
 	if v == nil {
 		return

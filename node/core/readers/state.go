@@ -33,10 +33,12 @@ type State struct {
 	frozen    map[ledger.Origin]bool // the current parties that are frozen in this network
 	accused   []ledger.Origin        // the keys that are frozen in this network or an earlier one
 	observers map[ledger.Origin]Observer
-	disputed  map[ledger.Origin]ledger.Origin // by observer: the key that admitted it in a disputed entry
+	// disputed maps an observer to the key that admitted it in a disputed entry.
+	disputed  map[ledger.Origin]ledger.Origin
 	published map[ownedSubject]bool
-	lapsed    map[ownedSubject]bool       // by the owner's current key
-	latest    map[ledger.Origin]store.Ref // the latest record about each observer, in this network
+	// lapsed holds the subjects whose audience has lapsed, under their owners' current keys.
+	lapsed map[ownedSubject]bool
+	latest map[ledger.Origin]store.Ref // the latest record about each observer, in this network
 }
 
 type ownedSubject struct {
@@ -87,7 +89,8 @@ func Read(ctx context.Context, r *records.Reader) (*State, error) {
 
 	for _, l := range records.Ledgers(ctx, r) {
 		if !l.Genesis().Private {
-			continue // any user could write the kind there
+			// In that network any user could write access records, so they do not count.
+			continue
 		}
 		currentKey := func(key ledger.Origin) ledger.Origin { return records.CurrentKey(ctx, r, l.Genesis().Network(), key) }
 		if err := s.applyLedger(ctx, l.Store(), currentKey); err != nil {
@@ -126,7 +129,8 @@ func (s *State) applyLedger(ctx context.Context, held *store.Store, currentKey f
 		}
 	}
 	for _, party := range held.Genesis().Named() {
-		delete(s.observers, party) // or an observer that became a party would outlast its removal
+		// Otherwise an observer that became a party could still read after its removal as a party.
+		delete(s.observers, party)
 	}
 	return nil
 }

@@ -30,9 +30,11 @@ func (r *Reader) Arrivals() *Arrivals {
 
 // newEntries locates the entries of a kind that arrived since the last call.
 type newEntries struct {
-	in       sequence
-	tail     uint64   // all from this position on are new
-	inserted []uint64 // positions of new entries before it, in the current network's listing
+	in sequence
+	// tail is the position from which all entries are new.
+	tail uint64
+	// inserted has the positions of new entries before tail, in the current network's listing.
+	inserted []uint64
 }
 
 func (n newEntries) count() uint64 { return n.in.len() - n.tail + uint64(len(n.inserted)) }

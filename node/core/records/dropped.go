@@ -48,7 +48,9 @@ func DroppedOf(r *Reader, remains salvage.Remains) Dropped { return Dropped{r: r
 // droppedEntry is an entry that the digest of its ledger does not cover.
 type droppedEntry struct {
 	*ledger.Entry
-	mark string // empty if the ledger shows it all the same; see [store.KeepsDisputed]
+	// mark says why the entry is dropped. It is empty if the ledger still shows the entry; see
+	// [store.KeepsDisputed].
+	mark string
 }
 
 // eachUncovered visits the entries that entry files leave out, oldest network first.

@@ -90,8 +90,9 @@ type Outcome struct {
 	Header    uuid.UUID
 	ContentID record.ContentID
 	Fate      Fate
-	Ack       store.Ack   // where it was stored
-	Held      store.Ref   // position of the duplicate or conflicting record
-	Ended     ledger.Hash // the network of Held, if that is an earlier one
-	Err       error       // set for every fate except Stored
+	Ack       store.Ack // where it was stored
+	Held      store.Ref // position of the duplicate or conflicting record
+	// Ended is the network of the record at Held, if that is an earlier network.
+	Ended ledger.Hash
+	Err   error // set for every fate except Stored
 }

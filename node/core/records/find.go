@@ -117,11 +117,13 @@ type Found struct {
 	Dropped    string           `json:"dropped,omitempty"`  // the mark of a dropped record; see [DroppedByFork]
 	Standing   *Standing        `json:"standing,omitempty"` // omitted if the network has no cosigners
 	Network    ledger.Hash      `json:"network"`
-	Ended      ledger.Hash      `json:"ended,omitzero"`  // the earlier network that holds it, if not the current one
-	Final      bool             `json:"final,omitempty"` // a quorum signed that network's final ledger, so it stays whatever its standing
-	Record     json.RawMessage  `json:"record"`
-	JSON       json.RawMessage  `json:"json,omitempty"` // the record's JSON document, if it has one
-	Packed     []byte           `json:"-"`              // the record in the original protocol's packed form
+	Ended      ledger.Hash      `json:"ended,omitzero"` // the earlier network that holds it, if not the current one
+	// Final means that a quorum signed the final ledger of Ended, so the entry stays whatever its
+	// Standing.
+	Final  bool            `json:"final,omitempty"`
+	Record json.RawMessage `json:"record"`
+	JSON   json.RawMessage `json:"json,omitempty"` // the record's JSON document, if it has one
+	Packed []byte          `json:"-"`              // the record in the original protocol's packed form
 }
 
 // Find returns the entries that match a reference, restricted to kind if it is not empty. They are in

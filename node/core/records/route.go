@@ -38,7 +38,9 @@ func (r *Reader) routeOf(e *store.Stored) Route {
 		route.Arrival = arrivedGossip
 	case e.Route == store.BySync:
 		route.Arrival = arrivedSync
-	case r.s.Disputed(e.Ref()), e.Header.Origin != own && e.Hops > 0: // perhaps on a side branch; stored by an older release
+	case r.s.Disputed(e.Ref()), e.Header.Origin != own && e.Hops > 0:
+		// A disputed entry may be on a side branch. Another node's entry with hops, but without a route,
+		// was stored by an older release.
 		return Route{Arrival: arrivedUnknown}
 	case e.Header.Origin != own:
 		route.Arrival = arrivedImport

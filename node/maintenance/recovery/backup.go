@@ -213,7 +213,8 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	if own, ok := reader.Own(); ok {
 		of.Origin = &own
 	}
-	if d, err := identity.Deriver(o.Data); err == nil { // otherwise no store is shared with the last generation
+	// Without the key, no store can share its files with the last generation.
+	if d, err := identity.Deriver(o.Data); err == nil {
 		of.DigestKey = d.Key()
 	}
 	if next, err := identity.ReadNext(o.Data); err == nil {
@@ -292,7 +293,8 @@ func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
 			Destinations: log.Destinations,
 			Contents:     d.Contents,
 		}
-		if !o.download { // a download leaves this disk
+		if !o.download {
+			// A download does not stay on the disk to which it was written.
 			log.Disk = backup.DiskOf(dir)
 			log.SameDisk = o.holdsData(log.Disk)
 		}

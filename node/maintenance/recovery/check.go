@@ -51,7 +51,8 @@ func (o *BackupOptions) neededContents(reader *records.Reader) health.BackupCont
 		VaultKey:   vault.KeyID(o.Data),
 		Recipients: backup.RecipientsID(o.Recipients),
 	}
-	if !hasKey || !g.MayWrite(own) && !g.Private { // any other key reads a public network too
+	if !hasKey || !g.MayWrite(own) && !g.Private {
+		// The key needs no backup if it only reads a public network, which any other key can do too.
 		return c
 	}
 
@@ -85,7 +86,8 @@ func (o *BackupOptions) check(reader *records.Reader, every time.Duration, probe
 	configured := o.configured(log)
 	if err != nil {
 		c.Status.Error = err.Error()
-	} else if configured != nil { // success elsewhere must not hide its failure
+	} else if configured != nil {
+		// A successful backup elsewhere must not hide a failure in the configured directory.
 		c.Status.Error = cmp.Or(configured.Error, log.Error)
 	}
 
@@ -111,7 +113,7 @@ func (o *BackupOptions) check(reader *records.Reader, every time.Duration, probe
 		return c
 	}
 
-	// A disk for manual backups may be in a drawer. But if it is here, it must have the backup.
+	// A disk for manual backups may be unplugged. But if it is mounted, it must have the backup.
 	found := probe.look(log.Dir)
 	scheduled := destination == configured && every > 0
 	diskIsMounted := log.Disk != "" && log.Disk == found.disk

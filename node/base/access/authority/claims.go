@@ -14,13 +14,17 @@ type Claims struct {
 	Kind   string
 	Action string // the record's Action field, if that is text
 
-	Event     Event             // for a ballot or a vote
-	HasBallot bool              // a vote has a "ballot" field, even one that counts ignore
-	Personal  string            // the field of a vote that identifies the voter, or ""
-	Subject   *record.ContentID // of a choice of audience, or a report on a key share
-	Handover  bool              // it is a well-formed step of a handover
+	Event Event // for a ballot or a vote
+	// HasBallot means that a vote has a "ballot" field, even if counts ignore its value.
+	HasBallot bool
+	Personal  string // the field of a vote that identifies the voter, or ""
+	// Subject is the content ID that a choice of audience, or a report on a key share, is about.
+	Subject *record.ContentID
+	// Handover means that the record is a well-formed step of a handover.
+	Handover bool
 
-	unparsed bool // it is a ballot or vote, and there was no parser
+	// unparsed means that the record is a ballot or a vote, but no parser was given.
+	unparsed bool
 }
 
 // Payload fields that admission depends on.

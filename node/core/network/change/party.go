@@ -70,7 +70,8 @@ type Node interface {
 	Invited() []Invited
 	// BeforeSeal is called just before the node seals its log.
 	BeforeSeal(ctx context.Context)
-	// FetchCut offers the neighbours' copies of a cut to take, until take accepts one.
+	// FetchCut downloads a cut from one neighbour after another, and passes each copy to the function
+	// take until that accepts one.
 	FetchCut(ctx context.Context, digest ledger.Hash, take func(context.Context, io.Reader) error) error
 	// Restart is called after the stored chain has changed.
 	Restart()
@@ -109,10 +110,12 @@ type Party struct {
 
 	mu        sync.Mutex
 	decisions decisions
-	chain     *handover.Chain // as stored; it ends beyond genesis once the node is switching
-	foreign   *handover.Chain // has signatures under this node's key that it did not make
-	behind    map[peer.ID]lag
-	missing   map[ledger.Origin]missingCut // by signer
+	// chain is the stored chain. Once the node is switching, it ends with the successor network.
+	chain *handover.Chain
+	// foreign is a chain with signatures under this node's key that the node did not make, or nil.
+	foreign *handover.Chain
+	behind  map[peer.ID]lag
+	missing map[ledger.Origin]missingCut // by signer
 }
 
 // decisions is the local state that the ledger does not hold.
@@ -120,7 +123,8 @@ type decisions struct {
 	Network ledger.Hash `json:"network"`
 	// Finish is the proposal that the administrator wants sealed despite loose ends.
 	Finish ledger.Hash `json:"finish,omitzero"`
-	// Assembler replaces the proposer, by R7.
+	// Assembler is the party that has taken over from the proposer, under rule R7 of the handover
+	// protocol.
 	Assembler ledger.Origin `json:"assembler,omitzero"`
 	// Signed is the successor that this node signed, noted before it does so. It distinguishes the
 	// node's own signature from a thief's, which may reach its log from a peer.

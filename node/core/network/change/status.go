@@ -46,11 +46,12 @@ type Status struct {
 
 // Answered is an invitation that this node has answered.
 type Answered struct {
-	Network string        `json:"network"` // its name
-	ID      ledger.Hash   `json:"id"`
-	From    string        `json:"from"`
-	Party   string        `json:"party"`
-	Key     ledger.Origin `json:"key"` // to be confirmed with the approvers
+	Network string      `json:"network"` // its name
+	ID      ledger.Hash `json:"id"`
+	From    string      `json:"from"`
+	Party   string      `json:"party"`
+	// Key is the key that answered. The administrator should confirm it with the approvers.
+	Key ledger.Origin `json:"key"`
 	// Expired means that the network has changed its parties without this key.
 	Expired bool `json:"expired,omitempty"`
 }
@@ -66,18 +67,21 @@ type Proposal struct {
 	Books   []BookChange `json:"books,omitempty"`
 	Abandon []string     `json:"abandon,omitempty"` // parties whose unfinished ballots are interrupted
 
-	Needed     int      `json:"needed"` // approvals, seals and signatures
+	// Needed is the number of parties that must approve, seal and sign.
+	Needed     int      `json:"needed"`
 	ApprovedBy []string `json:"approved_by"`
 	SealedBy   []string `json:"sealed_by"`
 	SignedBy   []string `json:"signed_by"`
-	Approved   bool     `json:"approved"` // by this node
+	// Approved means that this node has approved the proposal.
+	Approved bool `json:"approved"`
 	// UnderWay means that logs are being sealed, so the proposal can no longer be withdrawn.
-	UnderWay  bool     `json:"under_way"`
-	Assembler string   `json:"assembler"`
-	Stalled   bool     `json:"stalled,omitempty"`   // under way, but the assembler cannot finish
-	Next      string   `json:"next,omitempty"`      // what the administrators must do, if waiting is not enough
-	TakeOver  string   `json:"take_over,omitempty"` // the party to name for a takeover
-	Waiting   []string `json:"waiting,omitempty"`   // conditions for sealing, besides approvals
+	UnderWay  bool   `json:"under_way"`
+	Assembler string `json:"assembler"`
+	// Stalled means that the change is under way, but the assembler cannot finish it.
+	Stalled  bool     `json:"stalled,omitempty"`
+	Next     string   `json:"next,omitempty"`      // what the administrators must do, if waiting is not enough
+	TakeOver string   `json:"take_over,omitempty"` // the party to name for a takeover
+	Waiting  []string `json:"waiting,omitempty"`   // conditions for sealing, besides approvals
 	// LooseEnds cannot be completed after the change. The proposer must accept that with Finish.
 	LooseEnds []string `json:"loose_ends,omitempty"`
 	Outdated  []string `json:"outdated,omitempty"` // nodes that are not known to support handovers
@@ -292,7 +296,8 @@ func ruleChanges(old, next *ledger.Genesis) (changes []string) {
 	fields := func(g *ledger.Genesis) (all map[string]json.RawMessage) {
 		doc := g.GenesisDoc
 		doc.Nonce, doc.Members, doc.Cosigners, doc.Quorum, doc.Parties, doc.Predecessor = nil, nil, nil, 0, nil, nil
-		if len(old.Cosigners) == 0 && doc.KindStrength[ledger.KindWitness] == 0 { // the default that comes with cosigners
+		if len(old.Cosigners) == 0 && doc.KindStrength[ledger.KindWitness] == 0 {
+			// A network that gains cosigners gets this default, so it is not listed as a change.
 			doc.KindStrength = maps.Clone(doc.KindStrength)
 			delete(doc.KindStrength, ledger.KindWitness)
 		}

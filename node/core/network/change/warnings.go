@@ -14,7 +14,7 @@ import (
 	"pyvnode/node/core/health"
 )
 
-// Warnings returns what an administrator needs to know about the change of parties.
+// Warnings returns the warnings for an administrator about the change of parties.
 func (p *Party) Warnings(ctx context.Context) []health.Warning {
 	all := append(p.chainWarnings(), p.progressWarnings(ctx)...)
 	if c := p.o.Chain; !p.genesis.Names(p.own) {

@@ -46,7 +46,8 @@ type Service struct {
 	ctx     context.Context
 	stop    context.CancelFunc
 	running sync.WaitGroup
-	wake    chan struct{} // signals follow that the state has changed
+	// wake tells [Service.follow] that the state has changed.
+	wake    chan struct{}
 	decided chan struct{} // closed once a network is chosen
 
 	mu      sync.Mutex
@@ -58,7 +59,8 @@ type Service struct {
 // Start loads the state and resumes the protocol.
 func Start(o Options) *Service {
 	state, err := Read(o.Dir)
-	if err != nil { // must not stop the node from running
+	if err != nil {
+		// An unreadable state must not stop the node from running.
 		o.Log.Error("the list of parties invited to a new network cannot be read; continuing without it", "error", err)
 		state = new(State)
 	}

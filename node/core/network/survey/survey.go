@@ -66,16 +66,19 @@ type Options struct {
 
 // Survey maintains the [health.Comparisons] of a running node. It is safe for concurrent use.
 type Survey struct {
-	o      Options
-	urgent chan func(context.Context) // work for [Survey.Run], which ends it before the ledgers close
+	o Options
+	// urgent passes work to [Survey.Run], which stops that work before the ledgers are closed.
+	urgent chan func(context.Context)
 
 	saving sync.Mutex
 	saved  health.Comparisons // guarded by saving
 
-	mu       sync.Mutex
-	last     health.Comparisons
-	probes   probes // that compare ledgers
-	evidence probes // that ask for evidence
+	mu   sync.Mutex
+	last health.Comparisons
+	// probes holds the probes that compare ledgers.
+	probes probes
+	// evidence holds the probes that ask for evidence.
+	evidence probes
 	// syncBegan is when the newest sync began, and syncPolled is when a sync last called
 	// [Survey.Refresh].
 	syncBegan, syncPolled time.Time
@@ -88,9 +91,10 @@ type probes map[peer.ID]*probe
 type probe struct {
 	// These fields are guarded by Survey.mu.
 	running   bool
-	searching bool      // the peer is a party in another network, whose logs are being compared
-	began     time.Time // of the last run
-	covers    time.Time // the start of the last completed run
+	searching bool // the peer is a party in another network, whose logs are being compared
+	// began is the start of the last run.
+	began  time.Time
+	covers time.Time // the start of the last completed run
 
 	// searched is the digest of the last final ledger that was read from the peer. Only the running
 	// probe uses it, so it needs no lock.
@@ -169,7 +173,8 @@ func (s *Survey) Refresh(state health.SyncState, began time.Time) health.SyncSta
 	for _, p := range s.probes {
 		state.Comparing = state.Comparing || p.searching
 	}
-	for _, id := range sources { // a sync waits for one request to each, or a slow peer could delay it for ever
+	// A sync waits for only one request to each source, or a slow peer could delay it for ever.
+	for _, id := range sources {
 		p := s.evidence[id]
 		state.Comparing = state.Comparing || p == nil || p.covers.Before(began)
 	}
@@ -252,7 +257,7 @@ func (s *Survey) startProbes(ctx context.Context, probing *sync.WaitGroup, peers
 		info, syncs := syncing[id]
 		_, retired := s.standsIn(id)
 		unmatched := !info.Agrees && s.o.Store.Genesis().Names(party) && s.last[party].Matched.Before(due)
-		// A party that is full is only compared while a sync waits for its answer.
+		// A party that has no place for this node is probed only while a sync waits for its answer.
 		worthAsking := waiting || !info.Full
 
 		switch {

@@ -21,8 +21,9 @@ const maxKinds = 64
 // Source is a ledger to follow.
 type Source struct {
 	Reader *records.Reader
-	Live   *livecount.Ledger // of the current network; the caller keeps it up to date
-	Chain  *handover.Chain
+	// Live is the count of the current network. The caller keeps it up to date.
+	Live  *livecount.Ledger
+	Chain *handover.Chain
 	// MaySign returns nil once the node expects no more entries of its own log from peers. It may be nil.
 	MaySign func() error
 }
@@ -158,7 +159,8 @@ func (s *Source) startOf(network ledger.Hash, q *Query) *cursor {
 func (s *Source) read(ctx context.Context, q *Query, c *cursor, t turn) (*Page, error) {
 	successor := s.Reader.Genesis().Network()
 	if c.Network == successor {
-		var complete ledger.Origin // decided before the pager looks at the logs
+		// Whether the node's own log is complete must be decided before the pager reads the logs.
+		var complete ledger.Origin
 		if own, ok := s.Reader.Own(); ok && s.MaySign != nil && s.MaySign() == nil {
 			complete = own
 		}
@@ -187,7 +189,8 @@ func (s *Source) read(ctx context.Context, q *Query, c *cursor, t turn) (*Page, 
 func (s *Source) readEarlier(
 	ctx context.Context, q *Query, c *cursor, e *records.Earlier, successor ledger.Hash, t turn,
 ) (*Page, error) {
-	if !e.Certified() || len(e.Evidence()) > 0 { // otherwise every entry is final, and needs no count
+	// A certified ledger without forks needs no count, because all its entries are final.
+	if !e.Certified() || len(e.Evidence()) > 0 {
 		if _, err := e.Counted.Update(ctx, time.Now()); err != nil {
 			return nil, fmt.Errorf("count the confirmations of an earlier network: %w", err)
 		}

@@ -24,7 +24,8 @@ const (
 	maxRecords = 1000
 	maxBytes   = 1 << 20
 
-	maxCursorBytes = 4 << 20 // of the events' own cursors
+	// maxCursorBytes limits the total size of the cursors of a page's events.
+	maxCursorBytes = 4 << 20
 )
 
 // pager fills one page from the logs of one network.
@@ -35,9 +36,10 @@ type pager struct {
 	genesis   *ledger.Genesis
 	held      *store.Held
 	count     *livecount.Ledger
-	ended     bool          // no more entries will arrive
-	certified bool          // a quorum signed this ledger as final
-	complete  ledger.Origin // the node's own log, once the node no longer waits for its lost entries
+	ended     bool // no more entries will arrive
+	certified bool // a quorum signed this ledger as final
+	// complete is the node's own log, or zero while the node still waits for lost entries of that log.
+	complete ledger.Origin
 
 	cursor      *cursor
 	page        Page
@@ -155,7 +157,8 @@ func (p *pager) confirmed(o ledger.Origin) uint64 {
 
 // readDisputed continues along the confirmed branch of a forked log.
 func (p *pager) readDisputed(ctx context.Context, at *position) error {
-	for _, c := range p.held.Cited(at.Origin) { // each comes after its predecessor
+	// Cited lists each entry after its predecessor.
+	for _, c := range p.held.Cited(at.Origin) {
 		if c.Seq != at.Passed || !p.count.Standing(c.Origin, c.Seq, c.Hash).Confirmed {
 			continue
 		}
@@ -215,7 +218,8 @@ func (p *pager) resume(ctx context.Context, at *position) (bool, error) {
 		return false, nil
 	}
 
-	// A final ledger can lack the end of a log, but no record that was delivered as confirmed.
+	// A final ledger may lack the end of a log, and the cursor then moves back. But it must have every
+	// record that was delivered as confirmed.
 	kept := min(at.Confirmed, undisputed)
 	lacksConfirmedRecord := at.Delivered > kept && p.query.confirmedOnly()
 	if p.ended && kept < at.Passed && !lacksConfirmedRecord {

@@ -14,9 +14,10 @@ const turnPatience = 10 * time.Second
 // turn makes a request queue before it fills a page. One batch can wake thousands of followers, and their
 // pages would not fit into memory together.
 type turn struct {
-	answer  *inflight.Answer
-	wait    context.Context // done when the follower wants an answer
-	atLeast time.Time       // until then, it waits even after its timeout
+	answer *inflight.Answer
+	wait   context.Context // done when the follower wants an answer
+	// Until atLeast, the request waits for its turn even if wait is done.
+	atLeast time.Time
 }
 
 // fill fills a page during the request's turn. Without a turn, it leaves the cursor where it is, and

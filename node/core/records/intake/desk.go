@@ -158,8 +158,9 @@ func (d *Desk) readBallots(ctx context.Context) error {
 	return nil
 }
 
-// learn processes an open record, or a serve record in the node's own log. It does not judge whether
-// they are valid, so at worst a role or citation is required in vain.
+// learn processes a record that opens a ballot, or one with which this node serves a ballot. It does
+// not check whether the record is valid. At worst, the node then requires a role or a citation that
+// was not needed.
 func (d *Desk) learn(ctx context.Context, ref store.Ref) error {
 	entry, err := d.s.Get(ctx, ref)
 	if err != nil {

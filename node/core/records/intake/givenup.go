@@ -18,8 +18,9 @@ type GivenUp struct {
 	Until  time.Time
 }
 
-// RefuseGivenUp has i refuse the entries that the node gave up, unless the entries that they depend on
-// are stored or in the same file. lookup is called for each import. Call it before i is used.
+// RefuseGivenUp makes the importer i refuse the entries that the node gave up, unless the entries
+// that they depend on are stored or in the same file. lookup is called for each import. Call
+// RefuseGivenUp before i is used.
 func RefuseGivenUp(i *Importer, lookup func() GivenUp) { i.givenUp = &lookup }
 
 // givenUpCheck keeps given-up entries from a store that cannot accept them. The store would take such

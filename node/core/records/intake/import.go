@@ -56,12 +56,14 @@ func DetectFormat(in *bufio.Reader) (InputFormat, error) {
 
 // EntrySummary tallies the import of an entry file.
 type EntrySummary struct {
-	Read     int `json:"read"`   // complete entries read, up to the first error
-	Proofs   int `json:"proofs"` // pieces of evidence read, up to the first error
-	New      int `json:"new"`
-	Held     int `json:"held"`     // already stored
-	Uncited  int `json:"uncited"`  // disputed here, and skipped because no undisputed entry cites them
-	Evidence int `json:"evidence"` // pieces that are new or supersede stored ones
+	Read   int `json:"read"`   // complete entries read, up to the first error
+	Proofs int `json:"proofs"` // pieces of evidence read, up to the first error
+	New    int `json:"new"`
+	Held   int `json:"held"` // already stored
+	// Uncited counts the disputed entries that were skipped because no undisputed entry cites them.
+	Uncited int `json:"uncited"`
+	// Evidence counts the pieces of evidence that are new, or supersede stored ones.
+	Evidence int `json:"evidence"`
 }
 
 // ChainIndex identifies the newest record for each key in a chain file, which is the one that the
@@ -361,7 +363,9 @@ func (i *entryImport) takeBefore(invalid *ledger.InvalidError, batch []*ledger.E
 		if err == nil {
 			return result, invalid
 		}
-		if !errors.As(err, &invalid) { // on an earlier invalid entry, whose signature has only now become its log's last, retry
+		// Only a log's last signature is checked here, so a shorter batch can reveal an earlier invalid
+		// entry. The loop then retries with the entries before that one.
+		if !errors.As(err, &invalid) {
 			return result, err
 		}
 	}

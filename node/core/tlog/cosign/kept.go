@@ -14,7 +14,8 @@ import (
 )
 
 const (
-	maxKept     = 4096     // checkpoints; those of named parties are kept regardless
+	// maxKept limits the number of checkpoints. Those of named parties are kept regardless.
+	maxKept     = 4096
 	maxKeptFile = 32 << 20 // bytes
 )
 
@@ -32,7 +33,9 @@ type kept struct {
 
 type keptCheckpoint struct {
 	*proof.Signed
-	held bool // its entries were found; a repaired ledger can be behind the file for a while
+	// held means that the store has the checkpoint's entries. A repaired ledger can lack them for a
+	// while.
+	held bool
 }
 
 type keptFile struct {
