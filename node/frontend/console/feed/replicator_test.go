@@ -32,6 +32,11 @@ func TestReplicatorLogReportsEachChangeOnce(t *testing.T) {
 	}
 	start := &Replication{Peers: []health.Peer{north(then, nil)}, Links: []p2p.LinkInfo{{ID: "link", Sent: 7}}, Received: received(5),
 		Hosts: []replicate.HostInfo{host(replicate.HostGood, "", 100, 1)}}
+	failing := &Replication{
+		Peers: []health.Peer{north(time.Time{}, errors.New("refused"))},
+		Links: []p2p.LinkInfo{{ID: "link", LastError: "reset"}},
+		Hosts: []replicate.HostInfo{host(replicate.HostUnreachable, "no route", 0, 0)},
+	}
 	id := peer.ID("north").String()
 	for name, of := range map[string]struct {
 		before, after *Replication
@@ -44,6 +49,13 @@ func TestReplicatorLogReportsEachChangeOnce(t *testing.T) {
 			"2000  received 20 / 2000 " + peer.ID("link").String() + " sent 2 / 2000 " + id + " disconnected 0 / 2000 " + id + " failed 0 refused / " +
 				"2000 old:6666 failed 0 no route / 2000 old:6666 sent 3 / 2000 old:6666 refused 2"},
 		"a peer that is forgotten": {start, &Replication{Links: start.Links, Received: start.Received, Hosts: start.Hosts}, "2000 " + id + " disconnected 0"},
+		"a new connection has the time of the update": {
+			&Replication{}, &Replication{Peers: start.Peers}, "2000 " + id + " connected 0 /ip4/192.0.2.1",
+		},
+		"new errors are reported": {&Replication{}, failing, "2000 " + peer.ID("link").String() + " failed 0 reset / " +
+			"2000 " + id + " failed 0 refused / 2000 old:6666 failed 0 no route"},
+		"an unchanged error is not repeated":         {failing, failing, ""},
+		"a forgotten peer that was offline is quiet": {failing, &Replication{}, ""},
 	} {
 		var lines []string
 		for _, l := range ReplicatorLog(of.before, of.after, now) {
