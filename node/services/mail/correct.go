@@ -46,8 +46,13 @@ func readAddresses(v *vault.Vault, entries []uuid.UUID) (map[uuid.UUID]voterAddr
 // saveAddress stores the address chosen for a card in the voter's entry and the member list, where
 // later ballots and backups find it. A dry run only reports the change.
 func (a *audience) saveAddress(ctx context.Context, v *vault.Vault, m *Mailing) error {
+	if m.Address == "" && !m.Replace {
+		return nil
+	}
+
 	t := a.find(m.Only)
-	if m.Address == "" && !m.Replace || t.entry == uuid.Nil || t.proxy != "" {
+	// Only the voter's own address is stored, and only if the vault still has their entry.
+	if t.entry == uuid.Nil || t.proxy != "" {
 		return nil
 	}
 	voter, err := v.Get(t.entry)

@@ -13,7 +13,6 @@ import (
 
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
-	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/base/vault"
@@ -39,6 +38,9 @@ func (k Kind) ForDonors() bool { return k == Acknowledgement || k == Statement }
 
 // private reports whether messages of the kind must not be read by other members.
 func (k Kind) private() bool { return k == Card || k.ForDonors() }
+
+// linksToVotingPage reports whether messages of the kind are useless unless the voting page works.
+func (k Kind) linksToVotingPage() bool { return k == Card || k == Reminder }
 
 // Mailing is a request to send one kind of message to the voters of a ballot or the donors of a
 // book. By default it goes to everybody who can be emailed and has not been yet.
@@ -201,95 +203,6 @@ func (a *audience) key(o *outbox, t *target) deliveryKey {
 	return deliveryKey{a.Kind, a.subjects[0], t.ID}
 }
 
-// Send carries out a mailing. It returns once the messages are durably queued.
-func (s Sender) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report, error) {
-	spoken, err := m.check()
-	if err != nil {
-		return nil, err
-	}
-	sends := !m.DryRun && !m.Cancel && m.SampleTo == ""
-	var unreachable error
-	if sends && (m.Kind == Card || m.Kind == Reminder) {
-		unreachable = s.o.VerifyAddress(ctx) // slow, so not under the lock
-	}
-	var a *audience
-	err = s.withOutbox(ctx, v, func(o *outbox) (err error) {
-		a, err = s.audience(ctx, v, o, &m, spoken, true)
-		if err != nil {
-			return err
-		}
-		if a.Blocked == nil && s.config.Load().Setup == nil {
-			a.Blocked = explain.Error(errNoMailbox)
-		}
-		a.Unrecorded = s.unrecorded(a)
-		defer func() { err = cmp.Or(err, s.saveLeftOut(o, a)) }() // once the messages are queued or cancelled
-		if m.Cancel && !m.DryRun {
-			return a.cancel(o)
-		}
-		if err := a.choose(&m); err != nil {
-			return err
-		}
-		s.checkMemberLink(a, &m)
-		if m.Kind == Result && a.Blocked == nil && slices.ContainsFunc(a.targets, func(t *target) bool { return t.Selected }) {
-			if m.MemberLink {
-				if err := s.ensureMemberLink(ctx, a, !sends); err != nil {
-					return err
-				}
-			}
-			if warning := s.signResult(ctx, a, !sends); warning != "" {
-				a.Warnings = append(a.Warnings, warning)
-			}
-		}
-		if !sends && (!m.Replace || a.Blocked != nil) {
-			return nil
-		}
-		if a.Blocked != nil {
-			return a.Blocked
-		}
-		if unreachable != nil {
-			return unreachable
-		}
-		if err := a.saveAddress(ctx, v, &m); err != nil {
-			return err
-		}
-		if m.Replace {
-			return s.replaceCard(ctx, v, o, a, &m)
-		}
-		if err := a.enqueue(o, &m); err != nil {
-			return err
-		}
-		if m.Again && m.Only == "" { // everybody has a delivery again
-			s.notePage(a.Kind, a.subjects[0], true)
-			err = s.changeSummaries(func(all map[string]Summary) {
-				for _, subject := range a.subjects {
-					delete(all, summaryKey(a.Kind, subject))
-				}
-			})
-		}
-		return err
-	})
-	if err != nil {
-		return nil, err
-	}
-	a.finish()
-	if m.MemberLink && !m.Cancel && a.Preview != nil {
-		a.Preview = withMemberLink(a.Preview, "")
-	}
-	if m.SampleTo != "" && !m.DryRun {
-		if a.Preview == nil {
-			return nil, problem.Refuse(problem.ClassFailure, "no-recipients", "", "there is no message to show yet")
-		}
-		sample, err := s.addResultSecret(ctx, a.Preview, a.subjects[0])
-		if err != nil {
-			return nil, err
-		}
-		if err := s.sendNow(ctx, m.SampleTo, sample); err != nil {
-			return nil, err
-		}
-	}
-	return &a.Report, nil
-}
-
 // audience returns the recipients of a mailing with their states. See voters for allCodes.
 func (s *Service) audience(ctx context.Context, v *vault.Vault, o *outbox, m *Mailing, spoken language.Tag, allCodes bool) (a *audience, err error) {
 	if m.Kind.ForDonors() {
@@ -313,6 +226,7 @@ func (m *Mailing) check() (language.Tag, error) {
 		return problem.Refuse(problem.ClassUsage, "usage", hint, "%s", message)
 	}
 	spoken, known := locale.Find(m.Language)
+	isOneCard := m.Kind == Card && m.Only != ""
 	switch {
 	case !slices.Contains([]Kind{Card, Reminder, Result, Acknowledgement, Statement}, m.Kind):
 		return spoken, usage("choose card, reminder, result, acknowledgement or statement", "unknown kind of message")
@@ -320,11 +234,11 @@ func (m *Mailing) check() (language.Tag, error) {
 		return spoken, usage("choose one of "+locale.Names(), "unknown language")
 	case m.Kind == Statement && (m.Since == "" || m.Until == ""):
 		return spoken, usage("give its first and last date", "a statement needs a period")
-	case m.Address != "" && (m.Only == "" || m.Kind != Card):
+	case m.Address != "" && !isOneCard:
 		return spoken, usage("name the voter", "another address can be given only for one voter's card")
-	case m.Replace && (m.Only == "" || m.Kind != Card || m.SampleTo != ""):
+	case m.Replace && (!isOneCard || m.SampleTo != ""):
 		return spoken, usage("name the voter, and ask for no sample", "only one voter's card can be replaced")
-	case m.ToProxy && (m.Only == "" || m.Kind != Card):
+	case m.ToProxy && !isOneCard:
 		return spoken, usage("name the voter", "only one voter's card can be sent to a proxy")
 	case m.Cancel && (m.Only != "" || m.SampleTo != ""):
 		return spoken, usage("", "cancelling applies to the whole mailing")
@@ -373,7 +287,10 @@ func (a *audience) choose(m *Mailing) error {
 	}
 	for _, t := range a.targets {
 		fresh := t.State == NotSent || t.State == Cancelled || t.unclear
-		due := t.Obstacle == "" && !t.outdated && (fresh && a.Unrecorded == 0 || m.Again && t.State != Queued)
+		firstTime := fresh && a.Unrecorded == 0 // after a restore, any recipient may have been emailed
+		repeat := m.Again && t.State != Queued
+		canBeEmailed := t.Obstacle == "" && !t.outdated
+		due := canBeEmailed && (firstTime || repeat)
 		t.Held = due && fresh && t.Shared && a.Kind.private() && !m.Shared
 		t.Selected = due && !t.Held
 	}
@@ -518,7 +435,11 @@ func (a *audience) finish() {
 		if t.NewAddress != "" {
 			moved++
 		}
-		if t.compose != nil && (example == nil && t.Obstacle == "" || t.Selected && a.Selected == 1) {
+
+		// The preview is for the first selected recipient or, failing that, the first without an obstacle.
+		firstSelected := t.Selected && a.Selected == 1
+		firstPossible := example == nil && t.Obstacle == ""
+		if t.compose != nil && (firstSelected || firstPossible) {
 			example = t
 		}
 	}

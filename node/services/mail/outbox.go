@@ -105,6 +105,11 @@ type storedCard struct {
 	Language language.Tag     `json:"language"`
 }
 
+// wasAcceptedFor reports whether a server has accepted the message for an address. d may be nil.
+func (d *delivery) wasAcceptedFor(address string) bool {
+	return d != nil && d.State == Accepted && sameAddress(address, d.Address)
+}
+
 // ended returns a copy of a queued delivery in a final state.
 func (d delivery) ended(state State, reply string) *delivery {
 	d.State, d.At, d.Reply, d.Message = state, time.Now(), reply, nil

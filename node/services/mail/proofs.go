@@ -44,7 +44,8 @@ const receiptsWithheld = "gifts that were booked with a fee or a category get no
 func (s *Service) giftEntries(gifts []*treasury.Acknowledged, membersOnly bool) (entries []giftEntry, withheld bool) {
 	for _, a := range gifts[max(0, len(gifts)-maxReceipts):] {
 		g := &a.Gift
-		if membersOnly && (len(g.Moves) > 1 || g.Category != "" || g.Recipient != "") {
+		saysMoreThanLetter := len(g.Moves) > 1 || g.Category != "" || g.Recipient != ""
+		if membersOnly && saysMoreThanLetter {
 			withheld = true
 			continue
 		}

@@ -23,7 +23,9 @@ func (s *Service) VaultUsed(v *vault.Vault) {
 	}
 	version := s.vaultVersion()
 	last := s.counted.Swap(&version)
-	if sameVersion(p.refreshed, version) || p.queued == 0 && last != nil && sameVersion(*last, version) {
+	queueIsCurrent := sameVersion(p.refreshed, version)
+	summariesAreCurrent := last != nil && sameVersion(*last, version)
+	if queueIsCurrent || (p.queued == 0 && summariesAreCurrent) {
 		return
 	}
 	if err := s.Resume(context.Background(), v); err != nil {

@@ -42,22 +42,34 @@ type smtpTransport struct {
 }
 
 func (t *smtpTransport) send(ctx context.Context, from, to string, message []byte, proceed func() bool) *failure {
-	// RSET finds a connection that the server has dropped, and ends a transaction that failed.
-	if t.client != nil && (t.used >= perConnection || t.client.UpdateDeadline(quitTimeout) != nil || t.client.Reset() != nil) {
+	if t.client != nil && !t.resetForReuse() {
 		t.close()
 	}
 	if t.client != nil {
 		f := t.transact(ctx, from, to, message, proceed)
-		if f == nil || f.mayHaveArrived || f.scope != ofMailbox && (f.scope != unclear || !f.temporary) {
+		// A message that may have arrived is never repeated here.
+		if f == nil || f.mayHaveArrived || !f.mayBeConnectionLimit() {
 			return f
 		}
-		t.close() // the limit may be one per connection
+		t.close() // a new connection may be allowed to send it
 	}
 	if err := t.connect(ctx); err != nil {
 		t.close()
 		return t.connectionFailure(err)
 	}
 	return t.transact(ctx, from, to, message, proceed)
+}
+
+// resetForReuse reports whether the open connection can carry another message. It sends RSET, which
+// detects a connection that the server has dropped, and ends a transaction that failed.
+func (t *smtpTransport) resetForReuse() bool {
+	return t.used < perConnection && t.client.UpdateDeadline(quitTimeout) == nil && t.client.Reset() == nil
+}
+
+// mayBeConnectionLimit reports whether the cause may be a server's limit on the messages of one
+// connection. Such a limit looks like a failure of the mailbox, or like an unclear deferral.
+func (f *failure) mayBeConnectionLimit() bool {
+	return f.scope == ofMailbox || (f.scope == unclear && f.temporary)
 }
 
 func (t *smtpTransport) probe(ctx context.Context) *failure {

@@ -54,7 +54,9 @@ func (o *outbox) sweep(ctx context.Context, elections ballots.Reader, v *vault.V
 	}
 	live := map[record.ContentID][]*delivery{} // by ballot
 	for _, d := range o.deliveries {
-		if d.Card != nil || d.Replacement != nil || d.State == Queued && (d.Kind == Reminder || d.Kind == Result) {
+		holdsCode := d.Card != nil || d.Replacement != nil
+		dependsOnBallot := d.State == Queued && (d.Kind == Reminder || d.Kind == Result)
+		if holdsCode || dependsOnBallot {
 			live[d.Subject] = append(live[d.Subject], d)
 		}
 	}
@@ -99,6 +101,12 @@ type voterState struct {
 	left, voted, atDesk bool
 	formerVote          bool
 	proxy               string
+}
+
+// votesAsIn reports whether the voter still has the proxy that a message names, and still votes at a
+// desk or by card as it says.
+func (s voterState) votesAsIn(facts *voterFacts) bool {
+	return s.proxy == facts.Proxy && s.atDesk == (facts.Desk != "")
 }
 
 func isNotFound(err error) bool {
@@ -173,7 +181,7 @@ func (view *ballotView) needsNoReminder(d *delivery) string {
 		return "voted before it was sent"
 	case now.left:
 		return "left the roll before it was sent"
-	case known && then != nil && (now.proxy != then.Proxy || now.atDesk != (then.Desk != "")):
+	case known && then != nil && !now.votesAsIn(then):
 		return "the way of voting changed before it was sent"
 	}
 	return ""

@@ -3,8 +3,6 @@ package mail
 import (
 	"cmp"
 	"context"
-	"net/netip"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -14,8 +12,6 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
-	"pyvnode/node/apps/ballots/announce"
-	"pyvnode/node/apps/ballots/announce/sentence"
 	"pyvnode/node/apps/ballots/cards"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/problem"
@@ -42,17 +38,18 @@ type voterFacts struct {
 	Holder   string       `json:"holder,omitempty"` // their name
 }
 
-// voterLetter is the content of a message to one voter.
-type voterLetter struct {
-	voterFacts
-	card       *storedCard // nil if the message has no link
-	formerVote bool        // see [ballots.Voter.FormerVote]
-	toProxy    bool        // the card goes to the proxy holder
-	note       string      // see [Mailing.Note]
-}
-
-// voters returns the audience of a ballot's mailing. Without allCodes, it knows only the outbox's
-// codes, which is much faster.
+// voters returns the audience of a ballot's mailing, with a target for each voter who is still on the
+// roll. Without allCodes, it knows only the outbox's codes, which is much faster.
+//
+// The kind of message decides who reads it, and whether it has the voter's link:
+//
+//   - A card has the link. It goes to the voter, or on request to their proxy holder.
+//   - A reminder goes to the proxy holder if there is one, and otherwise to the voter. It has the
+//     link only if the voter's card email was accepted for the same address.
+//   - A result goes to the voter, and has no link.
+//
+// For example, if Hal holds Gina's proxy, Gina gets her card and the result. Hal gets the reminder
+// about her vote, without her link.
 func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mailing, spoken language.Tag, allCodes bool) (*audience, error) {
 	b, err := s.o.Elections.Status(ctx, ballots.BallotQuestion{Ballot: m.Of}, nil)
 	if err != nil {
@@ -65,115 +62,177 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 	if err != nil {
 		return nil, err
 	}
-	a := &audience{Report: Report{Kind: m.Kind, ID: b.ID, Title: b.Title, Blocked: bm.blocked(m.Kind)}, subjects: []record.ContentID{b.First()}}
-	a.public = bm.results
-	switch { // not in blocked, because queued messages outlast a change of this node's key
-	case b.Interrupted():
-		a.Blocked = &problem.Problem{Reason: "network-ended", Message: "a change of parties ended this vote before it was counted", Hint: "define it again"}
-	case !b.Is("registrar"):
-		a.Blocked = &problem.Problem{Reason: "not-registrar", Message: "another organisation runs this vote", Hint: "only its organiser can email the members"}
+
+	a := &audience{
+		Report:   Report{Kind: m.Kind, ID: b.ID, Title: b.Title, Blocked: bm.blockedForNewMail(m.Kind)},
+		subjects: []record.ContentID{b.First()},
+		public:   bm.results,
 	}
-	restored := slices.ContainsFunc(status.Warnings, func(w health.Warning) bool { return w.Reason == "restored" })
-	if restored && m.Kind == Card && m.Cards != "" {
-		a.Warnings = append(a.Warnings, "cards emailed since the restored backup are not on record: replace those whose address has changed")
-	}
-	if doubt := r.Doubt(); doubt != "" && m.Kind != Result && a.Blocked == nil {
-		a.Warnings = append(a.Warnings, doubt)
-	}
-	if status.Address != nil && status.Address.Kind == health.AddressLAN && a.Blocked == nil {
-		a.Warnings = append(a.Warnings, "the link works only on the Wi-Fi that this computer is using now")
-	}
-	if status.Address != nil && health.AwaitsPhone(status.Address) && a.Blocked == nil {
-		a.Warnings = append(a.Warnings, problem.MessageOf(health.ErrNoPhone))
-	}
-	var printed map[election.CardKey]cards.Held
-	var counted *results
+	a.warnOfLinks(m, &status, r.Doubt())
+
+	targets := targetBuilder{ballotMailing: bm, request: m, outbox: o, spoken: spoken}
 	switch {
 	case m.Kind == Card && allCodes && b.Phase != election.PhaseClosed:
-		printed, err = s.printedCards(v, b, m.Cards)
+		targets.printed, err = s.printedCards(v, b, m.Cards)
 	case m.Kind == Result && a.Blocked == nil:
-		counted, err = s.readResults(ctx, b)
+		targets.counted, err = s.readResults(ctx, b)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if counted != nil {
+	if counted := targets.counted; counted != nil {
 		a.Blocked = counted.blocked()
 		a.Warnings = append(a.Warnings, tieWarnings(counted, o.summaries[summaryKey(Result, b.First())])...)
 		a.isMeeting = b.IsMeeting
 	}
-	byID := make(map[string]*registry.NamedVoter, len(voters))
+
+	if a.targets, err = targets.build(v, voters); err != nil {
+		return nil, err
+	}
+	return a, nil
+}
+
+// warnOfLinks adds the reasons why voting links may not work, or may reach the wrong person. doubt is
+// the result of [registry.Registry.Doubt].
+func (a *audience) warnOfLinks(m *Mailing, status *health.Status, doubt string) {
+	restored := slices.ContainsFunc(status.Warnings, func(w health.Warning) bool { return w.Reason == "restored" })
+	if restored && m.Kind == Card && m.Cards != "" {
+		a.Warnings = append(a.Warnings, "cards emailed since the restored backup are not on record: replace those whose address has changed")
+	}
+	if a.Blocked != nil {
+		return
+	}
+
+	if doubt != "" && m.Kind != Result {
+		a.Warnings = append(a.Warnings, doubt)
+	}
+	if status.Address != nil && status.Address.Kind == health.AddressLAN {
+		a.Warnings = append(a.Warnings, "the link works only on the Wi-Fi that this computer is using now")
+	}
+	if status.Address != nil && health.AwaitsPhone(status.Address) {
+		a.Warnings = append(a.Warnings, problem.MessageOf(health.ErrNoPhone))
+	}
+}
+
+// targetBuilder turns the voters of a ballot into the targets of one mailing.
+type targetBuilder struct {
+	*ballotMailing
+	request *Mailing
+	outbox  *outbox
+	spoken  language.Tag                    // the language for voters who have none
+	printed map[election.CardKey]cards.Held // nil unless cards are being sent
+	counted *results                        // nil unless a result is being sent
+
+	// These are set by build.
+	byID      map[string]*registry.NamedVoter
+	addresses map[uuid.UUID]voterAddresses
+	traced    traces
+}
+
+// build returns a target for each voter who is still on the roll.
+func (tb *targetBuilder) build(v *vault.Vault, voters []registry.NamedVoter) (all []*target, err error) {
+	tb.byID = make(map[string]*registry.NamedVoter, len(voters))
 	var entries []uuid.UUID
 	for i := range voters {
-		byID[voters[i].VoterID] = &voters[i]
+		tb.byID[voters[i].VoterID] = &voters[i]
 		if entry := voters[i].Entry; entry != nil {
 			entries = append(entries, *entry)
 		}
 	}
-	addresses, err := readAddresses(v, entries)
-	if err != nil {
+	if tb.addresses, err = readAddresses(v, entries); err != nil {
 		return nil, err
 	}
-	traced := s.config.Load().Traces[b.First()]
+	tb.traced = tb.s.config.Load().Traces[tb.ballot.First()]
+
 	for i := range voters {
-		voter := &voters[i]
-		if !entitled(&voter.Voter) {
-			continue
+		if entitled(&voters[i].Voter) {
+			all = append(all, tb.target(&voters[i]))
 		}
-		l := voterLetter{voterFacts: voterFacts{Name: voter.Name(), Proxy: voter.Proxy}, formerVote: voter.FormerVote, note: m.Note}
-		if voter.Desk != nil {
-			l.Desk = voter.By
-		}
-		reader := voter
-		if holder := byID[voter.Proxy]; holder != nil {
-			l.Holder = holder.Name()
-			if m.Kind == Reminder {
-				reader = holder
-			}
-		}
+	}
+	return all, nil
+}
 
-		emailed := o.deliveries[deliveryKey{Card, b.First(), reader.VoterID}]
-		t := contact(reader, emailed, addresses)
-		if holder := byID[voter.Proxy]; holder != nil && m.goesToProxy(voter, emailed) {
-			t.redirect(contact(holder, o.deliveries[deliveryKey{Card, b.First(), holder.VoterID}], addresses))
-			l.toProxy = true
-		}
-		t.ID = voter.VoterID
-		t.voted = voter.Stands == election.ActionCast && !b.IsMeeting
-		if held, ok := printed[deref(voter.Card)]; ok && t.card == nil {
-			t.card = &storedCard{held.Code.Print(), held.Ballot, *voter.Card, voter.Commit, held.Language}
-			t.trace = traced.of(t.card)
-		}
-		if t.card != nil {
-			l.Language = t.card.Language
-		}
-		if reader.Person != nil {
-			l.Language = cmp.Or(l.Language, locale.Spoken(reader.Person.Language))
-		}
-		l.Language = cmp.Or(l.Language, spoken, locale.Spoken(b.Language))
+// target returns the recipient and the content of the message about one voter.
+func (tb *targetBuilder) target(voter *registry.NamedVoter) *target {
+	kind := tb.request.Kind
+	holder := tb.byID[voter.Proxy]
+	reader := voter
+	if holder != nil && kind == Reminder {
+		reader = holder
+	}
 
-		switch m.Kind {
-		case Card:
-			t.bindCard(voter, emailed)
-		case Reminder:
-			// A reminder is never the first to carry the link to an address.
-			if reader != voter || emailed == nil || emailed.State != Accepted || !sameAddress(t.Address, emailed.Address) {
-				t.card = nil
-			}
-			if t.voted && !voter.FormerVote {
-				t.Obstacle = Voted
-			}
-		case Result:
+	emailed := tb.emailedCard(reader)
+	t := contact(reader, emailed, tb.addresses)
+	toProxy := holder != nil && tb.request.goesToProxy(voter, emailed)
+	if toProxy {
+		t.redirect(contact(holder, tb.emailedCard(holder), tb.addresses))
+	}
+	t.ID = voter.VoterID
+	t.voted = voter.Stands == election.ActionCast && !tb.ballot.IsMeeting
+	if held, ok := tb.printed[deref(voter.Card)]; ok && t.card == nil {
+		t.card = &storedCard{held.Code.Print(), held.Ballot, *voter.Card, voter.Commit, held.Language}
+		t.trace = tb.traced.of(t.card)
+	}
+
+	// The card's language applies even to a message without a link, so it is read before the card is dropped.
+	l := voterLetter{
+		voterFacts: factsOf(voter, holder, tb.languageOf(reader, t.card)),
+		formerVote: voter.FormerVote,
+		toProxy:    toProxy,
+		note:       tb.request.Note,
+	}
+
+	switch kind {
+	case Card:
+		t.bindCard(voter, emailed)
+	case Reminder:
+		// A reminder is never the first to carry the link to an address.
+		if reader != voter || !emailed.wasAcceptedFor(t.Address) {
 			t.card = nil
 		}
-		l.card = t.card
-		t.voter = &l.voterFacts
-		if m.Kind == Reminder || t.card != nil || counted != nil {
-			t.compose = func(sample bool) *Letter { return bm.letter(m.Kind, l, counted, sample) }
+		if t.voted && !voter.FormerVote {
+			t.Obstacle = Voted
 		}
-		a.targets = append(a.targets, t)
+	case Result:
+		t.card = nil
 	}
-	return a, nil
+
+	l.card = t.card
+	t.voter = &l.voterFacts
+	if kind == Reminder || t.card != nil || tb.counted != nil {
+		t.compose = func(sample bool) *Letter { return tb.letter(kind, l, tb.counted, sample) }
+	}
+	return t
+}
+
+// emailedCard returns the delivery of a voter's card, or nil.
+func (tb *targetBuilder) emailedCard(voter *registry.NamedVoter) *delivery {
+	return tb.outbox.deliveries[deliveryKey{Card, tb.ballot.First(), voter.VoterID}]
+}
+
+// languageOf returns the first language that is set: the card's, the reader's, the mailing's or the
+// ballot's. card may be nil.
+func (tb *targetBuilder) languageOf(reader *registry.NamedVoter, card *storedCard) language.Tag {
+	var ofCard, ofReader language.Tag
+	if card != nil {
+		ofCard = card.Language
+	}
+	if reader.Person != nil {
+		ofReader = locale.Spoken(reader.Person.Language)
+	}
+	return cmp.Or(ofCard, ofReader, tb.spoken, locale.Spoken(tb.ballot.Language))
+}
+
+// factsOf returns the private facts of a voter's message. holder is nil if the voter has no proxy.
+func factsOf(voter, holder *registry.NamedVoter, spoken language.Tag) voterFacts {
+	facts := voterFacts{Name: voter.Name(), Language: spoken, Proxy: voter.Proxy}
+	if voter.Desk != nil {
+		facts.Desk = voter.By
+	}
+	if holder != nil {
+		facts.Holder = holder.Name()
+	}
+	return facts
 }
 
 // contact returns a voter with the address that an officer gave last, in the member list or for their
@@ -203,7 +262,8 @@ func contact(voter *registry.NamedVoter, emailed *delivery, addresses map[uuid.U
 // goesToProxy reports whether a voter's card goes to their proxy holder: on request, or because it did before.
 func (m *Mailing) goesToProxy(voter *registry.NamedVoter, emailed *delivery) bool {
 	requested := m.ToProxy && m.Only == voter.VoterID
-	return m.Kind == Card && (requested || emailed != nil && emailed.Proxy == voter.Proxy)
+	wentBefore := emailed != nil && emailed.Proxy == voter.Proxy
+	return m.Kind == Card && (requested || wentBefore)
 }
 
 // redirect addresses a voter's card to their proxy holder.
@@ -258,6 +318,18 @@ func deref(key *election.CardKey) election.CardKey {
 }
 
 const reasonNoPage = "no-address"
+
+// blockedForNewMail is like blocked, with two more reasons that apply only to new messages. Queued
+// messages outlast a change of the parties or of this node's key.
+func (bm *ballotMailing) blockedForNewMail(kind Kind) *problem.Problem {
+	switch {
+	case bm.ballot.Interrupted():
+		return &problem.Problem{Reason: "network-ended", Message: "a change of parties ended this vote before it was counted", Hint: "define it again"}
+	case !bm.ballot.Is("registrar"):
+		return &problem.Problem{Reason: "not-registrar", Message: "another organisation runs this vote", Hint: "only its organiser can email the members"}
+	}
+	return bm.blocked(kind)
+}
 
 // blocked returns the reason why a kind of message cannot be sent now, or nil.
 func (bm *ballotMailing) blocked(kind Kind) *problem.Problem {
@@ -317,128 +389,6 @@ func (s *Service) printedCards(v *vault.Vault, b *ballots.BallotStatus, extra st
 		}
 	}
 	return byKey, nil
-}
-
-// letter writes a message of any kind. A sample has no working code.
-func (bm *ballotMailing) letter(kind Kind, l voterLetter, counted *results, sample bool) *Letter {
-	switch kind {
-	case Card:
-		return bm.cardLetter(l, sample)
-	case Reminder:
-		return bm.reminderLetter(l, sample)
-	}
-	return bm.resultLetter(l, counted)
-}
-
-// begin starts a letter about the ballot.
-func (bm *ballotMailing) begin(l voterLetter, subject, name string) composer {
-	c := newLetter(l.Language, subject, "Title", bm.ballot.Title, "Name", l.Name)
-	c.say("greeting", "Name", name)
-	c.sayIf(bm.ballot.Test, "rehearsal")
-	return c
-}
-
-// addLink adds the voter's link, and the code for typing it.
-func (bm *ballotMailing) addLink(c composer, l voterLetter, sample bool) {
-	code, err := election.ParseCode(l.card.Code)
-	if sample || err != nil { // a stored code always parses
-		code = election.NewCode()
-		c.say("sample")
-	}
-	link := cards.Link(bm.page+"/", l.Language, code, bm.s.o.Genesis.Network(), l.card.Ballot)
-	if isOld := bm.s.o.PageIsOld; isOld == nil || !isOld() {
-		link = cards.WithName(link, l.Name)
-	}
-	c.add(Block{Text: c.text("vote"), URL: link})
-	c.add(Block{Text: c.text("type-code", "Page", isolate(c, bm.page)), Code: code.Print()})
-	c.sayIf(isOnLocalNetwork(bm.page), "wifi")
-	if l.Holder != "" && !l.toProxy {
-		c.say("card.proxy", "Holder", l.Holder)
-	} else {
-		c.say("private")
-	}
-}
-
-// isOnLocalNetwork reports whether a page is at a private IP address.
-func isOnLocalNetwork(page string) bool {
-	u, err := url.Parse(page)
-	if err != nil {
-		return false
-	}
-	ip, err := netip.ParseAddr(u.Hostname())
-	return err == nil && (ip.IsPrivate() || ip.IsLinkLocalUnicast())
-}
-
-// isolate keeps left-to-right text, such as a URL, in order inside a right-to-left sentence.
-func isolate(c composer, text string) string {
-	if c.Direction() == "rtl" {
-		return "\u2066 " + text + " \u2069" // the spaces keep the marks out of a detected link
-	}
-	return text
-}
-
-func (bm *ballotMailing) cardLetter(l voterLetter, sample bool) *Letter {
-	d := bm.ballot.Definition
-	reader := l.Name
-	subject := "card.subject"
-	if l.toProxy {
-		reader = l.Holder
-		subject = "card.proxy-subject" // mail programs fold messages with the same subject
-	}
-	c := bm.begin(l, subject, reader)
-	for line := range strings.Lines(l.note) {
-		if line = strings.TrimSpace(line); line != "" {
-			c.add(Block{Text: line})
-		}
-	}
-	c.sayIf(l.toProxy, "card.for-proxy", "Name", l.Name)
-
-	sentences := []string{c.text("card.invitation", "Organisation", bm.organisation, "Title", bm.ballot.Title)}
-	opens, secrecy := "opens", "card.recorded"
-	switch m := d.Meeting; {
-	case d.Sealed != nil, m != nil && m.Secret:
-		secrecy = "card.secret"
-	case m != nil && !m.Recorded:
-		secrecy = "card.mixed"
-	}
-	if d.Meeting != nil {
-		opens = "card.meeting-starts"
-	}
-	if d.Opens != "" && bm.ballot.Phase == election.PhaseDefined {
-		sentences = append(sentences, c.text(opens, "When", c.When(d.Opens, d.Zone)))
-	}
-	if deadline := announce.Deadline(bm.ballot); deadline != nil {
-		sentences = append(sentences, sentence.Plain(c.Texts, deadline))
-	}
-	c.add(Block{Text: strings.Join(sentences, " ")})
-	c.sayIf(l.formerVote, "former-vote", "Title", bm.ballot.Title)
-	bm.addLink(c, l, sample)
-	c.sayIf(d.Meeting != nil, "card.meeting")
-	c.sayIf(d.Meeting == nil, "card.keep")
-	c.say(secrecy)
-	c.sayIf(d.Contact != "", "contact", "Contact", d.Contact)
-	return c.Letter
-}
-
-func (bm *ballotMailing) reminderLetter(l voterLetter, sample bool) *Letter {
-	d := bm.ballot.Definition
-	c := bm.begin(l, "reminder.subject", cmp.Or(l.Holder, l.Name))
-	c.sayIf(l.formerVote, "former-vote", "Title", bm.ballot.Title)
-	c.sayIf(l.Holder == "" && !l.formerVote, "reminder.missing", "Title", bm.ballot.Title)
-	c.sayIf(l.Holder != "" && !l.formerVote, "reminder.proxy", "Name", l.Name, "Title", bm.ballot.Title)
-	c.announce(announce.Deadline(bm.ballot))
-	switch {
-	case l.Desk != "":
-		c.say("reminder.desk", "Desk", l.Desk)
-	case l.card != nil:
-		bm.addLink(c, l, sample)
-	default:
-		c.say("reminder.card")
-		c.add(Block{Text: c.text("vote"), URL: bm.page + "/" + c.Language})
-	}
-	c.say("reminder.meanwhile")
-	c.sayIf(d.Contact != "", "contact", "Contact", d.Contact)
-	return c.Letter
 }
 
 // notePage records the voting page in emailed cards, so that a change of the address is reported.
