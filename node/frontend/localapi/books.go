@@ -46,9 +46,10 @@ func (b remoteBooks) Check(ctx context.Context, q books.BookQuestion, p problem.
 }
 
 func (b remoteBooks) Act(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
-	// These acts write several records, and the node may switch to a new network between them. A
-	// fixed header makes it safe to repeat the act then.
-	if a.Header == nil && !a.DryRun && (a.Batch != nil || a.Correct != nil || a.Opening != nil) {
+	// The node may switch to a new network between two records of an act. A fixed header makes it
+	// safe to repeat the act then.
+	writesSeveralRecords := a.Batch != nil || a.Correct != nil || a.Opening != nil
+	if a.Header == nil && !a.DryRun && writesSeveralRecords {
 		header, err := record.NewHeader(time.Now(), rand.Reader)
 		if err != nil {
 			return nil, err

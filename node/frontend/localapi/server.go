@@ -538,7 +538,8 @@ func (s *Server) pairs(w http.ResponseWriter, r *http.Request) error {
 
 // datastoreKey validates a key, since go-datastore panics on invalid ones.
 func datastoreKey(text string) (ds.Key, error) {
-	if text == "" || text[0] != '/' || len(text) > 1 && text[len(text)-1] == '/' {
+	hasTrailingSlash := text != "/" && strings.HasSuffix(text, "/")
+	if !strings.HasPrefix(text, "/") || hasTrailingSlash {
 		return ds.Key{}, &requestError{fmt.Errorf("%q is not a key", record.Shorten(text))}
 	}
 	return ds.RawKey(text), nil

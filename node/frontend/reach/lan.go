@@ -59,7 +59,9 @@ func findLAN() (netip.Addr, bool) {
 func bestLAN(all []localAddress, routed netip.Addr) (netip.Addr, bool) {
 	all = slices.DeleteFunc(slices.Clone(all), func(a localAddress) bool {
 		shared := a.isUp() && a.flags&net.FlagPointToPoint == 0
-		return !a.ip.Is4() || !a.ip.IsGlobalUnicast() || !shared || a.isVirtual() && a.ip != routed
+		unicastIPv4 := a.ip.Is4() && a.ip.IsGlobalUnicast()
+		internalToMachine := a.isVirtual() && a.ip != routed
+		return !unicastIPv4 || !shared || internalToMachine
 	})
 	if len(all) == 0 {
 		return netip.Addr{}, false

@@ -94,7 +94,10 @@ func (s *Service) CheckDeadline(ctx context.Context, deadline, noticed time.Time
 	from := s.checked
 	s.mu.Unlock()
 
-	if asleep && !needed || !asleep && s.worksNow(ctx) {
+	if asleep && !needed { // voters used a partner's address, or this node has never served one
+		return
+	}
+	if !asleep && s.worksNow(ctx) {
 		return
 	}
 	if from.IsZero() || from.After(justBefore) {
@@ -149,7 +152,9 @@ func (s *Service) Outages(from, until time.Time) (within []Outage) {
 	}
 
 	for _, o := range all.Outages {
-		if o.Until.Sub(o.From) < minOutage && !o.AtDeadline || !o.Until.After(from) || !o.From.Before(until) {
+		reportable := o.Until.Sub(o.From) >= minOutage || o.AtDeadline
+		overlapsPeriod := o.Until.After(from) && o.From.Before(until)
+		if !reportable || !overlapsPeriod {
 			continue
 		}
 		if o.From.Before(from) {

@@ -73,7 +73,8 @@ func destinationsOf(h host.Host, id peer.ID, u *url.URL) destinations {
 func peerDestinations(own []netip.Addr, scheme string) destinations {
 	return func(to netip.AddrPort) bool {
 		ip := to.Addr().Unmap()
-		return slices.Contains(own, ip) || scheme == "https" && to.Port() == 443 && isPublic(ip)
+		isPublicHTTPS := scheme == "https" && to.Port() == 443 && isPublic(ip)
+		return slices.Contains(own, ip) || isPublicHTTPS
 	}
 }
 

@@ -290,10 +290,15 @@ func (s *Service) resolve(ctx context.Context, a settings.Address) (settings.Add
 		return a, problem.Refuse(problem.ClassUsage, "usage", "write a name that belongs to your organisation", "the name %s is only an example", name)
 	}
 	publicCA := !a.Proxy && a.URL.Scheme == "https" && s.o.TLS == settings.TLSByACME && s.o.Directory == settings.LetsEncrypt
-	if publicCA && (!certmagic.SubjectQualifiesForPublicCert(name) || scopeOf(name) != internet || !strings.ContainsAny(name, ".:")) {
+	if publicCA && !canHavePublicCertificate(name) {
 		return a, problem.Refuse(problem.ClassUsage, "usage", "for phones on the same Wi-Fi, choose the local network instead", "%s cannot be reached from the internet", name)
 	}
 	return a, nil
+}
+
+// canHavePublicCertificate reports whether a host is a qualified name or an IP address on the internet.
+func canHavePublicCertificate(host string) bool {
+	return certmagic.SubjectQualifiesForPublicCert(host) && scopeOf(host) == internet && strings.ContainsAny(host, ".:")
 }
 
 // switchTo closes the current endpoint and forgets its tests. The caller holds changing.

@@ -199,8 +199,11 @@ func (s *Service) watch(ctx context.Context) {
 		s.state.Voting = a.URL
 	}
 	s.mu.Unlock()
-	due := voting || a.Problem != nil
-	if a.Tested.IsZero() && a.Kind != health.AddressSeparate || due && time.Since(a.Tested) >= watchInterval {
+
+	needsFirstTest := a.Tested.IsZero() && a.Kind != health.AddressSeparate
+	watched := voting || a.Problem != nil
+	needsRetest := watched && time.Since(a.Tested) >= watchInterval
+	if needsFirstTest || needsRetest {
 		s.test(ctx, false)
 	}
 }

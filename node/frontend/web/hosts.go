@@ -19,8 +19,7 @@ func (s *Server) answersToHost(host string) bool {
 			return true
 		}
 		// Rebinding needs a name, so IP addresses are safe.
-		bound, err := netip.ParseAddrPort(s.listener.Addr().String())
-		if err == nil && (bound.Addr().Unmap() == addr || bound.Addr().IsUnspecified() && IsOwnAddress(addr)) {
+		if s.listensOn(addr) {
 			return true
 		}
 	}
@@ -33,6 +32,16 @@ func (s *Server) answersToHost(host string) bool {
 		}
 	}
 	return false
+}
+
+// listensOn reports whether the listener is bound to an address, or to all of this machine's addresses
+// including that one.
+func (s *Server) listensOn(addr netip.Addr) bool {
+	bound, err := netip.ParseAddrPort(s.listener.Addr().String())
+	if err != nil {
+		return false
+	}
+	return bound.Addr().Unmap() == addr || (bound.Addr().IsUnspecified() && IsOwnAddress(addr))
 }
 
 // IsOwnAddress reports whether an address is one of this machine.

@@ -14,7 +14,8 @@ const outOfTouchHeader = "Pyvnode-Out-Of-Touch"
 // that catches up during a read may still have given an incomplete answer.
 func (x *Exchange) checkOutOfTouch() {
 	check := x.server.o.OutOfTouch
-	if check == nil || x.Method != http.MethodGet || !x.server.site.Public && !x.LoggedIn() {
+	maySeeLedger := x.server.site.Public || x.LoggedIn()
+	if check == nil || x.Method != http.MethodGet || !maySeeLedger {
 		return
 	}
 	if x.outOfTouch = check(); x.outOfTouch != nil {
@@ -37,8 +38,16 @@ func (x *Exchange) markIncomplete(encoded []byte) []byte {
 // warnsOfRollback reports whether a page must say that the node may lack records. Once the node writes
 // again, visitors get the more specific notices of the ballots instead.
 func (x *Exchange) warnsOfRollback() bool {
-	w := x.outOfTouch
-	return w != nil && (w.Reason == health.MayBeBehind || w.Reason == health.MayHaveLost && x.LoggedIn())
+	if x.outOfTouch == nil {
+		return false
+	}
+	switch x.outOfTouch.Reason {
+	case health.MayBeBehind:
+		return true
+	case health.MayHaveLost:
+		return x.LoggedIn()
+	}
+	return false
 }
 
 // warnsOfCounting reports whether a page must say that the states of records are not yet known.

@@ -85,8 +85,9 @@ func (x *Exchange) menuLinks(entries []MenuEntry, page string) (links []menuLink
 		case listed:
 			link.Here = m.Page == section
 		default:
-			link.Here = m.Page == page || strings.HasPrefix(x.URL.Path+"/", m.Path+"/") ||
-				m.Owns != "" && strings.HasPrefix(x.URL.Path, m.Owns+"/")
+			belowEntry := strings.HasPrefix(x.URL.Path+"/", m.Path+"/")
+			belowOwnedPath := m.Owns != "" && strings.HasPrefix(x.URL.Path, m.Owns+"/")
+			link.Here = m.Page == page || belowEntry || belowOwnedPath
 		}
 		links = append(links, link)
 	}

@@ -60,7 +60,8 @@ func LinkURL(pages string, code election.Code) string { return pages + LinkPath 
 func ParseLink(link string) (pages string, code election.Code, err error) {
 	pages, fragment, _ := strings.Cut(strings.TrimSpace(link), LinkPath+"#")
 	u, invalid := url.Parse(pages)
-	if code, err = election.ParseCode(fragment); err != nil || invalid != nil || u.Scheme != "http" && u.Scheme != "https" {
+	isWebURL := invalid == nil && (u.Scheme == "http" || u.Scheme == "https")
+	if code, err = election.ParseCode(fragment); err != nil || !isWebURL {
 		return "", code, problem.Refuse(problem.ClassUsage, "bad-link", "copy all of it, including the code after the #", "this is not a member link")
 	}
 	return pages, code, nil

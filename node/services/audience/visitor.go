@@ -56,7 +56,8 @@ func (v Visitor) Reads(ctx context.Context, s *Subject) (shared string, ok bool,
 	return "", s.Everyone, nil
 }
 
-// sharedPass returns "" unless a token still opens a subject.
+// sharedPass returns a pass for a subject that other visitors have too. It returns "" if the token is
+// for another subject, or no longer opens this one.
 func (g *Gate) sharedPass(ctx context.Context, t token, s *Subject) (string, error) {
 	subject, detail, _ := strings.Cut(t.scope, "-")
 	if subject != s.ID.String() {
@@ -74,7 +75,12 @@ func (g *Gate) sharedPass(ctx context.Context, t token, s *Subject) (string, err
 		return "", err
 	}
 	roll := token{rollToken, fmt.Sprintf("%s-%d-%d", subject, len(s.Versions), state.Revoked), t.expires}
-	if t.scope == roll.scope || t.kind == cardToken && state.Registration != nil && !state.Replaced && !state.Withdrawn {
+
+	// A roll pass names the ballot's numbers of versions and of revoked cards, so it ends when either
+	// changes. A card's pass lasts for as long as the card is valid.
+	rollIsUnchanged := t.scope == roll.scope
+	hasValidCard := t.kind == cardToken && state.Registration != nil && !state.Replaced && !state.Withdrawn
+	if rollIsUnchanged || hasValidCard {
 		return g.sign(roll), nil
 	}
 	return "", nil

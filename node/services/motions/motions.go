@@ -84,7 +84,9 @@ func (f Finder) Carried(ctx context.Context) (all []books.Motion, err error) {
 		return nil, err
 	}
 	listed = slices.DeleteFunc(listed, func(b ballots.ListedBallot) bool {
-		return !b.Official || b.Test || b.Phase != election.PhaseClosed && !b.IsMeeting
+		binding := b.Official && !b.Test
+		mayHaveResults := b.Phase == election.PhaseClosed || b.IsMeeting // a meeting counts its items as it goes
+		return !binding || !mayHaveResults
 	})
 	for _, b := range slices.Backward(listed[max(0, len(listed)-maxOffered):]) {
 		some, err := f.decidedIn(ctx, &b)

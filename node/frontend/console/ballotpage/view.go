@@ -96,7 +96,8 @@ func (b View) OwnTrusteeState() ballots.TrusteeState {
 
 // Reschedules reports whether the user can move the planned end on this node.
 func (b View) Reschedules() bool {
-	return b.Registers() && !b.IsMeeting && (b.Phase == election.PhaseDefined || b.Phase == election.PhaseOpen)
+	hasNotEnded := b.Phase == election.PhaseDefined || b.Phase == election.PhaseOpen
+	return b.Registers() && !b.IsMeeting && hasNotEnded
 }
 
 // Zone returns the name of the time zone in which forms show the ballot's times.

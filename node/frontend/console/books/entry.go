@@ -77,7 +77,7 @@ func (h *Handlers) readEntryForm(x *web.Exchange) (*entryData, error) {
 		data.readParts(x)
 	}
 	data.Fields = slices.DeleteFunc(slices.Clone(data.Fields), func(f entryField) bool {
-		return !f.Must && (f.Kind == kindPromise && len(b.Promises) == 0 || f.Kind == kindCarried && len(data.Motions) == 0)
+		return !f.Must && data.hasNothingToOffer(f)
 	})
 	return data, nil
 }
@@ -88,6 +88,17 @@ func (h *Handlers) showEntry(x *web.Exchange) error {
 		return err
 	}
 	return x.ShowPage("entry", data)
+}
+
+// hasNothingToOffer reports whether a field offers promises or carried motions, and there are none.
+func (d *entryData) hasNothingToOffer(f entryField) bool {
+	switch f.Kind {
+	case kindPromise:
+		return len(d.Book.Promises) == 0
+	case kindCarried:
+		return len(d.Motions) == 0
+	}
+	return false
 }
 
 // submitEntry shows the review, and writes the record when that is confirmed.

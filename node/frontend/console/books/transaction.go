@@ -251,7 +251,8 @@ func (d *transactionData) Alike(label string) (labels []string) {
 	}
 
 	for _, a := range d.Accounts {
-		if slices.Contains(classes, a.Class) && a.Asset == asset && (!a.Retired || a.Label == label) {
+		selectable := !a.Retired || a.Label == label // the entry may keep its retired account
+		if slices.Contains(classes, a.Class) && a.Asset == asset && selectable {
 			labels = append(labels, a.Label)
 		}
 	}

@@ -148,7 +148,8 @@ func (h *Handlers) findRegistered(ctx context.Context, x *web.Exchange, d *findD
 // vote.
 func (h *Handlers) findStory(ctx context.Context, x *web.Exchange, d *findData) error {
 	_, tracked := sealed.ParseTrackingCode(d.What)
-	if len(d.Found) > 0 || len(d.What) < records.MinPrefix || strings.Contains(d.What, " ") && !tracked {
+	mayBeID := len(d.What) >= records.MinPrefix && (tracked || !strings.Contains(d.What, " "))
+	if len(d.Found) > 0 || !mayBeID {
 		return nil
 	}
 	e := h.Elections(x)

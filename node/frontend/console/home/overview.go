@@ -140,10 +140,11 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 
 	ctx, cancel := context.WithTimeout(x.Context(), waitingTime)
 	defer cancel()
-	if data.SeesVotes && (h.HasEarlier() || holdsKind(s, election.KindBallot)) {
+	mayHold := func(kind string) bool { return h.HasEarlier() || holdsKind(s, kind) }
+	if data.SeesVotes && mayHold(election.KindBallot) {
 		data.Votes, err = currentVotes(ctx, h.Elections(x))
 	}
-	if data.Treasurer && (h.HasEarlier() || holdsKind(s, book.Kind)) && err == nil {
+	if data.Treasurer && mayHold(book.Kind) && err == nil {
 		data.Books, err = currentBooks(ctx, h.Books(x))
 	}
 	for i := 0; i < len(data.Books) && err == nil; i++ {

@@ -150,7 +150,10 @@ func (h *Handlers) showMailingWith(x *web.Exchange, failure *problem.Problem) er
 	for i := range data.Report.Recipients {
 		r := &data.Report.Recipients[i]
 		data.count(r)
-		if page.Show != "" && filterOf(r) != page.Show || find != "" && !strings.Contains(vault.Fold(r.Name+" "+r.Address), find) {
+		if page.Show != "" && filterOf(r) != page.Show {
+			continue
+		}
+		if find != "" && !strings.Contains(vault.Fold(r.Name+" "+r.Address), find) {
 			continue
 		}
 		if found++; found > skip && len(data.Rows) < web.DefaultRows {
@@ -224,7 +227,9 @@ func describeRecipient(x *web.Exchange, r *mail.Recipient, report *mail.Report) 
 	if r.Obstacle == "" && action != "" {
 		row.Action = x.Text(action)
 	}
-	row.AskAddress = report.Kind == mail.Card && r.Obstacle != mail.NoCard && (r.State != mail.NotSent || r.NeedsAttention())
+	concernsCard := report.Kind == mail.Card && r.Obstacle != mail.NoCard
+	addressMayBeWrong := r.State != mail.NotSent || r.NeedsAttention()
+	row.AskAddress = concernsCard && addressMayBeWrong
 	return row
 }
 
@@ -274,7 +279,8 @@ func (h *Handlers) sendMailing(x *web.Exchange) error {
 	m.ToProxy = form.Value("to-proxy") != ""
 	if m.Kind == mail.Card && m.Only != "" {
 		m.Replace, m.Shared = h.checkAddress(x, m)
-		if (m.Replace || m.Shared && m.Address != "") && !site.IsConfirmed(x) {
+		movesToSharedAddress := m.Shared && m.Address != ""
+		if (m.Replace || movesToSharedAddress) && !site.IsConfirmed(x) {
 			return h.confirmAddress(x, page, m)
 		}
 	}

@@ -224,6 +224,11 @@ func (h *Handlers) chair(x *web.Exchange) error {
 
 // isRepeated reports whether an item is already in the phase that a button leads to.
 func isRepeated(action ballots.ChairAction, phase ballots.ItemPhase) bool {
-	return action == ballots.ChairOpen && (phase == ballots.ItemOpen || phase == ballots.ItemCounting) ||
-		action == ballots.ChairClose && (phase == ballots.ItemCounting || phase == ballots.ItemCounted)
+	switch action {
+	case ballots.ChairOpen:
+		return phase == ballots.ItemOpen || phase == ballots.ItemCounting
+	case ballots.ChairClose:
+		return phase == ballots.ItemCounting || phase == ballots.ItemCounted
+	}
+	return false
 }

@@ -53,8 +53,9 @@ type partyGuest struct {
 // MayPropose reports whether the user can invite keys and propose changes now.
 func (d partiesData) MayPropose() bool {
 	joining := d.Answered != nil && !d.Answered.Expired && d.Answered.ID != d.Network
-	return d.Admin && d.Signer && !joining && (d.State == change.Active || d.State == change.Carrying) &&
-		!slices.ContainsFunc(d.Proposals, func(p *change.Proposal) bool { return p.Own })
+	networkIsOpen := d.State == change.Active || d.State == change.Carrying
+	hasOwnProposal := slices.ContainsFunc(d.Proposals, func(p *change.Proposal) bool { return p.Own })
+	return d.Admin && d.Signer && !joining && networkIsOpen && !hasOwnProposal
 }
 
 // Unnamed reports whether this node's party has no name yet.

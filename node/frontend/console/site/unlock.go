@@ -67,7 +67,8 @@ func (s *Site) WithUnlocking(routes []web.Route) []web.Route {
 				}
 			}
 			err := r.Handle(x)
-			if (errors.Is(err, vault.ErrLocked) || errors.Is(err, vault.ErrNoVault)) && s.Vault.Locked() && !HasUpload(x) {
+			needsVault := errors.Is(err, vault.ErrLocked) || errors.Is(err, vault.ErrNoVault)
+			if needsVault && s.Vault.Locked() && !HasUpload(x) {
 				return s.showUnlock(x, form)
 			}
 			return err

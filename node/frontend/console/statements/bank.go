@@ -188,7 +188,7 @@ func (h *Handlers) tryStatement(x *web.Exchange, data *bankData, raw []byte) (er
 		data.Problem = nil
 	}
 	data.Answering = data.Answering && data.Found != nil && data.Problem == nil
-	if data.Answering && (isRoutine(x) || data.Booked(data.Found) == 0 && data.Waiting(data.Found) > 0) { // there is no more to preview
+	if data.Answering && (isRoutine(x) || data.onlyFillsInbox()) { // there is no more to preview
 		return h.startImport(x, data, raw)
 	}
 	return x.ShowPage("bank", data)

@@ -43,11 +43,18 @@ func (*bankData) Booked(s *treasury.ImportedStatement) int { return s.Sum().Book
 // Waiting returns how many lines of a statement go to the inbox.
 func (*bankData) Waiting(s *treasury.ImportedStatement) int { return s.Wrong - len(s.Unreadable()) }
 
+// onlyFillsInbox reports whether the previewed statement would book nothing, but has lines that need
+// an answer.
+func (d *bankData) onlyFillsInbox() bool {
+	return d.Booked(d.Found) == 0 && d.Waiting(d.Found) > 0
+}
+
 // Routine reports whether one page of preview is enough: the layout is known, the balance agrees, and
 // there is no warning.
 func (d *bankData) Routine() bool {
 	s := d.Found
-	if s == nil || d.Problem != nil || d.Layout != nil && !d.Layout.Known {
+	hasNewLayout := d.Layout != nil && !d.Layout.Known
+	if s == nil || d.Problem != nil || hasNewLayout {
 		return false
 	}
 	return s.Held != nil && s.Held.Explained() && s.Opening == nil && len(d.Warnings())+len(s.Unreadable()) == 0

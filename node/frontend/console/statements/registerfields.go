@@ -110,7 +110,8 @@ func (d *registerData) Fields(row *treasury.WaitingRow, id string) rowFields {
 	f.Filled = f.digest()
 
 	typed := typedAnswer(d.typed, id)
-	outdated := (typed.Accept || typed.Reject || typed.Debts != "") && typed.Seen != row.Seen // it answered another question
+	answersSuggestion := typed.Accept || typed.Reject || typed.Debts != ""
+	outdated := answersSuggestion && typed.Seen != row.Seen // the suggestion has changed since the form was shown
 	if isEdited(d.typed, id) && !outdated {
 		f.rowValues = typedValues(d.typed, id)
 	}

@@ -361,7 +361,10 @@ func (v voteProgress) decrypt() *Task {
 }
 
 func (v voteProgress) sign() *Task {
-	if !v.Is("cosigner") || v.Contradicted() || !v.Ended.IsZero() && !v.HasSigned() {
+	if !v.Is("cosigner") || v.Contradicted() {
+		return nil
+	}
+	if !v.Ended.IsZero() && !v.HasSigned() { // nobody can sign after a change of parties
 		return nil
 	}
 	t := v.task("tasks.sign", stateOf(v.HasSigned(), v.Counted()), v.action("tasks.sign-do", "/do/result"))

@@ -87,9 +87,16 @@ func (h *Handlers) previewList(x *web.Exchange, data *listData, raw []byte) erro
 		}
 		all, err := members.List(r.Vault)
 		data.Members = len(all)
-		if busy := data.Job != nil && !data.Job.Over; err != nil || raw == nil && (len(all) == 0 || busy) {
+		if err != nil {
 			return err
 		}
+
+		// The member list is not previewed while it is empty, or while a job is still adding voters.
+		busy := data.Job != nil && !data.Job.Over
+		if raw == nil && (len(all) == 0 || busy) {
+			return nil
+		}
+
 		ask := h.enterRollRequest(data)
 		ask.DryRun, ask.Shown = true, peoplefile.MaxRowsShown
 		data.Entered, err = operations.EnterRoll.Run(x.Context(), h.Caller(x), r, rollOf(raw, ask))

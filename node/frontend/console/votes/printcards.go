@@ -144,11 +144,7 @@ func (h *Handlers) sendPrintout(x *web.Exchange, ask PrintRequest) error {
 			return err
 		}
 	}
-	find, folded := strings.TrimSpace(ask.Find), vault.Fold(ask.Find)
-	out.Keep(func(v *cards.Voter) bool {
-		found := find == "" || v.VoterID == find || v.Person.Number == find || folded != "" && strings.Contains(vault.Fold(v.Person.Name), folded)
-		return found && (ask.voter == "" || v.VoterID == ask.voter) && (!ask.NoEmail || lacksEmail(v))
-	})
+	out.Keep(ask.filter())
 	if ask.Part != nil {
 		parts := out.Parts()
 		out.Voters = nil
@@ -165,7 +161,7 @@ func (h *Handlers) sendPrintout(x *web.Exchange, ask PrintRequest) error {
 	}
 	var document bytes.Buffer
 	err = operations.PrintCards.Do(x.Context(), h.Caller(x), out, func() error {
-		if err := write(&document, out.About, out.Voters); err != nil || find != "" || ask.voter != "" {
+		if err := write(&document, out.About, out.Voters); err != nil || strings.TrimSpace(ask.Find) != "" || ask.voter != "" {
 			return err
 		}
 		return h.Ballots.CardFiles(b.First()).SetPrinted(out.Page)
@@ -177,6 +173,23 @@ func (h *Handlers) sendPrintout(x *web.Exchange, ask PrintRequest) error {
 		return x.SendFile("cards.csv", "text/csv; charset=utf-8", document.Bytes())
 	}
 	return site.SendPrintable(x, document.Bytes())
+}
+
+// filter returns a function that reports whether the request selects a voter's card.
+func (ask PrintRequest) filter() func(*cards.Voter) bool {
+	find := strings.TrimSpace(ask.Find)
+	folded := vault.Fold(ask.Find)
+	return func(v *cards.Voter) bool {
+		switch {
+		case ask.voter != "" && v.VoterID != ask.voter:
+			return false
+		case ask.NoEmail && !lacksEmail(v):
+			return false
+		case find == "" || v.VoterID == find || v.Person.Number == find:
+			return true
+		}
+		return folded != "" && strings.Contains(vault.Fold(v.Person.Name), folded)
+	}
 }
 
 // dropEmailed removes the cards that have been emailed, or are about to be.

@@ -27,7 +27,11 @@ type proxyChange struct {
 // needsNewCard reports whether the change replaces the voter's card, because the person who must not
 // vote any more could otherwise go on using it.
 func (c *proxyChange) needsNewCard() bool {
-	return c.InSession() || c.holder == nil && c.Opened != nil && c.voter.Card != nil
+	if c.InSession() {
+		return true
+	}
+	endsProxyAfterOpening := c.holder == nil && c.Opened != nil
+	return endsProxyAfterOpening && c.voter.Card != nil
 }
 
 // giveProxy appoints or ends a proxy after one confirmation. On request, it also emails the card to

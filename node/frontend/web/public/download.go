@@ -73,7 +73,8 @@ func (d *downloads) open(ctx context.Context, name string, write func(context.Co
 		d.files[name] = m
 	}
 	life := min(max(downloadLife, downloadShare*m.took), time.Hour)
-	if m.done == nil && (m.path == "" || time.Since(m.at) > life) && d.Stopping().Err() == nil {
+	missingOrStale := m.path == "" || time.Since(m.at) > life
+	if m.done == nil && missingOrStale && d.Stopping().Err() == nil {
 		m.done = make(chan struct{})
 		d.Go(func() { d.create(name, m, write) })
 	}

@@ -162,7 +162,8 @@ func (q minutedQuestion) HasAnnexedWording() bool {
 func (q minutedQuestion) NeedsExplaining() bool {
 	hasRules := q.HasSpecialMajority() || q.Turnout != nil || q.Rule != "" || len(q.Lot) > 0
 	wasSettled := len(q.Decisions)+len(q.LeftOut)+len(q.Unvoted) > 0 || q.Differs
-	return q.HasAnnexedWording() || q.Result != nil && (hasRules || wasSettled || len(q.Apart) > 0)
+	countNeedsExplaining := hasRules || wasSettled || len(q.Apart) > 0
+	return q.HasAnnexedWording() || (q.Result != nil && countNeedsExplaining)
 }
 
 // NamedMinutes is like [Paper] for the office's copy of a meeting's minutes. The public site never
