@@ -3,7 +3,6 @@ package localapi
 import (
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"io/fs"
 	"net"
@@ -13,7 +12,7 @@ import (
 	"runtime"
 
 	"pyvnode/ledger/durable"
-	"pyvnode/ledger/record"
+	"pyvnode/ledger/durable/jsonfile"
 )
 
 // The local API's endpoint in a data directory. It is a Unix socket or, where none can be
@@ -97,11 +96,7 @@ func listenLoopback(file string) (net.Listener, Endpoint, error) {
 		return nil, Endpoint{}, err
 	}
 	e := Endpoint{Network: "tcp", Address: l.Addr().String(), Token: rand.Text()}
-	raw, err := json.Marshal(e)
-	if err == nil {
-		err = durable.WriteFile(file, raw, 0o600)
-	}
-	if err != nil {
+	if err := jsonfile.Write(file, e, 0o600); err != nil {
 		return nil, Endpoint{}, errors.Join(err, l.Close())
 	}
 	return &cleanupListener{authListener{l, e.Token}, file}, e, nil
@@ -129,17 +124,14 @@ func (l *cleanupListener) Close() error {
 func find(dir string) (Endpoint, error) {
 	const maxFile = 4 << 10
 	file, socket := filepath.Join(dir, File), filepath.Join(dir, Socket)
-	raw, err := durable.ReadFile(file, maxFile)
-	if errors.Is(err, fs.ErrNotExist) {
-		_, err = os.Lstat(socket)
-		return Endpoint{Network: "unix", Address: socket}, err
-	}
+	var e Endpoint
+	found, err := jsonfile.Read(file, maxFile, &e)
 	if err != nil {
 		return Endpoint{}, err
 	}
-	var e Endpoint
-	if err := json.Unmarshal(raw, &e); err != nil {
-		return Endpoint{}, &durable.DamageError{Path: file, Detail: record.ExplainJSON(raw, err)}
+	if !found {
+		_, err = os.Lstat(socket)
+		return Endpoint{Network: "unix", Address: socket}, err
 	}
 	if at, err := netip.ParseAddrPort(e.Address); err != nil || !at.Addr().IsLoopback() || e.Network != "tcp" || e.Token == "" {
 		return Endpoint{}, &durable.DamageError{Path: file, Detail: "it does not contain a loopback address and a token"}

@@ -20,7 +20,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/peer"
 
-	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
@@ -114,7 +114,7 @@ func New(o Options) *Service {
 		o.HasRouteOut = hasRouteOut
 	}
 	s := &Service{o: o, address: o.Address, stop: func() {}, wake: make(chan struct{}, 1)}
-	if raw, err := durable.ReadFile(filepath.Join(o.Dir, StateFile), maxState); err == nil && json.Unmarshal(raw, &s.state) != nil {
+	if _, err := jsonfile.Read(filepath.Join(o.Dir, StateFile), maxState, &s.state); err != nil {
 		s.state = state{} // peers tell their addresses again
 	}
 	if s.state.Offers == nil {
@@ -359,7 +359,7 @@ func (s *Service) save() {
 	raw, err := json.Marshal(s.state)
 	s.mu.Unlock()
 	if err == nil && !bytes.Equal(raw, s.saved) {
-		err = durable.WriteFile(filepath.Join(s.o.Dir, StateFile), raw, 0o600)
+		err = jsonfile.Write(filepath.Join(s.o.Dir, StateFile), json.RawMessage(raw), 0o600)
 	}
 	if err != nil {
 		s.o.Log.Warn("cannot save the state of the public address", "error", err)
