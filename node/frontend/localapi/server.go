@@ -49,9 +49,12 @@ const (
 	maxKeys    = 256      // per request
 	maxPage    = 1 << 20  // bytes of pairs per response
 
-	timeout       = 30 * time.Second // for non-streaming requests
-	streamTimeout = time.Minute      // for a stream whose client stops reading
-	grace         = 10 * time.Second // for requests in flight at shutdown
+	// timeout is the time limit of a non-streaming request.
+	timeout = 30 * time.Second
+	// streamTimeout ends a stream whose client has stopped reading.
+	streamTimeout = time.Minute
+	// grace is the time that requests in flight get to finish at shutdown.
+	grace = 10 * time.Second
 )
 
 // moreHeader is set on a response if more pairs follow.

@@ -50,11 +50,13 @@ type response struct {
 
 // offer is what a node says about its public address.
 type offer struct {
-	URL      string `json:"url,omitempty"`      // of the voting page
-	Pages    string `json:"pages,omitempty"`    // URL of the public pages
-	Forwards bool   `json:"forwards,omitempty"` // it is a relay that forwards requests to a node
-	Taken    bool   `json:"taken,omitempty"`    // that node is not the one that asked
-	Names    bool   `json:"names,omitempty"`    // the voting page reads links that carry a name
+	URL   string `json:"url,omitempty"`   // of the voting page
+	Pages string `json:"pages,omitempty"` // URL of the public pages
+	// Forwards is set if the node is a relay that forwards requests to another node.
+	Forwards bool `json:"forwards,omitempty"`
+	// Taken is set if the relay forwards to a node other than the one that asked.
+	Taken bool `json:"taken,omitempty"`
+	Names bool `json:"names,omitempty"` // the voting page reads links that carry a name
 }
 
 // cleaned returns the offer without invalid URLs. They end up on cards and pages.

@@ -46,9 +46,10 @@ const (
 // Options configures a [Service].
 type Options struct {
 	Config
-	Dir     string // the data directory
-	Host    host.Host
-	Parties map[peer.ID]string // with their names
+	Dir  string // the data directory
+	Host host.Host
+	// Parties maps each party to its name.
+	Parties map[peer.ID]string
 	// Relays are the other nodes whose addresses may be used: relays and configured peers.
 	Relays []peer.ID
 	// Replaced maps retired keys to their parties' current ones.
@@ -115,7 +116,8 @@ func New(o Options) *Service {
 	}
 	s := &Service{o: o, address: o.Address, stop: func() {}, wake: make(chan struct{}, 1)}
 	if _, err := jsonfile.Read(filepath.Join(o.Dir, StateFile), maxState, &s.state); err != nil {
-		s.state = state{} // peers tell their addresses again
+		// An unreadable file is ignored, because peers send their addresses again.
+		s.state = state{}
 	}
 	if s.state.Offers == nil {
 		s.state.Offers = map[string]offer{}

@@ -14,30 +14,37 @@ import (
 
 // layout is what layout.html shows around a page.
 type layout struct {
-	Page      string // its name
-	Language  string
-	Direction string // of the language: ltr or rtl
+	// Page is the page's name.
+	Page     string
+	Language string
+	// Direction is the language's writing direction: ltr or rtl.
+	Direction string
 	Network   string
-	Name      string // of the party that runs the node or, if it has none, of the network
-	Logo      string // path of the party's logo; empty for none
-	Initial   string // stands in for the logo
-	User      string // empty if nobody is logged in
-	Sidebar   bool   // instead of the top bar
-	Practice  bool
-	Behind    bool // the node may lack records after a rollback
-	Counting  bool // the states of records are not yet known
-	KeptCopy  bool // see [Options]
-	Menu      []menuLink
-	Find      string         // path of the search form
-	Help      string         // the page's section of the manual; empty for none
-	Languages []languageLink // of the same page, if there are several
-	Data      any            // of the page
+	// Name is the name of the party that runs the node or, if it has none, of the network.
+	Name    string
+	Logo    string // path of the party's logo; empty for none
+	Initial string // stands in for the logo
+	User    string // empty if nobody is logged in
+	// Sidebar is set if the menu is a sidebar instead of the top bar.
+	Sidebar  bool
+	Practice bool
+	Behind   bool // the node may lack records after a rollback
+	Counting bool // the states of records are not yet known
+	KeptCopy bool // see [Options]
+	Menu     []menuLink
+	Find     string // path of the search form
+	Help     string // the page's section of the manual; empty for none
+	// Languages links to this page in each language, if the site has several.
+	Languages []languageLink
+	// Data is passed to the page's template.
+	Data any
 }
 
 type menuLink struct {
 	Path, Text, Icon string
 	Here             bool
-	Entries          []menuLink // of a group
+	// Entries holds the links of a group.
+	Entries []menuLink
 }
 
 // languageLink leads to the same page in another language.

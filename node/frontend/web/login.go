@@ -30,7 +30,8 @@ func LoginRoutes() []Route {
 
 // loginForm is what the two login pages show.
 type loginForm struct {
-	Name    string // as it was typed
+	// Name is the user name as it was typed.
+	Name    string
 	Next    string
 	Refused bool
 	Local   bool // users without a second factor can log in

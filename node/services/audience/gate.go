@@ -89,14 +89,17 @@ func (g *Gate) HidesBook(ctx context.Context, id record.ContentID) bool {
 
 // Subject is a book, or a vote or meeting with all its versions and items.
 type Subject struct {
-	ID       record.ContentID // the first that it had
-	Owner    ledger.Origin    // its party's current key
+	// ID is the ID of the subject's first version.
+	ID record.ContentID
+	// Owner is the current key of the party that chooses the audience.
+	Owner    ledger.Origin
 	Everyone bool
 	// A card's key derives from the network and one of the versions. Books have neither.
 	Network  ledger.Hash
 	Versions []record.ContentID // oldest first
 
-	published bool // like Everyone, but regardless of a suspension
+	// published is like Everyone, but stays set while access is suspended.
+	published bool
 	lapsed    bool // see [readers.State.Lapsed]
 	in        Network
 }

@@ -51,9 +51,10 @@ type ListedSubject struct {
 	// Lapsed means that it was open to everyone until its party's key was replaced.
 	Lapsed bool `json:"lapsed,omitempty"`
 
-	first     record.ContentID
-	owner     ledger.Origin
-	cancelled bool // by a change of parties, before it opened
+	first record.ContentID
+	owner ledger.Origin
+	// cancelled is set if a change of parties ended the vote before it opened.
+	cancelled bool
 }
 
 // Owner returns the current key of the party that chooses the audience. It is zero in a public network.

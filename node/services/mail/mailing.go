@@ -160,17 +160,20 @@ func (r *Report) EndsResultLinks() bool { return slices.Contains(r.Warnings, Res
 // audience is everybody whom a mailing concerns.
 type audience struct {
 	Report
-	subjects  []record.ContentID // the Subject of new deliveries, and then its aliases
-	targets   []*target
-	public    string // the URL of the public pages
-	inVault   int    // the letters of this kind that the vault records as queued or accepted
-	isMeeting bool   // set for a result only
+	// subjects holds the Subject of new deliveries, followed by its aliases.
+	subjects []record.ContentID
+	targets  []*target
+	public   string // the URL of the public pages
+	// inVault counts the letters of this kind that the vault records as queued or accepted.
+	inVault   int
+	isMeeting bool // set for a result only
 }
 
 // target is a recipient with the means to write to them.
 type target struct {
 	Recipient
-	person  string // equal for the targets that are one person
+	// person is equal for all targets that are the same person.
+	person  string
 	entry   uuid.UUID
 	gifts   giftStates
 	entries []giftEntry
@@ -180,11 +183,13 @@ type target struct {
 	commit             string
 	card               *storedCard
 	registered, listed string // the voter's address on the roll, and in the member list
-	// trace is set if the code may have arrived somewhere; see [traces]. reached is that address, if known.
+	// trace is set if the code may have arrived at an address; see [traces]. reached is that address,
+	// if it is known.
 	trace, reached string
-	outdated       bool // reached has since been changed or removed in the member list
-	voted          bool
-	proxy          string // see [delivery.Proxy]
+	// outdated is set if the member list no longer has the address in reached.
+	outdated bool
+	voted    bool
+	proxy    string // see [delivery.Proxy]
 
 	// inherited is a delivery that the vault records. It counts only if the outbox has none.
 	inherited *delivery
@@ -203,7 +208,8 @@ func (a *audience) key(o *outbox, t *target) deliveryKey {
 	return deliveryKey{a.Kind, a.subjects[0], t.ID}
 }
 
-// audience returns the recipients of a mailing with their states. See voters for allCodes.
+// audience returns the recipients of a mailing with their states. Without allCodes, it skips the
+// stored card files, and knows only the codes in the outbox.
 func (s *Service) audience(ctx context.Context, v *vault.Vault, o *outbox, m *Mailing, spoken language.Tag, allCodes bool) (a *audience, err error) {
 	if m.Kind.ForDonors() {
 		a, err = s.donors(ctx, v, m, spoken)
@@ -368,8 +374,9 @@ func (a *audience) enqueue(o *outbox, m *Mailing) error {
 			t.setState(d)
 		}
 	}
-	o.streak.refused = nil // these may be superseded
-	o.swept = time.Time{}  // the last sweep did not read this ballot
+	// The new messages may supersede the refused ones, which must not be queued again.
+	o.streak.refused = nil
+	o.swept = time.Time{} // the last sweep did not read this ballot
 	return o.enqueue(all)
 }
 

@@ -43,8 +43,9 @@ type delivery struct {
 	Entry   uuid.UUID `json:"entry,omitzero"` // the recipient in the vault
 	Address string    `json:"address"`
 	State   State     `json:"state"`
-	At      time.Time `json:"at"`              // when it entered the state
-	Reply   string    `json:"reply,omitempty"` // the reason for the last failure
+	// At is the time at which the delivery entered its state.
+	At    time.Time `json:"at"`
+	Reply string    `json:"reply,omitempty"` // the reason for the last failure
 	// Listed is the address that the member list had when a card's Address was chosen. An officer's
 	// choice holds until the list changes.
 	Listed *string `json:"listed,omitempty"`
@@ -56,21 +57,24 @@ type delivery struct {
 	// Tied is set if an accepted result announced a tie that was not settled.
 	Tied bool `json:"tied,omitempty"`
 	// Unclear is set if the refusal may have been the mailbox's fault.
-	Unclear bool        `json:"unclear,omitempty"`
-	Card    *storedCard `json:"card,omitempty"` // until it is erased
+	Unclear bool `json:"unclear,omitempty"`
+	// Card is nil once the code has been erased.
+	Card    *storedCard `json:"card,omitempty"`
 	Message *message    `json:"message,omitempty"`
 	// Replacement is queued once the card of its first message is on the ledger.
 	Replacement []*delivery `json:"replacement,omitempty"`
 }
 
-// message is the intention to write to somebody. It is kept only while the delivery is queued, and
-// [Service.compose] turns it into a letter.
+// message holds the data of an email that has yet to be sent. It is kept only while the delivery is
+// queued, and [Service.compose] turns it into a letter.
 type message struct {
 	attempts
-	books.Period        // of the mailing
-	Language     string `json:"language,omitempty"`    // of the mailing
-	Note         string `json:"note,omitempty"`        // of the mailing
-	MemberLink   bool   `json:"member_link,omitempty"` // of the mailing
+
+	// These four fields are copied from the [Mailing].
+	books.Period
+	Language   string `json:"language,omitempty"`
+	Note       string `json:"note,omitempty"`
+	MemberLink bool   `json:"member_link,omitempty"`
 
 	Name  string      `json:"name"`
 	Voter *voterFacts `json:"voter,omitempty"`
@@ -98,8 +102,9 @@ func newAttempts() attempts { return attempts{ID: rand.Text()} }
 
 // storedCard is an emailed voting card.
 type storedCard struct {
-	Code     string           `json:"code"`
-	Ballot   record.ContentID `json:"ballot"` // that it was issued for
+	Code string `json:"code"`
+	// Ballot is the version of the ballot that the card was issued for.
+	Ballot   record.ContentID `json:"ballot"`
 	Key      election.CardKey `json:"key"`
 	Commit   string           `json:"commit"` // identifies the voter across replacements
 	Language language.Tag     `json:"language"`
@@ -124,7 +129,8 @@ const perRecord = 500
 type outbox struct {
 	file       *vault.Outbox
 	deliveries map[deliveryKey]*delivery
-	queue      []deliveryKey // of the queued deliveries, in the order of sending
+	// queue holds the keys of the queued deliveries, in the order of sending.
+	queue      []deliveryKey
 	summaries  map[string]Summary
 	superseded int  // deliveries in the file that later ones have replaced
 	unsaved    bool // a write failed, so memory is ahead of the file

@@ -19,8 +19,10 @@ import (
 )
 
 const (
-	maxReceipts = 60              // in one message, which is enough for a year of weekly gifts
-	receiptTime = 5 * time.Second // for all receipts of one message
+	// maxReceipts limits the receipts in one message. It is enough for a year of weekly gifts.
+	maxReceipts = 60
+	// receiptTime is the time limit for fetching all receipts of one message.
+	receiptTime = 5 * time.Second
 )
 
 // attachment is a file in a message.
@@ -138,7 +140,8 @@ func (at *attacher) resultFiles(ctx context.Context, ballot record.ContentID) []
 
 	q := ballots.BallotQuestion{Ballot: ballot.String()}
 	c, err := at.o.Elections.Certificate(ctx, q, nil)
-	if err != nil { // the mailing's report has said so
+	// The mailing's report has already warned that there is no certificate.
+	if err != nil {
 		return nil
 	}
 	at.ballot = ballot

@@ -13,7 +13,7 @@ import (
 	"pyvnode/node/base/vault"
 )
 
-// Sender is the service as one user has it.
+// Sender is the mail service, acting with the authority of one user.
 type Sender struct {
 	*Service
 	Elections ballots.Elections // registers replacement cards and signs results with that user's authority

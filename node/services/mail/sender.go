@@ -34,8 +34,9 @@ func (s *Service) sendQueued(ctx context.Context) {
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(shutdownGrace, abort) })()
 
 	var (
-		conn  transport
-		setup *Setup    // that conn was made for
+		conn transport
+		// setup is the mailbox that conn was made for.
+		setup *Setup
 		last  time.Time // when the last message was started
 	)
 	proofs := attacher{o: &s.o}
@@ -83,7 +84,8 @@ type attempt struct {
 	*delivery
 	email email
 	setup *Setup
-	first bool // its code had not left the node before
+	// first is set if this is the first attempt in which the card's code leaves the node.
+	first bool
 	tied  bool // see [delivery.Tied]
 }
 
@@ -218,8 +220,8 @@ func (s *Service) record(a *attempt, f *failure) {
 	s.store(next)
 }
 
-// blameMailbox reports whether an unclear refusal is one of a streak, and if so takes back the earlier
-// ones. The caller must hold mu.
+// blameMailbox reports whether an unclear refusal is one of a streak, which points at the mailbox.
+// If so, it queues the earlier refused messages again. The caller must hold mu.
 func (s *Service) blameMailbox(d *delivery, f *failure) bool {
 	o := s.outbox
 	again := o.streak.add(d, f)

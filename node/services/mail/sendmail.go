@@ -34,7 +34,8 @@ func (path sendmail) send(ctx context.Context, from, _ string, message []byte, p
 	cmd.Stdin = bytes.NewReader(bytes.ReplaceAll(message, []byte("\r\n"), []byte("\n")))
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &output, &output, time.Second
 	err := timerslack.Run(cmd)
-	if err == nil || errors.Is(err, exec.ErrWaitDelay) { // the latter: it left a child to deliver the message
+	// ErrWaitDelay means that sendmail left a child process to deliver the message.
+	if err == nil || errors.Is(err, exec.ErrWaitDelay) {
 		return nil
 	}
 	reply := strings.TrimSpace(err.Error() + " " + string(output))

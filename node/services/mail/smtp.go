@@ -76,7 +76,8 @@ func (t *smtpTransport) probe(ctx context.Context) *failure {
 	return t.send(ctx, t.setup.From, t.setup.From, nil, nil)
 }
 
-// transact sends a message over the open connection. Without one, it stops after the envelope.
+// transact sends a message over the open connection. If message is nil, it stops after the
+// envelope.
 func (t *smtpTransport) transact(ctx context.Context, from, to string, message []byte, proceed func() bool) *failure {
 	t.used++
 	conn := t.conn
@@ -203,7 +204,8 @@ func readCAs(file string) (*x509.CertPool, error) {
 
 func (t *smtpTransport) close() {
 	if t.client != nil && t.client.UpdateDeadline(quitTimeout) == nil {
-		_ = t.client.Quit() // a courtesy
+		// QUIT is only a courtesy, so its error does not matter.
+		_ = t.client.Quit()
 	}
 	if t.conn != nil {
 		_ = t.conn.Close() // every outcome is already known

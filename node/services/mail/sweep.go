@@ -17,8 +17,8 @@ import (
 	"pyvnode/node/base/vault"
 )
 
-// Sweep does the erasing of [Service.Resume] while no node is running. The caller must hold the
-// ledger open, which keeps a node from starting.
+// Sweep erases outdated codes and messages, as [Service.Resume] does, while no node is running. The
+// caller must hold the ledger open, which keeps a node from starting.
 func Sweep(ctx context.Context, v *vault.Vault, elections ballots.Reader) error {
 	o, err := openOutbox(ctx, v)
 	if err != nil {

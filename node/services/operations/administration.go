@@ -35,7 +35,8 @@ type (
 		RemoveHost(host string) error
 		DeleteFile(user, name string) error
 	}
-	// Choice is settings to store. The journal gets On and Detail, since a value may be secret.
+	// Choice is a request to store settings. The journal records only On and Detail, since a value
+	// may be secret.
 	Choice struct {
 		Values     map[string]string
 		On, Detail string

@@ -80,7 +80,8 @@ type Spec struct {
 type Entry struct {
 	Spec
 	Service, Input, Output reflect.Type
-	Streams                bool // there is any number of outputs, instead of exactly one
+	// Streams is set if the operation has any number of outputs, instead of exactly one.
+	Streams bool
 
 	do body
 }
@@ -138,7 +139,8 @@ func (e *Entry) DecodeBytes(c Caller, raw []byte, in any) error {
 	if err := jsonlimit.UnmarshalStrict(raw, in); err != nil {
 		return err
 	}
-	if checker, ok := in.(interface{ CheckJSON([]byte) error }); ok { // it tells empty fields from absent ones
+	// CheckJSON reads the raw text, so it can tell an empty field from an absent one.
+	if checker, ok := in.(interface{ CheckJSON([]byte) error }); ok {
 		return checker.CheckJSON(raw)
 	}
 	return nil
@@ -153,7 +155,8 @@ type Operation[T, In, Out any] struct{ Entry *Entry }
 // Run runs the operation. A failure may come with a partial output.
 func (op *Operation[T, In, Out]) Run(ctx context.Context, c Caller, service T, in In) (Out, error) {
 	item, err := op.Entry.runSingle(ctx, c, service, &in)
-	out, _ := item.(Out) // there is none if the caller was refused
+	// There is no output if the caller was refused.
+	out, _ := item.(Out)
 	return out, err
 }
 

@@ -76,7 +76,8 @@ func runWaiting[In, Out any](
 
 	service.Waiting = x.ReleaseBody
 	out, err = op.Run(ctx, h.Caller(x), service, in)
-	if errors.Is(err, context.Canceled) { // or the caller has gone, and reads no answer
+	// The wait is also cancelled if the caller has gone, but then nobody reads this answer.
+	if errors.Is(err, context.Canceled) {
 		err = problem.ErrStopping
 	}
 	return out, err

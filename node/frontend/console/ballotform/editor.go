@@ -172,7 +172,8 @@ func (d *Page) Submit(x *web.Exchange, save func(*web.Exchange, *Page, *ballots.
 // saveDraft stores a new ballot as a draft, or publishes it or an amendment. If there are warnings, or
 // it is an amendment, the officer first has to see the consequences of exactly this draft.
 func (e *Editor) saveDraft(x *web.Exchange, data *Page, draft *ballots.BallotDraft) (err error) {
-	if data.Locked && data.Form.Value("passphrase") != "" { // it saves a page before the review, which counts the members
+	// The review counts the members, so unlocking the vault now saves the officer a page.
+	if data.Locked && data.Form.Value("passphrase") != "" {
 		if e.UnlockWith(x, data.Form); data.Form.Failed() {
 			return data.Show(x)
 		}
@@ -239,7 +240,8 @@ func draftNotices(x *web.Exchange, plan *ballots.Acted) []string {
 		return w == ballots.SoleTrusteeWarning || w == ballots.ConsentNotice
 	})
 	if plan.Action != ballots.ActionAmend && plan.Definition.Meeting != nil {
-		return notices // its task list says what follows
+		// The meeting's task list explains the next steps.
+		return notices
 	}
 	if plan.Action != ballots.ActionAmend {
 		return append(notices, plan.Changes...)
@@ -282,7 +284,8 @@ func (d *Page) Filled(prefix string, names ...string) bool {
 // the cards go out, and folds away the rules that have usual answers.
 func (d *Page) Short() bool { return d.Sole && d.Amends == nil && d.Meeting == nil }
 
-// Unfolded reports whether such a rule is shown nevertheless, given its field and its usual value.
+// Unfolded reports whether a rule that the short form folds away is shown nevertheless. It is shown
+// if its field differs from the usual value, the form has an error, or a draft is being edited.
 func (d *Page) Unfolded(field, usual string) bool {
 	return d.Form.Value(field) != usual || d.Form.Failed() || d.DraftPath() != ""
 }
@@ -340,7 +343,8 @@ type baseOption struct {
 	Selected bool
 }
 
-// Bases returns those choices. An item's roll has only the members who are present.
+// Bases returns the groups of members that a share can be measured against. An item's roll has only
+// the members who are present.
 func (d *Page) Bases(chosen string) []baseOption {
 	all := []baseOption{{Of: election.OfRegistered, Text: "define.of-registered"}}
 	if d.Meeting != nil {

@@ -63,7 +63,8 @@ func (l *Loader) Named(x *web.Exchange, page, name string) (View, error) {
 		Desk: x.HasRole(users.Desk) && (len(s.Desks) > 0 || s.Sealed != nil),
 	}
 	err = b.ReadMeeting(x.Context(), l.Meetings(x))
-	if err == nil && b.Officer && b.InSession() { // live updates come here too, so names stay during a long debate
+	// Live updates also pass through here, so the names stay visible during a long debate.
+	if err == nil && b.Officer && b.InSession() {
 		l.Vault.Touch()
 	}
 	return b, err
@@ -104,7 +105,8 @@ func (l *Loader) ResultLink(x *web.Exchange, b View) string {
 	}
 	subject, err := gate.Ballot(x.Context(), b.ID)
 	if err != nil || subject == nil {
-		return page // which asks for a card or the member link
+		// Without a pass, the page asks for a card or the member link.
+		return page
 	}
 	return page + "?" + audience.PassParameter + "=" + gate.ProjectorPass(subject.ID, time.Now())
 }

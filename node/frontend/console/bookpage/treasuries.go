@@ -16,9 +16,10 @@ import (
 // Treasuries opens the treasury as the request's user.
 type Treasuries struct {
 	*site.Site
-	Disclosures func() (*disclosure.Reader, error)           // reads the payees and invoices of proposals
-	Deriver     func() (vault.Deriver, error)                // derives private IDs, the same for a repeated import
-	HidesBook   func(context.Context, record.ContentID) bool // from donors
+	Disclosures func() (*disclosure.Reader, error) // reads the payees and invoices of proposals
+	Deriver     func() (vault.Deriver, error)      // derives private IDs, the same for a repeated import
+	// HidesBook reports whether a book is hidden from donors.
+	HidesBook func(context.Context, record.ContentID) bool
 }
 
 // WithVault calls do with the treasury. It fails if the vault is locked.

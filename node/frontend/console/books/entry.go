@@ -25,10 +25,11 @@ import (
 // entryData is what the page "entry" shows: a form, or the review of its effect.
 type entryData struct {
 	entryForm
-	Book         bookpage.View
-	Typed        map[string]string
-	Form         *web.Form            // the same values, with their errors
-	Problem      *problem.Problem     // an error of no field
+	Book  bookpage.View
+	Typed map[string]string
+	Form  *web.Form // the same values, with their errors
+	// Problem is an error that belongs to no single field.
+	Problem      *problem.Problem
 	ProposalForm string               // the form that asks for approval, if the entry is above the book's limit
 	Waiting      []books.BookProposal // loaded if the form offers proposals
 	Open         []books.ReportLine   // loaded if the form offers open items
@@ -127,7 +128,8 @@ func (h *Handlers) submitEntry(x *web.Exchange) error {
 	if err == nil && !act.DryRun {
 		return x.Redirect(data.pageAfter(done))
 	}
-	if err != nil && explain.Error(err).Reason == badReceipt { // the review has the file's field
+	// The field for the receipt's file is on the review page, so the error is shown there.
+	if err != nil && explain.Error(err).Reason == badReceipt {
 		data.Form.FailWith(receiptField, err)
 		act.DryRun, private.Receipts = true, nil
 		done, err = h.writeEntry(x, act, private)

@@ -41,7 +41,8 @@ func (f *entryForm) group() string {
 	case "donate", "pay", "income", "transfer", "propose":
 		return dailyForms
 	case "accept", "approve", "reject", "propose-repay", "propose-lend", "propose-settle", "proposed", "continue", "take-over", "cite", "allocate", "explain", "confirm-opening":
-		return "" // other pages have them
+		// Other pages offer these forms.
+		return ""
 	case "pledge", "commit", "settle", "release":
 		return "newentry.promising"
 	case "booking", "cancel":
@@ -60,7 +61,8 @@ func (b formsData) Daily() []entryForm { return b.forms(dailyForms) }
 // formGroup is a titled group of forms.
 type formGroup struct {
 	Title string // key of its text
-	Path  string // of the book
+	// Path is the path of the book's page.
+	Path  string
 	Forms []entryForm
 }
 

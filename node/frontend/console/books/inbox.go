@@ -20,12 +20,13 @@ import (
 // inboxData is the data of the page "inbox": the treasurer's pending items and warnings.
 type inboxData struct {
 	bookpage.View
-	Waiting   []books.BookIncoming
-	Doubled   []treasury.DoubledEntry // empty while the vault is locked
-	Proposals []shownProposal         // those that are not booked yet
-	Form      *web.Form               // the errors of an upload
-	Problem   *problem.Problem        // why an answer was refused
-	Locked    bool                    // unlocking the vault would show more
+	Waiting []books.BookIncoming
+	Doubled []treasury.DoubledEntry // empty while the vault is locked
+	// Proposals lists the proposals that are not booked yet.
+	Proposals []shownProposal
+	Form      *web.Form        // the errors of an upload
+	Problem   *problem.Problem // why an answer was refused
+	Locked    bool             // unlocking the vault would show more
 }
 
 func (h *Handlers) showInbox(x *web.Exchange) error { return h.showInboxWith(x, nil, nil) }

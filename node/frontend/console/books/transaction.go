@@ -29,7 +29,8 @@ type transactionData struct {
 	Entry    *treasury.Entry
 	Amount   string
 	Standing *records.Standing
-	Network  ledger.Hash        // that holds the entry
+	// Network is the network whose ledger holds the entry.
+	Network  ledger.Hash
 	Motion   *books.CitedMotion // the motion that it cites, or nil
 	Receipts shownReceipts
 	Locked   bool      // unlocking the vault would show more

@@ -129,8 +129,9 @@ type Feed struct {
 	pace     pace
 	boot     string // random for each start of the node
 
-	mu     sync.Mutex
-	runs   bool          // run is running
+	mu sync.Mutex
+	// runs is set while the goroutine [Feed.run] is active.
+	runs   bool
 	used   time.Time     // when the last client asked
 	next   chan struct{} // closed at the next update
 	n      uint64        // the number of the latest event, counting from 1
@@ -326,7 +327,8 @@ type subscription struct {
 
 	after uint64 // the newest event that the client has
 	new   bool   // the client has no state yet
-	lost  bool   // the node was restarted since
+	// lost is set if the node has restarted since the client's last event.
+	lost bool
 }
 
 // errCursor says that the ID in the query is invalid.

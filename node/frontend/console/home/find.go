@@ -35,7 +35,8 @@ type findData struct {
 type findResult struct {
 	Is   string // text key of its type
 	Name string
-	Of   string // ballot or book that it belongs to
+	// Of names the ballot or book that the result belongs to.
+	Of   string
 	Path string
 }
 

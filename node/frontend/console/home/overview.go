@@ -59,9 +59,10 @@ func (d overviewData) NothingNeeded() bool {
 type partnerSummary struct {
 	All, Offline int
 	Connected    int
-	Declining    int // they answer, but do not share this node's ledger
-	Behind       int // cosigners that have not confirmed all entries of this node
-	Confirmed    int // cosigners that vouch for every record
+	// Declining counts the partners that answer, but do not share this node's ledger.
+	Declining int
+	Behind    int // cosigners that have not confirmed all entries of this node
+	Confirmed int // cosigners that vouch for every record
 }
 
 func summarisePartners(s *health.Status) (sum partnerSummary) {
@@ -130,9 +131,11 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 		if w.ToDo != nil && w.ToDo.Task == problem.Invite { // working alone is a choice, which the status line shows
 			return true
 		}
-		return data.Admin && w.ToDo != nil && w.ToDo.Task == problem.BackUp // it is among the pending tasks
+		// An administrator already sees the backup among the pending tasks.
+		return data.Admin && w.ToDo != nil && w.ToDo.Task == problem.BackUp
 	})
-	if data.Practice != nil { // it needs neither partners nor backups
+	// A practice node needs neither partners nor backups.
+	if data.Practice != nil {
 		data.Warnings = nil
 	}
 	data.gatherRestore(health.ReadRestoreState(h.Data).RestoreReport)

@@ -15,9 +15,10 @@ const reportPath = "/backup/report"
 // may be lost, and what to do first. Any warning or task that is marked FromRollback joins it.
 type restoreNotice struct {
 	Report *health.RestoreReport // nil if it is not known yet whether anything was lost
-	Facts  []string              // the messages of the warnings that are not first
-	Votes  []pendingTask         // one task for each vote that may have lost something
-	Losses []health.Loss         // the report's lines, for a user who cannot open it
+	// Facts holds the messages of the warnings, apart from the one that sets the next step.
+	Facts  []string
+	Votes  []pendingTask // one task for each vote that may have lost something
+	Losses []health.Loss // the report's lines, for a user who cannot open it
 
 	// At most one of these is set. Once it is done, the next takes its place.
 	AwaitsPartners bool // the node writes nothing until its partners have answered
@@ -59,7 +60,9 @@ func (d *overviewData) gatherRestore(report *health.RestoreReport) {
 	}
 	d.Restore = n
 
-	if n.AwaitsPartners { // these have the same next step, and the Network page has their details
+	// Warnings about offline partners have the same next step, and the Network page has their
+	// details.
+	if n.AwaitsPartners {
 		d.Warnings = slices.DeleteFunc(d.Warnings, func(w health.Warning) bool { return slices.Contains(offlineReasons, w.Reason) })
 	}
 }
@@ -70,7 +73,7 @@ var offlineReasons = []string{"alone", "party-away", "cosigner-away", "cut-off"}
 // hasStep reports whether a warning has set the next step.
 func (n *restoreNotice) hasStep() bool { return n.AwaitsPartners || n.FirstWarning != nil }
 
-// addWarnings takes warnings that are sorted by urgency.
+// addWarnings adds warnings to the notice. They must be sorted by urgency.
 func (n *restoreNotice) addWarnings(all []health.Warning) {
 	for _, w := range all {
 		switch {

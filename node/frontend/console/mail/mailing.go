@@ -38,9 +38,10 @@ func (h *Handlers) mailingRoutes() []web.Route {
 // mailingPage identifies a page about one mailing.
 type mailingPage struct {
 	mail.Mailing
-	Back  string      // the path of the ballot or book
-	Kinds []mail.Kind // those of the ballot or book
-	Show  string      // the filter of the list; empty for everybody
+	Back string // the path of the ballot or book
+	// Kinds lists the kinds of messages that the ballot or book has.
+	Kinds []mail.Kind
+	Show  string // the filter of the list; empty for everybody
 }
 
 // readMailingPage returns the page that a request is for. The kind must fit the route, since the
@@ -101,9 +102,10 @@ func filterOf(r *mail.Recipient) string {
 // mailingData is the data of the page "mailing".
 type mailingData struct {
 	mailingPage
-	Report  *mail.Report
-	Status  mail.Status
-	Failure *problem.Problem // of the form that was just sent
+	Report *mail.Report
+	Status mail.Status
+	// Failure is the error of the form that was just sent.
+	Failure *problem.Problem
 	Sampled bool
 	Find    string
 	Filters []string
@@ -257,7 +259,8 @@ func (h *Handlers) sendMailing(x *web.Exchange) error {
 	form, m := x.TypedForm(), page.Mailing
 	m.Only, m.Address, m.SampleTo = form.Value("only"), form.Value("address"), form.Value("sample-to")
 	m.Again, m.Shared, m.Cancel = form.Value("again") != "", form.Value("shared") != "", form.Value("cancel") != ""
-	if x.PostForm.Has("sample-to") && m.SampleTo == "" { // must not be taken for the button that emails everybody
+	// An empty address for a sample must not be taken for a request to email everybody.
+	if x.PostForm.Has("sample-to") && m.SampleTo == "" {
 		return h.showMailingWith(x, explain.Error(mail.ErrAddress))
 	}
 	if x.PostForm.Has("only") && m.Only == "" {

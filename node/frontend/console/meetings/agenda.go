@@ -21,7 +21,8 @@ func (h *Handlers) showAgenda(x *web.Exchange) error {
 // agendaData is the data of the page "agenda".
 type agendaData struct {
 	ballotpage.View
-	Form *web.Form // for an item without a vote
+	// Form is the form that adds an item without a vote.
+	Form *web.Form
 }
 
 // EditsTopics reports whether the user can add and remove items without a vote.

@@ -36,7 +36,8 @@ type partiesData struct {
 	Now     change.Period
 	Own     change.PartyChange // zero if this node is not a party
 	Guests  []partyGuest
-	Nearby  string // key of a warning, if not everybody can reach this node
+	// Nearby is the text key of a warning that not everybody can reach this node, or empty.
+	Nearby  string
 	Books   []books.ListedBook
 	Holders []string // the parties that could hold a role in a book
 
@@ -201,7 +202,8 @@ func (h *Handlers) confirmProposal(x *web.Exchange, title string, act func(dryRu
 		return h.backToParties(x, err)
 	}
 	if x.PostFormValue("seen") == "" || !site.IsConfirmed(x) {
-		x.PostForm.Del(site.ConfirmedField) // it confirmed the insisting only
+		// The earlier confirmation covered only overriding a refusal, so the change needs its own.
+		x.PostForm.Del(site.ConfirmedField)
 		step := site.Step{Do: title, Of: x.Text("parties.title"), Back: "/parties", Kept: true, Change: p, Fields: []site.Field{{Name: "seen", Value: "yes"}},
 			Changes: []string{x.Text("parties.means", "Count", p.Needed)}}
 		if len(p.Outdated) > 0 {

@@ -47,7 +47,8 @@ func (h *Handlers) Routes() []web.Route {
 
 // readersData is the data of the page "readers".
 type readersData struct {
-	Subjects  []audience.ListedSubject // Own also requires the user's role
+	// In Subjects, Own is set only if the user also has the role that changes the audience.
+	Subjects  []audience.ListedSubject
 	KeepsLink bool
 	Replaced  bool
 	Suspended []health.Warning

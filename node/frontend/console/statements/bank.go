@@ -170,7 +170,8 @@ func (h *Handlers) checkStatement(x *web.Exchange) error {
 func (h *Handlers) tryStatement(x *web.Exchange, data *bankData, raw []byte) (err error) {
 	data.List, data.Typed.DryRun = base64.StdEncoding.EncodeToString(raw), true
 	if !data.Answering {
-		data.Typed.Opening = true // this step shows the change, and asks for it
+		// The preview shows any change of the opening balance, and asks the user to accept it.
+		data.Typed.Opening = true
 		if err := h.previewLayout(x, data, raw); err != nil {
 			return err
 		}

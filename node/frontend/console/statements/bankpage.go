@@ -24,12 +24,14 @@ type bankData struct {
 	Map       string // the column mapping, as typed
 	Transfers string // the transfer rules, as typed
 	Problem   *problem.Problem
-	Layout    *bank.Layout                // nil unless the statement is a table
-	Question  *bank.Question              // how to read the statement, if that is open
-	answered  bank.Mapping                // the answers to earlier questions about this statement
-	Found     *treasury.ImportedStatement // the preview of each line; nil without a statement
-	List      string                      // the statement in base64; the form returns it, so it is never stored
-	Imports   []treasury.PastImport       // the latest ones that can be reversed
+	Layout    *bank.Layout // nil unless the statement is a table
+	// Question asks how to read the statement. It is nil if nothing is unclear.
+	Question *bank.Question
+	answered bank.Mapping                // the answers to earlier questions about this statement
+	Found    *treasury.ImportedStatement // the preview of each line; nil without a statement
+	List     string                      // the statement in base64; the form returns it, so it is never stored
+	// Imports lists the latest imports that can be reversed.
+	Imports []treasury.PastImport
 }
 
 const (

@@ -95,8 +95,9 @@ func parseCategory(value string) treasury.Category {
 // rowFields are the fields that answer a waiting row, or a set of similar rows.
 type rowFields struct {
 	rowValues
-	Row    *treasury.WaitingRow
-	ID     string // ends the fields' names
+	Row *treasury.WaitingRow
+	// ID is the suffix of the fields' names.
+	ID     string
 	Filled string // the digest of the suggested values
 	Page   *registerData
 }

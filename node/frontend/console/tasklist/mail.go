@@ -8,8 +8,8 @@ import (
 	"pyvnode/node/services/mail"
 )
 
-// withEmail adds a button for a mailing to a task, and what has come of it so far. That for cards
-// comes first if email is set up. It reads only counts, so it needs no vault.
+// withEmail adds a button for a mailing to a task, and the mailing's progress. If email is set up,
+// the button that emails cards comes first. withEmail reads only counts, so it needs no vault.
 func (v voteProgress) withEmail(t *Task, kind mail.Kind, label, sent string) *Task {
 	if t == nil || !v.Is("registrar") {
 		return t
@@ -94,7 +94,8 @@ func (v voteProgress) emailResults() *Task {
 	return v.withResultEmail(t)
 }
 
-// withResultEmail adds the result email to a task. It says if that announced a tie which is now settled.
+// withResultEmail adds the result email to a task. It warns if earlier emails announced a tie that
+// is now settled.
 func (v voteProgress) withResultEmail(t *Task) *Task {
 	t = v.withEmail(t, mail.Result, "mailing.task.result", "mailing.task.results-sent")
 	if told := v.lister.Mail.Summary(mail.Result, v.First()).Tied; told > 0 && !v.hasOpenTie() {

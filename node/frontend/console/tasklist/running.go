@@ -14,7 +14,7 @@ func (l *Lister) RunsAlone(b ballotpage.View) bool {
 	return ballots.OneParty(&l.Reader().Genesis().Rules) && b.Opened != nil && !b.IsMeeting && len(b.Desks) == 0
 }
 
-// runningTasks replaces voteTasks in such a vote.
+// runningTasks replaces voteTasks in a vote for which [Lister.RunsAlone] is true.
 var runningTasks = []func(voteProgress) *Task{
 	voteProgress.brokenAddress,
 	voteProgress.delivery,
@@ -48,7 +48,8 @@ func (v voteProgress) delivery() *Task {
 		return t
 	}
 
-	printRest := v.action("tasks.cards-print", "/cards") // which splits a long roll into print jobs
+	// The page "cards" splits a long roll into print jobs.
+	printRest := v.action("tasks.cards-print", "/cards")
 	if emailed > 0 || rest <= registry.MaxSheets {
 		printRest = taskAction{
 			Label:  v.x.Text("cards.print", "Count", rest),

@@ -350,7 +350,9 @@ func (v voteProgress) decrypt() *Task {
 		t.Detail = v.x.Text("tasks.decrypt-elsewhere")
 	}
 	switch {
-	case v.lister.IsRunning(ballotpage.ClosingJobName(v.ID)) && v.Sealed.Sole() && !v.Counted(): // the job may have the approval
+	// The closing job may already have the officer's approval to decrypt, so the task does not ask
+	// for it.
+	case v.lister.IsRunning(ballotpage.ClosingJobName(v.ID)) && v.Sealed.Sole() && !v.Counted():
 		t.State = taskWaiting
 	case v.OwnTrusteeState() == ballots.TrusteeDecides:
 		t.State, t.Urgent, t.Detail = taskReady, true, v.x.Text("tasks.decrypt-decide")

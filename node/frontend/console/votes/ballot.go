@@ -18,7 +18,9 @@ type ballotPageData struct {
 	ballotpage.View
 	Tasks []tasklist.Task
 	Job   *site.Job // the job that closes the ballot
-	Entry string    // the entry as of which to count without the registrar: one already named, or this node's newest
+	// Entry is the entry up to which a count without the registrar reads. It is the entry that a
+	// stated result names, or else this node's newest.
+	Entry string
 
 	Notice  notice
 	Running bool           // see [tasklist.Lister.RunsAlone]
@@ -92,7 +94,8 @@ func (h *Handlers) showBallot(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	if b := data.(ballotPageData); b.ItemOf != nil { // the chair's page runs it
+	// An item of a meeting is run from the chair's page.
+	if b := data.(ballotPageData); b.ItemOf != nil {
 		return x.Redirect(b.ItemPath())
 	}
 	return x.ShowPage("ballot", data)

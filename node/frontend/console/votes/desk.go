@@ -51,21 +51,26 @@ type deskData struct {
 	Spoken  string // the slip's language tag; empty for the ballot's
 	Problem *problem.Problem
 	Found   []registry.NamedVoter // several matches, at this desk or elsewhere
-	Code    string                // of a slip, for an objection
-	Text    string                // of the objection
-	Told    *ballots.ToldEvent    // the ledger's record of the vote with that slip
+	// Code is the code of the slip that a voter objects to.
+	Code string
+	// Text is the wording of the objection.
+	Text string
+	Told *ballots.ToldEvent // the ledger's record of the vote with that slip
 
-	Plan             *ballots.Acted // the dry run of the act
-	Name             string         // of the voter, if the vault is open
-	registry.Proxies                // of that voter
-	Questions        []ballots.DraftQuestion
-	Typed            *web.Form // the choices, when they are shown again with an error
-	Review           bool      // show the review step
-	Chosen           []string  // in the format of [ballots.Act]
-	Said             []ballots.ChosenIn
-	Header           uuid.UUID
+	Plan *ballots.Acted // the dry run of the act
+	// Name is the voter's name. It is empty while the vault is locked.
+	Name string
+	// Proxies describes the proxies of the voter at the desk.
+	registry.Proxies
+	Questions []ballots.DraftQuestion
+	Typed     *web.Form // the choices, when they are shown again with an error
+	Review    bool      // show the review step
+	Chosen    []string  // in the format of [ballots.Act]
+	Said      []ballots.ChosenIn
+	Header    uuid.UUID
 
-	Done *ballots.Acted // saved for the previous voter
+	// Done is the act that was just saved for the previous voter.
+	Done *ballots.Acted
 	Slip template.HTML
 }
 
@@ -123,7 +128,8 @@ func (h *Handlers) findDeskVoter(x *web.Exchange) error {
 	case failed != nil:
 		return failed
 	case len(found) == 0 && reason == "not-registered":
-		data.Problem = &problem.Problem{Message: x.Text("desk.nobody"), Hint: x.Text("desk.nobody-hint")} // without the name that was typed
+		// The message does not repeat the name that was typed.
+		data.Problem = &problem.Problem{Message: x.Text("desk.nobody"), Hint: x.Text("desk.nobody-hint")}
 	case len(found) == 0:
 		return h.showDeskRefusal(x, data, err)
 	case len(found) > 1:

@@ -21,8 +21,9 @@ import (
 type listData struct {
 	ballotpage.View
 	peoplefile.Upload
-	Job     *site.Job
-	Members int               // on the member list
+	Job *site.Job
+	// Members is the number of people on the member list.
+	Members int
 	Entered *registry.Entered // the dry run; nil if there is nothing to preview
 	Refused bool              // the previewed voters cannot be added
 	Unsure  []roll.Finding    // rows that may or may not be registered voters; shown above the preview

@@ -28,9 +28,11 @@ func (h *Handlers) printRoutes() []web.Route {
 // cardsData is the data of the page "cards".
 type cardsData struct {
 	ballotpage.View
-	Page              string           // the voting page
-	Problem           *problem.Problem // why it does not work
-	Doubt             string           // why phones cannot open it
+	Page string // the voting page
+	// Problem says why the voting page does not work.
+	Problem *problem.Problem
+	// Doubt says why phones cannot open the voting page.
+	Doubt             string
 	Cards, Missing    int
 	Unmailable        int // cards of members without an email address
 	Parts             []cardRange

@@ -126,8 +126,9 @@ func (h *Handlers) changeProxy(x *web.Exchange, c *proxyChange) (step site.Step,
 
 // proxyEmail is the plan for emailing a card to a proxy holder who is about to be appointed.
 type proxyEmail struct {
-	mailing        *mail.Mailing // nil if the card cannot be emailed, and notes says why
-	changes, notes []string      // for the confirmation
+	mailing *mail.Mailing // nil if the card cannot be emailed, and notes says why
+	// changes and notes are shown on the confirmation page.
+	changes, notes []string
 }
 
 func (h *Handlers) planProxyEmail(x *web.Exchange, c *proxyChange) (proxyEmail, error) {

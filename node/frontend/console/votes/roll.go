@@ -41,9 +41,10 @@ type rollData struct {
 	Open     bool // the vault is unlocked, so the page shows names
 	Find     string
 	NotVoted bool
-	Voters   []registry.NamedVoter // one page of them
-	All      int
-	Next     int // where the next page begins; 0 at the end
+	// Voters holds the voters on the current page.
+	Voters []registry.NamedVoter
+	All    int
+	Next   int // where the next page begins; 0 at the end
 }
 
 // Moves reports whether the user can move voters to another desk, or to cards.

@@ -24,9 +24,10 @@ type voterData struct {
 	Voter   *registry.NamedVoter // nil if the voter was taken off the roll
 	Page    string               // the casting page's URL
 	NewCard bool                 // their card was just made
-	Present bool                 // at the meeting, if the ballot is one
-	Emailed bool                 // their card was just emailed to their proxy holder
-	Emails  bool                 // a mailbox is set up
+	// Present is set if the ballot is a meeting, and the voter is present at it.
+	Present bool
+	Emailed bool // their card was just emailed to their proxy holder
+	Emails  bool // a mailbox is set up
 	registry.Proxies
 }
 

@@ -38,7 +38,8 @@ type BallotBox interface {
 
 // castingServer serves the page on which cards vote.
 type castingServer struct {
-	*server // for its cache of results; its routes are not served
+	// The server is embedded for its cache of results. Its routes are not served.
+	*server
 	box     BallotBox
 	earlier []ledger.Hash // the networks from before changes of parties
 }
@@ -90,7 +91,8 @@ func (s *castingServer) routes() []web.Route {
 type castData struct {
 	Network ledger.Hash
 	Quorum  int
-	Ballots []ballots.ListedBallot  // that are open
+	// Ballots lists the open ballots.
+	Ballots []ballots.ListedBallot
 	Gaps    []ballots.Caveat        // the restores during the open ballots
 	Paused  bool                    // see [Writer]
 	Refused []casting.RefusalReason // refusal reasons that the script may have to explain
@@ -98,7 +100,8 @@ type castData struct {
 	Others  []string                // public pages of other members
 	Desk    bool                    // the screen is shared by many voters
 
-	Challenge string // saves the login to a private network a request
+	// Challenge lets a card log in to a private network without first requesting a challenge.
+	Challenge string
 }
 
 // DeskTablet is the path of the casting page on a screen that many voters use.
@@ -198,8 +201,9 @@ type cardPaper struct {
 	Ended  casting.RefusalReason `json:"ended,omitempty"`
 	Reg    record.ContentID      `json:"reg"`
 	Weight int64                 `json:"weight"`
-	Votes  int                   `json:"votes"` // known ones, see [casting.Paper.Votes]
-	Known  []knownStatement      `json:"known"` // the newest first
+	// Votes counts the card's known votes; see [casting.Paper.Votes].
+	Votes int              `json:"votes"`
+	Known []knownStatement `json:"known"` // the newest first
 	// Truncated means that Known may lack older statements.
 	Truncated bool `json:"truncated,omitempty"`
 	// Vote describes how the vote of the card's voter is counted. It is nil if the card is off the

@@ -21,8 +21,9 @@ func ProjectorPath(meeting record.ContentID) string { return "/meetings/" + meet
 // hallData holds the view of a meeting for phones and the projector.
 type hallData struct {
 	*ballots.MeetingState
-	Page      string          // the voting page's current address, which may differ from that on the cards
-	Pass      string          // for the polls of the projector page in a private network
+	Page string // the voting page's current address, which may differ from that on the cards
+	// Pass authorises the projector page's polls in a private network.
+	Pass      string
 	Questions []shownQuestion // the current item's result, once it is counted
 
 	ResultProofs string // see [server.proofsOf]
@@ -83,14 +84,16 @@ func (s *castingServer) showProjector(x *web.Exchange) error {
 
 // hallUpdate is the answer to a long poll.
 type hallUpdate struct {
-	Tag     string            `json:"tag"` // for the next request's "after"
+	// Tag is the value of "after" for the next request.
+	Tag     string            `json:"tag"`
 	Phase   election.Phase    `json:"status"`
 	Open    *record.ContentID `json:"open,omitempty"` // the item that is taking votes by card
 	Present int64             `json:"present"`
 	Roll    int64             `json:"roll"` // voters of the open item
 	Door    bool              `json:"door,omitempty"`
 	HTML    string            `json:"html"`
-	Pass    string            `json:"pass,omitempty"` // for the next request, so that a relay can merge it
+	// Pass is a shared pass for the next request, so that a relay can merge that request with others.
+	Pass string `json:"pass,omitempty"`
 	// Item is the item that HTML describes, and Counted says whether HTML has its result.
 	Item    *record.ContentID `json:"item,omitempty"`
 	Counted bool              `json:"counted,omitempty"`

@@ -80,9 +80,10 @@ type server struct {
 	after    *server   // the successor network's site; nil for the current one
 	approved bool      // see [EarlierNode]
 
-	ballots       *countCache[published.Published]
-	books         *countCache[published.PublishedBook]
-	redacted      *countCache[published.PublishedBook] // for visitors without a member link
+	ballots *countCache[published.Published]
+	books   *countCache[published.PublishedBook]
+	// redacted caches the books as visitors without a member link see them.
+	redacted      *countCache[published.PublishedBook]
 	closes        closeCache
 	downloads     *downloads
 	downloadSlots *web.Slots

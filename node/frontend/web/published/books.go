@@ -21,9 +21,11 @@ import (
 type PublishedBook struct {
 	At time.Time // when it was computed
 	*books.BookBalance
-	Totals []BookFlow         // by asset, of all funds together
-	Flows  []BookFlow         // by fund and asset
-	Spent  []books.ReportLine // on each category, by fund
+	// Totals has one flow for each asset, summed over all funds.
+	Totals []BookFlow
+	Flows  []BookFlow // by fund and asset
+	// Spent is the spending on each category, by fund.
+	Spent  []books.ReportLine
 	Months []BookMonths
 	Found  *books.BookCheck
 	Newest []books.BookTransaction // the newest first
@@ -151,8 +153,9 @@ func (p *PublishedBook) cut() {
 	f := p.Found
 	f.Explainable = nil // the treasurer must not be able to take a finding off the public page
 	f.Breaches = slices.DeleteFunc(f.Breaches, func(b books.BookBreach) bool { return b.Corrected })
-	f.DebtPayments = nil                  // they are tasks for the treasurer, and affect no balance
-	if len(f.Breaches) > publishedLines { // those that are no findings must not push out one that is
+	f.DebtPayments = nil // they are tasks for the treasurer, and affect no balance
+	// Breaches that are not findings must not push a finding off the page.
+	if len(f.Breaches) > publishedLines {
 		f.Breaches = books.ReportedBreaches(f)
 	}
 	f.Shortfalls = slices.DeleteFunc(f.Shortfalls, func(s books.Shortfall) bool { return s.Verified })
