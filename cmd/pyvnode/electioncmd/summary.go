@@ -53,7 +53,8 @@ A single ballot has a summary too. Every party gets the same digest, and so does
 }
 
 func printSummary(a *cli.App, s *ballots.Summary) error {
-	rows := append(ballots.DescribeSummary(s.Document, s.Parties), [2]string{"digest", s.Digest.String()}, [2]string{"status", string(s.Final)})
+	rows := ballots.DescribeSummary(s.Document, s.Parties, s.Items...)
+	rows = append(rows, [2]string{"digest", s.Digest.String()}, [2]string{"status", string(s.Final)})
 	rows = append(rows, decryptionRows(s.Decryption)...)
 	rows = append(rows, cli.LabelledRows("warning", s.Warnings)...)
 	if s.Lacks != "" {

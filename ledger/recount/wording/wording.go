@@ -31,7 +31,7 @@ type Phrase struct {
 	Tone  Tone     `json:"-"`
 }
 
-// InDoubt replaces the outcome if the trustees' proofs contradict the totals.
+// InDoubt replaces the outcome of a count that cannot be trusted.
 var InDoubt = Phrase{Key: "in-doubt", Tone: Bad}
 
 // DecisionPending follows the outcome while a decision on a tie awaits the cosigners.

@@ -16,7 +16,7 @@ func Outcome(t *ballots.Tally, question int) []Sentence {
 	switch {
 	case t.IsMeeting, t.Item.Void(), t.Sealed.Hides():
 		return nil
-	case t.Decryption == election.DecryptionContradicted:
+	case ballots.InDoubt(t):
 		return sentences(wording.InDoubt)
 	}
 

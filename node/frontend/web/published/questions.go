@@ -9,7 +9,6 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/announce"
-	"pyvnode/node/apps/ballots/announce/sentence"
 )
 
 // Question is a ballot question with its options, sorted by votes in descending order.
@@ -65,11 +64,6 @@ func (q *Question) addOutcome(t *ballots.Tally, i int) {
 	q.Outcome = t.OutcomeOf(i)
 	q.InDoubt = ballots.InDoubt(t)
 	q.Announced = announce.Outcome(t, i)
-	for n, s := range q.Announced {
-		if q.InDoubt && s.Tone == sentence.Good {
-			q.Announced[n].Tone = sentence.Neutral
-		}
-	}
 
 	q.Tally = t
 	q.Decryption = t.Decryption

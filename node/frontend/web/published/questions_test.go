@@ -25,5 +25,8 @@ func TestNoWinnerIsHighlightedAfterAnAlarm(t *testing.T) {
 		if tagged := q.Options[0].Elected; green != want || tagged != want {
 			t.Errorf("with %d alarms: green headline %v, tag %v; want %v", alarms, green, tagged, want)
 		}
+		if doubted := q.Announced[0].Key == "announce.in-doubt"; doubted == want {
+			t.Errorf("with %d alarms, the headline is %s", alarms, q.Announced[0].Key)
+		}
 	}
 }
