@@ -368,7 +368,7 @@ func (f *EntryFileReader) frame(limit int) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		if shift > 21 || b[0] == 0 && shift > 0 {
+		if shift > 21 || (b[0] == 0 && shift > 0) {
 			return nil, fmt.Errorf("%w: bad length before byte %d", ErrEntryFile, f.offset)
 		}
 		length |= uint64(b[0]&0x7f) << shift

@@ -407,7 +407,7 @@ func CheckKind(kind string) error {
 	}
 	for i := range len(kind) {
 		c := kind[i]
-		alnum := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9'
+		alnum := (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9')
 		punctuation := c == '_' || c == '-' || c == '.'
 		if allowed := alnum || (punctuation && i > 0); !allowed {
 			return fmt.Errorf("kind %q: character %q at %d; use letters, digits, '_', '-' and '.', starting with a letter or digit",

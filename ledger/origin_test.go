@@ -26,7 +26,7 @@ func FuzzParseOrigin(f *testing.F) {
 		valid := err == nil && len(text) <= 128 && len(want) == len(alice) && want[:len(prefix)] == prefix
 
 		got, err := ledger.ParseOrigin(text)
-		if valid != (err == nil) || valid && got.String() != want.String() {
+		if valid != (err == nil) || (valid && got.String() != want.String()) {
 			t.Errorf("ParseOrigin(%q) = %v, %v; libp2p gives %v", text, got, err, want)
 		}
 	})

@@ -83,7 +83,7 @@ func CheckParty(name string) error {
 // formatting character. It avoids package unicode, because validity must not depend on the Unicode
 // version.
 func isInvisible(r rune) bool {
-	return r < 0x20 || r >= 0x7F && r < 0xA0 || // controls
+	return r < 0x20 || (r >= 0x7F && r < 0xA0) || // controls
 		r == 0x200B || r == 0x200E || r == 0x200F || r == 0x061C || r == 0xFEFF ||
-		r >= 0x2028 && r <= 0x202E || r >= 0x2060 && r <= 0x206F
+		(r >= 0x2028 && r <= 0x202E) || (r >= 0x2060 && r <= 0x206F)
 }

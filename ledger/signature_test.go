@@ -83,7 +83,7 @@ func TestSignerFails(t *testing.T) {
 	boom := errors.New("boom")
 	for _, s := range []badSigner{{key, nil}, {key, boom}} {
 		e, err := log.Sign(g, s, ledgertest.Draft(t, g, "vote", 1), nil, 0, nil)
-		if e != nil || err == nil || s.err != nil && !errors.Is(err, boom) {
+		if e != nil || err == nil || (s.err != nil && !errors.Is(err, boom)) {
 			t.Errorf("%v: entry %v, %v", s.err, e, err)
 		}
 	}
@@ -112,7 +112,7 @@ func TestCheckSignatures(t *testing.T) {
 		}
 		errs := ledger.CheckSignatures(entries)
 		for i, e := range entries {
-			if one := e.CheckSignature(); errs == nil && one != nil || errs != nil && (one == nil) != (errs[i] == nil) {
+			if one := e.CheckSignature(); (errs == nil && one != nil) || (errs != nil && (one == nil) != (errs[i] == nil)) {
 				t.Fatalf("entry %d: alone %v, among others %v", i, one, errs)
 			}
 		}

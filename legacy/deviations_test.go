@@ -145,7 +145,7 @@ func TestConfinement(t *testing.T) {
 	}
 	for _, path := range paths {
 		for _, command := range pathCommands {
-			if command == "del" && strings.HasPrefix(path, "to-") || command == "del" && path == "loop" || command == "fput" && !strings.Contains(path, "/") {
+			if (command == "del" && strings.HasPrefix(path, "to-")) || (command == "del" && path == "loop") || (command == "fput" && !strings.Contains(path, "/")) {
 				continue // deletes or replaces the link itself, below
 			}
 			if strings.Trim(path, "/") == "" && (command == "ls" || command == "dir" || command == "lsd") {
@@ -158,7 +158,7 @@ func TestConfinement(t *testing.T) {
 			if !legacytest.IsError(reply) {
 				t.Errorf("%s %q: %s", command, path, legacytest.Show(reply))
 			}
-			if text := legacytest.Show(reply); strings.Contains(text, w.dir) || !strings.Contains(path, outside) && strings.Contains(text, outside) {
+			if text := legacytest.Show(reply); strings.Contains(text, w.dir) || (!strings.Contains(path, outside) && strings.Contains(text, outside)) {
 				t.Errorf("%s %q shows a path: %s", command, path, text)
 			}
 		}

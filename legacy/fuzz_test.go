@@ -140,11 +140,11 @@ func FuzzSession(f *testing.F) {
 				t.Fatalf("%s: answered %s", legacytest.Show(message), text)
 			}
 			stateNow, userNow := session.State()
-			if userNow.Name != user.Name && userNow.Name != "" && (name != "pass" || !legacytest.IsOK(reply)) || stateNow == 6 && state != 6 && name != "twofa" {
+			if (userNow.Name != user.Name && userNow.Name != "" && (name != "pass" || !legacytest.IsOK(reply))) || (stateNow == 6 && state != 6 && name != "twofa") {
 				t.Fatalf("%s: state %d of %q became %d of %q", legacytest.Show(message), state, user.Name, stateNow, userNow.Name)
 			}
 			isAdmin := state >= 5 && user.Is(legacy.Administrator)
-			if users() != usersBefore && !isAdmin || fmt.Sprint(server.Hosts()) != hostsBefore && !isAdmin {
+			if (users() != usersBefore && !isAdmin) || (fmt.Sprint(server.Hosts()) != hostsBefore && !isAdmin) {
 				t.Fatalf("%s by %q: users were %s, are %s", legacytest.Show(message), user.Name, usersBefore, users())
 			}
 			if w.ledger.Store.Count("vote") != countBefore && (name != "rput" || state != 6) {

@@ -224,7 +224,7 @@ func (u *home) rmdir(name string) error {
 	if !info.IsDir() {
 		return errNotDir
 	}
-	if entries, err := fs.ReadDir(u.root.FS(), name); name == "." || err == nil && len(entries) > 0 {
+	if entries, err := fs.ReadDir(u.root.FS(), name); name == "." || (err == nil && len(entries) > 0) {
 		return errNotEmpty
 	}
 	if err := u.root.Remove(name); err != nil {

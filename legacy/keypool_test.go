@@ -31,7 +31,7 @@ func TestKeyPoolMakesOne(t *testing.T) {
 	if got, err := os.ReadFile(public); err != nil || string(got) != k.Public().Text() {
 		t.Errorf("%s: %q, %v", public, got, err)
 	}
-	if info, err := os.Stat(private); err != nil || runtime.GOOS != "windows" && info.Mode().Perm() != 0o600 {
+	if info, err := os.Stat(private); err != nil || (runtime.GOOS != "windows" && info.Mode().Perm() != 0o600) {
 		t.Error(info, err)
 	}
 	again, err := legacy.OpenKeyPool(dir)

@@ -98,7 +98,7 @@ func (c *connection) receiveFile(p *pendingFile) error {
 			if discarded += wire.MaxFrame; discarded > maxDiscarded {
 				return failure
 			}
-		case message == nil || isBytes && len(piece) == 0:
+		case message == nil || (isBytes && len(piece) == 0):
 			if failure == nil {
 				_, failure = c.session.currentUser(c.server.ctx) // the account may have changed during a long upload
 			}

@@ -305,7 +305,7 @@ func TestAudienceIsDeclared(t *testing.T) {
 	}
 	withoutLedger := regexp.MustCompile(` /(assets|help|login|logout|welcome|account|api/v1/openapi\.json)(/|$)`)
 	for _, r := range console.Routes() {
-		if want := withoutLedger.MatchString(r.Pattern); want != (r.Audience == web.Anybody) || r.Open && !want {
+		if want := withoutLedger.MatchString(r.Pattern); want != (r.Audience == web.Anybody) || (r.Open && !want) {
 			t.Errorf("the console's %s has the audience %d", r.Pattern, r.Audience)
 		}
 	}

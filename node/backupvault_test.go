@@ -72,7 +72,7 @@ func (b *backupRig) backUp(reason string) *backup.Result {
 	must(b.t, err)
 	r, err := recovery.Backup(b.t.Context(), n.Reader, b.BackupOptions)
 	must(b.t, n.Close())
-	if (err == nil) != (reason == "") || err != nil && explain.Error(err).Reason != reason {
+	if (err == nil) != (reason == "") || (err != nil && explain.Error(err).Reason != reason) {
 		b.t.Fatalf("got error %v, want reason %q", err, reason)
 	}
 	return r

@@ -82,7 +82,7 @@ func walkProtocols(t *testing.T, r *Running, key ed25519.PrivateKey) (found []pr
 		for _, request := range [][]byte{nil, g.Predecessor.Network[:], g.Predecessor.Digest[:], []byte("{}\n")} {
 			answer := askProtocol(ctx, h, to.ID, name, request)
 			refused := g.Private && audience == p2p.AudienceReaders && !r.core.Access().ReadingPeers()[h.ID()]
-			if hasPeerMarker(answer) || refused && len(answer) > 0 {
+			if hasPeerMarker(answer) || (refused && len(answer) > 0) {
 				found = append(found, name)
 				break
 			}

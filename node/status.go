@@ -89,7 +89,7 @@ func StoppedWarnings(ctx context.Context, c *settings.Config, o Options) []healt
 	if err != nil {
 		toDo := problem.Do(problem.Audit)
 		hint := "run an audit"
-		if p := explain.Error(err); p.Class == problem.ClassDenied || p.ToDo != nil && p.ToDo.Task == problem.RebuildLedger {
+		if p := explain.Error(err); p.Class == problem.ClassDenied || (p.ToDo != nil && p.ToDo.Task == problem.RebuildLedger) {
 			hint, toDo = p.Hint, p.ToDo
 		}
 		all = append(all, health.Warning{

@@ -24,7 +24,7 @@ func TestStoreTable(t *testing.T) {
 		if s.Scope == 0 || s.Backup == 0 || s.Contents == "" || found.Path != s.Path {
 			t.Errorf("the row %s is incomplete, or hidden by %s", s.Path, found.Path)
 		}
-		if s.Private && s.Backup == stores.BackupPlain || s.Loss != "" && s.Backup != stores.BackupNever {
+		if (s.Private && s.Backup == stores.BackupPlain) || (s.Loss != "" && s.Backup != stores.BackupNever) {
 			t.Errorf("the row %s contradicts its backup mode", s.Path)
 		}
 

@@ -168,7 +168,7 @@ func (p *poll) closeWhenReady() election.Place {
 	p.t.Helper()
 	until := time.Now().Add(2 * viewAfter)
 	ready := func(a livetally.Awaited) bool {
-		return a.Ballot == p.d.ID && (len(a.Views) == 0 || time.Now().After(until) && a.Viewed >= p.g.Quorum)
+		return a.Ballot == p.d.ID && (len(a.Views) == 0 || (time.Now().After(until) && a.Viewed >= p.g.Quorum))
 	}
 	for !slices.ContainsFunc(p.registrar.elections.Awaited(), ready) {
 		if time.Sleep(time.Second); time.Now().After(until.Add(time.Minute)) {

@@ -184,7 +184,7 @@ func (n *Network) storeEvidence(ev *proof.Evidence, from peer.ID) {
 	if ev.Origin() == n.own {
 		n.log.Error("this node's own log is frozen; signing has stopped", "seq", ev.Seq(), "what", ev.String())
 	}
-	if again && held.Seq() == ev.Seq() || len(ev.Bytes()) > MaxMessage {
+	if (again && held.Seq() == ev.Seq()) || len(ev.Bytes()) > MaxMessage {
 		// Do not gossip evidence that is too large, or that leaves the freeze where it was: nodes
 		// that have the earlier evidence gain nothing from it. Sync delivers it instead.
 		return
@@ -296,7 +296,7 @@ func (b *neighbour) askEvidence(s *session, o ledger.Origin) (has bool, err erro
 func (b *neighbour) tellEvidence(s *session, row *ledger.Row) error {
 	n := b.n
 	ev := n.store.EvidenceOf(row.Origin)
-	if ev == nil || row.Frozen != nil && cmp.Or(cmp.Compare(ev.Seq(), row.Frozen.Seq), ev.ID().Compare(row.Frozen.Evidence)) >= 0 {
+	if ev == nil || (row.Frozen != nil && cmp.Or(cmp.Compare(ev.Seq(), row.Frozen.Seq), ev.ID().Compare(row.Frozen.Evidence)) >= 0) {
 		return nil
 	}
 	if _, shown := n.store.Row(row.Origin); shown {

@@ -31,7 +31,7 @@ func (h *history) note(v *view) {
 	}
 	h.list = append(h.list, snapshot{digest, f})
 	h.allRows += len(f)
-	for len(h.list) > snapshots || len(h.list) > 1 && h.allRows > snapshotRows {
+	for len(h.list) > snapshots || (len(h.list) > 1 && h.allRows > snapshotRows) {
 		h.allRows -= len(h.list[0].frontier)
 		h.list = slices.Delete(h.list, 0, 1)
 	}

@@ -69,7 +69,7 @@ func FuzzHave(f *testing.F) {
 		}
 		again, err := parseHave(h.append(nil))
 		if err != nil || again.network != h.network || again.digest != h.digest || again.entries != h.entries ||
-			(again.known == nil) != (h.known == nil) || h.known != nil && *again.known != *h.known {
+			(again.known == nil) != (h.known == nil) || (h.known != nil && *again.known != *h.known) {
 			t.Errorf("%+v comes again as %+v (%v)", h, again, err)
 		}
 	})
@@ -203,7 +203,7 @@ func FuzzPeersFile(f *testing.F) {
 			t.Fatal(err)
 		}
 		remembered, err := readPeersFile(file)
-		if len(remembered.Peers) > rememberedPeers || err == nil && len(raw) > maxPeersFile {
+		if len(remembered.Peers) > rememberedPeers || (err == nil && len(raw) > maxPeersFile) {
 			t.Errorf("%d peers of %d bytes (%v)", len(remembered.Peers), len(raw), err)
 		}
 		for _, p := range remembered.Peers {

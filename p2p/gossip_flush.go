@@ -56,7 +56,7 @@ func (n *Network) awaitDelivery(ctx context.Context, id peer.ID, size uint64) (e
 
 	for ctx.Err() == nil {
 		head, err := s.statement(n.own, newest)
-		if err != nil || head != nil && head.Header.Seq+1 >= size {
+		if err != nil || (head != nil && head.Header.Seq+1 >= size) {
 			return err
 		}
 		sleep(ctx, flushPoll)

@@ -213,7 +213,7 @@ func (s *headCheck) awaited() (names []string) {
 // still receives entries, unless the network is private.
 func (s *headCheck) canAnswer(party ledger.Origin) bool {
 	ev := s.n.store.EvidenceOf(party)
-	return ev == nil || !ev.IsRevocation() && !s.n.genesis.Private
+	return ev == nil || (!ev.IsRevocation() && !s.n.genesis.Private)
 }
 
 // check returns the reason why this node may not sign, or nil. Any stored evidence against its log

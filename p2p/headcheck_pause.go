@@ -98,7 +98,7 @@ func (n *Network) AllPartiesVouch(since time.Time) bool {
 	others := slices.DeleteFunc(slices.Clone(n.genesis.Named()), func(o ledger.Origin) bool { return o == n.own })
 	for _, party := range others {
 		id := party.PeerID()
-		answered := s.knows[id] || s.none[id] && s.startedEmpty
+		answered := s.knows[id] || (s.none[id] && s.startedEmpty)
 		if !answered || s.intact[id] == 0 || s.intact[id] > wireTime(since) {
 			return false
 		}
@@ -122,7 +122,7 @@ func (s *headCheck) followTwinReports() {
 	}
 
 	tolerated, _ := s.n.genesis.Liars()
-	believed := reports > max(0, tolerated) || reports > 0 && s.startedAsCopy()
+	believed := reports > max(0, tolerated) || (reports > 0 && s.startedAsCopy())
 	if believed == s.twinBelieved {
 		return
 	}

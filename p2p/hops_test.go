@@ -63,7 +63,7 @@ func (l *hopLine) expect(at store.Ref, route store.Route, counts ...uint32) {
 		e, err := n.Store.Get(l.Context(), at)
 		must(l.T, err)
 		known := e.HopsKnown(ledgertest.Origin(n.Name))
-		if e.Hops != max(want, 1) || known != (want > 0) || route != store.NoRoute && e.Route != route {
+		if e.Hops != max(want, 1) || known != (want > 0) || (route != store.NoRoute && e.Route != route) {
 			l.Errorf("%s: route %d, %d hops, known %v; want route %d and %d", n.Name, e.Route, e.Hops, known, route, want)
 		}
 	}

@@ -103,7 +103,7 @@ func beyondLAN(conns []network.Conn) []network.Conn {
 	subnets, _ := net.InterfaceAddrs() // without the list, all connections are kept
 	return slices.DeleteFunc(conns, func(c network.Conn) bool {
 		ip, err := manet.ToIP(c.RemoteMultiaddr())
-		if err != nil || ip.To4() != nil && !ip.IsPrivate() {
+		if err != nil || (ip.To4() != nil && !ip.IsPrivate()) {
 			return false
 		}
 		return slices.ContainsFunc(subnets, func(a net.Addr) bool {

@@ -163,7 +163,7 @@ func (p *parties) announce() {
 	p.mu.Lock()
 	had := p.records[own]
 	p.mu.Unlock()
-	if len(all) == 0 || had != nil && slices.EqualFunc(had.addrs, all, ma.Multiaddr.Equal) {
+	if len(all) == 0 || (had != nil && slices.EqualFunc(had.addrs, all, ma.Multiaddr.Equal)) {
 		return
 	}
 	r := peer.PeerRecord{PeerID: own, Addrs: all, Seq: uint64(max(time.Now().UnixNano(), 0))}

@@ -82,7 +82,7 @@ func (b *neighbour) disputedPast(s *session, c ledger.Citation) ([]disputedEntry
 			if i == 0 && at.Height > c.Height {
 				return nil, fmt.Errorf("%w: entry %d of %v exceeds its cited height", errFrame, at.Seq, at.Origin)
 			}
-			if i > 0 && !p.lacks(at) || !p.find(e) {
+			if (i > 0 && !p.lacks(at)) || !p.find(e) {
 				break
 			}
 			looks += 1 + len(e.Header.Seen)

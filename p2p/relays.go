@@ -200,7 +200,7 @@ func (r *relays) reserve(id peer.ID) error {
 	_, err := client.Reserve(ctx, n.host, peer.AddrInfo{ID: id})
 	var refused client.ReservationError
 	// If this clock is an hour fast, a granted reservation looks expired and so "malformed".
-	if err == nil || errors.As(err, &refused) && refused.Status == pb.Status_MALFORMED_MESSAGE {
+	if err == nil || (errors.As(err, &refused) && refused.Status == pb.Status_MALFORMED_MESSAGE) {
 		return nil
 	}
 	if enrolErr != nil {

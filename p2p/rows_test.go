@@ -161,7 +161,7 @@ func TestOutline(t *testing.T) {
 					lacking++
 				}
 			}
-			if lacking > 0 || len(w.ranges) > 60 || len(mine.Frontier) == 0 && logs > fewRows && len(w.ranges) != 1 {
+			if lacking > 0 || len(w.ranges) > 60 || (len(mine.Frontier) == 0 && logs > fewRows && len(w.ranges) != 1) {
 				t.Errorf("%d logs, of which %d are held: of %d that are missing nothing is asked; %d ranges are", logs, len(mine.Frontier), lacking, len(w.ranges))
 			}
 		}

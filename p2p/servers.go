@@ -94,7 +94,7 @@ func dialBackAddrs(remote ma.Multiaddr, offered []ma.Multiaddr) []ma.Multiaddr {
 
 // isPlain reports whether a is an IP address with a TCP or QUIC port, and nothing else.
 func isPlain(a ma.Multiaddr) bool {
-	if len(a) < 2 || a[0].Code() != ma.P_IP4 && a[0].Code() != ma.P_IP6 {
+	if len(a) < 2 || (a[0].Code() != ma.P_IP4 && a[0].Code() != ma.P_IP6) {
 		return false
 	}
 	tcp := len(a) == 2 && a[1].Code() == ma.P_TCP

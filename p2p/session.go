@@ -354,7 +354,7 @@ func (s *session) statement(o ledger.Origin, seq uint64) (*ledger.Entry, error) 
 	if err != nil {
 		return nil, err
 	}
-	if e.Header.Origin != o || seq != newest && e.Header.Seq != seq {
+	if e.Header.Origin != o || (seq != newest && e.Header.Seq != seq) {
 		return nil, fmt.Errorf("%w: wrong statement in response", errFrame)
 	}
 	return e, nil

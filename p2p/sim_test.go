@@ -246,7 +246,7 @@ func convergeOpen(t *testing.T, seed uint64, honest, strangers int) {
 	}
 	for o, remains := range shown { // if nothing of a log remains, its evidence is nothing that all need have
 		knows := func(n *p2ptest.Node) bool { return n.Store.EvidenceOf(o) != nil }
-		if !slices.ContainsFunc(nodes, knows) || remains && !knows(nodes[0]) {
+		if !slices.ContainsFunc(nodes, knows) || (remains && !knows(nodes[0])) {
 			t.Errorf("%v showed nodes a fork, and nobody knows", o)
 		}
 	}

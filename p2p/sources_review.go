@@ -124,14 +124,14 @@ func (r *reviewer) replaceLagging(candidates []*neighbour) {
 func (r *reviewer) neededParties(current []peer.ID) (needed []peer.ID) {
 	for _, id := range r.order {
 		_, full := r.lastFull(id)
-		if slices.Contains(current, id) || len(current) < wantedSources && !full {
+		if slices.Contains(current, id) || (len(current) < wantedSources && !full) {
 			needed = append(needed, id)
 		}
 	}
 
 	covered := func(id peer.ID) bool {
 		return slices.ContainsFunc(needed, func(by peer.ID) bool {
-			return by == id || r.n.parties.reportsConnection(by, id) && !r.withholds(by)
+			return by == id || (r.n.parties.reportsConnection(by, id) && !r.withholds(by))
 		})
 	}
 	for _, id := range r.order {

@@ -219,7 +219,7 @@ func (p *party) look() {
 	p.held = now
 	for _, at := range p.known {
 		is, was := p.standing(at), p.stood[at]
-		if was.Confirmed && !(is.Confirmed || is.Backed && is.Lapsed) {
+		if was.Confirmed && !(is.Confirmed || (is.Backed && is.Lapsed)) {
 			w.t.Errorf("%s: entry %v was confirmed, and now it is %+v", p.Name, at.Ref, is)
 		}
 		if is.Lapsed {
@@ -259,7 +259,7 @@ func (p *party) reopen() {
 		must(t, err)
 		for at, confirmed := range shown {
 			is := l.Standing(at.Origin, at.Seq, at.hash)
-			if confirmed && !(is.Confirmed || is.Backed && is.Lapsed) {
+			if confirmed && !(is.Confirmed || (is.Backed && is.Lapsed)) {
 				t.Errorf("%s: entry %v was confirmed, and is %+v when the ledger is opened again", p.Name, at.Ref, is)
 			}
 		}

@@ -37,7 +37,7 @@ func Directory(ctx context.Context, path string, o Options) (*Report, error) {
 		report.where(filepath.Join(path, store.GenesisFile), ReasonFile, "%v", err)
 	}
 	db, closeDB, err := store.OpenDatabase(path, store.PebbleOptions{ReadOnly: true})
-	if errors.Is(err, durable.ErrLocked) || errors.Is(err, os.ErrNotExist) && g == nil {
+	if errors.Is(err, durable.ErrLocked) || (errors.Is(err, os.ErrNotExist) && g == nil) {
 		return nil, err
 	}
 	if err != nil && (errors.As(err, new(*store.DamageError)) || errors.Is(err, store.ErrNoDatabase)) {

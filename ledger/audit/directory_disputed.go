@@ -162,7 +162,7 @@ func (a *datastoreAudit) checkBranchSoundness(ctx context.Context, c *chain) {
 // by a lesser piece.
 func checkFreezeMark(row *ledger.Row, c *chain, report *Report) {
 	before, now := row.Frozen, c.frozen[row.Origin]
-	if now == nil || now.evidence != nil && cmp.Or(cmp.Compare(now.seq, before.Seq), now.evidence.ID().Compare(before.Evidence)) > 0 {
+	if now == nil || (now.evidence != nil && cmp.Or(cmp.Compare(now.seq, before.Seq), now.evidence.ID().Compare(before.Evidence)) > 0) {
 		report.at(row.Origin, before.Seq, ReasonRollback, "evidence %s froze the log here when "+store.WatermarkFile+" was written, and is not there", before.Evidence.Short())
 	}
 }

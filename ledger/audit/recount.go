@@ -41,7 +41,7 @@ func (r *recount) covers(e ledger.Citation) bool {
 }
 
 func (r *recount) countedIn(counter *marks.Counter, e ledger.Citation) bool {
-	return counter.OnSide(e) || e.Seq < counter.MainSize(e.Origin) && r.chain.onMain(e)
+	return counter.OnSide(e) || (e.Seq < counter.MainSize(e.Origin) && r.chain.onMain(e))
 }
 
 // add counts the entries of a causally closed set, in order of height.

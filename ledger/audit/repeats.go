@@ -30,7 +30,7 @@ func recordKey(o ledger.Origin, kind string, content record.ContentID) ledger.Ha
 // noteRecord remembers a valid record, if [chain.checkRepeats] or [chain.isSound] needs it.
 func (c *chain) noteRecord(it *item) {
 	h := &it.entry.Header
-	if len(it.invalid) > 0 || !c.file && !c.needsSoundness(h.Origin) {
+	if len(it.invalid) > 0 || (!c.file && !c.needsSoundness(h.Origin)) {
 		return
 	}
 

@@ -97,7 +97,7 @@ func (b *Books) Add(id count.ID, hash ledger.Hash, e Event) {
 	i := uint32(len(b.events))
 	b.at[id] = i + 1
 	b.events = append(b.events, event{id: id, hash: hash, content: e.Content, body: e.Body})
-	if t, ok := e.Body.(*Transaction); ok && t.Pays != nil || e.Kind == KindCharity {
+	if t, ok := e.Body.(*Transaction); (ok && t.Pays != nil) || e.Kind == KindCharity {
 		b.incoming = append(b.incoming, i)
 	}
 	switch e.Kind {

@@ -76,7 +76,7 @@ func (h *history) shuffled(r *rand.Rand) (order []*item) {
 	for len(left) > 0 {
 		i := r.IntN(len(left))
 		e := left[i]
-		if e.prev != nil && !done[e.prev] || slices.ContainsFunc(e.seen, func(s *item) bool { return !done[s] }) {
+		if (e.prev != nil && !done[e.prev]) || slices.ContainsFunc(e.seen, func(s *item) bool { return !done[s] }) {
 			continue
 		}
 		done[e], order, left = true, append(order, e), slices.Delete(left, i, i+1)

@@ -397,7 +397,7 @@ func (f *fields) terms() Terms {
 	t := Terms{Categories: sub.texts(fieldCategories), Purposes: sub.texts(fieldPurposes), Budget: sub.amounts(fieldBudget),
 		Administration: sub.Text(fieldAdministration, MaxLabel, false)}
 	share := sub.List(fieldCap, 2)
-	if len(share) != 0 && len(share) != 2 || (len(share) == 0) != (t.Administration == "") {
+	if (len(share) != 0 && len(share) != 2) || (len(share) == 0) != (t.Administration == "") {
 		sub.Bad("a cap requires two numbers and an administration category")
 	}
 	for i, v := range share {

@@ -219,5 +219,5 @@ func (t *Terms) exceeded(u usage) bool {
 	}
 	hi, lo := bits.Mul64(uint64(u.administration), uint64(t.Cap[1]))
 	mostHi, mostLo := bits.Mul64(uint64(u.base), uint64(t.Cap[0]))
-	return hi > mostHi || hi == mostHi && lo > mostLo
+	return hi > mostHi || (hi == mostHi && lo > mostLo)
 }

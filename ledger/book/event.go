@@ -83,7 +83,7 @@ func (a Asset) Places() int { return int(a[len(a)-1] - '0') }
 func ParseAsset(text string) (Asset, error) {
 	name, places, ok := strings.Cut(text, "/")
 	plain := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '-'
+		return (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') || r == '-'
 	}
 	if !ok || name == "" || len(name) > MaxAsset || strings.ContainsFunc(name, func(r rune) bool { return !plain(r) }) ||
 		len(places) != 1 || places[0] < '0' || places[0] > '9' {

@@ -14,7 +14,7 @@ func FuzzDecode(f *testing.F) {
 	kinds := []string{book.Kind, book.KindNote, book.KindCharity}
 	seen := map[book.Action]int{}
 	for _, e := range newHistory(f, 3, 400).items {
-		if seen[e.event.Action]++; e.event.Kind != book.Kind && e.event.Kind != book.KindNote || e.event.Malformed != "" || seen[e.event.Action] > 4 {
+		if seen[e.event.Action]++; (e.event.Kind != book.Kind && e.event.Kind != book.KindNote) || e.event.Malformed != "" || seen[e.event.Action] > 4 {
 			continue
 		}
 		packed, err := recordOf(f, &e.event).Normal()

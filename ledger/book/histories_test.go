@@ -242,7 +242,7 @@ func (h *history) owe(who int, k *kept) {
 
 // money returns a class of accounts that have money, or say who owes some.
 func (h *history) money(k *kept) book.Class {
-	if h.honest || k.def.RulesOf() < book.OwedRulesVersion && !h.errs(30) {
+	if h.honest || (k.def.RulesOf() < book.OwedRulesVersion && !h.errs(30)) {
 		return book.Holding
 	}
 	return pick(h, []book.Class{book.Holding, book.Holding, book.Holding, book.Liability, book.Receivable})
@@ -437,7 +437,7 @@ func (h *history) refund(k *kept) []book.Move {
 func (h *history) takeIn(k *kept, t *book.Transaction) *item {
 	var of []*item
 	for _, e := range h.items {
-		if p, ok := e.event.Body.(*book.Transaction); ok && p.Pays != nil && *p.Pays == k.id || e.event.Kind == book.KindCharity || h.IntN(200) == 0 {
+		if p, ok := e.event.Body.(*book.Transaction); (ok && p.Pays != nil && *p.Pays == k.id) || e.event.Kind == book.KindCharity || h.IntN(200) == 0 {
 			of = append(of, e)
 		}
 	}
@@ -510,7 +510,7 @@ func (h *history) carryOn(k *kept) {
 	for _, e := range k.approved[before:] {
 		d.Approvals, cite = append(d.Approvals, e.event.Content), append(cite, e)
 	}
-	if len(d.Approvals) == 0 || len(d.Approvals) < 3 && h.chance(70) {
+	if len(d.Approvals) == 0 || (len(d.Approvals) < 3 && h.chance(70)) {
 		return
 	}
 	e := h.write(who, record.ContentID{}, d, cite...)

@@ -302,7 +302,7 @@ func (j *joiner) compareBalances() {
 func (v *Book) CarriedPromises() iter.Seq[Promised] {
 	return func(yield func(Promised) bool) {
 		for p := range v.Promises() {
-			lapses := v.retired[p.Fund] || p.Account != nil && v.retired[*p.Account]
+			lapses := v.retired[p.Fund] || (p.Account != nil && v.retired[*p.Account])
 			if p.Open > 0 && !lapses && !yield(p) {
 				return
 			}

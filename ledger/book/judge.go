@@ -226,7 +226,7 @@ func (s *state) judgePost(j *evalContext, t *Transaction) verdictCode {
 		}
 		return refConflict
 	}
-	if t.Date <= s.closed || t.Type == Correction && t.Date < s.posting(*t.Target).Date {
+	if t.Date <= s.closed || (t.Type == Correction && t.Date < s.posting(*t.Target).Date) {
 		return closedPeriod
 	}
 	if source.refused() {
@@ -273,7 +273,7 @@ func (s *state) judgeTarget(t *Transaction, w *effect) verdictCode {
 	var given []Amount
 	for i := range of.Moves {
 		m := &of.Moves[i]
-		if from, to := s.accounts[m.From], s.accounts[m.To]; from.Class == Income || of.Type == Payment && to.Class == Spending {
+		if from, to := s.accounts[m.From], s.accounts[m.To]; from.Class == Income || (of.Type == Payment && to.Class == Spending) {
 			add(&given, from.Asset, m.Units)
 		}
 	}

@@ -534,7 +534,7 @@ func (n *naive) own(l *line, e *item, past set) string {
 }
 
 func (l *line) unretirable(id record.ContentID) string {
-	if l.retired(id) || l.account(id) == nil && l.fund(id) == nil {
+	if l.retired(id) || (l.account(id) == nil && l.fund(id) == nil) {
 		return "account"
 	}
 	if l.fund(id) != nil {
@@ -590,7 +590,7 @@ func fits(t book.Type, from, to book.Class) bool {
 		return string(c)
 	}
 	way := as(from) + " " + as(to)
-	return slices.Contains(classes[t], way) || way == "holding holding" && slices.Contains(classes[t], "owed owed") && (as(from) != string(from) || as(to) != string(to))
+	return slices.Contains(classes[t], way) || (way == "holding holding" && slices.Contains(classes[t], "owed owed") && (as(from) != string(from) || as(to) != string(to)))
 }
 
 // unknown says which account, fund or target there is not, or not such as is needed.
@@ -641,7 +641,7 @@ func (l *line) unknown(t book.Type, moves []book.Move, target *record.ContentID)
 			}
 		}
 	}
-	if (t == book.Donation || t == book.InKind) && !income || t == book.Exchange && l.account(moves[0].From).Asset == l.account(moves[1].From).Asset {
+	if ((t == book.Donation || t == book.InKind) && !income) || (t == book.Exchange && l.account(moves[0].From).Asset == l.account(moves[1].From).Asset) {
 		return "account"
 	}
 	for _, m := range moves {
@@ -713,7 +713,7 @@ func (n *naive) transaction(l *line, e *item, t *book.Transaction, past set) str
 			if limit.Refuse && after.balance(at)-after.committed(at) < limit.Least {
 				return "refused/insufficient"
 			}
-			breach = breach || !limit.Refuse && after.balance(at) < limit.Least
+			breach = breach || (!limit.Refuse && after.balance(at) < limit.Least)
 		}
 	}
 	if breach || l.breaksTerms(after, t, moves) {
@@ -772,7 +772,7 @@ func (l *line) target(t *book.Transaction) string {
 		given := int64(0)
 		for _, m := range of.Moves {
 			a, b := l.account(m.From), l.account(m.To)
-			if a.Asset == asset && (of.Type == book.Payment && b.Class == book.Spending || of.Type != book.Payment && a.Class == book.Income) {
+			if a.Asset == asset && ((of.Type == book.Payment && b.Class == book.Spending) || (of.Type != book.Payment && a.Class == book.Income)) {
 				given += m.Units
 			}
 		}

@@ -148,7 +148,7 @@ func (g *Graph) common(a, b ID) (id ID, ok bool) {
 	for g.entries[a].chain != g.entries[b].chain {
 		p, q := g.chains[g.entries[a].chain].parent, g.chains[g.entries[b].chain].parent
 		switch { // leave the chain that begins later: it cannot contain the ancestor
-		case q == none || p != none && g.entries[p].seq >= g.entries[q].seq:
+		case q == none || (p != none && g.entries[p].seq >= g.entries[q].seq):
 			a = p
 		default:
 			b = q

@@ -87,7 +87,7 @@ func (h *history) compareFork(t *testing.T, what string, g *count.Graph, b *coun
 		}
 	}
 	last, all, forked := b.Fork(g.Log(ids[n]))
-	if got := forked && (all || last != ids[n] && g.Precedes(last, ids[n])); got != want {
+	if got := forked && (all || (last != ids[n] && g.Precedes(last, ids[n]))); got != want {
 		t.Fatalf("%s: entry %d stands after a fork: %v, want %v", what, n, got, want)
 	}
 	if want {

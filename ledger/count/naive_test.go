@@ -43,7 +43,7 @@ func random(r *rand.Rand, entries, cosigners, others, liars int) *history {
 	cited := make([]map[int]int, cosigners+others) // of honest parties: the entry last cited of each log
 	for len(h.entries) < entries {
 		who := r.IntN(len(tips))
-		lies := who < liars || who >= cosigners && r.IntN(3) == 0
+		lies := who < liars || (who >= cosigners && r.IntN(3) == 0)
 		t := r.IntN(len(tips[who]))
 		prev := tips[who][t]
 		forks := lies && r.IntN(8) == 0

@@ -22,7 +22,7 @@ func TestWritersAndReadersAcceptTheSameDocuments(t *testing.T) {
 		``:                             false,
 	} {
 		payload, err := Payload("note", []byte(" "+doc+"\n"))
-		if (err == nil) != valid || valid && string(Of("note", payload)) != doc {
+		if (err == nil) != valid || (valid && string(Of("note", payload)) != doc) {
 			t.Errorf("%q is stored as %v, with the error %v", doc, payload, err)
 		}
 		if got := Of("note", ledgertest.Texts(string(field), doc)); (got != nil) != valid {

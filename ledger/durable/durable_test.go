@@ -60,7 +60,7 @@ func TestWriteFile(t *testing.T) {
 		must(t, err)
 		info, err := os.Stat(file)
 		must(t, err)
-		if string(raw) != mode.String() || runtime.GOOS != "windows" && info.Mode() != mode {
+		if string(raw) != mode.String() || (runtime.GOOS != "windows" && info.Mode() != mode) {
 			t.Errorf("there is %q with mode %v, want mode %v", raw, info.Mode(), mode)
 		}
 	}
@@ -124,7 +124,7 @@ func TestCheckPrivate(t *testing.T) {
 		info, err := os.Stat(file)
 		must(t, err)
 		var wide *PermissionError
-		if err := CheckPrivate(file, info); private != (err == nil) || !private && (!errors.As(err, &wide) || wide.Mode != mode || wide.Path != file) {
+		if err := CheckPrivate(file, info); private != (err == nil) || (!private && (!errors.As(err, &wide) || wide.Mode != mode || wide.Path != file)) {
 			t.Errorf("mode %v: %v, want private %v", mode, err, private)
 		}
 	}

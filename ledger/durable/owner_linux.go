@@ -35,7 +35,7 @@ func Give(path, like string) error {
 	if err := unix.Fstat(f, &is); err != nil {
 		return &fs.PathError{Op: "stat", Path: path, Err: err}
 	}
-	if is.Uid != 0 || is.Mode&unix.S_IFMT != unix.S_IFDIR && is.Nlink > 1 {
+	if is.Uid != 0 || (is.Mode&unix.S_IFMT != unix.S_IFDIR && is.Nlink > 1) {
 		return nil
 	}
 	if err := unix.Fchownat(f, "", int(to.Uid), int(to.Gid), unix.AT_EMPTY_PATH); err != nil {

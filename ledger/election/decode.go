@@ -251,7 +251,7 @@ func (f *fields) definition() *Definition {
 	if rules >= StatutesRulesVersion {
 		d.Version, d.Proxies = rules, int(f.NumberOr(fieldProxies, 0, MaxProxies, 0))
 	}
-	if rules == SealedRulesVersion || rules > SealedRulesVersion && f.Has(fieldSealed) {
+	if rules == SealedRulesVersion || (rules > SealedRulesVersion && f.Has(fieldSealed)) {
 		d.Sealed = f.sealed()
 	}
 	d.Personal = d.Original && f.decidesNothing(fieldPersonal)

@@ -24,7 +24,7 @@ func (f *descendants) has(g *count.Graph, id count.ID, some []count.ID) bool {
 	}
 	for ; f.of != nil && f.next <= id; f.next++ {
 		prev, ok := g.Prev(f.next)
-		follows := ok && f.set.Has(prev) || f.of[f.next]
+		follows := (ok && f.set.Has(prev)) || f.of[f.next]
 		for _, cited := range g.Seen(f.next) {
 			follows = follows || f.set.Has(cited)
 		}

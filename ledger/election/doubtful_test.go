@@ -113,7 +113,7 @@ func TestNeeded(t *testing.T) {
 	} {
 		for _, base := range []int64{0, 1, 2, 9, 76, 2000, 1e12} {
 			b, n := &measuredTotals{valid: base}, h.Needed(base)
-			if base > 0 && !h.passed(n, b) || n < 1 || h.passed(n-1, b) {
+			if (base > 0 && !h.passed(n, b)) || n < 1 || h.passed(n-1, b) {
 				t.Errorf("%+v of %d: got %d", h, base, n)
 			}
 		}

@@ -129,7 +129,7 @@ func (e *Event) Signed() bool { return e.Statement != nil && e.signature == sign
 // a valid point, or a statement's signature is valid. This never changes, because registrations are
 // content-addressed.
 func (e *Event) Checked() bool {
-	return e.Signed() || e.Registration != nil && e.Registration.Card != CardKey{}
+	return e.Signed() || (e.Registration != nil && e.Registration.Card != CardKey{})
 }
 
 // Labels are the fields that a vote record carries for original clients. If the vote refers to a

@@ -645,7 +645,7 @@ func (h *history) cosignerActs(p *party) {
 	viewed := closing == nil
 	for _, tip := range p.tips {
 		for e := tip; e != nil && closing != nil; e = h.prev(e) {
-			viewed = viewed || e.Payload["Action"] == "view" && slices.Contains(texts(e.Payload["closings"]), closing.Hash)
+			viewed = viewed || (e.Payload["Action"] == "view" && slices.Contains(texts(e.Payload["closings"]), closing.Hash))
 		}
 	}
 	must := []*item{}
@@ -655,7 +655,7 @@ func (h *history) cosignerActs(p *party) {
 		}
 	}
 	switch {
-	case closing != nil && (!viewed && h.percent(30) || !p.honest && h.percent(10)):
+	case closing != nil && ((!viewed && h.percent(30)) || (!p.honest && h.percent(10))):
 		view := map[string]any{"Action": "view", "closings": []any{closing.Hash}, "uid": fmt.Sprint("view", len(h.order))}
 		if !p.honest {
 			view = h.closings("view", closing)

@@ -300,7 +300,7 @@ func (m *MeetingLog) applyToOpenItem(item *Item, e *event) {
 	switch {
 	case e.action == doesClosing && item.Closing == nil && t.ev.uuidFits(e, item.Definition):
 		item.Closing = new(t.entryOf(e.id))
-		item.Stopped = e.is(stops) || item.Definition.By != "" && item.Tellers == nil
+		item.Stopped = e.is(stops) || (item.Definition.By != "" && item.Tellers == nil)
 	case e.action == doesRegister && item.Fault == "":
 		r := t.ev.regs[e.reg].registration
 		if member := m.Member(r.VoterID); member == nil || !m.Definition.SameVoter(member, r) {

@@ -120,7 +120,7 @@ func NewProceedings(items []Item, disposalOf func(index int) (Disposal, error)) 
 // check returns the reason why an item cannot follow the earlier ones, or "".
 func (p *Proceedings) check(item *Item, taken map[string]bool) string {
 	d := item.Definition
-	if taken[d.UUID] || d.Rewords != nil && taken[d.Rewords.Motion] {
+	if taken[d.UUID] || (d.Rewords != nil && taken[d.Rewords.Motion]) {
 		return "an earlier vote on the same question stands"
 	}
 	if a := p.Adopted[d.UUID]; a != nil {

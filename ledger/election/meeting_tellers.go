@@ -101,7 +101,7 @@ func (i *Item) CheckCount(c *TellersCount, now Attendance) error {
 	case c.Declared == "" && len(c.Totals) != len(d.Questions):
 		return fmt.Errorf("there are totals for %d of %d questions", len(c.Totals), len(d.Questions))
 	case c.Declared == "":
-	case c.Declared != Carried && c.Declared != Rejected || len(c.Totals) > 0:
+	case (c.Declared != Carried && c.Declared != Rejected) || len(c.Totals) > 0:
 		return fmt.Errorf("a motion is declared %s or %s, without totals", Carried, Rejected)
 	case d.By != ByHands || d.Weights || !d.isMotion():
 		return errors.New("only an unweighted motion by show of hands can be declared without totals")

@@ -63,7 +63,7 @@ func (n *naive) missing() map[string][]string {
 			if e.Origin == d && e.Kind == "ballot" {
 				v := n.verdicts[e.Hash]
 				served = served || v.reason == "serve"
-				shut = shut || v.reason == "shut" && n.forThis(e)
+				shut = shut || (v.reason == "shut" && n.forThis(e))
 			}
 		}
 		if served && !shut {
@@ -74,7 +74,7 @@ func (n *naive) missing() map[string][]string {
 }
 
 func (n *naive) forThis(shut *item) bool {
-	return shut.Payload["ballot"] == n.ballot || n.closing != nil && slices.Contains(texts(shut.Payload["closings"]), n.closing.Hash)
+	return shut.Payload["ballot"] == n.ballot || (n.closing != nil && slices.Contains(texts(shut.Payload["closings"]), n.closing.Hash))
 }
 
 // flags: one voter ID with several electronic IDs, or the reverse.
@@ -169,7 +169,7 @@ func (n *naive) question(q map[string]any) map[string]any {
 
 // outcome: ties are reported, and whether late, replaced and contested voters could turn the result.
 func (n *naive) outcome(q map[string]any, all totals) (tie, depends int) {
-	if n.def["rules"] == int64(3) || n.sealed() && !n.isOpen() { // see decides3
+	if n.def["rules"] == int64(3) || (n.sealed() && !n.isOpen()) { // see decides3
 		return 0, 0
 	}
 	var doubtful int64

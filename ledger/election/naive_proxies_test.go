@@ -8,7 +8,7 @@ func (n *naive) refusesProxy(r, old *registered) string {
 	if limit == 0 {
 		r.proxy = ""
 	}
-	if r.proxy == "" || old != nil && old.proxy == r.proxy {
+	if r.proxy == "" || (old != nil && old.proxy == r.proxy) {
 		return ""
 	}
 	if n.open != nil {

@@ -79,7 +79,7 @@ func (s *statement) choices() any {
 // proven: the proofs of a sealed cast hold, and were made by the card.
 func (n *naive) proven(s *statement, r *registered) bool {
 	sealed, is := s.payload["sealed"].(map[string]any)
-	return !is || sealed["proofs"] == "hold" && sealed["card"] == r.card
+	return !is || (sealed["proofs"] == "hold" && sealed["card"] == r.card)
 }
 
 // votes returns the votes that count, with their weights. Their sum is what trustees open.

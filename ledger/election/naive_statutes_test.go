@@ -189,7 +189,7 @@ func decide(q map[string]any, v votes) *decided {
 			share = h["more"].([]any)
 		}
 		num, den := share[0].(int64), share[1].(int64)
-		return base > 0 && (got*den > base*num || least && got*den == base*num)
+		return base > 0 && (got*den > base*num || (least && got*den == base*num))
 	}
 	if !enough("turnout", v.cast) {
 		d.TurnoutMissed = 1

@@ -415,9 +415,9 @@ func (n *naive) malformed(e *item) bool {
 		_, card := p["card"]
 		_, desk := p["desk"]
 		return !ok || weight < 1 || weight > 1e6 || card == desk || p["nuuid"] == nil || p["uuid"] == nil ||
-			n.def["voters"] == "card" && desk || n.def["voters"] == "desk" && card || n.sealed() && !n.flag("weights") && weight != 1
+			(n.def["voters"] == "card" && desk) || (n.def["voters"] == "desk" && card) || (n.sealed() && !n.flag("weights") && weight != 1)
 	case "cast", "uncast", "withdraw", "challenge":
-		if _, sealed := p["sealed"]; p["reg"] == nil || action == "cast" && sealed != n.sealed() {
+		if _, sealed := p["sealed"]; p["reg"] == nil || (action == "cast" && sealed != n.sealed()) {
 			return true
 		}
 		if _, isText := p["text"].(string); action == "challenge" && !isText {
@@ -426,7 +426,7 @@ func (n *naive) malformed(e *item) bool {
 		if signed(e) {
 			at, ok := number(p["n"])
 			choices, _ := p["choices"].(map[string]any)
-			return !ok || at < 1 || at > 1<<32 || action != "cast" && len(choices) > 0
+			return !ok || at < 1 || at > 1<<32 || (action != "cast" && len(choices) > 0)
 		}
 		return action == "challenge" && p["code"] == nil
 	}
@@ -452,7 +452,7 @@ func (n *naive) registrationOf(e *item) *registered {
 	}
 	id, _ := e.Payload["reg"].(string)
 	r := n.regs[id]
-	if r == nil || r.removed && !n.isRegistrars(e) {
+	if r == nil || (r.removed && !n.isRegistrars(e)) {
 		return nil
 	}
 	return r
@@ -506,7 +506,7 @@ func (n *naive) officers(e *item, action string) verdict {
 		return v
 	}
 	for f := n.w.prev(e); f != nil; f = n.w.prev(f) {
-		if action == "serve" && (n.serves(f) || n.servesAnother(e)) || action == "shut" && n.shuts(f) && n.sameClosing(e, f) {
+		if (action == "serve" && (n.serves(f) || n.servesAnother(e))) || (action == "shut" && n.shuts(f) && n.sameClosing(e, f)) {
 			return refused("already")
 		}
 	}
@@ -985,7 +985,7 @@ func (n *naive) desk(r *registered) {
 func (n *naive) afterShut(e *item) bool {
 	for f := n.w.prev(e); f != nil; f = n.w.prev(f) {
 		_, abstract := f.Payload["ballot"]
-		if n.shuts(f) && (abstract || n.closing != nil && slices.Contains(texts(f.Payload["closings"]), n.closing.Hash)) {
+		if n.shuts(f) && (abstract || (n.closing != nil && slices.Contains(texts(f.Payload["closings"]), n.closing.Hash))) {
 			return true
 		}
 	}
@@ -1056,7 +1056,7 @@ func (n *naive) original(e *item) bool {
 	default:
 		return false
 	}
-	return e.Payload["ballot"] == n.ballot || e.Payload["ballot"] == nil && e.Payload["buuid"] == n.def["uuid"] && n.served(e)
+	return e.Payload["ballot"] == n.ballot || (e.Payload["ballot"] == nil && e.Payload["buuid"] == n.def["uuid"] && n.served(e))
 }
 
 // rule7 returns the newest registration of the voter for this desk in the vote's past.

@@ -265,5 +265,5 @@ func greater(a, b, c, d int64) bool {
 	}
 	hiAB, loAB := bits.Mul64(uint64(a), uint64(b))
 	hiCD, loCD := bits.Mul64(uint64(c), uint64(d))
-	return hiAB > hiCD || hiAB == hiCD && loAB > loCD
+	return hiAB > hiCD || (hiAB == hiCD && loAB > loCD)
 }

@@ -18,7 +18,7 @@ func TestPrim(t *testing.T) {
 		p := act(ActionCast)
 		p.chosen(choices, d)
 		prim, has := p.dict.Get(record.Text(fieldVPrim))
-		if has != (want != "") || has && prim != record.Text(want) {
+		if has != (want != "") || (has && prim != record.Text(want)) {
 			t.Errorf("%s: vprim is %v, want %q", id, prim, want)
 		}
 		l := Labels{HasPrim: has}

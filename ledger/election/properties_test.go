@@ -291,7 +291,7 @@ func (h *history) confirmedBefore(c *item) func(*item) bool {
 // opening in its past.
 func (h *history) safe(n *naive, x *item, confirmed func(*item) bool) (*registered, bool) {
 	action := x.Payload["Action"]
-	if x.Kind != "vote" || x.Payload["ballot"] != h.ballot || action != "cast" && action != "uncast" && action != "withdraw" || !confirmed(x) {
+	if x.Kind != "vote" || x.Payload["ballot"] != h.ballot || (action != "cast" && action != "uncast" && action != "withdraw") || !confirmed(x) {
 		return nil, false
 	}
 	for o := range h.past(x.Hash) {

@@ -82,7 +82,7 @@ var proxyFates = [...]fate{
 // the registration that it replaces, or -1. Keeping the same holder is always allowed.
 func (t *tally) mayHold(r *Registration, old int32) fate {
 	holder := t.def.Holder(r)
-	if holder == "" || old >= 0 && t.def.Holder(t.regs[old].Registration) == holder {
+	if holder == "" || (old >= 0 && t.def.Holder(t.regs[old].Registration) == holder) {
 		return undecided
 	}
 	n := t.active(holder)

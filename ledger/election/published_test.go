@@ -67,7 +67,7 @@ var published = []struct {
 			carried, depends := false, false
 			for _, q := range n.questions() {
 				d := n.decides3(q)
-				carried, depends = carried || d.Motion == "carried" && d.Depends == 0 && q["turnout"] != nil, depends || d.Depends == 1
+				carried, depends = carried || (d.Motion == "carried" && d.Depends == 0 && q["turnout"] != nil), depends || d.Depends == 1
 			}
 			return n.closed != nil && h.genesis.K > 0 && carried && depends
 		},
@@ -125,7 +125,7 @@ func publish(t *testing.T, name, about string, shows func(*history, *naive) bool
 			at = closes[len(closes)-1].closed
 		}
 		n := h.countAt(h.ballot, at.Hash)
-		if n == nil || len(n.outer) > 80 && !h.sealed || slices.ContainsFunc(h.in(n.outer), func(e *item) bool { return e.Bad }) || !shows(h, n) {
+		if n == nil || (len(n.outer) > 80 && !h.sealed) || slices.ContainsFunc(h.in(n.outer), func(e *item) bool { return e.Bad }) || !shows(h, n) {
 			continue
 		}
 		got := set{}

@@ -99,7 +99,7 @@ func (t *tally) challenges() iter.Seq[validChallenge] {
 			if e.action != doesChallenge || !t.plain.Has(e.id) {
 				continue
 			}
-			if out := t.voteFate(e); out != isCarrier && out != challenges || told[e.event()] {
+			if out := t.voteFate(e); (out != isCarrier && out != challenges) || told[e.event()] {
 				continue
 			}
 			told[e.event()] = true

@@ -65,7 +65,7 @@ func (t *tally) openUnproved(domain *count.Set, all []*Result, proved *Result) (
 
 	// Any writer can derive a wrong share from a published one, but not put it in the trustee's log.
 	r, err = (&shareCount{t, ownShares}).decrypt(domain, all)
-	if errors.Is(err, sealed.ErrWrongFactor) || err == nil && proved.Sealed.aheadOf(r.Sealed) {
+	if errors.Is(err, sealed.ErrWrongFactor) || (err == nil && proved.Sealed.aheadOf(r.Sealed)) {
 		return proved, nil
 	}
 	return r, err

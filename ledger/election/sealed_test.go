@@ -258,7 +258,7 @@ func TestSealedBallot(t *testing.T) {
 	same := func(got election.Totals, want election.Totals, options ...int64) {
 		t.Helper()
 		for i, o := range got.Options {
-			if len(options) > 0 && o != (election.Amount{Number: options[i], Weight: options[i]}) || len(options) == 0 && o != (election.Amount{}) {
+			if (len(options) > 0 && o != (election.Amount{Number: options[i], Weight: options[i]})) || (len(options) == 0 && o != (election.Amount{})) {
 				t.Errorf("option %d has %+v, want %v", i, o, options)
 			}
 		}

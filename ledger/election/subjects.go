@@ -42,13 +42,13 @@ func (ev *Events) Story(ballot record.ContentID, name string, digits int) []Subj
 			theirs[i] = r != nil && voters[r.VoterID] && r.Ballot == ballot
 		}
 		all := ev.subjects(ballot, func(e *event) bool {
-			if begins.is((*[32]byte)(&e.hash)) || e.is(carrier) && begins.is((*[32]byte)(&e.statementID)) {
+			if begins.is((*[32]byte)(&e.hash)) || (e.is(carrier) && begins.is((*[32]byte)(&e.statementID))) {
 				if voter := ev.voterOf(e, ballot); voter != "" {
 					voters[voter] = true
 				}
 				return true
 			}
-			return theirs[e.reg] || e.is(original) && voters[e.more.labels.VoterID]
+			return theirs[e.reg] || (e.is(original) && voters[e.more.labels.VoterID])
 		})
 		if len(voters) == known {
 			return all
@@ -58,7 +58,7 @@ func (ev *Events) Story(ballot record.ContentID, name string, digits int) []Subj
 
 // Locate returns a ballot's events with the given IDs, in no particular order.
 func (ev *Events) Locate(ballot record.ContentID, ids map[ledger.Hash]bool) []Subject {
-	all := ev.subjects(ballot, func(e *event) bool { return ids[e.hash] || e.is(carrier) && ids[e.statementID] })
+	all := ev.subjects(ballot, func(e *event) bool { return ids[e.hash] || (e.is(carrier) && ids[e.statementID]) })
 	return slices.DeleteFunc(all, func(s Subject) bool { return !ids[s.Event] })
 }
 

@@ -58,7 +58,7 @@ func TestPartEqualsWhole(t *testing.T) {
 			}
 			for _, s := range all {
 				v, _, ok := want.Verdicts.Find(s.Event)
-				if got := part(s).Verdicts; len(got) > 1 || ok != (len(got) == 1) || ok && !same(got[0], v) {
+				if got := part(s).Verdicts; len(got) > 1 || ok != (len(got) == 1) || (ok && !same(got[0], v)) {
 					t.Fatalf("seed %d after %d entries: event %v of %v is %v, want %v", seed, n, s.Event, s.At, got, v)
 				}
 				told[v.Reason]++

@@ -117,7 +117,7 @@ func (t *tally) voteFate(e *event) fate {
 	}
 	n := t.registrationOf(e)
 	switch {
-	case n < 0 || t.regs[n].voter < 0 && !t.editsRoll(e):
+	case n < 0 || (t.regs[n].voter < 0 && !t.editsRoll(e)):
 		return notRegistered
 	case !t.mayVote(n, e):
 		return notAuthorised

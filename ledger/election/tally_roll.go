@@ -128,7 +128,7 @@ func (t *tally) advanceWalk() {
 
 // countsOnBranch reports whether an entry on the branch counts.
 func (t *tally) countsOnBranch(id count.ID) bool {
-	return t.tip != nil && t.closing == nil || t.inTime(id)
+	return (t.tip != nil && t.closing == nil) || t.inTime(id)
 }
 
 // ofRegistrar reports whether an event is judged by its order in the registrar's log.

@@ -55,7 +55,7 @@ func (r *Result) Outcomes(decisions []Decision) ([]QuestionOutcome, error) {
 			s.tryDoubtful(&all[i], totals, doubtful, r.Definition.Sealed != nil)
 			// Older rules are more cautious in deciding whether doubtful voters could have changed
 			// the result. The outcome must not contradict their result document.
-			all[i].Depends = all[i].Depends || r.Definition.Rules() < StatutesRulesVersion && r.outcome(s.Question, t).Depends
+			all[i].Depends = all[i].Depends || (r.Definition.Rules() < StatutesRulesVersion && r.outcome(s.Question, t).Depends)
 			continue
 		}
 		o, err := s.rankedOutcome(t.Rankings, totals.cast, totals)

@@ -135,7 +135,7 @@ func TestOutcomeProperties(t *testing.T) {
 		for {
 			cases = append(cases, verifierCase(t, name, r, decisions))
 			unvoted := func(id string) bool { return slices.Contains(o.NoVotes, id) }
-			if len(o.Elected) > q.Seats || r.Definition.NeedsVote && slices.ContainsFunc(slices.Concat(o.Elected, o.Tied), unvoted) {
+			if len(o.Elected) > q.Seats || (r.Definition.NeedsVote && slices.ContainsFunc(slices.Concat(o.Elected, o.Tied), unvoted)) {
 				t.Fatalf("%s: %+v for %+v", name, o, q)
 			}
 			if len(o.Tied) == 0 {
@@ -199,7 +199,7 @@ func checkUndecided(t *testing.T, name string, r *election.Result, o *election.Q
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := &results[0]; !slices.Equal(sorted(got.Elected), sorted(o.Elected)) || got.Motion != o.Motion || !q.Motion && !slices.Equal(got.Tie(), o.Tied) {
+		if got := &results[0]; !slices.Equal(sorted(got.Elected), sorted(o.Elected)) || got.Motion != o.Motion || (!q.Motion && !slices.Equal(got.Tie(), o.Tied)) {
 			t.Fatalf("%s: the document has %+v, the outcome %+v", name, got.Outcome, o)
 		}
 	}

@@ -299,7 +299,7 @@ func (r *report) copies() {
 			e := &r.ev.list[i]
 			if o, asked := rights[e.content]; asked && r.plain.Has(e.id) && r.hasRight(e) {
 				log := r.g.Log(e.id)
-				o.many = o.many || o.any && o.log != log
+				o.many = o.many || (o.any && o.log != log)
 				o.log, o.any = log, true
 				rights[e.content] = o
 			}

@@ -47,7 +47,7 @@ func (d *Definition) isMotion() bool { return len(d.Questions) == 1 && d.Questio
 
 // Concerns reports whether the item is the motion with the given uuid, or an amendment to it.
 func (d *Definition) Concerns(motion string) bool {
-	return d.UUID == motion || d.Rewords != nil && d.Rewords.Motion == motion
+	return d.UUID == motion || (d.Rewords != nil && d.Rewords.Motion == motion)
 }
 
 // statesAmount reports whether a motion's details end with a valid amount.

@@ -73,7 +73,7 @@ func NewState(g *ledger.Genesis, entries []Entry) *State {
 	s := &State{Genesis: g, sealed: map[ledger.Origin]bool{}, signed: map[ledger.Origin]bool{}}
 	_, s.Quorum = Signers(g)
 	entries = slices.DeleteFunc(slices.Clone(entries), func(e Entry) bool {
-		return !IsSigner(g, e.Origin) || e.Action != ActionSign && !e.Sig.Verify(e.Origin, g.Network(), e.Action, e.Proposal)
+		return !IsSigner(g, e.Origin) || (e.Action != ActionSign && !e.Sig.Verify(e.Origin, g.Network(), e.Action, e.Proposal))
 	})
 	slices.SortFunc(entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(a.Height, b.Height), a.Hash.Compare(b.Hash)) })
 	for _, e := range entries {

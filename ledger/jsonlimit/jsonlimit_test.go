@@ -47,7 +47,7 @@ func TestLimits(t *testing.T) {
 		"empty":              {``, "unexpected end"},
 	} {
 		err := UnmarshalStrict([]byte(test.text), new(request))
-		if (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {
+		if (err == nil) != (test.want == "") || (err != nil && !strings.Contains(err.Error(), test.want)) {
 			t.Errorf("%s: got %v, want %q", name, err, test.want)
 		}
 	}

@@ -177,7 +177,7 @@ func (a *ballotAuthor) asCosigner() {
 // asOfficers offers the draft as the entry at which officers sign the result, if their nodes allow that.
 func (a *ballotAuthor) asOfficers() {
 	tally := a.tallyAs(Chosen)
-	unchecked := !a.announced(&a.history) || a.SkipsViews && tally.Closing == 0
+	unchecked := !a.announced(&a.history) || (a.SkipsViews && tally.Closing == 0)
 	if tally.Viewed || unchecked {
 		a.offer(Chosen, ballotEffect{counted: tally.Votes})
 	}

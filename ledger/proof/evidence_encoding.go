@@ -224,7 +224,7 @@ func (f *fields) hashes(field protowire.Number) ([]ledger.Hash, error) {
 // encode the same evidence.
 func (e *Evidence) checkForm() error {
 	want := 2
-	if linked := e.kind == KindBadRoot || e.kind == KindBadHeight; e.kind == KindInvalidEntry || linked && e.seq == 0 {
+	if linked := e.kind == KindBadRoot || e.kind == KindBadHeight; e.kind == KindInvalidEntry || (linked && e.seq == 0) {
 		want = 1
 	}
 	if e.kind == KindDoubleCitation && len(e.claims) == 3 {

@@ -545,7 +545,7 @@ func TestOnlyTheLiar(t *testing.T) {
 			}
 			var peaks []ledger.Hash
 			claims := []proof.Claim{first, second}
-			if linked := kind == proof.KindBadRoot || kind == proof.KindBadHeight; kind == proof.KindInvalidEntry || linked && seq == 0 {
+			if linked := kind == proof.KindBadRoot || kind == proof.KindBadHeight; kind == proof.KindInvalidEntry || (linked && seq == 0) {
 				claims = claims[:1]
 			} else if linked {
 				if rapid.Bool().Draw(t, "right predecessor") && seq-1 < uint64(len(whose)) {

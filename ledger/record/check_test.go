@@ -100,7 +100,7 @@ func TestCheckReasons(t *testing.T) {
 		}
 		var checker Checker
 		_, err = checker.Check(packed, DefaultStrength)
-		if ReasonOf(err) != c.want || err != nil && !strings.Contains(err.Error(), c.detail) {
+		if ReasonOf(err) != c.want || (err != nil && !strings.Contains(err.Error(), c.detail)) {
 			t.Errorf("%s: %v, want reason %q and %q", c.name, err, c.want, c.detail)
 		}
 		agree(t, &checker, packed, DefaultStrength)

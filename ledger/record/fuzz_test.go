@@ -56,7 +56,7 @@ func FuzzParseJSON(f *testing.F) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if again, err := ParseJSONValue(text); err != nil || !Equal(again, v) && len(text) <= MaxJSON {
+			if again, err := ParseJSONValue(text); err != nil || (!Equal(again, v) && len(text) <= MaxJSON) {
 				t.Fatalf("%s reads as %v, %v", text, again, err)
 			}
 		}

@@ -164,7 +164,7 @@ func slowCheck(packed []byte, minStrength int) (Facts, error) {
 	if err != nil {
 		return Facts{}, err
 	}
-	if !ok || stated != hash && stated != hexSum(proofBytes(text)) {
+	if !ok || (stated != hash && stated != hexSum(proofBytes(text))) {
 		return refuse(HashMismatch)
 	}
 	if _, there := r.Get(KeyProof); !there {

@@ -106,7 +106,7 @@ func isJSONMark(key string) bool {
 func plainObject(d *Dict) bool {
 	for key := range d.All() {
 		text, ok := key.(Text)
-		if !ok || d.Len() == 1 && isJSONMark(string(text)) {
+		if !ok || (d.Len() == 1 && isJSONMark(string(text))) {
 			return false
 		}
 	}

@@ -154,7 +154,7 @@ func (t *tallier) addTotals(b *Ballot, r *election.Result, tellers *election.Tel
 	}
 
 	attested := r.Attested(tellers)
-	if b.By == "" || tellers != nil && tellers.Declared == "" {
+	if b.By == "" || (tellers != nil && tellers.Declared == "") {
 		for _, q := range attested.Questions {
 			b.Totals = append(b.Totals, q.All)
 		}

@@ -190,7 +190,7 @@ func (n *network) addElectionEvent(r ballotindex.Record) {
 		n.official = append(n.official, n.index.Ballot(e.Definition.ID))
 	}
 
-	if e.Registration != nil || e.Statement != nil && e.Statement.Sealed != nil {
+	if e.Registration != nil || (e.Statement != nil && e.Statement.Sealed != nil) {
 		n.slowChecks[e.Ballot]++
 	}
 }

@@ -33,7 +33,7 @@ func checkRecount(tb testing.TB, name string, file []byte, want *Report) {
 		}
 		for id, b := range n.Books {
 			got := l.Books(id)
-			if len(got) != 1 || got[0].Agreeing == 0 && got[0].Transactions != b.Transactions {
+			if len(got) != 1 || (got[0].Agreeing == 0 && got[0].Transactions != b.Transactions) {
 				tb.Errorf("%s: the recount of %q gives %+v, and a node %d transactions", name, b.Title, got, b.Transactions)
 			}
 		}

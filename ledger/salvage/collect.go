@@ -277,7 +277,7 @@ func isValid(checker *ledger.Checker, e *ledger.Entry) bool {
 
 func (c *collector) addArrival(ctx context.Context, key ds.Key, rank uint64, arrival []byte) error {
 	old, err := lookUp(ctx, c.db, key)
-	if err != nil || len(old) >= rankBytes && binary.BigEndian.Uint64(old) >= rank {
+	if err != nil || (len(old) >= rankBytes && binary.BigEndian.Uint64(old) >= rank) {
 		return err
 	}
 	return c.db.Put(ctx, key, append(binary.BigEndian.AppendUint64(nil, rank), arrival...))

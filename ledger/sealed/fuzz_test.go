@@ -80,7 +80,7 @@ func FuzzVote(f *testing.F) {
 		}
 		deals := []Deal{w.deals[0], w.deals[1]}
 		deals[0].Secrets = [][]byte{w.deals[0].Secrets[0], raw}
-		if s, complaint, err := w.trustees[1].secret(w.offers, deals); err != nil || (s == nil) == (complaint == nil) || bytes.Equal(raw, secret) && s == nil {
+		if s, complaint, err := w.trustees[1].secret(w.offers, deals); err != nil || (s == nil) == (complaint == nil) || (bytes.Equal(raw, secret) && s == nil) {
 			t.Errorf("as a secret: %v, %v", complaint, err)
 		}
 	})

@@ -36,7 +36,7 @@ func (e *Election) CheckOpening(card Point, sealed []byte, o *Opening) error {
 			if err != nil {
 				return err
 			}
-			if m := o.Plain[i][n]; m != 0 && m != 1 || e.encrypt(m, r) != c {
+			if m := o.Plain[i][n]; (m != 0 && m != 1) || e.encrypt(m, r) != c {
 				return fmt.Errorf("question %d: %w", i+1, errOtherChoice)
 			}
 		}

@@ -105,7 +105,7 @@ type logPrefix struct {
 // while it is still syncing, and so is the undisputed part of a frozen log.
 func (b *builder) citations(d *ledger.Draft) ([]ledger.Citation, error) {
 	must := d.MustCite
-	if d.CiteNothing || len(must) == 0 && len(b.citing.news) == 0 {
+	if d.CiteNothing || (len(must) == 0 && len(b.citing.news) == 0) {
 		return nil, nil
 	}
 	parts, err := b.mustCite(must)

@@ -174,7 +174,7 @@ func (c *consumer) follow(t *testing.T, s *store.Store, next *store.Held) (added
 				t.Fatalf("entry %v comes before one that it names", ref)
 			}
 		}
-		if e.Disputed != next.Disputed(ref) || e.Verified && (e.Disputed || ref.Seq >= next.Verified(ref.Origin)) {
+		if e.Disputed != next.Disputed(ref) || (e.Verified && (e.Disputed || ref.Seq >= next.Verified(ref.Origin))) {
 			t.Errorf("entry %v: disputed %v, verified %v", ref, e.Disputed, e.Verified)
 		}
 		c.has[e.Hash], before = ref, e.Entry

@@ -127,7 +127,7 @@ func TestDoubleCitation(t *testing.T) {
 					_, err = s.IngestDisputed(t.Context(), append(slices.Clone(bobs[bad:]), alice)...)
 					must(t, err)
 				}
-				if row, _ := s.Row(log.Origin); row.Size() != uint64(len(good)) || bad >= 0 && row.Frozen.Seq != uint64(bad) {
+				if row, _ := s.Row(log.Origin); row.Size() != uint64(len(good)) || (bad >= 0 && row.Frozen.Seq != uint64(bad)) {
 					t.Errorf("row %+v, want %d entries", row, len(good))
 				}
 				must(t, s.Close())

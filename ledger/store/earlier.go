@@ -187,7 +187,7 @@ func (d *draft) compareWith(ctx context.Context, ledgers []Earlier) error {
 				// A record is a duplicate if any party's log in the earlier network has the same
 				// content. Ballots and votes need no exception here, unlike within one network,
 				// because a ballot cannot continue after its network has ended.
-				return party && key == d.contentKey || d.yieldsTo(at.Origin == e.Own, party)
+				return (party && key == d.contentKey) || d.yieldsTo(at.Origin == e.Own, party)
 			})
 			switch {
 			case i < 0:

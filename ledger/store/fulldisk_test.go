@@ -171,7 +171,7 @@ func TestFullDiskAtOpen(t *testing.T) {
 			}
 			return err
 		})
-		if err != nil && !errors.Is(err, syscall.ENOSPC) || err == nil && suffix == "" {
+		if (err != nil && !errors.Is(err, syscall.ENOSPC)) || (err == nil && suffix == "") {
 			t.Errorf("no room for %q: %v", suffix, err)
 		}
 		d, err := store.OpenPebble("db", store.PebbleOptions{FS: kept(after)}) // in another process

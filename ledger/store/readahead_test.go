@@ -40,7 +40,7 @@ func TestBatches(t *testing.T) {
 			var got []uint64
 			var failed error
 			for batch, err := range store.Batches(entries(n, end), n, 10, seqs) {
-				if len(batch) > 10 || err != nil && len(batch) > 0 {
+				if len(batch) > 10 || (err != nil && len(batch) > 0) {
 					t.Errorf("a batch of %d with error %v", len(batch), err)
 				}
 				got, failed = append(got, batch...), err

@@ -197,7 +197,7 @@ func contentOf(e *Stored) (record.ContentID, error) {
 // duplicates, both in arrival order. A record that one of the earlier ledgers holds has no first copy here.
 func splitDuplicates(ctx context.Context, l *Listing, named Timed, earlier []Earlier) (firsts, later []*Stored, err error) {
 	entries, err := l.read(ctx, named.Refs, l.patch.byHeader[named.Header])
-	if err != nil || len(entries) <= 1 && len(earlier) == 0 {
+	if err != nil || (len(entries) <= 1 && len(earlier) == 0) {
 		return entries, nil, err
 	}
 
@@ -365,7 +365,7 @@ const timesBlock = 1024
 // add adds a time. It is fastest in the common case of a new maximum.
 func (t *sortedTimes) add(time uint64) {
 	last := len(t.blocks) - 1
-	if last < 0 || len(t.blocks[last]) == timesBlock && time >= t.blocks[last][timesBlock-1] {
+	if last < 0 || (len(t.blocks[last]) == timesBlock && time >= t.blocks[last][timesBlock-1]) {
 		t.blocks = append(t.blocks, append(make([]uint64, 0, timesBlock), time))
 		return
 	}

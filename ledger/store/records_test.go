@@ -101,7 +101,7 @@ func TestRecords(t *testing.T) {
 				for _, limit := range []int{len(in), max(len(in)-1, 0)} {
 					latest, more, err := s.Latest(ctx, kind, span, limit)
 					must(t, err)
-					if tooMany := limit < len(in); more != tooMany || !tooMany && !slices.Equal(latest, in) {
+					if tooMany := limit < len(in); more != tooMany || (!tooMany && !slices.Equal(latest, in)) {
 						rt.Fatalf("latest of kind %s in %v up to %d: %v, more %v; want %v", kind, span, limit, latest, more, in)
 					}
 				}

@@ -66,7 +66,7 @@ func (s *Store) Space() *Space {
 	}
 	least, more := s.opts.MinFree, s.opts.MinFree+s.opts.MinFree/10
 	was := s.short.Load()
-	is := free < least || was && free < more
+	is := free < least || (was && free < more)
 	if is {
 		least = more
 	}

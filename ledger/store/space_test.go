@@ -30,7 +30,7 @@ func TestSpace(t *testing.T) {
 		free.Store(c.free)
 		var full *store.SpaceError
 		_, err := s.Append(t.Context(), ledgertest.Draft(t, g, "vote", n))
-		if (err == nil) != c.takes || !c.takes && (!errors.As(err, &full) || full.Space != store.Space{Free: c.free << 20, Least: c.least << 20}) {
+		if (err == nil) != c.takes || (!c.takes && (!errors.As(err, &full) || full.Space != store.Space{Free: c.free << 20, Least: c.least << 20})) {
 			t.Errorf("step %d, %d MiB free: %v", n, c.free, err)
 		}
 		if space := s.Space(); space.Least != c.least<<20 || space.Short() == c.takes || (s.Taking() == nil) != c.takes {

@@ -94,7 +94,7 @@ func check(t *testing.T, dir string, got, said ledger.Frontier) {
 		if want.Size() > 0 {
 			want.Frozen = nil
 		}
-		if got[i].Citation != want.Citation || (got[i].Frozen == nil) != (want.Frozen == nil) || want.Frozen != nil && *got[i].Frozen != *want.Frozen {
+		if got[i].Citation != want.Citation || (got[i].Frozen == nil) != (want.Frozen == nil) || (want.Frozen != nil && *got[i].Frozen != *want.Frozen) {
 			t.Errorf("%+v, was %+v", got[i], said[i])
 		}
 	}

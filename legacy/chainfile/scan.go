@@ -343,7 +343,7 @@ func (c *scan) isRecordAt(at int64) (bool, error) {
 	if form != nil || err != nil || l.data.size > maxResyncData {
 		return false, err
 	}
-	if bounded, err := c.isBoundary(l.end); err != nil || !bounded && !c.named(at) {
+	if bounded, err := c.isBoundary(l.end); err != nil || (!bounded && !c.named(at)) {
 		return false, err
 	}
 	for _, part := range []span{l.key, l.data} {

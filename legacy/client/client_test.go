@@ -292,7 +292,7 @@ func TestIrregularReplies(t *testing.T) {
 		{"ulist", "['OK', 'anna', 'OK']"}, {"ulist", "['OK']"}, {"ulist", ""}, {"tout", "['OK', 'Current timeout', '20']"}, {"tout", ""},
 	} {
 		reply, err := c.Do(t.Context(), step.command)
-		if (err != nil) != (step.want == "") || err == nil && record.PythonStr(reply) != step.want {
+		if (err != nil) != (step.want == "") || (err == nil && record.PythonStr(reply) != step.want) {
 			t.Errorf("%s: %v, %v, want %s", step.command, reply, err, step.want)
 		}
 	}

@@ -398,7 +398,7 @@ func (s *syncer) byPosition(ctx context.Context, after bool) error {
 			return s.report(SyncRecord{Status: SyncUnreadable, At: &at, Because: err.Error()})
 		}
 		h := newSyncHeader(header)
-		if !s.span.has(h) || after && known.has(h.key) {
+		if !s.span.has(h) || (after && known.has(h.key)) {
 			return nil
 		}
 		s.sum.Seen++

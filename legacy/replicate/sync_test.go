@@ -147,7 +147,7 @@ func (s *shelf) reply(name string, args []any) record.Value {
 func (s *shelf) between(matches func(at float64) bool) (found []string) {
 	for _, h := range s.headers {
 		id, err := uuid.Parse(h)
-		if err != nil || id.String() != h || s.node && id.Version() != 1 {
+		if err != nil || id.String() != h || (s.node && id.Version() != 1) {
 			continue
 		}
 		id[6] = id[6]&0x0f | 0x10 // Python takes the time out of UUIDs of all versions in the same way
@@ -326,7 +326,7 @@ func TestSyncBringsEverything(t *testing.T) {
 		if side := rapid.SampledFrom([]*shelf{nil, source, target}).Draw(t, "cut"); side != nil {
 			side.cut = side.calls["all"] + rapid.IntRange(1, 60).Draw(t, "cut after")
 			sum, _, err := runSync(t, source, target, o)
-			if err != nil && !errors.Is(err, errCut) || (err != nil) == sum.Complete {
+			if (err != nil && !errors.Is(err, errCut)) || (err != nil) == sum.Complete {
 				t.Fatalf("cut off: %v, %+v", err, sum)
 			}
 			side.cut = 0
@@ -359,7 +359,7 @@ func TestSyncBringsEverything(t *testing.T) {
 		if (sum.Unreadable > 0) != (len(source.unreadable) > 0) {
 			t.Fatalf("%d cannot be read: %+v", len(source.unreadable), sum)
 		}
-		if n := sum.Held + sum.Stored + sum.Refused; n != sum.Seen && len(source.unreadable) == 0 || len(source.unreadable) == 0 && sum.Seen != sum.Source {
+		if n := sum.Held + sum.Stored + sum.Refused; (n != sum.Seen && len(source.unreadable) == 0) || (len(source.unreadable) == 0 && sum.Seen != sum.Source) {
 			t.Fatalf("the summary does not add up: %+v", sum)
 		}
 		sum, _, err = runSync(t, source, target, o)
@@ -509,7 +509,7 @@ func TestSyncRefused(t *testing.T) {
 			target.answer = answer
 			sum, reported, err := runSync(t, source, target, replicate.SyncOptions{By: by})
 			if want != nil {
-				if !errors.Is(err, want) && !strings.Contains(fmt.Sprint(err), want.Error()) || target.calls["rput"] != 1 || sum.Complete {
+				if (!errors.Is(err, want) && !strings.Contains(fmt.Sprint(err), want.Error())) || target.calls["rput"] != 1 || sum.Complete {
 					t.Errorf("%s: %v after %d records", answer, err, target.calls["rput"])
 				}
 				continue

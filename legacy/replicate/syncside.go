@@ -357,7 +357,7 @@ func syncSpanOf(from, to time.Time) syncSpan {
 
 // has reports whether a header is in the span. A header without a timestamp is only in the
 // unrestricted span.
-func (w syncSpan) has(h syncHeader) bool { return w.all || h.at >= w.begin && h.at < w.end }
+func (w syncSpan) has(h syncHeader) bool { return w.all || (h.at >= w.begin && h.at < w.end) }
 
 func (w syncSpan) String() string { return time.UnixMicro(w.begin).UTC().Format(time.RFC3339Nano) }
 

@@ -171,7 +171,7 @@ func FuzzDecrypt(f *testing.F) {
 			}
 			return
 		}
-		if key, err := ParseSessionKey(plain); err == nil && len(key) < MinSessionKey || len(plain) > len(text) {
+		if key, err := ParseSessionKey(plain); (err == nil && len(key) < MinSessionKey) || len(plain) > len(text) {
 			t.Fatalf("%d bytes of %d", len(plain), len(text))
 		}
 	})

@@ -127,7 +127,7 @@ func TestLeadingZeros(t *testing.T) {
 			t.Fatal(err)
 		}
 		xy := point(k.key.PublicKey())
-		if len(xy) != test.length || k.key.PublicKey().Bytes()[1] != 0 && k.key.PublicKey().Bytes()[33] != 0 {
+		if len(xy) != test.length || (k.key.PublicKey().Bytes()[1] != 0 && k.key.PublicKey().Bytes()[33] != 0) {
 			t.Errorf("%s: %x", test.what, xy)
 		}
 		again, err := ParsePrivateKey(k.Text())

@@ -44,7 +44,7 @@ func TestParseSessionKey(t *testing.T) {
 	}
 	for _, bad := range []string{"", "short", strings.Repeat("x", MinSessionKey-1), strings.Repeat("x", MaxSessionKey+1), string(key) + "\n", string(key) + "é", " " + string(key)} {
 		got, err := ParseSessionKey([]byte(bad))
-		if !errors.Is(err, ErrSessionKey) || got != "" || len(bad) > 3 && strings.Contains(err.Error(), bad[:4]) {
+		if !errors.Is(err, ErrSessionKey) || got != "" || (len(bad) > 3 && strings.Contains(err.Error(), bad[:4])) {
 			t.Errorf("%q: %v", bad, err)
 		}
 	}

@@ -58,7 +58,7 @@ func TestReceiptsDoNotTrustTheNode(t *testing.T) {
 			nodetest.Must(t, err)
 
 			_, err = c.Receipt(t.Context(), test.ref)
-			if (err == nil) != (test.why == "") || err != nil && !strings.Contains(err.Error(), test.why) {
+			if (err == nil) != (test.why == "") || (err != nil && !strings.Contains(err.Error(), test.why)) {
 				t.Errorf("got %v, want %q", err, test.why)
 			}
 		})

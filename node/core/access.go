@@ -69,7 +69,7 @@ func (a *Access) mayFetchEarlier(id peer.ID, wanted ledger.Hash) bool {
 		if l.Store().EvidenceOf(key) != nil {
 			return false
 		}
-		named = named || l.Genesis().Network() == wanted && l.Genesis().Names(key)
+		named = named || (l.Genesis().Network() == wanted && l.Genesis().Names(key))
 	}
 	return named
 }

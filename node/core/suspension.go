@@ -41,7 +41,7 @@ func (a *Access) isSuspended(id peer.ID) bool {
 		return false
 	}
 	key, err := ledger.ParseOrigin(id.String())
-	return err != nil || key != a.own && !a.reader.Genesis().Names(key)
+	return err != nil || (key != a.own && !a.reader.Genesis().Names(key))
 }
 
 // accessCheck is the interval at which a private node looks whether its access records are current.

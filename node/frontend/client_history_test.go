@@ -202,7 +202,7 @@ func TestMissingEarlierLedgerMakesNotFoundTemporary(t *testing.T) {
 
 		_, err := c.Put(ctx, []client.Record{noteRequest("a", 1)}, client.Recorded)
 		nodetest.Must(t, err)
-		if missing && warnings != 3 || !missing && warnings != 0 {
+		if (missing && warnings != 3) || (!missing && warnings != 0) {
 			t.Errorf("earlier ledger missing: %t; three calls gave %d warnings", missing, warnings)
 		}
 	}

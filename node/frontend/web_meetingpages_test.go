@@ -133,7 +133,7 @@ func TestMeetingPages(t *testing.T) {
 			var update struct{ HTML string }
 			poll := "/api/v1/meetings/" + strings.TrimPrefix(first, "/elections/") + "?view=" + view + "&language=" + tag.String()
 			nodetest.Must(t, json.Unmarshal([]byte(voting.Get(voting.Browser(), poll).Want(t, http.StatusOK).Text), &update))
-			if !strings.Contains(update.HTML, "Boats") || tag.String() == "en" && !strings.Contains(update.HTML, noQuorum) {
+			if !strings.Contains(update.HTML, "Boats") || (tag.String() == "en" && !strings.Contains(update.HTML, noQuorum)) {
 				t.Errorf("%s: %s", poll, update.HTML)
 			}
 		}

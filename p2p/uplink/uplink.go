@@ -82,7 +82,7 @@ func (u *Uplink) NoteWrite(size int, large bool) {
 	defer u.mu.Unlock()
 
 	now := time.Now()
-	if now.Sub(u.lastWrite) > quietTime || large && now.Sub(u.lastLarge) > 2*headStart {
+	if now.Sub(u.lastWrite) > quietTime || (large && now.Sub(u.lastLarge) > 2*headStart) {
 		u.firstWrite = now
 	}
 	u.lastWrite = now

@@ -65,7 +65,7 @@ func TestBreaksBehindAliases(t *testing.T) {
 		{"renamed internal type", []string{"inner.Sink", "inner.Writer", "type Sink", "type Writer"}, ""},
 	} {
 		got := breaks(released, loadEdited(t, c.edit...).lines)
-		if (len(got) == 0) != (c.broken == "") || len(got) > 0 && !strings.HasPrefix(got[0], c.broken) {
+		if (len(got) == 0) != (c.broken == "") || (len(got) > 0 && !strings.HasPrefix(got[0], c.broken)) {
 			t.Errorf("%s: broken lines are %q, want %q", c.name, got, c.broken)
 		}
 	}

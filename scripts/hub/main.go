@@ -66,7 +66,7 @@ func main() {
 	for lines.Scan() {
 		verb, name, _ := strings.Cut(lines.Text(), " ")
 		p, ok := ports[name]
-		if !ok || verb != "cut" && verb != "mend" {
+		if !ok || (verb != "cut" && verb != "mend") {
 			log.Fatalf("invalid command %q", lines.Text())
 		}
 		p.cut.Store(verb == "cut")

@@ -188,7 +188,7 @@ func keepResult(data string, r *audit.Report, began time.Time, runs bool) error 
 // judge sets the verdict. It uses the acknowledgements in the user's own data directory, because those in
 // an audited directory could be the work of the party that forked.
 func (res *auditResult) judge(a *cli.App) {
-	needed := len(res.report.Forks) > 0 || res.Recount != nil && len(res.Recount.Uncounted) > 0
+	needed := len(res.report.Forks) > 0 || (res.Recount != nil && len(res.Recount.Uncounted) > 0)
 	if needed && a.Config.DataError() == nil {
 		var err error
 		if res.checks.Acknowledged, err = health.ReadAcknowledgements(a.Config.Data()); err != nil {
@@ -235,7 +235,7 @@ func expectedNetwork(path string, chain *handover.Chain, want *ledger.Hash, stri
 		return nil, &records.WrongGenesisError{Where: "the document in " + path, Is: g.Network(), Want: chain.Last().Network()}
 	case want == nil && !strict:
 		return nil, nil
-	case want == nil || chain.Index(*want) >= 0 && chain.Root(chain.Index(*want)) == chain.Root(own):
+	case want == nil || (chain.Index(*want) >= 0 && chain.Root(chain.Index(*want)) == chain.Root(own)):
 		return new(g.Network()), nil
 	}
 	return want, nil

@@ -57,7 +57,7 @@ func (b *privateData) name(ctx context.Context, a *cli.App, given, word string) 
 	default:
 		name, err = terminal.ReadLine(a.Stdin)
 	}
-	if errors.Is(err, io.EOF) || err == nil && vault.Clean(name) == "" {
+	if errors.Is(err, io.EOF) || (err == nil && vault.Clean(name) == "") {
 		return "", terminal.UsageError("no name of the "+word+" was given", "it is the first line of standard input")
 	}
 	return name, err

@@ -50,7 +50,7 @@ func (a *App) PrintReport(f *ReportFlags, answer Report) error {
 			return terminal.PrintJSON(w, answer)
 		}
 		page := answer.Page()
-		if f.As == "csv" || f.As == "html" && len(page.Sheets) > 0 {
+		if f.As == "csv" || (f.As == "html" && len(page.Sheets) > 0) {
 			a.WarnBesideFile(caveats(page))
 		}
 		return forms[f.As](page, w)

@@ -173,7 +173,7 @@ func (o *office) check(ballot, dir string, done bool) int {
 		}
 		people[v.Entry.String()] = true
 		code, there := codes[v.VoterID]
-		if !there || v.Card != nil && election.CardKeyOf(code.CardKey(card.Network, card.Ballot)) != *v.Card {
+		if !there || (v.Card != nil && election.CardKeyOf(code.CardKey(card.Network, card.Ballot)) != *v.Card) {
 			o.t.Errorf("the card of voter %s is lost", v.VoterID)
 		}
 	}

@@ -110,7 +110,7 @@ func kept(root *cobra.Command, has map[string]promisetest.Fields, what, name str
 		return strings.Join(has[key].Breaks(promisetest.Read(what)), ", ")
 	}
 	cmd, rest, err := root.Find(strings.Fields(name)) // by other names too
-	if err != nil || len(rest) > 0 && name != "(all)" {
+	if err != nil || (len(rest) > 0 && name != "(all)") {
 		return "gone"
 	}
 	var gone []string

@@ -158,7 +158,7 @@ func (w *world) awaitStep(_ bool, args []string) {
 	w.waitFor(args[0], func() bool {
 		r := w.pyvnode(args[1:]...)
 		said := r.stdout + r.stderr
-		return strings.Contains(said, args[0]) || w.changed() && strings.Contains(said, "the parties changed")
+		return strings.Contains(said, args[0]) || (w.changed() && strings.Contains(said, "the parties changed"))
 	})
 }
 

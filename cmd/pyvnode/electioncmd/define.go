@@ -221,7 +221,7 @@ func (d *draftFlags) oneQuestion() error {
 		q.Threshold.Of = election.ThresholdOf(of)
 	}
 	if d.turnout != "" {
-		if q.Turnout = readShare(d.turnout); q.Turnout == nil || d.turnout[0] >= '0' && d.turnout[0] <= '9' {
+		if q.Turnout = readShare(d.turnout); q.Turnout == nil || (d.turnout[0] >= '0' && d.turnout[0] <= '9') {
 			return terminal.UsageError(fmt.Sprintf("--turnout %q: want at-least-1/5 or more-than-1/2", d.turnout), "")
 		}
 	}

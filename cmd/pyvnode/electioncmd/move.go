@@ -40,7 +40,7 @@ interruption.`,
 		Args: terminal.Arguments(cobra.MinimumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ask.Ballot, ask.Voters, ask.DryRun = args[0], args[1:], w.DryRun
-			if ask.To == "" || ask.From == "" && len(ask.Voters) == 0 {
+			if ask.To == "" || (ask.From == "" && len(ask.Voters) == 0) {
 				return terminal.UsageError("--to is required, with either voters or --from", terminal.HelpHint(cmd))
 			}
 			return moveVoters(cmd.Context(), a, &r, &w, ask)

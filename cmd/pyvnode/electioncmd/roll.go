@@ -173,7 +173,7 @@ unchanged.`,
 				})
 			}
 			file := strings.Join(args, "")
-			if file == "" && !fromMembers || ask.Ballot == "" {
+			if (file == "" && !fromMembers) || ask.Ballot == "" {
 				return terminal.UsageError("a voter list and --ballot are required", terminal.HelpHint(cmd))
 			}
 			if file != "" && fromMembers {

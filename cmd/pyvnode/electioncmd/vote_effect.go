@@ -17,7 +17,7 @@ func (v *voteCommand) warnOfEffect(p *casting.Paper) {
 	if v.leave && p.Vote != nil && p.Vote.Action != election.ActionCast {
 		v.Talk("warning: this card is not checked in. If staff checked you in, give --check-in first, or ask them to check you out")
 	}
-	if p.Definition.Meeting != nil || v.action != election.ActionCast && v.action != election.ActionUncast {
+	if p.Definition.Meeting != nil || (v.action != election.ActionCast && v.action != election.ActionUncast) {
 		return
 	}
 

@@ -289,7 +289,7 @@ func (c *session) show(name string, reply record.Value) error {
 	if name == "stat" && len(items) == len(statNames) {
 		return c.showStat(items)
 	}
-	separate := slices.Contains([]string{"ls", "dir", "lsd", "ulist"}, name) || name == "help" && len(items) > 1
+	separate := slices.Contains([]string{"ls", "dir", "lsd", "ulist"}, name) || (name == "help" && len(items) > 1)
 	var b strings.Builder
 	for i, item := range items {
 		inner := client.Items(item)

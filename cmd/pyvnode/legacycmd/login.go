@@ -53,7 +53,7 @@ func logIn(ctx context.Context, a *cli.App, conn *client.Conn, stdin *bufio.Read
 		return err
 	}
 	production := len(client.Items(mode)) > 1 && record.PythonStr(client.Items(mode)[1]) == "0"
-	if !production || l.code == "" && !(askCode && terminal.IsTerminal(a.Stdin)) {
+	if !production || (l.code == "" && !(askCode && terminal.IsTerminal(a.Stdin))) {
 		return nil // no code is required or available; many commands work without one
 	}
 	code, err := secret(ctx, a, stdin, l.code, l.side+"code of the second factor (none: some commands will not work): ", "--"+l.flag("code-file"))

@@ -53,7 +53,7 @@ refuses unless a quorum remains to approve that.
 			}
 			key, err := identity.Read(a.Config.Data())
 			created, name := false, identity.File
-			if next || create && errors.Is(err, identity.ErrMissing) {
+			if next || (create && errors.Is(err, identity.ErrMissing)) {
 				err = operations.CreateKey.Do(cmd.Context(), a.Caller(), "", func(n *operations.Note) (err error) {
 					if next {
 						name = identity.NextFile

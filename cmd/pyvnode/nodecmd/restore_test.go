@@ -27,7 +27,7 @@ func TestKeyFilesAreReadWithoutQuotingTheKey(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err := readIdentities([]string{file})
-		if (err == nil) != valid || err != nil && strings.Contains(err.Error(), key) {
+		if (err == nil) != valid || (err != nil && strings.Contains(err.Error(), key)) {
 			t.Errorf("%q: got %v, want valid = %v and no key in the error", text, err, valid)
 		}
 	}

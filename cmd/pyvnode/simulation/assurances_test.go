@@ -156,9 +156,9 @@ func (m *machine) reply(args ...string) output {
 }
 
 // inDoubt reports whether the model cannot tell how much of its past a machine has at the moment.
-func (m *machine) inDoubt() bool { return m.rolledBack && !m.w.atRest || m.isDamaged() }
+func (m *machine) inDoubt() bool { return (m.rolledBack && !m.w.atRest) || m.isDamaged() }
 
-func (m *machine) isDamaged() bool { return m.rot != nil || m == m.w.office && !m.w.officeIntact() }
+func (m *machine) isDamaged() bool { return m.rot != nil || (m == m.w.office && !m.w.officeIntact()) }
 
 func only(m *machine, condition bool) []*machine {
 	if condition {

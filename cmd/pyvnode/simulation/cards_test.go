@@ -82,7 +82,7 @@ func (w *world) awaitMail(mayPause bool) {
 			Queued  int
 			Problem any
 		}](out)
-		require(s.Queued == 0 || mayPause && s.Problem != nil, "%s", out)
+		require(s.Queued == 0 || (mayPause && s.Problem != nil), "%s", out)
 	})
 }
 

@@ -156,7 +156,7 @@ func (w *world) tempt(m *machine) {
 		var s status
 		w.eventually("the restored node has an answer", func() {
 			s = m.status()
-			require(s.Signing == "ready" || s.Paused != "" && s.Confirmable || s.OwnMissing > 0 || s.Network != w.network, "it is %s", s.Signing)
+			require(s.Signing == "ready" || (s.Paused != "" && s.Confirmable) || s.OwnMissing > 0 || s.Network != w.network, "it is %s", s.Signing)
 		})
 		if s.Signing == "ready" {
 			m.run("put", "--kind", "note", "text=hasty")

@@ -53,7 +53,7 @@ func (w *world) clone(args []string) {
 	var s status
 	w.eventually("the clone has an answer", func() {
 		s = twin.status()
-		require(s.Signing == "ready" || s.Paused != "" && s.Confirmable && s.warns("same-key"), "it is %s", s.Signing)
+		require(s.Signing == "ready" || (s.Paused != "" && s.Confirmable && s.warns("same-key")), "it is %s", s.Signing)
 	})
 	if s.Signing == "ready" {
 		w.writeUnheard(original, twin)

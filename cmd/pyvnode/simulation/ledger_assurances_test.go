@@ -79,7 +79,7 @@ var alarms = []string{
 // doctor returns a node's warnings. ok is false if the command could not get them.
 func (m *machine) doctor() (warnings []health.Warning, ok bool) {
 	out := m.reply("doctor")
-	ok = out.err == nil || hasReason(out.err, "warnings") || m.process == nil && hasReason(out.err, "not-running")
+	ok = out.err == nil || hasReason(out.err, "warnings") || (m.process == nil && hasReason(out.err, "not-running"))
 	return decodeLines[health.Warning](out.stdout), ok
 }
 

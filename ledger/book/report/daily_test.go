@@ -29,7 +29,7 @@ func TestDailyBalancesMatchRunningSums(t *testing.T) {
 				if b.on(day) != sum || b.on(day.AddDays(1)) != sum {
 					t.Fatalf("%v: got %d on %v, want %d", changes, b.on(day), day, sum)
 				}
-				if day == from || day > from && sum < lowest {
+				if day == from || (day > from && sum < lowest) {
 					lowest, lowestOn = sum, day
 				}
 			}

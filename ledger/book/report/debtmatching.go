@@ -243,7 +243,7 @@ func (m *debtMatcher) matchByPartyAndAge() {
 			items.earmarked = m.offsetOldest(p, items.earmarked)
 		}
 		if !p.earmarked {
-			p.ambiguous = p.ambiguous || p.open < 0 && severalOpen(items.others)
+			p.ambiguous = p.ambiguous || (p.open < 0 && severalOpen(items.others))
 			items.others = m.offsetOldest(p, items.others)
 		}
 		if p.open == 0 {

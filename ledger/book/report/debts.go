@@ -77,7 +77,7 @@ func addSettlements(sums map[settlement]int64, v *book.Book, on book.Date, sign 
 			cash, origin = origin, cash
 		}
 		class := v.Account(origin.contra).Class
-		if cash.inflow == 0 || class != book.Income && class != book.Spending {
+		if cash.inflow == 0 || (class != book.Income && class != book.Spending) {
 			continue
 		}
 

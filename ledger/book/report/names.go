@@ -69,7 +69,7 @@ func (n *Names) asset(a book.Asset) {
 		return
 	}
 	name := strings.Trim(strings.ToUpper(a.Name()), "-")
-	if name == "" || name[0] >= '0' && name[0] <= '9' {
+	if name == "" || (name[0] >= '0' && name[0] <= '9') {
 		name = "X" + name
 	}
 	if n.taken[name] {

@@ -21,7 +21,7 @@ type WantedOpening struct {
 
 // Changes reports whether the fund's opening entries must be corrected.
 func (w WantedOpening) Changes() bool {
-	return w.Units != w.Of.Units || w.Units != 0 && w.Date != w.Of.Date
+	return w.Units != w.Of.Units || (w.Units != 0 && w.Date != w.Of.Date)
 }
 
 // Wanted returns the opening entries that make the book agree with an account's stated balances. Each
@@ -196,7 +196,7 @@ func (o *Opening) statedSeparately() map[record.ContentID]bool {
 	separate := map[record.ContentID]bool{}
 	for _, f := range o.Funds {
 		isCovered := func(m Movement) bool { return m.Fund == f.Fund && clearedBy(m.Cleared, f.cancelled) }
-		separate[f.Fund] = f.Fact.Date != 0 || f.cancelled != 0 && slices.ContainsFunc(o.Movements, isCovered)
+		separate[f.Fund] = f.Fact.Date != 0 || (f.cancelled != 0 && slices.ContainsFunc(o.Movements, isCovered))
 	}
 	return separate
 }

@@ -217,7 +217,7 @@ func (r *Review) Stale(account record.ContentID, today book.Date) (stale []Posti
 		if p.Reversed() || p.Cleared != 0 {
 			continue
 		}
-		if age := today.Sub(p.Day); age > paymentDays || p.Units > 0 && age > depositDays {
+		if age := today.Sub(p.Day); age > paymentDays || (p.Units > 0 && age > depositDays) {
 			stale = append(stale, p)
 		}
 	}

@@ -153,7 +153,7 @@ func (r *fundReplay) poolOf(fund record.ContentID, asset book.Asset) *pool {
 func (r *fundReplay) verifiedOn(transaction int, m *book.Move) book.Date {
 	t := r.v.Body(transaction)
 	cleared, noted := r.Date(transaction, m.To)
-	if t.Type != book.Donation && t.Type != book.Refund || !clearedBy(cleared, r.agreesUntil[m.To]) {
+	if (t.Type != book.Donation && t.Type != book.Refund) || !clearedBy(cleared, r.agreesUntil[m.To]) {
 		return 0
 	}
 

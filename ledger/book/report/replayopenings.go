@@ -78,7 +78,7 @@ func (r *fundReplay) precedesFact(o *Opening, f *fundFlow) bool {
 	} else if o.Total.Date == 0 || of.Fund != o.Rest || t.Type == book.FundChange || t.Replaces != nil {
 		return false
 	}
-	return f.day < day || f.day == day && of.oldest < day
+	return f.day < day || (f.day == day && of.oldest < day)
 }
 
 // advanced returns a copy of f with another step, day and amount. The copy changes the balances of

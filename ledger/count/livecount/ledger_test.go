@@ -96,7 +96,7 @@ func TestLive(t *testing.T) {
 		}
 	}
 	few := ledgertest.SeedStride > 1 // seeds: under the race detector none may lapse
-	if backed == 0 || disputed == 0 || anew == 0 || lapsed == 0 && !few {
+	if backed == 0 || disputed == 0 || anew == 0 || (lapsed == 0 && !few) {
 		t.Errorf("%d entries were backed, %d of them disputed, %d had lapsed, and %d times all was counted anew; none of these is tested",
 			backed, disputed, lapsed, anew)
 	}

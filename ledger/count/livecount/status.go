@@ -53,7 +53,7 @@ func (l *Ledger) presumedStatus(e ledger.Citation) (s EntryStatus, certain bool)
 
 // statusOf returns the status of a counted entry. See [Ledger.Finalize].
 func (l *Ledger) statusOf(s count.Standing) EntryStatus {
-	s.Confirmed = s.Confirmed || l.final && s.Backed
+	s.Confirmed = s.Confirmed || (l.final && s.Backed)
 	return EntryStatus{Standing: s, Counted: true}
 }
 

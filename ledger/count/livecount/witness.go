@@ -142,7 +142,7 @@ func (r *runLoop) due(now time.Time, retry time.Duration) (*dueWitness, time.Tim
 
 // sooner returns the earlier of two times, where zero means never.
 func sooner(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
 		return b
 	}
 	return a

@@ -85,7 +85,7 @@ func restore(rules *ledger.Rules, s state) *Counter {
 //
 // A [*count.MissingError] leaves the count unchanged. After any other error it must be discarded.
 func (c *Counter) Add(e *count.Entry, main bool, read Source) error {
-	if c.OnSide(e.Citation) || main && e.Seq < c.MainSize(e.Origin) {
+	if c.OnSide(e.Citation) || (main && e.Seq < c.MainSize(e.Origin)) {
 		return nil
 	}
 

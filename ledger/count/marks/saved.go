@@ -113,7 +113,7 @@ func (s *state) holdsReferences(ch *chain, cosigners int) bool {
 		return false
 	}
 	for i, end := range ch.Past.Cover.To {
-		if cosigners == 0 || end > 0 && outside(position{i / cosigners, end - 1}) {
+		if cosigners == 0 || (end > 0 && outside(position{i / cosigners, end - 1})) {
 			return false
 		}
 	}

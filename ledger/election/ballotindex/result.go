@@ -87,7 +87,7 @@ func StatedResults(rules *ledger.Rules, r *election.Result, stated []election.St
 // secret ballot, enough partial decryptions. If upTo is not nil, only the past of that entry is
 // considered.
 func (x *Index) DecisionRecords(g *count.Graph, r *election.Result, digest ledger.Hash, upTo *election.Place) (all []Record) {
-	if r.Close == nil || r.Sealed != nil && r.Sealed.Settled == nil {
+	if r.Close == nil || (r.Sealed != nil && r.Sealed.Settled == nil) {
 		return nil
 	}
 	b := x.ballots[r.Definition.ID]

@@ -11,7 +11,7 @@ import (
 // restored processes the notice of a gap, and reports whether a party or a desk wrote it.
 func (b *board) restored(f fact) bool {
 	of := b.ballots[f.event.Gap.Ballot]
-	if of == nil || !b.rules.Names(f.at.Origin) && !of.serving[f.at.Origin] {
+	if of == nil || (!b.rules.Names(f.at.Origin) && !of.serving[f.at.Origin]) {
 		return false
 	}
 	of.gaps = append(of.gaps, f)

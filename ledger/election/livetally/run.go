@@ -160,7 +160,7 @@ func (r *runLoop) warm(ctx context.Context) {
 	defer r.mu.Unlock()
 	for id := range r.board.parts {
 		phase := r.board.phase(r.graph, id)
-		if phase == election.PhaseClosed || phase == election.PhaseDefined && r.board.ballots[id].Item != nil { // it may never open
+		if phase == election.PhaseClosed || (phase == election.PhaseDefined && r.board.ballots[id].Item != nil) { // it may never open
 			continue
 		}
 		if c := r.counts[countKey{ballot: id}]; c != nil && !c.live.Anew() {
@@ -191,7 +191,7 @@ func (r *runLoop) begins() bool {
 	r.mu.Unlock()
 
 	writes := r.store.Held().Undisputed(r.own) > 0 || slices.Contains(r.board.rules.Cosigners, r.own)
-	return asked || writes && !Idle(r.Elections)
+	return asked || (writes && !Idle(r.Elections))
 }
 
 // due returns the entries that this node should write now.

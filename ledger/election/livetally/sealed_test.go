@@ -37,7 +37,7 @@ func TestSealedCount(t *testing.T) {
 		t.Helper()
 		must(t, w.store.VerifySignatures(t.Context(), nil))
 		must(t, w.elections.Update(t.Context()))
-		if got, err := w.elections.Unled(t.Context(), last[:]); err != nil || len(got) != want || want > 0 && got[0] != last[1] {
+		if got, err := w.elections.Unled(t.Context(), last[:]); err != nil || len(got) != want || (want > 0 && got[0] != last[1]) {
 			t.Errorf("this node's log does not lead to %v, %v; want %d", got, err, want)
 		}
 	}

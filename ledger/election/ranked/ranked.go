@@ -89,7 +89,7 @@ func (e *Election) validate() error {
 		return fmt.Errorf("unknown rule %q for counting rankings", e.Rule)
 	case e.Candidates < 1 || e.Candidates > MaxCandidates:
 		return fmt.Errorf("there are %d candidates; an election has 1 to %d", e.Candidates, MaxCandidates)
-	case e.Seats < 1 || e.Rule == InstantRunoff && e.Seats > 1:
+	case e.Seats < 1 || (e.Rule == InstantRunoff && e.Seats > 1):
 		return fmt.Errorf("%s cannot fill %d seats", e.Rule, e.Seats)
 	}
 	most := int64(math.MaxInt64 / places) // so that sums cannot overflow

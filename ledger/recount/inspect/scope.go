@@ -77,7 +77,7 @@ func (r *Report) addReceipt(f File, state recount.Presence, asked record.Content
 	savedButUnusable := !usable && f.Saved
 	if ofOtherSubject || savedButUnusable {
 		r.Others = append(r.Others, receipt)
-		r.Noted = r.Noted || !f.Saved && state != recount.Present
+		r.Noted = r.Noted || (!f.Saved && state != recount.Present)
 		return
 	}
 

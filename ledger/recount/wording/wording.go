@@ -104,7 +104,7 @@ func (q Question) election() (all []Phrase) {
 	tied := q.Labels(q.Result.Tie())
 	runOff := q.Labels(q.Settled.RunOff)
 	hasVotes := q.Result.All.Valid.Measure(q.Weights) > 0
-	if q.Result.TurnoutMissed == 1 || !hasVotes && !q.Closed {
+	if q.Result.TurnoutMissed == 1 || (!hasVotes && !q.Closed) {
 		elected, tied = nil, nil
 	}
 

@@ -14,7 +14,7 @@ func TestRecountCertificateOfSecretBallot(t *testing.T) {
 	check := func(c *ballots.CheckedCertificate, want bool, reason string) {
 		t.Helper()
 		got, err := ballots.RecountCertificate(t.Context(), n.e, c)
-		if got != want || (err != nil) != (reason != "") || err != nil && nodetest.Reason(err) != reason {
+		if got != want || (err != nil) != (reason != "") || (err != nil && nodetest.Reason(err) != reason) {
 			t.Errorf("got %v, %v; want %v, %q", got, err, want, reason)
 		}
 	}

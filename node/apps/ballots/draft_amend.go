@@ -118,7 +118,7 @@ func (o *OfficeReader) inherited(ctx context.Context, s *ballotState, d *BallotD
 	out.Questions = slices.Clone(d.Questions)
 	for i := range out.Questions {
 		q := &out.Questions[i]
-		at := slices.IndexFunc(old.Questions, func(was DraftQuestion) bool { return was.ID == q.ID || q.ID == "" && was.Text == q.Text })
+		at := slices.IndexFunc(old.Questions, func(was DraftQuestion) bool { return was.ID == q.ID || (q.ID == "" && was.Text == q.Text) })
 		if at < 0 && q.ID == "" && i < len(old.Questions) && len(old.Questions) == len(out.Questions) {
 			at = i // it was reworded
 		}

@@ -408,7 +408,7 @@ func (o *Office) addRunOff(ctx context.Context, m *sitting, c *Chairing) (string
 	}
 	for i := range outcomes {
 		outcome := &outcomes[i]
-		if len(outcome.Tied)+len(outcome.RunOff) == 0 || c.Question != "" && c.Question != outcome.Question {
+		if len(outcome.Tied)+len(outcome.RunOff) == 0 || (c.Question != "" && c.Question != outcome.Question) {
 			continue
 		}
 		done := slices.IndexFunc(m.rows, func(r AgendaItem) bool { return r.RunOffOf == tied.ID && r.Draft.Questions[0].ID == outcome.Question })

@@ -76,7 +76,7 @@ func (o *Office) flushArrivals(ctx context.Context, m *sitting) error {
 // settleAttendance writes the attendance that must precede a record about a meeting: the queue before
 // its closing, and a member's departure before their proxy is granted or ended.
 func (o *Office) settleAttendance(ctx context.Context, p *recordPlan) error {
-	if !p.Ballot.IsMeeting || p.Action != election.ActionClosing && !p.changesProxy {
+	if !p.Ballot.IsMeeting || (p.Action != election.ActionClosing && !p.changesProxy) {
 		return nil
 	}
 	m, err := o.loadSitting(ctx, p.Ballot.ID.String())

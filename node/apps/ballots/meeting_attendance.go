@@ -82,7 +82,7 @@ func (o *OfficeReader) attendees(ctx context.Context, m *sitting) ([]Attendee, e
 	roll, err := o.tallies.Registrations(ctx, open.Definition.ID, "")
 	for i := range roll {
 		if r, a := &roll[i], byID[roll[i].VoterID]; a != nil && r.Class != election.OffRoll {
-			a.OnRoll, a.Voted = true, a.Voted || r.Decides && r.Stands == election.ActionCast
+			a.OnRoll, a.Voted = true, a.Voted || (r.Decides && r.Stands == election.ActionCast)
 		}
 	}
 	return all, err

@@ -88,7 +88,7 @@ func (c *conductor) turn(ctx context.Context) (active, busy bool) {
 			crowd.Absent += int(m.attendance.Members.Number - m.attendance.Present.Number)
 			var more bool
 			more, err = c.conduct(ctx, m)
-			busy = busy || more && err == nil
+			busy = busy || (more && err == nil)
 		}
 		c.logFailure(ctx, b.ID, err)
 	}

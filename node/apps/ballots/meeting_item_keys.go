@@ -53,7 +53,7 @@ func (o *OfficeReader) trusteesOf(m *sitting) []MeetingTrustee {
 	for _, t := range m.Meeting.Sealed.Trustees {
 		all = append(all, MeetingTrustee{
 			Origin: t, Name: m.parties.Of(t), Own: t == m.own, Consented: o.tallies.Consented(m.ID, t),
-			Reachable: t == m.own || o.reachable != nil && o.reachable(t),
+			Reachable: t == m.own || (o.reachable != nil && o.reachable(t)),
 		})
 	}
 	return all
@@ -94,7 +94,7 @@ func (o *OfficeReader) newTrustees(ctx context.Context, m *sitting, prepared *el
 	listed, needed := prepared.Sealed.Trustees, prepared.Sealed.Threshold
 	without := func(all []ledger.Origin, numbers []int) []ledger.Origin {
 		return slices.DeleteFunc(slices.Clone(all), func(t ledger.Origin) bool {
-			return !slices.Contains(available, t) || t != m.own && slices.Contains(numbers, prepared.Trustee(t))
+			return !slices.Contains(available, t) || (t != m.own && slices.Contains(numbers, prepared.Trustee(t)))
 		})
 	}
 	own := prepared.Trustee(m.own)

@@ -253,7 +253,7 @@ func (m *meetingModel) checkMinutes() {
 		wording := strings.ReplaceAll(v.wording.String(), "\n", " ")
 		// A vote without a result does not repeat a wording that another vote has decided.
 		decides := func(other modelVote) bool { return other.wording == v.wording && other.outcome != "" }
-		worded := strings.Contains(s, wording) || v.outcome == "" && slices.ContainsFunc(m.votes, decides)
+		worded := strings.Contains(s, wording) || (v.outcome == "" && slices.ContainsFunc(m.votes, decides))
 		if !strings.HasPrefix(rows[i], fmt.Sprint(v.present, " of 6")) || !worded ||
 			strings.Contains(s, "<b>carried") != (v.outcome == election.Carried) || strings.Contains(s, "<b>lost") != (v.outcome == election.Rejected) {
 			m.Errorf("the minutes have %q, want %+v", s, v)

@@ -49,7 +49,7 @@ func TestReversedMotionsAreRefused(t *testing.T) {
 		options, err := json.Marshal(strings.Split(labels, "|"))
 		nodetest.Must(t, err)
 		_, err = draftWith(t, `{"motion": true, "options": `+string(options)+`}`).Definition(ledgertest.Origin("alice"), nil)
-		if (err != nil) != reversed || err != nil && !strings.Contains(err.Error(), "look reversed") {
+		if (err != nil) != reversed || (err != nil && !strings.Contains(err.Error(), "look reversed")) {
 			t.Errorf("%s: got %v, want reversed = %v", labels, err, reversed)
 		}
 	}

@@ -57,7 +57,7 @@ func (a *activeRoll) put(r *election.RegState) {
 // mayHold rejects a proxy that the count would refuse.
 func (a *activeRoll) mayHold(r *election.Registration) error {
 	old, holder := a.voters[r.VoterID], a.voters[r.Proxy]
-	if r.Proxy == "" || old != nil && old.Proxy == r.Proxy {
+	if r.Proxy == "" || (old != nil && old.Proxy == r.Proxy) {
 		return nil
 	}
 	if a.Meeting != nil && a.word.Opened != nil && old != nil && old.Card == r.Card {

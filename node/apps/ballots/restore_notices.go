@@ -34,7 +34,7 @@ func (o *Office) AnnounceGapIfClosing(ctx context.Context, gap health.Gap) error
 // uses the roll of its meeting, so the meeting gets its notice too.
 func (o *Office) announceGapBefore(ctx context.Context, plan *recordPlan) error {
 	gap := o.unsignedGap()
-	if gap.IsZero() || plan.Action != election.ActionClosing && plan.Action != election.ActionClose {
+	if gap.IsZero() || (plan.Action != election.ActionClosing && plan.Action != election.ActionClose) {
 		return nil
 	}
 
@@ -43,7 +43,7 @@ func (o *Office) announceGapBefore(ctx context.Context, plan *recordPlan) error 
 		return err
 	}
 	return o.announceGap(ctx, gap, func(b *livetally.Ballot) bool {
-		return b.ID == def.ID || def.Item != nil && b.ID == *def.Item
+		return b.ID == def.ID || (def.Item != nil && b.ID == *def.Item)
 	})
 }
 

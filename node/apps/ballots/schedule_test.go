@@ -52,7 +52,7 @@ func TestDaylightSaving(t *testing.T) {
 		} {
 			a.DryRun = true
 			got := ballottest.Act(t, e, a).Warnings
-			if mentions(got, "daylight saving") != (c.warning != "") || c.warning != "" && !mentions(got, c.warning) {
+			if mentions(got, "daylight saving") != (c.warning != "") || (c.warning != "" && !mentions(got, c.warning)) {
 				t.Errorf("%s at %s: warnings %q, want %q", a.Action, c.at, got, c.warning)
 			}
 		}

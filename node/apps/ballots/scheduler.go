@@ -95,7 +95,7 @@ type scheduler struct {
 func (a *scheduler) turn(ctx context.Context) (next time.Time) {
 	a.began = time.Now()
 	next = a.began.Add(a.Interval)
-	if a.reader.Store().Count(election.KindBallot) == 0 || livetally.Idle(a.tallies) && a.noShares.Idle() {
+	if a.reader.Store().Count(election.KindBallot) == 0 || (livetally.Idle(a.tallies) && a.noShares.Idle()) {
 		return next
 	}
 	if a.LostShares != nil {
@@ -216,21 +216,21 @@ func (a *scheduler) dueAmended(ctx context.Context, def *election.Definition) (e
 		if err != nil {
 			return "", err
 		}
-		if is, err := a.tallies.Course(ctx, def.ID); err != nil || was.Serves(own) && !is.Serves(own) {
+		if is, err := a.tallies.Course(ctx, def.ID); err != nil || (was.Serves(own) && !is.Serves(own)) {
 			return election.ActionServe, err
 		}
 	}
 	if number := def.Trustee(own); number > 0 && sameTrustees(before.Sealed, def.Sealed) {
 		// The officer's consent is the offer on the ledger. A key share file alone is not.
 		was, err := a.tallies.Key(ctx, former)
-		if err != nil || was.Stage == ceremony.AwaitsOffers && slices.Contains(was.Waits, number) {
+		if err != nil || (was.Stage == ceremony.AwaitsOffers && slices.Contains(was.Waits, number)) {
 			return "", err
 		}
 		if secret, err := a.secret(former); err != nil || secret == nil {
 			return "", err
 		}
 		key, err := a.tallies.Key(ctx, def.ID)
-		if err != nil || key.Stage == ceremony.AwaitsOffers && slices.Contains(key.Waits, number) {
+		if err != nil || (key.Stage == ceremony.AwaitsOffers && slices.Contains(key.Waits, number)) {
 			return election.ActionKeyOffer, err
 		}
 	}

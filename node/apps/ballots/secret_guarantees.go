@@ -213,7 +213,7 @@ const trackerSize = 43
 // findTracker returns the ID of the vote whose tracker or tracking code is name. If there is none,
 // it returns name.
 func (o *OfficeReader) findTracker(ctx context.Context, s *ballotState, name string, p problem.Progress) (string, error) {
-	if _, short := sealed.ParseTrackingCode(name); s.Sealed == nil || !short && len(name) != trackerSize {
+	if _, short := sealed.ParseTrackingCode(name); s.Sealed == nil || (!short && len(name) != trackerSize) {
 		return name, nil
 	}
 	trackers, err := o.trackersOf(ctx, s, s.word)

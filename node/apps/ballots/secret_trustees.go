@@ -210,7 +210,7 @@ func (o *OfficeReader) refuseSum(ctx context.Context, s *ballotState, c *trustee
 	if gave := secret.Gave(said); !gave.IsZero() && gave != c.Sum {
 		return otherSum(gave)
 	}
-	if known := counted == nil || secret.Counted != nil && *secret.Counted == *counted; known && secret.Named(said) == c.Sum {
+	if known := counted == nil || (secret.Counted != nil && *secret.Counted == *counted); known && secret.Named(said) == c.Sum {
 		return problem.Refuse(problem.ClassFailure, "already", "see whom the count waits for", "this node said already that it would open this count").Try(problem.ShowBallot, ballot)
 	}
 	return nil
@@ -226,7 +226,7 @@ func otherSum(gave ledger.Hash) error {
 // trustee.
 func (o *OfficeReader) mayDecide(ctx context.Context, b *livetally.Ballot) (bool, error) {
 	own, _ := o.reader.Own()
-	if b.Standing != livetally.Official || b.Phase != election.PhaseClosed && b.ItemOf != nil {
+	if b.Standing != livetally.Official || (b.Phase != election.PhaseClosed && b.ItemOf != nil) {
 		return false, nil
 	}
 	def, err := o.tallies.Definition(ctx, b.ID)

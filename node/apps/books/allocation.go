@@ -136,7 +136,7 @@ func (v *bookView) shouldNameDebt(t *book.Transaction) bool {
 	}
 	namesPayee := t.Recipient != "" && !report.IsImported(t.Ref)
 	return slices.ContainsFunc(v.debtCells(t, -1), func(at book.Cell) bool {
-		return v.Account(at.Account).Class != book.Payable || namesPayee && v.holdsBills(at.Account)
+		return v.Account(at.Account).Class != book.Payable || (namesPayee && v.holdsBills(at.Account))
 	})
 }
 

@@ -72,7 +72,7 @@ func TestBatch(t *testing.T) {
 		done, err := b.Act(t.Context(), batch, nil)
 		nodetest.Must(t, err)
 		for i, one := range done.Batch {
-			if one.Put == nil || one.Put.Header == nil || i == 1 && *one.Put.Header != header {
+			if one.Put == nil || one.Put.Header == nil || (i == 1 && *one.Put.Header != header) {
 				t.Errorf("record %d was put as %+v", i, one.Put)
 			}
 		}

@@ -89,7 +89,7 @@ func (v *bookView) warnOfEarlierLinks(plan *BookActed, ref string) {
 	if t.Promise != nil {
 		plan.Warnings = append(plan.Warnings, "entry "+ref+" settled a pledge or commitment before the parties changed, whose open amount stays as it is")
 	}
-	if t.Pays != nil || t.Source != nil && !v.isEarlierGift(*t.Source) {
+	if t.Pays != nil || (t.Source != nil && !v.isEarlierGift(*t.Source)) {
 		plan.Warnings = append(plan.Warnings, "entry "+ref+" was linked to another party's record before the parties changed: tell them of this correction")
 	}
 }

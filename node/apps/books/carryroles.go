@@ -33,7 +33,7 @@ func PlanRoles(ctx context.Context, r *records.Reader, follows *livebook.Books, 
 	err = k.shelves(ctx, nil, func(now *bookshelf.Shelf) error {
 		for s := now; s != nil; s = s.Before {
 			for _, b := range s.All() {
-				if _, carried := now.Carried(b.ID, s); s != now && carried != nil || len(b.Successors()) > 0 {
+				if _, carried := now.Carried(b.ID, s); (s != now && carried != nil) || len(b.Successors()) > 0 {
 					continue
 				}
 				before, _ := now.RolesFor(b, s)

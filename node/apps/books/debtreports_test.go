@@ -216,7 +216,7 @@ func TestDebtsInReports(t *testing.T) {
 				t.Error(diff)
 			}
 			warnings := fmt.Sprint(last.Warnings)
-			if !strings.Contains(warnings, c.warning) || c.warning == "" && strings.Contains(warnings, "settled by") {
+			if !strings.Contains(warnings, c.warning) || (c.warning == "" && strings.Contains(warnings, "settled by")) {
 				t.Errorf("the warnings are %s, want %q", warnings, c.warning)
 			}
 		})

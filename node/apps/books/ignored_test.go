@@ -165,7 +165,7 @@ func TestEveryFieldTakesEffect(t *testing.T) {
 		}
 		for _, kind := range examples {
 			original, warnings, err := try(parseAct(t, kind))
-			if err != nil || strings.Contains(warnings, "ignored") && action.Name != "Propose" && action.Name != "Create" {
+			if err != nil || (strings.Contains(warnings, "ignored") && action.Name != "Propose" && action.Name != "Create") {
 				t.Errorf("%s: %v%s", kind, err, warnings)
 				continue
 			}

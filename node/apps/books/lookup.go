@@ -68,7 +68,7 @@ const noSuchBook = "no-such-book"
 
 // Names reports whether name matches a label, ignoring case, or is a prefix of the ID.
 func Names(name string, id record.ContentID, label string) bool {
-	return strings.EqualFold(name, label) || len(name) >= records.MinPrefix && strings.HasPrefix(id.String(), strings.ToLower(name))
+	return strings.EqualFold(name, label) || (len(name) >= records.MinPrefix && strings.HasPrefix(id.String(), strings.ToLower(name)))
 }
 
 // addTasks maps each type of item to the task that adds one to a book.

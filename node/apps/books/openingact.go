@@ -242,7 +242,7 @@ func (p *openingPlan) state(n *NewOpening) (err error) {
 // stateTotal adds a statement's balance to the plan as the account's total, unless the book already
 // has a total from an earlier statement.
 func (p *openingPlan) stateTotal(fund record.ContentID, fact report.Fact) {
-	if p.Total == fact || p.Total.Noted && p.Total.Date < fact.Date {
+	if p.Total == fact || (p.Total.Noted && p.Total.Date < fact.Date) {
 		return
 	}
 	// p.Rest is the fund that gets the part of the total that no other fund accounts for. Normally

@@ -114,7 +114,7 @@ func (v *bookView) openingCorrection(o *report.Opening, wanted []report.WantedOp
 		units += w.Units
 		was += f.Units
 		c.WasDate = max(c.WasDate, f.Date)
-		c.Shared = c.Shared || f.Fund != o.Rest && f.Fact.Date != 0
+		c.Shared = c.Shared || (f.Fund != o.Rest && f.Fact.Date != 0)
 		if !w.Changes() {
 			continue
 		}
@@ -123,7 +123,7 @@ func (v *bookView) openingCorrection(o *report.Opening, wanted []report.WantedOp
 		c.Parts = append(c.Parts, OpeningPart{Fund: v.Label(f.Fund), Date: w.Date, Units: w.Units, WasDate: f.Date, WasUnits: f.Units})
 		reasons = append(reasons, v.describeWanted(o, w))
 		switch {
-		case f.Closed || w.Units != 0 && w.Date <= v.Closed():
+		case f.Closed || (w.Units != 0 && w.Date <= v.Closed()):
 			c.Obstacle = "that would change a closed period. " + v.closedRemedy(o, wanted)
 		case v.Fund(f.Fund) == nil:
 			c.Obstacle = "the import must say which fund it belongs to"

@@ -48,7 +48,7 @@ func (v *bookView) hasUniqueAmount(t *book.Transaction) bool {
 // privacyWarnings returns warnings about ways to identify a person whom a transaction names only by
 // a private ID.
 func (v *bookView) privacyWarnings(t *book.Transaction) (warnings []string) {
-	if !IsPrivateID(t.Donor) && !IsPrivateID(t.Recipient) || len(t.Moves) == 0 {
+	if (!IsPrivateID(t.Donor) && !IsPrivateID(t.Recipient)) || len(t.Moves) == 0 {
 		return nil
 	}
 	if v.hasUniqueAmount(t) {

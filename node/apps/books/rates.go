@@ -190,7 +190,7 @@ func sumUp(lines []ReportLine, kind string) {
 			sum = 0
 		}
 		switch {
-		case l.What == "left" || kind == SpendingReport && l.What == SpentLine:
+		case l.What == "left" || (kind == SpendingReport && l.What == SpentLine):
 			sum = l.Units
 		case l.What == string(report.Closed) || l.What == string(report.Net):
 			l.Units = sum

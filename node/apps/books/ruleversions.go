@@ -36,7 +36,7 @@ func (k *Local) newestRules(d *book.Definition) (why string) {
 
 // refuseOwed rejects a liability or receivable account in a book whose rules predate them.
 func (v *bookView) refuseOwed(class book.Class) error {
-	if class != book.Liability && class != book.Receivable || v.Definition().RulesOf() >= book.OwedRulesVersion {
+	if (class != book.Liability && class != book.Receivable) || v.Definition().RulesOf() >= book.OwedRulesVersion {
 		return nil
 	}
 	return problem.Refuse(problem.ClassFailure, "older-rules", "upgrade the book first", "the book %q is counted by older rules, which have no accounts of class %s", v.Title, class).

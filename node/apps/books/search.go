@@ -195,7 +195,7 @@ func (s *flowSum) add(v *bookView, moves []book.Move, fund *record.ContentID) {
 	for i := range moves {
 		m := &moves[i]
 		from, to := v.Account(m.From), v.Account(m.To)
-		if fund != nil && m.Fund != *fund || (from.Class == book.Holding) == (to.Class == book.Holding) {
+		if (fund != nil && m.Fund != *fund) || (from.Class == book.Holding) == (to.Class == book.Holding) {
 			continue
 		}
 		at := slices.IndexFunc(s.net, func(a book.Amount) bool { return a.Asset == from.Asset })

@@ -29,7 +29,7 @@ func (v *bookView) describeSuccession(c *book.Continuation) string {
 	after := "its beginning"
 	for i := range v.Transactions() {
 		t := v.Transaction(i)
-		if !t.Ended.IsZero() || t.Place.Origin == c.After.Origin && t.Place.Seq <= c.After.Seq {
+		if !t.Ended.IsZero() || (t.Place.Origin == c.After.Origin && t.Place.Seq <= c.After.Seq) {
 			after = "transaction " + t.Ref
 		}
 	}

@@ -47,7 +47,7 @@ func (v *bookView) adoption(plan *BookActed, n *NewAdoption) (*book.Adoption, er
 	others, hasSource := v.linkedGifts(t)
 	left, ok := v.unitsBeyond(t.Transaction, append(others, in.Unbooked)...)
 	hasRoom := ok && left >= 0
-	if hasSource || len(others) > 0 && !hasRoom {
+	if hasSource || (len(others) > 0 && !hasRoom) {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "book this gift from the inbox, or name another entry",
 			"entry %s already books another gift, and does not cover this one too", t.Ref)
 	}

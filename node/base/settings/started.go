@@ -41,7 +41,7 @@ func (c *Config) KeepStarted() error {
 		}
 	}
 	for _, v := range c.values {
-		if v.Source != FromEnvironment && v.Source != FromFlag || slices.Contains(perCommand, v.Name) {
+		if (v.Source != FromEnvironment && v.Source != FromFlag) || slices.Contains(perCommand, v.Name) {
 			continue
 		}
 		if v.Kind == KindPath && v.Text != "" {

@@ -98,7 +98,7 @@ func TestArchiveCarriesFiles(t *testing.T) {
 		want error
 	}{{raw, ErrNoFile}, {archive.Bytes(), nil}} {
 		must(t, importCopy(t, now, c.sent, first))
-		if content, err := now.ReadFile(receipt); !errors.Is(err, c.want) || err == nil && string(content) != "two pumps" {
+		if content, err := now.ReadFile(receipt); !errors.Is(err, c.want) || (err == nil && string(content) != "two pumps") {
 			t.Errorf("got %q, %v; want %v", content, err, c.want)
 		}
 	}

@@ -92,7 +92,7 @@ func (v *Vault) inspect() (*Snapshot, error) {
 		}
 		// A frame beyond both the mark and the checksums may be half written, and be replaced later.
 		part = firstFrame(raw[size:])
-		if part == nil || marked && s.writes >= max(acknowledged.Writes, sums.Writes) {
+		if part == nil || (marked && s.writes >= max(acknowledged.Writes, sums.Writes)) {
 			break
 		}
 	}

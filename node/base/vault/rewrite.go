@@ -44,7 +44,7 @@ func (v *Vault) Replace(ctx context.Context, ids []uuid.UUID, add []Entry) (over
 			if err := e.check(); err != nil {
 				return err
 			}
-			if added[e.ID] || v.byID[e.ID] != nil && !gone[e.ID] {
+			if added[e.ID] || (v.byID[e.ID] != nil && !gone[e.ID]) {
 				return ErrOther
 			}
 			kept, added[e.ID] = append(kept, e.stored()), true

@@ -29,7 +29,7 @@ func Fold(text string) string {
 	out.Grow(len(text))
 	for _, r := range text {
 		r = unicode.ToLower(r) // folding swaps the cases of Cherokee
-		if !gap && ('a' <= r && r <= 'z' || '0' <= r && r <= '9') {
+		if !gap && (('a' <= r && r <= 'z') || ('0' <= r && r <= '9')) {
 			out.WriteRune(r)
 			continue
 		}

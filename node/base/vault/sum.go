@@ -161,7 +161,7 @@ func (v *Vault) repairSums(ctx context.Context) {
 	sums := readSums(v.dir)
 	stale := sums.Head != v.chain.head
 	for id, sum := range sums.Files {
-		stale = stale || sum == ledger.Hash{} && durable.Exists(v.filePath(id))
+		stale = stale || (sum == ledger.Hash{} && durable.Exists(v.filePath(id)))
 	}
 	if stale && durable.CanWrite(v.dir) {
 		_ = v.update(ctx, func() error { v.saveSums(nil); return nil }) // see saveSums

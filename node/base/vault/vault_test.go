@@ -317,7 +317,7 @@ func TestForget(t *testing.T) {
 		t.Fatalf("%v, %v", overwritten, err)
 	}
 	was, err := os.ReadFile(watched)
-	if err != nil || len(was) != len(before) || bytes.Trim(was, "\x00") != nil && len(bytes.Trim(was, "\x00")) > 0 {
+	if err != nil || len(was) != len(before) || (bytes.Trim(was, "\x00") != nil && len(bytes.Trim(was, "\x00")) > 0) {
 		t.Errorf("the old file is not overwritten: %d bytes, %v", len(bytes.Trim(was, "\x00")), err)
 	}
 	want := []Entry{entries[0], entries[2]}
@@ -346,7 +346,7 @@ func names(t testing.TB, data string, want ...string) {
 	var got []string
 	for _, e := range list {
 		got = append(got, e.Name())
-		if info, err := e.Info(); err != nil || info.Mode().Perm() != 0o600 && e.Name() != "lock" {
+		if info, err := e.Info(); err != nil || (info.Mode().Perm() != 0o600 && e.Name() != "lock") {
 			t.Errorf("%s: %v, %v", e.Name(), info.Mode(), err)
 		}
 	}

@@ -38,7 +38,7 @@ func (r *restorer) extractStores(ctx context.Context) error {
 	var locked []string // stores that the key does not open
 	opened := false
 	for _, c := range r.m.Stores {
-		if !r.wants(c.Name) || c.secret() && r.Unlock == nil {
+		if !r.wants(c.Name) || (c.secret() && r.Unlock == nil) {
 			continue
 		}
 		s, ok := r.Describe(c.Name)

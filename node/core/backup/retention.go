@@ -87,7 +87,7 @@ func retained(all []*Manifest) map[*Manifest]bool {
 	newest := all[0]
 	now := expiryClock(all)
 	for i, m := range all {
-		keep[m] = i < keepLatest || keep[m] && Expiry(m.Time).After(now)
+		keep[m] = i < keepLatest || (keep[m] && Expiry(m.Time).After(now))
 	}
 
 	// These may have the only good copy of something, however old they are.
@@ -95,7 +95,7 @@ func retained(all []*Manifest) map[*Manifest]bool {
 		if c.Unchecked {
 			keepNewest(func(m *Manifest) bool {
 				then := m.Store(c.Name)
-				return then != nil && !then.Unchecked || hasOldSecrets(m)
+				return (then != nil && !then.Unchecked) || hasOldSecrets(m)
 			})
 		}
 	}

@@ -42,7 +42,7 @@ func (a *Archive) takeDamagedFile() (file string) {
 // NeedsRebuild reports whether a ledger failed to open with err because its files are damaged or lost.
 func NeedsRebuild(err error) bool {
 	toDo := explain.Error(err).ToDo
-	return toDo != nil && toDo.Task == problem.RebuildLedger || oserror.IsDeviceFault(err)
+	return (toDo != nil && toDo.Task == problem.RebuildLedger) || oserror.IsDeviceFault(err)
 }
 
 // GenesisWarnings warns if a data directory's genesis file is unreadable, or differs from the

@@ -45,7 +45,7 @@ func MissingWarnings(r *records.Reader) []health.Warning {
 // fetched yet is no error, as long as there is a party to fetch it from.
 func checkEarlierLost(ctx context.Context, r *records.Reader) error {
 	missing := records.Missing(ctx, r)
-	if missing == nil || isUnfetched(missing) && !hasNoPartyToAsk(r, missing) {
+	if missing == nil || (isUnfetched(missing) && !hasNoPartyToAsk(r, missing)) {
 		return nil
 	}
 	return missing

@@ -31,7 +31,7 @@ func (r *rebuilder) openNamedBackup() (err error) {
 		}
 		r.export = r.Backup
 		has = func(network ledger.Hash) bool {
-			return g.Network() == network || g.Predecessor != nil && g.Predecessor.Network == network
+			return g.Network() == network || (g.Predecessor != nil && g.Predecessor.Network == network)
 		}
 	} else {
 		if r.named, err = backup.List(r.Backup); err != nil {

@@ -67,7 +67,7 @@ func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *l
 	database := databaseOf(o.Data)
 
 	damaged, err := isDamaged(ctx, o)
-	if err != nil || !damaged && !salvage.HasSaved(database) {
+	if err != nil || (!damaged && !salvage.HasSaved(database)) {
 		return err
 	}
 

@@ -79,7 +79,7 @@ func swapLedger(ctx context.Context, o Options, g *ledger.Genesis, fill fillFunc
 // checkWritable returns an error unless this process can replace the ledger of a data directory.
 func checkWritable(data string) error {
 	database := databaseOf(data)
-	if info, err := os.Stat(database); errors.Is(err, fs.ErrNotExist) || err == nil && !info.IsDir() {
+	if info, err := os.Stat(database); errors.Is(err, fs.ErrNotExist) || (err == nil && !info.IsDir()) {
 		return problem.Refuse(problem.ClassNotFound, "no-ledger",
 			"if it is a link, mount the disk to which it points. If that disk is lost, put an empty directory there",
 			"%s leads to no directory, so nothing was changed", database)

@@ -35,7 +35,7 @@ func TestCertificateWarnings(t *testing.T) {
 		if len(all) == 1 && strings.HasSuffix(all[0].Message, "port closed") {
 			got = all[0].Reason
 		}
-		if got != c.want || c.want == "" && len(all) > 0 {
+		if got != c.want || (c.want == "" && len(all) > 0) {
 			t.Errorf("after %v of %v: %+v, want %q", c.age, c.lifetime, all, c.want)
 		}
 	}

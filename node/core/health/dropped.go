@@ -141,7 +141,7 @@ func countOmitted(ctx context.Context, party ledger.Origin, own, final *store.St
 		if _, err := counted.Update(ctx, time.Now()); err != nil {
 			return 0, err
 		}
-		if g.OnlyWriter(party) || g.Quorum > 0 && counted.Standing(party, e.Header.Seq, e.Hash).Confirmed {
+		if g.OnlyWriter(party) || (g.Quorum > 0 && counted.Standing(party, e.Header.Seq, e.Hash).Confirmed) {
 			n++
 		}
 	}
@@ -178,7 +178,7 @@ func droppedFork(ctx context.Context, party ledger.Origin, own, final *store.Sto
 			return nil, err
 		}
 	}
-	if known := final.EvidenceOf(party); ev == nil || known != nil && known.Seq() <= ev.Seq() {
+	if known := final.EvidenceOf(party); ev == nil || (known != nil && known.Seq() <= ev.Seq()) {
 		return nil, nil
 	}
 

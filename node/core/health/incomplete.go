@@ -82,7 +82,7 @@ func awaitsFinal(chain *handover.Chain, n *audit.Network) bool {
 	if i < 0 || i == len(chain.Links) {
 		return false
 	}
-	return !n.Audited || n.Digest != nil && *n.Digest != chain.At(i+1).Predecessor.Digest
+	return !n.Audited || (n.Digest != nil && *n.Digest != chain.At(i+1).Predecessor.Digest)
 }
 
 // Incomplete says which final ledger of an earlier network an audited node has yet to get. It is empty if

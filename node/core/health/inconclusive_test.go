@@ -23,7 +23,7 @@ func TestAuditThatCannotOpenAFileGivesNoVerdict(t *testing.T) {
 		}
 
 		err := CompleteAudit(t.Context(), t.TempDir(), report, audit.Options{})
-		if conclusive && err != nil || !conclusive && !errors.Is(err, errno) {
+		if (conclusive && err != nil) || (!conclusive && !errors.Is(err, errno)) {
 			t.Errorf("after %v: %v", cause, err)
 		}
 	}

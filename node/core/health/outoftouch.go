@@ -15,7 +15,7 @@ func OutOfTouch(s *Status, g *ledger.Genesis, own ledger.Origin, now time.Time) 
 	w.checkCounting(s.Vouched)
 	lacksOwn := s.Signing == p2p.SigningBehind || s.OwnMissing > 0
 	cannotStore := s.DiskWarning() != nil
-	if lacksOwn || cannotStore && !g.OnlyWriter(own) {
+	if lacksOwn || (cannotStore && !g.OnlyWriter(own)) {
 		w.checkWriting(s)
 		w.checkDiskSpace(s.Space)
 	}

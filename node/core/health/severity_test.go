@@ -38,7 +38,7 @@ func severityIn(t *testing.T, data string, f audit.Fork) health.Severity {
 	if (v.Err("copy") != nil) != fails {
 		t.Errorf("severity %s, but the audit ends with %v", severity, v.Err("copy"))
 	}
-	if (len(warnings) == 0) != (severity == health.SeveritySettled) || len(warnings) > 0 && warnings[0].Grave != fails {
+	if (len(warnings) == 0) != (severity == health.SeveritySettled) || (len(warnings) > 0 && warnings[0].Grave != fails) {
 		t.Errorf("severity %s, but the warnings are %+v", severity, warnings)
 	}
 	return severity

@@ -128,7 +128,7 @@ func (s SyncState) Complete() bool { return s.Obstacle == "" && s.Agreeing > 0 }
 // Declined reports whether parties answer, but no peer offers the current ledger.
 func (s SyncState) Declined() bool {
 	declined := func(p PartySync) bool { return p.Reached && p.Declined() }
-	return s.Obstacle == NotAdmitted || s.Peers == 0 && slices.ContainsFunc(s.Parties, declined)
+	return s.Obstacle == NotAdmitted || (s.Peers == 0 && slices.ContainsFunc(s.Parties, declined))
 }
 
 // Unanimous reports whether every party and every connected peer has this node's digest.

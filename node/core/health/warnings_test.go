@@ -92,7 +92,7 @@ func TestWarnings(t *testing.T) {
 				t.Errorf("%+v", w)
 			}
 		}
-		if strings.Join(reasons, " ") != c.want || c.says != "" && !strings.Contains(all[0].Message, c.says) {
+		if strings.Join(reasons, " ") != c.want || (c.says != "" && !strings.Contains(all[0].Message, c.says)) {
 			t.Errorf("%+v, want %q that says %q", all, c.want, c.says)
 		}
 		if (health.WarningsError(all) == nil) != (c.want == "") {
@@ -207,7 +207,7 @@ func TestClocks(t *testing.T) {
 		if len(all) == 1 {
 			got = strings.ReplaceAll(all[0].Message, ledgertest.Origin("bob").String(), "BOB")
 		}
-		if len(all) > 1 || !strings.HasSuffix(got, c.want) || c.want == "" && got != "" {
+		if len(all) > 1 || !strings.HasSuffix(got, c.want) || (c.want == "" && got != "") {
 			t.Errorf("bob %v, carol %v: %+v, want %q", c.bob, c.carol, all, c.want)
 		}
 	}

@@ -30,7 +30,7 @@ func TestIdentityOnce(t *testing.T) {
 		t.Fatal(created, err)
 	}
 	file := filepath.Join(dir, File)
-	if info, err := os.Stat(file); err != nil || runtime.GOOS != "windows" && info.Mode().Perm() != 0o600 {
+	if info, err := os.Stat(file); err != nil || (runtime.GOOS != "windows" && info.Mode().Perm() != 0o600) {
 		t.Errorf("mode %v, %v", info.Mode(), err)
 	}
 	before, err := os.ReadFile(file)

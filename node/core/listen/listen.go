@@ -37,7 +37,7 @@ func (e *Error) Unwrap() error { return e.Err }
 // unchanged.
 func WrapError(setting string, err error) error {
 	var op *net.OpError
-	if errors.As(err, &op) && op.Op == "listen" || oserror.IsAddressInUse(err) {
+	if (errors.As(err, &op) && op.Op == "listen") || oserror.IsAddressInUse(err) {
 		return &Error{setting, err}
 	}
 	return err
@@ -156,7 +156,7 @@ func CheckFree(ctx context.Context, addrs []string, log *slog.Logger) error {
 		if err = tryListen(ctx, kind, host); err == nil {
 			continue
 		}
-		optional := strings.HasPrefix(kind, "udp") || kind == "tcp6" && manet.IsIPUnspecified(addr)
+		optional := strings.HasPrefix(kind, "udp") || (kind == "tcp6" && manet.IsIPUnspecified(addr))
 		err = &Error{settings.Listen, fmt.Errorf("listen on %s: %w", text, err)}
 		if unavailable = append(unavailable, err); !optional || oserror.IsAddressInUse(err) || len(unavailable) == len(addrs) {
 			return err

@@ -70,7 +70,7 @@ func TestLegacyImportResumes(t *testing.T) {
 		if !errors.Is(err, context.Canceled) {
 			t.Fatal(sum, err)
 		}
-		if got := sum.Kinds["vote"]; got.Duplicates < stored && got.Stored > 0 || got.Bad() > 0 {
+		if got := sum.Kinds["vote"]; (got.Duplicates < stored && got.Stored > 0) || got.Bad() > 0 {
 			t.Errorf("stored are %d, and now %+v", stored, got)
 		}
 		stored += sum.Kinds["vote"].Stored

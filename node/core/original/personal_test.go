@@ -34,7 +34,7 @@ func TestPersonalPolicyAppliesToServersOnly(t *testing.T) {
 
 			must(t, SetPersonalPolicy(l.data, PersonalRefused))
 			must(t, put(ledgertest.Fresh(t, ledgertest.Texts("vprim", "No"))))
-			if err := put(personal()); (err != nil) != c.server || c.server && !strings.Contains(err.Error(), "birth date") {
+			if err := put(personal()); (err != nil) != c.server || (c.server && !strings.Contains(err.Error(), "birth date")) {
 				t.Errorf("after a no: got %v", err)
 			}
 			if err := put(early); !errors.Is(err, legacy.ErrDuplicate) {

@@ -27,7 +27,7 @@ func (r *Reader) ExportEntries(ctx context.Context, w io.Writer, progress func(d
 // ExportChain is like [Reader.ExportEntries], but includes the available earlier networks and the
 // handovers between them. If the parties have never changed, both write the same file.
 func (r *Reader) ExportChain(ctx context.Context, w io.Writer, progress func(done uint64)) (uint64, error) {
-	if missing := Missing(ctx, r); r.past == nil || r.past.before == nil && !missing.Certified {
+	if missing := Missing(ctx, r); r.past == nil || (r.past.before == nil && !missing.Certified) {
 		return r.ExportEntries(ctx, w, progress)
 	}
 	known, err := r.past.source.Chain()

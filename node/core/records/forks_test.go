@@ -305,7 +305,7 @@ func checkKind(t *testing.T, r *records.Reader, kind string, want []*ledger.Entr
 			found, err := r.Find(ctx, ref, kind)
 			nodetest.Must(t, err)
 			hasIt := slices.ContainsFunc(found, func(f records.Found) bool { return f.Hash == hash && f.Position == uint64(position) })
-			if !hasIt || ref.Place == nil && len(found) != len(copies) {
+			if !hasIt || (ref.Place == nil && len(found) != len(copies)) {
 				t.Fatalf("%v: found %d of %d copies; at position %d: %v", e.Ref(), len(found), len(copies), position, hasIt)
 			}
 		}

@@ -236,7 +236,7 @@ func TestSnapshotMany(t *testing.T) {
 	}
 	for i, key := range keys {
 		want, err := snapshot.Get(t.Context(), key)
-		if missing := errors.Is(err, ds.ErrNotFound); missing != (values[i] == nil) || !missing && (err != nil || !bytes.Equal(values[i], want)) {
+		if missing := errors.Is(err, ds.ErrNotFound); missing != (values[i] == nil) || (!missing && (err != nil || !bytes.Equal(values[i], want))) {
 			t.Errorf("%v: %d bytes, want %d, %v", key, len(values[i]), len(want), err)
 		}
 	}

@@ -135,7 +135,7 @@ func (s *Service) LostTime(p ballots.Period) (total time.Duration) {
 	for _, o := range s.Outages(p.Opened, p.Until) {
 		if o.From.After(p.Moved) {
 			total += o.Until.Sub(o.From)
-		} else if rest := o.Until.Sub(p.Moved); rest >= minOutage || p.Over && o.Until.Equal(p.Until) {
+		} else if rest := o.Until.Sub(p.Moved); rest >= minOutage || (p.Over && o.Until.Equal(p.Until)) {
 			total += rest
 		}
 	}

@@ -272,7 +272,7 @@ const (
 func scopeOf(name string) scope {
 	ip, err := netip.ParseAddr(name)
 	switch {
-	case web.IsLocalhost(name) || err == nil && ip.IsLoopback():
+	case web.IsLocalhost(name) || (err == nil && ip.IsLoopback()):
 		return thisMachine
 	case err == nil && !isPublic(ip.Unmap()):
 		return localNetwork

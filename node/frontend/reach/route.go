@@ -25,10 +25,10 @@ func hasRouteOut() bool {
 	}
 	for _, destination := range beyondRouter {
 		link, _, source, err := routes.Route(destination)
-		if errors.Is(err, fs.ErrPermission) || oserror.IsFamilyUnsupported(err) && destination.To4() != nil {
+		if errors.Is(err, fs.ErrPermission) || (oserror.IsFamilyUnsupported(err) && destination.To4() != nil) {
 			return true // a sandbox denies the routing socket
 		}
-		if err != nil || link != nil && link.Flags&net.FlagRunning == 0 {
+		if err != nil || (link != nil && link.Flags&net.FlagRunning == 0) {
 			continue
 		}
 		from, _ := netip.AddrFromSlice(source)

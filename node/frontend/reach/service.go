@@ -391,7 +391,7 @@ func (s *Service) noteVisitor(r *http.Request) {
 	from, err := netip.ParseAddrPort(r.RemoteAddr)
 	ip := from.Addr().Unmap()
 	local, _ := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
-	if err != nil || local != nil && local.AddrPort().Addr().Unmap() == ip {
+	if err != nil || (local != nil && local.AddrPort().Addr().Unmap() == ip) {
 		return
 	}
 	s.mu.Lock()

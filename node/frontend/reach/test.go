@@ -133,7 +133,7 @@ func (s *Service) testOwn(ctx context.Context, u *url.URL) (o outcome, by string
 	// Many routers do not forward connections that come from inside, and a peer may lie.
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.reachesItself = s.reachesItself || s.address.Proxy && o == reached
+	s.reachesItself = s.reachesItself || (s.address.Proxy && o == reached)
 	if o == noAnswer && !s.reachesItself && time.Since(s.fromInternet) < arrivalLife {
 		return reached, "a visitor"
 	}
@@ -168,7 +168,7 @@ func WorksFromOutside(a *health.Address) bool {
 	if a.Problem != nil || a.Pending {
 		return false
 	}
-	return PassedFromOutside(a) && time.Since(a.Tested) < arrivalLife || time.Since(a.Arrived) < arrivalLife
+	return (PassedFromOutside(a) && time.Since(a.Tested) < arrivalLife) || time.Since(a.Arrived) < arrivalLife
 }
 
 // PassedFromOutside reports whether an address passed its last test, however old that is, and the test

@@ -23,7 +23,7 @@ func (x *Exchange) takesGzip() bool {
 		}
 
 		weight, err := strconv.ParseFloat(strings.TrimPrefix(strings.TrimSpace(parameter), "q="), 64)
-		return !weighted || err == nil && weight > 0
+		return !weighted || (err == nil && weight > 0)
 	}
 	return false
 }

@@ -65,7 +65,7 @@ func (p *pool) evict() bool {
 		if c.busy > c.polls {
 			continue
 		}
-		if used := p.byVisitor[c.visitor]; used > most || used == most && c.order < victim.order {
+		if used := p.byVisitor[c.visitor]; used > most || (used == most && c.order < victim.order) {
 			victim = c
 			most = used
 		}

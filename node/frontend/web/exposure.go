@@ -49,7 +49,7 @@ func (x *Exchange) Local() bool {
 func isLoopbackHost(host string) bool {
 	name := HostName(host)
 	addr, err := netip.ParseAddr(name)
-	return err == nil && addr.Unmap().IsLoopback() || IsLocalhost(name)
+	return (err == nil && addr.Unmap().IsLoopback()) || IsLocalhost(name)
 }
 
 // mayEnter returns an error if the user cannot have a session, on a local or an exposed console.

@@ -64,7 +64,7 @@ func (x *Exchange) LinkTo(site string) string {
 	}
 	loopback := func(name string) bool {
 		ip, err := netip.ParseAddr(name)
-		return name == "localhost" || err == nil && ip.IsLoopback()
+		return name == "localhost" || (err == nil && ip.IsLoopback())
 	}
 	switch visited := x.visitedHost(); {
 	case u.Hostname() == "localhost":

@@ -119,7 +119,7 @@ func (s *Server) hold(w http.ResponseWriter, r *http.Request, x *Exchange) bool 
 func (s *Server) drain(ctx context.Context) error {
 	for ctx.Err() == nil {
 		step, cancel := context.WithTimeout(ctx, drainPoll)
-		idle := s.http.Shutdown(step) == nil || s.lasting.kept.Load() && s.holding.held.Load() > 0
+		idle := s.http.Shutdown(step) == nil || (s.lasting.kept.Load() && s.holding.held.Load() > 0)
 		if idle && s.holding.active.Load() == 0 {
 			cancel()
 			return nil

@@ -202,7 +202,7 @@ func TestCodes(t *testing.T) {
 		}
 		use := func(what, code string, want bool) {
 			t.Helper()
-			if u, ok := c.redeem(code); ok != want || ok && u.Name != "anna" {
+			if u, ok := c.redeem(code); ok != want || (ok && u.Name != "anna") {
 				t.Errorf("%s: %v, %v", what, u, ok)
 			}
 		}

@@ -37,7 +37,7 @@ func (s *Server) mountedAt(r *http.Request) (*Server, *http.Request) {
 			path = rest
 		}
 		rest, ok := strings.CutPrefix(path, m.path)
-		if !ok || rest != "" && rest[0] != '/' {
+		if !ok || (rest != "" && rest[0] != '/') {
 			continue
 		}
 		u := *r.URL

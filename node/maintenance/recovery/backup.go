@@ -122,7 +122,7 @@ func (o *BackupOptions) sources(ctx context.Context, reader *records.Reader) (al
 		if path := o.elsewhere(s.Path); path != "" {
 			found[s.Path] = path
 		}
-		if len(found) == 0 || s.Needed != nil && !s.Needed(ctx, reader) {
+		if len(found) == 0 || (s.Needed != nil && !s.Needed(ctx, reader)) {
 			continue
 		}
 		for _, name := range slices.Sorted(maps.Keys(found)) {

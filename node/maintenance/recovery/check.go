@@ -51,7 +51,7 @@ func (o *BackupOptions) neededContents(reader *records.Reader) health.BackupCont
 		VaultKey:   vault.KeyID(o.Data),
 		Recipients: backup.RecipientsID(o.Recipients),
 	}
-	if !hasKey || !g.MayWrite(own) && !g.Private {
+	if !hasKey || (!g.MayWrite(own) && !g.Private) {
 		// The key needs no backup if it only reads a public network, which any other key can do too.
 		return c
 	}
@@ -96,14 +96,14 @@ func (o *BackupOptions) check(reader *records.Reader, every time.Duration, probe
 	entries := reader.Store().Held().Entries
 	soleWriter := hasKey && g.OnlyWriter(own)
 	unused := entries == 0 && g.Predecessor == nil
-	c.Needed = c.Node.VaultKey != "" || len(c.Node.Keys) > 0 && !unused
+	c.Needed = c.Node.VaultKey != "" || (len(c.Node.Keys) > 0 && !unused)
 	if log.Contents == nil {
 		return c
 	}
 
 	sealed, err := os.Stat(filepath.Join(o.Data, vault.Dir, vault.Sealed))
 	vaultChanged := err == nil && sealed.ModTime().Truncate(time.Second).After(log.Secrets)
-	c.Unsaved = vaultChanged || soleWriter && entries > log.Contents.Entries
+	c.Unsaved = vaultChanged || (soleWriter && entries > log.Contents.Entries)
 
 	destination := cmp.Or(log.Destination(log.Dir), new(health.Destination))
 	if destination != configured {
@@ -120,7 +120,7 @@ func (o *BackupOptions) check(reader *records.Reader, every time.Duration, probe
 	if found.exists || scheduled || diskIsMounted {
 		c.Missing = cmp.Or(found.err, checkUnreplaced(log, found.newest))
 	}
-	c.SameDisk = log.SameDisk || found.exists && o.holdsData(found.disk)
+	c.SameDisk = log.SameDisk || (found.exists && o.holdsData(found.disk))
 	return c
 }
 

@@ -124,7 +124,7 @@ func Matches(data, pattern string) iter.Seq2[string, string] {
 func Dir(data string) datadir.Dir {
 	d := datadir.Dir{Path: data, Rekey: rekeyStores, Open: localapi.OpenLedger}
 	for _, s := range slices.Backward(storeTable) {
-		if s.Scope != ScopeNetwork && s.Scope != ScopeChain || strings.Contains(s.Path, "/") {
+		if (s.Scope != ScopeNetwork && s.Scope != ScopeChain) || strings.Contains(s.Path, "/") {
 			continue
 		}
 		d.Stores = append(d.Stores, datadir.Store{

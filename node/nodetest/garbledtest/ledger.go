@@ -179,7 +179,7 @@ func (w *world) register(registrar int, d *election.Definition, i int) *voter {
 	if d.Weights {
 		v.Weight += int64(i % 3)
 	}
-	if len(d.Desks) == 0 || d.Voters == election.ByBoth && i%2 == 0 {
+	if len(d.Desks) == 0 || (d.Voters == election.ByBoth && i%2 == 0) {
 		v.key = ledgertest.Key(fmt.Sprint("voter ", w.Uint64()))
 		v.Card = election.CardKeyOf(v.key)
 	} else {

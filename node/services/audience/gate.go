@@ -175,7 +175,7 @@ func (g *Gate) Book(ctx context.Context, id record.ContentID) (*Subject, error) 
 // AdmitCard implements [casting.Gate].
 func (g *Gate) AdmitCard(ctx context.Context, ballot record.ContentID, card *election.CardKey) error {
 	s, err := g.Ballot(ctx, ballot)
-	if err != nil || s != nil && s.Everyone {
+	if err != nil || (s != nil && s.Everyone) {
 		return err
 	}
 	return g.checkCard(ctx, s, card)

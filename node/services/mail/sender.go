@@ -176,7 +176,7 @@ func (s *Service) record(a *attempt, f *failure) {
 	defer s.mu.Unlock()
 	defer s.settle()
 	d := s.outbox.current(a.delivery)
-	if d == nil || f != nil && f.scope == withdrawn {
+	if d == nil || (f != nil && f.scope == withdrawn) {
 		return
 	}
 	if a.first && f != nil && !f.mayHaveArrived {

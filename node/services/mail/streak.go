@@ -47,7 +47,7 @@ func (s *streak) add(d *delivery, f *failure) []*delivery {
 	}
 	s.addresses[strings.ToLower(d.Address)] = true
 	s.refused = append(s.refused, d)
-	if n := len(s.addresses); n < streakLength || f.mailboxWorks && n < longStreak {
+	if n := len(s.addresses); n < streakLength || (f.mailboxWorks && n < longStreak) {
 		return nil
 	}
 

@@ -130,7 +130,7 @@ func TestUnwritableJournalStopsActions(t *testing.T) {
 
 			wantWarning := way != journal.Web && (e.Effect == Exports || e.Lenient)
 			wantError := e.Journal != "" && !wantWarning
-			wantRun := !wantError || way == journal.Command && e.Effect == Creates
+			wantRun := !wantError || (way == journal.Command && e.Effect == Creates)
 			if ran != wantRun || errors.As(err, new(*journal.WriteError)) != wantError || (log.Len() > 0) != wantWarning {
 				t.Errorf("%s: ran = %v, error = %v, warning = %q; want %v, %v, %v", way, ran, err, &log, wantRun, wantError, wantWarning)
 			}

@@ -130,7 +130,7 @@ func (e *Entry) run(ctx context.Context, caller Caller, service, in any, each fu
 	}
 
 	err = e.do(ctx, c, service, in, each)
-	if c.What == "" || creating && err != nil {
+	if c.What == "" || (creating && err != nil) {
 		return err
 	}
 	outcome := err

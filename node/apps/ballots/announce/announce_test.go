@@ -48,7 +48,7 @@ func TestOnlyAnAutomaticEndIsPromised(t *testing.T) {
 			Definition:  &ballots.BallotDraft{Closes: c.closes, Autoclose: c.autoclose, Zone: "Asia/Tokyo"},
 			ClosingHeld: c.held,
 		}
-		if got := inEnglish(t, announce.Deadline(b)); !strings.HasPrefix(got, c.want) || c.want == "" && got != "" {
+		if got := inEnglish(t, announce.Deadline(b)); !strings.HasPrefix(got, c.want) || (c.want == "" && got != "") {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}

@@ -36,7 +36,7 @@ func (w printWriter) Write(text []byte) (int, error) {
 
 // plainASCII reports whether text has only printable ASCII characters and newlines.
 func plainASCII(text []byte) bool {
-	return !slices.ContainsFunc(text, func(c byte) bool { return c < ' ' && c != '\n' || c > '~' })
+	return !slices.ContainsFunc(text, func(c byte) bool { return (c < ' ' && c != '\n') || c > '~' })
 }
 
 // unprintable reports whether r is a control character other than a newline, or a bidirectional

@@ -79,7 +79,7 @@ func TestAmendedSecrecy(t *testing.T) {
 			}}
 			for how, id := range map[string]record.ContentID{"scanned": w.ballot.ID, "typed": amended.ID} {
 				p, _, err := modified.CardOf(t.Context(), network, id, w.codes[0])
-				if c.follows && (err != nil || p.Registration == nil) || !c.follows && !errors.As(err, new(*LieError)) {
+				if (c.follows && (err != nil || p.Registration == nil)) || (!c.follows && !errors.As(err, new(*LieError))) {
 					t.Errorf("a %s card at a modified node: %+v, %v", how, p, err)
 				}
 			}

@@ -91,7 +91,7 @@ func TestCounted(t *testing.T) {
 		if p := w.paper(c, card); !p.Open || p.Ended != want {
 			t.Errorf("card %d: open %v, ended %q, want %q", card, p.Open, p.Ended, want)
 		}
-		if _, err := w.send(c, card, election.ActionCast, now); refusal(err) != want || want == "" && err != nil {
+		if _, err := w.send(c, card, election.ActionCast, now); refusal(err) != want || (want == "" && err != nil) {
 			t.Errorf("card %d votes: %v, want %q", card, err, want)
 		}
 	}
@@ -217,7 +217,7 @@ func TestReplacedTooOften(t *testing.T) {
 		{election.ActionCast, RefusedLimit}, {election.ActionUncast, RefusedLimit},
 		{election.ActionChallenge, ""}, {election.ActionWithdraw, ""},
 	} {
-		if _, err := w.send(c, 0, one.action, now.Add(time.Duration(i)*time.Minute)); refusal(err) != one.want || one.want == "" && err != nil {
+		if _, err := w.send(c, 0, one.action, now.Add(time.Duration(i)*time.Minute)); refusal(err) != one.want || (one.want == "" && err != nil) {
 			t.Errorf("%d, %s: %v, want %q", i, one.action, err, one.want)
 		}
 	}

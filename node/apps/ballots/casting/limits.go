@@ -116,7 +116,7 @@ func (l *limiter) asks(a p2p.Address) bool {
 		l.openings = crowd.Openings
 		clear(l.extra)
 	}
-	if used, known := l.extra[a]; used >= itemRequests*crowd.Present || !known && len(l.extra) >= limitedNames {
+	if used, known := l.extra[a]; used >= itemRequests*crowd.Present || (!known && len(l.extra) >= limitedNames) {
 		return false
 	}
 	l.extra[a]++

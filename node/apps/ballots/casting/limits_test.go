@@ -352,7 +352,7 @@ func FuzzAnswer(f *testing.F) {
 			return
 		}
 		p, err := new(paperCache).read(a, w.g.Network(), w.ballot.ID, &card)
-		if err == nil && (p.Definition.Title != w.ballot.Title || len(p.Known) > 0 || p.Open && p.Key.Election.Hash() != w.secret.Election.Hash()) {
+		if err == nil && (p.Definition.Title != w.ballot.Title || len(p.Known) > 0 || (p.Open && p.Key.Election.Hash() != w.secret.Election.Hash())) {
 			t.Fatalf("believed: %+v", p)
 		}
 	})

@@ -50,7 +50,7 @@ func (a *App) announceGaps(ctx context.Context) {
 	)
 	a.host.WatchSafeguards(ctx, func(s health.RestoreState) {
 		events := a.host.Reader.Store().Count(election.KindBallot)
-		due := !s.Gap.IsZero() || !s.Doubt.IsZero() && events != checked
+		due := !s.Gap.IsZero() || (!s.Doubt.IsZero() && events != checked)
 		if !due || s.Waiting || time.Now().Before(retry) || a.host.MayWrite() != nil {
 			return
 		}

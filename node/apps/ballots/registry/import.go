@@ -460,7 +460,7 @@ func (e *importer) enter(ctx context.Context) error {
 	}
 	for i := range e.rows {
 		row := &e.rows[i]
-		if v := e.voters[e.commitmentOf(row)]; v == nil || row.voter == nil && !isRegisteredAs(v, row.card, row.key) {
+		if v := e.voters[e.commitmentOf(row)]; v == nil || (row.voter == nil && !isRegisteredAs(v, row.card, row.key)) {
 			return problem.Refuse(problem.ClassFailure, "changed", "run it again", "the roll was changed by somebody else meanwhile: voter %s is not registered as the cards say", row.voterID())
 		}
 	}

@@ -76,7 +76,7 @@ func cardsHold(t *testing.T, r *registry.Registry, ballot, dir string) int {
 		b, err := r.Elections.Status(t.Context(), ballots.BallotQuestion{Ballot: ballot}, nil)
 		nodetest.Must(t, err)
 		code, ok := codes[v.VoterID]
-		if !ok || v.Card != nil && !code.IsZero() && election.CardKeyOf(code.CardKey(r.Genesis.Network(), b.ID)) != *v.Card {
+		if !ok || (v.Card != nil && !code.IsZero() && election.CardKeyOf(code.CardKey(r.Genesis.Network(), b.ID)) != *v.Card) {
 			t.Errorf("the card of voter %s is lost", v.VoterID)
 		}
 	}
@@ -116,7 +116,7 @@ func TestEnterRoll(t *testing.T) {
 			t.Fatalf("%s is no roll for the next ballot: %+v, %v", what, next, err)
 		}
 		for _, row := range next.Rows {
-			if row.Person.Voter != "" || row.Person.Name == "Ana Núñez" && (row.Weight != 3 || row.Person.Number != "1") || (row.Person.Name == "Cem") != (row.Desk != "") {
+			if row.Person.Voter != "" || (row.Person.Name == "Ana Núñez" && (row.Weight != 3 || row.Person.Number != "1")) || (row.Person.Name == "Cem") != (row.Desk != "") {
 				t.Errorf("%s: %+v", what, row)
 			}
 		}

@@ -27,7 +27,7 @@ func TestRemind(t *testing.T) {
 	const list = "name;email;address;card;language\nAna Núñez;ana@example.org;Rua 1;card;ar\nBéla;;Rua 2;card;\nCem;;;town hall;tr\nDan;dan@example.org;;town hall;\n"
 	dir := filepath.Join(t.TempDir(), "cards")
 	for _, list := range []string{strings.NewReplacer(";language", "", ";ar", "", ";tr", "", ";\n", "\n").Replace(list), list} {
-		if got, found, err := enter(t, r, ballot, dir, list); err != nil || got.New+got.Held != 4 || got.Held != 0 && got.New != 0 || found != "" {
+		if got, found, err := enter(t, r, ballot, dir, list); err != nil || got.New+got.Held != 4 || (got.Held != 0 && got.New != 0) || found != "" {
 			t.Fatalf("%+v %s: %v", got, found, err)
 		}
 	}

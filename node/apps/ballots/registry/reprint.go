@@ -156,7 +156,7 @@ func currentCard(about *cards.About, v *NamedVoter, held []cards.Held) (card car
 	}
 	// A voter who was registered with their own key is listed without a code.
 	card.Code, card.Key = election.Code{}, *v.Card
-	return card, slices.ContainsFunc(held, func(h cards.Held) bool { return h.Key == card.Key || h.Code.IsZero() && len(v.FormerCards) == 0 })
+	return card, slices.ContainsFunc(held, func(h cards.Held) bool { return h.Key == card.Key || (h.Code.IsZero() && len(v.FormerCards) == 0) })
 }
 
 // Keep removes the voters for whom keep returns false.

@@ -116,7 +116,7 @@ func (m *matcher) pair(p pass, row, known int) {
 
 	byNumber := now[number] != "" && (p[0] == everything || slices.Contains(p, number))
 	m.pairs[row].Known = known
-	m.pairs[row].Unsure = m.renumbered && byNumber || m.mayBeSuccessor(old, now)
+	m.pairs[row].Unsure = (m.renumbered && byNumber) || m.mayBeSuccessor(old, now)
 	m.taken[known] = true
 }
 
@@ -257,7 +257,7 @@ func (m *matcher) lookalike(now *identity, byTrait map[string][]int) int {
 		candidates := byTrait[trait]
 		for _, i := range candidates[:min(len(candidates), maxLookalikes)] {
 			old := &m.known[i]
-			if !m.areTwoPeople(old, now) || old.shares(now, personName) && !old.differs(now, birthDate) {
+			if !m.areTwoPeople(old, now) || (old.shares(now, personName) && !old.differs(now, birthDate)) {
 				return i
 			}
 		}

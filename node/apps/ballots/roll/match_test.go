@@ -146,7 +146,7 @@ func (c *club) looksLike(row, member int) bool {
 	if !namesOverlap(vault.PersonKey(old.Name), vault.PersonKey(now.Name)) {
 		return false
 	}
-	return sameName && sameNumber || (sameName || sameNumber) && distance(old, now) <= 1
+	return (sameName && sameNumber) || ((sameName || sameNumber) && distance(old, now) <= 1)
 }
 
 // looksNew reports whether a member's row is indistinguishable from a newcomer, given only the two

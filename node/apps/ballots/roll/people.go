@@ -130,7 +130,7 @@ func (t *table) isTotal(cells []string, at int) bool {
 	text := vault.Fold(cells[at])
 	key := strings.TrimRight(strings.ReplaceAll(text, " ", ""), "0123456789")
 	first, rest, _ := strings.Cut(text, " ")
-	sure := known().totals[key] || known().totals[first] && strings.ContainsFunc(rest, unicode.IsDigit)
+	sure := known().totals[key] || (known().totals[first] && strings.ContainsFunc(rest, unicode.IsDigit))
 	if !sure && !known().sums[key] {
 		return false
 	}
@@ -209,7 +209,7 @@ func isGone(words []string) bool { return hasPhrase(words, known().gone) }
 
 // severalNames reports whether a name seems to be that of several people.
 func severalNames(name string, words []string) bool {
-	if strings.ContainsAny(name, "&+/＆、;") || len(words) > 1 && known().households[words[0]] {
+	if strings.ContainsAny(name, "&+/＆、;") || (len(words) > 1 && known().households[words[0]]) {
 		return true
 	}
 	for i, word := range words {

@@ -438,7 +438,7 @@ func (t *table) countRows() (n int, err error) {
 			return n, nil
 		case errors.As(err, new(*FileError)):
 			return 0, err
-		case err != nil || t.line(r) > t.heading.line && !blank(cells):
+		case err != nil || (t.line(r) > t.heading.line && !blank(cells)):
 			n++
 		}
 	}

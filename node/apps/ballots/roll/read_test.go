@@ -309,7 +309,7 @@ func FuzzRead(f *testing.F) {
 			}
 			return
 		}
-		if (r.Wrong > 0) != (r.Rows == nil && (r.Read > 0 || r.Wrong > 0)) || r.Wrong == 0 && len(r.Rows) != r.Read {
+		if (r.Wrong > 0) != (r.Rows == nil && (r.Read > 0 || r.Wrong > 0)) || (r.Wrong == 0 && len(r.Rows) != r.Read) {
 			t.Fatalf("%d rows of %d, and %d wrong", len(r.Rows), r.Read, r.Wrong)
 		}
 		if r.Wrong+r.Doubtful < len(r.Findings) || len(r.Findings) > MaxFindings {

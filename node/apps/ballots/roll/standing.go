@@ -55,7 +55,7 @@ func (t *table) doubtStanding(c *cell) {
 // hasPhrase reports whether a word, or two adjacent words, are in a set.
 func hasPhrase(words []string, set map[string]bool) bool {
 	for i := range words {
-		if set[words[i]] || i > 0 && set[words[i-1]+" "+words[i]] {
+		if set[words[i]] || (i > 0 && set[words[i-1]+" "+words[i]]) {
 			return true
 		}
 	}

@@ -49,7 +49,7 @@ func (r *runner) itemState(ctx context.Context, def *election.Definition) (spent
 	for i := range seen.Counts {
 		c := &seen.Counts[i]
 		if !c.Confirmed || c.Void || !c.decrypted() {
-			spent = spent || c.Confirmed && c.Void
+			spent = spent || (c.Confirmed && c.Void)
 			continue
 		}
 		owed, err := r.owesProof(ctx, def, seen, c)

@@ -187,7 +187,7 @@ func (own sentMessages) named() bool {
 func (own sentMessages) mayGive(sum ledger.Hash, secret *Secret) bool {
 	return (secret.Sum.IsZero() || secret.Sum == sum) && !own.any(func(says ceremony.Statement) bool {
 		share, ok := says.(ceremony.Share)
-		return ok && (share.Sum != sum || share.Trustee == own.trustee && share.HasProof())
+		return ok && (share.Sum != sum || (share.Trustee == own.trustee && share.HasProof()))
 	})
 }
 

@@ -83,7 +83,7 @@ func TestOfficersDecide(t *testing.T) {
 				w.pass(time.Minute)
 				waits := c.waitsAbout != ""
 				closing := anna.act(ballots.Act{Action: election.ActionClosing})
-				if warns(closing.Warnings, "waits for the officers") != waits || waits && !warns(closing.Warnings, c.waitsAbout) {
+				if warns(closing.Warnings, "waits for the officers") != waits || (waits && !warns(closing.Warnings, c.waitsAbout)) {
 					t.Errorf("the closing warns: %q", closing.Warnings)
 				}
 				w.pass(2 * time.Minute)

@@ -64,7 +64,7 @@ func TestSecrets(t *testing.T) {
 		t.Errorf("kept is %+v, want %+v", kept, first)
 	}
 	file := filepath.Join(data, Dir, ballot.String()+".json")
-	if info, err := os.Stat(file); err != nil || runtime.GOOS != "windows" && info.Mode() != 0o600 {
+	if info, err := os.Stat(file); err != nil || (runtime.GOOS != "windows" && info.Mode() != 0o600) {
 		t.Errorf("the file has mode %v, %v", info.Mode(), err)
 	}
 	must(t, s.Forget(t.Context(), ballot))

@@ -212,7 +212,7 @@ func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Prog
 	if err != nil {
 		return nil, err
 	}
-	if oldest.Forward != nil || balance.Forward != nil && !balance.Forward.Joined {
+	if oldest.Forward != nil || (balance.Forward != nil && !balance.Forward.Joined) {
 		v.out.NotChecked = append(v.out.NotChecked,
 			"the entries and motions from before the parties changed, and the opening that was brought forward")
 	}

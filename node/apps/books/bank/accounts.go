@@ -241,8 +241,8 @@ func (r *parser) raiseCurrencies() error {
 		if slices.Contains(meanings, held.String()) {
 			continue
 		}
-		contradicts := listed || sharedSymbols.Replace(mark) != mark && !strings.ContainsAny(symbol, mark)
-		if r.Review || r.has(Currency) && contradicts {
+		contradicts := listed || (sharedSymbols.Replace(mark) != mark && !strings.ContainsAny(symbol, mark))
+		if r.Review || (r.has(Currency) && contradicts) {
 			return r.ask(fmt.Sprintf("line %d is in %.20q; is that %s?", firstLine[mark], mark, r.asset.Name()),
 				Choice{"it is", marked(Booked)}, Choice{"it is another currency", marked(Skipped)})
 		}

@@ -216,7 +216,7 @@ func mt940Info(info string) (who, what string) {
 			switch code, text := sub[:2], sub[2:]; {
 			case code == "00":
 				texts = append(texts, text)
-			case "20" <= code && code <= "29" || "60" <= code && code <= "63": // These hold the purpose of the payment.
+			case ("20" <= code && code <= "29") || ("60" <= code && code <= "63"): // These hold the purpose of the payment.
 				purpose += text
 			case code == "32" || code == "33":
 				who += text

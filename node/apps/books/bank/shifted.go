@@ -245,7 +245,7 @@ func (r *parser) isShifted(of *row, usualWidth int) bool {
 		if r.columns[column] == Date || shown(text) == "" || shown(rest) == "" {
 			continue
 		}
-		if unusual || strings.HasPrefix(rest, " ") && !strings.HasPrefix(text, " ") { // "Marsh, Ida" splits like this.
+		if unusual || (strings.HasPrefix(rest, " ") && !strings.HasPrefix(text, " ")) { // "Marsh, Ida" splits like this.
 			return true
 		}
 	}

@@ -75,7 +75,7 @@ var refundWords = onceKeys("refund,refunds,refunded,chargeback,disputed,erstatte
 // headingSuggests reports whether one word of a column's heading has one of the meanings.
 func (r *parser) headingSuggests(column int, meanings ...Column) bool {
 	return slices.ContainsFunc(strings.Fields(vault.Fold(r.headings[column])), func(w string) bool {
-		return slices.Contains(meanings, known()[w]) || refundWords()[w] && slices.Contains(meanings, Refunded)
+		return slices.Contains(meanings, known()[w]) || (refundWords()[w] && slices.Contains(meanings, Refunded))
 	})
 }
 
@@ -207,7 +207,7 @@ func (r *parser) askUnread() error {
 	var choices []Choice
 	for _, role := range d.roles {
 		answer := r.mapped(d.column, role)
-		if role == Fee || role == Status && r.has(Status) { // The column is read in addition to the known ones.
+		if role == Fee || (role == Status && r.has(Status)) { // The column is read in addition to the known ones.
 			for _, i := range r.indexes(role) {
 				answer.Columns[r.name(i)] = role
 			}

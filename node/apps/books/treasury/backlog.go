@@ -209,7 +209,7 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 	//
 	// It is also proposed if statement lines dated up to the opening entry have not been booked
 	// yet, or if it keeps the amount and corrects only the date or the funds.
-	startDiffers := agreed == 0 || len(gaps) > 0 && gaps[0].Agreed == 0
+	startDiffers := agreed == 0 || (len(gaps) > 0 && gaps[0].Agreed == 0)
 	linesWait := len(a.waiting) > 0 && a.waiting[0].Date <= p.WasDate
 	misdated := p.Was == p.Amount && p.Obstacle == ""
 	if startDiffers || linesWait || misdated {
@@ -224,7 +224,7 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 // until the treasurer has classified the statement lines that wait in the inbox.
 func (n Backlog) ownCorrections(check *books.BookCheck) []books.OpeningCorrection {
 	return slices.DeleteFunc(slices.Clone(check.OpeningCorrections), func(c books.OpeningCorrection) bool {
-		return changesAccountOf(n.Openings, c) || n.Lines > 0 && slices.Contains(n.Settling, c.AccountID.String())
+		return changesAccountOf(n.Openings, c) || (n.Lines > 0 && slices.Contains(n.Settling, c.AccountID.String()))
 	})
 }
 

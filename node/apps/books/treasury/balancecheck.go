@@ -37,7 +37,7 @@ const (
 
 // Explained reports whether the book accounts for the bank's whole balance, or for a later one.
 func (c *ComparedHeld) Explained() bool {
-	return c.ClosedOn != 0 || c.Why != OffByOpening && c.Why != OffBefore
+	return c.ClosedOn != 0 || (c.Why != OffByOpening && c.Why != OffBefore)
 }
 
 // String describes the comparison.

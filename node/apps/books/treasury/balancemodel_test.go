@@ -176,7 +176,7 @@ func (m *balanceModel) laterBalance(n int) (book.Date, int) {
 	if day := lastDay(m.truth[:at]); lastDay(m.truth[:n]) < day && day < lastDay(m.truth) {
 		balance := coveredBalance{movements: at}
 		for _, one := range m.truth[n:] {
-			if date := lastDay([]movement{one}); date == day || date < day && one.dollars < 0 {
+			if date := lastDay([]movement{one}); date == day || (date < day && one.dollars < 0) {
 				balance.leeway += int64(100 * max(one.dollars, -one.dollars))
 			}
 		}
@@ -294,7 +294,7 @@ func (m *balanceModel) answerAll() {
 		for _, g := range inbox.Groups {
 			for _, l := range g.Lines {
 				what := treasury.AsGift
-				if strings.Contains(l.Said, modelHold) && !m.keepsHolds || l.Doubt == treasury.DoubtDuplicate && isSame(l.Said, l.Evidence) {
+				if (strings.Contains(l.Said, modelHold) && !m.keepsHolds) || (l.Doubt == treasury.DoubtDuplicate && isSame(l.Said, l.Evidence)) {
 					what = treasury.AsSkipped
 				} else if l.Units < 0 {
 					what = treasury.AsPayment

@@ -62,5 +62,5 @@ func (r *balanceResult) mayBeOutstanding(item *balanceItem) bool {
 		return false
 	}
 	age := r.file.day.Sub(item.date)
-	return age <= daysToSend || item.units < 0 && age <= daysToClear
+	return age <= daysToSend || (item.units < 0 && age <= daysToClear)
 }

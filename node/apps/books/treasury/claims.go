@@ -321,7 +321,7 @@ func (b *claimBuilder) moneyFault(g *GiftOf, gift *DonatedGift) string {
 	switch {
 	case gift.InKind:
 		return "with a gift in kind"
-	case !strings.EqualFold(gift.Asset.Name(), b.Scheme.Currency) || b.Total.Asset != "" && gift.Asset != b.Total.Asset:
+	case !strings.EqualFold(gift.Asset.Name(), b.Scheme.Currency) || (b.Total.Asset != "" && gift.Asset != b.Total.Asset):
 		return "with a gift that is not in " + b.Scheme.Currency
 	case !g.received || gift.Date > b.today:
 		return "with a gift that this entry does not show as received"

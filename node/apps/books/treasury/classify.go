@@ -247,7 +247,7 @@ func (c *classifier) applyRules(rules ruleSet, l *line) (d decision) {
 		}
 		d.Who = cmp.Or(r.Who, d.Who)
 		d.Fund = cmp.Or(r.Fund, d.Fund)
-		d.fundKnown = d.fundKnown || r.Field == fieldFund && r.Fund != ""
+		d.fundKnown = d.fundKnown || (r.Field == fieldFund && r.Fund != "")
 		if l.Kind == bank.KindPayment {
 			d.Account = cmp.Or(d.Account, r.Account)
 			d.Category = cmp.Or(r.Category, d.Category)

@@ -361,7 +361,7 @@ func (k *debtKeeper) checkReports() {
 			}
 
 			isBank := func(one books.BankReconciliation) bool { return one.Account == "Bank" && one.Agrees }
-			if r.Warnings != nil || year == 2024 && !slices.ContainsFunc(r.Annual.Reconciliations, isBank) {
+			if r.Warnings != nil || (year == 2024 && !slices.ContainsFunc(r.Annual.Reconciliations, isBank)) {
 				k.t.Errorf("the report for %d has the warnings %q and the concerns %q", year, r.Warnings, r.Annual.Concerns)
 			}
 		}

@@ -62,7 +62,7 @@ func TestGivers(t *testing.T) {
 	}
 	var letters bytes.Buffer
 	nodetest.Must(t, page.HTML(&letters))
-	if text := letters.String(); strings.Count(text, "<article") != 2 || regexp.MustCompile(`[ >]Ben\b`).MatchString(text) || strings.Contains(text, "12.00") || !strings.Contains(text, "S19 2BD") && !strings.Contains(text, "s19 2bd") {
+	if text := letters.String(); strings.Count(text, "<article") != 2 || regexp.MustCompile(`[ >]Ben\b`).MatchString(text) || strings.Contains(text, "12.00") || (!strings.Contains(text, "S19 2BD") && !strings.Contains(text, "s19 2bd")) {
 		t.Errorf("letters: %s", text)
 	}
 

@@ -244,7 +244,7 @@ func (i *feedImport) encode(b *books.BookBalance) (notes []vault.Entry, err erro
 	const room, bytesPerRow = vault.MaxNotes - 600, 68
 	r := importRecord{Account: i.source.Account, Number: i.source.Number, importHeader: i.importHeader}
 	r.Revision++
-	for rest := i.rows; len(rest) > 0 || r.Part == 0 && i.Closing != nil; r.Part++ {
+	for rest := i.rows; len(rest) > 0 || (r.Part == 0 && i.Closing != nil); r.Part++ {
 		n := 0
 		for size := 0; n < len(rest); n++ {
 			id := rest[n].ID

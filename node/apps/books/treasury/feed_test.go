@@ -80,7 +80,7 @@ func TestAlignment(t *testing.T) {
 			out := y.script("Bank", file(c.second))
 
 			warnings := slices.DeleteFunc(out.Warnings, func(w string) bool { return strings.Contains(w, "no rule matches") })
-			if states(out) != c.states || !strings.Contains(fmt.Sprint(warnings), c.warning) || c.warning == "" && len(warnings) > 0 {
+			if states(out) != c.states || !strings.Contains(fmt.Sprint(warnings), c.warning) || (c.warning == "" && len(warnings) > 0) {
 				t.Errorf("got %q with the warnings %q, want %q with %q", states(out), warnings, c.states, c.warning)
 			}
 

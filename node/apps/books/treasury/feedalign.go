@@ -117,7 +117,7 @@ func (a *aligner) index(feed []*feedLine) {
 			a.idsReused = a.idsReused || (sharesID && !slices.ContainsFunc(rows, isLine))
 			if in.id.ID != "" && in.file.Export == a.file.Export {
 				a.idsKept = a.idsKept || firstID == in.id.ID
-				a.idsChanged = a.idsChanged || firstID != "" && firstID != in.id.ID
+				a.idsChanged = a.idsChanged || (firstID != "" && firstID != in.id.ID)
 				firstID = cmp.Or(firstID, in.id.ID)
 			}
 		}
@@ -216,14 +216,14 @@ func (a *aligner) isPossible(i int, p pairing) bool {
 		case in.file.is(a.file), (in.date != row.Date) != p.nearby:
 			return false
 		case p.nearby && !p.sameID:
-			return a.namesDate(i, in) || a.isMissing(row, in) && !(stableIDs && a.hasOtherID(row, in))
+			return a.namesDate(i, in) || (a.isMissing(row, in) && !(stableIDs && a.hasOtherID(row, in)))
 		case p.nearby, !a.file.divides(in.file, row.Date):
 			return true
 		}
 		if repeats, known := a.overlaps[in.file].repeated[i]; known {
 			return repeats
 		}
-		return !a.hasOtherID(row, in) || !stableIDs && !p.likeness.conflicts()
+		return !a.hasOtherID(row, in) || (!stableIDs && !p.likeness.conflicts())
 	})
 }
 

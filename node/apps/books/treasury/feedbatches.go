@@ -64,7 +64,7 @@ func (c *classifier) findBatches(file *feedImport, feed []*feedLine, pairs []pai
 			case !file.divides(in.file, in.date):
 				return isOneRow || balances || overlaps[in.file]
 			}
-			return isOneRow || balances && file.canShare(in.file, f.units)
+			return isOneRow || (balances && file.canShare(in.file, f.units))
 		})
 	}
 	for _, side := range sides {

@@ -61,7 +61,7 @@ func (ix *bookIndex) convert(ctx context.Context) error {
 	}
 	skipping := map[string]bool{}
 	for r, source := range rules.sources {
-		skipping[source] = skipping[source] || r.What == AsSkipped && isLineRef(r.Says)
+		skipping[source] = skipping[source] || (r.What == AsSkipped && isLineRef(r.Says))
 	}
 
 	for _, a := range ix.own { // first for all accounts, since they share their transfers
@@ -249,7 +249,7 @@ func (c *conversion) settle(file *feedImport, row importRow, p pairing) {
 
 	// A skipped copy leaves a hole in its file, so the donor's next gift can look like the missing line.
 	skipped := func(in listing) bool { return c.skipping[in.file.source.Import] }
-	hasHole := c.skipping[file.source.Import] || p.nearby && slices.ContainsFunc(p.line.listings, skipped)
+	hasHole := c.skipping[file.source.Import] || (p.nearby && slices.ContainsFunc(p.line.listings, skipped))
 	looksRepeated := p.doubt != unclear && (certain || !p.likeness.conflicts())
 
 	switch {

@@ -118,7 +118,7 @@ func newModel(t *testing.T, seed int, redated bool) *model {
 	traits.cut = m.chance(50)
 	traits.sinceLast = m.chance(20)
 	traits.complementary = m.chance(15)
-	traits.balances = !traits.complementary && m.chance(50) || redated && !traits.complementary && m.chance(80)
+	traits.balances = (!traits.complementary && m.chance(50)) || (redated && !traits.complementary && m.chance(80))
 	traits.replaced = !traits.complementary && m.chance(20)
 	traits.commands = m.chance(20)
 	traits.upgraded = m.chance(25)
@@ -393,7 +393,7 @@ func (m *model) isSame(said, evidence, date string) bool {
 	m.t.Logf("is %q of %s the same as %q?", said, date, evidence)
 	m.asked = append(m.asked, who)
 	for i, one := range m.truth {
-		m.twins = m.twins || one.who == who && one.date() == date && slices.ContainsFunc(m.truth[:i], one.equals)
+		m.twins = m.twins || (one.who == who && one.date() == date && slices.ContainsFunc(m.truth[:i], one.equals))
 	}
 	return who == personIn(evidence)
 }

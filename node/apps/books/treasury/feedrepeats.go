@@ -74,7 +74,7 @@ func (ix *bookIndex) dropSettledQuestions(a *ownAccount, lines []*line) {
 		// If the other line's entry was cancelled, booking l would revive it, so the question
 		// stays.
 		cancelled := a.byKey[l.ref] == nil && ix.known[ix.postingRef(l.Repeats)]
-		if !exists && !cancelled || listedTogether(feed[l.ref], feed[l.Repeats]) {
+		if (!exists && !cancelled) || listedTogether(feed[l.ref], feed[l.Repeats]) {
 			l.Repeats = ""
 		}
 	}

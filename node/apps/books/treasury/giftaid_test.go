@@ -91,7 +91,7 @@ Prof|Jane|Smith|Flat 2, 5|AB1 2CD|||01/05/y2|10.00
 		got[o.Ref] = o.Reason
 	}
 	for ref, reason := range want {
-		if !strings.Contains(got[ref], reason) || reason == "" && got[ref] != "" {
+		if !strings.Contains(got[ref], reason) || (reason == "" && got[ref] != "") {
 			t.Errorf("gift %s: left out as %q, want %q", ref, got[ref], reason)
 		}
 	}
@@ -244,7 +244,7 @@ func TestGiftAidSpelling(t *testing.T) {
 			row = strings.Join(claim.Rows[0][:4], ",")
 		}
 		warnings := strings.Join(claim.Warnings(), "; ")
-		if row != c.row || !strings.Contains(warnings, c.warning) || c.warning == "" && warnings != "" {
+		if row != c.row || !strings.Contains(warnings, c.warning) || (c.warning == "" && warnings != "") {
 			t.Errorf("%s: got the row %q and the warnings %q, want %q and %q", c.typed, row, warnings, c.row, c.warning)
 		}
 	}

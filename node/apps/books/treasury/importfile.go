@@ -157,7 +157,7 @@ func (w *writer) warnOfMissing(file *feedImport, lines []*feedLine) {
 	}
 
 	lines = slices.DeleteFunc(lines, func(f *feedLine) bool {
-		return asked[f.ref] || w.account.byKey[f.ref] == nil && w.account.stored[f.ref] == nil
+		return asked[f.ref] || (w.account.byKey[f.ref] == nil && w.account.stored[f.ref] == nil)
 	})
 	if len(lines) > 0 {
 		first := lines[0]

@@ -59,7 +59,7 @@ func (c *classifier) sameFile(source *lineSource) bool {
 // add any lines. The same money could otherwise be booked twice.
 func (w *writer) checkReading() error {
 	stale := w.file.misread
-	if stale == 0 || len(w.acts) == 0 && !slices.ContainsFunc(w.lines, func(l *line) bool { return w.out.Lines[l.at].State == LineWrong }) {
+	if stale == 0 || (len(w.acts) == 0 && !slices.ContainsFunc(w.lines, func(l *line) bool { return w.out.Lines[l.at].State == LineWrong })) {
 		return nil
 	}
 	return problem.Refuse(problem.ClassBad, "read-differently", "reverse the earlier import with "+w.out.options.Say(SayReverse)+", and then import the file again",

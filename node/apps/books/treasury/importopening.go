@@ -60,7 +60,7 @@ func (w *writer) proposeOpening(ctx context.Context, classified bool) error {
 	w.out.Opening = nil
 	file := w.file.listed
 	isDeposit := func(e *entry) bool { return e.kind == book.Opening && e.link != nil }
-	if file == nil || slices.ContainsFunc(w.account.entries, isDeposit) && !w.account.heldMoneyAtStart() {
+	if file == nil || (slices.ContainsFunc(w.account.entries, isDeposit) && !w.account.heldMoneyAtStart()) {
 		return nil
 	}
 
@@ -104,7 +104,7 @@ func (w *writer) planWithOpening(ctx context.Context, p problem.Progress) error 
 		}
 		mayMatch := w.opening.units == 0 && w.account.mayBeFirstDeposit()
 		for _, e := range w.account.entries {
-			e.taken = e.taken || w.account.isOpening(e) && !mayMatch
+			e.taken = e.taken || (w.account.isOpening(e) && !mayMatch)
 		}
 	}
 

@@ -38,7 +38,7 @@ func ReverseFile(ctx context.Context, t *Treasury, in Importing, file io.Reader,
 	var obstacle string
 	trial := Importing{BookQuestion: in.BookQuestion, Account: in.Account, DryRun: true, AskPerLine: true}
 	switch out, err := ImportAndRemember(ctx, t, trial, bytes.NewReader(raw), m, d, p); {
-	case out == nil || !out.Planned() && err != nil:
+	case out == nil || (!out.Planned() && err != nil):
 		obstacle = "reading it again failed: " + err.Error()
 	case out.unrecorded == nil || len(out.unrecorded.rows) == 0:
 		return nil, notFound
@@ -163,7 +163,7 @@ func (ix *bookIndex) removeImport(ctx context.Context, a *ownAccount, file *feed
 			erase = append(erase, l.notes...)
 			continue
 		}
-		if feed[l.ref] == nil || l.Source.Import != file.source.Import && !gone[l.Repeats] {
+		if feed[l.ref] == nil || (l.Source.Import != file.source.Import && !gone[l.Repeats]) {
 			continue
 		}
 		if l.Source.Import == file.source.Import {

@@ -74,7 +74,7 @@ func gradeName(name string, l *line, alias string) grade {
 func shortens(short, full []string) bool {
 	return len(short) > 0 && !slices.ContainsFunc(short, func(word string) bool {
 		return !slices.ContainsFunc(full, func(other string) bool {
-			return other == word || utf8.RuneCountInString(word) == 1 && strings.HasPrefix(other, word)
+			return other == word || (utf8.RuneCountInString(word) == 1 && strings.HasPrefix(other, word))
 		})
 	})
 }

@@ -120,7 +120,7 @@ func (c *classifier) loadApproved(ctx context.Context, p problem.Progress) error
 
 	debts := c.accounts(book.Liability, book.Receivable)
 	c.approved = slices.DeleteFunc(all, func(p Proposal) bool {
-		pays := p.Type == book.Payment || p.Type == book.Transfer && slices.Contains(debts, p.Moves[0].To)
+		pays := p.Type == book.Payment || (p.Type == book.Transfer && slices.Contains(debts, p.Moves[0].To))
 		return !pays || p.State != books.ProposalApproved || p.Corrects != ""
 	})
 	return nil
@@ -160,7 +160,7 @@ func debtPaidBy(p *Proposal, debts []books.ReportLine) (debt *books.ReportLine, 
 	}
 
 	for _, o := range payees {
-		if o.Units == m.Units || len(payees) == 1 && o.Units > m.Units {
+		if o.Units == m.Units || (len(payees) == 1 && o.Units > m.Units) {
 			return &o, 0
 		}
 	}

@@ -32,7 +32,7 @@ func fittingInitials(short, full phrase) (n int) {
 
 	for _, initial := range slices.Compact(initials) {
 		for word := range strings.FieldsSeq(string(full)) {
-			if word == initial || strings.HasPrefix(word, initial) && !short.hasWord(word) {
+			if word == initial || (strings.HasPrefix(word, initial) && !short.hasWord(word)) {
 				n++
 				break
 			}

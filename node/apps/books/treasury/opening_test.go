@@ -56,7 +56,7 @@ func (y *importer) reconcile() bool {
 // expectWarnings checks that the warnings for a period contain a text, or that there are none if it is empty.
 func (y *importer) expectWarnings(period books.Days, want string) {
 	y.t.Helper()
-	if got := strings.Join(y.checked(period).Warnings, "\n"); !strings.Contains(got, want) || want == "" && got != "" {
+	if got := strings.Join(y.checked(period).Warnings, "\n"); !strings.Contains(got, want) || (want == "" && got != "") {
 		y.t.Errorf("the warnings for %v are %q, want %q", period, got, want)
 	}
 }
@@ -242,7 +242,7 @@ func TestImportSaysWhyItGivesNoOpening(t *testing.T) {
 			}
 
 			got := fmt.Sprint(y.start(c.file).Warnings)
-			if !strings.Contains(got, c.want) || c.want == "" && strings.Contains(got, "no opening balance") {
+			if !strings.Contains(got, c.want) || (c.want == "" && strings.Contains(got, "no opening balance")) {
 				t.Errorf("the warnings are %s, want %q", got, c.want)
 			}
 		})

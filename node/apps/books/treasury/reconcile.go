@@ -200,7 +200,7 @@ func (r *reconciler) compare(ticks map[string]bool, clearingDates map[*entry]boo
 	for _, e := range r.account.entries {
 		date := clearingDates[e]
 		item := OpenItem{Ref: e.ref, Date: e.date, Units: r.sign * e.units, Cleared: date != 0 && date <= r.Date}
-		if e.units == 0 || e.date > r.Date && !item.Cleared {
+		if e.units == 0 || (e.date > r.Date && !item.Cleared) {
 			continue
 		}
 		r.Booked += item.Units

@@ -54,7 +54,7 @@ type RegisterRow struct {
 
 // Counted reports whether the balance includes the row. A suspected duplicate is left out.
 func (r *RegisterRow) Counted() bool {
-	return r.Waiting == nil || r.Waiting.Doubt != DoubtDuplicate && r.Waiting.State != LineAlike
+	return r.Waiting == nil || (r.Waiting.Doubt != DoubtDuplicate && r.Waiting.State != LineAlike)
 }
 
 // ReadRegister returns a page of a register. Without a vault, it has neither names nor waiting lines.
@@ -87,7 +87,7 @@ func ReadRegister(ctx context.Context, t *Treasury, q RegisterQuestion) (*Regist
 func registerAccount(b *books.BookBalance, id record.ContentID, stored []*line) (books.BookAccount, error) {
 	accounts := slices.DeleteFunc(slices.Clone(b.Accounts), func(a books.BookAccount) bool { return !hasStatements(a.Class) })
 	at := slices.IndexFunc(accounts, func(a books.BookAccount) bool {
-		return slices.Contains(books.StableIDOf(b, a.ID).Aliases(), id) || id == record.ContentID{} && isOwn(&a)
+		return slices.Contains(books.StableIDOf(b, a.ID).Aliases(), id) || (id == record.ContentID{} && isOwn(&a))
 	})
 	if at < 0 {
 		return books.BookAccount{}, problem.Refuse(problem.ClassNotFound, "no-such-account", b.See("balance"), "the book has no such account")
@@ -153,7 +153,7 @@ func (r *Register) merge(booked []books.RegisterLine, from *int) {
 
 	for i := range min(r.Total, r.From+RegisterPage) {
 		var row RegisterRow
-		if len(waiting) == 0 || len(booked) > 0 && booked[0].Date <= waiting[0].Date {
+		if len(waiting) == 0 || (len(booked) > 0 && booked[0].Date <= waiting[0].Date) {
 			row.RegisterLine, booked = booked[0], booked[1:]
 		} else {
 			row.Waiting, waiting = waiting[0], waiting[1:]

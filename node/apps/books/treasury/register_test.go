@@ -269,7 +269,7 @@ func TestRegisterPrefersKnownDonors(t *testing.T) {
 	y.review("Bank", file)
 	for _, row := range y.register().Rows {
 		if r := row.Waiting; r != nil {
-			if r.Who != want[r.Said] || strings.HasPrefix(r.Said, "CASH") && r.Earlier != 1 {
+			if r.Who != want[r.Said] || (strings.HasPrefix(r.Said, "CASH") && r.Earlier != 1) {
 				t.Errorf("%s is proposed as %q, from %d entries", r.Said, r.Who, r.Earlier)
 			}
 			delete(want, r.Said)

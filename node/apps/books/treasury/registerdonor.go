@@ -67,7 +67,7 @@ func donorIn(description string, funds phrase) string {
 
 	var name []string
 	for word := range strings.FieldsSeq(fieldSeparators.Replace(description)) {
-		if isName(word) || word == "&" && name != nil {
+		if isName(word) || (word == "&" && name != nil) {
 			name = append(name, word)
 			continue
 		}

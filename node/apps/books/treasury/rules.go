@@ -144,7 +144,7 @@ func newRuleSet(rules []Rule, account string, keep func(*Rule) bool) ruleSet {
 	set := ruleSet{bySubject: map[phrase][]*numberedRule{}}
 	for i := range rules {
 		r := &numberedRule{Rule: &rules[i], number: i + 1}
-		if !keep(r.Rule) || r.Statement != "" && !strings.EqualFold(r.Statement, account) {
+		if !keep(r.Rule) || (r.Statement != "" && !strings.EqualFold(r.Statement, account)) {
 			continue
 		}
 		r.patterns = []phrase{phraseOf(r.Says)}
@@ -214,7 +214,7 @@ func (r *numberedRule) matchesText(l *line) bool {
 	// Only the user's own rules search the note, because a starter rule's words are too common
 	// there.
 	case r.Field == "":
-		return slices.ContainsFunc(r.patterns, l.said.has) || r.Origin == "" && slices.ContainsFunc(r.patterns, l.noted.has)
+		return slices.ContainsFunc(r.patterns, l.said.has) || (r.Origin == "" && slices.ContainsFunc(r.patterns, l.noted.has))
 	case r.contains():
 		return slices.ContainsFunc(r.patterns, phraseOf(l.field(r.Field)).has)
 	}

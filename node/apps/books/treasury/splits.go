@@ -116,7 +116,7 @@ func (c *classifier) suggestParts(l *line, d *decision) {
 		contradicts = contradicts || part.What != d.What || part.Fund != ""
 		parts = append(parts, part)
 	}
-	if len(parts) == 0 || !contradicts && !c.in.Review {
+	if len(parts) == 0 || (!contradicts && !c.in.Review) {
 		d.warning = "the file splits it, but it is booked whole"
 		return
 	}

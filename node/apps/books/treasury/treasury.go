@@ -123,7 +123,7 @@ func (t *Treasury) rehearse(ctx context.Context, a *books.BookAct, entries []pri
 
 	refused := try()
 	at := recipientEntry(a, entries)
-	if at < 0 || refused == nil && r.plan.Put != nil {
+	if at < 0 || (refused == nil && r.plan.Put != nil) {
 		return r, refused
 	}
 	payee := entries[at]

@@ -29,7 +29,7 @@ var servedID = record.ContentID{1}
 // check checks a record in a public network.
 func check(by authority.Author, kind string, payload *record.Dict) error {
 	c := authority.ReadClaims(kind, payload, admission.Rules)
-	atDesk := c.Event.Ballot == servedID || !c.Event.NamesBallot && c.Event.BUUID == "s"
+	atDesk := c.Event.Ballot == servedID || (!c.Event.NamesBallot && c.Event.BUUID == "s")
 	return authority.Needs(&c, authority.Context{AtDesk: atDesk}).Check(by, kind)
 }
 
@@ -147,7 +147,7 @@ func TestTable(t *testing.T) {
 			}
 			err := check(by, c.kind, c.payload)
 			var denied *authority.DeniedError
-			if may != (err == nil) || err != nil && !errors.As(err, &denied) {
+			if may != (err == nil) || (err != nil && !errors.As(err, &denied)) {
 				t.Errorf("%s by %s: %v, want may %v", name, by.Who, err, may)
 			}
 		}

@@ -184,7 +184,7 @@ func TestForeignText(t *testing.T) {
 	}
 	for i, text := range texts[len(texts)/2:] {
 		got, cut := strings.CutSuffix(all[len(texts)/2+i].On, "…")
-		if !cut || !strings.HasPrefix(strings.ToValidUTF8(text, "\ufffd"), got) || len(got) < 20 && utf8.ValidString(text) {
+		if !cut || !strings.HasPrefix(strings.ToValidUTF8(text, "\ufffd"), got) || (len(got) < 20 && utf8.ValidString(text)) {
 			t.Errorf("a long text %.20q is cut to %q", text, got)
 		}
 	}

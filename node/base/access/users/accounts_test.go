@@ -439,7 +439,7 @@ func TestDamaged(t *testing.T) {
 	a, _ := open(t, dir)
 	must(t, a.Add(ctx, "bob", "pw", 0))
 	file := filepath.Join(dir, File)
-	if info, err := os.Stat(file); err != nil || runtime.GOOS != "windows" && info.Mode().Perm() != 0o600 {
+	if info, err := os.Stat(file); err != nil || (runtime.GOOS != "windows" && info.Mode().Perm() != 0o600) {
 		t.Errorf("mode %v, %v", info.Mode(), err)
 	}
 	good, err := os.ReadFile(file)

@@ -125,7 +125,7 @@ func compare(u *account, password string, from netip.Addr) (fresh hash, err erro
 		return "", err
 	}
 	ok := p.matches(password)
-	if p.legacy || ok && p.outdated() {
+	if p.legacy || (ok && p.outdated()) {
 		fresh = newHash(password)
 	}
 	if !ok {

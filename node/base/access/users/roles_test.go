@@ -120,7 +120,7 @@ func TestRolesEndSessions(t *testing.T) {
 		if u.Generation != now {
 			t.Errorf("change %d: returned generation %d, want %d", i, u.Generation, now)
 		}
-		if c.ends && seen[now] || !c.ends && now != before {
+		if (c.ends && seen[now]) || (!c.ends && now != before) {
 			t.Errorf("change %d, +%v -%v: generation %d after %d", i, c.give, c.take, now, before)
 		}
 		seen[now] = true

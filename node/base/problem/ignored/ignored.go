@@ -27,7 +27,7 @@ func (e Effects) Warnings(request any) (warnings []string) {
 	v := reflect.Indirect(reflect.ValueOf(request))
 	for i := range v.NumField() {
 		value := v.Field(i)
-		if value.IsZero() || value.Kind() == reflect.Slice && value.Len() == 0 {
+		if value.IsZero() || (value.Kind() == reflect.Slice && value.Len() == 0) {
 			continue
 		}
 		field := v.Type().Field(i)

@@ -123,7 +123,7 @@ func (p *Page) Bare() *Page {
 
 // HTML writes the page as printable HTML.
 func (p *Page) HTML(to io.Writer) error {
-	if p.document != nil || len(p.Sheets) > 0 && p.Sheets[0].document != nil {
+	if p.document != nil || (len(p.Sheets) > 0 && p.Sheets[0].document != nil) {
 		return p.writeDocuments(to)
 	}
 

@@ -271,5 +271,5 @@ func Doubtful(text string) bool {
 		}
 	}
 	const most = 3 // in 10: no Latin-script language has more non-ASCII letters
-	return 10*beyond > most*letters && beyond >= 4 || signInWord(text)
+	return (10*beyond > most*letters && beyond >= 4) || signInWord(text)
 }

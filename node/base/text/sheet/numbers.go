@@ -97,7 +97,7 @@ func (f *numberFormats) format(number string, style int) (string, error) {
 
 // scratchStyle returns the style of the scratch workbook that has a number format.
 func (f *numberFormats) scratchStyle(id int) (int, error) {
-	if made, ok := f.made[id]; ok || id == 0 && f.codes[id] == "" {
+	if made, ok := f.made[id]; ok || (id == 0 && f.codes[id] == "") {
 		return made, nil
 	}
 	if len(f.made) == maxFormats {
@@ -124,7 +124,7 @@ func isDateFormat(code string) bool {
 // dayOf returns a date that is stored as a number of days as YYYY-MM-DD, and anything else as shown.
 func dayOf(shown, stored string, from1904 bool) string {
 	days, err := strconv.ParseFloat(stored, 64)
-	if _, bad := ReadDate(shown); err != nil || bad != "" && bad != ShortYear {
+	if _, bad := ReadDate(shown); err != nil || (bad != "" && bad != ShortYear) {
 		return shown
 	}
 	t, err := excelize.ExcelDateToTime(days, from1904)

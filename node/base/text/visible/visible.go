@@ -48,7 +48,7 @@ func Parts(text string) iter.Seq2[string, bool] {
 				i += size
 				continue
 			}
-			if from < i && !yield(text[from:i], false) || !yield(escape(r, bad, text[i]), true) {
+			if (from < i && !yield(text[from:i], false)) || !yield(escape(r, bad, text[i]), true) {
 				return
 			}
 			i += size

@@ -175,7 +175,7 @@ func replaySamples(t *testing.T, m *model.Handover, r *model.Result[model.Handov
 	// A takeover is a race, of which the replay tries one order. A restored signer that does not get its
 	// whole log back can fork it, and the model has no frozen logs.
 	mayStall := func(s model.HandoverStep) bool {
-		return s.Action == model.Name || s.Action == model.Restore && (m.Byzantine != 0 || m.Override)
+		return s.Action == model.Name || (s.Action == model.Restore && (m.Byzantine != 0 || m.Override))
 	}
 
 	for i, trace := range r.Sample(samples) {

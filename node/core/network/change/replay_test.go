@@ -171,7 +171,7 @@ func (r *replay) take(step model.HandoverStep) bool {
 	}
 
 	written := r.head(n)
-	if err != nil || written == nil || before != nil && written.Hash == before.Hash || !r.records(written, step) {
+	if err != nil || written == nil || (before != nil && written.Hash == before.Hash) || !r.records(written, step) {
 		if r.knowsMore(n, step) {
 			return false
 		}
@@ -243,7 +243,7 @@ func (r *replay) each(action model.Action, of int) (all []*ledger.Entry) {
 // act delivers what a step needs, and lets the node take it.
 func (r *replay) act(n *simNode, step model.HandoverStep) error {
 	ctx, p := r.t.Context(), step.Proposal
-	if r.m.Byzantine.Has(step.Signer) && (step.Action != model.Propose && step.Action != model.Approve || r.head(n) != nil) {
+	if r.m.Byzantine.Has(step.Signer) && ((step.Action != model.Propose && step.Action != model.Approve) || r.head(n) != nil) {
 		return r.cheat(n, step)
 	}
 
@@ -397,7 +397,7 @@ func (r *replay) fail(n *simNode, step model.HandoverStep) {
 	last := r.head(n)
 	for e := last; e != nil; e = r.entries[e.Header.Prev] {
 		for _, record := range handover.AppendEntry(nil, e, false) {
-			if record.Action == handover.ActionSign && step.Survives < model.Signed || record.Action == handover.ActionSeal && step.Survives < model.Sealed {
+			if (record.Action == handover.ActionSign && step.Survives < model.Signed) || (record.Action == handover.ActionSeal && step.Survives < model.Sealed) {
 				last = r.entries[e.Header.Prev]
 			}
 		}

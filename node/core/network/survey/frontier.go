@@ -62,7 +62,7 @@ func (s *Survey) awaitHeads(ctx context.Context, theirs ledger.Frontier) bool {
 func reaches(a, b ledger.Frontier) bool {
 	for _, want := range b {
 		have, _ := a.Row(want.Origin)
-		if have.Size() < want.Size() || want.Frozen != nil && have.Frozen == nil {
+		if have.Size() < want.Size() || (want.Frozen != nil && have.Frozen == nil) {
 			return false
 		}
 	}

@@ -290,7 +290,7 @@ func (s *Survey) start(probing *sync.WaitGroup, all probes, id peer.ID, due time
 	}
 	p := all[id]
 	repeats := s.syncWaits() && time.Since(p.began) >= syncInterval
-	if p.running || p.began.After(due) && !repeats {
+	if p.running || (p.began.After(due) && !repeats) {
 		return
 	}
 

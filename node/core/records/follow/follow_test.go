@@ -89,7 +89,7 @@ func (f *follower) catchUp(t *testing.T, s *Source, reason string) {
 	for more := true; more; {
 		more, err = f.step(t, s)
 	}
-	if (err == nil) != (reason == "") || err != nil && explain.Error(err).Reason != reason {
+	if (err == nil) != (reason == "") || (err != nil && explain.Error(err).Reason != reason) {
 		t.Fatalf("got the error %v, want the reason %q", err, reason)
 	}
 }

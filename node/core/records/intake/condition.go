@@ -42,7 +42,7 @@ func (c Condition) validate(kind string) error {
 	}
 
 	// Logs restart in each network, so ORIGIN/SEQ could name another record than the caller has seen.
-	if ref, err := records.ParseReference(c.Newest); err != nil || ref.Content == nil && strings.Count(c.Newest, "/") != 2 {
+	if ref, err := records.ParseReference(c.Newest); err != nil || (ref.Content == nil && strings.Count(c.Newest, "/") != 2) {
 		return usageError(
 			fmt.Sprintf("the condition's newest record %q is neither a content ID nor of the form NETWORK/ORIGIN/SEQ", record.Shorten(c.Newest)),
 			"give the content_id from the result of a put, or from the key's history")

@@ -285,11 +285,11 @@ func TestEntryFileOrder(t *testing.T) {
 			found := slices.ContainsFunc(report.Findings, func(f audit.Finding) bool {
 				return f.Reason == audit.ReasonFile && strings.Contains(f.Detail, c.want)
 			})
-			if report.Clean() != (c.want == "") || !report.Clean() && !found {
+			if report.Clean() != (c.want == "") || (!report.Clean() && !found) {
 				t.Errorf("audit: %v", report.Findings)
 			}
 			refused := func(what string, err error) {
-				if c.want == "" && err != nil || c.want != "" && (!errors.Is(err, ledger.ErrEntryFile) || !strings.Contains(err.Error(), c.want)) {
+				if (c.want == "" && err != nil) || (c.want != "" && (!errors.Is(err, ledger.ErrEntryFile) || !strings.Contains(err.Error(), c.want))) {
 					t.Errorf("%s: %v", what, err)
 				}
 			}

@@ -175,7 +175,7 @@ func (g *KeyGuard) findRetry(ctx context.Context, d *ledger.Draft) (duplicate *s
 		for _, e := range entries {
 			_, id, err := records.ContentOf(e)
 			at := e.Ref()
-			byParty := at.Origin == own || in.Genesis().Names(at.Origin) && !c.IsDisputed(at)
+			byParty := at.Origin == own || (in.Genesis().Names(at.Origin) && !c.IsDisputed(at))
 			switch {
 			case err != nil:
 				return nil, nil, err

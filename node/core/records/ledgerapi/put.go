@@ -206,7 +206,7 @@ func (w *waiter) awaitConfirmed(ctx context.Context, out *records.Outcome, at st
 	confirmed := func() bool {
 		return w.Reader.Genesis().Quorum == 0 || w.Live.Standing(at.Origin, at.Seq, hash).Confirmed
 	}
-	return confirmed() || w.want != client.Recorded && w.Live.Await(ctx, confirmed), nil
+	return confirmed() || (w.want != client.Recorded && w.Live.Await(ctx, confirmed)), nil
 }
 
 // hurryAll asks the cosigners to confirm a whole batch at once. It runs before any record is awaited,

@@ -86,7 +86,7 @@ func (l *Logs) in(network string) (*Logs, error) {
 // Across an uncertified link the newer network wins, as it did in release 0.1.0.
 func (l *Logs) holding(at store.Ref) *Logs {
 	info, ok := l.store.LogInfo(at.Origin)
-	here := ok && at.Seq <= info.Seq || l.citesDisputed(at)
+	here := (ok && at.Seq <= info.Seq) || l.citesDisputed(at)
 	if l.earlier != nil && (!here || l.earlier.certified) {
 		if older := l.earlier.holding(at); older != nil {
 			return older

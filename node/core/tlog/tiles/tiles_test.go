@@ -164,7 +164,7 @@ func TestTiles(t *testing.T) {
 		"0/-01": -1, "9/000.p/1": -1, "63/000.p/1": -1, "0/x999/x999/x999/x999/999": -1, "../0/000": -1, "0/000/": -1,
 	} {
 		raw, err := logs.Tile(t.Context(), alice, path)
-		if size < 0 && !errors.Is(err, store.ErrNotFound) || size >= 0 && (err != nil || len(raw) != size) {
+		if (size < 0 && !errors.Is(err, store.ErrNotFound)) || (size >= 0 && (err != nil || len(raw) != size)) {
 			t.Errorf("tile %q: %d bytes, %v", path, len(raw), err)
 		}
 	}

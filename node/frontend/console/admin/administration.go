@@ -258,7 +258,7 @@ func (administrationData) Replicates(u users.User) bool { return u.Flags.Has(use
 
 // CanLogIn reports whether a user has what this console requires.
 func (d administrationData) CanLogIn(u users.User) bool {
-	return u.MayEnter() == nil || d.Local && u.MayEnterLocally() == nil
+	return u.MayEnter() == nil || (d.Local && u.MayEnterLocally() == nil)
 }
 
 // Disabled reports whether a user may not log in.

@@ -239,7 +239,7 @@ func defaultVoters(desks []string) string {
 
 // defaultMax lets voters choose one candidate per seat, or rank them all.
 func defaultMax(q ballots.DraftQuestion) int {
-	if q.Rule != "" || len(q.Options) > 0 && len(q.Options) < q.Seats {
+	if q.Rule != "" || (len(q.Options) > 0 && len(q.Options) < q.Seats) {
 		return len(q.Options)
 	}
 	return q.Seats

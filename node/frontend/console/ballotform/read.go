@@ -71,7 +71,7 @@ func (r draftReader) times(d, stored *ballots.BallotDraft) {
 	d.Opens, d.Closes, d.Zone = stored.Opens, stored.Closes, stored.Zone
 	isNew := stored.Title == "" && r.Values.Has("zone") // a new ballot's minutes need a zone, even without a date
 	hasTimes := r.Value("opens")+r.Value("closes")+stored.Zone != ""
-	if isNew || hasTimes && slices.ContainsFunc([]string{"opens", "closes", "zone"}, edited) {
+	if isNew || (hasTimes && slices.ContainsFunc([]string{"opens", "closes", "zone"}, edited)) {
 		d.Zone = cmp.Or(r.Value("zone"), defaultZone())
 		if _, err := time.LoadLocation(d.Zone); err != nil || d.Zone == locale.LocalZone {
 			r.fail("zone", "define.bad-zone")

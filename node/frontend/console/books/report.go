@@ -153,7 +153,7 @@ func (h *Handlers) readReport(x *web.Exchange, d *reportData) error {
 	default:
 		err = web.ErrNoPage
 	}
-	if err != nil || d.Kind != "statement" && d.Kind != "trace" {
+	if err != nil || (d.Kind != "statement" && d.Kind != "trace") {
 		return err
 	}
 	d.Locked = d.Own && h.Treasuries.NamesLocked()
@@ -269,7 +269,7 @@ func (d reportData) Lead() int {
 
 // Reports returns the reports that the page links to.
 func (d reportData) Reports() []report {
-	return slices.DeleteFunc(slices.Clone(reports), func(r report) bool { return r.Text == "" || r.Name == calendarReport && !d.IsResource() })
+	return slices.DeleteFunc(slices.Clone(reports), func(r report) bool { return r.Text == "" || (r.Name == calendarReport && !d.IsResource()) })
 }
 
 // Facts returns the facts to show above the table, without those in the page header.

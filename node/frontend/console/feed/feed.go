@@ -412,7 +412,7 @@ func (f *Feed) topicNews(t topic, w *subscription) any {
 	case topicReplicator:
 		return rowsAfter[ReplicatorLine](f, t, w.after)
 	}
-	if s := f.states[t]; s.n > w.after || w.new && s.n > 0 {
+	if s := f.states[t]; s.n > w.after || (w.new && s.n > 0) {
 		return s.value
 	}
 	return nil

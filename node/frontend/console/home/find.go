@@ -85,7 +85,7 @@ func (h *Handlers) find(x *web.Exchange) error {
 // has reports whether the query occurs in title or is a prefix of id.
 func (d *findData) has(title, id string) bool {
 	what := strings.ToLower(d.What)
-	return strings.Contains(strings.ToLower(title), what) || len(what) >= records.MinPrefix && strings.HasPrefix(id, what)
+	return strings.Contains(strings.ToLower(title), what) || (len(what) >= records.MinPrefix && strings.HasPrefix(id, what))
 }
 
 func (h *Handlers) findBallots(ctx context.Context, x *web.Exchange, d *findData) error {

@@ -69,7 +69,7 @@ func (h *Handlers) meetingOf(x *web.Exchange, page string) (ballotpage.View, err
 // findItem returns the agenda item with the given ID or ballot ID, or nil.
 func findItem(m *ballots.MeetingStatus, id string) *ballots.AgendaItem {
 	return firstItem(m, func(item ballots.AgendaItem) bool {
-		return item.ID == id || item.Ballot != nil && item.Ballot.String() == id
+		return item.ID == id || (item.Ballot != nil && item.Ballot.String() == id)
 	})
 }
 

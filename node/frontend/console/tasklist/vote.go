@@ -116,7 +116,7 @@ func (l *Lister) List(x *web.Exchange, b ballotpage.View) (list []Task) {
 
 	for _, describe := range tasks {
 		t := describe(voteProgress{b, l, x})
-		if t == nil || alone && t.State == taskLater {
+		if t == nil || (alone && t.State == taskLater) {
 			continue
 		}
 		if !b.Officer {
@@ -128,7 +128,7 @@ func (l *Lister) List(x *web.Exchange, b ballotpage.View) (list []Task) {
 		list = append(list, *t)
 	}
 
-	isDue := func(t Task) bool { return t.State == taskReady && !t.optional || t.State == taskWaiting }
+	isDue := func(t Task) bool { return (t.State == taskReady && !t.optional) || t.State == taskWaiting }
 	if i := slices.IndexFunc(list, isDue); i >= 0 {
 		list[i].Current = true
 	}

@@ -29,7 +29,7 @@ type ballotPageData struct {
 
 // InDoubt reports whether the result must not be called final; see [ballots.InDoubt].
 func (b ballotPageData) InDoubt() bool {
-	return b.Contradicted() || b.Result != nil && ballots.InDoubt(b.Result)
+	return b.Contradicted() || (b.Result != nil && ballots.InDoubt(b.Result))
 }
 
 // WithoutRegistrar reports whether this party's officer can state a result that does not need the registrar.

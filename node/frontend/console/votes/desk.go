@@ -301,7 +301,7 @@ func (h *Handlers) reviewDeskAct(x *web.Exchange) error {
 			if q.Rule != "" {
 				chosen = readRanking(chosen, x.PostFormValue("blank-"+q.ID) != "")
 			}
-			if len(chosen) == 0 || len(chosen) > 1 && slices.Contains(chosen, blankChoice) {
+			if len(chosen) == 0 || (len(chosen) > 1 && slices.Contains(chosen, blankChoice)) {
 				data.Problem = &problem.Problem{Message: x.Text("desk.unclear"), Hint: x.Text("desk.unclear-hint")}
 				if err := h.offerChoices(x, data, a.Voter); err != nil {
 					return err

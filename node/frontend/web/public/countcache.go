@@ -85,7 +85,7 @@ func (b *countCache[T]) get(ctx context.Context, id string) (*T, error) {
 	}
 	p.used = time.Now()
 	changed := p.basis != basis || p.at.YearDay() != p.used.YearDay() // money becomes overdue without an entry
-	old := p.now == nil || changed && time.Since(p.at) > countShare*p.took
+	old := p.now == nil || (changed && time.Since(p.at) > countShare*p.took)
 	if old && p.done == nil && b.s.Stopping().Err() == nil {
 		p.done = make(chan struct{})
 		b.s.Go(func() { b.recount(id, p, basis) })

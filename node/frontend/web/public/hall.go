@@ -67,7 +67,7 @@ func (d hallData) Asked() []published.Question {
 
 // Upcoming returns the next item between two votes, if this node knows it.
 func (d hallData) Upcoming() *ballots.UpcomingItem {
-	if d.Phase != election.PhaseOpen || d.Item != nil && d.Item.Phase == ballots.ItemOpen {
+	if d.Phase != election.PhaseOpen || (d.Item != nil && d.Item.Phase == ballots.ItemOpen) {
 		return nil
 	}
 	return d.Next

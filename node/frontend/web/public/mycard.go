@@ -57,7 +57,7 @@ type outcomeData struct {
 func newOutcomeData(p *published.Published, card *casting.Paper) outcomeData {
 	d := outcomeData{Published: p, Verdict: cardCounting}
 	status := p.Status
-	if status.Item.Void() || status.Sealed.Hides() && status.Sealed.Stuck() {
+	if status.Item.Void() || (status.Sealed.Hides() && status.Sealed.Stuck()) {
 		d.Verdict = cardInDoubt
 		return d
 	}

@@ -82,7 +82,7 @@ func (s *server) storiesWithStandings(x *web.Exchange, p *published.Published, f
 		story := &all[i]
 		story.StoryOf = found[i]
 		counts := story.Counts()
-		if counts == nil || p.Status.Quorum == 0 && !p.Status.Sealed.Hides() {
+		if counts == nil || (p.Status.Quorum == 0 && !p.Status.Sealed.Hides()) {
 			// Either no vote counts, or the ballot has no cosigners and no tally still to be
 			// decrypted. There is then no vote that could be safe or left out.
 			continue
@@ -99,7 +99,7 @@ func (s *server) storiesWithStandings(x *web.Exchange, p *published.Published, f
 		}
 
 		for n := range story.Events {
-			if e := &story.Events[n]; e == counts || e.Action == election.ActionRegister && e.Class == election.Administrative {
+			if e := &story.Events[n]; e == counts || (e.Action == election.ActionRegister && e.Class == election.Administrative) {
 				events = append(events, e)
 				places = append(places, e.At)
 			}

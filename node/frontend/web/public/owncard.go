@@ -23,6 +23,6 @@ func (s *castingServer) showOwnCard(x *web.Exchange) error {
 	s.hideTitles(x, all)
 	slices.Reverse(all) // the newest first
 	return x.ShowPage("owncard", ownCardData{s.node.Ledger().Genesis().Network(), slices.DeleteFunc(all, func(b ballots.ListedBallot) bool {
-		return !b.Official || b.Phase != election.PhaseDefined && b.Phase != election.PhaseOpen
+		return !b.Official || (b.Phase != election.PhaseDefined && b.Phase != election.PhaseOpen)
 	})})
 }

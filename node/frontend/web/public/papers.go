@@ -120,7 +120,7 @@ func (s *server) showPaper(x *web.Exchange, name string) error {
 func (s *server) sendPaper(x *web.Exchange, p *published.Published, file string) error {
 	name, spoken, _ := strings.Cut(file, "-")
 	tag := locale.Spoken(spoken)
-	if name != Minutes && name != Certificate || tag.String() != spoken {
+	if (name != Minutes && name != Certificate) || tag.String() != spoken {
 		return web.ErrNoPage
 	}
 	page, data, err := s.paperOf(x.Context(), p, name, "")

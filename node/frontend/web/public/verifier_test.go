@@ -267,7 +267,7 @@ func TestVerifierCertificates(t *testing.T) {
 		if slices.Contains(lacksQuorum, text) && want != "" {
 			t.Errorf("a certificate holds without a quorum: %s", text)
 		}
-		if said[i] != want || i == 0 && want == "" {
+		if said[i] != want || (i == 0 && want == "") {
 			t.Errorf("the page says %q, want %q, of %s", said[i], want, text)
 		}
 	}

@@ -42,7 +42,7 @@ func TestResponsesMustMatchTheDescription(t *testing.T) {
 			Header:     http.Header{"Content-Type": {test.mediaType}},
 			Body:       io.NopCloser(strings.NewReader(test.body)),
 		})...)
-		if (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {
+		if (err == nil) != (test.want == "") || (err != nil && !strings.Contains(err.Error(), test.want)) {
 			t.Errorf("%+v: got %v", test, err)
 		}
 	}
