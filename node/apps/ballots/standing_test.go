@@ -86,3 +86,29 @@ func TestNoMotionIsCarriedWhileTheCountIsInDoubt(t *testing.T) {
 		}
 	}
 }
+
+func TestStandingOf(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name          string
+		phase         election.Phase
+		elected, tied []string
+		want          CandidateStanding
+	}{
+		{"a winner is elected at the close", election.PhaseClosed, []string{"ana"}, nil, Elected},
+		{"a winner is only ahead until then", election.PhaseOpen, []string{"ana"}, nil, Ahead},
+		{"a tie for the last seat elects nobody", election.PhaseClosed, nil, []string{"ana", "ben"}, Tied},
+		{"a tie between surpluses costs no seat", election.PhaseClosed, []string{"ana", "ben"}, []string{"ana", "ben"}, Elected},
+		{"a loser has no standing", election.PhaseClosed, []string{"ben"}, nil, NoStanding},
+	} {
+		tally := chairTally()
+		tally.Phase = c.phase
+		result := &tally.Document.Questions[0]
+		result.Elected = c.elected
+		result.Tied = c.tied
+
+		if got := StandingOf(tally, result, "ana"); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
