@@ -126,8 +126,8 @@ func (w *writer) mergeRepeats(ctx context.Context) error {
 	for _, l := range w.lines {
 		if w.isMerged(l) {
 			merged = append(merged, l)
-			// The line from the file is newer than its stored form, and replaces it.
 		} else if l.Repeats != "" && l.earlier != nil {
+			// The line from the file is newer than its stored form, and replaces it.
 			if at := slices.Index(w.account.waiting, l.earlier); at >= 0 {
 				w.account.waiting[at] = l
 			}
