@@ -216,6 +216,9 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 // planNote returns the text of a line's column "note".
 func (l *ImportedLine) planNote() string {
 	notes := l.notes()
+	if l.Why == noRule && l.history.repeats {
+		notes[0] = "the same as last time"
+	}
 	if l.Evidence != "" {
 		notes = append(notes, l.Evidence)
 	}

@@ -293,7 +293,7 @@ func TestRuleFromAPlanFollowsACorrection(t *testing.T) {
 	}
 }
 
-func TestPlanWithoutGuessesBooksWhatTheRegisterDoes(t *testing.T) {
+func TestUneditedPlanBooksWhatTheRegisterDoes(t *testing.T) {
 	t.Parallel()
 	prepare := func() *importer {
 		y := newDebtor(t)
@@ -314,6 +314,9 @@ func TestPlanWithoutGuessesBooksWhatTheRegisterDoes(t *testing.T) {
 	inbox := planned.inbox()
 	var plan bytes.Buffer
 	nodetest.Must(t, inbox.Plan(&plan))
+	if n := strings.Count(plan.String(), "the same as last time"); n != 2 {
+		t.Errorf("the plan explains %d rows by earlier entries:\n%s", n, &plan)
+	}
 	answers, err := treasury.ReadPlan(&plan)
 	nodetest.Must(t, err)
 	left, _ := planned.tryDeciding(treasury.Decisions{Plan: answers}) // the error names the lines that wait
