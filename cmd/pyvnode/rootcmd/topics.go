@@ -2,6 +2,7 @@ package rootcmd
 
 import (
 	"fmt"
+	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -10,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/docs"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/frontend/manual"
 )
 
@@ -33,8 +35,32 @@ The topic "` + docs.ContentsTopic + `" lists the pages.`
 			return printPage(cmd, page)
 		}
 		describeCommand(cmd, args)
+
+		if found, _, _ := root.Find(args); found == root && len(args) > 0 {
+			return suggestTopics(cmd.ErrOrStderr(), args[0])
+		}
 		return nil
 	}
+}
+
+// suggestTopics names the topics that contain an unknown word, or that differ from it by a typing mistake.
+func suggestTopics(w io.Writer, word string) error {
+	const maxMistakes, maxSuggestions = 2, 5
+
+	word = strings.ToLower(word)
+	var similar []string
+	for _, page := range docs.Pages() {
+		topic := docs.Topic(page)
+		if strings.Contains(topic, word) || settings.Distance(word, topic) <= maxMistakes {
+			similar = append(similar, topic)
+		}
+	}
+
+	hint := "pyvnode help " + docs.ContentsTopic + " lists the topics of the manual"
+	if len(similar) > 0 {
+		hint += ", such as " + strings.Join(similar[:min(len(similar), maxSuggestions)], ", ")
+	}
+	return terminal.PrintLine(w, "hint: %s", hint)
 }
 
 func printPage(cmd *cobra.Command, page string) error {
