@@ -62,6 +62,11 @@ test("the search works without a server", async () => {
   await page.waitForURL(/emergencies\.html#a-stolen-key$/);
 
   await page.goBack();
+  for (const question of ["restoring", "How do I restore a backup?"]) {
+    await page.getByRole("searchbox").fill(question);
+    assert.match(await page.locator("#results a").first().innerText(), /restor/i, question);
+  }
+
   await page.getByRole("searchbox").fill("(xyzzy");
   await page.getByText("Nothing was found").waitFor();
   await page.leave();

@@ -13,14 +13,27 @@ const field = /** @type {HTMLInputElement} */ (document.querySelector('input[nam
 const summary = /** @type {HTMLElement} */ (document.getElementById('summary'));
 const results = /** @type {HTMLElement} */ (document.getElementById('results'));
 
+// These words of a question occur in nearly every section.
+const stopWords = 'a an and are can do does for how i in is it my of on the to what where why with'.split(' ');
+
 /**
- * wordsOf splits a query into words of letters and digits. It drops the "s" of a plural, so that "cards"
- * also finds "card".
+ * stem drops the ending of a plural or of "-ing", so that "cards" finds "card", "restoring" finds
+ * "restore", and "running" finds "run". A stem matches every word that begins with it.
+ * @param {string} word
+ */
+function stem(word) {
+  const shorter = word.replace(/s$|ing$|([nptg])\1ing$/, '$1');
+  return shorter.length >= 3 ? shorter : word;
+}
+
+/**
+ * wordsOf returns the stems of a query's words. It leaves out stop words, unless there are no others.
  * @param {string} query
  */
 function wordsOf(query) {
   const words = query.toLowerCase().match(/[\p{L}\p{N}_]+/gu) ?? [];
-  return words.map((word) => (word.length > 3 ? word.replace(/s$/, '') : word));
+  const telling = words.filter((word) => !stopWords.includes(word));
+  return (telling.length > 0 ? telling : words).map(stem);
 }
 
 /**
@@ -90,7 +103,7 @@ function showResults() {
 
   const eachWord = words.map(startingWith);
   const anyWord = startingWith(words.join('|'));
-  const phrase = startingWith(words.join('s?\\W+'));
+  const phrase = startingWith(words.join('\\w*\\W+(?:an? |the )?'));
   const found = sections
     .map((section) => ({ section, score: score(section, eachWord, phrase) }))
     .filter((result) => result.score > 0)
