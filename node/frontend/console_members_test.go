@@ -82,5 +82,11 @@ func TestMemberListCanBeEditedUpdatedAndReused(t *testing.T) {
 	if page = check(s.Get(c, second+"/list").Want(t, http.StatusOK, "Dana (3) → Dana Oak (3)")); strings.Contains(page.Text, "can already vote") {
 		t.Error("the page says that everybody can vote")
 	}
+
+	// The preview of a file says what the checkbox would do with a number that is taken.
+	s.Post(c, "/members/new", "name", "Fatima", "number", "107").Want(t, http.StatusSeeOther)
+	check(s.Upload(c, second+"/list", "Name;Number\nYara Fresh;107\n").
+		Want(t, http.StatusOK, "If you tick this box:", "without a number, because another member has theirs"))
+
 	s.KeepsSecret(passphrase, "Plantagenet", "PLANT-7731", "planted.example", "Benjamin")
 }

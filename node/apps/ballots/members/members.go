@@ -128,6 +128,17 @@ func (m *Member) check(all []Member) error {
 
 func plainNumber(p *vault.Person) string { return strings.ReplaceAll(vault.Fold(p.Number), " ", "") }
 
+// byNumber indexes the members who have a number by [plainNumber].
+func byNumber(list []Member) map[string]*Member {
+	holders := make(map[string]*Member, len(list))
+	for i := range list {
+		if number := plainNumber(&list[i].Person); number != "" {
+			holders[number] = &list[i]
+		}
+	}
+	return holders
+}
+
 // ErrEmpty is returned where members are needed and the list has none.
 var ErrEmpty = problem.Refuse(problem.ClassUsage, "no-members", "import a list of members first", "the member list is empty")
 

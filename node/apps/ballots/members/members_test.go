@@ -105,7 +105,7 @@ func TestNumbersThatChange(t *testing.T) {
 	}{
 		{"a row is inserted", "number,name,email\n01,Al,al@example.org\n02,Ann,ann@example.org\n03,Bob,bob@example.org\n", 1, both, 3},
 		{"a row is inserted, without addresses", "number,name\n01,Al\n02,Ann\n03,Bob\n", 1, both, 3},
-		{"a row is deleted", "number,name,email\n01,Bob,bob@example.org\n", 1, both, 2},
+		{"a row is deleted", "number,name,email\n01,Bob,bob@example.org\n", 2, both, 2},
 		{"two rows are swapped", "number,name\n1,Bob\n2,Ann\n", 1, both, 2},
 		{"a relative replaces a member", "number,name,email\n01,Bob,bob@example.org\n02,Annie,ann@example.org\n", 2, "Bob=Bob,bob@example.org", 2},
 		{"a number and an address change", "number,name,email\n01,Bob,bob@example.org\n02,Ann,new@example.org\n", 1,
@@ -224,6 +224,26 @@ func TestMissingMembersAreKeptUnlessAsked(t *testing.T) {
 	}
 	if all := must(members.List(v)); len(all) != 3 {
 		t.Errorf("%d members, want 3", len(all))
+	}
+}
+
+func TestKeptMemberLosesAReassignedNumber(t *testing.T) {
+	t.Parallel()
+	v := listOf(t, "name,number\nAda,101\nBen,102\nCy,103\n")
+	u := compare(v, "name,number\nBen,101\n")
+	if last := u.IdentityDoubts[len(u.IdentityDoubts)-1]; strings.Join(last.Examples, ",") != "Ada" {
+		t.Errorf("no doubt names Ada: %v", u.IdentityDoubts)
+	}
+	if err := u.Apply(t.Context(), v, u.Token, false); err != nil {
+		t.Fatal(err)
+	}
+
+	got := ""
+	for _, m := range must(members.List(v)) {
+		got += m.Person.Name + "=" + m.Person.Number + " "
+	}
+	if want := "Ada= Ben=101 Cy=103 "; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

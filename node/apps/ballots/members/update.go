@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/google/uuid"
 
@@ -34,7 +33,7 @@ type Update struct {
 	// them in fields that [roll.Finding.Unquoted] removes.
 	IdentityDoubts []roll.Finding `json:"identity_doubts,omitempty"`
 
-	ids []uuid.UUID // the member of each row
+	displaced []Member // the missing members whose numbers the file gives to other people
 }
 
 // Change is a member whose details differ in the file.
@@ -65,23 +64,10 @@ func Compare(v *vault.Vault, in io.Reader, o roll.Options) (*Update, error) {
 	if err != nil {
 		return nil, err
 	}
-	return compare(v, file, nil)
+	return compare(v, file)
 }
 
-// Merge adds the people of a ballot's roll to the list and updates those who are on it. It removes
-// nobody, and returns the member of each row and the [Update.IdentityDoubts]. voting has the members
-// who are registered in the ballot already.
-func Merge(ctx context.Context, v *vault.Vault, file *roll.Roll, voting map[uuid.UUID]bool) ([]uuid.UUID, []roll.Finding, error) {
-	u, err := compare(v, file, func(member uuid.UUID) bool { return !voting[member] })
-	if err != nil {
-		return nil, nil, err
-	}
-	return u.ids, u.IdentityDoubts, u.Apply(ctx, v, u.Token, false) // the roll's doubts were confirmed with the roll
-}
-
-// compare compares a file with the list. For a ballot's roll, lacksVote reports whether the ballot still
-// lacks a member. It is nil for a file of members.
-func compare(v *vault.Vault, file *roll.Roll, lacksVote func(member uuid.UUID) bool) (*Update, error) {
+func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
 	u := &Update{Added: []Member{}, Changed: []Change{}, Missing: []Member{}, Findings: append([]roll.Finding{}, file.Findings...),
 		Wrong: file.Wrong, Asked: file.Asked, Lapsed: file.Lapsed}
 	if file.Wrong > 0 {
@@ -92,11 +78,8 @@ func compare(v *vault.Vault, file *roll.Roll, lacksVote func(member uuid.UUID) b
 		return nil, err
 	}
 	given := givenFields(file.Columns)
-	pairs, renumbered := match(list, file.Rows)
 	rows := file.Rows
-	if lacksVote != nil {
-		rows = pairLatecomers(list, rows, pairs, lacksVote)
-	}
+	pairs, renumbered := match(list, rows, nil)
 
 	taken := make([]bool, len(list))
 	for i, pair := range pairs {
@@ -113,32 +96,31 @@ func compare(v *vault.Vault, file *roll.Roll, lacksVote func(member uuid.UUID) b
 		}
 
 		now := kept.updated(&rows[i], given)
-		id := now.ID
 		switch {
 		case pair.Known < 0:
 			u.Added = append(u.Added, now)
 		case now == old:
 			u.Unchanged++
 		default:
+			id := now.ID
 			if pair.Unsure {
 				id = uuid.New()
 			}
 			u.Changed = append(u.Changed, Change{now, differences(&old, &now), id})
 		}
-		u.ids = append(u.ids, id)
 	}
 	for i := range list {
 		if !taken[i] {
 			u.Missing = append(u.Missing, list[i])
 		}
 	}
-	u.IdentityDoubts = identityDoubts(list, rows, pairs, renumbered)
+	u.IdentityDoubts = append(identityDoubts(list, rows, pairs, renumbered), u.findDisplaced(rows)...)
 	u.Token = u.token()
 	return u, nil
 }
 
 // match pairs the rows of a file with members; see [roll.Match].
-func match(list []Member, rows []roll.Row) (pairs []roll.Pairing, renumbered bool) {
+func match(list []Member, rows []roll.Row, linked map[int]int) (pairs []roll.Pairing, renumbered bool) {
 	known := make([]*vault.Person, len(list))
 	for i := range list {
 		known[i] = &list[i].Person
@@ -147,35 +129,21 @@ func match(list []Member, rows []roll.Row) (pairs []roll.Pairing, renumbered boo
 	for i := range rows {
 		listed[i] = &rows[i].Person
 	}
-	return roll.Match(known, listed, nil)
+	return roll.Match(known, listed, linked)
 }
 
-// pairLatecomers pairs each new row of a ballot's roll with a member who has the same details under
-// another number, and whom the ballot lacks. After a renumbering, such a member's number may be taken in
-// the ballot, so they can join it only with another. It returns the rows with the members' own numbers.
-func pairLatecomers(list []Member, rows []roll.Row, pairs []roll.Pairing, lacksVote func(uuid.UUID) bool) []roll.Row {
-	rows = slices.Clone(rows)
-	paired := map[int]bool{}
-	for i, pair := range pairs {
-		if pair.Like < 0 || paired[pair.Like] {
-			continue
-		}
-		member := &list[pair.Like]
-		if lacksVote(member.ID) && agreeApartFromNumber(&member.Person, &rows[i].Person) {
-			paired[pair.Like] = true
-			pairs[i] = roll.Pairing{Known: pair.Like, Like: -1}
-			rows[i].Person.Number = member.Person.Number
+// findDisplaced records the missing members whose numbers are in the file, and returns the doubt that
+// names them, if there are any.
+func (u *Update) findDisplaced(rows []roll.Row) []roll.Finding {
+	doubt := doubtDisplaced
+	holders := byNumber(u.Missing)
+	for i := range rows {
+		if holder := holders[plainNumber(&rows[i].Person)]; holder != nil {
+			u.displaced = append(u.displaced, *holder)
+			addRow(&doubt, &rows[i], holder.Person.Name)
 		}
 	}
-	return rows
-}
-
-// agreeApartFromNumber reports whether two people have the same name, and no conflicting birth date,
-// email address or street.
-func agreeApartFromNumber(a, b *vault.Person) bool {
-	agree := func(x, y string) bool { return x == "" || y == "" || strings.EqualFold(x, y) }
-	sameName := vault.PersonKey(a.Name) == vault.PersonKey(b.Name)
-	return sameName && agree(a.Born, b.Born) && agree(a.Email, b.Email) && agree(a.Address, b.Address)
+	return withRows(doubt)
 }
 
 // givenFields returns the fields for which a file has a column. The others keep their values, so a
@@ -250,8 +218,9 @@ func (u *Update) Err() error {
 }
 
 // Apply writes the differences atomically. Members who are missing from the file are removed only
-// if removeMissing is set. agreed is the Token of the preview that the user confirmed; it may be
-// empty if the file raises no questions.
+// if removeMissing is set. Otherwise they stay, but lose a number that the file gives to somebody
+// else. agreed is the Token of the preview that the user confirmed; it may be empty if the file
+// raises no questions.
 func (u *Update) Apply(ctx context.Context, v *vault.Vault, agreed string, removeMissing bool) error {
 	switch {
 	case u.Wrong > 0:
@@ -273,8 +242,16 @@ func (u *Update) Apply(ctx context.Context, v *vault.Vault, agreed string, remov
 		erase = append(erase, u.Changed[i].ID)
 		add = append(add, entry)
 	}
-	for i := 0; removeMissing && i < len(u.Missing); i++ {
-		erase = append(erase, u.Missing[i].ID)
+	if removeMissing {
+		for i := range u.Missing {
+			erase = append(erase, u.Missing[i].ID)
+		}
+	} else {
+		for _, m := range u.displaced {
+			m.Person.Number = ""
+			erase = append(erase, m.ID)
+			add = append(add, m.entry())
+		}
 	}
 	if len(erase)+len(add) == 0 {
 		return nil

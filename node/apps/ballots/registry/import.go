@@ -63,7 +63,8 @@ type EnterRoll struct {
 	// Agreed confirms all findings that need confirmation. It is the [Entered.Agree] of a dry run
 	// with the same findings.
 	Agreed string
-	// KeepMembers also adds the file's people to the member list, for later ballots.
+	// KeepMembers also adds the file's people to the member list, for later ballots, unless they are
+	// on it. It never changes a member.
 	KeepMembers bool
 	// StoreCodes keeps the codes in the vault, for [Registry.Reprint]. It is used instead of Cards.
 	StoreCodes bool
@@ -101,7 +102,8 @@ type Entered struct {
 	Early    string         `json:"early,omitempty"` // why it is too early to print cards
 	Warnings []string       `json:"warnings,omitempty"`
 
-	leavers []Leaver // see LeaversOf
+	leavers      []Leaver       // see LeaversOf
+	memberDoubts []roll.Finding // see MemberDoubtsOf
 }
 
 // Placed counts the voters who use one voting method.
@@ -190,7 +192,7 @@ func (r *Registry) enterList(ctx context.Context, ask EnterRoll, p problem.Progr
 		return e.out, err
 	}
 	if ask.DryRun {
-		return e.out, nil
+		return e.out, e.previewMembers()
 	}
 	if e.out.Asked > 0 && ask.Agreed != e.agreement() {
 		return e.out, problem.Refuse(problem.ClassUsage, "not-agreed", "review the questions first, then agree",
@@ -446,6 +448,7 @@ func (e *importer) enter(ctx context.Context) error {
 	if err := e.keepMembers(ctx); err != nil {
 		return err
 	}
+	e.list = nil
 	if err := e.enterPeople(ctx); err != nil {
 		return err
 	}

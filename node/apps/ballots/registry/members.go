@@ -114,26 +114,54 @@ func LeaversOf(e *Entered) []Leaver {
 	})
 }
 
-// keepMembers adds the people of the file to the member list, if that was asked for.
-func (e *importer) keepMembers(ctx context.Context) (err error) {
-	var doubts []roll.Finding
-	if e.ask.KeepMembers {
-		e.members, doubts, err = members.Merge(ctx, e.Vault, e.list, e.votingMembers())
+// MemberDoubtsOf returns the doubts that a dry run with [EnterRoll.KeepMembers] has about adding the
+// file's people to the member list. They name people.
+func MemberDoubtsOf(e *Entered) []roll.Finding { return e.memberDoubts }
+
+// previewMembers finds the doubts about adding the people of the file to the member list, if that was
+// asked for.
+func (e *importer) previewMembers() error {
+	if !e.ask.KeepMembers || e.Vault == nil {
+		return nil
 	}
-	for _, doubt := range doubts {
-		e.add(doubt.Unquoted())
+	newcomers, err := e.findNewcomers()
+	if err != nil {
+		return err
 	}
-	e.list = nil
-	return err
+	e.out.memberDoubts = newcomers.Doubts
+	return nil
 }
 
-// votingMembers returns the members who are registered in the ballot.
-func (e *importer) votingMembers() map[uuid.UUID]bool {
+// keepMembers adds the file's newcomers to the member list, if that was asked for.
+func (e *importer) keepMembers(ctx context.Context) error {
+	if !e.ask.KeepMembers {
+		return nil
+	}
+	newcomers, err := e.findNewcomers()
+	if err != nil {
+		return err
+	}
+	for _, doubt := range newcomers.Doubts {
+		e.add(doubt.Unquoted())
+	}
+	e.members = newcomers.IDs
+	return newcomers.Add(ctx, e.Vault)
+}
+
+// findNewcomers compares the people of the file with the member list.
+func (e *importer) findNewcomers() (*members.Newcomers, error) {
 	voting := map[uuid.UUID]bool{}
 	for commit, entry := range e.vault {
 		if e.voters[commit] != nil {
 			voting[entry.Member] = true
 		}
 	}
-	return voting
+
+	linked := map[int]uuid.UUID{}
+	for i := range e.rows {
+		if row := &e.rows[i]; row.voter != nil {
+			linked[i] = e.vault[row.as].Member
+		}
+	}
+	return members.FindNewcomers(e.Vault, e.list, voting, linked)
 }

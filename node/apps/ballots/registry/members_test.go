@@ -1,6 +1,7 @@
 package registry_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -200,6 +201,60 @@ func TestRenumberedList(t *testing.T) {
 			t.Errorf("got %+v, %v", all, err)
 		}
 	})
+}
+
+// TestFileOnlyAddsMembers adds a file to an open vote and to the member list, which was renumbered
+// after the opening.
+func TestFileOnlyAddsMembers(t *testing.T) {
+	t.Parallel()
+	const (
+		registered = "101,Bea Cole,bea@example.org\n102,Fatima Khan,fatima@example.org\n"
+		renumbered = "101,Abe Bell,abe@example.org\n102,Bea Cole,bea@example.org\n103,Fatima Khan,fatima@example.org\n"
+		noNumber   = "without a number"
+		leftOut    = "not added to the member list"
+	)
+	for _, c := range []struct {
+		name, file string
+		added      string // the number and name of the new member
+		said       string
+	}{
+		{"a member's number", "103,Yara Fresh,\n", ",Yara Fresh", noNumber},
+		{"a relative's number", "103,Yara Khan,\n", ",Yara Khan", noNumber},
+		{"the registered numbers", registered + "104,Yara Fresh,\n", "104,Yara Fresh", ""},
+		{"a member who cannot vote yet", "103,Abe Bell,abe@example.org\n", "", ""},
+		{"a member with another address", "104,Abe Bell,new@example.org\n", "", leftOut},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			v := newListedVote(t, registered)
+			ballottest.Act(t, v.Elections, ballots.Act{Action: election.ActionOpen, Ballot: v.ballot})
+			v.update(renumbered)
+			before, err := members.List(v.Vault)
+			nodetest.Must(t, err)
+
+			e := v.addFile(c.file)
+			said := ""
+			for _, f := range e.Findings {
+				said += f.Message
+			}
+			if e.New != 1 || !strings.Contains(said, c.said) || (c.said == "" && said != "") {
+				t.Errorf("got %d new voters and the findings %q", e.New, said)
+			}
+			v.addFile(c.file) // repeating the file must add nobody
+
+			after, err := members.List(v.Vault)
+			nodetest.Must(t, err)
+			var added []string
+			for _, m := range after {
+				if !slices.Contains(before, m) {
+					added = append(added, m.Person.Number+","+m.Person.Name)
+				}
+			}
+			if strings.Join(added, " ") != c.added || len(after) != len(before)+len(added) {
+				t.Errorf("got the members %+v, want the earlier ones and %q", after, c.added)
+			}
+		})
+	}
 }
 
 // listedVote is a vote that takes its voters from the member list, also after the opening.

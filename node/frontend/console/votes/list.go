@@ -32,6 +32,9 @@ type listData struct {
 // Leavers returns the voters who are no longer on the member list.
 func (d listData) Leavers() []registry.Leaver { return registry.LeaversOf(d.Entered) }
 
+// MemberDoubts returns the doubts about also adding the file's people to the member list.
+func (d listData) MemberDoubts() []roll.Finding { return registry.MemberDoubtsOf(d.Entered) }
+
 func (h *Handlers) readListPage(x *web.Exchange) (listData, error) {
 	b, err := h.Ballots.FromPath(x, "list")
 	if err != nil {
@@ -100,6 +103,7 @@ func (h *Handlers) previewList(x *web.Exchange, data *listData, raw []byte) erro
 
 		ask := h.enterRollRequest(data)
 		ask.DryRun, ask.Shown = true, peoplefile.MaxRowsShown
+		ask.KeepMembers = true // the preview explains the checkbox before it is ticked
 		data.Entered, err = operations.EnterRoll.Run(x.Context(), h.Caller(x), r, rollOf(raw, ask))
 		return err
 	})
