@@ -90,16 +90,21 @@ func TestPausedNodeAsksNobodyToVoteAgain(t *testing.T) {
 		return all
 	}
 
-	for _, page := range pages("en", "This site cannot take votes yet.") {
-		wantUnseen(t, page, "If it is missing, vote again.", "The latest records may be missing")
-	}
+	const behind = "The latest records may be missing"
+	const shownPause = "data-paused data-despite-pause>"
+	waiting := pages("en", "This site cannot take votes yet.")
+	wantUnseen(t, waiting[0], "If it is missing, vote again.", behind)
+	wantUnseen(t, waiting[1].Want(t, http.StatusOK, shownPause), behind)
 
 	// The officers' page of the same restore names the party.
 	own := s.Node.Status().ID.String()
 	wantUnseen(t, s.Get(s.Officer("olga", users.Officer), "/elections/"+ballot).Want(t, http.StatusOK, "was restored"), own[len(own)-8:])
 
 	s.Post(s.Officer("adam", users.Admin), "/network/only-copy", "sure", "yes")
-	pages("de", "stimmen Sie erneut ab") // the English pages are still cached
+	resumed := pages("de", "stimmen Sie erneut ab") // the English pages are still cached
+	if strings.Contains(resumed[1].Text, shownPause) {
+		t.Error("the voting page still says that it cannot take votes")
+	}
 }
 
 func TestAttendanceHidesSharedNumbers(t *testing.T) {

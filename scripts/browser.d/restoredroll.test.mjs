@@ -1,10 +1,14 @@
 // After a restore by command, the officer is asked to check the roll, and the pages doubt the backup.
+import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { test } from "node:test";
 import { firstUser, looked, open, picture, visitor } from "./browser.mjs";
-import { Node, until } from "./nodes.mjs";
+import { expectFailures, expectOutages } from "./failures.mjs";
+import { Node, found, until } from "./nodes.mjs";
+import { freeAddress } from "./ports.mjs";
+import { vote } from "./voting.mjs";
 
 const password = "correct horse battery";
 
@@ -132,3 +136,58 @@ test("a moved node asks whether anything was lost, and withdraws its notice", as
     return (await notice.count()) === 0;
   });
 });
+
+for (const [kind, parties] of [["public", { open: ["Club", "Partner"] }], ["private", ["Club"]]]) {
+  test(`the voting page has one notice while a restored ${kind} node waits`, async (t) => {
+    expectOutages();
+    expectFailures(/^403 \w+ \/api\/v1\/(cards|passes)/); // a restart ends passes and challenges
+    if (kind === "private") expectFailures(/^502 GET \/api\/v1\/cards\//); // it cannot tell yet who may read
+    const address = await freeAddress();
+    const network = await found("League", parties, "--web-cast-listen", (node) => (node.name === "Club" ? address : "off"));
+    const [club, partner] = network.nodes;
+    const fresh = new Node(network.home, "Club", "fresh");
+    const browser = await open();
+    t.after(async () => {
+      await Promise.all([browser.close(), fresh.stop()]);
+      await network.end();
+    });
+
+    const disk = path.join(network.home, "disk");
+    await club.run(["election", "define", "--title", "Roof", "--motion", "--voters", "card"]);
+    const { code } = await club.json("election", "register", "Roof", "--commit", "ab".repeat(32), "--new-card");
+    await club.run(["election", "open", "Roof"]);
+    await club.run(["backup", disk, "--passphrase-file", "-"], password);
+
+    const home = `http://${address}/en`;
+    const page = await visitor(browser, { viewport: { width: 375, height: 740 } });
+    await vote(page, { address: home, code }, "Yes");
+    await page.locator("[data-proof=present]").waitFor({ state: "attached" });
+
+    await Promise.all(network.nodes.map((node) => node.stop()));
+    await fresh.run(["restore", disk, "--passphrase-file", "-"], password);
+    await fresh.start(...club.options);
+
+    const reopened = await page.context().newPage();
+    await reopened.goto(home);
+    const notice = (tab) => tab.getByRole("heading", { name: "This site cannot take votes yet" });
+    for (const tab of [page, reopened]) {
+      await notice(tab).waitFor();
+      await tab.locator("[data-proofs] summary").waitFor();
+      assert.equal(await tab.locator(".note:visible").count(), 1);
+      assert.equal(await tab.locator("main button:visible").count(), 0);
+      assert.doesNotMatch(await tab.locator("main").innerText(), /lost|missing|no vote|is in/);
+    }
+    await looked(page, `vote-paused-${kind}`);
+
+    // The partner returns the vote. Without one, the vote is lost for good.
+    if (partner) {
+      await partner.peers(fresh);
+      await partner.start();
+    } else {
+      await fresh.run(["confirm-only-copy", "--yes"]);
+    }
+    for (const tab of [page, reopened]) await notice(tab).waitFor({ state: "hidden", timeout: 60_000 });
+    await page.getByRole("heading", { name: partner ? "Your vote is in" : "What you last sent from this device was lost" }).waitFor();
+    if (!partner) await reopened.locator("[data-proof-alarm]").getByText("The record has been changed").waitFor();
+  });
+}

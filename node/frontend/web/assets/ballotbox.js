@@ -49,9 +49,15 @@ export class BallotBox {
     }
   }
 
+  /** @returns {Promise<{rows: ListedBallot[], paused: boolean}>} the ballots, and whether a restored node waits */
+  async list() {
+    const { rows, paused } = await this.request('ballots');
+    return { rows: rows ?? [], paused: Boolean(paused) };
+  }
+
   /** @returns {Promise<ListedBallot[]>} the ballots, newest first */
   async ballots() {
-    return (await this.request('ballots')).rows ?? [];
+    return (await this.list()).rows;
   }
 
   /**

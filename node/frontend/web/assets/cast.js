@@ -17,7 +17,7 @@ import { forgetResultProofs, isBorrowed, setBorrowed } from './resultproof.js';
 import { SignedStore, browserStorage, recentRecords } from './signedstore.js';
 import { addressAfter, clearItself } from './tablet.js';
 import { showTracker } from './tracker.js';
-import { cautionFor, describeReplaced, hasClosed, isAlarming, votesOf } from './votestatus.js';
+import { cautionFor, describeReplaced, hasClosed, isAlarming, outlastsPause, votesOf } from './votestatus.js';
 import { dropCards, forgetEndedMeetings, hasEnded, isFamiliar, keepCard, keptCards, lookUpKept, lookUpToResume, onCardsChange } from './wallet.js';
 import { check as checkProofs, noteLossShown } from './witness.js';
 import { carries, knows, say } from './words.js';
@@ -46,6 +46,7 @@ let sender; // the CardVote that sent the last statement: vote, or one that only
 let sealer; // of a secret ballot
 let guard;
 let losses = ''; // the statements that the node has received and now lacks, as of the last check of the proofs
+let listedAsPaused = !find('[data-paused]').hidden; // the node's latest word outside a card's paper
 let home; // the step to which Back returns
 let attendee, arriving; // at a meeting: the member, and a card whose holder is being asked about the phone
 
@@ -61,10 +62,29 @@ function show(name) {
   only('data-at', attendee ? 'meeting' : 'single');
   find('[data-problem]').hidden = true;
   find('[data-more]').hidden = isShared() && name !== 'done'; // a shared device has only a receipt to offer
+  drawPause();
   const heading = all('h1').find((one) => !one.closest('[hidden]'));
   heading.focus({ preventScroll: true });
   attendee?.renderNotices();
   scrollTo(0, 0);
+}
+
+// isPaused reports whether a restored node waits for its peers. A finished ballot's result does not depend on them.
+function isPaused() {
+  if (!attendee && vote?.paper?.vote?.final) return false;
+  return listedAsPaused || allVotes().some(({ answer }) => answer.paper?.paused);
+}
+
+// drawPause shows one notice in place of the steps while the node waits. The steps keep their state, such as a draft.
+function drawPause() {
+  const paused = isPaused();
+  const notice = find('[data-paused]');
+  const isNew = notice.hidden === paused;
+
+  notice.hidden = !paused;
+  root.classList.toggle('paused', paused);
+  find('[data-status]').parentNode.toggleAttribute('data-despite-pause', Boolean(vote && outlastsPause(vote.status)));
+  if (isNew && !isShared()) checkProofs();
 }
 
 // attempt does something, and says what went wrong with it: at the field, if the card is still being entered.
@@ -230,7 +250,7 @@ function drawStatus(status, level) {
   const looksFinished = ['good', 'waiting'].includes(status.mood);
   const heading = looksFinished && attendee?.isUnfinished() ? unfinishedBox(status, vote.title, whose) : statusBox(status, vote.title, whose);
   if (level) heading.dataset.level = level;
-  if (vote.status.fate === 'lost') { // the status now says all that the other notices about a restore would
+  if (vote.status.fate === 'lost' && !isPaused()) { // the status now says all that the other notices about a restore would
     all('[data-if=restored]').forEach((part) => (part.hidden = true));
     noteLossShown();
   }
@@ -245,6 +265,7 @@ const allVotes = () => (attendee ? [...attendee.votes.keys()] : [vote].filter(Bo
 // changed brings the page up to date after any answer from the node.
 function changed() {
   allVotes().forEach(keepProof);
+  drawPause();
   noticeLosses();
   attendee?.render();
   if (!vote) return;
@@ -284,15 +305,28 @@ async function watch(connected = true) {
   let answered = true;
   try {
     if (attendee && !document.hidden) attendee.poll(false);
-    if (!attendee && !document.hidden && vote && !vote.isFinal) {
-      const listed = (await box.ballots()).find((one) => [one.ballot, ...one.amends ?? []].includes(printed));
-      const outdated = vote.paper && !vote.isTied && isOutdated(vote.paper, listed); // the list says nothing of ties
-      if (!connected || vote.isDue || outdated) await vote.refresh();
+    const followsVote = !attendee && vote && !vote.isFinal;
+    if (!document.hidden && (followsVote || isPaused())) {
+      const { rows, paused } = await box.list();
+      await followPause(paused);
+
+      const listed = rows.find((one) => [one.ballot, ...one.amends ?? []].includes(printed));
+      const outdated = vote?.paper && !vote.isTied && isOutdated(vote.paper, listed); // the list says nothing of ties
+      if (followsVote && (!connected || vote.isDue || outdated)) await vote.refresh();
     }
   } catch {
     answered = false; // the organiser's laptop may be asleep
   }
   setTimeout(watch, watchInterval, answered);
+}
+
+// followPause takes the node's word on whether it waits. Once the wait is over, it first looks the votes up again,
+// because the earlier answers may lack what the node has recovered since.
+async function followPause(paused) {
+  if (isPaused() && !paused) await Promise.all(allVotes().map((one) => one.poll()));
+  if (listedAsPaused === paused) return;
+  listedAsPaused = paused;
+  changed();
 }
 
 async function refresh() {
@@ -665,6 +699,7 @@ addEventListener('beforeunload', (event) => {
 const fromLink = () => (location.hash === '#main' ? '' : location.hash.slice(1));
 
 carries(() => given);
+drawPause();
 root.hidden = false;
 document.querySelector('[data-no-script]').hidden = true;
 watch();

@@ -28,6 +28,7 @@ import { sha256 } from './noble.js';
  * @property {boolean} [extendable]
  * @property {boolean} [unconfirmed]
  * @property {boolean} [restored]
+ * @property {boolean} [paused] the restored node refuses votes, and may still recover some
  * @property {boolean} [truncated] known may lack older statements
  * @property {boolean} [withheld] a private network tells a replaced or withdrawn card nothing more
  */
@@ -96,6 +97,13 @@ export const votesOf = ({ known }) => known.filter(({ action, received }) => rec
  * @param {Pick<Status, 'says' | 'mood'>} status
  */
 export const isAlarming = ({ says, mood }) => mood === 'bad' || says[0] === 'overtaken';
+
+/**
+ * outlastsPause reports whether a status is shown even while a restored node waits for its peers. A statement that the
+ * node lacks is no alarm then, because the peers may return it.
+ * @param {Status} status
+ */
+export const outlastsPause = (status) => isAlarming(status) && !['lost', 'unsure'].includes(status.fate);
 
 /**
  * voteStatus decides what a member is told.

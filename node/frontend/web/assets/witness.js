@@ -91,7 +91,7 @@ async function noticeResult() {
 function draw() {
   /** @type {Checked[]} */
   const all = savedProofs().map(([key, proof]) => ({ key, proof, state: states.get(key) ?? (proof.later ? 'missing' : 'unknown') }));
-  const lost = all.filter(({ proof, state }) => ['missing', 'awaited'].includes(state) && proof.dismissed !== state);
+  const lost = all.filter(isAlarm);
   alarm.hidden = lost.length === 0;
   alarm.replaceChildren(lost.length > 0 ? warning(lost) : '');
 
@@ -102,6 +102,19 @@ function draw() {
     element('p', {}, say('proof-help')),
     element('ul', { class: 'card list' }, items),
     element('p', {}, button('proof-delete', 'link', () => remove(all))))));
+}
+
+/**
+ * isAlarm reports whether a proof needs a warning. A vote that a restored node may still recover needs none while the
+ * page says that the node waits.
+ * @param {Checked} checked
+ */
+function isAlarm({ proof, state }) {
+  if (proof.dismissed === state) return false;
+  if (state !== 'awaited') return state === 'missing';
+
+  const isPaused = document.querySelector('[data-paused]:not([hidden])');
+  return !(isPaused && !proof.kind && restoreOf(proof));
 }
 
 /**

@@ -94,7 +94,7 @@ type castData struct {
 	// Ballots lists the open ballots.
 	Ballots []ballots.ListedBallot
 	Gaps    []ballots.Caveat        // the restores during the open ballots
-	Paused  bool                    // see [Writer]
+	Paused  bool                    // see [castingServer.isPaused]
 	Refused []casting.RefusalReason // refusal reasons that the script may have to explain
 	Public  string                  // address of the public pages; empty without them
 	Others  []string                // public pages of other members
@@ -121,13 +121,22 @@ func (s *castingServer) showPage(x *web.Exchange, desk bool) error {
 	links := linksFor(x, s.node)
 	data := castData{Network: g.Network(), Quorum: g.Quorum, Refused: casting.Reasons(), Others: links.partners, Desk: desk, Ballots: open}
 	data.Gaps = distinctGaps(open)
-	data.Paused = s.node.Writer().Paused
+	data.Paused = s.isPaused(open)
 	data.Public = links.public
 	if s.gate != nil {
 		data.Challenge = s.gate.Challenge(time.Now())
 	}
 	return x.ShowPage("cast", data)
 }
+
+// isPaused reports whether the node refuses votes after a restore during one of the open ballots.
+// Its peers may still return the votes that it lacks.
+func (s *castingServer) isPaused(all []ballots.ListedBallot) bool {
+	wasRestored := func(b ballots.ListedBallot) bool { return isOpenBallot(b) && len(b.Gaps) > 0 }
+	return slices.ContainsFunc(all, wasRestored) && s.node.Writer().Paused
+}
+
+func isOpenBallot(b ballots.ListedBallot) bool { return b.Official && b.Phase == election.PhaseOpen }
 
 // distinctGaps returns each restore once, however many ballots it affected.
 func distinctGaps(open []ballots.ListedBallot) (gaps []ballots.Caveat) {
@@ -143,7 +152,7 @@ func distinctGaps(open []ballots.ListedBallot) (gaps []ballots.Caveat) {
 
 func (s *castingServer) openBallots(x *web.Exchange) ([]ballots.ListedBallot, error) {
 	all, err := s.node.Elections().List(x.Context(), ballots.ListBallots{}, nil)
-	return slices.DeleteFunc(all, func(b ballots.ListedBallot) bool { return !b.Official || b.Phase != election.PhaseOpen }), err
+	return slices.DeleteFunc(all, func(b ballots.ListedBallot) bool { return !isOpenBallot(b) }), err
 }
 
 // languageOfVoters returns the language of the newest open ballot.
@@ -215,6 +224,8 @@ type cardPaper struct {
 	Extendable bool `json:"extendable,omitempty"`
 	// Restored means that a restore may have lost votes.
 	Restored bool `json:"restored,omitempty"`
+	// Paused means that the node refuses votes after that restore, and may still recover some.
+	Paused bool `json:"paused,omitempty"`
 	// Voters is the size of the roll at the opening, by which pages pace their requests.
 	Voters int64 `json:"voters"`
 	// Unconfirmed means that the card's deciding statement can still be lost.
@@ -282,6 +293,7 @@ type ballotList struct {
 	Rows []listedBallot `json:"rows"`
 	// Earlier lists the earlier networks, whose ballots are only on the public pages.
 	Earlier []ledger.Hash `json:"earlier,omitempty"`
+	Paused  bool          `json:"paused,omitempty"` // see [castingServer.isPaused]
 }
 
 // sendBallots responds with the official ballots, newest first.
@@ -297,7 +309,7 @@ func (s *castingServer) sendBallots(x *web.Exchange) error {
 			rows = append(rows, listedBallot{b.ID, b.Amends, b.Phase, counted, ballots.AwaitsClosing(&b)})
 		}
 	}
-	return x.SendJSON(ballotList{Rows: rows, Earlier: s.earlier})
+	return x.SendJSON(ballotList{Rows: rows, Earlier: s.earlier, Paused: s.isPaused(all)})
 }
 
 // sendBallot responds with a [ballotPaper].
@@ -344,6 +356,8 @@ func (s *castingServer) sendCard(x *web.Exchange) error {
 	}
 
 	out := cardPaperOf(p)
+	isFinal := p.Vote != nil && p.Vote.Final
+	out.Paused = p.Restored && !isFinal && s.node.Writer().Paused
 	out.PassTag = fmt.Sprintf("%.4x", sha256.Sum256([]byte(x.Scope)))
 	if out.Unconfirmed, err = awaitsConfirmation(x.Context(), s.node.Elections(), p); err != nil {
 		return err
