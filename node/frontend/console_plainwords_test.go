@@ -96,9 +96,18 @@ func TestPausedNodeAsksNobodyToVoteAgain(t *testing.T) {
 	wantUnseen(t, waiting[0], "If it is missing, vote again.", behind)
 	wantUnseen(t, waiting[1].Want(t, http.StatusOK, shownPause), behind)
 
-	// The officers' page of the same restore names the party.
+	// The officers' pages describe the same restore once, and name the party.
 	own := s.Node.Status().ID.String()
-	wantUnseen(t, s.Get(s.Officer("olga", users.Officer), "/elections/"+ballot).Want(t, http.StatusOK, "was restored"), own[len(own)-8:])
+	officer := s.Officer("olga", users.Officer)
+	for _, path := range []string{"/elections/" + ballot, "/elections/" + ballot + "/do/closing"} {
+		page := s.Get(officer, path).Want(t, http.StatusOK)
+		wantUnseen(t, page, own[len(own)-8:], behind)
+		if n := strings.Count(page.Text, "was restored"); n != 1 {
+			t.Errorf("%s mentions the restore %d times", path, n)
+		}
+	}
+	wantUnseen(t, s.Get(officer, "/").Want(t, http.StatusOK), behind)
+	s.Get(officer, "/votes").Want(t, http.StatusOK, behind) // which has no notice of its own
 
 	s.Post(s.Officer("adam", users.Admin), "/network/only-copy", "sure", "yes")
 	resumed := pages("de", "stimmen Sie erneut ab") // the English pages are still cached

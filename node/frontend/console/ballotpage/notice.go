@@ -2,6 +2,7 @@ package ballotpage
 
 import (
 	"slices"
+	"strings"
 
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/announce"
@@ -29,4 +30,20 @@ func (b View) NoticeFacts(warnings []string) []announce.Caveat {
 		}
 	}
 	return facts
+}
+
+// SplitRestores separates the restores that a step's warnings begin with from the advice that follows
+// them, so that a page can describe each restore once.
+func (b View) SplitRestores(warnings []string) (restores []announce.Caveat, rest []string) {
+	var mentioned []ballots.Caveat
+	rest = slices.Clone(warnings)
+	for i, text := range warnings {
+		for _, c := range b.Caveats {
+			if advice, ok := strings.CutPrefix(text, c.Text+". "); ok && ballots.IsRestore(c) {
+				mentioned = append(mentioned, c)
+				rest[i] = advice
+			}
+		}
+	}
+	return announce.Restores(mentioned, b.Parties, announce.Zone(b.Definition, b.Item)), rest
 }

@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/announce"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/frontend/web"
 )
@@ -28,6 +29,9 @@ type Step struct {
 	Remaining []string // the copies that an erasure leaves
 	Notes     []string // things to know first
 	Fields    []Field  // the form's hidden fields
+
+	// Restores describes the restores that the notes refer to.
+	Restores []announce.Caveat
 
 	// Risk labels a box that the user must tick, and names the harm. Set it only if the action is
 	// unusual, and can cost a vote, its secrecy, a valid result or data.

@@ -80,6 +80,7 @@ func (h *Handlers) confirmStep(x *web.Exchange) error {
 	if err := h.describeStep(x, b, a, &q); err != nil {
 		return err
 	}
+	q.Restores, q.Notes = b.SplitRestores(q.Notes)
 	if a.Action == election.ActionReschedule {
 		q.Fields = append(q.Fields, site.Field{Name: "closes", Value: a.Closes}, site.Field{Name: "zone", Value: a.Zone}, site.Field{Name: "autoclose", Value: x.FormValue("autoclose")})
 	}
