@@ -12,12 +12,15 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/access/users"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/reach"
+	"pyvnode/node/frontend/web"
 	"pyvnode/node/maintenance/recovery"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
+	"pyvnode/node/nodetest/webtest"
 )
 
 // elections returns the node's ballots as commands reach them.
@@ -193,6 +196,26 @@ func TestRestoreGetsOneNotice(t *testing.T) {
 			t.Errorf("%s has a time outside the vote's zone", path)
 		}
 	}
+}
+
+// TestPassedDeadlineIsNotCalledOpen restores a vote after its deadline. The node waits, so it cannot
+// record the closing.
+func TestPassedDeadlineIsNotCalledOpen(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
+	t.Parallel()
+	l := newLaptop(t)
+	ballot := lastPage(t, l.open(l.draft("cards", "paper", "closes", "2099-01-18T20:00")))
+	nodetest.Must(t, l.Node.Close())
+	letDeadlinesPass(t, l.Dir, strings.TrimPrefix(ballot, "/elections/"))
+	nodetest.Must(t, os.RemoveAll(filepath.Join(l.Dir, ballots.HoldsDir))) // as if a command had defined the vote
+	replaceByBackup(t, l.Dir)
+
+	s := webtest.RunSite(t, l.Dir, web.Options{})
+	page := s.Get(s.Officer("petra", users.Officer), ballot).Want(t, http.StatusOK, "Voting closed at the deadline")
+	wantUnseen(t, page, "Voting is open")
 }
 
 // backdateLastRun makes a stopped node believe that it has been off for an hour.

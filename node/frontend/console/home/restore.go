@@ -24,7 +24,7 @@ type restoreNotice struct {
 	AwaitsPartners bool // the node writes nothing until its partners have answered
 	FirstWarning   *health.Warning
 	FirstTask      *pendingTask
-	AsksAdmin      bool // the first warning needs an administrator, and the user is none
+	AsksAdmin      bool // the next step needs an administrator, and the user is none
 }
 
 // MayLackRecords reports whether the ledger may have gone back too, and not only a store such as the vault.
@@ -56,6 +56,9 @@ func (d *overviewData) gatherRestore(report *health.RestoreReport) {
 	if w := n.FirstWarning; w != nil && !d.Admin && isTechnical(*w) {
 		n.Facts = append(n.Facts, w.Message)
 		n.FirstWarning = nil
+		n.AsksAdmin = true
+	}
+	if !n.hasStep() && n.FirstTask == nil && !d.Admin { // only an administrator can dismiss the report
 		n.AsksAdmin = true
 	}
 	d.Restore = n

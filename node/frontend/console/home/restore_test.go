@@ -47,6 +47,17 @@ func TestRestoreHasOneNextStep(t *testing.T) {
 	}
 }
 
+func TestRestoreWithoutTasksAsksForTheAdministrator(t *testing.T) {
+	t.Parallel()
+	restored := health.Warning{Reason: health.Restored, ToDo: problem.Do(problem.DismissRestore), FromRollback: true}
+	data := overviewData{Warnings: []health.Warning{restored}}
+	data.gatherRestore(new(health.RestoreReport))
+
+	if !data.Restore.AsksAdmin {
+		t.Errorf("an officer gets no next step: %+v", data.Restore)
+	}
+}
+
 func TestUnreadableReportPromisesNothing(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()

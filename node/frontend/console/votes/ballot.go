@@ -27,6 +27,9 @@ type ballotPageData struct {
 	Result  *ballots.Tally // nil until a vote is counted
 }
 
+// DeadlinePassed reports whether the deadline has ended the voting, although the ballot is still open.
+func (d ballotPageData) DeadlinePassed() bool { return ballots.DeadlinePassed(d.BallotStatus) }
+
 // InDoubt reports whether the result must not be called final; see [ballots.InDoubt].
 func (b ballotPageData) InDoubt() bool {
 	return b.Contradicted() || (b.Result != nil && ballots.InDoubt(b.Result))
