@@ -1,6 +1,7 @@
 package frontend_test
 
 import (
+	"bufio"
 	"net/http"
 	"os"
 	"regexp"
@@ -53,6 +54,16 @@ func TestOfficersSeeNeitherIDsNorTechnicalAdvice(t *testing.T) {
 	admin := s.Officer("adam", users.Admin)
 	wantUnseen(t, s.Get(admin, "/").Want(t, http.StatusOK, "bootstrap.json"), "bootstrap.json", "Ask your administrator")
 
+	// The Network page and its live updates follow the same rule.
+	s.Get(admin, "/network").Want(t, http.StatusOK, "bootstrap.json")
+	wantUnseen(t, s.Get(officer, "/network").Want(t, http.StatusOK, "trouble reaching your partners"), "bootstrap.json")
+	if update := firstNetworkUpdate(t, s, admin); !strings.Contains(update, "bootstrap.json") {
+		t.Errorf("an administrator's update lacks the technical advice:\n%s", update)
+	}
+	if update := firstNetworkUpdate(t, s, officer); strings.Contains(update, "bootstrap.json") {
+		t.Errorf("an officer's update has technical advice:\n%s", update)
+	}
+
 	own := s.Node.Status().ID.String()
 	client, err := localapi.Dial(t.Context(), dir)
 	nodetest.Must(t, err)
@@ -60,6 +71,22 @@ func TestOfficersSeeNeitherIDsNorTechnicalAdvice(t *testing.T) {
 	ballot := ballottest.Act(t, client.Elections(), ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID
 	for _, path := range []string{"/votes", "/elections/" + ballot.String()} {
 		wantUnseen(t, s.Get(officer, path).Want(t, http.StatusOK, "Organisation "), own[len(own)-8:], partner.String()[len(own)-8:])
+	}
+}
+
+// firstNetworkUpdate returns the first live update of a user's Network page.
+func firstNetworkUpdate(t *testing.T, s *webtest.Site, user *http.Client) string {
+	t.Helper()
+	res, err := user.Get(s.URL + "/api/v1/events?page=network&topics=network")
+	nodetest.Must(t, err)
+	defer func() { _ = res.Body.Close() }()
+
+	for lines := bufio.NewReader(res.Body); ; {
+		line, err := lines.ReadString('\n')
+		nodetest.Must(t, err)
+		if strings.Contains(line, `"html"`) {
+			return line
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/frontend/web"
 )
@@ -48,7 +49,7 @@ func (f *Feed) SendEvents(x *web.Exchange) error {
 // readSubscription reads the topics that the client wants.
 func (f *Feed) readSubscription(x *web.Exchange) (*subscription, error) {
 	q := x.URL.Query()
-	w := &subscription{page: q.Get("page"), lang: x.Language}
+	w := &subscription{page: q.Get("page"), lang: x.Language, admin: x.HasRole(users.Admin)}
 	for name := range strings.SplitSeq(q.Get("topics"), ",") {
 		t := topic(name)
 		needs, ok := topics[t]

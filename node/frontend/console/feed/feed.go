@@ -85,6 +85,29 @@ type Rows[T any] struct {
 type Network struct {
 	Status   *health.Status   `json:"status"`
 	Holdings *health.Holdings `json:"holdings"`
+
+	plain bool // see [Network.Plain]
+}
+
+// Plain returns a copy for the page of a user who is no administrator.
+func (n Network) Plain() *Network {
+	n.plain = true
+	return &n
+}
+
+// ShownWarnings are the warnings that a page lists.
+type ShownWarnings struct {
+	Listed   []health.Warning
+	ForAdmin *site.AdminNotice // nil unless the user must ask an administrator
+}
+
+// Warnings returns the warnings for the page.
+func (n *Network) Warnings() ShownWarnings {
+	if !n.plain {
+		return ShownWarnings{Listed: n.Status.Warnings}
+	}
+	listed, notice := site.GatherTechnical(n.Status.Warnings)
+	return ShownWarnings{Listed: listed, ForAdmin: notice}
 }
 
 // Network returns the state of the network, given the node's status s.
@@ -99,7 +122,19 @@ type Replication struct {
 	Hosts []replicate.HostInfo `json:"hosts"` // original servers
 	// Received counts the entries received from peers.
 	Received p2p.Received `json:"received"`
+
+	plain bool // see [Replication.Plain]
 }
+
+// Plain returns a copy for the page of a user who is no administrator. It says who is not connected,
+// without addresses and error messages.
+func (r Replication) Plain() *Replication {
+	r.plain = true
+	return &r
+}
+
+// ShowsDetails reports whether the page shows the addresses and error messages of peers.
+func (r *Replication) ShowsDetails() bool { return !r.plain }
 
 // Failing returns the parties and configured peers that are not connected, or whose last exchange failed.
 func (r *Replication) Failing() []health.Peer {
@@ -161,6 +196,7 @@ type renderedKey struct {
 	page, lang string
 	topic      topic
 	after      uint64
+	admin      bool
 }
 
 // New returns a feed, which starts with its first client.
@@ -324,6 +360,7 @@ type subscription struct {
 	topics []topic
 	page   string // the page to render HTML for; empty for JSON
 	lang   string // of the page
+	admin bool // the page may show technical details
 
 	after uint64 // the newest event that the client has
 	new   bool   // the client has no state yet
@@ -379,7 +416,7 @@ func (f *Feed) newsFor(w *subscription) (n *News, more <-chan struct{}, err erro
 			if n.HTML == nil {
 				n.HTML = map[topic]string{}
 			}
-			if n.HTML[t], err = f.renderTopic(renderedKey{w.page, w.lang, t, w.after}, value); err != nil {
+			if n.HTML[t], err = f.renderTopic(renderedKey{w.page, w.lang, t, w.after, w.admin}, value); err != nil {
 				return nil, nil, err
 			}
 		}
@@ -445,10 +482,25 @@ func (f *Feed) renderTopic(key renderedKey, value any) (string, error) {
 	if ok {
 		return text, nil
 	}
+	if !key.admin {
+		value = plainState(value)
+	}
+
 	var out strings.Builder
 	if err := f.site.RenderPart(&out, key.lang, key.page, string(key.topic), value); err != nil {
 		return "", err
 	}
 	f.parts[key] = out.String()
 	return out.String(), nil
+}
+
+// plainState returns a topic's state for the page of a user who is no administrator.
+func plainState(value any) any {
+	switch v := value.(type) {
+	case *Network:
+		return v.Plain()
+	case *Replication:
+		return v.Plain()
+	}
+	return value
 }

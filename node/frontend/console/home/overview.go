@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/health"
+	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
 	"pyvnode/node/services/practice"
@@ -29,7 +30,7 @@ type overviewData struct {
 	Waiting     []pendingTask
 	AllTasks    bool // the search for pending tasks finished in time
 	Warnings    []health.Warning
-	ForAdmin    *adminNotice // nil unless the user must ask an administrator
+	ForAdmin    *site.AdminNotice // nil unless the user must ask an administrator
 	OfferFactor bool         // the user logs in with a password alone
 
 	SeesVotes bool

@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
+	"pyvnode/node/frontend/console/site"
 )
 
 const reportPath = "/backup/report"
@@ -53,7 +54,7 @@ func (d *overviewData) gatherRestore(report *health.RestoreReport) {
 	}
 	n.addWarnings(warnings)
 	n.addTasks(tasks)
-	if w := n.FirstWarning; w != nil && !d.Admin && isTechnical(*w) {
+	if w := n.FirstWarning; w != nil && !d.Admin && site.IsTechnical(*w) {
 		n.Facts = append(n.Facts, w.Message)
 		n.FirstWarning = nil
 		n.AsksAdmin = true

@@ -104,6 +104,10 @@ func (h *Handlers) showNetwork(x *web.Exchange) error {
 	if data.Replication, err = h.Feed.Replication(x.Context(), data.Status); err != nil {
 		return err
 	}
+	if !data.Admin {
+		data.Network = data.Network.Plain()
+		data.Replication = data.Replication.Plain()
+	}
 	data.Evidence = records.Accusations(x.Context(), h.Reader())
 	return x.ShowPage("network", data)
 }
