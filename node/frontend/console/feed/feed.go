@@ -360,7 +360,7 @@ type subscription struct {
 	topics []topic
 	page   string // the page to render HTML for; empty for JSON
 	lang   string // of the page
-	admin bool // the page may show technical details
+	admin  bool   // the page may show technical details
 
 	after uint64 // the newest event that the client has
 	new   bool   // the client has no state yet

@@ -31,7 +31,7 @@ type overviewData struct {
 	AllTasks    bool // the search for pending tasks finished in time
 	Warnings    []health.Warning
 	ForAdmin    *site.AdminNotice // nil unless the user must ask an administrator
-	OfferFactor bool         // the user logs in with a password alone
+	OfferFactor bool              // the user logs in with a password alone
 
 	SeesVotes bool
 	Votes     []ballots.ListedBallot
