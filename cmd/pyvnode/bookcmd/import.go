@@ -37,6 +37,8 @@ type statementFlags struct {
 	dates   string
 	reverse bool
 	inYear  bool
+
+	noGuesses bool
 }
 
 func newBookImportCmd(a *cli.App) *cobra.Command {
@@ -55,7 +57,7 @@ exit code is then 4.
 
 To decide line by line, write a plan with --dry-run --output. In a spreadsheet, edit each line's type (` + strings.Join(treasury.LineKinds, ", ") + `), name, other account, fund, category and settled item. To split a line, copy its row and
 change the amounts. Then book it with --plan. A plan has the same suggestions as the console, which come from the book's
-entries. A new payee's row has no type, and waits until you give it a type or a category. Edited rows become rules for
+entries. It also guesses the category of a new payee, unless you give --no-guesses. Its edited rows become rules for
 later imports without --review.
 
 Files may overlap, even with different wording: each movement at the bank is booked once. If the files cannot tell one
@@ -75,7 +77,7 @@ The flags that you choose are saved for the account. Put your own profiles in
 --map names a column as one of: ` + bank.ColumnNames() + `. Ignored columns are never stored.
 --type gives a row type one of the kinds: ` + strings.Join(bank.Kinds, ", ") + `.`,
 		Example: `  pyvnode book import "Relief fund" december.csv --account Bank --review
-  pyvnode book import "Relief fund" december.csv --account Bank --fund General --dry-run --output plan.csv
+  pyvnode book import "Relief fund" december.csv --account Bank --fund General --dry-run --output plan.csv --no-guesses
   pyvnode book import "Relief fund" december.csv --account Bank --plan plan.csv
   pyvnode book import "Relief fund" december.csv --account Bank --fund General --map "Wert=amount" --dates day-first`,
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
@@ -90,6 +92,9 @@ The flags that you choose are saved for the account. Put your own profiles in
 			}
 			if s.reverse && (s.plan != "" || s.to.Output != "") {
 				return terminal.UsageError("--reverse cannot be combined with --plan or --output", terminal.HelpHint(cmd))
+			}
+			if s.noGuesses && s.to.Output == "" {
+				return errNoGuessesAlone()
 			}
 			if s.inYear && !s.reverse {
 				return terminal.UsageError("--in-year requires --reverse", terminal.HelpHint(cmd))
@@ -133,6 +138,7 @@ The flags that you choose are saved for the account. Put your own profiles in
 	flags.BoolVar(&s.inYear, "in-year", false, "with --reverse: date the reversal of a closed line in its financial year instead of today")
 	flags.BoolVar(&s.DryRun, "dry-run", false, "write nothing; show how each line would be booked")
 	flags.StringVarP(&s.to.Output, "output", "o", "", "with --dry-run: write a plan to this file, with all of the bank's details")
+	flags.BoolVar(&s.noGuesses, "no-guesses", false, aboutNoGuesses)
 	flags.BoolVar(&s.to.Force, "force", false, "replace an existing plan")
 	flags.StringVar(&s.plan, "plan", "", "book only the lines in this plan, as specified there")
 	flags.StringArrayVar(&s.columns, "map", nil, "meaning of a column, as HEADING=COLUMN; without headings, give its number; repeat for more")
@@ -243,6 +249,7 @@ func writePlan(a *cli.App, s *statementFlags, out *treasury.ImportedStatement, e
 	if len(out.Lines) > 0 && !out.Planned() { // no line is readable, so list the causes instead
 		return errors.Join(a.PrintReport(&cli.ReportFlags{As: "text"}, out), err)
 	}
+	handleGuesses(a, s.noGuesses, out.Lines)
 	if err := a.WriteFile(&s.to, out.Plan); err != nil {
 		return err
 	}

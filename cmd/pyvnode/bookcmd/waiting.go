@@ -23,11 +23,12 @@ import (
 // waitingFlags holds the flags of "book inbox" that concern statement lines.
 type waitingFlags struct {
 	treasury.Decisions
-	key    cli.KeySource
-	list   bool
-	always string
-	plan   string          // plan file to read
-	to     cli.ReportFlags // plan file to write
+	key       cli.KeySource
+	list      bool
+	noGuesses bool
+	always    string
+	plan      string          // plan file to read
+	to        cli.ReportFlags // plan file to write
 }
 
 func (f *waitingFlags) addFlags(flags *pflag.FlagSet) {
@@ -41,6 +42,7 @@ func (f *waitingFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Change.Settles, "settles", "", "with --accept: the reference of the debt that they settle, or none for a deposit")
 	flags.StringVar(&f.always, "always", "", "with --accept: also save a rule for lines with this name, these *words*, or * for all others")
 	flags.StringVarP(&f.to.Output, "output", "o", "", "write the lines to this file as a plan, with all of the bank's details")
+	flags.BoolVar(&f.noGuesses, "no-guesses", false, aboutNoGuesses)
 	flags.BoolVar(&f.to.Force, "force", false, "replace an existing plan")
 	flags.StringVar(&f.plan, "plan", "", "book the lines in this plan")
 	f.key.AddFlags(flags)
@@ -49,15 +51,15 @@ func (f *waitingFlags) addFlags(flags *pflag.FlagSet) {
 func (f *waitingFlags) answers() bool { return len(f.Accept)+len(f.Reject) > 0 || f.plan != "" }
 
 func (f *waitingFlags) given() bool {
-	changesAnswer := f.Change != (treasury.Answer{}) || f.always != ""
-	opensVault := f.key.File != "" || f.key.Passphrase.File != ""
-	return f.list || f.answers() || changesAnswer || f.to.Output != "" || opensVault
+	return f.list || f.noGuesses || f.answers() || f.Change != (treasury.Answer{}) || f.always+f.to.Output+f.key.File+f.key.Passphrase.File != ""
 }
 
 func (f *waitingFlags) check() error {
 	switch {
 	case f.Change != (treasury.Answer{}) && len(f.Accept) == 0:
 		return terminal.UsageError("--what, --account, --fund, --category and --settles require --accept", "name a group")
+	case f.noGuesses && f.to.Output == "":
+		return errNoGuessesAlone()
 	case f.always != "" && len(f.Accept) != 1:
 		return terminal.UsageError("--always requires --accept with one group", "name a group")
 	case f.to.Output != "" && f.answers(), f.plan != "" && len(f.Accept) > 0:
@@ -88,6 +90,11 @@ func (f *waitingFlags) run(ctx context.Context, a *cli.App) (err error) {
 			case err != nil:
 				return err
 			case f.to.Output != "":
+				var groups [][]treasury.ImportedLine
+				for _, g := range inbox.Groups {
+					groups = append(groups, g.Lines)
+				}
+				handleGuesses(a, f.noGuesses, groups...)
 				f.to.Private = true
 				return a.WriteFile(&f.to, inbox.Plan)
 			case a.JSON():
@@ -96,6 +103,27 @@ func (f *waitingFlags) run(ctx context.Context, a *cli.App) (err error) {
 			return printInbox(a.Stdout, inbox)
 		})
 	})
+}
+
+const aboutNoGuesses = "with --output: leave new payees and other doubtful rows empty, as the console does"
+
+func errNoGuessesAlone() error {
+	return terminal.UsageError("--no-guesses requires --output", "it applies when the plan is written")
+}
+
+// handleGuesses removes the guesses from the lines of a plan, or else warns of them.
+func handleGuesses(a *cli.App, drop bool, groups ...[]treasury.ImportedLine) {
+	guesses := 0
+	for _, lines := range groups {
+		if drop {
+			treasury.DropGuesses(lines)
+		}
+		guesses += treasury.CountGuesses(lines)
+	}
+	if guesses > 0 {
+		a.WarnBesideFile([]string{"the plan guesses the category of " + problem.Plural(guesses, "line", "lines") +
+			", which the console would leave to you; check the rows that say so, or give --no-guesses"})
+	}
 }
 
 // readPlan returns the answers in a plan, or nil if no file is named.

@@ -193,7 +193,7 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 		return err
 	}
 	for i := range s.Lines {
-		l := s.Lines[i].withoutGuess()
+		l := &s.Lines[i]
 		if l.State == LineKnown {
 			continue
 		}
@@ -218,6 +218,9 @@ func (l *ImportedLine) planNote() string {
 	notes := l.notes()
 	if l.Why == noRule && l.history.repeats {
 		notes[0] = "the same as last time"
+	}
+	if l.isGuess() {
+		notes = append(notes, "this row is only a guess")
 	}
 	if l.Evidence != "" {
 		notes = append(notes, l.Evidence)
@@ -277,7 +280,7 @@ type LineSum struct {
 func (s *ImportedStatement) PlanSum() LineSum {
 	sum := s.Sum()
 	for i := range s.Lines {
-		switch l := s.Lines[i].withoutGuess(); {
+		switch l := &s.Lines[i]; {
 		case l.State != LineWrong || l.bankRef == "":
 		case l.Doubt == DoubtDuplicate && l.Answer.What == "": // the plan suggests nothing
 		case l.Doubt == DoubtDuplicate:

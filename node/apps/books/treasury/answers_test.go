@@ -58,11 +58,8 @@ func TestAnswers(t *testing.T) {
 	nodetest.Must(t, out.Plan(&plan))
 	answered := plan.String()
 	for _, edit := range [][2]string{
-		{",,PAYPAL 7781,,", ",gift,Amina Haddad,Gifts,Wells"},
-		{",,City Energy,,,", ",payment,City Energy,Office,General,energy"},
-		{",,'=1+1,,", ",gift,'=1+1,Gifts,General"},
-		{",,Amex,,,", ",transfer,Amex,Card,General,"},
-		{",,Somebody,,,", ",skip,Somebody,,,"},
+		{",gift,PAYPAL 7781,Gifts,", ",gift,Amina Haddad,Gifts,Wells"}, {",payment,City Energy,,,", ",payment,City Energy,Office,General,energy"},
+		{",gift,'=1+1,Gifts,", ",gift,'=1+1,Gifts,General"}, {",payment,Amex,,,", ",transfer,Amex,Card,General,"}, {",gift,Somebody,Gifts,,", ",skip,Somebody,,,"},
 	} {
 		if !strings.Contains(answered, edit[0]) {
 			t.Fatalf("the plan has no %q:\n%s", edit[0], answered)

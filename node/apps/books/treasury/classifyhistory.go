@@ -91,7 +91,8 @@ func (l *ImportedLine) withoutHistory() *ImportedLine {
 	return &plain
 }
 
-// isGuess reports whether nothing but a line's direction or wording supports its suggested category.
+// isGuess reports whether nothing but a line's direction or wording supports its suggested category. The
+// register leaves such a category empty.
 func (l *ImportedLine) isGuess() bool {
 	isPlain := !isMatch(l.Doubt) && l.Doubt != DoubtFollows && !isComplex(l.Answer, l.Why)
 	if l.State != LineWrong || l.Answer.What == "" || !isPlain {
@@ -100,17 +101,25 @@ func (l *ImportedLine) isGuess() bool {
 	return !l.history.hasCategory || l.Doubt == DoubtRefused
 }
 
-// withoutGuess returns the line as the register and plans show it. A guessed category is left empty,
-// because a wrong entry stays in the book for ever.
-func (l *ImportedLine) withoutGuess() *ImportedLine {
-	if !l.isGuess() {
-		return l
+// DropGuesses empties the guessed categories of some lines, so that their plan is filled in exactly as the
+// register is. Other plans keep them, because scripts book those plans unedited.
+func DropGuesses(lines []ImportedLine) {
+	for i := range lines {
+		if l := &lines[i]; l.isGuess() {
+			l.Answer = Answer{Who: l.Answer.Who, Fund: l.Answer.Fund}
+			l.mark = l.Answer.mark()
+		}
 	}
+}
 
-	shown := *l
-	shown.Answer = Answer{Who: l.Answer.Who, Fund: l.Answer.Fund}
-	shown.mark = shown.Answer.mark()
-	return &shown
+// CountGuesses returns the number of lines that an unedited plan would book with a guessed category.
+func CountGuesses(lines []ImportedLine) (n int) {
+	for i := range lines {
+		if lines[i].isGuess() && lines[i].acceptable() {
+			n++
+		}
+	}
+	return n
 }
 
 // isComplex reports whether a suggestion has more than a category and a fund. why is the reason for

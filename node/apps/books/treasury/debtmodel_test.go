@@ -188,7 +188,9 @@ func (k *debtKeeper) enterByPlans(m *trueMonth) {
 		for _, file := range k.statements(m) {
 			k.load(treasury.Importing{Account: file[0], Review: true}, file[1])
 		}
-		k.bookInboxPlan(m)
+		var plan bytes.Buffer
+		nodetest.Must(k.t, k.inbox().Plan(&plan))
+		k.decide(treasury.Decisions{Plan: k.editPlan(m, &plan)})
 	} else {
 		for _, file := range [][2]string{{"Stripe", m.stripe}, {"Bank", m.bank}} {
 			if file[1] == "" {
@@ -198,28 +200,8 @@ func (k *debtKeeper) enterByPlans(m *trueMonth) {
 			nodetest.Must(k.t, k.load(treasury.Importing{Account: file[0], ForPlan: true, DryRun: true}, file[1]).Plan(&plan))
 			k.load(treasury.Importing{Account: file[0], ForPlan: true, LeaveRest: true, Answers: k.editPlan(m, &plan)}, file[1])
 		}
-
-		// A plan does not guess where a provider's first payout goes, so that waits for the bank's line.
-		if k.inbox().Waiting > 0 {
-			k.expectOnlyTransfers()
-			k.bookInboxPlan(m)
-		}
 	}
 	k.expectInbox("")
-}
-
-func (k *debtKeeper) expectOnlyTransfers() {
-	for _, g := range k.inbox().Groups {
-		if g.Doubt != treasury.DoubtTransfer && g.Doubt != treasury.DoubtFollows {
-			k.t.Fatalf("a line other than a payout waits after its plan: %s", g.Why)
-		}
-	}
-}
-
-func (k *debtKeeper) bookInboxPlan(m *trueMonth) {
-	var plan bytes.Buffer
-	nodetest.Must(k.t, k.inbox().Plan(&plan))
-	k.decide(treasury.Decisions{Plan: k.editPlan(m, &plan)})
 }
 
 // editPlan replaces the rows that are wrong, as a treasurer does in a spreadsheet, and reads the plan back.

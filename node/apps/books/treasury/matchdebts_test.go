@@ -63,15 +63,9 @@ func (y *importer) expectOwed(want string) {
 // bookUnedited books the inbox's plan as it is.
 func (y *importer) bookUnedited() error {
 	y.t.Helper()
-	return y.bookEdited(strings.NewReplacer())
-}
-
-// bookEdited books the inbox's plan after some edits.
-func (y *importer) bookEdited(edits *strings.Replacer) error {
-	y.t.Helper()
 	var plan bytes.Buffer
 	nodetest.Must(y.t, y.inbox().Plan(&plan))
-	answers, err := treasury.ReadPlan(strings.NewReader(edits.Replace(plan.String())))
+	answers, err := treasury.ReadPlan(&plan)
 	nodetest.Must(y.t, err)
 	_, err = y.tryDeciding(treasury.Decisions{Plan: answers})
 	return err
@@ -293,7 +287,7 @@ func TestRuleFromAPlanFollowsACorrection(t *testing.T) {
 	}
 }
 
-func TestUneditedPlanBooksWhatTheRegisterDoes(t *testing.T) {
+func TestPlanWithoutGuessesBooksWhatTheRegisterDoes(t *testing.T) {
 	t.Parallel()
 	prepare := func() *importer {
 		y := newDebtor(t)
@@ -312,6 +306,11 @@ func TestUneditedPlanBooksWhatTheRegisterDoes(t *testing.T) {
 
 	planned := prepare()
 	inbox := planned.inbox()
+	guesses := 0
+	for _, g := range inbox.Groups {
+		guesses += treasury.CountGuesses(g.Lines)
+		treasury.DropGuesses(g.Lines)
+	}
 	var plan bytes.Buffer
 	nodetest.Must(t, inbox.Plan(&plan))
 	if n := strings.Count(plan.String(), "the same as last time"); n != 2 {
@@ -322,8 +321,8 @@ func TestUneditedPlanBooksWhatTheRegisterDoes(t *testing.T) {
 	left, _ := planned.tryDeciding(treasury.Decisions{Plan: answers}) // the error names the lines that wait
 
 	expectSame(t, "balances", console.totals(), planned.totals())
-	if waiting := console.inbox().Waiting; left.Waiting != waiting || waiting != 4 {
-		t.Errorf("%d lines wait after the plan and %d after the register", left.Waiting, waiting)
+	if waiting := console.inbox().Waiting; left.Waiting != waiting || waiting != 4 || guesses < 3 {
+		t.Errorf("%d lines wait after the plan and %d after the register, and %d were guesses", left.Waiting, waiting, guesses)
 	}
 }
 
@@ -335,8 +334,8 @@ func TestPayoutWaitsForItsFee(t *testing.T) {
 		"txn_1,2025-03-01 10:00:00,usd,100.00,2.00,98.00,charge,ch_1,ch_1,Gift,Ann\n"+
 		"txn_2,2025-03-02 10:00:00,usd,50.00,1.00,49.00,charge,ch_2,ch_2,Wells,Ben\n"+
 		"txn_3,2025-03-05 10:00:00,usd,-147.00,0.00,-147.00,payout,po_1,,Payout to Bank,\n")
-	if err := y.bookEdited(strings.NewReplacer(",,Ann,", ",gift,Ann,", ",,Ben,", ",gift,Ben,")); err == nil {
-		t.Error("the plan books a fee against its fund's terms")
+	if err := y.bookUnedited(); err == nil {
+		t.Error("the unedited plan books a fee against its fund's terms")
 	}
 	y.expectTotals(map[string]int64{"Stripe Wells": 50, "Stripe General": 98})
 

@@ -78,7 +78,9 @@ func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
 	}
 
 	r.Fund = told.Answer.Fund
-	r.Category = CategoryOf(told.withoutGuess().Answer)
+	if !told.isGuess() {
+		r.Category = CategoryOf(told.Answer)
+	}
 	return r
 }
 
