@@ -142,7 +142,6 @@ type ImportedLine struct {
 	Findings []string `json:"-"`
 
 	history learning
-	edited  bool   // A person changed the line's suggestion.
 	assumed bool   // Remark is a warning about an assumption.
 	bankRef string // the line's own reference, even if Ref is that of another entry
 	mark    string // hash of the proposed answer

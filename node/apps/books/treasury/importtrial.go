@@ -169,17 +169,66 @@ func (l *ImportedLine) waitForMoney() {
 	l.Breaches = nil
 }
 
-// payoutMustWait reports whether a line is a provider's payout that follows a waiting gift or fee. Their
-// answers decide how the payout is split between funds, unless a person has given that split.
+// payoutMustWait reports whether a line is either end of a provider's payout that follows a waiting
+// gift or fee. Their answers decide how the payout is split between funds, so not even a person's
+// answer books it earlier.
+//
+// Scripts rely on a file being booked if all of its own lines are clear. Outside a review, lines that
+// wait from other files therefore only add a warning to the payout.
 func (w *writer) payoutMustWait(l *line) bool {
-	isPayout := l.Kind == bank.KindTransfer && l.Units < 0
-	if !isPayout || !w.in.Review || len(w.funds) < 2 || w.out.Lines[l.at].edited {
+	told := &w.out.Lines[l.at]
+	if len(w.funds) < 2 {
 		return false
 	}
-	return slices.ContainsFunc(w.lines, func(other *line) bool {
-		isIncluded := other.Date <= l.Date && (other.Units > 0 || other.Kind == bank.KindFee)
-		return isIncluded && w.out.Lines[other.at].State == LineWrong
-	})
+
+	var payout *line
+	var earlier []*line // the waiting lines that this run does not decide
+	if l.isPayout() {
+		waits := func(other *line) bool { return l.paysOut(other) && w.out.Lines[other.at].State == LineWrong }
+		if slices.ContainsFunc(w.lines, waits) {
+			return true
+		}
+		payout = l
+		earlier = w.waitingElsewhere()
+	} else if provider := w.otherAccount(told.Transfer); provider != nil {
+		for _, end := range w.otherEnds(l, false) {
+			if end.account == provider && end.line.isPayout() {
+				payout = end.line
+				earlier = provider.waiting
+			}
+		}
+	}
+
+	if payout == nil || !slices.ContainsFunc(earlier, payout.paysOut) {
+		return false
+	}
+	if !w.in.Review {
+		told.Remark = "it is a payout of gifts or fees that still wait in the inbox, so check its funds"
+		told.assumed = true
+	}
+	return w.in.Review
+}
+
+// waitingElsewhere returns the account's waiting lines that are not among the lines of this run.
+func (w *writer) waitingElsewhere() []*line {
+	if w.file == nil { // The run covers the account's whole inbox.
+		return nil
+	}
+	listed := map[string]bool{}
+	for _, l := range w.lines {
+		listed[l.ref] = true
+	}
+	return slices.DeleteFunc(slices.Clone(w.account.waiting), func(l *line) bool { return listed[l.ref] })
+}
+
+// isPayout reports whether a provider's statement marks the line as a transfer out of the account.
+func (l *line) isPayout() bool { return l.Kind == bank.KindTransfer && l.Units < 0 }
+
+// paysOut reports whether a payout may include another line of its account: a gift or a fee that is
+// not dated after it. Held money that the provider releases is neither.
+func (l *line) paysOut(other *line) bool {
+	isGift := other.Units > 0 && other.Kind != bank.KindHold
+	return other.Date <= l.Date && (isGift || other.Kind == bank.KindFee)
 }
 
 // askAboutFee makes a fee wait that would break the terms of a fund, and withdraws the suggestion of

@@ -328,24 +328,120 @@ func TestPlanWithoutGuessesBooksWhatTheRegisterDoes(t *testing.T) {
 
 func TestPayoutWaitsForItsFee(t *testing.T) {
 	t.Parallel()
+	const (
+		gifts = "txn_1,2025-03-01 10:00:00,usd,100.00,2.00,98.00,charge,ch_1,ch_1,Gift,Ann\n" +
+			"txn_2,2025-03-02 10:00:00,usd,50.00,1.00,49.00,charge,ch_2,ch_2,Wells,Ben\n"
+		payout = "txn_3,2025-03-05 10:00:00,usd,-147.00,0.00,-147.00,payout,po_1,,Payout to Bank,\n"
+	)
+	headings := exportHeadings["Stripe"]
+	addPayoutRule := func(y *importer) {
+		toBank := treasury.Answer{What: treasury.AsTransfer, Account: "Bank"}
+		y.decide(treasury.Decisions{Rule: &treasury.Rule{Says: "*payout*", Way: "out", Answer: toBank}})
+	}
+	// answerLine answers the line with an amount as a transfer, and ignores that it may keep waiting.
+	answerLine := func(y *importer, units int64, a treasury.Answer) {
+		for _, g := range y.inbox().Groups {
+			if l := g.Lines[0]; l.Units == units {
+				_, _ = y.tryDeciding(treasury.Decisions{Plan: map[string]treasury.Answer{l.BankRef(): a}})
+				return
+			}
+		}
+		y.t.Fatalf("no line of %d waits", units)
+	}
+
+	for name, enter := range map[string]func(*importer){
+		"unedited plan": func(y *importer) {
+			y.review("Stripe", headings+gifts+payout)
+			if err := y.bookUnedited(); err == nil {
+				y.t.Error("the unedited plan books a fee against its fund's terms")
+			}
+		},
+		"edited payout": func(y *importer) {
+			y.script("Stripe", headings+gifts)
+			y.review("Stripe", headings+payout)
+			wells := treasury.Answer{What: treasury.AsTransfer, Account: "Bank", Fund: "Wells", Amount: "-49"}
+			general := treasury.Answer{What: treasury.AsTransfer, Account: "Bank", Fund: "General", Amount: "-98"}
+			answerLine(y, -14700, wells.And(general))
+		},
+		"the bank's line": func(y *importer) {
+			y.script("Stripe", headings+gifts)
+			y.review("Stripe", headings+payout)
+			y.review("Bank", textHeadings+"2025-03-06,STRIPE PAYOUT,147\n")
+			answerLine(y, 14700, treasury.Answer{What: treasury.AsTransfer, Account: "Stripe", Fund: "General"})
+		},
+		"script": func(y *importer) {
+			addPayoutRule(y)
+			y.script("Stripe", headings+gifts+payout)
+		},
+		"plan of a later file": func(y *importer) {
+			y.script("Stripe", headings+gifts)
+			in := treasury.Importing{Account: "Stripe", ForPlan: true, DryRun: true}
+			line := y.file(in, bank.Mapping{}, headings+payout).Lines[0]
+			in.DryRun = false
+			in.Answers = map[string]treasury.Answer{line.BankRef(): line.Answer.Since(line.Mark())}
+			y.file(in, bank.Mapping{}, headings+payout)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtor(t)
+			y.act(books.BookAct{Fund: &books.NewFund{Label: "Wells", Restricted: true, Categories: []string{"pumps"}}})
+			enter(y)
+			y.expectTotals(map[string]int64{"Stripe Wells": 50, "Stripe General": 98})
+
+			for _, g := range y.inbox().Groups {
+				if g.Doubt == treasury.DoubtFund {
+					y.decide(treasury.Decisions{Accept: []string{g.ID}, Change: treasury.Answer{Fund: "General"}})
+				}
+			}
+			nodetest.Must(t, y.bookUnedited())
+			y.expectTotals(map[string]int64{"Stripe Wells": 0, "Stripe General": 0, "Bank Wells": 50})
+		})
+	}
+}
+
+func TestScriptWarnsOfAPayoutBeforeAnEarlierFilesFee(t *testing.T) {
+	t.Parallel()
 	y := newDebtor(t)
 	y.act(books.BookAct{Fund: &books.NewFund{Label: "Wells", Restricted: true, Categories: []string{"pumps"}}})
-	y.review("Stripe", exportHeadings["Stripe"]+
+	y.script("Stripe", exportHeadings["Stripe"]+
 		"txn_1,2025-03-01 10:00:00,usd,100.00,2.00,98.00,charge,ch_1,ch_1,Gift,Ann\n"+
-		"txn_2,2025-03-02 10:00:00,usd,50.00,1.00,49.00,charge,ch_2,ch_2,Wells,Ben\n"+
-		"txn_3,2025-03-05 10:00:00,usd,-147.00,0.00,-147.00,payout,po_1,,Payout to Bank,\n")
-	if err := y.bookUnedited(); err == nil {
-		t.Error("the unedited plan books a fee against its fund's terms")
-	}
-	y.expectTotals(map[string]int64{"Stripe Wells": 50, "Stripe General": 98})
+		"txn_2,2025-03-02 10:00:00,usd,50.00,1.00,49.00,charge,ch_2,ch_2,Wells,Ben\n")
+	toBank := treasury.Answer{What: treasury.AsTransfer, Account: "Bank"}
+	y.decide(treasury.Decisions{Rule: &treasury.Rule{Says: "*payout*", Way: "out", Answer: toBank}})
 
-	fee := y.inbox().Groups[0]
-	if fee.Doubt != treasury.DoubtFund {
-		fee = y.inbox().Groups[1]
+	out := y.file(treasury.Importing{Account: "Stripe"}, bank.Mapping{}, exportHeadings["Stripe"]+
+		"txn_3,2025-03-05 10:00:00,usd,-98.00,0.00,-98.00,payout,po_1,,Payout to Bank,\n")
+	if out.Sum().Booked != 1 || !strings.Contains(fmt.Sprint(out.Warnings), "still wait in the inbox") {
+		t.Errorf("the lines are %+v, and the warnings %q", out.Lines, out.Warnings)
 	}
-	y.decide(treasury.Decisions{Accept: []string{fee.ID}, Change: treasury.Answer{Fund: "General"}})
-	nodetest.Must(t, y.bookUnedited())
-	y.expectTotals(map[string]int64{"Stripe Wells": 0, "Stripe General": 0, "Bank Wells": 50})
+}
+
+func TestOnePlanAnswersBothEndsOfAPayout(t *testing.T) {
+	t.Parallel()
+	for name, bankGift := range map[string]string{"provider first": "", "bank first": "2025-02-20,CARL DUNN,7\n"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtor(t)
+			y.review("Bank", textHeadings+bankGift+"2025-03-06,STRIPE PAYOUT,98\n")
+			y.review("Stripe", exportHeadings["Stripe"]+
+				"txn_1,2025-03-01 10:00:00,usd,100.00,2.00,98.00,charge,ch_1,ch_1,Gift,Ann\n"+
+				"txn_3,2025-03-05 10:00:00,usd,-98.00,0.00,-98.00,payout,po_1,,Payout to Bank,\n")
+
+			plan := map[string]treasury.Answer{}
+			for _, g := range y.inbox().Groups {
+				for _, l := range g.Lines {
+					plan[l.BankRef()] = l.Answer.Since(l.Mark())
+					if l.Units == 9800 {
+						plan[l.BankRef()] = treasury.Answer{What: treasury.AsTransfer, Account: "Stripe", Fund: "General"}
+					}
+				}
+			}
+			y.decide(treasury.Decisions{Plan: plan})
+			y.expectInbox("")
+			y.expectTotals(map[string]int64{"Stripe General": 0})
+		})
+	}
 }
 
 func TestFeeDoesNotBreakTermsUnasked(t *testing.T) {

@@ -100,7 +100,7 @@ func (c *classifier) transferFunds(l *line, d *decision) {
 	held, total := c.fundBalances(from, l.Date)
 
 	// A payout empties an account, whereas other transfers leave restricted money where it is.
-	isPayout := l.Kind == bank.KindTransfer && l.Units < 0 && c.in.Review
+	isPayout := l.isPayout() && c.in.Review
 	usual := c.usualFund(l)
 	switch {
 	case d.Fund == "" && c.awaitsPayout(l, from):

@@ -100,9 +100,6 @@ func (w *writer) apply(l *line, d decision, linked bool) {
 	}
 	w.unnamed = cmp.Or(w.unnamed, d.unnamed)
 	told.mark = cmp.Or(w.in.Answers[l.ref].since, d.mark())
-	if a, answered := w.in.Answers[l.ref]; answered {
-		told.edited = !a.isUnchanged()
-	}
 	d.since = ""
 
 	switch {
