@@ -64,7 +64,10 @@ func (v *bookView) ignoredInYear(n *NewCorrection) []string {
 	}
 	date := v.Body(i).Date
 	_, yearEnd := v.YearStart().Around(date)
-	return ignored.Effects{"in_year": date <= v.Closed() && yearEnd > v.Closed()}.Warnings(n)
+	if n.InYear && yearEnd <= v.Closed() {
+		return []string{"in_year was ignored, because the entry's whole financial year is closed"}
+	}
+	return ignored.Effects{"in_year": date <= v.Closed()}.Warnings(n)
 }
 
 func (v *bookView) transactionEffects(n *NewTransaction, t *book.Transaction) ignored.Effects {

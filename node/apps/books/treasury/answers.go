@@ -219,6 +219,9 @@ func (l *ImportedLine) planNote() string {
 	if l.Why == noRule && l.history.repeats {
 		notes[0] = "the same as last time"
 	}
+	if l.Why == noRule && l.history.entries > 0 && !l.history.repeats {
+		notes = append(notes, "its payee's earlier entries differ")
+	}
 	if l.isGuess() {
 		notes = append(notes, "this row is only a guess")
 	}
