@@ -112,7 +112,11 @@ func (v *bookView) refuseUnapproved(t *book.Transaction) error {
 		}
 	}
 	if !v.hintNamesAccounts(t) {
-		return refuse().Try(problem.Propose, v.Short(), "", string(t.Type))
+		amount := ""
+		if len(t.Moves) == 1 {
+			amount = v.asset(t.Moves[0].From).Text(t.Moves[0].Units)
+		}
+		return refuse().Try(problem.Propose, v.Short(), amount, string(t.Type))
 	}
 
 	m := t.Moves[0]
@@ -133,18 +137,52 @@ func (v *bookView) hintNamesAccounts(t *book.Transaction) bool {
 	return t.Promise != nil || v.Account(t.Moves[0].To).Class.Owed()
 }
 
-// useApproval fills in a transaction from the approved proposal that a request names.
-func (v *bookView) useApproval(plan *BookActed, t *book.Transaction, n *NewTransaction) error {
-	p, err := v.proposal(n.Proposal, func(p *book.Proposed) bool { return !p.Used })
+// unusedApproval looks up an approved proposal that a new transaction can use.
+func (v *bookView) unusedApproval(name string) (*book.Proposed, error) {
+	p, err := v.proposal(name, func(p *book.Proposed) bool { return !p.Used })
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if p.Approval == nil {
-		return problem.Refuse(problem.ClassFailure, "not-approved", "the approver has to approve it first", "nobody has approved proposal %s yet", p.ID.String()[:records.ShortBallot]).
+		return nil, problem.Refuse(problem.ClassFailure, "not-approved", "the approver has to approve it first", "nobody has approved proposal %s yet", p.ID.String()[:records.ShortBallot]).
 			Try(problem.ApproveProposal, v.Short(), p.ID.String()[:records.ShortBallot])
 	}
 	if p.Replaces != nil {
-		return problem.Refuse(problem.ClassUsage, "usage", "make the correction again, which now uses the approval", "this proposal belongs to the correction of another entry")
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "make the correction again, which now uses the approval", "this proposal belongs to the correction of another entry")
+	}
+	return p, nil
+}
+
+// useApprovalOfWhole links the repayment of one debt to the approval of a larger payment, which an
+// import has split into one transaction for each debt. The link marks the proposal as used, so that
+// it cannot be booked again. It does not approve the repayment itself, whose postings differ, so the
+// book still refuses a repayment that is above the approval limit.
+func (v *bookView) useApprovalOfWhole(plan *BookActed, t *book.Transaction, name string) error {
+	p, err := v.unusedApproval(name)
+	if err != nil {
+		return err
+	}
+	part := t.Moves[0]
+	var whole int64
+	for _, m := range p.Moves {
+		if m.From == part.From {
+			whole += m.Units
+		}
+	}
+	if p.Settles != nil || whole <= part.Units {
+		return problem.Refuse(problem.ClassUsage, "usage", "leave the proposal out", "the repayment is not a part of the proposed payment")
+	}
+
+	err = v.applyApproval(plan, t, p)
+	t.Category = "" // The debt has the category.
+	return err
+}
+
+// useApproval fills in a transaction from the approved proposal that a request names.
+func (v *bookView) useApproval(plan *BookActed, t *book.Transaction, n *NewTransaction) error {
+	p, err := v.unusedApproval(n.Proposal)
+	if err != nil {
+		return err
 	}
 
 	t.Type = p.Type

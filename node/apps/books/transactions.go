@@ -42,6 +42,11 @@ func (v *bookView) transaction(plan *BookActed, given *NewTransaction) (*book.Tr
 		return nil, err
 	}
 	switch {
+	case n.Proposal != "" && v.inBatch && n.Debt == DebtRepay && n.hasAmount():
+		if err := v.singleMove(plan, t, &n, asset); err != nil {
+			return nil, err
+		}
+		return t, v.useApprovalOfWhole(plan, t, n.Proposal)
 	case n.Proposal != "" && (n.hasAmount() || n.From+n.To+n.Fund+n.ToFund+n.Type != ""):
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "leave them out, or propose it again", "the proposal already fixes the type, amount, accounts and fund")
 	case n.Proposal != "":

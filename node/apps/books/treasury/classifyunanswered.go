@@ -73,7 +73,7 @@ func (c *classifier) settleExpected(l *line, d *decision, mentions fundMentions)
 	if l.Kind == bank.KindPayment {
 		c.matchExpected(l, d, mentions)
 	}
-	if d.by != ByMatch {
+	if d.by != ByMatch && !l.PaysNoDebt {
 		c.matchDebts(l, d, mentions)
 	}
 }

@@ -1,6 +1,7 @@
 package treasury
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
 )
@@ -100,9 +102,36 @@ func (c *Checked) addPayees() {
 }
 
 // recipientEntry returns the index of the entry that holds the private name of a single transaction's
-// recipient, or -1.
+// or proposal's recipient, or -1.
 func recipientEntry(a *books.BookAct, entries []privateEntry) int {
-	return slices.IndexFunc(entries, func(e privateEntry) bool { return a.Post != nil && e.ID.String() == a.Post.Recipient })
+	n := cmp.Or(a.Post, a.Propose)
+	return slices.IndexFunc(entries, func(e privateEntry) bool { return n != nil && e.ID.String() == n.Recipient })
+}
+
+// openDebtWarnings warns if a proposal of new spending is to a payee who has open debts. Booked by
+// hand, it would leave them open.
+func (t *Treasury) openDebtWarnings(ctx context.Context, a *books.BookAct, payee string, p problem.Progress) ([]string, error) {
+	b, err := t.Books.Balance(ctx, books.BookQuestion{Book: a.Book}, p)
+	if err != nil {
+		return nil, err
+	}
+	n := a.Propose
+	debtAccounts := slices.DeleteFunc(slices.Clone(b.Accounts), func(a books.BookAccount) bool { return !a.Class.Owed() })
+	isTarget := func(a books.BookAccount) bool { return n.To != "" && books.Names(n.To, a.ID, a.Label) }
+	paysDebt := n.Debt != "" || n.Settles != "" || slices.ContainsFunc(debtAccounts, isTarget)
+	if paysDebt || len(debtAccounts) == 0 {
+		return nil, nil
+	}
+
+	open, _, err := t.openItems(ctx, b, p)
+	isPayees := func(o books.ReportLine) bool {
+		return o.What == string(report.Owes) && o.Units > 0 && nameWords(o.Who) == nameWords(payee)
+	}
+	if err != nil || !slices.ContainsFunc(open, isPayees) {
+		return nil, err
+	}
+	return []string{"its payee has open debts. If this payment is for them, book it from the bank statement, " +
+		"where you can choose the debts. Booked by hand, it is new spending and the debts stay open"}, nil
 }
 
 // withApprovedPayee rewrites a refused transaction so that it uses the private ID of an approved proposal

@@ -69,6 +69,9 @@ type lineState struct {
 	LeftOut  string   `json:"left_out,omitempty"` // leftOutForGood or leftOutOfPlan
 	Distinct bool     `json:"distinct,omitempty"` // a person rejected the suggested match
 	Question string   `json:"question,omitempty"` // why only a person may book it
+	// PaysNoDebt is set with Distinct if the rejected match was with debts. The line may still be an
+	// approved payment or settle a promise.
+	PaysNoDebt bool `json:"pays_no_debt,omitempty"`
 	// Repeats is the reference of a feed line that may be the same payment.
 	Repeats string `json:"repeats,omitempty"`
 	Doubt   doubt  `json:"doubt,omitempty"`

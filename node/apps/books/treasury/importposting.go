@@ -1,6 +1,7 @@
 package treasury
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -37,6 +38,8 @@ func (w *writer) addAct(l *line, d *decision) string {
 		return why
 	}
 
+	whole, citing := w.approvalOfWhole(l, d.parts(), amounts)
+
 	// An interrupted import may have written some of the parts already.
 	written := slices.Clone(w.account.parts[l.ref])
 	for i, part := range slices.Backward(d.parts()) {
@@ -54,13 +57,20 @@ func (w *writer) addAct(l *line, d *decision) string {
 		if i > 0 {
 			ref = w.partRef(ref)
 		}
-		w.addPart(&act, part, amounts[i], ref)
+		var approval *Proposal
+		if i == citing {
+			approval = whole
+		}
+		w.addPart(&act, part, amounts[i], ref, approval)
 		if note := w.confirmation(l, part, ref); note != nil && d.by == ByPerson {
 			act.notes = append(act.notes, note)
 		}
 	}
 	if len(written) > 0 {
 		return "some of its parts are in the book already. Split it as before, or reverse the import"
+	}
+	if whole != nil {
+		act.spent = 0
 	}
 
 	told.Fee = d.What == AsFee
@@ -72,15 +82,21 @@ func (w *writer) addAct(l *line, d *decision) string {
 	return ""
 }
 
-func (w *writer) addPart(act *bankAct, a Answer, units int64, ref string) {
+// addPart adds the transaction for one part of a line. whole is the approved payment of the whole line
+// if this part is to use it up, and otherwise nil.
+func (w *writer) addPart(act *bankAct, a Answer, units int64, ref string, whole *Proposal) {
 	post := w.transaction(act.line.Date, units, &a, ref)
-	if approved := w.approvedFor(a, units); approved != nil {
+	approved := cmp.Or(whole, w.approvedFor(a, units))
+	switch {
+	case whole != nil:
+		post.Proposal = whole.BookProposal.ID.String()
+	case approved != nil:
 		post = &books.NewTransaction{Ref: ref, Date: post.Date, Proposal: approved.BookProposal.ID.String(), Settles: approved.Settles}
-		if approved.Recipient != "" && !approved.RecipientOfDebt { // The proposal's payee is kept.
-			a.Who = ""
-		}
-	} else if units < 0 && post.Type != string(book.Transfer) {
+	case units < 0 && post.Type != string(book.Transfer):
 		act.spent -= units
+	}
+	if approved != nil && approved.Recipient != "" && !approved.RecipientOfDebt { // The proposal's payee is kept.
+		a.Who = ""
 	}
 
 	// The book lets only a holding account reduce a card's debt, so a shop's credit passes through one.

@@ -70,8 +70,24 @@ func (a Answer) changed(by Answer, line *ImportedLine) Answer {
 	return parts[0].And(parts[1:]...)
 }
 
+// rejection is the kind of match that a person has rejected for a line.
+type rejection int
+
+const (
+	rejectsMatch rejection = iota + 1
+	rejectsDebts
+)
+
+// rejectionOf returns what a person rejects by answering a line's question with no.
+func rejectionOf(l *ImportedLine) rejection {
+	if l.Debts != nil {
+		return rejectsDebts
+	}
+	return rejectsMatch
+}
+
 // resolve returns the answers by line, and the lines whose match is rejected.
-func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct map[string]bool, err error) {
+func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct map[string]rejection, err error) {
 	if d.Rows != nil {
 		return resolveRows(d.Rows, inbox)
 	}
@@ -85,7 +101,7 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 		return d.Plan, nil, nil
 	}
 	answers = map[string]Answer{}
-	distinct = map[string]bool{}
+	distinct = map[string]rejection{}
 	maps.Copy(answers, d.Plan)
 	for i, id := range slices.Concat(d.Accept, d.Reject) {
 		// These are not groups of lines, so Decide handles them separately.
@@ -108,7 +124,7 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 			switch l := g.Lines[j].withoutHistory(); {
 			case len(d.Only) > 0 && !slices.Contains(d.Only, l.bankRef) && !slices.Contains(d.Only, l.Ref):
 			case rejected:
-				distinct[l.bankRef] = true
+				distinct[l.bankRef] = rejectionOf(l)
 			case d.Change == Answer{}:
 				answers[l.bankRef] = l.Answer.changed(d.Change, l).Since(l.mark)
 			default:
@@ -197,7 +213,11 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	out.Inbox = *inbox
 	out.Matched = max(0, waited-out.Waiting-out.Booked-out.Skipped)
 	if n := len(out.Refused); n > 0 {
-		return out, problem.Refuse(problem.ClassBad, "wrong-lines", "they are still in the inbox",
+		hint := "they are still in the inbox"
+		if n == 1 {
+			hint = "it is still in the inbox"
+		}
+		return out, problem.Refuse(problem.ClassBad, "wrong-lines", hint,
 			"%s cannot be booked as answered: %s", problem.Plural(n, "line", "lines"), out.Refused[0].Why)
 	}
 	return out, nil
@@ -206,7 +226,7 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 // decideAccount books the answered lines of one account, and removes their answers. It reports whether
 // some answers remain, because their lines follow others that still wait.
 func (t *Treasury) decideAccount(
-	ctx context.Context, d *Decisions, key accountKey, answers map[string]Answer, distinct map[string]bool, out *Decided, p problem.Progress,
+	ctx context.Context, d *Decisions, key accountKey, answers map[string]Answer, distinct map[string]rejection, out *Decided, p problem.Progress,
 ) (follows bool, err error) {
 	ix, err := t.indexInbox(ctx, d.BookQuestion, p)
 	if err != nil || ix.byLabel[key] == nil {
@@ -216,10 +236,11 @@ func (t *Treasury) decideAccount(
 	w.in.Answers = answers
 	w.once = d.Plan == nil
 	for _, l := range w.lines {
-		if distinct[l.ref] && l.Repeats != "" { // It is no repeat, but may still match a typed entry.
+		if rejected, ok := distinct[l.ref]; ok && l.Repeats != "" { // It is no repeat, but may still match a typed entry.
 			l.Repeats = ""
-		} else if distinct[l.ref] {
+		} else if ok {
 			l.Distinct = true
+			l.PaysNoDebt = rejected == rejectsDebts
 		}
 	}
 
@@ -266,6 +287,8 @@ func (out *Decided) count(lines []ImportedLine, answered []bool) {
 			}
 		case l.State == LineSkipped:
 			out.Skipped++
+		case l.Doubt == DoubtFollows && l.Transfer != "" && l.Units > 0:
+			// The line receives a payout, and is matched with it once the provider's line is booked.
 		case l.State == LineWrong && answered[i]:
 			out.Refused = append(out.Refused, *l)
 		}

@@ -25,10 +25,11 @@ func exactMatch(l *line, alias string, payees []*openDebt) *openDebt {
 }
 
 // mayBeExpected reports whether a line can settle something: it is not in the book, and nobody has
-// rejected a match for it.
+// rejected a match for it, except one with debts.
 func (c *classifier) mayBeExpected(l *line) bool {
 	isPlain := l.Kind == bank.KindPayment || l.Kind == bank.KindRefund
-	return isPlain && !l.Distinct && l.twin.grade == unrelated && !c.asksAboutRepeat(l)
+	isRejected := l.Distinct && !l.PaysNoDebt
+	return isPlain && !isRejected && l.twin.grade == unrelated && !c.asksAboutRepeat(l)
 }
 
 // reserveDebts deducts the answered lines from the debts, and then assigns the exact matches. Both
@@ -50,7 +51,7 @@ func (c *classifier) reserveDebts(lines []*line) {
 	for _, l := range lines {
 		_, answered := c.in.Answers[l.ref]
 		isLeftOut := c.in.LeaveRest || l.LeftOut != ""
-		if answered || isLeftOut || !c.mayBeExpected(l) {
+		if answered || isLeftOut || l.PaysNoDebt || !c.mayBeExpected(l) {
 			continue
 		}
 		ruled := c.applyRules(c.ruleSet, l)
@@ -67,28 +68,7 @@ func (c *classifier) reserveDebts(lines []*line) {
 // matchDebts lets a line settle the debt that matches it exactly. Otherwise it asks about the debts of
 // the line's payee, or else about those with the line's amount.
 func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
-	payees := c.debts.ofPayee(l, d.Who)
-	guessed := c.debts.guessed.ofPayee(l, d.Who)
-	if o := cmp.Or(c.debts.exact[l], exactMatch(l, d.Who, payees)); o != nil {
-		o.Units = 0
-		*d = decision{Answer: debtAnswer(o.OpenDebt, d.Who), by: ByMatch}
-		return
-	}
-	// A rule that gives one of these kinds, as for a loan's instalments, overrides the payee's
-	// debts.
-	if d.What == AsOwed || d.What == AsTransfer || d.What == AsFee {
-		payees = nil
-		guessed = nil
-	}
-	if mayPayGuessed(l, payees, guessed) {
-		if c.in.Review {
-			c.askAboutGuessedDebts(l, d, payees, guessed)
-			return
-		}
-		d.warning = onlyGuessed // scripts rely on such a line being booked
-	}
-	if len(payees) > 0 {
-		c.askAboutPayeesDebts(l, d, payees)
+	if c.matchPayeesDebts(l, d) || d.warning == otherAmounts {
 		return
 	}
 
@@ -104,7 +84,39 @@ func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 	}
 }
 
-const onlyGuessed = "it may settle a debt of its payee that reports only guess to be paid"
+// matchPayeesDebts is the part of matchDebts that looks at the debts of a line's payee. It reports
+// whether it has matched the line or made it wait. Otherwise it may set a warning.
+func (c *classifier) matchPayeesDebts(l *line, d *decision) bool {
+	payees := c.debts.ofPayee(l, d.Who)
+	guessed := c.debts.guessed.ofPayee(l, d.Who)
+	if o := cmp.Or(c.debts.exact[l], exactMatch(l, d.Who, payees)); o != nil {
+		o.Units = 0
+		*d = decision{Answer: debtAnswer(o.OpenDebt, d.Who), by: ByMatch}
+		return true
+	}
+	// A rule that gives one of these kinds, as for a loan's instalments, overrides the payee's
+	// debts.
+	if d.What == AsOwed || d.What == AsTransfer || d.What == AsFee {
+		payees = nil
+		guessed = nil
+	}
+	if mayPayGuessed(l, payees, guessed) {
+		if c.in.Review {
+			c.askAboutGuessedDebts(l, d, payees, guessed)
+			return true
+		}
+		d.warning = onlyGuessed // scripts rely on such a line being booked
+	}
+	if len(payees) > 0 {
+		c.askAboutPayeesDebts(l, d, payees)
+	}
+	return d.by == ByMatch
+}
+
+const (
+	onlyGuessed  = "it may settle a debt of its payee that reports only guess to be paid"
+	otherAmounts = "its payee has open debts of other amounts, but it settles none of them"
+)
 
 // mayPayGuessed reports whether a line's amount fits the guessed debts of its payee better than the
 // open ones. A guessed debt counts as paid only because reports guess so; see [debtIndex].
@@ -146,7 +158,7 @@ func (c *classifier) askAboutPayeesDebts(l *line, d *decision, debts []*openDebt
 		c.offerDebts(l, d, debts, nil)
 		d.ask(onlyLaterDebts)
 	case !c.in.Review: // scripts rely on such a line being booked
-		d.warning = "its payee has open debts of other amounts, but it settles none of them"
+		d.warning = otherAmounts
 		return
 	case len(earlier) == 1 && earlier[0].available() > l.size():
 		c.offerDebts(l, d, debts, earlier)

@@ -20,6 +20,17 @@ type expectedItem struct {
 	debt     *openDebt // the debt that the approved payment settles, or nil
 	byAge    bool      // The approved payment fits several debts, and names none.
 	taken    bool
+
+	// inDebtAccount is set if the approved payment goes to an account for debts or loans.
+	inDebtAccount bool
+}
+
+// mayPay reports whether booking the item can settle one of some debts.
+func (item *expectedItem) mayPay(debts []*openDebt) bool {
+	if item.debt != nil {
+		return slices.Contains(debts, item.debt)
+	}
+	return item.inDebtAccount
 }
 
 // loadExpected lists the items that a line of the account can settle, by amount.
@@ -47,10 +58,11 @@ func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error
 	if err := c.loadApproved(ctx, p); err != nil {
 		return err
 	}
+	debtAccounts := c.accounts(book.Liability, book.Receivable)
 	for i := range c.approved {
 		p := &c.approved[i]
 		units := c.unitsOf(p)
-		item := &expectedItem{proposal: p}
+		item := &expectedItem{proposal: p, inDebtAccount: slices.Contains(debtAccounts, p.Moves[0].To)}
 		item.Answer = Answer{
 			What:     AsPayment,
 			Who:      p.Payee,
@@ -181,6 +193,25 @@ func (c *classifier) approvedFor(a Answer, units int64) *Proposal {
 	return nil
 }
 
+// takeApprovalOfWhole returns the approved payment that covers all parts of a split line, or nil. It
+// has the line's amount, names no debt, and is to the payee of the debt that part settles.
+func (c *classifier) takeApprovalOfWhole(l *line, part Answer) *Proposal {
+	debt := c.debts.named(part)
+	if debt == nil || debt.incoming || debt.isCredit {
+		return nil
+	}
+	for _, item := range c.expected[l.Units] {
+		if item.taken || item.proposal == nil || item.proposal.Settles != "" || item.Who == "" {
+			continue
+		}
+		if nameWords(item.Who) == nameWords(debt.Who) || gradeName(item.Who, l, "") == exact {
+			item.taken = true
+			return item.proposal
+		}
+	}
+	return nil
+}
+
 // approvedNamed returns the approved payment whose ID starts with prefix, or nil.
 func (c *classifier) approvedNamed(prefix string) *Proposal {
 	for i := range c.approved {
@@ -195,10 +226,16 @@ const onlyAmount = "only its amount shows which pledge, commitment or bill it se
 
 // matchExpected matches a line with an approved payment, a pledge or a commitment of the same amount.
 func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) {
+	if len(c.expected[l.Units]) == 0 {
+		return
+	}
+	payeesDebts := c.debts.ofPayee(l, d.Who)
 	m := best(c.expected[l.Units], func(item *expectedItem) grade {
 		g := gradeName(item.Who, l, d.Who)
 		switch {
 		case item.taken, c.debts.exact[l] != nil && c.debts.exact[l] != item.debt:
+			return unrelated
+		case l.PaysNoDebt && item.mayPay(payeesDebts):
 			return unrelated
 		case g == exact && item.What != AsGift:
 			return g
@@ -216,6 +253,9 @@ func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) 
 	if m.grade == unrelated {
 		return
 	}
+	if c.askAboutDebtsFirst(l, d, m.found[0], payeesDebts) {
+		return
+	}
 	isPledge := m.found[0].What == AsGift
 	isAmbiguous := m.tied && (m.grade == likely || isPledge)
 	if isAmbiguous && !c.in.Review {
@@ -223,8 +263,12 @@ func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) 
 	}
 
 	item, ruled := m.found[0], d.Answer
+	debtWarning := ""
+	if d.warning == onlyGuessed || d.warning == otherAmounts {
+		debtWarning = d.warning
+	}
 	item.taken = m.grade > doubtful
-	*d = decision{Answer: item.Answer, by: ByMatch}
+	*d = decision{Answer: item.Answer, by: ByMatch, warning: debtWarning}
 	d.Who = ruled.Who
 	if item.debt != nil && item.taken && c.debts.exact[l] == nil {
 		item.debt.Units -= l.size()
@@ -255,6 +299,25 @@ func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) 
 	case item.proposal != nil:
 		d.remark = "it is the approved payment " + item.Settles
 	}
+}
+
+// askAboutDebtsFirst asks about the debts of a line's payee before the line is matched with an item
+// that settles none of them, which could count the same money twice. It reports whether it has asked.
+// A pledge or commitment gives way only to debts that add up to the line.
+func (c *classifier) askAboutDebtsFirst(l *line, d *decision, item *expectedItem, debts []*openDebt) bool {
+	if l.PaysNoDebt || item.mayPay(debts) {
+		return false
+	}
+	if item.proposal == nil && debtsAddingUpTo(debts, l.size()) == nil {
+		return false
+	}
+	if !c.matchPayeesDebts(l, d) {
+		return false
+	}
+	if d.why != "" {
+		d.why += "; if it settles no debt, it may settle " + item.Settles + ", which has its amount"
+	}
+	return true
 }
 
 // gradePledge refines the comparison of a pledge's donor with a line.

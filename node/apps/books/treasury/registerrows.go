@@ -112,9 +112,9 @@ func (a RowAnswer) keepsTransfer(l *ImportedLine) bool {
 
 // resolveRows is [Decisions.resolve] for rows. Incomplete ones keep waiting. Lines that no longer wait
 // are ignored, so sending a form twice does no harm.
-func resolveRows(rows map[string]RowAnswer, inbox *Inbox) (answers map[string]Answer, distinct map[string]bool, err error) {
+func resolveRows(rows map[string]RowAnswer, inbox *Inbox) (answers map[string]Answer, distinct map[string]rejection, err error) {
 	answers = map[string]Answer{}
-	distinct = map[string]bool{}
+	distinct = map[string]rejection{}
 	for _, g := range inbox.Groups {
 		for i := range g.Lines {
 			l := &g.Lines[i]
@@ -124,7 +124,7 @@ func resolveRows(rows map[string]RowAnswer, inbox *Inbox) (answers map[string]An
 				return nil, nil, problem.Refuse(problem.ClassNotFound, "inbox-changed", "check it, and add the lines again",
 					"the line of %v for %s has changed since it was shown; nothing was written", l.Date, l.Amount)
 			case row.Reject && row.Debts == "":
-				distinct[l.bankRef] = true
+				distinct[l.bankRef] = rejectionOf(l)
 			case row.Debts != "":
 				refs := strings.Split(row.Debts, "\n")
 				chosen := slices.DeleteFunc(slices.Clone(l.Debts), func(o OpenDebt) bool { return !slices.Contains(refs, o.Ref) })

@@ -2,9 +2,11 @@ package statements
 
 import (
 	"slices"
+	"strings"
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/frontend/console/bookpage"
 )
 
@@ -21,6 +23,11 @@ type answerPage struct{ bookpage.View }
 // AnswerFields returns the fields for an answer.
 func (d answerPage) AnswerFields(a treasury.Answer, id string) answerFields {
 	return answerFields{Answer: a, Book: d.View, ID: id}
+}
+
+// NeedsApproval reports whether a problem is that a split line needs an approval. p may be nil.
+func (answerPage) NeedsApproval(p *problem.Problem) bool {
+	return p != nil && strings.Contains(p.Message, treasury.AboveLimit)
 }
 
 // kind is a classification of a line, with its text key.

@@ -1,0 +1,177 @@
+package books_test
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
+)
+
+// builderBook has an approval limit of 80, and a builder's bills of 50 and 45.
+type builderBook struct {
+	*network
+	treasury *treasury.Treasury
+	deriver  vault.Deriver
+}
+
+var reliefBook = books.BookQuestion{Book: "Relief"}
+
+func newBuilderBook(t *testing.T) *builderBook {
+	deriver, err := vault.NewDeriver([]byte("seed"))
+	nodetest.Must(t, err)
+	b := &builderBook{network: reliefNetwork(t), treasury: treasurytest.New(t), deriver: deriver}
+	b.treasury.Books = b.books["alice"]
+
+	b.act("alice", posting("donation", "G2", "2026-01-10", "500"),
+		books.BookAct{Account: &books.NewAccount{Label: "Bills", Class: "liability", Asset: "USD/2"}})
+	for _, amount := range []string{"50", "45"} {
+		bill := &books.NewTransaction{Debt: books.DebtBill, Ref: "B" + amount, Date: "2026-01-11", Amount: amount}
+		b.actFor("Best Builders", books.BookAct{Post: bill})
+	}
+	return b
+}
+
+// actFor writes an act with a private payee, and returns its warnings.
+func (b *builderBook) actFor(payee string, a books.BookAct) string {
+	b.t.Helper()
+	a.Book = "Relief"
+	done, err := b.treasury.Act(b.t.Context(), a, treasury.Private{Recipient: &vault.Person{Name: payee}}, nil)
+	nodetest.Must(b.t, err)
+	return strings.Join(done.Warnings, "\n")
+}
+
+// approveSpending has a payment approved that names no debt.
+func (b *builderBook) approveSpending(payee, amount string) {
+	b.t.Helper()
+	proposal := &books.NewTransaction{Type: "payment", Amount: amount, Category: "Repairs", Purpose: "the roof"}
+	warnings := b.actFor(payee, books.BookAct{Propose: proposal})
+	if warns := strings.Contains(warnings, "open debts"); warns != (payee == "Best Builders") {
+		b.t.Errorf("the proposal to %s has the warnings %q", payee, warnings)
+	}
+	b.approve()
+}
+
+// importLine imports a payment to the builder.
+func (b *builderBook) importLine(date, amount string, review bool) treasury.ImportedLine {
+	b.t.Helper()
+	in := treasury.Importing{BookQuestion: reliefBook, Account: "Bank", Review: review}
+	file := strings.NewReader("date,payee,description,amount\n" + date + ",Best Builders,invoices,-" + amount + "\n")
+	out, err := b.treasury.Import(b.t.Context(), in, file, bank.Mapping{Out: "-"}, &b.deriver, nil)
+	if out == nil {
+		b.t.Fatal(err)
+	}
+	return out.Lines[0]
+}
+
+func (b *builderBook) decide(d treasury.Decisions) error {
+	d.BookQuestion = reliefBook
+	d.Deriver = &b.deriver
+	_, err := treasury.Decide(b.t.Context(), b.treasury, d, nil)
+	return err
+}
+
+func (b *builderBook) bookUneditedPlan() error {
+	b.t.Helper()
+	inbox, err := treasury.ListInbox(b.t.Context(), b.treasury, reliefBook, nil)
+	nodetest.Must(b.t, err)
+	var plan bytes.Buffer
+	nodetest.Must(b.t, inbox.Plan(&plan))
+	answers, err := treasury.ReadPlan(&plan)
+	nodetest.Must(b.t, err)
+	return b.decide(treasury.Decisions{Plan: answers})
+}
+
+// answerRow answers the register's only waiting row.
+func (b *builderBook) answerRow(answer treasury.RowAnswer) error {
+	b.t.Helper()
+	r, err := treasury.ReadRegister(b.t.Context(), b.treasury, treasury.RegisterQuestion{BookQuestion: reliefBook})
+	nodetest.Must(b.t, err)
+	if len(r.Waiting) != 1 {
+		b.t.Fatalf("%d lines wait, want 1", len(r.Waiting))
+	}
+	answer.Seen = r.Waiting[0].Seen
+	return b.decide(treasury.Decisions{Rows: map[string]treasury.RowAnswer{r.Waiting[0].BankRef(): answer}})
+}
+
+// expect checks the number of open bills and of unused proposals, and that the book has no breach.
+func (b *builderBook) expect(bills, proposals int) {
+	b.t.Helper()
+	owed, err := b.treasury.Owed(b.t.Context(), books.ReportQuestion{BookQuestion: reliefBook}, nil)
+	nodetest.Must(b.t, err)
+	b.sync()
+	check := b.check("bob")
+	if len(owed.Lines) != bills || len(check.Proposed) != proposals || len(check.Breaches) > 0 {
+		b.t.Errorf("owed: %+v, want %d; proposed: %+v, want %d; breaches: %+v",
+			owed.Lines, bills, check.Proposed, proposals, check.Breaches)
+	}
+}
+
+func TestApprovalOfTheWholeSettlesSeveralBills(t *testing.T) {
+	t.Parallel()
+	for name, confirm := range map[string]func(*builderBook) error{
+		"plan":     (*builderBook).bookUneditedPlan,
+		"accepted": func(b *builderBook) error { return b.answerRow(treasury.RowAnswer{Accept: true}) },
+		"ticked":   func(b *builderBook) error { return b.answerRow(treasury.RowAnswer{Debts: "B50\nB45"}) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := newBuilderBook(t)
+			b.importLine("2026-02-01", "95", true)
+			if err := confirm(b); err == nil || !strings.Contains(err.Error(), "approval limit") {
+				t.Fatalf("without an approval: %v", err)
+			}
+
+			b.approveSpending("Best Builders", "95")
+			nodetest.Must(t, confirm(b))
+			b.expect(0, 0)
+		})
+	}
+}
+
+func TestApprovalForAnotherPayeeSettlesNoBills(t *testing.T) {
+	t.Parallel()
+	b := newBuilderBook(t)
+	b.approveSpending("Land Lord", "95")
+	b.importLine("2026-02-01", "95", true)
+	if err := b.bookUneditedPlan(); err == nil {
+		t.Error("the unedited plan books the line")
+	}
+	b.expect(2, 1)
+}
+
+func TestApprovalDoesNotHideOpenBills(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		amount string
+		review bool
+		waits  bool
+	}{
+		"their sum, in a review":      {"95", true, true},
+		"their sum, in a script":      {"95", false, true},
+		"another amount, in a review": {"99", true, true},
+		"another amount, in a script": {"99", false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := newBuilderBook(t)
+			b.approveSpending("Best Builders", c.amount)
+
+			line := b.importLine("2026-02-01", c.amount, c.review)
+			if waits := len(line.Debts) == 2; waits != c.waits {
+				t.Fatalf("the line is %+v", line)
+			}
+			if c.waits { // The line pays none of the bills, so it is the approved spending.
+				nodetest.Must(t, b.answerRow(treasury.RowAnswer{Reject: true}))
+			} else if !strings.Contains(line.Remark, "open debts") {
+				t.Errorf("the remark is %q", line.Remark)
+			}
+			b.expect(2, 0)
+		})
+	}
+}
