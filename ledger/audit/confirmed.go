@@ -81,7 +81,7 @@ func (c *chain) note(l *logState, e *ledger.Entry, valid bool) {
 
 	row := make([]byte, 0, max(entryBytes, positionBytes))
 	for _, s := range e.Header.Seen {
-		c.log(s.Origin) // so that a cited log is reported if it has no head
+		c.log(s.Origin) // the count may look up any cited log
 		if c.disputed(s.Origin, s.Seq) {
 			said.hashes[said.cited.rows] = s.Hash
 		}

@@ -301,7 +301,8 @@ func (a *datastoreAudit) checkHeads(c *chain) {
 		}
 	}
 	for _, l := range c.order {
-		if _, ok := c.expected[l.Origin]; !ok {
+		// A log that is only cited, or that has only side branches, has no head.
+		if _, hasHead := c.expected[l.Origin]; !hasHead && l.next > 0 {
 			r.where(raw.LogKey(l.Origin), ReasonMissing, "this log has entries but no head")
 		}
 	}

@@ -375,6 +375,34 @@ func TestFrozenWithoutLog(t *testing.T) {
 	must(t, s.Close())
 }
 
+// TestLogWithOnlySideBranches: if the evidence of a fork at entry 0 arrives first, the store can hold
+// entries of that log on side branches alone, and then has no head for it. The final ledger of an
+// earlier network is fetched in that order.
+func TestLogWithOnlySideBranches(t *testing.T) {
+	t.Parallel()
+	for name, begin := range map[string]func(testing.TB) *story{"plain": newStory, "cosigned": newCosignedStory} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := begin(t)
+			d := storetest.NewMemory()
+			s := openStore(t, d, m.genesis)
+
+			first := m.put("trudy", emptyLog("trudy"))
+			ev, err := proof.Fork(m.genesis, first, m.put("trudy", emptyLog("trudy")))
+			must(t, err)
+			_, err = s.AddEvidence(t.Context(), ev)
+			must(t, err)
+			_, err = s.IngestDisputed(t.Context(), first, m.put("alice", emptyLog("alice"), first))
+			must(t, err)
+
+			if report := sameDigest(t, d, s); report.Disputed != 1 {
+				t.Errorf("got %d disputed entries, want 1", report.Disputed)
+			}
+			must(t, s.Close())
+		})
+	}
+}
+
 func keysUnder(t testing.TB, d store.Datastore, prefix string) (keys []string) {
 	for pair, err := range d.Scan(t.Context(), prefix, prefix+"\xff") {
 		must(t, err)
