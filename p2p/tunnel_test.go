@@ -79,6 +79,31 @@ func TestStrangerInTheTunnel(t *testing.T) {
 	}
 }
 
+func TestPartyBehindATunnel(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Doc("office", "partner"))
+	listed := peer.AddrInfo{ID: ledgertest.Origin("listed").PeerID()}
+	office := p2ptest.Start(t, g, "office", p2p.Options{Alone: true, Peers: []peer.AddrInfo{listed}})
+	viaTunnel := []peer.AddrInfo{tunnelTo(t, office, "127.0.0.1")}
+
+	// The partner has no address, so only a circuit leads to it.
+	partner := p2ptest.Start(t, g, "partner", p2p.Options{Peers: viaTunnel, Listen: []string{}}).Host().ID()
+
+	stranger := p2ptest.Start(t, g, "stranger", p2p.Options{Peers: viaTunnel})
+	p2ptest.WaitFor(t, "the cause", []*p2ptest.Node{office, stranger}, func() bool {
+		stranger.Survey()
+		return stranger.BehindTunnel(partner) == office.Host().ID()
+	})
+
+	auditor := p2ptest.Start(t, g, "listed", p2p.Options{Peers: viaTunnel})
+	p2ptest.WaitFor(t, "a circuit", []*p2ptest.Node{office, auditor}, func() bool {
+		auditor.Survey()
+		return slices.ContainsFunc(auditor.Peers(), func(p p2p.PeerInfo) bool {
+			return p.ID == partner && p.Via == office.Host().ID()
+		})
+	})
+}
+
 func TestTunnelLimitsEachClient(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("club"))
