@@ -119,7 +119,7 @@ func (res *auditResult) rows() [][2]string {
 	read, entries := r.Entries, fmt.Sprint(r.Entries)
 	if r.Incremental != nil {
 		read -= r.Incremental.Skipped
-		entries += fmt.Sprintf(", of which this audit read %d; earlier ones checked the rest", read)
+		entries += fmt.Sprintf(", of which this audit read %d; earlier audits checked the rest", read)
 	}
 	rate := float64(read) / max(r.Duration.Seconds(), 1e-6)
 	rows := [][2]string{{"audited", res.path}, {"source", r.Source}}

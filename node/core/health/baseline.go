@@ -16,7 +16,8 @@ func TrustedBaseline(data string, network ledger.Hash, auditor string, oldest ti
 	case SeenDamageWarnings(data) != nil, DamageWarnings(NewAudits(data)) != nil:
 		return last, errors.New("there has been a sign of damage since the last clean audit")
 	case !ok:
-		return last, errors.New("no check has done so since this ledger was created, rebuilt, restored or imported into")
+		return last, errors.New("no check has done so since pyvnode was upgraded, " +
+			"or since this ledger was created, rebuilt, restored or imported into")
 	case last.Auditor != auditor:
 		return last, errors.New("the last full audit was by another release, or of another copy of this directory")
 	case !isSince(last.Time, oldest):
