@@ -118,6 +118,7 @@ func (n *stubNetwork) Host() host.Host { return n.host }
 
 func (*stubNetwork) Tunnel() *tunnel.Tunnel       { return nil }
 func (*stubNetwork) Survey()                      {}
+func (*stubNetwork) BehindTunnel(peer.ID) peer.ID { return "" }
 func (*stubNetwork) AnsweredBy(_, _ peer.ID) bool { return false }
 func (n *stubNetwork) Meet([]peer.AddrInfo)       {}
 

@@ -40,6 +40,7 @@ type Network interface {
 	Host() host.Host
 	Tunnel() *tunnel.Tunnel
 	Survey()
+	BehindTunnel(party peer.ID) peer.ID
 	AnsweredBy(id, other peer.ID) bool
 	Meet(peers []peer.AddrInfo)
 	EnrolSuccessor(context.Context, *handover.Chain)

@@ -185,6 +185,7 @@ func (n *Node) Peers() (all []health.Peer) {
 func (n *Node) SyncState() health.SyncState {
 	n.net.Survey()
 	s := health.SyncStateOf(n.net.Overview(), n.net.Peers(), &n.ledger.Genesis().Rules)
+	s.NoteTunnels(n.net.BehindTunnel)
 	s.Earlier = n.history.missing || n.parties.Chain().Last().Network() != n.ledger.Genesis().Network()
 	s.EarlierEntries = n.history.fetched.Load()
 	if s.Earlier && s.Obstacle == "" {

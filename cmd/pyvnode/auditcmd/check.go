@@ -125,18 +125,23 @@ func runCheck(ctx context.Context, a *cli.App, sync cli.SyncFunc, f checkFlags) 
 	if res.report.Digest != nil {
 		answers.Digest = *res.report.Digest
 	}
+	if g, err := a.OwnGenesis(); err == nil { // the audit reports an unreadable document
+		answers.Rules = &g.Rules
+	}
 	res.checks.Compared = answers.Matching() > 0
 	res.checks.Unanimous = answers.Unanimous()
 	res.checks.Grew = answers.CopyGrew()
 	res.judge(a)
 
 	res.Check = health.Conclude(res.Verdict, answers, time.Now())
+	warnings := res.Check.Warnings()
 	if silent := a.Quiet && !a.JSON() && res.Check.Result == health.CheckPassed; !silent {
 		if err := res.print(a); err != nil {
 			return err
 		}
+		warnings = res.Check.WarningsAfterReport()
 	}
-	for _, w := range res.Check.Warnings() {
+	for _, w := range warnings {
 		a.PrintWarning(w)
 	}
 	return res.Check.Err(a.Config.Data())
@@ -171,7 +176,8 @@ func parseAge(flag, text string) (time.Duration, error) {
 		}
 	}
 	if err != nil || age < 0 {
-		return 0, terminal.UsageError(fmt.Sprintf("%s %q is not a length of time", flag, text), "give one such as 90m, 36h or 7d")
+		return 0, terminal.UsageError(fmt.Sprintf("%s %q is not a length of time", flag, text),
+			"give whole days, such as 7d, or hours and minutes, such as 36h or 90m")
 	}
 	return age, nil
 }
@@ -200,6 +206,7 @@ func collectAnswers(ctx context.Context, a *cli.App, sync cli.SyncFunc, trust cl
 		return cmp.Or(failed, err)
 	case failed == nil:
 		answers.Parties = append([]health.PartySync{}, result.State.Parties...)
+		answers.Self = result.Status.ID
 		answers.Disk = result.Status.DiskWarning()
 	case ctx.Err() != nil, errors.As(failed, new(*records.WrongGenesisError)), errors.As(failed, new(*terminal.Failure)):
 		return failed
@@ -242,11 +249,14 @@ func acknowledgeUncounted(ctx context.Context, a *cli.App, res *auditResult, ids
 
 func printCheck(w io.Writer, c *health.Check) (err error) {
 	for _, p := range c.Parties {
-		label := "reached"
+		line := "reached: " + p.Sentence()
 		if !p.Reached {
-			label = "NOT reached"
+			line = "NOT " + line
 		}
-		err = errors.Join(err, terminal.PrintLine(w, "%s: %s", label, p.Sentence()))
+		if !p.Reached && !p.Answered.IsZero() {
+			line += ", but did not answer this time"
+		}
+		err = errors.Join(err, terminal.PrintLine(w, "%s", line))
 	}
 	return errors.Join(err, terminal.PrintLine(w, "%s", c.Summary))
 }

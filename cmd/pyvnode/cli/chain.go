@@ -161,9 +161,14 @@ func (a *App) warnIncomplete(warnings []health.Warning) {
 func (a *App) PrintWarning(w health.Warning) {
 	if a.JSON() {
 		a.Log.Warn(w.Message, "reason", w.Reason, "hint", w.Hint)
-	} else {
-		_ = terminal.Pairs(a.Stderr, [2]string{"WARNING", w.Message}, [2]string{"", w.Hint}) // nowhere to report a failure
+		return
 	}
+
+	rows := [][2]string{{"WARNING", w.Message}}
+	if w.Hint != "" {
+		rows = append(rows, [2]string{"", w.Hint})
+	}
+	_ = terminal.Pairs(a.Stderr, rows...) // nowhere to report a failure
 }
 
 // WarnOfSuspension warns if the node refuses readers that its access records admit.

@@ -109,6 +109,32 @@ wait $first || { cat first; exit 1; }
 wait $second || { cat second; exit 1; }
 [ "$(cat first out | grep -c WARN)" = 0 ]
 `,
+	"quiet check of an overdrawn book": `
+club book create Main
+club book account Main Bank --class holding --asset USD/2
+club book account Main Costs --class spending --asset USD/2
+club book fund Main General
+exits 0 auditor check --quiet
+[ ! -s out ]
+
+club book pay Main 5000.00 --from Bank --fund General
+exits 0 auditor check
+counted=$(grep -o 'see the [0-9]* warning' out | tr -dc 0-9)
+[ "$(grep -c '^WARNING' out)" = 0 ] # the report has them, so they are not repeated
+exits 0 auditor check --quiet
+says 'WARNING book "Main": .*Bank'
+[ "$(grep -c '^WARNING' out)" = "$counted" ]
+`,
+	"acknowledged fork of the only party": `
+club put --kind gift amount=500
+exits 0 auditor check
+go_back
+soon writes 50
+exits 4 auditor check
+auditor evidence acknowledge "$(club identity)"
+exits 0 auditor check --quiet
+says 'WARNING no party can write to this network any more'
+`,
 	"only new entries": `
 hourly() { exits "${1:-0}" auditor check --full-every 1d; }
 continues() { hourly; says 'PASSED as of .* UTC.*; last full audit on .* UTC, and older entries were not read again'; }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/libp2p/go-libp2p/core/peer"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
 	"pyvnode/node/base/problem"
@@ -24,6 +26,8 @@ const (
 // Answers describes the parties' answers to a sync, and how recent an auditor needs them to be.
 type Answers struct {
 	Parties []PartySync
+	Self    peer.ID       // the node that asked
+	Rules   *ledger.Rules // of the current network; nil if they are unreadable
 	// Digest is the digest of the audited copy, or zero if the audit could not compute it.
 	Digest  ledger.Hash
 	Needed  int              // see [AnswersNeeded]
@@ -109,6 +113,7 @@ type Check struct {
 	hint         string
 	toDo         *problem.ToDo
 	disk         *Warning // why the node cannot store entries; nil if Unchecked already has that reason
+	halted       *Warning // see haltedWarning
 	acknowledged int      // the number of uncounted ballots and books that the user has acknowledged
 }
 
@@ -121,6 +126,7 @@ func Conclude(v *Verdict, answers Answers, now time.Time) *Check {
 		Unchecked: []string{},
 		verdict:   v,
 		disk:      answers.Disk,
+		halted:    haltedWarning(answers.Rules, v.checks.Report.Frontier),
 	}
 	c.checkAnswers(answers)
 	c.checkCoverage(v)
@@ -196,7 +202,9 @@ func (c *Check) checkAnswers(a Answers) {
 	case len(a.Parties) == 0:
 		c.cannot("the network has no other party to compare with", "run the check on an auditor's node, or only audit this copy")
 	case len(a.Parties) < c.Needed:
-		c.cannot(fmt.Sprintf("%d parties must answer, but there are only %d others", c.Needed, len(a.Parties)), "ask for fewer", "parties", "NUMBER")
+		others := problem.Plural(len(a.Parties), "other party", "other parties")
+		c.cannot(fmt.Sprintf("%d parties must answer, but the network has only %s", c.Needed, others),
+			"ask for fewer", "parties", "NUMBER")
 	case a.Disk != nil: // honest parties look different to a node that cannot store their entries
 		c.cannot("this node cannot store the parties' entries: "+a.Disk.Message, a.Disk.Hint)
 		c.disk = nil
@@ -229,6 +237,7 @@ func (c *Check) explainShortfall(a Answers) {
 
 	lenient := a
 	lenient.Oldest = c.Time.AddDate(0, 0, -suggestedAgeDays)
+	hidden := slices.IndexFunc(missing, PartySync.isHidden)
 
 	switch {
 	case slices.ContainsFunc(missing, func(p PartySync) bool { return p.Result == ResultRefused }):
@@ -237,6 +246,10 @@ func (c *Check) explainShortfall(a Answers) {
 		c.cannot(why, "ask those parties why: they may have founded a successor network, or gone back to an old copy")
 	case slices.ContainsFunc(missing, PartySync.Declined):
 		c.cannot(why, "ask those parties why, and whether they have gone back to an old copy")
+	case hidden >= 0:
+		p := missing[hidden]
+		c.cannot(why, fmt.Sprintf("ask %s to add /p2p/%s to its peer list and to restart its node, "+
+			"or ask %s for an address of its own and add that to this node's peer list", p.Behind, a.Self, p.label()))
 	case lenient.Matching() >= c.Needed:
 		c.cannot(why, movedHint+"; if they are only often offline, allow older answers",
 			"max-age", fmt.Sprintf("%dd", suggestedAgeDays))
@@ -280,24 +293,49 @@ func (c *Check) checkCoverage(v *Verdict) {
 	}
 }
 
-// Warnings returns the faults of a party or of this node's disk that do not fail the check, but
-// deserve an alert.
+// haltedWarning returns a warning if so many logs are frozen that the network's ledger can never gain
+// a confirmed record again. Acknowledging the evidence does not end this warning, because the parties
+// will continue in another network, which checks of this one would never see.
+func haltedWarning(rules *ledger.Rules, frontier ledger.Frontier) *Warning {
+	if rules == nil {
+		return nil
+	}
+	unfrozen := func(parties []ledger.Origin) (count int) {
+		for _, party := range parties {
+			if row, _ := frontier.Row(party); row.Frozen == nil {
+				count++
+			}
+		}
+		return count
+	}
+
+	w := &Warning{Reason: "network-halted", Hint: "ask the parties for the network that succeeds this one, and join it"}
+	switch parties := rules.Named(); {
+	case len(parties) > 0 && unfrozen(parties) == 0:
+		w.Message = "no party can write to this network any more, because every party's log is frozen"
+	case unfrozen(rules.Cosigners) < rules.Quorum:
+		w.Message = "this network can confirm no more records, because too many cosigners' logs are frozen"
+	default:
+		return nil
+	}
+	return w
+}
+
+// Warnings returns everything that deserves an alert without failing the check. It includes every
+// warning that the verdict counts.
 func (c *Check) Warnings() (all []Warning) {
-	if c.disk != nil {
-		all = append(all, *c.disk)
-	}
-	for _, f := range c.verdict.forks(SeverityWarning) {
-		all = append(all, Warning{Reason: "frozen-log", Message: f.Message, Hint: f.Remedy})
-	}
-	for _, w := range c.verdict.checks.Report.Warnings {
-		switch w.Reason {
-		case RecordsDropped:
-			all = append(all, Warning{Reason: w.Reason, Message: w.Message, Hint: "ask its founder why"})
-		case audit.WarnSetAside:
-			all = append(all, Warning{Reason: w.Reason, Message: w.Message, Hint: "check the disk, which may be failing"})
+	for _, w := range []*Warning{c.disk, c.halted} {
+		if w != nil {
+			all = append(all, *w)
 		}
 	}
-	return all
+	return append(all, c.verdict.warnings()...)
+}
+
+// WarningsAfterReport returns the [Check.Warnings] that are worth printing after the whole report. It
+// omits those without a hint, which would only repeat a line of the report.
+func (c *Check) WarningsAfterReport() []Warning {
+	return slices.DeleteFunc(c.Warnings(), func(w Warning) bool { return w.Hint == "" })
 }
 
 // Err returns an error unless the check passed. name identifies the checked ledger in the message.

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/libp2p/go-libp2p/core/peer"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/handover"
@@ -166,6 +168,76 @@ func TestCheckNamesItsOwnDisk(t *testing.T) {
 	filling := &health.Status{Space: &store.Space{Free: 3, Least: 2}}
 	if got := check(filling, health.ResultDiffers).Summary; !strings.Contains(got, "Office had a different ledger") {
 		t.Errorf("with room left: %s", got)
+	}
+}
+
+func TestCheckWarnsOfAHaltedNetwork(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		doc    ledger.GenesisDoc
+		frozen []string
+		want   string // empty if there must be no warning
+	}{
+		"sole party":         {ledgertest.Doc("a"), []string{"a"}, "no party can write"},
+		"one of two writers": {ledgertest.Doc("a", "b"), []string{"a"}, ""},
+		"both writers":       {ledgertest.Doc("a", "b"), []string{"a", "b"}, "no party can write"},
+		"a quorum is left":   {ledgertest.Cosigned(ledgertest.Doc("a", "b", "c", "d")), []string{"a"}, ""},
+		"no quorum is left":  {ledgertest.Cosigned(ledgertest.Doc("a", "b", "c", "d")), []string{"a", "b"}, "confirm no more"},
+	} {
+		report := new(audit.Report)
+		for _, party := range c.frozen {
+			row := ledger.Row{Citation: ledger.Citation{Origin: ledgertest.Origin(party)}, Frozen: new(ledger.Freeze)}
+			report.Frontier = append(report.Frontier, row)
+		}
+		report.Frontier.Sort()
+
+		answers := health.Answers{Rules: &ledgertest.Genesis(t, c.doc).Rules}
+		var got string
+		for _, w := range health.Conclude(health.Judge(health.Checks{Report: report}), answers, time.Now()).Warnings() {
+			got += w.Message
+		}
+		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestCheckReturnsEveryWarningThatItCounts(t *testing.T) {
+	t.Parallel()
+	verdict := health.Judge(health.Checks{
+		Report: &audit.Report{
+			Network:    ledger.Hash{1},
+			Entries:    1,
+			Signatures: 1,
+			Warnings:   []audit.Warning{{Reason: audit.WarnUncertified}, {Reason: audit.WarnSetAside}},
+		},
+		Recount: &health.RecountSummary{Warnings: []string{"overdrawn"}},
+	})
+
+	c := health.Conclude(verdict, health.Answers{}, time.Now())
+	if !strings.Contains(verdict.Summary, "3 warnings") || len(c.Warnings()) != 3 {
+		t.Errorf("got %q with warnings %v", verdict.Summary, c.Warnings())
+	}
+}
+
+func TestCheckNamesTheTunnelThatHidesAParty(t *testing.T) {
+	t.Parallel()
+	clean := health.Judge(health.Checks{
+		Report:  &audit.Report{Entries: 1, Signatures: 1},
+		Recount: new(health.RecountSummary),
+	})
+	office, partner := ledgertest.Origin("office"), ledgertest.Origin("partner")
+	state := health.SyncState{Parties: []health.PartySync{{Origin: office, Name: "Office"}, {Origin: partner, Name: "Partner"}}}
+	behind := map[peer.ID]peer.ID{partner.PeerID(): office.PeerID()}
+	state.NoteTunnels(func(party peer.ID) peer.ID { return behind[party] })
+
+	answers := health.Answers{Parties: state.Parties, Self: ledgertest.Origin("auditor").PeerID(), Needed: 2}
+	p, ok := errors.AsType[*problem.Problem](health.Conclude(clean, answers, time.Now()).Err("copy"))
+	if !ok || !strings.Contains(p.Message, "Partner is connected to Office") {
+		t.Fatalf("got %+v", p)
+	}
+	if want := "ask Office to add /p2p/" + answers.Self.String(); !strings.Contains(p.Hint, want) {
+		t.Errorf("got the hint %q, want %q in it", p.Hint, want)
 	}
 }
 

@@ -44,6 +44,9 @@ type PartySync struct {
 	Reached bool `json:"reached"`
 	// Same means that the party's ledger has matched this node's during this sync.
 	Same bool `json:"same"`
+	// Behind names a party that is connected to this one, but whose public address does not relay for
+	// this node. See [p2p.Network.BehindTunnel].
+	Behind string `json:"behind,omitempty"`
 	Comparison
 }
 
@@ -74,14 +77,23 @@ func (p PartySync) since(began time.Time, last Comparison) PartySync {
 // Describe describes the answer that counts. A party that is busy writing differs again right after it has
 // matched, which says nothing against the match.
 func (p PartySync) Describe() string {
-	if p.Same {
+	switch {
+	case p.Same:
 		return Comparison{Answered: p.Matched, Result: ResultSame, Matched: p.Matched, Evidence: p.Evidence}.Describe()
+	case p.isHidden():
+		return "is connected to " + p.Behind + ", whose public address does not relay for this node; it " +
+			p.Comparison.Describe()
 	}
 	return p.Comparison.Describe()
 }
 
+// isHidden reports whether the party has not answered because it is behind another party's tunnel.
+func (p PartySync) isHidden() bool { return !p.Reached && p.Behind != "" }
+
 // Sentence names the party, and describes its last answer.
-func (p PartySync) Sentence() string { return cmp.Or(p.Name, p.Origin.String()) + " " + p.Describe() }
+func (p PartySync) Sentence() string { return p.label() + " " + p.Describe() }
+
+func (p PartySync) label() string { return cmp.Or(p.Name, p.Origin.String()) }
 
 // Since returns the state of a sync that began at the given time, in which only later answers count.
 func (s SyncState) Since(began time.Time, peers []p2p.PeerInfo, last Comparisons) SyncState {
@@ -120,6 +132,17 @@ func (s SyncState) Since(began time.Time, peers []p2p.PeerInfo, last Comparisons
 		s.Obstacle = s.Parties[reached].Sentence()
 	}
 	return s
+}
+
+// NoteTunnels sets [PartySync.Behind] for each party, using [p2p.Network.BehindTunnel].
+func (s *SyncState) NoteTunnels(behindTunnel func(party peer.ID) peer.ID) {
+	names := map[peer.ID]string{}
+	for _, p := range s.Parties {
+		names[p.Origin.PeerID()] = p.label()
+	}
+	for i, p := range s.Parties {
+		s.Parties[i].Behind = names[behindTunnel(p.Origin.PeerID())]
+	}
 }
 
 // Complete reports whether a peer has this node's ledger, and nothing is known to be missing.

@@ -46,7 +46,7 @@ type Checks struct {
 // RecountSummary is the part of a recount that bears on the verdict.
 type RecountSummary struct {
 	Failures   int
-	Warnings   int
+	Warnings   []string // each names its ballot or book
 	NotChecked []string
 	Uncounted  []Uncounted
 }
@@ -138,12 +138,31 @@ func (v *Verdict) signersFaults() string {
 	return strings.Join(faults, "; ")
 }
 
+// auditHints holds the advice for an audit's warnings, by reason.
+var auditHints = map[string]string{
+	RecordsDropped:     "ask its founder why",
+	audit.WarnSetAside: "check the disk, which may be failing",
+}
+
+// warnings returns the warnings about forks, and those of the audit and the recount.
+func (v *Verdict) warnings() (all []Warning) {
+	for _, f := range v.forks(SeverityWarning) {
+		all = append(all, Warning{Reason: "frozen-log", Message: f.Message, Hint: f.Remedy})
+	}
+	for _, w := range v.checks.Report.Warnings {
+		all = append(all, Warning{Reason: w.Reason, Message: w.Message, Hint: auditHints[w.Reason]})
+	}
+	if v.checks.Recount != nil {
+		for _, text := range v.checks.Recount.Warnings {
+			all = append(all, Warning{Reason: "recount", Message: text})
+		}
+	}
+	return all
+}
+
 func (v *Verdict) passedSummary() string {
 	r := v.checks.Report
-	warnings := len(r.Warnings) + len(v.forks(SeverityWarning))
-	if v.checks.Recount != nil {
-		warnings += v.checks.Recount.Warnings
-	}
+	warnings := len(v.warnings())
 
 	switch {
 	case r.Network.IsZero():

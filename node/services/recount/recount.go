@@ -76,7 +76,9 @@ func (r *Report) Summary() *health.RecountSummary {
 
 	skipped := 0
 	for _, b := range r.Ballots {
-		s.Warnings += len(b.Warnings)
+		for _, text := range b.Warnings {
+			s.Warnings = append(s.Warnings, fmt.Sprintf("ballot %q: %s", b.Title, text))
+		}
 		if b.Skipped != "" {
 			skipped++
 		}
@@ -89,7 +91,10 @@ func (r *Report) Summary() *health.RecountSummary {
 	}
 
 	for _, b := range r.Books {
-		s.Warnings += len(b.Check.Findings())
+		for _, finding := range b.Check.Findings() {
+			label, text := finding[0], finding[1]
+			s.Warnings = append(s.Warnings, fmt.Sprintf("book %q: %s: %s", b.Title, label, text))
+		}
 		if b.Skipped != "" {
 			skip("the opening balances of %q: %s", b.Title, b.Skipped)
 		}
