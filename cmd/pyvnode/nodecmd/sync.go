@@ -137,8 +137,37 @@ func syncStopped(ctx context.Context, a *cli.App, trust cli.TrustFlags) error {
 	return reportSync(a, result)
 }
 
-// runUntilSynced runs a node until it has caught up, following any changes of parties.
+// runUntilSynced runs a node until it has caught up, and has stored the entries that a rebuild saved.
 func runUntilSynced(ctx context.Context, a *cli.App, trust cli.TrustFlags) (*cli.SyncResult, error) {
+	result, err := runUntilAgreed(ctx, a, trust)
+	if err != nil || result.Stalled != nil || !datadir.HasSaved(a.Config.Data()) {
+		return result, err
+	}
+	if err := compareSaved(ctx, a); err != nil {
+		return result, err
+	}
+
+	// The fetched entries may have let saved ones into the ledger. The result then describes an older
+	// ledger, and the peers may lack those entries.
+	entries, err := countEntries(ctx, a)
+	if err != nil || entries <= result.State.Entries {
+		return result, err
+	}
+	return runUntilAgreed(ctx, a, trust)
+}
+
+// countEntries returns the number of entries in the current ledger of a stopped node.
+func countEntries(ctx context.Context, a *cli.App) (uint64, error) {
+	l, err := datadir.OpenForReading(ctx, a.NodeOptions())
+	if err != nil {
+		return 0, fmt.Errorf("count the entries after the sync: %w", err)
+	}
+	entries := l.Store().Held().Entries
+	return entries, l.Close()
+}
+
+// runUntilAgreed runs a node until a peer has the same ledger, following any changes of parties.
+func runUntilAgreed(ctx context.Context, a *cli.App, trust cli.TrustFlags) (*cli.SyncResult, error) {
 	gctune.PaceNode()
 	if err := joinBeforeRun(ctx, a, trust); err != nil {
 		return nil, err
@@ -171,10 +200,7 @@ func runUntilSynced(ctx context.Context, a *cli.App, trust cli.TrustFlags) (*cli
 			_ = r.Close()
 			return result, err
 		}
-		if err := cmp.Or(r.Close(), checkExpectedNetwork(a, trust)); err != nil {
-			return result, err
-		}
-		return result, compareSaved(ctx, a)
+		return result, cmp.Or(r.Close(), checkExpectedNetwork(a, trust))
 	}
 	return nil, err
 }
