@@ -138,7 +138,8 @@ func checkMayWriteStopped(o Options, g *ledger.Genesis, own ledger.Origin) error
 		return nil
 	}
 	restored := datadir.Restored(o.Data) || datadir.Copied(o.Data, g, own)
-	return &problem.NeedsNodeError{Network: g.Name, Data: o.Data, Restored: restored, SoleParty: p2p.HasSoleParty(g)}
+	refusal := &problem.NeedsNodeError{Network: g.Name, Data: o.Data, Restored: restored, SoleParty: p2p.HasSoleParty(g)}
+	return datadir.AdviseOnShortLog(o.Data, g, refusal)
 }
 
 // finishRestore ends a paused node's wait for its peers, and tells voters of any restore.

@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/listen"
 	"pyvnode/node/core/original"
 	"pyvnode/node/core/records"
@@ -53,6 +54,9 @@ func CommandFailure(cmd *cobra.Command, err error) *terminal.Failure {
 
 	needsNode, ok := errors.AsType[*problem.NeedsNodeError](err)
 	if !ok || cmd.Flags().Lookup(settings.Alone) == nil {
+		return f
+	}
+	if datadir.NeedsRebuild(err) { // --alone is refused too
 		return f
 	}
 	if needsNode.Restored {

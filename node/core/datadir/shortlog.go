@@ -41,6 +41,30 @@ func CheckNotShort(state health.RestoreState, s *store.Store, own ledger.Origin)
 	return nil
 }
 
+// AdviseOnShortLog returns refusal, with the advice for a short log if the node of a data directory has
+// one. The usual advice, to confirm that this is the only copy, cannot work then.
+func AdviseOnShortLog(data string, g *ledger.Genesis, refusal *problem.NeedsNodeError) error {
+	if health.ReadRestoreState(data).Signed.In(g) == 0 {
+		return refusal
+	}
+	return shortLogRefusal{refusal}
+}
+
+// shortLogRefusal replaces the message and the hint of a refusal, and keeps its type and reason.
+type shortLogRefusal struct{ cause *problem.NeedsNodeError }
+
+func (e shortLogRefusal) Error() string {
+	return "this node signs nothing while its log lacks entries that it once had"
+}
+
+func (e shortLogRefusal) Unwrap() error { return e.cause }
+
+// Explain implements [problem.Explained].
+func (e shortLogRefusal) Explain() *problem.Problem {
+	usual := e.cause.Explain()
+	return problem.Because(usual.Class, usual.Reason, problem.HintShortLog).Try(problem.RebuildLedger)
+}
+
 // MayLackEntries reports whether a stopped node has saved entries or a short log.
 func MayLackEntries(ctx context.Context, o Options) bool {
 	l, err := OpenForReading(ctx, o)
@@ -202,8 +226,8 @@ func reviewEndedLog(ctx context.Context, data string, r *records.Reader, former 
 
 // Loss describes the records that are lost if a node continues its short log.
 type Loss struct {
-	// Records is the sum of Missing and Saved. It is an upper bound if the network has cosigners, because
-	// a missing entry may be a witness entry.
+	// Records is the sum of Missing and Saved. It can be too high if the network has cosigners, because
+	// a missing entry may be a witness entry. It can be too low after a crash; see [errUncountedLoss].
 	Records uint64 `json:"records"`
 	Missing uint64 `json:"missing"`        // entries of any log that were found nowhere
 	Saved   uint64 `json:"saved"`          // intact records that depend on missing entries
