@@ -33,5 +33,6 @@ func warnOfUnreadDropped(a *cli.App, err error) {
 	a.PrintWarning(health.Warning{
 		Reason:  "dropped-unread",
 		Message: "some dropped records may not have been found: " + problem.MessageOf(err),
+		Hint:    "if the files are damaged, " + records.HintDamagedRemains,
 	})
 }

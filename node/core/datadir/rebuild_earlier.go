@@ -66,6 +66,10 @@ func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *l
 	o.Data = store.EarlierData(r.Data, final.Network)
 	database := databaseOf(o.Data)
 
+	if err := records.CheckOwnCopy(ctx, o.Data); err != nil && ctx.Err() == nil {
+		r.warn(fmt.Errorf("%w. It was not repaired: %s", err, records.HintDamagedRemains))
+	}
+
 	damaged, err := isDamaged(ctx, o)
 	if err != nil || (!damaged && !salvage.HasSaved(database)) {
 		return err

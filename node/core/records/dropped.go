@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"path/filepath"
 	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/salvage"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
 )
 
 // A record is dropped if this node has held it, but its ledgers no longer show it. Other nodes with the
@@ -34,6 +36,22 @@ func DroppedText(mark string) string {
 		return "dropped: its network ended without it"
 	}
 	return "dropped: the ledger lost it, or an entry before it"
+}
+
+// HintDamagedRemains is the advice for a damaged file that is no part of a ledger, but may hold dropped
+// records. No rebuild repairs such a file.
+const HintDamagedRemains = "the ledger does not need these files, but they may have the only copy of dropped records. " +
+	"Make a backup, which keeps the readable ones. Then stop the node, and move the files to an archive"
+
+// CheckOwnCopy returns an error if the copy that an earlier network's final ledger replaced cannot be
+// read. data is that network's data directory.
+func CheckOwnCopy(ctx context.Context, data string) error {
+	dir := filepath.Join(data, store.OwnLedgerDir)
+	err := store.CheckDatabase(ctx, dir)
+	if err == nil || ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return problem.Refuse(problem.ClassBad, "damaged-ledger", HintDamagedRemains, "%s cannot be read: %v", dir, err)
 }
 
 // Dropped reads the dropped records of all networks of a reader.
@@ -104,6 +122,22 @@ func (d Dropped) each(ctx context.Context, kind string, visit func(droppedEntry)
 	})
 }
 
+// eachListed is like [Dropped.each]. Unless their kind is given, it skips the protocol entries that came
+// too late for a final ledger, because nearly every change of parties drops a few of those.
+func (d Dropped) eachListed(ctx context.Context, kind string, visit func(droppedEntry) error) error {
+	return d.each(ctx, kind, func(e droppedEntry) error {
+		if kind == "" && e.mark == DroppedByHandover && e.isProtocol() {
+			return nil
+		}
+		return visit(e)
+	})
+}
+
+// isProtocol reports whether a node wrote the entry for its own purposes.
+func (e droppedEntry) isProtocol() bool {
+	return e.Header.Kind == ledger.KindWitness || e.Header.Kind == handover.Kind
+}
+
 func (e droppedEntry) isOfKind(kind string) bool { return kind == "" || e.Header.Kind == kind }
 
 // errFound ends a search at its first result.
@@ -121,10 +155,9 @@ func (d Dropped) MissingFromEntryFile(ctx context.Context) (bool, error) {
 	return found(d.eachUncovered(ctx, stopAtRecord))
 }
 
-// stopAtRecord skips the entries that nodes write for their own purposes. Nearly every change of parties
-// drops a few of those.
+// stopAtRecord ends a search at the first entry that is not a protocol entry.
 func stopAtRecord(e droppedEntry) error {
-	if e.Header.Kind == ledger.KindWitness || e.Header.Kind == handover.Kind {
+	if e.isProtocol() {
 		return nil
 	}
 	return errFound
@@ -141,7 +174,7 @@ func found(err error) (bool, error) {
 // empty. It returns the number of lines.
 func (d Dropped) ExportLines(ctx context.Context, w io.Writer, kind string) (written uint64, err error) {
 	var text []byte
-	err = d.each(ctx, kind, func(e droppedEntry) error {
+	err = d.eachListed(ctx, kind, func(e droppedEntry) error {
 		line, err := ledger.NewJSONLine(e.Entry)
 		if err != nil {
 			return err
@@ -187,7 +220,7 @@ func compareRecordTimes(a, b Listed) int { return compareHeaders(a.Header, b.Hea
 
 // list returns the dropped records that a listing selects, in its order.
 func (d Dropped) list(ctx context.Context, l Listing) (all []Listed, err error) {
-	err = d.each(ctx, l.Kind, func(e droppedEntry) error {
+	err = d.eachListed(ctx, l.Kind, func(e droppedEntry) error {
 		if l.selects(e.Header.Kind, e.Header.RecordUUID) {
 			listed := d.r.listed(ctx, e.Entry)
 			listed.Dropped = e.mark

@@ -8,6 +8,7 @@
 package unconfirmed
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -28,6 +29,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 )
@@ -74,6 +76,9 @@ func List(ctx context.Context, r *records.Reader, b *books.Local) (all []Record,
 			}
 			return len(all) < Max, nil
 		})
+		if err != nil && datadir.NeedsRebuild(err) { // a rebuild does not repair the node's own copy
+			return all, cmp.Or(records.CheckOwnCopy(ctx, e.Data), err)
+		}
 		if err != nil || len(all) == Max {
 			return all, err
 		}
