@@ -41,7 +41,7 @@ min_free_mib keeps free.
 
 The node may have lost its newest entries, so it signs nothing until all other parties have answered. If its own files
 prove that its log was longer, it signs nothing until those entries are back. If no copy has them, --accept-loss says
-how many records will be lost, asks, and lets the node go on without them.`,
+how many records are known to be lost, asks, and lets the node go on without them.`,
 		Example: `  pyvnode rebuild
   pyvnode rebuild --offline
   pyvnode rebuild --backup /mnt/usb/pyvnode

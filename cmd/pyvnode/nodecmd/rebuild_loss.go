@@ -66,7 +66,8 @@ func confirmLoss(ctx context.Context, a *cli.App, loss string, yes bool) error {
 	return refusal
 }
 
-// describeLoss returns a noun phrase with the number of records in a loss.
+// describeLoss returns the end of a sentence, with the number of records in a loss. The number covers
+// only the records that the node's files still show, which a crash can leave out of date.
 func describeLoss(a *cli.App, l *datadir.Loss) string {
 	text := problem.Plural(l.Records, "record", "records")
 	if g, err := a.OwnGenesis(); l.Missing > 0 && (err != nil || len(g.Cosigners) > 0) {
@@ -75,5 +76,5 @@ func describeLoss(a *cli.App, l *datadir.Loss) string {
 	if l.Saved > 0 {
 		text += fmt.Sprintf(" (%d missing, and %d intact but dependent on missing ones)", l.Missing, l.Saved)
 	}
-	return text
+	return text + "; more may be missing if the node had crashed"
 }

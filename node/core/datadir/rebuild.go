@@ -47,7 +47,7 @@ type RebuildReport struct {
 	Damaged string `json:"damaged,omitempty"` // the directory that now holds the damaged files
 
 	Earlier []EarlierRebuild `json:"earlier,omitempty"` // the earlier ledgers that were damaged or missing
-	// Warnings describes the backups that could not be used in full.
+	// Warnings describes the backups that could not be used in full, and damage that the other fields omit.
 	Warnings []string `json:"warnings,omitempty"`
 }
 
@@ -180,9 +180,31 @@ func (r *rebuilder) repairCurrent(ctx context.Context) error {
 		return r.fillIntact(ctx)
 	}
 
+	if hasLogDamage(databaseOf(r.Data)) {
+		r.warn(errUncountedLoss)
+	}
+
 	r.report.Rebuilt = true
 	r.report.Damaged, err = swapLedger(ctx, r.Options, r.genesis, r.fillNew)
 	return err
+}
+
+// errUncountedLoss warns of a loss that the report may not count. The count comes from the watermark
+// and the fingerprint, which lag behind the write-ahead log when a node crashes.
+var errUncountedLoss = errors.New("the write log has lost acknowledged data. If the node had crashed, its newest " +
+	"records may be lost without being counted here. Before it writes again, rebuild with any newer backup or " +
+	"raw export, and check that its last records are there")
+
+// hasLogDamage reports whether acknowledged data in a database's write-ahead log is unreadable. It
+// reports false if the database does not open at all.
+func hasLogDamage(database string) bool {
+	db, err := store.OpenPebble(database, store.PebbleOptions{ReadOnly: true, MustExist: true, Frugal: true})
+	if err != nil {
+		return false
+	}
+	defer func() { _ = db.Close() }() // nothing was written
+
+	return errors.As(errors.Join(db.Damage()...), new(*store.LogDamageError))
 }
 
 // fillNew fills the ledger s that will replace the damaged one, and turns the node's safeguards on.
