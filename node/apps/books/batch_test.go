@@ -120,6 +120,8 @@ func TestBatchChecksBookingsAgainstEachOther(t *testing.T) {
 		n := &books.NewBooking{Holder: "North", Since: "2027-03-09 " + since, Until: until, What: what}
 		return books.BookAct{Book: "Rooms", Booking: n}
 	}
+	bySouth := reserve("11:00", "13:00", "")
+	bySouth.Booking.Holder = "South"
 	stored, err := b.Act(t.Context(), reserve("08:00", "09:00", ""), nil)
 	nodetest.Must(t, err)
 	cancel := books.BookAct{Cancel: stored.ID.String()}
@@ -129,7 +131,8 @@ func TestBatchChecksBookingsAgainstEachOther(t *testing.T) {
 		want          string
 	}{
 		"overlap":          {reserve("10:00", "12:00", ""), reserve("11:00", "13:00", ""), "taken"},
-		"one item and all": {reserve("10:00", "12:00", "Hall"), reserve("11:00", "13:00", ""), "taken"},
+		"one item and all": {reserve("10:00", "12:00", "Hall"), bySouth, "taken"},
+		"the same holder":  {reserve("10:00", "12:00", "Hall"), reserve("11:00", "13:00", ""), ""},
 		"two items":        {reserve("10:00", "12:00", "Hall"), reserve("11:00", "13:00", "Loft"), ""},
 		"moved":            {cancel, reserve("08:30", "09:30", ""), ""},
 		"cancelled twice":  {cancel, cancel, ""},

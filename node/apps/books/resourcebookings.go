@@ -115,11 +115,12 @@ func (b Booked) overlaps(other Booked) bool {
 	return b.Since < other.Until && other.Since < b.Until && strings.EqualFold(b.What, other.What)
 }
 
-// conflicts is like overlaps, but treats a booking that names no item as a booking of every item.
-// Only new bookings are checked with it, so that bookings that earlier releases accepted stay in the
-// calendar.
+// conflicts is like overlaps, but also keeps other holders from every item during a booking that names
+// no item. Only new bookings are checked with it, so that bookings that earlier releases accepted stay
+// in the calendar.
 func (b Booked) conflicts(other Booked) bool {
-	if b.What == "" || other.What == "" {
+	coversAll := b.What == "" || other.What == ""
+	if coversAll && b.Holder != other.Holder {
 		b.What = other.What
 	}
 	return b.overlaps(other)
