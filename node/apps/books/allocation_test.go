@@ -116,6 +116,32 @@ func TestDebtThatAGuessSettlesCanBePaid(t *testing.T) {
 	}
 }
 
+func TestDebtThatAnInstalmentSettledCanBePaid(t *testing.T) {
+	t.Parallel()
+	b := treasurytest.New(t).Books
+	toPrinters := func(a books.BookAct) books.BookAct {
+		a.Post.Recipient = "Hill Printers"
+		return a
+	}
+	actAll(t, b, account("Owed", "liability", "USD/2"), post("donation", "5000", "2023-01-01"),
+		toPrinters(debtAct("bill", "B1", "2024-03-01", "100", "Ink")), toPrinters(debtAct("bill", "B2", "2024-03-02", "50", "Paper")),
+		toPrinters(debtAct("repay", "P1", "2024-03-05", "50", "")), toPrinters(debtAct("repay", "P2", "2024-03-06", "50", "")))
+
+	done := actAll(t, b, settleAct("repay", "B2", "2024-03-07", "50"))
+	if owed := owedSummary(t, b); owed != "" || !strings.Contains(fmt.Sprint(done.Warnings), "already settled by entry P1") {
+		t.Errorf("%q is owed, and the warnings are %q", owed, done.Warnings)
+	}
+	if found := findingsOf(t, b); !strings.Contains(found, "entry P-B2 names no debt") {
+		t.Errorf("the findings are %s", found)
+	}
+	refusedFor(t, b, books.BookAct{Book: "Relief", Post: &books.NewTransaction{Debt: books.DebtRepay, Settles: "B2"}}, "nothing is owed")
+
+	actAll(t, b, allocateAct("P1", "B1"), allocateAct("P2", "B1"), allocateAct("P-B2", "B2"))
+	if owed, found := owedSummary(t, b), findingsOf(t, b); owed != "" || found != "[]" {
+		t.Errorf("after the repair, %q is owed, and the findings are %s", owed, found)
+	}
+}
+
 func TestAllocationLeavesClosedReportsAlone(t *testing.T) {
 	t.Parallel()
 	b := bookWithBills(t)

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
 )
 
@@ -105,4 +106,68 @@ func (v *bookView) payableItems(plan *BookActed, named int, n *NewTransaction) [
 	plan.Warnings = append(plan.Warnings,
 		"reports guessed that another payment settles entry "+v.Body(named).Ref+`. Check that payment under "To do"`)
 	return guessed
+}
+
+// payInPlaceOf accepts a payment for a debt that is already paid, if the earlier payment may have been an
+// instalment of an older debt. It fills in n, but names no debt, so that reports give the money to the
+// older debt and the book's check asks about it. It reports whether it has accepted the payment.
+func (v *bookView) payInPlaceOf(plan *BookActed, debt int, n *NewTransaction, account *string) bool {
+	cells := slices.Compact(v.debtCells(v.Body(debt), 1))
+	if len(cells) != 1 || (n.Debt != DebtRepay && n.Debt != DebtCollect) {
+		return false
+	}
+	at := cells[0]
+	if !v.fitsName(at.Account, *account) || !v.fitsName(at.Fund, n.Fund) {
+		return false
+	}
+
+	refs, linked := v.linkedByPayee(debt)
+	units := linked
+	if n.hasAmount() {
+		var err error
+		if units, err = n.units(v.asset(at.Account)); err != nil {
+			return false
+		}
+	}
+	if refs == nil || units > min(linked, v.owedBefore(debt, at)) {
+		return false
+	}
+
+	*account = at.Account.String()
+	n.Fund = at.Fund.String()
+	if !n.hasAmount() {
+		n.Units = units
+	}
+	plan.Warnings = append(plan.Warnings, "entry "+v.Body(debt).Ref+" is already settled by "+listRefs(refs)+
+		", which may have been meant for an older debt. Check that you are not booking the same payment twice")
+	return true
+}
+
+// linkedByPayee returns the references and the sum of the payments that [ChooseDebt] may have linked to a
+// debt. The ledger does not record who made a link, so these are the unconfirmed payments with a payee.
+func (v *bookView) linkedByPayee(debt int) (refs []string, units int64) {
+	versions := v.clearing()
+	for _, p := range report.Payments(v.Book, endOfDays) {
+		t := v.Body(p.Transaction)
+		namesDebt := len(p.Debts) == 1 && versions.Original(p.Debts[0]) == versions.Original(debt)
+		if namesDebt && !p.Confirmed && t.Recipient != "" && !report.IsImported(t.Ref) {
+			refs = append(refs, t.Ref)
+			units -= v.debtChange(t)
+		}
+	}
+	return refs, units
+}
+
+// owedBefore returns the outstanding amount of the debts in an account and fund that are no newer than
+// a debt, and may have its creditor.
+func (v *bookView) owedBefore(debt int, at book.Cell) (units int64) {
+	named := v.Body(debt)
+	for _, o := range report.Owing(v.Book, endOfDays) {
+		other := v.Body(o.Transaction)
+		inCell := o.Account == at.Account && o.Fund == at.Fund
+		if inCell && dayOf(other) <= dayOf(named) && !DifferentPayees(v.creditorOf(other), v.creditorOf(named)) {
+			units += o.Units
+		}
+	}
+	return units
 }

@@ -96,6 +96,9 @@ func (v *bookView) settleOpen(plan *BookActed, t *book.Transaction, n *NewTransa
 	returnsCredit := (n.Debt == DebtBorrow || n.Debt == DebtLend) && slices.ContainsFunc(open, isCredit)
 	open = slices.DeleteFunc(open, func(o report.Open) bool { return isCredit(o) != returnsCredit })
 	if len(open) == 0 {
+		if v.payInPlaceOf(plan, i, n, account) {
+			return nil
+		}
 		return problem.Refuse(problem.ClassFailure, "nothing-owed", "see what is owed", "nothing is owed for %s any more", v.Transaction(i).Ref).Try(problem.ShowOwed, v.Short())
 	}
 
