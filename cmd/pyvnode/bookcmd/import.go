@@ -52,12 +52,12 @@ and date; the bank's other details stay in this node's vault.
 With --review, a line is booked only by your answer, a rule or an exact match. The others wait; see "pyvnode book inbox"
 and "pyvnode book rules". Without it, other incoming money becomes gifts and other outgoing money payments, and a line
 is matched with an entry or pledge by its amount alone. Warnings give the number and total of those lines. A line whose
-type, name or fund contradicts this still waits, and so does one that may pay a bill but does not match it exactly. The
-exit code is then 4.
+type, name or fund contradicts this still waits, and so does one that pays several bills, or is dated before its bill.
+The exit code is then 4. A line that seems to pay one earlier bill is booked against that bill's account, with a warning.
 
 To decide line by line, write a plan with --dry-run --output. In a spreadsheet, edit each line's type (` + strings.Join(treasury.LineKinds, ", ") + `), name, other account, fund, category and settled item. To split a line, copy its row and
 change the amounts. Then book it with --plan. A plan has the same suggestions as the console, which come from the book's
-entries. It also guesses the category of a new payee, unless you give --no-guesses. Its edited rows become rules for
+entries. It also fills in doubtful rows with a guess, unless you give --no-guesses. Its edited rows become rules for
 later imports without --review.
 
 Files may overlap, even with different wording: each movement at the bank is booked once. If the files cannot tell one

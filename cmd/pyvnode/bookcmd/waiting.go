@@ -97,7 +97,9 @@ func (f *waitingFlags) run(ctx context.Context, a *cli.App) (err error) {
 				handleGuesses(a, f.noGuesses, groups...)
 				f.to.Private = true
 				return a.WriteFile(&f.to, inbox.Plan)
-			case a.JSON():
+			}
+			fillGuesses(inbox)
+			if a.JSON() {
 				return terminal.PrintJSON(a.Stdout, inbox)
 			}
 			return printInbox(a.Stdout, inbox)
@@ -111,12 +113,21 @@ func errNoGuessesAlone() error {
 	return terminal.UsageError("--no-guesses requires --output", "it applies when the plan is written")
 }
 
-// handleGuesses removes the guesses from the lines of a plan, or else warns of them.
+// fillGuesses makes the groups show what --accept would book.
+func fillGuesses(inbox *treasury.Inbox) {
+	for i := range inbox.Groups {
+		inbox.Groups[i].FillGuess()
+	}
+}
+
+// handleGuesses removes the guesses from the lines of a plan, or else fills them in and warns of them.
 func handleGuesses(a *cli.App, drop bool, groups ...[]treasury.ImportedLine) {
 	guesses := 0
 	for _, lines := range groups {
 		if drop {
 			treasury.DropGuesses(lines)
+		} else {
+			treasury.FillGuesses(lines)
 		}
 		guesses += treasury.CountGuesses(lines)
 	}
@@ -152,16 +163,20 @@ func (f *waitingFlags) answer(ctx context.Context, a *cli.App, t *treasury.Treas
 		if err != nil {
 			return err
 		}
+		if f.Change.Settles == "" {
+			g.FillGuess()
+		}
 		f.Rule = new(g.RuleFor(f.always, f.Change))
 	}
 
 	p := a.ShowProgress()
 	out, err := operations.AnswerInbox.Run(ctx, a.Caller().Showing(p.Show), t, f.Decisions)
 	p.Stop()
-	switch {
-	case out == nil:
+	if out == nil {
 		return err
-	case a.JSON():
+	}
+	fillGuesses(&out.Inbox)
+	if a.JSON() {
 		return errors.Join(terminal.PrintJSON(a.Stdout, out), err)
 	}
 	a.WarnBesideFile(out.Warnings)
@@ -210,6 +225,9 @@ func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
 		suggestion := treasury.Summarise(g.Suggestion)
 		if !g.Acceptable && suggestion != "" {
 			suggestion += " (incomplete)"
+		}
+		if g.IsGuess() {
+			suggestion += " (only a guess)"
 		}
 		pairs := [][2]string{{"group", g.ID}, {"lines", lines}, {"why", g.Why}, {"suggestion", cmp.Or(suggestion, "none")}}
 		if g.Doubt == treasury.DoubtDuplicate && !g.Acceptable {

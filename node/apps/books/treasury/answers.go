@@ -51,6 +51,9 @@ type Answer struct {
 	// since is the mark of the suggestion that the user saw; see [Answer.Since].
 	since string
 
+	// unlinked is set for the payment of a debt that must not be linked to one automatically.
+	unlinked bool
+
 	// more holds the further parts of a split line. It is a pointer so that answers stay
 	// comparable.
 	more *[]Answer

@@ -53,6 +53,12 @@ type decision struct {
 	// debts are the open debts that the user is offered for the line.
 	debts []OpenDebt
 
+	// mayPayNoDebt is set if the line probably settles none of the offered debts.
+	mayPayNoDebt bool
+
+	// guess is the answer that scripts get if the suggestion is incomplete. It may be nil.
+	guess *Answer
+
 	// why is the reason for which the line waits. It is empty if the line can be booked.
 	why string
 

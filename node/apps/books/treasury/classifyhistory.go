@@ -91,37 +91,6 @@ func (l *ImportedLine) withoutHistory() *ImportedLine {
 	return &plain
 }
 
-// isGuess reports whether nothing but a line's direction or wording supports its suggested category. The
-// register leaves such a category empty.
-func (l *ImportedLine) isGuess() bool {
-	isPlain := !isMatch(l.Doubt) && l.Doubt != DoubtFollows && !isComplex(l.Answer, l.Why)
-	if l.State != LineWrong || l.Answer.What == "" || !isPlain {
-		return false
-	}
-	return !l.history.hasCategory || l.Doubt == DoubtRefused
-}
-
-// DropGuesses empties the guessed categories of some lines, so that their plan is filled in exactly as the
-// register is. Other plans keep them, because scripts book those plans unedited.
-func DropGuesses(lines []ImportedLine) {
-	for i := range lines {
-		if l := &lines[i]; l.isGuess() {
-			l.Answer = Answer{Who: l.Answer.Who, Fund: l.Answer.Fund}
-			l.mark = l.Answer.mark()
-		}
-	}
-}
-
-// CountGuesses returns the number of lines that an unedited plan would book with a guessed category.
-func CountGuesses(lines []ImportedLine) (n int) {
-	for i := range lines {
-		if lines[i].isGuess() && lines[i].acceptable() {
-			n++
-		}
-	}
-	return n
-}
-
 // isComplex reports whether a suggestion has more than a category and a fund. why is the reason for
 // waiting.
 func isComplex(a Answer, why string) bool {

@@ -15,7 +15,7 @@ import (
 //     fee or a transfer is then connected with the entry or line to which it belongs.
 //  4. Its fund and its account are chosen.
 //  5. It waits if it may be in the book already.
-//  6. In a review, the payee's earlier entries improve the suggestion.
+//  6. In a review, the payee's earlier entries improve the suggestion, and scripts get a guess.
 //
 // For example, "Ann Lee, Zakat, 5.00" matches no rule. It settles her pledge of 5.00 to the fund
 // Zakat if there is one. Otherwise step 3 makes it a gift, and step 4 gives it that fund.
@@ -53,6 +53,7 @@ func (c *classifier) decide(l *line, rules ruleSet) decision {
 	c.askAboutDuplicates(l, &d)
 	if c.in.Review {
 		c.applyHistory(l, &d)
+		d.guess = c.guessFor(l, &d, rules)
 	}
 	return d
 }

@@ -96,6 +96,20 @@ func (x *debtIndex) named(a Answer) *openDebt {
 	return found[max(at, 0)]
 }
 
+// mayBeUnpaid returns the guessed debts whose account and fund still owe at least their amount. The
+// payment that reports match with such a debt may be for one of those that seem open.
+func (x *debtIndex) mayBeUnpaid(guessed []*openDebt) []*openDebt {
+	return slices.DeleteFunc(slices.Clone(guessed), func(o *openDebt) bool {
+		var owed int64
+		for _, l := range x.lines {
+			if l.Of == o.Account && l.Fund == o.Fund {
+				owed += l.Units
+			}
+		}
+		return owed < o.Units
+	})
+}
+
 // isOpenFor reports whether a line's money goes the way that would settle the debt.
 func (o *openDebt) isOpenFor(l *line) bool { return o.Units > 0 && o.incoming == (l.Units > 0) }
 

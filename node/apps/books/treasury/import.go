@@ -141,6 +141,9 @@ type ImportedLine struct {
 	// payment leaves a commitment open.
 	Findings []string `json:"-"`
 
+	guess   *Answer // see [FillGuesses]
+	guessed bool    // Answer is the guess.
+
 	history learning
 	assumed bool   // Remark is a warning about an assumption.
 	bankRef string // the line's own reference, even if Ref is that of another entry

@@ -54,6 +54,7 @@ func (l *ImportedLine) record(d *decision) {
 		l.Like = d.like
 		l.Evidence = d.evidence
 		l.Debts = d.debts
+		l.guess = d.guess
 	}
 }
 

@@ -43,7 +43,7 @@ type Decided struct {
 	Matched  int            `json:"matched"`
 	Skipped  int            `json:"skipped"`
 	Refused  []ImportedLine `json:"refused"`  // answered lines that still wait
-	Warnings []string       `json:"warnings"` // the shortfalls and breaches that the booked lines caused
+	Warnings []string       `json:"warnings"` // accepted guesses, and the shortfalls and breaches of the booked lines
 	Inbox
 }
 
@@ -114,6 +114,10 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 		if err != nil {
 			return nil, nil, err
 		}
+		// The console answers chosen lines of a group, and gets no guesses.
+		if !rejected && len(d.Only) == 0 && d.Change.What == "" && d.Change.Settles == "" {
+			g.FillGuess()
+		}
 		switch {
 		case rejected && !g.IsMatch():
 			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what its lines are", "group %s suggests no match to reject", id)
@@ -146,7 +150,7 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	if err != nil {
 		return nil, err
 	}
-	out := &Decided{Refused: []ImportedLine{}, Warnings: []string{}}
+	out := &Decided{Refused: []ImportedLine{}, Warnings: inbox.guessWarnings()}
 	if slices.ContainsFunc(d.Accept, inbox.isOpening) {
 		if err := t.acceptOpenings(ctx, &d, inbox, out); err != nil {
 			return nil, err

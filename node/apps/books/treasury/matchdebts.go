@@ -73,7 +73,11 @@ func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 	}
 
 	isRuled := d.What != "" && d.What != AsOwed && !d.rule.catchesAll()
-	sameAmount := slices.DeleteFunc(slices.Clone(c.debts.byAmount[l.size()]), func(o *openDebt) bool {
+	sameAmount := slices.Clone(c.debts.byAmount[l.size()])
+	if !c.in.Review {
+		sameAmount = append(sameAmount, c.debts.mayBeUnpaid(c.debts.guessed.byAmount[l.size()])...)
+	}
+	sameAmount = slices.DeleteFunc(sameAmount, func(o *openDebt) bool {
 		// If both have a name, the names differ. Otherwise the debt would be in payees.
 		isOthers := o.Who != "" && l.Party() != ""
 		inOtherFund := mentions.restricted() && !mentions.only(o.Fund)
@@ -106,6 +110,7 @@ func (c *classifier) matchPayeesDebts(l *line, d *decision) bool {
 			return true
 		}
 		d.warning = onlyGuessed // scripts rely on such a line being booked
+		payees = withGuessed(payees, c.debts.mayBeUnpaid(guessed))
 	}
 	if len(payees) > 0 {
 		c.askAboutPayeesDebts(l, d, payees)
@@ -113,10 +118,16 @@ func (c *classifier) matchPayeesDebts(l *line, d *decision) bool {
 	return d.by == ByMatch
 }
 
-const (
-	onlyGuessed  = "it may settle a debt of its payee that reports only guess to be paid"
-	otherAmounts = "its payee has open debts of other amounts, but it settles none of them"
-)
+const onlyGuessed = "it may settle a debt of its payee that reports only guess to be paid"
+
+// withGuessed joins open debts with guessed ones. A debt that is in both lists keeps its guessed amount,
+// which is the larger.
+func withGuessed(open, guessed []*openDebt) []*openDebt {
+	isGuessed := func(o *openDebt) bool {
+		return slices.ContainsFunc(guessed, func(g *openDebt) bool { return g.Ref == o.Ref })
+	}
+	return append(slices.DeleteFunc(slices.Clone(open), isGuessed), guessed...)
+}
 
 // mayPayGuessed reports whether a line's amount fits the guessed debts of its payee better than the
 // open ones. A guessed debt counts as paid only because reports guess so; see [debtIndex].
@@ -132,8 +143,7 @@ func mayPayGuessed(l *line, open, guessed []*openDebt) bool {
 // askAboutGuessedDebts offers a payee's debts, including those that reports only guess to be paid.
 // It suggests none, because the guess may be right.
 func (c *classifier) askAboutGuessedDebts(l *line, d *decision, open, guessed []*openDebt) {
-	open = slices.DeleteFunc(open, func(o *openDebt) bool { return c.debts.guessed.byRef[o.Ref] != nil })
-	c.offerDebts(l, d, slices.Concat(open, guessed), nil)
+	c.offerDebts(l, d, withGuessed(open, guessed), nil)
 	d.ask(onlyGuessed)
 	d.doubtAbout(DoubtSettles, "", "")
 }
@@ -149,6 +159,9 @@ func (c *classifier) askAboutPayeesDebts(l *line, d *decision, debts []*openDebt
 
 	switch {
 	case len(chosen) == 1:
+		if c.assumeDebt(l, d, chosen[0]) {
+			return
+		}
 		c.offerDebts(l, d, debts, chosen)
 		d.ask("its payee and amount suggest which bill, invoice or loan it settles")
 	case len(chosen) > 1:
@@ -157,15 +170,12 @@ func (c *classifier) askAboutPayeesDebts(l *line, d *decision, debts []*openDebt
 	case slices.ContainsFunc(debts, func(o *openDebt) bool { return o.Date > l.Date && hasAmount(o) }):
 		c.offerDebts(l, d, debts, nil)
 		d.ask(onlyLaterDebts)
-	case !c.in.Review: // scripts rely on such a line being booked
-		d.warning = otherAmounts
-		return
-	case len(earlier) == 1 && earlier[0].available() > l.size():
+	case c.in.Review && len(earlier) == 1 && earlier[0].available() > l.size():
 		c.offerDebts(l, d, debts, earlier)
 		d.ask("it is less than its payee's debt, so it may be a part payment")
 	default:
-		c.offerDebts(l, d, debts, nil)
-		d.ask("its payee has open debts, so say whether it settles any of them")
+		c.assumeNoDebt(l, d, debts, "its payee has open debts, so say whether it settles any of them", otherAmounts)
+		return
 	}
 	d.doubtAbout(DoubtSettles, d.Settles, "")
 }
@@ -173,17 +183,23 @@ func (c *classifier) askAboutPayeesDebts(l *line, d *decision, debts []*openDebt
 // askAboutSameAmount offers debts that share only their amount with a line.
 func (c *classifier) askAboutSameAmount(l *line, d *decision, debts []*openDebt) {
 	isEarlier := func(o *openDebt) bool { return o.Date <= l.Date }
-	fits := slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool {
-		return !isEarlier(o) || namesOtherPayee(o.Who, &books.PrivateDetails{Text: l.Text})
-	})
+	mayBePayees := func(o *openDebt) bool { return !namesOtherPayee(o.Who, &books.PrivateDetails{Text: l.Text}) }
+	fits := slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool { return !isEarlier(o) || !mayBePayees(o) })
+	const lacksName = "it has the amount of a debt, but not its payee's name, so say whether it settles that debt"
 
 	switch {
 	case len(fits) > 0:
+		if c.assumeDebt(l, d, fits[0]) {
+			return
+		}
 		c.offerDebts(l, d, debts, fits[:1])
 		d.ask(onlyAmount)
+	case len(debts) > 1 && !slices.ContainsFunc(debts, mayBePayees): // A common amount is no evidence.
+		c.assumeNoDebt(l, d, debts, lacksName, otherPayees)
+		return
 	case slices.ContainsFunc(debts, isEarlier):
 		c.offerDebts(l, d, debts, nil)
-		d.ask("it has the amount of a debt, but not its payee's name, so say whether it settles that debt")
+		d.ask(lacksName)
 	default:
 		c.offerDebts(l, d, debts, nil)
 		d.ask(onlyLaterDebts)

@@ -76,6 +76,7 @@ func (w *writer) settlesOwed(t *books.NewTransaction, date book.Date, units int6
 	reduces := t.Debt == books.DebtCollect || t.Debt == books.DebtRepay
 	debt := w.debts.named(*a)
 	switch {
+	case a.unlinked:
 	case reduces && a.Settles == "":
 		t.Settles = w.debts.choose(*a, date, t.Units)
 	case reduces, debt != nil && debt.isCredit:

@@ -1,0 +1,168 @@
+package treasury
+
+import (
+	"cmp"
+	"slices"
+
+	"pyvnode/node/apps/books/bank"
+)
+
+// Scripts rely on lines being booked that a review asks about. This file holds the guesses that they get
+// instead of the question, each with a warning. An import without a review books a guess at once. A plan
+// and an accepted group use the guess that a review keeps beside its question. The register shows none.
+
+const (
+	namesNoDebt  = "it seems to pay a debt, but is no exact match, so it names none and reports guess which it settles"
+	otherAmounts = "its payee has open debts of other amounts, but it settles none of them"
+	otherPayees  = "it has the amount of other payees' debts, but settles none of them"
+)
+
+// assumeDebt books a line against the account of a debt that it probably pays, without naming that
+// debt. It reports false if the line needs a person's answer.
+func (c *classifier) assumeDebt(l *line, d *decision, o *openDebt) bool {
+	mentions := c.mentions(l)
+	inOtherFund := mentions.restricted() && !mentions.only(o.Fund)
+	if c.in.Review || o.isCredit || l.Kind != bank.KindPayment || inOtherFund {
+		return false
+	}
+
+	o.Units = 0
+	*d = decision{Answer: debtAnswer(o.OpenDebt, d.Who), by: ByMatch, warning: namesNoDebt}
+	d.Settles = ""
+	d.unlinked = true
+	return true
+}
+
+// assumeNoDebt handles a line that probably settles none of some debts. A review offers them with a
+// question. Any other import goes on to classify the line, with a warning.
+func (c *classifier) assumeNoDebt(l *line, d *decision, debts []*openDebt, question, warning string) {
+	if !c.in.Review {
+		d.warning = warning
+		return
+	}
+	c.offerDebts(l, d, debts, nil)
+	d.ask(question)
+	d.doubtAbout(DoubtSettles, "", "")
+	d.mayPayNoDebt = true
+}
+
+// guessFor returns the guess for a waiting line whose suggestion is incomplete, or nil if it has none.
+func (c *classifier) guessFor(l *line, d *decision, rules ruleSet) *Answer {
+	if d.mayPayNoDebt && d.doubt == DoubtSettles {
+		return c.guessWithoutDebts(l, rules)
+	}
+	before := d.history.before
+	if before == nil || d.why == unknownCampaign || d.isComplete(l.Units) {
+		return nil
+	}
+
+	// The payee's earlier entries disagree, so the line is guessed as a new payee's would be.
+	guess := d.Answer
+	if guess.What == "" {
+		guess.What = before.What
+		guess.Account = before.Account
+		guess.Category = before.Category
+	}
+	guess.Fund = cmp.Or(guess.Fund, before.Fund)
+	if !guess.isComplete(l.Units) {
+		return nil
+	}
+	return &guess
+}
+
+// guessWithoutDebts returns the answer that a line would get once a person has rejected its debts. It
+// returns nil if that would raise another question.
+func (c *classifier) guessWithoutDebts(l *line, rules ruleSet) *Answer {
+	if l.Kind != bank.KindPayment {
+		return nil
+	}
+	rejected := *l
+	rejected.Distinct = true
+	rejected.PaysNoDebt = true
+
+	// A guess must not use up an approval or a pledge that a later line may match.
+	free := slices.DeleteFunc(slices.Clone(c.expected[l.Units]), func(item *expectedItem) bool { return item.taken })
+	d := c.decide(&rejected, rules)
+	for _, item := range free {
+		item.taken = false
+	}
+
+	guess := cmp.Or(d.guess, &d.Answer)
+	isPlain := slices.Contains([]string{AsGift, AsIncome, AsPayment}, guess.What)
+	if d.doubt != "" || !isPlain || !guess.isComplete(l.Units) {
+		return nil
+	}
+	return new(*guess)
+}
+
+// FillGuesses replaces the incomplete suggestions of some lines with their guesses, so that a script can
+// book their plan unedited.
+func FillGuesses(lines []ImportedLine) {
+	for i := range lines {
+		if l := &lines[i]; l.guess != nil && l.Doubt != DoubtFollows && l.Doubt != DoubtRefused {
+			l.Answer = *l.guess
+			l.mark = l.Answer.mark()
+			l.guessed = true
+		}
+	}
+}
+
+// FillGuess makes a group acceptable if it is a single line with a guess. Only a line that is asked
+// about debts needs that, because other groups ignore their payees' earlier entries.
+func (g *InboxGroup) FillGuess() {
+	if g.Doubt != DoubtSettles || g.Lines[0].guess == nil {
+		return
+	}
+	FillGuesses(g.Lines)
+	g.Suggestion = g.Lines[0].Answer.general()
+	g.Acceptable = true
+}
+
+// IsGuess reports whether [InboxGroup.FillGuess] has made the group's suggestion.
+func (g *InboxGroup) IsGuess() bool { return g.Lines[0].guessed }
+
+// guessWarnings returns a warning for each group whose guess was accepted.
+func (in *Inbox) guessWarnings() []string {
+	warnings := []string{}
+	for i := range in.Groups {
+		if g := &in.Groups[i]; g.IsGuess() {
+			warnings = append(warnings, "the line of "+g.Lines[0].Date.String()+" for "+g.Total+
+				" settles no debt, which is only a guess. If it pays one, amend the entry")
+		}
+	}
+	return warnings
+}
+
+// isGuess reports whether nothing but a line's direction or wording supports its suggested category, or
+// [FillGuesses] has completed it. The register leaves such a category empty.
+func (l *ImportedLine) isGuess() bool {
+	if l.guessed {
+		return true
+	}
+	isPlain := !isMatch(l.Doubt) && l.Doubt != DoubtFollows && !isComplex(l.Answer, l.Why)
+	if l.State != LineWrong || l.Answer.What == "" || !isPlain {
+		return false
+	}
+	return !l.history.hasCategory || l.Doubt == DoubtRefused
+}
+
+// DropGuesses empties the guessed categories of some lines, so that their plan is filled in exactly as the
+// register is. Other plans keep them, because scripts book those plans unedited.
+func DropGuesses(lines []ImportedLine) {
+	for i := range lines {
+		if l := &lines[i]; l.isGuess() {
+			l.Answer = Answer{Who: l.Answer.Who, Fund: l.Answer.Fund}
+			l.mark = l.Answer.mark()
+		}
+	}
+}
+
+// CountGuesses returns the number of lines that an unedited plan would book with a guessed category.
+func CountGuesses(lines []ImportedLine) (n int) {
+	for i := range lines {
+		if lines[i].isGuess() && lines[i].acceptable() {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,126 @@
+package treasury_test
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/nodetest"
+)
+
+// newDebtorOfEqualBills is like newDebtor, with two further bills of 50.
+func newDebtorOfEqualBills(t *testing.T) *importer {
+	y := newDebtor(t)
+	y.withPayee("Dora Finch", books.NewTransaction{Debt: books.DebtBill, Ref: "B3", Date: "2025-03-02", Amount: "50"})
+	y.withPayee("Town Hall", books.NewTransaction{Debt: books.DebtBill, Ref: "H", Date: "2025-03-02", Amount: "50"})
+	return y
+}
+
+func TestScriptsGetGuessesAboutDebts(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		line, warning string
+		spent         int64 // including the bills of 530
+		task          bool
+	}{
+		"short name":        {"2025-03-05,D FINCH,-50", "names none", 530, true},
+		"equal bills":       {"2025-03-05,DORA FINCH,-50", "names none", 530, true},
+		"no name":           {"2025-03-05,CHEQUE 104,-300", "names none", 530, true},
+		"a common amount":   {"2025-03-05,CARD TESCO STORES,-50", "other payees' debts", 580, false},
+		"before its bill":   {"2025-01-05,DORA FINCH,-80", "", 530, false},
+		"several bills":     {"2025-03-05,DORA FINCH,-130", "", 530, false},
+		"one other's debts": {"2025-03-05,SLATE ROOFING,-300", "", 530, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtorOfEqualBills(t)
+			out := y.file(treasury.Importing{Account: "Bank", Fund: "General"}, bank.Mapping{}, textHeadings+c.line)
+			booked := out.Sum().Booked == 1
+			if booked != (c.warning != "") || !strings.Contains(fmt.Sprint(out.Warnings), c.warning) {
+				t.Errorf("booked is %v, and the warnings are %q", booked, out.Warnings)
+			}
+			y.expectTotals(map[string]int64{"Aid": c.spent})
+			if tasks := y.checked(books.Days{}).DebtPayments; (len(tasks) == 1) != c.task {
+				t.Errorf("the tasks are %+v", tasks)
+			}
+		})
+	}
+}
+
+// Reports give the first payment to the older debts, whose own payments must not become new spending.
+func TestScriptPaysDebtsThatItsGuessesHide(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.script("Bank", textHeadings+"2025-03-05,CHEQUE 104,-50\n")
+	y.script("Bank", textHeadings+"2025-03-10,CHEQUE 105,-80\n")
+	y.script("Bank", textHeadings+"2025-03-20,NORTHERN WATER,-300\n")
+	y.expectOwed("")
+	y.expectTotals(map[string]int64{"Aid": 430})
+
+	y.script("Bank", textHeadings+"2025-04-20,NORTHERN WATER,-300\n")
+	y.expectTotals(map[string]int64{"Aid": 730})
+}
+
+func TestPlansAndGroupsGetGuesses(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		line  string
+		spent int64 // 0 if the line must wait
+	}{
+		"other amounts":     {"2025-03-05,DORA FINCH,-12", 12},
+		"a common amount":   {"2025-03-05,CARD TESCO STORES,-50", 50},
+		"different entries": {"2025-03-05,CORNER SHOP,-45", 45},
+		"before its bill":   {"2025-01-05,DORA FINCH,-80", 0},
+	} {
+		prepare := func(t *testing.T) *importer {
+			y := newDebtorOfEqualBills(t)
+			for _, category := range []string{"food", "tools"} {
+				y.withPayee("Corner Shop", books.NewTransaction{Type: "payment", From: "Bank", Date: "2025-02-01", Amount: "10", Category: category})
+			}
+			y.review("Bank", textHeadings+c.line)
+			if row := y.register().Waiting[0]; row.Ready() || (row.IsMatch && row.Acceptable) {
+				t.Errorf("the register suggests %+v", row.Answer)
+			}
+			return y
+		}
+
+		t.Run(name+" in a plan", func(t *testing.T) {
+			t.Parallel()
+			y := prepare(t)
+			inbox := y.inbox()
+			treasury.FillGuesses(inbox.Groups[0].Lines)
+			var plan bytes.Buffer
+			nodetest.Must(t, inbox.Plan(&plan))
+			marked := strings.Contains(plan.String(), "only a guess")
+			answers, err := treasury.ReadPlan(&plan)
+			nodetest.Must(t, err)
+
+			_, err = y.tryDeciding(treasury.Decisions{Plan: answers})
+			if guessed := c.spent > 0; marked != guessed || (err == nil) != guessed {
+				t.Errorf("marked is %v, and the plan gives %v", marked, err)
+			}
+			y.expectTotals(map[string]int64{"Aid": 550 + c.spent})
+			rules, err := y.Rules(t.Context(), relief, nil)
+			if err != nil || len(rules.Rules) > 0 {
+				t.Errorf("the plan taught %+v, and the error is %v", rules, err)
+			}
+		})
+		t.Run(name+" in a group", func(t *testing.T) {
+			t.Parallel()
+			y := prepare(t)
+			g := y.inbox().Groups[0]
+			out, err := y.tryDeciding(treasury.Decisions{Accept: []string{g.ID}})
+			if (err == nil) != (c.spent > 0) {
+				t.Fatalf("accepting gives %v", err)
+			}
+			if err == nil && g.IsMatch() && !strings.Contains(fmt.Sprint(out.Warnings), "only a guess") {
+				t.Errorf("the warnings are %q", out.Warnings)
+			}
+			y.expectTotals(map[string]int64{"Aid": 550 + c.spent})
+		})
+	}
+}
