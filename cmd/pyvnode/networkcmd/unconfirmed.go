@@ -29,7 +29,8 @@ func newNetworkUnconfirmedCmd(a *cli.App) *cobra.Command {
 Check them first: if the key was stolen, some may be the thief's.
 
 --resubmit writes plain records and transactions to the current network: those with the given headers, or all. Other
-records have to be entered again. --dismiss stops listing them, and deletes nothing.`,
+records have to be entered again. A record is left out if this party has since put a newer one with the same key.
+--dismiss stops listing them, and deletes nothing.`,
 		Example: `  pyvnode network unconfirmed
   pyvnode network unconfirmed --resubmit`,
 		Args: cobra.ArbitraryArgs,
@@ -38,7 +39,7 @@ records have to be entered again. --dismiss stops listing them, and deletes noth
 				return terminal.UsageError("--dismiss applies to all records, and cannot be used with --resubmit", terminal.HelpHint(cmd))
 			}
 			ctx := cmd.Context()
-			all, err := listUnconfirmed(ctx, a, args)
+			all, incomplete, err := listUnconfirmed(ctx, a, args)
 			switch {
 			case err != nil:
 			case dismiss:
@@ -50,7 +51,8 @@ records have to be entered again. --dismiss stops listing them, and deletes noth
 			if err != nil {
 				return err
 			}
-			if err := a.Buffered(func(w io.Writer) error { return printUnconfirmed(a, w, all) }); err != nil || !resubmit || len(all) == 0 {
+			show := func(w io.Writer) error { return printUnconfirmed(a, w, all, incomplete) }
+			if err := a.Buffered(show); err != nil || !resubmit || len(all) == 0 {
 				return err
 			}
 			return problem.Refuse(problem.ClassFailure, "not-resubmitted", "the list says why", "%s not resubmitted", problem.Plural(len(all), "record was", "records were"))
@@ -62,20 +64,24 @@ records have to be entered again. --dismiss stops listing them, and deletes noth
 }
 
 // listUnconfirmed returns the unconfirmed records with the given headers, or all if none is given.
-func listUnconfirmed(ctx context.Context, a *cli.App, headers []string) (all []unconfirmed.Record, err error) {
+// incomplete means that there may be more, because the node lacks an earlier network's final ledger.
+func listUnconfirmed(
+	ctx context.Context, a *cli.App, headers []string,
+) (all []unconfirmed.Record, incomplete bool, err error) {
 	err = a.WithReader(ctx, func(r *records.Reader) error {
+		incomplete = records.Missing(ctx, r) != nil
 		all, err = unconfirmed.List(ctx, r, books.NewBooks(r, nil, nil, nil))
 		return err
 	})
 	if err != nil || len(headers) == 0 {
-		return all, err
+		return all, incomplete, err
 	}
 	for _, header := range headers {
 		if !slices.ContainsFunc(all, func(r unconfirmed.Record) bool { return r.Header.String() == header }) {
-			return nil, problem.Refuse(problem.ClassNotFound, "not-found", "list them", "no unconfirmed record has the header %q", header).Try(problem.ListUnconfirmed)
+			return nil, incomplete, problem.Refuse(problem.ClassNotFound, "not-found", "list them", "no unconfirmed record has the header %q", header).Try(problem.ListUnconfirmed)
 		}
 	}
-	return slices.DeleteFunc(all, func(r unconfirmed.Record) bool { return !slices.Contains(headers, r.Header.String()) }), nil
+	return slices.DeleteFunc(all, func(r unconfirmed.Record) bool { return !slices.Contains(headers, r.Header.String()) }), incomplete, nil
 }
 
 // resubmitRecords writes records again, and returns those that it could not write.
@@ -97,9 +103,12 @@ func resubmitRecords(ctx context.Context, a *cli.App, some []unconfirmed.Record)
 	return left, err
 }
 
-func printUnconfirmed(a *cli.App, w io.Writer, all []unconfirmed.Record) error {
+func printUnconfirmed(a *cli.App, w io.Writer, all []unconfirmed.Record, incomplete bool) error {
 	if a.JSON() {
 		return terminal.EachJSON(w, all)
+	}
+	if len(all) == 0 && incomplete {
+		return terminal.PrintLine(w, "not known yet: ask again once this node has the earlier networks' final ledgers")
 	}
 	if len(all) == 0 {
 		return terminal.PrintLine(w, "none")

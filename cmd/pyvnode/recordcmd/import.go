@@ -176,7 +176,8 @@ func importRecords(ctx context.Context, a *cli.App, w *intake.Writer, name strin
 		a.PrintWarning(health.Warning{
 			Reason:  "dropped-skipped",
 			Message: "skipped " + problem.Plural(skipped, "line that is", "lines that are") + " marked as dropped",
-			Hint:    `to store such a record again in this node's name, remove the key "dropped" from its line`,
+			Hint: `to store such a record again in this node's name, remove the key "dropped" from its line. ` +
+				"If it was put with a key, first check that the key's history has no newer record",
 		})
 	}
 	if printing := printImported(a, out); printing != nil {

@@ -263,7 +263,8 @@ func (in Input) readJSON() (kind string, r *record.Record, err error) {
 		return l.Kind, nil, &InputError{
 			Reason: DroppedRecord,
 			Detail: "the line is marked as a record that was dropped from its ledger",
-			Hint:   `to store the record again in this node's name, remove the key "dropped" from the line`,
+			Hint: `to store the record again in this node's name, remove the key "dropped" from the line. ` +
+				"If it was put with a key, first check that the key's history has no newer record",
 		}
 	case in.Kind != "" && in.Kind != l.Kind:
 		return l.Kind, nil, &InputError{Reason: KindMismatch, Detail: fmt.Sprintf("the line says kind %q, not %q", l.Kind, in.Kind),

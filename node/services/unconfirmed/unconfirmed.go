@@ -20,6 +20,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/document"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/handover"
@@ -32,6 +33,7 @@ import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
+	"pyvnode/node/core/records/keyindex"
 )
 
 const (
@@ -56,11 +58,26 @@ type Record struct {
 	data   string         // the directory of its network
 	packed []byte         // of a plain record
 	act    *books.BookAct // of a transaction
+
+	keyed       bool   // it is a JSON document, which may have been put with a key
+	conditional bool   // it is resubmitted only while newest is still true
+	newest      string // the place of this party's newest record with its key; empty if there is none
 }
 
 // List returns the records of the node's own log that missed the end of an earlier network, oldest
-// first, and that were neither resubmitted nor dismissed.
-func List(ctx context.Context, r *records.Reader, b *books.Local) (all []Record, err error) {
+// first, and that were neither resubmitted nor dismissed. It cannot list those of a network whose final
+// ledger is missing, so an empty result proves nothing unless [records.Missing] returns nil.
+func List(ctx context.Context, r *records.Reader, b *books.Local) ([]Record, error) {
+	positions := map[recordID]int{}
+	all, err := listMissing(ctx, r, b, positions)
+	if unchecked := markSuperseded(ctx, r, all, positions); unchecked != nil {
+		return nil, cmp.Or(err, unchecked)
+	}
+	return all, err
+}
+
+// listMissing returns the records for [List], and fills in the positions for [markSuperseded].
+func listMissing(ctx context.Context, r *records.Reader, b *books.Local, positions map[recordID]int) (all []Record, err error) {
 	own, _ := r.Own()
 	desk := admission.NewDesk(r.Store(), own)
 	for _, e := range slices.Backward(slices.Collect(records.History(ctx, r))) {
@@ -68,6 +85,10 @@ func List(ctx context.Context, r *records.Reader, b *books.Local) (all []Record,
 			continue
 		}
 		err := eachMissing(ctx, e, func(entry *ledger.Entry) (more bool, err error) {
+			id := recordID{entry.Header.Kind, entry.Header.RecordUUID}
+			if _, seen := positions[id]; !seen { // a resubmitted record can miss the next network's end too
+				positions[id] = len(positions)
+			}
 			if done, _, err := r.WrittenUnder(ctx, entry.Header.Kind, &entry.Header.RecordUUID); done != nil || err != nil {
 				return true, err
 			}
@@ -163,13 +184,16 @@ func describe(ctx context.Context, e *records.Earlier, entry *ledger.Entry, b *b
 		one.Why = "it belongs to the earlier network, so it has to be entered again"
 	default:
 		one.packed = entry.Record
+		one.keyed = document.Of(h.Kind, parsed.Payload()) != nil
 	}
 	return one
 }
 
 // Resubmit writes records to the current network, and returns those that it could not write, with
-// the reasons. It writes none twice.
+// the reasons. It writes none twice, and none after a newer record with the same key. some must be in the
+// order of [List].
 func Resubmit(ctx context.Context, some []Record, w records.Writer, b books.Books) (left []Record, err error) {
+	written := map[keyindex.Key]string{}
 	for _, one := range some {
 		switch {
 		case one.Why != "":
@@ -178,7 +202,7 @@ func Resubmit(ctx context.Context, some []Record, w records.Writer, b books.Book
 			act.Header = &one.Header
 			_, err = b.Act(ctx, act, nil)
 		default:
-			_, err = w.WriteOne(ctx, records.Input{Kind: one.Kind, Text: one.packed, Packed: true})
+			err = resubmitPlain(ctx, w, &one, written)
 		}
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
 	"pyvnode/node/services/unconfirmed"
@@ -21,6 +22,7 @@ type unconfirmedData struct {
 	Records     []unconfirmed.Record // the oldest, up to [web.MaxRows]
 	More        int
 	Resubmitted int
+	Incomplete  bool // the node lacks an earlier network's final ledger, so there may be more
 }
 
 func (h *Handlers) listUnconfirmed(x *web.Exchange) ([]unconfirmed.Record, error) {
@@ -32,12 +34,17 @@ func (h *Handlers) showUnconfirmed(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	return showUnconfirmedWith(x, all, 0)
+	return h.showUnconfirmedWith(x, all, 0)
 }
 
-func showUnconfirmedWith(x *web.Exchange, all []unconfirmed.Record, resubmitted int) error {
+func (h *Handlers) showUnconfirmedWith(x *web.Exchange, all []unconfirmed.Record, resubmitted int) error {
 	shown := min(len(all), web.MaxRows)
-	return x.ShowPage("unconfirmed", unconfirmedData{all[:shown], len(all) - shown, resubmitted})
+	return x.ShowPage("unconfirmed", unconfirmedData{
+		Records:     all[:shown],
+		More:        len(all) - shown,
+		Resubmitted: resubmitted,
+		Incomplete:  records.Missing(x.Context(), h.Reader()) != nil,
+	})
 }
 
 // resubmitUnconfirmed resubmits the records that the user ticked, or dismisses all.
@@ -64,5 +71,5 @@ func (h *Handlers) resubmitUnconfirmed(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	return showUnconfirmedWith(x, append(left, others...), len(chosen)-len(left))
+	return h.showUnconfirmedWith(x, append(left, others...), len(chosen)-len(left))
 }
