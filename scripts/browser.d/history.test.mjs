@@ -125,6 +125,10 @@ test("after a change that nobody approved, late records wait for the administrat
   await ours.getByText("1 record was added.").waitFor();
   assert.equal((await office.json("get", header)).ended, undefined);
 
+  await visit(ours, office, "network");
+  await ours.getByText(/since the partners last changed, \d+ of \d+ are confirmed/).waitFor();
+  await looked(ours, "history-network");
+
   await visit(ours, office, "earlier");
   await ours.getByText("The earlier partners did not approve this change.").waitFor();
   await looked(ours, "history-unapproved");

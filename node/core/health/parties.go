@@ -91,7 +91,10 @@ func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview 
 		if ref, ok := l.Unvouched(p.Origin, own); ok && p.Cosigner && !p.Own {
 			p.Unvouched = ownRow.Size() - ref.Seq
 		}
-		p.VouchesForAll = p.Cosigner && p.Disputed == nil && vouchesForAll(l, p.Origin, f)
+		// A party's first entry in a successor network shows that it has joined. Until then, it may never
+		// have seen the records of the earlier networks.
+		joined := s.Genesis().Predecessor == nil || p.Entries > 0
+		p.VouchesForAll = p.Cosigner && p.Disputed == nil && joined && vouchesForAll(l, p.Origin, f)
 		p.setConnection(rules.Parties)
 		p.Mood, p.State = p.describe(overview)
 	}

@@ -6,6 +6,8 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/handover/handovertest"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
@@ -56,6 +58,28 @@ func TestCosignerVouchesForAllOnlyByACurrentCount(t *testing.T) {
 	expect("with a record that is not counted yet", false)
 	count()
 	expect("with another party's record that bob has not cited", false)
+}
+
+func TestCosignerThatHasNotJoinedASuccessorVouchesForNothing(t *testing.T) {
+	t.Parallel()
+	doc := ledgertest.Cosigned(ledgertest.Doc("alice", "bob", "carol"))
+	chain := handovertest.Extend(t, handover.NewChain(ledgertest.Genesis(t, doc)), doc, ledger.Hash{1}, "alice", "bob")
+	s, _, err := store.Open(t.Context(), storetest.NewMemory(), chain.Last(), store.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = s.Close() }()
+
+	own := ledgertest.Origin("alice")
+	live := livecount.New(s, own)
+	if _, err := live.Update(t.Context(), time.Now()); err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range PartiesOf(s, live, own, new(p2p.Overview), nil, nil) {
+		if p.VouchesForAll {
+			t.Errorf("%v vouches for the earlier records", p.Origin)
+		}
+	}
 }
 
 func TestPartyIsTheSameOnlyByItsDigest(t *testing.T) {

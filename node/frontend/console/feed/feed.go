@@ -85,6 +85,8 @@ type Rows[T any] struct {
 type Network struct {
 	Status   *health.Status   `json:"status"`
 	Holdings *health.Holdings `json:"holdings"`
+	// HasPredecessor means that the status counts the records of earlier networks, but not their confirmations.
+	HasPredecessor bool `json:"-"`
 
 	plain bool // see [Network.Plain]
 }
@@ -112,7 +114,11 @@ func (n *Network) Warnings() ShownWarnings {
 
 // Network returns the state of the network, given the node's status s.
 func (f *Feed) Network(ctx context.Context, s *health.Status) *Network {
-	return &Network{Status: s, Holdings: f.node.Holdings(ctx, s)}
+	return &Network{
+		Status:         s,
+		Holdings:       f.node.Holdings(ctx, s),
+		HasPredecessor: f.node.Reader().Genesis().Predecessor != nil,
+	}
 }
 
 // Replication is the replication state of other nodes.
