@@ -188,7 +188,8 @@ func keepResult(data string, r *audit.Report, began time.Time, runs bool) error 
 // judge sets the verdict. It uses the acknowledgements in the user's own data directory, because those in
 // an audited directory could be the work of the party that forked.
 func (res *auditResult) judge(a *cli.App) {
-	needed := len(res.report.Forks) > 0 || (res.Recount != nil && len(res.Recount.Uncounted) > 0)
+	recounted := res.checks.Recount
+	needed := len(res.report.Forks) > 0 || (recounted != nil && len(recounted.Uncounted)+len(recounted.Warnings) > 0)
 	if needed && a.Config.DataError() == nil {
 		var err error
 		if res.checks.Acknowledged, err = health.ReadAcknowledgements(a.Config.Data()); err != nil {

@@ -17,7 +17,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/ledger/recount"
+	"pyvnode/ledger"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
@@ -62,7 +62,8 @@ of damage causes a full audit.
 
 If another check or sync is running on the data directory, this one waits up to ten minutes for it.
 
-With --quiet, a check that passes prints only its warnings, so cron sends no mail unless there is a problem.`,
+With --quiet, a check that passes prints only its warnings, so cron sends no mail unless there is a problem. To end a
+warning about a ballot or book that you have looked into, run the check once with --acknowledge and the warning's ID.`,
 		Example: `  pyvnode check --peers bootstrap.json
   pyvnode check
   pyvnode check --max-age 7d
@@ -81,7 +82,7 @@ With --quiet, a check that passes prints only its warnings, so cron sends no mai
 	flags.StringVar(&f.maxAge, "max-age", "0", "also count answers from this long before the command began, such as 36h or 7d")
 	flags.StringVar(&f.fullEvery, "full-every", "0", "audit only new entries until the last full audit is this old, such as 1d; 0 audits everything")
 	flags.IntVar(&f.parties, "parties", 0, "how many parties must have the same ledger (default: one more than may be dishonest)")
-	flags.StringSliceVar(&f.acknowledge, "acknowledge", nil, "from now on, pass without the uncounted ballot or book with this ID")
+	flags.StringSliceVar(&f.acknowledge, "acknowledge", nil, "from now on, accept the uncounted ballot or book, or the warning, with this ID")
 	return cmd
 }
 
@@ -118,7 +119,7 @@ func runCheck(ctx context.Context, a *cli.App, sync cli.SyncFunc, f checkFlags) 
 	if err != nil {
 		return abandonCheck(ctx, a, err)
 	}
-	if err := acknowledgeUncounted(ctx, a, res, f.acknowledge); err != nil {
+	if err := storeAcknowledgements(ctx, a, res, f.acknowledge); err != nil {
 		return err
 	}
 
@@ -134,7 +135,7 @@ func runCheck(ctx context.Context, a *cli.App, sync cli.SyncFunc, f checkFlags) 
 	res.judge(a)
 
 	res.Check = health.Conclude(res.Verdict, answers, time.Now())
-	warnings := res.Check.Warnings()
+	warnings := res.Check.Alerts()
 	if silent := a.Quiet && !a.JSON() && res.Check.Result == health.CheckPassed; !silent {
 		if err := res.print(a); err != nil {
 			return err
@@ -226,21 +227,29 @@ func isSoleParty(a *cli.App) bool {
 	return err == nil && len(g.Named()) == 1 && len(others) == 0
 }
 
-// acknowledgeUncounted stores the acknowledgements with the given IDs.
-func acknowledgeUncounted(ctx context.Context, a *cli.App, res *auditResult, ids []string) error {
+// storeAcknowledgements acknowledges the uncounted ballots and books, and the recount's warnings, with
+// the given IDs.
+func storeAcknowledgements(ctx context.Context, a *cli.App, res *auditResult, ids []string) error {
 	if res.Recount.Skipped != "" {
 		return nil // the verdict says why the IDs cannot be looked up
 	}
 
-	uncounted := res.Recount.Uncounted
+	var known []ledger.Hash
+	for _, u := range res.Recount.Uncounted {
+		known = append(known, u.ID)
+	}
+	for _, text := range res.checks.Recount.Warnings {
+		known = append(known, health.RecountWarningID(text))
+	}
+
 	for _, id := range ids {
-		i := slices.IndexFunc(uncounted, func(u recount.Uncounted) bool { return records.Abbreviates(id, u.ID) })
+		i := slices.IndexFunc(known, func(h ledger.Hash) bool { return records.Abbreviates(id, h) })
 		if i < 0 {
 			return problem.Refuse(problem.ClassNotFound, "not-found",
-				`give the ID from a line marked UNCOUNTED; for a fork, use "pyvnode evidence acknowledge"`,
+				`give the ID from a line marked UNCOUNTED, or from a quiet check; for a fork, use "pyvnode evidence acknowledge"`,
 				"no uncounted ballot or book has the ID %q", id)
 		}
-		if err := operations.AcknowledgeUncounted.Do(ctx, a.Caller(), a.Config.Data(), uncounted[i].ID); err != nil {
+		if err := operations.AcknowledgeUncounted.Do(ctx, a.Caller(), a.Config.Data(), known[i]); err != nil {
 			return err
 		}
 	}

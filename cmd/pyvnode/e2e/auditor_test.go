@@ -124,6 +124,15 @@ counted=$(grep -o 'see the [0-9]* warning' out | tr -dc 0-9)
 exits 0 auditor check --quiet
 says 'WARNING book "Main": .*Bank'
 [ "$(grep -c '^WARNING' out)" = "$counted" ]
+
+ids=$(tr -s ' \n' ' ' <out | grep -o -e '--acknowledge [0-9a-f]*')
+exits 0 auditor check $ids
+says 'Bank'
+exits 0 auditor check --quiet
+[ ! -s out ]
+club book pay Main 1.00 --from Bank --fund General
+exits 0 auditor check --quiet
+says 'WARNING book "Main": .*Bank'
 `,
 	"acknowledged fork of the only party": `
 club put --kind gift amount=500
@@ -134,6 +143,15 @@ exits 4 auditor check
 auditor evidence acknowledge "$(club identity)"
 exits 0 auditor check --quiet
 says 'WARNING no party can write to this network any more'
+
+club stop
+club network create --successor-of club --name Next --party Office --strength 1
+start
+auditor network join club/genesis.json "$address/p2p/$(club identity)"
+soon auditor check
+says 'did not sign its successor'
+exits 0 auditor check --quiet
+[ ! -s out ]
 `,
 	"only new entries": `
 hourly() { exits "${1:-0}" auditor check --full-every 1d; }

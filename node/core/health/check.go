@@ -1,6 +1,7 @@
 package health
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strings"
@@ -330,6 +331,33 @@ func (c *Check) Warnings() (all []Warning) {
 		}
 	}
 	return append(all, c.verdict.warnings()...)
+}
+
+// Alerts returns the [Check.Warnings] that a passed check prints when it prints no report. Cron mails
+// them at every run, so each must have a way to end.
+func (c *Check) Alerts() (all []Warning) {
+	for _, w := range c.Warnings() {
+		switch w.Reason {
+		case audit.WarnUncertified: // a node never follows such a successor unless its user joins it
+			continue
+		case audit.WarnAlarm: // the fork behind it fails every check until it is acknowledged
+			continue
+		case warnRecount: // a closed ballot or a past transaction keeps its warnings for ever
+			id := RecountWarningID(w.Message)
+			if _, acknowledged := c.verdict.checks.Acknowledged[id]; acknowledged {
+				continue
+			}
+			w.Hint = "once you have looked into it, end this alert: pyvnode check --acknowledge " + id.Short()
+		}
+		all = append(all, w)
+	}
+	return all
+}
+
+// RecountWarningID returns the ID under which one of [RecountSummary.Warnings] is acknowledged. It depends
+// on the whole text, so a warning comes back if its amounts or names change.
+func RecountWarningID(message string) ledger.Hash {
+	return sha256.Sum256([]byte("pyvnode/recount-warning\n" + message))
 }
 
 // WarningsAfterReport returns the [Check.Warnings] that are worth printing after the whole report. It

@@ -220,6 +220,21 @@ func TestCheckReturnsEveryWarningThatItCounts(t *testing.T) {
 	}
 }
 
+func TestAlertsOmitWarningsThatTheUserHasActedOn(t *testing.T) {
+	t.Parallel()
+	permanent := []audit.Warning{{Reason: audit.WarnUncertified}, {Reason: audit.WarnAlarm}}
+	verdict := health.Judge(health.Checks{
+		Report:       &audit.Report{Entries: 1, Signatures: 1, Warnings: permanent},
+		Recount:      &health.RecountSummary{Warnings: []string{"known", "new"}},
+		Acknowledged: health.Acknowledgements{health.RecountWarningID("known"): {}},
+	})
+
+	alerts := health.Conclude(verdict, health.Answers{}, time.Now()).Alerts()
+	if len(alerts) != 1 || !strings.HasSuffix(alerts[0].Hint, health.RecountWarningID("new").Short()) {
+		t.Errorf("got alerts %v", alerts)
+	}
+}
+
 func TestCheckNamesTheTunnelThatHidesAParty(t *testing.T) {
 	t.Parallel()
 	clean := health.Judge(health.Checks{

@@ -138,9 +138,12 @@ func (v *Verdict) signersFaults() string {
 	return strings.Join(faults, "; ")
 }
 
+// warnRecount is the reason of a warning about a ballot or a book.
+const warnRecount = "recount"
+
 // auditHints holds the advice for an audit's warnings, by reason.
 var auditHints = map[string]string{
-	RecordsDropped:     "ask its founder why",
+	RecordsDropped:     "ask its founder why; \"pyvnode doctor\" says how to end this warning",
 	audit.WarnSetAside: "check the disk, which may be failing",
 }
 
@@ -154,7 +157,7 @@ func (v *Verdict) warnings() (all []Warning) {
 	}
 	if v.checks.Recount != nil {
 		for _, text := range v.checks.Recount.Warnings {
-			all = append(all, Warning{Reason: "recount", Message: text})
+			all = append(all, Warning{Reason: warnRecount, Message: text})
 		}
 	}
 	return all

@@ -138,8 +138,9 @@ var (
 	})
 )
 
-// AcknowledgeUncounted lets checks pass without the ballot or book that an entry defines.
-var AcknowledgeUncounted = action(changes("unknown rules acknowledged", users.Admin),
+// AcknowledgeUncounted lets checks pass without the ballot or book that an entry defines. Given the
+// ID of a recount's warning instead, it ends the alerts about that warning.
+var AcknowledgeUncounted = action(changes("unknown rules or a warning acknowledged", users.Admin),
 	func(_ context.Context, c *call, data string, entry ledger.Hash) error {
 		c.On = entry.String()
 		return health.AcknowledgeUncounted(data, entry, time.Now())
