@@ -75,6 +75,8 @@ func statusOf(err error, p *problem.Problem) int {
 		return explicit.Status
 	case errors.Is(err, problem.ErrBusy), errors.Is(err, problem.ErrStopping), errors.Is(err, users.ErrBusy):
 		return http.StatusServiceUnavailable
+	case p.Class == problem.ClassFailure && p.Reason == "not-ready": // the node cannot sign yet
+		return http.StatusServiceUnavailable
 	case errors.As(err, &limited):
 		return http.StatusTooManyRequests
 	case errors.As(err, &body):
@@ -117,9 +119,6 @@ func (x *Exchange) sendError(err error) {
 	} else {
 		*p = *explain.Error(err)
 		status = statusOf(err, p)
-		if x.server.site.Public && p.Reason == "not-ready" {
-			status = http.StatusServiceUnavailable // the node cannot sign a checkpoint yet
-		}
 		if large, ok := errors.AsType[*http.MaxBytesError](err); ok && large.Limit >= MaxUpload {
 			p.Message = fmt.Sprintf("the file is too large: this form takes up to %d MiB", large.Limit>>20)
 			p.Hint = "use a smaller file; the command line takes larger ones"

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 
-	"pyvnode/node/base/explain"
 	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records/ledgerapi"
@@ -33,9 +32,6 @@ func (h *Handlers) apiPutBatch(x *web.Exchange) error {
 	service.NoWait = !mayWait
 
 	response, err := runWaiting(x.Context(), h, x, service, operations.PutBatch)
-	if err != nil && explain.Error(err).Reason == "not-ready" {
-		return &web.StatusError{Status: http.StatusServiceUnavailable, Err: err}
-	}
 	if err != nil {
 		return err
 	}
