@@ -226,7 +226,8 @@ func (p *pager) resume(ctx context.Context, at *position) (bool, error) {
 		return true, p.rewind(ctx, at, kept)
 	}
 	return false, problem.Refuse(problem.ClassDisagree, "cursor-diverged",
-		"the log has forked, or lost entries in a restore: compare the nodes, and try another one",
+		"the log has forked, or lost entries in a restore: compare the nodes, and try another one. "+
+			"If there is none, start again without a cursor, and skip the content IDs that you know",
 		"the cursor has passed an entry %d of %s that is not in this node's copy of the log",
 		at.Passed-1, p.genesis.Parties.Of(at.Origin))
 }
