@@ -39,6 +39,7 @@ async function reader(options) {
     return answer.getAttribute("data-answer");
   };
   page.said = () => answer.innerText();
+  page.fingerprint = async () => (await page.locator("tr", { hasText: "Fingerprint of the result" }).locator("td").innerText()).replace(/\s/g, "");
   return page;
 }
 
@@ -95,6 +96,7 @@ test("the certificate of a meeting holds, and shows what its minutes say", async
   await page.give("genesis", await readFile(path.join(club.data, "genesis.json"), "utf8"));
   assert.equal(await page.judge(), "holds");
   assert.match(await page.said(), /^Club signed this result\. No partner confirms it[^]*Fee <b>\s+Present: 1 of 1\s+There was no quorum[^]*has no result[^]*not carried/);
+  assert.equal(await page.fingerprint(), (await club.json("election", "summary", "AGM")).digest);
   await looked(page, "verify-meeting");
   await page.give("certificate", certificate.replace('"quorum_met":false', '"quorum_met":true'));
   assert.equal(await page.judge(), "certificate");
@@ -105,6 +107,31 @@ test("the certificate of a meeting holds, and shows what its minutes say", async
     await page.goto(pathToFileURL(minutes).href);
     assert.match(await page.locator("article").innerText(), /Fee <b>[^]*No other business/);
     await looked(page, `meeting-minutes-${language}`);
+  }
+  await page.leave();
+});
+
+test("a sole party's certificate has the fingerprint of the count, the minutes and the printed sheet", async () => {
+  const club = new Node(network.home, "Choir", "choir");
+  await club.run(["network", "create", "--name", "Choir", "--party", "Choir", "--strength", "1"]);
+  await club.run(["election", "define", "--title", "Piano", "--option", "Upright", "--option", "Grand"]);
+  await club.run(["election", "register", "Piano", "--voter", "ana", "--commit", "0".repeat(64), "--new-card"]);
+  for (const step of ["open", "closing", "close", "certify"]) await club.run(["election", step, "Piano"]);
+  const { digest } = await club.json("election", "tally", "Piano");
+
+  const page = await reader();
+  await page.give("certificate", await club.run(["election", "certificate", "Piano"]));
+  await page.give("genesis", await readFile(path.join(club.data, "genesis.json"), "utf8"));
+  assert.equal(await page.judge(), "holds");
+  assert.equal(await page.fingerprint(), digest);
+  await looked(page, "verify-sole-party");
+
+  for (const [name, flag] of [["minutes", "--output"], ["certificate", "--print"]]) {
+    const paper = path.join(network.home, `piano-${name}.html`);
+    await club.run(["election", name, "Piano", flag, paper]);
+    await page.goto(pathToFileURL(paper).href);
+    assert.ok((await page.locator("article").innerText()).replace(/\s/g, "").includes(digest), name);
+    await looked(page, `sole-party-${name}`);
   }
   await page.leave();
 });

@@ -19,7 +19,7 @@ export async function checkCertificate(raw, founding) {
   const genesis = await part('genesis', () => readGenesis(founding));
   const { document, results } = await part('certificate', () => readCertificate(raw));
   await part('certificate', () => must(document.network === genesis.network));
-  const digest = hex(sha256(utf8(canonical(document))));
+  const digest = digestOf(document);
   const alone = isSummary(document) && genesis.quorum === 0 && genesis.members.length === 1 && peerID(genesis.members[0]) === document.office;
   const [parties, quorum] = alone ? [genesis.members, 1] : [genesis.cosigners, genesis.quorum];
   const signed = await part('certificate', async () => {
@@ -35,6 +35,21 @@ export async function checkCertificate(raw, founding) {
   const unproved = acceptsUnproved(document) && signed.filter(({ proved }) => proved).length < quorum;
   return { genesis, document, digest, signed, alone, unproved };
 }
+
+/**
+ * fingerprintOf returns the fingerprint that pages, minutes and recounts show for a certified result. For a
+ * single ballot, that is the digest of its result document, even if the certificate wraps it in a summary.
+ * @param {any} document a result document or a summary
+ * @returns {string | undefined} undefined for a ballot that has no result
+ */
+export function fingerprintOf(document) {
+  const wrapsOneBallot = isSummary(document) && !document.meeting;
+  const result = wrapsOneBallot ? document.items[0]?.document : document;
+  return result ? digestOf(result) : undefined;
+}
+
+/** @param {object} document */
+const digestOf = (document) => hex(sha256(utf8(canonical(document))));
 
 /**
  * acceptsUnproved reports whether a document has secret totals under rules that do not require share proofs.

@@ -3,7 +3,7 @@ import { hex, utf8 } from '../assets/bytes.js';
 import { bdi, code, element, row, seen, when } from '../assets/elements.js';
 import { peerID } from '../assets/form.js';
 import { Dict } from '../assets/pack.js';
-import { caveatsOf, checkCertificate, isCertificate, isSummary } from './certificate.js';
+import { caveatsOf, checkCertificate, fingerprintOf, isCertificate, isSummary } from './certificate.js';
 import { networksOf } from './chain.js';
 import { formatMoney } from './money.js';
 import { check, networkOfReceipt, part } from './receipt.js';
@@ -118,10 +118,11 @@ function witnessed({ genesis, origin, place, rewritten }, compared, network) {
 }
 
 // certified says what a certificate proves. It names questions and options by their IDs; the receipt of the ballot says what they are called.
-function certified({ genesis, document, digest, signed, alone, unproved }, ballot, compared, network) {
+function certified({ genesis, document, signed, alone, unproved }, ballot, compared, network) {
   const party = (origin) => seen(genesis.parties.get(origin) ?? peerID(origin));
   const values = { Signed: signed.length, Cosigners: genesis.cosigners.length, Network: seen(genesis.name) };
   const caveats = caveatsShown(document, genesis);
+  const fingerprint = fingerprintOf(document);
   return [
     told(compared && !network.unapproved && !alone && !unproved && caveats.length === 0 ? 'good' : 'warn', alone ? say('certified-alone', values) : say('certified', values), trust(compared, network)),
     unproved ? element('p', {}, element('b', {}, say('unproved'))) : '',
@@ -129,7 +130,10 @@ function certified({ genesis, document, digest, signed, alone, unproved }, ballo
     ...(isSummary(document) ? summaryShown(document) : resultShown(document, ballot)),
     element('p', { class: 'soft' }, say('not-checked')),
     facts('vouch', signed.map(({ origin, time }) => row(party(origin), ...say('signed'), ' ', moment(time)))),
-    element('table', {}, element('tbody', {}, row(say('ballot'), code(document.ballot)), row(say('digest'), code(digest)), row(say('number'), code(genesis.network)))),
+    element('table', {}, element('tbody', {},
+      row(say('ballot'), code(document.ballot)),
+      fingerprint ? row(say('digest'), code(fingerprint)) : '',
+      row(say('number'), code(genesis.network)))),
   ];
 }
 
