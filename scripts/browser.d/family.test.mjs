@@ -117,7 +117,7 @@ test("a proxy holder's phone gathers her cards, names them, and forgets them", a
   const passphrase = "an oar for every member";
   const { ballot } = (await club.json("meeting", "define", "--title", "Winter meeting", "--proxies", "1")).ballot;
   const chair = (step, ...more) => until(`meeting ${step}`, () => club.json("meeting", step, ballot, ...more));
-  for (const motion of ["Oars", "Huts"]) await chair("add", "--title", motion, "--motion");
+  for (const motion of ["Oars", "Huts", "Flags", "Fees"]) await chair("add", "--title", motion, "--motion");
 
   const [list, cards] = [path.join(dir, "members.csv"), path.join(dir, "cards")];
   await writeFile(list, `name,email\n${ana},ana@example.org\n${ben},ben@example.org\n`);
@@ -228,6 +228,36 @@ test("a proxy holder's phone gathers her cards, names them, and forgets them", a
     await borrowed.leave();
 
     await phone.evaluate(() => dispatchEvent(new Event("online"))); // so that the page asks at once
+    await heading(phone, "Your vote is in").waitFor();
+  });
+
+  await step("a card that misses the close leaves a warning, whether or not it is on the phone", async () => {
+    const warning = (page) => page.locator("[data-notices] .note", { hasText: "No vote was counted for this card" });
+    await chair("close");
+    await chair("open");
+    await choose(phone, "Yes");
+    assert.equal(await warning(phone).count(), 0); // the borrowed phone cast the proxy's vote
+    await send(phone);
+
+    const other = await visitor(browser);
+    await other.goto(ownLink);
+    await press(other, "Yes, it is mine");
+    await unfinished(other).waitFor();
+
+    await chair("close");
+    await warning(phone).getByText(`Proxy for ${ben}`).waitFor();
+    await warning(other).getByText("You hold a proxy whose card is not on this phone").waitFor();
+    await other.leave();
+    await looked(phone, "hall-proxy-missed");
+
+    await chair("open");
+    await choose(phone, "Yes");
+    assert.equal(await warning(phone).count(), 1);
+    await send(phone);
+    await warning(phone).waitFor({ state: "detached" });
+    await phone.getByRole("button", { name: "Vote with this card" }).click();
+    await choose(phone, "No");
+    await send(phone);
     await heading(phone, "Your vote is in").waitFor();
   });
 

@@ -40,6 +40,11 @@ import { say } from './words.js';
  */
 
 /**
+ * A warning about an item, with the name of the card that it concerns.
+ * @typedef {[{ballot: string, title: string, status: import('./mycard.js').Message}, HTMLElement]} Notice
+ */
+
+/**
  * The parts of the voting page that an attendee uses.
  * @typedef {object} VotingPage
  * @property {() => string} step
@@ -161,6 +166,7 @@ export class Attendee {
     for (const vote of this.votes.keys()) vote.answer.stopped = hall.stopped?.includes(vote.ballot);
     if (this.voting && !this.isOpen(this.voting)) this.interrupt();
     this.poll(false);
+    this.pollLeftOut();
     this.page.onChange();
     if (before.open !== hall.open) this.forgetOpener();
     if (this.shared && before.open !== hall.open) this.forget(); // whoever scanned the card may have gone
@@ -222,7 +228,7 @@ export class Attendee {
 
   /**
    * placeOf returns where to show a message about a vote; see placeInMeeting.
-   * @param {CardVote} vote
+   * @param {Notice[0]} vote
    */
   placeOf({ status, ballot }) {
     return placeInMeeting(status, ballot, this.hall);
@@ -235,6 +241,15 @@ export class Attendee {
   poll(atOnce) {
     for (const vote of this.votes.keys()) {
       if ((vote.signed || vote.paper) && (atOnce ? !vote.isFinal : vote.isDue)) vote.poll();
+    }
+  }
+
+  /** pollLeftOut asks at once whether a card that had not voted when its item closed did so on another device. */
+  pollLeftOut() {
+    const votes = this.lastVotedItem();
+    if (this.leftOut(votes).length === 0) return;
+    for (const vote of votes) {
+      if (!vote.isFinal) vote.poll();
     }
   }
 
@@ -366,6 +381,50 @@ export class Attendee {
     if (![...this.votes.keys()].some((vote) => this.isOpen(vote) && vote.paper?.open)) return false;
     const canStillVote = this.unvoted().some(({ vote }) => !vote?.isExhausted);
     return this.missingCards().length > 0 || (canStillVote && this.cards.length > 1);
+  }
+
+  /**
+   * lastVotedItem returns the votes of all cards in the last item in which one of them voted. It returns none while
+   * that item is open, or if it was stopped.
+   * @returns {CardVote[]}
+   */
+  lastVotedItem() {
+    const all = [...this.votes.keys()].filter(({ paper }) => paper);
+    const last = all.filter(({ signed, status }) => signed || status.voted).pop();
+    const votes = all.filter((vote) => vote.ballot === last?.ballot && !this.isOpen(vote));
+    return votes.some(({ status }) => status.voted) ? votes : [];
+  }
+
+  /**
+   * leftOut names the cards that have no vote in an item, including related cards that are not on this device. It skips
+   * failed votes, which have their own notices.
+   * @param {CardVote[]} votes of one item
+   * @returns {HTMLElement[]}
+   */
+  leftOut(votes) {
+    const unvoted = votes.filter(({ paper, status }) => paper.vote?.action !== 'cast' && !status.voted && !isAlarming(status));
+
+    /** @type {Map<string, RelatedCard>} */
+    const elsewhere = new Map(votes.flatMap(({ paper }) => paper.related ?? []).map((other) => [other.card, other]));
+    for (const { card } of votes) elsewhere.delete(card);
+    const missing = [...elsewhere.values()].filter(({ voted }) => !voted);
+
+    return [
+      ...unvoted.map((vote) => /** @type {HTMLElement} */ (this.votes.get(vote))),
+      ...missing.map(({ proxy }) => element('span', {}, say(proxy ? 'missing-proxy' : 'missing-own'))),
+    ];
+  }
+
+  /**
+   * leftOutNotices warns a member who voted with only some of their cards, until they vote in another item.
+   * @returns {Notice[]}
+   */
+  leftOutNotices() {
+    const votes = this.lastVotedItem();
+    if (votes.length === 0 || !votes.every(({ isFinal }) => isFinal)) return [];
+
+    const [{ ballot, title }] = votes;
+    return this.leftOut(votes).map((name) => [{ ballot, title, status: { says: ['uncounted'], mood: 'bad' } }, name]);
   }
 
   /**
@@ -540,10 +599,11 @@ export class Attendee {
     this.part('[data-cards]').hidden = rows.length === 0;
   }
 
-  /** renderNotices warns of every vote that has failed, may have, or was replaced, whichever step the page is at. */
+  /** renderNotices warns of every vote that has failed, may have, was replaced or was left out, at any step. */
   renderNotices() {
     const showsBoard = ['hall', 'done'].includes(this.page.step());
-    const alarming = [...this.votes].filter(([vote]) => isAlarming(vote.status) && vote !== this.page.shown());
+    const failed = [...this.votes].filter(([vote]) => isAlarming(vote.status) && vote !== this.page.shown());
+    const alarming = [...failed, ...this.leftOutNotices()];
     const below = alarming.filter(([vote]) => showsBoard && this.placeOf(vote) === 'below');
 
     drawNotices(this.part('[data-notices]'), alarming.filter((one) => !below.includes(one)));
@@ -624,7 +684,7 @@ export class Attendee {
 
 /**
  * @param {HTMLElement} place
- * @param {[CardVote, HTMLElement][]} votes each with the name of its card
+ * @param {Notice[]} votes
  */
 function drawNotices(place, votes) {
   replaceChanged(place, votes.map(([{ status, title }, name]) => {
