@@ -151,10 +151,10 @@ func addResult(c composer, t *ballots.Tally, prefix string) {
 	addCaveats(c, t)
 }
 
-// addCaveats adds the caveats of a count. The result page has their details.
+// addCaveats adds the caveats of a count, and why they matter.
 func addCaveats(c composer, t *ballots.Tally) {
 	for _, caveat := range announce.Caveats(t) {
-		c.announce(caveat.Text)
+		c.announce(slices.Concat(caveat.Text, caveat.Details))
 	}
 }
 

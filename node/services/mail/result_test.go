@@ -83,3 +83,18 @@ func TestTieWarningAgreesWithTheEmailOfAMotion(t *testing.T) {
 		}
 	}
 }
+
+func TestResultSaysWhyACaveatMatters(t *testing.T) {
+	t.Parallel()
+	e := ballottest.Elections(nodetest.NewNode(t))
+	motion := ballottest.Outcome{Name: "Roof", Question: ballots.DraftQuestion{Motion: true}, Votes: []string{"yes"}}
+	tally, err := e.Tally(t.Context(), ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: motion.Hold(t, e)}}, nil)
+	nodetest.Must(t, err)
+	tally.Caveats = []ballots.Caveat{{Kind: ballots.CaveatDepends}}
+
+	c := newLetter(english, "result.subject", "Title", motion.Name)
+	addResult(c, tally, "")
+	if text := c.Letter.Text(); !strings.Contains(text, "after voting opened. That could have changed this result.") {
+		t.Errorf("the email does not say why the caveat matters:\n%s", text)
+	}
+}
