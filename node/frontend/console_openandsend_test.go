@@ -343,7 +343,7 @@ func TestTaskOffersToEmailALateMember(t *testing.T) {
 	addMember := func(row string) {
 		l.importMembers(row)
 		l.post(ballot+"/list/enter", "source", "members")
-		l.WaitFor(l.officer, ballot, "Email 1 card")
+		l.WaitFor(l.officer, ballot, "Email the remaining cards")
 	}
 	l.WaitFor(l.officer, ballot, "2 cards emailed.")
 	l.page(ballot, "Print 3 cards", "See who")

@@ -66,7 +66,8 @@ func (v voteProgress) delivery() *Task {
 	case emailed == 0:
 		t.Actions = []taskAction{printRest, options, email}
 	case unsent > 0: // voters were added after the mailing, or it was stopped
-		email.Label = v.x.Text("mailing.task.cards-unsent", "Count", unsent)
+		// The label has no number, because the task cannot read which of these voters have an address.
+		email.Label = v.x.Text("mailing.task.cards-unsent")
 		t.Actions = []taskAction{email, printRest, options}
 	default:
 		t.Actions = []taskAction{printRest, options, v.action("mailing.see-who", "/mail?kind=card&show=attention")}
