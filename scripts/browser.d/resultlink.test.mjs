@@ -180,6 +180,16 @@ test("a meeting's results are emailed in the same way", async () => {
   await looked(phone, "result-link-meeting");
 });
 
+test("a link without its whole secret is called incomplete", async () => {
+  expectFailures(/^403 POST \/\w+\/results\/\w+$/);
+  for (const cut of [link.split("#")[0], link.slice(0, -1)]) {
+    await phone.goto("about:blank");
+    await phone.goto(cut);
+    await phone.getByText("This link is incomplete.").waitFor();
+  }
+  await looked(phone, "result-link-incomplete");
+});
+
 test("making the member link ends the result link", async () => {
   expectFailures(/^403 POST \/\w+\/results\/\w+$/);
   const member = await visitor(browser);

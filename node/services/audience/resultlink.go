@@ -35,6 +35,9 @@ func (g *Gate) resultSecret(state *readers.State, ballot record.ContentID) strin
 	return hex.EncodeToString(mac[:resultSecretSize])
 }
 
+// IsResultSecretCut reports whether a secret is too short to be that of any result link.
+func IsResultSecretCut(secret string) bool { return len(secret) < hex.EncodedLen(resultSecretSize) }
+
 // OpensResult reports whether a secret is that of a ballot's current result link. It returns [ErrSuspended]
 // while member links are suspended, because a restore may have undone a replacement.
 func (g *Gate) OpensResult(ctx context.Context, ballot record.ContentID, secret string) (bool, error) {

@@ -23,9 +23,10 @@ func (s *server) resultLinkRoutes() []web.Route {
 
 // resultLinkData is the data of the page "resultlink", which shows nothing of the ballot.
 type resultLinkData struct {
-	Ballot    record.ContentID
-	Refused   bool
-	Suspended bool
+	Ballot     record.ContentID
+	Incomplete bool
+	Refused    bool
+	Suspended  bool
 }
 
 // totalsData is the data of the page "totals". It must not lead to voters, objections or notes.
@@ -65,7 +66,12 @@ func (s *server) showTotals(x *web.Exchange) error {
 	if err != nil {
 		return errNoBallot
 	}
-	opens, err := s.gate.OpensResult(x.Context(), id, x.PostFormValue("secret"))
+	secret := x.PostFormValue("secret")
+	if audience.IsResultSecretCut(secret) {
+		return x.ShowPageAs(http.StatusForbidden, "resultlink", resultLinkData{Ballot: id, Incomplete: true})
+	}
+
+	opens, err := s.gate.OpensResult(x.Context(), id, secret)
 	suspended := errors.Is(err, audience.ErrSuspended)
 	if err != nil && !suspended {
 		return err
