@@ -69,6 +69,7 @@ type Running struct {
 // lifecycle is the state of a node's start and end.
 type lifecycle struct {
 	started       atomic.Bool // startup has completed
+	stopping      atomic.Bool // shutdown has begun
 	serving       sync.WaitGroup
 	failed        chan error    // errors of listeners that failed
 	stopAsked     chan struct{} // receives a value when the operator asks the node to stop
@@ -134,6 +135,7 @@ func (r *Running) start(ctx context.Context) error {
 // stop ends the node's automatic work, then lets requests finish, and closes the ledger last. It also
 // cleans up after a start that has failed.
 func (r *Running) stop() error {
+	r.stopping.Store(true)
 	if r.core == nil {
 		return r.closeAccounts()
 	}

@@ -62,6 +62,7 @@ func (r *Running) socketOptions() localapi.Options {
 		Replication:     r.core.Replication,
 		Address:         r.address,
 		Welcome:         r.WelcomeLink,
+		Stopping:        r.stopping.Load,
 		Levels:          r.o.Levels,
 		Log:             r.logger(settings.PartAPI),
 		ConfirmOnlyCopy: r.core.ConfirmOnlyCopy,

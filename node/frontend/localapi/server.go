@@ -95,6 +95,8 @@ type Options struct {
 	WebLogin func(ctx context.Context, user string) (*health.WebLogin, error)
 	// Welcome returns the setup link for the first administrator, or "" if there already is one.
 	Welcome func() string
+	// Stopping, if not nil, reports whether the node has begun to shut down.
+	Stopping func() bool
 	// Receipts returns the receipts of a network of the chain. The zero ID means the current one.
 	Receipts func(network ledger.Hash) records.Receipts
 	Data     string // the data directory, which has the journal
@@ -215,7 +217,7 @@ func (s *Server) routes() http.Handler {
 	handle("POST "+connectPath, s.connect)
 	get(outOfTouchPath, func() any { return s.o.Ledger.OutOfTouch() })
 	handle("GET "+syncPath, s.syncState)
-	get("/v1/web/welcome", func() any { return s.o.Welcome() })
+	handle("GET /v1/web/welcome", s.welcome)
 	handle("POST /v1/web/login", s.webLogin)
 	handle("POST "+recordsPath, s.putRecords)
 	handle("POST "+conditionalPath, s.putRecords)
@@ -311,6 +313,15 @@ func (s *Server) setLevels(w http.ResponseWriter, r *http.Request) error {
 	}
 	s.log.Info("log levels set", "levels", texts)
 	return reply(w, s.o.Levels.Levels())
+}
+
+// welcome answers "pyvnode open". The socket outlives the console during a shutdown, so it refuses
+// then: the command would otherwise report success for a console that is gone.
+func (s *Server) welcome(w http.ResponseWriter, _ *http.Request) error {
+	if s.o.Stopping != nil && s.o.Stopping() {
+		return problem.ErrStopping
+	}
+	return reply(w, s.o.Welcome())
 }
 
 func (s *Server) webLogin(w http.ResponseWriter, r *http.Request) error {
