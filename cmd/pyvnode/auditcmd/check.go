@@ -143,6 +143,7 @@ func runCheck(ctx context.Context, a *cli.App, sync cli.SyncFunc, f checkFlags) 
 		warnings = res.Check.WarningsAfterReport()
 	}
 	for _, w := range warnings {
+		w.Hint = problem.Commands(cli.CommandOf).Hint(w.Hint, w.ToDo)
 		a.PrintWarning(w)
 	}
 	return res.Check.Err(a.Config.Data())

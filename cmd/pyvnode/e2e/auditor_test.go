@@ -122,7 +122,7 @@ exits 0 auditor check
 counted=$(grep -o 'see the [0-9]* warning' out | tr -dc 0-9)
 [ "$(grep -c '^WARNING' out)" = 0 ] # the report has them, so they are not repeated
 exits 0 auditor check --quiet
-says 'WARNING book "Main": .*Bank'
+says 'WARNING book "Main" \([0-9a-f]+\): .*Bank'
 [ "$(grep -c '^WARNING' out)" = "$counted" ]
 
 ids=$(tr -s ' \n' ' ' <out | grep -o -e '--acknowledge [0-9a-f]*')
@@ -132,7 +132,13 @@ exits 0 auditor check --quiet
 [ ! -s out ]
 club book pay Main 1.00 --from Bank --fund General
 exits 0 auditor check --quiet
-says 'WARNING book "Main": .*Bank'
+says 'WARNING book "Main" \([0-9a-f]+\): .*Bank'
+
+for id in $(club book check Main | sed -n 's/^  *\([0-9a-f]\{8\}\): .*/\1/p'); do
+	club book explain Main "$id" 'Minute 7'
+done
+exits 0 auditor check --quiet
+says 'WARNING book "Main" \([0-9a-f]+\): .*Minute 7'
 `,
 	"acknowledged fork of the only party": `
 club put --kind gift amount=500

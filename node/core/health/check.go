@@ -347,7 +347,8 @@ func (c *Check) Alerts() (all []Warning) {
 			if _, acknowledged := c.verdict.checks.Acknowledged[id]; acknowledged {
 				continue
 			}
-			w.Hint = "once you have looked into it, end this alert: pyvnode check --acknowledge " + id.Short()
+			w.Hint = "once you have looked into it, end this alert by running the check with this option"
+			w.ToDo = problem.Do(problem.GiveOption, "acknowledge", id.Short())
 		}
 		all = append(all, w)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -230,7 +231,7 @@ func TestAlertsOmitWarningsThatTheUserHasActedOn(t *testing.T) {
 	})
 
 	alerts := health.Conclude(verdict, health.Answers{}, time.Now()).Alerts()
-	if len(alerts) != 1 || !strings.HasSuffix(alerts[0].Hint, health.RecountWarningID("new").Short()) {
+	if len(alerts) != 1 || !slices.Contains(alerts[0].ToDo.On, health.RecountWarningID("new").Short()) {
 		t.Errorf("got alerts %v", alerts)
 	}
 }

@@ -143,7 +143,7 @@ const warnRecount = "recount"
 
 // auditHints holds the advice for an audit's warnings, by reason.
 var auditHints = map[string]string{
-	RecordsDropped:     "ask its founder why; \"pyvnode doctor\" says how to end this warning",
+	RecordsDropped:     "ask its founder why; the node's status says how to end this warning",
 	audit.WarnSetAside: "check the disk, which may be failing",
 }
 

@@ -315,8 +315,8 @@ func (s *Server) setLevels(w http.ResponseWriter, r *http.Request) error {
 	return reply(w, s.o.Levels.Levels())
 }
 
-// welcome answers "pyvnode open". The socket outlives the console during a shutdown, so it refuses
-// then: the command would otherwise report success for a console that is gone.
+// welcome tells a command where to open the console. The socket outlives the console during a shutdown,
+// so it refuses then: the command would otherwise report success for a console that is gone.
 func (s *Server) welcome(w http.ResponseWriter, _ *http.Request) error {
 	if s.o.Stopping != nil && s.o.Stopping() {
 		return problem.ErrStopping

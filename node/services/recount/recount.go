@@ -74,10 +74,15 @@ func (r *Report) Summary() *health.RecountSummary {
 		s.NotChecked = append(s.NotChecked, fmt.Sprintf(format, args...))
 	}
 
+	// Titles can repeat, and a warning is acknowledged by its text, so the text includes an ID.
+	warn := func(kind, title, id, text string) {
+		s.Warnings = append(s.Warnings, fmt.Sprintf("%s %q (%s): %s", kind, title, id, text))
+	}
+
 	skipped := 0
 	for _, b := range r.Ballots {
 		for _, text := range b.Warnings {
-			s.Warnings = append(s.Warnings, fmt.Sprintf("ballot %q: %s", b.Title, text))
+			warn("ballot", b.Title, b.Short(), text)
 		}
 		if b.Skipped != "" {
 			skipped++
@@ -93,7 +98,11 @@ func (r *Report) Summary() *health.RecountSummary {
 	for _, b := range r.Books {
 		for _, finding := range b.Check.Findings() {
 			label, text := finding[0], finding[1]
-			s.Warnings = append(s.Warnings, fmt.Sprintf("book %q: %s: %s", b.Title, label, text))
+			warn("book", b.Title, b.Short(), label+": "+text)
+		}
+		// The audited party writes the explanations, so they must not end the auditor's warnings.
+		for _, text := range books.ExplainedFindings(b.Check) {
+			warn("book", b.Title, b.Short(), text)
 		}
 		if b.Skipped != "" {
 			skip("the opening balances of %q: %s", b.Title, b.Skipped)
