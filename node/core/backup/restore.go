@@ -205,13 +205,14 @@ func (r *restorer) ledgers(ctx context.Context, data string) error {
 		return nil
 	}
 	if lacking := r.m.lackingEarlier(); lacking > 0 {
-		r.warn("older records are left out: the backup lacks the ledger of %s",
-			problem.Plural(lacking, "earlier network", "earlier networks"))
+		r.warn("older records are left out: generation %d has no intact final ledger of %s",
+			r.m.Number, problem.Plural(lacking, "earlier network", "earlier networks"))
 	}
 	if incomplete := r.m.IncompleteLedgers(); incomplete > 0 {
 		r.warn("records may be missing: the backup has the node's last copy of %s, but not the final ledger",
 			problem.Plural(incomplete, "earlier network", "earlier networks"))
 	}
+	r.warnOfOlderCopies(ctx)
 
 	for _, f := range r.m.of(savedPart) { // [RestoreOptions.Finish] reads them
 		if err := f.check(ctx, r.dir); err != nil {
@@ -222,6 +223,19 @@ func (r *restorer) ledgers(ctx context.Context, data string) error {
 		return err
 	}
 	return r.m.restoreLedger(ctx, r.dir, data, &r.RestoreOptions)
+}
+
+// warnOfOlderCopies names the older generations that have entries of an earlier network whose final
+// ledger is not restored.
+func (r *restorer) warnOfOlderCopies(ctx context.Context) {
+	for _, old := range r.Generations {
+		if r.m.covers(old) {
+			continue
+		}
+		if advice := r.DescribeOlderCopy(ctx, old.Held.Network); advice != "" {
+			r.warn("%s", advice)
+		}
+	}
 }
 
 // earlier imports an earlier network's ledger. The node checks its digest when it opens it.

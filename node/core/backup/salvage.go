@@ -3,12 +3,14 @@ package backup
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"path/filepath"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/salvage"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
 )
 
 // Copies are the copies of one network's ledger from which a rebuild fills holes.
@@ -41,6 +43,23 @@ func (c *Catalog) Ledgers(network ledger.Hash) (copies Copies) {
 		}
 	}
 	return copies
+}
+
+// DescribeOlderCopy tells the operator how to read the newest intact generation that was made while
+// an earlier network was the current one. It returns "" if there is none with entries.
+//
+// Such a generation cannot replace the network's final ledger, because a node reads an earlier
+// ledger only if it has the digest that its successor names.
+func (c *Catalog) DescribeOlderCopy(ctx context.Context, network ledger.Hash) string {
+	for _, m := range c.Generations {
+		if m.Held.Network != network || m.Entries == 0 || !c.intact(ctx, m.of(segment)...) {
+			continue
+		}
+		return fmt.Sprintf("keep the backup in %s: its generation %d has %s of the earlier network %s, as of %s. "+
+			"To read them, restore that generation without secrets into another directory, and do not start a node there",
+			c.dir, m.Number, problem.Plural(m.Entries, "entry", "entries"), network.Short(), FormatTime(m.LedgerTime()))
+	}
+	return ""
 }
 
 // Saved returns the entries that a rebuild had saved, but could not store yet, when the generation was

@@ -54,19 +54,11 @@ func (r *rebuilder) openNamedBackup() (err error) {
 // that the operator has named, and among the leftovers of earlier rebuilds. The function doubts,
 // which may be nil, is passed to [salvage.Source.Doubting] for every backup except the named one.
 func (r *rebuilder) copiesOf(network ledger.Hash, doubts func(*ledger.Header) bool) backup.Copies {
-	catalogs := r.ownBackups()
-	if r.named != nil {
-		catalogs = append(catalogs, r.named)
-	}
-	slices.SortStableFunc(catalogs, func(a, b *backup.Catalog) int { // if two disagree, the newer one is right
-		return b.Generations[0].Time.Compare(a.Generations[0].Time)
-	})
-
 	all := backup.Copies{Leftovers: leftoversIn(r.Data, network)}
 	if r.export != "" {
 		all.Final = append(all.Final, entryFile(r.export, network))
 	}
-	for _, c := range catalogs {
+	for _, c := range r.allBackups() {
 		more := c.Ledgers(network)
 		if c != r.named {
 			for i, source := range more.Others {
@@ -78,6 +70,29 @@ func (r *rebuilder) copiesOf(network ledger.Hash, doubts func(*ledger.Header) bo
 		all.Leftovers = append(all.Leftovers, more.Leftovers...)
 	}
 	return all
+}
+
+// allBackups returns the node's own backups and the named one, newest first.
+func (r *rebuilder) allBackups() []*backup.Catalog {
+	catalogs := r.ownBackups()
+	if r.named != nil {
+		catalogs = append(catalogs, r.named)
+	}
+	slices.SortStableFunc(catalogs, func(a, b *backup.Catalog) int { // if two disagree, the newer one is right
+		return b.Generations[0].Time.Compare(a.Generations[0].Time)
+	})
+	return catalogs
+}
+
+// describeOlderCopy returns [backup.Catalog.DescribeOlderCopy] of the newest backup that has such a
+// copy, or "".
+func (r *rebuilder) describeOlderCopy(ctx context.Context, network ledger.Hash) string {
+	for _, c := range r.allBackups() {
+		if advice := c.DescribeOlderCopy(ctx, network); advice != "" {
+			return advice
+		}
+	}
+	return ""
 }
 
 // restoreDropped takes the dropped entries out of the node's backups. The ledger could not store them all

@@ -25,7 +25,8 @@ type EarlierRebuild struct {
 	Entries uint64 `json:"entries"`
 	Damaged string `json:"damaged,omitempty"` // the directory that now holds the damaged files
 
-	final *ledger.Predecessor
+	final     *ledger.Predecessor
+	olderCopy string // how to read a backup's older copy, if the ledger is incomplete; may be empty
 }
 
 // errIncomplete abandons a new ledger that is not the final one.
@@ -51,6 +52,12 @@ func (r *rebuilder) repairEarlier(ctx context.Context) (err error) {
 	for i, link := range chain.Links {
 		if err := r.repairFinal(ctx, chain.At(i), link.Genesis.Predecessor, link.Certified); err != nil {
 			return fmt.Errorf("rebuild the ledger of the earlier network %s: %w", chain.At(i).Network().Short(), err)
+		}
+	}
+
+	for i, e := range r.report.Earlier {
+		if !e.Complete {
+			r.report.Earlier[i].olderCopy = r.describeOlderCopy(ctx, e.Network)
 		}
 	}
 	return nil
@@ -171,7 +178,11 @@ func (r *RebuildReport) CheckEarlier(ctx context.Context, data string) error {
 			err = errors.Join(l.Close(), checkLedger(ctx, Options{Data: store.EarlierData(data, e.Network)}))
 		}
 		if err != nil {
-			const hint = "a running node fetches it from any peer that has it. Otherwise name a backup, or another node's raw export"
+			hint := "a running node fetches it from any peer that has it. Otherwise name a backup, or another node's raw export"
+			if e.olderCopy != "" {
+				hint = e.olderCopy + ". A running node fetches the whole ledger from any peer that has it. " +
+					"Otherwise name a backup that has it intact, or another node's raw export"
+			}
 			return problem.Refuse(problem.ClassBad, problem.EarlierMissing, hint,
 				"the ledger of the earlier network %s still lacks entries", e.Network.Short()).Try(problem.RebuildFromBackup)
 		}
