@@ -156,11 +156,13 @@ test("a reloaded phone still learns that its vote was stopped", async (t) => {
   await discarded(page).waitFor();
 });
 
-test("a member who is still reviewing at the close is told that the vote was not counted", async (t) => {
+test("a member who is still reviewing at the close is told that the card has no vote", async (t) => {
   const { page, meeting } = await setUpVote(t, "own");
 
   await meeting("close", "--no-wait");
-  await page.getByRole("alert").getByText("It was not counted.").waitFor();
+  await page.getByRole("alert").getByText("This card has no vote that counts.").waitFor();
+  assert.ok(await page.getByRole("alert").getByText("Voting on “A new roof” has closed.").isVisible());
+  await looked(page, "meeting-unsent");
 });
 
 test("a lost vote stays on the phone through a reload and the next item, and is never resent", async (t) => {

@@ -202,7 +202,7 @@ function describeFailure(last, fate, answer) {
   let heading = String(fate);
   if (fate === 'unsure' && last.action !== 'cast') heading = 'request-unsure';
   if (fate === 'missed' && last.action !== 'cast') heading = 'refused';
-  if (fate === 'unsent') heading = paper?.vote && paper.vote.action !== 'cast' ? 'missed' : 'item-closed';
+  if (fate === 'unsent') heading = 'item-closed';
   if (!paper?.vote) return [heading];
 
   const { action, source } = paper.vote;
