@@ -124,6 +124,7 @@ test("a sole party's certificate has the fingerprint of the count, the minutes a
   await page.give("genesis", await readFile(path.join(club.data, "genesis.json"), "utf8"));
   assert.equal(await page.judge(), "holds");
   assert.equal(await page.fingerprint(), digest);
+  assert.doesNotMatch(await page.said(), /first choices/);
   await looked(page, "verify-sole-party");
 
   for (const [name, flag] of [["minutes", "--output"], ["certificate", "--print"]]) {
@@ -133,6 +134,23 @@ test("a sole party's certificate has the fingerprint of the count, the minutes a
     assert.ok((await page.locator("article").innerText()).replace(/\s/g, "").includes(digest), name);
     await looked(page, `sole-party-${name}`);
   }
+  await page.leave();
+});
+
+test("the figures of a ranked vote are labelled as first choices", async () => {
+  const club = new Node(network.home, "Rowers", "rowers");
+  await club.run(["network", "create", "--name", "Rowers", "--party", "Rowers", "--strength", "1"]);
+  await club.run(["election", "define", "--title", "Venue", "--option", "Hall", "--option", "Pub", "--rule", "instant-runoff"]);
+  await club.run(["election", "register", "Venue", "--voter", "ana", "--commit", "0".repeat(64), "--new-card"]);
+  for (const step of ["open", "closing", "close", "certify"]) await club.run(["election", step, "Venue"]);
+  const summary = await club.run(["election", "certificate", "Venue"]);
+
+  const page = await reader();
+  await page.give("certificate", summary);
+  await page.give("genesis", await readFile(path.join(club.data, "genesis.json"), "utf8"));
+  assert.equal(await page.judge(), "holds");
+  assert.match(await page.said(), /These figures are first choices/);
+  await looked(page, "verify-ranked");
   await page.leave();
 });
 

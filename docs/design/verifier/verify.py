@@ -906,6 +906,9 @@ def tell_caveats(document: dict) -> Iterator[tuple[str, str]]:
         raise Fault("form", "the result document or summary is malformed") from None
 
 
+FIRST_CHOICES = "these figures are first choices; later choices can decide the result"
+
+
 def tell_certificate(file, g):
     raw = file.read(MAX_CERTIFICATE + 1)
     document, signers = check_certificate(raw, g)
@@ -926,6 +929,8 @@ def tell_certificate(file, g):
             yield "question", python_repr(question["id"])
             for name in ("elected", "tied", "passed"):
                 yield name, python_repr(question.get(name, []))
+            if "ranked" in question:
+                yield "ranked", FIRST_CHOICES
             for option in question["all"]["options"]:
                 number = f"{option['number']} " if "number" in option else ""  # of secret votes there are weights alone
                 yield "", f"{number}for {python_repr(option['id'])}, weight {option['weight']}"
@@ -987,6 +992,8 @@ def tell_items(summary: dict) -> Iterator[tuple[str, str]]:
             for text in (item["questions"][index][name] for name in ("text", "details")):
                 if outcome["motion"] and text not in ("", item["title"]):
                     yield "wording", python_repr(text)
+            if "ranked" in item["document"]["questions"][index]:
+                yield "ranked", FIRST_CHOICES
             options = item["document"]["questions"][index]["all"]["options"]
             if count := item.get("tellers"):
                 votes = count["totals"][index]["options"] if "totals" in count else []

@@ -75,6 +75,27 @@ func TestNobodyIsElectedWhileTheCountIsInDoubt(t *testing.T) {
 	}
 }
 
+func TestCertificatesLabelFirstChoices(t *testing.T) {
+	t.Parallel()
+	for _, ranked := range []*election.RankedResult{nil, {}} {
+		document := chairTally().Document
+		document.Questions[0].Ranked = ranked
+		certificate := &CheckedCertificate{Document: document}
+		summary := &election.Summary{Items: []election.ItemSummary{{
+			Document:  document,
+			Questions: []election.SummaryQuestion{{Labels: []string{"Ana", "Ben"}}},
+			Outcome:   []election.SummaryOutcome{{Elected: []string{"ana"}}},
+		}}}
+
+		want := ranked != nil
+		for _, rows := range [][][2]string{certificate.Results(), DescribeSummary(summary, nil)} {
+			if got := strings.Contains(fmt.Sprint(rows), "first choices"); got != want {
+				t.Errorf("mentions first choices: %v, want %v: %v", got, want, rows)
+			}
+		}
+	}
+}
+
 func TestNoMotionIsCarriedWhileTheCountIsInDoubt(t *testing.T) {
 	t.Parallel()
 	for alarms, want := range []string{"motion carried", "motion in doubt"} {

@@ -477,6 +477,9 @@ func (c *CheckedCertificate) Results() (all [][2]string) {
 		if c.Definition != nil {
 			all = append(all, [2]string{r.ID, q.Text})
 		}
+		if r.Ranked != nil {
+			all = append(all, [2]string{r.ID, firstChoicesNote})
+		}
 		for n, o := range r.All.Options {
 			label := cmp.Or(q.Options[n].Label, o.ID)
 			if q.Motion {

@@ -48,6 +48,10 @@ func DescribeSummary(s *election.Summary, parties ledger.Parties, recounted ...S
 	return d.rows
 }
 
+// firstChoicesNote precedes the totals of a ranked question, in which a winner may trail a loser.
+// The signed rounds cannot replace those totals, because they ignore lots drawn after the close.
+const firstChoicesNote = "ranked vote: these figures are first choices; later choices can decide the result"
+
 type description struct{ rows [][2]string }
 
 func (d *description) add(name, format string, args ...any) {
@@ -99,6 +103,9 @@ func (d *description) addQuestion(t Tally, item *election.ItemSummary, i int) {
 		if q.Motion {
 			d.add("", "%s", strings.TrimSpace(line))
 		}
+	}
+	if result.Ranked != nil {
+		d.add("", "%s", firstChoicesNote)
 	}
 	for n, o := range result.All.Options {
 		label, votes := q.Options[n].Label, fmt.Sprint(o.Number)

@@ -191,19 +191,21 @@ function summaryShown({ title, test, meeting, items }) {
           const attested = tellers?.totals[i].options[position];
           return { ...option, ...(tellers && { number: attested, weight: attested }), label: questions[i].labels[position] };
         }),
-        { ...decided, tied: [...decided.tied, ...decided.run_off] })),
+        { ...decided, tied: [...decided.tied, ...decided.run_off], ranked: document.questions[i].ranked })),
     ]),
   ];
 }
 
 /**
- * totalsShown shows the votes for the options of a question.
+ * totalsShown shows the votes for the options of a question. In a ranked count, those are first choices.
  * @param {string} text
  * @param {{id: string, label: string, number?: number, weight: number}[]} options
- * @param {{motion?: string, elected: string[], tied: string[]}} outcome
+ * @param {{motion?: string, elected: string[], tied: string[], ranked?: object}} outcome
  */
 function totalsShown(text, options, outcome) {
-  return element('table', {}, element('caption', {}, seen(text), ' ', outcomes(outcome)), element('tbody', {}, options.map((option, position) =>
+  const firstChoices = outcome.ranked ? element('p', {}, say('first-choices')) : '';
+  const caption = element('caption', {}, seen(text), ' ', outcomes(outcome), firstChoices);
+  return element('table', {}, caption, element('tbody', {}, options.map((option, position) =>
     row(seen(option.label), ...votesOf(option), ' ', outcome.motion ? roleOf(position) : outcome.elected.includes(option.id) ? element('b', {}, say('elected')) : '', outcome.tied.includes(option.id) ? element('b', {}, say('tied')) : ''))));
 }
 
