@@ -72,6 +72,8 @@ type lineState struct {
 	// PaysNoDebt is set with Distinct if the rejected match was with debts. The line may still be an
 	// approved payment or settle a promise.
 	PaysNoDebt bool `json:"pays_no_debt,omitempty"`
+	// TransferWith is the other account that a person named for a payout that then had to wait.
+	TransferWith string `json:"transfer_with,omitempty"`
 	// Repeats is the reference of a feed line that may be the same payment.
 	Repeats string `json:"repeats,omitempty"`
 	Doubt   doubt  `json:"doubt,omitempty"`

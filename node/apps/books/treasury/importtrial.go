@@ -79,6 +79,9 @@ func (w *writer) judge(a *bankAct, results []books.BatchedAct, incomeWaits bool)
 	case a.after != nil && w.out.Lines[a.after.at].State == LineWrong:
 		told.wait(followsLine, DoubtFollows)
 	case w.payoutMustWait(a.line):
+		if told.By == ByPerson {
+			a.line.TransferWith = told.Transfer
+		}
 		told.waitForMoney()
 	case tried.breaksTermsOf != "" && told.Fee && told.By != ByPerson:
 		told.askAboutFee(tried.breaksTermsOf)

@@ -400,6 +400,35 @@ func TestPayoutWaitsForItsFee(t *testing.T) {
 	}
 }
 
+func TestWaitingPayoutKeepsItsAccount(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.act(books.BookAct{Fund: &books.NewFund{Label: "Wells", Restricted: true, Categories: []string{"pumps"}}})
+	y.act(books.BookAct{Account: &books.NewAccount{Label: "Reserve", Class: "holding", Asset: "USD/2"}})
+	y.script("Stripe", exportHeadings["Stripe"]+
+		"txn_1,2025-03-01 10:00:00,usd,100.00,2.00,98.00,charge,ch_1,ch_1,Gift,Ann\n"+
+		"txn_2,2025-03-02 10:00:00,usd,50.00,1.00,49.00,charge,ch_2,ch_2,Wells,Ben\n")
+	y.review("Stripe", exportHeadings["Stripe"]+"txn_3,2025-03-05 10:00:00,usd,-147.00,0.00,-147.00,payout,po_1,,Payout,\n")
+	payout := func() treasury.ImportedLine {
+		for _, g := range y.inbox().Groups {
+			if g.Lines[0].Units == -14700 {
+				return g.Lines[0]
+			}
+		}
+		t.Fatal("the payout does not wait")
+		return treasury.ImportedLine{}
+	}
+
+	line := payout()
+	answer := treasury.Answer{What: treasury.AsTransfer, Account: "Reserve", Fund: "General"}
+	if _, err := y.tryDeciding(treasury.Decisions{Plan: map[string]treasury.Answer{line.BankRef(): answer}}); err == nil {
+		t.Error("the payout is booked before its fee")
+	}
+	if got := payout().Answer.Account; got != "Reserve" {
+		t.Errorf("the payout goes to %q, want Reserve", got)
+	}
+}
+
 func TestScriptWarnsOfAPayoutBeforeAnEarlierFilesFee(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)

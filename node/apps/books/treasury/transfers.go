@@ -54,9 +54,9 @@ func (c *classifier) otherAccount(label string) *ownAccount {
 }
 
 // transferAccount finds the other account of a transfer, if its rule does not name one. The line
-// waits unless the file names the account, or it pays a card from the only bank account.
+// waits unless a person or the file names the account, or it pays a card from the only bank account.
 func (c *classifier) transferAccount(l *line, d *decision) {
-	if a := c.otherAccount(l.Account); a != nil {
+	if a := c.otherAccount(cmp.Or(l.TransferWith, l.Account)); a != nil {
 		d.Account = a.Label
 		return
 	}
