@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 )
@@ -86,10 +87,11 @@ func (v *bookView) paysOtherDebt(p *book.Proposal, t *book.Transaction) bool {
 		return !ok || versions.Original(named) != versions.Original(debt)
 	}
 
-	isPublic := func(name string) bool { return name != "" && !IsPrivateID(name) }
 	creditor := v.Body(debt).Recipient
-	return isPublic(creditor) && isPublic(p.Recipient) && creditor != p.Recipient
+	return isPublicName(creditor) && isPublicName(p.Recipient) && creditor != p.Recipient
 }
+
+func isPublicName(name string) bool { return name != "" && !IsPrivateID(name) }
 
 // refuseUnapproved returns the refusal of a transaction that needs an approval. For the payment of
 // a debt, the suggested command names the debt's account. Without it, the amount would be booked as
@@ -206,7 +208,36 @@ func (v *bookView) applyApproval(plan *BookActed, t *book.Transaction, p *book.P
 	}
 
 	plan.Warnings = append(plan.Warnings, v.commitmentWarnings(t)...)
+	if !v.inBatch { // An import asks about the debts instead, and the check reads the whole book.
+		plan.Warnings = append(plan.Warnings, v.openDebtWarnings(t)...)
+	}
 	return nil
+}
+
+const debtsStayOpen = "If this payment is for them, book it from the bank statement, " +
+	"where you can choose the debts. Booked by hand, it is new spending and the debts stay open"
+
+// PayeeHasDebts is the warning about new spending whose payee has open debts.
+const PayeeHasDebts = "its payee has open debts. " + debtsStayOpen
+
+// openDebtWarnings warns if an approved payment is new spending, and its payee has open debts. The
+// book cannot compare private names, so it also warns of any debt that may be the payee's.
+func (v *bookView) openDebtWarnings(t *book.Transaction) (warnings []string) {
+	if t.Type != book.Payment || slices.ContainsFunc(t.Moves, v.touchesDebt) {
+		return nil
+	}
+
+	for _, debt := range v.owedLines(endOfDays) {
+		isPayable := debt.What == string(report.Owes) && debt.Units > 0
+		switch {
+		case !isPayable || debt.Asset != v.asset(t.Moves[0].From):
+		case !isPublicName(debt.Who) || !isPublicName(t.Recipient):
+			warnings = []string{"the book has open debts, which may be its payee's. " + debtsStayOpen}
+		case !DifferentPayees(debt.Who, t.Recipient):
+			return []string{PayeeHasDebts}
+		}
+	}
+	return warnings
 }
 
 // StillSetAside starts the warning that an approved payment leaves a commitment open.

@@ -2,6 +2,7 @@ package books_test
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,8 +61,14 @@ func (b *builderBook) approveSpending(payee, amount string) {
 // importLine imports a payment to the builder.
 func (b *builderBook) importLine(date, amount string, review bool) treasury.ImportedLine {
 	b.t.Helper()
+	return b.importRow(date+",Best Builders,invoices,-"+amount, review)
+}
+
+// importRow imports a row with a date, a payee, a description and an amount.
+func (b *builderBook) importRow(row string, review bool) treasury.ImportedLine {
+	b.t.Helper()
 	in := treasury.Importing{BookQuestion: reliefBook, Account: "Bank", Review: review}
-	file := strings.NewReader("date,payee,description,amount\n" + date + ",Best Builders,invoices,-" + amount + "\n")
+	file := strings.NewReader("date,payee,description,amount\n" + row + "\n")
 	out, err := b.treasury.Import(b.t.Context(), in, file, bank.Mapping{Out: "-"}, &b.deriver, nil)
 	if out == nil {
 		b.t.Fatal(err)
@@ -85,6 +92,25 @@ func (b *builderBook) bookUneditedPlan() error {
 	answers, err := treasury.ReadPlan(&plan)
 	nodetest.Must(b.t, err)
 	return b.decide(treasury.Decisions{Plan: answers})
+}
+
+// acceptGroup accepts the inbox's first group, as "book inbox --accept" does.
+func (b *builderBook) acceptGroup() error {
+	b.t.Helper()
+	inbox, err := treasury.ListInbox(b.t.Context(), b.treasury, reliefBook, nil)
+	nodetest.Must(b.t, err)
+	return b.decide(treasury.Decisions{Accept: []string{inbox.Groups[0].ID}})
+}
+
+// expectSpending checks the balance of the book's spending account.
+func (b *builderBook) expectSpending(want string) {
+	b.t.Helper()
+	balance, err := b.treasury.Books.Balance(b.t.Context(), reliefBook, nil)
+	nodetest.Must(b.t, err)
+	at := slices.IndexFunc(balance.Accounts, func(a books.BookAccount) bool { return a.Class == "spending" })
+	if got := balance.Accounts[at].Balance; got != want {
+		b.t.Errorf("spending is %s, want %s", got, want)
+	}
 }
 
 // answerRow answers the register's only waiting row.
@@ -174,4 +200,86 @@ func TestApprovalDoesNotHideOpenBills(t *testing.T) {
 			b.expect(2, 0)
 		})
 	}
+}
+
+func TestApprovalNamesThePayeeOfItsLine(t *testing.T) {
+	t.Parallel()
+	names := map[string]string{
+		"full name": "Best Builders,invoices",
+		"shortened": "BEST BUIL,invoices",
+		"cheque":    ",CHQ 1002",
+	}
+	answers := map[string]struct {
+		review  bool
+		confirm func(*builderBook) error
+	}{
+		"register":     {true, func(b *builderBook) error { return b.answerRow(treasury.RowAnswer{Accept: true}) }},
+		"plan":         {true, (*builderBook).bookUneditedPlan},
+		"accept":       {true, (*builderBook).acceptGroup},
+		"plain import": {false, (*builderBook).acceptGroup},
+	}
+	for name, cells := range names {
+		for way, answer := range answers {
+			t.Run(name+", "+way, func(t *testing.T) {
+				t.Parallel()
+				b := newBuilderBook(t)
+				b.approveSpending("Best Builders", "95")
+				if line := b.importRow("2026-02-01,"+cells+",-95", answer.review); line.State != treasury.LineWrong {
+					t.Fatalf("the line does not wait: %+v", line)
+				}
+
+				nodetest.Must(t, answer.confirm(b))
+				b.expectSpending("95.00")
+				b.expect(0, 0)
+			})
+		}
+	}
+}
+
+func TestApprovedChequeCanBeNewSpending(t *testing.T) {
+	t.Parallel()
+	for name, confirm := range map[string]func(*builderBook) error{
+		"accept": (*builderBook).acceptGroup,
+		"register": func(b *builderBook) error {
+			nodetest.Must(b.t, b.answerRow(treasury.RowAnswer{Reject: true}))
+			return b.answerRow(treasury.RowAnswer{Accept: true})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := newBuilderBook(t)
+			b.approveSpending("Best Builders", "99")
+			b.importRow("2026-02-01,,CHQ 1002,-99", true)
+
+			nodetest.Must(t, confirm(b))
+			b.expectSpending("194.00")
+			b.expect(2, 0)
+		})
+	}
+}
+
+func TestBookingAProposalWarnsOfOpenDebts(t *testing.T) {
+	t.Parallel()
+	b := newBuilderBook(t)
+	b.approveSpending("Best Builders", "95")
+	post := &books.NewTransaction{Proposal: b.check("alice").Proposed[0].ID.String()}
+	expectWarning := func(dryRun, want bool) {
+		t.Helper()
+		done, err := b.treasury.Books.Act(t.Context(), books.BookAct{Book: "Relief", DryRun: dryRun, Post: post}, nil)
+		nodetest.Must(t, err)
+		if strings.Contains(strings.Join(done.Warnings, "\n"), "open debts") != want {
+			t.Errorf("the warnings are %q", done.Warnings)
+		}
+	}
+
+	expectWarning(true, true)
+	expectWarning(false, true)
+
+	for _, ref := range []string{"B50", "B45"} {
+		b.act("alice", books.BookAct{Post: &books.NewTransaction{Debt: books.DebtRepay, Settles: ref}})
+	}
+	b.actFor("Best Builders", books.BookAct{Propose: &books.NewTransaction{Type: "payment", Amount: "90"}})
+	b.approve()
+	post.Proposal = b.check("alice").Proposed[0].ID.String()
+	expectWarning(false, false)
 }

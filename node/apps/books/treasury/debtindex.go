@@ -127,6 +127,13 @@ func (x *debtIndex) ofPayee(l *line, alias string) (found []*openDebt) {
 	})
 }
 
+// ofEither returns the open debts of the payees of two lines, oldest first. alias applies to l.
+func (x *debtIndex) ofEither(l *line, alias string, other *line) []*openDebt {
+	found := slices.Concat(x.ofPayee(l, alias), x.ofPayee(other, ""))
+	slices.SortFunc(found, func(a, b *openDebt) int { return a.position - b.position })
+	return slices.Compact(found)
+}
+
 // choose picks the debt for an answer that names none, as [books.ChooseDebt] does, and deducts the
 // payment from it. It returns the debt's reference, or "" if there is no clear choice.
 func (x *debtIndex) choose(a Answer, date book.Date, units int64) string {

@@ -130,8 +130,7 @@ func (t *Treasury) openDebtWarnings(ctx context.Context, a *books.BookAct, payee
 	if err != nil || !slices.ContainsFunc(open, isPayees) {
 		return nil, err
 	}
-	return []string{"its payee has open debts. If this payment is for them, book it from the bank statement, " +
-		"where you can choose the debts. Booked by hand, it is new spending and the debts stay open"}, nil
+	return []string{books.PayeeHasDebts}, nil
 }
 
 // withApprovedPayee rewrites a refused transaction so that it uses the private ID of an approved proposal

@@ -89,7 +89,9 @@ func (c *classifier) guessWithoutDebts(l *line, rules ruleSet) *Answer {
 
 	guess := cmp.Or(d.guess, &d.Answer)
 	isPlain := slices.Contains([]string{AsGift, AsIncome, AsPayment}, guess.What)
-	if d.doubt != "" || !isPlain || !guess.isComplete(l.Units) {
+	// Such a line was offered debts only because of the approved payment that it may be.
+	isApproved := d.doubt == DoubtApproved && len(c.debts.ofPayee(l, d.Who)) == 0
+	if (d.doubt != "" && !isApproved) || !isPlain || !guess.isComplete(l.Units) {
 		return nil
 	}
 	return new(*guess)

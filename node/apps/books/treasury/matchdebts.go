@@ -104,6 +104,12 @@ func (c *classifier) matchPayeesDebts(l *line, d *decision) bool {
 		payees = nil
 		guessed = nil
 	}
+	return c.askAboutDebts(l, d, payees, guessed)
+}
+
+// askAboutDebts asks which of a payee's open and guessed debts a line settles. Its result is that of
+// [classifier.matchPayeesDebts].
+func (c *classifier) askAboutDebts(l *line, d *decision, payees, guessed []*openDebt) bool {
 	if mayPayGuessed(l, payees, guessed) {
 		if c.in.Review {
 			c.askAboutGuessedDebts(l, d, payees, guessed)

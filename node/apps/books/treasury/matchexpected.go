@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 )
@@ -204,7 +205,7 @@ func (c *classifier) takeApprovalOfWhole(l *line, part Answer) *Proposal {
 		if item.taken || item.proposal == nil || item.proposal.Settles != "" || item.Who == "" {
 			continue
 		}
-		if nameWords(item.Who) == nameWords(debt.Who) || gradeName(item.Who, l, "") == exact {
+		if nameWords(item.Who) == nameWords(debt.Who) || gradeName(item.Who, l, part.Who) == exact {
 			item.taken = true
 			return item.proposal
 		}
@@ -311,13 +312,50 @@ func (c *classifier) askAboutDebtsFirst(l *line, d *decision, item *expectedItem
 	if item.proposal == nil && debtsAddingUpTo(debts, l.size()) == nil {
 		return false
 	}
-	if !c.matchPayeesDebts(l, d) {
+	if !c.matchApprovedPayeesDebts(l, d, item, debts) {
 		return false
 	}
 	if d.why != "" {
 		d.why += "; if it settles no debt, it may settle " + item.Settles + ", which has its amount"
 	}
 	return true
+}
+
+// matchApprovedPayeesDebts is like [classifier.matchPayeesDebts], but it also takes the line to be paid
+// to the payee of the approved spending that it matches, however the bank words the line. own holds
+// the debts that the line's wording points to.
+//
+// Only a review can offer debts. In any other import, a line that lacks the approved payee's name
+// waits anyway, so the inbox asks about them.
+func (c *classifier) matchApprovedPayeesDebts(l *line, d *decision, item *expectedItem, own []*openDebt) bool {
+	isSpending := item.proposal != nil && !item.inDebtAccount && item.Who != ""
+	if !isSpending || !c.in.Review || exactMatch(l, d.Who, own) != nil {
+		return c.matchPayeesDebts(l, d)
+	}
+
+	named := l.paidTo(item.Who)
+	open := c.debts.ofEither(l, d.Who, named)
+	guessed := c.debts.guessed.ofEither(l, d.Who, named)
+	if len(open) == 0 && !mayPayGuessed(l, open, guessed) {
+		return false
+	}
+
+	isInferred := len(own) == 0 && gradeName(item.Who, l, d.Who) != exact
+	if isInferred {
+		d.Who = item.Who
+	}
+	c.askAboutDebts(l, d, open, guessed)
+	if isInferred {
+		d.why = "it has the amount of an approved payment, so it is taken to have that payee; " + d.why
+	}
+	return true
+}
+
+// paidTo returns a line with l's date and amount that names only a payee.
+func (l *line) paidTo(payee string) *line {
+	named := &line{Line: &bank.Line{Date: l.Date, Units: l.Units, Who: payee}}
+	named.prepare()
+	return named
 }
 
 // gradePledge refines the comparison of a pledge's donor with a line.
