@@ -1,6 +1,6 @@
 // Pages about a stolen key and about earlier networks: one approved change, and one that nobody approved.
 import assert from "node:assert/strict";
-import { readFile, writeFile } from "node:fs/promises";
+import { readFile, rename, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
@@ -149,4 +149,21 @@ test("the records and the audit cover all three networks", async () => {
   await ours.getByText("is signed and matches").waitFor();
   await ours.getByText("did not sign its successor").waitFor();
   await looked(ours, "history-audit");
+});
+
+test("the page Network has no fingerprint while an earlier ledger is missing", async () => {
+  const fingerprint = ours.getByRole("heading", { name: "Fingerprint", exact: true });
+  await visit(ours, office, "network");
+  await fingerprint.waitFor();
+
+  await north.stop();
+  await office.stop();
+  await rename(path.join(office.data, "earlier"), `${office.data}.earlier`);
+  await office.start();
+
+  await login(ours, office, anna);
+  await visit(ours, office, "network");
+  await ours.getByText("Technical details").waitFor();
+  assert.equal(await fingerprint.count(), 0);
+  await looked(ours, "history-incomplete");
 });
