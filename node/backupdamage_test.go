@@ -76,7 +76,7 @@ func TestVerifyBackupNamesAnUnfetchedLedger(t *testing.T) {
 
 	r, err := recovery.VerifyBackup(t.Context(), b.Dir, recovery.RestoreOptions{Unlock: backup.UnlockWith(b.secret)})
 	must(t, err)
-	if !strings.Contains(strings.Join(r.Warnings, "\n"), "lacks the ledger of 1 earlier network") {
+	if !strings.Contains(strings.Join(r.Warnings, "\n"), "no intact final ledger of 1 earlier network") {
 		t.Errorf("got the warnings %q", r.Warnings)
 	}
 }
