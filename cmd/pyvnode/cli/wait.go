@@ -154,7 +154,7 @@ func (a *App) wait(ctx context.Context, c *localapi.Client, w *WaitFlags, want r
 		case f.Standing.State.AtLeast(want):
 			err = a.printStanding(f.Origin, seq, *f.Standing)
 		default:
-			err = problem.Refuse(problem.ClassFailure, "network-ended", "write it again with a new header",
+			err = problem.Refuse(problem.ClassFailure, "network-ended", "write it again with a new time, or a new header",
 				"the record is stored%s, which ended before it was %s", InNetwork(id.ended), want)
 		}
 		if err != nil {

@@ -25,11 +25,12 @@ func newNetworkUnconfirmedCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unconfirmed [HEADER …]",
 		Short: "List the records that came too late for a change of parties",
-		Long: `Lists the records of this node's log that are missing from an earlier network's final ledger. They were never confirmed.
+		Long: `Lists the records of this node's log that an earlier network never confirmed, such as those put after a quorum was lost.
 Check them first: if the key was stolen, some may be the thief's.
 
 --resubmit writes plain records and transactions to the current network: those with the given headers, or all. Other
 records have to be entered again. A record is left out if this party has since put a newer one with the same key.
+A JSON document that the earlier network's final ledger already holds is stored again with a time 100 ns later.
 --dismiss stops listing them, and deletes nothing.`,
 		Example: `  pyvnode network unconfirmed
   pyvnode network unconfirmed --resubmit`,
@@ -76,9 +77,14 @@ func listUnconfirmed(
 	if err != nil || len(headers) == 0 {
 		return all, incomplete, err
 	}
+
+	hint := "list them"
+	if incomplete {
+		hint = "list them once this node has the earlier networks' final ledgers"
+	}
 	for _, header := range headers {
 		if !slices.ContainsFunc(all, func(r unconfirmed.Record) bool { return r.Header.String() == header }) {
-			return nil, incomplete, problem.Refuse(problem.ClassNotFound, "not-found", "list them", "no unconfirmed record has the header %q", header).Try(problem.ListUnconfirmed)
+			return nil, incomplete, problem.Refuse(problem.ClassNotFound, "not-found", hint, "no unconfirmed record has the header %q", header).Try(problem.ListUnconfirmed)
 		}
 	}
 	return slices.DeleteFunc(all, func(r unconfirmed.Record) bool { return !slices.Contains(headers, r.Header.String()) }), incomplete, nil

@@ -11,7 +11,7 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// Monitor warns a running node of the records that missed the end of an earlier network.
+// Monitor warns a running node of the records that an earlier network never confirmed.
 type Monitor struct {
 	Reader *records.Reader
 	Books  *books.Local
@@ -20,11 +20,11 @@ type Monitor struct {
 	listed atomic.Pointer[[]Record] // as of the start
 }
 
-// Find finds the records that missed the end of an earlier network.
+// Find finds the records that an earlier network never confirmed.
 func (m *Monitor) Find(ctx context.Context) {
 	all, err := List(ctx, m.Reader, m.Books)
 	if err != nil && ctx.Err() == nil {
-		m.Log.Warn("cannot read this node's own copy of an earlier ledger", "error", err)
+		m.Log.Warn("cannot list the unconfirmed records of an earlier network", "error", err)
 	}
 	m.listed.Store(&all)
 }

@@ -5,8 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/google/uuid"
-
 	"pyvnode/ledger"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/keyindex"
@@ -15,15 +13,9 @@ import (
 // Applications take a party's last record with a key as the key's value. Resubmitting a record after a
 // newer one of its key would therefore bring a stale value back, and nothing can remove it from the ledger.
 
-// recordID identifies a record in all networks of a chain.
-type recordID struct {
-	kind   string
-	header uuid.UUID
-}
-
 // markSuperseded gives a reason to each listed record whose key has a newer record of this party. The
 // other keyed records get a condition, in case a newer record is put before they are resubmitted.
-// positions numbers the records that missed their networks, oldest first, including the resubmitted ones.
+// positions numbers the unconfirmed records, oldest first. A resubmitted one keeps its first position.
 func markSuperseded(ctx context.Context, r *records.Reader, all []Record, positions map[recordID]int) error {
 	keys := map[keyindex.Key]bool{}
 	for _, one := range all {
@@ -55,9 +47,12 @@ func markSuperseded(ctx context.Context, r *records.Reader, all []Record, positi
 		if err != nil {
 			return err
 		}
-		position, wasResubmitted := positions[recordID{e.Header.Kind, e.Header.RecordUUID}]
-		isOlder := age(e.Header.Network) <= age(one.Network) ||
-			(wasResubmitted && position < positions[recordID{one.Kind, one.Header}])
+		id, err := idOf(e)
+		if err != nil {
+			return err
+		}
+		position, wasResubmitted := positions[id]
+		isOlder := age(e.Header.Network) <= age(one.Network) || (wasResubmitted && position < one.position)
 
 		one.newest = last.String()
 		if !isOlder {
@@ -73,6 +68,9 @@ func (r *Record) key() keyindex.Key { return keyindex.KeyOf(r.Kind, r.Header) }
 // content ID of the last record of each key that the caller has resubmitted, and is updated.
 func resubmitPlain(ctx context.Context, w records.Writer, one *Record, written map[keyindex.Key]string) error {
 	in := records.Input{Kind: one.Kind, Text: one.packed, Packed: true}
+	if one.redated != nil {
+		in = records.Make(ctx, w.Genesis(), records.ToMake{Kind: one.Kind, Payload: one.redated, Header: &one.id.header})
+	}
 	if one.conditional {
 		in.IfNewest = cmp.Or(written[one.key()], one.newest)
 		in.IfAbsent = in.IfNewest == ""

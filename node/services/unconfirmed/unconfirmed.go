@@ -1,20 +1,23 @@
-// Package unconfirmed lists the records that a node wrote too late for its network's final ledger, and
-// submits them again.
+// Package unconfirmed lists the records of a node that an earlier network never confirmed, and submits
+// them again.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// Such records were never confirmed. They remain in the node's own copy of the old ledger. Only an
-// administrator may resubmit them, because a thief of the node's key may have written them.
+// Such a record either missed the network's final ledger, and remains in the node's own copy, or is
+// stranded in a final ledger that no quorum signed. Only an administrator may resubmit it, because a
+// thief of the node's key may have written it.
 package unconfirmed
 
 import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -46,7 +49,7 @@ const (
 	cacheBytes = 1 << 20
 )
 
-// Record is a record that is missing from its network's final ledger.
+// Record is a record that was not confirmed when its network ended.
 type Record struct {
 	Network ledger.Hash    `json:"network"`
 	Kind    string         `json:"kind"`
@@ -59,44 +62,53 @@ type Record struct {
 	packed []byte         // of a plain record
 	act    *books.BookAct // of a transaction
 
+	id       recordID     // the record that resubmitting stores
+	redated  *record.Dict // the payload of a stranded document; see [redate]
+	position int          // see [markSuperseded]
+
 	keyed       bool   // it is a JSON document, which may have been put with a key
 	conditional bool   // it is resubmitted only while newest is still true
 	newest      string // the place of this party's newest record with its key; empty if there is none
 }
 
-// List returns the records of the node's own log that missed the end of an earlier network, oldest
+// List returns the records of the node's own log that an earlier network never confirmed, oldest
 // first, and that were neither resubmitted nor dismissed. It cannot list those of a network whose final
 // ledger is missing, so an empty result proves nothing unless [records.Missing] returns nil.
 func List(ctx context.Context, r *records.Reader, b *books.Local) ([]Record, error) {
 	positions := map[recordID]int{}
-	all, err := listMissing(ctx, r, b, positions)
+	all, err := listAll(ctx, r, b, positions)
+	slices.SortStableFunc(all, func(x, y Record) int { return cmp.Compare(x.position, y.position) })
 	if unchecked := markSuperseded(ctx, r, all, positions); unchecked != nil {
 		return nil, cmp.Or(err, unchecked)
 	}
 	return all, err
 }
 
-// listMissing returns the records for [List], and fills in the positions for [markSuperseded].
-func listMissing(ctx context.Context, r *records.Reader, b *books.Local, positions map[recordID]int) (all []Record, err error) {
+// listAll returns the records for [List], and fills in the positions for [markSuperseded].
+func listAll(ctx context.Context, r *records.Reader, b *books.Local, positions map[recordID]int) (all []Record, err error) {
 	own, _ := r.Own()
 	desk := admission.NewDesk(r.Store(), own)
+	listed := map[recordID]bool{} // a resubmitted record can miss the next network's end too
 	for _, e := range slices.Backward(slices.Collect(records.History(ctx, r))) {
 		if dismissed(e.Data) {
 			continue
 		}
-		err := eachMissing(ctx, e, func(entry *ledger.Entry) (more bool, err error) {
-			id := recordID{entry.Header.Kind, entry.Header.RecordUUID}
-			if _, seen := positions[id]; !seen { // a resubmitted record can miss the next network's end too
-				positions[id] = len(positions)
-			}
-			if done, _, err := r.WrittenUnder(ctx, entry.Header.Kind, &entry.Header.RecordUUID); done != nil || err != nil {
+		visit := func(entry *ledger.Entry) (more bool, err error) {
+			todo, err := plan(ctx, r, entry, positions)
+			if err != nil || todo == nil || listed[todo.id] {
 				return true, err
 			}
-			if one := describe(ctx, e, entry, b, r.Genesis(), desk); one != nil {
-				all = append(all, *one)
+			if describe(ctx, todo, e, entry, b, r.Genesis(), desk) {
+				listed[todo.id] = true
+				all = append(all, *todo)
 			}
 			return len(all) < Max, nil
-		})
+		}
+
+		if err := eachStranded(ctx, e, visit); err != nil || len(all) == Max {
+			return all, err
+		}
+		err := eachMissing(ctx, e, visit)
 		if err != nil && datadir.NeedsRebuild(err) { // a rebuild does not repair the node's own copy
 			return all, cmp.Or(records.CheckOwnCopy(ctx, e.Data), err)
 		}
@@ -105,6 +117,72 @@ func listMissing(ctx context.Context, r *records.Reader, b *books.Local, positio
 		}
 	}
 	return all, nil
+}
+
+// plan decides how an entry is to be resubmitted, and adds it to positions. It returns nil if the entry
+// needs no resubmitting.
+func plan(ctx context.Context, r *records.Reader, entry *ledger.Entry, positions map[recordID]int) (*Record, error) {
+	id, err := idOf(entry)
+	if err != nil {
+		return nil, err
+	}
+	if _, seen := positions[id]; !seen {
+		positions[id] = len(positions)
+	}
+	one := &Record{id: id, position: positions[id]}
+
+	switch p, err := presenceOf(ctx, r, id); {
+	case err != nil || p == settled:
+		return nil, err
+	case p == absent:
+		return one, nil
+	}
+
+	parsed, err := record.Parse(entry.Record)
+	if err != nil {
+		return nil, err
+	}
+	if document.Of(id.kind, parsed.Payload()) == nil { // original clients would count a copy as a second record
+		one.Why = "it is stored, but can no longer be confirmed, and only a JSON document is resubmitted with a new time"
+		return one, nil
+	}
+	if one.id, err = redate(id, parsed.Payload()); err != nil {
+		one.Why = problem.MessageOf(err)
+		return one, nil
+	}
+	one.redated = parsed.Payload()
+	positions[one.id] = one.position
+
+	// A copy that is stranded in turn is listed with its own network.
+	if p, err := presenceOf(ctx, r, one.id); err != nil || p != absent {
+		return nil, err
+	}
+	return one, nil
+}
+
+// eachStranded calls visit for each entry of this party's log that is in an earlier network's final
+// ledger, but neither confirmed nor final.
+func eachStranded(ctx context.Context, e *records.Earlier, visit func(*ledger.Entry) (more bool, err error)) error {
+	if e.Certified() || e.Genesis().Quorum == 0 {
+		return nil
+	}
+	if _, err := e.Counted.Update(ctx, time.Now()); err != nil {
+		return fmt.Errorf("count the confirmations of an earlier network: %w", err)
+	}
+
+	party := records.PartyKey(e.Reader)
+	for entry, err := range e.Store().Log(ctx, party, e.Counted.Log(party).Confirmed, e.Store().Held().Undisputed(party)) {
+		if err != nil {
+			return err
+		}
+		if document.IsBuiltIn(entry.Header.Kind) { // see [presenceOf]
+			continue
+		}
+		if more, err := visit(entry); err != nil || !more {
+			return err
+		}
+	}
+	return nil
 }
 
 // eachMissing calls visit for each entry of the node's log that is in its own copy of an earlier
@@ -151,13 +229,16 @@ func isBacked(ctx context.Context, e *records.Earlier, entry *ledger.Entry) (boo
 	return err == nil && standings[0] != nil && standings[0].State.AtLeast(records.Backed), err
 }
 
-// describe returns the listing of an entry, or nil if no person wrote it. current and desk belong
-// to the current network.
-func describe(ctx context.Context, e *records.Earlier, entry *ledger.Entry, b *books.Local, current *ledger.Genesis, desk *intake.Desk) *Record {
+// describe completes the listing of an entry, and reports whether a person wrote it. current and desk
+// belong to the current network.
+func describe(
+	ctx context.Context, one *Record, e *records.Earlier, entry *ledger.Entry,
+	b *books.Local, current *ledger.Genesis, desk *intake.Desk,
+) bool {
 	h := &entry.Header
 	parsed, err := record.Parse(entry.Record)
 	if err != nil {
-		return nil
+		return false
 	}
 
 	// A record that any user could write then must not gain authority by being resubmitted now.
@@ -167,9 +248,14 @@ func describe(ctx context.Context, e *records.Earlier, entry *ledger.Entry, b *b
 		AtDesk:  h.Kind == election.KindVote && desk.Serves("", claims.Event.BUUID),
 	})
 	if need.NodeOnly || h.Kind == handover.Kind {
-		return nil
+		return false
 	}
-	one := &Record{Network: h.Network, Kind: h.Kind, Header: h.RecordUUID, Time: problem.Moment{Time: ledger.EntryTime(h)}, data: e.Data}
+
+	one.Network = h.Network
+	one.Kind = h.Kind
+	one.Header = h.RecordUUID
+	one.Time = problem.Moment{Time: ledger.EntryTime(h)}
+	one.data = e.Data
 	if text, err := record.AppendJSON(nil, parsed.Payload()); err == nil {
 		says := []rune(string(text))
 		one.Says = string(says[:min(len(says), maxPreview)])
@@ -186,7 +272,7 @@ func describe(ctx context.Context, e *records.Earlier, entry *ledger.Entry, b *b
 		one.packed = entry.Record
 		one.keyed = document.Of(h.Kind, parsed.Payload()) != nil
 	}
-	return one
+	return true
 }
 
 // Resubmit writes records to the current network, and returns those that it could not write, with
@@ -228,7 +314,7 @@ func Count(ctx context.Context, r *records.Reader, listed []Record) (n int) {
 		if gone[one.data] {
 			continue
 		}
-		if done, _, _ := r.WrittenUnder(ctx, one.Kind, &one.Header); done == nil { // unreadable counts as missing
+		if p, _ := presenceOf(ctx, r, one.id); p != settled { // unreadable counts as missing
 			n++
 		}
 	}

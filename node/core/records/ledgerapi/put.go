@@ -164,7 +164,7 @@ func (w *waiter) result(ctx context.Context, out *records.Outcome) (client.Resul
 	case err != nil || w.want == client.Recorded:
 		return r, err
 	case !out.Ended.IsZero():
-		return r, problem.Refuse(problem.ClassFailure, "network-ended", "write it again with a new key",
+		return r, problem.Refuse(problem.ClassFailure, "network-ended", "write it again with the same key and a new time",
 			"the record is stored in a network that ended before it was confirmed")
 	default:
 		return r, problem.Refuse(problem.ClassPending, "not-confirmed", "if it has a key, repeat the request to go on waiting",
