@@ -2,11 +2,15 @@ package core_test
 
 import (
 	"errors"
+	"fmt"
+	"sync"
 	"testing"
 	"time"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
 	"pyvnode/legacy/legacytest"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
@@ -81,6 +85,75 @@ func TestReceiptsSurviveARequestDuringAKeyChange(t *testing.T) {
 
 	if _, err := office.Tiles().ReceiptAt(t.Context(), network, origin.String(), "0"); err != nil {
 		t.Errorf("a record of the earlier network has no receipt: %v", err)
+	}
+}
+
+// The records written just before a handover need their checkpoints before the switch, because the
+// replaced key can sign none afterwards.
+func TestLastRecordsGetReceiptsWhenAKeyIsReplaced(t *testing.T) {
+	t.Parallel()
+	c := &cluster{t: t}
+	all := c.found("Office", "North")
+	office, north := all[0], all[1]
+	for _, p := range all {
+		p.options.WitnessAfter = time.Hour // the last records stay unconfirmed
+		c.start(p)
+	}
+
+	network := office.Host().Genesis().Network().String()
+	_, _, err := identity.CreateNext(office.dir.Path)
+	must(t, err)
+	var proposal string
+	c.await("the change is proposed", func() bool {
+		p, err := office.Parties().Propose(t.Context(), change.Plan{Replace: []string{"Office"}})
+		if err == nil {
+			proposal = p.ID.String()
+		}
+		return err == nil
+	})
+
+	c.await("the proposal is approved", func() bool {
+		_, err := north.Parties().Approve(t.Context(), change.Approval{Proposal: proposal})
+		return err == nil
+	})
+
+	// Both parties write until the handover stops them.
+	last := make([]store.Ref, len(all))
+	var writing sync.WaitGroup
+	for i, p := range all {
+		h := p.Host()
+		writing.Go(func() {
+			for h.Write(t.Context(), "note", ledgertest.Texts("text", "late"), nil) == nil {
+			}
+			for e, err := range h.Reader.Store().Log(t.Context(), h.Own, 0, ledger.MaxSeq) {
+				if err == nil && e.Header.Kind == "note" {
+					last[i] = store.Ref{Origin: h.Own, Seq: e.Header.Seq}
+				}
+			}
+		})
+	}
+	writing.Wait()
+
+	// Like separate programs, the nodes stop at the same time.
+	var stopping sync.WaitGroup
+	for _, p := range all {
+		stopping.Go(func() {
+			<-p.Restarts()
+			p.Stop()
+		})
+	}
+	stopping.Wait()
+	for _, p := range all {
+		p.Restart()
+	}
+	c.await("both nodes have switched", func() bool { return len(office.Earlier()) == 1 && len(north.Earlier()) == 1 })
+
+	for _, p := range all {
+		for _, at := range last {
+			if _, err := p.Tiles().ReceiptAt(t.Context(), network, at.Origin.String(), fmt.Sprint(at.Seq)); err != nil {
+				t.Errorf("record %v has no receipt: %v", at, err)
+			}
+		}
 	}
 }
 

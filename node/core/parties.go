@@ -117,6 +117,7 @@ func (p *parties) start() {
 func (p *parties) close() {
 	if p.tasks != nil {
 		p.tasks.Stop()
+		p.node.signLastCheckpoints()
 		p.node.retireKey()
 	}
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
+	"pyvnode/ledger"
+	"pyvnode/ledger/store"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/records"
 	"pyvnode/p2p"
@@ -15,6 +17,32 @@ import (
 
 // retireTime limits how long an unresponsive relay delays the switch to the next network.
 const retireTime = 5 * time.Second
+
+// signLastCheckpoints gets checkpoints for the last records of the node's network, if the node is about
+// to switch to a successor that drops a party's key. Some of those records were confirmed after the seals,
+// and others count only because the final ledger has them. The dropped key cannot sign after the switch.
+func (n *Node) signLastCheckpoints() {
+	g := n.ledger.Genesis()
+	next := datadir.CertifiedSuccessor(n.parties.Chain(), g)
+	if next == nil || g.Quorum == 0 || !g.Names(n.own) {
+		return
+	}
+	if !slices.ContainsFunc(g.Named(), func(o ledger.Origin) bool { return !next.Names(o) }) {
+		return
+	}
+
+	n.cosigning.Flush() // first, because releases before 0.8.0 cosign only confirmed records here
+
+	ctx, cancel := context.WithTimeout(context.Background(), checkpointsTime)
+	defer cancel()
+	err := n.parties.ReadCut(ctx, next.Predecessor.Digest, func(final *store.Store) error {
+		return n.cosigning.Finalize(ctx, final)
+	})
+	if err != nil {
+		n.log.Debug("the last checkpoints will cover only confirmed records", "error", err)
+	}
+	n.cosigning.FlushAll(ctx)
+}
 
 // retireKey releases the node's public address at its relay, if the node is about to switch to a
 // network that does not name its key. That must happen before the switch: a relay of release 0.2.0

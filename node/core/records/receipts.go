@@ -154,7 +154,7 @@ func AwaitReceipt(ctx context.Context, receipts Receipts, at store.Ref) error {
 	}
 }
 
-// NoCheckpoint is the reason code for an entry whose writer can no longer sign a checkpoint for it.
+// NoCheckpoint is the reason code for an entry for which no checkpoint can be signed any more.
 const NoCheckpoint = "no-checkpoint"
 
 // ReceiptsPath returns the URL path below which a network's receipts are served by their places.

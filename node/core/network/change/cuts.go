@@ -117,6 +117,11 @@ func export(ctx context.Context, s *store.Store, w io.Writer) error {
 	return err
 }
 
+// ReadCut calls use with the stored cut that has the given digest.
+func (p *Party) ReadCut(ctx context.Context, digest ledger.Hash, use func(*store.Store) error) error {
+	return p.cuts.read(ctx, digest, use)
+}
+
 // ExportCut writes the cut with a digest as an entry file, or nothing if the node does not hold it.
 func (p *Party) ExportCut(ctx context.Context, digest ledger.Hash, w io.Writer) error {
 	if !p.cuts.has(digest) {

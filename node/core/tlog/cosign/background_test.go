@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -12,11 +13,13 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/network"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
 	"pyvnode/p2p/p2ptest"
 )
 
@@ -127,6 +130,59 @@ func TestFinalLedgerIsCosignedOnlyIfCertified(t *testing.T) {
 		_, err := w.services["alice"].allNetworks()[0].Checkpoint(t.Context(), ledgertest.Origin("alice"), unconfirmed)
 		if (err == nil) != certified {
 			t.Errorf("certified = %v: got the error %v", certified, err)
+		}
+	}
+}
+
+func TestFinalizeCoversOnlyTheFinalLedger(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	alice := w.services["alice"]
+	writer := ledgertest.Origin("alice")
+	w.start(t, "erin", w.entries[:1])
+
+	if err := alice.Finalize(t.Context(), w.services["erin"].store); err != nil {
+		t.Fatal(err)
+	}
+	if covered := alice.Covered(writer); covered != 1 {
+		t.Errorf("checkpoints can cover %d entries, but the final ledger has one", covered)
+	}
+}
+
+func TestNobodyWaitsForACheckpointThatCannotBeSigned(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	s := w.services["alice"]
+	writer := ledgertest.Origin("alice")
+	cosigners := s.genesis.Cosigners
+	without := func(gone ...ledger.Origin) *ledger.Genesis {
+		doc := ledgertest.Doc("newcomer")
+		for _, o := range s.genesis.Named() {
+			if !slices.Contains(gone, o) {
+				doc.Members = append(doc.Members, o)
+			}
+		}
+		return ledgertest.Genesis(t, doc)
+	}
+	others := slices.DeleteFunc(slices.Clone(cosigners), func(o ledger.Origin) bool { return o == writer })
+	spare := len(cosigners) - s.genesis.Quorum
+
+	for _, tt := range []struct {
+		name      string
+		next      *ledger.Genesis
+		certified bool
+		want      string
+	}{
+		{"a quorum remains", without(others[:spare]...), true, "network-ended"},
+		{"no quorum remains", without(others[:spare+1]...), true, records.NoCheckpoint},
+		{"the writer's key is gone", without(writer), true, records.NoCheckpoint},
+		{"the successor is uncertified", without(), false, records.NoCheckpoint},
+	} {
+		successor := &Service{Checkpoints: &Checkpoints{genesis: tt.next}}
+		ended := successor.AddEnded(s.store, tt.certified, Files{})
+		err := ended.explainMissing(store.Ref{Origin: writer}, nil)
+		if refused, ok := errors.AsType[*problem.RefusedError](err); !ok || refused.Reason != tt.want {
+			t.Errorf("%s: got %v, want the reason %s", tt.name, err, tt.want)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -30,6 +31,8 @@ type Checkpoints struct {
 	genesis   *ledger.Genesis
 	live      *livecount.Ledger // nil if the network has ended
 	certified bool              // it has ended, and a quorum signed its final ledger
+
+	finalSizes atomic.Pointer[map[ledger.Origin]uint64] // set by [Service.Finalize]
 
 	kept      *kept
 	last      *signedSizes
@@ -62,6 +65,9 @@ func (n *Checkpoints) ended() bool { return n.live == nil }
 // Covered returns the number of entries of a log that a new checkpoint can cover: the confirmed ones.
 // In a final ledger, and without cosigners, it covers all undisputed entries.
 func (n *Checkpoints) Covered(o ledger.Origin) uint64 {
+	if sizes := n.finalSizes.Load(); sizes != nil {
+		return (*sizes)[o]
+	}
 	if n.genesis.Quorum > 0 && !n.ended() {
 		return n.live.Log(o).Confirmed
 	}
@@ -190,7 +196,7 @@ func (n *Checkpoints) awaitBriefly(ctx context.Context, met func() bool) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, seenTime)
 	defer cancel()
-	return records.Await(ctx, n.store, n.live, met)
+	return records.Await(ctx, n.store, n.live, met) || met() // [Service.Finalize] does not end the wait
 }
 
 // keep verifies a checkpoint and saves it. A full disk does not prevent receipts.
@@ -221,6 +227,10 @@ func (n *Checkpoints) explainMissing(at store.Ref, cause error) error {
 		return problem.Refuse(problem.ClassNotFound, records.NoCheckpoint, hint, forked, writer, at.Seq)
 	case n.store.EvidenceOf(at.Origin) != nil:
 		return problem.Refuse(problem.ClassNotFound, records.NoCheckpoint, export, forked, writer, at.Seq).Try(problem.ExportEntries)
+	case n.ended() && !n.canBeSigned(at.Origin):
+		return problem.Refuse(problem.ClassNotFound, records.NoCheckpoint, export,
+			"this entry's network has ended, no reachable node has a checkpoint that covers it, and none can be signed any more",
+		).Try(problem.ExportEntries)
 	case n.ended():
 		return problem.Refuse(problem.ClassNotFound, "network-ended", "try again while its parties are online; otherwise "+export,
 			"this entry's network has ended, and no cosigned checkpoint covers it").Try(problem.ExportEntries)
@@ -228,6 +238,17 @@ func (n *Checkpoints) explainMissing(at store.Ref, cause error) error {
 		return cause
 	}
 	return &writerNeededError{writer, proof.CosignersError{Quorum: n.genesis.Quorum}}
+}
+
+// canBeSigned reports whether a log of an ended network can still get a new checkpoint. That needs the
+// keys of its writer and of a quorum, and a party's key is gone if the current network has dropped it.
+func (n *Checkpoints) canBeSigned(writer ledger.Origin) bool {
+	dropped := func(o ledger.Origin) bool { return n.genesis.Names(o) && !n.service.genesis.Names(o) }
+	if dropped(writer) || (n.genesis.Quorum > 0 && !n.certified) {
+		return false
+	}
+	remaining := slices.DeleteFunc(slices.Clone(n.genesis.Cosigners), dropped)
+	return len(remaining) >= n.genesis.Quorum
 }
 
 // writerNeededError reports that a confirmed entry has no checkpoint, which only its writer can start.

@@ -25,5 +25,6 @@
 // cannot equivocate, because it neither writes nor signs until it has recovered its log.
 //
 // Once a quorum has signed a network's final ledger, the first rule is that the entries are undisputed
-// in that ledger. Records written just before a change of parties get their receipts this way.
+// in that ledger. Records written just before a change of parties get their receipts this way. If the
+// change drops a key, the nodes apply that rule before they switch, while they still have the key.
 package cosign

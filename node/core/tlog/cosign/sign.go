@@ -37,9 +37,11 @@ func (n *Checkpoints) cosign(ctx context.Context, c *proof.Signed) (*proof.Signe
 	if err := n.maySign(); err != nil {
 		return nil, err
 	}
-	vouched := n.Covered
-	if !n.ended() {
-		vouched = n.live.SeenBacked
+	vouched := func(o ledger.Origin) uint64 {
+		if n.isFinal() {
+			return n.Covered(o)
+		}
+		return n.live.SeenBacked(o)
 	}
 	if c.Size == 0 || !n.awaitBriefly(ctx, func() bool { return c.Size <= vouched(c.Origin) }) {
 		return nil, fmt.Errorf("for %v, this node has seen %d entries that enough cosigners vouch for, not %d",
