@@ -26,8 +26,9 @@ const box = (page, name) => drawing(page).getByRole("listitem").filter({ hasText
 // takeReadmePicture takes a picture of the drawing and the table, without the rest of the page.
 async function takeReadmePicture(page) {
   const margin = 16;
-  const top = await drawing(page).boundingBox();
-  const bottom = await table(page).boundingBox();
+
+  // Both are measured in one step, because a live update may replace them at any time.
+  const [top, bottom] = await page.evaluate(() => [".map", "#holdings"].map((part) => document.querySelector(part).getBoundingClientRect().toJSON()));
   const clip = { x: top.x - margin, y: top.y - margin, width: top.width + 2 * margin, height: bottom.y + bottom.height - top.y + 2 * margin };
   await page.screenshot({ path: path.join(process.env.PICTURES, "practice-network.png"), fullPage: true, clip });
 }
