@@ -167,7 +167,8 @@ func addQuestion(c composer, t *ballots.Tally, question int, prefix string) {
 	}
 
 	outcome := sentence.Plain(c.Texts, announce.Outcome(t, question))
-	transferred := r.Ranked != nil && len(r.Ranked.Rounds) > 1
+	deciding := announce.DecidingRound(r.Ranked)
+	transferred := deciding > 0
 	if transferred {
 		outcome += " " + c.text("result.deciding")
 	} else if r.Ranked != nil {
@@ -176,7 +177,7 @@ func addQuestion(c composer, t *ballots.Tally, question int, prefix string) {
 
 	options := slices.Clone(t.FiguresOf(question).Options)
 	if transferred {
-		for i, votes := range r.Ranked.Rounds[len(r.Ranked.Rounds)-1].Votes {
+		for i, votes := range r.Ranked.Rounds[deciding].Votes {
 			whole, _, _ := strings.Cut(votes, ".") // the result page has the fractions
 			options[i].Votes, _ = strconv.ParseInt(whole, 10, 64)
 		}

@@ -135,12 +135,17 @@ type Round struct {
 // Votes is an option's total in a round.
 type Votes struct{ Label, Votes string }
 
-// DecidingRound returns the totals of the last round, highest first, or nil if no votes were transferred.
+// DecidingRound returns the totals of the deciding round, highest first, or nil if first choices decide.
 func (q Question) DecidingRound() []Votes {
-	if len(q.Rounds) < 2 {
+	if len(q.Rounds) == 0 {
 		return nil
 	}
-	return slices.SortedStableFunc(slices.Values(q.Rounds[len(q.Rounds)-1].Votes), func(a, b Votes) int {
+	deciding := announce.DecidingRound(q.Result.Ranked)
+	if deciding == 0 {
+		return nil
+	}
+
+	return slices.SortedStableFunc(slices.Values(q.Rounds[deciding].Votes), func(a, b Votes) int {
 		x, _ := strconv.ParseFloat(a.Votes, 64) // the count wrote these decimals
 		y, _ := strconv.ParseFloat(b.Votes, 64)
 		return cmp.Compare(y, x)
