@@ -135,6 +135,13 @@ func addTurnout(c composer, b *ballots.BallotStatus) {
 
 // addItems adds the result of each counted item of a meeting, and then the meeting's own caveats.
 func addItems(c composer, r *results) {
+	isWeighted := func(item ballots.AgendaItem) bool {
+		return item.Result != nil && item.Result.Definition.Weights && item.Result.Tellers() == nil
+	}
+	if slices.ContainsFunc(r.items, isWeighted) {
+		c.say("result.weighted")
+	}
+
 	for _, item := range r.items {
 		if item.Result != nil {
 			addResult(c, item.Result, item.Number+". ")

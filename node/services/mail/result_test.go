@@ -98,3 +98,21 @@ func TestResultSaysWhyACaveatMatters(t *testing.T) {
 		t.Errorf("the email does not say why the caveat matters:\n%s", text)
 	}
 }
+
+func TestMeetingResultsSayThatVotesWereWeighted(t *testing.T) {
+	t.Parallel()
+	e := ballottest.Elections(nodetest.NewNode(t))
+	motion := ballottest.Outcome{Name: "Roof", Question: ballots.DraftQuestion{Motion: true}, Votes: []string{"yes"}}
+	tally, err := e.Tally(t.Context(), ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: motion.Hold(t, e)}}, nil)
+	nodetest.Must(t, err)
+
+	for _, weighted := range []bool{false, true} {
+		tally.Definition.Weights = weighted
+		c := newLetter(english, "result.subject", "Title", "Meeting")
+		addItems(c, &results{tally: tally, items: []ballots.AgendaItem{{Result: tally}}})
+
+		if text := c.Letter.Text(); strings.Contains(text, "Votes were weighted.") != weighted {
+			t.Errorf("with weights %t, the email says:\n%s", weighted, text)
+		}
+	}
+}
