@@ -96,7 +96,10 @@ func (a *App) PutAndWait(ctx context.Context, w *WaitFlags, put func() error) er
 		return err
 	}
 	if g.Quorum == 0 && (w.LikeAPI || w.Want == waitReceipt) { // the node signs receipts by itself
-		return put()
+		if err := put(); err != nil {
+			return err
+		}
+		return a.checkEarlier(ctx, w, want)
 	}
 	if g.Quorum == 0 {
 		return terminal.UsageError("--wait: nobody cosigns in this network, so nothing is ever backed", "see: pyvnode network show")
@@ -114,6 +117,33 @@ func (a *App) PutAndWait(ctx context.Context, w *WaitFlags, put func() error) er
 		defer cancel()
 		return w.awaitReceipts(ctx, c)
 	})
+}
+
+// checkEarlier returns an error if a tracked record is a duplicate of one that is stranded in an
+// earlier network, which may have had cosigners even if the current one has none.
+func (a *App) checkEarlier(ctx context.Context, w *WaitFlags, want records.State) error {
+	for id, last := range w.newest {
+		if id.ended.IsZero() {
+			continue
+		}
+		f, err := a.entryOf(ctx, id, last)
+		if err != nil {
+			return err
+		}
+		if err := checkNotStranded(f, want); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkNotStranded returns an error if an entry's network ended before the entry reached the wanted state.
+func checkNotStranded(f records.Found, want records.State) error {
+	if f.Final || f.Standing == nil || f.Standing.State.AtLeast(want) {
+		return nil
+	}
+	return problem.Refuse(problem.ClassFailure, "network-ended", "write it again with a new time, or a new header",
+		"the record is stored%s, which ended before it was %s", InNetwork(f.Ended), want)
 }
 
 // awaitReceipts waits until each tracked entry has a receipt.
@@ -154,8 +184,7 @@ func (a *App) wait(ctx context.Context, c *localapi.Client, w *WaitFlags, want r
 		case f.Standing.State.AtLeast(want):
 			err = a.printStanding(f.Origin, seq, *f.Standing)
 		default:
-			err = problem.Refuse(problem.ClassFailure, "network-ended", "write it again with a new time, or a new header",
-				"the record is stored%s, which ended before it was %s", InNetwork(id.ended), want)
+			err = checkNotStranded(f, want)
 		}
 		if err != nil {
 			return err
