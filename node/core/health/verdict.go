@@ -165,17 +165,32 @@ func (v *Verdict) warnings() (all []Warning) {
 
 func (v *Verdict) passedSummary() string {
 	r := v.checks.Report
+	if r.Network.IsZero() {
+		return "nothing found: every record is sound, but a readable export does not prove who published it"
+	}
+
+	var remarks []string
 	warnings := len(v.warnings())
+	if warnings > 0 {
+		remarks = append(remarks, "the "+problem.Plural(warnings, "warning", "warnings"))
+	}
+	if slices.ContainsFunc(v.Forks, func(f JudgedFork) bool { return !f.Acknowledged.IsZero() }) {
+		remarks = append(remarks, "the acknowledged evidence")
+	}
+	see := ", but see " + strings.Join(remarks, " and ") + " above"
+
+	caveat := ""
+	if r.Signatures == 0 && r.Incremental == nil {
+		caveat = "; signatures were not checked"
+	}
 
 	switch {
-	case r.Network.IsZero():
-		return "nothing found: every record is sound, but a readable export does not prove who published it"
-	case slices.ContainsFunc(v.Forks, func(f JudgedFork) bool { return !f.Acknowledged.IsZero() }):
-		return "nothing new found, but see the acknowledged evidence above"
-	case r.Signatures == 0 && r.Incremental == nil:
-		return "nothing found; signatures were not checked"
 	case warnings > 0:
-		return "nothing found in this copy, but see the " + problem.Plural(warnings, "warning", "warnings") + " above"
+		return "nothing found in this copy" + see + caveat
+	case len(remarks) > 0:
+		return "nothing new found" + see + caveat
+	case caveat != "":
+		return "nothing found" + caveat
 	}
 	return "nothing found: everything that was checked is as it must be"
 }

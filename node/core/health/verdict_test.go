@@ -62,6 +62,29 @@ func TestAuditAndCheckNeedAllTheirEvidence(t *testing.T) {
 	}
 }
 
+func TestNoOtherRemarkHidesTheWarningsFromTheSummary(t *testing.T) {
+	t.Parallel()
+	acknowledgeFork := func(c *Checks) {
+		var fork audit.Fork
+		c.Report.Forks = []audit.Fork{fork}
+		c.Acknowledged = Acknowledgements{fork.ID: {Time: time.Now(), Grave: true}}
+	}
+	skipSignatures := func(c *Checks) { c.Report.Signatures = 0 }
+
+	for want, change := range map[string]func(*Checks){
+		"nothing found in this copy, but see the 1 warning and the acknowledged evidence above": acknowledgeFork,
+		"nothing found in this copy, but see the 1 warning above; signatures were not checked":  skipSignatures,
+	} {
+		checks := cleanChecks()
+		checks.Recount.Warnings = []string{"overdrawn"}
+		change(&checks)
+
+		if got := Judge(checks).Summary; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestZeroValuesAssureNothing(t *testing.T) {
 	t.Parallel()
 	if new(Verdict).Err("copy") == nil {
