@@ -96,13 +96,15 @@ func (r *Report) Summary() *health.RecountSummary {
 	}
 
 	for _, b := range r.Books {
+		// A change of parties gives the book a new ID, but must not bring acknowledged warnings back.
+		id := books.StableIDOf(b.Balance, b.ID).String()[:records.ShortVoter]
 		for _, finding := range b.Check.Findings() {
 			label, text := finding[0], finding[1]
-			warn("book", b.Title, b.Short(), label+": "+text)
+			warn("book", b.Title, id, label+": "+text)
 		}
 		// The audited party writes the explanations, so they must not end the auditor's warnings.
 		for _, text := range books.ExplainedFindings(b.Check) {
-			warn("book", b.Title, b.Short(), text)
+			warn("book", b.Title, id, text)
 		}
 		if b.Skipped != "" {
 			skip("the opening balances of %q: %s", b.Title, b.Skipped)
