@@ -42,6 +42,17 @@ func TestRecountAcceptsIntactCopyAndDetectsTampering(t *testing.T) {
 	}
 }
 
+func TestRecountMarksARehearsal(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{}, webtest.Alone)
+	officer := s.Officer("olga", users.Officer)
+	s.DefineVote(officer, "title", "Board", "q0-list", "Ana\nBo", "votes", "recorded", "test", "yes")
+
+	file := s.Get(officer, "/audit/records").Want(t, http.StatusOK).Text
+	s.UploadAs(officer, "/audit/copy", "file", file).Want(t, http.StatusSeeOther)
+	s.WaitFor(officer, "/audit/copy", "Rehearsal")
+}
+
 func TestChangingPassphraseRequiresTheOldOne(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})

@@ -72,8 +72,11 @@ func printRecount(w io.Writer, c *recount.Report) (err error) {
 
 	for _, b := range c.Ballots {
 		rows := [][2]string{cli.BallotRow(b.BallotName)}
-		for _, q := range b.Totals {
-			rows = append(rows, totalRows(q, b.Tally.Definition)...)
+		if b.Test {
+			rows = append(rows, [2]string{"test", "this is a rehearsal, which decides nothing"})
+		}
+		if b.Tally != nil {
+			rows = append(rows, resultRows(b)...)
 		}
 		if !b.Digest.IsZero() {
 			rows = append(rows, [2]string{"digest", b.Digest.String()})
@@ -112,6 +115,30 @@ func printRecount(w io.Writer, c *recount.Report) (err error) {
 	return errors.Join(err, terminal.PrintLine(w, ""), terminal.PrintLine(w, "recount of %s and %s: %s, %d skipped",
 		problem.Plural(len(c.Ballots), "ballot", "ballots"), problem.Plural(len(c.Books), "book", "books"),
 		problem.Plural(c.Failures, "failure", "failures"), skipped))
+}
+
+// resultRows lists a counted ballot's totals and the decisions that settled its ties, or the outcome
+// that the chair declared without a count.
+func resultRows(b ballots.Recounted) (rows [][2]string) {
+	t := b.Tally
+	if c := t.Tellers(); c != nil && c.Declared != "" {
+		declared := string(c.Declared)
+		if ballots.InDoubt(t) {
+			declared = string(ballots.Undetermined)
+		}
+		return [][2]string{{"declared", declared + ", by the chair and without a count"}}
+	}
+
+	for i, q := range b.Totals {
+		rows = append(rows, totalRows(q, t.Definition)...)
+		for _, d := range t.DecisionsOn(i) {
+			if d.State == ballots.DecisionApplied {
+				text := "the registrar states that " + t.Definition.Questions[i].DescribeDecision(&d)
+				rows = append(rows, [2]string{"tie", text})
+			}
+		}
+	}
+	return rows
 }
 
 // totalRows lists the votes for each option of a question.
