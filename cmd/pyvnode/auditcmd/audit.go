@@ -147,7 +147,7 @@ func checkLedger(ctx context.Context, a *cli.App, path string, f auditFlags) (re
 
 	own := runs || filepath.Clean(path) == filepath.Clean(a.Config.Data())
 	if own && report.Incremental == nil {
-		if err := keepResult(path, report, began, runs); err != nil {
+		if err := keepResult(path, report, began, runs || f.keepBaseline); err != nil {
 			a.Log.Warn("the result of this audit was not stored", "error", err)
 		}
 	}
@@ -173,11 +173,11 @@ func checkLedger(ctx context.Context, a *cli.App, path string, f auditFlags) (re
 	return res, nil
 }
 
-// keepResult stores an audit's result for "status" and "doctor". If the node is stopped, the result
-// is stored only if this audit found damage, or if it replaces a result that did.
-func keepResult(data string, r *audit.Report, began time.Time, runs bool) error {
+// keepResult stores an audit's result for "status", "doctor" and the console. Unless always is set,
+// the result is stored only if this audit found damage, or if it replaces a result that did.
+func keepResult(data string, r *audit.Report, began time.Time, always bool) error {
 	audits := health.NewAudits(data)
-	if runs || !r.Clean() || health.DamageWarnings(audits) != nil {
+	if always || !r.Clean() || health.DamageWarnings(audits) != nil {
 		if err := audits.Keep(r); err != nil {
 			return err
 		}
