@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/auditpack"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 	"pyvnode/node/services/motions"
@@ -38,7 +39,8 @@ without a receipt, book entries whose receipt was left out of the pack, and the 
 It prints the bank reconciliation for the end of the period, or of the last year. It needs no node and no network.
 
 Anybody can make a ledger, or leave off its newest entries. So give --genesis, or compare the network's ID, and compare
-the last ledger entry with another party's copy.`,
+the last ledger entry with another party's copy. If the parties have changed since the pack was made, give a node's
+handovers.json with --genesis, because its genesis.json is then that of a later network.`,
 		Example: `  pyvnode book verify-pack audit-2026.zip --genesis genesis.json`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -52,7 +54,7 @@ the last ledger entry with another party's copy.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&s.Genesis, "genesis", "", "the expected genesis document")
+	cmd.Flags().StringVar(&s.Genesis, "genesis", "", "the expected genesis document, or a chain of handovers")
 	return cmd
 }
 
@@ -79,6 +81,9 @@ func verifyPack(ctx context.Context, a *cli.App, f *os.File, s cli.Source) (out 
 		if err := s.Check(r.Genesis()); err != nil {
 			if wrong, ok := errors.AsType[*records.WrongGenesisError](err); ok {
 				wrong.Where = "the document in " + f.Name()
+				p := explain.Error(wrong)
+				p.Hint += "; if the parties have changed since the pack was made, give handovers.json with --genesis"
+				return p
 			}
 			return err
 		}
