@@ -51,6 +51,7 @@ exits 0 auditor check --peers list.json
 var auditorStories = map[string]string{
 	"dates": `
 says 'PASSED as of [0-9]+ [A-Za-z]+ 20.* UTC, compared with 1 of 1 party'
+[ -f auditor/audit.json ] # the console shows the check as the last audit
 exits 2 auditor check --max-age soon
 exits 6 auditor check --parties 2
 exits 4 auditor check --network "$(printf %064d 1)"
@@ -99,6 +100,13 @@ echo short >password
 exits 0 club user add anna --web-only --password-file password
 says 'WARNING anna cannot log in with this password'
 `,
+	"rehearsal": `
+club election define --title Hall --motion --test
+club election define --title Roof --motion
+exits 0 auditor check
+says 'ballot Hall \([0-9a-f]+\) test this is a rehearsal'
+[ "$(grep -c rehearsal out)" = 1 ]
+`,
 	"overlapping checks": `
 auditor check >first 2>&1 &
 first=$!
@@ -130,6 +138,16 @@ exits 0 auditor check $ids
 says 'Bank'
 exits 0 auditor check --quiet
 [ ! -s out ]
+
+# A change of parties gives the book a new ID, which must not bring the warnings back.
+first=$(club book list --format json | grep -o '"book": *"[0-9a-f]*' | sed -n '1s/.*"//p')
+new_key
+has_new_id() { club book list --format json | grep '"book":' | grep -v "\"book\": *\"$first"; }
+soon has_new_id
+soon auditor check
+exits 0 auditor check --quiet
+[ ! -s out ]
+
 club book pay Main 1.00 --from Bank --fund General
 exits 0 auditor check --quiet
 says 'WARNING book "Main" \([0-9a-f]+\): .*Bank'
@@ -478,6 +496,42 @@ func TestAuditor(t *testing.T) {
 	for name, story := range auditorStories {
 		t.Run(name, func(t *testing.T) { runAuditorStory(t, story) })
 	}
+}
+
+// The manual's systemd service must mail whatever cron would, and keep the check's exit code.
+func TestSystemdScriptMailsWarningsAndFailures(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
+	const story = `
+mkdir tools
+printf '#!/bin/sh\n{ echo "$*"; cat; } >mailed\n' >tools/mail
+printf '%s' "$SCRIPT" >tools/pyvnode-verify
+chmod +x tools/*
+set_network() { sed "s/^NETWORK=.*/NETWORK=$1/" tools/pyvnode-verify >edited; cat edited >tools/pyvnode-verify; }
+verify() { PATH=$PWD/tools:$PATH PYVNODE_DATA=auditor pyvnode-verify; }
+
+set_network "$(club network show | grep -o -E '[0-9a-f]{64}' | sed -n 1p)"
+exits 0 verify
+[ ! -e mailed ]
+
+club book create Main --currency USD --opening 100 --date 2026-01-01
+club book pay Main 5000.00 --from Bank
+exits 0 verify
+says 'WARNING book "Main"'
+grep 'Bank is overdrawn' mailed
+
+set_network "$(printf %064d 1)"
+exits 4 verify
+grep 'exit code 4' mailed
+grep 'WRONG on' mailed
+`
+	scripts := shells(t, "docs/reference/checking.md", "With systemd")
+	if len(scripts) != 1 {
+		t.Fatalf("the section has %d scripts, want 1", len(scripts))
+	}
+	runAuditorStory(t, story, "SCRIPT="+scripts[0])
 }
 
 // The exit codes follow from rule A3, and the balance from the two gifts.
