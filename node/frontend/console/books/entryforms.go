@@ -19,10 +19,11 @@ type entryForm struct {
 
 // proposalForms maps a form's name to the form that asks for approval of the same entry.
 var proposalForms = map[string]string{
-	"pay":    "propose",
-	"repay":  "propose-repay",
-	"lend":   "propose-lend",
-	"settle": "propose-settle",
+	"pay":     "propose",
+	"repay":   "propose-repay",
+	"lend":    "propose-lend",
+	"settle":  "propose-settle",
+	"several": "propose-several",
 }
 
 // Proposes reports whether the form asks for an entry's approval.
@@ -195,6 +196,11 @@ var entryForms = []entryForm{
 		amountField, fundField, accountField("from", "entry.out-of", holdingAccounts),
 		accountField("to", "entry.spent-on", spendingAccounts, payableAccounts), boardField, purposeField,
 		categoryField, motionField,
+	}},
+	{Name: "propose-several", Text: "entry.propose", build: buildProposal, Fields: []entryField{
+		typeField,
+		{Name: partsField, Text: "entry.parts", Kind: kindParts},
+		boardField, purposeField, categoryField, motionField,
 	}},
 	{Name: "propose-repay", Text: "entry.propose", build: buildDebtProposal(books.DebtRepay), Fields: []entryField{
 		openItemField("to", liabilityAccounts, payableAccounts), partField,

@@ -40,7 +40,8 @@ func (f *entryForm) group() string {
 	switch f.Name {
 	case "donate", "pay", "income", "transfer", "propose":
 		return dailyForms
-	case "accept", "approve", "reject", "propose-repay", "propose-lend", "propose-settle", "proposed", "continue", "take-over", "cite", "allocate", "explain", "confirm-opening":
+	case "accept", "approve", "reject", "propose-repay", "propose-lend", "propose-settle", "propose-several",
+		"proposed", "continue", "take-over", "cite", "allocate", "explain", "confirm-opening":
 		// Other pages offer these forms.
 		return ""
 	case "pledge", "commit", "settle", "release":
