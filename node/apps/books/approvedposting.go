@@ -155,10 +155,10 @@ func (v *bookView) unusedApproval(name string) (*book.Proposed, error) {
 	return p, nil
 }
 
-// useApprovalOfWhole links the repayment of one debt to the approval of a larger payment, which an
-// import has split into one transaction for each debt. The link marks the proposal as used, so that
-// it cannot be booked again. It does not approve the repayment itself, whose postings differ, so the
-// book still refuses a repayment that is above the approval limit.
+// useApprovalOfWhole links one part of a payment to the approval of the whole, which an import has
+// split into a transaction for each debt or category. The link marks the proposal as used, so that
+// it cannot be booked again. It does not approve the part itself, whose postings differ, so the
+// book still refuses a part that is above the approval limit.
 func (v *bookView) useApprovalOfWhole(plan *BookActed, t *book.Transaction, name string) error {
 	p, err := v.unusedApproval(name)
 	if err != nil {
@@ -172,11 +172,13 @@ func (v *bookView) useApprovalOfWhole(plan *BookActed, t *book.Transaction, name
 		}
 	}
 	if p.Settles != nil || whole <= part.Units {
-		return problem.Refuse(problem.ClassUsage, "usage", "leave the proposal out", "the repayment is not a part of the proposed payment")
+		return problem.Refuse(problem.ClassUsage, "usage", "leave the proposal out", "the entry is not a part of the proposed payment")
 	}
 
 	err = v.applyApproval(plan, t, p)
-	t.Category = "" // The debt has the category.
+	if v.touchesDebt(part) {
+		t.Category = "" // The debt has the category.
+	}
 	return err
 }
 

@@ -52,7 +52,8 @@ func (b *builderBook) approveSpending(payee, amount string) {
 	b.t.Helper()
 	proposal := &books.NewTransaction{Type: "payment", Amount: amount, Category: "Repairs", Purpose: "the roof"}
 	warnings := b.actFor(payee, books.BookAct{Propose: proposal})
-	if warns := strings.Contains(warnings, "open debts"); warns != (payee == "Best Builders") {
+	isBuilder := strings.HasPrefix(strings.ToUpper(payee), "BEST BUIL")
+	if warns := strings.Contains(warnings, "open debts"); warns != isBuilder {
 		b.t.Errorf("the proposal to %s has the warnings %q", payee, warnings)
 	}
 	b.approve()
@@ -194,6 +195,7 @@ func TestApprovalDoesNotHideOpenBills(t *testing.T) {
 			}
 			if c.waits { // The line pays none of the bills, so it is the approved spending.
 				nodetest.Must(t, b.answerRow(treasury.RowAnswer{Reject: true}))
+				nodetest.Must(t, b.answerRow(treasury.RowAnswer{Accept: true}))
 			} else if !strings.Contains(line.Remark, "open debts") {
 				t.Errorf("the remark is %q", line.Remark)
 			}
@@ -208,6 +210,7 @@ func TestApprovalNamesThePayeeOfItsLine(t *testing.T) {
 		"full name": "Best Builders,invoices",
 		"shortened": "BEST BUIL,invoices",
 		"cheque":    ",CHQ 1002",
+		"in a text": ",FPO BEST BUIL 1002",
 	}
 	answers := map[string]struct {
 		review  bool
@@ -220,20 +223,188 @@ func TestApprovalNamesThePayeeOfItsLine(t *testing.T) {
 	}
 	for name, cells := range names {
 		for way, answer := range answers {
+			for _, approved := range []string{"Best Builders", "BEST BUIL"} {
+				t.Run(name+", "+way+", approved for "+approved, func(t *testing.T) {
+					t.Parallel()
+					b := newBuilderBook(t)
+					b.approveSpending(approved, "95")
+					if line := b.importRow("2026-02-01,"+cells+",-95", answer.review); line.State != treasury.LineWrong {
+						t.Fatalf("the line does not wait: %+v", line)
+					}
+
+					nodetest.Must(t, answer.confirm(b))
+					b.expectSpending("95.00")
+					b.expect(0, 0)
+				})
+			}
+		}
+	}
+}
+
+func TestShortenedNameIsOfferedItsDebts(t *testing.T) {
+	t.Parallel()
+	for cells, offered := range map[string]int{
+		"HAMPSHIRE ROOFING SE,inv":               1,
+		"Hampshire Roofing Services Limited,inv": 1,
+		",FPO HAMPSHIRE ROOF 1002":               1,
+		"Hampshire Bakers,inv":                   0,
+	} {
+		t.Run(cells, func(t *testing.T) {
+			t.Parallel()
+			b := newBuilderBook(t)
+			bill := &books.NewTransaction{Debt: books.DebtBill, Date: "2026-01-11", Amount: "30"}
+			b.actFor("The Hampshire Roofing Services Ltd", books.BookAct{Post: bill})
+
+			line := b.importRow("2026-02-01,"+cells+",-20", true)
+			if line.State != treasury.LineWrong || len(line.Debts) != offered {
+				t.Errorf("the line is %+v, want %d debts", line, offered)
+			}
+		})
+	}
+}
+
+func TestApprovalSuggestsNoDebtsForAnotherName(t *testing.T) {
+	t.Parallel()
+	b := newBuilderBook(t)
+	b.approveSpending("Best Builders", "95")
+	if line := b.importRow("2026-02-01,Youth Club,grant,-95", true); len(line.Debts) != 2 || line.Answer.Settles != "" {
+		t.Errorf("the line is %+v", line)
+	}
+	if err := b.bookUneditedPlan(); err == nil {
+		t.Error("the unedited plan books the line")
+	}
+}
+
+func TestAnsweringAnotherLineUsesNoApproval(t *testing.T) {
+	t.Parallel()
+	b := newBuilderBook(t)
+	b.importRow("2026-02-01,Land Lord,rent,-90", true)
+	small := b.importRow("2026-02-02,Corner Shop,tea,-5", true)
+	b.approveSpending("Land Lord", "90")
+
+	nodetest.Must(t, b.answer(small, treasury.Answer{What: treasury.AsPayment}))
+	b.expect(2, 1)
+	nodetest.Must(t, b.acceptGroup())
+	b.expect(2, 0)
+}
+
+// answer answers a line with a plan that has a row for each part.
+func (b *builderBook) answer(l treasury.ImportedLine, parts ...treasury.Answer) error {
+	return b.decide(treasury.Decisions{Plan: map[string]treasury.Answer{l.BankRef(): parts[0].And(parts[1:]...)}})
+}
+
+// approveParts has a payment with the amounts and funds of some parts approved, and returns its ID.
+func (b *builderBook) approveParts(payee, category string, parts ...treasury.Answer) string {
+	b.t.Helper()
+	proposal := &books.NewTransaction{Type: "payment", Category: category}
+	for _, part := range parts {
+		proposal.Parts = append(proposal.Parts, books.NewPart{Amount: part.Amount, Fund: part.Fund})
+	}
+	b.actFor(payee, books.BookAct{Propose: proposal})
+	b.sync()
+
+	proposed := b.check("bob").Proposed
+	at := slices.IndexFunc(proposed, func(p books.BookProposal) bool { return p.State == books.ProposalWaits })
+	id := proposed[at].ID.String()
+	b.act("bob", books.BookAct{Approve: id})
+	b.sync()
+	return id
+}
+
+// spentOnLines lists the payments that were booked from statements as "amount fund category", sorted.
+func (b *builderBook) spentOnLines() string {
+	b.t.Helper()
+	found, err := books.Search(b.t.Context(), b.treasury.Books, books.EntriesQuestion{BookQuestion: reliefBook}, nil)
+	nodetest.Must(b.t, err)
+	var spent []string
+	for _, e := range found.Entries {
+		for _, m := range e.Moves {
+			if m.From == "Bank" {
+				spent = append(spent, strings.TrimSpace(m.Amount+" "+m.Fund+" "+e.Category))
+			}
+		}
+	}
+	slices.Sort(spent)
+	return strings.Join(spent, "; ")
+}
+
+// An answer is booked as it was given, or else refused with advice that leads to that result.
+func TestApprovalNeverOverridesAnAnswer(t *testing.T) {
+	t.Parallel()
+	part := func(amount, fund, category string) treasury.Answer {
+		return treasury.Answer{What: treasury.AsPayment, Amount: amount, Fund: fund, Category: category}
+	}
+	for name, c := range map[string]struct {
+		category string // of the first approval, which is for 90 from Wells
+		answer   []treasury.Answer
+		differs  bool
+		want     string
+	}{
+		"added category":   {"", []treasury.Answer{part("90", "Wells", "Tools")}, false, "90.00 Wells Tools"},
+		"another category": {"Rent", []treasury.Answer{part("90", "Wells", "Tools")}, true, "90.00 Wells Tools"},
+		"another fund":     {"", []treasury.Answer{part("90", "Roof", "Tools")}, true, "90.00 Roof Tools"},
+		"two categories": {"", []treasury.Answer{part("50", "Wells", "Tools"), part("40", "Wells", "Wood")},
+			false, "40.00 Wells Wood; 50.00 Wells Tools"},
+		"two funds": {"", []treasury.Answer{part("85", "Wells", "Wood"), part("5", "Roof", "Wood")},
+			true, "5.00 Roof Wood; 85.00 Wells Wood"},
+		"two funds and categories": {"", []treasury.Answer{part("50", "Wells", "Tools"), part("40", "Roof", "Wood")},
+			true, "40.00 Roof Wood; 50.00 Wells Tools"},
+	} {
+		for way, namesApproval := range map[string]bool{"named": true, "not named": false} {
 			t.Run(name+", "+way, func(t *testing.T) {
 				t.Parallel()
 				b := newBuilderBook(t)
-				b.approveSpending("Best Builders", "95")
-				if line := b.importRow("2026-02-01,"+cells+",-95", answer.review); line.State != treasury.LineWrong {
-					t.Fatalf("the line does not wait: %+v", line)
+				gift := &books.NewTransaction{Type: "donation", Date: "2026-01-10", Amount: "100", Fund: "Roof"}
+				b.act("alice", books.BookAct{Fund: &books.NewFund{Label: "Roof", Restricted: true}}, books.BookAct{Post: gift})
+				const row = "2026-02-01,Oak Joinery,inv,-90"
+				line := b.importRow(row, true)
+				id := b.approveParts("Oak Joinery", c.category, part("90", "Wells", ""))
+
+				answer := slices.Clone(c.answer)
+				for i := range answer {
+					if namesApproval {
+						answer[i].Settles = id[:8]
+					}
+				}
+				err := b.answer(line, answer...)
+				unused := 0
+				if c.differs {
+					if err == nil || !strings.Contains(err.Error(), id[:8]+" is for 90.00") {
+						t.Fatalf("the answer gives %v", err)
+					}
+					if again := b.importRow(row, true); again.State != treasury.LineWrong {
+						t.Fatalf("another import books the line: %+v", again)
+					}
+					b.approveParts("Oak Joinery", "", answer...)
+					unused = 1
+					err = b.answer(line, answer...)
 				}
 
-				nodetest.Must(t, answer.confirm(b))
-				b.expectSpending("95.00")
-				b.expect(0, 0)
+				nodetest.Must(t, err)
+				if got := b.spentOnLines(); got != c.want {
+					t.Errorf("booked %q, want %q", got, c.want)
+				}
+				b.expect(2, unused)
 			})
 		}
 	}
+}
+
+func TestPaymentThatNamesBillsSettlesThem(t *testing.T) {
+	t.Parallel()
+	b := newBuilderBook(t)
+	line := b.importLine("2026-02-01", "95", true)
+	b.approveSpending("Best Builders", "95")
+
+	// Without the bills, the answer could count them twice.
+	if err := b.answer(line, treasury.Answer{What: treasury.AsPayment}); err == nil || !strings.Contains(err.Error(), "open debt") {
+		t.Fatalf("as new spending: %v", err)
+	}
+	nodetest.Must(t, b.answer(line,
+		treasury.Answer{What: treasury.AsPayment, Amount: "50", Settles: "B50"},
+		treasury.Answer{What: treasury.AsPayment, Amount: "45", Settles: "B45"}))
+	b.expectSpending("95.00")
+	b.expect(0, 0)
 }
 
 func TestApprovedChequeCanBeNewSpending(t *testing.T) {

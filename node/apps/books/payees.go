@@ -14,10 +14,10 @@ import (
 // commonWords occur in the names of unrelated payees.
 var commonWords = strings.Fields("the and of mr mrs ms miss dr co company ltd limited llp llc plc inc gmbh ag sa bv son sons")
 
-// payeeWords returns the words that identify a payee, in lower case and without accents. It returns none
-// for a private ID. The vault has a fuller comparison of names, but the public pages import this package,
+// foldedWords returns the words of a name, in lower case and without accents. It returns none for a
+// private ID. The vault has a fuller comparison of names, but the public pages import this package,
 // and must not reach the vault.
-func payeeWords(name string) []string {
+func foldedWords(name string) []string {
 	if IsPrivateID(name) {
 		return nil
 	}
@@ -30,8 +30,12 @@ func payeeWords(name string) []string {
 		}
 		return ' '
 	}, norm.NFKD.String(name))
+	return strings.Fields(folded)
+}
 
-	return slices.DeleteFunc(strings.Fields(folded), func(word string) bool {
+// payeeWords returns the folded words that identify a payee.
+func payeeWords(name string) []string {
+	return slices.DeleteFunc(foldedWords(name), func(word string) bool {
 		return utf8.RuneCountInString(word) == 1 || slices.Contains(commonWords, word)
 	})
 }
@@ -46,9 +50,28 @@ func samePayee(a, b string) bool {
 	return len(short) > 0 && !slices.ContainsFunc(short, func(word string) bool { return !slices.Contains(long, word) })
 }
 
+// StartsName reports whether start is enough of the beginning of a payee's name to be that name as a
+// bank has cut it off. Words such as "The" and "Ltd" may be missing from either.
+func StartsName(start, name string) bool {
+	return startsWords(foldedWords(start), foldedWords(name)) || startsWords(payeeWords(start), payeeWords(name))
+}
+
+// MinCutName is the number of letters that a cut-off name has at least.
+const MinCutName = 8
+
+func startsWords(start, name []string) bool {
+	const minSingleWord = 12 // A shorter word is often a surname or a town, which many payees share.
+
+	letters := strings.Join(start, "")
+	length := utf8.RuneCountInString(letters)
+	isLongEnough := length >= minSingleWord || (length >= MinCutName && len(start) > 1)
+	return isLongEnough && strings.HasPrefix(strings.Join(name, ""), letters)
+}
+
 // DifferentPayees reports whether two names are both readable, and seem to name different payees.
 func DifferentPayees(a, b string) bool {
-	return len(payeeWords(a)) > 0 && len(payeeWords(b)) > 0 && !samePayee(a, b)
+	areReadable := len(payeeWords(a)) > 0 && len(payeeWords(b)) > 0
+	return areReadable && !samePayee(a, b) && !StartsName(a, b) && !StartsName(b, a)
 }
 
 func shareWord(a, b string) bool {

@@ -41,8 +41,9 @@ func (v *bookView) transaction(plan *BookActed, given *NewTransaction) (*book.Tr
 	if err != nil {
 		return nil, err
 	}
+	paysPart := n.Debt == DebtRepay || (n.Debt == "" && t.Type == book.Payment)
 	switch {
-	case n.Proposal != "" && v.inBatch && n.Debt == DebtRepay && n.hasAmount():
+	case n.Proposal != "" && v.inBatch && paysPart && n.hasAmount():
 		if err := v.singleMove(plan, t, &n, asset); err != nil {
 			return nil, err
 		}

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 )
@@ -108,12 +109,15 @@ func (a *Answer) followsOthers(l *line) bool {
 	return a.acceptsTransfer()
 }
 
-// inferKind fills in What where an answer's part lacks it. A part that names a debt settles it, and
-// money out with a category is a payment.
-func (a Answer) inferKind(l *line) Answer {
+// inferKind fills in What where an answer's part lacks it. A part that names a debt settles it, even if
+// it is called a payment or income, and money out with a category is a payment.
+func (c *classifier) inferKind(l *line, a Answer) Answer {
 	parts := a.parts()
 	for i := range parts {
 		switch part := &parts[i]; {
+		case c.misnamesDebtPayment(l, *part):
+			part.What = AsOwed
+			part.Category = ""
 		case part.What != "":
 		case part.Settles != "":
 			part.What = AsOwed
@@ -122,6 +126,21 @@ func (a Answer) inferKind(l *line) Answer {
 		}
 	}
 	return parts[0].And(parts[1:]...)
+}
+
+// misnamesDebtPayment reports whether an answer is a payment, a gift or income, although what it settles
+// is an open debt, and neither an approval nor a promise.
+func (c *classifier) misnamesDebtPayment(l *line, a Answer) bool {
+	if a.Settles == "" || !slices.Contains([]string{AsPayment, AsGift, AsIncome}, a.What) {
+		return false
+	}
+	isPromise := func(p books.OpenPromise) bool { return books.Names(a.Settles, p.ID, "") }
+	if c.approvedNamed(a.Settles) != nil || slices.ContainsFunc(c.balance.Promises, isPromise) {
+		return false
+	}
+	a.What = AsOwed
+	debt := c.debts.named(a)
+	return debt != nil && debt.incoming == (l.Units > 0)
 }
 
 // isComplete reports whether the answer can be booked for a line with the given amount.

@@ -299,10 +299,11 @@ func (c *classifier) takeAnswer(l *line, a Answer) decision {
 		return c.decide(l, c.taught)
 	}
 
-	d := decision{Answer: c.withDebtDetails(a.inferKind(l)), by: ByPerson}
+	d := decision{Answer: c.withDebtDetails(c.inferKind(l, a)), by: ByPerson}
 	if p := c.approvedNamed(a.Settles); p != nil {
 		d.Account = cmp.Or(d.Account, p.Moves[0].To)
 		d.Fund = cmp.Or(d.Fund, p.Moves[0].Fund)
+		d.Category = cmp.Or(d.Category, p.Category)
 	} else if d.What == AsTransfer && d.more == nil {
 		c.checkCardBillAnswer(l, &d)
 	}

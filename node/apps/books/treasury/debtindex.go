@@ -42,7 +42,7 @@ type debtIndex struct {
 	lines    []books.ReportLine // the debts before this run's lines
 	byRef    map[string][]*openDebt
 	byAmount map[int64][]*openDebt
-	byWord   map[string][]*openDebt // by the words of their names
+	byWord   map[string][]*openDebt // by the [wordKey] of each word of their names
 	exact    map[*line]*openDebt    // see classifier.reserveDebts
 
 	// guessed holds the debts that count as paid only because reports guess which debt a payment
@@ -74,10 +74,16 @@ func newDebtIndex(lines []books.ReportLine) *debtIndex {
 		x.byRef[o.Ref] = append(x.byRef[o.Ref], o)
 		x.byAmount[o.Units] = append(x.byAmount[o.Units], o)
 		for _, word := range nameWords(o.Who).words() {
-			x.byWord[word] = append(x.byWord[word], o)
+			x.byWord[wordKey(word)] = append(x.byWord[wordKey(word)], o)
 		}
 	}
 	return x
+}
+
+// wordKey returns the start of a word, so that a long word is found even if a bank has cut it off.
+func wordKey(word string) string {
+	letters := []rune(word)
+	return string(letters[:min(len(letters), books.MinCutName)])
 }
 
 // named returns the debt that an answer names, or nil.
@@ -119,11 +125,11 @@ func (x *debtIndex) ofPayee(l *line, alias string) (found []*openDebt) {
 		return nil
 	}
 	for _, word := range slices.Concat(l.said.words(), nameWords(alias).words()) {
-		found = append(found, x.byWord[word]...)
+		found = append(found, x.byWord[wordKey(word)]...)
 	}
 	slices.SortFunc(found, func(a, b *openDebt) int { return a.position - b.position })
 	return slices.DeleteFunc(slices.Compact(found), func(o *openDebt) bool {
-		return !o.isOpenFor(l) || gradeName(o.Who, l, alias) < likely
+		return !o.isOpenFor(l) || !l.mayName(o.Who, alias)
 	})
 }
 

@@ -124,8 +124,9 @@ func (t *Treasury) openDebtWarnings(ctx context.Context, a *books.BookAct, payee
 	}
 
 	open, _, err := t.openItems(ctx, b, p)
+	payment := lineNaming(payee)
 	isPayees := func(o books.ReportLine) bool {
-		return o.What == string(report.Owes) && o.Units > 0 && nameWords(o.Who) == nameWords(payee)
+		return o.What == string(report.Owes) && o.Units > 0 && payment.mayName(o.Who, "")
 	}
 	if err != nil || !slices.ContainsFunc(open, isPayees) {
 		return nil, err

@@ -28,7 +28,7 @@ type bankAct struct {
 
 // addAct builds the transactions for a line. It returns why that is impossible, or "".
 func (w *writer) addAct(l *line, d *decision) string {
-	amounts, why := w.partUnits(l, d.Answer)
+	parts, why := w.partsOf(l, d.Answer)
 	if why != "" {
 		return why
 	}
@@ -38,18 +38,21 @@ func (w *writer) addAct(l *line, d *decision) string {
 		return why
 	}
 
-	whole, citing := w.approvalOfWhole(l, d.parts(), amounts)
+	parts, why = w.useApprovals(l, d, parts)
+	if why != "" {
+		return why
+	}
 
 	// An interrupted import may have written some of the parts already.
 	written := slices.Clone(w.account.parts[l.ref])
-	for i, part := range slices.Backward(d.parts()) {
-		if why := part.check(amounts[i]); why != "" {
+	for i, part := range slices.Backward(parts) {
+		if why := part.check(part.units); why != "" {
 			return why
 		}
 		if part.What == AsSkipped {
 			return "a part of a line cannot be skipped"
 		}
-		if at := slices.Index(written, amounts[i]); at >= 0 && i > 0 {
+		if at := slices.Index(written, part.units); at >= 0 && i > 0 {
 			written = slices.Delete(written, at, at+1)
 			continue
 		}
@@ -57,19 +60,15 @@ func (w *writer) addAct(l *line, d *decision) string {
 		if i > 0 {
 			ref = w.partRef(ref)
 		}
-		var approval *Proposal
-		if i == citing {
-			approval = whole
-		}
-		w.addPart(&act, part, amounts[i], ref, approval)
-		if note := w.confirmation(l, part, ref); note != nil && d.by == ByPerson {
+		w.addPart(&act, part.Answer, part.units, ref, part.whole)
+		if note := w.confirmation(l, part.Answer, ref); note != nil && d.by == ByPerson {
 			act.notes = append(act.notes, note)
 		}
 	}
 	if len(written) > 0 {
 		return "some of its parts are in the book already. Split it as before, or reverse the import"
 	}
-	if whole != nil {
+	if slices.ContainsFunc(parts, func(part linePart) bool { return part.whole != nil }) {
 		act.spent = 0
 	}
 
@@ -92,6 +91,9 @@ func (w *writer) addPart(act *bankAct, a Answer, units int64, ref string, whole 
 		post.Proposal = whole.BookProposal.ID.String()
 	case approved != nil:
 		post = &books.NewTransaction{Ref: ref, Date: post.Date, Proposal: approved.BookProposal.ID.String(), Settles: approved.Settles}
+		if approved.Category == "" && slices.Contains(w.accounts(book.Spending), approved.Moves[0].To) {
+			post.Category = a.Category
+		}
 	case units < 0 && post.Type != string(book.Transfer):
 		act.spent -= units
 	}

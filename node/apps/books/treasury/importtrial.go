@@ -89,6 +89,8 @@ func (w *writer) judge(a *bankAct, results []books.BatchedAct, incomeWaits bool)
 		told.waitForMoney()
 	case tried.refused != nil && w.blamesOptions(tried.refused, told):
 		return false, tried.refused
+	case tried.refused != nil && tried.refused.Reason == string(book.ReasonNotApproved):
+		told.wait(w.explainUnapproved(a, tried.refused.Error()), DoubtRefused)
 	case tried.refused != nil:
 		told.wait(tried.refused.Error(), DoubtRefused)
 	case tried.units != a.units:

@@ -3,8 +3,10 @@ package treasury
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
@@ -140,7 +142,8 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 }
 
 // Decide books the answered lines, and with them those that a rule or an exact match now decides, such
-// as their fees. If the book refuses an answer, Decide books the others and also returns an error.
+// as their fees. A line that matches an approved payment is booked only if it is answered itself. If
+// the book refuses an answer, Decide books the others and also returns an error.
 func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (*Decided, error) {
 	inbox, err := ListInbox(ctx, t, d.BookQuestion, p)
 	if err != nil {
@@ -222,9 +225,23 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 			hint = "it is still in the inbox"
 		}
 		return out, problem.Refuse(problem.ClassBad, "wrong-lines", hint,
-			"%s cannot be booked as answered: %s", problem.Plural(n, "line", "lines"), out.Refused[0].Why)
+			"%s cannot be booked as answered: %s", problem.Plural(n, "line", "lines"), listReasons(out.Refused))
 	}
 	return out, nil
+}
+
+// listReasons returns why some lines wait. If their reasons differ, it names the first few lines.
+func listReasons(lines []ImportedLine) string {
+	const maxNamed = 5
+	if !slices.ContainsFunc(lines, func(l ImportedLine) bool { return l.Why != lines[0].Why }) {
+		return lines[0].Why
+	}
+
+	var reasons []string
+	for _, l := range lines[:min(len(lines), maxNamed)] {
+		reasons = append(reasons, fmt.Sprintf("for the line of %v for %s, %s", l.Date, l.Amount, l.Why))
+	}
+	return strings.Join(reasons, "; ")
 }
 
 // decideAccount books the answered lines of one account, and removes their answers. It reports whether

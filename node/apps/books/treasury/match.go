@@ -70,6 +70,38 @@ func gradeName(name string, l *line, alias string) grade {
 	return doubtful
 }
 
+// mayName reports whether a line may be to or from a payee, even if the bank has shortened the name or
+// cut it off. It decides which debts and approvals belong to a line. That is enough for a question,
+// whereas booking without one needs the grade exact. alias is the name that a rule or an answer gives.
+func (l *line) mayName(payee, alias string) bool {
+	if payee == "" {
+		return false
+	}
+	if !l.said.empty() && gradeName(payee, l, alias) >= likely {
+		return true
+	}
+	for _, name := range []string{l.Party(), alias} {
+		if books.StartsName(name, payee) || books.StartsName(payee, name) {
+			return true
+		}
+	}
+	return nameWords(alias) == nameWords(payee) || (l.Party() == "" && hasStartOfName(l.said, payee))
+}
+
+// hasStartOfName reports whether some consecutive words of a text are the start of a payee's name.
+func hasStartOfName(text phrase, payee string) bool {
+	const maxWords = 4
+	words := text.words()
+	for first := range words {
+		for end := first + 1; end <= min(len(words), first+maxWords); end++ {
+			if books.StartsName(strings.Join(words[first:end], " "), payee) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // shortens reports whether each word of short is a word of full or its initial.
 func shortens(short, full []string) bool {
 	return len(short) > 0 && !slices.ContainsFunc(short, func(word string) bool {

@@ -39,7 +39,7 @@ func (c *classifier) reserveDebts(lines []*line) {
 		return
 	}
 	for _, l := range lines {
-		a := c.in.Answers[l.ref].inferKind(l)
+		a := c.inferKind(l, c.in.Answers[l.ref])
 		amounts, _ := c.partUnits(l, a)
 		for i, units := range amounts {
 			if o := c.debts.named(a.parts()[i]); o != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
@@ -24,6 +25,14 @@ type expectedItem struct {
 
 	// inDebtAccount is set if the approved payment goes to an account for debts or loans.
 	inDebtAccount bool
+}
+
+// evidence describes the item to a person who is asked whether a line settles it.
+func (item *expectedItem) evidence() string {
+	if item.proposal == nil || len(item.proposal.Moves) == 1 {
+		return item.Who
+	}
+	return strings.TrimPrefix(item.Who+", "+describeApproved(item.proposal), ", ")
 }
 
 // mayPay reports whether booking the item can settle one of some debts.
@@ -70,7 +79,7 @@ func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error
 			Account:  p.Moves[0].To,
 			Fund:     p.Moves[0].Fund,
 			Category: p.Category,
-			Settles:  p.BookProposal.ID.String()[:records.ShortBallot],
+			Settles:  p.shortID(),
 		}
 
 		debt, candidates := debtPaidBy(p, debts)
@@ -194,25 +203,6 @@ func (c *classifier) approvedFor(a Answer, units int64) *Proposal {
 	return nil
 }
 
-// takeApprovalOfWhole returns the approved payment that covers all parts of a split line, or nil. It
-// has the line's amount, names no debt, and is to the payee of the debt that part settles.
-func (c *classifier) takeApprovalOfWhole(l *line, part Answer) *Proposal {
-	debt := c.debts.named(part)
-	if debt == nil || debt.incoming || debt.isCredit {
-		return nil
-	}
-	for _, item := range c.expected[l.Units] {
-		if item.taken || item.proposal == nil || item.proposal.Settles != "" || item.Who == "" {
-			continue
-		}
-		if nameWords(item.Who) == nameWords(debt.Who) || gradeName(item.Who, l, part.Who) == exact {
-			item.taken = true
-			return item.proposal
-		}
-	}
-	return nil
-}
-
 // approvedNamed returns the approved payment whose ID starts with prefix, or nil.
 func (c *classifier) approvedNamed(prefix string) *Proposal {
 	for i := range c.approved {
@@ -281,22 +271,26 @@ func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) 
 	switch {
 	case m.grade == doubtful && isPledge:
 		d.ask("it has the amount of a pledge, but not its donor's name, so say whether it settles that pledge")
-		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
+		d.doubtAbout(DoubtSettles, item.Settles, item.evidence())
 	case m.grade == doubtful:
 		d.ask("it has the amount of an approved payment, but not its payee's name. Confirm the line if it is that payment; otherwise clear what it settles")
-		d.doubtAbout(DoubtApproved, item.Settles, item.Who)
+		d.doubtAbout(DoubtApproved, item.Settles, item.evidence())
 	case item.debt != nil && item.debt.Date > l.Date:
 		d.ask("it seems to be an approved payment, but that settles a debt which is dated after it")
-		d.doubtAbout(DoubtApproved, item.Settles, item.Who)
+		d.doubtAbout(DoubtApproved, item.Settles, item.evidence())
 	case m.certain() && isPledge: // a donor can also give besides their pledge
 		c.assume(d, "its amount and donor suggest that it settles a pledge")
-		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
+		d.doubtAbout(DoubtSettles, item.Settles, item.evidence())
 	case !m.certain():
 		c.assume(d, onlyAmount)
-		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
+		d.doubtAbout(DoubtSettles, item.Settles, item.evidence())
 	case item.byAge:
 		c.assume(d, "the approved payment names no bill, and several are open, so reports will guess which one it settles")
-		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
+		d.doubtAbout(DoubtSettles, item.Settles, item.evidence())
+	case item.proposal != nil && c.file == nil:
+		// The line is in the inbox, where answering another line must not use up an approval.
+		d.ask("it matches an approved payment, so confirm that it is that payment")
+		d.doubtAbout(DoubtApproved, item.Settles, item.evidence())
 	case item.proposal != nil:
 		d.remark = "it is the approved payment " + item.Settles
 	}
@@ -312,49 +306,68 @@ func (c *classifier) askAboutDebtsFirst(l *line, d *decision, item *expectedItem
 	if item.proposal == nil && debtsAddingUpTo(debts, l.size()) == nil {
 		return false
 	}
-	if !c.matchApprovedPayeesDebts(l, d, item, debts) {
-		return false
+
+	isNewSpending := item.proposal != nil && !item.inDebtAccount && item.Who != ""
+	hasFullName := gradeName(item.Who, l, d.Who) == exact
+	var asked bool
+	switch {
+	// Only a review can offer debts. In any other import, a line that lacks the approved payee's name
+	// waits anyway, so the inbox asks about them.
+	case !isNewSpending, !c.in.Review && !hasFullName, exactMatch(l, d.Who, debts) != nil:
+		asked = c.matchPayeesDebts(l, d)
+	case !hasFullName && len(debts) == 0:
+		return c.askWhetherApprovedPayee(l, d, item)
+	default:
+		open, guessed := c.debtsOfApproved(l, d, item)
+		asked = c.askAboutDebts(l, d, open, guessed)
 	}
-	if d.why != "" {
+	if asked && d.why != "" {
 		d.why += "; if it settles no debt, it may settle " + item.Settles + ", which has its amount"
 	}
+	return asked
+}
+
+// debtsOfApproved returns the open and the guessed debts of both a line's payee and an approval's.
+func (c *classifier) debtsOfApproved(l *line, d *decision, item *expectedItem) (open, guessed []*openDebt) {
+	named := l.paidTo(item.Who)
+	return c.debts.ofEither(l, d.Who, named), c.debts.guessed.ofEither(l, d.Who, named)
+}
+
+// askWhetherApprovedPayee offers the debts of an approval's payee for a line that shares only the
+// approval's amount, such as a cheque. It reports whether that payee has any.
+func (c *classifier) askWhetherApprovedPayee(l *line, d *decision, item *expectedItem) bool {
+	open, guessed := c.debtsOfApproved(l, d, item)
+	paysGuessed := mayPayGuessed(l, open, guessed)
+	if len(open) == 0 && !paysGuessed {
+		return false
+	}
+
+	namesOther := l.Party() != "" && !l.mayName(item.Who, d.Who)
+	if !namesOther {
+		d.Who = item.Who
+	}
+	if namesOther && !paysGuessed { // The debts are offered, but none is suggested.
+		c.assumeNoDebt(l, d, open, otherAmounts, "")
+		d.mayPayNoDebt = debtsAddingUpTo(open, l.size()) == nil
+	} else {
+		c.askAboutDebts(l, d, open, guessed)
+	}
+	d.why = "it may be the approved payment " + item.Settles + ", whose payee has open debts; choose any that it pays"
 	return true
 }
 
-// matchApprovedPayeesDebts is like [classifier.matchPayeesDebts], but it also takes the line to be paid
-// to the payee of the approved spending that it matches, however the bank words the line. own holds
-// the debts that the line's wording points to.
-//
-// Only a review can offer debts. In any other import, a line that lacks the approved payee's name
-// waits anyway, so the inbox asks about them.
-func (c *classifier) matchApprovedPayeesDebts(l *line, d *decision, item *expectedItem, own []*openDebt) bool {
-	isSpending := item.proposal != nil && !item.inDebtAccount && item.Who != ""
-	if !isSpending || !c.in.Review || exactMatch(l, d.Who, own) != nil {
-		return c.matchPayeesDebts(l, d)
-	}
-
-	named := l.paidTo(item.Who)
-	open := c.debts.ofEither(l, d.Who, named)
-	guessed := c.debts.guessed.ofEither(l, d.Who, named)
-	if len(open) == 0 && !mayPayGuessed(l, open, guessed) {
-		return false
-	}
-
-	isInferred := len(own) == 0 && gradeName(item.Who, l, d.Who) != exact
-	if isInferred {
-		d.Who = item.Who
-	}
-	c.askAboutDebts(l, d, open, guessed)
-	if isInferred {
-		d.why = "it has the amount of an approved payment, so it is taken to have that payee; " + d.why
-	}
-	return true
+// lineNaming returns a line that has nothing but a payee's name.
+func lineNaming(payee string) *line {
+	named := &line{Line: &bank.Line{Who: payee}}
+	named.prepare()
+	return named
 }
 
 // paidTo returns a line with l's date and amount that names only a payee.
 func (l *line) paidTo(payee string) *line {
-	named := &line{Line: &bank.Line{Date: l.Date, Units: l.Units, Who: payee}}
-	named.prepare()
+	named := lineNaming(payee)
+	named.Date = l.Date
+	named.Units = l.Units
 	return named
 }
 

@@ -123,28 +123,6 @@ func (c *classifier) suggestParts(l *line, d *decision) {
 	*d = decision{Answer: parts[0].And(parts[1:]...), why: "the file splits it, so confirm its parts"}
 }
 
-// approvalOfWhole returns the approved payment that covers a line which is split among debts, or nil,
-// and the index of the part that uses it up. That is the first part that pays a debt without an
-// approval of its own. It is written last, so an interrupted split still finds the approval unused.
-func (w *writer) approvalOfWhole(l *line, parts []Answer, amounts []int64) (whole *Proposal, citing int) {
-	if len(parts) < 2 {
-		return nil, 0
-	}
-	for i, part := range parts {
-		if w.approvedFor(part, amounts[i]) != nil {
-			continue
-		}
-		if whole := w.takeApprovalOfWhole(l, part); whole != nil {
-			return whole, i
-		}
-	}
-	return nil, 0
-}
-
-// AboveLimit is the reason for which a split line waits if its sum needs an approval.
-const AboveLimit = "its parts together are above the approval limit; " +
-	"ask for approval of the whole amount with its payee's name, and then answer the line again"
-
 // checkApprovalLimit makes a split line wait if it would need an approval when booked whole.
 func (w *writer) checkApprovalLimit(ctx context.Context, p problem.Progress) error {
 	spending := w.accounts(book.Spending)
@@ -168,7 +146,8 @@ func (w *writer) checkApprovalLimit(ctx context.Context, p problem.Progress) err
 	}
 	for i, one := range tried.Batch {
 		if one.Refused != nil && one.Refused.Reason == string(book.ReasonNotApproved) {
-			w.out.Lines[whole[i].line.at].wait(AboveLimit, DoubtRefused)
+			l := whole[i].line
+			w.out.Lines[l.at].wait(w.explainSplit(l), DoubtRefused)
 		}
 	}
 	w.dropWaiting()

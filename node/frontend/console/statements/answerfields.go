@@ -25,9 +25,13 @@ func (d answerPage) AnswerFields(a treasury.Answer, id string) answerFields {
 	return answerFields{Answer: a, Book: d.View, ID: id}
 }
 
-// NeedsApproval reports whether a problem is that a split line needs an approval. p may be nil.
-func (answerPage) NeedsApproval(p *problem.Problem) bool {
-	return p != nil && strings.Contains(p.Message, treasury.AboveLimit)
+// ProposalForm returns the path, below the book's, of the form that asks for the approval which a
+// problem calls for. It returns "" for any other problem. p may be nil.
+func (answerPage) ProposalForm(p *problem.Problem) string {
+	if p == nil || !strings.Contains(p.Message, treasury.AskForApproval) {
+		return ""
+	}
+	return "/do/propose"
 }
 
 // kind is a classification of a line, with its text key.

@@ -3,7 +3,10 @@ package statements
 import (
 	"net/url"
 	"slices"
+	"strconv"
+	"strings"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
@@ -69,6 +72,34 @@ func (h *Handlers) showWaitingWith(x *web.Exchange, data *waitingData) error {
 		data.Parts = append(data.Parts, treasury.Answer{What: l.Answer.What, Who: l.Answer.Who, Account: l.Answer.Account})
 	}
 	return x.ShowPageAs(bookpage.StatusOf(data.Problem), "waiting", data)
+}
+
+// ProposalForm is like [answerPage.ProposalForm], but for new spending the form has the answer's
+// amounts, accounts and funds filled in. The payee's name is private, so it stays out of the address.
+func (d *waitingData) ProposalForm(p *problem.Problem) string {
+	if p == nil || !strings.Contains(p.Message, treasury.AskForSameParts) {
+		return d.answerPage.ProposalForm(p)
+	}
+
+	form := url.Values{"type": {string(book.Payment)}}
+	rows := 0
+	for _, part := range d.Parts {
+		if part.Amount == "" {
+			continue
+		}
+		row := "-" + strconv.Itoa(rows)
+		form.Set("amount"+row, strings.TrimPrefix(part.Amount, "-"))
+		form.Set("from"+row, d.AccountID(d.Group.Account, d.Group.Asset))
+		form.Set("to"+row, d.AccountID(part.Account, d.Group.Asset))
+		for _, f := range d.Funds {
+			if f.Label == part.Fund {
+				form.Set("fund"+row, f.ID.String())
+			}
+		}
+		rows++
+	}
+	form.Set("rows", strconv.Itoa(rows))
+	return "/do/propose-several?" + form.Encode()
 }
 
 // partsTyped returns the answers of a form. Further parts count only if they have an amount.

@@ -1,0 +1,296 @@
+package treasury
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/core/records"
+)
+
+// This file compares the answer for a line with the approved payments. An approval never overrides an
+// answer: either they agree and the line uses the approval, or the line waits with an explanation.
+
+// linePart is one part of a line's answer, with its amount. A line that is not split has one part.
+type linePart struct {
+	Answer
+	units int64
+
+	// whole is the approval of the whole line, if this part uses it up. That is the first part
+	// that can. Parts are written in reverse, so an interrupted split still finds the approval unused.
+	whole *Proposal
+}
+
+// partsOf returns the parts of an answer, or why they do not make up the line.
+func (c *classifier) partsOf(l *line, a Answer) (parts []linePart, why string) {
+	amounts, why := c.partUnits(l, a)
+	answers := a.parts()
+	for i, units := range amounts {
+		parts = append(parts, linePart{Answer: answers[i], units: units})
+	}
+	return parts, why
+}
+
+func (p *Proposal) shortID() string { return p.BookProposal.ID.String()[:records.ShortBallot] }
+
+// useApprovals returns the parts to book for a line, linked to the approvals that they use. It returns
+// a reason instead if the answer names an approval and contradicts it.
+func (w *writer) useApprovals(l *line, d *decision, parts []linePart) (linked []linePart, why string) {
+	named := w.takeNamedApproval(l, parts)
+	for _, part := range parts {
+		p := w.approvedFor(part.Answer, part.units)
+		paysFromAccount := p != nil && part.What == AsPayment && w.unitsOf(p) != 0
+		if paysFromAccount && !w.agrees(p, part) {
+			return nil, w.explainDifference(l, p)
+		}
+	}
+
+	switch {
+	case slices.ContainsFunc(parts, paysDebt):
+		w.linkDebtsToApproval(l, parts, named)
+		return parts, ""
+	case named != nil && (w.agrees(named, parts...) || w.isSuggested(named, parts)):
+		return bookAsApproved(l, named, parts), ""
+	}
+
+	if d.by == ByPerson {
+		if p := w.takeAgreeingApproval(l, parts); p != nil {
+			return bookAsApproved(l, p, parts), ""
+		}
+	}
+	if named != nil {
+		return nil, cmp.Or(w.suggestApproval(l, parts), w.explainDifference(l, named))
+	}
+	return parts, ""
+}
+
+// takeNamedApproval returns the approval of the whole line that the parts name, or nil. It removes
+// that name from them: a split of a suggested answer inherits it, but no single part is that payment.
+func (w *writer) takeNamedApproval(l *line, parts []linePart) (named *Proposal) {
+	for i := range parts {
+		part := &parts[i]
+		if p := w.approvedNamed(part.Settles); p != nil && part.What == AsPayment && w.unitsOf(p) == l.Units {
+			named = cmp.Or(named, p)
+			part.Settles = ""
+		}
+	}
+	return named
+}
+
+func paysDebt(part linePart) bool { return part.What == AsOwed && part.Settles != "" }
+
+func isSpending(part linePart) bool { return part.What == AsPayment || part.What == AsFee }
+
+// agrees reports whether some parts spend the approved amounts from the approved funds, in the approved
+// accounts and category. If the approval has no category, the parts may have any.
+func (w *writer) agrees(p *Proposal, parts ...linePart) bool {
+	type target struct{ account, fund string }
+	targetOf := func(account, fund string) target {
+		return target{strings.ToLower(w.label(account)), strings.ToLower(w.label(fund))}
+	}
+
+	approved := map[target]int64{}
+	for _, m := range p.Moves {
+		if m.From == w.account.Label {
+			approved[targetOf(m.To, m.Fund)] -= m.Units
+		}
+	}
+	answered := map[target]int64{}
+	for _, part := range parts {
+		if !isSpending(part) || !allowsCategory(p, part.Category) {
+			return false
+		}
+		answered[targetOf(part.Account, part.Fund)] += part.units
+	}
+	return maps.Equal(approved, answered)
+}
+
+func allowsCategory(p *Proposal, category string) bool {
+	return p.Category == "" || category == "" || strings.EqualFold(p.Category, category)
+}
+
+// isSuggested reports whether the parts are the answer that is suggested for an approval. That answer
+// has only the first account and fund of an approval with several.
+func (w *writer) isSuggested(p *Proposal, parts []linePart) bool {
+	first := p.Moves[0]
+	a := parts[0]
+	return len(parts) == 1 && a.Account == first.To && a.Fund == first.Fund && allowsCategory(p, a.Category)
+}
+
+// takeAgreeingApproval returns an unused approval for a line's payee that agrees with a person's answer,
+// or nil. If that payee has open debts which the person has not rejected, it returns nil too, because
+// the line may pay those.
+func (w *writer) takeAgreeingApproval(l *line, parts []linePart) *Proposal {
+	if slices.ContainsFunc(parts, func(part linePart) bool { return part.Settles != "" }) {
+		return nil
+	}
+	for _, item := range w.expected[l.Units] {
+		p := item.proposal
+		if item.taken || p == nil || item.inDebtAccount || !l.mayName(p.Payee, parts[0].Who) {
+			continue
+		}
+		mayPayDebts := !l.PaysNoDebt && len(w.debts.ofEither(l, parts[0].Who, l.paidTo(p.Payee))) > 0
+		if !mayPayDebts && w.agrees(p, parts...) {
+			item.taken = true
+			return p
+		}
+	}
+	return nil
+}
+
+// bookAsApproved returns the parts to book for an answer that agrees with an approval. That is the
+// approved transaction itself, unless the parts differ in category or kind: a transaction has only one.
+func bookAsApproved(l *line, p *Proposal, parts []linePart) []linePart {
+	first := parts[0]
+	differs := func(part linePart) bool {
+		sameCategory := strings.EqualFold(cmp.Or(part.Category, p.Category), cmp.Or(first.Category, p.Category))
+		return !sameCategory || part.What != first.What
+	}
+	citing := slices.IndexFunc(parts, func(part linePart) bool { return part.What == AsPayment })
+	if citing >= 0 && slices.ContainsFunc(parts, differs) {
+		parts[citing].whole = p
+		return parts
+	}
+
+	first.What = AsPayment
+	first.Settles = p.shortID()
+	first.units = l.Units
+	return []linePart{first}
+}
+
+// linkDebtsToApproval links a line that is split among debts to the approval of its whole amount. The
+// link goes on the first part that pays a debt without an approval of its own. named may be nil.
+func (w *writer) linkDebtsToApproval(l *line, parts []linePart, named *Proposal) {
+	if len(parts) < 2 {
+		return
+	}
+	for i := range parts {
+		part := &parts[i]
+		debt := w.debts.named(part.Answer)
+		if debt == nil || debt.incoming || debt.isCredit || w.approvedFor(part.Answer, part.units) != nil {
+			continue
+		}
+		part.whole = named
+		if named == nil {
+			part.whole = w.takeApprovalOfWhole(l, part.Who, debt)
+		}
+		if part.whole != nil {
+			return
+		}
+	}
+}
+
+// takeApprovalOfWhole returns an unused approval that has a line's amount, names no debt, and may be
+// to a debt's payee, or nil. alias is the answer's name for the line's payee.
+func (w *writer) takeApprovalOfWhole(l *line, alias string, debt *openDebt) *Proposal {
+	for _, item := range w.expected[l.Units] {
+		if item.taken || item.proposal == nil || item.proposal.Settles != "" || item.Who == "" {
+			continue
+		}
+		if lineNaming(debt.Who).mayName(item.Who, "") || gradeName(item.Who, l, alias) == exact {
+			item.taken = true
+			return item.proposal
+		}
+	}
+	return nil
+}
+
+// AskForApproval is part of each reason for waiting that a new proposal can resolve.
+const AskForApproval = "ask for approval"
+
+// AskForSameParts is the advice for new spending that no approval agrees with.
+const AskForSameParts = AskForApproval + " of the same amounts and funds as in your answer " +
+	"(a --part for each, if you use \"book propose\"), with the payee's name and no category, " +
+	"and then give that answer again"
+
+const aboveLimit = "its parts together are above the approval limit; "
+
+// explainSplit returns what to do about a split line whose sum needs an approval.
+func (w *writer) explainSplit(l *line) string {
+	parts, _ := w.partsOf(l, w.out.Lines[l.at].Answer)
+	isOther := func(part linePart) bool { return !isSpending(part) || part.Settles != "" }
+	switch {
+	case slices.ContainsFunc(parts, paysDebt):
+		return aboveLimit + AskForApproval + " of the whole amount with the name that is on the debts, " +
+			"and then answer the line again"
+	case slices.ContainsFunc(parts, isOther):
+		return aboveLimit + AskForApproval + " of each payment among them, " +
+			"and give the proposal's ID as what that part settles"
+	}
+	return cmp.Or(w.compareWithApprovals(l, parts), aboveLimit+AskForSameParts)
+}
+
+// explainUnapproved adds advice to the book's refusal of a transaction that lacks an approval.
+func (w *writer) explainUnapproved(a *bankAct, refusal string) string {
+	parts, _ := w.partsOf(a.line, w.out.Lines[a.line.at].Answer)
+	usesApproval := slices.ContainsFunc(a.posts, func(t *books.NewTransaction) bool { return t.Proposal != "" })
+	switch {
+	case slices.ContainsFunc(parts, paysDebt):
+		return refusal + ". A debt above the limit needs an approval of its own, which names that debt"
+	case usesApproval:
+		return "one of its parts is itself above the approval limit, so it cannot be a separate entry; " +
+			"make all parts payments of the same category"
+	}
+	return cmp.Or(w.compareWithApprovals(a.line, parts), refusal)
+}
+
+// compareWithApprovals explains why an answer uses none of the approvals that its line may be. It
+// returns "" if there are no such approvals.
+func (w *writer) compareWithApprovals(l *line, parts []linePart) string {
+	if why := w.suggestApproval(l, parts); why != "" {
+		return why
+	}
+	if possible := w.possibleApprovals(l, parts[0].Who); len(possible) > 0 {
+		return w.explainDifference(l, possible[0])
+	}
+	return ""
+}
+
+// possibleApprovals returns the unused approvals with a line's amount, except those for other payees.
+func (w *writer) possibleApprovals(l *line, alias string) (found []*Proposal) {
+	for _, item := range w.expected[l.Units] {
+		mayBePayee := item.Who == "" || l.Party() == "" || l.mayName(item.Who, alias)
+		if item.proposal != nil && !item.taken && mayBePayee {
+			found = append(found, item.proposal)
+		}
+	}
+	return found
+}
+
+// suggestApproval points to an approval that agrees with an answer, but that only a person may choose.
+// It returns "" if there is none.
+func (w *writer) suggestApproval(l *line, parts []linePart) string {
+	for _, p := range w.possibleApprovals(l, parts[0].Who) {
+		if w.agrees(p, parts...) {
+			return fmt.Sprintf("it may be the approved payment %s. If it is, and it pays no open debt, "+
+				"give that ID as what it settles", p.shortID())
+		}
+	}
+	return ""
+}
+
+// explainDifference says what was approved, and how to go on. It also stores a question with the line,
+// so that a later import does not book it as approved against the answer.
+func (w *writer) explainDifference(l *line, p *Proposal) string {
+	if _, answered := w.in.Answers[l.ref]; answered || w.out.Lines[l.at].By == ByPerson {
+		l.Question = "an earlier answer differed from the approved payment, so answer it again"
+	}
+	return fmt.Sprintf("the approved payment %s is for %s. To book that, answer with those details, "+
+		"and with that ID as what the line settles. Otherwise %s", p.shortID(), describeApproved(p), AskForSameParts)
+}
+
+// describeApproved lists the amounts, accounts, funds and category of a proposal.
+func describeApproved(p *Proposal) string {
+	var moves []string
+	for _, m := range p.Moves {
+		moves = append(moves, fmt.Sprintf("%s in %s from the fund %s", m.Amount, m.To, m.Fund))
+	}
+	text := strings.Join(moves, " and ")
+	if p.Category != "" {
+		text += ", with the category " + p.Category
+	}
+	return text
+}
