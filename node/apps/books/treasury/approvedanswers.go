@@ -202,9 +202,8 @@ func (w *writer) takeApprovalOfWhole(l *line, alias string, debt *openDebt) *Pro
 const AskForApproval = "ask for approval"
 
 // AskForSameParts is the advice for new spending that no approval agrees with.
-const AskForSameParts = AskForApproval + " of the same amounts and funds as in your answer " +
-	"(a --part for each, if you use \"book propose\"), with the payee's name and no category, " +
-	"and then give that answer again"
+const AskForSameParts = AskForApproval + " of one payment that has the same parts and funds as your answer, " +
+	"the payee's name and no category, and then give that answer again"
 
 const aboveLimit = "its parts together are above the approval limit; "
 
