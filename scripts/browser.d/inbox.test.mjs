@@ -5,7 +5,8 @@ import path from "node:path";
 import { test } from "node:test";
 import { answerAll, choose, fill, openWaiting, press, tab, upload, waitingLine, write } from "./bookkeeping.mjs";
 import { login, looked, meter, open, picture, visitor } from "./browser.mjs";
-import { found, user } from "./nodes.mjs";
+import { expectFailures } from "./failures.mjs";
+import { found, until, user } from "./nodes.mjs";
 
 const donors = ["Ida", "Tom", "Una", "Ben"].flatMap((first) => ["Marsh", "Reed", "Okafor", "Hale", "Doyle"].map((last) => [`${first} ${last}`, "thanks", 10]));
 const regulars = [["Amina Haddad", "Zakat", 40], ["Northern Water", "bill", -20], ["Parish Hall", "hire", -50], ...donors];
@@ -20,8 +21,8 @@ function statement(month, balance, lines) {
   return `date,payee,description,amount,balance\n${rows.join("\n")}\n`;
 }
 
-/** Starts a network, and a book without an opening balance. Both end with the test. */
-async function startBook(t, parties) {
+/** Starts a network that ends with the test, and logs in as a treasurer with the private details unlocked. */
+async function startNetwork(t, parties) {
   const network = await found("Relief", parties);
   t.after(() => network.end());
   const browser = await open();
@@ -33,6 +34,12 @@ async function startBook(t, parties) {
   await page.goto(new URL("unlock", node.ready.web).href);
   for (const field of await page.locator("input[type=password]").all()) await field.fill("a well for every village");
   await Promise.all([page.waitForEvent("load"), page.keyboard.press("Enter")]);
+  return { network, node, page, used };
+}
+
+/** Starts a network, and a book without an opening balance. */
+async function startBook(t, parties) {
+  const { network, node, page, used } = await startNetwork(t, parties);
   await page.goto(new URL("books/new", node.ready.web).href);
   await fill(page, { "Name of the book": "Relief", Currency: "GBP" });
   await press(page, "Start the book");
@@ -399,4 +406,46 @@ test("payments name their bills, and the year's mistakes are corrected in that y
   await page.locator("details:has(form[action$='/reverse']) > summary").first().click();
   await page.getByText("3 lines are in a closed period").waitFor();
   await looked(page, "undo-closed");
+});
+
+test("a split above the approval limit offers its proposal, and is booked once that is approved", async (t) => {
+  expectFailures(/^4\d\d POST .*\/register\//); // until the split is approved
+  const { network, node, page } = await startNetwork(t, ["Relief", "Board"]);
+  const board = network.nodes[1];
+  await node.json("book", "create", "Hall", "--currency", "GBP", "--approver", "Board", "--above", "2000.00 GBP/2");
+  await node.json("book", "fund", "Hall", "Roof", "--restricted");
+  for (const fund of ["General", "Roof"]) await node.json("book", "opening", "Hall", "Bank", "5000", "--fund", fund, "--date", "2025-01-01");
+  await page.goto(new URL("books", node.ready.web).href);
+  await choose(page, "Hall");
+  await upload(page, "Bank", "date,payee,description,amount\n2025-03-01,Oak Joinery,invoice,-2500.00\n");
+  await openWaiting(page);
+  await choose(page, "Edit or split");
+
+  const line = page.url();
+  const split = async () => {
+    await page.getByText("Another part", { exact: true }).first().click();
+    for (const [i, amount, fund, category] of [[0, "1500", "General", "Repairs"], [1, "1000", "Roof", "Roofing"]]) {
+      await page.locator(`#amount-${i}`).fill(amount);
+      await page.locator(`#fund-${i}`).selectOption(fund);
+      await page.locator(`#category-${i}`).fill(category);
+    }
+    await press(page, "Add to the book");
+  };
+  await split();
+  await looked(page, "split-refused");
+  await choose(page, "Ask for approval");
+  await fill(page, { "Paid to": "Oak Joinery" });
+  await looked(page, "propose-several");
+  await press(page, "Review");
+  await press(page, "Send for approval");
+  await until("the board approves it", async () => {
+    const { proposal } = JSON.parse((await board.run(["--format", "json", "book", "proposals"])).split("\n")[0]);
+    return board.json("book", "approve", "Hall", proposal);
+  });
+  await until("the approval has arrived", async () => (await node.run(["book", "check", "Hall"])).includes("is approved"));
+
+  await page.goto(line);
+  await split();
+  await page.getByText("1 line was added").waitFor();
+  assert.match(await node.run(["book", "balance", "Hall"]), /Roof.*4,?000\.00/);
 });
