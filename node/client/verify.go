@@ -99,6 +99,10 @@ func linkedGenesis(handovers []byte, trusted string, network ledger.Hash) (*ledg
 	}
 
 	from, to := chain.Index(id), chain.Index(network)
+	if id == network && from < 0 {
+		err := fmt.Errorf("the handovers do not include its network %s", network.Short())
+		return nil, &proof.ReceiptError{Reason: proof.ReasonNetwork, Err: err}
+	}
 	if from < 0 || to < 0 || chain.Root(from) != chain.Root(to) {
 		err := fmt.Errorf("no signed handovers link its network %s to %s", network.Beside(id), id.Beside(network))
 		return nil, &proof.ReceiptError{Reason: proof.ReasonNetwork, Err: err}
