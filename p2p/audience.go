@@ -31,9 +31,9 @@ func AudienceOf(name protocol.ID) Audience {
 	case PackedProtocolID, ProtocolID, OlderProtocolID,
 		LinkProtocolID, PartiesProtocolID, HurryProtocolID, CosignProtocolID, DisclosureProtocolID:
 		return AudienceReaders
-	case CastProtocolID, PagesProtocolID, EarlierProtocolID, InspectProtocolID, LapseProtocolID:
+	case CastProtocolID, PagesProtocolID, EarlierProtocolID, ResumeEarlierProtocolID, InspectProtocolID, LapseProtocolID:
 		return AudienceHandler
-	case GenesisProtocolID, HandoverProtocolID, InviteProtocolID, AddressProtocolID,
+	case GenesisProtocolID, HandoverProtocolID, InviteProtocolID, AddressProtocolID, IncompleteProtocolID,
 		relay.ProtocolID, circuit.ProtoIDv2Hop, circuit.ProtoIDv2Stop,
 		identify.ID, identify.IDPush, ping.ID, holepunch.Protocol, autonat.AutoNATProto:
 		return AudienceAnybody

@@ -16,6 +16,7 @@ func TestProtocolNames(t *testing.T) {
 		{BooksProtocolID, "books/2"}, {CosignProtocolID, "cosign/1"},
 		{HandoverProtocolID, "handover/1"}, {InviteProtocolID, "invite/1"}, {EarlierProtocolID, "earlier/1"}, {DisclosureProtocolID, "disclosure/1"},
 		{LapseProtocolID, "lapse/1"}, {HurryProtocolID, "hurry/1"},
+		{ResumeEarlierProtocolID, "earlier/2"}, {IncompleteProtocolID, "incomplete/1"},
 		{relay.ProtocolID, "relay/1"}, {entriesTopic, "entries/1/"}, {evidenceTopic, "evidence/1/"},
 	} {
 		if want := "/pyvnode/" + c.want; c.got != want {

@@ -19,7 +19,8 @@ import (
 // checks its readers as well.
 var followerProtocols = slices.Concat(syncProtocols, rulesProtocols, pubsub.GossipSubDefaultProtocols, []protocol.ID{
 	identify.ID, identify.IDPush, ping.ID,
-	GenesisProtocolID, PartiesProtocolID, InspectProtocolID, EarlierProtocolID, LapseProtocolID, CosignProtocolID,
+	GenesisProtocolID, PartiesProtocolID, InspectProtocolID, LapseProtocolID, CosignProtocolID,
+	EarlierProtocolID, ResumeEarlierProtocolID,
 	InviteProtocolID, // serves only the holder of an invitation's token
 })
 

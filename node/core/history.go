@@ -34,6 +34,7 @@ type history struct {
 	missing  bool             // the ledger of an earlier network is being fetched
 	kept     *datadir.Ledger  // see [Node.KeptCopy]
 	fetched  atomic.Uint64    // entries of earlier ledgers received so far
+	failures atomic.Int64     // downloads of earlier ledgers that began and failed
 }
 
 // Earlier returns the earlier networks whose ledgers the node has, newest first.
@@ -134,7 +135,9 @@ func (n *Node) fetchEarlier(ctx context.Context, s *earlier.Service, want *ledge
 		progress := func(p intake.ImportProgress) { n.history.fetched.Store(before + uint64(p.Entries)) }
 		replacesKept := n.history.kept != nil && n.history.kept.Genesis().Network() == want.Network
 
-		err := s.Fetch(ctx, want.Network, func(ctx context.Context, in io.Reader) error {
+		err := s.Fetch(ctx, want.Network, func(ctx context.Context, in io.Reader) (err error) {
+			defer func() { n.noteDownload(ctx, want, err) }()
+
 			f, err := ledger.NewEntryFileReader(in)
 			if err != nil {
 				return err
@@ -158,6 +161,14 @@ func (n *Node) fetchEarlier(ctx context.Context, s *earlier.Service, want *ledge
 	// means.
 	n.Restart()
 	return nil
+}
+
+// noteDownload counts a failed download of an earlier ledger, and warns of the first one.
+func (n *Node) noteDownload(ctx context.Context, want *ledger.Predecessor, err error) {
+	if err != nil && ctx.Err() == nil && n.history.failures.Add(1) == 1 {
+		n.log.Warn("the download of an earlier network's ledger failed; starting again",
+			"network", want.Network.Short(), "error", err)
+	}
 }
 
 // records returns the number of entries in earlier networks, without witness entries.

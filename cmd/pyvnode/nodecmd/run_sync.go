@@ -24,6 +24,8 @@ const (
 	syncPatience = time.Minute
 	// earlierPatience replaces it for earlier ledgers, whose transfers time out and are retried slowly.
 	earlierPatience = 10 * time.Minute
+	// maxEarlierFailures is the number of failed downloads after which earlierPatience no longer applies.
+	maxEarlierFailures = 3
 )
 
 // syncWatch tracks the wait for a sync across restarts of the node.
@@ -98,6 +100,7 @@ func awaitSync(ctx context.Context, a *cli.App, mode syncMode, state syncSource)
 			offered = time.Now()
 		}
 		stalled := hasStalled(s, time.Since(advanced), time.Since(offered))
+		slow := s.Earlier && time.Since(advanced) >= syncPatience // reported long before it counts as stalled
 
 		heardAll := s.Unheard == 0 || time.Since(start) >= syncGrace
 		if mode == syncAllParties && !s.Unanimous() {
@@ -118,9 +121,11 @@ func awaitSync(ctx context.Context, a *cli.App, mode syncMode, state syncSource)
 				hint = "run the command again once a party has admitted this node"
 			} else if s.Declined() {
 				hint = "ask the parties why they are not in this node's network, and run an audit"
+			} else if s.Earlier && s.Peers > 0 {
+				hint = "import a party's export. Through a relay, a large earlier ledger arrives only from release 0.8.0 or later"
 			}
 			return s, problem.Refuse(problem.ClassUnreachable, "not-synced", hint, "the sync has stalled: %s", s.Obstacle)
-		case stalled && s.Obstacle != reported:
+		case (stalled || slow) && s.Obstacle != reported:
 			reported = s.Obstacle
 			a.Log.Warn("the sync has stalled; still trying", "cause", s.Obstacle)
 		case !stalled && s.Total > s.Entries:
@@ -145,7 +150,7 @@ func hasStalled(s health.SyncState, idle, declined time.Duration) bool {
 		return declined >= refusalPatience
 	case s.Declined(): // a party that has missed a change of parties follows it within this time
 		return declined >= partyGrace
-	case s.Earlier && s.Peers > 0:
+	case s.Earlier && s.Peers > 0 && s.EarlierFailures < maxEarlierFailures:
 		return idle >= earlierPatience
 	}
 	return idle >= syncPatience

@@ -78,3 +78,26 @@ func TestSyncWaitsForParties(t *testing.T) {
 		})
 	}
 }
+
+func TestSyncReportsAnEarlierLedgerThatDoesNotArrive(t *testing.T) {
+	t.Parallel()
+	for failures, patience := range map[int]time.Duration{0: earlierPatience, maxEarlierFailures: syncPatience} {
+		synctest.Test(t, func(t *testing.T) {
+			var out strings.Builder
+			a := &cli.App{Config: new(settings.Config)}
+			a.Stderr = &out
+			a.Log = slog.New(slog.NewTextHandler(&out, nil))
+
+			start := time.Now()
+			_, err := awaitSync(t.Context(), a, syncAllParties, func() (health.SyncState, error) {
+				return health.SyncState{Peers: 1, Agreeing: 1, Earlier: true, EarlierFailures: failures, Obstacle: "no ledger"}, nil
+			})
+			if err == nil || !strings.Contains(explain.Error(err).Hint, "export") || time.Since(start) != patience {
+				t.Errorf("after %d failures and %v: %v", failures, time.Since(start), err)
+			}
+			if patience > syncPatience && !strings.Contains(out.String(), "still trying") {
+				t.Errorf("it waited for %v without a warning: %q", patience, &out)
+			}
+		})
+	}
+}

@@ -26,6 +26,8 @@ type SyncState struct {
 	Earlier bool // a ledger or handover of the chain is still missing
 	// EarlierEntries counts the entries of missing ledgers that have arrived.
 	EarlierEntries uint64
+	// EarlierFailures counts the downloads of missing ledgers that began and failed.
+	EarlierFailures int
 	// Withheld means that the missing entries were reported by a peer that is still connected.
 	Withheld bool
 	// Comparing means that a peer is still being asked for evidence, or searched for contradictions.

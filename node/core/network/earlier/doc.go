@@ -7,4 +7,6 @@
 // client's own genesis document names the digest that the ledger must have. During a handover, the
 // client sends the digest of the cut instead. A client can also ask for the evidence of forks that were
 // found after their network had ended.
+//
+// A download whose connection breaks continues at the same byte once the peer has reconnected.
 package earlier

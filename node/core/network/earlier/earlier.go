@@ -3,6 +3,7 @@ package earlier
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -55,6 +56,9 @@ type Service struct {
 	ctx     context.Context
 	stop    context.CancelFunc
 	running sync.WaitGroup
+	// skipping is held while a request is skipping to its offset. That costs the client no bandwidth,
+	// so all clients together get only one core for it.
+	skipping sync.Mutex
 
 	mu      sync.Mutex
 	streams int
@@ -65,7 +69,9 @@ func Start(o Options) *Service {
 	s := &Service{o: o}
 	s.ctx, s.stop = context.WithCancel(context.Background())
 	o.Host.SetStreamHandler(p2p.EarlierProtocolID, s.serve)
+	o.Host.SetStreamHandler(p2p.ResumeEarlierProtocolID, s.serve)
 	if o.FetchMissing != nil {
+		o.Host.SetStreamHandler(p2p.IncompleteProtocolID, func(stream network.Stream) { _ = stream.Reset() })
 		s.running.Go(s.fetch)
 	}
 	return s
@@ -74,6 +80,7 @@ func Start(o Options) *Service {
 // Close stops the service and waits for its goroutines.
 func (s *Service) Close() {
 	s.o.Host.RemoveStreamHandler(p2p.EarlierProtocolID)
+	s.o.Host.RemoveStreamHandler(p2p.ResumeEarlierProtocolID)
 	s.mu.Lock()
 	s.stop()
 	s.mu.Unlock()
@@ -122,18 +129,33 @@ func (s *Service) send(stream idleStream) error {
 	if _, err := io.ReadFull(stream, wanted[:]); err != nil {
 		return err
 	}
+	var offset uint64
+	if stream.Protocol() == p2p.ResumeEarlierProtocolID {
+		if err := binary.Read(stream, binary.BigEndian, &offset); err != nil {
+			return err
+		}
+	}
 	if !s.o.MayFetch(stream.Conn().RemotePeer(), wanted) {
 		return stream.ResetWithError(network.StreamGated)
+	}
+
+	var out io.Writer = stream
+	if offset > 0 {
+		deadline := time.Now().Add(idleTime)
+		s.skipping.Lock()
+		unlock := sync.OnceFunc(s.skipping.Unlock)
+		defer unlock()
+		out = &skipWriter{w: stream, skip: offset, deadline: deadline, skipped: unlock}
 	}
 
 	var err error
 	switch l := s.o.Ledgers[wanted]; {
 	case l != nil:
-		_, err = l.ExportEntries(s.ctx, stream, nil)
+		_, err = l.ExportEntries(s.ctx, out, nil)
 	case wanted == evidenceRequest:
-		err = writeEvidence(stream, s.o.Evidence(s.ctx))
+		err = writeEvidence(out, s.o.Evidence(s.ctx))
 	default:
-		err = s.o.Cut(s.ctx, wanted, stream)
+		err = s.o.Cut(s.ctx, wanted, out)
 	}
 	if err != nil {
 		return err
@@ -205,21 +227,19 @@ func (s *Service) Fetch(ctx context.Context, wanted ledger.Hash, take func(conte
 
 // Ask is like [Service.Fetch] for one connected peer.
 func (s *Service) Ask(ctx context.Context, id peer.ID, wanted ledger.Hash, take func(context.Context, io.Reader) error) error {
-	stream, err := s.o.Host.NewStream(network.WithNoDial(ctx, "connected"), id, p2p.EarlierProtocolID)
-	if err != nil {
+	downloading, stop := context.WithCancel(ctx)
+	defer stop() // resets the stream; the response has been read by then
+	in := &download{s: s, ctx: downloading, peer: id, wanted: wanted}
+	if err := in.open(); err != nil {
 		return err
 	}
-	defer func() { _ = stream.Reset() }() // the response has been read by then
-	defer context.AfterFunc(ctx, func() { _ = stream.Reset() })()
-	in := idleStream{stream}
-	if _, err := in.Write(wanted[:]); err != nil {
-		return err
-	}
+
 	var first [1]byte
 	if _, err := io.ReadFull(in, first[:]); err != nil {
 		return errors.New("the peer does not have it")
 	}
-	if err = take(ctx, io.MultiReader(bytes.NewReader(first[:]), in)); err != nil && ctx.Err() == nil {
+	err := take(ctx, io.MultiReader(bytes.NewReader(first[:]), in))
+	if err != nil && ctx.Err() == nil {
 		s.o.Log.Info("a peer's answer about an earlier network was not accepted", "peer", id, "error", err)
 	}
 	return err
