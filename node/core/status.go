@@ -56,7 +56,9 @@ func (n *Node) Status() health.Status {
 		s.NotTaken = n.originals.NotTaken()
 	}
 
-	s.Named = health.PartiesOf(held, n.host.Live, n.own, &s.Overview, s.Vouched, n.Peers())
+	peers := n.Peers()
+	s.SetDoubts(n.ownDoubt(), peers)
+	s.Named = health.PartiesOf(held, n.host.Live, n.own, &s.Overview, s.Vouched, peers)
 	health.AddComparisons(&s, n.parties.survey().Comparisons(n.net.Peers()))
 	if s.Kinds, s.KindsAll, err = n.ledger.Kinds(context.Background(), kindsShown); err != nil {
 		n.log.Warn("cannot count the records of each kind", "error", err)
@@ -174,10 +176,23 @@ func (n *Node) Peers() (all []health.Peer) {
 	for _, s := range health.Silent(n.host.Live, time.Now(), n.o.witnessInterval()) {
 		silent[s.Origin.PeerID()] = &s.Since
 	}
-	for _, p := range n.net.Peers() {
-		all = append(all, health.Peer{PeerInfo: p, Party: parties[p.ID], Cosigner: cosigners[p.ID], Silent: silent[p.ID]})
+
+	doubt := n.ownDoubt()
+	for _, info := range n.net.Peers() {
+		p := health.Peer{PeerInfo: info, Party: parties[info.ID], Cosigner: cosigners[info.ID], Silent: silent[info.ID]}
+		p.SetDoubt(doubt, n.speaks(p.ID, p2p.IncompleteProtocolID))
+		all = append(all, p)
 	}
 	return all
+}
+
+// ownDoubt returns why this node's digest does not identify the records that it shows, if it does not.
+func (n *Node) ownDoubt() health.Doubt {
+	ledgers := []*store.Store{n.ledger.Store()}
+	for _, e := range n.history.networks {
+		ledgers = append(ledgers, e.Store())
+	}
+	return health.OwnDoubt(n.history.missing, ledgers)
 }
 
 // SyncState reports how far the node has caught up with its peers. While a caller keeps asking, an
@@ -188,6 +203,7 @@ func (n *Node) SyncState() health.SyncState {
 	s.NoteTunnels(n.net.BehindTunnel)
 	s.Earlier = n.history.missing || n.parties.Chain().Last().Network() != n.ledger.Genesis().Network()
 	s.EarlierEntries = n.history.fetched.Load()
+	s.EarlierFailures = int(n.history.failures.Load())
 	if s.Earlier && s.Obstacle == "" {
 		s.Obstacle = "no peer has sent the ledger from before the parties changed"
 	}

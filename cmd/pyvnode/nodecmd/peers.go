@@ -20,7 +20,8 @@ func newPeersCmd(a *cli.App) *cobra.Command {
 		Use:   "peers",
 		Short: "List the running node's peers, or print a peer list",
 		Long: `Lists the running node's peers, configured ones first. SAME shows whether a peer had the same entries when it last
-reported. A configured peer that is not connected is listed with the reason, such as a failed dial or another network.
+reported. It is "?" if the digests match but the records may not, as when either node lacks an earlier ledger.
+A configured peer that is not connected is listed with the reason, such as a failed dial or another network.
 Cosigners are marked, with how long their next witness entry has been overdue.
 
 With --table, it prints the "I have / you have" table: how many entries of each party's log each party had when it
@@ -87,8 +88,11 @@ func peerTable(now time.Time) cli.Table[health.Peer] {
 		Row: func(p health.Peer) (cells, details []string) {
 			same, entries := "-", "-"
 			if p.Digest != nil {
-				same = map[bool]string{true: "yes", false: "no"}[p.Agrees]
+				same = map[bool]string{true: "yes", false: "no"}[p.HasSameRecords()]
 				entries = fmt.Sprint(p.Entries)
+			}
+			if p.Doubt != "" {
+				same = "?"
 			}
 			return []string{p.ID.String(), same, entries}, peerLines(p, now)
 		},
@@ -119,6 +123,9 @@ func peerLines(p health.Peer, now time.Time) (lines []string) {
 		lines = append(lines, "cosigner, silent "+health.Lasting(*p.Silent, now))
 	case p.Cosigner:
 		lines = append(lines, "cosigner")
+	}
+	if p.Doubt != "" {
+		lines = append(lines, p.Doubt.Describe())
 	}
 	if p.Full {
 		lines = append(lines, "full: this node asks it for news from time to time")

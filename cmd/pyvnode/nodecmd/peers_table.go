@@ -64,6 +64,8 @@ func holderCells(h health.Holder, logs int) []string {
 		return append(cells, "this node")
 	case h.Reported.IsZero():
 		return append(cells, "not compared")
+	case h.Doubt != "":
+		return append(cells, terminal.ShortUTC(h.Reported)+"; "+h.Doubt.Describe())
 	}
 	return append(cells, terminal.ShortUTC(h.Reported))
 }

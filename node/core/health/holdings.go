@@ -23,6 +23,8 @@ type Holdings struct {
 	// ObserversAgreeing counts the observers whose last digest equals this node's.
 	ObserversAgreeing int  `json:"observers_agreeing"`
 	OriginalClients   *int `json:"original_clients,omitempty"` // open connections; omitted if the adapter is off
+	// ObserversWithSameRecords is ObserversAgreeing without those that have a [Doubt].
+	ObserversWithSameRecords int `json:"-"`
 }
 
 // LogColumn is a column of [Holdings]. A column without an origin sums up all logs that have none of
@@ -67,6 +69,7 @@ type NewestRecord struct {
 // caller adds the newest record and the original clients.
 func HoldingsOf(s *Status, own ledger.Frontier, reports map[peer.ID]p2p.Report) *Holdings {
 	h := &Holdings{Logs: logColumns(s, own, reports), Observers: s.Peers, ObserversAgreeing: s.Agreeing}
+	h.ObserversWithSameRecords = s.PeersWithSameRecords()
 	ownSizes := h.sizes(own)
 
 	for _, p := range s.Named {
@@ -85,11 +88,15 @@ func HoldingsOf(s *Status, own ledger.Frontier, reports map[peer.ID]p2p.Report) 
 		if p.Peer != nil && p.Peer.Agrees {
 			h.ObserversAgreeing--
 		}
+		if p.Peer != nil && p.Peer.HasSameRecords() {
+			h.ObserversWithSameRecords--
+		}
 	}
 
 	// The status counts its peers and lists its parties at slightly different moments.
 	h.Observers = max(h.Observers, 0)
 	h.ObserversAgreeing = min(max(h.ObserversAgreeing, 0), h.Observers)
+	h.ObserversWithSameRecords = min(max(h.ObserversWithSameRecords, 0), h.ObserversAgreeing)
 	return h
 }
 

@@ -39,6 +39,8 @@ type Party struct {
 	// VouchesForAll means that the node has counted its whole ledger, and this cosigner vouches for every
 	// record in it. Unvouched cannot show that, because it is also 0 if nothing is known.
 	VouchesForAll bool `json:"vouches_for_all,omitempty"`
+	// Doubt says why the party may show other records, although it has this node's digest.
+	Doubt Doubt `json:"doubt,omitempty"`
 }
 
 // Mood is the severity of a state.
@@ -75,6 +77,7 @@ func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview 
 		if at := slices.IndexFunc(peers, func(n Peer) bool { return n.ID == p.Origin.PeerID() }); at >= 0 {
 			if !peers[at].Since.IsZero() {
 				p.Peer = &peers[at]
+				p.Doubt = p.Peer.Doubt
 			}
 		}
 		if vouched != nil {
@@ -152,8 +155,10 @@ func (p *Party) describe(s *p2p.Overview) (Mood, string) {
 		return None, "running, but full; this node compares with it from time to time"
 	case p.Peer == nil:
 		return None, "not connected to this node"
-	case p.Peer.Agrees:
+	case p.Peer.HasSameRecords():
 		return Good, "the same as here"
+	case p.Doubt != "":
+		return Warn, p.Doubt.Describe()
 	case p.Peer.Digest == nil:
 		return None, "connected, has not said yet what it holds"
 	case p.Peer.Entries < s.Entries:
@@ -194,6 +199,8 @@ func AddComparisons(s *Status, all Comparisons) {
 			p.State = c.Describe()
 			p.Away = nil
 			s.Away = slices.DeleteFunc(slices.Clone(s.Away), func(a p2p.Away) bool { return a.ID == p.Origin.PeerID() })
+		case c.Result == ResultSame && (s.Doubt != "" || p.Doubt != ""):
+			p.State += "; answered on " + dateAndTime(c.Answered)
 		case p.Mood == Good:
 			p.State += " on " + dateAndTime(c.Answered)
 		default:

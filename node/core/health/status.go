@@ -27,6 +27,7 @@ type Peer struct {
 	Party    string           `json:"party,omitempty"`
 	Cosigner bool             `json:"cosigner,omitempty"`
 	Silent   *livecount.Since `json:"silent,omitempty"` // set for an overdue cosigner; see [Vouched]
+	Doubt    Doubt            `json:"doubt,omitempty"`  // set only if the digests agree
 }
 
 // Status is a snapshot of a running node's state.
@@ -60,6 +61,10 @@ type Status struct {
 	KindsAll int        `json:"kinds_all"`         // total number of kinds
 	Audit    *AuditRun  `json:"audit,omitempty"`   // in progress, or the last since startup
 	Backups  *Backups   `json:"backups,omitempty"` // omitted if the node has no backup and none is scheduled
+	// Doubt says why an equal digest on any other node does not prove that it shows the same records.
+	Doubt Doubt `json:"doubt,omitempty"`
+	// Doubted counts the agreeing peers that may nevertheless show other records.
+	Doubted int `json:"doubted,omitempty"`
 	// Warnings lists the problems that need the operator, grave ones first; see [WarningsOf]. It is nil
 	// only if the checks have not run.
 	Warnings []Warning `json:"warnings"`
@@ -109,15 +114,19 @@ func AwaitedText(a *closings.Awaited, parties ledger.Parties, now time.Time) str
 // Sentence summarises the node's health in words that can be read out over the phone.
 func (s *Status) Sentence() (Mood, string) {
 	agrees := "It is not connected to any other."
-	switch {
-	case s.Peers == 1 && s.Agreeing == 1:
+	switch same := s.PeersWithSameRecords(); {
+	case s.Peers > 0 && s.Doubt == DoubtEarlierMissing:
+		agrees = "It is connected, but lacks older records."
+	case s.Peers > 0 && s.Doubt != "":
+		agrees = "It is connected, but other computers may show other disputed records."
+	case s.Peers == 1 && same == 1:
 		agrees = "It has the same records as the one it is connected to."
-	case s.Peers == 2 && s.Agreeing == 2:
+	case s.Peers == 2 && same == 2:
 		agrees = "It has the same records as both that it is connected to."
-	case s.Peers > 0 && s.Agreeing == s.Peers:
+	case s.Peers > 0 && same == s.Peers:
 		agrees = fmt.Sprintf("It has the same records as all %d that it is connected to.", s.Peers)
 	case s.Peers > 0:
-		agrees = fmt.Sprintf("Connected computers with the same records: %d of %d.", s.Agreeing, s.Peers)
+		agrees = fmt.Sprintf("Connected computers with the same records: %d of %d.", same, s.Peers)
 	}
 	writes := "healthy"
 	if s.Signing == p2p.SigningReady {

@@ -97,13 +97,6 @@ func (n Network) Plain() *Network {
 	return &n
 }
 
-// HasComparableDigest reports whether an equal digest on another node proves that both have the same
-// records. The digest covers only the current network, so it proves too little while the ledger of an
-// earlier network is missing.
-func (n *Network) HasComparableDigest() bool {
-	return !slices.ContainsFunc(n.Status.Warnings, func(w health.Warning) bool { return w.Reason == problem.EarlierMissing })
-}
-
 // ShownWarnings are the warnings that a page lists.
 type ShownWarnings struct {
 	Listed   []health.Warning

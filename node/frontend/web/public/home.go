@@ -18,8 +18,9 @@ type homeData struct {
 	Books   []books.ListedBook     // official ones, the newest first
 	Partial bool                   // the visitor sees only a part of a private network
 	Parties []health.Party
-	Agree   int // connected parties that have the same records
-	Heard   int // connected parties
+	Agree   int  // connected parties that have the same records
+	Heard   int  // connected parties
+	Doubt   bool // the comparison with some party proves too little; see [health.Doubt]
 	Digest  ledger.Hash
 	Before  []*networkLink // earlier networks
 	After   *networkLink   // the successor network; nil for the current one
@@ -58,7 +59,8 @@ func (s *server) showHome(x *web.Exchange) error {
 	for _, p := range status.Named {
 		if p.Peer != nil {
 			data.Heard++
-			if p.Peer.Agrees {
+			data.Doubt = data.Doubt || p.Doubt != ""
+			if p.Peer.HasSameRecords() {
 				data.Agree++
 			}
 		}
