@@ -103,6 +103,9 @@ func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, e
 	}
 	own := ledger.OriginOf(key)
 	if !g.MayWrite(own) {
+		if changed := identity.Changed(o.Data); changed != nil {
+			return nil, changed
+		}
 		return nil, &problem.NotMemberError{Origin: own, Network: g.Name}
 	}
 	if err := checkMayWriteStopped(o, g, own); err != nil {

@@ -150,7 +150,15 @@ func OpenForSigning(ctx context.Context, o Options, g *ledger.Genesis, s Signer)
 		return nil, errors.Join(err, l.Close())
 	}
 
-	stopRenewing := keepFingerprint(o.Data, l, settings.PartLogger(o.Logger, settings.PartNode))
+	log := settings.PartLogger(o.Logger, settings.PartNode)
+	if err := identity.RememberID(o.Data, own); err != nil { // a node must be able to start on a full disk
+		log.Warn("cannot record the node's peer ID", "error", err)
+	}
+	if !g.MayWrite(own) && identity.Changed(o.Data) != nil {
+		return l, nil // keep the real key's fingerprint, or the key's repair would look like a rollback
+	}
+
+	stopRenewing := keepFingerprint(o.Data, l, log)
 	release := l.close
 	l.close = sync.OnceValue(func() error {
 		stopRenewing()

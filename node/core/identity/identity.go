@@ -139,7 +139,10 @@ func parseIdentity(raw []byte) (ed25519.PrivateKey, error) {
 // Create generates the node's key in dir, creating the directory if necessary. An existing
 // key is never overwritten: it is returned with created set to false.
 func Create(dir string, rand io.Reader) (key ed25519.PrivateKey, created bool, err error) {
-	return createKey(dir, File, rand)
+	if key, created, err = createKey(dir, File, rand); created && err == nil {
+		err = forgetID(dir)
+	}
+	return key, created, err
 }
 
 func createKey(dir, name string, rand io.Reader) (key ed25519.PrivateKey, created bool, err error) {

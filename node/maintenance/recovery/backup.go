@@ -213,6 +213,9 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	if own, ok := reader.Own(); ok {
 		of.Origin = &own
 	}
+	if changed := identity.Changed(o.Data); changed != nil {
+		of.Origin = &changed.Was // so that the node's backups are not taken for another node's
+	}
 	// Without the key, no store can share its files with the last generation.
 	if d, err := identity.Deriver(o.Data); err == nil {
 		of.DigestKey = d.Key()

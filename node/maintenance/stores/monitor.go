@@ -1,6 +1,7 @@
 package stores
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -100,6 +101,8 @@ func (m *Monitor) Warnings(data string) (all []health.Warning) {
 				Reason:  "damaged-store",
 				Message: "the store " + name + " cannot be used: " + problem.MessageOf(err),
 				Hint:    "stop the node, and move the file away",
+				// A changed key causes other grave warnings, such as refusals by peers, and must come first.
+				Grave: errors.As(err, new(*identity.ChangedError)),
 			}
 			if s.Backup != BackupNever {
 				w.Hint = "stop the node, and restore the store"

@@ -134,8 +134,12 @@ var storeTable = []Store{
 	},
 	{
 		Path: identity.File, Scope: ScopeNode, Backup: BackupSecret, Private: true, Unshared: true,
-		Check:    identity.CheckFile,
+		Check:    identity.CheckOwnFile,
 		Contents: "the node's key. Anybody who has it can write in the node's name",
+	},
+	{
+		Path: identity.IDFile, Scope: ScopeNode, Backup: BackupNever,
+		Contents: "the peer ID of that key, which reveals damage to it",
 	},
 	{
 		Path: identity.NextFile, Scope: ScopeNode, Backup: BackupSecret, Private: true, Unshared: true, Optional: true,
