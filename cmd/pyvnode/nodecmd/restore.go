@@ -321,7 +321,8 @@ func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.Rest
 	}
 	switch {
 	case noKey != nil:
-		a.Talk("Next: put identity.pem back from your own copy, then pyvnode run%s. Without it this directory can be read and checked.", a.DataFlag())
+		a.Talk("This directory has no key, but can be read and checked: pyvnode list%s. "+
+			"Only if it is to replace the node, put identity.pem back from your own copy, and start it.", a.DataFlag())
 	case health.ReadRestoreState(a.Config.Data()).Signed.Entries > 0:
 		a.Talk("Next: pyvnode rebuild%s, which looks for the entries that the node's log lacks.", a.DataFlag())
 	case a.Config.Bool(settings.Alone):
