@@ -2,6 +2,7 @@ package bookcmd
 
 import (
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -37,9 +38,17 @@ The auditor checks it with "pyvnode book verify-pack".`,
 			write := func(v *vault.Vault) error {
 				return a.WithReader(ctx, func(r *records.Reader) error {
 					t := &treasury.Treasury{Books: books.NewBooks(r, nil, nil, nil), Vault: v}
-					return a.WriteFile(&f, func(w io.Writer) error {
-						return operations.WriteAuditPack.Do(ctx, a.Caller(), t, operations.AuditPack{Book: args[0], Period: days, Ledger: r, To: w})
+					var withheld []string
+					err := a.WriteFile(&f, func(w io.Writer) (err error) {
+						pack := operations.AuditPack{Book: args[0], Period: days, Ledger: r, To: w}
+						withheld, err = operations.WriteAuditPack.Run(ctx, a.Caller(), t, pack)
+						return err
 					})
+					if err == nil && len(withheld) > 0 {
+						a.Talk("warning: these entries have receipts that are not on this node, and so not in the pack: %s",
+							strings.Join(withheld, ", "))
+					}
+					return err
 				})
 			}
 			if !vault.Exists(a.Config.Data()) {

@@ -205,7 +205,7 @@ func TestMissingLedgerHoldsUpImportsAndPacks(t *testing.T) {
 	y := newTreasurer(n)
 	writePack := func(n *network) (*auditpack.Pack, error) {
 		var file bytes.Buffer
-		if err := auditpack.Write(t.Context(), &file, &y.Treasury, n.parties["alice"].Reader, bankImport.BookQuestion, books.Period{}, nil); err != nil {
+		if _, err := auditpack.Write(t.Context(), &file, &y.Treasury, n.parties["alice"].Reader, bankImport.BookQuestion, books.Period{}, nil); err != nil {
 			return nil, err
 		}
 		return auditpack.Open(bytes.NewReader(file.Bytes()), int64(file.Len()))

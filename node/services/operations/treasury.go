@@ -162,8 +162,8 @@ var (
 			c.On = q.Book
 			return t.Export(ctx, q, c.Progress, each)
 		})
-	WriteAuditPack = action(exports("book audit-pack", users.Treasurer),
-		func(ctx context.Context, c *call, t *treasury.Treasury, in AuditPack) error {
+	WriteAuditPack = define(exports("book audit-pack", users.Treasurer),
+		func(ctx context.Context, c *call, t *treasury.Treasury, in AuditPack) (withheld []string, err error) {
 			c.On = in.Book
 			return auditpack.Write(ctx, in.To, t, in.Ledger, books.BookQuestion{Book: in.Book}, in.Period, c.Progress)
 		})

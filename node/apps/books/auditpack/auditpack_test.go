@@ -41,7 +41,8 @@ func TestPackDoesNotAgreeWhileLinesWait(t *testing.T) {
 	agrees := func() bool {
 		t.Helper()
 		var file bytes.Buffer
-		nodetest.Must(t, auditpack.Write(t.Context(), &file, y, n.Reader, q, books.Period{Until: "2024-12-31"}, nil))
+		_, err := auditpack.Write(t.Context(), &file, y, n.Reader, q, books.Period{Until: "2024-12-31"}, nil)
+		nodetest.Must(t, err)
 		pack, err := auditpack.Open(bytes.NewReader(file.Bytes()), int64(file.Len()))
 		nodetest.Must(t, err)
 		nodetest.Must(t, pack.ExtractLedger(io.Discard))
@@ -87,7 +88,9 @@ func TestVerifyNoticesEveryChange(t *testing.T) {
 	_, err := y.Act(t.Context(), books.BookAct{Book: q.Book, Post: &books.NewTransaction{Type: "payment", Amount: "12", From: "Bank"}}, private, nil)
 	nodetest.Must(t, err)
 	var original bytes.Buffer
-	nodetest.Must(t, auditpack.Write(t.Context(), &original, y, n.Reader, q, books.Period{}, nil))
+	if withheld, err := auditpack.Write(t.Context(), &original, y, n.Reader, q, books.Period{}, nil); err != nil || withheld != nil {
+		t.Fatalf("Write = %q, %v; want nothing to be withheld", withheld, err)
+	}
 
 	for _, c := range []struct{ file, old, new, extra, want string }{
 		{},
@@ -126,7 +129,10 @@ func TestVerifyNoticesEveryChange(t *testing.T) {
 		}
 	}
 	var incomplete bytes.Buffer
-	nodetest.Must(t, auditpack.Write(t.Context(), &incomplete, y, n.Reader, q, books.Period{}, nil))
+	withheld, err := auditpack.Write(t.Context(), &incomplete, y, n.Reader, q, books.Period{}, nil)
+	if err != nil || !slices.Equal(withheld, []string{"2"}) {
+		t.Fatalf("Write = %q, %v; want entry 2 to be withheld", withheld, err)
+	}
 	pack, err = auditpack.Open(bytes.NewReader(incomplete.Bytes()), int64(incomplete.Len()))
 	nodetest.Must(t, err)
 	nodetest.Must(t, pack.ExtractLedger(io.Discard))

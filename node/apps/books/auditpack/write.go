@@ -127,17 +127,22 @@ type writer struct {
 	// files has the name of each receipt that was added. A receipt is added once, although a
 	// corrected entry shares it with the original.
 	files map[ledger.Hash]string
+	// withheld has the references of the entries with a receipt that is not in the vault.
+	withheld []string
 }
 
 // Write writes the pack for a book and a period. The reader must be that of t's ledger. Receipts
-// that are no longer in the vault are left out, which [Pack.Verify] reports.
-func Write(ctx context.Context, to io.Writer, t *treasury.Treasury, r *records.Reader, q books.BookQuestion, of books.Period, p problem.Progress) error {
+// that are no longer in the vault are left out. Write returns the references of their entries, which
+// [Pack.Verify] also reports.
+func Write(
+	ctx context.Context, to io.Writer, t *treasury.Treasury, r *records.Reader, q books.BookQuestion, of books.Period, p problem.Progress,
+) (withheld []string, err error) {
 	before, err := t.Books.Balance(ctx, q, p)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := books.RequireHistory(before); err != nil {
-		return err
+		return nil, err
 	}
 	r = records.InNetwork(ctx, r, before.EndedIn)
 	version, export := networkVersion, r.ExportEntries
@@ -148,34 +153,34 @@ func Write(ctx context.Context, to io.Writer, t *treasury.Treasury, r *records.R
 	w := &writer{Treasury: t, manifest: manifest{Format: format, Version: version, Book: before.ID, Period: of, Proofs: []proof{}},
 		zip: zip.NewWriter(to), details: map[string]books.PrivateDetails{}, files: map[ledger.Hash]string{}}
 	if err := w.addFindings(ctx, q, p); err != nil {
-		return err
+		return nil, err
 	}
 	if err := w.transactions(ctx, t.Books, p, w.addEntry); err != nil {
-		return err
+		return nil, err
 	}
 	for _, report := range reports {
 		if err := w.add(report.file, zip.Deflate, func(f io.Writer) error { return w.writeReport(ctx, f, t.Books, report.as, w.details) }); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	if err := w.add(manifestFile, zip.Deflate, func(f io.Writer) error { return json.NewEncoder(f).Encode(w.manifest) }); err != nil {
-		return err
+		return nil, err
 	}
 	err = w.add(ledgerFile, zip.Deflate, func(f io.Writer) error {
 		_, err := export(ctx, f, nil)
 		return err
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	after, err := t.Books.Balance(ctx, q, p)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if after.UpTo != before.UpTo {
-		return problem.Refuse(problem.ClassFailure, "changed", "try again", "the book changed while the audit pack was made")
+		return nil, problem.Refuse(problem.ClassFailure, "changed", "try again", "the book changed while the audit pack was made")
 	}
-	return w.zip.Close()
+	return w.withheld, w.zip.Close()
 }
 
 // addFindings adds the findings that a verifier cannot recompute from the ledger.
@@ -240,6 +245,10 @@ func (w *writer) addEntry(t *books.BookTransaction) error {
 		w.Proofs = append(w.Proofs, one)
 	}
 	w.details[t.Ref] = treasury.DetailsOf(cmp.Or(t.Donor, t.Recipient), revealed)
+
+	if slices.ContainsFunc(t.Attached, func(commit ledger.Hash) bool { return w.files[commit] == "" }) {
+		w.withheld = append(w.withheld, t.Ref)
+	}
 	return nil
 }
 
