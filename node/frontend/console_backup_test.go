@@ -119,12 +119,17 @@ func TestRestoreReportIsShownUntilDismissed(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	report := health.RestoreReport{Generation: 1, Losses: []health.Loss{{Message: "the cards are lost"}}}
-	report.Names = []health.LostName{{Book: "b00c", Ref: "gift-7"}}
+	report.Names = []health.LostName{
+		{Book: "b00c", Ref: "gift-7"},
+		{Book: "b00c", Ref: "pay-8", Receipts: true},
+		{Book: "b00c", Proposal: "cafe", Receipts: true},
+	}
 	nodetest.Must(t, health.UpdateRestoreState(s.Dir, func(state *health.RestoreState) { state.RestoreReport = &report }))
 	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
 
 	s.WaitFor(admin, "/", "Read the report")
 	webtest.CheckPage(t, "/backup/report", s.Get(admin, "/backup/report").Want(t, http.StatusOK, "cards are lost", "/books/b00c/entry?ref=gift-7").Text)
+	s.Get(admin, "/backup/report").Want(t, http.StatusOK, "Receipts of book entry", "entry?ref=pay-8", "Receipts of a proposed payment")
 	s.Post(s.Officer("olga", users.Officer), "/backup/report").Want(t, http.StatusForbidden)
 	s.Post(admin, "/backup/report").Want(t, http.StatusSeeOther)
 	s.Get(admin, "/backup/report").Want(t, http.StatusSeeOther)

@@ -78,6 +78,11 @@ test("the report of a restore leads to unlocking, and back", async (t) => {
   await node.run(["election", "define", "--title", "Roof", "--motion", "--voters", "card"]);
   await withPassphrase("backup", disk);
   await withPassphrase("election", "roll", list, "--ballot", "Roof", "--cards", path.join(home, "cards"));
+  const receipt = path.join(home, "receipt.pdf");
+  await writeFile(receipt, "%PDF-1.4\n");
+  await node.run(["book", "create", "Relief", "--currency", "GBP"]);
+  await node.run(["book", "donate", "Relief", "10.00", "--to", "Bank"]);
+  await withPassphrase("book", "pay", "Relief", "2.00", "--from", "Bank", "--ref", "P1", "--receipt", receipt);
   await withPassphrase("restore", disk, "--only", "vault");
 
   await node.start();
@@ -87,13 +92,15 @@ test("the report of a restore leads to unlocking, and back", async (t) => {
   await page.getByRole("button", { name: "Log in" }).click();
   await page.getByText("Only some of its files were replaced").waitFor();
   await page.getByRole("link", { name: "Read the report" }).click();
-  await page.getByText("of 2 records are presumed missing").waitFor();
+  await page.getByText("of 3 records are presumed missing").waitFor();
   await looked(page, "restore-report-locked");
 
   await page.getByRole("link", { name: "Unlock private details" }).click();
   await page.getByLabel("Passphrase for private details").fill(password);
   await page.getByRole("button", { name: "Unlock and continue" }).click();
-  await page.getByText("of 2 records are missing").waitFor();
+  await page.getByText("of 3 records are missing").waitFor();
+  await page.getByRole("link", { name: "Receipts of book entry P1" }).click();
+  await page.waitForURL(/entry\?ref=P1$/);
 });
 
 test("a moved node asks whether anything was lost, and withdraws its notice", async (t) => {

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -46,9 +47,13 @@ type LostName struct {
 	Kind    string        `json:"kind"`
 	Record  uuid.UUID     `json:"record"`
 	Commits []ledger.Hash `json:"commits"`
-	// Book and Ref identify the record if it is a transaction.
-	Book string `json:"book,omitempty"`
-	Ref  string `json:"ref,omitempty"`
+	// Receipts is set if the commitments are to attached files. It covers all the records that attach
+	// files to one transaction or proposal.
+	Receipts bool `json:"receipts,omitempty"`
+	// Book, with either Ref or Proposal, identifies the transaction or proposal that the details belong to.
+	Book     string `json:"book,omitempty"`
+	Ref      string `json:"ref,omitempty"`
+	Proposal string `json:"proposal,omitempty"`
 }
 
 // Add appends a loss.
@@ -108,6 +113,37 @@ func (r *RestoreReport) NamesMessage() string {
 		problem.Plural(len(r.Names)+unlisted, "record", "records"), state)
 }
 
+// namesHint says how to replace the lost private details.
+func (r *RestoreReport) namesHint() string {
+	const maxRefs = 10
+	var refs []string
+	for _, n := range r.Names {
+		if n.Receipts {
+			refs = append(refs, cmp.Or(n.Ref, n.Proposal, n.Record.String()))
+		}
+	}
+
+	steps := []string{"look up the records in " + RestoreFile}
+	if len(refs) > 0 {
+		listed := strings.Join(refs[:min(len(refs), maxRefs)], ", ")
+		if len(refs) > maxRefs {
+			listed += fmt.Sprintf(" and %d more", len(refs)-maxRefs)
+		}
+		steps = append(steps, "Attach the receipts of these book entries again: "+listed)
+	}
+	if len(refs) < len(r.Names) || r.Later > maxLostNames {
+		steps = append(steps,
+			"Add donors to the book's table of donors, because importing a statement again does not restore names",
+			"Voters stay registered without their names")
+	}
+
+	hint := strings.Join(append(steps, "When you are done, dismiss the report"), ". ")
+	if !r.Verified {
+		return "unlock the vault to check which are missing. Then " + hint
+	}
+	return hint
+}
+
 // Warnings returns the open report, and the question whether records were lost.
 func (s RestoreState) Warnings() []Warning {
 	all := reportWarnings(s.RestoreReport)
@@ -141,17 +177,10 @@ func reportWarnings(r *RestoreReport) []Warning {
 	if r.NamesMessage() == "" {
 		return []Warning{w}
 	}
-
-	hint := "look up the records in " + RestoreFile + ". Add donors to the book's table of donors, " +
-		"because importing a statement again does not restore names. Voters stay registered without their names. " +
-		"When you are done, dismiss the report"
-	if !r.Verified {
-		hint = "unlock the vault to check which are missing. Then " + hint
-	}
 	return []Warning{w, {
 		Reason:  "restored-names",
 		Message: r.NamesMessage(),
-		Hint:    hint,
+		Hint:    r.namesHint(),
 		ToDo:    w.ToDo,
 	}}
 }

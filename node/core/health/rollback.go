@@ -125,7 +125,13 @@ func (s *RestoreState) AnswerDoubt(lost bool) error {
 	switch {
 	case s.Doubt.IsZero():
 	case lost:
+		// An older copy has an older vault too. A rebuild leaves the vault as it is.
+		vaultIsOlder := s.RestoreReport == nil && s.Pause() != p2p.PauseRebuilt
+		lastKept := s.Doubt.From
 		s.confirmLoss()
+		if vaultIsOlder {
+			s.Vault = lastKept.Add(time.Millisecond)
+		}
 	case s.Signed.Entries > 0:
 		return problem.Refuse(problem.ClassFailure, "entries-lost", problem.HintShortLog,
 			"entries are missing: this node's log once had %d", s.Signed.Entries).Try(problem.RebuildLedger)

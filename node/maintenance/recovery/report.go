@@ -3,7 +3,6 @@ package recovery
 import (
 	"cmp"
 	"context"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,9 +11,6 @@ import (
 	"time"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/book"
-	"pyvnode/ledger/election"
-	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/trustee"
@@ -24,7 +20,6 @@ import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/core/records"
 	"pyvnode/node/maintenance/founder"
 	"pyvnode/node/maintenance/stores"
 )
@@ -209,7 +204,10 @@ const suspendedAccess = "access is as of the backup, so member links, observers 
 
 // outdatedSecrets is advice in a restore's report. Its argument is the time of the restored secrets.
 const outdatedSecrets = "repeat any changes to users, settings and private details since %s, including erasures. " +
-	"Check later mailings, and record later tax claims again so that no gift is claimed twice"
+	"Check later mailings, and " + outdatedClaims
+
+// outdatedClaims is advice in the report of any restore that replaces the vault.
+const outdatedClaims = "record later tax claims again so that no gift is claimed twice"
 
 // importedRolls is advice in a restore's report. It concerns ballots that are missing from the
 // backup, so it cannot give their titles.
@@ -220,86 +218,3 @@ const importedRolls = "if an unfinished ballot comes back from an auditor's copy
 // because another node may return one.
 const outdatedMeetings = "check drafts and the agenda of any unfinished meeting: no other node returns later edits to them. " +
 	"Only staff can now check members in to such a meeting, until its chair lets members check in themselves again"
-
-// caughtUpCheck is the interval at which a restored node looks whether it has caught up.
-const caughtUpCheck = 250 * time.Millisecond
-
-// FindLostNames waits until a restored node has its whole log again. It then adds the records whose
-// private details are newer than the restored vault to the restore report.
-func FindLostNames(ctx context.Context, data string, r *records.Reader, log *slog.Logger) {
-	report := health.ReadRestoreState(data).RestoreReport
-	if report == nil {
-		return
-	}
-	for datadir.Restored(data) {
-		select {
-		case <-time.After(caughtUpCheck):
-		case <-ctx.Done():
-			return
-		}
-	}
-
-	found, err := commitmentsBetween(ctx, r, report.Vault.Truncate(time.Millisecond), report.Restored)
-	if err == nil {
-		err = health.PresumeNamesLost(data, found)
-	}
-	if err != nil && ctx.Err() == nil {
-		log.Warn("cannot list the private details that the restore lost", "error", err)
-	}
-}
-
-// commitmentsBetween returns the node's own records from a period that commit to vault entries.
-func commitmentsBetween(ctx context.Context, r *records.Reader, from, to time.Time) (all []health.LostName, err error) {
-	for _, l := range records.Ledgers(ctx, r) {
-		own, ok := l.Own()
-		if !ok {
-			continue
-		}
-		for e, err := range l.Store().Log(ctx, own, 0, ledger.MaxSeq) {
-			if err != nil {
-				return nil, err
-			}
-			if at := ledger.EntryTime(&e.Header); at.Before(from) || at.After(to) {
-				continue
-			}
-			if commits := commitmentsOf(e); len(commits) > 0 {
-				all = append(all, lostName(e, commits))
-			}
-		}
-	}
-	return all, nil
-}
-
-// lostName describes an entry for the report, by its book and reference if it is a transaction.
-func lostName(e *ledger.Entry, commits []ledger.Hash) health.LostName {
-	name := health.LostName{Kind: e.Header.Kind, Record: e.Header.RecordUUID, Commits: commits}
-	if parsed, err := record.Parse(e.Record); err == nil && name.Kind == book.Kind {
-		event := book.Decode(name.Kind, parsed)
-		if t, ok := event.Body.(*book.Transaction); ok && event.Action == book.ActionPost {
-			name.Book, name.Ref = event.Book.String(), t.Ref
-		}
-	}
-	return name
-}
-
-// commitmentsOf returns the commitments of a book's record, or of a voter's registration.
-func commitmentsOf(e *ledger.Entry) (all []ledger.Hash) {
-	if e.Header.Kind != book.Kind && e.Header.Kind != election.KindVote {
-		return nil
-	}
-	parsed, err := record.Parse(e.Record)
-	if err != nil || parsed.Payload() == nil {
-		return nil
-	}
-
-	one, _ := parsed.Payload().Get(record.Text("commit"))
-	many, _ := parsed.Payload().Get(record.Text("commits"))
-	values, _ := many.(record.List)
-	for _, v := range append(values, one) {
-		text, _ := v.(record.Text)
-		if commit, err := ledger.ParseHash(string(text)); err == nil {
-			all = append(all, commit)
-		}
-	}
-	return all
-}

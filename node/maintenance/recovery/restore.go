@@ -237,8 +237,11 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 	if aside != "" {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("the replaced copy is now %s: delete it once all is well", aside))
 	}
-	if name == vault.Dir {
+	switch name {
+	case vault.Dir:
 		err = finishVaultRepair(o.Data, aside, r)
+	case path.Join(vault.Dir, vault.Sealed):
+		err = finishVaultRepair(o.Data, "", r) // the outbox stayed in place
 	}
 	return r, err
 }
@@ -282,6 +285,7 @@ func finishVaultRepair(data, aside string, r *backup.Result) error {
 
 	return health.UpdateRestoreState(data, func(s *health.RestoreState) {
 		report := newRestoreReport(r)
+		report.Add(vault.Dir, outdatedClaims)
 		if s.RestoreReport != nil {
 			report.Losses = append(s.Losses, report.Losses...)
 		}
