@@ -3,6 +3,7 @@ package core_test
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -92,9 +93,18 @@ func TestReceiptsSurviveARequestDuringAKeyChange(t *testing.T) {
 // replaced key can sign none afterwards.
 func TestLastRecordsGetReceiptsWhenAKeyIsReplaced(t *testing.T) {
 	t.Parallel()
+	for _, names := range [][]string{{"Office"}, {"Office", "North"}} {
+		t.Run(strings.Join(names, " and "), func(t *testing.T) {
+			t.Parallel()
+			testLastRecordsGetReceipts(t, names)
+		})
+	}
+}
+
+func testLastRecordsGetReceipts(t *testing.T, names []string) {
 	c := &cluster{t: t}
-	all := c.found("Office", "North")
-	office, north := all[0], all[1]
+	all := c.found(names...)
+	office := all[0]
 	for _, p := range all {
 		p.options.WitnessAfter = time.Hour // the last records stay unconfirmed
 		c.start(p)
@@ -104,20 +114,24 @@ func TestLastRecordsGetReceiptsWhenAKeyIsReplaced(t *testing.T) {
 	_, _, err := identity.CreateNext(office.dir.Path)
 	must(t, err)
 	var proposal string
-	c.await("the change is proposed", func() bool {
+	propose := func() bool {
 		p, err := office.Parties().Propose(t.Context(), change.Plan{Replace: []string{"Office"}})
 		if err == nil {
 			proposal = p.ID.String()
 		}
 		return err == nil
-	})
+	}
 
-	c.await("the proposal is approved", func() bool {
-		_, err := north.Parties().Approve(t.Context(), change.Approval{Proposal: proposal})
-		return err == nil
-	})
+	lastStep := propose // a sole party's proposal needs no approval
+	if len(all) > 1 {
+		c.await("the change is proposed", propose)
+		lastStep = func() bool {
+			_, err := all[1].Parties().Approve(t.Context(), change.Approval{Proposal: proposal})
+			return err == nil
+		}
+	}
 
-	// Both parties write until the handover stops them.
+	// The parties write until the handover stops them.
 	last := make([]store.Ref, len(all))
 	var writing sync.WaitGroup
 	for i, p := range all {
@@ -132,6 +146,7 @@ func TestLastRecordsGetReceiptsWhenAKeyIsReplaced(t *testing.T) {
 			}
 		})
 	}
+	c.await("the change is approved", lastStep)
 	writing.Wait()
 
 	// Like separate programs, the nodes stop at the same time.
@@ -146,7 +161,9 @@ func TestLastRecordsGetReceiptsWhenAKeyIsReplaced(t *testing.T) {
 	for _, p := range all {
 		p.Restart()
 	}
-	c.await("both nodes have switched", func() bool { return len(office.Earlier()) == 1 && len(north.Earlier()) == 1 })
+	for _, p := range all {
+		c.await("the node has switched", func() bool { return len(p.Earlier()) == 1 })
+	}
 
 	for _, p := range all {
 		for _, at := range last {

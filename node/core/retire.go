@@ -24,7 +24,7 @@ const retireTime = 5 * time.Second
 func (n *Node) signLastCheckpoints() {
 	g := n.ledger.Genesis()
 	next := datadir.CertifiedSuccessor(n.parties.Chain(), g)
-	if next == nil || g.Quorum == 0 || !g.Names(n.own) {
+	if next == nil || !g.Names(n.own) {
 		return
 	}
 	if !slices.ContainsFunc(g.Named(), func(o ledger.Origin) bool { return !next.Names(o) }) {

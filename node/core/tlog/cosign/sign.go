@@ -24,9 +24,9 @@ func (n *Checkpoints) maySign() error {
 	err := n.service.o.MaySign()
 	refusal, _ := errors.AsType[*p2p.NotReadyError](err)
 	switch {
-	case !n.ended(), refusal != nil && refusal.Paused != "":
+	case !n.isFinal(), refusal != nil && refusal.Paused != "":
 		return err
-	case n.genesis.Quorum > 0 && !n.certified:
+	case n.ended() && n.genesis.Quorum > 0 && !n.certified:
 		return errors.New("the network has ended, and no quorum signed its final ledger")
 	}
 	return nil
@@ -92,6 +92,10 @@ func (n *Checkpoints) gather(ctx context.Context, seq uint64) (*proof.Signed, er
 	if err := n.maySign(); err != nil {
 		return nil, err
 	}
+	if n.isFinal() && size > n.Covered(own) {
+		return nil, &records.UnconfirmedError{Origin: own, Seq: seq}
+	}
+
 	root, err := n.store.Root(ctx, own, size)
 	if err != nil {
 		return nil, err
