@@ -53,7 +53,8 @@ func names(ref string, signed *ledger.Entry, e *Entry) bool {
 //
 // network is the ID of a network that the caller trusts, as 64 hex digits, and must not come from the
 // receipt's sender. The ID changes with the parties, but the first one keeps working: Verify accepts
-// every network that is linked to the trusted one by handovers that a quorum signed.
+// every network that is linked to the trusted one by handovers that a quorum signed. A successor that
+// was founded after a lost quorum has no such link, so its receipts need its own ID.
 func Verify(r *Receipt, network string) (*Entry, error) {
 	e, _, err := verify(r, network)
 	return e, err

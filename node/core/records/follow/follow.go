@@ -209,8 +209,11 @@ func (s *Source) readEarlier(
 		*c = *s.startOf(successor, q)
 		p.add(client.Event{Type: client.EventNetwork, Network: successor.String()})
 	case len(page.Events) == 0:
-		return nil, problem.Refuse(problem.ClassDisagree, "uncertified-successor",
-			"if you trust the new network, continue with its ID as the cursor: "+successor.String(),
+		hint := "if you trust the new network, continue with its ID as the cursor: " + successor.String()
+		if !q.confirmedOnly() {
+			hint = "an unconfirmed document comes again if its writer resubmits it, with a time 100 ns later, so skip such copies; " + hint
+		}
+		return nil, problem.Refuse(problem.ClassDisagree, "uncertified-successor", hint,
 			"network %s has ended, but no quorum signed its successor, so confirmed records may be missing", c.Network.Short())
 	}
 	return page, nil
