@@ -30,7 +30,7 @@ balance until you accept or adopt them, which is possible once enough cosigners 
 With --lines or the vault's key, it lists the waiting lines of bank statements instead, grouped by suggestion. Book a
 group with --accept. To see the bank's text, or to answer or split single lines, write a plan with --output, edit it,
 and book it with --plan. With --no-guesses, the plan is filled in exactly as the console is. Lines that a rule or an
-exact match now decides are booked with any answer.
+exact match now decides are booked with any answer, but a line for an approved payment needs its own answer.
 
 The list also has entries that may be booked twice, imported balances that the book does not reach, opening
 balances to add or correct, and entries that the bank dates in an earlier year. --accept confirms those too.`,

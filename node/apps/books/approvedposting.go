@@ -216,8 +216,9 @@ func (v *bookView) applyApproval(plan *BookActed, t *book.Transaction, p *book.P
 	return nil
 }
 
-const debtsStayOpen = "If this payment is for them, book it from the bank statement, " +
-	"where you can choose the debts. Booked by hand, it is new spending and the debts stay open"
+const debtsStayOpen = "If this payment is for them, have it approved under the name that is on them. " +
+	"Then import the bank statement with the review option, or in the console, and choose the debts. " +
+	"Booked in any other way, it may count as new spending while the debts stay open"
 
 // PayeeHasDebts is the warning about new spending whose payee has open debts.
 const PayeeHasDebts = "its payee has open debts. " + debtsStayOpen

@@ -52,7 +52,7 @@ func (b *builderBook) approveSpending(payee, amount string) {
 	b.t.Helper()
 	proposal := &books.NewTransaction{Type: "payment", Amount: amount, Category: "Repairs", Purpose: "the roof"}
 	warnings := b.actFor(payee, books.BookAct{Propose: proposal})
-	isBuilder := strings.HasPrefix(strings.ToUpper(payee), "BEST BUIL")
+	isBuilder := payee == "Best Builders"
 	if warns := strings.Contains(warnings, "open debts"); warns != isBuilder {
 		b.t.Errorf("the proposal to %s has the warnings %q", payee, warnings)
 	}
@@ -208,7 +208,7 @@ func TestApprovalNamesThePayeeOfItsLine(t *testing.T) {
 	t.Parallel()
 	names := map[string]string{
 		"full name": "Best Builders,invoices",
-		"shortened": "BEST BUIL,invoices",
+		"shortened": "B BUILDERS,invoices",
 		"cheque":    ",CHQ 1002",
 		"in a text": ",FPO BEST BUIL 1002",
 	}
@@ -223,20 +223,18 @@ func TestApprovalNamesThePayeeOfItsLine(t *testing.T) {
 	}
 	for name, cells := range names {
 		for way, answer := range answers {
-			for _, approved := range []string{"Best Builders", "BEST BUIL"} {
-				t.Run(name+", "+way+", approved for "+approved, func(t *testing.T) {
-					t.Parallel()
-					b := newBuilderBook(t)
-					b.approveSpending(approved, "95")
-					if line := b.importRow("2026-02-01,"+cells+",-95", answer.review); line.State != treasury.LineWrong {
-						t.Fatalf("the line does not wait: %+v", line)
-					}
+			t.Run(name+", "+way, func(t *testing.T) {
+				t.Parallel()
+				b := newBuilderBook(t)
+				b.approveSpending("Best Builders", "95")
+				if line := b.importRow("2026-02-01,"+cells+",-95", answer.review); line.State != treasury.LineWrong {
+					t.Fatalf("the line does not wait: %+v", line)
+				}
 
-					nodetest.Must(t, answer.confirm(b))
-					b.expectSpending("95.00")
-					b.expect(0, 0)
-				})
-			}
+				nodetest.Must(t, answer.confirm(b))
+				b.expectSpending("95.00")
+				b.expect(0, 0)
+			})
 		}
 	}
 }
@@ -246,7 +244,8 @@ func TestShortenedNameIsOfferedItsDebts(t *testing.T) {
 	for cells, offered := range map[string]int{
 		"HAMPSHIRE ROOFING SE,inv":               1,
 		"Hampshire Roofing Services Limited,inv": 1,
-		",FPO HAMPSHIRE ROOF 1002":               1,
+		",FPO HAMPSHIRE ROOFING SE 1002":         1,
+		"HAMPSHIRE ROOF,inv":                     0,
 		"Hampshire Bakers,inv":                   0,
 	} {
 		t.Run(cells, func(t *testing.T) {
@@ -261,6 +260,121 @@ func TestShortenedNameIsOfferedItsDebts(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A name that only resembles a debt's never settles that debt without a person's choice.
+func TestSimilarNameSettlesNoDebt(t *testing.T) {
+	t.Parallel()
+	const (
+		firm    = "Hampshire Roofing Services"
+		cutName = "HAMPSHIRE ROOFING SE"
+	)
+	for name, c := range map[string]struct {
+		creditor, payee, amount string // The creditor has bills of 60 and 30.
+		approved                string // the payee of an approval of that amount
+		hasRule, review         bool
+		offered                 int
+		warns, planWaits        bool
+	}{
+		"complete name":            {creditor: "Christine Smithson", payee: "Christine Smith", amount: "30"},
+		"complete name, review":    {creditor: "David Williamson", payee: "David Williams", amount: "20", review: true},
+		"complete name, rule":      {creditor: "David Williamson", payee: "David Williams", amount: "20", review: true, hasRule: true},
+		"complete name, approved":  {creditor: "Christine Smithson", payee: "Christine Smith", amount: "90", approved: "Christine Smith"},
+		"cut off":                  {creditor: firm, payee: cutName, amount: "30", warns: true},
+		"cut off, review":          {creditor: firm, payee: cutName, amount: "30", review: true, offered: 2, planWaits: true},
+		"cut off, another amount":  {creditor: firm, payee: cutName, amount: "20", review: true, offered: 2},
+		"cut off, rule":            {creditor: firm, payee: cutName, amount: "20", review: true, hasRule: true, warns: true},
+		"cut off, rule for a bill": {creditor: firm, payee: cutName, amount: "30", review: true, hasRule: true, offered: 2, planWaits: true},
+		"cut off, approved":        {creditor: firm, payee: cutName, amount: "99", approved: cutName, review: true, warns: true},
+		"cut off, approved sum":    {creditor: firm, payee: cutName, amount: "90", approved: cutName, offered: 2, planWaits: true},
+		"sum approved in full":     {creditor: firm, payee: cutName, amount: "90", approved: firm, review: true, offered: 2, planWaits: true},
+		"fewer words, approved":    {creditor: firm, payee: "Hampshire Roofing", amount: "99", approved: "Hampshire Roofing", review: true, warns: true},
+		"fewer words, rule":        {creditor: firm, payee: "Hampshire Roofing", amount: "20", review: true, hasRule: true, warns: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := newBuilderBook(t)
+			for _, amount := range []string{"60", "30"} {
+				bill := &books.NewTransaction{Debt: books.DebtBill, Ref: "B" + amount, Date: "2026-01-11", Amount: amount}
+				b.actFor(c.creditor, books.BookAct{Post: bill})
+			}
+			if c.approved != "" {
+				b.approveParts(c.approved, "", treasury.Answer{Amount: c.amount, Fund: "Wells"})
+			}
+			if c.hasRule {
+				rule := &treasury.Rule{Says: c.payee, Way: treasury.Left, Answer: treasury.Answer{What: treasury.AsPayment, Fund: "Wells"}}
+				nodetest.Must(t, b.decide(treasury.Decisions{Rule: rule}))
+			}
+
+			line := b.importRow("2026-02-01,"+c.payee+",inv,-"+c.amount, c.review)
+			warns := strings.Contains(line.Remark, "similar name")
+			if len(line.Debts) != c.offered || line.Answer.What == treasury.AsOwed || warns != c.warns {
+				t.Fatalf("the line is %+v", line)
+			}
+			mayWait := c.offered > 0 || (c.review && !c.hasRule && c.approved == "")
+			if waits := line.State == treasury.LineWrong; waits != mayWait {
+				t.Fatalf("the line is %+v", line)
+			}
+			if !c.planWaits {
+				if mayWait {
+					nodetest.Must(t, b.acceptGroup())
+				}
+				b.expect(4, 0)
+				return
+			}
+
+			var plan bytes.Buffer
+			nodetest.Must(t, (&treasury.ImportedStatement{Lines: []treasury.ImportedLine{line}}).Plan(&plan))
+			if !strings.Contains(plan.String(), firm) {
+				t.Errorf("the plan lacks the name on the debts: %s", &plan)
+			}
+			if b.bookUneditedPlan() == nil || b.acceptGroup() == nil {
+				t.Fatal("the line is booked without a choice")
+			}
+			ticked := map[string]string{"30": "B30", "90": "B60\nB30"}[c.amount]
+			nodetest.Must(t, b.answerRow(treasury.RowAnswer{Debts: ticked}))
+			b.expectSpending("185.00")
+			b.expect(4-len(strings.Fields(ticked)), 0)
+		})
+	}
+}
+
+func TestAcceptingAnApprovedSplitCausesNoBreach(t *testing.T) {
+	t.Parallel()
+	b := newBuilderBook(t)
+	roof := &books.NewFund{Label: "Roof", Restricted: true, Categories: []string{"Wood"}}
+	gift := &books.NewTransaction{Type: "donation", Date: "2026-01-10", Amount: "100", Fund: "Roof"}
+	b.act("alice", books.BookAct{Fund: roof}, books.BookAct{Post: gift})
+	line := b.importRow("2026-02-01,Oak Joinery,inv,-90", true)
+	parts := []treasury.Answer{
+		{What: treasury.AsPayment, Amount: "50", Fund: "Wells", Category: "Tools"},
+		{What: treasury.AsPayment, Amount: "40", Fund: "Roof", Category: "Wood"},
+	}
+	b.approveParts("Oak Joinery", "", parts...)
+
+	if err := b.answerRow(treasury.RowAnswer{Accept: true}); err == nil || !strings.Contains(err.Error(), "Edit or split") {
+		t.Fatalf("accepting gives %v", err)
+	}
+	nodetest.Must(t, b.answer(line, parts...))
+	b.expect(2, 0)
+}
+
+func TestPartAboveTheLimitIsApprovedAlone(t *testing.T) {
+	t.Parallel()
+	b := newBuilderBook(t)
+	line := b.importRow("2026-02-01,Oak Joinery,inv,-90", true)
+	large := treasury.Answer{What: treasury.AsPayment, Amount: "85", Fund: "Wells", Category: "Wood"}
+	small := treasury.Answer{What: treasury.AsPayment, Amount: "5", Fund: "Wells", Category: "Tools"}
+	if err := b.answer(line, large, small); err == nil || !strings.Contains(err.Error(), "that part alone") {
+		t.Fatalf("the first answer gives %v", err)
+	}
+
+	large.Settles = b.approveParts("Oak Joinery", "", large)[:8]
+	nodetest.Must(t, b.answer(line, large, small))
+	if got := b.spentOnLines(); got != "5.00 Wells Tools; 85.00 Wells Wood" {
+		t.Errorf("booked %q", got)
+	}
+	b.expect(2, 0)
 }
 
 func TestApprovalSuggestsNoDebtsForAnotherName(t *testing.T) {

@@ -50,9 +50,13 @@ func samePayee(a, b string) bool {
 	return len(short) > 0 && !slices.ContainsFunc(short, func(word string) bool { return !slices.Contains(long, word) })
 }
 
-// StartsName reports whether start is enough of the beginning of a payee's name to be that name as a
-// bank has cut it off. Words such as "The" and "Ltd" may be missing from either.
+// StartsName reports whether start may be a payee's name as a bank has cut it off. Words such as "The"
+// and "Ltd" may be missing from either.
 func StartsName(start, name string) bool {
+	const shortestField = 18 // The name in a BACS payment has this many characters.
+	if utf8.RuneCountInString(strings.TrimSpace(start)) < shortestField {
+		return false
+	}
 	return startsWords(foldedWords(start), foldedWords(name)) || startsWords(payeeWords(start), payeeWords(name))
 }
 

@@ -244,6 +244,11 @@ func (l *ImportedLine) planNote() string {
 	if l.Why == noRule && l.history.entries > 0 && !l.history.repeats {
 		notes = append(notes, "its payee's earlier entries differ")
 	}
+	for _, o := range l.Debts { // A plan has the private names, which an import's report omits.
+		if o.Who != "" && nameWords(o.Who) != nameWords(l.Answer.Who) {
+			notes = append(notes, o.Ref+" has the name "+o.Who)
+		}
+	}
 	if l.isGuess() {
 		notes = append(notes, "this row is only a guess")
 	}

@@ -52,6 +52,9 @@ func (w *writer) useApprovals(l *line, d *decision, parts []linePart) (linked []
 	case slices.ContainsFunc(parts, paysDebt):
 		w.linkDebtsToApproval(l, parts, named)
 		return parts, ""
+	case named != nil && d.by == ByPerson && w.lacksCategories(named, parts):
+		return nil, "the approved payment has several parts and no category, which would break a fund's terms. " +
+			"Give each part its category, under \"Edit or split\" or in a plan. It is for " + describeApproved(named)
 	case named != nil && (w.agrees(named, parts...) || w.isSuggested(named, parts)):
 		return bookAsApproved(l, named, parts), ""
 	}
@@ -120,6 +123,20 @@ func (w *writer) isSuggested(p *Proposal, parts []linePart) bool {
 	return len(parts) == 1 && a.Account == first.To && a.Fund == first.Fund && allowsCategory(p, a.Category)
 }
 
+// lacksCategories reports whether an answer would book an approval of several parts without a category,
+// although the terms of one of its funds require one.
+func (w *writer) lacksCategories(p *Proposal, parts []linePart) bool {
+	if len(p.Moves) < 2 || len(parts) > 1 || cmp.Or(p.Category, parts[0].Category) != "" {
+		return false
+	}
+	for _, m := range p.Moves {
+		if f := w.fund(m.Fund); f != nil && f.Terms != nil && len(f.Terms.Categories) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // takeAgreeingApproval returns an unused approval for a line's payee that agrees with a person's answer,
 // or nil. If that payee has open debts which the person has not rejected, it returns nil too, because
 // the line may pay those.
@@ -132,7 +149,8 @@ func (w *writer) takeAgreeingApproval(l *line, parts []linePart) *Proposal {
 		if item.taken || p == nil || item.inDebtAccount || !l.mayName(p.Payee, parts[0].Who) {
 			continue
 		}
-		mayPayDebts := !l.PaysNoDebt && len(w.debts.ofEither(l, parts[0].Who, l.paidTo(p.Payee))) > 0
+		debts := joinDebts(w.debts.ofEither(l, parts[0].Who, l.paidTo(p.Payee)), w.debtsOfCutNames(l, parts[0].Who, p.Payee))
+		mayPayDebts := !l.PaysNoDebt && len(debts) > 0
 		if !mayPayDebts && w.agrees(p, parts...) {
 			item.taken = true
 			return p
@@ -205,6 +223,8 @@ const AskForApproval = "ask for approval"
 const AskForSameParts = AskForApproval + " of one payment that has the same parts and funds as your answer, " +
 	"the payee's name and no category, and then give that answer again"
 
+const askForPart = AskForApproval + " of that part alone, and give the proposal's ID as what that part settles"
+
 const aboveLimit = "its parts together are above the approval limit; "
 
 // explainSplit returns what to do about a split line whose sum needs an approval.
@@ -219,7 +239,13 @@ func (w *writer) explainSplit(l *line) string {
 		return aboveLimit + AskForApproval + " of each payment among them, " +
 			"and give the proposal's ID as what that part settles"
 	}
-	return cmp.Or(w.compareWithApprovals(l, parts), aboveLimit+AskForSameParts)
+
+	advice := aboveLimit + AskForSameParts
+	if slices.ContainsFunc(parts, func(part linePart) bool { return !strings.EqualFold(part.Category, parts[0].Category) }) {
+		advice += ". As the categories differ, that works only if each part is within the limit. " +
+			"If a part is above it, instead " + askForPart
+	}
+	return cmp.Or(w.compareWithApprovals(l, parts), advice)
 }
 
 // explainUnapproved adds advice to the book's refusal of a transaction that lacks an approval.
@@ -231,7 +257,7 @@ func (w *writer) explainUnapproved(a *bankAct, refusal string) string {
 		return refusal + ". A debt above the limit needs an approval of its own, which names that debt"
 	case usesApproval:
 		return "one of its parts is itself above the approval limit, so it cannot be a separate entry; " +
-			"make all parts payments of the same category"
+			"make all parts payments of the same category, or " + askForPart
 	}
 	return cmp.Or(w.compareWithApprovals(a.line, parts), refusal)
 }

@@ -120,22 +120,35 @@ func (x *debtIndex) mayBeUnpaid(guessed []*openDebt) []*openDebt {
 func (o *openDebt) isOpenFor(l *line) bool { return o.Units > 0 && o.incoming == (l.Units > 0) }
 
 // ofPayee returns the open debts of a line's payee. alias is the name that a rule gives the payee.
-func (x *debtIndex) ofPayee(l *line, alias string) (found []*openDebt) {
+func (x *debtIndex) ofPayee(l *line, alias string) []*openDebt {
+	return x.find(l, alias, func(name string) bool { return gradeName(name, l, alias) >= likely })
+}
+
+// ofCutName returns the open debts that fit a line only if the bank has cut a name off. They may be
+// somebody else's, so they are offered to the user, but never suggested.
+func (x *debtIndex) ofCutName(l *line, alias string) []*openDebt {
+	return x.find(l, alias, func(name string) bool { return gradeName(name, l, alias) < likely && l.mayName(name, alias) })
+}
+
+// find returns the open debts whose names fit, among those that share a [wordKey] with a line or alias.
+func (x *debtIndex) find(l *line, alias string, fits func(name string) bool) (found []*openDebt) {
 	if len(x.byWord) == 0 {
 		return nil
 	}
 	for _, word := range slices.Concat(l.said.words(), nameWords(alias).words()) {
 		found = append(found, x.byWord[wordKey(word)]...)
 	}
-	slices.SortFunc(found, func(a, b *openDebt) int { return a.position - b.position })
-	return slices.DeleteFunc(slices.Compact(found), func(o *openDebt) bool {
-		return !o.isOpenFor(l) || !l.mayName(o.Who, alias)
-	})
+	return slices.DeleteFunc(joinDebts(found), func(o *openDebt) bool { return !o.isOpenFor(l) || !fits(o.Who) })
 }
 
 // ofEither returns the open debts of the payees of two lines, oldest first. alias applies to l.
 func (x *debtIndex) ofEither(l *line, alias string, other *line) []*openDebt {
-	found := slices.Concat(x.ofPayee(l, alias), x.ofPayee(other, ""))
+	return joinDebts(x.ofPayee(l, alias), x.ofPayee(other, ""))
+}
+
+// joinDebts returns the distinct debts of some lists, oldest first.
+func joinDebts(lists ...[]*openDebt) []*openDebt {
+	found := slices.Concat(lists...)
 	slices.SortFunc(found, func(a, b *openDebt) int { return a.position - b.position })
 	return slices.Compact(found)
 }

@@ -15,6 +15,7 @@ const (
 	namesNoDebt  = "it seems to pay a debt, but is no exact match, so it names none and reports guess which it settles"
 	otherAmounts = "its payee has open debts of other amounts, but it settles none of them"
 	otherPayees  = "it has the amount of other payees' debts, but settles none of them"
+	similarPayee = "it may pay an open debt that has a similar name, but it settles none"
 )
 
 // assumeDebt books a line against the account of a debt that it probably pays, without naming that

@@ -200,7 +200,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	}
 	w.compareHeld(w.file.listed)
 	w.warnOfNoOpening()
-	w.out.warnOfAssumptions()
+	w.out.warnOfAssumptions(w.in.Review)
 	w.out.Warnings = append(w.out.Warnings, w.shortfalls...)
 	if w.unnamed != nil {
 		return w.out, w.unnamed

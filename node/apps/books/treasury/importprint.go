@@ -133,7 +133,7 @@ func Summarise(a Answer) string {
 const SayReview problem.Option = "review"
 
 // warnOfAssumptions adds a warning for each assumption, with the number and total of its lines.
-func (s *ImportedStatement) warnOfAssumptions() {
+func (s *ImportedStatement) warnOfAssumptions(isReview bool) {
 	totals := map[string]*bank.Total{}
 	add := func(text string, units int64) {
 		totals[text] = cmp.Or(totals[text], new(bank.Total))
@@ -141,6 +141,9 @@ func (s *ImportedStatement) warnOfAssumptions() {
 		totals[text].Add(units)
 	}
 	review := "; " + s.options.Say(SayReview) + " asks instead"
+	if isReview {
+		review = ""
+	}
 	for i := range s.Lines {
 		l := &s.Lines[i]
 		if l.assumed && l.State != LineWrong {

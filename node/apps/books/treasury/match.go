@@ -71,8 +71,8 @@ func gradeName(name string, l *line, alias string) grade {
 }
 
 // mayName reports whether a line may be to or from a payee, even if the bank has shortened the name or
-// cut it off. It decides which debts and approvals belong to a line. That is enough for a question,
-// whereas booking without one needs the grade exact. alias is the name that a rule or an answer gives.
+// cut it off. That is enough to offer a debt or to follow a person's answer, but not to suggest or
+// book a match. alias is the name that a rule or an answer gives.
 func (l *line) mayName(payee, alias string) bool {
 	if payee == "" {
 		return false

@@ -66,9 +66,9 @@ func (c *classifier) reserveDebts(lines []*line) {
 }
 
 // matchDebts lets a line settle the debt that matches it exactly. Otherwise it asks about the debts of
-// the line's payee, or else about those with the line's amount.
+// the line's payee, about those with the line's amount, or about those that fit a cut-off name.
 func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
-	if c.matchPayeesDebts(l, d) || d.warning == otherAmounts {
+	if c.matchPayeesDebts(l, d) || d.warning == otherAmounts || d.warning == similarPayee {
 		return
 	}
 
@@ -86,6 +86,42 @@ func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 	if len(sameAmount) > 0 && !isRuled && l.Kind == bank.KindPayment {
 		c.askAboutSameAmount(l, d, sameAmount)
 	}
+
+	if d.by != ByMatch && !d.overridesDebts() {
+		cut := c.debts.ofCutName(l, d.Who)
+		hasLastingRule := isRuled && d.rule.Origin != PlanRule
+		mustAsk := !hasLastingRule || debtsAddingUpTo(cut, l.size()) != nil
+		c.noteSimilarDebts(l, d, cut, c.in.Review && mustAsk)
+	}
+}
+
+// noteSimilarDebts handles debts whose names only resemble a line's payee. If ask is set, it offers them
+// and suggests none. Otherwise it warns of them. It reports whether it has made the line wait.
+func (c *classifier) noteSimilarDebts(l *line, d *decision, debts []*openDebt, ask bool) bool {
+	if len(debts) == 0 {
+		return false
+	}
+	if !ask {
+		d.warning = cmp.Or(d.warning, similarPayee)
+		return false
+	}
+
+	c.offerDebts(l, d, debts, nil)
+	d.ask("some open debts have a similar name, so compare the names and say whether it settles any of them")
+	d.doubtAbout(DoubtSettles, "", "")
+	d.mayPayNoDebt = debtsAddingUpTo(debts, l.size()) == nil
+	return true
+}
+
+// overridesDebts reports whether a rule has given a line a kind that takes precedence over its payee's
+// debts, as for a loan's instalments.
+func (d *decision) overridesDebts() bool {
+	return d.What == AsOwed || d.What == AsTransfer || d.What == AsFee
+}
+
+// hasNameOfAny reports whether a line has the full name that is on one of some debts.
+func (l *line) hasNameOfAny(debts []*openDebt, alias string) bool {
+	return slices.ContainsFunc(debts, func(o *openDebt) bool { return gradeName(o.Who, l, alias) == exact })
 }
 
 // matchPayeesDebts is the part of matchDebts that looks at the debts of a line's payee. It reports
@@ -98,11 +134,15 @@ func (c *classifier) matchPayeesDebts(l *line, d *decision) bool {
 		*d = decision{Answer: debtAnswer(o.OpenDebt, d.Who), by: ByMatch}
 		return true
 	}
-	// A rule that gives one of these kinds, as for a loan's instalments, overrides the payee's
-	// debts.
-	if d.What == AsOwed || d.What == AsTransfer || d.What == AsFee {
-		payees = nil
-		guessed = nil
+	if d.overridesDebts() {
+		return false
+	}
+
+	// A rule for the line's exact name outweighs debts that have neither that name nor its amount.
+	all := withGuessed(payees, guessed)
+	isExactRule := d.rule != nil && d.rule.Origin != PlanRule && phraseOf(d.rule.Says) == phraseOf(l.subject())
+	if isExactRule && c.in.Review && !l.hasNameOfAny(all, d.Who) && debtsAddingUpTo(all, l.size()) == nil {
+		return c.noteSimilarDebts(l, d, all, false)
 	}
 	return c.askAboutDebts(l, d, payees, guessed)
 }

@@ -255,7 +255,7 @@ func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) 
 
 	item, ruled := m.found[0], d.Answer
 	debtWarning := ""
-	if d.warning == onlyGuessed || d.warning == otherAmounts {
+	if d.warning == onlyGuessed || d.warning == otherAmounts || d.warning == similarPayee {
 		debtWarning = d.warning
 	}
 	item.taken = m.grade > doubtful
@@ -309,17 +309,29 @@ func (c *classifier) askAboutDebtsFirst(l *line, d *decision, item *expectedItem
 
 	isNewSpending := item.proposal != nil && !item.inDebtAccount && item.Who != ""
 	hasFullName := gradeName(item.Who, l, d.Who) == exact
+	open, guessed := c.debtsOfApproved(l, d, item)
+	var similar []*openDebt // These give way to the approval, unless they add up to the line.
+	if item.proposal != nil && !item.inDebtAccount {
+		similar = c.debtsOfCutNames(l, d.Who, item.Who)
+	}
+
 	var asked bool
 	switch {
+	case isNewSpending && hasFullName && !l.hasNameOfAny(slices.Concat(open, guessed), d.Who):
+		similar = withGuessed(joinDebts(similar, open), guessed)
 	// Only a review can offer debts. In any other import, a line that lacks the approved payee's name
 	// waits anyway, so the inbox asks about them.
 	case !isNewSpending, !c.in.Review && !hasFullName, exactMatch(l, d.Who, debts) != nil:
 		asked = c.matchPayeesDebts(l, d)
 	case !hasFullName && len(debts) == 0:
-		return c.askWhetherApprovedPayee(l, d, item)
+		if c.askWhetherApprovedPayee(l, d, item) {
+			return true
+		}
 	default:
-		open, guessed := c.debtsOfApproved(l, d, item)
 		asked = c.askAboutDebts(l, d, open, guessed)
+	}
+	if !asked {
+		asked = c.noteSimilarDebts(l, d, similar, debtsAddingUpTo(similar, l.size()) != nil)
 	}
 	if asked && d.why != "" {
 		d.why += "; if it settles no debt, it may settle " + item.Settles + ", which has its amount"
@@ -333,6 +345,11 @@ func (c *classifier) debtsOfApproved(l *line, d *decision, item *expectedItem) (
 	return c.debts.ofEither(l, d.Who, named), c.debts.guessed.ofEither(l, d.Who, named)
 }
 
+// debtsOfCutNames returns the debts that [debtIndex.ofCutName] finds for a line or an approval's payee.
+func (c *classifier) debtsOfCutNames(l *line, alias, payee string) []*openDebt {
+	return joinDebts(c.debts.ofCutName(l, alias), c.debts.ofCutName(l.paidTo(payee), ""))
+}
+
 // askWhetherApprovedPayee offers the debts of an approval's payee for a line that shares only the
 // approval's amount, such as a cheque. It reports whether that payee has any.
 func (c *classifier) askWhetherApprovedPayee(l *line, d *decision, item *expectedItem) bool {
@@ -342,7 +359,7 @@ func (c *classifier) askWhetherApprovedPayee(l *line, d *decision, item *expecte
 		return false
 	}
 
-	namesOther := l.Party() != "" && !l.mayName(item.Who, d.Who)
+	namesOther := l.Party() != "" && gradeName(item.Who, l, d.Who) < likely
 	if !namesOther {
 		d.Who = item.Who
 	}
