@@ -151,19 +151,23 @@ test("the records and the audit cover all three networks", async () => {
   await looked(ours, "history-audit");
 });
 
-test("the page Network has no fingerprint while an earlier ledger is missing", async () => {
+test("the page Network claims no equal records while an earlier ledger is missing", async () => {
   const fingerprint = ours.getByRole("heading", { name: "Fingerprint", exact: true });
   await visit(ours, office, "network");
   await fingerprint.waitFor();
 
-  await north.stop();
-  await office.stop();
-  await rename(path.join(office.data, "earlier"), `${office.data}.earlier`);
+  // Neither node can fetch the ledger from the other.
+  for (const node of [north, office]) {
+    await node.stop();
+    await rename(path.join(node.data, "earlier"), `${node.data}.earlier`);
+  }
   await office.start();
+  await north.start();
 
   await login(ours, office, anna);
   await visit(ours, office, "network");
-  await ours.getByText("Technical details").waitFor();
+  await ours.getByRole("rowheader", { name: "may have older records that are missing here" }).waitFor();
   assert.equal(await fingerprint.count(), 0);
+  assert.equal(await ours.getByText(/the same as here|has the same records/).count(), 0);
   await looked(ours, "history-incomplete");
 });

@@ -125,7 +125,7 @@ func peerLines(p health.Peer, now time.Time) (lines []string) {
 		lines = append(lines, "cosigner")
 	}
 	if p.Doubt != "" {
-		lines = append(lines, p.Doubt.Describe())
+		lines = append(lines, health.DescribeDoubt(p.Doubt))
 	}
 	if p.Full {
 		lines = append(lines, "full: this node asks it for news from time to time")

@@ -65,7 +65,7 @@ func holderCells(h health.Holder, logs int) []string {
 	case h.Reported.IsZero():
 		return append(cells, "not compared")
 	case h.Doubt != "":
-		return append(cells, terminal.ShortUTC(h.Reported)+"; "+h.Doubt.Describe())
+		return append(cells, terminal.ShortUTC(h.Reported)+"; "+health.DescribeDoubt(h.Doubt))
 	}
 	return append(cells, terminal.ShortUTC(h.Reported))
 }

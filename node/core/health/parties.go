@@ -158,7 +158,7 @@ func (p *Party) describe(s *p2p.Overview) (Mood, string) {
 	case p.Peer.HasSameRecords():
 		return Good, "the same as here"
 	case p.Doubt != "":
-		return Warn, p.Doubt.Describe()
+		return Warn, DescribeDoubt(p.Doubt)
 	case p.Peer.Digest == nil:
 		return None, "connected, has not said yet what it holds"
 	case p.Peer.Entries < s.Entries:

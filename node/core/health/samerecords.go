@@ -12,7 +12,7 @@ import (
 //
 // Output that tells a person that nodes have the same records must use [Peer.HasSameRecords],
 // [Status.PeersWithSameRecords] or [Status.Doubt], and never compare digests.
-type Doubt string
+type Doubt = string
 
 // The values of Doubt.
 const (
@@ -75,8 +75,8 @@ func (s *Status) PeersWithSameRecords() int {
 	return max(s.Agreeing-s.Doubted, 0) // the two are counted at slightly different moments
 }
 
-// Describe returns the doubt as the state of a peer.
-func (d Doubt) Describe() string {
+// DescribeDoubt returns a doubt as the state of a peer.
+func DescribeDoubt(d Doubt) string {
 	switch d {
 	case DoubtEarlierMissing:
 		return "may have older records that are missing here"
