@@ -161,8 +161,9 @@ test("the page Network claims no equal records while an earlier ledger is missin
     await node.stop();
     await rename(path.join(node.data, "earlier"), `${node.data}.earlier`);
   }
-  await office.start();
   await north.start();
+  await office.peers(north);
+  await office.start();
 
   await login(ours, office, anna);
   await visit(ours, office, "network");
