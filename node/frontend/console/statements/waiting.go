@@ -74,8 +74,9 @@ func (h *Handlers) showWaitingWith(x *web.Exchange, data *waitingData) error {
 	return x.ShowPageAs(bookpage.StatusOf(data.Problem), "waiting", data)
 }
 
-// ProposalForm is like [answerPage.ProposalForm], but for new spending the form has the answer's
-// amounts, accounts and funds filled in. The payee's name is private, so it stays out of the address.
+// ProposalForm returns the address of the form that asks for approval. For new spending, the address
+// fills in the amounts, accounts and funds of the refused answer. It leaves out the payee, whose name
+// is private.
 func (d *waitingData) ProposalForm(p *problem.Problem) string {
 	if p == nil || !strings.Contains(p.Message, treasury.AskForSameParts) {
 		return d.answerPage.ProposalForm(p)
