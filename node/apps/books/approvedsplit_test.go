@@ -355,6 +355,9 @@ func TestAcceptingAnApprovedSplitCausesNoBreach(t *testing.T) {
 	if err := b.answerRow(treasury.RowAnswer{Accept: true}); err == nil || !strings.Contains(err.Error(), "Edit or split") {
 		t.Fatalf("accepting gives %v", err)
 	}
+	if again := b.importRow("2026-02-01,Oak Joinery,inv,-90", true); again.State != treasury.LineWrong {
+		t.Fatalf("a review books the line: %+v", again)
+	}
 	nodetest.Must(t, b.answer(line, parts...))
 	b.expect(2, 0)
 }

@@ -91,11 +91,11 @@ func (v *bookView) payableItems(plan *BookActed, named int, n *NewTransaction) [
 	isOther := func(o report.Open) bool { return versions.Original(o.Transaction) != versions.Original(named) }
 	open := slices.DeleteFunc(report.Owing(v.Book, endOfDays), isOther)
 
-	suffices := func(o report.Open) bool {
+	coversAmount := func(o report.Open) bool {
 		units, err := n.units(v.asset(o.Account))
-		return !n.hasAmount() || err != nil || units <= o.Units
+		return n.hasAmount() && (err != nil || units <= o.Units)
 	}
-	if slices.ContainsFunc(open, suffices) || n.Debt == DebtBorrow || n.Debt == DebtLend {
+	if slices.ContainsFunc(open, coversAmount) || n.Debt == DebtBorrow || n.Debt == DebtLend {
 		return open
 	}
 
@@ -103,8 +103,15 @@ func (v *bookView) payableItems(plan *BookActed, named int, n *NewTransaction) [
 	if len(guessed) == 0 {
 		return open
 	}
-	plan.Warnings = append(plan.Warnings,
-		"reports guessed that another payment settles entry "+v.Body(named).Ref+`. Check that payment under "To do"`)
+
+	const advice = `. Check that payment under "To do"`
+	ref := v.Body(named).Ref
+	if !n.hasAmount() && len(open) > 0 {
+		plan.Warnings = append(plan.Warnings,
+			"this pays only the rest of entry "+ref+", because reports guessed that another payment settles a part of it"+advice)
+		return open
+	}
+	plan.Warnings = append(plan.Warnings, "reports guessed that another payment settles entry "+ref+advice)
 	return guessed
 }
 

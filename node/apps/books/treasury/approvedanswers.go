@@ -48,11 +48,12 @@ func (w *writer) useApprovals(l *line, d *decision, parts []linePart) (linked []
 		}
 	}
 
+	isReviewed := w.in.Review || d.by == ByPerson
 	switch {
 	case slices.ContainsFunc(parts, paysDebt):
 		w.linkDebtsToApproval(l, parts, named)
 		return parts, ""
-	case named != nil && d.by == ByPerson && w.lacksCategories(named, parts):
+	case named != nil && isReviewed && w.lacksCategories(named, parts):
 		return nil, "the approved payment has several parts and no category, which would break a fund's terms. " +
 			"Give each part its category, under \"Edit or split\" or in a plan. It is for " + describeApproved(named)
 	case named != nil && (w.agrees(named, parts...) || w.isSuggested(named, parts)):

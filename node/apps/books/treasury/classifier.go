@@ -3,6 +3,7 @@ package treasury
 import (
 	"slices"
 	"strings"
+	"sync"
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
@@ -30,6 +31,9 @@ type classifier struct {
 	lines   []*line
 
 	ruleSet ruleSet
+
+	// withPlanRules returns ruleSet together with the rules that a review ignores.
+	withPlanRules func() ruleSet
 
 	// lessons are the rules derived from this run's answers, and taught is ruleSet with them added.
 	lessons map[*line]Rule
@@ -74,6 +78,9 @@ func (ix *bookIndex) newClassifier(a *ownAccount, in Importing, d *vault.Deriver
 		pending:   fundChanges{},
 	}
 	c.ruleSet = c.applicableRules()
+	c.withPlanRules = sync.OnceValue(func() ruleSet {
+		return newRuleSet(c.rules.All(), a.Label, func(*Rule) bool { return true })
+	})
 	c.others = c.otherAccounts()
 	return c
 }

@@ -22,8 +22,9 @@ import (
 func namesOtherPayee(creditor string, payment *books.PrivateDetails) bool {
 	name := nameWords(creditor)
 	text := phraseOf(payment.Text)
+	joined := strings.Join(phraseOf(creditor).words(), "") // as in BRITISHGAS
 	switch {
-	case creditor == "" || text.hasWords(name):
+	case creditor == "", text.hasWords(name), text.hasWord(joined):
 		return false
 	case payment.Who != "":
 		return books.DifferentPayees(creditor, payment.Who)

@@ -12,15 +12,18 @@ import (
 // and an accepted group use the guess that a review keeps beside its question. The register shows none.
 
 const (
-	namesNoDebt  = "it seems to pay a debt, but is no exact match, so it names none and reports guess which it settles"
+	inexactMatch = "it settles a debt of the same amount, although it is no exact match"
+	namesNoDebt  = "it has the amount of several payees' debts, so it names none and reports guess which it settles"
 	otherAmounts = "its payee has open debts of other amounts, but it settles none of them"
 	otherPayees  = "it has the amount of other payees' debts, but settles none of them"
 	similarPayee = "it may pay an open debt that has a similar name, but it settles none"
 )
 
-// assumeDebt books a line against the account of a debt that it probably pays, without naming that
-// debt. It reports false if the line needs a person's answer.
-func (c *classifier) assumeDebt(l *line, d *decision, o *openDebt) bool {
+// assumeDebt lets a line settle the first of the debts that fit it. If they belong to several payees,
+// the line is booked against that debt's account but names no debt, so that the book's check asks
+// about it. assumeDebt reports false if the line needs a person's answer.
+func (c *classifier) assumeDebt(l *line, d *decision, fits []*openDebt) bool {
+	o := fits[0]
 	mentions := c.mentions(l)
 	inOtherFund := mentions.restricted() && !mentions.only(o.Fund)
 	if c.in.Review || o.isCredit || l.Kind != bank.KindPayment || inOtherFund {
@@ -28,9 +31,14 @@ func (c *classifier) assumeDebt(l *line, d *decision, o *openDebt) bool {
 	}
 
 	o.Units = 0
-	*d = decision{Answer: debtAnswer(o.OpenDebt, d.Who), by: ByMatch, warning: namesNoDebt}
-	d.Settles = ""
-	d.unlinked = true
+	*d = decision{Answer: debtAnswer(o.OpenDebt, d.Who), by: ByMatch, warning: inexactMatch}
+
+	hasOtherPayee := func(other *openDebt) bool { return nameWords(other.Who) != nameWords(o.Who) }
+	if slices.ContainsFunc(fits, hasOtherPayee) {
+		d.Settles = ""
+		d.unlinked = true
+		d.warning = namesNoDebt
+	}
 	return true
 }
 
@@ -47,11 +55,17 @@ func (c *classifier) assumeNoDebt(l *line, d *decision, debts []*openDebt, quest
 	d.mayPayNoDebt = true
 }
 
-// guessFor returns the guess for a waiting line whose suggestion is incomplete, or nil if it has none.
+// guessFor returns the answer that scripts get instead of a waiting line's suggestion, or nil.
 func (c *classifier) guessFor(l *line, d *decision, rules ruleSet) *Answer {
 	if d.mayPayNoDebt && d.doubt == DoubtSettles {
 		return c.guessWithoutDebts(l, rules)
 	}
+	if d.why == noRule && !d.history.repeats {
+		if guess := c.guessFromPlanRule(l, d); guess != nil {
+			return guess
+		}
+	}
+
 	before := d.history.before
 	if before == nil || d.why == unknownCampaign || d.isComplete(l.Units) {
 		return nil
@@ -69,6 +83,25 @@ func (c *classifier) guessFor(l *line, d *decision, rules ruleSet) *Answer {
 		return nil
 	}
 	return &guess
+}
+
+// guessFromPlanRule returns the answer that an earlier plan gave to a similar line, or nil. d is the
+// review's decision, which ignores such rules.
+func (c *classifier) guessFromPlanRule(l *line, d *decision) *Answer {
+	ruled := c.applyRules(c.withPlanRules(), l)
+	if ruled.rule == nil || ruled.rule.Origin != PlanRule {
+		return nil
+	}
+	c.followCorrection(l, &ruled)
+
+	if d.fundChosen { // The line itself names its fund.
+		ruled.Fund = d.Fund
+	}
+	c.complete(l, &ruled.Answer, true)
+	if !ruled.isComplete(l.Units) {
+		return nil
+	}
+	return new(ruled.Answer)
 }
 
 // guessWithoutDebts returns the answer that a line would get once a person has rejected its debts. It
@@ -89,7 +122,7 @@ func (c *classifier) guessWithoutDebts(l *line, rules ruleSet) *Answer {
 	}
 
 	guess := cmp.Or(d.guess, &d.Answer)
-	isPlain := slices.Contains([]string{AsGift, AsIncome, AsPayment}, guess.What)
+	isPlain := slices.Contains([]string{AsGift, AsIncome, AsPayment, AsFee, AsOwed}, guess.What)
 	// Such a line was offered debts only because of the approved payment that it may be.
 	isApproved := d.doubt == DoubtApproved && len(c.debts.ofPayee(l, d.Who)) == 0
 	if (d.doubt != "" && !isApproved) || !isPlain || !guess.isComplete(l.Units) {

@@ -27,9 +27,11 @@ func TestScriptsGetGuessesAboutDebts(t *testing.T) {
 		spent         int64 // including the bills of 530
 		task          bool
 	}{
-		"short name":        {"2025-03-05,D FINCH,-50", "names none", 530, true},
-		"equal bills":       {"2025-03-05,DORA FINCH,-50", "names none", 530, true},
-		"no name":           {"2025-03-05,CHEQUE 104,-300", "names none", 530, true},
+		"short name":        {"2025-03-05,D FINCH,-50", "no exact match", 530, false},
+		"equal bills":       {"2025-03-05,DORA FINCH,-50", "no exact match", 530, false},
+		"no name":           {"2025-03-05,CHEQUE 104,-300", "no exact match", 530, false},
+		"several payees":    {"2025-03-05,CHEQUE 104,-50", "names none", 530, true},
+		"joined name":       {"2025-03-05,DD NORTHERNWATER 8812,-300", "no exact match", 530, false},
 		"a common amount":   {"2025-03-05,CARD TESCO STORES,-50", "other payees' debts", 580, false},
 		"before its bill":   {"2025-01-05,DORA FINCH,-80", "", 530, false},
 		"several bills":     {"2025-03-05,DORA FINCH,-130", "", 530, false},
@@ -54,15 +56,15 @@ func TestScriptsGetGuessesAboutDebts(t *testing.T) {
 // Reports give the first payment to the older debts, whose own payments must not become new spending.
 func TestScriptPaysDebtsThatItsGuessesHide(t *testing.T) {
 	t.Parallel()
-	y := newDebtor(t)
+	y := newDebtorOfEqualBills(t)
 	y.script("Bank", textHeadings+"2025-03-05,CHEQUE 104,-50\n")
 	y.script("Bank", textHeadings+"2025-03-10,CHEQUE 105,-80\n")
 	y.script("Bank", textHeadings+"2025-03-20,NORTHERN WATER,-300\n")
-	y.expectOwed("")
-	y.expectTotals(map[string]int64{"Aid": 430})
+	y.expectOwed("Dora 50.00, Town 50.00")
+	y.expectTotals(map[string]int64{"Aid": 530})
 
 	y.script("Bank", textHeadings+"2025-04-20,NORTHERN WATER,-300\n")
-	y.expectTotals(map[string]int64{"Aid": 730})
+	y.expectTotals(map[string]int64{"Aid": 830})
 }
 
 func TestPlansAndGroupsGetGuesses(t *testing.T) {
@@ -73,6 +75,7 @@ func TestPlansAndGroupsGetGuesses(t *testing.T) {
 	}{
 		"other amounts":     {"2025-03-05,DORA FINCH,-12", 12},
 		"a common amount":   {"2025-03-05,CARD TESCO STORES,-50", 50},
+		"less than a bill":  {"2025-03-05,NORTHERN WATER,-15", 15},
 		"different entries": {"2025-03-05,CORNER SHOP,-45", 45},
 		"before its bill":   {"2025-01-05,DORA FINCH,-80", 0},
 	} {
@@ -121,6 +124,69 @@ func TestPlansAndGroupsGetGuesses(t *testing.T) {
 				t.Errorf("the warnings are %q", out.Warnings)
 			}
 			y.expectTotals(map[string]int64{"Aid": 550 + c.spent})
+		})
+	}
+}
+
+func TestInexactMatchLeavesOlderDebtsAlone(t *testing.T) {
+	t.Parallel()
+	for _, text := range []string{"D FINCH", "CHEQUE 104", "Leaflets B2"} {
+		t.Run(text, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtor(t)
+			y.script("Bank", textHeadings+"2025-03-05,"+text+",-50\n")
+			y.expectOwed("Dora 80.00, Northern 300.00")
+		})
+	}
+}
+
+func TestDefaultAmountWarnsOfAGuess(t *testing.T) {
+	t.Parallel()
+	y := newDebtorOfEqualBills(t)
+	y.script("Bank", textHeadings+"2025-03-05,CHEQUE 104,-50\n")
+
+	rest := books.NewTransaction{Debt: books.DebtRepay, Settles: "B1", From: "Bank", Date: "2025-03-06"}
+	if warnings := y.withPayee("Dora Finch", rest); !strings.Contains(warnings, "pays only the rest") {
+		t.Errorf("the warnings are %q", warnings)
+	}
+}
+
+func TestRuleOutweighsADebtWithASimilarName(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.withPayee("Ann Lee-Jones", books.NewTransaction{Debt: books.DebtBill, Ref: "L", Date: "2025-03-02", Amount: "100"})
+	wages := treasury.Answer{What: treasury.AsPayment, Fund: "General", Category: "wages"}
+	y.decide(treasury.Decisions{Rule: &treasury.Rule{Says: "Ann Lee", Way: treasury.Left, Answer: wages}})
+
+	const headings = "Date,Name,Description,Amount\n"
+	y.script("Bank", headings+"2025-03-05,Ann Lee,wages,-100\n")
+	y.expectOwed(allOwed + ", Ann 100.00")
+
+	y.review("Bank", headings+"2025-04-05,Ann Lee,wages,-100\n")
+	if line := y.inbox().Groups[0].Lines[0]; len(line.Debts) != 1 || line.Answer.Settles != "" {
+		t.Errorf("the review should offer the debt without suggesting it: %+v", line)
+	}
+}
+
+func TestGuessFollowsAnEditedPlan(t *testing.T) {
+	t.Parallel()
+	for payee, edit := range map[string]treasury.Answer{
+		"CORNER SHOP":    {What: treasury.AsPayment, Account: "Aid", Fund: "General", Category: "tea"},
+		"NORTHERN WATER": {What: treasury.AsOwed, Account: "Bills", Fund: "General"},
+	} {
+		t.Run(payee, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtor(t)
+			y.script("Bank", textHeadings+"2025-03-05,"+payee+",-11\n")
+			y.review("Bank", textHeadings+"2025-04-05,"+payee+",-12\n")
+			y.decide(treasury.Decisions{Plan: map[string]treasury.Answer{y.register().Waiting[0].BankRef(): edit}})
+
+			y.review("Bank", textHeadings+"2025-05-05,"+payee+",-13\n")
+			lines := y.inbox().Groups[0].Lines
+			treasury.FillGuesses(lines)
+			if got := lines[0].Answer; treasury.CategoryOf(got) != treasury.CategoryOf(edit) || got.Fund != edit.Fund {
+				t.Errorf("the guess is %+v, want %+v", got, edit)
+			}
 		})
 	}
 }

@@ -72,7 +72,7 @@ func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 		return
 	}
 
-	isRuled := d.What != "" && d.What != AsOwed && !d.rule.catchesAll()
+	isRuled := d.isRuledAsNoDebt()
 	sameAmount := slices.Clone(c.debts.byAmount[l.size()])
 	if !c.in.Review {
 		sameAmount = append(sameAmount, c.debts.mayBeUnpaid(c.debts.guessed.byAmount[l.size()])...)
@@ -95,6 +95,8 @@ func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 	}
 }
 
+const compareNames = "some open debts have a similar name, so compare the names and say whether it settles any of them"
+
 // noteSimilarDebts handles debts whose names only resemble a line's payee. If ask is set, it offers them
 // and suggests none. Otherwise it warns of them. It reports whether it has made the line wait.
 func (c *classifier) noteSimilarDebts(l *line, d *decision, debts []*openDebt, ask bool) bool {
@@ -107,7 +109,7 @@ func (c *classifier) noteSimilarDebts(l *line, d *decision, debts []*openDebt, a
 	}
 
 	c.offerDebts(l, d, debts, nil)
-	d.ask("some open debts have a similar name, so compare the names and say whether it settles any of them")
+	d.ask(compareNames)
 	d.doubtAbout(DoubtSettles, "", "")
 	d.mayPayNoDebt = debtsAddingUpTo(debts, l.size()) == nil
 	return true
@@ -117,6 +119,11 @@ func (c *classifier) noteSimilarDebts(l *line, d *decision, debts []*openDebt, a
 // debts, as for a loan's instalments.
 func (d *decision) overridesDebts() bool {
 	return d.What == AsOwed || d.What == AsTransfer || d.What == AsFee
+}
+
+// isRuledAsNoDebt reports whether a specific rule books a line as something other than a debt's payment.
+func (d *decision) isRuledAsNoDebt() bool {
+	return d.What != "" && d.What != AsOwed && !d.rule.catchesAll()
 }
 
 // hasNameOfAny reports whether a line has the full name that is on one of some debts.
@@ -204,8 +211,12 @@ func (c *classifier) askAboutPayeesDebts(l *line, d *decision, debts []*openDebt
 	hasAmount := func(o *openDebt) bool { return o.Units == l.size() }
 
 	switch {
+	case len(chosen) == 1 && d.isRuledAsNoDebt() && !l.hasNameOfAny(chosen, d.Who):
+		c.assumeNoDebt(l, d, debts, compareNames, similarPayee)
+		return
 	case len(chosen) == 1:
-		if c.assumeDebt(l, d, chosen[0]) {
+		fits := slices.DeleteFunc(slices.Clone(earlier), func(o *openDebt) bool { return o.available() != l.size() })
+		if c.assumeDebt(l, d, fits) {
 			return
 		}
 		c.offerDebts(l, d, debts, chosen)
@@ -216,9 +227,6 @@ func (c *classifier) askAboutPayeesDebts(l *line, d *decision, debts []*openDebt
 	case slices.ContainsFunc(debts, func(o *openDebt) bool { return o.Date > l.Date && hasAmount(o) }):
 		c.offerDebts(l, d, debts, nil)
 		d.ask(onlyLaterDebts)
-	case c.in.Review && len(earlier) == 1 && earlier[0].available() > l.size():
-		c.offerDebts(l, d, debts, earlier)
-		d.ask("it is less than its payee's debt, so it may be a part payment")
 	default:
 		c.assumeNoDebt(l, d, debts, "its payee has open debts, so say whether it settles any of them", otherAmounts)
 		return
@@ -229,13 +237,15 @@ func (c *classifier) askAboutPayeesDebts(l *line, d *decision, debts []*openDebt
 // askAboutSameAmount offers debts that share only their amount with a line.
 func (c *classifier) askAboutSameAmount(l *line, d *decision, debts []*openDebt) {
 	isEarlier := func(o *openDebt) bool { return o.Date <= l.Date }
-	mayBePayees := func(o *openDebt) bool { return !namesOtherPayee(o.Who, &books.PrivateDetails{Text: l.Text}) }
+	mayBePayees := func(o *openDebt) bool {
+		return l.said.has(phraseOf(o.Ref)) || !namesOtherPayee(o.Who, &books.PrivateDetails{Text: l.Text})
+	}
 	fits := slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool { return !isEarlier(o) || !mayBePayees(o) })
 	const lacksName = "it has the amount of a debt, but not its payee's name, so say whether it settles that debt"
 
 	switch {
 	case len(fits) > 0:
-		if c.assumeDebt(l, d, fits[0]) {
+		if c.assumeDebt(l, d, fits) {
 			return
 		}
 		c.offerDebts(l, d, debts, fits[:1])

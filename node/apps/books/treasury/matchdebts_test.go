@@ -83,9 +83,9 @@ func TestLinesAndDebts(t *testing.T) {
 		"exact":         {"2025-02-05,DORA FINCH FEB,-80", "Northern 300.00, Dora 50.00", "Northern 300.00, Dora 50.00"},
 		"before a bill": {"2025-01-05,DORA FINCH DEC,-80", allOwed, allOwed},
 		"another payee": {"2025-02-05,SLATE ROOFING DEPOSIT,-300", allOwed, allOwed},
-		"no name":       {"2025-02-05,CHEQUE 104,-300", "Northern 80.00, Dora 50.00", "Dora 80.00, Dora 50.00"},
+		"no name":       {"2025-02-05,CHEQUE 104,-300", "Dora 80.00, Dora 50.00", "Dora 80.00, Dora 50.00"},
 		"short name":    {"2025-02-05,D FINCH,-80", "Northern 300.00, Dora 50.00", "Northern 300.00, Dora 50.00"},
-		"part":          {"2025-02-05,NORTHERN WATER,-100", allOwed, "Dora 80.00, Northern 200.00, Dora 50.00"},
+		"part":          {"2025-02-05,NORTHERN WATER,-100", allOwed, allOwed},
 		"several":       {"2025-03-05,DORA FINCH,-130", allOwed, "Northern 300.00"},
 		"too much":      {"2025-03-05,NORTHERN WATER,-310", allOwed, allOwed},
 	} {
