@@ -201,6 +201,9 @@ func (n *Node) SyncState() health.SyncState {
 	n.net.Survey()
 	s := health.SyncStateOf(n.net.Overview(), n.net.Peers(), &n.ledger.Genesis().Rules)
 	s.NoteTunnels(n.net.BehindTunnel)
+	if n.history.missing {
+		health.NoteEarlierMissing(s.Parties)
+	}
 	s.Earlier = n.history.missing || n.parties.Chain().Last().Network() != n.ledger.Genesis().Network()
 	s.EarlierEntries = n.history.fetched.Load()
 	s.EarlierFailures = int(n.history.failures.Load())

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -73,15 +74,19 @@ func examineStopped(ctx context.Context, a *cli.App) error {
 	if err != nil {
 		return err
 	}
-	if err := printLastComparisons(a); err != nil {
+	if err := printLastComparisons(a, s.Warnings); err != nil {
 		return err
 	}
 	return listWarnings(a.Stdout, s.Warnings)
 }
 
 // printLastComparisons prints when a stopped node last heard from each party.
-func printLastComparisons(a *cli.App) (err error) {
+func printLastComparisons(a *cli.App, warnings []health.Warning) (err error) {
 	parties, _ := a.StoredAnswers() // damaged files have warnings of their own
+	if slices.ContainsFunc(warnings, func(w health.Warning) bool { return w.Reason == problem.EarlierMissing }) {
+		health.NoteEarlierMissing(parties)
+	}
+
 	for _, p := range parties {
 		err = errors.Join(err, terminal.Indented(a.Stdout, p.Sentence()))
 	}

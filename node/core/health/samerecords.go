@@ -66,6 +66,13 @@ func (s *Status) SetDoubts(own Doubt, peers []Peer) {
 	}
 }
 
+// NoteEarlierMissing sets the doubt of the parties' answers to a node that lacks an earlier ledger.
+func NoteEarlierMissing(parties []PartySync) {
+	for i := range parties {
+		parties[i].Doubt = DoubtEarlierMissing
+	}
+}
+
 // PeersWithSameRecords returns the number of connected peers that are known to show the same records as
 // this node.
 func (s *Status) PeersWithSameRecords() int {

@@ -49,6 +49,8 @@ type PartySync struct {
 	// Behind names a party that is connected to this one, but whose public address does not relay for
 	// this node. See [p2p.Network.BehindTunnel].
 	Behind string `json:"behind,omitempty"`
+	// Doubt says why a match does not show that the party has the same records.
+	Doubt Doubt `json:"doubt,omitempty"`
 	Comparison
 }
 
@@ -79,7 +81,10 @@ func (p PartySync) since(began time.Time, last Comparison) PartySync {
 // Describe describes the answer that counts. A party that is busy writing differs again right after it has
 // matched, which says nothing against the match.
 func (p PartySync) Describe() string {
+	hasMatched := p.Same || p.Result == ResultSame
 	switch {
+	case hasMatched && p.Doubt != "" && p.Evidence.IsZero():
+		return "answered on " + dateAndTime(p.Answered) + ", and " + DescribeDoubt(p.Doubt)
 	case p.Same:
 		return Comparison{Answered: p.Matched, Result: ResultSame, Matched: p.Matched, Evidence: p.Evidence}.Describe()
 	case p.isHidden():
