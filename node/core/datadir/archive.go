@@ -159,7 +159,7 @@ func (a *Archive) Import(ctx context.Context, f *ledger.EntryFileReader, want *l
 		return sum, errors.Join(err, held.Close())
 	}
 
-	staging := store.EarlierData(a.home, want.Network) + ".new"
+	staging := stagingOf(a.home, want.Network)
 	if err := os.RemoveAll(staging); err != nil {
 		return sum, err
 	}
@@ -180,6 +180,11 @@ func (a *Archive) Done() {
 	if a.reload != nil && a.grown.Load() {
 		a.reload()
 	}
+}
+
+// stagingOf returns the directory in which an earlier network's final ledger is assembled.
+func stagingOf(home string, network ledger.Hash) string {
+	return store.EarlierData(home, network) + ".new"
 }
 
 // installFinal moves the final ledger of an earlier network from the directory "from" into the node's

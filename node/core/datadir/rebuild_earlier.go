@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -64,7 +65,7 @@ func (r *rebuilder) repairEarlier(ctx context.Context) (err error) {
 }
 
 // repairFinal repairs this node's copy of the final ledger of the earlier network g, if that copy
-// is damaged. final holds the digest that the repaired ledger must have.
+// is damaged or incomplete. final holds the digest that the repaired ledger must have.
 //
 // certified says whether the parties of g certified the handover to its successor. If they did, the
 // node needs the ledger even if it never had a copy, so a missing one is reported as incomplete.
@@ -78,8 +79,11 @@ func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *l
 	}
 
 	damaged, err := isDamaged(ctx, o)
-	if err != nil || (!damaged && !salvage.HasSaved(database)) {
+	if err != nil {
 		return err
+	}
+	if !damaged && !salvage.HasSaved(database) {
+		return r.completeIntact(ctx, g, final, certified)
 	}
 
 	result := EarlierRebuild{Network: final.Network, final: final}
@@ -127,9 +131,43 @@ func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *l
 	if !result.Complete {
 		return nil
 	}
+	return r.forgetAudit()
+}
 
-	// The last audit describes the damaged ledger, so it no longer applies.
-	_, err = backup.SetAside(filepath.Join(r.Data, health.AuditFile))
+// completeIntact takes the final ledger of the earlier network g from a backup, if the node's intact
+// copy is not that ledger. As after a download, the copy is kept, because it may have dropped records.
+func (r *rebuilder) completeIntact(ctx context.Context, g *ledger.Genesis, final *ledger.Predecessor, certified bool) (err error) {
+	if held, err := openPredecessor(ctx, r.Data, final); err == nil {
+		return held.Close()
+	}
+
+	staging := stagingOf(r.Data, final.Network)
+	defer func() { err = errors.Join(err, os.RemoveAll(staging)) }()
+
+	result := EarlierRebuild{Network: final.Network, final: final}
+	sources := r.salvageOptions(backup.Copies{Final: r.copiesOf(final.Network, nil).Final})
+	err = stageLedger(ctx, r.Options, staging, g, func(ctx context.Context, database string, s *store.Store) error {
+		return result.fill(ctx, database, s, sources, false)
+	})
+	if err != nil && !errors.Is(err, errIncomplete) {
+		return explainSpace(r.Options, err)
+	}
+	if result.Complete || certified {
+		r.report.Earlier = append(r.report.Earlier, result)
+	}
+	if !result.Complete {
+		return nil
+	}
+
+	if err := installFinal(ctx, r.Data, staging, final.Network); err != nil {
+		return fmt.Errorf("put the final ledger in place: %w", err)
+	}
+	return r.forgetAudit()
+}
+
+// forgetAudit sets aside the result of the last audit, which describes a ledger that has been replaced.
+func (r *rebuilder) forgetAudit() error {
+	_, err := backup.SetAside(filepath.Join(r.Data, health.AuditFile))
 	return err
 }
 
