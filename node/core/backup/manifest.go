@@ -320,7 +320,7 @@ func (m *Manifest) Err() error {
 	if first.Store == store.LedgerDir || isEarlier {
 		return refuse("Now " + problem.HintRebuild).Try(problem.RebuildLedger)
 	}
-	return refuse("Accept the loss of each store, or repair it").Try(problem.RestoreStore, "", first.Store)
+	return refuse("Repair each store, and accept its loss only if no backup has it").Try(problem.RestoreStore, "", first.Store)
 }
 
 // sumTrailer follows the digits of the checksum.
