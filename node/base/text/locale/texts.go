@@ -1,12 +1,13 @@
 package locale
 
 import (
-	"encoding/json"
+	"embed"
 	"fmt"
 	"html"
 	"html/template"
 	"io/fs"
 	"strings"
+	"sync"
 
 	"github.com/nicksnyder/go-i18n/v2/i18n"
 	"golang.org/x/text/language"
@@ -18,19 +19,58 @@ type Catalogue struct{ bundle *i18n.Bundle }
 // Read loads texts/*.json from each file system.
 func Read(from ...fs.FS) (*Catalogue, error) {
 	c := &Catalogue{i18n.NewBundle(language.English)}
-	c.bundle.RegisterUnmarshalFunc("json", json.Unmarshal)
 	for _, dir := range from {
-		files, err := fs.Glob(dir, "texts/*.json")
+		files, err := parseOnce(dir)
 		if err != nil {
 			return nil, err
 		}
-		for _, name := range files {
-			if _, err := c.bundle.LoadMessageFileFS(dir, name); err != nil {
-				return nil, fmt.Errorf("%s: %w", name, err)
+		for _, file := range files {
+			if err := c.bundle.AddMessages(file.Tag, file.Messages...); err != nil {
+				return nil, fmt.Errorf("%s: %w", file.Path, err)
 			}
 		}
 	}
 	return c, nil
+}
+
+// parsed maps each [embed.FS] to its message files. Several sites share the same files, and parsing
+// them takes most of the time that a site needs to start.
+var parsed sync.Map
+
+// parseOnce is like parseFiles, but caches the result for embedded files, which cannot change.
+func parseOnce(dir fs.FS) ([]*i18n.MessageFile, error) {
+	if _, isEmbedded := dir.(embed.FS); !isEmbedded {
+		return parseFiles(dir)
+	}
+	if files, ok := parsed.Load(dir); ok {
+		return files.([]*i18n.MessageFile), nil
+	}
+
+	files, err := parseFiles(dir)
+	if err == nil {
+		parsed.Store(dir, files)
+	}
+	return files, err
+}
+
+// parseFiles parses texts/*.json.
+func parseFiles(dir fs.FS) (files []*i18n.MessageFile, err error) {
+	names, err := fs.Glob(dir, "texts/*.json")
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range names {
+		raw, err := fs.ReadFile(dir, name)
+		if err != nil {
+			return nil, err
+		}
+		file, err := i18n.ParseMessageFileBytes(raw, name, nil)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
+		}
+		files = append(files, file)
+	}
+	return files, nil
 }
 
 // In returns the messages of one language.
