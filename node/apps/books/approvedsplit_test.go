@@ -205,6 +205,9 @@ func TestApprovalDoesNotHideOpenBills(t *testing.T) {
 }
 
 func TestApprovalNamesThePayeeOfItsLine(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
 	t.Parallel()
 	names := map[string]string{
 		"full name": "Best Builders,invoices",
@@ -264,6 +267,9 @@ func TestShortenedNameIsOfferedItsDebts(t *testing.T) {
 
 // A name that only resembles a debt's never settles that debt without a person's choice.
 func TestSimilarNameSettlesNoDebt(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
 	t.Parallel()
 	const (
 		firm    = "Hampshire Roofing Services"
@@ -447,6 +453,9 @@ func (b *builderBook) spentOnLines() string {
 
 // An answer is booked as it was given, or else refused with advice that leads to that result.
 func TestApprovalNeverOverridesAnAnswer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
 	t.Parallel()
 	part := func(amount, fund, category string) treasury.Answer {
 		return treasury.Answer{What: treasury.AsPayment, Amount: amount, Fund: fund, Category: category}
