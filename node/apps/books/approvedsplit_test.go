@@ -290,7 +290,7 @@ func TestSimilarNameSettlesNoDebt(t *testing.T) {
 		"cut off, review":          {creditor: firm, payee: cutName, amount: "30", review: true, offered: 2, planWaits: true},
 		"cut off, another amount":  {creditor: firm, payee: cutName, amount: "20", review: true, offered: 2},
 		"cut off, rule":            {creditor: firm, payee: cutName, amount: "20", review: true, hasRule: true, warns: true},
-		"cut off, rule for a bill": {creditor: firm, payee: cutName, amount: "30", review: true, hasRule: true, offered: 2, planWaits: true},
+		"cut off, rule for a bill": {creditor: firm, payee: cutName, amount: "30", review: true, hasRule: true, offered: 2},
 		"cut off, approved":        {creditor: firm, payee: cutName, amount: "99", approved: cutName, review: true, warns: true},
 		"cut off, approved sum":    {creditor: firm, payee: cutName, amount: "90", approved: cutName, offered: 2, planWaits: true},
 		"sum approved in full":     {creditor: firm, payee: cutName, amount: "90", approved: firm, review: true, offered: 2, planWaits: true},

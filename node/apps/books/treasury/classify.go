@@ -56,8 +56,11 @@ type decision struct {
 	// mayPayNoDebt is set if the line probably settles none of the offered debts.
 	mayPayNoDebt bool
 
-	// guess is the answer that scripts get if the suggestion is incomplete. It may be nil.
+	// guess is the answer that scripts get instead of the suggestion. It may be nil.
 	guess *Answer
+
+	// planned is the answer that an earlier plan gave to a similar line. It may be nil.
+	planned *Answer
 
 	// why is the reason for which the line waits. It is empty if the line can be booked.
 	why string

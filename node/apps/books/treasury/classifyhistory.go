@@ -85,10 +85,15 @@ func (l *ImportedLine) withoutHistory() *ImportedLine {
 	if l.history.before == nil {
 		return l
 	}
-	plain := *l
-	plain.Answer = *l.history.before
-	plain.mark = plain.Answer.mark()
-	return &plain
+	return l.suggesting(*l.history.before)
+}
+
+// suggesting returns a copy of the line with another suggestion.
+func (l *ImportedLine) suggesting(a Answer) *ImportedLine {
+	changed := *l
+	changed.Answer = a
+	changed.mark = a.mark()
+	return &changed
 }
 
 // isComplex reports whether a suggestion has more than a category and a fund. why is the reason for

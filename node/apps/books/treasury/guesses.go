@@ -3,6 +3,7 @@ package treasury
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"pyvnode/node/apps/books/bank"
 )
@@ -57,13 +58,18 @@ func (c *classifier) assumeNoDebt(l *line, d *decision, debts []*openDebt, quest
 
 // guessFor returns the answer that scripts get instead of a waiting line's suggestion, or nil.
 func (c *classifier) guessFor(l *line, d *decision, rules ruleSet) *Answer {
-	if d.mayPayNoDebt && d.doubt == DoubtSettles {
+	if d.doubt == DoubtSettles && (d.mayPayNoDebt || c.ruleOutweighsDebts(l, d.debts)) {
 		return c.guessWithoutDebts(l, rules)
 	}
-	if d.why == noRule && !d.history.repeats {
-		if guess := c.guessFromPlanRule(l, d); guess != nil {
-			return guess
+	if d.planned != nil {
+		guess := *d.planned
+		if guess.Who == l.Party() { // Earlier entries may have a better name than the bank's.
+			guess.Who = d.Who
 		}
+		if guess.mark() == d.mark() {
+			return nil
+		}
+		return &guess
 	}
 
 	before := d.history.before
@@ -85,9 +91,12 @@ func (c *classifier) guessFor(l *line, d *decision, rules ruleSet) *Answer {
 	return &guess
 }
 
-// guessFromPlanRule returns the answer that an earlier plan gave to a similar line, or nil. d is the
-// review's decision, which ignores such rules.
-func (c *classifier) guessFromPlanRule(l *line, d *decision) *Answer {
+// plannedAnswer returns the answer that an earlier plan gave to a similar line, or nil. d is the review's
+// decision, which ignores the rules from plans.
+func (c *classifier) plannedAnswer(l *line, d *decision) *Answer {
+	if d.why != noRule && !strings.HasPrefix(d.why, namesFund) {
+		return nil
+	}
 	ruled := c.applyRules(c.withPlanRules(), l)
 	if ruled.rule == nil || ruled.rule.Origin != PlanRule {
 		return nil
@@ -97,11 +106,23 @@ func (c *classifier) guessFromPlanRule(l *line, d *decision) *Answer {
 	if d.fundChosen { // The line itself names its fund.
 		ruled.Fund = d.Fund
 	}
-	c.complete(l, &ruled.Answer, true)
+	c.complete(l, &ruled.Answer, d.doubt != DoubtFund)
 	if !ruled.isComplete(l.Units) {
 		return nil
 	}
 	return new(ruled.Answer)
+}
+
+// ruleOutweighsDebts reports whether a rule, even one from a plan, explains a line better than the debts
+// that it is offered. That is so unless it has the full name on one of them, or may be an approved payment.
+func (c *classifier) ruleOutweighsDebts(l *line, offered []OpenDebt) bool {
+	isApproval := func(item *expectedItem) bool { return item.proposal != nil }
+	if len(offered) == 0 || slices.ContainsFunc(c.expected[l.Units], isApproval) {
+		return false
+	}
+	ruled := c.applyRules(c.withPlanRules(), l)
+	hasFullName := func(o OpenDebt) bool { return gradeName(o.Who, l, ruled.Who) == exact }
+	return ruled.isRuledAsNoDebt() && !slices.ContainsFunc(offered, hasFullName)
 }
 
 // guessWithoutDebts returns the answer that a line would get once a person has rejected its debts. It
@@ -131,7 +152,7 @@ func (c *classifier) guessWithoutDebts(l *line, rules ruleSet) *Answer {
 	return new(*guess)
 }
 
-// FillGuesses replaces the incomplete suggestions of some lines with their guesses, so that a script can
+// FillGuesses replaces the suggestions of some lines with their guesses, so that a script can
 // book their plan unedited.
 func FillGuesses(lines []ImportedLine) {
 	for i := range lines {
@@ -141,6 +162,14 @@ func FillGuesses(lines []ImportedLine) {
 			l.guessed = true
 		}
 	}
+}
+
+// inGroup returns the line with the suggestion that accepting its whole group books.
+func (l *ImportedLine) inGroup() *ImportedLine {
+	if l.planned == nil {
+		return l.withoutHistory()
+	}
+	return l.suggesting(*l.planned)
 }
 
 // FillGuess makes a group acceptable if it is a single line with a guess. Only a line that is asked

@@ -163,30 +163,62 @@ func TestRuleOutweighsADebtWithASimilarName(t *testing.T) {
 	y.expectOwed(allOwed + ", Ann 100.00")
 
 	y.review("Bank", headings+"2025-04-05,Ann Lee,wages,-100\n")
-	if line := y.inbox().Groups[0].Lines[0]; len(line.Debts) != 1 || line.Answer.Settles != "" {
-		t.Errorf("the review should offer the debt without suggesting it: %+v", line)
+	g := y.inbox().Groups[0]
+	if len(g.Lines[0].Debts) != 1 {
+		t.Errorf("the review does not offer the debt: %+v", g.Lines[0])
 	}
+	y.decide(treasury.Decisions{Accept: []string{g.ID}})
+	y.expectOwed(allOwed + ", Ann 100.00")
 }
 
-func TestGuessFollowsAnEditedPlan(t *testing.T) {
+// Every way in which a script books a line must follow the answer that an earlier plan gave.
+func TestScriptsFollowAnEditedPlan(t *testing.T) {
 	t.Parallel()
-	for payee, edit := range map[string]treasury.Answer{
-		"CORNER SHOP":    {What: treasury.AsPayment, Account: "Aid", Fund: "General", Category: "tea"},
-		"NORTHERN WATER": {What: treasury.AsOwed, Account: "Bills", Fund: "General"},
-	} {
-		t.Run(payee, func(t *testing.T) {
-			t.Parallel()
-			y := newDebtor(t)
-			y.script("Bank", textHeadings+"2025-03-05,"+payee+",-11\n")
-			y.review("Bank", textHeadings+"2025-04-05,"+payee+",-12\n")
-			y.decide(treasury.Decisions{Plan: map[string]treasury.Answer{y.register().Waiting[0].BankRef(): edit}})
+	const headings = "Date,Name,Description,Amount\n"
+	ways := map[string]func(y *importer, statement string){
+		"import": func(y *importer, statement string) { y.script("Bank", statement) },
+		"group": func(y *importer, statement string) {
+			y.review("Bank", statement)
+			y.decide(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}})
+		},
+		"plan": func(y *importer, statement string) {
+			y.review("Bank", statement)
+			inbox := y.inbox()
+			treasury.FillGuesses(inbox.Groups[0].Lines)
+			nodetest.Must(y.t, y.bookPlanOf(inbox))
+		},
+	}
 
-			y.review("Bank", textHeadings+"2025-05-05,"+payee+",-13\n")
-			lines := y.inbox().Groups[0].Lines
-			treasury.FillGuesses(lines)
-			if got := lines[0].Answer; treasury.CategoryOf(got) != treasury.CategoryOf(edit) || got.Fund != edit.Fund {
-				t.Errorf("the guess is %+v, want %+v", got, edit)
-			}
-		})
+	hire := treasury.Answer{What: treasury.AsIncome, Account: "Hire", Fund: "General"}
+	renamed := hire
+	renamed.Who = "Village Choir"
+	spending := treasury.Answer{What: treasury.AsPayment, Account: "Aid", Fund: "General"}
+	instalment := spending
+	instalment.Settles = "W"
+
+	for name, c := range map[string]struct {
+		line    string // a format for the amount
+		edit    treasury.Answer
+		account string
+		total   int64
+	}{
+		"another account": {"J SMITH,order,%d", hire, "Hire", 92},
+		"another name":    {"J SMITH,order,%d", renamed, "Hire", 92},
+		"an instalment":   {"Northern Water,order,-%d", instalment, "Aid", 441},
+		"a similar name":  {"D FINCH,order,-%d", spending, "Aid", 533},
+		"a bill's amount": {",BRITISH GAS,-%d", spending, "Aid", 533},
+	} {
+		for way, book := range ways {
+			t.Run(name+" by "+way, func(t *testing.T) {
+				t.Parallel()
+				y := newDebtor(t)
+				y.script("Bank", headings+"2025-03-05,"+fmt.Sprintf(c.line, 11))
+				y.review("Bank", headings+"2025-04-05,"+fmt.Sprintf(c.line, 12))
+				y.decide(treasury.Decisions{Plan: map[string]treasury.Answer{y.register().Waiting[0].BankRef(): c.edit}})
+
+				book(y, headings+"2025-05-05,"+fmt.Sprintf(c.line, 80))
+				y.expectTotals(map[string]int64{c.account: c.total})
+			})
+		}
 	}
 }

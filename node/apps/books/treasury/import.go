@@ -142,6 +142,7 @@ type ImportedLine struct {
 	Findings []string `json:"-"`
 
 	guess   *Answer // see [FillGuesses]
+	planned *Answer // see [classifier.plannedAnswer]
 	guessed bool    // Answer is the guess.
 
 	history learning

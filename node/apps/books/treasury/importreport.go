@@ -55,6 +55,7 @@ func (l *ImportedLine) record(d *decision) {
 		l.Evidence = d.evidence
 		l.Debts = d.debts
 		l.guess = d.guess
+		l.planned = d.planned
 	}
 }
 

@@ -183,9 +183,10 @@ func (w *writer) groups() (groups []InboxGroup) {
 	position := map[key]int{}
 	for _, l := range w.lines {
 		told := &w.out.Lines[l.at]
-		plain := told.withoutHistory()
+		plain := told.inGroup()
 		k := key{plain.Answer.general(), cmp.Or(told.Why, "a rule or an exact match decides it now"), l.way(), l.Fund, plain.acceptable(), ""}
-		if !k.acceptable && (told.Debts != nil || told.Doubt == DoubtDuplicate) {
+		needsChoice := !k.acceptable || told.guess != nil
+		if needsChoice && (told.Debts != nil || told.Doubt == DoubtDuplicate) {
 			k.alone = l.ref
 		}
 		if told.Doubt == DoubtFollows {

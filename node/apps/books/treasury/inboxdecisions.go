@@ -127,7 +127,12 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what its lines are", "group %s has no complete suggestion: %s", id, g.Why)
 		}
 		for j := range g.Lines {
-			switch l := g.Lines[j].withoutHistory(); {
+			l := g.Lines[j].withoutHistory()
+			if len(d.Only) == 0 {
+				l = g.Lines[j].inGroup()
+			}
+
+			switch {
 			case len(d.Only) > 0 && !slices.Contains(d.Only, l.bankRef) && !slices.Contains(d.Only, l.Ref):
 			case rejected:
 				distinct[l.bankRef] = rejectionOf(l)

@@ -95,8 +95,6 @@ func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 	}
 }
 
-const compareNames = "some open debts have a similar name, so compare the names and say whether it settles any of them"
-
 // noteSimilarDebts handles debts whose names only resemble a line's payee. If ask is set, it offers them
 // and suggests none. Otherwise it warns of them. It reports whether it has made the line wait.
 func (c *classifier) noteSimilarDebts(l *line, d *decision, debts []*openDebt, ask bool) bool {
@@ -109,7 +107,7 @@ func (c *classifier) noteSimilarDebts(l *line, d *decision, debts []*openDebt, a
 	}
 
 	c.offerDebts(l, d, debts, nil)
-	d.ask(compareNames)
+	d.ask("some open debts have a similar name, so compare the names and say whether it settles any of them")
 	d.doubtAbout(DoubtSettles, "", "")
 	d.mayPayNoDebt = debtsAddingUpTo(debts, l.size()) == nil
 	return true
@@ -209,10 +207,11 @@ func (c *classifier) askAboutPayeesDebts(l *line, d *decision, debts []*openDebt
 	earlier := slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool { return o.Date > l.Date || o.available() <= 0 })
 	chosen := debtsAddingUpTo(earlier, l.size())
 	hasAmount := func(o *openDebt) bool { return o.Units == l.size() }
+	followsRule := !c.in.Review && d.isRuledAsNoDebt() && !l.hasNameOfAny(chosen, d.Who)
 
 	switch {
-	case len(chosen) == 1 && d.isRuledAsNoDebt() && !l.hasNameOfAny(chosen, d.Who):
-		c.assumeNoDebt(l, d, debts, compareNames, similarPayee)
+	case chosen != nil && followsRule:
+		d.warning = similarPayee
 		return
 	case len(chosen) == 1:
 		fits := slices.DeleteFunc(slices.Clone(earlier), func(o *openDebt) bool { return o.available() != l.size() })

@@ -63,8 +63,13 @@ func (y *importer) expectOwed(want string) {
 // bookUnedited books the inbox's plan as it is.
 func (y *importer) bookUnedited() error {
 	y.t.Helper()
+	return y.bookPlanOf(y.inbox())
+}
+
+func (y *importer) bookPlanOf(inbox *treasury.Inbox) error {
+	y.t.Helper()
 	var plan bytes.Buffer
-	nodetest.Must(y.t, y.inbox().Plan(&plan))
+	nodetest.Must(y.t, inbox.Plan(&plan))
 	answers, err := treasury.ReadPlan(&plan)
 	nodetest.Must(y.t, err)
 	_, err = y.tryDeciding(treasury.Decisions{Plan: answers})

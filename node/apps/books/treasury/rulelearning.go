@@ -14,9 +14,16 @@ func (c *classifier) learnFromAnswers(lines []*line) {
 	var fresh []Rule
 	for _, l := range lines {
 		a, ok := c.in.Answers[l.ref]
-		if !ok || c.once || a.isUnchanged() || !a.canBecomeRule(l) {
+		if !ok || c.once || a.isUnchanged() {
 			continue
 		}
+		if a.Settles != "" {
+			a = c.withDebtDetails(c.inferKind(l, a))
+		}
+		if !c.canBecomeRule(l, a) {
+			continue
+		}
+
 		r := ruleFrom(l, a)
 		r.Origin = PlanRule
 		// A fund that follows from this line's text, column or gift says nothing about the payee's
@@ -24,8 +31,12 @@ func (c *classifier) learnFromAnswers(lines []*line) {
 		if !c.mentions(l).coveredBy(&r) || l.Fund != "" || l.Kind == bank.KindFee {
 			r.Fund = ""
 		}
-		if r.check() == "" {
-			c.lessons[l] = r
+		if r.check() != "" {
+			continue
+		}
+
+		c.lessons[l] = r
+		if c.debts.named(a) == nil { // The plan's other rows are still asked which debt they settle.
 			fresh = append(fresh, r)
 		}
 	}
@@ -37,7 +48,7 @@ func (c *classifier) learnFromAnswers(lines []*line) {
 }
 
 // canBecomeRule reports whether the answer to a line is valid, and can apply to similar lines too.
-func (a *Answer) canBecomeRule(l *line) bool {
+func (c *classifier) canBecomeRule(l *line, a Answer) bool {
 	if a.more != nil || a.check(l.Units) != "" || l.Kind == bank.KindAsk {
 		return false
 	}
@@ -45,7 +56,9 @@ func (a *Answer) canBecomeRule(l *line) bool {
 	case AsSkipped, AsRefund, AsExchange:
 		return false
 	case AsOwed:
-		return a.Settles == ""
+		debt := c.debts.named(a)
+		isInstalment := debt != nil && !debt.isCredit && debt.Units > l.size()
+		return a.Settles == "" || isInstalment
 	}
 	return true
 }
