@@ -34,8 +34,8 @@ data directory, it waits for that node to catch up instead.
 The first time, give a peer list with --peers to join its network. The list is saved in the data directory.
 
 Only answers that arrive after the command has begun count. The exit code is 0 once a peer has the same ledger, and 6 if
-there is no progress for a minute, or the parties refuse this node. It warns if that peer is not a party. A sync gives no
-verdict on the ledger; "pyvnode check" does.`,
+there is no progress for a minute (ten for an earlier network's ledger), or the parties refuse this node.
+It warns if that peer is not a party. A sync gives no verdict on the ledger; "pyvnode check" does.`,
 		Example: `  pyvnode sync --peers bootstrap.json
   pyvnode sync`,
 		Args:    terminal.Arguments(cobra.NoArgs),
