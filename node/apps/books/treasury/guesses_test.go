@@ -140,6 +140,16 @@ func TestInexactMatchLeavesOlderDebtsAlone(t *testing.T) {
 	}
 }
 
+func TestRuleForDebtsNeedsNoName(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	owed := treasury.Answer{What: treasury.AsOwed, Account: "Bills", Fund: "General"}
+	y.decide(treasury.Decisions{Rule: &treasury.Rule{Says: "Hall cleaning", Way: treasury.Left, Answer: owed}})
+
+	y.script("Bank", textHeadings+"2025-03-05,Hall cleaning,-50\n")
+	y.expectOwed("Dora 80.00, Northern 300.00")
+}
+
 func TestDefaultAmountWarnsOfAGuess(t *testing.T) {
 	t.Parallel()
 	y := newDebtorOfEqualBills(t)

@@ -237,7 +237,8 @@ func (c *classifier) askAboutPayeesDebts(l *line, d *decision, debts []*openDebt
 func (c *classifier) askAboutSameAmount(l *line, d *decision, debts []*openDebt) {
 	isEarlier := func(o *openDebt) bool { return o.Date <= l.Date }
 	mayBePayees := func(o *openDebt) bool {
-		return l.said.has(phraseOf(o.Ref)) || !namesOtherPayee(o.Who, &books.PrivateDetails{Text: l.Text})
+		isRuled := d.What == AsOwed && d.Account == o.Account
+		return isRuled || l.said.has(phraseOf(o.Ref)) || !namesOtherPayee(o.Who, &books.PrivateDetails{Text: l.Text})
 	}
 	fits := slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool { return !isEarlier(o) || !mayBePayees(o) })
 	const lacksName = "it has the amount of a debt, but not its payee's name, so say whether it settles that debt"
