@@ -285,6 +285,11 @@ func (a *App) through(ctx context.Context, without error, do func(*localapi.Clie
 	return err
 }
 
+// NodeAnswers reports whether a node is running on the data directory.
+func (a *App) NodeAnswers(ctx context.Context) bool {
+	return a.WithClient(ctx, func(*localapi.Client) error { return nil }) == nil
+}
+
 // WithClient calls do with a client of the node running on the data directory.
 func (a *App) WithClient(ctx context.Context, do func(*localapi.Client) error) error {
 	if err := a.Config.DataError(); err != nil {

@@ -117,6 +117,18 @@ wait $first || { cat first; exit 1; }
 wait $second || { cat second; exit 1; }
 [ "$(cat first out | grep -c WARN)" = 0 ]
 `,
+	"sync while the node of a check is running": `
+club stop
+pyvnode --data auditor check >first 2>&1 &
+first=$!
+soon auditor status
+auditor sync >second 2>&1 &
+second=$!
+soon grep 'Waiting for it to end' second
+start
+kill $first || true # it may have passed already
+wait $second || { cat second; exit 1; }
+`,
 	"quiet check of an overdrawn book": `
 club book create Main
 club book account Main Bank --class holding --asset USD/2

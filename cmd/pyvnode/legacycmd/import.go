@@ -22,7 +22,6 @@ import (
 	"pyvnode/node/core/original"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/services/operations"
 )
 
@@ -100,7 +99,7 @@ new key pairs after a restart.`,
 					}
 					return a.WithAccounts(func(accounts *users.Accounts) error {
 						o.Users = accounts
-						o.Running = a.WithClient(ctx, func(*localapi.Client) error { return nil }) == nil
+						o.Running = a.NodeAnswers(ctx)
 						return takeOver(ctx, a, w, o)
 					})
 				})

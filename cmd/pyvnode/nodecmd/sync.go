@@ -41,14 +41,13 @@ It warns if that peer is not a party. A sync gives no verdict on the ledger; "py
 		Args:    terminal.Arguments(cobra.NoArgs),
 		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			// If no node is running, take turns with "check". It opens the ledger several times,
-			// which would fail while this command's node has the ledger locked.
-			if a.WithClient(cmd.Context(), func(*localapi.Client) error { return nil }) != nil {
-				endTurn, err := a.AwaitSyncTurn(cmd.Context())
-				if err != nil {
-					return err
-				}
+			// Take turns with "check" even if a node answers, because that may be the check's own
+			// node, which is about to stop. A node that is still there after the wait can be shared.
+			endTurn, err := a.AwaitSyncTurn(cmd.Context())
+			if err == nil {
 				defer endTurn()
+			} else if !a.NodeAnswers(cmd.Context()) {
+				return err
 			}
 
 			result, err := Sync(cmd.Context(), a, trust)
