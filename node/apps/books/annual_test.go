@@ -237,6 +237,23 @@ func TestFirstOpeningBalanceIsBroughtForward(t *testing.T) {
 	}
 }
 
+func TestCancelledEntryDoesNotBeginTheBook(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"opening", "donation"} {
+		b := treasurytest.New(t).Books
+		mistake := post(kind, "70", "2023-12-31")
+		mistake.Post.Ref = "mistake"
+		reversal := books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: "mistake", Date: "2023-12-31"}}
+		actAll(t, b, account("Capital", "equity", "USD/2"), mistake, reversal)
+		actAll(t, b, post("opening", "500", "2024-01-02"), post("donation", "20", "2024-01-05"))
+
+		lines := annualLines(t, reportOf(t, b, books.ReportQuestion{Kind: books.AnnualReport, Year: "2024"}))
+		if !slices.ContainsFunc(lines, func(l string) bool { return strings.HasPrefix(l, "Brought forward,500.00,") }) {
+			t.Errorf("after a cancelled %s, the report is %q", kind, lines)
+		}
+	}
+}
+
 func TestOpeningBalanceAtAYearsEndIsBroughtIntoTheNext(t *testing.T) {
 	t.Parallel()
 	b := treasurytest.New(t).Books

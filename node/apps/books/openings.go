@@ -118,7 +118,11 @@ func (v *bookView) laterOpenings(end book.Date) (warnings []string) {
 func (v *bookView) firstDayOfFlows(period Days) book.Date {
 	firstOther := endOfDays
 	var openings []book.Date
+	cancelled := v.cancelledOnTheirDate()
 	for i := range v.Transactions() {
+		if cancelled[i] {
+			continue
+		}
 		t := v.Body(i)
 		date := t.Date
 		if date < period.Since {
@@ -146,6 +150,23 @@ func (v *bookView) firstDayOfFlows(period Days) book.Date {
 		}
 	}
 	return first
+}
+
+// cancelledOnTheirDate returns the transactions whose reversal has the same date, and those reversals.
+// Such a pair changes no day's balance.
+func (v *bookView) cancelledOnTheirDate() map[int]bool {
+	cancelled := map[int]bool{}
+	for i := range v.Transactions() {
+		t := v.Body(i)
+		if t.Type != book.Correction {
+			continue
+		}
+		if target, _ := v.FindID(*t.Target); v.Body(target).Date == t.Date {
+			cancelled[i] = true
+			cancelled[target] = true
+		}
+	}
+	return cancelled
 }
 
 // openingsWithin returns a note for each opening balance that is dated within a period, and is not
