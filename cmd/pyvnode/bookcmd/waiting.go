@@ -121,8 +121,9 @@ func fillGuesses(inbox *treasury.Inbox) {
 }
 
 // handleGuesses removes the guesses from the lines of a plan, or else fills them in and warns of them.
+// It also warns of the lines that the plan skips.
 func handleGuesses(a *cli.App, drop bool, groups ...[]treasury.ImportedLine) {
-	guesses := 0
+	var guesses, repeats int
 	for _, lines := range groups {
 		if drop {
 			treasury.DropGuesses(lines)
@@ -130,10 +131,16 @@ func handleGuesses(a *cli.App, drop bool, groups ...[]treasury.ImportedLine) {
 			treasury.FillGuesses(lines)
 		}
 		guesses += treasury.CountGuesses(lines)
+		repeats += treasury.CountPossibleRepeats(lines)
 	}
+
 	if guesses > 0 {
-		a.WarnBesideFile([]string{"the plan guesses the category of " + problem.Plural(guesses, "line", "lines") +
-			", which the console would leave to you; check the rows that say so, or give --no-guesses"})
+		a.WarnBesideFile([]string{"the plan guesses the category or fund of " + problem.Plural(guesses, "line", "lines") +
+			"; check the rows that say so, or give --no-guesses for the console's suggestions"})
+	}
+	if repeats > 0 {
+		a.WarnBesideFile([]string{"the plan skips " + problem.Plural(repeats, "line", "lines") +
+			` that may be in the book already; check the rows that say "skip"`})
 	}
 }
 

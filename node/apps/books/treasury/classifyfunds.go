@@ -183,6 +183,9 @@ func (m fundMentions) only(label string) bool {
 	return !slices.ContainsFunc(m.funds, func(f fundName) bool { return !strings.EqualFold(f.Label, label) })
 }
 
+// contradicts reports whether the line mentions a restricted fund, and any fund but the one with this label.
+func (m fundMentions) contradicts(label string) bool { return m.restricted() && !m.only(label) }
+
 // coveredBy reports whether a rule's pattern has all the mentions too. The user then gave the
 // rule's answer with these words before their eyes.
 func (m fundMentions) coveredBy(r *Rule) bool {

@@ -15,6 +15,7 @@ import (
 const (
 	inexactMatch = "it settles a debt of the same amount, although it is no exact match"
 	namesNoDebt  = "it has the amount of several payees' debts, so it names none and reports guess which it settles"
+	otherFund    = "it settles its payee's debt of the same amount, although it names another fund"
 	otherAmounts = "its payee has open debts of other amounts, but it settles none of them"
 	otherPayees  = "it has the amount of other payees' debts, but settles none of them"
 	similarPayee = "it may pay an open debt that has a similar name, but it settles none"
@@ -25,9 +26,7 @@ const (
 // about it. assumeDebt reports false if the line needs a person's answer.
 func (c *classifier) assumeDebt(l *line, d *decision, fits []*openDebt) bool {
 	o := fits[0]
-	mentions := c.mentions(l)
-	inOtherFund := mentions.restricted() && !mentions.only(o.Fund)
-	if c.in.Review || o.isCredit || l.Kind != bank.KindPayment || inOtherFund {
+	if c.in.Review || o.isCredit || l.Kind != bank.KindPayment || c.mentions(l).contradicts(o.Fund) {
 		return false
 	}
 
@@ -73,19 +72,25 @@ func (c *classifier) guessFor(l *line, d *decision, rules ruleSet) *Answer {
 	}
 
 	before := d.history.before
-	if before == nil || d.why == unknownCampaign || d.isComplete(l.Units) {
+	if before == nil || d.why == unknownCampaign {
 		return nil
 	}
 
-	// The payee's earlier entries disagree, so the line is guessed as a new payee's would be.
+	// Where the payee's earlier entries disagree with each other, or with the account or fund that the
+	// import named, the line is guessed as a new payee's would be.
 	guess := d.Answer
-	if guess.What == "" {
+	isNamedAccount := before.Account != "" && (before.Account == l.Source.From || before.Account == l.Source.To)
+	hasOtherAccount := guess.Account != "" && guess.Account != before.Account
+	if guess.What == "" || (isNamedAccount && hasOtherAccount) {
 		guess.What = before.What
 		guess.Account = before.Account
 		guess.Category = before.Category
 	}
-	guess.Fund = cmp.Or(guess.Fund, before.Fund)
-	if !guess.isComplete(l.Units) {
+	if guess.Fund == "" || l.Source.Fund != "" {
+		guess.Fund = before.Fund
+	}
+
+	if guess.mark() == d.mark() || !guess.isComplete(l.Units) {
 		return nil
 	}
 	return &guess
@@ -160,6 +165,7 @@ func FillGuesses(lines []ImportedLine) {
 			l.Answer = *l.guess
 			l.mark = l.Answer.mark()
 			l.guessed = true
+			l.history.repeats = false
 		}
 	}
 }
@@ -222,10 +228,21 @@ func DropGuesses(lines []ImportedLine) {
 	}
 }
 
-// CountGuesses returns the number of lines that an unedited plan would book with a guessed category.
+// CountGuesses returns the number of lines that an unedited plan would book with a guess.
 func CountGuesses(lines []ImportedLine) (n int) {
 	for i := range lines {
 		if lines[i].isGuess() && lines[i].acceptable() {
+			n++
+		}
+	}
+	return n
+}
+
+// CountPossibleRepeats returns the number of lines that an unedited plan would skip, because they may be in
+// the book already.
+func CountPossibleRepeats(lines []ImportedLine) (n int) {
+	for i := range lines {
+		if l := &lines[i]; l.State == LineWrong && l.Doubt == DoubtDuplicate && l.Answer.What == AsSkipped {
 			n++
 		}
 	}

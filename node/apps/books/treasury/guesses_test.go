@@ -232,3 +232,40 @@ func TestScriptsFollowAnEditedPlan(t *testing.T) {
 		}
 	}
 }
+
+// A script that names a fund or an account must get it, even for a payee who was booked otherwise.
+func TestPlanKeepsWhatTheImportNamed(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.act(books.BookAct{Fund: &books.NewFund{Label: "Steeple", Restricted: true}})
+	y.review("Bank", "Date,Name,Description,Amount\n2025-03-05,Ann Lee,thanks,300\n")
+	earlier := treasury.Answer{What: treasury.AsIncome, Account: "Hire", Fund: "Steeple"}
+	y.decide(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}, Change: earlier})
+
+	in := treasury.Importing{Account: "Bank", From: "Gifts", Review: true}
+	y.file(in, bank.Mapping{}, "Date,Name,Description,Amount\n2025-04-05,Ann Lee,again,15\n")
+	lines := y.inbox().Groups[0].Lines
+	if got := lines[0].Answer; got.Account != "Hire" || got.Fund != "Steeple" {
+		t.Errorf("without guesses, the plan has %+v", got)
+	}
+
+	treasury.FillGuesses(lines)
+	if got := lines[0].Answer; got.What != treasury.AsGift || got.Account != "Gifts" || got.Fund != "General" {
+		t.Errorf("with guesses, the plan has %+v", got)
+	}
+	if n := treasury.CountGuesses(lines); n != 1 {
+		t.Errorf("%d lines count as guessed", n)
+	}
+}
+
+func TestExactMatchWarnsOfAnotherFund(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.act(books.BookAct{Fund: &books.NewFund{Label: "Steeple", Restricted: true}})
+
+	out := y.review("Bank", textHeadings+"2025-03-05,NORTHERN WATER for Steeple,-300\n")
+	if !strings.Contains(fmt.Sprint(out.Warnings), "another fund") {
+		t.Errorf("the warnings are %q", out.Warnings)
+	}
+	y.expectOwed("Dora 80.00, Dora 50.00")
+}

@@ -80,8 +80,7 @@ func (c *classifier) matchDebts(l *line, d *decision, mentions fundMentions) {
 	sameAmount = slices.DeleteFunc(sameAmount, func(o *openDebt) bool {
 		// If both have a name, the names differ. Otherwise the debt would be in payees.
 		isOthers := o.Who != "" && l.Party() != ""
-		inOtherFund := mentions.restricted() && !mentions.only(o.Fund)
-		return !o.isOpenFor(l) || o.available() != l.size() || o.isCredit || isOthers || inOtherFund
+		return !o.isOpenFor(l) || o.available() != l.size() || o.isCredit || isOthers || mentions.contradicts(o.Fund)
 	})
 	if len(sameAmount) > 0 && !isRuled && l.Kind == bank.KindPayment {
 		c.askAboutSameAmount(l, d, sameAmount)
@@ -137,6 +136,9 @@ func (c *classifier) matchPayeesDebts(l *line, d *decision) bool {
 	if o := cmp.Or(c.debts.exact[l], exactMatch(l, d.Who, payees)); o != nil {
 		o.Units = 0
 		*d = decision{Answer: debtAnswer(o.OpenDebt, d.Who), by: ByMatch}
+		if c.mentions(l).contradicts(o.Fund) {
+			d.warning = otherFund
+		}
 		return true
 	}
 	if d.overridesDebts() {

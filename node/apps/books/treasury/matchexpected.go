@@ -232,7 +232,7 @@ func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) 
 			return g
 		case item.proposal != nil:
 			return doubtful
-		case d.What != "" && d.What != item.What && !d.rule.catchesAll(), mentions.restricted() && !mentions.only(item.Fund):
+		case d.What != "" && d.What != item.What && !d.rule.catchesAll(), mentions.contradicts(item.Fund):
 			return unrelated
 		case item.What == AsGift:
 			return gradePledge(item, l, g)
