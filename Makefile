@@ -36,9 +36,9 @@ test: ## run the Go tests of every package, without the long ones
 # Linking the other packages' tests again would add minutes to CI.
 HAVE_LONG_TESTS = $(sort $(dir $(shell grep -rlF --include='*_test.go' 'testing.Short()' .)))
 
-# p2p starts first, because its tests mostly wait.
+# p2p starts first, because its tests mostly wait. SKIP names tests to leave out, as in "TestA|TestB".
 test-long: ## run the long tests: simulations, walkthroughs, demos and exhaustive comparisons
-	tests=$$(scripts/long-tests $(HAVE_LONG_TESTS)) && $(GO_TEST) -run "$$tests" ./p2p $(HAVE_LONG_TESTS)
+	tests=$$(scripts/long-tests $(HAVE_LONG_TESTS)) && $(GO_TEST) -run "$$tests" $(if $(SKIP),-skip '^($(SKIP))$$') ./p2p $(HAVE_LONG_TESTS)
 
 # Shuffling would disable Go's test cache. Three packages are left out, because the cache cannot see which files their
 # child processes read.
