@@ -244,7 +244,7 @@ type Attendee struct {
 	RepresentedBy string `json:"represented_by,omitempty"`
 }
 
-// Attending lists the voter IDs of members who arrive and leave.
+// Attending lists the members who arrive and leave, by voter ID or by their registration's short ID.
 type Attending struct {
 	Meeting string   `json:"meeting"`
 	In      []string `json:"in,omitempty"`

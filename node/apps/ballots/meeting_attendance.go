@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
 )
 
 // Attendees implements [Meetings].
@@ -91,6 +92,8 @@ func (o *OfficeReader) attendees(ctx context.Context, m *sitting) ([]Attendee, e
 // Attend implements [Meetings].
 func (o *Office) Attend(ctx context.Context, a Attending, p problem.Progress) (*MeetingStatus, error) {
 	err := o.asOffice(ctx, a.Meeting, p, func(m *sitting) error {
+		a.In = m.voterIDs(a.In)
+		a.Out = m.voterIDs(a.Out)
 		changes, err := m.staffChanges(&a)
 		if err != nil {
 			return err
@@ -146,6 +149,24 @@ type presence struct {
 	present   bool
 	statement ledger.Hash
 	force     bool // write it even if a proxy hides the member's own state
+}
+
+// voterIDs replaces each short registration ID, as lists of voters show it, with that member's voter ID.
+// Other names stay as they are.
+func (m *sitting) voterIDs(names []string) []string {
+	byName := make(map[string]string, 2*len(m.members))
+	for _, r := range m.members {
+		byName[r.ID.String()[:records.ShortVoter]] = r.VoterID
+	}
+	for _, r := range m.members { // A voter ID wins over a short ID that looks the same.
+		byName[r.VoterID] = r.VoterID
+	}
+
+	ids := make([]string, len(names))
+	for i, name := range names {
+		ids[i] = cmp.Or(byName[name], name)
+	}
+	return ids
 }
 
 // staffChanges validates a request, and returns its changes by voter ID.

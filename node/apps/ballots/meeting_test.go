@@ -331,6 +331,27 @@ func TestRestoredRollAffectsOnlyLaterItems(t *testing.T) {
 	}
 }
 
+// "election voters" shows a registration's short ID in place of a long voter ID.
+func TestCheckInByShortRegistrationID(t *testing.T) {
+	t.Parallel()
+	o := newMortalOffice(t)
+	var short string
+	nodetest.Must(t, o.e.Voters(t.Context(), ballots.VotersQuestion{Ballot: "Meeting", Voter: "v1"}, nil, func(v *ballots.Voter) error {
+		short = v.Reg.String()[:records.ShortVoter]
+		return nil
+	}))
+
+	o.queue(short)
+	if present := o.queue("v1"); present != 1 {
+		t.Errorf("%d are present after one member came under both names", present)
+	}
+
+	o.attend(nil, []string{short})
+	if present := o.queue("v2"); present != 1 {
+		t.Errorf("%d are present after one member left and another came", present)
+	}
+}
+
 func TestLedgerHidesTheOrderOfCheckIns(t *testing.T) {
 	t.Parallel()
 	o := newMortalOffice(t)
