@@ -52,6 +52,11 @@ type Answer struct {
 	// since is the mark of the suggestion that the user saw; see [Answer.Since].
 	since string
 
+	// guessed lists the cells that a plan guessed and nobody edited. replaced is set if an option of the
+	// import has replaced one of them.
+	guessed  guessedCells
+	replaced bool
+
 	// unlinked is set for the payment of a debt that must not be linked to one automatically.
 	unlinked bool
 
@@ -219,7 +224,7 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 		if l.State == LineKnown {
 			continue
 		}
-		date, ref := l.Date.String(), l.bankRef+"/"+l.mark
+		date, ref := l.Date.String(), l.bankRef+"/"+l.mark+l.guessedCells.marks(l.Answer)
 		if l.bankRef == "" { // The line is unreadable. ReadPlan skips a row without a reference.
 			date, ref = "", ""
 		}
@@ -270,15 +275,19 @@ func ReadPlan(in io.Reader) (map[string]Answer, error) {
 	}
 	answers := map[string]Answer{}
 	for _, row := range rows {
-		ref, mark, _ := strings.Cut(row[refHeading], "/")
+		ref, marks, _ := strings.Cut(row[refHeading], "/")
+		mark, cellMarks, _ := strings.Cut(marks, "/")
+		answer := answerIn(row)
+		answer.guessed = uneditedGuesses(answer, cellMarks)
+
 		switch first, split := answers[ref]; {
 		case ref == "":
 		case !split:
-			answers[ref] = answerIn(row).Since(mark)
+			answers[ref] = answer.Since(mark)
 		case len(first.parts()) == MaxParts:
 			return nil, problem.Refuse(problem.ClassBad, "bad-table", "use fewer rows", "the plan splits a line into more than %d parts", MaxParts)
 		default:
-			answers[ref] = first.And(answerIn(row))
+			answers[ref] = first.And(answer)
 		}
 	}
 	return answers, nil

@@ -59,6 +59,9 @@ type decision struct {
 	// guess is the answer that scripts get instead of the suggestion. It may be nil.
 	guess *Answer
 
+	// undecided lists the cells that only a guess can fill. It is set only in a review.
+	undecided guessedCells
+
 	// planned is the answer that an earlier plan gave to a similar line. It may be nil.
 	planned *Answer
 
@@ -320,6 +323,10 @@ func (c *classifier) takeAnswer(l *line, a Answer) decision {
 		}
 	}
 	c.completeAll(l, &d)
+	if slices.ContainsFunc(a.parts(), func(part Answer) bool { return part.replaced }) {
+		d.warning = optionsReplaceGuess
+	}
+
 	isUneditedRow := a.isUnchanged() && a.more == nil
 	if isUneditedRow && (d.why != "" || d.check(l.Units) != "") {
 		return c.decide(l, c.taught)

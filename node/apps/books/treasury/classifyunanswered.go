@@ -52,6 +52,7 @@ func (c *classifier) decide(l *line, rules ruleSet) decision {
 
 	c.askAboutDuplicates(l, &d)
 	if c.in.Review {
+		d.undecided = c.undecidedCells(l, &d)
 		d.planned = c.plannedAnswer(l, &d)
 		c.applyHistory(l, &d)
 		d.guess = c.guessFor(l, &d, rules)

@@ -90,7 +90,8 @@ func (c *classifier) guessFor(l *line, d *decision, rules ruleSet) *Answer {
 		guess.Fund = before.Fund
 	}
 
-	if guess.mark() == d.mark() || !guess.isComplete(l.Units) {
+	// The fund and the account may stay empty, because the command that books the plan can name them.
+	if guess.mark() == d.mark() || guess.check(l.Units) != "" {
 		return nil
 	}
 	return &guess
@@ -161,7 +162,9 @@ func (c *classifier) guessWithoutDebts(l *line, rules ruleSet) *Answer {
 // book their plan unedited.
 func FillGuesses(lines []ImportedLine) {
 	for i := range lines {
-		if l := &lines[i]; l.guess != nil && l.Doubt != DoubtFollows && l.Doubt != DoubtRefused {
+		l := &lines[i]
+		l.guessedCells = l.undecided
+		if l.guess != nil && l.Doubt != DoubtFollows && l.Doubt != DoubtRefused {
 			l.Answer = *l.guess
 			l.mark = l.Answer.mark()
 			l.guessed = true

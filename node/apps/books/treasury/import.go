@@ -145,6 +145,10 @@ type ImportedLine struct {
 	planned *Answer // see [classifier.plannedAnswer]
 	guessed bool    // Answer is the guess.
 
+	// undecided lists the cells that only a guess can fill. [FillGuesses] copies it to guessedCells.
+	undecided    guessedCells
+	guessedCells guessedCells
+
 	history learning
 	assumed bool   // Remark is a warning about an assumption.
 	bankRef string // the line's own reference, even if Ref is that of another entry
@@ -180,6 +184,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	ix.rules.add(options...)
 	m.Review = m.Review || in.Review
 	in.Review = in.Review || in.ForPlan
+	in.Answers = in.answersWithOptions()
 	w := newWriter(ix.newClassifier(account, in, d))
 
 	read, err := w.read(file, m)

@@ -40,6 +40,7 @@ func (l *ImportedLine) record(d *decision) {
 	}
 	l.By = d.by
 	l.history = d.history
+	l.undecided = d.undecided
 	l.Remark = cmp.Or(d.warning, d.remark)
 	l.assumed = d.warning != ""
 	if d.more != nil {

@@ -83,7 +83,7 @@ func (w *writer) judge(a *bankAct, results []books.BatchedAct, incomeWaits bool)
 			a.line.TransferWith = told.Transfer
 		}
 		told.waitForMoney()
-	case tried.breaksTermsOf != "" && told.Fee && told.By != ByPerson:
+	case tried.breaksTermsOf != "" && told.Fee && !w.personChoseFund(told):
 		told.askAboutFee(tried.breaksTermsOf)
 	case tried.lacksMoney() && incomeWaits && w.mayWaitForIncome(told):
 		told.waitForMoney()
@@ -234,6 +234,14 @@ func (l *line) isPayout() bool { return l.Kind == bank.KindTransfer && l.Units <
 func (l *line) paysOut(other *line) bool {
 	isGift := other.Units > 0 && other.Kind != bank.KindHold
 	return other.Date <= l.Date && (isGift || other.Kind == bank.KindFee)
+}
+
+// personChoseFund reports whether a line's fund comes from a person's answer. An unedited row without
+// a fund gets the import's default instead.
+func (w *writer) personChoseFund(told *ImportedLine) bool {
+	answer := w.in.Answers[told.bankRef]
+	getsDefault := answer.isUnchanged() && answer.Fund == ""
+	return told.By == ByPerson && !getsDefault
 }
 
 // askAboutFee makes a fee wait that would break the terms of a fund, and withdraws the suggestion of

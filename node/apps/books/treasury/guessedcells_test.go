@@ -1,0 +1,152 @@
+package treasury_test
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/nodetest"
+)
+
+// newPayerOfShops returns a book in which no fund or spending account is the default. The earlier entries
+// of Pump Works agree with each other, and those of Corner Shop do not.
+func newPayerOfShops(t *testing.T) *importer {
+	y := newDebtor(t)
+	y.act(books.BookAct{Batch: []books.BookAct{
+		{Fund: &books.NewFund{Label: "Youth"}},
+		{Account: &books.NewAccount{Label: "Projects", Class: "spending", Asset: "USD/2"}},
+	}})
+	for _, paid := range [][2]string{{"Pump Works", "pumps"}, {"Corner Shop", "food"}, {"Corner Shop", "tools"}} {
+		y.withPayee(paid[0], books.NewTransaction{Type: "payment", From: "Bank", To: "Projects", Date: "2025-02-01", Amount: "10", Category: paid[1]})
+	}
+	return y
+}
+
+// importWithPlan does what "book import" does with --output or --plan.
+func (y *importer) importWithPlan(in treasury.Importing, statement string) *treasury.ImportedStatement {
+	y.t.Helper()
+	in.BookQuestion = relief
+	in.Account = "Bank"
+	in.ForPlan = true
+	in.AskPerLine = true
+	out, err := y.Import(y.t.Context(), in, strings.NewReader(statement), bank.Mapping{Out: "-"}, &y.deriver, nil)
+	if out == nil {
+		y.t.Fatal(err)
+	}
+	return out
+}
+
+// planOf writes the plan of a statement, applies an edit to its text, and reads it back.
+func (y *importer) planOf(in treasury.Importing, statement string, guess func([]treasury.ImportedLine), edit ...string) map[string]treasury.Answer {
+	y.t.Helper()
+	in.DryRun = true
+	out := y.importWithPlan(in, statement)
+	guess(out.Lines)
+
+	var plan bytes.Buffer
+	nodetest.Must(y.t, out.Plan(&plan))
+	answers, err := treasury.ReadPlan(strings.NewReader(strings.NewReplacer(edit...).Replace(plan.String())))
+	nodetest.Must(y.t, err)
+	return answers
+}
+
+func TestOptionsReplaceAPlansGuesses(t *testing.T) {
+	t.Parallel()
+	options := treasury.Importing{To: "Aid", Fund: "Youth", Category: "misc"}
+
+	for name, c := range map[string]struct {
+		payee            string
+		writing, booking treasury.Importing
+		noGuesses        bool
+		edit             []string
+
+		want  string
+		warns bool
+		rules int
+	}{
+		"no options": {
+			payee: "Pump Works",
+			want:  "payment, Projects, General, pumps",
+		},
+		"options only when booking": {
+			payee:   "Pump Works",
+			booking: options,
+			want:    "payment, Aid, Youth, misc",
+			warns:   true,
+		},
+		"options that agree with the guesses": {
+			payee:   "Pump Works",
+			booking: treasury.Importing{To: "projects", Fund: "general"},
+			want:    "payment, Projects, General, pumps",
+		},
+		"earlier entries that disagree": {
+			payee:   "Corner Shop",
+			booking: options,
+			want:    "payment, Aid, Youth, misc",
+			warns:   true,
+		},
+		"an edited cell": {
+			payee:   "Pump Works",
+			booking: options,
+			edit:    []string{",pumps,", ",pipes,"},
+			want:    "payment, Aid, Youth, pipes",
+			warns:   true,
+			rules:   1,
+		},
+		"other options when writing": {
+			payee:   "Pump Works",
+			writing: treasury.Importing{To: "Projects", Fund: "General", Category: "pumps"},
+			booking: options,
+			want:    "payment, Projects, General, pumps",
+		},
+		"a plan without guesses": {
+			payee:     "Pump Works",
+			noGuesses: true,
+			booking:   options,
+			want:      "payment, Projects, General, pumps",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newPayerOfShops(t)
+			statement := textHeadings + "2025-03-05," + c.payee + ",-45\n"
+			guess := treasury.FillGuesses
+			if c.noGuesses {
+				guess = treasury.DropGuesses
+			}
+
+			c.booking.Answers = y.planOf(c.writing, statement, guess, c.edit...)
+			out := y.importWithPlan(c.booking, statement)
+
+			if l := out.Lines[0]; l.State != treasury.LineBooked || treasury.Summarise(l.Answer) != c.want {
+				t.Errorf("the line is %s as %q, want %q", l.State, treasury.Summarise(l.Answer), c.want)
+			}
+			if warns := strings.Contains(fmt.Sprint(out.Warnings), "replaces"); warns != c.warns {
+				t.Errorf("the warnings are %q", out.Warnings)
+			}
+			rules, err := y.Rules(t.Context(), relief, nil)
+			if err != nil || len(rules.Rules) != c.rules {
+				t.Errorf("the plan taught %+v, and the error is %v", rules, err)
+			}
+		})
+	}
+}
+
+func TestUneditedPlanBooksNoFeeThatBreaksTerms(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.act(books.BookAct{Fund: &books.NewFund{Label: "Alms", Restricted: true, Categories: []string{"poor"}}})
+	y.openFund("Bank", "Alms", "2024-12-31", "100")
+
+	const statement = textHeadings + "2025-03-05,Bank fee,-4.50\n"
+	in := treasury.Importing{Fund: "Alms"}
+	in.Answers = y.planOf(in, statement, treasury.FillGuesses)
+
+	if l := y.importWithPlan(in, statement).Lines[0]; l.State != treasury.LineWrong || !strings.Contains(l.Why, "terms of Alms") {
+		t.Errorf("the fee is %s, because %q", l.State, l.Why)
+	}
+}
