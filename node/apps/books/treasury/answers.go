@@ -277,17 +277,16 @@ func ReadPlan(in io.Reader) (map[string]Answer, error) {
 	for _, row := range rows {
 		ref, marks, _ := strings.Cut(row[refHeading], "/")
 		mark, cellMarks, _ := strings.Cut(marks, "/")
-		answer := answerIn(row)
-		answer.guessed = uneditedGuesses(answer, cellMarks)
-
 		switch first, split := answers[ref]; {
 		case ref == "":
 		case !split:
-			answers[ref] = answer.Since(mark)
+			answer := answerIn(row).Since(mark)
+			answer.guessed = uneditedGuesses(answer, cellMarks)
+			answers[ref] = answer
 		case len(first.parts()) == MaxParts:
 			return nil, problem.Refuse(problem.ClassBad, "bad-table", "use fewer rows", "the plan splits a line into more than %d parts", MaxParts)
 		default:
-			answers[ref] = first.And(answer)
+			answers[ref] = first.And(answerIn(row))
 		}
 	}
 	return answers, nil

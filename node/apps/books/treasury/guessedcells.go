@@ -73,12 +73,10 @@ func (in *Importing) answersWithOptions() map[string]Answer {
 
 	answers := make(map[string]Answer, len(in.Answers))
 	for ref, a := range in.Answers {
-		parts := a.parts()
-		for i := range parts {
-			in.emptyReplacedCells(&parts[i])
+		emptied := a
+		if a.more == nil { // Whoever split a line has chosen all of its cells.
+			in.emptyReplacedCells(&emptied)
 		}
-
-		emptied := parts[0].And(parts[1:]...)
 		if a.isUnchanged() { // An option is no edit, so it must not teach a rule.
 			emptied.since = emptied.mark()
 		}

@@ -150,3 +150,71 @@ func TestUneditedPlanBooksNoFeeThatBreaksTerms(t *testing.T) {
 		t.Errorf("the fee is %s, because %q", l.State, l.Why)
 	}
 }
+
+func TestOptionsLeaveASplitAlone(t *testing.T) {
+	t.Parallel()
+	y := newPayerOfShops(t)
+	const statement = textHeadings + "2025-03-05,Pump Works,-45\n"
+
+	in := treasury.Importing{Fund: "Youth"}
+	in.Answers = y.planOf(treasury.Importing{}, statement, treasury.FillGuesses, ",-45.00,", ",-30.00,")
+	for ref, first := range in.Answers {
+		in.Answers[ref] = first.And(treasury.Answer{What: treasury.AsPayment, Account: "Aid", Fund: "Youth", Amount: "-15.00"})
+	}
+
+	if parts := y.importWithPlan(in, statement).Lines[0].Parts; len(parts) != 2 || parts[0].Fund != "General" {
+		t.Errorf("the parts are %+v", parts)
+	}
+}
+
+// A guess without a fund is still of use, because the command that books the plan can name one.
+func TestPlanKeepsAGuessThatLacksItsFund(t *testing.T) {
+	t.Parallel()
+	y := newPayerOfShops(t)
+	book := func(line string, edit ...string) treasury.Answer {
+		in := treasury.Importing{To: "Aid", Fund: "Youth"}
+		in.Answers = y.planOf(treasury.Importing{}, textHeadings+line, treasury.FillGuesses, edit...)
+		l := y.importWithPlan(in, textHeadings+line).Lines[0]
+		if l.State != treasury.LineBooked {
+			t.Errorf("%s is %s, because %s", line, l.State, l.Why)
+		}
+		return l.Answer
+	}
+
+	book("2025-03-05,Hall Trust,-31", ",payment,,,", ",payment,,Projects,")
+	if got := book("2025-04-05,Hall Trust,-31"); got.Account != "Projects" {
+		t.Errorf("the next plan forgot the edited account, and booked %+v", got)
+	}
+	book("2025-04-06,Northern Water,-15") // less than its bill
+}
+
+// The command that books a plan need not repeat the options with which the plan was written.
+func TestTransferKeepsTheFundOfItsPlan(t *testing.T) {
+	t.Parallel()
+	y := newPayerOfShops(t)
+	y.act(books.BookAct{Account: &books.NewAccount{Label: "Reserve", Class: "holding", Asset: "USD/2"}})
+	y.openFund("Bank", "Youth", "2024-12-31", "500")
+	const statement = textHeadings + "2025-03-05,Transfer to Reserve,-200\n"
+
+	answers := y.planOf(treasury.Importing{Fund: "Youth"}, statement, treasury.FillGuesses)
+	out := y.importWithPlan(treasury.Importing{Answers: answers}, statement)
+
+	if l := out.Lines[0]; l.State != treasury.LineBooked || l.Parts != nil || treasury.Summarise(l.Answer) != "transfer, Reserve, Youth" {
+		t.Errorf("the transfer is %s as %+v", l.State, l.Answer)
+	}
+}
+
+func TestPlanWarnsIfATransferGetsOtherFunds(t *testing.T) {
+	t.Parallel()
+	y := newPayerOfShops(t)
+	y.act(books.BookAct{Account: &books.NewAccount{Label: "Reserve", Class: "holding", Asset: "USD/2"}})
+	y.openFund("Bank", "Youth", "2024-12-31", "500")
+	const statement = textHeadings + "2025-03-05,Transfer to Reserve,-200\n"
+
+	answers := y.planOf(treasury.Importing{}, statement, treasury.FillGuesses)
+	out := y.importWithPlan(treasury.Importing{Fund: "Youth", Answers: answers}, statement)
+
+	if !strings.Contains(fmt.Sprint(out.Warnings), "differ from those in the plan") {
+		t.Errorf("the warnings are %q", out.Warnings)
+	}
+}

@@ -55,7 +55,8 @@ func (c *classifier) assumeNoDebt(l *line, d *decision, debts []*openDebt, quest
 	d.mayPayNoDebt = true
 }
 
-// guessFor returns the answer that scripts get instead of a waiting line's suggestion, or nil.
+// guessFor returns the answer that scripts get instead of a waiting line's suggestion, or nil. A guess may
+// lack its fund or account, because the command that books a plan can name them.
 func (c *classifier) guessFor(l *line, d *decision, rules ruleSet) *Answer {
 	if d.doubt == DoubtSettles && (d.mayPayNoDebt || c.ruleOutweighsDebts(l, d.debts)) {
 		return c.guessWithoutDebts(l, rules)
@@ -90,7 +91,6 @@ func (c *classifier) guessFor(l *line, d *decision, rules ruleSet) *Answer {
 		guess.Fund = before.Fund
 	}
 
-	// The fund and the account may stay empty, because the command that books the plan can name them.
 	if guess.mark() == d.mark() || guess.check(l.Units) != "" {
 		return nil
 	}
@@ -113,7 +113,7 @@ func (c *classifier) plannedAnswer(l *line, d *decision) *Answer {
 		ruled.Fund = d.Fund
 	}
 	c.complete(l, &ruled.Answer, d.doubt != DoubtFund)
-	if !ruled.isComplete(l.Units) {
+	if ruled.check(l.Units) != "" {
 		return nil
 	}
 	return new(ruled.Answer)
@@ -152,7 +152,7 @@ func (c *classifier) guessWithoutDebts(l *line, rules ruleSet) *Answer {
 	isPlain := slices.Contains([]string{AsGift, AsIncome, AsPayment, AsFee, AsOwed}, guess.What)
 	// Such a line was offered debts only because of the approved payment that it may be.
 	isApproved := d.doubt == DoubtApproved && len(c.debts.ofPayee(l, d.Who)) == 0
-	if (d.doubt != "" && !isApproved) || !isPlain || !guess.isComplete(l.Units) {
+	if (d.doubt != "" && !isApproved) || !isPlain || guess.check(l.Units) != "" {
 		return nil
 	}
 	return new(*guess)
@@ -184,11 +184,12 @@ func (l *ImportedLine) inGroup() *ImportedLine {
 // FillGuess makes a group acceptable if it is a single line with a guess. Only a line that is asked
 // about debts needs that, because other groups ignore their payees' earlier entries.
 func (g *InboxGroup) FillGuess() {
-	if g.Doubt != DoubtSettles || g.Lines[0].guess == nil {
+	first := &g.Lines[0]
+	if g.Doubt != DoubtSettles || first.guess == nil || !first.guess.isComplete(first.Units) {
 		return
 	}
 	FillGuesses(g.Lines)
-	g.Suggestion = g.Lines[0].Answer.general()
+	g.Suggestion = first.Answer.general()
 	g.Acceptable = true
 }
 
