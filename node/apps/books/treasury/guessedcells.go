@@ -1,10 +1,6 @@
 package treasury
 
-import (
-	"crypto/sha256"
-	"encoding/hex"
-	"strings"
-)
+import "strings"
 
 // A script may write a plan without naming accounts, a fund or a category, and name them only when it books
 // the plan. A plan with guesses has filled in those cells by then. It therefore marks them in the row's
@@ -60,12 +56,11 @@ func cellMark(text string) string {
 	if text == "" {
 		return ""
 	}
-	sum := sha256.Sum256([]byte(text))
-	return hex.EncodeToString(sum[:4])
+	return shortHash(text)[:8]
 }
 
-// answersWithOptions returns the import's answers, with each guessed cell emptied for which the import names
-// something else. [classifier.complete] later fills those cells from the options.
+// answersWithOptions returns the import's answers. It empties each guessed cell that differs from the
+// import's option for it, so that [classifier.complete] fills the cell from that option.
 func (in *Importing) answersWithOptions() map[string]Answer {
 	if len(in.Answers) == 0 {
 		return in.Answers
@@ -74,7 +69,7 @@ func (in *Importing) answersWithOptions() map[string]Answer {
 	answers := make(map[string]Answer, len(in.Answers))
 	for ref, a := range in.Answers {
 		emptied := a
-		if a.more == nil { // Whoever split a line has chosen all of its cells.
+		if a.more == nil { // Options never replace the cells of a split line.
 			in.emptyReplacedCells(&emptied)
 		}
 		if a.isUnchanged() { // An option is no edit, so it must not teach a rule.
