@@ -33,8 +33,8 @@ payments just below the approval limit, overdue payouts, payments and budgets no
 takeover of the book.
 
 It also finds opening balances that are doubled or need correcting, and entries that the bank dates in an earlier year.
-On the treasurer's node, it lists waiting statement lines, entries
-that may be booked twice, and imported closing balances that the book does not reach. Reports show the warnings
+On the treasurer's node, it lists waiting statement lines, entries that may be booked twice or were booked on a guess,
+and imported closing balances that the book does not reach. Reports show the warnings
 of their own period.
 
 It names the payments that settle somebody else's debt, a later one, or none. Confirm or change each with "pyvnode book
@@ -80,6 +80,12 @@ amend --settles". To compare private names, give the vault's key file or passphr
 		}
 		if len(c.DebtPayments) > 0 {
 			rows = append(rows, [2]string{"next", `confirm or change a payment's debt with "pyvnode book amend BOOK REFERENCE --settles DEBT"`})
+		}
+		isUnused := func(p books.BookProposal) bool {
+			return p.State == books.ProposalApproved && p.Type != "" && !p.SetAside
+		}
+		if slices.ContainsFunc(c.Proposed, isUnused) {
+			rows = append(rows, [2]string{"next", `if an approval will not be used, run "pyvnode book set-aside BOOK PROPOSAL"`})
 		}
 		return terminal.Pairs(w, slices.Concat(rows, explainRows(c.BookCheck), reconciliationRows(c.YearEnds), cli.NotCheckedRows(c.NotChecked))...)
 	})

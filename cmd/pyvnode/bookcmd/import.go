@@ -49,16 +49,13 @@ func newBookImportCmd(a *cli.App) *cobra.Command {
 		Long: `Books the lines of a bank statement in the format ` + bank.Formats + `. The book gets the amount
 and date; the bank's other details stay in this node's vault.
 
-With --review, a line is booked only by your answer, a rule or an exact match. The others wait; see "pyvnode book inbox"
-and "pyvnode book rules". Without it, other incoming money becomes gifts and other outgoing money payments, and a line
-is matched with an entry or pledge by its amount alone. Warnings give the number and total of those lines. A line whose
-type, name or fund contradicts this still waits, and so does one that pays several bills, or is dated before its bill.
-The exit code is then 4. A line that seems to pay one earlier bill is booked against that bill's account, with a warning.
+Give --review. A line is then booked only by your answer, a rule or an exact match. The others wait, and the exit code
+is 4. Answer them in the console, or with "pyvnode book inbox --output FILE --no-guesses" and then --plan. In the plan,
+edit each line's type (` + strings.Join(treasury.LineKinds, ", ") + `),
+name, other account, fund, category and settled item. To split a line, copy its row and change the amounts.
 
-To decide line by line, write a plan with --dry-run --output. In a spreadsheet, edit each line's type (` + strings.Join(treasury.LineKinds, ", ") + `), name, other account, fund, category and settled item. To split a line, copy its row and
-change the amounts. Then book it with --plan. A plan has the same suggestions as the console, which come from the book's
-entries. It also fills in doubtful rows with a guess, unless you give --no-guesses. Its edited rows become rules for
-later imports without --review.
+Without --review, other incoming money becomes gifts and other outgoing money payments, with a warning. That, and the
+plans that this command writes with --dry-run --output, are described in "pyvnode help older-imports".
 
 Files may overlap, even with different wording: each movement at the bank is booked once. If the files cannot tell one
 payment from two, the inbox asks. Rerunning the command resumes an interrupted import.
@@ -77,9 +74,7 @@ The flags that you choose are saved for the account. Put your own profiles in
 --map names a column as one of: ` + bank.ColumnNames() + `. Ignored columns are never stored.
 --type gives a row type one of the kinds: ` + strings.Join(bank.Kinds, ", ") + `.`,
 		Example: `  pyvnode book import "Relief fund" december.csv --account Bank --review
-  pyvnode book import "Relief fund" december.csv --account Bank --fund General --dry-run --output plan.csv --no-guesses
-  pyvnode book import "Relief fund" december.csv --account Bank --plan plan.csv
-  pyvnode book import "Relief fund" december.csv --account Bank --fund General --map "Wert=amount" --dates day-first`,
+  pyvnode book import "Relief fund" december.csv --account Bank --review --map "Wert=amount" --dates day-first`,
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -27,17 +27,19 @@ func newBookInboxCmd(a *cli.App) *cobra.Command {
 		Long: `Lists incoming payments from other books, and gifts recorded by PyvServer clients. They affect no
 balance until you accept or adopt them, which is possible once enough cosigners have vouched for them.
 
-With --lines or the vault's key, it lists the waiting lines of bank statements instead, grouped by suggestion. Book a
-group with --accept. To see the bank's text, or to answer or split single lines, write a plan with --output, edit it,
-and book it with --plan. With --no-guesses, the plan is filled in exactly as the console is. Lines that a rule or an
-exact match now decides are booked with any answer, but a line for an approved payment needs its own answer.
+With --lines or the vault's key, it lists the waiting lines of bank statements instead. To answer them, write a plan
+with --output and --no-guesses, edit it in a spreadsheet, and book it with --plan. Each row is booked as written, or
+waits with a reason. Lines that a rule or an exact match now decides are booked with any answer, but a line for an
+approved payment needs its own answer.
 
-The list also has entries that may be booked twice, imported balances that the book does not reach, opening
-balances to add or correct, and entries that the bank dates in an earlier year. --accept confirms those too.`,
+The list also has entries that may be booked twice or were booked on a guess, imported balances that the book does not
+reach, opening balances to add or correct, and entries that the bank dates in an earlier year. --accept confirms those.
+
+For plans with guesses, and for booking a group of lines with --accept, see "pyvnode help older-imports".`,
 		Example: `  pyvnode book inbox "Relief fund"
   pyvnode book inbox "Relief fund" --lines
   pyvnode book inbox "Relief fund" --output plan.csv --no-guesses
-  pyvnode book inbox "Relief fund" --accept 5d41402a --fund Zakat --always '*zakat*'`,
+  pyvnode book inbox "Relief fund" --plan plan.csv`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 	}
 	cmd = newBookList(a, cmd, func(ctx context.Context, b books.Books, args []string, p problem.Progress) ([]books.BookIncoming, error) {

@@ -92,6 +92,9 @@ func proposalTable(names bool) cli.Table[treasury.Proposal] {
 			if p.Yours {
 				state = "waits for you"
 			}
+			if p.SetAside {
+				state = "set aside"
+			}
 			if names && p.Recipient != "" {
 				what = strings.Replace(what, p.Recipient, cmp.Or(p.Payee, "not available here"), 1)
 			}

@@ -107,7 +107,7 @@ func (f *waitingFlags) run(ctx context.Context, a *cli.App) (err error) {
 	})
 }
 
-const aboutNoGuesses = "with --output: leave new payees and other doubtful rows empty, as the console does"
+const aboutNoGuesses = "with --output: write the rows of the console's register, which are booked exactly as written"
 
 func errNoGuessesAlone() error {
 	return terminal.UsageError("--no-guesses requires --output", "it applies when the plan is written")
@@ -227,6 +227,10 @@ func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
 			[2]string{"why", "it may be the same payment as " + e.Like},
 			[2]string{"suggestion", "--accept cancels the entry, and --reject keeps both"}))
 	}
+	for i := range inbox.Guesses {
+		_, failed := fmt.Fprintln(w)
+		err = errors.Join(err, failed, terminal.Pairs(w, guessRows(&inbox.Guesses[i])...))
+	}
 	for _, g := range inbox.Groups {
 		lines := fmt.Sprintf("%d in %s from %v, %s %s in all", len(g.Lines), g.Account, g.Lines[0].Date, g.Total, g.Asset.Name())
 		suggestion := treasury.Summarise(g.Suggestion)
@@ -255,4 +259,18 @@ func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
 		err = errors.Join(err, failed, terminal.Pairs(w, pairs...))
 	}
 	return err
+}
+
+// guessRows describes a guess, and says how to end it.
+func guessRows(g *treasury.Guess) [][2]string {
+	rows := [][2]string{{"group", g.ID}, {"guess", "in " + g.Account + ": " + g.Why}}
+	for _, e := range g.Entries {
+		rows = append(rows, [2]string{"entry", e.Ref + ", " + e.Text})
+	}
+
+	next := `correct any wrong entry with "pyvnode book amend", and confirm the rest with --accept`
+	if g.Matched {
+		next = "--accept confirms that the line is this entry, and --reject returns the line to the inbox"
+	}
+	return append(rows, [2]string{"next", next})
 }

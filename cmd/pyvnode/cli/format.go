@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
@@ -122,6 +123,8 @@ func BookCheckRows(c *books.BookCheck) [][2]string {
 	case len(rows) > 2:
 	case len(c.NotChecked) > 0:
 		rows = append(rows, [2]string{"found", "nothing so far, but the check is incomplete"})
+	case slices.ContainsFunc(c.Shortfalls, func(s books.Shortfall) bool { return s.Until == 0 && !s.Verified }):
+		rows = append(rows, [2]string{"found", "nothing new, but an explained shortfall continues"})
 	default:
 		rows = append(rows, [2]string{"found", "nothing needs attention"})
 	}

@@ -63,6 +63,11 @@ func (v *bookView) allocation(plan *BookActed, n *NewAllocation) (*book.Allocati
 		note.Debts = append(note.Debts, debt)
 	}
 
+	if excess := v.excessOver(&payment, note.Debts); excess > 0 {
+		plan.Warnings = append(plan.Warnings, fmt.Sprintf("less is owed for %s than entry %s pays, so %s will be listed as an overpayment",
+			listRefs(refs), payment.Ref, v.money(v.asset(paid[0].Account), excess)))
+	}
+
 	plan.Ref = payment.Ref
 	plan.What = "entry " + payment.Ref + " settles no debt, and stays its payee's credit"
 	if refs != nil {
@@ -73,6 +78,28 @@ func (v *bookView) allocation(plan *BookActed, n *NewAllocation) (*book.Allocati
 			fmt.Sprintf("the book is closed until %s, so reports that end by then do not change", v.words.Day(v.Sealed())))
 	}
 	return note, nil
+}
+
+// excessOver returns the amount by which a payment exceeds what other payments have left of some debts.
+func (v *bookView) excessOver(payment *book.Posted, debts []record.ContentID) (excess int64) {
+	if len(debts) == 0 {
+		return 0
+	}
+	payments := slices.DeleteFunc(report.Payments(v.Book, endOfDays), func(p report.Payment) bool {
+		return v.Body(p.Transaction).Ref == payment.Ref
+	})
+	unpaid := v.unpaidByLinks(payments)
+
+	excess = -v.debtChange(payment.Transaction)
+	for _, id := range debts {
+		debt, _ := v.FindID(id)
+		rest, isMatched := unpaid[debt]
+		if !isMatched {
+			rest = v.debtChange(v.Body(debt))
+		}
+		excess -= rest
+	}
+	return excess
 }
 
 // debtFor returns the ID of the debt with a reference, if a payment in some account and fund can settle it.
@@ -209,7 +236,7 @@ func ChooseDebt(open []ReportLine, class book.Class, payee string, day book.Date
 	for i := range open {
 		open[i].Who = Creditor(&open[i])
 	}
-	mayBePayees := func(o ReportLine) bool { return !DifferentPayees(o.Who, payee) || shareWord(o.Who, payee) }
+	mayBePayees := func(o ReportLine) bool { return !DifferentPayees(o.Who, payee) || ShareWord(o.Who, payee) }
 	if class != book.Payable && len(payeeWords(payee)) > 0 && !slices.ContainsFunc(open, mayBePayees) {
 		return NoDebt
 	}

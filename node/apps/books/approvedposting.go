@@ -28,11 +28,11 @@ func proposalOf(t *book.Transaction) *book.Proposal {
 }
 
 // proposalsFor returns the waiting and approved proposals that have a transaction's type, postings
-// and target, and that replace the same entry.
+// and target, and that replace the same entry. It omits those that are set aside.
 func (v *bookView) proposalsFor(t *book.Transaction) []book.Proposed {
 	return slices.DeleteFunc(v.Proposals(), func(p book.Proposed) bool {
 		same := p.Type == t.Type && slices.Equal(p.Moves, t.Moves) && sameID(p.Target, t.Target) && sameID(p.Replaces, t.Replaces)
-		return !same || p.Used || p.Rejection != nil
+		return !same || p.Used || p.Rejection != nil || v.explanations()[approvalFinding(p.ID)] != ""
 	})
 }
 
@@ -216,12 +216,14 @@ func (v *bookView) applyApproval(plan *BookActed, t *book.Transaction, p *book.P
 	return nil
 }
 
-const debtsStayOpen = "If this payment is for them, have it approved under the name that is on them. " +
-	"Then import the bank statement with the review option, or in the console, and choose the debts. " +
-	"Booked in any other way, it may count as new spending while the debts stay open"
+const debtsStayOpen = "If this payment is for one of them, even for a part, propose it as settling that debt. " +
+	"If it is for several, import the bank statement with a review, and choose the debts there. " +
+	"Booked in any other way, it counts as new spending while the debts stay open"
 
-// PayeeHasDebts is the warning about new spending whose payee has open debts.
-const PayeeHasDebts = "its payee has open debts. " + debtsStayOpen
+// PayeeHasDebts returns the warning about new spending whose payee has open debts with some references.
+func PayeeHasDebts(refs []string) string {
+	return "its payee has open debts: " + listRefs(refs) + ". " + debtsStayOpen
+}
 
 // openDebtWarnings warns if an approved payment is new spending, and its payee has open debts. The
 // book cannot compare private names, so it also warns of any debt that may be the payee's.
@@ -230,6 +232,7 @@ func (v *bookView) openDebtWarnings(t *book.Transaction) (warnings []string) {
 		return nil
 	}
 
+	var payees []string
 	for _, debt := range v.owedLines(endOfDays) {
 		isPayable := debt.What == string(report.Owes) && debt.Units > 0
 		switch {
@@ -237,8 +240,11 @@ func (v *bookView) openDebtWarnings(t *book.Transaction) (warnings []string) {
 		case !isPublicName(debt.Who) || !isPublicName(t.Recipient):
 			warnings = []string{"the book has open debts, which may be its payee's. " + debtsStayOpen}
 		case !DifferentPayees(debt.Who, t.Recipient):
-			return []string{PayeeHasDebts}
+			payees = append(payees, debt.Ref)
 		}
+	}
+	if payees != nil {
+		return []string{PayeeHasDebts(payees)}
 	}
 	return warnings
 }

@@ -179,10 +179,12 @@ func TestApprovalDoesNotHideOpenBills(t *testing.T) {
 		review bool
 		waits  bool
 	}{
-		"their sum, in a review":      {"95", true, true},
-		"their sum, in a script":      {"95", false, true},
-		"another amount, in a review": {"99", true, true},
-		"another amount, in a script": {"99", false, false},
+		"their sum, in a review":     {"95", true, true},
+		"their sum, in a script":     {"95", false, true},
+		"a part, in a review":        {"90", true, true},
+		"a part, in a script":        {"90", false, false},
+		"more than all, in a review": {"99", true, false},
+		"more than all, in a script": {"99", false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -15,7 +15,7 @@ type BookCheck struct {
 	Doubtful   []string        `json:"doubtful"`   // references of transactions that accept payments which are no longer valid
 	NearLimit  []string        `json:"near_limit"` // descriptions of payments just below the approval threshold, per recipient
 	Proposals  []string        `json:"proposals"`  // descriptions of pending proposals
-	// Proposed has the proposals that Proposals describes as text.
+	// Proposed has the proposals that Proposals describes as text, and those that are set aside.
 	Proposed   []BookProposal `json:"proposed"`
 	Successors []string       `json:"successors"`        // books that continue this one; more than one is an alarm
 	Motions    []CitedMotion  `json:"motions,omitempty"` // the motions that payments, proposals and budgets cite

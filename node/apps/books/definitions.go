@@ -94,6 +94,8 @@ func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 		return v.allocation(plan, a.Allocate)
 	case a.Adopted != nil:
 		return v.adoption(plan, a.Adopted)
+	case a.SetAside != nil:
+		return v.setAside(plan, a.SetAside)
 	case a.Explain != nil:
 		return explanation(plan, a.Explain)
 	case a.Attach != nil:

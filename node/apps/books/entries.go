@@ -53,6 +53,10 @@ type BookTransaction struct {
 	// Cleared has the clearing dates that were noted for it, by account. An empty date means that it
 	// has not cleared.
 	Cleared map[record.ContentID]book.Date `json:"cleared,omitempty"`
+	// Allocated is set if a note has confirmed or changed the debts that it settles. SettledFirst is then
+	// the debt that it named when it was written, if any.
+	Allocated    bool   `json:"allocated,omitempty"`
+	SettledFirst string `json:"settled_first,omitempty"`
 	// Motion is the vote that a payment cites. [BookCheck] says whether it holds.
 	Motion *book.Citation `json:"motion,omitempty"`
 	Payout *PayoutStatus  `json:"payout,omitempty"` // as in a [BookTrace], if requested

@@ -53,6 +53,7 @@ const entryKinds = `"create": {"title": "Other"}
 "organisation": {"legal_name": "Relief Trust"}
 "clear": {"account": "Bank", "of": "P1"}
 "opening": {"account": "Bank", "fund": "Wells", "amount": "500"}
+"set_aside": {"proposal": "APPROVED"}
 "allocate": {"ref": "R1", "debts": ["B1"]}
 "attach": {"of": "P1", "commits": ["PLEDGE"]}
 "correct": {"ref": "P1", "amount": "6"}

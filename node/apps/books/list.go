@@ -69,8 +69,13 @@ func (v *bookView) toTransaction(number int, t *book.Posted) BookTransaction {
 		out.Refunded = append(out.Refunded, BalanceOf(r.Asset, r.Units))
 	}
 	out.Target = v.refOf(t.Target)
-	if debts := v.clearing().LinkOf(number, endOfDays).Debts; debts != nil {
-		out.Settles = v.Body(debts[0]).Ref
+	link := v.clearing().LinkOf(number, endOfDays)
+	if link.Debts != nil {
+		out.Settles = v.Body(link.Debts[0]).Ref
+	}
+	if link.Confirmed {
+		out.Allocated = true
+		out.SettledFirst = v.refOf(t.Settles)
 	}
 	return out
 }
@@ -181,7 +186,9 @@ func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p prob
 		}
 		out.Proposed = v.proposals(own)
 		for i := range out.Proposed {
-			out.Proposals = append(out.Proposals, out.Proposed[i].inOneLine())
+			if p := &out.Proposed[i]; !p.SetAside {
+				out.Proposals = append(out.Proposals, p.inOneLine())
+			}
 		}
 		for _, id := range v.Successors() {
 			out.Successors = append(out.Successors, id.String())

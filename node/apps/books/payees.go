@@ -78,7 +78,8 @@ func DifferentPayees(a, b string) bool {
 	return areReadable && !samePayee(a, b) && !StartsName(a, b) && !StartsName(b, a)
 }
 
-func shareWord(a, b string) bool {
+// ShareWord reports whether two names have a word in common, apart from words such as "Ltd".
+func ShareWord(a, b string) bool {
 	words := payeeWords(b)
 	return slices.ContainsFunc(payeeWords(a), func(word string) bool { return slices.Contains(words, word) })
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
@@ -33,6 +34,9 @@ type BookProposal struct {
 	// balances brought forward from an earlier network.
 	Opening bool `json:"opening,omitempty"`
 
+	// SetAside means that the proposal is approved, but that the treasurer does not intend to book it.
+	SetAside bool `json:"set_aside,omitempty"`
+
 	// Settles is the reference of the entry that recorded the debt which the proposal pays.
 	Settles string `json:"settles,omitempty"`
 	// RecipientOfDebt means that the proposal names no recipient, and Recipient is that of its debt.
@@ -58,6 +62,7 @@ const (
 // proposals returns the proposals that have not been booked, from the viewpoint of the node own.
 func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 	all, def := []BookProposal{}, v.Definition()
+	explanations := sync.OnceValue(v.explanations)
 	for _, p := range v.Proposals() {
 		if p.Used {
 			continue
@@ -74,6 +79,7 @@ func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 		switch {
 		case p.Approval != nil:
 			one.State, one.Approvals = ProposalApproved, 1
+			one.SetAside = explanations()[approvalFinding(p.ID)] != ""
 		case p.Rejection != nil:
 			one.State, one.Reason = ProposalRejected, p.Rejection.Reason
 		default:

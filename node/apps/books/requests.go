@@ -28,6 +28,8 @@ type BookAct struct {
 	Propose *NewTransaction `json:"propose,omitempty"`
 	Approve string          `json:"approve,omitempty"` // the proposal to approve
 	Reject  *NewRejection   `json:"reject,omitempty"`
+	// SetAside takes an unused approval off the treasurer's list. The approval stays valid in the ledger.
+	SetAside *NewRejection `json:"set_aside,omitempty"`
 	// Continue takes over a book that another node has written so far.
 	Continue  *Continuing   `json:"continue,omitempty"`
 	Upgrade   bool          `json:"upgrade,omitempty"` // continue the book under the newest rules
@@ -89,13 +91,13 @@ func (a *BookAct) kind() string {
 		return book.KindRejection
 	case a.Template != nil || a.Plan != nil || a.Rate != nil || a.Booking != nil || a.Cancel != "" || a.Forward != nil || a.Compared || a.Attach != nil ||
 		a.YearStart != "" || a.Cite != nil || a.Payout != nil || a.Organisation != nil || a.Clear != nil || a.Allocate != nil ||
-		a.Adopted != nil || a.Explain != nil:
+		a.Adopted != nil || a.Explain != nil || a.SetAside != nil:
 		return book.KindNote
 	}
 	return book.Kind
 }
 
-// NewRejection rejects a proposal.
+// NewRejection rejects a proposal, or sets its approval aside.
 type NewRejection struct {
 	Proposal string `json:"proposal"`
 	Reason   string `json:"reason,omitempty"` // permanently public

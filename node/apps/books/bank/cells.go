@@ -53,6 +53,17 @@ func parse(text string) (a amount, ok bool) {
 	return a, a.number != "" || len(a.words) == 0 || strings.Contains(beside, "-") // A dash means no amount.
 }
 
+// CutSign returns an amount without its sign and its currency symbol, and reports whether it is negative. A
+// spreadsheet may add a symbol, and write a negative amount in brackets. The name of a currency is kept, so
+// that the caller can check it.
+func CutSign(text string) (number string, negative bool) {
+	hasLetters := strings.ContainsFunc(text, unicode.IsLetter)
+	if a, ok := parse(text); ok && !hasLetters {
+		return a.number, a.negative
+	}
+	return strings.CutPrefix(text, "-")
+}
+
 var scientific = sheet.Pattern(`^(-?)(\d)([.,])(\d+)[eE]\+(\d\d)$`)
 
 // parseScientific parses an amount such as 4.500E+01. It rejects one whose digits end before the cents,

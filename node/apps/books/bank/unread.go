@@ -70,6 +70,9 @@ func (r *parser) findDoubts() {
 	}
 }
 
+// serialHeadings name a column that numbers the rows or the cheques.
+var serialHeadings = onceKeys("number,no,nr,nummer,numéro,cheque number,check number")
+
 var refundWords = onceKeys("refund,refunds,refunded,chargeback,disputed,erstattet,remboursé,reembolsado")
 
 // headingSuggests reports whether one word of a column's heading has one of the meanings.
@@ -158,6 +161,8 @@ func (r *parser) doubtAmounts(rows []*row, column int) doubt {
 	case alone != 0 && (money || part+larger == 0):
 		return doubt{roles: append(slices.DeleteFunc([]Column{Out, In}, r.has), Amount, Fee, Refunded), line: alone}
 	case !money && larger > 0: // Plain numbers above the amount are not a part of it.
+		return doubt{}
+	case !money && serialHeadings()[key(r.headings[column])]:
 		return doubt{}
 	case r.profile.Name != "" && !mayHoldDeduction:
 		return doubt{}

@@ -84,7 +84,7 @@ func waitingFor(ctx context.Context, k *books.Local, b *books.ListedBook, gifts 
 
 	for _, proposal := range b.Proposals {
 		switch {
-		case proposal.Opening || proposal.State == books.ProposalRejected:
+		case proposal.Opening || proposal.SetAside || proposal.State == books.ProposalRejected:
 			// A rejected proposal is listed too, because its approver could still approve it.
 			add(change.Notice, "in the book %q, a proposal lapses with the change: %s", b.Title, proposal.What)
 		default:

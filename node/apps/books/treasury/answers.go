@@ -1,17 +1,10 @@
 package treasury
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
-	"io"
 	"slices"
-	"strconv"
 	"strings"
-
-	"pyvnode/node/apps/books"
-	"pyvnode/node/base/problem"
-	"pyvnode/node/base/text/sheet"
 )
 
 // Classifications of a bank statement line.
@@ -52,10 +45,12 @@ type Answer struct {
 	// since is the mark of the suggestion that the user saw; see [Answer.Since].
 	since string
 
-	// guessed lists the cells that a plan guessed and nobody edited. replaced is set if an option of the
-	// import has replaced one of them.
-	guessed  guessedCells
-	replaced bool
+	// seen is set for a row that is to be booked exactly as written. It lists what was shown for the
+	// row's line; see [seenList]. Other answers go through the adapter.
+	seen seenList
+
+	// guessed lists the cells that a plan of release 0.8.0 guessed, and nobody edited.
+	guessed guessedCells
 
 	// unlinked is set for the payment of a debt that must not be linked to one automatically.
 	unlinked bool
@@ -101,52 +96,6 @@ func (a Answer) Since(mark string) Answer {
 // isUnchanged reports whether the answer equals the proposed one, in which case there is no rule to
 // learn.
 func (a *Answer) isUnchanged() bool { return a.since == a.mark() }
-
-// acceptsTransfer reports whether the answer is an unchanged suggestion of a transfer.
-func (a *Answer) acceptsTransfer() bool { return a.What == AsTransfer && a.isUnchanged() }
-
-// followsOthers reports whether the answer is an unchanged suggestion that depends on other lines. A fee
-// has the fund of its gift, for example, and a payout is split by the funds of all gifts.
-func (a *Answer) followsOthers(l *line) bool {
-	if l.followsPayment() {
-		return a.What != AsSkipped && a.isUnchanged()
-	}
-	return a.acceptsTransfer()
-}
-
-// inferKind fills in What where an answer's part lacks it. A part that names a debt settles it, even if
-// it is called a payment or income, and money out with a category is a payment.
-func (c *classifier) inferKind(l *line, a Answer) Answer {
-	parts := a.parts()
-	for i := range parts {
-		switch part := &parts[i]; {
-		case c.misnamesDebtPayment(l, *part):
-			part.What = AsOwed
-			part.Category = ""
-		case part.What != "":
-		case part.Settles != "":
-			part.What = AsOwed
-		case part.Category != "" && l.Units < 0:
-			part.What = AsPayment
-		}
-	}
-	return parts[0].And(parts[1:]...)
-}
-
-// misnamesDebtPayment reports whether an answer is a payment, a gift or income, although what it settles
-// is an open debt, and neither an approval nor a promise.
-func (c *classifier) misnamesDebtPayment(l *line, a Answer) bool {
-	if a.Settles == "" || !slices.Contains([]string{AsPayment, AsGift, AsIncome}, a.What) {
-		return false
-	}
-	isPromise := func(p books.OpenPromise) bool { return books.Names(a.Settles, p.ID, "") }
-	if c.approvedNamed(a.Settles) != nil || slices.ContainsFunc(c.balance.Promises, isPromise) {
-		return false
-	}
-	a.What = AsOwed
-	debt := c.debts.named(a)
-	return debt != nil && debt.incoming == (l.Units > 0)
-}
 
 // isComplete reports whether the answer can be booked for a line with the given amount.
 func (a Answer) isComplete(units int64) bool {
@@ -206,92 +155,6 @@ func (l *ImportedLine) BankRef() string { return l.bankRef }
 // Mark returns a hash of the answer proposed for the line. See [Answer.Since].
 func (l *ImportedLine) Mark() string { return l.mark }
 
-const (
-	refHeading  = "reference"
-	saysHeading = "bank says"
-)
-
-// Plan writes the lines that are not yet in the book as a table, with their proposed
-// classifications, and the unreadable lines with their causes. The user edits it in a spreadsheet,
-// and [ReadPlan] reads it back. The table contains personal data from the bank.
-func (s *ImportedStatement) Plan(to io.Writer) error {
-	w, err := sheet.New(to, slices.Concat([]string{"line", "date", "amount", saysHeading}, answerHeadings, []string{"note", refHeading})...)
-	if err != nil {
-		return err
-	}
-	for i := range s.Lines {
-		l := &s.Lines[i]
-		if l.State == LineKnown {
-			continue
-		}
-		date, ref := l.Date.String(), l.bankRef+"/"+l.mark+l.guessedCells.marks(l.Answer)
-		if l.bankRef == "" { // The line is unreadable. ReadPlan skips a row without a reference.
-			date, ref = "", ""
-		}
-		note := l.planNote()
-		for _, part := range l.Answer.parts() {
-			fromBank := []string{strconv.Itoa(l.Line), date, cmp.Or(part.Amount, l.Amount), l.Said}
-			row := slices.Concat(fromBank, valuesOf(part.fields()), []string{note, ref})
-			if err := w.Row(row...); err != nil {
-				return err
-			}
-		}
-	}
-	return w.Flush()
-}
-
-// planNote returns the text of a line's column "note".
-func (l *ImportedLine) planNote() string {
-	notes := l.notes()
-	if l.Why == noRule && l.history.repeats {
-		notes[0] = "the same as last time"
-	}
-	if l.Why == noRule && l.history.entries > 0 && !l.history.repeats {
-		notes = append(notes, "its payee's earlier entries differ")
-	}
-	for _, o := range l.Debts { // A plan has the private names, which an import's report omits.
-		if o.Who != "" && nameWords(o.Who) != nameWords(l.Answer.Who) {
-			notes = append(notes, o.Ref+" has the name "+o.Who)
-		}
-	}
-	if l.isGuess() {
-		notes = append(notes, "this row is only a guess")
-	}
-	if l.Evidence != "" {
-		notes = append(notes, l.Evidence)
-	}
-	if l.State == LineAlike {
-		notes = append(notes, "looks like "+l.Ref+", which is in the book")
-	}
-	return strings.Join(notes, "; ")
-}
-
-// ReadPlan parses a plan and returns its answers by line reference. Rows with the same reference are
-// the parts of a split line.
-func ReadPlan(in io.Reader) (map[string]Answer, error) {
-	rows, _, err := readTable(in, refHeading, "what")
-	if err != nil {
-		return nil, err
-	}
-	answers := map[string]Answer{}
-	for _, row := range rows {
-		ref, marks, _ := strings.Cut(row[refHeading], "/")
-		mark, cellMarks, _ := strings.Cut(marks, "/")
-		switch first, split := answers[ref]; {
-		case ref == "":
-		case !split:
-			answer := answerIn(row).Since(mark)
-			answer.guessed = uneditedGuesses(answer, cellMarks)
-			answers[ref] = answer
-		case len(first.parts()) == MaxParts:
-			return nil, problem.Refuse(problem.ClassBad, "bad-table", "use fewer rows", "the plan splits a line into more than %d parts", MaxParts)
-		default:
-			answers[ref] = first.And(answerIn(row))
-		}
-	}
-	return answers, nil
-}
-
 // Planned reports whether the statement has any line that a plan could list.
 func (s *ImportedStatement) Planned() bool {
 	return slices.ContainsFunc(s.Lines, func(l ImportedLine) bool { return l.bankRef != "" })
@@ -324,6 +187,7 @@ func (s *ImportedStatement) PlanSum() LineSum {
 		case l.Doubt == DoubtDuplicate:
 			sum.Wrong--
 			sum.Known++
+		case l.withoutGuesses && l.isGuess():
 		case l.acceptable() || l.Doubt == DoubtFollows:
 			sum.Wrong--
 			sum.Booked++
@@ -345,4 +209,18 @@ func (s *ImportedStatement) Sum() (sum LineSum) {
 		}
 	}
 	return sum
+}
+
+// cells returns the answer without its tags.
+func (a Answer) cells() Answer {
+	a.since = ""
+	a.seen = ""
+	a.guessed = guessedCells{}
+	return a
+}
+
+// books reports whether the answer is to put its line into the book as new entries.
+func (a *Answer) books() bool {
+	isEmpty := a.What+a.Category+a.Settles == ""
+	return !isEmpty && a.What != AsSkipped && a.What != AsLater
 }

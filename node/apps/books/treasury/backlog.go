@@ -43,6 +43,9 @@ type Backlog struct {
 	// Examples gives the account, date and amount of the first few doubled entries.
 	Examples []string `json:"examples,omitempty"`
 
+	// Guesses has only the first entries of each guess.
+	Guesses []Guess `json:"guesses,omitempty"`
+
 	Gaps      []BalanceGap       `json:"gaps,omitempty"`
 	Skipped   []SkippedLine      `json:"skipped,omitempty"`
 	Dropped   []DroppedEntry     `json:"dropped,omitempty"`
@@ -79,6 +82,7 @@ func (n Backlog) during(period books.Days) Backlog {
 	if period.Until == 0 {
 		return n
 	}
+	n.Guesses = slices.DeleteFunc(slices.Clone(n.Guesses), func(g Guess) bool { return g.Since > period.Until })
 	n.Openings = slices.DeleteFunc(slices.Clone(n.Openings), func(o OpeningChange) bool { return o.Date > period.Until })
 	n.Dropped = slices.DeleteFunc(slices.Clone(n.Dropped), func(d DroppedEntry) bool { return d.Date > period.Until })
 	n.Unchecked = slices.DeleteFunc(slices.Clone(n.Unchecked), func(u UncheckedBalance) bool { return u.Agreed >= period.Until })
@@ -107,6 +111,9 @@ func (n Backlog) findings() (all []string) {
 			text += " (" + strings.Join(n.Examples, "; ") + ")"
 		}
 		all = append(all, text)
+	}
+	for _, g := range n.Guesses {
+		all = append(all, g.String())
 	}
 	for _, o := range n.Openings {
 		all = append(all, DescribeOpening(o))
@@ -140,7 +147,7 @@ func CheckStatements(ctx context.Context, t *Treasury, q books.BookQuestion, p p
 
 // backlog collects the open questions and findings of all accounts. It needs an index of the whole book.
 func (ix *bookIndex) backlog(ctx context.Context) (n Backlog, err error) {
-	const maxExamples = 5
+	const maxExamples, maxGuessed = 5, 50
 	n.Version = backlogVersion
 	for _, a := range ix.own {
 		if len(a.imports) > 0 {
@@ -155,6 +162,11 @@ func (ix *bookIndex) backlog(ctx context.Context) (n Backlog, err error) {
 			if l.Date <= ix.balance.Closed {
 				n.Closed++
 			}
+		}
+		for _, g := range a.listGuesses() {
+			g.Entries = slices.Clone(g.Entries[:min(len(g.Entries), maxGuessed)])
+			g.lines = nil
+			n.Guesses = append(n.Guesses, g)
 		}
 		for _, l := range a.doubled {
 			n.DoubledSince = min(cmp.Or(n.DoubledSince, l.Date), l.Date)

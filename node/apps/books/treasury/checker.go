@@ -137,6 +137,11 @@ func (k Checker) addStatements(ctx context.Context, q books.BookQuestion, c *Che
 	for _, d := range c.Backlog.Dropped {
 		c.describeEntry(d.Ref, d.Text)
 	}
+	for _, g := range c.Backlog.Guesses {
+		for _, e := range g.Entries {
+			c.describeEntry(e.Ref, e.Text)
+		}
+	}
 	for _, g := range c.Backlog.Gaps {
 		c.describeEntry(g.Dropped, g.DroppedText)
 	}

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"pyvnode/ledger/book"
-	"pyvnode/ledger/book/report"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/base/problem"
@@ -27,6 +25,7 @@ const (
 	mayBeInterest       = "only a word suggests that it is interest, and that may be part of a name"
 	namesFund           = "its text names the fund "
 	unknownCampaign     = "no rule says which fund the file's fund or campaign is"
+	newCategory         = "the file's category is new, and stays private unless you confirm it"
 )
 
 // decision is how a line is booked, or the suggestion for one that waits.
@@ -42,8 +41,13 @@ type decision struct {
 	// fundChosen is set if the line had a fund before the defaults were filled in.
 	fundChosen bool
 
-	after   *line  // the line that must be booked first
-	refunds *entry // the target of a refund
+	// fundImplied is set if the fund follows from the line's original, or from an account's balances.
+	fundImplied bool
+
+	// matched is set if the line is the same money as the entries in its twin.
+	matched bool
+
+	after *line // the line that must be booked first
 
 	// learned is set if the line is taken for a transfer because it is worded like an earlier one.
 	learned bool
@@ -55,6 +59,9 @@ type decision struct {
 
 	// mayPayNoDebt is set if the line probably settles none of the offered debts.
 	mayPayNoDebt bool
+
+	// mayBeOrdinary is set if only a review takes the line for a transfer, or splits it.
+	mayBeOrdinary bool
 
 	// guess is the answer that scripts get instead of the suggestion. It may be nil.
 	guess *Answer
@@ -73,6 +80,9 @@ type decision struct {
 	// warning says what was assumed in order to book the line.
 	warning string
 
+	// task is the part of warning that stays under "To do" until a person has checked it; see [Guess].
+	task string
+
 	remark string
 
 	// citesNote is set if the line's note may be the evidence for a fund. The report then shows it.
@@ -85,6 +95,32 @@ type decision struct {
 
 // ask makes the line wait. If it already waits, the earlier reason is kept.
 func (d *decision) ask(why string) { d.why = cmp.Or(d.why, why) }
+
+// warn adds a warning.
+func (d *decision) warn(text string) {
+	if d.warning == "" {
+		d.warning = text
+	} else if !strings.Contains(d.warning, text) {
+		d.warning += "; " + text
+	}
+}
+
+// addTask warns of a guess, and asks for it to be checked.
+func (d *decision) addTask(text string) {
+	d.warn(text)
+	d.task = cmp.Or(d.task, text)
+}
+
+// match makes the line the same money as the entries that it resembles.
+func (d *decision) match(l *line) {
+	d.Answer = Answer{What: AsSkipped, Who: l.Party()}
+	d.matched = true
+	l.Matched = nil
+	for _, e := range l.twin.found {
+		l.Matched = append(l.Matched, e.key)
+		e.link = l
+	}
+}
 
 // follow makes the line wait for other lines.
 func (d *decision) follow(why string) {
@@ -120,14 +156,13 @@ func (c *classifier) claimEntry(l *line) {
 // startMatch handles the unbooked lines that need no search for matching book entries. It reports
 // whether l still needs that search, which [classifier.matchEntries] does.
 //
-// If the user has asked for l to be booked as a new entry, it is not matched at all. If l was
+// If the import is to book likely duplicates too, l is not matched at all. If l was
 // matched before, it gets the same entries again. If it belongs to a batch that another statement
 // lists in another form (as a total, or as single payments), it gets that batch's entries as a
 // doubtful match.
 func (c *classifier) startMatch(l *line) (unmatched bool) {
-	answer, answered := c.in.Answers[l.ref]
 	switch {
-	case c.in.Alike, answered && answer.What != AsSkipped && answer.What != "" && !answer.acceptsTransfer():
+	case c.in.Alike:
 		l.Matched = nil
 	case l.Matched != nil:
 		l.twin.grade = sameID
@@ -145,10 +180,33 @@ func (c *classifier) startMatch(l *line) (unmatched bool) {
 	return false
 }
 
-// prepare does the work that needs all unbooked lines at once, and sorts open into the order in
+// matchLines finds the entries that some lines resemble. An entry whose line is answered as a separate
+// payment is then offered to the other lines.
+func (c *classifier) matchLines(lines []*line) {
+	c.matchEntries(lines)
+
+	var rest []*line
+	released := false
+	for _, l := range lines {
+		a := c.in.Answers[l.ref]
+		switch {
+		case !a.books():
+			rest = append(rest, l)
+		case !l.isBookedTransfer(a):
+			for _, e := range l.twin.found {
+				e.taken = false
+				released = true
+			}
+		}
+	}
+	if released {
+		c.matchEntries(rest)
+	}
+}
+
+// prepare does the remaining work that needs all unbooked lines at once, and sorts open into the order in
 // which to classify them. unmatched is the subset of open that may match any entry.
 func (c *classifier) prepare(open, unmatched []*line) {
-	c.matchEntries(unmatched)
 	c.reserveEnds(unmatched)
 	c.learnFromAnswers(open)
 
@@ -160,22 +218,34 @@ func (c *classifier) prepare(open, unmatched []*line) {
 	c.reserveDebts(open)
 }
 
-// classify decides an unbooked line by the first step that applies: it matches existing entries
-// (linked), a person has answered it, a rule classifies it, or it waits. The caller must pass the
-// outcome to [classifier.remember] before it classifies the next line.
-func (c *classifier) classify(l *line) (d decision, linked bool) {
+// leftForLater is the reason for waiting of a line that is answered with [AsLater].
+const leftForLater = "you left it for later"
+
+// classify decides an unbooked line by the first step that applies: a person has answered it, it matches
+// existing entries, a rule classifies it, or it waits. It also returns what the decision has seen. The
+// caller must pass the outcome to [accountView.remember] before it classifies the next line.
+func (c *classifier) classify(l *line) (decision, sight) {
 	answer, answered := c.in.Answers[l.ref]
-	isOtherEnd := answer.acceptsTransfer() && l.twin.grade != unrelated && l.twin.found[0].crosses
-	d, linked = c.link(l, answer.What == AsSkipped || isOtherEnd)
+	switch decides := answer.books() || answer.What == AsSkipped; {
+	case c.disputed[l.ref]:
+		return decision{Answer: answer.cells(), why: disputedTransfer}, seesAll
+	case decides && answer.seen != "":
+		return c.takeRow(l, answer)
+	case decides:
+		return c.adapt(l, answer)
+	}
+
+	d := c.link(l)
 	switch {
-	case linked:
+	case d.matched:
 	case answer.What == AsLater:
-		l.Question = "you left it for later"
+		l.Question = leftForLater
 		d = c.decide(l, c.ruleSet)
+		d.ask(leftForLater)
 	case answered:
-		d = c.takeAnswer(l, answer)
-		if answer.What != AsSkipped && !answer.isUnchanged() { // The user says that it is a separate payment.
-			l.Repeats = ""
+		d = c.decide(l, c.ruleSet)
+		if !answer.mayBeDecided() {
+			d.ask(answer.check(l.Units))
 		}
 	case l.LeftOut != "":
 		d = decision{Answer: Answer{What: AsSkipped, Who: l.Party()}, by: ByMatch}
@@ -184,17 +254,16 @@ func (c *classifier) classify(l *line) (d decision, linked bool) {
 	default:
 		d = c.decide(l, c.ruleSet)
 	}
-	return d, linked
+	return d, seesAll
 }
 
-// remember makes the final decision about a line available to later lines. ref is the line's
-// reference in the book.
-func (c *classifier) remember(l *line, d *decision, ref string) {
-	l.waits = d.why != ""
-	if d.What != AsSkipped && d.doubt != DoubtDuplicate {
-		c.trackFunds(l, d)
-		c.addOriginal(l, d, ref)
+// takeRow passes on a row that is to be booked as written.
+func (c *classifier) takeRow(l *line, a Answer) (decision, sight) {
+	d := decision{Answer: a.cells(), by: ByPerson}
+	if !c.once {
+		d.Answer = c.fillFromOptions(l, d.Answer)
 	}
+	return d, sight{list: a.seen, allEntries: c.in.Alike}
 }
 
 func refsOf(entries []*entry) string {
@@ -205,27 +274,21 @@ func refsOf(entries []*entry) string {
 	return strings.Join(refs, ", ")
 }
 
-// link matches a line with the entries that it resembles, if the match is certain or a person has
-// confirmed it. Outside a review, it also takes a likely match, with a warning.
-func (c *classifier) link(l *line, confirmed bool) (d decision, ok bool) {
-	d = decision{Answer: Answer{What: AsSkipped, Who: l.Party()}, by: ByMatch}
+// link matches a line with the entries that it resembles, if the match is certain. Outside a review, it
+// also takes a likely match, with a warning.
+func (c *classifier) link(l *line) (d decision) {
 	switch {
-	case l.twin.grade == unrelated:
-		return d, false
+	case l.twin.grade == unrelated, l.Question == answeredBeforeMatch && l.Matched == nil:
+		return d
 	case l.twin.certain():
-	case confirmed:
-		d.by = ByPerson
 	case l.twin.grade == doubtful || c.in.Review:
-		return d, false
+		return d
 	default:
 		d.warning = "only its amount and date show that it is in the book already"
 	}
-	l.Matched = nil
-	for _, e := range l.twin.found {
-		l.Matched = append(l.Matched, e.key)
-		e.link = l
-	}
-	return d, true
+	d.by = ByMatch
+	d.match(l)
+	return d
 }
 
 // applyRules returns what the rules say about a line.
@@ -250,7 +313,7 @@ func (c *classifier) applyRules(rules ruleSet, l *line) (d decision) {
 		d.Who = d.rule.Who
 		d.fundKnown = d.rule.Field == fieldFund && d.Fund != ""
 	}
-	if d.rule != nil && d.rule.Origin == PlanRule && !c.in.Review {
+	if d.rule.isLearned() {
 		c.followCorrection(l, &d)
 	}
 	for _, r := range slices.Backward(found) {
@@ -278,8 +341,9 @@ func (c *classifier) fallBack(l *line, d *decision) {
 	case l.Units > 0 && c.isCard():
 		d.What = AsTransfer
 		d.ask("it came into a card's account: a transfer if it paid the card's bill, and income if a shop gave it back")
-	case l.isTopUp() && c.in.Review && len(c.others) > 0:
+	case l.isTopUp() && c.in.Review && len(c.others) > 0 && !l.Distinct:
 		d.What = AsTransfer
+		d.mayBeOrdinary = true
 	case l.Units > 0:
 		d.What = AsGift
 		d.by = ByFallback
@@ -304,7 +368,7 @@ func (c *classifier) completeAll(l *line, d *decision) {
 			d.unnamed = problem.Refuse(problem.ClassUsage, "usage", "name one", "there are several to choose from: %s", strings.Join(fit, ", ")).
 				Try(problem.GiveOption, option)
 		}
-		d.ask("several fit, so say which: " + strings.Join(fit, ", "))
+		d.ask(severalFit + strings.Join(fit, ", "))
 	}
 	d.Answer = parts[0].And(parts[1:]...)
 }
@@ -325,25 +389,21 @@ func (c *classifier) complete(l *line, a *Answer, withFund bool) (option string,
 	case AsSkipped, AsRefund, "":
 		return "", nil
 	case AsGift:
-		gifts := c.income("")
-		if len(gifts) == 0 {
-			gifts = c.accounts(book.Income)
-		}
-		choose(&a.Account, l.Source.From, "from", gifts)
+		choose(&a.Account, l.Source.From, "from", c.accountsFor(l, a))
 	case AsOwed:
-		if a.Settles == books.NoDebt && l.Units > 0 {
-			choose(&a.Account, "", "from", c.accounts(book.Receivable))
-		} else if a.Settles == books.NoDebt {
-			choose(&a.Account, "", "to", c.accounts(book.Liability))
+		side := "to"
+		if l.Units > 0 {
+			side = "from"
 		}
+		choose(&a.Account, "", side, c.accountsFor(l, a))
 	case AsIncome:
 		a.Account = c.inCurrency(a.Account)
-		choose(&a.Account, "", "from", c.income(book.Earnings...))
+		choose(&a.Account, "", "from", c.accountsFor(l, a))
 	case AsPayment:
 		a.Category = cmp.Or(a.Category, l.Source.Category)
 		fallthrough
 	case AsFee:
-		choose(&a.Account, l.Source.To, "to", c.accounts(book.Spending))
+		choose(&a.Account, l.Source.To, "to", c.accountsFor(l, a))
 	}
 	if withFund {
 		choose(&a.Fund, c.usualFund(l), "fund", labelsOf(c.funds))
@@ -352,20 +412,6 @@ func (c *classifier) complete(l *line, a *Answer, withFund bool) (option string,
 		a.Category = feeCategory(c.fund(a.Fund))
 	}
 	return option, fit
-}
-
-// feeCategory returns the category under which a fund's terms allow a fee. It returns "" if the fund
-// needs none, or has none. The fund may be nil.
-func feeCategory(f *books.BookFund) string {
-	if f == nil || f.Terms == nil || len(f.Terms.Categories) == 0 {
-		return ""
-	}
-	for _, category := range f.Terms.Categories {
-		if strings.EqualFold(category, report.FeeCategory) {
-			return category
-		}
-	}
-	return f.Terms.Administration
 }
 
 // inCurrency returns the income account to use in the statement's currency. If label names one in

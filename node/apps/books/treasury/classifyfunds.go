@@ -76,16 +76,6 @@ func labelsOf(funds []fundName) (labels []string) {
 	return labels
 }
 
-// fund returns the active fund with a label, or nil.
-func (c *classifier) fund(label string) *books.BookFund {
-	for _, f := range c.funds {
-		if strings.EqualFold(f.Label, label) {
-			return f.BookFund
-		}
-	}
-	return nil
-}
-
 // fundMentions lists the funds that a line mentions.
 type fundMentions struct {
 	funds []fundName

@@ -97,6 +97,7 @@ func (m fundMentions) restrictedBesides(label, column string) bool {
 
 func (d *decision) askFund(m fundMentions) {
 	d.Fund = ""
+	d.fundImplied = false
 	d.why = "its text mentions " + strings.Join(labelsOf(m.funds), " and ") + ", so say which fund it belongs to"
 	d.doubtAbout(DoubtFund, "", "")
 }
@@ -109,12 +110,13 @@ func (c *classifier) applyColumns(l *line, d *decision) {
 	case f != nil:
 		d.Fund = f.Label
 		d.fundKnown = true
+		d.fundImplied = false
 	case l.Kind == bank.KindPayment:
 		c.assume(d, unknownCampaign)
 	}
 
 	if l.Category != "" && d.What == AsPayment && d.Category == "" && !c.hasRuleFor(l, fieldCategory) {
-		c.assume(d, "the file's category is new, and stays private unless you confirm it")
+		c.assume(d, newCategory)
 		if c.in.Review && len(l.Category) <= book.MaxName {
 			d.Category = l.Category
 		}

@@ -52,6 +52,9 @@ func (c *classifier) decide(l *line, rules ruleSet) decision {
 
 	c.askAboutDuplicates(l, &d)
 	if c.in.Review {
+		if d.by == ByRule && d.rule != nil && d.rule.Origin == ScriptRule {
+			d.addTask(ruledByPlan)
+		}
 		d.undecided = c.undecidedCells(l, &d)
 		d.planned = c.plannedAnswer(l, &d)
 		c.applyHistory(l, &d)
@@ -112,7 +115,8 @@ func (c *classifier) chooseFund(l *line, d *decision, mentions fundMentions) {
 	}
 	c.applyColumns(l, d)
 	c.guardFunds(l, d, mentions)
-	if d.What == AsTransfer && d.doubt != DoubtFund && !d.fundKnown {
+	if d.What == AsTransfer && d.doubt != DoubtFund && !d.fundKnown && !d.fundImplied {
+		d.fundImplied = d.Fund == "" && c.followsBalances(l, d)
 		c.transferFunds(l, d)
 	}
 }

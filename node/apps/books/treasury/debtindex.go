@@ -27,10 +27,34 @@ type openDebt struct {
 	incoming  bool  // Incoming money settles the debt.
 	isCredit  bool  // The debt is an overpayment or a credit note that is to be refunded.
 	suggested int64 // the part of Units that waiting lines would settle
+	isGuess   bool  // A waiting line is guessed to settle the debt.
 	position  int   // its index among the debts, sorted by date
 }
 
 func (o *openDebt) available() int64 { return o.Units - o.suggested }
+
+// isDueBy reports whether a line can be the debt's payment, judging by their dates. A bill is often dated a
+// few days after its direct debit, and a line that quotes its reference may pay it in advance.
+func (o *openDebt) isDueBy(l *line) bool {
+	return o.Date <= l.Date.AddDays(daysApart) || l.said.has(phraseOf(o.Ref))
+}
+
+// preferEarlier returns those of some debts that are not dated after a line, or else those that are due by it.
+func preferEarlier(debts []*openDebt, l *line) []*openDebt {
+	if earlier := slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool { return o.Date > l.Date }); len(earlier) > 0 {
+		return earlier
+	}
+	return slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool { return !o.isDueBy(l) })
+}
+
+// exceedsAll reports whether a line has more money than some debts together, so that it is no part payment.
+func exceedsAll(l *line, debts []*openDebt) bool {
+	rest := l.size()
+	for _, o := range debts {
+		rest -= o.Units
+	}
+	return rest > 0
+}
 
 // debtAnswer returns the answer that settles a debt.
 func debtAnswer(o OpenDebt, who string) Answer {
@@ -154,7 +178,8 @@ func joinDebts(lists ...[]*openDebt) []*openDebt {
 }
 
 // choose picks the debt for an answer that names none, as [books.ChooseDebt] does, and deducts the
-// payment from it. It returns the debt's reference, or "" if there is no clear choice.
+// payment from it. It returns the debt's reference, or "" if reports are to guess. It returns
+// [books.NoDebt] if they might guess another payee's debt.
 func (x *debtIndex) choose(a Answer, date book.Date, units int64) string {
 	var open []books.ReportLine
 	for _, l := range x.lines {
@@ -172,6 +197,12 @@ func (x *debtIndex) choose(a Answer, date book.Date, units int64) string {
 	a.Settles = books.ChooseDebt(open, book.Liability, a.Who, date, units)
 	if o := x.named(a); o != nil {
 		o.Units -= units
+	}
+
+	isOthers := func(o books.ReportLine) bool { return books.DifferentPayees(books.Creditor(&o), a.Who) }
+	lacksName := func(o books.ReportLine) bool { return books.Creditor(&o) == "" }
+	if a.Settles == "" && slices.ContainsFunc(open, isOthers) && !slices.ContainsFunc(open, lacksName) {
+		return books.NoDebt
 	}
 	return a.Settles
 }

@@ -188,16 +188,17 @@ func (k *debtKeeper) enterByPlans(m *trueMonth) {
 		for _, file := range k.statements(m) {
 			k.load(treasury.Importing{Account: file[0], Review: true}, file[1])
 		}
-		var plan bytes.Buffer
-		nodetest.Must(k.t, k.inbox().Plan(&plan))
-		k.decide(treasury.Decisions{Plan: k.editPlan(m, &plan)})
+		plan := bytes.NewBufferString(k.planWithoutGuesses().String())
+		k.decide(treasury.Decisions{Plan: k.editPlan(m, plan)})
 	} else {
 		for _, file := range [][2]string{{"Stripe", m.stripe}, {"Bank", m.bank}} {
 			if file[1] == "" {
 				continue
 			}
 			var plan bytes.Buffer
-			nodetest.Must(k.t, k.load(treasury.Importing{Account: file[0], ForPlan: true, DryRun: true}, file[1]).Plan(&plan))
+			tried := k.load(treasury.Importing{Account: file[0], ForPlan: true, DryRun: true}, file[1])
+			treasury.DropGuesses(tried.Lines)
+			nodetest.Must(k.t, tried.Plan(&plan))
 			k.load(treasury.Importing{Account: file[0], ForPlan: true, LeaveRest: true, Answers: k.editPlan(m, &plan)}, file[1])
 		}
 	}
@@ -229,6 +230,10 @@ func (k *debtKeeper) editPlan(m *trueMonth, plan *bytes.Buffer) map[string]treas
 		nodetest.Must(k.t, err)
 		lineRef, _, _ := strings.Cut(parts[0][ref], "/")
 		l := k.find(m, day, cents, lineRef)
+		if l.answer == nil && parts[0][what] == "" { // It is a first payout, whose account the plan does not guess.
+			parts[0][what] = treasury.AsTransfer
+			parts[0][account] = map[bool]string{true: "Bank", false: "Stripe"}[cents < 0]
+		}
 		if l.answer == nil || l.agrees(suggested) {
 			edited = append(edited, parts...)
 			continue

@@ -126,13 +126,16 @@ func (t *Treasury) openDebtWarnings(ctx context.Context, a *books.BookAct, payee
 
 	open, _, err := t.openItems(ctx, b, p)
 	payment := lineNaming(payee)
-	isPayees := func(o books.ReportLine) bool {
-		return o.What == string(report.Owes) && o.Units > 0 && payment.mayName(o.Who, "")
+	var refs []string
+	for _, o := range open {
+		if o.What == string(report.Owes) && o.Units > 0 && payment.mayName(o.Who, "") {
+			refs = append(refs, o.Ref)
+		}
 	}
-	if err != nil || !slices.ContainsFunc(open, isPayees) {
+	if err != nil || refs == nil {
 		return nil, err
 	}
-	return []string{books.PayeeHasDebts}, nil
+	return []string{books.PayeeHasDebts(refs)}, nil
 }
 
 // withApprovedPayee rewrites a refused transaction so that it uses the private ID of an approved proposal
@@ -145,7 +148,7 @@ func (t *Treasury) withApprovedPayee(ctx context.Context, a *books.BookAct, paye
 	}
 	for i := range proposals {
 		p := &proposals[i]
-		if p.State != books.ProposalApproved || p.RecipientOfDebt || nameWords(p.Payee) != nameWords(payee.Person.Name) {
+		if p.State != books.ProposalApproved || p.SetAside || p.RecipientOfDebt || nameWords(p.Payee) != nameWords(payee.Person.Name) {
 			continue
 		}
 

@@ -80,6 +80,8 @@ type lineState struct {
 	// Batch has the references of the lines that may be the same money: a batch's total if this line is
 	// a part, or the parts if this line is the total.
 	Batch []string `json:"batch,omitempty"`
+	// Guess is set if the line was booked or matched on a guess that nobody has confirmed.
+	Guess *storedGuess `json:"guess,omitempty"`
 	// ClearedBefore has the clearing dates that matching the line replaced, by key, for an undo.
 	ClearedBefore map[string]book.Date `json:"cleared_before,omitempty"`
 }

@@ -46,7 +46,7 @@ func (ix *bookIndex) outline() (o feedOutline) {
 			source := lineSource{Import: i.source.Import, Account: account, Number: strconv.Itoa(n)}
 			o.Imports = append(o.Imports, outlinedImport{source, header, rows})
 		}
-		for _, l := range slices.Concat(slices.SortedFunc(maps.Values(a.stored), compareLines), a.doubled) {
+		for _, l := range slices.Concat(slices.SortedFunc(maps.Values(a.stored), compareLines), a.doubled, a.bookedGuesses()) {
 			state := l.lineState
 			state.Question = ""
 			o.Lines = append(o.Lines, outlinedLine{account, importRow{Ref: l.ref, Date: l.Date, Units: l.Units}, state})

@@ -118,9 +118,13 @@ func (c *classifier) describeFile(read *bank.Statement) *feedImport {
 // "ch_1".
 func isIDSeparator(r rune) bool { return r == '_' || unicode.IsSpace(r) }
 
-// insistsOnBooking reports whether a person edited the answer so that it books its line.
-func (a *Answer) insistsOnBooking() bool {
-	return a.What != AsSkipped && a.What != AsLater && !a.isUnchanged()
+// insistsOnBooking reports whether an answer books its line, although the line was shown as a repeat of the
+// feed line with a reference.
+func (a *Answer) insistsOnBooking(l *line, repeated string) bool {
+	if a.seen != "" {
+		return a.books() && a.seen.has(seenEntry, repeated)
+	}
+	return a.books() && a.mayHaveShownMatch(l.Party())
 }
 
 // join gives a line the reference of the feed line that it repeats, or else an unused reference.
@@ -128,7 +132,7 @@ func (c *classifier) join(l *line, p pairing, feed map[string]*feedLine) {
 	answer, answered := c.in.Answers[l.ref]
 	reworded := p.likeness != identical
 	if p.line != nil && p.doubt == noDoubt {
-		insists := c.in.Alike || (answered && answer.insistsOnBooking())
+		insists := c.in.Alike || (answered && answer.insistsOnBooking(l, p.line.ref))
 		booked := c.known[c.postingRef(p.line.ref)]
 		if !insists || !booked || !reworded || c.sameFile(&p.line.listings[0].file.source) {
 			cancelled := booked && c.account.byKey[p.line.ref] == nil // the index has no text for a cancelled entry

@@ -1,254 +1,162 @@
 package treasury
 
 import (
-	"cmp"
+	"context"
+	"fmt"
 	"slices"
 	"strings"
 
-	"pyvnode/node/apps/books/bank"
+	"github.com/google/uuid"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/base/problem"
 )
 
-// Scripts rely on lines being booked that a review asks about. This file holds the guesses that they get
-// instead of the question, each with a warning. An import without a review books a guess at once. A plan
-// and an accepted group use the guess that a review keeps beside its question. The register shows none.
+// Guess lists the entries of an account that a script has booked on the same guess. It stays under "To do"
+// until it is confirmed. An entry leaves the list when it is amended or cancelled, or its import is undone.
+type Guess struct {
+	// ID is for [Decisions]. Accepting it confirms the entries. Rejecting a match returns its line to the inbox.
+	ID      string `json:"group"`
+	Account string `json:"account"`
+	Why     string `json:"why"`
 
-const (
-	inexactMatch = "it settles a debt of the same amount, although it is no exact match"
-	namesNoDebt  = "it has the amount of several payees' debts, so it names none and reports guess which it settles"
-	otherFund    = "it settles its payee's debt of the same amount, although it names another fund"
-	otherAmounts = "its payee has open debts of other amounts, but it settles none of them"
-	otherPayees  = "it has the amount of other payees' debts, but settles none of them"
-	similarPayee = "it may pay an open debt that has a similar name, but it settles none"
-)
+	// Matched is set if a line was taken for an existing entry. Such a guess is about that line alone.
+	Matched bool `json:"matched,omitempty"`
 
-// assumeDebt lets a line settle the first of the debts that fit it. If they belong to several payees,
-// the line is booked against that debt's account but names no debt, so that the book's check asks
-// about it. assumeDebt reports false if the line needs a person's answer.
-func (c *classifier) assumeDebt(l *line, d *decision, fits []*openDebt) bool {
-	o := fits[0]
-	if c.in.Review || o.isCredit || l.Kind != bank.KindPayment || c.mentions(l).contradicts(o.Fund) {
-		return false
-	}
+	Count   int            `json:"count"`
+	Since   book.Date      `json:"since"` // the date of the oldest line
+	Entries []GuessedEntry `json:"entries"`
 
-	o.Units = 0
-	*d = decision{Answer: debtAnswer(o.OpenDebt, d.Who), by: ByMatch, warning: inexactMatch}
-
-	hasOtherPayee := func(other *openDebt) bool { return nameWords(other.Who) != nameWords(o.Who) }
-	if slices.ContainsFunc(fits, hasOtherPayee) {
-		d.Settles = ""
-		d.unlinked = true
-		d.warning = namesNoDebt
-	}
-	return true
+	lines []*line
 }
 
-// assumeNoDebt handles a line that probably settles none of some debts. A review offers them with a
-// question. Any other import goes on to classify the line, with a warning.
-func (c *classifier) assumeNoDebt(l *line, d *decision, debts []*openDebt, question, warning string) {
-	if !c.in.Review {
-		d.warning = warning
-		return
-	}
-	c.offerDebts(l, d, debts, nil)
-	d.ask(question)
-	d.doubtAbout(DoubtSettles, "", "")
-	d.mayPayNoDebt = true
+// GuessedEntry is an entry of a [Guess].
+type GuessedEntry struct {
+	Ref  string `json:"ref"`
+	Text string `json:"text"` // its date, amount and category
 }
 
-// guessFor returns the answer that scripts get instead of a waiting line's suggestion, or nil. A guess may
-// lack its fund or account, because the command that books a plan can name them.
-func (c *classifier) guessFor(l *line, d *decision, rules ruleSet) *Answer {
-	if d.doubt == DoubtSettles && (d.mayPayNoDebt || c.ruleOutweighsDebts(l, d.debts)) {
-		return c.guessWithoutDebts(l, rules)
+// String describes the guess as a finding.
+func (g *Guess) String() string {
+	const maxNamed = 5
+	var refs []string
+	for _, e := range g.Entries[:min(len(g.Entries), maxNamed)] {
+		refs = append(refs, e.Ref)
 	}
-	if d.planned != nil {
-		guess := *d.planned
-		if guess.Who == l.Party() { // Earlier entries may have a better name than the bank's.
-			guess.Who = d.Who
+	if g.Count > len(refs) {
+		refs = append(refs, "and others")
+	}
+	return fmt.Sprintf("%s of %s booked on a guess (%s): %s. Amend what is wrong, and confirm the rest in the inbox",
+		problem.Plural(g.Count, "line", "lines"), g.Account, strings.Join(refs, ", "), g.Why)
+}
+
+// storedGuess is the open question about one line.
+type storedGuess struct {
+	Why string `json:"why"`
+	Ref string `json:"ref"` // the entry's reference at the time
+}
+
+// isAbout reports whether a guess is about an entry that nobody has changed since. Both may be nil.
+func (g *storedGuess) isAbout(e *entry) bool {
+	return g != nil && e != nil && e.ref == g.Ref && !e.allocated
+}
+
+// noteGuess stores the task that a line's report has, if the line is booked or matched.
+func (l *line) noteGuess(told *ImportedLine) {
+	switch {
+	case told.State == LineAlike && told.task == "": // An earlier guess stays with its match.
+	case told.State == LineAlike:
+		l.Guess = &storedGuess{told.task, l.twin.found[0].ref}
+	case told.State == LineBooked && told.task != "":
+		l.Guess = &storedGuess{told.task, told.Ref}
+	default:
+		l.Guess = nil
+	}
+}
+
+// bookedGuesses returns the guessed lines that have entries of their own, and so are not in a.stored.
+func (a *ownAccount) bookedGuesses() []*line {
+	return slices.DeleteFunc(slices.Clone(a.guessed), func(l *line) bool { return l.Matched != nil })
+}
+
+// listGuesses returns the account's open guesses.
+func (a *ownAccount) listGuesses() (all []Guess) {
+	byWhy := map[string]int{}
+	for _, l := range slices.SortedFunc(slices.Values(a.guessed), compareLines) {
+		at, isListed := byWhy[l.Guess.Why]
+		key := l.ref
+		if l.Matched != nil {
+			isListed = false
+			key = l.Matched[0]
 		}
-		if guess.mark() == d.mark() {
-			return nil
+		if !isListed {
+			at = len(all)
+			byWhy[l.Guess.Why] = at
+			all = append(all, Guess{Account: a.Label, Why: l.Guess.Why, Matched: l.Matched != nil, Since: l.Date})
 		}
-		return &guess
-	}
 
-	before := d.history.before
-	if before == nil || d.why == unknownCampaign {
-		return nil
+		g := &all[at]
+		g.ID = shortHash(g.ID + l.ref + g.Why)[:8] // A new entry changes the ID, so that it is not confirmed unseen.
+		g.Count++
+		g.Entries = append(g.Entries, GuessedEntry{l.Guess.Ref, a.publicText(a.byKey[key])})
+		g.lines = append(g.lines, l)
 	}
-
-	// Where the payee's earlier entries disagree with each other, or with the account or fund that the
-	// import named, the line is guessed as a new payee's would be.
-	guess := d.Answer
-	isNamedAccount := before.Account != "" && (before.Account == l.Source.From || before.Account == l.Source.To)
-	hasOtherAccount := guess.Account != "" && guess.Account != before.Account
-	if guess.What == "" || (isNamedAccount && hasOtherAccount) {
-		guess.What = before.What
-		guess.Account = before.Account
-		guess.Category = before.Category
-	}
-	if guess.Fund == "" || l.Source.Fund != "" {
-		guess.Fund = before.Fund
-	}
-
-	if guess.mark() == d.mark() || guess.check(l.Units) != "" {
-		return nil
-	}
-	return &guess
+	return all
 }
 
-// plannedAnswer returns the answer that an earlier plan gave to a similar line, or nil. d is the review's
-// decision, which ignores the rules from plans.
-func (c *classifier) plannedAnswer(l *line, d *decision) *Answer {
-	if d.why != noRule && !strings.HasPrefix(d.why, namesFund) {
-		return nil
+// guess returns the inbox's guess with an ID, or nil.
+func (in *Inbox) guess(id string) *Guess {
+	if at := slices.IndexFunc(in.Guesses, func(g Guess) bool { return g.ID == id }); at >= 0 {
+		return &in.Guesses[at]
 	}
-	ruled := c.applyRules(c.withPlanRules(), l)
-	if ruled.rule == nil || ruled.rule.Origin != PlanRule {
-		return nil
-	}
-	c.followCorrection(l, &ruled)
-
-	if d.fundChosen { // The line itself names its fund.
-		ruled.Fund = d.Fund
-	}
-	c.complete(l, &ruled.Answer, d.doubt != DoubtFund)
-	if ruled.check(l.Units) != "" {
-		return nil
-	}
-	return new(ruled.Answer)
+	return nil
 }
 
-// ruleOutweighsDebts reports whether a rule, even one from a plan, explains a line better than the debts
-// that it is offered. That is so unless it has the full name on one of them, or may be an approved payment.
-func (c *classifier) ruleOutweighsDebts(l *line, offered []OpenDebt) bool {
-	isApproval := func(item *expectedItem) bool { return item.proposal != nil }
-	if len(offered) == 0 || slices.ContainsFunc(c.expected[l.Units], isApproval) {
-		return false
-	}
-	ruled := c.applyRules(c.withPlanRules(), l)
-	hasFullName := func(o OpenDebt) bool { return gradeName(o.Who, l, ruled.Who) == exact }
-	return ruled.isRuledAsNoDebt() && !slices.ContainsFunc(offered, hasFullName)
-}
-
-// guessWithoutDebts returns the answer that a line would get once a person has rejected its debts. It
-// returns nil if that would raise another question.
-func (c *classifier) guessWithoutDebts(l *line, rules ruleSet) *Answer {
-	if l.Kind != bank.KindPayment {
-		return nil
-	}
-	rejected := *l
-	rejected.Distinct = true
-	rejected.PaysNoDebt = true
-
-	// A guess must not use up an approval or a pledge that a later line may match.
-	free := slices.DeleteFunc(slices.Clone(c.expected[l.Units]), func(item *expectedItem) bool { return item.taken })
-	d := c.decide(&rejected, rules)
-	for _, item := range free {
-		item.taken = false
+// answerGuesses ends the guesses that d accepts, and undoes the matches that it rejects.
+func (t *Treasury) answerGuesses(ctx context.Context, d *Decisions, p problem.Progress) error {
+	ix, err := t.indexInbox(ctx, d.BookQuestion, p)
+	if err != nil {
+		return err
 	}
 
-	guess := cmp.Or(d.guess, &d.Answer)
-	isPlain := slices.Contains([]string{AsGift, AsIncome, AsPayment, AsFee, AsOwed}, guess.What)
-	// Such a line was offered debts only because of the approved payment that it may be.
-	isApproved := d.doubt == DoubtApproved && len(c.debts.ofPayee(l, d.Who)) == 0
-	if (d.doubt != "" && !isApproved) || !isPlain || guess.check(l.Units) != "" {
-		return nil
-	}
-	return new(*guess)
-}
-
-// FillGuesses replaces the suggestions of some lines with their guesses, so that a script can
-// book their plan unedited.
-func FillGuesses(lines []ImportedLine) {
-	for i := range lines {
-		l := &lines[i]
-		l.guessedCells = l.undecided
-		if l.guess != nil && l.Doubt != DoubtFollows && l.Doubt != DoubtRefused {
-			l.Answer = *l.guess
-			l.mark = l.Answer.mark()
-			l.guessed = true
-			l.history.repeats = false
+	var changed []*line
+	var erase []uuid.UUID
+	for _, a := range ix.own {
+		for _, g := range a.listGuesses() {
+			rejected := slices.Contains(d.Reject, g.ID)
+			if !rejected && !slices.Contains(d.Accept, g.ID) {
+				continue
+			}
+			for _, l := range g.lines {
+				l.Guess = nil
+				if !g.Matched {
+					erase = append(erase, l.notes...)
+					continue
+				}
+				if rejected {
+					if err := ix.unmatch(ctx, a, l); err != nil {
+						return err
+					}
+				}
+				changed = append(changed, l)
+			}
 		}
 	}
+
+	superseded, err := t.storeLines(ctx, ix.balance, changed)
+	if err != nil {
+		return fmt.Errorf("saving the answered guesses: %w", err)
+	}
+	return t.forget(ctx, append(erase, superseded...))
 }
 
-// inGroup returns the line with the suggestion that accepting its whole group books.
-func (l *ImportedLine) inGroup() *ImportedLine {
-	if l.planned == nil {
-		return l.withoutHistory()
+// unmatch rejects a line's match, and gives its entries their earlier clearing dates back.
+func (ix *bookIndex) unmatch(ctx context.Context, a *ownAccount, l *line) error {
+	if err := ix.writeRecords(ctx, ix.balance, a.restoredClearings(l), nil); err != nil {
+		return fmt.Errorf("restoring the clearing dates: %w", err)
 	}
-	return l.suggesting(*l.planned)
-}
-
-// FillGuess makes a group acceptable if it is a single line with a guess. Only a line that is asked
-// about debts needs that, because other groups ignore their payees' earlier entries.
-func (g *InboxGroup) FillGuess() {
-	first := &g.Lines[0]
-	if g.Doubt != DoubtSettles || first.guess == nil || !first.guess.isComplete(first.Units) {
-		return
-	}
-	FillGuesses(g.Lines)
-	g.Suggestion = first.Answer.general()
-	g.Acceptable = true
-}
-
-// IsGuess reports whether [InboxGroup.FillGuess] has made the group's suggestion.
-func (g *InboxGroup) IsGuess() bool { return g.Lines[0].guessed }
-
-// guessWarnings returns a warning for each group whose guess was accepted.
-func (in *Inbox) guessWarnings() []string {
-	warnings := []string{}
-	for i := range in.Groups {
-		if g := &in.Groups[i]; g.IsGuess() {
-			warnings = append(warnings, "the line of "+g.Lines[0].Date.String()+" for "+g.Total+
-				" settles no debt, which is only a guess. If it pays one, amend the entry")
-		}
-	}
-	return warnings
-}
-
-// isGuess reports whether nothing but a line's direction or wording supports its suggested category, or
-// [FillGuesses] has completed it. The register leaves such a category empty.
-func (l *ImportedLine) isGuess() bool {
-	if l.guessed {
-		return true
-	}
-	isPlain := !isMatch(l.Doubt) && l.Doubt != DoubtFollows && !isComplex(l.Answer, l.Why)
-	if l.State != LineWrong || l.Answer.What == "" || !isPlain {
-		return false
-	}
-	return !l.history.hasCategory || l.Doubt == DoubtRefused
-}
-
-// DropGuesses empties the guessed categories of some lines, so that their plan is filled in exactly as the
-// register is. Other plans keep them, because scripts book those plans unedited.
-func DropGuesses(lines []ImportedLine) {
-	for i := range lines {
-		if l := &lines[i]; l.isGuess() {
-			l.Answer = Answer{Who: l.Answer.Who, Fund: l.Answer.Fund}
-			l.mark = l.Answer.mark()
-		}
-	}
-}
-
-// CountGuesses returns the number of lines that an unedited plan would book with a guess.
-func CountGuesses(lines []ImportedLine) (n int) {
-	for i := range lines {
-		if lines[i].isGuess() && lines[i].acceptable() {
-			n++
-		}
-	}
-	return n
-}
-
-// CountPossibleRepeats returns the number of lines that an unedited plan would skip, because they may be in
-// the book already.
-func CountPossibleRepeats(lines []ImportedLine) (n int) {
-	for i := range lines {
-		if l := &lines[i]; l.State == LineWrong && l.Doubt == DoubtDuplicate && l.Answer.What == AsSkipped {
-			n++
-		}
-	}
-	return n
+	l.Matched = nil
+	l.ClearedBefore = nil
+	l.Distinct = true
+	return nil
 }

@@ -40,6 +40,7 @@ type Importing struct {
 	// lines. Otherwise the whole import is refused.
 	AskPerLine bool `json:"-"`
 
+	filePlan       bool // ForPlan is set, and the caller has not asked for a review.
 	keepRules      bool // The mapping's fee and transfer phrases are stored as rules.
 	signRemembered bool // An earlier import said that amounts without a minus went out.
 }
@@ -145,9 +146,22 @@ type ImportedLine struct {
 	planned *Answer // see [classifier.plannedAnswer]
 	guessed bool    // Answer is the guess.
 
-	// undecided lists the cells that only a guess can fill. [FillGuesses] copies it to guessedCells.
-	undecided    guessedCells
-	guessedCells guessedCells
+	// undecided lists the cells that a file's plan with guesses leaves empty. [FillGuesses] copies it to
+	// leftEmpty.
+	undecided guessedCells
+	leftEmpty guessedCells
+
+	// These fields are for [ImportedLine.row]. They are set only by a review without answers.
+	withoutGuesses  bool // see [DropGuesses]
+	fundImplied     bool // as in a [decision]
+	categoryImplied bool // The line is a fee, whose category follows from its fund.
+	seen            seenList
+	usualFund       string
+
+	task string // as in a [decision]
+
+	// badDefault is the book's refusal of the line, if that is due to one of the import's defaults.
+	badDefault *problem.RefusedError
 
 	history learning
 	assumed bool   // Remark is a warning about an assumption.
@@ -183,8 +197,8 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	options := optionRules(&m, of.Of)
 	ix.rules.add(options...)
 	m.Review = m.Review || in.Review
+	in.filePlan = in.ForPlan && !in.Review
 	in.Review = in.Review || in.ForPlan
-	in.Answers = in.answersWithOptions()
 	w := newWriter(ix.newClassifier(account, in, d))
 
 	read, err := w.read(file, m)

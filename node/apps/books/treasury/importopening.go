@@ -115,7 +115,7 @@ func (w *writer) planWithOpening(ctx context.Context, p problem.Progress) error 
 		return err
 	}
 	w.file.Opening = w.opening != nil
-	return w.try(ctx, p)
+	return w.simulate(ctx, p)
 }
 
 // rehearseOpening returns ordinary opening entries that have the same effect as the confirmed change

@@ -31,6 +31,7 @@ func (l *ImportedLine) recordReworded(of *line) {
 	l.bankRef = of.rewordedAs // A plan can use this reference to book the line anyway.
 	l.record(&decision{Answer: Answer{What: AsSkipped, Who: of.Party()}, by: ByMatch})
 	l.mark = l.Answer.mark()
+	l.seen = l.seen.with(seenEntry, of.ref)
 }
 
 func (l *ImportedLine) record(d *decision) {
@@ -43,6 +44,7 @@ func (l *ImportedLine) record(d *decision) {
 	l.undecided = d.undecided
 	l.Remark = cmp.Or(d.warning, d.remark)
 	l.assumed = d.warning != ""
+	l.task = d.task
 	if d.more != nil {
 		l.Parts = d.parts()
 	}
@@ -66,6 +68,9 @@ func (l *ImportedLine) wait(why, doubt string) {
 	l.Doubt = doubt
 	l.By = ""
 }
+
+// waitsForFunds reports whether a line waits only because its funds are not settled.
+func (l *ImportedLine) waitsForFunds() bool { return l.Doubt == DoubtFollows || l.Doubt == DoubtFund }
 
 // unbooked counts the lines that cannot be booked, and returns an error if there are any.
 func (w *writer) unbooked(broken bool) error {

@@ -157,7 +157,7 @@ func (ix *bookIndex) removeImport(ctx context.Context, a *ownAccount, file *feed
 	var changed []*line
 	// If several lines may repeat a removed line, the first takes its place for the others.
 	heirs := map[string]string{}
-	for _, l := range slices.Concat(slices.SortedFunc(maps.Values(a.stored), compareLines), a.doubled, ix.stale) {
+	for _, l := range slices.Concat(slices.SortedFunc(maps.Values(a.stored), compareLines), a.doubled, a.bookedGuesses(), ix.stale) {
 		if gone[l.ref] {
 			clearings = append(clearings, a.restoredClearings(l)...)
 			erase = append(erase, l.notes...)
@@ -192,13 +192,24 @@ func (ix *bookIndex) reverseLines(ctx context.Context, refs map[string]bool, dry
 		return 0, nil
 	}
 	act := books.BookAct{Book: ix.balance.ID.String(), DryRun: true}
+	var reallocations []books.BookAct
+	debtOf := map[string]string{} // for the payments that stay
 	err = ix.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: ix.question}, p, func(one *books.BookTransaction) error {
+		if one.Settles == "" && one.SettledFirst != "" && !one.Reversed && !refs[entryKey(one)] {
+			debtOf[one.Ref] = one.SettledFirst
+		}
 		if refs[entryKey(one)] && !one.Reversed && one.Type != book.Correction {
 			day := books.CorrectionDate(one.Date, ix.balance.Closed, ix.balance.YearStart, ix.CorrectInYear)
 			if day > books.CorrectionDate(one.Date, ix.balance.Closed, ix.balance.YearStart, true) {
 				late++
 			}
 			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Post: reversal(one.Ref, day)})
+
+			// The line has returned a payment, which therefore settles its debt again.
+			if debt := debtOf[one.Settles]; debt != "" && one.Purpose == returnedPayment {
+				note := &books.NewAllocation{Ref: one.Settles, Debts: []string{debt}}
+				reallocations = append(reallocations, books.BookAct{Book: act.Book, Allocate: note})
+			}
 		}
 		return nil
 	})
@@ -222,5 +233,5 @@ func (ix *bookIndex) reverseLines(ctx context.Context, refs map[string]bool, dry
 	if dryRun {
 		return late, nil
 	}
-	return late, ix.writeRecords(ctx, ix.balance, act.Batch, p)
+	return late, ix.writeRecords(ctx, ix.balance, append(act.Batch, reallocations...), p)
 }

@@ -13,38 +13,6 @@ import (
 	"pyvnode/node/base/problem"
 )
 
-// batch returns one act with some records, followed by the transactions of some lines.
-func (w *writer) batch(first []books.BookAct, lines []bankAct, dryRun bool) books.BookAct {
-	act := books.BookAct{Book: w.bookID, DryRun: dryRun, Batch: slices.Grow(first, len(lines))}
-	for i := range lines {
-		for _, post := range lines[i].posts {
-			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Post: post})
-		}
-		for _, note := range lines[i].notes {
-			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Allocate: note})
-		}
-	}
-	return act
-}
-
-// newAccounts returns the records for the starter accounts that the lines need.
-func (w *writer) newAccounts() (records []books.BookAct) {
-	missing := map[string]bool{}
-	for i := range w.acts {
-		for _, part := range w.out.Lines[w.acts[i].line.at].Answer.parts() {
-			if w.missingAccount(part) {
-				missing[part.Account] = true
-			}
-		}
-	}
-	for _, label := range slices.Sorted(maps.Keys(missing)) {
-		account := starterAccounts[label]
-		account.Asset = string(w.account.Asset)
-		records = append(records, books.BookAct{Book: w.bookID, Account: &account})
-	}
-	return records
-}
-
 // write stores the lines that are not booked, books the others, and stores the new rules. Lines leave
 // the inbox last, so an interruption loses none.
 func (w *writer) write(ctx context.Context, p problem.Progress) error {
@@ -64,8 +32,13 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 			learned[l.Source.Import] = append(learned[l.Source.Import], rules...)
 		}
 
+		l.noteGuess(told)
+		if a := w.in.Answers[l.ref]; told.waitsForFunds() && a.What == AsTransfer && a.Account != "" {
+			l.TransferWith = a.Account
+		}
+
 		switch {
-		case told.State == LineBooked && l.Repeats == "":
+		case told.State == LineBooked && !l.needsNoteOnceBooked():
 			gone = append(gone, l.notes...)
 			continue
 		case told.State != LineSkipped, l.Question == leftOutBefore && told.assumed:
@@ -113,6 +86,9 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 	return w.forget(ctx, append(gone, superseded...))
 }
 
+// needsNoteOnceBooked reports whether a question about the line stays open when it is booked.
+func (l *line) needsNoteOnceBooked() bool { return l.Repeats != "" || l.Guess != nil }
+
 // isMerged reports whether a person has confirmed that a line is a repeat.
 func (w *writer) isMerged(l *line) bool {
 	told := &w.out.Lines[l.at]
@@ -150,7 +126,7 @@ func (w *writer) release() {
 	w.account.payees = nil
 	blank := new(bank.Line)
 	for i := range w.acts {
-		if l := w.acts[i].line; l.Repeats == "" {
+		if l := w.acts[i].line; !l.needsNoteOnceBooked() {
 			*l = line{Line: blank, Source: l.Source, at: l.at}
 		}
 	}

@@ -27,6 +27,7 @@ type Inbox struct {
 
 	Gaps      []BalanceGap       `json:"gaps,omitempty"`
 	Doubled   []DoubledEntry     `json:"doubled,omitempty"`
+	Guesses   []Guess            `json:"guesses,omitempty"`
 	Dropped   []DroppedEntry     `json:"dropped,omitempty"`
 	Unchecked []UncheckedBalance `json:"unchecked,omitempty"`
 	Openings  []OpeningChange    `json:"openings,omitempty"`
@@ -62,7 +63,7 @@ func isMatch(doubt string) bool {
 // fingerprint identifies the visible content of a waiting line. It ignores the fields that were
 // filled in from earlier entries, because the register may have read only some of those entries.
 func (l *ImportedLine) fingerprint() string {
-	return fmt.Sprint(l.bankRef, l.withoutHistory().mark, l.Like, l.Parts, l.Debts)
+	return fmt.Sprint(l.bankRef, l.withoutHistory().mark, l.Like, l.Parts, l.Debts, l.seen)
 }
 
 // acceptable reports whether a waiting line's suggestion may be taken without looking at the line, as an
@@ -142,6 +143,7 @@ func (ix *bookIndex) inbox(ctx context.Context, p problem.Progress) (*Inbox, err
 	inbox := &Inbox{BookName: ix.balance.BookName, Groups: []InboxGroup{}}
 	for _, a := range ix.own {
 		inbox.Doubled = append(inbox.Doubled, ix.listDoubled(a)...)
+		inbox.Guesses = append(inbox.Guesses, a.listGuesses()...)
 		if len(a.waiting) == 0 {
 			continue
 		}

@@ -25,7 +25,11 @@ type Decisions struct {
 
 	// Parts splits each accepted line, in place of Change. Their amounts must add up to the line's.
 	Parts []Answer `json:"parts,omitempty"`
-	// Plan answers lines by reference. Its edited rows become a [PlanRule] each. [Decide] may remove
+
+	// AsWritten books Change or Parts exactly as they are, without any of the suggestion's cells.
+	AsWritten bool `json:"-"`
+
+	// Plan answers lines by reference. Its edited rows become a rule each. [Decide] may remove
 	// the answers that it has used, to free their memory.
 	Plan map[string]Answer `json:"-"`
 
@@ -112,6 +116,13 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 		if inbox.isDoubled(id) || (isCorrection && !rejected) {
 			continue
 		}
+		if guess := inbox.guess(id); guess != nil {
+			if rejected && !guess.Matched {
+				return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "amend or cancel those that are wrong",
+					"the entries of group %s are booked, so there is no match to reject", id)
+			}
+			continue
+		}
 		g, err := inbox.Group(id)
 		if err != nil {
 			return nil, nil, err
@@ -136,6 +147,8 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 			case len(d.Only) > 0 && !slices.Contains(d.Only, l.bankRef) && !slices.Contains(d.Only, l.Ref):
 			case rejected:
 				distinct[l.bankRef] = rejectionOf(l)
+			case d.AsWritten:
+				answers[l.bankRef] = l.asWritten(d.Change)
 			case d.Change == Answer{}:
 				answers[l.bankRef] = l.Answer.changed(d.Change, l).Since(l.mark)
 			default:
@@ -158,7 +171,7 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	if err != nil {
 		return nil, err
 	}
-	out := &Decided{Refused: []ImportedLine{}, Warnings: inbox.guessWarnings()}
+	out := &Decided{Refused: []ImportedLine{}, Warnings: []string{}}
 	if slices.ContainsFunc(d.Accept, inbox.isOpening) {
 		if err := t.acceptOpenings(ctx, &d, inbox, out); err != nil {
 			return nil, err
@@ -173,47 +186,21 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 			return nil, err
 		}
 	}
+	if slices.ContainsFunc(slices.Concat(d.Accept, d.Reject), func(id string) bool { return inbox.guess(id) != nil }) {
+		if err := t.answerGuesses(ctx, &d, p); err != nil {
+			return nil, err
+		}
+	}
 	if err := t.saveRule(ctx, &d, inbox, p); err != nil {
 		return nil, err
 	}
 
-	// Accounts with answers go first. Each run sees what the earlier ones booked.
-	var first, rest []accountKey
-	for _, g := range inbox.Groups {
-		key := accountKey{g.Account, g.Asset}
-		if slices.ContainsFunc(g.lines, func(l *line) bool { return answers[l.ref].What != "" }) {
-			first = append(first, key)
-		}
-		rest = append(rest, key)
-	}
+	run := &answerRun{Treasury: t, Decisions: &d, answers: answers, distinct: distinct, out: out, progress: p}
+	accounts := run.accountsOf(inbox)
 	waited := inbox.Waiting
 	inbox.Groups = nil // each run loads its own lines
-
-	var accounts []accountKey
-	for _, key := range append(first, rest...) {
-		if !slices.Contains(accounts, key) {
-			accounts = append(accounts, key)
-		}
-	}
-
-	// An accepted transfer may need the money of an account that comes later, so it gets another run.
-	for todo := accounts; len(todo) > 0; {
-		booked := out.Booked
-		var again []accountKey
-		for _, key := range todo {
-			follows, err := t.decideAccount(ctx, &d, key, answers, distinct, out, p)
-			if err != nil {
-				return nil, err
-			}
-			if follows {
-				again = append(again, key)
-			}
-		}
-		if out.Booked == booked {
-			break
-		}
-		todo = again
-		distinct = nil // the rejections are stored now
+	if err := run.bookAccounts(ctx, accounts); err != nil {
+		return nil, err
 	}
 
 	if err := t.updateInbox(ctx, d.BookQuestion, len(accounts) > 1 || doubled, p); err != nil {
@@ -224,15 +211,38 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	}
 	out.Inbox = *inbox
 	out.Matched = max(0, waited-out.Waiting-out.Booked-out.Skipped)
-	if n := len(out.Refused); n > 0 {
-		hint := "they are still in the inbox"
-		if n == 1 {
-			hint = "it is still in the inbox"
-		}
-		return out, problem.Refuse(problem.ClassBad, "wrong-lines", hint,
-			"%s cannot be booked as answered: %s", problem.Plural(n, "line", "lines"), listReasons(out.Refused))
+	out.Refused = run.stillWaiting(inbox)
+	return out, refuseWaiting(out.Refused)
+}
+
+// refuseWaiting returns the error about some answered lines that still wait, or nil if there are none.
+func refuseWaiting(lines []ImportedLine) error {
+	if len(lines) == 0 {
+		return nil
 	}
-	return out, nil
+	hint := "they are still in the inbox"
+	if len(lines) == 1 {
+		hint = "it is still in the inbox"
+	}
+
+	later := 0
+	var refused []ImportedLine
+	for _, l := range lines {
+		if l.Why == leftForLater {
+			later++
+		} else {
+			refused = append(refused, l)
+		}
+	}
+
+	var facts []string
+	if later > 0 {
+		facts = append(facts, problem.Plural(later, "line is", "lines are")+" left for later")
+	}
+	if refused != nil {
+		facts = append(facts, problem.Plural(len(refused), "line", "lines")+" cannot be booked as answered: "+listReasons(refused))
+	}
+	return problem.Refuse(problem.ClassBad, "wrong-lines", hint, "%s", strings.Join(facts, ", and "))
 }
 
 // listReasons returns why some lines wait. If their reasons differ, it names the first few lines.
@@ -247,80 +257,6 @@ func listReasons(lines []ImportedLine) string {
 		reasons = append(reasons, fmt.Sprintf("for the line of %v for %s, %s", l.Date, l.Amount, l.Why))
 	}
 	return strings.Join(reasons, "; ")
-}
-
-// decideAccount books the answered lines of one account, and removes their answers. It reports whether
-// some answers remain, because their lines follow others that still wait.
-func (t *Treasury) decideAccount(
-	ctx context.Context, d *Decisions, key accountKey, answers map[string]Answer, distinct map[string]rejection, out *Decided, p problem.Progress,
-) (follows bool, err error) {
-	ix, err := t.indexInbox(ctx, d.BookQuestion, p)
-	if err != nil || ix.byLabel[key] == nil {
-		return false, err
-	}
-	w := ix.review(ix.byLabel[key], d.Deriver)
-	w.in.Answers = answers
-	w.once = d.Plan == nil
-	for _, l := range w.lines {
-		if rejected, ok := distinct[l.ref]; ok && l.Repeats != "" { // It is no repeat, but may still match a typed entry.
-			l.Repeats = ""
-		} else if ok {
-			l.Distinct = true
-			l.PaysNoDebt = rejected == rejectsDebts
-		}
-	}
-
-	if err := w.draft(ctx, p); err != nil {
-		return false, err
-	}
-	answered, follows := w.releaseAnswers()
-	if err := w.try(ctx, p); err != nil {
-		return false, err
-	}
-	out.Warnings = append(out.Warnings, w.shortfalls...)
-	out.count(w.out.Lines, answered)
-	return follows, w.write(ctx, p)
-}
-
-// releaseAnswers frees the used answers and the indexes of waiting lines before the simulation, in
-// which memory peaks. It reports which of w.out.Lines used an answer, and whether it kept any answer
-// for a line that follows others.
-func (w *writer) releaseAnswers() (answered []bool, kept bool) {
-	answered = make([]bool, len(w.out.Lines))
-	for _, l := range w.lines {
-		a, ok := w.in.Answers[l.ref]
-		if ok && a.followsOthers(l) && w.out.Lines[l.at].Doubt == DoubtFollows {
-			kept = true
-			continue
-		}
-		answered[l.at] = ok
-		delete(w.in.Answers, l.ref)
-	}
-	w.account.stored = nil
-	w.account.pairable = nil
-	return answered, kept
-}
-
-func (out *Decided) count(lines []ImportedLine, answered []bool) {
-	for i := range lines {
-		l := &lines[i]
-		switch {
-		case l.State == LineBooked:
-			out.Booked++
-			out.Warnings = append(out.Warnings, l.Findings...)
-			if answered[i] && l.assumed {
-				out.Warnings = append(out.Warnings, l.Remark)
-			}
-		case l.State == LineSkipped:
-			out.Skipped++
-		case l.Doubt == DoubtFollows && l.Transfer != "" && l.Units > 0:
-			// The line receives a payout, and is matched with it once the provider's line is booked.
-		case l.State == LineWrong && answered[i]:
-			out.Refused = append(out.Refused, *l)
-		}
-	}
-	slices.Sort(out.Warnings)
-	out.Warnings = slices.Compact(out.Warnings)
 }
 
 func (t *Treasury) saveRule(ctx context.Context, d *Decisions, inbox *Inbox, p problem.Progress) error {

@@ -30,6 +30,12 @@ type entry struct {
 	// simple is set for a gift or payment with one move.
 	simple bool
 
+	// paysDebt is set for a payment that reduces a bill, an invoice or a loan.
+	paysDebt bool
+
+	// allocated is set if a note has confirmed or changed the debts that the entry settles.
+	allocated bool
+
 	parts    []entryPart // the gifts or payments of a split line
 	refunded int64
 	category string
@@ -60,12 +66,15 @@ type entry struct {
 
 	// These fields are caches, which bookIndex.describe and bookIndex.entryText fill.
 	details *books.PrivateDetails
-	kept    string // the bank's text with the file's fund and category columns
+	kept    string // the bank's text with its further columns
 	said    phrase
 
 	link  *line // the stored line that is matched with it
 	from  *line // the line of this run that books it
 	taken bool  // A line of this run is, or may be, this entry.
+
+	// claimed is set with taken if that match is certain.
+	claimed bool
 }
 
 type entryPart struct {
@@ -108,6 +117,7 @@ type ownAccount struct {
 	waiting    []*line
 	pairable   map[int64][]*line // the waiting lines, by amount
 	doubled    []*line           // the booked lines that may be repeats
+	guessed    []*line           // the booked or matched lines whose guesses are still open
 	oldRecords []oldRecord
 	imports    []*feedImport // oldest first
 	payees     *payees       // cached by bookIndex.learnPayees
@@ -270,10 +280,11 @@ func (ix *bookIndex) add(t *books.BookTransaction, party string) {
 		counter := ix.byLabel[accountKey{other, m.Asset}]
 		isGiftOrPayment := t.Type == book.Donation || t.Type == book.Payment
 		simple := counter == nil && len(t.Moves) == 1 && isGiftOrPayment
-		if again && e.simple {
+		paysDebt := counter != nil && isOwn(a.BookAccount) && reducesDebt(counter.Class, units)
+		if again && (e.simple || (e.paysDebt && e.parts == nil)) {
 			e.parts = []entryPart{{e.ref, e.fund, e.units}}
 		}
-		if again && simple {
+		if again && (simple || paysDebt) {
 			e.parts = append(e.parts, entryPart{t.Ref, m.Fund, units})
 		}
 		if again && e.ref != t.Ref {
@@ -284,6 +295,8 @@ func (ix *bookIndex) add(t *books.BookTransaction, party string) {
 		counterIsOwn := counter != nil && isOwn(counter.BookAccount)
 		e.crosses = e.crosses || t.Type == book.Exchange || counterIsOwn
 		e.simple = simple && !again
+		e.paysDebt = paysDebt && (e.paysDebt || !again)
+		e.allocated = e.allocated || t.Allocated
 		for _, back := range t.Refunded {
 			e.refunded += back.Units
 		}
@@ -293,6 +306,12 @@ func (ix *bookIndex) add(t *books.BookTransaction, party string) {
 		post(m, m.From, m.To, -m.Units)
 		post(m, m.To, m.From, m.Units)
 	}
+}
+
+// reducesDebt reports whether money that moves between an own account and one of a class pays a debt. units
+// is positive if it comes into the own account.
+func reducesDebt(other book.Class, units int64) bool {
+	return (other == book.Receivable && units > 0) || (other == book.Liability && units < 0)
 }
 
 // fundChanges holds the daily changes of each account's balance in each fund.
@@ -325,9 +344,12 @@ func (c fundChanges) until(a *ownAccount, fund string, date book.Date) (units in
 // matched or waiting.
 func (ix *bookIndex) place(a *ownAccount, l *line) {
 	if ix.known[ix.postingRef(l.ref)] {
-		if l.Repeats != "" && a.byKey[l.ref] != nil {
+		switch {
+		case l.Repeats != "" && a.byKey[l.ref] != nil:
 			a.doubled = append(a.doubled, l)
-		} else {
+		case l.Guess.isAbout(a.byKey[l.ref]):
+			a.guessed = append(a.guessed, l)
+		default:
 			ix.stale = append(ix.stale, l)
 		}
 		return
@@ -343,6 +365,9 @@ func (ix *bookIndex) place(a *ownAccount, l *line) {
 	}
 	for _, key := range l.Matched {
 		a.byKey[key].link = l
+	}
+	if l.Matched != nil && l.Guess.isAbout(a.byKey[l.Matched[0]]) {
+		a.guessed = append(a.guessed, l)
 	}
 }
 

@@ -146,25 +146,37 @@ func (l *line) near(date book.Date) bool {
 // centuryLater returns the date that release 0.1.0 gave a line from before 2000 with a two-digit year.
 func centuryLater(date book.Date) book.Date { return date.AddMonths(100 * 12) }
 
+// listFree fills in v.free.
+func (v *accountView) listFree() {
+	v.free = map[int64][]*entry{}
+	for _, e := range v.account.entries {
+		precedesAllLines := e.kind == book.Opening && v.account.heldMoneyAtStart()
+		if !e.taken && !v.account.hasLine(e) && !precedesAllLines {
+			v.free[e.units] = append(v.free[e.units], e)
+		}
+	}
+}
+
+// take assigns some entries to a line.
+func (l *line) take(m match[*entry]) {
+	l.twin = m
+	for _, e := range m.found {
+		e.taken = true
+		e.claimed = e.claimed || m.certain()
+	}
+}
+
 // matchEntries matches lines with manual entries and transfers. Each entry is matched with at most
 // one line, and stronger matches are assigned first.
 func (c *classifier) matchEntries(lines []*line) {
-	free := map[int64][]*entry{}
+	if len(c.free) == 0 {
+		return
+	}
 	var byHand []*entry
 	for _, e := range c.account.entries {
-		if e.taken || c.account.hasLine(e) {
-			continue
-		}
-		if e.kind == book.Opening && c.account.heldMoneyAtStart() { // That money precedes all lines.
-			continue
-		}
-		free[e.units] = append(free[e.units], e)
-		if !derivedRef.MatchString(e.key) {
+		if !derivedRef.MatchString(e.key) && !e.taken && slices.Contains(within(c.free[e.units], e.date, e.date), e) {
 			byHand = append(byHand, e)
 		}
-	}
-	if len(free) == 0 {
-		return
 	}
 
 	for _, least := range []grade{exact, likely, doubtful} {
@@ -173,7 +185,7 @@ func (c *classifier) matchEntries(lines []*line) {
 				continue
 			}
 			first, last := l.Date.AddDays(-daysToClear), l.Date.AddDays(daysToClear)
-			m := c.matchEntry(l, within(free[l.Units], first, last))
+			m := c.matchEntry(l, within(c.free[l.Units], first, last))
 			if m.grade == unrelated && least == doubtful {
 				m = c.matchDeposit(l, within(byHand, first, l.Date.AddDays(daysApart)))
 			}
@@ -182,10 +194,7 @@ func (c *classifier) matchEntries(lines []*line) {
 			}
 			l.score = m.score
 			if m.grade >= least {
-				l.twin = m
-				for _, e := range m.found {
-					e.taken = true
-				}
+				l.take(m)
 			}
 		}
 		if least <= exact { // the passes that follow are inexact, so the closest lines choose first
@@ -201,22 +210,10 @@ func (c *classifier) matchEntry(l *line, candidates []*entry) match[*entry] {
 	ruled := c.applyRules(c.ruleSet, l)
 	c.repeatTransfer(l, &ruled)
 	gradeOf := func(e *entry) grade {
-		switch {
-		case e.taken:
-			return unrelated
-		case e.cleared == 0 && l.Date > e.date && !l.near(e.date): // The entry is marked as not cleared.
-			return c.gradeLate(e, l, ruled)
-		case e.crosses:
-			return gradeTransfer(e, l, ruled.Answer)
-		case !l.near(e.date):
+		if e.taken {
 			return unrelated
 		}
-		g := gradeName(c.describe(e).Who, l, ruled.Who)
-		// A different name does not rule out a payment, because a shop may have several names.
-		if l.Party() == "" || l.Units < 0 {
-			g = max(g, doubtful)
-		}
-		return g
+		return c.gradeEntry(e, l, ruled.Answer)
 	}
 
 	m := c.closestEntry(l, candidates, gradeOf)
@@ -224,6 +221,30 @@ func (c *classifier) matchEntry(l *line, candidates []*entry) match[*entry] {
 		m.tied = false
 	}
 	return m
+}
+
+// gradeEntry compares a line with an entry of its amount. ruled is what is known of the line, and may be empty.
+func (v *accountView) gradeEntry(e *entry, l *line, ruled Answer) grade {
+	switch {
+	case e.cleared == 0 && l.Date > e.date && !l.near(e.date): // The entry is marked as not cleared.
+		return v.gradeLate(e, l, ruled)
+	case e.crosses:
+		return gradeTransfer(e, l, ruled)
+	case !l.near(e.date):
+		return unrelated
+	}
+
+	g := gradeName(v.describe(e).Who, l, ruled.Who)
+	// A different name does not rule out a payment, because a shop may have several names.
+	if l.Party() == "" || l.Units < 0 {
+		g = max(g, doubtful)
+	}
+	return g
+}
+
+// twinSharesWord reports whether an entry that resembles a line has a word of its name in the line.
+func (c *classifier) twinSharesWord(l *line) bool {
+	return slices.ContainsFunc(l.twin.found, func(e *entry) bool { return books.ShareWord(c.describe(e).Who, l.subject()) })
 }
 
 // twinNamesOthers reports whether the entries that resemble a line all name somebody other than its
@@ -236,14 +257,14 @@ func (c *classifier) twinNamesOthers(l *line, payee string) bool {
 
 // gradeLate compares a line with an older entry that has not cleared. Only a person can match them,
 // unless they are the ends of a transfer.
-func (c *classifier) gradeLate(e *entry, l *line, ruled decision) grade {
+func (v *accountView) gradeLate(e *entry, l *line, ruled Answer) grade {
 	switch {
 	case e.crosses:
-		return max(gradeTransfer(e, l, ruled.Answer), doubtful)
+		return max(gradeTransfer(e, l, ruled), doubtful)
 	case l.Party() == "" || l.Units < 0:
 		return doubtful
 	}
-	return min(gradeName(c.describe(e).Who, l, ruled.Who), doubtful)
+	return min(gradeName(v.describe(e).Who, l, ruled.Who), doubtful)
 }
 
 // matchDeposit finds two entries of one day, or all of them, that add up to a line.

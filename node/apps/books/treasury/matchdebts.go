@@ -9,15 +9,11 @@ import (
 	"pyvnode/node/apps/books/bank"
 )
 
-// exactMatch returns the debt that a line settles without a question, or nil. That is the only earlier
-// debt with the line's amount and its payee's full name.
+// exactMatch returns the debt that a line settles without a question, or nil. That is the only due debt
+// with the line's amount and its payee's full name.
 func exactMatch(l *line, alias string, payees []*openDebt) *openDebt {
-	m := best(payees, func(o *openDebt) grade {
-		if o.Date > l.Date || o.Units != l.size() {
-			return unrelated
-		}
-		return gradeName(o.Who, l, alias)
-	})
+	equal := slices.DeleteFunc(slices.Clone(payees), func(o *openDebt) bool { return o.Units != l.size() })
+	m := best(preferEarlier(equal, l), func(o *openDebt) grade { return gradeName(o.Who, l, alias) })
 	if !m.certain() || m.found[0].suggested > 0 {
 		return nil
 	}
@@ -39,7 +35,10 @@ func (c *classifier) reserveDebts(lines []*line) {
 		return
 	}
 	for _, l := range lines {
-		a := c.inferKind(l, c.in.Answers[l.ref])
+		a := c.withSettledDetails(l, c.in.Answers[l.ref])
+		if a.What == AsLater {
+			continue
+		}
 		amounts, _ := c.partUnits(l, a)
 		for i, units := range amounts {
 			if o := c.debts.named(a.parts()[i]); o != nil {
@@ -48,21 +47,29 @@ func (c *classifier) reserveDebts(lines []*line) {
 		}
 	}
 
-	for _, l := range lines {
-		_, answered := c.in.Answers[l.ref]
-		isLeftOut := c.in.LeaveRest || l.LeftOut != ""
-		if answered || isLeftOut || l.PaysNoDebt || !c.mayBeExpected(l) {
-			continue
-		}
-		ruled := c.applyRules(c.ruleSet, l)
-		if ruled.What == AsSkipped {
-			continue
-		}
-		if o := exactMatch(l, ruled.Who, c.debts.ofPayee(l, ruled.Who)); o != nil {
-			c.debts.exact[l] = o
-			o.Units = 0
+	// A line that precedes a debt gets it only if no later line is its payment.
+	for _, inAdvance := range []bool{false, true} {
+		for _, l := range lines {
+			if o := c.exactDebt(l); o != nil && (inAdvance || o.Date <= l.Date) {
+				c.debts.exact[l] = o
+				o.Units = 0
+			}
 		}
 	}
+}
+
+// exactDebt returns the debt that an unanswered line matches exactly, or nil if it has one already.
+func (c *classifier) exactDebt(l *line) *openDebt {
+	_, answered := c.in.Answers[l.ref]
+	isLeftOut := c.in.LeaveRest || l.LeftOut != ""
+	if answered || isLeftOut || l.PaysNoDebt || c.debts.exact[l] != nil || !c.mayBeExpected(l) {
+		return nil
+	}
+	ruled := c.applyRules(c.ruleSet, l)
+	if ruled.What == AsSkipped {
+		return nil
+	}
+	return exactMatch(l, ruled.Who, c.debts.ofPayee(l, ruled.Who))
 }
 
 // matchDebts lets a line settle the debt that matches it exactly. Otherwise it asks about the debts of
@@ -136,9 +143,7 @@ func (c *classifier) matchPayeesDebts(l *line, d *decision) bool {
 	if o := cmp.Or(c.debts.exact[l], exactMatch(l, d.Who, payees)); o != nil {
 		o.Units = 0
 		*d = decision{Answer: debtAnswer(o.OpenDebt, d.Who), by: ByMatch}
-		if c.mentions(l).contradicts(o.Fund) {
-			d.warning = otherFund
-		}
+		c.noteDebtGuess(l, d, o)
 		return true
 	}
 	if d.overridesDebts() {
@@ -150,6 +155,12 @@ func (c *classifier) matchPayeesDebts(l *line, d *decision) bool {
 	isExactRule := d.rule != nil && d.rule.Origin != PlanRule && phraseOf(d.rule.Says) == phraseOf(l.subject())
 	if isExactRule && c.in.Review && !l.hasNameOfAny(all, d.Who) && debtsAddingUpTo(all, l.size()) == nil {
 		return c.noteSimilarDebts(l, d, all, false)
+	}
+
+	isCovered := d.rule != nil && d.What != ""
+	if isCovered && len(all) > 0 && exceedsAll(l, all) {
+		d.warning = otherAmounts
+		return false
 	}
 	return c.askAboutDebts(l, d, payees, guessed)
 }
@@ -209,6 +220,10 @@ func (c *classifier) askAboutPayeesDebts(l *line, d *decision, debts []*openDebt
 	earlier := slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool { return o.Date > l.Date || o.available() <= 0 })
 	chosen := debtsAddingUpTo(earlier, l.size())
 	hasAmount := func(o *openDebt) bool { return o.Units == l.size() }
+	if chosen == nil {
+		earlier = slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool { return !o.isDueBy(l) || o.available() != l.size() })
+		chosen = debtsAddingUpTo(earlier, l.size())
+	}
 	followsRule := !c.in.Review && d.isRuledAsNoDebt() && !l.hasNameOfAny(chosen, d.Who)
 
 	switch {
@@ -237,12 +252,12 @@ func (c *classifier) askAboutPayeesDebts(l *line, d *decision, debts []*openDebt
 
 // askAboutSameAmount offers debts that share only their amount with a line.
 func (c *classifier) askAboutSameAmount(l *line, d *decision, debts []*openDebt) {
-	isEarlier := func(o *openDebt) bool { return o.Date <= l.Date }
+	isDue := func(o *openDebt) bool { return o.isDueBy(l) }
 	mayBePayees := func(o *openDebt) bool {
 		isRuled := d.What == AsOwed && d.Account == o.Account
 		return isRuled || l.said.has(phraseOf(o.Ref)) || !namesOtherPayee(o.Who, &books.PrivateDetails{Text: l.Text})
 	}
-	fits := slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool { return !isEarlier(o) || !mayBePayees(o) })
+	fits := preferEarlier(slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool { return !mayBePayees(o) }), l)
 	const lacksName = "it has the amount of a debt, but not its payee's name, so say whether it settles that debt"
 
 	switch {
@@ -255,7 +270,14 @@ func (c *classifier) askAboutSameAmount(l *line, d *decision, debts []*openDebt)
 	case len(debts) > 1 && !slices.ContainsFunc(debts, mayBePayees): // A common amount is no evidence.
 		c.assumeNoDebt(l, d, debts, lacksName, otherPayees)
 		return
-	case slices.ContainsFunc(debts, isEarlier):
+	case len(debts) == 1 && isDue(debts[0]):
+		if c.assumeDebt(l, d, debts) {
+			return
+		}
+		c.offerDebts(l, d, debts, nil)
+		d.ask(lacksName)
+		d.guessDebt(debts[0])
+	case slices.ContainsFunc(debts, isDue):
 		c.offerDebts(l, d, debts, nil)
 		d.ask(lacksName)
 	default:

@@ -87,7 +87,7 @@ func TestLinesAndDebts(t *testing.T) {
 	}{
 		"exact":         {"2025-02-05,DORA FINCH FEB,-80", "Northern 300.00, Dora 50.00", "Northern 300.00, Dora 50.00"},
 		"before a bill": {"2025-01-05,DORA FINCH DEC,-80", allOwed, allOwed},
-		"another payee": {"2025-02-05,SLATE ROOFING DEPOSIT,-300", allOwed, allOwed},
+		"other words":   {"2025-02-05,SLATE ROOFING DEPOSIT,-300", "Dora 80.00, Dora 50.00", allOwed},
 		"no name":       {"2025-02-05,CHEQUE 104,-300", "Dora 80.00, Dora 50.00", "Dora 80.00, Dora 50.00"},
 		"short name":    {"2025-02-05,D FINCH,-80", "Northern 300.00, Dora 50.00", "Northern 300.00, Dora 50.00"},
 		"part":          {"2025-02-05,NORTHERN WATER,-100", allOwed, allOwed},
@@ -258,7 +258,7 @@ func TestPlanAndRegisterLearnFromCorrections(t *testing.T) {
 	y := newDebtor(t)
 	y.openFund("Bank", "Roof", "2024-12-31", "500")
 	line := y.review("Bank", statementHeadings+"2025-01-05,Hill Street Shop,,-10\n").Lines[0]
-	y.decide(treasury.Decisions{Plan: map[string]treasury.Answer{line.BankRef(): {What: treasury.AsPayment, Who: "Hill Street Shop", Fund: "General", Category: "Food"}}})
+	nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("Hill", "category=Food")))
 	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: line.Ref, Fund: "Roof", Category: new("Repairs")}})
 
 	const february = statementHeadings + "2025-02-05,Hill Street Shop,,-11\n"

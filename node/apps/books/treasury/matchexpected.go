@@ -43,35 +43,39 @@ func (item *expectedItem) mayPay(debts []*openDebt) bool {
 	return item.inDebtAccount
 }
 
-// loadExpected lists the items that a line of the account can settle, by amount.
-func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error {
+// loadExpected lists the items that a line of the account can settle, by amount. It omits those that
+// the answers settle.
+func (v *accountView) loadExpected(ctx context.Context, answers map[string]Answer, p problem.Progress) error {
 	answered := map[string]bool{}
-	for _, a := range c.in.Answers {
+	for _, a := range answers {
 		for _, part := range a.parts() {
 			answered[part.Settles] = true
 		}
 	}
-	c.expected = map[int64][]*expectedItem{}
+	v.expected = map[int64][]*expectedItem{}
 	add := func(units int64, item *expectedItem) {
-		if c.fund(item.Fund) != nil && !answered[item.Settles] {
-			c.expected[units] = append(c.expected[units], item)
+		if v.fund(item.Fund) != nil && !answered[item.Settles] {
+			v.expected[units] = append(v.expected[units], item)
 		}
 	}
 
-	debts, guessed, err := c.openDebts(ctx, p)
+	debts, guessed, err := v.openDebts(ctx, p)
 	if err != nil {
 		return err
 	}
-	c.debts = newDebtIndex(debts)
-	c.debts.guessed = newDebtIndex(guessed)
+	v.debts = newDebtIndex(debts)
+	v.debts.guessed = newDebtIndex(guessed)
 	debts = slices.DeleteFunc(slices.Clone(debts), func(o books.ReportLine) bool { return o.Units < 0 })
-	if err := c.loadApproved(ctx, p); err != nil {
+	if err := v.loadApproved(ctx, p); err != nil {
 		return err
 	}
-	debtAccounts := c.accounts(book.Liability, book.Receivable)
-	for i := range c.approved {
-		p := &c.approved[i]
-		units := c.unitsOf(p)
+	debtAccounts := v.accounts(book.Liability, book.Receivable)
+	for i := range v.approved {
+		p := &v.approved[i]
+		if p.SetAside { // It counts only for an answer that gives its ID.
+			continue
+		}
+		units := v.unitsOf(p)
 		item := &expectedItem{proposal: p, inDebtAccount: slices.Contains(debtAccounts, p.Moves[0].To)}
 		item.Answer = Answer{
 			What:     AsPayment,
@@ -87,7 +91,7 @@ func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error
 		if debt != nil {
 			p.Settles = debt.Ref
 			item.Who = cmp.Or(p.Payee, debt.Who)
-			item.debt = c.debts.named(Answer{What: AsOwed, Account: debt.Of, Fund: debt.Fund, Settles: debt.Ref})
+			item.debt = v.debts.named(Answer{What: AsOwed, Account: debt.Of, Fund: debt.Fund, Settles: debt.Ref})
 			// Another proposal of the same amount must be for another debt.
 			debts = slices.DeleteFunc(debts, func(o books.ReportLine) bool { return o.Ref == p.Settles && o.Units == -units })
 			if answered[p.Settles] && debt.Units == -units {
@@ -96,18 +100,18 @@ func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error
 		}
 		add(units, item)
 	}
-	if c.isCard() {
+	if v.isCard() {
 		return nil
 	}
 
-	for _, promise := range c.balance.Promises {
+	for _, promise := range v.balance.Promises {
 		units, err := promise.Asset.Units(promise.Open)
 		id := promise.ID.String()[:records.ShortBallot]
 		switch {
-		case err != nil || promise.Asset != c.account.Asset:
+		case err != nil || promise.Asset != v.account.Asset:
 		case promise.Account == "":
-			add(units, &expectedItem{Answer: Answer{What: AsGift, Who: c.describe(&entry{party: promise.Donor}).Who, Fund: promise.Fund, Settles: id}})
-		case promise.Account == c.account.Label:
+			add(units, &expectedItem{Answer: Answer{What: AsGift, Who: v.describe(&entry{party: promise.Donor}).Who, Fund: promise.Fund, Settles: id}})
+		case promise.Account == v.account.Label:
 			add(-units, &expectedItem{Answer: Answer{What: AsPayment, Fund: promise.Fund, Settles: id}})
 		}
 	}
@@ -117,31 +121,31 @@ func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error
 // openDebts returns the open bills, invoices, loans and credits in the account's asset, with names from
 // the vault. It also returns the debts that reports only guess to be paid. Both lists are empty for
 // a card, whose lines settle no debts.
-func (c *classifier) openDebts(ctx context.Context, p problem.Progress) (open, guessed []books.ReportLine, err error) {
-	accounts := c.accounts(book.Liability, book.Receivable)
-	if c.isCard() || len(accounts) == 0 {
+func (v *accountView) openDebts(ctx context.Context, p problem.Progress) (open, guessed []books.ReportLine, err error) {
+	accounts := v.accounts(book.Liability, book.Receivable)
+	if v.isCard() || len(accounts) == 0 {
 		return nil, nil, nil
 	}
 
-	open, guessed, err = c.openItems(ctx, c.balance, p)
+	open, guessed, err = v.openItems(ctx, v.balance, p)
 	isForeign := func(o books.ReportLine) bool {
-		return o.Asset != c.account.Asset || !slices.Contains(accounts, o.Of) || c.fund(o.Fund) == nil
+		return o.Asset != v.account.Asset || !slices.Contains(accounts, o.Of) || v.fund(o.Fund) == nil
 	}
 	return slices.DeleteFunc(open, isForeign), slices.DeleteFunc(guessed, isForeign), err
 }
 
 // loadApproved loads the approved payments. They include transfers that repay a debt or make a loan.
-func (c *classifier) loadApproved(ctx context.Context, p problem.Progress) error {
-	if c.balance.Approver == nil {
+func (v *accountView) loadApproved(ctx context.Context, p problem.Progress) error {
+	if v.balance.Approver == nil {
 		return nil
 	}
-	all, err := c.Proposals(ctx, c.question.Book, p)
+	all, err := v.Proposals(ctx, v.question.Book, p)
 	if err != nil {
 		return err
 	}
 
-	debts := c.accounts(book.Liability, book.Receivable)
-	c.approved = slices.DeleteFunc(all, func(p Proposal) bool {
+	debts := v.accounts(book.Liability, book.Receivable)
+	v.approved = slices.DeleteFunc(all, func(p Proposal) bool {
 		pays := p.Type == book.Payment || (p.Type == book.Transfer && slices.Contains(debts, p.Moves[0].To))
 		return !pays || p.State != books.ProposalApproved || p.Corrects != ""
 	})
@@ -149,9 +153,9 @@ func (c *classifier) loadApproved(ctx context.Context, p problem.Progress) error
 }
 
 // unitsOf returns the amount of the statement line that would show a proposed payment.
-func (c *classifier) unitsOf(p *Proposal) (units int64) {
+func (v *accountView) unitsOf(p *Proposal) (units int64) {
 	for _, m := range p.Moves {
-		if m.From == c.account.Label && m.Asset == c.account.Asset {
+		if m.From == v.account.Label && m.Asset == v.account.Asset {
 			units -= m.Units
 		}
 	}
@@ -191,12 +195,14 @@ func debtPaidBy(p *Proposal, debts []books.ReportLine) (debt *books.ReportLine, 
 
 // approvedFor returns the approved payment that an answer books, or nil. The answer names either the
 // proposal or the debt that the proposal pays.
-func (c *classifier) approvedFor(a Answer, units int64) *Proposal {
+func (v *accountView) approvedFor(a Answer, units int64) *Proposal {
 	if a.What == AsPayment {
-		return c.approvedNamed(a.Settles)
+		return v.approvedNamed(a.Settles)
 	}
-	for i := range c.approved {
-		if p := &c.approved[i]; a.What == AsOwed && a.Settles != "" && p.Settles == a.Settles && c.unitsOf(p) == units {
+	for i := range v.approved {
+		p := &v.approved[i]
+		namesItsDebt := a.What == AsOwed && a.Settles != "" && p.Settles == a.Settles
+		if namesItsDebt && !p.SetAside && v.unitsOf(p) == units {
 			return p
 		}
 	}
@@ -204,16 +210,19 @@ func (c *classifier) approvedFor(a Answer, units int64) *Proposal {
 }
 
 // approvedNamed returns the approved payment whose ID starts with prefix, or nil.
-func (c *classifier) approvedNamed(prefix string) *Proposal {
-	for i := range c.approved {
-		if prefix != "" && books.Names(prefix, c.approved[i].BookProposal.ID, "") {
-			return &c.approved[i]
+func (v *accountView) approvedNamed(prefix string) *Proposal {
+	for i := range v.approved {
+		if prefix != "" && books.Names(prefix, v.approved[i].BookProposal.ID, "") {
+			return &v.approved[i]
 		}
 	}
 	return nil
 }
 
-const onlyAmount = "only its amount shows which pledge, commitment or bill it settles"
+const (
+	onlyAmount      = "only its amount shows which pledge, commitment or bill it settles"
+	matchesApproval = "it matches an approved payment, so confirm that it is that payment"
+)
 
 // matchExpected matches a line with an approved payment, a pledge or a commitment of the same amount.
 func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) {
@@ -275,7 +284,7 @@ func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) 
 	case m.grade == doubtful:
 		d.ask("it has the amount of an approved payment, but not its payee's name. Confirm the line if it is that payment; otherwise clear what it settles")
 		d.doubtAbout(DoubtApproved, item.Settles, item.evidence())
-	case item.debt != nil && item.debt.Date > l.Date:
+	case item.debt != nil && !item.debt.isDueBy(l):
 		d.ask("it seems to be an approved payment, but that settles a debt which is dated after it")
 		d.doubtAbout(DoubtApproved, item.Settles, item.evidence())
 	case m.certain() && isPledge: // a donor can also give besides their pledge
@@ -289,11 +298,16 @@ func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) 
 		d.doubtAbout(DoubtSettles, item.Settles, item.evidence())
 	case item.proposal != nil && c.file == nil:
 		// The line is in the inbox, where answering another line must not use up an approval.
-		d.ask("it matches an approved payment, so confirm that it is that payment")
+		d.ask(matchesApproval)
 		d.doubtAbout(DoubtApproved, item.Settles, item.evidence())
 	case item.proposal != nil:
 		d.remark = "it is the approved payment " + item.Settles
 	}
+
+	if item.debt != nil && item.debt.Date > l.Date {
+		d.warn(paysLaterDebt)
+	}
+	c.noteApprovedPart(l, d)
 }
 
 // askAboutDebtsFirst asks about the debts of a line's payee before the line is matched with an item
@@ -319,6 +333,8 @@ func (c *classifier) askAboutDebtsFirst(l *line, d *decision, item *expectedItem
 	switch {
 	case isNewSpending && hasFullName && !l.hasNameOfAny(slices.Concat(open, guessed), d.Who):
 		similar = withGuessed(joinDebts(similar, open), guessed)
+	case isNewSpending && hasFullName && exceedsAll(l, withGuessed(open, guessed)):
+		d.warning = otherAmounts
 	// Only a review can offer debts. In any other import, a line that lacks the approved payee's name
 	// waits anyway, so the inbox asks about them.
 	case !isNewSpending, !c.in.Review && !hasFullName, exactMatch(l, d.Who, debts) != nil:
@@ -346,8 +362,8 @@ func (c *classifier) debtsOfApproved(l *line, d *decision, item *expectedItem) (
 }
 
 // debtsOfCutNames returns the debts that [debtIndex.ofCutName] finds for a line or an approval's payee.
-func (c *classifier) debtsOfCutNames(l *line, alias, payee string) []*openDebt {
-	return joinDebts(c.debts.ofCutName(l, alias), c.debts.ofCutName(l.paidTo(payee), ""))
+func (v *accountView) debtsOfCutNames(l *line, alias, payee string) []*openDebt {
+	return joinDebts(v.debts.ofCutName(l, alias), v.debts.ofCutName(l.paidTo(payee), ""))
 }
 
 // askWhetherApprovedPayee offers the debts of an approval's payee for a line that shares only the

@@ -15,8 +15,11 @@ import (
 // originals indexes the entries, including those of this run, to which a refund, fee or hold can belong.
 // Most statements have no such line, so each index is filled on demand.
 type originals struct {
-	all          []*entry
-	byID, byName lazyIndex
+	all                 []*entry
+	byID, byName, byRef lazyIndex
+
+	// elsewhere holds the entries of the other accounts. It is nil until it is needed.
+	elsewhere map[string]*entry
 }
 
 type lazyIndex struct {
@@ -46,7 +49,7 @@ func (l *line) rowKey() string { return l.Source.Import + "/" + strconv.Itoa(l.L
 const maxRelated = 100
 
 // related returns the entries with the ID that a line refers to, or else those from its row.
-func (c *classifier) related(l *line) (found []*entry) {
+func (v *accountView) related(l *line) (found []*entry) {
 	keysOf := func(e *entry) []string {
 		id, row := e.id, ""
 		if of := cmp.Or(e.from, e.link); of != nil {
@@ -57,7 +60,7 @@ func (c *classifier) related(l *line) (found []*entry) {
 	}
 	id := l.providerID()
 	for key := range strings.FieldsSeq(cmp.Or(id.Related, id.ID, l.rowKey())) {
-		for _, e := range c.originals.byID.get(key, c.originals.all, keysOf) {
+		for _, e := range v.originals.byID.get(key, v.originals.all, keysOf) {
 			if len(found) < maxRelated && !slices.Contains(found, e) {
 				found = append(found, e)
 			}
@@ -66,27 +69,78 @@ func (c *classifier) related(l *line) (found []*entry) {
 	return found
 }
 
+// entryByRef returns the entry that has a transaction, and that transaction's part of it. It prefers this
+// account's side of the transaction, and then that of another own account. The entry is nil if there is none.
+func (v *accountView) entryByRef(ref string) (*entry, entryPart) {
+	var e *entry
+	if found := v.originals.byRef.get(ref, v.originals.all, (*entry).refs); len(found) > 0 {
+		e = found[0]
+	} else if e = v.entriesElsewhere()[ref]; e == nil {
+		return nil, entryPart{}
+	}
+
+	if at := slices.IndexFunc(e.parts, func(part entryPart) bool { return part.ref == ref }); at >= 0 {
+		return e, e.parts[at]
+	}
+	return e, entryPart{ref, e.fund, e.units}
+}
+
+func (e *entry) refs() []string { return append([]string{e.ref}, e.partRefs...) }
+
+func (v *accountView) entriesElsewhere() map[string]*entry {
+	if v.originals.elsewhere != nil {
+		return v.originals.elsewhere
+	}
+
+	all := map[string]*entry{}
+	for _, a := range v.own {
+		if a == v.account {
+			continue
+		}
+		for _, e := range a.entries {
+			for _, ref := range e.refs() {
+				if all[ref] == nil || isOwn(a.BookAccount) {
+					all[ref] = e
+				}
+			}
+		}
+	}
+	v.originals.elsewhere = all
+	return all
+}
+
+// fundOf returns the fund of an answer's part. That of a refund is its original's.
+func (v *accountView) fundOf(part Answer) string {
+	if part.What != AsRefund || part.Settles == "" {
+		return part.Fund
+	}
+	_, original := v.entryByRef(part.Settles)
+	return original.fund
+}
+
 // addOriginal makes a line of this run available to later refunds and fees, as an entry with the
 // reference ref.
-func (c *classifier) addOriginal(l *line, d *decision, ref string) {
+func (v *accountView) addOriginal(l *line, d *decision, ref string) {
 	a := d.Answer
-	if d.refunds != nil {
-		a.Fund = d.refunds.fund
+	var paysDebt bool
+	if other := v.byLabel[accountKey{a.Account, v.account.Asset}]; other != nil && a.more == nil {
+		paysDebt = reducesDebt(other.Class, l.Units)
 	}
-	c.originals.all = append(c.originals.all, &entry{
-		ref:     ref,
-		date:    l.Date,
-		units:   l.Units,
-		other:   a.Account,
-		fund:    a.Fund,
-		simple:  a.more == nil && slices.Contains([]string{AsGift, AsIncome, AsPayment, ""}, a.What),
-		details: &books.PrivateDetails{Who: a.Who},
-		from:    l,
+	v.originals.all = append(v.originals.all, &entry{
+		ref:      ref,
+		date:     l.Date,
+		units:    l.Units,
+		other:    a.Account,
+		fund:     v.fundOf(a),
+		paysDebt: paysDebt,
+		simple:   a.more == nil && slices.Contains([]string{AsGift, AsIncome, AsPayment, ""}, a.What),
+		details:  &books.PrivateDetails{Who: a.Who},
+		from:     l,
 	})
 }
 
 // dependOn makes a line wait for, and be booked after, the line of an entry.
-func (c *classifier) dependOn(e *entry, d *decision) {
+func (d *decision) dependOn(e *entry) {
 	if e.from == nil {
 		return
 	}
@@ -108,32 +162,41 @@ func (l *line) followsPayment() bool {
 	return l.Kind == bank.KindFee || l.Kind == bank.KindHold || l.Kind == bank.KindReinstated
 }
 
-// followRelated gives a fee, a hold or a reinstated gift the fund of its payment. A reinstated gift
-// becomes a new gift, since a correction of its refund could not be undone.
-func (c *classifier) followRelated(l *line, d *decision) {
-	found := c.related(l)
+// originalOf returns the entry to which a fee, a hold or a reinstated gift belongs, or nil. It prefers a
+// gift or a payment.
+func (v *accountView) originalOf(l *line) *entry {
+	found := v.related(l)
 	if at := slices.IndexFunc(found, func(e *entry) bool { return e.isFromRowOf(l) }); at >= 0 {
 		found = found[at:]
 	}
-	at := slices.IndexFunc(found, func(e *entry) bool { return e.simple })
+	if len(found) == 0 {
+		return nil
+	}
+	return found[max(0, slices.IndexFunc(found, func(e *entry) bool { return e.simple }))]
+}
+
+// followRelated gives a fee, a hold or a reinstated gift the fund of its payment. A reinstated gift
+// becomes a new gift, since a correction of its refund could not be undone.
+func (c *classifier) followRelated(l *line, d *decision) {
+	e := c.originalOf(l)
 	if l.Kind == bank.KindReinstated && d.What == AsGift {
-		if at < 0 || found[at].units < 0 {
+		if e == nil || !e.simple || e.units < 0 {
 			d.What = ""
 			d.ask("a refund or chargeback came back, but its donation was not found. Import that first, or say what the line is")
 			return
 		}
-		d.Who = cmp.Or(c.describe(found[at]).Who, d.Who)
-		d.Account = cmp.Or(d.Account, found[at].other)
+		d.Who = cmp.Or(c.describe(e).Who, d.Who)
+		d.Account = cmp.Or(d.Account, e.other)
 	}
-	if len(found) > 0 {
-		e := found[max(at, 0)]
+	if e != nil {
+		d.fundImplied = d.Fund == ""
 		d.Fund = cmp.Or(d.Fund, e.fund)
 		d.fundKnown = d.Fund != ""
-		c.dependOn(e, d)
+		d.dependOn(e)
 	}
 }
 
-func (e *entry) refundable() bool { return e.simple || e.parts != nil }
+func (e *entry) refundable() bool { return e.simple || (e.parts != nil && !e.paysDebt) }
 
 // refundDays is the age above which an entry with the same name and amount may be a coincidence.
 const refundDays = 90
@@ -141,7 +204,8 @@ const refundDays = 90
 // matchRefund finds the gift or payment that a line gives back. It proposes only refunds that the
 // book accepts. The cases are:
 //
-//   - No entry fits. The line waits, and money in is suggested as income.
+//   - No entry fits. The line waits, and money in is suggested as income. Money out may be a customer's
+//     payment that has bounced.
 //   - The line's row has been refunded before, so its amount is a running total. The line waits.
 //   - The entry is split. The line waits with a refund of each part.
 //   - Otherwise the line refunds the entry. That needs a person if their IDs differ, and is an
@@ -158,7 +222,8 @@ func (c *classifier) matchRefund(l *line, d *decision) {
 			"Book it as income, or say what it is")
 		return
 	case m.grade == unrelated:
-		d.ask("it looks like a refund, but its donation was not found. " +
+		c.matchBounce(l, d)
+		d.ask("it looks like a refund, but the donation or payment that it gives back was not found. " +
 			"Import that first, name its reference as what this line settles, or say what the line is")
 		return
 	}
@@ -216,15 +281,40 @@ func (c *classifier) refundCandidates(l *line, who string, related []*entry) []*
 		return candidates
 	}
 
-	named := c.originals.byName.get(vault.PersonKey(who), c.originals.all, func(e *entry) []string {
-		return []string{vault.PersonKey(c.describe(e).Who)}
-	})
-	for _, e := range slices.Backward(named) {
+	for _, e := range slices.Backward(c.entriesNamed(who)) {
 		if c.canRefund(l, e) {
 			candidates = append(candidates, e)
 		}
 	}
 	return candidates
+}
+
+// entriesNamed returns the account's entries with a counterparty, oldest first.
+func (c *classifier) entriesNamed(who string) []*entry {
+	return c.originals.byName.get(vault.PersonKey(who), c.originals.all, func(e *entry) []string {
+		return []string{vault.PersonKey(c.describe(e).Who)}
+	})
+}
+
+// matchBounce asks whether a line returns its payee's latest payment of that amount for an invoice.
+func (c *classifier) matchBounce(l *line, d *decision) {
+	if l.Distinct {
+		return
+	}
+	for _, e := range slices.Backward(c.entriesNamed(d.Who)) {
+		isRecent := e.date <= l.Date && l.Date <= e.date.AddDays(refundDays)
+		if !e.paysDebt || e.units != -l.Units || !isRecent {
+			continue
+		}
+
+		d.Answer = Answer{What: AsRefund, Who: d.Who, Settles: e.ref}
+		if e.parts != nil {
+			d.Answer = c.refundOfParts(e, d.Who)
+		}
+		d.ask("it seems to return the payment of an invoice. Confirm that to open the invoice again")
+		d.doubtAbout(DoubtSettles, e.ref, c.summary(c.account, e))
+		return
+	}
 }
 
 // canRefund reports whether the book would accept a line as a refund of an entry.
@@ -251,7 +341,6 @@ func (c *classifier) refundEntry(l *line, m match[*entry], candidates int, d *de
 	e := m.found[0]
 	d.Answer = Answer{What: AsRefund, Who: d.Who, Settles: e.ref}
 	d.by = ByMatch
-	d.refunds = e
 
 	switch {
 	case m.grade == doubtful:
@@ -266,27 +355,34 @@ func (c *classifier) refundEntry(l *line, m match[*entry], candidates int, d *de
 	if m.grade > doubtful {
 		e.refunded += l.size()
 	}
-	c.dependOn(e, d)
+	d.dependOn(e)
 }
 
 // refundParts suggests refunding each part of a split entry. Only a person can divide a partial refund.
 func (c *classifier) refundParts(l *line, e *entry, d *decision) {
-	var parts []Answer
 	var choices []string
 	rest := l.Units
 	for _, p := range e.parts {
-		parts = append(parts, Answer{What: AsRefund, Who: d.Who, Fund: p.fund, Settles: p.ref, Amount: c.account.Asset.Text(-p.units)})
 		choices = append(choices, p.ref+" ("+p.fund+")")
 		rest += p.units
 	}
 	if rest == 0 && e.refunded == 0 {
-		d.Answer = parts[0].And(parts[1:]...)
+		d.Answer = c.refundOfParts(e, d.Who)
 		d.ask("it seems to refund a split entry, so confirm its parts")
 		e.refunded = l.size()
 	} else {
 		d.ask("it seems to refund part of a split entry, so say which part it settles: " + strings.Join(choices, ", "))
 	}
 	d.doubtAbout(DoubtSettles, e.ref, c.summary(c.account, e))
+}
+
+// refundOfParts returns the answer that gives back every part of a split entry.
+func (c *classifier) refundOfParts(e *entry, who string) Answer {
+	var parts []Answer
+	for _, p := range e.parts {
+		parts = append(parts, Answer{What: AsRefund, Who: who, Fund: p.fund, Settles: p.ref, Amount: c.account.Asset.Text(-p.units)})
+	}
+	return parts[0].And(parts[1:]...)
 }
 
 // summary describes an entry for a person who compares a line with it.

@@ -14,7 +14,7 @@ func TestMatchRefund(t *testing.T) {
 		worded = bank.Line{Who: "Ann Lee", Units: -500} // only a word in its text suggests a refund
 
 		found    = wantedDecision{answer: AsRefund, settles: "gift", by: ByMatch}
-		notFound = wantedDecision{answer: AsRefund, why: "its donation was not found"}
+		notFound = wantedDecision{answer: AsRefund, why: "that it gives back was not found"}
 	)
 	assumed := func(warning string) wantedDecision {
 		return wantedDecision{answer: AsRefund, settles: "gift", by: ByMatch, warning: warning}

@@ -11,6 +11,10 @@ import (
 	"pyvnode/node/base/problem"
 )
 
+// AllFunds takes the place of a fund's label in the register. It splits a payout or a card's bill by the
+// balances that are booked before it. No label starts with a space.
+const AllFunds = " all"
+
 // Category is a choice in the register. It sets a line's type and counter-account too.
 type Category struct{ What, Account, Name string }
 
@@ -54,7 +58,10 @@ type WaitingRow struct {
 func (r *WaitingRow) Ready() bool { return RowAnswer{Category: r.Category, Fund: r.Fund}.Complete() }
 
 // IsComplex reports whether the line's own suggestion has more than a category and a fund.
-func (r *WaitingRow) IsComplex() bool { return isComplex(r.Answer, r.Why) }
+func (r *WaitingRow) IsComplex() bool { return isComplex(r.row(), r.Why) }
+
+// OffersAllFunds reports whether the row's funds can follow from the book.
+func (r *WaitingRow) OffersAllFunds() bool { return r.fundImplied && r.Answer.What == AsTransfer }
 
 // newWaitingRow fills in a row from its line's suggestion.
 func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
@@ -77,9 +84,15 @@ func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
 		return r
 	}
 
-	r.Fund = told.Answer.Fund
-	if !told.isGuess() {
-		r.Category = CategoryOf(told.Answer)
+	shown := told.row()
+	r.Fund = shown.Fund
+	if r.OffersAllFunds() {
+		r.Fund = AllFunds
+	} else if told.fundImplied { // The register has no field for a fund that follows an original.
+		r.Fund = told.Answer.Fund
+	}
+	if shown.Account != "" || shown.What == AsSkipped {
+		r.Category = CategoryOf(shown)
 	}
 	return r
 }
@@ -104,12 +117,6 @@ func (a RowAnswer) Complete() bool {
 	return a.Accept || a.Reject || a.Debts != "" || a.Category.What == AsSkipped || isFilledIn
 }
 
-// keepsTransfer reports whether the row suggested a transfer, and was submitted unchanged. That
-// counts as accepting the suggestion, which also names the transfer's other end.
-func (a RowAnswer) keepsTransfer(l *ImportedLine) bool {
-	return l.Answer.What == AsTransfer && l.Parts == nil && a.Category == CategoryOf(l.Answer) && a.Fund == l.Answer.Fund
-}
-
 // resolveRows is [Decisions.resolve] for rows. Incomplete ones keep waiting. Lines that no longer wait
 // are ignored, so sending a form twice does no harm.
 func resolveRows(rows map[string]RowAnswer, inbox *Inbox) (answers map[string]Answer, distinct map[string]rejection, err error) {
@@ -125,23 +132,45 @@ func resolveRows(rows map[string]RowAnswer, inbox *Inbox) (answers map[string]An
 					"the line of %v for %s has changed since it was shown; nothing was written", l.Date, l.Amount)
 			case row.Reject && row.Debts == "":
 				distinct[l.bankRef] = rejectionOf(l)
-			case row.Debts != "":
-				refs := strings.Split(row.Debts, "\n")
-				chosen := slices.DeleteFunc(slices.Clone(l.Debts), func(o OpenDebt) bool { return !slices.Contains(refs, o.Ref) })
-				if len(chosen) > 0 {
-					answers[l.bankRef] = settling(chosen, l.Units, g.Asset, l.Answer.Who)
-				}
-			case row.Accept && l.Doubt == DoubtDuplicate: // the row showed the line beside the entry
-				answers[l.bankRef] = Answer{What: AsSkipped}.changed(Answer{Who: row.Who}, l).Since(l.mark)
-			case row.Accept, row.keepsTransfer(l):
-				answers[l.bankRef] = l.Answer.changed(Answer{Who: row.Who}, l).Since(l.mark)
 			default:
-				c := row.Category
-				answers[l.bankRef] = Answer{What: c.What, Who: row.Who, Account: c.Account, Category: c.Name, Fund: row.Fund}.Since(l.mark)
+				if a := row.answer(l, g.Asset); a.What != "" {
+					answers[l.bankRef] = l.asWritten(a)
+				}
 			}
 		}
 	}
 	return answers, distinct, nil
+}
+
+// answer returns the cells of a complete row that rejects nothing. They are empty if the row has ticked
+// only debts that were not offered.
+func (a RowAnswer) answer(l *ImportedLine, asset book.Asset) Answer {
+	switch {
+	case a.Debts != "":
+		refs := strings.Split(a.Debts, "\n")
+		chosen := slices.DeleteFunc(slices.Clone(l.Debts), func(o OpenDebt) bool { return !slices.Contains(refs, o.Ref) })
+		if len(chosen) == 0 {
+			return Answer{}
+		}
+		return settling(chosen, l.Units, asset, l.Answer.Who)
+	case a.Accept && l.Doubt == DoubtDuplicate: // The row showed the line beside the entry.
+		return Answer{What: AsSkipped, Who: cmp.Or(a.Who, l.Answer.Who)}
+	case a.Accept:
+		return l.row().changed(Answer{Who: a.Who}, l)
+	}
+
+	c := a.Category
+	answer := Answer{What: c.What, Who: a.Who, Account: c.Account, Category: c.Name, Fund: a.Fund}
+	if a.Fund == AllFunds {
+		answer.Fund = ""
+	}
+	return answer
+}
+
+// asWritten tags a person's answer with what was shown for its line, so that it is booked exactly as written.
+func (l *ImportedLine) asWritten(a Answer) Answer {
+	a.seen = cmp.Or(l.seen, seenPrefix)
+	return a
 }
 
 // SimilarRows are waiting rows with the same reason and the same values, which one answer can cover.

@@ -11,14 +11,16 @@ import (
 // booked.
 func (c *classifier) learnFromAnswers(lines []*line) {
 	c.lessons = map[*line]Rule{}
+	c.isLesson = map[Rule]bool{}
 	var fresh []Rule
 	for _, l := range lines {
 		a, ok := c.in.Answers[l.ref]
 		if !ok || c.once || a.isUnchanged() {
 			continue
 		}
+		a, _ = c.in.withoutReplacedCells(a)
 		if a.Settles != "" {
-			a = c.withDebtDetails(c.inferKind(l, a))
+			a = c.withSettledDetails(l, a)
 		}
 		if !c.canBecomeRule(l, a) {
 			continue
@@ -26,6 +28,9 @@ func (c *classifier) learnFromAnswers(lines []*line) {
 
 		r := ruleFrom(l, a)
 		r.Origin = PlanRule
+		if a.seen == "" {
+			r.Origin = ScriptRule
+		}
 		// A fund that follows from this line's text, column or gift says nothing about the payee's
 		// other lines.
 		if !c.mentions(l).coveredBy(&r) || l.Fund != "" || l.Kind == bank.KindFee {
@@ -36,8 +41,10 @@ func (c *classifier) learnFromAnswers(lines []*line) {
 		}
 
 		c.lessons[l] = r
-		if c.debts.named(a) == nil { // The plan's other rows are still asked which debt they settle.
+		// The plan's other rows are still asked which debt they settle.
+		if r.Origin == ScriptRule && c.debts.named(a) == nil {
 			fresh = append(fresh, r)
+			c.isLesson[r] = true
 		}
 	}
 
@@ -63,7 +70,7 @@ func (c *classifier) canBecomeRule(l *line, a Answer) bool {
 	return true
 }
 
-// followCorrection revises a decision by a [PlanRule] if a correction has changed how its payee is
+// followCorrection revises a decision by a learned rule if a correction has changed how its payee is
 // booked: the payee's newest entry is a corrected one, or repeats one. The rule is revised too, once
 // the line is booked.
 func (c *classifier) followCorrection(l *line, d *decision) {
@@ -80,7 +87,9 @@ func (c *classifier) followCorrection(l *line, d *decision) {
 		revised.Fund = ""
 	}
 	if revised != *d.rule.Rule && revised.check() == "" {
+		who := d.Who
 		d.Answer = revised.Answer
+		d.Who = who
 		c.revised[l] = revised
 	}
 }
@@ -95,7 +104,7 @@ func (r Rules) with(more ...Rule) *Rules {
 // learned returns the rules that follow from a person's answer to a line.
 func (w *writer) learned(l *line) (rules []Rule) {
 	told := &w.out.Lines[l.at]
-	if r, ok := w.revised[l]; ok && told.State == LineBooked && told.By == ByRule {
+	if r, ok := w.revised[l]; ok && told.State == LineBooked && told.By == ByRule && told.RuleNumber > 0 {
 		return []Rule{r}
 	}
 	switch {

@@ -26,7 +26,7 @@ type Rule struct {
 	Field     string `json:"field,omitempty"`
 	Statement string `json:"statement,omitempty"` // the label of the statement's account; default: any
 	Kind      string `json:"kind,omitempty"`      // one of [bank.Kinds]; default: those that suit What
-	Origin    string `json:"origin,omitempty"`    // [StarterRule], [OldRule], [PlanRule] or empty
+	Origin    string `json:"origin,omitempty"`    // [StarterRule], [OldRule], [PlanRule], [ScriptRule] or empty
 }
 
 // Directions of the lines that a rule applies to.
@@ -40,7 +40,8 @@ const (
 const (
 	StarterRule = "starter" // Every book begins with these rules.
 	OldRule     = "old"     // The rule is from a release that ignored words with digits.
-	PlanRule    = "plan"    // The rule is from an edited row of a plan. A review ignores it.
+	PlanRule    = "plan"    // The rule is from an edited row of a plan without guesses. A review ignores it.
+	ScriptRule  = "script"  // The rule is from an edited row of a plan with guesses. A review adds a [Guess].
 )
 
 // The fields of a line that a rule can test.
@@ -83,8 +84,8 @@ func (r *Rule) check() string {
 		return "the field of a rule is one of " + strings.Join(RuleFields, ", ")
 	case r.Kind != "" && !slices.Contains(bank.Kinds, r.Kind):
 		return "the kind of a rule is one of " + strings.Join(bank.Kinds, ", ")
-	case !slices.Contains([]string{"", StarterRule, OldRule, PlanRule}, r.Origin):
-		return "the origin of a rule is starter, old, plan or empty"
+	case !slices.Contains([]string{"", StarterRule, OldRule, PlanRule, ScriptRule}, r.Origin):
+		return "the origin of a rule is starter, old, plan, script or empty"
 	}
 	return ""
 }
@@ -110,6 +111,11 @@ type numberedRule struct {
 	*Rule
 	number   int // its position in the list, from 1
 	patterns []phrase
+}
+
+// isLearned reports whether the rule is from an edited row of a plan. The rule may be nil.
+func (r *numberedRule) isLearned() bool {
+	return r != nil && (r.Origin == PlanRule || r.Origin == ScriptRule)
 }
 
 // phrase is folded text with a space at each end, so that it contains only whole words.

@@ -2,16 +2,13 @@ package treasury
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"pyvnode/ledger/book"
-	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
-	"pyvnode/node/base/problem"
 )
 
 // Each part of a split line is a transaction of its own, so that it can be refunded and amended. The
@@ -25,10 +22,10 @@ const partSeparator = "+"
 func isPart(ref string) bool { return lineRef.MatchString(ref) && strings.Contains(ref, partSeparator) }
 
 // partRef reserves a reference for a further part of a line.
-func (w *writer) partRef(ref string) string {
+func (b *booker) partRef(ref string) string {
 	for n := 2; ; n++ {
-		if part := ref + partSeparator + strconv.Itoa(n); !w.known[part] {
-			w.known[part] = true
+		if part := ref + partSeparator + strconv.Itoa(n); !b.known[part] {
+			b.known[part] = true
 			return part
 		}
 	}
@@ -54,7 +51,7 @@ func (a Answer) parts() []Answer {
 }
 
 // partUnits returns the amounts of an answer's parts, or why they do not make up the line.
-func (c *classifier) partUnits(l *line, a Answer) (amounts []int64, why string) {
+func (v *accountView) partUnits(l *line, a Answer) (amounts []int64, why string) {
 	if a.more == nil && a.Amount == "" {
 		return []int64{l.Units}, ""
 	}
@@ -64,8 +61,8 @@ func (c *classifier) partUnits(l *line, a Answer) (amounts []int64, why string) 
 	}
 	var sum, size int64
 	for _, part := range parts {
-		text, negative := strings.CutPrefix(part.Amount, "-")
-		units, err := c.account.Asset.Units(text)
+		text, negative := bank.CutSign(part.Amount)
+		units, err := v.account.Asset.Units(text)
 		switch {
 		case err != nil && len(parts) == 1: // a spreadsheet formatted the line's amount
 			return []int64{l.Units}, ""
@@ -85,7 +82,7 @@ func (c *classifier) partUnits(l *line, a Answer) (amounts []int64, why string) 
 		return amounts, ""
 	}
 	if sum != l.Units {
-		return nil, fmt.Sprintf("its parts add up to %s, not %s", c.account.Asset.Text(sum), c.account.Asset.Text(l.Units))
+		return nil, fmt.Sprintf("its parts add up to %s, not %s", v.account.Asset.Text(sum), v.account.Asset.Text(l.Units))
 	}
 	return amounts, ""
 }
@@ -121,35 +118,5 @@ func (c *classifier) suggestParts(l *line, d *decision) {
 		return
 	}
 	*d = decision{Answer: parts[0].And(parts[1:]...), why: "the file splits it, so confirm its parts"}
-}
-
-// checkApprovalLimit makes a split line wait if it would need an approval when booked whole.
-func (w *writer) checkApprovalLimit(ctx context.Context, p problem.Progress) error {
-	spending := w.accounts(book.Spending)
-	if w.balance.Approver == nil || len(spending) == 0 || len(w.funds) == 0 {
-		return nil
-	}
-	var whole []bankAct
-	for _, a := range w.acts {
-		if a.spent > 0 && w.out.Lines[a.line.at].Parts != nil {
-			post := &books.NewTransaction{Type: string(book.Payment), Date: a.line.Date.String(), Units: a.spent,
-				From: w.account.Label, To: spending[0], Fund: w.funds[0].Label}
-			whole = append(whole, bankAct{line: a.line, posts: []*books.NewTransaction{post}})
-		}
-	}
-	if len(whole) == 0 {
-		return nil
-	}
-	tried, err := w.Books.Act(ctx, w.batch(nil, whole, true), p)
-	if err != nil {
-		return err
-	}
-	for i, one := range tried.Batch {
-		if one.Refused != nil && one.Refused.Reason == string(book.ReasonNotApproved) {
-			l := whole[i].line
-			w.out.Lines[l.at].wait(w.explainSplit(l), DoubtRefused)
-		}
-	}
-	w.dropWaiting()
-	return nil
+	d.mayBeOrdinary = !contradicts
 }

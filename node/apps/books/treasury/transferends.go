@@ -23,12 +23,12 @@ func (end otherEnd) ref() string {
 }
 
 // otherEnds returns the candidates with the opposite amount, waiting lines first.
-func (c *classifier) otherEnds(l *line, booked bool) (ends []otherEnd) {
+func (v *accountView) otherEnds(l *line, booked bool) (ends []otherEnd) {
 	first, last := l.Date.AddDays(-daysApart), l.Date.AddDays(daysToSend)
 	if l.Units > 0 {
 		first, last = l.Date.AddDays(-daysToSend), l.Date.AddDays(daysApart)
 	}
-	for _, a := range c.others {
+	for _, a := range v.others {
 		for _, other := range a.pairable[-l.Units] {
 			mayBeTransfer := other.Kind == bank.KindPayment || other.Kind == bank.KindTransfer
 			if first <= other.Date && other.Date <= last && mayBeTransfer {
@@ -36,7 +36,7 @@ func (c *classifier) otherEnds(l *line, booked bool) (ends []otherEnd) {
 			}
 		}
 	}
-	for _, a := range c.others {
+	for _, a := range v.others {
 		for _, e := range within(a.byAmount[-l.Units], first, last) {
 			if booked && e.simple && e.refunded == 0 {
 				ends = append(ends, otherEnd{account: a, entry: e})
@@ -108,7 +108,9 @@ func (c *classifier) matchOtherEnd(l *line, d *decision) {
 	end := m.found[0]
 	c.paired[end.ref()] = true
 	if !d.isDecidedTransfer() || end.line == nil {
+		isTopUp := d.mayBeOrdinary
 		c.suggestTransfer(l, d, end, m.grade)
+		d.mayBeOrdinary = m.grade < exact && (isTopUp || !looksLikeTransfer)
 	} else if d.learned { // Both ends are suggested, and accepting both must book one transfer.
 		d.Settles = end.ref()
 	}

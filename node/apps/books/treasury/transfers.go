@@ -2,7 +2,6 @@ package treasury
 
 import (
 	"cmp"
-	"math/bits"
 	"slices"
 	"strings"
 
@@ -34,25 +33,6 @@ func gradeTransfer(e *entry, l *line, ruled Answer) grade {
 	return exact
 }
 
-// otherAccounts returns the accounts with which this one can exchange money.
-func (c *classifier) otherAccounts() (others []*ownAccount) {
-	for _, a := range c.own {
-		if a != c.account && a.Asset == c.account.Asset && isOwn(a.BookAccount) {
-			others = append(others, a)
-		}
-	}
-	return others
-}
-
-func (c *classifier) otherAccount(label string) *ownAccount {
-	for _, a := range c.others {
-		if strings.EqualFold(a.Label, label) {
-			return a
-		}
-	}
-	return nil
-}
-
 // transferAccount finds the other account of a transfer, if its rule does not name one. The line
 // waits unless a person or the file names the account, or it pays a card from the only bank account.
 func (c *classifier) transferAccount(l *line, d *decision) {
@@ -75,15 +55,6 @@ func (c *classifier) transferAccount(l *line, d *decision) {
 	} else if len(banks) == 1 {
 		d.Account = banks[0]
 	}
-}
-
-// transferEnds returns the paying and the receiving account of a transfer. One of them is the account
-// of the imported statement. The other is nil if it is not known yet.
-func (c *classifier) transferEnds(l *line, d *decision) (from, to *ownAccount) {
-	if l.Units > 0 {
-		return c.otherAccount(d.Account), c.account
-	}
-	return c.account, c.otherAccount(d.Account)
 }
 
 // transferFunds chooses the funds of a transfer from those that the paying account holds, or that owe
@@ -128,64 +99,25 @@ func (c *classifier) transferFunds(l *line, d *decision) {
 	}
 }
 
+// followsBalances reports whether a transfer is a payout or a card's bill, and the book has the money that
+// decides its funds, or will have it once the waiting lines are booked.
+func (c *classifier) followsBalances(l *line, d *decision) bool {
+	if !c.in.Review || len(c.funds) < 2 {
+		return false
+	}
+	source, _, total := c.transferShares(l, d)
+	if source == nil {
+		return false
+	}
+	isPayoutOrBill := source.Class == book.Payable || c.payoutLine(l, source).isPayout()
+	return isPayoutOrBill && (total >= l.size() || c.sharesMayChange(l, source))
+}
+
 // awaitsPayout reports whether a line receives a payout whose own line still waits in the provider's
 // account. The user confirms the split between funds on that line.
 func (c *classifier) awaitsPayout(l *line, from *ownAccount) bool {
 	isPayout := func(end otherEnd) bool { return end.account == from && end.line.Kind == bank.KindTransfer }
 	return c.in.Review && len(c.funds) > 1 && l.Units > 0 && slices.ContainsFunc(c.otherEnds(l, false), isPayout)
-}
-
-// daysToPayCard is the longest time from the last purchase on a card's bill to the bill's payment.
-const daysToPayCard = 62
-
-// paidCard returns the card whose bill a transfer pays, or nil. The paying account may be unknown,
-// because the funds depend on the card alone.
-func (c *classifier) paidCard(l *line, d *decision) *ownAccount {
-	from, to := c.transferEnds(l, d)
-	goesToCard := to != nil && books.SignOf(to.Class) <= 0
-	mayComeFromBank := from == nil || from.Class == book.Holding
-	if !goesToCard || !mayComeFromBank {
-		return nil
-	}
-	return to
-}
-
-// cardBill returns each fund's share of the card bill that a statement line pays, and the total. If no
-// recent balance of the card equals the payment, it returns what the funds owe on the line's date.
-func (c *classifier) cardBill(l *line, card *ownAccount) (owed map[string]int64, total int64) {
-	owed, total = c.fundBalances(card, l.Date)
-
-	// A bill is the card's balance on an earlier day, and does not include later purchases.
-	for days := 1; days <= daysToPayCard && total > l.size(); days++ {
-		billed, sum := c.fundBalances(card, l.Date.AddDays(-days))
-		stillOwed := !slices.ContainsFunc(c.funds, func(f fundName) bool { return billed[f.Label] > owed[f.Label] })
-		if sum == l.size() && stillOwed {
-			owed, total = billed, sum
-		}
-	}
-	return owed, total
-}
-
-// checkCardBillAnswer handles a user's answer that pays a card's bill from one fund although other
-// funds owe part of it. The user may not have chosen that fund, because forms require one and fill in
-// the default. If the payment equals the total that the funds owe, it is split among them. Otherwise a
-// split would be a guess, so the answer is kept. Both cases set a warning.
-func (c *classifier) checkCardBillAnswer(l *line, d *decision) {
-	card := c.paidCard(l, d)
-	fund := c.fund(c.label(d.Fund))
-	if card == nil || fund == nil {
-		return
-	}
-
-	owed, total := c.cardBill(l, card)
-	switch own := owed[fund.Label]; {
-	case own >= l.size(), own == total:
-	case total == l.size():
-		c.splitByFund(l, d, owed)
-		d.warning = "the bill of " + card.Label + " is paid from the funds that owe it, instead of from " + fund.Label + " alone"
-	default:
-		d.warning = books.CardOverpaidWarning(card.Label, fund.Label)
-	}
 }
 
 // cardBillFunds splits the payment of a card's bill by what each fund owes on the card. It reports
@@ -213,52 +145,6 @@ func (c *classifier) cardBillFunds(l *line, d *decision, card *ownAccount) bool 
 	return true
 }
 
-// fundBalances returns what each fund holds in an account at the end of a day, or owes if it is a card,
-// and the total. It omits the funds whose amount is not positive.
-func (c *classifier) fundBalances(a *ownAccount, day book.Date) (byFund map[string]int64, total int64) {
-	byFund = map[string]int64{}
-	for _, f := range c.funds {
-		units := c.changes.until(a, f.Label, day) + c.pending.until(a, f.Label, day)
-		if units *= books.SignOf(a.Class); units > 0 {
-			byFund[f.Label] = units
-			total += units
-		}
-	}
-	return byFund, total
-}
-
-// splitByFund divides a line among funds in proportion to their weights, which must not all be zero.
-func (c *classifier) splitByFund(l *line, d *decision, weights map[string]int64) {
-	var total int64
-	for _, weight := range weights {
-		total += weight
-	}
-
-	var parts []Answer
-	rest := l.size()
-	for _, f := range c.funds {
-		if weights[f.Label] == 0 {
-			continue
-		}
-		hi, lo := bits.Mul64(uint64(rest), uint64(weights[f.Label]))
-		share, _ := bits.Div64(hi, lo, uint64(total))
-		rest -= int64(share)
-		total -= weights[f.Label]
-		if share > 0 {
-			part := d.Answer
-			part.Fund = f.Label
-			part.Amount = c.account.Asset.Text(int64(share) * (l.Units / l.size()))
-			parts = append(parts, part)
-		}
-	}
-
-	if len(parts) == 1 {
-		d.Fund = parts[0].Fund
-	} else {
-		d.Answer = parts[0].And(parts[1:]...)
-	}
-}
-
 // openingMayCover reports whether a fund may have paid for a transfer, although the book shows too
 // little money in that fund on the day. That is possible if the fund's balance in the paying
 // account was stated for a later day, because its opening entry is provisional until the earlier
@@ -274,23 +160,6 @@ func (c *classifier) openingMayCover(from, to *ownAccount, fund string, day book
 		})
 	}
 	return statedLater(from, fund) && (statedLater(to, fund) || !statedLater(to, ""))
-}
-
-// trackFunds adds a line to the fund balances that transferFunds reads, even if the line waits.
-func (c *classifier) trackFunds(l *line, d *decision) {
-	amounts, why := c.partUnits(l, d.Answer)
-	if why != "" {
-		return
-	}
-	for i, part := range d.parts() {
-		if d.refunds != nil {
-			part.Fund = d.refunds.fund
-		}
-		c.pending.add(c.account, part.Fund, l.Date, amounts[i])
-		if other := c.otherAccount(part.Account); other != nil {
-			c.pending.add(other, part.Fund, l.Date, -amounts[i])
-		}
-	}
 }
 
 // isTopUp reports whether a line's words suggest that the account's owner paid the money in.

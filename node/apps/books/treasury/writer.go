@@ -6,37 +6,33 @@ import (
 	"slices"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/base/problem"
 )
 
-// writer turns the decisions of a [classifier] about one account's statement lines into
-// transactions and a report. [writer.plan] builds and simulates the transactions, and
-// [writer.write] books them. Dry runs and inbox listings stop before that step.
+// writer passes the decisions of a [classifier] about one account's statement lines to a [booker], and
+// reports them. [writer.plan] builds and simulates the transactions, and [writer.write] books them. Dry
+// runs and inbox listings stop before that step.
 type writer struct {
+	*accountView
 	*classifier
-	bookID  string
+	*booker
 	opening *openingPlan // nil unless the import changes the opening balance
-
-	out        *ImportedStatement
-	acts       []bankAct
-	shortfalls []string // the shortfalls that the acts would cause
 
 	// unnamed is the error that asks the user for a default account or fund, if a line needs one.
 	unnamed error
 }
 
 func newWriter(c *classifier) *writer {
-	return &writer{
-		classifier: c,
-		bookID:     c.balance.ID.String(),
-		out: &ImportedStatement{
-			BookName: c.balance.BookName,
-			Account:  c.account.Label,
-			Asset:    c.account.Asset,
-			DryRun:   c.in.DryRun,
-			Lines:    []ImportedLine{},
-		},
+	out := &ImportedStatement{
+		BookName: c.balance.BookName,
+		Account:  c.account.Label,
+		Asset:    c.account.Asset,
+		DryRun:   c.in.DryRun,
+		Lines:    []ImportedLine{},
 	}
+	b := &booker{accountView: c.accountView, keys: c.deriver, bookID: c.balance.ID.String(), out: out}
+	return &writer{accountView: c.accountView, classifier: c, booker: b}
 }
 
 // plan classifies the lines, and simulates their transactions.
@@ -44,12 +40,12 @@ func (w *writer) plan(ctx context.Context, p problem.Progress) error {
 	if err := w.draft(ctx, p); err != nil {
 		return err
 	}
-	return w.try(ctx, p)
+	return w.simulate(ctx, p)
 }
 
 // draft classifies the lines, and puts their transactions in order.
 func (w *writer) draft(ctx context.Context, p problem.Progress) error {
-	if err := w.loadExpected(ctx, p); err != nil {
+	if err := w.loadExpected(ctx, w.in.Answers, p); err != nil {
 		return err
 	}
 	w.stated = func() []books.StatedBalance { return w.statedBalances(ctx) }
@@ -59,6 +55,20 @@ func (w *writer) draft(ctx context.Context, p problem.Progress) error {
 	}
 	w.originals = originals{}
 	w.sortActs()
+	return nil
+}
+
+// simulate makes the lines wait that the book would refuse. It returns an error if a refusal is due to the
+// import's own options.
+func (w *writer) simulate(ctx context.Context, p problem.Progress) error {
+	if err := w.try(ctx, w.rehearseOpening(), p); err != nil || w.in.AskPerLine {
+		return err
+	}
+	for i := range w.out.Lines {
+		if refused := w.out.Lines[i].badDefault; refused != nil {
+			return refused
+		}
+	}
 	return nil
 }
 
@@ -84,26 +94,42 @@ func (w *writer) addLines() {
 		}
 	}
 
+	w.listFree()
+	for _, l := range unmatched {
+		if a := w.in.Answers[l.ref]; a.What == AsTransfer || a.What == AsExchange {
+			w.reserveTransfer(l, a)
+		}
+	}
+	w.matchLines(unmatched)
+	if w.in.Review && w.in.Answers == nil {
+		for _, l := range open {
+			w.out.Lines[l.at].seen = w.listSeen(l)
+		}
+	}
+
 	w.prepare(open, unmatched)
 	for _, l := range open {
-		d, linked := w.classify(l)
-		w.apply(l, d, linked)
+		w.handle(l)
 	}
 }
 
-// apply reports the decision about a line, and builds the line's transactions if it is to be
-// booked. linked says that the line is matched with existing entries.
-func (w *writer) apply(l *line, d decision, linked bool) {
+// handle decides a line, applies its row if it has one, and reports the result.
+func (w *writer) handle(l *line) {
+	d, seen := w.classify(l)
+	isLeftOut := d.What == AsSkipped && d.by != ByPerson
+	if d.why == "" && !d.matched && !isLeftOut {
+		w.applyRow(l, &d, seen)
+	}
+
 	told := &w.out.Lines[l.at]
 	if d.citesNote {
 		told.Said += " " + excerpt(l.Note)
 	}
 	w.unnamed = cmp.Or(w.unnamed, d.unnamed)
 	told.mark = cmp.Or(w.in.Answers[l.ref].since, d.mark())
-	d.since = ""
 
 	switch {
-	case linked:
+	case d.matched:
 		told.State = LineAlike
 		told.Ref = refsOf(l.twin.found)
 	case d.doubt == DoubtDuplicate && l.Repeats != "" && l.Doubt == likelyRepeat && !w.in.Review:
@@ -114,10 +140,54 @@ func (w *writer) apply(l *line, d decision, linked bool) {
 		told.State = LineSkipped
 	default:
 		told.State = LineBooked
-		if d.why == "" {
-			d.why = w.addAct(l, &d)
-		}
 	}
 	told.record(&d)
+	if told.seen != "" {
+		w.prepareRow(l, &d, told)
+	}
 	w.remember(l, &d, told.Ref)
+}
+
+// applyRow has the booker apply a decision's row, and adds the result to the decision.
+func (w *writer) applyRow(l *line, d *decision, seen sight) {
+	applied := w.apply(l, row{
+		Answer:     d.Answer,
+		seen:       seen,
+		confirmed:  d.by == ByPerson,
+		unattended: !w.in.Review && seen.list == "",
+		after:      d.after,
+	})
+
+	d.Answer = applied.Answer
+	d.matched = applied.matched
+	d.why = applied.why
+	d.doubt = applied.doubt
+	d.like = applied.like
+	if applied.warning != "" {
+		d.warn(applied.warning)
+	}
+	if d.matched && l.twin.certain() {
+		d.by = ByMatch
+	}
+}
+
+// prepareRow adds to a line's report what [ImportedLine.row] needs.
+func (w *writer) prepareRow(l *line, d *decision, told *ImportedLine) {
+	for _, o := range d.debts { // A rule's name for the payee can add to the debts that the line itself fits.
+		told.seen = told.seen.with(seenDebt, o.Ref)
+	}
+
+	told.fundImplied = d.fundImplied && d.needsFund()
+	told.categoryImplied = d.What == AsFee && d.Category == feeCategory(w.fund(d.Fund))
+	if d.What == "" || d.What == AsSkipped {
+		told.usualFund = w.fundIfNew(l)
+	}
+}
+
+// fundIfNew returns the fund that a line would get as a new gift or payment, or "" if that needs a person.
+func (c *classifier) fundIfNew(l *line) string {
+	if len(c.funds) > 1 && (l.Fund != "" || l.followsPayment() || l.Kind == bank.KindTransfer || c.mentions(l).restricted()) {
+		return ""
+	}
+	return c.usualFund(l)
 }

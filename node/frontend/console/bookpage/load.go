@@ -60,7 +60,7 @@ func (ts *Treasuries) LoadWithToDo(x *web.Exchange, page string) (View, error) {
 	b.WaitingLines = b.Checked.Backlog.Lines
 	b.ToDo = len(incoming) + b.WaitingLines + b.otherWarnings()
 	for i := range b.Checked.Proposed {
-		if p := &b.Checked.Proposed[i]; p.Yours || (b.Own && p.State == books.ProposalApproved) {
+		if p := &b.Checked.Proposed[i]; p.Yours || (b.Own && p.State == books.ProposalApproved && !p.SetAside) {
 			b.ToDo++
 		}
 	}

@@ -235,6 +235,13 @@ func buildRename(in entryInput) books.BookAct {
 	}}
 }
 
+func buildSetAside(in entryInput) books.BookAct {
+	return books.BookAct{SetAside: &books.NewRejection{
+		Proposal: in.value("proposal"),
+		Reason:   in.value("reason"),
+	}}
+}
+
 func buildReject(in entryInput) books.BookAct {
 	return books.BookAct{Reject: &books.NewRejection{
 		Proposal: in.value("proposal"), Reason: in.value("reason"),

@@ -175,7 +175,8 @@ func (d *entryData) Choices(f entryField) (all []fieldChoice) {
 		}
 	case kindProposal:
 		for _, p := range d.Waiting {
-			if slices.Contains(f.states, p.State) {
+			isOffered := !p.SetAside || p.ID.String() == d.Typed[f.Name]
+			if slices.Contains(f.states, p.State) && isOffered {
 				add(p.ID.String(), p.What)
 			}
 		}

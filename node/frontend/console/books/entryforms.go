@@ -271,13 +271,18 @@ var entryForms = []entryForm{
 		{Name: "above", Text: "entry.above", Kind: kindLines, Hint: "entry.above-hint"},
 	}},
 	{Name: "close-period", Text: "entry.close", build: buildClose, Fields: []entryField{
-		{Name: "close", Text: "entry.last-day", Kind: kindDate, Must: true},
+		{Name: "close", Text: "entry.last-day", Kind: kindDate, Must: true, Hint: "entry.close-hint"},
 	}},
 	{Name: "approve", Text: "entry.approve", build: buildApprove, Fields: []entryField{
 		{Name: "approve", Text: "entry.proposal", Kind: kindProposal, states: []books.ProposalState{books.ProposalWaits, books.ProposalRejected}, Must: true},
 	}},
 	{Name: "reject", Text: "entry.reject", build: buildReject, Fields: []entryField{
 		{Name: "proposal", Text: "entry.proposal", Kind: kindProposal, states: []books.ProposalState{books.ProposalWaits}, Must: true},
+		{Name: "reason", Text: "entry.reason", Kind: kindText, Hint: "entry.purpose-hint"},
+	}},
+	{Name: "set-aside", Text: "entry.set-aside", build: buildSetAside, Fields: []entryField{
+		{Name: "proposal", Text: "entry.proposal", Kind: kindProposal, states: []books.ProposalState{books.ProposalApproved}, Must: true,
+			Hint: "entry.set-aside-hint"},
 		{Name: "reason", Text: "entry.reason", Kind: kindText, Hint: "entry.purpose-hint"},
 	}},
 	{Name: "adopted", Text: "entry.adopted", build: buildAdoption, Fields: []entryField{

@@ -41,7 +41,7 @@ func (f *entryForm) group() string {
 	case "donate", "pay", "income", "transfer", "propose":
 		return dailyForms
 	case "accept", "approve", "reject", "propose-repay", "propose-lend", "propose-settle", "propose-several",
-		"proposed", "continue", "take-over", "cite", "allocate", "explain", "confirm-opening":
+		"proposed", "continue", "take-over", "cite", "allocate", "explain", "confirm-opening", "set-aside":
 		// Other pages offer these forms.
 		return ""
 	case "pledge", "commit", "settle", "release":

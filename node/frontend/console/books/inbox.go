@@ -49,7 +49,7 @@ func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form, refused *probl
 	if data.Waiting, err = h.Books(x).Inbox(x.Context(), b.Question(), nil); err != nil {
 		return err
 	}
-	if data.Proposals, err = h.shownProposals(x, b.ID.String(), func(*books.BookProposal) bool { return true }); err != nil {
+	if data.Proposals, err = h.shownProposals(x, b.ID.String(), func(p *books.BookProposal) bool { return !p.SetAside }); err != nil {
 		return err
 	}
 	if b.Own && len(data.Proposals) > 0 {
@@ -64,7 +64,8 @@ func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form, refused *probl
 	return x.ShowPageAs(max(form.Status(), bookpage.StatusOf(refused)), "inbox", data)
 }
 
-// answerDoubled cancels an entry that is in the book twice, or keeps it. It also confirms an opening balance.
+// answerDoubled cancels an entry that is in the book twice, or keeps it. It also confirms an opening balance,
+// and answers a guess.
 func (h *Handlers) answerDoubled(x *web.Exchange) error {
 	b, err := h.Treasuries.LoadOwn(x, "inbox")
 	if err != nil {

@@ -126,6 +126,9 @@ func (f rowFields) OffersDebts() bool {
 	return f.ID == f.Row.BankRef() && len(f.Row.Debts) > 0 && !isSuggested
 }
 
+// AllFunds returns the value of the choice that splits a transfer by the funds' balances.
+func (rowFields) AllFunds() string { return treasury.AllFunds }
+
 // HasDebt reports whether a debt is ticked.
 func (f rowFields) HasDebt(ref string) bool {
 	return slices.Contains(strings.Split(f.Debts, "\n"), ref)

@@ -141,6 +141,7 @@ func (h *Handlers) answerWaitingLine(x *web.Exchange) error {
 		BookQuestion: b.Question(),
 		Accept:       []string{x.PostFormValue("group")},
 		Only:         []string{x.PathValue("line")},
+		AsWritten:    true,
 		Change:       data.Parts[0].And(data.Parts[1:]...),
 	})
 	if err != nil {

@@ -29,9 +29,9 @@ func TestJudgeSimulatedLine(t *testing.T) {
 	breaksTerms := breach(books.BookBreach{Fund: "Zakat"})
 
 	type outcome struct {
-		doubt              string // empty if the line is booked
-		breaches, findings int
-		repeat, fails      bool
+		doubt                 string // empty if the line is booked
+		breaches, findings    int
+		repeat, blamesOptions bool
 	}
 	for name, test := range map[string]struct {
 		result      books.BatchedAct
@@ -88,15 +88,12 @@ func TestJudgeSimulatedLine(t *testing.T) {
 			result: overdraft, told: ImportedLine{Transfer: "Savings"}, incomeWaits: true,
 			want: outcome{doubt: DoubtFollows, repeat: true},
 		},
-		"wrong options fail the import": {result: badOptions, want: outcome{fails: true}},
+		"a wrong default is blamed": {result: badOptions, want: outcome{doubt: DoubtRefused, blamesOptions: true}},
 		"a wrong rule holds up its line": {
 			result: badOptions, told: ImportedLine{Rule: true}, want: outcome{doubt: DoubtRefused},
 		},
 		"a wrong answer holds up its line": {
 			result: badOptions, told: ImportedLine{By: ByPerson}, want: outcome{doubt: DoubtRefused},
-		},
-		"in a review, options fail one line": {
-			result: badOptions, review: true, want: outcome{doubt: DoubtRefused},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -110,13 +107,16 @@ func TestJudgeSimulatedLine(t *testing.T) {
 			test.told.Units = payment.Units
 			w.out.Lines = []ImportedLine{test.told, {State: LineWrong}}
 			a := &bankAct{line: payment, posts: []*books.NewTransaction{{}}, units: payment.Units}
+			a.confirmed = test.told.By == ByPerson
+			a.namesFund = true
+			a.unattended = !test.review
 			if test.setUp != nil {
 				test.setUp(w, a)
 			}
 
-			repeat, err := w.judge(a, []books.BatchedAct{test.result}, test.incomeWaits)
+			repeat := w.judge(a, []books.BatchedAct{test.result}, test.incomeWaits)
 			told := w.out.Lines[0]
-			if got := (outcome{told.Doubt, len(told.Breaches), len(told.Findings), repeat, err != nil}); got != test.want {
+			if got := (outcome{told.Doubt, len(told.Breaches), len(told.Findings), repeat, told.badDefault != nil}); got != test.want {
 				t.Errorf("got %+v, want %+v", got, test.want)
 			}
 		})
@@ -138,10 +138,10 @@ func TestJudgeMovesAFailingCorrectionLast(t *testing.T) {
 		posts := []*books.NewTransaction{{Type: string(book.Correction)}, {Type: string(book.Transfer)}}
 		a := &bankAct{line: newTestLine("line", bank.Line{}), posts: slices.Clone(posts)}
 
-		repeat, err := w.judge(a, []books.BatchedAct{test.correction, {}}, false)
+		repeat := w.judge(a, []books.BatchedAct{test.correction, {}}, false)
 		got := a.posts[0].Type + " " + a.posts[1].Type
-		if moved := a.posts[0] != posts[0]; got != test.want || repeat != moved || err != nil {
-			t.Errorf("%s: the order is %q, want %q; repeat: %v, error: %v", name, got, test.want, repeat, err)
+		if moved := a.posts[0] != posts[0]; got != test.want || repeat != moved {
+			t.Errorf("%s: the order is %q, want %q; repeat: %v", name, got, test.want, repeat)
 		}
 	}
 }

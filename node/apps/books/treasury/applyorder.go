@@ -12,31 +12,31 @@ import (
 //
 // Money comes in before it goes out, so no balance is lower than in the bank's order. A line that
 // may depend on an earlier one of the same day keeps its place, and nothing moves across it.
-func (w *writer) sortActs() {
+func (b *booker) sortActs() {
 	place := func(a bankAct) int {
 		if a.after != nil {
 			return max(a.line.at, a.after.at)
 		}
 		return a.line.at
 	}
-	slices.SortStableFunc(w.acts, func(a, b bankAct) int { return place(a) - place(b) })
+	slices.SortStableFunc(b.acts, func(x, y bankAct) int { return place(x) - place(y) })
 
-	for from := 0; from < len(w.acts); from++ {
-		day, to := w.out.Lines[w.acts[from].line.at].Date, from
-		for ; to < len(w.acts); to++ {
-			if line := &w.out.Lines[w.acts[to].line.at]; line.Date != day || !line.movable() {
+	for from := 0; from < len(b.acts); from++ {
+		day, to := b.out.Lines[b.acts[from].line.at].Date, from
+		for ; to < len(b.acts); to++ {
+			if line := &b.out.Lines[b.acts[to].line.at]; line.Date != day || !line.movable() {
 				break
 			}
 		}
-		slices.SortFunc(w.acts[from:to], w.compareActs)
+		slices.SortFunc(b.acts[from:to], b.compareActs)
 		from = max(from, to-1)
 	}
 }
 
-func (w *writer) compareActs(a, b bankAct) int {
-	x, y := a.posts[0], b.posts[0]
+func (b *booker) compareActs(first, second bankAct) int {
+	x, y := first.posts[0], second.posts[0]
 	return cmp.Or(
-		cmp.Compare(w.out.Lines[b.line.at].Units, w.out.Lines[a.line.at].Units),
+		cmp.Compare(b.out.Lines[second.line.at].Units, b.out.Lines[first.line.at].Units),
 		strings.Compare(x.Type, y.Type),
 		strings.Compare(x.Fund, y.Fund),
 		strings.Compare(x.Category, y.Category),

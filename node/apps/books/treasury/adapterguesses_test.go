@@ -35,7 +35,7 @@ func TestScriptsGetGuessesAboutDebts(t *testing.T) {
 		"a common amount":   {"2025-03-05,CARD TESCO STORES,-50", "other payees' debts", 580, false},
 		"before its bill":   {"2025-01-05,DORA FINCH,-80", "", 530, false},
 		"several bills":     {"2025-03-05,DORA FINCH,-130", "", 530, false},
-		"one other's debts": {"2025-03-05,SLATE ROOFING,-300", "", 530, false},
+		"one other's debts": {"2025-03-05,SLATE ROOFING,-300", "no exact match", 530, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -120,7 +120,7 @@ func TestPlansAndGroupsGetGuesses(t *testing.T) {
 			if (err == nil) != (c.spent > 0) {
 				t.Fatalf("accepting gives %v", err)
 			}
-			if err == nil && g.IsMatch() && !strings.Contains(fmt.Sprint(out.Warnings), "only a guess") {
+			if err == nil && g.IsMatch() && !strings.Contains(fmt.Sprint(out.Warnings), "it settles no") {
 				t.Errorf("the warnings are %q", out.Warnings)
 			}
 			y.expectTotals(map[string]int64{"Aid": 550 + c.spent})
@@ -189,12 +189,16 @@ func TestScriptsFollowAnEditedPlan(t *testing.T) {
 		"import": func(y *importer, statement string) { y.script("Bank", statement) },
 		"group": func(y *importer, statement string) {
 			y.review("Bank", statement)
-			y.decide(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}})
+			for _, g := range y.inbox().Groups { // The review itself may have followed the rule.
+				y.decide(treasury.Decisions{Accept: []string{g.ID}})
+			}
 		},
 		"plan": func(y *importer, statement string) {
 			y.review("Bank", statement)
 			inbox := y.inbox()
-			treasury.FillGuesses(inbox.Groups[0].Lines)
+			for _, g := range inbox.Groups {
+				treasury.FillGuesses(g.Lines)
+			}
 			nodetest.Must(y.t, y.bookPlanOf(inbox))
 		},
 	}

@@ -2,6 +2,7 @@ package treasury_test
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"fmt"
 	"strings"
 	"testing"
@@ -54,7 +55,7 @@ func (y *importer) planOf(in treasury.Importing, statement string, guess func([]
 	return answers
 }
 
-func TestOptionsReplaceAPlansGuesses(t *testing.T) {
+func TestOptionsFillAPlansEmptyCells(t *testing.T) {
 	t.Parallel()
 	options := treasury.Importing{To: "Aid", Fund: "Youth", Category: "misc"}
 
@@ -65,7 +66,6 @@ func TestOptionsReplaceAPlansGuesses(t *testing.T) {
 		edit             []string
 
 		want  string
-		warns bool
 		rules int
 	}{
 		"no options": {
@@ -76,25 +76,22 @@ func TestOptionsReplaceAPlansGuesses(t *testing.T) {
 			payee:   "Pump Works",
 			booking: options,
 			want:    "payment, Aid, Youth, misc",
-			warns:   true,
 		},
 		"options that agree with the guesses": {
 			payee:   "Pump Works",
-			booking: treasury.Importing{To: "projects", Fund: "general"},
+			booking: treasury.Importing{To: "Projects", Fund: "general"},
 			want:    "payment, Projects, General, pumps",
 		},
 		"earlier entries that disagree": {
 			payee:   "Corner Shop",
 			booking: options,
 			want:    "payment, Aid, Youth, misc",
-			warns:   true,
 		},
 		"an edited cell": {
 			payee:   "Pump Works",
 			booking: options,
-			edit:    []string{",pumps,", ",pipes,"},
+			edit:    []string{"Pump Works,,,,", "Pump Works,,,pipes,"},
 			want:    "payment, Aid, Youth, pipes",
-			warns:   true,
 			rules:   1,
 		},
 		"other options when writing": {
@@ -125,9 +122,6 @@ func TestOptionsReplaceAPlansGuesses(t *testing.T) {
 			if l := out.Lines[0]; l.State != treasury.LineBooked || treasury.Summarise(l.Answer) != c.want {
 				t.Errorf("the line is %s as %q, want %q", l.State, treasury.Summarise(l.Answer), c.want)
 			}
-			if warns := strings.Contains(fmt.Sprint(out.Warnings), "replaces"); warns != c.warns {
-				t.Errorf("the warnings are %q", out.Warnings)
-			}
 			rules, err := y.Rules(t.Context(), relief, nil)
 			if err != nil || len(rules.Rules) != c.rules {
 				t.Errorf("the plan taught %+v, and the error is %v", rules, err)
@@ -151,20 +145,50 @@ func TestUneditedPlanBooksNoFeeThatBreaksTerms(t *testing.T) {
 	}
 }
 
-func TestOptionsLeaveASplitAlone(t *testing.T) {
+// Release 0.8.0 filled in its guesses, and marked each with a hash in the row's reference.
+func TestOptionsReplaceTheMarkedCellsOfAnOlderPlan(t *testing.T) {
+	t.Parallel()
+	mark := func(cell string) string { return fmt.Sprintf("/%.4x", sha256.Sum256([]byte(cell))) }
+	const statement = textHeadings + "2025-03-05,Pump Works,-45\n"
+
+	for name, c := range map[string]struct{ rows, want string }{
+		"unedited":       {"-45,payment,Projects,General,pumps,REF", "payment, Aid, Youth, misc"},
+		"an edited cell": {"-45,payment,Projects,General,pipes,REF", "payment, Aid, Youth, pipes"},
+		"a split":        {"-30,payment,Projects,General,pumps,REF\n-15,payment,Aid,Youth,,REF", "payment, Projects, General, pumps"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newPayerOfShops(t)
+			line := y.importWithPlan(treasury.Importing{DryRun: true}, statement).Lines[0]
+			ref := line.BankRef() + "/" + line.Mark() + mark("Projects") + mark("General") + mark("pumps")
+			plan := "amount,what,account,fund,category,reference\n" + strings.ReplaceAll(c.rows, "REF", ref)
+			answers, err := treasury.ReadPlan(strings.NewReader(plan))
+			nodetest.Must(t, err)
+
+			out := y.importWithPlan(treasury.Importing{To: "Aid", Fund: "Youth", Category: "misc", Answers: answers}, statement)
+			if got := treasury.Summarise(out.Lines[0].Answer); got != c.want {
+				t.Errorf("the line is booked as %q, want %q", got, c.want)
+			}
+			if warns := strings.Contains(fmt.Sprint(out.Warnings), "replaces"); warns == (name == "a split") {
+				t.Errorf("the warnings are %q", out.Warnings)
+			}
+		})
+	}
+}
+
+func TestSplitRowKeepsTheGuessesOfItsPlan(t *testing.T) {
 	t.Parallel()
 	y := newPayerOfShops(t)
 	const statement = textHeadings + "2025-03-05,Pump Works,-45\n"
 
-	in := treasury.Importing{Fund: "Youth"}
-	in.Answers = y.planOf(treasury.Importing{}, statement, treasury.FillGuesses, ",-45.00,", ",-30.00,")
+	var in treasury.Importing
+	in.Answers = y.planOf(in, statement, treasury.FillGuesses, ",-45.00,", ",-30.00,")
 	for ref, first := range in.Answers {
-		in.Answers[ref] = first.And(treasury.Answer{What: treasury.AsPayment, Account: "Aid", Fund: "Youth", Amount: "-15.00"})
+		in.Answers[ref] = first.And(treasury.Answer{What: treasury.AsPayment, Account: "Aid", Fund: "Youth", Amount: "(£15.00)"})
 	}
 
-	if parts := y.importWithPlan(in, statement).Lines[0].Parts; len(parts) != 2 || parts[0].Fund != "General" {
-		t.Errorf("the parts are %+v", parts)
-	}
+	y.importWithPlan(in, statement)
+	y.expectTotals(map[string]int64{"Projects General": 60, "Aid Youth": 15})
 }
 
 // A guess without a fund is still of use, because the command that books the plan can name one.
@@ -211,8 +235,10 @@ func TestPlanWarnsIfATransferGetsOtherFunds(t *testing.T) {
 	y.openFund("Bank", "Youth", "2024-12-31", "500")
 	const statement = textHeadings + "2025-03-05,Transfer to Reserve,-200\n"
 
-	answers := y.planOf(treasury.Importing{}, statement, treasury.FillGuesses)
-	out := y.importWithPlan(treasury.Importing{Fund: "Youth", Answers: answers}, statement)
+	answers := y.planOf(treasury.Importing{Fund: "Youth"}, statement, treasury.FillGuesses)
+	spent := books.NewTransaction{Type: "payment", From: "Bank", To: "Aid", Fund: "Youth", Amount: "450", Date: "2025-01-05"}
+	y.act(books.BookAct{Post: &spent})
+	out := y.importWithPlan(treasury.Importing{Answers: answers}, statement)
 
 	if !strings.Contains(fmt.Sprint(out.Warnings), "differ from those in the plan") {
 		t.Errorf("the warnings are %q", out.Warnings)

@@ -25,8 +25,8 @@ type linePart struct {
 }
 
 // partsOf returns the parts of an answer, or why they do not make up the line.
-func (c *classifier) partsOf(l *line, a Answer) (parts []linePart, why string) {
-	amounts, why := c.partUnits(l, a)
+func (v *accountView) partsOf(l *line, a Answer) (parts []linePart, why string) {
+	amounts, why := v.partUnits(l, a)
 	answers := a.parts()
 	for i, units := range amounts {
 		parts = append(parts, linePart{Answer: answers[i], units: units})
@@ -37,46 +37,54 @@ func (c *classifier) partsOf(l *line, a Answer) (parts []linePart, why string) {
 func (p *Proposal) shortID() string { return p.BookProposal.ID.String()[:records.ShortBallot] }
 
 // useApprovals returns the parts to book for a line, linked to the approvals that they use. It returns
-// a reason instead if the answer names an approval and contradicts it.
-func (w *writer) useApprovals(l *line, d *decision, parts []linePart) (linked []linePart, why string) {
-	named := w.takeNamedApproval(l, parts)
+// a reason instead if the row contradicts an approval that it names, or leaves one unused that it has not seen.
+func (b *booker) useApprovals(l *line, r row, d *decision, parts []linePart) (linked []linePart, why string) {
+	named := b.takeNamedApproval(l, parts)
 	for _, part := range parts {
-		p := w.approvedFor(part.Answer, part.units)
-		paysFromAccount := p != nil && part.What == AsPayment && w.unitsOf(p) != 0
-		if paysFromAccount && !w.agrees(p, part) {
-			return nil, w.explainDifference(l, p)
+		p := b.approvedFor(part.Answer, part.units)
+		paysFromAccount := p != nil && part.What == AsPayment && b.unitsOf(p) != 0
+		if paysFromAccount && !b.agrees(p, part) {
+			return nil, b.explainDifference(l, p, r.confirmed)
 		}
 	}
 
-	isReviewed := w.in.Review || d.by == ByPerson
+	isReviewed := r.confirmed || !r.unattended
 	switch {
 	case slices.ContainsFunc(parts, paysDebt):
-		w.linkDebtsToApproval(l, parts, named)
+		b.linkDebtsToApproval(l, parts, named)
 		return parts, ""
-	case named != nil && isReviewed && w.lacksCategories(named, parts):
+	case named != nil && isReviewed && b.lacksCategories(named, parts):
 		return nil, "the approved payment has several parts and no category, which would break a fund's terms. " +
 			"Give each part its category, under \"Edit or split\" or in a plan. It is for " + describeApproved(named)
-	case named != nil && (w.agrees(named, parts...) || w.isSuggested(named, parts)):
+	case named != nil && (b.agrees(named, parts...) || b.isSuggested(named, parts)):
+		if r.confirmed && namesOtherPayee(named.Payee, &books.PrivateDetails{Who: l.Party(), Text: l.Text}) {
+			d.warn("it is booked as an approved payment, although the bank does not name the approved payee")
+		}
 		return bookAsApproved(l, named, parts), ""
 	}
 
-	if d.by == ByPerson {
-		if p := w.takeAgreeingApproval(l, parts); p != nil {
+	if r.confirmed {
+		if p := b.takeAgreeingApproval(l, parts); p != nil {
 			return bookAsApproved(l, p, parts), ""
 		}
 	}
 	if named != nil {
-		return nil, cmp.Or(w.suggestApproval(l, parts), w.explainDifference(l, named))
+		return nil, cmp.Or(b.suggestApproval(l, parts), b.explainDifference(l, named, r.confirmed))
+	}
+	for _, p := range b.possibleApprovals(l, parts[0].Who) {
+		if !r.seen.hasApproval(p) {
+			return nil, b.compareWithApprovals(l, parts, r.confirmed)
+		}
 	}
 	return parts, ""
 }
 
 // takeNamedApproval returns the approval of the whole line that the parts name, or nil. It removes
 // that name from them: a split of a suggested answer inherits it, but no single part is that payment.
-func (w *writer) takeNamedApproval(l *line, parts []linePart) (named *Proposal) {
+func (b *booker) takeNamedApproval(l *line, parts []linePart) (named *Proposal) {
 	for i := range parts {
 		part := &parts[i]
-		if p := w.approvedNamed(part.Settles); p != nil && part.What == AsPayment && w.unitsOf(p) == l.Units {
+		if p := b.approvedNamed(part.Settles); p != nil && part.What == AsPayment && b.unitsOf(p) == l.Units {
 			named = cmp.Or(named, p)
 			part.Settles = ""
 		}
@@ -90,15 +98,15 @@ func isSpending(part linePart) bool { return part.What == AsPayment || part.What
 
 // agrees reports whether some parts spend the approved amounts from the approved funds, in the approved
 // accounts and category. If the approval has no category, the parts may have any.
-func (w *writer) agrees(p *Proposal, parts ...linePart) bool {
+func (b *booker) agrees(p *Proposal, parts ...linePart) bool {
 	type target struct{ account, fund string }
 	targetOf := func(account, fund string) target {
-		return target{strings.ToLower(w.label(account)), strings.ToLower(w.label(fund))}
+		return target{strings.ToLower(b.label(account)), strings.ToLower(b.label(fund))}
 	}
 
 	approved := map[target]int64{}
 	for _, m := range p.Moves {
-		if m.From == w.account.Label {
+		if m.From == b.account.Label {
 			approved[targetOf(m.To, m.Fund)] -= m.Units
 		}
 	}
@@ -118,7 +126,7 @@ func allowsCategory(p *Proposal, category string) bool {
 
 // isSuggested reports whether the parts are the answer that is suggested for an approval. That answer
 // has only the first account and fund of an approval with several.
-func (w *writer) isSuggested(p *Proposal, parts []linePart) bool {
+func (b *booker) isSuggested(p *Proposal, parts []linePart) bool {
 	first := p.Moves[0]
 	a := parts[0]
 	return len(parts) == 1 && a.Account == first.To && a.Fund == first.Fund && allowsCategory(p, a.Category)
@@ -126,12 +134,12 @@ func (w *writer) isSuggested(p *Proposal, parts []linePart) bool {
 
 // lacksCategories reports whether an answer would book an approval of several parts without a category,
 // although the terms of one of its funds require one.
-func (w *writer) lacksCategories(p *Proposal, parts []linePart) bool {
+func (b *booker) lacksCategories(p *Proposal, parts []linePart) bool {
 	if len(p.Moves) < 2 || len(parts) > 1 || cmp.Or(p.Category, parts[0].Category) != "" {
 		return false
 	}
 	for _, m := range p.Moves {
-		if f := w.fund(m.Fund); f != nil && f.Terms != nil && len(f.Terms.Categories) > 0 {
+		if f := b.fund(m.Fund); f != nil && f.Terms != nil && len(f.Terms.Categories) > 0 {
 			return true
 		}
 	}
@@ -141,18 +149,18 @@ func (w *writer) lacksCategories(p *Proposal, parts []linePart) bool {
 // takeAgreeingApproval returns an unused approval for a line's payee that agrees with a person's answer,
 // or nil. If that payee has open debts which the person has not rejected, it returns nil too, because
 // the line may pay those.
-func (w *writer) takeAgreeingApproval(l *line, parts []linePart) *Proposal {
+func (b *booker) takeAgreeingApproval(l *line, parts []linePart) *Proposal {
 	if slices.ContainsFunc(parts, func(part linePart) bool { return part.Settles != "" }) {
 		return nil
 	}
-	for _, item := range w.expected[l.Units] {
+	for _, item := range b.expected[l.Units] {
 		p := item.proposal
 		if item.taken || p == nil || item.inDebtAccount || !l.mayName(p.Payee, parts[0].Who) {
 			continue
 		}
-		debts := joinDebts(w.debts.ofEither(l, parts[0].Who, l.paidTo(p.Payee)), w.debtsOfCutNames(l, parts[0].Who, p.Payee))
+		debts := joinDebts(b.debts.ofEither(l, parts[0].Who, l.paidTo(p.Payee)), b.debtsOfCutNames(l, parts[0].Who, p.Payee))
 		mayPayDebts := !l.PaysNoDebt && len(debts) > 0
-		if !mayPayDebts && w.agrees(p, parts...) {
+		if !mayPayDebts && b.agrees(p, parts...) {
 			item.taken = true
 			return p
 		}
@@ -182,19 +190,19 @@ func bookAsApproved(l *line, p *Proposal, parts []linePart) []linePart {
 
 // linkDebtsToApproval links a line that is split among debts to the approval of its whole amount. The
 // link goes on the first part that pays a debt without an approval of its own. named may be nil.
-func (w *writer) linkDebtsToApproval(l *line, parts []linePart, named *Proposal) {
+func (b *booker) linkDebtsToApproval(l *line, parts []linePart, named *Proposal) {
 	if len(parts) < 2 {
 		return
 	}
 	for i := range parts {
 		part := &parts[i]
-		debt := w.debts.named(part.Answer)
-		if debt == nil || debt.incoming || debt.isCredit || w.approvedFor(part.Answer, part.units) != nil {
+		debt := b.debts.named(part.Answer)
+		if debt == nil || debt.incoming || debt.isCredit || b.approvedFor(part.Answer, part.units) != nil {
 			continue
 		}
 		part.whole = named
 		if named == nil {
-			part.whole = w.takeApprovalOfWhole(l, part.Who, debt)
+			part.whole = b.takeApprovalOfWhole(l, part.Who, debt, func(*Proposal) bool { return true })
 		}
 		if part.whole != nil {
 			return
@@ -202,11 +210,11 @@ func (w *writer) linkDebtsToApproval(l *line, parts []linePart, named *Proposal)
 	}
 }
 
-// takeApprovalOfWhole returns an unused approval that has a line's amount, names no debt, and may be
+// takeApprovalOfWhole returns an unused approval that fits, has a line's amount, names no debt, and may be
 // to a debt's payee, or nil. alias is the answer's name for the line's payee.
-func (w *writer) takeApprovalOfWhole(l *line, alias string, debt *openDebt) *Proposal {
-	for _, item := range w.expected[l.Units] {
-		if item.taken || item.proposal == nil || item.proposal.Settles != "" || item.Who == "" {
+func (b *booker) takeApprovalOfWhole(l *line, alias string, debt *openDebt, fits func(*Proposal) bool) *Proposal {
+	for _, item := range b.expected[l.Units] {
+		if item.taken || item.proposal == nil || item.proposal.Settles != "" || item.Who == "" || !fits(item.proposal) {
 			continue
 		}
 		if lineNaming(debt.Who).mayName(item.Who, "") || gradeName(item.Who, l, alias) == exact {
@@ -229,8 +237,9 @@ const askForPart = AskForApproval + " of that part alone, and give the proposal'
 const aboveLimit = "its parts together are above the approval limit; "
 
 // explainSplit returns what to do about a split line whose sum needs an approval.
-func (w *writer) explainSplit(l *line) string {
-	parts, _ := w.partsOf(l, w.out.Lines[l.at].Answer)
+func (b *booker) explainSplit(a *bankAct) string {
+	l := a.line
+	parts, _ := b.partsOf(l, b.out.Lines[l.at].Answer)
 	isOther := func(part linePart) bool { return !isSpending(part) || part.Settles != "" }
 	switch {
 	case slices.ContainsFunc(parts, paysDebt):
@@ -246,38 +255,41 @@ func (w *writer) explainSplit(l *line) string {
 		advice += ". As the categories differ, that works only if each part is within the limit. " +
 			"If a part is above it, instead " + askForPart
 	}
-	return cmp.Or(w.compareWithApprovals(l, parts), advice)
+	return cmp.Or(b.compareWithApprovals(l, parts, a.confirmed), advice)
 }
 
 // explainUnapproved adds advice to the book's refusal of a transaction that lacks an approval.
-func (w *writer) explainUnapproved(a *bankAct, refusal string) string {
-	parts, _ := w.partsOf(a.line, w.out.Lines[a.line.at].Answer)
-	usesApproval := slices.ContainsFunc(a.posts, func(t *books.NewTransaction) bool { return t.Proposal != "" })
+func (b *booker) explainUnapproved(a *bankAct, refusal string) string {
+	parts, _ := b.partsOf(a.line, b.out.Lines[a.line.at].Answer)
 	switch {
+	case a.corrections != nil:
+		return refusal + ". To book the returned payment, " + AskForApproval + " of a transfer of its amount from " +
+			b.account.Label + " to the debt's account, in the debt's fund, and then give this answer again"
 	case slices.ContainsFunc(parts, paysDebt):
-		return refusal + ". A debt above the limit needs an approval of its own, which names that debt"
-	case usesApproval:
+		return refusal + ". A debt above the limit needs an approval of its own. Propose a payment of this amount " +
+			"that settles that debt, and give this answer again once it is approved"
+	case a.usesApproval():
 		return "one of its parts is itself above the approval limit, so it cannot be a separate entry; " +
 			"make all parts payments of the same category, or " + askForPart
 	}
-	return cmp.Or(w.compareWithApprovals(a.line, parts), refusal)
+	return cmp.Or(b.compareWithApprovals(a.line, parts, a.confirmed), refusal)
 }
 
 // compareWithApprovals explains why an answer uses none of the approvals that its line may be. It
 // returns "" if there are no such approvals.
-func (w *writer) compareWithApprovals(l *line, parts []linePart) string {
-	if why := w.suggestApproval(l, parts); why != "" {
+func (b *booker) compareWithApprovals(l *line, parts []linePart, confirmed bool) string {
+	if why := b.suggestApproval(l, parts); why != "" {
 		return why
 	}
-	if possible := w.possibleApprovals(l, parts[0].Who); len(possible) > 0 {
-		return w.explainDifference(l, possible[0])
+	if possible := b.possibleApprovals(l, parts[0].Who); len(possible) > 0 {
+		return b.explainDifference(l, possible[0], confirmed)
 	}
 	return ""
 }
 
 // possibleApprovals returns the unused approvals with a line's amount, except those for other payees.
-func (w *writer) possibleApprovals(l *line, alias string) (found []*Proposal) {
-	for _, item := range w.expected[l.Units] {
+func (b *booker) possibleApprovals(l *line, alias string) (found []*Proposal) {
+	for _, item := range b.expected[l.Units] {
 		mayBePayee := item.Who == "" || l.Party() == "" || l.mayName(item.Who, alias)
 		if item.proposal != nil && !item.taken && mayBePayee {
 			found = append(found, item.proposal)
@@ -288,9 +300,9 @@ func (w *writer) possibleApprovals(l *line, alias string) (found []*Proposal) {
 
 // suggestApproval points to an approval that agrees with an answer, but that only a person may choose.
 // It returns "" if there is none.
-func (w *writer) suggestApproval(l *line, parts []linePart) string {
-	for _, p := range w.possibleApprovals(l, parts[0].Who) {
-		if w.agrees(p, parts...) {
+func (b *booker) suggestApproval(l *line, parts []linePart) string {
+	for _, p := range b.possibleApprovals(l, parts[0].Who) {
+		if b.agrees(p, parts...) {
 			return fmt.Sprintf("it may be the approved payment %s. If it is, and it pays no open debt, "+
 				"give that ID as what it settles", p.shortID())
 		}
@@ -298,10 +310,10 @@ func (w *writer) suggestApproval(l *line, parts []linePart) string {
 	return ""
 }
 
-// explainDifference says what was approved, and how to go on. It also stores a question with the line,
-// so that a later import does not book it as approved against the answer.
-func (w *writer) explainDifference(l *line, p *Proposal) string {
-	if _, answered := w.in.Answers[l.ref]; answered || w.out.Lines[l.at].By == ByPerson {
+// explainDifference says what was approved, and how to go on. If a person has confirmed the row, it also
+// stores a question with the line, so that a later import does not book it as approved against that answer.
+func (b *booker) explainDifference(l *line, p *Proposal, confirmed bool) string {
+	if confirmed {
 		l.Question = "an earlier answer differed from the approved payment, so answer it again"
 	}
 	return fmt.Sprintf("the approved payment %s is for %s. To book that, answer with those details, "+

@@ -1,0 +1,173 @@
+package treasury
+
+import (
+	"slices"
+
+	"pyvnode/node/apps/books"
+)
+
+// A guess is never silent. This file finds the guesses in the rows that the adapter produces, and gives each
+// a warning. Those that can put money into the wrong place also get a [Guess], unless the book's check
+// lists them already.
+
+// Reasons for a [Guess]. The vault and the backlog store them, so they name nobody.
+const (
+	ruledByPlan     = "it follows a rule that was learned from a plan"
+	copiesEditedRow = "its row was incomplete, so it is booked like a similar row that was edited"
+	mergesOnGuess   = "it is taken for an entry that has its amount, but not its name"
+	mayRepeatEntry  = "it is a new entry, although the book has one with its amount"
+	mayPayDebt      = "it settles no debt, although it has the amount of some"
+	mayPayPart      = "it is approved as new spending, although its payee has open debts. If it pays one, change its account to the debt's"
+	severalDebtsFit = "several debts have its amount, and it settles the oldest"
+	paysNamesake    = "it settles a debt whose name differs in a first name or a title"
+	unlikeHistory   = "its payee's earlier entries have another kind or account"
+	mayBeTransfer   = "it is booked as a gift or a payment, but may be a transfer between your accounts"
+)
+
+const copiesHistory = "it copies a name, an account, a fund or a category from its payee's earlier entries"
+
+// noteMerge adds a task if an unedited row merges a line with entries that only their amount supports.
+func (c *classifier) noteMerge(l *line, given Answer, d *decision) {
+	if !given.isUnchanged() || l.twin.grade == unrelated || l.twin.grade >= exact || l.Batch != nil {
+		return
+	}
+	lacksName := l.Party() == "" && !l.twin.found[0].crosses
+	if l.twin.grade == doubtful || lacksName {
+		d.addTask(mergesOnGuess)
+	}
+}
+
+// noteGuesses adds the warnings and the task for an unedited row that adds its line to the book.
+func (c *classifier) noteGuesses(l *line, d *decision) {
+	if l.twin.grade != unrelated && !l.twin.certain() {
+		d.addTask(mayRepeatEntry)
+	}
+
+	debt := c.debts.named(d.Answer)
+	switch {
+	case d.more != nil:
+	case debt != nil:
+		c.noteDebtGuess(l, d, debt)
+	case d.What == AsTransfer:
+		if _, shares, _ := c.transferShares(l, d); l.isPayout() && len(shares) > 1 {
+			d.warn("it is a payout from one fund, although the account holds several")
+		}
+	case d.Settles != "":
+		c.noteApprovedPart(l, d)
+	case isNewMoney(d.Answer) && !c.hasOwnRule(l):
+		c.noteUnpaidDebts(l, d)
+		c.noteTransfer(l, d)
+		c.noteHistory(l, d)
+	}
+
+	if d.What == AsPayment && d.Category == "" && l.Category != "" && !c.hasRuleFor(l, fieldCategory) {
+		d.warn("the file's category stays private, because its row does not have it")
+	}
+}
+
+// noteDebtGuess handles a line that settles a debt although nobody has compared them.
+func (c *classifier) noteDebtGuess(l *line, d *decision, o *openDebt) {
+	isExact := gradeName(o.Who, l, d.Who) == exact
+	namesOtherFund := c.mentions(l).contradicts(o.Fund)
+	hasRival := slices.ContainsFunc(c.debts.byAmount[l.size()], func(other *openDebt) bool {
+		mayBePayees := l.Party() == "" || gradeName(other.Who, l, d.Who) >= likely
+		return other != o && other.isOpenFor(l) && other.isDueBy(l) && mayBePayees
+	})
+
+	switch {
+	case o.Date > l.Date: // The book's check lists this case and the next.
+		d.warn(paysLaterDebt)
+	case namesOtherPayee(o.Who, &books.PrivateDetails{Who: d.Who, Text: l.Text}):
+		d.warn(inexactMatch)
+	case d.Who == l.Party() && isNamesake(l.Party(), o.Who):
+		d.addTask(paysNamesake)
+	case namesOtherFund && isExact:
+		d.warn(otherFund)
+	case namesOtherFund:
+		d.addTask(otherFund)
+	case hasRival && !isExact:
+		d.addTask(severalDebtsFit)
+	}
+}
+
+// courtesyTitles are the folded forms of address that tell two people with the same name apart.
+var courtesyTitles = []phrase{" mr ", " mrs ms miss "}
+
+// isNamesake reports whether the bank's name for a payee may be that of somebody else than a creditor, as
+// with Mary Ann Lee and Ann Lee, or Mr B Jones and Mrs B Jones.
+func isNamesake(party, creditor string) bool {
+	if party == "" || creditor == "" {
+		return false
+	}
+	titleOf := func(name string) int {
+		words := phraseOf(name).words()
+		hasTitle := func(forms phrase) bool { return slices.ContainsFunc(words, forms.hasWord) }
+		if hasTitle(courtesyTitles[0]) == hasTitle(courtesyTitles[1]) { // It has no title, or is that of a couple.
+			return -1
+		}
+		return slices.IndexFunc(courtesyTitles, hasTitle)
+	}
+	ours, theirs := titleOf(creditor), titleOf(party)
+	hasOtherTitle := ours >= 0 && theirs >= 0 && ours != theirs
+	return hasOtherTitle || (nameWords(party).hasWords(nameWords(creditor)) && startsWithOtherName(party, creditor))
+}
+
+// noteApprovedPart adds a task if a line is approved new spending, and may be a part payment of its payee's debts.
+func (c *classifier) noteApprovedPart(l *line, d *decision) {
+	p := c.approvedNamed(d.Settles)
+	if p == nil || l.PaysNoDebt || c.isDebtAccount(p.Moves[0].To) {
+		return
+	}
+	if !exceedsAll(l, c.debts.ofEither(l, d.Who, l.paidTo(p.Payee))) {
+		d.addTask(mayPayPart)
+	}
+}
+
+// noteUnpaidDebts handles new spending or income that a review would have offered debts for.
+func (c *classifier) noteUnpaidDebts(l *line, d *decision) {
+	if l.Distinct {
+		return
+	}
+	debts := withGuessed(c.possibleDebts(l, c.debts), c.debts.guessed.ofPayee(l, d.Who))
+	if debtsAddingUpTo(debts, l.size()) != nil {
+		d.addTask(mayPayDebt)
+	} else if len(debts) > 0 {
+		d.warn("it settles none of its payee's debts, which is only a guess. If it pays one, amend the entry")
+	}
+}
+
+// noteTransfer adds a task if a review would have taken a gift or a payment for a transfer.
+func (c *classifier) noteTransfer(l *line, d *decision) {
+	if l.Distinct || len(c.others) == 0 || (c.isCard() && l.Units < 0) {
+		return
+	}
+	mayBeEnd := func(end otherEnd) bool {
+		return c.mayPair(l, d, end) && c.gradeEnd(l, d, end, false) != unrelated
+	}
+	if l.isTopUp() || slices.ContainsFunc(c.otherEnds(l, false), mayBeEnd) {
+		d.addTask(mayBeTransfer)
+	}
+}
+
+// noteHistory compares a gift or a payment with its payee's earlier entries.
+func (c *classifier) noteHistory(l *line, d *decision) {
+	if !c.in.Review {
+		return
+	}
+	learned, entries := c.learnPayees(c.account).suggest(l)
+	if entries == 0 {
+		return
+	}
+
+	differs := learned.What != d.What || learned.Account != d.Account
+	if learned.What != "" && differs && l.Source.accountFor(d.What) == "" {
+		d.addTask(unlikeHistory)
+	}
+
+	copiesFund := d.Fund == learned.Fund && d.Fund != c.usualFund(l)
+	copiesCategory := d.Category == learned.Category && d.Category != l.Source.Category
+	copiesName := d.Who == learned.Who && d.Who != l.Party()
+	if copiesFund || copiesCategory || copiesName {
+		d.warn(copiesHistory)
+	}
+}

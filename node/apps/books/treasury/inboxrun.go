@@ -1,0 +1,180 @@
+package treasury
+
+import (
+	"context"
+	"slices"
+
+	"pyvnode/node/base/problem"
+)
+
+// answerRun books the answers of one call of [Decide], account by account. Each account sees what the
+// earlier ones have booked.
+type answerRun struct {
+	*Treasury
+	*Decisions
+	answers  map[string]Answer // It loses the answers that have been used.
+	distinct map[string]rejection
+	disputed map[string]bool
+	out      *Decided
+	progress problem.Progress
+
+	// waiting holds the answered lines that each account's latest run has left waiting.
+	waiting map[accountKey][]ImportedLine
+}
+
+// accountsOf returns the accounts that have waiting lines, starting with those that have answers.
+func (r *answerRun) accountsOf(inbox *Inbox) (accounts []accountKey) {
+	for _, needsAnswer := range []bool{true, false} {
+		for _, g := range inbox.Groups {
+			key := accountKey{g.Account, g.Asset}
+			isAnswered := slices.ContainsFunc(g.lines, func(l *line) bool { return r.answers[l.ref].What != "" })
+			if (isAnswered || !needsAnswer) && !slices.Contains(accounts, key) {
+				accounts = append(accounts, key)
+			}
+		}
+	}
+	return accounts
+}
+
+// bookAccounts runs the accounts in order. A row may need what a later account books, so an account with
+// waiting rows runs again after that.
+func (r *answerRun) bookAccounts(ctx context.Context, queue []accountKey) error {
+	r.disputed = disputedEnds(r.answers)
+	r.waiting = map[accountKey][]ImportedLine{}
+
+	var stalled []accountKey
+	for queue = slices.Clone(queue); len(queue) > 0; queue = queue[1:] {
+		key := queue[0]
+		booked := r.out.Booked
+		if err := r.bookAccount(ctx, key); err != nil {
+			return err
+		}
+
+		if r.out.Booked > booked {
+			queue = append(queue, stalled...)
+			stalled = nil
+		}
+		if slices.ContainsFunc(r.waiting[key], r.mayYetBeBooked) {
+			stalled = append(stalled, key)
+		}
+	}
+	return nil
+}
+
+func (r *answerRun) mayYetBeBooked(l ImportedLine) bool {
+	a := r.answers[l.bankRef]
+	return a.books() || a.What == AsSkipped
+}
+
+const disputedTransfer = "one row says that it is an end of a transfer, and another row disagrees. Change one of them"
+
+// disputedEnds returns the references of each transfer and of the other end that it names, if that end is
+// answered as something else.
+func disputedEnds(answers map[string]Answer) map[string]bool {
+	disputed := map[string]bool{}
+	for ref, a := range answers {
+		end := answers[a.Settles]
+		if a.What == AsTransfer && end.books() && end.What != AsTransfer && !end.mayBeDecided() {
+			disputed[ref] = true
+			disputed[a.Settles] = true
+		}
+	}
+	return disputed
+}
+
+// bookAccount books the answered lines of one account.
+func (r *answerRun) bookAccount(ctx context.Context, key accountKey) error {
+	ix, err := r.indexInbox(ctx, r.BookQuestion, r.progress)
+	if err != nil || ix.byLabel[key] == nil {
+		return err
+	}
+	w := ix.review(ix.byLabel[key], r.Deriver)
+	w.in.Answers = r.answers
+	w.disputed = r.disputed
+	w.once = r.Plan == nil
+	for _, l := range w.lines {
+		r.applyRejection(l)
+	}
+
+	if err := w.draft(ctx, r.progress); err != nil {
+		return err
+	}
+	w.account.stored = nil // Memory peaks in the simulation.
+	if err := w.simulate(ctx, r.progress); err != nil {
+		return err
+	}
+	r.out.Warnings = append(r.out.Warnings, w.shortfalls...)
+	r.count(key, w.out.Lines)
+	return w.write(ctx, r.progress)
+}
+
+func (r *answerRun) applyRejection(l *line) {
+	switch rejected, ok := r.distinct[l.ref]; {
+	case !ok:
+	case l.Repeats != "": // It is no repeat, but may still match a typed entry.
+		l.Repeats = ""
+	default:
+		l.Distinct = true
+		l.PaysNoDebt = rejected == rejectsDebts
+	}
+	delete(r.distinct, l.ref)
+}
+
+// count adds the outcomes of an account's lines to the result, and removes the answers that were used.
+func (r *answerRun) count(key accountKey, lines []ImportedLine) {
+	out := r.out
+	r.waiting[key] = nil
+	for i := range lines {
+		l := &lines[i]
+		answer, answered := r.answers[l.bankRef]
+		switch {
+		case l.State == LineBooked:
+			out.Booked++
+			out.Warnings = append(out.Warnings, l.Findings...)
+		case l.State == LineSkipped:
+			out.Skipped++
+		case l.State == LineWrong && answered:
+			if answer.What == AsLater {
+				l.Why = leftForLater
+			}
+			r.waiting[key] = append(r.waiting[key], *l)
+			continue
+		case l.Why == matchesApproval && r.Rows == nil && !r.AsWritten:
+			out.Warnings = append(out.Warnings, "a line matches an approved payment, and waits until you answer it too")
+		}
+
+		if l.State != LineWrong && l.assumed && (answered || l.task != "") {
+			out.Warnings = append(out.Warnings, l.Remark)
+		}
+		delete(r.answers, l.bankRef)
+	}
+	slices.Sort(out.Warnings)
+	out.Warnings = slices.Compact(out.Warnings)
+}
+
+// stillWaiting returns the answered lines that the inbox still has. It omits two kinds of line that only
+// follow others: one that receives a payout, and a fee or a transfer whose suggestion was accepted.
+func (r *answerRun) stillWaiting(inbox *Inbox) []ImportedLine {
+	lines := []ImportedLine{}
+	for _, g := range inbox.Groups {
+		key := accountKey{g.Account, g.Asset}
+		lines = append(lines, r.waiting[key]...)
+		delete(r.waiting, key)
+	}
+	if len(lines) == 0 {
+		return lines
+	}
+
+	waits := map[string]bool{}
+	for _, g := range inbox.Groups {
+		for _, l := range g.lines {
+			waits[l.ref] = true
+		}
+	}
+	return slices.DeleteFunc(lines, func(l ImportedLine) bool {
+		a := r.answers[l.bankRef]
+		receivesPayout := a.What == AsTransfer && l.Units > 0
+		isAccepted := a.mayBeDecided() && (a.What == AsTransfer || a.What == AsFee)
+		return !waits[l.bankRef] || (l.Doubt == DoubtFollows && (receivesPayout || isAccepted))
+	})
+}
