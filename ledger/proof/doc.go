@@ -65,4 +65,11 @@
 // through the header that its origin signed, to the root of a [Checkpoint] signed by the origin and
 // a quorum of cosigners. It uses the C2SP transparency log formats, so third-party tools can read
 // it.
+//
+// # Time
+//
+// A writer chooses its entry's time, but every cosignature carries a cosigner's clock, and so does
+// every header that cites the entry. A [Sighting] is such a header with the proof that it covers the
+// entry. [Proven.Existence] combines these clocks into a time by which the record existed, and names
+// the parties that would all have to be wrong. No validity rule depends on a clock.
 package proof

@@ -1,11 +1,11 @@
 package proof
 
 import (
-	"bytes"
 	"crypto/ed25519"
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -48,12 +48,15 @@ type Receipt struct {
 func (r *Receipt) Append(dst []byte) []byte {
 	encode := base64.StdEncoding.EncodeToString
 	dst = fmt.Appendf(dst, "%s\nrecord %s\n\n%s\nextra %s\nindex %d\n", receiptStart, encode(r.Entry.Record),
-		proofStart, encode(append(bytes.Clone(r.Entry.RawHeader), r.Entry.Signature[:]...)), r.Entry.Header.Seq)
+		proofStart, encode(leafOf(r.Entry)), r.Entry.Header.Seq)
 	for _, hash := range r.Path {
 		dst = append(append(dst, encode(hash[:])...), '\n')
 	}
 	return append(append(dst, '\n'), r.Checkpoint...)
 }
+
+// leafOf returns header ‖ signature, the data of an entry's leaf in its log's Merkle tree.
+func leafOf(e *ledger.Entry) []byte { return slices.Concat(e.RawHeader, e.Signature[:]) }
 
 // ParseReceipt parses a receipt. It checks only the syntax, and leaves the checkpoint to
 // [Receipt.Verify]. The error is a [*ReceiptError].
@@ -141,10 +144,9 @@ func (l *receiptLines) exactly(want string) {
 
 // bytes reads a line that must begin with start, and decodes the rest as canonical base64.
 func (l *receiptLines) bytes(start string) []byte {
-	text := l.after(start)
-	raw, err := base64.StdEncoding.Strict().DecodeString(text)
-	if err != nil || base64.StdEncoding.EncodeToString(raw) != text {
-		l.fail("invalid base64")
+	raw, err := decodeBase64(l.after(start))
+	if err != nil {
+		l.fail(err.Error())
 	}
 	return raw
 }
@@ -170,6 +172,7 @@ const (
 	ReasonCheckpoint Reason = "checkpoint" // the checkpoint is invalid, badly signed or for another log
 	ReasonPath       Reason = "path"       // the checkpoint does not cover the entry
 	ReasonQuorum     Reason = "quorum"     // too few cosigners signed the checkpoint
+	ReasonSeen       Reason = "seen"       // a sighting is malformed, wrong or repeated
 )
 
 // ReceiptError reports why a receipt is invalid.
@@ -192,14 +195,10 @@ func (r *Receipt) Verify(g *ledger.Genesis) (*Proven, error) {
 	if network := g.Network(); h.Network != network {
 		return nil, &ReceiptError{ReasonNetwork, fmt.Errorf("it belongs to network %s, not %s", h.Network.Beside(network), network.Beside(h.Network))}
 	}
-	checker := ledger.Checker{Genesis: g}
-	err := checker.CheckHeader(h)
-	if err == nil {
-		err = r.Entry.CheckSignature()
-	}
-	if err != nil {
+	if err := checkSignedHeader(g, r.Entry); err != nil {
 		return nil, &ReceiptError{ReasonEntry, err}
 	}
+	checker := ledger.Checker{Genesis: g}
 	facts, err := checker.Check(r.Entry)
 	if err != nil {
 		return nil, &ReceiptError{ReasonRecord, err}
@@ -219,4 +218,14 @@ func (r *Receipt) Verify(g *ledger.Genesis) (*Proven, error) {
 		return nil, &ReceiptError{ReasonQuorum, err}
 	}
 	return &Proven{r.Entry, facts, s}, nil
+}
+
+// checkSignedHeader checks that an entry's header is valid in the network g, and that its origin
+// signed it.
+func checkSignedHeader(g *ledger.Genesis, e *ledger.Entry) error {
+	checker := ledger.Checker{Genesis: g}
+	if err := checker.CheckHeader(&e.Header); err != nil {
+		return err
+	}
+	return e.CheckSignature()
 }

@@ -12,7 +12,7 @@ import (
 	"pyvnode/ledger/proof"
 )
 
-var update = flag.Bool("update", false, "write testdata/receipts.json in place of checking it")
+var update = flag.Bool("update", false, "write the vectors in testdata instead of checking them")
 
 const vectorsFile = "testdata/receipts.json"
 
@@ -66,19 +66,22 @@ func TestVectors(t *testing.T) {
 			t.Errorf("%s: got %q, want %q (%v)", c.Name, got, c.Reason, err)
 		}
 	}
+	checkVectorsFile(t, vectorsFile, v)
+}
+
+// checkVectorsFile checks that a file has exactly these vectors. With -update, it writes the file first.
+func checkVectorsFile(t *testing.T, name string, vectors any) {
+	t.Helper()
 	var file bytes.Buffer
 	e := json.NewEncoder(&file)
 	e.SetEscapeHTML(false)
 	e.SetIndent("", " ")
-	if err := e.Encode(v); err != nil {
-		t.Fatal(err)
-	}
+	must(t, e.Encode(vectors))
+
 	if *update {
-		if err := os.WriteFile(vectorsFile, file.Bytes(), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(name, file.Bytes(), 0o644))
 	}
-	if old, err := os.ReadFile(vectorsFile); err != nil || !bytes.Equal(old, file.Bytes()) {
-		t.Errorf("%s does not have these cases: run this test with -update (%v)", vectorsFile, err)
+	if old, err := os.ReadFile(name); err != nil || !bytes.Equal(old, file.Bytes()) {
+		t.Errorf("%s does not have these cases: run this test with -update (%v)", name, err)
 	}
 }

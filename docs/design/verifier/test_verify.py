@@ -8,6 +8,7 @@ A case with an export can have a summary to check against it, in base64.
 With the proofs of an archive, in base64, the reason is "unproved", "contradicted", "group" or "invalid".
 A case can have a result document with the kinds of its caveats.
 The reason of a chain of handovers is "genesis", or the first network of each of its networks.
+A case with a receipt can say by when its record existed, and ask for every bit of its sightings to be flipped, as in sightings.json.
 """
 
 import base64
@@ -15,14 +16,17 @@ import io
 import json
 import sys
 import unicodedata
+from collections.abc import Iterator
 
 import caveats
 import definitions
+import existence
 import proofs
 import records
 import sealed
 import stated
 import verify
+from primitives import peer_id
 
 
 def ballot_reason(case: dict) -> str:
@@ -55,6 +59,45 @@ def proofs_reason(count: sealed.Count, raw: bytes) -> str:
         return next((word for word in ("contradicted", "group") if word in str(error)), "invalid")
 
 
+def flipped_sightings(sighting: dict) -> Iterator[dict]:
+    """Yield a sighting with each of its bits flipped in turn."""
+    def flips(text: str) -> Iterator[str]:
+        raw = base64.b64decode(text)
+        for bit in range(8 * len(raw)):
+            changed = bytearray(raw)
+            changed[bit // 8] ^= 1 << bit % 8
+            yield base64.b64encode(changed).decode()
+
+    for name in sighting.keys() - {"path"}:
+        yield from ({**sighting, name: text} for text in flips(sighting[name]))
+    path = sighting.get("path", [])
+    for i, sibling in enumerate(path):
+        yield from ({**sighting, "path": [*path[:i], text, *path[i + 1:]]} for text in flips(sibling))
+
+
+def receipt_reason(case: dict, g: verify.Genesis) -> str:
+    found, existed = verify.check_receipt_file(case["receipt"].encode(), g)
+    if "existence" in case:
+        got = {
+            "by": existence.end_of(existed.second) or "",
+            "parties": [g.parties[peer_id(key)] for key in existed.parties],
+            "seen": [f"{g.parties[peer_id(c.party)]} {existence.end_of(c.second) or ''}" for c in existed.seen],
+            "not_shown": [g.parties[peer_id(key)] for key in existed.not_shown],
+        }
+        if got != case["existence"]:
+            return f"it proves {got}"
+
+    for sighting in json.loads(case["receipt"])["seen"] if case.get("flip") else []:
+        for changed in flipped_sightings(sighting):
+            try:
+                verify.check_sightings([changed], found.entry, g)
+            except verify.Fault as fault:
+                if fault.reason == "seen":
+                    continue
+            return f"it does not refuse the sighting {changed} as such"
+    return ""
+
+
 def reason(case, genesis):
     if "caveats" in case:
         found = " ".join(kind for kind, _ in caveats.of_document(case["document"]))
@@ -71,7 +114,7 @@ def reason(case, genesis):
             if "proofs" in case:
                 return proofs_reason(count, base64.b64decode(case["proofs"]))
         elif "receipt" in case:
-            verify.check_receipt(case["receipt"].encode(), g)
+            return receipt_reason(case, g)
         elif "summary" in case:
             verify.check_summary(io.BytesIO(base64.b64decode(case["export"])), base64.b64decode(case["summary"]), [])
         elif "export" in case:

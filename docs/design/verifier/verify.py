@@ -2,7 +2,7 @@
 """Checks what a pyvnode ledger hands out, without any of pyvnode's own code.
 
     verify.py recount FILE [--json] [--at HASH]     every ballot, meeting and book of a whole ledger, and the signed results
-    verify.py receipt FILE --genesis GENESIS        one record, for people without a node
+    verify.py receipt FILE --genesis GENESIS        one record, as text or JSON, and by when it existed
     verify.py export FILE                           a whole ledger, from "pyvnode export --raw"
     verify.py certificate FILE --genesis GENESIS    the result of an election
     verify.py count FILE --require-proof --genesis GENESIS --certificate FILE
@@ -16,6 +16,7 @@ Only recount counts a ledger's votes: outcome and summary take the totals from t
 and count adds up the votes in the archive of a secret ballot.
 
 GENESIS is a genesis document, or the chain of handovers (handovers.json) of a network whose parties changed.
+A JSON receipt includes its chain, so it can also be its own GENESIS.
 
 It is written from docs/design/formats.md and docs/design/spec/. It needs Python 3.9 or newer and
 the package "cryptography". The exit code is 0 if all holds, 4 if something does not, 2 for a wrong call and
@@ -37,6 +38,7 @@ from typing import BinaryIO, Optional
 
 import caveats
 import events
+import existence
 import limits
 import outcomes
 import proofs
@@ -59,6 +61,9 @@ MAX_RECEIPT = 157013
 MAX_CHECKPOINT = 65536
 MAX_CERTIFICATE = 16 << 20
 MAX_CHAIN = 16 << 20
+MAX_RECEIPT_FILE = 2 * (MAX_RECEIPT + MAX_CHAIN)  # in JSON
+MAX_SIGHTINGS = 100
+MAX_PATH = 64
 
 
 class Fault(Exception):
@@ -197,6 +202,10 @@ class Genesis:
         party = self.parties.get(peer_id(key))
         return f"{python_repr(party)}, {peer_id(key)}" if party else peer_id(key)
 
+    def name_of(self, key: bytes) -> str:
+        party = self.parties.get(peer_id(key))
+        return python_repr(party) if party else peer_id(key)
+
 
 # --- Chain of handovers -----------------------------------------------------------------------------------
 
@@ -207,6 +216,8 @@ def read_chain(raw: bytes) -> list[Genesis]:
         doc = json.loads(raw.decode()) if len(raw) <= MAX_CHAIN else None
     except (ValueError, RecursionError):
         doc = None
+    if isinstance(doc, dict) and "receipt" in doc:  # a JSON receipt brings its chain
+        doc = doc.get("handovers")
     if not isinstance(doc, dict) or "handovers" not in doc:
         return [Genesis(raw)]
     need(doc.keys() == {"handovers", "first", "links"} and type(doc["handovers"]) is int and doc["handovers"] == 1
@@ -447,6 +458,83 @@ def check_receipt(raw, g):
     need(leads(e.hash, e.seq, size, path, root), "path", "the path does not lead to what the cosigners signed")
     need(len(cosigned) >= g.quorum, "quorum", f"{len(cosigned)} of the {g.quorum} cosigners that are needed signed it")
     return Receipt(e, content, size, cosigned)
+
+
+def unwrap_receipt(raw: bytes) -> tuple[bytes, object]:
+    """Return the text of a receipt, and its sightings or None. The receipt may be text or JSON."""
+    try:
+        doc = json.loads(raw.decode()) if len(raw) <= MAX_RECEIPT_FILE else None
+    except (ValueError, RecursionError):
+        doc = None
+    if not isinstance(doc, dict) or not isinstance(doc.get("receipt"), str):
+        return raw, None
+    return doc["receipt"].encode(errors="replace"), doc.get("seen")
+
+
+def sighting_bytes(text: object) -> bytes:
+    """Decode a member of a sighting."""
+    need(isinstance(text, str) and text.isascii(), "seen", "a part of it is not in base64")
+    return unbase64(str(text).encode(), "seen")
+
+
+def sighting_header(text: object, g: Genesis) -> Entry:
+    """Decode one of the headers in a sighting, and check everything but its signature."""
+    leaf = sighting_bytes(text)
+    need(len(leaf) >= 64, "seen", "a header is missing")
+    e = Entry(leaf[:-64], leaf[-64:])
+    check_header(e, g)
+    return e
+
+
+def check_sighting(sighting: object, e: Entry, g: Genesis) -> Entry:
+    """Verify a sighting of the entry e, and return the citing entry."""
+    need(isinstance(sighting, dict) and sighting.keys() <= {"citing", "cited", "path"}, "seen", "it is not a sighting")
+    path = sighting.get("path", [])
+    need(isinstance(path, list) and len(path) <= MAX_PATH, "seen", f"the path is not a list of at most {MAX_PATH} hashes")
+    path = [sighting_bytes(text) for text in path]
+    need(all(len(sibling) == 32 for sibling in path), "seen", "an element of the path is not a hash")
+
+    citing = sighting_header(sighting.get("citing"), g)
+    need(citing.origin in g.cosigners, "seen", f"{g.who(citing.origin)} is not a cosigner")
+
+    if "cited" in sighting:
+        cited = sighting_header(sighting["cited"], g)
+        need(cited.origin == e.origin, "seen", "the cited entry is in another log")
+        need(leads(e.hash, e.seq, cited.seq, path, cited.root), "seen", "the path does not lead to the root in the cited entry")
+    else:
+        cited = e
+        need(not path, "seen", "it has a path, but no cited entry")
+
+    citations = [(c.origin, c.seq, c.hash) for c in citing.seen]
+    need((cited.origin, cited.seq, cited.hash) in citations, "seen", "the citing entry does not cite this entry of the writer's log")
+    need(citing.is_signed() and cited.is_signed(), "seen", "its origin did not sign a header")
+    return citing
+
+
+def check_sightings(seen: object, e: Entry, g: Genesis) -> Optional[dict[bytes, int]]:
+    """Verify the sightings of the entry e. Return each cosigner's time in seconds, or None if seen is None."""
+    if seen is None:
+        return None
+    need(isinstance(seen, list) and len(seen) <= MAX_SIGHTINGS, "seen", f"the sightings are not a list of at most {MAX_SIGHTINGS}")
+
+    sighted = {}
+    for number, sighting in enumerate(seen, 1):
+        try:
+            citing = check_sighting(sighting, e, g)
+        except Fault as fault:
+            raise Fault("seen", f"sighting {number}: {fault}") from None
+        need(citing.origin not in sighted, "seen", f"sighting {number}: {g.who(citing.origin)} already has one")
+        sighted[citing.origin] = citing.time // 1000
+    return sighted
+
+
+def check_receipt_file(raw: bytes, g: Genesis) -> tuple[Receipt, existence.Existence]:
+    """Verify a receipt in either form. Return what it proves, and by when its record existed."""
+    text, seen = unwrap_receipt(raw)
+    found = check_receipt(text, g)
+    sighted = check_sightings(seen, found.entry, g)
+    writer = existence.Clock(found.entry.origin, found.entry.time // 1000)
+    return found, existence.decide(writer, g.cosigners, g.quorum, found.cosigned, sighted)
 
 
 # --- Evidence ---------------------------------------------------------------------------------------------
@@ -832,7 +920,7 @@ def moment(seconds):
 
 
 def tell_receipt(file, g):
-    found = check_receipt(file.read(MAX_RECEIPT + 1), g)
+    found, existed = check_receipt_file(file.read(MAX_RECEIPT_FILE + 1), g)
     e = found.entry
     yield "receipt", f"holds: the origin signed it, and {len(found.cosigned)} cosigners of whom {g.quorum} are enough"
     yield from tell_network(g)
@@ -841,6 +929,7 @@ def tell_receipt(file, g):
     yield "stored", moment(e.time // 1000)
     for key, seconds in found.cosigned.items():
         yield "signed by", f"{g.who(key)}, {moment(seconds)}"
+    yield from existence.describe(existed, g.name_of)
     yield "kind", e.kind
     yield "header", found.record["header"]
     for key, value in found.record["PayLoad"].items():
@@ -1084,7 +1173,7 @@ def tell_network(g):
 
 def network_named(raw: bytes, chain: list[Genesis]) -> Genesis:
     """Return the network of the chain that a receipt or a certificate names, or else the newest."""
-    receipt, certificate = RECEIPT.fullmatch(raw), re.search(rb'"network":"([0-9a-f]{64})"', raw)
+    receipt, certificate = RECEIPT.fullmatch(unwrap_receipt(raw)[0]), re.search(rb'"network":"([0-9a-f]{64})"', raw)
     if receipt:
         leaf = unbase64(receipt[2], "form")
         named = Entry(leaf[:-64], leaf[-64:]).network
@@ -1126,7 +1215,7 @@ def main():
             g = chain[-1]
             if len(chain) > 1 and args.what not in ("recount", "export", "outcome", "summary"):
                 with open(args.certificate or args.file, "rb") as file:
-                    g = network_named(file.read(MAX_CERTIFICATE + 1), chain)
+                    g = network_named(file.read(max(MAX_CERTIFICATE, MAX_RECEIPT_FILE) + 1), chain)
         certificate = None
         if args.certificate:
             with open(args.certificate, "rb") as file:
