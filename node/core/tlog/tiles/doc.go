@@ -1,6 +1,6 @@
 // Package tiles exposes each of a node's logs as a transparency log in the C2SP tlog-tiles format,
 // so that existing tools can read, verify and mirror it. It also builds receipts (inclusion
-// proofs).
+// proofs), and finds the sightings that date them.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
