@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -20,16 +21,34 @@ import (
 // For a record that was stored some time ago, give its content ID. A place can hold another record after
 // its writer was restored from a backup.
 func (c *Client) Receipt(ctx context.Context, ref string) (*Receipt, error) {
-	r := new(Receipt)
-	if err := c.call(ctx, http.MethodGet, "/receipts/"+url.PathEscape(ref), nil, r); err != nil {
-		return nil, err
-	}
-	e, signed, err := verify(r, c.network)
+	return c.receipt(ctx, ref, "")
+}
+
+// SeenReceipt is like [Client.Receipt], but the receipt also has each cosigner's first signed sighting
+// of the record. With those, [ExistedBy] gives about the time at which the record was stored, even if
+// the receipt is fetched years later.
+func (c *Client) SeenReceipt(ctx context.Context, ref string) (*Receipt, error) {
+	r, err := c.receipt(ctx, ref, "?seen=true")
 	if err != nil {
 		return nil, err
 	}
-	if !names(ref, signed, e) {
-		return nil, fmt.Errorf("the node sent a receipt of %s instead of %s", e.Ref, ref)
+	if r.Seen == nil {
+		return nil, errors.New("the node sent no sightings; check that its release is newer than 0.8.0")
+	}
+	return r, nil
+}
+
+func (c *Client) receipt(ctx context.Context, ref, query string) (*Receipt, error) {
+	r := new(Receipt)
+	if err := c.call(ctx, http.MethodGet, "/receipts/"+url.PathEscape(ref)+query, nil, r); err != nil {
+		return nil, err
+	}
+	v, err := verify(r, c.network)
+	if err != nil {
+		return nil, err
+	}
+	if !names(ref, v.signed, v.entry) {
+		return nil, fmt.Errorf("the node sent a receipt of %s instead of %s", v.entry.Ref, ref)
 	}
 	return r, nil
 }
@@ -56,35 +75,60 @@ func names(ref string, signed *ledger.Entry, e *Entry) bool {
 // every network that is linked to the trusted one by handovers that a quorum signed. A successor that
 // was founded after a lost quorum has no such link, so its receipts need its own ID.
 func Verify(r *Receipt, network string) (*Entry, error) {
-	e, _, err := verify(r, network)
-	return e, err
+	v, err := verify(r, network)
+	if err != nil {
+		return nil, err
+	}
+	return v.entry, nil
 }
 
-// verify is like [Verify], but also returns the signed entry that holds the record.
-func verify(r *Receipt, trusted string) (*Entry, *ledger.Entry, error) {
+// ExistedBy checks a receipt as [Verify] does, and returns by when its record existed, and which
+// parties vouch for that time. Unlike [Entry.Time], the writer cannot make it earlier on its own,
+// unless it is the only one of those parties.
+func ExistedBy(r *Receipt, network string) (*proof.Existence, error) {
+	v, err := verify(r, network)
+	if err != nil {
+		return nil, err
+	}
+	return v.existence, nil
+}
+
+// verified is everything that a receipt proves.
+type verified struct {
+	entry     *Entry
+	signed    *ledger.Entry // holds the record
+	existence *proof.Existence
+}
+
+func verify(r *Receipt, trusted string) (*verified, error) {
 	parsed, err := proof.ParseReceipt([]byte(r.Text))
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	h := &parsed.Entry.Header
 	g, err := linkedGenesis(r.Handovers, trusted, h.Network)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	if _, err := parsed.Verify(g); err != nil {
-		return nil, nil, err
+	proven, err := parsed.Verify(g)
+	if err != nil {
+		return nil, err
+	}
+	existence, err := proven.Existence(g, r.Seen)
+	if err != nil {
+		return nil, err
 	}
 
 	content, err := record.Parse(parsed.Entry.Record)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	e, err := newEntry(h.Network, h.Origin, h.Seq, h.Kind, content)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	e.State = Provable
-	return e, parsed.Entry, nil
+	return &verified{entry: e, signed: parsed.Entry, existence: existence}, nil
 }
 
 // linkedGenesis returns the genesis document of a network, if only certified handovers lie between it

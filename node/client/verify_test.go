@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
@@ -62,5 +63,54 @@ func TestReceiptsDoNotTrustTheNode(t *testing.T) {
 				t.Errorf("got %v, want %q", err, test.why)
 			}
 		})
+	}
+}
+
+func TestSeenReceiptDoesNotTrustTheNode(t *testing.T) {
+	t.Parallel()
+	doc := ledgertest.Cosigned(ledgertest.Doc("alice", "bob"))
+	g := ledgertest.Genesis(t, doc)
+	network := g.Network().String()
+	n := ledgertest.NewNetwork(t, g)
+	e := n.Put("alice")
+	sighting := proof.Sighting{Citing: n.Put("bob", "alice")}
+
+	yearLater := ledgertest.Start.AddDate(1, 0, 0)
+	c, err := proof.SignCheckpoint(g, ledgertest.Key("alice"), proof.Checkpoint{Origin: e.Header.Origin, Size: 1, Root: e.Hash})
+	nodetest.Must(t, err)
+	for _, party := range []string{"alice", "bob"} {
+		c, err = c.Cosign(g, ledgertest.Origin(party), ledgertest.Key(party), yearLater)
+		nodetest.Must(t, err)
+	}
+	text := string((&proof.Receipt{Entry: e, Checkpoint: c.Note}).Append(nil))
+
+	// fetch asks a node that answers with the given sightings.
+	fetch := func(seen []proof.Sighting) (*client.Receipt, error) {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			answer := map[string]any{"receipt": text, "handovers": json.RawMessage(handover.NewChain(g).Bytes())}
+			if seen != nil && r.URL.Query().Get("seen") == "true" {
+				answer["seen"] = seen
+			}
+			_ = json.NewEncoder(w).Encode(answer)
+		}))
+		defer server.Close()
+		c, err := client.New(server.URL, "", network)
+		nodetest.Must(t, err)
+		return c.SeenReceipt(t.Context(), e.Header.RecordUUID.String())
+	}
+
+	for stored, seen := range map[time.Time][]proof.Sighting{ledgertest.Start: {sighting}, yearLater: {}} {
+		r, err := fetch(seen)
+		nodetest.Must(t, err)
+		got, err := client.ExistedBy(r, network)
+		nodetest.Must(t, err)
+		if want := stored.Add(time.Second); !got.By.Equal(want) || len(got.Parties) != 2 {
+			t.Errorf("with %d sightings: got %+v, want %v and both parties", len(seen), got, want)
+		}
+	}
+	for why, seen := range map[string][]proof.Sighting{"(seen)": {sighting, sighting}, "newer than 0.8.0": nil} {
+		if _, err := fetch(seen); err == nil || !strings.Contains(err.Error(), why) {
+			t.Errorf("got %v, want %q", err, why)
+		}
 	}
 }

@@ -257,6 +257,7 @@ func (n *Node) Ledger(w *intake.Writer) *ledgerapi.Service {
 		Writer:         w,
 		HurryCosigners: n.net.Hurry,
 		Receipts:       n.tiles.ReceiptsIn,
+		FindSightings:  n.tiles.Sightings,
 		Refused:        n.access.stale.refused.isSet,
 		Keys:           n.ledger.Keys,
 		OutOfTouch:     n.OutOfTouch,

@@ -90,6 +90,8 @@ func TestAnyJSONSurvivesAllFourOperations(t *testing.T) {
 			nodetest.Must(t, err)
 			proven, err := client.Verify(receipt, n.network)
 			nodetest.Must(t, err)
+			_, err = reader.SeenReceipt(t.Context(), ref)
+			nodetest.Must(t, err)
 
 			for _, e := range []*client.Entry{got, proven, &page.Events[i].Entry} {
 				if string(e.JSON) != docs[i] || e.Ref != r.Ref || e.ID != r.ID || !e.Time.Equal(ledgertest.Start) {
@@ -110,6 +112,8 @@ func TestAnyJSONSurvivesAllFourOperations(t *testing.T) {
 	raw.Send("POST", "records/batch", `{"records":[{"kind":"a"},{"kind":"a","payload":{"a":true}}]}`).
 		Want(t, http.StatusOK, "the request has no", "takes any JSON value")
 	raw.Send("GET", "receipts/"+results[0].Ref, "").Want(t, http.StatusOK, "pyvnode/receipt")
+	raw.Send("GET", "receipts/"+results[0].Ref+"?seen=true", "").Want(t, http.StatusOK, `"seen":[]`)
+	raw.Send("GET", "receipts/"+results[0].Ref+"?seen=maybe", "").Want(t, http.StatusBadRequest, "neither true nor false")
 }
 
 func TestEachRecordOfABatchHasItsOwnResult(t *testing.T) {

@@ -22,12 +22,14 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
 	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/ledgerapi"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/web/public"
 )
 
 func newReceiptCmd(a *cli.App) *cobra.Command {
 	var kind string
+	var seen bool
 	var out receiptOutput
 	cmd := &cobra.Command{
 		Use:   "receipt REF",
@@ -38,19 +40,25 @@ genesis document can check it offline with "pyvnode verify", even years later, w
 
 The record must be confirmed, and the node must be running. Any node can give the receipt, also while the record's
 writer is offline. If the writer left before it had collected the signatures, there is none. "pyvnode export --raw" then
-writes the whole ledger, with which anyone can verify the record.`,
+writes the whole ledger, with which anyone can verify the record.
+
+A receipt also proves by when the record existed, using the times at which the cosigners signed. Those can be much later
+than the record. With --seen, the receipt adds each cosigner's first signed sighting of the record, and so proves the
+original day even if you fetch it years later. Such a receipt is JSON, as the HTTP API returns it.`,
 		Example: `  pyvnode receipt 37e108b0-e613-11f1-aa1b-02fc00000001 --output gift.receipt
-  pyvnode verify gift.receipt`,
+  pyvnode verify gift.receipt
+  pyvnode receipt 37e108b0-e613-11f1-aa1b-02fc00000001 --seen --output bid.json`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ref, err := cli.ParseRef(args[0], kind)
 			if err != nil {
 				return err
 			}
-			return makeReceipt(a, cmd, ledger.Hash{}, ref, kind, &out)
+			return makeReceipt(a, cmd, receiptRequest{ref: ref, kind: kind, findSightings: seen}, &out)
 		},
 	}
 	cmd.Flags().StringVar(&kind, "kind", "", "look only among records of this kind")
+	cmd.Flags().BoolVar(&seen, "seen", false, "add each cosigner's first signed sighting of the record, and write JSON")
 	out.addFlags(cmd)
 	cmd.AddCommand(newReceiptRefreshCmd(a), newReceiptPageCmd(a))
 	return cmd
@@ -63,7 +71,10 @@ func newReceiptRefreshCmd(a *cli.App) *cobra.Command {
 		Short: "Renew a receipt with the newest signatures",
 		Long: `Checks the ledger receipt in FILE (- for standard input) and writes a new one for the same record. Its signatures cover
 everything in the log that is confirmed by now. If the log now has another entry in that place, as it can after a restore
-or a fork, the command writes nothing and exits with 5. Keep the old receipt: it proves the lost record.`,
+or a fork, the command writes nothing and exits with 5. Keep the old receipt: it proves the lost record.
+
+Newer signatures carry later times, so keep the old receipt in any case: it may prove that the record existed earlier.
+The sightings of a receipt from "pyvnode receipt --seen" are copied into the new one.`,
 		Example: `  pyvnode receipt refresh gift.receipt --output gift-2030.receipt`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -79,9 +90,14 @@ or a fork, the command writes nothing and exits with 5. Keep the old receipt: it
 			if err != nil {
 				return err
 			}
-			err = makeReceipt(a, cmd, old.Network, records.PinnedRef(old.Place), "", &out)
+
+			req := receiptRequest{network: old.Network, ref: records.PinnedRef(old.Place), keptSightings: file.Seen}
+			err = makeReceipt(a, cmd, req, &out)
 			if errors.Is(err, store.ErrNotFound) {
 				return fmt.Errorf("the receipt is valid, but this node cannot renew it. Its history differs, or it has not synced yet: %w", err)
+			}
+			if err == nil && !a.JSON() {
+				a.Talk("keep the old receipt too: its signatures may prove that the record existed earlier")
 			}
 			return err
 		},
@@ -133,49 +149,103 @@ func (o *receiptOutput) addFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&o.print, "print", false, "write a page to print (HTML), with the record, a QR code to look it up, and the receipt")
 }
 
-// makeReceipt asks the running node to collect the cosignatures, and writes the receipt. The
-// search starts in the given network, or in the current one if that is zero.
-func makeReceipt(a *cli.App, cmd *cobra.Command, network ledger.Hash, ref records.Reference, kind string, out *receiptOutput) error {
-	return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
-		return a.WithReader(cmd.Context(), func(r *records.Reader) error {
-			r = records.InNetwork(cmd.Context(), r, network)
-			ambiguous, err := records.IsAmbiguous(cmd.Context(), r, ref, kind)
+// receiptRequest says which receipt to make.
+type receiptRequest struct {
+	network ledger.Hash // in which the search starts; zero for the current one
+	ref     records.Reference
+	kind    string
+
+	findSightings bool
+	keptSightings json.RawMessage // of the receipt that is being renewed
+}
+
+// makeReceipt asks the running node to collect the cosignatures, and writes the receipt.
+func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receiptOutput) error {
+	ctx := cmd.Context()
+	return a.WithClient(ctx, func(c *localapi.Client) error {
+		return a.WithReader(ctx, func(r *records.Reader) error {
+			r = records.InNetwork(ctx, r, req.network)
+			ambiguous, err := records.IsAmbiguous(ctx, r, req.ref, req.kind)
 			if err != nil {
 				return err
 			}
 			if ambiguous {
-				a.Talk("warning: %s names different records, so the first is used. To choose one, give its place from \"pyvnode get\"", ref)
+				a.Talk("warning: %s names different records, so the first is used. To choose one, give its place from \"pyvnode get\"", req.ref)
 			}
 
 			receipts := func(ended ledger.Hash) records.Receipts { return localapi.ReceiptsIn(c, ended) }
-			receipt, err := records.FindReceipt(cmd.Context(), r, ref, kind, receipts)
+			receipt, err := records.FindReceipt(ctx, r, req.ref, req.kind, receipts)
 			if err != nil {
 				return err
 			}
-			tracker, err := trackerOf(cmd.Context(), c.Elections(), receipt)
-			if err != nil {
-				return err
-			}
-			if out.file == "" && a.JSON() {
-				return terminal.PrintJSON(a.Stdout, trackedReceipt{receipt, tracker})
-			}
-			text := []byte(receipt.Text)
-			if out.print {
-				if text, err = receiptPage(cmd.Context(), a, c, receipt, tracker); err != nil {
+
+			seen := req.keptSightings
+			if req.findSightings {
+				seen, err = localapi.Sightings(ctx, c, ledgerapi.SightingsRequest{Network: receipt.Network, Place: receipt.Place})
+				if err != nil {
 					return err
 				}
 			}
-			if err := a.WriteDocument(out.file, out.force, text); err != nil || out.file == "" {
-				return err
+			if seen != nil {
+				if receipt, err = withSightings(a, receipt, seen); err != nil {
+					return err
+				}
 			}
-			what := receipt.Kind
-			if tracker != "" {
-				what = "secret vote with the tracker " + tracker
-			}
-			a.Talk("wrote the receipt of a %s to %s: %s", what, out.file, signedBy(receipt))
-			return nil
+			return out.write(ctx, a, c, receipt, seen != nil)
 		})
 	})
+}
+
+// withSightings verifies the sightings of a receipt. The result's Text is the JSON receipt that the
+// HTTP API returns, because the text form has no place for sightings.
+func withSightings(a *cli.App, receipt *records.Receipt, seen json.RawMessage) (*records.Receipt, error) {
+	chain, err := a.ReadChain("")
+	if err != nil {
+		return nil, err
+	}
+	file := &client.Receipt{Text: receipt.Text, Handovers: chain.Bytes(), Seen: seen}
+	checked, err := checkReceipt(file, chain)
+	if err != nil {
+		return nil, err
+	}
+
+	raw, err := json.Marshal(file)
+	if err != nil {
+		return nil, fmt.Errorf("encode the receipt: %w", err)
+	}
+	checked.Text = string(raw) + "\n"
+	return checked, nil
+}
+
+// write writes a receipt as the flags say. isJSON reports whether its text is JSON already.
+func (o *receiptOutput) write(ctx context.Context, a *cli.App, c *localapi.Client, receipt *records.Receipt, isJSON bool) error {
+	tracker, err := trackerOf(ctx, c.Elections(), receipt)
+	if err != nil {
+		return err
+	}
+	if o.file == "" && a.JSON() {
+		if isJSON {
+			return terminal.PrintJSON(a.Stdout, json.RawMessage(receipt.Text))
+		}
+		return terminal.PrintJSON(a.Stdout, trackedReceipt{receipt, tracker})
+	}
+
+	text := []byte(receipt.Text)
+	if o.print {
+		if text, err = receiptPage(ctx, a, c, receipt, tracker); err != nil {
+			return err
+		}
+	}
+	if err := a.WriteDocument(o.file, o.force, text); err != nil || o.file == "" {
+		return err
+	}
+
+	what := receipt.Kind
+	if tracker != "" {
+		what = "secret vote with the tracker " + tracker
+	}
+	a.Talk("wrote the receipt of a %s to %s: %s", what, o.file, signedBy(receipt))
+	return nil
 }
 
 // trackedReceipt adds a secret vote's tracker to its receipt.
@@ -266,7 +336,7 @@ func readReceipt(a *cli.App, file string) (*client.Receipt, error) {
 // checkReceipt verifies a receipt against a trusted chain. It ignores the receipt's own handovers.
 func checkReceipt(r *client.Receipt, chain *handover.Chain) (*records.Receipt, error) {
 	raw := []byte(r.Text)
-	return records.CheckReceipt(cli.GenesisFor(chain, raw), raw)
+	return records.CheckSeenReceipt(cli.GenesisFor(chain, raw), raw, r.Seen)
 }
 
 // signedBy describes a receipt's signatures.

@@ -26,6 +26,9 @@ func newVerifyCmd(a *cli.App) *cobra.Command {
 the signers. It needs only the genesis document, from --genesis, which also accepts an entry file, or from the data
 directory. The exit code is 4 if the receipt is invalid.
 
+The line "existed by" gives a time before which the record existed, unless all the parties that it names lied or had a
+slow clock. A receipt from "pyvnode receipt --seen" also shows by when each cosigner's node had the record.
+
 You need not trust the sender, but the genesis document defines the signers, so confirm its network ID independently. If
 the parties have changed, give handovers.json instead. The command then verifies every handover, and also prints the
 first network's ID.
@@ -51,6 +54,7 @@ as the HTTP API returns it, includes the genesis document and the handovers, so 
 type verifiedReceipt struct {
 	*records.Receipt
 	cli.Lineage
+	existenceReport
 	JSON       json.RawMessage `json:"json,omitempty"` // the record's JSON document, if it has one
 	NotChecked []string        `json:"not_checked"`
 }
@@ -74,6 +78,11 @@ func verifyReceipt(a *cli.App, path, genesis, network string) error {
 		Lineage:    cli.LineageOf(chain, receipt.Network),
 		JSON:       document.Of(receipt.Kind, content.Payload()),
 		NotChecked: []string{"whether the record counts, or was later replaced or disputed", cli.UncheckedCopies},
+
+		existenceReport: reportExistence(receipt.Existence),
+	}
+	if records.HasSightings(receipt.Existence) {
+		result.NotChecked = append(result.NotChecked, records.UncheckedSightings)
 	}
 	if genesis != "" && network == "" {
 		result.NotChecked = append(result.NotChecked, cli.UncheckedNetwork)
@@ -132,6 +141,7 @@ func printReceipt(w io.Writer, g *ledger.Genesis, r *verifiedReceipt) error {
 	for _, c := range r.Cosigned {
 		rows = append(rows, [2]string{"signed by", cli.PartyText(g, c.Origin, false) + ", " + terminal.UTCAndLocal(c.Time.Time)})
 	}
+	rows = append(rows, records.ExistenceRows(r.Existence)...)
 	rows = append(rows, cli.NotCheckedRows(r.NotChecked)...)
 	if err := terminal.Pairs(w, rows...); err != nil {
 		return err

@@ -63,7 +63,7 @@ type signedLeaf struct {
 func findReceipt(ctx context.Context, l *recount.Ledger, raw []byte) (recount.Presence, error) {
 	raw = withUnixLines(raw)
 
-	if r, err := proof.ParseReceipt(raw); err == nil {
+	if r, err := parseLedgerReceipt(raw); err == nil {
 		return findLedgerReceipt(l, r), nil
 	}
 
@@ -86,6 +86,18 @@ func findReceipt(ctx context.Context, l *recount.Ledger, raw []byte) (recount.Pr
 		return Foreign, nil
 	}
 	return recount.Present, nil
+}
+
+// parseLedgerReceipt parses a ledger receipt, as text or in JSON. It ignores any sightings, because a
+// recount reports no times.
+func parseLedgerReceipt(raw []byte) (*proof.Receipt, error) {
+	var file struct {
+		Text string `json:"receipt"`
+	}
+	if json.Unmarshal(raw, &file) == nil {
+		raw = []byte(file.Text)
+	}
+	return proof.ParseReceipt(raw)
 }
 
 // withUnixLines undoes the change that mail programs make to the line ends of attachments.

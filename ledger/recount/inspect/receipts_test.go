@@ -3,6 +3,7 @@ package inspect
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -85,6 +86,7 @@ func TestReceipts(t *testing.T) {
 		"kept":        {honest, []string{c.receipt, c.voteProof, c.resultProof, string(c.genesis.Bytes())}, recount.Present, NoResult, NoResult},
 		"two entries": {honest, []string{withLater(rewritten.voteProof)}, Equivocated, Forked, NoResult},
 		"false later": {honest, []string{withLater(c.voteProof), withLater(falseProofs[0])}, recount.Present, NoResult, NoResult},
+		"as JSON":     {honest, []string{fmt.Sprintf(`{"receipt":%q,"seen":[]}`, c.receipt)}, recount.Present, NoResult, NoResult},
 		"mailed":      {honest, []string{strings.ReplaceAll(c.receipt, "\n", "\r\n")}, recount.Present, NoResult, NoResult},
 		"rewritten":   {c.file(t, rewritten.entry), []string{c.receipt, c.voteProof, c.resultProof}, recount.Contradicted, Rewritten, Rewritten},
 		"older copy":  {c.file(t), []string{c.receipt, c.voteProof, c.resultProof}, recount.Absent, LacksReceipt, LacksReceipt},

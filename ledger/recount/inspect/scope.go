@@ -9,7 +9,6 @@ import (
 	"pyvnode/ledger/book/bookshelf"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/ballotindex"
-	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/recount"
 )
@@ -25,7 +24,7 @@ type scope struct {
 
 func scopeOf(f File) scope {
 	raw := withUnixLines([]byte(f.Text))
-	if r, err := proof.ParseReceipt(raw); err == nil {
+	if r, err := parseLedgerReceipt(raw); err == nil {
 		return scopeOfEntry(r.Entry)
 	}
 

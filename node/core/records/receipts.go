@@ -61,6 +61,10 @@ type Receipt struct {
 	Cosigned  []Cosigned       `json:"cosigned"` // sorted by time
 	Record    json.RawMessage  `json:"record"`
 	Text      string           `json:"receipt"` // canonical encoding; see [proof.Receipt]
+
+	// Existence says by when the record existed. It is left out of the JSON, which can serve as a
+	// receipt, because a verifier would not check a time that it finds there.
+	Existence *proof.Existence `json:"-"`
 }
 
 // Cosigned is a cosigner's signature of a checkpoint.
@@ -182,6 +186,12 @@ func (r *Receipt) Page(record, public string) *paper.Page {
 	for _, c := range r.Cosigned {
 		p.About = append(p.About, [2]string{"vouched for by", cmp.Or(c.Party, c.Origin.String())})
 	}
+	if e := r.Existence; e != nil {
+		p.About = append(p.About, ExistenceRows(e)...)
+		if HasSightings(e) {
+			p.Notes = append(p.Notes, "It does not show "+UncheckedSightings+".")
+		}
+	}
 	p.Exact = []paper.Exact{{Title: "Record", Text: record}, {Title: "Receipt", Text: r.Text}}
 	return p
 }
@@ -189,6 +199,11 @@ func (r *Receipt) Page(record, public string) *paper.Page {
 // CheckReceipt verifies a receipt using only the genesis document and returns what it proves. For
 // an invalid receipt the error is a [*proof.ReceiptError].
 func CheckReceipt(g *ledger.Genesis, raw []byte) (*Receipt, error) {
+	return CheckSeenReceipt(g, raw, nil)
+}
+
+// CheckSeenReceipt is like [CheckReceipt], but also verifies seen, the sightings of a JSON receipt.
+func CheckSeenReceipt(g *ledger.Genesis, raw []byte, seen json.RawMessage) (*Receipt, error) {
 	r, err := proof.ParseReceipt(raw)
 	if err != nil {
 		return nil, err
@@ -197,6 +212,11 @@ func CheckReceipt(g *ledger.Genesis, raw []byte) (*Receipt, error) {
 	if err != nil {
 		return nil, err
 	}
+	existence, err := p.Existence(g, seen)
+	if err != nil {
+		return nil, err
+	}
+
 	parsed, err := record.Parse(p.Entry.Record)
 	if err != nil {
 		return nil, err
@@ -210,6 +230,7 @@ func CheckReceipt(g *ledger.Genesis, raw []byte) (*Receipt, error) {
 		Kind: h.Kind, Header: p.Facts.Header, ContentID: p.Facts.ContentID, Place: PlaceOf(p.Entry), Party: g.Parties[h.Origin],
 		Made: problem.Moment{Time: p.Facts.Time}, Stored: problem.Moment{Time: time.UnixMilli(int64(h.Time))},
 		Network: g.Network(), Entries: p.Checkpoint.Size, Quorum: g.Quorum, Cosigned: []Cosigned{}, Record: content, Text: string(raw),
+		Existence: existence,
 	}
 	for o, at := range p.Checkpoint.Cosigned {
 		out.Cosigned = append(out.Cosigned, Cosigned{o, g.Parties[o], problem.Moment{Time: at}})

@@ -30,6 +30,7 @@
 //	POST /v1/standings, /v1/await     standingRequest in, []api.Standing out; await returns one, once
 //	                                  it reaches the wanted state
 //	POST /v1/receipts                 entry position in, receipt out
+//	POST /v1/sightings                ledgerapi.SightingsRequest in, a receipt's sightings out
 //	POST /v1/entries                  entry file in, importLine lines out
 //	POST /v1/snapshots                one line with an ID; the snapshot lives as long as the request
 //	GET  /v1/snapshots/{id}/value     ?key; status 204 if the key does not exist

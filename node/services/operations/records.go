@@ -2,6 +2,7 @@ package operations
 
 import (
 	"context"
+	"encoding/json"
 	"iter"
 
 	"pyvnode/node/client"
@@ -57,5 +58,10 @@ var (
 	GetReceipt = define(Spec{},
 		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.Lookup) (*client.Receipt, error) {
 			return s.Receipt(ctx, in)
+		})
+	// GetSightings serves the command line, which assembles its receipts itself.
+	GetSightings = define(Spec{Socket: "/v1/sightings"},
+		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.SightingsRequest) (json.RawMessage, error) {
+			return s.Sightings(ctx, in)
 		})
 )

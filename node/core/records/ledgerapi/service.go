@@ -6,9 +6,11 @@ package ledgerapi
 
 import (
 	"context"
+	"encoding/json"
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
@@ -36,6 +38,8 @@ type Service struct {
 	Receipts func(ended ledger.Hash) records.Receipts
 	Refused  func() bool // reports whether the parties of a private network refuse this node
 	Keys     *keyindex.Index
+	// FindSightings returns the cosigners' first sightings of an entry in this or an earlier network.
+	FindSightings func(ctx context.Context, network ledger.Hash, at records.Place) ([]proof.Sighting, error)
 	// OutOfTouch returns the reason why this node may lack records that others have, or nil.
 	OutOfTouch func() *health.Warning
 	// HurryCosigners tells the cosigners that a client waits for an entry, if it is in this node's log.
@@ -101,6 +105,7 @@ func withTimeout(ctx context.Context, seconds *float64) (context.Context, contex
 type Lookup struct {
 	Ref  records.Reference
 	Kind string
+	Seen bool // add the sightings to the receipt
 }
 
 // Receipt returns a record's receipt, with the handovers that a verifier needs.
@@ -114,11 +119,33 @@ func (s *Service) Receipt(ctx context.Context, l Lookup) (*client.Receipt, error
 	}
 
 	r, err := records.FindReceipt(ctx, s.Reader, l.Ref, l.Kind, s.Receipts)
-	if err == nil {
-		return &client.Receipt{Text: r.Text, Handovers: s.Chain.Bytes()}, nil
+	if err != nil {
+		if p := explain.Error(err); p.Class == problem.ClassPending { // its status, 202, would pass for success
+			err = &problem.RefusedError{Class: problem.ClassFailure, Reason: p.Reason, Detail: p.Message, Hint: p.Hint, ToDo: p.ToDo}
+		}
+		return nil, err
 	}
-	if p := explain.Error(err); p.Class == problem.ClassPending { // its status, 202, would pass for success
-		err = &problem.RefusedError{Class: problem.ClassFailure, Reason: p.Reason, Detail: p.Message, Hint: p.Hint, ToDo: p.ToDo}
+
+	receipt := &client.Receipt{Text: r.Text, Handovers: s.Chain.Bytes()}
+	if l.Seen {
+		if receipt.Seen, err = s.Sightings(ctx, SightingsRequest{Network: r.Network, Place: r.Place}); err != nil {
+			return nil, err
+		}
 	}
-	return nil, err
+	return receipt, nil
+}
+
+// SightingsRequest names an entry in this or an earlier network.
+type SightingsRequest struct {
+	Network ledger.Hash   `json:"network"`
+	Place   records.Place `json:"place"`
+}
+
+// Sightings returns the value of [client.Receipt.Seen] for an entry.
+func (s *Service) Sightings(ctx context.Context, req SightingsRequest) (json.RawMessage, error) {
+	sightings, err := s.FindSightings(ctx, req.Network, req.Place)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(sightings)
 }

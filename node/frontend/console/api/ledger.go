@@ -1,9 +1,11 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
+	"strconv"
 
 	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
@@ -18,9 +20,9 @@ func (h *Handlers) ledgerRoutes() []web.Route {
 		{Pattern: "POST /api/v1/records/batch", MaxBody: operations.PutBatch.Entry.MaxBody, Handle: h.apiPutBatch},
 		{Pattern: "POST /api/v1/records/follow", MaxBody: operations.Follow.Entry.MaxBody, ReadOnly: true, Quiet: true, Handle: h.apiFollow},
 		{Pattern: "GET /api/v1/history", Query: "kind key after rows", Handle: h.apiHistory},
-		{Pattern: "GET /api/v1/receipts/{ref}", Query: "kind", Handle: h.apiReceipt},
-		{Pattern: "GET /api/v1/receipts/{origin}/{seq}", Query: "network", Handle: h.apiReceipt},
-		{Pattern: "GET /api/v1/receipts/{network}/{origin}/{seq}", Handle: h.apiReceipt},
+		{Pattern: "GET /api/v1/receipts/{ref}", Query: "kind seen", Handle: h.apiReceipt},
+		{Pattern: "GET /api/v1/receipts/{origin}/{seq}", Query: "network seen", Handle: h.apiReceipt},
+		{Pattern: "GET /api/v1/receipts/{network}/{origin}/{seq}", Query: "seen", Handle: h.apiReceipt},
 	}
 }
 
@@ -109,9 +111,14 @@ func (h *Handlers) apiReceipt(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
+	seen, err := strconv.ParseBool(cmp.Or(x.URL.Query().Get("seen"), "false"))
+	if err != nil {
+		return web.BadRequest("", "seen is neither true nor false")
+	}
 
 	service := h.Node.Ledger(h.Writer(x))
-	receipt, err := operations.GetReceipt.Run(x.Context(), h.Caller(x), service, ledgerapi.Lookup{Ref: ref, Kind: kind})
+	lookup := ledgerapi.Lookup{Ref: ref, Kind: kind, Seen: seen}
+	receipt, err := operations.GetReceipt.Run(x.Context(), h.Caller(x), service, lookup)
 	if err != nil {
 		return err
 	}
