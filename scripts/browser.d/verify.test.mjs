@@ -8,13 +8,14 @@ import { pathToFileURL } from "node:url";
 import { looked, open, visitor } from "./browser.mjs";
 import { Node, found, until } from "./nodes.mjs";
 
-let network, browser, file, receipt, genesis, number;
+let network, browser, file, receipt, seenReceipt, genesis, number;
 
 before(async () => {
   network = await found("Relief <fund>", ["Treasurer", "Oak Party", "Maple Party", "Observers"], "--web-listen", "off", "--web-public-listen", "127.0.0.1:0");
   const [, oak] = network.nodes;
   const { origin, seq } = await oak.json("put", "--kind", "gift", "donor=Amina \u202e<b>Núñez</b>", "amount:=125", "purpose=a well", 'parts:=["pump",{"depth":40}]');
   receipt = await until("there is a receipt", () => oak.run(["receipt", `${origin}/${seq}`]));
+  seenReceipt = await oak.run(["receipt", `${origin}/${seq}`, "--seen"]);
   genesis = await readFile(path.join(oak.data, "genesis.json"), "utf8");
   number = (await oak.json("network", "show")).network;
   file = path.join(network.home, "verify.html");
@@ -76,6 +77,56 @@ test("a receipt of a real node holds, and a changed one does not, in both langua
   assert.match(await page.said(), /The signature of (Treasurer|Oak Party|Maple Party|Observers) does not match/);
   await page.locator("#network").fill(number.replace(/^./, (c) => (c === "0" ? "1" : "0")));
   assert.equal(await page.judge(), "told");
+  await page.leave();
+});
+
+test("every receipt says by when its entry existed, and one in JSON shows its sightings", async () => {
+  const page = await reader();
+  await page.give("receipt", seenReceipt); // it brings its founding document
+  await page.locator("#network").fill(number);
+  assert.equal(await page.judge(), "holds");
+
+  const saved = path.join(network.home, "seen.json");
+  await writeFile(saved, seenReceipt);
+  const verified = await network.nodes[0].json("verify", saved);
+  const time = (json) => json.replace("T", " ").replace(".000Z", " UTC");
+  const parties = verified.time_parties.map(({ party }) => party).join("\\s+");
+  const said = await page.said();
+  assert.match(said, new RegExp(`existed by ${time(verified.existed_by)}, unless each of these lied or had a slow clock:\\s+${parties}\\s+Not checked`));
+  assert.ok(verified.seen_by.length >= 2);
+  for (const seen of verified.seen_by) assert.match(said, new RegExp(`${seen.party}\\s+by ${time(seen.time)}, on its own clock`));
+  assert.match(said, /A missing time proves nothing/);
+
+  const changed = JSON.parse(seenReceipt);
+  const [first] = changed.seen;
+  await page.give("receipt", JSON.stringify({ ...changed, seen: [first] }, null, 2));
+  assert.equal(await page.judge(), "holds");
+  assert.match(await page.said(), /not shown/);
+  await looked(page, "verify-seen");
+  await page.getByRole("button", { name: "العربية" }).click();
+  await looked(page, "verify-seen-arabic");
+  await page.getByRole("button", { name: "English" }).click();
+
+  await page.give("receipt", JSON.stringify({ ...changed, seen: [first, first] }));
+  assert.equal(await page.judge(), "seen");
+  assert.match(await page.said(), /^This receipt proves nothing\.\s+The part that says who had the entry/);
+
+  await page.give("receipt", receipt);
+  await page.give("genesis", genesis);
+  assert.equal(await page.judge(), "holds");
+  assert.match(await page.said(), /existed by .+ UTC, unless each of these lied or had a slow clock:\s+Oak Party/);
+  assert.doesNotMatch(await page.said(), /not shown|on its own clock/);
+  await page.leave();
+});
+
+test("a sole party's receipt says that nobody else vouches for the time", async () => {
+  const { cases } = JSON.parse(await readFile(path.join(path.dirname(process.env.RECEIPTS), "sightings.json"), "utf8"));
+  const alone = cases.find(({ name }) => name === "nobody cosigns");
+  const page = await reader();
+  await page.give("receipt", alone.receipt);
+  await page.give("genesis", alone.genesis);
+  assert.equal(await page.judge(), "holds");
+  assert.match(await page.said(), /existed by 2027-01-04 14:30:06 UTC, unless alice lied or had a slow clock\. No other party vouches for the time/);
   await page.leave();
 });
 

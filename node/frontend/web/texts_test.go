@@ -63,7 +63,7 @@ func TestLanguages(t *testing.T) {
 func verifierKeys(t *testing.T) map[string]bool {
 	t.Helper()
 	keys := map[string]bool{"bad-genesis": true, "bad-certificate": true, "bad-proof": true}
-	for _, reason := range []proof.Reason{proof.ReasonForm, proof.ReasonNetwork, proof.ReasonEntry, proof.ReasonRecord, proof.ReasonCheckpoint, proof.ReasonPath, proof.ReasonQuorum} {
+	for _, reason := range []proof.Reason{proof.ReasonForm, proof.ReasonNetwork, proof.ReasonEntry, proof.ReasonRecord, proof.ReasonCheckpoint, proof.ReasonPath, proof.ReasonQuorum, proof.ReasonSeen} {
 		keys["bad-"+string(reason)] = true
 	}
 	used := regexp.MustCompile(`(?:\b(?:say|facts)\(|data-(?:say|label)=)["']([a-z-]+)["']`)

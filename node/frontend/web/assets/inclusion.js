@@ -49,18 +49,20 @@ export function readReceipt(raw) {
 }
 
 /**
+ * readLeaf reads a header and its signature from base64.
  * @param {string} text
  */
-function readLeaf(text) {
+export function readLeaf(text) {
   const leaf = unbase64(text);
   return { header: readHeader(leaf.slice(0, -64)), signature: leaf.slice(-64) };
 }
 
 /**
+ * readHash reads one hash of an inclusion proof from base64.
  * @param {string} text
- * @param {number} before
+ * @param {number} before the number of hashes that precede it
  */
-function readHash(text, before) {
+export function readHash(text, before) {
   const hash = unbase64(text);
   must(hash.length === 32 && before < bounds.path);
   return hash;

@@ -5,8 +5,9 @@ import { peerID } from '../assets/form.js';
 import { Dict } from '../assets/pack.js';
 import { caveatsOf, checkCertificate, fingerprintOf, isCertificate, isSummary } from './certificate.js';
 import { networksOf } from './chain.js';
+import { checkReceiptFile, endOfSecond, unwrapReceipt } from './existence.js';
 import { formatMoney } from './money.js';
-import { check, networkOfReceipt, part } from './receipt.js';
+import { networkOfReceipt, part } from './receipt.js';
 import { texts } from './tables.js';
 import { checkVoteProof, genesisInProof, isVoteProof } from './voteproof.js';
 
@@ -78,8 +79,44 @@ function trust(compared, { first, unapproved }) {
   return [...(unapproved ? [...say('unapproved'), ' '] : []), ...(compared ? say('compared') : [...say('not-compared'), ' ', code(first)])];
 }
 
+/**
+ * boundShown shows the end of a second in UTC. The format of other times would round it down to a minute.
+ * @param {bigint} second
+ */
+function boundShown(second) {
+  const end = endOfSecond(second);
+  return end ? element('time', { dir: 'ltr' }, end) : say('far-future');
+}
+
+/**
+ * existenceShown says by when a record existed, and who vouches for that.
+ * @param {import('./existence.js').Existence} existence
+ * @param {(origin: string) => Element} party
+ */
+function existenceShown({ second, parties }, party) {
+  const Time = boundShown(second);
+  if (parties.length === 1) return element('p', {}, say('existed-alone', { Time, Party: party(parties[0]) }));
+  const names = parties.map((origin) => element('li', {}, party(origin)));
+  return element('div', {}, element('p', {}, say('existed', { Time })), element('ul', {}, names));
+}
+
+/**
+ * sightingsShown lists the sightings of a receipt, if it was made with any.
+ * @param {import('./existence.js').Existence} existence
+ * @param {(origin: string) => Element} party
+ */
+function sightingsShown({ sighted, notShown }, party) {
+  if (sighted.length + notShown.length === 0) return [];
+  return [
+    facts('sightings',
+      sighted.map(({ origin, second }) => row(party(origin), say('seen-by', { Time: boundShown(second) }))),
+      notShown.map((origin) => row(party(origin), say('not-shown')))),
+    element('p', { class: 'soft' }, say('sightings-limit')),
+  ];
+}
+
 // held says what a receipt proves. Without the number of the network from elsewhere that is half the truth.
-function held({ genesis, header, dict, content, cosigned }, compared, network) {
+function held({ genesis, header, dict, content, cosigned, existence }, compared, network) {
   const { cosigners } = genesis;
   const party = (origin) => seen(genesis.parties.get(origin) ?? peerID(origin));
   const values = { Network: seen(genesis.name), Time: moment(header.time), Party: party(header.origin), Signed: cosigned.length, Cosigners: cosigners.length };
@@ -87,12 +124,14 @@ function held({ genesis, header, dict, content, cosigned }, compared, network) {
   print.addEventListener('click', () => window.print());
   return [
     told(compared && !network.unapproved && cosigners.length > 0 ? 'good' : 'warn', cosigners.length > 0 ? say('holds', values) : say('holds-alone', values), trust(compared, network)),
+    existenceShown(existence, party),
     element('p', { class: 'soft' }, say('receipt-not-checked')),
     ...contentShown(header.kind, dict.get('PayLoad')),
     cosigners.length > 0 ? facts('vouch', cosigners.map((cosigner) => {
       const signature = cosigned.find(({ origin }) => origin === cosigner);
       return row(party(cosigner), ...(signature ? [...say('signed'), ' ', moment(signature.time * 1000n)] : say('unsigned')));
     })) : '',
+    ...sightingsShown(existence, party),
     element('details', {}, element('summary', {}, say('about')), element('table', {}, element('tbody', {},
       row(say('kind'), code(header.kind)),
       row(say('party'), party(header.origin)),
@@ -236,27 +275,28 @@ function refused(reason, { line, party, signed, quorum }) {
 
 // judge returns in one word what became of a check, and what makes the elements that say it.
 async function judge() {
-  const founding = given.genesis ?? genesisInProof(given.receipt);
+  const receipt = given.receipt && unwrapReceipt(given.receipt);
+  const founding = given.genesis ?? receipt?.handovers ?? genesisInProof(given.receipt);
   if (!(given.receipt || given.certificate) || !founding) return ['missing', () => [told('warn', say('missing'))]];
   const number = find('#network').value.toLowerCase().replace(/\s/g, '');
   try {
     const networks = await part('genesis', () => networksOf(founding));
     const text = new TextDecoder().decode(given.certificate ?? given.receipt);
-    const named = given.certificate || isVoteProof(text) ? /"network": ?"([0-9a-f]{64})"/.exec(text)?.[1] : networkOfReceipt(given.receipt);
+    const named = given.certificate || isVoteProof(text) ? /"network": ?"([0-9a-f]{64})"/.exec(text)?.[1] : networkOfReceipt(receipt.text);
     const network = networks.find(({ id }) => id === named) ?? networks[networks.length - 1];
     if (number && !networks.some(({ id, first }) => first === network.first && number.startsWith(id))) {
       return ['told', () => [told('bad', say('refused'), say('bad-told'), ' ', code(network.first))]];
     }
     if (given.certificate) {
       const proven = await checkCertificate(given.certificate, network.document);
-      const ballot = given.receipt && (await check(given.receipt, network.document));
+      const ballot = receipt && (await checkReceiptFile(receipt, network.document));
       return ['holds', () => certified(proven, ballot?.content === proven.document.ballot ? ballot.dict.get('PayLoad') : undefined, Boolean(number), network)];
     }
     if (isVoteProof(text)) {
       const proven = await checkVoteProof(given.receipt, network.document);
       return [proven.rewritten ? 'rewritten' : 'holds', () => witnessed(proven, Boolean(number), network)];
     }
-    const proven = await check(given.receipt, network.document);
+    const proven = await checkReceiptFile(receipt, network.document);
     return ['holds', () => held(proven, Boolean(number), network)];
   } catch (error) {
     return [error.reason, () => refused(error.reason, error.values)];
@@ -267,7 +307,8 @@ async function judge() {
 async function take(file) {
   const bytes = new Uint8Array(await file.slice(0, 17 << 20).arrayBuffer()); // more than any may have
   const text = new TextDecoder().decode(bytes);
-  const name = isCertificate(text) ? 'certificate' : text.trimStart().startsWith('{') && !isVoteProof(text) ? 'genesis' : 'receipt';
+  const isGenesis = text.trimStart().startsWith('{') && !isVoteProof(text) && !unwrapReceipt(bytes).isJSON;
+  const name = isCertificate(text) ? 'certificate' : isGenesis ? 'genesis' : 'receipt';
   given[name] = bytes;
   find(`#${name}`).value = text;
   if (!isVoteProof(text)) return;

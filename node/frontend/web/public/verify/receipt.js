@@ -29,7 +29,7 @@ export async function check(receipt, document) {
   const { size, root, cosigned } = await part('checkpoint', () => openCheckpoint(checkpoint, header.origin, genesis));
   await part('path', () => must(rootFrom(leafHash(header.raw, signature), header.seq, size, path) === root));
   await part('quorum', () => must(cosigned.length >= genesis.quorum, { signed: cosigned.length, quorum: genesis.quorum }));
-  return { genesis, header, dict, content, size, cosigned };
+  return { genesis, header, signature, dict, content, size, cosigned };
 }
 
 /**
