@@ -192,7 +192,7 @@ func TestSightingsMatchTheBranch(t *testing.T) {
 // the record soon. In the worst case, none does, so each log is scanned up to the limit.
 func BenchmarkSightings(b *testing.B) {
 	const run = 250 // entries that a party writes in a row
-	entries := ledgertest.Number(b, "PYVNODE_ENTRIES", 100_000)
+	entries := ledgertest.Number(b, "PYVNODE_ENTRIES", 1_000_000)
 	cosigners := []string{"alice", "bob", "carol", "dave"}
 	c := newCosigning(b, false, cosigners...)
 
