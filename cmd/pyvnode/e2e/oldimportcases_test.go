@@ -296,7 +296,7 @@ var oldImports = []oldImport{{
 	name:    "27 a payout that the named fund covers",
 	calls:   []string{callPlain, callFilePlan},
 	setup:   []string{addStripe},
-	files:   providerLines(roofGift, plainGift, payoutOf("100.00")),
+	files:   providerLines(roofGift, plainGift, payoutOf("49.21")),
 	account: "Stripe",
 	flags:   toBank,
 }, {
@@ -390,5 +390,15 @@ var oldImports = []oldImport{{
 		`pay 9.00 --from Bank --to Projects --fund General --date 2026-02-01 --recipient "Pump Works" --key-file key`,
 	},
 	files: statementOf("2026-04-14,Pump Works,order,-55.00"),
+	flags: generalFund,
+}, {
+	name:  "39 a card's bill, while a purchase waits",
+	calls: []string{callPlain, callReview},
+	setup: []string{"account Card --class payable --asset GBP/2", readRules, "import card.csv --account Card --left - --review --key-file key"},
+	files: map[string]string{
+		"statement.csv": namedLines("2026-04-14,Card Services,bill,-80.00"),
+		"card.csv":      namedLines("2026-03-14,Builders Depot,slates,-80.00"),
+		"rules.csv":     "says,way,what,account\nCard Services,out,transfer,Card\n",
+	},
 	flags: generalFund,
 }}

@@ -103,13 +103,18 @@ func (b *builderBook) acceptGroup() error {
 	return b.decide(treasury.Decisions{Accept: []string{inbox.Groups[0].ID}})
 }
 
-// expectSpending checks the balance of the book's spending account.
-func (b *builderBook) expectSpending(want string) {
+// spending returns the balance of the book's spending account.
+func (b *builderBook) spending() string {
 	b.t.Helper()
 	balance, err := b.treasury.Books.Balance(b.t.Context(), reliefBook, nil)
 	nodetest.Must(b.t, err)
 	at := slices.IndexFunc(balance.Accounts, func(a books.BookAccount) bool { return a.Class == "spending" })
-	if got := balance.Accounts[at].Balance; got != want {
+	return balance.Accounts[at].Balance
+}
+
+func (b *builderBook) expectSpending(want string) {
+	b.t.Helper()
+	if got := b.spending(); got != want {
 		b.t.Errorf("spending is %s, want %s", got, want)
 	}
 }

@@ -19,6 +19,8 @@ func (c *classifier) adapt(l *line, given Answer) (decision, sight) {
 	d := decision{Answer: given.cells(), by: ByPerson}
 	seen := seesAll
 	switch {
+	case given.What == AsSkipped && c.mergesStrangers(l, given):
+		d = c.decide(l, c.ruleSet)
 	case given.What == AsSkipped:
 		c.noteMerge(l, given, &d)
 	case l.isBookedTransfer(given):
@@ -40,6 +42,12 @@ func (a *Answer) mayHaveShownMatch(names ...string) bool {
 		skip := Answer{What: AsSkipped, Who: who}
 		return a.since == skip.mark()
 	})
+}
+
+// mergesStrangers reports whether an unedited row takes a line for an entry with an unrelated name, as the
+// plans of 0.7.0 do.
+func (c *classifier) mergesStrangers(l *line, given Answer) bool {
+	return given.isUnchanged() && l.twin.grade == doubtful && l.Party() != "" && !c.twinSharesWord(l)
 }
 
 // mayBeDecided reports whether the classifier may decide a line whose answer is empty.
@@ -68,7 +76,7 @@ func (c *classifier) adaptUnedited(l *line, given Answer) decision {
 	}
 
 	// Nobody has chosen this fund, so the fee must keep to its terms.
-	if d.What == AsFee && (l.followsPayment() || given.Fund == "") {
+	if d.What == AsFee {
 		d.by = ByRule
 	}
 	c.noteGuesses(l, &d)
@@ -82,7 +90,7 @@ func (c *classifier) needsPerson(l *line, a Answer) (why string) {
 	switch {
 	case c.twinSharesWord(l):
 		return "the book has an entry with its amount and a similar name"
-	case debt != nil && !debt.isDueBy(l):
+	case debt != nil && !debt.isDueBy(l), a.What == AsOwed && a.Settles == "" && c.hasOnlyLaterDebts(l, a):
 		return onlyLaterDebts
 	case !isNewMoney(a) || l.PaysNoDebt:
 		return ""
@@ -92,6 +100,12 @@ func (c *classifier) needsPerson(l *line, a Answer) (why string) {
 		return "it adds up to some debts that have a similar name"
 	}
 	return ""
+}
+
+// hasOnlyLaterDebts reports whether a line's payee has debts, and all of them are dated well after it.
+func (c *classifier) hasOnlyLaterDebts(l *line, a Answer) bool {
+	debts := c.debts.ofPayee(l, a.Who)
+	return len(debts) > 0 && !slices.ContainsFunc(debts, func(o *openDebt) bool { return o.isDueBy(l) })
 }
 
 // isNewMoney reports whether an answer is a gift, income or a payment that settles nothing.

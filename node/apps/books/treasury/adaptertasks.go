@@ -22,6 +22,8 @@ const (
 	paysNamesake    = "it settles a debt whose name differs in a first name or a title"
 	unlikeHistory   = "its payee's earlier entries have another kind or account"
 	mayBeTransfer   = "it is booked as a gift or a payment, but may be a transfer between your accounts"
+
+	precedesPurchases = "it pays a card's bill before the card's purchases are booked, so check its funds"
 )
 
 const copiesHistory = "it copies a name, an account, a fund or a category from its payee's earlier entries"
@@ -54,7 +56,9 @@ func (c *classifier) noteGuesses(l *line, d *decision) {
 		}
 	case d.Settles != "":
 		c.noteApprovedPart(l, d)
-	case isNewMoney(d.Answer) && !c.hasOwnRule(l):
+	case isNewMoney(d.Answer) && c.hasOwnRule(l):
+		c.noteRuledDebts(l, d)
+	case isNewMoney(d.Answer):
 		c.noteUnpaidDebts(l, d)
 		c.noteTransfer(l, d)
 		c.noteHistory(l, d)
@@ -133,6 +137,15 @@ func (c *classifier) noteUnpaidDebts(l *line, d *decision) {
 		d.addTask(mayPayDebt)
 	} else if len(debts) > 0 {
 		d.warn("it settles none of its payee's debts, which is only a guess. If it pays one, amend the entry")
+	}
+}
+
+// noteRuledDebts adds a task if a row follows a rule although the line adds up to its payee's debts. Only
+// plans of 0.7.0 have such rows.
+func (c *classifier) noteRuledDebts(l *line, d *decision) {
+	debts := slices.DeleteFunc(c.debts.ofPayee(l, d.Who), func(o *openDebt) bool { return gradeName(o.Who, l, d.Who) != exact })
+	if !l.Distinct && debtsAddingUpTo(debts, l.size()) != nil {
+		d.addTask(mayPayDebt)
 	}
 }
 

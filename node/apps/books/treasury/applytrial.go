@@ -257,7 +257,7 @@ func (l *ImportedLine) askAboutFee(fund string) {
 	l.Answer.Fund = ""
 	l.Answer.Category = ""
 	l.fundImplied = false
-	l.mark = l.Answer.mark()
+	l.fundWithdrawn = true
 	l.Findings = nil
 	l.Breaches = nil
 }

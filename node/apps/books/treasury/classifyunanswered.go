@@ -51,6 +51,7 @@ func (c *classifier) decide(l *line, rules ruleSet) decision {
 	}
 
 	c.askAboutDuplicates(l, &d)
+	c.awaitPurchases(l, &d)
 	if c.in.Review {
 		if d.by == ByRule && d.rule != nil && d.rule.Origin == ScriptRule {
 			d.addTask(ruledByPlan)

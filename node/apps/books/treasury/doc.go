@@ -3,14 +3,17 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// Start with treasury.go, and then import.go. Imports and the inbox share two types: the classifier
-// (classifier.go) decides what each statement line is, and the writer (writer.go) turns those
-// decisions into transactions and a report. [Checker] assembles all warnings about a book. Most files
-// are named after one of these subjects:
+// Start with treasury.go, and then import.go. Imports and the inbox work in the same way. A person, the
+// classifier (classifier.go) or the adapter (adapter.go) produces a row (row.go) for each statement line.
+// The booker (apply.go) books that row as written, or leaves the line waiting. The writer (writer.go)
+// connects them, and reports the result. [Checker] assembles all warnings about a book. Most files are
+// named after one of these subjects:
 //
 //	import    importing a bank statement, and undoing an import
 //	feed      merging overlapping statements into one list of movements
 //	classify  deciding how to book a line
+//	adapter   turning the answers of older scripts into rows; it is frozen
+//	apply     booking a row
 //	match     finding the entry, bill or pledge that a line belongs to
 //	debt      comparing the private names of payments and their debts
 //	rule      the user's rules for lines

@@ -154,6 +154,7 @@ type ImportedLine struct {
 	// These fields are for [ImportedLine.row]. They are set only by a review without answers.
 	withoutGuesses  bool // see [DropGuesses]
 	fundImplied     bool // as in a [decision]
+	fundWithdrawn   bool // The simulation has removed the suggested fund.
 	categoryImplied bool // The line is a fee, whose category follows from its fund.
 	seen            seenList
 	usualFund       string

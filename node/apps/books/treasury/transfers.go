@@ -120,6 +120,25 @@ func (c *classifier) awaitsPayout(l *line, from *ownAccount) bool {
 	return c.in.Review && len(c.funds) > 1 && l.Units > 0 && slices.ContainsFunc(c.otherEnds(l, false), isPayout)
 }
 
+// awaitPurchases makes the payment of a card's bill follow the card's waiting purchases, which decide its
+// funds. A new line of the paying account is booked on a guess, because its import would fail otherwise.
+func (c *classifier) awaitPurchases(l *line, d *decision) {
+	if d.why != "" || !d.fundImplied || d.What != AsTransfer {
+		return
+	}
+	card := c.paidCard(l, d)
+	if card == nil || !c.sharesMayChange(l, card) {
+		return
+	}
+
+	isNew := c.file != nil && l.earlier == nil
+	if isNew && card != c.account {
+		d.addTask(precedesPurchases)
+	} else {
+		d.follow(followsMoney)
+	}
+}
+
 // cardBillFunds splits the payment of a card's bill by what each fund owes on the card. It reports
 // false, and leaves the decision alone, if the line's usual fund can account for the payment.
 func (c *classifier) cardBillFunds(l *line, d *decision, card *ownAccount) bool {

@@ -61,12 +61,16 @@ func (w *writer) draft(ctx context.Context, p problem.Progress) error {
 // simulate makes the lines wait that the book would refuse. It returns an error if a refusal is due to the
 // import's own options.
 func (w *writer) simulate(ctx context.Context, p problem.Progress) error {
-	if err := w.try(ctx, w.rehearseOpening(), p); err != nil || w.in.AskPerLine {
+	if err := w.try(ctx, w.rehearseOpening(), p); err != nil {
 		return err
 	}
 	for i := range w.out.Lines {
-		if refused := w.out.Lines[i].badDefault; refused != nil {
-			return refused
+		l := &w.out.Lines[i]
+		if l.badDefault != nil && !w.in.AskPerLine {
+			return l.badDefault
+		}
+		if l.fundWithdrawn {
+			l.mark = l.Answer.mark()
 		}
 	}
 	return nil
