@@ -34,7 +34,7 @@ func (b *neighbour) bisect(s *session, o ledger.Origin, top uint64) error {
 	if !ok || own.Size() == 0 {
 		return nil
 	}
-	first, err := s.firstDifference(o, min(top, own.Seq), n.holds)
+	first, err := firstDifference(s, o, min(top, own.Seq), n.holds)
 	if first == nil {
 		return err
 	}
@@ -49,9 +49,14 @@ func (b *neighbour) bisect(s *session, o ledger.Origin, top uint64) error {
 	return nil
 }
 
+// statementSource is a peer that can be asked for signed headers, usually through a [session].
+type statementSource interface {
+	statement(o ledger.Origin, seq uint64) (*ledger.Entry, error)
+}
+
 // firstDifference returns the peer's earliest entry of a log, up to sequence number high, that is not
 // held locally, or nil. Entries are hash-linked, so a binary search finds it.
-func (s *session) firstDifference(o ledger.Origin, high uint64, holds func(ledger.Citation) bool) (*ledger.Entry, error) {
+func firstDifference(s statementSource, o ledger.Origin, high uint64, holds func(ledger.Citation) bool) (*ledger.Entry, error) {
 	first, err := s.statement(o, high)
 	if err != nil || first == nil || holds(first.Citation()) {
 		return nil, err

@@ -27,5 +27,6 @@
 // dropped. A claim about a third party counts only if that party signed it.
 //
 // A node guards against forking its own log by accident: before its first signature after a start,
-// it asks its peers for the newest entry of that log that they hold.
+// it asks its peers for the newest entry of that log that they hold (headcheck.go). After a restore, it
+// also withholds the entries that it may have replaced since the backup (withhold.go).
 package p2p

@@ -18,9 +18,11 @@ import (
 // relayed the entries.
 
 // accuseFork builds evidence of equivocation from two different entries at one position. Either
-// entry may lack its record.
+// entry may lack its record. A withheld entry is no evidence; the own-head check decides on its [rival].
 func (n *Network) accuseFork(held, other *ledger.Entry, from peer.ID) {
-	n.accuse(from)(proof.Fork(n.genesis, held, other))
+	if !n.withheld.hides(held.Header.Origin, held.Header.Seq) {
+		n.accuse(from)(proof.Fork(n.genesis, held, other))
+	}
 }
 
 // accuseDouble builds evidence that an origin cited both branches of a fork. It reports whether it
@@ -61,6 +63,9 @@ func (n *Network) accuseLinked(e *ledger.Entry, why *ledger.InvalidError, from p
 	case ledger.ReasonPrev:
 		if prev == nil {
 			accuse(proof.BadRoot(n.genesis, nil, e, n.leaves(h.Origin)))
+			return
+		}
+		if n.withheld.hides(h.Origin, prev.Header.Seq) { // as in accuseFork
 			return
 		}
 		leaves := n.leaves(h.Origin)

@@ -9,7 +9,7 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// view is an immutable snapshot of the local frontier, as served to peers.
+// view is an immutable snapshot of the local frontier, as served to peers. It lacks any withheld entries.
 type view struct {
 	*store.Held
 	network ledger.Hash
@@ -41,6 +41,10 @@ type viewCache struct {
 	mu   sync.Mutex
 	view *view
 	next time.Time
+
+	// The view was made from this state of the ledger, and this limit on the node's own log.
+	held  *store.Held
+	limit uint64
 }
 
 func (n *Network) view() *view {
@@ -51,8 +55,13 @@ func (n *Network) view() *view {
 	if v.view != nil && begin.Before(v.next) {
 		return v.view
 	}
-	if held := n.store.Held(); v.view == nil || v.view.Held != held {
-		v.view = &view{Held: held, network: n.genesis.Network()}
+
+	held := n.store.Held()
+	limit := n.withheld.limit(n.own)
+	if held != v.held || limit != v.limit {
+		v.held = held
+		v.limit = limit
+		v.view = &view{Held: n.withoutWithheld(held, limit), network: n.genesis.Network()}
 		v.next = begin.Add(viewShare * time.Since(begin))
 	}
 	return v.view

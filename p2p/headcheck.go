@@ -1,9 +1,7 @@
 package p2p
 
 import (
-	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -12,7 +10,6 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/proof"
-	"pyvnode/ledger/store"
 )
 
 // headCheck is the own-head check, which keeps a node from forking its own log by accident. A data
@@ -27,6 +24,8 @@ import (
 // knows nothing about it, so its vote counts only as part of a majority.
 //
 // One vote is enough after a plain restart. A paused node needs more; see [PauseRestored].
+//
+// ledger/model has a model of this rule. Change the model first: a test compares the two.
 type headCheck struct {
 	n      *Network
 	wanted int
@@ -43,6 +42,11 @@ type headCheck struct {
 	none     map[peer.ID]bool
 	intact   map[peer.ID]uint64 // the last [have.intactSince] of each peer whose vote counts
 	settling bool
+	// lapsed holds the peers that a paused node must ask again, whether or not they have voted. round
+	// counts how often all parties' answers have lapsed; see [headCheck.noteIntact].
+	lapsed map[peer.ID]bool
+	round  int
+	rival  *rival // nil unless a peer contradicts the withheld entries
 	// returned is the number of entries of this node's log that peers had sent back when voting
 	// began.
 	returned uint64
@@ -63,6 +67,7 @@ func newHeadCheck(n *Network) *headCheck {
 	s.startedEmpty = row.Size() == 0
 	s.startCause = n.o.Paused
 	s.intact = map[peer.ID]uint64{}
+	s.lapsed = map[peer.ID]bool{}
 	if n.genesis.MayWrite(n.own) {
 		s.pause = n.o.Paused
 	}
@@ -179,13 +184,13 @@ func (n *Network) ConfirmOnlyCopy() error {
 
 // confirmable reports whether the operator may end the node's wait for its peers with
 // [Network.ConfirmOnlyCopy], and so let it sign. The operator may not while entries of the node's
-// own log are known to be missing. If the node is paused, as after a restore, and has other parties
-// to ask, enough peers must also have answered. The caller holds mu.
+// own log are known to be missing or contradicted. If the node is paused, as after a restore, and has
+// other parties to ask, enough peers must also have answered. The caller holds mu.
 func (s *headCheck) confirmable() bool {
 	switch {
 	case s.stage != SigningWaiting:
 		return s.heldBack()
-	case s.ownMissing() > 0:
+	case s.ownMissing() > 0, s.rival != nil:
 		return false
 	case s.twinBelieved, len(s.awaited()) > 0:
 		return s.enough()
@@ -196,24 +201,11 @@ func (s *headCheck) confirmable() bool {
 }
 
 // awaited names the parties that a paused node still waits for. The caller holds mu.
-func (s *headCheck) awaited() (names []string) {
+func (s *headCheck) awaited() []string {
 	if s.pause == "" || s.n.o.Confirmations > 0 || s.stage != SigningWaiting {
 		return nil
 	}
-	for _, o := range s.n.genesis.Named() {
-		if id := o.PeerID(); o != s.n.own && !s.knows[id] && !s.none[id] && s.canAnswer(o) {
-			names = append(names, s.n.genesis.Parties.Of(o))
-		}
-	}
-	slices.Sort(names)
-	return names
-}
-
-// canAnswer reports whether a party's node can be expected to answer. A party that forked its log
-// still receives entries, unless the network is private.
-func (s *headCheck) canAnswer(party ledger.Origin) bool {
-	ev := s.n.store.EvidenceOf(party)
-	return ev == nil || (!ev.IsRevocation() && !s.n.genesis.Private)
+	return s.unanswered()
 }
 
 // check returns the reason why this node may not sign, or nil. Any stored evidence against its log
@@ -240,6 +232,10 @@ func (s *headCheck) check() *NotReadyError {
 		refusal.Paused = PauseTwin
 		refusal.Why = s.describeTwinWait()
 		refusal.Twin = true
+	case s.rival != nil && !s.twinBelieved:
+		refusal.Why = s.describeRival()
+	case s.shownEntriesAreLost():
+		s.explainLoss(refusal)
 	case s.stage != SigningWaiting:
 	case missing > 0:
 		refusal = ShortLogError(missing, s.pause)
@@ -252,6 +248,9 @@ func (s *headCheck) check() *NotReadyError {
 	case len(awaited) > 0:
 		refusal.Why = DescribePause(s.pause) + ", and these parties may have newer records but have not answered: " +
 			strings.Join(awaited, ", ")
+		if s.hasLapsedVote() {
+			refusal.Why += ". Earlier answers no longer count, because a party has reported a rollback of its own"
+		}
 		if len(s.n.configured) == 0 && !s.enough() {
 			refusal.Why += noPeerHint
 		}
@@ -273,6 +272,7 @@ func (s *headCheck) refresh() {
 func (s *headCheck) update() {
 	s.followOwnLog()
 	s.followTwinReports()
+	s.followWithheld()
 	if !s.settling && s.decided() {
 		s.settling = true
 		s.n.running.Go(s.waitForNewerEntries)
@@ -281,7 +281,8 @@ func (s *headCheck) update() {
 
 // decided reports whether a waiting node has all the votes that it needs. The caller holds mu.
 func (s *headCheck) decided() bool {
-	if s.stage != SigningWaiting || s.twinBelieved || s.needsOperator() || s.ownMissing() > 0 {
+	logIsInDoubt := s.ownMissing() > 0 || s.rival != nil
+	if s.stage != SigningWaiting || s.twinBelieved || s.needsOperator() || logIsInDoubt {
 		return false
 	}
 	return s.enough() && len(s.awaited()) == 0
@@ -306,6 +307,9 @@ func (s *headCheck) followOwnLog() {
 		s.beginPause(s.startCause)
 	case s.stage == SigningReady && s.startedAsCopy():
 		s.beginPause(s.startCause)
+	case s.pause == "" && !s.n.o.Alone && len(s.n.otherParties()) > 0:
+		s.startCause = PauseCopied // the entries prove a rollback that the files did not show
+		s.beginPause(s.startCause)
 	case s.stage == SigningReady:
 		s.n.log.Warn("peers had newer entries of this node's log; asking them again")
 		s.wait()
@@ -313,17 +317,24 @@ func (s *headCheck) followOwnLog() {
 
 	switch {
 	case s.stage == SigningWaiting && own.Missing != nil:
+		clear(s.knows) // only later answers can show that nobody has the entry any more
+		s.compareWithAll()
 		s.stage = SigningBehind
 		s.why = fmt.Sprintf("peers hold entry %d of this node's log, which is missing here: this directory is not the newest. "+
-			"The missing entries are being fetched. If no peer has them any more, continue with a new identity", own.Missing.Seq)
+			"The missing entries are being fetched. Keep all parties' nodes running", own.Missing.Seq)
 		s.n.log.Warn("peers have newer entries of this node's log; fetching them", "seq", own.Missing.Seq)
 	case s.stage == SigningBehind && own.Missing == nil:
 		s.wait()
+		s.compareWithAll()
 	}
 }
 
 // enough reports whether the votes suffice. The caller holds mu.
 func (s *headCheck) enough() bool {
+	if s.n.o.Confirmations == 0 && s.allPartiesVoted() { // an offline observer must not prolong the wait
+		return true
+	}
+
 	answered := len(s.knows) + len(s.none)
 	if row, _ := s.n.store.Row(s.n.own); row.Size() == 0 {
 		// The local log is empty, so a peer that has no entry of it agrees, and counts as a full
@@ -374,95 +385,6 @@ func (s *headCheck) underWay() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.stage == SigningWaiting || s.stage == SigningBehind
-}
-
-func (s *headCheck) answered(id peer.ID) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.knows[id] || s.none[id]
-}
-
-// serves records that a peer requested this node's log from the beginning, and so had none of it.
-func (s *headCheck) serves(id peer.ID, size uint64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if size == 0 && s.others[id] && !s.knows[id] {
-		s.none[id] = true
-	}
-}
-
-// heard asks a neighbour for the newest entry that it holds of this node's log, unless it has
-// answered already. It is called after each comparison with the neighbour, before any entries are
-// fetched.
-//
-// Every neighbour is asked, even one whose answer does not count towards letting this node sign.
-// Any of them could present a newer entry, and this node's signature on it would prove that it is
-// genuine.
-//
-// The asking stops once this node has signed an entry. The exception is a node that started from
-// restored, copied or rebuilt data, because [Network.AllPartiesVouch] still needs the answers then.
-func (s *headCheck) heard(b *neighbour, intactSince uint64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.others[b.id] {
-		s.intact[b.id] = intactSince
-	}
-
-	s.update()
-	switch {
-	case s.stage == SigningNever, s.stage == SigningStopped, s.asking[b.id], s.knows[b.id], s.none[b.id], b.asked,
-		s.stage == SigningReady && s.n.store.OwnLog().Signed > 0 && !IsCopy(s.startCause):
-		return
-	}
-	s.asking[b.id] = true
-	s.n.running.Go(func() {
-		err := s.ask(b)
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		delete(s.asking, b.id)
-		if err != nil {
-			s.n.log.Debug("cannot get the peer's head of this node's log", "peer", b.id, "error", err)
-		}
-		s.update()
-	})
-}
-
-// ask asks a neighbour for its newest entry of this node's log.
-func (s *headCheck) ask(b *neighbour) (err error) {
-	n := s.n
-	session, err := n.open(b.ctx, b.id)
-	if err != nil {
-		return err
-	}
-	defer func() { session.close(err) }()
-	e, err := session.statement(n.own, newest)
-	if err != nil {
-		return err
-	}
-	if e == nil || n.holds(e.Citation()) {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		switch {
-		case !s.others[b.id]:
-			b.asked = true
-		case e == nil:
-			s.none[b.id] = true
-		case !s.none[b.id]:
-			s.knows[b.id] = true
-		}
-		return nil
-	}
-	err = n.store.NoteSigned(b.ctx, e)
-	var fork *store.ForkError
-	if errors.As(err, &fork) {
-		n.accuseFork(fork.Held, fork.Other, b.id)
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	b.kick() // the next comparison fetches the entry and asks again
-	return nil
 }
 
 // NotReadyError explains why a node may not sign and what to do about it.

@@ -1,7 +1,6 @@
 package p2p
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -13,7 +12,7 @@ import (
 // operator confirms that it is the only copy. These are the causes of a pause.
 const (
 	PauseRestored = "restored" // the data directory was restored from a backup
-	PauseCopied   = "copied"   // its files were copied, or put back from a copy
+	PauseCopied   = "copied"   // its files were copied or put back, or its own entries came back from a peer
 	PauseRebuilt  = "rebuilt"  // its ledger was rebuilt, or is new although its key has signed before
 	PauseTwin     = "twin"     // parties have seen another node with the same key
 )
@@ -50,20 +49,14 @@ func (s *headCheck) beginPause(cause string) {
 	}
 	clear(s.none)
 	s.wait()
-
-	// Neighbours are asked after each comparison. Start the comparisons now, because the next one
-	// with an idle neighbour may be most of a minute away.
-	s.n.running.Go(func() {
-		for _, b := range s.n.allNeighbours() {
-			b.kick()
-		}
-	})
+	s.compareWithAll()
 }
 
 // becomeReady ends the wait, and any pause. The caller holds mu.
 func (s *headCheck) becomeReady() {
 	s.stage = SigningReady
 	s.why = ""
+	s.stopWithholding()
 	if s.pause != "" {
 		s.pause = ""
 		s.n.o.PauseChanged("")
@@ -95,7 +88,7 @@ func (n *Network) AllPartiesVouch(since time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	others := slices.DeleteFunc(slices.Clone(n.genesis.Named()), func(o ledger.Origin) bool { return o == n.own })
+	others := n.otherParties()
 	for _, party := range others {
 		id := party.PeerID()
 		answered := s.knows[id] || (s.none[id] && s.startedEmpty)
@@ -106,8 +99,11 @@ func (n *Network) AllPartiesVouch(since time.Time) bool {
 	return len(others) > 0
 }
 
+// neverRolledBack is the [have.intactSince] of a node that has never lost entries.
+const neverRolledBack = 1
+
 // wireTime encodes a time like [have.intactSince].
-func wireTime(t time.Time) uint64 { return uint64(max(1, t.UnixMilli())) }
+func wireTime(t time.Time) uint64 { return uint64(max(neverRolledBack, t.UnixMilli())) }
 
 // followTwinReports pauses the node when it believes the reports of a twin. The node believes them if
 // they come from more parties than the network tolerates as Byzantine, because one of those parties

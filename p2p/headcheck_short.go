@@ -29,3 +29,34 @@ func ShortLogError(missing uint64, pause string) *NotReadyError {
 
 // ownMissing returns the number of entries by which the node's log falls short of [Options.FormerSize].
 func (s *headCheck) ownMissing() uint64 { return OwnMissing(s.n.store, s.n.own, s.n.o.FormerSize) }
+
+// shownEntriesAreLost reports whether the entries that a peer has shown seem to exist no more: every
+// other party has answered without them since. A sole party goes by its configured peers instead. The
+// caller holds mu.
+func (s *headCheck) shownEntriesAreLost() bool {
+	if s.stage != SigningBehind {
+		return false
+	}
+	if len(s.expectedParties()) > 0 {
+		return len(s.unanswered()) == 0
+	}
+
+	for id := range s.others {
+		if !s.hasVoted(id) && !s.hasLeft(id) {
+			return false
+		}
+	}
+	return len(s.knows)+len(s.none) > 0
+}
+
+// explainLoss adds to a refusal that the entries which a peer has shown are lost, and can be given up.
+func (s *headCheck) explainLoss(refusal *NotReadyError) {
+	shown := s.n.store.OwnLog().Missing
+	if shown == nil { // it has just arrived
+		return
+	}
+
+	refusal.OwnMissing = OwnMissing(s.n.store, s.n.own, max(shown.Seq+1, s.n.o.FormerSize))
+	refusal.Why = fmt.Sprintf("a peer once showed entry %d of its log, but every node that it waits for has since answered without it. "+
+		`If no observer or backup has the missing entries, stop the node and give them up with "pyvnode rebuild --accept-loss"`, shown.Seq)
+}

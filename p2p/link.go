@@ -226,7 +226,8 @@ func (l *link) ask(ctx context.Context) (err error) {
 func (p *linkConn) due(ctx context.Context) iter.Seq2[*store.Stored, error] {
 	m := p.n.store.NewMerge()
 	for _, log := range p.n.store.Logs() {
-		if from, size := p.pushed[log.Origin], min(log.Verified, log.Undisputed); from < size {
+		size := min(log.Verified, log.Undisputed, p.n.withheld.limit(log.Origin))
+		if from := p.pushed[log.Origin]; from < size {
 			p.pushed[log.Origin] = size
 			m.Add(log.Origin, from, size)
 		}

@@ -53,7 +53,7 @@ func FindDifferences(ctx context.Context, h host.Host, id peer.ID, own *store.St
 				continue
 			}
 
-			first, err := s.firstDifference(party, min(head.Header.Seq, size-1), holds)
+			first, err := firstDifference(s, party, min(head.Header.Seq, size-1), holds)
 			if first != nil {
 				err = found(first)
 			}

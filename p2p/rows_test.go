@@ -190,7 +190,7 @@ func TestPullOfRanges(t *testing.T) {
 	if _, err := s.Ingest(t.Context(), network.Entries...); err != nil {
 		t.Fatal(err)
 	}
-	n := &Network{store: s, genesis: network.Genesis, servedPulls: newPullLimiter(), ctx: t.Context()}
+	n := &Network{store: s, genesis: network.Genesis, servedPulls: newPullLimiter(), ctx: t.Context(), withheld: new(withholding)}
 	at := func(i int) ledger.Origin { return ledgertest.Origin(names[i]) }
 	held := viewOf(ledger.Frontier{
 		{Citation: network.Entries[2].Citation()},     // the first of names[2]

@@ -194,6 +194,9 @@ func (n *Network) answerHave(a *serverStream, body []byte) error {
 	}
 	n.noteNetwork(from, theirs.network)
 	mine := n.view()
+	if theirs.network == mine.network && theirs.intactSince > 0 { // the request of a link leaves it out
+		n.headCheck.noteIntact(from, theirs.intactSince)
+	}
 	// The peer may not be registered as a neighbour yet, and its have message would then be lost.
 	if n.neighbour(from) == nil {
 		n.assignSlot(from, theirs.digest != mine.Digest)
@@ -268,11 +271,16 @@ func (n *Network) answerRows(f *framer, ranges []originRange) error {
 func (n *Network) answerStatement(f *framer, p entryRef) error {
 	if p.seq == newest {
 		row, ok := n.store.Row(p.origin)
-		if !ok || row.Size() == 0 {
+		size := min(row.Size(), n.withheld.limit(p.origin))
+		if !ok || size == 0 {
 			return f.send(frameNone, nil)
 		}
-		p.seq = row.Seq
+		p.seq = size - 1
 	}
+	if n.withheld.hides(p.origin, p.seq) {
+		return f.send(frameNone, nil)
+	}
+
 	e, err := n.store.Get(n.ctx, store.Ref{Origin: p.origin, Seq: p.seq})
 	switch {
 	case errors.Is(err, store.ErrNotFound):
@@ -286,6 +294,10 @@ func (n *Network) answerStatement(f *framer, p entryRef) error {
 // answerBranch sends an entry and its disputed predecessors, up to the requested count or the batch
 // size.
 func (n *Network) answerBranch(f *framer, q branchQuery) error {
+	if n.withheld.hides(q.origin, q.seq) {
+		return f.send(frameNone, nil)
+	}
+
 	ref, hash, bytes := store.Ref{Origin: q.origin, Seq: q.seq}, q.hash, 0
 	for count := range q.count {
 		e, err := n.store.Exact(n.ctx, ref, hash)

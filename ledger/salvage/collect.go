@@ -50,6 +50,12 @@ func (c *collector) collect(ctx context.Context) error {
 		}
 	}
 
+	for _, known := range c.Known {
+		if err := c.db.Put(ctx, placeKey(prefixKnown, known.Origin, known.Seq), known.Hash[:]); err != nil {
+			return err
+		}
+	}
+
 	if c.Damaged != "" {
 		if err := c.addDamaged(ctx); err != nil {
 			return err

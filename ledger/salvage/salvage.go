@@ -66,6 +66,9 @@ type Options struct {
 	Leftovers []Source
 	// Frontier is a state that the ledger is known to have reached. It may be empty.
 	Frontier ledger.Frontier
+	// Known lists entries that belong to the ledger, even if no source has them. A copy that contradicts
+	// one contributes only the part of that log which it is known to share.
+	Known []ledger.Citation
 	// Final means that nothing beyond Frontier belongs to the ledger.
 	Final bool
 	// Own is the node's origin. If it is set, a copy or leftover that contradicts the stored log of any

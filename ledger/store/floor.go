@@ -23,7 +23,7 @@ type BehindError struct {
 
 func (e *BehindError) Error() string {
 	return fmt.Sprintf("this node's key has already signed entry %d, which this ledger lacks: it is not the newest copy. "+
-		"Connect to a node that has the entry or, if it is lost everywhere, continue with a new identity", e.Missing.Seq)
+		"Run the node until it has fetched the entry, or its status says what else to do", e.Missing.Seq)
 }
 
 // OwnLog is the status of this node's own log.
@@ -86,6 +86,15 @@ func (s *Store) NoteSigned(ctx context.Context, e *ledger.Entry) error {
 	}
 	_, err = p.Wait(ctx)
 	return err
+}
+
+// ForgetFloor gives up the entry in [OwnLog.Missing]. It takes effect when the store is next opened.
+func ForgetFloor(ctx context.Context, s *Store) error {
+	key := raw.Key(raw.KeyFloor)
+	if err := s.ds.Delete(ctx, key); err != nil {
+		return fmt.Errorf("delete %s: %w", raw.KeyFloor, err)
+	}
+	return s.ds.Sync(ctx, key)
 }
 
 // raiseFloor makes e the floor, unless e is already stored or the floor is at least as new.

@@ -19,6 +19,7 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/listen"
+	"pyvnode/node/core/tlog/cosign"
 	"pyvnode/p2p"
 	"pyvnode/p2p/relay"
 	"pyvnode/p2p/tunnel"
@@ -63,7 +64,7 @@ func (n *Node) joinNetwork(ctx context.Context) (err error) {
 	if n.o.Alone && n.ledger.FormerSize == 0 {
 		n.storePause("")
 	}
-	o := n.networkOptions()
+	o := n.networkOptions(ctx)
 	if o.Listen, err = n.o.Ports.Multiaddrs(ctx, o.Listen); err != nil {
 		return err
 	}
@@ -79,7 +80,7 @@ func (n *Node) joinNetwork(ctx context.Context) (err error) {
 }
 
 // networkOptions returns the options for the peer-to-peer layer.
-func (n *Node) networkOptions() p2p.Options {
+func (n *Node) networkOptions(ctx context.Context) p2p.Options {
 	o := n.o.Network
 	o.Store = n.ledger.Store()
 	o.Key = n.key
@@ -92,8 +93,12 @@ func (n *Node) networkOptions() p2p.Options {
 	o.Paused = datadir.Pause(n.o.Data)
 	o.PauseChanged = n.storePause
 	o.FormerSize = n.ledger.FormerSize
-	o.LastRollback = func() time.Time { return n.safeguards.state().LastRollback() }
+	o.LastRollback = func() time.Time { return n.safeguards.state().LastRollback(n.started) }
 	o.Shared = n.markShared
+	o.Replaced = n.restartWithoutReplaced
+	if p2p.IsCopy(o.Paused) {
+		o.Cosigned = cosign.CosignedByOthers(ctx, o.Store, checkpointFiles(n.o.Data).Kept, n.own)
+	}
 
 	o.Readers = n.access.ReadingPeers
 	o.Suspended = n.access.isSuspended

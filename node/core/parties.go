@@ -79,7 +79,7 @@ func (n *Node) newParties() (*parties, error) {
 		Node:     p,
 		Key:      n.key,
 		Chain:    chain,
-		Restored: datadir.Restored(n.o.Data),
+		Restored: datadir.ExpectsOwnEntries(n.o.Data, n.own),
 		MinFree:  n.o.MinFree,
 		Grace:    sealGrace,
 		Log:      n.log,

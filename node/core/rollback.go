@@ -56,7 +56,7 @@ func (n *Node) storePause(cause string) {
 	if cause == "" {
 		err = datadir.EndPause(n.o.Data, n.ledger.Store(), n.own)
 	} else {
-		err = n.safeguards.update(func(s *health.RestoreState) { s.SetPause(cause) })
+		err = n.safeguards.update(func(s *health.RestoreState) { s.BeginPause(cause) })
 	}
 	if err != nil {
 		n.log.Warn("cannot record whether signing is paused, so a restart would undo that", "cause", cause, "error", err)

@@ -41,7 +41,8 @@ min_free_mib keeps free.
 
 The node may have lost its newest entries, so it signs nothing until all other parties have answered. If its own files
 prove that its log was longer, it signs nothing until those entries are back. If no copy has them, --accept-loss says
-how many records are known to be lost, asks, and lets the node go on without them.`,
+how many records are known to be lost, asks, and lets the node go on without them. It also gives up entries that a peer
+has shown and then lost. The node then asks all other parties once more before it signs.`,
 		Example: `  pyvnode rebuild
   pyvnode rebuild --offline
   pyvnode rebuild --backup /mnt/usb/pyvnode
@@ -94,7 +95,7 @@ func runRebuild(ctx context.Context, a *cli.App, f rebuildFlags) error {
 		a.PrintWarning(health.Warning{
 			Reason:  "not-writing",
 			Message: "the node signs nothing while it lacks " + describeLoss(a, loss),
-			Hint:    fmt.Sprintf(stepsAfterLoss, a.DataFlag()),
+			Hint:    stepsAfter(a, loss),
 		})
 	}
 	return cmp.Or(err, ctx.Err(), report.CheckEarlier(ctx, data))

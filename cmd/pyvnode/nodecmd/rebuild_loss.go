@@ -17,6 +17,18 @@ const stepsAfterLoss = `connect the backup disk and run the command again, or na
 	`with "pyvnode rebuild%[1]s --backup PATH". Any other parties return the entries while their nodes and this one run. ` +
 	`Only if no copy has them, give them up with "pyvnode rebuild%[1]s --accept-loss"`
 
+// stepsAfterShown is the advice if a peer has shown a missing entry. Only a running node can tell whether it is lost.
+const stepsAfterShown = `a peer has shown one of them, so start the node with "pyvnode run%s", and keep all parties' nodes running. ` +
+	"If none has the entries any more, the node's status says what to do"
+
+// stepsAfter returns the advice for a loss that the operator has not accepted.
+func stepsAfter(a *cli.App, loss *datadir.Loss) string {
+	if loss.Shown {
+		return fmt.Sprintf(stepsAfterShown, a.DataFlag())
+	}
+	return fmt.Sprintf(stepsAfterLoss, a.DataFlag())
+}
+
 const lossRisk = "first try every backup, and ask every other party and auditor. If any node still has the missing entries, " +
 	"this node's next record forks its log, which is then frozen for good"
 

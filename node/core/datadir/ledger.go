@@ -128,6 +128,8 @@ func OpenForSigning(ctx context.Context, o Options, g *ledger.Genesis, s Signer)
 		return nil, err
 	}
 
+	settleReplaced(ctx, o)
+
 	// A node must be able to start on a full disk. It keeps the saved entries, and tries again.
 	if err := settleSaved(ctx, o, own); err != nil && !errors.As(err, new(*store.SpaceError)) {
 		return nil, err

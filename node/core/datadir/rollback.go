@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
@@ -21,6 +22,16 @@ func Pause(data string) string { return health.ReadRestoreState(data).Pause() }
 // Restored reports whether a data directory was restored, copied or rebuilt, and has not yet checked its
 // log with peers. It may then lack entries that its node has signed.
 func Restored(data string) bool { return p2p.IsCopy(Pause(data)) }
+
+// ExpectsOwnEntries reports whether a node may take unknown signatures of its key for its own, because
+// it was restored, copied or rebuilt. A node that paused because it received such entries may not: it
+// has raised the alarm, since a thief may have written them.
+func ExpectsOwnEntries(data string, own ledger.Origin) bool {
+	if Pause(data) != p2p.PauseCopied {
+		return Restored(data)
+	}
+	return len(health.ForeignWarnings(data, own)) == 0
+}
 
 // EndPause ends any pause of the node whose open ledger is s, once peers have reported the head of its
 // log or the operator has declared that nobody has more of it. It refuses if the log is short; see
@@ -43,19 +54,23 @@ func EndPause(data string, s *store.Store, own ledger.Origin) error {
 func newRollback(ctx context.Context, data string, reader *records.Reader, cause string) *health.Rollback {
 	s := reader.Store()
 	own, _ := reader.Own()
-	r := &health.Rollback{
+	return &health.Rollback{
 		Cause:  cause,
+		Since:  newestOwnTime(ctx, s, own),
 		Alone:  !othersMayHoldLog(ctx, data, reader),
 		Reader: !s.Genesis().MayWrite(own),
 	}
+}
 
-	// Every vote that a node accepts is an entry of its log, so no vote before the newest entry is
-	// lost.
+// newestOwnTime returns the time of the newest entry of a node's log, or zero. Every vote that a node
+// accepts is an entry of its log, so no earlier vote is lost.
+func newestOwnTime(ctx context.Context, s *store.Store, own ledger.Origin) time.Time {
 	row, _ := s.Row(own)
-	if newest, err := s.Get(ctx, store.Ref{Origin: own, Seq: row.Seq}); err == nil {
-		r.Since = ledger.EntryTime(&newest.Header)
+	newest, err := s.Get(ctx, store.Ref{Origin: own, Seq: row.Seq})
+	if err != nil {
+		return time.Time{}
 	}
-	return r
+	return ledger.EntryTime(&newest.Header)
 }
 
 func recordRollback(data string, g *ledger.Genesis, r *health.Rollback) error {

@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/p2p"
@@ -65,14 +66,18 @@ func (e shortLogRefusal) Explain() *problem.Problem {
 	return problem.Because(usual.Class, usual.Reason, problem.HintShortLog).Try(problem.RebuildLedger)
 }
 
-// MayLackEntries reports whether a stopped node has saved entries or a short log.
+// MayLackEntries reports whether a stopped node has saved entries or a short log, or lacks an entry of its
+// log that a peer has shown.
 func MayLackEntries(ctx context.Context, o Options) bool {
-	l, err := OpenForReading(ctx, o)
+	key, _ := identity.Read(o.Data) // the store needs it to recognise such an entry; it may be nil
+	l, err := open(ctx, o, ownOrigin(o.Data), store.Options{ReadOnly: true, Key: key})
 	if err != nil {
 		return true
 	}
 	defer func() { _ = l.Close() }() // nothing was written
-	return HasSaved(o.Data) || RestoreStateOf(ctx, o.Data, l.Reader).Signed.Entries > 0
+
+	isShort := RestoreStateOf(ctx, o.Data, l.Reader).Signed.Entries > 0
+	return HasSaved(o.Data) || isShort || l.Store().OwnLog().Missing != nil
 }
 
 // HasSaved reports whether a data directory still has entries that a rebuild saved.
@@ -232,13 +237,16 @@ type Loss struct {
 	Missing uint64 `json:"missing"`        // entries of any log that were found nowhere
 	Saved   uint64 `json:"saved"`          // intact records that depend on missing entries
 	File    string `json:"file,omitempty"` // holds the saved records once they are given up
+	// Shown means that a peer has shown one of the missing entries, and so may still have them.
+	Shown bool `json:"-"`
 }
 
 // ReviewLoss stores the saved entries of a stopped node that now fit, and returns the remaining loss. It
-// returns nil if the node's log is not short.
+// returns nil if the node's log is not short, and lacks no entry that a peer has shown.
 //
 // If there is a loss and accept is not nil, accept is asked. Unless it returns an error, the saved
-// entries move to a file in [AbandonedDir], and the node's pause ends.
+// entries move to a file in [AbandonedDir], and the node's pause ends. If a peer has shown a missing
+// entry, the node is paused instead, so that any party that still has the entry can return it.
 func ReviewLoss(ctx context.Context, o Options, accept func(*Loss) error) (_ *Loss, err error) {
 	l, err := openWithOwnKey(ctx, o)
 	if err != nil {
@@ -251,19 +259,20 @@ func ReviewLoss(ctx context.Context, o Options, accept func(*Loss) error) (_ *Lo
 		return nil, err
 	}
 	own, _ := l.Own()
-	if p2p.OwnMissing(l.Store(), own, l.FormerSize) == 0 {
+	former := l.FormerSize
+	shown := l.Store().OwnLog().Missing
+	if shown != nil {
+		former = max(former, shown.Seq+1)
+	}
+	if p2p.OwnMissing(l.Store(), own, former) == 0 {
 		return nil, nil
 	}
 
-	found.Sizes[own] = max(found.Sizes[own], l.FormerSize)
-	loss := &Loss{Missing: found.Missing(l.Store()), Saved: found.StrandedRecords}
+	found.Sizes[own] = max(found.Sizes[own], former)
+	loss := &Loss{Missing: found.Missing(l.Store()), Saved: found.StrandedRecords, Shown: shown != nil}
 	loss.Records = loss.Missing + loss.Saved
 	if accept == nil {
 		return loss, nil
-	}
-	if shown := l.Store().OwnLog().Missing; shown != nil {
-		return nil, problem.Refuse(problem.ClassFailure, "not-ready", "start the node, so that it fetches the entries",
-			"nothing was given up: %v", &store.BehindError{Missing: *shown}).Try(problem.RunNode, o.Data)
 	}
 	if err := accept(loss); err != nil {
 		return nil, err
@@ -274,22 +283,32 @@ func ReviewLoss(ctx context.Context, o Options, accept func(*Loss) error) (_ *Lo
 			return nil, err
 		}
 	}
-	return loss, giveUp(o.Data, fingerprintOf(l.Store(), own), loss.Missing+found.Stranded, loss.File)
+	return loss, giveUp(ctx, o.Data, l, loss, loss.Missing+found.Stranded)
 }
 
-// giveUp lets a node continue its log without its missing entries. now is the ledger's current
-// fingerprint. The restore state is updated last, so that the node stays paused after a failure.
-func giveUp(data string, now fingerprint, missing uint64, file string) error {
+// giveUp lets a node continue its log without a number of missing entries. The state that keeps it from
+// signing is updated last, so that the node still waits after a failure.
+func giveUp(ctx context.Context, data string, l *Ledger, loss *Loss, entries uint64) error {
+	own, _ := l.Own()
 	if err := salvage.Drop(databaseOf(data)); err != nil {
 		return err
 	}
-	if err := now.write(data); err != nil {
+	if err := fingerprintOf(l.Store(), own).write(data); err != nil {
 		return err
 	}
-	return health.UpdateRestoreState(data, func(s *health.RestoreState) {
-		s.GiveUp(missing, file)
-		s.SetPause("")
+
+	pause := ""
+	if loss.Shown {
+		pause = p2p.PauseRebuilt
+	}
+	err := health.UpdateRestoreState(data, func(s *health.RestoreState) {
+		s.GiveUp(entries, loss.File)
+		s.SetPause(pause)
 	})
+	if err != nil || !loss.Shown {
+		return err
+	}
+	return store.ForgetFloor(ctx, l.Store())
 }
 
 // givenUpIn identifies the entries that the node of a data directory has gone on without. It goes by the

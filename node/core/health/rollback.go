@@ -95,12 +95,19 @@ func (s *RestoreState) RollBack(g *ledger.Genesis, r Rollback) {
 	s.Doubt = s.Doubt.Union(gap)
 }
 
+// BeginPause records a pause that a running node has begun by itself. If the node has only now learnt of
+// a rollback, it tells the other parties of that until they have ruled out a loss.
+func (s *RestoreState) BeginPause(cause string) {
+	if p2p.IsCopy(cause) && s.Behind.IsZero() && s.Doubt.IsZero() {
+		s.Behind = Gap{Until: time.Now().UTC()}
+	}
+	s.SetPause(cause)
+}
+
 // GiveUp records that the node continues without a number of entries that its ledger once had. file
 // is the path of the file to which the intact ones were exported, or "" if there is none.
 func (s *RestoreState) GiveUp(entries uint64, file string) {
-	if s.RestoreReport == nil || !s.Doubt.IsZero() { // otherwise the operator has reported the loss already
-		s.confirmLoss()
-	}
+	s.openReport()
 	s.Signed = LogSize{}
 
 	s.Add(store.LedgerDir, "the node went on without %s that its ledger once had", problem.Plural(entries, "entry", "entries"))
@@ -110,11 +117,12 @@ func (s *RestoreState) GiveUp(entries uint64, file string) {
 }
 
 // LastRollback returns the time of the last rollback through which the node may lack other parties'
-// entries, or zero if there was none.
-func (s RestoreState) LastRollback() time.Time {
+// entries, or zero if there was none. If its time is unknown, it returns started, the start of the
+// running node. The result must not change by itself, because peers take each new time for a new rollback.
+func (s RestoreState) LastRollback(started time.Time) time.Time {
 	gap := s.Behind.Union(s.Doubt)
-	if gap.IsZero() && p2p.IsCopy(s.Pause()) { // the time is unknown
-		return time.Now()
+	if gap.IsZero() && p2p.IsCopy(s.Pause()) {
+		return started
 	}
 	return gap.Until
 }
@@ -143,6 +151,13 @@ func (s *RestoreState) AnswerDoubt(lost bool) error {
 		s.Unreviewed = s.Unreviewed && s.RestoreReport != nil // an earlier restore still needs its review
 	}
 	return nil
+}
+
+// openReport makes sure that there is a report to which a certain loss can be added.
+func (s *RestoreState) openReport() {
+	if s.RestoreReport == nil || !s.Doubt.IsZero() { // otherwise the operator has reported the loss already
+		s.confirmLoss()
+	}
 }
 
 // confirmLoss treats the period in doubt like the gap of a restore, and opens a report.

@@ -61,7 +61,7 @@ func FollowFile(ctx context.Context, by operations.Caller, dir string, in io.Rea
 func signedWithOwnKey(dir string, c *handover.Chain) bool {
 	key, noKey := identity.Read(dir)
 	g, err := store.ReadGenesisFile(dir)
-	if noKey != nil || err != nil || datadir.Restored(dir) {
+	if noKey != nil || err != nil || datadir.ExpectsOwnEntries(dir, ledger.OriginOf(key)) {
 		return false
 	}
 	return slices.ContainsFunc(c.Links[max(0, c.Index(g.Network())):], func(link handover.Link) bool {

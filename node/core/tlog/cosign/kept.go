@@ -59,6 +59,26 @@ func SavedCoverage(s *store.Store, file string) func(context.Context, store.Ref)
 	}
 }
 
+// CosignedByOthers returns how many entries of own's log in s another party has cosigned, according to
+// the checkpoints that are saved in file. It returns 0 if the file cannot be read.
+func CosignedByOthers(ctx context.Context, s *store.Store, file string, own ledger.Origin) uint64 {
+	k := newKept(s, file)
+	if k.load() != nil {
+		return 0
+	}
+	c := k.covering(ctx, own, 0)
+	if c == nil {
+		return 0
+	}
+
+	for cosigner := range c.Cosigned {
+		if cosigner != own {
+			return c.Size
+		}
+	}
+	return 0
+}
+
 // load reads the file, and skips checkpoints that lack a quorum's signatures.
 func (k *kept) load() error {
 	if k.file == "" {
