@@ -73,10 +73,15 @@ func (s *headCheck) noteDifference(b *neighbour, w *want) {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.rival == nil && !s.asking[b.id] {
-		s.lapsed[b.id] = true
-		b.kick()
+	if s.rival != nil || s.asking[b.id] {
+		return
 	}
+
+	if s.others[b.id] {
+		s.lapsed[b.id] = true
+	}
+	b.asked = false
+	b.kick()
 }
 
 // followWithheld decides on the withheld entries. The caller holds mu.

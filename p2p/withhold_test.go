@@ -146,16 +146,20 @@ func TestReplacedEntriesAreSetAsideOnceAllPartiesHaveAnswered(t *testing.T) {
 	}
 }
 
-func TestPartyThatGetsTheRivalAfterItsAnswerIsAskedAgain(t *testing.T) {
-	withRestoreRig(t, threeParties, func(r *restoreRig) {
-		alice := r.restoreAlice(p2p.Options{}, r.backedUp...)
-		bob := r.start("bob", p2p.Options{})
-		must(r.T, ingest(r.T, bob, r.replaced...))
-		time.Sleep(time.Minute)
+func TestPeerThatGetsTheRivalAfterItsAnswerIsAskedAgain(t *testing.T) {
+	for _, name := range []string{"bob", "observer"} {
+		t.Run(name, func(t *testing.T) {
+			withRestoreRig(t, threeParties, func(r *restoreRig) {
+				alice := r.restoreAlice(p2p.Options{}, r.backedUp...)
+				other := r.start(name, p2p.Options{})
+				must(r.T, ingest(r.T, other, r.replaced...))
+				time.Sleep(time.Minute)
 
-		r.wantRefusal(alice, "different entry 1")
-		r.wantEvidence(false, alice, bob)
-	})
+				r.wantRefusal(alice, "different entry 1")
+				r.wantEvidence(false, alice, other)
+			})
+		})
+	}
 }
 
 func TestOtherContradictionsRemainEvidence(t *testing.T) {

@@ -51,6 +51,13 @@ func TestSavedCoverage(t *testing.T) {
 		}
 	}
 
+	expectCosigned := func(want uint64) {
+		t.Helper()
+		if got := CosignedByOthers(t.Context(), s, file, alice); got != want {
+			t.Errorf("others have cosigned %d entries, want %d", got, want)
+		}
+	}
+
 	expect("no file", 0, false)
 	must(os.WriteFile(file, []byte("{"), 0o600))
 	expect("a damaged file", 0, false)
@@ -61,9 +68,11 @@ func TestSavedCoverage(t *testing.T) {
 	expect("a wrong root", 0, false)
 	save(proof.Checkpoint{Origin: alice, Size: 1, Root: root}, "alice")
 	expect("no quorum", 0, false)
+	expectCosigned(0)
 	save(proof.Checkpoint{Origin: alice, Size: 1, Root: root}, "alice", "bob")
 	expect("a quorum", first.Header.Seq, true)
 	expect("a later entry", second.Header.Seq, false)
+	expectCosigned(1)
 
 	fork, err := proof.Fork(g, network.Put("bob"), ledgertest.NewNetwork(t, g).Put("bob"))
 	must(err)
