@@ -22,6 +22,8 @@ func (m *Signing) open(s *SigningState) {
 	}
 	if d.FormerSize <= size {
 		d.FormerSize = 0
+	} else {
+		d.Pause = PausedAsCopy // a short log implies a pause, even if an earlier one has ended
 	}
 	d.copied = false
 	d.fingerprinted = max(size, d.FormerSize)
