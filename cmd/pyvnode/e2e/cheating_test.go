@@ -192,7 +192,7 @@ func (c *cheatingTest) makeCopies() {
 	order := c.field(c.ask(twin, "put --alone --kind order text=pay-1"), "header")
 	c.keep("rewritten", twin)
 	forger, monitor := c.clone("forger", twin), c.clone("monitor", honest)
-	forger.start()
+	forger.start("--alone") // a paused copy would withhold its entry
 	monitor.start()
 	c.await(monitor, "evidence list", elm.own.String())
 	c.keep("forked", monitor)
