@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path/filepath"
@@ -59,15 +60,17 @@ func (r *Running) addAddresses(s *health.Status) {
 	}
 }
 
-// ready returns an error while the node is starting or the ledger rejects writes.
+// ready returns an error while the node is starting, or while the ledger rejects writes or does not
+// complete them.
 func (r *Running) ready() error {
 	if !r.started.Load() {
 		return errors.New("the node is starting")
 	}
-	return r.host.Reader.Store().Taking()
+	held := r.host.Reader.Store()
+	return cmp.Or(held.Stalled(), held.Taking())
 }
 
-// Answers is a liveness check that reads from the ledger. It blocks while the store hangs.
+// Answers is a liveness check. It fails while a commit hangs, and blocks while reading hangs.
 func (r *Running) Answers(ctx context.Context) error { return r.host.Reader.Store().Answers(ctx) }
 
 // StoppedWarnings returns the warnings that need no running node, grave ones first. It checks neither

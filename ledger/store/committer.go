@@ -115,7 +115,7 @@ func (s *Store) commit(b *batch) error {
 		return nil
 	}
 	start := time.Now()
-	if err := writeBatch(s.ds, puts); err != nil {
+	if err := s.writeWatched(puts); err != nil {
 		return err
 	}
 

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -94,6 +95,9 @@ func (n *Node) briefStatus() health.Status {
 	if err := held.Failure(); err != nil {
 		s.Stopped = err.Error()
 	}
+	if err := held.Stalled(); err != nil {
+		s.DiskStalled = err.Error()
+	}
 	return s
 }
 
@@ -146,11 +150,12 @@ func (n *Node) Warnings(s *health.Status, more ...health.Warning) []health.Warni
 	return all
 }
 
-// overview returns the node's network status. A store that rejects writes overrides the signing
-// state.
+// overview returns the node's network status. A store that rejects writes, or does not complete them,
+// overrides the signing state.
 func (n *Node) overview() p2p.Overview {
 	s := n.net.Overview()
-	if err := n.ledger.Store().Taking(); err != nil && s.Signing != p2p.SigningNever && s.Signing != p2p.SigningStopped {
+	held := n.ledger.Store()
+	if err := cmp.Or(held.Taking(), held.Stalled()); err != nil && s.Signing != p2p.SigningNever && s.Signing != p2p.SigningStopped {
 		s.Signing, s.SigningWhy = p2p.SigningWaiting, err.Error()
 		if errors.Is(err, store.ErrFailed) {
 			s.SigningWhy += "; " + restartHint

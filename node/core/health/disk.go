@@ -7,7 +7,8 @@ func (s *Status) DiskWarning() *Warning {
 	w.checkDiskSpace(s.Space)
 
 	for _, warning := range w.all {
-		if warning.Reason == "disk" || warning.Reason == "disk-full" {
+		switch warning.Reason {
+		case "disk", "disk-stalled", "disk-full":
 			return &warning
 		}
 	}

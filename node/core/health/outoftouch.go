@@ -9,7 +9,7 @@ import (
 
 // OutOfTouch returns the warning that says why a node may lack records that others have, or that they
 // have confirmed. It returns nil if the node has no reason to think so. Only the status's Overview,
-// Vouched, Space and Stopped are needed.
+// Vouched, Space, Stopped and DiskStalled are needed.
 func OutOfTouch(s *Status, g *ledger.Genesis, own ledger.Origin, now time.Time) *Warning {
 	w := &warnings{parties: g.Parties, now: now}
 	w.checkCounting(s.Vouched)

@@ -8,7 +8,8 @@ import (
 func (w *warnings) checkWriting(s *Status) {
 	before := len(w.all)
 	w.checkSigning(s)
-	if p2p.IsCopy(s.Paused) && s.Twin == "" && s.Stopped == "" {
+	diskWorks := s.Stopped == "" && s.DiskStalled == ""
+	if p2p.IsCopy(s.Paused) && s.Twin == "" && diskWorks {
 		markRollback(w.all[before:])
 	}
 
@@ -22,6 +23,9 @@ func (w *warnings) checkSigning(s *Status) {
 	switch {
 	case s.Stopped != "":
 		w.grave("disk", "check the disk, then start the node again", "nothing is stored any more: %s", s.Stopped)
+	case s.DiskStalled != "":
+		w.grave("disk-stalled", "check the disk, or the server that provides it; the node goes on by itself once the disk answers",
+			"nothing is being stored: %s", s.DiskStalled)
 	case s.Signing == p2p.SigningStopped:
 		w.grave("own-log-forked", "find out who else has this node's key: a copied or restored directory, or a thief",
 			"this node does not write any more: %s", s.SigningWhy)

@@ -61,6 +61,8 @@ type Status struct {
 	KindsAll int        `json:"kinds_all"`         // total number of kinds
 	Audit    *AuditRun  `json:"audit,omitempty"`   // in progress, or the last since startup
 	Backups  *Backups   `json:"backups,omitempty"` // omitted if the node has no backup and none is scheduled
+	// DiskStalled is set while a write has been waiting too long for the disk.
+	DiskStalled string `json:"disk_stalled,omitempty"`
 	// Doubt says why an equal digest on any other node does not prove that it shows the same records.
 	Doubt Doubt `json:"doubt,omitempty"`
 	// Doubted counts the agreeing peers that may nevertheless show other records.

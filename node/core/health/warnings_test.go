@@ -67,6 +67,7 @@ func TestWarnings(t *testing.T) {
 		{func(s *health.Status) { s.Missing, s.MissingFrom, s.Stalled = 2, bob.PeerID(), true }, "behind", "2 entries that Oak Party reported before disconnecting"},
 		{func(s *health.Status) { s.Syncing = &p2p.Progress{Peer: bob.PeerID(), Done: 1, Total: 1001} }, "behind", "1000 entries still to be fetched, from Oak Party"},
 		{func(s *health.Status) { s.Backups = &health.Backups{Every: time.Hour} }, "", ""},
+		{func(s *health.Status) { s.DiskStalled = "waiting for 40s" }, "disk-stalled", "waiting for 40s"},
 		{func(s *health.Status) { s.Backups = &health.Backups{Every: time.Hour, Error: "no disk"} }, "backup-failed", "no disk"},
 		{func(s *health.Status) {
 			s.Backups = &health.Backups{Every: time.Hour, Last: &health.BackedUp{Time: now.Add(-3 * time.Hour)}}

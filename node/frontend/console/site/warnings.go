@@ -30,6 +30,7 @@ var plainTexts = map[string]string{
 	"certificate-expired": "overview.trouble.voting-page",
 	"disk":                "overview.trouble.writing",
 	"disk-full":           "overview.trouble.writing",
+	"disk-stalled":        "overview.trouble.writing",
 	"not-writing":         "overview.trouble.writing",
 	"changing-parties":    "overview.trouble.writing",
 	"mail-paused":         "overview.trouble.email",
