@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"testing"
@@ -134,6 +135,56 @@ func TestNewKeyStartsScheduledBackup(t *testing.T) {
 	wantWarning(t, r, health.BackupOutdated, true)
 	must(t, r.backups.SaveNewKeys(t.Context()))
 	wantWarning(t, r, health.BackupOutdated, false)
+}
+
+func TestOnlyTheNodeEndsTheWarningOfItsFailedBackup(t *testing.T) {
+	t.Parallel()
+	b := newBackupRig(t)
+	b.Copied = new(true) // the test has only one disk
+	b.Dir = filepath.Join(b.Dir, "backups")
+	n, err := OpenForReading(t.Context(), Options{Data: b.Data})
+	must(t, err)
+	defer func() { must(t, n.Close()) }()
+
+	ready := make(chan struct{})
+	close(ready)
+	restart := func() *recovery.Scheduler {
+		return &recovery.Scheduler{
+			Options: b.BackupOptions,
+			Every:   time.Hour,
+			Reader:  n.Reader,
+			Ready:   ready,
+			Log:     slog.New(slog.DiscardHandler),
+		}
+	}
+	expect := func(when string, s *recovery.Scheduler, failed bool) {
+		t.Helper()
+		_, warnings := s.Check()
+		if w := health.BackupWarning(warnings); (w != nil && w.Reason == health.BackupFailed) != failed {
+			t.Errorf("%s: the warnings are %+v", when, warnings)
+		}
+	}
+
+	must(t, os.WriteFile(b.Dir, nil, 0o600))
+	node := restart()
+	if _, err := node.BackUp(t.Context(), backup.Options{}); err == nil {
+		t.Fatal("a backup into a plain file succeeded")
+	}
+
+	must(t, os.Remove(b.Dir))
+	_, err = recovery.Backup(t.Context(), n.Reader, b.BackupOptions)
+	must(t, err)
+	expect("after a command's backup", node, true)
+	expect("after a restart", restart(), true)
+
+	turnedOff := restart()
+	turnedOff.Every = 0
+	expect("without automatic backups", turnedOff, false)
+
+	_, err = node.BackUp(t.Context(), backup.Options{})
+	must(t, err)
+	expect("after the node's backup", node, false)
+	expect("after another restart", restart(), false)
 }
 
 func TestUnannouncedGapSurvivesAnotherRestore(t *testing.T) {

@@ -142,10 +142,13 @@ func (m *machine) backupHolds() answer {
 	relied, _ := health.LastBackup(m.data) // doctor warns if there is none
 	w.eventually("the backup restores all that it was given", w.checkBackup)
 	current := w.saved.signer == m.identify() && relied != nil && !w.saved.time.Before(relied.Time)
+	log, _ := health.ReadBackupLog(m.data) // doctor warns if it is damaged
 
 	switch {
 	case !current:
 		return no
+	case log.NodeFailure != nil: // doctor warns until the node has made a backup itself
+		return notKnown
 	case w.justBackedUp && otherFileSystem() != "":
 		return yes
 	}

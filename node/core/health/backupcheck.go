@@ -125,6 +125,10 @@ func (w *warnings) checkBackups(b *Backups) {
 	}
 	switch {
 	case b == nil:
+	case b.Error != "" && b.ByNode:
+		w.warn(BackupFailed, "fix that. The warning ends once the node itself has made a backup, which it tries again "+
+			"by itself and after a restart. To have a backup meanwhile, make one by hand",
+			"the last backup failed: %s", b.Error).try(problem.BackUp)
 	case b.Error != "":
 		w.warn(BackupFailed, "fix that, then back up again", "the last backup failed: %s", b.Error).try(problem.BackUp)
 	case b.Last == nil:

@@ -42,6 +42,7 @@ type BackupOptions struct {
 	backup.Options
 
 	download    bool                                                    // the directory is temporary, and so is not remembered
+	byNode      bool                                                    // the running node backs up to its configured directory
 	checkpoints func(context.Context, string) (*backup.Snapshot, error) // see ReadCheckpoints
 	unopened    backup.UnopenedLedger                                   // see BackupWithoutLedger
 }
@@ -294,6 +295,7 @@ func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
 		log = &health.BackupLog{
 			BackedUp:     health.BackedUp{Time: r.Time, Dir: dir, Secrets: r.Secrets()},
 			Destinations: log.Destinations,
+			NodeFailure:  log.NodeFailure,
 			Contents:     d.Contents,
 		}
 		if !o.download {
@@ -303,5 +305,12 @@ func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
 		}
 	}
 	log.Error = d.Error
+
+	switch {
+	case o.byNode && err == nil:
+		log.NodeFailure = nil
+	case o.byNode:
+		log.NodeFailure = &health.BackupFailure{Dir: dir, Error: d.Error}
+	}
 	return log.Write(o.Data)
 }

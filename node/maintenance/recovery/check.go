@@ -72,6 +72,15 @@ func (o *BackupOptions) configured(log *health.BackupLog) *health.Destination {
 	return log.Destination(dir)
 }
 
+// nodeFailure returns why the node's last own backup to the configured directory failed, or "".
+func (o *BackupOptions) nodeFailure(log *health.BackupLog) string {
+	dir, err := filepath.Abs(o.Dir)
+	if err != nil || log.NodeFailure == nil || log.NodeFailure.Dir != dir {
+		return ""
+	}
+	return log.NodeFailure.Error
+}
+
 // check gathers the facts about the last backup of a running or stopped node.
 func (o *BackupOptions) check(reader *records.Reader, every time.Duration, probe *backupProbe) *health.BackupCheck {
 	log, err := health.ReadBackupLog(o.Data)
@@ -89,6 +98,10 @@ func (o *BackupOptions) check(reader *records.Reader, every time.Duration, probe
 	} else if configured != nil {
 		// A successful backup elsewhere must not hide a failure in the configured directory.
 		c.Status.Error = cmp.Or(configured.Error, log.Error)
+	}
+	if failure := o.nodeFailure(log); failure != "" && c.Status.Every > 0 {
+		c.Status.Error = failure
+		c.Status.ByNode = true
 	}
 
 	g := reader.Genesis()

@@ -43,6 +43,10 @@ func (s *Scheduler) Start(c *chores.Runner) {
 // future, or if the parties have changed since.
 func (s *Scheduler) last() time.Time {
 	log, _ := health.ReadBackupLog(s.Options.Data) // Check reports damage
+	if s.Options.nodeFailure(log) != "" {
+		return time.Time{}
+	}
+
 	d := s.Options.configured(log)
 	if d != nil && d.Error == "" && d.Network == s.Reader.Genesis().Network() && d.Time.Before(time.Now()) {
 		return d.Time
@@ -86,6 +90,7 @@ func (s *Scheduler) BackUp(ctx context.Context, how backup.Options) (*backup.Res
 	o, began := s.Options, time.Now()
 	log, err := health.ReadBackupLog(o.Data)
 	o.Expected = err != nil || s.Options.configured(log) != nil
+	o.byNode = true
 	o.AcceptLoss = how.AcceptLoss
 	o.Purge = how.Purge
 	o.Progress = how.Progress
@@ -101,7 +106,7 @@ func (s *Scheduler) BackUp(ctx context.Context, how backup.Options) (*backup.Res
 		s.Log.Error("the backup failed", "dir", o.Dir, "error", err)
 	}
 	if result == nil {
-		if log, _ := health.ReadBackupLog(o.Data); log.Error == "" || s.Options.configured(log) == nil {
+		if log, _ := health.ReadBackupLog(o.Data); s.Options.nodeFailure(log) != problem.MessageOf(err) {
 			s.failed = err
 		}
 		return nil, err
@@ -157,6 +162,7 @@ func (s *Scheduler) Check() (*health.Backups, []health.Warning) {
 	s.mu.Lock()
 	if s.failed != nil {
 		c.Status.Error = problem.MessageOf(s.failed)
+		c.Status.ByNode = true
 	}
 	s.mu.Unlock()
 
