@@ -18,8 +18,8 @@ import (
 // saves of the count, so the restart has nearly the most entries to count again.
 const crashRecords = 24_000
 
-// aged measures the starts, the audit and a rebuild of a party with an old ledger, which begins with a finished
-// ballot. It must be a run's only measurement, because it leaves no node running.
+// aged measures the starts, the audit, a restore and a rebuild of a party with an old ledger, which begins with a
+// finished ballot. It must be a run's only measurement, because it leaves no node running.
 func (r *run) aged(p *pyvnode) error {
 	if err := holdBallot(p); err != nil {
 		return fmt.Errorf("hold a ballot: %w", err)
@@ -62,7 +62,10 @@ func (r *run) aged(p *pyvnode) error {
 	}
 	r.stop(0)
 
-	if err := r.timeCommand(p, "audit"); err != nil {
+	if err := r.timeCommand(p, nameOf(0), "audit"); err != nil {
+		return err
+	}
+	if err := r.timeRestore(p); err != nil {
 		return err
 	}
 
@@ -81,7 +84,18 @@ func (r *run) aged(p *pyvnode) error {
 	if err := loseManifest(); err != nil {
 		return err
 	}
-	return r.timeCommand(p, "rebuild", "--offline")
+	return r.timeCommand(p, nameOf(0), "rebuild", "--offline")
+}
+
+// timeRestore backs up the stopped node 0, and measures a restore into a new directory.
+func (r *run) timeRestore(p *pyvnode) error {
+	const backup, restored = "backup", "restored"
+	if _, err := p.at(0, "backup", backup); err != nil {
+		return err
+	}
+
+	err := r.timeCommand(p, restored, "restore", backup, "--no-secrets")
+	return errors.Join(err, os.RemoveAll(backup), os.RemoveAll(restored))
 }
 
 // loseManifest damages the ledger of node 0 without losing any entry.
@@ -122,15 +136,15 @@ func putMany(p *pyvnode, count int) error {
 	return err
 }
 
-// timeCommand reports the processor time and the peak memory of a command on the stopped node 0.
-func (r *run) timeCommand(p *pyvnode, name string, flags ...string) error {
+// timeCommand reports the processor time and the peak memory of a command on a stopped node's data directory.
+func (r *run) timeCommand(p *pyvnode, data, name string, flags ...string) error {
 	// A child inherits the peak memory of this process, unless that is reset; see proc_pid_clear_refs(5).
 	debug.FreeOSMemory()
 	if err := os.WriteFile("/proc/self/clear_refs", []byte("5"), 0); err != nil {
 		return err
 	}
 
-	cmd := exec.Command(p.program, append([]string{"--data", nameOf(0), name}, flags...)...)
+	cmd := exec.Command(p.program, append([]string{"--data", data, name}, flags...)...)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("%s: %w: %s", name, err, out)
 	}

@@ -205,6 +205,10 @@ auditor import all.entries
 starts_again 'imported'
 mv auditor moved && cp -R moved auditor
 starts_again 'another copy'
+cp -Rp auditor stick && find auditor -type f -exec rm {} + && cp -Rp stick/. auditor
+starts_again 'another copy'
+cp -Rp auditor/ledger tables && cp -Rp tables/. auditor/ledger # overwrites the files in place
+starts_again 'another copy'
 auditor backup saved && rm -r auditor && auditor restore saved && cp moved/identity.pem auditor
 starts_again 'restored'
 rm auditor/ledger/MANIFEST-* && auditor rebuild

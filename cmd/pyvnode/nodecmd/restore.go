@@ -276,7 +276,7 @@ func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.Rest
 	if err != nil {
 		return err
 	}
-	warnedOfShares := warnOfLostShares(ctx, a)
+	warnedOfShares := m.Entries <= maxEntriesToCount && warnOfLostShares(ctx, a)
 	data, whose := a.Config.Data(), "without its key"
 	report := cmp.Or(health.ReadRestoreState(data).RestoreReport, new(health.RestoreReport))
 	secrets := o.Unlock != nil && !m.Secrets().IsZero()
@@ -333,6 +333,11 @@ func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.Rest
 	}
 	return nil
 }
+
+// maxEntriesToCount is the size of the largest ledger for which a restore calls warnOfLostShares, whose
+// memory grows with the ledger. For a larger one, the restore's report says that key shares are lost,
+// and "doctor" names the ballots.
+const maxEntriesToCount = 200_000
 
 // warnOfLostShares names the secret ballots whose key shares a restored node lacks, and reports
 // whether it printed any.

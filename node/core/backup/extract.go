@@ -29,7 +29,20 @@ func (r *restorer) extractInto(ctx context.Context, dir string) (err error) {
 	if r.root, err = os.OpenRoot(dir); err != nil {
 		return err
 	}
-	return errors.Join(r.extractStores(ctx), r.root.Close())
+	if err := errors.Join(r.extractStores(ctx), r.root.Close()); err != nil {
+		return err
+	}
+	return syncDirs(dir)
+}
+
+// syncDirs makes the names of all files below root durable.
+func syncDirs(root string) error {
+	return filepath.WalkDir(root, func(dir string, e fs.DirEntry, err error) error {
+		if err != nil || !e.IsDir() {
+			return err
+		}
+		return durable.SyncDir(dir)
+	})
 }
 
 // extractStores verifies, decrypts and writes the stores. They are untrusted: anyone who knows a

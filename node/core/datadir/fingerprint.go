@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"log/slog"
@@ -65,19 +64,6 @@ func (id fileID) differs(other fileID) bool {
 	// A new file can reuse an inode, which only its time of creation reveals.
 	birthsKnown := id.Born != 0 && other.Born != 0
 	return birthsKnown && id.Born != other.Born
-}
-
-// LedgerDirID returns a text that differs between a data directory's ledger and any copy of it, on the file
-// systems that have stable IDs.
-func LedgerDirID(data string) string {
-	dir, err := os.Open(filepath.Join(data, store.LedgerDir))
-	if err != nil {
-		return ""
-	}
-	defer func() { _ = dir.Close() }()
-
-	id := fileIDOf(dir)
-	return fmt.Sprintf("%d-%d", id.Inode, id.Born)
 }
 
 // readFingerprint returns the fingerprint of a data directory, and reports whether the file is a

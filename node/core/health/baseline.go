@@ -19,7 +19,7 @@ func TrustedBaseline(data string, network ledger.Hash, auditor string, oldest ti
 		return last, errors.New("no check has done so since pyvnode was upgraded, " +
 			"or since this ledger was created, rebuilt, restored or imported into")
 	case last.Auditor != auditor:
-		return last, errors.New("the last full audit was by another release, or of another copy of this directory")
+		return last, errors.New("the last full audit was by another release")
 	case !isSince(last.Time, oldest):
 		return last, errors.New("the last full audit was on " + dateAndTime(last.Time))
 	}

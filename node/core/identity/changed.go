@@ -75,6 +75,27 @@ func RememberID(dir string, own ledger.Origin) error {
 	if was, _ := readID(dir); was == own || Changed(dir) != nil {
 		return nil
 	}
+	return writeID(dir, own)
+}
+
+// AcceptRestored records the key in [File] as the node's own, whichever key the node had before. Call it
+// only for a key that comes from a verified backup. It does nothing if there is no key.
+func AcceptRestored(dir string) error {
+	key, err := Read(dir)
+	if errors.Is(err, ErrMissing) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+
+	if err := writeID(dir, ledger.OriginOf(key)); err != nil {
+		return fmt.Errorf("record the ID of the restored key: %w", err)
+	}
+	return nil
+}
+
+func writeID(dir string, own ledger.Origin) error {
 	return durable.WriteFile(filepath.Join(dir, IDFile), []byte(own.String()+"\n"), 0o600)
 }
 

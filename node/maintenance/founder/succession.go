@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/electionapp"
 	"pyvnode/node/apps/books"
@@ -31,8 +30,6 @@ type Succession struct {
 	Unfinished []ballots.ListedBallot
 	// Losses describes all other work that ends with the old network.
 	Losses []string
-	// Unopened reports whether a ballot has yet to open.
-	Unopened bool
 	// Frozen lists the keys whose logs are frozen in this network or an earlier one.
 	Frozen []ledger.Origin
 }
@@ -57,12 +54,9 @@ func successionOf(ctx context.Context, r *records.Reader, e ballots.Reader) (*Su
 	return &Succession{
 		Old:         r.Genesis(),
 		Predecessor: ledger.Predecessor{Network: held.Network, Digest: held.Digest},
-		Unopened: slices.ContainsFunc(all, func(b ballots.ListedBallot) bool {
-			return b.Official && b.Phase == election.PhaseDefined && b.Ended.IsZero()
-		}),
-		Unfinished: electionapp.Uncounted(all),
-		Losses:     lossesOf(ctx, r, e),
-		Frozen:     records.FrozenKeys(ctx, r),
+		Unfinished:  electionapp.Uncounted(all),
+		Losses:      lossesOf(ctx, r, e),
+		Frozen:      records.FrozenKeys(ctx, r),
 	}, nil
 }
 

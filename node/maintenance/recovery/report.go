@@ -3,6 +3,7 @@ package recovery
 import (
 	"cmp"
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/trustee"
@@ -20,7 +20,6 @@ import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/maintenance/founder"
 	"pyvnode/node/maintenance/stores"
 )
 
@@ -108,16 +107,26 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 // unfinishedBallots returns the quoted titles of the open ballots in a restored data directory. voting
 // also covers those that have not opened, because cards are handed out before that.
 func (o *RestoreOptions) unfinishedBallots(ctx context.Context, dir string) (titles []string, voting bool, err error) {
-	s, err := founder.ReadSuccession(ctx, datadir.Options{Data: dir, Logger: o.Logger})
+	l, err := datadir.OpenForReading(ctx, datadir.Options{Data: dir, Logger: o.Logger})
 	if err != nil {
 		return nil, false, err
 	}
-	for _, b := range s.Unfinished {
-		if b.Ended == (ledger.Hash{}) {
+	defer func() { err = errors.Join(err, l.Close()) }()
+
+	outlines, err := ballots.Outlines(ctx, l.Store())
+	if err != nil {
+		return nil, false, err
+	}
+	for _, b := range outlines {
+		if b.Finished() {
+			continue
+		}
+		voting = true
+		if b.Opened {
 			titles = append(titles, strconv.Quote(b.Title))
 		}
 	}
-	return titles, s.Unopened || len(titles) > 0, nil
+	return titles, voting, nil
 }
 
 // lostRecords says which records a restore may have lost, and names the unfinished ballots.

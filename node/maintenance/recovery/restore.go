@@ -59,6 +59,9 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 		if err := checkRestoredKey(dir, from, r.Origin); err != nil {
 			return err
 		}
+		if err := identity.AcceptRestored(dir); err != nil {
+			return err
+		}
 		if err := restoreBackupLog(dir, from, r.Manifest); err != nil {
 			return err
 		}
@@ -238,6 +241,8 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 		r.Warnings = append(r.Warnings, fmt.Sprintf("the replaced copy is now %s: delete it once all is well", aside))
 	}
 	switch name {
+	case identity.File:
+		err = identity.AcceptRestored(o.Data)
 	case vault.Dir:
 		err = finishVaultRepair(o.Data, aside, r)
 	case path.Join(vault.Dir, vault.Sealed):
