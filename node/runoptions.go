@@ -72,6 +72,9 @@ type RunOptions struct {
 	// instead of failing.
 	Patience time.Duration
 
+	// UnreachableConfig is [settings.Config.Unreachable], of which the node warns.
+	UnreachableConfig error
+
 	// Disposable means that the node will be deleted soon, so it does not warn that it has no backup.
 	Disposable bool
 
@@ -111,6 +114,7 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 			DHT:      c.Bool(settings.DHT),
 		},
 	}
+	o.UnreachableConfig = c.Unreachable
 	if c.Explicit(settings.Confirmations) { // otherwise a restored node waits for all parties
 		o.Network.Confirmations = c.Int(settings.Confirmations)
 	}

@@ -37,7 +37,13 @@ func (r *Running) Status() health.Status {
 	if !r.o.Disposable {
 		backups, more = r.backups.Check()
 	}
-	more = slices.Concat(more, r.mail.Warnings(), r.stores.Warnings(r.o.Data), r.unconfirmed.Warnings())
+	more = slices.Concat(
+		more,
+		r.mail.Warnings(),
+		r.stores.Warnings(r.o.Data),
+		r.unconfirmed.Warnings(),
+		health.ConfigWarnings(r.o.UnreachableConfig),
+	)
 	s.Warnings = r.core.Warnings(&s, more...)
 	// The backups are added only now, or the call above would repeat a part of their check.
 	s.Backups = backups
@@ -81,6 +87,7 @@ func StoppedWarnings(ctx context.Context, c *settings.Config, o Options) []healt
 		health.DamageWarnings(health.NewAudits(o.Data)),
 		health.SeenDamageWarnings(o.Data),
 		health.SuspendedWarnings(o.Data),
+		health.ConfigWarnings(c.Unreachable),
 		personalVoteWarnings(ctx, c, o),
 	)
 	if free, _, err := durable.Disk(filepath.Join(o.Data, store.LedgerDir)); err == nil {

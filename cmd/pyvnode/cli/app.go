@@ -21,6 +21,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/store"
 	"pyvnode/node"
+	"pyvnode/node/base/sandbox"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/frontend/localapi"
@@ -116,7 +117,8 @@ func (a *App) LoadConfig(cmd *cobra.Command) (*settings.Config, error) {
 
 // logHandler returns a handler that logs to standard error, in the same format as errors.
 func (a *App) logHandler() slog.Handler {
-	w, all := terminal.PrintableWriter(a.Stderr), &slog.HandlerOptions{Level: slog.LevelDebug}
+	w := terminal.PrintableWriter(a.Stderr)
+	all := &slog.HandlerOptions{Level: slog.LevelDebug, ReplaceAttr: blameSandbox}
 	form := func(w io.Writer) slog.Handler {
 		if a.JSON() {
 			return slog.NewJSONHandler(w, all)
@@ -127,6 +129,14 @@ func (a *App) logHandler() slog.Handler {
 		return terminal.JournalHandler(w, form)
 	}
 	return form(w)
+}
+
+// blameSandbox adds the explanation to a logged error that the service's sandbox has caused.
+func blameSandbox(_ []string, attr slog.Attr) slog.Attr {
+	if err, ok := attr.Value.Any().(error); ok {
+		return slog.Any(attr.Key, sandbox.Annotate(err))
+	}
+	return attr
 }
 
 // RequireData returns an error if there is no data directory. The methods that open the ledger or the

@@ -5,6 +5,7 @@ import (
 	"unicode"
 
 	"pyvnode/node/base/problem"
+	"pyvnode/node/maintenance/service"
 )
 
 // commands maps each task to its command line. Upper-case words are placeholders for the task's
@@ -162,6 +163,10 @@ func CommandOf(do *problem.ToDo) string {
 	if do.Task == problem.GiveOption {
 		return FlagOf(do.On[0], do.On[1:]...)
 	}
+	if do.Task == problem.RunNode && len(do.On) > 0 && service.Owns(do.On[0]) {
+		return "systemctl start pyvnode"
+	}
+
 	words, on := strings.Fields("pyvnode "+commands[do.Task]), do.On
 	for i, word := range words {
 		if len(on) == 0 || strings.Trim(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" {

@@ -21,6 +21,22 @@ type joinFlags struct {
 	peers []string
 }
 
+// setArguments sorts the command's arguments into the file and the peers.
+func (j *joinFlags) setArguments(cmd *cobra.Command, args []string) error {
+	j.peers = args
+	switch {
+	case j.from == "" && len(args) == 0:
+		return terminal.UsageError("a peer list, a genesis document or --from is required", terminal.HelpHint(cmd))
+	case j.from == "":
+		j.file = args[0]
+		j.peers = args[1:]
+	case settings.IsPeerList(j.from):
+		j.file = j.from
+		j.from = ""
+	}
+	return nil
+}
+
 // joinNetwork creates a data directory for an existing network.
 func joinNetwork(a *cli.App, cmd *cobra.Command, j joinFlags) error {
 	if _, err := settings.ParsePeers([]string{j.file}); err == nil {
@@ -101,25 +117,24 @@ works too. Without an ID, --trust-peer accepts the network that the peers report
 a terminal.
 
 A directory that was initialised but never written to leaves its old network and keeps its key. If the new network
-succeeds the old one, the old ledger is moved to earlier/; on a terminal the command asks first.`,
+succeeds the old one, the old ledger is moved to earlier/; on a terminal the command asks first.
+
+If a new node fails to join, "pyvnode run" keeps trying, and creates no network of its own. To give up, run
+"pyvnode init" or "pyvnode network create".`,
 		Example: `  pyvnode network join bootstrap.json
   pyvnode network join genesis.json /ip4/192.0.2.1/tcp/4711/p2p/12D3KooW...
   pyvnode network join --from /ip4/192.0.2.1/tcp/4711/p2p/12D3KooW... --network dcd60b6d335c759f...`,
 		Args:    cobra.ArbitraryArgs,
 		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			j.peers = args
-			switch {
-			case j.from == "" && len(args) == 0:
-				return terminal.UsageError("a peer list, a genesis document or --from is required", terminal.HelpHint(cmd))
-			case j.from == "":
-				j.file = args[0]
-				j.peers = args[1:]
-			case settings.IsPeerList(j.from):
-				j.file = j.from
-				j.from = ""
+			err := j.setArguments(cmd, args)
+			if err == nil {
+				err = joinNetwork(a, cmd, j)
 			}
-			return joinNetwork(a, cmd, j)
+			if err != nil {
+				keepFailedJoin(cmd.Context(), a, j, err)
+			}
+			return err
 		},
 	}
 	cmd.Flags().StringVar(&j.from, "from", "", "address of a node that sends the genesis document, or a peer list")

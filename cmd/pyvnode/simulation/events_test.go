@@ -113,6 +113,7 @@ var events = []event{
 	{"go-private", 1, everyone | upgraded, (*world).goPrivate, nil},
 	{"observer", 1, everyone | upgraded, (*world).toggleObserver, nil},
 	{"auditor", 2, everyone | upgraded, (*world).appointAuditor, [][]string{{"timer", "node"}}},
+	{"join-late", 0, everyone | upgraded, (*world).joinLate, nil},
 	{"hang", 0, everyone | upgraded, (*world).hang, nil},
 	{"furnish", 0, everyone | upgraded, (*world).furnish, [][]string{{"1", "3"}}},
 	{"many", 0, running, (*world).writeMany, [][]string{{"600"}}},

@@ -31,6 +31,7 @@ var soakSequences = map[string]string{
 	"missing disk":    "unplug rotate-key next-day replug next-day blind-backup",
 	"late backup":     "unschedule rotate-key backup-during:gift revive-card",
 	"fork":            "restore-behind:0 restore-partner:0 auditor:timer fork",
+	"failed join":     "add-party join-late gift rotate-key join-late",
 	"copies":          "roll-back:0 clone:0",
 	"rebuild":         "observer vote relocate add-party add-party vote rebuild:0:*.log",
 	"lost ledgers":    "gift rotate-key observer vote rebuild-from-backup vote",

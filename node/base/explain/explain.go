@@ -18,6 +18,7 @@ import (
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/sandbox"
 	"pyvnode/node/base/settings"
 	"pyvnode/p2p"
 )
@@ -28,6 +29,17 @@ func Error(err error) *problem.Problem {
 	if errors.As(err, &p) {
 		return p
 	}
+
+	p = classify(err)
+	if cause := sandbox.Cause(err); cause != "" { // the usual advice about the file would mislead
+		p.Hint = cause
+		p.ToDo = nil
+	}
+	return p
+}
+
+// classify returns a new problem for an error that is not one itself.
+func classify(err error) *problem.Problem {
 	for _, explain := range []func(error) *problem.Problem{
 		explainItself, explainReceipts, explainInput, explainNode, explainAccounts, explainRunning, explainRegistered, explainStore, explainSystem,
 	} {

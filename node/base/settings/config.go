@@ -44,7 +44,11 @@ const (
 
 // Config holds a value for every setting.
 type Config struct {
-	File   string // the configuration file that was read; empty when there is none
+	File string // the configuration file that was read; empty when there is none
+	// Unreachable says why a configuration file that may exist was not read. It names the file, and is
+	// usually nil.
+	Unreachable error
+
 	values []Value
 	noData error // set if there is no data directory
 

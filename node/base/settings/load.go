@@ -161,7 +161,10 @@ func (c *Config) findFile(src Sources, fromEnv string) error {
 	}
 	raw, err := durable.ReadFile(file, MaxFile)
 	switch {
-	case errors.Is(err, fs.ErrNotExist) && !named, !named && inaccessible(file):
+	case !named && (inaccessible(file) || isBrokenLink(file)):
+		c.Unreachable = unreachable(file, err)
+		return nil
+	case !named && errors.Is(err, fs.ErrNotExist):
 		return nil
 	case errors.Is(err, fs.ErrNotExist):
 		return &Error{Where: "config file " + file, Detail: "does not exist", Hint: hint}
@@ -177,6 +180,23 @@ func (c *Config) findFile(src Sources, fromEnv string) error {
 func inaccessible(file string) bool {
 	_, err := os.Lstat(file)
 	return errors.Is(err, fs.ErrPermission)
+}
+
+// isBrokenLink reports whether a file, or its directory, is a symbolic link whose target is missing.
+func isBrokenLink(file string) bool {
+	return slices.ContainsFunc([]string{file, filepath.Dir(file)}, func(path string) bool {
+		_, linkErr := os.Lstat(path)
+		_, targetErr := os.Stat(path)
+		return linkErr == nil && errors.Is(targetErr, fs.ErrNotExist)
+	})
+}
+
+// unreachable returns the value of [Config.Unreachable] for a file that failed to open with err.
+func unreachable(file string, err error) error {
+	if errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s: a link leads to a file that does not exist", file)
+	}
+	return fmt.Errorf("%s: %w", file, fs.ErrPermission)
 }
 
 // parse reads a configuration file: one JSON object of settings.

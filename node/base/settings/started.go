@@ -70,7 +70,9 @@ func (c *Config) addStarted(home string) error {
 	if s.Config != "" && s.Config != c.File {
 		raw, err := durable.ReadFile(s.Config, MaxFile)
 		switch {
-		case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrPermission):
+		case errors.Is(err, fs.ErrNotExist):
+		case errors.Is(err, fs.ErrPermission):
+			c.Unreachable = unreachable(s.Config, err)
 		case err != nil:
 			return err
 		default:

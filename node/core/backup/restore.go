@@ -30,6 +30,8 @@ type RestoreOptions struct {
 	// those that have none. The result's warnings name both.
 	Salvage  bool
 	Describe Describe
+	// Harmless lists files that do not keep a data directory from counting as empty.
+	Harmless []string
 	Ledger   store.DirOptions
 	// Finish, if not nil, is called by [Restore] and [Repair] with the staging directory before its
 	// content is moved into place.
@@ -137,8 +139,10 @@ func Restore(ctx context.Context, from, data string, o RestoreOptions) (*Result,
 	if err != nil {
 		return nil, err
 	}
-	// A newly formatted disk has this directory, and still counts as empty.
-	there = slices.DeleteFunc(there, func(e fs.DirEntry) bool { return e.Name() == "lost+found" })
+	there = slices.DeleteFunc(there, func(e fs.DirEntry) bool {
+		// A newly formatted disk has lost+found.
+		return e.Name() == "lost+found" || slices.Contains(o.Harmless, e.Name())
+	})
 	if len(there) > 0 {
 		return nil, &problem.Problem{Reason: "not-empty", Message: fmt.Sprintf("%s is not empty, and was left as it is: there is %s", data, there[0].Name()),
 			Hint: "restore into a new directory", ToDo: problem.Do(problem.GiveOption, "data")}

@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
@@ -66,7 +67,10 @@ func (d Dir) Join(ctx context.Context, g *ledger.Genesis, peers ...string) (ledg
 
 func (d Dir) initialise(ctx context.Context, doc *ledger.GenesisDoc, genesis func(ledger.Origin) (*ledger.Genesis, error)) (*ledger.Genesis, ledger.Origin, error) {
 	var own ledger.Origin
-	if err := errors.Join(d.discardProvisional(ctx), d.setAside(doc)); err != nil {
+	if err := d.discardProvisional(ctx); err != nil {
+		return nil, own, err
+	}
+	if err := d.setAside(doc); err != nil {
 		return nil, own, err
 	}
 	if err := store.CheckVacant(ctx, d.Path); err != nil {
@@ -89,7 +93,7 @@ func (d Dir) initialise(ctx context.Context, doc *ledger.GenesisDoc, genesis fun
 	if err := store.CreateDir(ctx, d.Path, g); err != nil {
 		return nil, own, err
 	}
-	return g, own, nil
+	return g, own, d.forgetPendingJoin()
 }
 
 // Unused reports whether a data directory has a network that it can leave without loss: nothing was
@@ -169,7 +173,8 @@ func (d Dir) discardProvisional(ctx context.Context) error {
 	}
 	unlock, err := durable.LockDir(filepath.Join(d.Path, store.LedgerDir), false)
 	if err != nil {
-		return nil // a node is running in it
+		return problem.Refuse(problem.ClassFailure, "ledger-exists", "stop the node, and run this command again",
+			"a node runs on %s, in the network that it created at its first start", d.Path)
 	}
 	return errors.Join(d.discard(), unlock())
 }

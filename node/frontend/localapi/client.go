@@ -21,6 +21,7 @@ import (
 	"pyvnode/legacy/replicate"
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
@@ -45,6 +46,10 @@ func (e *NotRunningError) Explain() *problem.Problem {
 	if _, err := records.OwnGenesis(e.Data); errors.As(err, new(*records.NoLedgerError)) {
 		p.Hint = "there is no ledger either: name the node's directory (/var/lib/pyvnode for the service), or set up a new node"
 		p.ToDo = problem.Do(problem.OpenConsole)
+		if durable.Exists(filepath.Join(e.Data, datadir.PendingJoinFile)) {
+			p.Hint = "joining a network has failed. A node that was started keeps trying if it can, and logs why it fails; to try now"
+			p.ToDo = problem.Do(problem.JoinNetwork)
+		}
 	}
 	return p
 }

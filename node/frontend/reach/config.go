@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/node/base/sandbox"
 	"pyvnode/node/base/settings"
 	"pyvnode/p2p/tunnel"
 )
@@ -59,7 +60,7 @@ func ConfigOf(c *settings.Config) (Config, error) {
 	const maxRoots = 4 << 20 // bytes
 	raw, err := durable.ReadFile(file, maxRoots)
 	if err != nil {
-		return o, &settings.Error{Where: settings.ACMERoots, Detail: err.Error()}
+		return o, &settings.Error{Where: settings.ACMERoots, Detail: err.Error(), Hint: sandbox.Cause(err)}
 	}
 	if o.Roots, err = x509.SystemCertPool(); err != nil {
 		o.Roots = x509.NewCertPool()

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
@@ -10,6 +11,7 @@ import (
 	"sync"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/node/base/sandbox"
 	"pyvnode/node/base/settings"
 )
 
@@ -36,8 +38,15 @@ func LoadCertificate(cert, key string, log *slog.Logger) (func(*tls.ClientHelloI
 func readCertificate(cert, key string, log *slog.Logger) (*certificate, error) {
 	c := &certificate{cert: cert, key: key, log: log}
 	if err := c.read(); err != nil {
-		return nil, &settings.Error{Where: settings.WebCert + " and " + settings.WebKey, Detail: err.Error(),
-			Hint: "want PEM files: the certificate with those of its issuers after it, and its key"}
+		hint := "want PEM files: the certificate with those of its issuers after it, and its key"
+		if errors.Is(err, fs.ErrPermission) {
+			hint = "let the node's user read both files, and open the directories above them"
+		}
+		return nil, &settings.Error{
+			Where:  settings.WebCert + " and " + settings.WebKey,
+			Detail: err.Error(),
+			Hint:   cmp.Or(sandbox.Cause(err), hint),
+		}
 	}
 	return c, nil
 }

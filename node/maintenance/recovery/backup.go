@@ -17,6 +17,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/sandbox"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
@@ -229,6 +230,7 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	}
 
 	r, err := backup.Write(ctx, dir, of, o.Options)
+	err = sandbox.Annotate(err) // only the text is recorded, and another process shows it
 	if r == nil && ctx.Err() != nil {
 		return nil, err
 	}

@@ -28,12 +28,14 @@ const (
 	PackageDir = "/usr/lib/systemd/system"
 	// File is the name of the unit file.
 	File = "pyvnode.service"
+	// Data is the service's data directory.
+	Data = "/var/lib/pyvnode"
 )
 
 // The shell commands that complete an installation.
 const (
-	makeUser = `systemd-sysusers --inline 'u pyvnode - "pyvnode" /var/lib/pyvnode'`
-	makeData = "install -d -m 700 -o pyvnode -g pyvnode /var/lib/pyvnode"
+	makeUser = `systemd-sysusers --inline 'u pyvnode - "pyvnode" ` + Data + `'`
+	makeData = "install -d -m 700 -o pyvnode -g pyvnode " + Data
 	reload   = "systemctl daemon-reload"
 	enable   = "systemctl enable " + File
 	disable  = "systemctl disable --now " + File
@@ -95,6 +97,12 @@ func Uninstall(ctx context.Context, dir string) error {
 		return err
 	}
 	return sh(ctx, reload)
+}
+
+// Owns reports whether a data directory is that of an installed service.
+func Owns(data string) bool {
+	installed := durable.Exists(filepath.Join(Dir, File)) || durable.Exists(filepath.Join(PackageDir, File))
+	return installed && filepath.Clean(data) == Data
 }
 
 // Status describes the installed service.

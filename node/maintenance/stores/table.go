@@ -94,6 +94,10 @@ var storeTable = []Store{
 		Loss:     "any invitations that were open must be sent again",
 	},
 	{
+		Path: datadir.PendingJoinFile, Scope: ScopeNode, Backup: BackupNever,
+		Contents: "a failed `network join`, which `run` completes instead of creating a network",
+	},
+	{
 		Path: store.EarlierDir + "/*", Scope: ScopeNode, Backup: BackupNever, Dir: true,
 		Contents: "a data directory for each earlier network",
 	},

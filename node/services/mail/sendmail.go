@@ -2,12 +2,14 @@ package mail
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"os/exec"
 	"strings"
 	"time"
 
+	"pyvnode/node/base/sandbox"
 	"pyvnode/node/base/timerslack"
 )
 
@@ -47,7 +49,8 @@ func (path sendmail) send(ctx context.Context, from, _ string, message []byte, p
 	case exitTempFail:
 		return &failure{scope: unclear, reply: reply, temporary: true, mayHaveArrived: true} // some programs have queued it
 	}
-	f := mailboxFailure("mail-sendmail", "the sendmail command failed: "+err.Error(), "check the command, and the log of this computer's mail system")
+	hint := cmp.Or(sandbox.Cause(err), sandbox.SendmailCause(), "check the command, and the log of this computer's mail system")
+	f := mailboxFailure("mail-sendmail", "the sendmail command failed: "+err.Error(), hint)
 	f.mayHaveArrived = cmd.ProcessState != nil
 	return f
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/wneessen/go-mail/smtp"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/node/base/sandbox"
 )
 
 const (
@@ -190,7 +191,7 @@ func ehloName(hostname string, local net.IP) string {
 func readCAs(file string) (*x509.CertPool, error) {
 	pem, err := durable.ReadFile(file, maxCAFile)
 	if err != nil {
-		return nil, err
+		return nil, sandbox.Annotate(err)
 	}
 	pool, err := x509.SystemCertPool()
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/sandbox"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
@@ -70,8 +71,8 @@ var (
 		c.Detail = in.Dir
 		probe := filepath.Join(in.Dir, ".pyvnode-can-write")
 		if err := cmp.Or(os.WriteFile(probe, nil, 0o600), os.Remove(probe)); err != nil {
-			return problem.Refuse(problem.ClassUsage, "usage", "create the folder, and allow pyvnode to write there",
-				"this folder cannot be written to: %v", errors.Unwrap(err))
+			hint := cmp.Or(sandbox.Cause(err), "create the folder, and allow pyvnode to write there")
+			return problem.Refuse(problem.ClassUsage, "usage", hint, "this folder cannot be written to: %v", errors.Unwrap(err))
 		}
 		if err := health.ForgetDestination(data, filepath.Clean(in.Dir)); err != nil {
 			return err
