@@ -56,6 +56,10 @@ type Node struct {
 	audits    *health.Audits
 	apps      apps
 
+	// The sources of [Node.Holdings].
+	settled    *health.SettledFrontier
+	knownSizes *health.KnownSizes
+
 	tasks    *chores.Runner
 	listened []string      // the listen addresses given to libp2p
 	restarts chan struct{} // capacity 1
@@ -94,6 +98,8 @@ func (n *Node) openParts(ctx context.Context) (err error) {
 		return err
 	}
 	n.cleanUp()
+	n.settled = health.NewSettledFrontier(n.ledger.Store())
+	n.knownSizes = health.NewKnownSizes(n.ledger.Store())
 
 	// Set n.access and n.parties before joining the network, which consults both as soon as a peer
 	// connects.
@@ -191,6 +197,7 @@ func (n *Node) Start() {
 	n.parties.start()
 	n.tasks.Go(n.cosigning.Run)
 	n.tasks.Go(n.ledger.Keys.Run)
+	n.tasks.Go(n.settled.Run)
 	n.tasks.Go(n.storeSavedEntries)
 	n.tasks.Go(func(ctx context.Context) { n.access.watch(ctx, n.net, n.log) })
 	n.tasks.Go(func(ctx context.Context) { n.access.exchangeLapses(ctx, n.net, n.log) })

@@ -70,23 +70,6 @@ func (n *Node) Status() health.Status {
 	return s
 }
 
-// Holdings returns the node's view of its network, given its status.
-func (n *Node) Holdings(ctx context.Context, s *health.Status) *health.Holdings {
-	h := health.HoldingsOf(s, n.ledger.Store().Frontier(), n.net.Reports())
-	if n.originals != nil {
-		h.OriginalClients = new(n.originals.Connections())
-	}
-
-	newest, _, err := n.ledger.Newest(ctx, kindsShown) // a sample, with the newest record of each kind
-	if err != nil && ctx.Err() == nil {
-		n.log.Warn("cannot read the newest record", "error", err)
-	}
-	if len(newest) > 0 {
-		h.Newest = &health.NewestRecord{Origin: newest[0].Origin, Hops: newest[0].Hops, HopsKnown: newest[0].HopsKnown}
-	}
-	return h
-}
-
 // briefStatus returns the cheap parts of the status: the network, the confirmations and the disk.
 func (n *Node) briefStatus() health.Status {
 	held := n.ledger.Store()

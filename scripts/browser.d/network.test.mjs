@@ -28,7 +28,7 @@ async function takeReadmePicture(page) {
   const margin = 16;
 
   // Both are measured in one step, because a live update may replace them at any time.
-  const [top, bottom] = await page.evaluate(() => [".map", "#holdings"].map((part) => document.querySelector(part).getBoundingClientRect().toJSON()));
+  const [top, bottom] = await page.evaluate(() => ["section:has(> .map)", "#holdings"].map((part) => document.querySelector(part).getBoundingClientRect().toJSON()));
   const clip = { x: top.x - margin, y: top.y - margin, width: top.width + 2 * margin, height: bottom.y + bottom.height - top.y + 2 * margin };
   await page.screenshot({ path: path.join(process.env.PICTURES, "practice-network.png"), fullPage: true, clip });
 }
@@ -57,7 +57,9 @@ test("in the practice network, a stopped party falls behind and catches up", asy
 
   await stop();
   await writeAgain();
-  await row(page, "South").getByText("behind").first().waitFor();
+  await row(page, "South").getByText("1 behind").first().waitFor();
+  await row(page, "South").locator(".lag").first().waitFor(); // after ten seconds
+  assert.equal(await row(page, "East").locator(".lag").count(), 0);
 
   // A record from another party shows a hop count, in the picture and in the lists.
   const east = new Node(path.dirname(guide.peer_list), "East", "east");

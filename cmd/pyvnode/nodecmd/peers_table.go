@@ -23,15 +23,12 @@ func showHoldings(ctx context.Context, a *cli.App, c *localapi.Client) error {
 	return a.Buffered(func(w io.Writer) error { return printHoldings(w, h) })
 }
 
-// printHoldings prints the "I have / you have" table, with columns as wide as their contents.
+// printHoldings prints the "I have / you have" table, with columns as wide as their contents. If they
+// do not fit on the screen, it prints a list instead.
 func printHoldings(w io.Writer, h *health.Holdings) error {
 	heads := []string{"HELD BY"}
 	for _, log := range h.Logs {
-		name := cmp.Or(log.Name, log.Origin.Short())
-		if log.Others() {
-			name = "OTHER LOGS"
-		}
-		heads = append(heads, name)
+		heads = append(heads, logName(log))
 	}
 	heads = append(heads, "COMPARED (UTC)")
 
@@ -46,11 +43,49 @@ func printHoldings(w io.Writer, h *health.Holdings) error {
 			widths[i] = max(widths[i], terminal.ColumnsOf(terminal.Printable(cell)))
 		}
 	}
+	if !terminal.ColumnsFit(widths) {
+		return listHoldings(w, h)
+	}
 	return terminal.RowsOrNone(w, widths, heads, rows[1:])
 }
 
+// listHoldings prints a paragraph for each row of the table. This node's paragraph has all logs, and the
+// others have only those in which the party differs.
+func listHoldings(w io.Writer, h *health.Holdings) error {
+	for _, holder := range h.Holders {
+		var lines []string
+		for i, held := range holder.Held {
+			if holder.Own || held.RecordsBehind > 0 || held.Ahead > 0 {
+				lines = append(lines, logName(h.Logs[i])+": "+heldText(held))
+			}
+		}
+		if len(lines) == 0 && holder.Held != nil {
+			lines = []string{"has every record"}
+		}
+
+		if err := terminal.PrintLine(w, "%s (%s)", holderName(holder), comparedText(holder)); err != nil {
+			return err
+		}
+		for _, line := range lines {
+			if err := terminal.Indented(w, line); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func logName(log health.LogColumn) string {
+	if log.Others() {
+		return "OTHER LOGS"
+	}
+	return cmp.Or(log.Name, log.Origin.Short())
+}
+
+func holderName(h health.Holder) string { return cmp.Or(h.Name, h.Origin.Short()) }
+
 func holderCells(h health.Holder, logs int) []string {
-	cells := []string{cmp.Or(h.Name, h.Origin.Short())}
+	cells := []string{holderName(h)}
 	for i := range logs {
 		cell := "-"
 		if i < len(h.Held) {
@@ -58,24 +93,28 @@ func holderCells(h health.Holder, logs int) []string {
 		}
 		cells = append(cells, cell)
 	}
+	return append(cells, comparedText(h))
+}
 
+// comparedText says when a party last reported.
+func comparedText(h health.Holder) string {
 	switch {
 	case h.Own:
-		return append(cells, "this node")
+		return "this node"
 	case h.Reported.IsZero():
-		return append(cells, "not compared")
+		return "not compared"
 	case h.Doubt != "":
-		return append(cells, terminal.ShortUTC(h.Reported)+"; "+health.DescribeDoubt(h.Doubt))
+		return terminal.ShortUTC(h.Reported) + "; " + health.DescribeDoubt(h.Doubt)
 	}
-	return append(cells, terminal.ShortUTC(h.Reported))
+	return terminal.ShortUTC(h.Reported)
 }
 
 func heldText(h health.Held) string {
 	switch {
-	case h.Behind > 0:
-		return fmt.Sprintf("%d (-%d)", h.Entries, h.Behind)
+	case h.RecordsBehind > 0:
+		return fmt.Sprintf("%d (%d behind)", h.Entries, h.RecordsBehind)
 	case h.Ahead > 0:
-		return fmt.Sprintf("%d (+%d)", h.Entries, h.Ahead)
+		return fmt.Sprintf("%d (%d ahead)", h.Entries, h.Ahead)
 	}
 	return fmt.Sprint(h.Entries)
 }

@@ -106,6 +106,15 @@ func Columns(w io.Writer, widths []int, cells ...string) error {
 	return l.writeTo(w)
 }
 
+// ColumnsFit reports whether [Columns] prints cells of these widths on one line.
+func ColumnsFit(widths []int) bool {
+	total := columnGap * (len(widths) - 1)
+	for _, width := range widths {
+		total += width
+	}
+	return total <= Screen
+}
+
 // Indented prints a detail line below a row.
 func Indented(w io.Writer, text string) error {
 	var l layout

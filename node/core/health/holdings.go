@@ -1,11 +1,12 @@
 package health
 
 import (
+	"maps"
+	"slices"
 	"time"
 
-	"github.com/libp2p/go-libp2p/core/peer"
-
 	"pyvnode/ledger"
+	"pyvnode/node/base/problem"
 	"pyvnode/p2p"
 )
 
@@ -13,7 +14,7 @@ import (
 const maxLogColumns = 32
 
 // Holdings is a node's view of its network: the "I have / you have" table, and the other computers that
-// are connected. It is made from the messages that nodes exchange anyway.
+// are connected. It is made from the entries and messages that nodes exchange anyway.
 type Holdings struct {
 	Logs    []LogColumn   `json:"logs"`
 	Holders []Holder      `json:"holders"`          // this node, and then the other parties
@@ -48,14 +49,27 @@ type Holder struct {
 	Held []Held `json:"held,omitempty"`
 }
 
-// Held is how much of a log a party had.
+// Held is how much of a log a party has reported, written or cited.
 type Held struct {
 	// Entries counts the undisputed entries, including witness entries.
 	Entries uint64 `json:"entries"`
-	// Behind is the number of entries that this node has now, and the party lacked.
+	// Behind is the number of entries that this node has, and the party is not known to have.
 	Behind uint64 `json:"behind,omitempty"`
+	// RecordsBehind is the number of records among those entries.
+	RecordsBehind uint64 `json:"records_behind,omitempty"`
+	// Overdue means that this node has had one of those records for ten seconds or more.
+	Overdue bool `json:"overdue,omitempty"`
 	// Ahead is the number of entries that the party had, and this node lacks.
 	Ahead uint64 `json:"ahead,omitempty"`
+}
+
+// add sums up the cells of several logs.
+func (h *Held) add(other Held) {
+	h.Entries += other.Entries
+	h.Behind += other.Behind
+	h.RecordsBehind += other.RecordsBehind
+	h.Overdue = h.Overdue || other.Overdue
+	h.Ahead += other.Ahead
 }
 
 // NewestRecord says who wrote a node's newest record, and how far it has travelled.
@@ -65,20 +79,35 @@ type NewestRecord struct {
 	HopsKnown bool          `json:"hops_known"`
 }
 
-// HoldingsOf compares the parties' reports with own, the frontier of the node whose status is s. The
-// caller adds the newest record and the original clients.
-func HoldingsOf(s *Status, own ledger.Frontier, reports map[peer.ID]p2p.Report) *Holdings {
-	h := &Holdings{Logs: logColumns(s, own, reports), Observers: s.Peers, ObserversAgreeing: s.Agreeing}
+// OwnHoldings describes this node's ledger, for [HoldingsOf].
+type OwnHoldings struct {
+	Sizes   LogSizes
+	Settled LogSizes // see [SettledFrontier]
+	// Records returns the number of records among a log's first entries.
+	Records func(log ledger.Origin, entries uint64) uint64
+}
+
+// PartyHoldings describes another party's ledger, for [HoldingsOf].
+type PartyHoldings struct {
+	Reported time.Time
+	Sizes    LogSizes // see [KnownSizes]
+}
+
+// HoldingsOf compares the ledgers of the parties that have reported with that of the node whose status
+// is s. The caller adds the newest record and the original clients.
+func HoldingsOf(s *Status, own OwnHoldings, parties map[ledger.Origin]PartyHoldings) *Holdings {
+	logs := allLogs(own, parties)
+	h := &Holdings{Logs: logColumns(s, logs), Observers: s.Peers, ObserversAgreeing: s.Agreeing}
 	h.ObserversWithSameRecords = s.PeersWithSameRecords()
-	ownSizes := h.sizes(own)
 
 	for _, p := range s.Named {
 		holder := Holder{Party: p, Summary: p.summary(&s.Overview)}
 		if p.Own {
-			holder.Held = compareSizes(ownSizes, ownSizes)
-		} else if r, ok := reports[p.Origin.PeerID()]; ok {
-			holder.Reported = r.At.UTC()
-			holder.Held = compareSizes(h.sizes(r.Frontier), ownSizes)
+			holder.Held = h.cells(logs, own, own.Sizes)
+		} else if theirs, ok := parties[p.Origin]; ok {
+			holder.Reported = theirs.Reported.UTC()
+			holder.Held = h.cells(logs, own, theirs.Sizes)
+			holder.describeLag(s.Entries)
 		}
 		h.Holders = append(h.Holders, holder)
 
@@ -100,8 +129,22 @@ func HoldingsOf(s *Status, own ledger.Frontier, reports map[peer.ID]p2p.Report) 
 	return h
 }
 
-// logColumns returns a column for each party, and one for the remaining logs if anybody holds any.
-func logColumns(s *Status, own ledger.Frontier, reports map[peer.ID]p2p.Report) []LogColumn {
+// allLogs returns the logs of which this node or any party has entries.
+func allLogs(own OwnHoldings, parties map[ledger.Origin]PartyHoldings) []ledger.Origin {
+	all := LogSizes{}
+	maps.Copy(all, own.Sizes)
+	for _, theirs := range parties {
+		for log, size := range theirs.Sizes {
+			if size > 0 {
+				all[log] = size
+			}
+		}
+	}
+	return slices.Collect(maps.Keys(all))
+}
+
+// logColumns returns a column for each party, and one for the remaining logs if there are any.
+func logColumns(s *Status, logs []ledger.Origin) []LogColumn {
 	columns := []LogColumn{}
 	hasColumn := map[ledger.Origin]bool{}
 	for _, p := range s.Named {
@@ -112,47 +155,67 @@ func logColumns(s *Status, own ledger.Frontier, reports map[peer.ID]p2p.Report) 
 		}
 	}
 
-	frontiers := []ledger.Frontier{own}
-	for _, r := range reports {
-		frontiers = append(frontiers, r.Frontier)
-	}
-	for _, f := range frontiers {
-		for _, row := range f {
-			if !hasColumn[row.Origin] {
-				return append(columns, LogColumn{})
-			}
-		}
+	if slices.ContainsFunc(logs, func(log ledger.Origin) bool { return !hasColumn[log] }) {
+		columns = append(columns, LogColumn{})
 	}
 	return columns
 }
 
-// sizes returns the number of a frontier's entries in each column.
-func (h *Holdings) sizes(f ledger.Frontier) []uint64 {
-	var remaining uint64
-	for _, row := range f {
-		remaining += row.Size()
-	}
-
-	sizes := make([]uint64, len(h.Logs))
-	for i, column := range h.Logs {
-		if column.Others() {
-			// The column of the other logs is always the last one.
-			sizes[i] = remaining
-		} else if row, ok := f.Row(column.Origin); ok {
-			sizes[i] = row.Size()
-			remaining -= row.Size()
-		}
-	}
-	return sizes
-}
-
-func compareSizes(theirs, own []uint64) []Held {
-	cells := make([]Held, len(theirs))
-	for i, size := range theirs {
-		shared := min(size, own[i])
-		cells[i] = Held{Entries: size, Behind: own[i] - shared, Ahead: size - shared}
+// cells returns the row of a party that has the given sizes.
+func (h *Holdings) cells(logs []ledger.Origin, own OwnHoldings, theirs LogSizes) []Held {
+	cells := make([]Held, len(h.Logs))
+	for _, log := range logs {
+		column := slices.IndexFunc(h.Logs, func(c LogColumn) bool { return c.Origin == log || c.Others() })
+		cells[column].add(own.compare(log, theirs[log]))
 	}
 	return cells
+}
+
+// compare returns the cell of a party that has the given number of a log's entries.
+func (own OwnHoldings) compare(log ledger.Origin, theirs uint64) Held {
+	ours := own.Sizes[log]
+	if theirs >= ours {
+		return Held{Entries: theirs, Ahead: theirs - ours}
+	}
+
+	theirRecords := own.Records(log, theirs)
+	ourRecords := max(own.Records(log, ours), theirRecords) // a fork can shorten the log between the calls
+	settledRecords := own.Records(log, min(own.Settled[log], ours))
+	return Held{
+		Entries:       theirs,
+		Behind:        ours - theirs,
+		RecordsBehind: ourRecords - theirRecords,
+		Overdue:       settledRecords > theirRecords,
+	}
+}
+
+// describeLag makes the state of a connected party agree with its row. [Party.describe] compares only
+// digests, which differ whenever a record is on its way. ownEntries is the size of this node's ledger.
+func (h *Holder) describeLag(ownEntries uint64) {
+	digestDiffers := h.Peer != nil && h.Mood == Warn && h.Doubt == ""
+	if !digestDiffers {
+		return
+	}
+
+	var sum Held
+	for _, cell := range h.Held {
+		sum.add(cell)
+	}
+	sameSizes := h.Peer.Entries == ownEntries && sum.Behind == 0 && sum.Ahead == 0
+
+	switch {
+	case sameSizes: // the difference is real
+		return
+	case sum.RecordsBehind > 0:
+		h.Summary = problem.Plural(sum.RecordsBehind, "record", "records") + " behind"
+	default:
+		h.Summary = "has all records that are here"
+	}
+
+	h.State = h.Summary
+	if !sum.Overdue {
+		h.Mood = None
+	}
 }
 
 // summary returns the party's state without the dates that [AddComparisons] has added.

@@ -35,7 +35,7 @@ func TestEqualDigestsClaimSameRecordsOnlyWithoutDoubt(t *testing.T) {
 		AddComparisons(s, Comparisons{party.Origin: Comparison{}.With(ResultSame, time.Now())})
 
 		_, sentence := s.Sentence()
-		holdings := HoldingsOf(s, nil, nil)
+		holdings := HoldingsOf(s, OwnHoldings{}, nil)
 		for place, claimed := range map[string]bool{
 			"the peer list": peers[0].HasSameRecords(),
 			"the summary":   strings.Contains(sentence, "has the same records"),
