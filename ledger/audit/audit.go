@@ -159,6 +159,8 @@ func (f Finding) String() string {
 		return fmt.Sprintf("entry %d of %v (%s): %s: %s", f.Seq, f.Origin, f.Where, f.Reason, f.Detail)
 	case f.Origin != nil:
 		return fmt.Sprintf("entry %d of %v: %s: %s", f.Seq, f.Origin, f.Reason, f.Detail)
+	case f.Where == "":
+		return fmt.Sprintf("%s: %s", f.Reason, f.Detail)
 	}
 	return fmt.Sprintf("%s: %s: %s", f.Where, f.Reason, f.Detail)
 }

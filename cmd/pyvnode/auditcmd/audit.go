@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,6 +14,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/health"
@@ -145,7 +145,7 @@ func checkLedger(ctx context.Context, a *cli.App, path string, f auditFlags) (re
 		return nil, err
 	}
 
-	own := runs || filepath.Clean(path) == filepath.Clean(a.Config.Data())
+	own := runs || durable.SameFile(path, a.Config.Data())
 	if own && report.Incremental == nil {
 		if err := keepResult(path, report, began, runs || f.keepBaseline); err != nil {
 			a.Log.Warn("the result of this audit was not stored", "error", err)

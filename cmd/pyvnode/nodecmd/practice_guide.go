@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/durable"
 	"pyvnode/node"
 	"pyvnode/node/frontend/localapi"
 )
@@ -131,19 +132,10 @@ func programName() string {
 	if err != nil {
 		return name
 	}
-	if found, err := exec.LookPath(name); err == nil && isSameFile(found, self) {
+	if found, err := exec.LookPath(name); err == nil && durable.SameFile(found, self) {
 		return name
 	}
 	return self
-}
-
-func isSameFile(a, b string) bool {
-	first, err := os.Stat(a)
-	if err != nil {
-		return false
-	}
-	second, err := os.Stat(b)
-	return err == nil && os.SameFile(first, second)
 }
 
 func (g *practiceGuide) print(a *cli.App) error {

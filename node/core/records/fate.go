@@ -68,7 +68,11 @@ func (s *Summary) Add(o Summary) {
 
 // Err returns an error if any record was neither stored nor a duplicate.
 func (s Summary) Err() error {
-	const hint = "the output gives the reason for each line; the other records are stored"
+	hint := "the output gives the reason for each line"
+	if s.Bad() < s.Total() {
+		hint += "; the other records are stored"
+	}
+
 	total := problem.Plural(s.Total(), "record", "records")
 	switch {
 	case s.Refused > 0:
