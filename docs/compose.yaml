@@ -5,6 +5,8 @@ x-node: &node
   image: localhost/pyvnode:latest
   network_mode: host # the console answers only to its own machine
   restart: unless-stopped
+  healthcheck: # succeeds while the node answers
+    test: [CMD, pyvnode, status]
 
 services:
   office:
@@ -19,7 +21,7 @@ services:
     volumes: [north:/var/lib/pyvnode]
     environment:
       PYVNODE_LISTEN: /ip4/127.0.0.1/tcp/4712
-      PYVNODE_WEB_LISTEN: 127.0.0.1:4782
+      PYVNODE_WEB_LISTEN: 127.0.0.1:4785 # a "proxy:" address needs port 4782
       PYVNODE_LEGACY_LISTEN: "off"
   south:
     <<: *node
