@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -69,23 +70,6 @@ func (n *Node) Status() health.Status {
 	return s
 }
 
-// Holdings returns the node's view of its network, given its status.
-func (n *Node) Holdings(ctx context.Context, s *health.Status) *health.Holdings {
-	h := health.HoldingsOf(s, n.ledger.Store().Frontier(), n.net.Reports())
-	if n.originals != nil {
-		h.OriginalClients = new(n.originals.Connections())
-	}
-
-	newest, _, err := n.ledger.Newest(ctx, kindsShown) // a sample, with the newest record of each kind
-	if err != nil && ctx.Err() == nil {
-		n.log.Warn("cannot read the newest record", "error", err)
-	}
-	if len(newest) > 0 {
-		h.Newest = &health.NewestRecord{Origin: newest[0].Origin, Hops: newest[0].Hops, HopsKnown: newest[0].HopsKnown}
-	}
-	return h
-}
-
 // briefStatus returns the cheap parts of the status: the network, the confirmations and the disk.
 func (n *Node) briefStatus() health.Status {
 	held := n.ledger.Store()
@@ -93,6 +77,9 @@ func (n *Node) briefStatus() health.Status {
 	s.Vouched = n.vouched(s.Signing)
 	if err := held.Failure(); err != nil {
 		s.Stopped = err.Error()
+	}
+	if err := held.Stalled(); err != nil {
+		s.DiskStalled = err.Error()
 	}
 	return s
 }
@@ -146,11 +133,12 @@ func (n *Node) Warnings(s *health.Status, more ...health.Warning) []health.Warni
 	return all
 }
 
-// overview returns the node's network status. A store that rejects writes overrides the signing
-// state.
+// overview returns the node's network status. A store that rejects writes, or does not complete them,
+// overrides the signing state.
 func (n *Node) overview() p2p.Overview {
 	s := n.net.Overview()
-	if err := n.ledger.Store().Taking(); err != nil && s.Signing != p2p.SigningNever && s.Signing != p2p.SigningStopped {
+	held := n.ledger.Store()
+	if err := cmp.Or(held.Taking(), held.Stalled()); err != nil && s.Signing != p2p.SigningNever && s.Signing != p2p.SigningStopped {
 		s.Signing, s.SigningWhy = p2p.SigningWaiting, err.Error()
 		if errors.Is(err, store.ErrFailed) {
 			s.SigningWhy += "; " + restartHint

@@ -17,6 +17,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/sandbox"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
@@ -42,6 +43,7 @@ type BackupOptions struct {
 	backup.Options
 
 	download    bool                                                    // the directory is temporary, and so is not remembered
+	byNode      bool                                                    // the running node backs up to its configured directory
 	checkpoints func(context.Context, string) (*backup.Snapshot, error) // see ReadCheckpoints
 	unopened    backup.UnopenedLedger                                   // see BackupWithoutLedger
 }
@@ -228,6 +230,7 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	}
 
 	r, err := backup.Write(ctx, dir, of, o.Options)
+	err = sandbox.Annotate(err) // only the text is recorded, and another process shows it
 	if r == nil && ctx.Err() != nil {
 		return nil, err
 	}
@@ -294,6 +297,7 @@ func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
 		log = &health.BackupLog{
 			BackedUp:     health.BackedUp{Time: r.Time, Dir: dir, Secrets: r.Secrets()},
 			Destinations: log.Destinations,
+			NodeFailure:  log.NodeFailure,
 			Contents:     d.Contents,
 		}
 		if !o.download {
@@ -303,5 +307,12 @@ func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
 		}
 	}
 	log.Error = d.Error
+
+	switch {
+	case o.byNode && err == nil:
+		log.NodeFailure = nil
+	case o.byNode:
+		log.NodeFailure = &health.BackupFailure{Dir: dir, Error: d.Error}
+	}
 	return log.Write(o.Data)
 }

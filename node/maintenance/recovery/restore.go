@@ -45,6 +45,7 @@ func (o *RestoreOptions) backup() backup.RestoreOptions {
 		Generation: o.Generation,
 		Salvage:    o.Salvage,
 		Describe:   describeStore,
+		Harmless:   []string{datadir.PendingJoinFile},
 		Ledger:     datadir.StoreOptions(o.Options, store.Options{}),
 		Progress:   o.Progress,
 	}
@@ -57,6 +58,9 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 	opts := o.backup()
 	opts.Finish = func(dir string, r *backup.Result) error {
 		if err := checkRestoredKey(dir, from, r.Origin); err != nil {
+			return err
+		}
+		if err := identity.AcceptRestored(dir); err != nil {
 			return err
 		}
 		if err := restoreBackupLog(dir, from, r.Manifest); err != nil {
@@ -238,6 +242,8 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 		r.Warnings = append(r.Warnings, fmt.Sprintf("the replaced copy is now %s: delete it once all is well", aside))
 	}
 	switch name {
+	case identity.File:
+		err = identity.AcceptRestored(o.Data)
 	case vault.Dir:
 		err = finishVaultRepair(o.Data, aside, r)
 	case path.Join(vault.Dir, vault.Sealed):
