@@ -232,10 +232,18 @@ func parseLink(old *ledger.Genesis, raw []byte) (Link, error) {
 	}
 	var (
 		document string
-		texts    map[string]string
+		members  map[string]json.RawMessage // raw, so that only the last of a repeated member is decoded
 	)
-	if err := decodeObject(raw, map[string]any{"genesis": &document, "signatures": &texts}); err != nil {
+	if err := decodeObject(raw, map[string]any{"genesis": &document, "signatures": &members}); err != nil {
 		return Link{}, err
+	}
+	texts := map[string]string{}
+	for signer, value := range members {
+		var text string
+		if json.Unmarshal(value, &text) != nil {
+			return Link{}, errors.New("signatures is missing or has the wrong type")
+		}
+		texts[signer] = text
 	}
 	next, err := parseDocument(document)
 	if err != nil {

@@ -93,8 +93,9 @@ func parseSightings(raw []byte) ([]Sighting, error) {
 		return nil, fmt.Errorf("the sightings have more than %d bytes", MaxSightingsJSON)
 	}
 
-	// A struct would match member names in any case, which the other verifiers do not.
-	var objects []map[string]any
+	// A struct would match member names in any case, which the other verifiers do not. Values stay
+	// raw, so that only the last of a repeated member is decoded.
+	var objects []map[string]json.RawMessage
 	if err := json.Unmarshal(raw, &objects); err != nil {
 		return nil, errors.New("the sightings are not a list of JSON objects")
 	}
@@ -115,7 +116,7 @@ func parseSightings(raw []byte) ([]Sighting, error) {
 	return sightings, nil
 }
 
-func parseSighting(members map[string]any) (s Sighting, err error) {
+func parseSighting(members map[string]json.RawMessage) (s Sighting, err error) {
 	for name, value := range members {
 		switch name {
 		case "citing":
@@ -138,7 +139,7 @@ func parseSighting(members map[string]any) (s Sighting, err error) {
 }
 
 // parseLeaf parses a JSON value that holds header ‖ signature in base64.
-func parseLeaf(value any) (*ledger.Entry, error) {
+func parseLeaf(value json.RawMessage) (*ledger.Entry, error) {
 	leaf, err := parseBytes(value)
 	if err != nil {
 		return nil, err
@@ -151,9 +152,9 @@ func parseLeaf(value any) (*ledger.Entry, error) {
 }
 
 // parsePath parses a JSON value that holds a list of hashes in base64.
-func parsePath(value any) ([]ledger.Hash, error) {
-	list, ok := value.([]any)
-	if !ok || len(list) > MaxPath {
+func parsePath(value json.RawMessage) ([]ledger.Hash, error) {
+	var list []json.RawMessage
+	if json.Unmarshal(value, &list) != nil || list == nil || len(list) > MaxPath {
 		return nil, fmt.Errorf("not a list of at most %d hashes", MaxPath)
 	}
 
@@ -172,12 +173,12 @@ func parsePath(value any) ([]ledger.Hash, error) {
 }
 
 // parseBytes parses a JSON value that holds canonical base64.
-func parseBytes(value any) ([]byte, error) {
-	text, ok := value.(string)
-	if !ok {
+func parseBytes(value json.RawMessage) ([]byte, error) {
+	var text *string
+	if json.Unmarshal(value, &text) != nil || text == nil {
 		return nil, errors.New("not a string")
 	}
-	return decodeBase64(text)
+	return decodeBase64(*text)
 }
 
 // decodeBase64 decodes base64, and rejects every encoding but the canonical one.

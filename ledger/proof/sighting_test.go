@@ -2,7 +2,6 @@ package proof_test
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"reflect"
 	"strings"
@@ -63,15 +62,11 @@ func summarize(e *proof.Existence) *existence {
 
 // verifyFile verifies a receipt as text or JSON.
 func verifyFile(g *ledger.Genesis, text string) (*proof.Existence, error) {
-	var file struct {
-		Receipt string
-		Seen    json.RawMessage
+	file, err := proof.ParseReceiptFile([]byte(text))
+	if err != nil {
+		return nil, err
 	}
-	if json.Unmarshal([]byte(text), &file) != nil {
-		file.Receipt = text
-	}
-
-	proven, err := verify(g, []byte(file.Receipt))
+	proven, err := verify(g, file.Text)
 	if err != nil {
 		return nil, err
 	}

@@ -3,6 +3,7 @@ package proof_test
 import (
 	"encoding/base64"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -135,7 +136,7 @@ func makeSightingVectors(tb testing.TB) *sightingVectors {
 	b := newBid(tb, namedGenesis(tb, 3, 4), "alice", after(0))
 	return &sightingVectors{
 		Genesis: string(b.genesis.Bytes()),
-		Cases:   slices.Concat(b.sightingCases(), b.clockCases(), networkCases(tb), b.wrongCases(), b.malformedCases()),
+		Cases:   slices.Concat(b.sightingCases(), b.clockCases(), networkCases(tb), b.wrongCases(), b.malformedCases(), b.fileCases()),
 	}
 }
 
@@ -313,6 +314,36 @@ func (b *bid) wrongCases() []sightingVector {
 			Reason:  proof.ReasonQuorum,
 			Receipt: b.json(cosignedAfter(0, "alice", "carol"), "wrong"),
 		},
+	}
+}
+
+// fileCases returns files that JSON parsers tend to read differently.
+func (b *bid) fileCases() []sightingVector {
+	text := mustJSON(b.tb, b.text(late))
+	earlier := mustJSON(b.tb, b.text(cosignedAfter(0, "alice", "bob", "carol")))
+	sighting := mustJSON(b.tb, b.direct("bob", after(time.Second)))
+	withoutSightings := existed("2028-01-04 14:30:06 UTC", "alice bob carol", "")
+	withSighting := existed("2028-01-04 14:30:06 UTC", "alice bob carol", "carol dave", "bob 2027-01-04 14:30:07 UTC")
+	holds := func(name string, want *existence, format string, values ...any) sightingVector {
+		return sightingVector{Name: name, Existence: want, Receipt: fmt.Sprintf(format, values...)}
+	}
+	fails := func(name, format string, values ...any) sightingVector {
+		return sightingVector{Name: name, Reason: proof.ReasonForm, Receipt: fmt.Sprintf(format, values...)}
+	}
+
+	return []sightingVector{
+		holds("a second receipt in capitals", withoutSightings, `{"receipt":%s,"Receipt":%s}`, text, earlier),
+		holds("sightings in capitals", withoutSightings, `{"receipt":%s,"Seen":[%s]}`, text, sighting),
+		holds("a repeated receipt", withoutSightings, `{"receipt":%s,"receipt":1,"receipt":%s}`, earlier, text),
+		holds("repeated sightings", withoutSightings, `{"receipt":%s,"seen":[%s],"seen":null}`, text, sighting),
+		holds("a repeated member of a sighting", withSighting, `{"receipt":%s,"seen":[{"citing":1e999,%s]}`, text, sighting[1:]),
+		holds("a byte order mark before JSON", withoutSightings, "\ufeff\r\n{\"receipt\":%s}", text),
+		holds("a byte order mark before text", withoutSightings, "\ufeff%s", b.text(late)),
+		fails("two byte order marks", "\ufeff\ufeff{\"receipt\":%s}", text),
+		fails("only a receipt in capitals", `{"Receipt":%s}`, text),
+		fails("a repeated receipt that is null", `{"receipt":%s,"receipt":null}`, text),
+		fails("JSON that is cut off", `{"receipt":%s`, text),
+		fails("a value that is not JSON", `{"receipt":%s,"other":NaN}`, text),
 	}
 }
 

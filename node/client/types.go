@@ -135,7 +135,7 @@ type Receipt struct {
 	Text      string          `json:"receipt"`   // the record and its proof, as the text of a ledger receipt
 	Handovers json.RawMessage `json:"handovers"` // the first genesis document, and each signed change of parties
 
-	// Seen has the cosigners' first signed sightings of the record, if they were asked for. It is a
+	// Seen has the cosigners' signed sightings of the record, if they were asked for. It is a
 	// list of objects with citing, cited and path, in base64.
 	Seen json.RawMessage `json:"seen,omitempty"`
 }

@@ -24,9 +24,10 @@ func (c *Client) Receipt(ctx context.Context, ref string) (*Receipt, error) {
 	return c.receipt(ctx, ref, "")
 }
 
-// SeenReceipt is like [Client.Receipt], but the receipt also has each cosigner's first signed sighting
-// of the record. With those, [ExistedBy] gives about the time at which the record was stored, even if
-// the receipt is fetched years later.
+// SeenReceipt is like [Client.Receipt], but the receipt also has the cosigners' signed sightings of
+// the record. With those, [ExistedBy] usually gives about the time at which the record was stored,
+// even years later. In a private network, a sighting can be missing or late, but never early, so keep
+// an early receipt.
 func (c *Client) SeenReceipt(ctx context.Context, ref string) (*Receipt, error) {
 	r, err := c.receipt(ctx, ref, "?seen=true")
 	if err != nil {

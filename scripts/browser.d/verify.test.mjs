@@ -119,6 +119,25 @@ test("every receipt says by when its entry existed, and one in JSON shows its si
   await page.leave();
 });
 
+test("a JSON receipt may have a byte order mark, and a broken one is called broken", async () => {
+  const page = await reader();
+  const choose = async (text) => {
+    const chosen = { name: "bid.json", mimeType: "application/json", buffer: Buffer.from(text) };
+    await page.locator("input[type=file]").first().setInputFiles(chosen);
+    await until("the file is read", async () => (await page.locator("#receipt").inputValue()) === text.replace("\ufeff", ""));
+  };
+
+  await choose(`\ufeff${seenReceipt}`);
+  assert.equal(await page.judge(), "holds");
+  await choose(seenReceipt.slice(0, 500));
+  assert.equal(await page.judge(), "form");
+  assert.match(await page.said(), /cut off or damaged: it is not valid JSON/);
+  await choose(seenReceipt.replace('"receipt"', '"Receipt"'));
+  assert.equal(await page.judge(), "form");
+  assert.match(await page.said(), /has no receipt in it/);
+  await page.leave();
+});
+
 test("a sole party's receipt says that nobody else vouches for the time", async () => {
   const { cases } = JSON.parse(await readFile(path.join(path.dirname(process.env.RECEIPTS), "sightings.json"), "utf8"));
   const alone = cases.find(({ name }) => name === "nobody cosigns");

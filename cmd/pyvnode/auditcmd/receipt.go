@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 
 	"github.com/spf13/cobra"
 
@@ -43,8 +44,12 @@ writer is offline. If the writer left before it had collected the signatures, th
 writes the whole ledger, with which anyone can verify the record.
 
 A receipt also proves by when the record existed, using the times at which the cosigners signed. Those can be much later
-than the record. With --seen, the receipt adds each cosigner's first signed sighting of the record, and so proves the
-original day even if you fetch it years later. Such a receipt is JSON, as the HTTP API returns it.`,
+than the record. With --seen, the receipt adds each cosigner's earliest signed sighting of the record that the node finds,
+which usually proves the original day even years later. Such a receipt is JSON, as the HTTP API returns it. The command
+warns about each cosigner of which it finds no sighting.
+
+In a private network, a receipt must not reveal other records, so a sighting can be missing or late, but never early.
+If the time matters, fetch a receipt soon after the record is confirmed, and keep it.`,
 		Example: `  pyvnode receipt 37e108b0-e613-11f1-aa1b-02fc00000001 --output gift.receipt
   pyvnode verify gift.receipt
   pyvnode receipt 37e108b0-e613-11f1-aa1b-02fc00000001 --seen --output bid.json`,
@@ -58,7 +63,7 @@ original day even if you fetch it years later. Such a receipt is JSON, as the HT
 		},
 	}
 	cmd.Flags().StringVar(&kind, "kind", "", "look only among records of this kind")
-	cmd.Flags().BoolVar(&seen, "seen", false, "add each cosigner's first signed sighting of the record, and write JSON")
+	cmd.Flags().BoolVar(&seen, "seen", false, "add the cosigners' signed sightings of the record, and write JSON")
 	out.addFlags(cmd)
 	cmd.AddCommand(newReceiptRefreshCmd(a), newReceiptPageCmd(a))
 	return cmd
@@ -74,7 +79,8 @@ everything in the log that is confirmed by now. If the log now has another entry
 or a fork, the command writes nothing and exits with 5. Keep the old receipt: it proves the lost record.
 
 Newer signatures carry later times, so keep the old receipt in any case: it may prove that the record existed earlier.
-The sightings of a receipt from "pyvnode receipt --seen" are copied into the new one.`,
+The sightings of a receipt from "pyvnode receipt --seen" are copied into the new one, which is then JSON. A JSON receipt
+that --output replaces in place also stays JSON, so that it keeps its handovers. Any other receipt is written as text.`,
 		Example: `  pyvnode receipt refresh gift.receipt --output gift-2030.receipt`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -91,7 +97,12 @@ The sightings of a receipt from "pyvnode receipt --seen" are copied into the new
 				return err
 			}
 
-			req := receiptRequest{network: old.Network, ref: records.PinnedRef(old.Place), keptSightings: file.Seen}
+			req := receiptRequest{
+				network:       old.Network,
+				ref:           records.PinnedRef(old.Place),
+				keptSightings: file.Seen,
+				keepHandovers: file.Handovers != nil && out.replaces(args[0]),
+			}
 			err = makeReceipt(a, cmd, req, &out)
 			if errors.Is(err, store.ErrNotFound) {
 				return fmt.Errorf("the receipt is valid, but this node cannot renew it. Its history differs, or it has not synced yet: %w", err)
@@ -149,6 +160,16 @@ func (o *receiptOutput) addFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&o.print, "print", false, "write a page to print (HTML), with the record, a QR code to look it up, and the receipt")
 }
 
+// replaces reports whether the output file is the existing file at path.
+func (o *receiptOutput) replaces(path string) bool {
+	input, err := os.Stat(path)
+	if err != nil {
+		return false
+	}
+	output, err := os.Stat(o.file)
+	return err == nil && os.SameFile(input, output)
+}
+
 // receiptRequest says which receipt to make.
 type receiptRequest struct {
 	network ledger.Hash // in which the search starts; zero for the current one
@@ -157,6 +178,7 @@ type receiptRequest struct {
 
 	findSightings bool
 	keptSightings json.RawMessage // of the receipt that is being renewed
+	keepHandovers bool            // write JSON even without sightings
 }
 
 // makeReceipt asks the running node to collect the cosignatures, and writes the receipt.
@@ -186,19 +208,25 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 					return err
 				}
 			}
-			if seen != nil {
-				if receipt, err = withSightings(a, receipt, seen); err != nil {
+			isJSON := seen != nil || req.keepHandovers
+			if isJSON {
+				if receipt, err = asJSONReceipt(a, receipt, seen); err != nil {
 					return err
 				}
 			}
-			return out.write(ctx, a, c, receipt, seen != nil)
+			if req.findSightings {
+				for _, missing := range receipt.Existence.NotShown {
+					a.Talk("warning: found no sighting by %s, so the receipt may prove only a later time. Keep any earlier receipt", missing.Party)
+				}
+			}
+			return out.write(ctx, a, c, receipt, isJSON)
 		})
 	})
 }
 
-// withSightings verifies the sightings of a receipt. The result's Text is the JSON receipt that the
-// HTTP API returns, because the text form has no place for sightings.
-func withSightings(a *cli.App, receipt *records.Receipt, seen json.RawMessage) (*records.Receipt, error) {
+// asJSONReceipt verifies a receipt with its sightings, if any. The result's Text is the JSON receipt
+// that the HTTP API returns, because the text form has no place for sightings or handovers.
+func asJSONReceipt(a *cli.App, receipt *records.Receipt, seen json.RawMessage) (*records.Receipt, error) {
 	chain, err := a.ReadChain("")
 	if err != nil {
 		return nil, err
@@ -326,11 +354,11 @@ func readReceipt(a *cli.App, file string) (*client.Receipt, error) {
 			"check it in a browser, with the page that this writes: pyvnode receipt page --output verify.html")
 	}
 
-	var receipt client.Receipt
-	if json.Unmarshal(raw, &receipt) != nil || receipt.Text == "" {
-		receipt = client.Receipt{Text: string(raw[:min(len(raw), proof.MaxReceipt+1)])}
+	parts, err := proof.ParseReceiptFile(raw)
+	if err != nil {
+		return nil, err
 	}
-	return &receipt, nil
+	return &client.Receipt{Text: string(parts.Text), Handovers: parts.Handovers, Seen: parts.Seen}, nil
 }
 
 // checkReceipt verifies a receipt against a trusted chain. It ignores the receipt's own handovers.

@@ -98,7 +98,8 @@ func verifyReceipt(a *cli.App, path, genesis, network string) error {
 // handovers come from its sender, so they count only if they link it to a trusted network ID.
 func readWithTrustedChain(a *cli.App, path, genesis, network string) (*client.Receipt, *handover.Chain, error) {
 	if network == "" {
-		chain, err := a.ReadChain(genesis)
+		hint := cli.GenesisHint + ", or, for a receipt in JSON, give the network's ID with --network"
+		chain, err := a.ReadChainWithHint(genesis, hint)
 		if err != nil {
 			return nil, nil, err
 		}

@@ -27,6 +27,14 @@ import (
 // ReadChain returns the chain of handovers in file, which may also be a genesis document or an entry
 // file. If file is empty, it returns the chain of the data directory.
 func (a *App) ReadChain(file string) (*handover.Chain, error) {
+	return a.ReadChainWithHint(file, GenesisHint)
+}
+
+// GenesisHint tells a user without a ledger how to give the genesis document.
+const GenesisHint = "name the genesis document of the network with --genesis"
+
+// ReadChainWithHint is like [App.ReadChain], but gives this hint if the data directory has no ledger.
+func (a *App) ReadChainWithHint(file, hint string) (*handover.Chain, error) {
 	if file != "" {
 		return records.ReadChain(file)
 	}
@@ -35,7 +43,7 @@ func (a *App) ReadChain(file string) (*handover.Chain, error) {
 	}
 	chain, err := datadir.ReadChain(a.Config.Data())
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, terminal.UsageError(err.Error(), "name the genesis document of the network with --genesis")
+		return nil, terminal.UsageError(err.Error(), hint)
 	}
 	return chain, err
 }

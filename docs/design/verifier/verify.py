@@ -25,6 +25,7 @@ the package "cryptography". The exit code is 0 if all holds, 4 if something does
 
 import argparse
 import base64
+import codecs
 import hashlib
 import json
 import re
@@ -64,6 +65,8 @@ MAX_CHAIN = 16 << 20
 MAX_RECEIPT_FILE = 2 * (MAX_RECEIPT + MAX_CHAIN)  # in JSON
 MAX_SIGHTINGS = 100
 MAX_PATH = 64
+# Tells a JSON receipt from a genesis document or a chain, even if it is cut off.
+JSON_RECEIPT = re.compile(rb'"receipt"\s*:\s*"|"handovers"\s*:\s*\{')
 
 
 class Fault(Exception):
@@ -216,8 +219,8 @@ def read_chain(raw: bytes) -> list[Genesis]:
         doc = json.loads(raw.decode()) if len(raw) <= MAX_CHAIN else None
     except (ValueError, RecursionError):
         doc = None
-    if isinstance(doc, dict) and "receipt" in doc:  # a JSON receipt brings its chain
-        doc = doc.get("handovers")
+    if JSON_RECEIPT.search(raw):  # a JSON receipt brings its chain
+        doc = receipt_members(raw).get("handovers")
     if not isinstance(doc, dict) or "handovers" not in doc:
         return [Genesis(raw)]
     need(doc.keys() == {"handovers", "first", "links"} and type(doc["handovers"]) is int and doc["handovers"] == 1
@@ -460,15 +463,29 @@ def check_receipt(raw, g):
     return Receipt(e, content, size, cosigned)
 
 
+def receipt_members(raw: bytes) -> dict[str, object]:
+    """Return the members of a JSON receipt, or none if the file is not meant as a JSON object."""
+    def refuse(constant: str) -> None:
+        raise ValueError(f"{constant} is not a JSON value")
+
+    raw = raw.removeprefix(codecs.BOM_UTF8)
+    if not raw.lstrip(b" \t\r\n").startswith(b"{"):
+        return {}
+    need(len(raw) <= MAX_RECEIPT_FILE, "form", f"it has more than {MAX_RECEIPT_FILE} bytes")
+    try:
+        members = json.loads(raw.decode(), parse_constant=refuse)
+    except (ValueError, RecursionError) as error:
+        raise Fault("form", f"it is not valid JSON: {error}") from None
+    need(isinstance(members.get("receipt"), str), "form", 'it is JSON, but has no string named "receipt"')
+    return members
+
+
 def unwrap_receipt(raw: bytes) -> tuple[bytes, object]:
     """Return the text of a receipt, and its sightings or None. The receipt may be text or JSON."""
-    try:
-        doc = json.loads(raw.decode()) if len(raw) <= MAX_RECEIPT_FILE else None
-    except (ValueError, RecursionError):
-        doc = None
-    if not isinstance(doc, dict) or not isinstance(doc.get("receipt"), str):
-        return raw, None
-    return doc["receipt"].encode(errors="replace"), doc.get("seen")
+    members = receipt_members(raw)
+    if not members:
+        return raw.removeprefix(codecs.BOM_UTF8), None
+    return str(members["receipt"]).encode(errors="replace"), members.get("seen")
 
 
 def sighting_bytes(text: object) -> bytes:
@@ -1173,7 +1190,7 @@ def tell_network(g):
 
 def network_named(raw: bytes, chain: list[Genesis]) -> Genesis:
     """Return the network of the chain that a receipt or a certificate names, or else the newest."""
-    receipt, certificate = RECEIPT.fullmatch(unwrap_receipt(raw)[0]), re.search(rb'"network":"([0-9a-f]{64})"', raw)
+    receipt, certificate = RECEIPT.fullmatch(raw), re.search(rb'"network":"([0-9a-f]{64})"', raw)
     if receipt:
         leaf = unbase64(receipt[2], "form")
         named = Entry(leaf[:-64], leaf[-64:]).network
@@ -1215,7 +1232,8 @@ def main():
             g = chain[-1]
             if len(chain) > 1 and args.what not in ("recount", "export", "outcome", "summary"):
                 with open(args.certificate or args.file, "rb") as file:
-                    g = network_named(file.read(max(MAX_CERTIFICATE, MAX_RECEIPT_FILE) + 1), chain)
+                    raw = file.read(max(MAX_CERTIFICATE, MAX_RECEIPT_FILE) + 1)
+                g = network_named(unwrap_receipt(raw)[0] if args.what == "receipt" else raw, chain)
         certificate = None
         if args.certificate:
             with open(args.certificate, "rb") as file:

@@ -91,13 +91,11 @@ func findReceipt(ctx context.Context, l *recount.Ledger, raw []byte) (recount.Pr
 // parseLedgerReceipt parses a ledger receipt, as text or in JSON. It ignores any sightings, because a
 // recount reports no times.
 func parseLedgerReceipt(raw []byte) (*proof.Receipt, error) {
-	var file struct {
-		Text string `json:"receipt"`
+	file, err := proof.ParseReceiptFile(raw)
+	if err != nil {
+		return nil, err
 	}
-	if json.Unmarshal(raw, &file) == nil {
-		raw = []byte(file.Text)
-	}
-	return proof.ParseReceipt(raw)
+	return proof.ParseReceipt(file.Text)
 }
 
 // withUnixLines undoes the change that mail programs make to the line ends of attachments.

@@ -87,6 +87,7 @@ func TestReceipts(t *testing.T) {
 		"two entries": {honest, []string{withLater(rewritten.voteProof)}, Equivocated, Forked, NoResult},
 		"false later": {honest, []string{withLater(c.voteProof), withLater(falseProofs[0])}, recount.Present, NoResult, NoResult},
 		"as JSON":     {honest, []string{fmt.Sprintf(`{"receipt":%q,"seen":[]}`, c.receipt)}, recount.Present, NoResult, NoResult},
+		"other case":  {honest, []string{fmt.Sprintf(`{"receipt":%q,"Receipt":"x"}`, c.receipt)}, recount.Present, NoResult, NoResult},
 		"mailed":      {honest, []string{strings.ReplaceAll(c.receipt, "\n", "\r\n")}, recount.Present, NoResult, NoResult},
 		"rewritten":   {c.file(t, rewritten.entry), []string{c.receipt, c.voteProof, c.resultProof}, recount.Contradicted, Rewritten, Rewritten},
 		"older copy":  {c.file(t), []string{c.receipt, c.voteProof, c.resultProof}, recount.Absent, LacksReceipt, LacksReceipt},

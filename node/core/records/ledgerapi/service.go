@@ -38,7 +38,7 @@ type Service struct {
 	Receipts func(ended ledger.Hash) records.Receipts
 	Refused  func() bool // reports whether the parties of a private network refuse this node
 	Keys     *keyindex.Index
-	// FindSightings returns the cosigners' first sightings of an entry in this or an earlier network.
+	// FindSightings returns the cosigners' sightings of an entry in this or an earlier network.
 	FindSightings func(ctx context.Context, network ledger.Hash, at records.Place) ([]proof.Sighting, error)
 	// OutOfTouch returns the reason why this node may lack records that others have, or nil.
 	OutOfTouch func() *health.Warning

@@ -20,7 +20,8 @@ const (
 
 // Sightings returns each cosigner's first sighting of an entry in this or an earlier network. It
 // leaves out the entry's writer, and any cosigner whose sighting it does not find. The result is not
-// nil, even if it is empty.
+// nil, even if it is empty. In a private network, it has the first sightings that reveal no other
+// record, which can be much later.
 func (l *Logs) Sightings(ctx context.Context, network ledger.Hash, at records.Place) ([]proof.Sighting, error) {
 	in, err := l.in(network.String())
 	if err != nil {

@@ -135,7 +135,7 @@ var parameters = map[string]string{
 	"rankings":     "With true, also the counted votes of ranked questions.",
 	"reason":       "Only events with this reason.",
 	"rows":         "How many rows, at most.",
-	"seen":         "With true, also each cosigner's first signed sighting of the record, which proves by when it existed.",
+	"seen":         "With true, also the cosigners' signed sightings of the record, which prove by when it existed. In a private network, they can be missing or late.",
 	"to":           "Only records made before this time; a date includes the day.",
 	"topics":       "Some of records, standings (of the newest ones), log (for administrators), replicator (its log), replication, pace (records that came in), status, network (the status, and what each party holds) and search, with commas between them.",
 	"as":           "hledger (the default), beancount, csv, 360giving or 360giving-csv.",

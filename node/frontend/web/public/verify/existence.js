@@ -10,7 +10,7 @@ import { checkSightings } from './sightings.js';
 /**
  * @typedef {object} ReceiptFile
  * @property {Uint8Array} text the receipt in its text form
- * @property {boolean} isJSON
+ * @property {'json' | 'no-receipt'} [fault] set if the file starts as JSON, but is invalid or holds no receipt
  * @property {Uint8Array} [handovers] the chain that a JSON receipt brings
  * @property {unknown} [sightings] unchecked
  */
@@ -24,24 +24,34 @@ import { checkSightings } from './sightings.js';
  */
 
 const year10000 = 253_402_300_800n; // in Unix seconds
+const byteOrderMark = [0xef, 0xbb, 0xbf];
 
 /**
- * unwrapReceipt returns the parts of a receipt, which may be text or JSON.
+ * isJSONReceipt tells a JSON receipt from a genesis document or a chain, even if it is cut off.
+ * @param {string} text
+ * @returns {boolean}
+ */
+export const isJSONReceipt = (text) => /"receipt"\s*:\s*"|"handovers"\s*:\s*\{/.test(text);
+
+/**
+ * unwrapReceipt returns the parts of a receipt, which may be text or JSON, after a byte order mark.
  * @param {Uint8Array} raw
  * @returns {ReceiptFile}
  */
 export function unwrapReceipt(raw) {
+  const text = byteOrderMark.every((byte, i) => raw[i] === byte) ? raw.subarray(byteOrderMark.length) : raw;
+  if (!/^[ \t\r\n]*\{/.test(new TextDecoder('latin1').decode(text))) return { text };
+
   let file;
   try {
-    file = JSON.parse(textOf(raw));
+    file = JSON.parse(textOf(text));
   } catch {
-    // It is text, or no receipt at all.
+    return { text, fault: 'json' };
   }
-  if (typeof file?.receipt !== 'string') return { text: raw, isJSON: false };
+  if (typeof file.receipt !== 'string') return { text, fault: 'no-receipt' };
 
   return {
     text: utf8(file.receipt),
-    isJSON: true,
     handovers: file.handovers ? utf8(JSON.stringify(file.handovers)) : undefined,
     sightings: file.seen ?? undefined,
   };

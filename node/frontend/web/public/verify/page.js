@@ -5,7 +5,7 @@ import { peerID } from '../assets/form.js';
 import { Dict } from '../assets/pack.js';
 import { caveatsOf, checkCertificate, fingerprintOf, isCertificate, isSummary } from './certificate.js';
 import { networksOf } from './chain.js';
-import { checkReceiptFile, endOfSecond, unwrapReceipt } from './existence.js';
+import { checkReceiptFile, endOfSecond, isJSONReceipt, unwrapReceipt } from './existence.js';
 import { formatMoney } from './money.js';
 import { networkOfReceipt, part } from './receipt.js';
 import { texts } from './tables.js';
@@ -276,6 +276,7 @@ function refused(reason, { line, party, signed, quorum }) {
 // judge returns in one word what became of a check, and what makes the elements that say it.
 async function judge() {
   const receipt = given.receipt && unwrapReceipt(given.receipt);
+  if (receipt?.fault && !isVoteProof(new TextDecoder().decode(given.receipt))) return ['form', () => refused(receipt.fault, {})];
   const founding = given.genesis ?? receipt?.handovers ?? genesisInProof(given.receipt);
   if (!(given.receipt || given.certificate) || !founding) return ['missing', () => [told('warn', say('missing'))]];
   const number = find('#network').value.toLowerCase().replace(/\s/g, '');
@@ -307,7 +308,7 @@ async function judge() {
 async function take(file) {
   const bytes = new Uint8Array(await file.slice(0, 17 << 20).arrayBuffer()); // more than any may have
   const text = new TextDecoder().decode(bytes);
-  const isGenesis = text.trimStart().startsWith('{') && !isVoteProof(text) && !unwrapReceipt(bytes).isJSON;
+  const isGenesis = text.trimStart().startsWith('{') && !isVoteProof(text) && !isJSONReceipt(text);
   const name = isCertificate(text) ? 'certificate' : isGenesis ? 'genesis' : 'receipt';
   given[name] = bytes;
   find(`#${name}`).value = text;

@@ -1,0 +1,39 @@
+package proof
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"unicode/utf8"
+
+	"pyvnode/ledger/record"
+)
+
+// ReceiptFile holds the unverified parts of a receipt's file, which is either text or JSON.
+type ReceiptFile struct {
+	Text      []byte          // the input of [ParseReceipt]
+	Handovers json.RawMessage // nil if the file has none
+	Seen      json.RawMessage // the input of [Proven.Existence]; nil if the file has none
+}
+
+// ParseReceiptFile splits a receipt's file into its parts, and ignores a leading byte order mark. In
+// JSON, member names must match exactly, and the last of a repeated member counts. The error is a
+// [*ReceiptError].
+func ParseReceiptFile(raw []byte) (*ReceiptFile, error) {
+	raw = record.TrimMark(raw)
+	if !bytes.HasPrefix(bytes.TrimLeft(raw, " \t\r\n"), []byte("{")) {
+		return &ReceiptFile{Text: raw}, nil
+	}
+
+	// A struct would match member names in any case, which the other verifiers do not.
+	var members map[string]json.RawMessage
+	if err := json.Unmarshal(raw, &members); err != nil || !utf8.Valid(raw) {
+		return nil, &ReceiptError{ReasonForm, fmt.Errorf("it is not valid JSON: %s", record.ExplainJSON(raw, err))}
+	}
+	var text *string
+	if json.Unmarshal(members["receipt"], &text) != nil || text == nil {
+		return nil, &ReceiptError{ReasonForm, errors.New(`it is JSON, but has no string named "receipt"`)}
+	}
+	return &ReceiptFile{Text: []byte(*text), Handovers: members["handovers"], Seen: members["seen"]}, nil
+}
