@@ -95,6 +95,7 @@ var events = []event{
 	{"note", 2, running, func(w *world, args []string) { w.note(pick(w.online(), args[0])) }, [][]string{index[:3]}},
 	{"restore-partner", 2, intact | upgraded, (*world).restorePartner, [][]string{index[:2]}},
 	{"restore-behind", 2, everyone | upgraded | plugged, (*world).restoreBehind, [][]string{index[:3]}},
+	{"restore-twice", 1, everyone | upgraded, (*world).restoreTwice, [][]string{index[:2]}},
 	{"roll-back", 2, everyone | upgraded, (*world).rollBack, [][]string{index[:3]}},
 	{"put-back", 2, everyone | upgraded | plugged, (*world).putBack, [][]string{{"1", "2", "3"}}},
 	{"rot", 1, everyone | upgraded | plugged, (*world).rotLedger, [][]string{{"current", "earlier"}}},

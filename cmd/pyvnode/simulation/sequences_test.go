@@ -32,6 +32,7 @@ var soakSequences = map[string]string{
 	"late backup":     "unschedule rotate-key backup-during:gift revive-card",
 	"fork":            "restore-behind:0 restore-partner:0 auditor:timer fork",
 	"failed join":     "add-party join-late gift rotate-key join-late",
+	"second restore":  "vote restore-twice:0 grow vote restore-twice:1 restart rotate-key",
 	"copies":          "roll-back:0 clone:0",
 	"rebuild":         "observer vote relocate add-party add-party vote rebuild:0:*.log",
 	"lost ledgers":    "gift rotate-key observer vote rebuild-from-backup vote",

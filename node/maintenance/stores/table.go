@@ -385,7 +385,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: backup.DroppedDir, Scope: ScopeNode, Backup: BackupLedger, Dir: true,
-		Contents: "entry files with the dropped records that a restore or rebuild took from a backup, including those from `abandoned/`",
+		Contents: "entry files with the dropped records that a restore or rebuild took from a backup, including those from `abandoned/`, and own entries that a restored node has set aside",
 	},
 	{
 		Path: health.OldWaitingFile, Scope: ScopeNode, Backup: BackupNever,
