@@ -449,3 +449,55 @@ test("a split above the approval limit offers its proposal, and is booked once t
   await page.getByText("1 line was added").waitFor();
   assert.match(await node.run(["book", "balance", "Hall"]), /Roof.*4,?000\.00/);
 });
+
+test("a payout follows its gifts, and To do lets go of a guess and of an unused approval", async (t) => {
+  const { network, node, page } = await startNetwork(t, ["Relief", "Board"]);
+  const board = network.nodes[1];
+  const book = (command, ...args) => node.json("book", command, "Relief", ...args);
+  await book("create", "--currency", "GBP", "--opening", "9000", "--date", "2024-12-31", "--approver", "Board", "--above", "1000.00 GBP/2");
+  await book("fund", "Roof", "--restricted");
+  await book("account", "Stripe", "--class", "holding", "--asset", "GBP/2");
+  await page.goto(new URL("books", node.ready.web).href);
+  if (page.url().endsWith("/books")) await choose(page, "Relief");
+
+  await upload(page, "Stripe", `balance_transaction_id,created_utc,currency,gross,fee,net,reporting_category,description,customer_name
+txn_1,2025-03-01 10:00:00,gbp,300.00,4.70,295.30,charge,Donation,Sara Lind
+txn_2,2025-03-02 10:00:00,gbp,200.00,3.20,196.80,charge,Donation,Bilal Anwar
+txn_3,2025-03-09 10:00:00,gbp,-492.10,0.00,-492.10,payout,STRIPE PAYOUT,
+`);
+  await openWaiting(page);
+  for (const donor of ["Sara", "Bilal"]) await waitingLine(page, donor).getByLabel("Category").selectOption({ label: "Donations" });
+  await waitingLine(page, "Sara").getByLabel("Fund").selectOption({ label: "Roof" });
+  await waitingLine(page, "PAYOUT").getByLabel("Category").selectOption({ label: "To Bank" });
+  assert.equal(await waitingLine(page, "PAYOUT").getByLabel("Fund").locator(":checked").innerText(), "All funds");
+  await looked(page, "register-all-funds");
+  await press(page, "Add completed lines to the book");
+  await page.getByText("In the book").first().waitFor();
+  const { balances } = await book("balance");
+  assert.equal(balances.find((cell) => cell.account === "Bank" && cell.fund === "Roof").balance, "295.30");
+
+  const [file, passphrase] = ["april.csv", "passphrase"].map((name) => path.join(network.home, name));
+  await writeFile(passphrase, "a well for every village", { mode: 0o600 });
+  await writeFile(file, "date,payee,description,amount\n2025-04-14,MARY ANN LEE,thanks,-61.00\n");
+  await book("bill", "61", "--fund", "General", "--date", "2025-04-01", "--with", "Ann Lee", "--passphrase-file", passphrase);
+  await book("import", file, "--account", "Bank", "--review", "--passphrase-file", passphrase);
+  const { id } = await book("propose", "1500", "--type", "payment", "--from", "Bank", "--fund", "General");
+  await until("the board has approved", () => board.json("book", "approve", "Relief", id));
+  await until("the approval has arrived", async () => (await book("proposals")).state === "approved");
+
+  await tab(page, "To do");
+  await page.getByRole("heading", { name: "Statement lines that were booked on a guess" }).waitFor();
+  await looked(page, "to-do-guess");
+  await press(page, "This is right");
+  await choose(page, "Set this approval aside");
+  await page.getByText("it stays valid in the ledger").waitFor();
+  await looked(page, "set-aside");
+  await write(page);
+  await tab(page, "To do");
+  assert.doesNotMatch(await page.locator("main").innerText(), /on a guess|1,500\.00/);
+
+  await tab(page, "Funds and accounts");
+  await choose(page, "Close a period");
+  await page.getByText("Leave the last month").waitFor();
+  await looked(page, "close-period");
+});
