@@ -401,4 +401,13 @@ var oldImports = []oldImport{{
 		"rules.csv":     "says,way,what,account\nCard Services,out,transfer,Card\n",
 	},
 	flags: generalFund,
+}, {
+	name:  "40 a bounced payment",
+	calls: scriptedCalls,
+	setup: []string{
+		`invoice 60.00 --from "Other income" --fund General --key-file key --ref I1 --date 2026-03-01 --with "Yoga Club"`,
+		"import march.csv --account Bank --fund General --key-file key",
+	},
+	files: withFile(statementOf("2026-04-02,Yoga Club,returned cheque,-60.00"), "march.csv", namedLines("2026-03-30,Yoga Club,hire,60.00")),
+	flags: generalFund,
 }}

@@ -330,7 +330,9 @@ func (e *shownEntry) String() string {
 	if e.Category != "" {
 		parts = append(parts, "as "+e.Category)
 	}
-	if e.Settles != "" {
+	if strings.HasPrefix(e.Settles, "b-") { // A line's reference differs between nodes.
+		parts = append(parts, "settles a line")
+	} else if e.Settles != "" {
 		parts = append(parts, "settles "+e.Settles)
 	}
 	if e.Who != "" {

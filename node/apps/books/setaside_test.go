@@ -2,6 +2,7 @@ package books_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"pyvnode/node/apps/books"
@@ -61,6 +62,34 @@ func TestApprovedPartPaymentSettlesItsBillOnce(t *testing.T) {
 			if last := owed.Lines[2]; last.Ref != "B200" || last.Amount != "110.00" {
 				t.Errorf("the bill is %+v", last)
 			}
+
+			returned := b.importRow("2026-02-03,Slate Roofing,returned payment,90", true)
+			if proposal.Settles == "" && !strings.Contains(returned.Why, "credit note") {
+				t.Errorf("the returned payment is %+v", returned)
+			}
 		})
+	}
+}
+
+func TestLargeBounceNeedsAnApproval(t *testing.T) {
+	t.Parallel()
+	b := newBuilderBook(t)
+	b.act("alice", books.BookAct{Account: &books.NewAccount{Label: "Invoices", Class: "receivable", Asset: "USD/2"}})
+	b.actFor("Yoga Club", books.BookAct{Post: &books.NewTransaction{Debt: books.DebtInvoice, Ref: "I1", Date: "2026-01-12", Amount: "99"}})
+	b.importRow("2026-02-01,Yoga Club,hire,99", true)
+	b.importRow("2026-02-03,Yoga Club,returned,-99", true)
+	if err := b.answerRow(treasury.RowAnswer{Accept: true}); err == nil || !strings.Contains(err.Error(), "approval of a transfer") {
+		t.Fatalf("without an approval: %v", err)
+	}
+
+	b.act("alice", books.BookAct{Propose: &books.NewTransaction{Type: "transfer", From: "Bank", To: "Invoices", Amount: "99", Purpose: "bounced"}})
+	b.approve()
+	nodetest.Must(t, b.answerRow(treasury.RowAnswer{Accept: true}))
+
+	b.expect(3, 0)
+	owed, err := b.treasury.Owed(t.Context(), books.ReportQuestion{BookQuestion: reliefBook}, nil)
+	nodetest.Must(t, err)
+	if !slices.ContainsFunc(owed.Lines, func(o books.ReportLine) bool { return o.Ref == "I1" }) {
+		t.Errorf("the open items are %+v", owed.Lines)
 	}
 }

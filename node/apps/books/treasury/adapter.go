@@ -47,7 +47,8 @@ func (a *Answer) mayHaveShownMatch(names ...string) bool {
 // mergesStrangers reports whether an unedited row takes a line for an entry with an unrelated name, as the
 // plans of 0.7.0 do.
 func (c *classifier) mergesStrangers(l *line, given Answer) bool {
-	return given.isUnchanged() && l.twin.grade == doubtful && l.Party() != "" && !c.twinSharesWord(l)
+	isDoubtful := l.twin.grade == doubtful && l.Batch == nil
+	return isDoubtful && given.isUnchanged() && l.Party() != "" && !c.twinSharesWord(l)
 }
 
 // mayBeDecided reports whether the classifier may decide a line whose answer is empty.

@@ -122,9 +122,14 @@ func (s *lineSource) accountFor(what string) string {
 // fillFromOptions fills the empty cells of a plan without guesses from the import's options, as release 0.8.0
 // did. It leaves a fund empty if the book implies it, or if the line mentions a restricted one.
 func (c *classifier) fillFromOptions(l *line, a Answer) Answer {
+	written := a.parts()
 	parts := c.withSettledDetails(l, a).parts()
 	for i := range parts {
 		part := &parts[i]
+		if part.What == AsOwed && part.Settles != "" { // The debt decides, and no option.
+			*part = written[i]
+			continue
+		}
 		part.Account = cmp.Or(part.Account, l.Source.accountFor(part.What))
 		if part.What == AsPayment {
 			part.Category = cmp.Or(part.Category, l.Source.Category)

@@ -23,6 +23,7 @@ const (
 	unlikeHistory   = "its payee's earlier entries have another kind or account"
 	mayBeTransfer   = "it is booked as a gift or a payment, but may be a transfer between your accounts"
 
+	reopensInvoice    = "it is taken for a bounced payment, and opens its invoice again"
 	precedesPurchases = "it pays a card's bill before the card's purchases are booked, so check its funds"
 )
 
@@ -47,6 +48,8 @@ func (c *classifier) noteGuesses(l *line, d *decision) {
 
 	debt := c.debts.named(d.Answer)
 	switch {
+	case c.returnsPayment(d.Answer):
+		d.addTask(reopensInvoice)
 	case d.more != nil:
 	case debt != nil:
 		c.noteDebtGuess(l, d, debt)
@@ -67,6 +70,15 @@ func (c *classifier) noteGuesses(l *line, d *decision) {
 	if d.What == AsPayment && d.Category == "" && l.Category != "" && !c.hasRuleFor(l, fieldCategory) {
 		d.warn("the file's category stays private, because its row does not have it")
 	}
+}
+
+// returnsPayment reports whether an answer refunds the payment of a debt.
+func (c *classifier) returnsPayment(a Answer) bool {
+	if a.What != AsRefund {
+		return false
+	}
+	e, _ := c.entryByRef(a.Settles)
+	return e != nil && e.paysDebt
 }
 
 // noteDebtGuess handles a line that settles a debt although nobody has compared them.

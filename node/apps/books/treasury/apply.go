@@ -110,6 +110,7 @@ func (b *booker) post(l *line, r row, d *decision) {
 		return
 	}
 	b.fillEmptyCells(l, d)
+	b.warnOfDebtsFund(r, d)
 	if r.confirmed {
 		b.checkCardBill(l, d)
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/nodetest"
 )
 
@@ -62,7 +63,7 @@ func TestBothEndsOfATransferCountOnce(t *testing.T) {
 	y.review("Stripe", statementHeadings+"2025-04-02,Hope Trust,arrived,70.00\n")
 
 	disputed := y.planWithoutGuesses().edit("sent", "what=payment", "account=Aid", "settles=")
-	y.expectWaiting(disputed, "another row disagrees")
+	y.expectWaiting(disputed, "another kind or fund")
 
 	plan := y.planWithoutGuesses()
 	plan.edit("sent", "what=transfer", "account=Stripe", "fund=General", "settles=")
@@ -70,6 +71,45 @@ func TestBothEndsOfATransferCountOnce(t *testing.T) {
 	nodetest.Must(t, y.bookPlan(plan))
 	y.expectTotals(map[string]int64{"Bank": 4930, "Stripe": 70})
 	y.expectInbox("")
+}
+
+func TestEndsOfATransferMustAgreeOnItsFund(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.review("Bank", statementHeadings+"2025-04-01,Hope Trust,sent,-70.00\n")
+	y.review("Stripe", statementHeadings+"2025-04-02,Hope Trust,arrived,70.00\n")
+	y.expectWaiting(y.planWithoutGuesses().edit("sent", "fund=Roof").edit("arrived", "fund=General"), "another kind or fund")
+}
+
+func TestTransferUsesUpNoThirdLine(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.act(books.BookAct{Account: &books.NewAccount{Label: "Card", Class: "payable", Asset: "USD/2"}})
+	y.review("Bank", statementHeadings+"2025-03-24,Paint Shop,paint,-85.00\n2025-03-26,Card Services,bill,-85.00\n")
+	y.review("Card", statementHeadings+"2025-03-04,Corner Store,food,-85.00\n2025-03-27,,Payment received thank you,85.00\n")
+
+	plan := y.planWithoutGuesses().edit("food", "what=payment").edit("Services", "what=transfer", "account=Card", "fund=")
+	y.expectWaiting(plan, "no rule says")
+	y.expectTotals(map[string]int64{"Bank": 4915, "Card": 0})
+}
+
+func TestRowWarnsOfWhatItCannotSay(t *testing.T) {
+	t.Parallel()
+	warningsOf := func(y *importer, p *planTable) string {
+		return strings.Join(y.decide(treasury.Decisions{Plan: p.answers(t)}).Warnings, "\n")
+	}
+
+	y := newDebtor(t)
+	y.review("Bank", statementHeadings+"2025-04-01,Northern Water,part,-70.00\n")
+	if got := warningsOf(y, y.planWithoutGuesses().edit("part", "settles=W", "fund=Roof")); !strings.Contains(got, "the fund of the debt") {
+		t.Errorf("with another fund than the debt's: %q", got)
+	}
+
+	y = newLetter(t)
+	y.review("Bank", statementHeadings+"2025-03-01,Ann Reed,cheque,60.00\n2025-03-05,Ann Reed,unpaid,-60.00\n")
+	if got := warningsOf(y, y.planWithoutGuesses().edit("unpaid", "what=refund", "settles=I1")); !strings.Contains(got, "stays paid") {
+		t.Errorf("with the refund of an invoice: %q", got)
+	}
 }
 
 func TestSplitRowsMayBeFormattedAsMoney(t *testing.T) {

@@ -48,6 +48,11 @@ func (b *booker) useApprovals(l *line, r row, d *decision, parts []linePart) (li
 		}
 	}
 
+	if p := b.takeApprovalOfReturn(parts[0]); p != nil {
+		parts[0].whole = p
+		return parts, ""
+	}
+
 	isReviewed := r.confirmed || !r.unattended
 	switch {
 	case slices.ContainsFunc(parts, paysDebt):

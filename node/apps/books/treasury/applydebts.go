@@ -1,6 +1,7 @@
 package treasury
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -49,6 +50,17 @@ func (b *booker) payeesDebts(l *line, a Answer) []*openDebt {
 		return nil
 	}
 	return debts
+}
+
+// warnOfDebtsFund warns if a row has another fund than the debt that it names, which decides the fund.
+func (b *booker) warnOfDebtsFund(r row, d *decision) {
+	booked := d.parts()
+	for i, written := range r.parts() {
+		namesFundAndDebt := written.Fund != "" && written.Settles != "" && booked[i].What == AsOwed
+		if namesFundAndDebt && b.label(written.Fund) != b.label(booked[i].Fund) {
+			d.warn("it has the fund of the debt that it settles, " + booked[i].Fund + ", and not the one in its row")
+		}
+	}
 }
 
 // settlesOwed sets the debt operation for a line: repay or collect if it reduces a debt, and
@@ -109,8 +121,11 @@ const returnedPayment = "returned payment"
 // reopenDebt leaves any other refund alone. It returns why the line must wait, or "".
 func (b *booker) reopenDebt(act *bankAct, t *books.NewTransaction, units int64) (why string) {
 	e, payment := b.entryByRef(t.Target)
-	if e == nil || !e.paysDebt {
+	if e == nil {
 		return ""
+	}
+	if !e.paysDebt {
+		return b.checkCreditNote(e)
 	}
 	if payment.units != -units {
 		return "only all of a debt's payment can be returned. For a part, first record a credit note, and then call the line owed"
@@ -123,6 +138,71 @@ func (b *booker) reopenDebt(act *bankAct, t *books.NewTransaction, units int64) 
 	t.Settles = payment.ref
 	t.Purpose = returnedPayment
 	return ""
+}
+
+// checkCreditNote returns why a payment that [booker.payDebtAsApproved] has booked cannot be refunded yet, or "".
+// Its credit note would stay, and an undo of the refund could not bring that back if it were cancelled here.
+func (b *booker) checkCreditNote(payment *entry) (why string) {
+	for _, label := range b.accounts(book.Liability) {
+		if note := b.byLabel[accountKey{label, b.account.Asset}].byKey[payment.key]; note != nil && note.kind == book.Refund {
+			return "the payment that it returns was booked with a credit note on its bill. Cancel entry " + note.ref +
+				" to open the bill again, and then answer this line again"
+		}
+	}
+	return ""
+}
+
+// returnedBy returns a payee's latest payment of a debt that a line can give back in full, or nil.
+func (v *accountView) returnedBy(l *line, who string) *entry {
+	for _, e := range slices.Backward(v.entriesNamed(who)) {
+		isRecent := e.date <= l.Date && l.Date <= e.date.AddDays(refundDays)
+		if e.paysDebt && e.units == -l.Units && isRecent {
+			return e
+		}
+	}
+	return nil
+}
+
+// checkReturn handles a refund whose payee has recently paid a debt with the same amount. If the refund names
+// nothing, it returns that payment. If it names an invoice or a bill instead, it gets a warning.
+func (b *booker) checkReturn(l *line, d *decision) {
+	if d.What != AsRefund || d.more != nil {
+		return
+	}
+	named, _ := b.entryByRef(d.Settles)
+	isOwnEntry := named != nil && (named.from != nil || b.account.byKey[named.key] == named)
+	if isOwnEntry {
+		return
+	}
+
+	switch payment := b.returnedBy(l, cmp.Or(d.Who, l.Party())); {
+	case payment == nil:
+	case d.Settles == "" && payment.parts == nil:
+		d.Settles = payment.ref
+	case d.Settles == "":
+		d.Answer = b.refundOfParts(payment, d.Who)
+	default:
+		d.warn("it refunds " + d.Settles + ", which stays paid. If the payment has bounced, cancel this entry, and refund " + payment.ref + " instead")
+	}
+}
+
+// takeApprovalOfReturn returns an unused approval that moves a returned payment back to its debt's account, or nil.
+func (b *booker) takeApprovalOfReturn(part linePart) *Proposal {
+	e, payment := b.entryByRef(part.Settles)
+	if part.What != AsRefund || e == nil || !e.paysDebt {
+		return nil
+	}
+	for _, item := range b.expected[part.units] {
+		if item.mayApproveReturn() && item.Account == e.other && item.Fund == payment.fund {
+			item.taken = true
+			return item.proposal
+		}
+	}
+	return nil
+}
+
+func (item *expectedItem) mayApproveReturn() bool {
+	return !item.taken && item.inDebtAccount && item.debt == nil
 }
 
 // payDebtAsApproved rebuilds a debt's payment that the book has refused, if the same payment is approved as

@@ -54,15 +54,23 @@ func TestPaymentBouncesWithinOneStatement(t *testing.T) {
 	y := newLetter(t)
 	y.review("Bank", statementHeadings+
 		"2025-03-01,Ann Reed,cheque,60.00\n"+
-		"2025-03-05,Ann Reed,returned cheque,-60.00\n")
-	if plan := y.planWithoutGuesses(); len(plan.rows) > 0 {
-		nodetest.Must(t, y.bookPlan(plan))
-	}
-	y.expectOwed("Ann 60.00, Ann 40.00")
+		"2025-03-05,Ann Reed,unpaid,-60.00\n"+
+		"2025-03-12,Ann Reed,again,60.00\n")
+	plan := y.planWithoutGuesses().edit("unpaid", "what=refund").edit("again", "what=owed", "settles=I1")
+	nodetest.Must(t, y.bookPlan(plan))
 
-	y.review("Bank", statementHeadings+"2025-03-12,Ann Reed,transfer,60.00\n")
 	y.expectOwed("Ann 40.00")
 	y.expectTotals(map[string]int64{"Bank": 5060, "Hire": 100})
+}
+
+func TestReturnedPaymentReopensItsBill(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.review("Bank", statementHeadings+"2025-03-05,Northern Water,bill,-300.00\n2025-03-07,Northern Water,returned,300.00\n")
+	y.expectWaiting(y.planWithoutGuesses(), "call the line a refund")
+
+	nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("returned", "what=refund")))
+	y.expectOwed("Dora 80.00, Northern 300.00, Dora 50.00")
 }
 
 func TestOwedRowSettlesOnlyItsPayeesDebt(t *testing.T) {

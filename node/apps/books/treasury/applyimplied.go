@@ -83,6 +83,7 @@ func (v *accountView) promiseNamed(prefix string) *books.OpenPromise {
 
 // fillEmptyCells fills in the remaining cells of a row.
 func (b *booker) fillEmptyCells(l *line, d *decision) {
+	b.checkReturn(l, d)
 	if d.more == nil {
 		b.fillFromOriginal(l, d)
 		b.fillFromPayeesDebts(l, d)

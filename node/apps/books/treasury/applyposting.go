@@ -110,6 +110,9 @@ func (b *booker) addPart(act *bankAct, part linePart, ref string) (why string) {
 
 	approved := cmp.Or(whole, b.approvedFor(a, units))
 	switch {
+	case whole != nil && a.What == AsRefund:
+		post = &books.NewTransaction{Ref: ref, Date: post.Date, Proposal: whole.BookProposal.ID.String(), Settles: post.Settles}
+		post.Purpose = cmp.Or(whole.Purpose, returnedPayment)
 	case whole != nil:
 		post.Proposal = whole.BookProposal.ID.String()
 	case approved != nil:

@@ -2,6 +2,7 @@ package treasury
 
 import (
 	"slices"
+	"strings"
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
@@ -89,7 +90,11 @@ func (b *booker) checkPayout(l *line, d *decision) {
 		return
 	}
 	from, shares, total := b.transferShares(l, d)
-	if from == nil || from.Class != book.Holding || total != l.size() || !b.isPayoutOf(from, l) {
+	if from == nil || from.Class != book.Holding || !b.isPayoutOf(from, l) {
+		return
+	}
+	if total != l.size() {
+		b.warnOfRemainder(l, d, from)
 		return
 	}
 
@@ -101,6 +106,24 @@ func (b *booker) checkPayout(l *line, d *decision) {
 		d.ask("it empties " + from.Label + ", which holds less than this for " + fund +
 			`. To split it by the balances, give it a single row with an empty fund, or choose "All funds"`)
 		d.doubtAbout(DoubtFund, "", "")
+	}
+}
+
+// warnOfRemainder warns if a payout empties an account in which a fund is below zero already, as it is after
+// the refund of a gift that was paid out. No split of the payout can settle that.
+func (b *booker) warnOfRemainder(l *line, d *decision, from *ownAccount) {
+	var held int64
+	var overdrawn []string
+	for _, f := range b.funds {
+		units := b.fundBalance(from, f.Label, b.payoutLine(l, from).Date)
+		held += units
+		if units < 0 {
+			overdrawn = append(overdrawn, f.Label)
+		}
+	}
+	if held == l.size() && overdrawn != nil {
+		d.warn("it empties " + from.Label + ", but " + strings.Join(overdrawn, " and ") + " stays below zero there. " +
+			"Enter a transfer to that account for that fund, and one back for the fund that has money left")
 	}
 }
 

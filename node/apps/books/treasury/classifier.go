@@ -22,7 +22,7 @@ type classifier struct {
 	// once is set if the answers apply only to their own lines, and must not become rules.
 	once bool
 
-	// disputed holds the lines whose answers contradict each other; see [disputedEnds].
+	// disputed holds the lines whose answers contradict each other; see [pairEnds].
 	disputed map[string]bool
 
 	ruleSet ruleSet

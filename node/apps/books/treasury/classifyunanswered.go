@@ -74,7 +74,7 @@ func (r *numberedRule) guessesInterest(l *line) bool {
 // settleExpected matches a line with a pledge, a commitment or an approved payment, or else with a
 // debt.
 func (c *classifier) settleExpected(l *line, d *decision, mentions fundMentions) {
-	if !c.mayBeExpected(l) {
+	if !c.mayBeExpected(l) || c.isApprovedBounce(l, d) {
 		return
 	}
 	if l.Kind == bank.KindPayment {

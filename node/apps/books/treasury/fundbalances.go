@@ -53,13 +53,17 @@ func (v *accountView) cardBill(l *line, card *ownAccount) (owed map[string]int64
 func (v *accountView) fundBalances(a *ownAccount, day book.Date) (byFund map[string]int64, total int64) {
 	byFund = map[string]int64{}
 	for _, f := range v.funds {
-		units := v.changes.until(a, f.Label, day) + v.pending.until(a, f.Label, day)
-		if units *= books.SignOf(a.Class); units > 0 {
+		if units := v.fundBalance(a, f.Label, day); units > 0 {
 			byFund[f.Label] = units
 			total += units
 		}
 	}
 	return byFund, total
+}
+
+// fundBalance returns what one fund holds in an account at the end of a day, or owes if it is a card.
+func (v *accountView) fundBalance(a *ownAccount, fund string, day book.Date) int64 {
+	return books.SignOf(a.Class) * (v.changes.until(a, fund, day) + v.pending.until(a, fund, day))
 }
 
 // splitByFund divides a line among funds in proportion to their weights, which must not all be zero.

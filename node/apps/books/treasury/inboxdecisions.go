@@ -26,7 +26,7 @@ type Decisions struct {
 	// Parts splits each accepted line, in place of Change. Their amounts must add up to the line's.
 	Parts []Answer `json:"parts,omitempty"`
 
-	// AsWritten books Change or Parts exactly as they are, without any of the suggestion's cells.
+	// AsWritten books Change or Parts as they are. Only an empty name is taken from the suggestion.
 	AsWritten bool `json:"-"`
 
 	// Plan answers lines by reference. Its edited rows become a rule each. [Decide] may remove
@@ -148,7 +148,7 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 			case rejected:
 				distinct[l.bankRef] = rejectionOf(l)
 			case d.AsWritten:
-				answers[l.bankRef] = l.asWritten(d.Change)
+				answers[l.bankRef] = l.asWritten(d.Change.withName(l.Answer.Who))
 			case d.Change == Answer{}:
 				answers[l.bankRef] = l.Answer.changed(d.Change, l).Since(l.mark)
 			default:
@@ -196,6 +196,7 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	}
 
 	run := &answerRun{Treasury: t, Decisions: &d, answers: answers, distinct: distinct, out: out, progress: p}
+	run.disputed = pairEnds(answers, inbox)
 	accounts := run.accountsOf(inbox)
 	waited := inbox.Waiting
 	inbox.Groups = nil // each run loads its own lines
@@ -279,4 +280,13 @@ func (t *Treasury) saveRule(ctx context.Context, d *Decisions, inbox *Inbox, p p
 		}
 	}
 	return t.addRules(ctx, b, source, rules)
+}
+
+// withName gives a name to the parts of an answer that have none.
+func (a Answer) withName(who string) Answer {
+	parts := a.parts()
+	for i := range parts {
+		parts[i].Who = cmp.Or(parts[i].Who, who)
+	}
+	return parts[0].And(parts[1:]...)
 }

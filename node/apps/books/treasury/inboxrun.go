@@ -36,10 +36,9 @@ func (r *answerRun) accountsOf(inbox *Inbox) (accounts []accountKey) {
 	return accounts
 }
 
-// bookAccounts runs the accounts in order. A row may need what a later account books, so an account with
-// waiting rows runs again after that.
+// bookAccounts runs the accounts in order. A row may need what another row books, so an account with waiting
+// rows runs again after each run that has booked something.
 func (r *answerRun) bookAccounts(ctx context.Context, queue []accountKey) error {
-	r.disputed = disputedEnds(r.answers)
 	r.waiting = map[accountKey][]ImportedLine{}
 
 	var stalled []accountKey
@@ -50,12 +49,12 @@ func (r *answerRun) bookAccounts(ctx context.Context, queue []accountKey) error 
 			return err
 		}
 
+		if slices.ContainsFunc(r.waiting[key], r.mayYetBeBooked) && !slices.Contains(queue[1:], key) {
+			stalled = append(stalled, key)
+		}
 		if r.out.Booked > booked {
 			queue = append(queue, stalled...)
 			stalled = nil
-		}
-		if slices.ContainsFunc(r.waiting[key], r.mayYetBeBooked) {
-			stalled = append(stalled, key)
 		}
 	}
 	return nil
@@ -64,22 +63,6 @@ func (r *answerRun) bookAccounts(ctx context.Context, queue []accountKey) error 
 func (r *answerRun) mayYetBeBooked(l ImportedLine) bool {
 	a := r.answers[l.bankRef]
 	return a.books() || a.What == AsSkipped
-}
-
-const disputedTransfer = "one row says that it is an end of a transfer, and another row disagrees. Change one of them"
-
-// disputedEnds returns the references of each transfer and of the other end that it names, if that end is
-// answered as something else.
-func disputedEnds(answers map[string]Answer) map[string]bool {
-	disputed := map[string]bool{}
-	for ref, a := range answers {
-		end := answers[a.Settles]
-		if a.What == AsTransfer && end.books() && end.What != AsTransfer && !end.mayBeDecided() {
-			disputed[ref] = true
-			disputed[a.Settles] = true
-		}
-	}
-	return disputed
 }
 
 // bookAccount books the answered lines of one account.

@@ -218,6 +218,10 @@ func (c *classifier) matchRefund(l *line, d *decision) {
 	switch {
 	case m.grade == unrelated && l.Units > 0:
 		d.Answer = Answer{What: AsIncome, Who: d.Who, Account: incomeAccount(c.balance, refundsAccount)}
+		if c.returnedBy(l, d.Who) != nil {
+			d.ask("it has the amount of a bill that you paid. If that payment came back, call the line a refund, " +
+				"which opens the bill again. Otherwise book it as income")
+		}
 		d.ask("it looks like a refund, but no matching payment was found by its name or ID. " +
 			"Book it as income, or say what it is")
 		return
@@ -290,31 +294,31 @@ func (c *classifier) refundCandidates(l *line, who string, related []*entry) []*
 }
 
 // entriesNamed returns the account's entries with a counterparty, oldest first.
-func (c *classifier) entriesNamed(who string) []*entry {
-	return c.originals.byName.get(vault.PersonKey(who), c.originals.all, func(e *entry) []string {
-		return []string{vault.PersonKey(c.describe(e).Who)}
+func (v *accountView) entriesNamed(who string) []*entry {
+	return v.originals.byName.get(vault.PersonKey(who), v.originals.all, func(e *entry) []string {
+		return []string{vault.PersonKey(v.describe(e).Who)}
 	})
 }
 
 // matchBounce asks whether a line returns its payee's latest payment of that amount for an invoice.
 func (c *classifier) matchBounce(l *line, d *decision) {
-	if l.Distinct {
+	e := c.returnedBy(l, d.Who)
+	if e == nil || l.Distinct {
 		return
 	}
-	for _, e := range slices.Backward(c.entriesNamed(d.Who)) {
-		isRecent := e.date <= l.Date && l.Date <= e.date.AddDays(refundDays)
-		if !e.paysDebt || e.units != -l.Units || !isRecent {
-			continue
-		}
 
-		d.Answer = Answer{What: AsRefund, Who: d.Who, Settles: e.ref}
-		if e.parts != nil {
-			d.Answer = c.refundOfParts(e, d.Who)
-		}
-		d.ask("it seems to return the payment of an invoice. Confirm that to open the invoice again")
-		d.doubtAbout(DoubtSettles, e.ref, c.summary(c.account, e))
-		return
+	d.Answer = Answer{What: AsRefund, Who: d.Who, Settles: e.ref}
+	if e.parts != nil {
+		d.Answer = c.refundOfParts(e, d.Who)
 	}
+	d.ask("it seems to return the payment of an invoice. Confirm that to open the invoice again")
+	d.doubtAbout(DoubtSettles, e.ref, c.summary(c.account, e))
+}
+
+// isApprovedBounce reports whether a line seems to return the payment of an invoice, and has an approval for that.
+func (c *classifier) isApprovedBounce(l *line, d *decision) bool {
+	isApproved := slices.ContainsFunc(c.expected[l.Units], (*expectedItem).mayApproveReturn)
+	return d.What == AsRefund && isApproved && c.returnedBy(l, d.Who) != nil
 }
 
 // canRefund reports whether the book would accept a line as a refund of an entry.
@@ -377,10 +381,10 @@ func (c *classifier) refundParts(l *line, e *entry, d *decision) {
 }
 
 // refundOfParts returns the answer that gives back every part of a split entry.
-func (c *classifier) refundOfParts(e *entry, who string) Answer {
+func (v *accountView) refundOfParts(e *entry, who string) Answer {
 	var parts []Answer
 	for _, p := range e.parts {
-		parts = append(parts, Answer{What: AsRefund, Who: who, Fund: p.fund, Settles: p.ref, Amount: c.account.Asset.Text(-p.units)})
+		parts = append(parts, Answer{What: AsRefund, Who: who, Fund: p.fund, Settles: p.ref, Amount: v.account.Asset.Text(-p.units)})
 	}
 	return parts[0].And(parts[1:]...)
 }

@@ -1,0 +1,92 @@
+package treasury
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+const disputedTransfer = "one row says that it is an end of a transfer, and another row gives it another kind or fund. Change one of them"
+
+// answeredLine is a waiting line, with its account's label and its answer.
+type answeredLine struct {
+	*line
+	account string
+	answer  Answer
+}
+
+// pairEnds compares the answers to the two ends of each transfer. It returns the references of the lines
+// whose answers contradict each other.
+//
+// A transfer's row may name a waiting line as its other end. If some row describes that end itself, the name
+// is removed, so that each of the two rows is checked against the book, and no third line is used up.
+func pairEnds(answers map[string]Answer, inbox *Inbox) (disputed map[string]bool) {
+	waiting := map[string]bool{}
+	transfers := map[int64][]answeredLine{}
+	for _, g := range inbox.Groups {
+		for _, l := range g.lines {
+			waiting[l.ref] = true
+			if a := answers[l.ref]; a.What == AsTransfer {
+				transfers[l.Units] = append(transfers[l.Units], answeredLine{l, g.Account, a})
+			}
+		}
+	}
+
+	disputed = map[string]bool{}
+	for units, lines := range transfers {
+		for _, l := range lines {
+			named := l.answer.Settles
+			if !waiting[named] {
+				continue
+			}
+
+			end := answers[named]
+			isOtherKind := end.books() && end.What != AsTransfer && !end.mayBeDecided()
+			switch {
+			case l.answer.seen != "" && end.What == AsTransfer && haveOtherFunds(l.answer, end):
+				disputed[l.ref], disputed[named] = true, true
+			case l.answer.seen != "" && slices.ContainsFunc(transfers[-units], l.isOtherEndOf):
+				answers[l.ref] = l.answer.withoutSettles()
+			case isOtherKind:
+				disputed[l.ref], disputed[named] = true, true
+			}
+		}
+	}
+	return disputed
+}
+
+// isOtherEndOf reports whether two lines with opposite amounts are answered as one transfer.
+func (l answeredLine) isOtherEndOf(other answeredLine) bool {
+	sent, received := l, other
+	if l.Units > 0 {
+		sent, received = other, l
+	}
+	days := received.Date.Sub(sent.Date)
+	nameEachOther := strings.EqualFold(l.answer.Account, other.account) && strings.EqualFold(other.answer.Account, l.account)
+	return nameEachOther && -daysApart <= days && days <= daysToSend
+}
+
+// haveOtherFunds reports whether two answers both name their funds, and name different ones.
+func haveOtherFunds(a, b Answer) bool {
+	fundsOf := func(a Answer) map[string]bool {
+		funds := map[string]bool{}
+		for _, part := range a.parts() {
+			funds[strings.ToLower(part.Fund)] = true
+		}
+		return funds
+	}
+	return a.Fund != "" && b.Fund != "" && !maps.Equal(fundsOf(a), fundsOf(b))
+}
+
+func (a Answer) withoutSettles() Answer {
+	parts := a.parts()
+	for i := range parts {
+		parts[i].Settles = ""
+	}
+
+	bare := parts[0].And(parts[1:]...)
+	if a.isUnchanged() { // No rule may be learned from this change.
+		return bare.Since(bare.mark())
+	}
+	return bare
+}
