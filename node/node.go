@@ -119,6 +119,9 @@ func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, e
 	if err := checkMayWriteStopped(o, g, own); err != nil { // opening may have revealed a copy
 		return nil, errors.Join(err, l.Close())
 	}
+	if l.Rival != nil {
+		return nil, errors.Join(p2p.ContradictedError(l.Rival, datadir.Pause(o.Data)), l.Close())
+	}
 	asks := mustAskPeers(o.Data, g, own)
 	n := nodeOf(l, o.Data)
 	if err := n.finishRestore(ctx, o.Data); err != nil {

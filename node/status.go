@@ -163,13 +163,9 @@ func keyWarnings(data string, r *records.Reader, state health.RestoreState) []he
 	own := ledger.OriginOf(key)
 	all := health.ForeignWarnings(data, own)
 	if err := datadir.CheckNotShort(state, r.Store(), own); err != nil {
-		return append(all, health.Warning{
-			Reason:  "not-writing",
-			Message: err.Error(),
-			Hint:    problem.HintShortLog,
-			ToDo:    problem.Do(problem.RebuildLedger),
-			Grave:   true,
-		})
+		w := health.Warning{Reason: "not-writing", Message: err.Error(), Grave: true}
+		w.Hint, w.ToDo = state.ShortLogAdvice()
+		return append(all, w)
 	}
 	if pause := state.Pause(); r.Genesis().MayWrite(own) && pause != "" {
 		w := health.Warning{

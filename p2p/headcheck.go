@@ -225,6 +225,7 @@ func (s *headCheck) check() *NotReadyError {
 
 	refusal := &NotReadyError{State: s.stage, Why: s.why, Confirmable: s.confirmable(), Paused: s.pause}
 	refusal.SoleParty = s.needsOperator()
+	refusal.Contradicted = s.rival != nil
 	missing := s.ownMissing()
 	switch awaited := s.awaited(); {
 	case s.stage == SigningReady:
@@ -239,6 +240,8 @@ func (s *headCheck) check() *NotReadyError {
 	case s.stage != SigningWaiting:
 	case missing > 0:
 		refusal = ShortLogError(missing, s.pause)
+		refusal.Contradicted = s.rival != nil
+		refusal.AwaitsRival = s.n.o.SetAside && len(s.unanswered()) > 0
 		if len(awaited) > 0 {
 			refusal.Why += ". These parties have not answered: " + strings.Join(awaited, ", ")
 		}
@@ -401,6 +404,11 @@ type NotReadyError struct {
 	Twin bool
 	// OwnMissing is the number of entries that the node's log once had and now lacks.
 	OwnMissing uint64
+	// Contradicted reports whether a peer has a different entry in the place of one that the node withholds.
+	Contradicted bool
+	// AwaitsRival reports whether the node has set replaced entries aside, and a party that has not
+	// answered may have the ones that took their place.
+	AwaitsRival bool
 }
 
 func (e *NotReadyError) Error() string { return "this node does not sign: " + e.Why }

@@ -111,7 +111,8 @@ type signingReplay struct {
 	node       *p2ptest.Node
 	twin       bool
 	lateAnswer func() error
-	rival      *ledger.Entry
+	rival      *ledger.Entry // as the node would have stored it
+	replaced   bool
 }
 
 func newSigningReplay(t *testing.T, m *model.Signing) *signingReplay {
@@ -145,7 +146,7 @@ func (r *signingReplay) successor(step model.SigningStep) (next model.SigningSta
 func (r *signingReplay) apply(step model.SigningStep, next *model.SigningState) {
 	switch step.Event {
 	case model.NodeStarts:
-		r.start()
+		r.start(next.Rival())
 	case model.NodeStops, model.NodeCrashes:
 		must(r.T, r.node.Close())
 		must(r.T, r.store.Close())
@@ -229,8 +230,11 @@ func (r *signingReplay) compare() {
 	if suggests := got.Signing == p2p.SigningBehind && got.OwnMissing > 0; suggests != r.model.SuggestsLoss(want) {
 		r.Errorf("the node suggests giving entries up: %t", suggests)
 	}
-	if r.rival != r.signed[want.Disk.Rival] {
-		r.Errorf("the node has entries set aside: %t", r.rival != nil)
+	if r.rival != r.signed[want.Rival()] || got.Contradicted != (want.Rival() != 0) {
+		r.Errorf("the node has stored a rival: %t, and reports one: %t", r.rival != nil, got.Contradicted)
+	}
+	if r.replaced != (want.Rival() != 0 && want.Disk.Replaced) {
+		r.Errorf("the node has entries set aside: %t", r.replaced)
 	}
 	if evidence := r.store.Evidence(); len(evidence) > 0 {
 		r.Errorf("the node has evidence: %v", evidence)
@@ -242,20 +246,23 @@ func (r *signingReplay) sleep(d time.Duration) {
 	synctest.Wait()
 }
 
-func (r *signingReplay) start() {
+func (r *signingReplay) start(rival model.Head) {
 	disk := r.model.Opened(r.state)
 	if disk.Head != r.state.Disk.Head { // entries were set aside
 		r.replaceLedger(disk)
 	}
 	r.openStore()
 	r.twin = false
-	r.rival = nil
+	r.rival = r.signed[rival]
+	r.replaced = false
 
 	o := p2p.Options{
-		Store:      r.store,
-		Paused:     map[model.Pause]string{model.PausedAsCopy: p2p.PauseRestored, model.PausedAsTwin: p2p.PauseTwin}[disk.Pause],
-		FormerSize: uint64(disk.FormerSize),
-		Replaced:   func(rival *ledger.Entry) { r.rival = rival },
+		Store:        r.store,
+		Paused:       map[model.Pause]string{model.PausedAsCopy: p2p.PauseRestored, model.PausedAsTwin: p2p.PauseTwin}[disk.Pause],
+		FormerSize:   uint64(disk.FormerSize),
+		Rival:        r.rival,
+		Contradicted: func(rival *ledger.Entry) { r.rival = rival },
+		Replaced:     func(*ledger.Entry) { r.replaced = true },
 	}
 	if r.model.Listed {
 		o.Peers = []peer.AddrInfo{{ID: ledgertest.Origin("observer").PeerID()}}

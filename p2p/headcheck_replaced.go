@@ -22,7 +22,7 @@ import (
 type rival struct {
 	entry    *ledger.Entry
 	evidence *proof.Evidence
-	from     peer.ID
+	from     peer.ID // empty if an earlier run found the rival
 
 	accused, settled bool // the evidence was stored; [Options.Replaced] was called
 }
@@ -39,7 +39,11 @@ func (s *headCheck) findRival(ctx context.Context, source statementSource, from 
 	if theirs == nil {
 		return nil, err
 	}
+	return n.newRival(ctx, theirs, from)
+}
 
+// newRival returns an error unless a peer's entry is the first that differs from this node's log.
+func (n *Network) newRival(ctx context.Context, theirs *ledger.Entry, from peer.ID) (*rival, error) {
 	ours, err := n.store.Get(ctx, store.Ref{Origin: n.own, Seq: theirs.Header.Seq})
 	if err != nil {
 		return nil, fmt.Errorf("read entry %d of this node's log: %w", theirs.Header.Seq, err)
@@ -54,11 +58,29 @@ func (s *headCheck) findRival(ctx context.Context, source statementSource, from 
 	return &rival{entry: theirs, evidence: evidence, from: from}, nil
 }
 
+// recallRival adopts [Options.Rival], because the peer that showed it may be offline by now. It is
+// called before the check starts.
+func (s *headCheck) recallRival() (err error) {
+	if s.n.o.Rival == nil {
+		return nil
+	}
+	if s.rival, err = s.n.newRival(s.n.ctx, s.n.o.Rival, ""); err != nil {
+		return fmt.Errorf("check the stored contradiction of this node's log: %w", err)
+	}
+	return nil
+}
+
 // noteRival keeps the rival with the lowest position. The caller holds mu.
 func (s *headCheck) noteRival(r *rival) {
-	if s.rival == nil || r.entry.Header.Seq < s.rival.entry.Header.Seq {
-		s.rival = r
-		s.n.log.Warn("a peer has a different entry of this node's log", "seq", r.entry.Header.Seq, "peer", r.from)
+	seq := r.entry.Header.Seq
+	if s.rival != nil && seq >= s.rival.entry.Header.Seq {
+		return
+	}
+
+	s.rival = r
+	s.n.log.Warn("a peer has a different entry of this node's log", "seq", seq, "peer", r.from)
+	if s.n.withheld.hides(s.n.own, seq) { // otherwise it becomes evidence
+		s.n.o.Contradicted(r.entry)
 	}
 }
 
@@ -120,9 +142,19 @@ func (s *headCheck) stopWithholding() {
 	}
 }
 
+// ContradictedError returns the refusal of a paused node whose withheld entries a peer's rival contradicts.
+func ContradictedError(rival *ledger.Entry, pause string) *NotReadyError {
+	return &NotReadyError{
+		State:        SigningWaiting,
+		Why:          fmt.Sprintf("%s, and a peer has a different entry %d of its log", DescribePause(pause), rival.Header.Seq),
+		Paused:       pause,
+		Contradicted: true,
+	}
+}
+
 // describeRival explains why a node that knows of a rival waits. The caller holds mu.
 func (s *headCheck) describeRival() string {
-	why := fmt.Sprintf("%s, and a peer has a different entry %d of its log", DescribePause(s.pause), s.rival.entry.Header.Seq)
+	why := ContradictedError(s.rival.entry, s.pause).Why
 	if silent := s.unanswered(); len(silent) > 0 {
 		return why + ". Ending the wait now would fork the log. The node sets its own entries aside once these parties " +
 			"have answered without them: " + strings.Join(silent, ", ")

@@ -118,6 +118,9 @@ type Overview struct {
 	// OwnMissing is the number of entries that the node's own log once had and now lacks. The node signs
 	// nothing until they are back, or its operator gives them up.
 	OwnMissing uint64 `json:"own_missing,omitempty"`
+	// Contradicted and AwaitsRival are as in [NotReadyError].
+	Contradicted bool `json:"-"`
+	AwaitsRival  bool `json:"-"`
 	// SinglePoints are the machines through which parties must connect. If one fails, nothing is
 	// confirmed, although enough cosigners still run.
 	SinglePoints []peer.ID `json:"single_points,omitempty"`

@@ -146,6 +146,27 @@ func TestReplacedEntriesAreSetAsideOnceAllPartiesHaveAnswered(t *testing.T) {
 	}
 }
 
+func TestStoredRivalOutlastsEveryOverride(t *testing.T) {
+	for name, o := range map[string]p2p.Options{"plain": {}, "alone": {Alone: true}, "one answer": {Confirmations: 1}} {
+		t.Run(name, func(t *testing.T) {
+			withRestoreRig(t, threeParties, func(r *restoreRig) {
+				o.Rival = r.replaced[0]
+				alice := r.restoreAlice(o, r.backedUp...)
+				carol := r.start("carol", p2p.Options{})
+				if alice.ConfirmOnlyCopy() == nil || !alice.Overview().Contradicted {
+					r.Error("alice has forgotten the rival")
+				}
+				r.wantRefusal(alice, "different entry 1")
+				r.wantAliceEntries(carol, 1)
+
+				bob := r.start("bob", p2p.Options{}, r.replaced...)
+				r.wantRefusal(alice, "when it restarts")
+				r.wantEvidence(false, alice, bob, carol)
+			})
+		})
+	}
+}
+
 func TestPeerThatGetsTheRivalAfterItsAnswerIsAskedAgain(t *testing.T) {
 	for _, name := range []string{"bob", "observer"} {
 		t.Run(name, func(t *testing.T) {

@@ -66,7 +66,8 @@ type Disk struct {
 
 	Pause      Pause
 	FormerSize uint8 // the size that a short log once had
-	Rival      Head  // the entry that replaces the withheld ones at the next start
+	Rival      Head  // a peer's first entry that contradicted the withheld ones, until the pause ends
+	Replaced   bool  // all parties have answered without those, so each start sets them aside
 
 	fingerprinted uint8 // the size of the log according to the fingerprint
 	copied        bool  // the fingerprint's file ID differs
@@ -140,6 +141,9 @@ func (s *SigningState) Running() bool { return s.run.stage != stageOff }
 
 // MaySign reports whether A's node may sign.
 func (s *SigningState) MaySign() bool { return s.run.stage == stageReady }
+
+// Rival returns the peer's entry that A's running node knows to contradict its withheld ones, or 0.
+func (s *SigningState) Rival() Head { return s.run.rival }
 
 // Forked reports whether evidence against A exists, or can no longer be prevented.
 func (s *SigningState) Forked() bool { return s.fork != "" }

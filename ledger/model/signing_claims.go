@@ -18,6 +18,7 @@ const (
 	NoForkSecondRestore Claim = "no fork from the node's own backup, or from any other cause"
 	NoEndlessWait       Claim = "no other wait once all parties are online"
 	PauseIsStored       Claim = "the pauses in memory and on disk are the same"
+	RivalIsStored       Claim = "a contradiction that the node knows of is also on disk"
 	ReadyIsComplete     Claim = "a node that may sign is not paused, and lacks no entry that it knows of"
 )
 
@@ -85,6 +86,7 @@ func (m *Signing) Broken(s SigningState) []Claim {
 	complete := s.run.pause == NotPaused && !s.isShort() && s.Disk.Floor == 0
 	broken := failing(
 		check{PauseIsStored, !s.Running() || s.run.pause == s.Disk.Pause},
+		check{RivalIsStored, s.run.rival == 0 || s.run.rival == s.Disk.Rival},
 		check{ReadyIsComplete, !s.MaySign() || complete},
 	)
 	if m.Parties == 0 || s.MaySign() { // a sole party's pause ends only by its operator's word
@@ -118,7 +120,7 @@ func (m *Signing) remainingWaits(s SigningState) []Claim {
 func (m *Signing) heal(s *SigningState) {
 	for !s.Forked() {
 		before := *s
-		if !s.Running() || s.Disk.Rival != 0 {
+		if restarts := s.run.rival != 0 && s.Disk.Replaced; restarts || !s.Running() {
 			m.start(s)
 		}
 		if s.run.twinReported && s.run.stage != stageBehind {

@@ -41,6 +41,9 @@ func (m *Signing) start(s *SigningState) {
 		startedEmpty:  d.Head == 0,
 		withholding:   d.Pause == PausedAsCopy && m.Parties > 0 && m.Bug != NothingIsWithheld,
 	}
+	if s.isContradicted() {
+		s.run.rival = d.Rival
+	}
 	if m.Bug == PauseIsNotStored {
 		d.Pause = NotPaused
 	}
@@ -51,13 +54,18 @@ func (m *Signing) start(s *SigningState) {
 	m.update(s, false)
 }
 
+// isContradicted reports whether the log has another entry in the place of the stored rival.
+func (s *SigningState) isContradicted() bool {
+	d := &s.Disk
+	return s.contradicts(d.Head, d.Rival) && s.contains(d.Head, s.parent[d.Rival])
+}
+
 // setAside removes the entries that the stored rival contradicts. The log is then short until the
 // rival has arrived.
 func (s *SigningState) setAside() {
 	d := &s.Disk
 	rival := d.Rival
-	d.Rival = 0
-	if rival == 0 || !s.contradicts(d.Head, rival) || !s.contains(d.Head, s.parent[rival]) || d.Cited >= s.Size(rival) {
+	if !d.Replaced || !s.isContradicted() || d.Cited >= s.Size(rival) {
 		return
 	}
 
@@ -74,6 +82,15 @@ func (m *Signing) giveUpFloor(s *SigningState) {
 		s.Disk.Floor = 0
 		s.Disk.Pause = PausedAsCopy
 	}
+	if !s.isContradicted() {
+		s.Disk.storeRival(0)
+	}
+}
+
+// storeRival replaces the stored rival, and with it the decision to set entries aside.
+func (d *Disk) storeRival(rival Head) {
+	d.Rival = rival
+	d.Replaced = false
 }
 
 // recordRollback pauses a node whose files show a rollback, unless it has nobody to wait for.
@@ -159,7 +176,7 @@ func (m *Signing) followWithheld(s *SigningState) {
 
 	switch {
 	case r.rival != 0:
-		s.Disk.Rival = r.rival
+		s.Disk.Replaced = true
 	case s.isShort(), r.stage == stageBehind:
 		m.stopWithholding(s)
 	}
@@ -237,6 +254,7 @@ func (m *Signing) becomeReady(s *SigningState) {
 	s.run.stage = stageReady
 	s.run.pause = NotPaused
 	s.Disk.Pause = NotPaused
+	s.Disk.storeRival(0)
 }
 
 // needsAnswer reports whether the node would ask a peer for its head of the log.
@@ -284,6 +302,7 @@ func (m *Signing) hear(s *SigningState, peer int, head Head, lapsed bool) {
 		shared = s.parent[rival]
 		if s.run.rival == 0 || s.Size(rival) < s.Size(s.run.rival) {
 			s.run.rival = rival
+			s.Disk.storeRival(rival)
 		}
 	}
 

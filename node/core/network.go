@@ -61,7 +61,7 @@ func join(ctx context.Context, o p2p.Options) (Network, error) {
 func (n *Node) Tunnel() *tunnel.Tunnel { return n.net.Tunnel() }
 
 func (n *Node) joinNetwork(ctx context.Context) (err error) {
-	if n.o.Alone && n.ledger.FormerSize == 0 {
+	if n.o.Alone && n.ledger.FormerSize == 0 && n.ledger.Rival == nil {
 		n.storePause("")
 	}
 	o := n.networkOptions(ctx)
@@ -95,6 +95,9 @@ func (n *Node) networkOptions(ctx context.Context) p2p.Options {
 	o.FormerSize = n.ledger.FormerSize
 	o.LastRollback = func() time.Time { return n.safeguards.state().LastRollback(n.started) }
 	o.Shared = n.markShared
+	o.Contradicted = n.storeRival
+	o.Rival = n.ledger.Rival
+	o.SetAside = n.safeguards.state().AwaitsRival()
 	o.Replaced = n.restartWithoutReplaced
 	if p2p.IsCopy(o.Paused) {
 		o.Cosigned = cosign.CosignedByOthers(ctx, o.Store, checkpointFiles(n.o.Data).Kept, n.own)

@@ -56,7 +56,7 @@ func CommandFailure(cmd *cobra.Command, err error) *terminal.Failure {
 	if !ok || cmd.Flags().Lookup(settings.Alone) == nil {
 		return f
 	}
-	if datadir.NeedsRebuild(err) { // --alone is refused too
+	if datadir.IsShortLogRefusal(err) { // --alone is refused too
 		return f
 	}
 	if needsNode.Restored {

@@ -28,7 +28,8 @@ ends the wait, until the next start. A node that was restored or copied, or that
 parties. It needs an answer from at least one peer, if it has any, before you can end that wait. On a terminal the
 command asks first.
 
-It refuses while the node's log lacks entries that it once had; see "pyvnode rebuild --help".
+It refuses while the node's log lacks entries that it once had; see "pyvnode rebuild --help". It also refuses once
+a peer has shown a different entry of the log, even after a restart.
 
 ` + onlyCopyRisk + "\n\n" + pausedRisk,
 		Example: `  pyvnode confirm-only-copy`,

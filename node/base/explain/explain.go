@@ -212,6 +212,12 @@ func explainSigning(e *p2p.NotReadyError) *problem.Problem {
 	case p2p.SigningStopped:
 		return problem.Because(problem.ClassDisagree, "own-log-forked", "before anything else, find out who else has this node's key").Try(problem.ShowStatus)
 	}
+	if e.Contradicted && !e.Twin {
+		return problem.Because(problem.ClassFailure, "not-ready", problem.HintContradicted)
+	}
+	if e.AwaitsRival {
+		return problem.Because(problem.ClassFailure, "not-ready", problem.HintAwaitRival)
+	}
 	if e.OwnMissing > 0 {
 		return problem.Because(problem.ClassFailure, "not-ready", problem.HintShortLog).Try(problem.RebuildLedger)
 	}

@@ -58,6 +58,15 @@ const HintPaused = "ask everybody who has a node of this network to start it. " 
 	"If the directory was only moved, and the original will never run again, " +
 	`you can instead start the node once with the setting "alone". See who is connected`
 
+// HintContradicted is the advice for a paused node whose withheld entries a peer contradicts.
+const HintContradicted = "keep this node running, and wait until every other party has answered. " +
+	"If one is lost for good, restore the older backup again"
+
+// HintAwaitRival is the advice for a node that has set replaced entries aside, and lacks those that took
+// their place.
+const HintAwaitRival = "keep this node running, and wait for the party that has the missing entries. " +
+	"If no party has them any more, the node's status will say what to do"
+
 // HintSoleParty is the advice for the only party of a network after a move, a copy or a restore. Waiting
 // does not end its pause. It goes with [ConfirmOnlyCopy].
 const HintSoleParty = "if the original is stopped for good, and wrote nothing that this node lacks, confirm that this is the only copy"

@@ -16,6 +16,7 @@ import (
 	"pyvnode/ledger/upgrade"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/records"
@@ -78,6 +79,8 @@ type Ledger struct {
 	// FormerSize is the size that the node's log once had, if it was shorter when the ledger was opened
 	// for signing or by [OpenPlaceholder]. Otherwise it is 0.
 	FormerSize uint64
+	// Rival is the value of [pyvnode/p2p.Options.Rival]. It is nil unless the ledger is open for signing.
+	Rival *ledger.Entry
 
 	close func() error
 }
@@ -149,6 +152,9 @@ func OpenForSigning(ctx context.Context, o Options, g *ledger.Genesis, s Signer)
 		}
 	}
 	if l.FormerSize, err = reviewShortLog(ctx, o.Data, l.Reader); err != nil {
+		return nil, errors.Join(err, l.Close())
+	}
+	if l.Rival, err = contradiction(ctx, l.Reader, health.ReadRestoreState(o.Data).Rival); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
 

@@ -215,6 +215,7 @@ func (r *rebuilder) fillNew(ctx context.Context, database string, s *store.Store
 	o := r.salvageOptions(r.copiesOf(r.genesis.Network(), r.mayBeReplaced(former)))
 	o.Damaged = databaseOf(r.Data)
 	o.Frontier = marked
+	o.Known = r.knownEntries()
 	found, err := salvage.Fill(ctx, database, s, o)
 	if err != nil {
 		return err
@@ -255,6 +256,7 @@ func (r *rebuilder) fillIntact(ctx context.Context) (err error) {
 	before := s.Held().Entries
 	copies := r.copiesOf(r.genesis.Network(), r.mayBeReplaced(formerSize(r.Data, r.genesis, r.own, nil)))
 	o := r.salvageOptions(copies)
+	o.Known = r.knownEntries()
 	if provesForks(r.genesis, r.own) {
 		o.Own = &r.own
 	}

@@ -20,14 +20,14 @@ import (
 )
 
 // A restored node can find that its backup ends with entries that it has since replaced; see
-// [p2p.Options.Replaced]. It stores that finding in [health.RestoreState.Rival], and restarts. A store
-// cannot remove entries, so the next start copies the ledger without them, as a rebuild would.
+// [p2p.Options.Replaced]. It stores that finding in [health.RestoreState.Replaced], and restarts. A
+// store cannot remove entries, so the next start copies the ledger without them, as a rebuild would.
 
 // replacement is a ledger whose own log ends with replaced entries.
 type replacement struct {
 	Options
 	genesis *ledger.Genesis
-	rival   health.Rival
+	rival   *ledger.Entry
 
 	otherLogs ledger.Hash // the digest of all logs but the node's own
 	entries   health.ReplacedEntries
@@ -50,18 +50,18 @@ func settleReplaced(ctx context.Context, o Options) {
 // keeps them as dropped records. It returns nil if there are none. After a failure, the ledger still has
 // the entries, and the next call tries again.
 func setAsideReplaced(ctx context.Context, o Options) (*health.ReplacedEntries, error) {
-	rival := health.ReadRestoreState(o.Data).Rival
-	if rival == (health.Rival{}) {
+	state := health.ReadRestoreState(o.Data)
+	if !state.Replaced {
 		return nil, nil
 	}
 
 	o.Frugal = true
-	r, err := exportReplaced(ctx, o, rival)
+	r, err := exportReplaced(ctx, o, state.Rival)
 	if err != nil {
 		return nil, fmt.Errorf("save the replaced entries: %w", err)
 	}
-	if r == nil { // an earlier call was interrupted just before its end, or the ledger has changed
-		return nil, health.UpdateRestoreState(o.Data, forgetRival)
+	if r == nil {
+		return nil, nil
 	}
 
 	hadSaved := HasSaved(o.Data)
@@ -74,45 +74,48 @@ func setAsideReplaced(ctx context.Context, o Options) (*health.ReplacedEntries, 
 	if !hadSaved && !HasSaved(o.Data) {
 		err = os.RemoveAll(old)
 	}
-	return &r.entries, errors.Join(err, health.UpdateRestoreState(o.Data, forgetRival))
+	return &r.entries, err
 }
 
-func forgetRival(s *health.RestoreState) { s.Rival = health.Rival{} }
-
-// exportReplaced writes the entries that rival replaces to a file in [backup.DroppedDir]. It returns
+// exportReplaced writes the entries that a rival replaces to a file in [backup.DroppedDir]. It returns
 // nil if the ledger has none.
-func exportReplaced(ctx context.Context, o Options, rival health.Rival) (_ *replacement, err error) {
+func exportReplaced(ctx context.Context, o Options, stored health.Rival) (_ *replacement, err error) {
 	l, err := OpenForReading(ctx, o)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, l.Close()) }()
 
-	if replaced, err := hasReplaced(ctx, l.Reader, rival); !replaced {
+	rival, err := contradiction(ctx, l.Reader, stored)
+	if rival == nil {
 		return nil, err
 	}
 
 	s := l.Store()
-	r := &replacement{Options: o, genesis: s.Genesis(), rival: rival, otherLogs: digestWithout(s, rival.Origin)}
-	head, _ := s.Row(rival.Origin)
+	r := &replacement{Options: o, genesis: s.Genesis(), rival: rival, otherLogs: digestWithout(s, rival.Header.Origin)}
+	head, _ := s.Row(rival.Header.Origin)
 	return r, r.export(ctx, s, filepath.Join(o.Data, backup.DroppedDir, head.Hash.Short()+".entries"))
 }
 
-// hasReplaced reports whether the node's log has another entry in the place of rival, and is not frozen.
-func hasReplaced(ctx context.Context, r *records.Reader, rival health.Rival) (bool, error) {
+// contradiction returns a stored rival's entry if the node's log has another one in its place, and is not
+// frozen. Otherwise it returns nil.
+func contradiction(ctx context.Context, r *records.Reader, stored health.Rival) (*ledger.Entry, error) {
 	own, _ := r.Own()
-	if rival.Network != r.Genesis().Network() || rival.Origin != own || r.Store().EvidenceOf(own) != nil {
-		return false, nil
+	rival := stored.In(r.Genesis(), own)
+	if rival == nil || r.Store().EvidenceOf(own) != nil {
+		return nil, nil
 	}
 
-	held, err := r.Store().Get(ctx, store.Ref{Origin: own, Seq: rival.Seq})
-	if errors.Is(err, store.ErrNotFound) {
-		return false, nil
+	held, err := r.Store().Get(ctx, store.Ref{Origin: own, Seq: rival.Header.Seq})
+	switch {
+	case errors.Is(err, store.ErrNotFound):
+		return nil, nil
+	case err != nil:
+		return nil, fmt.Errorf("read the contradicted entry of this node's log: %w", err)
+	case held.Hash == rival.Hash, held.Header.Prev != rival.Header.Prev:
+		return nil, nil
 	}
-	if err != nil {
-		return false, err
-	}
-	return held.Hash != rival.Hash && held.Header.Prev == rival.Prev, nil
+	return rival, nil
 }
 
 // digestWithout returns the digest of a ledger's logs, except that of one origin.
@@ -140,8 +143,8 @@ func (r *replacement) export(ctx context.Context, s *store.Store, path string) e
 	if err != nil {
 		return err
 	}
-	r.entries = health.ReplacedEntries{First: r.rival.Seq}
-	for e, err := range s.Log(ctx, r.rival.Origin, r.rival.Seq, ledger.MaxSeq) {
+	r.entries = health.ReplacedEntries{First: r.rival.Header.Seq}
+	for e, err := range s.Log(ctx, r.rival.Header.Origin, r.rival.Header.Seq, ledger.MaxSeq) {
 		if err != nil {
 			return err
 		}
@@ -157,26 +160,40 @@ func (r *replacement) export(ctx context.Context, s *store.Store, path string) e
 	return f.Commit()
 }
 
+// knownFrom returns a rival and its predecessor as [salvage.Options.Known], which keeps the replaced
+// entries out of a ledger.
+func knownFrom(rival *ledger.Entry) []ledger.Citation {
+	known := []ledger.Citation{rival.Citation()}
+	if h := &rival.Header; h.Seq > 0 {
+		known = append(known, ledger.Citation{Origin: h.Origin, Seq: h.Seq - 1, Hash: h.Prev})
+	}
+	return known
+}
+
+// knownEntries returns [salvage.Options.Known] for a rebuild of the current network's ledger.
+func (r *rebuilder) knownEntries() []ledger.Citation {
+	state := health.ReadRestoreState(r.Data)
+	if rival := state.Rival.In(r.genesis, r.own); rival != nil && state.Replaced {
+		return knownFrom(rival)
+	}
+	return nil
+}
+
 // fill copies the ledger into s. Like a backup in a rebuild, the old ledger contributes only the history
 // that it shares with the entries that are known to be right.
 func (r *replacement) fill(ctx context.Context, database string, s *store.Store) error {
-	own := r.rival.Origin
-	known := []ledger.Citation{{Origin: own, Seq: r.rival.Seq, Hash: r.rival.Hash}}
-	if r.rival.Seq > 0 {
-		known = append(known, ledger.Citation{Origin: own, Seq: r.rival.Seq - 1, Hash: r.rival.Prev})
-	}
-
+	own := r.rival.Header.Origin
 	old := databaseOf(r.Data)
 	found, err := salvage.Fill(ctx, database, s, salvage.Options{
 		Copies:   []salvage.Source{salvage.Database(old), salvage.Saved(old)},
-		Known:    known,
+		Known:    knownFrom(r.rival),
 		Progress: func(uint64) {},
 		Warn:     func(error) {}, // the contradiction is expected, and the result is checked below
 	})
 	if err != nil {
 		return err
 	}
-	if s.Held().Undisputed(own) != r.rival.Seq || digestWithout(s, own) != r.otherLogs {
+	if s.Held().Undisputed(own) != r.rival.Header.Seq || digestWithout(s, own) != r.otherLogs {
 		return errors.New("other entries depend on them, or the ledger is damaged")
 	}
 
@@ -194,7 +211,7 @@ func (r *replacement) fill(ctx context.Context, database string, s *store.Store)
 // record updates the node's other files for the new ledger s. The log counts as short until the rival
 // has arrived, so that the node cannot sign a third entry in its place.
 func (r *replacement) record(ctx context.Context, s *store.Store) error {
-	own := r.rival.Origin
+	own := r.rival.Header.Origin
 	if err := fingerprintOf(s, own).write(r.Data); err != nil {
 		return fmt.Errorf("renew the data directory's fingerprint: %w", err)
 	}
@@ -202,7 +219,7 @@ func (r *replacement) record(ctx context.Context, s *store.Store) error {
 	rollback := health.Rollback{
 		Cause:  p2p.PauseRestored,
 		Since:  newestOwnTime(ctx, s, own),
-		Signed: formerSizeIfShort(s, own, r.rival.Seq+1),
+		Signed: formerSizeIfShort(s, own, r.rival.Header.Seq+1),
 	}
 	return health.UpdateRestoreState(r.Data, func(state *health.RestoreState) {
 		state.RollBack(r.genesis, rollback)

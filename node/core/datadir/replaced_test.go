@@ -73,7 +73,10 @@ func (r *partyRig) bobWrites(seen ...ledger.Citation) {
 // findRival records another entry at a position, as a running node does before it restarts.
 func (r *partyRig) findRival(seq int) *ledger.Entry {
 	rival := r.sign(seq, 100)
-	r.must(health.UpdateRestoreState(r.Data, func(s *health.RestoreState) { s.Rival = health.RivalOf(rival) }))
+	r.must(health.UpdateRestoreState(r.Data, func(s *health.RestoreState) {
+		s.Rival = health.RivalOf(rival)
+		s.Replaced = true
+	}))
 	return rival
 }
 
@@ -95,6 +98,42 @@ func (r *partyRig) wantEntries(own, dropped uint64) {
 	})
 }
 
+// wantStored checks the number of the party's entries, without letting the node set any aside.
+func (r *partyRig) wantStored(own uint64) {
+	r.Helper()
+	l, err := OpenForReading(r.Context(), r.Options)
+	r.must(err)
+	if got := l.Store().Held().Undisputed(r.own); got != own {
+		r.Errorf("the ledger has %d of the party's entries, want %d", got, own)
+	}
+	r.must(l.Close())
+}
+
+func TestContradictionIsRememberedUntilAllPartiesHaveAnswered(t *testing.T) {
+	r := newPartyRig(t)
+	rival := r.sign(1, 100)
+	r.must(health.UpdateRestoreState(r.Data, func(s *health.RestoreState) { s.SetRival(health.RivalOf(rival)) }))
+
+	r.wantEntries(3, 0)
+	r.withLedger(func(l *Ledger) {
+		if l.Rival == nil || l.Rival.Hash != rival.Hash {
+			t.Errorf("the rival is %v", l.Rival)
+		}
+	})
+}
+
+func TestRivalCanBeGivenUp(t *testing.T) {
+	r := newPartyRig(t)
+	r.findRival(1)
+	loss, err := ReviewLoss(t.Context(), r.Options, func(*Loss) error { return nil })
+	r.must(err)
+
+	state := health.ReadRestoreState(r.Data)
+	if loss == nil || !loss.Shown || state.Rival != (health.Rival{}) || !Restored(r.Data) {
+		t.Errorf("the loss is %+v, and the state %+v", loss, state)
+	}
+}
+
 func TestReplacedEntriesAreSetAside(t *testing.T) {
 	for seq, names := range []string{"entries 0 to 2", "entries 1 to 2", "entry 2 "} {
 		t.Run(names, func(t *testing.T) {
@@ -102,12 +141,12 @@ func TestReplacedEntriesAreSetAside(t *testing.T) {
 			rival := r.findRival(seq)
 			r.wantEntries(uint64(seq), uint64(3-seq))
 
-			// The node crashes before it can forget the rival.
-			r.findRival(seq)
+			r.rebuild() // it must not take the dropped entries back, although their place is still empty
+			r.wantStored(uint64(seq))
 			r.wantEntries(uint64(seq), uint64(3-seq))
 
 			state := health.ReadRestoreState(r.Data)
-			if state.Rival != (health.Rival{}) || !p2p.IsCopy(state.Pause()) || state.Signed.Entries != uint64(seq+1) {
+			if !state.AwaitsRival() || !p2p.IsCopy(state.Pause()) || state.Signed.Entries != uint64(seq+1) {
 				t.Errorf("the state is %+v", state)
 			}
 			report := state.Warnings()[0].Message

@@ -35,7 +35,7 @@ func ExpectsOwnEntries(data string, own ledger.Origin) bool {
 
 // EndPause ends any pause of the node whose open ledger is s, once peers have reported the head of its
 // log or the operator has declared that nobody has more of it. It refuses if the log is short; see
-// [CheckNotShort].
+// [CheckNotShort]. The caller must have checked that [Ledger.Rival] is nil.
 func EndPause(data string, s *store.Store, own ledger.Origin) error {
 	if Pause(data) == "" {
 		return nil
@@ -45,6 +45,7 @@ func EndPause(data string, s *store.Store, own ledger.Origin) error {
 	err := health.UpdateRestoreState(data, func(state *health.RestoreState) {
 		if refusal = CheckNotShort(*state, s, own); refusal == nil {
 			state.SetPause("")
+			state.SetRival(health.Rival{})
 		}
 	})
 	return errors.Join(err, refusal)

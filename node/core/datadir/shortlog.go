@@ -37,22 +37,31 @@ func formerSizeIfShort(s *store.Store, own ledger.Origin, former uint64) health.
 // CheckNotShort returns a [*p2p.NotReadyError] if a node's log in s is short.
 func CheckNotShort(state health.RestoreState, s *store.Store, own ledger.Origin) error {
 	if missing := p2p.OwnMissing(s, own, state.Signed.In(s.Genesis())); missing > 0 {
-		return p2p.ShortLogError(missing, state.Pause())
+		refusal := p2p.ShortLogError(missing, state.Pause())
+		refusal.AwaitsRival = state.AwaitsRival()
+		return refusal
 	}
 	return nil
 }
 
+// IsShortLogRefusal reports whether err is the advice of [AdviseOnShortLog].
+func IsShortLogRefusal(err error) bool { return errors.As(err, new(shortLogRefusal)) }
+
 // AdviseOnShortLog returns refusal, with the advice for a short log if the node of a data directory has
 // one. The usual advice, to confirm that this is the only copy, cannot work then.
 func AdviseOnShortLog(data string, g *ledger.Genesis, refusal *problem.NeedsNodeError) error {
-	if health.ReadRestoreState(data).Signed.In(g) == 0 {
+	state := health.ReadRestoreState(data)
+	if state.Signed.In(g) == 0 {
 		return refusal
 	}
-	return shortLogRefusal{refusal}
+	return shortLogRefusal{cause: refusal, state: state}
 }
 
 // shortLogRefusal replaces the message and the hint of a refusal, and keeps its type and reason.
-type shortLogRefusal struct{ cause *problem.NeedsNodeError }
+type shortLogRefusal struct {
+	cause *problem.NeedsNodeError
+	state health.RestoreState
+}
 
 func (e shortLogRefusal) Error() string {
 	return "this node signs nothing while its log lacks entries that it once had"
@@ -63,7 +72,10 @@ func (e shortLogRefusal) Unwrap() error { return e.cause }
 // Explain implements [problem.Explained].
 func (e shortLogRefusal) Explain() *problem.Problem {
 	usual := e.cause.Explain()
-	return problem.Because(usual.Class, usual.Reason, problem.HintShortLog).Try(problem.RebuildLedger)
+	hint, toDo := e.state.ShortLogAdvice()
+	p := problem.Because(usual.Class, usual.Reason, hint)
+	p.ToDo = toDo
+	return p
 }
 
 // MayLackEntries reports whether a stopped node has saved entries or a short log, or lacks an entry of its
@@ -269,7 +281,8 @@ func ReviewLoss(ctx context.Context, o Options, accept func(*Loss) error) (_ *Lo
 	}
 
 	found.Sizes[own] = max(found.Sizes[own], former)
-	loss := &Loss{Missing: found.Missing(l.Store()), Saved: found.StrandedRecords, Shown: shown != nil}
+	loss := &Loss{Missing: found.Missing(l.Store()), Saved: found.StrandedRecords}
+	loss.Shown = shown != nil || health.ReadRestoreState(o.Data).AwaitsRival()
 	loss.Records = loss.Missing + loss.Saved
 	if accept == nil {
 		return loss, nil
@@ -298,12 +311,15 @@ func giveUp(ctx context.Context, data string, l *Ledger, loss *Loss, entries uin
 	}
 
 	pause := ""
-	if loss.Shown {
+	if loss.Shown || l.Rival != nil {
 		pause = p2p.PauseRebuilt
 	}
 	err := health.UpdateRestoreState(data, func(s *health.RestoreState) {
 		s.GiveUp(entries, loss.File)
 		s.SetPause(pause)
+		if l.Rival == nil {
+			s.SetRival(health.Rival{})
+		}
 	})
 	if err != nil || !loss.Shown {
 		return err

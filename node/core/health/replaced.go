@@ -1,6 +1,8 @@
 package health
 
 import (
+	"crypto/ed25519"
+	"encoding/hex"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,17 +16,48 @@ import (
 const maxReplacedNames = 10
 
 // Rival is the first entry of a node's log that peers have in place of those from its backup.
+// It keeps the signature, which the node needs as evidence if the fork turns out to be real.
 type Rival struct {
-	Network ledger.Hash   `json:"network"`
-	Origin  ledger.Origin `json:"origin"`
-	Seq     uint64        `json:"seq"`
-	Hash    ledger.Hash   `json:"hash"`
-	Prev    ledger.Hash   `json:"prev"` // the last entry that both histories share
+	Header    string `json:"header"` // in hexadecimal, like Signature
+	Signature string `json:"signature"`
 }
 
 // RivalOf describes an entry as a [Rival].
 func RivalOf(e *ledger.Entry) Rival {
-	return Rival{Network: e.Header.Network, Origin: e.Header.Origin, Seq: e.Header.Seq, Hash: e.Hash, Prev: e.Header.Prev}
+	return Rival{Header: hex.EncodeToString(e.RawHeader), Signature: hex.EncodeToString(e.Signature[:])}
+}
+
+// In returns the entry without its record, or nil unless it is a validly signed entry of own's log in
+// the network g.
+func (r Rival) In(g *ledger.Genesis, own ledger.Origin) *ledger.Entry {
+	header, headerErr := hex.DecodeString(r.Header)
+	signature, signatureErr := hex.DecodeString(r.Signature)
+	if headerErr != nil || signatureErr != nil || len(signature) != ed25519.SignatureSize {
+		return nil
+	}
+
+	e, err := ledger.DecodeStatement(header, [ed25519.SignatureSize]byte(signature))
+	if err != nil || e.Header.Network != g.Network() || e.Header.Origin != own || !e.VerifySignature() {
+		return nil
+	}
+	return e
+}
+
+// SetRival replaces the stored rival, and withdraws any decision to set entries aside for it.
+func (s *RestoreState) SetRival(r Rival) {
+	s.Rival = r
+	s.Replaced = false
+}
+
+// AwaitsRival reports whether the node's log is short because it has set replaced entries aside.
+func (s RestoreState) AwaitsRival() bool { return s.Replaced && s.Signed.Entries > 0 }
+
+// ShortLogAdvice returns the hint and the task for a node whose log is short.
+func (s RestoreState) ShortLogAdvice() (string, *problem.ToDo) {
+	if s.AwaitsRival() {
+		return problem.HintAwaitRival, nil
+	}
+	return problem.HintShortLog, problem.Do(problem.RebuildLedger)
 }
 
 // ReplacedEntries describes the entries at the end of a node's log that a [Rival] has replaced.

@@ -184,8 +184,7 @@ func (s RestoreState) ReadWarning() *Warning {
 		Hint:    "keep it running, and see in its status what it waits for. Meanwhile, read from another node if there is one",
 	}
 	if s.Signed.Entries > 0 {
-		w.Hint = problem.HintShortLog
-		w.ToDo = problem.Do(problem.RebuildLedger)
+		w.Hint, w.ToDo = s.ShortLogAdvice()
 	}
 	return w
 }

@@ -30,6 +30,10 @@ func (w *warnings) checkSigning(s *Status) {
 		w.grave("own-log-forked", "find out who else has this node's key: a copied or restored directory, or a thief",
 			"this node does not write any more: %s", s.SigningWhy)
 	case s.Space.Short(): // reported by checkDiskSpace
+	case s.Contradicted:
+		w.grave("not-writing", problem.HintContradicted, "this node does not write yet: %s", s.SigningWhy)
+	case s.AwaitsRival:
+		w.grave("not-writing", problem.HintAwaitRival, "this node does not write yet: %s", s.SigningWhy)
 	case s.Signing == p2p.SigningBehind:
 		w.grave("not-writing", "the node writes once a node that has the missing entries is connected, or an export from one is imported",
 			"this node does not write yet: %s", s.SigningWhy)
