@@ -110,6 +110,8 @@ func (n *stubNetwork) Awaited(ledger.Origin) (entries uint64, known bool) { retu
 
 func (n *stubNetwork) Hurried() <-chan struct{} { return nil }
 
+func (n *stubNetwork) Deliverable() *store.Held { return new(store.Held) }
+
 func (n *stubNetwork) Links() []p2p.LinkInfo { return nil }
 
 func (n *stubNetwork) Reports() map[peer.ID]p2p.Report { return nil }

@@ -192,6 +192,9 @@ func (s *headCheck) vote(id peer.ID, knowsLog bool) {
 // hasVoted reports whether a peer has a vote, which may have lapsed. The caller holds mu.
 func (s *headCheck) hasVoted(id peer.ID) bool { return s.knows[id] || s.none[id] }
 
+// mustAnswer reports whether a peer's answer is missing or has lapsed. The caller holds mu.
+func (s *headCheck) mustAnswer(id peer.ID) bool { return !s.hasVoted(id) || s.lapsed[id] }
+
 // answered is like hasVoted, but takes mu.
 func (s *headCheck) answered(id peer.ID) bool {
 	s.mu.Lock()
@@ -216,7 +219,7 @@ func (s *headCheck) expectedParties() []ledger.Origin {
 // unanswered names the parties whose answers are missing or have lapsed. The caller holds mu.
 func (s *headCheck) unanswered() (names []string) {
 	for _, party := range s.expectedParties() {
-		if id := party.PeerID(); !s.hasVoted(id) || s.lapsed[id] {
+		if s.mustAnswer(party.PeerID()) {
 			names = append(names, s.n.genesis.Parties.Of(party))
 		}
 	}

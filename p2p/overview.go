@@ -36,6 +36,9 @@ type PeerInfo struct {
 	Serves bool `json:"serves,omitempty"`
 	// Refuses means that the peer does not let this node read its private network.
 	Refuses bool `json:"-"`
+	// LacksOnlyWithheld means that the peer has the same ledger as this node, except for the withheld
+	// entries that [Network.Deliverable] leaves out.
+	LacksOnlyWithheld bool `json:"-"`
 	// Ahead is how far the peer's clock is ahead of the local one, or nil if unknown.
 	Ahead *time.Duration `json:"clock_ahead_ns,omitempty"`
 	// Upgrade identifies the node whose release is too old. It is omitted if the nodes are
@@ -118,6 +121,8 @@ type Overview struct {
 	// OwnMissing is the number of entries that the node's own log once had and now lacks. The node signs
 	// nothing until they are back, or its operator gives them up.
 	OwnMissing uint64 `json:"own_missing,omitempty"`
+	// OwnWithheld is the number of entries of its own log that a paused node keeps from its peers.
+	OwnWithheld uint64 `json:"-"`
 	// Contradicted and AwaitsRival are as in [NotReadyError].
 	Contradicted bool `json:"-"`
 	AwaitsRival  bool `json:"-"`

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/libp2p/go-libp2p/core/peer"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 )
@@ -133,6 +135,30 @@ func (n *Network) newestCitation(log store.LogInfo, from, height uint64) (cited 
 		end = begin
 	}
 	return cited, nil
+}
+
+// Deliverable returns the part of the ledger that a sync can expect its peers to get. It lacks the
+// withheld entries, unless the connected parties are about to end the pause.
+func (n *Network) Deliverable() *store.Held {
+	held := n.store.Held()
+	if !n.withheld.isActive() || !n.headCheck.isStuck() {
+		return held
+	}
+	return n.withoutWithheld(held, n.withheld.limit(n.own))
+}
+
+// isStuck reports whether the answers of the connected parties cannot end the pause.
+func (s *headCheck) isStuck() bool {
+	var offline []peer.ID
+	for _, party := range s.expectedParties() {
+		if b := s.n.neighbour(party.PeerID()); b == nil || b.lastError() != "" {
+			offline = append(offline, party.PeerID())
+		}
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.twinBelieved || (!s.decided() && slices.ContainsFunc(offline, s.mustAnswer))
 }
 
 // withoutWithheld returns held as peers may see it, with at most limit entries of this node's log.

@@ -251,3 +251,18 @@ func TestSolePartyWithholdsNothing(t *testing.T) {
 		p2ptest.Agree(t, []*p2ptest.Node{alice, observer}, 4)
 	})
 }
+
+func TestPeerLacksOnlyWithheldEntriesWhileAPartyIsOffline(t *testing.T) {
+	withRestoreRig(t, threeParties, func(r *restoreRig) {
+		alice := r.restoreAlice(p2p.Options{}, r.backedUp...)
+		r.start("bob", p2p.Options{})
+		if s := alice.Overview(); s.OwnWithheld != 2 || s.Agreeing != 0 || !alice.Peers()[0].LacksOnlyWithheld {
+			r.Errorf("%d entries are withheld, and the peers are %+v", s.OwnWithheld, alice.Peers())
+		}
+
+		r.start("carol", p2p.Options{})
+		if alice.Overview().OwnWithheld != 0 || alice.Deliverable() != alice.Store.Held() {
+			r.Error("entries are withheld after the pause")
+		}
+	})
+}

@@ -36,6 +36,7 @@ type Network interface {
 	AllPartiesVouch(since time.Time) bool
 	Overview() p2p.Overview
 	Peers() []p2p.PeerInfo
+	Deliverable() *store.Held
 	Reports() map[peer.ID]p2p.Report
 	Links() []p2p.LinkInfo
 	Host() host.Host

@@ -208,6 +208,7 @@ func collectAnswers(ctx context.Context, a *cli.App, sync cli.SyncFunc, trust cl
 		return cmp.Or(failed, err)
 	case failed == nil:
 		answers.Parties = append([]health.PartySync{}, result.State.Parties...)
+		answers.Withholding = result.State.WithholdingWarning()
 		answers.Self = result.Status.ID
 		answers.Disk = result.Status.DiskWarning()
 	case ctx.Err() != nil, errors.As(failed, new(*records.WrongGenesisError)), errors.As(failed, new(*terminal.Failure)):

@@ -30,11 +30,12 @@ type Answers struct {
 	Self    peer.ID       // the node that asked
 	Rules   *ledger.Rules // of the current network; nil if they are unreadable
 	// Digest is the digest of the audited copy, or zero if the audit could not compute it.
-	Digest  ledger.Hash
-	Needed  int              // see [AnswersNeeded]
-	Oldest  time.Time        // the time of the oldest answer that counts
-	Failure *problem.Problem // why the node could not ask the parties, or nil
-	Disk    *Warning         // see [Status.DiskWarning]
+	Digest      ledger.Hash
+	Needed      int              // see [AnswersNeeded]
+	Oldest      time.Time        // the time of the oldest answer that counts
+	Failure     *problem.Problem // why the node could not ask the parties, or nil
+	Disk        *Warning         // see [Status.DiskWarning]
+	Withholding *Warning         // see [SyncState.WithholdingWarning]
 }
 
 // AnswersNeeded returns how many other parties must report the same ledger so that at least one of
@@ -114,6 +115,7 @@ type Check struct {
 	hint         string
 	toDo         *problem.ToDo
 	disk         *Warning // why the node cannot store entries; nil if Unchecked already has that reason
+	withholding  *Warning // see [Answers.Withholding]
 	halted       *Warning // see haltedWarning
 	acknowledged int      // the number of uncounted ballots and books that the user has acknowledged
 }
@@ -121,13 +123,14 @@ type Check struct {
 // Conclude combines the verdict on a copy with the parties' answers.
 func Conclude(v *Verdict, answers Answers, now time.Time) *Check {
 	c := &Check{
-		Time:      now.UTC(),
-		Needed:    max(1, answers.Needed),
-		Parties:   answers.Parties,
-		Unchecked: []string{},
-		verdict:   v,
-		disk:      answers.Disk,
-		halted:    haltedWarning(answers.Rules, v.checks.Report.Frontier),
+		Time:        now.UTC(),
+		Needed:      max(1, answers.Needed),
+		Parties:     answers.Parties,
+		Unchecked:   []string{},
+		verdict:     v,
+		disk:        answers.Disk,
+		withholding: answers.Withholding,
+		halted:      haltedWarning(answers.Rules, v.checks.Report.Frontier),
 	}
 	c.checkAnswers(answers)
 	c.checkCoverage(v)
@@ -325,7 +328,7 @@ func haltedWarning(rules *ledger.Rules, frontier ledger.Frontier) *Warning {
 // Warnings returns everything that deserves an alert without failing the check. It includes every
 // warning that the verdict counts.
 func (c *Check) Warnings() (all []Warning) {
-	for _, w := range []*Warning{c.disk, c.halted} {
+	for _, w := range []*Warning{c.disk, c.withholding, c.halted} {
 		if w != nil {
 			all = append(all, *w)
 		}

@@ -20,7 +20,7 @@ type SyncState struct {
 	// Total is the largest number of entries that a peer has reported, and at least Entries.
 	Total    uint64
 	Peers    int // connected peers of this network
-	Agreeing int // peers that have the same digest
+	Agreeing int // peers that have the same ledger, apart from any OwnWithheld entries
 	// Unheard counts the listed or connected peers that may yet turn out to have more entries.
 	Unheard int
 	Earlier bool // a ledger or handover of the chain is still missing
@@ -30,6 +30,8 @@ type SyncState struct {
 	EarlierFailures int
 	// Withheld means that the missing entries were reported by a peer that is still connected.
 	Withheld bool
+	// OwnWithheld counts the entries of its own log that a paused node keeps from its peers.
+	OwnWithheld uint64
 	// Comparing means that a peer is still being asked for evidence, or searched for contradictions.
 	Comparing bool
 	// Obstacle says why the ledger is not known to be complete. It is empty if it is.
@@ -120,7 +122,7 @@ func (s SyncState) Since(began time.Time, peers []p2p.PeerInfo, last Comparisons
 	for _, p := range peers {
 		switch {
 		case matched[p.ID]:
-		case p.Agrees && isSince(p.LastHeard, began):
+		case (p.Agrees || p.LacksOnlyWithheld) && isSince(p.LastHeard, began):
 			s.Agreeing++
 		case p.Entries > s.Entries:
 			caughtUp = false
@@ -175,6 +177,9 @@ func (s SyncState) Warnings() (all []Warning) {
 			Hint:    "sync again later; if this lasts, ask that peer's operator",
 		})
 	}
+	if w := s.WithholdingWarning(); w != nil {
+		all = append(all, *w)
+	}
 	if len(s.Parties) > 0 && !slices.ContainsFunc(s.Parties, func(p PartySync) bool { return p.Same }) {
 		all = append(all, Warning{
 			Reason:  "no-party",
@@ -183,6 +188,19 @@ func (s SyncState) Warnings() (all []Warning) {
 		})
 	}
 	return all
+}
+
+// WithholdingWarning returns the warning that the sync has left out entries of this node's log, or nil.
+func (s SyncState) WithholdingWarning() *Warning {
+	if s.OwnWithheld == 0 {
+		return nil
+	}
+	return &Warning{
+		Reason: "own-withheld",
+		Message: "this node withholds " + problem.Plural(s.OwnWithheld, "entry", "entries") +
+			" of its own log until all parties have answered, so the comparison with its peers leaves out that part",
+		Hint: "keep the node running, and ask the parties that have not answered to start theirs",
+	}
 }
 
 const (
@@ -197,11 +215,12 @@ const NotAdmitted = "the network is private, and its parties refuse this node"
 // answers.
 func SyncStateOf(o p2p.Overview, peers []p2p.PeerInfo, rules *ledger.Rules) SyncState {
 	s := SyncState{
-		Entries:  o.Entries,
-		Total:    o.Entries + o.Missing,
-		Agreeing: o.Agreeing,
-		Digest:   o.Digest,
-		Parties:  PartySyncs(rules, o.ID, nil, time.Time{}),
+		Entries:     o.Entries,
+		Total:       o.Entries + o.Missing,
+		Agreeing:    o.Agreeing,
+		OwnWithheld: o.OwnWithheld,
+		Digest:      o.Digest,
+		Parties:     PartySyncs(rules, o.ID, nil, time.Time{}),
 	}
 	ahead := o.MissingFrom
 	for _, p := range peers {
@@ -209,6 +228,9 @@ func SyncStateOf(o p2p.Overview, peers []p2p.PeerInfo, rules *ledger.Rules) Sync
 			s.Peers++
 		} else if p.LastError == "" || !p.Network.IsZero() { // the other network may be a successor
 			s.Unheard++
+		}
+		if p.LacksOnlyWithheld {
+			s.Agreeing++
 		}
 		if p.Entries > s.Total {
 			s.Total = p.Entries

@@ -47,6 +47,7 @@ const (
 type Network interface {
 	Host() host.Host
 	Peers() []p2p.PeerInfo
+	Deliverable() *store.Held
 	AnsweredBy(id, other peer.ID) bool
 }
 
@@ -188,7 +189,7 @@ func (s *Survey) observe(peers []p2p.PeerInfo) {
 		party := originOf(p.ID)
 		switch {
 		case p.Digest == nil || !s.o.Store.Genesis().Names(party):
-		case p.Agrees:
+		case p.Agrees, p.LacksOnlyWithheld:
 			s.noteMatch(party, *p.Digest, p.LastHeard)
 		case p.Entries < entries:
 			s.note(party, health.ResultBehind, p.LastHeard)

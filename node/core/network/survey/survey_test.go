@@ -39,6 +39,7 @@ type node struct {
 
 func (n node) Host() host.Host            { return n.host }
 func (node) Peers() []p2p.PeerInfo        { return nil }
+func (node) Deliverable() *store.Held     { return new(store.Held) }
 func (node) AnsweredBy(_, _ peer.ID) bool { return false }
 
 func startNode(t *testing.T, evidence func(context.Context) [][]byte) node {
