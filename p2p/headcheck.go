@@ -324,7 +324,7 @@ func (s *headCheck) followOwnLog() {
 		s.compareWithAll()
 		s.stage = SigningBehind
 		s.why = fmt.Sprintf("peers hold entry %d of this node's log, which is missing here: this directory is not the newest. "+
-			"The missing entries are being fetched. Keep all parties' nodes running", own.Missing.Seq)
+			"The node fetches the missing entries whenever a peer that has them is connected. Keep all parties' nodes running", own.Missing.Seq)
 		s.n.log.Warn("peers have newer entries of this node's log; fetching them", "seq", own.Missing.Seq)
 	case s.stage == SigningBehind && own.Missing == nil:
 		s.wait()

@@ -77,7 +77,7 @@ func TestLossIsSuggestedOnlyAfterAllPartiesHaveAnswered(t *testing.T) {
 		must(r.T, r.start("bob", p2p.Options{}).Close()) // this answer is older than the entry that is shown
 		must(r.T, alice.Store.NoteSigned(r.Context(), r.backedUp[1]))
 		r.start("carol", p2p.Options{})
-		r.wantRefusal(alice, "are being fetched")
+		r.wantRefusal(alice, "whenever a peer that has them is connected")
 
 		r.start("bob", p2p.Options{})
 		r.wantRefusal(alice, "rebuild --accept-loss")

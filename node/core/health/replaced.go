@@ -104,10 +104,11 @@ const StolenKeyCaveat = "a different history is expected if this node ran from a
 	"but a stolen key looks the same. If it did not, revoke the key"
 
 // ReportReplaced adds entries that the node has set aside to its report, unless they are in it already.
+// They come first, so that the warning of a stolen key is not lost among routine points.
 func (s *RestoreState) ReportReplaced(r *ReplacedEntries) {
 	s.openReport()
-	if !slices.Contains(s.Losses, Loss{Store: store.LedgerDir, Message: r.String()}) {
-		s.Add(store.LedgerDir, "%v", r)
-		s.Add(store.LedgerDir, StolenKeyCaveat)
+	replaced := Loss{Store: store.LedgerDir, Message: r.String()}
+	if !slices.Contains(s.Losses, replaced) {
+		s.Losses = slices.Insert(s.Losses, 0, replaced, Loss{Store: store.LedgerDir, Message: StolenKeyCaveat})
 	}
 }
