@@ -146,6 +146,27 @@ func TestReplacedEntriesAreSetAsideOnceAllPartiesHaveAnswered(t *testing.T) {
 	}
 }
 
+func TestStoredRivalOutlastsEveryOverride(t *testing.T) {
+	for name, o := range map[string]p2p.Options{"plain": {}, "alone": {Alone: true}, "one answer": {Confirmations: 1}} {
+		t.Run(name, func(t *testing.T) {
+			withRestoreRig(t, threeParties, func(r *restoreRig) {
+				o.Rival = r.replaced[0]
+				alice := r.restoreAlice(o, r.backedUp...)
+				carol := r.start("carol", p2p.Options{})
+				if alice.ConfirmOnlyCopy() == nil || !alice.Overview().Contradicted {
+					r.Error("alice has forgotten the rival")
+				}
+				r.wantRefusal(alice, "different entry 1")
+				r.wantAliceEntries(carol, 1)
+
+				bob := r.start("bob", p2p.Options{}, r.replaced...)
+				r.wantRefusal(alice, "when it restarts")
+				r.wantEvidence(false, alice, bob, carol)
+			})
+		})
+	}
+}
+
 func TestPeerThatGetsTheRivalAfterItsAnswerIsAskedAgain(t *testing.T) {
 	for _, name := range []string{"bob", "observer"} {
 		t.Run(name, func(t *testing.T) {
@@ -228,5 +249,20 @@ func TestSolePartyWithholdsNothing(t *testing.T) {
 		alice := restored(t, sim, aliceSigned(t, g, 4), g, p2p.Options{Paused: p2p.PauseRestored})
 		observer := sim.Start(g, "observer", p2p.Options{Peers: []peer.AddrInfo{alice.Info()}})
 		p2ptest.Agree(t, []*p2ptest.Node{alice, observer}, 4)
+	})
+}
+
+func TestPeerLacksOnlyWithheldEntriesWhileAPartyIsOffline(t *testing.T) {
+	withRestoreRig(t, threeParties, func(r *restoreRig) {
+		alice := r.restoreAlice(p2p.Options{}, r.backedUp...)
+		r.start("bob", p2p.Options{})
+		if s := alice.Overview(); s.OwnWithheld != 2 || s.Agreeing != 0 || !alice.Peers()[0].LacksOnlyWithheld {
+			r.Errorf("%d entries are withheld, and the peers are %+v", s.OwnWithheld, alice.Peers())
+		}
+
+		r.start("carol", p2p.Options{})
+		if alice.Overview().OwnWithheld != 0 || alice.Deliverable() != alice.Store.Held() {
+			r.Error("entries are withheld after the pause")
+		}
 	})
 }
