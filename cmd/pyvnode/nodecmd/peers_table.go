@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/localapi"
 )
@@ -34,7 +35,7 @@ func printHoldings(w io.Writer, h *health.Holdings) error {
 
 	rows := [][]string{heads}
 	for _, holder := range h.Holders {
-		rows = append(rows, holderCells(holder, len(h.Logs)))
+		rows = append(rows, holderCells(h, holder))
 	}
 
 	widths := make([]int, len(heads))
@@ -55,8 +56,8 @@ func listHoldings(w io.Writer, h *health.Holdings) error {
 	for _, holder := range h.Holders {
 		var lines []string
 		for i, held := range holder.Held {
-			if holder.Own || held.RecordsBehind > 0 || held.Ahead > 0 {
-				lines = append(lines, logName(h.Logs[i])+": "+heldText(held))
+			if holder.Own || difference(h, held) != "" {
+				lines = append(lines, logName(h.Logs[i])+": "+heldText(h, held))
 			}
 		}
 		if len(lines) == 0 && holder.Held != nil {
@@ -84,16 +85,16 @@ func logName(log health.LogColumn) string {
 
 func holderName(h health.Holder) string { return cmp.Or(h.Name, h.Origin.Short()) }
 
-func holderCells(h health.Holder, logs int) []string {
-	cells := []string{holderName(h)}
-	for i := range logs {
+func holderCells(h *health.Holdings, holder health.Holder) []string {
+	cells := []string{holderName(holder)}
+	for i := range h.Logs {
 		cell := "-"
-		if i < len(h.Held) {
-			cell = heldText(h.Held[i])
+		if i < len(holder.Held) {
+			cell = heldText(h, holder.Held[i])
 		}
 		cells = append(cells, cell)
 	}
-	return append(cells, comparedText(h))
+	return append(cells, comparedText(holder))
 }
 
 // comparedText says when a party last reported.
@@ -109,12 +110,22 @@ func comparedText(h health.Holder) string {
 	return terminal.ShortUTC(h.Reported)
 }
 
-func heldText(h health.Held) string {
-	switch {
-	case h.RecordsBehind > 0:
-		return fmt.Sprintf("%d (%d behind)", h.Entries, h.RecordsBehind)
-	case h.Ahead > 0:
-		return fmt.Sprintf("%d (%d ahead)", h.Entries, h.Ahead)
+func heldText(h *health.Holdings, held health.Held) string {
+	if text := difference(h, held); text != "" {
+		return fmt.Sprintf("%d (%s)", held.Entries, text)
 	}
-	return fmt.Sprint(h.Entries)
+	return fmt.Sprint(held.Entries)
+}
+
+// difference says how far a cell is behind or ahead of this node. It returns "" if it is neither.
+func difference(h *health.Holdings, held health.Held) string {
+	switch {
+	case held.RecordsBehind > 0:
+		return fmt.Sprintf("%d behind", held.RecordsBehind)
+	case held.Behind > 0 && !h.CountsRecords: // any of the entries may be a record
+		return problem.Plural(held.Behind, "entry", "entries") + " behind"
+	case held.Ahead > 0:
+		return fmt.Sprintf("%d ahead", held.Ahead)
+	}
+	return ""
 }
