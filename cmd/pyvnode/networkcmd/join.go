@@ -119,7 +119,7 @@ a terminal.
 A directory that was initialised but never written to leaves its old network and keeps its key. If the new network
 succeeds the old one, the old ledger is moved to earlier/; on a terminal the command asks first.
 
-If a new node fails to join, "pyvnode run" keeps trying, and creates no network of its own. To give up, run
+If a new node fails to join, "pyvnode run" and "pyvnode open" keep trying, and create no network. To give up, run
 "pyvnode init" or "pyvnode network create".`,
 		Example: `  pyvnode network join bootstrap.json
   pyvnode network join genesis.json /ip4/192.0.2.1/tcp/4711/p2p/12D3KooW...

@@ -24,6 +24,7 @@ func newOpenCmd(a *cli.App) *cobra.Command {
 		Short: "Open the console in a browser, starting the node if necessary",
 		Long: `Opens the console in this machine's browser. If no node is running on the data directory, it starts one
 like "pyvnode run" and keeps running until stopped. Until there is an administrator, the browser shows the set-up page.
+After a failed "pyvnode network join", it keeps trying to join, and opens the browser once it has joined.
 
 Double-clicking the program runs this command.`,
 		Example: `  pyvnode open`,

@@ -46,7 +46,8 @@ func (run *nodeRun) completeJoin(ctx context.Context) error {
 			return err
 		}
 		if failure := problem.MessageOf(err); failure != lastFailure && ctx.Err() == nil {
-			a.Log.Warn("cannot join the network yet; the node keeps trying", "error", err)
+			a.Log.Warn("cannot join the network yet; the node keeps trying", "error", err,
+				"hint", `to give up and have a network of its own, run "pyvnode init"`)
 			lastFailure = failure
 		}
 		if run.stopWaiting == nil {

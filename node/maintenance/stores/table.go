@@ -95,7 +95,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: datadir.PendingJoinFile, Scope: ScopeNode, Backup: BackupNever,
-		Contents: "a failed `network join`, which `run` completes instead of creating a network",
+		Contents: "a failed `network join`, which `run` and `open` complete instead of creating a network",
 	},
 	{
 		Path: store.EarlierDir + "/*", Scope: ScopeNode, Backup: BackupNever, Dir: true,
