@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/node"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
@@ -79,4 +80,17 @@ func retryJoin(ctx context.Context, a *cli.App, pending *datadir.PendingJoin) er
 	g := chain.Last()
 	a.Log.Info("joined the network", "name", g.Name, "network", g.Network())
 	return nil
+}
+
+// dropObsoleteJoin forgets a failed join if records have since been written to the node's own network,
+// which the node can then no longer leave. Commands would otherwise report the join as pending for ever.
+func dropObsoleteJoin(a *cli.App, r *node.Running) {
+	if !datadir.HasPendingJoin(a.Config.Data()) || r.Status().Entries == 0 {
+		return
+	}
+
+	a.Log.Warn("the node no longer tries to join another network, because its own network has records")
+	if err := datadir.ForgetPendingJoin(a.Config.Data()); err != nil {
+		a.Log.Warn("commands will still report the join as pending", "error", err)
+	}
 }

@@ -14,6 +14,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/frontend/localapi"
 )
 
@@ -28,7 +29,8 @@ that runs as a systemd service stays stopped until you start the service, or the
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			ctx := cmd.Context()
 			err := a.WithClient(ctx, func(c *localapi.Client) error { return c.Stop(ctx) })
-			if stopped, ok := errors.AsType[*localapi.NotRunningError](err); ok {
+			stopped, ok := errors.AsType[*localapi.NotRunningError](err)
+			if ok && !datadir.HasPendingJoin(a.Config.Data()) { // a node may be waiting to join
 				return problem.Refuse(problem.ClassUnreachable, "not-running",
 					"there is nothing to stop, unless you meant another data directory", "%v", stopped)
 			}

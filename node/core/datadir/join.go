@@ -93,7 +93,7 @@ func (d Dir) initialise(ctx context.Context, doc *ledger.GenesisDoc, genesis fun
 	if err := store.CreateDir(ctx, d.Path, g); err != nil {
 		return nil, own, err
 	}
-	return g, own, d.forgetPendingJoin()
+	return g, own, ForgetPendingJoin(d.Path)
 }
 
 // Unused reports whether a data directory has a network that it can leave without loss: nothing was

@@ -75,9 +75,15 @@ func (d Dir) awaitsNetwork(ctx context.Context) bool {
 	return provisional && d.Unused(ctx)
 }
 
-// forgetPendingJoin removes [PendingJoinFile], once the directory has a network.
-func (d Dir) forgetPendingJoin() error {
-	if err := os.Remove(filepath.Join(d.Path, PendingJoinFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+// HasPendingJoin reports whether a data directory has a [PendingJoinFile]. Unlike [Dir.PendingJoin], it
+// does not open the ledger, so it cannot get in the way of a node that is waiting to join.
+func HasPendingJoin(data string) bool {
+	return durable.Exists(filepath.Join(data, PendingJoinFile))
+}
+
+// ForgetPendingJoin removes [PendingJoinFile], once a data directory has a network.
+func ForgetPendingJoin(data string) error {
+	if err := os.Remove(filepath.Join(data, PendingJoinFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("forget the failed attempt to join: %w", err)
 	}
 	return nil

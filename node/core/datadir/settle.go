@@ -92,7 +92,10 @@ func (d Dir) settleRestored(ctx context.Context, log *slog.Logger) error {
 	if err := d.setVaultAside(making, log); err != nil {
 		return err
 	}
-	return backup.PutInPlace(making, d.Path)
+	if err := backup.PutInPlace(making, d.Path); err != nil {
+		return err
+	}
+	return ForgetPendingJoin(d.Path)
 }
 
 // setVaultAside renames the node's vault if the restore staged in making would overwrite it. The vault

@@ -35,7 +35,12 @@ type NotRunningError struct {
 	Err  error
 }
 
-func (e *NotRunningError) Error() string { return "no node runs on " + e.Data }
+func (e *NotRunningError) Error() string {
+	if datadir.HasPendingJoin(e.Data) { // a node that is waiting to join has no API yet
+		return "no node answers on " + e.Data + ": joining a network has failed, and is still pending"
+	}
+	return "no node runs on " + e.Data
+}
 
 // Unwrap returns the underlying error.
 func (e *NotRunningError) Unwrap() error { return e.Err }
@@ -43,13 +48,13 @@ func (e *NotRunningError) Unwrap() error { return e.Err }
 // Explain implements [problem.Explained].
 func (e *NotRunningError) Explain() *problem.Problem {
 	p := &problem.Problem{Class: problem.ClassUnreachable, Reason: "not-running", Hint: "start it", ToDo: problem.Do(problem.RunNode, e.Data)}
-	if _, err := records.OwnGenesis(e.Data); errors.As(err, new(*records.NoLedgerError)) {
+	if datadir.HasPendingJoin(e.Data) {
+		p.Hint = "a node that was started keeps trying if it can, and logs why it fails. Stop it with Ctrl-C, or with " +
+			`"systemctl stop pyvnode" for the service. To give up the join, run "pyvnode init". To try now`
+		p.ToDo = problem.Do(problem.JoinNetwork)
+	} else if _, err := records.OwnGenesis(e.Data); errors.As(err, new(*records.NoLedgerError)) {
 		p.Hint = "there is no ledger either: name the node's directory (/var/lib/pyvnode for the service), or set up a new node"
 		p.ToDo = problem.Do(problem.OpenConsole)
-		if durable.Exists(filepath.Join(e.Data, datadir.PendingJoinFile)) {
-			p.Hint = "joining a network has failed. A node that was started keeps trying if it can, and logs why it fails; to try now"
-			p.ToDo = problem.Do(problem.JoinNetwork)
-		}
 	}
 	return p
 }

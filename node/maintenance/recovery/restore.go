@@ -98,7 +98,15 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 			})
 		})
 	}
-	return backup.Restore(ctx, from, o.Data, opts)
+
+	r, err := backup.Restore(ctx, from, o.Data, opts)
+	if err != nil {
+		return r, err
+	}
+	if err := datadir.ForgetPendingJoin(o.Data); err != nil { // the restore itself is complete
+		r.Warnings = append(r.Warnings, err.Error())
+	}
+	return r, nil
 }
 
 // Stage restores a backup beside the unused node that runs in o.Data. [datadir.Dir.Settle] puts it in
