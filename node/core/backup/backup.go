@@ -128,7 +128,7 @@ func Write(ctx context.Context, dir string, n Node, o Options) (r *Result, err e
 	}
 	unlock, err := lock(ctx, dir)
 	if err != nil {
-		return nil, fmt.Errorf("%s: the backup is %w", dir, err)
+		return nil, lockError(dir, err)
 	}
 	defer func() { err = errors.Join(err, unlock()) }()
 
@@ -354,4 +354,12 @@ func lock(ctx context.Context, dir string) (unlock func() error, err error) {
 			return nil, err
 		}
 	}
+}
+
+// lockError describes a failure to lock the backup in dir.
+func lockError(dir string, err error) error {
+	if errors.Is(err, durable.ErrLocked) {
+		return fmt.Errorf("%s: the backup is %w", dir, err)
+	}
+	return fmt.Errorf("cannot lock the backup: %w", err)
 }

@@ -341,6 +341,20 @@ func TestOthers(t *testing.T) {
 	write(t, dir, n)
 }
 
+func TestLockErrorsAreSentences(t *testing.T) {
+	t.Parallel()
+	readOnly := &os.PathError{Op: "open", Path: "disk/LOCK", Err: syscall.EROFS}
+
+	for want, cause := range map[string]error{
+		"disk: the backup is in use by another process":                 durable.ErrLocked,
+		"cannot lock the backup: open disk/LOCK: read-only file system": readOnly,
+	} {
+		if err := lockError("disk", cause); err.Error() != want || !errors.Is(err, cause) {
+			t.Errorf("got %q, want %q", err, want)
+		}
+	}
+}
+
 func TestRestoreRejectsAlteredManifests(t *testing.T) {
 	t.Parallel()
 	own := key(t)
