@@ -251,7 +251,7 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 	}
 	switch name {
 	case identity.File:
-		err = identity.AcceptRestored(o.Data)
+		err = finishKeyRepair(o.Data)
 	case vault.Dir:
 		err = finishVaultRepair(o.Data, aside, r)
 	case path.Join(vault.Dir, vault.Sealed):
@@ -283,6 +283,14 @@ func checkOwnBackup(data string, g *ledger.Genesis, m *backup.Manifest) error {
 			"the backup is of another node, %v in the network %q", m.Origin, m.Name)
 	}
 	return nil
+}
+
+// finishKeyRepair accepts a restored key, and stops the backup's warning from calling it damaged.
+func finishKeyRepair(data string) error {
+	if err := identity.AcceptRestored(data); err != nil {
+		return err
+	}
+	return health.NoteStoreRestored(data, identity.File)
 }
 
 // finishVaultRepair keeps the outbox if it can, and has the node look for the names that are lost.
