@@ -29,22 +29,31 @@ func (n *Node) Holdings(ctx context.Context, s *health.Status) *health.Holdings 
 	return h
 }
 
-// partyHoldings returns how much each party is known to have, for the parties that have reported.
+// partyHoldings returns how much each other party is known to have. It omits a party if neither a report
+// nor its signed entries tell.
 func (n *Node) partyHoldings(ctx context.Context, parties []health.Party, own health.LogSizes) map[ledger.Origin]health.PartyHoldings {
 	all := map[ledger.Origin]health.PartyHoldings{}
 	reports := n.net.Reports()
 
 	for _, p := range parties {
-		report, ok := reports[p.Origin.PeerID()]
-		if !ok {
+		if p.Own {
 			continue
 		}
 
-		sizes, err := n.knownSizes.Of(ctx, p.Origin, report.Frontier, own)
+		var held health.PartyHoldings
+		var err error
+		if report, ok := reports[p.Origin.PeerID()]; ok {
+			held.Reported = report.At
+			held.Sizes, err = n.knownSizes.Of(ctx, p.Origin, report.Frontier, own)
+		} else {
+			held.Sizes, err = n.knownSizes.OfUnreported(ctx, p.Origin, own)
+		}
 		if err != nil && ctx.Err() == nil {
 			n.log.Warn("cannot tell which entries a party has cited", "error", err)
 		}
-		all[p.Origin] = health.PartyHoldings{Reported: report.At, Sizes: sizes}
+		if held.Sizes != nil {
+			all[p.Origin] = held
+		}
 	}
 	return all
 }

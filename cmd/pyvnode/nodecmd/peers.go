@@ -26,8 +26,9 @@ Cosigners are marked, with how long their next witness entry has been overdue.
 
 With --table, it prints the "I have / you have" table: how many entries of each party's log each party has reported,
 written or cited. "Behind" counts the records that it is not known to have, and "ahead" the entries that this node
-lacks. A party that has not reported since this node started is "not compared". If the table is too wide, it becomes a
-list: all logs for this node, and for each other party only the logs in which it differs.
+lacks. A party that has not reported since this node started is shown "by its entries", or as "not compared" if those
+do not tell. If the table is too wide, it becomes a list: all logs for this node, and for each other party only the logs
+in which it differs.
 
 With --bootstrap, it prints a peer list for "pyvnode run --peers": the network ID, and the addresses of this node and of
 its peers. That includes this node's public address, through which observers can follow it without an open port.

@@ -102,6 +102,8 @@ func comparedText(h health.Holder) string {
 	switch {
 	case h.Own:
 		return "this node"
+	case h.Reported.IsZero() && h.Held != nil:
+		return "by its entries"
 	case h.Reported.IsZero():
 		return "not compared"
 	case h.Doubt != "":

@@ -48,7 +48,7 @@ type Holder struct {
 	// Reported is the time of the party's last report. It is omitted for this node, and for a party that
 	// has not reported since this node started.
 	Reported time.Time `json:"reported,omitzero"`
-	// Held has a cell for each column. It is omitted if the party has not reported.
+	// Held has a cell for each column. It is omitted if neither a report nor the party's entries tell.
 	Held []Held `json:"held,omitempty"`
 }
 
@@ -92,12 +92,12 @@ type OwnHoldings struct {
 
 // PartyHoldings describes another party's ledger, for [HoldingsOf].
 type PartyHoldings struct {
-	Reported time.Time
-	Sizes    LogSizes // see [KnownSizes]
+	Reported time.Time // zero if the party has not reported
+	Sizes    LogSizes  // see [KnownSizes]
 }
 
-// HoldingsOf compares the ledgers of the parties that have reported with that of the node whose status
-// is s. The caller adds the newest record and the original clients.
+// HoldingsOf compares the known ledgers of the parties with that of the node whose status is s.
+// The caller adds the newest record and the original clients.
 func HoldingsOf(s *Status, own OwnHoldings, parties map[ledger.Origin]PartyHoldings) *Holdings {
 	logs := allLogs(own, parties)
 	h := &Holdings{Logs: logColumns(s, logs), Observers: s.Peers, ObserversAgreeing: s.Agreeing}

@@ -10,6 +10,10 @@ import (
 	"pyvnode/ledger/store"
 )
 
+// maxUnreportedEntries limits how far back a party's log is read if the party has not reported. A quiet log
+// may have been cited last at the very beginning, and a page must not wait for millions of entries.
+const maxUnreportedEntries = 10_000
+
 // LogSizes holds the number of entries of each log.
 type LogSizes map[ledger.Origin]uint64
 
@@ -36,6 +40,8 @@ type KnownSizes struct {
 type citedSizes struct {
 	read  uint64 // the entries before this position need not be read again
 	sizes LogSizes
+	// skipped means that old entries were left unread, so a log that is not in sizes may have been cited.
+	skipped bool
 }
 
 // NewKnownSizes returns a KnownSizes that reads the entries in s.
@@ -48,13 +54,48 @@ func NewKnownSizes(s *store.Store) *KnownSizes {
 func (k *KnownSizes) Of(ctx context.Context, party ledger.Origin, report ledger.Frontier, own LogSizes) (LogSizes, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+	return k.sizes(ctx, party, report, own)
+}
 
-	cited := k.parties[party]
-	if cited == nil {
-		cited = &citedSizes{sizes: LogSizes{}}
-		k.parties[party] = cited
+// OfUnreported is like [KnownSizes.Of] for a party that has not reported. It returns nil if the party has
+// written nothing, or if its recent entries do not tell how much of each log it has cited.
+func (k *KnownSizes) OfUnreported(ctx context.Context, party ledger.Origin, own LogSizes) (LogSizes, error) {
+	if own[party] == 0 {
+		return nil, nil
 	}
 
+	k.mu.Lock()
+	defer k.mu.Unlock()
+
+	cited := k.citedBy(party)
+	if cited.read == 0 && own[party] > maxUnreportedEntries {
+		cited.read = own[party] - maxUnreportedEntries
+		cited.skipped = true
+	}
+	known, err := k.sizes(ctx, party, nil, own)
+	if err != nil {
+		return nil, err
+	}
+
+	for log, size := range own {
+		if cited.skipped && size > 0 && known[log] == 0 {
+			return nil, nil
+		}
+	}
+	return known, nil
+}
+
+// citedBy returns the citations found so far in a party's log. The caller holds mu.
+func (k *KnownSizes) citedBy(party ledger.Origin) *citedSizes {
+	if k.parties[party] == nil {
+		k.parties[party] = &citedSizes{sizes: LogSizes{}}
+	}
+	return k.parties[party]
+}
+
+// sizes implements [KnownSizes.Of]. The caller holds mu.
+func (k *KnownSizes) sizes(ctx context.Context, party ledger.Origin, report ledger.Frontier, own LogSizes) (LogSizes, error) {
+	cited := k.citedBy(party)
 	known := SizesOf(report)
 	cited.read = max(cited.read, known[party]) // the report covers whatever the entries in it cite
 	known[party] = max(known[party], own[party])

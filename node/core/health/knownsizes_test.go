@@ -64,3 +64,33 @@ func TestSignedEntriesCorrectAnOldReport(t *testing.T) {
 	n.Put("bob", "carol")
 	expect("after bob has cited it", map[string]uint64{"alice": 602, "bob": 603, "carol": 2})
 }
+
+func TestSignedEntriesStandInForAReport(t *testing.T) {
+	t.Parallel()
+	n := ledgertest.NewNetwork(t, ledgertest.Genesis(t, ledgertest.Doc("alice", "bob")))
+	s, receive := openObserver(t, n)
+	expect := func(when string, want map[string]uint64) {
+		t.Helper()
+		receive()
+		restarted := NewKnownSizes(s)
+		got, err := restarted.OfUnreported(t.Context(), ledgertest.Origin("bob"), SizesOf(s.Frontier()))
+		if err != nil || !maps.Equal(got, sizesOf(want)) || (got == nil) != (want == nil) {
+			t.Errorf("%s: got %v and %v, want %v", when, got, err, want)
+		}
+	}
+
+	n.Put("alice")
+	expect("before bob has written", nil)
+
+	n.Put("bob", "alice")
+	n.Put("alice")
+	expect("after a record that bob has not cited", map[string]uint64{"alice": 1, "bob": 1})
+
+	for range maxUnreportedEntries {
+		n.Put("bob")
+	}
+	expect("long after bob cited alice", nil)
+
+	n.Put("bob", "alice")
+	expect("after a new citation", map[string]uint64{"alice": 2, "bob": maxUnreportedEntries + 2})
+}
