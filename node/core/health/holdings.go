@@ -19,6 +19,9 @@ type Holdings struct {
 	Logs    []LogColumn   `json:"logs"`
 	Holders []Holder      `json:"holders"`          // this node, and then the other parties
 	Newest  *NewestRecord `json:"newest,omitempty"` // omitted if there are no records
+	// CountsRecords means that the cells have [Held.RecordsBehind]. A node of release 0.8.0 or earlier,
+	// which may keep running through an upgrade, counts only entries.
+	CountsRecords bool `json:"counts_records,omitempty"`
 
 	Observers int `json:"observers"` // connected nodes that are not parties
 	// ObserversAgreeing counts the observers whose last digest equals this node's.
@@ -45,7 +48,7 @@ type Holder struct {
 	// Reported is the time of the party's last report. It is omitted for this node, and for a party that
 	// has not reported since this node started.
 	Reported time.Time `json:"reported,omitzero"`
-	// Held has a cell for each column. It is omitted if the party has not reported.
+	// Held has a cell for each column. It is omitted if neither a report nor the party's entries tell.
 	Held []Held `json:"held,omitempty"`
 }
 
@@ -89,16 +92,17 @@ type OwnHoldings struct {
 
 // PartyHoldings describes another party's ledger, for [HoldingsOf].
 type PartyHoldings struct {
-	Reported time.Time
-	Sizes    LogSizes // see [KnownSizes]
+	Reported time.Time // zero if the party has not reported
+	Sizes    LogSizes  // see [KnownSizes]
 }
 
-// HoldingsOf compares the ledgers of the parties that have reported with that of the node whose status
-// is s. The caller adds the newest record and the original clients.
+// HoldingsOf compares the known ledgers of the parties with that of the node whose status is s.
+// The caller adds the newest record and the original clients.
 func HoldingsOf(s *Status, own OwnHoldings, parties map[ledger.Origin]PartyHoldings) *Holdings {
 	logs := allLogs(own, parties)
 	h := &Holdings{Logs: logColumns(s, logs), Observers: s.Peers, ObserversAgreeing: s.Agreeing}
 	h.ObserversWithSameRecords = s.PeersWithSameRecords()
+	h.CountsRecords = true
 
 	for _, p := range s.Named {
 		holder := Holder{Party: p, Summary: p.summary(&s.Overview)}
