@@ -76,7 +76,7 @@ func (o Outcome) Hold(t *testing.T, e ballots.Elections) string {
 	draft := &ballots.BallotDraft{Title: o.Name, Desks: []string{"this"}, Questions: []ballots.DraftQuestion{o.Question}}
 	ballot := Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID.String()
 
-	voters := make([]DeskVoter, OutcomeVoters)
+	voters := make([]DeskVoter, max(OutcomeVoters, len(o.Votes)))
 	copy(voters, Choosing(o.Votes...))
 	VoteAtDesk(t, e, ballot, voters...)
 	Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: ballot})

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 
 	"pyvnode/ledger/election"
@@ -168,33 +167,13 @@ func addCaveats(c composer, t *ballots.Tally) {
 // addQuestion adds the outcome and the votes of the question at an index.
 func addQuestion(c composer, t *ballots.Tally, question int, prefix string) {
 	q, r := &t.Definition.Questions[question], t.ResultOf(question)
-	labels := map[string]string{}
-	for _, o := range q.Options {
-		labels[o.ID] = o.Label
-	}
-
 	outcome := sentence.Plain(c.Texts, announce.Outcome(t, question))
-	deciding := announce.DecidingRound(r.Ranked)
-	transferred := deciding > 0
-	if transferred {
+	if announce.DecidingRound(r.Ranked) > 0 {
 		outcome += " " + c.text("result.deciding")
 	} else if r.Ranked != nil {
 		outcome += " " + c.text("result.ranked")
 	}
 
-	options := slices.Clone(t.FiguresOf(question).Options)
-	if transferred {
-		for i, votes := range r.Ranked.Rounds[deciding].Votes {
-			whole, _, _ := strings.Cut(votes, ".") // the result page has the fractions
-			options[i].Votes, _ = strconv.ParseInt(whole, 10, 64)
-		}
-	}
-	if count := t.Tellers(); count != nil && count.Declared != "" { // the chair gave no figures
-		options = nil
-	}
-	if r.Motion == "" {
-		slices.SortStableFunc(options, func(a, b ballots.OptionFigures) int { return cmp.Compare(b.Votes, a.Votes) })
-	}
 	b := Block{Heading: prefix + q.Text, Text: outcome}
 	for line := range strings.Lines(q.Details) { // a motion's wording comes before its outcome
 		if line = strings.TrimSpace(line); q.Motion && line != "" {
@@ -202,11 +181,38 @@ func addQuestion(c composer, t *ballots.Tally, question int, prefix string) {
 			b.Heading = ""
 		}
 	}
-	for _, o := range options[:min(len(options), maxOptions)] {
-		b.Rows = append(b.Rows, []string{labels[o.ID], c.Number(o.Votes)})
-	}
-	if len(options) > maxOptions {
-		b.Rows = append(b.Rows, []string{"…", "…"})
+
+	b.Rows = figureRows(c, t, question)
+	if len(b.Rows) > maxOptions {
+		b.Rows = append(b.Rows[:maxOptions], []string{"…", "…"})
 	}
 	c.add(b)
+}
+
+// figureRows returns the label and the votes of each option of a question.
+func figureRows(c composer, t *ballots.Tally, question int) (rows [][]string) {
+	if count := t.Tellers(); count != nil && count.Declared != "" { // the chair gave no figures
+		return nil
+	}
+
+	q, r := &t.Definition.Questions[question], t.ResultOf(question)
+	for _, total := range announce.DecidingTotals(q, r.Ranked) {
+		rows = append(rows, []string{total.Label, c.Amount(total.Votes)})
+	}
+	if rows != nil {
+		return rows
+	}
+
+	labels := map[string]string{}
+	for _, o := range q.Options {
+		labels[o.ID] = o.Label
+	}
+	options := slices.Clone(t.FiguresOf(question).Options)
+	if r.Motion == "" {
+		slices.SortStableFunc(options, func(a, b ballots.OptionFigures) int { return cmp.Compare(b.Votes, a.Votes) })
+	}
+	for _, o := range options {
+		rows = append(rows, []string{labels[o.ID], c.Number(o.Votes)})
+	}
+	return rows
 }

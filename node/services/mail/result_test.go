@@ -116,3 +116,35 @@ func TestMeetingResultsSayThatVotesWereWeighted(t *testing.T) {
 		}
 	}
 }
+
+func TestRankedResultKeepsItsFractions(t *testing.T) {
+	t.Parallel()
+	committee := ballottest.Outcome{
+		Name:     "Committee",
+		Question: ballots.DraftQuestion{Rule: ranked.ScottishSTV, Seats: 2, Options: []ballots.DraftOption{{Label: "Ola"}, {Label: "Pat"}, {Label: "Quin"}}},
+		Votes:    []string{"ola,quin", "ola,quin", "ola,quin", "ola,pat", "pat", "pat", "quin", "quin"},
+	}
+	texts := resultText(t, ballottest.Elections(nodetest.NewNode(t)), committee)
+
+	for tag, want := range map[language.Tag]string{
+		english:         `Ola: 3\S*\n- Quin: 2\.750*\n- Pat: 2\.25`,
+		language.German: `Quin: 2,750*\n- Pat: 2,25`,
+	} {
+		if !regexp.MustCompile(want).MatchString(texts[tag]) {
+			t.Errorf("the email does not match %q:\n%s", want, texts[tag])
+		}
+	}
+}
+
+func TestWinnerOfALotComesFirst(t *testing.T) {
+	t.Parallel()
+	chair := ballottest.Outcome{
+		Name:     "Chair",
+		Question: ballots.DraftQuestion{Rule: ranked.InstantRunoff, Options: []ballots.DraftOption{{Label: "Rosa"}, {Label: "Sam"}}},
+		Votes:    []string{"rosa", "sam"},
+		Decide:   &ballots.TieBreak{Question: "q1", By: election.ByLot, Exclude: "rosa"},
+	}
+	if text := resultText(t, ballottest.Elections(nodetest.NewNode(t)), chair)[english]; !strings.Contains(text, "- Sam: 1\n- Rosa: 1") {
+		t.Errorf("the winner is not first:\n%s", text)
+	}
+}

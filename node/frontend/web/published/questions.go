@@ -3,7 +3,6 @@ package published
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"pyvnode/ledger/election"
@@ -135,21 +134,12 @@ type Round struct {
 // Votes is an option's total in a round.
 type Votes struct{ Label, Votes string }
 
-// DecidingRound returns the totals of the deciding round, highest first, or nil if first choices decide.
-func (q Question) DecidingRound() []Votes {
-	if len(q.Rounds) == 0 {
+// DecidingRound returns the totals of the deciding round, winners first, or nil if first choices decide.
+func (q Question) DecidingRound() []announce.Total {
+	if len(q.Rounds) == 0 || announce.DecidingRound(q.Result.Ranked) == 0 {
 		return nil
 	}
-	deciding := announce.DecidingRound(q.Result.Ranked)
-	if deciding == 0 {
-		return nil
-	}
-
-	return slices.SortedStableFunc(slices.Values(q.Rounds[deciding].Votes), func(a, b Votes) int {
-		x, _ := strconv.ParseFloat(a.Votes, 64) // the count wrote these decimals
-		y, _ := strconv.ParseFloat(b.Votes, 64)
-		return cmp.Compare(y, x)
-	})
+	return announce.DecidingTotals(&q.DraftQuestion, q.Result.Ranked)
 }
 
 // roundsOf returns the rounds in which rankings were counted; nil if there were none.
