@@ -48,5 +48,8 @@ func (g *Gate) OpensResult(ctx context.Context, ballot record.ContentID, secret 
 	if err != nil {
 		return false, fmt.Errorf("check the result link: %w", err)
 	}
+
+	// Mail programs can take the punctuation after a link for a part of it.
+	secret = secret[:min(len(secret), hex.EncodedLen(resultSecretSize))]
 	return state.IsParty(g.Node) && hmac.Equal([]byte(secret), []byte(g.resultSecret(state, ballot))), nil
 }

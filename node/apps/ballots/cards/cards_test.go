@@ -213,8 +213,9 @@ func TestScannedLinkNamesTheVoter(t *testing.T) {
 
 	about.NamedLinks = true
 	for name, want := range map[string]string{
-		"Zoë O’Neil #1?":        "Zoë O’Neil #1?",
-		strings.Repeat("م", 40): strings.Repeat("م", 22) + "…",
+		"Zoë O’Neil #1?": "Zoë O’Neil #1?",
+		"Александра Константиновна Иванова": "Александра Константиновна Иванова",
+		strings.Repeat("م", 60): strings.Repeat("م", 46) + "…",
 	} {
 		voter.Person.Name = name
 		link := (&sheetData{About: about, Voter: voter}).scanned()

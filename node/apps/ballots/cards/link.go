@@ -19,7 +19,8 @@ func Link(page string, lang language.Tag, code election.Code, network ledger.Has
 }
 
 // maxLinkName limits the bytes of a name in a link, so that a small QR code stays easy to scan.
-const maxLinkName = 48
+// It allows 48 Cyrillic or Arabic letters, which take two bytes each.
+const maxLinkName = 96
 
 // WithName adds the voter's name to a short link, so that the voting page can say whose card it is.
 // The name is in the fragment too, so the node never receives it.

@@ -11,7 +11,7 @@ hashes.sha512 = sha512;
 const alphabet = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const codeLength = 20;
 const scheme = 'pyvnode:card/1?';
-const maxEncodedName = 64; // characters; see cards.WithName
+const maxEncodedName = 128; // characters; see cards.WithName
 const greatest = 2 ** 32; // number of a statement
 
 // CardError says what is wrong with a card: its fault is the key of a text.
