@@ -106,6 +106,7 @@ type MeetingState struct {
 	Stopped []record.ContentID `json:"stopped,omitempty"`
 
 	arrivals [256]byte // see Arrivals
+	proxies  string    // see ProxiesTag
 }
 
 // UpcomingItem is the next item on the agenda.

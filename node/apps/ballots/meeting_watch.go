@@ -6,6 +6,8 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -180,6 +182,7 @@ func (o *OfficeReader) stateOf(ctx context.Context, m *sitting) (*MeetingState, 
 			s.arrivals[r.Card[0]]++
 		}
 	}
+	s.proxies = m.proxiesTag()
 	if next := m.next(); next != nil {
 		s.Next = &UpcomingItem{Number: next.Number, Title: next.Draft.Title, Position: m.agenda.index(next.ID) + 1, Of: len(m.rows)}
 	}
@@ -204,6 +207,25 @@ func (o *OfficeReader) stateOf(ctx context.Context, m *sitting) (*MeetingState, 
 // Arrivals counts the members present by the first byte of their card's key, modulo 256. A waiting
 // phone can tell from it that most check-ins are not its own, without a request.
 func Arrivals(s *MeetingState) []byte { return s.arrivals[:] }
+
+// ProxiesTag returns a text that changes when a proxy is appointed, moved or ended, or gets another
+// card. Version and Step change with it, so that phones learn which cards their members now hold.
+func ProxiesTag(s *MeetingState) string { return s.proxies }
+
+func (m *sitting) proxiesTag() string {
+	var proxies []string
+	for _, r := range m.members {
+		if r.Proxy != "" {
+			proxies = append(proxies, r.Card.String()+r.Proxy)
+		}
+	}
+	if len(proxies) == 0 {
+		return ""
+	}
+
+	slices.Sort(proxies)
+	return fmt.Sprintf("%.6x", sha256.Sum256([]byte(strings.Join(proxies, "\n"))))
+}
 
 // itemState returns the public state of a valid item, or nil until its opening is backed.
 func (o *OfficeReader) itemState(ctx context.Context, item *election.Item, c *itemCount) (*ItemState, error) {
@@ -234,7 +256,8 @@ func (s *MeetingState) setVersions() error {
 		return err
 	}
 	part, err := json.Marshal(&step)
-	s.Version, s.Step = fmt.Sprintf("v%.12x", sha256.Sum256(whole)), fmt.Sprintf("s%.12x", sha256.Sum256(part))
+	s.Version = fmt.Sprintf("v%.12x", sha256.Sum256(append(whole, s.proxies...)))
+	s.Step = fmt.Sprintf("s%.12x", sha256.Sum256(append(part, s.proxies...)))
 	return err
 }
 

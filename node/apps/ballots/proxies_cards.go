@@ -19,11 +19,11 @@ type relatedCardsReader interface {
 	relatedCards(ctx context.Context, d *election.Definition, card election.CardKey) ([]RelatedCard, error)
 }
 
-// RelatedCards returns the other cards that a card's user has to vote with, in a meeting or in one
-// of its items. It returns none if e reaches the ledger only through another process.
+// RelatedCards returns the other cards that a card's user has to vote with. It returns none if e
+// reaches the ledger only through another process.
 func RelatedCards(ctx context.Context, e Reader, d *election.Definition, card election.CardKey) ([]RelatedCard, error) {
 	reader, ok := e.(relatedCardsReader)
-	if !ok || !d.InMeeting() || d.Proxies == 0 {
+	if !ok || d.Proxies == 0 {
 		return nil, nil
 	}
 	return reader.relatedCards(ctx, d, card)
@@ -42,7 +42,7 @@ func (o *OfficeReader) relatedCards(ctx context.Context, d *election.Definition,
 		related = append(related, RelatedCard{
 			Card:  current.Card,
 			Proxy: d.Holder(current.Registration) != "",
-			Voted: d.Item != nil && voter.Deciding().Stands == election.ActionCast,
+			Voted: d.Meeting == nil && voter.Deciding().Stands == election.ActionCast,
 		})
 	}
 	return related, nil

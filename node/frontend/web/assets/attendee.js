@@ -27,6 +27,7 @@ import { say } from './words.js';
  * @property {number} last the number of its newest check-in or departure
  * @property {boolean} [delivered] whether the node has accepted a check-in or departure from this page
  * @property {boolean} [wanted] the presence that it has signed, until the organiser records it
+ * @property {boolean} [stale] whether the proxies have changed since it was looked up
  * @property {SignedStore} store
  * @property {CardVote} [vote] its vote in the item in which it was last looked up
  * @property {boolean} [offered] whether that item was shown for it
@@ -172,9 +173,16 @@ export class Attendee {
     if (this.shared && before.open !== hall.open) this.forget(); // whoever scanned the card may have gone
     if (hall.status === 'closed') this.forgetNames();
     if (before.status === 'open' && hall.status !== 'open' && this.page.step() === 'done') this.wait();
+    if (before.proxies !== hall.proxies) this.recheckProxies();
     if (before.status !== hall.status) this.recheck(soon);
     else if (before.present !== hall.present || before.roll !== hall.roll) this.recheck(this.pauseAfter(before, hall));
     this.advance();
+  }
+
+  /** recheckProxies looks all cards up again, because any of them may have gained or lost a proxy. */
+  recheckProxies() {
+    for (const card of this.cards) card.stale = true;
+    this.recheck(later);
   }
 
   /** forgetNames removes the cards from the browser's storage, and their names from the page, once the meeting has ended. */
@@ -321,8 +329,10 @@ export class Attendee {
     }
     const { membership } = card;
     const doubtful = !membership.present || card.wanted !== undefined || offRoll() || Boolean(card.vote?.paper?.ended);
-    if ((fresh || again) && (doubtful || membership.open !== (status === 'open'))) {
+    if ((fresh || again) && (doubtful || card.stale || membership.open !== (status === 'open'))) {
       card.membership = await this.box.paper(card.printed, card.keys.card);
+      if (card.stale && !fresh && this.isOpen(card.vote)) await card.vote?.refresh(); // its paper lists related cards too
+      card.stale = false;
       if (card.wanted === Boolean(card.membership.present)) card.wanted = undefined;
     }
     if (this.shared && card.delivered && card.wanted === undefined && open === undefined) this.forget(); // nothing to vote on
@@ -368,7 +378,7 @@ export class Attendee {
     // A shared device has forgotten its card by the time of the receipt, but not the vote.
     const votes = [...this.votes.keys()].filter((vote) => this.isOpen(vote) && vote.paper);
     const usable = this.cards.filter(({ membership }) => !membership.ended);
-    const papers = votes.length > 0 ? votes.map(({ paper }) => paper) : usable.map(({ vote, membership }) => vote?.paper ?? membership);
+    const papers = votes.length > 0 ? votes.map(({ paper }) => paper) : usable.map(({ membership }) => membership);
 
     /** @type {Map<string, RelatedCard>} */
     const missing = new Map(papers.flatMap(({ related = [] }) => related).map((other) => [other.card, other]));
@@ -591,7 +601,7 @@ export class Attendee {
   renderCards() {
     const unvoted = this.unvoted();
     const others = this.cards.filter((card) => !unvoted.includes(card) && this.hasRow(card));
-    const missing = this.shared ? [] : this.missingCards().map((card) => this.missingRowOf(card));
+    const missing = this.shared ? [] : this.missingRows();
     const own = (/** @type {Card[]} */ cards) => cards.map((card) => this.rowOf(card)).filter((row) => row.hasChildNodes());
     const rows = this.hall?.open ? [...own(unvoted), ...missing, ...own(others)] : [...own(others), ...missing];
 
@@ -628,18 +638,27 @@ export class Attendee {
   }
 
   /**
-   * missingRowOf returns the row of a card that is not on this phone, with a button that leads to the field for its code.
-   * @param {RelatedCard} card
+   * missingRows returns one row for all cards that are not on this phone, with a button that leads to the field for a
+   * code. It returns no row if none is missing.
+   * @returns {HTMLElement[]}
    */
-  missingRowOf({ proxy }) {
+  missingRows() {
+    const missing = this.missingCards();
+    if (missing.length === 0) return [];
+
     const isNext = this.isUnfinished() && this.unvoted().length === 0;
     const button = element('button', { type: 'button', class: isNext ? 'go' : undefined }, say('enter-code'));
     button.addEventListener('click', () => {
       for (const fold of ['[data-more]', '[data-add-fold]']) this.part(fold).setAttribute('open', '');
       this.part('[name=other]').focus();
     });
-    const heading = element('b', {}, say(proxy ? 'missing-proxy' : 'missing-own'));
-    return element('li', { class: 'tight' }, heading, element('p', {}, say('missing-help')), button);
+
+    const proxies = missing.filter(({ proxy }) => proxy).length;
+    const row = element('li', { class: 'tight' });
+    if (proxies < missing.length) row.append(element('b', {}, say('missing-own')));
+    if (proxies > 0) row.append(element('b', {}, say('missing-proxy'), proxies > 1 ? ` (×${proxies})` : ''));
+    row.append(element('p', {}, say('missing-help')), button);
+    return [row];
   }
 
   /**

@@ -570,6 +570,10 @@ function drawReceipt(status, { statement, receipt }) {
   const waiting = status.mood === 'waiting' && !objected;
   only('data-while', waiting && 'recorded');
 
+  // In a meeting, the list of cards below the receipt says more.
+  const hasUnvotedCard = sender.answer.paper?.related?.some(({ voted }) => !voted);
+  find('[data-more-cards]').hidden = Boolean(attendee) || statement.action !== 'cast' || !hasUnvotedCard;
+
   const standing = receipt && say(level, { backers: String(receipt.standing.backers), cosigners: String(receipt.standing.cosigners) });
   replaceChanged(find('[data-standing]'), standing ?? []);
   fill('[data-sent]', () => (!tracker && ['cast', 'challenge'].includes(statement.action) ? says(statement) : []));

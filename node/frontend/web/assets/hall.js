@@ -17,6 +17,7 @@
  * @property {string} [arrivals] in base64, a count of the members present for each first byte of a card's key
  * @property {boolean} [door] only staff check members in
  * @property {number} roll how many members can vote on that item
+ * @property {string} [proxies] changes when a proxy is appointed, moved or ended
  * @property {string} html the current item and its result, rendered by the node
  */
 

@@ -237,7 +237,7 @@ type cardPaper struct {
 	// In a meeting: whether the member is present, and whether a proxy holds the card.
 	Present bool `json:"present,omitempty"`
 	Proxy   bool `json:"proxy,omitempty"`
-	// Related lists, in a meeting and its items, the other cards that the same person votes with.
+	// Related lists the other cards that the same person votes with.
 	Related []ballots.RelatedCard `json:"related,omitempty"`
 }
 

@@ -92,6 +92,7 @@ type hallUpdate struct {
 	Roll    int64             `json:"roll"` // voters of the open item
 	Door    bool              `json:"door,omitempty"`
 	HTML    string            `json:"html"`
+	Proxies string            `json:"proxies,omitempty"` // see [ballots.ProxiesTag]
 	// Pass is a shared pass for the next request, so that a relay can merge that request with others.
 	Pass string `json:"pass,omitempty"`
 	// Item is the item that HTML describes, and Counted says whether HTML has its result.
@@ -132,6 +133,7 @@ func (s *castingServer) sendHall(x *web.Exchange) error {
 		Phase:   data.Phase,
 		Present: data.Attendance.Present.Number,
 		Door:    data.Door,
+		Proxies: ballots.ProxiesTag(data.MeetingState),
 		Pass:    x.Scope,
 		Stopped: data.Stopped,
 	}
