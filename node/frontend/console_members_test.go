@@ -46,7 +46,8 @@ func TestMemberListCanBeEditedUpdatedAndReused(t *testing.T) {
 	check(s.Post(c, first+"/list", "file", file, "passphrase", passphrase, "again", passphrase).Want(t, http.StatusOK, "Add 3 members", "1 person seems to have lapsed", `name="agreed"`))
 	check(s.Post(c, first+"/list", "file", file, "lapsed", "omit").Want(t, http.StatusOK, "Add 2 members", "1 lapsed member is left out."))
 	s.Post(c, first+"/list/enter", "file", file, "lapsed", "omit", "keep", "on").Want(t, http.StatusSeeOther)
-	s.WaitFor(c, first+"/list", "2 members were added.")
+	s.WaitFor(c, first, "2 members can vote.")
+	wantUnseen(t, s.Get(c, first+"/list").Want(t, http.StatusOK), "were added")
 	check(s.Get(c, "/members").Want(t, http.StatusOK, "2 members.", "1 has no email address.", "Zephyrine &lt;b&gt;"))
 
 	// Errors appear at their field, and keep what was typed.

@@ -56,7 +56,7 @@ func TestElectionPagesEscapeInputAndKeepVotersPrivate(t *testing.T) {
 	page = s.Upload(c, ballot+"/list", list).Want(t, http.StatusOK, "Add 4 members", "Zephyrine &lt;b&gt;")
 	webtest.CheckPage(t, "list", page.Text)
 	s.Post(c, ballot+"/list/enter", "file", page.Value(t, "file")).Want(t, http.StatusSeeOther)
-	s.WaitFor(c, ballot+"/list", "4 members were added.")
+	s.WaitFor(c, ballot, "4 members can vote.")
 	webtest.CheckHeaders(t, s.Get(c, ballot+"/voters").Want(t, http.StatusOK, "Zephyrine &lt;b&gt;"), "no-store")
 	last := s.Get(c, ballot+"/voters?after=3").Want(t, http.StatusOK, "4 members")
 	if names := regexp.MustCompile(`\b(Zephyrine|Ben|Carla|Dana)\b`).FindAllString(last.Text, -1); len(slices.Compact(names)) != 1 {

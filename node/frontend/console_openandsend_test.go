@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -272,40 +271,17 @@ func TestCardsAreNotCalledEmailedWithoutTheOutbox(t *testing.T) {
 	}
 }
 
-func TestReplacementAndProxyCardsAreEmailed(t *testing.T) {
+func TestOrdinaryCloseLeavesNothingToWithdraw(t *testing.T) {
 	t.Parallel()
-	l := newLaptop(t)
-	ballot := l.DefineVote(l.officer, "title", "Chair", "q0-list", "Ana\nBo", "votes", "recorded", "proxies", "1")
-	l.post(ballot+"/list/enter", "source", "members")
-	l.WaitFor(l.officer, ballot, "5 members can vote.")
-	ada := func() string {
-		return ballot + regexp.MustCompile(`/voter/[0-9a-f]+`).FindString(l.Post(l.officer, ballot+"/voters", "find", "Ada").Text)
-	}
-	emailCard := func(to, text string) {
-		t.Helper()
-		path, before := ballot+"/mail/send?kind=card", len(l.smtp.Messages())
-		l.post(path, l.Get(l.officer, ada()).Want(t, http.StatusOK, "Email the card").FormsTo(t, path)...)
-		l.WaitFor(l.officer, ballot, "1 card emailed.")
-		if sent := l.smtp.Messages()[before:]; len(sent) != 1 || sent[0].To != to || !strings.Contains(sent[0].Text, text) {
-			t.Fatalf("sent %+v, want %q to %s", sent, text, to)
-		}
-	}
-
-	l.post(ada()+"/proxy", "holder", "Ben", "sure", "yes")
-	emailCard("ben@example.org", "This is the card of Ada")
-	if subject := l.smtp.Messages()[1].Subject; subject != "Proxy card for Ada: Chair" {
-		t.Errorf("the proxy's email has the subject %q", subject)
-	}
+	l, ballot := newProxyVote(t)
 	l.Step(l.officer, ballot+"/do/open")
-	l.post(ada()+"/proxy", "sure", "yes") // ending the proxy replaces the card
-	emailCard("ada@example.org", "Dear Ada")
 
 	if strings.Contains(l.page(ballot+"/do/closing", "5 of 5 voters have not voted").Text, `type="checkbox"`) {
 		t.Error("an ordinary close has a tick box")
 	}
 	l.Step(l.officer, ballot+"/do/closing")
 	l.WaitFor(l.officer, ballot, "See the result")
-	if strings.Contains(l.page(ada()).Text, "/do/withdraw") {
+	if strings.Contains(l.page(l.voterPage(ballot, "Ada")).Text, "/do/withdraw") {
 		t.Error("a closed ballot offers to withdraw a voter")
 	}
 }

@@ -2,12 +2,18 @@ package frontend_test
 
 import (
 	"net/http"
+	"path"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
 
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
+	"pyvnode/node/services/mail/mailtest"
 )
 
 var voterMention = regexp.MustCompile(`(?i)voter [0-9a-f]{8}-|registration [0-9a-f]{12}`)
@@ -29,44 +35,120 @@ func newProxyVote(t *testing.T) (*laptop, string) {
 	return l, ballot
 }
 
-func TestAppointingAProxyMovesAnEmailedCard(t *testing.T) {
-	t.Parallel()
-	l, ballot := newProxyVote(t)
-	l.post(ballot + "/mail/send?kind=card")
-	l.WaitFor(l.officer, ballot, "2 cards emailed.")
-
-	form := []string{"voter", "Ada", "holder", "Ben", "email", "yes"}
-	wantNames(t, l.Post(l.officer, ballot+"/proxy", form...).
-		Want(t, http.StatusOK, "Ben holds the vote of Ada", "a new one replaces it", "ben@example.org", "Appoint and email the card"))
-	done := l.Post(l.officer, ballot+"/proxy", append(form, "sure", "yes")...)
-	l.page(lastPage(t, done), "The card is on its way to the proxy.")
-
-	for len(l.smtp.Messages()) < 5 { // the mailbox's test, two cards, and these two
-		time.Sleep(10 * time.Millisecond)
+// voterPage returns the path of a member's page in a vote.
+func (l *laptop) voterPage(ballot, name string) string {
+	l.t.Helper()
+	found := regexp.MustCompile(`/voter/[0-9a-f]+`).FindString(l.Post(l.officer, ballot+"/voters", "find", name).Text)
+	if found == "" {
+		l.t.Fatalf("%s is not on the roll", name)
 	}
-	sent := l.smtp.Messages()[3:]
-	wantText(t, messageTo(t, sent, "ben@example.org").Text, "This is the card of Ada")
-	wantText(t, messageTo(t, sent, "ada@example.org").Text, "has cancelled")
+	return ballot + found
 }
 
-func TestProxyWithoutAnAddressIsAppointedAnyway(t *testing.T) {
+// emailsOf returns the messages that do sends, once n have arrived.
+func (l *laptop) emailsOf(n int, do func()) []mailtest.Message {
+	l.t.Helper()
+	before := len(l.smtp.Messages())
+	do()
+	for len(l.smtp.Messages()) < before+n || !l.Node.Mail().Idle() {
+		time.Sleep(10 * time.Millisecond)
+	}
+
+	sent := l.smtp.Messages()[before:]
+	if len(sent) != n {
+		l.t.Fatalf("%d emails were sent, want %d: %+v", len(sent), n, sent)
+	}
+	return sent
+}
+
+// cardWorks reports whether the card in an email is that of a voter in a ballot.
+func (l *laptop) cardWorks(ballot string, m mailtest.Message) (works bool) {
+	l.t.Helper()
+	id, err := record.ParseContentID(path.Base(ballot))
+	nodetest.Must(l.t, err)
+	code, err := election.ParseCode(codeIn(m))
+	nodetest.Must(l.t, err)
+
+	key := election.CardKeyOf(code.CardKey(l.Node.Status().Network, id))
+	err = l.elections().Voters(l.t.Context(), ballots.VotersQuestion{Ballot: id.String()}, nil, func(v *ballots.Voter) error {
+		works = works || (v.Card != nil && *v.Card == key && v.Class != election.OffRoll)
+		return nil
+	})
+	nodetest.Must(l.t, err)
+	return works
+}
+
+func TestWhoeverVotesHasTheOnlyValidCard(t *testing.T) {
 	t.Parallel()
 	l, ballot := newProxyVote(t)
+	held := messageTo(t, l.emailsOf(2, func() { l.post(ballot + "/mail/send?kind=card") }), "ada@example.org")
 
-	form := []string{"voter", "Ada", "holder", "Cem", "email", "yes"}
-	l.Post(l.officer, ballot+"/proxy", form...).Want(t, http.StatusOK, "will not be emailed", "Cem has no valid email address")
-	done := l.Post(l.officer, ballot+"/proxy", append(form, "sure", "yes")...)
-	if page := l.page(lastPage(t, done), "Someone else votes for this member"); strings.Contains(page.Text, "on its way") {
-		t.Error("the page says that the card was emailed")
+	// change checks that the card moves to an address, and that the last one is told why.
+	change := func(holder, address, card, why string) {
+		t.Helper()
+		form := l.voterPage(ballot, "Ada") + "/proxy"
+		wantNames(t, l.Post(l.officer, form, "holder", holder).Want(t, http.StatusOK, "the old one is void", address, held.To))
+		if !l.cardWorks(ballot, held) {
+			t.Fatal("the card was cancelled before the confirmation")
+		}
+
+		sent := l.emailsOf(2, func() { l.page(l.post(form, "holder", holder, "sure", "yes"), "The card is on its way") })
+		notice, fresh := messageTo(t, sent, held.To), messageTo(t, sent, address)
+		wantText(t, notice.Subject+notice.Text, "Voting card of Ada cancelled", why)
+		wantText(t, fresh.Text, card)
+		if l.cardWorks(ballot, held) || !l.cardWorks(ballot, fresh) {
+			t.Fatalf("%s does not have the only valid card", address)
+		}
+		held = fresh
 	}
+
+	change("Ben", "ben@example.org", "This is the card of Ada", "A proxy now votes for Ada")
+	change("Dev", "home@example.org", "This is the card of Ada", "Another proxy now votes for Ada")
+	change("", "ada@example.org", "Dear Ada", "The proxy has ended")
+	change("Ben", "ben@example.org", "Dear Ben", "A proxy now votes for Ada")
+
+	l.Post(l.officer, ballot+"/proxy", "voter", "Ada", "holder", "Ben", "sure", "yes")
+	if !l.cardWorks(ballot, held) {
+		t.Fatal("a second click replaced the card again")
+	}
+
+	l.Step(l.officer, ballot+"/do/open")
+	l.restart(func() {})
+	l.Post(l.officer, ballot+"/proxy", "voter", "Ada", "sure", "yes")
+	if !l.cardWorks(ballot, held) {
+		t.Fatal("the card was replaced while the vault was locked")
+	}
+	l.post("/unlock", "passphrase", mailPassphrase, "unlock-first", "1")
+	change("", "ada@example.org", "Dear Ada", "The proxy has ended")
+}
+
+func TestProxyWithoutAnAddressGetsAPrintedCard(t *testing.T) {
+	t.Parallel()
+	l, ballot := newProxyVote(t)
+	old := messageTo(t, l.emailsOf(2, func() { l.post(ballot + "/mail/send?kind=card") }), "ada@example.org")
+
+	form := []string{"voter", "Ada", "holder", "Cem"}
+	l.Post(l.officer, ballot+"/proxy", form...).Want(t, http.StatusOK, "will not be emailed", "Cem has no valid email address")
+	var page webtest.Answer
+	notice := l.emailsOf(1, func() {
+		page = l.page(l.post(ballot+"/proxy", append(form, "sure", "yes")...), "Give it only to the proxy")
+	})
+	wantText(t, messageTo(t, notice, "ada@example.org").Text, "A proxy now votes for Ada")
+	if l.cardWorks(ballot, old) {
+		t.Error("Ada can still vote with her card")
+	}
+	l.Post(l.officer, ballot+"/cards/print", "voter", page.Value(t, "voter")).Want(t, http.StatusOK, "Ada", "Cem")
+
+	// A later mailing must not give Ada the card that Cem holds.
+	wantRecipients(t, l.emailsOf(1, func() { l.post(ballot+"/mail/send?kind=card", "again", "yes") }), "ben@example.org")
 }
 
 func TestOfficersSeeNames(t *testing.T) {
 	t.Parallel()
 	l, ballot := newProxyVote(t)
-	l.post(ballot+"/proxy", "voter", "Ada", "holder", "Cem", "sure", "yes")
+	l.post(ballot+"/proxy", "voter", "Dev", "holder", "Cem", "sure", "yes")
 	l.post(ballot + "/mail/send?kind=card")
-	l.WaitFor(l.officer, ballot, "2 cards emailed.")
+	l.WaitFor(l.officer, ballot, "3 cards emailed.")
 
 	reg := regexp.MustCompile(`/voter/([0-9a-f]+)`).FindStringSubmatch(l.Post(l.officer, ballot+"/voters", "find", "Ada").Text)[1]
 	emailForm := l.page(ballot+"/voter/"+reg).Value(t, "only")

@@ -114,8 +114,8 @@ func TestReplaceCard(t *testing.T) {
 	sent := o.send(replace, 1)
 	wantRecipients(t, sent, old.To, "new@example.org")
 	notice := messageTo(t, sent, old.To)
-	wantText(t, notice.Text, "has cancelled")
-	if strings.Contains(notice.Text+notice.Header.Get("To"), "Member") || codeIn(notice) != "" {
+	wantText(t, notice.Text, "has cancelled the voting card of Member 0", "issued to another address")
+	if strings.Contains(notice.Text, "new@example.org") || codeIn(notice) != "" {
 		t.Errorf("the notice reveals too much: %+v", notice)
 	}
 	if code := codeIn(messageTo(t, sent, "new@example.org")); code == "" || !o.outboxHas(code) || o.outboxHas(codeIn(old)) {

@@ -63,18 +63,8 @@ after(async () => {
 
 /** addAndEmail puts the one new member of the list on the roll, and emails their card. */
 async function addAndEmail() {
-  await officer.goto(`${node.ready.web}/elections/${ballot}/voters`);
-  await follow("Add members");
-  const registered = async () => (await node.json("election", "status", ballot)).held.registered.number;
-  const earlier = await registered();
-  await press("Add 1 member");
-  await until("the member is added", async () => (await registered()) > earlier);
-  await officer.goto(`${node.ready.web}/elections/${ballot}/mail?kind=card`);
-  await until("the card is made", async () => {
-    await officer.reload();
-    return officer.getByRole("button", { name: "Send 1 email" }).isVisible();
-  });
-  await press("Send 1 email");
+  await officer.goto(`${node.ready.web}/elections/${ballot}/add`);
+  await officer.getByRole("button", { name: /^Add this member ./ }).click();
   const [message] = await received(1);
   return linkIn(message);
 }

@@ -158,7 +158,7 @@ one card or letter per page. Only these files hold the codes, and anyone who rea
 them once the cards are delivered.
 
 Rerun the command to resume after an interruption, or to add voters from a longer list. Existing voters and cards are
-unchanged.`,
+unchanged. Somebody who was removed from the ballot is added again if they are on the list, and a warning names them.`,
 		Example: `  pyvnode election roll members.csv --ballot 4f1d22 --dry-run
   pyvnode election roll members.csv --ballot 4f1d22 --cards cards --page https://vote.example.org/
   pyvnode election roll members.csv --ballot 4f1d22 --cards cards --name "Town hall=12D3KooW…" --map "Wo=card"`,

@@ -130,9 +130,14 @@ func (p *recordPlan) holdsVote(s *ballotState, r *election.Registration, old *el
 		p.changes("voter %s votes in person, and voter %s cannot vote for them any more; an existing vote counts until then", r.VoterID, before)
 	default:
 		p.changes("voter %s does not hold the vote of voter %s any more", before, r.VoterID)
-		if r.Card == old.Card && r.Card != (election.CardKey{}) {
-			p.warns("whoever has the card of voter %s can vote with it; if that is not the voter, make a new one", r.VoterID)
-		}
+	}
+
+	keepsCard := p.changesProxy && r.Card == old.Card && r.Card != (election.CardKey{})
+	switch {
+	case keepsCard && r.Proxy == "":
+		p.warns("whoever has the card of voter %s can vote with it; if that is not the voter, make a new one", r.VoterID)
+	case keepsCard:
+		p.warns("whoever has the card of voter %s can vote with it; if that is not voter %s, make a new one", r.VoterID, r.Proxy)
 	}
 }
 

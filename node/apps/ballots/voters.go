@@ -19,6 +19,9 @@ type VotersQuestion struct {
 	Ballot string `json:"ballot"`
 	At     string `json:"at,omitempty"`    // the entry as of which to count; see [BallotQuestion]
 	Voter  string `json:"voter,omitempty"` // limits the list to this voter ID
+	// Superseded lists the voters of the ballot's earlier versions instead, oldest first. They include
+	// those who were removed, whom an amendment does not copy.
+	Superseded bool `json:"superseded,omitempty"`
 }
 
 // Voter is a voter's current registration in a ballot.
@@ -95,9 +98,24 @@ func (o *OfficeReader) Voters(ctx context.Context, q VotersQuestion, p problem.P
 	return nil
 }
 
+// supersededRegistrations returns the registrations in the earlier versions of a ballot.
+func (o *OfficeReader) supersededRegistrations(ctx context.Context, s *ballotState, voter string) (all []election.RegState, err error) {
+	for _, version := range s.Amends {
+		some, err := o.tallies.Registrations(ctx, version, voter)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, some...)
+	}
+	return all, nil
+}
+
 // registrations returns the registrations accepted from the registrar's log, as of q.At if set. If
 // q names a voter, other voters' may be omitted. Registrations that missed the close are excluded.
 func (o *OfficeReader) registrations(ctx context.Context, s *ballotState, q VotersQuestion, p problem.Progress) ([]election.RegState, error) {
+	if q.Superseded {
+		return o.supersededRegistrations(ctx, s, q.Voter)
+	}
 	if q.At != "" {
 		r, _, err := o.countAt(ctx, s, q.At, p)
 		if err != nil {

@@ -23,6 +23,7 @@ var helpSections = map[string]string{
 	"define":  "vote-on-one-laptop#2-write-the-questions",
 	"review":  "vote-on-one-laptop#2-write-the-questions",
 	"list":    "vote-on-one-laptop#3-add-the-members",
+	"add":     "voting-problems#cards-and-members",
 	"cards":   "vote-on-one-laptop#5-give-out-the-cards",
 	"count":   "vote-on-one-laptop#7-publish-the-result",
 	"roll":    "ballots#the-roll",

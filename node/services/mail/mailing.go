@@ -166,7 +166,8 @@ type audience struct {
 	public   string // the URL of the public pages
 	// inVault counts the letters of this kind that the vault records as queued or accepted.
 	inVault   int
-	isMeeting bool // set for a result only
+	isMeeting bool           // set for a result only
+	builder   *targetBuilder // set for a ballot only
 }
 
 // target is a recipient with the means to write to them.

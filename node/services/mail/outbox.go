@@ -61,7 +61,7 @@ type delivery struct {
 	// Card is nil once the code has been erased.
 	Card    *storedCard `json:"card,omitempty"`
 	Message *message    `json:"message,omitempty"`
-	// Replacement is queued once the card of its first message is on the ledger.
+	// Replacement enters the outbox once the card of its first delivery is on the ledger.
 	Replacement []*delivery `json:"replacement,omitempty"`
 }
 

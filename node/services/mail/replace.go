@@ -29,16 +29,7 @@ func (s Sender) replaceCard(ctx context.Context, v *vault.Vault, o *outbox, a *a
 		if err := registry.StoreCodes(ctx, v, about, *made); err != nil {
 			return err
 		}
-		card := a.newDelivery(o, m, t)
-		card.Card = &storedCard{made.Code.Print(), about.ID, about.CardKey(made), t.commit, t.voter.Language}
-		card.Undelivered = true
-
-		old := *cmp.Or(o.deliveries[key], &delivery{deliveryKey: key, Entry: t.entry, State: NotSent})
-		old.Replacement = []*delivery{card}
-		if t.reached != "" && !sameAddress(t.reached, t.Address) {
-			old.Replacement = append(old.Replacement, s.cancellationNotice(a, t, card))
-		}
-		return errors.Join(o.file.SetWaiting(true), o.update(&old))
+		return s.stageReplacement(o, a, t, a.newDelivery(o, m, t), about, made)
 	}
 
 	page, _ := s.o.Links()
@@ -60,7 +51,7 @@ func (s Sender) replaceCard(ctx context.Context, v *vault.Vault, o *outbox, a *a
 	switch {
 	case t.reached == "" && t.trace != "":
 		a.Warnings = append(a.Warnings, "the old address is no longer on record, so it is not told")
-	case t.reached != "" && !sameAddress(t.reached, t.Address):
+	case t.leavesAddress():
 		a.Changes = append(a.Changes, "a notice that the old card is cancelled goes to "+t.reached)
 	}
 	if m.DryRun {
@@ -72,17 +63,51 @@ func (s Sender) replaceCard(ctx context.Context, v *vault.Vault, o *outbox, a *a
 	return err
 }
 
-// cancellationNotice returns the message to the old address. A stranger may read it, so it names
-// neither the voter nor their new address.
-func (s *Service) cancellationNotice(a *audience, t *target, card *delivery) *delivery {
-	c := newLetter(t.voter.Language, "replaced.subject", "Title", a.Title)
-	c.say("replaced.body", "Organisation", s.o.Branding().Name, "Title", a.Title)
+// leavesAddress reports whether the target's old card has reached another address than the new one will.
+func (t *target) leavesAddress() bool { return t.reached != "" && !sameAddress(t.reached, t.Address) }
+
+// stageReplacement stores the delivery of a new card, and any notice to the old address. They take
+// effect once the card is on the ledger.
+func (s *Service) stageReplacement(o *outbox, a *audience, t *target, card *delivery, about *cards.About, made *cards.Voter) error {
+	card.Card = &storedCard{made.Code.Print(), about.ID, about.CardKey(made), t.commit, t.voter.Language}
+	card.Undelivered = true
+
+	key := card.deliveryKey
+	old := *cmp.Or(o.deliveries[key], &delivery{deliveryKey: key, Entry: t.entry, State: NotSent})
+	old.Replacement = []*delivery{card}
+	if t.leavesAddress() {
+		old.Replacement = append(old.Replacement, s.cancellationNotice(a, t, &old, card))
+	}
+	return errors.Join(o.file.SetWaiting(true), o.update(&old))
+}
+
+// cancellationNotice returns the message to the old address. It names the voter, as the cancelled card
+// did. A stranger may read it, so it does not say who has the new card.
+func (s *Service) cancellationNotice(a *audience, t *target, old, card *delivery) *delivery {
+	c := newLetter(t.voter.Language, "replaced.subject", "Name", t.voter.Name, "Title", a.Title)
+	c.say("replaced.body", "Organisation", s.o.Branding().Name, "Name", t.voter.Name, "Title", a.Title)
+	c.say(cancellationReason(old.Proxy, card.Proxy), "Name", t.voter.Name)
+	c.say("replaced.unexpected")
 	return &delivery{
 		deliveryKey: deliveryKey{cancellation, card.Subject, card.Card.Key.String()},
-		Entry:       t.entry,
+		Entry:       old.Entry,
 		Address:     t.reached,
 		State:       Queued,
 		At:          time.Now(),
 		Message:     &message{attempts: newAttempts(), Letter: c.Letter},
 	}
+}
+
+// cancellationReason returns the key of the text that says why a card was cancelled. The arguments are
+// the proxy holders who got the old and the new card, or "" for the voter.
+func cancellationReason(before, now string) string {
+	switch {
+	case before == now:
+		return "replaced.address"
+	case before == "":
+		return "replaced.appointed"
+	case now == "":
+		return "replaced.ended"
+	}
+	return "replaced.moved"
 }

@@ -28,6 +28,11 @@ type Summary struct {
 	Unrecorded int `json:"unrecorded,omitempty"`
 }
 
+// withoutOutbox returns the counts that remain true once the outbox is lost.
+func (s Summary) withoutOutbox() Summary {
+	return Summary{Unrecorded: s.Unrecorded + s.Queued + s.Accepted}
+}
+
 func summaryKey(kind Kind, subject record.ContentID) string {
 	return string(kind) + "/" + subject.String()
 }
@@ -41,6 +46,9 @@ func (s *Service) Summary(kind Kind, subject record.ContentID) Summary {
 		live.Unrecorded = stored.Unrecorded
 		live.LeftOut = stored.LeftOut
 		return live
+	}
+	if stored.Queued > 0 && !vault.HasOutbox(s.o.Data) { // a restored node, before its vault is unlocked
+		return stored.withoutOutbox()
 	}
 	return stored
 }
@@ -141,7 +149,7 @@ func (s *Service) saveSummaries() error {
 func (s *Service) markUnrecorded() error {
 	return s.changeSummaries(func(all map[string]Summary) {
 		for key, sum := range all {
-			all[key] = Summary{Unrecorded: sum.Unrecorded + sum.Queued + sum.Accepted}
+			all[key] = sum.withoutOutbox()
 		}
 	})
 }

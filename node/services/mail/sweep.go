@@ -158,7 +158,9 @@ func (o *outbox) sweepBallot(ctx context.Context, elections ballots.Reader, ball
 		case d.Replacement != nil && view.valid[d.Replacement[0].Card.Key]:
 			for _, next := range slices.Backward(d.Replacement) {
 				o.set(next)
-				o.hurry()
+				if next.State == Queued {
+					o.hurry()
+				}
 			}
 			err = errors.Join(err, o.file.SetWaiting(true))
 		// A voter who is merely absent keeps the code: an amendment may still be copying the roll.

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strings"
 
 	"pyvnode/ledger/election"
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/announce"
 	"pyvnode/node/apps/ballots/announce/sentence"
 	"pyvnode/node/apps/ballots/cards"
@@ -125,9 +127,7 @@ func (bm *ballotMailing) cardLetter(l voterLetter, sample bool) *Letter {
 func (bm *ballotMailing) reminderLetter(l voterLetter, sample bool) *Letter {
 	d := bm.ballot.Definition
 	c := bm.begin(l, "reminder.subject", cmp.Or(l.Holder, l.Name))
-	c.sayIf(l.formerVote, "former-vote", "Title", bm.ballot.Title)
-	c.sayIf(l.Holder == "" && !l.formerVote, "reminder.missing", "Title", bm.ballot.Title)
-	c.sayIf(l.Holder != "" && !l.formerVote, "reminder.proxy", "Name", l.Name, "Title", bm.ballot.Title)
+	c.say(bm.reminderReason(l), "Name", l.Name, "Title", bm.ballot.Title)
 	c.announce(announce.Deadline(bm.ballot))
 	switch {
 	case l.Desk != "":
@@ -141,4 +141,18 @@ func (bm *ballotMailing) reminderLetter(l voterLetter, sample bool) *Letter {
 	c.say("reminder.meanwhile")
 	c.sayIf(d.Contact != "", "contact", "Contact", d.Contact)
 	return c.Letter
+}
+
+// reminderReason returns the key of the text that says why a voter is reminded.
+func (bm *ballotMailing) reminderReason(l voterLetter) string {
+	mayBeLost := slices.ContainsFunc(bm.ballot.Caveats, func(c ballots.Caveat) bool { return c.Kind == ballots.CaveatRestored })
+	switch {
+	case l.formerVote:
+		return "former-vote"
+	case mayBeLost:
+		return "reminder.restored"
+	case l.Holder != "":
+		return "reminder.proxy"
+	}
+	return "reminder.missing"
 }

@@ -80,6 +80,7 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 	if err != nil {
 		return nil, err
 	}
+	a.builder = &targets
 	if counted := targets.counted; counted != nil {
 		a.Blocked = counted.blocked()
 		a.Warnings = append(a.Warnings, tieWarnings(counted, o.summaries[summaryKey(Result, b.First())])...)

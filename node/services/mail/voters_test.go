@@ -98,3 +98,31 @@ func TestVotersWarnsOfLinksThatMayNotWork(t *testing.T) {
 		}
 	}
 }
+
+func TestReminderAfterARestoreDoesNotBlameTheVoter(t *testing.T) {
+	t.Parallel()
+	b := &ballots.BallotStatus{Definition: new(ballots.BallotDraft), Caveats: []ballots.Caveat{{Kind: ballots.CaveatRestored}}}
+	l := voterLetter{voterFacts: voterFacts{Name: "Ada", Language: english}}
+
+	text := (&ballotMailing{ballot: b}).reminderLetter(l, false).Text()
+	if strings.Contains(text, "not voted yet") || !strings.Contains(text, "a vote may have been lost") {
+		t.Errorf("the reminder says:\n%s", text)
+	}
+}
+
+func TestRestoredNodeSendsNothing(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, "name,email\nAda,ada@example.org\n")
+	ballot := f.send(Mailing{Kind: Card}).ID
+
+	// A backup has the settings, with the counts, but no outbox.
+	o := f.sender.o
+	o.Data = t.TempDir()
+	restored, err := New(o)
+	nodetest.Must(t, err)
+	restored.config.Store(f.sender.config.Load())
+
+	if got := restored.Summary(Card, ballot); got != (Summary{Unrecorded: 1}) {
+		t.Errorf("the restored node counts %+v", got)
+	}
+}

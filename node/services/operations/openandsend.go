@@ -116,7 +116,7 @@ func (o *Opener) publish(ctx context.Context, c Caller, in Opening) (*ballots.Ba
 
 // open registers the members who are not on the roll yet, and opens voting.
 func (o *Opener) open(ctx context.Context, c Caller, ballot string) error {
-	everybody := Roll{EnterRoll: registry.EnterRoll{Ballot: ballot, StoreCodes: true}}
+	everybody := Roll{EnterRoll: registry.WithoutRemoved(registry.EnterRoll{Ballot: ballot, StoreCodes: true})}
 	entered, err := EnterRoll.Run(ctx, c, &o.Registry, everybody)
 	if err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/services/mail"
 )
 
 // Inputs of the operations on voters and members.
@@ -45,6 +46,16 @@ var rollRecords = Spec{Effect: Records, Needs: users.Officer}
 // The operations on a ballot's voters and their cards.
 var (
 	GiveProxy = unary((*registry.Registry).GiveProxy, rollRecords)
+	// HandOverCard changes the proxy of a voter who has a card.
+	HandOverCard = define(changes("card handed over", users.Officer),
+		func(ctx context.Context, c *call, s mail.Sender, in registry.Proxy) (done *mail.Handover, err error) {
+			c.On = in.Ballot
+			err = c.Vault.Use(func(v *vault.Vault) (err error) {
+				done, err = s.HandOver(ctx, v, in)
+				return err
+			})
+			return done, err
+		})
 
 	RegisterVoter = define(rollRecords,
 		func(ctx context.Context, c *call, r *registry.Registry, in Registration) (*ballots.Acted, error) {
@@ -61,6 +72,15 @@ var (
 				return r.EnterMembers(ctx, in.EnterRoll, c.Progress)
 			}
 			return r.EnterRoll(ctx, in.File, in.EnterRoll, c.Progress)
+		})
+	AddMember = define(changes("member added to a vote", users.Officer),
+		func(ctx context.Context, c *call, r *registry.Registry, in registry.Addition) (*registry.Added, error) {
+			c.On = in.Ballot
+			added, err := registry.AddMember(ctx, r, in)
+			if err == nil && added.VoterID == "" { // nothing was written
+				c.What = ""
+			}
+			return added, err
 		})
 	MoveVoters = define(changes("election move", users.Officer),
 		func(ctx context.Context, c *call, r *registry.Registry, in registry.Moving) (*registry.Moved, error) {

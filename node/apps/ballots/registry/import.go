@@ -68,6 +68,8 @@ type EnterRoll struct {
 	KeepMembers bool
 	// StoreCodes keeps the codes in the vault, for [Registry.Reprint]. It is used instead of Cards.
 	StoreCodes bool
+
+	skipRemoved bool // see WithoutRemoved
 }
 
 // Entered is the outcome of importing a voter list, or of a dry run.
@@ -104,6 +106,7 @@ type Entered struct {
 
 	leavers      []Leaver       // see LeaversOf
 	memberDoubts []roll.Finding // see MemberDoubtsOf
+	removed      []string       // see RemovedOf
 }
 
 // Placed counts the voters who use one voting method.
@@ -157,6 +160,8 @@ type importRow struct {
 	as    string         // commitment of the vault entry under which the voter is registered
 	// changed is set if the details in the voter's vault entry differ from the row.
 	changed bool
+	// removed is set if the person was taken off this ballot's roll.
+	removed bool
 	// card is the card of a new voter.
 	card *cards.Voter
 	// key is the public key of the new card, once it has been derived.
@@ -267,6 +272,9 @@ func (e *importer) readBallot(ctx context.Context) (err error) {
 	if err := e.registered(ctx); err != nil {
 		return err
 	}
+	if err := e.readEarlierRemovals(ctx); err != nil {
+		return err
+	}
 	for commit, entry := range entries {
 		if entry.Ballot == e.ballot.First().String() || e.voters[commit] != nil {
 			e.vault[commit] = entry
@@ -327,9 +335,12 @@ func (e *importer) read(source listSource) error {
 	e.recognise()
 	slices.SortStableFunc(e.out.Findings, func(a, b roll.Finding) int { return a.Line - b.Line })
 	for i := range e.rows {
-		if row := &e.rows[i]; row.voter != nil {
+		switch row := &e.rows[i]; {
+		case e.leavesOut(row):
+			continue
+		case row.voter != nil:
 			e.out.Held++
-		} else {
+		default:
 			e.out.New++
 			e.fillDesk(row)
 		}
@@ -392,14 +403,19 @@ func (e *importer) fillDesk(row *importRow) {
 	e.out.Places[at].Voters.Add(election.Amount{Number: 1, Weight: row.Weight})
 }
 
-// mayEnter checks, before anything is written, that the new voters can be registered.
-func (e *importer) mayEnter() error {
-	strangers := 0
+// strangers counts the registered voters who are not in the vault.
+func (e *importer) strangers() (n int) {
 	for commit := range e.voters {
 		if e.vault[commit] == nil {
-			strangers++
+			n++
 		}
 	}
+	return n
+}
+
+// mayEnter checks, before anything is written, that the new voters can be registered.
+func (e *importer) mayEnter() error {
+	strangers := e.strangers()
 	needs := 0
 	for _, p := range e.out.Places {
 		if p.By == byCard {
@@ -412,7 +428,7 @@ func (e *importer) mayEnter() error {
 	case e.ballot.Closing != nil:
 		return problem.Refuse(problem.ClassFailure, "closing", "", "the end of the ballot was announced: nobody can be registered any more")
 	case e.ballot.Opened != nil && !e.ballot.Definition.Late:
-		first := slices.IndexFunc(e.rows, func(r importRow) bool { return r.voter == nil })
+		first := slices.IndexFunc(e.rows, func(r importRow) bool { return r.voter == nil && !e.leavesOut(&r) })
 		return problem.Refuse(problem.ClassFailure, "late", "leave them out of the list; if one is on the roll by another name or birth date, write it as before",
 			"the ballot is open and takes no late registrations, and the list has %s not on the roll, the first in line %d",
 			problem.Plural(e.out.New, "voter who is", "voters who are"), e.rows[first].Line)
@@ -434,6 +450,9 @@ func (e *importer) preview(list *roll.Roll) {
 		if e.members != nil && e.rows[i].voter != nil {
 			continue
 		}
+		if i < len(e.rows) && e.leavesOut(&e.rows[i]) {
+			continue
+		}
 		shown := Previewed{Line: row.Line, Person: row.Person, Weight: row.Weight, By: voteWay(row), Held: i < len(e.rows) && e.rows[i].voter != nil}
 		if row.Holder > 0 {
 			shown.Holder = list.Seen[row.Holder-1].Person.Name
@@ -449,6 +468,7 @@ func (e *importer) enter(ctx context.Context) error {
 		return err
 	}
 	e.list = nil
+	e.dropRows(e.leavesOut)
 	if err := e.enterPeople(ctx); err != nil {
 		return err
 	}

@@ -33,11 +33,13 @@ func (e *importer) recognise() {
 			if row.voter = e.voters[commit]; row.voter != nil {
 				row.as, row.Person = commit, e.vault[commit].Person
 			} else {
-				e.report(row, roll.At, false, "off-the-roll", "this voter was taken off the roll, and would be added again", "check that this is intended")
+				row.removed = true
 			}
 		}
 	}
 	e.recogniseChanged(claimed)
+	e.recogniseRemoved()
+	e.reportRemoved()
 	e.countUnlisted(claimed)
 	e.reportPossibleDuplicates()
 	if at := slices.IndexFunc(e.rows, func(row importRow) bool { return row.Weight != 1 }); at >= 0 && !e.about.Weights {

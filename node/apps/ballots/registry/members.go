@@ -35,6 +35,11 @@ func (e *importer) readMembers(o roll.Options) (*roll.Roll, error) {
 	if len(all) == 0 {
 		return nil, members.ErrEmpty
 	}
+	return e.rollOfMembers(all, o)
+}
+
+// rollOfMembers returns a roll with one row for each member, in the same order.
+func (e *importer) rollOfMembers(all []members.Member, o roll.Options) (*roll.Roll, error) {
 	desk := o.Otherwise
 	if _, ok := e.desks[desk]; !ok && desk != roll.Card {
 		return nil, problem.Refuse(problem.ClassUsage, "not-a-desk", "choose cards, or one of the desks", "members can vote in several ways, and none was chosen").Try(problem.GiveOption, "otherwise")

@@ -23,7 +23,6 @@ type attendanceData struct {
 	Next    int    // where the next page begins; 0 at the end
 	Changed string // name of the member who was just checked in or out
 	Tablet  string // URL of the page for a shared tablet; empty without a voting page
-	Emails  bool   // a mailbox is set up
 
 	Searched bool   // Members are the results of a search
 	Live     string // query of the page's updates
@@ -98,7 +97,7 @@ func (h *Handlers) readAttendance(x *web.Exchange, form *web.Form) (*attendanceD
 	if err != nil {
 		return nil, err
 	}
-	data := &attendanceData{View: b, Form: form, Emails: h.Mail.Status().Mailbox != nil}
+	data := &attendanceData{View: b, Form: form}
 	if page := h.Node.CastingPage(); page != "" {
 		data.Tablet = page + public.DeskTablet
 	}

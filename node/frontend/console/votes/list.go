@@ -32,6 +32,9 @@ type listData struct {
 // Leavers returns the voters who are no longer on the member list.
 func (d listData) Leavers() []registry.Leaver { return registry.LeaversOf(d.Entered) }
 
+// Removed returns the names of the people who stay off the roll, because they were removed from it.
+func (d listData) Removed() []string { return registry.RemovedOf(d.Entered) }
+
 // MemberDoubts returns the doubts about also adding the file's people to the member list.
 func (d listData) MemberDoubts() []roll.Finding { return registry.MemberDoubtsOf(d.Entered) }
 
@@ -131,10 +134,14 @@ func (h *Handlers) previewList(x *web.Exchange, data *listData, raw []byte) erro
 }
 
 func (h *Handlers) enterRollRequest(data *listData) registry.EnterRoll {
-	return registry.EnterRoll{
-		Ballot: data.ID.String(), Read: data.Options(), StoreCodes: true,
-		BesideOthers: data.Form.Value("beside") != "", Agreed: data.Form.Value("agreed"), KeepMembers: data.Form.Value("keep") != "",
-	}
+	return registry.WithoutRemoved(registry.EnterRoll{
+		Ballot:       data.ID.String(),
+		Read:         data.Options(),
+		StoreCodes:   true,
+		BesideOthers: data.Form.Value("beside") != "",
+		Agreed:       data.Form.Value("agreed"),
+		KeepMembers:  data.Form.Value("keep") != "",
+	})
 }
 
 // rollOf returns the people of a file, or those of the member list if raw is nil.
@@ -189,6 +196,9 @@ func (h *Handlers) enterList(x *web.Exchange) error {
 	return x.Redirect(path) // the task list shows the progress
 }
 
+// ShowsJob reports whether the last job is still of interest: it is running, or it has failed.
+func (d listData) ShowsJob() bool { return d.Job != nil && (!d.Job.Over || d.Job.Problem != nil) }
+
 // FromMembers reports whether the page is about the member list rather than a file.
 func (d listData) FromMembers() bool { return d.Form.Value("source") == "members" }
 
@@ -197,7 +207,7 @@ func (d listData) HiddenRows() int {
 	if d.FromMembers() {
 		return d.Entered.New - len(d.Entered.Preview)
 	}
-	return max(0, d.Entered.Rows-len(d.Entered.Preview))
+	return max(0, d.Entered.Rows-len(d.Entered.Preview)-len(d.Removed()))
 }
 
 // Result returns the result of the last job.

@@ -2,14 +2,9 @@ package votes
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
-	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/registry"
-	"pyvnode/node/base/explain"
-	"pyvnode/node/base/problem"
-	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
@@ -24,56 +19,34 @@ type proxyChange struct {
 	holder *registry.NamedVoter // nil to end the proxy
 }
 
-// needsNewCard reports whether the change replaces the voter's card, because the person who must not
-// vote any more could otherwise go on using it.
-func (c *proxyChange) needsNewCard() bool {
-	if c.InSession() {
-		return true
+// step returns the page that asks for confirmation, without the change's effects.
+func (c *proxyChange) step() site.Step {
+	step := site.Step{Do: "voter.give", Who: c.voter.Name(), Of: c.Title, Back: voterPath(c.ID.String(), c.voter.VoterID), Kept: true}
+	if c.holder == nil {
+		step.Do = "voter.in-person"
 	}
-	endsProxyAfterOpening := c.holder == nil && c.Opened != nil
-	return endsProxyAfterOpening && c.voter.Card != nil
+	return step
 }
 
-// giveProxy appoints or ends a proxy after one confirmation. On request, it also emails the card to
-// the new holder.
+// request returns the change as the registry takes it. It is a dry run until the user has confirmed it.
+func (c *proxyChange) request(x *web.Exchange) registry.Proxy {
+	of := registry.Proxy{Ballot: c.ID.String(), Voter: c.voter.VoterID, InPerson: c.holder == nil, DryRun: !site.IsConfirmed(x)}
+	if c.holder != nil {
+		of.Holder = c.holder.VoterID
+	}
+	return of
+}
+
+// giveProxy appoints, moves or ends a proxy after one confirmation.
 func (h *Handlers) giveProxy(x *web.Exchange) error {
 	change, err := h.readProxyChange(x)
 	if err != nil {
 		return err
 	}
-
-	var email proxyEmail
-	if change.holder != nil && x.PostFormValue("email") != "" {
-		if email, err = h.planProxyEmail(x, change); err != nil {
-			return err
-		}
+	if change.voter.Card == nil {
+		return h.changeDeskProxy(x, change)
 	}
-
-	step, err := h.changeProxy(x, change)
-	if err != nil {
-		return err
-	}
-	if !site.IsConfirmed(x) {
-		step.Changes = append(step.Changes, email.changes...)
-		step.Notes = append(step.Notes, email.notes...)
-		if email.mailing != nil {
-			step.Do = "voter.give-and-email"
-		}
-		return site.ShowStep(x, step)
-	}
-
-	page := voterPath(change.ID.String(), change.voter.VoterID)
-	switch {
-	case email.mailing != nil:
-		if _, err := h.sendMail(x, *email.mailing); err != nil {
-			p := explain.Error(err)
-			return problem.Refuse(p.Class, p.Reason, x.Text("voter.email-later"), "%s", x.Text("voter.email-failed", "Reason", p.Message))
-		}
-		page += "?emailed"
-	case change.needsNewCard():
-		page += "?card=new"
-	}
-	return x.Redirect(page)
+	return h.handOverCard(x, change)
 }
 
 // readProxyChange looks up the members that a request names. The voter is in the path or in the form.
@@ -95,93 +68,61 @@ func (h *Handlers) readProxyChange(x *web.Exchange) (*proxyChange, error) {
 	})
 }
 
-// changeProxy carries out a change if the user has confirmed it. It returns the page that asks them.
-func (h *Handlers) changeProxy(x *web.Exchange, c *proxyChange) (step site.Step, err error) {
-	ballot, voter, holder := c.ID.String(), c.voter.Reg.String(), ""
-	step = site.Step{Do: "voter.in-person", Who: c.voter.Name(), Of: c.Title, Back: voterPath(ballot, voter), Kept: true}
-	if c.holder != nil {
-		holder = c.holder.Reg.String()
-		step.Do = "voter.give"
-	}
-
-	err = h.Ballots.WithRegistry(x, func(r *registry.Registry) (err error) {
-		var plan *ballots.Acted
-		if c.needsNewCard() {
-			plan, err = h.reissue(x, r, registry.Reissue{Ballot: ballot, Voter: voter, Holder: holder, InPerson: holder == ""})
-			if err == nil {
-				step = h.describeNewCard(x, r, plan, step)
-			}
+// changeDeskProxy changes the proxy of a voter who has no card.
+func (h *Handlers) changeDeskProxy(x *web.Exchange, c *proxyChange) error {
+	step := c.step()
+	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+		plan, err := operations.GiveProxy.Run(x.Context(), h.Caller(x), r, c.request(x))
+		if err != nil {
 			return err
 		}
+		if site.IsConfirmed(x) {
+			return x.Redirect(step.Back)
+		}
 
-		of := registry.Proxy{Ballot: ballot, Voter: voter, Holder: holder, InPerson: holder == "", DryRun: !site.IsConfirmed(x)}
-		if plan, err = operations.GiveProxy.Run(x.Context(), h.Caller(x), r, of); err != nil {
+		if err := r.NameVoters(x.Context(), plan); err != nil {
 			return err
 		}
-		step.Changes, step.Notes = plan.Changes, plan.Warnings
-		return r.NameVoters(x.Context(), plan)
+		step.Changes = plan.Changes
+		step.Notes = plan.Warnings
+		return site.ShowStep(x, step)
 	})
-	return step, err
 }
 
-// proxyEmail is the plan for emailing a card to a proxy holder who is about to be appointed.
-type proxyEmail struct {
-	mailing *mail.Mailing // nil if the card cannot be emailed, and notes says why
-	// changes and notes are shown on the confirmation page.
-	changes, notes []string
-}
-
-func (h *Handlers) planProxyEmail(x *web.Exchange, c *proxyChange) (proxyEmail, error) {
-	report, err := h.sendMail(x, mail.Mailing{Kind: mail.Card, Of: c.ID.String(), DryRun: true})
+// handOverCard changes the proxy of a voter who has a card, and gives whoever now votes a new one.
+func (h *Handlers) handOverCard(x *web.Exchange, c *proxyChange) error {
+	done, err := operations.HandOverCard.Run(x.Context(), h.Caller(x), h.sender(x), c.request(x))
 	if err != nil {
-		return proxyEmail{}, err
-	}
-	voter, holder := recipientIn(report, c.voter), recipientIn(report, c.holder)
-
-	var obstacle string
-	switch address := h.Status().Address; {
-	case report.Blocked != nil:
-		obstacle = report.Blocked.Message
-	case address != nil && health.AwaitsPhone(address):
-		obstacle = problem.MessageOf(health.ErrNoPhone)
-	case holder.Address == "" || holder.Obstacle == mail.BadAddress:
-		obstacle = x.Text("voter.email-no-address", "Name", c.holder.Name())
-	case voter.Obstacle == mail.NoCard:
-		obstacle = x.Text("voter.email-no-card", "Name", c.voter.Name())
-	}
-	if obstacle != "" {
-		return proxyEmail{notes: []string{x.Text("voter.email-impossible", "Reason", obstacle)}}, nil
+		return err
 	}
 
-	// A code stays at the one address that it may have reached.
-	mayBeElsewhere := !voter.MayChangeAddress && (voter.Obstacle != "" || !strings.EqualFold(voter.Address, holder.Address))
-	email := proxyEmail{mailing: &mail.Mailing{
-		Kind:    mail.Card,
-		Of:      c.ID.String(),
-		Only:    c.voter.VoterID,
-		ToProxy: true,
-		Replace: mayBeElsewhere && !c.needsNewCard(),
-		Shared:  true,
-	}}
-	if email.mailing.Replace {
-		email.changes = append(email.changes, x.Text("voter.email-replaces", "Name", c.voter.Name()))
+	step := c.step()
+	switch {
+	case site.IsConfirmed(x) && done.Unsent != "":
+		return x.Redirect(step.Back + "?card=new")
+	case site.IsConfirmed(x):
+		return x.Redirect(step.Back + "?emailed")
 	}
-	email.changes = append(email.changes, x.Text("voter.email-goes", "Name", c.holder.Name(), "Address", holder.Address))
-	if holder.Shared {
-		email.notes = append(email.notes, x.Text("voter.email-shared"))
+
+	step.Changes = done.Changes
+	step.Notes = done.Warnings
+	if done.Unsent != "" {
+		step.Notes = append(step.Notes, x.Text("voter.email-impossible", "Reason", done.Unsent))
+	} else {
+		step.Changes = append(step.Changes, x.Text("voter.email-goes", "Name", done.Name, "Address", done.Address))
 	}
-	return email, nil
+	if done.Notified != "" {
+		step.Changes = append(step.Changes, x.Text("voter.email-notice", "Address", done.Notified))
+	}
+	if done.Shared {
+		step.Notes = append(step.Notes, x.Text("voter.email-shared"))
+	}
+	if done.Unsent == "" && c.holder != nil {
+		step.Do = "voter.give-and-email"
+	}
+	return site.ShowStep(x, step)
 }
 
-// recipientIn returns a voter's row in a mailing. It is zero if the mailing leaves them out.
-func recipientIn(report *mail.Report, voter *registry.NamedVoter) mail.Recipient {
-	i := slices.IndexFunc(report.Recipients, func(r mail.Recipient) bool { return r.ID == voter.VoterID })
-	if i < 0 {
-		return mail.Recipient{}
-	}
-	return report.Recipients[i]
-}
-
-func (h *Handlers) sendMail(x *web.Exchange, m mail.Mailing) (*mail.Report, error) {
-	return operations.SendMail.Run(x.Context(), h.Caller(x), mail.Sender{Service: h.Mail, Elections: h.Elections(x)}, m)
+func (h *Handlers) sender(x *web.Exchange) mail.Sender {
+	return mail.Sender{Service: h.Mail, Elections: h.Elections(x)}
 }

@@ -27,6 +27,8 @@ func (h *Handlers) rollRoutes() []web.Route {
 		{Pattern: "GET /elections/{ballot}/move", Handle: h.showMove},
 		{Pattern: "POST /elections/{ballot}/move", MaxBody: web.MaxUpload, Handle: h.moveVoters},
 		{Pattern: "GET /api/parts/elections/{ballot}/move", Quiet: true, Handle: h.followMove},
+		{Pattern: "GET /elections/{ballot}/add", Handle: h.showAddMember},
+		{Pattern: "POST /elections/{ballot}/add", Handle: h.addMember},
 		{Pattern: "GET /elections/{ballot}/list", Handle: h.showList},
 		{Pattern: "POST /elections/{ballot}/list", MaxBody: 2 * web.MaxUpload, Handle: h.checkList},
 		{Pattern: "POST /elections/{ballot}/list/enter", MaxBody: 2 * web.MaxUpload, Handle: h.enterList},

@@ -26,8 +26,10 @@ type voterData struct {
 	NewCard bool                 // their card was just made
 	// Present is set if the ballot is a meeting, and the voter is present at it.
 	Present bool
-	Emailed bool // their card was just emailed to their proxy holder
-	Emails  bool // a mailbox is set up
+	Added   bool   // they were just added to the ballot
+	Emailed bool   // their card was just emailed to whoever votes with it
+	Unsent  string // why their new card could not be emailed
+	Emails  bool   // a mailbox is set up
 	registry.Proxies
 }
 
@@ -66,12 +68,18 @@ func (d voterData) RegistrationText(now *ballots.Registers) string {
 }
 
 func (h *Handlers) showVoter(x *web.Exchange) error {
+	query := x.URL.Query()
+	return h.showVoterWith(x, voterData{Reg: x.PathValue("reg"), NewCard: query.Has("card"), Emailed: query.Has("emailed"), Added: query.Has("added")})
+}
+
+// showVoterWith shows the page of the voter data.Reg, with the news that data has.
+func (h *Handlers) showVoterWith(x *web.Exchange, data voterData) error {
 	b, err := h.Ballots.FromPath(x, "voter")
 	if err != nil {
 		return err
 	}
-	data := voterData{View: b, Reg: x.PathValue("reg"), Page: h.Ballots.VotingPage(), NewCard: x.URL.Query().Has("card")}
-	data.Emailed = x.URL.Query().Has("emailed")
+	data.View = b
+	data.Page = h.Ballots.VotingPage()
 	data.Emails = h.Mail.Status().Mailbox != nil
 	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
 		data.Story, err = r.Elections.Explain(x.Context(), ballots.ExplainQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}, What: data.Reg, NoProofs: true}, nil)

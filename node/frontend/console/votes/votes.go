@@ -3,6 +3,7 @@ package votes
 import (
 	"embed"
 	"slices"
+	"sync"
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
@@ -43,6 +44,8 @@ type Handlers struct {
 	Mail    *mail.Service
 	// ShowMinutes shows the result page of a ballot that is a meeting.
 	ShowMinutes func(*web.Exchange, ballotpage.View) error
+
+	adding sync.Mutex // keeps a double click from adding a member twice
 }
 
 // Routes returns the pages about ballots.
