@@ -60,7 +60,11 @@ func (s *Service) giftEntries(gifts []*treasury.Acknowledged, membersOnly bool) 
 // warning for the sender, or "". With dryRun it signs nothing.
 func (s Sender) signResult(ctx context.Context, a *audience, dryRun bool) string {
 	ballot := a.ID
-	if _, err := s.o.Elections.Certificate(ctx, ballots.BallotQuestion{Ballot: ballot.String()}, nil); err == nil {
+	q := ballots.BallotQuestion{Ballot: ballot.String()}
+	if c, err := s.o.Elections.Certificate(ctx, q, nil); err == nil {
+		if s.o.withholdsCertificate(c.Bytes) {
+			return certificateWithheld
+		}
 		return ""
 	}
 	if a.isMeeting { // signing minutes attests more than the count, so an officer has to do it
@@ -71,11 +75,20 @@ func (s Sender) signResult(ctx context.Context, a *audience, dryRun bool) string
 	}
 
 	_, err := s.Elections.Act(ctx, ballots.Act{Action: election.ActionCertify, Ballot: ballot.String(), DryRun: dryRun}, nil)
-	switch {
-	case err != nil:
+	if err != nil {
 		return "the emails carry no certificate, because the result cannot be signed: " + problem.MessageOf(err)
+	}
+
+	const signs = "sending also signs the result in your organisation's name"
+	summary, err := ballots.SummaryOf(ctx, s.o.Elections, q, nil)
+	withheld := err == nil && s.o.withholdsDocument(summary.Bytes)
+	switch {
+	case dryRun && withheld:
+		return signs + "; " + certificateWithheld
 	case dryRun:
-		return "sending also signs the result in your organisation's name, so that each email carries its certificate"
+		return signs + ", so that each email carries its certificate"
+	case withheld:
+		return certificateWithheld
 	}
 	return ""
 }
@@ -86,33 +99,40 @@ type attacher struct {
 	o *Options
 
 	// The files for the last result, which hold until the ledger grows.
-	ballot  record.ContentID
-	entries uint64
-	result  []attachment
+	ballot   record.ContentID
+	entries  uint64
+	result   []attachment
+	withheld bool // the result has a certificate that emails must not carry
 }
 
 // attach adds the proofs that exist by now, and a sentence about them. A letter is complete without any.
 func (at *attacher) attach(ctx context.Context, a *attempt) {
 	var proofs []attachment
+	var withheld bool
 	key := "mail.proof-gift"
 	if a.Kind == Result {
-		proofs, key = at.resultFiles(ctx, a.Subject), "mail.proof-result"
+		proofs, withheld = at.resultFiles(ctx, a.Subject)
+		key = "mail.proof-result"
 	} else {
 		proofs = at.receipts(ctx, a.Message.Entries)
 	}
-	if len(proofs) == 0 {
+	if len(proofs) == 0 && !withheld {
 		return
 	}
 
 	letter := *a.email.Letter // the queue may own the original
+	a.email.Letter = &letter
 	texts := translations()[locale.Spoken(letter.Language)]
+	if withheld {
+		letter.Blocks = append(slices.Clip(letter.Blocks), Block{Text: texts.Plain("mail.proof-withheld")})
+		return
+	}
+
 	letter.Blocks = append(slices.Clip(letter.Blocks), Block{Text: texts.Plain(key)})
 	if _, public := at.o.Links(); public != "" {
 		link := Block{Text: texts.Plain("mail.proof-check"), URL: public + "/" + letter.Language + "/check#receipts"}
 		letter.Blocks = append(letter.Blocks, link)
 	}
-
-	a.email.Letter = &letter
 	a.email.Attachments = append(slices.Clip(proofs), at.foundingFile())
 }
 
@@ -131,24 +151,30 @@ func (at *attacher) receipts(ctx context.Context, gifts []giftEntry) (all []atta
 	return all
 }
 
-// resultFiles returns a ballot's certificate, or nil if it has none.
-func (at *attacher) resultFiles(ctx context.Context, ballot record.ContentID) []attachment {
+// resultFiles returns a ballot's certificate. It returns no files if there is none, or if it is withheld.
+func (at *attacher) resultFiles(ctx context.Context, ballot record.ContentID) (files []attachment, withheld bool) {
 	entries := at.o.Entries()
-	if at.result != nil && at.ballot == ballot && at.entries == entries {
-		return at.result
+	if at.ballot == ballot && at.entries == entries {
+		return at.result, at.withheld
 	}
 
 	q := ballots.BallotQuestion{Ballot: ballot.String()}
 	c, err := at.o.Elections.Certificate(ctx, q, nil)
 	// The mailing's report has already warned that there is no certificate.
 	if err != nil {
-		return nil
+		return nil, false
 	}
 	at.ballot = ballot
 	at.entries = entries
+	at.result = nil
+	at.withheld = at.o.withholdsCertificate(c.Bytes)
+	if at.withheld {
+		return nil, true
+	}
+
 	at.result = []attachment{{"certificate.json", c.Bytes}}
 	if election.IsSummaryCertificate(c.Bytes) {
-		return at.result
+		return at.result, false
 	}
 
 	// A result's certificate has only the options' IDs. The definition's receipt gives their names.
@@ -157,7 +183,7 @@ func (at *attacher) resultFiles(ctx context.Context, ballot record.ContentID) []
 			at.result = append(at.result, attachment{"ballot.receipt", raw})
 		}
 	}
-	return at.result
+	return at.result, false
 }
 
 // foundingFile returns the file with the parties' keys, without which no proof can be verified. The
