@@ -22,6 +22,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/notary"
 	"pyvnode/ledger/proof"
 	"pyvnode/p2p"
 )
@@ -81,6 +82,7 @@ func TestSignedTextsDiffer(t *testing.T) {
 	}
 	signed.note(handover.Message(g.Network(), handover.ActionSign, ledger.Hash{}))
 	signed.note(p2p.DelegationMessage(key.origin().PeerID(), key.origin().PeerID()))
+	signed.note((&notary.Statement{Action: notary.Erased}).SignedBytes())
 	connect(t, signed)
 
 	lines := documented(t)

@@ -1,0 +1,165 @@
+package notary
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/gowebpki/jcs"
+	"github.com/hdevalence/ed25519consensus"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/document"
+	"pyvnode/ledger/record"
+)
+
+// Action says what a statement claims.
+type Action string
+
+// The actions.
+const (
+	Add      Action = "add"
+	Received Action = "received"
+	Erased   Action = "erased"
+)
+
+// maxStatement bounds a statement's length in bytes. One with 64 recipients has about 3,800.
+const maxStatement = 4 << 10
+
+// Statement is a party's signed claim about a file.
+type Statement struct {
+	Action Action        `json:"action"`
+	By     ledger.Origin `json:"by"`
+
+	// Only [Add] has these fields. SHA256 and Size describe the object, including its header.
+	SHA256 ledger.Hash     `json:"sha256,omitzero"`
+	Size   int64           `json:"size,omitzero"`
+	To     []ledger.Origin `json:"to,omitzero"` // sorted as text; empty but not nil without recipients
+
+	// Only [Received] and [Erased] have this field.
+	ID ledger.Hash `json:"id,omitzero"`
+
+	Signature []byte `json:"sig,omitzero"`
+}
+
+// Sign sets By and Signature, and returns the statement's JSON document.
+func (s *Statement) Sign(key ed25519.PrivateKey) json.RawMessage {
+	s.By = ledger.OriginOf(key)
+	s.Signature = ed25519.Sign(key, s.SignedBytes())
+	return s.encode()
+}
+
+// FileID returns the ID of the file that the statement is about.
+func (s *Statement) FileID() ledger.Hash {
+	if s.Action == Add {
+		return sha256.Sum256(s.SignedBytes())
+	}
+	return s.ID
+}
+
+// SignedBytes returns the message that Signature covers.
+func (s *Statement) SignedBytes() []byte {
+	unsigned := *s
+	unsigned.Signature = nil
+	return append([]byte(version+"\n"), unsigned.encode()...)
+}
+
+// encode returns the statement in RFC 8785 form.
+func (s *Statement) encode() []byte {
+	// Neither step can fail for a struct of strings and integers.
+	raw, _ := json.Marshal(s)
+	raw, _ = jcs.Transform(raw)
+	return raw
+}
+
+// Of returns the statement in an entry, or nil if the entry holds an ordinary record.
+func Of(e *ledger.Entry) *Statement {
+	if e.Header.Kind != Kind {
+		return nil
+	}
+	r, err := record.Parse(e.Record)
+	if err != nil {
+		return nil
+	}
+	return Parse(document.Of(Kind, r.Payload()), e.Header.Origin)
+}
+
+// Parse returns the statement in a document of [Kind]. It returns nil unless the document is a
+// well-formed statement, in RFC 8785 form, that the entry's writer has signed.
+func Parse(doc []byte, writer ledger.Origin) *Statement {
+	s := new(Statement)
+	if len(doc) > maxStatement || json.Unmarshal(doc, s) != nil {
+		return nil
+	}
+	// The comparison also rejects unknown and repeated fields.
+	if s.By != writer || !s.wellFormed() || !bytes.Equal(s.encode(), doc) {
+		return nil
+	}
+	if !ed25519consensus.Verify(writer[:], s.SignedBytes(), s.Signature) { // ZIP 215, as for entries
+		return nil
+	}
+	return s
+}
+
+// wellFormed reports whether the statement has exactly the fields of its action, within their limits.
+func (s *Statement) wellFormed() bool {
+	switch s.Action {
+	case Add:
+		validSize := s.Size > 0 && s.Size <= MaxHeader+MaxSize
+		return s.ID.IsZero() && !s.SHA256.IsZero() && validSize && validRecipients(s.To)
+	case Received, Erased:
+		return !s.ID.IsZero() && s.SHA256.IsZero() && s.Size == 0 && s.To == nil
+	}
+	return false
+}
+
+func validRecipients(to []ledger.Origin) bool {
+	for i := 1; i < len(to); i++ {
+		if to[i-1].String() >= to[i].String() {
+			return false
+		}
+	}
+	return to != nil && len(to) <= MaxRecipients
+}
+
+// ErrMismatch reports that some bytes are not the file that a statement adds.
+var ErrMismatch = errors.New("the content differs from the file that was notarised")
+
+// CheckHeader returns an error unless the statement adds a file, and h names its writer as the owner.
+// Without that rule, a party could copy another party's hash, and pass the file off as its own.
+func (s *Statement) CheckHeader(h Header) error {
+	if s == nil || s.Action != Add {
+		return errors.New("the record does not add a file")
+	}
+	if h.Owner != s.By {
+		return fmt.Errorf("the file's owner is %v, but %v wrote the record", h.Owner, s.By)
+	}
+	return nil
+}
+
+// CheckContent returns [ErrMismatch] unless a header and content form the object that the statement
+// adds. It reads at most one byte more than the object has.
+func (s *Statement) CheckContent(h Header, content io.Reader) error {
+	sum := sha256.New()
+	object := io.MultiReader(bytes.NewReader(h.Line()), content)
+	size, err := io.Copy(sum, io.LimitReader(object, s.Size+1))
+	if err != nil {
+		return fmt.Errorf("read the content: %w", err)
+	}
+	return s.CheckObject(h, size, ledger.Hash(sum.Sum(nil)))
+}
+
+// CheckObject is like [Statement.CheckContent], for an object that the caller has hashed.
+func (s *Statement) CheckObject(h Header, size int64, sum ledger.Hash) error {
+	if err := s.CheckHeader(h); err != nil {
+		return fmt.Errorf("%w: %w", ErrMismatch, err)
+	}
+	if size != s.Size || sum != s.SHA256 {
+		return ErrMismatch
+	}
+	return nil
+}
