@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/files"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core"
@@ -69,6 +70,8 @@ func (n consoleNode) Address() *reach.Service { return n.r.address }
 func (n consoleNode) Visitors() *audience.Gate { return n.r.visitors }
 
 func (n consoleNode) Audiences(w *intake.Writer) *audience.Service { return n.r.audiences(w) }
+
+func (n consoleNode) Files(w *intake.Writer) *files.Service { return n.r.files.Service(n.Ledger(w)) }
 
 func (n consoleNode) PersonalStores() []privacy.Store { return stores.Personal(n.r.o.Data) }
 

@@ -68,7 +68,7 @@ func (p *Practice) start(ctx context.Context, lan bool) error {
 	if err := p.node.users.Add(ctx, PracticeUser, p.Password, users.WebOnly); err != nil {
 		return err
 	}
-	if _, err := p.node.users.ChangeRoles(ctx, PracticeUser, users.Officer|users.Treasurer|users.Desk, 0); err != nil {
+	if _, err := p.node.users.ChangeRoles(ctx, PracticeUser, users.Officer|users.Treasurer|users.Desk|users.Files, 0); err != nil {
 		return err
 	}
 	v, err := registry.OpenVault(ctx, data, key)

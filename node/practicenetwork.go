@@ -172,6 +172,9 @@ func (n PracticeNode) addAccounts(ctx context.Context, password string, hasAdapt
 	if err := accounts.Add(ctx, PracticeUser, password, users.Administrator|users.WebOnly); err != nil {
 		return err
 	}
+	if _, err := accounts.ChangeRoles(ctx, PracticeUser, users.Files, 0); err != nil {
+		return err
+	}
 	if hasAdapter {
 		return accounts.Add(ctx, PracticeClient, PracticeClientPassword, 0)
 	}

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/apps/ballots/casting"
 	"pyvnode/node/apps/ballots/electionapp"
 	"pyvnode/node/apps/books/bookapp"
+	"pyvnode/node/apps/files"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/chores"
 	"pyvnode/node/base/inflight"
@@ -45,6 +46,7 @@ type Running struct {
 	host      *core.Host
 	elections *electionapp.App
 	books     *bookapp.App
+	files     *files.App
 
 	// Front ends.
 	visitors *audience.Gate // nil in a public network
@@ -125,6 +127,9 @@ func (r *Running) start(ctx context.Context) error {
 	// after the pages that wait for them.
 	r.core.Attach(r.chores.Context(), r.books)
 	r.core.Attach(r.chores.Context(), audienceApp{r.audiences(nil)})
+	if !r.o.syncOnly {
+		r.core.Attach(r.chores.Context(), r.files)
+	}
 	r.serveRequests()
 	r.core.Start()
 	r.startChores()
@@ -266,6 +271,7 @@ func (r *Running) openApps(context.Context) error {
 	r.elections.SetOutages(r.address)
 	r.books = bookapp.New(r.host, motions.Finder{Ballots: r.elections.Reader()})
 	r.core.SetBookRoles(r.books)
+	r.files = files.New(r.host, files.Limits{PerOwner: r.o.FilesQuota, MinFree: r.o.MinFree})
 
 	ctx, cancel := context.WithCancel(context.Background())
 	r.stopElections = cancel

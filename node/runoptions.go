@@ -51,6 +51,8 @@ type RunOptions struct {
 	WitnessAfter time.Duration
 	// UserRate limits the records a second of each user without a role; 0 means no limit.
 	UserRate int
+	// FilesQuota limits the bytes of each party's files; 0 means no limit.
+	FilesQuota int64
 	// ViewAfter is how long this node waits for desks to shut before it publishes its view of a
 	// ballot; 0 means the default.
 	ViewAfter time.Duration
@@ -91,6 +93,7 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 		Pprof:        c.Bool(settings.Pprof),
 		WitnessAfter: time.Duration(c.Int(settings.WitnessAfter)) * time.Second,
 		UserRate:     c.Int(settings.UserRate),
+		FilesQuota:   int64(c.Int(settings.FilesQuota)) << 20,
 		ViewAfter:    time.Duration(c.Int(settings.ViewAfter)) * time.Second,
 		Legacy:       original.OptionsOf(c),
 		Backup:       recovery.BackupOptionsOf(c),

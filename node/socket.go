@@ -48,6 +48,7 @@ func (r *Running) socketOptions() localapi.Options {
 		Writer:          writer,
 		Elections:       r.elections.Office(writer),
 		Books:           r.books.Books(writer),
+		Files:           r.files.Service(r.core.Ledger(writer)),
 		Audiences:       r.audiences(writer),
 		Mail:            r.mail,
 		Parties:         r.core.Parties(),

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
+	"pyvnode/node/apps/files"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
@@ -134,8 +135,9 @@ func ledgerWarnings(ctx context.Context, c *settings.Config, o Options) (all []h
 	all = append(all, n.safeguards().Warnings()...)
 	all = append(all, keyWarnings(o.Data, n.Reader, n.safeguards())...)
 
+	ofFiles, filesErr := files.Check(ctx, o.Data, n.Reader)
 	shares, err := n.ShareWarnings(ctx)
-	return append(all, shares...), err
+	return slices.Concat(all, ofFiles, shares), errors.Join(err, filesErr)
 }
 
 // keyWarnings says why a stopped node could not sign with its key after a start.

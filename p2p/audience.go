@@ -29,7 +29,7 @@ const (
 func AudienceOf(name protocol.ID) Audience {
 	switch name {
 	case PackedProtocolID, ProtocolID, OlderProtocolID,
-		LinkProtocolID, PartiesProtocolID, HurryProtocolID, CosignProtocolID, DisclosureProtocolID:
+		LinkProtocolID, PartiesProtocolID, HurryProtocolID, CosignProtocolID, DisclosureProtocolID, FileProtocolID:
 		return AudienceReaders
 	case CastProtocolID, PagesProtocolID, EarlierProtocolID, ResumeEarlierProtocolID, InspectProtocolID, LapseProtocolID:
 		return AudienceHandler

@@ -138,4 +138,7 @@ type Receipt struct {
 	// Seen has the cosigners' first signed sightings of the record, if they were asked for. It is a
 	// list of objects with citing, cited and path, in base64.
 	Seen json.RawMessage `json:"seen,omitempty"`
+
+	// File is the header line of a notarised file, with its salt and name; see [VerifyFile].
+	File string `json:"file,omitempty"`
 }

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
+	"pyvnode/ledger/notary"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 )
@@ -93,6 +95,20 @@ func ExistedBy(r *Receipt, network string) (*proof.Existence, error) {
 	return v.existence, nil
 }
 
+// VerifyFile checks a file's receipt as [Verify] does, and that content is the file that the record
+// notarises. It returns the file's name, which is untrusted text and must not be used as a path.
+func VerifyFile(r *Receipt, network string, content io.Reader) (name string, err error) {
+	if content == nil {
+		return "", errors.New("there is no content to compare")
+	}
+	v, err := verify(r, network)
+	if err != nil {
+		return "", err
+	}
+	header, err := notary.CheckReceipt(v.signed, r.File, content)
+	return header.Name, err
+}
+
 // verified is everything that a receipt proves.
 type verified struct {
 	entry     *Entry
@@ -117,6 +133,12 @@ func verify(r *Receipt, trusted string) (*verified, error) {
 	existence, err := proven.Existence(g, r.Seen)
 	if err != nil {
 		return nil, err
+	}
+
+	if r.File != "" {
+		if _, err := notary.CheckReceipt(parsed.Entry, r.File, nil); err != nil {
+			return nil, err
+		}
 	}
 
 	content, err := record.Parse(parsed.Entry.Record)

@@ -205,6 +205,7 @@ test("that was every page", async () => {
   const templates = (await readdir(path.dirname(process.env.PAGES), { recursive: true })).filter((file) => path.basename(path.dirname(file)) === "templates");
   const others = ["layout", "paper", "forms", "certificate", "keypart", "earlier", "opening", "unconfirmed"]; // the last five take several parties, or networks: public, sealed, setup and history.test.mjs have some
   others.push("private", "readers"); // private.test.mjs checks their width
+  others.push("files"); // files.test.mjs checks its width
   others.push("waiting"); // inbox.test.mjs checks its width
   others.push("review"); // practice.test.mjs checks its width
   others.push("moved"); // restoredroll.test.mjs checks its width

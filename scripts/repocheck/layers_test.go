@@ -20,7 +20,7 @@ var layers = []patterns{
 	{"node/frontend/..."},
 	{"node/services/..."},
 	{"node/apps"},
-	{"node/apps/ballots/...", "node/apps/books/..."},
+	{"node/apps/ballots/...", "node/apps/books/...", "node/apps/files"},
 	{"node/apps/admission"},
 	{"node/core/..."},
 	{"node/base/..."},
@@ -68,7 +68,7 @@ var importRules = []importRule{
 			"ledger/...", "github.com/libp2p/go-libp2p...", "github.com/cockroachdb/pebble...", "github.com/ipfs/go-datastore...",
 		},
 		except: patterns{
-			"ledger", "ledger/record", "ledger/proof", "ledger/count", "ledger/handover", "ledger/document", "ledger/jsonscan",
+			"ledger", "ledger/record", "ledger/proof", "ledger/count", "ledger/handover", "ledger/document", "ledger/jsonscan", "ledger/notary",
 			"github.com/libp2p/go-libp2p/core/crypto/...", "github.com/libp2p/go-libp2p/core/peer/...",
 			"github.com/libp2p/go-libp2p/core/record/...", "github.com/libp2p/go-libp2p/core/internal/...",
 		},

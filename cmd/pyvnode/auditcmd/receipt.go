@@ -74,7 +74,7 @@ everything in the log that is confirmed by now. If the log now has another entry
 or a fork, the command writes nothing and exits with 5. Keep the old receipt: it proves the lost record.
 
 Newer signatures carry later times, so keep the old receipt in any case: it may prove that the record existed earlier.
-The sightings of a receipt from "pyvnode receipt --seen" are copied into the new one.`,
+The sightings of a receipt from "pyvnode receipt --seen" are copied into the new one, as is the header line of a file.`,
 		Example: `  pyvnode receipt refresh gift.receipt --output gift-2030.receipt`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -91,7 +91,16 @@ The sightings of a receipt from "pyvnode receipt --seen" are copied into the new
 				return err
 			}
 
-			req := receiptRequest{network: old.Network, ref: records.PinnedRef(old.Place), keptSightings: file.Seen}
+			if _, err := checkFile(a, file, ""); err != nil {
+				return err
+			}
+
+			req := receiptRequest{
+				network:       old.Network,
+				ref:           records.PinnedRef(old.Place),
+				keptSightings: file.Seen,
+				keptFile:      file.File,
+			}
 			err = makeReceipt(a, cmd, req, &out)
 			if errors.Is(err, store.ErrNotFound) {
 				return fmt.Errorf("the receipt is valid, but this node cannot renew it. Its history differs, or it has not synced yet: %w", err)
@@ -157,6 +166,7 @@ type receiptRequest struct {
 
 	findSightings bool
 	keptSightings json.RawMessage // of the receipt that is being renewed
+	keptFile      string          // the header line of that receipt's file
 }
 
 // makeReceipt asks the running node to collect the cosignatures, and writes the receipt.
@@ -186,24 +196,25 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 					return err
 				}
 			}
-			if seen != nil {
-				if receipt, err = withSightings(a, receipt, seen); err != nil {
+			isJSON := seen != nil || req.keptFile != ""
+			if isJSON {
+				if receipt, err = asJSONReceipt(a, receipt, seen, req.keptFile); err != nil {
 					return err
 				}
 			}
-			return out.write(ctx, a, c, receipt, seen != nil)
+			return out.write(ctx, a, c, receipt, isJSON)
 		})
 	})
 }
 
-// withSightings verifies the sightings of a receipt. The result's Text is the JSON receipt that the
-// HTTP API returns, because the text form has no place for sightings.
-func withSightings(a *cli.App, receipt *records.Receipt, seen json.RawMessage) (*records.Receipt, error) {
+// asJSONReceipt verifies the sightings of a receipt. The result's Text is the JSON receipt that the
+// HTTP API returns, because the text form has no place for sightings or a file's header line.
+func asJSONReceipt(a *cli.App, receipt *records.Receipt, seen json.RawMessage, fileHeader string) (*records.Receipt, error) {
 	chain, err := a.ReadChain("")
 	if err != nil {
 		return nil, err
 	}
-	file := &client.Receipt{Text: receipt.Text, Handovers: chain.Bytes(), Seen: seen}
+	file := &client.Receipt{Text: receipt.Text, Handovers: chain.Bytes(), Seen: seen, File: fileHeader}
 	checked, err := checkReceipt(file, chain)
 	if err != nil {
 		return nil, err

@@ -12,13 +12,14 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/document"
 	"pyvnode/ledger/handover"
+	"pyvnode/ledger/notary"
 	"pyvnode/ledger/record"
 	"pyvnode/node/client"
 	"pyvnode/node/core/records"
 )
 
 func newVerifyCmd(a *cli.App) *cobra.Command {
-	var genesis, network string
+	var genesis, network, content string
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
 		Short: "Check a ledger receipt offline, without a node",
@@ -34,19 +35,30 @@ the parties have changed, give handovers.json instead. The command then verifies
 first network's ID.
 
 With --network, the receipt must be from that network, or from one that signed handovers link to it. A receipt in JSON,
-as the HTTP API returns it, includes the genesis document and the handovers, so it then needs no --genesis.`,
+as the HTTP API returns it, includes the genesis document and the handovers, so it then needs no --genesis.
+
+With --content, the command also checks that a file is the one that "pyvnode file add" notarised with this receipt. The
+exit code is 4 if it differs.`,
 		Example: `  pyvnode verify gift.receipt --genesis genesis.json
-  pyvnode verify delivery.json --network "$NETWORK"`,
+  pyvnode verify delivery.json --network "$NETWORK"
+  pyvnode verify scan.pdf.receipt --content scan.pdf --network "$NETWORK"`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if _, err := ledger.ParseHash(network); err != nil && cmd.Flags().Changed("network") {
 				return terminal.UsageError("--network: "+err.Error(), "give all 64 digits of the network's ID")
 			}
-			return verifyReceipt(a, args[0], genesis, network)
+			if content == "" && cmd.Flags().Changed("content") {
+				return terminal.UsageError("--content is empty", "name the file to compare")
+			}
+			if err := cli.CheckOneStdin(args[0], content); err != nil {
+				return err
+			}
+			return verifyReceipt(a, args[0], genesis, network, content)
 		},
 	}
 	cmd.Flags().StringVar(&genesis, "genesis", "", "genesis document, chain of handovers or entry file (default: of the data directory)")
 	cmd.Flags().StringVar(&network, "network", "", "ID of the network that you trust")
+	cmd.Flags().StringVar(&content, "content", "", "file to compare with the one that the receipt notarises")
 	return cmd
 }
 
@@ -56,10 +68,11 @@ type verifiedReceipt struct {
 	cli.Lineage
 	existenceReport
 	JSON       json.RawMessage `json:"json,omitempty"` // the record's JSON document, if it has one
+	File       *fileReport     `json:"notarised,omitempty"`
 	NotChecked []string        `json:"not_checked"`
 }
 
-func verifyReceipt(a *cli.App, path, genesis, network string) error {
+func verifyReceipt(a *cli.App, path, genesis, network, contentPath string) error {
 	file, chain, err := readWithTrustedChain(a, path, genesis, network)
 	if err != nil {
 		return err
@@ -83,6 +96,12 @@ func verifyReceipt(a *cli.App, path, genesis, network string) error {
 	}
 	if records.HasSightings(receipt.Existence) {
 		result.NotChecked = append(result.NotChecked, records.UncheckedSightings)
+	}
+	if result.File, err = checkFile(a, file, contentPath); err != nil {
+		return err
+	}
+	if result.File != nil {
+		result.NotChecked = append(result.NotChecked, notary.UncheckedDelivery)
 	}
 	if genesis != "" && network == "" {
 		result.NotChecked = append(result.NotChecked, cli.UncheckedNetwork)
@@ -125,12 +144,17 @@ func readWithTrustedChain(a *cli.App, path, genesis, network string) (*client.Re
 }
 
 func printReceipt(w io.Writer, g *ledger.Genesis, r *verifiedReceipt) error {
+	idLabel := "content"
+	if r.File != nil {
+		idLabel = "content ID" // "content" is the result of the comparison
+	}
+
 	rows := [][2]string{
 		{"receipt", "holds: " + signedBy(r.Receipt)},
 		{"network", g.Name + ", " + r.Network.String()},
 		{"header", r.Header.String()},
 		{"kind", r.Kind},
-		{"content", r.ContentID.String()},
+		{idLabel, r.ContentID.String()},
 		{"place", cli.PlaceText(r.Place.Origin, r.Place.Seq)},
 	}
 	rows = slices.Insert(rows, 2, r.Rows()...)
@@ -142,6 +166,9 @@ func printReceipt(w io.Writer, g *ledger.Genesis, r *verifiedReceipt) error {
 		rows = append(rows, [2]string{"signed by", cli.PartyText(g, c.Origin, false) + ", " + terminal.UTCAndLocal(c.Time.Time)})
 	}
 	rows = append(rows, records.ExistenceRows(r.Existence)...)
+	if r.File != nil {
+		rows = append(rows, r.File.rows()...)
+	}
 	rows = append(rows, cli.NotCheckedRows(r.NotChecked)...)
 	if err := terminal.Pairs(w, rows...); err != nil {
 		return err

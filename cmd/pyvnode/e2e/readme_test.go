@@ -22,7 +22,7 @@ func TestReadmeTour(t *testing.T) {
 	t.Parallel()
 	blocks := shells(t, "README.md", "Tour")
 	start, steps := strings.TrimSpace(blocks[0]), strings.Join(blocks[1:], "")
-	if n := strings.Count(steps, "\n"); n > 6 {
+	if n := strings.Count(steps, "\n"); n > 7 {
 		t.Errorf("the tour has %d commands after the first", n)
 	}
 

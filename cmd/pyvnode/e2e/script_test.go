@@ -105,6 +105,7 @@ func TestScripts(t *testing.T) {
 			"cut":       cut,
 			"twin":      twin,
 			"copydir":   copyDir,
+			"holds":     holds,
 			"tree":      tree,
 			"long":      long,
 			"moment":    moment,
@@ -312,6 +313,27 @@ func twin(ts *testscript.TestScript, _ bool, args []string) {
 func copyDir(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(os.RemoveAll(ts.MkAbs(args[1])))
 	ts.Check(os.CopyFS(ts.MkAbs(args[1]), os.DirFS(ts.MkAbs(args[0]))))
+}
+
+// holds DIR TEXT checks that a file in a directory contains a text; ! holds, that none does.
+func holds(ts *testscript.TestScript, neg bool, args []string) {
+	var found []string
+	ts.Check(filepath.WalkDir(ts.MkAbs(args[0]), func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.Type().IsRegular() {
+			return err
+		}
+		content, err := os.ReadFile(path)
+		if strings.Contains(entry.Name()+string(content), args[1]) {
+			found = append(found, path)
+		}
+		if errors.Is(err, fs.ErrNotExist) { // a running node has removed it
+			return nil
+		}
+		return err
+	}))
+	if neg == (len(found) > 0) {
+		ts.Fatalf("%q is in %d files of %s: %v", args[1], len(found), args[0], found)
+	}
 }
 
 // tree DIR OUT lists the files of a directory with their sizes.

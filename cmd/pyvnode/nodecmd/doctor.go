@@ -5,13 +5,16 @@ import (
 	"context"
 	"errors"
 	"io"
+	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/durable"
 	"pyvnode/node"
+	"pyvnode/node/apps/files"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
@@ -24,13 +27,16 @@ func newDoctorCmd(a *cli.App) *cobra.Command {
 		Short: "Show what is wrong with the node, and how to fix it",
 		Long: `Lists the node's warnings and how to fix them, the most serious first. The console shows the same
 list. The exit code is 1 if there are any. One check is whether the last backup would restore the node
-after the loss of its disk.
+after the loss of its disk. Another reads the files from "pyvnode file add", to find damaged ones.
 
 If the node is stopped, the command checks the data directory and the backup, and always exits with 6.`,
 		Example: `  pyvnode doctor`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			err := a.WithClient(cmd.Context(), func(c *localapi.Client) error {
+				if err := checkFiles(cmd.Context(), a, c); err != nil {
+					return err
+				}
 				s, err := c.Status(cmd.Context())
 				if err != nil {
 					return err
@@ -49,6 +55,16 @@ If the node is stopped, the command checks the data directory and the backup, an
 			return err
 		},
 	}
+}
+
+// checkFiles has the node hash its files, so that its status includes the damaged ones.
+func checkFiles(ctx context.Context, a *cli.App, c *localapi.Client) error {
+	if !durable.Exists(filepath.Join(a.Config.Data(), files.Dir)) {
+		return nil
+	}
+	progress := a.ShowProgress()
+	defer progress.Stop()
+	return localapi.Files{Client: c}.Check(ctx, progress.Show)
 }
 
 // noteOtherVersion tells the user if the node has kept running through an upgrade.

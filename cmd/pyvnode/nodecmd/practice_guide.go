@@ -99,6 +99,10 @@ func practiceSteps(p *node.PracticeNetwork, legacy string) []practiceStep {
 			commandLine("--data", second.Data, "--config", second.Config, "run", "--quiet") + background,
 		},
 		{
+			fmt.Sprintf("Notarise a file, share it with %s, and see it arrive on the Files page", second.Name),
+			commandLine("--data", first.Data, "file", "add", p.RecordFile, "--to", second.Name),
+		},
+		{
 			"Get the auditor's verdict",
 			commandLine("--data", p.Auditor().Data, "check"),
 		},

@@ -60,7 +60,7 @@ func newPutCmd(a *cli.App) *cobra.Command {
 		Short: "Store records in this node's log",
 		Long: `Stores records in this node's log. key=value arguments or --payload create one record; see "pyvnode
 mint" for the syntax. --file and --stdin read one record per line: output of "pyvnode mint" or "pyvnode export", or,
-with --kind, record objects or packed text.
+with --kind, record objects or packed text. To notarise a PDF, a scan or any other file, use "pyvnode file add".
 
 --json stores any JSON document. With --key and --time, repeating the command stores nothing new, on any node. With
 --batch, each line of --file or --stdin is such a request: {"kind": …, "json": …, "key": …, "time": …}.
@@ -167,6 +167,7 @@ func putFiles(ctx context.Context, a *cli.App, w *intake.Writer, kind string, so
 	}
 	var all records.Summary
 	var empty []string
+	var binary string // the name of a binary file, if there is one
 	put := func(name string, in io.Reader) error {
 		p := a.Progress("storing", "records", 0)
 		defer p.Stop()
@@ -197,10 +198,18 @@ func putFiles(ctx context.Context, a *cli.App, w *intake.Writer, kind string, so
 	}
 	for _, name := range source.files {
 		if err == nil && (!source.failFast || all.Bad() == 0) {
-			err = terminal.WithFile(name, func(f *os.File) error { return put(name, f) })
+			err = terminal.WithFile(name, func(f *os.File) error {
+				if isBinary(f) {
+					binary = name
+				}
+				return put(name, f)
+			})
 		}
 	}
 	a.Talk("%s", terminal.SummaryText(all))
+	if failure := cmp.Or(err, all.Err()); failure != nil && binary != "" && all.Bad() == all.Total() {
+		return adviseFileAdd(binary, failure, err != nil)
+	}
 	if err != nil {
 		return err
 	}

@@ -27,6 +27,7 @@ import (
 	"pyvnode/cmd/pyvnode/bookcmd"
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/electioncmd"
+	"pyvnode/cmd/pyvnode/filecmd"
 	"pyvnode/cmd/pyvnode/gctune"
 	"pyvnode/cmd/pyvnode/legacycmd"
 	"pyvnode/cmd/pyvnode/mailcmd"
@@ -131,6 +132,7 @@ Start a node with "pyvnode run", store a record with "pyvnode put", and check ev
 	root.AddCommand(auditcmd.Commands(a, nodecmd.Sync)...)
 	root.AddCommand(bookcmd.Commands(a)...)
 	root.AddCommand(electioncmd.Commands(a)...)
+	root.AddCommand(filecmd.Commands(a)...)
 	root.AddCommand(legacycmd.Commands(a)...)
 	root.AddCommand(mailcmd.Commands(a)...)
 	root.AddCommand(networkcmd.Commands(a)...)

@@ -3,6 +3,8 @@
 
     verify.py recount FILE [--json] [--at HASH]     every ballot, meeting and book of a whole ledger, and the signed results
     verify.py receipt FILE --genesis GENESIS        one record, as text or JSON, and by when it existed
+    verify.py receipt FILE --genesis GENESIS --content FILE
+                                                    the same, and that a file is the one that the record notarises
     verify.py export FILE                           a whole ledger, from "pyvnode export --raw"
     verify.py certificate FILE --genesis GENESIS    the result of an election
     verify.py count FILE --require-proof --genesis GENESIS --certificate FILE
@@ -40,6 +42,7 @@ import caveats
 import events
 import existence
 import limits
+import notary
 import outcomes
 import proofs
 import records
@@ -460,15 +463,15 @@ def check_receipt(raw, g):
     return Receipt(e, content, size, cosigned)
 
 
-def unwrap_receipt(raw: bytes) -> tuple[bytes, object]:
-    """Return the text of a receipt, and its sightings or None. The receipt may be text or JSON."""
+def unwrap_receipt(raw: bytes) -> tuple[bytes, object, object]:
+    """Return the text of a receipt, its sightings or None, and its file's header line or None. The receipt may be text or JSON."""
     try:
         doc = json.loads(raw.decode()) if len(raw) <= MAX_RECEIPT_FILE else None
     except (ValueError, RecursionError):
         doc = None
     if not isinstance(doc, dict) or not isinstance(doc.get("receipt"), str):
-        return raw, None
-    return doc["receipt"].encode(errors="replace"), doc.get("seen")
+        return raw, None, None
+    return doc["receipt"].encode(errors="replace"), doc.get("seen"), doc.get("file")
 
 
 def sighting_bytes(text: object) -> bytes:
@@ -530,7 +533,7 @@ def check_sightings(seen: object, e: Entry, g: Genesis) -> Optional[dict[bytes, 
 
 def check_receipt_file(raw: bytes, g: Genesis) -> tuple[Receipt, existence.Existence]:
     """Verify a receipt in either form. Return what it proves, and by when its record existed."""
-    text, seen = unwrap_receipt(raw)
+    text, seen, _ = unwrap_receipt(raw)
     found = check_receipt(text, g)
     sighted = check_sightings(seen, found.entry, g)
     writer = existence.Clock(found.entry.origin, found.entry.time // 1000)
@@ -919,8 +922,9 @@ def moment(seconds):
         return f"{seconds} seconds after 1970"
 
 
-def tell_receipt(file, g):
-    found, existed = check_receipt_file(file.read(MAX_RECEIPT_FILE + 1), g)
+def tell_receipt(file, g, content=None):
+    raw = file.read(MAX_RECEIPT_FILE + 1)
+    found, existed = check_receipt_file(raw, g)
     e = found.entry
     yield "receipt", f"holds: the origin signed it, and {len(found.cosigned)} cosigners of whom {g.quorum} are enough"
     yield from tell_network(g)
@@ -934,6 +938,11 @@ def tell_receipt(file, g):
     yield "header", found.record["header"]
     for key, value in found.record["PayLoad"].items():
         yield "", f"{python_repr(key)}: {python_repr(value)}"
+    _, _, file_header = unwrap_receipt(raw)
+    try:
+        yield from notary.describe(notary.read_added(e.kind, found.record["PayLoad"], e.origin), file_header, content)
+    except notary.FileError as error:
+        raise Fault(error.reason, str(error)) from error
 
 
 def check_nonempty(file: BinaryIO, visit: object = None) -> Iterator[Export]:
@@ -1194,7 +1203,10 @@ def main():
     parser.add_argument("--blt", action="append", default=[], help="of an outcome: the votes of a ranked question; repeat for each, in order")
     parser.add_argument("--json", action="store_true", help="of a recount: print the report as JSON, with every verdict")
     parser.add_argument("--at", metavar="HASH", help="of a recount: count only the past of this entry")
+    parser.add_argument("--content", help="of a receipt: the file to compare with the one that it notarises")
     args = parser.parse_args()
+    if args.content is not None and (args.what != "receipt" or not args.content):
+        parser.error("--content names a file, and goes with receipt")
     if (args.json or args.at is not None) and args.what != "recount":
         parser.error("--json and --at go with recount")
     if (args.what in ("outcome", "summary")) != bool(args.result) or args.blt and not args.result:
@@ -1203,7 +1215,7 @@ def main():
         parser.error(f"a {'certificate' if args.certificate else args.what} is checked with --genesis")
     if (args.certificate or args.require_proof) and args.what != "count":
         parser.error("--certificate and --require-proof go with count")
-    tell = {"receipt": tell_receipt, "export": tell_export, "certificate": tell_certificate,
+    tell = {"receipt": lambda file, g: tell_receipt(file, g, args.content), "export": tell_export, "certificate": tell_certificate,
             "count": lambda file, g: tell_count(file, certificate, g, args.require_proof),
             "outcome": lambda file, g: tell_outcome(file, args.result, args.blt, g),
             "summary": lambda file, g: tell_summary(file, args.result, args.blt, g)}

@@ -54,6 +54,13 @@ const (
 	AcknowledgeEvidence Task = "acknowledge-evidence" // the ID
 )
 
+// Tasks for files.
+const (
+	AddFile    Task = "add-file" // the file
+	EraseFiles Task = "erase-files"
+	ListFiles  Task = "list-files"
+)
+
 // Tasks for changing a network's parties.
 const (
 	CreateNextKey    Task = "create-next-key"

@@ -29,6 +29,7 @@ const (
 	Confirmations = "confirmations"
 	WitnessAfter  = "witness_after"
 	UserRate      = "user_rate"
+	FilesQuota    = "files_quota_mib"
 	ViewAfter     = "view_after"
 	Cast          = "cast"
 	Metrics       = "metrics"
@@ -147,6 +148,8 @@ var Table = sync.OnceValue(func() []Setting {
 			Help: "seconds after which a cosigner with nothing else to write vouches for others' entries; 0 means at once if a client waits, and otherwise within a budget"},
 		{Name: UserRate, Kind: KindInteger, Run: true, Default: "50", Max: 1_000_000,
 			Help: "records a second that each user without a role may write where no proof of work is required; 0 means no limit"},
+		{Name: FilesQuota, Kind: KindInteger, Run: true, Default: "2048", Max: 1 << 30,
+			Help: "disk space for the files of each party, this one included, in MiB; 0 means no limit"},
 		{Name: ViewAfter, Kind: KindInteger, Run: true, Default: "60", Min: 1, Max: 86400,
 			Help: "seconds that a cosigner waits for the desks of a closing ballot to shut before it states what it has seen"},
 		{Name: Cast, Kind: KindBool, Run: true, Default: "true",

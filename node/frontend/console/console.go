@@ -26,6 +26,7 @@ import (
 	"pyvnode/node/frontend/console/books"
 	"pyvnode/node/frontend/console/explorer"
 	"pyvnode/node/frontend/console/feed"
+	filepages "pyvnode/node/frontend/console/files"
 	"pyvnode/node/frontend/console/home"
 	mailpages "pyvnode/node/frontend/console/mail"
 	"pyvnode/node/frontend/console/meetings"
@@ -52,6 +53,7 @@ type Node interface {
 	ballotpage.Node
 	explorer.Node
 	feed.Node
+	filepages.Node
 	home.Node
 	meetings.Node
 	network.Node
@@ -88,7 +90,7 @@ type console struct {
 var files = []fs.FS{
 	site.Files, ballotpage.Files, ballotform.Files, bookpage.Files, tasklist.Files, peoplefile.Files,
 	home.Files, votes.Files, meetings.Files, members.Files, books.Files, statements.Files,
-	mailpages.Files, network.Files, explorer.Files, admin.Files, readers.Files,
+	mailpages.Files, network.Files, explorer.Files, admin.Files, readers.Files, filepages.Files,
 }
 
 // Listen opens the console's listener. Call [web.Server.Serve] to handle requests.
@@ -164,16 +166,17 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	adminPages := &admin.Handlers{Site: s, Node: o.Node, Users: w.Users, Settings: o.Settings}
 	jsonAPI := &api.Handlers{Site: s, Node: o.Node, Users: w.Users, Feed: live, Searches: searches, Mail: o.Mail, Deriver: o.Deriver}
 	readerPages := &readers.Handlers{Site: s, Node: o.Node, Mail: o.Mail}
+	filePages := &filepages.Handlers{Site: s, Node: o.Node}
 
 	// Subjects do not import each other. These are the only links between them.
 	homePages.SettingUp = networkPages.SettingUp
 	votePages.ShowMinutes = meetingPages.ShowMinutes
-	jsonAPI.SubjectRoutes = votePages.APIRoutes()
+	jsonAPI.SubjectRoutes = slices.Concat(votePages.APIRoutes(), filePages.APIRoutes())
 
 	routes := slices.Concat(
 		[]web.Route{web.AssetsRoute}, web.LoginRoutes(), web.WelcomeRoutes(), s.Routes(), redirectRoutes(), helpRoutes(),
 		homePages.Routes(), votePages.Routes(), meetingPages.Routes(), memberPages.Routes(),
-		bookPages.Routes(), statementPages.Routes(), readerPages.Routes(),
+		bookPages.Routes(), statementPages.Routes(), readerPages.Routes(), filePages.Routes(),
 		mailPages.Routes(), networkPages.Routes(), explorerPages.Routes(), adminPages.Routes(), jsonAPI.Routes(),
 	)
 	return console{site: s, feed: live, home: homePages, routes: s.WithUnlocking(routes)}

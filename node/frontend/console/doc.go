@@ -18,6 +18,7 @@
 //	members     the member list and the vault
 //	books       bookkeeping
 //	statements  bank imports, registers and reconciliation
+//	files       notarised and shared files
 //	mail        email
 //	network     set-up, parties, peers and addresses
 //	readers     audiences and the member link

@@ -17,6 +17,9 @@ var helpSections = map[string]string{
 	"practice": "manual",
 	"find":     "use-the-console#the-pages",
 
+	// Files
+	"files": "share-files",
+
 	// Votes
 	"votes":   "vote-on-one-laptop",
 	"ballot":  "vote-on-one-laptop",

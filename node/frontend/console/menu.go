@@ -14,6 +14,7 @@ func menu(private bool) []web.MenuEntry {
 		{Page: "votes", Path: "/votes", Owns: "/elections", Text: "menu.votes", Icon: "vote", Needs: users.Officer | users.Desk},
 		{Page: "books", Path: "/books", Text: "menu.books", Icon: "book", Needs: users.Treasurer},
 		{Page: "members", Path: "/members", Text: "menu.members", Icon: "people", Needs: users.Officer},
+		{Page: "files", Path: "/files", Icon: "file", Needs: users.Files},
 		{Text: "menu.node", Icon: "node", Entries: []web.MenuEntry{
 			{Page: "network", Path: "/network"},
 			{Page: "records", Path: "/records"},

@@ -27,6 +27,7 @@ import (
 	"pyvnode/legacy/replicate"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/files"
 	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
@@ -80,6 +81,7 @@ type Options struct {
 	Ledger      *ledgerapi.Service // nil if not offered
 	Elections   ballots.Elections  // nil if not offered
 	Books       books.Books        // nil if not offered
+	Files       *files.Service     // nil if not offered
 	Audiences   *audience.Service
 	Address     operations.Address
 	Parties     change.Service
@@ -241,6 +243,11 @@ func (s *Server) routes() http.Handler {
 	}
 	if s.o.Ledger != nil {
 		serveRPCs(s, handle, s.o.Ledger)
+	}
+	if s.o.Files != nil {
+		serveRPCs(s, handle, s.o.Files)
+		handle("POST "+uploadPath, s.uploadFile)
+		handle("GET "+downloadPath, s.downloadFile)
 	}
 	serveRPCs(s, handle, s.o.Address)
 	serveRPCs(s, handle, s.o.Parties)

@@ -22,7 +22,7 @@ const (
 )
 
 // readers are the roles that may read a private network in the console.
-const readers = users.Admin | users.Officer | users.Desk | users.Treasurer | users.Records
+const readers = users.Admin | users.Officer | users.Desk | users.Treasurer | users.Records | users.Files
 
 var errNoReader = &Refusal{Status: http.StatusForbidden, Reason: RoleNeeded, Text: "error.role", On: readers.String()}
 

@@ -137,6 +137,12 @@ func (x *Exchange) ReleaseBody() {
 // content to save as it arrives. The other fields are in PostForm afterwards. The caller must remove
 // what save wrote if there is an error, even if save itself succeeded.
 func (x *Exchange) ReceiveFile(field string, save func(io.Reader) error) (received bool, err error) {
+	return x.ReceiveNamedFile(field, func(_ string, content io.Reader) error { return save(content) })
+}
+
+// ReceiveNamedFile is like [Exchange.ReceiveFile], but also passes the file's untrusted name. While save
+// runs, PostForm has the fields that came before the file.
+func (x *Exchange) ReceiveNamedFile(field string, save func(name string, content io.Reader) error) (received bool, err error) {
 	defer func() { _, _ = io.Copy(io.Discard, x.Body) }() // so that the browser reads the answer
 	parts, err := x.MultipartReader()
 	if err != nil {
@@ -154,7 +160,7 @@ func (x *Exchange) ReceiveFile(field string, save func(io.Reader) error) (receiv
 		}
 		if part.FormName() == field && part.FileName() != "" && !received {
 			content := &errorRecorder{Reader: part}
-			if received, err = true, save(content); err != nil || content.err != nil {
+			if received, err = true, save(part.FileName(), content); err != nil || content.err != nil {
 				return true, cmp.Or(bodyError(content.err), err)
 			}
 			continue
@@ -168,6 +174,24 @@ func (x *Exchange) ReceiveFile(field string, save func(io.Reader) error) (receiv
 		}
 		x.PostForm.Add(part.FormName(), string(value))
 	}
+}
+
+// LongBody returns a reader for a part of a streamed body that may take any time, unless the client stalls.
+func (x *Exchange) LongBody(body io.Reader) io.Reader {
+	return steadyReader{body, http.NewResponseController(x.Answer)}
+}
+
+// steadyReader renews the deadlines of a connection before each read.
+type steadyReader struct {
+	body    io.Reader
+	control *http.ResponseController
+}
+
+func (r steadyReader) Read(p []byte) (int, error) {
+	deadline := time.Now().Add(stallTimeout)
+	_ = r.control.SetReadDeadline(deadline) // on failure the old deadlines stay
+	_ = r.control.SetWriteDeadline(deadline.Add(writeTimeout))
+	return r.body.Read(p)
 }
 
 // bodyError returns the refusal for an error in reading a body, or nil.

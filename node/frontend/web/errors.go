@@ -176,7 +176,12 @@ type roleData struct {
 type offeredRole struct{ Name, Text string }
 
 func offeredRoles(needs users.Roles) (all []offeredRole) {
-	texts := map[users.Roles]string{users.Officer: "role.officer", users.Desk: "role.desk", users.Treasurer: "role.treasurer"}
+	texts := map[users.Roles]string{
+		users.Officer:   "role.officer",
+		users.Desk:      "role.desk",
+		users.Treasurer: "role.treasurer",
+		users.Files:     "role.files",
+	}
 	for _, name := range needs.Names() {
 		if role, err := users.ParseRole(name); err == nil && texts[role] != "" {
 			all = append(all, offeredRole{name, texts[role]})

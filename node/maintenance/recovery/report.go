@@ -11,9 +11,11 @@ import (
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/trustee"
+	"pyvnode/node/apps/files"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
@@ -96,6 +98,9 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 	}
 	if hasSecrets {
 		report.Add("", outdatedSecrets, describeTime(r.Secrets(), r.Manifest))
+	}
+	if durable.Exists(filepath.Join(dir, files.OwnDir)) {
+		report.Add(files.OwnDir, restoredFiles)
 	}
 	report.Add(ballots.AgendaDir, outdatedMeetings)
 	addMissingStores(report, r)
@@ -205,6 +210,10 @@ const suspendedAccess = "access is as of the backup, so member links, observers 
 // outdatedSecrets is advice in a restore's report. Its argument is the time of the restored secrets.
 const outdatedSecrets = "repeat any changes to users, settings and private details since %s, including erasures. " +
 	"Check later mailings, and " + outdatedClaims
+
+// restoredFiles is advice in the report of a restore that brings files back.
+const restoredFiles = "files that were erased since the backup are back. They show as \"to erase\" once another node returns " +
+	"the record of their erasure. If this is the only party, repeat those erasures yourself"
 
 // outdatedClaims is advice in the report of any restore that replaces the vault.
 const outdatedClaims = "record later tax claims again so that no gift is claimed twice"

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/files"
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/settings"
@@ -192,6 +193,25 @@ var storeTable = []Store{
 		Path: disclosuresDir, Scope: ScopeNode, Backup: BackupNever, Dir: true, Private: true, Cache: true,
 		Rekey: dropDisclosures, Erase: privacy.FromDisclosures,
 		Contents: "payees and invoices of proposed payments, encrypted for the approver",
+	},
+	{
+		Path: files.Dir, Scope: ScopeNode, Backup: BackupNever, Dir: true, Private: true,
+		Contents: "notarised files, which are not encrypted. An empty one marks an erasure",
+	},
+	{
+		// Each file is a store of its own, so that a missing or damaged one keeps its last copy.
+		Path: files.OwnDir + "/*", Scope: ScopeNode, Backup: BackupSecret,
+		Snapshot: files.Snapshot,
+		Contents: "the files that this party added",
+	},
+	{
+		Path: files.ReceivedDir, Scope: ScopeNode, Backup: BackupNever, Dir: true,
+		Contents: "the files that other parties shared with this one",
+		Loss:     "other parties' files are not in the backup: the node fetches them again from a party that still has them",
+	},
+	{
+		Path: files.PartialDir, Scope: ScopeTemporary, Backup: BackupNever, Dir: true,
+		Contents: "files that are being uploaded or fetched",
 	},
 	{
 		Path: trustee.Dir, Scope: ScopeNetwork, Backup: BackupNever, Dir: true, Private: true,

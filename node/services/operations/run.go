@@ -39,7 +39,7 @@ type Caller struct {
 
 // Operator returns the owner of a data directory, who has the node's key and so every role.
 func Operator(name string, way journal.Way, data string, log *slog.Logger) Caller {
-	return Caller{Name: name, Roles: Staff | users.Desk, Way: way, Data: data, Log: log}
+	return Caller{Name: name, Roles: Staff | users.Desk | users.Files, Way: way, Data: data, Log: log}
 }
 
 // Showing returns c with a progress display.

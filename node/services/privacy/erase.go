@@ -3,13 +3,16 @@ package privacy
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"github.com/google/uuid"
 
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/files"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
@@ -77,6 +80,9 @@ func Erase(ctx context.Context, v *vault.Vault, roles users.Roles, r Request) (R
 
 	if notice := backup.ErasureNotice(v.DataDir()); notice != "" {
 		e.remains("%s", notice)
+	}
+	if durable.Exists(filepath.Join(v.DataDir(), files.Dir)) {
+		e.remains("Notarised files are not in the vault, and stay until each is erased.")
 	}
 	e.remains("Anything that was downloaded, printed, emailed or published is not erased.")
 	return e.report, nil

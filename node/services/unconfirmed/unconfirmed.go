@@ -27,6 +27,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/handover"
+	"pyvnode/ledger/notary"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/admission"
@@ -247,7 +248,9 @@ func describe(
 		Private: e.Genesis().Private || current.Private,
 		AtDesk:  h.Kind == election.KindVote && desk.Serves("", claims.Event.BUUID),
 	})
-	if need.NodeOnly || h.Kind == handover.Kind {
+	// A statement about a file is signed for one key. The node writes its claims again by itself, and
+	// lists a file whose record was dropped as not recorded.
+	if need.NodeOnly || h.Kind == handover.Kind || notary.Of(entry) != nil {
 		return false
 	}
 

@@ -21,14 +21,15 @@ const (
 	Treasurer                   // keeps books
 	Pusher                      // "replicator": a server that pushes records here
 	Records                     // reads a private network, and stores records that carry no authority at any rate
+	Files                       // adds, downloads and erases files, and reads a private network
 
 	noRoles     Roles = 0
-	allRoles          = Admin | Officer | Desk | Treasurer | Pusher | Records
-	grantable         = Officer | Desk | Treasurer | Records // the roles that [User.Granted] may contain
+	allRoles          = Admin | Officer | Desk | Treasurer | Pusher | Records | Files
+	grantable         = Officer | Desk | Treasurer | Records | Files // the roles that [User.Granted] may contain
 	flaggedRole       = Admin | Pusher
 )
 
-var roleNames = []string{"admin", "officer", "desk", "treasurer", "replicator", "records"}
+var roleNames = []string{"admin", "officer", "desk", "treasurer", "replicator", "records", "files"}
 
 // RoleNames returns the names of all roles.
 func RoleNames() []string { return append([]string(nil), roleNames...) }

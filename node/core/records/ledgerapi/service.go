@@ -106,11 +106,14 @@ type Lookup struct {
 	Ref  records.Reference
 	Kind string
 	Seen bool // add the sightings to the receipt
+	// Network is the network in which the search starts; zero for the current one.
+	Network ledger.Hash
 }
 
 // Receipt returns a record's receipt, with the handovers that a verifier needs.
 func (s *Service) Receipt(ctx context.Context, l Lookup) (*client.Receipt, error) {
-	ambiguous, err := records.IsAmbiguous(ctx, s.Reader, l.Ref, l.Kind)
+	reader := records.InNetwork(ctx, s.Reader, l.Network)
+	ambiguous, err := records.IsAmbiguous(ctx, reader, l.Ref, l.Kind)
 	if err != nil {
 		return nil, err
 	}
@@ -118,7 +121,7 @@ func (s *Service) Receipt(ctx context.Context, l Lookup) (*client.Receipt, error
 		return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "name one by its place", "%s names different records", l.Ref)
 	}
 
-	r, err := records.FindReceipt(ctx, s.Reader, l.Ref, l.Kind, s.Receipts)
+	r, err := records.FindReceipt(ctx, reader, l.Ref, l.Kind, s.Receipts)
 	if err != nil {
 		if p := explain.Error(err); p.Class == problem.ClassPending { // its status, 202, would pass for success
 			err = &problem.RefusedError{Class: problem.ClassFailure, Reason: p.Reason, Detail: p.Message, Hint: p.Hint, ToDo: p.ToDo}

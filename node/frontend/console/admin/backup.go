@@ -54,6 +54,7 @@ type backupData struct {
 	Doubt    *health.Warning // why the last backup would not restore the node; usually nil
 	Job      *site.Job
 	Ready    time.Time // creation time of the backup that is ready to download; zero if there is none
+	TooLarge bool      // that backup is too large to upload when restoring in the console
 	Daily    string    // directory of the automatic backups
 	Fixed    bool      // the operator configured that outside the console
 	Key      string    // the key that decrypts the daily backups; shown once
@@ -98,10 +99,24 @@ func (h *Handlers) readBackup(*web.Exchange) (any, error) {
 	}
 	if m, err := backup.Read(filepath.Join(h.Data, backupDir)); err == nil {
 		data.Ready = m.Time
+		data.TooLarge = sizeOfDir(filepath.Join(h.Data, backupDir)) > site.MaxBackupUpload
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	return data, nil
+}
+
+// sizeOfDir returns about the size of a tar archive of the files in a directory.
+func sizeOfDir(dir string) (size int64) {
+	const overhead = 2 << 10 // of each file: its headers, with a long name, and padding
+
+	entries, _ := os.ReadDir(dir) // the download reports an unreadable backup
+	for _, entry := range entries {
+		if info, err := entry.Info(); err == nil {
+			size += info.Size() + overhead
+		}
+	}
+	return size
 }
 
 func (h *Handlers) showBackup(x *web.Exchange) error { return h.showBackupWith(x, nil, "") }

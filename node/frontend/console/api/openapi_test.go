@@ -27,6 +27,7 @@ import (
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/core/records/ledgerapi"
 	"pyvnode/node/frontend/console/feed"
+	"pyvnode/node/frontend/console/files"
 	"pyvnode/node/frontend/console/votes"
 	"pyvnode/node/frontend/web"
 	"pyvnode/p2p"
@@ -46,6 +47,7 @@ type description struct {
 	status        string // of the answer; 200 if it is empty
 	media         string // JSON if it is empty
 	input         reflect.Type
+	upload        bool // the request's body is raw bytes
 }
 
 // describe documents a route from a table of operations.
@@ -98,6 +100,14 @@ var described = map[string]description{
 		summary: "Wait for the records after a cursor. Every record is delivered at least once. Read-only tokens may use it.",
 		takes:   ledgerapi.FollowRequest{}, answer: client.Page{},
 	},
+	"POST /api/v1/files": {
+		summary: "Notarise the request's body as a file of up to 256 MiB, and share it. It does not wait for confirmation. Needs the role files.",
+		upload:  true, answer: client.File{},
+	},
+	"GET /api/v1/files/{id}/content": {
+		summary: "A file's content, which the node verifies before it sends any. Needs the role files.",
+		media:   "application/octet-stream",
+	},
 	"GET /api/v1/history": {
 		summary: "The records that any party has put with a kind and a key, oldest network first, and in each writer's order. Both parameters are required.",
 		answer:  ledgerapi.HistoryPage{},
@@ -130,6 +140,10 @@ var parameters = map[string]string{
 	"key":          "The key with which the records were put.",
 	"kind":         "Only records of this kind.",
 	"network":      "The ID of the network that holds the entry, or its first 12 digits. The default is the newest that has such an entry.",
+	"name":         "The file's name, of at most 255 bytes.",
+	"pending":      "With true, only the files that are to erase.",
+	"recipient":    "A party that gets the file, by name or peer ID, or all. Repeat it for more.",
+	"salt":         "32 random bytes in hex. Repeating an upload with them gives the same ID, and no second record.",
 	"page":         "For pages: a page of which parts are sent in place of values.",
 	"earlier":      "With false, only the current network. The default is true.",
 	"rankings":     "With true, also the counted votes of ranked questions.",
@@ -167,7 +181,7 @@ type object = map[string]any
 // TestOpenAPI compares openapi.json with the routes and their types. With -update it rewrites it.
 func TestOpenAPI(t *testing.T) {
 	t.Parallel()
-	h := &Handlers{SubjectRoutes: new(votes.Handlers).APIRoutes()}
+	h := &Handlers{SubjectRoutes: slices.Concat(new(votes.Handlers).APIRoutes(), new(files.Handlers).APIRoutes())}
 	routes := h.Routes()
 	s := schemas{t: t, types: map[string]reflect.Type{}, all: object{}, comments: map[string]string{}, read: map[string]bool{}}
 	paths, described := object{}, maps.Clone(described)
@@ -194,7 +208,11 @@ func TestOpenAPI(t *testing.T) {
 		if paths[path] == nil {
 			paths[path] = object{}
 		}
-		paths[path].(object)[strings.ToLower(method)] = s.operation(&r, d.summary, d.takes, d.answer, d.status, d.media)
+		operation := s.operation(&r, d.summary, d.takes, d.answer, d.status, d.media)
+		if d.upload {
+			operation["requestBody"] = object{"required": true, "content": object{"application/octet-stream": object{}}}
+		}
+		paths[path].(object)[strings.ToLower(method)] = operation
 	}
 	if len(described) != len(routes) {
 		t.Errorf("%d routes are described, and there are %d", len(described), len(routes))

@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/files"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
@@ -42,6 +43,7 @@ func (h *Handlers) operationRoutes() []operationRoute {
 			return operations.VaultBooks{Books: h.Books(x), Deriver: h.Deriver}
 		}),
 		routesOf(h, func(*web.Exchange) operations.Address { return h.Node.Address() }),
+		routesOf(h, func(x *web.Exchange) *files.Service { return h.Node.Files(h.Writer(x)) }),
 		routesOf(h, func(*web.Exchange) *mail.Service { return h.Mail }),
 		routesOf(h, func(x *web.Exchange) *audience.Service { return h.Node.Audiences(h.Writer(x)) }),
 		routesOf(h, func(x *web.Exchange) mail.Sender { return mail.Sender{Service: h.Mail, Elections: h.Elections(x)} }),

@@ -79,7 +79,7 @@ func verifierScript(more ...string) string {
 	fmt.Fprintf(&b, "const %s = (() => {\n%s\nreturn %s\n})();\n", strings.TrimSuffix(names, ";"), library, names)
 	for _, name := range append([]string{"assets/bytes.js", "assets/pack.js", "assets/elements.js", "assets/form.js", "assets/record.js", "assets/entry.js",
 		"assets/inclusion.js", "verify/work.js", "verify/genesis.js", "verify/chain.js", "verify/receipt.js", "verify/certificate.js",
-		"verify/sightings.js", "verify/existence.js", "verify/voteproof.js", "verify/money.js"}, more...) {
+		"verify/sightings.js", "verify/existence.js", "verify/notary.js", "verify/voteproof.js", "verify/money.js"}, more...) {
 		b.WriteString(exports.ReplaceAllString(imports.ReplaceAllString(embedded(name), ""), ""))
 	}
 	return b.String()

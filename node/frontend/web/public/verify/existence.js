@@ -13,6 +13,7 @@ import { checkSightings } from './sightings.js';
  * @property {boolean} isJSON
  * @property {Uint8Array} [handovers] the chain that a JSON receipt brings
  * @property {unknown} [sightings] unchecked
+ * @property {unknown} [fileHeader] the header line of a notarised file; unchecked
  */
 
 /**
@@ -44,6 +45,7 @@ export function unwrapReceipt(raw) {
     isJSON: true,
     handovers: file.handovers ? utf8(JSON.stringify(file.handovers)) : undefined,
     sightings: file.seen ?? undefined,
+    fileHeader: file.file,
   };
 }
 

@@ -7,6 +7,7 @@ import { caveatsOf, checkCertificate, fingerprintOf, isCertificate, isSummary } 
 import { networksOf } from './chain.js';
 import { checkReceiptFile, endOfSecond, unwrapReceipt } from './existence.js';
 import { formatMoney } from './money.js';
+import { checkNotarised } from './notary.js';
 import { networkOfReceipt, part } from './receipt.js';
 import { texts } from './tables.js';
 import { checkVoteProof, genesisInProof, isVoteProof } from './voteproof.js';
@@ -115,8 +116,18 @@ function sightingsShown({ sighted, notShown }, party) {
   ];
 }
 
+/**
+ * notarisedShown says whether the file of a receipt was compared.
+ * @param {{name?: string} | undefined} notarised undefined if the record adds no file
+ */
+function notarisedShown(notarised) {
+  if (!notarised) return [];
+  const outcome = notarised.name === undefined ? say('file-not-compared') : say('file-matches', { Name: seen(notarised.name) });
+  return [element('p', {}, element('b', {}, outcome), ' ', say('file-limit'))];
+}
+
 // held says what a receipt proves. Without the number of the network from elsewhere that is half the truth.
-function held({ genesis, header, dict, content, cosigned, existence }, compared, network) {
+function held({ genesis, header, dict, content, cosigned, existence, notarised }, compared, network) {
   const { cosigners } = genesis;
   const party = (origin) => seen(genesis.parties.get(origin) ?? peerID(origin));
   const values = { Network: seen(genesis.name), Time: moment(header.time), Party: party(header.origin), Signed: cosigned.length, Cosigners: cosigners.length };
@@ -124,6 +135,7 @@ function held({ genesis, header, dict, content, cosigned, existence }, compared,
   print.addEventListener('click', () => window.print());
   return [
     told(compared && !network.unapproved && cosigners.length > 0 ? 'good' : 'warn', cosigners.length > 0 ? say('holds', values) : say('holds-alone', values), trust(compared, network)),
+    ...notarisedShown(notarised),
     existenceShown(existence, party),
     element('p', { class: 'soft' }, say('receipt-not-checked')),
     ...contentShown(header.kind, dict.get('PayLoad')),
@@ -270,6 +282,7 @@ function votesOf({ number, weight }) {
 function refused(reason, { line, party, signed, quorum }) {
   const why = party ? say('bad-signature', { Party: seen(party) }) : say(`bad-${reason}`, { Line: line, Signed: signed, Quorum: quorum });
   if (given.certificate) return [told('bad', say('refused-certificate'), why)];
+  if (reason === 'content') return [told('bad', say('file-differs'), why)];
   return [told('bad', say('refused'), why, ['genesis', 'proof'].includes(reason) ? '' : [' ', ...say('again')])];
 }
 
@@ -297,7 +310,8 @@ async function judge() {
       return [proven.rewritten ? 'rewritten' : 'holds', () => witnessed(proven, Boolean(number), network)];
     }
     const proven = await checkReceiptFile(receipt, network.document);
-    return ['holds', () => held(proven, Boolean(number), network)];
+    const notarised = await checkNotarised(proven, receipt.fileHeader, find('#notarised').files[0]);
+    return ['holds', () => held({ ...proven, notarised }, Boolean(number), network)];
   } catch (error) {
     return [error.reason, () => refused(error.reason, error.values)];
   }
@@ -322,7 +336,7 @@ for (const name of ['receipt', 'certificate', 'genesis']) {
     given[name] = text ? utf8(name === 'certificate' ? text : `${text}\n`) : undefined;
   });
 }
-for (const input of document.querySelectorAll('input[type=file]')) {
+for (const input of document.querySelectorAll('input[type=file]:not(#notarised)')) {
   input.addEventListener('change', () => [...input.files].forEach(take));
 }
 document.addEventListener('dragover', (event) => event.preventDefault());

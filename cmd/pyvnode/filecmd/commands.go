@@ -1,0 +1,28 @@
+// Package filecmd implements the commands that notarise, share and erase files.
+//
+// This package is internal to pyvnode, and can change with every release.
+package filecmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/node/frontend/localapi"
+)
+
+// Commands returns the top-level commands of this package.
+func Commands(a *cli.App) []*cobra.Command {
+	cmd := cli.Group("file", "Notarise, share and erase files",
+		newAddCmd(a), newListCmd(a), newShowCmd(a), newGetCmd(a), newReceiptCmd(a), newEraseCmd(a))
+	cmd.Long = `The ledger keeps a salted hash of each file. The bytes stay on this node, and go only to the parties that you
+name. These commands need the running node. An ID can be shortened to its first four digits or more. For a guide, see
+"pyvnode help share-files".`
+	return []*cobra.Command{cmd}
+}
+
+// withFiles calls do with the files of the running node.
+func withFiles(ctx context.Context, a *cli.App, do func(localapi.Files) error) error {
+	return a.WithClient(ctx, func(c *localapi.Client) error { return do(localapi.Files{Client: c}) })
+}

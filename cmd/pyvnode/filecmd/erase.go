@@ -1,0 +1,109 @@
+package filecmd
+
+import (
+	"context"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/apps/files"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/client"
+	"pyvnode/node/frontend/localapi"
+)
+
+func newEraseCmd(a *cli.App) *cobra.Command {
+	var pending, yes bool
+	cmd := &cobra.Command{
+		Use:   "erase {ID … | --pending}",
+		Short: "Erase files from this node, and ask their recipients to do so",
+		Long: `Erases files from this node for good, after asking, and names the traces that remain. The node then says so in the
+ledger. Once the owner has said that, no node fetches or serves the file, and the recipients' copies are "to erase".
+
+No record deletes a file: each party erases its own copy. --pending erases all copies on this node that are to erase. To
+keep one as evidence, name the others by their IDs instead.`,
+		Example: `  pyvnode file erase 7f3a
+  pyvnode file erase --pending`,
+		Args: terminal.Arguments(cobra.ArbitraryArgs),
+		RunE: func(cmd *cobra.Command, ids []string) error {
+			if pending == (len(ids) > 0) {
+				return terminal.UsageError("give either IDs or --pending", terminal.HelpHint(cmd))
+			}
+
+			ctx := cmd.Context()
+			return withFiles(ctx, a, func(node localapi.Files) error {
+				chosen, err := choose(ctx, node, ids)
+				if err != nil {
+					return err
+				}
+				if len(chosen) == 0 {
+					a.Talk("No files are to erase.")
+					return nil
+				}
+				if !yes {
+					if err := confirmErasure(ctx, a, chosen); err != nil {
+						return err
+					}
+				}
+				return erase(ctx, a, node, chosen)
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&pending, "pending", false, "erase the copies that are to erase")
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	return cmd
+}
+
+// choose returns the files with the given IDs or, if there are none, those that are to erase.
+func choose(ctx context.Context, node localapi.Files, ids []string) (chosen []client.File, err error) {
+	if len(ids) == 0 {
+		page, err := node.List(ctx, files.ListRequest{Pending: true})
+		if err != nil {
+			return nil, err
+		}
+		return page.Rows, nil
+	}
+
+	for _, id := range ids {
+		f, err := node.Show(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		chosen = append(chosen, *f)
+	}
+	return chosen, nil
+}
+
+// confirmErasure lists files, and returns an error unless the user agrees to erase them.
+func confirmErasure(ctx context.Context, a *cli.App, chosen []client.File) error {
+	if !a.JSON() {
+		if err := a.Buffered(func(w io.Writer) error { return printFiles(w, chosen) }); err != nil {
+			return err
+		}
+	}
+	if !terminal.IsTerminal(a.Stdin) {
+		return terminal.UsageError("nothing was erased, because there is no terminal to ask", "to erase for good, add --yes")
+	}
+
+	agreed, err := a.Confirm(ctx, "Erase "+problem.Plural(len(chosen), "file", "files")+" for good?")
+	if err == nil && !agreed {
+		return terminal.UsageError("nothing was erased", "")
+	}
+	return err
+}
+
+func erase(ctx context.Context, a *cli.App, node localapi.Files, chosen []client.File) error {
+	for _, f := range chosen {
+		erasure, err := node.Erase(ctx, files.EraseRequest{Ref: files.Ref{ID: f.ID}})
+		if err != nil {
+			return err
+		}
+		rows := append([][2]string{{"erased", f.ID}}, cli.LabelledRows("remains", erasure.Remaining)...)
+		if err := a.Show(erasure, rows...); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,47 @@
+package filecmd
+
+import (
+	"io"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/apps/files"
+	"pyvnode/node/client"
+	"pyvnode/node/frontend/localapi"
+)
+
+// shortID is the number of an ID's digits that a table shows.
+const shortID = 12
+
+func newListCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:     "list",
+		Short:   "List the files that this party owns or was sent",
+		Long:    `Lists the files that this party owns or was sent, newest first. A file has a name only while this node has its bytes.`,
+		Example: `  pyvnode file list`,
+		Args:    terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return withFiles(cmd.Context(), a, func(node localapi.Files) error {
+				page, err := node.List(cmd.Context(), files.ListRequest{})
+				if err != nil {
+					return err
+				}
+				if a.JSON() {
+					return terminal.EachJSON(a.Stdout, page.Rows)
+				}
+				return a.Buffered(func(w io.Writer) error { return printFiles(w, page.Rows) })
+			})
+		},
+	}
+}
+
+func printFiles(w io.Writer, all []client.File) error {
+	var rows [][]string
+	for _, f := range all {
+		rows = append(rows, []string{f.ID[:shortID], stateName(&f), f.Owner.Party, strconv.FormatInt(f.Size, 10), f.Name})
+	}
+	return terminal.RowsOrNone(w, []int{shortID, 12, 14, 9, 25}, []string{"ID", "STATE", "OWNER", "BYTES", "NAME"}, rows)
+}

@@ -1,0 +1,96 @@
+package filecmd
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/apps/files"
+	"pyvnode/node/client"
+	"pyvnode/node/frontend/localapi"
+)
+
+// stateTexts explains each state of a file.
+var stateTexts = map[files.State]string{
+	files.Here:        "this node has the file",
+	files.Unconfirmed: "this node has the file, and its record waits for the cosigners",
+	files.Waiting:     "this node fetches it when a party that has it is online",
+	files.Missing:     "it is gone from this node's disk, although nobody erased it here",
+	files.Damaged:     "this node's copy differs from the file that was notarised",
+	files.ToErase:     "its owner or this party says erased, but this node still has bytes of it",
+	files.Erased:      "this node no longer has the file, and never fetches it again",
+	files.Withdrawn:   "its owner says erased, and this node does not have it",
+	files.NotRecorded: "this node has the bytes, but the ledger has no record of them",
+}
+
+func newShowCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "show ID",
+		Short: "Show a file, and who says that they received or erased it",
+		Long: `Shows a file's state on this node, and the confirmed statements of its owner and recipients. Statements are claims:
+nothing proves that a party still has a file, or that it kept no copy. Their times are by that party's clock.`,
+		Example: `  pyvnode file show 7f3a`,
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return withFiles(cmd.Context(), a, func(node localapi.Files) error {
+				f, err := node.Show(cmd.Context(), args[0])
+				if err != nil {
+					return err
+				}
+				return a.Show(f, fileRows(f)...)
+			})
+		},
+	}
+}
+
+func fileRows(f *client.File) [][2]string {
+	rows := [][2]string{{"file", f.ID}}
+	if f.Name != "" {
+		rows = append(rows, [2]string{"name", f.Name})
+	}
+	rows = append(rows,
+		[2]string{"size", fmt.Sprintf("%d bytes, with its header line", f.Size)},
+		[2]string{"state", stateName(f) + ": " + stateTexts[files.State(f.State)]},
+	)
+	if f.Ref == "" {
+		return rows
+	}
+
+	rows = append(rows,
+		[2]string{"owner", f.Owner.Party},
+		[2]string{"added", terminal.UTCAndLocal(f.Added)},
+		[2]string{"record", f.Ref},
+	)
+	return append(rows, claimRows(f)...)
+}
+
+func stateName(f *client.File) string { return strings.ReplaceAll(f.State, "-", " ") }
+
+// claimRows returns a row for each recipient, and one for the owner if it has erased the file.
+func claimRows(f *client.File) (rows [][2]string) {
+	if !f.Owner.Erased.IsZero() {
+		rows = append(rows, claimRow(f.Owner))
+	}
+	for _, p := range f.Recipients {
+		rows = append(rows, claimRow(p))
+	}
+	return rows
+}
+
+func claimRow(p client.FileParty) [2]string {
+	var claims []string
+	if !p.Received.IsZero() {
+		claims = append(claims, "received "+terminal.ShortUTC(p.Received))
+	}
+	if !p.Erased.IsZero() {
+		claims = append(claims, "erased "+terminal.ShortUTC(p.Erased))
+	}
+
+	if len(claims) == 0 {
+		return [2]string{p.Party, "no answer yet"}
+	}
+	return [2]string{p.Party + " says", strings.Join(claims, ", ")}
+}

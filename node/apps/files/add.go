@@ -1,0 +1,288 @@
+package files
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/notary"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/client"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
+	"pyvnode/p2p"
+)
+
+// AllParties is the recipient that stands for all other parties of the current network.
+const AllParties = "all"
+
+// recordOverhead is an upper bound on the bytes that a record adds to its document: the header, the
+// hashes and the proof of work.
+const recordOverhead = 512
+
+// Upload is a file to add.
+type Upload struct {
+	Name    string
+	To      []string // names or peer IDs of parties, or AllParties
+	Salt    string   // 64 hex digits that make a repeated upload idempotent; random if empty
+	Size    int64    // of the content, or -1 if it is unknown
+	Content io.Reader
+}
+
+// Add stores a file and records it. It refuses as much as it can before it reads the content, and keeps
+// nothing of a refused file. It does not wait for the cosigners.
+func (s *Service) Add(ctx context.Context, u Upload) (*client.File, error) {
+	header, err := s.headerOf(u)
+	if err != nil {
+		return nil, err
+	}
+	add := &notary.Statement{Action: notary.Add}
+	if add.To, err = s.recipients(ctx, u.To); err != nil {
+		return nil, err
+	}
+	if err := s.checkRecordable(*add); err != nil {
+		return nil, err
+	}
+	if err := s.checkRoom(ctx, u, header); err != nil {
+		return nil, err
+	}
+
+	upload, err := s.app.disk.createUpload()
+	if err != nil {
+		return nil, fmt.Errorf("store the file: %w", err)
+	}
+	defer func() { _ = os.Remove(upload.Name()) }() // it is gone after a commit
+	if err := errors.Join(s.receive(ctx, upload, header, u.Content, add), upload.Close()); err != nil {
+		return nil, err
+	}
+
+	// From here on, a caller who leaves must not make it uncertain whether the record was written.
+	ctx = context.WithoutCancel(ctx)
+	it, err := s.record(ctx, upload.Name(), add)
+	if err != nil {
+		return nil, err
+	}
+	f := s.app.describe(ctx, it)
+	f.Warnings = s.RecipientWarnings(f)
+	return f, nil
+}
+
+func (s *Service) headerOf(u Upload) (notary.Header, error) {
+	if err := notary.CheckName(u.Name); err != nil {
+		return notary.Header{}, problem.Refuse(problem.ClassUsage, "file-name", "give the file another name", "%v", err)
+	}
+
+	header := notary.Header{Owner: s.app.own, Name: u.Name}
+	if u.Salt == "" {
+		rand.Read(header.Salt[:])
+		return header, nil
+	}
+	var err error
+	if header.Salt, err = ledger.ParseHash(u.Salt); err != nil {
+		return notary.Header{}, problem.Refuse(problem.ClassUsage, "usage", "use 32 random bytes", "the salt is not 64 hex digits")
+	}
+	return header, nil
+}
+
+// Parties returns the other parties with which a file can be shared.
+func (s *Service) Parties(ctx context.Context) []ledger.Origin {
+	return slices.DeleteFunc(slices.Clone(s.app.host.Genesis().Named()), func(party ledger.Origin) bool {
+		return party == s.app.own || !s.app.mayExchange(ctx, party)
+	})
+}
+
+// recipients resolves names to the sorted keys of a statement.
+func (s *Service) recipients(ctx context.Context, names []string) ([]ledger.Origin, error) {
+	refuse := func(format string, args ...any) error {
+		return problem.Refuse(problem.ClassUsage, "file-recipient", "see the network's parties", format, args...).Try(problem.ShowNetwork)
+	}
+
+	g := s.app.host.Genesis()
+	eligible := s.Parties(ctx)
+	to := []ledger.Origin{}
+	for _, name := range names {
+		party, err := g.Parties.Parse(name)
+		switch {
+		case name == AllParties && err == nil:
+			return nil, refuse("%q is also the name of a party, so give peer IDs", name)
+		case name == AllParties:
+			to = append(to, eligible...)
+		case err != nil || !g.Names(party):
+			return nil, refuse("%q is not a party of this network", record.Shorten(name))
+		case party == s.app.own:
+			return nil, refuse("%s is this party, which has the file anyway", g.Parties.Of(party))
+		case !slices.Contains(eligible, party):
+			return nil, refuse("the key of %s is frozen, and must be replaced before it gets files", g.Parties.Of(party))
+		default:
+			to = append(to, party)
+		}
+	}
+
+	slices.SortFunc(to, func(a, b ledger.Origin) int { return strings.Compare(a.String(), b.String()) })
+	to = slices.Compact(to)
+	switch {
+	case len(to) > notary.MaxRecipients:
+		return nil, refuse("the file has %d recipients, and the limit is %d", len(to), notary.MaxRecipients)
+	case len(to) > 0 && !s.app.mayExchange(ctx, s.app.own):
+		return nil, refuse("only a party that the genesis document names can share files")
+	}
+	return to, nil
+}
+
+// checkRecordable returns an error if the ledger would refuse the statement, whatever its content.
+func (s *Service) checkRecordable(add notary.Statement) error {
+	if err := s.ledger.Writer.CheckWritable(notary.Kind); err != nil {
+		return err
+	}
+	if err := records.MayWrite(s.app.reader); err != nil {
+		return err
+	}
+
+	add.SHA256 = sha256.Sum256(nil)
+	add.Size = notary.MaxSize
+	request, err := s.app.sign(&add)
+	if err != nil {
+		return err
+	}
+	if limit := s.app.host.Genesis().RecordLimit(); len(request.JSON)+recordOverhead > limit {
+		return problem.Refuse(problem.ClassUsage, overLimit, "name fewer recipients",
+			"the file's record may exceed this network's max_record of %d bytes", limit)
+	}
+	return nil
+}
+
+// checkRoom refuses an upload that is known to be over a limit.
+func (s *Service) checkRoom(ctx context.Context, u Upload, header notary.Header) error {
+	if u.Size > notary.MaxSize {
+		return errTooLarge
+	}
+	size := int64(len(header.Line())) + max(0, u.Size)
+	if err := s.app.limits.checkSpace(s.app.host.Data, size); err != nil {
+		return err
+	}
+
+	all, err := s.app.items(ctx)
+	if err != nil {
+		return err
+	}
+	mayBeRepeated := func(it item) bool { return it.dir == OwnDir && it.hasObject() && (u.Size < 0 || it.size == size) }
+	if u.Salt != "" && slices.ContainsFunc(all, mayBeRepeated) {
+		return nil // a repetition needs no quota, and only its hash can tell
+	}
+	return s.app.limits.checkQuota(usageOf(all, s.app.own, s.app.own), size)
+}
+
+// receive writes the object durably, and sets its hash and size in add.
+func (s *Service) receive(ctx context.Context, to *os.File, header notary.Header, content io.Reader, add *notary.Statement) error {
+	line := header.Line()
+	sum := sha256.New()
+	out := io.MultiWriter(&spaceGuard{to: to, limits: s.app.limits, data: s.app.host.Data}, sum)
+
+	size, err := copyContext(ctx, out, io.MultiReader(bytes.NewReader(line), io.LimitReader(content, notary.MaxSize+1)))
+	if err != nil {
+		return fmt.Errorf("store the file: %w", err)
+	}
+	if size-int64(len(line)) > notary.MaxSize {
+		return errTooLarge
+	}
+
+	add.SHA256 = ledger.Hash(sum.Sum(nil))
+	add.Size = size
+	return to.Sync()
+}
+
+// record commits an upload, and then writes its statement unless the ledger has it. In that order, a
+// crash leaves bytes that show as not recorded, and never a record without its bytes.
+func (s *Service) record(ctx context.Context, upload string, add *notary.Statement) (item, error) {
+	a := s.app
+	a.adding.Lock()
+	defer a.adding.Unlock()
+	defer a.noteChange()
+
+	request, err := a.sign(add)
+	if err != nil {
+		return item{}, err
+	}
+	before, err := a.item(ctx, add.FileID())
+	if err != nil {
+		return item{}, err
+	}
+	if err := s.commit(ctx, upload, before, add.Size); err != nil {
+		return item{}, err
+	}
+
+	if before.add == nil {
+		if err := s.put(ctx, request, before); err != nil {
+			return item{}, err
+		}
+	}
+	return a.item(ctx, before.id)
+}
+
+// commit moves an upload into place, if the quota allows it and the file was not erased.
+func (s *Service) commit(ctx context.Context, upload string, before item, size int64) error {
+	a := s.app
+	all, err := a.items(ctx)
+	if err != nil {
+		return err
+	}
+	if err := a.limits.checkQuota(usageOf(all, a.own, a.own).without(before), size); err != nil {
+		return err
+	}
+
+	if before.add != nil && before.withdrawn(a.own) {
+		err = errErased
+	} else {
+		err = a.disk.commit(upload, OwnDir, before.id)
+	}
+	if errors.Is(err, errErased) {
+		return problem.Refuse(problem.ClassFailure, "file-erased", "to add it as a new file, use another salt",
+			"the file %s was erased", before.id.Short())
+	}
+	return err
+}
+
+// put writes a statement. If the ledger refuses it, put removes the object that the upload created.
+func (s *Service) put(ctx context.Context, request intake.PutRequest, before item) error {
+	out, err := s.ledger.Writer.Put(ctx, request)
+	if err == nil {
+		s.ledger.Hurry(out.Ack.Ref)
+		return nil
+	}
+
+	// After a failure of the disk, the record may still turn up.
+	if before.hasObject() || s.app.reader.Store().Failure() != nil {
+		return err
+	}
+	return errors.Join(err, os.Remove(s.app.disk.path(OwnDir, before.id)))
+}
+
+// RecipientWarnings names the recipients that have not answered, and cannot fetch a file now.
+func (s *Service) RecipientWarnings(f *client.File) (warnings []string) {
+	h := s.app.host
+	for _, recipient := range f.Recipients {
+		party, err := ledger.ParseOrigin(recipient.Origin)
+		if err != nil || !recipient.Received.IsZero() || !recipient.Erased.IsZero() {
+			continue
+		}
+		name := recipient.Party
+		protocols, _ := h.Streams.Peerstore().GetProtocols(party.PeerID()) // none if the peer is unknown
+
+		switch {
+		case len(protocols) > 0 && !slices.Contains(protocols, p2p.FileProtocolID):
+			warnings = append(warnings, name+" runs an older release, and will fetch the file after it has upgraded")
+		case !h.Reachable(party):
+			warnings = append(warnings, name+" is offline, and will fetch the file when it is online together with a party that has it")
+		}
+	}
+	return warnings
+}

@@ -1,0 +1,69 @@
+package files
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"pyvnode/node/base/problem"
+	"pyvnode/node/client"
+	"pyvnode/node/core/backup"
+)
+
+// EraseRequest asks to erase a file from this node.
+type EraseRequest struct {
+	Ref
+	DryRun bool `json:"dry_run,omitempty"` // only report what would remain
+}
+
+// Erase replaces a file with a marker, so that the node never fetches it again. The node says so in the
+// ledger as soon as it can write. If this party owns the file, that asks the recipients to erase it too.
+func (s *Service) Erase(ctx context.Context, req EraseRequest, _ problem.Progress) (*client.FileErasure, error) {
+	a := s.app
+	a.adding.Lock() // an upload of the same file may be between its commit and its record
+	defer a.adding.Unlock()
+
+	it, err := s.find(ctx, req.Ref)
+	if err != nil {
+		return nil, err
+	}
+	f := a.describe(ctx, it)
+	erasure := &client.FileErasure{File: *f, Remaining: s.remaining(it, f)}
+	if req.DryRun {
+		return erasure, nil
+	}
+
+	if err := a.disk.erase(it.home(a.own), it.id); err != nil {
+		return nil, fmt.Errorf("erase the file: %w", err)
+	}
+	erasure.File.State = string(Erased)
+	erasure.File.Name = ""
+	return erasure, a.refresh(ctx)
+}
+
+// remaining returns a sentence for each trace of a file that an erasure on this node leaves.
+func (s *Service) remaining(it item, f *client.File) []string {
+	var all []string
+	if it.add != nil {
+		all = append(all, "The record stays in the ledger, with the file's owner, size, time, recipients and salted hash.")
+	}
+	all = append(all, "Receipts and downloads stay wherever people saved them. A receipt has the file's name, and can confirm a copy.")
+
+	if it.home(s.app.own) == OwnDir {
+		if notice := backup.ErasureNotice(s.app.host.Data); notice != "" {
+			all = append(all, notice)
+		}
+		all = append(all, "Backups that were downloaded or copied elsewhere keep the file.")
+	}
+
+	var silent []string
+	for _, p := range append([]client.FileParty{f.Owner}, f.Recipients...) {
+		if it.add != nil && !p.Own && p.Erased.IsZero() {
+			silent = append(silent, p.Party)
+		}
+	}
+	if len(silent) > 0 {
+		all = append(all, "These parties have not said that they erased it: "+strings.Join(silent, ", ")+".")
+	}
+	return all
+}

@@ -1,0 +1,102 @@
+package files
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/libp2p/go-libp2p/p2p/net/gostream"
+
+	"pyvnode/ledger"
+	"pyvnode/p2p"
+)
+
+const (
+	maxHTTPHeader = 4 << 10
+	idleTimeout   = 10 * time.Second
+	// rangeTimeout limits the request for one range, on both sides.
+	rangeTimeout = time.Minute
+)
+
+// serve answers other parties' requests for objects until ctx is done.
+func (a *App) serve(ctx context.Context) {
+	listener, err := gostream.Listen(a.host.Streams, p2p.FileProtocolID)
+	if err != nil {
+		a.host.Log.Error("cannot serve files", "error", err)
+		return
+	}
+
+	var serving sync.RWMutex // read-locked by each request, because the ledger closes after Run returns
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /{id}", func(w http.ResponseWriter, r *http.Request) {
+		serving.RLock()
+		defer serving.RUnlock()
+		if ctx.Err() != nil {
+			panic(http.ErrAbortHandler)
+		}
+		a.serveObject(w, r)
+	})
+	server := &http.Server{
+		Handler:        mux,
+		ReadTimeout:    idleTimeout,
+		WriteTimeout:   rangeTimeout,
+		MaxHeaderBytes: maxHTTPHeader,
+		ErrorLog:       slog.NewLogLogger(a.host.Log.Handler(), slog.LevelDebug),
+	}
+
+	context.AfterFunc(ctx, func() { _ = server.Close() })
+	if err := server.Serve(listener); ctx.Err() == nil {
+		a.host.Log.Error("cannot serve files", "error", err)
+	}
+
+	<-ctx.Done()
+	serving.Lock()
+	defer serving.Unlock()
+}
+
+// serveObject sends a range of an object to its owner or a recipient. Everybody else gets the same
+// answer as for a file that does not exist.
+func (a *App) serveObject(w http.ResponseWriter, r *http.Request) {
+	it, allowed := a.authorise(r)
+	if !allowed {
+		http.NotFound(w, r)
+		return
+	}
+	if !a.upToDate() {
+		http.Error(w, "this node is paused or behind", http.StatusServiceUnavailable)
+		return
+	}
+
+	f, err := os.Open(a.disk.path(it.dir, it.id))
+	if err != nil {
+		a.host.Log.Warn("cannot serve a file", "file", it.id, "error", err)
+		http.NotFound(w, r)
+		return
+	}
+	defer func() { _ = f.Close() }()
+
+	w.Header().Set("Content-Type", "application/octet-stream")
+	http.ServeContent(w, r, "", time.Time{}, f)
+}
+
+// authorise returns the requested file, if the node has it and the peer may have it too. libp2p has
+// authenticated the peer ID in RemoteAddr.
+func (a *App) authorise(r *http.Request) (item, bool) {
+	peer, err := ledger.ParseOrigin(r.RemoteAddr)
+	if err != nil || !a.mayExchange(r.Context(), peer) {
+		return item{}, false
+	}
+	id, err := ledger.ParseHash(r.PathValue("id"))
+	if err != nil {
+		return item{}, false
+	}
+
+	it, err := a.item(r.Context(), id)
+	if err != nil || !it.transferable(a.own) {
+		return item{}, false
+	}
+	return it, it.add.concerns(peer) && it.isIntact()
+}

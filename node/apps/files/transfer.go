@@ -1,0 +1,172 @@
+package files
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"hash"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"time"
+
+	"github.com/libp2p/go-libp2p/p2p/net/gostream"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/notary"
+	"pyvnode/p2p"
+)
+
+// A transfer has one range in flight, which bounds the queue that it builds in front of the ledger's
+// own traffic. The range doubles while it takes less than fastRange, and halves above twice that.
+const (
+	minRange  = 64 << 10
+	maxRange  = 4 << 20
+	fastRange = 15 * time.Millisecond
+)
+
+var errAbsent = errors.New("the party does not have the file")
+
+// transfer fetches the rest of a file from one holder, verifies it, and stores it. It returns
+// [notary.ErrMismatch] after it has discarded wrong bytes.
+func (a *App) transfer(ctx context.Context, holder ledger.Origin, it item) error {
+	transport := &http.Transport{
+		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+			return gostream.Dial(ctx, a.host.Streams, holder.PeerID(), p2p.FileProtocolID)
+		},
+		DisableCompression:     true,
+		MaxResponseHeaderBytes: maxHTTPHeader,
+	}
+	defer transport.CloseIdleConnections()
+
+	t := &transfer{app: a, source: transport, add: it.add, dir: it.home(a.own)}
+	err := t.run(ctx)
+	if errors.Is(err, notary.ErrMismatch) && t.resumed {
+		err = t.run(ctx) // the wrong bytes may have come from another holder
+	}
+	return err
+}
+
+// transfer is the download of one object from one holder.
+type transfer struct {
+	app    *App
+	source http.RoundTripper // unlike a client, it follows no redirects
+	add    *statement
+	dir    string
+
+	sum     hash.Hash
+	size    int64 // bytes on the disk and in sum
+	resumed bool
+}
+
+func (t *transfer) run(ctx context.Context) error {
+	partial, err := t.app.disk.openPartial(t.add.id)
+	if err != nil {
+		return err
+	}
+
+	err = t.download(ctx, partial)
+	if err == nil {
+		_, err = checkObject(partial, t.add, t.size, ledger.Hash(t.sum.Sum(nil)))
+	}
+	if err == nil {
+		err = partial.Sync()
+	}
+	if err = errors.Join(err, partial.Close()); err == nil {
+		err = t.app.disk.commit(partial.Name(), t.dir, t.add.id)
+	}
+	if err == nil {
+		return nil
+	}
+
+	// A user may have erased the file while a range was being written.
+	held, statErr := t.app.disk.stat(t.add.id)
+	isWorthless := held.hasMarker() || held.partial == 0 || errors.Is(err, notary.ErrMismatch)
+	if statErr == nil && isWorthless {
+		return errors.Join(err, os.Remove(partial.Name()))
+	}
+	return err
+}
+
+// download appends the missing ranges to partial, and hashes all of it.
+func (t *transfer) download(ctx context.Context, partial *os.File) (err error) {
+	t.sum = sha256.New()
+	if t.size, err = copyContext(ctx, t.sum, partial); err != nil {
+		return fmt.Errorf("read the part that was fetched earlier: %w", err)
+	}
+	t.resumed = t.size > 0
+
+	out := io.MultiWriter(&spaceGuard{to: partial, limits: t.app.limits, data: t.app.host.Data}, t.sum)
+	buffer := make([]byte, min(copyBuffer, t.add.Size))
+	for length := int64(minRange); t.size < t.add.Size; {
+		if err := t.checkWanted(ctx); err != nil {
+			return err
+		}
+
+		began := time.Now()
+		if err := t.fetchRange(ctx, out, min(length, t.add.Size-t.size), buffer); err != nil {
+			return err
+		}
+		length = nextRange(length, time.Since(began))
+	}
+	return nil
+}
+
+// checkWanted returns an error if the transfer must stop.
+func (t *transfer) checkWanted(ctx context.Context) error {
+	it, err := t.app.item(ctx, t.add.id)
+	switch {
+	case err != nil:
+		return err
+	case it.hasMarker() || !it.transferable(t.app.own):
+		return errErased
+	case !t.app.upToDate():
+		return errors.New("this node is paused or behind")
+	}
+	return nil
+}
+
+// nextRange returns the length of the range that follows one which took some time.
+func nextRange(length int64, took time.Duration) int64 {
+	switch {
+	case took < fastRange:
+		return min(2*length, maxRange)
+	case took > 2*fastRange:
+		return max(length/2, minRange)
+	}
+	return length
+}
+
+// fetchRange writes the next length bytes of the object to out.
+func (t *transfer) fetchRange(ctx context.Context, out io.Writer, length int64, buffer []byte) error {
+	ctx, cancel := context.WithTimeout(ctx, rangeTimeout)
+	defer cancel()
+
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://peer/"+t.add.id.String(), nil)
+	if err != nil {
+		return err
+	}
+	span := fmt.Sprintf("%d-%d", t.size, t.size+length-1)
+	request.Header.Set("Range", "bytes="+span)
+
+	response, err := t.source.RoundTrip(request)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = response.Body.Close() }()
+
+	switch {
+	case response.StatusCode == http.StatusNotFound:
+		return errAbsent
+	case response.StatusCode != http.StatusPartialContent:
+		return fmt.Errorf("the party responded with status %d", response.StatusCode)
+	case response.ContentLength != length, response.Header.Get("Content-Range") != fmt.Sprintf("bytes %s/%d", span, t.add.Size):
+		return fmt.Errorf("%w: it has another size", errAbsent)
+	}
+
+	n, err := io.CopyBuffer(out, response.Body, buffer)
+	t.size += n
+	return err
+}

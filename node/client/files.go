@@ -1,0 +1,173 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"pyvnode/ledger/notary"
+)
+
+// File is a notarised file, as one node knows it.
+type File struct {
+	ID string `json:"id"`
+	// Name is empty unless the node has the bytes. It is untrusted text, and must not be used as a path.
+	Name string `json:"name,omitempty"`
+	Size int64  `json:"size"` // bytes, including a header line of about 140 bytes and the name
+	// State is here, unconfirmed, waiting, missing, damaged, to-erase, erased, withdrawn or not-recorded.
+	State string `json:"state"`
+
+	// The other fields are empty if the file is not recorded.
+	Ref        string      `json:"ref,omitempty"`  // the record's place, as NETWORK/ORIGIN/SEQ
+	Added      time.Time   `json:"added,omitzero"` // by the owner's clock
+	Owner      FileParty   `json:"owner,omitzero"`
+	Recipients []FileParty `json:"recipients"`
+
+	Warnings []string `json:"warnings,omitempty"` // only after an upload
+}
+
+// FileParty is the owner or a recipient of a file, with its confirmed claims. Nothing proves that a
+// party still has a file, or kept no copy.
+type FileParty struct {
+	Origin   string    `json:"origin"` // its current peer ID
+	Party    string    `json:"party"`  // its name, or else its peer ID
+	Own      bool      `json:"own,omitempty"`
+	Received time.Time `json:"says_received,omitzero"`
+	Erased   time.Time `json:"says_erased,omitzero"`
+}
+
+// FilePage is a page of files, newest first.
+type FilePage struct {
+	Rows []File `json:"rows"`
+	Next string `json:"next,omitempty"` // the cursor of the next page; empty at the end
+}
+
+// FileErasure is the result of erasing a file from one node.
+type FileErasure struct {
+	File      File     `json:"file"`
+	Remaining []string `json:"remaining"` // a sentence for each trace that is left
+}
+
+// Upload describes a file to add.
+type Upload struct {
+	Name string
+	To   []string // names or peer IDs of parties, or "all"; without any, the file is only notarised
+	// Salt, if set, is 32 random bytes in hex. Repeating an upload with the same salt, name, recipients
+	// and content gives the same ID, and no second record. Keep it as secret as the file.
+	Salt string
+	Size int64 // of the content, if it is known; a file over a limit is then refused before it is sent
+}
+
+// AddFile streams content to the node, which notarises it. It does not wait for confirmation, and never
+// retries. The file methods need a token with the role "files".
+func (c *Client) AddFile(ctx context.Context, u Upload, content io.Reader) (*File, error) {
+	query := url.Values{"name": {u.Name}, "recipient": u.To}
+	if u.Salt != "" {
+		query.Set("salt", u.Salt)
+	}
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, c.api+"/files?"+query.Encode(), io.NopCloser(content))
+	if err != nil {
+		return nil, err
+	}
+	request.ContentLength = u.Size
+	request.Header.Set("Content-Type", "application/octet-stream")
+	request.Header.Set("Expect", "100-continue")
+
+	response, err := c.stream(request)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = response.Body.Close() }()
+
+	f := new(File)
+	if err := decodeResponse(ctx, response, f); err != nil {
+		return nil, err
+	}
+	return f, nil
+}
+
+// DownloadFile streams a file's content to w. The node verifies its copy before it sends any of it. To
+// check the bytes without trusting the node, use [Client.FileReceipt] and [VerifyFile].
+func (c *Client) DownloadFile(ctx context.Context, id string, w io.Writer) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, c.api+filePath(id)+"/content", nil)
+	if err != nil {
+		return err
+	}
+	response, err := c.stream(request)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = response.Body.Close() }()
+
+	if response.StatusCode != http.StatusOK {
+		return decodeResponse(ctx, response, nil)
+	}
+	if _, err := io.Copy(w, response.Body); err != nil {
+		return fmt.Errorf("download the file: %w", err)
+	}
+	return nil
+}
+
+// stream sends a request that only its context limits, because a large file can take any time.
+func (c *Client) stream(request *http.Request) (*http.Response, error) {
+	request.Header.Set("Authorization", "Bearer "+c.token)
+	unlimited := *c.HTTP
+	unlimited.Timeout = 0
+
+	response, err := unlimited.Do(request)
+	if err != nil {
+		return nil, transportError{err}
+	}
+	return response, nil
+}
+
+// File describes a file that the node's party owns or was sent.
+func (c *Client) File(ctx context.Context, id string) (*File, error) {
+	f := new(File)
+	if err := c.call(ctx, http.MethodGet, filePath(id), nil, f); err != nil {
+		return nil, err
+	}
+	return f, nil
+}
+
+// Files returns a page of the party's files. after is empty, or the Next of the previous page.
+func (c *Client) Files(ctx context.Context, after string) (*FilePage, error) {
+	page := new(FilePage)
+	if err := c.call(ctx, http.MethodGet, "/files?after="+url.QueryEscape(after), nil, page); err != nil {
+		return nil, err
+	}
+	return page, nil
+}
+
+// FileReceipt returns the verified receipt of a confirmed file. Use [VerifyFile] to compare content.
+func (c *Client) FileReceipt(ctx context.Context, id string) (*Receipt, error) {
+	r := new(Receipt)
+	if err := c.call(ctx, http.MethodGet, filePath(id)+"/receipt", nil, r); err != nil {
+		return nil, err
+	}
+	v, err := verify(r, c.network)
+	if err != nil {
+		return nil, err
+	}
+	// verify has checked that a receipt with a header line adds a file.
+	if r.File == "" || !strings.HasPrefix(notary.Of(v.signed).FileID().String(), strings.ToLower(id)) {
+		return nil, fmt.Errorf("the node sent a receipt of %s, which does not add the file %s", v.entry.Ref, id)
+	}
+	return r, nil
+}
+
+// EraseFile erases a file from the node. If the node's party owns it, the recipients are asked to erase
+// it too.
+func (c *Client) EraseFile(ctx context.Context, id string) (*FileErasure, error) {
+	erasure := new(FileErasure)
+	if err := c.call(ctx, http.MethodDelete, filePath(id), nil, erasure); err != nil {
+		return nil, err
+	}
+	return erasure, nil
+}
+
+func filePath(id string) string { return "/files/" + url.PathEscape(id) }

@@ -1,0 +1,38 @@
+package files
+
+import (
+	"math"
+
+	"pyvnode/node/apps/files"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/services/operations"
+)
+
+// anyLength leaves the limit of an upload to the service, which refuses a long one without reading it.
+const anyLength = math.MaxInt64 / 2
+
+// APIRoutes returns the routes that stream a file's content. The table of operations has the others.
+func (h *Handlers) APIRoutes() []web.Route {
+	return []web.Route{
+		{Pattern: "POST /api/v1/files", Query: "name recipient salt", Needs: users.Files, MaxBody: anyLength, Streamed: true, Handle: h.apiAdd},
+		{Pattern: "GET /api/v1/files/{id}/content", Needs: users.Files, Handle: h.sendContent},
+	}
+}
+
+func (h *Handlers) apiAdd(x *web.Exchange) error {
+	query := x.URL.Query()
+	upload := files.Upload{
+		Name:    query.Get("name"),
+		To:      query["recipient"],
+		Salt:    query.Get("salt"),
+		Size:    x.ContentLength,
+		Content: x.LongBody(x.Body),
+	}
+	added, err := operations.AddFile.Run(x.Context(), h.Caller(x), h.service(x), upload)
+	x.AllowMoreTime()
+	if err != nil {
+		return err
+	}
+	return x.SendJSON(added)
+}

@@ -1,0 +1,196 @@
+// Package files serves the console's page for notarised files, and the API routes that stream them.
+//
+// This package is internal to pyvnode, and can change with every release.
+package files
+
+import (
+	"embed"
+	"errors"
+	"io"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/notary"
+	"pyvnode/node/apps/files"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/client"
+	"pyvnode/node/core/records/intake"
+	"pyvnode/node/frontend/console/site"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/services/operations"
+)
+
+// Files holds the package's templates and texts.
+//
+//go:embed templates/*.html texts/*.json
+var Files embed.FS
+
+// maxUpload leaves room for the form around the largest file, so that the refusal of a file that is
+// just too large names the file's limit.
+const maxUpload = notary.MaxSize + 1<<20
+
+// Node is the part of the running node that this package uses.
+type Node interface {
+	Files(*intake.Writer) *files.Service
+}
+
+// Handlers serves the page and the API routes.
+type Handlers struct {
+	*site.Site
+	Node Node
+}
+
+// Routes returns the page and its forms.
+func (h *Handlers) Routes() []web.Route {
+	return site.Require(users.Files, []web.Route{
+		{Pattern: "GET /files", Handle: func(x *web.Exchange) error { return h.show(x, nil) }},
+		{Pattern: "POST /files", MaxBody: maxUpload, Streamed: true, Handle: h.add},
+		{Pattern: "GET /files/{id}/content", Handle: h.sendContent},
+		{Pattern: "GET /files/{id}/receipt", Handle: h.sendReceipt},
+		{Pattern: "POST /files/{id}/erase", Handle: h.erase},
+	})
+}
+
+func (h *Handlers) service(x *web.Exchange) *files.Service {
+	x.AllowMoreTime()
+	return h.Node.Files(h.Writer(x))
+}
+
+func refOf(x *web.Exchange) files.Ref { return files.Ref{ID: x.PathValue("id")} }
+
+// filesData is the data of the page "files".
+type filesData struct {
+	*client.FilePage
+	ToErase  []client.File // the newest of those that are to erase
+	Partners []partner
+	Added    *client.File // the file that the user has just added, or nil
+	Warnings []string     // about its recipients
+	Refusal  string       // why an upload failed
+	MaxMB    int
+}
+
+// partner is a possible recipient.
+type partner struct {
+	Key    ledger.Origin
+	Name   string
+	Chosen bool
+}
+
+// show renders the page. refusal is the error of an upload, or nil.
+func (h *Handlers) show(x *web.Exchange, refusal error) (err error) {
+	paging, err := x.ReadPaging()
+	if err != nil {
+		return err
+	}
+	ctx := x.Context()
+	service := h.service(x)
+
+	data := filesData{MaxMB: notary.MaxSize >> 20}
+	data.FilePage, err = operations.ListFiles.Run(ctx, h.Caller(x), service, files.ListRequest{After: paging.After, Rows: paging.Rows})
+	if err != nil {
+		return err
+	}
+	pending, err := operations.ListFiles.Run(ctx, h.Caller(x), service, files.ListRequest{Pending: true, Rows: paging.Rows})
+	if err != nil {
+		return err
+	}
+	data.ToErase = pending.Rows
+
+	for _, key := range service.Parties(ctx) {
+		chosen := slices.Contains(x.PostForm["to"], key.String())
+		data.Partners = append(data.Partners, partner{Key: key, Name: h.Reader().Genesis().Parties.Of(key), Chosen: chosen})
+	}
+	added := x.URL.Query().Get("added")
+	if i := slices.IndexFunc(data.Rows, func(f client.File) bool { return f.ID == added }); i >= 0 {
+		data.Added = &data.Rows[i]
+		data.Warnings = service.RecipientWarnings(data.Added)
+	}
+
+	if refusal == nil {
+		return x.ShowPage("files", data)
+	}
+	p := explain.Error(refusal)
+	data.Refusal = web.Sentence(p.Message)
+	if p.Hint != "" {
+		data.Refusal += " " + web.Sentence(p.Hint)
+	}
+	return x.ShowPageAs(http.StatusUnprocessableEntity, "files", data)
+}
+
+// add receives the upload form. Its recipients come before its file, so they are known when that arrives.
+func (h *Handlers) add(x *web.Exchange) error {
+	var added *client.File
+	received, err := x.ReceiveNamedFile("file", func(name string, content io.Reader) (err error) {
+		upload := files.Upload{Name: name, To: x.PostForm["to"], Size: -1, Content: x.LongBody(content)}
+		added, err = operations.AddFile.Run(x.Context(), h.Caller(x), h.service(x), upload)
+		return err
+	})
+	x.AllowMoreTime()
+
+	switch {
+	case err != nil:
+		return h.show(x, err)
+	case !received:
+		return h.show(x, errors.New(x.Text("files.choose")))
+	}
+	return x.Redirect("/files?added=" + added.ID)
+}
+
+func (h *Handlers) sendContent(x *web.Exchange) error {
+	download, err := operations.OpenFile.Run(x.Context(), h.Caller(x), h.service(x), refOf(x))
+	if download != nil {
+		defer func() { _ = download.Close() }()
+	}
+	if err != nil {
+		return err
+	}
+
+	x.SetFileHeaders(downloadName(download.Name), "application/octet-stream")
+	x.Answer.Header().Set("Content-Length", strconv.FormatInt(download.Size(), 10))
+	if _, err := io.Copy(web.DownloadWriter(x.Answer), download); err != nil {
+		panic(http.ErrAbortHandler) // so that the client notices
+	}
+	return nil
+}
+
+func (h *Handlers) sendReceipt(x *web.Exchange) error {
+	receipt, err := operations.FileReceipt.Run(x.Context(), h.Caller(x), h.service(x), refOf(x))
+	if err != nil {
+		return err
+	}
+	header, err := notary.ParseHeader(receipt.File)
+	if err != nil {
+		return err
+	}
+
+	x.SetFileHeaders(downloadName(header.Name)+".receipt", "application/json")
+	return x.SendJSON(receipt)
+}
+
+func (h *Handlers) erase(x *web.Exchange) error {
+	request := files.EraseRequest{Ref: refOf(x), DryRun: !site.IsConfirmed(x)}
+	erasure, err := operations.EraseFile.Run(x.Context(), h.Caller(x), h.service(x), request)
+	if err != nil {
+		return err
+	}
+	if !request.DryRun {
+		return x.Redirect("/files")
+	}
+
+	f := erasure.File
+	changes := []string{x.Text("files.erases")}
+	if f.Owner.Own && len(f.Recipients) > 0 {
+		changes = append(changes, x.Text("files.asks"))
+	}
+	return site.ShowStep(x, site.Step{
+		Do:        "files.erase-step",
+		Who:       f.Name,
+		Of:        x.Text("files.title"),
+		Back:      "/files",
+		Changes:   changes,
+		Remaining: erasure.Remaining,
+	})
+}
