@@ -3,10 +3,10 @@
 
 everywhere=/ip4/0.0.0.0/udp/4711/quic-v1,/ip4/0.0.0.0/tcp/4711,/ip6/::/udp/4711/quic-v1,/ip6/::/tcp/4711
 
-create() { # create FOUNDER GUEST…: a network made by commands, with the founder's node running
+create() { # [strength=N] create FOUNDER GUEST…: a network made by commands, with the founder's node running
     local name members=() address
     for name in "${@:2}"; do members+=(--member "$name=$(pv "$name" identity --create 2>/dev/null)"); done
-    pv "$1" network create --name Club --party "$1" "${members[@]}" >/dev/null 2>&1
+    pv "$1" network create --name Club --party "$1" ${strength:+--strength "$strength"} "${members[@]}" >/dev/null 2>&1
     start "$1" --listen "$everywhere"
     address=$(pv "$1" invite --format json | jq -r .address)
     for name in "${@:2}"; do pv "$name" network join "$lab/$1/genesis.json" "$address" >/dev/null 2>&1; done
@@ -186,4 +186,35 @@ scenario_old_release() {
     timed "connected" says '^peers +2 connected' pv north status
     works north
     works south
+}
+
+# confirmation_ms prints the median time for 41 records of the office to be confirmed, one after the other.
+confirmation_ms() {
+    for _ in $(seq 41); do
+        on office curl -fsS --noproxy '*' -o "$lab/answer" -w '%{time_total}\n' -H "Authorization: Bearer $token" \
+            -d '{"records":[{"kind":"note","json":1}],"wait":"confirmed"}' http://127.0.0.1:4780/api/v1/records/batch
+        jq -e .complete "$lab/answer" >/dev/null
+        sleep 0.1
+    done | sort -n | awk 'NR == 21 { printf "%.0f ms", $1 * 1000 }'
+}
+
+is_fetching() { [ -n "$(find "$lab/$1/files/partial" -size +64k)" ]; }
+
+# The office sends 100 MiB to three parties over an uplink of 8 Mbit/s with a long queue. Records are still confirmed.
+# The median is printed, and not checked, because a busy machine would fail it. The target is 150 ms.
+scenario_files_on_a_slow_link() {
+    local name token guests=(north south west)
+    server office 81; server north 82; server south 83; server west 84
+    strength=0 create office "${guests[@]}"
+    for name in "${guests[@]}"; do start "$name"; done
+    works office
+    token=$(pv office user add bench --program --role records --format json | jq -r .token)
+    on office tc qdisc add dev wan0 root tbf rate 8mbit burst 16kb latency 1s
+    echo "median confirmation, idle: $(confirmation_ms)"
+
+    head -c $((100 << 20)) /dev/urandom >"$lab/scan"
+    pv office file add "$lab/scan" --to all >/dev/null
+    for name in "${guests[@]}"; do await 60 is_fetching "$name"; done
+    echo "median confirmation, while sending: $(confirmation_ms)"
+    for name in "${guests[@]}"; do is_fetching "$name"; done
 }

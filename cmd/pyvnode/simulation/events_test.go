@@ -67,6 +67,8 @@ var events = []event{
 	{"user", 2, intact, (*world).toggleUser, [][]string{index[:2]}},
 	{"erase", 2, running, (*world).erase, [][]string{index}},
 	{"erase-vote", 1, everyone | upgraded, (*world).eraseVote, nil},
+	{"share-file", 0, everyone | upgraded, (*world).shareFile, nil},
+	{"erase-file", 0, everyone | upgraded, (*world).eraseFile, nil},
 	{"recover", 1, intact | upgraded | plugged, (*world).recoverVault, nil},
 
 	{"stop", 1, 0, (*world).stopOffice, nil},

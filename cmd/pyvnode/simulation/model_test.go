@@ -41,6 +41,7 @@ const (
 	kindGap     kind = "gap"     // set if a ballot warns of a restore
 	kindMeeting kind = "meeting" // the digest of its summary
 	kindMinutes kind = "minutes" // the apologies and notes of a meeting
+	kindFile    kind = "file"    // the content of a file that the office added
 	kindUser    kind = "user"    // set if the user exists
 	kindSetting kind = "setting" // its value
 
@@ -92,6 +93,7 @@ type model struct {
 	cards        map[string][]string // by ballot
 	confirmed    []uuid.UUID         // the notes that were confirmed
 	meetings     []string            // their titles, even if a restore lost them
+	files        []sharedFile        // not erased yet, even if a restore lost them
 	mailing      *cardMailing        // of the open ballot; usually nil
 
 	savings   map[string]savingsAccount // by name, even if a restore lost them
@@ -158,6 +160,7 @@ func (m *machine) observe() facts {
 	m.observeBallots(got)
 	m.observeMeetings(got)
 	m.observeObservers(got)
+	m.observeFiles(got)
 	for _, user := range decodeLines[struct{ Name string }](m.run("user", "list")) {
 		got.put(fact{kindUser, user.Name}, "yes")
 	}

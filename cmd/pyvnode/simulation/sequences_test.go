@@ -22,6 +22,7 @@ var sampleSequences = map[string]string{
 // soakSequences once failed, or cover events that random sequences may miss.
 var soakSequences = map[string]string{
 	"restored vote":   "open vote backup vote setting user:0 restore:confirm vote crash close",
+	"files":           "add-party share-file share-file backup crash rotate-key erase-file purge restore erase-file",
 	"application":     "application:600",
 	"damaged vault":   "attach:0 backup damage:vault/sealed:corrupt backup repair gift backup damage:vault:rollback damage:vault:remove restore",
 	"earlier ledger":  "rotate-key backup damage:earlier/*/ledger:empty backup restore",
