@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path/filepath"
@@ -37,7 +38,13 @@ func (r *Running) Status() health.Status {
 	if !r.o.Disposable {
 		backups, more = r.backups.Check()
 	}
-	more = slices.Concat(more, r.mail.Warnings(), r.stores.Warnings(r.o.Data), r.unconfirmed.Warnings())
+	more = slices.Concat(
+		more,
+		r.mail.Warnings(),
+		r.stores.Warnings(r.o.Data),
+		r.unconfirmed.Warnings(),
+		health.ConfigWarnings(r.o.UnreachableConfig),
+	)
 	s.Warnings = r.core.Warnings(&s, more...)
 	// The backups are added only now, or the call above would repeat a part of their check.
 	s.Backups = backups
@@ -60,15 +67,17 @@ func (r *Running) addAddresses(s *health.Status) {
 	}
 }
 
-// ready returns an error while the node is starting or the ledger rejects writes.
+// ready returns an error while the node is starting, or while the ledger rejects writes or does not
+// complete them.
 func (r *Running) ready() error {
 	if !r.started.Load() {
 		return errors.New("the node is starting")
 	}
-	return r.host.Reader.Store().Taking()
+	held := r.host.Reader.Store()
+	return cmp.Or(held.Stalled(), held.Taking())
 }
 
-// Answers is a liveness check that reads from the ledger. It blocks while the store hangs.
+// Answers is a liveness check. It fails while a commit hangs, and blocks while reading hangs.
 func (r *Running) Answers(ctx context.Context) error { return r.host.Reader.Store().Answers(ctx) }
 
 // StoppedWarnings returns the warnings that need no running node, grave ones first. It checks neither
@@ -79,6 +88,7 @@ func StoppedWarnings(ctx context.Context, c *settings.Config, o Options) []healt
 		health.DamageWarnings(health.NewAudits(o.Data)),
 		health.SeenDamageWarnings(o.Data),
 		health.SuspendedWarnings(o.Data),
+		health.ConfigWarnings(c.Unreachable),
 		personalVoteWarnings(ctx, c, o),
 	)
 	if free, _, err := durable.Disk(filepath.Join(o.Data, store.LedgerDir)); err == nil {

@@ -17,6 +17,24 @@ const (
 // UncheckedDelivery is the limit that accompanies the receipt of a file.
 const UncheckedDelivery = "whether anybody got the file: this concerns the record, not the file's delivery"
 
+// AddOf returns the statement in an entry if it adds a file, and nil otherwise.
+func AddOf(e *ledger.Entry) *Statement {
+	if s := Of(e); s != nil && s.Action == Add {
+		return s
+	}
+	return nil
+}
+
+// CheckLine is like [CheckReceipt] without content, but the line is optional. It is ignored in the
+// receipt of an ordinary record, where another program may have added a field of the same name.
+func CheckLine(e *ledger.Entry, line string) error {
+	if line == "" || AddOf(e) == nil {
+		return nil
+	}
+	_, err := CheckReceipt(e, line, nil)
+	return err
+}
+
 // CheckReceipt checks line, the field "file" of a JSON receipt, against the receipt's verified entry.
 // It also compares content, unless that is nil. Only that comparison authenticates the header's name
 // and salt. The error is a [*proof.ReceiptError], unless content cannot be read.

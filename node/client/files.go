@@ -153,8 +153,8 @@ func (c *Client) FileReceipt(ctx context.Context, id string) (*Receipt, error) {
 	if err != nil {
 		return nil, err
 	}
-	// verify has checked that a receipt with a header line adds a file.
-	if r.File == "" || !strings.HasPrefix(notary.Of(v.signed).FileID().String(), strings.ToLower(id)) {
+	add := notary.AddOf(v.signed)
+	if r.File == "" || add == nil || !strings.HasPrefix(add.FileID().String(), strings.ToLower(id)) {
 		return nil, fmt.Errorf("the node sent a receipt of %s, which does not add the file %s", v.entry.Ref, id)
 	}
 	return r, nil

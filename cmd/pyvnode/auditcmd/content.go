@@ -26,21 +26,20 @@ func checkFile(a *cli.App, receipt *client.Receipt, path string) (*fileReport, e
 	}
 
 	var header notary.Header
-	switch {
-	case path != "":
+	if path == "" {
+		err = notary.CheckLine(parsed.Entry, receipt.File)
+	} else {
 		err = a.WithInput(path, func(content io.Reader) (err error) {
 			header, err = notary.CheckReceipt(parsed.Entry, receipt.File, content)
 			return err
 		})
-	case receipt.File != "":
-		_, err = notary.CheckReceipt(parsed.Entry, receipt.File, nil)
 	}
 	if err != nil {
 		return nil, err
 	}
 
-	add := notary.Of(parsed.Entry)
-	if add == nil || add.Action != notary.Add {
+	add := notary.AddOf(parsed.Entry)
+	if add == nil {
 		return nil, nil
 	}
 	return &fileReport{ID: add.FileID(), Compared: path != "", Name: header.Name}, nil

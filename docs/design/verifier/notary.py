@@ -95,7 +95,8 @@ def matches(added: Added, line: str, content: BinaryIO) -> bool:
 
 def describe(added: Added | None, line: object, content_path: str | None) -> Iterator[tuple[str, str]]:
     """Check a receipt's file, and yield the lines of the report."""
-    header = check_header(added, line) if line or content_path else None
+    has_line = added is not None and isinstance(line, str) and line != ""
+    header = check_header(added, line) if has_line or content_path else None
     if added is None:
         return
 

@@ -19,6 +19,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/apps/files"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/sandbox"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
@@ -44,6 +45,7 @@ type BackupOptions struct {
 	backup.Options
 
 	download    bool                                                    // the directory is temporary, and so is not remembered
+	byNode      bool                                                    // the running node backs up to its configured directory
 	checkpoints func(context.Context, string) (*backup.Snapshot, error) // see ReadCheckpoints
 	unopened    backup.UnopenedLedger                                   // see BackupWithoutLedger
 }
@@ -230,6 +232,7 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	}
 
 	r, err := backup.Write(ctx, dir, of, o.Options)
+	err = sandbox.Annotate(err) // only the text is recorded, and another process shows it
 	if r == nil && ctx.Err() != nil {
 		return nil, err
 	}
@@ -300,6 +303,7 @@ func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
 		log = &health.BackupLog{
 			BackedUp:     health.BackedUp{Time: r.Time, Dir: dir, Secrets: r.Secrets()},
 			Destinations: log.Destinations,
+			NodeFailure:  log.NodeFailure,
 			Contents:     d.Contents,
 		}
 		if !o.download {
@@ -309,5 +313,12 @@ func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
 		}
 	}
 	log.Error = d.Error
+
+	switch {
+	case o.byNode && err == nil:
+		log.NodeFailure = nil
+	case o.byNode:
+		log.NodeFailure = &health.BackupFailure{Dir: dir, Error: d.Error}
+	}
 	return log.Write(o.Data)
 }

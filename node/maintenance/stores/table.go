@@ -95,6 +95,10 @@ var storeTable = []Store{
 		Loss:     "any invitations that were open must be sent again",
 	},
 	{
+		Path: datadir.PendingJoinFile, Scope: ScopeNode, Backup: BackupNever,
+		Contents: "a failed `network join`, which `run` completes instead of creating a network",
+	},
+	{
 		Path: store.EarlierDir + "/*", Scope: ScopeNode, Backup: BackupNever, Dir: true,
 		Contents: "a data directory for each earlier network",
 	},
@@ -401,7 +405,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: backup.DroppedDir, Scope: ScopeNode, Backup: BackupLedger, Dir: true,
-		Contents: "entry files with the dropped records that a restore or rebuild took from a backup, including those from `abandoned/`",
+		Contents: "entry files with the dropped records that a restore or rebuild took from a backup, including those from `abandoned/`, and own entries that a restored node has set aside",
 	},
 	{
 		Path: health.OldWaitingFile, Scope: ScopeNode, Backup: BackupNever,

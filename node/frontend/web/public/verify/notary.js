@@ -68,7 +68,8 @@ async function isAddedObject(added, line, content) {
  */
 export async function checkNotarised(proven, line, content) {
   const added = await addedFile(proven);
-  if (!line && !content) return added && {};
+  const hasLine = added && typeof line === 'string' && line !== '';
+  if (!hasLine && !content) return added && {};
 
   const [, owner, name = ''] = (typeof line === 'string' && fileHeader.exec(line)) || [];
   await part('file', () => must(added && owner === peerID(proven.header.origin) && utf8(name).length <= 255));
