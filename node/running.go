@@ -271,7 +271,7 @@ func (r *Running) openApps(context.Context) error {
 	r.elections.SetOutages(r.address)
 	r.books = bookapp.New(r.host, motions.Finder{Ballots: r.elections.Reader()})
 	r.core.SetBookRoles(r.books)
-	r.files = files.New(r.host, files.Limits{PerOwner: r.o.FilesQuota, MinFree: r.o.MinFree})
+	r.files = r.newFiles()
 
 	ctx, cancel := context.WithCancel(context.Background())
 	r.stopElections = cancel

@@ -114,7 +114,7 @@ var flagGroups = map[string][]terminal.FlagGroup{
 		},
 		{
 			Title: "Signing and admission",
-			More:  "alone confirmations witness-after view-after user-rate cast",
+			More:  "alone confirmations witness-after view-after user-rate files-quota-mib cast",
 		},
 		{
 			Title: "Console",

@@ -11,7 +11,6 @@ import (
 	"pyvnode/ledger/notary"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/chores"
-	"pyvnode/node/core"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
@@ -31,10 +30,10 @@ const (
 	caughtUpFor = time.Second
 )
 
-// App implements [core.App] for files.
+// App implements core.App for files.
 type App struct {
 	*library
-	host    *core.Host
+	host    *Host
 	limits  Limits
 	fetcher *fetcher
 
@@ -45,7 +44,7 @@ type App struct {
 }
 
 // New returns the application, which the caller must attach to the node.
-func New(h *core.Host, limits Limits) *App {
+func New(h *Host, limits Limits) *App {
 	a := &App{
 		library: newLibrary(h.Data, h.Reader, h.Own),
 		host:    h,
@@ -60,7 +59,7 @@ func New(h *core.Host, limits Limits) *App {
 	return a
 }
 
-// Run implements [core.App].
+// Run implements core.App.
 func (a *App) Run(ctx context.Context) {
 	claims := make(chan []item, 1)
 	tasks := chores.New(ctx)
@@ -241,7 +240,7 @@ func (a *App) upToDate() bool {
 	return true
 }
 
-// Warnings implements [core.App].
+// Warnings implements core.App.
 func (a *App) Warnings() []health.Warning {
 	all := a.fetcher.warnings()
 	if ofStates := a.warnings.Load(); ofStates != nil {
@@ -250,7 +249,7 @@ func (a *App) Warnings() []health.Warning {
 	return all
 }
 
-// Unfinished implements [core.App]. Transfers and claims continue in the next network.
+// Unfinished implements core.App. Transfers and claims continue in the next network.
 func (a *App) Unfinished(context.Context, change.WorkKind) ([]change.Unfinished, error) {
 	return nil, nil
 }

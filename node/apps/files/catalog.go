@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -150,7 +151,7 @@ func (c *catalog) readArrivals(ctx context.Context, s *scan) error {
 			return err
 		}
 		batch, err := entries.GetAll(ctx, refs)
-		if err != nil {
+		if err = cmp.Or(err, context.Cause(ctx)); err != nil {
 			return err
 		}
 

@@ -20,11 +20,13 @@ import (
 )
 
 // A transfer has one range in flight, which bounds the queue that it builds in front of the ledger's
-// own traffic. The range doubles while it takes less than fastRange, and halves above twice that.
+// own traffic. The range doubles while it takes less than fastRange, and halves above twice that. The
+// link's round trip does not count, or a distant party would never get a large range.
 const (
-	minRange  = 64 << 10
-	maxRange  = 4 << 20
-	fastRange = 15 * time.Millisecond
+	minRange   = 16 << 10
+	firstRange = 64 << 10
+	maxRange   = 4 << 20
+	fastRange  = 15 * time.Millisecond
 )
 
 var errAbsent = errors.New("the party does not have the file")
@@ -56,9 +58,10 @@ type transfer struct {
 	add    *statement
 	dir    string
 
-	sum     hash.Hash
-	size    int64 // bytes on the disk and in sum
-	resumed bool
+	sum       hash.Hash
+	size      int64 // bytes on the disk and in sum
+	resumed   bool
+	roundTrip time.Duration // the shortest wait for a response so far
 }
 
 func (t *transfer) run(ctx context.Context) error {
@@ -100,7 +103,7 @@ func (t *transfer) download(ctx context.Context, partial *os.File) (err error) {
 
 	out := io.MultiWriter(&spaceGuard{to: partial, limits: t.app.limits, data: t.app.host.Data}, t.sum)
 	buffer := make([]byte, min(copyBuffer, t.add.Size))
-	for length := int64(minRange); t.size < t.add.Size; {
+	for length := int64(firstRange); t.size < t.add.Size; {
 		if err := t.checkWanted(ctx); err != nil {
 			return err
 		}
@@ -109,7 +112,7 @@ func (t *transfer) download(ctx context.Context, partial *os.File) (err error) {
 		if err := t.fetchRange(ctx, out, min(length, t.add.Size-t.size), buffer); err != nil {
 			return err
 		}
-		length = nextRange(length, time.Since(began))
+		length = nextRange(length, time.Since(began)-t.roundTrip)
 	}
 	return nil
 }
@@ -151,11 +154,15 @@ func (t *transfer) fetchRange(ctx context.Context, out io.Writer, length int64, 
 	span := fmt.Sprintf("%d-%d", t.size, t.size+length-1)
 	request.Header.Set("Range", "bytes="+span)
 
+	sent := time.Now()
 	response, err := t.source.RoundTrip(request)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = response.Body.Close() }()
+	if waited := time.Since(sent); t.roundTrip == 0 || waited < t.roundTrip {
+		t.roundTrip = waited
+	}
 
 	switch {
 	case response.StatusCode == http.StatusNotFound:
