@@ -26,6 +26,8 @@ const (
 	// rests for minPause, plus restFactor times as long as the pass took.
 	minPause   = 20 * time.Millisecond
 	restFactor = 4
+	// maxPause keeps a long pass over one party's statements from delaying the next file of another.
+	maxPause = time.Second
 	// caughtUpFor is how long a node is taken to be up to date after it was last seen to be.
 	caughtUpFor = time.Second
 )
@@ -93,7 +95,7 @@ func (a *App) watch(ctx context.Context, claims chan []item) {
 			a.host.Log.Warn("cannot look after the files", "error", err)
 		}
 
-		if !sleep(ctx, minPause+restFactor*time.Since(began)) {
+		if !sleep(ctx, min(minPause+restFactor*time.Since(began), maxPause)) {
 			return
 		}
 		due = false
