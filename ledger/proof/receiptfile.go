@@ -15,6 +15,7 @@ type ReceiptFile struct {
 	Text      []byte          // the input of [ParseReceipt]
 	Handovers json.RawMessage // nil if the file has none
 	Seen      json.RawMessage // the input of [Proven.Existence]; nil if the file has none
+	File      string          // the header line of a notarised file; empty if there is none
 }
 
 // ParseReceiptFile splits a receipt's file into its parts, and ignores a leading byte order mark. In
@@ -35,5 +36,8 @@ func ParseReceiptFile(raw []byte) (*ReceiptFile, error) {
 	if json.Unmarshal(members["receipt"], &text) != nil || text == nil {
 		return nil, &ReceiptError{ReasonForm, errors.New(`it is JSON, but has no string named "receipt"`)}
 	}
-	return &ReceiptFile{Text: []byte(*text), Handovers: members["handovers"], Seen: members["seen"]}, nil
+
+	parts := &ReceiptFile{Text: []byte(*text), Handovers: members["handovers"], Seen: members["seen"]}
+	_ = json.Unmarshal(members["file"], &parts.File) // anything but a string counts as absent
+	return parts, nil
 }

@@ -80,7 +80,8 @@ or a fork, the command writes nothing and exits with 5. Keep the old receipt: it
 
 Newer signatures carry later times, so keep the old receipt in any case: it may prove that the record existed earlier.
 The sightings of a receipt from "pyvnode receipt --seen" are copied into the new one, which is then JSON. A JSON receipt
-that --output replaces in place also stays JSON, so that it keeps its handovers. Any other receipt is written as text.`,
+that --output replaces in place also stays JSON, so that it keeps its handovers. Any other receipt is written as text.
+The receipt of a file keeps its header line, and so stays JSON too.`,
 		Example: `  pyvnode receipt refresh gift.receipt --output gift-2030.receipt`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -97,10 +98,15 @@ that --output replaces in place also stays JSON, so that it keeps its handovers.
 				return err
 			}
 
+			if _, err := checkFile(a, file, ""); err != nil {
+				return err
+			}
+
 			req := receiptRequest{
 				network:       old.Network,
 				ref:           records.PinnedRef(old.Place),
 				keptSightings: file.Seen,
+				keptFile:      file.File,
 				keepHandovers: file.Handovers != nil && out.replaces(args[0]),
 			}
 			err = makeReceipt(a, cmd, req, &out)
@@ -178,6 +184,7 @@ type receiptRequest struct {
 
 	findSightings bool
 	keptSightings json.RawMessage // of the receipt that is being renewed
+	keptFile      string          // the header line of that receipt's file
 	keepHandovers bool            // write JSON even without sightings
 }
 
@@ -208,9 +215,9 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 					return err
 				}
 			}
-			isJSON := seen != nil || req.keepHandovers
+			isJSON := seen != nil || req.keepHandovers || req.keptFile != ""
 			if isJSON {
-				if receipt, err = asJSONReceipt(a, receipt, seen); err != nil {
+				if receipt, err = asJSONReceipt(a, receipt, seen, req.keptFile); err != nil {
 					return err
 				}
 			}
@@ -225,13 +232,14 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 }
 
 // asJSONReceipt verifies a receipt with its sightings, if any. The result's Text is the JSON receipt
-// that the HTTP API returns, because the text form has no place for sightings or handovers.
-func asJSONReceipt(a *cli.App, receipt *records.Receipt, seen json.RawMessage) (*records.Receipt, error) {
+// that the HTTP API returns, because the text form has no place for sightings, handovers or a
+// file's header line.
+func asJSONReceipt(a *cli.App, receipt *records.Receipt, seen json.RawMessage, fileHeader string) (*records.Receipt, error) {
 	chain, err := a.ReadChain("")
 	if err != nil {
 		return nil, err
 	}
-	file := &client.Receipt{Text: receipt.Text, Handovers: chain.Bytes(), Seen: seen}
+	file := &client.Receipt{Text: receipt.Text, Handovers: chain.Bytes(), Seen: seen, File: fileHeader}
 	checked, err := checkReceipt(file, chain)
 	if err != nil {
 		return nil, err
@@ -358,7 +366,7 @@ func readReceipt(a *cli.App, file string) (*client.Receipt, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &client.Receipt{Text: string(parts.Text), Handovers: parts.Handovers, Seen: parts.Seen}, nil
+	return &client.Receipt{Text: string(parts.Text), Handovers: parts.Handovers, Seen: parts.Seen, File: parts.File}, nil
 }
 
 // checkReceipt verifies a receipt against a trusted chain. It ignores the receipt's own handovers.

@@ -13,6 +13,7 @@ import { checkSightings } from './sightings.js';
  * @property {'json' | 'no-receipt'} [fault] set if the file starts as JSON, but is invalid or holds no receipt
  * @property {Uint8Array} [handovers] the chain that a JSON receipt brings
  * @property {unknown} [sightings] unchecked
+ * @property {unknown} [fileHeader] the header line of a notarised file; unchecked
  */
 
 /**
@@ -54,6 +55,7 @@ export function unwrapReceipt(raw) {
     text: utf8(file.receipt),
     handovers: file.handovers ? utf8(JSON.stringify(file.handovers)) : undefined,
     sightings: file.seen ?? undefined,
+    fileHeader: file.file,
   };
 }
 
