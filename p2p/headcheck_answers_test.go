@@ -80,7 +80,7 @@ func TestLossIsSuggestedOnlyAfterAllPartiesHaveAnswered(t *testing.T) {
 		r.wantRefusal(alice, "whenever a peer that has them is connected")
 
 		r.start("bob", p2p.Options{})
-		r.wantRefusal(alice, "rebuild --accept-loss")
+		r.wantRefusal(alice, "have a rebuild accept the loss")
 		if s := alice.Overview(); s.OwnMissing != 2 || s.Confirmable {
 			r.Errorf("%d entries are missing, and the wait can be ended: %t", s.OwnMissing, s.Confirmable)
 		}

@@ -58,5 +58,5 @@ func (s *headCheck) explainLoss(refusal *NotReadyError) {
 
 	refusal.OwnMissing = OwnMissing(s.n.store, s.n.own, max(shown.Seq+1, s.n.o.FormerSize))
 	refusal.Why = fmt.Sprintf("a peer once showed entry %d of its log, but every node that it waits for has since answered without it. "+
-		`If no observer or backup has the missing entries, stop the node and give them up with "pyvnode rebuild --accept-loss"`, shown.Seq)
+		"If no observer or backup has the missing entries, give them up: stop the node, and have a rebuild accept the loss", shown.Seq)
 }

@@ -64,7 +64,7 @@ var signingEvents = [...]string{
 	ImageIsRestored:   "restore image #",
 	CopyIsPutBack:     "put back a copy of image #",
 	SnapshotIsPutBack: "roll back to image #",
-	SnapshotIsMarked:  "roll back to image #, with --copied",
+	SnapshotIsMarked:  "roll back to image #, and mark it as copied",
 	LedgerIsPutBack:   "put back only the ledger of image #",
 	KeyIsReused:       "put the key into a new directory",
 	LedgerIsRebuilt:   "rebuild, losing the entries from # on",

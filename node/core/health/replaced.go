@@ -95,7 +95,7 @@ func (r *ReplacedEntries) String() string {
 	if unnamed := r.Records - len(r.Names); unnamed > 0 {
 		names += fmt.Sprintf(" and %d more", unnamed)
 	}
-	return text + fmt.Sprintf(`That drops %s (%s). Read dropped records with "pyvnode list --include-dropped", `+
+	return text + fmt.Sprintf("That drops %s (%s). You can still list dropped records, "+
 		"and enter those that you need again", problem.Plural(r.Records, "record", "records"), names)
 }
 
