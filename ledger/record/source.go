@@ -22,7 +22,7 @@ func TrimMark(text []byte) []byte { return bytes.TrimPrefix(text, []byte(byteOrd
 const SourceBytes = 8
 
 // ForeignForm recognizes common wrong file types by their first [SourceBytes], where UTF-8 text or
-// a pyvnode file was expected. It returns a description of the type and a hint for converting it.
+// one of our own formats was expected. It returns a description of the type and a hint for converting it.
 // Both are empty if the type is not recognized.
 func ForeignForm(start []byte) (what, hint string) {
 	const unpack = "unpack it first, with "

@@ -315,7 +315,7 @@ func TestPages(t *testing.T) {
 	s.PutHostile()
 	name := `<img src=x onerror=alert(6)> "bob"`
 	code := s.AddUser(name, users.Administrator)
-	_, err := s.Users.ChangeRoles(t.Context(), name, users.Officer|users.Desk|users.Treasurer, 0)
+	_, err := s.Users.ChangeRoles(t.Context(), name, users.Officer|users.Desk|users.Treasurer|users.Files, 0)
 	nodetest.Must(t, err)
 	c := s.Login(name, code)
 	const enough = 120 // pages

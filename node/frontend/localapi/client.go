@@ -50,7 +50,7 @@ func (e *NotRunningError) Explain() *problem.Problem {
 	p := &problem.Problem{Class: problem.ClassUnreachable, Reason: "not-running", Hint: "start it", ToDo: problem.Do(problem.RunNode, e.Data)}
 	if datadir.HasPendingJoin(e.Data) {
 		p.Hint = "a node that was started keeps trying if it can, and logs why it fails. Stop it with Ctrl-C, or with " +
-			`"systemctl stop pyvnode" for the service. To give up the join, run "pyvnode init". To try now`
+			`"systemctl stop pyvnode" for the service. Creating a network gives up the join. To try now`
 		p.ToDo = problem.Do(problem.JoinNetwork)
 	} else if _, err := records.OwnGenesis(e.Data); errors.As(err, new(*records.NoLedgerError)) {
 		p.Hint = "there is no ledger either: name the node's directory (/var/lib/pyvnode for the service), or set up a new node"

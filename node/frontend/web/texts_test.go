@@ -62,7 +62,10 @@ func TestLanguages(t *testing.T) {
 // verifierKeys returns the keys of texts in the page that checks receipts. The test fails if there is no such text.
 func verifierKeys(t *testing.T) map[string]bool {
 	t.Helper()
-	keys := map[string]bool{"bad-genesis": true, "bad-certificate": true, "bad-proof": true, "bad-json": true, "bad-no-receipt": true}
+	keys := map[string]bool{}
+	for _, reason := range []string{"genesis", "certificate", "proof", "json", "no-receipt", "file", "content"} {
+		keys["bad-"+reason] = true
+	}
 	for _, reason := range []proof.Reason{proof.ReasonForm, proof.ReasonNetwork, proof.ReasonEntry, proof.ReasonRecord, proof.ReasonCheckpoint, proof.ReasonPath, proof.ReasonQuorum, proof.ReasonSeen} {
 		keys["bad-"+string(reason)] = true
 	}
