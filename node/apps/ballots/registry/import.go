@@ -70,6 +70,9 @@ type EnterRoll struct {
 	StoreCodes bool
 
 	skipRemoved bool // see WithoutRemoved
+	// trustContact recognises a voter by their name and contact details alone. An import refuses such
+	// a row, but [AddMember] would only ask, and then give the voter a second card.
+	trustContact bool
 }
 
 // Entered is the outcome of importing a voter list, or of a dry run.

@@ -3,6 +3,7 @@ package registry
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/roll"
@@ -134,10 +135,14 @@ func (e *importer) judge(row *importRow, voter *vault.Person, pair roll.Pairing,
 	dated := p.Born != "" && voter.Born != ""
 	successor := fromMembers && roll.Unrelated(voter, p)
 	weakMatch := !sameName && !numbered
+	unclear := sameName && !numbered && !dated
+	if unclear && e.ask.trustContact && pair.Known >= 0 && sameContact(voter, p) {
+		return true
+	}
 
 	f := roll.Finding{Line: row.Line, Field: roll.Name, Reason: roll.UnsureMatch, Cell: roll.Transition(voter, p)}
 	switch {
-	case sameName && !numbered && !dated:
+	case unclear:
 		f.Wrong, f.Reason = true, roll.SameName
 		f.Message = "somebody of this name is on the roll already, and it is unclear whether it is the same person"
 		f.Hint = "leave the line out if it is; otherwise register this voter separately"
@@ -163,6 +168,15 @@ func (e *importer) judge(row *importRow, voter *vault.Person, pair roll.Pairing,
 	}
 	e.add(f)
 	return same
+}
+
+// sameContact reports whether two people have the same email address. If neither has one, it compares
+// their postal addresses, which may be empty too.
+func sameContact(a, b *vault.Person) bool {
+	if a.Email == "" && b.Email == "" {
+		return strings.EqualFold(a.Address, b.Address)
+	}
+	return strings.EqualFold(a.Email, b.Email)
 }
 
 // twoPeopleHint says how to add a newcomer who was mistaken for a registered voter. In a renumbered
