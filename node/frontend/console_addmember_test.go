@@ -82,6 +82,19 @@ func TestAddingAMemberGivesNobodyTwoVotes(t *testing.T) {
 	l.page(ballot+"/voters", "7 members")
 }
 
+func TestListedMemberGetsTheTypedWeight(t *testing.T) {
+	t.Parallel()
+	l := newLaptop(t)
+	ballot := l.DefineVote(l.officer, "title", "Chair", "q0-list", "Ana\nBo", "votes", "recorded", "weights", "on")
+	ada := l.candidate(ballot, "Ada")
+
+	l.Post(l.officer, ballot+"/add", "member", ada).Want(t, http.StatusOK, "has no weight")
+	l.post(ballot+"/add", "member", ada, "weight", "7")
+	if page := l.page(l.voterPage(ballot, "Ada")); !regexp.MustCompile(`Weight(\s|<[^>]*>)*7\b`).MatchString(page.Text) {
+		t.Errorf("the voter's page does not show the weight 7:\n%s", page.Text)
+	}
+}
+
 func TestAddedMemberIsToldOfAFailedEmail(t *testing.T) {
 	t.Parallel()
 	l, ballot := newProxyVote(t)

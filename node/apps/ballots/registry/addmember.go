@@ -34,7 +34,7 @@ func Candidates(ctx context.Context, r *Registry, ballot string) ([]Candidate, e
 	var all []Candidate
 	for i, row := range e.rows {
 		if row.voter == nil {
-			all = append(all, Candidate{list[i], row.removed})
+			all = append(all, Candidate{list[i], row.removed != nil})
 		}
 	}
 	return all, nil
@@ -44,7 +44,8 @@ func Candidates(ctx context.Context, r *Registry, ballot string) ([]Candidate, e
 type Addition struct {
 	Ballot string
 	// Member is somebody on the member list, given by ID. Without an ID, it has the typed details of a
-	// person, who joins the member list too unless they are on it.
+	// person, who joins the member list too unless they are on it. In both cases, its Weight is the
+	// typed one, if any.
 	Member members.Member
 	Way    string // "card" or a desk's name; empty if the ballot has only one way to vote
 	// Confirmed adds the person in spite of any doubts.
@@ -75,8 +76,6 @@ func AddMember(ctx context.Context, r *Registry, ask Addition) (*Added, error) {
 		list = append(list, ask.Member)
 	}
 	member := list[at]
-	member.Weight = cmp.Or(member.Weight, ask.Member.Weight)
-	list[at] = member
 
 	// The whole list is matched to the roll, because that tells namesakes apart.
 	if err := e.matchMembers(list, ask.Way); err != nil {
@@ -89,6 +88,9 @@ func AddMember(ctx context.Context, r *Registry, ask Addition) (*Added, error) {
 	}
 
 	added := &Added{Name: member.Person.Name, Doubts: e.doubtsAbout(list, at)}
+	if e.about.Weights {
+		added.Doubts = append(added.Doubts, chooseWeight(&row, member.Weight, ask.Member.Weight)...)
+	}
 	added.Emailable = row.Desk == "" && member.Person.Email != ""
 	e.dropRows(func(other *importRow) bool { return other.Row != row.Row })
 	e.out.New = 1
@@ -110,6 +112,25 @@ func AddMember(ctx context.Context, r *Registry, ask Addition) (*Added, error) {
 	}
 	added.VoterID = chosen.voterID()
 	return added, nil
+}
+
+// chooseWeight gives a row the weight from the member list, or else the person's earlier weight in the
+// ballot, or else the typed one. A weight of 0 means none. It returns any doubts about the choice.
+func chooseWeight(row *importRow, listed, typed int64) (doubts []string) {
+	var earlier int64
+	if row.removed != nil {
+		earlier = row.removed.Weight
+	}
+	weight := cmp.Or(listed, earlier, typed)
+	row.Weight = cmp.Or(weight, 1)
+
+	switch {
+	case weight == 0:
+		return []string{"this member has no weight, and would count once"}
+	case typed != 0 && typed != weight:
+		return []string{fmt.Sprintf("this member would keep the weight %d, although you typed %d; to change it, edit the member list", weight, typed)}
+	}
+	return nil
 }
 
 // startAddition loads a ballot's roll and the member list.
@@ -182,9 +203,6 @@ func (e *importer) doubtsAbout(list []members.Member, at int) (doubts []string) 
 
 	if e.strangers() > 0 {
 		doubts = append(doubts, "the names of some voters are not stored here; go on only if this person is none of them")
-	}
-	if e.about.Weights && member.Weight == 0 {
-		doubts = append(doubts, "this member has no weight, and would count once")
 	}
 	return doubts
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/ledger/election"
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/members"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/nodetest"
@@ -48,5 +50,66 @@ func TestVoterWithoutANumberIsNotOfferedAgain(t *testing.T) {
 	ask := registry.Addition{Ballot: v.ballot, Member: members.Member{ID: list[0].ID}, Confirmed: true}
 	if _, err := registry.AddMember(t.Context(), v.Registry, ask); err == nil || !strings.Contains(err.Error(), "can already vote") {
 		t.Errorf("adding a voter again: %v", err)
+	}
+}
+
+func (v *listedVote) voter(name string) registry.NamedVoter {
+	v.t.Helper()
+	all, err := v.Voters(v.t.Context(), registry.OfVoters{Ballot: v.ballot}, nil)
+	nodetest.Must(v.t, err)
+	for _, voter := range all {
+		if voter.Name() == name && voter.Class != election.OffRoll {
+			return voter
+		}
+	}
+	v.t.Fatalf("%s cannot vote", name)
+	return registry.NamedVoter{}
+}
+
+func (v *listedVote) remove(name string) {
+	v.t.Helper()
+	ballottest.Act(v.t, v.Elections, ballots.Act{Action: election.ActionWithdraw, Ballot: v.ballot, Voter: v.voter(name).VoterID})
+}
+
+// add adds a member, and returns the doubts that had to be confirmed.
+func (v *listedVote) add(m members.Member) string {
+	v.t.Helper()
+	ask := registry.Addition{Ballot: v.ballot, Member: m, Confirmed: true}
+	added, err := registry.AddMember(v.t.Context(), v.Registry, ask)
+	nodetest.Must(v.t, err)
+	return strings.Join(added.Doubts, "\n")
+}
+
+func TestReadmittedMemberKeepsTheirWeight(t *testing.T) {
+	t.Parallel()
+	v := voteFromFile(t, true, "name,email,weight\nAda Alder,ada@example.org,5\nCy Cedar,cy@example.org,9\n",
+		"3,Cy Cedar,cy@example.org\n")
+	list, err := members.List(v.Vault)
+	nodetest.Must(t, err)
+	cy := list[0]
+
+	// Each step starts from the registration of the step before.
+	for _, step := range []struct {
+		listed, typed, want int64
+		doubt               string
+	}{
+		{want: 9},
+		{typed: 9, want: 9},
+		{typed: 2, want: 9, doubt: "although you typed 2"},
+		{listed: 4, want: 4},
+		{want: 4},
+	} {
+		cy.Weight = step.listed
+		_, err := members.Save(t.Context(), v.Vault, cy)
+		nodetest.Must(t, err)
+		v.remove("Cy Cedar")
+
+		doubts := v.add(members.Member{ID: cy.ID, Weight: step.typed})
+		if got := v.voter("Cy Cedar").Weight; got != step.want {
+			t.Errorf("%+v: the weight is %d", step, got)
+		}
+		if !strings.Contains(doubts, step.doubt) || (step.doubt == "" && doubts != "") {
+			t.Errorf("%+v: the doubts are %q", step, doubts)
+		}
 	}
 }

@@ -142,8 +142,8 @@ type importer struct {
 
 	// voters holds the active voters by commitment.
 	voters map[string]*ballots.Voter
-	gone   map[string]bool // commitments of voters removed from the roll
-	ids    map[string]bool // voter IDs that were ever used
+	gone   map[string]*ballots.Voter // the last registrations of removed voters, by commitment
+	ids    map[string]bool           // voter IDs that were ever used
 	// vault holds this ballot's vault entries by commitment.
 	vault map[string]*vault.Entry
 
@@ -163,8 +163,8 @@ type importRow struct {
 	as    string         // commitment of the vault entry under which the voter is registered
 	// changed is set if the details in the voter's vault entry differ from the row.
 	changed bool
-	// removed is set if the person was taken off this ballot's roll.
-	removed bool
+	// removed is the person's last registration, if they were taken off this ballot's roll.
+	removed *ballots.Voter
 	// card is the card of a new voter.
 	card *cards.Voter
 	// key is the public key of the new card, once it has been derived.
@@ -288,11 +288,11 @@ func (e *importer) readBallot(ctx context.Context) (err error) {
 
 // registered loads the currently registered voters.
 func (e *importer) registered(ctx context.Context) error {
-	e.voters, e.gone, e.ids = map[string]*ballots.Voter{}, map[string]bool{}, map[string]bool{}
+	e.voters, e.gone, e.ids = map[string]*ballots.Voter{}, map[string]*ballots.Voter{}, map[string]bool{}
 	return e.Elections.Voters(ctx, ballots.VotersQuestion{Ballot: e.ballot.ID.String()}, e.p, func(v *ballots.Voter) error {
 		one := *v
 		if e.ids[v.VoterID] = true; v.Class == election.OffRoll {
-			e.gone[v.Commit] = true
+			e.noteRemoval(one)
 		} else {
 			e.voters[v.Commit] = &one
 		}

@@ -34,7 +34,7 @@ func (e *importer) recognise() {
 			if row.voter = e.voters[commit]; row.voter != nil {
 				row.as, row.Person = commit, e.vault[commit].Person
 			} else {
-				row.removed = true
+				row.removed = e.gone[commit]
 			}
 		}
 	}
@@ -74,7 +74,7 @@ func besidesLanguage(p vault.Person) string {
 func (e *importer) sortedCommitments() []string {
 	var commits []string
 	for commit := range e.vault {
-		if e.voters[commit] != nil || e.gone[commit] {
+		if e.voters[commit] != nil || e.gone[commit] != nil {
 			commits = append(commits, commit)
 		}
 	}

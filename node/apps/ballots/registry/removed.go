@@ -33,7 +33,7 @@ func (e *importer) readEarlierRemovals(ctx context.Context) error {
 	q := ballots.VotersQuestion{Ballot: e.ballot.ID.String(), Superseded: true}
 	err := e.Elections.Voters(ctx, q, e.p, func(v *ballots.Voter) error {
 		if v.Class == election.OffRoll {
-			e.gone[v.Commit] = true
+			e.noteRemoval(*v)
 		}
 		return nil
 	})
@@ -43,15 +43,34 @@ func (e *importer) readEarlierRemovals(ctx context.Context) error {
 	return nil
 }
 
+// noteRemoval records the registration of a removed voter.
+func (e *importer) noteRemoval(v ballots.Voter) {
+	e.gone[v.Commit] = laterRegistration(e.gone[v.Commit], &v)
+}
+
+// laterRegistration returns the later of two registrations, of which the first may be nil. A voter can
+// be removed several times, with different weights.
+func laterRegistration(a, b *ballots.Voter) *ballots.Voter {
+	if a != nil && a.At.Seq > b.At.Seq {
+		return a
+	}
+	return b
+}
+
 // recogniseRemoved marks the unregistered rows that describe a removed voter, even if the person's
 // details have changed since.
 func (e *importer) recogniseRemoved() {
 	var removed []*vault.Person
-	byMember := map[uuid.UUID]int{} // positions in removed
+	var registrations []*ballots.Voter       // in the same order as removed
+	byMember := map[uuid.UUID]int{}          // positions in removed
+	lastOf := map[uuid.UUID]*ballots.Voter{} // each member's last registration
 	for _, commit := range e.sortedCommitments() {
 		if e.voters[commit] == nil {
-			byMember[e.vault[commit].Member] = len(removed)
+			member := e.vault[commit].Member
+			byMember[member] = len(removed)
+			lastOf[member] = laterRegistration(lastOf[member], e.gone[commit])
 			removed = append(removed, &e.vault[commit].Person)
+			registrations = append(registrations, e.gone[commit])
 		}
 	}
 	delete(byMember, uuid.Nil)
@@ -65,12 +84,12 @@ func (e *importer) recogniseRemoved() {
 	for i := range e.rows {
 		row := &e.rows[i]
 		if row.voter != nil {
-			row.removed = false // they were added again, with other details
+			row.removed = nil // they were added again, with other details
 			continue
 		}
 		if at, ok := byMember[e.memberOf(i)]; ok {
 			linked[len(rows)] = at
-			row.removed = true
+			row.removed = laterRegistration(row.removed, lastOf[e.memberOf(i)])
 		}
 		rows = append(rows, row)
 		people = append(people, &row.Person)
@@ -80,7 +99,7 @@ func (e *importer) recogniseRemoved() {
 	for i, pair := range pairs {
 		// A newcomer may have inherited the number or the address of a removed voter.
 		if pair.Known >= 0 && !roll.Unrelated(removed[pair.Known], people[i]) {
-			rows[i].removed = true
+			rows[i].removed = laterRegistration(rows[i].removed, registrations[pair.Known])
 		}
 	}
 }
@@ -94,7 +113,7 @@ func (e *importer) memberOf(row int) uuid.UUID {
 }
 
 // leavesOut reports whether the request skips a row.
-func (e *importer) leavesOut(row *importRow) bool { return e.ask.skipRemoved && row.removed }
+func (e *importer) leavesOut(row *importRow) bool { return e.ask.skipRemoved && row.removed != nil }
 
 // reportRemoved names each removed voter on the list, and says what happens to them.
 func (e *importer) reportRemoved() {
@@ -105,7 +124,7 @@ func (e *importer) reportRemoved() {
 			continue
 		}
 
-		if row.removed {
+		if row.removed != nil {
 			e.report(row, roll.At, false, "off-the-roll", "this voter was taken off the roll, and would be added again", "check that this is intended")
 			e.out.Warnings = append(e.out.Warnings, row.Person.Name+" was removed from this vote, and this list adds them again")
 		}

@@ -82,10 +82,17 @@ func (h *Handlers) addMember(x *web.Exchange) error {
 	return h.deliverFirstCard(x, b, added)
 }
 
-// readChosenMember returns the member whose button was pressed, or else the typed details. It records
-// errors in the form.
+// readChosenMember returns the member whose button was pressed, or else the typed details. The
+// typed weight belongs to either. It records errors in the form.
 func readChosenMember(x *web.Exchange, form *web.Form) (m members.Member) {
 	var err error
+	if text := form.Value("weight"); text != "" {
+		m.Weight, err = strconv.ParseInt(text, 10, 64)
+		if err != nil || m.Weight < 1 || m.Weight > roll.MaxWeight {
+			form.Fail("weight", x.Text("member.bad-weight", "Most", roll.MaxWeight))
+		}
+	}
+
 	if id := form.Value("member"); id != "" {
 		if m.ID, err = uuid.Parse(id); err != nil {
 			form.FailWith("", vault.ErrNoEntry)
@@ -100,12 +107,6 @@ func readChosenMember(x *web.Exchange, form *web.Form) (m members.Member) {
 	m.Person.Email = vault.Clean(form.Value("email"))
 	if m.Person.Email != "" && !roll.IsEmail(m.Person.Email) {
 		form.Fail("email", x.Text("member.bad-email"))
-	}
-	if text := form.Value("weight"); text != "" {
-		m.Weight, err = strconv.ParseInt(text, 10, 64)
-		if err != nil || m.Weight < 1 || m.Weight > roll.MaxWeight {
-			form.Fail("weight", x.Text("member.bad-weight", "Most", roll.MaxWeight))
-		}
 	}
 	return m
 }
