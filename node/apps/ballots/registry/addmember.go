@@ -57,7 +57,7 @@ type Added struct {
 	Name      string
 	VoterID   string   // empty if nothing was written, because there are unconfirmed doubts
 	Emailable bool     // they vote with a card, and have an email address
-	Doubts    []string // reasons why the person could get a second vote, or the wrong weight
+	Doubts    []string // things that the officer should check first, such as the risk of a second vote
 }
 
 // AddMember registers one person, even if they were removed from the ballot, and stores the code of
@@ -92,6 +92,9 @@ func AddMember(ctx context.Context, r *Registry, ask Addition) (*Added, error) {
 		added.Doubts = append(added.Doubts, chooseWeight(&row, member.Weight, ask.Member.Weight)...)
 	}
 	added.Emailable = row.Desk == "" && member.Person.Email != ""
+	if ask.Member.ID == uuid.Nil {
+		added.Doubts = append(added.Doubts, e.doubtsAboutTyped(&row, ask.Member.Person.Email)...)
+	}
 	e.dropRows(func(other *importRow) bool { return other.Row != row.Row })
 	e.out.New = 1
 	if err := e.mayEnter(); err != nil {
@@ -203,6 +206,26 @@ func (e *importer) doubtsAbout(list []members.Member, at int) (doubts []string) 
 
 	if e.strangers() > 0 {
 		doubts = append(doubts, "the names of some voters are not stored here; go on only if this person is none of them")
+	}
+	return doubts
+}
+
+// doubtsAboutTyped returns the doubts about a person who was typed in. An officer who chooses from the
+// candidates sees who was removed, and cannot mistype an address.
+func (e *importer) doubtsAboutTyped(row *importRow, email string) (doubts []string) {
+	if row.removed != nil {
+		name := e.vault[row.removed.Commit].Person.Name
+		doubts = append(doubts, fmt.Sprintf("this person seems to be %s, who was removed from this vote; go on only if they may vote again", name))
+	}
+	if email == "" {
+		return doubts
+	}
+
+	for _, commit := range e.sortedCommitments() {
+		entry := e.vault[commit]
+		if e.voters[commit] != nil && strings.EqualFold(email, cmp.Or(entry.CorrectedEmail, entry.Person.Email)) {
+			return append(doubts, fmt.Sprintf("the voter %s has this email address too; go on only if they share it", entry.Person.Name))
+		}
 	}
 	return doubts
 }

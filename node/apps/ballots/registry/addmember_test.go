@@ -8,6 +8,7 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/members"
 	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
 )
@@ -110,6 +111,22 @@ func TestReadmittedMemberKeepsTheirWeight(t *testing.T) {
 		}
 		if !strings.Contains(doubts, step.doubt) || (step.doubt == "" && doubts != "") {
 			t.Errorf("%+v: the doubts are %q", step, doubts)
+		}
+	}
+}
+
+func TestTypedMemberRaisesDoubts(t *testing.T) {
+	t.Parallel()
+	v := voteFromFile(t, false, "name,email\nAda Alder,ada@example.org\nCy Cedar,cy@example.org\n",
+		"1,Ada Alder,ada@example.org\n3,Cy Cedar,cy@example.org\n")
+	v.remove("Cy Cedar")
+
+	for want, person := range map[string]vault.Person{
+		"Cy Cedar, who was removed":        {Name: "cy cedar"},
+		"Ada Alder has this email address": {Name: "Fay Fir", Email: "Ada@example.org"},
+	} {
+		if doubts := v.add(members.Member{Person: person}); !strings.Contains(doubts, want) {
+			t.Errorf("the doubts %q do not say %q", doubts, want)
 		}
 	}
 }
