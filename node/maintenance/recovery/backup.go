@@ -76,6 +76,9 @@ func BackupOptionsOf(c *settings.Config) BackupOptions {
 
 // describeStore implements [backup.Describe].
 func describeStore(name string) (backup.Source, bool) {
+	if files.IsLeftover(name) { // a backup would keep it as a missing store after the file's erasure
+		return backup.Source{}, false
+	}
 	s, root := stores.Find(name)
 	if s.Backup != stores.BackupPlain && s.Backup != stores.BackupSecret {
 		return backup.Source{}, false

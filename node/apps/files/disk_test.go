@@ -1,0 +1,47 @@
+package files
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+)
+
+func TestEraseRemovesLeftovers(t *testing.T) {
+	id := ledger.Hash{1}
+	erased := id.String()
+	other := ledger.Hash{2}.String()
+	stays := map[string]bool{
+		"files/own/" + erased + ".set-aside-1":                      false,
+		"files/own/" + erased + ".set-aside-2":                      false,
+		"files/own/" + erased + ".unfinished-1/files/own/" + erased: false,
+		"files/own.set-aside-1/" + erased:                           false,
+		"files.set-aside-1/own/" + erased:                           false,
+		"files.set-aside-1/own/" + erased + ".set-aside-1":          false,
+		"files.set-aside-2/received/" + erased:                      false,
+		"files/own/" + other + ".set-aside-1":                       true,
+		"files.set-aside-1/own/" + other:                            true,
+	}
+
+	data := t.TempDir()
+	for name := range stays {
+		path := filepath.Join(data, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte("payslip"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	if err := newDisk(data).erase(OwnDir, id); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range stays {
+		if got := durable.Exists(filepath.Join(data, name)); got != want {
+			t.Errorf("%s exists: %v, want %v", name, got, want)
+		}
+	}
+}
