@@ -213,6 +213,26 @@ func TestFileGoesOnlyToItsRecipients(t *testing.T) {
 	recipient.awaitState(owner.add("after the revocation", files.AllParties), files.Here)
 }
 
+func TestStoppedRecipientIsCalledOffline(t *testing.T) {
+	parties := fileParties(t, 2, 0)
+	owner, recipient := parties[0], parties[1]
+	recipient.awaitState(owner.add("first", "B"), files.Here)
+	file := &client.File{Recipients: []client.FileParty{{Origin: recipient.host.Own.String(), Party: "B"}}}
+	awaitWarning := func(want string) {
+		t.Helper()
+		eventually(t, want, func() bool {
+			warnings := owner.service().RecipientWarnings(file)
+			return len(warnings) == 1 && strings.HasPrefix(warnings[0], want)
+		})
+	}
+
+	// A stopping node withdraws the protocol before it disconnects.
+	recipient.host.Streams.RemoveStreamHandler(p2p.FileProtocolID)
+	awaitWarning("B runs an older release")
+	must(t, recipient.Close())
+	awaitWarning("B is offline")
+}
+
 func TestNoRecordDeletesAFile(t *testing.T) {
 	parties := fileParties(t, 3, 0)
 	owner, recipient, other := parties[0], parties[1], parties[2]

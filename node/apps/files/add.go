@@ -277,11 +277,12 @@ func (s *Service) RecipientWarnings(f *client.File) (warnings []string) {
 		name := recipient.Party
 		protocols, _ := h.Streams.Peerstore().GetProtocols(party.PeerID()) // none if the peer is unknown
 
+		// A node withdraws the protocol as it stops, so only a connected peer's list shows its release.
 		switch {
-		case len(protocols) > 0 && !slices.Contains(protocols, p2p.FileProtocolID):
-			warnings = append(warnings, name+" runs an older release, and will fetch the file after it has upgraded")
 		case !h.Reachable(party):
 			warnings = append(warnings, name+" is offline, and will fetch the file when it is online together with a party that has it")
+		case len(protocols) > 0 && !slices.Contains(protocols, p2p.FileProtocolID):
+			warnings = append(warnings, name+" runs an older release, and will fetch the file after it has upgraded")
 		}
 	}
 	return warnings
