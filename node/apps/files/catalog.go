@@ -205,7 +205,8 @@ func (c *catalog) read(ctx context.Context, s *scan, e *ledger.Entry) {
 	for _, key := range parsed.To {
 		st.recipients = append(st.recipients, records.CurrentKey(ctx, c.reader, network, key))
 	}
-	if st.Action != notary.Add || st.concerns(c.own) {
+	// A node whose key was replaced still has the files that now belong to the new key.
+	if st.Action != notary.Add || st.concerns(records.CurrentKey(ctx, c.reader, network, c.own)) {
 		s.waiting = append(s.waiting, st)
 	}
 }

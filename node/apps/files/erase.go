@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
 	"pyvnode/node/core/backup"
@@ -28,7 +29,7 @@ func (s *Service) Erase(ctx context.Context, req EraseRequest, _ problem.Progres
 		return nil, err
 	}
 	f := a.describe(ctx, it)
-	erasure := &client.FileErasure{File: *f, Remaining: s.remaining(it, f)}
+	erasure := &client.FileErasure{File: *f, Remaining: s.remaining(ctx, it, f)}
 	if req.DryRun {
 		return erasure, nil
 	}
@@ -41,8 +42,12 @@ func (s *Service) Erase(ctx context.Context, req EraseRequest, _ problem.Progres
 	return erasure, a.refresh(ctx)
 }
 
+// MayAsk reports whether other parties can learn of this party's erasures. They cannot once its key has
+// left the network or is frozen.
+func (s *Service) MayAsk(ctx context.Context) bool { return s.app.mayExchange(ctx, s.app.own) }
+
 // remaining returns a sentence for each trace of a file that an erasure on this node leaves.
-func (s *Service) remaining(it item, f *client.File) []string {
+func (s *Service) remaining(ctx context.Context, it item, f *client.File) []string {
 	var all []string
 	if it.add != nil {
 		all = append(all, "The record stays in the ledger, with the file's owner, size, time, recipients and salted hash.")
@@ -56,14 +61,39 @@ func (s *Service) remaining(it item, f *client.File) []string {
 		all = append(all, "Backups that were downloaded or copied elsewhere keep the file.")
 	}
 
-	var silent []string
+	if it.add == nil {
+		return all
+	}
+	return append(all, s.otherCopies(ctx, f)...)
+}
+
+// otherCopies returns sentences that name the other parties that have not said that they erased a file.
+func (s *Service) otherCopies(ctx context.Context, f *client.File) []string {
+	mayAsk := s.MayAsk(ctx)
+	var silent, cutOff []string
 	for _, p := range append([]client.FileParty{f.Owner}, f.Recipients...) {
-		if it.add != nil && !p.Own && p.Erased.IsZero() {
+		key, err := ledger.ParseOrigin(p.Origin)
+		switch {
+		case p.Own || !p.Erased.IsZero():
+		case mayAsk && err == nil && !s.app.mayExchange(ctx, key):
+			cutOff = append(cutOff, p.Party)
+		default:
 			silent = append(silent, p.Party)
 		}
 	}
-	if len(silent) > 0 {
+
+	var all []string
+	switch {
+	case len(silent) == 0:
+	case mayAsk:
 		all = append(all, "These parties have not said that they erased it: "+strings.Join(silent, ", ")+".")
+	default:
+		all = append(all, "This node cannot ask other parties to erase it, because its key has left the network or is frozen. "+
+			"Ask them yourself: "+strings.Join(silent, ", ")+".")
+	}
+	if len(cutOff) > 0 {
+		all = append(all, "These parties cannot answer, because their keys have left the network or are frozen. "+
+			"Ask them yourself: "+strings.Join(cutOff, ", ")+".")
 	}
 	return all
 }

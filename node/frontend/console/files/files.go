@@ -182,7 +182,7 @@ func (h *Handlers) erase(x *web.Exchange) error {
 
 	f := erasure.File
 	changes := []string{x.Text("files.erases")}
-	if f.Owner.Own && len(f.Recipients) > 0 {
+	if f.Owner.Own && len(f.Recipients) > 0 && h.service(x).MayAsk(x.Context()) {
 		changes = append(changes, x.Text("files.asks"))
 	}
 	return site.ShowStep(x, site.Step{
