@@ -30,7 +30,7 @@ func newVaultForgetCmd(a *cli.App) *cobra.Command {
 		Long: `Destroys up to eight vault entries by ID, or all those of one ballot, meeting or book, with their attached
 receipts, stored codes and email. Vaults that were set aside or stayed with an earlier network are included if the same
 key opens them. The vault is re-encrypted with a new data key, and the old file is overwritten. Published records stay
-in the ledger.
+in the ledger. Notarised files remain too, until you erase each with "pyvnode file erase".
 
 It lists the copies that remain, such as backups. SSDs and file system snapshots may retain the old encrypted bytes for
 a while.`,

@@ -9,6 +9,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/handover"
+	"pyvnode/ledger/notary"
 	"pyvnode/ledger/oserror"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
@@ -77,7 +78,10 @@ func explainReceipts(err error) *problem.Problem {
 	switch {
 	case errors.As(err, &bad):
 		hint := "ask any node of the network for a new one"
-		if bad.Reason == proof.ReasonNetwork {
+		switch bad.Reason {
+		case notary.ReasonContent:
+			hint = "check that this is the right file, and that it was not edited or saved again"
+		case proof.ReasonNetwork:
 			hint = "if the parties have changed, give handovers.json as the genesis document; " +
 				"otherwise use that of the receipt's own network, if you trust that network"
 		}
