@@ -58,15 +58,6 @@ func (p *planTable) edit(text string, changes ...string) *planTable {
 	return p
 }
 
-// shows returns the answers in the rows that contain a text, without their names.
-func (p *planTable) shows(text string) string {
-	var rows []string
-	for _, row := range p.rowsWith(text) {
-		rows = append(rows, strings.Join(slices.Concat(row[4:5], row[6:10]), ","))
-	}
-	return strings.Join(rows, "; ")
-}
-
 func (p *planTable) String() string {
 	var text strings.Builder
 	_ = csv.NewWriter(&text).WriteAll(append([][]string{p.headings}, p.rows...)) // Writing to memory cannot fail.
