@@ -153,6 +153,7 @@ txn_2,2025-06-23 10:00:00,gbp,-44.00,0.00,-44.00,payout,,
 `);
   await page.getByText("Recognised as: Stripe").waitFor();
   await openWaiting(page);
+  await waitingLine(page, "payout").getByLabel("Fund").selectOption("General"); // It becomes spending, which the bank's line corrects.
   await answerAll(page);
 
   await upload(page, "Bank", `date,payee,description,amount,balance

@@ -232,7 +232,7 @@ test("it takes what is pasted, by keyboard alone, and what is dropped", async ()
     await page.keyboard.insertText(text);
   };
   await paste("receipt", `\n${receipt.trim()}`);
-  for (const id of ["", "certificate", "", "genesis"]) { // each text has a button for a file before it
+  for (const id of ["notarised", "", "certificate", "", "genesis"]) { // each text has a button for a file before it
     await page.keyboard.press("Tab");
     assert.equal(await page.evaluate(() => document.activeElement.id), id);
   }
