@@ -44,7 +44,7 @@ test("in the practice network, a stopped party falls behind and catches up", asy
     await rm(home, { recursive: true });
   });
   const guide = JSON.parse((await Promise.race([once(createInterface(practice.stdout), "line"), exited]))[0]);
-  const [write, follow, stop, writeAgain, start, check] = guide.steps.map(({ command }) => async () => (await promisify(exec)(command, options)).stdout);
+  const [write, follow, stop, writeAgain, start, share, check] = guide.steps.map(({ command }) => async () => (await promisify(exec)(command, options)).stdout);
 
   const page = await visitor(browser);
   await page.goto(guide.link);
@@ -78,6 +78,7 @@ test("in the practice network, a stopped party falls behind and catches up", asy
   const south = start(); // ends when the node does
   await box(page, "South").getByText("the same as here").waitFor();
   await row(page, "South").getByText("behind").first().waitFor({ state: "detached" });
+  assert.match(await share(), /^existed by/m);
   assert.match(await check(), /^PASSED/m);
 
   await page.leave();
