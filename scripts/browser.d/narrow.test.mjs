@@ -107,7 +107,7 @@ test("no page of the console is wider than a telephone", async () => {
   wrong.push(...(await fits(page)));
   await page.goto(new URL("login/code", node.ready.web).href);
   wrong.push(...(await fits(page)));
-  const anna = await user(node, "anna", "admin", "officer", "desk");
+  const anna = await user(node, "anna", "admin", "officer", "desk", "files");
   await login(page, node, anna);
   await page.goto(new URL("books", node.ready.web).href);
   wrong.push(...(await fits(page)));
