@@ -1,6 +1,7 @@
 package treasury_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -140,4 +141,29 @@ func TestCardBillFollowsWaitingPurchases(t *testing.T) {
 
 	nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("slates", "what=payment", "fund=Roof")))
 	y.expectTotals(map[string]int64{"Bank Roof": 415, "Card Roof": 0, "Card General": 0})
+}
+
+func TestInterruptedSplitByBalancesIsFinished(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.openFund("Stripe", "General", "2024-12-31", "60")
+	y.openFund("Stripe", "Roof", "2024-12-31", "40")
+	y.review("Stripe", statementHeadings+"2025-04-01,Hope Trust,sent,-100.00\n")
+	plan := y.planWithoutGuesses().edit("sent", "what=transfer", "account=Bank", "fund=")
+
+	// Parts are written in reverse, so this is what an interruption leaves.
+	funds, err := y.Books.Balance(t.Context(), relief, nil)
+	nodetest.Must(t, err)
+	last := books.NewTransaction{Type: "transfer", From: "Stripe", To: "Bank", Fund: "Roof", Amount: "40", Date: "2025-04-01"}
+	isFund := func(label string) func(books.BookFund) bool {
+		return func(f books.BookFund) bool { return f.Label == label }
+	}
+	if slices.IndexFunc(funds.Funds, isFund("Roof")) < slices.IndexFunc(funds.Funds, isFund("General")) {
+		last.Fund, last.Amount = "General", "60"
+	}
+	last.Ref = y.inbox().Groups[0].Lines[0].BankRef() + "+2"
+	y.post(last)
+
+	nodetest.Must(t, y.bookPlan(plan))
+	y.expectTotals(map[string]int64{"Stripe General": 0, "Stripe Roof": 0, "Bank Roof": 40})
 }

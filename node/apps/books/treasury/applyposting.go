@@ -69,7 +69,7 @@ func (b *booker) addAct(l *line, r row, d *decision) string {
 		if part.What == AsSkipped {
 			return "a part of a line cannot be skipped"
 		}
-		if at := slices.Index(written, part.units); at >= 0 && i > 0 {
+		if at := slices.IndexFunc(written, func(w writtenPart) bool { return w.units == part.units }); at >= 0 && i > 0 {
 			written = slices.Delete(written, at, at+1)
 			continue
 		}

@@ -421,15 +421,12 @@ func (ix *bookIndex) bookedRows(a *ownAccount, postings *books.BookStatement) (r
 			continue
 		}
 		if isLineRef(key) && ix.postingRef(key) == l.Ref {
-			rows = append(rows, importRow{Ref: key, Date: l.Date, Units: l.Units*books.SignOf(a.Class) + sum(a.parts[key])})
+			units := l.Units * books.SignOf(a.Class)
+			for _, part := range a.parts[key] {
+				units += part.units
+			}
+			rows = append(rows, importRow{Ref: key, Date: l.Date, Units: units})
 		}
 	}
 	return rows
-}
-
-func sum(amounts []int64) (total int64) {
-	for _, units := range amounts {
-		total += units
-	}
-	return total
 }

@@ -98,6 +98,17 @@ func (v *accountView) splitByFund(l *line, d *decision, weights map[string]int64
 	}
 }
 
+// untrackWrittenParts takes the parts that an interrupted run has written for a line out of the balances.
+// Otherwise they would change the line's own split.
+func (v *accountView) untrackWrittenParts(l *line) {
+	for _, part := range v.account.parts[l.ref] {
+		v.pending.add(v.account, part.fund, l.Date, -part.units)
+		if other := v.otherAccount(part.other); other != nil {
+			v.pending.add(other, part.fund, l.Date, part.units)
+		}
+	}
+}
+
 // trackFunds adds a line to the fund balances that transferFunds reads, even if the line waits.
 func (v *accountView) trackFunds(l *line, d *decision) {
 	amounts, why := v.partUnits(l, d.Answer)

@@ -112,8 +112,8 @@ type ownAccount struct {
 	entries    []*entry
 	byKey      map[string]*entry
 	byAmount   map[int64][]*entry
-	parts      map[string][]int64 // the amounts of the further parts of split lines, by key
-	stored     map[string]*line   // by reference
+	parts      map[string][]writtenPart // the further parts of split lines, by key
+	stored     map[string]*line         // by reference
 	waiting    []*line
 	pairable   map[int64][]*line // the waiting lines, by amount
 	doubled    []*line           // the booked lines that may be repeats
@@ -199,7 +199,7 @@ func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored 
 			id:          books.StableIDOf(b, b.Accounts[i].ID),
 			byKey:       map[string]*entry{},
 			byAmount:    map[int64][]*entry{},
-			parts:       map[string][]int64{},
+			parts:       map[string][]writtenPart{},
 			stored:      map[string]*line{},
 			pairable:    map[int64][]*line{},
 		}
@@ -249,6 +249,12 @@ func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored 
 	return ix, nil
 }
 
+// writtenPart is a further part of a split line, as it is in the book.
+type writtenPart struct {
+	units       int64
+	fund, other string
+}
+
 func hasStatements(c book.Class) bool {
 	return c != book.Income && c != book.Spending && c != book.Equity
 }
@@ -262,7 +268,7 @@ func (ix *bookIndex) add(t *books.BookTransaction, party string) {
 		}
 		ix.changes.add(a, m.Fund, t.Date, units)
 		if key != t.Ref && isPart(t.Ref) {
-			a.parts[key] = append(a.parts[key], units)
+			a.parts[key] = append(a.parts[key], writtenPart{units, m.Fund, other})
 		}
 
 		e, again := a.byKey[key]

@@ -119,6 +119,7 @@ func (w *writer) addLines() {
 
 // handle decides a line, applies its row if it has one, and reports the result.
 func (w *writer) handle(l *line) {
+	w.untrackWrittenParts(l)
 	d, seen := w.classify(l)
 	isLeftOut := d.What == AsSkipped && d.by != ByPerson
 	if d.why == "" && !d.matched && !isLeftOut {
