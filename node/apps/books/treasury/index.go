@@ -314,8 +314,8 @@ func (ix *bookIndex) add(t *books.BookTransaction, party string) {
 	}
 }
 
-// reducesDebt reports whether money that moves between an own account and one of a class pays a debt. units
-// is positive if it comes into the own account.
+// reducesDebt reports whether a movement on a statement pays off a debt. other is the class of its
+// counter-account, and units is positive for money in.
 func reducesDebt(other book.Class, units int64) bool {
 	return (other == book.Receivable && units > 0) || (other == book.Liability && units < 0)
 }

@@ -61,7 +61,7 @@ func (s seenList) has(kind, id string) bool {
 	return false
 }
 
-// sight is what a row's author knew of the book.
+// sight records which entries, debts and approvals were shown to the person who answered a row.
 type sight struct {
 	list seenList
 
