@@ -9,13 +9,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/notary"
-	"pyvnode/node/core/backup"
 )
 
 // The directories of files in a data directory. Each object is named after its file's ID. An empty
@@ -187,36 +185,6 @@ func (d *disk) erase(dir string, id ledger.Hash) error {
 	}
 	delete(d.damaged, id)
 	return durable.SyncDir(filepath.Dir(marker))
-}
-
-// IsLeftover reports whether a slash-separated path of a data directory is a copy of a file that a
-// restore has set aside or left unfinished.
-func IsLeftover(name string) bool {
-	return strings.HasPrefix(name, Dir) &&
-		(strings.Contains(name, backup.SetAsideInfix) || strings.Contains(name, durable.Unfinished))
-}
-
-// removeLeftovers durably removes the copies of a file that were set aside or left unfinished, alone or
-// with their directory.
-func (d *disk) removeLeftovers(id ledger.Hash) error {
-	names, err := fs.Glob(os.DirFS(filepath.Clean(d.data)), Dir+"*/*/"+id.String()+"*")
-	if err != nil {
-		return err
-	}
-
-	for _, name := range names {
-		if !IsLeftover(name) {
-			continue
-		}
-		path := filepath.Join(d.data, name)
-		if err := os.RemoveAll(path); err != nil { // an unfinished restore leaves a directory
-			return err
-		}
-		if err := durable.SyncDir(filepath.Dir(path)); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // truncate durably empties a file, or creates an empty one.

@@ -3,6 +3,7 @@ package files
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"pyvnode/ledger"
@@ -43,5 +44,21 @@ func TestEraseRemovesLeftovers(t *testing.T) {
 		if got := durable.Exists(filepath.Join(data, name)); got != want {
 			t.Errorf("%s exists: %v, want %v", name, got, want)
 		}
+	}
+}
+
+func TestEraseFailsIfACopyCouldBeHidden(t *testing.T) {
+	data := t.TempDir()
+	unreadable := filepath.Join(data, "files.set-aside-1")
+	if err := os.Symlink(unreadable, unreadable); err != nil { // permissions would not stop root
+		t.Fatal(err)
+	}
+
+	d := newDisk(data)
+	if err := d.erase(OwnDir, ledger.Hash{1}); err == nil || !strings.Contains(err.Error(), unreadable) {
+		t.Errorf("erasing returns %v", err)
+	}
+	if held, err := d.stat(ledger.Hash{1}); err != nil || held.hasMarker() {
+		t.Errorf("the node would say erased: %+v, %v", held, err)
 	}
 }
