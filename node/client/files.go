@@ -38,6 +38,7 @@ type FileParty struct {
 	Own      bool      `json:"own,omitempty"`
 	Received time.Time `json:"says_received,omitzero"`
 	Erased   time.Time `json:"says_erased,omitzero"`
+	CutOff   bool      `json:"cut_off,omitempty"` // it cannot answer: its key has left the network or is frozen
 }
 
 // FilePage is a page of files, newest first.

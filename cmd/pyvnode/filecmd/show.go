@@ -89,8 +89,11 @@ func claimRow(p client.FileParty) [2]string {
 		claims = append(claims, "erased "+terminal.ShortUTC(p.Erased))
 	}
 
-	if len(claims) == 0 {
-		return [2]string{p.Party, "no answer yet"}
+	switch {
+	case len(claims) > 0:
+		return [2]string{p.Party + " says", strings.Join(claims, ", ")}
+	case p.CutOff:
+		return [2]string{p.Party, "no answer, and its key has left the network or is frozen"}
 	}
-	return [2]string{p.Party + " says", strings.Join(claims, ", ")}
+	return [2]string{p.Party, "no answer yet"}
 }

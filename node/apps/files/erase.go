@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
 	"pyvnode/node/core/backup"
@@ -72,10 +71,9 @@ func (s *Service) otherCopies(ctx context.Context, f *client.File) []string {
 	mayAsk := s.MayAsk(ctx)
 	var silent, cutOff []string
 	for _, p := range append([]client.FileParty{f.Owner}, f.Recipients...) {
-		key, err := ledger.ParseOrigin(p.Origin)
 		switch {
 		case p.Own || !p.Erased.IsZero():
-		case mayAsk && err == nil && !s.app.mayExchange(ctx, key):
+		case mayAsk && p.CutOff:
 			cutOff = append(cutOff, p.Party)
 		default:
 			silent = append(silent, p.Party)

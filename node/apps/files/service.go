@@ -126,6 +126,7 @@ func (l *library) describe(ctx context.Context, it item) *client.File {
 			Own:      key == l.own,
 			Received: it.said(key, notary.Received),
 			Erased:   it.said(key, notary.Erased),
+			CutOff:   key != l.own && !l.mayExchange(ctx, key),
 		}
 	}
 
