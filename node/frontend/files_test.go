@@ -81,3 +81,23 @@ func TestFilesThroughTheClient(t *testing.T) {
 	nodetest.Must(t, err)
 	wantRefusal(t, reader.DownloadFile(ctx, added.ID, io.Discard), "file-erased")
 }
+
+func TestSlowUploadDelaysNoOther(t *testing.T) {
+	t.Parallel()
+	n := startNode(t, ledger.GenesisDoc{})
+	writer := n.connect("writer", users.Files, false)
+
+	content, feed := io.Pipe()
+	slow := make(chan error, 1)
+	go func() {
+		_, err := writer.AddFile(t.Context(), client.Upload{Name: "slow"}, content)
+		slow <- err
+	}()
+	_, err := feed.Write(make([]byte, 32<<20)) // more than the sockets buffer, so the node is reading
+	nodetest.Must(t, err)
+
+	_, err = writer.AddFile(t.Context(), client.Upload{Name: "quick"}, strings.NewReader("quick"))
+	nodetest.Must(t, err)
+	nodetest.Must(t, feed.Close())
+	nodetest.Must(t, <-slow)
+}

@@ -42,7 +42,7 @@ func (x *Exchange) readBody() (done func(), err error) {
 
 	// A small file can expand to a large list, so uploads are handled one at a time. Streamed uploads
 	// depend on their clients' speed, and so have a queue of their own.
-	if upload {
+	if upload && !x.route.Parallel {
 		queue := x.server.uploading
 		if x.route.Streamed {
 			queue = x.server.streaming

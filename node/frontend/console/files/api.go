@@ -15,7 +15,15 @@ const anyLength = math.MaxInt64 / 2
 // APIRoutes returns the routes that stream a file's content. The table of operations has the others.
 func (h *Handlers) APIRoutes() []web.Route {
 	return []web.Route{
-		{Pattern: "POST /api/v1/files", Query: "name recipient salt", Needs: users.Files, MaxBody: anyLength, Streamed: true, Handle: h.apiAdd},
+		{
+			Pattern:  "POST /api/v1/files",
+			Query:    "name recipient salt",
+			Needs:    users.Files,
+			MaxBody:  anyLength,
+			Streamed: true,
+			Parallel: true,
+			Handle:   h.apiAdd,
+		},
 		{Pattern: "GET /api/v1/files/{id}/content", Needs: users.Files, Handle: h.sendContent},
 	}
 }

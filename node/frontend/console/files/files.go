@@ -47,7 +47,7 @@ type Handlers struct {
 func (h *Handlers) Routes() []web.Route {
 	return site.Require(users.Files, []web.Route{
 		{Pattern: "GET /files", Handle: func(x *web.Exchange) error { return h.show(x, nil) }},
-		{Pattern: "POST /files", MaxBody: maxUpload, Streamed: true, Handle: h.add},
+		{Pattern: "POST /files", MaxBody: maxUpload, Streamed: true, Parallel: true, Handle: h.add},
 		{Pattern: "GET /files/{id}/content", Handle: h.sendContent},
 		{Pattern: "GET /files/{id}/receipt", Handle: h.sendReceipt},
 		{Pattern: "POST /files/{id}/erase", Handle: h.erase},
