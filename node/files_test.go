@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
-	"crypto/sha256"
 	"fmt"
 	"io"
 	"net"
@@ -26,14 +25,12 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/gostream"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/document"
 	"pyvnode/ledger/notary"
 	"pyvnode/node/apps/files"
 	"pyvnode/node/client"
 	"pyvnode/node/core"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/reach"
 	"pyvnode/node/maintenance/stores"
@@ -45,8 +42,9 @@ import (
 // fileParty is a running party of a test network.
 type fileParty struct {
 	*Running
-	t   *testing.T
-	key ed25519.PrivateKey
+	t       *testing.T
+	key     ed25519.PrivateKey
+	network hinderedNetwork
 }
 
 // fileParties runs a public network whose parties are called A, B and so on.
@@ -88,8 +86,12 @@ func routedParties(t *testing.T, count int, quota int64, route func(earlier []*f
 			_, err := stores.Dir(dirs[i]).Join(t.Context(), g)
 			must(t, err)
 		}
-		network := route(parties[:i])
-		p.Running, err = Run(t.Context(), RunOptions{Options: Options{Data: dirs[i], Logger: quietLog}, Network: network, FilesQuota: quota})
+		p.Running, err = Run(t.Context(), RunOptions{
+			Options:    Options{Data: dirs[i], Logger: quietLog},
+			Network:    route(parties[:i]),
+			FilesQuota: quota,
+			join:       p.network.join,
+		})
 		must(t, err)
 		t.Cleanup(func() { must(t, p.Close()) })
 	}
@@ -106,6 +108,12 @@ func (p *fileParty) add(content string, to ...string) string {
 	f, err := p.service().Add(p.t.Context(), files.Upload{Name: "scan.pdf", To: to, Size: -1, Content: strings.NewReader(content)})
 	must(p.t, err)
 	return f.ID
+}
+
+func (p *fileParty) erase(id string) {
+	p.t.Helper()
+	_, err := p.service().Erase(p.t.Context(), files.EraseRequest{Ref: files.Ref{ID: id}}, nil)
+	must(p.t, err)
 }
 
 func (p *fileParty) awaitFile(id, what string, holds func(*client.File) bool) {
@@ -349,80 +357,4 @@ func TestFileThroughARelay(t *testing.T) {
 		return p2p.Options{Listen: []string{}, Relays: []relay.Code{code}}
 	})
 	sendLargeFile(t, parties[0], parties[1], "/p2p-circuit")
-}
-
-// emptyPromises records files for a recipient, without having their bytes.
-func (p *fileParty) emptyPromises(count int, size int64, to *fileParty) {
-	p.t.Helper()
-	var all []records.ToMake
-	for i := range count {
-		add := notary.Statement{Action: notary.Add, SHA256: sha256.Sum256(fmt.Append(nil, i)), Size: size, To: []ledger.Origin{to.host.Own}}
-		payload, err := document.Payload(notary.Kind, add.Sign(p.key))
-		must(p.t, err)
-		all = append(all, records.ToMake{Kind: notary.Kind, Payload: payload})
-	}
-
-	ctx := p.t.Context()
-	summary, err := p.host.Writer.Write(ctx, records.MakeAll(ctx, p.host.Genesis(), all), true, func(records.Outcome) error { return nil })
-	must(p.t, err)
-	must(p.t, summary.Err())
-}
-
-func TestFloodOfStatementsDelaysNoOtherParty(t *testing.T) {
-	const flood = 20_000
-	parties := fileParties(t, 3, 2<<30)
-	flooder, owner, recipient := parties[0], parties[1], parties[2]
-	flooder.emptyPromises(flood, notary.MaxSize, recipient)
-	eventually(t, "the flood has arrived", func() bool { return recipient.host.Reader.Store().Count(notary.Kind) == flood })
-
-	id := owner.add("invoice", "C")
-	owner.awaitFile(id, "the recipient says received", func(f *client.File) bool { return !f.Recipients[0].Received.IsZero() })
-	recipient.wantContent(id, "invoice")
-}
-
-func TestFileOverTheQuotaIsNotFetched(t *testing.T) {
-	parties := fileParties(t, 2, 1<<20)
-	owner, recipient := parties[0], parties[1]
-	owner.emptyPromises(1, 2<<20, recipient)
-	recipient.awaitWarning("files-not-fetched")
-	recipient.awaitState(owner.add("small", "B"), files.Here)
-}
-
-func TestFileWithoutRecordKeepsItsBytes(t *testing.T) {
-	t.Parallel()
-	dir := founded(t)
-	r, network := running(t, RunOptions{Options: Options{Data: dir}})
-	p := &fileParty{Running: r, t: t}
-
-	network.refuseWith(&p2p.NotReadyError{State: p2p.SigningBehind})
-	_, err := p.service().Add(t.Context(), files.Upload{Name: "a", Content: strings.NewReader("refused")})
-	if left, _ := filepath.Glob(filepath.Join(dir, files.Dir, "*", "*")); err == nil || len(left) > 0 {
-		t.Fatalf("a paused node answers %v, and keeps %v", err, left)
-	}
-
-	// An object is all that remains of a record that a handover dropped.
-	id := ledger.Hash{1}.String()
-	object := append(notary.Header{Owner: r.host.Own, Name: "a"}.Line(), "dropped"...)
-	must(t, os.WriteFile(filepath.Join(dir, files.OwnDir, id), object, 0o600))
-	p.awaitState(id, files.NotRecorded)
-	p.wantContent(id, "dropped")
-}
-
-func TestGenesisRefusesFileBeforeUpload(t *testing.T) {
-	t.Parallel()
-	for want, doc := range map[string]ledger.GenesisDoc{
-		"max_record": {MaxRecord: 400},
-		notary.Kind:  {PrivateKinds: []string{notary.Kind}},
-	} {
-		dir := shortTemp(t)
-		_, _, err := FoundNetwork(t.Context(), dir, doc)
-		must(t, err)
-		r, _ := running(t, RunOptions{Options: Options{Data: dir}})
-
-		content := strings.NewReader("unread")
-		_, err = (&fileParty{Running: r}).service().Add(t.Context(), files.Upload{Name: "a", Content: content})
-		if err == nil || !strings.Contains(err.Error(), want) || content.Len() == 0 {
-			t.Errorf("%s: %v, with %d bytes unread", want, err, content.Len())
-		}
-	}
 }

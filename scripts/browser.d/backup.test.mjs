@@ -1,6 +1,6 @@
 // Daily backups from the console: testing one, a failure on the home page, and the report of a restore.
 import assert from "node:assert/strict";
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { test } from "node:test";
@@ -41,6 +41,26 @@ test("a daily backup is tested, fails loudly, and restores with a report", async
   await page.getByLabel("Key of the daily backups").fill(key);
   await page.getByRole("button", { name: "Test the newest backup" }).click();
   await page.getByText("The backup can be restored.").waitFor();
+
+  await t.test("a backup that the browser could not restore has a warning", async () => {
+    await page.locator("#passphrase").fill(password);
+    await page.locator("#again").fill(password);
+    await page.locator("#code").fill(password);
+    await page.locator("form:has(#passphrase) button").last().click();
+    await page.locator("a[href$='/backup/file']").waitFor({ timeout: 60_000 });
+    const warning = page.getByText("too large to upload");
+    assert.equal(await warning.count(), 0);
+
+    const sparse = path.join(lost.data, "backup-to-save", "large");
+    await writeFile(sparse, "");
+    await truncate(sparse, 256 << 20);
+    await page.goto(backupPage);
+    await warning.waitFor();
+    await looked(page, "backup-too-large");
+
+    await rm(path.dirname(sparse), { recursive: true });
+    await page.goto(backupPage);
+  });
 
   await writeFile(path.join(lost.data, "statements.json"), "", { mode: 0o600 });
   await page.getByRole("button", { name: "Back up now" }).click();

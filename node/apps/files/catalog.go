@@ -193,6 +193,7 @@ func (c *catalog) read(ctx context.Context, s *scan, e *ledger.Entry) {
 	if parsed == nil {
 		return
 	}
+	parsed.Signature = nil // it is verified, and statements stay in memory
 
 	st := &statement{
 		Statement: parsed,
