@@ -9,7 +9,7 @@ REVISION = $(shell scripts/version --revision)
 export CGO_ENABLED ?= 0
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false $(if $(wildcard .git),,-buildvcs=false)
 
-.PHONY: help build install recount-page test test-long quick lint docs race race-core race-build package release-check bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases natlab platforms browser pictures genservice instservice
+.PHONY: help build install recount-page test test-long cover quick lint docs race race-core race-build package release-check bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases natlab platforms browser pictures genservice instservice
 
 help: ## list the tasks
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-15s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
@@ -39,6 +39,9 @@ HAVE_LONG_TESTS = $(sort $(dir $(shell grep -rlF --include='*_test.go' 'testing.
 # p2p starts first, because its tests mostly wait. SKIP names tests to leave out, as in "TestA|TestB".
 test-long: ## run the long tests: simulations, walkthroughs, demos and exhaustive comparisons
 	tests=$$(scripts/long-tests $(HAVE_LONG_TESTS)) && $(GO_TEST) -run "$$tests" $(if $(SKIP),-skip '^($(SKIP))$$') ./p2p $(HAVE_LONG_TESTS)
+
+cover: ## run the short and long tests with the command scripts, print each package's coverage, and write bin/cover.out
+	GOGC=400 scripts/cover bin/cover.out scripts/test $(GO) test -p 4 -vet=off -shuffle=on -timeout 1h
 
 # Shuffling would disable Go's test cache. Three packages are left out, because the cache cannot see which files their
 # child processes read.
