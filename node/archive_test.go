@@ -24,7 +24,7 @@ import (
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // openChain opens a data directory for reading until the test ends.
@@ -193,7 +193,7 @@ func TestAuditCoversTheChain(t *testing.T) {
 			must(t, os.Remove(filepath.Join(dir, handover.ChainFile)))
 		}},
 		"behind": {warning: audit.WarnBehind, change: func(t *testing.T, dir string) {
-			must(t, p2p.MarkNeverSynced(filepath.Join(dir, health.BacklogFile)))
+			must(t, netstatus.MarkNeverSynced(filepath.Join(dir, health.BacklogFile)))
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -24,6 +24,7 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // hinderedNetwork is a real network that reports its node as paused or behind on request.
@@ -40,12 +41,12 @@ func (n *hinderedNetwork) join(ctx context.Context, o p2p.Options) (_ core.Netwo
 
 func (n *hinderedNetwork) MaySign() error {
 	if n.paused.Load() {
-		return &p2p.NotReadyError{State: p2p.SigningBehind}
+		return &netstatus.NotReadyError{State: netstatus.SigningBehind}
 	}
 	return n.Network.MaySign()
 }
 
-func (n *hinderedNetwork) Overview() p2p.Overview {
+func (n *hinderedNetwork) Overview() netstatus.Overview {
 	o := n.Network.Overview()
 	if n.behind.Load() {
 		o.Missing++

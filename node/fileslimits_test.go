@@ -14,7 +14,7 @@ import (
 	"pyvnode/node/apps/files"
 	"pyvnode/node/client"
 	"pyvnode/node/core/records"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // emptyPromises records files for a recipient, without having their bytes, and returns their IDs.
@@ -62,7 +62,7 @@ func TestFileWithoutRecordKeepsItsBytes(t *testing.T) {
 	r, network := running(t, RunOptions{Options: Options{Data: dir}})
 	p := &fileParty{Running: r, t: t}
 
-	network.refuseWith(&p2p.NotReadyError{State: p2p.SigningBehind})
+	network.refuseWith(&netstatus.NotReadyError{State: netstatus.SigningBehind})
 	_, err := p.service().Add(t.Context(), files.Upload{Name: "a", Content: strings.NewReader("refused")})
 	if left, _ := filepath.Glob(filepath.Join(dir, files.Dir, "*", "*")); err == nil || len(left) > 0 {
 		t.Fatalf("a paused node answers %v, and keeps %v", err, left)

@@ -21,6 +21,7 @@ import (
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 var quietLog = slog.New(slog.DiscardHandler)
@@ -191,7 +192,7 @@ func TestJoinToRead(t *testing.T) {
 	reader, err = reader.Again(t.Context(), options)
 	must(t, err)
 	defer func() { must(t, reader.Close()) }()
-	if is := reader.Status(); is.Name != "Village" || is.Signing != p2p.SigningNever {
+	if is := reader.Status(); is.Name != "Village" || is.Signing != netstatus.SigningNever {
 		t.Errorf("it is in %q, and %s", is.Name, is.Signing)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/core/network/bootstrap"
 	"pyvnode/node/core/records"
 	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
@@ -47,15 +48,15 @@ func TestJoinFromPeer(t *testing.T) {
 
 	other := ledger.Hash{1}
 	var wrong *records.WrongGenesisError
-	if _, err := records.FetchGenesis(t.Context(), from[0], &other); !errors.As(err, &wrong) || wrong.Is != network || wrong.Want != other {
+	if _, err := bootstrap.FetchGenesis(t.Context(), from[0], &other); !errors.As(err, &wrong) || wrong.Is != network || wrong.Want != other {
 		t.Errorf("another network: %v", err)
 	}
-	if _, err := records.FetchGenesis(t.Context(), from[0], new(ledger.Hash)); !errors.As(err, &wrong) {
+	if _, err := bootstrap.FetchGenesis(t.Context(), from[0], new(ledger.Hash)); !errors.As(err, &wrong) {
 		t.Errorf("the hash of nothing: %v", err)
 	}
-	g, err := records.FetchGenesis(t.Context(), from[0], &network)
+	g, err := bootstrap.FetchGenesis(t.Context(), from[0], &network)
 	must(t, err)
-	if again, err := records.FetchGenesis(t.Context(), from[0], nil); err != nil || !bytes.Equal(again.Bytes(), g.Bytes()) {
+	if again, err := bootstrap.FetchGenesis(t.Context(), from[0], nil); err != nil || !bytes.Equal(again.Bytes(), g.Bytes()) {
 		t.Errorf("believing the peer: %v", err)
 	}
 	dir := filepath.Join(shortTemp(t), "second")
@@ -94,8 +95,8 @@ func TestFetchGenesisGarbage(t *testing.T) {
 	})
 	hash := ledger.Hash(sha256.Sum256(garbage))
 	for _, network := range []*ledger.Hash{nil, &hash} {
-		var fetched *records.FetchedGenesisError
-		if _, err := records.FetchGenesis(t.Context(), peer.AddrInfo{ID: h.ID(), Addrs: h.Addrs()}, network); !errors.As(err, &fetched) {
+		var fetched *bootstrap.FetchedGenesisError
+		if _, err := bootstrap.FetchGenesis(t.Context(), peer.AddrInfo{ID: h.ID(), Addrs: h.Addrs()}, network); !errors.As(err, &fetched) {
 			t.Errorf("%v: %v", network, err)
 		}
 	}
@@ -103,8 +104,8 @@ func TestFetchGenesisGarbage(t *testing.T) {
 		_, _ = s.Write(make([]byte, ledger.MaxGenesis+1))
 		_ = s.Close()
 	})
-	var fetched *records.FetchedGenesisError
-	if _, err := records.FetchGenesis(t.Context(), peer.AddrInfo{ID: h.ID(), Addrs: h.Addrs()}, nil); !errors.As(err, &fetched) {
+	var fetched *bootstrap.FetchedGenesisError
+	if _, err := bootstrap.FetchGenesis(t.Context(), peer.AddrInfo{ID: h.ID(), Addrs: h.Addrs()}, nil); !errors.As(err, &fetched) {
 		t.Errorf("too long: %v", err)
 	}
 }

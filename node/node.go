@@ -23,6 +23,7 @@ import (
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // Options configures how a node is opened.
@@ -120,7 +121,7 @@ func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, e
 		return nil, errors.Join(err, l.Close())
 	}
 	if l.Rival != nil {
-		return nil, errors.Join(p2p.ContradictedError(l.Rival, datadir.Pause(o.Data)), l.Close())
+		return nil, errors.Join(netstatus.ContradictedError(l.Rival, datadir.Pause(o.Data)), l.Close())
 	}
 	asks := mustAskPeers(o.Data, g, own)
 	n := nodeOf(l, o.Data)

@@ -76,7 +76,7 @@ func walkProtocols(t *testing.T, r *Running, key ed25519.PrivateKey) (found []pr
 		if name == identify.IDPush { // it never answers, nor closes the stream
 			continue
 		}
-		h, err := p2p.NewClientHostOf(key)
+		h, err := p2p.NewClientHostWithKey(key)
 		must(t, err)
 		must(t, h.Connect(ctx, to))
 		for _, request := range [][]byte{nil, g.Predecessor.Network[:], g.Predecessor.Digest[:], []byte("{}\n")} {

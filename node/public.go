@@ -17,7 +17,7 @@ import (
 	"pyvnode/node/frontend/web/public"
 	"pyvnode/node/services/audience"
 	"pyvnode/node/services/motions"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // publicNode adapts a running node, read-only, for the public pages.
@@ -130,7 +130,7 @@ func (n endedNode) Status() health.Status {
 		Name:     g.Name,
 		Parties:  g.Parties,
 		Network:  held.Network,
-		Overview: p2p.Overview{Digest: held.Digest, Entries: held.Entries, Logs: len(held.Logs)},
+		Overview: netstatus.Overview{Digest: held.Digest, Entries: held.Entries, Logs: len(held.Logs)},
 	}
 	s.Named = slices.DeleteFunc(health.PartiesOf(n.e.Store(), n.e.Counted, own, &s.Overview, nil, nil), func(p health.Party) bool { return !g.Names(p.Origin) })
 	return s

@@ -93,7 +93,7 @@ func (r *Running) Reload(old, c *settings.Config) error {
 	if err := r.o.Levels.Set(append([]string{level}, c.LogLevels()...)...); err != nil {
 		return err
 	}
-	r.core.Meet(list.Peers)
+	r.core.AddPeers(list.Peers)
 	for _, s := range r.pages.all() {
 		s.RenewCertificate()
 	}

@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // TestRestoreInPlace has a backup, which went through one file, take the place of a node that was only started.
@@ -80,7 +81,7 @@ func TestRestoreInPlace(t *testing.T) {
 		t.Errorf("the vault from before the restore was not kept: %v", err)
 	}
 	must(t, r.core.ConfirmOnlyCopy())
-	if is := r.Status(); is.ID != was.ID || is.Digest != was.Digest || is.Entries != 1 || is.Signing != p2p.SigningReady {
+	if is := r.Status(); is.ID != was.ID || is.Digest != was.Digest || is.Entries != 1 || is.Signing != netstatus.SigningReady {
 		t.Errorf("it was %v with %v, and is %v with %v and %d entries, %s", was.ID, was.Digest, is.ID, is.Digest, is.Entries, is.SigningWhy)
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/maintenance/stores"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // consequences describes the office's safeguards after a rollback, as its users see them.
@@ -109,19 +109,19 @@ func TestEveryRollbackHasTheSameConsequences(t *testing.T) {
 		cause string
 		apply func(*readersRig)
 	}{
-		"restore":        {p2p.PauseRestored, func(r *readersRig) { r.backUp()() }},
-		"files put back": {p2p.PauseCopied, (*readersRig).putBack},
-		"marked as a copy": {p2p.PauseCopied, func(r *readersRig) {
+		"restore":        {netstatus.PauseRestored, func(r *readersRig) { r.backUp()() }},
+		"files put back": {netstatus.PauseCopied, (*readersRig).putBack},
+		"marked as a copy": {netstatus.PauseCopied, func(r *readersRig) {
 			r.whileStopped(func(data string) { must(r, datadir.MarkCopied(r.Context(), data)) })
 		}},
-		"new directory that syncs": {p2p.PauseRebuilt, func(r *readersRig) { r.startAfresh(nil) }},
-		"new directory that imports": {p2p.PauseRebuilt, func(r *readersRig) {
+		"new directory that syncs": {netstatus.PauseRebuilt, func(r *readersRig) { r.startAfresh(nil) }},
+		"new directory that imports": {netstatus.PauseRebuilt, func(r *readersRig) {
 			var export bytes.Buffer
 			_, err := r.nodes[0].host.Reader.ExportEntries(r.Context(), &export, nil)
 			must(r, err)
 			r.startAfresh(&export)
 		}},
-		"rebuild": {p2p.PauseRebuilt, func(r *readersRig) {
+		"rebuild": {netstatus.PauseRebuilt, func(r *readersRig) {
 			r.whileStopped(func(data string) {
 				must(r, os.Truncate(filepath.Join(data, store.WatermarkFile), 1))
 				_, err := datadir.Rebuild(r.Context(), datadir.RebuildOptions{Options: Options{Data: data}})
@@ -134,7 +134,7 @@ func TestEveryRollbackHasTheSameConsequences(t *testing.T) {
 			r := newReadersRig(t, 3)
 			r.awaitAdmitted(1, allReaders)
 			r.awaitConsequences(consequences{Readers: allReaders})
-			certain := way.cause == p2p.PauseRestored
+			certain := way.cause == netstatus.PauseRestored
 
 			r.stop(2)
 			way.apply(r)
@@ -232,7 +232,7 @@ func TestPartiesPutBackTogetherKeepTheirDoubt(t *testing.T) {
 	must(t, err)
 
 	r.whileStopped(func(string) {})
-	r.until("the office can write", func() bool { return r.nodes[0].Status().Signing == p2p.SigningReady })
+	r.until("the office can write", func() bool { return r.nodes[0].Status().Signing == netstatus.SigningReady })
 	if !r.consequences().Asks {
 		t.Error("the partner has settled the office's doubt")
 	}

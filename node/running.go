@@ -235,9 +235,9 @@ func (r *Running) closeAccounts() error {
 
 func (r *Running) openCore(ctx context.Context) (err error) {
 	network := r.o.Network
-	network.Visits = p2p.Visits{}
+	network.VisitorLimits = p2p.VisitorLimits{}
 	if r.o.Cast {
-		network.Visits = casting.Visits
+		network.VisitorLimits = casting.VisitorLimits
 	}
 
 	r.core, err = core.Open(ctx, core.Options{

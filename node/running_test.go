@@ -47,6 +47,7 @@ import (
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/tunnel"
 )
 
@@ -95,38 +96,40 @@ func (n *stubNetwork) MaySign() error {
 	return n.refuse
 }
 
-func (n *stubNetwork) Overview() p2p.Overview {
+func (n *stubNetwork) Overview() netstatus.Overview {
 	f := n.Store.Frontier()
-	return p2p.Overview{ID: ledger.OriginOf(n.o.Key).PeerID(), Listen: n.o.Listen, Digest: f.Digest(n.Genesis().Network()), Entries: f.Entries(), Signing: p2p.SigningReady}
+	return netstatus.Overview{ID: ledger.OriginOf(n.o.Key).PeerID(), Listen: n.o.Listen, Digest: f.Digest(n.Genesis().Network()), Entries: f.Entries(), Signing: netstatus.SigningReady}
 }
 
-func (n *stubNetwork) Peers() []p2p.PeerInfo {
-	return []p2p.PeerInfo{{ID: peer.ID(mustPeer(otherPeer)), Agent: "x"}}
+func (n *stubNetwork) Peers() []netstatus.PeerInfo {
+	return []netstatus.PeerInfo{{ID: peer.ID(mustPeer(otherPeer)), Agent: "x"}}
 }
 
-func (n *stubNetwork) Hurry(store.Ref) {}
+func (n *stubNetwork) HurryCosigners(store.Ref) {}
 
-func (n *stubNetwork) Awaited(ledger.Origin) (entries uint64, known bool) { return 0, false }
+func (n *stubNetwork) AwaitedEntries(ledger.Origin) (entries uint64, known bool) { return 0, false }
 
-func (n *stubNetwork) Hurried() <-chan struct{} { return nil }
+func (n *stubNetwork) HurrySignal() <-chan struct{} { return nil }
 
-func (n *stubNetwork) Deliverable() *store.Held { return new(store.Held) }
+func (n *stubNetwork) DeliverableLedger() *store.Held { return new(store.Held) }
 
-func (n *stubNetwork) Links() []p2p.LinkInfo { return nil }
+func (n *stubNetwork) Links() []netstatus.LinkInfo { return nil }
 
-func (n *stubNetwork) Reports() map[peer.ID]p2p.Report { return nil }
+func (n *stubNetwork) FrontierReports() map[peer.ID]p2p.FrontierReport { return nil }
 
 func (n *stubNetwork) Host() host.Host { return n.host }
 
-func (*stubNetwork) Tunnel() *tunnel.Tunnel       { return nil }
-func (*stubNetwork) Survey()                      {}
-func (*stubNetwork) BehindTunnel(peer.ID) peer.ID { return "" }
-func (*stubNetwork) AnsweredBy(_, _ peer.ID) bool { return false }
-func (n *stubNetwork) Meet([]peer.AddrInfo)       {}
+func (*stubNetwork) Tunnel() *tunnel.Tunnel        { return nil }
+func (*stubNetwork) CompareWithAll()               {}
+func (*stubNetwork) TunnelGateway(peer.ID) peer.ID { return "" }
+func (*stubNetwork) DialReached(_, _ peer.ID) bool { return false }
+func (n *stubNetwork) AddPeers([]peer.AddrInfo)    {}
 
 func (n *stubNetwork) EnrolSuccessor(context.Context, *handover.Chain) {}
 
-func (n *stubNetwork) Counts(ledger.Origin, protocol.ID) (counts, known bool) { return false, false }
+func (n *stubNetwork) Supports(ledger.Origin, protocol.ID) (supports, known bool) {
+	return false, false
+}
 
 func (n *stubNetwork) Close() error {
 	n.mu.Lock()
@@ -381,10 +384,10 @@ func TestPutThroughRunning(t *testing.T) {
 	if out.Fate != records.Refused || !errors.As(err, &private) {
 		t.Errorf("a private kind: %+v, %v", out, err)
 	}
-	stub.refuseWith(&p2p.NotReadyError{State: p2p.SigningWaiting, Why: "nobody has answered"})
+	stub.refuseWith(&netstatus.NotReadyError{State: netstatus.SigningWaiting, Why: "nobody has answered"})
 	sum, err = w.Write(t.Context(), inputs("other", packed), false, func(records.Outcome) error { return nil })
-	var notReady *p2p.NotReadyError
-	if !errors.As(err, &notReady) || notReady.State != p2p.SigningWaiting || sum.Stored > 0 || sum.Failed == 0 {
+	var notReady *netstatus.NotReadyError
+	if !errors.As(err, &notReady) || notReady.State != netstatus.SigningWaiting || sum.Stored > 0 || sum.Failed == 0 {
 		t.Errorf("a node that does not sign: %+v, %v", sum, err)
 	}
 	if err := w.Close(); err != nil {
@@ -403,15 +406,15 @@ func TestPatience(t *testing.T) {
 	t.Parallel()
 	packed := ledgertest.Records(t, 14, 2)
 	r, stub := running(t, RunOptions{Options: Options{Data: founded(t)}, Patience: time.Hour})
-	stub.refuseWith(&p2p.NotReadyError{State: p2p.SigningWaiting})
+	stub.refuseWith(&netstatus.NotReadyError{State: netstatus.SigningWaiting})
 	stub.mu.Lock()
 	stub.relents = 3
 	stub.mu.Unlock()
 	if _, err := r.host.Writer.WriteOne(t.Context(), records.Input{Kind: "ballot", Text: packed[0]}); err != nil {
 		t.Errorf("the node may write by now: %v", err)
 	}
-	stub.refuseWith(&p2p.NotReadyError{State: p2p.SigningStopped})
-	if _, err := r.host.Writer.WriteOne(t.Context(), records.Input{Kind: "ballot", Text: packed[1]}); !errors.As(err, new(*p2p.NotReadyError)) {
+	stub.refuseWith(&netstatus.NotReadyError{State: netstatus.SigningStopped})
+	if _, err := r.host.Writer.WriteOne(t.Context(), records.Input{Kind: "ballot", Text: packed[1]}); !errors.As(err, new(*netstatus.NotReadyError)) {
 		t.Errorf("the node never writes again, and says %v", err)
 	}
 }

@@ -68,7 +68,7 @@ func (r *Running) socketOptions() localapi.Options {
 		Log:             r.logger(settings.PartAPI),
 		ConfirmOnlyCopy: r.core.ConfirmOnlyCopy,
 		SyncState:       r.core.SyncStateSince,
-		Connect:         r.core.Meet,
+		Connect:         r.core.AddPeers,
 		Stop:            r.requestStop,
 		Receipts:        r.core.Tiles().ReceiptsIn,
 		Data:            r.o.Data,

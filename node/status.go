@@ -24,6 +24,7 @@ import (
 	"pyvnode/node/maintenance/recovery"
 	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // Status returns a snapshot of the node's state.
@@ -172,7 +173,7 @@ func keyWarnings(data string, r *records.Reader, state health.RestoreState) []he
 	if pause := state.Pause(); r.Genesis().MayWrite(own) && pause != "" {
 		w := health.Warning{
 			Reason:  "not-writing",
-			Message: "this node signs nothing until its pause has ended, because " + p2p.DescribePause(pause),
+			Message: "this node signs nothing until its pause has ended, because " + netstatus.DescribePause(pause),
 			Hint:    "start it to see what it waits for",
 			ToDo:    problem.Do(problem.RunNode, data),
 		}

@@ -20,7 +20,7 @@ import (
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/frontend/web/public"
 	"pyvnode/node/maintenance/stores"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // pages holds the web servers. Disabled ones are nil.
@@ -150,7 +150,7 @@ func (r *Running) WelcomeLink() string {
 
 // noteSubmitted tells a web request whether it can be repeated after a change of parties.
 func noteSubmitted(ctx context.Context, err error) {
-	if refusal, ok := errors.AsType[*p2p.NotReadyError](err); ok && refusal.State == p2p.SigningSealed {
+	if refusal, ok := errors.AsType[*netstatus.NotReadyError](err); ok && refusal.State == netstatus.SigningSealed {
 		web.NoteSwitch(ctx, err)
 	} else {
 		web.NoteWrite(ctx)

@@ -23,42 +23,42 @@ import (
 // Many clients can share one IP address, so the per-address limit is generous. When slots run out,
 // connections are evicted from the address that has the most.
 
-// Visits limits visitor connections.
-type Visits struct {
+// VisitorLimits limits visitor connections.
+type VisitorLimits struct {
 	All, Address int     // concurrent connections, in total and per address
 	Rate         float64 // new connections per second per address
 	Burst        int     // burst size for Rate
 }
 
-// Address identifies a group of clients that share their limits: an IPv4 address, an IPv6 /64
+// AddressGroup identifies a group of clients that share their limits: an IPv4 address, an IPv6 /64
 // network, or all clients without an address.
-type Address netip.Prefix
+type AddressGroup netip.Prefix
 
-// AddressOf returns the Address of the remote end of c.
-func AddressOf(c network.Conn) Address {
+// RemoteAddressGroup returns the AddressGroup of the remote end of c.
+func RemoteAddressGroup(c network.Conn) AddressGroup {
 	ip, err := manet.ToIP(c.RemoteMultiaddr())
 	if err != nil {
-		return Address{}
+		return AddressGroup{}
 	}
 	a, _ := netip.AddrFromSlice(ip)
-	return AddressIn(a)
+	return AddressGroupOf(a)
 }
 
-// AddressIn returns the Address that contains a.
-func AddressIn(a netip.Addr) Address {
+// AddressGroupOf returns the AddressGroup that contains a.
+func AddressGroupOf(a netip.Addr) AddressGroup {
 	bits := addressBits6
 	if a = a.Unmap(); a.Is4() {
 		bits = 32
 	}
 	p, _ := a.Prefix(bits)
-	return Address(p)
+	return AddressGroup(p)
 }
 
 const addressBits6 = 64
 
 // resources returns the libp2p resource manager. The default limits are unsuitable: they scale with
 // the machine's memory and allow only 8 connections per address.
-func resources(v Visits, known int) (network.ResourceManager, error) {
+func resources(v VisitorLimits, known int) (network.ResourceManager, error) {
 	conns := connHigh + maxWaiting + v.All + peerConns*known
 	address := connHigh + v.Address
 	handshakes := handshakeShare * address
@@ -111,7 +111,7 @@ func (n *Network) evictVisitors() {
 		}
 	}
 
-	n.evictAbove(n.o.Visits.All, visitors)
+	n.evictAbove(n.o.VisitorLimits.All, visitors)
 	n.evictAbove(maxWaiting, waiting)
 }
 
@@ -122,9 +122,9 @@ func (n *Network) evictAbove(limit int, all []network.Conn) {
 		return
 	}
 
-	from := map[Address]int{}
+	from := map[AddressGroup]int{}
 	for _, c := range all {
-		from[AddressOf(c)]++
+		from[RemoteAddressGroup(c)]++
 	}
 	for len(all) > limit {
 		first := 0
@@ -134,14 +134,14 @@ func (n *Network) evictAbove(limit int, all []network.Conn) {
 			}
 		}
 		c := all[first]
-		from[AddressOf(c)]--
+		from[RemoteAddressGroup(c)]--
 		all = slices.Delete(all, first, first+1)
 		n.running.Go(func() { _ = c.CloseWithError(network.ConnResourceLimitExceeded) })
 	}
 }
 
 // evictsBefore reports whether a should be evicted before b.
-func (n *Network) evictsBefore(a, b network.Conn, from map[Address]int) bool {
+func (n *Network) evictsBefore(a, b network.Conn, from map[AddressGroup]int) bool {
 	asks := func(c network.Conn) int { return min(len(c.GetStreams()), 1) }
-	return cmp.Or(cmp.Compare(from[AddressOf(b)], from[AddressOf(a)]), cmp.Compare(asks(a), asks(b)), a.Stat().Opened.Compare(b.Stat().Opened)) < 0
+	return cmp.Or(cmp.Compare(from[RemoteAddressGroup(b)], from[RemoteAddressGroup(a)]), cmp.Compare(asks(a), asks(b)), a.Stat().Opened.Compare(b.Stat().Opened)) < 0
 }

@@ -12,6 +12,7 @@ import (
 
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/p2ptest"
 )
 
@@ -22,12 +23,12 @@ func TestPlaces(t *testing.T) {
 		sim := p2ptest.NewSim(t, 1)
 		t.Cleanup(sim.Close)
 		g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
-		node := sim.Start(g, "alice", p2p.Options{Alone: true, Visits: p2p.Visits{All: 4}})
+		node := sim.Start(g, "alice", p2p.Options{Alone: true, VisitorLimits: p2p.VisitorLimits{All: 4}})
 		come := func(name string, speaks bool) host.Host {
 			h := sim.Host(name, ledgertest.Key(name))
 			t.Cleanup(func() { _ = h.Close() })
 			if speaks {
-				h.SetStreamHandler(p2p.ProtocolID, func(s network.Stream) { _ = s.Reset() })
+				h.SetStreamHandler(p2p.SyncProtocolID, func(s network.Stream) { _ = s.Reset() })
 			}
 			must(t, h.Connect(t.Context(), sim.Info("alice")))
 			time.Sleep(time.Second)
@@ -35,7 +36,7 @@ func TestPlaces(t *testing.T) {
 		}
 		there := func(h host.Host) bool { return node.Host().Network().Connectedness(h.ID()) == network.Connected }
 		hasSlot := func(h host.Host) bool {
-			return slices.ContainsFunc(node.Peers(), func(p p2p.PeerInfo) bool { return p.ID == h.ID() })
+			return slices.ContainsFunc(node.Peers(), func(p netstatus.PeerInfo) bool { return p.ID == h.ID() })
 		}
 		peers := func(want int) {
 			t.Helper()
@@ -78,7 +79,7 @@ func TestPlaces(t *testing.T) {
 
 func TestAddressOf(t *testing.T) {
 	t.Parallel()
-	of := func(text string) p2p.Address { return p2p.AddressOf(conn{addr: ma.StringCast(text)}) }
+	of := func(text string) p2p.AddressGroup { return p2p.RemoteAddressGroup(conn{addr: ma.StringCast(text)}) }
 	if of("/ip4/192.0.2.1/tcp/1") != of("/ip4/192.0.2.1/udp/9/quic-v1") || of("/ip4/192.0.2.1/tcp/1") == of("/ip4/192.0.2.2/tcp/1") {
 		t.Error("IPv4 addresses are not limited one by one")
 	}
@@ -88,7 +89,7 @@ func TestAddressOf(t *testing.T) {
 	if of("/ip6/::ffff:192.0.2.1/tcp/1") != of("/ip4/192.0.2.1/tcp/1") {
 		t.Error("an IPv4 address in IPv6 is another one")
 	}
-	if of("/dns4/example.org/tcp/1") != (p2p.Address{}) {
+	if of("/dns4/example.org/tcp/1") != (p2p.AddressGroup{}) {
 		t.Error("a name is an address")
 	}
 }

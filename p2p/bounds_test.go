@@ -191,7 +191,7 @@ func TestFatRows(t *testing.T) {
 	filler := make([]byte, 128<<10)
 	sent := make(chan error, 1)
 	before := heap()
-	a.host.SetStreamHandler(p2p.ProtocolID, func(s network.Stream) {
+	a.host.SetStreamHandler(p2p.SyncProtocolID, func(s network.Stream) {
 		f := p2p.NewFrames(s)
 		_, _, _ = f.Read()
 		err := f.Send(p2p.FrameHave, p2p.HaveBody(h.genesis.Network(), ledger.Hash{1}, 3))
@@ -298,7 +298,7 @@ func TestDroppedStaysOut(t *testing.T) {
 			if err := stranger.Connect(ctx, victim.Info()); err != nil {
 				return 0, err
 			}
-			s, err := stranger.NewStream(ctx, victim.Host().ID(), p2p.ProtocolID)
+			s, err := stranger.NewStream(ctx, victim.Host().ID(), p2p.SyncProtocolID)
 			if err != nil {
 				return 0, err
 			}
@@ -363,7 +363,7 @@ func TestPullTwice(t *testing.T) {
 	_, err := h.victim.Store.Ingest(t.Context(), h.history.Entries...)
 	must(t, err)
 	a := h.attacker(t, "stranger")
-	_, f := a.open(t, p2p.ProtocolID)
+	_, f := a.open(t, p2p.SyncProtocolID)
 	must(t, f.Send(p2p.FramePull, p2p.PullBody(ledgertest.Origin("carol"), 0, ledger.Hash{}, 1024)))
 	entries := 0
 	for {
@@ -475,7 +475,7 @@ func TestDroppedInSilence(t *testing.T) {
 		a := h.simAttacker(t, sim, "stranger")
 		before := lines.Load()
 		for range 50 {
-			_, f := a.open(t, p2p.ProtocolID)
+			_, f := a.open(t, p2p.SyncProtocolID)
 			_ = f.Send(0, nil)
 			a.dropped(t)
 		}

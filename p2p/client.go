@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/libp2p/go-libp2p"
@@ -32,8 +31,8 @@ type Client struct {
 }
 
 // Dial connects to a node using an ephemeral identity, and reads with the rights of key unless that is
-// nil. The error is an [*UnreachableError], or wraps [store.ErrOtherNetwork] or, if a private network
-// refuses the client, [ErrRefused].
+// nil. The error is a [*netstatus.UnreachableError], or wraps [store.ErrOtherNetwork] or, if a
+// private network refuses the client, [netstatus.ErrNotAdmitted].
 func Dial(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis, key ed25519.PrivateKey) (*Client, error) {
 	codec, err := newCodec()
 	if err != nil {
@@ -48,7 +47,7 @@ func Dial(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis, key ed25519.
 		c.delegation = delegate(key, h.ID(), to.ID)
 	}
 	if err := h.Connect(ctx, to); err != nil {
-		return nil, errors.Join(&UnreachableError{to, err}, h.Close())
+		return nil, errors.Join(NewUnreachableError(to, err), h.Close())
 	}
 	if _, err := c.Frontier(ctx); err != nil {
 		return nil, errors.Join(err, h.Close())
@@ -59,8 +58,8 @@ func Dial(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis, key ed25519.
 // NewClientHost returns a dial-only host with an ephemeral identity.
 func NewClientHost() (host.Host, error) { return newClientHost() }
 
-// NewClientHostOf returns a dial-only host that identifies itself with key.
-func NewClientHostOf(key ed25519.PrivateKey) (host.Host, error) {
+// NewClientHostWithKey returns a dial-only host that identifies itself with key.
+func NewClientHostWithKey(key ed25519.PrivateKey) (host.Host, error) {
 	identity, err := crypto.UnmarshalEd25519PrivateKey(key)
 	if err != nil {
 		return nil, err
@@ -71,27 +70,6 @@ func NewClientHostOf(key ed25519.PrivateKey) (host.Host, error) {
 func newClientHost(more ...libp2p.Option) (host.Host, error) {
 	return libp2p.New(append(more, transports(nil), libp2p.NoListenAddrs, libp2p.EnableRelay(), libp2p.DisableMetrics(), libp2p.UserAgent(userAgent))...)
 }
-
-// UnreachableError reports that a peer could not be reached.
-type UnreachableError struct {
-	Peer peer.AddrInfo
-	Err  error
-}
-
-func (e *UnreachableError) Error() string {
-	at := e.Peer.ID.String()
-	if addrs, err := peer.AddrInfoToP2pAddrs(&e.Peer); err == nil && len(addrs) > 0 {
-		texts := make([]string, len(addrs))
-		for i, a := range addrs {
-			texts[i] = a.String()
-		}
-		at = strings.Join(texts, ", ")
-	}
-	return fmt.Sprintf("cannot reach %s: %s", at, oneLine(e.Err))
-}
-
-// Unwrap returns the underlying error.
-func (e *UnreachableError) Unwrap() error { return e.Err }
 
 func (c *Client) newStream(ctx context.Context) (network.Stream, error) {
 	if c.delegation == nil {
@@ -110,7 +88,7 @@ func (c *Client) newStream(ctx context.Context) (network.Stream, error) {
 func (c *Client) open(ctx context.Context) (*session, func(error), error) {
 	s, err := c.newStream(network.WithNoDial(ctx, "connected"))
 	if err != nil {
-		return nil, nil, &UnreachableError{c.to, explainRefusal(err)}
+		return nil, nil, NewUnreachableError(c.to, explainRefusal(err))
 	}
 	stop := context.AfterFunc(ctx, func() { _ = s.Reset() })
 	session := newSession(s, false)
@@ -127,7 +105,7 @@ func (c *Client) Frontier(ctx context.Context) (f ledger.Frontier, err error) {
 	own := have{network: c.network}
 	_, c.frontier, err = s.frontier(&own, nil)
 	if err != nil && !errors.Is(err, store.ErrOtherNetwork) {
-		return nil, &UnreachableError{c.to, explainRefusal(err)}
+		return nil, NewUnreachableError(c.to, explainRefusal(err))
 	}
 	return slices.Clone(c.frontier), err
 }

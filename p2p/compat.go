@@ -12,6 +12,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
+
+	"pyvnode/p2p/netstatus"
 )
 
 // Three wire formats shared the ID /pyvnode/sync/1 before protocol IDs were versioned strictly. The
@@ -22,15 +24,6 @@ import (
 //
 // The only way to recognise the first format is that its have messages carry no run ID. Later
 // releases send one as soon as they connect.
-
-// Upgrade identifies which of two connected nodes must be upgraded before they can interoperate.
-type Upgrade string
-
-// The values of an [Upgrade]. It is empty for compatible nodes.
-const (
-	UpgradePeer Upgrade = "peer" // the peer must upgrade
-	UpgradeSelf Upgrade = "self" // this node must upgrade
-)
 
 // runIDTimeout is how long a peer may take to send its run ID.
 const runIDTimeout = 3 * time.Second
@@ -58,8 +51,8 @@ var (
 	noNode       = compatibility{errNoNode}
 )
 
-func (a compatibility) upgrade() Upgrade {
-	return map[compatibility]Upgrade{tooOld: UpgradePeer, tooNew: UpgradeSelf}[a]
+func (a compatibility) upgrade() netstatus.Upgrade {
+	return map[compatibility]netstatus.Upgrade{tooOld: netstatus.UpgradePeer, tooNew: netstatus.UpgradeSelf}[a]
 }
 
 // compatibilityOf returns the peer's compatibility as far as it is known.
@@ -74,7 +67,7 @@ func (n *Network) compatibilityOf(id peer.ID) compatibility {
 		return compatible
 	case newest == 0:
 		return noNode
-	case !slices.Contains(listed, OlderProtocolID):
+	case !slices.Contains(listed, OlderSyncProtocolID):
 		return tooNew
 	}
 	b := n.neighbour(id)
@@ -95,10 +88,10 @@ func (n *Network) compatibilityOf(id peer.ID) compatibility {
 // readsRuns reports whether a peer understands this node's run ID encoding. Among peers on the
 // older protocol, those are the releases that support [CastProtocolID].
 func readsRuns(listed []protocol.ID) bool {
-	if slices.Contains(listed, PackedProtocolID) || slices.Contains(listed, ProtocolID) {
+	if slices.Contains(listed, PackedSyncProtocolID) || slices.Contains(listed, SyncProtocolID) {
 		return true
 	}
-	return slices.Contains(listed, OlderProtocolID) && slices.Contains(listed, CastProtocolID)
+	return slices.Contains(listed, OlderSyncProtocolID) && slices.Contains(listed, CastProtocolID)
 }
 
 // checkCompatible returns nil if the peer is compatible, and otherwise the reason. If that is not
@@ -141,7 +134,7 @@ func (b *neighbour) setCompatibility(a compatibility) {
 	}
 }
 
-func (b *neighbour) whoUpgrades() Upgrade {
+func (b *neighbour) whoUpgrades() netstatus.Upgrade {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.compat.upgrade()

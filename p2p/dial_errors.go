@@ -12,6 +12,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	manet "github.com/multiformats/go-multiaddr/net"
 
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/tunnel"
 )
 
@@ -62,12 +63,12 @@ func (n *Network) configuredPeers() []peer.AddrInfo {
 }
 
 // absent returns the configured peers that are being dialled but are not connected.
-func (n *Network) absent() (all []PeerInfo) {
+func (n *Network) absent() (all []netstatus.PeerInfo) {
 	for i, p := range n.configuredPeers() {
-		if p.ID == n.host.ID() || i >= MaxConfigured || n.neighbour(p.ID) != nil || n.sources.spares(p.ID) {
+		if p.ID == n.host.ID() || i >= MaxConfiguredPeers || n.neighbour(p.ID) != nil || n.sources.spares(p.ID) {
 			continue
 		}
-		s := PeerInfo{ID: p.ID, Protected: true, LastError: n.reach.lastError(p.ID)}
+		s := netstatus.PeerInfo{ID: p.ID, Protected: true, LastError: n.reach.lastError(p.ID)}
 		if len(p.Addrs) > 0 {
 			s.Addr = p.Addrs[0].String()
 			s.Listen = s.Addr
@@ -100,6 +101,18 @@ func isDialBackoff(err error) bool {
 	return true
 }
 
+// NewUnreachableError returns a [*netstatus.UnreachableError] whose message fits on one line, although
+// libp2p's dial errors have several.
+func NewUnreachableError(to peer.AddrInfo, err error) error {
+	return &netstatus.UnreachableError{Peer: to, Err: oneLineError{err}}
+}
+
+// oneLineError formats the error that it wraps with [oneLine].
+type oneLineError struct{ err error }
+
+func (e oneLineError) Error() string { return oneLine(e.err) }
+func (e oneLineError) Unwrap() error { return e.err }
+
 // oneLine formats an error on a single line. For a failed dial it lists the result of each attempt.
 func oneLine(err error) string {
 	var parts []string
@@ -129,10 +142,10 @@ func relevantAttempts(all []swarm.TransportError) []swarm.TransportError {
 	})
 }
 
-// Answers reports whether a node with the given peer ID is listening at the address. Before it
+// IsListening reports whether a node with the given peer ID is listening at the address. Before it
 // starts listening, a node can probe its own ID this way to detect that its key is in use
 // elsewhere.
-func Answers(ctx context.Context, at peer.AddrInfo) bool {
+func IsListening(ctx context.Context, at peer.AddrInfo) bool {
 	h, err := NewClientHost()
 	if err != nil {
 		return false

@@ -23,7 +23,7 @@ import (
 // are dialled once. Unless the node listens only on loopback, it also searches with mDNS and the DHT.
 func (n *Network) discover() error {
 	for i, p := range n.o.Peers {
-		if p.ID != n.host.ID() && i < MaxConfigured {
+		if p.ID != n.host.ID() && i < MaxConfiguredPeers {
 			n.running.Go(func() { n.keepConnected(p) })
 		}
 	}
@@ -56,9 +56,9 @@ func (n *Network) discover() error {
 // discoveryName is the name under which the network's nodes find each other by mDNS and in the DHT.
 func (n *Network) discoveryName() string { return "pyvnode-" + n.genesis.Network().Short() }
 
-// Meet connects to peers that were configured after the node started, and keeps them connected. A
+// AddPeers connects to peers that were configured after the node started, and keeps them connected. A
 // peer that is configured already gains the addresses.
-func (n *Network) Meet(peers []peer.AddrInfo) {
+func (n *Network) AddPeers(peers []peer.AddrInfo) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, p := range peers {
@@ -70,7 +70,7 @@ func (n *Network) Meet(peers []peer.AddrInfo) {
 			n.running.Go(func() { n.dial(p) }) // the next regular attempt may be minutes away
 			continue
 		}
-		if len(n.o.Peers)+len(n.met) >= MaxConfigured {
+		if len(n.o.Peers)+len(n.met) >= MaxConfiguredPeers {
 			continue
 		}
 

@@ -4,13 +4,14 @@
 // This package is internal to pyvnode, and can change with every release.
 //
 // Start with network.go. Entries arrive through gossip_intake.go when they are pushed, and through pull.go
-// when they were missed. All limits on peers are in limits.go.
+// when they were missed. All limits on peers are in limits.go. The status types and errors are in
+// package netstatus.
 //
 // # Gossip and sync
 //
 // A new entry is published immediately on the network's GossipSub topic and reaches every node in a
 // few hops. Gossip is best effort. Entries that are lost, or that arrive before their predecessors,
-// are recovered by anti-entropy: neighbours compare frontiers over the sync protocol ([ProtocolID])
+// are recovered by anti-entropy: neighbours compare frontiers over the sync protocol ([SyncProtocolID])
 // and pull what they lack. Replication links additionally push entries to configured peers. All three
 // paths count hops.
 //

@@ -189,7 +189,7 @@ func (n *Network) storeEvidence(ev *proof.Evidence, from peer.ID) {
 	if ev.Origin() == n.own {
 		n.log.Error("this node's own log is frozen; signing has stopped", "seq", ev.Seq(), "what", ev.String())
 	}
-	if (again && held.Seq() == ev.Seq()) || len(ev.Bytes()) > MaxMessage {
+	if (again && held.Seq() == ev.Seq()) || len(ev.Bytes()) > MaxGossipBytes {
 		// Do not gossip evidence that is too large, or that leaves the freeze where it was: nodes
 		// that have the earlier evidence gain nothing from it. Sync delivers it instead.
 		return

@@ -87,7 +87,7 @@ func TestGateStreams(t *testing.T) {
 	const undeclared = "/test/echo"
 	alice.Host().SetStreamHandler(undeclared, func(s network.Stream) { _, _ = io.Copy(s, s) })
 
-	h, err := p2p.NewClientHostOf(ledgertest.Key("stranger"))
+	h, err := p2p.NewClientHostWithKey(ledgertest.Key("stranger"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -37,7 +37,7 @@ func (n *Network) serveGenesis(s network.Stream) {
 
 // FetchGenesis fetches a node's genesis document, waiting up to 20 seconds. The result is at most
 // [ledger.MaxGenesis] bytes long and is not validated: the caller must compare its SHA-256 with the
-// network ID or trust the peer. The error is an [*UnreachableError] or describes the peer's
+// network ID or trust the peer. The error is a [*netstatus.UnreachableError] or describes the peer's
 // protocol violation.
 func FetchGenesis(ctx context.Context, from peer.AddrInfo) ([]byte, error) {
 	return fetchDocument(ctx, from, GenesisProtocolID, "genesis document", ledger.MaxGenesis)
@@ -57,11 +57,11 @@ func fetchDocument(ctx context.Context, from peer.AddrInfo, name protocol.ID, wh
 	}
 	defer func() { err = errors.Join(err, h.Close()) }()
 	if err := h.Connect(ctx, from); err != nil {
-		return nil, &UnreachableError{from, err}
+		return nil, NewUnreachableError(from, err)
 	}
 	s, err := h.NewStream(network.WithNoDial(ctx, "connected"), from.ID, name)
 	if err != nil {
-		return nil, &UnreachableError{from, err}
+		return nil, NewUnreachableError(from, err)
 	}
 	stop := context.AfterFunc(ctx, func() { _ = s.Reset() })
 	defer stop()
@@ -69,9 +69,9 @@ func fetchDocument(ctx context.Context, from peer.AddrInfo, name protocol.ID, wh
 	raw, err = io.ReadAll(io.LimitReader(s, int64(limit)+1))
 	switch {
 	case ctx.Err() != nil:
-		err = &UnreachableError{from, fmt.Errorf("no %s received: %w", what, context.Cause(ctx))}
+		err = NewUnreachableError(from, fmt.Errorf("no %s received: %w", what, context.Cause(ctx)))
 	case err != nil:
-		err = &UnreachableError{from, err}
+		err = NewUnreachableError(from, err)
 	case len(raw) > limit:
 		err = fmt.Errorf("%w: %s exceeds %d bytes", errFrame, what, limit)
 	}

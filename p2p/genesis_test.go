@@ -16,6 +16,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/p2ptest"
 )
 
@@ -34,7 +35,7 @@ func TestFetchGenesis(t *testing.T) {
 		}
 	}
 	must(t, alice.Close())
-	var unreachable *p2p.UnreachableError
+	var unreachable *netstatus.UnreachableError
 	if _, err := p2p.FetchGenesis(t.Context(), alice.Info()); !errors.As(err, &unreachable) {
 		t.Errorf("of a node that is gone: %v", err)
 	}
@@ -68,7 +69,7 @@ func TestFetchGenesisFromLiars(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), c.patience)
 			defer cancel()
 			raw, err := p2p.FetchGenesis(ctx, peer.AddrInfo{ID: liar.ID(), Addrs: liar.Addrs()})
-			var unreachable *p2p.UnreachableError
+			var unreachable *netstatus.UnreachableError
 			if err == nil || raw != nil || errors.As(err, &unreachable) != c.unreachable {
 				t.Errorf("%d bytes, %v", len(raw), err)
 			}

@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // TestOutcome: what becomes of an entry does not depend on whether it comes by gossip or over a
@@ -18,13 +19,13 @@ import (
 func TestOutcome(t *testing.T) {
 	t.Parallel()
 	type outcome struct {
-		Came    p2p.Came // by the way in question
+		Came    netstatus.EntryCounts // by the way in question
 		Entries uint64
 		Parked  int
 		Frozen  int
-		Signing p2p.SigningState
+		Signing netstatus.SigningState
 	}
-	ready := p2p.SigningReady
+	ready := netstatus.SigningReady
 	for _, c := range []struct {
 		name string
 		held func(one, other []*ledger.Entry) []*ledger.Entry // before, over another link
@@ -32,9 +33,9 @@ func TestOutcome(t *testing.T) {
 		want outcome
 	}{
 		{"news", none, func(one, _, _ []*ledger.Entry) *ledger.Entry { return one[0] },
-			outcome{Came: p2p.Came{New: 1}, Entries: 1, Signing: ready}},
+			outcome{Came: netstatus.EntryCounts{New: 1}, Entries: 1, Signing: ready}},
 		{"held", two, func(one, _, _ []*ledger.Entry) *ledger.Entry { return one[1] },
-			outcome{Came: p2p.Came{Held: 1}, Entries: 2, Signing: ready}},
+			outcome{Came: netstatus.EntryCounts{Held: 1}, Entries: 2, Signing: ready}},
 		{"beyond the end", two, func(one, _, _ []*ledger.Entry) *ledger.Entry { return one[3] },
 			outcome{Entries: 2, Parked: 1, Signing: ready}},
 		{"another first entry", two, func(_, other, _ []*ledger.Entry) *ledger.Entry { return other[0] },
@@ -47,7 +48,7 @@ func TestOutcome(t *testing.T) {
 			func(one, _, _ []*ledger.Entry) *ledger.Entry { return one[2] },
 			outcome{Entries: 1, Frozen: 1, Signing: ready}},
 		{"its own, and not here", none, func(_, _, own []*ledger.Entry) *ledger.Entry { return own[2] },
-			outcome{Parked: 1, Signing: p2p.SigningBehind}},
+			outcome{Parked: 1, Signing: netstatus.SigningBehind}},
 	} {
 		for _, way := range []string{"gossip", "link"} {
 			t.Run(c.name+" by "+way, func(t *testing.T) {
@@ -72,12 +73,12 @@ func TestOutcome(t *testing.T) {
 						over(e)
 					}
 					before := h.victim.Overview().Received
-					came := func() p2p.Came {
+					came := func() netstatus.EntryCounts {
 						r := h.victim.Overview().Received
 						if way == "gossip" {
 							return r.Gossip
 						}
-						return p2p.Came{New: r.Links.New - before.Links.New, Held: r.Links.Held - before.Links.Held}
+						return netstatus.EntryCounts{New: r.Links.New - before.Links.New, Held: r.Links.Held - before.Links.Held}
 					}
 					if e := c.sent(one, other, own); way == "gossip" {
 						publish(p2p.Run(e))

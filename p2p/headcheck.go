@@ -10,6 +10,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/proof"
+	"pyvnode/p2p/netstatus"
 )
 
 // headCheck is the own-head check, which keeps a node from forking its own log by accident. A data
@@ -23,7 +24,7 @@ import (
 // the votes of members, cosigners and configured peers. A peer that has none of a non-empty log
 // knows nothing about it, so its vote counts only as part of a majority.
 //
-// One vote is enough after a plain restart. A paused node needs more; see [PauseRestored].
+// One vote is enough after a plain restart. A paused node needs more; see [netstatus.PauseRestored].
 //
 // ledger/model has a model of this rule. Change the model first: a test compares the two.
 type headCheck struct {
@@ -32,7 +33,7 @@ type headCheck struct {
 	others map[peer.ID]bool // peers whose votes count; set before start
 
 	mu     sync.Mutex
-	stage  SigningState
+	stage  netstatus.SigningState
 	why    string
 	asking map[peer.ID]bool
 	knows  map[peer.ID]bool // peers that hold part or all of the local log and nothing newer
@@ -85,12 +86,12 @@ func newHeadCheck(n *Network) *headCheck {
 	}
 	switch {
 	case !n.genesis.MayWrite(n.own):
-		s.stage, s.why = SigningNever, fmt.Sprintf("the genesis document of %q does not allow %v to write", n.genesis.Name, n.own)
+		s.stage, s.why = netstatus.SigningNever, fmt.Sprintf("the genesis document of %q does not allow %v to write", n.genesis.Name, n.own)
 	case s.nobodyToAsk():
-		s.stage = SigningReady
+		s.stage = netstatus.SigningReady
 	case n.o.Alone:
 		n.log.Warn("signing without checking peers for newer entries of this node's log: if this directory is a copy or a restored backup, this forks the log")
-		s.stage = SigningReady
+		s.stage = netstatus.SigningReady
 	default:
 		s.wait()
 	}
@@ -135,14 +136,14 @@ const noPeerHint = ". No peer is configured: list other nodes in bootstrap.json,
 // wait starts a new round of voting. The caller holds mu.
 func (s *headCheck) wait() {
 	clear(s.knows)
-	s.stage = SigningWaiting
+	s.stage = netstatus.SigningWaiting
 	if s.needsOperator() || (s.pausedWithoutPeers() && s.confirmable()) {
-		s.why = DescribePause(s.pause) + ", and cannot tell whether another node has newer records"
+		s.why = netstatus.DescribePause(s.pause) + ", and cannot tell whether another node has newer records"
 		return
 	}
 	s.why = fmt.Sprintf("waiting for %d of the parties or configured peers to report which entries of this node's log they hold; "+
 		"a peer that holds none of a non-empty log counts only as part of a majority", s.wanted)
-	if IsCopy(s.pause) {
+	if netstatus.MayLackOwnEntries(s.pause) {
 		s.why += ". This directory was " + s.pause + `: only if no other node ever had the ledger, start it once with the setting "alone"`
 	}
 	if len(s.n.configured) == 0 {
@@ -158,7 +159,7 @@ func frozenWhy(ev *proof.Evidence) string {
 		"and continue with a new identity", ev.Seq(), ev)
 }
 
-// MaySign returns nil if the node may sign, and a [*NotReadyError] otherwise.
+// MaySign returns nil if the node may sign, and a [*netstatus.NotReadyError] otherwise.
 func (n *Network) MaySign() error {
 	if err := n.headCheck.check(); err != nil {
 		return err
@@ -167,7 +168,8 @@ func (n *Network) MaySign() error {
 }
 
 // ConfirmOnlyCopy ends the wait for peers, on the operator's word that no other copy of this node has
-// signed. It returns a [*NotReadyError] if the node knows better, or cannot sign for another reason.
+// signed. It returns a [*netstatus.NotReadyError] if the node knows better, or cannot sign for
+// another reason.
 func (n *Network) ConfirmOnlyCopy() error {
 	s := n.headCheck
 	s.mu.Lock()
@@ -188,7 +190,7 @@ func (n *Network) ConfirmOnlyCopy() error {
 // other parties to ask, enough peers must also have answered. The caller holds mu.
 func (s *headCheck) confirmable() bool {
 	switch {
-	case s.stage != SigningWaiting:
+	case s.stage != netstatus.SigningWaiting:
 		return s.heldBack()
 	case s.ownMissing() > 0, s.rival != nil:
 		return false
@@ -202,7 +204,7 @@ func (s *headCheck) confirmable() bool {
 
 // awaited names the parties that a paused node still waits for. The caller holds mu.
 func (s *headCheck) awaited() []string {
-	if s.pause == "" || s.n.o.Confirmations > 0 || s.stage != SigningWaiting {
+	if s.pause == "" || s.n.o.Confirmations > 0 || s.stage != netstatus.SigningWaiting {
 		return nil
 	}
 	return s.unanswered()
@@ -210,36 +212,36 @@ func (s *headCheck) awaited() []string {
 
 // check returns the reason why this node may not sign, or nil. Any stored evidence against its log
 // stops signing.
-func (s *headCheck) check() *NotReadyError {
+func (s *headCheck) check() *netstatus.NotReadyError {
 	ev := s.n.store.EvidenceOf(s.n.own)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.update()
 
 	if ev != nil {
-		return &NotReadyError{State: SigningStopped, Why: frozenWhy(ev)}
+		return &netstatus.NotReadyError{State: netstatus.SigningStopped, Why: frozenWhy(ev)}
 	}
-	if s.stage == SigningReady && !s.heldBack() {
+	if s.stage == netstatus.SigningReady && !s.heldBack() {
 		return nil
 	}
 
-	refusal := &NotReadyError{State: s.stage, Why: s.why, Confirmable: s.confirmable(), Paused: s.pause}
+	refusal := &netstatus.NotReadyError{State: s.stage, Why: s.why, Confirmable: s.confirmable(), Paused: s.pause}
 	refusal.SoleParty = s.needsOperator()
 	refusal.Contradicted = s.rival != nil
 	missing := s.ownMissing()
 	switch awaited := s.awaited(); {
-	case s.stage == SigningReady:
-		refusal.State = SigningWaiting
-		refusal.Paused = PauseTwin
+	case s.stage == netstatus.SigningReady:
+		refusal.State = netstatus.SigningWaiting
+		refusal.Paused = netstatus.PauseTwin
 		refusal.Why = s.describeTwinWait()
 		refusal.Twin = true
 	case s.rival != nil && !s.twinBelieved:
 		refusal.Why = s.describeRival()
 	case s.shownEntriesAreLost():
 		s.explainLoss(refusal)
-	case s.stage != SigningWaiting:
+	case s.stage != netstatus.SigningWaiting:
 	case missing > 0:
-		refusal = ShortLogError(missing, s.pause)
+		refusal = netstatus.ShortLogError(missing, s.pause)
 		refusal.Contradicted = s.rival != nil
 		refusal.AwaitsRival = s.n.o.SetAside && len(s.unanswered()) > 0
 		if len(awaited) > 0 {
@@ -249,7 +251,7 @@ func (s *headCheck) check() *NotReadyError {
 		refusal.Why = s.describeTwinWait()
 		refusal.Twin = true
 	case len(awaited) > 0:
-		refusal.Why = DescribePause(s.pause) + ", and these parties may have newer records but have not answered: " +
+		refusal.Why = netstatus.DescribePause(s.pause) + ", and these parties may have newer records but have not answered: " +
 			strings.Join(awaited, ", ")
 		if s.hasLapsedVote() {
 			refusal.Why += ". Earlier answers no longer count, because a party has reported a rollback of its own"
@@ -258,7 +260,7 @@ func (s *headCheck) check() *NotReadyError {
 			refusal.Why += noPeerHint
 		}
 	case (s.pausedWithoutPeers() || s.needsOperator()) && !refusal.Confirmable:
-		refusal.Why = DescribePause(s.pause) + ", and another node has returned newer records. " +
+		refusal.Why = netstatus.DescribePause(s.pause) + ", and another node has returned newer records. " +
 			"Once every node with a copy has synced, restart this one, and confirm that it may write"
 	}
 	return refusal
@@ -285,7 +287,7 @@ func (s *headCheck) update() {
 // decided reports whether a waiting node has all the votes that it needs. The caller holds mu.
 func (s *headCheck) decided() bool {
 	logIsInDoubt := s.ownMissing() > 0 || s.rival != nil
-	if s.stage != SigningWaiting || s.twinBelieved || s.needsOperator() || logIsInDoubt {
+	if s.stage != netstatus.SigningWaiting || s.twinBelieved || s.needsOperator() || logIsInDoubt {
 		return false
 	}
 	return s.enough() && len(s.awaited()) == 0
@@ -299,34 +301,34 @@ func (s *headCheck) followOwnLog() {
 	turnedUp := own.Returned > s.returned
 	s.returned = own.Returned
 	switch {
-	case !turnedUp && own.Missing == nil, s.stage == SigningStopped:
+	case !turnedUp && own.Missing == nil, s.stage == netstatus.SigningStopped:
 	case own.Signed > 0:
-		s.stage = SigningStopped
+		s.stage = netstatus.SigningStopped
 		s.why = "entries of its own log came from another node, although this one has signed since it started. Stop the other node " +
 			"that has this node's key (a copied or restored directory, or a thief), then start this one again"
 		s.n.log.Error("another node is signing with this node's key; signing has stopped")
 	case s.startedEmpty && !s.startedAsCopy() && !s.n.o.Alone && !s.knowsNoPeer():
-		s.startCause = PauseRebuilt // this is not the key's first start after all
+		s.startCause = netstatus.PauseRebuilt // this is not the key's first start after all
 		s.beginPause(s.startCause)
-	case s.stage == SigningReady && s.startedAsCopy():
+	case s.stage == netstatus.SigningReady && s.startedAsCopy():
 		s.beginPause(s.startCause)
 	case s.pause == "" && !s.n.o.Alone && len(s.n.otherParties()) > 0:
-		s.startCause = PauseCopied // the entries prove a rollback that the files did not show
+		s.startCause = netstatus.PauseCopied // the entries prove a rollback that the files did not show
 		s.beginPause(s.startCause)
-	case s.stage == SigningReady:
+	case s.stage == netstatus.SigningReady:
 		s.n.log.Warn("peers had newer entries of this node's log; asking them again")
 		s.wait()
 	}
 
 	switch {
-	case s.stage == SigningWaiting && own.Missing != nil:
+	case s.stage == netstatus.SigningWaiting && own.Missing != nil:
 		clear(s.knows) // only later answers can show that nobody has the entry any more
 		s.compareWithAll()
-		s.stage = SigningBehind
+		s.stage = netstatus.SigningBehind
 		s.why = fmt.Sprintf("peers hold entry %d of this node's log, which is missing here: this directory is not the newest. "+
 			"The node fetches the missing entries whenever a peer that has them is connected. Keep all parties' nodes running", own.Missing.Seq)
 		s.n.log.Warn("peers have newer entries of this node's log; fetching them", "seq", own.Missing.Seq)
-	case s.stage == SigningBehind && own.Missing == nil:
+	case s.stage == netstatus.SigningBehind && own.Missing == nil:
 		s.wait()
 		s.compareWithAll()
 	}
@@ -387,28 +389,5 @@ func (s *headCheck) waitForNewerEntries() {
 func (s *headCheck) underWay() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.stage == SigningWaiting || s.stage == SigningBehind
+	return s.stage == netstatus.SigningWaiting || s.stage == netstatus.SigningBehind
 }
-
-// NotReadyError explains why a node may not sign and what to do about it.
-type NotReadyError struct {
-	State SigningState
-	Why   string
-	// Confirmable reports whether [Network.ConfirmOnlyCopy] would end the wait.
-	Confirmable bool
-	// Paused is the cause of the node's pause, such as [PauseCopied]. It is empty for other refusals.
-	Paused string
-	// SoleParty reports whether the network has no other party, whose answer could end a pause.
-	SoleParty bool
-	// Twin reports whether the node waits because parties see another node with its key.
-	Twin bool
-	// OwnMissing is the number of entries that the node's log once had and now lacks.
-	OwnMissing uint64
-	// Contradicted reports whether a peer has a different entry in the place of one that the node withholds.
-	Contradicted bool
-	// AwaitsRival reports whether the node has set replaced entries aside, and a party that has not
-	// answered may have the ones that took their place.
-	AwaitsRival bool
-}
-
-func (e *NotReadyError) Error() string { return "this node does not sign: " + e.Why }

@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
+	"pyvnode/p2p/netstatus"
 )
 
 // This file asks peers for the head of this node's log, and keeps track of their answers.
@@ -97,9 +98,9 @@ func (s *headCheck) heard(b *neighbour) {
 // The asking stops once this node has signed an entry. The exception is a node that started from
 // restored, copied or rebuilt data, because [Network.AllPartiesVouch] still needs the answers then.
 func (s *headCheck) needsAnswer(id peer.ID, asked bool) bool {
-	hasSigned := s.stage == SigningReady && s.n.store.OwnLog().Signed > 0
+	hasSigned := s.stage == netstatus.SigningReady && s.n.store.OwnLog().Signed > 0
 	switch {
-	case s.stage == SigningNever, s.stage == SigningStopped, hasSigned && !IsCopy(s.startCause):
+	case s.stage == netstatus.SigningNever, s.stage == netstatus.SigningStopped, hasSigned && !netstatus.MayLackOwnEntries(s.startCause):
 		return false
 	case s.pause != "" && s.lapsed[id]:
 		return true

@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // rolledBackNow returns the options of a party that has just been restored.
@@ -53,7 +54,7 @@ func TestReturnedEntriesPauseTheNode(t *testing.T) {
 	withRestoreRig(t, threeParties, func(r *restoreRig) {
 		alice := r.start("alice", p2p.Options{})
 		r.start("bob", p2p.Options{}, r.backedUp[0])
-		if s := alice.Overview(); s.Paused != p2p.PauseCopied {
+		if s := alice.Overview(); s.Paused != netstatus.PauseCopied {
 			r.Fatalf("alice is %s, with the pause %q", s.Signing, s.Paused)
 		}
 

@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/p2ptest"
 )
 
@@ -227,7 +228,7 @@ func (r *signingReplay) compare() {
 	if served := r.node.ServedSize(); served != uint64(want.Size(want.Served())) {
 		r.Errorf("the node serves %d entries of its log", served)
 	}
-	if suggests := got.Signing == p2p.SigningBehind && got.OwnMissing > 0; suggests != r.model.SuggestsLoss(want) {
+	if suggests := got.Signing == netstatus.SigningBehind && got.OwnMissing > 0; suggests != r.model.SuggestsLoss(want) {
 		r.Errorf("the node suggests giving entries up: %t", suggests)
 	}
 	if r.rival != r.signed[want.Rival()] || got.Contradicted != (want.Rival() != 0) {
@@ -258,7 +259,7 @@ func (r *signingReplay) start(rival model.Head) {
 
 	o := p2p.Options{
 		Store:        r.store,
-		Paused:       map[model.Pause]string{model.PausedAsCopy: p2p.PauseRestored, model.PausedAsTwin: p2p.PauseTwin}[disk.Pause],
+		Paused:       map[model.Pause]string{model.PausedAsCopy: netstatus.PauseRestored, model.PausedAsTwin: netstatus.PauseTwin}[disk.Pause],
 		FormerSize:   uint64(disk.FormerSize),
 		Rival:        r.rival,
 		Contradicted: func(rival *ledger.Entry) { r.rival = rival },

@@ -5,38 +5,13 @@ import (
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/p2p/netstatus"
 )
-
-// A node is paused while it may not be the only and newest copy of itself. It then signs nothing until
-// all parties have reported the head of its log and reports of a twin have expired, or until its
-// operator confirms that it is the only copy. These are the causes of a pause.
-const (
-	PauseRestored = "restored" // the data directory was restored from a backup
-	PauseCopied   = "copied"   // its files were copied or put back, or its own entries came back from a peer
-	PauseRebuilt  = "rebuilt"  // its ledger was rebuilt, or is new although its key has signed before
-	PauseTwin     = "twin"     // parties have seen another node with the same key
-)
-
-// IsCopy reports whether the cause of a pause means that the node may lack entries of its own log.
-func IsCopy(pause string) bool { return pause != "" && pause != PauseTwin }
-
-// DescribePause returns the cause of a pause as a clause about the node.
-func DescribePause(pause string) string {
-	switch pause {
-	case PauseRestored:
-		return "it was restored from a backup"
-	case PauseRebuilt:
-		return "its ledger was rebuilt or started afresh"
-	case PauseTwin:
-		return "another node was seen running with its key"
-	}
-	return "its files were copied or put back from a copy"
-}
 
 // startedAsCopy reports whether the node started as a copy and has not signed since. Such a node
 // believes even a single report that another node is using its key.
 func (s *headCheck) startedAsCopy() bool {
-	return IsCopy(s.startCause) && s.n.store.OwnLog().Signed == 0
+	return netstatus.MayLackOwnEntries(s.startCause) && s.n.store.OwnLog().Signed == 0
 }
 
 // beginPause pauses the node, unless it is paused already, and asks all parties again. The caller
@@ -54,7 +29,7 @@ func (s *headCheck) beginPause(cause string) {
 
 // becomeReady ends the wait, and any pause. The caller holds mu.
 func (s *headCheck) becomeReady() {
-	s.stage = SigningReady
+	s.stage = netstatus.SigningReady
 	s.why = ""
 	s.stopWithholding()
 	if s.pause != "" {
@@ -66,7 +41,7 @@ func (s *headCheck) becomeReady() {
 // needsOperator reports whether no answer can end the pause. The peers of a sole party are observers,
 // and one observer cannot tell whether another has newer entries. The caller holds mu.
 func (s *headCheck) needsOperator() bool {
-	return IsCopy(s.pause) && HasSoleParty(s.n.genesis) && s.n.o.Confirmations == 0
+	return netstatus.MayLackOwnEntries(s.pause) && HasSoleParty(s.n.genesis) && s.n.o.Confirmations == 0
 }
 
 // HasSoleParty reports whether a network has only one party. No other party's answer can then end a pause.
@@ -109,7 +84,7 @@ func wireTime(t time.Time) uint64 { return uint64(max(neverRolledBack, t.UnixMil
 // they come from more parties than the network tolerates as Byzantine, because one of those parties
 // must be honest. A node that started as a copy believes a single report. The caller holds mu.
 func (s *headCheck) followTwinReports() {
-	if s.stage != SigningReady && s.stage != SigningWaiting {
+	if s.stage != netstatus.SigningReady && s.stage != netstatus.SigningWaiting {
 		return
 	}
 	reports := len(s.n.twinReporters())
@@ -128,7 +103,7 @@ func (s *headCheck) followTwinReports() {
 	if s.startedAsCopy() {
 		s.beginPause(s.startCause)
 	} else {
-		s.beginPause(PauseTwin)
+		s.beginPause(netstatus.PauseTwin)
 	}
 }
 
@@ -136,7 +111,7 @@ func (s *headCheck) followTwinReports() {
 // too few parties to be believed. Those parties may be lying, so they can delay it only once per
 // start, for at most twinDelay. The caller holds mu.
 func (s *headCheck) heldBack() bool {
-	return s.stage == SigningReady && !s.n.o.Alone && time.Since(s.firstTwinReport) < twinDelay &&
+	return s.stage == netstatus.SigningReady && !s.n.o.Alone && time.Since(s.firstTwinReport) < twinDelay &&
 		s.n.store.OwnLog().Signed == 0 && len(s.n.twinReporters()) > 0
 }
 
@@ -146,8 +121,8 @@ func (s *headCheck) describeTwinWait() string {
 	switch {
 	case s.heldBack():
 		return why + ". If the report is false, this node goes on within two minutes"
-	case IsCopy(s.pause):
-		why = DescribePause(s.pause) + ", and " + why
+	case netstatus.MayLackOwnEntries(s.pause):
+		why = netstatus.DescribePause(s.pause) + ", and " + why
 	}
 	return why + ". The other goes on by itself a few minutes later"
 }

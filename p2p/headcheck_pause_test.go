@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/p2ptest"
 )
 
@@ -65,7 +66,7 @@ func (r *twinRig) report(n *p2ptest.Node, duration time.Duration, from ...string
 
 func (r *twinRig) want(n *p2ptest.Node, paused string) {
 	r.Helper()
-	if s := n.Overview(); s.Paused != paused || (s.Signing == p2p.SigningReady) != (paused == "") {
+	if s := n.Overview(); s.Paused != paused || (s.Signing == netstatus.SigningReady) != (paused == "") {
 		r.Fatalf("the node is %s with the pause %q, want %q: %s", s.Signing, s.Paused, paused, s.SigningWhy)
 	}
 }
@@ -81,7 +82,7 @@ func (r *twinRig) wantPauses(want ...string) {
 
 // The original is idle, so its run ID would alternate with the copy's only after a minute or two.
 func TestCopyBesideLiveNodeNeverSigns(t *testing.T) {
-	for name, paused := range map[string]string{"files": p2p.PauseCopied, "whole machine": ""} {
+	for name, paused := range map[string]string{"files": netstatus.PauseCopied, "whole machine": ""} {
 		t.Run(name, func(t *testing.T) {
 			withTwinRig(t, func(r *twinRig) {
 				original := r.startAlice("original", "")
@@ -96,7 +97,7 @@ func TestCopyBesideLiveNodeNeverSigns(t *testing.T) {
 					}
 					time.Sleep(500 * time.Millisecond)
 				}
-				r.want(original, p2p.PauseTwin)
+				r.want(original, netstatus.PauseTwin)
 				if why := original.Overview().SigningWhy; !strings.Contains(why, "another node with its key") {
 					r.Errorf("the reason is %q", why)
 				}
@@ -120,7 +121,7 @@ func TestOneReportDelaysOnlyTheFirstSignature(t *testing.T) {
 		r.want(alice, "")
 
 		r.report(alice, 110*time.Second, "bob")
-		r.want(alice, p2p.PauseTwin)
+		r.want(alice, netstatus.PauseTwin)
 		r.report(alice, 10*time.Second, "bob")
 		r.want(alice, "")
 
@@ -140,7 +141,7 @@ func TestNodeThatHasSignedBelievesOnlyTwoReports(t *testing.T) {
 		r.want(alice, "")
 
 		r.report(alice, 3*time.Minute, "bob", "carol")
-		r.want(alice, p2p.PauseTwin)
+		r.want(alice, netstatus.PauseTwin)
 		r.report(alice, 90*time.Second, "bob") // one party cannot prolong the pause
 		r.want(alice, "")
 
@@ -151,16 +152,16 @@ func TestNodeThatHasSignedBelievesOnlyTwoReports(t *testing.T) {
 
 		time.Sleep(2 * time.Minute)
 		r.report(alice, 10*time.Second, "bob", "carol") // the confirmation does not cover a later twin
-		r.want(alice, p2p.PauseTwin)
+		r.want(alice, netstatus.PauseTwin)
 		r.wantPauses("alice:twin", "alice:", "alice:twin", "alice:", "alice:twin")
 	})
 }
 
 func TestCopyBelievesOneReport(t *testing.T) {
 	withTwinRig(t, func(r *twinRig) {
-		alice := r.startAlice("alice", p2p.PauseCopied)
+		alice := r.startAlice("alice", netstatus.PauseCopied)
 		r.report(alice, 3*time.Minute, "bob")
-		r.want(alice, p2p.PauseCopied)
+		r.want(alice, netstatus.PauseCopied)
 
 		time.Sleep(80 * time.Second)
 		r.want(alice, "")

@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/p2p/netstatus"
 )
 
 // rival is a peer's entry of this node's log that contradicts the withheld entries; see [withholding].
@@ -126,7 +127,7 @@ func (s *headCheck) followWithheld() {
 	switch {
 	case r == nil:
 		// No answer can end the pause of a node that lacks entries, but its peers may need the others.
-		if s.stage == SigningBehind || s.ownMissing() > 0 {
+		if s.stage == netstatus.SigningBehind || s.ownMissing() > 0 {
 			s.stopWithholding()
 		}
 	case !r.accused && !r.settled:
@@ -142,19 +143,9 @@ func (s *headCheck) stopWithholding() {
 	}
 }
 
-// ContradictedError returns the refusal of a paused node whose withheld entries a peer's rival contradicts.
-func ContradictedError(rival *ledger.Entry, pause string) *NotReadyError {
-	return &NotReadyError{
-		State:        SigningWaiting,
-		Why:          fmt.Sprintf("%s, and a peer has a different entry %d of its log", DescribePause(pause), rival.Header.Seq),
-		Paused:       pause,
-		Contradicted: true,
-	}
-}
-
 // describeRival explains why a node that knows of a rival waits. The caller holds mu.
 func (s *headCheck) describeRival() string {
-	why := ContradictedError(s.rival.entry, s.pause).Why
+	why := netstatus.ContradictedError(s.rival.entry, s.pause).Why
 	if silent := s.unanswered(); len(silent) > 0 {
 		return why + ". Ending the wait now would fork the log. The node sets its own entries aside once these parties " +
 			"have answered without them: " + strings.Join(silent, ", ")

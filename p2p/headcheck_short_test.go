@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/p2ptest"
 )
 
@@ -17,7 +18,7 @@ func TestNothingOverridesAShortLog(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			withTwinRig(t, func(r *twinRig) {
 				o.Peers = r.others
-				o.Paused = p2p.PauseRebuilt
+				o.Paused = netstatus.PauseRebuilt
 				o.FormerSize = 3
 				alice := r.sim.Start(r.genesis, "alice", o)
 				time.Sleep(time.Minute)
@@ -37,10 +38,10 @@ func TestObserverNeverEndsASolePartysPause(t *testing.T) {
 		t.Cleanup(sim.Close)
 		g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
 		observer := sim.Start(g, "observer", p2p.Options{})
-		alice := sim.Start(g, "alice", p2p.Options{Peers: []peer.AddrInfo{observer.Info()}, Paused: p2p.PauseCopied})
+		alice := sim.Start(g, "alice", p2p.Options{Peers: []peer.AddrInfo{observer.Info()}, Paused: netstatus.PauseCopied})
 		time.Sleep(time.Minute)
 
-		if s := alice.Overview(); s.Agreeing != 1 || s.Paused != p2p.PauseCopied {
+		if s := alice.Overview(); s.Agreeing != 1 || s.Paused != netstatus.PauseCopied {
 			t.Fatalf("the status is %+v", s)
 		}
 		must(t, alice.ConfirmOnlyCopy())
@@ -55,7 +56,7 @@ func TestPartyVouchesOnlyForTheTimeAfterItsRollback(t *testing.T) {
 		g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
 		rollback := time.Now()
 		bob := sim.Start(g, "bob", p2p.Options{LastRollback: func() time.Time { return rollback }})
-		alice := sim.Start(g, "alice", p2p.Options{Peers: []peer.AddrInfo{bob.Info()}, Paused: p2p.PauseCopied})
+		alice := sim.Start(g, "alice", p2p.Options{Peers: []peer.AddrInfo{bob.Info()}, Paused: netstatus.PauseCopied})
 		p2ptest.Ready(t, alice)
 
 		for since, want := range map[time.Time]bool{{}: false, rollback.Add(-time.Hour): false, rollback.Add(time.Second): true} {

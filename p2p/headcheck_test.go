@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/p2ptest"
 )
 
@@ -29,14 +30,14 @@ func TestAloneWarns(t *testing.T) {
 		members []string
 		alone   bool
 		paused  string
-		signs   p2p.SigningState
+		signs   netstatus.SigningState
 		warns   bool
 	}{
-		{"the only writer", []string{"alice"}, false, "", p2p.SigningReady, false},
-		{"the only writer, restored", []string{"alice"}, false, p2p.PauseRestored, p2p.SigningWaiting, false},
-		{"the only writer, alone", []string{"alice"}, true, "", p2p.SigningReady, false},
-		{"one of two", []string{"alice", "bob"}, false, "", p2p.SigningWaiting, false},
-		{"one of two, alone", []string{"alice", "bob"}, true, "", p2p.SigningReady, true},
+		{"the only writer", []string{"alice"}, false, "", netstatus.SigningReady, false},
+		{"the only writer, restored", []string{"alice"}, false, netstatus.PauseRestored, netstatus.SigningWaiting, false},
+		{"the only writer, alone", []string{"alice"}, true, "", netstatus.SigningReady, false},
+		{"one of two", []string{"alice", "bob"}, false, "", netstatus.SigningWaiting, false},
+		{"one of two, alone", []string{"alice", "bob"}, true, "", netstatus.SigningReady, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -72,11 +73,11 @@ func TestFrozenBesides(t *testing.T) {
 	must(t, err)
 	_, err = alice.Store.AddEvidence(t.Context(), ev)
 	must(t, err)
-	if s := alice.Overview(); s.Signing != p2p.SigningStopped || !strings.Contains(s.SigningWhy, "continue with a new identity") {
+	if s := alice.Overview(); s.Signing != netstatus.SigningStopped || !strings.Contains(s.SigningWhy, "continue with a new identity") {
 		t.Errorf("status: %s: %s", s.Signing, s.SigningWhy)
 	}
-	var notReady *p2p.NotReadyError
-	if _, err := alice.Append(t.Context(), ledgertest.Draft(t, g, "vote", 2)); !errors.As(err, &notReady) || notReady.State != p2p.SigningStopped {
+	var notReady *netstatus.NotReadyError
+	if _, err := alice.Append(t.Context(), ledgertest.Draft(t, g, "vote", 2)); !errors.As(err, &notReady) || notReady.State != netstatus.SigningStopped {
 		t.Errorf("signing on a frozen log: %v", err)
 	}
 }
@@ -139,7 +140,7 @@ func TestProofOutweighsVotes(t *testing.T) {
 		bob.pulled = func(p2p.Frames, []byte) error { return nap(t, 4*time.Second) }
 		bob.serves()
 		bob.connect(t)
-		p2ptest.WaitFor(t, "alice to know that she is behind", []*p2ptest.Node{alice}, func() bool { return alice.Overview().Signing == p2p.SigningBehind })
+		p2ptest.WaitFor(t, "alice to know that she is behind", []*p2ptest.Node{alice}, func() bool { return alice.Overview().Signing == netstatus.SigningBehind })
 		for _, name := range []string{"carol", "dave"} {
 			n := sim.Start(g, name, p2p.Options{Alone: true})
 			must(t, ingest(t, n, history.Entries[:2]...))
@@ -214,7 +215,7 @@ func TestSlowProof(t *testing.T) {
 		must(t, carol.Host().Connect(t.Context(), alice.Info()))
 		bob.connect(t)
 		signsNot(t, alice, 20*time.Second)
-		if s := alice.Overview(); s.Signing != p2p.SigningBehind {
+		if s := alice.Overview(); s.Signing != netstatus.SigningBehind {
 			t.Errorf("alice is %s: %s", s.Signing, s.SigningWhy)
 		}
 	})
@@ -268,11 +269,11 @@ func TestOwnEntriesTurnUp(t *testing.T) {
 			must(t, ingest(t, bob, history.Entries...))
 			must(t, bob.Host().Connect(t.Context(), alice.Info()))
 			if !signed {
-				p2ptest.WaitFor(t, "alice to wait", []*p2ptest.Node{alice}, func() bool { return alice.Overview().Signing != p2p.SigningReady })
+				p2ptest.WaitFor(t, "alice to wait", []*p2ptest.Node{alice}, func() bool { return alice.Overview().Signing != netstatus.SigningReady })
 				goesOn(t, alice, 10)
 				return
 			}
-			p2ptest.WaitFor(t, "alice to stop", []*p2ptest.Node{alice}, func() bool { return alice.Overview().Signing == p2p.SigningStopped })
+			p2ptest.WaitFor(t, "alice to stop", []*p2ptest.Node{alice}, func() bool { return alice.Overview().Signing == netstatus.SigningStopped })
 		})
 	}
 }
@@ -296,13 +297,13 @@ func TestRestoredNodeAwaitsAllParties(t *testing.T) {
 					time.Sleep(2 * time.Minute) // of fake time
 					return n
 				}
-				alice := start("alice", 1, p2p.Options{Paused: p2p.PauseRestored})
+				alice := start("alice", 1, p2p.Options{Paused: netstatus.PauseRestored})
 				if alice.ConfirmOnlyCopy() == nil {
 					t.Fatal("the wait ended before any peer answered")
 				}
 				toAlice := p2p.Options{Peers: []peer.AddrInfo{alice.Info()}}
 				start("behind", 1, toAlice)
-				if s := alice.Overview(); s.Signing != p2p.SigningWaiting || !s.Confirmable {
+				if s := alice.Overview(); s.Signing != netstatus.SigningWaiting || !s.Confirmable {
 					t.Fatalf("with one party offline: signing %v, confirmable %v", s.Signing, s.Confirmable)
 				}
 
@@ -333,7 +334,7 @@ func TestConfirmOnlyCopy(t *testing.T) {
 		t.Run(state, func(t *testing.T) {
 			var o p2p.Options
 			if state == "restored" {
-				o.Paused = p2p.PauseRestored
+				o.Paused = netstatus.PauseRestored
 			}
 			n := p2ptest.Start(t, g, "alice", o)
 			switch state {

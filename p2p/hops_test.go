@@ -119,7 +119,7 @@ func TestHopsBehindAnOlderSync(t *testing.T) {
 	testHopLine(t, func(l *hopLine) {
 		first := l.start(p2p.Options{}).Put(l, 1)
 		l.extend(1)
-		l.nodes[1].Host().RemoveStreamHandler(p2p.PackedProtocolID)
+		l.nodes[1].Host().RemoveStreamHandler(p2p.PackedSyncProtocolID)
 		l.extend(2)
 		l.expect(first.Ref, store.BySync, 1, 0, 0)
 	})
@@ -134,7 +134,7 @@ func TestHopsBehindOlderGossip(t *testing.T) {
 
 		older := l.sim.Host("older", ledgertest.Key("older"))
 		l.Cleanup(func() { _ = older.Close() })
-		older.SetStreamHandler(p2p.ProtocolID, func(s network.Stream) { _ = s.Reset() })
+		older.SetStreamHandler(p2p.SyncProtocolID, func(s network.Stream) { _ = s.Reset() })
 		gossip, err := pubsub.NewGossipSub(l.Context(), older, pubsub.WithMessageSignaturePolicy(pubsub.StrictNoSign), pubsub.WithNoAuthor())
 		must(l.T, err)
 		topic, err := gossip.Join("/pyvnode/entries/1/" + l.genesis.Network().String())

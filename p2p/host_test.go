@@ -55,7 +55,7 @@ func TestClockAhead(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = other.Close() })
-	node, _, err := newHost(&Options{Key: ledgertest.Key("alice"), Listen: []string{"/ip4/127.0.0.1/udp/0/quic-v1", "/ip4/127.0.0.1/tcp/0"}, Visits: fewVisits}, 1, nil)
+	node, _, err := newHost(&Options{Key: ledgertest.Key("alice"), Listen: []string{"/ip4/127.0.0.1/udp/0/quic-v1", "/ip4/127.0.0.1/tcp/0"}, VisitorLimits: defaultVisitorLimits}, 1, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +74,7 @@ func TestClockAhead(t *testing.T) {
 
 func TestOneAddressCannotTakeAllHandshakes(t *testing.T) {
 	t.Parallel()
-	manager, err := resources(Visits{All: 1024, Address: 576, Rate: 16, Burst: 1024}, 1)
+	manager, err := resources(VisitorLimits{All: 1024, Address: 576, Rate: 16, Burst: 1024}, 1)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,6 +25,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/p2ptest"
 )
 
@@ -109,7 +110,7 @@ func (h *hostile) goesOn(t *testing.T) {
 		a, b := h.victim.Overview(), h.honest.Overview()
 		return a.Digest == b.Digest && a.Entries >= uint64(len(h.history.Entries))
 	})
-	if s := h.victim.Overview(); s.Signing != p2p.SigningReady {
+	if s := h.victim.Overview(); s.Signing != netstatus.SigningReady {
 		t.Fatalf("the node does not sign any more: %s", s.SigningWhy)
 	}
 }
@@ -171,7 +172,7 @@ func (a *attacker) open(t *testing.T, id protocol.ID) (network.Stream, p2p.Frame
 
 // serves lets the attacker speak the sync protocol as the answering side.
 func (a *attacker) serves() {
-	a.host.SetStreamHandler(p2p.ProtocolID, func(s network.Stream) {
+	a.host.SetStreamHandler(p2p.SyncProtocolID, func(s network.Stream) {
 		defer func() { _ = s.Reset() }()
 		f := p2p.NewFrames(s)
 		for {
@@ -261,7 +262,7 @@ type attack struct {
 	run  func(*testing.T, *attacker)
 }
 
-var protocols = []protocol.ID{p2p.ProtocolID, p2p.LinkProtocolID}
+var protocols = []protocol.ID{p2p.SyncProtocolID, p2p.LinkProtocolID}
 
 func (h *hostile) attacks() []attack {
 	return []attack{
@@ -305,7 +306,7 @@ func (h *hostile) attacks() []attack {
 		}},
 		{"messages of nonsense", "stranger", func(t *testing.T, a *attacker) {
 			for _, kind := range []byte{p2p.FrameHave, p2p.FramePull, p2p.FrameStatement, p2p.FrameBranch} {
-				_, f := a.open(t, p2p.ProtocolID)
+				_, f := a.open(t, p2p.SyncProtocolID)
 				_ = f.Send(kind, []byte{0xff, 0xff, 0xff})
 				if answer, _, err := f.Read(); answer != p2p.FrameError {
 					t.Errorf("it is not said why, but %d (%v)", answer, err)
@@ -316,12 +317,12 @@ func (h *hostile) attacks() []attack {
 		{"half-open streams", "stranger", func(t *testing.T, a *attacker) { a.manyStreams(t, 1000) }},
 		{"pulls that are not read", "stranger", func(t *testing.T, a *attacker) {
 			for range p2p.SyncStreams {
-				_, f := a.open(t, p2p.ProtocolID)
+				_, f := a.open(t, p2p.SyncProtocolID)
 				must(t, f.Send(p2p.FramePull, p2p.PullBody(ledgertest.Origin("carol"), 0, ledger.Hash{}, 1)))
 			}
 		}},
 		{"a peer of another network", "stranger", func(t *testing.T, a *attacker) {
-			a.host.SetStreamHandler(p2p.ProtocolID, func(s network.Stream) {
+			a.host.SetStreamHandler(p2p.SyncProtocolID, func(s network.Stream) {
 				f := p2p.NewFrames(s)
 				_, _, _ = f.Read()
 				_ = f.Send(p2p.FrameHave, p2p.HaveBody(ledger.Hash{1}, ledger.Hash{2}, 3))
@@ -331,7 +332,7 @@ func (h *hostile) attacks() []attack {
 			a.dropped(t)
 		}},
 		{"rows that do not make the digest", "stranger", func(t *testing.T, a *attacker) {
-			a.host.SetStreamHandler(p2p.ProtocolID, func(s network.Stream) {
+			a.host.SetStreamHandler(p2p.SyncProtocolID, func(s network.Stream) {
 				f := p2p.NewFrames(s)
 				_, _, _ = f.Read()
 				_ = f.Send(p2p.FrameHave, p2p.HaveBody(a.genesis.Network(), ledger.Hash{2}, 3))
@@ -480,7 +481,7 @@ func (a *attacker) manyStreams(t *testing.T, count int) {
 				}
 			}
 		}
-		return open[p2p.ProtocolID] <= p2p.SyncStreams && open[p2p.LinkProtocolID] <= p2p.SyncStreams
+		return open[p2p.SyncProtocolID] <= p2p.SyncStreams && open[p2p.LinkProtocolID] <= p2p.SyncStreams
 	})
 }
 
@@ -516,7 +517,7 @@ func (h *hostile) forge(t *testing.T, o ledger.Origin, seq uint64) *ledger.Entry
 // gossips joins the network's topic of entries or evidence, and returns what publishes there
 // without asking.
 func (a *attacker) gossips(t *testing.T, what string) func([]byte) {
-	a.host.SetStreamHandler(p2p.ProtocolID, func(s network.Stream) { _ = s.Reset() }) // nodes gossip with nodes
+	a.host.SetStreamHandler(p2p.SyncProtocolID, func(s network.Stream) { _ = s.Reset() }) // nodes gossip with nodes
 	ps, err := pubsub.NewGossipSub(t.Context(), a.host, pubsub.WithMessageSignaturePolicy(pubsub.StrictNoSign), pubsub.WithNoAuthor(),
 		pubsub.WithPeerOutboundQueueSize(4096), pubsub.WithMessageIdFn(func(m *pb.Message) string {
 			sum := sha256.Sum256(m.GetData())

@@ -21,7 +21,7 @@ import (
 // many entries of the sender's log. It travels on a direct stream, so no peer can speak for another
 // log. A lost hint only costs time.
 type hints struct {
-	raised  chan struct{}   // see [Network.Hurried]
+	raised  chan struct{}   // see [Network.HurrySignal]
 	senders []chan struct{} // one for each other cosigner; set before start
 
 	mu   sync.Mutex
@@ -67,9 +67,10 @@ func (h *hints) resend() {
 	}
 }
 
-// Hurry tells the cosigners that a client waits for an entry to be confirmed. It does nothing unless
-// the entry is in this node's log, and this node is a member or cosigner. It does not block.
-func (n *Network) Hurry(at store.Ref) {
+// HurryCosigners tells the cosigners that a client waits for an entry to be confirmed. It does
+// nothing unless the entry is in this node's log, and this node is a member or cosigner. It does not
+// block.
+func (n *Network) HurryCosigners(at store.Ref) {
 	if at.Origin != n.own || !n.genesis.Names(n.own) {
 		return
 	}
@@ -81,14 +82,14 @@ func (n *Network) Hurry(at store.Ref) {
 	n.hints.resend() // even if the hint is not new, because a client that retries may have lost the last one
 }
 
-// Awaited returns how many entries of a log clients have waited for. known is false if the log's node
-// cannot send hints, because it runs an older release or is not connected to this one.
-func (n *Network) Awaited(o ledger.Origin) (entries uint64, known bool) {
+// AwaitedEntries returns how many entries of a log clients have waited for. known is false if the
+// log's node cannot send hints, because it runs an older release or is not connected to this one.
+func (n *Network) AwaitedEntries(o ledger.Origin) (entries uint64, known bool) {
 	return n.hints.of(o), o == n.own || n.exchangesHints(o.PeerID())
 }
 
-// Hurried returns a channel that receives when a client has begun to wait. It serves one reader.
-func (n *Network) Hurried() <-chan struct{} { return n.hints.raised }
+// HurrySignal returns a channel that receives when a client has begun to wait. It serves one reader.
+func (n *Network) HurrySignal() <-chan struct{} { return n.hints.raised }
 
 func (n *Network) exchangesHints(id peer.ID) bool {
 	return n.host.Network().Connectedness(id) == network.Connected && n.speaks(id, HurryProtocolID)

@@ -30,12 +30,12 @@ func TestHintsReachACosignerAlsoAfterItsRestart(t *testing.T) {
 			time.Sleep(time.Minute)
 			ack, err := alice.Append(t.Context(), ledgertest.Draft(t, g, "note", i))
 			must(t, err)
-			alice.Hurry(ack.Ref)
-			alice.Hurry(store.Ref{Origin: ack.Origin, Seq: ack.Seq + 1}) // not written yet
-			bob.Hurry(store.Ref{Origin: ack.Origin, Seq: ack.Seq + 2})   // not his own
+			alice.HurryCosigners(ack.Ref)
+			alice.HurryCosigners(store.Ref{Origin: ack.Origin, Seq: ack.Seq + 1}) // not written yet
+			bob.HurryCosigners(store.Ref{Origin: ack.Origin, Seq: ack.Seq + 2})   // not his own
 			time.Sleep(time.Second)
 
-			if entries, known := bob.Awaited(ack.Origin); entries != ack.Seq+1 || !known || len(bob.Hurried()) == 0 {
+			if entries, known := bob.AwaitedEntries(ack.Origin); entries != ack.Seq+1 || !known || len(bob.HurrySignal()) == 0 {
 				t.Errorf("round %d: %d entries are awaited (known: %v), want %d and a signal", i, entries, known, ack.Seq+1)
 			}
 
@@ -45,7 +45,7 @@ func TestHintsReachACosignerAlsoAfterItsRestart(t *testing.T) {
 		}
 
 		time.Sleep(time.Minute)
-		if entries, _ := bob.Awaited(ledgertest.Origin("alice")); entries != 2 {
+		if entries, _ := bob.AwaitedEntries(ledgertest.Origin("alice")); entries != 2 {
 			t.Errorf("after a restart, %d entries are awaited, want the last hint again", entries)
 		}
 	})
@@ -64,7 +64,7 @@ func TestPeersHurryOnlyTheirOwnLogs(t *testing.T) {
 
 		// Like an older node, mallory's host does not advertise the protocol. Carol is offline.
 		for name, want := range map[string]uint64{"mallory": 7, "stranger": 0, "carol": 0} {
-			if entries, known := h.victim.Awaited(ledgertest.Origin(name)); entries != want || known {
+			if entries, known := h.victim.AwaitedEntries(ledgertest.Origin(name)); entries != want || known {
 				t.Errorf("%d entries of %s are awaited (known: %v), want %d and unknown", entries, name, known, want)
 			}
 		}
@@ -82,7 +82,7 @@ func TestHintsWithoutRecordsHurryOnlyOnce(t *testing.T) {
 			_, err := s.Write(binary.BigEndian.AppendUint64(nil, 1+entries))
 			must(t, err)
 			select {
-			case <-h.victim.Hurried():
+			case <-h.victim.HurrySignal():
 				signals++
 			case <-time.After(time.Second):
 			}

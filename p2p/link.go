@@ -20,6 +20,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
+	"pyvnode/p2p/netstatus"
 )
 
 const (
@@ -51,10 +52,10 @@ func newLink(n *Network, to peer.AddrInfo) *link {
 	return &link{n: n, to: to, theirs: map[ledger.Origin]uint64{}}
 }
 
-func (l *link) status() LinkInfo {
+func (l *link) status() netstatus.LinkInfo {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	s := LinkInfo{ID: l.to.ID, Connected: l.connected, Sent: l.sent, NotSent: l.notSent.Load(), NextTry: l.next}
+	s := netstatus.LinkInfo{ID: l.to.ID, Connected: l.connected, Sent: l.sent, NotSent: l.notSent.Load(), NextTry: l.next}
 	if l.failed != nil {
 		s.LastError = oneLine(l.failed)
 	}

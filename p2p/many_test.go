@@ -204,7 +204,7 @@ func nap(t *testing.T, d time.Duration) error {
 // trickles lets the attacker answer a comparison with one row after the other.
 func (a *attacker) trickles(t *testing.T, rows ledger.Frontier) {
 	digest := rows.Digest(a.genesis.Network())
-	a.host.SetStreamHandler(p2p.ProtocolID, func(s network.Stream) {
+	a.host.SetStreamHandler(p2p.SyncProtocolID, func(s network.Stream) {
 		defer func() { _ = s.Reset() }()
 		f := p2p.NewFrames(s)
 		if _, _, err := f.Read(); err != nil {
@@ -241,7 +241,7 @@ func TestTricklingRows(t *testing.T) {
 func openStreams(n *p2ptest.Node, a *attacker) (open int) {
 	for _, c := range n.Host().Network().ConnsToPeer(a.host.ID()) {
 		for _, s := range c.GetStreams() {
-			if s.Protocol() == p2p.ProtocolID && s.Stat().Direction == network.DirOutbound {
+			if s.Protocol() == p2p.SyncProtocolID && s.Stat().Direction == network.DirOutbound {
 				open++
 			}
 		}
@@ -260,7 +260,7 @@ func TestManyQuestions(t *testing.T) {
 		copy(place, h.branch(t, 1)[0].Header.Origin[:])
 		answers := make(chan int)
 		for range p2p.SyncStreams {
-			s, f := a.open(t, p2p.ProtocolID)
+			s, f := a.open(t, p2p.SyncProtocolID)
 			go func() {
 				count := 0
 				_ = s.SetDeadline(time.Now().Add(10 * time.Second))

@@ -21,6 +21,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/p2ptest"
 )
 
@@ -307,8 +308,8 @@ func TestOldBackup(t *testing.T) {
 	_, err = s.Ingest(ctx, history.Entries[:4]...)
 	must(t, err)
 	alice := p2ptest.Start(t, g, "alice", p2p.Options{Store: s})
-	var notReady *p2p.NotReadyError
-	if _, err := alice.Append(ctx, ledgertest.Draft(t, g, "vote", 77)); !errors.As(err, &notReady) || notReady.State != p2p.SigningWaiting {
+	var notReady *netstatus.NotReadyError
+	if _, err := alice.Append(ctx, ledgertest.Draft(t, g, "vote", 77)); !errors.As(err, &notReady) || notReady.State != netstatus.SigningWaiting {
 		t.Fatalf("signing at once: %v", err)
 	}
 	must(t, alice.Host().Connect(ctx, bob.Info()))
@@ -340,9 +341,9 @@ func TestCopiedDirectory(t *testing.T) {
 				return false
 			}
 		}
-		return one.Overview().Signing == p2p.SigningStopped && two.Overview().Signing == p2p.SigningStopped
+		return one.Overview().Signing == netstatus.SigningStopped && two.Overview().Signing == netstatus.SigningStopped
 	})
-	var notReady *p2p.NotReadyError
+	var notReady *netstatus.NotReadyError
 	if _, err := one.Append(ctx, ledgertest.Draft(t, g, "vote", 3)); !errors.As(err, &notReady) {
 		t.Errorf("signing on a frozen log: %v", err)
 	}

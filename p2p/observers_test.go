@@ -18,6 +18,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/p2ptest"
 )
 
@@ -181,7 +182,7 @@ func TestADozenObserversFollowPromptly(t *testing.T) {
 		o.parties[0].StoreEvidence(fork)
 		o.within(time.Second, o.observers, func(n *p2ptest.Node) bool { return len(n.Store.Evidence()) == 1 })
 
-		o.observers[0].Survey()
+		o.observers[0].CompareWithAll()
 		o.within(time.Second, o.observers[:1], func(n *p2ptest.Node) bool { return n.Overview().Agreeing == 4 })
 	})
 }
@@ -238,7 +239,7 @@ func TestDistantNewcomer(t *testing.T) {
 	for parties := 1; parties <= 2; parties++ {
 		simulateObserved(t, parties, 0, func(o *observed) {
 			if parties == 1 {
-				o.parties[0].Host().RemoveStreamHandler(p2p.PackedProtocolID)
+				o.parties[0].Host().RemoveStreamHandler(p2p.PackedSyncProtocolID)
 			}
 			o.write(o.parties[0], 5000)
 			time.Sleep(15 * time.Second)
@@ -312,7 +313,7 @@ func TestObserversOfAFullParty(t *testing.T) {
 		// A reachable observer gets a slot at once, and those that wait are referred to it.
 		o.join(1, 1)
 		hasSource := func(n *p2ptest.Node) bool {
-			return slices.ContainsFunc(n.Peers(), func(p p2p.PeerInfo) bool { return p.Syncs && !p.Full })
+			return slices.ContainsFunc(n.Peers(), func(p netstatus.PeerInfo) bool { return p.Syncs && !p.Full })
 		}
 		o.within(6*time.Minute, o.observers, hasSource)
 		time.Sleep(20 * time.Second)

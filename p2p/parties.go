@@ -14,6 +14,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/record"
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
+
+	"pyvnode/p2p/netstatus"
 )
 
 // parties tracks the addresses of up to [keptParties] parties named in the genesis document,
@@ -291,7 +293,7 @@ func (p *parties) tellAgain(id peer.ID) {
 
 // away returns the parties that appear to be offline: those connected neither to this node nor to a
 // neighbour. It returns none while a neighbouring party has not reported its connections.
-func (p *parties) away() (all []Away) {
+func (p *parties) away() (all []netstatus.OfflineParty) {
 	neighbours := p.n.allNeighbours()
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -306,7 +308,7 @@ func (p *parties) away() (all []Away) {
 			continue
 		}
 		if !slices.ContainsFunc(neighbours, func(b *neighbour) bool { return p.reports[b.id].connected[id] }) {
-			all = append(all, Away{id, since})
+			all = append(all, netstatus.OfflineParty{ID: id, Since: since})
 		}
 	}
 	return all

@@ -51,7 +51,7 @@ func TestPartiesFindEachOther(t *testing.T) {
 		counts := func(p *party, of string) string {
 			said := ""
 			for _, name := range []protocol.ID{p2p.BallotsProtocolID, p2p.Ballots4ProtocolID, p2p.BallotRulesProtocol(5), p2p.BooksProtocolID} {
-				yes, known := p.Counts(ledgertest.Origin(of), name)
+				yes, known := p.Supports(ledgertest.Origin(of), name)
 				said += fmt.Sprintln(yes, known)
 			}
 			return said
@@ -77,7 +77,7 @@ func TestPartiesFindEachOther(t *testing.T) {
 				t.Errorf("%s forgot the rules of an offline party: %s", p.Name, got)
 			}
 			saved := p2p.ReadKnownRules(options(p.Name).PeersFile)
-			if yes, known := saved.Counts(ledgertest.Origin("office"), p2p.BallotsProtocolID); !yes || !known {
+			if yes, known := saved.Supports(ledgertest.Origin("office"), p2p.BallotsProtocolID); !yes || !known {
 				t.Errorf("%s did not save the rules of an offline party: %v", p.Name, saved)
 			}
 		}

@@ -10,7 +10,7 @@ import (
 // can change them without breaking any test that runs one release only.
 func TestProtocolNames(t *testing.T) {
 	for _, c := range []struct{ got, want string }{
-		{PackedProtocolID, "sync/3"}, {ProtocolID, "sync/2"}, {OlderProtocolID, "sync/1"}, {LinkProtocolID, "link/1"},
+		{PackedSyncProtocolID, "sync/3"}, {SyncProtocolID, "sync/2"}, {OlderSyncProtocolID, "sync/1"}, {LinkProtocolID, "link/1"},
 		{GenesisProtocolID, "genesis/1"}, {PartiesProtocolID, "parties/1"}, {CastProtocolID, "cast/1"},
 		{BallotsProtocolID, "ballots/3"}, {Ballots4ProtocolID, "ballots/4"}, {Ballots5ProtocolID, "ballots/5"},
 		{BooksProtocolID, "books/2"}, {CosignProtocolID, "cosign/1"},

@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/p2ptest"
 )
 
@@ -28,11 +29,11 @@ func TestBacklog(t *testing.T) {
 	must(t, err)
 
 	file := filepath.Join(t.TempDir(), "backlog.json")
-	must(t, p2p.MarkNeverSynced(file))
+	must(t, netstatus.MarkNeverSynced(file))
 	alice := p2ptest.Start(t, g, "alice", p2p.Options{BacklogFile: file})
-	wantStored := func(want p2p.Backlog) {
+	wantStored := func(want netstatus.Backlog) {
 		t.Helper()
-		if got, err := p2p.ReadBacklog(file, alice.Store.Frontier()); err != nil || got != want {
+		if got, err := netstatus.ReadBacklog(file, alice.Store.Frontier()); err != nil || got != want {
 			t.Fatalf("stored backlog = %+v, %v; want %+v", got, err, want)
 		}
 	}
@@ -48,14 +49,14 @@ func TestBacklog(t *testing.T) {
 		}
 		a.leave(t)
 	}
-	wantStored(p2p.Backlog{NeverSynced: true})
+	wantStored(netstatus.Backlog{NeverSynced: true})
 
 	reportAndLeave("stranger")
-	wantStored(p2p.Backlog{})
+	wantStored(netstatus.Backlog{})
 
 	reportAndLeave("bob")
 	bob := ledgertest.Origin("bob").PeerID()
-	wantStored(p2p.Backlog{Missing: 5, Peer: bob})
+	wantStored(netstatus.Backlog{Missing: 5, Peer: bob})
 
 	restarted := p2ptest.Start(t, g, "alice", p2p.Options{BacklogFile: file})
 	if s := restarted.Overview(); s.Missing != 5 || s.MissingFrom != bob || !s.Stalled {
@@ -64,7 +65,7 @@ func TestBacklog(t *testing.T) {
 
 	_, err = alice.Store.Ingest(t.Context(), history.Entries[:3]...)
 	must(t, err)
-	wantStored(p2p.Backlog{Missing: 2, Peer: bob})
+	wantStored(netstatus.Backlog{Missing: 2, Peer: bob})
 
 	must(t, alice.Host().Connect(t.Context(), full.Info()))
 	p2ptest.WaitFor(t, "the backlog file to be removed", []*p2ptest.Node{alice}, func() bool {
@@ -84,7 +85,7 @@ func TestOtherNetwork(t *testing.T) {
 
 	// A vacant node keeps the connection, so it is alice who ends it.
 	vacant := options
-	vacant.Vacant = func() bool { return true }
+	vacant.MayJoin = func() bool { return true }
 	wrong := p2ptest.Start(t, ledgertest.Genesis(t, ledgertest.Doc("bob")), "bob", vacant)
 	p2ptest.WaitFor(t, "alice to disconnect", []*p2ptest.Node{wrong}, func() bool {
 		p := wrong.Peers()

@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
+	"pyvnode/p2p/netstatus"
 )
 
 // batchHandler receives a batch of pulled entries, with the hop count of each.
@@ -25,7 +26,7 @@ type batchHandler func(batch []*ledger.Entry, hops []uint8) error
 //     the peer dropped.
 //   - If the stream fails, take still gets the entries that have arrived.
 func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take batchHandler) (other []ledger.Origin, err error) {
-	b.n.progress.Store(&Progress{Peer: b.id, Total: entries})
+	b.n.progress.Store(&netstatus.SyncProgress{Peer: b.id, Total: entries})
 	defer b.n.progress.Store(nil)
 
 	_ = s.s.SetDeadline(time.Now().Add(rowsTime))
@@ -96,7 +97,7 @@ func (b *neighbour) deliver(p *pullResponse, take batchHandler) error {
 	}
 
 	p.delivered += uint64(len(p.batch))
-	b.n.progress.Store(&Progress{Peer: b.id, Done: p.delivered, Total: max(p.delivered, p.expected)})
+	b.n.progress.Store(&netstatus.SyncProgress{Peer: b.id, Done: p.delivered, Total: max(p.delivered, p.expected)})
 	if take(p.batch, p.hops) != nil {
 		return errStopped
 	}

@@ -65,7 +65,8 @@ func FindDifferences(ctx context.Context, h host.Host, id peer.ID, own *store.St
 	})
 }
 
-// query runs ask on a new sync stream. It returns [ErrRefused] if a private network refuses this node.
+// query runs ask on a new sync stream. It returns [netstatus.ErrNotAdmitted] if a private network
+// refuses this node.
 func query(ctx context.Context, h host.Host, id peer.ID, ask func(*session) error) error {
 	stream, err := h.NewStream(network.WithNoDial(ctx, "connected"), id, syncProtocols...)
 	if err != nil {

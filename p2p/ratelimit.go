@@ -38,7 +38,7 @@ func (l *limiter) allowPeer(from peer.ID, entries int) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()
-	return Bucket(l.peers, limitedNames, from, peerRate, peerBurst).AllowN(now, entries) && l.all.AllowN(now, entries)
+	return TokenBucket(l.peers, limitedNames, from, peerRate, peerBurst).AllowN(now, entries) && l.all.AllowN(now, entries)
 }
 
 // allowExcess is like allowPeer, for the entries with which a party exceeds the per-peer rate limit.
@@ -49,7 +49,7 @@ func (l *limiter) allowExcess(entries int) bool { return l.excess.AllowN(time.No
 func (l *limiter) allowOrigin(o ledger.Origin, entries int) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return Bucket(l.origins, limitedNames, o, originRate, originBurst).AllowN(time.Now(), entries)
+	return TokenBucket(l.origins, limitedNames, o, originRate, originBurst).AllowN(time.Now(), entries)
 }
 
 // allowEvidence reports whether evidence against an origin may be stored now. Each new piece can
@@ -59,7 +59,7 @@ func (l *limiter) allowOrigin(o ledger.Origin, entries int) bool {
 func (l *limiter) allowEvidence(o ledger.Origin, verified bool) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	of, now := Bucket(l.evidence, limitedNames, o, evidenceRate, evidenceBurst), time.Now()
+	of, now := TokenBucket(l.evidence, limitedNames, o, evidenceRate, evidenceBurst), time.Now()
 	if !verified {
 		return of.TokensAt(now) >= 1
 	}
@@ -71,13 +71,13 @@ func (l *limiter) allowEvidence(o ledger.Origin, verified bool) bool {
 func (l *limiter) requests(from peer.ID) *rate.Limiter {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return Bucket(l.asking, limitedNames, from, requestRate, requestBurst)
+	return TokenBucket(l.asking, limitedNames, from, requestRate, requestBurst)
 }
 
-// Bucket returns the token bucket for name, creating it if needed. When the map holds most buckets
+// TokenBucket returns the token bucket for name, creating it if needed. When the map holds most buckets
 // it is cleared, as if every client had been idle. A limit that must hold under attack therefore
 // needs an additional global bucket.
-func Bucket[K comparable](all map[K]*rate.Limiter, most int, name K, r rate.Limit, burst int) *rate.Limiter {
+func TokenBucket[K comparable](all map[K]*rate.Limiter, most int, name K, r rate.Limit, burst int) *rate.Limiter {
 	b := all[name]
 	if b == nil {
 		if len(all) >= most {

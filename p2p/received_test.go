@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/p2ptest"
 )
 
@@ -32,11 +33,11 @@ func TestReceived(t *testing.T) {
 		synctest.Wait() // what is held is visible before it is counted
 		for _, c := range []struct {
 			node *p2ptest.Node
-			want p2p.Received
+			want netstatus.ReceivedEntries
 		}{
-			{alice, p2p.Received{}},
-			{bob, p2p.Received{Gossip: p2p.Came{New: 3}}},
-			{carol, p2p.Received{Sync: p2p.Came{New: 3}}},
+			{alice, netstatus.ReceivedEntries{}},
+			{bob, netstatus.ReceivedEntries{Gossip: netstatus.EntryCounts{New: 3}}},
+			{carol, netstatus.ReceivedEntries{Sync: netstatus.EntryCounts{New: 3}}},
 		} {
 			if got := c.node.Overview().Received; got != c.want {
 				t.Errorf("%s received %+v instead of %+v", c.node.Name, got, c.want)
@@ -54,7 +55,7 @@ func TestReceivedParked(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		send func(t *testing.T, h *hostile, a *attacker)
-		want p2p.Received
+		want netstatus.ReceivedEntries
 	}{
 		{"gossip", func(t *testing.T, h *hostile, a *attacker) {
 			carol := h.history.Put("carol")
@@ -62,14 +63,14 @@ func TestReceivedParked(t *testing.T) {
 			publish(p2p.Run(h.history.Put("bob"), h.history.Put("bob", "carol")))
 			waits(t, h)
 			publish(p2p.Run(carol))
-		}, p2p.Received{Gossip: p2p.Came{New: 3}}},
+		}, netstatus.ReceivedEntries{Gossip: netstatus.EntryCounts{New: 3}}},
 		{"link", func(t *testing.T, h *hostile, a *attacker) {
 			carol := h.history.Put("carol")
 			_, f := a.open(t, p2p.LinkProtocolID)
 			must(t, f.Send(p2p.FramePush, h.history.Put("bob", "carol").Append([]byte{1})))
 			waits(t, h)
 			must(t, f.Send(p2p.FramePush, carol.Append([]byte{1})))
-		}, p2p.Received{Links: p2p.Came{New: 2}}},
+		}, netstatus.ReceivedEntries{Links: netstatus.EntryCounts{New: 2}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

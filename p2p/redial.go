@@ -166,8 +166,8 @@ func (n *Network) dialOtherKey(failed error) {
 	}
 }
 
-// AnsweredBy reports whether the last dial of a peer failed because other was at its address.
-func (n *Network) AnsweredBy(id, other peer.ID) bool {
+// DialReached reports whether the last dial of a peer failed because other was at its address.
+func (n *Network) DialReached(id, other peer.ID) bool {
 	return slices.ContainsFunc(otherKeys(n.reach.last(id)), func(p peer.AddrInfo) bool { return p.ID == other })
 }
 

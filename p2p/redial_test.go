@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/p2ptest"
 )
 
@@ -21,8 +22,8 @@ func TestObserverReachesPartiesThroughAParty(t *testing.T) {
 	auditor := p2ptest.Start(t, g, "auditor", p2p.Options{Peers: peers, Listen: []string{}})
 
 	p2ptest.WaitFor(t, "an answer from north", []*p2ptest.Node{founder, north, auditor}, func() bool {
-		auditor.Survey()
-		return slices.ContainsFunc(auditor.Peers(), func(p p2p.PeerInfo) bool {
+		auditor.CompareWithAll()
+		return slices.ContainsFunc(auditor.Peers(), func(p netstatus.PeerInfo) bool {
 			return p.ID == north.Host().ID() && p.Agrees && p.Via == founder.Host().ID()
 		})
 	})

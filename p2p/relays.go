@@ -19,6 +19,7 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	"pyvnode/ledger/handover"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/relay"
 )
 
@@ -73,7 +74,7 @@ func (r *relays) start() (err error) {
 // relayToken returns the token with which a founder can use this node as its relay, while this node
 // is free to join a network.
 func (n *Network) relayToken() string {
-	if n.o.Vacant == nil || !n.o.Vacant() {
+	if n.o.MayJoin == nil || !n.o.MayJoin() {
 		return ""
 	}
 	return relay.Token(n.o.Key)
@@ -176,7 +177,7 @@ func (r *relays) enrol(ctx context.Context, id peer.ID, c *handover.Chain) error
 	if token != "" {
 		return relay.Enrol(ctx, r.n.host, id, token, c, r.n.observers()...)
 	}
-	if !r.n.speaks(id, ProtocolID) { // a relay that is also a node learns of handovers by itself
+	if !r.n.speaks(id, SyncProtocolID) { // a relay that is also a node learns of handovers by itself
 		_ = relay.Enrol(ctx, r.n.host, id, "", c) // Release 0.2.0 refuses an enrolment without a token.
 	}
 	return nil
@@ -274,11 +275,11 @@ func circuitAddr(at ma.Multiaddr, id peer.ID) ma.Multiaddr {
 }
 
 // info describes the extra relays.
-func (r *relays) info() (all []RelayInfo) {
+func (r *relays) info() (all []netstatus.RelayInfo) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, id := range slices.Sorted(maps.Keys(r.extra)) {
-		info := RelayInfo{ID: id, Addr: r.extra[id].Addrs[0].String(), LastError: r.n.reach.lastError(id)}
+		info := netstatus.RelayInfo{ID: id, Addr: r.extra[id].Addrs[0].String(), LastError: r.n.reach.lastError(id)}
 		for c, state := range r.reservations {
 			if c.RemotePeer() == id && !c.IsClosed() {
 				if info.Ready = info.Ready || !state.since.IsZero(); state.err != nil {

@@ -36,7 +36,7 @@ func StartRelay(o RelayOptions) (*Relay, error) {
 	if err != nil {
 		return nil, err
 	}
-	h, _, err := newHost(&Options{Key: o.Key, Listen: o.Listen, Announce: o.Announce, Visits: relayVisits}, relay.MaxMembers, nil)
+	h, _, err := newHost(&Options{Key: o.Key, Listen: o.Listen, Announce: o.Announce, VisitorLimits: relayVisitorLimits}, relay.MaxMembers, nil)
 	if err != nil {
 		return nil, err
 	}

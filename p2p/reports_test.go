@@ -26,7 +26,7 @@ func TestReportsFollowPartiesAndOutlastTheirConnections(t *testing.T) {
 		expect := func(when string, want uint64) {
 			t.Helper()
 			time.Sleep(5 * time.Second) // much less than the interval of idle comparisons
-			reports := alice.Reports()
+			reports := alice.FrontierReports()
 			report, ok := reports[ledgertest.Origin("bob").PeerID()]
 			row, _ := report.Frontier.Row(ledgertest.Origin("alice"))
 			if !ok || len(reports) != 1 || row.Size() != want {

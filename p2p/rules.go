@@ -22,22 +22,22 @@ func ReadKnownRules(peersFile string) KnownRules {
 	return file.Rules
 }
 
-// Counts reports whether the party's node supports the named rules, and whether that is known.
-func (k KnownRules) Counts(party ledger.Origin, name protocol.ID) (counts, known bool) {
+// Supports reports whether the party's node supports the named rules, and whether that is known.
+func (k KnownRules) Supports(party ledger.Origin, name protocol.ID) (supports, known bool) {
 	supported, known := k[party.String()]
 	return slices.Contains(supported, name), known
 }
 
-// Counts reports whether a party's node supports the named rules, such as [BallotsProtocolID], and
+// Supports reports whether a party's node supports the named rules, such as [BallotsProtocolID], and
 // whether that is known. For an offline party it returns what was last seen.
-func (n *Network) Counts(party ledger.Origin, name protocol.ID) (counts, known bool) {
+func (n *Network) Supports(party ledger.Origin, name protocol.ID) (supports, known bool) {
 	if party == n.own {
 		return true, true
 	}
 	n.parties.learnRules(party)
 	n.parties.mu.Lock()
 	defer n.parties.mu.Unlock()
-	return n.parties.rules.Counts(party, name)
+	return n.parties.rules.Supports(party, name)
 }
 
 // learnRules records the rules that the given parties are now seen to support.

@@ -184,7 +184,7 @@ func (n *Network) answerHave(a *serverStream, body []byte) error {
 	if err != nil {
 		return err
 	}
-	if a.s.Protocol() == OlderProtocolID && theirs.run == 0 && n.compatibilityOf(from) != noNode {
+	if a.s.Protocol() == OlderSyncProtocolID && theirs.run == 0 && n.compatibilityOf(from) != noNode {
 		if err := n.checkCompatible(n.ctx, from); err != nil {
 			return err
 		}
@@ -212,7 +212,7 @@ func (n *Network) answerHave(a *serverStream, body []byte) error {
 		// If the digest matches none of this node's recent frontiers, this node asks for the rows
 		// next.
 		if held, ok := n.history.find(theirs.digest); ok {
-			n.noteReport(from, Report{At: time.Now(), Frontier: held})
+			n.noteReport(from, FrontierReport{At: time.Now(), Frontier: held})
 		}
 		own = b.have(mine)
 	}

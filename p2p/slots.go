@@ -90,7 +90,7 @@ func (n *Network) makeWait(id peer.ID) {
 // neighbour from the address that holds the most slots. A neighbour is safe for [minStay], unless its
 // address exceeds its fair share. Observers that serve others have priority for [serverSlots].
 func (n *Network) displacedBy(id peer.ID, holders []*neighbour) *neighbour {
-	from := map[Address]int{}
+	from := map[AddressGroup]int{}
 	for _, b := range holders {
 		from[b.address]++
 	}
@@ -115,11 +115,11 @@ func (n *Network) displacedBy(id peer.ID, holders []*neighbour) *neighbour {
 	return nil
 }
 
-func (n *Network) addressOf(id peer.ID) Address {
+func (n *Network) addressOf(id peer.ID) AddressGroup {
 	if conns := n.host.Network().ConnsToPeer(id); len(conns) > 0 {
-		return AddressOf(conns[0])
+		return RemoteAddressGroup(conns[0])
 	}
-	return Address{}
+	return AddressGroup{}
 }
 
 // isWaiting reports whether a connected node has no slot.

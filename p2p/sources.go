@@ -56,9 +56,9 @@ func newSources(n *Network) *sources {
 // reviewed reports whether this node is an observer of a network that has parties.
 func (s *sources) reviewed() bool { return len(s.order) > 0 && !s.n.genesis.Names(s.n.own) }
 
-// Survey makes the node compare its ledger with every party and neighbour now. An observer stays
+// CompareWithAll makes the node compare its ledger with every party and neighbour now. An observer stays
 // connected to all parties for a while, and each call extends that time.
-func (n *Network) Survey() {
+func (n *Network) CompareWithAll() {
 	s := n.sources
 
 	s.mu.Lock()

@@ -37,13 +37,13 @@ func newTunnel(known map[peer.ID]bool) *tunnel.Tunnel {
 // Tunnel returns the tunnel through which the node accepts WebSockets.
 func (n *Network) Tunnel() *tunnel.Tunnel { return n.tunnel }
 
-// BehindTunnel returns a party that reports a connection to the given one, but does not relay for
+// TunnelGateway returns a party that reports a connection to the given one, but does not relay for
 // this node, because this node is a stranger in its tunnel. It returns "" if there is none, or if this
 // node is connected to the given party.
 //
 // Strangers get no circuits through a tunnel, because the party at the far end would reveal its own
 // addresses and those of the relay.
-func (n *Network) BehindTunnel(party peer.ID) peer.ID {
+func (n *Network) TunnelGateway(party peer.ID) peer.ID {
 	if n.host.Network().Connectedness(party) == network.Connected {
 		return ""
 	}

@@ -18,6 +18,7 @@ import (
 
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/p2ptest"
 	"pyvnode/p2p/tunnel"
 )
@@ -91,14 +92,14 @@ func TestPartyBehindATunnel(t *testing.T) {
 
 	stranger := p2ptest.Start(t, g, "stranger", p2p.Options{Peers: viaTunnel})
 	p2ptest.WaitFor(t, "the cause", []*p2ptest.Node{office, stranger}, func() bool {
-		stranger.Survey()
-		return stranger.BehindTunnel(partner) == office.Host().ID()
+		stranger.CompareWithAll()
+		return stranger.TunnelGateway(partner) == office.Host().ID()
 	})
 
 	auditor := p2ptest.Start(t, g, "listed", p2p.Options{Peers: viaTunnel})
 	p2ptest.WaitFor(t, "a circuit", []*p2ptest.Node{office, auditor}, func() bool {
-		auditor.Survey()
-		return slices.ContainsFunc(auditor.Peers(), func(p p2p.PeerInfo) bool {
+		auditor.CompareWithAll()
+		return slices.ContainsFunc(auditor.Peers(), func(p netstatus.PeerInfo) bool {
 			return p.ID == partner && p.Via == office.Host().ID()
 		})
 	})
@@ -107,7 +108,7 @@ func TestPartyBehindATunnel(t *testing.T) {
 func TestTunnelLimitsEachClient(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("club"))
-	club := p2ptest.Start(t, g, "club", p2p.Options{Alone: true, Visits: p2p.Visits{All: 8, Rate: 0.001}})
+	club := p2ptest.Start(t, g, "club", p2p.Options{Alone: true, VisitorLimits: p2p.VisitorLimits{All: 8, Rate: 0.001}})
 	client, err := p2p.NewClientHost()
 	must(t, err)
 	t.Cleanup(func() { _ = client.Close() })
@@ -119,7 +120,7 @@ func TestTunnelLimitsEachClient(t *testing.T) {
 		}
 		must(t, client.Network().ClosePeer(greedy.ID))
 	}
-	if !p2p.Answers(t.Context(), tunnelTo(t, club, "192.0.2.2")) {
+	if !p2p.IsListening(t.Context(), tunnelTo(t, club, "192.0.2.2")) {
 		t.Error("another address is refused too")
 	}
 }
@@ -143,8 +144,8 @@ func TestMovedTunnel(t *testing.T) {
 	})
 
 	moved := tunnelTo(t, club, "127.0.0.1")
-	auditor.Meet([]peer.AddrInfo{moved})
+	auditor.AddPeers([]peer.AddrInfo{moved})
 	p2ptest.WaitFor(t, "the new address", both, func() bool {
-		return slices.ContainsFunc(auditor.Peers(), func(p p2p.PeerInfo) bool { return p.Listen == moved.Addrs[0].String() })
+		return slices.ContainsFunc(auditor.Peers(), func(p netstatus.PeerInfo) bool { return p.Listen == moved.Addrs[0].String() })
 	})
 }

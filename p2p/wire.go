@@ -13,7 +13,7 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// frameKind identifies a frame of the sync protocol, [ProtocolID]. The client opens a stream and
+// frameKind identifies a frame of the sync protocol, [SyncProtocolID]. The client opens a stream and
 // sends requests, which the server answers in order. A frame is a uvarint length, a one-byte kind
 // and the body. Bodies with several fields use the protobuf wire format.
 //

@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
+	"pyvnode/p2p/netstatus"
 )
 
 // withholding keeps the end of a restored node's log from its peers.
@@ -40,7 +41,7 @@ func newWithholding(n *Network) *withholding {
 	return &withholding{
 		store:    n.store,
 		own:      n.own,
-		active:   IsCopy(n.o.Paused) && n.genesis.MayWrite(n.own) && len(n.otherParties()) > 0,
+		active:   netstatus.MayLackOwnEntries(n.o.Paused) && n.genesis.MayWrite(n.own) && len(n.otherParties()) > 0,
 		released: n.o.Cosigned,
 		searched: map[ledger.Origin]uint64{},
 	}
@@ -137,9 +138,9 @@ func (n *Network) newestCitation(log store.LogInfo, from, height uint64) (cited 
 	return cited, nil
 }
 
-// Deliverable returns the part of the ledger that a sync can expect its peers to get. It lacks the
+// DeliverableLedger returns the part of the ledger that a sync can expect its peers to get. It lacks the
 // withheld entries, unless the connected parties are about to end the pause.
-func (n *Network) Deliverable() *store.Held {
+func (n *Network) DeliverableLedger() *store.Held {
 	held := n.store.Held()
 	if !n.withheld.isActive() || !n.headCheck.isStuck() {
 		return held

@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/p2ptest"
 )
 
@@ -80,7 +81,7 @@ func (r *restoreRig) start(name string, o p2p.Options, more ...*ledger.Entry) *p
 
 // restoreAlice starts alice's node as after a restore.
 func (r *restoreRig) restoreAlice(o p2p.Options, more ...*ledger.Entry) *p2ptest.Node {
-	o.Paused = p2p.PauseRestored
+	o.Paused = netstatus.PauseRestored
 	o.Replaced = r.rival.Store
 	return r.start("alice", o, more...)
 }
@@ -246,7 +247,7 @@ func TestSolePartyWithholdsNothing(t *testing.T) {
 		sim := p2ptest.NewSim(t, 1)
 		t.Cleanup(sim.Close)
 		g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
-		alice := restored(t, sim, aliceSigned(t, g, 4), g, p2p.Options{Paused: p2p.PauseRestored})
+		alice := restored(t, sim, aliceSigned(t, g, 4), g, p2p.Options{Paused: netstatus.PauseRestored})
 		observer := sim.Start(g, "observer", p2p.Options{Peers: []peer.AddrInfo{alice.Info()}})
 		p2ptest.Agree(t, []*p2ptest.Node{alice, observer}, 4)
 	})
@@ -261,7 +262,7 @@ func TestPeerLacksOnlyWithheldEntriesWhileAPartyIsOffline(t *testing.T) {
 		}
 
 		r.start("carol", p2p.Options{})
-		if alice.Overview().OwnWithheld != 0 || alice.Deliverable() != alice.Store.Held() {
+		if alice.Overview().OwnWithheld != 0 || alice.DeliverableLedger() != alice.Store.Held() {
 			r.Error("entries are withheld after the pause")
 		}
 	})

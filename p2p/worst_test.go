@@ -72,7 +72,7 @@ func TestWorstPeers(t *testing.T) {
 	var sending sync.WaitGroup
 	for _, a := range attackers {
 		for i := range p2p.SyncStreams {
-			_, f := a.open(t, p2p.ProtocolID)
+			_, f := a.open(t, p2p.SyncProtocolID)
 			switch i {
 			case 0:
 				_ = f.Send(p2p.FrameRange, ranges)
@@ -109,7 +109,7 @@ func TestWorstPeers(t *testing.T) {
 	streams := 0
 	for _, c := range victim.Host().Network().Conns() {
 		for _, s := range c.GetStreams() {
-			if s.Protocol() == p2p.ProtocolID || s.Protocol() == p2p.LinkProtocolID {
+			if s.Protocol() == p2p.SyncProtocolID || s.Protocol() == p2p.LinkProtocolID {
 				streams++
 			}
 		}

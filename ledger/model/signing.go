@@ -47,7 +47,7 @@ const (
 	PausedAsTwin
 )
 
-// signingStage is p2p.SigningState, or stageOff while A's node does not run.
+// signingStage is netstatus.SigningState, or stageOff while A's node does not run.
 type signingStage uint8
 
 const (

@@ -34,13 +34,14 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/network/bootstrap"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/compare"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/web/published"
 	"pyvnode/node/services/motions"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // From package [pyvnode/node], and [store.DirOptions].
@@ -280,7 +281,7 @@ type (
 	EntryFileSide       = intake.EntryFileSide
 	EntrySummary        = intake.EntrySummary
 	Fate                = records.Fate
-	FetchedGenesisError = records.FetchedGenesisError
+	FetchedGenesisError = bootstrap.FetchedGenesisError
 	FileReader          = intake.FileReader
 	Found               = records.Found
 	GenesisError        = records.GenesisError
@@ -648,9 +649,9 @@ func ExportToOriginal(ctx context.Context, e Elections, o ToOriginal, p Progress
 }
 
 // FetchGenesis fetches the genesis document from a running node and checks that its hash is
-// network. See [records.FetchGenesis].
+// network. See [bootstrap.FetchGenesis].
 func FetchGenesis(ctx context.Context, from peer.AddrInfo, network *ledger.Hash) (*ledger.Genesis, error) {
-	return records.FetchGenesis(ctx, from, network)
+	return bootstrap.FetchGenesis(ctx, from, network)
 }
 
 // HistoryOfResource returns a resource's transactions in log order. See [books.HistoryOfResource].
@@ -785,7 +786,7 @@ func Participation(ctx context.Context, e Elections, q BallotQuestion, p Progres
 
 // PartiesOf returns the status of this node, followed by the other named parties sorted by name.
 // See [health.PartiesOf].
-func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview *p2p.Overview, vouched *Vouched, peers []Peer) []Party {
+func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview *netstatus.Overview, vouched *Vouched, peers []Peer) []Party {
 	return health.PartiesOf(s, l, own, overview, vouched, peers)
 }
 

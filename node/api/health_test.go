@@ -12,7 +12,7 @@ import (
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func TestHealthOfAPartyWhosePartnerIsSilent(t *testing.T) {
@@ -39,7 +39,7 @@ func TestHealthOfAPartyWhosePartnerIsSilent(t *testing.T) {
 	vouched := api.VouchedIn(counted, later, time.Second)
 	equal(t, vouched.Silent, silent)
 
-	parties := api.PartiesOf(p.store, counted, p.own, new(p2p.Overview), vouched, nil)
+	parties := api.PartiesOf(p.store, counted, p.own, new(netstatus.Overview), vouched, nil)
 	equal(t, parties[0].Entries, 1)
 	equal(t, parties[1].Silent, &silent[0].Since)
 

@@ -33,7 +33,7 @@ import (
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/web/published"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // The types in this file appear in the signatures, fields and methods of those in api.go. The aliases
@@ -394,13 +394,13 @@ type (
 
 // From package [pyvnode/p2p].
 type (
-	NetworkOverview = p2p.Overview
-	OfflinePeer     = p2p.Away
-	PeerArrivals    = p2p.Came
-	RelayInfo       = p2p.RelayInfo
-	PeerInfo        = p2p.PeerInfo
-	PeerUpgrade     = p2p.Upgrade
-	ReceivedEntries = p2p.Received
-	SigningState    = p2p.SigningState
-	SyncProgress    = p2p.Progress
+	NetworkOverview = netstatus.Overview
+	OfflinePeer     = netstatus.OfflineParty
+	PeerArrivals    = netstatus.EntryCounts
+	RelayInfo       = netstatus.RelayInfo
+	PeerInfo        = netstatus.PeerInfo
+	PeerUpgrade     = netstatus.Upgrade
+	ReceivedEntries = netstatus.ReceivedEntries
+	SigningState    = netstatus.SigningState
+	SyncProgress    = netstatus.SyncProgress
 )

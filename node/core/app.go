@@ -20,7 +20,7 @@ import (
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // App is an application on a running node.
@@ -91,7 +91,7 @@ func (h *Host) MayWrite() error { return h.writes.check() }
 
 // Sealed reports whether the node has ended its log for a change of parties.
 func (h *Host) Sealed(ctx context.Context) bool {
-	return errors.As(h.writes.gate.Check(ctx), new(*p2p.NotReadyError))
+	return errors.As(h.writes.gate.Check(ctx), new(*netstatus.NotReadyError))
 }
 
 // ChangePending reports whether a change of parties has been proposed, and not withdrawn.
@@ -99,13 +99,13 @@ func (h *Host) ChangePending(ctx context.Context) bool { return h.writes.gate.Pe
 
 // Observer reports whether the network never lets this node write.
 func (h *Host) Observer() bool {
-	refusal, ok := errors.AsType[*p2p.NotReadyError](h.net.MaySign())
-	return ok && refusal.State == p2p.SigningNever
+	refusal, ok := errors.AsType[*netstatus.NotReadyError](h.net.MaySign())
+	return ok && refusal.State == netstatus.SigningNever
 }
 
 // Supports reports, for each party, whether its node advertises a protocol.
 func (h *Host) Supports(name protocol.ID) records.Counts {
-	return func(party ledger.Origin) (supports, known bool) { return h.net.Counts(party, name) }
+	return func(party ledger.Origin) (supports, known bool) { return h.net.Supports(party, name) }
 }
 
 // Reachable reports whether this node is connected to a party, directly or through a relay.

@@ -16,7 +16,7 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/records/compare"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // TestCoreAlone takes a record from an original client to every node's audit, across a change of
@@ -222,7 +222,7 @@ func TestHostWritesOnlyAfterTheHeadCheck(t *testing.T) {
 	c.start(office)
 
 	err := office.Host().Write(t.Context(), "note", ledgertest.Texts("text", "early"), nil)
-	if !errors.As(err, new(*p2p.NotReadyError)) {
+	if !errors.As(err, new(*netstatus.NotReadyError)) {
 		t.Errorf("before any peer has answered, the write returns %v", err)
 	}
 }

@@ -33,7 +33,7 @@ func (n *Node) Holdings(ctx context.Context, s *health.Status) *health.Holdings 
 // nor its signed entries tell.
 func (n *Node) partyHoldings(ctx context.Context, parties []health.Party, own health.LogSizes) map[ledger.Origin]health.PartyHoldings {
 	all := map[ledger.Origin]health.PartyHoldings{}
-	reports := n.net.Reports()
+	reports := n.net.FrontierReports()
 
 	for _, p := range parties {
 		if p.Own {

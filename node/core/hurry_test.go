@@ -17,7 +17,7 @@ func TestWaitingPutHurriesTheCosigners(t *testing.T) {
 	c.start(all...)
 	writer, cosigner := all[0], all[1]
 	c.await("the cosigner takes hints", func() bool {
-		_, known := writer.network.Awaited(cosigner.Host().Own)
+		_, known := writer.network.AwaitedEntries(cosigner.Host().Own)
 		return known && writer.Host().MayWrite() == nil
 	})
 
@@ -33,7 +33,7 @@ func TestWaitingPutHurriesTheCosigners(t *testing.T) {
 			t.Fatalf("the put is not complete: %+v", response.Results[0].Error)
 		}
 
-		awaited, _ = writer.network.Awaited(writer.Host().Own)
+		awaited, _ = writer.network.AwaitedEntries(writer.Host().Own)
 		return awaited
 	}
 
@@ -46,7 +46,7 @@ func TestWaitingPutHurriesTheCosigners(t *testing.T) {
 
 	awaited := put(users.Records, client.Confirmed)
 	c.await("the cosigner has the hint", func() bool {
-		heard, _ := cosigner.network.Awaited(writer.Host().Own)
+		heard, _ := cosigner.network.AwaitedEntries(writer.Host().Own)
 		return heard == awaited && heard > 0
 	})
 }

@@ -21,6 +21,7 @@ import (
 	"pyvnode/node/core/listen"
 	"pyvnode/node/core/tlog/cosign"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/relay"
 	"pyvnode/p2p/tunnel"
 )
@@ -29,24 +30,24 @@ import (
 type Network interface {
 	Submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error)
 	MaySign() error
-	Hurry(at store.Ref)
-	Awaited(ledger.Origin) (entries uint64, known bool)
-	Hurried() <-chan struct{}
+	HurryCosigners(at store.Ref)
+	AwaitedEntries(ledger.Origin) (entries uint64, known bool)
+	HurrySignal() <-chan struct{}
 	ConfirmOnlyCopy() error
 	AllPartiesVouch(since time.Time) bool
-	Overview() p2p.Overview
-	Peers() []p2p.PeerInfo
-	Deliverable() *store.Held
-	Reports() map[peer.ID]p2p.Report
-	Links() []p2p.LinkInfo
+	Overview() netstatus.Overview
+	Peers() []netstatus.PeerInfo
+	DeliverableLedger() *store.Held
+	FrontierReports() map[peer.ID]p2p.FrontierReport
+	Links() []netstatus.LinkInfo
 	Host() host.Host
 	Tunnel() *tunnel.Tunnel
-	Survey()
-	BehindTunnel(party peer.ID) peer.ID
-	AnsweredBy(id, other peer.ID) bool
-	Meet(peers []peer.AddrInfo)
+	CompareWithAll()
+	TunnelGateway(party peer.ID) peer.ID
+	DialReached(id, other peer.ID) bool
+	AddPeers(peers []peer.AddrInfo)
 	EnrolSuccessor(context.Context, *handover.Chain)
-	Counts(party ledger.Origin, name protocol.ID) (counts, known bool)
+	Supports(party ledger.Origin, name protocol.ID) (supports, known bool)
 	Close() error
 }
 
@@ -95,19 +96,19 @@ func (n *Node) networkOptions(ctx context.Context) p2p.Options {
 	o.PauseChanged = n.storePause
 	o.FormerSize = n.ledger.FormerSize
 	o.LastRollback = func() time.Time { return n.safeguards.state().LastRollback(n.started) }
-	o.Shared = n.markShared
+	o.LogShared = n.markShared
 	o.Contradicted = n.storeRival
 	o.Rival = n.ledger.Rival
 	o.SetAside = n.safeguards.state().AwaitsRival()
 	o.Replaced = n.restartWithoutReplaced
-	if p2p.IsCopy(o.Paused) {
+	if netstatus.MayLackOwnEntries(o.Paused) {
 		o.Cosigned = cosign.CosignedByOthers(ctx, o.Store, checkpointFiles(n.o.Data).Kept, n.own)
 	}
 
 	o.Readers = n.access.ReadingPeers
 	o.Suspended = n.access.isSuspended
 
-	o.Vacant = n.Vacant
+	o.MayJoin = n.Vacant
 	o.Chain = n.parties.chain
 	o.Earlier = n.parties.earlierNetworks()
 	o.OtherNetwork = n.parties.otherNetwork
@@ -119,11 +120,11 @@ func (n *Node) networkOptions(ctx context.Context) p2p.Options {
 	return o
 }
 
-// Meet connects the node to more peers.
-func (n *Node) Meet(peers []peer.AddrInfo) { n.net.Meet(peers) }
+// AddPeers connects the node to more peers.
+func (n *Node) AddPeers(peers []peer.AddrInfo) { n.net.AddPeers(peers) }
 
 // Links returns the state of the configured links.
-func (n *Node) Links() []p2p.LinkInfo { return n.net.Links() }
+func (n *Node) Links() []netstatus.LinkInfo { return n.net.Links() }
 
 // ListenAddrs returns the listen addresses with the ports in use, so that a restart can keep them.
 func (n *Node) ListenAddrs() []string { return listen.SamePorts(n.listened, n.net.Host()) }

@@ -262,7 +262,7 @@ func (n *Node) Ledger(w *intake.Writer) *ledgerapi.Service {
 	return &ledgerapi.Service{
 		Source:         follow.Source{Reader: n.ledger.Reader, Live: n.host.Live, Chain: n.parties.chain, MaySign: n.net.MaySign},
 		Writer:         w,
-		HurryCosigners: n.net.Hurry,
+		HurryCosigners: n.net.HurryCosigners,
 		Receipts:       n.tiles.ReceiptsIn,
 		FindSightings:  n.tiles.Sightings,
 		Refused:        n.access.stale.refused.isSet,

@@ -22,6 +22,7 @@ import (
 	"pyvnode/node/core/network/survey"
 	"pyvnode/node/core/records"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // sealGrace is how long the party that assembles a handover's final ledger waits for the remaining
@@ -158,23 +159,23 @@ func (p *parties) FetchCut(ctx context.Context, digest ledger.Hash, take func(co
 }
 
 func (p *parties) Present(o ledger.Origin) bool {
-	supports, _ := p.node.net.Counts(o, p2p.HandoverProtocolID)
-	return supports && !slices.ContainsFunc(p.node.net.Overview().Away, func(a p2p.Away) bool { return a.ID == o.PeerID() })
+	supports, _ := p.node.net.Supports(o, p2p.HandoverProtocolID)
+	return supports && !slices.ContainsFunc(p.node.net.Overview().Away, func(a netstatus.OfflineParty) bool { return a.ID == o.PeerID() })
 }
 
 func (p *parties) SupportsPrivate(o ledger.Origin) bool {
-	supports, _ := p.node.net.Counts(o, p2p.PrivateProtocolID)
+	supports, _ := p.node.net.Supports(o, p2p.PrivateProtocolID)
 	return supports
 }
 
 func (p *parties) Outdated() (names []string) {
 	g := p.node.ledger.Genesis()
 	for _, o := range g.Named() {
-		if supports, _ := p.node.net.Counts(o, p2p.HandoverProtocolID); !supports {
+		if supports, _ := p.node.net.Supports(o, p2p.HandoverProtocolID); !supports {
 			names = append(names, g.Parties.Of(o))
 		}
 	}
-	for _, id := range p.node.neighbours(p2p.ProtocolID) {
+	for _, id := range p.node.neighbours(p2p.SyncProtocolID) {
 		if o, err := ledger.ParseOrigin(id.String()); err == nil && !p.node.speaks(id, p2p.HandoverProtocolID) {
 			names = append(names, g.Parties.Of(o))
 		}

@@ -7,7 +7,7 @@ import (
 
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // doubtCheck is the interval at which a node checks whether all parties have answered after a
@@ -105,7 +105,7 @@ func (n *Node) storeSavedEntries(ctx context.Context) {
 	}
 }
 
-// markShared implements [p2p.Options.Shared]. After a failure, the next call tries again.
+// markShared implements [p2p.Options.LogShared]. After a failure, the next call tries again.
 func (n *Node) markShared() {
 	if n.shared.Load() {
 		return
@@ -120,7 +120,7 @@ func (n *Node) markShared() {
 // recordUsedKey turns the safeguards on when a new ledger receives entries of the node's own key.
 func (n *Node) recordUsedKey() {
 	g := n.ledger.Genesis()
-	rollback := health.Rollback{Cause: p2p.PauseRebuilt, Alone: n.o.Alone || g.OnlyWriter(n.own)}
+	rollback := health.Rollback{Cause: netstatus.PauseRebuilt, Alone: n.o.Alone || g.OnlyWriter(n.own)}
 	if err := n.safeguards.update(func(s *health.RestoreState) { s.RollBack(g, rollback) }); err != nil {
 		n.log.Error("cannot record that this node's key has signed before", "error", err)
 	}

@@ -41,7 +41,7 @@ func checkAlone(ctx context.Context, own peer.ID, configured []peer.AddrInfo) er
 	ctx, cancel := context.WithTimeout(ctx, ownProbeTimeout)
 	defer cancel()
 	for _, p := range configured {
-		if p.ID == own && p2p.Answers(ctx, p) {
+		if p.ID == own && p2p.IsListening(ctx, p) {
 			return &SameKeyError{p}
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/health"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // restartHint is the hint for a ledger that has stopped writing.
@@ -85,9 +86,9 @@ func (n *Node) briefStatus() health.Status {
 }
 
 // vouched reports how much of the ledger is confirmed, or returns nil if the network has no cosigners.
-func (n *Node) vouched(signing p2p.SigningState) *health.Vouched {
+func (n *Node) vouched(signing netstatus.SigningState) *health.Vouched {
 	v := health.VouchedIn(n.host.Live, time.Now(), n.o.witnessInterval())
-	if v != nil && signing == p2p.SigningSealed { // sealed cosigners are silent by design
+	if v != nil && signing == netstatus.SigningSealed { // sealed cosigners are silent by design
 		v.Silent = v.Silent[:0]
 		v.CutOff = nil
 	}
@@ -135,17 +136,17 @@ func (n *Node) Warnings(s *health.Status, more ...health.Warning) []health.Warni
 
 // overview returns the node's network status. A store that rejects writes, or does not complete them,
 // overrides the signing state.
-func (n *Node) overview() p2p.Overview {
+func (n *Node) overview() netstatus.Overview {
 	s := n.net.Overview()
 	held := n.ledger.Store()
-	if err := cmp.Or(held.Taking(), held.Stalled()); err != nil && s.Signing != p2p.SigningNever && s.Signing != p2p.SigningStopped {
-		s.Signing, s.SigningWhy = p2p.SigningWaiting, err.Error()
+	if err := cmp.Or(held.Taking(), held.Stalled()); err != nil && s.Signing != netstatus.SigningNever && s.Signing != netstatus.SigningStopped {
+		s.Signing, s.SigningWhy = netstatus.SigningWaiting, err.Error()
 		if errors.Is(err, store.ErrFailed) {
 			s.SigningWhy += "; " + restartHint
 		}
 	}
-	var sealed *p2p.NotReadyError
-	if s.Signing == p2p.SigningReady && errors.As(n.ledger.Gate.Check(context.Background()), &sealed) {
+	var sealed *netstatus.NotReadyError
+	if s.Signing == netstatus.SigningReady && errors.As(n.ledger.Gate.Check(context.Background()), &sealed) {
 		s.Signing, s.SigningWhy = sealed.State, sealed.Why
 	}
 	return s
@@ -186,9 +187,9 @@ func (n *Node) ownDoubt() health.Doubt {
 // SyncState reports how far the node has caught up with its peers. While a caller keeps asking, an
 // observer compares its ledger with every party.
 func (n *Node) SyncState() health.SyncState {
-	n.net.Survey()
+	n.net.CompareWithAll()
 	s := health.SyncStateOf(n.net.Overview(), n.net.Peers(), &n.ledger.Genesis().Rules)
-	s.NoteTunnels(n.net.BehindTunnel)
+	s.NoteTunnels(n.net.TunnelGateway)
 	if n.history.missing {
 		health.NoteEarlierMissing(s.Parties)
 	}

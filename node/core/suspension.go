@@ -16,7 +16,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/readers"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // Suspension returns which readers the node must refuse for now. A node suspends readers when its
@@ -108,7 +108,7 @@ func (a *staleAccess) restore() (waiting, unreviewed bool) {
 	s := a.safeguards.state()
 	// A node also pauses when another node is seen using its key. That kind of pause suspends no
 	// readers, because it does not mean that this node has lost any access records.
-	return p2p.IsCopy(s.Pause()), s.Unreviewed
+	return netstatus.MayLackOwnEntries(s.Pause()), s.Unreviewed
 }
 
 // caughtUp records that the node has the same access records as another party.

@@ -12,7 +12,7 @@ import (
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // writePath appends admitted records to the node's own log. Two parts can refuse a record: the
@@ -92,9 +92,9 @@ func (w *writePath) awaitHeadCheck(ctx context.Context) error {
 }
 
 // waitingForPeers returns the refusal of a node that waits for its peers' answers, and otherwise nil.
-func (w *writePath) waitingForPeers() *p2p.NotReadyError {
-	refusal, ok := errors.AsType[*p2p.NotReadyError](w.net.MaySign())
-	if !ok || refusal.State != p2p.SigningWaiting {
+func (w *writePath) waitingForPeers() *netstatus.NotReadyError {
+	refusal, ok := errors.AsType[*netstatus.NotReadyError](w.net.MaySign())
+	if !ok || refusal.State != netstatus.SigningWaiting {
 		return nil
 	}
 	return refusal

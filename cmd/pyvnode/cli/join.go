@@ -13,7 +13,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/core/records"
+	"pyvnode/node/core/network/bootstrap"
 	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/services/operations"
 )
@@ -71,7 +71,7 @@ func (a *App) FetchChain(ctx context.Context, list settings.PeerList, trust Trus
 	}
 
 	a.Talk("Asking %s for the genesis document.", problem.Plural(len(list.Peers), "peer", "peers"))
-	chain, skipped, err := records.FetchChainFromPeers(ctx, list.Peers, network)
+	chain, skipped, err := bootstrap.FetchChainFromPeers(ctx, list.Peers, network)
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,7 @@ package e2e
 import (
 	"testing"
 
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // TestKilledWhileCatchingUp kills a node whenever a long pull has advanced. It must keep the
@@ -20,7 +20,7 @@ func TestKilledWhileCatchingUp(t *testing.T) {
 	ps := newParties(t, "ana", "ben")
 	source, newcomer := ps.all[0], ps.all[1]
 	source.start("--alone")
-	ps.awaitSigning(p2p.SigningReady, source)
+	ps.awaitSigning(netstatus.SigningReady, source)
 	acked := source.put(records)
 
 	var reported uint64

@@ -21,7 +21,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest/ballottest"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // sharedQueries have the same answers on every node, before and after changes of parties. A query is a
@@ -144,7 +144,7 @@ func (c *chainTest) fill(office, oak *party) {
 	c.save("NOTES", c.ask(oak, "export"))
 	c.start(office)
 	c.start(oak)
-	c.ps.awaitSigning(p2p.SigningReady, office, oak)
+	c.ps.awaitSigning(netstatus.SigningReady, office, oak)
 	c.vars["FIRST"] = office.status().Network.String()
 
 	for _, command := range []string{
@@ -226,7 +226,7 @@ func (c *chainTest) start(p *party) {
 
 // changeParties has the first two parties agree on a change, and waits until all have the book again.
 func (c *chainTest) changeParties(flags string, number int) {
-	c.ps.awaitSigning(p2p.SigningReady, c.ps.all[:2]...)
+	c.ps.awaitSigning(netstatus.SigningReady, c.ps.all[:2]...)
 	id := c.field(c.ask(c.ps.all[0], "network propose "+flags), "id")
 	c.await(c.ps.all[1], "network approve "+id, id)
 	for _, p := range c.ps.all {

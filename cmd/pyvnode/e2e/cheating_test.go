@@ -25,7 +25,7 @@ import (
 	"pyvnode/ledger/store/raw"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/nodetest/ballottest"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // finding is what one way of checking says about one copy.
@@ -220,7 +220,7 @@ func (c *cheatingTest) startParties(all ...*party) {
 	for _, p := range all {
 		p.start("--witness-after", "1")
 	}
-	c.ps.awaitSigning(p2p.SigningReady, all...)
+	c.ps.awaitSigning(netstatus.SigningReady, all...)
 }
 
 // holdVote carries a motion, signs its result, and returns the result document.

@@ -11,7 +11,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // TestElectionKilled holds an election whose nodes are killed all the time: after each step the one
@@ -32,7 +32,7 @@ func TestElectionKilled(t *testing.T) {
 	kills, turn := 0, 0
 	act := func(p *party, a ballots.Act) *ballots.Acted {
 		t.Helper()
-		ps.awaitSigning(p2p.SigningReady, p)
+		ps.awaitSigning(netstatus.SigningReady, p)
 		var done *ballots.Acted
 		ps.await(fmt.Sprint(p.name, " to ", a.Action), func() (bool, string) {
 			err := p.elections(func(e ballots.Elections) (err error) {

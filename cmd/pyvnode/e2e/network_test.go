@@ -40,7 +40,7 @@ import (
 	"pyvnode/node/core/records/keyindex"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/maintenance/stores"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // These tests do to real processes on loopback what happens to nodes: they are killed, put back
@@ -266,7 +266,7 @@ func (ps *parties) await(what string, is func() (so bool, now string)) {
 }
 
 // awaitSigning waits until nodes are in a state of the own-head check.
-func (ps *parties) awaitSigning(want p2p.SigningState, which ...*party) {
+func (ps *parties) awaitSigning(want netstatus.SigningState, which ...*party) {
 	ps.t.Helper()
 	for _, p := range which {
 		ps.await(p.name+" to be "+string(want), func() (bool, string) {
@@ -406,7 +406,7 @@ func TestNodesKilled(t *testing.T) {
 	var acked []store.Ack
 	kills := 0
 	for range rounds {
-		ps.awaitSigning(p2p.SigningReady, ps.all...)
+		ps.awaitSigning(netstatus.SigningReady, ps.all...)
 		ctx, enough := context.WithCancel(t.Context())
 		var writing sync.WaitGroup
 		reached := map[*party]chan struct{}{} // closed when a victim has acknowledged as much as it is to live for
@@ -465,12 +465,12 @@ func TestNodesKilled(t *testing.T) {
 			p.start()
 		}
 		if len(victims) < len(ps.all) {
-			ps.awaitSigning(p2p.SigningReady, victims...) // while the others write
+			ps.awaitSigning(netstatus.SigningReady, victims...) // while the others write
 		}
 		enough()
 		writing.Wait()
 	}
-	ps.awaitSigning(p2p.SigningReady, ps.all...)
+	ps.awaitSigning(netstatus.SigningReady, ps.all...)
 	ps.agree(uint64(len(acked)), ps.all...)
 	entries := ps.all[0].status().Entries
 	ps.stopAll(acked)
@@ -519,7 +519,7 @@ func TestOldBackup(t *testing.T) {
 	for _, p := range ps.all {
 		p.start()
 	}
-	ps.awaitSigning(p2p.SigningReady, ps.all...)
+	ps.awaitSigning(netstatus.SigningReady, ps.all...)
 	acked := ana.put(30)
 	key, err := age.GenerateX25519Identity()
 	must(t, err)
@@ -544,7 +544,7 @@ func TestOldBackup(t *testing.T) {
 	}
 
 	ana.start()
-	if acks, err := ana.tryPut(1); !errors.As(err, new(*p2p.NotReadyError)) {
+	if acks, err := ana.tryPut(1); !errors.As(err, new(*netstatus.NotReadyError)) {
 		t.Errorf("it has asked nobody, and stores: %v, %v", acks, err)
 	}
 	for _, p := range others {
@@ -552,7 +552,7 @@ func TestOldBackup(t *testing.T) {
 	}
 	for len(acked) == 80 { // from the first moment on at which it may
 		acks, err := ana.tryPut(1)
-		if err != nil && !errors.As(err, new(*p2p.NotReadyError)) {
+		if err != nil && !errors.As(err, new(*netstatus.NotReadyError)) {
 			t.Fatal(err)
 		}
 		acked = append(acked, acks...)
@@ -560,7 +560,7 @@ func TestOldBackup(t *testing.T) {
 	if last := acked[80]; last.Seq != 80 {
 		t.Errorf("it goes on with entry %d, want 80", last.Seq)
 	}
-	ps.awaitSigning(p2p.SigningReady, ps.all...)
+	ps.awaitSigning(netstatus.SigningReady, ps.all...)
 	for _, p := range others {
 		acked = append(acked, p.put(1)...)
 	}
@@ -591,7 +591,7 @@ func TestClonedDirectory(t *testing.T) {
 	for _, p := range ps.all {
 		p.start()
 	}
-	ps.awaitSigning(p2p.SigningReady, ps.all...)
+	ps.awaitSigning(netstatus.SigningReady, ps.all...)
 	acked := ana.put(10)
 	ps.agree(10, ps.all...)
 	ana.stop()
@@ -599,7 +599,7 @@ func TestClonedDirectory(t *testing.T) {
 	clone.own = ana.own
 	copyTree(t, ana.dir, clone.dir)
 	ana.start()
-	ps.awaitSigning(p2p.SigningReady, ana)
+	ps.awaitSigning(netstatus.SigningReady, ana)
 	// While the others are held up, neither of the two can hear of the other.
 	for _, p := range others {
 		p.signal(syscall.SIGSTOP)
@@ -613,9 +613,9 @@ func TestClonedDirectory(t *testing.T) {
 	for _, p := range others {
 		p.signal(syscall.SIGCONT)
 	}
-	ps.awaitSigning(p2p.SigningStopped, ana, clone)
+	ps.awaitSigning(netstatus.SigningStopped, ana, clone)
 	for _, p := range []*party{ana, clone} {
-		if acks, err := p.tryPut(1); !errors.As(err, new(*p2p.NotReadyError)) {
+		if acks, err := p.tryPut(1); !errors.As(err, new(*netstatus.NotReadyError)) {
 			t.Errorf("%s still stores: %v, %v", p.name, acks, err)
 		}
 	}
@@ -671,7 +671,7 @@ func TestStartedTwice(t *testing.T) {
 			refused(twin)
 		}
 	}
-	ps.awaitSigning(p2p.SigningReady, ps.all...)
+	ps.awaitSigning(netstatus.SigningReady, ps.all...)
 	acked := ana.put(5)
 	late := &party{of: ps, name: "ana", dir: ana.dir, own: ana.own}
 	late.launch()
@@ -747,7 +747,7 @@ func TestSteady(t *testing.T) {
 	for _, p := range ps.all {
 		p.start()
 	}
-	ps.awaitSigning(p2p.SigningReady, ps.all...)
+	ps.awaitSigning(netstatus.SigningReady, ps.all...)
 
 	ctx, cancel := context.WithTimeout(t.Context(), writing)
 	defer cancel()

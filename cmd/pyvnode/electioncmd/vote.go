@@ -24,7 +24,7 @@ import (
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/apps/ballots/casting"
 	"pyvnode/node/base/settings"
-	"pyvnode/node/core/records"
+	"pyvnode/node/core/network/bootstrap"
 )
 
 // voteCommand holds the state of one run of "vote", from the flags to the receipt.
@@ -369,7 +369,7 @@ func (v *voteCommand) dialNext(ctx context.Context) (*casting.Client, error) {
 	v.dialled = append(v.dialled, c)
 	// Pages show the first network's ID, so --network may name one whose parties have changed since.
 	if v.network != "" {
-		if chain, err := records.FetchChain(ctx, peers[0], &v.card.Network); err == nil {
+		if chain, err := bootstrap.FetchChain(ctx, peers[0], &v.card.Network); err == nil {
 			v.card.Network = chain.Last().Network()
 		}
 	}

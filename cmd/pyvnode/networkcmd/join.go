@@ -9,6 +9,7 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/network/bootstrap"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/compare"
 )
@@ -83,7 +84,7 @@ func readOrFetchChain(a *cli.App, cmd *cobra.Command, j joinFlags) (chain *hando
 	case j.from != "" && !j.trust.Given():
 		err = terminal.UsageError("cannot verify which network the node at --from belongs to", cli.TrustHint)
 	case j.from != "":
-		chain, err = records.FetchChain(cmd.Context(), *compare.PeerOf(j.from), network)
+		chain, err = bootstrap.FetchChain(cmd.Context(), *compare.PeerOf(j.from), network)
 	case settings.IsPeerList(j.file):
 		list, err := settings.ReadPeerList(j.file)
 		if err == nil {

@@ -8,7 +8,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 const onlyCopyRisk = `If another copy of this node has written since this one last ran, writing here forks the node's log, and
@@ -58,7 +58,7 @@ a peer has shown a different entry of the log, even after a restart.
 				if err := c.ConfirmOnlyCopy(ctx); err != nil {
 					return err
 				}
-				result := map[string]p2p.SigningState{"signing": p2p.SigningReady}
+				result := map[string]netstatus.SigningState{"signing": netstatus.SigningReady}
 				return a.Say(result, "The node can write.")
 			})
 		},

@@ -9,7 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func newLinksCmd(a *cli.App) *cobra.Command {
@@ -37,11 +37,11 @@ A link skips entries that have reached the network's hop limit, or whose hop cou
 	}
 }
 
-func linkTable(parties ledger.Parties) cli.Table[p2p.LinkInfo] {
-	return cli.Table[p2p.LinkInfo]{
+func linkTable(parties ledger.Parties) cli.Table[netstatus.LinkInfo] {
+	return cli.Table[netstatus.LinkInfo]{
 		Heads:  []string{"PEER", "SENT", "PENDING"},
 		Widths: []int{cli.PeerIDColumns, 12, 0},
-		Row: func(l p2p.LinkInfo) (cells, details []string) {
+		Row: func(l netstatus.LinkInfo) (cells, details []string) {
 			state := "connected"
 			if !l.Connected {
 				state = "not connected, next try " + terminal.UTC(l.NextTry)

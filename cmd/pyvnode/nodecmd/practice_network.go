@@ -18,7 +18,7 @@ import (
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // practiceRun runs the nodes of a practice network in this process, each as "pyvnode run" would.
@@ -154,7 +154,7 @@ func (p *practiceRun) awaitConnected(ctx context.Context) error {
 }
 
 func isConnected(s health.Status) bool {
-	if s.Signing == p2p.SigningNever { // a verifying node need not connect to every party
+	if s.Signing == netstatus.SigningNever { // a verifying node need not connect to every party
 		return s.Agreeing > 0
 	}
 	for _, party := range s.Named {

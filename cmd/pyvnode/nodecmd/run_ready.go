@@ -9,7 +9,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // printReady prints the "ready" line for programs on standard output, and details for people on
@@ -25,7 +25,7 @@ func printReady(a *cli.App, r *node.Running, f runFlags, founded bool) error {
 		_ = terminal.Pairs(a.Stderr, rows...) // informational only
 	}
 	next := "pyvnode put --kind KIND key=value …"
-	if s.Signing == p2p.SigningNever {
+	if s.Signing == netstatus.SigningNever {
 		next = "pyvnode list"
 		a.Talk("This node is a reader: it keeps and checks the whole ledger, but only the network's parties may write.")
 	} else if s.SigningWhy != "" {

@@ -11,7 +11,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/core/records"
+	"pyvnode/node/core/network/bootstrap"
 	"pyvnode/node/maintenance/service"
 	"pyvnode/node/maintenance/stores"
 )
@@ -69,7 +69,7 @@ func retryJoin(ctx context.Context, a *cli.App, pending *datadir.PendingJoin) er
 	if err != nil {
 		return fmt.Errorf("%s: %w", datadir.PendingJoinFile, err)
 	}
-	chain, _, err := records.FetchChainFromPeers(ctx, peers, pending.Network)
+	chain, _, err := bootstrap.FetchChainFromPeers(ctx, peers, pending.Network)
 	if err != nil {
 		return err
 	}

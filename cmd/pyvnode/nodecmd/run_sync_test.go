@@ -14,28 +14,28 @@ import (
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func TestSyncCompletesOrSaysWhyNot(t *testing.T) {
 	t.Parallel()
-	same := p2p.PeerInfo{ID: "same", Digest: new(ledger.Hash), Entries: 5}
-	ahead := p2p.PeerInfo{ID: "ahead", Digest: new(ledger.Hash), Entries: 9}
+	same := netstatus.PeerInfo{ID: "same", Digest: new(ledger.Hash), Entries: 5}
+	ahead := netstatus.PeerInfo{ID: "ahead", Digest: new(ledger.Hash), Entries: 9}
 	for _, c := range []struct {
 		name     string
-		overview p2p.Overview
-		peers    []p2p.PeerInfo
+		overview netstatus.Overview
+		peers    []netstatus.PeerInfo
 		synced   bool
 		want     string
 	}{
-		{"silent peer", p2p.Overview{Entries: 5, Agreeing: 1}, []p2p.PeerInfo{same, {ID: "silent"}}, true, "Synced"},
-		{"false report", p2p.Overview{Entries: 5, Agreeing: 1}, []p2p.PeerInfo{same, ahead}, true, "does not send them"},
-		{"only peer withholds", p2p.Overview{Entries: 5}, []p2p.PeerInfo{ahead}, false, "lacks at least 4 entries"},
-		{"peer left", p2p.Overview{Entries: 5, Agreeing: 1, Missing: 4, Stalled: true}, []p2p.PeerInfo{same}, false, "before disconnecting"},
-		{"other network", p2p.Overview{OtherNetwork: []peer.ID{"other"}}, nil, false, "another network"},
-		{"not admitted", p2p.Overview{RefusedBy: []peer.ID{"party"}}, []p2p.PeerInfo{{ID: "party"}}, false, "once a party has admitted"},
-		{"no peers", p2p.Overview{NoPeers: true}, nil, false, "no peers are configured"},
-		{"offline", p2p.Overview{}, nil, false, "no peer can be reached"},
+		{"silent peer", netstatus.Overview{Entries: 5, Agreeing: 1}, []netstatus.PeerInfo{same, {ID: "silent"}}, true, "Synced"},
+		{"false report", netstatus.Overview{Entries: 5, Agreeing: 1}, []netstatus.PeerInfo{same, ahead}, true, "does not send them"},
+		{"only peer withholds", netstatus.Overview{Entries: 5}, []netstatus.PeerInfo{ahead}, false, "lacks at least 4 entries"},
+		{"peer left", netstatus.Overview{Entries: 5, Agreeing: 1, Missing: 4, Stalled: true}, []netstatus.PeerInfo{same}, false, "before disconnecting"},
+		{"other network", netstatus.Overview{OtherNetwork: []peer.ID{"other"}}, nil, false, "another network"},
+		{"not admitted", netstatus.Overview{RefusedBy: []peer.ID{"party"}}, []netstatus.PeerInfo{{ID: "party"}}, false, "once a party has admitted"},
+		{"no peers", netstatus.Overview{NoPeers: true}, nil, false, "no peers are configured"},
+		{"offline", netstatus.Overview{}, nil, false, "no peer can be reached"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

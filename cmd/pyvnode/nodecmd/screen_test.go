@@ -20,7 +20,7 @@ import (
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/health"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func TestHostileValuesFitScreenAndAreEscaped(t *testing.T) {
@@ -34,16 +34,16 @@ func TestHostileValuesFitScreenAndAreEscaped(t *testing.T) {
 	addr := "/dns4/" + strings.Repeat("a", 60) + "/tcp/65535/p2p/" + id.String()
 	var b bytes.Buffer
 	peers := []health.Peer{
-		{Silent: &livecount.Since{At: now.Add(-100000 * time.Hour), AtStart: true}, PeerInfo: p2p.PeerInfo{ID: id, Addr: addr, Direction: "outbound", Since: now.Add(-100000 * time.Hour), Protected: true, Agent: evil, Latency: time.Hour,
+		{Silent: &livecount.Since{At: now.Add(-100000 * time.Hour), AtStart: true}, PeerInfo: netstatus.PeerInfo{ID: id, Addr: addr, Direction: "outbound", Since: now.Add(-100000 * time.Hour), Protected: true, Agent: evil, Latency: time.Hour,
 			Digest: new(ledger.Hash), Entries: math.MaxUint64, LastError: evil}},
-		{Cosigner: true, PeerInfo: p2p.PeerInfo{ID: id, Protected: true, LastError: evil}},
+		{Cosigner: true, PeerInfo: netstatus.PeerInfo{ID: id, Protected: true, LastError: evil}},
 	}
-	links := []p2p.LinkInfo{{ID: id, Sent: math.MaxUint64, Pending: math.MaxUint64, NextTry: now, LastError: evil}}
+	links := []netstatus.LinkInfo{{ID: id, Sent: math.MaxUint64, Pending: math.MaxUint64, NextTry: now, LastError: evil}}
 	status := &health.Status{
-		Overview: p2p.Overview{
+		Overview: netstatus.Overview{
 			ID: id, Listen: []string{addr, addr}, Peers: math.MaxInt, Agreeing: math.MaxInt - 1, Entries: math.MaxUint64, Logs: math.MaxInt,
-			Frozen: math.MaxInt, Parked: math.MaxInt, ParkedBytes: math.MaxInt, Syncing: &p2p.Progress{Peer: id, Done: math.MaxUint64, Total: math.MaxUint64},
-			Unverified: math.MaxUint64, Signing: p2p.SigningWaiting, SigningWhy: "waiting for " + evil,
+			Frozen: math.MaxInt, Parked: math.MaxInt, ParkedBytes: math.MaxInt, Syncing: &netstatus.SyncProgress{Peer: id, Done: math.MaxUint64, Total: math.MaxUint64},
+			Unverified: math.MaxUint64, Signing: netstatus.SigningWaiting, SigningWhy: "waiting for " + evil,
 		},
 		Name: evil, Version: evil, Data: "/" + strings.Repeat("d", 100), API: "/" + strings.Repeat("d", 100) + "/api.sock", Legacy: "127.0.0.1:6666",
 		Vouched:  &health.Vouched{Cosigners: math.MaxInt, Quorum: math.MaxInt, Events: count.Reach{Entries: math.MaxUint64, Backed: math.MaxUint64}},

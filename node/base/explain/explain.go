@@ -21,7 +21,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/sandbox"
 	"pyvnode/node/base/settings"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // Error converts any error to a problem.
@@ -191,8 +191,8 @@ func explainAccounts(err error) *problem.Problem {
 // explainRunning maps errors about a running node, its network and its peers.
 func explainRunning(err error) *problem.Problem {
 	var (
-		notReady    *p2p.NotReadyError
-		unreachable *p2p.UnreachableError
+		notReady    *netstatus.NotReadyError
+		unreachable *netstatus.UnreachableError
 		level       *settings.LevelError
 	)
 	switch {
@@ -207,13 +207,13 @@ func explainRunning(err error) *problem.Problem {
 }
 
 // explainSigning maps the reasons why a node may not sign.
-func explainSigning(e *p2p.NotReadyError) *problem.Problem {
+func explainSigning(e *netstatus.NotReadyError) *problem.Problem {
 	switch e.State {
-	case p2p.SigningNever:
+	case netstatus.SigningNever:
 		return (&problem.NotMemberError{}).Explain()
-	case p2p.SigningSealed:
+	case netstatus.SigningSealed:
 		return problem.Because(problem.ClassFailure, "not-ready", "try again in a minute, when the change is complete").Try(problem.ShowChange)
-	case p2p.SigningStopped:
+	case netstatus.SigningStopped:
 		return problem.Because(problem.ClassDisagree, "own-log-forked", "before anything else, find out who else has this node's key").Try(problem.ShowStatus)
 	}
 	if e.Contradicted && !e.Twin {
@@ -235,7 +235,7 @@ func explainSigning(e *p2p.NotReadyError) *problem.Problem {
 		return problem.Because(problem.ClassFailure, "not-ready",
 			"wait for any party that has not answered. If no other node can have newer records, confirm that this is the only copy").Try(problem.ConfirmOnlyCopy)
 	}
-	if e.State == p2p.SigningWaiting && p2p.IsCopy(e.Paused) {
+	if e.State == netstatus.SigningWaiting && netstatus.MayLackOwnEntries(e.Paused) {
 		return problem.Because(problem.ClassFailure, "not-ready", problem.HintPaused).Try(problem.ShowPeers)
 	}
 	if e.Confirmable {

@@ -7,7 +7,7 @@ import (
 
 	"pyvnode/ledger/durable"
 	"pyvnode/node/core/health"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // RememberedFile is the file in which a node keeps peer addresses between runs.
@@ -50,7 +50,7 @@ func RestorePending(dir string) bool { return durable.Exists(filepath.Join(dir, 
 // MarkNeverSynced records that a node has just joined, so that an audit does not take its empty
 // ledger for the network's.
 func MarkNeverSynced(dir string) error {
-	return p2p.MarkNeverSynced(filepath.Join(dir, health.BacklogFile))
+	return netstatus.MarkNeverSynced(filepath.Join(dir, health.BacklogFile))
 }
 
 // SyncPending reports whether a node has just joined, or was behind when it stopped.

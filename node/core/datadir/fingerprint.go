@@ -17,7 +17,7 @@ import (
 	"pyvnode/node/base/chores"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // FingerprintFile is the file that reveals a copied data directory. It holds its own file ID, which
@@ -138,10 +138,10 @@ func detectRollback(ctx context.Context, data string, r *records.Reader) *health
 		return nil
 	}
 
-	rollback := newRollback(ctx, data, r, p2p.PauseCopied)
+	rollback := newRollback(ctx, data, r, netstatus.PauseCopied)
 	rollback.Signed = former
 	if !copied && !shrunk {
-		rollback.Cause = p2p.PauseRebuilt
+		rollback.Cause = netstatus.PauseRebuilt
 	}
 	return rollback
 }

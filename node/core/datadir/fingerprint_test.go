@@ -13,7 +13,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // copyRig is the data directory of alice, and a copy of it that lacks her last entry.
@@ -92,14 +92,14 @@ func TestOnlyCopiesPause(t *testing.T) {
 			r.must(os.WriteFile(filepath.Join(r.data, FingerprintFile), raw, 0o600))
 		}, ""},
 
-		"copied":      {func(r *copyRig) { r.data = r.snapshot }, p2p.PauseCopied},
-		"put back":    {func(r *copyRig) { r.putBack(".") }, p2p.PauseCopied},
-		"overwritten": {func(r *copyRig) { r.overwrite(FingerprintFile) }, p2p.PauseCopied},
+		"copied":      {func(r *copyRig) { r.data = r.snapshot }, netstatus.PauseCopied},
+		"put back":    {func(r *copyRig) { r.putBack(".") }, netstatus.PauseCopied},
+		"overwritten": {func(r *copyRig) { r.overwrite(FingerprintFile) }, netstatus.PauseCopied},
 		"only the ledger put back": {func(r *copyRig) {
 			r.putBack(store.LedgerDir)
 			r.overwrite(store.WatermarkFile)
-		}, p2p.PauseCopied},
-		"damaged": {func(r *copyRig) { r.must(os.Truncate(filepath.Join(r.data, FingerprintFile), 3)) }, p2p.PauseCopied},
+		}, netstatus.PauseCopied},
+		"damaged": {func(r *copyRig) { r.must(os.Truncate(filepath.Join(r.data, FingerprintFile), 3)) }, netstatus.PauseCopied},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -126,9 +126,9 @@ func TestCopyOfSolePartyPausesOnlyWithPeers(t *testing.T) {
 	auditor := ledgertest.Origin("auditor").PeerID().String()
 	for file, want := range map[string]string{
 		"unrelated.json":       "",
-		SharedFile:             p2p.PauseCopied,
-		RememberedFile:         p2p.PauseCopied,
-		settings.BootstrapFile: p2p.PauseCopied,
+		SharedFile:             netstatus.PauseCopied,
+		RememberedFile:         netstatus.PauseCopied,
+		settings.BootstrapFile: netstatus.PauseCopied,
 	} {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()

@@ -21,7 +21,7 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // RebuildOptions configures [Rebuild].
@@ -230,7 +230,7 @@ func (r *rebuilder) fillNew(ctx context.Context, database string, s *store.Store
 
 	l := newLedger(r.Options, s, &r.own, nil, func() error { return nil }) // links s to the earlier ledgers
 	defer func() { _ = l.Close() }()                                       // the earlier ledgers are only read
-	rollback := newRollback(ctx, r.Data, l.Reader, p2p.PauseRebuilt)
+	rollback := newRollback(ctx, r.Data, l.Reader, netstatus.PauseRebuilt)
 	rollback.Signed = formerSizeIfShort(s, r.own, former)
 	if rollback.Signed.Entries == 0 && found.Stranded == 0 {
 		if err := salvage.Drop(database); err != nil {

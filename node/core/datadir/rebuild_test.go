@@ -18,7 +18,7 @@ import (
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // entriesPerRun fills several blocks of a table or a write-ahead log.
@@ -150,7 +150,7 @@ func TestRebuildSavesWhatIsReadable(t *testing.T) {
 			// A known loss pauses even a sole party, cannot be denied, and is announced once it is accepted.
 			lost := report.Entries < all
 			_, refusal := AnswerDoubt(t.Context(), r.Data, false)
-			if paused := Pause(r.Data) == p2p.PauseRebuilt; paused != lost || (refusal != nil) != lost {
+			if paused := Pause(r.Data) == netstatus.PauseRebuilt; paused != lost || (refusal != nil) != lost {
 				t.Errorf("with %d entries: paused %v, and denying a loss gives %v", report.Entries, paused, refusal)
 			}
 			r.acceptLoss()

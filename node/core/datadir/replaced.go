@@ -16,11 +16,11 @@ import (
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // A restored node can find that its backup ends with entries that it has since replaced; see
-// [p2p.Options.Replaced]. It stores that finding in [health.RestoreState.Replaced], and restarts. A
+// [pyvnode/p2p.Options.Replaced]. It stores that finding in [health.RestoreState.Replaced], and restarts. A
 // store cannot remove entries, so the next start copies the ledger without them, as a rebuild would.
 
 // replacement is a ledger whose own log ends with replaced entries.
@@ -217,7 +217,7 @@ func (r *replacement) record(ctx context.Context, s *store.Store) error {
 	}
 
 	rollback := health.Rollback{
-		Cause:  p2p.PauseRestored,
+		Cause:  netstatus.PauseRestored,
 		Since:  newestOwnTime(ctx, s, own),
 		Signed: formerSizeIfShort(s, own, r.rival.Header.Seq+1),
 	}

@@ -13,7 +13,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // partyRig is a stopped party with three entries. Its partner bob has one.
@@ -146,7 +146,7 @@ func TestReplacedEntriesAreSetAside(t *testing.T) {
 			r.wantEntries(uint64(seq), uint64(3-seq))
 
 			state := health.ReadRestoreState(r.Data)
-			if !state.AwaitsRival() || !p2p.IsCopy(state.Pause()) || state.Signed.Entries != uint64(seq+1) {
+			if !state.AwaitsRival() || !netstatus.MayLackOwnEntries(state.Pause()) || state.Signed.Entries != uint64(seq+1) {
 				t.Errorf("the state is %+v", state)
 			}
 			report := state.Warnings()[0].Message
@@ -206,7 +206,7 @@ func TestShownEntryCanBeGivenUp(t *testing.T) {
 
 func TestAlarmedNodeDoesNotExpectOwnEntries(t *testing.T) {
 	r := newPartyRig(t)
-	r.must(health.UpdateRestoreState(r.Data, func(s *health.RestoreState) { s.BeginPause(p2p.PauseCopied) }))
+	r.must(health.UpdateRestoreState(r.Data, func(s *health.RestoreState) { s.BeginPause(netstatus.PauseCopied) }))
 	if !ExpectsOwnEntries(r.Data, r.own) || health.ReadRestoreState(r.Data).Behind.IsZero() {
 		t.Error("a copy does not expect its entries back, or does not report its rollback")
 	}

@@ -12,22 +12,22 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
-// Pause returns the cause of the pause of the node in a data directory, such as [p2p.PauseCopied], or ""
-// if it is not paused.
+// Pause returns the cause of the pause of the node in a data directory, such as
+// [netstatus.PauseCopied], or "" if it is not paused.
 func Pause(data string) string { return health.ReadRestoreState(data).Pause() }
 
 // Restored reports whether a data directory was restored, copied or rebuilt, and has not yet checked its
 // log with peers. It may then lack entries that its node has signed.
-func Restored(data string) bool { return p2p.IsCopy(Pause(data)) }
+func Restored(data string) bool { return netstatus.MayLackOwnEntries(Pause(data)) }
 
 // ExpectsOwnEntries reports whether a node may take unknown signatures of its key for its own, because
 // it was restored, copied or rebuilt. A node that paused because it received such entries may not: it
 // has raised the alarm, since a thief may have written them.
 func ExpectsOwnEntries(data string, own ledger.Origin) bool {
-	if Pause(data) != p2p.PauseCopied {
+	if Pause(data) != netstatus.PauseCopied {
 		return Restored(data)
 	}
 	return len(health.ForeignWarnings(data, own)) == 0
@@ -98,10 +98,10 @@ func MarkCopied(ctx context.Context, data string) error {
 		return err
 	}
 
-	rollback := &health.Rollback{Cause: p2p.PauseCopied}
+	rollback := &health.Rollback{Cause: netstatus.PauseCopied}
 	if l, err := OpenForReading(ctx, Options{Data: data}); err == nil { // a damaged copy is marked too
 		if _, ok := l.Own(); ok {
-			rollback = newRollback(ctx, data, l.Reader, p2p.PauseCopied)
+			rollback = newRollback(ctx, data, l.Reader, netstatus.PauseCopied)
 			rollback.Alone = false // the node may not remember its auditors
 		}
 		if err := l.Close(); err != nil {

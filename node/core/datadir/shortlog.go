@@ -17,6 +17,7 @@ import (
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // A node's log is short if its own files prove that the log once had more entries. Signing would then
@@ -28,16 +29,16 @@ const AbandonedDir = "abandoned"
 
 // formerSizeIfShort returns former as the size of the node's log in s, or zero unless the log is short.
 func formerSizeIfShort(s *store.Store, own ledger.Origin, former uint64) health.LogSize {
-	if p2p.OwnMissing(s, own, former) == 0 {
+	if p2p.MissingOwnEntries(s, own, former) == 0 {
 		return health.LogSize{}
 	}
 	return health.LogSize{Network: s.Genesis().Network(), Origin: own, Entries: former}
 }
 
-// CheckNotShort returns a [*p2p.NotReadyError] if a node's log in s is short.
+// CheckNotShort returns a [*netstatus.NotReadyError] if a node's log in s is short.
 func CheckNotShort(state health.RestoreState, s *store.Store, own ledger.Origin) error {
-	if missing := p2p.OwnMissing(s, own, state.Signed.In(s.Genesis())); missing > 0 {
-		refusal := p2p.ShortLogError(missing, state.Pause())
+	if missing := p2p.MissingOwnEntries(s, own, state.Signed.In(s.Genesis())); missing > 0 {
+		refusal := netstatus.ShortLogError(missing, state.Pause())
 		refusal.AwaitsRival = state.AwaitsRival()
 		return refusal
 	}
@@ -137,7 +138,7 @@ func StoreSaved(ctx context.Context, data string, r *records.Reader) (*salvage.R
 		return nil, err
 	}
 	if former := formerSizeIfShort(r.Store(), own, found.Sizes[own]); former.Entries > state.Signed.In(r.Genesis()) {
-		rollback := newRollback(ctx, data, r, p2p.PauseRebuilt)
+		rollback := newRollback(ctx, data, r, netstatus.PauseRebuilt)
 		rollback.Signed = former
 		return found, recordRollback(data, r.Genesis(), rollback)
 	}
@@ -227,7 +228,7 @@ func reviewEndedLog(ctx context.Context, data string, r *records.Reader, former 
 			continue
 		}
 		own, _ := e.Own()
-		missing := p2p.OwnMissing(e.Store(), own, former.Entries)
+		missing := p2p.MissingOwnEntries(e.Store(), own, former.Entries)
 		if missing == 0 {
 			return health.UpdateRestoreState(data, forgetFormerSize)
 		}
@@ -276,7 +277,7 @@ func ReviewLoss(ctx context.Context, o Options, accept func(*Loss) error) (_ *Lo
 	if shown != nil {
 		former = max(former, shown.Seq+1)
 	}
-	if p2p.OwnMissing(l.Store(), own, former) == 0 {
+	if p2p.MissingOwnEntries(l.Store(), own, former) == 0 {
 		return nil, nil
 	}
 
@@ -312,7 +313,7 @@ func giveUp(ctx context.Context, data string, l *Ledger, loss *Loss, entries uin
 
 	pause := ""
 	if loss.Shown || l.Rival != nil {
-		pause = p2p.PauseRebuilt
+		pause = netstatus.PauseRebuilt
 	}
 	err := health.UpdateRestoreState(data, func(s *health.RestoreState) {
 		s.GiveUp(entries, loss.File)

@@ -8,7 +8,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // BacklogFile is the file in a data directory that records which peers were ahead of the node.
@@ -18,7 +18,7 @@ const BacklogFile = "backlog.json"
 // frontier held is incomplete, and otherwise nil. missing is a lower bound on the entries it lacks.
 func Behind(data string, parties ledger.Parties, held ledger.Frontier) (w *Warning, missing uint64) {
 	w = &Warning{Reason: "behind", Hint: "keep the node running until it has synced"}
-	switch b, err := p2p.ReadBacklog(filepath.Join(data, BacklogFile), held); {
+	switch b, err := netstatus.ReadBacklog(filepath.Join(data, BacklogFile), held); {
 	case err != nil:
 		w.Message = fmt.Sprintf("this node may be behind its peers: %v", err)
 	case b.Missing > 0:

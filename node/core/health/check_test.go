@@ -21,7 +21,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/nodetest"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // audited is the digest of the copy that is checked.
@@ -289,13 +289,13 @@ func TestSyncIgnoresAnswersFromBeforeItBegan(t *testing.T) {
 	began := time.Now().Add(-time.Minute)
 
 	for heard, want := range map[time.Time]bool{began.Add(-time.Millisecond): false, began: true} {
-		peers := []p2p.PeerInfo{
+		peers := []netstatus.PeerInfo{
 			{ID: party.PeerID(), Digest: new(ledger.Hash), Agrees: true, LastHeard: heard},
 			{ID: "observer", Digest: new(ledger.Hash), Agrees: true, LastHeard: heard},
 		}
 		last := health.Comparisons{party: health.Comparison{}.With(health.ResultSame, heard)}
 
-		s := health.SyncStateOf(p2p.Overview{Agreeing: 2}, peers, &g.Rules).Since(began, peers, last)
+		s := health.SyncStateOf(netstatus.Overview{Agreeing: 2}, peers, &g.Rules).Since(began, peers, last)
 		if (s.Obstacle == "") != want || s.Parties[0].Reached != want {
 			t.Errorf("answers %v after the start: %+v", heard.Sub(began), s)
 		}

@@ -8,7 +8,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // Connection says how a party is connected to this node.
@@ -91,12 +91,12 @@ func (w *warnings) checkRoutes(s *Status) {
 // by the observers that serve others.
 func (w *warnings) checkObserverSlots(s *Status, g *ledger.Genesis) {
 	isParty := slices.ContainsFunc(g.Named(), func(o ledger.Origin) bool { return o.PeerID() == s.ID })
-	if !isParty || s.Waiting <= s.Servers*p2p.FollowersPerServer {
+	if !isParty || s.Waiting <= s.Servers*netstatus.FollowersPerServer {
 		return
 	}
 
 	hint := fmt.Sprintf("ask one observer in %d to serve the others, by opening a port and setting "+
-		`"listen" to /ip4/0.0.0.0/tcp/4711. The manual says how`, p2p.FollowersPerServer)
+		`"listen" to /ip4/0.0.0.0/tcp/4711. The manual says how`, netstatus.FollowersPerServer)
 	if g.Private {
 		hint = "only parties serve a private network: make another party reachable, or have some observers sync on a timer instead of running"
 	}

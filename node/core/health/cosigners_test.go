@@ -9,7 +9,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func TestOnlyACosignerVouchesForAll(t *testing.T) {
@@ -30,7 +30,7 @@ func TestOnlyACosignerVouchesForAll(t *testing.T) {
 	if _, err := live.Update(t.Context(), time.Now()); err != nil {
 		t.Fatal(err)
 	}
-	for _, p := range PartiesOf(s, live, own, new(p2p.Overview), nil, nil) {
+	for _, p := range PartiesOf(s, live, own, new(netstatus.Overview), nil, nil) {
 		if !p.Own && p.VouchesForAll != (p.Origin == cosigner) {
 			t.Errorf("%v: Cosigner is %v, and VouchesForAll is %v", p.Origin, p.Cosigner, p.VouchesForAll)
 		}

@@ -7,7 +7,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // maxLogColumns is the number of logs that have a column of their own in [Holdings].
@@ -152,7 +152,7 @@ func logColumns(s *Status, logs []ledger.Origin) []LogColumn {
 	columns := []LogColumn{}
 	hasColumn := map[ledger.Origin]bool{}
 	for _, p := range s.Named {
-		isObserver := p.Own && s.Signing == p2p.SigningNever && p.Entries == 0
+		isObserver := p.Own && s.Signing == netstatus.SigningNever && p.Entries == 0
 		if !isObserver && len(columns) < maxLogColumns {
 			columns = append(columns, LogColumn{Origin: p.Origin, Name: p.Name})
 			hasColumn[p.Origin] = true
@@ -223,7 +223,7 @@ func (h *Holder) describeLag(ownEntries uint64) {
 }
 
 // summary returns the party's state without the dates that [AddComparisons] has added.
-func (p Party) summary(s *p2p.Overview) string {
+func (p Party) summary(s *netstatus.Overview) string {
 	if p.Declines() && p.Disputed == nil {
 		return resultTexts[p.Result]
 	}

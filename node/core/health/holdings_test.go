@@ -8,7 +8,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func sizesOf(byName map[string]uint64) LogSizes {
@@ -31,7 +31,7 @@ func ownHoldings(byName map[string]uint64) OwnHoldings {
 func TestHoldingsCompareEachLog(t *testing.T) {
 	t.Parallel()
 	s := &Status{
-		Overview: p2p.Overview{Peers: 1001, Agreeing: 990, Signing: p2p.SigningReady},
+		Overview: netstatus.Overview{Peers: 1001, Agreeing: 990, Signing: netstatus.SigningReady},
 		Named: []Party{
 			{Origin: ledgertest.Origin("alice"), Own: true},
 			{Origin: ledgertest.Origin("bob"), Peer: new(Peer)},
@@ -73,7 +73,7 @@ func TestHoldingsCompareEachLog(t *testing.T) {
 func TestHoldingsOfAnObserverInALargeNetwork(t *testing.T) {
 	t.Parallel()
 	s := &Status{
-		Overview: p2p.Overview{Signing: p2p.SigningNever},
+		Overview: netstatus.Overview{Signing: netstatus.SigningNever},
 		Named:    []Party{{Origin: ledgertest.Origin("observer"), Own: true}},
 	}
 	sizes := map[string]uint64{}
@@ -107,9 +107,9 @@ func TestOnlyOldRecordsMakeAPartyOverdue(t *testing.T) {
 		"an old record":        {4, 5, Warn, "1 record behind"},
 		"other entries":        {6, 6, Warn, "as many entries, but not the same"},
 	} {
-		peer := &Peer{PeerInfo: p2p.PeerInfo{Entries: c.theirs, Digest: new(ledger.Hash)}}
+		peer := &Peer{PeerInfo: netstatus.PeerInfo{Entries: c.theirs, Digest: new(ledger.Hash)}}
 		s := &Status{
-			Overview: p2p.Overview{Entries: 6},
+			Overview: netstatus.Overview{Entries: 6},
 			Named:    []Party{{Origin: alice, Own: true}, {Origin: bob, Peer: peer, Mood: Warn}},
 		}
 		own := ownHoldings(map[string]uint64{"alice": 6})

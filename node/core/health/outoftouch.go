@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"pyvnode/ledger"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // OutOfTouch returns the warning that says why a node may lack records that others have, or that they
@@ -13,7 +13,7 @@ import (
 func OutOfTouch(s *Status, g *ledger.Genesis, own ledger.Origin, now time.Time) *Warning {
 	w := &warnings{parties: g.Parties, now: now}
 	w.checkCounting(s.Vouched)
-	lacksOwn := s.Signing == p2p.SigningBehind || s.OwnMissing > 0
+	lacksOwn := s.Signing == netstatus.SigningBehind || s.OwnMissing > 0
 	cannotStore := s.DiskWarning() != nil
 	if lacksOwn || (cannotStore && !g.OnlyWriter(own)) {
 		w.checkWriting(s)

@@ -10,7 +10,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/health"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func TestOutOfTouch(t *testing.T) {
@@ -18,9 +18,9 @@ func TestOutOfTouch(t *testing.T) {
 	four := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("alice", "bob", "carol", "dave")))
 	sole := ledgertest.Genesis(t, ledgertest.Doc("alice"))
 	bob := ledgertest.Origin("bob").PeerID()
-	away := func(names ...string) (all []p2p.Away) {
+	away := func(names ...string) (all []netstatus.OfflineParty) {
 		for _, name := range names {
-			all = append(all, p2p.Away{ID: ledgertest.Origin(name).PeerID()})
+			all = append(all, netstatus.OfflineParty{ID: ledgertest.Origin(name).PeerID()})
 		}
 		return all
 	}
@@ -29,29 +29,29 @@ func TestOutOfTouch(t *testing.T) {
 		name     string
 		own      string
 		sole     bool
-		overview p2p.Overview
+		overview netstatus.Overview
 		cutOff   *livecount.Since
 		space    *store.Space
 		stopped  string
 		want     string
 	}{
-		{name: "connected", overview: p2p.Overview{Peers: 3}},
-		{name: "one party is offline", overview: p2p.Overview{Peers: 2, Away: away("bob")}},
-		{name: "a small backlog", overview: p2p.Overview{Peers: 3, Missing: 2, MissingFrom: bob}},
+		{name: "connected", overview: netstatus.Overview{Peers: 3}},
+		{name: "one party is offline", overview: netstatus.Overview{Peers: 2, Away: away("bob")}},
+		{name: "a small backlog", overview: netstatus.Overview{Peers: 3, Missing: 2, MissingFrom: bob}},
 		{name: "no peer", want: "alone"},
-		{name: "half of the network", overview: p2p.Overview{Peers: 1, Away: away("bob", "carol")}, want: "cosigner-away"},
-		{name: "nobody vouches", overview: p2p.Overview{Peers: 1}, cutOff: new(livecount.Since), want: "cut-off"},
-		{name: "catching up", overview: p2p.Overview{Peers: 3, Missing: 5000, MissingFrom: bob}, want: "behind"},
-		{name: "only outdated peers", overview: p2p.Overview{Peers: 1, TooOld: []peer.ID{bob}}, want: "old-release"},
-		{name: "a failed fetch", overview: p2p.Overview{Peers: 3, Missing: 2, MissingFrom: bob, FetchError: "reset"}, want: "behind"},
-		{name: "a full disk", overview: p2p.Overview{Peers: 3}, space: &store.Space{Free: 1, Least: 2}, want: "disk-full"},
-		{name: "a disk that is filling up", overview: p2p.Overview{Peers: 3}, space: &store.Space{Free: 3, Least: 2}},
-		{name: "a failed store", overview: p2p.Overview{Peers: 3}, stopped: "input/output error", want: "disk"},
+		{name: "half of the network", overview: netstatus.Overview{Peers: 1, Away: away("bob", "carol")}, want: "cosigner-away"},
+		{name: "nobody vouches", overview: netstatus.Overview{Peers: 1}, cutOff: new(livecount.Since), want: "cut-off"},
+		{name: "catching up", overview: netstatus.Overview{Peers: 3, Missing: 5000, MissingFrom: bob}, want: "behind"},
+		{name: "only outdated peers", overview: netstatus.Overview{Peers: 1, TooOld: []peer.ID{bob}}, want: "old-release"},
+		{name: "a failed fetch", overview: netstatus.Overview{Peers: 3, Missing: 2, MissingFrom: bob, FetchError: "reset"}, want: "behind"},
+		{name: "a full disk", overview: netstatus.Overview{Peers: 3}, space: &store.Space{Free: 1, Least: 2}, want: "disk-full"},
+		{name: "a disk that is filling up", overview: netstatus.Overview{Peers: 3}, space: &store.Space{Free: 3, Least: 2}},
+		{name: "a failed store", overview: netstatus.Overview{Peers: 3}, stopped: "input/output error", want: "disk"},
 		{name: "a sole party", sole: true},
 		{name: "a sole party with a full disk", sole: true, space: &store.Space{Free: 1, Least: 2}},
-		{name: "a sole party that lacks its own entries", sole: true, overview: p2p.Overview{Signing: p2p.SigningBehind}, want: "not-writing"},
+		{name: "a sole party that lacks its own entries", sole: true, overview: netstatus.Overview{Signing: netstatus.SigningBehind}, want: "not-writing"},
 		{name: "its observer", own: "olga", sole: true, want: "alone"},
-		{name: "two observers", own: "olga", sole: true, overview: p2p.Overview{Peers: 1, Away: away("alice")}, want: "party-away"},
+		{name: "two observers", own: "olga", sole: true, overview: netstatus.Overview{Peers: 1, Away: away("alice")}, want: "party-away"},
 	} {
 		g := sole
 		s := &health.Status{Overview: c.overview, Space: c.space, Stopped: c.stopped}

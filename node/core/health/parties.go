@@ -10,7 +10,7 @@ import (
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // Party is the state of this node or of an origin named in the genesis document.
@@ -56,7 +56,7 @@ const (
 
 // PartiesOf returns the state of this node, followed by the other named origins sorted by name.
 // vouched is nil if the network has no cosigners.
-func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview *p2p.Overview, vouched *Vouched, peers []Peer) []Party {
+func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview *netstatus.Overview, vouched *Vouched, peers []Peer) []Party {
 	rules := l.Rules()
 	all := []Party{{Origin: own}}
 	for _, o := range rules.Named() {
@@ -85,7 +85,7 @@ func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview 
 				p.Silent = &vouched.Silent[at].Since
 			}
 		}
-		if at := slices.IndexFunc(overview.Away, func(a p2p.Away) bool { return a.ID == p.Origin.PeerID() }); at >= 0 {
+		if at := slices.IndexFunc(overview.Away, func(a netstatus.OfflineParty) bool { return a.ID == p.Origin.PeerID() }); at >= 0 {
 			p.Away = &overview.Away[at].Since
 		}
 		if p.Peer != nil && !p.Peer.LastHeard.IsZero() {
@@ -137,13 +137,13 @@ func cmpNames(a, b string) int {
 }
 
 // describe returns the party's severity and its state in words.
-func (p *Party) describe(s *p2p.Overview) (Mood, string) {
+func (p *Party) describe(s *netstatus.Overview) (Mood, string) {
 	switch {
 	case p.Disputed != nil:
 		return Bad, fmt.Sprintf("signed two histories; disputed from entry %d on", *p.Disputed)
-	case p.Own && s.Signing == p2p.SigningReady:
+	case p.Own && s.Signing == netstatus.SigningReady:
 		return Good, "writing"
-	case p.Own && s.Signing == p2p.SigningNever:
+	case p.Own && s.Signing == netstatus.SigningNever:
 		return None, "reading and checking; it may not write here"
 	case p.Own:
 		return Bad, "not writing"
@@ -198,7 +198,7 @@ func AddComparisons(s *Status, all Comparisons) {
 			p.Mood = Bad
 			p.State = c.Describe()
 			p.Away = nil
-			s.Away = slices.DeleteFunc(slices.Clone(s.Away), func(a p2p.Away) bool { return a.ID == p.Origin.PeerID() })
+			s.Away = slices.DeleteFunc(slices.Clone(s.Away), func(a netstatus.OfflineParty) bool { return a.ID == p.Origin.PeerID() })
 		case c.Result == ResultSame && (s.Doubt != "" || p.Doubt != ""):
 			p.State += "; answered on " + dateAndTime(c.Answered)
 		case p.Mood == Good:

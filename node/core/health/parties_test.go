@@ -11,7 +11,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func TestCosignerVouchesForAllOnlyByACurrentCount(t *testing.T) {
@@ -43,7 +43,7 @@ func TestCosignerVouchesForAllOnlyByACurrentCount(t *testing.T) {
 	}
 	expect := func(when string, want bool) {
 		t.Helper()
-		for _, p := range PartiesOf(s, live, own, new(p2p.Overview), nil, nil) {
+		for _, p := range PartiesOf(s, live, own, new(netstatus.Overview), nil, nil) {
 			if p.Origin == ledgertest.Origin("bob") && p.VouchesForAll != want {
 				t.Errorf("%s: VouchesForAll is %v", when, p.VouchesForAll)
 			}
@@ -75,7 +75,7 @@ func TestCosignerThatHasNotJoinedASuccessorVouchesForNothing(t *testing.T) {
 	if _, err := live.Update(t.Context(), time.Now()); err != nil {
 		t.Fatal(err)
 	}
-	for _, p := range PartiesOf(s, live, own, new(p2p.Overview), nil, nil) {
+	for _, p := range PartiesOf(s, live, own, new(netstatus.Overview), nil, nil) {
 		if p.VouchesForAll {
 			t.Errorf("%v vouches for the earlier records", p.Origin)
 		}
@@ -96,9 +96,9 @@ func TestPartyIsTheSameOnlyByItsDigest(t *testing.T) {
 		"silent":        {func(p *Party) { p.Silent = new(livecount.Since) }, Bad},
 		"forked":        {func(p *Party) { p.Disputed = new(uint64) }, Bad},
 	} {
-		p := Party{Peer: &Peer{PeerInfo: p2p.PeerInfo{Digest: new(ledger.Hash), Agrees: true}}}
+		p := Party{Peer: &Peer{PeerInfo: netstatus.PeerInfo{Digest: new(ledger.Hash), Agrees: true}}}
 		c.change(&p)
-		if mood, state := p.describe(new(p2p.Overview)); mood != c.want || (state == "the same as here") != (c.want == Good) {
+		if mood, state := p.describe(new(netstatus.Overview)); mood != c.want || (state == "the same as here") != (c.want == Good) {
 			t.Errorf("%s: %s, %q", name, mood, state)
 		}
 	}

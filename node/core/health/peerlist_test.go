@@ -6,7 +6,7 @@ import (
 
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/core/health"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func TestPeerListAddrs(t *testing.T) {
@@ -26,7 +26,7 @@ func TestPeerListAddrs(t *testing.T) {
 		{health.AddressSeparate, []string{loopback}, []string{loopback}},
 	} {
 		s := &health.Status{
-			Overview: p2p.Overview{ID: id, Listen: c.listen},
+			Overview: netstatus.Overview{ID: id, Listen: c.listen},
 			Address:  &health.Address{Kind: c.kind, URL: "https://vote.example.org"},
 		}
 		if got := health.PeerListAddrs(s, nil); !slices.Equal(got, c.want) {

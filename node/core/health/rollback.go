@@ -7,7 +7,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // The reasons of the warnings after a [Rollback].
@@ -19,7 +19,7 @@ const (
 // Rollback is an event through which a node may have lost its recent past: a restore, files that were
 // put back, a rebuilt ledger, or a new directory with a key that has signed before.
 type Rollback struct {
-	Cause  string    // such as [p2p.PauseCopied]
+	Cause  string    // such as [netstatus.PauseCopied]
 	Since  time.Time // nothing older is lost; zero if unknown
 	Signed LogSize   // the former size of the node's log, if that is known to be larger
 	Alone  bool      // no other node can hold the node's log, so there is nobody to wait for
@@ -87,7 +87,7 @@ func (s *RestoreState) RollBack(g *ledger.Genesis, r Rollback) {
 	if len(g.Named()) > 1 {
 		s.Behind = s.Behind.Union(gap)
 	}
-	if r.Cause == p2p.PauseRestored {
+	if r.Cause == netstatus.PauseRestored {
 		s.Gap = s.Gap.Union(gap)
 		return
 	}
@@ -98,7 +98,7 @@ func (s *RestoreState) RollBack(g *ledger.Genesis, r Rollback) {
 // BeginPause records a pause that a running node has begun by itself. If the node has only now learnt of
 // a rollback, it tells the other parties of that until they have ruled out a loss.
 func (s *RestoreState) BeginPause(cause string) {
-	if p2p.IsCopy(cause) && s.Behind.IsZero() && s.Doubt.IsZero() {
+	if netstatus.MayLackOwnEntries(cause) && s.Behind.IsZero() && s.Doubt.IsZero() {
 		s.Behind = Gap{Until: time.Now().UTC()}
 	}
 	s.SetPause(cause)
@@ -121,7 +121,7 @@ func (s *RestoreState) GiveUp(entries uint64, file string) {
 // running node. The result must not change by itself, because peers take each new time for a new rollback.
 func (s RestoreState) LastRollback(started time.Time) time.Time {
 	gap := s.Behind.Union(s.Doubt)
-	if gap.IsZero() && p2p.IsCopy(s.Pause()) {
+	if gap.IsZero() && netstatus.MayLackOwnEntries(s.Pause()) {
 		return started
 	}
 	return gap.Until
@@ -134,7 +134,7 @@ func (s *RestoreState) AnswerDoubt(lost bool) error {
 	case s.Doubt.IsZero():
 	case lost:
 		// An older copy has an older vault too. A rebuild leaves the vault as it is.
-		vaultIsOlder := s.RestoreReport == nil && s.Pause() != p2p.PauseRebuilt
+		vaultIsOlder := s.RestoreReport == nil && s.Pause() != netstatus.PauseRebuilt
 		lastKept := s.Doubt.From
 		s.confirmLoss()
 		if vaultIsOlder {
@@ -175,12 +175,12 @@ func (s *RestoreState) confirmLoss() {
 
 // ReadWarning returns the reason why reads may lack records after a rollback, or nil.
 func (s RestoreState) ReadWarning() *Warning {
-	if !p2p.IsCopy(s.Pause()) {
+	if !netstatus.MayLackOwnEntries(s.Pause()) {
 		return s.DoubtWarning()
 	}
 	w := &Warning{
 		Reason:  MayBeBehind,
-		Message: "this node may lack newer records, because " + p2p.DescribePause(s.Pause()),
+		Message: "this node may lack newer records, because " + netstatus.DescribePause(s.Pause()),
 		Hint:    "keep it running, and see in its status what it waits for. Meanwhile, read from another node if there is one",
 	}
 	if s.Signed.Entries > 0 {

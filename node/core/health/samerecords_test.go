@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"pyvnode/ledger/ledgertest"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func TestEqualDigestsClaimSameRecordsOnlyWithoutDoubt(t *testing.T) {
@@ -26,7 +26,7 @@ func TestEqualDigestsClaimSameRecordsOnlyWithoutDoubt(t *testing.T) {
 			peers[i].Agrees = true
 			peers[i].SetDoubt(c.own, c.peerLacks)
 		}
-		s := &Status{Overview: p2p.Overview{Peers: 2, Agreeing: 2}}
+		s := &Status{Overview: netstatus.Overview{Peers: 2, Agreeing: 2}}
 		s.SetDoubts(c.own, peers)
 
 		party := Party{Origin: ledgertest.Origin("party"), Peer: &peers[0], Doubt: peers[0].Doubt}

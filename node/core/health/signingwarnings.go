@@ -2,14 +2,14 @@ package health
 
 import (
 	"pyvnode/node/base/problem"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func (w *warnings) checkWriting(s *Status) {
 	before := len(w.all)
 	w.checkSigning(s)
 	diskWorks := s.Stopped == "" && s.DiskStalled == ""
-	if p2p.IsCopy(s.Paused) && s.Twin == "" && diskWorks {
+	if netstatus.MayLackOwnEntries(s.Paused) && s.Twin == "" && diskWorks {
 		markRollback(w.all[before:])
 	}
 
@@ -26,7 +26,7 @@ func (w *warnings) checkSigning(s *Status) {
 	case s.DiskStalled != "":
 		w.grave("disk-stalled", "check the disk, or the server that provides it; the node goes on by itself once the disk answers",
 			"nothing is being stored: %s", s.DiskStalled)
-	case s.Signing == p2p.SigningStopped:
+	case s.Signing == netstatus.SigningStopped:
 		w.grave("own-log-forked", "find out who else has this node's key: a copied or restored directory, or a thief",
 			"this node does not write any more: %s", s.SigningWhy)
 	case s.Space.Short(): // reported by checkDiskSpace
@@ -34,7 +34,7 @@ func (w *warnings) checkSigning(s *Status) {
 		w.grave("not-writing", problem.HintContradicted, "this node does not write yet: %s", s.SigningWhy)
 	case s.AwaitsRival:
 		w.grave("not-writing", problem.HintAwaitRival, "this node does not write yet: %s", s.SigningWhy)
-	case s.Signing == p2p.SigningBehind:
+	case s.Signing == netstatus.SigningBehind:
 		w.grave("not-writing", "the node writes once a node that has the missing entries is connected, or an export from one is imported",
 			"this node does not write yet: %s", s.SigningWhy)
 	case s.OwnMissing > 0:
@@ -49,9 +49,9 @@ func (w *warnings) checkSigning(s *Status) {
 	case s.Confirmable:
 		w.grave("not-writing", "start another node of this network or, to work without one, confirm that this is the only copy of this node",
 			"this node does not write yet: it is waiting for another node to answer").try(problem.ConfirmOnlyCopy)
-	case s.Signing == p2p.SigningWaiting && p2p.IsCopy(s.Paused):
+	case s.Signing == netstatus.SigningWaiting && netstatus.MayLackOwnEntries(s.Paused):
 		w.grave("not-writing", problem.HintPaused, "this node does not write yet: %s", s.SigningWhy).try(problem.ShowPeers)
-	case s.Signing == p2p.SigningWaiting:
+	case s.Signing == netstatus.SigningWaiting:
 		w.grave("not-writing", "check that other nodes run and can be reached", "this node does not write yet: %s", s.SigningWhy).try(problem.ShowPeers)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // KindInfo summarises the stored records of one kind.
@@ -23,7 +23,7 @@ type KindInfo struct {
 
 // Peer is a connected or configured peer of a running node.
 type Peer struct {
-	p2p.PeerInfo
+	netstatus.PeerInfo
 	Party    string           `json:"party,omitempty"`
 	Cosigner bool             `json:"cosigner,omitempty"`
 	Silent   *livecount.Since `json:"silent,omitempty"` // set for an overdue cosigner; see [Vouched]
@@ -32,7 +32,7 @@ type Peer struct {
 
 // Status is a snapshot of a running node's state.
 type Status struct {
-	p2p.Overview
+	netstatus.Overview
 	Name     string          `json:"name"` // the network's name
 	Parties  ledger.Parties  `json:"parties,omitempty"`
 	Network  ledger.Hash     `json:"network"`
@@ -131,7 +131,7 @@ func (s *Status) Sentence() (Mood, string) {
 		agrees = fmt.Sprintf("Connected computers with the same records: %d of %d.", same, s.Peers)
 	}
 	writes := "healthy"
-	if s.Signing == p2p.SigningReady {
+	if s.Signing == netstatus.SigningReady {
 		writes = "healthy and can add records"
 	}
 	switch n := len(s.Warnings); {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func TestSentenceClaimsOnlyWhatTheStatusShows(t *testing.T) {
@@ -16,12 +16,12 @@ func TestSentenceClaimsOnlyWhatTheStatusShows(t *testing.T) {
 		"not checked":     {"healthy", func(s *Status) { s.Warnings = nil }},
 		"a warning":       {"healthy", func(s *Status) { s.Warnings = []Warning{{}} }},
 		"a grave warning": {"healthy", func(s *Status) { s.Warnings = []Warning{{Grave: true}} }},
-		"no right":        {"can add records", func(s *Status) { s.Signing = p2p.SigningNever }},
-		"no peer":         {"has the same records", func(s *Status) { s.Overview = p2p.Overview{} }},
+		"no right":        {"can add records", func(s *Status) { s.Signing = netstatus.SigningNever }},
+		"no peer":         {"has the same records", func(s *Status) { s.Overview = netstatus.Overview{} }},
 		"a peer differs":  {"has the same records", func(s *Status) { s.Agreeing-- }},
 	} {
 		s := &Status{
-			Overview: p2p.Overview{Peers: 2, Agreeing: 2, Signing: p2p.SigningReady},
+			Overview: netstatus.Overview{Peers: 2, Agreeing: 2, Signing: netstatus.SigningReady},
 			Warnings: []Warning{},
 		}
 		_, before := s.Sentence()

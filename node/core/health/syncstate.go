@@ -10,7 +10,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // SyncState says how far a running node has caught up with its peers.
@@ -49,7 +49,7 @@ type PartySync struct {
 	// Same means that the party's ledger has matched this node's during this sync.
 	Same bool `json:"same"`
 	// Behind names a party that is connected to this one, but whose public address does not relay for
-	// this node. See [p2p.Network.BehindTunnel].
+	// this node. See [pyvnode/p2p.Network.TunnelGateway].
 	Behind string `json:"behind,omitempty"`
 	// Doubt says why a match does not show that the party has the same records.
 	Doubt Doubt `json:"doubt,omitempty"`
@@ -105,7 +105,7 @@ func (p PartySync) Sentence() string { return p.label() + " " + p.Describe() }
 func (p PartySync) label() string { return cmp.Or(p.Name, p.Origin.String()) }
 
 // Since returns the state of a sync that began at the given time, in which only later answers count.
-func (s SyncState) Since(began time.Time, peers []p2p.PeerInfo, last Comparisons) SyncState {
+func (s SyncState) Since(began time.Time, peers []netstatus.PeerInfo, last Comparisons) SyncState {
 	matched := map[peer.ID]bool{}
 	s.Parties = slices.Clone(s.Parties)
 	for i, p := range s.Parties {
@@ -143,7 +143,7 @@ func (s SyncState) Since(began time.Time, peers []p2p.PeerInfo, last Comparisons
 	return s
 }
 
-// NoteTunnels sets [PartySync.Behind] for each party, using [p2p.Network.BehindTunnel].
+// NoteTunnels sets [PartySync.Behind] for each party, using [pyvnode/p2p.Network.TunnelGateway].
 func (s *SyncState) NoteTunnels(behindTunnel func(party peer.ID) peer.ID) {
 	names := map[peer.ID]string{}
 	for _, p := range s.Parties {
@@ -213,7 +213,7 @@ const NotAdmitted = "the network is private, and its parties refuse this node"
 
 // SyncStateOf derives the state of the current network's ledger. [SyncState.Since] adds the parties'
 // answers.
-func SyncStateOf(o p2p.Overview, peers []p2p.PeerInfo, rules *ledger.Rules) SyncState {
+func SyncStateOf(o netstatus.Overview, peers []netstatus.PeerInfo, rules *ledger.Rules) SyncState {
 	s := SyncState{
 		Entries:     o.Entries,
 		Total:       o.Entries + o.Missing,

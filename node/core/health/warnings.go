@@ -14,7 +14,7 @@ import (
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // Warning is a problem that needs the operator's attention, with a hint.
@@ -138,7 +138,7 @@ func (w *warnings) partyName(id string) string {
 
 // checkOfflineParties warns of offline parties that do not cosign. It returns the offline cosigners, whose
 // effect depends on their number.
-func (w *warnings) checkOfflineParties(away []p2p.Away, rules *ledger.Rules) (cosigners []ledger.Origin) {
+func (w *warnings) checkOfflineParties(away []netstatus.OfflineParty, rules *ledger.Rules) (cosigners []ledger.Origin) {
 	var others []ledger.Origin
 	for _, a := range away {
 		o, err := ledger.ParseOrigin(a.ID.String())

@@ -15,7 +15,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/health"
 	"pyvnode/node/nodetest"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // TestWarnings: each thing that can be wrong is told, with what to do, and the grave first.
@@ -26,12 +26,12 @@ func TestWarnings(t *testing.T) {
 	n := nodetest.Opened(t, ledgertest.Genesis(t, doc), store.Options{Key: ledgertest.Key("alice")})
 	now, bob := time.Now(), ledgertest.Origin("bob")
 	well := func() *health.Status {
-		return &health.Status{Overview: p2p.Overview{ID: n.Own.PeerID(), Peers: 1, Agreeing: 1, Signing: p2p.SigningReady}, Vouched: &health.Vouched{Cosigners: 4, Quorum: 3}}
+		return &health.Status{Overview: netstatus.Overview{ID: n.Own.PeerID(), Peers: 1, Agreeing: 1, Signing: netstatus.SigningReady}, Vouched: &health.Vouched{Cosigners: 4, Quorum: 3}}
 	}
 	cutOff := func(s *health.Status, ip string) {
 		s.Peers = 0
 		s.Named = make([]health.Party, 2)
-		s.Signing = p2p.SigningWaiting
+		s.Signing = netstatus.SigningWaiting
 		s.Listen = []string{"/ip4/" + ip + "/tcp/4711"}
 	}
 	silent := livecount.Silent{Origin: bob, Since: livecount.Since{At: now}}
@@ -43,13 +43,13 @@ func TestWarnings(t *testing.T) {
 		{func(*health.Status) {}, "", ""},
 		{func(s *health.Status) { s.Stopped, s.Space = "no space", &store.Space{Least: 1} }, "disk", "no space"},
 		{func(s *health.Status) {
-			s.Signing, s.Space = p2p.SigningWaiting, &store.Space{Free: 9 << 20, Least: 10 << 20}
+			s.Signing, s.Space = netstatus.SigningWaiting, &store.Space{Free: 9 << 20, Least: 10 << 20}
 		}, "disk-full", "9 MiB are free"},
 		{func(s *health.Status) { s.Space = &store.Space{Free: 19 << 20, Least: 10 << 20} }, "disk-low", "below 10 MiB nothing"},
 		{func(s *health.Status) { s.Space = &store.Space{Free: 20 << 20, Least: 10 << 20} }, "", ""},
-		{func(s *health.Status) { s.Signing = p2p.SigningStopped }, "own-log-forked", "does not write any more"},
-		{func(s *health.Status) { s.Signing = p2p.SigningWaiting }, "not-writing", "does not write yet"},
-		{func(s *health.Status) { s.Signing = p2p.SigningNever }, "", ""},
+		{func(s *health.Status) { s.Signing = netstatus.SigningStopped }, "own-log-forked", "does not write any more"},
+		{func(s *health.Status) { s.Signing = netstatus.SigningWaiting }, "not-writing", "does not write yet"},
+		{func(s *health.Status) { s.Signing = netstatus.SigningNever }, "", ""},
 		{func(s *health.Status) { s.Twin = bob.PeerID() }, "same-key", "Oak Party says"},
 		{func(s *health.Status) { s.TooOld = []peer.ID{bob.PeerID()} }, "old-release", "nothing is exchanged with Oak Party"},
 		{func(s *health.Status) { s.TooNew = []peer.ID{bob.PeerID()} }, "upgrade", "is too old for Oak Party"},
@@ -65,7 +65,7 @@ func TestWarnings(t *testing.T) {
 		{func(s *health.Status) { s.OtherNetwork = []peer.ID{bob.PeerID()} }, "other-network", "Oak Party belongs to another network"},
 		{func(s *health.Status) { s.Missing, s.MissingFrom = 2, bob.PeerID() }, "", ""},
 		{func(s *health.Status) { s.Missing, s.MissingFrom, s.Stalled = 2, bob.PeerID(), true }, "behind", "2 entries that Oak Party reported before disconnecting"},
-		{func(s *health.Status) { s.Syncing = &p2p.Progress{Peer: bob.PeerID(), Done: 1, Total: 1001} }, "behind", "1000 entries still to be fetched, from Oak Party"},
+		{func(s *health.Status) { s.Syncing = &netstatus.SyncProgress{Peer: bob.PeerID(), Done: 1, Total: 1001} }, "behind", "1000 entries still to be fetched, from Oak Party"},
 		{func(s *health.Status) { s.Backups = &health.Backups{Every: time.Hour} }, "", ""},
 		{func(s *health.Status) { s.DiskStalled = "waiting for 40s" }, "disk-stalled", "waiting for 40s"},
 		{func(s *health.Status) { s.Backups = &health.Backups{Every: time.Hour, Error: "no disk"} }, "backup-failed", "no disk"},
@@ -125,9 +125,9 @@ func TestAway(t *testing.T) {
 		{[]string{"bob", "carol", "dave"}, nil, "bob, carol, dave are offline: nothing more is confirmed until 2 of them vouch again", true},
 		{[]string{"erin"}, nil, "erin is offline", false},
 	} {
-		s := &health.Status{Overview: p2p.Overview{ID: n.Own.PeerID(), Peers: 1, Signing: p2p.SigningReady}, Vouched: &health.Vouched{Cosigners: 4, Quorum: 3, Silent: c.silent}}
+		s := &health.Status{Overview: netstatus.Overview{ID: n.Own.PeerID(), Peers: 1, Signing: netstatus.SigningReady}, Vouched: &health.Vouched{Cosigners: 4, Quorum: 3, Silent: c.silent}}
 		for _, name := range c.away {
-			s.Away = append(s.Away, p2p.Away{ID: ledgertest.Origin(name).PeerID(), Since: time.Now()})
+			s.Away = append(s.Away, netstatus.OfflineParty{ID: ledgertest.Origin(name).PeerID(), Since: time.Now()})
 		}
 		if all := n.Warnings(t.Context(), s, health.NewAudits(n.Dir), time.Now()); len(all) != 1 || all[0].Message != c.says || all[0].Grave != c.grave {
 			t.Errorf("%v away: %+v", c.away, all)
@@ -140,7 +140,7 @@ func TestAuditWarnings(t *testing.T) {
 	t.Parallel()
 	n := nodetest.NewNode(t)
 	reasons := func(later time.Duration) (all []string) {
-		s := &health.Status{Overview: p2p.Overview{Peers: 1, Signing: p2p.SigningReady}}
+		s := &health.Status{Overview: netstatus.Overview{Peers: 1, Signing: netstatus.SigningReady}}
 		for _, w := range n.Warnings(t.Context(), s, health.NewAudits(n.Dir), time.Now().Add(later)) {
 			all = append(all, w.Reason)
 		}
@@ -200,7 +200,7 @@ func TestClocks(t *testing.T) {
 		var parties []health.Party
 		if want, told := strings.CutPrefix(c.want, "told: "); told {
 			off := -48 * time.Hour
-			parties = []health.Party{{Origin: ledgertest.Origin("bob"), Peer: &health.Peer{PeerInfo: p2p.PeerInfo{Ahead: &off}}}}
+			parties = []health.Party{{Origin: ledgertest.Origin("bob"), Peer: &health.Peer{PeerInfo: netstatus.PeerInfo{Ahead: &off}}}}
 			c.want = want
 		}
 		all := warningsAbout(t, "clock", n, &health.Status{Named: parties}, now)

@@ -14,7 +14,7 @@ import (
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/health"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // Registry holds a node's metrics. A nil Registry records nothing, and its Count methods return nil.
@@ -54,7 +54,9 @@ func (r *Registry) WatchStore(s *store.Store) {
 }
 
 // WatchNetwork exports the node's peers and traffic.
-func (r *Registry) WatchNetwork(overview func() p2p.Overview) { r.add(networkCollector{overview}) }
+func (r *Registry) WatchNetwork(overview func() netstatus.Overview) {
+	r.add(networkCollector{overview})
+}
 
 // WatchConfirmations exports how much of the ledger is backed and confirmed.
 func (r *Registry) WatchConfirmations(live *livecount.Ledger, witnessAfter time.Duration) {

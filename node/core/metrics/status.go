@@ -6,22 +6,22 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"pyvnode/node/core/health"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // networkCollector exports network metrics to Prometheus.
-type networkCollector struct{ overview func() p2p.Overview }
+type networkCollector struct{ overview func() netstatus.Overview }
 
 var networkMetrics = []struct {
 	desc  *prometheus.Desc
-	value func(*p2p.Overview) float64
+	value func(*netstatus.Overview) float64
 }{
-	{networkDesc("peers", "Connected peers."), func(s *p2p.Overview) float64 { return float64(s.Peers) }},
-	{networkDesc("agreeing_peers", "Connected peers with the same digest."), func(s *p2p.Overview) float64 { return float64(s.Agreeing) }},
-	{networkDesc("parked_entries", "Entries waiting for other entries that they cite."), func(s *p2p.Overview) float64 { return float64(s.Parked) }},
-	{networkDesc("unverified_entries", "Entries whose signatures are still to be checked."), func(s *p2p.Overview) float64 { return float64(s.Unverified) }},
-	{networkDesc("may_sign", "1 while the node accepts records, otherwise 0: status says why."), func(s *p2p.Overview) float64 {
-		if s.Signing == p2p.SigningReady {
+	{networkDesc("peers", "Connected peers."), func(s *netstatus.Overview) float64 { return float64(s.Peers) }},
+	{networkDesc("agreeing_peers", "Connected peers with the same digest."), func(s *netstatus.Overview) float64 { return float64(s.Agreeing) }},
+	{networkDesc("parked_entries", "Entries waiting for other entries that they cite."), func(s *netstatus.Overview) float64 { return float64(s.Parked) }},
+	{networkDesc("unverified_entries", "Entries whose signatures are still to be checked."), func(s *netstatus.Overview) float64 { return float64(s.Unverified) }},
+	{networkDesc("may_sign", "1 while the node accepts records, otherwise 0: status says why."), func(s *netstatus.Overview) float64 {
+		if s.Signing == netstatus.SigningReady {
 			return 1
 		}
 		return 0
@@ -49,7 +49,7 @@ func (c networkCollector) Collect(to chan<- prometheus.Metric) {
 	for _, m := range networkMetrics {
 		to <- prometheus.MustNewConstMetric(m.desc, prometheus.GaugeValue, m.value(&s))
 	}
-	for way, came := range map[string]p2p.Came{"gossip": s.Received.Gossip, "link": s.Received.Links, "sync": s.Received.Sync} {
+	for way, came := range map[string]netstatus.EntryCounts{"gossip": s.Received.Gossip, "link": s.Received.Links, "sync": s.Received.Sync} {
 		to <- prometheus.MustNewConstMetric(descReceived, prometheus.CounterValue, float64(came.New), way, "no")
 		to <- prometheus.MustNewConstMetric(descReceived, prometheus.CounterValue, float64(came.Held), way, "yes")
 	}

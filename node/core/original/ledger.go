@@ -17,7 +17,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // ledgerRecords gives original clients read access to the records of all networks.
@@ -117,7 +117,7 @@ func (l Ledger) explain(ctx context.Context, out *records.Outcome, by authority.
 		}
 		return &legacy.RefusedError{Reason: err.Error()}
 	}
-	var notReady *p2p.NotReadyError
+	var notReady *netstatus.NotReadyError
 	var must *store.MustCiteError
 	switch {
 	case errors.As(err, new(*store.DuplicateError)):

@@ -25,7 +25,7 @@ type Writer interface {
 
 // Submitter queues validated records for this node's own log, in call order, and returns a function
 // that waits until they are durable or refused. Its errors are those of [store.Store.Submit] and,
-// on a running node, [*p2p.NotReadyError].
+// on a running node, [*netstatus.NotReadyError].
 type Submitter func(ctx context.Context, drafts ...*ledger.Draft) (Waiter, error)
 
 // Waiter waits for and returns the result of each record. If ctx is done first, every result has

@@ -25,7 +25,7 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // NotRunningError reports that no node is running on a data directory, or that it cannot be
@@ -258,7 +258,7 @@ func (c *Client) Replication(ctx context.Context) (hosts []replicate.HostInfo, e
 }
 
 // Links returns the node's replication links.
-func (c *Client) Links(ctx context.Context) (links []p2p.LinkInfo, err error) {
+func (c *Client) Links(ctx context.Context) (links []netstatus.LinkInfo, err error) {
 	err = c.call(ctx, http.MethodGet, "/v1/links", nil, &links)
 	return links, err
 }

@@ -17,7 +17,7 @@
 //
 //	GET  /v1/status                   api.Status
 //	GET  /v1/holdings                 health.Holdings
-//	GET  /v1/peers, /v1/links         []api.Peer, []p2p.LinkInfo
+//	GET  /v1/peers, /v1/links         []api.Peer, []netstatus.LinkInfo
 //	GET  /v1/replication              []replicate.HostInfo
 //	GET  /v1/levels, PUT              log levels, by part
 //	POST /v1/only-copy                ends the wait for peers after a start

@@ -15,7 +15,7 @@ import (
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // wireError is the encoding of an error in the local API. The errors listed in errorCodecs keep
@@ -45,7 +45,7 @@ var errorCodecs = []carrier{
 	typed[*problem.NotMemberError]("not-a-member"),
 	typed[*records.UnconfirmedError]("unconfirmed"),
 	typed[*proof.CosignersError]("cosigners"),
-	typed[*p2p.NotReadyError]("not-ready"),
+	typed[*netstatus.NotReadyError]("not-ready"),
 	typed[*settings.LevelError]("level"),
 	sentinel("entry-file", ledger.ErrEntryFile),
 	sentinel("other-network", store.ErrOtherNetwork),

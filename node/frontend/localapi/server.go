@@ -39,7 +39,7 @@ import (
 	"pyvnode/node/services/audience"
 	"pyvnode/node/services/mail"
 	"pyvnode/node/services/operations"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // Limits of the API. Records and files are limited by [records.Lines] and package ledger.
@@ -90,7 +90,7 @@ type Options struct {
 	Status      func() health.Status
 	Peers       func() []health.Peer
 	Holdings    func(context.Context, *health.Status) *health.Holdings
-	Links       func() []p2p.LinkInfo
+	Links       func() []netstatus.LinkInfo
 	Replication func(context.Context) ([]replicate.HostInfo, error)
 	Levels      *settings.Levels
 	// WebLogin creates a one-time login code for the console. It is nil if there is no console.
@@ -204,7 +204,7 @@ func (s *Server) routes() http.Handler {
 	get("/v1/status", func() any { return s.o.Status() })
 	get("/v1/holdings", func() any { return s.o.Holdings(context.Background(), new(s.o.Status())) })
 	get("/v1/peers", func() any { return append([]health.Peer{}, s.o.Peers()...) })
-	get("/v1/links", func() any { return append([]p2p.LinkInfo{}, s.o.Links()...) })
+	get("/v1/links", func() any { return append([]netstatus.LinkInfo{}, s.o.Links()...) })
 	get("/v1/levels", func() any { return s.o.Levels.Levels() })
 	handle("GET /v1/replication", func(w http.ResponseWriter, r *http.Request) error {
 		hosts, err := s.o.Replication(r.Context())

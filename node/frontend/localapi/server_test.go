@@ -30,7 +30,7 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // served is a server of a ledger.
@@ -56,7 +56,7 @@ func serverOf(tb testing.TB, s *store.Store, changes ...func(*Options)) *served 
 		Books:    books.NewBooks(records.NewReader(s, &own), w, nil, nil),
 		Importer: intake.NewImporter(s), Snapshot: s.Snapshot,
 		Status: func() health.Status { return health.Status{} },
-		Peers:  func() []health.Peer { return nil }, Links: func() []p2p.LinkInfo { return nil },
+		Peers:  func() []health.Peer { return nil }, Links: func() []netstatus.LinkInfo { return nil },
 		Levels: settings.NewLevels(slog.LevelInfo), Log: slog.New(slog.DiscardHandler),
 	}
 	for _, change := range changes {
@@ -349,7 +349,7 @@ func TestAPIErrors(t *testing.T) {
 		&store.MissingError{Missing: []ledger.Citation{{Seq: 1}}},
 		&ledger.InvalidError{Seq: 3, Reason: ledger.ReasonRoot},
 		&records.InputError{Reason: records.BadLine, Detail: "x", Hint: "y"},
-		&p2p.NotReadyError{State: p2p.SigningStopped, Why: "z"},
+		&netstatus.NotReadyError{State: netstatus.SigningStopped, Why: "z"},
 		store.ErrFailed, problem.ErrBusy, fmt.Errorf("a file: %w", ledger.ErrEntryFile), errors.New("anything"),
 	} {
 		back := carry(fmt.Errorf("context: %w", err)).error()

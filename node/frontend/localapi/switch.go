@@ -8,7 +8,7 @@ import (
 
 	"pyvnode/node/base/problem"
 	"pyvnode/node/services/operations"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // switchPoll is how often a client asks whether a change of parties is complete.
@@ -38,7 +38,7 @@ func WithCommand(ctx context.Context, dir string) (_ context.Context, end func()
 // one record, and for several with fixed headers.
 func AcrossSwitch(ctx context.Context, dir string, write func() error) error {
 	err := write()
-	if refusal, ok := errors.AsType[*p2p.NotReadyError](err); ok && refusal.State == p2p.SigningSealed && AwaitSwitch(ctx, dir) {
+	if refusal, ok := errors.AsType[*netstatus.NotReadyError](err); ok && refusal.State == netstatus.SigningSealed && AwaitSwitch(ctx, dir) {
 		return write()
 	}
 	return err
@@ -60,7 +60,7 @@ func AwaitSwitch(ctx context.Context, dir string) bool {
 			return false
 		}
 		status, err := c.Status(ctx)
-		if c.Close(); err != nil || status.Signing != p2p.SigningSealed {
+		if c.Close(); err != nil || status.Signing != netstatus.SigningSealed {
 			return err == nil
 		}
 		l.release()

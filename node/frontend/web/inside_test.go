@@ -37,7 +37,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/records"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func must(t testing.TB, err error) {
@@ -491,7 +491,7 @@ func TestStatuses(t *testing.T) {
 		{&users.LimitedError{RetryAfter: time.Second}, http.StatusTooManyRequests},
 		{problem.ErrBusy, http.StatusServiceUnavailable},
 		{problem.ErrStopping, http.StatusServiceUnavailable},
-		{&p2p.NotReadyError{State: p2p.SigningSealed}, http.StatusServiceUnavailable},
+		{&netstatus.NotReadyError{State: netstatus.SigningSealed}, http.StatusServiceUnavailable},
 		{&records.InputError{Reason: records.BadKind}, http.StatusBadRequest},
 		{&records.InputError{Reason: records.DamagedRecord}, http.StatusUnprocessableEntity},
 		{&problem.RefusedError{Class: problem.ClassFailure, Reason: "not-closed"}, http.StatusConflict},

@@ -24,7 +24,7 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
 	"pyvnode/node/maintenance/stores"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // RestoreOptions configures [Restore], [VerifyBackup] and [RestoreStore].
@@ -91,7 +91,7 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 		return health.UpdateRestoreState(dir, func(s *health.RestoreState) {
 			s.RestoreReport = report
 			s.RollBack(g, health.Rollback{
-				Cause:  p2p.PauseRestored,
+				Cause:  netstatus.PauseRestored,
 				Since:  r.CompleteUntil(),
 				Signed: former,
 				Alone:  o.Alone,

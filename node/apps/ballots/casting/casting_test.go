@@ -23,7 +23,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 var fees = election.Choices{"chair": {"ana"}, "fees": {"3", "1"}}
@@ -492,7 +492,7 @@ func TestSilentAndEndless(t *testing.T) {
 	}
 }
 
-func unreachable(err error) bool { return errors.As(err, new(*p2p.UnreachableError)) }
+func unreachable(err error) bool { return errors.As(err, new(*netstatus.UnreachableError)) }
 
 // TestStaleNode: a node that hides what the card has said cannot make it say two things with one
 // number, as long as the clock goes forward, and cannot use the numbers up.

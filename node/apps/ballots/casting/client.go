@@ -55,13 +55,13 @@ func (s *Server) Client(from netip.Addr) *Client {
 			}
 			return q, refused
 		}
-		_ = s.exchange(p2p.AddressIn(from), read, func(answer *Answer) error { a = answer; return nil })
+		_ = s.exchange(p2p.AddressGroupOf(from), read, func(answer *Answer) error { a = answer; return nil })
 		return a
 	}}
 }
 
 // Dial connects to a node with an ephemeral identity, so that the peer ID does not identify the
-// voter. The error is a [*p2p.UnreachableError].
+// voter. The error is a [*netstatus.UnreachableError].
 func Dial(ctx context.Context, to peer.AddrInfo) (*Client, error) {
 	h, err := p2p.NewClientHost()
 	if err != nil {
@@ -70,7 +70,7 @@ func Dial(ctx context.Context, to peer.AddrInfo) (*Client, error) {
 	ctx, cancel := context.WithTimeout(ctx, dialTime)
 	defer cancel()
 	if err := h.Connect(ctx, to); err != nil {
-		return nil, errors.Join(&p2p.UnreachableError{Peer: to, Err: err}, h.Close())
+		return nil, errors.Join(p2p.NewUnreachableError(to, err), h.Close())
 	}
 	return &Client{host: h, to: to, proofs: map[election.CardKey][]byte{}}, nil
 }
@@ -101,7 +101,7 @@ func (c *Client) request(ctx context.Context, q *Request) (*Answer, error) {
 	case limited.Err() != nil:
 		err = fmt.Errorf("it does not answer within %v", patience)
 	}
-	return nil, &p2p.UnreachableError{Peer: c.to, Err: err}
+	return nil, p2p.NewUnreachableError(c.to, err)
 }
 
 func (c *Client) exchange(ctx context.Context, raw []byte) (*Answer, error) {
@@ -166,7 +166,7 @@ func MayBeTruncated(known []Known) bool {
 
 // Ballot requests a ballot. If it was superseded before opening, Ballot returns the successor,
 // after checking that this names the original and has the same registrar. A non-zero network must
-// match the node's. The error is a [*RefusedError], a [*LieError] or a [*p2p.UnreachableError].
+// match the node's. The error is a [*RefusedError], a [*LieError] or a [*netstatus.UnreachableError].
 func (c *Client) Ballot(ctx context.Context, network ledger.Hash, id record.ContentID) (*Paper, error) {
 	return c.paper(ctx, network, id, nil)
 }

@@ -15,7 +15,7 @@ func TestMeetingRaisesLimits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { // time stands still, so the token bucket does not refill
 		crowd, l := ballots.Crowd{Present: 500}, newLimiter()
 		l.crowd = func() ballots.Crowd { return crowd }
-		hall := p2p.AddressIn(netip.MustParseAddr("203.0.113.5"))
+		hall := p2p.AddressGroupOf(netip.MustParseAddr("203.0.113.5"))
 		for _, want := range []int{addressBurst + 8*500, 8 * 500} {
 			requests := 0
 			for l.asks(hall) {
@@ -39,7 +39,7 @@ func TestWaitingPhonesLeaveRequestsForVoters(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		const phones = 2000
-		var hall p2p.Address
+		var hall p2p.AddressGroup
 		l := newLimiter()
 		l.crowd = func() ballots.Crowd { return ballots.Crowd{Absent: phones} }
 		for round := range 20 {

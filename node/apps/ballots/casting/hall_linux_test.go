@@ -85,7 +85,7 @@ func inHall(t *testing.T) {
 	addressHere(t)
 	var node *p2ptest.Node
 	w := newWorld(t, worldOptions{cards: atOnce, secret: true, start: func(w *world) host.Host {
-		node = p2ptest.Start(t, w.g, "node", p2p.Options{Store: w.store, Listen: []string{"/ip4/" + hall + "/tcp/0"}, Visits: Visits, Alone: true})
+		node = p2ptest.Start(t, w.g, "node", p2p.Options{Store: w.store, Listen: []string{"/ip4/" + hall + "/tcp/0"}, VisitorLimits: VisitorLimits, Alone: true})
 		return node.Host()
 	}})
 	w.counts.found = map[election.CardKey]*Held{}
@@ -95,7 +95,7 @@ func inHall(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer func() { _ = h.Close() }()
-		h.SetStreamHandler(p2p.ProtocolID, func(s network.Stream) { _ = s.Reset() }) // so it seems to be a node
+		h.SetStreamHandler(p2p.SyncProtocolID, func(s network.Stream) { _ = s.Reset() }) // so it seems to be a node
 		if err := h.Connect(t.Context(), w.info); err != nil {
 			t.Fatal(err)
 		}

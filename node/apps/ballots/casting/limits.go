@@ -52,9 +52,14 @@ const (
 	limitedNames = 1 << 14
 )
 
-// Visits limits voters' connections. A client stays connected while the voter decides, and
+// VisitorLimits limits voters' connections. A client stays connected while the voter decides, and
 // reconnects if the node has dropped it.
-var Visits = p2p.Visits{All: 2 * (allStreams + allWaiting), Address: 2 * (addressStreams + addressWaiting), Rate: addressRate, Burst: addressBurst}
+var VisitorLimits = p2p.VisitorLimits{
+	All:     2 * (allStreams + allWaiting),
+	Address: 2 * (addressStreams + addressWaiting),
+	Rate:    addressRate,
+	Burst:   addressBurst,
+}
 
 const (
 	recentTime = time.Minute
@@ -74,38 +79,38 @@ func atOnce() int { return max(1, runtime.GOMAXPROCS(0)/2) }
 type limiter struct {
 	mu            sync.Mutex
 	open, waiting counter
-	addresses     map[p2p.Address]*rate.Limiter
+	addresses     map[p2p.AddressGroup]*rate.Limiter
 	registrations map[record.ContentID]*rate.Limiter
 
 	crowd    func() ballots.Crowd
-	extra    map[p2p.Address]int // extra requests since the last item opened
+	extra    map[p2p.AddressGroup]int // extra requests since the last item opened
 	openings int
-	halls    map[p2p.Address]*rate.Limiter // see absentRate
+	halls    map[p2p.AddressGroup]*rate.Limiter // see absentRate
 }
 
 func newLimiter() *limiter {
 	return &limiter{
 		open:          newCounter(allStreams, addressStreams),
 		waiting:       newCounter(allWaiting, addressWaiting),
-		addresses:     map[p2p.Address]*rate.Limiter{},
+		addresses:     map[p2p.AddressGroup]*rate.Limiter{},
 		registrations: map[record.ContentID]*rate.Limiter{},
 		crowd:         func() ballots.Crowd { return ballots.Crowd{} },
-		halls:         map[p2p.Address]*rate.Limiter{},
-		extra:         map[p2p.Address]int{},
+		halls:         map[p2p.AddressGroup]*rate.Limiter{},
+		extra:         map[p2p.AddressGroup]int{},
 	}
 }
 
 // asks takes a token for a request from an address, and reports whether one was available.
-func (l *limiter) asks(a p2p.Address) bool {
+func (l *limiter) asks(a p2p.AddressGroup) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if p2p.Bucket(l.addresses, limitedNames, a, addressRate, addressBurst).AllowN(time.Now(), 1) {
+	if p2p.TokenBucket(l.addresses, limitedNames, a, addressRate, addressBurst).AllowN(time.Now(), 1) {
 		return true
 	}
 	crowd := l.crowd()
 	if absent := min(crowd.Absent, maxAbsent); absent > 0 {
 		limit := rate.Limit(absent) * absentRate
-		hall := p2p.Bucket(l.halls, limitedNames, a, limit, absent*itemRequests)
+		hall := p2p.TokenBucket(l.halls, limitedNames, a, limit, absent*itemRequests)
 		hall.SetLimit(limit)
 		hall.SetBurst(absent * itemRequests)
 		if hall.Allow() {
@@ -128,11 +133,11 @@ func (l *limiter) asks(a p2p.Address) bool {
 func (l *limiter) stores(reg record.ContentID) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return p2p.Bucket(l.registrations, limitedNames, reg, registrationRate, registrationBurst).AllowN(time.Now(), 1)
+	return p2p.TokenBucket(l.registrations, limitedNames, reg, registrationRate, registrationBurst).AllowN(time.Now(), 1)
 }
 
 // enter reserves a slot in c for a stream from a. Calling leave releases it.
-func (l *limiter) enter(c *counter, a p2p.Address) (leave func(), ok bool) {
+func (l *limiter) enter(c *counter, a p2p.AddressGroup) (leave func(), ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	crowd := l.crowd()
@@ -154,9 +159,9 @@ func (l *limiter) enter(c *counter, a p2p.Address) (leave func(), ok bool) {
 // counter counts streams, in total and per address.
 type counter struct {
 	all, most, mostOf int
-	of                map[p2p.Address]int
+	of                map[p2p.AddressGroup]int
 }
 
 func newCounter(most, mostOf int) counter {
-	return counter{most: most, mostOf: mostOf, of: map[p2p.Address]int{}}
+	return counter{most: most, mostOf: mostOf, of: map[p2p.AddressGroup]int{}}
 }

@@ -11,7 +11,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/core/records"
+	"pyvnode/node/core/network/bootstrap"
 )
 
 // Gate restricts the queries in a private network.
@@ -39,7 +39,7 @@ func (c *Client) Hold(key ed25519.PrivateKey) {
 func (c *Client) Genesis(ctx context.Context, ballot record.ContentID) (*ledger.Genesis, error) {
 	p, err := c.Ballot(ctx, ledger.Hash{}, ballot)
 	if refusedAs(err, RefusedPrivate) != nil {
-		return records.FetchGenesis(ctx, c.to, nil)
+		return bootstrap.FetchGenesis(ctx, c.to, nil)
 	}
 	if err != nil {
 		return nil, err
@@ -60,7 +60,7 @@ func (c *Client) ObjectionPaper(ctx context.Context, network ledger.Hash, card e
 	if !ok || refused.Refusal.Objection == nil {
 		return nil, cause
 	}
-	g, err := records.FetchGenesis(ctx, c.to, &network)
+	g, err := bootstrap.FetchGenesis(ctx, c.to, &network)
 	if err != nil {
 		return nil, err
 	}

@@ -8,7 +8,7 @@ import (
 
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // RefusalReason is a machine-readable reason why a node refuses a request, or why a card can no
@@ -112,7 +112,7 @@ func (e *RefusedError) Explain() *problem.Problem {
 func ElsewhereMay(err error) bool {
 	var refused *RefusedError
 	if !errors.As(err, &refused) {
-		return errors.As(err, new(*p2p.UnreachableError))
+		return errors.As(err, new(*netstatus.UnreachableError))
 	}
 	switch refused.Refusal.Reason {
 	case RefusedTooMany, RefusedBusy, RefusedCannot:

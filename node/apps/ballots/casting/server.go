@@ -166,11 +166,11 @@ func (s *Server) serveStream(stream network.Stream) error {
 		}
 		return q, refused
 	}
-	return s.exchange(p2p.AddressOf(stream.Conn()), read, func(a *Answer) error { return s.send(stream, a) })
+	return s.exchange(p2p.RemoteAddressGroup(stream.Conn()), read, func(a *Answer) error { return s.send(stream, a) })
 }
 
 // exchange reads a request and sends the answer, subject to the limits on concurrent streams.
-func (s *Server) exchange(from p2p.Address, read func() (*Request, *Refusal), send func(*Answer) error) error {
+func (s *Server) exchange(from p2p.AddressGroup, read func() (*Request, *Refusal), send func(*Answer) error) error {
 	leave, ok := s.limits.enter(&s.limits.open, from)
 	if !ok {
 		return send(&Answer{Refused: refuse(RefusedBusy, "the node is too busy at the moment")})
@@ -206,7 +206,7 @@ func (s *Server) send(stream network.Stream, a *Answer) error {
 }
 
 // answer handles a request. It calls waits to reserve a slot before waiting for cosigners.
-func (s *Server) answer(q *Request, from p2p.Address, waits func() bool) *Answer {
+func (s *Server) answer(q *Request, from p2p.AddressGroup, waits func() bool) *Answer {
 	if !s.limits.asks(from) {
 		return s.statementAnswer(q, nil, refuse(RefusedTooMany, "this address has sent too many requests in a short time"))
 	}

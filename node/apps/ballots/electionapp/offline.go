@@ -60,6 +60,6 @@ func (o Offline) ShareWarnings(ctx context.Context, reader *records.Reader) ([]h
 func KnownRules(data string) ballots.RuleSupport {
 	known := p2p.ReadKnownRules(filepath.Join(data, datadir.RememberedFile))
 	return func(version int) records.Counts {
-		return func(party ledger.Origin) (bool, bool) { return known.Counts(party, p2p.BallotRulesProtocol(version)) }
+		return func(party ledger.Origin) (bool, bool) { return known.Supports(party, p2p.BallotRulesProtocol(version)) }
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/core/health"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 var addE = Plan{Add: []string{"e"}}
@@ -327,7 +327,7 @@ func TestWritesDuringSealing(t *testing.T) {
 				close(started)
 			}
 			if err != nil {
-				if refused, ok := errors.AsType[*p2p.NotReadyError](err); !ok || refused.State != p2p.SigningSealed {
+				if refused, ok := errors.AsType[*netstatus.NotReadyError](err); !ok || refused.State != netstatus.SigningSealed {
 					t.Error(err)
 				}
 				accepted <- n

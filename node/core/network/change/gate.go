@@ -10,7 +10,7 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/handover/livehandover"
 	"pyvnode/ledger/store"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // Submit queues records for the node's own log.
@@ -35,7 +35,7 @@ func NewGate(s *store.Store, own ledger.Origin) *Gate {
 // End closes the gate for good, because the network has a certified successor.
 func (g *Gate) End() { g.ended.Store(true) }
 
-// Check returns a [*p2p.NotReadyError] if the gate is closed.
+// Check returns a [*netstatus.NotReadyError] if the gate is closed.
 func (g *Gate) Check(ctx context.Context) error {
 	s, err := g.reader.State(ctx)
 	if err != nil {
@@ -57,7 +57,7 @@ func (g *Gate) Pending(ctx context.Context) bool {
 	return slices.ContainsFunc(s.Proposals, func(p *handover.Proposal) bool { return !p.Withdrawn() })
 }
 
-// CheckUnsealed returns a [*p2p.NotReadyError] once the node's own log has a seal. Later entries of
+// CheckUnsealed returns a [*netstatus.NotReadyError] once the node's own log has a seal. Later entries of
 // that log may be missing from the network's final ledger.
 func (g *Gate) CheckUnsealed(ctx context.Context) error {
 	s, err := g.reader.State(ctx)
@@ -71,7 +71,7 @@ func (g *Gate) CheckUnsealed(ctx context.Context) error {
 }
 
 func sealedError() error {
-	return &p2p.NotReadyError{State: p2p.SigningSealed, Why: "the network is changing its parties"}
+	return &netstatus.NotReadyError{State: netstatus.SigningSealed, Why: "the network is changing its parties"}
 }
 
 // Submit calls submit unless the gate is closed.

@@ -25,7 +25,7 @@ import (
 	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // sim is a network whose nodes have real stores and cuts, and take turns instead of running. Before
@@ -230,7 +230,7 @@ func (n *simNode) turn() {
 		s.must(n.Adopt(from.Chain()))
 	}
 	if n.genesis.Names(n.own) {
-		if err := n.put(s.note()); !errors.As(err, new(*p2p.NotReadyError)) {
+		if err := n.put(s.note()); !errors.As(err, new(*netstatus.NotReadyError)) {
 			s.must(err)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 )
 
 // enter reserves a stream slot. One address may use at most half of them.
-func (s *Service) enter(from p2p.Address) (leave func(), ok bool) {
+func (s *Service) enter(from p2p.AddressGroup) (leave func(), ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.ctx.Err() != nil || s.streams >= maxStreams || s.served[from] >= maxStreams/2 {
@@ -38,7 +38,7 @@ func (s *Service) enter(from p2p.Address) (leave func(), ok bool) {
 
 // serve handles one stream.
 func (s *Service) serve(stream network.Stream) {
-	leave, ok := s.enter(p2p.AddressOf(stream.Conn()))
+	leave, ok := s.enter(p2p.RemoteAddressGroup(stream.Conn()))
 	if !ok {
 		_ = stream.SetWriteDeadline(time.Now().Add(time.Second))
 		_ = send(stream, &answer{Refused: RefusedBusy}) // best effort

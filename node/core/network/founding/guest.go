@@ -36,17 +36,17 @@ func (s *Service) ask(ctx context.Context, i *Invitation, key ed25519.PrivateKey
 
 	// A founder that cannot be dialled connects to this node instead, and uses it as its relay.
 	if !s.o.Vacant() || !key.Equal(s.o.Key) || h.Network().Connectedness(to.ID) != network.Connected {
-		if h, err = p2p.NewClientHostOf(key); err != nil {
+		if h, err = p2p.NewClientHostWithKey(key); err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, h.Close()) }()
 		if err := h.Connect(ctx, to); err != nil {
-			return &p2p.UnreachableError{Peer: to, Err: err}
+			return p2p.NewUnreachableError(to, err)
 		}
 	}
 	stream, err := h.NewStream(network.WithNoDial(ctx, "connected"), to.ID, ProtocolID)
 	if err != nil {
-		return &p2p.UnreachableError{Peer: to, Err: err}
+		return p2p.NewUnreachableError(to, err)
 	}
 	defer context.AfterFunc(ctx, func() { _ = stream.Reset() })()
 	defer func() { _ = stream.Reset() }() // the response has been read by then

@@ -52,7 +52,7 @@ type Service struct {
 
 	mu      sync.Mutex
 	state   *State
-	served  map[p2p.Address]int // open streams by address
+	served  map[p2p.AddressGroup]int // open streams by address
 	streams int
 }
 
@@ -64,7 +64,7 @@ func Start(o Options) *Service {
 		o.Log.Error("the list of parties invited to a new network cannot be read; continuing without it", "error", err)
 		state = new(State)
 	}
-	s := &Service{o: o, wake: make(chan struct{}, 1), decided: make(chan struct{}), state: state, served: map[p2p.Address]int{}}
+	s := &Service{o: o, wake: make(chan struct{}, 1), decided: make(chan struct{}), state: state, served: map[p2p.AddressGroup]int{}}
 	s.ctx, s.stop = context.WithCancel(context.Background())
 	o.Host.SetStreamHandler(ProtocolID, s.serve)
 	s.running.Go(s.follow)

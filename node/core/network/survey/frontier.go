@@ -16,7 +16,7 @@ func (s *Survey) probeFrontier(ctx context.Context, party ledger.Origin, retry b
 	ctx, cancel := context.WithTimeout(ctx, probeInterval)
 	defer cancel()
 
-	own := s.o.Network.Deliverable()
+	own := s.o.Network.DeliverableLedger()
 	for pause(ctx, tick) { // in which the party can fetch this node's newest entries
 		asked := time.Now()
 		theirs, err := p2p.AskFrontier(ctx, s.o.Network.Host(), party.PeerID(), s.o.Store)
@@ -25,7 +25,7 @@ func (s *Survey) probeFrontier(ctx context.Context, party ledger.Origin, retry b
 		}
 
 		if reaches(theirs, own.Frontier) && s.awaitHeads(ctx, theirs) {
-			if now := s.o.Network.Deliverable(); reaches(theirs, now.Frontier) {
+			if now := s.o.Network.DeliverableLedger(); reaches(theirs, now.Frontier) {
 				own = now
 			}
 			s.noteMatch(party, own.Digest, asked)

@@ -17,6 +17,7 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // downloadTime limits the search of an earlier ledger, for which a sync waits.
@@ -132,7 +133,7 @@ func (s *Survey) probeAdmission(ctx context.Context, party ledger.Origin) error 
 
 	asked := time.Now()
 	_, err := p2p.AskFrontier(ctx, s.o.Network.Host(), party.PeerID(), s.o.Store)
-	if errors.Is(err, p2p.ErrRefused) {
+	if errors.Is(err, netstatus.ErrNotAdmitted) {
 		s.note(party, health.ResultRefused, asked)
 		return nil
 	}
@@ -198,7 +199,7 @@ func (s *Survey) standsIn(id peer.ID) (party ledger.Origin, ok bool) {
 		return party, false
 	}
 	party, ok = s.partyOf(originOf(id), s.o.Chain)
-	return party, ok && s.o.Network.AnsweredBy(party.PeerID(), id)
+	return party, ok && s.o.Network.DialReached(party.PeerID(), id)
 }
 
 // searchLogs compares the peer's ledger of the network g with this node's, and keeps the evidence of

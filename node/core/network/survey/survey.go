@@ -25,7 +25,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/earlier"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 const (
@@ -46,9 +46,9 @@ const (
 // Network is the part of [p2p.Network] that a survey uses.
 type Network interface {
 	Host() host.Host
-	Peers() []p2p.PeerInfo
-	Deliverable() *store.Held
-	AnsweredBy(id, other peer.ID) bool
+	Peers() []netstatus.PeerInfo
+	DeliverableLedger() *store.Held
+	DialReached(id, other peer.ID) bool
 }
 
 // Options configures a [Survey].
@@ -147,7 +147,7 @@ func (s *Survey) Run(ctx context.Context) {
 
 // Comparisons records the answers of the given peers, and returns the last comparison with each
 // party.
-func (s *Survey) Comparisons(peers []p2p.PeerInfo) health.Comparisons {
+func (s *Survey) Comparisons(peers []netstatus.PeerInfo) health.Comparisons {
 	s.observe(peers)
 
 	s.mu.Lock()
@@ -183,7 +183,7 @@ func (s *Survey) Refresh(state health.SyncState, began time.Time) health.SyncSta
 }
 
 // observe records the digests that the parties have last reported.
-func (s *Survey) observe(peers []p2p.PeerInfo) {
+func (s *Survey) observe(peers []netstatus.PeerInfo) {
 	entries := s.o.Store.Held().Entries
 	for _, p := range peers {
 		party := originOf(p.ID)
@@ -232,8 +232,8 @@ func (s *Survey) save() (changed bool) {
 // The others compare ledgers with peers about which normal syncing says too little. Those are peers
 // that may be parties but are not syncing with this node, and parties whose digest has not matched
 // this node's recently.
-func (s *Survey) startProbes(ctx context.Context, probing *sync.WaitGroup, peers []p2p.PeerInfo) {
-	syncing := map[peer.ID]p2p.PeerInfo{}
+func (s *Survey) startProbes(ctx context.Context, probing *sync.WaitGroup, peers []netstatus.PeerInfo) {
+	syncing := map[peer.ID]netstatus.PeerInfo{}
 	for _, p := range peers {
 		if p.Digest != nil && p.LastError == "" {
 			syncing[p.ID] = p

@@ -21,7 +21,7 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/earlier"
 	"pyvnode/node/core/network/survey"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func must(t *testing.T, err error) {
@@ -37,10 +37,10 @@ type node struct {
 	earlier *earlier.Service
 }
 
-func (n node) Host() host.Host            { return n.host }
-func (node) Peers() []p2p.PeerInfo        { return nil }
-func (node) Deliverable() *store.Held     { return new(store.Held) }
-func (node) AnsweredBy(_, _ peer.ID) bool { return false }
+func (n node) Host() host.Host              { return n.host }
+func (node) Peers() []netstatus.PeerInfo    { return nil }
+func (node) DeliverableLedger() *store.Held { return new(store.Held) }
+func (node) DialReached(_, _ peer.ID) bool  { return false }
 
 func startNode(t *testing.T, evidence func(context.Context) [][]byte) node {
 	t.Helper()

@@ -17,9 +17,11 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/network/bootstrap"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // Sides opens the ledgers to compare.
@@ -100,7 +102,7 @@ func checkBehind(ctx context.Context, names [2]string) error {
 // chainOf returns the handovers that lead to a side's network.
 func chainOf(ctx context.Context, name string) (*handover.Chain, error) {
 	if to := PeerOf(name); to != nil {
-		return records.FetchChain(ctx, *to, nil)
+		return bootstrap.FetchChain(ctx, *to, nil)
 	}
 	if info, err := os.Stat(name); err != nil || !info.IsDir() {
 		return records.ReadChain(name)
@@ -170,9 +172,9 @@ func (s Sides) dial(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis) (*
 		key = s.Key
 	}
 	c, err := p2p.Dial(dialling, to, g, key)
-	if errors.Is(err, p2p.ErrRefused) {
+	if errors.Is(err, netstatus.ErrNotAdmitted) {
 		return nil, problem.Refuse(problem.ClassDenied, "not-admitted", "use the up-to-date data directory of a party or an admitted observer",
-			"%v: %v", to.ID, p2p.ErrRefused)
+			"%v: %v", to.ID, netstatus.ErrNotAdmitted)
 	}
 	if err != nil {
 		return nil, err

@@ -12,7 +12,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // [Writer.Write] processes records in runs of up to writeRun. A run takes the records that are
@@ -105,7 +105,7 @@ func endsWriting(err error) bool {
 			return true
 		}
 	}
-	return errors.As(err, new(*p2p.NotReadyError)) || errors.As(err, new(*store.SpaceError))
+	return errors.As(err, new(*netstatus.NotReadyError)) || errors.As(err, new(*store.SpaceError))
 }
 
 // readInputs sends the inputs to read until they are exhausted.

@@ -13,7 +13,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/proof"
 	"pyvnode/node/core/records"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // announceTime limits how long a cosigner that hangs can delay a receipt.
@@ -22,7 +22,7 @@ const announceTime = time.Second
 // maySign returns an error if this node must not sign checkpoints of the network now.
 func (n *Checkpoints) maySign() error {
 	err := n.service.o.MaySign()
-	refusal, _ := errors.AsType[*p2p.NotReadyError](err)
+	refusal, _ := errors.AsType[*netstatus.NotReadyError](err)
 	switch {
 	case !n.isFinal(), refusal != nil && refusal.Paused != "":
 		return err

@@ -30,7 +30,7 @@ import (
 	"pyvnode/node/frontend/console/files"
 	"pyvnode/node/frontend/console/votes"
 	"pyvnode/node/frontend/web"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 var update = flag.Bool("update", false, "write openapi.json")
@@ -84,7 +84,7 @@ var described = map[string]description{
 		"what is new until now.", answer: feed.News{}, media: "text/event-stream"},
 	"GET /api/v1/parties":       {summary: "This node, and those whom the genesis document names.", answer: listed[health.Party]{}},
 	"GET /api/v1/peers":         {summary: "Neighbours.", answer: listed[health.Peer]{}},
-	"GET /api/v1/links":         {summary: "Peers to which ledger entries are pushed.", answer: listed[p2p.LinkInfo]{}},
+	"GET /api/v1/links":         {summary: "Peers to which ledger entries are pushed.", answer: listed[netstatus.LinkInfo]{}},
 	"GET /api/v1/evidence":      {summary: "What proves that origins lied.", answer: listed[records.Accusation]{}},
 	"GET /api/v1/evidence/{id}": {summary: "One piece of evidence, with its bytes. It is named by its ID, or 12 digits of it, or the origin that it accuses.", answer: records.Accusation{}},
 	"GET /api/v1/frontier":      {summary: "Exactly what is held.", answer: records.Holding{}},
@@ -364,6 +364,11 @@ var subjects = []string{"problem", "health", "records", "intake", "compare", "ba
 
 // releasedNames keeps the schema names of types and packages that were renamed after a release.
 var releasedNames = strings.NewReplacer(
+	"NetstatusEntryCounts", "P2pCame",
+	"NetstatusOfflineParty", "P2pAway",
+	"NetstatusReceivedEntries", "P2pReceived",
+	"NetstatusSyncProgress", "P2pProgress",
+	"Netstatus", "P2p",
 	"Livecount", "Live",
 	"Livetally", "Live",
 	"Closings", "Live",

@@ -17,7 +17,7 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/console/site"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // Node is the part of the running node that this package uses.
@@ -26,7 +26,7 @@ type Node interface {
 	Status() health.Status
 	Peers() []health.Peer
 	Holdings(context.Context, *health.Status) *health.Holdings
-	Links() []p2p.LinkInfo
+	Links() []netstatus.LinkInfo
 	Replication(context.Context) ([]replicate.HostInfo, error)
 }
 
@@ -124,10 +124,10 @@ func (f *Feed) Network(ctx context.Context, s *health.Status) *Network {
 // Replication is the replication state of other nodes.
 type Replication struct {
 	Peers []health.Peer        `json:"peers"`
-	Links []p2p.LinkInfo       `json:"links"`
+	Links []netstatus.LinkInfo `json:"links"`
 	Hosts []replicate.HostInfo `json:"hosts"` // original servers
 	// Received counts the entries received from peers.
-	Received p2p.Received `json:"received"`
+	Received netstatus.ReceivedEntries `json:"received"`
 
 	plain bool // see [Replication.Plain]
 }
@@ -155,7 +155,7 @@ func (r *Replication) Failing() []health.Peer {
 func (f *Feed) Replication(ctx context.Context, s *health.Status) (*Replication, error) {
 	hosts, err := f.node.Replication(ctx)
 	return &Replication{
-		Peers: append([]health.Peer{}, f.node.Peers()...), Links: append([]p2p.LinkInfo{}, f.node.Links()...), Hosts: append([]replicate.HostInfo{}, hosts...),
+		Peers: append([]health.Peer{}, f.node.Peers()...), Links: append([]netstatus.LinkInfo{}, f.node.Links()...), Hosts: append([]replicate.HostInfo{}, hosts...),
 		Received: s.Received,
 	}, err
 }

@@ -9,7 +9,7 @@ import (
 
 	"pyvnode/legacy/replicate"
 	"pyvnode/node/core/health"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 // ReplicatorLine is a line of the replicator's log: an event between this node and one peer, or all
@@ -120,8 +120,8 @@ func peerEvents(before, after []health.Peer, backdate bool) (lines []ReplicatorL
 }
 
 // linkEvents returns the records that replication links have sent, and their new errors.
-func linkEvents(before, after []p2p.LinkInfo) (lines []ReplicatorLine) {
-	earlier := byID(before, func(l p2p.LinkInfo) peer.ID { return l.ID })
+func linkEvents(before, after []netstatus.LinkInfo) (lines []ReplicatorLine) {
+	earlier := byID(before, func(l netstatus.LinkInfo) peer.ID { return l.ID })
 	for _, l := range after {
 		old := earlier[l.ID]
 		if sent := l.Sent - old.Sent; sent > 0 {

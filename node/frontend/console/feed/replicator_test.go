@@ -11,30 +11,30 @@ import (
 
 	"pyvnode/legacy/replicate"
 	"pyvnode/node/core/health"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func TestReplicatorLogReportsEachChangeOnce(t *testing.T) {
 	t.Parallel()
 	then, now := time.Unix(1000, 0), time.Unix(2000, 0)
 	north := func(since time.Time, err error) health.Peer {
-		p := health.Peer{PeerInfo: p2p.PeerInfo{ID: "north", Since: since, Addr: "/ip4/192.0.2.1"}}
+		p := health.Peer{PeerInfo: netstatus.PeerInfo{ID: "north", Since: since, Addr: "/ip4/192.0.2.1"}}
 		if err != nil {
 			p.LastError = err.Error()
 		}
 		return p
 	}
-	received := func(n uint64) p2p.Received {
-		return p2p.Received{Gossip: p2p.Came{New: n}, Sync: p2p.Came{New: 1, Held: 9}}
+	received := func(n uint64) netstatus.ReceivedEntries {
+		return netstatus.ReceivedEntries{Gossip: netstatus.EntryCounts{New: n}, Sync: netstatus.EntryCounts{New: 1, Held: 9}}
 	}
 	host := func(state replicate.HostState, why string, sent uint64, refused int) replicate.HostInfo {
 		return replicate.HostInfo{Host: "old:6666", State: state, Why: why, Counts: replicate.Counts{Sent: sent}, Refused: refused}
 	}
-	start := &Replication{Peers: []health.Peer{north(then, nil)}, Links: []p2p.LinkInfo{{ID: "link", Sent: 7}}, Received: received(5),
+	start := &Replication{Peers: []health.Peer{north(then, nil)}, Links: []netstatus.LinkInfo{{ID: "link", Sent: 7}}, Received: received(5),
 		Hosts: []replicate.HostInfo{host(replicate.HostGood, "", 100, 1)}}
 	failing := &Replication{
 		Peers: []health.Peer{north(time.Time{}, errors.New("refused"))},
-		Links: []p2p.LinkInfo{{ID: "link", LastError: "reset"}},
+		Links: []netstatus.LinkInfo{{ID: "link", LastError: "reset"}},
 		Hosts: []replicate.HostInfo{host(replicate.HostUnreachable, "no route", 0, 0)},
 	}
 	id := peer.ID("north").String()
@@ -44,7 +44,7 @@ func TestReplicatorLogReportsEachChangeOnce(t *testing.T) {
 	}{
 		"at first, who is connected": {nil, start, "2000 old:6666 connected 0 / 1000 " + id + " connected 0 /ip4/192.0.2.1"},
 		"nothing new":                {start, start, ""},
-		"all at once": {start, &Replication{Peers: []health.Peer{north(time.Time{}, errors.New("refused"))}, Links: []p2p.LinkInfo{{ID: "link", Sent: 9}},
+		"all at once": {start, &Replication{Peers: []health.Peer{north(time.Time{}, errors.New("refused"))}, Links: []netstatus.LinkInfo{{ID: "link", Sent: 9}},
 			Received: received(25), Hosts: []replicate.HostInfo{host(replicate.HostUnreachable, "no route", 103, 3)}},
 			"2000  received 20 / 2000 " + peer.ID("link").String() + " sent 2 / 2000 " + id + " disconnected 0 / 2000 " + id + " failed 0 refused / " +
 				"2000 old:6666 failed 0 no route / 2000 old:6666 sent 3 / 2000 old:6666 refused 2"},

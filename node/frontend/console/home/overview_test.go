@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"pyvnode/node/core/health"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 func TestPartnersAreCountedOnlyOnEvidence(t *testing.T) {
@@ -22,7 +22,7 @@ func TestPartnersAreCountedOnlyOnEvidence(t *testing.T) {
 		partner := health.Party{Cosigner: true, Peer: new(health.Peer), VouchesForAll: true}
 		c.change(&partner)
 
-		s := &health.Status{Overview: p2p.Overview{Peers: 1}, Named: []health.Party{{Own: true}, partner}}
+		s := &health.Status{Overview: netstatus.Overview{Peers: 1}, Named: []health.Party{{Own: true}, partner}}
 		if got := summarisePartners(s); got != c.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}

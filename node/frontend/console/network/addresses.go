@@ -15,7 +15,7 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/relay"
 )
 
@@ -26,7 +26,7 @@ type reachData struct {
 	Nearby     string   // key of a warning about them; empty if there is none
 	Fixed      bool     // the operator has set the addresses outside the console
 	RelayFixed bool     // likewise the relays
-	Relays     []p2p.RelayInfo
+	Relays     []netstatus.RelayInfo
 }
 
 func (h *Handlers) reachData(s *health.Status, page string) reachData {

@@ -5,7 +5,7 @@ import (
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
-	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 const onlyCopyPath = "/network/only-copy"
@@ -23,19 +23,19 @@ func (h *Handlers) onlyCopyRoutes() []web.Route {
 type onlyCopyData struct {
 	Ready, Confirmable bool
 	Short              bool   // the node's log lacks entries that it once had
-	Paused             string // the cause, such as [p2p.PauseCopied], or ""
+	Paused             string // the cause, such as [netstatus.PauseCopied], or ""
 }
 
 func (h *Handlers) showOnlyCopy(x *web.Exchange) error {
 	s := h.Node.Status()
 	data := onlyCopyData{
-		Ready:       s.Signing == p2p.SigningReady,
+		Ready:       s.Signing == netstatus.SigningReady,
 		Confirmable: s.Confirmable,
 		Short:       s.OwnMissing > 0,
 		Paused:      s.Paused,
 	}
 	if data.Ready && s.Restored { // the page keeps its title after the confirmation
-		data.Paused = p2p.PauseRestored
+		data.Paused = netstatus.PauseRestored
 	}
 	return x.ShowPage("onlycopy", data)
 }

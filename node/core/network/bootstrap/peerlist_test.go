@@ -1,4 +1,4 @@
-package records_test
+package bootstrap_test
 
 import (
 	"testing"
@@ -10,7 +10,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/ledgertest"
-	"pyvnode/node/core/records"
+	"pyvnode/node/core/network/bootstrap"
 	"pyvnode/p2p"
 	"pyvnode/p2p/p2ptest"
 )
@@ -51,11 +51,11 @@ func TestFetchChainFromPeers(t *testing.T) {
 		serve("honest", genuine.Last().Bytes(), genuine.Bytes()),
 	}
 	for _, want := range []ledger.Hash{id, genuine.Last().Network()} {
-		chain, skipped, err := records.FetchChainFromPeers(t.Context(), peers, &want)
+		chain, skipped, err := bootstrap.FetchChainFromPeers(t.Context(), peers, &want)
 		if err != nil || string(chain.Bytes()) != string(genuine.Bytes()) || len(skipped) != 3 {
 			t.Errorf("network %v: skipped %v, error %v; want the genuine chain", want, skipped, err)
 		}
-		if _, _, err := records.FetchChainFromPeers(t.Context(), peers[:3], &want); err == nil {
+		if _, _, err := bootstrap.FetchChainFromPeers(t.Context(), peers[:3], &want); err == nil {
 			t.Errorf("network %v: joined without an honest peer", want)
 		}
 	}

@@ -1,4 +1,4 @@
-package records
+package bootstrap
 
 import (
 	"context"
@@ -13,7 +13,9 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
 	"pyvnode/p2p"
+	"pyvnode/p2p/netstatus"
 )
 
 const (
@@ -32,7 +34,7 @@ type PeerAnswer struct {
 
 // String says which network the peer belongs to, or why that is unknown.
 func (a PeerAnswer) String() string {
-	if wrong, ok := errors.AsType[*WrongGenesisError](a.Err); ok {
+	if wrong, ok := errors.AsType[*records.WrongGenesisError](a.Err); ok {
 		return fmt.Sprintf("%v belongs to another network, %v", a.Peer, wrong.Is)
 	}
 	if a.Err != nil {
@@ -45,7 +47,7 @@ func (a PeerAnswer) String() string {
 // peer cannot hide a handover, and returns the others as skipped. If network is nil, all peers that
 // answer must belong to one network.
 func FetchChainFromPeers(ctx context.Context, peers []peer.AddrInfo, network *ledger.Hash) (_ *handover.Chain, skipped []PeerAnswer, _ error) {
-	answers := askPeers(ctx, peers[:min(len(peers), p2p.MaxConfigured)], network)
+	answers := askPeers(ctx, peers[:min(len(peers), p2p.MaxConfiguredPeers)], network)
 	if ctx.Err() != nil {
 		return nil, nil, context.Cause(ctx)
 	}
@@ -102,7 +104,7 @@ func noChainError(answers []PeerAnswer) error {
 	reached := false
 	for _, a := range answers {
 		reasons = append(reasons, a.String())
-		reached = reached || !errors.As(a.Err, new(*p2p.UnreachableError))
+		reached = reached || !errors.As(a.Err, new(*netstatus.UnreachableError))
 	}
 
 	if reached {

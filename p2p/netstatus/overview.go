@@ -1,4 +1,4 @@
-package p2p
+package netstatus
 
 import (
 	"time"
@@ -37,7 +37,7 @@ type PeerInfo struct {
 	// Refuses means that the peer does not let this node read its private network.
 	Refuses bool `json:"-"`
 	// LacksOnlyWithheld means that the peer has the same ledger as this node, except for the withheld
-	// entries that [Network.Deliverable] leaves out.
+	// entries that [pyvnode/p2p.Network.DeliverableLedger] leaves out.
 	LacksOnlyWithheld bool `json:"-"`
 	// Ahead is how far the peer's clock is ahead of the local one, or nil if unknown.
 	Ahead *time.Duration `json:"clock_ahead_ns,omitempty"`
@@ -46,8 +46,8 @@ type PeerInfo struct {
 	Upgrade Upgrade `json:"upgrade,omitempty"`
 }
 
-// Away describes an offline party: one connected neither to this node nor to a neighbour.
-type Away struct {
+// OfflineParty describes a party that is connected neither to this node nor to a neighbour.
+type OfflineParty struct {
 	ID    peer.ID   `json:"id"`
 	Since time.Time `json:"since"` // when it disconnected, or when this node started
 }
@@ -72,49 +72,31 @@ type LinkInfo struct {
 	NotSent uint64 `json:"not_sent"`
 }
 
-// SigningState indicates whether a node may sign its own entries.
-type SigningState string
-
-// The states of the own-head check.
-const (
-	SigningReady SigningState = "ready"
-	// Waiting for enough members or configured peers to report their head of this node's log.
-	SigningWaiting SigningState = "waiting"
-	// Peers hold entries of this node's log that are missing locally. They are being fetched.
-	SigningBehind SigningState = "behind"
-	// This node's log has been forked: another signer is using its key.
-	SigningStopped SigningState = "stopped"
-	// The network is changing its parties. The node signs again in the successor.
-	SigningSealed SigningState = "sealed"
-	// Not a member, or no key.
-	SigningNever SigningState = "no-rights"
-)
-
 // Overview is a snapshot of a node's network status.
 type Overview struct {
-	ID          peer.ID      `json:"id"`
-	Listen      []string     `json:"listen"` // dialable multiaddrs, including the peer ID
-	Peers       int          `json:"peers"`  // connected peers
-	Absent      int          `json:"absent"` // disconnected configured peers
-	Away        []Away       `json:"away,omitempty"`
-	Agreeing    int          `json:"agreeing"` // peers whose last digest equals this node's current digest
-	Digest      ledger.Hash  `json:"digest"`
-	Entries     uint64       `json:"entries"`
-	Logs        int          `json:"logs"`
-	Frozen      int          `json:"frozen"`
-	Parked      int          `json:"parked"` // entries waiting for their dependencies
-	ParkedBytes int          `json:"parked_bytes"`
-	Syncing     *Progress    `json:"syncing,omitempty"` // nil while there is nothing to fetch
-	Unverified  uint64       `json:"unverified"`        // signatures still to be checked
-	Signing     SigningState `json:"signing"`
-	SigningWhy  string       `json:"signing_why"`           // human-readable explanation of Signing, with advice
-	Confirmable bool         `json:"confirmable,omitempty"` // the node would sign if its operator confirmed that it is the only copy
-	Restored    bool         `json:"restored,omitempty"`    // the node started from a restored ledger whose head nobody had confirmed
-	Twin        peer.ID      `json:"twin,omitempty"`        // a peer that reports a second node with this node's key; empty if none
-	TooOld      []peer.ID    `json:"too_old,omitempty"`     // neighbours that are ignored until they are upgraded
-	TooNew      []peer.ID    `json:"too_new,omitempty"`     // neighbours that are ignored until this node is upgraded
-	Received    Received     `json:"received"`
-	Relays      []RelayInfo  `json:"relays,omitempty"`
+	ID          peer.ID         `json:"id"`
+	Listen      []string        `json:"listen"` // dialable multiaddrs, including the peer ID
+	Peers       int             `json:"peers"`  // connected peers
+	Absent      int             `json:"absent"` // disconnected configured peers
+	Away        []OfflineParty  `json:"away,omitempty"`
+	Agreeing    int             `json:"agreeing"` // peers whose last digest equals this node's current digest
+	Digest      ledger.Hash     `json:"digest"`
+	Entries     uint64          `json:"entries"`
+	Logs        int             `json:"logs"`
+	Frozen      int             `json:"frozen"`
+	Parked      int             `json:"parked"` // entries waiting for their dependencies
+	ParkedBytes int             `json:"parked_bytes"`
+	Syncing     *SyncProgress   `json:"syncing,omitempty"` // nil while there is nothing to fetch
+	Unverified  uint64          `json:"unverified"`        // signatures still to be checked
+	Signing     SigningState    `json:"signing"`
+	SigningWhy  string          `json:"signing_why"`           // human-readable explanation of Signing, with advice
+	Confirmable bool            `json:"confirmable,omitempty"` // the node would sign if its operator confirmed that it is the only copy
+	Restored    bool            `json:"restored,omitempty"`    // the node started from a restored ledger whose head nobody had confirmed
+	Twin        peer.ID         `json:"twin,omitempty"`        // a peer that reports a second node with this node's key; empty if none
+	TooOld      []peer.ID       `json:"too_old,omitempty"`     // neighbours that are ignored until they are upgraded
+	TooNew      []peer.ID       `json:"too_new,omitempty"`     // neighbours that are ignored until this node is upgraded
+	Received    ReceivedEntries `json:"received"`
+	Relays      []RelayInfo     `json:"relays,omitempty"`
 	// Paused says why the node may not be the only and newest copy of itself, and so signs nothing:
 	// "restored", "rebuilt", "copied" or "twin". It is empty if the node is not paused.
 	Paused string `json:"paused,omitempty"`
@@ -152,9 +134,37 @@ type Overview struct {
 	NoPeers bool `json:"no_peers,omitempty"`
 }
 
-// Progress reports the progress of a running pull.
-type Progress struct {
+// SyncProgress reports the progress of a running pull.
+type SyncProgress struct {
 	Peer  peer.ID `json:"peer"`
 	Done  uint64  `json:"done"`  // entries fetched
 	Total uint64  `json:"total"` // entries missing when the pull began
 }
+
+// ReceivedEntries counts the entries received since the node started, by transport. Refused entries are
+// not counted.
+type ReceivedEntries struct {
+	Gossip EntryCounts `json:"gossip"`
+	Links  EntryCounts `json:"links"`
+	Sync   EntryCounts `json:"sync"` // pulls and branch requests
+}
+
+// EntryCounts counts received entries. Duplicate gossip messages are not counted, because GossipSub
+// filters them out.
+type EntryCounts struct {
+	New  uint64 `json:"new"`
+	Held uint64 `json:"held"` // entries that were already stored
+}
+
+// Upgrade identifies which of two connected nodes must be upgraded before they can interoperate.
+type Upgrade string
+
+// The values of an [Upgrade]. It is empty for compatible nodes.
+const (
+	UpgradePeer Upgrade = "peer" // the peer must upgrade
+	UpgradeSelf Upgrade = "self" // this node must upgrade
+)
+
+// FollowersPerServer is how many observers one reachable observer provides with sources. It follows
+// from the limits of package p2p, where a test checks it.
+const FollowersPerServer = 16
