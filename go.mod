@@ -27,6 +27,7 @@ require (
 	github.com/ipfs/go-ds-pebble v0.5.12
 	github.com/jackpal/go-nat-pmp v1.0.2
 	github.com/klauspost/compress v1.19.1
+	github.com/kljensen/snowball v0.10.0
 	github.com/letsencrypt/pebble/v2 v2.10.3
 	github.com/libp2p/go-libp2p v0.51.0
 	github.com/libp2p/go-libp2p-kad-dht v0.42.1

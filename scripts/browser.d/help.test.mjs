@@ -67,7 +67,45 @@ test("the search works without a server", async () => {
     assert.match(await page.locator("#results a").first().innerText(), /restor/i, question);
   }
 
-  await page.getByRole("searchbox").fill("(xyzzy");
-  await page.getByText("Nothing was found").waitFor();
+  for (const query of ["(xyzzy", "__proto__", "<xyzzy onxyzzy=xyzzy>"]) {
+    await page.getByRole("searchbox").fill(query);
+    await page.getByText("Nothing was found").waitFor();
+  }
+  await page.leave();
+});
+
+test("the browser finds the same sections as the command", async () => {
+  const page = await visitor(browser);
+  await page.goto(new URL("help/search.html", node.ready.web).href);
+
+  // Between them, these need every step of a lookup: phrases, endings, beginnings and each kind of typing mistake.
+  for (const query of [
+    "A member’s email didn't arrive",
+    "how do I shut it down?",
+    "2FA for the AGM",
+    "constructor chasing postponing",
+    "reconcil",
+    "pasword recieve tresaurer budgett quorom",
+    "tie ".repeat(39) + "budget proxy",
+  ]) {
+    const printed = await node.run(["help", query]);
+    const wanted = [...printed.matchAll(/^ +pyvnode help '?([^'\s]+)'?$/gm)].map((match) => match[1]);
+    assert.equal(wanted.length, 5, printed);
+
+    await page.getByRole("searchbox").fill(query);
+    const links = await page.locator("#results a").evaluateAll((all) => all.map((a) => a.getAttribute("href")));
+    wanted.forEach((topic, i) => {
+      const [name, anchor = ""] = topic.split("#");
+      assert.match(links[i], new RegExp(`${name}(/index)?\\.html#${anchor}`), query);
+    });
+  }
+  await page.leave();
+});
+
+test("the changelog links to the manual", async () => {
+  const page = await visitor(browser);
+  await page.goto(new URL("help/changelog", node.ready.web).href);
+  await page.getByRole("main").getByRole("link", { name: "Upgrading", exact: true }).first().click();
+  await page.waitForURL(/\/help\/operating\/upgrading\.html$/);
   await page.leave();
 });

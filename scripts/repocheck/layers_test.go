@@ -28,6 +28,7 @@ var layers = []patterns{
 	{"scripts/..."},
 	{"node/client"},
 	{"ledger/...", "docs"},
+	{"."},
 }
 
 // An importRule keeps some packages from importing others, even indirectly.
@@ -310,6 +311,9 @@ func listDependencies(t *testing.T, env []string, args ...string) map[string][]s
 	for line := range strings.Lines(out) {
 		var names []string
 		for name := range strings.FieldsSeq(line) {
+			if name == module {
+				name = "."
+			}
 			if !strings.HasPrefix(name, "[") { // "[PACKAGE.test]" marks a package that is compiled for a test
 				names = append(names, strings.TrimPrefix(name, module+"/"))
 			}

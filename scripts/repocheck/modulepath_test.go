@@ -59,6 +59,7 @@ func moduleFiles(module string) map[string]string {
 		"go.mod":      "module MODULE\n",
 		"node/doc.go": "// Package node uses [MODULE/ledger].\npackage node\n\nimport _ \"MODULE/ledger\"\n",
 		"ledger/a.go": "package ledger\n\nconst domain, log = \"old/vote/1\", \"old/\"\n",
+		"page/a.go":   "package page\n\nimport (\n\troot \"MODULE\"\n)\n",
 		"methods.txt": "(*MODULE/node.T).F MODULE/node MODULE/ledger MODULE/...\n",
 		"a guide.md": "go mod edit -require MODULE@v0.0.0 -replace \"MODULE=$DIR\"\n" +
 			"old=1; old run; ls cmd/old/node ~/.old/ledger old/nodes; old/receipt@v1\n",

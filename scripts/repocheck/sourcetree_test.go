@@ -16,7 +16,7 @@ func TestSourceTree(t *testing.T) {
 	t.Parallel()
 	_, tree, _ := strings.Cut(readText(t, "../../docs/design/architecture.md"), "\n## Source tree\n")
 	tree = strings.Split(tree, "```")[1]
-	listed := map[string]bool{}
+	listed := map[string]bool{".": true}
 	dirName := regexp.MustCompile(`[a-z0-9/]+/`)
 	const descriptionColumn = 22
 	var top string

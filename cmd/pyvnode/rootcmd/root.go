@@ -108,7 +108,7 @@ nobody, this node included, can change unnoticed.
 
 Start a node with "pyvnode run", store a record with "pyvnode put", and check everything with "pyvnode audit".
 
-"pyvnode help manual" lists the topics of the manual. The console has the same pages, with pictures and a search, at /help.`,
+"pyvnode help manual" lists the topics of the manual, and "pyvnode help WORDS" searches it. The console has it at /help.`,
 		SilenceUsage:      true,
 		SilenceErrors:     true,
 		DisableAutoGenTag: true,

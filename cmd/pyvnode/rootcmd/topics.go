@@ -3,6 +3,7 @@ package rootcmd
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,33 +16,92 @@ import (
 	"pyvnode/node/frontend/manual"
 )
 
-// addTopics extends Cobra's help command, so that it also prints the pages of the manual.
+// addTopics extends Cobra's help command, so that it also prints and searches the pages of the manual.
 func addTopics(root *cobra.Command) {
 	root.InitDefaultHelpCmd()
 	help, _, _ := root.Find([]string{"help"}) // it was just added
 
-	help.Use = "help [COMMAND | TOPIC]"
-	help.Short = "Describe a command, or print a page of the manual"
-	help.Long = `Describe a command with all its flags, or print a page of the manual.
+	help.Use = "help [COMMAND | TOPIC | WORDS]"
+	help.Short = "Describe a command, or print or search the manual"
+	help.Long = `Describe a command with all its flags, or print a page of the manual. Any other words are searched for.
 The topic "` + docs.ContentsTopic + `" lists the pages.`
 	help.Example = `  pyvnode help election define
-  pyvnode help manual
-  pyvnode help upgrading | less`
+  pyvnode help upgrading | less
+  pyvnode help "a member lost their card"`
 
 	describeCommand := help.Run
 	help.Run = nil
 	help.RunE = func(cmd *cobra.Command, args []string) error {
-		if page, ok := docs.Find(strings.Join(args, " ")); ok {
-			return printPage(cmd, page)
+		words := strings.Join(args, " ")
+		topic, anchor, _ := strings.Cut(words, "#")
+		if page, ok := docs.Find(topic); ok {
+			return printPage(cmd, page, anchor)
 		}
-		describeCommand(cmd, args)
 
-		if found, _, _ := root.Find(args); found == root && len(args) > 0 {
-			return suggestTopics(cmd.ErrOrStderr(), args[0])
+		found, rest, _ := root.Find(args)
+		if len(rest) == 0 || isMistypedSubcommand(found, rest) {
+			describeCommand(cmd, args)
+			return nil
 		}
-		return nil
+
+		if err := printHits(cmd.OutOrStdout(), words); err != nil {
+			return err
+		}
+		if found != root {
+			return terminal.PrintLine(cmd.ErrOrStderr(), "hint: %s --help describes the command", found.CommandPath())
+		}
+		return suggestTopics(cmd.ErrOrStderr(), words)
 	}
 }
+
+// isMistypedSubcommand reports whether the words after a command resemble one of its subcommands.
+func isMistypedSubcommand(cmd *cobra.Command, rest []string) bool {
+	if !cmd.HasParent() || len(rest) != 1 {
+		return false
+	}
+	return slices.ContainsFunc(cmd.Commands(), func(sub *cobra.Command) bool {
+		return settings.Distance(rest[0], sub.Name()) <= 1
+	})
+}
+
+// printHits prints the best sections for a query, each with an excerpt and the command that prints it.
+func printHits(w io.Writer, query string) error {
+	const (
+		maxHits         = 5
+		maxExcerptLines = 2
+		indent          = "    "
+	)
+
+	hits, err := manual.Search(query, maxHits)
+	if err != nil {
+		return err
+	}
+	if len(hits) == 0 {
+		return terminal.PrintLine(w, "Nothing was found in the manual. Try other words.")
+	}
+
+	var entries []string
+	for _, hit := range hits {
+		excerpt := terminal.Wrap(hit.Passage, terminal.Screen-len(indent+" ..."))
+		if len(excerpt) > maxExcerptLines {
+			excerpt = excerpt[:maxExcerptLines]
+			excerpt[maxExcerptLines-1] += " …"
+		}
+
+		entry := strings.Join(terminal.Wrap(hit.Title(), terminal.Screen), "\n") + "\n"
+		for _, line := range append(excerpt, topicCommand(hit.Topic)) {
+			if line != "" {
+				entry += indent + line + "\n"
+			}
+		}
+		entries = append(entries, entry)
+	}
+	_, err = io.WriteString(w, strings.Join(entries, "\n"))
+	return err
+}
+
+// topicCommand returns the command line that prints a topic.
+func topicCommand(topic string) string { return cli.CommandOf(problem.Do(problem.ReadManual, topic)) }
 
 // suggestTopics names the topics that contain an unknown word, or that differ from it by a typing mistake.
 func suggestTopics(w io.Writer, word string) error {
@@ -63,11 +123,11 @@ func suggestTopics(w io.Writer, word string) error {
 	return terminal.PrintLine(w, "hint: %s", hint)
 }
 
-func printPage(cmd *cobra.Command, page string) error {
-	text, err := manual.Text(page, manual.TextStyle{
+func printPage(cmd *cobra.Command, page, anchor string) error {
+	text, err := manual.Text(page, anchor, manual.TextStyle{
 		Width:   terminal.Screen,
 		Wrap:    terminal.Wrap,
-		Command: func(topic string) string { return cli.CommandOf(problem.Do(problem.ReadManual, topic)) },
+		Command: topicCommand,
 	})
 	if err != nil {
 		return err

@@ -2,6 +2,8 @@ package console
 
 import (
 	"cmp"
+	"fmt"
+	"sync"
 
 	"pyvnode/docs"
 	"pyvnode/node/frontend/manual"
@@ -23,16 +25,30 @@ func sendHelp(x *web.Exchange) error {
 		return x.Redirect("/help/" + manual.SitePath(page))
 	}
 
-	site, err := manual.Site()
+	all, err := helpFiles()
 	if err != nil {
 		return err
 	}
-	content, ok := site[name]
+	file, ok := all[name]
 	if !ok {
 		return web.ErrNoPage
 	}
 
-	x.Answer.Header().Set("Content-Type", web.MediaType(name))
-	_, _ = x.Answer.Write(content) // the client may be gone
+	x.SendStatic(file)
 	return nil
 }
+
+// helpFiles returns the files of the manual by their paths. They are sent compressed and may be cached,
+// because the search index is large.
+var helpFiles = sync.OnceValues(func() (map[string]*web.StaticFile, error) {
+	site, err := manual.Site()
+	if err != nil {
+		return nil, fmt.Errorf("render the manual: %w", err)
+	}
+
+	all := map[string]*web.StaticFile{}
+	for name, content := range site {
+		all[name] = web.NewStaticFile(web.MediaType(name), string(content))
+	}
+	return all, nil
+})

@@ -56,7 +56,7 @@ func TestHelpNeedsNoLogin(t *testing.T) {
 
 	for target, mediaType := range map[string]string{
 		"/help/guides/install.html":       "text/html",
-		"/help/assets/sections.js":        "text/javascript",
+		"/help/assets/index.js":           "text/javascript",
 		"/help/images/ballot-phases.svg":  "image/svg+xml",
 		"/help/design/verifier/verify.py": "text/plain",
 	} {
@@ -69,6 +69,8 @@ func TestHelpNeedsNoLogin(t *testing.T) {
 
 	for target, want := range map[string]string{
 		"/help":              "/help/index.html",
+		"/help/":             "/help/index.html",
+		"/help/changelog":    "/help/changelog.html",
 		"/help/install":      "/help/guides/install.html",
 		"/help/spec/ballots": "/help/design/spec/ballots.html",
 	} {

@@ -47,6 +47,18 @@ func readPage(files fs.FS, name string) (*page, error) {
 	return p, nil
 }
 
+// readPages parses the named pages.
+func readPages(files fs.FS, names []string) (pages []*page, err error) {
+	for _, name := range names {
+		p, err := readPage(files, name)
+		if err != nil {
+			return nil, err
+		}
+		pages = append(pages, p)
+	}
+	return pages, nil
+}
+
 // descendants returns the nodes of type T below root, in the order of the document.
 func descendants[T ast.Node](root ast.Node) (found []T) {
 	for child := root.FirstChild(); child != nil; child = child.NextSibling() {
@@ -128,7 +140,7 @@ func (p *page) target(link *ast.Link) string {
 	if err != nil || u.IsAbs() || u.Path == "" {
 		return ""
 	}
-	return path.Join(path.Dir(p.path), u.Path)
+	return docs.Resolve(p.path, u.Path)
 }
 
 // title returns the page's first heading.

@@ -30,6 +30,9 @@ var Site = sync.OnceValues(func() (map[string][]byte, error) { return render(doc
 
 // SitePath returns where a file of package docs is in the site.
 func SitePath(file string) string {
+	if file == docs.ChangelogPage {
+		return docs.ChangelogTopic + ".html"
+	}
 	if path.Base(file) == "README.md" {
 		return path.Join(path.Dir(file), "index.html")
 	}
@@ -51,7 +54,9 @@ type view struct {
 }
 
 // Root returns the relative path from the page to the top of the site.
-func (v view) Root() string { return strings.Repeat("../", strings.Count(v.Path, "/")) }
+func (v view) Root() string { return rootOf(v.Path) }
+
+func rootOf(file string) string { return strings.Repeat("../", strings.Count(file, "/")) }
 
 // part is a heading of the contents, with the pages under it.
 type part struct {
@@ -67,8 +72,8 @@ func (p part) Has(sitePath string) bool {
 // entry is a link to a page or a heading.
 type entry struct{ Title, Target string }
 
-// render returns the site for the given pages. It also has all files that are not Markdown.
-func render(files fs.FS, pages []string) (map[string][]byte, error) {
+// render returns the site for the named pages. It also has all files that are not Markdown.
+func render(files fs.FS, names []string) (map[string][]byte, error) {
 	site := map[string][]byte{}
 	for _, from := range []fs.FS{files, assets} {
 		if err := copyFiles(site, from); err != nil {
@@ -82,21 +87,22 @@ func render(files fs.FS, pages []string) (map[string][]byte, error) {
 	}
 	contents := contentsPage.parts()
 
+	pages, err := readPages(files, names)
+	if err != nil {
+		return nil, err
+	}
+	index, err := buildIndex(pages)
+	if err != nil {
+		return nil, err
+	}
+
 	views := []view{{Path: searchPage, Title: "Search"}}
-	var index []section
-	for _, name := range pages {
-		p, err := readPage(files, name)
-		if err != nil {
-			return nil, err
-		}
+	for _, p := range pages {
 		body, err := p.html()
 		if err != nil {
-			return nil, fmt.Errorf("render %s: %w", name, err)
+			return nil, fmt.Errorf("render %s: %w", p.path, err)
 		}
-		views = append(views, view{Path: SitePath(name), Title: p.title(), Body: body, Outline: p.outline()})
-		if name != docs.ContentsPage { // it would match nearly every search
-			index = append(index, p.sections()...)
-		}
+		views = append(views, view{Path: SitePath(p.path), Title: p.title(), Body: body, Outline: p.outline()})
 	}
 
 	layout, err := template.New("layout").Parse(layoutSource)
@@ -161,8 +167,8 @@ func (p *page) outline() (entries []entry) {
 func (p *page) html() (template.HTML, error) {
 	for _, link := range descendants[*ast.Link](p.root) {
 		if file := p.target(link); file != "" {
-			relative, anchor, hasAnchor := strings.Cut(string(link.Destination), "#")
-			link.Destination = []byte(SitePath(relative))
+			_, anchor, hasAnchor := strings.Cut(string(link.Destination), "#")
+			link.Destination = []byte(rootOf(p.path) + SitePath(file))
 			if hasAnchor {
 				link.Destination = append(link.Destination, "#"+anchor...)
 			}

@@ -5,12 +5,15 @@ import (
 	"encoding/json"
 	"net/url"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
 
 	"golang.org/x/net/html"
+
+	"pyvnode/node/frontend/manual/search"
 )
 
 func must(t *testing.T, err error) {
@@ -52,7 +55,7 @@ func TestLinksResolve(t *testing.T) {
 			}
 		}
 	}
-	for _, s := range searchIndex(t, site) {
+	for _, s := range searchIndex(t, site).Sections {
 		links[searchPage] = append(links[searchPage], s.URL)
 	}
 
@@ -74,11 +77,11 @@ func TestLinksResolve(t *testing.T) {
 	}
 }
 
-func searchIndex(t *testing.T, site map[string][]byte) (sections []section) {
+func searchIndex(t *testing.T, site map[string][]byte) (index *search.Index) {
 	t.Helper()
 	_, value, _ := bytes.Cut(site[indexScript], []byte("="))
-	must(t, json.NewDecoder(bytes.NewReader(value)).Decode(&sections))
-	return sections
+	must(t, json.NewDecoder(bytes.NewReader(value)).Decode(&index))
+	return index
 }
 
 // sampleFiles returns a manual whose only page, guides/sample.md, has the given text.
@@ -119,11 +122,26 @@ func TestSearchIndexHasSections(t *testing.T) {
 	site, err := render(files, []string{"guides/sample.md"})
 	must(t, err)
 
-	want := []section{
-		{URL: "guides/sample.html#title", Page: "Title", Heading: "Title", Text: "One two*."},
-		{URL: "guides/sample.html#part", Page: "Title", Heading: "Part", Text: "a b c d code"},
+	want := []search.Section{
+		{URL: "guides/sample.html#title", Page: "Title", Heading: "Title", Passages: []string{"One two*."}},
+		{URL: "guides/sample.html#part", Page: "Title", Heading: "Part", Passages: []string{"c – d", "code"}},
 	}
-	if got := searchIndex(t, site); !slices.Equal(got, want) {
+	if got := searchIndex(t, site).Sections; !reflect.DeepEqual(got, want) {
 		t.Errorf("sections = %q, want %q", got, want)
+	}
+}
+
+func TestChangelogIsAPage(t *testing.T) {
+	t.Parallel()
+	site, err := Site()
+	must(t, err)
+
+	for file, link := range map[string]string{
+		"changelog.html":           `href="operating/upgrading.html"`,
+		"operating/upgrading.html": `href="../changelog.html#`,
+	} {
+		if !strings.Contains(string(site[file]), link) {
+			t.Errorf("%s lacks %s", file, link)
+		}
 	}
 }

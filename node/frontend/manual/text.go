@@ -3,6 +3,7 @@ package manual
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
@@ -16,17 +17,40 @@ type TextStyle struct {
 	Width int
 	// Wrap breaks a paragraph into lines of at most the given width.
 	Wrap func(text string, width int) []string
-	// Command returns the command line that prints a topic.
+	// Command returns the command line that prints a topic, or a section that is named as TOPIC#ANCHOR.
 	Command func(topic string) string
 }
 
-// Text returns a page of package docs as plain text. Code is never wrapped, so that it can be copied.
-func Text(name string, style TextStyle) (string, error) {
+// Text returns a page of package docs as plain text. If anchor names one of its headings, it returns only
+// that section and its subsections. Code is never wrapped, so that it can be copied.
+func Text(name, anchor string, style TextStyle) (string, error) {
 	p, err := readPage(docs.Files, name)
 	if err != nil {
 		return "", err
 	}
+	p.keepSection(anchor)
 	return textRenderer{p, style}.text(), nil
+}
+
+// keepSection removes everything outside the section with the given anchor, if the page has that section.
+func (p *page) keepSection(anchor string) {
+	headings := descendants[*ast.Heading](p.root)
+	at := slices.IndexFunc(headings, func(h *ast.Heading) bool { return anchorOf(h) == anchor })
+	if at < 0 {
+		return
+	}
+	start := headings[at]
+
+	section := ast.NewDocument()
+	for block := ast.Node(start); block != nil; {
+		if heading, ok := block.(*ast.Heading); ok && heading != start && heading.Level <= start.Level {
+			break
+		}
+		next := block.NextSibling()
+		section.AppendChild(section, block)
+		block = next
+	}
+	p.root = section
 }
 
 type textRenderer struct {
@@ -150,7 +174,11 @@ func (r textRenderer) reference(link *ast.Link) string {
 	case file == "":
 		return " (" + string(link.Destination) + ")"
 	case path.Ext(file) == ".md":
-		return " (" + r.Command(docs.Topic(file)) + ")"
+		topic := docs.Topic(file)
+		if _, anchor, ok := strings.Cut(string(link.Destination), "#"); ok {
+			topic += "#" + anchor
+		}
+		return " (" + r.Command(topic) + ")"
 	}
 	return " (/help/" + file + " in the console)"
 }

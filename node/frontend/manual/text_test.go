@@ -32,7 +32,7 @@ Press **Save**, and read [the contents](../README.md#start),
 	const want = `Title
 =====
 
-Press *Save*, and read the contents (help manual), the steps or age (https://age-encryption.org).
+Press *Save*, and read the contents (help manual#start), the steps or age (https://age-encryption.org).
 
 [Picture: A drawing]
 

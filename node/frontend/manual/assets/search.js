@@ -1,129 +1,205 @@
 // Searches the sections of the manual. This is a classic script, because browsers do not load modules
 // from a file.
+//
+// The stems, synonyms and weights are all in the index, which the Go package search builds and
+// describes. The lookups here must give the same results as those of its query.go.
 
-/** @typedef {{url: string, page: string, heading: string, text: string}} Section */
+/** @typedef {{url: string, page: string, heading: string, passages: string[] | null}} Section */
+/**
+ * @typedef {object} Index
+ * @property {Section[]} sections
+ * @property {Record<string, string>} stems
+ * @property {Record<string, string>} terms
+ * @property {[string, string][]} endings
+ * @property {Record<string, number[]>} points
+ */
 
-const maxResults = 30;
+const maxQueryWords = 40;
+const maxQueryLength = 300;
+const minGuessLength = 5;
+const maxResults = 20;
 const excerptLength = 220;
-const missingWordPenalty = 4; // divides a score
 
-/** @type {Section[]} */
-const sections = Reflect.get(globalThis, 'manualSections'); // set by sections.js
+/** @type {Index} */
+const index = Reflect.get(globalThis, 'manualIndex'); // set by index.js
+
+// Unlike objects, maps have no inherited keys that a query such as "constructor" could find.
+const stems = new Map(Object.entries(index.stems));
+const replacements = new Map(Object.entries(index.terms));
+const points = new Map(Object.entries(index.points));
+const knownWords = [...stems.keys()].sort();
+
 const field = /** @type {HTMLInputElement} */ (document.querySelector('input[name=q]'));
 const summary = /** @type {HTMLElement} */ (document.getElementById('summary'));
 const results = /** @type {HTMLElement} */ (document.getElementById('results'));
 
-// These words of a question occur in nearly every section.
-const stopWords = 'a an and are can do does for how i in is it my of on the to what where why with'.split(' ');
-
 /**
- * stem drops the ending of a plural or of "-ing", so that "cards" finds "card", "restoring" finds
- * "restore", and "running" finds "run". A stem matches every word that begins with it.
- * @param {string} word
+ * wordsOf splits a text into lower-case words. It drops apostrophes, so "didn't" is one word.
+ * @param {string} text
+ * @returns {string[]}
  */
-function stem(word) {
-  const shorter = word.replace(/s$|ing$|([nptg])\1ing$/, '$1');
-  return shorter.length >= 3 ? shorter : word;
+function wordsOf(text) {
+  const plain = text.toLowerCase().replace(/['’]/g, '');
+  return plain.match(/[a-z0-9]+/g) ?? [];
 }
 
 /**
- * wordsOf returns the stems of a query's words. It leaves out stop words, unless there are no others.
+ * queryWords returns the words of a query, with a guess in place of each unknown one.
  * @param {string} query
  */
-function wordsOf(query) {
-  const words = query.toLowerCase().match(/[\p{L}\p{N}_]+/gu) ?? [];
-  const telling = words.filter((word) => !stopWords.includes(word));
-  return (telling.length > 0 ? telling : words).map(stem);
+function queryWords(query) {
+  const words = wordsOf(query.slice(0, maxQueryLength)).slice(0, maxQueryWords);
+  return words.map((word) => (stems.has(word) ? word : guess(word)));
 }
 
 /**
- * startingWith returns a pattern that matches at the start of a word.
- * @param {string} source
+ * guess returns the known word of which a word is another form, the beginning or a misspelling. If there
+ * is none, it returns the word itself.
+ * @param {string} word
  */
-const startingWith = (source) => new RegExp(`\\b(${source})`, 'gi');
+function guess(word) {
+  for (const [ending, replacement] of index.endings) {
+    const form = word.slice(0, -ending.length) + replacement;
+    if (word.endsWith(ending) && stems.has(form)) return form;
+  }
+  if (word.length < minGuessLength) return word;
+
+  const completed = knownWords.find((known) => known.startsWith(word));
+  return completed ?? knownWords.find((known) => isMistyped(known, word)) ?? word;
+}
 
 /**
- * @param {string} text
- * @param {RegExp} pattern
+ * isMistyped reports whether typed is known with one letter added, dropped or changed, or with two
+ * neighbours swapped. The first letter must be right.
+ * @param {string} known
+ * @param {string} typed
  */
-const count = (text, pattern) => text.match(pattern)?.length ?? 0;
+function isMistyped(known, typed) {
+  let same = 0;
+  while (same < known.length && known[same] === typed[same]) same++;
+  if (same === 0) return false;
+
+  const a = known.slice(same);
+  const b = typed.slice(same);
+  const swapped = a.length > 1 && b === a[1] + a[0] + a.slice(2);
+  return swapped || a.slice(1) === b || a === b.slice(1) || a.slice(1) === b.slice(1);
+}
 
 /**
- * score rates a section, and returns 0 if it has none of the words.
+ * termsOf returns the terms of a sequence of words. Stop words and unknown words have none.
+ * @param {string[]} words
+ */
+function termsOf(words) {
+  const terms = [];
+  for (let i = 0; i < words.length; ) {
+    const { term, length } = firstTerm(words.slice(i, i + 3));
+    if (term !== '') terms.push(term);
+    i += length;
+  }
+  return terms;
+}
+
+/**
+ * firstTerm returns the term with which up to three words begin, and its number of words. A stop word
+ * may interrupt a phrase, as in "shut it down".
+ * @param {string[]} words
+ */
+function firstTerm(words) {
+  const [stem, ...others] = words.map((word) => stems.get(word) ?? '');
+  for (const [i, next] of others.entries()) {
+    const phrase = replacements.get(`${stem} ${next}`);
+    if (phrase !== undefined) return { term: phrase, length: i + 2 };
+    if (termOf(next) !== '') break;
+  }
+  return { term: termOf(stem), length: 1 };
+}
+
+/** @param {string} stem */
+function termOf(stem) {
+  return replacements.get(stem) ?? stem;
+}
+
+/**
+ * find returns the sections that have any of the terms, the best first.
+ * @param {string[]} terms
+ */
+function find(terms) {
+  const pairs = terms.slice(1).map((term, i) => `${terms[i]}+${term}`);
+
+  /** @type {Map<number, number>} */
+  const totals = new Map();
+  for (const key of new Set([...terms, ...pairs])) {
+    const list = points.get(key) ?? [];
+    for (let i = 0; i < list.length; i += 2) {
+      totals.set(list[i], (totals.get(list[i]) ?? 0) + list[i + 1]);
+    }
+  }
+
+  const ranked = [...totals].sort(([a, totalOfA], [b, totalOfB]) => totalOfB - totalOfA || a - b);
+  return ranked.map(([position]) => index.sections[position]);
+}
+
+/**
+ * bestPassage returns the first of the passages that have the most of the terms.
  * @param {Section} section
- * @param {RegExp[]} words
- * @param {RegExp} phrase all the words in a row
+ * @param {string[]} terms
  */
-function score(section, words, phrase) {
-  /** @param {RegExp} pattern */
-  const rate = (pattern) =>
-    6 * Math.sign(count(section.heading, pattern)) +
-    3 * Math.sign(count(section.page, pattern)) +
-    Math.min(3, count(section.text, pattern));
-
-  const rates = words.map(rate);
-  const total = rates.reduce((sum, one) => sum + one, 2 * rate(phrase));
-  const missing = rates.filter((one) => one === 0).length;
-
-  // Most readers want a guide, so the guides come before the reference, and the design comes last.
-  const weight = { guides: 3, operating: 3, reference: 2 }[section.url.split('/')[0]] ?? 1;
-  return (weight * total) / missingWordPenalty ** missing;
+function bestPassage(section, terms) {
+  const passages = section.passages ?? [''];
+  const counts = passages.map((passage) => {
+    const present = termsOf(wordsOf(passage));
+    return terms.filter((term) => present.includes(term)).length;
+  });
+  return passages[counts.indexOf(Math.max(...counts))];
 }
 
 /**
- * excerpt returns the text around the first match, with all matches marked.
- * @param {string} text
- * @param {RegExp} anyWord
- * @param {RegExp} phrase
+ * excerpt returns the start of a passage, with the words that have one of the terms marked.
+ * @param {string} passage
+ * @param {string[]} terms
  */
-function excerpt(text, anyWord, phrase) {
-  const match = text.search(count(text, phrase) > 0 ? phrase : anyWord);
-  const start = text.lastIndexOf(' ', match - excerptLength / 3) + 1;
-  const end = text.indexOf(' ', start + excerptLength);
-  const shown = (start > 0 ? '… ' : '') + (end < 0 ? text.slice(start) : `${text.slice(start, end)} …`);
+function excerpt(passage, terms) {
+  const end = passage.indexOf(' ', excerptLength);
+  const shown = end < 0 ? passage : `${passage.slice(0, end)} …`;
 
   const paragraph = document.createElement('p');
-  shown.split(anyWord).forEach((piece, i) => {
-    const isMatch = i % 2 === 1; // split keeps the pattern's group
-    const element = document.createElement(isMatch ? 'mark' : 'span');
-    element.textContent = piece;
-    paragraph.append(element);
-  });
+  for (const piece of shown.split(/([\w'’]+)/)) {
+    const isMatch = termsOf(wordsOf(piece)).some((term) => terms.includes(term));
+    if (isMatch) {
+      const mark = document.createElement('mark');
+      mark.textContent = piece;
+      paragraph.append(mark);
+    } else {
+      paragraph.append(piece);
+    }
+  }
   return paragraph;
 }
 
 /** showResults searches for the words in the field. */
 function showResults() {
   results.textContent = '';
-  const words = wordsOf(field.value);
-  if (words.length === 0) {
-    summary.textContent = 'Type a word or two into the search field.';
+  if (field.value.trim() === '') {
+    summary.textContent = 'Type a question or a few words into the search field.';
     return;
   }
 
-  const eachWord = words.map(startingWith);
-  const anyWord = startingWith(words.join('|'));
-  const phrase = startingWith(words.join('\\w*\\W+(?:an? |the )?'));
-  const found = sections
-    .map((section) => ({ section, score: score(section, eachWord, phrase) }))
-    .filter((result) => result.score > 0)
-    .sort((a, b) => b.score - a.score);
+  const terms = termsOf(queryWords(field.value));
+  const found = find(terms).slice(0, maxResults);
+  summary.textContent = found.length === 0 ? 'Nothing was found. Try other words.' : 'The best matches come first.';
 
-  summary.textContent = found.length === 0 ? 'Nothing was found. Try other words.' : `Sections found: ${found.length}`;
-  if (found.length > maxResults) summary.append(`. These are the best ${maxResults}.`);
-
-  for (const { section } of found.slice(0, maxResults)) {
+  for (const section of found) {
     const link = document.createElement('a');
     link.href = section.url;
     link.textContent = section.heading === section.page ? section.page : `${section.page} › ${section.heading}`;
 
     const item = document.createElement('li');
-    item.append(link, excerpt(section.text, anyWord, phrase));
+    item.append(link, excerpt(bestPassage(section, terms), terms));
     results.append(item);
   }
 }
 
-field.value = new URLSearchParams(location.search).get('q') ?? '';
+field.value = (new URLSearchParams(location.search).get('q') ?? '').slice(0, maxQueryLength);
 field.addEventListener('input', showResults);
 
 // The address keeps the query, so that the Back button returns to the same results.
