@@ -47,6 +47,8 @@ func TestBookkeepingKeepsDonorNamesPrivate(t *testing.T) {
 	s.Post(c, reconcile, "date", today, "balance", "much").Want(t, http.StatusUnprocessableEntity, `value="much"`)
 	s.Get(c, book+"/report/budget").Want(t, http.StatusOK, "no budget yet")
 	s.Post(c, do+"close-period", "close", today, "do", "preview").Want(t, http.StatusOK, "with a date up to "+written+"; 2 transactions of this book have such a date.")
+	s.Get(c, do+"close-period").Want(t, http.StatusOK, "/help/each-month#6-close-the-month")
+	s.Get(c, book+"/report/budget").Want(t, http.StatusOK, "/help/each-year#6-set-a-budget")
 	s.Get(c, do+"nothing").Want(t, http.StatusNotFound)
 	s.Get(c, do+"create").Want(t, http.StatusNotFound)
 	if n := strings.Count(s.Get(c, book).Want(t, http.StatusOK, "1,050.00 USD", "two pumps").Text, "Zephyrine"); n != 1 {

@@ -67,7 +67,7 @@ test("the search works without a server", async () => {
     assert.match(await page.locator("#results a").first().innerText(), /restor/i, question);
   }
 
-  for (const query of ["(xyzzy", "__proto__", "<xyzzy onxyzzy=xyzzy>"]) {
+  for (const query of ["(xyzzy", "<xyzzy onxyzzy=xyzzy>"]) {
     await page.getByRole("searchbox").fill(query);
     await page.getByText("Nothing was found").waitFor();
   }

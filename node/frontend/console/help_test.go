@@ -6,12 +6,15 @@ import (
 	"net/http/httptest"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"pyvnode/docs"
+	"pyvnode/node/frontend/console/books"
 	"pyvnode/node/frontend/manual"
+	"pyvnode/node/services/mail"
 )
 
 func TestEveryPageHasHelp(t *testing.T) {
@@ -36,7 +39,8 @@ func TestEveryPageHasHelp(t *testing.T) {
 
 	site, err := manual.Site()
 	must(t, err)
-	for page, section := range helpSections {
+	for key, section := range helpSections {
+		page, _, _ := strings.Cut(key, ":")
 		if !slices.Contains(pages, page) {
 			t.Errorf("helpSections lists %q, which is no page", page)
 		}
@@ -45,9 +49,49 @@ func TestEveryPageHasHelp(t *testing.T) {
 		file, ok := docs.Find(topic)
 		hasAnchor := anchor == "" || strings.Contains(string(site[manual.SitePath(file)]), ` id="`+anchor+`"`)
 		if !ok || !hasAnchor {
-			t.Errorf("the page %q links to %s, which the manual lacks", page, section)
+			t.Errorf("the page %q links to %s, which the manual lacks", key, section)
 		}
 	}
+}
+
+// TestNoVariantFallsBack lists the forms, reports, mailings and confirmations whose Help link would open
+// the general section of their page.
+func TestNoVariantFallsBack(t *testing.T) {
+	t.Parallel()
+	variants := slices.Concat(books.Variants(), stepVariants(t))
+	for _, kind := range []mail.Kind{mail.Card, mail.Reminder, mail.Result, mail.Acknowledgement, mail.Statement} {
+		variants = append(variants, "mailing:"+string(kind))
+	}
+
+	for _, variant := range variants {
+		if helpSections[variant] == "" {
+			t.Errorf("helpSections lacks %q", variant)
+		}
+	}
+}
+
+// stepVariants finds the headings of confirmations in the console's source: the keys that are assigned
+// to [site.Step.Do], or listed in a table of steps.
+func stepVariants(t *testing.T) (variants []string) {
+	heading := regexp.MustCompile(`(?:\bDo: +|\.Do(?:, [\w.]+)? = |election\.Action\w+: +)"([a-z]+\.[a-z-]+)"`)
+
+	sources, err := fs.Glob(os.DirFS("."), "*/*.go")
+	must(t, err)
+	for _, file := range sources {
+		source, err := os.ReadFile(file)
+		must(t, err)
+		if strings.HasSuffix(file, "_test.go") || !strings.Contains(string(source), "site.Step") {
+			continue
+		}
+		for _, match := range heading.FindAllStringSubmatch(string(source), -1) {
+			variants = append(variants, "step:"+match[1])
+		}
+	}
+
+	if len(variants) == 0 {
+		t.Fatal("the pattern finds no confirmation")
+	}
+	return variants
 }
 
 func TestHelpNeedsNoLogin(t *testing.T) {

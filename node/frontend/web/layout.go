@@ -40,6 +40,20 @@ type layout struct {
 	Data any
 }
 
+// Varied is implemented by the data of a page that serves several purposes, such as one of many forms.
+type Varied interface {
+	// Variant names the purpose. It may be empty for the usual one.
+	Variant() string
+}
+
+// helpFor returns the section of the manual for a page's variant, or else for the page.
+func (s *Site) helpFor(page string, data any) string {
+	if varied, ok := data.(Varied); ok {
+		return cmp.Or(s.Help[page+":"+varied.Variant()], s.Help[page])
+	}
+	return s.Help[page]
+}
+
 type menuLink struct {
 	Path, Text, Icon string
 	Here             bool
@@ -59,7 +73,7 @@ func (x *Exchange) layout(page string, data any) layout {
 		Page: page, Language: x.Language, Direction: locale.Direction(language.Make(x.Language)),
 		Network: s.o.Genesis.Name, Name: cmp.Or(s.o.Genesis.Parties[s.o.Own], s.o.Genesis.Name),
 		Logo: s.logoPath(), User: x.User.Name, Find: s.site.Find, Languages: x.languageLinks(), Data: data,
-		Help:     s.site.Help[page],
+		Help:     s.site.helpFor(page, data),
 		Practice: s.o.Practice,
 		Behind:   x.warnsOfRollback(),
 		Counting: x.warnsOfCounting(),

@@ -70,6 +70,14 @@ type Page struct {
 	Locked  bool // the vault exists, and is locked
 }
 
+// Variant implements [web.Varied].
+func (p *Page) Variant() string {
+	if p.Meeting != nil {
+		return "item"
+	}
+	return ""
+}
+
 // NewPage returns the page's data without the form. The path names the ballot to amend, if any.
 func (e *Editor) NewPage(x *web.Exchange) (*Page, error) {
 	data := &Page{Stored: new(ballots.BallotDraft), Parties: e.Status().Named}

@@ -23,6 +23,14 @@ type View struct {
 	names         map[ledger.Origin]string // see DeskNames
 }
 
+// Variant implements [web.Varied].
+func (b View) Variant() string {
+	if b.Meeting != nil {
+		return "meeting"
+	}
+	return ""
+}
+
 // ReadMeeting sets Meeting if the ballot is one.
 func (b *View) ReadMeeting(ctx context.Context, m ballots.Meetings) (err error) {
 	if b.IsMeeting {

@@ -297,6 +297,20 @@ var entryForms = []entryForm{
 	}},
 }
 
+// Variant implements [web.Varied].
+func (f entryForm) Variant() string { return f.Name }
+
+// Variants returns the variants of the pages "entry" and "report", as PAGE:VARIANT.
+func Variants() (variants []string) {
+	for _, form := range entryForms {
+		variants = append(variants, "entry:"+form.Name)
+	}
+	for _, r := range reports {
+		variants = append(variants, "report:"+r.Name)
+	}
+	return variants
+}
+
 // HasForm reports whether /books/{book}/do/NAME is a form.
 func HasForm(name string) bool {
 	return slices.ContainsFunc(entryForms, func(f entryForm) bool { return f.Name == name })

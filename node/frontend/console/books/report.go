@@ -59,6 +59,9 @@ type reportData struct {
 	words   printed.Words // formats dates and amounts
 }
 
+// Variant implements [web.Varied].
+func (d reportData) Variant() string { return d.Kind }
+
 // showReport shows a report, or answers with a file: ?as=csv, or ?as=html to print.
 func (h *Handlers) showReport(x *web.Exchange) error {
 	b, err := h.Treasuries.LoadWithTabs(x, "report")

@@ -44,6 +44,9 @@ type mailingPage struct {
 	Show  string // the filter of the list; empty for everybody
 }
 
+// Variant implements [web.Varied].
+func (p mailingPage) Variant() string { return string(p.Kind) }
+
 // readMailingPage returns the page that a request is for. The kind must fit the route, since the
 // route decides which role is needed.
 func readMailingPage(x *web.Exchange) (mailingPage, error) {

@@ -42,6 +42,9 @@ type Step struct {
 	Change *change.Proposal     // the change of parties that is about to be approved; usually nil
 }
 
+// Variant implements [web.Varied].
+func (q Step) Variant() string { return q.Do }
+
 // Although returns a [Step.Risk] that names an action and its harms, or "" if there are none.
 func Although(x *web.Exchange, action string, harms ...string) string {
 	if len(harms) == 0 {
