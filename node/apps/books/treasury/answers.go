@@ -5,6 +5,8 @@ import (
 	"encoding/hex"
 	"slices"
 	"strings"
+
+	"pyvnode/node/apps/books/treasury/csvtable"
 )
 
 // Classifications of a bank statement line.
@@ -67,10 +69,10 @@ func (a Answer) general() Answer {
 
 // mark returns a short hash of the answer, used to detect edits.
 func (a *Answer) mark() string {
-	values := valuesOf(a.fields())
+	values := csvtable.Cells(a.fields())
 	if a.more != nil {
 		for _, part := range a.parts() {
-			values = append(values, valuesOf(part.fields())...)
+			values = append(values, csvtable.Cells(part.fields())...)
 			values = append(values, plainAmount(part.Amount))
 		}
 	}

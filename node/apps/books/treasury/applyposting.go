@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/base/vault"
 )
 
@@ -148,15 +149,6 @@ func (b *booker) addPart(act *bankAct, part linePart, ref string) (why string) {
 	return ""
 }
 
-// columnsSeparator precedes the bank's name, fund and category in the text that the vault keeps for a line.
-const columnsSeparator = "¦ "
-
-// bankText returns the text that the vault keeps for a line, without those further columns.
-func bankText(kept string) string {
-	text, _, _ := strings.Cut(kept, columnsSeparator)
-	return strings.TrimSpace(text)
-}
-
 // transaction builds the transaction for a line.
 func (b *booker) transaction(date book.Date, units int64, a *Answer, ref string) *books.NewTransaction {
 	t := &books.NewTransaction{Ref: ref, Date: date.String(), Units: max(units, -units), Fund: a.Fund, Category: a.Category, From: b.account.Label, To: a.Account}
@@ -208,7 +200,7 @@ const maxLineEntries = 2
 
 func (e *lineEntry) person() vault.Person {
 	if e.as == asPaper {
-		return vault.Person{Name: statementNote, Notes: e.text}
+		return vault.Person{Name: bookvault.StatementNote, Notes: e.text}
 	}
 	return vault.Person{Name: e.text}
 }
@@ -254,7 +246,7 @@ func (b *booker) private(l *line, a *Answer, ref string) (all []lineEntry) {
 		columns = strings.TrimSpace(excerpt(l.Party()) + " " + columns)
 	}
 	if columns != "" {
-		add(asPaper, strings.TrimSpace(l.Text+" "+columnsSeparator+columns))
+		add(asPaper, strings.TrimSpace(l.Text+" "+bookvault.ColumnsSeparator+columns))
 	} else if l.Text != "" {
 		add(asPaper, l.Text)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/csvtable"
 	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 )
@@ -34,7 +35,7 @@ type claimTerms map[[2]string]string
 func (t *Treasury) claimTerms(b *books.BookBalance) (claimTerms, error) {
 	all := claimTerms{}
 	for _, c := range termColumns {
-		notes, err := t.notes(b, c.note())
+		notes, err := t.store().Notes(b, c.note())
 		if err != nil {
 			return nil, err
 		}
@@ -63,7 +64,7 @@ func editClaimTerms(bookID string, g *GiftOf, row map[string]string, headings []
 	for _, c := range termColumns {
 		value := row[c.heading]
 		if c.isDate {
-			if value, bad = editedDate(value, *c.field(g), order); bad != "" {
+			if value, bad = csvtable.EditedDate(value, *c.field(g), order); bad != "" {
 				return nil, c.heading + ": " + bad
 			}
 		}

@@ -119,7 +119,7 @@ func RecordClaim(ctx context.Context, t *Treasury, c *ClaimDraft, digest string)
 		}
 		notes = append(notes, vault.NewEntry(c.ID.String(), vault.Person{Name: claimedNote, Number: key.ref, Notes: string(text)}))
 	}
-	return done, t.putEntries(ctx, notes)
+	return done, t.store().Put(ctx, notes)
 }
 
 // WithdrawClaim undoes [RecordClaim], for a claim that was not sent or was rejected.

@@ -12,6 +12,7 @@ import (
 
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/contact"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -102,7 +103,7 @@ func (d *donorGroup) confirmed() (n ClaimName) {
 		if c.Last != "" {
 			n.Title, n.First, n.Last = c.Title, c.First, c.Last
 		}
-		if sameHome(&g.Donor, &d.person) {
+		if contact.SameHome(&g.Donor, &d.person) {
 			n.House = cmp.Or(c.House, n.House)
 		}
 	}
@@ -113,15 +114,15 @@ func (d *donorGroup) confirmed() (n ClaimName) {
 // suggestions, and unconfirmed is true.
 func (d *donorGroup) claimName(s *Scheme) (u UnconfirmedDonor, unconfirmed bool) {
 	p, uses := &d.person, s.fields()
-	u = UnconfirmedDonor{Ref: d.gifts[len(d.gifts)-1].Ref, Name: p.Name, Address: postalOf(p), ClaimName: d.confirmed()}
+	u = UnconfirmedDonor{Ref: d.gifts[len(d.gifts)-1].Ref, Name: p.Name, Address: contact.PostalAddress(p), ClaimName: d.confirmed()}
 	if u.Last == "" {
-		n := splitName(p.Name)
-		u.Title, u.First, u.Last = n.title, n.first, n.last
+		n := contact.SplitName(p.Name)
+		u.Title, u.First, u.Last = n.Title, n.First, n.Last
 		unconfirmed = slices.Contains(uses, "first") || slices.Contains(uses, "last")
 		u.Doubtful = unconfirmed && !isPlainName(p.Name, n)
 	}
 	if u.House == "" {
-		u.House = houseOf(p.Address)
+		u.House = contact.House(p.Address)
 		if slices.Contains(uses, "house") && (s.Rules != hmrcRules || !isAbroad(p)) {
 			unconfirmed, u.Doubtful = true, u.Doubtful || !isPlainHouse(p, u.House)
 		}
@@ -138,9 +139,9 @@ var (
 )
 
 // isPlainName reports whether a name has only one reading: a first name, any initials, and a last name.
-func isPlainName(text string, n personName) bool {
+func isPlainName(text string, n contact.Name) bool {
 	isWord := func(w string) bool { return utf8.RuneCountInString(w) > 1 }
-	first := wordsOf(n.first)
+	first := contact.Words(n.First)
 	switch {
 	case len(first) == 0 || slices.Contains(ranks, first[0]):
 		return false
@@ -148,17 +149,17 @@ func isPlainName(text string, n personName) bool {
 		return false
 	}
 	// Banks write capitals, with either name first. Only an initial or a comma tells which.
-	capitals := n.first == strings.ToUpper(n.first) || n.last == strings.ToUpper(n.last)
+	capitals := n.First == strings.ToUpper(n.First) || n.Last == strings.ToUpper(n.Last)
 	return !capitals || !isWord(first[0]) || strings.Contains(text, ",")
 }
 
 // isPlainHouse reports whether house has every number of an address, and is no street, floor or flat.
 func isPlainHouse(p *vault.Person, house string) bool {
-	words := wordsOf(house)
+	words := contact.Words(house)
 	if len(words) == 0 || flatOnly.MatchString(house) || slices.Contains(notHouseWords, words[len(words)-1]) {
 		return false
 	}
-	return !slices.ContainsFunc(wordsOf(streetOf(p)), func(w string) bool {
+	return !slices.ContainsFunc(contact.Words(streetOf(p)), func(w string) bool {
 		return strings.ContainsFunc(w, unicode.IsDigit) && !slices.Contains(words, w)
 	})
 }
@@ -185,5 +186,5 @@ func ConfirmNames(ctx context.Context, t *Treasury, q books.BookQuestion, names 
 		confirmName(&g.Donor, n)
 		entries = append(entries, g.donorEntries(all.ID.String())...)
 	}
-	return t.putEntries(ctx, entries)
+	return t.store().Put(ctx, entries)
 }

@@ -11,6 +11,8 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/csvtable"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/paper"
 	"pyvnode/node/base/text/sheet"
@@ -63,7 +65,7 @@ const declarationNote = "tax declaration of a donor"
 
 // declarations returns the dates of tax declarations, by donor entry ID.
 func (t *Treasury) declarations(book *books.BookBalance) (map[string]string, error) {
-	notes, err := t.notes(book, declarationNote)
+	notes, err := t.store().Notes(book, declarationNote)
 	all := map[string]string{}
 	for _, e := range notes {
 		all[e.Person.Notes] = e.Person.Number
@@ -105,11 +107,11 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 	for _, a := range b.Accounts {
 		holding[a.Label] = holding[a.Label] || a.Class == book.Holding
 	}
-	named, err := t.attributions(b)
+	named, err := t.store().Attributions(b)
 	if err != nil {
 		return nil, err
 	}
-	people, err := t.entriesByID(b)
+	people, err := t.store().EntriesByID(b)
 	if err != nil {
 		return nil, err
 	}
@@ -127,7 +129,7 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 			return nil
 		}
 		gift := GiftOf{Ref: one.Ref, Date: one.Day(), Asset: one.Given[0].Asset, Amount: one.Given[0].Balance}
-		donor := named.of(one, one.Donor)
+		donor := named.Of(one, one.Donor)
 		if e := people[donor]; e != nil {
 			gift.Donor, gift.entry, gift.Declared = e.Person, e.ID, declared[donor]
 		} else if !books.IsPrivateID(donor) {
@@ -153,8 +155,8 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 
 	if t.Vault != nil {
 		err = vault.ByCommitments(t.Vault, commits, func(n int, e *vault.Entry) {
-			if e.Person.Name == statementNote {
-				out.Gifts[owners[n]].text = bankText(e.Person.Notes)
+			if e.Person.Name == bookvault.StatementNote {
+				out.Gifts[owners[n]].text = bookvault.BankText(e.Person.Notes)
 			}
 		})
 	}
@@ -169,7 +171,7 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 	if t.Vault == nil {
 		return nil, vault.ErrNoVault
 	}
-	rows, headings, err := readTable(in, refHeading, "name")
+	rows, headings, err := csvtable.Read(in, refHeading, "name")
 	if err != nil {
 		return nil, err
 	}
@@ -200,7 +202,7 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 			}
 			renamed[gift.Donor.Name][donor.Name] = true
 		}
-		said, bad := editedDate(row[declaredHeading], gift.Declared, order)
+		said, bad := csvtable.EditedDate(row[declaredHeading], gift.Declared, order)
 		if bad != "" {
 			return nil, problem.Refuse(problem.ClassBad, "bad-table", "write it as YYYY-MM-DD; nothing was changed", "row %d of the table, declaration: %s", i+2, bad)
 		}
@@ -225,7 +227,7 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 		}
 		changed.Gifts = append(changed.Gifts, *gift)
 	}
-	if err := t.putEntries(ctx, entries); err != nil {
+	if err := t.store().Put(ctx, entries); err != nil {
 		return nil, err
 	}
 	return changed, t.renameByRule(ctx, now.balance, renamed)
@@ -242,7 +244,7 @@ func (d *Donors) byRef() map[string]*GiftOf {
 // donorEntries returns the vault entries that give the gift its donor and declaration.
 func (g *GiftOf) donorEntries(bookID string) []vault.Entry {
 	e := vault.NewEntry(bookID, g.Donor)
-	all := []vault.Entry{e, vault.NewEntry(bookID, vault.Person{Name: donorNote, Number: g.Ref, Notes: e.ID.String()})}
+	all := []vault.Entry{e, vault.NewEntry(bookID, vault.Person{Name: bookvault.DonorNote, Number: g.Ref, Notes: e.ID.String()})}
 	if g.Declared != "" {
 		all = append(all, vault.NewEntry(bookID, vault.Person{Name: declarationNote, Number: g.Declared, Notes: e.ID.String()}))
 	}
@@ -255,12 +257,12 @@ func (g *GiftOf) donorEntries(bookID string) []vault.Entry {
 func dateOrder(rows []map[string]string, gifts map[string]*GiftOf) sheet.DateOrder {
 	seen := map[sheet.DateOrder]bool{}
 	for _, row := range rows {
-		if d, ok := cellDate(row[declaredHeading]); ok {
+		if d, ok := csvtable.ParseDate(row[declaredHeading]); ok {
 			seen[d.Shows] = true
 		}
 
 		gift := gifts[row[refHeading]]
-		d, ok := cellDate(row["date"])
+		d, ok := csvtable.ParseDate(row["date"])
 		if !ok || gift == nil {
 			continue
 		}
@@ -326,13 +328,13 @@ func (d *Donors) PageIn(w paper.Words) *paper.Page {
 	for i := range d.Gifts {
 		g := &d.Gifts[i]
 		row := []string{w.Date(g.Date), w.Amount(g.Amount), g.Asset.Name(), g.Ref}
-		row = append(row, valuesOf(donorFields(&g.Donor))...)
+		row = append(row, csvtable.Cells(donorFields(&g.Donor))...)
 		row = append(row, g.Declared)
 		for _, c := range termColumns {
 			row = append(row, *c.field(g))
 		}
 		name := confirmedName(&g.Donor)
-		row = append(row, valuesOf(name.fields())...)
+		row = append(row, csvtable.Cells(name.fields())...)
 		p.Rows = append(p.Rows, append(row, g.text))
 	}
 	return p

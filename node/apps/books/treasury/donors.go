@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/contact"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -72,7 +73,7 @@ func (t *Treasury) Donated(ctx context.Context, q books.BookQuestion, who string
 	}
 
 	if len(found.Entries) > 0 {
-		out.Donor = mergeEntries(found.Entries).Name
+		out.Donor = contact.Merge(found.Entries).Name
 	}
 	if len(found.Transactions) == 0 {
 		return nil, problem.Refuse(problem.ClassNotFound, "no-such-donor", "give the name as the vault has it, or the private ID of a gift", "the book has no entries for this person")
@@ -208,11 +209,11 @@ func (t *Treasury) Acknowledge(ctx context.Context, q books.TraceQuestion, p pro
 		return nil, problem.Refuse(problem.ClassFailure, "reversed", "acknowledge the gift that was booked in its place", "gift %s was booked wrongly, and corrected", out.Gift.Ref)
 	}
 	out.By = out.head.parties[out.Gift.Place.Origin]
-	named, err := t.attributions(balance)
+	named, err := t.store().Attributions(balance)
 	if err != nil {
 		return nil, err
 	}
-	id, err := uuid.Parse(named.of(&out.Gift, out.Gift.Donor))
+	id, err := uuid.Parse(named.Of(&out.Gift, out.Gift.Donor))
 	if err != nil {
 		out.Donor = out.Gift.Donor
 		return out, nil
@@ -223,7 +224,7 @@ func (t *Treasury) Acknowledge(ctx context.Context, q books.TraceQuestion, p pro
 	if e, err := t.Vault.Get(id); err == nil {
 		out.Person = &e.Person
 		if all, err := t.Whom(balance, id.String()); err == nil && len(all) > 0 { // entries from bank statements have no address
-			if merged := mergeEntries(append(all, e)); !slices.ContainsFunc(all, func(other vault.Entry) bool { return !sameDonor(merged, &other.Person) }) {
+			if merged := contact.Merge(append(all, e)); !slices.ContainsFunc(all, func(other vault.Entry) bool { return !contact.SameDonor(merged, &other.Person) }) {
 				out.Person = merged
 			}
 		}

@@ -10,6 +10,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/csvtable"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
@@ -114,7 +115,7 @@ func (g *Givers) PageIn(w paper.Words) *paper.Page {
 	for i := range g.Givers {
 		one := &g.Givers[i]
 		for _, total := range one.Totals {
-			row := valuesOf(donorFields(&one.Person))
+			row := csvtable.Cells(donorFields(&one.Person))
 			n, first, last := 0, "", ""
 			for _, gift := range one.Gifts {
 				if gift.Asset == total.Asset {

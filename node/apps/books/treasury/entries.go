@@ -11,13 +11,11 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
 )
-
-// statementNote is the Name of a vault entry whose Notes are a bank's description of a line.
-const statementNote = "bank statement"
 
 // Entries is a [books.BookEntries] with private details.
 type Entries struct {
@@ -39,7 +37,7 @@ func (t *Treasury) Search(ctx context.Context, q books.EntriesQuestion, p proble
 	if err != nil {
 		return nil, err
 	}
-	named, err := t.attributions(b)
+	named, err := t.store().Attributions(b)
 	if err != nil {
 		return nil, err
 	}
@@ -64,8 +62,8 @@ func (t *Treasury) Search(ctx context.Context, q books.EntriesQuestion, p proble
 }
 
 // addDetails fills in an entry's private details.
-func (t *Treasury) addDetails(e *Entry, named attributions) (err error) {
-	who := named.of(&e.BookTransaction, cmp.Or(e.Donor, e.Recipient))
+func (t *Treasury) addDetails(e *Entry, named bookvault.Attributions) (err error) {
+	who := named.Of(&e.BookTransaction, cmp.Or(e.Donor, e.Recipient))
 	e.PrivateDetails, err = t.details(who, e.Commits)
 	e.Public = who != "" && e.Who == who
 	e.Hidden = who != "" && e.Who == ""
@@ -73,8 +71,8 @@ func (t *Treasury) addDetails(e *Entry, named attributions) (err error) {
 }
 
 // privateMatches searches the vault for text.
-func (t *Treasury) privateMatches(b *books.BookBalance, text string, named attributions) (out books.PrivateMatches, err error) {
-	found, err := t.Vault.Match(text, statementNote, books.VaultKeys(b)...)
+func (t *Treasury) privateMatches(b *books.BookBalance, text string, named bookvault.Attributions) (out books.PrivateMatches, err error) {
+	found, err := t.Vault.Match(text, bookvault.StatementNote, books.VaultKeys(b)...)
 	refs := map[uuid.UUID][]string{}
 	for ref, id := range named {
 		refs[id] = append(refs[id], ref)
@@ -122,7 +120,7 @@ func DetailsOf(who string, revealed []vault.Revelation) (d books.PrivateDetails)
 		switch r := &revealed[i]; {
 		case r.ID.String() == who:
 			d.Who = r.Person.Name
-		case r.Person.Name == statementNote:
+		case r.Person.Name == bookvault.StatementNote:
 			d.Text = r.Person.Notes
 		}
 	}

@@ -14,6 +14,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/base/vault"
 )
 
@@ -176,7 +177,7 @@ func (i *feedImport) rowsOn(day book.Date) (n int) {
 
 // loadImports gives each account its imports, and the imported entries their sources and provider IDs.
 func (ix *bookIndex) loadImports() error {
-	notes, err := ix.notes(ix.balance, importNote)
+	notes, err := ix.store().Notes(ix.balance, importNote)
 	if err != nil {
 		return err
 	}
@@ -253,7 +254,7 @@ func (i *feedImport) encode(b *books.BookBalance) (notes []vault.Entry, err erro
 			}
 		}
 		r.Rows, rest = rest[:n], rest[n:]
-		note, err := newNote(b, importNote, i.source.Import, r)
+		note, err := bookvault.NewNote(b, importNote, i.source.Import, r)
 		if err != nil {
 			return nil, fmt.Errorf("recording the import: %w", err)
 		}
@@ -286,7 +287,7 @@ func (ix *bookIndex) saveFeed(ctx context.Context, a *ownAccount, lines []*line,
 		erase = append(erase, l.notes...)
 		l.notes = []uuid.UUID{note.ID}
 	}
-	return ix.replace(ctx, erase, notes)
+	return ix.store().Replace(ctx, erase, notes)
 }
 
 // feedLine is one movement at the bank.

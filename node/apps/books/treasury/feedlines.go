@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/base/vault"
 )
 
@@ -231,22 +232,10 @@ func shortHash(text string) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// newNote returns a vault entry whose Notes hold a value as JSON.
-func newNote(b *books.BookBalance, name, number string, value any) (vault.Entry, error) {
-	var text strings.Builder
-	encoder := json.NewEncoder(&text)
-	encoder.SetEscapeHTML(false) // erasure looks for names in the text
-	if err := encoder.Encode(value); err != nil {
-		return vault.Entry{}, err
-	}
-	e := vault.NewEntry(b.ID.String(), vault.Person{Name: name, Number: number, Notes: vault.Clean(text.String())})
-	return e, e.Person.Check()
-}
-
 // note returns the line's vault entry. A line that does not fit is shortened, and left to a person.
 func (l *line) note(b *books.BookBalance) (vault.Entry, error) {
 	l.Aligned = true
-	e, err := newNote(b, lineNote, l.ref, storedLine{cellsOf(l.Line), l})
+	e, err := bookvault.NewNote(b, lineNote, l.ref, storedLine{cellsOf(l.Line), l})
 	if err == nil {
 		return e, nil
 	}
@@ -256,7 +245,7 @@ func (l *line) note(b *books.BookBalance) (vault.Entry, error) {
 	short.Matched = l.Matched[:min(len(l.Matched), 10)]
 	short.ClearedBefore = nil
 	short.Question = "it is too long to keep in full, so look it up in the statement"
-	return newNote(b, lineNote, l.ref, storedLine{cellsOf(short.Line), &short})
+	return bookvault.NewNote(b, lineNote, l.ref, storedLine{cellsOf(short.Line), &short})
 }
 
 // excerpt returns the printable beginning of a text.

@@ -186,7 +186,7 @@ func (t *Treasury) answerDoubled(ctx context.Context, d *Decisions, p problem.Pr
 		if err := ix.merge(ctx, a, merged); err != nil {
 			return err
 		}
-		if err := t.forget(ctx, kept); err != nil {
+		if err := t.store().Forget(ctx, kept); err != nil {
 			return err
 		}
 	}

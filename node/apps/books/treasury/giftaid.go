@@ -7,6 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"pyvnode/node/apps/books/treasury/contact"
 	"pyvnode/node/base/vault"
 )
 
@@ -31,13 +32,6 @@ func (c *Claim) tooLong() bool { return c.Scheme.Rules == hmrcRules && len(c.Row
 func (s *Scheme) ByFinancialYear() bool { return s.Rules == hmrcRules }
 
 var (
-	// titles maps the titles before a name to a form of at most four characters.
-	titles = map[string]string{
-		"mr": "Mr", "mrs": "Mrs", "ms": "Ms", "miss": "Miss", "mx": "Mx", "dr": "Dr", "doctor": "Dr", "prof": "Prof", "professor": "Prof",
-		"rev": "Rev", "revd": "Rev", "reverend": "Rev", "sir": "Sir", "dame": "Dame", "lady": "Lady", "lord": "Lord",
-	}
-	nameSuffixes      = []string{"jr", "jnr", "sr", "snr", "esq", "obe", "mbe", "cbe", "kc", "phd"}
-	nameParticles     = []string{"van", "von", "der", "den", "de", "du", "da", "di", "la", "le", "al", "el", "bin", "st"}
 	organisationWords = []string{"ltd", "limited", "plc", "llp", "cic", "inc", "trust", "foundation", "council", "club", "society", "association", "family"}
 
 	ukNames = []string{"", "uk", "gb", "gbr", "unitedkingdom", "greatbritain", "britain", "england", "scotland", "wales", "cymru", "northernireland"}
@@ -47,46 +41,8 @@ var (
 	ukPostcode     = regexp.MustCompile(`^([A-Z][A-HJ-Y]?[0-9][A-Z0-9]?)([0-9][A-Z]{2})$`)
 )
 
-// personName is a name in the parts that tax offices ask for.
-type personName struct{ title, first, last string }
-
-// splitName splits a name such as "Dr Jane Smith-Jones", "Smith, Jane" or a bank's "SMITH J". A
-// hyphen becomes a space.
-func splitName(text string) (n personName) {
-	bare := func(word string) string { return strings.ToLower(strings.Trim(word, ".,")) }
-	words := strings.Fields(strings.ReplaceAll(text, ",", ", "))
-	for len(words) > 2 && slices.Contains(nameSuffixes, bare(words[len(words)-1])) {
-		words = words[:len(words)-1]
-	}
-	surname := 0 // the number of words in it, if it comes first
-	if i := slices.IndexFunc(words, func(w string) bool { return strings.HasSuffix(w, ",") }); i >= 0 && i < len(words)-1 {
-		surname, words = i+1, slices.Concat(words[i+1:], words[:i+1])
-	}
-	for len(words) > max(1, surname) && titles[bare(words[0])] != "" {
-		n.title, words = titles[bare(words[0])], words[1:]
-	}
-	if len(words) == 0 {
-		return n
-	}
-	if surname == 0 {
-		for range len(words) - 1 {
-			if last := len(words) - 1; utf8.RuneCountInString(bare(words[last])) == 1 {
-				words = slices.Concat(words[last:], words[:last])
-			}
-		}
-		for surname = 1; surname < len(words)-1 && slices.Contains(nameParticles, bare(words[len(words)-surname-1])); {
-			surname++
-		}
-	}
-	join := func(words []string) string {
-		return strings.Join(strings.Fields(strings.NewReplacer("-", " ", ",", "").Replace(strings.Join(words, " "))), " ")
-	}
-	n.first, n.last = join(words[:len(words)-surname]), join(words[len(words)-surname:])
-	return n
-}
-
 func isAbroad(p *vault.Person) bool {
-	return !slices.Contains(ukNames, strings.Join(wordsOf(p.Country), "")) || crownPostcodes.MatchString(strings.ToUpper(p.Zip))
+	return !slices.Contains(ukNames, strings.Join(contact.Words(p.Country), "")) || crownPostcodes.MatchString(strings.ToUpper(p.Zip))
 }
 
 // couldFitHMRC reports whether a donor can be claimed for, given a suitable name and house.
@@ -100,7 +56,7 @@ func giftAidOn(units int64) int64 { return (units + 3) / 4 }
 
 // individualFault returns why a name is not that of one person, or "".
 func individualFault(name string) string {
-	switch words := wordsOf(name); {
+	switch words := contact.Words(name); {
 	case strings.Contains(name, "&") || slices.Contains(words, "and"):
 		return "who is more than one person: enter each share as its own gift"
 	case len(words) > 0 && slices.Contains(organisationWords, words[len(words)-1]):
@@ -120,10 +76,10 @@ func fitForHMRC(p *vault.Person, fields map[string]string) string {
 		return "without a first name or initial, and a last name"
 	case p.Address == "":
 		return "without address"
-	case strings.HasPrefix(strings.ToLower(p.Address), "c/o") || strings.HasPrefix(strings.Join(wordsOf(p.Address), ""), "pobox"):
+	case strings.HasPrefix(strings.ToLower(p.Address), "c/o") || strings.HasPrefix(strings.Join(contact.Words(p.Address), ""), "pobox"):
 		return "without a home address"
 	}
-	postcode := strings.ToUpper(strings.Join(wordsOf(p.Zip), ""))
+	postcode := strings.ToUpper(strings.Join(contact.Words(p.Zip), ""))
 	switch parts := ukPostcode.FindStringSubmatch(postcode); {
 	case isAbroad(p):
 		fields["house"], fields["zip"] = strings.Join(strings.Fields(addressOf(p)+" "+fields["zip"]+" "+p.Country), " "), "X"
@@ -143,7 +99,7 @@ func fitForHMRC(p *vault.Person, fields map[string]string) string {
 func spellForHMRC(fields map[string]string) string {
 	title := strings.ReplaceAll(fields["title"], ".", "")
 	if !hmrcTitle.MatchString(title) {
-		title = titles[strings.ToLower(title)]
+		title = contact.ShortTitle(title)
 	}
 	fields["title"] = title
 

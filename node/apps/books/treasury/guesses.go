@@ -147,7 +147,7 @@ func (t *Treasury) answerGuesses(ctx context.Context, d *Decisions, p problem.Pr
 	if err != nil {
 		return fmt.Errorf("saving the answered guesses: %w", err)
 	}
-	return t.forget(ctx, append(erase, superseded...))
+	return t.store().Forget(ctx, append(erase, superseded...))
 }
 
 // unmatch rejects a line's match, and gives its entries their earlier clearing dates back.

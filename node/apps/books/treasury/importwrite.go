@@ -83,7 +83,7 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 			return err
 		}
 	}
-	return w.forget(ctx, append(gone, superseded...))
+	return w.store().Forget(ctx, append(gone, superseded...))
 }
 
 // needsNoteOnceBooked reports whether a question about the line stays open when it is booked.
@@ -199,5 +199,5 @@ func (w *writer) forgetUnwritten(ctx context.Context, part []bankAct, fresh []uu
 			}
 		}
 	}
-	return w.forget(ctx, gone)
+	return w.store().Forget(ctx, gone)
 }

@@ -90,7 +90,7 @@ func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p probl
 	}
 	incomplete := books.RequireHistory(b)
 	if len(stored) == 0 {
-		if imports, err := t.notes(b, importNote); err != nil || len(imports) == 0 || incomplete != nil {
+		if imports, err := t.store().Notes(b, importNote); err != nil || len(imports) == 0 || incomplete != nil {
 			return &bookIndex{Treasury: t, question: q, balance: b}, err
 		}
 	}
@@ -362,7 +362,7 @@ func (t *Treasury) updateInbox(ctx context.Context, q books.BookQuestion, link b
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(t.writeRecords(ctx, ix.balance, notes, nil), t.forget(ctx, superseded)); err != nil {
+	if err := errors.Join(t.writeRecords(ctx, ix.balance, notes, nil), t.store().Forget(ctx, superseded)); err != nil {
 		return err
 	}
 	if len(notes)+len(changed) > 0 { // the index is out of date

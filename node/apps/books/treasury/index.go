@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -222,14 +223,14 @@ func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored 
 	}
 	ix.rules = &rules.Rules
 
-	renamed, err := t.attributions(b)
+	renamed, err := t.store().Attributions(b)
 	if err != nil {
 		return nil, err
 	}
 	err = read(func(one *books.BookTransaction) {
 		ix.known[one.Ref] = true
 		if !one.Reversed {
-			ix.add(one, renamed.of(one, cmp.Or(one.Donor, one.Recipient)))
+			ix.add(one, renamed.Of(one, cmp.Or(one.Donor, one.Recipient)))
 		}
 	})
 	if err != nil {
@@ -386,7 +387,7 @@ func (ix *bookIndex) describe(e *entry) *books.PrivateDetails {
 			d.Who = e.party
 		}
 		e.kept = d.Text
-		d.Text = bankText(d.Text)
+		d.Text = bookvault.BankText(d.Text)
 		e.details = &d
 	}
 	return e.details
@@ -406,9 +407,9 @@ func (ix *bookIndex) describeAll(entries []*entry) {
 
 	found := make([]books.PrivateDetails, len(entries))
 	err := vault.ByCommitments(ix.Vault, commits, func(n int, private *vault.Entry) {
-		if i := owners[n]; private.Person.Name == statementNote {
+		if i := owners[n]; private.Person.Name == bookvault.StatementNote {
 			entries[i].kept = private.Person.Notes
-			found[i].Text = bankText(private.Person.Notes)
+			found[i].Text = bookvault.BankText(private.Person.Notes)
 		} else if private.ID.String() == entries[i].party {
 			found[i].Who = private.Person.Name
 		}

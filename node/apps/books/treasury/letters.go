@@ -13,9 +13,9 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/contact"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/base/text/paper"
-	"pyvnode/node/base/vault"
 )
 
 //go:embed texts/*.json
@@ -82,11 +82,6 @@ func (a *Acknowledged) Link() string {
 	return fmt.Sprintf("%s/%v/books/%v/my-gift#%v", a.head.Public, cmp.Or(a.Language, language.English), a.ID, a.Gift.ID)
 }
 
-// postalOf returns a postal address on one line.
-func postalOf(who *vault.Person) string {
-	return strings.Join(slices.DeleteFunc([]string{who.Address, who.Address2, strings.TrimSpace(who.Zip + " " + who.City), who.Country}, func(s string) bool { return s == "" }), ", ")
-}
-
 // Page returns the donor's statement as a printable page.
 func (d *Donated) Page() *paper.Page {
 	l := letterIn(d.Language)
@@ -98,7 +93,7 @@ func (d *Donated) Page() *paper.Page {
 	p := &paper.Page{Language: d.Language, Title: title, About: [][2]string{{l.say("donor"), d.Donor}, {l.say("period"), days}},
 		Logo: []byte(d.head.Logo), Notes: l.notes(d.Language, l.say("thanks"), l.say("kept-note"))}
 	if d.person != nil {
-		if address := postalOf(d.person); address != "" {
+		if address := contact.PostalAddress(d.person); address != "" {
 			p.About = slices.Insert(p.About, 1, [2]string{l.say("address"), address})
 		}
 	}
@@ -148,7 +143,7 @@ func (a *Acknowledged) Page() *paper.Page {
 		}
 	}
 	if who := a.Person; who != nil {
-		add("address", postalOf(who))
+		add("address", contact.PostalAddress(who))
 	}
 	for _, given := range g.Given {
 		add("amount", l.written.Amount(given.Balance)+" "+given.Asset.Name())

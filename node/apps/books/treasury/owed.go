@@ -18,7 +18,7 @@ func (t *Treasury) Owed(ctx context.Context, q books.ReportQuestion, p problem.P
 	if err != nil {
 		return out, err
 	}
-	people, err := t.entriesByID(b)
+	people, err := t.store().EntriesByID(b)
 	for i := range out.Lines {
 		if e := people[out.Lines[i].Who]; e != nil {
 			out.Lines[i].Who = e.Person.Name
@@ -35,7 +35,7 @@ func (t *Treasury) openItems(ctx context.Context, b *books.BookBalance, p proble
 	if err != nil || len(owed.Lines)+len(owed.GuessedDebts) == 0 {
 		return nil, nil, err
 	}
-	renamed, err := t.attributions(b)
+	renamed, err := t.store().Attributions(b)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -43,7 +43,7 @@ func (t *Treasury) openItems(ctx context.Context, b *books.BookBalance, p proble
 	for _, lines := range [][]books.ReportLine{owed.Lines, owed.GuessedDebts} {
 		for i := range lines {
 			o := &lines[i]
-			o.Who = renamed.of(&books.BookTransaction{Ref: o.Ref}, o.Who)
+			o.Who = renamed.Of(&books.BookTransaction{Ref: o.Ref}, o.Who)
 			details, err := t.details(books.Creditor(o), nil)
 			if err != nil {
 				return nil, nil, err

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"pyvnode/node/apps/books/treasury/csvtable"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 )
@@ -40,7 +41,7 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 		note := l.planNote()
 		for _, part := range answer.parts() {
 			fromBank := []string{strconv.Itoa(l.Line), date, cmp.Or(part.Amount, l.Amount), l.Said}
-			row := slices.Concat(fromBank, valuesOf(part.fields()), []string{note, ref})
+			row := slices.Concat(fromBank, csvtable.Cells(part.fields()), []string{note, ref})
 			if err := w.Row(row...); err != nil {
 				return err
 			}
@@ -103,7 +104,7 @@ func describeImplied(a Answer, amount string) string {
 // ReadPlan parses a plan and returns its answers by line reference. Rows with the same reference are
 // the parts of a split line.
 func ReadPlan(in io.Reader) (map[string]Answer, error) {
-	rows, _, err := readTable(in, refHeading, "what")
+	rows, _, err := csvtable.Read(in, refHeading, "what")
 	if err != nil {
 		return nil, err
 	}

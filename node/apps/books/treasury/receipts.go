@@ -115,7 +115,7 @@ func (t *Treasury) Attach(ctx context.Context, q books.BookQuestion, of string, 
 		}
 		e := vault.NewFile(plan.Book.ID.String(), f.SafeName(), f.Content)
 		if err := t.Vault.PutFile(ctx, e, f.Content); err != nil {
-			return nil, errors.Join(err, t.forget(ctx, stored))
+			return nil, errors.Join(err, t.store().Forget(ctx, stored))
 		}
 		has, stored, act.Attach.Commits = append(has, Receipt{file: e.Person}), append(stored, e.ID), append(act.Attach.Commits, e.Commitment(t.Vault.Network()))
 	}
@@ -125,7 +125,7 @@ func (t *Treasury) Attach(ctx context.Context, q books.BookQuestion, of string, 
 	}
 	done, err := t.Books.Act(ctx, act, p)
 	if errors.As(err, new(*problem.RefusedError)) {
-		err = errors.Join(err, t.forget(ctx, stored))
+		err = errors.Join(err, t.store().Forget(ctx, stored))
 	}
 	if err == nil { // a waiting proposal also shows the receipts of the debt that it pays
 		err = t.Disclose(ctx, q, p)
@@ -202,5 +202,5 @@ func (t *Treasury) EraseReceipt(ctx context.Context, commit ledger.Hash) error {
 	if !e.HasFile() {
 		return vault.ErrNoFile
 	}
-	return t.forget(ctx, []uuid.UUID{e.ID})
+	return t.store().Forget(ctx, []uuid.UUID{e.ID})
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/csvtable"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
@@ -136,7 +138,7 @@ type storedRules struct {
 }
 
 func (t *Treasury) rulesOf(b *books.BookBalance) (*storedRules, error) {
-	entries, err := t.notes(b, startersNote, oldRuleNote, ruleNote)
+	entries, err := t.store().Notes(b, startersNote, oldRuleNote, ruleNote)
 	if err != nil {
 		return nil, err
 	}
@@ -179,7 +181,7 @@ func (r *Rule) entry(b *books.BookBalance, source string, placed bool) (vault.En
 	if placed {
 		row[placedKey] = "yes"
 	}
-	return newNote(b, ruleNote, source, row)
+	return bookvault.NewNote(b, ruleNote, source, row)
 }
 
 // addRules stores rules that an import created, or the user if source is empty. The rules that they
@@ -204,7 +206,7 @@ func (t *Treasury) addRules(ctx context.Context, b *books.BookBalance, source st
 			current[r.conditions()] = r
 		}
 	}
-	return t.putEntries(ctx, entries)
+	return t.store().Put(ctx, entries)
 }
 
 // Rules lists the rules of a book.
@@ -230,7 +232,7 @@ type RuleEdit struct {
 
 // ReadRules parses an edited [Rules.Page] table, or one that an earlier release wrote.
 func ReadRules(in io.Reader) (edit RuleEdit, err error) {
-	rows, headings, err := readTable(in, "says", "way", "what")
+	rows, headings, err := csvtable.Read(in, "says", "way", "what")
 	if err != nil {
 		return edit, err
 	}
@@ -312,7 +314,7 @@ func EditRules(ctx context.Context, t *Treasury, edit RuleEdit, p problem.Progre
 		}
 		entries = append(entries, e)
 	}
-	return out, t.replace(ctx, old.ids, entries)
+	return out, t.store().Replace(ctx, old.ids, entries)
 }
 
 // Page returns the rules as a printable page.
@@ -326,7 +328,7 @@ func (r *Rules) Page() *paper.Page {
 		p.About = append(p.About, [2]string{"dry run", "nothing was changed"})
 	}
 	for i, rule := range r.All() {
-		p.Rows = append(p.Rows, append(valuesOf(rule.columns()), strconv.Itoa(i+1)))
+		p.Rows = append(p.Rows, append(csvtable.Cells(rule.columns()), strconv.Itoa(i+1)))
 		if r.Matches != nil && r.Matches[i] > 0 {
 			p.About = append(p.About, [2]string{"rule " + strconv.Itoa(i+1), "matches " + problem.Plural(r.Matches[i], "waiting line", "waiting lines")})
 		}

@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -30,7 +31,7 @@ type Stationery struct {
 
 // ReadStationery returns a book's stationery. It is empty without the vault.
 func ReadStationery(t *Treasury, b *books.BookBalance) (s Stationery, err error) {
-	notes, err := t.notes(b, stationeryNote)
+	notes, err := t.store().Notes(b, stationeryNote)
 	if err != nil || len(notes) == 0 {
 		return s, err
 	}
@@ -46,11 +47,11 @@ func SaveStationery(ctx context.Context, t *Treasury, q books.BookQuestion, s St
 	if err != nil {
 		return err
 	}
-	old, err := t.notes(b, stationeryNote)
+	old, err := t.store().Notes(b, stationeryNote)
 	if err != nil {
 		return err
 	}
-	note, err := newNote(b, stationeryNote, "", s)
+	note, err := bookvault.NewNote(b, stationeryNote, "", s)
 	if err != nil {
 		return problem.Refuse(problem.ClassBad, "usage", "shorten them, or remove unusual characters", "these texts cannot be stored: %v", err)
 	}
@@ -59,7 +60,7 @@ func SaveStationery(ctx context.Context, t *Treasury, q books.BookQuestion, s St
 	for _, e := range old {
 		superseded = append(superseded, e.ID)
 	}
-	return t.replace(ctx, superseded, []vault.Entry{note})
+	return t.store().Replace(ctx, superseded, []vault.Entry{note})
 }
 
 // Lines splits texts into lines, trims them, and omits the empty ones.

@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bookvault"
 )
 
 // A transfer is one transaction with a line in each of two accounts. Whichever line comes first books
@@ -221,7 +222,7 @@ func (c *classifier) learnTransfers() map[payeeKey]string {
 		if e.link != nil {
 			key, _ = transferKey(e.units, e.link.Party(), e.link.Text)
 		} else if e.crosses {
-			key, _ = transferKey(e.units, "", strings.Replace(e.kept, columnsSeparator, "", 1))
+			key, _ = transferKey(e.units, "", strings.Replace(e.kept, bookvault.ColumnsSeparator, "", 1))
 		}
 		isFromOtherStatement := e.source != nil && !c.account.hasLine(e) // It then has the other end's words.
 		switch {

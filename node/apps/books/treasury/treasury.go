@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -13,6 +14,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/disclosure"
+	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -31,6 +33,9 @@ type Treasury struct {
 	// CorrectInYear dates the reversals of closed entries as [books.NewCorrection.InYear] does.
 	CorrectInYear bool
 }
+
+// store returns the door through which the treasury's packages read and write the vault.
+func (t *Treasury) store() bookvault.Store { return bookvault.NewStore(t.Vault) }
 
 // Private is the data about a transaction that stays in the vault. Only commitments to it are
 // published.
@@ -102,7 +107,7 @@ func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []pri
 	}
 	done, err := t.Books.Act(ctx, a, p)
 	if errors.As(err, new(*problem.RefusedError)) { // A concurrent write has invalidated the dry run.
-		err = errors.Join(err, t.forget(ctx, fresh))
+		err = errors.Join(err, t.store().Forget(ctx, fresh))
 	}
 	if err == nil {
 		done.Warnings = append(done.Warnings, r.warnings...)
@@ -173,49 +178,7 @@ func (t *Treasury) put(ctx context.Context, entries []privateEntry) (fresh []uui
 	if fresh, err = t.Vault.Missing(ids...); err != nil {
 		return nil, err
 	}
-	return fresh, t.putEntries(ctx, all)
-}
-
-func (t *Treasury) putEntries(ctx context.Context, entries []vault.Entry) error {
-	for some := range slices.Chunk(entries, vault.MaxBatch) {
-		if _, err := t.Vault.Put(ctx, some...); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// replace erases some vault entries and adds others, in one atomic write.
-func (t *Treasury) replace(ctx context.Context, erase []uuid.UUID, add []vault.Entry) error {
-	if len(erase) == 0 && len(add) <= vault.MaxBatch { // appending is much cheaper than rewriting
-		return t.putEntries(ctx, add)
-	}
-	_, err := t.Vault.Replace(ctx, erase, add)
-	return err
-}
-
-// forget erases vault entries. It cleans up after other writes, so it ignores cancellation.
-func (t *Treasury) forget(ctx context.Context, ids []uuid.UUID) (err error) {
-	if len(ids) > 0 {
-		_, err = t.Vault.Forget(context.WithoutCancel(ctx), ids...)
-	}
-	return err
-}
-
-// notes returns a book's vault entries whose Name is one of names.
-func (t *Treasury) notes(b *books.BookBalance, names ...string) (all []vault.Entry, err error) {
-	if t.Vault == nil {
-		return nil, nil
-	}
-	for _, name := range names {
-		for e, err := range t.Vault.Named(name, books.VaultKeys(b)...) {
-			if err != nil {
-				return nil, err
-			}
-			all = append(all, e)
-		}
-	}
-	return all, nil
+	return fresh, t.store().Put(ctx, all)
 }
 
 // Roles of a vault entry in a transaction.
@@ -270,7 +233,7 @@ func (t *Treasury) entries(book *books.BookBalance, a *books.BookAct, of Private
 			return
 		}
 		if *p == (vault.Person{Name: p.Name}) && as != asPaper {
-			if p, err = t.person(book, p.Name); err != nil {
+			if p, err = t.store().Person(book, p.Name); err != nil {
 				return
 			}
 		}
@@ -282,4 +245,14 @@ func (t *Treasury) entries(book *books.BookBalance, a *books.BookAct, of Private
 		add(asPaper, i, &of.Papers[i])
 	}
 	return all, err
+}
+
+// IsNote reports whether a vault entry holds a note or a document instead of a person.
+func IsNote(p *vault.Person) bool {
+	switch p.Name {
+	case declarationNote, bookvault.DonorNote, importNote, lineNote, oldRuleNote, ruleNote, startersNote, skippedNote, bookvault.StatementNote, stationeryNote:
+		return true
+	}
+	_, document := vault.DocumentPart(p)
+	return document || strings.HasPrefix(p.Name, termNotePrefix)
 }

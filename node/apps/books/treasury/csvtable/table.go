@@ -1,4 +1,4 @@
-package treasury
+package csvtable
 
 import (
 	"errors"
@@ -22,18 +22,18 @@ const (
 	maxTableCells   = 2_000_000 // non-empty cells
 )
 
-// valuesOf returns the cells of a row, given the fields that its columns show.
-func valuesOf(fields []*string) (cells []string) {
+// Cells returns the cells of a row, given the fields that its columns show.
+func Cells(fields []*string) (cells []string) {
 	for _, field := range fields {
 		cells = append(cells, *field)
 	}
 	return cells
 }
 
-// readTable parses a table that pyvnode wrote and a spreadsheet saved again, in any encoding and
+// Read parses a table that pyvnode wrote and a spreadsheet saved again, in any encoding and
 // with any separator. It returns each row as a map from heading to cell, and the headings. The needed
 // headings must be present.
-func readTable(in io.Reader, needed ...string) ([]map[string]string, []string, error) {
+func Read(in io.Reader, needed ...string) ([]map[string]string, []string, error) {
 	refuse := func(message, hint string) error {
 		return problem.Refuse(problem.ClassBad, "bad-table", hint, "%s", message)
 	}
@@ -74,9 +74,9 @@ func readTable(in io.Reader, needed ...string) ([]map[string]string, []string, e
 	return nil, nil, refuse("this table does not have the columns "+strings.Join(needed, " and "), "leave the first line and its headings as they were written")
 }
 
-// cellDate parses a date in any form that a spreadsheet saves, including a two-digit year, which
+// ParseDate parses a date in any form that a spreadsheet saves, including a two-digit year, which
 // is taken to be at most a year ahead, and the serial number of a cell that lost its format.
-func cellDate(text string) (d sheet.Date, ok bool) {
+func ParseDate(text string) (d sheet.Date, ok bool) {
 	text = vault.ASCIIDigits(text)
 	if n, err := strconv.Atoi(text); err == nil && len(text) == 5 && n > 0 {
 		day := time.Date(1899, time.December, 30+n, 0, 0, 0, 0, time.UTC)
@@ -91,13 +91,13 @@ func cellDate(text string) (d sheet.Date, ok bool) {
 	return d, bad == "" || bad == sheet.ShortYear
 }
 
-// editedDate returns a date cell as YYYY-MM-DD, or why it cannot be read. An empty cell stays empty.
+// EditedDate returns a date cell as YYYY-MM-DD, or why it cannot be read. An empty cell stays empty.
 // The argument was is the date that the cell had when the table was written.
-func editedDate(text, was string, order sheet.DateOrder) (date, bad string) {
+func EditedDate(text, was string, order sheet.DateOrder) (date, bad string) {
 	if text == "" {
 		return "", ""
 	}
-	d, ok := cellDate(text)
+	d, ok := ParseDate(text)
 	if !ok {
 		return "", "this is not a date"
 	}
