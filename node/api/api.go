@@ -29,6 +29,9 @@ import (
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/donors"
+	"pyvnode/node/apps/books/treasury/letters"
+	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
@@ -348,20 +351,20 @@ type (
 	Verified        = registry.Verified
 )
 
-// From package [pyvnode/node/apps/books/treasury].
+// From package [pyvnode/node/apps/books/treasury] and those below it.
 type (
-	Acknowledged      = treasury.Acknowledged
-	Claim             = treasury.Claim
-	Donated           = treasury.Donated
-	DonatedGift       = treasury.DonatedGift
-	Giver             = treasury.Giver
-	Givers            = treasury.Givers
+	Acknowledged      = letters.Acknowledgement
+	Claim             = taxclaim.Claim
+	Donated           = letters.Statement
+	DonatedGift       = donors.DonatedGift
+	Giver             = letters.Giver
+	Givers            = letters.MailMerge
 	ImportedLine      = treasury.ImportedLine
 	ImportedStatement = treasury.ImportedStatement
 	Importing         = treasury.Importing
-	OfPerson          = treasury.OfPerson
+	OfPerson          = donors.Activity
 	Private           = treasury.Private
-	Scheme            = treasury.Scheme
+	Scheme            = taxclaim.Scheme
 	Treasury          = treasury.Treasury
 )
 

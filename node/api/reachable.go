@@ -20,6 +20,9 @@ import (
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/disclosure"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/donors"
+	"pyvnode/node/apps/books/treasury/letters"
+	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/access/users"
@@ -289,22 +292,22 @@ type (
 // DisclosureReader is from package [pyvnode/node/apps/books/disclosure].
 type DisclosureReader = disclosure.Reader
 
-// From package [pyvnode/node/apps/books/treasury].
+// From package [pyvnode/node/apps/books/treasury] and those below it.
 type (
-	DonorLetter          = treasury.DonorLetter
-	OmittedGift          = treasury.OmittedGift
-	DonorLetters         = treasury.DonorLetters
+	DonorLetter          = letters.DonorLetter
+	OmittedGift          = taxclaim.OmittedGift
+	DonorLetters         = letters.Mailing
 	TreasuryAnswer       = treasury.Answer
 	TreasuryComparedHeld = treasury.ComparedHeld
-	TreasuryDonors       = treasury.Donors
+	TreasuryDonors       = donors.List
 	TreasuryEntries      = treasury.Entries
 	TreasuryEntry        = treasury.Entry
 	TreasuryFile         = treasury.File
-	TreasuryLetterhead   = treasury.Letterhead
+	TreasuryLetterhead   = letters.Letterhead
 	TreasuryProposal     = treasury.Proposal
 	RoleChange           = books.RoleChange
 	TreasuryReceipt      = treasury.Receipt
-	TreasuryGiftOf       = treasury.GiftOf
+	TreasuryGiftOf       = donors.Gift
 	TreasuryHeldOff      = treasury.HeldOff
 	TreasuryLineSum      = treasury.LineSum
 	TreasuryPastImport   = treasury.PastImport

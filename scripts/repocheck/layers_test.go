@@ -45,7 +45,7 @@ var importRules = []importRule{
 		why:  "what everybody sees can neither read the vault nor write a record",
 		from: patterns{"node/frontend/web/..."},
 		barred: patterns{
-			"node/base/vault", "node/apps/ballots/registry", "node/apps/books/treasury", "node/core/records/intake",
+			"node/base/vault", "node/apps/ballots/registry", "node/apps/books/treasury/...", "node/core/records/intake",
 			"node/frontend/console/...",
 		},
 	},

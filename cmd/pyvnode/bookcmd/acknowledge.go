@@ -11,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
@@ -30,7 +31,7 @@ the gift.
 ` + aboutVault,
 		Example: `  pyvnode book acknowledge "Relief fund" 17 --as html --output gift-17.html`,
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
-	}, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*treasury.Acknowledged, error) {
+	}, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*letters.Acknowledgement, error) {
 		spoken, err := cli.ParseLanguage(in)
 		if err != nil {
 			return nil, err

@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bookapp"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/services/logo"
@@ -112,7 +113,7 @@ because other users of the machine can see arguments.
 	}
 	cli.AddPeriodFlags(cmd, &days)
 	cli.AddLanguageFlag(cmd.Flags(), &in, "the letter", isEnglish)
-	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*treasury.Donated, error) {
+	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*letters.Statement, error) {
 		who, err := new(privateData).name(ctx, a, args[1], "donor")
 		if err != nil {
 			return nil, err

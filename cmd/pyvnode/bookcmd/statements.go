@@ -9,6 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/services/operations"
 )
@@ -29,7 +30,7 @@ and --as csv writes names, addresses and amounts for a mail merge. Reversed and 
 	}
 	cli.AddPeriodFlags(cmd, &days)
 	cli.AddLanguageFlag(cmd.Flags(), &in, "the letters", isEnglish)
-	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*treasury.Givers, error) {
+	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*letters.MailMerge, error) {
 		spoken, err := cli.ParseLanguage(in)
 		if err != nil {
 			return nil, err

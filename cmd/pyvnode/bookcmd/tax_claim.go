@@ -11,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/paper"
 	"pyvnode/node/services/operations"
@@ -24,7 +25,7 @@ func newBookTaxClaimCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tax-claim BOOK --scheme SCHEME",
 		Short: "List donors for a tax claim, such as Gift Aid",
-		Long: `Lists donors and amounts with the columns that a tax office wants: ` + strings.Join(treasury.Schemes(), ", ") + `. For another country, write a file like
+		Long: `Lists donors and amounts with the columns that a tax office wants: ` + strings.Join(taxclaim.Schemes(), ", ") + `. For another country, write a file like
 those in node/apps/books/treasury/schemes, and give its name.
 
 A gift is claimed only if a declaration covers it. Enter declarations in the table that "pyvnode book donors" writes and
@@ -39,7 +40,7 @@ were refunded since.`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 	}
 	cli.AddPeriodFlags(cmd, &days)
-	cmd.Flags().StringVar(&scheme, "scheme", "", "tax scheme: "+strings.Join(treasury.Schemes(), ", ")+", or a file of your own")
+	cmd.Flags().StringVar(&scheme, "scheme", "", "tax scheme: "+strings.Join(taxclaim.Schemes(), ", ")+", or a file of your own")
 	cmd.Flags().BoolVar(&leftOut, "left-out", false, "list only the gifts that are left out, with the reasons")
 	cmd.Flags().BoolVar(&record, "record", false, "record the claim as sent, once it is written")
 	cmd.Flags().IntVar(&withdraw, "withdraw", 0, "first withdraw the recorded claim with this number, so that its gifts count again")
@@ -87,17 +88,17 @@ were refunded since.`,
 }
 
 // omittedGifts is a claim whose page lists the gifts that it leaves out.
-type omittedGifts struct{ *treasury.ClaimDraft }
+type omittedGifts struct{ *taxclaim.ClaimDraft }
 
 func (o omittedGifts) Page() *paper.Page { return o.OmittedPage(paper.Words{}) }
 
 // schemeOf returns the named built-in scheme, or reads one from a .json file.
-func schemeOf(name string) (s *treasury.Scheme, err error) {
+func schemeOf(name string) (s *taxclaim.Scheme, err error) {
 	if !strings.HasSuffix(name, ".json") {
-		return treasury.SchemeNamed(name)
+		return taxclaim.SchemeNamed(name)
 	}
 	err = terminal.WithFile(name, func(f *os.File) (err error) {
-		s, err = treasury.ReadScheme(f)
+		s, err = taxclaim.ReadScheme(f)
 		return err
 	})
 	return s, err

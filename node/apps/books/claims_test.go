@@ -9,6 +9,8 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
@@ -27,10 +29,10 @@ func TestClaimsAndLettersFollowCorrections(t *testing.T) {
 	_, err := y.NameDonors(t.Context(), q, strings.NewReader("reference,name,declaration\nA,Ida Marsh,2026-01-01\n"), nil)
 	nodetest.Must(t, err)
 
-	scheme := &treasury.Scheme{Name: "Test", Currency: "USD", Date: "2006", Columns: [][2]string{{"Amount", "amount"}}}
-	expect := func(rows string, overclaimed int) *treasury.ClaimDraft {
+	scheme := &taxclaim.Scheme{Name: "Test", Currency: "USD", Date: "2006", Columns: [][2]string{{"Amount", "amount"}}}
+	expect := func(rows string, overclaimed int) *taxclaim.ClaimDraft {
 		t.Helper()
-		c, err := treasury.DraftClaim(t.Context(), &y.Treasury, q, books.Period{}, scheme, nil)
+		c, err := taxclaim.Draft(t.Context(), y.Books, bookvault.NewReader(y.Vault), q, books.Period{}, scheme, nil)
 		nodetest.Must(t, err)
 		if fmt.Sprint(c.Rows) != rows || len(c.Cautions) != overclaimed {
 			t.Fatalf("got %v and %q, want %s and %d warnings", c.Rows, c.Cautions, rows, overclaimed)
@@ -39,7 +41,7 @@ func TestClaimsAndLettersFollowCorrections(t *testing.T) {
 	}
 	first := expect("[[60.00]]", 0)
 	for range 2 { // a double click
-		_, err = treasury.RecordClaim(t.Context(), &y.Treasury, first, first.Digest)
+		_, err = taxclaim.Record(t.Context(), bookvault.NewStore(y.Vault), first, first.Digest)
 		nodetest.Must(t, err)
 	}
 	expect("[]", 0)
@@ -49,17 +51,17 @@ func TestClaimsAndLettersFollowCorrections(t *testing.T) {
 	n.act("alice", books.BookAct{Correct: &books.NewCorrection{Ref: "A", Amount: "27"}}, refund("R", "B", "5"),
 		books.BookAct{Correct: &books.NewCorrection{Ref: "C", Cancel: true}})
 	second := expect("[[7.00]]", 2)
-	if _, err := treasury.RecordClaim(t.Context(), &y.Treasury, second, first.Digest); err == nil {
+	if _, err := taxclaim.Record(t.Context(), bookvault.NewStore(y.Vault), second, first.Digest); err == nil {
 		t.Error("a claim that the user had not seen was recorded")
 	}
-	_, err = treasury.RecordClaim(t.Context(), &y.Treasury, second, second.Digest)
+	_, err = taxclaim.Record(t.Context(), bookvault.NewStore(y.Vault), second, second.Digest)
 	nodetest.Must(t, err)
 	expect("[]", 0)
 
-	if _, err := treasury.WithdrawClaim(t.Context(), &y.Treasury, q, 1); err == nil {
+	if _, err := taxclaim.Withdraw(t.Context(), y.Books, bookvault.NewStore(y.Vault), q, 1); err == nil {
 		t.Error("a claim was withdrawn although a later one pays back part of it")
 	}
-	_, err = treasury.WithdrawClaim(t.Context(), &y.Treasury, q, 2)
+	_, err = taxclaim.Withdraw(t.Context(), y.Books, bookvault.NewStore(y.Vault), q, 2)
 	nodetest.Must(t, err)
 	expect("[[7.00]]", 2)
 

@@ -5,10 +5,12 @@ package treasurytest
 
 import (
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
@@ -38,4 +40,28 @@ func New(t *testing.T) *treasury.Treasury {
 		nodetest.Must(t, err)
 	}
 	return &treasury.Treasury{Books: b, Vault: v}
+}
+
+// Relief names the book that [New] creates.
+var Relief = books.BookQuestion{Book: "Relief"}
+
+// Act writes a record to the book "Relief", without private data.
+func Act(t *testing.T, y *treasury.Treasury, a books.BookAct) {
+	t.Helper()
+	a.Book = Relief.Book
+	_, err := y.Books.Act(t.Context(), a, nil)
+	nodetest.Must(t, err)
+}
+
+// Import books CSV rows with a date, a payee, a description and an amount in the account "Cash".
+func Import(t *testing.T, y *treasury.Treasury, rows string) *treasury.ImportedStatement {
+	t.Helper()
+	deriver, err := vault.NewDeriver([]byte("the seed of a key"))
+	nodetest.Must(t, err)
+
+	in := treasury.Importing{BookQuestion: Relief, Account: "Cash"}
+	file := strings.NewReader("date,payee,description,amount\n" + rows)
+	out, err := y.Import(t.Context(), in, file, bank.Mapping{Out: "-"}, &deriver, nil)
+	nodetest.Must(t, err)
+	return out
 }

@@ -10,7 +10,8 @@ import (
 	"golang.org/x/text/language"
 
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
@@ -20,30 +21,30 @@ import (
 // for acknowledgements.
 func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken language.Tag) (*audience, error) {
 	_, public := s.o.Links()
-	t := &treasury.Treasury{Books: s.o.Books, Vault: v, Letterhead: treasury.Letterhead{Public: public}}
-	b, err := t.Books.Balance(ctx, books.BookQuestion{Book: m.Of}, nil)
+	composer := letters.Composer{Books: s.o.Books, Vault: bookvault.NewReader(v), Letterhead: letters.Letterhead{Public: public}}
+	b, err := s.o.Books.Balance(ctx, books.BookQuestion{Book: m.Of}, nil)
 	if err != nil {
 		return nil, err
 	}
-	t.Letterhead.MembersOnly = s.o.HidesBook != nil && s.o.HidesBook(ctx, b.ID)
+	composer.Letterhead.MembersOnly = s.o.HidesBook != nil && s.o.HidesBook(ctx, b.ID)
 	if err := books.RequireHistory(b); err != nil {
 		return nil, err
 	}
 	book := books.StableIDOf(b, b.ID)
-	letters, err := t.DonorLetters(ctx, books.BookQuestion{Book: m.Of}, m.Period, nil)
+	all, err := composer.Mailing(ctx, books.BookQuestion{Book: m.Of}, m.Period, nil)
 	if err != nil {
 		return nil, err
 	}
-	a := &audience{Report: Report{Kind: m.Kind, ID: letters.ID, Title: letters.Title}, subjects: book.Aliases(), public: public}
-	organisation := cmp.Or(letters.LegalName, s.o.Branding().Name)
-	for i, donor := range letters.Donors {
+	a := &audience{Report: Report{Kind: m.Kind, ID: all.ID, Title: all.Title}, subjects: book.Aliases(), public: public}
+	organisation := cmp.Or(all.LegalName, s.o.Branding().Name)
+	for i, donor := range all.Donors {
 		tag := cmp.Or(locale.Spoken(donor.Person.Language), spoken, english)
-		add := func(id, key string, gifts []*treasury.Acknowledged, page func() *paper.Page) {
+		add := func(id, key string, gifts []*letters.Acknowledgement, page func() *paper.Page) {
 			states := giftStates{}
 			for _, g := range gifts {
 				states.add(&g.Gift)
 			}
-			entries, withheld := s.giftEntries(gifts, t.Letterhead.MembersOnly)
+			entries, withheld := s.giftEntries(gifts, composer.Letterhead.MembersOnly)
 			if withheld {
 				a.Warnings = []string{receiptsWithheld}
 			}
@@ -53,7 +54,7 @@ func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken
 				entries: entries,
 				compose: func(bool) *Letter {
 					c := newLetter(tag, key+".subject", "Organisation", organisation)
-					c.Organisation = letters.LegalName
+					c.Organisation = all.LegalName
 					c.say("greeting", "Name", donor.Person.Name)
 					c.say(key + ".body")
 					addPage(c, page())
@@ -71,7 +72,7 @@ func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken
 			continue
 		}
 		for _, gift := range donor.Gifts {
-			add(gift.Gift.Ref, "acknowledgement", []*treasury.Acknowledged{gift}, func() *paper.Page {
+			add(gift.Gift.Ref, "acknowledgement", []*letters.Acknowledgement{gift}, func() *paper.Page {
 				gift.Language = tag
 				return gift.Page()
 			})
@@ -119,7 +120,7 @@ func (s *Service) checkGifts(ctx context.Context, o *outbox, d *delivery) error 
 
 // statementID identifies a statement by its period and gifts, so that one that has changed since it
 // was sent counts as not sent.
-func statementID(d *treasury.Donated) string {
+func statementID(d *letters.Statement) string {
 	h := sha256.New()
 	_, _ = fmt.Fprintln(h, d.Since, d.Until) // a hash never fails
 	for _, g := range d.Gifts {

@@ -12,7 +12,7 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
-	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/core/records"
@@ -43,7 +43,7 @@ const receiptsWithheld = "gifts that were booked with a fee or a category get no
 
 // giftEntries returns the newest gifts whose records the donor may read, and whether it left out any
 // others. In a book for members, a record must say no more than an acknowledgement does.
-func (s *Service) giftEntries(gifts []*treasury.Acknowledged, membersOnly bool) (entries []giftEntry, withheld bool) {
+func (s *Service) giftEntries(gifts []*letters.Acknowledgement, membersOnly bool) (entries []giftEntry, withheld bool) {
 	for _, a := range gifts[max(0, len(gifts)-maxReceipts):] {
 		g := &a.Gift
 		saysMoreThanLetter := len(g.Moves) > 1 || g.Category != "" || g.Recipient != ""

@@ -7,14 +7,14 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/core/records"
 )
 
 func TestReceiptsRevealNothingOfAMembersBook(t *testing.T) {
 	t.Parallel()
 	s := &Service{o: Options{Genesis: new(ledger.Genesis)}}
-	gifts := []*treasury.Acknowledged{
+	gifts := []*letters.Acknowledgement{
 		{Number: 1, Gift: books.BookTransaction{Moves: []books.BookMove{{To: "Bank"}}}},
 		{Number: 2, Gift: books.BookTransaction{Moves: []books.BookMove{{To: "Bank"}, {To: "Fees"}}}},
 		{Number: 3, Gift: books.BookTransaction{Category: "major donors"}},

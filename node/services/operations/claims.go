@@ -5,6 +5,9 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/donors"
+	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/vault"
 )
@@ -16,7 +19,7 @@ type (
 		Book string `json:"book,omitempty"`
 		books.Period
 		Scheme string           `json:"scheme"` // a built-in one, such as gift-aid
-		Custom *treasury.Scheme `json:"-"`      // replaces Scheme
+		Custom *taxclaim.Scheme `json:"-"`      // replaces Scheme
 	}
 	// SentClaim is a claim to record, with the digest that it had when it was shown.
 	SentClaim struct {
@@ -30,8 +33,8 @@ type (
 	}
 	// ClaimNames confirms donors' names and houses, by the reference of a gift.
 	ClaimNames struct {
-		Book  string                        `json:"book,omitempty"`
-		Names map[string]treasury.ClaimName `json:"names"`
+		Book  string                      `json:"book,omitempty"`
+		Names map[string]donors.ClaimName `json:"names"`
 	}
 )
 
@@ -44,35 +47,35 @@ var (
 	}, draftClaim)
 	RecordClaim = onClaims(changes("tax claim recorded", users.Treasurer).
 			inAPI("POST /books/{book}/tax-claims", "Record that the claim with this digest is sent. Later claims leave its gifts out."),
-		func(ctx context.Context, c *call, t *treasury.Treasury, in SentClaim) (treasury.RecordedClaim, error) {
+		func(ctx context.Context, c *call, t *treasury.Treasury, in SentClaim) (taxclaim.RecordedClaim, error) {
 			draft, err := draftClaim(ctx, c, t, in.ClaimQuestion)
 			if err != nil {
-				return treasury.RecordedClaim{}, err
+				return taxclaim.RecordedClaim{}, err
 			}
-			return treasury.RecordClaim(ctx, t, draft, in.Digest)
+			return taxclaim.Record(ctx, bookvault.NewStore(t.Vault), draft, in.Digest)
 		})
 	WithdrawClaim = onClaims(changes("tax claim withdrawn", users.Treasurer).
 			inAPI("DELETE /books/{book}/tax-claims/{number}", "Withdraw a recorded claim, so that its gifts can be claimed again."),
-		func(ctx context.Context, c *call, t *treasury.Treasury, in ClaimNumber) (treasury.RecordedClaim, error) {
+		func(ctx context.Context, c *call, t *treasury.Treasury, in ClaimNumber) (taxclaim.RecordedClaim, error) {
 			c.On = in.Book
-			return treasury.WithdrawClaim(ctx, t, books.BookQuestion{Book: in.Book}, in.Number)
+			return taxclaim.Withdraw(ctx, t.Books, bookvault.NewStore(t.Vault), books.BookQuestion{Book: in.Book}, in.Number)
 		})
 	ConfirmClaimNames = onClaims(changes("book donors", users.Treasurer).
 				inAPI("POST /books/{book}/tax-names", "Confirm donors' names and houses for tax claims, by the reference of a gift."),
 		func(ctx context.Context, c *call, t *treasury.Treasury, in ClaimNames) (ClaimNames, error) {
 			c.On = in.Book
-			return in, treasury.ConfirmNames(ctx, t, books.BookQuestion{Book: in.Book}, in.Names)
+			return in, donors.ConfirmNames(ctx, t.Books, bookvault.NewStore(t.Vault), books.BookQuestion{Book: in.Book}, in.Names)
 		})
 )
 
-func draftClaim(ctx context.Context, c *call, t *treasury.Treasury, in ClaimQuestion) (_ *treasury.ClaimDraft, err error) {
+func draftClaim(ctx context.Context, c *call, t *treasury.Treasury, in ClaimQuestion) (_ *taxclaim.ClaimDraft, err error) {
 	c.On = in.Book
 	if in.Custom == nil {
-		if in.Custom, err = treasury.SchemeNamed(in.Scheme); err != nil {
+		if in.Custom, err = taxclaim.SchemeNamed(in.Scheme); err != nil {
 			return nil, err
 		}
 	}
-	return treasury.DraftClaim(ctx, t, books.BookQuestion{Book: in.Book}, in.Period, in.Custom, c.Progress)
+	return taxclaim.Draft(ctx, t.Books, bookvault.NewReader(t.Vault), books.BookQuestion{Book: in.Book}, in.Period, in.Custom, c.Progress)
 }
 
 // onClaims adds an operation on the treasury, and its route, which uses the console's vault.

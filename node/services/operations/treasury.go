@@ -9,6 +9,8 @@ import (
 	"pyvnode/node/apps/books/auditpack"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
@@ -119,9 +121,9 @@ var (
 		return treasury.Reconcile(ctx, t, in)
 	})
 	SaveStationery = action(changes("book stationery", users.Treasurer),
-		func(ctx context.Context, c *call, t *treasury.Treasury, in InBook[treasury.Stationery]) error {
+		func(ctx context.Context, c *call, t *treasury.Treasury, in InBook[letters.Stationery]) error {
 			c.On = in.Book
-			return treasury.SaveStationery(ctx, t, in.BookQuestion, in.Input)
+			return letters.SaveStationery(ctx, t.Books, bookvault.NewStore(t.Vault), in.BookQuestion, in.Input)
 		})
 	ReverseFile = define(changes("book import", users.Treasurer),
 		func(ctx context.Context, c *call, t *treasury.Treasury, in StatementFile) (*treasury.PastImport, error) {
@@ -143,12 +145,12 @@ var (
 	DonorStatements = onBook(exports("book statements", users.Treasurer), (*treasury.Treasury).Givers)
 
 	DonorLetter = define(exports("book donor", users.Treasurer),
-		func(ctx context.Context, c *call, t *treasury.Treasury, in Gifts) (*treasury.Donated, error) {
+		func(ctx context.Context, c *call, t *treasury.Treasury, in Gifts) (*letters.Statement, error) {
 			c.On = in.Book
 			return t.Donated(ctx, books.BookQuestion{Book: in.Book}, in.Donor, in.Period, c.Progress)
 		})
 	Acknowledge = define(exports("book acknowledge", users.Treasurer),
-		func(ctx context.Context, c *call, t *treasury.Treasury, q books.TraceQuestion) (*treasury.Acknowledged, error) {
+		func(ctx context.Context, c *call, t *treasury.Treasury, q books.TraceQuestion) (*letters.Acknowledgement, error) {
 			c.On = q.Book
 			return t.Acknowledge(ctx, q, c.Progress)
 		})

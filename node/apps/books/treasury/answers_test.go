@@ -125,45 +125,6 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
-// TestNameDonors: gifts get their donors later, two names of one become one, and the next statement knows him.
-func TestNameDonors(t *testing.T) {
-	t.Parallel()
-	y := treasurytest.New(t)
-	d, err := vault.NewDeriver([]byte("the seed of a key"))
-	nodetest.Must(t, err)
-	q := books.BookQuestion{Book: "Relief"}
-	take := func(text string) *treasury.ImportedStatement {
-		out, err := y.Import(t.Context(), treasury.Importing{BookQuestion: q, Account: "Cash"}, strings.NewReader("date,payee,description,amount\n"+text), bank.Mapping{}, &d, nil)
-		nodetest.Must(t, err)
-		return out
-	}
-	take("2026-11-02,A HADDAD,gift,20\n2026-11-03,Amina Haddad,gift,30\n2026-11-04,,cash machine,5\n2026-11-05,Ben,gift,7\n")
-	donors, err := y.Donors(t.Context(), q, books.Period{}, nil)
-	nodetest.Must(t, err)
-	var table bytes.Buffer
-	nodetest.Must(t, donors.Page().CSV(&table))
-	changed := strings.Replace(table.String(), ",A HADDAD,", ",Amina Haddad,", 1)
-	changed = strings.Replace(changed, donors.Gifts[2].Ref+",,", donors.Gifts[2].Ref+",Amina Haddad,Hill 1", 1)
-	renamed, err := y.NameDonors(t.Context(), q, strings.NewReader(changed), nil)
-	if err != nil || len(renamed.Gifts) != 2 {
-		t.Fatalf("%+v have another donor, %v:\n%s", renamed, err, changed)
-	}
-	take("2026-12-02,A Haddad,gift,11\n")
-	gave, err := y.Donated(t.Context(), q, "amina haddad", books.Period{}, nil)
-	nodetest.Must(t, err)
-	if len(gave.Gifts) != 4 || gave.Totals[0].Balance != "66.00" {
-		t.Errorf("she gave %+v", gave)
-	}
-	if _, err := y.Donated(t.Context(), q, "A Haddad", books.Period{}, nil); err == nil {
-		t.Error("nobody of the other name gave anything any more")
-	}
-	letter, err := y.Acknowledge(t.Context(), books.TraceQuestion{BookQuestion: q, Ref: donors.Gifts[0].Ref}, nil)
-	nodetest.Must(t, err)
-	if letter.Donor != "Amina Haddad" || letter.Person.Address != "Hill 1" {
-		t.Errorf("the letter goes to %s", letter.Donor)
-	}
-}
-
 // TestExchange: money that is changed between accounts is one transaction, whichever bank says it first, and nobody's gift.
 func TestExchange(t *testing.T) {
 	t.Parallel()

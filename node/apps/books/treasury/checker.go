@@ -305,7 +305,7 @@ func NameEntries(ctx context.Context, t *Treasury, b *books.BookBalance, c *book
 	if err != nil {
 		return err
 	}
-	named, err := t.store().Attributions(b)
+	named, err := t.reader().Attributions(b)
 	if err != nil {
 		return err
 	}

@@ -37,7 +37,7 @@ func (t *Treasury) Search(ctx context.Context, q books.EntriesQuestion, p proble
 	if err != nil {
 		return nil, err
 	}
-	named, err := t.store().Attributions(b)
+	named, err := t.reader().Attributions(b)
 	if err != nil {
 		return nil, err
 	}

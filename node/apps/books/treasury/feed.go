@@ -177,7 +177,7 @@ func (i *feedImport) rowsOn(day book.Date) (n int) {
 
 // loadImports gives each account its imports, and the imported entries their sources and provider IDs.
 func (ix *bookIndex) loadImports() error {
-	notes, err := ix.store().Notes(ix.balance, importNote)
+	notes, err := ix.reader().Notes(ix.balance, importNote)
 	if err != nil {
 		return err
 	}

@@ -37,7 +37,7 @@ type oldRecord struct {
 
 // skippedLines returns the references of the lines in [skippedNote] entries, by hash.
 func (ix *bookIndex) skippedLines() (map[string]string, error) {
-	notes, err := ix.store().Notes(ix.balance, skippedNote)
+	notes, err := ix.reader().Notes(ix.balance, skippedNote)
 	refs := map[string]string{}
 	for _, e := range notes {
 		refs[e.Person.Notes] = e.Person.Number

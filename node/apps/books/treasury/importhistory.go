@@ -104,14 +104,14 @@ func (t *Treasury) Imports(ctx context.Context, q books.BookQuestion, p problem.
 	if err != nil {
 		return nil, err
 	}
-	if notes, err := t.store().Notes(b, importNote, lineNote); err != nil || len(notes) == 0 {
+	if notes, err := t.reader().Notes(b, importNote, lineNote); err != nil || len(notes) == 0 {
 		return nil, err
 	}
 	ix, err := t.indexAll(ctx, q, b, p)
 	if err != nil {
 		return nil, err
 	}
-	rules, err := t.store().Notes(b, ruleNote)
+	rules, err := t.reader().Notes(b, ruleNote)
 
 	var all []PastImport
 	for _, a := range ix.own {

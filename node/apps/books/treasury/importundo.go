@@ -79,7 +79,7 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 	if unrecorded != nil {
 		ix.byAlias[unrecorded.source.Account].recordImport(unrecorded)
 	}
-	rules, err := t.store().Notes(b, ruleNote)
+	rules, err := t.reader().Notes(b, ruleNote)
 	if err != nil {
 		return nil, err
 	}

@@ -90,7 +90,7 @@ func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p probl
 	}
 	incomplete := books.RequireHistory(b)
 	if len(stored) == 0 {
-		if imports, err := t.store().Notes(b, importNote); err != nil || len(imports) == 0 || incomplete != nil {
+		if imports, err := t.reader().Notes(b, importNote); err != nil || len(imports) == 0 || incomplete != nil {
 			return &bookIndex{Treasury: t, question: q, balance: b}, err
 		}
 	}

@@ -223,7 +223,7 @@ func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored 
 	}
 	ix.rules = &rules.Rules
 
-	renamed, err := t.store().Attributions(b)
+	renamed, err := t.reader().Attributions(b)
 	if err != nil {
 		return nil, err
 	}

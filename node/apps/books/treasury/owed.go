@@ -18,7 +18,7 @@ func (t *Treasury) Owed(ctx context.Context, q books.ReportQuestion, p problem.P
 	if err != nil {
 		return out, err
 	}
-	people, err := t.store().EntriesByID(b)
+	people, err := t.reader().EntriesByID(b)
 	for i := range out.Lines {
 		if e := people[out.Lines[i].Who]; e != nil {
 			out.Lines[i].Who = e.Person.Name
@@ -35,7 +35,7 @@ func (t *Treasury) openItems(ctx context.Context, b *books.BookBalance, p proble
 	if err != nil || len(owed.Lines)+len(owed.GuessedDebts) == 0 {
 		return nil, nil, err
 	}
-	renamed, err := t.store().Attributions(b)
+	renamed, err := t.reader().Attributions(b)
 	if err != nil {
 		return nil, nil, err
 	}

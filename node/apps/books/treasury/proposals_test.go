@@ -160,29 +160,3 @@ func TestPlanListsUnreadableLines(t *testing.T) {
 		t.Errorf("%d answers, %v; want 1", len(answers), err)
 	}
 }
-
-func TestDeclarationDates(t *testing.T) {
-	t.Parallel()
-	y := newImporter(t)
-	ref := y.expect(treasury.Importing{}, "2025-05-01,Ada,gift,10\n", "booked gift General").Lines[0].Ref
-	for _, c := range []struct{ gift, declared, want string }{
-		{"2025-05-01", "25/04/2025", "2025-04-25"},
-		{"01/05/2025", "03/04/2025", "2025-04-03"},
-		{"5/1/25", "3/4/25", "2025-03-04"},
-		{"01.05.25", "02.04.25", "2025-04-02"},
-		{"1-May-25", "7-Apr-25", "2025-04-07"},
-		{"45778", "45748", "2025-04-01"},
-		{"2025-05-01", "03/04/2025", ""}, // ambiguous
-		{"2025-05-01", "yes", ""},
-	} {
-		table := fmt.Sprintf("date,reference,name,declaration\n%s,%s,Ada,%s\n", c.gift, ref, c.declared)
-		got := ""
-		changed, err := y.NameDonors(t.Context(), relief, strings.NewReader(table), nil)
-		if err == nil {
-			got = changed.Gifts[0].Declared
-		}
-		if got != c.want {
-			t.Errorf("%+v: got %q, %v", c, got, err)
-		}
-	}
-}

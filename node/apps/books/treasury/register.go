@@ -182,7 +182,7 @@ func (r *Register) describeEntries(ctx context.Context, t *Treasury, b *books.Bo
 	if err != nil {
 		return err
 	}
-	named, err := t.store().Attributions(b)
+	named, err := t.reader().Attributions(b)
 	if err != nil {
 		return err
 	}

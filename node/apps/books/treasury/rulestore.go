@@ -138,7 +138,7 @@ type storedRules struct {
 }
 
 func (t *Treasury) rulesOf(b *books.BookBalance) (*storedRules, error) {
-	entries, err := t.store().Notes(b, startersNote, oldRuleNote, ruleNote)
+	entries, err := t.reader().Notes(b, startersNote, oldRuleNote, ruleNote)
 	if err != nil {
 		return nil, err
 	}
@@ -334,4 +334,24 @@ func (r *Rules) Page() *paper.Page {
 		}
 	}
 	return p
+}
+
+// renameByRule adds a rule for each old name in renamed, which gives later lines the new name.
+func (t *Treasury) renameByRule(ctx context.Context, b *books.BookBalance, renamed map[string]string) error {
+	stored, err := t.rulesOf(b)
+	if err != nil {
+		return err
+	}
+	rules := stored.Rules.Rules
+	var fresh []Rule
+	for was, is := range renamed {
+		r := Rule{Says: vault.Clean(literal.Replace(was)), Way: CameIn}
+		isSame := func(old Rule) bool { return old.Way == CameIn && vault.Fold(old.Says) == vault.Fold(was) }
+		if i := slices.IndexFunc(rules, isSame); i >= 0 {
+			r = rules[i]
+		}
+		r.Who = is
+		fresh = append(fresh, r)
+	}
+	return t.addRules(ctx, b, "", fresh)
 }

@@ -15,6 +15,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/disclosure"
 	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/donors"
+	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -28,14 +30,14 @@ type Treasury struct {
 
 	// Disclosed, if not nil, has the details that other parties sent with their proposals.
 	Disclosed  *disclosure.Reader
-	Letterhead Letterhead
+	Letterhead letters.Letterhead
 
 	// CorrectInYear dates the reversals of closed entries as [books.NewCorrection.InYear] does.
 	CorrectInYear bool
 }
 
-// store returns the door through which the treasury's packages read and write the vault.
-func (t *Treasury) store() bookvault.Store { return bookvault.NewStore(t.Vault) }
+func (t *Treasury) reader() bookvault.Reader { return bookvault.NewReader(t.Vault) }
+func (t *Treasury) store() bookvault.Store   { return bookvault.NewStore(t.Vault) }
 
 // Private is the data about a transaction that stays in the vault. Only commitments to it are
 // published.
@@ -233,7 +235,7 @@ func (t *Treasury) entries(book *books.BookBalance, a *books.BookAct, of Private
 			return
 		}
 		if *p == (vault.Person{Name: p.Name}) && as != asPaper {
-			if p, err = t.store().Person(book, p.Name); err != nil {
+			if p, err = t.reader().Person(book, p.Name); err != nil {
 				return
 			}
 		}
@@ -250,9 +252,9 @@ func (t *Treasury) entries(book *books.BookBalance, a *books.BookAct, of Private
 // IsNote reports whether a vault entry holds a note or a document instead of a person.
 func IsNote(p *vault.Person) bool {
 	switch p.Name {
-	case declarationNote, bookvault.DonorNote, importNote, lineNote, oldRuleNote, ruleNote, startersNote, skippedNote, bookvault.StatementNote, stationeryNote:
+	case donors.DeclarationNote, bookvault.DonorNote, importNote, lineNote, oldRuleNote, ruleNote, startersNote, skippedNote, bookvault.StatementNote, letters.StationeryNote:
 		return true
 	}
 	_, document := vault.DocumentPart(p)
-	return document || strings.HasPrefix(p.Name, termNotePrefix)
+	return document || strings.HasPrefix(p.Name, donors.ClaimNotePrefix)
 }

@@ -7,6 +7,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/disclosure"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
@@ -37,7 +38,7 @@ func (ts *Treasuries) WithNames(x *web.Exchange, do func(*treasury.Treasury) err
 
 // With calls do with a treasury that uses the given vault, which may be nil.
 func (ts *Treasuries) With(x *web.Exchange, open *vault.Vault, do func(*treasury.Treasury) error) (err error) {
-	t := &treasury.Treasury{Books: ts.Books(x), Vault: open, Letterhead: treasury.Letterhead{Public: ts.Status().Public}, CorrectInYear: true}
+	t := &treasury.Treasury{Books: ts.Books(x), Vault: open, Letterhead: letters.Letterhead{Public: ts.Status().Public}, CorrectInYear: true}
 	if name := x.PathValue("book"); name != "" && ts.Reader().Genesis().Private {
 		b, err := t.Books.Balance(x.Context(), books.BookQuestion{Book: name}, nil)
 		t.Letterhead.MembersOnly = err != nil || ts.HidesBook(x.Context(), b.ID)

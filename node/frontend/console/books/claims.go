@@ -5,6 +5,8 @@ import (
 	"strconv"
 
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/donors"
+	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
 )
@@ -13,7 +15,7 @@ import (
 const maxUnconfirmed = 20
 
 // Unconfirmed returns the next donors whose names and houses are to be confirmed.
-func (d reportData) Unconfirmed() []treasury.UnconfirmedDonor {
+func (d reportData) Unconfirmed() []taxclaim.UnconfirmedDonor {
 	return d.Claim.Unconfirmed[:min(len(d.Claim.Unconfirmed), maxUnconfirmed)]
 }
 
@@ -27,10 +29,10 @@ func (h *Handlers) changeClaim(x *web.Exchange) error {
 		if number, err := strconv.Atoi(x.PostFormValue("withdraw")); err == nil {
 			return operations.WithdrawClaim.Do(x.Context(), h.Caller(x), t, operations.ClaimNumber{Book: q.Book, Number: number})
 		}
-		names := map[string]treasury.ClaimName{}
+		names := map[string]donors.ClaimName{}
 		for _, row := range x.PostForm["confirm"] {
 			value := func(name string) string { return x.PostFormValue(name + row) }
-			names[value("ref")] = treasury.ClaimName{Title: value("title"), First: value("first"), Last: value("last"), House: value("house")}
+			names[value("ref")] = donors.ClaimName{Title: value("title"), First: value("first"), Last: value("last"), House: value("house")}
 		}
 		return operations.ConfirmClaimNames.Do(x.Context(), h.Caller(x), t, operations.ClaimNames{Book: q.Book, Names: names})
 	})

@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/text/locale"
 	printed "pyvnode/node/base/text/paper"
@@ -113,7 +114,7 @@ func (h *Handlers) sendOtherClaim(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	scheme, err := treasury.ReadScheme(bytes.NewReader(raw))
+	scheme, err := taxclaim.ReadScheme(bytes.NewReader(raw))
 	if err != nil {
 		return err
 	}
@@ -134,7 +135,7 @@ func (h *Handlers) sendOtherClaim(x *web.Exchange) error {
 
 // sendScheme responds with a built-in tax scheme's file, as a template for custom ones.
 func (h *Handlers) sendScheme(x *web.Exchange) error {
-	raw, err := treasury.SchemeFile(x.PathValue("scheme"))
+	raw, err := taxclaim.SchemeFile(x.PathValue("scheme"))
 	if err != nil {
 		return err
 	}

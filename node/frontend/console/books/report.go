@@ -10,6 +10,9 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/letters"
+	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/base/problem"
 	printed "pyvnode/node/base/text/paper"
 	"pyvnode/node/frontend/console/bookpage"
@@ -44,7 +47,7 @@ type reportData struct {
 	NoBudget bool
 	By       string // the budget's interval: month, year or empty
 	In       string // language of a letter to a donor; empty for English
-	Claim    *treasury.ClaimDraft
+	Claim    *taxclaim.ClaimDraft
 	Sheet    *printed.Page
 	More     int // rows that are only in the files
 	Flow     *moneyFlow
@@ -188,8 +191,8 @@ func (h *Handlers) readAnnualReport(x *web.Exchange, d *reportData) error {
 
 	d.Locked = d.Own && h.Treasuries.NamesLocked()
 	err = h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
-		own, err := treasury.ReadStationery(t, d.BookBalance)
-		r.Annual.Notes = append(r.Annual.Notes, treasury.Lines(own.Notes)...)
+		own, err := letters.ReadStationery(bookvault.NewReader(t.Vault), d.BookBalance)
+		r.Annual.Notes = append(r.Annual.Notes, letters.Lines(own.Notes)...)
 		return err
 	})
 	if err != nil {
@@ -214,8 +217,8 @@ func (h *Handlers) owed(x *web.Exchange, of books.ReportQuestion) (out *books.Bo
 }
 
 // scheme returns the chosen tax scheme.
-func (d reportData) scheme() (*treasury.Scheme, error) {
-	return treasury.SchemeNamed(cmp.Or(d.Scheme, treasury.Schemes()[0]))
+func (d reportData) scheme() (*taxclaim.Scheme, error) {
+	return taxclaim.SchemeNamed(cmp.Or(d.Scheme, taxclaim.Schemes()[0]))
 }
 
 // LeftOut returns the first rows of the gifts that a claim leaves out.
@@ -227,7 +230,7 @@ func (d reportData) LeftOut() [][]string {
 }
 
 // Schemes returns the built-in tax schemes.
-func (reportData) Schemes() []string { return treasury.Schemes() }
+func (reportData) Schemes() []string { return taxclaim.Schemes() }
 
 // acknowledgement is the letter to a donor.
 func (h *Handlers) acknowledgement(x *web.Exchange, of books.TraceQuestion, in string) (page *printed.Page, err error) {

@@ -2,6 +2,8 @@ package books
 
 import (
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
@@ -19,7 +21,7 @@ func (h *Handlers) showStationery(x *web.Exchange) error {
 		return err
 	}
 	return h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-		s, err := treasury.ReadStationery(t, b.BookBalance)
+		s, err := letters.ReadStationery(bookvault.NewReader(t.Vault), b.BookBalance)
 		if err != nil {
 			return err
 		}
@@ -34,7 +36,7 @@ func (h *Handlers) saveStationery(x *web.Exchange) error {
 		return err
 	}
 	form := x.TypedForm()
-	s := treasury.Stationery{
+	s := letters.Stationery{
 		Address:   form.Value("address"),
 		Signatory: form.Value("signatory"),
 		Role:      form.Value("role"),

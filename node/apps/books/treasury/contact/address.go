@@ -37,3 +37,6 @@ func House(address string) string {
 func PostalAddress(who *vault.Person) string {
 	return strings.Join(slices.DeleteFunc([]string{who.Address, who.Address2, strings.TrimSpace(who.Zip + " " + who.City), who.Country}, func(s string) bool { return s == "" }), ", ")
 }
+
+// Street returns both address lines as one.
+func Street(p *vault.Person) string { return strings.TrimSpace(p.Address + " " + p.Address2) }

@@ -1,4 +1,4 @@
-package treasury
+package letters
 
 import (
 	"context"
@@ -6,12 +6,13 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
 
-// DonorLetters has the letters to all named donors of a period.
-type DonorLetters struct {
+// Mailing has the letters to all named donors of a period.
+type Mailing struct {
 	books.BookName
 	Donors []*DonorLetter // by name
 }
@@ -20,22 +21,22 @@ type DonorLetters struct {
 type DonorLetter struct {
 	Person    vault.Person
 	Entry     uuid.UUID // one of the donor's entries in the vault; zero if the name is public
-	Statement Donated
-	Gifts     []*Acknowledged
+	Statement Statement
+	Gifts     []*Acknowledgement
 }
 
-// DonorLetters returns the letters for a period. Unlike calling [Treasury.Acknowledge] for each
+// Mailing returns the letters for a period. Unlike calling [Composer.Acknowledge] for each
 // gift, it reads the book a fixed number of times.
-func (t *Treasury) DonorLetters(ctx context.Context, q books.BookQuestion, of books.Period, p problem.Progress) (*DonorLetters, error) {
-	givers, err := t.Givers(ctx, q, of, p)
+func (c Composer) Mailing(ctx context.Context, q books.BookQuestion, of books.Period, p problem.Progress) (*Mailing, error) {
+	givers, err := c.MailMerge(ctx, q, of, p)
 	if err != nil {
 		return nil, err
 	}
-	gifts, err := t.Donors(ctx, q, of, p)
+	gifts, err := donors.Read(ctx, c.Books, c.Vault, q, of, p)
 	if err != nil {
 		return nil, err
 	}
-	out := &DonorLetters{BookName: givers.BookName}
+	out := &Mailing{BookName: givers.BookName}
 	byRef := map[string]*DonorLetter{}
 	for _, g := range givers.Givers {
 		l := &DonorLetter{Person: g.Person}
@@ -46,18 +47,18 @@ func (t *Treasury) DonorLetters(ctx context.Context, q books.BookQuestion, of bo
 		out.Donors = append(out.Donors, l)
 	}
 	for _, gift := range gifts.Gifts {
-		if l := byRef[gift.Ref]; l != nil && gift.entry != uuid.Nil {
-			l.Entry = gift.entry
+		if l := byRef[gift.Ref]; l != nil && gift.Entry != uuid.Nil {
+			l.Entry = gift.Entry
 		}
 	}
 	serials := giftSerials{byRef: map[string]int{}}
-	err = t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
+	err = c.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
 		if len(one.Given) == 0 {
 			return nil
 		}
 		number, replaces := serials.add(one)
 		if l := byRef[one.Ref]; l != nil {
-			l.Gifts = append(l.Gifts, &Acknowledged{
+			l.Gifts = append(l.Gifts, &Acknowledgement{
 				BookName: givers.BookName,
 				By:       givers.head.parties[one.Place.Origin],
 				Number:   number,

@@ -1,4 +1,4 @@
-package treasury
+package taxclaim
 
 import (
 	"cmp"
@@ -8,12 +8,13 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/base/problem"
 )
 
 // standing says how much of a claimed gift still qualifies.
 type standing struct {
-	gift      *GiftOf // nil if it was cancelled
+	gift      *donors.Record // nil if it was cancelled
 	units     int64
 	fault     string // why none of it does; it completes the phrase "a donor"
 	unchecked bool   // its donor is erased, or could be one of several
@@ -32,17 +33,17 @@ func (s standing) describe(ref string) string {
 
 // standings applies today's facts to all gifts. The time limit and the form of an address matter
 // only when a claim is made, so they play no part.
-func (b *claimBuilder) standings(gifts []GiftOf) map[giftKey]standing {
-	donorFaults := map[*GiftOf]string{} // only for gifts whose donor is known
-	for _, donor := range groupByDonor(gifts) {
-		if donor.unclear {
+func (b *claimBuilder) standings(gifts []donors.Record) map[giftKey]standing {
+	donorFaults := map[*donors.Record]string{} // only for gifts whose donor is known
+	for _, donor := range donors.GroupByDonor(gifts) {
+		if donor.Unclear {
 			continue
 		}
-		declarations := declarationsOf(donor.gifts)
-		for _, g := range donor.gifts {
+		declarations := donor.Declarations()
+		for _, g := range donor.Gifts {
 			donorFaults[g] = b.declarationFault(declarations, g.Date)
 			if b.Scheme.Rules == hmrcRules {
-				donorFaults[g] = cmp.Or(donorFaults[g], individualFault(donor.person.Name))
+				donorFaults[g] = cmp.Or(donorFaults[g], individualFault(donor.Person.Name))
 			}
 		}
 	}
@@ -51,8 +52,8 @@ func (b *claimBuilder) standings(gifts []GiftOf) map[giftKey]standing {
 	for i := range gifts {
 		g := &gifts[i]
 		donorFault, known := donorFaults[g]
-		for _, gift := range g.given {
-			now := standing{gift: g, units: gift.units, unchecked: !known}
+		for _, gift := range g.Amounts {
+			now := standing{gift: g, units: donors.KeptUnits(gift), unchecked: !known}
 			if fault := cmp.Or(b.moneyFault(g, &gift), donorFault); fault != "" {
 				now = standing{gift: g, fault: fault}
 			}
@@ -64,7 +65,7 @@ func (b *claimBuilder) standings(gifts []GiftOf) map[giftKey]standing {
 
 // reportOverclaims warns of claimed gifts that no longer qualify. Tax offices take the tax on those as
 // an adjustment to the next claim, so recording it settles them.
-func (b *claimBuilder) reportOverclaims(gifts []GiftOf) {
+func (b *claimBuilder) reportOverclaims(gifts []donors.Record) {
 	standings := b.standings(gifts)
 	var total book.Amount
 	var details []string

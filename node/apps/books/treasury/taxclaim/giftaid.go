@@ -1,4 +1,4 @@
-package treasury
+package taxclaim
 
 import (
 	"regexp"
@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"pyvnode/node/apps/books/treasury/contact"
+	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/base/vault"
 )
 
@@ -144,7 +145,7 @@ func toLatin1(text string) (string, bool) {
 
 // respelling describes how the schedule's rules changed a donor's name, or returns "". Dropping a title's
 // full stop or a name's hyphen is no change.
-func respelling(was ClaimName, fields map[string]string) string {
+func respelling(was donors.ClaimName, fields map[string]string) string {
 	plain := strings.NewReplacer(".", "", "-", " ")
 	before := vault.Clean(was.Title + " " + was.First + " " + was.Last)
 	after := vault.Clean(fields["title"] + " " + fields["first"] + " " + fields["last"])

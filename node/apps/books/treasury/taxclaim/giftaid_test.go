@@ -1,7 +1,8 @@
-package treasury_test
+package taxclaim_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,8 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -68,7 +71,7 @@ func TestGiftAid(t *testing.T) {
 	give("later", "Y2-07-01", "Tom Hale")
 	want["later"] = "one of several"
 
-	scheme, err := treasury.SchemeNamed("gift-aid")
+	scheme, err := taxclaim.SchemeNamed("gift-aid")
 	nodetest.Must(t, err)
 	claim, err := tr.Claim(t.Context(), q, books.Period{}, scheme, nil)
 	nodetest.Must(t, err)
@@ -108,23 +111,23 @@ Prof|Jane|Smith|Flat 2, 5|AB1 2CD|||01/05/y2|10.00
 
 func TestGiftAidOverclaims(t *testing.T) {
 	t.Parallel()
-	y := newImporter(t)
-	y.act(books.BookAct{Post: &books.NewTransaction{Type: "donation", Ref: "G", Amount: "400"}})
-	scheme, err := treasury.SchemeNamed("gift-aid")
+	y := treasurytest.New(t)
+	treasurytest.Act(t, y, books.BookAct{Post: &books.NewTransaction{Type: "donation", Ref: "G", Amount: "400"}})
+	scheme, err := taxclaim.SchemeNamed("gift-aid")
 	nodetest.Must(t, err)
 	scheme.Currency = "USD"
-	draft := func(cells string) *treasury.ClaimDraft {
+	draft := func(cells string) *taxclaim.ClaimDraft {
 		t.Helper()
 		table := "reference,addr1,zip,name,declaration,declared from,declared until,not claimable\nG,4 Mill Lane,AB1 2CD," + cells
-		_, err := y.NameDonors(t.Context(), relief, strings.NewReader(table), nil)
+		_, err := y.NameDonors(t.Context(), treasurytest.Relief, strings.NewReader(table), nil)
 		nodetest.Must(t, err)
-		c, err := treasury.DraftClaim(t.Context(), y.Treasury, relief, books.Period{}, scheme, nil)
+		c, err := taxclaim.Draft(t.Context(), y.Books, bookvault.NewReader(y.Vault), treasurytest.Relief, books.Period{}, scheme, nil)
 		nodetest.Must(t, err)
 		return c
 	}
 	const valid = "Tom Reed,2020-01-01,,,"
 	first := draft(valid)
-	_, err = treasury.RecordClaim(t.Context(), y.Treasury, first, first.Digest)
+	_, err = taxclaim.Record(t.Context(), bookvault.NewStore(y.Vault), first, first.Digest)
 	nodetest.Must(t, err)
 
 	for _, c := range []struct{ cells, tax string }{
@@ -141,13 +144,13 @@ func TestGiftAidOverclaims(t *testing.T) {
 		}
 	}
 
-	y.act(books.BookAct{Post: &books.NewTransaction{Type: "refund", Target: "G", Amount: "10.01"}})
+	treasurytest.Act(t, y, books.BookAct{Post: &books.NewTransaction{Type: "refund", Target: "G", Amount: "10.01"}})
 	refunded := draft(valid)
 	if got := refunded.Cautions; !strings.HasPrefix(got[0], "enter 2.51 USD") || !strings.Contains(got[1], "gift G (Tom Reed, 20") {
 		t.Errorf("after a refund: %q", got)
 	}
 
-	_, err = treasury.RecordClaim(t.Context(), y.Treasury, refunded, refunded.Digest)
+	_, err = taxclaim.Record(t.Context(), bookvault.NewStore(y.Vault), refunded, refunded.Digest)
 	nodetest.Must(t, err)
 	if got := fmt.Sprint(draft(valid).Page().About); !strings.Contains(got, "gifts of 10.01, on which the tax is 2.51") {
 		t.Errorf("the recorded claim lacks the tax: %s", got)
@@ -156,37 +159,43 @@ func TestGiftAidOverclaims(t *testing.T) {
 
 func TestDeclarationOutlivesItsGift(t *testing.T) {
 	t.Parallel()
-	const march = statementHeadings + "2025-03-01,Kim King,,20\n2025-03-02,Leo Lane,,7\n"
-	scheme, err := treasury.SchemeNamed("gift-aid")
+	const march = "2025-03-01,Kim King,,20\n2025-03-02,Leo Lane,,7\n"
+	scheme, err := taxclaim.SchemeNamed("gift-aid")
 	nodetest.Must(t, err)
 	scheme.Currency = "USD"
 	scheme.Rules = "" // their time limit runs from today
 
-	for name, void := range map[string]func(y *importer, ref string){
-		"undone": func(y *importer, _ string) { y.undo("Bank", march) },
-		"refunded": func(y *importer, ref string) {
-			y.act(books.BookAct{Post: &books.NewTransaction{Type: "refund", Target: ref, Amount: "20"}})
+	for name, void := range map[string]func(t *testing.T, y *treasury.Treasury, ref string){
+		"undone": func(t *testing.T, y *treasury.Treasury, _ string) {
+			imports, err := y.Imports(t.Context(), treasurytest.Relief, nil)
+			nodetest.Must(t, err)
+			first := slices.IndexFunc(imports, func(i treasury.PastImport) bool { return i.Since == 20250301 })
+			_, err = y.ReverseImport(t.Context(), treasurytest.Relief, imports[first].ID, false, nil)
+			nodetest.Must(t, err)
+		},
+		"refunded": func(t *testing.T, y *treasury.Treasury, ref string) {
+			treasurytest.Act(t, y, books.BookAct{Post: &books.NewTransaction{Type: "refund", Target: ref, Amount: "20"}})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			y := newCharity(t)
-			ref := y.script("Bank", march).Lines[0].Ref
-			later := y.script("Bank", statementHeadings+"2025-04-01,Kim King,,30\n2025-05-01,Kim King,,40\n").Lines[0].Ref
+			y := treasurytest.New(t)
+			ref := treasurytest.Import(t, y, march).Lines[0].Ref
+			later := treasurytest.Import(t, y, "2025-04-01,Kim King,,30\n2025-05-01,Kim King,,40\n").Lines[0].Ref
 			declare := func(ref, cells string) {
 				table := "reference,name,addr1,zip,declaration,declared until\n" + ref + ",Kim King,4 Mill Lane,AB1 2CD," + cells
-				_, err := y.NameDonors(t.Context(), relief, strings.NewReader(table), nil)
+				_, err := y.NameDonors(t.Context(), treasurytest.Relief, strings.NewReader(table), nil)
 				nodetest.Must(t, err)
 			}
 			expect := func(claimed, listed string, warned bool) {
 				t.Helper()
-				claim, err := y.Claim(t.Context(), relief, books.Period{}, scheme, nil)
+				claim, err := y.Claim(t.Context(), treasurytest.Relief, books.Period{}, scheme, nil)
 				nodetest.Must(t, err)
-				donors, err := y.Donors(t.Context(), relief, books.Period{}, nil)
+				list, err := y.Donors(t.Context(), treasurytest.Relief, books.Period{}, nil)
 				nodetest.Must(t, err)
 
 				var amounts []string
-				for _, g := range donors.Gifts {
+				for _, g := range list.Gifts {
 					if g.Donor.Name == "Kim King" {
 						amounts = append(amounts, g.Amount)
 					}
@@ -200,7 +209,7 @@ func TestDeclarationOutlivesItsGift(t *testing.T) {
 			}
 
 			declare(ref, "2025-01-01,2025-04-15")
-			void(y, ref)
+			void(t, y, ref)
 			expect("30.00", "0.00 30.00 40.00", true)
 
 			// The row is never hidden while it counts, so that the treasurer can clear all of them.
@@ -215,9 +224,9 @@ func TestDeclarationOutlivesItsGift(t *testing.T) {
 
 func TestGiftAidSpelling(t *testing.T) {
 	t.Parallel()
-	y := newImporter(t)
-	y.act(books.BookAct{Post: &books.NewTransaction{Type: "donation", Ref: "G", Amount: "40"}})
-	scheme, err := treasury.SchemeNamed("gift-aid")
+	y := treasurytest.New(t)
+	treasurytest.Act(t, y, books.BookAct{Post: &books.NewTransaction{Type: "donation", Ref: "G", Amount: "40"}})
+	scheme, err := taxclaim.SchemeNamed("gift-aid")
 	nodetest.Must(t, err)
 	scheme.Currency = "USD"
 
@@ -234,9 +243,9 @@ func TestGiftAidSpelling(t *testing.T) {
 		{",Иван,Петров,27", "", "left out: 1 donor whose name or house has letters"},
 	} {
 		table := "reference,name,addr1,zip,declaration,title,first name,last name,house\nG,Tom Reed,27 Mill Lane,AB1 2CD,2020-01-01," + c.typed
-		_, err := y.NameDonors(t.Context(), relief, strings.NewReader(table), nil)
+		_, err := y.NameDonors(t.Context(), treasurytest.Relief, strings.NewReader(table), nil)
 		nodetest.Must(t, err)
-		claim, err := y.Claim(t.Context(), relief, books.Period{}, scheme, nil)
+		claim, err := y.Claim(t.Context(), treasurytest.Relief, books.Period{}, scheme, nil)
 		nodetest.Must(t, err)
 
 		var row string

@@ -1,8 +1,11 @@
-package treasury
+package taxclaim
 
 import (
+	"fmt"
 	"testing"
 
+	"pyvnode/node/apps/books/treasury/contact"
+	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/base/vault"
 )
 
@@ -12,7 +15,7 @@ func TestUnclearNamesAndHousesNeedConfirmation(t *testing.T) {
 		t.Fatal(err)
 	}
 	doubtful := func(p vault.Person) bool {
-		u, _ := (&donorGroup{person: p, gifts: []*GiftOf{{Donor: p}}}).claimName(scheme)
+		u, _ := claimName(&donors.Group{Person: p, Gifts: []*donors.Record{{Gift: donors.Gift{Donor: p}}}}, scheme)
 		return u.Doubtful
 	}
 	for _, c := range [][3]string{
@@ -24,7 +27,9 @@ func TestUnclearNamesAndHousesNeedConfirmation(t *testing.T) {
 		if !doubtful(p) {
 			t.Errorf("%q is claimed without a confirmation", c)
 		}
-		if confirmName(&p, ClaimName{First: "A", Last: "Bee", House: "1"}); doubtful(p) {
+		const confirmation = `{"first":"A","last":"Bee","house":"1","name":%q,"address":%q}`
+		p.Notes = donors.ClaimNotePrefix + fmt.Sprintf(confirmation, p.Name, contact.Street(&p))
+		if doubtful(p) {
 			t.Errorf("%q is left out although it is confirmed", c)
 		}
 		if p.Address = "Top Floor"; !doubtful(p) {

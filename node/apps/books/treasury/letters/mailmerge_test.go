@@ -1,4 +1,4 @@
-package treasury_test
+package letters_test
 
 import (
 	"bytes"
@@ -64,14 +64,5 @@ func TestGivers(t *testing.T) {
 	nodetest.Must(t, page.HTML(&letters))
 	if text := letters.String(); strings.Count(text, "<article") != 2 || regexp.MustCompile(`[ >]Ben\b`).MatchString(text) || strings.Contains(text, "12.00") || (!strings.Contains(text, "S19 2BD") && !strings.Contains(text, "s19 2bd")) {
 		t.Errorf("letters: %s", text)
-	}
-
-	for _, name := range treasury.Schemes() {
-		if _, err := treasury.SchemeNamed(name); err != nil {
-			t.Errorf("%s: %v", name, err)
-		}
-	}
-	if _, err := treasury.ReadScheme(strings.NewReader(`{"name":"x","currency":"USD","date":"2006","columns":[["A","shoe size"]]}`)); err == nil || !strings.Contains(err.Error(), "shoe size") {
-		t.Errorf("an unknown column: %v", err)
 	}
 }

@@ -1,4 +1,4 @@
-package treasury
+package letters
 
 import (
 	"bytes"
@@ -14,7 +14,7 @@ import (
 
 func TestLetterOmitsPagesOfMembersBook(t *testing.T) {
 	t.Parallel()
-	letter := &Acknowledged{Gift: books.BookTransaction{Moves: []books.BookMove{{}}}}
+	letter := &Acknowledgement{Gift: books.BookTransaction{Moves: []books.BookMove{{}}}}
 	letter.head.Letterhead = Letterhead{Public: "https://example.org", MembersOnly: true}
 	if p := letter.Page(); p.Scan != "" || strings.Contains(strings.Join(p.Notes, " "), "public") {
 		t.Errorf("the letter links to %q, and says %q", p.Scan, p.Notes)
@@ -26,7 +26,7 @@ func TestLetters(t *testing.T) {
 	t.Parallel()
 	localetest.Complete(t, localetest.Messages(t, letterFiles, "texts/*.en.json"), letterFiles)
 	given := []books.AssetBalance{{Asset: "EUR/2", Balance: "1234.50"}}
-	letter := &Acknowledged{Number: 7, Donor: "Amina", Gift: books.BookTransaction{Ref: "A17", Date: 20261204, Given: given, Moves: []books.BookMove{{Fund: "Zakat"}}}}
+	letter := &Acknowledgement{Number: 7, Donor: "Amina", Gift: books.BookTransaction{Ref: "A17", Date: 20261204, Given: given, Moves: []books.BookMove{{Fund: "Zakat"}}}}
 	letter.Gift.Type, letter.head.Letterhead = book.InKind, Letterhead{Logo: "PNG", Public: "https://example.org/results"}
 	for tag, parts := range map[language.Tag][]string{
 		language.Und:     {`lang="en"`, "Donation receipt no. 7", "1234.50 EUR", "2026-12-04"},
@@ -45,7 +45,7 @@ func TestLetters(t *testing.T) {
 			}
 		}
 	}
-	statement := &Donated{Donor: "Amina", Language: language.French, Days: books.Days{Since: 20260101, Until: 20261231}, Totals: given}
+	statement := &Statement{Donor: "Amina", Language: language.French, Days: books.Days{Since: 20260101, Until: 20261231}, Totals: given}
 	if p := statement.Page(); p.About[1][1] != "1 janvier 2026 – 31 décembre 2026" || p.About[2][1] != "1\u00a0234,50 EUR" {
 		t.Errorf("%+v", p)
 	}

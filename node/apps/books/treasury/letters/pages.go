@@ -1,4 +1,4 @@
-package treasury
+package letters
 
 import (
 	"cmp"
@@ -28,14 +28,6 @@ var letterTexts = sync.OnceValue(func() *locale.Catalogue {
 	}
 	return all
 })
-
-// Letterhead is what letters to donors show besides the book's data.
-type Letterhead struct {
-	Logo   string // the bytes of a PNG, or ""; a string keeps [Treasury] comparable
-	Public string // the address of the public pages; "" for none
-	// MembersOnly means that donors cannot read the book, so letters do not refer to its pages.
-	MembersOnly bool
-}
 
 // letter formats a letter to a donor. Without a language it uses English, with dates and amounts in
 // file format.
@@ -75,7 +67,7 @@ func (l letter) notes(tag language.Tag, sentences ...string) []string {
 
 // Link returns the address at which the donor can follow the gift, or "" without public pages. The
 // gift's ID is in the fragment, which browsers do not send.
-func (a *Acknowledged) Link() string {
+func (a *Acknowledgement) Link() string {
 	if a.head.Public == "" || a.head.MembersOnly {
 		return ""
 	}
@@ -83,7 +75,7 @@ func (a *Acknowledged) Link() string {
 }
 
 // Page returns the donor's statement as a printable page.
-func (d *Donated) Page() *paper.Page {
+func (d *Statement) Page() *paper.Page {
 	l := letterIn(d.Language)
 	days := d.Days.String()
 	if l.written.Format != nil {
@@ -118,7 +110,7 @@ func (d *Donated) Page() *paper.Page {
 
 // sentences returns the acknowledgement's thanks. For a corrected gift, it adds which receipts this
 // one replaces, so that the donor does not hold two valid receipts for one gift.
-func (a *Acknowledged) sentences(l letter) []string {
+func (a *Acknowledgement) sentences(l letter) []string {
 	thanks := l.say("thanks")
 	if len(a.replaces) == 0 {
 		return []string{thanks}
@@ -132,7 +124,7 @@ func (a *Acknowledged) sentences(l letter) []string {
 }
 
 // Page returns the acknowledgement as a printable page.
-func (a *Acknowledged) Page() *paper.Page {
+func (a *Acknowledgement) Page() *paper.Page {
 	g, l := &a.Gift, letterIn(a.Language)
 	p := &paper.Page{Language: a.Language, Logo: []byte(a.head.Logo), Scan: a.Link(), Title: l.say("gift", "Number", a.Number),
 		About: [][2]string{{l.say("received-by"), cmp.Or(a.LegalName, a.By, a.Title)}, {l.say("donor"), cmp.Or(a.Donor, l.say("private"))}}}

@@ -1,4 +1,4 @@
-package treasury
+package letters
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
 )
@@ -73,7 +74,7 @@ func (l printedLetter) finish(smallPrint paper.Section, body ...paper.Section) *
 	return l.Document
 }
 
-func (d *Donated) document() *paper.Document {
+func (d *Statement) document() *paper.Document {
 	l := startLetter(d.Language, &d.head, d.BookName, d.Donor, d.person)
 	table := &paper.Page{
 		Heads:  []paper.Head{{Name: l.say("date")}, {Name: l.say("fund")}, {Name: l.say("amount"), Amount: true}},
@@ -111,12 +112,12 @@ func (d *Donated) document() *paper.Document {
 }
 
 // remarks returns the paragraphs below the list of gifts.
-func (d *Donated) remarks(l letter) (all []string) {
-	if slices.ContainsFunc(d.Gifts, func(g DonatedGift) bool { return g.Kept != g.Given }) {
+func (d *Statement) remarks(l letter) (all []string) {
+	if slices.ContainsFunc(d.Gifts, func(g donors.DonatedGift) bool { return g.Kept != g.Given }) {
 		all = append(all, l.say("kept-note"))
 	}
 	for _, f := range d.head.funds {
-		if f.Restricted && slices.ContainsFunc(d.Gifts, func(g DonatedGift) bool { return g.Fund == f.Label }) {
+		if f.Restricted && slices.ContainsFunc(d.Gifts, func(g donors.DonatedGift) bool { return g.Fund == f.Label }) {
 			all = append(all, l.say("restricted", "Fund", f.Label))
 		}
 	}
@@ -127,7 +128,7 @@ func (d *Donated) remarks(l letter) (all []string) {
 }
 
 // document returns the receipt as a letter, given the facts of its plain form.
-func (a *Acknowledged) document(facts [][2]string) *paper.Document {
+func (a *Acknowledgement) document(facts [][2]string) *paper.Document {
 	l := startLetter(a.Language, &a.head, a.BookName, a.Donor, a.Person)
 	l.Title = l.say("gift", "Number", a.Number)
 	pick := func(keys ...string) [][2]string {

@@ -1,104 +1,23 @@
-package treasury
+package taxclaim
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"embed"
-	"encoding/json"
 	"fmt"
-	"io"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 	"time"
 
 	"pyvnode/ledger/book"
-	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
 )
-
-//go:embed schemes/*.json
-var schemeFiles embed.FS
-
-// Scheme is a tax office's format for claiming tax back on gifts. The built-in schemes are in the
-// schemes directory. Others can be read from a file in the same format.
-type Scheme struct {
-	Name     string      `json:"name"`
-	Country  string      `json:"country"`
-	Currency string      `json:"currency"`
-	Least    string      `json:"least,omitempty"` // minimum that a donor must give in the period
-	Columns  [][2]string `json:"columns"`         // pairs of heading and field name; see donorTotal.fields
-	Date     string      `json:"date"`            // a Go date layout, such as 02/01/2006
-	Needs    []string    `json:"needs"`           // donor fields that must not be empty
-	Rules    string      `json:"rules,omitempty"` // "hmrc" adds the rules of Gift Aid; see giftaid.go
-}
-
-// Schemes returns the names of the built-in schemes.
-func Schemes() (all []string) {
-	files, _ := schemeFiles.ReadDir("schemes") // embedded, so it cannot fail
-	for _, f := range files {
-		all = append(all, strings.TrimSuffix(f.Name(), ".json"))
-	}
-	return all
-}
-
-// SchemeFile returns the JSON source of a built-in scheme.
-func SchemeFile(name string) ([]byte, error) {
-	raw, err := schemeFiles.ReadFile(path.Join("schemes", strings.ToLower(name)+".json"))
-	if err != nil {
-		return nil, problem.Refuse(problem.ClassUsage, "usage", "name one of "+strings.Join(Schemes(), ", ")+", or a file of your own", "there is no tax scheme %q", record.Shorten(name))
-	}
-	return raw, nil
-}
-
-// SchemeNamed returns a built-in scheme.
-func SchemeNamed(name string) (*Scheme, error) {
-	raw, err := SchemeFile(name)
-	if err != nil {
-		return nil, err
-	}
-	return ReadScheme(bytes.NewReader(raw))
-}
-
-// ReadScheme parses and validates a scheme file.
-func ReadScheme(in io.Reader) (*Scheme, error) {
-	const most = 64 << 10
-	s := &Scheme{}
-	d := json.NewDecoder(io.LimitReader(in, most))
-	d.DisallowUnknownFields()
-	refuse := func(format string, args ...any) error {
-		return problem.Refuse(problem.ClassBad, "bad-scheme", "use a built-in scheme as an example", "this is not a tax scheme: "+format, args...)
-	}
-	if err := d.Decode(s); err != nil {
-		return nil, refuse("%v", err)
-	}
-	if s.Name == "" || s.Currency == "" || len(s.Columns) == 0 || s.Date == "" {
-		return nil, refuse("it needs a name, a currency, columns and a date format")
-	}
-	if s.Rules != "" && s.Rules != hmrcRules {
-		return nil, refuse("unknown rules %q", record.Shorten(s.Rules))
-	}
-	for _, field := range s.fields() {
-		if _, ok := (&donorTotal{}).fields(s)[field]; !ok {
-			return nil, refuse("unknown field %q", field)
-		}
-	}
-	return s, nil
-}
-
-func (s *Scheme) fields() []string {
-	all := slices.Clone(s.Needs)
-	for _, c := range s.Columns {
-		all = append(all, c[1])
-	}
-	return all
-}
 
 // Claim lists the gifts of a period for which tax can be claimed back.
 type Claim struct {
@@ -129,7 +48,7 @@ type ClaimDraft struct {
 
 // OmittedGift is a gift that a claim leaves out.
 type OmittedGift struct {
-	DonatedGift
+	donors.DonatedGift
 	Donor  string `json:"donor,omitempty"`
 	Reason string `json:"reason"`
 }
@@ -137,9 +56,9 @@ type OmittedGift struct {
 // donorTotal is one row of a claim.
 type donorTotal struct {
 	person   vault.Person
-	name     ClaimName
+	name     donors.ClaimName
 	declared string
-	gifts    []DonatedGift // by date, in one asset
+	gifts    []donors.DonatedGift // by date, in one asset
 }
 
 // fields returns the values that a scheme's columns can refer to, by field name.
@@ -152,7 +71,7 @@ func (c *donorTotal) fields(s *Scheme) map[string]string {
 	}
 	if len(c.gifts) > 0 {
 		last := c.gifts[len(c.gifts)-1].Date.Time()
-		all["date"], all["year"], all["amount"] = last.Format(s.Date), last.Format("2006"), totalOf(c.gifts)[0].Balance
+		all["date"], all["year"], all["amount"] = last.Format(s.Date), last.Format("2006"), donors.Total(c.gifts)[0].Balance
 	}
 	return all
 }
@@ -169,60 +88,51 @@ type claimBuilder struct {
 	*ClaimDraft
 	year    book.YearStart
 	today   book.Date
-	leftOut map[string]map[*donorGroup]bool // by reason
-	respelt []string                        // see respelling
+	leftOut map[string]map[*donors.Group]bool // by reason
+	respelt []string                          // see respelling
 }
 
-// Claim lists, for a tax office, the monetary gifts that a declaration of their donor covers, and
-// why the others are left out.
-func (t *Treasury) Claim(ctx context.Context, q books.BookQuestion, of books.Period, s *Scheme, p problem.Progress) (*Claim, error) {
-	draft, err := DraftClaim(ctx, t, q, of, s, p)
-	if err != nil {
-		return nil, err
-	}
-	return &draft.Claim, nil
-}
-
-// DraftClaim is like [Treasury.Claim], for a claim that may then be recorded.
-func DraftClaim(ctx context.Context, t *Treasury, q books.BookQuestion, of books.Period, s *Scheme, p problem.Progress) (*ClaimDraft, error) {
-	if t.Vault == nil {
+// Draft lists, for a tax office, the monetary gifts that a declaration of their donor covers, and
+// why the others are left out. [Record] can then record the claim.
+func Draft(ctx context.Context, from books.Reader, v bookvault.Reader, q books.BookQuestion, of books.Period, s *Scheme, p problem.Progress) (*ClaimDraft, error) {
+	if !v.IsOpen() {
 		return nil, vault.ErrNoVault
 	}
 	days, err := of.Days()
 	if err != nil {
 		return nil, err
 	}
-	all, err := t.Donors(ctx, q, books.Period{}, p) // a declaration may be noted on a gift of another year
+	all, err := donors.Read(ctx, from, v, q, books.Period{}, p) // a declaration may be noted on a gift of another year
 	if err != nil {
 		return nil, err
 	}
-	history, err := t.claimHistory(all)
+	history, err := readHistory(v, all)
 	if err != nil {
 		return nil, err
 	}
 	out := &ClaimDraft{
-		Claim:       Claim{BookName: all.BookName, Days: days, Scheme: s, Rows: [][]string{}, LeftOut: []string{}, Omitted: []OmittedGift{}, Cautions: []string{}},
+		Claim:       Claim{BookName: all.Book.BookName, Days: days, Scheme: s, Rows: [][]string{}, LeftOut: []string{}, Omitted: []OmittedGift{}, Cautions: []string{}},
 		Unconfirmed: []UnconfirmedDonor{}, Recorded: history.claims, history: history, amounts: map[giftKey]int64{},
 	}
 	b := claimBuilder{
 		ClaimDraft: out,
-		year:       all.balance.YearStart,
+		year:       all.Book.YearStart,
 		today:      book.DateOf(time.Now()),
-		leftOut:    map[string]map[*donorGroup]bool{},
+		leftOut:    map[string]map[*donors.Group]bool{},
 	}
-	for _, donor := range groupByDonor(all.Gifts) {
+	for _, donor := range donors.GroupByDonor(all.Gifts) {
 		b.addDonor(donor)
 	}
 	for i := range all.Gifts {
-		if g := &all.Gifts[i]; g.Donor.Name == "" && g.within(days) {
-			b.omit(&donorGroup{}, "without a name", g.given...)
+		if g := &all.Gifts[i]; g.Donor.Name == "" && g.Within(days) {
+			b.omit(&donors.Group{}, "without a name", g.Amounts...)
 		}
 	}
-	for reason, donors := range b.leftOut {
-		out.LeftOut = append(out.LeftOut, problem.Plural(len(donors), "donor", "donors")+" "+reason)
+	for reason, groups := range b.leftOut {
+		out.LeftOut = append(out.LeftOut, problem.Plural(len(groups), "donor", "donors")+" "+reason)
 	}
 	slices.Sort(out.LeftOut)
-	if books.RequireHistory(all.balance) == nil { // otherwise claimed gifts may only seem to be gone
+	if books.RequireHistory(all.Book) == nil { // otherwise claimed gifts may only seem to be gone
 		b.reportOverclaims(all.Gifts)
 	}
 	out.Cautions = append(out.Cautions, b.respelt...)
@@ -236,31 +146,30 @@ func DraftClaim(ctx context.Context, t *Treasury, q books.BookQuestion, of books
 }
 
 // omit leaves out gifts. The reason completes the phrase "1 donor".
-func (b *claimBuilder) omit(donor *donorGroup, reason string, gifts ...DonatedGift) {
+func (b *claimBuilder) omit(donor *donors.Group, reason string, gifts ...donors.DonatedGift) {
 	if b.leftOut[reason] == nil {
-		b.leftOut[reason] = map[*donorGroup]bool{}
+		b.leftOut[reason] = map[*donors.Group]bool{}
 	}
 	b.leftOut[reason][donor] = true
 	for _, gift := range gifts {
-		b.Omitted = append(b.Omitted, OmittedGift{gift, donor.person.Name, "a donor " + reason})
+		b.Omitted = append(b.Omitted, OmittedGift{gift, donor.Person.Name, "a donor " + reason})
 	}
 }
 
 // addDonor adds a donor's rows. Gift Aid needs one for each accounting period.
-func (b *claimBuilder) addDonor(donor *donorGroup) {
-	declarations, declared := declarationsOf(donor.gifts), ""
-	rows := map[book.Date][]DonatedGift{}
-	for _, g := range donor.gifts {
-		if declared = max(declared, g.Declared); !g.within(b.Days) {
+func (b *claimBuilder) addDonor(donor *donors.Group) {
+	declarations, declared := donor.Declarations(), ""
+	rows := map[book.Date][]donors.DonatedGift{}
+	for _, g := range donor.Gifts {
+		if declared = max(declared, g.Declared); !g.Within(b.Days) {
 			continue
 		}
-		for _, gift := range g.given {
-			if earlier := b.history.gifts[giftKey{gift.Ref, gift.Asset}]; earlier.Units >= gift.units {
+		for _, gift := range g.Amounts {
+			if earlier := b.history.gifts[giftKey{gift.Ref, gift.Asset}]; earlier.Units >= donors.KeptUnits(gift) {
 				b.omit(donor, fmt.Sprintf("with a gift that is already in claim %d", earlier.Claim), gift)
 				continue
 			} else if earlier.Units > 0 { // it has been corrected upwards
-				gift.units -= earlier.Units
-				gift.Kept = gift.Asset.Text(gift.units)
+				gift = donors.Deduct(gift, earlier.Units)
 			}
 			if reason := b.giftFault(donor, declarations, g, &gift); reason != "" {
 				b.omit(donor, reason, gift)
@@ -273,18 +182,18 @@ func (b *claimBuilder) addDonor(donor *donorGroup) {
 			rows[period] = append(rows[period], gift)
 		}
 	}
-	if len(rows) > 0 && !slices.ContainsFunc(donor.gifts, func(g *GiftOf) bool { return g.Declared != "" && !g.isVoid() }) {
-		b.Cautions = append(b.Cautions, "the declaration of "+donor.person.Name+
+	if len(rows) > 0 && !slices.ContainsFunc(donor.Gifts, func(g *donors.Record) bool { return g.Declared != "" && !g.IsVoid() }) {
+		b.Cautions = append(b.Cautions, "the declaration of "+donor.Person.Name+
 			" is only in the row of a cancelled or refunded gift: copy it to another row if it is valid, and otherwise clear it")
 	}
 
-	name, unconfirmed := donor.claimName(b.Scheme)
-	if unconfirmed && len(rows) > 0 && b.couldClaimFor(&donor.person) {
+	name, unconfirmed := claimName(donor, b.Scheme)
+	if unconfirmed && len(rows) > 0 && b.couldClaimFor(&donor.Person) {
 		b.Unconfirmed = append(b.Unconfirmed, name)
 	}
 	for _, period := range slices.Sorted(maps.Keys(rows)) {
-		slices.SortStableFunc(rows[period], func(a, b DonatedGift) int { return cmp.Compare(a.Date, b.Date) })
-		b.addRow(donor, &donorTotal{donor.person, name.ClaimName, declared, rows[period]}, name.Doubtful)
+		slices.SortStableFunc(rows[period], func(a, b donors.DonatedGift) int { return cmp.Compare(a.Date, b.Date) })
+		b.addRow(donor, &donorTotal{donor.Person, name.ClaimName, declared, rows[period]}, name.Doubtful)
 	}
 }
 
@@ -294,14 +203,14 @@ func (b *claimBuilder) couldClaimFor(p *vault.Person) bool {
 }
 
 // giftFault returns why a gift cannot be claimed, or "".
-func (b *claimBuilder) giftFault(donor *donorGroup, declarations []declaration, g *GiftOf, gift *DonatedGift) string {
+func (b *claimBuilder) giftFault(donor *donors.Group, declarations []donors.Declaration, g *donors.Record, gift *donors.DonatedGift) string {
 	if fault := b.moneyFault(g, gift); fault != "" {
 		return fault
 	}
-	if g.uncleared { // a cheque is a donation only once it is honoured
+	if g.Uncleared { // a cheque is a donation only once it is honoured
 		return "with a gift that has not cleared"
 	}
-	if donor.unclear {
+	if donor.Unclear {
 		return "who could be one of several with this name: add the address"
 	}
 	if fault := b.declarationFault(declarations, gift.Date); fault != "" {
@@ -317,13 +226,13 @@ func (b *claimBuilder) giftFault(donor *donorGroup, declarations []declaration, 
 }
 
 // moneyFault returns why a gift does not qualify, whoever gave it, or "".
-func (b *claimBuilder) moneyFault(g *GiftOf, gift *DonatedGift) string {
+func (b *claimBuilder) moneyFault(g *donors.Record, gift *donors.DonatedGift) string {
 	switch {
 	case gift.InKind:
 		return "with a gift in kind"
 	case !strings.EqualFold(gift.Asset.Name(), b.Scheme.Currency) || (b.Total.Asset != "" && gift.Asset != b.Total.Asset):
 		return "with a gift that is not in " + b.Scheme.Currency
-	case !g.received || gift.Date > b.today:
+	case !g.Received || gift.Date > b.today:
 		return "with a gift that this entry does not show as received"
 	case g.NotClaimable != "":
 		return "with a gift marked as not claimable: " + g.NotClaimable
@@ -332,24 +241,24 @@ func (b *claimBuilder) moneyFault(g *GiftOf, gift *DonatedGift) string {
 }
 
 // declarationFault returns why a donor's declarations do not cover a day, or "".
-func (b *claimBuilder) declarationFault(declarations []declaration, day book.Date) string {
+func (b *claimBuilder) declarationFault(declarations []donors.Declaration, day book.Date) string {
 	years := 0
 	if b.Scheme.Rules == hmrcRules {
 		years = hmrcYears
 	}
 
 	switch {
-	case !slices.ContainsFunc(declarations, func(d declaration) bool { return d.made <= b.today }):
+	case !slices.ContainsFunc(declarations, func(d donors.Declaration) bool { return d.Made <= b.today }):
 		return "without a declaration"
-	case !slices.ContainsFunc(declarations, func(d declaration) bool { return d.made <= b.today && d.covers(day, years) }):
+	case !slices.ContainsFunc(declarations, func(d donors.Declaration) bool { return d.Made <= b.today && d.Covers(day, years) }):
 		return "whose declaration does not cover the date"
 	}
 	return ""
 }
 
 // addRow adds a row, or omits its gifts if the donor's details do not meet the scheme's rules.
-func (b *claimBuilder) addRow(donor *donorGroup, c *donorTotal, doubtful bool) {
-	s, total := b.Scheme, totalOf(c.gifts)[0]
+func (b *claimBuilder) addRow(donor *donors.Group, c *donorTotal, doubtful bool) {
+	s, total := b.Scheme, donors.Total(c.gifts)[0]
 	fields, reason := c.fields(s), ""
 	if s.Rules == hmrcRules {
 		reason = fitForHMRC(&c.person, fields)
@@ -371,7 +280,7 @@ func (b *claimBuilder) addRow(donor *donorGroup, c *donorTotal, doubtful bool) {
 		return
 	}
 	for _, gift := range c.gifts {
-		b.amounts[giftKey{gift.Ref, gift.Asset}] = gift.units
+		b.amounts[giftKey{gift.Ref, gift.Asset}] = donors.KeptUnits(gift)
 	}
 	if text := respelling(c.name, fields); s.Rules == hmrcRules && text != "" && !slices.Contains(b.respelt, text) {
 		b.respelt = append(b.respelt, text)

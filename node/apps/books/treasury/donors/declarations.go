@@ -1,4 +1,4 @@
-package treasury
+package donors
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/apps/books/treasury/csvtable"
 	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
@@ -16,26 +17,27 @@ import (
 type termColumn struct {
 	heading string
 	isDate  bool
-	field   func(*GiftOf) *string
+	field   func(*Gift) *string
 }
 
 var termColumns = []termColumn{
-	{"declared from", true, func(g *GiftOf) *string { return &g.DeclaredFrom }},
-	{"declared until", true, func(g *GiftOf) *string { return &g.DeclaredUntil }},
-	{"not claimable", false, func(g *GiftOf) *string { return &g.NotClaimable }},
+	{"declared from", true, func(g *Gift) *string { return &g.DeclaredFrom }},
+	{"declared until", true, func(g *Gift) *string { return &g.DeclaredUntil }},
+	{"not claimable", false, func(g *Gift) *string { return &g.NotClaimable }},
 }
 
-func (c *termColumn) note() string { return termNotePrefix + c.heading }
+func (c *termColumn) note() string { return ClaimNotePrefix + c.heading }
 
-const termNotePrefix = "tax claim: "
+// ClaimNotePrefix begins the Name of each vault entry that qualifies or records a tax claim.
+const ClaimNotePrefix = "tax claim: "
 
 // claimTerms holds the values of the term columns, by heading and reference.
 type claimTerms map[[2]string]string
 
-func (t *Treasury) claimTerms(b *books.BookBalance) (claimTerms, error) {
+func readClaimTerms(v bookvault.Reader, b *books.BookBalance) (claimTerms, error) {
 	all := claimTerms{}
 	for _, c := range termColumns {
-		notes, err := t.store().Notes(b, c.note())
+		notes, err := v.Notes(b, c.note())
 		if err != nil {
 			return nil, err
 		}
@@ -47,11 +49,11 @@ func (t *Treasury) claimTerms(b *books.BookBalance) (claimTerms, error) {
 }
 
 // fill sets a gift's terms. A corrected gift keeps those of its earlier versions.
-func (all claimTerms) fill(g *GiftOf, t *books.BookTransaction) {
+func (all claimTerms) fill(g *Record, t *books.BookTransaction) {
 	for _, c := range termColumns {
 		for _, ref := range append([]string{t.Ref}, t.Replaces...) {
 			if value, ok := all[[2]string{c.heading, ref}]; ok {
-				*c.field(g) = value
+				*c.field(&g.Gift) = value
 				break
 			}
 		}
@@ -60,58 +62,55 @@ func (all claimTerms) fill(g *GiftOf, t *books.BookTransaction) {
 
 // editClaimTerms applies a row of an edited table to a gift, and returns the vault entries to store,
 // or why a cell is invalid. A missing column changes nothing, so an old table cannot lift a cancellation.
-func editClaimTerms(bookID string, g *GiftOf, row map[string]string, headings []string, order sheet.DateOrder) (notes []vault.Entry, bad string) {
+func editClaimTerms(bookID string, g *Record, row map[string]string, headings []string, order sheet.DateOrder) (notes []vault.Entry, bad string) {
 	for _, c := range termColumns {
 		value := row[c.heading]
 		if c.isDate {
-			if value, bad = csvtable.EditedDate(value, *c.field(g), order); bad != "" {
+			if value, bad = csvtable.EditedDate(value, *c.field(&g.Gift), order); bad != "" {
 				return nil, c.heading + ": " + bad
 			}
 		}
-		if value != *c.field(g) && slices.Contains(headings, c.heading) {
-			*c.field(g) = value
+		if value != *c.field(&g.Gift) && slices.Contains(headings, c.heading) {
+			*c.field(&g.Gift) = value
 			notes = append(notes, vault.NewEntry(bookID, vault.Person{Name: c.note(), Number: g.Ref, Notes: value}))
 		}
 	}
 	return notes, ""
 }
 
-// isVoid reports whether a gift was cancelled or fully refunded.
-func (g *GiftOf) isVoid() bool { return len(g.given) == 0 }
-
 // declares reports whether a gift's row holds its donor's tax declaration, or limits that
 // declaration.
-func (g *GiftOf) declares() bool {
+func (g *Record) declares() bool {
 	return g.Donor.Name != "" && g.Declared+g.DeclaredFrom+g.DeclaredUntil != ""
 }
 
-// declaration is a donor's consent to a tax claim. A zero date sets no limit.
-type declaration struct{ made, from, until book.Date }
+// Declaration is a donor's consent to a tax claim. A zero date sets no limit.
+type Declaration struct{ Made, From, Until book.Date }
 
-// declarationsOf combines the declarations in the rows of one donor's gifts. A treasurer who has
+// Declarations combines the declarations in the rows of the donor's gifts. A treasurer who has
 // copied a date into every row may enter its limits in only one, so they apply to all such rows. An
 // end date also cancels the declarations that were made before it.
-func declarationsOf(gifts []*GiftOf) (all []declaration) {
+func (donor *Group) Declarations() (all []Declaration) {
 	date := func(text string) book.Date {
 		d, _ := book.ParseDate(text) // 0 if it is empty
 		return d
 	}
-	var rows []declaration
-	for _, g := range gifts {
-		if d := (declaration{date(g.Declared), date(g.DeclaredFrom), date(g.DeclaredUntil)}); !slices.Contains(rows, d) {
+	var rows []Declaration
+	for _, g := range donor.Gifts {
+		if d := (Declaration{date(g.Declared), date(g.DeclaredFrom), date(g.DeclaredUntil)}); !slices.Contains(rows, d) {
 			rows = append(rows, d)
 		}
 	}
 	for _, d := range rows {
-		if d.made == 0 {
+		if d.Made == 0 {
 			continue
 		}
 		for _, other := range rows {
-			if other.made == d.made || other.made == 0 {
-				d.from = max(d.from, other.from)
+			if other.Made == d.Made || other.Made == 0 {
+				d.From = max(d.From, other.From)
 			}
 			if other.ends(d) {
-				d.until = min(other.until, cmp.Or(d.until, other.until))
+				d.Until = min(other.Until, cmp.Or(d.Until, other.Until))
 			}
 		}
 		all = append(all, d)
@@ -121,20 +120,20 @@ func declarationsOf(gifts []*GiftOf) (all []declaration) {
 
 // ends reports whether d has an end date that limits another declaration too. The other must be
 // from the same day, or have been made while d was in force.
-func (d declaration) ends(other declaration) bool {
-	if d.until == 0 {
+func (d Declaration) ends(other Declaration) bool {
+	if d.Until == 0 {
 		return false
 	}
-	madeWhileInForce := d.made < other.made && other.made <= d.until
-	return d.made == other.made || madeWhileInForce
+	madeWhileInForce := d.Made < other.Made && other.Made <= d.Until
+	return d.Made == other.Made || madeWhileInForce
 }
 
-// covers reports whether the declaration covers a gift. Unless it says otherwise, it reaches back
+// Covers reports whether the declaration covers a gift. Unless it says otherwise, it reaches back
 // by the given number of years, or without limit if that is 0.
-func (d declaration) covers(day book.Date, years int) bool {
-	from := d.from
+func (d Declaration) Covers(day book.Date, years int) bool {
+	from := d.From
 	if from == 0 && years > 0 {
-		from = d.made.AddMonths(-12 * years)
+		from = d.Made.AddMonths(-12 * years)
 	}
-	return day >= from && (d.until == 0 || day <= d.until)
+	return day >= from && (d.Until == 0 || day <= d.Until)
 }

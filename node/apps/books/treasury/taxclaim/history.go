@@ -1,7 +1,6 @@
-package treasury
+package taxclaim
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -12,14 +11,16 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
 
 // A recorded claim is one vault entry for each gift. These name no person, so they outlive an erased donor.
 const (
-	claimedNote   = termNotePrefix + "claimed"   // Number is the gift's reference, and Notes a claimedGift
-	withdrawnNote = termNotePrefix + "withdrawn" // Number is the claim's
+	claimedNote   = donors.ClaimNotePrefix + "claimed"   // Number is the gift's reference, and Notes a claimedGift
+	withdrawnNote = donors.ClaimNotePrefix + "withdrawn" // Number is the claim's
 )
 
 // claimedGift is one gift's part of a recorded claim. A negative amount was paid back.
@@ -53,22 +54,26 @@ type claimHistory struct {
 	gifts map[giftKey]claimedGift
 }
 
-func (t *Treasury) claimHistory(all *Donors) (*claimHistory, error) {
+func readHistory(v bookvault.Reader, all *donors.Register) (*claimHistory, error) {
+	withdrawals, err := v.Notes(all.Book, withdrawnNote)
+	if err != nil {
+		return nil, err
+	}
 	withdrawn := map[string]bool{}
-	for e, err := range t.Vault.Named(withdrawnNote, books.VaultKeys(all.balance)...) {
-		if err != nil {
-			return nil, err
-		}
+	for _, e := range withdrawals {
 		withdrawn[e.Person.Number] = true
+	}
+
+	claimed, err := v.Notes(all.Book, claimedNote)
+	if err != nil {
+		return nil, fmt.Errorf("read the recorded tax claims: %w", err)
 	}
 
 	h, claims := &claimHistory{claims: []RecordedClaim{}, adjusted: map[int]int{}, gifts: map[giftKey]claimedGift{}}, map[int]RecordedClaim{}
 	seen := map[vault.Person]bool{} // two simultaneous requests store the same notes
-	for e, err := range t.Vault.Named(claimedNote, books.VaultKeys(all.balance)...) {
+	for _, e := range claimed {
 		var c claimedGift
-		if err == nil {
-			err = json.Unmarshal([]byte(e.Person.Notes), &c)
-		}
+		err := json.Unmarshal([]byte(e.Person.Notes), &c)
 		if err == nil {
 			_, err = book.ParseAsset(string(c.Asset))
 		}
@@ -88,7 +93,7 @@ func (t *Treasury) claimHistory(all *Donors) (*claimHistory, error) {
 		}
 		claims[c.Claim] = claim
 
-		key := giftKey{cmp.Or(all.newest[e.Person.Number], e.Person.Number), c.Asset}
+		key := giftKey{all.NewestRef(e.Person.Number), c.Asset}
 		if c.Units < 0 {
 			h.adjusted[h.gifts[key].Claim] = c.Claim
 		}
@@ -101,9 +106,9 @@ func (t *Treasury) claimHistory(all *Donors) (*claimHistory, error) {
 	return h, nil
 }
 
-// RecordClaim records that a claim is sent, so that later ones leave its gifts out. The digest is that of
+// Record records that a claim is sent, so that later ones leave its gifts out. The digest is that of
 // the claim that the user saw.
-func RecordClaim(ctx context.Context, t *Treasury, c *ClaimDraft, digest string) (RecordedClaim, error) {
+func Record(ctx context.Context, v bookvault.Store, c *ClaimDraft, digest string) (RecordedClaim, error) {
 	done := RecordedClaim{Number: c.history.last + 1, Date: book.DateOf(time.Now()), Total: c.Total}
 	switch {
 	case len(c.amounts) == 0:
@@ -119,19 +124,19 @@ func RecordClaim(ctx context.Context, t *Treasury, c *ClaimDraft, digest string)
 		}
 		notes = append(notes, vault.NewEntry(c.ID.String(), vault.Person{Name: claimedNote, Number: key.ref, Notes: string(text)}))
 	}
-	return done, t.store().Put(ctx, notes)
+	return done, v.Put(ctx, notes)
 }
 
-// WithdrawClaim undoes [RecordClaim], for a claim that was not sent or was rejected.
-func WithdrawClaim(ctx context.Context, t *Treasury, q books.BookQuestion, number int) (c RecordedClaim, err error) {
-	if t.Vault == nil {
+// Withdraw undoes [Record], for a claim that was not sent or was rejected.
+func Withdraw(ctx context.Context, from books.Reader, v bookvault.Store, q books.BookQuestion, number int) (c RecordedClaim, err error) {
+	if !v.IsOpen() {
 		return c, vault.ErrNoVault
 	}
-	all, err := t.Donors(ctx, q, books.Period{}, nil)
+	all, err := donors.Read(ctx, from, v.Reader, q, books.Period{}, nil)
 	if err != nil {
 		return c, err
 	}
-	h, err := t.claimHistory(all)
+	h, err := readHistory(v.Reader, all)
 	if err != nil {
 		return c, err
 	}
@@ -142,6 +147,6 @@ func WithdrawClaim(ctx context.Context, t *Treasury, q books.BookQuestion, numbe
 	if later := h.adjusted[number]; later != 0 {
 		return c, problem.Refuse(problem.ClassFailure, "changed", "withdraw that one first", "claim %d pays back part of claim %d", later, number)
 	}
-	_, err = t.Vault.Put(ctx, vault.NewEntry(all.ID.String(), vault.Person{Name: withdrawnNote, Number: strconv.Itoa(number)}))
-	return h.claims[i], err
+	note := vault.NewEntry(all.Book.ID.String(), vault.Person{Name: withdrawnNote, Number: strconv.Itoa(number)})
+	return h.claims[i], v.Put(ctx, []vault.Entry{note})
 }

@@ -1,4 +1,4 @@
-package treasury
+package donors
 
 import (
 	"context"
@@ -10,27 +10,22 @@ import (
 	"pyvnode/node/base/vault"
 )
 
-// OfPerson holds a person's vault entries and transactions in a book.
-type OfPerson struct {
+// Activity holds a person's vault entries and transactions in a book.
+type Activity struct {
 	books.BookName
 	Entries      []vault.Entry // oldest first; the last has the current address
 	Transactions []books.BookTransaction
-
-	balance *books.BookBalance
 }
 
-// Of returns all transactions in which a person is the donor or recipient, under a private ID or by
-// name.
-func (t *Treasury) Of(ctx context.Context, q books.BookQuestion, who string, p problem.Progress) (*OfPerson, error) {
-	b, err := t.Books.Balance(ctx, q, p)
+// ActivityOf returns all transactions in which a person is the donor or recipient, under a private ID
+// or by name. b is the book that q names.
+func ActivityOf(ctx context.Context, from books.Reader, v bookvault.Reader, q books.BookQuestion, b *books.BookBalance, who string, p problem.Progress) (*Activity, error) {
+	entries, err := v.Whom(b, who)
 	if err != nil {
 		return nil, err
 	}
-	of := &OfPerson{BookName: b.BookName, balance: b}
-	if of.Entries, err = t.Whom(b, who); err != nil {
-		return nil, err
-	}
-	named, err := t.store().Attributions(b)
+	of := &Activity{BookName: b.BookName, Entries: entries}
+	named, err := v.Attributions(b)
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +38,7 @@ func (t *Treasury) Of(ctx context.Context, q books.BookQuestion, who string, p p
 		ask.People = nil
 	}
 	isPerson := func(party string) bool { return party != "" && slices.Contains(people, party) }
-	err = t.Books.Transactions(ctx, ask, p, func(one *books.BookTransaction) error {
+	err = from.Transactions(ctx, ask, p, func(one *books.BookTransaction) error {
 		if isPerson(named.Of(one, one.Donor)) || isPerson(one.Recipient) {
 			of.Transactions = append(of.Transactions, *one)
 		}
@@ -53,22 +48,22 @@ func (t *Treasury) Of(ctx context.Context, q books.BookQuestion, who string, p p
 }
 
 // Rename names or corrects the donor or payee of an entry. Only the vault changes.
-func (t *Treasury) Rename(ctx context.Context, q books.BookQuestion, ref, name string, p problem.Progress) error {
-	if t.Vault == nil {
+func Rename(ctx context.Context, from books.Reader, v bookvault.Store, q books.BookQuestion, ref, name string, p problem.Progress) error {
+	if !v.IsOpen() {
 		return vault.ErrNoVault
 	}
-	b, err := t.Books.Balance(ctx, q, p)
+	b, err := from.Balance(ctx, q, p)
 	if err != nil {
 		return err
 	}
-	if _, err := books.Search(ctx, t.Books, books.EntriesQuestion{BookQuestion: q, Ref: ref}, p); err != nil {
+	if _, err := books.Search(ctx, from, books.EntriesQuestion{BookQuestion: q, Ref: ref}, p); err != nil {
 		return err
 	}
-	person, err := t.store().Person(b, name)
+	person, err := v.Person(b, name)
 	if err != nil {
 		return err
 	}
 	e := vault.NewEntry(b.ID.String(), *person)
-	_, err = t.Vault.Put(ctx, e, vault.NewEntry(e.Ballot, vault.Person{Name: bookvault.DonorNote, Number: ref, Notes: e.ID.String()}))
-	return err
+	note := vault.NewEntry(e.Ballot, vault.Person{Name: bookvault.DonorNote, Number: ref, Notes: e.ID.String()})
+	return v.Put(ctx, []vault.Entry{e, note})
 }
