@@ -22,6 +22,7 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/apps/books/treasury/letters"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/access/journal"
@@ -300,13 +301,13 @@ type (
 	TreasuryAnswer       = treasury.Answer
 	TreasuryComparedHeld = treasury.ComparedHeld
 	TreasuryDonors       = donors.List
-	TreasuryEntries      = treasury.Entries
-	TreasuryEntry        = treasury.Entry
+	TreasuryEntries      = reveal.Entries
+	TreasuryEntry        = reveal.Entry
 	TreasuryFile         = treasury.File
 	TreasuryLetterhead   = letters.Letterhead
-	TreasuryProposal     = treasury.Proposal
+	TreasuryProposal     = reveal.Proposal
 	RoleChange           = books.RoleChange
-	TreasuryReceipt      = treasury.Receipt
+	TreasuryReceipt      = reveal.Receipt
 	TreasuryGiftOf       = donors.Gift
 	TreasuryHeldOff      = treasury.HeldOff
 	TreasuryLineSum      = treasury.LineSum

@@ -9,6 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/services/operations"
 )
@@ -34,12 +35,12 @@ because other users of the machine can see arguments.
 	flags.BoolVar(&q.Corrected, "corrected", false, "include reversed entries and their reversals")
 	flags.IntVar(&q.Limit, "limit", 0, "show at most this many entries (default: all)")
 	cli.AddPeriodFlags(cmd, &q.Period)
-	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (_ *treasury.Entries, err error) {
+	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (_ *reveal.Entries, err error) {
 		if q.Text, err = new(privateData).name(ctx, a, q.Text, "search"); err != nil {
 			return nil, err
 		}
 		q.Book = args[0]
-		return operations.ReadBookNames(ctx, a.Caller(), t, q.Book, "entries", func() (*treasury.Entries, error) {
+		return operations.ReadBookNames(ctx, a.Caller(), t, q.Book, "entries", func() (*reveal.Entries, error) {
 			return t.Search(ctx, q, p)
 		})
 	})

@@ -12,6 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/services/operations"
@@ -37,7 +38,7 @@ approver's node fetches them from there. Save the invoices with "pyvnode book re
 				p := a.ShowProgress()
 				defer p.Stop()
 				book := strings.Join(args, "")
-				all, err := operations.ReadBookNames(cmd.Context(), a.Caller(), t, book, "proposals", func() ([]treasury.Proposal, error) {
+				all, err := operations.ReadBookNames(cmd.Context(), a.Caller(), t, book, "proposals", func() ([]reveal.Proposal, error) {
 					return t.Proposals(cmd.Context(), book, p.Show)
 				})
 				p.Stop()
@@ -83,11 +84,11 @@ func discloseDebt(ctx context.Context, a *cli.App, key *cli.KeySource, proposed 
 }
 
 // proposalTable lays out a list of proposals. If names is set, it shows private payees and invoices.
-func proposalTable(names bool) cli.Table[treasury.Proposal] {
-	return cli.Table[treasury.Proposal]{
+func proposalTable(names bool) cli.Table[reveal.Proposal] {
+	return cli.Table[reveal.Proposal]{
 		Heads:  []string{"PROPOSAL", "STATE", "BOOK", "WHAT"},
 		Widths: []int{8, 13, 20, 0},
-		Row: func(p treasury.Proposal) (cells, details []string) {
+		Row: func(p reveal.Proposal) (cells, details []string) {
 			state, what := string(p.State), p.What
 			if p.Yours {
 				state = "waits for you"

@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/services/operations"
 )
 
@@ -29,7 +30,7 @@ To list the payments that have no receipt, use "pyvnode book entries --no-receip
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return withNames(cmd.Context(), a, cli.Source{}, &key, true, func(t *treasury.Treasury) error {
-				all, err := operations.ReadBookNames(cmd.Context(), a.Caller(), t, args[0], "receipts", func() ([]treasury.Receipt, error) {
+				all, err := operations.ReadBookNames(cmd.Context(), a.Caller(), t, args[0], "receipts", func() ([]reveal.Receipt, error) {
 					return t.ReceiptsOf(cmd.Context(), books.BookQuestion{Book: args[0]}, args[1], nil)
 				})
 				if err == nil && dir != "" {
@@ -47,17 +48,17 @@ To list the payments that have no receipt, use "pyvnode book entries --no-receip
 	return cmd
 }
 
-var receiptTable = cli.Table[treasury.Receipt]{
+var receiptTable = cli.Table[reveal.Receipt]{
 	Heads:  []string{"HASH", "FILE"},
 	Widths: []int{8, 0},
-	Row: func(r treasury.Receipt) (cells, details []string) {
+	Row: func(r reveal.Receipt) (cells, details []string) {
 		return []string{r.Commit.String()[:8], cmp.Or(r.Name, "not on this node")}, nil
 	},
 }
 
 // saveReceipts saves the files that this node has. Their names start with the hash, so they are
 // distinct.
-func saveReceipts(ctx context.Context, a *cli.App, t *treasury.Treasury, all []treasury.Receipt, dir string) error {
+func saveReceipts(ctx context.Context, a *cli.App, t *treasury.Treasury, all []reveal.Receipt, dir string) error {
 	if err := durable.MkdirAll(dir); err != nil {
 		return err
 	}

@@ -283,7 +283,7 @@ type ProposalOf struct {
 
 // Proposals lists the unbooked proposals of the named book, or of all books if name is empty. Those
 // awaiting this node's response come first.
-func Proposals(ctx context.Context, b Books, name string, p problem.Progress) ([]ProposalOf, error) {
+func Proposals(ctx context.Context, b Reader, name string, p problem.Progress) ([]ProposalOf, error) {
 	all := []ProposalOf{}
 	if name != "" {
 		check, err := b.Check(ctx, BookQuestion{Book: name}, p)

@@ -17,7 +17,7 @@ import (
 	"pyvnode/ledger/jsonlimit"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/records"
@@ -257,7 +257,7 @@ func (v *verifier) checkEntry(t *books.BookTransaction) error {
 	}
 	delete(v.proofs, t.Ref)
 	who := cmp.Or(t.Donor, t.Recipient)
-	v.details[t.Ref] = treasury.DetailsOf(who, revealed)
+	v.details[t.Ref] = reveal.DetailsOf(who, revealed)
 	if v.out.Entries++; books.IsPrivateID(who) && v.details[t.Ref].Who != "" {
 		v.out.Names++
 	}

@@ -25,6 +25,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/records"
@@ -244,7 +245,7 @@ func (w *writer) addEntry(t *books.BookTransaction) error {
 		}
 		w.Proofs = append(w.Proofs, one)
 	}
-	w.details[t.Ref] = treasury.DetailsOf(cmp.Or(t.Donor, t.Recipient), revealed)
+	w.details[t.Ref] = reveal.DetailsOf(cmp.Or(t.Donor, t.Recipient), revealed)
 
 	if slices.ContainsFunc(t.Attached, func(commit ledger.Hash) bool { return w.files[commit] == "" }) {
 		w.withheld = append(w.withheld, t.Ref)

@@ -6,6 +6,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/reveal"
 )
 
 // accountView is the book as one run over an account's statement lines sees it. It includes the
@@ -22,7 +23,7 @@ type accountView struct {
 
 	expected  map[int64][]*expectedItem
 	debts     *debtIndex
-	approved  []Proposal
+	approved  []reveal.Proposal
 	originals originals
 
 	// pending holds the changes that this run's lines will make to the funds' balances.

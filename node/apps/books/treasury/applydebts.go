@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/core/records"
 )
 
@@ -187,7 +188,7 @@ func (b *booker) checkReturn(l *line, d *decision) {
 }
 
 // takeApprovalOfReturn returns an unused approval that moves a returned payment back to its debt's account, or nil.
-func (b *booker) takeApprovalOfReturn(part linePart) *Proposal {
+func (b *booker) takeApprovalOfReturn(part linePart) *reveal.Proposal {
 	e, payment := b.entryByRef(part.Settles)
 	if part.What != AsRefund || e == nil || !e.paysDebt {
 		return nil
@@ -221,7 +222,7 @@ func (b *booker) payDebtAsApproved(act *bankAct) bool {
 
 	spending := linePart{units: act.line.Units}
 	spending.Answer = Answer{What: AsPayment, Who: answer.Who, Account: bill.other, Fund: debt.Fund, Category: bill.category}
-	p := b.takeApprovalOfWhole(act.line, answer.Who, debt, func(p *Proposal) bool { return b.agrees(p, spending) })
+	p := b.takeApprovalOfWhole(act.line, answer.Who, debt, func(p *reveal.Proposal) bool { return b.agrees(p, spending) })
 	if p == nil {
 		return false
 	}
@@ -235,10 +236,10 @@ func (b *booker) payDebtAsApproved(act *bankAct) bool {
 			Date:    act.line.Date.String(),
 			Units:   act.line.size(),
 			Target:  debt.Ref,
-			Purpose: "paid by the approved payment " + p.shortID(),
+			Purpose: "paid by the approved payment " + shortProposalID(p),
 		})
 	}
-	spending.Settles = p.shortID()
+	spending.Settles = shortProposalID(p)
 	return b.addPart(act, spending, act.ref) == ""
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	"pyvnode/node/apps/books"
@@ -297,26 +296,4 @@ func (k Checker) Act(ctx context.Context, a books.BookAct, p problem.Progress) (
 		out.Warnings = append(out.Warnings, "lines cannot be booked once their period is closed")
 	}
 	return out, nil
-}
-
-// NameEntries adds the private names and texts to the descriptions in [books.BookCheck.Entries].
-func NameEntries(ctx context.Context, t *Treasury, b *books.BookBalance, c *books.BookCheck) error {
-	entries, err := books.EntriesByRef(ctx, t.Books, books.BookQuestion{Book: b.ID.String()}, slices.Collect(maps.Keys(c.Entries)))
-	if err != nil {
-		return err
-	}
-	named, err := t.reader().Attributions(b)
-	if err != nil {
-		return err
-	}
-	for ref := range entries {
-		e := &Entry{BookEntry: entries[ref]}
-		if err := t.addDetails(e, named); err != nil {
-			return err
-		}
-		if text := cmp.Or(e.Who, e.Text); text != "" {
-			c.Entries[ref] += ", " + text
-		}
-	}
-	return nil
 }

@@ -124,7 +124,7 @@ func (t *Treasury) openDebtWarnings(ctx context.Context, a *books.BookAct, payee
 		return nil, nil
 	}
 
-	open, _, err := t.openItems(ctx, b, p)
+	open, _, err := t.revealer().OpenItems(ctx, b, p)
 	payment := lineNaming(payee)
 	var refs []string
 	for _, o := range open {
@@ -180,7 +180,7 @@ func (t *Treasury) withPayeesDebt(ctx context.Context, a *books.BookAct, plan *b
 		return nil, nil
 	}
 
-	open, _, err := t.openItems(ctx, b, p)
+	open, _, err := t.revealer().OpenItems(ctx, b, p)
 	if err != nil {
 		return nil, err
 	}

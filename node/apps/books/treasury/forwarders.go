@@ -4,11 +4,14 @@ import (
 	"context"
 	"io"
 
+	"pyvnode/ledger"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/apps/books/treasury/letters"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
 )
 
@@ -85,4 +88,60 @@ func (t *Treasury) Claim(ctx context.Context, q books.BookQuestion, of books.Per
 		return nil, err
 	}
 	return &draft.Claim, nil
+}
+
+func (t *Treasury) revealer() reveal.Reader {
+	return reveal.Reader{Books: t.Books, Vault: t.reader(), Disclosed: t.Disclosed}
+}
+
+// Search is like [books.Search], but also searches and shows the names and the banks' descriptions.
+func (t *Treasury) Search(ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*reveal.Entries, error) {
+	return t.revealer().Search(ctx, q, p)
+}
+
+// Export is like [books.Reader.Export], and adds names and the banks' descriptions.
+func (t *Treasury) Export(ctx context.Context, q books.ExportQuestion, p problem.Progress, each func(part string) error) error {
+	return t.revealer().Export(ctx, q, p, each)
+}
+
+// AddNames adds a column with each entry's name and description to a report that has references.
+func (t *Treasury) AddNames(ctx context.Context, q books.EntriesQuestion, page *paper.Page, p problem.Progress) error {
+	return t.revealer().AddNames(ctx, q, page, p)
+}
+
+// Owed lists the payables and receivables at the end of a period, with names from the vault.
+func (t *Treasury) Owed(ctx context.Context, q books.ReportQuestion, p problem.Progress) (*books.BookReport, error) {
+	return t.revealer().Owed(ctx, q, p)
+}
+
+// Reveal opens a commitment from the vault, or from what another party disclosed. It returns nil if
+// neither has it.
+func (t *Treasury) Reveal(commit ledger.Hash) (*vault.Revelation, error) {
+	return t.revealer().Reveal(commit)
+}
+
+// Proposals is like [books.Proposals], with payees and invoices.
+func (t *Treasury) Proposals(ctx context.Context, name string, p problem.Progress) ([]reveal.Proposal, error) {
+	return t.revealer().Proposals(ctx, name, p)
+}
+
+// Proposal adds the private details to a proposal.
+func (t *Treasury) Proposal(of *books.ProposalOf) (reveal.Proposal, error) {
+	return t.revealer().Proposal(of)
+}
+
+// Receipts looks up the files behind commitments.
+func (t *Treasury) Receipts(commits []ledger.Hash) ([]reveal.Receipt, error) {
+	return t.revealer().Receipts(commits)
+}
+
+// ReceiptsOf lists the receipts of the transaction with a reference, or of the proposal with an ID.
+func (t *Treasury) ReceiptsOf(ctx context.Context, q books.BookQuestion, of string, p problem.Progress) ([]reveal.Receipt, error) {
+	return t.revealer().ReceiptsOf(ctx, q, of, p)
+}
+
+// NameEntries adds the private names and texts to the descriptions in [books.BookCheck.Entries]. It is
+// not a method, because node/api must not grow.
+func NameEntries(ctx context.Context, t *Treasury, b *books.BookBalance, c *books.BookCheck) error {
+	return t.revealer().NameEntries(ctx, b, c)
 }

@@ -381,7 +381,7 @@ func (ix *bookIndex) place(a *ownAccount, l *line) {
 // describe returns an entry's counterparty and the bank's text, if the book or the vault has them.
 func (ix *bookIndex) describe(e *entry) *books.PrivateDetails {
 	if e.details == nil {
-		d, err := ix.details(e.party, e.commits)
+		d, err := ix.revealer().Details(e.party, e.commits)
 		ix.err = cmp.Or(ix.err, err)
 		if d.Who == "" && !books.IsPrivateID(e.party) {
 			d.Who = e.party

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/book/report"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 )
@@ -18,9 +19,9 @@ import (
 // commitment. matchdebts.go has the bills and invoices.
 type expectedItem struct {
 	Answer
-	proposal *Proposal // nil unless the item is an approved payment
-	debt     *openDebt // the debt that the approved payment settles, or nil
-	byAge    bool      // The approved payment fits several debts, and names none.
+	proposal *reveal.Proposal // nil unless the item is an approved payment
+	debt     *openDebt        // the debt that the approved payment settles, or nil
+	byAge    bool             // The approved payment fits several debts, and names none.
 	taken    bool
 
 	// inDebtAccount is set if the approved payment goes to an account for debts or loans.
@@ -83,7 +84,7 @@ func (v *accountView) loadExpected(ctx context.Context, answers map[string]Answe
 			Account:  p.Moves[0].To,
 			Fund:     p.Moves[0].Fund,
 			Category: p.Category,
-			Settles:  p.shortID(),
+			Settles:  shortProposalID(p),
 		}
 
 		debt, candidates := debtPaidBy(p, debts)
@@ -127,7 +128,7 @@ func (v *accountView) openDebts(ctx context.Context, p problem.Progress) (open, 
 		return nil, nil, nil
 	}
 
-	open, guessed, err = v.openItems(ctx, v.balance, p)
+	open, guessed, err = v.revealer().OpenItems(ctx, v.balance, p)
 	isForeign := func(o books.ReportLine) bool {
 		return o.Asset != v.account.Asset || !slices.Contains(accounts, o.Of) || v.fund(o.Fund) == nil
 	}
@@ -145,7 +146,7 @@ func (v *accountView) loadApproved(ctx context.Context, p problem.Progress) erro
 	}
 
 	debts := v.accounts(book.Liability, book.Receivable)
-	v.approved = slices.DeleteFunc(all, func(p Proposal) bool {
+	v.approved = slices.DeleteFunc(all, func(p reveal.Proposal) bool {
 		pays := p.Type == book.Payment || (p.Type == book.Transfer && slices.Contains(debts, p.Moves[0].To))
 		return !pays || p.State != books.ProposalApproved || p.Corrects != ""
 	})
@@ -153,7 +154,7 @@ func (v *accountView) loadApproved(ctx context.Context, p problem.Progress) erro
 }
 
 // unitsOf returns the amount of the statement line that would show a proposed payment.
-func (v *accountView) unitsOf(p *Proposal) (units int64) {
+func (v *accountView) unitsOf(p *reveal.Proposal) (units int64) {
 	for _, m := range p.Moves {
 		if m.From == v.account.Label && m.Asset == v.account.Asset {
 			units -= m.Units
@@ -165,7 +166,7 @@ func (v *accountView) unitsOf(p *Proposal) (units int64) {
 // debtPaidBy returns the open debt that an approved payment is for, or else the number of debts in
 // the payment's account and fund. A payment that names no debt is for its payee's oldest debt of the
 // same amount, or for the payee's only debt if that is larger.
-func debtPaidBy(p *Proposal, debts []books.ReportLine) (debt *books.ReportLine, candidates int) {
+func debtPaidBy(p *reveal.Proposal, debts []books.ReportLine) (debt *books.ReportLine, candidates int) {
 	if len(p.Moves) != 1 {
 		return nil, 0
 	}
@@ -195,7 +196,7 @@ func debtPaidBy(p *Proposal, debts []books.ReportLine) (debt *books.ReportLine, 
 
 // approvedFor returns the approved payment that an answer books, or nil. The answer names either the
 // proposal or the debt that the proposal pays.
-func (v *accountView) approvedFor(a Answer, units int64) *Proposal {
+func (v *accountView) approvedFor(a Answer, units int64) *reveal.Proposal {
 	if a.What == AsPayment {
 		return v.approvedNamed(a.Settles)
 	}
@@ -210,7 +211,7 @@ func (v *accountView) approvedFor(a Answer, units int64) *Proposal {
 }
 
 // approvedNamed returns the approved payment whose ID starts with prefix, or nil.
-func (v *accountView) approvedNamed(prefix string) *Proposal {
+func (v *accountView) approvedNamed(prefix string) *reveal.Proposal {
 	for i := range v.approved {
 		if prefix != "" && books.Names(prefix, v.approved[i].BookProposal.ID, "") {
 			return &v.approved[i]

@@ -1,7 +1,7 @@
 package treasury
 
 import (
-	"cmp"
+	"bytes"
 	"context"
 	"errors"
 	"path"
@@ -14,6 +14,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -109,15 +110,17 @@ func (t *Treasury) Attach(ctx context.Context, q books.BookQuestion, of string, 
 	}
 	var stored []uuid.UUID
 	act.DryRun, act.Attach.Commits = false, nil
-	for _, f := range files {
-		if slices.ContainsFunc(has, func(r Receipt) bool { return r.file.Describes(f.Content) }) {
+	for i, f := range files {
+		isRepeat := slices.ContainsFunc(files[:i], func(earlier File) bool { return bytes.Equal(earlier.Content, f.Content) })
+		if isRepeat || reveal.HasContent(has, f.Content) {
 			continue
 		}
 		e := vault.NewFile(plan.Book.ID.String(), f.SafeName(), f.Content)
 		if err := t.Vault.PutFile(ctx, e, f.Content); err != nil {
 			return nil, errors.Join(err, t.store().Forget(ctx, stored))
 		}
-		has, stored, act.Attach.Commits = append(has, Receipt{file: e.Person}), append(stored, e.ID), append(act.Attach.Commits, e.Commitment(t.Vault.Network()))
+		stored = append(stored, e.ID)
+		act.Attach.Commits = append(act.Attach.Commits, e.Commitment(t.Vault.Network()))
 	}
 	if len(stored) == 0 {
 		plan.DryRun, plan.What = false, "it has these receipts already"
@@ -131,45 +134,6 @@ func (t *Treasury) Attach(ctx context.Context, q books.BookQuestion, of string, 
 		err = t.Disclose(ctx, q, p)
 	}
 	return done, err
-}
-
-// ReceiptsOf lists the receipts of the transaction with a reference, or of the proposal with an ID.
-func (t *Treasury) ReceiptsOf(ctx context.Context, q books.BookQuestion, of string, p problem.Progress) ([]Receipt, error) {
-	found, missing := books.Search(ctx, t.Books, books.EntriesQuestion{BookQuestion: q, Ref: of, Limit: 1}, p)
-	if missing == nil && of != "" {
-		return t.Receipts(found.Entries[0].Attached)
-	}
-	proposals, err := books.Proposals(ctx, t.Books, q.Book, p)
-	for i := range proposals {
-		if one := &proposals[i].BookProposal; of != "" && books.Names(of, one.ID, "") {
-			return t.Receipts(one.Attached)
-		}
-	}
-	return nil, cmp.Or(err, missing)
-}
-
-// Receipt describes an attached file.
-type Receipt struct {
-	Commit ledger.Hash `json:"commit"`
-	Name   string      `json:"name,omitempty"` // "" if this node cannot read the file
-
-	file vault.Person
-}
-
-// Receipts looks up the files behind commitments.
-func (t *Treasury) Receipts(commits []ledger.Hash) (all []Receipt, err error) {
-	for _, commit := range commits {
-		one := Receipt{Commit: commit}
-		r, err := t.Reveal(commit)
-		if err != nil {
-			return nil, err
-		}
-		if r != nil {
-			one.Name, one.file = r.Person.Name, r.Person
-		}
-		all = append(all, one)
-	}
-	return all, nil
 }
 
 // ReadReceipt returns the file behind a commitment, after checking it against that commitment. It

@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
 )
 
@@ -48,7 +49,7 @@ type Register struct {
 type RegisterRow struct {
 	books.RegisterLine
 	Balance int64
-	Entry   *Entry
+	Entry   *reveal.Entry
 	Waiting *WaitingRow
 }
 
@@ -189,8 +190,8 @@ func (r *Register) describeEntries(ctx context.Context, t *Treasury, b *books.Bo
 
 	for i := range r.Rows {
 		if row := &r.Rows[i]; row.Waiting == nil {
-			row.Entry = &Entry{BookEntry: entries[row.Ref]}
-			if err := t.addDetails(row.Entry, named); err != nil {
+			row.Entry = &reveal.Entry{BookEntry: entries[row.Ref]}
+			if err := t.revealer().AddDetails(row.Entry, named); err != nil {
 				return err
 			}
 		}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"pyvnode/node/apps/books/treasury/reveal"
 )
 
 // row is the instruction to book one statement line. Plans, the register, accepted groups and the
@@ -76,8 +78,8 @@ var seesAll = sight{allEntries: true, allExpected: true}
 func (s sight) hasEntry(key string) bool { return s.allEntries || s.list.has(seenEntry, key) }
 func (s sight) hasDebt(o *openDebt) bool { return s.allExpected || s.list.has(seenDebt, o.Ref) }
 
-func (s sight) hasApproval(p *Proposal) bool {
-	return s.allExpected || s.list.has(seenApproval, p.shortID())
+func (s sight) hasApproval(p *reveal.Proposal) bool {
+	return s.allExpected || s.list.has(seenApproval, shortProposalID(p))
 }
 
 // listSeen returns everything in the book that a line may be the same money as. It must be called before
@@ -103,7 +105,7 @@ func (v *accountView) listSeen(l *line) seenList {
 	}
 	for _, item := range v.expected[l.Units] {
 		if item.proposal != nil {
-			seen = seen.with(seenApproval, item.proposal.shortID())
+			seen = seen.with(seenApproval, shortProposalID(item.proposal))
 		}
 	}
 	return seen

@@ -6,6 +6,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/web"
 )
@@ -15,7 +16,7 @@ import (
 type bookPageData struct {
 	bookpage.View
 	Form   *web.Form // the search
-	Found  *treasury.Entries
+	Found  *reveal.Entries
 	Tiles  *bookpage.AccountTiles
 	Skip   int
 	Locked bool   // names are hidden until the vault is unlocked
@@ -49,7 +50,7 @@ func (h *Handlers) readBookPage(x *web.Exchange, t *treasury.Treasury) (*bookPag
 	}
 	if data.Found, err = t.Search(x.Context(), q, nil); err != nil && bookpage.IsInputError(err) {
 		form.FailWith("", err)
-		data.Found = new(treasury.Entries)
+		data.Found = new(reveal.Entries)
 		tabs, err := h.Treasuries.LoadWithTabs(x, data.Here)
 		data.NoReceipt = tabs.NoReceipt
 		return data, err

@@ -13,6 +13,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
@@ -36,7 +37,7 @@ type shownReceipts struct {
 	Unlock  *site.UnlockPrompt // nil if the vault is unlocked
 }
 
-type shownReceipt struct{ treasury.Receipt }
+type shownReceipt struct{ reveal.Receipt }
 
 // Picture reports whether browsers can show the file as an image.
 func (r shownReceipt) Picture() bool {

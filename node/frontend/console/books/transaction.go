@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/explain"
 	printed "pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
@@ -26,7 +27,7 @@ import (
 // transactionData is the data of the page "transaction", which shows one entry of a book.
 type transactionData struct {
 	bookpage.View
-	Entry    *treasury.Entry
+	Entry    *reveal.Entry
 	Amount   string
 	Standing *records.Standing
 	// Network is the network whose ledger holds the entry.

@@ -10,6 +10,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
@@ -89,7 +90,7 @@ func (d *registerData) Newer() int {
 }
 
 // Counterpart returns what an entry shows as its category.
-func (d *registerData) Counterpart(e *treasury.Entry) string {
+func (d *registerData) Counterpart(e *reveal.Entry) string {
 	var others []string
 	for _, m := range e.Moves {
 		others = append(others, m.From, m.To)

@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
+	"pyvnode/node/apps/books"
 	"pyvnode/node/base/vault"
 )
 
@@ -23,6 +24,14 @@ func (r Reader) IsOpen() bool { return r.vault != nil }
 
 // Get returns an entry by its ID. The vault must be open.
 func (r Reader) Get(id uuid.UUID) (vault.Entry, error) { return r.vault.Get(id) }
+
+// Reveal opens a commitment. The vault must be open.
+func (r Reader) Reveal(commit ledger.Hash) (vault.Revelation, error) { return r.vault.Reveal(commit) }
+
+// Match searches a book's people and its banks' descriptions for a text. The vault must be open.
+func (r Reader) Match(b *books.BookBalance, text string) ([]vault.Match, error) {
+	return r.vault.Match(text, StatementNote, books.VaultKeys(b)...)
+}
 
 // ByCommitments calls each for the commitments whose entries the vault has. The vault must be open.
 func (r Reader) ByCommitments(commits []ledger.Hash, each func(index int, e *vault.Entry)) error {

@@ -1,9 +1,9 @@
-package treasury
+package reveal
 
 import (
 	"cmp"
 	"context"
-	"errors"
+	"maps"
 	"slices"
 	"strings"
 
@@ -14,8 +14,10 @@ import (
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/paper"
-	"pyvnode/node/base/vault"
 )
+
+// refHeading is the heading of the references in a report.
+const refHeading = "reference"
 
 // Entries is a [books.BookEntries] with private details.
 type Entries struct {
@@ -32,21 +34,21 @@ type Entry struct {
 }
 
 // Search is like [books.Search], but also searches and shows the names and the banks' descriptions.
-func (t *Treasury) Search(ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*Entries, error) {
-	b, err := t.Books.Balance(ctx, q.BookQuestion, p)
+func (r Reader) Search(ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*Entries, error) {
+	b, err := r.Books.Balance(ctx, q.BookQuestion, p)
 	if err != nil {
 		return nil, err
 	}
-	named, err := t.reader().Attributions(b)
+	named, err := r.Vault.Attributions(b)
 	if err != nil {
 		return nil, err
 	}
-	if t.Vault != nil {
-		if q.Private, err = t.privateMatches(b, q.Text, named); err != nil {
+	if r.Vault.IsOpen() {
+		if q.Private, err = r.privateMatches(b, q.Text, named); err != nil {
 			return nil, err
 		}
 	}
-	found, err := books.Search(ctx, t.Books, q, p)
+	found, err := books.Search(ctx, r.Books, q, p)
 	if err != nil {
 		return nil, err
 	}
@@ -54,25 +56,25 @@ func (t *Treasury) Search(ctx context.Context, q books.EntriesQuestion, p proble
 	for i := range found.Entries {
 		e := &out.Entries[i]
 		e.BookEntry = found.Entries[i]
-		if err := t.addDetails(e, named); err != nil {
+		if err := r.AddDetails(e, named); err != nil {
 			return nil, err
 		}
 	}
 	return out, nil
 }
 
-// addDetails fills in an entry's private details.
-func (t *Treasury) addDetails(e *Entry, named bookvault.Attributions) (err error) {
+// AddDetails fills in an entry's private details.
+func (r Reader) AddDetails(e *Entry, named bookvault.Attributions) (err error) {
 	who := named.Of(&e.BookTransaction, cmp.Or(e.Donor, e.Recipient))
-	e.PrivateDetails, err = t.details(who, e.Commits)
+	e.PrivateDetails, err = r.Details(who, e.Commits)
 	e.Public = who != "" && e.Who == who
 	e.Hidden = who != "" && e.Who == ""
 	return err
 }
 
 // privateMatches searches the vault for text.
-func (t *Treasury) privateMatches(b *books.BookBalance, text string, named bookvault.Attributions) (out books.PrivateMatches, err error) {
-	found, err := t.Vault.Match(text, bookvault.StatementNote, books.VaultKeys(b)...)
+func (r Reader) privateMatches(b *books.BookBalance, text string, named bookvault.Attributions) (out books.PrivateMatches, err error) {
+	found, err := r.Vault.Match(b, text)
 	refs := map[uuid.UUID][]string{}
 	for ref, id := range named {
 		refs[id] = append(refs[id], ref)
@@ -87,65 +89,10 @@ func (t *Treasury) privateMatches(b *books.BookBalance, text string, named bookv
 	return out, err
 }
 
-// details looks up a donor or recipient, as the ledger has it, and the bank's description.
-func (t *Treasury) details(who string, commits []ledger.Hash) (d books.PrivateDetails, err error) {
-	var revealed []vault.Revelation
-	for _, commit := range commits {
-		r, err := t.Reveal(commit)
-		if err != nil {
-			return d, err
-		}
-		if r != nil {
-			revealed = append(revealed, *r)
-		}
-	}
-	d = DetailsOf(who, revealed)
-	if id, bad := uuid.Parse(who); d.Who == "" && bad == nil && t.Vault != nil {
-		e, err := t.Vault.Get(id)
-		if err != nil && !errors.Is(err, vault.ErrNoEntry) {
-			return d, err
-		}
-		d.Who = e.Person.Name
-	}
-	return d, nil
-}
-
-// DetailsOf returns the details of an entry from the openings of its commitments. The argument who
-// is its donor or recipient, as the ledger has it.
-func DetailsOf(who string, revealed []vault.Revelation) (d books.PrivateDetails) {
-	if !books.IsPrivateID(who) {
-		d.Who = who
-	}
-	for i := range revealed {
-		switch r := &revealed[i]; {
-		case r.ID.String() == who:
-			d.Who = r.Person.Name
-		case r.Person.Name == bookvault.StatementNote:
-			d.Text = r.Person.Notes
-		}
-	}
-	return d
-}
-
-// Reveal opens a commitment from the vault, or from what another party disclosed. It returns nil if
-// neither has it.
-func (t *Treasury) Reveal(commit ledger.Hash) (*vault.Revelation, error) {
-	if t.Vault != nil {
-		r, err := t.Vault.Reveal(commit)
-		if err == nil {
-			return &r, nil
-		}
-		if !errors.Is(err, vault.ErrNoEntry) {
-			return nil, err
-		}
-	}
-	return t.Disclosed.Revelation(commit), nil
-}
-
 // Export is like [books.Reader.Export], and adds names and the banks' descriptions to journals and
 // tables.
-func (t *Treasury) Export(ctx context.Context, q books.ExportQuestion, p problem.Progress, each func(part string) error) error {
-	all, err := t.Search(ctx, books.EntriesQuestion{BookQuestion: q.BookQuestion, Corrected: true}, p)
+func (r Reader) Export(ctx context.Context, q books.ExportQuestion, p problem.Progress, each func(part string) error) error {
+	all, err := r.Search(ctx, books.EntriesQuestion{BookQuestion: q.BookQuestion, Corrected: true}, p)
 	if err != nil {
 		return err
 	}
@@ -156,17 +103,17 @@ func (t *Treasury) Export(ctx context.Context, q books.ExportQuestion, p problem
 			private[e.Ref] = e.PrivateDetails
 		}
 	}
-	return t.Books.Export(ctx, q, p, each)
+	return r.Books.Export(ctx, q, p, each)
 }
 
 // AddNames adds a column with each entry's name and description to a report that has references.
-func (t *Treasury) AddNames(ctx context.Context, q books.EntriesQuestion, page *paper.Page, p problem.Progress) error {
+func (r Reader) AddNames(ctx context.Context, q books.EntriesQuestion, page *paper.Page, p problem.Progress) error {
 	at := slices.IndexFunc(page.Heads, func(h paper.Head) bool { return h.Name == refHeading })
 	if at < 0 || len(page.Rows) == 0 {
 		return nil
 	}
 	q.Corrected = true
-	all, err := t.Search(ctx, q, p)
+	all, err := r.Search(ctx, q, p)
 	if err != nil {
 		return err
 	}
@@ -218,4 +165,26 @@ func amountsOf(all []books.AssetBalance) string {
 		texts[i] = a.Balance + " " + a.Asset.Name()
 	}
 	return strings.Join(texts, ", ")
+}
+
+// NameEntries adds the private names and texts to the descriptions in [books.BookCheck.Entries].
+func (r Reader) NameEntries(ctx context.Context, b *books.BookBalance, c *books.BookCheck) error {
+	entries, err := books.EntriesByRef(ctx, r.Books, books.BookQuestion{Book: b.ID.String()}, slices.Collect(maps.Keys(c.Entries)))
+	if err != nil {
+		return err
+	}
+	named, err := r.Vault.Attributions(b)
+	if err != nil {
+		return err
+	}
+	for ref := range entries {
+		e := &Entry{BookEntry: entries[ref]}
+		if err := r.AddDetails(e, named); err != nil {
+			return err
+		}
+		if text := cmp.Or(e.Who, e.Text); text != "" {
+			c.Entries[ref] += ", " + text
+		}
+	}
+	return nil
 }

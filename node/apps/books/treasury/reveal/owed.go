@@ -1,4 +1,4 @@
-package treasury
+package reveal
 
 import (
 	"context"
@@ -8,17 +8,17 @@ import (
 )
 
 // Owed lists the payables and receivables at the end of a period, with names from the vault.
-func (t *Treasury) Owed(ctx context.Context, q books.ReportQuestion, p problem.Progress) (*books.BookReport, error) {
+func (r Reader) Owed(ctx context.Context, q books.ReportQuestion, p problem.Progress) (*books.BookReport, error) {
 	q.Kind = books.OwedReport
-	out, err := t.Books.Report(ctx, q, p)
-	if err != nil || t.Vault == nil {
+	out, err := r.Books.Report(ctx, q, p)
+	if err != nil || !r.Vault.IsOpen() {
 		return out, err
 	}
-	b, err := t.Books.Balance(ctx, q.BookQuestion, p)
+	b, err := r.Books.Balance(ctx, q.BookQuestion, p)
 	if err != nil {
 		return out, err
 	}
-	people, err := t.reader().EntriesByID(b)
+	people, err := r.Vault.EntriesByID(b)
 	for i := range out.Lines {
 		if e := people[out.Lines[i].Who]; e != nil {
 			out.Lines[i].Who = e.Person.Name
@@ -27,15 +27,15 @@ func (t *Treasury) Owed(ctx context.Context, q books.ReportQuestion, p problem.P
 	return out, err
 }
 
-// openItems returns a book's open debts and credits, and its [books.BookReport.GuessedDebts], with
-// their names. Unlike [Treasury.Owed], it reads only the vault entries that it needs.
-func (t *Treasury) openItems(ctx context.Context, b *books.BookBalance, p problem.Progress) (open, guessed []books.ReportLine, err error) {
+// OpenItems returns a book's open debts and credits, and its [books.BookReport.GuessedDebts], with
+// their names. Unlike [Reader.Owed], it reads only the vault entries that it needs.
+func (r Reader) OpenItems(ctx context.Context, b *books.BookBalance, p problem.Progress) (open, guessed []books.ReportLine, err error) {
 	q := books.ReportQuestion{BookQuestion: books.BookQuestion{Book: b.ID.String()}, Kind: books.OwedReport}
-	owed, err := t.Books.Report(ctx, q, p)
+	owed, err := r.Books.Report(ctx, q, p)
 	if err != nil || len(owed.Lines)+len(owed.GuessedDebts) == 0 {
 		return nil, nil, err
 	}
-	renamed, err := t.reader().Attributions(b)
+	renamed, err := r.Vault.Attributions(b)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -44,7 +44,7 @@ func (t *Treasury) openItems(ctx context.Context, b *books.BookBalance, p proble
 		for i := range lines {
 			o := &lines[i]
 			o.Who = renamed.Of(&books.BookTransaction{Ref: o.Ref}, o.Who)
-			details, err := t.details(books.Creditor(o), nil)
+			details, err := r.Details(books.Creditor(o), nil)
 			if err != nil {
 				return nil, nil, err
 			}
