@@ -161,6 +161,22 @@ var importRules = []importRule{
 		},
 	},
 	{
+		why:  "the treasury's subjects share code only through donors and the shared packages",
+		from: patterns{"node/apps/books/treasury/*"},
+		barred: patterns{
+			"node/apps/books/treasury", "node/apps/books/treasury/letters", "node/apps/books/treasury/taxclaim",
+			"node/apps/books/treasury/reveal", "node/apps/books/treasury/bankfeed",
+		},
+	},
+	{
+		why: "these packages work on values, and read no book",
+		from: patterns{
+			"node/apps/books/treasury/bankfeed", "node/apps/books/treasury/banktext",
+			"node/apps/books/treasury/contact", "node/apps/books/treasury/csvtable",
+		},
+		barred: patterns{"node/apps/books", "node/core/..."},
+	},
+	{
 		why:    "commands share code only through cli and terminal",
 		from:   patterns{"cmd/pyvnode/*"},
 		exempt: patterns{"cmd/pyvnode/rootcmd"},

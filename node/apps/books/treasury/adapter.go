@@ -125,7 +125,7 @@ func (c *classifier) lacksCell(l *line, a Answer) bool {
 		return false
 	}
 	lacksFund := cmp.Or(a.Fund, l.Source.Fund) == "" && len(c.funds) > 1
-	return lacksFund || cmp.Or(a.Account, l.Source.accountFor(a.What)) == ""
+	return lacksFund || cmp.Or(a.Account, defaultAccount(l.Source, a.What)) == ""
 }
 
 // hasLesson reports whether an edited row of this run says what a line is.
@@ -241,7 +241,7 @@ func (c *classifier) fillFromHistory(l *line, a *Answer, unedited bool) bool {
 	if !isNewMoney(*a) && a.What != AsFee {
 		return false
 	}
-	lacksAccount := cmp.Or(a.Account, l.Source.accountFor(a.What)) == ""
+	lacksAccount := cmp.Or(a.Account, defaultAccount(l.Source, a.What)) == ""
 	lacksFund := cmp.Or(a.Fund, l.Source.Fund) == "" && !c.mentions(l).restricted()
 	lacksCategory := cmp.Or(a.Category, l.Source.Category) == "" && a.What == AsPayment && unedited
 

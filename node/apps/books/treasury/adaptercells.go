@@ -3,6 +3,8 @@ package treasury
 import (
 	"cmp"
 	"strings"
+
+	"pyvnode/node/apps/books/treasury/bankfeed"
 )
 
 // A script may write a file's plan without naming accounts, a fund or a category, and name them only when it
@@ -95,7 +97,7 @@ func (in *Importing) withoutReplacedCells(a Answer) (_ Answer, replaced bool) {
 		}
 	}
 
-	options := lineSource{From: in.From, To: in.To}
+	options := bankfeed.Source{From: in.From, To: in.To}
 	if a.guessed.fund && a.needsFund() {
 		empty(&a.Fund, in.Fund)
 	}
@@ -103,13 +105,13 @@ func (in *Importing) withoutReplacedCells(a Answer) (_ Answer, replaced bool) {
 		empty(&a.Category, in.Category)
 	}
 	if a.guessed.account {
-		empty(&a.Account, options.accountFor(a.What))
+		empty(&a.Account, defaultAccount(&options, a.What))
 	}
 	return a, replaced
 }
 
-// accountFor returns the other account that an import names for a kind of line, or "".
-func (s *lineSource) accountFor(what string) string {
+// defaultAccount returns the other account that an import names for a kind of line, or "".
+func defaultAccount(s *bankfeed.Source, what string) string {
 	switch what {
 	case AsGift:
 		return s.From
@@ -130,7 +132,7 @@ func (c *classifier) fillFromOptions(l *line, a Answer) Answer {
 			*part = written[i]
 			continue
 		}
-		part.Account = cmp.Or(part.Account, l.Source.accountFor(part.What))
+		part.Account = cmp.Or(part.Account, defaultAccount(l.Source, part.What))
 		if part.What == AsPayment {
 			part.Category = cmp.Or(part.Category, l.Source.Category)
 		}

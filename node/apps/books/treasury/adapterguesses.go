@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/banktext"
 )
 
 // Scripts rely on lines being booked that a review asks about. This file holds the guesses that they get
@@ -35,7 +36,7 @@ func (c *classifier) assumeDebt(l *line, d *decision, fits []*openDebt) bool {
 	o.Units = 0
 	*d = decision{Answer: debtAnswer(o.OpenDebt, d.Who), by: ByMatch}
 
-	hasOtherPayee := func(other *openDebt) bool { return nameWords(other.Who) != nameWords(o.Who) }
+	hasOtherPayee := func(other *openDebt) bool { return banktext.NameWords(other.Who) != banktext.NameWords(o.Who) }
 	if slices.ContainsFunc(fits, hasOtherPayee) {
 		d.Settles = ""
 		d.unlinked = true
@@ -149,7 +150,7 @@ func (c *classifier) guessFromHistory(l *line, d *decision) *Answer {
 	// Where the payee's earlier entries disagree with each other, with the direction of the money, or with
 	// the fund that the import named, the line is guessed as a new payee's would be.
 	guess := d.Answer
-	isNamedAccount := before.Account != "" && (d.by == ByFallback || before.Account == l.Source.accountFor(before.What))
+	isNamedAccount := before.Account != "" && (d.by == ByFallback || before.Account == defaultAccount(l.Source, before.What))
 	differs := guess.What != before.What || guess.Account != before.Account
 	if guess.What == "" || (isNamedAccount && differs) {
 		guess.What = before.What

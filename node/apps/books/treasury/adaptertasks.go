@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/banktext"
 )
 
 // A guess is never silent. This file finds the guesses in the rows that the adapter produces, and gives each
@@ -107,7 +108,7 @@ func (c *classifier) noteDebtGuess(l *line, d *decision, o *openDebt) {
 }
 
 // courtesyTitles are the folded forms of address that tell two people with the same name apart.
-var courtesyTitles = []phrase{" mr ", " mrs ms miss "}
+var courtesyTitles = []banktext.Phrase{" mr ", " mrs ms miss "}
 
 // isNamesake reports whether the bank's name for a payee may be that of somebody else than a creditor, as
 // with Mary Ann Lee and Ann Lee, or Mr B Jones and Mrs B Jones.
@@ -116,8 +117,8 @@ func isNamesake(party, creditor string) bool {
 		return false
 	}
 	titleOf := func(name string) int {
-		words := phraseOf(name).words()
-		hasTitle := func(forms phrase) bool { return slices.ContainsFunc(words, forms.hasWord) }
+		words := banktext.PhraseOf(name).Words()
+		hasTitle := func(forms banktext.Phrase) bool { return slices.ContainsFunc(words, forms.HasWord) }
 		if hasTitle(courtesyTitles[0]) == hasTitle(courtesyTitles[1]) { // It has no title, or is that of a couple.
 			return -1
 		}
@@ -125,7 +126,7 @@ func isNamesake(party, creditor string) bool {
 	}
 	ours, theirs := titleOf(creditor), titleOf(party)
 	hasOtherTitle := ours >= 0 && theirs >= 0 && ours != theirs
-	return hasOtherTitle || (nameWords(party).hasWords(nameWords(creditor)) && startsWithOtherName(party, creditor))
+	return hasOtherTitle || (banktext.NameWords(party).HasWords(banktext.NameWords(creditor)) && startsWithOtherName(party, creditor))
 }
 
 // noteApprovedPart adds a task if a line is approved new spending, and may be a part payment of its payee's debts.
@@ -185,7 +186,7 @@ func (c *classifier) noteHistory(l *line, d *decision) {
 	}
 
 	differs := learned.What != d.What || learned.Account != d.Account
-	if learned.What != "" && differs && l.Source.accountFor(d.What) == "" {
+	if learned.What != "" && differs && defaultAccount(l.Source, d.What) == "" {
 		d.addTask(unlikeHistory)
 	}
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/base/vault"
 )
 
@@ -69,7 +70,7 @@ func (b *booker) reserveTransfer(l *line, a Answer) {
 	if l.Distinct || l.Matched != nil || l.Repeats != "" {
 		return
 	}
-	for _, e := range within(b.free[l.Units], l.Date.AddDays(-daysToSend), l.Date.AddDays(daysToSend)) {
+	for _, e := range within(b.free[l.Units], l.Date.AddDays(-bankfeed.DaysToSend), l.Date.AddDays(bankfeed.DaysToSend)) {
 		if !e.taken && a.describesTransfer(e) && gradeTransfer(e, l, a) == exact {
 			l.take(match[*entry]{found: []*entry{e}, grade: sameID})
 			return

@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 )
 
 // fillTransferFunds splits a transfer with an empty fund by the balances that are booked before it. That is
@@ -63,7 +64,7 @@ func (v *accountView) payoutLine(l *line, provider *ownAccount) *line {
 
 // isPayoutOf reports whether a line is either end of a payout from an account.
 func (v *accountView) isPayoutOf(from *ownAccount, l *line) bool {
-	return v.payoutLine(l, from).isPayout() || l.said.hasWord("payout")
+	return v.payoutLine(l, from).isPayout() || l.said.HasWord("payout")
 }
 
 // sharesMayChange reports whether a line waits whose answer can change how a transfer from an account, or
@@ -194,7 +195,7 @@ func (b *booker) joinOtherEnd(act *bankAct, a Answer) (why string) {
 		about := b.describe(e)
 		act.end = &line{Line: &bank.Line{Date: e.date, Units: e.units, Who: about.Who, Text: about.Text}, Source: e.source, ref: e.key}
 		if act.end.Source == nil {
-			act.end.Source = &lineSource{Account: ends[at].account.id.String()}
+			act.end.Source = &bankfeed.Source{Account: ends[at].account.id.String()}
 		}
 	}
 	return ""

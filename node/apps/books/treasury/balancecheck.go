@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 )
 
 // ComparedHeld reconciles an account's closing balance in a statement with its balance in the book,
@@ -62,12 +63,12 @@ func (c *ComparedHeld) String() string {
 }
 
 // compareHeld compares the file's closing balance with the book as it will be after the import.
-func (w *writer) compareHeld(file *feedImport) {
+func (w *writer) compareHeld(file *bankfeed.Import) {
 	if file == nil || file.Closing == nil {
 		return
 	}
 	for _, result := range w.newBalanceCheck(w.account, w).compareAll(nil) {
-		if result.file.feedImport == file {
+		if result.file.Import == file {
 			w.out.Held = result.ComparedHeld
 		} else if w.out.Held != nil && !w.out.Held.Explained() && result.Explained() {
 			w.out.Held.ClosedOn = result.Date
@@ -110,8 +111,8 @@ type balanceCheck struct {
 func (ix *bookIndex) newBalanceCheck(a *ownAccount, run *writer) *balanceCheck {
 	c := &balanceCheck{account: a, files: a.sequence(), continued: map[int]bool{}, overlapped: map[int]bool{}}
 	for n := 1; n < len(c.files); n++ {
-		c.continued[n-1] = c.files[n].continues(c.files[n-1].feedImport)
-		c.overlapped[n-1] = c.files[n].hasBalances() && c.files[n].overlaps(c.files[n-1].feedImport)
+		c.continued[n-1] = c.files[n].Continues(c.files[n-1].Import)
+		c.overlapped[n-1] = c.files[n].HasBalances() && c.files[n].Overlaps(c.files[n-1].Import)
 	}
 
 	lines := slices.SortedFunc(maps.Values(a.stored), compareLines)
@@ -144,7 +145,7 @@ func (ix *bookIndex) newBalanceCheck(a *ownAccount, run *writer) *balanceCheck {
 		seen[l.ref] = true
 	}
 	for _, f := range c.files {
-		for _, row := range f.rows {
+		for _, row := range f.Rows {
 			if p := places[row.Ref]; !p.counted && a.stored[row.Ref] == nil && p.isDropped(c.files) {
 				c.add(balanceItem{place: p, date: p.date, units: p.units, cancelled: true})
 			}
@@ -188,8 +189,10 @@ func (c *balanceCheck) addEntries(places map[string]*placement, plan *openingPla
 }
 
 func (c *balanceCheck) addLine(l *line, place *placement, booked bool) {
-	near := within(c.account.byAmount[l.Units], l.Date.AddDays(-daysToClear), l.Date.AddDays(daysApart))
-	isRecent := func(e *entry) bool { return c.account.isUnseen(e) && (l.Units < 0 || l.Date.Sub(e.date) <= daysToSend) }
+	near := within(c.account.byAmount[l.Units], l.Date.AddDays(-daysToClear), l.Date.AddDays(bankfeed.DaysApart))
+	isRecent := func(e *entry) bool {
+		return c.account.isUnseen(e) && (l.Units < 0 || l.Date.Sub(e.date) <= bankfeed.DaysToSend)
+	}
 	// The line may have been matched with an entry before the vault was restored. The vault then
 	// lacks the match, but the ledger still has the entry's clearing date.
 	wasMatched := func(e *entry) bool { return e.noted && e.cleared == l.Date && !c.account.hasLine(e) }
@@ -251,7 +254,7 @@ func (c *balanceCheck) includes(n int, item *balanceItem) (included, certain boo
 	case p.mayBePostedAfter(file):
 		return false, false
 	}
-	return true, p.date != file.first && !mayBeLate(p.date, p.units, file.day)
+	return true, p.date != file.First && !bankfeed.MayBeLate(p.date, p.units, file.day)
 }
 
 // mayBePostedAfter reports whether the bank may have posted a line after it made a file that lacks
@@ -261,7 +264,7 @@ func (p *placement) mayBePostedAfter(file *sequencedFile) bool {
 	if p.date == file.day {
 		return true
 	}
-	return p.date > file.first && (p.checked || mayBeLate(p.date, p.units, file.day))
+	return p.date > file.First && (p.checked || bankfeed.MayBeLate(p.date, p.units, file.day))
 }
 
 // balanceSums adds up the items that a balance includes.
@@ -458,7 +461,7 @@ func (r *balanceResult) describe(sums balanceSums) {
 	if r.Why == OffBefore && (sums.unbooked != 0 || r.dropped != nil) {
 		r.Unexplained = asset.Text(balance - sums.booked - sums.unbooked)
 	}
-	if r.Why == OffBefore && r.check.lacksOpening(r.file.feedImport) {
+	if r.Why == OffBefore && r.check.lacksOpening(r.file.Import) {
 		r.Why = OffByOpening
 	}
 }
@@ -500,7 +503,7 @@ func (r *balanceResult) resolve(sums balanceSums, uncertain []*balanceItem) bala
 // lacksOpening reports whether the account held money before a file, while the book has neither an
 // opening balance nor anything earlier. A converted import may lack its skipped lines, so its
 // opening is unknown.
-func (c *balanceCheck) lacksOpening(file *feedImport) bool {
-	isEarlier := func(item balanceItem) bool { return item.date < file.first }
+func (c *balanceCheck) lacksOpening(file *bankfeed.Import) bool {
+	isEarlier := func(item balanceItem) bool { return item.date < file.First }
 	return c.opened == 0 && file.Opening != nil && *file.Opening != 0 && !slices.ContainsFunc(c.items, isEarlier)
 }

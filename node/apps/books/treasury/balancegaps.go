@@ -167,10 +167,10 @@ func (r *balanceResult) gap(agreed book.Date) *BalanceGap {
 
 	// Nothing moved at the bank between two successive files, so only a typed entry can differ there.
 	isBetween := func(item balanceItem) bool {
-		return item.place == nil && agreed < item.date && item.date < r.file.first
+		return item.place == nil && agreed < item.date && item.date < r.file.First
 	}
-	if r.position > 0 && r.file.continues(c.files[r.position-1].feedImport) && !slices.ContainsFunc(c.items, isBetween) {
-		g.Since = max(g.Since, r.file.first)
+	if r.position > 0 && r.file.Continues(c.files[r.position-1].Import) && !slices.ContainsFunc(c.items, isBetween) {
+		g.Since = max(g.Since, r.file.First)
 	}
 
 	for _, item := range c.items {

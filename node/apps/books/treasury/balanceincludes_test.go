@@ -2,6 +2,8 @@ package treasury
 
 import (
 	"testing"
+
+	"pyvnode/node/apps/books/treasury/bankfeed"
 )
 
 func TestBalanceIncludes(t *testing.T) {
@@ -16,9 +18,9 @@ func TestBalanceIncludes(t *testing.T) {
 
 	// The question is always about the balance of file 1, which lists the days 31 to 60.
 	files := []sequencedFile{
-		{feedImport: &feedImport{first: nthDay(1)}, day: nthDay(30)},
-		{feedImport: &feedImport{first: nthDay(31)}, day: nthDay(60)},
-		{feedImport: &feedImport{first: nthDay(40)}, day: nthDay(90)},
+		{Import: &bankfeed.Import{First: nthDay(1)}, day: nthDay(30)},
+		{Import: &bankfeed.Import{First: nthDay(31)}, day: nthDay(60)},
+		{Import: &bankfeed.Import{First: nthDay(40)}, day: nthDay(90)},
 	}
 	const never = 3 // the value of placement.posted for a line that was only ever pending
 	postedIn := func(file int, day int, units int64) *placement {
@@ -116,7 +118,7 @@ func TestBalanceIncludes(t *testing.T) {
 
 func TestBalanceMayLackALatePaymentFromBeforeItsFile(t *testing.T) {
 	t.Parallel()
-	c := &balanceCheck{files: []sequencedFile{{feedImport: &feedImport{first: nthDay(58)}, day: nthDay(60)}}}
+	c := &balanceCheck{files: []sequencedFile{{Import: &bankfeed.Import{First: nthDay(58)}, day: nthDay(60)}}}
 	item := &balanceItem{place: &placement{date: nthDay(55), units: -5, first: 1, last: 1, posted: 1}}
 	if included, certain := c.includes(0, item); !included || certain {
 		t.Errorf("included: %v, certain: %v; want it probably included", included, certain)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 )
 
 // A "Balance as of" a day after a file's last row may include movements that the file lacks. Unless it
@@ -23,7 +24,7 @@ func (c *balanceCheck) includesOn(n int, day book.Date, item *balanceItem) (incl
 	case p.date == day:
 		return false, false
 	}
-	return true, p.posted < len(c.files) && !mayBeLate(p.date, p.units, day)
+	return true, p.posted < len(c.files) && !bankfeed.MayBeLate(p.date, p.units, day)
 }
 
 // mayAddUpTo reports whether a difference is within the range that uncertain items and the sum of the

@@ -5,116 +5,16 @@ import (
 	"slices"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 )
 
 // A closing balance is the balance after its file's last line, which may be in the middle of a day.
 // To find which other lines it includes, the files are sorted in the order in which the bank made
 // them.
 
-// stated returns the last balance that a file states itself, and the date of the newest row before it.
-// The balance is zero if the file has none.
-func (i *feedImport) stated() (day book.Date, units int64) {
-	if i.Closing == nil {
-		return i.last, 0
-	}
-	units = i.Closing.Units
-	pending := false
-	for _, row := range i.rows {
-		if row.Pending {
-			pending = true
-			units -= row.Units
-		} else {
-			day = max(day, row.Date)
-		}
-	}
-	if !pending || day == 0 {
-		day = i.last
-	}
-	return day, units
-}
-
-// closingFor returns a file's closing balance without the pending rows that the next file lacks.
-func (i *feedImport) closingFor(next *feedImport) int64 {
-	units := i.Closing.Units
-	for _, row := range i.rows {
-		if row.Pending && !next.hasRowLike(row) {
-			units -= row.Units
-		}
-	}
-	return units
-}
-
-// hasRowLike reports whether a file has a row with the same date and amount as the given one.
-func (i *feedImport) hasRowLike(row importRow) bool {
-	return slices.ContainsFunc(i.rows, func(own importRow) bool { return own.Date == row.Date && own.Units == row.Units })
-}
-
-// hasBalances reports whether a file shows what the account held before and after its lines.
-func (i *feedImport) hasBalances() bool {
-	return i.Opening != nil && i.Closing != nil && !i.Closing.Later
-}
-
-// startsFrom reports whether a file opens with another's closing balance.
-func (i *feedImport) startsFrom(other *feedImport) bool {
-	if i.Opening == nil || other.Closing == nil {
-		return false
-	}
-	_, closing := other.stated()
-	return *i.Opening == closing
-}
-
-// lacksRowOf reports whether i lacks any of the posted rows that other has on the given day.
-func (i *feedImport) lacksRowOf(other *feedImport, day book.Date) bool {
-	listed := i.refs()
-	return slices.ContainsFunc(other.rows, func(row importRow) bool { return row.Date == day && !row.Pending && !listed[row.Ref] })
-}
-
-// continues reports whether a file begins exactly where another ends.
-func (i *feedImport) continues(other *feedImport) bool {
-	return i.startsFrom(other) && !i.overlaps(other)
-}
-
-// isNewerThan reports whether a file's last stated balance is from a later day than another file's.
-func (i *feedImport) isNewerThan(other *feedImport) bool {
-	day, _ := i.stated()
-	otherDay, _ := other.stated()
-	return other.hasBalances() && day > otherDay
-}
-
-// overlaps reports whether a file lists one of another file's posted rows.
-func (i *feedImport) overlaps(other *feedImport) bool {
-	listed := i.refs()
-	return slices.ContainsFunc(other.rows, func(row importRow) bool { return !row.Pending && listed[row.Ref] })
-}
-
-// canShare reports whether two files' balances allow for common lines with a given sum.
-func (i *feedImport) canShare(other *feedImport, sum int64) bool {
-	_, closing := i.stated()
-	_, otherClosing := other.stated()
-	return slices.Contains([]int64{closing - *i.Opening, closing - *other.Opening, otherClosing - *i.Opening, otherClosing - *other.Opening}, sum)
-}
-
-// lateUntil returns the day up to which all of a file's rows may be late card payments. That is the
-// day of the first deposit, but at most [daysToSend] days after the first row.
-func (i *feedImport) lateUntil() book.Date {
-	day := i.first.AddDays(daysToSend)
-	for _, row := range i.rows {
-		if row.Units > 0 {
-			return min(day, row.Date)
-		}
-	}
-	return day
-}
-
-// mayBeLate reports whether the bank may have posted a line after a day, although it has an earlier date.
-// Card payments keep the date of the purchase.
-func mayBeLate(date book.Date, units int64, day book.Date) bool {
-	return units < 0 && day.Sub(date) <= daysToSend
-}
-
-// sequencedFile is an import with the result of [feedImport.stated].
+// sequencedFile is an import with the result of [bankfeed.Import.Stated].
 type sequencedFile struct {
-	*feedImport
+	*bankfeed.Import
 	day     book.Date
 	balance int64
 }
@@ -123,8 +23,8 @@ type sequencedFile struct {
 // import.
 func (a *ownAccount) sequence() (files []sequencedFile) {
 	for _, i := range a.imports {
-		if i.source.Import != unrecordedImport {
-			day, balance := i.stated()
+		if i.Source.Import != unrecordedImport {
+			day, balance := i.Stated()
 			files = append(files, sequencedFile{i, day, balance})
 		}
 	}
@@ -141,48 +41,44 @@ func (a *ownAccount) sequence() (files []sequencedFile) {
 
 // endsAfter reports whether a file ends after another, although its last date is no later.
 func (f sequencedFile) endsAfter(other sequencedFile) bool {
-	if f.day < other.first {
+	if f.day < other.First {
 		return false
 	}
-	isEarlier := func(row importRow) bool { return row.Date < other.day && !mayBeLate(row.Date, row.Units, other.day) }
+	isEarlier := func(row bankfeed.Row) bool {
+		return row.Date < other.day && !bankfeed.MayBeLate(row.Date, row.Units, other.day)
+	}
 	switch {
-	case other.continues(f.feedImport):
+	case other.Continues(f.Import):
 		return false
-	case f.continues(other.feedImport) && !slices.ContainsFunc(f.rows, isEarlier):
+	case f.Continues(other.Import) && !slices.ContainsFunc(f.Rows, isEarlier):
 		return true
-	case f.day != other.day || !other.lacksRowOf(f.feedImport, f.day):
+	case f.day != other.day || !other.LacksRowOf(f.Import, f.day):
 		return false
 	}
-	return !f.lacksRowOf(other.feedImport, f.day) || f.first > other.first
+	return !f.LacksRowOf(other.Import, f.day) || f.First > other.First
 }
 
 // firstStatement returns the file that begins first, or nil if the account has none.
-func (a *ownAccount) firstStatement() (first *feedImport) {
+func (a *ownAccount) firstStatement() (first *bankfeed.Import) {
 	for _, f := range a.sequence() {
-		isEarlier := func(row importRow) bool {
-			return row.Date < first.first && !mayBeLate(row.Date, row.Units, first.first)
+		isEarlier := func(row bankfeed.Row) bool {
+			return row.Date < first.First && !bankfeed.MayBeLate(row.Date, row.Units, first.First)
 		}
 		switch {
-		case first == nil, slices.ContainsFunc(f.rows, isEarlier):
-			first = f.feedImport
-		case !f.listsStartOf(first):
-		case !first.hasBalances(), f.hasBalances(), f.first < first.first:
-			first = f.feedImport
+		case first == nil, slices.ContainsFunc(f.Rows, isEarlier):
+			first = f.Import
+		case !f.ListsStartOf(first):
+		case !first.HasBalances(), f.HasBalances(), f.First < first.First:
+			first = f.Import
 		}
 	}
 	return first
 }
 
-// listsStartOf reports whether a file has all of another's first rows, so that it cannot begin later.
-func (i *feedImport) listsStartOf(other *feedImport) bool {
-	listed, until := i.refs(), other.lateUntil()
-	return !slices.ContainsFunc(other.rows, func(row importRow) bool { return row.Date <= until && !row.Pending && !listed[row.Ref] })
-}
-
 // firstDay returns the date of the oldest imported line, or 0.
 func (a *ownAccount) firstDay() (day book.Date) {
 	for _, i := range a.imports {
-		day = min(cmp.Or(day, i.first), cmp.Or(i.first, day))
+		day = min(cmp.Or(day, i.First), cmp.Or(i.First, day))
 	}
 	return day
 }
@@ -200,26 +96,26 @@ func (a *ownAccount) heldMoneyAtStart() bool {
 
 // openingsOf returns the balances with which a file may open. There are two if neither the file nor the
 // next one with balances shows the order of its rows.
-func (a *ownAccount) openingsOf(file *feedImport) []int64 {
-	if file.hasBalances() {
+func (a *ownAccount) openingsOf(file *bankfeed.Import) []int64 {
+	if file.HasBalances() {
 		return []int64{*file.Opening}
 	}
 	if file.PossibleOpenings == nil {
 		return nil
 	}
 	files := a.sequence()
-	at := slices.IndexFunc(files, sequencedFile.hasBalances)
+	at := slices.IndexFunc(files, sequencedFile.HasBalances)
 	if at < 0 {
 		return file.PossibleOpenings
 	}
 
 	units := *files[at].Opening
-	listed := files[at].refs()
-	for _, row := range file.rows {
+	listed := files[at].Refs()
+	for _, row := range file.Rows {
 		if listed[row.Ref] {
 			continue
 		}
-		if files[at].hasRowLike(row) { // the two may yet turn out to be one payment
+		if files[at].HasRowLike(row) { // the two may yet turn out to be one payment
 			return file.PossibleOpenings
 		}
 		units -= row.Units
@@ -245,7 +141,7 @@ type placement struct {
 func placeLines(files []sequencedFile, batches map[string][]string) map[string]*placement {
 	all := map[string]*placement{}
 	for n, f := range files {
-		for _, row := range f.rows {
+		for _, row := range f.Rows {
 			for _, ref := range append([]string{row.Ref}, batches[row.Ref]...) {
 				p := all[ref]
 				if p == nil {
@@ -271,7 +167,7 @@ func (p *placement) isDropped(files []sequencedFile) bool {
 	}
 	next := files[p.last+1]
 	neverPosted := p.posted == len(files)
-	nextCoversIt := next.first < p.date
+	nextCoversIt := next.First < p.date
 	nextOpensWithoutIt := next.Opening != nil && *next.Opening == files[p.last].balance-p.units
 	return neverPosted || nextCoversIt || nextOpensWithoutIt
 }

@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/base/problem"
 )
 
@@ -104,7 +105,7 @@ func (c *balanceCheck) skippedLines(results []*balanceResult, done []reconciliat
 			}
 		}
 		dates := typed[item.units]
-		mayBeIt := func(day book.Date) bool { return day > lacked && item.date.Sub(day) <= daysToSend }
+		mayBeIt := func(day book.Date) bool { return day > lacked && item.date.Sub(day) <= bankfeed.DaysToSend }
 		if at := slices.IndexFunc(dates, mayBeIt); at >= 0 {
 			settle(dates[at])
 			typed[item.units] = slices.Delete(dates, at, at+1)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 )
 
 // The ledger records that an entry matched a statement's line only if their dates differ. Other
@@ -17,8 +18,8 @@ const maxSubsets = 1 << 14
 // isCovered reports whether the files would list a movement on a day.
 func (c *balanceCheck) isCovered(day book.Date) bool {
 	for n, f := range c.files {
-		betweenSuccessiveFiles := c.continued[n] && f.last <= day && day <= c.files[n+1].first
-		if f.coversWhole(day) || betweenSuccessiveFiles {
+		betweenSuccessiveFiles := c.continued[n] && f.Last <= day && day <= c.files[n+1].First
+		if f.CoversWhole(day) || betweenSuccessiveFiles {
 			return true
 		}
 	}
@@ -32,7 +33,7 @@ func (r *balanceResult) presumeCleared(sums balanceSums) bool {
 	var candidates []*balanceItem
 	for i := range slices.Backward(r.check.items) { // the newest are the likeliest to be outstanding
 		item := &r.check.items[i]
-		if r.mayBeOutstanding(item) && item.date <= r.file.first && !r.check.isCovered(item.date) {
+		if r.mayBeOutstanding(item) && item.date <= r.file.First && !r.check.isCovered(item.date) {
 			candidates = append(candidates, item)
 			sums.unseen -= item.units
 		}
@@ -62,5 +63,5 @@ func (r *balanceResult) mayBeOutstanding(item *balanceItem) bool {
 		return false
 	}
 	age := r.file.day.Sub(item.date)
-	return age <= daysToSend || (item.units < 0 && age <= daysToClear)
+	return age <= bankfeed.DaysToSend || (item.units < 0 && age <= daysToClear)
 }

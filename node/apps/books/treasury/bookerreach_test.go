@@ -7,6 +7,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -24,7 +25,7 @@ func TestBookerDecidesNothing(t *testing.T) {
 		p.members("classifier"),
 		p.members("Rule"),
 		p.members("payees"),
-		p.members("lineSource", "accountFor", "Fund", "From", "To", "Category"),
+		p.members("bankfeed.Source", "Fund", "From", "To", "Category"),
 		p.members("Answer", "since", "guessed", "mark", "isUnchanged"),
 	)
 
@@ -48,33 +49,49 @@ func TestBookerDecidesNothing(t *testing.T) {
 	}
 }
 
-// ownSource is this package, checked without most of its imports.
+// ownSource is this package with bankfeed and banktext, checked without most of their imports.
 type ownSource struct {
-	t      *testing.T
-	pkg    *types.Package
-	info   *types.Info
-	bodies map[types.Object]*ast.BlockStmt
+	t         *testing.T
+	positions *token.FileSet
+	standard  types.Importer
+	packages  map[string]*types.Package // by directory
+	info      *types.Info
+	bodies    map[types.Object]*ast.BlockStmt
 }
 
 func checkOwnSource(t *testing.T) *ownSource {
-	paths, err := filepath.Glob("*.go")
-	if err != nil {
-		t.Fatal(err)
-	}
 	positions := token.NewFileSet()
+	p := &ownSource{
+		t:         t,
+		positions: positions,
+		standard:  importer.ForCompiler(positions, "source", nil),
+		packages:  map[string]*types.Package{},
+		info:      &types.Info{Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}},
+		bodies:    map[types.Object]*ast.BlockStmt{},
+	}
+	for _, dir := range []string{"banktext", "bankfeed", "."} {
+		p.check(dir)
+	}
+	return p
+}
+
+// check adds the package in a directory.
+func (p *ownSource) check(dir string) {
+	paths, err := filepath.Glob(filepath.Join(dir, "*.go"))
+	if err != nil {
+		p.t.Fatal(err)
+	}
 	var files []*ast.File
 	for _, path := range slices.DeleteFunc(paths, func(p string) bool { return strings.HasSuffix(p, "_test.go") }) {
-		file, err := parser.ParseFile(positions, path, nil, parser.SkipObjectResolution)
+		file, err := parser.ParseFile(p.positions, path, nil, parser.SkipObjectResolution)
 		if err != nil {
-			t.Fatal(err)
+			p.t.Fatal(err)
 		}
 		files = append(files, file)
 	}
 
-	p := &ownSource{t: t, bodies: map[types.Object]*ast.BlockStmt{}}
-	p.info = &types.Info{Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}}
-	config := types.Config{Importer: genericImporter{importer.ForCompiler(positions, "source", nil)}, Error: func(error) {}}
-	p.pkg, _ = config.Check("treasury", positions, files, p.info) // The missing imports are errors.
+	config := types.Config{Importer: p, Error: func(error) {}}
+	p.packages[dir], _ = config.Check(dir, p.positions, files, p.info) // The missing imports are errors.
 	for _, file := range files {
 		for _, decl := range file.Decls {
 			if f, ok := decl.(*ast.FuncDecl); ok {
@@ -82,22 +99,28 @@ func checkOwnSource(t *testing.T) *ownSource {
 			}
 		}
 	}
-	return p
 }
 
-// genericImporter imports only the packages whose functions return this package's types.
-type genericImporter struct{ types.Importer }
-
-func (g genericImporter) Import(path string) (*types.Package, error) {
-	if !slices.Contains([]string{"cmp", "maps", "slices"}, path) {
+// Import imports only the checked packages, and those whose functions return their types.
+func (p *ownSource) Import(importPath string) (*types.Package, error) {
+	if checked := p.packages[path.Base(importPath)]; checked != nil {
+		return checked, nil
+	}
+	if !slices.Contains([]string{"cmp", "maps", "slices"}, importPath) {
 		return nil, errors.ErrUnsupported
 	}
-	return g.Importer.Import(path)
+	return p.standard.Import(importPath)
 }
 
-// members returns the named fields and methods of a struct, or the struct and all of its own.
+// members returns the named fields and methods of a struct, or the struct and all of its own. The name
+// of a struct in another package is qualified.
 func (p *ownSource) members(typeName string, names ...string) []types.Object {
-	named := p.pkg.Scope().Lookup(typeName).Type().(*types.Named)
+	dir, name, isQualified := strings.Cut(typeName, ".")
+	if !isQualified {
+		dir, name = ".", typeName
+	}
+
+	named := p.packages[dir].Scope().Lookup(name).Type().(*types.Named)
 	all := []types.Object{named.Obj()}
 	for field := range named.Underlying().(*types.Struct).Fields() {
 		all = append(all, field)

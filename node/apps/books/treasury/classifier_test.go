@@ -9,6 +9,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 )
 
 // lineDay is the date of the lines in the table tests.
@@ -49,7 +50,7 @@ func newTestClassifier(t *testing.T, account string, review bool) *classifier {
 // newTestLine returns a line of lineDay whose default fund is General.
 func newTestLine(ref string, cells bank.Line) *line {
 	cells.Date = lineDay
-	l := &line{Line: &cells, Source: &lineSource{Fund: "General"}, ref: ref}
+	l := &line{Line: &cells, Source: &bankfeed.Source{Fund: "General"}, ref: ref}
 	l.prepare()
 	return l
 }

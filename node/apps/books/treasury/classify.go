@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/base/problem"
 )
 
@@ -302,7 +303,7 @@ func (c *classifier) applyRules(rules ruleSet, l *line) (d decision) {
 	if at := slices.IndexFunc(found, func(r *numberedRule) bool { return r.Origin == StarterRule && r.What == AsIncome }); at > 0 {
 		words := found[at].patterns
 		found = slices.DeleteFunc(found, func(r *numberedRule) bool {
-			return r.What == AsGift && r.Kind == "" && !slices.ContainsFunc(words, phraseOf(r.Says).has)
+			return r.What == AsGift && r.Kind == "" && !slices.ContainsFunc(words, banktext.PhraseOf(r.Says).Has)
 		})
 	}
 

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 )
@@ -56,7 +57,7 @@ func (f *fundName) hintedIn(text []string) bool {
 }
 
 // zakatSpellings are folded.
-var zakatSpellings = sync.OnceValue(func() []string { return phraseOf(books.ZakatWords()...).words() })
+var zakatSpellings = sync.OnceValue(func() []string { return banktext.PhraseOf(books.ZakatWords()...).Words() })
 
 // foldedWords returns the words of a text, with one spelling of Zakat.
 func foldedWords(text string) []string {

@@ -6,42 +6,43 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/banktext"
 )
 
 // The guards in this file make a line wait if its text mentions a restricted fund or another account,
 // and its rule does not.
 
 // commonLabels are words of account labels that ordinary lines have too, as in "card payment".
-const commonLabels phrase = " bank card cash credit debit current checking savings account main online deposit " +
+const commonLabels banktext.Phrase = " bank card cash credit debit current checking savings account main online deposit " +
 	"visa mastercard giro girokonto konto karte kasse compte carte banque other income "
 
 // movingWords describe transfers, both between own accounts and to others.
-var movingWords = []phrase{" transfer ", " transfers ", " withdrawal ", " ubertrag ", " virement ", " overboeking ",
+var movingWords = []banktext.Phrase{" transfer ", " transfers ", " withdrawal ", " ubertrag ", " virement ", " overboeking ",
 	" traspaso ", " transferencia ", " giroconto ", " przelew ", " overforing ", " overforsel "}
 
 // names reports whether a line's text or counterparty names the account with a label. A label made of
 // common words, such as "Savings", needs more than their occurrence in the text.
-func names(said phrase, party, label string) bool {
-	name := phraseOf(label)
+func names(said banktext.Phrase, party, label string) bool {
+	name := banktext.PhraseOf(label)
 	switch {
-	case !said.has(name):
+	case !said.Has(name):
 		return false
-	case !commonLabels.hasWords(name), said == name, phraseOf(party) == name:
+	case !commonLabels.HasWords(name), said == name, banktext.PhraseOf(party) == name:
 		return true
-	case said.has(" to" + name), said.has(" from" + name):
+	case said.Has(" to" + name), said.Has(" from" + name):
 		return true
 	case name == " bank ": // Any payment can be called a "bank transfer".
 		return false
 	}
-	return slices.ContainsFunc(movingWords, said.has)
+	return slices.ContainsFunc(movingWords, said.Has)
 }
 
 // guardAccounts makes a gift or a payment wait if it names an own account or an account for earned
 // income. Outside a review, it trusts a rule that the user wrote for such lines.
 func (c *classifier) guardAccounts(l *line, d *decision) {
-	var covered phrase
+	var covered banktext.Phrase
 	if d.rule != nil {
-		covered = phraseOf(d.rule.Says)
+		covered = banktext.PhraseOf(d.rule.Says)
 	}
 	isGiftOrPayment := d.What == AsGift || d.What == AsPayment
 	trustsRule := d.rule != nil && d.rule.isSpecific() && !c.in.Review
@@ -49,7 +50,7 @@ func (c *classifier) guardAccounts(l *line, d *decision) {
 		return
 	}
 	suggest := func(what, label string) {
-		if !covered.has(phraseOf(label)) && d.Account != label {
+		if !covered.Has(banktext.PhraseOf(label)) && d.Account != label {
 			*d = decision{Answer: Answer{What: what, Who: d.Who, Account: label}, rule: d.rule}
 			d.ask("it mentions your account " + label + ", so say whether it belongs there")
 		}

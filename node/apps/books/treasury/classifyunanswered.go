@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/banktext"
 )
 
 // decide classifies a line that no person has answered. Each step can revise the earlier ones:
@@ -68,7 +69,7 @@ func (c *classifier) decide(l *line, rules ruleSet) decision {
 // word within a longer text, as in "Local Interest Society". The rule may be nil.
 func (r *numberedRule) guessesInterest(l *line) bool {
 	isInterestWord := r != nil && r.Origin == StarterRule && r.Kind == "" && r.What == AsIncome
-	return isInterestWord && !slices.Contains(r.patterns, phraseOf(l.Text))
+	return isInterestWord && !slices.Contains(r.patterns, banktext.PhraseOf(l.Text))
 }
 
 // settleExpected matches a line with a pledge, a commitment or an approved payment, or else with a

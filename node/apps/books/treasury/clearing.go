@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/base/problem"
 )
 
@@ -52,7 +53,7 @@ func (c *balanceCheck) clearingDates(results []*balanceResult, done []reconcilia
 				if !e.amended {
 					dates[e] = min(dates[e], one.date)
 				}
-			case item.place.date <= r.Date || mayBeLate(item.place.date, item.units, one.date):
+			case item.place.date <= r.Date || bankfeed.MayBeLate(item.place.date, item.units, one.date):
 				dates[e] = max(dates[e], one.date.AddDays(1))
 			}
 		}

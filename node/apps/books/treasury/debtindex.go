@@ -7,6 +7,8 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/banktext"
 )
 
 // OpenDebt is a bill, an invoice, a loan or a refund that is due, which a line may settle. It is an
@@ -36,7 +38,7 @@ func (o *openDebt) available() int64 { return o.Units - o.suggested }
 // isDueBy reports whether a line can be the debt's payment, judging by their dates. A bill is often dated a
 // few days after its direct debit, and a line that quotes its reference may pay it in advance.
 func (o *openDebt) isDueBy(l *line) bool {
-	return o.Date <= l.Date.AddDays(daysApart) || l.said.has(phraseOf(o.Ref))
+	return o.Date <= l.Date.AddDays(bankfeed.DaysApart) || l.said.Has(banktext.PhraseOf(o.Ref))
 }
 
 // preferEarlier returns those of some debts that are not dated after a line, or else those that are due by it.
@@ -97,7 +99,7 @@ func newDebtIndex(lines []books.ReportLine) *debtIndex {
 
 		x.byRef[o.Ref] = append(x.byRef[o.Ref], o)
 		x.byAmount[o.Units] = append(x.byAmount[o.Units], o)
-		for _, word := range nameWords(o.Who).words() {
+		for _, word := range banktext.NameWords(o.Who).Words() {
 			x.byWord[wordKey(word)] = append(x.byWord[wordKey(word)], o)
 		}
 	}
@@ -159,7 +161,7 @@ func (x *debtIndex) find(l *line, alias string, fits func(name string) bool) (fo
 	if len(x.byWord) == 0 {
 		return nil
 	}
-	for _, word := range slices.Concat(l.said.words(), nameWords(alias).words()) {
+	for _, word := range slices.Concat(l.said.Words(), banktext.NameWords(alias).Words()) {
 		found = append(found, x.byWord[wordKey(word)]...)
 	}
 	return slices.DeleteFunc(joinDebts(found), func(o *openDebt) bool { return !o.isOpenFor(l) || !fits(o.Who) })

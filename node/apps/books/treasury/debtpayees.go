@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/base/problem"
 )
 
@@ -20,17 +21,17 @@ import (
 // namesOtherPayee reports whether a payment's name, or else the bank's text, names somebody other than
 // a creditor.
 func namesOtherPayee(creditor string, payment *books.PrivateDetails) bool {
-	name := nameWords(creditor)
-	text := phraseOf(payment.Text)
-	joined := strings.Join(phraseOf(creditor).words(), "") // as in BRITISHGAS
+	name := banktext.NameWords(creditor)
+	text := banktext.PhraseOf(payment.Text)
+	joined := strings.Join(banktext.PhraseOf(creditor).Words(), "") // as in BRITISHGAS
 	switch {
-	case creditor == "", text.hasWords(name), text.hasWord(joined):
+	case creditor == "", text.HasWords(name), text.HasWord(joined):
 		return false
 	case payment.Who != "":
 		return books.DifferentPayees(creditor, payment.Who)
 	}
-	isShared := func(word string) bool { return isNameWord(word) && text.hasWord(word) }
-	return namingWords(payment.Text) != nil && !slices.ContainsFunc(name.words(), isShared)
+	isShared := func(word string) bool { return banktext.IsNameWord(word) && text.HasWord(word) }
+	return banktext.NamingWords(payment.Text) != nil && !slices.ContainsFunc(name.Words(), isShared)
 }
 
 // paymentKey identifies a payment together with its debts.
@@ -148,7 +149,7 @@ func (t *Treasury) withApprovedPayee(ctx context.Context, a *books.BookAct, paye
 	}
 	for i := range proposals {
 		p := &proposals[i]
-		if p.State != books.ProposalApproved || p.SetAside || p.RecipientOfDebt || nameWords(p.Payee) != nameWords(payee.Person.Name) {
+		if p.State != books.ProposalApproved || p.SetAside || p.RecipientOfDebt || banktext.NameWords(p.Payee) != banktext.NameWords(payee.Person.Name) {
 			continue
 		}
 

@@ -1,7 +1,21 @@
-// Package treasury implements the bookkeeping tasks that need private data from the vault: names,
-// receipts, donor records and bank statement import.
+// Package treasury implements the bookkeeping tasks that need private data from the vault. It writes
+// transactions with their names and receipts, and imports bank statements.
 //
 // This package is internal to pyvnode, and can change with every release.
+//
+// It writes to the ledger, the vault with its attached files, the disclosures for an approver,
+// [BacklogDir], and the remembered layouts of bank files. The packages below it write neither to the
+// ledger nor to a file, and [Treasury] forwards to them (forwarders.go):
+//
+//	donors     gifts with their donors and tax declarations
+//	letters    acknowledgements and annual letters
+//	taxclaim   tax claims
+//	reveal     entries, debts and proposals with their private details
+//	bookvault  the door through which those four read or write the vault
+//	bankfeed   finding the rows that overlapping statements share
+//	banktext   comparing the words of statement lines
+//	contact    comparing people's names and addresses
+//	csvtable   reading a table that was edited in a spreadsheet
 //
 // Start with treasury.go, and then import.go. Imports and the inbox work in the same way. A person, the
 // classifier (classifier.go) or the adapter (adapter.go) produces a row (row.go) for each statement line.
@@ -10,7 +24,7 @@
 // named after one of these subjects:
 //
 //	import    importing a bank statement, and undoing an import
-//	feed      merging overlapping statements into one list of movements
+//	feed      storing an account's imports and lines
 //	classify  deciding how to book a line
 //	adapter   turning the answers of older scripts into rows; it is frozen
 //	apply     booking a row
@@ -20,9 +34,6 @@
 //	inbox     lines that wait for an answer
 //	register  an account's entries and waiting lines, with suggested answers
 //	balance   comparing the statements' balances with the book
-//	donor     donors and their gifts
-//	letter    acknowledgements and annual letters
-//	claim     tax claims
 //
 // A statement line is booked by a person's [Answer], a [Rule] or an exact match. Otherwise it waits in
 // the [Inbox]. Only an import without [Importing.Review] assumes more, and says so.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 )
 
 // One export can list a batch of payments as a total, and another as its parts. The form that is imported
@@ -13,27 +14,35 @@ import (
 // maxBatchRefs bounds [lineState.Batch], which must fit into a vault entry.
 const maxBatchRefs = 20
 
+// dayAmount is a key for the lines of one day and amount.
+type dayAmount struct {
+	date  book.Date
+	units int64
+}
+
 // batchSide holds the lines of one day and direction that either the file or the feed has, but not both.
 type batchSide struct {
 	rows []*line
-	feed []*feedLine
+	feed []*bankfeed.Line
 }
 
 // findBatches marks new rows that may be another form of feed lines that the file lacks: either the
 // parts of one such line, or the total of several.
-func (c *classifier) findBatches(file *feedImport, feed []*feedLine, pairs []pairing) {
+func (c *classifier) findBatches(file *bankfeed.Import, feed []*bankfeed.Line, pairs []bankfeed.Pairing) {
 	if len(feed) == 0 || c.in.Alike {
 		return
 	}
-	keyOf := func(date book.Date, units int64) dayAmount { return dayAmount{date, int64(cmp.Compare(units, 0))} }
+	keyOf := func(date book.Date, units int64) dayAmount {
+		return dayAmount{date, int64(cmp.Compare(units, 0))}
+	}
 	sides := map[dayAmount]*batchSide{}
-	paired := map[*feedLine]bool{}
-	overlaps := map[*feedImport]bool{}
+	paired := map[*bankfeed.Line]bool{}
+	overlaps := map[*bankfeed.Import]bool{}
 	for i, l := range c.lines {
-		if p := pairs[i]; p.line != nil {
-			paired[p.line] = true
-			for _, in := range p.line.listings {
-				overlaps[in.file] = overlaps[in.file] || p.doubt == noDoubt
+		if p := pairs[i]; p.Line != nil {
+			paired[p.Line] = true
+			for _, in := range p.Line.Listings {
+				overlaps[in.File] = overlaps[in.File] || p.Doubt == bankfeed.NoDoubt
 			}
 			continue
 		}
@@ -42,29 +51,29 @@ func (c *classifier) findBatches(file *feedImport, feed []*feedLine, pairs []pai
 		sides[key].rows = append(sides[key].rows, l)
 	}
 	for _, f := range feed {
-		if side := sides[keyOf(f.listings[0].date, f.units)]; side != nil && !paired[f] && !f.listedBy(file) {
+		if side := sides[keyOf(f.Listings[0].Date, f.Units)]; side != nil && !paired[f] && !f.ListedBy(file) {
 			side.feed = append(side.feed, f)
 		}
 	}
 
-	itemised := map[*feedImport]bool{}
+	itemised := map[*bankfeed.Import]bool{}
 	for _, other := range c.account.imports {
-		itemised[other] = file.itemises(other) || other.itemises(file)
+		itemised[other] = file.Itemises(other) || other.Itemises(file)
 	}
 
 	// Amounts can add up by chance, so consider only lines that the file should have listed.
-	shouldList := func(f *feedLine, isOneRow bool) bool {
-		return slices.ContainsFunc(f.listings, func(in listing) bool {
-			balances := file.hasBalances() && in.file.hasBalances()
+	shouldList := func(f *bankfeed.Line, isOneRow bool) bool {
+		return slices.ContainsFunc(f.Listings, func(in bankfeed.Listing) bool {
+			balances := file.HasBalances() && in.File.HasBalances()
 			switch {
-			case file.continues(in.file), in.file.continues(file):
+			case file.Continues(in.File), in.File.Continues(file):
 				return false
-			case itemised[in.file]:
+			case itemised[in.File]:
 				return true
-			case !file.divides(in.file, in.date):
-				return isOneRow || balances || overlaps[in.file]
+			case !file.Divides(in.File, in.Date):
+				return isOneRow || balances || overlaps[in.File]
 			}
-			return isOneRow || (balances && file.canShare(in.file, f.units))
+			return isOneRow || (balances && file.CanShare(in.File, f.Units))
 		})
 	}
 	for _, side := range sides {
@@ -72,30 +81,16 @@ func (c *classifier) findBatches(file *feedImport, feed []*feedLine, pairs []pai
 	}
 }
 
-// itemises reports whether a whole file adds up to one row that another file has on the same day, as
-// the report of a single batch does.
-func (i *feedImport) itemises(other *feedImport) bool {
-	if len(i.rows) < 2 || i.first != i.last {
-		return false
-	}
-
-	var total int64
-	for _, row := range i.rows {
-		total += row.Units
-	}
-	return slices.ContainsFunc(other.rows, func(row importRow) bool { return row.Date == i.first && row.Units == total })
-}
-
 // pair marks the batches of one day and direction.
-func (b *batchSide) pair(shouldList func(f *feedLine, isOneRow bool) bool) {
-	sizeOf := func(f *feedLine) int64 { return max(f.units, -f.units) }
+func (b *batchSide) pair(shouldList func(f *bankfeed.Line, isOneRow bool) bool) {
+	sizeOf := func(f *bankfeed.Line) int64 { return max(f.Units, -f.Units) }
 
-	var rest []*feedLine
+	var rest []*bankfeed.Line
 	for _, total := range b.feed {
 		from, to := runWithSum(b.rows, (*line).size, sizeOf(total))
 		if from < to && shouldList(total, b.rows[from].Line.Line == b.rows[to-1].Line.Line) {
 			for _, part := range b.rows[from:to] {
-				part.Batch = []string{total.ref}
+				part.Batch = []string{total.Ref}
 			}
 			b.rows = slices.Delete(b.rows, from, to)
 		} else if shouldList(total, false) {
@@ -106,7 +101,7 @@ func (b *batchSide) pair(shouldList func(f *feedLine, isOneRow bool) bool) {
 	for _, total := range b.rows {
 		from, to := runWithSum(rest, sizeOf, total.size())
 		for _, part := range rest[from:min(to, from+maxBatchRefs)] {
-			total.Batch = append(total.Batch, part.ref)
+			total.Batch = append(total.Batch, part.Ref)
 		}
 		rest = slices.Delete(rest, from, to)
 	}

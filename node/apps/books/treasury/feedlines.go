@@ -15,6 +15,8 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/base/vault"
 )
@@ -28,34 +30,18 @@ import (
 // matched line returns to the inbox when its transaction is reversed.
 const lineNote = "line of a bank statement"
 
-// lineSource identifies an import, and holds the defaults that its lines share.
-type lineSource struct {
-	Import   string `json:"import,omitempty"`
-	Account  string `json:"account"`          // one of its aliases
-	Number   string `json:"number,omitempty"` // the account at the bank, if the user selected one
-	From     string `json:"from,omitempty"`   // the defaults, as in [Importing]
-	To       string `json:"to,omitempty"`
-	Fund     string `json:"fund,omitempty"`
-	Category string `json:"category,omitempty"`
-	Opening  bool   `json:"opening,omitempty"` // the treasurer confirmed a change to the opening balance with this import
-}
-
-func (s lineSource) withoutDefaults() lineSource {
-	return lineSource{Import: s.Import, Account: s.Account, Number: s.Number}
-}
-
 // line is a statement line on its way into the book. Its exported fields are stored.
 type line struct {
 	*bank.Line `json:"-"`
-	Source     *lineSource `json:"source"`
+	Source     *bankfeed.Source `json:"source"`
 	lineState
 	Aligned bool `json:"aligned"` // false if a release without a feed stored it
 
 	ref   string
-	said  phrase      // its name and text
-	noted phrase      // its other cells
-	notes []uuid.UUID // its vault entries, oldest first
-	at    int         // its index in ImportedStatement.Lines
+	said  banktext.Phrase // its name and text
+	noted banktext.Phrase // its other cells
+	notes []uuid.UUID     // its vault entries, oldest first
+	at    int             // its index in ImportedStatement.Lines
 	twin  match[*entry]
 	score int  // its resemblance to its closest inexact candidate
 	waits bool // it has been classified, and cannot be booked yet
@@ -76,8 +62,8 @@ type lineState struct {
 	// TransferWith is the other account that a person named for a payout that then had to wait.
 	TransferWith string `json:"transfer_with,omitempty"`
 	// Repeats is the reference of a feed line that may be the same payment.
-	Repeats string `json:"repeats,omitempty"`
-	Doubt   doubt  `json:"doubt,omitempty"`
+	Repeats string         `json:"repeats,omitempty"`
+	Doubt   bankfeed.Doubt `json:"doubt,omitempty"`
 	// Batch has the references of the lines that may be the same money: a batch's total if this line is
 	// a part, or the parts if this line is the total.
 	Batch []string `json:"batch,omitempty"`
@@ -157,8 +143,8 @@ func (c *storedCells) line() *bank.Line {
 
 func (l *line) prepare() {
 	l.Kind = cmp.Or(l.Kind, bank.KindPayment)
-	l.said = phraseOf(l.Name, l.Who, l.Text)
-	l.noted = phraseOf(l.Note, l.Fund, l.Category)
+	l.said = banktext.PhraseOf(l.Name, l.Who, l.Text)
+	l.noted = banktext.PhraseOf(l.Note, l.Fund, l.Category)
 }
 
 func compareLines(a, b *line) int {
@@ -168,8 +154,8 @@ func compareLines(a, b *line) int {
 func (l *line) size() int64     { return max(l.Units, -l.Units) }
 func (l *line) subject() string { return cmp.Or(l.Party(), l.Text) }
 
-func (l *line) row() importRow {
-	return importRow{Ref: l.ref, Date: l.Date, Units: l.Units, ID: l.providerID()}
+func (l *line) row() bankfeed.Row {
+	return bankfeed.Row{Ref: l.ref, Date: l.Date, Units: l.Units, ID: l.providerID()}
 }
 
 func (l *line) way() string {
@@ -195,16 +181,9 @@ func (l *line) field(name string) string {
 	return l.Text
 }
 
-// providerID identifies a line at its provider. The IDs are hashed, which bounds their size.
-type providerID struct {
-	Kind    string `json:"k,omitempty"`
-	ID      string `json:"i,omitempty"`
-	Related string `json:"r,omitempty"`
-}
-
-func (l *line) providerID() providerID {
+func (l *line) providerID() bankfeed.ProviderID {
 	if l.ID == "" && l.Related == "" {
-		return providerID{}
+		return bankfeed.ProviderID{}
 	}
 	const maxIDs = 4
 	related := strings.Fields(l.Related)
@@ -215,13 +194,7 @@ func (l *line) providerID() providerID {
 	for i := range related {
 		related[i] = shortHash(related[i])
 	}
-	return providerID{l.Kind, shortHash(l.ID), strings.Join(related, " ")}
-}
-
-// same reports whether two lines with the same account, date and amount are one. The kind matters,
-// because a gift, its fee and its refund can share an ID.
-func (id providerID) same(other providerID) bool {
-	return id.ID != "" && id.ID == other.ID && id.Kind == other.Kind
+	return bankfeed.ProviderID{Kind: l.Kind, ID: shortHash(l.ID), Related: strings.Join(related, " ")}
 }
 
 func shortHash(text string) string {
@@ -261,7 +234,7 @@ func (t *Treasury) storedLines(b *books.BookBalance) (all []*line, err error) {
 		return nil, nil
 	}
 	byRef := map[string]int{}
-	sources := map[lineSource]*lineSource{}
+	sources := map[bankfeed.Source]*bankfeed.Source{}
 	for e, err := range t.Vault.Named(lineNote, books.VaultKeys(b)...) {
 		if err != nil {
 			return nil, err
@@ -346,23 +319,15 @@ func BookingNoteNames(p *vault.Person, name string) bool {
 	if json.Unmarshal([]byte(p.Notes), &note) != nil || note.Origin == StarterRule {
 		return false
 	}
-	wanted, longer := nameWords(name), false
+	wanted, longer := banktext.NameWords(name), false
 	parties := append(strings.Split(note.Says, alternative), note.Who, note.Texts.Who, note.Texts.Name)
 	for _, party := range parties {
-		if words := nameWords(party); words.hasWords(wanted) {
-			if !slices.ContainsFunc(words.words(), func(w string) bool { return isNameWord(w) && !wanted.has(phraseOf(w)) }) {
+		if words := banktext.NameWords(party); words.HasWords(wanted) {
+			if !slices.ContainsFunc(words.Words(), func(w string) bool { return banktext.IsNameWord(w) && !wanted.Has(banktext.PhraseOf(w)) }) {
 				return true
 			}
 			longer = true
 		}
 	}
-	return !longer && phraseOf(note.Texts.Text, note.Texts.Note).hasWords(wanted)
-}
-
-// nameWords returns the words of a name without titles.
-func nameWords(name string) phrase { return phraseOf(vault.PersonKey(name)) }
-
-// isNameWord reports whether a word is neither an initial nor a number.
-func isNameWord(word string) bool {
-	return len(word) > 1 && !strings.ContainsFunc(word, unicode.IsDigit)
+	return !longer && banktext.PhraseOf(note.Texts.Text, note.Texts.Note).HasWords(wanted)
 }

@@ -12,6 +12,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/base/vault"
 )
 
@@ -31,7 +32,7 @@ const (
 // oldRecord is an import record of release 0.4.0 or older.
 type oldRecord struct {
 	importRecord
-	source lineSource
+	source bankfeed.Source
 	note   uuid.UUID
 }
 
@@ -67,7 +68,7 @@ func (ix *bookIndex) convert(ctx context.Context) error {
 	for _, a := range ix.own { // first for all accounts, since they share their transfers
 		for _, r := range slices.Backward(a.oldRecords) { // after an undo, a later import booked the line again
 			for _, ref := range r.Refs {
-				ix.attribute(importRow{Ref: withoutSuffix(ref)}, &r.source)
+				ix.attribute(bankfeed.Row{Ref: withoutSuffix(ref)}, &r.source)
 			}
 		}
 	}
@@ -90,7 +91,7 @@ type conversion struct {
 	account  *ownAccount
 	skipping map[string]bool // the imports whose skipped lines are unknown
 
-	files []*feedImport
+	files []*bankfeed.Import
 	into  redirects
 	store map[string]*line // the lines to write
 	erase []uuid.UUID
@@ -106,7 +107,7 @@ func (c *conversion) run(ctx context.Context) error {
 	c.listStored()
 
 	// One file may already be in the feed, if a vault with the old records was adopted again.
-	c.files = slices.DeleteFunc(c.files, func(file *feedImport) bool { return slices.ContainsFunc(a.imports, file.is) })
+	c.files = slices.DeleteFunc(c.files, func(file *bankfeed.Import) bool { return slices.ContainsFunc(a.imports, file.Is) })
 	c.listUnrecorded(a, postings)
 	a.imports = append(a.imports, c.files...)
 	all := a.imports
@@ -114,16 +115,16 @@ func (c *conversion) run(ctx context.Context) error {
 
 	for n, file := range c.files {
 		c.into.apply(all)
-		_, everyLine := feedOf(all)
-		feed, _ := feedOf(all[:earlier+n])
-		refs := make([]string, len(file.rows))
-		for i, row := range file.rows {
+		_, everyLine := bankfeed.LinesOf(all)
+		feed, _ := bankfeed.LinesOf(all[:earlier+n])
+		refs := make([]string, len(file.Rows))
+		for i, row := range file.Rows {
 			refs[i] = row.Ref
 		}
 		pairs, _ := c.alignWith(a, feed, file, c.wordings(a, refs))
 		for i, p := range pairs {
-			if ref := file.rows[i].Ref; p.line != nil && !listedTogether(everyLine[ref], everyLine[p.line.ref]) {
-				c.settle(file, file.rows[i], p)
+			if ref := file.Rows[i].Ref; p.Line != nil && !listedTogether(everyLine[ref], everyLine[p.Line.Ref]) {
+				c.settle(file, file.Rows[i], p)
 			}
 		}
 	}
@@ -133,7 +134,7 @@ func (c *conversion) run(ctx context.Context) error {
 	}
 
 	var lines []*line
-	_, feed := feedOf(a.imports)
+	_, feed := bankfeed.LinesOf(a.imports)
 	for _, ref := range slices.Sorted(maps.Keys(c.store)) {
 		l := c.store[ref]
 		if feed[ref] == nil && l.Source.Import != "" {
@@ -149,9 +150,9 @@ func (c *conversion) run(ctx context.Context) error {
 	return c.saveFeed(ctx, a, lines, c.erase)
 }
 
-func (c *conversion) fileOf(source lineSource) *feedImport {
-	file := &feedImport{source: source.withoutDefaults(), changed: true, converted: true}
-	if at := slices.IndexFunc(c.files, file.is); at >= 0 {
+func (c *conversion) fileOf(source bankfeed.Source) *bankfeed.Import {
+	file := &bankfeed.Import{Source: source.WithoutDefaults(), Changed: true, Converted: true}
+	if at := slices.IndexFunc(c.files, file.Is); at >= 0 {
 		return c.files[at]
 	}
 	c.files = append(c.files, file)
@@ -160,7 +161,7 @@ func (c *conversion) fileOf(source lineSource) *feedImport {
 
 // listBooked adds the lines and the closing balances that the old records name.
 func (c *conversion) listBooked(postings *books.BookStatement) {
-	rows := map[string]importRow{}
+	rows := map[string]bankfeed.Row{}
 	for _, row := range c.bookedRows(c.account, postings) {
 		rows[row.Ref] = row
 	}
@@ -168,7 +169,7 @@ func (c *conversion) listBooked(postings *books.BookStatement) {
 		rows[ref] = l.row()
 	}
 
-	owners := map[string]*feedImport{} // an undo left its records behind, so the last one counts
+	owners := map[string]*bankfeed.Import{} // an undo left its records behind, so the last one counts
 	for _, r := range c.account.oldRecords {
 		for _, ref := range r.Refs {
 			owners[withoutSuffix(ref)] = c.fileOf(r.source)
@@ -179,7 +180,7 @@ func (c *conversion) listBooked(postings *books.BookStatement) {
 		c.erase = append(c.erase, r.note)
 		if r.Closing != nil {
 			file.Closing = r.Closing
-			file.cover(r.Closing.Date)
+			file.Cover(r.Closing.Date)
 		}
 		for n, ref := range slices.Concat(r.Refs, r.Shared) {
 			row, exists := rows[withoutSuffix(ref)]
@@ -189,7 +190,7 @@ func (c *conversion) listBooked(postings *books.BookStatement) {
 			isShared := n >= len(r.Refs)
 			bookedByFile := owners[row.Ref] == file && c.account.stored[row.Ref] == nil
 			if exists && (isShared || bookedByFile) {
-				file.add(row)
+				file.Add(row)
 			}
 		}
 	}
@@ -202,7 +203,7 @@ func (c *conversion) listStored() {
 	for _, l := range c.account.oldLines() {
 		c.store[l.ref] = l
 		if l.Source.Import != "" {
-			c.fileOf(*l.Source).add(l.row())
+			c.fileOf(*l.Source).Add(l.row())
 		}
 		if len(l.Matched) == 0 {
 			continue
@@ -222,7 +223,7 @@ func (c *conversion) listStored() {
 	c.into.apply(c.files)
 	for _, file := range c.files {
 		seen := map[string]bool{}
-		file.rows = slices.DeleteFunc(file.rows, func(row importRow) bool {
+		file.Rows = slices.DeleteFunc(file.Rows, func(row bankfeed.Row) bool {
 			again := seen[row.Ref]
 			seen[row.Ref] = true
 			return again
@@ -231,8 +232,8 @@ func (c *conversion) listStored() {
 }
 
 // settle merges a waiting copy into the line that it repeats. It never cancels an entry.
-func (c *conversion) settle(file *feedImport, row importRow, p pairing) {
-	later, earlier := c.store[row.Ref], c.store[p.line.ref]
+func (c *conversion) settle(file *bankfeed.Import, row bankfeed.Row, p bankfeed.Pairing) {
+	later, earlier := c.store[row.Ref], c.store[p.Line.Ref]
 	waits := func(l *line) bool { return l != nil && l.Matched == nil && c.account.byKey[l.ref] == nil }
 	matchRejected := func(l *line) bool { return l != nil && l.Distinct }
 	if matchRejected(later) || matchRejected(earlier) {
@@ -240,29 +241,29 @@ func (c *conversion) settle(file *feedImport, row importRow, p pairing) {
 	}
 
 	// A saved plan skips the line that was marked as the copy, so the original must stay.
-	repeat, original := later, p.line.ref
+	repeat, original := later, p.Line.Ref
 	if waits(earlier) && (!waits(later) || strings.HasPrefix(earlier.Question, copyQuestion)) {
 		repeat, original = earlier, row.Ref
 	}
-	bothBooked := c.account.byKey[row.Ref] != nil && c.account.byKey[p.line.ref] != nil
-	certain := p.doubt == noDoubt && !c.skipping[file.source.Import] // its skipped line may have been the copy
+	bothBooked := c.account.byKey[row.Ref] != nil && c.account.byKey[p.Line.Ref] != nil
+	certain := p.Doubt == bankfeed.NoDoubt && !c.skipping[file.Source.Import] // its skipped line may have been the copy
 
 	// A skipped copy leaves a hole in its file, so the donor's next gift can look like the missing line.
-	skipped := func(in listing) bool { return c.skipping[in.file.source.Import] }
-	hasHole := c.skipping[file.source.Import] || (p.nearby && slices.ContainsFunc(p.line.listings, skipped))
-	looksRepeated := p.doubt != unclear && (certain || !p.likeness.conflicts())
+	skipped := func(in bankfeed.Listing) bool { return c.skipping[in.File.Source.Import] }
+	hasHole := c.skipping[file.Source.Import] || (p.Nearby && slices.ContainsFunc(p.Line.Listings, skipped))
+	looksRepeated := p.Doubt != bankfeed.Unclear && (certain || !p.NamesConflict())
 
 	switch {
 	case waits(repeat) && certain:
 		c.into[repeat.ref] = original
 	case waits(repeat):
 		repeat.Repeats = original
-		repeat.Doubt = max(p.doubt, unclear)
-	case hasHole && !p.sameID:
+		repeat.Doubt = max(p.Doubt, bankfeed.Unclear)
+	case hasHole && !p.SameID:
 	case bothBooked && looksRepeated:
-		doubled := &line{Line: &bank.Line{Date: row.Date, Units: row.Units}, Source: &file.source, ref: row.Ref}
+		doubled := &line{Line: &bank.Line{Date: row.Date, Units: row.Units}, Source: &file.Source, ref: row.Ref}
 		doubled.Repeats = original
-		doubled.Doubt = redated
+		doubled.Doubt = bankfeed.Redated
 		c.store[row.Ref] = doubled
 	}
 }

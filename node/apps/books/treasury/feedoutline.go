@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 )
 
 // feedOutline holds the parts of a book's feeds that the balance check needs: references, dates,
@@ -19,14 +20,14 @@ type feedOutline struct {
 }
 
 type outlinedImport struct {
-	Source lineSource `json:"source"`
-	importHeader
-	Rows []importRow `json:"rows"`
+	Source bankfeed.Source `json:"source"`
+	bankfeed.Header
+	Rows []bankfeed.Row `json:"rows"`
 }
 
 type outlinedLine struct {
-	Account string    `json:"account"`
-	Row     importRow `json:"row"`
+	Account string       `json:"account"`
+	Row     bankfeed.Row `json:"row"`
 	lineState
 }
 
@@ -34,22 +35,22 @@ func (ix *bookIndex) outline() (o feedOutline) {
 	for _, a := range ix.own {
 		account := a.id.String()
 		for n, i := range a.imports {
-			rows := slices.Clone(i.rows)
+			rows := slices.Clone(i.Rows)
 			for r := range rows {
-				rows[r].ID = providerID{}
+				rows[r].ID = bankfeed.ProviderID{}
 			}
 			// The bank's order within a day could help to identify donors.
-			slices.SortFunc(rows, func(x, y importRow) int { return cmp.Or(cmp.Compare(x.Date, y.Date), cmp.Compare(x.Ref, y.Ref)) })
-			header := importHeader{Opening: i.Opening, Closing: i.Closing, PossibleOpenings: i.PossibleOpenings}
+			slices.SortFunc(rows, func(x, y bankfeed.Row) int { return cmp.Or(cmp.Compare(x.Date, y.Date), cmp.Compare(x.Ref, y.Ref)) })
+			header := bankfeed.Header{Opening: i.Opening, Closing: i.Closing, PossibleOpenings: i.PossibleOpenings}
 
 			// The position replaces the bank's account number, which distinguishes imports of the same file.
-			source := lineSource{Import: i.source.Import, Account: account, Number: strconv.Itoa(n)}
+			source := bankfeed.Source{Import: i.Source.Import, Account: account, Number: strconv.Itoa(n)}
 			o.Imports = append(o.Imports, outlinedImport{source, header, rows})
 		}
 		for _, l := range slices.Concat(slices.SortedFunc(maps.Values(a.stored), compareLines), a.doubled, a.bookedGuesses()) {
 			state := l.lineState
 			state.Question = ""
-			o.Lines = append(o.Lines, outlinedLine{account, importRow{Ref: l.ref, Date: l.Date, Units: l.Units}, state})
+			o.Lines = append(o.Lines, outlinedLine{account, bankfeed.Row{Ref: l.ref, Date: l.Date, Units: l.Units}, state})
 		}
 	}
 	return o
@@ -61,7 +62,7 @@ func (o *feedOutline) index(ctx context.Context, from books.Books, b *books.Book
 	for i, l := range o.Lines {
 		stored[i] = &line{
 			Line:      &bank.Line{Date: l.Row.Date, Units: l.Row.Units},
-			Source:    &lineSource{Account: l.Account},
+			Source:    &bankfeed.Source{Account: l.Account},
 			lineState: l.lineState,
 			ref:       l.Row.Ref,
 		}
@@ -73,10 +74,10 @@ func (o *feedOutline) index(ctx context.Context, from books.Books, b *books.Book
 	}
 
 	for _, i := range o.Imports {
-		file := &feedImport{source: i.Source, importHeader: i.importHeader}
-		file.add(i.Rows...)
+		file := &bankfeed.Import{Source: i.Source, Header: i.Header}
+		file.Add(i.Rows...)
 		if i.Closing != nil {
-			file.cover(i.Closing.Date)
+			file.Cover(i.Closing.Date)
 		}
 		if a := ix.byAlias[i.Source.Account]; a != nil {
 			a.imports = append(a.imports, file)

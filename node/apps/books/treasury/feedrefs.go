@@ -11,6 +11,8 @@ import (
 	"unicode"
 
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/banktext"
 )
 
 // A new feed line's reference is a keyed hash of its account's stable ID and its contents, so that a
@@ -36,7 +38,7 @@ func (c *classifier) fields(account string, l *bank.Line) []string {
 
 // deriveReferences derives each line's reference from its contents. It prefers a reference that is
 // already in use under any of the account's IDs.
-func (c *classifier) deriveReferences(feed map[string]*feedLine) error {
+func (c *classifier) deriveReferences(feed map[string]*bankfeed.Line) error {
 	skipped, err := c.skippedLines()
 	if err != nil {
 		return err
@@ -72,22 +74,22 @@ func (c *classifier) deriveReferences(feed map[string]*feedLine) error {
 	return nil
 }
 
-// describeFile builds the [feedImport] that records the file being imported, with one row for each
+// describeFile builds the [bankfeed.Import] that records the file being imported, with one row for each
 // line. The rows have the references that were derived from the lines' contents, which may still
 // change when the lines are matched with earlier imports. If the same file was imported before,
 // describeFile also sets c.file.Import to the ID of that import.
-func (c *classifier) describeFile(read *bank.Statement) *feedImport {
-	file := &feedImport{
-		source:  c.file.withoutDefaults(),
-		rows:    make([]importRow, 0, len(c.lines)),
-		changed: true,
+func (c *classifier) describeFile(read *bank.Statement) *bankfeed.Import {
+	file := &bankfeed.Import{
+		Source:  c.file.WithoutDefaults(),
+		Rows:    make([]bankfeed.Row, 0, len(c.lines)),
+		Changed: true,
 	}
 	file.NotesOpening = true
 	for _, i := range c.account.imports {
-		if c.sameFile(&i.source) {
+		if c.sameFile(&i.Source) {
 			file.NotesOpening = i.NotesOpening
-			file.source = i.source // it may have been imported under another of the account's IDs
-			c.file.Import = i.source.Import
+			file.Source = i.Source // it may have been imported under another of the account's IDs
+			c.file.Import = i.Source.Import
 		}
 	}
 
@@ -98,15 +100,15 @@ func (c *classifier) describeFile(read *bank.Statement) *feedImport {
 		if read.Held != nil {
 			_, row.Pending = slices.BinarySearch(read.Held.Pending, l.Line.Line)
 		}
-		file.add(row)
+		file.Add(row)
 		if file.Export == "" && l.ID != "" {
 			file.Export = shortHash(read.Profile + " " + l.ID[:max(0, strings.IndexFunc(l.ID, isIDSeparator))])
 		}
 	}
 	if held := read.Held; held != nil {
-		file.Closing = &closingBalance{Date: held.Date, Units: held.Units, Later: held.Later, AsOf: held.AsOf}
+		file.Closing = &bankfeed.ClosingBalance{Date: held.Date, Units: held.Units, Later: held.Later, AsOf: held.AsOf}
 		file.Opening = new(held.Units - total)
-		file.cover(held.Date)
+		file.Cover(held.Date)
 	}
 	for _, closing := range read.PossiblyHeld {
 		file.PossibleOpenings = append(file.PossibleOpenings, closing-total)
@@ -128,15 +130,15 @@ func (a *Answer) insistsOnBooking(l *line, repeated string) bool {
 }
 
 // join gives a line the reference of the feed line that it repeats, or else an unused reference.
-func (c *classifier) join(l *line, p pairing, feed map[string]*feedLine) {
+func (c *classifier) join(l *line, p bankfeed.Pairing, feed map[string]*bankfeed.Line) {
 	answer, answered := c.in.Answers[l.ref]
-	reworded := p.likeness != identical
-	if p.line != nil && p.doubt == noDoubt {
-		insists := c.in.Alike || (answered && answer.insistsOnBooking(l, p.line.ref))
-		booked := c.known[c.postingRef(p.line.ref)]
-		if !insists || !booked || !reworded || c.sameFile(&p.line.listings[0].file.source) {
-			cancelled := booked && c.account.byKey[p.line.ref] == nil // the index has no text for a cancelled entry
-			c.repeat(l, p.line.ref, reworded && !cancelled)
+	reworded := p.IsReworded()
+	if p.Line != nil && p.Doubt == bankfeed.NoDoubt {
+		insists := c.in.Alike || (answered && answer.insistsOnBooking(l, p.Line.Ref))
+		booked := c.known[c.postingRef(p.Line.Ref)]
+		if !insists || !booked || !reworded || c.sameFile(&p.Line.Listings[0].File.Source) {
+			cancelled := booked && c.account.byKey[p.Line.Ref] == nil // the index has no text for a cancelled entry
+			c.repeat(l, p.Line.Ref, reworded && !cancelled)
 			return
 		}
 	}
@@ -146,12 +148,12 @@ func (c *classifier) join(l *line, p pairing, feed map[string]*feedLine) {
 		l.ref = c.deriver.Ref(append(c.fields(c.account.aliases[0], l.Line), strconv.Itoa(n))...)
 		l.Question = ""
 	}
-	if p.doubt != noDoubt && !c.in.Alike {
-		l.Repeats = p.line.ref
-		l.Doubt = p.doubt
+	if p.Doubt != bankfeed.NoDoubt && !c.in.Alike {
+		l.Repeats = p.Line.Ref
+		l.Doubt = p.Doubt
 	}
-	if l.Doubt == redated && c.account.stored[l.Repeats] != nil && c.mayBeTyped(l) { // booking it would double a manual entry
-		l.Doubt = unclear
+	if l.Doubt == bankfeed.Redated && c.account.stored[l.Repeats] != nil && c.mayBeTyped(l) { // booking it would double a manual entry
+		l.Doubt = bankfeed.Unclear
 	}
 }
 
@@ -188,7 +190,7 @@ func (c *classifier) repeat(l *line, ref string, reworded bool) {
 	if l.Question == detailsErased {
 		l.Question = ""
 	}
-	if reworded && !c.sameFile(stored.Source) && namingWords(stored.Party()+" "+stored.Text) != nil {
+	if reworded && !c.sameFile(stored.Source) && banktext.NamingWords(stored.Party()+" "+stored.Text) != nil {
 		kept := *stored.Line // the row may have been paired only by count
 		kept.Line = l.Line.Line
 		l.Line = &kept
@@ -197,17 +199,17 @@ func (c *classifier) repeat(l *line, ref string, reworded bool) {
 }
 
 // replaceImport adds the file to the feed, in place of an earlier reading of it.
-func (c *classifier) replaceImport(file *feedImport, feed map[string]*feedLine) {
+func (c *classifier) replaceImport(file *bankfeed.Import, feed map[string]*bankfeed.Line) {
 	c.file.listed = file
-	at := slices.IndexFunc(c.account.imports, file.is)
+	at := slices.IndexFunc(c.account.imports, file.Is)
 	if at < 0 {
 		c.account.imports = append(c.account.imports, file)
 		return
 	}
 
-	earlier, listed := c.account.imports[at], file.refs()
-	for _, row := range earlier.rows {
-		if listed[row.Ref] || len(feed[row.Ref].listings) > 1 {
+	earlier, listed := c.account.imports[at], file.Refs()
+	for _, row := range earlier.Rows {
+		if listed[row.Ref] || len(feed[row.Ref].Listings) > 1 {
 			continue
 		}
 		if l := c.account.stored[row.Ref]; l != nil {
@@ -215,11 +217,11 @@ func (c *classifier) replaceImport(file *feedImport, feed map[string]*feedLine) 
 			delete(c.account.stored, row.Ref)
 		} else if c.account.byKey[row.Ref] != nil {
 			c.file.misread++
-			file.add(row) // so that an undo still finds it
+			file.Add(row) // so that an undo still finds it
 		}
 	}
 	file.Revision = earlier.Revision
-	file.notes = earlier.notes
-	file.changed = !slices.Equal(file.rows, earlier.rows) || !reflect.DeepEqual(file.importHeader, earlier.importHeader)
+	file.Notes = earlier.Notes
+	file.Changed = !slices.Equal(file.Rows, earlier.Rows) || !reflect.DeepEqual(file.Header, earlier.Header)
 	c.account.imports[at] = file
 }

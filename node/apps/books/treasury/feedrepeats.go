@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/base/problem"
 )
 
@@ -68,7 +69,7 @@ func (ix *bookIndex) dropSettledQuestions(a *ownAccount, lines []*line) {
 	if !slices.ContainsFunc(lines, func(l *line) bool { return l.Repeats != "" }) {
 		return
 	}
-	_, feed := feedOf(a.imports)
+	_, feed := bankfeed.LinesOf(a.imports)
 	for _, l := range lines {
 		exists := a.byKey[l.Repeats] != nil || a.stored[l.Repeats] != nil
 		// If the other line's entry was cancelled, booking l would revive it, so the question
@@ -80,14 +81,14 @@ func (ix *bookIndex) dropSettledQuestions(a *ownAccount, lines []*line) {
 	}
 }
 
-func listedTogether(a, b *feedLine) bool {
-	return a != nil && b != nil && slices.ContainsFunc(a.listings, func(in listing) bool { return b.listedBy(in.file) })
+func listedTogether(a, b *bankfeed.Line) bool {
+	return a != nil && b != nil && slices.ContainsFunc(a.Listings, func(in bankfeed.Listing) bool { return b.ListedBy(in.File) })
 }
 
 // asksAboutRepeat reports whether a line waits for a person to say if it is a repeat. Until then it
 // must not be matched with a bill or a transfer.
 func (c *classifier) asksAboutRepeat(l *line) bool {
-	return l.Repeats != "" && (l.Doubt != redated || c.in.Review)
+	return l.Repeats != "" && (l.Doubt != bankfeed.Redated || c.in.Review)
 }
 
 // askAboutRepeat changes a decision so that it asks whether the line is a repeat. Outside a review, a
@@ -100,7 +101,7 @@ func (c *classifier) askAboutRepeat(l *line, d *decision) {
 	}
 
 	d.why = "another statement has a line with this amount. Skip this one if it is the same money; otherwise say what it is"
-	if c.in.Review || l.Doubt == likelyRepeat || c.account.byKey[l.Repeats] == nil || c.account.byKey[l.Repeats].date != l.Date {
+	if c.in.Review || l.Doubt == bankfeed.LikelyRepeat || c.account.byKey[l.Repeats] == nil || c.account.byKey[l.Repeats].date != l.Date {
 		d.Answer = Answer{What: AsSkipped, Who: d.Who} // an unedited plan must not book it again
 	}
 	d.doubtAbout(DoubtDuplicate, like, evidence)
@@ -111,14 +112,14 @@ func (ix *bookIndex) merge(ctx context.Context, a *ownAccount, lines []*line) er
 	if len(lines) == 0 {
 		return ix.saveFeed(ctx, a, nil, nil)
 	}
-	_, feed := feedOf(a.imports)
+	_, feed := bankfeed.LinesOf(a.imports)
 	into := redirects{}
 	var erase []uuid.UUID
 	for _, l := range lines {
 		from, to := feed[l.ref], feed[into.resolve(l.Repeats)]
 		if from != nil && to != nil && from != to && !listedTogether(from, to) {
-			into[l.ref] = to.ref
-			to.listings = append(to.listings, from.listings...)
+			into[l.ref] = to.Ref
+			to.Listings = append(to.Listings, from.Listings...)
 			erase = append(erase, l.notes...)
 		}
 	}
@@ -144,12 +145,12 @@ func (r redirects) resolve(ref string) string {
 	return ref
 }
 
-func (r redirects) apply(imports []*feedImport) {
+func (r redirects) apply(imports []*bankfeed.Import) {
 	for _, i := range imports {
-		for n, row := range i.rows {
+		for n, row := range i.Rows {
 			if r[row.Ref] != "" {
-				i.rows[n].Ref = r.resolve(row.Ref)
-				i.changed = true
+				i.Rows[n].Ref = r.resolve(row.Ref)
+				i.Changed = true
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -95,7 +96,7 @@ type ImportedStatement struct {
 	importID string
 
 	// unrecorded holds those of the file's lines that the [unrecordedImport] lists.
-	unrecorded *feedImport
+	unrecorded *bankfeed.Import
 
 	cardSign string // see [bank.Statement.CardSign]
 }

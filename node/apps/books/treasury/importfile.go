@@ -11,19 +11,20 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 )
 
 // statementFile identifies the file that is being imported.
 type statementFile struct {
-	lineSource
+	bankfeed.Source
 
 	// ids holds the import's ID under each of the account's aliases.
 	ids []string
 
 	// listed is the file as the feed records it. It is nil if the file has no lines.
-	listed *feedImport
+	listed *bankfeed.Import
 
 	// misread counts the entries that an earlier import of this file booked, but that the file does
 	// not yield as it is read now.
@@ -43,7 +44,7 @@ func (w *writer) read(file io.Reader, m bank.Mapping) (*bank.Statement, error) {
 	}
 
 	ids := importIDs(w.deriver, w.account.id, digest.Sum(nil))
-	w.file = &statementFile{ids: ids, lineSource: lineSource{
+	w.file = &statementFile{ids: ids, Source: bankfeed.Source{
 		Import:   ids[0],
 		Account:  w.account.id.String(),
 		Number:   m.Number,
@@ -54,7 +55,7 @@ func (w *writer) read(file io.Reader, m bank.Mapping) (*bank.Statement, error) {
 	}}
 	w.lines = make([]*line, len(read.Lines))
 	for i := range read.Lines {
-		w.lines[i] = &line{Line: &read.Lines[i], Source: &w.file.lineSource}
+		w.lines[i] = &line{Line: &read.Lines[i], Source: &w.file.Source}
 		w.lines[i].prepare()
 	}
 
@@ -88,19 +89,19 @@ func (w *writer) joinFeed(read *bank.Statement, postings *books.BookStatement) e
 		return nil
 	}
 	unrecorded := w.listUnrecorded(w.account, postings)
-	feed, byRef := feedOf(w.account.imports)
+	feed, byRef := bankfeed.LinesOf(w.account.imports)
 	if err := w.deriveReferences(byRef); err != nil {
 		return err
 	}
 	file := w.describeFile(read)
 	w.out.importID = w.file.Import
 
-	pairs := make([]pairing, len(w.lines))
-	var missing []*feedLine
+	pairs := make([]bankfeed.Pairing, len(w.lines))
+	var missing []*bankfeed.Line
 	if len(feed) > 0 {
-		words := make([]wording, len(w.lines))
+		words := make([]bankfeed.Wording, len(w.lines))
 		for i, l := range w.lines {
-			words[i] = wordingOf(l.Line)
+			words[i] = bankfeed.WordingOf(l.Line)
 		}
 		pairs, missing = w.alignWith(w.account, feed, file, words)
 	}
@@ -111,24 +112,24 @@ func (w *writer) joinFeed(read *bank.Statement, postings *books.BookStatement) e
 		w.join(l, pairs[i], byRef)
 		// An entry that no import lists is a transfer, so it is added to the unrecorded import here.
 		if e := w.account.byKey[l.ref]; e != nil && e.source == nil && byRef[l.ref] == nil {
-			unrecorded.add(importRow{Ref: l.ref, Date: l.Date, Units: l.Units})
-			unrecorded.changed = true
+			unrecorded.Add(bankfeed.Row{Ref: l.ref, Date: l.Date, Units: l.Units})
+			unrecorded.Changed = true
 		}
-		_, before := w.in.Answers[file.rows[i].Ref]
+		_, before := w.in.Answers[file.Rows[i].Ref]
 		_, after := w.in.Answers[l.ref]
 		answered = answered || before || after
-		file.rows[i].Ref = l.ref
+		file.Rows[i].Ref = l.ref
 	}
 	if len(w.in.Answers) > 0 && !answered {
 		return problem.Refuse(problem.ClassBad, "bad-table", "create a plan for this statement",
 			"the plan is of another statement or account: it has none of these lines").Try(problem.GiveOption, "dry-run")
 	}
 
-	w.out.unrecorded = &feedImport{source: file.source}
-	isUnrecorded := unrecorded.refs()
-	for _, row := range file.rows {
+	w.out.unrecorded = &bankfeed.Import{Source: file.Source}
+	isUnrecorded := unrecorded.Refs()
+	for _, row := range file.Rows {
 		if isUnrecorded[row.Ref] {
-			w.out.unrecorded.add(row)
+			w.out.unrecorded.Add(row)
 		}
 	}
 	w.findBatches(file, feed, pairs)
@@ -140,11 +141,11 @@ func (w *writer) joinFeed(read *bank.Statement, postings *books.BookStatement) e
 
 // warnOfMissing warns of feed lines that a file should list but does not. It omits a line if the
 // inbox already asks whether one of the file's rows repeats it.
-func (w *writer) warnOfMissing(file *feedImport, lines []*feedLine) {
+func (w *writer) warnOfMissing(file *bankfeed.Import, lines []*bankfeed.Line) {
 	if len(lines) == 0 {
 		return
 	}
-	listed, asked := file.refs(), map[string]bool{}
+	listed, asked := file.Refs(), map[string]bool{}
 	for _, l := range slices.Concat(w.account.waiting, w.account.doubled) {
 		asked[l.ref] = asked[l.ref] || listed[l.Repeats]
 		asked[l.Repeats] = asked[l.Repeats] || listed[l.ref]
@@ -156,13 +157,13 @@ func (w *writer) warnOfMissing(file *feedImport, lines []*feedLine) {
 		}
 	}
 
-	lines = slices.DeleteFunc(lines, func(f *feedLine) bool {
-		return asked[f.ref] || (w.account.byKey[f.ref] == nil && w.account.stored[f.ref] == nil)
+	lines = slices.DeleteFunc(lines, func(f *bankfeed.Line) bool {
+		return asked[f.Ref] || (w.account.byKey[f.Ref] == nil && w.account.stored[f.Ref] == nil)
 	})
 	if len(lines) > 0 {
 		first := lines[0]
 		w.out.Warnings = append(w.out.Warnings, fmt.Sprintf(
 			"this file lacks %s that an earlier statement has for its days, such as %s on %v. Check whether the bank has withdrawn or changed it",
-			problem.Plural(len(lines), "line", "lines"), w.out.Asset.Text(first.units), first.listings[0].date))
+			problem.Plural(len(lines), "line", "lines"), w.out.Asset.Text(first.Units), first.Listings[0].Date))
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -48,11 +49,11 @@ func (ix *bookIndex) postingRef(ref string) string {
 }
 
 // sameFile reports whether a line came from the file that is being imported.
-func (c *classifier) sameFile(source *lineSource) bool {
+func (c *classifier) sameFile(source *bankfeed.Source) bool {
 	if c.file == nil || source == nil {
 		return false
 	}
-	return slices.Contains(c.file.ids, source.Import) && source.fitsNumber(c.file.Number)
+	return slices.Contains(c.file.ids, source.Import) && source.FitsNumber(c.file.Number)
 }
 
 // checkReading refuses a file that was imported before and is now parsed differently, if it would
@@ -115,10 +116,10 @@ func (t *Treasury) Imports(ctx context.Context, q books.BookQuestion, p problem.
 
 	var all []PastImport
 	for _, a := range ix.own {
-		_, feed := feedOf(a.imports)
+		_, feed := bankfeed.LinesOf(a.imports)
 		for _, file := range a.imports {
-			if file.source.Import != unrecordedImport {
-				isFirst := func(f *feedLine) bool { return f.listings[0].file == file }
+			if file.Source.Import != unrecordedImport {
+				isFirst := func(f *bankfeed.Line) bool { return f.Listings[0].File == file }
 				all = append(all, ix.summarise(a, file, feed, rules, isFirst))
 			}
 		}
@@ -128,20 +129,20 @@ func (t *Treasury) Imports(ctx context.Context, q books.BookQuestion, p problem.
 }
 
 // summarise describes an import. Its totals include only the lines for which counts returns true.
-func (ix *bookIndex) summarise(a *ownAccount, file *feedImport, feed map[string]*feedLine, rules []vault.Entry, counts func(*feedLine) bool) PastImport {
+func (ix *bookIndex) summarise(a *ownAccount, file *bankfeed.Import, feed map[string]*bankfeed.Line, rules []vault.Entry, counts func(*bankfeed.Line) bool) PastImport {
 	i := PastImport{
-		ID:       file.source.Import,
+		ID:       file.Source.Import,
 		Account:  a.Label,
 		Asset:    a.Asset,
-		Listed:   len(file.rows),
-		Since:    file.first,
-		Until:    file.last,
-		position: file.position,
+		Listed:   len(file.Rows),
+		Since:    file.First,
+		Until:    file.Last,
+		position: file.Position,
 	}
 	var units int64
-	for _, row := range file.rows {
+	for _, row := range file.Rows {
 		f, l := feed[row.Ref], a.stored[row.Ref]
-		if slices.ContainsFunc(f.listings, func(in listing) bool { return in.file != file }) {
+		if slices.ContainsFunc(f.Listings, func(in bankfeed.Listing) bool { return in.File != file }) {
 			i.Shared++
 		}
 		// An amendment may have moved the entry to another account.

@@ -70,7 +70,7 @@ func (w *writer) proposeOpening(ctx context.Context, classified bool) error {
 	var err error
 	first := w.account.firstStatement()
 	showsOrder := first.PossibleOpenings != nil && len(w.account.openingsOf(first)) == 1
-	if pending := w.pendingMovements(classified); file == first || file.first == w.account.firstDay() || showsOrder {
+	if pending := w.pendingMovements(classified); file == first || file.First == w.account.firstDay() || showsOrder {
 		p, err = w.planOpening(ctx, w.account, w.file.Fund, pending)
 	} else if classified {
 		p, err = w.tryOpening(ctx, books.NewOpening{Account: w.account.ID.String()}, pending)

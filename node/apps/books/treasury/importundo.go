@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -40,7 +41,7 @@ func ReverseFile(ctx context.Context, t *Treasury, in Importing, file io.Reader,
 	switch out, err := ImportAndRemember(ctx, t, trial, bytes.NewReader(raw), m, d, p); {
 	case out == nil || (!out.Planned() && err != nil):
 		obstacle = "reading it again failed: " + err.Error()
-	case out.unrecorded == nil || len(out.unrecorded.rows) == 0:
+	case out.unrecorded == nil || len(out.unrecorded.Rows) == 0:
 		return nil, notFound
 	case out.Sum().Booked+out.Wrong == 0:
 		return t.reverse(ctx, in.BookQuestion, out.importID, out.unrecorded, in.DryRun, p)
@@ -67,7 +68,7 @@ func (t *Treasury) ReverseImport(ctx context.Context, q books.BookQuestion, id s
 
 // reverse implements [Treasury.ReverseImport]. For an import that the feed does not record, the
 // caller supplies its rows in unrecorded.
-func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string, unrecorded *feedImport, dryRun bool, p problem.Progress) (*PastImport, error) {
+func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string, unrecorded *bankfeed.Import, dryRun bool, p problem.Progress) (*PastImport, error) {
 	b, err := t.Books.Balance(ctx, q, p)
 	if err != nil {
 		return nil, err
@@ -77,14 +78,14 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 		return nil, err
 	}
 	if unrecorded != nil {
-		ix.byAlias[unrecorded.source.Account].recordImport(unrecorded)
+		ix.byAlias[unrecorded.Source.Account].recordImport(unrecorded)
 	}
 	rules, err := t.reader().Notes(b, ruleNote)
 	if err != nil {
 		return nil, err
 	}
 
-	isUndone := func(i *feedImport) bool { return i.source.Import == id && id != unrecordedImport }
+	isUndone := func(i *bankfeed.Import) bool { return i.Source.Import == id && id != unrecordedImport }
 	at := slices.IndexFunc(ix.own, func(a *ownAccount) bool { return slices.ContainsFunc(a.imports, isUndone) })
 	if at < 0 {
 		return nil, problem.Refuse(problem.ClassNotFound, "no-such-import", "give the same file, unchanged, and the same account as for the import",
@@ -93,12 +94,12 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 	a := ix.own[at]
 	file := a.imports[slices.IndexFunc(a.imports, isUndone)]
 
-	_, feed := feedOf(a.imports)
-	gone := file.refs()
+	_, feed := bankfeed.LinesOf(a.imports)
+	gone := file.Refs()
 	maps.DeleteFunc(gone, func(ref string, _ bool) bool {
-		return slices.ContainsFunc(feed[ref].listings, func(in listing) bool { return in.file != file })
+		return slices.ContainsFunc(feed[ref].Listings, func(in bankfeed.Listing) bool { return in.File != file })
 	})
-	found := ix.summarise(a, file, feed, rules, func(f *feedLine) bool { return gone[f.ref] })
+	found := ix.summarise(a, file, feed, rules, func(f *bankfeed.Line) bool { return gone[f.Ref] })
 	found.Unrecorded = unrecorded != nil
 	if found.Closed > 0 {
 		found.Warnings = []string{fmt.Sprintf(
@@ -122,7 +123,7 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 	if err := t.forgetMapping(ctx, id); err != nil {
 		return nil, err
 	}
-	wasFirst := file == a.firstStatement() || file.first == a.firstDay()
+	wasFirst := file == a.firstStatement() || file.First == a.firstDay()
 	if err := ix.removeImport(ctx, a, file, gone, found.notes); err != nil {
 		return nil, err
 	}
@@ -135,12 +136,12 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 }
 
 // recordImport adds a file to the feed, and takes its lines out of the [unrecordedImport].
-func (a *ownAccount) recordImport(file *feedImport) {
-	refs := file.refs()
+func (a *ownAccount) recordImport(file *bankfeed.Import) {
+	refs := file.Refs()
 	for _, i := range a.imports {
-		if i.source.Import == unrecordedImport {
-			i.rows = slices.DeleteFunc(i.rows, func(row importRow) bool { return refs[row.Ref] })
-			i.changed = true
+		if i.Source.Import == unrecordedImport {
+			i.Rows = slices.DeleteFunc(i.Rows, func(row bankfeed.Row) bool { return refs[row.Ref] })
+			i.Changed = true
 		}
 	}
 	a.imports = append(a.imports, file)
@@ -148,10 +149,10 @@ func (a *ownAccount) recordImport(file *feedImport) {
 
 // removeImport removes an import from the feed. It also erases the stored lines whose references are
 // in gone, and the vault entries in erase.
-func (ix *bookIndex) removeImport(ctx context.Context, a *ownAccount, file *feedImport, gone map[string]bool, erase []uuid.UUID) error {
-	a.imports = slices.DeleteFunc(a.imports, func(i *feedImport) bool { return i == file })
-	_, feed := feedOf(a.imports)
-	erase = append(erase, file.notes...)
+func (ix *bookIndex) removeImport(ctx context.Context, a *ownAccount, file *bankfeed.Import, gone map[string]bool, erase []uuid.UUID) error {
+	a.imports = slices.DeleteFunc(a.imports, func(i *bankfeed.Import) bool { return i == file })
+	_, feed := bankfeed.LinesOf(a.imports)
+	erase = append(erase, file.Notes...)
 
 	var clearings []books.BookAct
 	var changed []*line
@@ -163,13 +164,13 @@ func (ix *bookIndex) removeImport(ctx context.Context, a *ownAccount, file *feed
 			erase = append(erase, l.notes...)
 			continue
 		}
-		if feed[l.ref] == nil || (l.Source.Import != file.source.Import && !gone[l.Repeats]) {
+		if feed[l.ref] == nil || (l.Source.Import != file.Source.Import && !gone[l.Repeats]) {
 			continue
 		}
-		if l.Source.Import == file.source.Import {
+		if l.Source.Import == file.Source.Import {
 			// The line passes to another import that lists it, and loses the reversed import's
 			// defaults.
-			l.Source = &feed[l.ref].listings[0].file.source
+			l.Source = &feed[l.ref].Listings[0].File.Source
 		}
 		if original := l.Repeats; gone[original] {
 			l.Repeats = heirs[original]

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"pyvnode/node/apps/books/treasury/bankfeed"
 )
 
 const disputedTransfer = "one row says that it is an end of a transfer, and another row gives it another kind or fund. Change one of them"
@@ -63,7 +65,7 @@ func (l answeredLine) isOtherEndOf(other answeredLine) bool {
 	}
 	days := received.Date.Sub(sent.Date)
 	nameEachOther := strings.EqualFold(l.answer.Account, other.account) && strings.EqualFold(other.answer.Account, l.account)
-	return nameEachOther && -daysApart <= days && days <= daysToSend
+	return nameEachOther && -bankfeed.DaysApart <= days && days <= bankfeed.DaysToSend
 }
 
 // haveOtherFunds reports whether two answers both name their funds, and name different ones.

@@ -10,6 +10,8 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
@@ -58,9 +60,9 @@ type entry struct {
 
 	// source is the first import that lists the entry. It is nil if the entry was typed in, or if
 	// release 0.1.0 booked it.
-	source *lineSource
+	source *bankfeed.Source
 
-	id providerID
+	id bankfeed.ProviderID
 
 	party   string // a name or a private ID
 	commits []ledger.Hash
@@ -68,7 +70,7 @@ type entry struct {
 	// These fields are caches, which bookIndex.describe and bookIndex.entryText fill.
 	details *books.PrivateDetails
 	kept    string // the bank's text with its further columns
-	said    phrase
+	said    banktext.Phrase
 
 	link  *line // the stored line that is matched with it
 	from  *line // the line of this run that books it
@@ -120,8 +122,8 @@ type ownAccount struct {
 	doubled    []*line           // the booked lines that may be repeats
 	guessed    []*line           // the booked or matched lines whose guesses are still open
 	oldRecords []oldRecord
-	imports    []*feedImport // oldest first
-	payees     *payees       // cached by bookIndex.learnPayees
+	imports    []*bankfeed.Import // oldest first
+	payees     *payees            // cached by bookIndex.learnPayees
 }
 
 // hasLine reports whether an entry was booked from, or matched with, a statement line of the account.

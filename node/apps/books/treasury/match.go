@@ -3,10 +3,11 @@ package treasury
 import (
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/base/vault"
 )
 
@@ -48,23 +49,23 @@ func (m match[T]) certain() bool { return m.grade >= exact && !m.tied }
 // gradeName compares a candidate's counterparty with a line. alias is the name that a rule gives the
 // line's counterparty.
 func gradeName(name string, l *line, alias string) grade {
-	if name == "" || l.said.empty() {
+	if name == "" || l.said.Empty() {
 		return likely
 	}
-	full := nameWords(name)
-	if alias != "" && nameWords(alias) == full {
+	full := banktext.NameWords(name)
+	if alias != "" && banktext.NameWords(alias) == full {
 		return exact
 	}
-	if l.said.hasWords(full) {
-		if party := nameWords(l.Party()); l.Units > 0 && party.hasWords(full) && !full.hasWords(party) {
+	if l.said.HasWords(full) {
+		if party := banktext.NameWords(l.Party()); l.Units > 0 && party.HasWords(full) && !full.HasWords(party) {
 			return likely // Mary Ann Lee need not be Ann Lee
 		}
 		return exact
 	}
-	if !slices.ContainsFunc(full.words(), func(w string) bool { return len(w) > 1 && l.said.has(phraseOf(w)) }) {
+	if !slices.ContainsFunc(full.Words(), func(w string) bool { return len(w) > 1 && l.said.Has(banktext.PhraseOf(w)) }) {
 		return unrelated
 	}
-	if party := strings.Fields(vault.PersonKey(l.Party())); shortens(party, full.words()) || shortens(full.words(), party) {
+	if party := strings.Fields(vault.PersonKey(l.Party())); banktext.Shortens(party, full.Words()) || banktext.Shortens(full.Words(), party) {
 		return likely
 	}
 	return doubtful
@@ -77,7 +78,7 @@ func (l *line) mayName(payee, alias string) bool {
 	if payee == "" {
 		return false
 	}
-	if !l.said.empty() && gradeName(payee, l, alias) >= likely {
+	if !l.said.Empty() && gradeName(payee, l, alias) >= likely {
 		return true
 	}
 	for _, name := range []string{l.Party(), alias} {
@@ -85,13 +86,13 @@ func (l *line) mayName(payee, alias string) bool {
 			return true
 		}
 	}
-	return nameWords(alias) == nameWords(payee) || (l.Party() == "" && hasStartOfName(l.said, payee))
+	return banktext.NameWords(alias) == banktext.NameWords(payee) || (l.Party() == "" && hasStartOfName(l.said, payee))
 }
 
 // hasStartOfName reports whether some consecutive words of a text are the start of a payee's name.
-func hasStartOfName(text phrase, payee string) bool {
+func hasStartOfName(text banktext.Phrase, payee string) bool {
 	const maxWords = 4
-	words := text.words()
+	words := text.Words()
 	for first := range words {
 		for end := first + 1; end <= min(len(words), first+maxWords); end++ {
 			if books.StartsName(strings.Join(words[first:end], " "), payee) {
@@ -102,49 +103,33 @@ func hasStartOfName(text phrase, payee string) bool {
 	return false
 }
 
-// shortens reports whether each word of short is a word of full or its initial.
-func shortens(short, full []string) bool {
-	return len(short) > 0 && !slices.ContainsFunc(short, func(word string) bool {
-		return !slices.ContainsFunc(full, func(other string) bool {
-			return other == word || (utf8.RuneCountInString(word) == 1 && strings.HasPrefix(other, word))
-		})
-	})
-}
+// daysToClear is the maximum number of days between a cheque and its line. A cheque is valid for six months.
+const daysToClear = 190
 
-// Maximum number of days between a line and its entry.
-const (
-	daysApart   = 4   // dated differently by the bookkeeper
-	daysToSend  = 10  // a transfer, or a payment that was booked before it was sent
-	daysToClear = 190 // a cheque, which is valid for six months
-)
-
-var chequeWords = []phrase{" cheque ", " cheques ", " check ", " chq ", " scheck "}
+var chequeWords = []banktext.Phrase{" cheque ", " cheques ", " check ", " chq ", " scheck "}
 
 // chequeTypes are the codes for a cheque in tables, in MT940 and in camt.
-var chequeTypes = []phrase{" chk ", " ck ", " nchk ", " cchq ", " bchq ", " ichq "}
+var chequeTypes = []banktext.Phrase{" chk ", " ck ", " nchk ", " cchq ", " bchq ", " ichq "}
 
 // isCheque reports whether a line's text or type says that it is a cheque.
 func (l *line) isCheque() bool {
-	kind := phraseOf(l.Type)
-	return slices.ContainsFunc(chequeWords, l.said.has) || slices.ContainsFunc(chequeWords, kind.has) ||
-		slices.ContainsFunc(chequeTypes, kind.has)
+	kind := banktext.PhraseOf(l.Type)
+	return slices.ContainsFunc(chequeWords, l.said.Has) || slices.ContainsFunc(chequeWords, kind.Has) ||
+		slices.ContainsFunc(chequeTypes, kind.Has)
 }
 
 // near reports whether a typed entry with this date is close enough to be the same money as the line.
 func (l *line) near(date book.Date) bool {
-	late, most := l.Date.Sub(date), daysApart
+	late, most := l.Date.Sub(date), bankfeed.DaysApart
 	switch {
 	case l.Units > 0:
 	case l.isCheque():
 		most = daysToClear
 	default:
-		most = daysToSend
+		most = bankfeed.DaysToSend
 	}
-	return -daysApart <= late && late <= most
+	return -bankfeed.DaysApart <= late && late <= most
 }
-
-// centuryLater returns the date that release 0.1.0 gave a line from before 2000 with a two-digit year.
-func centuryLater(date book.Date) book.Date { return date.AddMonths(100 * 12) }
 
 // listFree fills in v.free.
 func (v *accountView) listFree() {
@@ -187,7 +172,7 @@ func (c *classifier) matchEntries(lines []*line) {
 			first, last := l.Date.AddDays(-daysToClear), l.Date.AddDays(daysToClear)
 			m := c.matchEntry(l, within(c.free[l.Units], first, last))
 			if m.grade == unrelated && least == doubtful {
-				m = c.matchDeposit(l, within(byHand, first, l.Date.AddDays(daysApart)))
+				m = c.matchDeposit(l, within(byHand, first, l.Date.AddDays(bankfeed.DaysApart)))
 			}
 			if m.grade == unrelated && least == doubtful {
 				m = c.matchPayingIn(l, byHand)
@@ -295,7 +280,7 @@ func (c *classifier) matchPayingIn(l *line, byHand []*entry) match[*entry] {
 	if !c.in.Review || l.Units < 0 || l.Party() != "" {
 		return match[*entry]{}
 	}
-	recent := slices.DeleteFunc(slices.Clone(within(byHand, l.Date.AddDays(-daysToSend), l.Date)), func(e *entry) bool {
+	recent := slices.DeleteFunc(slices.Clone(within(byHand, l.Date.AddDays(-bankfeed.DaysToSend), l.Date)), func(e *entry) bool {
 		return e.taken || e.units <= 0 || e.kind == book.Opening
 	})
 	found := subsetAddingUpTo(recent, func(e *entry) int64 { return e.units }, l.Units)

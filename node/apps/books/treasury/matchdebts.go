@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/banktext"
 )
 
 // exactMatch returns the debt that a line settles without a question, or nil. That is the only due debt
@@ -152,7 +153,7 @@ func (c *classifier) matchPayeesDebts(l *line, d *decision) bool {
 
 	// A rule for the line's exact name outweighs debts that have neither that name nor its amount.
 	all := withGuessed(payees, guessed)
-	isExactRule := d.rule != nil && d.rule.Origin != PlanRule && phraseOf(d.rule.Says) == phraseOf(l.subject())
+	isExactRule := d.rule != nil && d.rule.Origin != PlanRule && banktext.PhraseOf(d.rule.Says) == banktext.PhraseOf(l.subject())
 	if isExactRule && c.in.Review && !l.hasNameOfAny(all, d.Who) && debtsAddingUpTo(all, l.size()) == nil {
 		return c.noteSimilarDebts(l, d, all, false)
 	}
@@ -255,7 +256,7 @@ func (c *classifier) askAboutSameAmount(l *line, d *decision, debts []*openDebt)
 	isDue := func(o *openDebt) bool { return o.isDueBy(l) }
 	mayBePayees := func(o *openDebt) bool {
 		isRuled := d.What == AsOwed && d.Account == o.Account
-		return isRuled || l.said.has(phraseOf(o.Ref)) || !namesOtherPayee(o.Who, &books.PrivateDetails{Text: l.Text})
+		return isRuled || l.said.Has(banktext.PhraseOf(o.Ref)) || !namesOtherPayee(o.Who, &books.PrivateDetails{Text: l.Text})
 	}
 	fits := preferEarlier(slices.DeleteFunc(slices.Clone(debts), func(o *openDebt) bool { return !mayBePayees(o) }), l)
 	const lacksName = "it has the amount of a debt, but not its payee's name, so say whether it settles that debt"

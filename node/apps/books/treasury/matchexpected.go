@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/book/report"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
@@ -181,7 +182,7 @@ func debtPaidBy(p *reveal.Proposal, debts []books.ReportLine) (debt *books.Repor
 		if o.Ref == p.Settles {
 			return &o, 0
 		}
-		if p.Settles == "" && p.Payee != "" && nameWords(o.Who) == nameWords(p.Payee) {
+		if p.Settles == "" && p.Payee != "" && banktext.NameWords(o.Who) == banktext.NameWords(p.Payee) {
 			payees = append(payees, o)
 		}
 	}
@@ -414,9 +415,9 @@ func gradePledge(pledge *expectedItem, l *line, byName grade) grade {
 		return byName
 	}
 
-	fund := phraseOf(pledge.Fund)
-	words := slices.DeleteFunc(stableWords(l.Text), func(w string) bool { return isGeneric(w) || fund.has(phraseOf(w)) })
-	if len(words) == 0 || shortens(words, nameWords(pledge.Who).words()) {
+	fund := banktext.PhraseOf(pledge.Fund)
+	words := slices.DeleteFunc(banktext.StableWords(l.Text), func(w string) bool { return banktext.IsGeneric(w) || fund.Has(banktext.PhraseOf(w)) })
+	if len(words) == 0 || banktext.Shortens(words, banktext.NameWords(pledge.Who).Words()) {
 		return likely
 	}
 	return doubtful
@@ -425,13 +426,13 @@ func gradePledge(pledge *expectedItem, l *line, byName grade) grade {
 // startsWithOtherName reports whether a payer's name starts with a word that the donor's lacks,
 // ignoring titles. "Mary Ann Lee" is probably not Ann Lee, whereas "Ann Mary Lee" probably is.
 func startsWithOtherName(payer, donor string) bool {
-	untitled := nameWords(payer).words()
-	for _, word := range phraseOf(payer).words() {
-		if !isNameWord(word) || isGeneric(word) || !slices.Contains(untitled, word) {
+	untitled := banktext.NameWords(payer).Words()
+	for _, word := range banktext.PhraseOf(payer).Words() {
+		if !banktext.IsNameWord(word) || banktext.IsGeneric(word) || !slices.Contains(untitled, word) {
 			continue
 		}
-		return !slices.ContainsFunc(nameWords(donor).words(), func(part string) bool {
-			return shortens([]string{part}, []string{word})
+		return !slices.ContainsFunc(banktext.NameWords(donor).Words(), func(part string) bool {
+			return banktext.Shortens([]string{part}, []string{word})
 		})
 	}
 	return false

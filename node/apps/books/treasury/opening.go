@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/count"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/base/problem"
 )
 
@@ -129,10 +130,10 @@ func (a *ownAccount) startingBalances(closed book.Date) []int64 {
 		return nil
 	}
 	_, day := a.opened()
-	counts := func(row importRow) bool {
+	counts := func(row bankfeed.Row) bool {
 		return row.Date <= day && (a.stored[row.Ref] == nil || a.stored[row.Ref].LeftOut == "")
 	}
-	if first.first < day && !slices.ContainsFunc(first.rows, counts) {
+	if first.First < day && !slices.ContainsFunc(first.Rows, counts) {
 		return nil
 	}
 	return a.openingsOf(first)
@@ -140,9 +141,9 @@ func (a *ownAccount) startingBalances(closed book.Date) []int64 {
 
 // hasClosedLineBeforeOpening reports whether a file has a line that the opening balance includes, and
 // that the book lacks and can no longer take. Moving the opening balance before it would lose its money.
-func (a *ownAccount) hasClosedLineBeforeOpening(file *feedImport, closed book.Date) bool {
+func (a *ownAccount) hasClosedLineBeforeOpening(file *bankfeed.Import, closed book.Date) bool {
 	_, opened := a.opened()
-	return file.first < opened && slices.ContainsFunc(file.rows, func(row importRow) bool {
+	return file.First < opened && slices.ContainsFunc(file.Rows, func(row bankfeed.Row) bool {
 		isMatched := a.stored[row.Ref] != nil && a.stored[row.Ref].Matched != nil
 		return row.Date <= min(opened, closed) && a.byKey[row.Ref] == nil && !isMatched
 	})
@@ -152,8 +153,8 @@ func (a *ownAccount) hasClosedLineBeforeOpening(file *feedImport, closed book.Da
 // new account, and so the same money as a line of the first statement.
 func (a *ownAccount) mayBeFirstDeposit() bool {
 	units, day := a.opened()
-	return !a.heldMoneyAtStart() && slices.ContainsFunc(a.firstStatement().rows, func(row importRow) bool {
-		return row.Units == units && daysBetween(row.Date, day) <= daysApart && a.byKey[row.Ref] == nil
+	return !a.heldMoneyAtStart() && slices.ContainsFunc(a.firstStatement().Rows, func(row bankfeed.Row) bool {
+		return row.Units == units && bankfeed.DaysBetween(row.Date, day) <= bankfeed.DaysApart && a.byKey[row.Ref] == nil
 	})
 }
 
@@ -300,12 +301,12 @@ func (t *Treasury) acceptOpenings(ctx context.Context, d *Decisions, inbox *Inbo
 // withdrawOpening updates the opening balance after an account's first statement is undone. A balance
 // that came from the statement moves to the next statement, or else returns to the amount that the
 // treasurer had entered. If the book refuses the correction, the opening balance stays.
-func (ix *bookIndex) withdrawOpening(ctx context.Context, a *ownAccount, undone *feedImport) error {
+func (ix *bookIndex) withdrawOpening(ctx context.Context, a *ownAccount, undone *bankfeed.Import) error {
 	request := books.NewOpening{Account: a.ID.String()}
 	if next := a.firstStatement(); next != nil && len(a.openingsOf(next)) == 1 {
 		request = a.totalRequest(a.openingsOf(next)[0], "")
 	}
-	request.Import = &books.OpeningImport{Undone: undone.first, Unnoted: !undone.NotesOpening}
+	request.Import = &books.OpeningImport{Undone: undone.First, Unnoted: !undone.NotesOpening}
 
 	_, err := ix.correct(ctx, ix.balance.BookName, books.BookAct{Opening: &request})
 	if errors.As(err, new(*problem.RefusedError)) {

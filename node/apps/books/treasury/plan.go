@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/apps/books/treasury/csvtable"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
@@ -68,7 +69,7 @@ func (l *ImportedLine) planNote() string {
 		notes = append(notes, "its payee's earlier entries differ")
 	}
 	for _, o := range l.Debts { // A plan has the private names, which an import's report omits.
-		if o.Who != "" && nameWords(o.Who) != nameWords(l.Answer.Who) {
+		if o.Who != "" && banktext.NameWords(o.Who) != banktext.NameWords(l.Answer.Who) {
 			notes = append(notes, o.Ref+" has the name "+o.Who)
 		}
 	}

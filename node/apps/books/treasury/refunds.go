@@ -9,6 +9,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/base/vault"
 )
 
@@ -328,7 +329,7 @@ func (c *classifier) canRefund(l *line, e *entry) bool {
 	}
 	goesBack := (e.units < 0) != (l.Units < 0)
 	enoughRemains := max(e.units, -e.units)-e.refunded >= l.size()
-	if !goesBack || !enoughRemains || e.date > l.Date.AddDays(daysApart) {
+	if !goesBack || !enoughRemains || e.date > l.Date.AddDays(bankfeed.DaysApart) {
 		return false
 	}
 	return e.fund == "" || c.fund(e.fund) != nil // The fund must not be retired.

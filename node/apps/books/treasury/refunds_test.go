@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 )
 
 func TestMatchRefund(t *testing.T) {
@@ -89,7 +90,7 @@ func TestMatchRefund(t *testing.T) {
 		},
 		"a much later gift is not refunded": {
 			line: refund, want: notFound,
-			setUp: func(_ *classifier, _ *line, gift *entry) { gift.date = lineDay.AddDays(daysApart + 1) },
+			setUp: func(_ *classifier, _ *line, gift *entry) { gift.date = lineDay.AddDays(bankfeed.DaysApart + 1) },
 		},
 		"a gift to a retired fund is not refunded": {
 			line: refund, want: notFound,

@@ -4,10 +4,12 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"pyvnode/node/apps/books/treasury/banktext"
 )
 
-// purposeWords stand beside a donor's name in a description, and are not in [genericWords].
-const purposeWords phrase = " payments receipt automated inward incoming sepa ach zelle via by bp mandate giving donations " +
+// purposeWords stand beside a donor's name in a description, and are not in [banktext.GenericWords].
+const purposeWords banktext.Phrase = " payments receipt automated inward incoming sepa ach zelle via by bp mandate giving donations " +
 	"gifts aid tithe offering collection appeal fund subs subscription membership regular items thank you anonymous " +
 	"gutschrift uberweisung dauerauftrag spende virement vir "
 
@@ -15,27 +17,27 @@ const purposeWords phrase = " payments receipt automated inward incoming sepa ac
 // not exactly one. If one name contains another, as "Mary Ann Lee" contains "Ann Lee", the longer one
 // wins. If the line names a counterparty, that name must begin with the donor's name.
 func (p *payees) donorOf(l *line) string {
-	said := phraseOf(l.subject())
-	found := map[phrase]string{}
-	for _, word := range said.words() {
+	said := banktext.PhraseOf(l.subject())
+	found := map[banktext.Phrase]string{}
+	for _, word := range said.Words() {
 		for _, key := range p.byWord[word] {
 			donor := p.byName[key][0].Who
-			name := nameWords(donor)
-			begins := l.Party() == "" || strings.HasPrefix(string(said), string(phraseOf(donor)))
-			if key.in && begins && len(name.words()) > 1 && hasRun(said, name) {
+			name := banktext.NameWords(donor)
+			begins := l.Party() == "" || strings.HasPrefix(string(said), string(banktext.PhraseOf(donor)))
+			if key.in && begins && len(name.Words()) > 1 && hasRun(said, name) {
 				found[name] = donor
 			}
 		}
 	}
 
-	var longest phrase
+	var longest banktext.Phrase
 	for name := range found {
 		if len(name) > len(longest) {
 			longest = name
 		}
 	}
 	for name := range found {
-		if !longest.hasWords(name) {
+		if !longest.HasWords(name) {
 			return ""
 		}
 	}
@@ -43,10 +45,10 @@ func (p *payees) donorOf(l *line) string {
 }
 
 // hasRun reports whether a text has all words of a name side by side, in any order.
-func hasRun(text, name phrase) bool {
-	words, n := text.words(), len(name.words())
+func hasRun(text, name banktext.Phrase) bool {
+	words, n := text.Words(), len(name.Words())
 	for i := 0; i+n <= len(words); i++ {
-		if phraseOf(words[i : i+n]...).hasWords(name) {
+		if banktext.PhraseOf(words[i : i+n]...).HasWords(name) {
 			return true
 		}
 	}
@@ -56,13 +58,13 @@ func hasRun(text, name phrase) bool {
 // donorIn proposes a donor's name from a description such as "FPI ANN REED REF 1234". The name is the
 // first run of two to four words that are neither banking terms, numbers nor the labels of funds. It returns
 // "" if there is no such run before the payment's reference.
-func donorIn(description string, funds phrase) string {
+func donorIn(description string, funds banktext.Phrase) string {
 	const minWords, maxWords = 2, 4
 	isName := func(word string) bool {
-		folded := phraseOf(word)
-		isKnown := func(list phrase) bool { return list.has(folded) }
-		return !folded.empty() && !strings.ContainsFunc(word, unicode.IsDigit) &&
-			!slices.ContainsFunc([]phrase{genericWords, monthWords, purposeWords, funds}, isKnown)
+		folded := banktext.PhraseOf(word)
+		isKnown := func(list banktext.Phrase) bool { return list.Has(folded) }
+		return !folded.Empty() && !strings.ContainsFunc(word, unicode.IsDigit) &&
+			!slices.ContainsFunc([]banktext.Phrase{banktext.GenericWords, banktext.MonthWords, purposeWords, funds}, isKnown)
 	}
 
 	var name []string
@@ -71,12 +73,12 @@ func donorIn(description string, funds phrase) string {
 			name = append(name, word)
 			continue
 		}
-		if len(name) >= minWords || phrase(" ref reference ").has(phraseOf(word)) {
+		if len(name) >= minWords || banktext.Phrase(" ref reference ").Has(banktext.PhraseOf(word)) {
 			break
 		}
 		name = nil
 	}
-	if len(name) < minWords || len(name) > maxWords || !slices.ContainsFunc(name, isNameWord) {
+	if len(name) < minWords || len(name) > maxWords || !slices.ContainsFunc(name, banktext.IsNameWord) {
 		return ""
 	}
 	return capitalised(strings.TrimRight(strings.Join(name, " "), " &"))

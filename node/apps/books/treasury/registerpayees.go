@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/banktext"
 )
 
 // Suggestions are derived from the book and the vault each time, and are never stored. Erasing a donor,
@@ -20,24 +21,6 @@ const (
 	entriesCompared = 3
 )
 
-// genericWords say how money moved, but not who paid or was paid.
-const genericWords phrase = " cheque cheques check chq cash deposit counter credit debit card payment transfer bank giro " +
-	"tfr trf xfer bgc bacs cr faster fp fps fpi fpo direct dd standing order sto so pos atm online mobile ref reference no from to in at on " +
-	"for the of paid received branch post office gift donation pledge monthly thanks invoice inv bill mr mrs ms miss dr "
-
-// monthWords vary between one payee's lines. Months that are also first names are left out.
-const monthWords phrase = " january february feb march mar apr jun july jul aug september sept sep october oct november nov " +
-	"december dec "
-
-func isGeneric(word string) bool { return genericWords.has(phrase(" " + word + " ")) }
-
-// stableWords returns the words of a text that stay the same from month to month.
-func stableWords(text string) []string {
-	return slices.DeleteFunc(phraseOf(text).words(), func(w string) bool {
-		return strings.ContainsFunc(w, unicode.IsDigit) || monthWords.has(phrase(" "+w+" "))
-	})
-}
-
 // payeeKey identifies a payee or donor, by name or by the bank's text.
 type payeeKey struct {
 	in    bool
@@ -45,8 +28,8 @@ type payeeKey struct {
 }
 
 func payeeKeyOf(units int64, text string) payeeKey {
-	words := stableWords(text)
-	if !slices.ContainsFunc(words, func(w string) bool { return isNameWord(w) && !isGeneric(w) }) {
+	words := banktext.StableWords(text)
+	if !slices.ContainsFunc(words, func(w string) bool { return banktext.IsNameWord(w) && !banktext.IsGeneric(w) }) {
 		words = nil
 	}
 	return payeeKey{units > 0, strings.Join(words, " ")}
@@ -56,7 +39,7 @@ func payeeKeyOf(units int64, text string) payeeKey {
 // same way. It is the same as payeeKeyOf, except for cash deposits. Their description names no
 // payee, but they tend to be booked the same way each time, so their words become the key.
 func textKeyOf(units int64, text string) payeeKey {
-	if words := stableWords(text); units > 0 && slices.Contains(words, "cash") {
+	if words := banktext.StableWords(text); units > 0 && slices.Contains(words, "cash") {
 		return payeeKey{true, strings.Join(words, " ")}
 	}
 	return payeeKeyOf(units, text)
@@ -73,7 +56,7 @@ type payees struct {
 	byName, byText map[payeeKey][]precedent
 	byWord         map[string][]payeeKey // the keys of byName
 	names          map[string]bool
-	funds          phrase // the labels of all funds
+	funds          banktext.Phrase // the labels of all funds
 }
 
 // learnPayees indexes the newest entries in an account's currency.
@@ -100,7 +83,7 @@ func (ix *bookIndex) learnPayees(of *ownAccount) *payees {
 		byText: map[payeeKey][]precedent{},
 		byWord: map[string][]payeeKey{},
 		names:  map[string]bool{},
-		funds:  phraseOf(labelsOf(fundNames(ix.balance.Funds))...),
+		funds:  banktext.PhraseOf(labelsOf(fundNames(ix.balance.Funds))...),
 	}
 	newest = newest[max(0, len(newest)-entriesLearned):]
 	ix.describeAll(newest)
@@ -168,7 +151,7 @@ func incomeKind(a *books.BookAccount) string {
 func (p *payees) history(l *line) []precedent {
 	byText := p.byText[textKeyOf(l.Units, l.Text)]
 	key := payeeKeyOf(l.Units, l.subject())
-	if len(byText) > 0 && (l.Party() == "" || phraseOf(l.Text).has(phraseOf(l.Party()))) {
+	if len(byText) > 0 && (l.Party() == "" || banktext.PhraseOf(l.Text).Has(banktext.PhraseOf(l.Party()))) {
 		return byText
 	}
 	if known := p.byName[key]; known != nil {
@@ -180,7 +163,7 @@ func (p *payees) history(l *line) []precedent {
 	var found []payeeKey
 	for _, word := range words {
 		for _, full := range p.byWord[word] {
-			if len(words) > 1 && full.in == key.in && shortens(words, strings.Fields(full.words)) && !slices.Contains(found, full) {
+			if len(words) > 1 && full.in == key.in && banktext.Shortens(words, strings.Fields(full.words)) && !slices.Contains(found, full) {
 				found = append(found, full)
 			}
 		}
@@ -221,9 +204,13 @@ func soleName(history []precedent, l *line) (name string) {
 		}
 	}
 
-	words := nameWords(name).words()
-	shared := func(w string) bool { return isNameWord(w) && !isGeneric(w) && l.said.has(phraseOf(w)) }
-	otherNumber := func(w string) bool { return strings.ContainsFunc(w, unicode.IsDigit) && !l.said.has(phraseOf(w)) }
+	words := banktext.NameWords(name).Words()
+	shared := func(w string) bool {
+		return banktext.IsNameWord(w) && !banktext.IsGeneric(w) && l.said.Has(banktext.PhraseOf(w))
+	}
+	otherNumber := func(w string) bool {
+		return strings.ContainsFunc(w, unicode.IsDigit) && !l.said.Has(banktext.PhraseOf(w))
+	}
 	if !slices.ContainsFunc(words, shared) || slices.ContainsFunc(words, otherNumber) {
 		return ""
 	}

@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 )
 
 // Most of a large book consists of old gifts and payments from statements, which cannot affect a new
@@ -78,7 +79,7 @@ func newRelevance(b *books.BookBalance, stored []*line) *relevance {
 		for _, ref := range slices.Concat([]string{l.ref, l.Repeats}, l.Matched, l.Batch) {
 			r.named[ref] = true
 		}
-		for days := -daysToSend; days <= daysToSend && l.Matched == nil && l.LeftOut == ""; days++ {
+		for days := -bankfeed.DaysToSend; days <= bankfeed.DaysToSend && l.Matched == nil && l.LeftOut == ""; days++ {
 			r.near[dayAmount{l.Date.AddDays(days), l.size()}] = true
 		}
 	}

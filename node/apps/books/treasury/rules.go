@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/base/vault"
 )
 
@@ -110,7 +111,7 @@ func (r *Rule) conditions() Rule {
 type numberedRule struct {
 	*Rule
 	number   int // its position in the list, from 1
-	patterns []phrase
+	patterns []banktext.Phrase
 }
 
 // isLearned reports whether the rule is from an edited row of a plan. The rule may be nil.
@@ -118,46 +119,25 @@ func (r *numberedRule) isLearned() bool {
 	return r != nil && (r.Origin == PlanRule || r.Origin == ScriptRule)
 }
 
-// phrase is folded text with a space at each end, so that it contains only whole words.
-type phrase string
-
-func phraseOf(texts ...string) phrase {
-	return phrase(" " + vault.Fold(strings.Join(texts, " ")) + " ")
-}
-
-func (p phrase) empty() bool     { return len(p) <= len("  ") }
-func (p phrase) words() []string { return strings.Fields(string(p)) }
-
-func (p phrase) has(part phrase) bool {
-	return !part.empty() && strings.Contains(string(p), string(part))
-}
-
-func (p phrase) hasWord(word string) bool { return p.has(phrase(" " + word + " ")) }
-
-// hasWords reports whether p has all words of other, in any order.
-func (p phrase) hasWords(other phrase) bool {
-	return !other.empty() && !slices.ContainsFunc(other.words(), func(w string) bool { return !p.hasWord(w) })
-}
-
 // ruleSet holds the rules for one account. A book can have a rule for each of thousands of donors,
 // so the rules for an exact name or text are indexed. The others are scanned.
 type ruleSet struct {
-	bySubject map[phrase][]*numberedRule
+	bySubject map[banktext.Phrase][]*numberedRule
 	scanned   []*numberedRule
 }
 
 func newRuleSet(rules []Rule, account string, keep func(*Rule) bool) ruleSet {
-	set := ruleSet{bySubject: map[phrase][]*numberedRule{}}
+	set := ruleSet{bySubject: map[banktext.Phrase][]*numberedRule{}}
 	for i := range rules {
 		r := &numberedRule{Rule: &rules[i], number: i + 1}
 		if !keep(r.Rule) || (r.Statement != "" && !strings.EqualFold(r.Statement, account)) {
 			continue
 		}
-		r.patterns = []phrase{phraseOf(r.Says)}
+		r.patterns = []banktext.Phrase{banktext.PhraseOf(r.Says)}
 		if r.Origin != OldRule && strings.Contains(r.Says, alternative) {
 			r.patterns = nil
 			for text := range strings.SplitSeq(r.Says, alternative) {
-				r.patterns = append(r.patterns, phraseOf(text))
+				r.patterns = append(r.patterns, banktext.PhraseOf(text))
 			}
 		}
 		if r.contains() || r.Field != "" {
@@ -174,9 +154,9 @@ func newRuleSet(rules []Rule, account string, keep func(*Rule) bool) ruleSet {
 // matching returns the rules that match a line, in order.
 func (set ruleSet) matching(l *line) (found []*numberedRule) {
 	if len(set.bySubject) > 0 {
-		found = slices.Concat(set.bySubject[phraseOf(l.ref)], set.bySubject[phraseOf(l.subject())])
+		found = slices.Concat(set.bySubject[banktext.PhraseOf(l.ref)], set.bySubject[banktext.PhraseOf(l.subject())])
 		if l.Name != "" {
-			found = append(found, set.bySubject[phraseOf(cmp.Or(l.Who, l.Text))]...)
+			found = append(found, set.bySubject[banktext.PhraseOf(cmp.Or(l.Who, l.Text))]...)
 		}
 		found = slices.DeleteFunc(found, func(r *numberedRule) bool { return !r.suits(l) })
 	}
@@ -195,7 +175,7 @@ func (set ruleSet) withoutDigits(l *line) *numberedRule {
 		return nil
 	}
 	words := slices.DeleteFunc(strings.Fields(l.Text), func(w string) bool { return strings.ContainsFunc(w, unicode.IsDigit) })
-	for _, r := range set.bySubject[phraseOf(words...)] {
+	for _, r := range set.bySubject[banktext.PhraseOf(words...)] {
 		if r.Origin == OldRule && r.suits(l) {
 			return r
 		}
@@ -220,17 +200,17 @@ func (r *numberedRule) matchesText(l *line) bool {
 	// Only the user's own rules search the note, because a starter rule's words are too common
 	// there.
 	case r.Field == "":
-		return slices.ContainsFunc(r.patterns, l.said.has) || (r.Origin == "" && slices.ContainsFunc(r.patterns, l.noted.has))
+		return slices.ContainsFunc(r.patterns, l.said.Has) || (r.Origin == "" && slices.ContainsFunc(r.patterns, l.noted.Has))
 	case r.contains():
-		return slices.ContainsFunc(r.patterns, phraseOf(l.field(r.Field)).has)
+		return slices.ContainsFunc(r.patterns, banktext.PhraseOf(l.field(r.Field)).Has)
 	}
 	text := l.field(r.Field)
 	for cell := range strings.SplitSeq(text, "; ") { // a text can join several columns
-		if cell != text && slices.Contains(r.patterns, phraseOf(cell)) {
+		if cell != text && slices.Contains(r.patterns, banktext.PhraseOf(cell)) {
 			return true
 		}
 	}
-	return text != "" && slices.Contains(r.patterns, phraseOf(text))
+	return text != "" && slices.Contains(r.patterns, banktext.PhraseOf(text))
 }
 
 // literal removes the characters that have a meaning in [Rule.Says]. Card statements are full of stars.

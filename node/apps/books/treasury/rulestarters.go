@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/banktext"
 )
 
 // The words with which banks describe lines that are neither gifts nor payments.
@@ -123,5 +124,5 @@ func optionRules(m *bank.Mapping, account string) (rules []Rule) {
 }
 
 func isCash(label string) bool {
-	return slices.ContainsFunc([]phrase{" cash ", " kasse ", " barkasse ", " caisse ", " kas ", " caja ", " cassa "}, phraseOf(label).has)
+	return slices.ContainsFunc([]banktext.Phrase{" cash ", " kasse ", " barkasse ", " caisse ", " kas ", " caja ", " cassa "}, banktext.PhraseOf(label).Has)
 }

@@ -6,6 +6,8 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/banktext"
 )
 
 // otherEnd is a line or an entry of another account that may be the other end of a transfer.
@@ -24,9 +26,9 @@ func (end otherEnd) ref() string {
 
 // otherEnds returns the candidates with the opposite amount, waiting lines first.
 func (v *accountView) otherEnds(l *line, booked bool) (ends []otherEnd) {
-	first, last := l.Date.AddDays(-daysApart), l.Date.AddDays(daysToSend)
+	first, last := l.Date.AddDays(-bankfeed.DaysApart), l.Date.AddDays(bankfeed.DaysToSend)
 	if l.Units > 0 {
-		first, last = l.Date.AddDays(-daysToSend), l.Date.AddDays(daysApart)
+		first, last = l.Date.AddDays(-bankfeed.DaysToSend), l.Date.AddDays(bankfeed.DaysApart)
 	}
 	for _, a := range v.others {
 		for _, other := range a.pairable[-l.Units] {
@@ -93,7 +95,7 @@ func (c *classifier) matchOtherEnd(l *line, d *decision) {
 		return
 	}
 
-	looksLikeTransfer := isTransfer || slices.ContainsFunc(movingWords, l.said.has)
+	looksLikeTransfer := isTransfer || slices.ContainsFunc(movingWords, l.said.Has)
 	m := best(c.otherEnds(l, looksLikeTransfer), func(end otherEnd) grade {
 		if !c.mayPair(l, d, end) {
 			return unrelated
@@ -146,11 +148,11 @@ func (c *classifier) gradeEnd(l *line, d *decision, end otherEnd, looksLikeTrans
 	case end.line != nil && end.line.Distinct:
 		return unrelated
 	case isTransfer && (d.Account == "" || d.Account == end.account.Label):
-		if party != "" && !slices.ContainsFunc(movingWords, said.has) {
+		if party != "" && !slices.ContainsFunc(movingWords, said.Has) {
 			return doubtful
 		}
 		return likely
-	case party != "" && phraseOf(party) != phraseOf(l.Party()): // The end names somebody else.
+	case party != "" && banktext.PhraseOf(party) != banktext.PhraseOf(l.Party()): // The end names somebody else.
 		return unrelated
 	case looksLikeTransfer:
 		return doubtful
@@ -186,7 +188,7 @@ func (c *classifier) suggestTransfer(l *line, d *decision, end otherEnd, g grade
 	d.doubtAbout(DoubtTransfer, end.ref(), c.summary(c.account, end.entry))
 }
 
-func (c *classifier) endText(end otherEnd) (party string, said phrase) {
+func (c *classifier) endText(end otherEnd) (party string, said banktext.Phrase) {
 	if end.line != nil {
 		return end.line.Party(), end.line.said
 	}

@@ -8,6 +8,8 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/apps/books/treasury/bookvault"
 )
 
@@ -19,16 +21,16 @@ func gradeTransfer(e *entry, l *line, ruled Answer) grade {
 	apart := l.Date.Sub(e.date)
 	isTransfer := ruled.What == AsTransfer || ruled.What == AsExchange
 	switch {
-	case max(apart, -apart) > daysToSend, l.Kind == bank.KindFee, l.Kind == bank.KindRefund:
+	case max(apart, -apart) > bankfeed.DaysToSend, l.Kind == bank.KindFee, l.Kind == bank.KindRefund:
 		return unrelated
 	case ruled.What == AsTransfer && ruled.Account != "" && !strings.EqualFold(ruled.Account, e.other):
 		return doubtful
-	case !isTransfer && !l.said.has(phraseOf(e.other)):
+	case !isTransfer && !l.said.Has(banktext.PhraseOf(e.other)):
 		if l.near(e.date) && ruled.What == "" {
 			return likely
 		}
 		return doubtful
-	case l.Units > 0 && apart < -daysApart, l.Units < 0 && apart > daysApart && derivedRef.MatchString(e.key):
+	case l.Units > 0 && apart < -bankfeed.DaysApart, l.Units < 0 && apart > bankfeed.DaysApart && derivedRef.MatchString(e.key):
 		return doubtful // it would have arrived long before it was sent
 	}
 	return exact
@@ -51,7 +53,7 @@ func (c *classifier) transferAccount(l *line, d *decision) {
 	}
 
 	d.ask("it looks like a transfer between your accounts, so say with which")
-	if at := slices.IndexFunc(c.others, func(a *ownAccount) bool { return l.said.has(phraseOf(a.Label)) }); at >= 0 {
+	if at := slices.IndexFunc(c.others, func(a *ownAccount) bool { return l.said.Has(banktext.PhraseOf(a.Label)) }); at >= 0 {
 		d.Account = c.others[at].Label
 	} else if len(banks) == 1 {
 		d.Account = banks[0]
@@ -184,7 +186,7 @@ func (c *classifier) openingMayCover(from, to *ownAccount, fund string, day book
 
 // isTopUp reports whether a line's words suggest that the account's owner paid the money in.
 func (l *line) isTopUp() bool {
-	return l.Units > 0 && slices.ContainsFunc([]phrase{" top up ", " topup "}, l.said.has)
+	return l.Units > 0 && slices.ContainsFunc([]banktext.Phrase{" top up ", " topup "}, l.said.Has)
 }
 
 // transferKey returns the words by which a regular transfer is recognised. If they name nothing, as in
@@ -192,9 +194,9 @@ func (l *line) isTopUp() bool {
 func transferKey(units int64, party, text string) (key payeeKey, specific bool) {
 	const minAccountDigits = 6
 	text = party + " " + text
-	words := stableWords(text)
-	if specific = namingWords(text) != nil; !specific {
-		for _, w := range phraseOf(text).words() {
+	words := banktext.StableWords(text)
+	if specific = banktext.NamingWords(text) != nil; !specific {
+		for _, w := range banktext.PhraseOf(text).Words() {
 			if len(w) >= minAccountDigits && strings.Trim(w, "0123456789") == "" {
 				words = append(words, w)
 				specific = true

@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/base/problem"
 )
 
@@ -137,7 +138,7 @@ func (w *writer) handle(l *line) {
 	case d.matched:
 		told.State = LineAlike
 		told.Ref = refsOf(l.twin.found)
-	case d.doubt == DoubtDuplicate && l.Repeats != "" && l.Doubt == likelyRepeat && !w.in.Review:
+	case d.doubt == DoubtDuplicate && l.Repeats != "" && l.Doubt == bankfeed.LikelyRepeat && !w.in.Review:
 		told.State = LineAlike
 		told.Ref = d.like
 		d = decision{Answer: d.Answer, by: ByMatch, warning: "it seems to repeat a line of another statement, but may be a second payment, so it waits in the inbox"}

@@ -1,4 +1,4 @@
-package treasury
+package bankfeed
 
 import (
 	"slices"
@@ -20,7 +20,7 @@ type overlap struct {
 	repeated     map[int]bool      // see [repeatedRows]
 	shared       int64             // the sum of the pairs
 	contradicted bool              // The balances rule out the sum in shared.
-	lateUntil    book.Date         // see [feedImport.lateUntil]; 0 if both files begin with a deposit
+	lateUntil    book.Date         // see [Import.lateUntil]; 0 if both files begin with a deposit
 }
 
 func (o *overlap) gaps() int { return o.onlyFile + o.onlyImport }
@@ -39,12 +39,12 @@ func (o *overlap) complementary() bool {
 // It returns those of the last kind that the file should have listed. For example, a download of
 // March with balances lacks a payment of 15 March that an earlier import has. That line is missing.
 // If the file has no balances and lacks many lines, it may be filtered, and none is missing.
-func (a *aligner) measureOverlaps(feed []*feedLine) (missing []*feedLine) {
+func (a *aligner) measureOverlaps(feed []*Line) (missing []*Line) {
 	for i, p := range a.pairs {
-		if p.line == nil {
-			a.countNewRow(a.file.rows[i])
+		if p.Line == nil {
+			a.countNewRow(a.file.Rows[i])
 		} else {
-			a.countPair(a.file.rows[i], p)
+			a.countPair(a.file.Rows[i], p)
 		}
 	}
 	for _, f := range feed {
@@ -55,8 +55,8 @@ func (a *aligner) measureOverlaps(feed []*feedLine) (missing []*feedLine) {
 
 	start := a.provenStart()
 	for _, f := range feed {
-		isExpected := func(in listing) bool { return a.shouldList(in, f.units, start) }
-		if !a.taken[f] && slices.ContainsFunc(f.listings, isExpected) {
+		isExpected := func(in Listing) bool { return a.shouldList(in, f.Units, start) }
+		if !a.taken[f] && slices.ContainsFunc(f.Listings, isExpected) {
 			missing = append(missing, f)
 		}
 	}
@@ -64,26 +64,26 @@ func (a *aligner) measureOverlaps(feed []*feedLine) (missing []*feedLine) {
 }
 
 // countNewRow counts a row without a pair as a gap in each import that covers its day.
-func (a *aligner) countNewRow(row importRow) {
+func (a *aligner) countNewRow(row Row) {
 	for other, o := range a.overlaps {
-		if other.coversWhole(row.Date) {
+		if other.CoversWhole(row.Date) {
 			o.onlyFile++
 		}
 	}
 }
 
 // countPair adds a pair to the overlap with each import that lists its line.
-func (a *aligner) countPair(row importRow, p pairing) {
-	sameDayOrID := !p.nearby || p.sameID
-	for _, in := range p.line.listings {
-		o := a.overlaps[in.file]
-		if !in.pending && !row.Pending && sameDayOrID {
-			o.shared += p.line.units
+func (a *aligner) countPair(row Row, p Pairing) {
+	sameDayOrID := !p.Nearby || p.SameID
+	for _, in := range p.Line.Listings {
+		o := a.overlaps[in.File]
+		if !in.Pending && !row.Pending && sameDayOrID {
+			o.shared += p.Line.Units
 		}
 
 		switch {
-		case p.nearby:
-		case p.sameID || p.likeness >= sameName:
+		case p.Nearby:
+		case p.SameID || p.likeness >= sameName:
 			o.agreeing++
 			o.agreeingOn[row.Date]++
 		default:
@@ -93,38 +93,38 @@ func (a *aligner) countPair(row importRow, p pairing) {
 }
 
 // countUnpairedLine counts a feed line without a pair as a gap in the file, if that covers its day.
-func (a *aligner) countUnpairedLine(f *feedLine) {
-	for _, in := range f.listings {
-		if a.file.coversWhole(in.date) {
-			a.overlaps[in.file].onlyImport++
+func (a *aligner) countUnpairedLine(f *Line) {
+	for _, in := range f.Listings {
+		if a.file.CoversWhole(in.Date) {
+			a.overlaps[in.File].onlyImport++
 		}
 	}
 }
 
 // shouldList reports whether the file should have a line of some amount that an earlier import lists.
 // start is the result of [aligner.provenStart].
-func (a *aligner) shouldList(in listing, units int64, start book.Date) bool {
+func (a *aligner) shouldList(in Listing, units int64, start book.Date) bool {
 	switch {
-	case in.pending: // The bank may have dropped it.
+	case in.Pending: // The bank may have dropped it.
 		return false
-	case in.file.last > a.file.last && mayBeLate(in.date, units, a.file.last): // It may have been posted later.
+	case in.File.Last > a.file.Last && MayBeLate(in.Date, units, a.file.Last): // It may have been posted later.
 		return false
-	case in.date <= start, !a.file.coversWhole(in.date), in.file.is(a.file):
+	case in.Date <= start, !a.file.CoversWhole(in.Date), in.File.Is(a.file):
 		return false
 	}
 
 	// A file without balances may be filtered, unless it has nearly all of an import's lines.
 	const linesPerMissing = 3
-	o := a.overlaps[in.file]
+	o := a.overlaps[in.File]
 	return a.file.Closing != nil || o.agreeing+o.others >= linesPerMissing*o.gaps()
 }
 
 // checkOverlaps compares the proposed pairs with the balances.
 func (a *aligner) checkOverlaps() {
 	for other, o := range a.overlaps {
-		o.contradicted = a.file.hasBalances() && other.hasBalances() && !a.file.canShare(other, o.shared)
-		for _, f := range []*feedImport{a.file, other} {
-			if until := f.lateUntil(); until > f.first {
+		o.contradicted = a.file.HasBalances() && other.HasBalances() && !a.file.CanShare(other, o.shared)
+		for _, f := range []*Import{a.file, other} {
+			if until := f.lateUntil(); until > f.First {
 				o.lateUntil = max(o.lateUntil, until)
 			}
 		}
@@ -136,8 +136,8 @@ func (a *aligner) checkOverlaps() {
 func (a *aligner) provenStart() book.Date {
 	start := a.file.lateUntil()
 	for i, p := range a.pairs {
-		if p.line != nil {
-			start = min(start, a.file.rows[i].Date)
+		if p.Line != nil {
+			start = min(start, a.file.Rows[i].Date)
 		}
 	}
 	return start
