@@ -4,6 +4,7 @@
 package treasurytest
 
 import (
+	"errors"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
@@ -64,4 +66,28 @@ func Import(t *testing.T, y *treasury.Treasury, rows string) *treasury.ImportedS
 	out, err := y.Import(t.Context(), in, file, bank.Mapping{Out: "-"}, &deriver, nil)
 	nodetest.Must(t, err)
 	return out
+}
+
+// Give books a gift of 10 from a donor whose details go into the vault.
+func Give(t *testing.T, y *treasury.Treasury, ref string, donor vault.Person) {
+	t.Helper()
+	gift := books.BookAct{Book: Relief.Book, Post: &books.NewTransaction{Type: "donation", Ref: ref, Amount: "10"}}
+	_, err := y.Act(t.Context(), gift, treasury.Private{Donor: &donor}, nil)
+	nodetest.Must(t, err)
+}
+
+// ExpectVaultLen checks the number of entries in the vault.
+func ExpectVaultLen(t *testing.T, y *treasury.Treasury, want int) {
+	t.Helper()
+	if got, err := y.Vault.Len(); err != nil || got != want {
+		t.Errorf("the vault has %d entries (%v), want %d", got, err, want)
+	}
+}
+
+// ExpectRefusal checks that err is a refusal whose message contains a text.
+func ExpectRefusal(t *testing.T, err error, text string) {
+	t.Helper()
+	if !errors.As(err, new(*problem.RefusedError)) || !strings.Contains(err.Error(), text) {
+		t.Errorf("got the error %v, want a refusal with %q", err, text)
+	}
 }

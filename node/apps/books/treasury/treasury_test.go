@@ -3,6 +3,7 @@ package treasury_test
 import (
 	"errors"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,6 +11,8 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
@@ -122,5 +125,35 @@ func TestWhomBefore(t *testing.T) {
 	heir.Before = nil
 	if found, err := y.Whom(heir, "Amina Haddad"); err != nil || len(found) != 0 {
 		t.Errorf("another book has %d entries, %v", len(found), err)
+	}
+}
+
+// TestNotesAreNoPeople stores every kind of note that a gift can cause. Erasure relies on telling
+// them from people.
+func TestNotesAreNoPeople(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	ref := y.script("Bank", statementHeadings+"2025-03-01,K KING,roof,20\n").Lines[0].Ref
+	y.review("Bank", statementHeadings+"2025-04-01,Leo Lane,,7\n")
+	table := "reference,name,declaration,not claimable\n" + ref + ",Kim King,2025-01-01,tickets\n"
+	_, err := y.NameDonors(t.Context(), relief, strings.NewReader(table), nil)
+	nodetest.Must(t, err)
+	nodetest.Must(t, letters.SaveStationery(t.Context(), y.Books, bookvault.NewStore(y.Vault), relief, letters.Stationery{Role: "Chair"}))
+
+	var people, bookingNotes []string
+	for e, err := range y.Vault.All() {
+		nodetest.Must(t, err)
+		if !treasury.IsNote(&e.Person) {
+			people = append(people, e.Person.Name)
+		}
+		if treasury.IsBookingNote(&e.Person) {
+			bookingNotes = append(bookingNotes, e.Person.Name)
+		}
+	}
+	if !slices.Equal(people, []string{"K KING", "Kim King"}) {
+		t.Errorf("these entries count as people: %q", people)
+	}
+	if !slices.Equal(bookingNotes, []string{"line of a bank statement", "booking rule"}) {
+		t.Errorf("these entries would be erased with the person whom they name: %q", bookingNotes)
 	}
 }

@@ -2,11 +2,15 @@ package donors_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/donors"
+	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
 )
@@ -65,6 +69,43 @@ func TestDeclarationDates(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%+v: got %q, %v", c, got, err)
+		}
+	}
+}
+
+func TestBadRowChangesNoDonor(t *testing.T) {
+	t.Parallel()
+	y := treasurytest.New(t)
+	treasurytest.Give(t, y, "A", vault.Person{Name: "Ida Marsh"})
+	treasurytest.Give(t, y, "B", vault.Person{Name: "Tom Reed"})
+
+	const start = "reference,name,declared until,first name\nA,Ida Moss,,\n"
+	for want, table := range map[string]string{
+		"no gift of this reference": start + "C,Tom Reed,,\n",
+		"has no name any more":      start + "B,,,\n",
+		"declared until: this is":   start + "B,Tom Reed,soon,\n",
+		"give both a first name":    start + "B,Tom Reed,,Tom\n",
+		"does not have the columns": "reference,donor\nA,Ida Moss\n",
+	} {
+		_, err := y.NameDonors(t.Context(), treasurytest.Relief, strings.NewReader(table), nil)
+		treasurytest.ExpectRefusal(t, err, want)
+	}
+	treasurytest.ExpectVaultLen(t, y, 2)
+}
+
+func TestWritesNeedTheVault(t *testing.T) {
+	t.Parallel()
+	from := treasurytest.New(t).Books
+	locked := bookvault.NewStore(nil)
+
+	_, editErr := donors.Edit(t.Context(), from, locked, treasurytest.Relief, strings.NewReader("reference,name\n"), nil)
+	for name, err := range map[string]error{
+		"Edit":         editErr,
+		"Rename":       donors.Rename(t.Context(), from, locked, treasurytest.Relief, "A", "Ida Moss", nil),
+		"ConfirmNames": donors.ConfirmNames(t.Context(), from, locked, treasurytest.Relief, nil),
+	} {
+		if !errors.Is(err, vault.ErrNoVault) {
+			t.Errorf("%s: got %v, want ErrNoVault", name, err)
 		}
 	}
 }

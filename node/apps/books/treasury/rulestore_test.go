@@ -1,0 +1,65 @@
+package treasury_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
+)
+
+func TestRulesStayUnlessAnEditIsValidAndFinal(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.review("Bank", statementHeadings+"2025-03-01,Kim King,,20\n")
+	rule := treasury.Rule{Says: "Kim King", Way: treasury.CameIn, Answer: treasury.Answer{What: treasury.AsGift}}
+
+	for want, change := range map[string]func(*treasury.Rule){
+		"needs words":  func(r *treasury.Rule) { r.Says = "" },
+		"direction":    func(r *treasury.Rule) { r.Way = "up" },
+		"says one of":  func(r *treasury.Rule) { r.What = "loan" },
+		"the field of": func(r *treasury.Rule) { r.Field = "colour" },
+		"the kind of":  func(r *treasury.Rule) { r.Kind = "barter" },
+		"the origin":   func(r *treasury.Rule) { r.Origin = "guess" },
+		"too long":     func(r *treasury.Rule) { r.Who = strings.Repeat("a", vault.MaxNotes) },
+	} {
+		bad := rule
+		change(&bad)
+		edit := treasury.RuleEdit{BookQuestion: relief, Rules: []treasury.Rule{rule, bad}}
+		_, err := treasury.EditRules(t.Context(), y.Treasury, edit, nil)
+		treasurytest.ExpectRefusal(t, err, want)
+	}
+
+	trial := treasury.RuleEdit{BookQuestion: relief, Rules: []treasury.Rule{rule}, DryRun: true}
+	tried, err := treasury.EditRules(t.Context(), y.Treasury, trial, nil)
+	nodetest.Must(t, err)
+	if tried.Matches[0] != 1 {
+		t.Errorf("the rule matches %d waiting lines, want 1", tried.Matches[0])
+	}
+	if stored := y.rules().Rules; len(stored) > 0 {
+		t.Errorf("these rules were stored: %+v", stored)
+	}
+}
+
+func TestRenamedDonorKeepsTheirRule(t *testing.T) {
+	t.Parallel()
+	y := newImporter(t)
+	rule := treasury.Rule{Says: "K KING", Way: treasury.CameIn, Answer: treasury.Answer{What: treasury.AsGift, Fund: "General"}}
+	_, err := treasury.EditRules(t.Context(), y.Treasury, treasury.RuleEdit{BookQuestion: relief, Rules: []treasury.Rule{rule}}, nil)
+	nodetest.Must(t, err)
+	lines := y.script("Cash", statementHeadings+"2025-03-01,K KING,,20\n2025-03-02,L LANE,,7\n2025-03-03,L LANE,,8\n").Lines
+
+	// The bank's "L LANE" is two people, so no rule can name the next one.
+	table := fmt.Sprintf("reference,name\n%s,Kim King\n%s,Leo Lane\n%s,Liv Lane\n", lines[0].Ref, lines[1].Ref, lines[2].Ref)
+	_, err = y.NameDonors(t.Context(), relief, strings.NewReader(table), nil)
+	nodetest.Must(t, err)
+
+	rule.Who = "Kim King"
+	if got := y.rules().Rules; !slices.Equal(got, []treasury.Rule{rule}) {
+		t.Errorf("got the rules %+v, want only %+v", got, rule)
+	}
+}
