@@ -30,7 +30,7 @@ const (
 
 	// minSharedUses is the number of commands that must have a flag for it to move to sharedFlagsFile.
 	// Rarer flags are easier to read beside their commands.
-	minSharedUses = 5
+	minSharedUses = 4
 )
 
 // TestManual checks that the reference for commands, settings and exit codes matches the program.
@@ -69,8 +69,9 @@ func TestManual(t *testing.T) {
 func commandPages(t *testing.T, root *cobra.Command) map[string]string {
 	t.Helper()
 	m := reference{
-		notes:  readText(t, filepath.Join(referenceDir, "scripting.md")),
-		shared: findSharedFlags(root),
+		notes:     readText(t, filepath.Join(referenceDir, "scripting.md")),
+		shared:    findSharedFlags(root),
+		noteTexts: map[string]string{},
 	}
 	pages := map[string]string{"commands/" + sharedFlagsFile: m.shared.page()}
 	index := generatedNotice + "# Commands\n\n" +
@@ -94,10 +95,16 @@ func commandPages(t *testing.T, root *cobra.Command) map[string]string {
 				index += commandRow(top, groupFile+commandAnchor(top))
 			}
 		}
-		pages["commands/"+groupFile] = generatedNotice + "# " + group.Title + "\n\n" +
-			commandTable(onGroupPage) + m.sections(t, onGroupPage...)
+		pages["commands/"+groupFile] = generatedNotice + "# " + group.Title + "\n" + m.sections(t, onGroupPage...)
 	}
 	pages["commands/README.md"] = index
+
+	for _, note := range sharedNotes {
+		if m.noteTexts[note.title] == "" {
+			t.Errorf("no command has the note %q", note.title)
+		}
+		pages["commands/"+sharedFlagsFile] += "\n## " + note.title + "\n\n" + asCode(m.noteTexts[note.title]) + "\n"
+	}
 
 	for _, top := range visibleCommands(root) {
 		if top.GroupID == "" {
@@ -120,19 +127,30 @@ func commandRow(cmd *cobra.Command, link string) string {
 
 func commandAnchor(cmd *cobra.Command) string { return "#" + docs.Anchor(cmd.CommandPath()) }
 
-// commandTable links to the sections of commands on the same page.
-func commandTable(commands []*cobra.Command) string {
-	table := commandTableHead
-	for _, cmd := range commands {
-		table += commandRow(cmd, commandAnchor(cmd))
+// subcommandList links to the sections of a command's subcommands, by their help groups. It is empty if
+// there are no groups, because the page's own outline then says the same.
+func subcommandList(cmd *cobra.Command) (list string) {
+	for _, group := range cmd.Groups() {
+		var links []string
+		for _, sub := range visibleCommands(cmd) {
+			if sub.GroupID == group.ID {
+				links = append(links, fmt.Sprintf("[%s](%s)", sub.Name(), commandAnchor(sub)))
+			}
+		}
+		list += "* " + group.Title + ": " + strings.Join(links, ", ") + "\n"
 	}
-	return table
+
+	if list == "" {
+		return ""
+	}
+	return "\n" + list
 }
 
 // reference renders the sections of the command reference.
 type reference struct {
-	notes  string // the text of scripting.md
-	shared sharedFlags
+	notes     string // the text of scripting.md
+	shared    sharedFlags
+	noteTexts map[string]string // of the sharedNotes seen so far, by title
 }
 
 // sections renders a section for each command, followed by those of its subcommands.
@@ -145,14 +163,12 @@ func (m reference) sections(t *testing.T, commands ...*cobra.Command) string {
 		}
 
 		heading := "\n## " + cmd.CommandPath() + "\n\n"
-		b.WriteString(heading + description(cmd) + examples(cmd) + m.flags(cmd))
+		b.WriteString(heading + m.description(t, cmd) + examples(cmd) + m.flags(cmd))
 		if strings.Contains(m.notes, heading) {
 			fmt.Fprintf(&b, "\nSee also the [notes](../scripting.md%s).\n", commandAnchor(cmd))
 		}
 
-		if subcommands := visibleCommands(cmd); len(subcommands) > 0 {
-			b.WriteString("\n" + commandTable(subcommands) + m.sections(t, subcommands...))
-		}
+		b.WriteString(subcommandList(cmd) + m.sections(t, visibleCommands(cmd)...))
 	}
 	return b.String()
 }
@@ -163,10 +179,10 @@ func (m reference) flags(cmd *cobra.Command) string {
 	var shared, settingFlags []string
 	for _, f := range visibleFlags(cmd) {
 		switch {
-		case isSetting(f):
-			settingFlags = append(settingFlags, "`--"+f.Name+"`")
 		case m.shared.has(f):
 			shared = append(shared, "`--"+f.Name+"`")
+		case isSetting(f):
+			settingFlags = append(settingFlags, "`--"+f.Name+"`")
 		default:
 			rows += flagRow(f)
 		}
@@ -211,7 +227,11 @@ func findSharedFlags(root *cobra.Command) sharedFlags {
 	var visit func(*cobra.Command)
 	visit = func(parent *cobra.Command) {
 		for _, cmd := range visibleCommands(parent) {
-			for _, f := range slices.DeleteFunc(visibleFlags(cmd), isSetting) {
+			for _, f := range visibleFlags(cmd) {
+				if isSetting(f) && f.Name != "alone" { // nearly every command that writes has this one
+					continue
+				}
+
 				row := flagRow(f)
 				uses[row]++
 				if uses[row] >= minSharedUses && uses[row] > uses[shared[f.Name]] {
@@ -265,29 +285,58 @@ func readText(t *testing.T, file string) string {
 	return string(raw)
 }
 
-// description renders the long help of cmd as Markdown.
-func description(cmd *cobra.Command) string {
+// sharedNotes names the paragraphs that the help of many commands repeats, by their first words. The
+// reference has them once, in sharedFlagsFile.
+var sharedNotes = []struct{ title, start string }{
+	{"Amounts", "Write AMOUNT as"},
+	{"Private names", "The name stays in this node's vault"},
+	{"Names in reports", "On the treasurer's node, names come from the vault"},
+}
+
+// description renders the long help of cmd as Markdown. It replaces each shared note by a link, and
+// keeps its text for sharedFlagsFile.
+func (m reference) description(t *testing.T, cmd *cobra.Command) string {
 	about := cmd.Long
 	if about == "" {
 		about = cmd.Short + "."
 	}
-	var b strings.Builder
-	for i, paragraph := range strings.Split(about, "\n\n") {
-		if i > 0 {
-			b.WriteByte('\n')
+
+	var paragraphs, links []string
+	for paragraph := range strings.SplitSeq(about, "\n\n") {
+		title := noteTitle(paragraph)
+		switch {
+		case title != "":
+			if known := m.noteTexts[title]; known != "" && known != paragraph {
+				t.Errorf("%s has another wording of the note %q", cmd.CommandPath(), title)
+			}
+			m.noteTexts[title] = paragraph
+			links = append(links, fmt.Sprintf("[%s](%s#%s)", strings.ToLower(title), sharedFlagsFile, docs.Anchor(title)))
+		case strings.HasPrefix(paragraph, "  "): // preformatted
+			paragraphs = append(paragraphs, "```text\n"+strings.Trim(paragraph, "\n")+"\n```")
+		default:
+			paragraphs = append(paragraphs, asCode(paragraph))
 		}
-		if strings.HasPrefix(paragraph, "  ") { // preformatted
-			b.WriteString("```text\n" + strings.Trim(paragraph, "\n") + "\n```\n")
-			continue
-		}
-		b.WriteString(asCode(paragraph) + "\n")
 	}
-	return b.String()
+
+	if len(links) > 0 {
+		paragraphs = append(paragraphs, "See "+strings.Join(links, " and ")+".")
+	}
+	return strings.Join(paragraphs, "\n\n") + "\n"
 }
 
-// examples renders the examples of cmd as a terminal session.
+// noteTitle returns the title of a paragraph in sharedNotes, and "" for any other.
+func noteTitle(paragraph string) string {
+	for _, note := range sharedNotes {
+		if strings.HasPrefix(paragraph, note.start) {
+			return note.title
+		}
+	}
+	return ""
+}
+
+// examples renders the examples of cmd as a terminal session, unless they only repeat its name.
 func examples(cmd *cobra.Command) string {
-	if cmd.Example == "" {
+	if example := strings.TrimSpace(cmd.Example); example == "" || example == cmd.CommandPath() {
 		return ""
 	}
 	var b strings.Builder
