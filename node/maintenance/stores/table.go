@@ -229,7 +229,7 @@ var storeTable = []Store{
 	{
 		Path: "cards", Scope: ScopeNode, Backup: BackupNever, Dir: true, Private: true,
 		Erase:    privacy.FromCards,
-		Contents: "the address on printed cards, and plain card files of 0.2.0 until the vault is unlocked",
+		Contents: "the address on printed cards, and plain card files of an early release until the vault is unlocked",
 		Loss:     cardsLoss,
 	},
 	{
@@ -409,16 +409,16 @@ var storeTable = []Store{
 	},
 	{
 		Path: health.OldWaitingFile, Scope: ScopeNode, Backup: BackupNever,
-		Contents: "part of that state up to release 0.3.0: the node may not sign yet",
+		Contents: "an early form of that state: the node may not sign yet",
 	},
 	{
 		Path: health.OldUnreviewedFile, Scope: ScopeNode, Backup: BackupNever,
-		Contents: "part of that state in release 0.3.0: readers are suspended",
+		Contents: "an early form of that state: readers are suspended",
 	},
 	{
 		Path: health.OldGapFile, Scope: ScopeChain, Backup: BackupPlain, Optional: true,
 		Check:    checkJSON,
-		Contents: "part of that state in release 0.3.0: unfinished ballots must announce the restore",
+		Contents: "an early form of that state: unfinished ballots must announce the restore",
 	},
 	{
 		Path: settings.LegacyDirName, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Private: true,
@@ -450,7 +450,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: datadir.RebuildingDir, Scope: ScopeTemporary, Backup: BackupNever, Dir: true,
-		Contents: "a rebuild that release 0.6.0 began",
+		Contents: "a rebuild that an earlier release began",
 	},
 	{
 		Path: upgrade.Dir + "*", Scope: ScopeTemporary, Backup: BackupNever, Dir: true,
