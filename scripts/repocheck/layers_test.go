@@ -102,6 +102,23 @@ var importRules = []importRule{
 		barred: patterns{"ledger/store", "github.com/cockroachdb/pebble/v2"},
 	},
 	{
+		why: "the status types and errors in netstatus are all that it needs of the network",
+		from: patterns{
+			"node/base/...", "node/core/backup", "node/core/health", "node/core/metrics", "node/core/original",
+			"node/core/readers", "node/core/records/...", "node/core/tlog/tiles",
+			"node/apps/admission", "node/apps/ballots/...", "node/apps/books",
+			"node/services/motions", "node/services/recount", "node/frontend/web", "node/frontend/web/published",
+			"cmd/pyvnode/terminal",
+		},
+		exempt: patterns{"node/core/records/compare", "node/apps/ballots/casting", "node/apps/ballots/electionapp"},
+		barred: patterns{"p2p"},
+	},
+	{
+		why:    "netstatus needs no network stack or database",
+		from:   patterns{"p2p/netstatus"},
+		barred: patterns{"p2p/...", "ledger/store", "github.com/libp2p/go-libp2p/p2p/..."},
+	},
+	{
 		why:    "every package may use durable",
 		from:   patterns{"ledger/durable"},
 		barred: patterns{"ledger/..."},
@@ -248,6 +265,8 @@ func TestLayersRejectImports(t *testing.T) {
 		"legacy/wire":                 "p2p/relay",
 		"node/base/vault":             "node/core/health",
 		"node/core/records":           "ledger/election",
+		"node/core/health":            "p2p",
+		"p2p/netstatus":               "p2p/tunnel",
 		"node/apps/books/treasury":    "node/apps/ballots/roll",
 		"node/apps/ballots":           "node/services/audience",
 		"node/services/mail":          "node/frontend/reach",
