@@ -8,8 +8,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-
-	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
 // Exists reports whether path names a file, a directory or a link, even a dangling one. A path that
@@ -63,10 +61,7 @@ func syncDir(name string, open func(string) (*os.File, error)) error {
 }
 
 // Disk returns the free and total bytes of the file system that contains dir.
-func Disk(dir string) (free, all uint64, err error) {
-	usage, err := vfs.Default.GetDiskUsage(dir)
-	return usage.AvailBytes, usage.TotalBytes, err
-}
+func Disk(dir string) (free, all uint64, err error) { return diskSpace(dir) }
 
 // Unfinished is the infix of [WriteFile]'s temporary files, between the final name and a random
 // number.

@@ -11,8 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"pyvnode/ledger/oserror"
 )
 
@@ -35,7 +33,7 @@ func Lock(ctx context.Context, file string) (unlock func() error, err error) {
 	tick := time.NewTicker(lockPoll)
 	defer tick.Stop()
 	for {
-		lock, err := lockOf(file)
+		lock, err := TryLock(file)
 		if err == nil {
 			return lock.Close, nil
 		}
@@ -50,9 +48,9 @@ func Lock(ctx context.Context, file string) (unlock func() error, err error) {
 	}
 }
 
-// lockOf locks a file, creating it if needed.
-func lockOf(file string) (io.Closer, error) {
-	lock, err := vfs.Default.Lock(file)
+// TryLock is like [Lock], but fails at once if the file is locked. Closing the result releases the lock.
+func TryLock(file string) (io.Closer, error) {
+	lock, err := exclusiveLock(file)
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +107,7 @@ func (l *lockTable) lock(dir string, reading bool) (unlock func() error, err err
 		if reading {
 			state.file, err = shareLock(file)
 		} else {
-			state.file, err = lockOf(file)
+			state.file, err = TryLock(file)
 		}
 		if err != nil {
 			return nil, err

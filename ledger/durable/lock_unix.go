@@ -3,9 +3,48 @@
 package durable
 
 import (
+	"errors"
 	"io"
+	"os"
+	"sync"
 	"syscall"
 )
+
+// lockedFiles has the paths that this process has locked with [exclusiveLock]. POSIX would grant the
+// process such a lock again, and release it when either descriptor is closed.
+var lockedFiles sync.Map
+
+// exclusiveLock creates or truncates a file, and locks it without waiting.
+func exclusiveLock(file string) (io.Closer, error) {
+	if _, held := lockedFiles.LoadOrStore(file, true); held {
+		return nil, errors.New("lock held by current process")
+	}
+
+	f, err := os.Create(file)
+	if err != nil {
+		lockedFiles.Delete(file)
+		return nil, err
+	}
+
+	lock := lockedFile{f}
+	all := syscall.Flock_t{Type: syscall.F_WRLCK, Whence: io.SeekStart}
+	if err := syscall.FcntlFlock(f.Fd(), syscall.F_SETLK, &all); err != nil {
+		_ = lock.Close() // nothing was written
+		return nil, err
+	}
+	return lock, nil
+}
+
+// lockedFile is a file in [lockedFiles].
+type lockedFile struct{ f *os.File }
+
+func (l lockedFile) Close() error {
+	err := l.f.Close()
+	if !errors.Is(err, os.ErrClosed) { // after a second Close, the path may have another holder
+		lockedFiles.Delete(l.f.Name())
+	}
+	return err
+}
 
 // shareLock takes a shared lock on a file.
 func shareLock(file string) (io.Closer, error) {

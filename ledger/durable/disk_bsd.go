@@ -1,0 +1,15 @@
+//go:build darwin || dragonfly || freebsd
+
+package durable
+
+import "golang.org/x/sys/unix"
+
+func diskSpace(dir string) (free, all uint64, err error) {
+	var stat unix.Statfs_t
+	if err := unix.Statfs(dir, &stat); err != nil {
+		return 0, 0, err
+	}
+
+	unit := uint64(stat.Bsize)
+	return unit * uint64(stat.Bavail), unit * uint64(stat.Blocks), nil
+}
