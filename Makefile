@@ -63,7 +63,7 @@ race: ## run the tests of concurrent code with the race detector; needs a C comp
 	$(RACE_GO) test -race -vet=off -run '^TestNodesKilled$$' ./cmd/pyvnode/e2e
 
 # CI races only the packages in which most goroutines meet, and compiles them ahead while other tests wait.
-RACE_CORE = ./p2p ./p2p/relay ./node ./node/core ./ledger/store ./ledger/count/livecount ./legacy ./node/core/records/intake \
+RACE_CORE = ./p2p ./p2p/relay ./node ./node/core ./ledger/store ./ledger/store/pebbledb ./ledger/count/livecount ./legacy ./node/core/records/intake \
 	./node/apps/ballots/casting ./node/core/tlog/cosign ./node/frontend/console/feed
 race-core: ## run the race detector on the most concurrent packages only, as CI does
 	$(RACE_GO) test -race -vet=off -p 3 -shuffle=on -timeout 30m -short $(RACE_CORE)

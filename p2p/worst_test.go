@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/p2p"
 	"pyvnode/p2p/p2ptest"
 )
@@ -39,7 +40,7 @@ func TestWorstPeers(t *testing.T) {
 	g := openGenesis(t)
 	dir := filepath.Join(t.TempDir(), "db")
 	must(t, os.MkdirAll(dir, 0o700))
-	db, err := store.OpenPebble(dir, store.PebbleOptions{})
+	db, err := pebbledb.Open(dir, pebbledb.Options{})
 	must(t, err)
 	s, _, err := store.Open(t.Context(), db, g, store.Options{Key: ledgertest.Key("alice")})
 	must(t, err)

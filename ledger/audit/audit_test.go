@@ -23,6 +23,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 	"pyvnode/ledger/store/storetest"
 )
@@ -620,7 +621,7 @@ func TestLockedAndMissing(t *testing.T) {
 	must(t, os.Mkdir(filepath.Join(lost, store.LedgerDir), 0o700))
 	must(t, os.Remove(filepath.Join(lost, store.WatermarkFile)))
 	for _, readOnly := range []bool{true, false} { // a lost database must not pass for a new one
-		if _, _, err := store.OpenDir(t.Context(), lost, store.DirOptions{Options: store.Options{ReadOnly: readOnly}}); !errors.Is(err, store.ErrNoDatabase) {
+		if _, _, err := store.OpenDir(t.Context(), lost, store.DirOptions{Options: store.Options{ReadOnly: readOnly}}); !errors.Is(err, pebbledb.ErrNoDatabase) {
 			t.Errorf("read only %v, database lost: %v", readOnly, err)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 )
 
@@ -36,11 +37,11 @@ func Directory(ctx context.Context, path string, o Options) (*Report, error) {
 	if err != nil {
 		report.where(filepath.Join(path, store.GenesisFile), ReasonFile, "%v", err)
 	}
-	db, closeDB, err := store.OpenDatabase(path, store.PebbleOptions{ReadOnly: true})
+	db, closeDB, err := store.OpenDatabase(path, pebbledb.Options{ReadOnly: true})
 	if errors.Is(err, durable.ErrLocked) || (errors.Is(err, os.ErrNotExist) && g == nil) {
 		return nil, err
 	}
-	if err != nil && (errors.As(err, new(*store.DamageError)) || errors.Is(err, store.ErrNoDatabase)) {
+	if err != nil && (errors.As(err, new(*raw.DamageError)) || errors.Is(err, pebbledb.ErrNoDatabase)) {
 		report.where(filepath.Join(path, store.LedgerDir), ReasonUnreadable, "the database does not open: %v", err)
 		return report, nil
 	}
@@ -113,7 +114,7 @@ func scratchFor(o Options) *scratch {
 
 // damaged reports damage that was skipped when the database was opened read-only.
 func (r *Report) damaged(err error) {
-	var log *store.LogDamageError
+	var log *pebbledb.LogDamageError
 	var file *durable.DamageError
 	switch {
 	case errors.As(err, &log):
@@ -126,7 +127,7 @@ func (r *Report) damaged(err error) {
 }
 
 // checkTables verifies the checksum of every block in every sstable, including blocks without live keys.
-func checkTables(ctx context.Context, db store.Pebble) (damaged []Finding) {
+func checkTables(ctx context.Context, db pebbledb.DB) (damaged []Finding) {
 	for file, err := range db.CheckTables(ctx) {
 		damaged = append(damaged, Finding{Where: filepath.Join(store.LedgerDir, file), Reason: ReasonUnreadable, Detail: err.Error()})
 	}

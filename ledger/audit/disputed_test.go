@@ -19,6 +19,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 	"pyvnode/ledger/store/storetest"
 )
@@ -724,7 +725,7 @@ func TestLostEvidence(t *testing.T) {
 			_, err = s.IngestDisputed(t.Context(), b, citing)
 			must(t, err)
 			must(t, s.Close())
-			db, closeDB, err := store.OpenDatabase(dir, store.PebbleOptions{MustExist: true})
+			db, closeDB, err := store.OpenDatabase(dir, pebbledb.Options{MustExist: true})
 			must(t, err)
 			for _, prefix := range c.prefixes {
 				must(t, db.Delete(t.Context(), ds.RawKey(firstKey(t, db, prefix))))

@@ -1,15 +1,13 @@
 package salvage
 
 import (
-	"encoding/binary"
-	"hash/crc32"
+	"cmp"
+	"context"
 	"iter"
 
-	"github.com/cockroachdb/pebble/v2/sstable/block"
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/store/wal"
 )
 
 // Carving recognises entries by their encoding alone, in bytes whose structure is lost. A carved entry
@@ -18,14 +16,24 @@ import (
 // entryFields is the number of fields in an encoded entry: its header, signature and record.
 const entryFields = 3
 
+// visitCarved calls visit with each entry that can be carved out of a fragment of a database file.
+func visitCarved(ctx context.Context, fragment []byte, visit func(item) error) error {
+	for encoded := range carve(fragment) {
+		if err := cmp.Or(visit(item{kind: ledger.EntryItem, encoded: encoded}), ctx.Err()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // carve yields everything in b that has the form of an entry.
-func carve(b []byte) rows {
-	return func(yield func(row) bool) {
+func carve(b []byte) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
 		// The search continues at the next byte even after an entry is found, because that entry's
 		// length may be damaged.
 		for at := range b {
 			encoded := entryAt(b[at:])
-			if encoded != nil && !yield(row{value: encoded, carved: true}) {
+			if encoded != nil && !yield(encoded) {
 				return
 			}
 		}
@@ -51,60 +59,4 @@ func entryAt(b []byte) []byte {
 		return nil
 	}
 	return encoded
-}
-
-// maxBlockBytes is well above the decompressed size of any block of entries.
-const maxBlockBytes = 16 << 20
-
-// leadingBlocks yields the decompressed blocks of a table, from its start up to the first damaged one.
-// It then yields the remaining bytes as they are, in case some of their blocks are not compressed.
-//
-// A table begins with its data blocks. Each ends with a byte that names its compression, and a checksum
-// of all that came before. So a block ends where the next four bytes equal the running checksum.
-func leadingBlocks(table []byte) iter.Seq[[]byte] {
-	castagnoli := crc32.MakeTable(crc32.Castagnoli)
-
-	return func(yield func([]byte) bool) {
-		var start int
-		var crc uint32
-		for at := 0; at+block.TrailerLen <= len(table); at++ {
-			crc = crc32.Update(crc, castagnoli, table[at:at+1])
-			if wal.Mask(crc) != binary.LittleEndian.Uint32(table[at+1:]) {
-				continue
-			}
-			content := decompress(block.CompressionIndicator(table[at]), table[start:at])
-			if content == nil { // the match was an accident
-				continue
-			}
-			if !yield(content) {
-				return
-			}
-
-			start = at + block.TrailerLen
-			at = start - 1
-			crc = 0
-		}
-		yield(table[start:])
-	}
-}
-
-// decompress returns the content of a block, or nil if it cannot be decompressed.
-func decompress(how block.CompressionIndicator, compressed []byte) []byte {
-	switch how {
-	case block.NoCompressionIndicator:
-		return compressed
-	case block.SnappyCompressionIndicator, block.MinLZCompressionIndicator, block.ZstdCompressionIndicator:
-	default:
-		return nil
-	}
-
-	length, err := block.DecompressedLen(how, compressed)
-	if err != nil || length > maxBlockBytes {
-		return nil
-	}
-	content := make([]byte, length)
-	if block.DecompressInto(how, compressed, content) != nil {
-		return nil
-	}
-	return content
 }

@@ -16,6 +16,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 )
 
@@ -33,7 +34,7 @@ const (
 type collector struct {
 	Options
 	s       *store.Store
-	db      store.Pebble
+	db      pebbledb.DB
 	checker ledger.Checker
 	found   uint64
 
@@ -97,23 +98,23 @@ func (c *collector) addDamaged(ctx context.Context) error {
 		return err
 	}
 
-	saved := scanner{prefixes: []string{prefixArrival, prefixSaved, prefixHead}}
-	return saved.scanDir(ctx, filepath.Join(c.Damaged, SavedDir), func(r row) error {
-		if r.carved { // without its key, a saved entry cannot be told from a leftover
+	saved := pebbledb.Scanner{Prefixes: []string{prefixArrival, prefixSaved, prefixHead}}
+	return saved.ScanDir(ctx, filepath.Join(c.Damaged, SavedDir), func(r pebbledb.Row) error {
+		if r.Fragment { // without its key, a saved entry cannot be told from a leftover
 			return nil
 		}
 
 		var head ledger.Citation
-		if bytes.HasPrefix(r.key, []byte(prefixHead)) && json.Unmarshal(r.value, &head) == nil {
+		if bytes.HasPrefix(r.Key, []byte(prefixHead)) && json.Unmarshal(r.Value, &head) == nil {
 			return c.addHead(ctx, head)
 		}
-		if bytes.HasPrefix(r.key, []byte(prefixSaved)) {
-			return c.add(ctx, item{kind: ledger.EntryItem, encoded: r.value}, rankSaved, nil)
+		if bytes.HasPrefix(r.Key, []byte(prefixSaved)) {
+			return c.add(ctx, item{kind: ledger.EntryItem, encoded: r.Value}, rankSaved, nil)
 		}
-		if len(r.value) != rankBytes+raw.ValuePrefix {
+		if len(r.Value) != rankBytes+raw.ValuePrefix {
 			return nil
 		}
-		return c.addArrival(ctx, raw.Key(string(r.key)), rankSaved, r.value[rankBytes:])
+		return c.addArrival(ctx, raw.Key(string(r.Key)), rankSaved, r.Value[rankBytes:])
 	})
 }
 

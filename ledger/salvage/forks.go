@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 )
 
 // ProveForks adds evidence to s for each log that contradicts an entry saved in the database directory
@@ -15,7 +16,7 @@ import (
 //
 // The log of own is exempt: a node must never freeze itself with entries that it has given up.
 func ProveForks(ctx context.Context, dir string, s *store.Store, own ledger.Origin) error {
-	return eachEntry(ctx, dir, prefixSaved, func(ctx context.Context, _ store.Pebble, e *ledger.Entry) error {
+	return eachEntry(ctx, dir, prefixSaved, func(ctx context.Context, _ pebbledb.DB, e *ledger.Entry) error {
 		return proveFork(ctx, s, own, e)
 	})
 }
@@ -61,7 +62,7 @@ func proveFork(ctx context.Context, s *store.Store, own ledger.Origin, e *ledger
 // EachLacking calls visit for each entry that a rebuild saved in the database directory dir, and that
 // s lacks. It skips the logs for which s has evidence of a fork.
 func EachLacking(ctx context.Context, dir string, s *store.Store, visit func(*ledger.Entry)) error {
-	return eachEntry(ctx, dir, prefixSaved, func(ctx context.Context, _ store.Pebble, e *ledger.Entry) error {
+	return eachEntry(ctx, dir, prefixSaved, func(ctx context.Context, _ pebbledb.DB, e *ledger.Entry) error {
 		at := store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq}
 		if s.EvidenceOf(at.Origin) != nil {
 			return nil

@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 )
 
 // Result describes the saved entries after an attempt to store them.
@@ -53,7 +54,7 @@ func newReplayer(s *store.Store) *replayer {
 	return r
 }
 
-func (r *replayer) add(ctx context.Context, db store.Pebble, e *ledger.Entry) error {
+func (r *replayer) add(ctx context.Context, db pebbledb.DB, e *ledger.Entry) error {
 	h := &e.Header
 	r.Sizes[h.Origin] = max(r.Sizes[h.Origin], h.Seq+1)
 	for _, cited := range h.Seen {

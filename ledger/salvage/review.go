@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 )
 
@@ -27,7 +28,7 @@ const (
 func Review(ctx context.Context, dir string, ledgers []*store.Store) (Worth, error) {
 	main, saved := newLedgerScanner(), newSavedScanner()
 	for _, s := range ledgers {
-		for _, source := range []Source{main.source(dir), saved.savedSource(dir)} {
+		for _, source := range []Source{databaseSource(main, dir), savedSource(saved, dir)} {
 			more, err := source.HasMoreThan(ctx, s)
 			if err != nil {
 				return Unaccounted, err
@@ -38,10 +39,10 @@ func Review(ctx context.Context, dir string, ledgers []*store.Store) (Worth, err
 		}
 	}
 
-	if saved.skipped {
+	if saved.Skipped {
 		return Unaccounted, nil
 	}
-	if main.skipped && !headsAreHeld(ctx, dir, ledgers) {
+	if main.Skipped && !headsAreHeld(ctx, dir, ledgers) {
 		return Unaccounted, ctx.Err()
 	}
 	return Spare, nil
@@ -74,7 +75,7 @@ func holds(ctx context.Context, s *store.Store, c ledger.Citation) (bool, error)
 // That needs the newest heads, so the database must open with all its files and logs. Side branches have
 // no heads, and must be readable themselves.
 func headsAreHeld(ctx context.Context, dir string, ledgers []*store.Store) bool {
-	db, err := store.OpenPebble(dir, store.PebbleOptions{ReadOnly: true, MustExist: true, Frugal: true})
+	db, err := pebbledb.Open(dir, pebbledb.Options{ReadOnly: true, MustExist: true, Frugal: true})
 	if err != nil {
 		return false
 	}

@@ -27,6 +27,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 )
 
@@ -87,7 +88,7 @@ func Fill(ctx context.Context, dir string, s *store.Store, o Options) (*Result, 
 		return nil, err
 	}
 
-	err := withSaved(dir, store.PebbleOptions{Staging: true, Frugal: true}, func(db store.Pebble) error {
+	err := withSaved(dir, pebbledb.Options{Staging: true, Frugal: true}, func(db pebbledb.DB) error {
 		c := collector{Options: o, s: s, db: db, checker: ledger.Checker{Genesis: s.Genesis()}}
 		return c.collect(ctx)
 	})
@@ -145,7 +146,7 @@ func replayAll(ctx context.Context, dir string, s *store.Store) (*Result, error)
 // FormerHeads returns the newest head that each log is known to have had, according to the entries
 // saved in the database directory dir.
 func FormerHeads(ctx context.Context, dir string) (heads ledger.Frontier, err error) {
-	err = readSaved(dir, func(db store.Pebble) error {
+	err = readSaved(dir, func(db pebbledb.DB) error {
 		for row, err := range db.Scan(ctx, prefixHead, raw.After(prefixHead)) {
 			if err != nil {
 				return err
@@ -181,7 +182,7 @@ func replay(ctx context.Context, dir, prefix string, s *store.Store) (*Result, e
 // RestoreArrivals gives the entries of s the positions, routes and hop counts that are saved in the
 // database directory dir. See [store.RestoreArrivals] for the conditions.
 func RestoreArrivals(ctx context.Context, dir string, s *store.Store) error {
-	return readSaved(dir, func(db store.Pebble) error {
+	return readSaved(dir, func(db pebbledb.DB) error {
 		scratch := filepath.Join(dir, SavedDir, store.SortingDir)
 		return store.RestoreArrivals(ctx, s, scratch, func(e *ledger.Entry) (*store.Stored, error) {
 			return withArrival(ctx, db, e)
@@ -197,7 +198,7 @@ func Export(ctx context.Context, dir string, g *ledger.Genesis, held ledger.Fron
 		return err
 	}
 
-	err = eachEntry(ctx, dir, prefixSaved, func(_ context.Context, _ store.Pebble, e *ledger.Entry) error {
+	err = eachEntry(ctx, dir, prefixSaved, func(_ context.Context, _ pebbledb.DB, e *ledger.Entry) error {
 		if row, _ := held.Row(e.Header.Origin); e.Header.Seq < row.Size() {
 			return nil
 		}
@@ -227,11 +228,11 @@ func Drop(dir string) error {
 }
 
 // visitor receives an entry, and the open database in which it is saved.
-type visitor func(context.Context, store.Pebble, *ledger.Entry) error
+type visitor func(context.Context, pebbledb.DB, *ledger.Entry) error
 
 // eachEntry visits the entries that are saved under a prefix, in the order of their heights.
 func eachEntry(ctx context.Context, dir, prefix string, visit visitor) error {
-	return readSaved(dir, func(db store.Pebble) error {
+	return readSaved(dir, func(db pebbledb.DB) error {
 		for row, err := range db.Scan(ctx, prefix, raw.After(prefix)) {
 			if err != nil {
 				return err
@@ -249,7 +250,7 @@ func eachEntry(ctx context.Context, dir, prefix string, visit visitor) error {
 }
 
 // withArrival returns an entry with its saved local metadata, or nil if none was found.
-func withArrival(ctx context.Context, db store.Pebble, e *ledger.Entry) (*store.Stored, error) {
+func withArrival(ctx context.Context, db pebbledb.DB, e *ledger.Entry) (*store.Stored, error) {
 	row, err := lookUp(ctx, db, arrivalKey(e.Hash))
 	if len(row) < rankBytes {
 		return nil, err
@@ -262,7 +263,7 @@ func withArrival(ctx context.Context, db store.Pebble, e *ledger.Entry) (*store.
 }
 
 // lookUp returns the value of a key, or nil if there is none.
-func lookUp(ctx context.Context, db store.Pebble, key ds.Key) ([]byte, error) {
+func lookUp(ctx context.Context, db pebbledb.DB, key ds.Key) ([]byte, error) {
 	value, err := db.Get(ctx, key)
 	if errors.Is(err, ds.ErrNotFound) {
 		return nil, nil
@@ -271,15 +272,15 @@ func lookUp(ctx context.Context, db store.Pebble, key ds.Key) ([]byte, error) {
 }
 
 // readSaved opens the saved entries read-only. It does nothing if there are none.
-func readSaved(dir string, read func(store.Pebble) error) error {
+func readSaved(dir string, read func(pebbledb.DB) error) error {
 	if !HasSaved(dir) {
 		return nil
 	}
-	return withSaved(dir, store.PebbleOptions{ReadOnly: true, MustExist: true}, read)
+	return withSaved(dir, pebbledb.Options{ReadOnly: true, MustExist: true}, read)
 }
 
-func withSaved(dir string, o store.PebbleOptions, do func(store.Pebble) error) error {
-	db, err := store.OpenPebble(filepath.Join(dir, SavedDir), o)
+func withSaved(dir string, o pebbledb.Options, do func(pebbledb.DB) error) error {
+	db, err := pebbledb.Open(filepath.Join(dir, SavedDir), o)
 	if err != nil {
 		return err
 	}

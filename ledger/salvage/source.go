@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 )
 
@@ -59,35 +60,35 @@ type item struct {
 	kind    ledger.ItemKind
 	encoded []byte
 	arrival []byte // the local metadata of a [raw.Value]; nil if unknown
-	version uint64 // see [row]
+	version uint64 // see [pebbledb.Row]
 }
 
 // Database returns the source for a ledger's database directory. A missing directory is empty.
-func Database(dir string) Source { return newLedgerScanner().source(dir) }
+func Database(dir string) Source { return databaseSource(newLedgerScanner(), dir) }
 
-func newLedgerScanner() *scanner {
-	return &scanner{prefixes: []string{raw.PrefixBranch, raw.PrefixEntry, raw.PrefixEvidence}}
+func newLedgerScanner() *pebbledb.Scanner {
+	return &pebbledb.Scanner{Prefixes: []string{raw.PrefixBranch, raw.PrefixEntry, raw.PrefixEvidence}}
 }
 
-// source returns the source for the ledger in a database directory.
-func (s *scanner) source(dir string) Source {
+// databaseSource returns the source for the ledger in a database directory.
+func databaseSource(s *pebbledb.Scanner, dir string) Source {
 	return Source{name: dir, read: func(ctx context.Context, visit func(item) error) error {
-		return s.scanDir(ctx, dir, func(r row) error {
-			if r.carved {
-				return visit(item{kind: ledger.EntryItem, encoded: r.value})
+		return s.ScanDir(ctx, dir, func(r pebbledb.Row) error {
+			if r.Fragment {
+				return visitCarved(ctx, r.Value, visit)
 			}
-			if bytes.HasPrefix(r.key, []byte(raw.PrefixEvidence)) {
-				return visit(item{kind: ledger.EvidenceItem, encoded: r.value})
+			if bytes.HasPrefix(r.Key, []byte(raw.PrefixEvidence)) {
+				return visit(item{kind: ledger.EvidenceItem, encoded: r.Value})
 			}
-			v, err := raw.ParseValue(r.value)
+			v, err := raw.ParseValue(r.Value)
 			if err != nil {
-				s.skipped = true
+				s.Skipped = true
 				return nil
 			}
 
-			found := item{kind: ledger.EntryItem, encoded: v.Entry, version: r.version}
-			if bytes.HasPrefix(r.key, []byte(raw.PrefixEntry)) { // a side branch has no positions
-				found.arrival = r.value[:raw.ValuePrefix]
+			found := item{kind: ledger.EntryItem, encoded: v.Entry, version: r.Version}
+			if bytes.HasPrefix(r.Key, []byte(raw.PrefixEntry)) { // a side branch has no positions
+				found.arrival = r.Value[:raw.ValuePrefix]
 			}
 			return visit(found)
 		})
@@ -95,14 +96,20 @@ func (s *scanner) source(dir string) Source {
 }
 
 // Saved returns the source for the entries that a rebuild has saved in a ledger's database directory.
-func Saved(dir string) Source { return newSavedScanner().savedSource(dir) }
+func Saved(dir string) Source { return savedSource(newSavedScanner(), dir) }
 
-func newSavedScanner() *scanner { return &scanner{prefixes: []string{prefixSaved}} }
+func newSavedScanner() *pebbledb.Scanner { return &pebbledb.Scanner{Prefixes: []string{prefixSaved}} }
 
-func (s *scanner) savedSource(dir string) Source {
+// savedSource returns the source for the entries that a rebuild has saved in a database directory.
+func savedSource(s *pebbledb.Scanner, dir string) Source {
 	saved := filepath.Join(dir, SavedDir)
 	return Source{name: saved, read: func(ctx context.Context, visit func(item) error) error {
-		return s.scanDir(ctx, saved, func(r row) error { return visit(item{kind: ledger.EntryItem, encoded: r.value}) })
+		return s.ScanDir(ctx, saved, func(r pebbledb.Row) error {
+			if r.Fragment {
+				return visitCarved(ctx, r.Value, visit)
+			}
+			return visit(item{kind: ledger.EntryItem, encoded: r.Value})
+		})
 	}}
 }
 

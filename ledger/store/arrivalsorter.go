@@ -10,6 +10,7 @@ import (
 	"os"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 )
 
@@ -31,7 +32,7 @@ const (
 // arrivalSorter sorts arrivals by kind and rank. It keeps them in a temporary database, so that memory
 // does not grow with the ledger.
 type arrivalSorter struct {
-	db          Pebble
+	db          pebbledb.DB
 	dir         string // of db
 	added       uint64 // keeps arrivals of equal rank in the order in which they were added
 	placedKinds map[string]bool
@@ -44,7 +45,7 @@ func newArrivalSorter(dir string) (*arrivalSorter, error) {
 	if err := durable.MkdirAll(dir); err != nil {
 		return nil, err
 	}
-	db, err := OpenPebble(dir, PebbleOptions{Staging: true, TableBytes: sorterBytes, CacheBytes: sorterBytes})
+	db, err := pebbledb.Open(dir, pebbledb.Options{Staging: true, TableBytes: sorterBytes, CacheBytes: sorterBytes})
 	if err != nil {
 		return nil, fmt.Errorf("create a database for sorting: %w", err)
 	}

@@ -16,10 +16,11 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 )
 
 func pebbleStore(b *testing.B, g *ledger.Genesis) *store.Store {
-	d, err := store.OpenPebble(b.TempDir(), store.PebbleOptions{})
+	d, err := pebbledb.Open(b.TempDir(), pebbledb.Options{})
 	must(b, err)
 	s, _, err := store.Open(context.Background(), d, g, store.Options{Key: ledgertest.Key("alice")})
 	must(b, err)

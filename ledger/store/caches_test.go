@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/storetest"
 )
 
@@ -149,11 +150,11 @@ func TestReleaseWriteLogs(t *testing.T) {
 	digest := d.Held().Digest
 
 	database := filepath.Join(data, store.LedgerDir)
-	if store.ReleaseWriteLogs(database) == nil {
+	if pebbledb.ReleaseWriteLogs(database) == nil {
 		t.Fatal("the logs of an open database were released")
 	}
 	must(t, d.Close())
-	must(t, store.ReleaseWriteLogs(database))
+	must(t, pebbledb.ReleaseWriteLogs(database))
 
 	logs, err := filepath.Glob(filepath.Join(database, "*.log"))
 	must(t, err)
@@ -168,6 +169,6 @@ func TestReleaseWriteLogs(t *testing.T) {
 	if d.Held().Digest != digest || len(recovery.Lacks) > 0 {
 		t.Errorf("the ledger has changed: %+v", recovery)
 	}
-	must(t, store.ReleaseWriteLogs(database)) // needs no lock, because nothing is left to do
+	must(t, pebbledb.ReleaseWriteLogs(database)) // needs no lock, because nothing is left to do
 	must(t, d.Close())
 }

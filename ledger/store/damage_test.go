@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 )
 
 // killed returns a data directory whose writer was killed right after it had acknowledged a number
@@ -61,7 +62,7 @@ func TestDamageAfterKill(t *testing.T) {
 	must(t, err)
 	copy(raw[len(bytes.TrimRight(raw, "\x00"))/2:], "xyz")
 	must(t, os.WriteFile(log, raw, 0o600))
-	var lost *store.LogDamageError
+	var lost *pebbledb.LogDamageError
 	_, _, err = store.OpenDir(t.Context(), dir, store.DirOptions{Options: store.Options{Key: ledgertest.Key("alice")}})
 	if !errors.As(err, &lost) || lost.Path != log {
 		t.Fatalf("for writing: %v", err)
@@ -167,7 +168,7 @@ func TestReadingChangesNothing(t *testing.T) {
 func TestDamagedSmallFiles(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
-	files := []string{store.WatermarkFile, store.GenesisFile, filepath.Join(store.LedgerDir, store.AcknowledgedFile)}
+	files := []string{store.WatermarkFile, store.GenesisFile, filepath.Join(store.LedgerDir, pebbledb.AcknowledgedFile)}
 	ways := map[string]func([]byte) []byte{
 		"empty":            func([]byte) []byte { return nil },
 		"cut":              func(raw []byte) []byte { return raw[:len(raw)/2] },

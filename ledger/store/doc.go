@@ -7,7 +7,7 @@
 // A [Store] holds the logs of all origins, the evidence against some of them, and indexes derived
 // from both. [Store.Append] signs local records into this node's log. [Store.Ingest] and its
 // variants validate and add entries from other nodes. Package raw defines the layout of keys and
-// values.
+// values, and package pebbledb keeps them on disk.
 //
 // # Durability
 //

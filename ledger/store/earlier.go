@@ -13,6 +13,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 )
 
@@ -32,7 +33,7 @@ func CheckDatabase(ctx context.Context, path string) error {
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	db, err := OpenPebble(path, PebbleOptions{ReadOnly: true, MustExist: true})
+	db, err := pebbledb.Open(path, pebbledb.Options{ReadOnly: true, MustExist: true})
 	if err != nil {
 		return err
 	}

@@ -5,9 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"pyvnode/ledger"
+	"pyvnode/ledger/store/pebbledb"
 )
 
 // SetFirstLayer makes the filter's first layer small for one test.
@@ -42,15 +41,12 @@ const MarkedRow = maxWatermark / maxMarked
 // TailBytes limits the entries that are cached in memory.
 const TailBytes = tailBytes
 
-// LibraryDB returns the library's handle of a database.
-func LibraryDB(db Pebble) *pebble.DB { return db.(*pebbleDB).DB }
-
 // UpgradeBatch is the number of entries that a migration indexes in one batch.
 const UpgradeBatch = upgradeBatch
 
 // IndexContents runs the step of a migration that rebuilds the content index.
-func IndexContents(ctx context.Context, db Pebble, progress func(done, total uint64)) error {
-	return db.(*pebbleDB).indexContents(ctx, progress)
+func IndexContents(ctx context.Context, db pebbledb.DB, progress func(done, total uint64)) error {
+	return indexContents(ctx, db, progress)
 }
 
 // Reaches reports whether e is disputed, and reachable from an undisputed entry.

@@ -17,6 +17,8 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
+	"pyvnode/ledger/store/raw"
 	"pyvnode/ledger/store/storetest"
 )
 
@@ -210,7 +212,7 @@ func TestFaultTable(t *testing.T) {
 					// The very first write holds two keys. Torn between them, the ledger has no
 					// genesis document and says so; nothing was acknowledged, and the directory is
 					// made anew.
-					var damage *store.DamageError
+					var damage *raw.DamageError
 					if _, _, err := store.Open(context.Background(), under, g, store.Options{}); !errors.As(err, &damage) {
 						t.Errorf("%s: %v", what, err)
 					}
@@ -255,7 +257,7 @@ func TestPowerLoss(t *testing.T) {
 			}
 			return nil
 		})
-		d, err := store.OpenPebble("db", store.PebbleOptions{FS: errorfs.Wrap(fs, watch)})
+		d, err := pebbledb.Open("db", pebbledb.Options{FS: errorfs.Wrap(fs, watch)})
 		must(t, err)
 		created.Store(true)
 		s, _, err := store.Open(context.Background(), d, g, store.Options{Key: ledgertest.Key("alice")})
@@ -278,7 +280,7 @@ func TestPowerLoss(t *testing.T) {
 			continue // the moment lies after the last write
 		}
 		what := fmt.Sprintf("power lost at write %d", moment)
-		lost, err := store.OpenPebble("db", store.PebbleOptions{FS: after})
+		lost, err := pebbledb.Open("db", pebbledb.Options{FS: after})
 		if err != nil {
 			t.Fatalf("%s: %v", what, err)
 		}
@@ -308,7 +310,7 @@ func TestDiskErrors(t *testing.T) {
 			}
 			return nil
 		})
-		d, err := store.OpenPebble("db", store.PebbleOptions{FS: errorfs.Wrap(fs, inject)})
+		d, err := pebbledb.Open("db", pebbledb.Options{FS: errorfs.Wrap(fs, inject)})
 		must(t, err)
 		s, _, err := store.Open(context.Background(), d, g, store.Options{Key: ledgertest.Key("alice")})
 		must(t, err)
@@ -324,7 +326,7 @@ func TestDiskErrors(t *testing.T) {
 			return
 		}
 		// The process ends here; its database is left as it is.
-		after, err := store.OpenPebble("db", store.PebbleOptions{FS: fs.CrashClone(vfs.CrashCloneCfg{})})
+		after, err := pebbledb.Open("db", pebbledb.Options{FS: fs.CrashClone(vfs.CrashCloneCfg{})})
 		must(t, err)
 		survived(t, fmt.Sprintf("log write %d failed", at), after, g, acks, frontier)
 		must(t, after.Close())

@@ -5,11 +5,12 @@ import (
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 )
 
 func TestLargeLedgerHasFilterOnlyUnderLoad(t *testing.T) {
-	db, err := OpenPebble(t.TempDir(), PebbleOptions{})
+	db, err := pebbledb.Open(t.TempDir(), pebbledb.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

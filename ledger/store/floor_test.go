@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/raw"
 	"pyvnode/ledger/store/storetest"
 )
 
@@ -145,7 +146,7 @@ func TestFloorDamaged(t *testing.T) {
 	must(t, err)
 	for _, bad := range [][]byte{nil, value[:63], value[:len(value)-1], append([]byte{value[0] ^ 1}, value[1:]...)} {
 		must(t, d.Put(t.Context(), key, bad))
-		var damage *store.DamageError
+		var damage *raw.DamageError
 		if _, _, err := store.Open(t.Context(), d, g, store.Options{Key: ledgertest.Key("alice")}); !errors.As(err, &damage) {
 			t.Errorf("opened with a floor of %d bytes: %v", len(bad), err)
 		}

@@ -12,13 +12,13 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
 	ds "github.com/ipfs/go-datastore"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 )
 
@@ -45,12 +45,12 @@ func checkFormat(format int) error {
 }
 
 // rejectOlderFormat returns an [*OlderError] for a ledger in an older format, without writing to it. A
-// directory with an [AcknowledgedFile] is skipped, because only newer releases write that file.
+// directory with a [pebbledb.AcknowledgedFile] is skipped, because only newer releases write that file.
 func rejectOlderFormat(ctx context.Context, path string) error {
-	if _, err := os.Lstat(filepath.Join(path, LedgerDir, AcknowledgedFile)); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Lstat(filepath.Join(path, LedgerDir, pebbledb.AcknowledgedFile)); !errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	db, closeDB, err := OpenDatabase(path, PebbleOptions{ReadOnly: true, MustExist: true})
+	db, closeDB, err := OpenDatabase(path, pebbledb.Options{ReadOnly: true, MustExist: true})
 	if err != nil {
 		return nil // the next open reports the error
 	}
@@ -75,9 +75,8 @@ const upgradeBatch = 4096
 // UpgradeDatabase migrates a database from format 1 to the current format. An interrupted migration
 // resumes on the next call. It calls passed before removing evidence that is invalid under the
 // current rules, and progress with the number of entries done and the total.
-func UpgradeDatabase(ctx context.Context, db Pebble, passed func([]*proof.Evidence) error, progress func(done, total uint64)) error {
-	p := db.(*pebbleDB) // the only implementation
-	text, err := p.Get(ctx, raw.Key(raw.KeyMeta))
+func UpgradeDatabase(ctx context.Context, db pebbledb.DB, passed func([]*proof.Evidence) error, progress func(done, total uint64)) error {
+	text, err := db.Get(ctx, raw.Key(raw.KeyMeta))
 	if err != nil {
 		return fmt.Errorf("read %s: %w", raw.KeyMeta, err)
 	}
@@ -86,23 +85,23 @@ func UpgradeDatabase(ctx context.Context, db Pebble, passed func([]*proof.Eviden
 		return damage(raw.KeyMeta, "%v", err)
 	}
 	if m.Format == FormatVersion {
-		return p.writeOwnTable(func(b *pebble.Batch) error { return b.Delete([]byte(keyUpgrade), nil) })
+		return writeOwnTable(db, func(b pebbledb.Batch) error { return b.Delete([]byte(keyUpgrade)) })
 	}
 	if err := checkFormat(m.Format); !errors.As(err, new(*OlderError)) {
 		return err
 	}
-	if text, err = p.Get(ctx, raw.Key(raw.KeyGenesis)); err != nil {
+	if text, err = db.Get(ctx, raw.Key(raw.KeyGenesis)); err != nil {
 		return damage(raw.KeyGenesis, "%v", err)
 	}
 	g, err := ledger.ParseGenesis(text)
 	if err != nil {
 		return damage(raw.KeyGenesis, "%v", err)
 	}
-	if err := p.indexContents(ctx, progress); err != nil {
+	if err := indexContents(ctx, db, progress); err != nil {
 		return err
 	}
 	var nothing []*proof.Evidence
-	for ev, err := range raw.ScanEvidence(ctx, p) {
+	for ev, err := range raw.ScanEvidence(ctx, db) {
 		if err != nil {
 			return err
 		}
@@ -120,32 +119,20 @@ func UpgradeDatabase(ctx context.Context, db Pebble, passed func([]*proof.Eviden
 	// Write each key to its own table; see keyUpgrade.
 	for _, ev := range nothing {
 		for _, key := range []string{raw.FrozenKey(ev.Origin()), raw.EvidenceKey(ev.Origin())} {
-			if err := p.writeOwnTable(func(b *pebble.Batch) error { return b.Delete([]byte(key), nil) }); err != nil {
+			if err := writeOwnTable(db, func(b pebbledb.Batch) error { return b.Delete([]byte(key)) }); err != nil {
 				return err
 			}
 		}
 	}
-	if err := p.writeOwnTable(func(b *pebble.Batch) error { return b.Set([]byte(raw.KeyMeta), text, nil) }); err != nil {
+	if err := writeOwnTable(db, func(b pebbledb.Batch) error { return b.Set([]byte(raw.KeyMeta), text) }); err != nil {
 		return err
 	}
-	return p.writeOwnTable(func(b *pebble.Batch) error { return b.Delete([]byte(keyUpgrade), nil) })
+	return writeOwnTable(db, func(b pebbledb.Batch) error { return b.Delete([]byte(keyUpgrade)) })
 }
 
 // writeOwnTable writes a batch into a table of its own.
-func (p *pebbleDB) writeOwnTable(write func(*pebble.Batch) error) error {
-	flush := func() error { return p.guard.do(p.DB.Flush) }
-	return errors.Join(flush(), p.change(write), flush())
-}
-
-// change writes a batch and returns when it is durable.
-func (p *pebbleDB) change(write func(*pebble.Batch) error) error {
-	return p.guard.do(func() error {
-		b := p.DB.NewBatch()
-		if err := write(b); err != nil {
-			return errors.Join(err, b.Close())
-		}
-		return b.Commit(pebble.Sync)
-	})
+func writeOwnTable(db pebbledb.DB, fill func(pebbledb.Batch) error) error {
+	return errors.Join(db.Flush(), db.Update(fill), db.Flush())
 }
 
 // indexContents rebuilds the content index, in batches that each record where the next one starts.
@@ -155,21 +142,21 @@ func (p *pebbleDB) change(write func(*pebble.Batch) error) error {
 //   - An interrupted one resumes. With logs of 3 and 2 entries, and the first 4 indexed, progress is
 //     called with 4 of 5 and then with 5 of 5.
 //   - A damaged head, entry or record stops it. Nothing of the current batch is written then.
-func (p *pebbleDB) indexContents(ctx context.Context, progress func(done, total uint64)) error {
-	next, err := p.upgradedTo(ctx)
+func indexContents(ctx context.Context, db pebbledb.DB, progress func(done, total uint64)) error {
+	next, err := upgradedTo(ctx, db)
 	if err != nil {
 		return err
 	}
-	done, total, err := p.countEntries(ctx, next)
+	done, total, err := countEntries(ctx, db, next)
 	if err != nil {
 		return err
 	}
 
-	indexer := contentIndexer{db: p, next: next}
+	indexer := contentIndexer{db: db, next: next}
 	for more := true; more; {
 		progress(done, total)
 		var count int
-		err := p.change(func(b *pebble.Batch) (err error) {
+		err := db.Update(func(b pebbledb.Batch) (err error) {
 			count, err = indexer.fillBatch(ctx, b)
 			return err
 		})
@@ -184,8 +171,8 @@ func (p *pebbleDB) indexContents(ctx context.Context, progress func(done, total 
 }
 
 // countEntries returns the number of entries that are stored before a place, and the number of all.
-func (p *pebbleDB) countEntries(ctx context.Context, at raw.Place) (before, total uint64, err error) {
-	for h, err := range raw.ScanHeads(ctx, p) {
+func countEntries(ctx context.Context, db pebbledb.DB, at raw.Place) (before, total uint64, err error) {
+	for h, err := range raw.ScanHeads(ctx, db) {
 		if err == nil {
 			err = h.Err
 		}
@@ -206,7 +193,7 @@ func (p *pebbleDB) countEntries(ctx context.Context, at raw.Place) (before, tota
 
 // contentIndexer computes the content index rows of stored entries. It reuses its buffers.
 type contentIndexer struct {
-	db   *pebbleDB
+	db   pebbledb.DB
 	next raw.Place // the next entry to index
 
 	decoder  ledger.Decoder
@@ -216,7 +203,7 @@ type contentIndexer struct {
 
 // fillBatch adds to b the rows of up to [upgradeBatch] entries, and the place at which to resume.
 // It returns the number of entries.
-func (x *contentIndexer) fillBatch(ctx context.Context, b *pebble.Batch) (count int, err error) {
+func (x *contentIndexer) fillBatch(ctx context.Context, b pebbledb.Batch) (count int, err error) {
 	for stored, err := range raw.ScanEntries(ctx, x.db, x.next.Log, x.next.Seq) {
 		if err != nil {
 			return 0, err
@@ -228,7 +215,7 @@ func (x *contentIndexer) fillBatch(ctx context.Context, b *pebble.Batch) (count 
 			return 0, damage(raw.EntryKey(at), "%v", err)
 		}
 		row := raw.RowUnder(key, at)
-		if err := b.Set([]byte(row.Key), row.Value, nil); err != nil {
+		if err := b.Set([]byte(row.Key), row.Value); err != nil {
 			return 0, err
 		}
 
@@ -237,7 +224,7 @@ func (x *contentIndexer) fillBatch(ctx context.Context, b *pebble.Batch) (count 
 			break
 		}
 	}
-	return count, b.Set([]byte(keyUpgrade), x.next.Append(nil), nil)
+	return count, b.Set([]byte(keyUpgrade), x.next.Append(nil))
 }
 
 // contentKey returns the key under which an entry's content is indexed.
@@ -256,16 +243,19 @@ func (x *contentIndexer) contentKey(stored raw.Entry) (string, error) {
 }
 
 // upgradedTo returns the next entry to index. At the start of a migration it deletes the old index.
-func (p *pebbleDB) upgradedTo(ctx context.Context) (next raw.Place, err error) {
-	text, err := p.Get(ctx, raw.Key(keyUpgrade))
+func upgradedTo(ctx context.Context, db pebbledb.DB) (next raw.Place, err error) {
+	text, err := db.Get(ctx, raw.Key(keyUpgrade))
 	if err == nil {
 		return raw.ParsePlace(text)
 	}
 	if !errors.Is(err, ds.ErrNotFound) {
 		return next, err
 	}
-	return next, p.change(func(b *pebble.Batch) error {
-		return errors.Join(b.DeleteRange([]byte(raw.PrefixContent), []byte(raw.After(raw.PrefixContent)), nil), b.Set([]byte(keyUpgrade), next.Append(nil), nil))
+	return next, db.Update(func(b pebbledb.Batch) error {
+		if err := b.DeleteRange([]byte(raw.PrefixContent), []byte(raw.After(raw.PrefixContent))); err != nil {
+			return err
+		}
+		return b.Set([]byte(keyUpgrade), next.Append(nil))
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 	"pyvnode/ledger/store/storetest"
 )
@@ -78,7 +79,7 @@ func TestIndexContents(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			ctx := t.Context()
-			db, err := store.OpenPebble("db", store.PebbleOptions{FS: vfs.NewMem(), Frugal: true})
+			db, err := pebbledb.Open("db", pebbledb.Options{FS: vfs.NewMem(), Frugal: true})
 			must(t, err)
 			defer func() { must(t, db.Close()) }()
 
@@ -87,7 +88,9 @@ func TestIndexContents(t *testing.T) {
 			must(t, err)
 			must(t, s.Close())
 
-			must(t, store.LibraryDB(db).DeleteRange([]byte(raw.PrefixContent), []byte(raw.After(raw.PrefixContent)), nil))
+			must(t, db.Update(func(b pebbledb.Batch) error {
+				return b.DeleteRange([]byte(raw.PrefixContent), []byte(raw.After(raw.PrefixContent)))
+			}))
 			if c.key != "" {
 				must(t, db.Put(ctx, raw.Key(c.key), c.value))
 			}
@@ -104,7 +107,7 @@ func TestIndexContents(t *testing.T) {
 			})
 			if !c.damaged {
 				must(t, err)
-			} else if !errors.As(err, new(*store.DamageError)) {
+			} else if !errors.As(err, new(*raw.DamageError)) {
 				t.Errorf("got error %v, want damage", err)
 			}
 

@@ -16,6 +16,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 	"pyvnode/ledger/store/storetest"
 )
@@ -153,7 +154,7 @@ func TestBetterEvidenceReadsLittle(t *testing.T) {
 	t.Parallel()
 	const entries, pieces = 6000, 16
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "mallory"))
-	db, err := store.OpenPebble("db", store.PebbleOptions{FS: vfs.NewMem()})
+	db, err := pebbledb.Open("db", pebbledb.Options{FS: vfs.NewMem()})
 	must(t, err)
 	d := &gated{Datastore: db}
 	s := open(t, d, g, "alice")

@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 )
 
 // BenchmarkOpenFrozen opens a ledger in which a log was frozen at its first entry, so that
@@ -18,7 +19,7 @@ func BenchmarkOpenFrozen(b *testing.B) {
 	ctx, dir := context.Background(), b.TempDir()
 	g := ledgertest.Genesis(b, ledgertest.Doc("alice", "mallory"))
 	open := func() (*store.Store, func()) {
-		d, err := store.OpenPebble(dir, store.PebbleOptions{})
+		d, err := pebbledb.Open(dir, pebbledb.Options{})
 		must(b, err)
 		s, _, err := store.Open(ctx, d, g, store.Options{Key: ledgertest.Key("alice")})
 		must(b, err)

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 )
 
@@ -15,8 +16,8 @@ const ownCopyCache = 1 << 20
 
 // WithOwnCopy opens the [OwnLedgerDir] in the data directory of the earlier network g, and calls read.
 func WithOwnCopy(ctx context.Context, data string, g *ledger.Genesis, read func(*Store) error) (err error) {
-	options := PebbleOptions{ReadOnly: true, MustExist: true, Frugal: true, CacheBytes: ownCopyCache}
-	db, err := OpenPebble(filepath.Join(data, OwnLedgerDir), options)
+	options := pebbledb.Options{ReadOnly: true, MustExist: true, Frugal: true, CacheBytes: ownCopyCache}
+	db, err := pebbledb.Open(filepath.Join(data, OwnLedgerDir), options)
 	if err != nil {
 		return err
 	}

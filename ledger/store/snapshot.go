@@ -1,15 +1,14 @@
 package store
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 
-	"github.com/cockroachdb/pebble/v2"
 	ds "github.com/ipfs/go-datastore"
 	"github.com/ipfs/go-datastore/query"
+
+	"pyvnode/ledger/store/pebbledb"
 )
 
 // ManyReader is a [Reader] that supports batched reads, such as one backed by another process.
@@ -52,11 +51,13 @@ type Snapshot interface {
 // Snapshot returns a snapshot of the store's datastore, or [errors.ErrUnsupported] if the datastore
 // does not support them.
 func (s *Store) Snapshot() (Snapshot, error) {
-	d, ok := s.ds.(interface{ Snapshot() Snapshot })
-	if !ok {
-		return nil, fmt.Errorf("snapshot of a %T: %w", s.ds, errors.ErrUnsupported)
+	switch d := s.ds.(type) {
+	case pebbledb.DB:
+		return d.Snapshot(), nil
+	case interface{ Snapshot() Snapshot }:
+		return d.Snapshot(), nil
 	}
-	return d.Snapshot(), nil
+	return nil, fmt.Errorf("snapshot of a %T: %w", s.ds, errors.ErrUnsupported)
 }
 
 // ReadOnly adapts an unchanging reader to a Datastore, for audits and for [Open] with ReadOnly set.
@@ -90,24 +91,3 @@ func (r readOnly) Close() error                              { return nil }
 
 // Snapshot returns r itself, since its contents never change.
 func (r readOnly) Snapshot() Snapshot { return r }
-
-// Snapshot returns a snapshot of the database. Compactions retain its data until it is closed.
-func (p *pebbleDB) Snapshot() Snapshot { return pebbleSnapshot{p.DB.NewSnapshot()} }
-
-type pebbleSnapshot struct{ *pebble.Snapshot }
-
-func (s pebbleSnapshot) Get(_ context.Context, key ds.Key) ([]byte, error) {
-	value, closer, err := s.Snapshot.Get(key.Bytes())
-	if errors.Is(err, pebble.ErrNotFound) {
-		return nil, ds.ErrNotFound
-	}
-	if err != nil {
-		return nil, readError(key.String(), err)
-	}
-	value = bytes.Clone(value)
-	return value, closer.Close()
-}
-
-func (s pebbleSnapshot) Scan(ctx context.Context, lower, upper string) iter.Seq2[Pair, error] {
-	return scanPebble(ctx, s.Snapshot, lower, upper, false)
-}

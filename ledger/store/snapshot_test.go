@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/storetest"
 )
 
@@ -19,7 +20,7 @@ func TestSnapshot(t *testing.T) {
 	for name, open := range map[string]func(t *testing.T) store.Datastore{
 		"memory": func(*testing.T) store.Datastore { return storetest.NewMemory() },
 		"pebble": func(t *testing.T) store.Datastore {
-			d, err := store.OpenPebble(t.TempDir(), store.PebbleOptions{})
+			d, err := pebbledb.Open(t.TempDir(), pebbledb.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -27,6 +27,8 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
+	"pyvnode/ledger/store/raw"
 	"pyvnode/ledger/store/storetest"
 )
 
@@ -38,7 +40,7 @@ func TestMemory(t *testing.T) {
 func TestPebble(t *testing.T) {
 	t.Parallel()
 	storetest.Run(t, func(t *testing.T) store.Datastore {
-		d, err := store.OpenPebble(t.TempDir(), store.PebbleOptions{})
+		d, err := pebbledb.Open(t.TempDir(), pebbledb.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -1039,7 +1041,7 @@ func TestArrivals(t *testing.T) {
 	if _, err := s.GetAll(t.Context(), append(refs, store.Ref{Origin: ledgertest.Origin("carol")})); !errors.Is(err, store.ErrNotFound) {
 		t.Errorf("an entry that is not held: %v", err)
 	}
-	var damage *store.DamageError
+	var damage *raw.DamageError
 	position := ds.RawKey(fmt.Sprintf("/p/vote/%012x", 15))
 	for _, value := range []string{"nowhere", "00000009/000000000000", ""} {
 		if must(t, d.Put(t.Context(), position, []byte(value))); value == "" {

@@ -26,6 +26,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 )
 
 // Dir is the migration's work directory inside a data directory.
@@ -211,7 +212,7 @@ func (u *upgrade) copy(ctx context.Context, source string, size int64) error {
 		switch {
 		case f.Name() == durable.LockFile || !f.Type().IsRegular():
 			continue
-		case filepath.Ext(f.Name()) == ".sst" && os.Link(from, to) == nil:
+		case pebbledb.IsTable(f.Name()) && os.Link(from, to) == nil:
 			continue
 		}
 		if err := copyFile(ctx, from, to); err != nil {
@@ -262,7 +263,7 @@ func copyFile(ctx context.Context, from, to string) error {
 
 // convert migrates the copy to the current format.
 func (u *upgrade) convert(ctx context.Context) error {
-	db, closeDB, err := store.OpenDatabase(u.work, store.PebbleOptions{MustExist: true, Frugal: true, Logger: u.Logger})
+	db, closeDB, err := store.OpenDatabase(u.work, pebbledb.Options{MustExist: true, Frugal: true, Logger: u.Logger})
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 )
 
@@ -185,7 +186,7 @@ func TestRefused(t *testing.T) {
 	}
 
 	newer, _ := left(t, "d408fb7")
-	db, closeDB, err := store.OpenDatabase(newer, store.PebbleOptions{MustExist: true})
+	db, closeDB, err := store.OpenDatabase(newer, pebbledb.Options{MustExist: true})
 	must(t, err)
 	must(t, db.Put(t.Context(), raw.Key(raw.KeyMeta), []byte(`{"format":99,"network":"`+network(t, newer)+`"}`)))
 	must(t, closeDB())
@@ -201,7 +202,7 @@ func TestCopyThatFailsItsAuditReplacesNothing(t *testing.T) {
 		if step != "converted" {
 			return nil
 		}
-		db, closeDB, err := store.OpenDatabase(filepath.Join(dir, Dir), store.PebbleOptions{MustExist: true})
+		db, closeDB, err := store.OpenDatabase(filepath.Join(dir, Dir), pebbledb.Options{MustExist: true})
 		must(t, err)
 		return errors.Join(db.Put(t.Context(), raw.Key(raw.PositionKey("stray", 0)), []byte("no row")), closeDB())
 	}

@@ -16,6 +16,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/legacy/chainfile"
 )
 
@@ -72,7 +73,7 @@ func TestRealChain(t *testing.T) {
 	doc := ledgertest.Doc("alice")
 	doc.Strength = record.DefaultStrength
 	g := ledgertest.Genesis(t, doc)
-	d, err := store.OpenPebble(t.TempDir(), store.PebbleOptions{})
+	d, err := pebbledb.Open(t.TempDir(), pebbledb.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

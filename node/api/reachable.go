@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger/sealed"
 	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 	"pyvnode/legacy/chainfile"
 	"pyvnode/legacy/dataroot"
@@ -127,7 +128,7 @@ type (
 	StoreAppended       = store.Appended
 	StoreCommit         = store.Commit
 	StoreDelivery       = store.Delivery
-	StoreDiskStats      = store.DiskStats
+	StoreDiskStats      = pebbledb.Stats
 	StoreHeld           = store.Held
 	StoreHeldEntry      = store.HeldEntry
 	StoreLogInfo        = store.LogInfo

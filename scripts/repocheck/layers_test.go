@@ -99,7 +99,7 @@ var importRules = []importRule{
 		why:    "a package that only keeps files does not need the ledger's database",
 		from:   patterns{"ledger/durable", "node/base/access/users", "node/base/vault", "legacy/..."},
 		exempt: patterns{"legacy/legacytest"},
-		barred: patterns{"ledger/store", "github.com/cockroachdb/pebble/v2"},
+		barred: patterns{"ledger/store", "github.com/cockroachdb/pebble..."},
 	},
 	{
 		why: "the status types and errors in netstatus are all that it needs of the network",
@@ -256,6 +256,32 @@ func TestCoreStandsAlone(t *testing.T) {
 	}
 }
 
+// TestPebbleStaysInOnePackage checks direct imports, because every user of the store depends on Pebble
+// indirectly. Tests elsewhere may import Pebble's file systems, to simulate a disk.
+func TestPebbleStaysInOnePackage(t *testing.T) {
+	t.Parallel()
+	const owner = "ledger/store/pebbledb"
+	pebble := patterns{"github.com/cockroachdb/pebble...", "github.com/ipfs/go-ds-pebble"}
+	fileSystems := patterns{"github.com/cockroachdb/pebble/v2/vfs/..."}
+
+	for _, system := range []string{"linux", "darwin", "windows"} {
+		env := []string{"GOOS=" + system}
+		imports := listImports(t, env, `{{join .Imports " "}}`, "./...")
+		testImports := listImports(t, env, `{{join .TestImports " "}} {{join .XTestImports " "}}`, "./...")
+		if !slices.ContainsFunc(imports[owner], pebble.match) {
+			t.Fatalf("%s does not import Pebble, so this test is out of date", owner)
+		}
+		delete(imports, owner)
+
+		for pkg, imported := range imports {
+			imported = append(imported, slices.DeleteFunc(testImports[pkg], fileSystems.match)...)
+			if i := slices.IndexFunc(imported, pebble.match); i >= 0 {
+				t.Errorf("%s imports %s on %s, but only %s may", pkg, imported[i], system, owner)
+			}
+		}
+	}
+}
+
 func TestLayersRejectImports(t *testing.T) {
 	t.Parallel()
 	for pkg, dependency := range map[string]string{
@@ -331,6 +357,12 @@ func (p patterns) match(pkg string) bool {
 // env is added to its environment.
 func listDependencies(t *testing.T, env []string, args ...string) map[string][]string {
 	t.Helper()
+	return listImports(t, env, `{{join .Deps " "}}`, args...)
+}
+
+// listImports is like [listDependencies], for the import paths that a template of "go list" prints.
+func listImports(t *testing.T, env []string, template string, args ...string) map[string][]string {
+	t.Helper()
 	list := func(args ...string) string {
 		cmd := exec.CommandContext(t.Context(), "go", append([]string{"list"}, args...)...)
 		cmd.Dir = repositoryRoot
@@ -340,7 +372,7 @@ func listDependencies(t *testing.T, env []string, args ...string) map[string][]s
 		return string(out)
 	}
 	module := strings.TrimSpace(list("-m"))
-	out := list(append([]string{"-f", `{{.ImportPath}} {{join .Deps " "}}`}, args...)...)
+	out := list(append([]string{"-f", "{{.ImportPath}} " + template}, args...)...)
 
 	all := map[string][]string{}
 	for line := range strings.Lines(out) {

@@ -19,7 +19,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/gctune"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/node"
 	"pyvnode/node/base/sandbox"
 	"pyvnode/node/base/settings"
@@ -165,7 +165,7 @@ const bulkCacheBytes = 8 << 20
 // useBulkBuffers shrinks the database's buffers, except a cache whose size the user has changed.
 func useBulkBuffers(o *node.Options) {
 	o.Frugal = true
-	if o.CacheBytes == store.DefaultCacheBytes {
+	if o.CacheBytes == pebbledb.DefaultCacheBytes {
 		o.CacheBytes = bulkCacheBytes
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/nodetest/ballottest"
@@ -277,7 +278,7 @@ func (c *cheatingTest) damage(name string, from *party, edit func([]byte) []byte
 	must(c.T, err)
 	must(c.T, os.WriteFile(exportOf(p), edit(file), 0o600))
 
-	db, err := store.OpenPebble(filepath.Join(p.dir, store.LedgerDir), store.PebbleOptions{MustExist: true})
+	db, err := pebbledb.Open(filepath.Join(p.dir, store.LedgerDir), pebbledb.Options{MustExist: true})
 	must(c.T, err)
 	results, err := db.Query(c.Context(), query.Query{})
 	must(c.T, err)

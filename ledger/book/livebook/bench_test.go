@@ -20,6 +20,7 @@ import (
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 )
 
 // BenchmarkUpdate reads a book from a ledger on disk, to all verdicts and balances. It has
@@ -31,7 +32,7 @@ func BenchmarkUpdate(b *testing.B) {
 	n := ledgertest.Number(b, "PYVNODE_ENTRIES", 20_000)
 	doc := ledgertest.Cosigned(ledgertest.Doc("alice", "bob"))
 	g := ledgertest.Genesis(b, doc)
-	d, err := store.OpenPebble(b.TempDir(), store.PebbleOptions{})
+	d, err := pebbledb.Open(b.TempDir(), pebbledb.Options{})
 	must(b, err)
 	s, _, err := store.Open(b.Context(), d, g, store.Options{})
 	must(b, err)

@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 )
 
 // BenchmarkLive counts a ledger on disk that four cosigners wrote, from the beginning. Beside it
@@ -15,7 +16,7 @@ import (
 // how many there are.
 func BenchmarkLive(b *testing.B) {
 	written := ledgertest.Vouching(b, ledgertest.Number(b, "PYVNODE_ENTRIES", 100_000))
-	d, err := store.OpenPebble(b.TempDir(), store.PebbleOptions{})
+	d, err := pebbledb.Open(b.TempDir(), pebbledb.Options{})
 	must(b, err)
 	s := open(b, d, written.Genesis, store.Options{})
 	for some := range slices.Chunk(written.Entries, 1000) {

@@ -19,6 +19,7 @@ import (
 	"pyvnode/ledger/election/electiontest"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 )
 
 // BenchmarkResult counts a ballot with all verdicts from a ledger on disk, which four cosigners wrote:
@@ -39,7 +40,7 @@ func BenchmarkResult(b *testing.B) {
 		dir := cmp.Or(os.Getenv("PYVNODE_LEDGER"), b.TempDir())
 		db, checked := filepath.Join(dir, "db"), filepath.Join(dir, "checked")
 		open := func() (*store.Store, func()) {
-			d, err := store.OpenPebble(db, store.PebbleOptions{})
+			d, err := pebbledb.Open(db, pebbledb.Options{})
 			must(b, err)
 			s, _, err := store.Open(b.Context(), d, g, store.Options{})
 			must(b, err)

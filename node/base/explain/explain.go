@@ -14,6 +14,8 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
+	"pyvnode/ledger/store/raw"
 	"pyvnode/ledger/upgrade"
 	"pyvnode/legacy/chainfile"
 	"pyvnode/node/base/access/authority"
@@ -276,10 +278,10 @@ func explainStore(err error) *problem.Problem {
 		double    *store.DoubleCitationError
 		must      *store.MustCiteError
 		frozen    *store.FrozenError
-		damage    *store.DamageError
+		damage    *raw.DamageError
 		rollback  *store.RollbackError
 		lost      *store.LostEvidenceError
-		log       *store.LogDamageError
+		log       *pebbledb.LogDamageError
 		file      *durable.DamageError
 	)
 	switch {
@@ -318,7 +320,7 @@ func explainStore(err error) *problem.Problem {
 		return needsRebuild("damaged-ledger")
 	case errors.Is(err, store.ErrLedgerExists):
 		return problem.Because(problem.ClassFailure, "ledger-exists", "a ledger is never overwritten. To connect to more nodes, list them in its "+settings.BootstrapFile+"; for a new ledger, take another directory").Try(problem.GiveOption, "data")
-	case errors.Is(err, store.ErrNoDatabase):
+	case errors.Is(err, pebbledb.ErrNoDatabase):
 		return needsRebuild("lost-ledger")
 	case errors.Is(err, durable.ErrLocked):
 		return problem.Because(problem.ClassDenied, "locked", "stop the other pyvnode that uses this directory, or wait for it")
@@ -348,7 +350,7 @@ func explainDamage(name string) *problem.Problem {
 	case store.GenesisFile:
 		p.Hint = "restore it exactly as it was, from another party or a backup; the ledger has a copy of it, too"
 		return p.Try(problem.SaveGenesis)
-	case store.WatermarkFile, store.AcknowledgedFile:
+	case store.WatermarkFile, pebbledb.AcknowledgedFile:
 		p.Hint = "if there is no newer copy of this directory, and an audit finds nothing else, move the file away; a new one is made"
 		return p.Try(problem.Audit)
 	case handover.ChainFile:

@@ -14,6 +14,7 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/salvage"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/raw"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/records"
@@ -87,7 +88,7 @@ func openPredecessor(ctx context.Context, data string, want *ledger.Predecessor)
 	}
 	if err := records.CheckFinal(l.Store(), want); err != nil {
 		if len(l.Recovery.Lacks) > 0 { // the digest differs because only a part was readable
-			err = &store.DamageError{Key: store.EarlierData(data, want.Network), Detail: l.Recovery.Lacks[0]}
+			err = &raw.DamageError{Key: store.EarlierData(data, want.Network), Detail: l.Recovery.Lacks[0]}
 		}
 		return nil, errors.Join(err, l.Close())
 	}

@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/raw"
 	"pyvnode/node/core/records"
 )
 
@@ -53,7 +54,7 @@ func (e *EarlierLedgers) open(ctx context.Context, data string, want *ledger.Pre
 	case l.Genesis().Network() != want.Network:
 		return wrong
 	case len(l.Recovery.Lacks) > 0:
-		return &store.DamageError{Key: store.EarlierData(data, want.Network), Detail: l.Recovery.Lacks[0]}
+		return &raw.DamageError{Key: store.EarlierData(data, want.Network), Detail: l.Recovery.Lacks[0]}
 	default:
 		e.Incomplete = append(e.Incomplete, l.Reader)
 	}

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/cache"
+	"pyvnode/ledger/store/pebbledb"
 )
 
 // FileStamps identifies the immutable files of a data directory's ledgers, by their paths in it. A file
@@ -27,8 +28,8 @@ type fileStamp struct {
 // immutableFiles matches the files that a ledger never changes once they are complete. Most entries are
 // in the database's tables, but compactions delete those, so the list also has two files that last.
 var immutableFiles = []string{
-	store.LedgerDir + "/*.sst",
-	store.LedgerDir + "/marker.format-version.*",
+	store.LedgerDir + "/" + pebbledb.TablePattern,
+	store.LedgerDir + "/" + pebbledb.FormatMarkerPattern,
 	store.GenesisFile,
 }
 

@@ -27,10 +27,10 @@ import (
 // Options configures how a node is opened.
 type Options struct {
 	Data       string // the data directory
-	CacheBytes int64  // database cache size; 0 means store.DefaultCacheBytes
+	CacheBytes int64  // database cache size; 0 means pebbledb.DefaultCacheBytes
 	MinFree    uint64 // disk space to keep free, in bytes; see store.Options
 	Alone      bool   // sign without first asking peers for the head of the node's log
-	Frugal     bool   // save memory with smaller write buffers; see store.PebbleOptions
+	Frugal     bool   // save memory with smaller write buffers; see pebbledb.Options
 	Logger     *slog.Logger
 
 	_ [0]func() // keeps the promised type free to gain fields of any type

@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/oserror"
 	"pyvnode/ledger/salvage"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/upgrade"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/backup"
@@ -198,13 +199,13 @@ var errUncountedLoss = errors.New("the write log has lost acknowledged data. If 
 // hasLogDamage reports whether acknowledged data in a database's write-ahead log is unreadable. It
 // reports false if the database does not open at all.
 func hasLogDamage(database string) bool {
-	db, err := store.OpenPebble(database, store.PebbleOptions{ReadOnly: true, MustExist: true, Frugal: true})
+	db, err := pebbledb.Open(database, pebbledb.Options{ReadOnly: true, MustExist: true, Frugal: true})
 	if err != nil {
 		return false
 	}
 	defer func() { _ = db.Close() }() // nothing was written
 
-	return errors.As(errors.Join(db.Damage()...), new(*store.LogDamageError))
+	return errors.As(errors.Join(db.Damage()...), new(*pebbledb.LogDamageError))
 }
 
 // fillNew fills the ledger s that will replace the damaged one, and turns the node's safeguards on.

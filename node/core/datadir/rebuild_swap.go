@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/oserror"
 	"pyvnode/ledger/salvage"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/backup"
@@ -246,7 +247,7 @@ func moveDatabase(from, to string) error {
 // movesWithDatabase reports whether an entry of a database directory belongs to the ledger in it.
 func movesWithDatabase(f fs.DirEntry) bool {
 	if f.IsDir() {
-		return f.Name() == salvage.SavedDir || f.Name() == store.CacheDir
+		return f.Name() == salvage.SavedDir || f.Name() == pebbledb.CacheDir
 	}
 	return f.Name() != durable.LockFile
 }

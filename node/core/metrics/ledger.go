@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/node/core/health"
 )
 
@@ -86,16 +87,16 @@ type diskCollector struct{ store *store.Store }
 var diskMetrics = []struct {
 	desc  *prometheus.Desc
 	kind  prometheus.ValueType
-	value func(*store.DiskStats) float64
+	value func(*pebbledb.Stats) float64
 }{
-	{diskDesc("disk_bytes", "Size of the database on disk."), prometheus.GaugeValue, func(s *store.DiskStats) float64 { return float64(s.Size) }},
-	{diskDesc("wal_bytes", "Size of the write-ahead log, included in the size on disk."), prometheus.GaugeValue, func(s *store.DiskStats) float64 { return float64(s.WALSize) }},
-	{diskDesc("compactions_total", "Completed compactions."), prometheus.CounterValue, func(s *store.DiskStats) float64 { return float64(s.Compactions) }},
-	{diskDesc("compaction_debt_bytes", "Estimated bytes that compactions still have to rewrite."), prometheus.GaugeValue, func(s *store.DiskStats) float64 { return float64(s.CompactionDebt) }},
-	{diskDesc("read_amplification", "Number of places that a key lookup may have to search."), prometheus.GaugeValue, func(s *store.DiskStats) float64 { return float64(s.ReadAmplification) }},
-	{diskDesc("cache_bytes", "Size of the block cache."), prometheus.GaugeValue, func(s *store.DiskStats) float64 { return float64(s.CacheSize) }},
-	{diskDesc("cache_hits_total", "Block cache hits."), prometheus.CounterValue, func(s *store.DiskStats) float64 { return float64(s.CacheHits) }},
-	{diskDesc("cache_misses_total", "Block cache misses."), prometheus.CounterValue, func(s *store.DiskStats) float64 { return float64(s.CacheMisses) }},
+	{diskDesc("disk_bytes", "Size of the database on disk."), prometheus.GaugeValue, func(s *pebbledb.Stats) float64 { return float64(s.Size) }},
+	{diskDesc("wal_bytes", "Size of the write-ahead log, included in the size on disk."), prometheus.GaugeValue, func(s *pebbledb.Stats) float64 { return float64(s.WALSize) }},
+	{diskDesc("compactions_total", "Completed compactions."), prometheus.CounterValue, func(s *pebbledb.Stats) float64 { return float64(s.Compactions) }},
+	{diskDesc("compaction_debt_bytes", "Estimated bytes that compactions still have to rewrite."), prometheus.GaugeValue, func(s *pebbledb.Stats) float64 { return float64(s.CompactionDebt) }},
+	{diskDesc("read_amplification", "Number of places that a key lookup may have to search."), prometheus.GaugeValue, func(s *pebbledb.Stats) float64 { return float64(s.ReadAmplification) }},
+	{diskDesc("cache_bytes", "Size of the block cache."), prometheus.GaugeValue, func(s *pebbledb.Stats) float64 { return float64(s.CacheSize) }},
+	{diskDesc("cache_hits_total", "Block cache hits."), prometheus.CounterValue, func(s *pebbledb.Stats) float64 { return float64(s.CacheHits) }},
+	{diskDesc("cache_misses_total", "Block cache misses."), prometheus.CounterValue, func(s *pebbledb.Stats) float64 { return float64(s.CacheMisses) }},
 }
 
 func diskDesc(name, help string) *prometheus.Desc {

@@ -9,6 +9,7 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/raw"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
@@ -52,7 +53,7 @@ var errorCodecs = []carrier{
 	sentinel("not-found", store.ErrNotFound),
 	sentinel("read-only", store.ErrReadOnly),
 	sentinel("failed", store.ErrFailed),
-	typed[*store.DamageError]("damage"), // after "failed", which can wrap it
+	typed[*raw.DamageError]("damage"), // after "failed", which can wrap it
 	sentinel("closed", store.ErrClosed),
 	sentinel("no-user", users.ErrNoUser),
 	sentinel("user-disabled", users.ErrDisabled),

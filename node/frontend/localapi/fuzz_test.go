@@ -19,6 +19,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/core/records"
 )
@@ -153,7 +154,7 @@ func FuzzAPIEntries(f *testing.F) {
 // the keys.
 func FuzzAPIRequest(f *testing.F) {
 	g := ledgertest.Genesis(f, ledgertest.Doc("alice"))
-	d, err := store.OpenPebble("db", store.PebbleOptions{FS: vfs.NewMem()})
+	d, err := pebbledb.Open("db", pebbledb.Options{FS: vfs.NewMem()})
 	if err != nil {
 		f.Fatal(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/upgrade"
 	"pyvnode/legacy"
 	"pyvnode/node/apps/ballots"
@@ -68,7 +69,7 @@ var storeTable = []Store{
 		Contents: "all ledger entries and their indexes. A rebuild works inside it, and keeps saved entries in `stranded/` until they fit",
 	},
 	{
-		Path: store.LedgerDir + "/" + store.CacheDir, Scope: ScopeNetwork, Backup: BackupNever, Dir: true, Cache: true,
+		Path: store.LedgerDir + "/" + pebbledb.CacheDir, Scope: ScopeNetwork, Backup: BackupNever, Dir: true, Cache: true,
 		Contents: "the saved count of confirmations, how far `check` has audited, and other files that save time",
 	},
 	{

@@ -30,6 +30,7 @@ import (
 	"pyvnode/ledger/notary"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/node/apps/admission"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/access/authority"
@@ -194,7 +195,7 @@ func eachMissing(ctx context.Context, e *records.Earlier, visit func(*ledger.Ent
 	if _, err := os.Lstat(dir); !ok || errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	db, err := store.OpenPebble(dir, store.PebbleOptions{ReadOnly: true, MustExist: true, Frugal: true, CacheBytes: cacheBytes})
+	db, err := pebbledb.Open(dir, pebbledb.Options{ReadOnly: true, MustExist: true, Frugal: true, CacheBytes: cacheBytes})
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/oserror"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/raw"
 	"pyvnode/node/core/records"
 )
@@ -41,7 +42,7 @@ type Index struct {
 	busy      chan struct{} // a cancelable mutex for the fields below
 	opensLeft int
 	unlock    func() error     // nil unless dir is locked
-	db        store.Pebble     // nil unless it is open
+	db        pebbledb.DB      // nil unless it is open
 	indexed   map[logID]uint64 // the number of entries of each log that db covers
 }
 
@@ -134,7 +135,7 @@ func (x *Index) open(ctx context.Context) error {
 	}
 
 	// A crash loses the newest rows together with their marks, so no write-ahead log is needed.
-	db, err := store.OpenPebble(path, store.PebbleOptions{
+	db, err := pebbledb.Open(path, pebbledb.Options{
 		Staging:    true,
 		ShortScans: true,
 		CacheBytes: cacheBytes,
@@ -200,7 +201,7 @@ func (x *Index) discard(cause error) {
 	if errors.Is(cause, errOtherLedger) { // usual after a restore or a change of parties
 		level = slog.LevelInfo
 	}
-	if damage, ok := errors.AsType[*store.DamageError](cause); ok { // its own message blames the ledger
+	if damage, ok := errors.AsType[*raw.DamageError](cause); ok { // its own message blames the ledger
 		cause = fmt.Errorf("the index is damaged: %s", damage.Detail)
 	}
 	x.log.Log(context.Background(), level, "the index of keys is discarded, and will be rebuilt", "cause", cause)

@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/tlog/tiles"
@@ -31,7 +32,7 @@ func newCosigning(tb testing.TB, private bool, cosigners ...string) *cosigning {
 	doc.Private = private
 	g := ledgertest.Genesis(tb, doc)
 
-	d, err := store.OpenPebble(tb.TempDir(), store.PebbleOptions{Staging: true})
+	d, err := pebbledb.Open(tb.TempDir(), pebbledb.Options{Staging: true})
 	must(tb, err)
 	tb.Cleanup(func() { must(tb, d.Close()) })
 	s := openStore(tb, d, g)

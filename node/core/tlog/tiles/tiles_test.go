@@ -20,6 +20,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 	"pyvnode/node/core/tlog/tiles"
 )
 
@@ -40,7 +41,7 @@ func newLogs(t testing.TB, entries int) (*tiles.Logs, *store.Store) {
 	for range entries {
 		n.Put("alice")
 	}
-	d, err := store.OpenPebble(t.TempDir(), store.PebbleOptions{})
+	d, err := pebbledb.Open(t.TempDir(), pebbledb.Options{})
 	must(t, err)
 	s, _, err := store.Open(t.Context(), d, g, store.Options{})
 	must(t, err)

@@ -1,4 +1,4 @@
-package store_test
+package pebbledb_test
 
 import (
 	"testing"
@@ -6,7 +6,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	ds "github.com/ipfs/go-datastore"
 
-	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 )
 
 // TestCacheWhileWriting reads the same again and again from a database that has been written to: it comes from
@@ -15,7 +15,7 @@ func TestCacheWhileWriting(t *testing.T) {
 	t.Parallel()
 	fs := vfs.NewMem()
 	fs.TestingSetDiskUsage(vfs.DiskUsage{TotalBytes: 16 << 20, AvailBytes: 16 << 20}) // for tables of 1 MiB
-	d, err := store.OpenPebble("db", store.PebbleOptions{FS: fs, CacheBytes: 1 << 20})
+	d, err := pebbledb.Open("db", pebbledb.Options{FS: fs, CacheBytes: 1 << 20})
 	must(t, err)
 	for i := range 60 {
 		putKeys(t, d, 100*i, 100*(i+1), 1000)

@@ -1,4 +1,4 @@
-package store_test
+package pebbledb_test
 
 import (
 	"context"
@@ -15,10 +15,14 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 )
+
+var errDisk = errors.New("disk error of the test")
 
 // fullDisk is a disk on which some files cannot be made or written once it is full.
 type fullDisk struct {
@@ -68,7 +72,7 @@ func TestFullDisk(t *testing.T) {
 		"write a table":       {suffix: ".sst", kinds: writes},
 		"make a table":        {suffix: ".sst", kinds: creates},
 		"write the manifest":  {suffix: "MANIFEST", kinds: writes},
-		"write the note":      {suffix: store.AcknowledgedFile, kinds: []errorfs.OpKind{errorfs.OpFileWriteAt}},
+		"write the note":      {suffix: pebbledb.AcknowledgedFile, kinds: []errorfs.OpKind{errorfs.OpFileWriteAt}},
 		"write anything":      {kinds: writes},
 		"make or write a bit": {kinds: append(creates, writes...)},
 	} {
@@ -76,7 +80,7 @@ func TestFullDisk(t *testing.T) {
 			t.Parallel()
 			g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
 			mem := vfs.NewCrashableMem()
-			d, err := store.OpenPebble("db", store.PebbleOptions{FS: errorfs.Wrap(mem, disk)})
+			d, err := pebbledb.Open("db", pebbledb.Options{FS: errorfs.Wrap(mem, disk)})
 			must(t, err)
 			s, _, err := store.Open(t.Context(), d, g, store.Options{Key: ledgertest.Key("alice")})
 			must(t, err)
@@ -100,7 +104,7 @@ func TestFullDisk(t *testing.T) {
 				err = put(n)
 			}
 			if err == nil { // a table is due
-				go func() { _, _ = store.LibraryDB(d).AsyncFlush() }() // never returns where it has to make a log
+				go func() { _ = d.Flush() }() // the store reports the failure
 				_ = soon(t, "stop", func() error { <-d.Stopped(); return nil })
 				for n := 100; err == nil; n++ { // the store is about to learn of it
 					err = put(n)
@@ -134,7 +138,7 @@ func TestFullDisk(t *testing.T) {
 			full := &fullDisk{kinds: disk.kinds, suffix: disk.suffix}
 			full.full.Store(true)
 			err = soon(t, "open on a full disk", func() error { // which may go well, where no such file is due
-				d, err := store.OpenPebble("db", store.PebbleOptions{FS: errorfs.Wrap(after, full)})
+				d, err := pebbledb.Open("db", pebbledb.Options{FS: errorfs.Wrap(after, full)})
 				if err == nil {
 					err = d.Close()
 				}
@@ -143,15 +147,38 @@ func TestFullDisk(t *testing.T) {
 			if err != nil && !errors.Is(err, syscall.ENOSPC) {
 				t.Errorf("open on a full disk: %v", err)
 			}
-			again, err := store.OpenPebble("db", store.PebbleOptions{FS: kept(after)}) // another process
+			again, err := pebbledb.Open("db", pebbledb.Options{FS: kept(after)}) // another process
 			must(t, err)
-			survived(t, what, again, g, acks, nil)
+			survived(t, again, g, acks)
 			left, err := again.Leftovers()
 			if err != nil || len(left) > 0 {
 				t.Errorf("left over: %v, %v", left, err)
 			}
 			must(t, again.Close())
 		})
+	}
+}
+
+// survived checks that a reopened database has all acknowledged entries, accepts another, and passes
+// an audit.
+func survived(t *testing.T, d pebbledb.DB, g *ledger.Genesis, acks []store.Ack) {
+	t.Helper()
+	s, _, err := store.Open(t.Context(), d, g, store.Options{Key: ledgertest.Key("alice")})
+	must(t, err)
+
+	for _, ack := range acks {
+		if e, err := s.Get(t.Context(), ack.Ref); err != nil || e.Hash != ack.Hash {
+			t.Errorf("acknowledged entry %v is lost: %v", ack.Ref, err)
+		}
+	}
+	_, err = s.Append(t.Context(), ledgertest.Draft(t, g, "vote", 1000))
+	must(t, err)
+	must(t, s.Close())
+
+	report, err := audit.Datastore(t.Context(), d, g, audit.Options{})
+	must(t, err)
+	if !report.Clean() {
+		t.Errorf("the audit finds %v", report.Findings)
 	}
 }
 
@@ -165,7 +192,7 @@ func TestFullDiskAtOpen(t *testing.T) {
 		disk.full.Store(true)
 		after := kept(fs)
 		err := soon(t, "open", func() error {
-			d, err := store.OpenPebble("db", store.PebbleOptions{FS: errorfs.Wrap(after, disk)})
+			d, err := pebbledb.Open("db", pebbledb.Options{FS: errorfs.Wrap(after, disk)})
 			if err == nil {
 				err = d.Close()
 			}
@@ -174,7 +201,7 @@ func TestFullDiskAtOpen(t *testing.T) {
 		if (err != nil && !errors.Is(err, syscall.ENOSPC)) || (err == nil && suffix == "") {
 			t.Errorf("no room for %q: %v", suffix, err)
 		}
-		d, err := store.OpenPebble("db", store.PebbleOptions{FS: kept(after)}) // in another process
+		d, err := pebbledb.Open("db", pebbledb.Options{FS: kept(after)}) // in another process
 		must(t, err)
 		if n := countKeys(t, d); n != acked {
 			t.Errorf("no room for %q: %d of %d keys are left", suffix, n, acked)
@@ -197,7 +224,7 @@ func TestDamagedTableStopsMerges(t *testing.T) {
 		}
 		return nil
 	})
-	d, err := store.OpenPebble("db", store.PebbleOptions{FS: errorfs.Wrap(mem, inject), CacheBytes: 1})
+	d, err := pebbledb.Open("db", pebbledb.Options{FS: errorfs.Wrap(mem, inject), CacheBytes: 1})
 	must(t, err)
 	bad.Store(true)
 	for i := 0; d.Failure() == nil && i < 20; i++ { // tables over the same keys, which are merged by the sixteenth
@@ -206,16 +233,7 @@ func TestDamagedTableStopsMerges(t *testing.T) {
 				t.Fatal(err) // once it has stopped, it says so to whoever writes
 			}
 		}
-		_ = soon(t, "flush", func() error { // Pebble's own call never returns if the merge fails meanwhile
-			done := make(chan error, 1)
-			go func() { done <- store.LibraryDB(d).Flush() }()
-			select {
-			case err := <-done:
-				return err
-			case <-d.Stopped():
-				return d.Failure()
-			}
-		})
+		_ = soon(t, "flush", d.Flush) // fails once the merge has failed
 	}
 	select {
 	case <-d.Stopped():
@@ -266,8 +284,8 @@ func TestStaging(t *testing.T) {
 	t.Parallel()
 	const keys = 2000 // more than the first memtable holds
 	mem, disk := vfs.NewCrashableMem(), &fullDisk{suffix: ".sst", kinds: []errorfs.OpKind{errorfs.OpFileWrite}}
-	stage := func(fs vfs.FS) store.Pebble {
-		d, err := store.OpenPebble("db", store.PebbleOptions{FS: fs, Staging: true})
+	stage := func(fs vfs.FS) pebbledb.DB {
+		d, err := pebbledb.Open("db", pebbledb.Options{FS: fs, Staging: true})
 		must(t, err)
 		for from := 0; from < keys; from += 100 {
 			putKeys(t, d, from, from+100, 500)
@@ -275,7 +293,7 @@ func TestStaging(t *testing.T) {
 		return d
 	}
 	must(t, stage(mem).Close())
-	d, err := store.OpenPebble("db", store.PebbleOptions{FS: mem.CrashClone(vfs.CrashCloneCfg{}), MustExist: true})
+	d, err := pebbledb.Open("db", pebbledb.Options{FS: mem.CrashClone(vfs.CrashCloneCfg{}), MustExist: true})
 	must(t, err)
 	if got := countKeys(t, d); got != keys {
 		t.Errorf("%d keys after a power failure, want %d", got, keys)

@@ -1,4 +1,4 @@
-package salvage
+package pebbledb
 
 import (
 	"bytes"
@@ -13,15 +13,15 @@ import (
 )
 
 // tableRows yields the readable rows of a table that have one of the prefixes. If it meets damage, it
-// also carves the entries out of the table's blocks, which needs neither the footer nor the index.
-func (s *scanner) tableRows(ctx context.Context, f vfs.File) rows {
-	return func(yield func(row) bool) {
+// also yields the table's blocks as fragments, which needs neither the footer nor the index.
+func (s *Scanner) tableRows(ctx context.Context, f vfs.File) rows {
+	return func(yield func(Row) bool) {
 		damaged := true
 		if table := openTable(ctx, f); table != nil {
 			defer func() { _ = table.Close() }()
 
 			damaged = false
-			for _, prefix := range s.prefixes {
+			for _, prefix := range s.Prefixes {
 				for r := range prefixRows(table, prefix, &damaged) {
 					if !yield(r) {
 						return
@@ -33,12 +33,10 @@ func (s *scanner) tableRows(ctx context.Context, f vfs.File) rows {
 			return
 		}
 
-		s.skipped = true
+		s.Skipped = true
 		for block := range leadingBlocks(s.readWhole(f)) {
-			for r := range carve(block) {
-				if !yield(r) {
-					return
-				}
+			if !yield(Row{Value: block, Fragment: true}) {
+				return
 			}
 		}
 	}
@@ -61,7 +59,7 @@ func openTable(ctx context.Context, f vfs.File) *sstable.Reader {
 // prefixRows yields a table's rows with a prefix, skipping damaged blocks. If there are any, it sets
 // *damaged.
 func prefixRows(table *sstable.Reader, prefix string, damaged *bool) rows {
-	return func(yield func(row) bool) {
+	return func(yield func(Row) bool) {
 		lower, upper := []byte(prefix), []byte(raw.After(prefix))
 		it, err := table.NewIter(sstable.NoTransforms, lower, upper, sstable.AssertNoBlobHandles)
 		if err != nil {
@@ -76,7 +74,7 @@ func prefixRows(table *sstable.Reader, prefix string, damaged *bool) rows {
 				value, _, err := kv.Value(nil)
 				if err != nil {
 					*damaged = true
-				} else if !yield(row{key: at, value: value, version: uint64(kv.SeqNum())}) {
+				} else if !yield(Row{Key: at, Value: value, Version: uint64(kv.SeqNum())}) {
 					return
 				}
 			}
@@ -89,7 +87,7 @@ func prefixRows(table *sstable.Reader, prefix string, damaged *bool) rows {
 		// A part of the index may be damaged, so read from the other end too.
 		for kv := it.SeekLT(upper, 0); kv != nil; kv = it.Prev() {
 			value, _, err := kv.Value(nil)
-			if err == nil && !yield(row{key: kv.K.UserKey, value: value, version: uint64(kv.SeqNum())}) {
+			if err == nil && !yield(Row{Key: kv.K.UserKey, Value: value, Version: uint64(kv.SeqNum())}) {
 				return
 			}
 		}

@@ -1,4 +1,4 @@
-package store
+package pebbledb
 
 import (
 	"errors"
@@ -13,7 +13,11 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/stack"
 )
+
+// errReadOnly is the result of every attempt of Pebble to change a file of a read-only database.
+var errReadOnly = errors.New("the ledger is open for reading only")
 
 // guard wraps Pebble's file system and intercepts disk errors.
 //
@@ -33,7 +37,7 @@ type guard struct {
 	mu  sync.Mutex
 	err error // the first failure
 
-	corruption atomic.Pointer[string] // see [TakeDamagedFile]
+	corruption atomic.Pointer[string] // see [DB.TakeDamagedFile]
 
 	note   *ackFile         // nil unless open for writing
 	cut    map[string]int64 // visible length by file name; see guard.limitLog
@@ -78,7 +82,7 @@ func (g *guard) do(call func() error) error {
 				g.fail(fmt.Errorf("fatal database error: %v", p))
 			}
 		}()
-		GrowStack()
+		stack.Grow()
 		done <- call()
 	}()
 	select {
@@ -96,7 +100,7 @@ func park() { select {} }
 // returning.
 func (g *guard) change(what, name string, call func() error) error {
 	if g.readOnly {
-		return fmt.Errorf("%s %s: %w", what, filepath.Base(name), ErrReadOnly)
+		return fmt.Errorf("%s %s: %w", what, filepath.Base(name), errReadOnly)
 	}
 	if g.failure() != nil {
 		park()
@@ -174,7 +178,7 @@ func (g *guard) Remove(name string) (err error) {
 		return err
 	})
 	if g.readOnly {
-		return ErrReadOnly
+		return errReadOnly
 	}
 	return err
 }
@@ -196,6 +200,9 @@ func (g *guard) OpenDir(name string) (vfs.File, error) {
 func (g *guard) Lock(name string) (io.Closer, error) {
 	if g.locked {
 		return io.NopCloser(nil), nil
+	}
+	if g.FS == vfs.Default {
+		return durable.TryLock(name) // unlike Pebble's own lock, it sees this process's other locks
 	}
 	return g.FS.Lock(name)
 }

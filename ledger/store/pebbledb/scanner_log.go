@@ -1,19 +1,20 @@
-package salvage
+package pebbledb
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/batchrepr"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"pyvnode/ledger/store/wal"
+	"pyvnode/ledger/store/pebbledb/internal/wal"
 )
 
-// logRows yields the rows that the intact batches of a write-ahead log set, and carves the entries out
-// of all other parts.
-func (s *scanner) logRows(f vfs.File, number uint64) rows {
-	return func(yield func(row) bool) {
+// logRows yields the rows that the intact batches of a write-ahead log set, and all other parts
+// as fragments.
+func (s *Scanner) logRows(f vfs.File, number uint64) rows {
+	return func(yield func(Row) bool) {
 		var batch []byte // the payloads since the end of the last batch
 		// intact reports that the payloads come from consecutive chunks, starting with the first
 		// of a batch.
@@ -22,11 +23,11 @@ func (s *scanner) logRows(f vfs.File, number uint64) rows {
 
 		// flush reports false if the caller has stopped.
 		flush := func(complete bool) bool {
-			found := carve(batch)
+			found := slices.Values([]Row{{Value: batch, Fragment: true}})
 			if complete {
 				found = batchRows(batch)
 			} else if !wal.AllZero(batch) {
-				s.skipped = true
+				s.Skipped = true
 			}
 
 			for r := range found {
@@ -54,7 +55,7 @@ func (s *scanner) logRows(f vfs.File, number uint64) rows {
 			// A valid chunk follows the gap, so the gap once held data, even if it is all zeros
 			// now.
 			case span.Kind == wal.Chunk && afterGap:
-				s.skipped = true
+				s.Skipped = true
 			}
 
 			batch = append(batch, span.Payload...)
@@ -68,7 +69,7 @@ func (s *scanner) logRows(f vfs.File, number uint64) rows {
 
 // batchRows yields the rows that an intact batch sets.
 func batchRows(batch []byte) rows {
-	return func(yield func(row) bool) {
+	return func(yield func(Row) bool) {
 		for changes := batchrepr.Read(batch); ; {
 			kind, key, value, ok, _ := changes.Next() // after an error, ok is false
 			if !ok {
@@ -77,7 +78,7 @@ func batchRows(batch []byte) rows {
 			if kind != pebble.InternalKeyKindSet {
 				continue
 			}
-			if !yield(row{key: key, value: value, version: uint64(batchrepr.ReadSeqNum(batch))}) {
+			if !yield(Row{Key: key, Value: value, Version: uint64(batchrepr.ReadSeqNum(batch))}) {
 				return
 			}
 		}

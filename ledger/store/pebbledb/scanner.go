@@ -1,4 +1,4 @@
-package salvage
+package pebbledb
 
 import (
 	"bytes"
@@ -19,26 +19,27 @@ import (
 	"pyvnode/ledger/oserror"
 )
 
-// row is a row of a database. Its bytes are valid until the next one is read.
-type row struct {
-	key, value []byte
-	version    uint64 // Pebble's sequence number, which is higher for a later write to the key
-	// carved means that value is an encoded entry that was found among bytes whose structure is lost.
-	// Such a row has no key and no version.
-	carved bool
+// Row is a row that a [Scanner] has found. Its bytes are valid until the next one is read.
+type Row struct {
+	Key, Value []byte
+	Version    uint64 // Pebble's sequence number, which is higher for a later write to the key
+	// Fragment means that Value is a damaged part of a file, decompressed if possible, which may
+	// contain the values of any rows. A fragment has no key and no version.
+	Fragment bool
 }
 
-type rows = iter.Seq[row]
+type rows = iter.Seq[Row]
 
-// scanner reads the tables and write-ahead logs of a Pebble directory one by one.
-type scanner struct {
-	prefixes []string // Only keys with one of these prefixes are read.
-	skipped  bool     // some bytes could not be read as rows, and so may have held anything
+// Scanner reads the tables and write-ahead logs of a database one by one, without opening it. It also
+// finds rows that were later deleted or overwritten.
+type Scanner struct {
+	Prefixes []string // Only keys with one of these prefixes are read.
+	Skipped  bool     // some bytes could not be read as rows, and so may have held anything
 }
 
-// scanDir calls found with the readable rows of a directory that have one of the prefixes, and with
-// all carved rows. Rows come in any order, and may repeat. A missing directory is empty.
-func (s *scanner) scanDir(ctx context.Context, dir string, found func(row) error) error {
+// ScanDir calls found with the readable rows of a directory that have one of the prefixes, and with
+// all fragments. Rows come in any order, and may repeat. A missing directory is empty.
+func (s *Scanner) ScanDir(ctx context.Context, dir string, found func(Row) error) error {
 	files, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -51,7 +52,7 @@ func (s *scanner) scanDir(ctx context.Context, dir string, found func(row) error
 	return nil
 }
 
-func (s *scanner) scanFile(ctx context.Context, path string, found func(row) error) error {
+func (s *Scanner) scanFile(ctx context.Context, path string, found func(Row) error) error {
 	name, extension, _ := strings.Cut(filepath.Base(path), ".")
 	number, err := strconv.ParseUint(name, 10, 64)
 	holdsRows := extension == "sst" || extension == "log"
@@ -61,7 +62,7 @@ func (s *scanner) scanFile(ctx context.Context, path string, found func(row) err
 
 	opened, err := vfs.Default.Open(path)
 	if err != nil {
-		s.skipped = true
+		s.Skipped = true
 		return ifFixable(err)
 	}
 	defer func() { _ = opened.Close() }()
@@ -82,9 +83,9 @@ func (s *scanner) scanFile(ctx context.Context, path string, found func(row) err
 	return cmp.Or(f.fixable, ctx.Err())
 }
 
-func (s *scanner) wants(r row) bool {
-	hasPrefix := func(prefix string) bool { return bytes.HasPrefix(r.key, []byte(prefix)) }
-	return r.carved || slices.ContainsFunc(s.prefixes, hasPrefix)
+func (s *Scanner) wants(r Row) bool {
+	hasPrefix := func(prefix string) bool { return bytes.HasPrefix(r.Key, []byte(prefix)) }
+	return r.Fragment || slices.ContainsFunc(s.Prefixes, hasPrefix)
 }
 
 const (
@@ -95,10 +96,10 @@ const (
 )
 
 // readWhole returns the content of a file, with zeros in place of the sectors that the disk cannot read.
-func (s *scanner) readWhole(f vfs.File) []byte {
+func (s *Scanner) readWhole(f vfs.File) []byte {
 	info, err := f.Stat()
 	if err != nil || info.Size() > maxFileBytes {
-		s.skipped = true
+		s.Skipped = true
 		return nil
 	}
 
@@ -107,7 +108,7 @@ func (s *scanner) readWhole(f vfs.File) []byte {
 		return content
 	}
 
-	s.skipped = true
+	s.Skipped = true
 	for at := 0; at < len(content); at += sectorBytes {
 		sector := content[at:min(at+sectorBytes, len(content))]
 		n, _ := f.ReadAt(sector, int64(at)) // the file remembers an error that the operator can fix

@@ -1,4 +1,4 @@
-package store
+package pebbledb
 
 import (
 	"bytes"
@@ -16,7 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"pyvnode/ledger/durable"
-	"pyvnode/ledger/store/wal"
+	"pyvnode/ledger/store/pebbledb/internal/wal"
 )
 
 // On opening, Pebble replays the write-ahead logs (WALs) that have not been flushed. It treats the

@@ -1,4 +1,4 @@
-package store_test
+package pebbledb_test
 
 import (
 	"bytes"
@@ -16,7 +16,7 @@ import (
 	ds "github.com/ipfs/go-datastore"
 
 	"pyvnode/ledger/durable"
-	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/pebbledb"
 )
 
 // kept is a copy of files as a process leaves them that is killed: the system has all that was
@@ -55,12 +55,12 @@ func newestLog(t *testing.T, fs vfs.FS) (newest string) {
 	return "db/" + newest
 }
 
-func putKeys(t *testing.T, d store.Datastore, from, to, size int) {
+func putKeys(t *testing.T, d pebbledb.DB, from, to, size int) {
 	t.Helper()
 	must(t, tryKeys(t, d, from, to, size))
 }
 
-func tryKeys(t *testing.T, d store.Datastore, from, to, size int) error {
+func tryKeys(t *testing.T, d pebbledb.DB, from, to, size int) error {
 	t.Helper()
 	r := rand.New(rand.NewPCG(uint64(from), 7))
 	b, err := d.Batch(t.Context())
@@ -83,7 +83,7 @@ func tryKeys(t *testing.T, d store.Datastore, from, to, size int) error {
 }
 
 // countKeys checks that what is there has no gap, and returns how much it is.
-func countKeys(t *testing.T, d store.Datastore) (n int) {
+func countKeys(t *testing.T, d pebbledb.DB) (n int) {
 	t.Helper()
 	for pair, err := range d.Scan(t.Context(), "/k/", "/k0") {
 		must(t, err)
@@ -99,12 +99,12 @@ func countKeys(t *testing.T, d store.Datastore) (n int) {
 // that was kept before the last batch, which is large, was synced.
 func written(t *testing.T) (fs *vfs.MemFS, before []byte, acked int) {
 	fs = vfs.NewCrashableMem()
-	d, err := store.OpenPebble("db", store.PebbleOptions{FS: fs})
+	d, err := pebbledb.Open("db", pebbledb.Options{FS: fs})
 	must(t, err)
 	for i := range 60 {
 		putKeys(t, d, 10*i, 10*(i+1), 80)
 	}
-	before = readFile(t, fs, "db/"+store.AcknowledgedFile)
+	before = readFile(t, fs, "db/"+pebbledb.AcknowledgedFile)
 	putKeys(t, d, 600, 760, 700)
 	fs, acked = kept(fs), 760
 	must(t, d.Close())
@@ -137,7 +137,7 @@ func TestDamagedWriteLog(t *testing.T) {
 		}
 		after := kept(fs)
 		writeFile(t, after, log, damaged)
-		d, err := store.OpenPebble("db", store.PebbleOptions{FS: after, MustExist: true})
+		d, err := pebbledb.Open("db", pebbledb.Options{FS: after, MustExist: true})
 		if err == nil {
 			n := countKeys(t, d)
 			must(t, d.Close())
@@ -146,11 +146,11 @@ func TestDamagedWriteLog(t *testing.T) {
 			}
 			continue
 		}
-		var lost *store.LogDamageError
+		var lost *pebbledb.LogDamageError
 		if !errors.As(err, &lost) || lost.Offset > int64(at)+3 || lost.Path != log {
 			t.Errorf("damage at %d of %d: %v", at, size, err)
 		}
-		d, err = store.OpenPebble("db", store.PebbleOptions{FS: after, MustExist: true, ReadOnly: true})
+		d, err = pebbledb.Open("db", pebbledb.Options{FS: after, MustExist: true, ReadOnly: true})
 		if err != nil {
 			t.Errorf("damage at %d of %d, for reading: %v", at, size, err)
 			continue
@@ -177,11 +177,11 @@ func TestLostWriteLog(t *testing.T) {
 		} else {
 			writeFile(t, after, log, raw[:left])
 		}
-		var lost *store.LogDamageError
-		if _, err := store.OpenPebble("db", store.PebbleOptions{FS: after, MustExist: true}); !errors.As(err, &lost) {
+		var lost *pebbledb.LogDamageError
+		if _, err := pebbledb.Open("db", pebbledb.Options{FS: after, MustExist: true}); !errors.As(err, &lost) {
 			t.Errorf("%d of %d bytes are left: %v", left, size, err)
 		}
-		d, err := store.OpenPebble("db", store.PebbleOptions{FS: after, MustExist: true, ReadOnly: true})
+		d, err := pebbledb.Open("db", pebbledb.Options{FS: after, MustExist: true, ReadOnly: true})
 		must(t, err)
 		if n := countKeys(t, d); n > acked || len(d.Damage()) == 0 {
 			t.Errorf("%d of %d bytes are left: %d keys can be read, damage %v", left, size, n, d.Damage())
@@ -222,8 +222,8 @@ func TestTornWriteLog(t *testing.T) {
 		}
 		after := kept(fs)
 		writeFile(t, after, log, torn)
-		writeFile(t, after, "db/"+store.AcknowledgedFile, before)
-		d, err := store.OpenPebble("db", store.PebbleOptions{FS: after, MustExist: true})
+		writeFile(t, after, "db/"+pebbledb.AcknowledgedFile, before)
+		d, err := pebbledb.Open("db", pebbledb.Options{FS: after, MustExist: true})
 		if err != nil {
 			t.Errorf("torn at %d of %d, way %d: %v", at, size, trial%4, err)
 			continue
@@ -244,12 +244,12 @@ func TestDamagedNote(t *testing.T) {
 		"another size": bytes.Replace(before, []byte(" 0"), []byte(" 1"), 1),
 	} {
 		after := kept(fs)
-		writeFile(t, after, "db/"+store.AcknowledgedFile, raw)
+		writeFile(t, after, "db/"+pebbledb.AcknowledgedFile, raw)
 		var file *durable.DamageError
-		if _, err := store.OpenPebble("db", store.PebbleOptions{FS: after, MustExist: true}); !errors.As(err, &file) {
+		if _, err := pebbledb.Open("db", pebbledb.Options{FS: after, MustExist: true}); !errors.As(err, &file) {
 			t.Errorf("%s: %v", what, err)
 		}
-		d, err := store.OpenPebble("db", store.PebbleOptions{FS: after, MustExist: true, ReadOnly: true})
+		d, err := pebbledb.Open("db", pebbledb.Options{FS: after, MustExist: true, ReadOnly: true})
 		must(t, err)
 		if n := countKeys(t, d); n != acked || len(d.Damage()) != 1 {
 			t.Errorf("%s: %d keys can be read, damage %v", what, n, d.Damage())
@@ -274,14 +274,13 @@ func TestDamagedOlderLog(t *testing.T) {
 		}
 		return nil
 	})
-	d, err := store.OpenPebble("db", store.PebbleOptions{FS: errorfs.Wrap(fs, watch)})
+	d, err := pebbledb.Open("db", pebbledb.Options{FS: errorfs.Wrap(fs, watch)})
 	must(t, err)
 	const acked = 100
 	for i := 0; i < acked; i += 10 {
 		putKeys(t, d, i, i+10, 1000)
 	}
-	_, err = store.LibraryDB(d).AsyncFlush()
-	must(t, err)
+	must(t, d.Flush())
 	<-begun
 	must(t, d.Close())
 	var logs []string
@@ -299,11 +298,11 @@ func TestDamagedOlderLog(t *testing.T) {
 	raw := readFile(t, two, older)
 	copy(raw[len(raw)/3:], "xyz")
 	writeFile(t, two, older, raw)
-	var lost *store.LogDamageError
-	if _, err := store.OpenPebble("db", store.PebbleOptions{FS: two, MustExist: true}); !errors.As(err, &lost) || lost.Path != older {
+	var lost *pebbledb.LogDamageError
+	if _, err := pebbledb.Open("db", pebbledb.Options{FS: two, MustExist: true}); !errors.As(err, &lost) || lost.Path != older {
 		t.Errorf("for writing: %v", err)
 	}
-	d, err = store.OpenPebble("db", store.PebbleOptions{FS: two, MustExist: true, ReadOnly: true})
+	d, err = pebbledb.Open("db", pebbledb.Options{FS: two, MustExist: true, ReadOnly: true})
 	must(t, err)
 	if n := countKeys(t, d); n < 10 || n >= acked || len(d.Damage()) != 1 {
 		t.Errorf("%d of %d keys can be read, damage %v", n, acked, d.Damage())

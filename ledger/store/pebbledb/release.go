@@ -1,4 +1,4 @@
-package store
+package pebbledb
 
 import (
 	"bytes"
@@ -22,11 +22,11 @@ func ReleaseWriteLogs(dir string) (err error) {
 
 	unlock, err := durable.LockDir(dir, false)
 	if err != nil {
-		return lockError(dir, err)
+		return fmt.Errorf("lock %s: %w", dir, err)
 	}
 	defer func() { err = errors.Join(err, unlock()) }()
 
-	db, err := OpenPebble(dir, PebbleOptions{MustExist: true, TableBytes: endedTableBytes, locked: true, noCompactions: true})
+	db, err := Open(dir, Options{MustExist: true, TableBytes: endedTableBytes, Locked: true, noCompactions: true})
 	if err != nil {
 		return err
 	}
