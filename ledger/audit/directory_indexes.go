@@ -110,7 +110,7 @@ func (a *datastoreAudit) readIndexes(ctx context.Context) (x indexes) {
 func (a *datastoreAudit) compareIndexes(ctx context.Context) error {
 	c := rowComparison{
 		report:  a.report,
-		reader:  &badBlockCache{a.d, map[string]*[2]string{}},
+		reader:  a.d,
 		checker: ledger.Checker{Genesis: a.g},
 	}
 

@@ -38,6 +38,7 @@ type guard struct {
 	err error // the first failure
 
 	corruption atomic.Pointer[string] // see [DB.TakeDamagedFile]
+	badBlocks  badBlocks
 
 	note   *ackFile         // nil unless open for writing
 	cut    map[string]int64 // visible length by file name; see guard.limitLog
@@ -217,13 +218,17 @@ func (g *guard) GetDiskUsage(path string) (vfs.DiskUsage, error) {
 	return usage, err
 }
 
-// Open exposes only the intact prefix of a write-ahead log; see guard.limitLog.
+// Open exposes only the intact prefix of a write-ahead log; see guard.limitLog. It lets reads of an
+// sstable fail early; see [badBlocks].
 func (g *guard) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
 	f, err := g.FS.Open(name, opts...)
 	if err != nil {
 		return nil, err
 	}
 	base := filepath.Base(name)
+	if IsTable(base) {
+		return &tableFile{File: f, name: base, bad: &g.badBlocks}, nil
+	}
 	if _, ok := logNumber(name); !ok {
 		return f, nil
 	}

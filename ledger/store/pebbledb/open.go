@@ -165,6 +165,7 @@ func (g *guard) open(path string, o Options, cache *pebble.Cache) (db *pebble.DB
 	opts.EventListener = &pebble.EventListener{
 		DataCorruption: func(info pebble.DataCorruptionInfo) {
 			g.corruption.Store(&info.Path)
+			g.badBlocks.add(info.Path, info.Details)
 			// The error is logged as a string, because the error value would log its stack.
 			o.Logger.Error("a database file is damaged", "file", info.Path, "error", readError(info.Path, info.Details).Error())
 		},
