@@ -26,7 +26,7 @@ func newBookTaxClaimCmd(a *cli.App) *cobra.Command {
 		Use:   "tax-claim BOOK --scheme SCHEME",
 		Short: "List donors for a tax claim, such as Gift Aid",
 		Long: `Lists donors and amounts with the columns that a tax office wants: ` + strings.Join(taxclaim.Schemes(), ", ") + `. For another country, write a file like
-those in node/apps/books/treasury/schemes, and give its name.
+those in node/apps/books/treasury/taxclaim/schemes, and give its name.
 
 A gift is claimed only if a declaration covers it. Enter declarations in the table that "pyvnode book donors" writes and
 reads. Gift Aid follows HMRC's rules for names, addresses, accounting periods and time limits.
