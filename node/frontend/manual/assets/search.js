@@ -17,6 +17,7 @@
 const maxQueryWords = 40;
 const maxQueryLength = 300;
 const minGuessLength = 5;
+const pairDistance = 2;
 const maxResults = 20;
 const excerptLength = 220;
 
@@ -124,7 +125,10 @@ function termOf(stem) {
  * @param {string[]} terms
  */
 function find(terms) {
-  const pairs = terms.slice(1).map((term, i) => `${terms[i]}+${term}`);
+  const pairs = terms.flatMap((term, i) => {
+    const nearby = terms.slice(Math.max(0, i - pairDistance), i);
+    return nearby.map((earlier) => [earlier, term].sort().join('+'));
+  });
 
   /** @type {Map<number, number>} */
   const totals = new Map();

@@ -35,7 +35,7 @@ type Source struct {
 
 // The weights say how much one occurrence of a term counts.
 const (
-	headingWeight = 3.0
+	headingWeight = 2.5
 	keywordWeight = 2.6
 	contextWeight = 0.8 // the page's title and the parent heading
 	labelWeight   = 0.6 // in addition to textWeight
@@ -58,8 +58,8 @@ const (
 	rareTermSections = 8
 	// vagueShare scales the scores of vagueWords.
 	vagueShare = 0.45
-	// pairShare scales the extra points for two terms that are adjacent in both query and section.
-	pairShare = 0.35
+	// pairShare scales the extra points for two terms that are near each other in both query and section.
+	pairShare = 0.3
 	// pointsPerUnit turns scores into whole numbers, which Go and JavaScript add up alike.
 	pointsPerUnit = 20
 )

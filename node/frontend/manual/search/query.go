@@ -16,6 +16,9 @@ const (
 
 	// minGuessLength keeps short words from being guessed, because too many of them are alike.
 	minGuessLength = 5
+
+	// pairDistance is how far apart two terms may be to form a pair.
+	pairDistance = 2
 )
 
 // An Index has everything that a search needs. Build it with [Build], and do not modify it.
@@ -28,8 +31,8 @@ type Index struct {
 	Terms map[string]string `json:"terms"`
 	// Endings lists pairs of an ending and its replacement, which may turn a word into a known one.
 	Endings [][2]string `json:"endings"`
-	// Points maps a term, or two adjacent terms joined by "+", to the sections that have it. The list
-	// alternates between a section's position and its points.
+	// Points maps a term, or a pair of nearby terms, to the sections that have it. A pair is sorted, and
+	// joined by "+". The list alternates between a section's position and its points.
 	Points map[string][]int `json:"points"`
 }
 
@@ -170,8 +173,10 @@ func (x *Index) termOf(stem string) string {
 // keysOf returns the keys of [Index.Points] for a sequence of terms, without repeats.
 func keysOf(terms []string) []string {
 	keys := slices.Clone(terms)
-	for i := 1; i < len(terms); i++ {
-		keys = append(keys, terms[i-1]+"+"+terms[i])
+	for i, term := range terms {
+		for _, earlier := range terms[max(0, i-pairDistance):i] {
+			keys = append(keys, min(earlier, term)+"+"+max(earlier, term))
+		}
 	}
 	slices.Sort(keys)
 	return slices.Compact(keys)
