@@ -40,8 +40,8 @@ HAVE_LONG_TESTS = $(sort $(dir $(shell grep -rlF --include='*_test.go' 'testing.
 test-long: ## run the long tests: simulations, walkthroughs, demos and exhaustive comparisons
 	tests=$$(scripts/long-tests $(HAVE_LONG_TESTS)) && $(GO_TEST) -run "$$tests" $(if $(SKIP),-skip '^($(SKIP))$$') ./p2p $(HAVE_LONG_TESTS)
 
-cover: ## run the short and long tests with the command scripts, print each package's coverage, and write bin/cover.out
-	GOGC=400 scripts/cover bin/cover.out scripts/test $(GO) test -p 4 -vet=off -shuffle=on -timeout 1h
+cover: ## run the short tests and all command scripts, print each package's coverage, and write bin/cover.out
+	scripts/cover bin/cover.out env $(GO_TEST)
 
 # Shuffling would disable Go's test cache. Three packages are left out, because the cache cannot see which files their
 # child processes read.
