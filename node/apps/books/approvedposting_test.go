@@ -254,3 +254,32 @@ func TestImportedApprovedPaymentWarnsOfCommitment(t *testing.T) {
 		t.Errorf("the line is %+v", l)
 	}
 }
+
+func TestOnlyAWrittenProposalDisclosesItsPayee(t *testing.T) {
+	t.Parallel()
+	tr := treasurytest.New(t)
+	tr.Books = billsNetwork(t).books["alice"]
+
+	for _, c := range []struct {
+		name   string
+		fund   string
+		dryRun bool
+		stored int
+	}{
+		{name: "a dry run", dryRun: true},
+		{name: "a refused proposal", fund: "No such fund"},
+		{name: "a written proposal", stored: 1},
+	} {
+		payment := &books.NewTransaction{Type: "payment", Amount: "95", Fund: c.fund, Recipient: "Beta Cleaning"}
+		_, err := tr.ActUnnamed(t.Context(), books.BookAct{Book: "Relief", DryRun: c.dryRun, Propose: payment}, nil)
+		if (err != nil) != (c.fund != "") {
+			t.Fatalf("%s: got the error %v", c.name, err)
+		}
+
+		treasurytest.ExpectVaultLen(t, tr, c.stored)
+		sealed, err := durable.Glob(tr.Vault.DataDir(), "disclosures/*/*")
+		if err != nil || len(sealed) != c.stored {
+			t.Errorf("%s: encrypted for the approver: %q, %v", c.name, sealed, err)
+		}
+	}
+}
