@@ -118,6 +118,14 @@ func TestDeskStaffCannotChangeTheRoll(t *testing.T) {
 	}
 }
 
+func TestMeetingPagesLinkToTheirOwnHelp(t *testing.T) {
+	t.Parallel()
+	s := newMeetingSite(t)
+	s.Get(s.officer, s.path).Want(t, http.StatusOK, `/help/hold-a-meeting"`)
+	s.Get(s.officer, s.path+"/agenda/item").Want(t, http.StatusOK, "/help/hold-a-meeting#1-prepare-the-meeting")
+	s.Get(s.officer, s.path+"/do/open").Want(t, http.StatusOK, "/help/hold-a-meeting#3-check-members-in")
+}
+
 func TestShowOfHandsAndNamedMinutes(t *testing.T) {
 	t.Parallel()
 	s := newMeetingSite(t)
