@@ -82,7 +82,7 @@ func (p *page) sources(keywords map[string][]string) (sources []search.Source) {
 	return sources
 }
 
-// passages returns the text of a block, split into the items of a list or the rows of a table.
+// passages returns the text of a block, split into the items of a list, the rows of a table or lines of code.
 func (p *page) passages(block ast.Node) (passages []string) {
 	switch block.(type) {
 	case *ast.List:
@@ -99,8 +99,17 @@ func (p *page) passages(block ast.Node) (passages []string) {
 			}
 			passages = append(passages, strings.Join(cells, " – "))
 		}
+	case *ast.CodeBlock, *ast.FencedCodeBlock:
+		commands := strings.FieldsFunc(p.ownText(block), func(r rune) bool { return r == '\n' })
+		for _, command := range commands {
+			passages = append(passages, strings.Join(strings.Fields(command), " "))
+		}
 	default:
-		passages = []string{p.plainText(block)}
+		text := p.plainText(block)
+		if _, isPicture := block.FirstChild().(*ast.Image); isPicture {
+			text = "Picture: " + text
+		}
+		passages = []string{text}
 	}
 	return passages
 }
