@@ -128,11 +128,20 @@ func (c *Catalog) load(name string) (*Manifest, error) {
 }
 
 // adopt adds the generation that the [ManifestFile] in a subdirectory describes, unless it is known.
-// It converts the old formats, which list unencrypted stores among the files.
 func (c *Catalog) adopt(m *Manifest, sub string) {
 	if slices.ContainsFunc(c.Generations, func(known *Manifest) bool { return known.Number == m.Number }) {
 		return
 	}
+	if m.Format != manifestFormat {
+		m.convertOldFiles(sub)
+	}
+	c.Generations = append(c.Generations, m)
+	c.unsaved = append(c.unsaved, m)
+}
+
+// convertOldFiles converts a manifest of an old format, which lists unencrypted stores among the files,
+// and may be in a subdirectory.
+func (m *Manifest) convertOldFiles(sub string) {
 	files := m.Files
 	m.Files = nil
 	for _, f := range files {
@@ -143,8 +152,6 @@ func (c *Catalog) adopt(m *Manifest, sub string) {
 			m.Stores = append(m.Stores, Copy{Name: part, Time: m.Time, Items: []Item{{Length: f.Size, Pieces: []File{f}}}})
 		}
 	}
-	c.Generations = append(c.Generations, m)
-	c.unsaved = append(c.unsaved, m)
 }
 
 // adoptSubdirectories adds the backups of later networks, which format 2 kept in subdirectories. They
