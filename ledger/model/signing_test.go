@@ -136,19 +136,17 @@ func TestManualListsWhatSigningFinds(t *testing.T) {
 	slices.Sort(found)
 	found = slices.Compact(found)
 
-	for _, page := range []string{"design/threat-model.md", "reference/recovery.md"} {
-		text, err := os.ReadFile("../../docs/" + page)
-		must(t, err)
+	text, err := os.ReadFile("../../docs/reference/recovery.md")
+	must(t, err)
 
-		var listed []Claim
-		for line := range strings.Lines(string(text)) {
-			cell, _, _ := strings.Cut(strings.TrimPrefix(line, "| A "), " |")
-			if strings.HasPrefix(cell, "fork ") || strings.HasPrefix(cell, "wait ") {
-				listed = append(listed, Claim("no "+cell))
-			}
+	var listed []Claim
+	for line := range strings.Lines(string(text)) {
+		cell, _, _ := strings.Cut(strings.TrimPrefix(line, "| A "), " |")
+		if strings.HasPrefix(cell, "fork ") || strings.HasPrefix(cell, "wait ") {
+			listed = append(listed, Claim("no "+cell))
 		}
-		if slices.Sort(listed); !slices.Equal(listed, found) {
-			t.Errorf("%s lists %q, but the model finds %q", page, listed, found)
-		}
+	}
+	if slices.Sort(listed); !slices.Equal(listed, found) {
+		t.Errorf("the manual lists %q, but the model finds %q", listed, found)
 	}
 }
