@@ -14,8 +14,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/notary"
 	"pyvnode/node/apps/files"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
 	"pyvnode/node/core/records"
@@ -78,6 +80,10 @@ func add(ctx context.Context, a *cli.App, node localapi.Files, path string, f *a
 		return terminal.UsageError(err.Error(), "give another with --name")
 	}
 
+	if isSameFile(path, f.receipt) {
+		return terminal.UsageError("the receipt would replace "+path, "name another file with --output")
+	}
+
 	// The output is created first, so that a receipt that cannot be saved stops the upload.
 	out, err := cli.CreateOutput(f.receipt, f.force)
 	if err != nil {
@@ -86,11 +92,23 @@ func add(ctx context.Context, a *cli.App, node localapi.Files, path string, f *a
 	defer func() { _ = out.Abort() }() // no-op after Commit
 
 	added, err := upload(ctx, a, node, path, f.upload)
+	if errors.Is(err, context.Canceled) || errors.Is(err, problem.ErrConnectionLost) {
+		return withHint(err, "the file may have been added; before you add it again, look for it with: pyvnode file list")
+	}
 	if err != nil {
 		return err
 	}
 	a.WarnBesideFile(added.Warnings)
 
+	// The usual hints say to repeat the command, which would add and share a second copy.
+	if err := finishAdd(ctx, a, node, added, out, f); err != nil {
+		return withHint(err, "do not add it again; when the cosigners are online, run: pyvnode file receipt "+added.ID)
+	}
+	return nil
+}
+
+// finishAdd saves the receipt of a file that is stored, and prints the result.
+func finishAdd(ctx context.Context, a *cli.App, node localapi.Files, added *client.File, out *durable.File, f *addFlags) error {
 	receipt, err := awaitReceipt(ctx, node, added.ID, f.timeout)
 	if err != nil {
 		return err
@@ -110,27 +128,20 @@ func add(ctx context.Context, a *cli.App, node localapi.Files, path string, f *a
 	return a.Show(result, slices.Concat([][2]string{{"file", added.ID}, existedBy, {"receipt", f.receipt}}, claimRows(current))...)
 }
 
-func upload(ctx context.Context, a *cli.App, node localapi.Files, path string, u files.Upload) (added *client.File, err error) {
-	err = terminal.WithFile(path, func(content *os.File) error {
-		info, err := content.Stat()
-		if err != nil {
-			return err
-		}
-		if info.IsDir() {
-			return terminal.UsageError(path+" is a directory", "pack it into one file first")
-		}
-		u.Size = -1
-		if info.Mode().IsRegular() {
-			u.Size = info.Size()
-		}
+// withHint returns the failure that describes err, with another hint.
+func withHint(err error, hint string) error {
+	failure, ok := errors.AsType[*terminal.Failure](err)
+	if !ok {
+		failure = terminal.FailureOf(explain.Error(err))
+	}
+	failure.Hint = hint
+	return failure
+}
 
-		progress := showProgress(a, "adding", content, u.Size)
-		defer progress.stop()
-		u.Content = progress
-		added, err = node.Add(ctx, u)
-		return err
-	})
-	return added, err
+func isSameFile(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
 }
 
 func awaitReceipt(ctx context.Context, node localapi.Files, id string, timeout time.Duration) (*client.Receipt, error) {
@@ -146,7 +157,6 @@ func awaitReceipt(ctx context.Context, node localapi.Files, id string, timeout t
 			Code:    terminal.ExitPending,
 			Reason:  "not-confirmed",
 			Message: fmt.Sprintf("the file %s is stored, but after %v it has no receipt", id, timeout),
-			Hint:    "do not add it again; when the cosigners are online, run: pyvnode file receipt " + id,
 		}
 	}
 	return nil, fmt.Errorf("the file %s is stored, but has no receipt yet: %w", id, err)
