@@ -61,7 +61,7 @@ func eraseOnFullDisk(t *testing.T, disk string) {
 	}
 	_, err = localapi.Files{Client: dial(t, dir)}.Erase(t.Context(), files.EraseRequest{Ref: files.Ref{ID: id}})
 	must(t, err)
-	if object, err := os.ReadFile(filepath.Join(dir, files.OwnDir, id)); err != nil || len(object) > 0 {
+	if object, err := os.ReadFile(filepath.Join(dir, files.OwnDir, id)); err != nil || string(object) != "pyvnode/file/erased\n" {
 		t.Errorf("the marker is %q, %v", object, err)
 	}
 

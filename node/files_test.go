@@ -218,7 +218,12 @@ func TestFileGoesOnlyToItsRecipients(t *testing.T) {
 	if _, err := owner.service().Add(t.Context(), files.Upload{Name: "a", To: []string{"C"}}); err == nil {
 		t.Error("a file can be shared with a revoked key")
 	}
-	recipient.awaitState(owner.add("after the revocation", files.AllParties), files.Here)
+	f, err := owner.service().Add(t.Context(), files.Upload{Name: "a", To: []string{files.AllParties}, Content: strings.NewReader("later")})
+	must(t, err)
+	if !slices.Contains(f.Warnings, "C does not get the file, because its key is frozen") {
+		t.Errorf("the warnings are %q", f.Warnings)
+	}
+	recipient.awaitState(f.ID, files.Here)
 }
 
 func TestStoppedRecipientIsCalledOffline(t *testing.T) {
@@ -285,6 +290,22 @@ func TestWrongBytesAreFetchedElsewhere(t *testing.T) {
 		p.awaitState(id, files.Here)
 		p.wantContent(id, "pay 100")
 	}
+}
+
+func TestDamagedCopyIsNotServed(t *testing.T) {
+	parties := fileParties(t, 2, 0)
+	owner, recipient := parties[0], parties[1]
+	recipient.network.behind.Store(true)
+	id := owner.add("pay 100", "B")
+
+	path := filepath.Join(owner.o.Data, files.OwnDir, id)
+	object, err := os.ReadFile(path)
+	must(t, err)
+	must(t, os.WriteFile(path, bytes.Replace(object, []byte("pay 100"), []byte("pay 900"), 1), 0o600))
+
+	recipient.network.behind.Store(false)
+	owner.awaitWarning("files-damaged")
+	owner.awaitStatus(recipient.host.Streams, id, http.StatusNotFound)
 }
 
 func TestFileTransferResumes(t *testing.T) {

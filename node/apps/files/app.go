@@ -113,7 +113,9 @@ func (a *App) watch(ctx context.Context, claims chan []item) {
 }
 
 func (a *App) survey(ctx context.Context, claims chan []item) error {
+	a.adding.Lock() // a file that is being added would show as not recorded
 	all, err := a.items(ctx)
+	a.adding.Unlock()
 	if err != nil {
 		return err
 	}

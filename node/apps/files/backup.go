@@ -3,36 +3,56 @@ package files
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/hex"
-	"errors"
 	"os"
+	"path/filepath"
 
+	"pyvnode/ledger"
 	"pyvnode/node/core/backup"
+	"pyvnode/node/core/records"
 )
 
 // markerVersion is the version of a marker in a backup.
 const markerVersion = "erased"
 
-// Snapshot is the [backup.Source.Snapshot] of one object. An object never changes, so other bytes are
-// damage, and must not replace the backup's copy. Only a marker may.
-func Snapshot(ctx context.Context, path string) (*backup.Snapshot, error) {
+// Snapshots returns the [backup.Source.Snapshot] of a node's objects. It checks each against the ledger,
+// so that damage never replaces a backup's good copy, and a repaired object replaces a damaged one.
+func Snapshots(r *records.Reader) func(context.Context, string) (*backup.Snapshot, error) {
+	own, _ := r.Own()
+	statements := newCatalog(r, own)
+
+	return func(ctx context.Context, path string) (*backup.Snapshot, error) {
+		_ = statements.update(ctx)                     // a damaged ledger must not keep the files out of the backup
+		id, _ := ledger.ParseHash(filepath.Base(path)) // any other name has no statement
+		return snapshot(ctx, path, statements.get(id).add)
+	}
+}
+
+// snapshot checks an object or a marker. add is the file's statement, or nil if that is unknown.
+func snapshot(ctx context.Context, path string, add *statement) (*backup.Snapshot, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
+	defer func() { _ = f.Close() }()
+
 	sum := sha256.New()
 	size, err := copyContext(ctx, sum, f)
-	if err := errors.Join(err, f.Close()); err != nil {
+	if err != nil {
 		return nil, err
 	}
+	hash := ledger.Hash(sum.Sum(nil))
 
-	version := markerVersion
-	if size > 0 {
-		version = hex.EncodeToString(sum.Sum(nil))
+	switch {
+	case isMarker(path, size):
+		return &backup.Snapshot{Version: markerVersion}, nil
+	case add != nil:
+		_, err := checkObject(f, add, size, hash)
+		return &backup.Snapshot{Version: hash.String()}, err
 	}
-	// An object follows a marker after the restore of an older generation.
-	extends := func(before string) bool { return before == version || before == markerVersion || size == 0 }
-	return &backup.Snapshot{Version: version, Extends: extends}, nil
+
+	// An object never changes, but can follow a marker after the restore of an older generation.
+	extends := func(before string) bool { return before == hash.String() || before == markerVersion }
+	return &backup.Snapshot{Version: hash.String(), Extends: extends}, nil
 }
 
 // CountReceived returns the number of other parties' files in a data directory. No backup has them.

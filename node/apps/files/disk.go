@@ -10,14 +10,14 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/notary"
 )
 
-// The directories of files in a data directory. Each object is named after its file's ID. An empty
-// file in its place is the marker of an erasure.
+// The directories of files in a data directory. Each object is named after its file's ID.
 const (
 	Dir         = "files"
 	OwnDir      = Dir + "/own"
@@ -35,25 +35,33 @@ var errErased = errors.New("the file was erased")
 
 // holding is what the disk has of one file.
 type holding struct {
-	dir     string // OwnDir or ReceivedDir; empty if there is neither an object nor a marker
-	size    int64  // of the object
-	partial int64  // bytes of an unfinished transfer
-	damaged bool   // the object failed its last check
+	dir     string    // OwnDir or ReceivedDir; empty if neither has a file for the ID
+	size    int64     // of the object
+	partial int64     // bytes of an unfinished transfer
+	damaged bool      // the object failed its last check
+	checked time.Time // when that check was; zero if there was none
+	marker  bool      // an [erasureMarker] has replaced the object
 }
 
 func (h holding) hasObject() bool { return h.size > 0 }
 func (h holding) hasBytes() bool  { return h.size > 0 || h.partial > 0 }
-func (h holding) hasMarker() bool { return h.dir != "" && h.size == 0 }
+func (h holding) hasMarker() bool { return h.marker }
 
 // disk stores the objects of a data directory.
 type disk struct {
 	data string
 
-	mu      sync.Mutex // also orders commit and erase, so that an object never replaces a marker
-	damaged map[ledger.Hash]bool
+	mu     sync.Mutex // also orders commit and erase, so that an object never replaces a marker
+	checks map[ledger.Hash]check
 }
 
-func newDisk(data string) *disk { return &disk{data: data, damaged: map[ledger.Hash]bool{}} }
+// check is the outcome of hashing an object.
+type check struct {
+	at      time.Time
+	damaged bool
+}
+
+func newDisk(data string) *disk { return &disk{data: data, checks: map[ledger.Hash]check{}} }
 
 func (d *disk) path(dir string, id ledger.Hash) string {
 	return filepath.Join(d.data, dir, id.String())
@@ -67,7 +75,7 @@ func (d *disk) stat(id ledger.Hash) (holding, error) {
 }
 
 func (d *disk) statLocked(id ledger.Hash) (holding, error) {
-	h := holding{damaged: d.damaged[id]}
+	h := holding{damaged: d.checks[id].damaged, checked: d.checks[id].at}
 	for _, dir := range []string{PartialDir, ReceivedDir, OwnDir} {
 		info, err := os.Stat(d.path(dir, id))
 		switch {
@@ -76,9 +84,14 @@ func (d *disk) statLocked(id ledger.Hash) (holding, error) {
 			return holding{}, err
 		case dir == PartialDir:
 			h.partial = info.Size()
-		case !h.hasObject(): // a marker must not hide a copy in the other directory
+		case h.hasObject(): // a marker must not hide a copy in the other directory
+		case isMarker(d.path(dir, id), info.Size()):
+			h.dir = dir
+			h.marker = true
+		case info.Size() > 0 || !h.marker:
 			h.dir = dir
 			h.size = info.Size()
+			h.marker = false
 		}
 	}
 	return h, nil
@@ -153,47 +166,8 @@ func (d *disk) commit(temporary, dir string, id ledger.Hash) error {
 	if err := durable.Rename(temporary, path); err != nil {
 		return err
 	}
-	delete(d.damaged, id)
+	delete(d.checks, id)
 	return durable.SyncDir(filepath.Dir(path))
-}
-
-// erase leaves a marker in dir, and no bytes of the file. It truncates instead of renaming, which works
-// on a full disk, and also ends any transfer or download that has the object open.
-func (d *disk) erase(dir string, id ledger.Hash) error {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-
-	// The marker comes last, because it makes the node say that the file is erased.
-	if err := d.removeLeftovers(id); err != nil {
-		return err
-	}
-	for _, other := range []string{PartialDir, ReceivedDir, OwnDir} {
-		if path := d.path(other, id); other != dir && durable.Exists(path) {
-			if err := truncate(path); err != nil {
-				return err
-			}
-		}
-	}
-	_ = os.Remove(d.path(PartialDir, id)) // it is empty or absent; on Windows, a transfer may have it open
-
-	marker := d.path(dir, id)
-	if err := durable.MkdirAll(filepath.Dir(marker)); err != nil {
-		return err
-	}
-	if err := truncate(marker); err != nil {
-		return err
-	}
-	delete(d.damaged, id)
-	return durable.SyncDir(filepath.Dir(marker))
-}
-
-// truncate durably empties a file, or creates an empty one.
-func truncate(path string) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
 }
 
 // removeUploads removes the uploads that a crash has interrupted. Nothing refers to them yet.
@@ -228,7 +202,7 @@ func (d *disk) openVerified(ctx context.Context, dir string, add *statement) (*o
 	header, err := verifyObject(ctx, f, add)
 	if ctx.Err() == nil {
 		d.mu.Lock()
-		d.damaged[add.id] = err != nil
+		d.checks[add.id] = check{at: time.Now(), damaged: err != nil}
 		d.mu.Unlock()
 	}
 	if err != nil {

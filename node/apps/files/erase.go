@@ -85,6 +85,9 @@ func (s *Service) otherCopies(ctx context.Context, f *client.File) []string {
 	case len(silent) == 0:
 	case mayAsk:
 		all = append(all, "These parties have not said that they erased it: "+strings.Join(silent, ", ")+".")
+		if s.app.host.MayWrite() != nil {
+			all = append(all, "They learn of this erasure only when this node can write to the ledger again.")
+		}
 	default:
 		all = append(all, "This node cannot ask other parties to erase it, because its key has left the network or is frozen. "+
 			"Ask them yourself: "+strings.Join(silent, ", ")+".")

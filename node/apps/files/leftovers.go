@@ -45,6 +45,15 @@ func (d *disk) removeLeftovers(id ledger.Hash) error {
 	return nil
 }
 
+// removeConsoleBackups removes any backup that waits in the data directory to be downloaded.
+func (d *disk) removeConsoleBackups() error {
+	dirs, err := durable.Glob(d.data, backup.ConsoleDirs)
+	for _, dir := range dirs {
+		err = errors.Join(err, os.RemoveAll(dir))
+	}
+	return err
+}
+
 // findCopies returns the slash-separated paths of a file's object, with any suffix on each element.
 // Unlike [fs.Glob], it fails on an unreadable directory, which could hide a copy.
 func (d *disk) findCopies(id ledger.Hash) ([]string, error) {

@@ -212,6 +212,8 @@ func stateWarnings(all []item, own ledger.Origin) (warnings []health.Warning) {
 	warn(ToErase, "to erase, as the owner or this party has asked", "to keep evidence, do nothing; otherwise erase", problem.EraseFiles)
 	warn(Missing, "missing from this node's disk", refetchHint, problem.ListFiles)
 	warn(Damaged, "damaged", refetchHint, problem.ListFiles)
+	warn(NotRecorded, "not recorded in the ledger, and so neither notarised nor shared",
+		"download it and add it again, then erase this copy", problem.ListFiles)
 	return warnings
 }
 

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net/http"
 	"os"
+	"strings"
 	"sync"
 	"time"
 
@@ -19,6 +20,8 @@ const (
 	idleTimeout   = 10 * time.Second
 	// rangeTimeout limits the request for one range, on both sides.
 	rangeTimeout = time.Minute
+	// checkedFor is how long an object is served to new transfers without being hashed again.
+	checkedFor = time.Minute
 )
 
 // serve answers other parties' requests for objects until ctx is done.
@@ -70,7 +73,7 @@ func (a *App) serveObject(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	f, err := os.Open(a.disk.path(it.dir, it.id))
+	f, err := a.openToServe(r, it)
 	if err != nil {
 		a.host.Log.Warn("cannot serve a file", "file", it.id, "error", err)
 		http.NotFound(w, r)
@@ -80,6 +83,21 @@ func (a *App) serveObject(w http.ResponseWriter, r *http.Request) {
 
 	w.Header().Set("Content-Type", "application/octet-stream")
 	http.ServeContent(w, r, "", time.Time{}, f)
+}
+
+// openToServe opens an object, and checks it if a transfer begins. Otherwise a recipient would download
+// a damaged copy again and again, and its holder would never learn of the damage.
+func (a *App) openToServe(r *http.Request, it item) (*os.File, error) {
+	begins := strings.HasPrefix(r.Header.Get("Range"), "bytes=0-")
+	if !begins || time.Since(it.checked) < checkedFor {
+		return os.Open(a.disk.path(it.dir, it.id))
+	}
+
+	f, _, err := a.disk.openVerified(r.Context(), it.dir, it.add)
+	if err != nil {
+		a.noteChange()
+	}
+	return f, err
 }
 
 // authorise returns the requested file, if the node has it and the peer may have it too. libp2p has

@@ -8,6 +8,10 @@ import (
 	"pyvnode/node/core/health"
 )
 
+// ConsoleDirs matches the subdirectories of a data directory in which the console keeps a backup that is
+// to be downloaded or restored. Every erasure must remove them.
+const ConsoleDirs = "backup-to-*"
+
 // ErasureNotice says where and for how long data that is erased now stays in the backups of a data
 // directory. It returns "" if no backup directory is known.
 func ErasureNotice(data string) string {

@@ -203,6 +203,9 @@ func (w *writer) prune() error {
 	keep := map[*Manifest]bool{w.next: true}
 	switch {
 	case len(w.next.Failures) > 0:
+		if w.Purge {
+			w.warn("nothing was purged, because this generation is incomplete: older ones still have any erased data")
+		}
 		return nil
 	case w.Purge:
 		if err := w.checkPurge(); err != nil {

@@ -124,6 +124,7 @@ func (o *BackupOptions) elsewhere(name string) string {
 
 // sources returns the stores to back up besides the ledgers.
 func (o *BackupOptions) sources(ctx context.Context, reader *records.Reader) (all []backup.Source) {
+	fileSnapshots := files.Snapshots(reader)
 	for _, s := range stores.All() {
 		found := maps.Collect(stores.Matches(o.Data, s.Path))
 		if path := o.elsewhere(s.Path); path != "" {
@@ -135,8 +136,11 @@ func (o *BackupOptions) sources(ctx context.Context, reader *records.Reader) (al
 		for _, name := range slices.Sorted(maps.Keys(found)) {
 			if source, ok := describeStore(name); ok {
 				source.Path = found[name]
-				if name == datadir.CheckpointsFile {
+				switch {
+				case name == datadir.CheckpointsFile:
 					source.Snapshot = o.checkpoints
+				case path.Dir(name) == files.OwnDir:
+					source.Snapshot = fileSnapshots
 				}
 				all = append(all, source)
 			}

@@ -201,12 +201,11 @@ var storeTable = []Store{
 	},
 	{
 		Path: files.Dir, Scope: ScopeNode, Backup: BackupNever, Dir: true, Private: true,
-		Contents: "notarised files, which are not encrypted. An empty one marks an erasure",
+		Contents: "notarised files, which are not encrypted, and markers of erased ones",
 	},
 	{
 		// Each file is a store of its own, so that a missing or damaged one keeps its last copy.
 		Path: files.OwnDir + "/*", Scope: ScopeNode, Backup: BackupSecret,
-		Snapshot: files.Snapshot,
 		Contents: "the files that this party added",
 	},
 	{
@@ -436,7 +435,7 @@ var storeTable = []Store{
 		Contents: "whether votes with names or birth dates from original servers may be published",
 	},
 	{
-		Path: "backup-to-*", Scope: ScopeTemporary, Backup: BackupNever, Dir: true, Private: true,
+		Path: backup.ConsoleDirs, Scope: ScopeTemporary, Backup: BackupNever, Dir: true, Private: true,
 		Erase:    privacy.Entirely,
 		Contents: "a backup that the console offers or received",
 	},
