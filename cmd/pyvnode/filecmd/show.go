@@ -17,7 +17,7 @@ import (
 var stateTexts = map[files.State]string{
 	files.Here:        "this node has the file",
 	files.Unconfirmed: "this node has the file, and its record waits for the cosigners",
-	files.Waiting:     "this node fetches it when a party that has it is online",
+	files.Waiting:     "this node fetches it when a party that has it is online, unless the status warns of a limit",
 	files.Missing:     "it is gone from this node's disk, although nobody erased it here",
 	files.Damaged:     "this node's copy differs from the file that was notarised",
 	files.ToErase:     "its owner or this party says erased, but this node still has bytes of it",
