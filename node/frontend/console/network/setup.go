@@ -51,6 +51,15 @@ type setupData struct {
 // Restoring reports whether a backup is being restored.
 func (d setupData) Restoring() bool { return d.Job != nil && !d.Job.Over }
 
+// RestoreProblem returns why the last restore failed. It is nil if none did, or if the user has since
+// begun to found or join a network.
+func (d setupData) RestoreProblem() *problem.Problem {
+	if d.Job == nil || d.Plan != nil || d.Joining != nil {
+		return nil
+	}
+	return d.Job.Problem
+}
+
 // SettingUp reports whether the node still needs a network.
 func (h *Handlers) SettingUp() bool {
 	return h.Node.Vacant() && h.Node.Founding().State().Decided == nil
@@ -96,7 +105,7 @@ func (h *Handlers) showSetup(x *web.Exchange) error {
 		return x.Redirect("/")
 	}
 	data := h.setupData()
-	if data.Job != nil && data.Job.Problem != nil {
+	if data.RestoreProblem() != nil {
 		data.Step = stepRestore
 	}
 	return h.showSetupWith(x, data)
