@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -60,7 +61,9 @@ type Upload struct {
 	// Salt, if set, is 32 random bytes in hex. Repeating an upload with the same salt, name, recipients
 	// and content gives the same ID, and no second record. Keep it as secret as the file.
 	Salt string
-	Size int64 // of the content, if it is known; a file over a limit is then refused before it is sent
+	// Size is the length of the content, or 0 if it is unknown. With it, a file over a limit is refused
+	// before it is sent. If the content has another length, the upload fails and adds nothing.
+	Size int64
 }
 
 // AddFile streams content to the node, which notarises it. It does not wait for confirmation, and never
@@ -70,15 +73,21 @@ func (c *Client) AddFile(ctx context.Context, u Upload, content io.Reader) (*Fil
 	if u.Salt != "" {
 		query.Set("salt", u.Salt)
 	}
+	if u.Size > 0 {
+		content = &sizedReader{content: content, left: u.Size}
+	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, c.api+"/files?"+query.Encode(), io.NopCloser(content))
 	if err != nil {
 		return nil, err
 	}
-	request.ContentLength = u.Size
+	request.ContentLength = max(u.Size, 0)
 	request.Header.Set("Content-Type", "application/octet-stream")
 	request.Header.Set("Expect", "100-continue")
 
 	response, err := c.stream(request)
+	if errors.Is(err, errWrongSize) { // not a transport error, which would invite a retry
+		return nil, fmt.Errorf("%w, which is %d bytes", errWrongSize, u.Size)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -89,6 +98,44 @@ func (c *Client) AddFile(ctx context.Context, u Upload, content io.Reader) (*Fil
 		return nil, err
 	}
 	return f, nil
+}
+
+var errWrongSize = errors.New("the content's length differs from Upload.Size")
+
+// sizedReader withholds the last bytes of an upload until it has seen the content end there. A node
+// records a file as soon as it has Content-Length bytes, and net/http notices a surplus only later.
+type sizedReader struct {
+	content io.Reader
+	left    int64 // bytes that the content must still have
+}
+
+func (r *sizedReader) Read(p []byte) (int, error) {
+	if r.left == 0 {
+		return 0, io.EOF
+	}
+
+	n, err := r.content.Read(p[:min(int64(len(p)), r.left)])
+	r.left -= int64(n)
+	if r.left == 0 && err == nil {
+		err = r.checkEnd()
+	}
+
+	ended := errors.Is(err, io.EOF)
+	switch {
+	case ended && r.left > 0:
+		return 0, errWrongSize
+	case ended || err == nil:
+		return n, err
+	}
+	return 0, err
+}
+
+// checkEnd returns io.EOF if the content has no more bytes, and another error otherwise.
+func (r *sizedReader) checkEnd() error {
+	if _, err := io.ReadFull(r.content, make([]byte, 1)); err != nil {
+		return err
+	}
+	return errWrongSize
 }
 
 // DownloadFile streams a file's content to w. The node verifies its copy before it sends any of it. To
