@@ -2,6 +2,8 @@ package files
 
 import (
 	"math"
+	"net/url"
+	"strings"
 
 	"pyvnode/node/apps/files"
 	"pyvnode/node/base/access/users"
@@ -29,7 +31,17 @@ func (h *Handlers) APIRoutes() []web.Route {
 }
 
 func (h *Handlers) apiAdd(x *web.Exchange) error {
-	query := x.URL.Query()
+	// URL.Query would skip a malformed parameter, and a file's recipients cannot be corrected later.
+	query, err := url.ParseQuery(x.URL.RawQuery)
+	if err != nil {
+		return web.BadRequest("percent-encode each value, and repeat recipient for each party",
+			"the query is malformed: %v", err)
+	}
+	if isMultipartForm(x.Header.Get("Content-Type")) {
+		return web.BadRequest("send the file's bytes as the whole body, with the type application/octet-stream",
+			"the body is a multipart form, which would be notarised instead of the file in it")
+	}
+
 	upload := files.Upload{
 		Name:    query.Get("name"),
 		To:      query["recipient"],
@@ -43,4 +55,9 @@ func (h *Handlers) apiAdd(x *web.Exchange) error {
 		return err
 	}
 	return x.SendJSON(added)
+}
+
+func isMultipartForm(contentType string) bool {
+	mediaType, _, _ := strings.Cut(contentType, ";")
+	return strings.EqualFold(strings.TrimSpace(mediaType), "multipart/form-data")
 }
