@@ -2,17 +2,23 @@ package frontend_test
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"net/http"
 	"net/url"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/iotest"
+	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/client"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/webtest"
 )
 
 func TestFilesThroughTheClient(t *testing.T) {
@@ -100,4 +106,111 @@ func TestSlowUploadDelaysNoOther(t *testing.T) {
 	nodetest.Must(t, err)
 	nodetest.Must(t, feed.Close())
 	nodetest.Must(t, <-slow)
+}
+
+func wantNoFiles(t *testing.T, c *client.Client) {
+	t.Helper()
+	page, err := c.Files(t.Context(), "")
+	nodetest.Must(t, err)
+	if len(page.Rows) > 0 {
+		t.Errorf("the node has recorded %+v", page.Rows)
+	}
+}
+
+// slowReader delays its first read, which gives the node time to act on the bytes before it.
+type slowReader struct {
+	io.Reader
+	waited bool
+}
+
+func (r *slowReader) Read(p []byte) (int, error) {
+	if !r.waited {
+		r.waited = true
+		time.Sleep(500 * time.Millisecond)
+	}
+	return r.Reader.Read(p)
+}
+
+func TestUploadOfAnotherSizeAddsNothing(t *testing.T) {
+	t.Parallel()
+	const size = 1 << 20
+	writer := startNode(t, ledger.GenesisDoc{}).connect("writer", users.Files, false)
+	upload := client.Upload{Name: "scan", Size: size}
+	zeros := func(n int) io.Reader { return bytes.NewReader(make([]byte, n)) }
+
+	for name, content := range map[string]io.Reader{
+		"longer":  io.MultiReader(zeros(size), &slowReader{Reader: zeros(1)}),
+		"shorter": zeros(size - 1),
+	} {
+		_, err := writer.AddFile(t.Context(), upload, content)
+		if err == nil || client.Temporary(err) || !strings.Contains(err.Error(), "Upload.Size") {
+			t.Errorf("%s content: the error is %v", name, err)
+		}
+	}
+
+	errChecksum := errors.New("wrong checksum")
+	failsAtEnd := io.MultiReader(zeros(size), &slowReader{Reader: iotest.ErrReader(errChecksum)})
+	if _, err := writer.AddFile(t.Context(), upload, failsAtEnd); !errors.Is(err, errChecksum) {
+		t.Errorf("content that fails at its end: the error is %v", err)
+	}
+	wantNoFiles(t, writer)
+
+	for _, content := range []io.Reader{zeros(size), iotest.DataErrReader(zeros(size))} {
+		_, err := writer.AddFile(t.Context(), upload, content)
+		nodetest.Must(t, err)
+	}
+}
+
+func TestMisshapenUploadAddsNothing(t *testing.T) {
+	t.Parallel()
+	n := startNode(t, ledger.GenesisDoc{})
+	writer := n.connect("writer", users.Files, false)
+	raw := n.Program("writer", false)
+
+	for _, query := range []string{"recipient=Bert;Cleo", "recipient=100%", "salt=%zz"} {
+		raw.Send("POST", "files?name=scan&"+query, "scan").Want(t, http.StatusBadRequest, "the query is malformed")
+	}
+	for _, contentType := range []string{"multipart/form-data; boundary=x", "Multipart/Form-Data"} {
+		request := raw.Ask("POST", "files?name=scan", "--x\r\n\r\nscan\r\n--x--\r\n", "Content-Type", contentType)
+		raw.Do(http.DefaultClient, request).Want(t, http.StatusBadRequest, "multipart form", "as the whole body")
+	}
+	wantNoFiles(t, writer)
+}
+
+func TestFilesPageSortsRecipients(t *testing.T) {
+	t.Parallel()
+	want := []string{"Ash", "birch", "Cedar", "Elm", "Fir", "Oak", "Pine"}
+	doc := ledger.GenesisDoc{Parties: ledger.Parties{}}
+	for _, name := range want {
+		party := ledgertest.Origin(name)
+		doc.Members = append(doc.Members, party)
+		doc.Parties[party] = name
+	}
+	n := startNode(t, doc)
+
+	page := n.Get(n.Officer("sam", users.Files), "/files").Want(t, http.StatusOK)
+	var got []string
+	for _, match := range regexp.MustCompile(`name="to"[^>]*>(?:<[^>]+>)+(\w+)`).FindAllStringSubmatch(page.Text, -1) {
+		got = append(got, match[1])
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("the recipients are %v, want %v", got, want)
+	}
+}
+
+func TestFilesPageUpdatesNeedTheRole(t *testing.T) {
+	t.Parallel()
+	n := startNode(t, ledger.GenesisDoc{})
+	writer := n.connect("writer", users.Files, false)
+	added, err := writer.AddFile(t.Context(), client.Upload{Name: "scan.pdf"}, strings.NewReader("1"))
+	nodetest.Must(t, err)
+
+	update := func(browser *http.Client) webtest.Answer {
+		request, err := http.NewRequestWithContext(t.Context(), "GET", n.URL+"/api/parts/files?added="+added.ID, nil)
+		nodetest.Must(t, err)
+		request.Header.Set("Accept", "application/json")
+		return n.Do(browser, request)
+	}
+	update(n.Officer("sam", users.Files)).Want(t, http.StatusOK, "scan.pdf", "The file is added")
+	update(n.Officer("olga", users.Officer)).Want(t, http.StatusForbidden)
 }

@@ -43,6 +43,9 @@ var taskPages = map[problem.Task]string{
 	problem.SetPassword:   "/administration",
 	problem.SetRoles:      "/administration",
 
+	problem.EraseFiles: "/files",
+	problem.ListFiles:  "/files",
+
 	problem.CreateVault: "/voters",
 	problem.SearchVault: "/voters",
 

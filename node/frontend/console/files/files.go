@@ -4,12 +4,14 @@
 package files
 
 import (
+	"cmp"
 	"embed"
 	"errors"
 	"io"
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/notary"
@@ -47,6 +49,7 @@ type Handlers struct {
 func (h *Handlers) Routes() []web.Route {
 	return site.Require(users.Files, []web.Route{
 		{Pattern: "GET /files", Handle: func(x *web.Exchange) error { return h.show(x, nil) }},
+		{Pattern: "GET /api/parts/files", Quiet: true, Handle: h.follow},
 		{Pattern: "POST /files", MaxBody: maxUpload, Streamed: true, Parallel: true, Handle: h.add},
 		{Pattern: "GET /files/{id}/content", Handle: h.sendContent},
 		{Pattern: "GET /files/{id}/receipt", Handle: h.sendReceipt},
@@ -70,6 +73,7 @@ type filesData struct {
 	Warnings []string     // about its recipients
 	Refusal  string       // why an upload failed
 	MaxMB    int
+	Query    string // the page's query, which its live updates need too
 }
 
 // partner is a possible recipient.
@@ -79,35 +83,64 @@ type partner struct {
 	Chosen bool
 }
 
-// show renders the page. refusal is the error of an upload, or nil.
-func (h *Handlers) show(x *web.Exchange, refusal error) (err error) {
+// readFiles returns the data of the page's live parts.
+func (h *Handlers) readFiles(x *web.Exchange) (*filesData, error) {
 	paging, err := x.ReadPaging()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	ctx := x.Context()
-	service := h.service(x)
+	service := h.Node.Files(h.Writer(x))
 
-	data := filesData{MaxMB: notary.MaxSize >> 20}
-	data.FilePage, err = operations.ListFiles.Run(ctx, h.Caller(x), service, files.ListRequest{After: paging.After, Rows: paging.Rows})
+	page, err := operations.ListFiles.Run(ctx, h.Caller(x), service, files.ListRequest{After: paging.After, Rows: paging.Rows})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	pending, err := operations.ListFiles.Run(ctx, h.Caller(x), service, files.ListRequest{Pending: true, Rows: paging.Rows})
 	if err != nil {
-		return err
+		return nil, err
 	}
-	data.ToErase = pending.Rows
+	data := &filesData{FilePage: page, ToErase: pending.Rows}
 
-	for _, key := range service.Parties(ctx) {
-		chosen := slices.Contains(x.PostForm["to"], key.String())
-		data.Partners = append(data.Partners, partner{Key: key, Name: h.Reader().Genesis().Parties.Of(key), Chosen: chosen})
-	}
 	added := x.URL.Query().Get("added")
 	if i := slices.IndexFunc(data.Rows, func(f client.File) bool { return f.ID == added }); i >= 0 {
 		data.Added = &data.Rows[i]
 		data.Warnings = service.RecipientWarnings(data.Added)
 	}
+	return data, nil
+}
+
+// follow keeps the notices and the list up to date. The upload form is in neither, so it keeps its input.
+func (h *Handlers) follow(x *web.Exchange) error {
+	read := func(x *web.Exchange) (any, error) { return h.readFiles(x) }
+	return h.FollowParts(x, "files", read, "notices", "list")
+}
+
+// partners returns the possible recipients, sorted by name.
+func (h *Handlers) partners(x *web.Exchange) []partner {
+	names := h.Reader().Genesis().Parties
+	var all []partner
+	for _, key := range h.service(x).Parties(x.Context()) {
+		chosen := slices.Contains(x.PostForm["to"], key.String())
+		all = append(all, partner{Key: key, Name: names.Of(key), Chosen: chosen})
+	}
+
+	slices.SortFunc(all, func(a, b partner) int {
+		return cmp.Or(strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)), a.Key.Compare(b.Key))
+	})
+	return all
+}
+
+// show renders the page. refusal is the error of an upload, or nil.
+func (h *Handlers) show(x *web.Exchange, refusal error) error {
+	x.AllowMoreTime()
+	data, err := h.readFiles(x)
+	if err != nil {
+		return err
+	}
+	data.Partners = h.partners(x)
+	data.MaxMB = notary.MaxSize >> 20
+	data.Query = x.URL.Query().Encode()
 
 	if refusal == nil {
 		return x.ShowPage("files", data)
