@@ -21,6 +21,7 @@ var commands = map[problem.Task]string{
 	problem.AddFile:          "file add FILE",
 	problem.EraseFiles:       "file erase --pending",
 	problem.ListFiles:        "file list",
+	problem.SaveFileReceipt:  "file receipt ID",
 	problem.ExportEntries:    "export --raw --output FILE",
 	problem.ImportFile:       "import FILE",
 	problem.InstallService:   "service install",

@@ -20,6 +20,7 @@ MAX_STATEMENT = 4096
 
 HEADER = re.compile(r"pyvnode/file/1 (\w+) [0-9a-f]{64} ([^\x00-\x1f\x7f-\x9f\ud800-\udfff]+)")
 DELIVERY_LIMIT = "whether anybody got the file: this concerns the record, not the file's delivery"
+RECEIPT_ADVICE = "ask a party that has the file for the file's own receipt"
 
 
 class FileError(Exception):
@@ -76,7 +77,7 @@ def check_header(added: Added | None, line: object) -> re.Match[str]:
     """Check the field "file" of a receipt."""
     header = HEADER.fullmatch(line) if isinstance(line, str) else None
     if header is None or len(header[2].encode()) > MAX_NAME:
-        raise FileError("file", 'its field "file" is missing or invalid')
+        raise FileError("file", f'its field "file" is missing or invalid; {RECEIPT_ADVICE}')
     if added is None or header[1] != added.owner:
         raise FileError("file", "the record does not add a file of this owner")
     return header

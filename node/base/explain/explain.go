@@ -81,6 +81,9 @@ func explainReceipts(err error) *problem.Problem {
 	case errors.As(err, &bad):
 		hint := "ask any node of the network for a new one"
 		switch bad.Reason {
+		case notary.ReasonFile: // an ordinary receipt lacks the salt, which only the file's holders know
+			return problem.Because(problem.ClassBad, "receipt-"+string(bad.Reason),
+				"ask a party that has the file for the file's own receipt").Try(problem.SaveFileReceipt)
 		case notary.ReasonContent:
 			hint = "check that this is the right file, and that it was not edited or saved again"
 		case proof.ReasonNetwork:

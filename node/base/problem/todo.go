@@ -56,9 +56,10 @@ const (
 
 // Tasks for files.
 const (
-	AddFile    Task = "add-file" // the file
-	EraseFiles Task = "erase-files"
-	ListFiles  Task = "list-files"
+	AddFile         Task = "add-file" // the file
+	EraseFiles      Task = "erase-files"
+	ListFiles       Task = "list-files"
+	SaveFileReceipt Task = "save-file-receipt" // the file's ID
 )
 
 // Tasks for changing a network's parties.
