@@ -16,10 +16,14 @@ const verifier = process.env.VERIFIER;
 const press = (page, label) => page.getByRole("button", { name: label, exact: true }).first().click();
 
 /** @type {(page: import("playwright-core").Page, text: string) => Promise<void>} */
-const reloadUntil = (page, text) => until(text, async () => {
-  await page.reload();
-  return (await page.locator("main").innerText()).includes(text);
-});
+const shows = (page, text) => page.getByText(text).first().waitFor();
+
+/** @type {(page: import("playwright-core").Page, ...files: [name: string, bytes: Buffer][]) => Promise<void>} */
+const drop = (page, ...files) => page.evaluate((all) => {
+  const dataTransfer = new DataTransfer();
+  for (const [name, bytes] of all) dataTransfer.items.add(new File([new Uint8Array(bytes)], name));
+  document.body.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true }));
+}, files.map(([name, bytes]) => [name, [...bytes]]));
 
 /** @type {(page: import("playwright-core").Page, link: string) => Promise<string>} */
 async function download(page, link) {
@@ -43,14 +47,21 @@ test("a file is shared, checked offline and erased", async (t) => {
     return page;
   }));
 
+  // The recipient is filling in the form when the file arrives.
+  await recipient.getByLabel("Office").check();
+  await recipient.getByLabel("File", { exact: true }).setInputFiles({ name: "draft.txt", mimeType: "text/plain", buffer: content });
+
   await sender.getByLabel("Bakery").check();
   await sender.getByLabel("File", { exact: true }).setInputFiles({ name, mimeType: "application/pdf", buffer: content });
   await press(sender, "Add the file");
   await sender.getByText("The file is added.").waitFor();
-  await reloadUntil(sender, "Bakery says it received the file");
+  await shows(sender, "Bakery says it received the file");
+  await shows(sender, "Save the receipt");
   await looked(sender, "files");
 
-  await reloadUntil(recipient, name);
+  await shows(recipient, name);
+  assert.ok(await recipient.getByLabel("Office").isChecked());
+  assert.match(await recipient.getByLabel("File", { exact: true }).inputValue(), /draft\.txt$/);
   const copy = await download(recipient, "Download");
   assert.deepEqual(await readFile(copy), content);
   await until("there is a receipt", async () => bakery.json("file", "receipt", (await bakery.json("file", "list")).id));
@@ -70,11 +81,16 @@ test("a file is shared, checked offline and erased", async (t) => {
     assert.ok(stdout.includes(`"sha256":"${digest}"`), stdout);
   });
 
-  await t.test("verify.html confirms it", async () => {
-    const file = path.join(network.home, "verify.html");
-    await office.run(["receipt", "page", "--output", file]);
+  const checker = path.join(network.home, "verify.html");
+  await office.run(["receipt", "page", "--output", checker]);
+  const openChecker = async () => {
     const page = await visitor(browser, { offline: true });
-    await page.goto(pathToFileURL(file).href);
+    await page.goto(pathToFileURL(checker).href);
+    return page;
+  };
+
+  await t.test("verify.html confirms it", async () => {
+    const page = await openChecker();
     await page.locator("fieldset:has(#receipt) input[type=file]").setInputFiles(receipt);
     await until("the receipt is read", () => page.locator("#receipt").inputValue());
 
@@ -86,13 +102,81 @@ test("a file is shared, checked offline and erased", async (t) => {
     await looked(page, "verify-file");
   });
 
+  await t.test("verify.html drops its answer when any input changes", async () => {
+    const page = await openChecker();
+    const answer = page.locator("[data-answer]");
+    await drop(page, ["receipt", await readFile(receipt)]);
+    await until("the receipt is read", () => page.locator("#receipt").inputValue());
+
+    const changes = [
+      () => page.locator("#notarised").setInputFiles(other),
+      () => page.locator("#network").fill("0"),
+      () => page.locator("fieldset:has(#receipt) input[type=file]").setInputFiles(receipt),
+      () => drop(page, [name, content]),
+      () => page.locator("#receipt").fill("x"),
+    ];
+    for (const change of changes) {
+      await press(page, "Check");
+      await answer.waitFor();
+      await change();
+      assert.ok(await answer.isHidden(), String(change));
+    }
+  });
+
+  await t.test("verify.html takes a dropped file, before or after its receipt", async () => {
+    const invoice = path.join(network.home, "invoice.json");
+    await writeFile(invoice, '{"certificate": "none", "receipt": "R-17"}');
+    await office.run(["file", "add", invoice]);
+
+    for (const [file, itsReceipt] of [[copy, receipt], [invoice, `${invoice}.receipt`]]) {
+      const pair = [["receipt", await readFile(itsReceipt)], ["file", await readFile(file)]];
+      for (const order of [pair, pair.toReversed()]) {
+        const page = await openChecker();
+        for (const dropped of order) await drop(page, dropped);
+        await press(page, "Check");
+        assert.match(await page.locator("[data-answer]:visible").innerText(), /The file matches/);
+        await page.leave();
+      }
+    }
+    await office.run(["file", "erase", (await office.json("verify", `${invoice}.receipt`)).notarised.id, "--yes"]);
+  });
+
+  await t.test("all three verifiers say who has the receipt that a file needs", async () => {
+    const plain = path.join(network.home, "plain.receipt");
+    const { file: line, ...withoutLine } = JSON.parse(await readFile(receipt, "utf8"));
+    assert.ok(line);
+    await writeFile(plain, JSON.stringify(withoutLine));
+    const advice = /that has the file for the file.s\s+own\s+receipt/;
+
+    const python = spawnSync("python3", ["-B", verifier, "receipt", plain, "--genesis", plain, "--content", copy], { encoding: "utf8" });
+    assert.match(python.stderr, advice);
+    const program = spawnSync(process.env.PYVNODE, ["--data", office.data, "verify", plain, "--content", copy], { encoding: "utf8" });
+    assert.match(program.stderr, advice);
+    assert.match(program.stderr, /file receipt ID/);
+
+    const page = await openChecker();
+    await drop(page, ["receipt", await readFile(plain)]);
+    await page.locator("#notarised").setInputFiles(copy);
+    await press(page, "Check");
+    assert.match(await page.locator("[data-answer]:visible").innerText(), advice);
+    await looked(page, "verify-plain-receipt");
+    await press(page, "العربية");
+    await looked(page, "verify-plain-receipt-arabic");
+  });
+
   await press(sender, "Erase");
   await sender.getByText("have not said that they erased it: Bakery").waitFor();
   await looked(sender, "files-erase");
   await press(sender, "Erase the file");
-  await reloadUntil(recipient, "You are asked to erase");
+  await shows(recipient, "You are asked to erase");
+  await recipient.goto(bakery.ready.web);
+  const notice = recipient.getByRole("link", { name: "To keep evidence" });
+  await notice.waitFor();
+  await looked(recipient, "files-home");
+  await notice.click();
+  await shows(recipient, "You are asked to erase");
   await looked(recipient, "files-to-erase");
   await press(recipient, "Erase");
   await press(recipient, "Erase the file");
-  await reloadUntil(sender, "Bakery says it erased the file");
+  await shows(sender, "Bakery says it erased the file");
 });

@@ -16,6 +16,9 @@ const find = (selector) => document.querySelector(selector);
 const given = {}; // bytes of receipt, certificate and genesis document
 let words; // texts of the language
 let answer = () => []; // makes the elements of the newest answer
+let edits = 0; // counts the changes of the input
+/** @type {Promise<unknown>} */
+let reading = Promise.resolve(); // settles when all chosen and dropped files are read
 
 // say returns a text as nodes, with values in it.
 const say = (key, values = {}) => words[key].split(/\{\{\.(\w+)\}\}/).map((part, i) => (i % 2 === 0 ? part : element('bdi', {}, values[part])));
@@ -283,6 +286,7 @@ function refused(reason, { line, party, signed, quorum }) {
   const why = party ? say('bad-signature', { Party: seen(party) }) : say(`bad-${reason}`, { Line: line, Signed: signed, Quorum: quorum });
   if (given.certificate) return [told('bad', say('refused-certificate'), why)];
   if (reason === 'content') return [told('bad', say('file-differs'), why)];
+  if (reason === 'file') return [told('bad', say('refused-file'), why, ' ', say('file-again'))];
   return [told('bad', say('refused'), why, ['genesis', 'proof'].includes(reason) ? '' : [' ', ...say('again')])];
 }
 
@@ -318,10 +322,57 @@ async function judge() {
   }
 }
 
-// take takes a file for what it is, whichever button it came by.
-async function take(file) {
+// clearAnswer removes the answer, which must never stand beside input that it is not about.
+function clearAnswer() {
+  edits += 1;
+  answer = () => [];
+
+  const section = find('[data-answer]');
+  section.dataset.answer = '';
+  section.replaceChildren();
+  section.hidden = true;
+}
+
+/**
+ * isEvidence reports whether a text is a receipt, certificate, voter's proof or founding document, even one that is
+ * cut off. It looks for the names of their formats, because a notarised file can be JSON too.
+ * @param {string} text
+ * @returns {boolean}
+ */
+function isEvidence(text) {
+  const isTextReceipt = /^\s*pyvnode\/receipt@/.test(text);
+  const isJSON = /^\s*\{/.test(text);
+  const namesFormat = /"pyvnode_genesis"\s*:|"handovers"\s*:\s*1\b|"receipt"\s*:\s*"pyvnode\\?\/receipt@/.test(text);
+  const isSignedResult = isCertificate(text) && /"network"\s*:\s*"[0-9a-f]{64}"/.test(text);
+  return isTextReceipt || (isJSON && namesFormat) || isSignedResult || isVoteProof(text);
+}
+
+/**
+ * takeAll starts to read chosen or dropped files. A check waits for them.
+ * @param {FileList} files
+ * @param {boolean} dropped
+ */
+function takeAll(files, dropped) {
+  clearAnswer();
+  reading = Promise.allSettled([reading, ...[...files].map((file) => take(file, dropped))]);
+}
+
+/**
+ * take takes a file for what it is, whichever button it came by. A dropped file of no known format is the
+ * notarised one.
+ * @param {File} file
+ * @param {boolean} dropped
+ */
+async function take(file, dropped) {
   const bytes = new Uint8Array(await file.slice(0, 17 << 20).arrayBuffer()); // more than any may have
   const text = new TextDecoder().decode(bytes);
+  if (dropped && !isEvidence(text)) {
+    const chosen = new DataTransfer();
+    chosen.items.add(file);
+    find('#notarised').files = chosen.files;
+    return;
+  }
+
   const isGenesis = text.trimStart().startsWith('{') && !isVoteProof(text) && !isJSONReceipt(text);
   const name = isCertificate(text) ? 'certificate' : isGenesis ? 'genesis' : 'receipt';
   given[name] = bytes;
@@ -338,18 +389,24 @@ for (const name of ['receipt', 'certificate', 'genesis']) {
   });
 }
 for (const input of document.querySelectorAll('input[type=file]:not(#notarised)')) {
-  input.addEventListener('change', () => [...input.files].forEach(take));
+  input.addEventListener('change', () => takeAll(input.files, false));
 }
 document.addEventListener('dragover', (event) => event.preventDefault());
 document.addEventListener('drop', (event) => {
   event.preventDefault();
-  [...event.dataTransfer.files].forEach(take);
+  takeAll(event.dataTransfer.files, true);
 });
 for (const button of document.querySelectorAll('nav button')) button.addEventListener('click', () => speak(button.lang));
+find('form').addEventListener('input', clearAnswer);
 find('form').addEventListener('submit', async (event) => {
   event.preventDefault();
+  const editsBefore = edits;
+  await reading;
+  const verdict = await judge();
+  if (edits !== editsBefore) return; // hashing a large file leaves time to choose another
+
   const section = find('[data-answer]');
-  [section.dataset.answer, answer] = await judge();
+  [section.dataset.answer, answer] = verdict;
   section.replaceChildren(...answer());
   section.hidden = false;
   section.focus();
