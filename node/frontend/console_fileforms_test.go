@@ -1,0 +1,45 @@
+package frontend_test
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"testing"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/nodetest"
+)
+
+func TestFileFormsAddAndErase(t *testing.T) {
+	t.Parallel()
+	const content = "the signed lease"
+	n := startNode(t, ledger.GenesisDoc{})
+	clerk, others := n.Officer("sam", users.Files), loginWithout(n.Site, users.Files)
+	api := n.connect("reader", users.Files, true)
+
+	n.UploadAs(others, "/files", "file", content).Want(t, http.StatusForbidden)
+	n.UploadAs(clerk, "/files", "file", "").Want(t, http.StatusUnprocessableEntity)
+	n.UploadAs(clerk, "/files", "file", content, "to", ledgertest.Origin("stranger").String()).Want(t, http.StatusUnprocessableEntity)
+	wantNoFiles(t, api)
+
+	n.UploadAs(clerk, "/files", "file", content).Want(t, http.StatusSeeOther)
+	page, err := api.Files(t.Context(), "")
+	if err != nil || len(page.Rows) != 1 {
+		t.Fatalf("after the upload, the list is %+v, %v", page, err)
+	}
+	id := page.Rows[0].ID
+	erase := "/files/" + id + "/erase"
+
+	n.Post(others, erase, "sure", "yes").Want(t, http.StatusForbidden)
+	n.Post(clerk, erase).Want(t, http.StatusOK, "Erase the file")
+	var stored bytes.Buffer
+	nodetest.Must(t, api.DownloadFile(t.Context(), id, &stored))
+	if stored.String() != content {
+		t.Errorf("before the erasure is confirmed, the file is %q, want %q", &stored, content)
+	}
+
+	n.Post(clerk, erase, "sure", "yes").Want(t, http.StatusSeeOther)
+	wantRefusal(t, api.DownloadFile(t.Context(), id, io.Discard), "file-erased")
+}
