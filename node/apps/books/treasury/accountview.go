@@ -6,13 +6,12 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/treasury/reveal"
 )
 
 // accountView is the book as one run over an account's statement lines sees it. It includes the
 // effects of the lines that the run has handled so far. The [classifier] and the [booker] share it.
 type accountView struct {
-	*bookIndex
+	*index
 	account *ownAccount
 	others  []*ownAccount
 	funds   []fundName
@@ -23,16 +22,16 @@ type accountView struct {
 
 	expected  map[int64][]*expectedItem
 	debts     *debtIndex
-	approved  []reveal.Proposal
+	approved  []approval
 	originals originals
 
 	// pending holds the changes that this run's lines will make to the funds' balances.
 	pending fundChanges
 }
 
-func (ix *bookIndex) newAccountView(a *ownAccount) *accountView {
+func (ix *index) newAccountView(a *ownAccount) *accountView {
 	v := &accountView{
-		bookIndex: ix,
+		index:     ix,
 		account:   a,
 		funds:     fundNames(ix.balance.Funds),
 		originals: originals{all: slices.Clip(a.entries)},
@@ -44,7 +43,7 @@ func (ix *bookIndex) newAccountView(a *ownAccount) *accountView {
 
 // remember makes the final decision about a line available to later lines. ref is the line's
 // reference in the book.
-func (v *accountView) remember(l *line, d *decision, ref string) {
+func (v *accountView) remember(l *line, d *outcome, ref string) {
 	l.waits = d.why != ""
 	if d.What != AsSkipped && d.doubt != DoubtDuplicate {
 		v.trackFunds(l, d)

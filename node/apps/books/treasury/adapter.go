@@ -16,7 +16,7 @@ import (
 // adapt turns an answer without a [seenList] into a row. The row has seen everything, except a certain
 // match that its mark does not show.
 func (c *classifier) adapt(l *line, given Answer) (decision, sight) {
-	d := decision{Answer: given.cells(), by: ByPerson}
+	d := newDecision(given.cells(), ByPerson)
 	seen := seesAll
 	switch {
 	case given.What == AsSkipped && c.mergesStrangers(l, given):
@@ -37,10 +37,10 @@ func (c *classifier) adapt(l *line, given Answer) (decision, sight) {
 
 // mayHaveShownMatch reports whether the answer replaces the suggestion to skip a line that has one of some
 // names, or has no mark that could tell.
-func (a *Answer) mayHaveShownMatch(names ...string) bool {
-	return a.since == "" || slices.ContainsFunc(names, func(who string) bool {
+func (a Answer) mayHaveShownMatch(names ...string) bool {
+	return a.shownMark() == "" || slices.ContainsFunc(names, func(who string) bool {
 		skip := Answer{What: AsSkipped, Who: who}
-		return a.since == skip.mark()
+		return a.shownMark() == skip.mark()
 	})
 }
 
@@ -52,7 +52,7 @@ func (c *classifier) mergesStrangers(l *line, given Answer) bool {
 }
 
 // mayBeDecided reports whether the classifier may decide a line whose answer is empty.
-func (a *Answer) mayBeDecided() bool { return a.seen == "" && a.isUnchanged() }
+func (a Answer) mayBeDecided() bool { return a.seenOf() == "" && a.isUnchanged() }
 
 // adaptUnedited returns the row for a suggestion that nobody has changed. If that is incomplete, it does not
 // count as an answer, and the line is decided with the rules that the edited rows have taught.
@@ -72,7 +72,7 @@ func (c *classifier) adaptUnedited(l *line, given Answer) decision {
 
 	d := c.completeRow(l, given)
 	isIncomplete := (d.why != "" && d.doubt != DoubtFollows) || d.check(l.Units) != ""
-	if given.more == nil && isIncomplete {
+	if !given.isSplit() && isIncomplete {
 		return c.decide(l, c.taught)
 	}
 
@@ -111,7 +111,7 @@ func (c *classifier) hasOnlyLaterDebts(l *line, a Answer) bool {
 
 // isNewMoney reports whether an answer is a gift, income or a payment that settles nothing.
 func isNewMoney(a Answer) bool {
-	return a.more == nil && a.Settles == "" && slices.Contains([]string{AsGift, AsIncome, AsPayment}, a.What)
+	return !a.isSplit() && a.Settles == "" && slices.Contains([]string{AsGift, AsIncome, AsPayment}, a.What)
 }
 
 // hasOwnRule reports whether a rule for particular lines, even one from a plan, says what a line is.
@@ -121,7 +121,7 @@ func (c *classifier) hasOwnRule(l *line) bool {
 
 // lacksCell reports whether an answer has an empty account or fund that no option fills.
 func (c *classifier) lacksCell(l *line, a Answer) bool {
-	if a.more != nil || !a.needsFund() || (l.followsPayment() && c.originalOf(l) != nil) {
+	if a.isSplit() || !a.needsFund() || (l.followsPayment() && c.originalOf(l) != nil) {
 		return false
 	}
 	lacksFund := cmp.Or(a.Fund, l.Source.Fund) == "" && len(c.funds) > 1
@@ -140,19 +140,19 @@ func (c *classifier) hasLesson(l *line) bool {
 // completeRow fills in the empty cells of an answer, and those that the other rows have outdated.
 func (c *classifier) completeRow(l *line, given Answer) decision {
 	a, replaced := c.in.withoutReplacedCells(given)
-	d := decision{Answer: c.withSettledDetails(l, a.cells()), by: ByPerson}
+	d := newDecision(c.withSettledDetails(l, a.cells()), ByPerson)
 	if replaced {
 		d.warn(optionsReplaceGuess)
 	}
 
 	switch {
-	case d.more == nil && l.followsPayment():
+	case !d.isSplit() && l.followsPayment():
 		c.adaptFollower(l, given, &d)
 	case d.What == AsTransfer && c.keepsPlannedFunds(given):
 		c.adaptTransfer(l, &d)
 	}
 
-	if c.in.ForPlan && given.since != "" {
+	if c.in.ForPlan && given.shownMark() != "" {
 		parts := d.parts()
 		for i := range parts {
 			if c.fillFromHistory(l, &parts[i], given.isUnchanged()) {
@@ -161,7 +161,7 @@ func (c *classifier) completeRow(l *line, given Answer) decision {
 		}
 		d.Answer = parts[0].And(parts[1:]...)
 	}
-	if d.more == nil && d.needsFund() && d.Fund == "" {
+	if !d.isSplit() && d.needsFund() && d.Fund == "" {
 		c.fillFund(l, &d)
 	}
 	c.completeAll(l, &d)
@@ -198,7 +198,7 @@ func (c *classifier) keepsPlannedFunds(given Answer) bool {
 	slices.SortStableFunc(parts, func(a, b Answer) int { return slices.Index(funds, a.Fund) - slices.Index(funds, b.Fund) })
 	isSuggested := func() bool {
 		a := parts[0].And(parts[1:]...)
-		return a.mark() == given.since
+		return a.mark() == given.shownMark()
 	}
 	if isSuggested() {
 		return true
@@ -212,17 +212,17 @@ func (c *classifier) keepsPlannedFunds(given Answer) bool {
 
 // adaptTransfer keeps the suggested funds of a transfer, unless one of them now lacks the money.
 func (c *classifier) adaptTransfer(l *line, d *decision) {
-	probe := decision{Answer: Answer{What: AsTransfer, Account: d.Account}}
+	probe := newDecision(Answer{What: AsTransfer, Account: d.Account}, "")
 	if c.transferFunds(l, &probe); probe.doubt == DoubtFollows {
 		d.follow(probe.why)
 		return
 	}
 
-	source, shares, total := c.transferShares(l, d)
+	source, shares, total := c.transferShares(l, &d.outcome)
 	if d.Fund == "" || source == nil || total < l.size() || c.exceededFund(l, d.Answer, shares) == "" {
 		return
 	}
-	from, to := c.transferEnds(l, d)
+	from, to := c.transferEnds(l, &d.outcome)
 	correctsEntry, _ := c.entryByRef(d.Settles)
 	isNamed := l.Fund != "" || len(c.mentions(l).funds) > 0 || c.applyRules(c.ruleSet, l).Fund != ""
 	mayBeCovered := source == from && !l.isPayout() && c.openingMayCover(from, to, d.Fund, l.Date)
@@ -246,7 +246,7 @@ func (c *classifier) fillFromHistory(l *line, a *Answer, unedited bool) bool {
 	lacksCategory := cmp.Or(a.Category, l.Source.Category) == "" && a.What == AsPayment && unedited
 
 	given := *a
-	learned, _ := c.learnPayees(c.account).suggest(l)
+	learned, _ := c.history.learnPayees(c.account).suggest(l)
 	if lacksFund && l.Fund == "" {
 		a.Fund = learned.Fund
 	}
@@ -280,9 +280,9 @@ func (c *classifier) fillFund(l *line, d *decision) {
 
 // namedFundCovers reports whether a line is a payout in a file's plan, and the import's fund has its money.
 func (c *classifier) namedFundCovers(l *line, d *decision) bool {
-	if !c.in.filePlan || !l.isPayout() {
+	if !c.in.FilePlan || !l.isPayout() {
 		return false
 	}
-	_, shares, _ := c.transferShares(l, d)
+	_, shares, _ := c.transferShares(l, &d.outcome)
 	return shares[l.Source.Fund] >= l.size()
 }

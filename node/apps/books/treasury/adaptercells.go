@@ -19,7 +19,7 @@ type guessedCells struct{ account, fund, category bool }
 // undecidedCells returns the cells that only a default or the payee's earlier entries can fill. It must be
 // called before [classifier.applyHistory].
 func (c *classifier) undecidedCells(l *line, d *decision) guessedCells {
-	if d.more != nil || !c.in.filePlan {
+	if d.isSplit() || !c.in.FilePlan {
 		return guessedCells{}
 	}
 	ruled := c.applyRules(c.withPlanRules(), l)
@@ -32,7 +32,7 @@ func (c *classifier) undecidedCells(l *line, d *decision) guessedCells {
 
 // clear returns an answer without these cells.
 func (g guessedCells) clear(a Answer) Answer {
-	if a.more != nil || !a.needsFund() {
+	if a.isSplit() || !a.needsFund() {
 		return a
 	}
 	if g.account {
@@ -86,8 +86,8 @@ func cellMark(text string) string {
 
 // withoutReplacedCells empties each marked cell that differs from the import's option for it, so that
 // [classifier.complete] fills the cell from that option. It reports whether it has emptied any.
-func (in *Importing) withoutReplacedCells(a Answer) (_ Answer, replaced bool) {
-	if a.more != nil { // Options never replace the cells of a split line.
+func (in *runOptions) withoutReplacedCells(a Answer) (_ Answer, replaced bool) {
+	if a.isSplit() { // Options never replace the cells of a split line.
 		return a, false
 	}
 	empty := func(cell *string, option string) {
@@ -98,13 +98,13 @@ func (in *Importing) withoutReplacedCells(a Answer) (_ Answer, replaced bool) {
 	}
 
 	options := bankfeed.Source{From: in.From, To: in.To}
-	if a.guessed.fund && a.needsFund() {
+	if a.guessedCellsOf().fund && a.needsFund() {
 		empty(&a.Fund, in.Fund)
 	}
-	if a.guessed.category && a.What == AsPayment {
+	if a.guessedCellsOf().category && a.What == AsPayment {
 		empty(&a.Category, in.Category)
 	}
-	if a.guessed.account {
+	if a.guessedCellsOf().account {
 		empty(&a.Account, defaultAccount(&options, a.What))
 	}
 	return a, replaced

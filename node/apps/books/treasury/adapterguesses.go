@@ -34,12 +34,12 @@ func (c *classifier) assumeDebt(l *line, d *decision, fits []*openDebt) bool {
 	}
 
 	o.Units = 0
-	*d = decision{Answer: debtAnswer(o.OpenDebt, d.Who), by: ByMatch}
+	*d = newDecision(debtAnswer(o.OpenDebt, d.Who), ByMatch)
 
 	hasOtherPayee := func(other *openDebt) bool { return banktext.NameWords(other.Who) != banktext.NameWords(o.Who) }
 	if slices.ContainsFunc(fits, hasOtherPayee) {
 		d.Settles = ""
-		d.unlinked = true
+		d.Answer = d.asUnlinked()
 		d.warning = namesNoDebt
 		return true
 	}
@@ -83,7 +83,7 @@ func (c *classifier) guessFor(l *line, d *decision, rules ruleSet) *Answer {
 		guess = c.guessWithoutDebts(l, d, rules)
 	case d.doubt == DoubtSettles && d.guess != nil:
 		guess = d.guess
-	case c.in.filePlan && d.mayBeOrdinary:
+	case c.in.FilePlan && d.mayBeOrdinary:
 		ordinary := *l
 		ordinary.Line = new(*l.Line)
 		ordinary.Parts = nil
@@ -94,7 +94,7 @@ func (c *classifier) guessFor(l *line, d *decision, rules ruleSet) *Answer {
 		guess = c.guessFromHistory(l, d)
 	}
 
-	if c.in.filePlan {
+	if c.in.FilePlan {
 		return c.guessForFile(l, d, guess)
 	}
 	return guess
@@ -106,9 +106,9 @@ func (c *classifier) guessAboutTwin(l *line, d *decision, rules ruleSet) *Answer
 	switch sharesWord := c.twinSharesWord(l); {
 	case d.What != "" || l.twin.grade == unrelated:
 		return nil
-	case sharesWord && !c.in.filePlan:
+	case sharesWord && !c.in.FilePlan:
 		return &Answer{What: AsSkipped, Who: d.Who}
-	case !sharesWord && c.in.filePlan:
+	case !sharesWord && c.in.FilePlan:
 		return c.guessAsNew(l, d, rules)
 	}
 	return nil
@@ -119,9 +119,9 @@ func (c *classifier) guessAboutTwin(l *line, d *decision, rules ruleSet) *Answer
 func (c *classifier) guessForFile(l *line, d *decision, guess *Answer) *Answer {
 	a := *cmp.Or(guess, &d.Answer)
 	switch {
-	case a.What == AsPayment && a.more == nil && a.Category != "" && a.Category == l.Category && d.why == newCategory:
+	case a.What == AsPayment && !a.isSplit() && a.Category != "" && a.Category == l.Category && d.why == newCategory:
 		a.Category = l.Source.Category
-	case a.What == AsTransfer && a.more != nil && d.fundImplied && c.namedFundCovers(l, d):
+	case a.What == AsTransfer && a.isSplit() && d.fundImplied && c.namedFundCovers(l, d):
 		a = Answer{What: AsTransfer, Who: a.Who, Account: a.Account, Fund: l.Source.Fund, Settles: a.Settles}
 	default:
 		return guess
@@ -143,7 +143,7 @@ func (c *classifier) guessFromHistory(l *line, d *decision) *Answer {
 	}
 
 	before := d.history.before
-	if before == nil || (d.why == unknownCampaign && !c.in.filePlan) {
+	if before == nil || (d.why == unknownCampaign && !c.in.FilePlan) {
 		return nil
 	}
 
@@ -245,22 +245,22 @@ func (c *classifier) guessAsNew(l *line, d *decision, rules ruleSet) *Answer {
 func FillGuesses(lines []ImportedLine) {
 	for i := range lines {
 		l := &lines[i]
-		l.leftEmpty = l.undecided
-		if l.guess != nil && l.Doubt != DoubtFollows && l.Doubt != DoubtRefused {
-			l.Answer = *l.guess
-			l.mark = l.Answer.mark()
-			l.guessed = true
-			l.history.repeats = false
+		l.internals().leftEmpty = l.internals().undecided
+		if l.internals().guess != nil && l.Doubt != DoubtFollows && l.Doubt != DoubtRefused {
+			l.Answer = *l.internals().guess
+			l.internals().mark = l.Answer.mark()
+			l.internals().guessed = true
+			l.internals().history.repeats = false
 		}
 	}
 }
 
 // inGroup returns the line with the suggestion that accepting its whole group books.
 func (l *ImportedLine) inGroup() *ImportedLine {
-	if l.planned == nil {
+	if l.internals().planned == nil {
 		return l.withoutHistory()
 	}
-	return l.suggesting(*l.planned)
+	return l.suggesting(*l.internals().planned)
 }
 
 // FillGuess makes a group acceptable if it is a single line with a guess. Only a line that is asked
@@ -268,7 +268,7 @@ func (l *ImportedLine) inGroup() *ImportedLine {
 func (g *InboxGroup) FillGuess() {
 	first := &g.Lines[0]
 	isAsked := g.Doubt == DoubtSettles || g.Doubt == DoubtDuplicate
-	if !isAsked || first.guess == nil || !first.guess.isComplete(first.Units) {
+	if !isAsked || first.internals().guess == nil || !first.internals().guess.isComplete(first.Units) {
 		return
 	}
 	FillGuesses(g.Lines)
@@ -277,33 +277,33 @@ func (g *InboxGroup) FillGuess() {
 }
 
 // IsGuess reports whether [InboxGroup.FillGuess] has made the group's suggestion.
-func (g *InboxGroup) IsGuess() bool { return g.Lines[0].guessed }
+func (g *InboxGroup) IsGuess() bool { return g.Lines[0].internals().guessed }
 
 // isGuess reports whether nothing but a line's direction or wording supports its suggested category, or
 // [FillGuesses] has completed it. The register leaves such a category empty.
 func (l *ImportedLine) isGuess() bool {
-	if l.guessed {
+	if l.internals().guessed {
 		return true
 	}
 	isPlain := !isMatch(l.Doubt) && l.Doubt != DoubtFollows && !isComplex(l.Answer, l.Why)
 	if l.State != LineWrong || l.Answer.What == "" || !isPlain {
 		return false
 	}
-	return !l.history.hasCategory || l.Doubt == DoubtRefused
+	return !l.internals().history.hasCategory || l.Doubt == DoubtRefused
 }
 
 // DropGuesses makes the plan of some lines show the rows of the register, which are booked exactly as
 // written. Other plans have guesses, because scripts book them unedited.
 func DropGuesses(lines []ImportedLine) {
 	for i := range lines {
-		lines[i].withoutGuesses = true
+		lines[i].internals().withoutGuesses = true
 	}
 }
 
 // CountGuesses returns the number of lines that an unedited plan would book with a guess.
 func CountGuesses(lines []ImportedLine) (n int) {
 	for i := range lines {
-		if l := &lines[i]; l.isGuess() && l.acceptable() && !l.withoutGuesses {
+		if l := &lines[i]; l.isGuess() && l.acceptable() && !l.internals().withoutGuesses {
 			n++
 		}
 	}

@@ -51,11 +51,11 @@ func (c *classifier) noteGuesses(l *line, d *decision) {
 	switch {
 	case c.returnsPayment(d.Answer):
 		d.addTask(reopensInvoice)
-	case d.more != nil:
+	case d.isSplit():
 	case debt != nil:
 		c.noteDebtGuess(l, d, debt)
 	case d.What == AsTransfer:
-		if _, shares, _ := c.transferShares(l, d); l.isPayout() && len(shares) > 1 {
+		if _, shares, _ := c.transferShares(l, &d.outcome); l.isPayout() && len(shares) > 1 {
 			d.warn("it is a payout from one fund, although the account holds several")
 		}
 	case d.Settles != "":
@@ -180,7 +180,7 @@ func (c *classifier) noteHistory(l *line, d *decision) {
 	if !c.in.Review {
 		return
 	}
-	learned, entries := c.learnPayees(c.account).suggest(l)
+	learned, entries := c.history.learnPayees(c.account).suggest(l)
 	if entries == 0 {
 		return
 	}

@@ -68,7 +68,7 @@ func (a Answer) general() Answer {
 }
 
 // mark returns a short hash of the answer, used to detect edits.
-func (a *Answer) mark() string {
+func (a Answer) mark() string {
 	values := csvtable.Cells(a.fields())
 	if a.more != nil {
 		for _, part := range a.parts() {
@@ -97,7 +97,7 @@ func (a Answer) Since(mark string) Answer {
 
 // isUnchanged reports whether the answer equals the proposed one, in which case there is no rule to
 // learn.
-func (a *Answer) isUnchanged() bool { return a.since == a.mark() }
+func (a Answer) isUnchanged() bool { return a.since == a.mark() }
 
 // isComplete reports whether the answer can be booked for a line with the given amount.
 func (a Answer) isComplete(units int64) bool {
@@ -127,7 +127,7 @@ func answerIn(row map[string]string) (a Answer) {
 
 // check validates the answer for a line with the given amount. It returns the problem, or "" if
 // there is none.
-func (a *Answer) check(units int64) string {
+func (a Answer) check(units int64) string {
 	switch {
 	case !slices.Contains(LineKinds, a.What):
 		return "it is not classified; choose one of: " + strings.Join(LineKinds, ", ")
@@ -155,17 +155,17 @@ func (a *Answer) check(units int64) string {
 func (l *ImportedLine) BankRef() string { return l.bankRef }
 
 // Mark returns a hash of the answer proposed for the line. See [Answer.Since].
-func (l *ImportedLine) Mark() string { return l.mark }
+func (l *ImportedLine) Mark() string { return l.internal.mark }
 
 // Planned reports whether the statement has any line that a plan could list.
 func (s *ImportedStatement) Planned() bool {
-	return slices.ContainsFunc(s.Lines, func(l ImportedLine) bool { return l.bankRef != "" })
+	return slices.ContainsFunc(s.Lines, func(l ImportedLine) bool { return l.BankRef() != "" })
 }
 
 // Unreadable returns the lines that could not be read. No answer can book them.
 func (s *ImportedStatement) Unreadable() (lines []ImportedLine) {
 	for i := range s.Lines {
-		if l := &s.Lines[i]; l.State == LineWrong && l.bankRef == "" {
+		if l := &s.Lines[i]; l.State == LineWrong && l.BankRef() == "" {
 			lines = append(lines, *l)
 		}
 	}
@@ -184,12 +184,12 @@ func (s *ImportedStatement) PlanSum() LineSum {
 	sum := s.Sum()
 	for i := range s.Lines {
 		switch l := &s.Lines[i]; {
-		case l.State != LineWrong || l.bankRef == "":
+		case l.State != LineWrong || l.BankRef() == "":
 		case l.Doubt == DoubtDuplicate && l.Answer.What == "": // the plan suggests nothing
 		case l.Doubt == DoubtDuplicate:
 			sum.Wrong--
 			sum.Known++
-		case l.withoutGuesses && l.isGuess():
+		case l.internals().withoutGuesses && l.isGuess():
 		case l.acceptable() || l.Doubt == DoubtFollows:
 			sum.Wrong--
 			sum.Booked++
@@ -222,7 +222,7 @@ func (a Answer) cells() Answer {
 }
 
 // books reports whether the answer is to put its line into the book as new entries.
-func (a *Answer) books() bool {
+func (a Answer) books() bool {
 	isEmpty := a.What+a.Category+a.Settles == ""
 	return !isEmpty && a.What != AsSkipped && a.What != AsLater
 }

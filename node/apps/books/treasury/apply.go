@@ -2,32 +2,56 @@ package treasury
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
 
 // booker books rows, and decides nothing. It books a row as written, or leaves its line waiting with a
 // reason. It sees the book as it is at that moment, but no rules, earlier answers, options or marks.
-// TestBookerDecidesNothing checks that.
 //
 // [booker.apply] builds a row's transactions, and [booker.try] then has the book simulate all of them.
 type booker struct {
 	*accountView
-	keys   *vault.Deriver // derives the vault entries
-	bookID string
+	access  access
+	bookID  string
+	reports *[]ImportedLine
 
-	out        *ImportedStatement
-	acts       []bankAct
-	shortfalls []string // the shortfalls that the acts would cause
+	acts       []bankAct // the lines that are to be booked
+	shortfalls []string  // the shortfalls that the acts would cause
 }
 
+// access is all that a [booker] has of the vault and the ledger.
+type access struct {
+	// Keys derives the IDs and salts of vault entries.
+	Keys *vault.Deriver
+
+	// Network returns the network for which commitments to vault entries are made.
+	Network func() ledger.Hash
+
+	// Simulate makes the dry run of an act.
+	Simulate func(context.Context, books.BookAct, problem.Progress) (*books.BookActed, error)
+}
+
+// newBooker returns a booker for the lines of a view. The caller must add each line's report to reports, at
+// the index [line.at], before it applies the line's row. The booker records its results there.
+func newBooker(v *accountView, reports *[]ImportedLine, access access) *booker {
+	return &booker{accountView: v, access: access, bookID: v.balance.ID.String(), reports: reports}
+}
+
+// report returns the report of a line.
+func (b *booker) report(l *line) *ImportedLine { return &(*b.reports)[l.at] }
+
 // apply books a row. The result has the row with its implied cells, and the reason if the line waits.
-func (b *booker) apply(l *line, r row) decision {
-	d := decision{Answer: b.withSettledDetails(l, r.Answer), after: r.after}
+func (b *booker) apply(l *line, r row) outcome {
+	d := outcome{Answer: b.withSettledDetails(l, r.Answer), after: r.after}
 	switch {
 	case d.What == AsSkipped:
 		b.skip(l, r, &d)
@@ -50,7 +74,7 @@ const (
 )
 
 // skip matches a line with the entries that it resembles, or else leaves it out.
-func (b *booker) skip(l *line, r row, d *decision) {
+func (b *booker) skip(l *line, r row, d *outcome) {
 	isUnseen := func(e *entry) bool { return !r.seen.hasEntry(e.key) }
 	switch {
 	case l.twin.grade == unrelated && r.seen.list.has(seenMatch, ""):
@@ -96,9 +120,9 @@ func (l *line) isBookedTransfer(a Answer) bool {
 }
 
 // matchTransfer matches a line with the transfer that its other end has booked.
-func (b *booker) matchTransfer(l *line, d *decision) {
+func (b *booker) matchTransfer(l *line, d *outcome) {
 	e := l.twin.found[0]
-	hasOneFund := d.more == nil && d.Fund != "" && e.partRefs == nil && !e.severalMoves
+	hasOneFund := !d.isSplit() && d.Fund != "" && e.partRefs == nil && !e.severalMoves
 	if hasOneFund && b.label(d.Fund) != e.fund {
 		d.warn("the transfer is booked from its other end already, in the fund " + e.fund)
 	}
@@ -106,7 +130,7 @@ func (b *booker) matchTransfer(l *line, d *decision) {
 }
 
 // post builds the transactions of a row that adds its line to the book.
-func (b *booker) post(l *line, r row, d *decision) {
+func (b *booker) post(l *line, r row, d *outcome) {
 	if b.checkEntries(l, r, d); d.why != "" {
 		return
 	}
@@ -134,7 +158,7 @@ func (b *booker) post(l *line, r row, d *decision) {
 }
 
 // checkEntries makes a row wait if the book may have its money already, in a form that it has not seen.
-func (b *booker) checkEntries(l *line, r row, d *decision) {
+func (b *booker) checkEntries(l *line, r row, d *outcome) {
 	if r.seen.allEntries {
 		return
 	}
@@ -164,7 +188,7 @@ func (b *booker) checkEntries(l *line, r row, d *decision) {
 const answeredBeforeMatch = "an entry has appeared since it was answered, so answer it again"
 
 // checkOtherEnd looks for the other end of a transfer among the gifts and payments of its other account.
-func (b *booker) checkOtherEnd(l *line, r row, d *decision) {
+func (b *booker) checkOtherEnd(l *line, r row, d *outcome) {
 	if d.What != AsTransfer {
 		return
 	}
@@ -186,7 +210,7 @@ func (b *booker) checkOtherEnd(l *line, r row, d *decision) {
 }
 
 // checkDebts makes new spending or income wait if it may pay a debt that its row has not seen.
-func (b *booker) checkDebts(l *line, r row, d *decision) {
+func (b *booker) checkDebts(l *line, r row, d *outcome) {
 	isNewMoney := func(part Answer) bool {
 		return slices.Contains([]string{AsGift, AsIncome, AsPayment}, part.What)
 	}
@@ -206,7 +230,7 @@ func (b *booker) checkDebts(l *line, r row, d *decision) {
 }
 
 // checkIncome makes a row wait that would count earned income as a gift.
-func (b *booker) checkIncome(d *decision) {
+func (b *booker) checkIncome(d *outcome) {
 	for _, part := range d.parts() {
 		if part.What != AsIncome {
 			continue

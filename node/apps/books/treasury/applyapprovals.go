@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/core/records"
 )
 
@@ -22,7 +21,7 @@ type linePart struct {
 
 	// whole is the approval of the whole line, if this part uses it up. That is the first part
 	// that can. Parts are written in reverse, so an interrupted split still finds the approval unused.
-	whole *reveal.Proposal
+	whole *approval
 }
 
 // partsOf returns the parts of an answer, or why they do not make up the line.
@@ -35,13 +34,13 @@ func (v *accountView) partsOf(l *line, a Answer) (parts []linePart, why string) 
 	return parts, why
 }
 
-func shortProposalID(p *reveal.Proposal) string {
+func shortProposalID(p *approval) string {
 	return p.BookProposal.ID.String()[:records.ShortBallot]
 }
 
 // useApprovals returns the parts to book for a line, linked to the approvals that they use. It returns
 // a reason instead if the row contradicts an approval that it names, or leaves one unused that it has not seen.
-func (b *booker) useApprovals(l *line, r row, d *decision, parts []linePart) (linked []linePart, why string) {
+func (b *booker) useApprovals(l *line, r row, d *outcome, parts []linePart) (linked []linePart, why string) {
 	named := b.takeNamedApproval(l, parts)
 	for _, part := range parts {
 		p := b.approvedFor(part.Answer, part.units)
@@ -89,7 +88,7 @@ func (b *booker) useApprovals(l *line, r row, d *decision, parts []linePart) (li
 
 // takeNamedApproval returns the approval of the whole line that the parts name, or nil. It removes
 // that name from them: a split of a suggested answer inherits it, but no single part is that payment.
-func (b *booker) takeNamedApproval(l *line, parts []linePart) (named *reveal.Proposal) {
+func (b *booker) takeNamedApproval(l *line, parts []linePart) (named *approval) {
 	for i := range parts {
 		part := &parts[i]
 		if p := b.approvedNamed(part.Settles); p != nil && part.What == AsPayment && b.unitsOf(p) == l.Units {
@@ -106,7 +105,7 @@ func isSpending(part linePart) bool { return part.What == AsPayment || part.What
 
 // agrees reports whether some parts spend the approved amounts from the approved funds, in the approved
 // accounts and category. If the approval has no category, the parts may have any.
-func (b *booker) agrees(p *reveal.Proposal, parts ...linePart) bool {
+func (b *booker) agrees(p *approval, parts ...linePart) bool {
 	type target struct{ account, fund string }
 	targetOf := func(account, fund string) target {
 		return target{strings.ToLower(b.label(account)), strings.ToLower(b.label(fund))}
@@ -128,13 +127,13 @@ func (b *booker) agrees(p *reveal.Proposal, parts ...linePart) bool {
 	return maps.Equal(approved, answered)
 }
 
-func allowsCategory(p *reveal.Proposal, category string) bool {
+func allowsCategory(p *approval, category string) bool {
 	return p.Category == "" || category == "" || strings.EqualFold(p.Category, category)
 }
 
 // isSuggested reports whether the parts are the answer that is suggested for an approval. That answer
 // has only the first account and fund of an approval with several.
-func (b *booker) isSuggested(p *reveal.Proposal, parts []linePart) bool {
+func (b *booker) isSuggested(p *approval, parts []linePart) bool {
 	first := p.Moves[0]
 	a := parts[0]
 	return len(parts) == 1 && a.Account == first.To && a.Fund == first.Fund && allowsCategory(p, a.Category)
@@ -142,7 +141,7 @@ func (b *booker) isSuggested(p *reveal.Proposal, parts []linePart) bool {
 
 // lacksCategories reports whether an answer would book an approval of several parts without a category,
 // although the terms of one of its funds require one.
-func (b *booker) lacksCategories(p *reveal.Proposal, parts []linePart) bool {
+func (b *booker) lacksCategories(p *approval, parts []linePart) bool {
 	if len(p.Moves) < 2 || len(parts) > 1 || cmp.Or(p.Category, parts[0].Category) != "" {
 		return false
 	}
@@ -157,7 +156,7 @@ func (b *booker) lacksCategories(p *reveal.Proposal, parts []linePart) bool {
 // takeAgreeingApproval returns an unused approval for a line's payee that agrees with a person's answer,
 // or nil. If that payee has open debts which the person has not rejected, it returns nil too, because
 // the line may pay those.
-func (b *booker) takeAgreeingApproval(l *line, parts []linePart) *reveal.Proposal {
+func (b *booker) takeAgreeingApproval(l *line, parts []linePart) *approval {
 	if slices.ContainsFunc(parts, func(part linePart) bool { return part.Settles != "" }) {
 		return nil
 	}
@@ -178,7 +177,7 @@ func (b *booker) takeAgreeingApproval(l *line, parts []linePart) *reveal.Proposa
 
 // bookAsApproved returns the parts to book for an answer that agrees with an approval. That is the
 // approved transaction itself, unless the parts differ in category or kind: a transaction has only one.
-func bookAsApproved(l *line, p *reveal.Proposal, parts []linePart) []linePart {
+func bookAsApproved(l *line, p *approval, parts []linePart) []linePart {
 	first := parts[0]
 	differs := func(part linePart) bool {
 		sameCategory := strings.EqualFold(cmp.Or(part.Category, p.Category), cmp.Or(first.Category, p.Category))
@@ -198,7 +197,7 @@ func bookAsApproved(l *line, p *reveal.Proposal, parts []linePart) []linePart {
 
 // linkDebtsToApproval links a line that is split among debts to the approval of its whole amount. The
 // link goes on the first part that pays a debt without an approval of its own. named may be nil.
-func (b *booker) linkDebtsToApproval(l *line, parts []linePart, named *reveal.Proposal) {
+func (b *booker) linkDebtsToApproval(l *line, parts []linePart, named *approval) {
 	if len(parts) < 2 {
 		return
 	}
@@ -210,7 +209,7 @@ func (b *booker) linkDebtsToApproval(l *line, parts []linePart, named *reveal.Pr
 		}
 		part.whole = named
 		if named == nil {
-			part.whole = b.takeApprovalOfWhole(l, part.Who, debt, func(*reveal.Proposal) bool { return true })
+			part.whole = b.takeApprovalOfWhole(l, part.Who, debt, func(*approval) bool { return true })
 		}
 		if part.whole != nil {
 			return
@@ -220,7 +219,7 @@ func (b *booker) linkDebtsToApproval(l *line, parts []linePart, named *reveal.Pr
 
 // takeApprovalOfWhole returns an unused approval that fits, has a line's amount, names no debt, and may be
 // to a debt's payee, or nil. alias is the answer's name for the line's payee.
-func (b *booker) takeApprovalOfWhole(l *line, alias string, debt *openDebt, fits func(*reveal.Proposal) bool) *reveal.Proposal {
+func (b *booker) takeApprovalOfWhole(l *line, alias string, debt *openDebt, fits func(*approval) bool) *approval {
 	for _, item := range b.expected[l.Units] {
 		if item.taken || item.proposal == nil || item.proposal.Settles != "" || item.Who == "" || !fits(item.proposal) {
 			continue
@@ -247,7 +246,7 @@ const aboveLimit = "its parts together are above the approval limit; "
 // explainSplit returns what to do about a split line whose sum needs an approval.
 func (b *booker) explainSplit(a *bankAct) string {
 	l := a.line
-	parts, _ := b.partsOf(l, b.out.Lines[l.at].Answer)
+	parts, _ := b.partsOf(l, b.report(l).Answer)
 	isOther := func(part linePart) bool { return !isSpending(part) || part.Settles != "" }
 	switch {
 	case slices.ContainsFunc(parts, paysDebt):
@@ -268,7 +267,7 @@ func (b *booker) explainSplit(a *bankAct) string {
 
 // explainUnapproved adds advice to the book's refusal of a transaction that lacks an approval.
 func (b *booker) explainUnapproved(a *bankAct, refusal string) string {
-	parts, _ := b.partsOf(a.line, b.out.Lines[a.line.at].Answer)
+	parts, _ := b.partsOf(a.line, b.report(a.line).Answer)
 	switch {
 	case a.corrections != nil:
 		return refusal + ". To book the returned payment, " + AskForApproval + " of a transfer of its amount from " +
@@ -296,7 +295,7 @@ func (b *booker) compareWithApprovals(l *line, parts []linePart, confirmed bool)
 }
 
 // possibleApprovals returns the unused approvals with a line's amount, except those for other payees.
-func (b *booker) possibleApprovals(l *line, alias string) (found []*reveal.Proposal) {
+func (b *booker) possibleApprovals(l *line, alias string) (found []*approval) {
 	for _, item := range b.expected[l.Units] {
 		mayBePayee := item.Who == "" || l.Party() == "" || l.mayName(item.Who, alias)
 		if item.proposal != nil && !item.taken && mayBePayee {
@@ -320,7 +319,7 @@ func (b *booker) suggestApproval(l *line, parts []linePart) string {
 
 // explainDifference says what was approved, and how to go on. If a person has confirmed the row, it also
 // stores a question with the line, so that a later import does not book it as approved against that answer.
-func (b *booker) explainDifference(l *line, p *reveal.Proposal, confirmed bool) string {
+func (b *booker) explainDifference(l *line, p *approval, confirmed bool) string {
 	if confirmed {
 		l.Question = "an earlier answer differed from the approved payment, so answer it again"
 	}
@@ -329,7 +328,7 @@ func (b *booker) explainDifference(l *line, p *reveal.Proposal, confirmed bool) 
 }
 
 // describeApproved lists the amounts, accounts, funds and category of a proposal.
-func describeApproved(p *reveal.Proposal) string {
+func describeApproved(p *approval) string {
 	var moves []string
 	for _, m := range p.Moves {
 		moves = append(moves, fmt.Sprintf("%s in %s from the fund %s", m.Amount, m.To, m.Fund))

@@ -7,14 +7,13 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/core/records"
 )
 
 // fillFromPayeesDebts chooses the debt for a row that pays one without naming it. That is its payee's debt of
 // the same amount, or else the oldest larger one, or else those that add up to it.
-func (b *booker) fillFromPayeesDebts(l *line, d *decision) {
-	if d.What != AsOwed || d.Settles != "" || d.unlinked {
+func (b *booker) fillFromPayeesDebts(l *line, d *outcome) {
+	if d.What != AsOwed || d.Settles != "" || d.isUnlinked() {
 		return
 	}
 	debts := b.payeesDebts(l, d.Answer)
@@ -54,7 +53,7 @@ func (b *booker) payeesDebts(l *line, a Answer) []*openDebt {
 }
 
 // warnOfDebtsFund warns if a row has another fund than the debt that it names, which decides the fund.
-func (b *booker) warnOfDebtsFund(r row, d *decision) {
+func (b *booker) warnOfDebtsFund(r row, d *outcome) {
 	booked := d.parts()
 	for i, written := range r.parts() {
 		namesFundAndDebt := written.Fund != "" && written.Settles != "" && booked[i].What == AsOwed
@@ -71,7 +70,7 @@ func (b *booker) settlesOwed(t *books.NewTransaction, date book.Date, units int6
 	reduces := t.Debt == books.DebtCollect || t.Debt == books.DebtRepay
 	debt := b.debts.named(*a)
 	switch {
-	case a.unlinked:
+	case a.isUnlinked():
 	case reduces && a.Settles == "":
 		t.Settles = b.debts.choose(*a, date, t.Units)
 	case reduces, debt != nil && debt.isCredit:
@@ -95,7 +94,7 @@ func (b *booker) debtOperation(account string, units int64) string {
 
 // noteDebt handles a part that the book's check would question. The check stays silent if a person has
 // said that the part is a deposit, or has chosen a debt that was shown. ref is the part's reference.
-func (b *booker) noteDebt(act *bankAct, r row, d *decision, part Answer, ref string) {
+func (b *booker) noteDebt(act *bankAct, r row, d *outcome, part Answer, ref string) {
 	l := act.line
 	isChosen := part.What == AsOwed && part.Settles == books.NoDebt
 
@@ -166,8 +165,8 @@ func (v *accountView) returnedBy(l *line, who string) *entry {
 
 // checkReturn handles a refund whose payee has recently paid a debt with the same amount. If the refund names
 // nothing, it returns that payment. If it names an invoice or a bill instead, it gets a warning.
-func (b *booker) checkReturn(l *line, d *decision) {
-	if d.What != AsRefund || d.more != nil {
+func (b *booker) checkReturn(l *line, d *outcome) {
+	if d.What != AsRefund || d.isSplit() {
 		return
 	}
 	named, _ := b.entryByRef(d.Settles)
@@ -188,7 +187,7 @@ func (b *booker) checkReturn(l *line, d *decision) {
 }
 
 // takeApprovalOfReturn returns an unused approval that moves a returned payment back to its debt's account, or nil.
-func (b *booker) takeApprovalOfReturn(part linePart) *reveal.Proposal {
+func (b *booker) takeApprovalOfReturn(part linePart) *approval {
 	e, payment := b.entryByRef(part.Settles)
 	if part.What != AsRefund || e == nil || !e.paysDebt {
 		return nil
@@ -210,9 +209,9 @@ func (item *expectedItem) mayApproveReturn() bool {
 // new spending. An approval covers only its own postings. So those are booked, and a credit note takes the
 // amount off the bill, which then counts once. It reports whether it has changed the act.
 func (b *booker) payDebtAsApproved(act *bankAct) bool {
-	answer := b.out.Lines[act.line.at].Answer
+	answer := b.report(act.line).Answer
 	debt := b.debts.named(answer)
-	if answer.more != nil || debt == nil || debt.incoming || debt.isCredit || act.usesApproval() {
+	if answer.isSplit() || debt == nil || debt.incoming || debt.isCredit || act.usesApproval() {
 		return false
 	}
 	bill, _ := b.entryByRef(debt.Ref)
@@ -222,7 +221,7 @@ func (b *booker) payDebtAsApproved(act *bankAct) bool {
 
 	spending := linePart{units: act.line.Units}
 	spending.Answer = Answer{What: AsPayment, Who: answer.Who, Account: bill.other, Fund: debt.Fund, Category: bill.category}
-	p := b.takeApprovalOfWhole(act.line, answer.Who, debt, func(p *reveal.Proposal) bool { return b.agrees(p, spending) })
+	p := b.takeApprovalOfWhole(act.line, answer.Who, debt, func(p *approval) bool { return b.agrees(p, spending) })
 	if p == nil {
 		return false
 	}

@@ -17,7 +17,7 @@ import (
 // the account and the fund. An approval or a promise fills only empty cells. Without any of these, money
 // out that has a category is a payment.
 func (v *accountView) withSettledDetails(l *line, a Answer) Answer {
-	if a.more == nil {
+	if !a.isSplit() {
 		v.fillFromSettled(l, &a)
 		return a
 	}
@@ -42,15 +42,15 @@ func (v *accountView) fillFromSettled(l *line, a *Answer) {
 		return
 	}
 
-	approval := v.approvedNamed(a.Settles)
+	approved := v.approvedNamed(a.Settles)
 	promise := v.promiseNamed(a.Settles)
 	debt := v.debts.named(Answer{What: AsOwed, Account: a.Account, Fund: a.Fund, Settles: a.Settles})
 	switch {
-	case approval != nil && a.What != AsOwed:
+	case approved != nil && a.What != AsOwed:
 		a.What = cmp.Or(a.What, AsPayment)
-		a.Account = cmp.Or(a.Account, approval.Moves[0].To)
-		a.Fund = cmp.Or(a.Fund, approval.Moves[0].Fund)
-		a.Category = cmp.Or(a.Category, approval.Category)
+		a.Account = cmp.Or(a.Account, approved.Moves[0].To)
+		a.Fund = cmp.Or(a.Fund, approved.Moves[0].Fund)
+		a.Category = cmp.Or(a.Category, approved.Category)
 	case promise != nil && a.What != AsOwed:
 		a.What = cmp.Or(a.What, kindByDirection(l))
 		a.Fund = cmp.Or(a.Fund, promise.Fund)
@@ -82,9 +82,9 @@ func (v *accountView) promiseNamed(prefix string) *books.OpenPromise {
 }
 
 // fillEmptyCells fills in the remaining cells of a row.
-func (b *booker) fillEmptyCells(l *line, d *decision) {
+func (b *booker) fillEmptyCells(l *line, d *outcome) {
 	b.checkReturn(l, d)
-	if d.more == nil {
+	if !d.isSplit() {
 		b.fillFromOriginal(l, d)
 		b.fillFromPayeesDebts(l, d)
 		b.fillTransferFunds(l, d)
@@ -106,12 +106,12 @@ func (v *accountView) impliesFund(l *line, a Answer) bool {
 	if a.What != AsTransfer {
 		return false
 	}
-	source, _, _ := v.transferShares(l, &decision{Answer: a})
+	source, _, _ := v.transferShares(l, &outcome{Answer: a})
 	return source != nil && (source.Class == book.Payable || v.isPayoutOf(source, l))
 }
 
 // fillFromOriginal gives a fee, a hold or a refund the fund of its original, and makes it follow that line.
-func (b *booker) fillFromOriginal(l *line, d *decision) {
+func (b *booker) fillFromOriginal(l *line, d *outcome) {
 	switch {
 	case d.What == AsRefund:
 		if e, _ := b.entryByRef(d.Settles); e != nil {
@@ -127,7 +127,7 @@ func (b *booker) fillFromOriginal(l *line, d *decision) {
 
 // fillOnlyChoices fills in a part's account and fund if the book has only one that fits. Otherwise it
 // makes the row wait.
-func (b *booker) fillOnlyChoices(l *line, part *Answer, d *decision) {
+func (b *booker) fillOnlyChoices(l *line, part *Answer, d *outcome) {
 	choose := func(cell *string, all []string) {
 		if len(all) == 1 {
 			*cell = all[0]

@@ -22,9 +22,9 @@ func (b *booker) sortActs() {
 	slices.SortStableFunc(b.acts, func(x, y bankAct) int { return place(x) - place(y) })
 
 	for from := 0; from < len(b.acts); from++ {
-		day, to := b.out.Lines[b.acts[from].line.at].Date, from
+		day, to := b.report(b.acts[from].line).Date, from
 		for ; to < len(b.acts); to++ {
-			if line := &b.out.Lines[b.acts[to].line.at]; line.Date != day || !line.movable() {
+			if line := b.report(b.acts[to].line); line.Date != day || !line.movable() {
 				break
 			}
 		}
@@ -36,7 +36,7 @@ func (b *booker) sortActs() {
 func (b *booker) compareActs(first, second bankAct) int {
 	x, y := first.posts[0], second.posts[0]
 	return cmp.Or(
-		cmp.Compare(b.out.Lines[second.line.at].Units, b.out.Lines[first.line.at].Units),
+		cmp.Compare(b.report(second.line).Units, b.report(first.line).Units),
 		strings.Compare(x.Type, y.Type),
 		strings.Compare(x.Fund, y.Fund),
 		strings.Compare(x.Category, y.Category),

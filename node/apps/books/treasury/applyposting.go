@@ -37,12 +37,12 @@ func (a *bankAct) usesApproval() bool {
 }
 
 // addAct builds the transactions for a line. It returns why that is impossible, or "".
-func (b *booker) addAct(l *line, r row, d *decision) string {
+func (b *booker) addAct(l *line, r row, d *outcome) string {
 	parts, why := b.partsOf(l, d.Answer)
 	if why != "" {
 		return why
 	}
-	told := &b.out.Lines[l.at]
+	told := b.report(l)
 	act := bankAct{
 		line:            l,
 		ref:             told.Ref,
@@ -142,7 +142,7 @@ func (b *booker) addPart(act *bankAct, part linePart, ref string) (why string) {
 
 	entries := b.private(act.line, &a, ref)
 	published := books.BookAct{Post: post}
-	publish(&published, b.appendEntries(make([]privateEntry, 0, maxLineEntries), entries), b.Vault.Network())
+	publish(&published, b.appendEntries(make([]privateEntry, 0, maxLineEntries), entries), b.access.Network())
 	act.posts = append(act.posts, published.Post)
 	act.entries = append(act.entries, entries...)
 	act.units += units
@@ -171,7 +171,7 @@ func (b *booker) transaction(date book.Date, units int64, a *Answer, ref string)
 	case AsOwed:
 		b.settlesOwed(t, date, units, a)
 	case AsExchange:
-		exchanged(t, units, a.Settles, b.out.Asset)
+		exchanged(t, units, a.Settles, b.account.Asset)
 	case AsRefund:
 		t = &books.NewTransaction{Type: string(book.Refund), Ref: t.Ref, Date: t.Date, Units: t.Units, Target: a.Settles, From: b.account.Label}
 		if units > 0 {
@@ -227,7 +227,7 @@ func (b *booker) private(l *line, a *Answer, ref string) (all []lineEntry) {
 		if text != fromBank {
 			what += " " + text
 		}
-		derived := b.keys.Entry(b.bookID, ref, what, vault.Person{})
+		derived := b.access.Keys.Entry(b.bookID, ref, what, vault.Person{})
 		all = append(all, lineEntry{derived.ID, derived.Salt, as, text})
 	}
 	var name string // A transfer stores no counterparty.

@@ -12,7 +12,7 @@ import (
 
 // fillTransferFunds splits a transfer with an empty fund by the balances that are booked before it. That is
 // implied for a card's bill, for a provider's payout, and if the paying account has no other money.
-func (b *booker) fillTransferFunds(l *line, d *decision) {
+func (b *booker) fillTransferFunds(l *line, d *outcome) {
 	if d.What != AsTransfer || d.Fund != "" || d.why != "" || len(b.funds) < 2 {
 		return
 	}
@@ -38,7 +38,7 @@ func (b *booker) fillTransferFunds(l *line, d *decision) {
 // transferShares returns the account whose balances decide the funds of a transfer, with each fund's
 // share and their total. That account is the card that the transfer pays, or else the paying account. It is
 // nil if it is not known.
-func (v *accountView) transferShares(l *line, d *decision) (source *ownAccount, shares map[string]int64, total int64) {
+func (v *accountView) transferShares(l *line, d *outcome) (source *ownAccount, shares map[string]int64, total int64) {
 	if card := v.paidCard(l, d); card != nil {
 		shares, total = v.cardBill(l, card)
 		return card, shares, total
@@ -86,7 +86,7 @@ func (l *line) changesShares(other *line) bool {
 
 // checkPayout makes a payout wait that would empty its provider's account, but overdraw a fund there.
 // Another fund's money would then stay behind in an account that holds nothing.
-func (b *booker) checkPayout(l *line, d *decision) {
+func (b *booker) checkPayout(l *line, d *outcome) {
 	if d.What != AsTransfer || d.why != "" || len(b.funds) < 2 {
 		return
 	}
@@ -112,7 +112,7 @@ func (b *booker) checkPayout(l *line, d *decision) {
 
 // warnOfRemainder warns if a payout empties an account in which a fund is below zero already, as it is after
 // the refund of a gift that was paid out. No split of the payout can settle that.
-func (b *booker) warnOfRemainder(l *line, d *decision, from *ownAccount) {
+func (b *booker) warnOfRemainder(l *line, d *outcome, from *ownAccount) {
 	var held int64
 	var overdrawn []string
 	for _, f := range b.funds {
@@ -147,8 +147,8 @@ func (v *accountView) exceededFund(l *line, a Answer, shares map[string]int64) s
 // funds owe part of it. The user may not have chosen that fund, because forms require one and fill in
 // the default. If the payment equals the total that the funds owe, it is split among them. Otherwise a
 // split would be a guess, so the answer is kept. Both cases set a warning.
-func (b *booker) checkCardBill(l *line, d *decision) {
-	if d.What != AsTransfer || d.more != nil || d.why != "" {
+func (b *booker) checkCardBill(l *line, d *outcome) {
+	if d.What != AsTransfer || d.isSplit() || d.why != "" {
 		return
 	}
 	card := b.paidCard(l, d)

@@ -18,10 +18,10 @@ func (b *booker) try(ctx context.Context, opening []books.BookAct, p problem.Pro
 	if err := b.checkApprovalLimit(ctx, p); err != nil {
 		return err
 	}
-	incoming := slices.IndexFunc(b.out.Lines, func(l ImportedLine) bool { return l.State == LineWrong && l.Units > 0 && l.Doubt != DoubtFollows })
+	incoming := slices.IndexFunc(*b.reports, func(l ImportedLine) bool { return l.State == LineWrong && l.Units > 0 && l.Doubt != DoubtFollows })
 	for again := true; again && len(b.acts) > 0; b.dropWaiting() {
 		first := append(b.newAccounts(), opening...)
-		would, err := b.Books.Act(ctx, b.batch(first, b.acts, true), p)
+		would, err := b.access.Simulate(ctx, b.batch(first, b.acts), p)
 		if err != nil {
 			return err
 		}
@@ -37,7 +37,7 @@ func (b *booker) try(ctx context.Context, opening []books.BookAct, p problem.Pro
 			posted := results[len(a.corrections):][:len(a.posts)]
 			results = results[len(a.corrections)+len(a.posts)+len(a.notes):]
 
-			incomeWaits := incoming >= 0 && b.out.Lines[incoming].Date <= a.line.Date
+			incomeWaits := incoming >= 0 && (*b.reports)[incoming].Date <= a.line.Date
 			if b.judge(a, posted, incomeWaits) {
 				again = true
 			}
@@ -72,7 +72,7 @@ func (b *booker) judge(a *bankAct, results []books.BatchedAct, incomeWaits bool)
 		return true
 	}
 
-	told := &b.out.Lines[a.line.at]
+	told := b.report(a.line)
 	tried := b.summariseTrial(results)
 	told.Breaches = tried.breaches
 	told.Findings = tried.findings
@@ -81,7 +81,7 @@ func (b *booker) judge(a *bankAct, results []books.BatchedAct, incomeWaits bool)
 	personChoseFund := a.confirmed && a.namesFund
 
 	switch {
-	case a.after != nil && b.out.Lines[a.after.at].State == LineWrong:
+	case a.after != nil && b.report(a.after).State == LineWrong:
 		told.wait(followsLine, DoubtFollows)
 	case b.payoutMustWait(a):
 		told.waitForMoney()
@@ -165,7 +165,7 @@ func (a *bankAct) mayWaitForIncome(told *ImportedLine) bool {
 // refuse makes a line wait because the book refuses its transaction.
 func (l *ImportedLine) refuse(refused *problem.RefusedError) {
 	if l.By != ByPerson && !l.Rule && refused.Class == problem.ClassUsage {
-		l.badDefault = refused
+		l.internals().badDefault = refused
 	}
 
 	why := refused.Error()
@@ -192,7 +192,7 @@ func (l *ImportedLine) waitForMoney() {
 // therefore only add a warning to an unattended payout.
 func (b *booker) payoutMustWait(a *bankAct) bool {
 	l := a.line
-	told := &b.out.Lines[l.at]
+	told := b.report(l)
 	if len(b.funds) < 2 {
 		return false
 	}
@@ -202,7 +202,7 @@ func (b *booker) payoutMustWait(a *bankAct) bool {
 	if l.isPayout() || (a.followsBalances && l.Units < 0 && b.isPayoutOf(b.account, l)) {
 		waits := func(other *line) bool {
 			decidesFunds := l.paysOut(other) || (a.followsBalances && l.changesShares(other))
-			return decidesFunds && b.out.Lines[other.at].State == LineWrong
+			return decidesFunds && b.report(other).State == LineWrong
 		}
 		if slices.ContainsFunc(b.lines, waits) {
 			return true
@@ -223,7 +223,7 @@ func (b *booker) payoutMustWait(a *bankAct) bool {
 	}
 	if a.unattended {
 		told.Remark = "it is a payout of gifts or fees that still wait in the inbox, so check its funds"
-		told.assumed = true
+		told.internals().assumed = true
 	}
 	return !a.unattended
 }
@@ -256,14 +256,14 @@ func (l *ImportedLine) askAboutFee(fund string) {
 	l.wait("this fee would break the terms of "+fund+", so choose another fund, or a category that the terms allow", DoubtFund)
 	l.Answer.Fund = ""
 	l.Answer.Category = ""
-	l.fundImplied = false
-	l.fundWithdrawn = true
+	l.internals().fundImplied = false
+	l.internals().fundWithdrawn = true
 	l.Findings = nil
 	l.Breaches = nil
 }
 
 func (b *booker) dropWaiting() {
-	b.acts = slices.DeleteFunc(b.acts, func(a bankAct) bool { return b.out.Lines[a.line.at].State == LineWrong })
+	b.acts = slices.DeleteFunc(b.acts, func(a bankAct) bool { return b.report(a.line).State == LineWrong })
 }
 
 // checkApprovalLimit makes a split line wait if it would need an approval when booked whole.
@@ -275,7 +275,7 @@ func (b *booker) checkApprovalLimit(ctx context.Context, p problem.Progress) err
 	var whole []bankAct
 	for i := range b.acts {
 		a := &b.acts[i]
-		if a.spent > 0 && b.out.Lines[a.line.at].Parts != nil {
+		if a.spent > 0 && b.report(a.line).Parts != nil {
 			post := &books.NewTransaction{Type: string(book.Payment), Date: a.line.Date.String(), Units: a.spent,
 				From: b.account.Label, To: spending[0], Fund: b.funds[0].Label}
 			whole = append(whole, bankAct{line: a.line, confirmed: a.confirmed, posts: []*books.NewTransaction{post}})
@@ -284,13 +284,13 @@ func (b *booker) checkApprovalLimit(ctx context.Context, p problem.Progress) err
 	if len(whole) == 0 {
 		return nil
 	}
-	tried, err := b.Books.Act(ctx, b.batch(nil, whole, true), p)
+	tried, err := b.access.Simulate(ctx, b.batch(nil, whole), p)
 	if err != nil {
 		return err
 	}
 	for i, one := range tried.Batch {
 		if one.Refused != nil && one.Refused.Reason == string(book.ReasonNotApproved) {
-			b.out.Lines[whole[i].line.at].wait(b.explainSplit(&whole[i]), DoubtRefused)
+			b.report(whole[i].line).wait(b.explainSplit(&whole[i]), DoubtRefused)
 		}
 	}
 	b.dropWaiting()
@@ -298,8 +298,8 @@ func (b *booker) checkApprovalLimit(ctx context.Context, p problem.Progress) err
 }
 
 // batch returns one act with some records, followed by the transactions of some lines.
-func (b *booker) batch(first []books.BookAct, lines []bankAct, dryRun bool) books.BookAct {
-	act := books.BookAct{Book: b.bookID, DryRun: dryRun, Batch: slices.Grow(first, len(lines))}
+func (b *booker) batch(first []books.BookAct, lines []bankAct) books.BookAct {
+	act := books.BookAct{Book: b.bookID, Batch: slices.Grow(first, len(lines))}
 	for i := range lines {
 		for _, note := range lines[i].corrections {
 			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Allocate: note})
@@ -318,7 +318,7 @@ func (b *booker) batch(first []books.BookAct, lines []bankAct, dryRun bool) book
 func (b *booker) newAccounts() (records []books.BookAct) {
 	missing := map[string]bool{}
 	for i := range b.acts {
-		for _, part := range b.out.Lines[b.acts[i].line.at].Answer.parts() {
+		for _, part := range b.report(b.acts[i].line).Answer.parts() {
 			if b.missingAccount(part) {
 				missing[part.Account] = true
 			}

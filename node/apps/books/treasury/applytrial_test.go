@@ -5,10 +5,33 @@ import (
 	"testing"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/base/problem"
 )
+
+// newTestBooker returns a booker for the account Bank of an empty book in memory. The book also has the
+// accounts Savings and Costs, and the funds General and Zakat.
+func newTestBooker(t *testing.T) *booker {
+	t.Helper()
+	const asset = "USD/2"
+	b := &books.BookBalance{
+		Accounts: []books.BookAccount{
+			{ID: record.ContentID{1}, Label: "Bank", Class: book.Holding, Asset: asset},
+			{ID: record.ContentID{2}, Label: "Savings", Class: book.Holding, Asset: asset},
+			{ID: record.ContentID{3}, Label: "Costs", Class: book.Spending, Asset: asset},
+		},
+		Funds: []books.BookFund{{Label: "General"}, {Label: "Zakat", Restricted: true}},
+	}
+
+	noTransactions := func(func(*books.BookTransaction)) error { return nil }
+	ix := newIndex(b, nil)
+	if err := ix.load(noTransactions, nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	return newBooker(ix.newAccountView(ix.byLabel[accountKey{"Bank", asset}]), new([]ImportedLine), access{})
+}
 
 func TestJudgeSimulatedLine(t *testing.T) {
 	t.Parallel()
@@ -38,7 +61,7 @@ func TestJudgeSimulatedLine(t *testing.T) {
 		told        ImportedLine
 		review      bool
 		incomeWaits bool
-		setUp       func(*writer, *bankAct)
+		setUp       func(*booker, *bankAct)
 		want        outcome
 	}{
 		"an accepted line is booked": {result: accepted},
@@ -53,11 +76,11 @@ func TestJudgeSimulatedLine(t *testing.T) {
 		},
 		"a line follows the line that it depends on": {
 			result: accepted, want: outcome{doubt: DoubtFollows, repeat: true},
-			setUp: func(w *writer, a *bankAct) { a.after = w.lines[1] },
+			setUp: func(b *booker, a *bankAct) { a.after = b.lines[1] },
 		},
 		"a payout follows a waiting gift": {
 			result: overdraft, review: true, want: outcome{doubt: DoubtFollows, repeat: true},
-			setUp: func(_ *writer, a *bankAct) { a.line.Kind = bank.KindTransfer },
+			setUp: func(_ *booker, a *bankAct) { a.line.Kind = bank.KindTransfer },
 		},
 		"a fee that breaks a restricted fund's terms waits": {
 			result: breaksTerms, told: ImportedLine{Fee: true}, want: outcome{doubt: DoubtFund, repeat: true},
@@ -97,26 +120,26 @@ func TestJudgeSimulatedLine(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWriter(newTestClassifier(t, "Bank", test.review))
+			b := newTestBooker(t)
 			payment := newTestLine("payment", bank.Line{Units: -500})
 			waitingGift := newTestLine("gift", bank.Line{Units: 500})
 			waitingGift.at = 1
-			w.lines = []*line{payment, waitingGift}
+			b.lines = []*line{payment, waitingGift}
 
 			test.told.State = LineBooked
 			test.told.Units = payment.Units
-			w.out.Lines = []ImportedLine{test.told, {State: LineWrong}}
+			*b.reports = []ImportedLine{test.told, {State: LineWrong}}
 			a := &bankAct{line: payment, posts: []*books.NewTransaction{{}}, units: payment.Units}
 			a.confirmed = test.told.By == ByPerson
 			a.namesFund = true
 			a.unattended = !test.review
 			if test.setUp != nil {
-				test.setUp(w, a)
+				test.setUp(b, a)
 			}
 
-			repeat := w.judge(a, []books.BatchedAct{test.result}, test.incomeWaits)
-			told := w.out.Lines[0]
-			if got := (outcome{told.Doubt, len(told.Breaches), len(told.Findings), repeat, told.badDefault != nil}); got != test.want {
+			repeat := b.judge(a, []books.BatchedAct{test.result}, test.incomeWaits)
+			told := (*b.reports)[0]
+			if got := (outcome{told.Doubt, len(told.Breaches), len(told.Findings), repeat, told.internals().badDefault != nil}); got != test.want {
 				t.Errorf("got %+v, want %+v", got, test.want)
 			}
 		})
@@ -133,12 +156,12 @@ func TestJudgeMovesAFailingCorrectionLast(t *testing.T) {
 		"it is refused":      {books.BatchedAct{Refused: new(problem.RefusedError)}, "transfer correction"},
 		"it causes a breach": {books.BatchedAct{Breaches: []books.BookBreach{{}}}, "transfer correction"},
 	} {
-		w := newWriter(newTestClassifier(t, "Bank", false))
-		w.out.Lines = []ImportedLine{{State: LineBooked}}
+		b := newTestBooker(t)
+		*b.reports = []ImportedLine{{State: LineBooked}}
 		posts := []*books.NewTransaction{{Type: string(book.Correction)}, {Type: string(book.Transfer)}}
 		a := &bankAct{line: newTestLine("line", bank.Line{}), posts: slices.Clone(posts)}
 
-		repeat := w.judge(a, []books.BatchedAct{test.correction, {}}, false)
+		repeat := b.judge(a, []books.BatchedAct{test.correction, {}}, false)
 		got := a.posts[0].Type + " " + a.posts[1].Type
 		if moved := a.posts[0] != posts[0]; got != test.want || repeat != moved {
 			t.Errorf("%s: the order is %q, want %q; repeat: %v", name, got, test.want, repeat)

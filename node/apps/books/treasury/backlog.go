@@ -185,7 +185,7 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 	if err != nil {
 		return err
 	}
-	check := ix.newBalanceCheck(a, nil)
+	check := newBalanceCheck(ix.index, a, nil)
 	results := check.compareAll(done)
 	gaps, agreed := check.gaps(results, done)
 	n.Gaps = append(n.Gaps, gaps...)

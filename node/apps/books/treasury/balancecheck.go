@@ -67,7 +67,16 @@ func (w *writer) compareHeld(file *bankfeed.Import) {
 	if file == nil || file.Closing == nil {
 		return
 	}
-	for _, result := range w.newBalanceCheck(w.account, w).compareAll(nil) {
+
+	run := &pendingImport{Lines: w.lines, Booking: map[*line]bool{}}
+	for i := range w.booker.acts {
+		run.Booking[w.booker.acts[i].line] = true
+	}
+	if w.opening != nil {
+		run.Opening = &pendingOpening{Date: w.opening.Date, Units: w.opening.units}
+	}
+
+	for _, result := range newBalanceCheck(w.index, w.account, run).compareAll(nil) {
 		if result.file.Import == file {
 			w.out.Held = result.ComparedHeld
 		} else if w.out.Held != nil && !w.out.Held.Explained() && result.Explained() {
@@ -106,9 +115,22 @@ type balanceCheck struct {
 	opened book.Date // the date of the latest opening balance, or 0
 }
 
+// pendingImport describes an import that has not been written yet.
+type pendingImport struct {
+	Lines   []*line         // all of its lines
+	Booking map[*line]bool  // the lines that it will book
+	Opening *pendingOpening // nil unless it replaces the opening balances
+}
+
+// pendingOpening is the opening balance that an import will write.
+type pendingOpening struct {
+	Date  book.Date // the day of the opening entry
+	Units int64     // with the bank's sign
+}
+
 // newBalanceCheck collects an account's items. If run is not nil, the check assumes that this import
 // has been written.
-func (ix *bookIndex) newBalanceCheck(a *ownAccount, run *writer) *balanceCheck {
+func newBalanceCheck(ix *index, a *ownAccount, run *pendingImport) *balanceCheck {
 	c := &balanceCheck{account: a, files: a.sequence(), continued: map[int]bool{}, overlapped: map[int]bool{}}
 	for n := 1; n < len(c.files); n++ {
 		c.continued[n-1] = c.files[n].Continues(c.files[n-1].Import)
@@ -116,14 +138,12 @@ func (ix *bookIndex) newBalanceCheck(a *ownAccount, run *writer) *balanceCheck {
 	}
 
 	lines := slices.SortedFunc(maps.Values(a.stored), compareLines)
-	booking := map[*line]bool{}
-	var plan *openingPlan
+	var booking map[*line]bool
+	var plan *pendingOpening
 	if run != nil {
-		plan = run.opening
-		lines = slices.Concat(run.lines, lines)
-		for i := range run.acts {
-			booking[run.acts[i].line] = true
-		}
+		plan = run.Opening
+		lines = slices.Concat(run.Lines, lines)
+		booking = run.Booking
 	}
 
 	batches := map[string][]string{}
@@ -165,7 +185,7 @@ func (c *balanceCheck) add(item balanceItem) {
 }
 
 // addEntries adds the account's entries. A plan, if there is one, replaces the opening balances.
-func (c *balanceCheck) addEntries(places map[string]*placement, plan *openingPlan) {
+func (c *balanceCheck) addEntries(places map[string]*placement, plan *pendingOpening) {
 	a := c.account
 	for _, e := range a.entries {
 		item := balanceItem{
@@ -184,7 +204,7 @@ func (c *balanceCheck) addEntries(places map[string]*placement, plan *openingPla
 		}
 	}
 	if plan != nil {
-		c.add(balanceItem{date: plan.Date, units: plan.units, opening: true})
+		c.add(balanceItem{date: plan.Date, units: plan.Units, opening: true})
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"sync"
 
 	"pyvnode/node/apps/books"
-	"pyvnode/node/base/vault"
 )
 
 // classifier decides what each statement line of one account is: a gift, a payment, a refund, a
@@ -15,15 +14,9 @@ import (
 // pass over its lines.
 type classifier struct {
 	*accountView
-	in      Importing
-	deriver *vault.Deriver
-	file    *statementFile // nil for the inbox
-
-	// once is set if the answers apply only to their own lines, and must not become rules.
-	once bool
-
-	// disputed holds the lines whose answers contradict each other; see [pairEnds].
-	disputed map[string]bool
+	in      *runOptions
+	rules   *Rules
+	history *payeeHistory
 
 	ruleSet ruleSet
 
@@ -47,24 +40,49 @@ type classifier struct {
 
 	// transfers caches the result of learnTransfers. It is nil until it is needed.
 	transfers map[payeeKey]string
-
-	// stated returns the book's stated balances. It may read the whole book, so it is called only
-	// for a line that depends on them.
-	stated func() []books.StatedBalance
 }
 
-func (ix *bookIndex) newClassifier(a *ownAccount, in Importing, d *vault.Deriver) *classifier {
-	in.AskPerLine = in.AskPerLine || in.Review
+// runOptions holds the settings and the answers for one pass of a [classifier]. The caller may complete them
+// until it passes the first line, but must not change Review.
+type runOptions struct {
+	// From, To, Fund and Category are the import's defaults, as the user wrote them.
+	From, To, Fund, Category string
+
+	Alike      bool // Likely duplicates are booked too.
+	Review     bool // Only a person, a rule or an exact match decides a line.
+	ForPlan    bool // The run writes or books a plan.
+	FilePlan   bool // ForPlan is set, and the caller has not asked for a review.
+	AskPerLine bool // A missing default makes a line wait, instead of failing the import.
+	FromFile   bool // The lines come from a file, and not from the inbox.
+
+	// Answers classifies individual lines, by reference. If LeaveRest is set, the other lines are skipped.
+	Answers   map[string]Answer
+	LeaveRest bool // see Answers
+
+	// Once is set if the answers apply only to their own lines, and must not become rules.
+	Once bool
+
+	// Disputed holds the references of the lines whose answers contradict each other.
+	Disputed map[string]bool
+
+	// Stated returns the book's stated balances. It may read the whole book, so it is called only
+	// for a line that depends on them.
+	Stated func() []books.StatedBalance
+}
+
+// newClassifier returns a classifier for the lines of a view.
+func newClassifier(v *accountView, rules *Rules, history *payeeHistory, in *runOptions) *classifier {
 	c := &classifier{
-		accountView: ix.newAccountView(a),
+		accountView: v,
 		in:          in,
-		deriver:     d,
+		rules:       rules,
+		history:     history,
 		revised:     map[*line]Rule{},
 		paired:      map[string]bool{},
 	}
 	c.ruleSet = c.applicableRules()
 	c.withPlanRules = sync.OnceValue(func() ruleSet {
-		return newRuleSet(c.rules.All(), a.Label, func(*Rule) bool { return true })
+		return newRuleSet(c.rules.All(), v.account.Label, func(*Rule) bool { return true })
 	})
 	return c
 }

@@ -34,17 +34,21 @@ func newTestClassifier(t *testing.T, account string, review bool) *classifier {
 		Funds: []books.BookFund{{Label: "General"}, {Label: "Zakat", Restricted: true}},
 	}
 	noTransactions := func(func(*books.BookTransaction)) error { return nil }
-	ix, err := new(Treasury).indexWith(books.BookQuestion{}, b, nil, noTransactions)
-	if err != nil {
+	ix := newIndex(b, nil)
+	if err := ix.load(noTransactions, nil, nil); err != nil {
 		t.Fatal(err)
 	}
 
-	c := ix.newClassifier(ix.byLabel[accountKey{cmp.Or(account, "Bank"), asset}], Importing{Review: review}, nil)
-	c.account.payees = &payees{byName: map[payeeKey][]precedent{}} // Learning them needs a vault.
-	c.debts = newDebtIndex(nil)
-	c.debts.guessed = newDebtIndex(nil)
-	c.stated = func() []books.StatedBalance { return nil }
-	return c
+	view := ix.newAccountView(ix.byLabel[accountKey{cmp.Or(account, "Bank"), asset}])
+	view.setExpected(nil, nil, nil, nil)
+	history := newPayeeHistory(ix)
+	history.byAccount[view.account] = &payees{byName: map[payeeKey][]precedent{}} // Learning them needs a vault.
+	options := &runOptions{
+		Review:     review,
+		AskPerLine: review,
+		Stated:     func() []books.StatedBalance { return nil },
+	}
+	return newClassifier(view, &Rules{Starters: starterRules(b)}, history, options)
 }
 
 // newTestLine returns a line of lineDay whose default fund is General.

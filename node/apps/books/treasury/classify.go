@@ -29,9 +29,30 @@ const (
 	newCategory         = "the file's category is new, and stays private unless you confirm it"
 )
 
+// outcome is a line's answer, together with the reason if the line waits.
+type outcome struct {
+	Answer
+
+	// fundImplied is set if the fund follows from the line's original, or from an account's balances.
+	fundImplied bool
+
+	// matched is set if the line is the same money as the entries in its twin.
+	matched bool
+
+	after *line // the line that must be booked first
+
+	// why is the reason for which the line waits. It is empty if the line can be booked.
+	why string
+
+	doubt, like, evidence string // as in [ImportedLine]
+
+	// warning says what was assumed in order to book the line.
+	warning string
+}
+
 // decision is how a line is booked, or the suggestion for one that waits.
 type decision struct {
-	Answer
+	outcome
 	by   string
 	rule *numberedRule
 
@@ -41,14 +62,6 @@ type decision struct {
 
 	// fundChosen is set if the line had a fund before the defaults were filled in.
 	fundChosen bool
-
-	// fundImplied is set if the fund follows from the line's original, or from an account's balances.
-	fundImplied bool
-
-	// matched is set if the line is the same money as the entries in its twin.
-	matched bool
-
-	after *line // the line that must be booked first
 
 	// learned is set if the line is taken for a transfer because it is worded like an earlier one.
 	learned bool
@@ -73,14 +86,6 @@ type decision struct {
 	// planned is the answer that an earlier plan gave to a similar line. It may be nil.
 	planned *Answer
 
-	// why is the reason for which the line waits. It is empty if the line can be booked.
-	why string
-
-	doubt, like, evidence string
-
-	// warning says what was assumed in order to book the line.
-	warning string
-
 	// task is the part of warning that stays under "To do" until a person has checked it; see [Guess].
 	task string
 
@@ -94,11 +99,16 @@ type decision struct {
 	unnamed error
 }
 
+// newDecision returns the decision to book a line with an answer. by is a value of [ImportedLine.By].
+func newDecision(a Answer, by string) decision {
+	return decision{outcome: outcome{Answer: a}, by: by}
+}
+
 // ask makes the line wait. If it already waits, the earlier reason is kept.
-func (d *decision) ask(why string) { d.why = cmp.Or(d.why, why) }
+func (d *outcome) ask(why string) { d.why = cmp.Or(d.why, why) }
 
 // warn adds a warning.
-func (d *decision) warn(text string) {
+func (d *outcome) warn(text string) {
 	if d.warning == "" {
 		d.warning = text
 	} else if !strings.Contains(d.warning, text) {
@@ -113,7 +123,7 @@ func (d *decision) addTask(text string) {
 }
 
 // match makes the line the same money as the entries that it resembles.
-func (d *decision) match(l *line) {
+func (d *outcome) match(l *line) {
 	d.Answer = Answer{What: AsSkipped, Who: l.Party()}
 	d.matched = true
 	l.Matched = nil
@@ -124,12 +134,12 @@ func (d *decision) match(l *line) {
 }
 
 // follow makes the line wait for other lines.
-func (d *decision) follow(why string) {
+func (d *outcome) follow(why string) {
 	d.why = why
 	d.doubtAbout(DoubtFollows, "", "")
 }
 
-func (d *decision) doubtAbout(doubt, like, evidence string) {
+func (d *outcome) doubtAbout(doubt, like, evidence string) {
 	if d.why != "" {
 		d.doubt = doubt
 		d.like = like
@@ -228,9 +238,9 @@ const leftForLater = "you left it for later"
 func (c *classifier) classify(l *line) (decision, sight) {
 	answer, answered := c.in.Answers[l.ref]
 	switch decides := answer.books() || answer.What == AsSkipped; {
-	case c.disputed[l.ref]:
-		return decision{Answer: answer.cells(), why: disputedTransfer}, seesAll
-	case decides && answer.seen != "":
+	case c.in.Disputed[l.ref]:
+		return decision{outcome: outcome{Answer: answer.cells(), why: disputedTransfer}}, seesAll
+	case decides && answer.seenOf() != "":
 		return c.takeRow(l, answer)
 	case decides:
 		return c.adapt(l, answer)
@@ -249,9 +259,9 @@ func (c *classifier) classify(l *line) (decision, sight) {
 			d.ask(answer.check(l.Units))
 		}
 	case l.LeftOut != "":
-		d = decision{Answer: Answer{What: AsSkipped, Who: l.Party()}, by: ByMatch}
+		d = newDecision(Answer{What: AsSkipped, Who: l.Party()}, ByMatch)
 	case c.in.LeaveRest:
-		d = decision{Answer: Answer{What: AsSkipped, Who: l.Party()}}
+		d = newDecision(Answer{What: AsSkipped, Who: l.Party()}, "")
 	default:
 		d = c.decide(l, c.ruleSet)
 	}
@@ -260,11 +270,11 @@ func (c *classifier) classify(l *line) (decision, sight) {
 
 // takeRow passes on a row that is to be booked as written.
 func (c *classifier) takeRow(l *line, a Answer) (decision, sight) {
-	d := decision{Answer: a.cells(), by: ByPerson}
-	if !c.once {
+	d := newDecision(a.cells(), ByPerson)
+	if !c.in.Once {
 		d.Answer = c.fillFromOptions(l, d.Answer)
 	}
-	return d, sight{list: a.seen, allEntries: c.in.Alike}
+	return d, sight{list: a.seenOf(), allEntries: c.in.Alike}
 }
 
 func refsOf(entries []*entry) string {

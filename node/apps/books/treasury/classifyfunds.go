@@ -189,7 +189,7 @@ func (m fundMentions) coveredBy(r *Rule) bool {
 
 // needsFund reports whether the user chooses the answer's fund. A refund or the payment of a debt
 // has the fund of the original transaction.
-func (a *Answer) needsFund() bool {
+func (a Answer) needsFund() bool {
 	switch a.What {
 	case "", AsSkipped, AsRefund:
 		return false

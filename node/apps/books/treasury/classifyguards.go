@@ -51,7 +51,8 @@ func (c *classifier) guardAccounts(l *line, d *decision) {
 	}
 	suggest := func(what, label string) {
 		if !covered.Has(banktext.PhraseOf(label)) && d.Account != label {
-			*d = decision{Answer: Answer{What: what, Who: d.Who, Account: label}, rule: d.rule}
+			suggestion := Answer{What: what, Who: d.Who, Account: label}
+			*d = decision{outcome: outcome{Answer: suggestion}, rule: d.rule}
 			d.ask("it mentions your account " + label + ", so say whether it belongs there")
 		}
 	}

@@ -36,7 +36,7 @@ func (c *classifier) applyHistory(l *line, d *decision) {
 		return
 	}
 
-	known := c.learnPayees(c.account)
+	known := c.history.learnPayees(c.account)
 	learned, entries := known.suggest(l)
 	d.history = learning{before: new(d.Answer), entries: entries}
 
@@ -82,17 +82,17 @@ func (d *decision) suggestName(l *line, known *payees, learned Answer) {
 // withoutHistory returns the line with the suggestion that its own text and the rules give. Groups use
 // that, because a person or a script accepts a group without seeing whose lines it has.
 func (l *ImportedLine) withoutHistory() *ImportedLine {
-	if l.history.before == nil {
+	if l.internals().history.before == nil {
 		return l
 	}
-	return l.suggesting(*l.history.before)
+	return l.suggesting(*l.internals().history.before)
 }
 
 // suggesting returns a copy of the line with another suggestion.
 func (l *ImportedLine) suggesting(a Answer) *ImportedLine {
 	changed := *l
 	changed.Answer = a
-	changed.mark = a.mark()
+	changed.internals().mark = a.mark()
 	return &changed
 }
 
@@ -102,7 +102,7 @@ func isComplex(a Answer, why string) bool {
 	if why == likeEarlierTransfer {
 		return false
 	}
-	return a.more != nil || a.Settles != "" || slices.Contains([]string{AsRefund, AsExchange, AsOwed}, a.What)
+	return a.isSplit() || a.Settles != "" || slices.Contains([]string{AsRefund, AsExchange, AsOwed}, a.What)
 }
 
 // suggestedCategory chooses between a line's own suggestion and that of earlier entries. It returns

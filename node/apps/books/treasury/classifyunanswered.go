@@ -47,7 +47,7 @@ func (c *classifier) decide(l *line, rules ruleSet) decision {
 	d.fundChosen = d.Fund != ""
 	d.citesNote = len(mentions.funds) > 0 && l.Note != ""
 	c.completeAll(l, &d)
-	if d.more == nil && c.missingAccount(d.Answer) {
+	if !d.isSplit() && c.missingAccount(d.Answer) {
 		d.ask("it needs the account " + d.Account + ", which confirming the line adds to the book")
 	}
 
@@ -112,7 +112,7 @@ func (c *classifier) connect(l *line, d *decision) {
 // chooseFund chooses a line's fund from the file's columns, from the line's text, or for a transfer
 // from the funds' balances. A match and the parts of a split line have their funds already.
 func (c *classifier) chooseFund(l *line, d *decision, mentions fundMentions) {
-	if d.by == ByMatch || d.more != nil || !d.needsFund() {
+	if d.by == ByMatch || d.isSplit() || !d.needsFund() {
 		return
 	}
 	c.applyColumns(l, d)

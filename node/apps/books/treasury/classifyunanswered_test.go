@@ -60,7 +60,7 @@ func TestDecideLine(t *testing.T) {
 			line: fromAnn, review: true,
 			setUp: func(c *classifier, _ *line) {
 				earlier := precedent{Answer: Answer{What: AsGift, Account: "Gifts", Fund: "Zakat"}}
-				c.account.payees.byName[payeeKeyOf(500, "Ann Lee")] = []precedent{earlier}
+				c.history.learnPayees(c.account).byName[payeeKeyOf(500, "Ann Lee")] = []precedent{earlier}
 			},
 			want: wantedDecision{answer: "gift, Gifts, Zakat", by: ByFallback, why: noRule},
 		},

@@ -89,7 +89,7 @@ func (ix *bookIndex) missingClearings(ctx context.Context) (notes []books.BookAc
 		}
 		dateOf := a.statementDate
 		if len(done) > 0 {
-			check := ix.newBalanceCheck(a, nil)
+			check := newBalanceCheck(ix.index, a, nil)
 			dates := check.clearingDates(check.compareAll(done), done)
 			dateOf = func(e *entry) book.Date { return dates[e] }
 		}

@@ -25,9 +25,6 @@ const (
 	// importNote is the Name of a vault entry that holds an importRecord as JSON. Its Number is the
 	// import's ID. A large import takes several entries.
 	importNote = "import of a bank statement"
-	// unrecordedImport is the ID of a placeholder import for lines whose files are unknown. Such lines
-	// were booked by release 0.1.0, or by an earlier treasurer who did not hand over the vault.
-	unrecordedImport = "unrecorded"
 )
 
 type importRecord struct {
@@ -59,7 +56,7 @@ func (ix *bookIndex) loadImports() error {
 		}
 		a, source := ix.byAlias[r.Account], bankfeed.Source{Import: note.Person.Number, Account: r.Account, Number: r.Number}
 		if r.Revision == 0 {
-			a.oldRecords = append(a.oldRecords, oldRecord{r, source, note.ID})
+			ix.oldRecords[a] = append(ix.oldRecords[a], oldRecord{r, source, note.ID})
 			continue
 		}
 
@@ -266,3 +263,7 @@ func (ix *bookIndex) bookedRows(a *ownAccount, postings *books.BookStatement) (r
 	}
 	return rows
 }
+
+// unrecordedImport is the ID of a placeholder import for lines whose files are unknown. Such lines
+// were booked by release 0.1.0, or by an earlier treasurer who did not hand over the vault.
+const unrecordedImport = "unrecorded"

@@ -28,8 +28,8 @@ type batchSide struct {
 
 // findBatches marks new rows that may be another form of feed lines that the file lacks: either the
 // parts of one such line, or the total of several.
-func (c *classifier) findBatches(file *bankfeed.Import, feed []*bankfeed.Line, pairs []bankfeed.Pairing) {
-	if len(feed) == 0 || c.in.Alike {
+func (w *writer) findBatches(file *bankfeed.Import, feed []*bankfeed.Line, pairs []bankfeed.Pairing) {
+	if len(feed) == 0 || w.options.Alike {
 		return
 	}
 	keyOf := func(date book.Date, units int64) dayAmount {
@@ -38,7 +38,7 @@ func (c *classifier) findBatches(file *bankfeed.Import, feed []*bankfeed.Line, p
 	sides := map[dayAmount]*batchSide{}
 	paired := map[*bankfeed.Line]bool{}
 	overlaps := map[*bankfeed.Import]bool{}
-	for i, l := range c.lines {
+	for i, l := range w.lines {
 		if p := pairs[i]; p.Line != nil {
 			paired[p.Line] = true
 			for _, in := range p.Line.Listings {
@@ -57,7 +57,7 @@ func (c *classifier) findBatches(file *bankfeed.Import, feed []*bankfeed.Line, p
 	}
 
 	itemised := map[*bankfeed.Import]bool{}
-	for _, other := range c.account.imports {
+	for _, other := range w.account.imports {
 		itemised[other] = file.Itemises(other) || other.Itemises(file)
 	}
 

@@ -25,8 +25,6 @@ const (
 	skippedNote = "skipped line of a bank statement"
 	// copyQuestion begins the question with which releases up to 0.4.0 marked a copy of a waiting line.
 	copyQuestion = "another file had a waiting line"
-
-	leftOutBefore = "you left it out before, but no other statement has it"
 )
 
 // oldRecord is an import record of release 0.4.0 or older.
@@ -52,7 +50,9 @@ func (a *ownAccount) oldLines() []*line {
 	return lines
 }
 
-func (a *ownAccount) needsConversion() bool { return len(a.oldRecords)+len(a.oldLines()) > 0 }
+func (ix *bookIndex) needsConversion(a *ownAccount) bool {
+	return len(ix.oldRecords[a])+len(a.oldLines()) > 0
+}
 
 // convert converts the accounts that need it. The index is out of date afterwards.
 func (ix *bookIndex) convert(ctx context.Context) error {
@@ -66,14 +66,14 @@ func (ix *bookIndex) convert(ctx context.Context) error {
 	}
 
 	for _, a := range ix.own { // first for all accounts, since they share their transfers
-		for _, r := range slices.Backward(a.oldRecords) { // after an undo, a later import booked the line again
+		for _, r := range slices.Backward(ix.oldRecords[a]) { // after an undo, a later import booked the line again
 			for _, ref := range r.Refs {
 				ix.attribute(bankfeed.Row{Ref: withoutSuffix(ref)}, &r.source)
 			}
 		}
 	}
 	for _, a := range ix.own {
-		if !a.needsConversion() {
+		if !ix.needsConversion(a) {
 			continue
 		}
 		c := &conversion{bookIndex: ix, account: a, skipping: skipping, into: redirects{}, store: map[string]*line{}}
@@ -170,12 +170,12 @@ func (c *conversion) listBooked(postings *books.BookStatement) {
 	}
 
 	owners := map[string]*bankfeed.Import{} // an undo left its records behind, so the last one counts
-	for _, r := range c.account.oldRecords {
+	for _, r := range c.oldRecords[c.account] {
 		for _, ref := range r.Refs {
 			owners[withoutSuffix(ref)] = c.fileOf(r.source)
 		}
 	}
-	for _, r := range c.account.oldRecords {
+	for _, r := range c.oldRecords[c.account] {
 		file := c.fileOf(r.source)
 		c.erase = append(c.erase, r.note)
 		if r.Closing != nil {
@@ -267,3 +267,6 @@ func (c *conversion) settle(file *bankfeed.Import, row bankfeed.Row, p bankfeed.
 		c.store[row.Ref] = doubled
 	}
 }
+
+// leftOutBefore is the [lineState.Question] of a line that may have been skipped as the copy of a line that is gone.
+const leftOutBefore = "you left it out before, but no other statement has it"

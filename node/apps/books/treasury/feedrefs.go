@@ -32,35 +32,35 @@ func isLineRef(ref string) bool {
 func withoutSuffix(ref string) string { return ref[:min(len(ref), lineRefLength)] }
 
 // fields returns the texts from which a line's reference is derived.
-func (c *classifier) fields(account string, l *bank.Line) []string {
-	return []string{account, l.Date.String(), c.account.Asset.Text(l.Units), l.Who, l.Text, strconv.Itoa(l.Alike)}
+func (w *writer) fields(account string, l *bank.Line) []string {
+	return []string{account, l.Date.String(), w.account.Asset.Text(l.Units), l.Who, l.Text, strconv.Itoa(l.Alike)}
 }
 
 // deriveReferences derives each line's reference from its contents. It prefers a reference that is
 // already in use under any of the account's IDs.
-func (c *classifier) deriveReferences(feed map[string]*bankfeed.Line) error {
-	skipped, err := c.skippedLines()
+func (w *writer) deriveReferences(feed map[string]*bankfeed.Line) error {
+	skipped, err := w.ix.skippedLines()
 	if err != nil {
 		return err
 	}
 	ruled := map[string]string{}
-	for _, r := range c.rules.Rules {
+	for _, r := range w.ix.rules.Rules {
 		ruled[r.Says] = cmp.Or(ruled[r.Says], r.What)
 	}
 
-	for _, l := range c.lines {
+	for _, l := range w.lines {
 		var candidates []string
-		for _, account := range c.account.aliases {
-			candidates = append(candidates, c.deriver.Ref(c.fields(account, l.Line)...))
+		for _, account := range w.account.aliases {
+			candidates = append(candidates, w.deriver.Ref(w.fields(account, l.Line)...))
 		}
 		var skippedAs string
 		if len(skipped) > 0 {
-			skippedAs = skipped[shortHash(fmt.Sprintf("%q", c.fields(c.account.id.String(), l.Line)))]
+			skippedAs = skipped[shortHash(fmt.Sprintf("%q", w.fields(w.account.id.String(), l.Line)))]
 		}
 
 		var listed, named string
 		for _, ref := range append(candidates, skippedAs) {
-			if _, answered := c.in.Answers[ref]; feed[ref] != nil || c.known[c.postingRef(ref)] {
+			if _, answered := w.options.Answers[ref]; feed[ref] != nil || w.known[w.postingRef(ref)] {
 				listed = cmp.Or(listed, ref)
 			} else if answered || ruled[ref] != "" {
 				named = cmp.Or(ref, named)
@@ -77,24 +77,24 @@ func (c *classifier) deriveReferences(feed map[string]*bankfeed.Line) error {
 // describeFile builds the [bankfeed.Import] that records the file being imported, with one row for each
 // line. The rows have the references that were derived from the lines' contents, which may still
 // change when the lines are matched with earlier imports. If the same file was imported before,
-// describeFile also sets c.file.Import to the ID of that import.
-func (c *classifier) describeFile(read *bank.Statement) *bankfeed.Import {
+// describeFile also sets w.file.Import to the ID of that import.
+func (w *writer) describeFile(read *bank.Statement) *bankfeed.Import {
 	file := &bankfeed.Import{
-		Source:  c.file.WithoutDefaults(),
-		Rows:    make([]bankfeed.Row, 0, len(c.lines)),
+		Source:  w.file.WithoutDefaults(),
+		Rows:    make([]bankfeed.Row, 0, len(w.lines)),
 		Changed: true,
 	}
 	file.NotesOpening = true
-	for _, i := range c.account.imports {
-		if c.sameFile(&i.Source) {
+	for _, i := range w.account.imports {
+		if w.sameFile(&i.Source) {
 			file.NotesOpening = i.NotesOpening
 			file.Source = i.Source // it may have been imported under another of the account's IDs
-			c.file.Import = i.Source.Import
+			w.file.Import = i.Source.Import
 		}
 	}
 
 	var total int64
-	for _, l := range c.lines {
+	for _, l := range w.lines {
 		total += l.Units
 		row := l.row()
 		if read.Held != nil {
@@ -122,37 +122,37 @@ func isIDSeparator(r rune) bool { return r == '_' || unicode.IsSpace(r) }
 
 // insistsOnBooking reports whether an answer books its line, although the line was shown as a repeat of the
 // feed line with a reference.
-func (a *Answer) insistsOnBooking(l *line, repeated string) bool {
-	if a.seen != "" {
-		return a.books() && a.seen.has(seenEntry, repeated)
+func (a Answer) insistsOnBooking(l *line, repeated string) bool {
+	if a.seenOf() != "" {
+		return a.books() && a.seenOf().has(seenEntry, repeated)
 	}
 	return a.books() && a.mayHaveShownMatch(l.Party())
 }
 
 // join gives a line the reference of the feed line that it repeats, or else an unused reference.
-func (c *classifier) join(l *line, p bankfeed.Pairing, feed map[string]*bankfeed.Line) {
-	answer, answered := c.in.Answers[l.ref]
+func (w *writer) join(l *line, p bankfeed.Pairing, feed map[string]*bankfeed.Line) {
+	answer, answered := w.options.Answers[l.ref]
 	reworded := p.IsReworded()
 	if p.Line != nil && p.Doubt == bankfeed.NoDoubt {
-		insists := c.in.Alike || (answered && answer.insistsOnBooking(l, p.Line.Ref))
-		booked := c.known[c.postingRef(p.Line.Ref)]
-		if !insists || !booked || !reworded || c.sameFile(&p.Line.Listings[0].File.Source) {
-			cancelled := booked && c.account.byKey[p.Line.Ref] == nil // the index has no text for a cancelled entry
-			c.repeat(l, p.Line.Ref, reworded && !cancelled)
+		insists := w.options.Alike || (answered && answer.insistsOnBooking(l, p.Line.Ref))
+		booked := w.known[w.postingRef(p.Line.Ref)]
+		if !insists || !booked || !reworded || w.sameFile(&p.Line.Listings[0].File.Source) {
+			cancelled := booked && w.account.byKey[p.Line.Ref] == nil // the index has no text for a cancelled entry
+			w.repeat(l, p.Line.Ref, reworded && !cancelled)
 			return
 		}
 	}
 
 	// Another payment may have had the same contents.
 	for n := 1; feed[l.ref] != nil; n++ {
-		l.ref = c.deriver.Ref(append(c.fields(c.account.aliases[0], l.Line), strconv.Itoa(n))...)
+		l.ref = w.deriver.Ref(append(w.fields(w.account.aliases[0], l.Line), strconv.Itoa(n))...)
 		l.Question = ""
 	}
-	if p.Doubt != bankfeed.NoDoubt && !c.in.Alike {
+	if p.Doubt != bankfeed.NoDoubt && !w.options.Alike {
 		l.Repeats = p.Line.Ref
 		l.Doubt = p.Doubt
 	}
-	if l.Doubt == bankfeed.Redated && c.account.stored[l.Repeats] != nil && c.mayBeTyped(l) { // booking it would double a manual entry
+	if l.Doubt == bankfeed.Redated && w.account.stored[l.Repeats] != nil && w.classifier.mayBeTyped(l) { // booking it would double a manual entry
 		l.Doubt = bankfeed.Unclear
 	}
 }
@@ -165,11 +165,11 @@ func (c *classifier) mayBeTyped(l *line) bool {
 }
 
 // repeat gives a line the reference and the decision of a feed line.
-func (c *classifier) repeat(l *line, ref string, reworded bool) {
+func (w *writer) repeat(l *line, ref string, reworded bool) {
 	// Release 0.4.0 proposed to skip a reworded row as a copy. Such an answer must not skip the feed
 	// line.
-	if answer, ok := c.in.Answers[l.ref]; ok && l.ref != ref && answer.What != AsSkipped {
-		c.in.Answers[ref] = cmp.Or(c.in.Answers[ref], answer)
+	if answer, ok := w.options.Answers[l.ref]; ok && l.ref != ref && answer.What != AsSkipped {
+		w.options.Answers[ref] = cmp.Or(w.options.Answers[ref], answer)
 	}
 	if reworded {
 		l.rewordedAs = l.ref
@@ -177,7 +177,7 @@ func (c *classifier) repeat(l *line, ref string, reworded bool) {
 	l.ref = ref
 	l.Question = ""
 
-	stored := c.account.stored[ref]
+	stored := w.account.stored[ref]
 	if stored == nil {
 		return
 	}
@@ -190,7 +190,7 @@ func (c *classifier) repeat(l *line, ref string, reworded bool) {
 	if l.Question == detailsErased {
 		l.Question = ""
 	}
-	if reworded && !c.sameFile(stored.Source) && banktext.NamingWords(stored.Party()+" "+stored.Text) != nil {
+	if reworded && !w.sameFile(stored.Source) && banktext.NamingWords(stored.Party()+" "+stored.Text) != nil {
 		kept := *stored.Line // the row may have been paired only by count
 		kept.Line = l.Line.Line
 		l.Line = &kept
@@ -199,29 +199,29 @@ func (c *classifier) repeat(l *line, ref string, reworded bool) {
 }
 
 // replaceImport adds the file to the feed, in place of an earlier reading of it.
-func (c *classifier) replaceImport(file *bankfeed.Import, feed map[string]*bankfeed.Line) {
-	c.file.listed = file
-	at := slices.IndexFunc(c.account.imports, file.Is)
+func (w *writer) replaceImport(file *bankfeed.Import, feed map[string]*bankfeed.Line) {
+	w.file.listed = file
+	at := slices.IndexFunc(w.account.imports, file.Is)
 	if at < 0 {
-		c.account.imports = append(c.account.imports, file)
+		w.account.imports = append(w.account.imports, file)
 		return
 	}
 
-	earlier, listed := c.account.imports[at], file.Refs()
+	earlier, listed := w.account.imports[at], file.Refs()
 	for _, row := range earlier.Rows {
 		if listed[row.Ref] || len(feed[row.Ref].Listings) > 1 {
 			continue
 		}
-		if l := c.account.stored[row.Ref]; l != nil {
-			c.stale = append(c.stale, l)
-			delete(c.account.stored, row.Ref)
-		} else if c.account.byKey[row.Ref] != nil {
-			c.file.misread++
+		if l := w.account.stored[row.Ref]; l != nil {
+			w.stale = append(w.stale, l)
+			delete(w.account.stored, row.Ref)
+		} else if w.account.byKey[row.Ref] != nil {
+			w.file.misread++
 			file.Add(row) // so that an undo still finds it
 		}
 	}
 	file.Revision = earlier.Revision
 	file.Notes = earlier.Notes
 	file.Changed = !slices.Equal(file.Rows, earlier.Rows) || !reflect.DeepEqual(file.Header, earlier.Header)
-	c.account.imports[at] = file
+	w.account.imports[at] = file
 }

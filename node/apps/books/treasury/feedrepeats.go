@@ -53,7 +53,7 @@ func (ix *bookIndex) listDoubled(a *ownAccount) (all []DoubledEntry) {
 }
 
 // describeOriginal describes the feed line that l may repeat.
-func (ix *bookIndex) describeOriginal(a *ownAccount, l *line) (ref, evidence string) {
+func (ix *index) describeOriginal(a *ownAccount, l *line) (ref, evidence string) {
 	if e := a.byKey[l.Repeats]; e != nil {
 		return e.ref, ix.summary(a, e)
 	}

@@ -13,7 +13,7 @@ const daysToPayCard = 62
 
 // transferEnds returns the paying and the receiving account of a transfer. One of them is the account
 // of the imported statement. The other is nil if it is not known yet.
-func (v *accountView) transferEnds(l *line, d *decision) (from, to *ownAccount) {
+func (v *accountView) transferEnds(l *line, d *outcome) (from, to *ownAccount) {
 	if l.Units > 0 {
 		return v.otherAccount(d.Account), v.account
 	}
@@ -22,7 +22,7 @@ func (v *accountView) transferEnds(l *line, d *decision) (from, to *ownAccount) 
 
 // paidCard returns the card whose bill a transfer pays, or nil. The paying account may be unknown,
 // because the funds depend on the card alone.
-func (v *accountView) paidCard(l *line, d *decision) *ownAccount {
+func (v *accountView) paidCard(l *line, d *outcome) *ownAccount {
 	from, to := v.transferEnds(l, d)
 	goesToCard := to != nil && books.SignOf(to.Class) <= 0
 	mayComeFromBank := from == nil || from.Class == book.Holding
@@ -67,7 +67,7 @@ func (v *accountView) fundBalance(a *ownAccount, fund string, day book.Date) int
 }
 
 // splitByFund divides a line among funds in proportion to their weights, which must not all be zero.
-func (v *accountView) splitByFund(l *line, d *decision, weights map[string]int64) {
+func (v *accountView) splitByFund(l *line, d *outcome, weights map[string]int64) {
 	var total int64
 	for _, weight := range weights {
 		total += weight
@@ -110,7 +110,7 @@ func (v *accountView) untrackWrittenParts(l *line) {
 }
 
 // trackFunds adds a line to the fund balances that transferFunds reads, even if the line waits.
-func (v *accountView) trackFunds(l *line, d *decision) {
+func (v *accountView) trackFunds(l *line, d *outcome) {
 	amounts, why := v.partUnits(l, d.Answer)
 	if why != "" {
 		return

@@ -64,11 +64,11 @@ func (g *storedGuess) isAbout(e *entry) bool {
 // noteGuess stores the task that a line's report has, if the line is booked or matched.
 func (l *line) noteGuess(told *ImportedLine) {
 	switch {
-	case told.State == LineAlike && told.task == "": // An earlier guess stays with its match.
+	case told.State == LineAlike && told.internals().task == "": // An earlier guess stays with its match.
 	case told.State == LineAlike:
-		l.Guess = &storedGuess{told.task, l.twin.found[0].ref}
-	case told.State == LineBooked && told.task != "":
-		l.Guess = &storedGuess{told.task, told.Ref}
+		l.Guess = &storedGuess{told.internals().task, l.twin.found[0].ref}
+	case told.State == LineBooked && told.internals().task != "":
+		l.Guess = &storedGuess{told.internals().task, told.Ref}
 	default:
 		l.Guess = nil
 	}

@@ -143,6 +143,12 @@ type ImportedLine struct {
 	// payment leaves a commitment open.
 	Findings []string `json:"-"`
 
+	bankRef  string // the line's own reference, even if Ref is that of another entry
+	internal lineInternals
+}
+
+// lineInternals holds the parts of an [ImportedLine] that are hidden from node/api.
+type lineInternals struct {
 	guess   *Answer // see [FillGuesses]
 	planned *Answer // see [classifier.plannedAnswer]
 	guessed bool    // Answer is the guess.
@@ -167,9 +173,14 @@ type ImportedLine struct {
 
 	history learning
 	assumed bool   // Remark is a warning about an assumption.
-	bankRef string // the line's own reference, even if Ref is that of another entry
 	mark    string // hash of the proposed answer
 }
+
+// internals returns the hidden parts of a line's report. It is no method, because node/api must not grow.
+func (l *ImportedLine) internals() *lineInternals { return &l.internal }
+
+// setBankRef sets the result of [ImportedLine.BankRef].
+func (l *ImportedLine) setBankRef(ref string) { l.bankRef = ref }
 
 // Import books the lines of a bank statement, which must cover whole days. The bank's text is
 // stored only in the vault.
@@ -201,7 +212,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	m.Review = m.Review || in.Review
 	in.filePlan = in.ForPlan && !in.Review
 	in.Review = in.Review || in.ForPlan
-	w := newWriter(ix.newClassifier(account, in, d))
+	w := ix.newWriter(account, in, d)
 
 	read, err := w.read(file, m)
 	if err != nil {
@@ -222,8 +233,8 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	}
 	w.compareHeld(w.file.listed)
 	w.warnOfNoOpening()
-	w.out.warnOfAssumptions(w.in.Review)
-	w.out.Warnings = append(w.out.Warnings, w.shortfalls...)
+	w.out.warnOfAssumptions(w.options.Review)
+	w.out.Warnings = append(w.out.Warnings, w.booker.shortfalls...)
 	if w.unnamed != nil {
 		return w.out, w.unnamed
 	}
@@ -234,7 +245,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := w.writeOpening(ctx); err != nil {
 		return nil, err
 	}
-	othersWait := len(w.acts) > 0 && slices.ContainsFunc(ix.own, func(a *ownAccount) bool { return a != w.account && len(a.waiting) > 0 })
+	othersWait := len(w.booker.acts) > 0 && slices.ContainsFunc(ix.own, func(a *ownAccount) bool { return a != w.account && len(a.waiting) > 0 })
 	err = w.write(ctx, p)
 	if err == nil && in.keepRules {
 		err = t.addRules(ctx, b, w.file.Import, options)

@@ -48,11 +48,12 @@ func (w *writer) read(file io.Reader, m bank.Mapping) (*bank.Statement, error) {
 		Import:   ids[0],
 		Account:  w.account.id.String(),
 		Number:   m.Number,
-		From:     w.label(w.in.From),
-		To:       w.label(w.in.To),
-		Fund:     w.label(w.in.Fund),
-		Category: w.in.Category,
+		From:     w.label(w.options.From),
+		To:       w.label(w.options.To),
+		Fund:     w.label(w.options.Fund),
+		Category: w.options.Category,
 	}}
+	w.options.FromFile = true
 	w.lines = make([]*line, len(read.Lines))
 	for i := range read.Lines {
 		w.lines[i] = &line{Line: &read.Lines[i], Source: &w.file.Source}
@@ -88,7 +89,7 @@ func (w *writer) joinFeed(read *bank.Statement, postings *books.BookStatement) e
 	if len(w.lines) == 0 {
 		return nil
 	}
-	unrecorded := w.listUnrecorded(w.account, postings)
+	unrecorded := w.ix.listUnrecorded(w.account, postings)
 	feed, byRef := bankfeed.LinesOf(w.account.imports)
 	if err := w.deriveReferences(byRef); err != nil {
 		return err
@@ -103,11 +104,11 @@ func (w *writer) joinFeed(read *bank.Statement, postings *books.BookStatement) e
 		for i, l := range w.lines {
 			words[i] = bankfeed.WordingOf(l.Line)
 		}
-		pairs, missing = w.alignWith(w.account, feed, file, words)
+		pairs, missing = w.ix.alignWith(w.account, feed, file, words)
 	}
 
 	answered := false
-	w.in.Answers = maps.Clone(w.in.Answers)
+	w.options.Answers = maps.Clone(w.options.Answers)
 	for i, l := range w.lines {
 		w.join(l, pairs[i], byRef)
 		// An entry that no import lists is a transfer, so it is added to the unrecorded import here.
@@ -115,12 +116,12 @@ func (w *writer) joinFeed(read *bank.Statement, postings *books.BookStatement) e
 			unrecorded.Add(bankfeed.Row{Ref: l.ref, Date: l.Date, Units: l.Units})
 			unrecorded.Changed = true
 		}
-		_, before := w.in.Answers[file.Rows[i].Ref]
-		_, after := w.in.Answers[l.ref]
+		_, before := w.options.Answers[file.Rows[i].Ref]
+		_, after := w.options.Answers[l.ref]
 		answered = answered || before || after
 		file.Rows[i].Ref = l.ref
 	}
-	if len(w.in.Answers) > 0 && !answered {
+	if len(w.options.Answers) > 0 && !answered {
 		return problem.Refuse(problem.ClassBad, "bad-table", "create a plan for this statement",
 			"the plan is of another statement or account: it has none of these lines").Try(problem.GiveOption, "dry-run")
 	}
@@ -135,7 +136,7 @@ func (w *writer) joinFeed(read *bank.Statement, postings *books.BookStatement) e
 	w.findBatches(file, feed, pairs)
 	w.warnOfMissing(file, missing)
 	w.replaceImport(file, byRef)
-	w.dropSettledQuestions(w.account, w.lines)
+	w.ix.dropSettledQuestions(w.account, w.lines)
 	return nil
 }
 

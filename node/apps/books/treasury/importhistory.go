@@ -36,7 +36,7 @@ func importIDs(d *vault.Deriver, account books.StableID, digest []byte) (ids []s
 
 // postingRef returns the reference under which a line is or will be in the book. References cannot
 // be reused, so a line gets a numbered one after each reversal.
-func (ix *bookIndex) postingRef(ref string) string {
+func (ix *index) postingRef(ref string) string {
 	current := ref
 	for n, version := 2, ref; ix.known[version]; n++ { // an amendment also takes a number
 		reversed := ix.known[version+reversalSuffix]
@@ -49,18 +49,18 @@ func (ix *bookIndex) postingRef(ref string) string {
 }
 
 // sameFile reports whether a line came from the file that is being imported.
-func (c *classifier) sameFile(source *bankfeed.Source) bool {
-	if c.file == nil || source == nil {
+func (w *writer) sameFile(source *bankfeed.Source) bool {
+	if w.file == nil || source == nil {
 		return false
 	}
-	return slices.Contains(c.file.ids, source.Import) && source.FitsNumber(c.file.Number)
+	return slices.Contains(w.file.ids, source.Import) && source.FitsNumber(w.file.Number)
 }
 
 // checkReading refuses a file that was imported before and is now parsed differently, if it would
 // add any lines. The same money could otherwise be booked twice.
 func (w *writer) checkReading() error {
 	stale := w.file.misread
-	if stale == 0 || (len(w.acts) == 0 && !slices.ContainsFunc(w.lines, func(l *line) bool { return w.out.Lines[l.at].State == LineWrong })) {
+	if stale == 0 || (len(w.booker.acts) == 0 && !slices.ContainsFunc(w.lines, func(l *line) bool { return w.out.Lines[l.at].State == LineWrong })) {
 		return nil
 	}
 	return problem.Refuse(problem.ClassBad, "read-differently", "reverse the earlier import with "+w.out.options.Say(SayReverse)+", and then import the file again",

@@ -71,9 +71,9 @@ func (w *writer) proposeOpening(ctx context.Context, classified bool) error {
 	first := w.account.firstStatement()
 	showsOrder := first.PossibleOpenings != nil && len(w.account.openingsOf(first)) == 1
 	if pending := w.pendingMovements(classified); file == first || file.First == w.account.firstDay() || showsOrder {
-		p, err = w.planOpening(ctx, w.account, w.file.Fund, pending)
+		p, err = w.ix.planOpening(ctx, w.account, w.file.Fund, pending)
 	} else if classified {
-		p, err = w.tryOpening(ctx, books.NewOpening{Account: w.account.ID.String()}, pending)
+		p, err = w.ix.tryOpening(ctx, books.NewOpening{Account: w.account.ID.String()}, pending)
 	}
 	if p == nil {
 		return err
@@ -187,7 +187,7 @@ func (w *writer) writeOpening(ctx context.Context) error {
 	if w.opening == nil {
 		return nil
 	}
-	proposed, err := w.correct(ctx, w.balance.BookName, books.BookAct{Opening: &w.opening.request})
+	proposed, err := w.ix.correct(ctx, w.balance.BookName, books.BookAct{Opening: &w.opening.request})
 	switch {
 	case proposed:
 		w.out.Opening.Confirmed = false
@@ -210,7 +210,7 @@ func (w *writer) finishImport(ctx context.Context) error {
 		return slices.ContainsFunc(w.out.Lines, func(l ImportedLine) bool { return l.State == state })
 	}
 	if w.opening != nil && !has(LineWrong) {
-		warnings, err := w.settleOpening(ctx, w.balance.BookName, w.opening.request)
+		warnings, err := w.ix.settleOpening(ctx, w.balance.BookName, w.opening.request)
 		if err != nil {
 			return err
 		}
@@ -220,7 +220,7 @@ func (w *writer) finishImport(ctx context.Context) error {
 		return nil
 	}
 
-	c, err := books.QuickCheck(ctx, w.Books, w.question)
+	c, err := books.QuickCheck(ctx, w.ix.Books, w.ix.question)
 	if err != nil {
 		return err
 	}

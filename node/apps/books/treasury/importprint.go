@@ -71,7 +71,7 @@ func (l *ImportedLine) outcome() string {
 	switch {
 	case l.State != LineWrong:
 		return l.State
-	case l.bankRef == "":
+	case l.BankRef() == "":
 		return "unreadable"
 	}
 	return "waiting"
@@ -92,7 +92,7 @@ func (l *ImportedLine) notes() (notes []string) {
 		notes = append(notes, problem.Plural(len(l.Parts), "part", "parts"))
 	}
 	// An assumption that the line settles a promise is listed among the import's warnings instead.
-	if l.Remark != "" && (!l.assumed || l.Promise == "") {
+	if l.Remark != "" && (!l.internals().assumed || l.Promise == "") {
 		notes = append(notes, l.Remark)
 	}
 	if l.Promise != "" {
@@ -146,7 +146,7 @@ func (s *ImportedStatement) warnOfAssumptions(isReview bool) {
 	}
 	for i := range s.Lines {
 		l := &s.Lines[i]
-		if l.assumed && l.State != LineWrong {
+		if l.internals().assumed && l.State != LineWrong {
 			add(l.Remark, l.Units)
 		}
 		if l.By == ByFallback && l.Units > 0 {

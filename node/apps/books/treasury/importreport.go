@@ -12,40 +12,44 @@ import (
 func (w *writer) reportLine(l *line) *ImportedLine {
 	l.at = len(w.out.Lines)
 	w.out.Lines = append(w.out.Lines, ImportedLine{
-		Line:    l.Line.Line,
-		Date:    l.Date,
-		Amount:  w.account.Asset.Text(l.Units),
-		Units:   l.Units,
-		State:   LineKnown,
-		Ref:     w.postingRef(l.ref),
-		Said:    vault.Clean(strings.Join([]string{l.Party(), l.Text, l.Fund, l.Category}, " ")),
-		bankRef: l.ref,
+		Line:   l.Line.Line,
+		Date:   l.Date,
+		Amount: w.account.Asset.Text(l.Units),
+		Units:  l.Units,
+		State:  LineKnown,
+		Ref:    w.postingRef(l.ref),
+		Said:   vault.Clean(strings.Join([]string{l.Party(), l.Text, l.Fund, l.Category}, " ")),
 	})
-	return &w.out.Lines[l.at]
+
+	told := &w.out.Lines[l.at]
+	told.setBankRef(l.ref)
+	return told
 }
 
 // recordReworded marks l in the import report as skipped, because it is probably a duplicate. The
 // book already has the line, but from an import in which the bank described it differently.
 func (l *ImportedLine) recordReworded(of *line) {
 	l.State = LineAlike
-	l.bankRef = of.rewordedAs // A plan can use this reference to book the line anyway.
-	l.record(&decision{Answer: Answer{What: AsSkipped, Who: of.Party()}, by: ByMatch})
-	l.mark = l.Answer.mark()
-	l.seen = l.seen.with(seenEntry, of.ref)
+	l.setBankRef(of.rewordedAs) // A plan can use this reference to book the line anyway.
+	skip := newDecision(Answer{What: AsSkipped, Who: of.Party()}, ByMatch)
+	skip.record(l)
+	l.internals().mark = l.Answer.mark()
+	l.internals().seen = l.internals().seen.with(seenEntry, of.ref)
 }
 
-func (l *ImportedLine) record(d *decision) {
+// record copies the decision into a line's report.
+func (d *decision) record(l *ImportedLine) {
 	l.Answer = d.Answer
-	if d.more == nil {
+	if !d.isSplit() {
 		l.Answer.Amount = ""
 	}
 	l.By = d.by
-	l.history = d.history
-	l.undecided = d.undecided
+	l.internals().history = d.history
+	l.internals().undecided = d.undecided
 	l.Remark = cmp.Or(d.warning, d.remark)
-	l.assumed = d.warning != ""
-	l.task = d.task
-	if d.more != nil {
+	l.internals().assumed = d.warning != ""
+	l.internals().task = d.task
+	if d.isSplit() {
 		l.Parts = d.parts()
 	}
 	if d.rule != nil {
@@ -57,8 +61,8 @@ func (l *ImportedLine) record(d *decision) {
 		l.Like = d.like
 		l.Evidence = d.evidence
 		l.Debts = d.debts
-		l.guess = d.guess
-		l.planned = d.planned
+		l.internals().guess = d.guess
+		l.internals().planned = d.planned
 	}
 }
 

@@ -84,7 +84,7 @@ func (s *ImportedStatement) addUp(read *bank.Statement) error {
 	rows := map[int]int{}
 	for i := range s.Lines {
 		l := &s.Lines[i]
-		if l.bankRef == "" {
+		if l.BankRef() == "" {
 			continue
 		}
 		outcome := outcomes[l.State]

@@ -25,15 +25,15 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 	learned := map[string][]Rule{} // by import
 	for _, l := range w.lines {
 		told := &w.out.Lines[l.at]
-		if w.known[w.postingRef(l.ref)] || w.isMerged(l) {
+		if w.known[w.postingRef(l.ref)] || l.isMerged(told) {
 			continue
 		}
-		if rules := w.learned(l); rules != nil {
+		if rules := w.classifier.learned(l, told); rules != nil {
 			learned[l.Source.Import] = append(learned[l.Source.Import], rules...)
 		}
 
 		l.noteGuess(told)
-		if a := w.in.Answers[l.ref]; told.waitsForFunds() && a.What == AsTransfer && a.Account != "" {
+		if a := w.options.Answers[l.ref]; told.waitsForFunds() && a.What == AsTransfer && a.Account != "" {
 			l.TransferWith = a.Account
 		}
 
@@ -41,7 +41,7 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 		case told.State == LineBooked && !l.needsNoteOnceBooked():
 			gone = append(gone, l.notes...)
 			continue
-		case told.State != LineSkipped, l.Question == leftOutBefore && told.assumed:
+		case told.State != LineSkipped, l.Question == leftOutBefore && told.internals().assumed:
 			l.LeftOut = ""
 		case told.By != "":
 			l.LeftOut = leftOutForGood
@@ -59,7 +59,7 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 		}
 		keep = append(keep, l)
 	}
-	for _, a := range w.acts {
+	for _, a := range w.booker.acts {
 		if a.end != nil {
 			a.end.Matched = []string{a.line.ref}
 			keep = append(keep, a.end)
@@ -68,10 +68,10 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 	for _, l := range w.stale {
 		gone = append(gone, l.notes...)
 	}
-	accounts := w.newAccounts()
+	accounts := w.booker.newAccounts()
 	w.release()
 
-	superseded, err := w.storeLines(ctx, w.balance, keep)
+	superseded, err := w.ix.storeLines(ctx, w.balance, keep)
 	if err != nil {
 		return err
 	}
@@ -79,19 +79,18 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 		return err
 	}
 	for _, source := range slices.Sorted(maps.Keys(learned)) {
-		if err := w.addRules(ctx, w.balance, source, learned[source]); err != nil {
+		if err := w.ix.addRules(ctx, w.balance, source, learned[source]); err != nil {
 			return err
 		}
 	}
-	return w.store().Forget(ctx, append(gone, superseded...))
+	return w.ix.store().Forget(ctx, append(gone, superseded...))
 }
 
 // needsNoteOnceBooked reports whether a question about the line stays open when it is booked.
 func (l *line) needsNoteOnceBooked() bool { return l.Repeats != "" || l.Guess != nil }
 
-// isMerged reports whether a person has confirmed that a line is a repeat.
-func (w *writer) isMerged(l *line) bool {
-	told := &w.out.Lines[l.at]
+// isMerged reports whether a person has confirmed that a line is a repeat. told is the line's report.
+func (l *line) isMerged(told *ImportedLine) bool {
 	return l.Repeats != "" && told.State == LineSkipped && told.By == ByPerson
 }
 
@@ -100,7 +99,7 @@ func (w *writer) isMerged(l *line) bool {
 func (w *writer) mergeRepeats(ctx context.Context) error {
 	var merged []*line
 	for _, l := range w.lines {
-		if w.isMerged(l) {
+		if l.isMerged(&w.out.Lines[l.at]) {
 			merged = append(merged, l)
 		} else if l.Repeats != "" && l.earlier != nil {
 			// The line from the file is newer than its stored form, and replaces it.
@@ -109,7 +108,7 @@ func (w *writer) mergeRepeats(ctx context.Context) error {
 			}
 		}
 	}
-	return w.merge(ctx, w.account, merged)
+	return w.ix.merge(ctx, w.account, merged)
 }
 
 // release frees the data that only classification needed, because memory peaks while a large
@@ -123,28 +122,28 @@ func (w *writer) release() {
 	w.account.waiting = nil
 	w.account.pairable = nil
 	w.account.imports = nil
-	w.account.payees = nil
+	w.ix.history.release(w.account)
 	blank := new(bank.Line)
-	for i := range w.acts {
-		if l := w.acts[i].line; !l.needsNoteOnceBooked() {
+	for i := range w.booker.acts {
+		if l := w.booker.acts[i].line; !l.needsNoteOnceBooked() {
 			*l = line{Line: blank, Source: l.Source, at: l.at}
 		}
 	}
 }
 
 func (w *writer) writeActs(ctx context.Context, accounts []books.BookAct, p problem.Progress) error {
-	if err := w.writeRecords(ctx, w.balance, accounts, nil); err != nil {
+	if err := w.ix.writeRecords(ctx, w.balance, accounts, nil); err != nil {
 		return err
 	}
 	done := 0
-	for part := range slices.Chunk(w.acts, linesPerWrite) {
-		if err := w.writePart(ctx, part, partProgress(p, done, len(w.acts))); err != nil {
+	for part := range slices.Chunk(w.booker.acts, linesPerWrite) {
+		if err := w.writePart(ctx, part, partProgress(p, done, len(w.booker.acts))); err != nil {
 			return err
 		}
 		clear(part) // the book and the vault hold their own copies now
 		done += len(part)
 	}
-	w.acts = nil
+	w.booker.acts = nil
 	return nil
 }
 
@@ -167,13 +166,13 @@ func partProgress(p problem.Progress, before, total int) problem.Progress {
 func (w *writer) writePart(ctx context.Context, part []bankAct, p problem.Progress) error {
 	private := make([]privateEntry, 0, maxLineEntries*len(part))
 	for i := range part {
-		private = w.appendEntries(private, part[i].entries)
+		private = w.booker.appendEntries(private, part[i].entries)
 	}
-	fresh, err := w.put(ctx, private)
+	fresh, err := w.ix.put(ctx, private)
 	if err != nil {
 		return err
 	}
-	if _, err := w.Books.Act(ctx, w.batch(nil, part, false), p); err != nil {
+	if _, err := w.ix.Books.Act(ctx, w.booker.batch(nil, part), p); err != nil {
 		return errors.Join(err, w.forgetUnwritten(context.WithoutCancel(ctx), part, fresh))
 	}
 	return nil
@@ -182,7 +181,7 @@ func (w *writer) writePart(ctx context.Context, part []bankAct, p problem.Progre
 // forgetUnwritten removes the new vault entries of lines that did not reach the book, for example
 // because of a concurrent write.
 func (w *writer) forgetUnwritten(ctx context.Context, part []bankAct, fresh []uuid.UUID) error {
-	now, err := w.Books.Statement(ctx, books.StatementQuestion{BookQuestion: w.question, Of: w.account.ID.String()}, nil)
+	now, err := w.ix.Books.Statement(ctx, books.StatementQuestion{BookQuestion: w.ix.question, Of: w.account.ID.String()}, nil)
 	if err != nil {
 		return err // keep the entries: the lines may be in the book
 	}
@@ -199,5 +198,5 @@ func (w *writer) forgetUnwritten(ctx context.Context, part []bankAct, fresh []uu
 			}
 		}
 	}
-	return w.store().Forget(ctx, gone)
+	return w.ix.store().Forget(ctx, gone)
 }

@@ -63,7 +63,7 @@ func isMatch(doubt string) bool {
 // fingerprint identifies the visible content of a waiting line. It ignores the fields that were
 // filled in from earlier entries, because the register may have read only some of those entries.
 func (l *ImportedLine) fingerprint() string {
-	return fmt.Sprint(l.bankRef, l.withoutHistory().mark, l.Like, l.Parts, l.Debts, l.seen)
+	return fmt.Sprint(l.BankRef(), l.withoutHistory().internals().mark, l.Like, l.Parts, l.Debts, l.internals().seen)
 }
 
 // acceptable reports whether a waiting line's suggestion may be taken without looking at the line, as an
@@ -91,7 +91,7 @@ func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p probl
 	incomplete := books.RequireHistory(b)
 	if len(stored) == 0 {
 		if imports, err := t.reader().Notes(b, importNote); err != nil || len(imports) == 0 || incomplete != nil {
-			return &bookIndex{Treasury: t, question: q, balance: b}, err
+			return t.emptyIndex(q, b), err
 		}
 	}
 	if incomplete != nil {
@@ -102,9 +102,9 @@ func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p probl
 
 // review returns a writer for an account's waiting lines.
 func (ix *bookIndex) review(a *ownAccount, d *vault.Deriver) *writer {
-	c := ix.newClassifier(a, Importing{Review: true}, d)
-	c.lines = a.waiting
-	return newWriter(c)
+	w := ix.newWriter(a, Importing{Review: true}, d)
+	w.lines = a.waiting
+	return w
 }
 
 // ListInbox returns a book's waiting lines.
@@ -187,7 +187,7 @@ func (w *writer) groups() (groups []InboxGroup) {
 		told := &w.out.Lines[l.at]
 		plain := told.inGroup()
 		k := key{plain.Answer.general(), cmp.Or(told.Why, "a rule or an exact match decides it now"), l.way(), l.Fund, plain.acceptable(), ""}
-		needsChoice := !k.acceptable || told.guess != nil
+		needsChoice := !k.acceptable || told.internals().guess != nil
 		if needsChoice && (told.Debts != nil || told.Doubt == DoubtDuplicate) {
 			k.alone = l.ref
 		}
@@ -282,17 +282,17 @@ func TryRule(ctx context.Context, t *Treasury, q books.BookQuestion, r Rule, amo
 	}
 	number := 1 + slices.Index(ix.rules.All(), r)
 	err = ix.eachWaiting(ctx, nil, func(w *writer, l *line) {
-		if slices.Contains(w.ruleSet.applied(l), number) {
+		if slices.Contains(w.classifier.appliedRules(l), number) {
 			lines = append(lines, w.out.Lines[l.at])
 		}
 	})
 	return lines, err
 }
 
-// applied returns the numbers of the rule that decides a line, and of those that add details.
-func (set ruleSet) applied(l *line) (numbers []int) {
+// appliedRules returns the numbers of the rule that decides a line, and of those that add details.
+func (c *classifier) appliedRules(l *line) (numbers []int) {
 	decided := false
-	for _, r := range set.matching(l) {
+	for _, r := range c.ruleSet.matching(l) {
 		if r.What == "" || !decided {
 			numbers = append(numbers, r.number)
 		}
@@ -309,7 +309,7 @@ func (t *Treasury) countMatches(ctx context.Context, q books.BookQuestion, rules
 	ix.rules = rules
 	rules.Matches = make([]int, len(rules.All()))
 	return ix.eachWaiting(ctx, p, func(w *writer, l *line) {
-		for _, number := range w.ruleSet.applied(l) {
+		for _, number := range w.classifier.appliedRules(l) {
 			rules.Matches[number-1]++
 		}
 	})

@@ -144,15 +144,15 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 			}
 
 			switch {
-			case len(d.Only) > 0 && !slices.Contains(d.Only, l.bankRef) && !slices.Contains(d.Only, l.Ref):
+			case len(d.Only) > 0 && !slices.Contains(d.Only, l.BankRef()) && !slices.Contains(d.Only, l.Ref):
 			case rejected:
-				distinct[l.bankRef] = rejectionOf(l)
+				distinct[l.BankRef()] = rejectionOf(l)
 			case d.AsWritten:
-				answers[l.bankRef] = l.asWritten(d.Change.withName(l.Answer.Who))
+				answers[l.BankRef()] = l.asWritten(d.Change.withName(l.Answer.Who))
 			case d.Change == Answer{}:
-				answers[l.bankRef] = l.Answer.changed(d.Change, l).Since(l.mark)
+				answers[l.BankRef()] = l.Answer.changed(d.Change, l).Since(l.internals().mark)
 			default:
-				answers[l.bankRef] = l.Answer.changed(d.Change, l)
+				answers[l.BankRef()] = l.Answer.changed(d.Change, l)
 			}
 		}
 	}

@@ -45,9 +45,9 @@ func pairEnds(answers map[string]Answer, inbox *Inbox) (disputed map[string]bool
 			end := answers[named]
 			isOtherKind := end.books() && end.What != AsTransfer && !end.mayBeDecided()
 			switch {
-			case l.answer.seen != "" && end.What == AsTransfer && haveOtherFunds(l.answer, end):
+			case l.answer.seenOf() != "" && end.What == AsTransfer && haveOtherFunds(l.answer, end):
 				disputed[l.ref], disputed[named] = true, true
-			case l.answer.seen != "" && slices.ContainsFunc(transfers[-units], l.isOtherEndOf):
+			case l.answer.seenOf() != "" && slices.ContainsFunc(transfers[-units], l.isOtherEndOf):
 				answers[l.ref] = l.answer.withoutSettles()
 			case isOtherKind:
 				disputed[l.ref], disputed[named] = true, true

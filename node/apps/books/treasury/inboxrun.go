@@ -61,7 +61,7 @@ func (r *answerRun) bookAccounts(ctx context.Context, queue []accountKey) error 
 }
 
 func (r *answerRun) mayYetBeBooked(l ImportedLine) bool {
-	a := r.answers[l.bankRef]
+	a := r.answers[l.BankRef()]
 	return a.books() || a.What == AsSkipped
 }
 
@@ -72,9 +72,9 @@ func (r *answerRun) bookAccount(ctx context.Context, key accountKey) error {
 		return err
 	}
 	w := ix.review(ix.byLabel[key], r.Deriver)
-	w.in.Answers = r.answers
-	w.disputed = r.disputed
-	w.once = r.Plan == nil
+	w.options.Answers = r.answers
+	w.options.Disputed = r.disputed
+	w.options.Once = r.Plan == nil
 	for _, l := range w.lines {
 		r.applyRejection(l)
 	}
@@ -86,7 +86,7 @@ func (r *answerRun) bookAccount(ctx context.Context, key accountKey) error {
 	if err := w.simulate(ctx, r.progress); err != nil {
 		return err
 	}
-	r.out.Warnings = append(r.out.Warnings, w.shortfalls...)
+	r.out.Warnings = append(r.out.Warnings, w.booker.shortfalls...)
 	r.count(key, w.out.Lines)
 	return w.write(ctx, r.progress)
 }
@@ -109,7 +109,7 @@ func (r *answerRun) count(key accountKey, lines []ImportedLine) {
 	r.waiting[key] = nil
 	for i := range lines {
 		l := &lines[i]
-		answer, answered := r.answers[l.bankRef]
+		answer, answered := r.answers[l.BankRef()]
 		switch {
 		case l.State == LineBooked:
 			out.Booked++
@@ -126,10 +126,10 @@ func (r *answerRun) count(key accountKey, lines []ImportedLine) {
 			out.Warnings = append(out.Warnings, "a line matches an approved payment, and waits until you answer it too")
 		}
 
-		if l.State != LineWrong && l.assumed && (answered || l.task != "") {
+		if l.State != LineWrong && l.internals().assumed && (answered || l.internals().task != "") {
 			out.Warnings = append(out.Warnings, l.Remark)
 		}
-		delete(r.answers, l.bankRef)
+		delete(r.answers, l.BankRef())
 	}
 	slices.Sort(out.Warnings)
 	out.Warnings = slices.Compact(out.Warnings)
@@ -155,9 +155,9 @@ func (r *answerRun) stillWaiting(inbox *Inbox) []ImportedLine {
 		}
 	}
 	return slices.DeleteFunc(lines, func(l ImportedLine) bool {
-		a := r.answers[l.bankRef]
+		a := r.answers[l.BankRef()]
 		receivesPayout := a.What == AsTransfer && l.Units > 0
 		isAccepted := a.mayBeDecided() && (a.What == AsTransfer || a.What == AsFee)
-		return !waits[l.bankRef] || (l.Doubt == DoubtFollows && (receivesPayout || isAccepted))
+		return !waits[l.BankRef()] || (l.Doubt == DoubtFollows && (receivesPayout || isAccepted))
 	})
 }

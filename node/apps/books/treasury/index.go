@@ -110,20 +110,18 @@ type accountKey struct {
 // ownAccount is a holding or card account, with its entries that are not reversed.
 type ownAccount struct {
 	*books.BookAccount
-	id         books.StableID
-	aliases    []string // Stored data may have any of these forms of id. New data uses the first.
-	entries    []*entry
-	byKey      map[string]*entry
-	byAmount   map[int64][]*entry
-	parts      map[string][]writtenPart // the further parts of split lines, by key
-	stored     map[string]*line         // by reference
-	waiting    []*line
-	pairable   map[int64][]*line // the waiting lines, by amount
-	doubled    []*line           // the booked lines that may be repeats
-	guessed    []*line           // the booked or matched lines whose guesses are still open
-	oldRecords []oldRecord
-	imports    []*bankfeed.Import // oldest first
-	payees     *payees            // cached by bookIndex.learnPayees
+	id       books.StableID
+	aliases  []string // Stored data may have any of these forms of id. New data uses the first.
+	entries  []*entry
+	byKey    map[string]*entry
+	byAmount map[int64][]*entry
+	parts    map[string][]writtenPart // the further parts of split lines, by key
+	stored   map[string]*line         // by reference
+	waiting  []*line
+	pairable map[int64][]*line  // the waiting lines, by amount
+	doubled  []*line            // the booked lines that may be repeats
+	guessed  []*line            // the booked or matched lines whose guesses are still open
+	imports  []*bankfeed.Import // oldest first
 }
 
 // hasLine reports whether an entry was booked from, or matched with, a statement line of the account.
@@ -137,20 +135,66 @@ func (a *ownAccount) imported(e *entry) bool {
 	return !e.crosses && strings.HasPrefix(e.key, "b-")
 }
 
-// bookIndex indexes a book's accounts, entries, rules and waiting lines.
+// index holds a book's accounts with their entries and stored lines.
+type index struct {
+	balance *books.BookBalance         // the book's accounts, funds and promises
+	own     []*ownAccount              // the accounts that can have statements or debts
+	byLabel map[accountKey]*ownAccount // the accounts by label and asset
+	byAlias map[string]*ownAccount     // the accounts by each form of their IDs
+	known   map[string]bool            // the references of all transactions
+	stale   []*line                    // stored lines that have been booked since
+	err     error                      // the first failure to read a name or the stated balances
+
+	changes fundChanges
+	names   nameReader
+}
+
+// nameReader looks up the private details of a book's entries. It is all that an [index] has of the vault.
+type nameReader interface {
+	// Details returns the name and the bank's text for a counterparty and its transaction's commitments.
+	Details(party string, commits []ledger.Hash) (books.PrivateDetails, error)
+
+	// ByCommitments calls each for the vault entry of every commitment that has one.
+	ByCommitments(commits []ledger.Hash, each func(index int, e *vault.Entry)) error
+}
+
+// newIndex returns an index without accounts, which [index.load] fills.
+func newIndex(b *books.BookBalance, names nameReader) *index {
+	return &index{balance: b, names: names}
+}
+
+// bookIndex adds a book's rules to its [index], and connects both with the vault and the ledger.
 type bookIndex struct {
 	*Treasury
-	question books.BookQuestion
-	balance  *books.BookBalance
-	own      []*ownAccount
-	byLabel  map[accountKey]*ownAccount
-	byAlias  map[string]*ownAccount
-	known    map[string]bool // the references of all transactions
-	changes  fundChanges
-	rules    *Rules
-	stale    []*line          // stored lines that have been booked since
-	err      error            // the first failure to read a name or the stated balances
-	check    *books.BookCheck // cached by bookIndex.ledgerCheck
+	*index
+	question   books.BookQuestion
+	rules      *Rules
+	history    *payeeHistory
+	oldRecords map[*ownAccount][]oldRecord
+	check      *books.BookCheck // cached by bookIndex.ledgerCheck
+}
+
+// emptyIndex returns an index that has no accounts and no rules.
+func (t *Treasury) emptyIndex(q books.BookQuestion, b *books.BookBalance) *bookIndex {
+	ix := newIndex(b, vaultNames{t})
+	return &bookIndex{
+		Treasury:   t,
+		index:      ix,
+		question:   q,
+		history:    newPayeeHistory(ix),
+		oldRecords: map[*ownAccount][]oldRecord{},
+	}
+}
+
+// vaultNames is the [nameReader] for a treasury's vault.
+type vaultNames struct{ treasury *Treasury }
+
+func (n vaultNames) Details(party string, commits []ledger.Hash) (books.PrivateDetails, error) {
+	return n.treasury.revealer().Details(party, commits)
+}
+
+func (n vaultNames) ByCommitments(commits []ledger.Hash, each func(int, *vault.Entry)) error {
+	return vault.ByCommitments(n.treasury.Vault, commits, each)
 }
 
 // indexAll is like [Treasury.indexBook], and reads the stored lines itself.
@@ -172,7 +216,7 @@ func (t *Treasury) indexBook(ctx context.Context, q books.BookQuestion, b *books
 	if err := ix.loadImports(); err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(ix.own, (*ownAccount).needsConversion) || q.Unjoined || books.RequireHistory(b) != nil {
+	if !slices.ContainsFunc(ix.own, ix.needsConversion) || q.Unjoined || books.RequireHistory(b) != nil {
 		return ix, nil
 	}
 
@@ -194,8 +238,62 @@ func (t *Treasury) indexLedger(ctx context.Context, q books.BookQuestion, b *boo
 
 // indexWith is like indexBook, for the transactions that read supplies, and without the imports.
 func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored []*line, read func(add func(*books.BookTransaction)) error) (*bookIndex, error) {
-	ix := &bookIndex{Treasury: t, question: q, balance: b, byLabel: map[accountKey]*ownAccount{}, known: map[string]bool{}, changes: fundChanges{}}
+	ix := t.emptyIndex(q, b)
+	rules, err := t.rulesOf(b)
+	if err != nil {
+		return nil, err
+	}
+	ix.rules = &rules.Rules
+
+	renamed, err := t.reader().Attributions(b)
+	if err != nil {
+		return nil, err
+	}
+	partyOf := func(one *books.BookTransaction) string {
+		return renamed.Of(one, cmp.Or(one.Donor, one.Recipient))
+	}
+	if err := ix.load(read, partyOf, stored); err != nil {
+		return nil, err
+	}
+	return ix, nil
+}
+
+// load indexes the transactions that read supplies, and then the stored lines. partyOf returns the name
+// or the private ID of a transaction's counterparty.
+func (ix *index) load(read func(add func(*books.BookTransaction)) error, partyOf func(*books.BookTransaction) string, stored []*line) error {
+	ix.known = map[string]bool{}
+	ix.changes = fundChanges{}
+	ix.addAccounts()
+
+	err := read(func(one *books.BookTransaction) {
+		ix.known[one.Ref] = true
+		if !one.Reversed {
+			ix.add(one, partyOf(one))
+		}
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, a := range ix.own {
+		slices.SortStableFunc(a.entries, func(a, b *entry) int { return cmp.Compare(a.date, b.date) })
+		for _, e := range a.entries {
+			a.byAmount[e.units] = append(a.byAmount[e.units], e)
+		}
+	}
+	for _, l := range stored {
+		if a := ix.byAlias[l.Source.Account]; a != nil {
+			ix.place(a, l)
+		}
+	}
+	return nil
+}
+
+func (ix *index) addAccounts() {
+	ix.byLabel = map[accountKey]*ownAccount{}
 	ix.byAlias = map[string]*ownAccount{}
+
+	b := ix.balance
 	for i := range b.Accounts {
 		a := &ownAccount{
 			BookAccount: &b.Accounts[i],
@@ -218,38 +316,6 @@ func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored 
 			ix.byAlias[alias] = a
 		}
 	}
-
-	rules, err := t.rulesOf(b)
-	if err != nil {
-		return nil, err
-	}
-	ix.rules = &rules.Rules
-
-	renamed, err := t.reader().Attributions(b)
-	if err != nil {
-		return nil, err
-	}
-	err = read(func(one *books.BookTransaction) {
-		ix.known[one.Ref] = true
-		if !one.Reversed {
-			ix.add(one, renamed.Of(one, cmp.Or(one.Donor, one.Recipient)))
-		}
-	})
-	if err != nil {
-		return nil, err
-	}
-	for _, a := range ix.own {
-		slices.SortStableFunc(a.entries, func(a, b *entry) int { return cmp.Compare(a.date, b.date) })
-		for _, e := range a.entries {
-			a.byAmount[e.units] = append(a.byAmount[e.units], e)
-		}
-	}
-	for _, l := range stored {
-		if a := ix.byAlias[l.Source.Account]; a != nil {
-			ix.place(a, l)
-		}
-	}
-	return ix, nil
 }
 
 // writtenPart is a further part of a split line, as it is in the book.
@@ -262,7 +328,7 @@ func hasStatements(c book.Class) bool {
 	return c != book.Income && c != book.Spending && c != book.Equity
 }
 
-func (ix *bookIndex) add(t *books.BookTransaction, party string) {
+func (ix *index) add(t *books.BookTransaction, party string) {
 	key := entryKey(t)
 	post := func(m *books.BookMove, label, other string, units int64) {
 		a := ix.byLabel[accountKey{label, m.Asset}]
@@ -351,7 +417,7 @@ func (c fundChanges) until(a *ownAccount, fund string, date book.Date) (units in
 
 // place sorts a stored line into the account's lists. The ledger decides whether it is booked, still
 // matched or waiting.
-func (ix *bookIndex) place(a *ownAccount, l *line) {
+func (ix *index) place(a *ownAccount, l *line) {
 	if ix.known[ix.postingRef(l.ref)] {
 		switch {
 		case l.Repeats != "" && a.byKey[l.ref] != nil:
@@ -381,9 +447,9 @@ func (ix *bookIndex) place(a *ownAccount, l *line) {
 }
 
 // describe returns an entry's counterparty and the bank's text, if the book or the vault has them.
-func (ix *bookIndex) describe(e *entry) *books.PrivateDetails {
+func (ix *index) describe(e *entry) *books.PrivateDetails {
 	if e.details == nil {
-		d, err := ix.revealer().Details(e.party, e.commits)
+		d, err := ix.names.Details(e.party, e.commits)
 		ix.err = cmp.Or(ix.err, err)
 		if d.Who == "" && !books.IsPrivateID(e.party) {
 			d.Who = e.party
@@ -397,7 +463,7 @@ func (ix *bookIndex) describe(e *entry) *books.PrivateDetails {
 
 // describeAll looks up the details of many entries at once. It skips an entry whose name was
 // corrected afterwards, which [bookIndex.describe] looks up when it is needed.
-func (ix *bookIndex) describeAll(entries []*entry) {
+func (ix *index) describeAll(entries []*entry) {
 	var commits []ledger.Hash
 	var owners []int
 	for i, e := range entries {
@@ -408,7 +474,7 @@ func (ix *bookIndex) describeAll(entries []*entry) {
 	}
 
 	found := make([]books.PrivateDetails, len(entries))
-	err := vault.ByCommitments(ix.Vault, commits, func(n int, private *vault.Entry) {
+	err := ix.names.ByCommitments(commits, func(n int, private *vault.Entry) {
 		if i := owners[n]; private.Person.Name == bookvault.StatementNote {
 			entries[i].kept = private.Person.Notes
 			found[i].Text = bookvault.BankText(private.Person.Notes)

@@ -143,7 +143,7 @@ func (c *classifier) matchPayeesDebts(l *line, d *decision) bool {
 	guessed := c.debts.guessed.ofPayee(l, d.Who)
 	if o := cmp.Or(c.debts.exact[l], exactMatch(l, d.Who, payees)); o != nil {
 		o.Units = 0
-		*d = decision{Answer: debtAnswer(o.OpenDebt, d.Who), by: ByMatch}
+		*d = newDecision(debtAnswer(o.OpenDebt, d.Who), ByMatch)
 		c.noteDebtGuess(l, d, o)
 		return true
 	}
@@ -293,7 +293,7 @@ const maxOffered = MaxParts - 1
 
 // offerDebts replaces a decision with the offer of some debts, and suggests settling the chosen ones.
 func (c *classifier) offerDebts(l *line, d *decision, offered, chosen []*openDebt) {
-	*d = decision{Answer: Answer{Who: d.Who}, by: ByMatch}
+	*d = newDecision(Answer{Who: d.Who}, ByMatch)
 	for _, o := range offered[:min(len(offered), maxOffered)] {
 		shown := o.OpenDebt
 		shown.Amount = c.account.Asset.Text(o.Units)

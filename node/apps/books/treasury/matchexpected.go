@@ -2,7 +2,6 @@ package treasury
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"strings"
 
@@ -11,18 +10,22 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/banktext"
-	"pyvnode/node/apps/books/treasury/reveal"
-	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 )
 
+// approval is an approved payment, with the private name of its payee.
+type approval struct {
+	books.ProposalOf
+	Payee string // empty if this node does not know it
+}
+
 // expectedItem is money that the book expects to move: an approved payment, a pledge or a
-// commitment. matchdebts.go has the bills and invoices.
+// commitment. A [debtIndex] has the bills and invoices.
 type expectedItem struct {
 	Answer
-	proposal *reveal.Proposal // nil unless the item is an approved payment
-	debt     *openDebt        // the debt that the approved payment settles, or nil
-	byAge    bool             // The approved payment fits several debts, and names none.
+	proposal *approval // nil unless the item is an approved payment
+	debt     *openDebt // the debt that the approved payment settles, or nil
+	byAge    bool      // The approved payment fits several debts, and names none.
 	taken    bool
 
 	// inDebtAccount is set if the approved payment goes to an account for debts or loans.
@@ -45,9 +48,9 @@ func (item *expectedItem) mayPay(debts []*openDebt) bool {
 	return item.inDebtAccount
 }
 
-// loadExpected lists the items that a line of the account can settle, by amount. It omits those that
-// the answers settle.
-func (v *accountView) loadExpected(ctx context.Context, answers map[string]Answer, p problem.Progress) error {
+// setExpected lists the items that a line of the account can settle, by amount. It omits those that
+// the answers settle. guessed holds the debts that reports only guess to be paid.
+func (v *accountView) setExpected(debts, guessed []books.ReportLine, approved []approval, answers map[string]Answer) {
 	answered := map[string]bool{}
 	for _, a := range answers {
 		for _, part := range a.parts() {
@@ -61,16 +64,10 @@ func (v *accountView) loadExpected(ctx context.Context, answers map[string]Answe
 		}
 	}
 
-	debts, guessed, err := v.openDebts(ctx, p)
-	if err != nil {
-		return err
-	}
 	v.debts = newDebtIndex(debts)
 	v.debts.guessed = newDebtIndex(guessed)
 	debts = slices.DeleteFunc(slices.Clone(debts), func(o books.ReportLine) bool { return o.Units < 0 })
-	if err := v.loadApproved(ctx, p); err != nil {
-		return err
-	}
+	v.approved = approved
 	debtAccounts := v.accounts(book.Liability, book.Receivable)
 	for i := range v.approved {
 		p := &v.approved[i]
@@ -103,7 +100,7 @@ func (v *accountView) loadExpected(ctx context.Context, answers map[string]Answe
 		add(units, item)
 	}
 	if v.isCard() {
-		return nil
+		return
 	}
 
 	for _, promise := range v.balance.Promises {
@@ -117,45 +114,10 @@ func (v *accountView) loadExpected(ctx context.Context, answers map[string]Answe
 			add(-units, &expectedItem{Answer: Answer{What: AsPayment, Fund: promise.Fund, Settles: id}})
 		}
 	}
-	return nil
-}
-
-// openDebts returns the open bills, invoices, loans and credits in the account's asset, with names from
-// the vault. It also returns the debts that reports only guess to be paid. Both lists are empty for
-// a card, whose lines settle no debts.
-func (v *accountView) openDebts(ctx context.Context, p problem.Progress) (open, guessed []books.ReportLine, err error) {
-	accounts := v.accounts(book.Liability, book.Receivable)
-	if v.isCard() || len(accounts) == 0 {
-		return nil, nil, nil
-	}
-
-	open, guessed, err = v.revealer().OpenItems(ctx, v.balance, p)
-	isForeign := func(o books.ReportLine) bool {
-		return o.Asset != v.account.Asset || !slices.Contains(accounts, o.Of) || v.fund(o.Fund) == nil
-	}
-	return slices.DeleteFunc(open, isForeign), slices.DeleteFunc(guessed, isForeign), err
-}
-
-// loadApproved loads the approved payments. They include transfers that repay a debt or make a loan.
-func (v *accountView) loadApproved(ctx context.Context, p problem.Progress) error {
-	if v.balance.Approver == nil {
-		return nil
-	}
-	all, err := v.Proposals(ctx, v.question.Book, p)
-	if err != nil {
-		return err
-	}
-
-	debts := v.accounts(book.Liability, book.Receivable)
-	v.approved = slices.DeleteFunc(all, func(p reveal.Proposal) bool {
-		pays := p.Type == book.Payment || (p.Type == book.Transfer && slices.Contains(debts, p.Moves[0].To))
-		return !pays || p.State != books.ProposalApproved || p.Corrects != ""
-	})
-	return nil
 }
 
 // unitsOf returns the amount of the statement line that would show a proposed payment.
-func (v *accountView) unitsOf(p *reveal.Proposal) (units int64) {
+func (v *accountView) unitsOf(p *approval) (units int64) {
 	for _, m := range p.Moves {
 		if m.From == v.account.Label && m.Asset == v.account.Asset {
 			units -= m.Units
@@ -167,7 +129,7 @@ func (v *accountView) unitsOf(p *reveal.Proposal) (units int64) {
 // debtPaidBy returns the open debt that an approved payment is for, or else the number of debts in
 // the payment's account and fund. A payment that names no debt is for its payee's oldest debt of the
 // same amount, or for the payee's only debt if that is larger.
-func debtPaidBy(p *reveal.Proposal, debts []books.ReportLine) (debt *books.ReportLine, candidates int) {
+func debtPaidBy(p *approval, debts []books.ReportLine) (debt *books.ReportLine, candidates int) {
 	if len(p.Moves) != 1 {
 		return nil, 0
 	}
@@ -197,7 +159,7 @@ func debtPaidBy(p *reveal.Proposal, debts []books.ReportLine) (debt *books.Repor
 
 // approvedFor returns the approved payment that an answer books, or nil. The answer names either the
 // proposal or the debt that the proposal pays.
-func (v *accountView) approvedFor(a Answer, units int64) *reveal.Proposal {
+func (v *accountView) approvedFor(a Answer, units int64) *approval {
 	if a.What == AsPayment {
 		return v.approvedNamed(a.Settles)
 	}
@@ -212,7 +174,7 @@ func (v *accountView) approvedFor(a Answer, units int64) *reveal.Proposal {
 }
 
 // approvedNamed returns the approved payment whose ID starts with prefix, or nil.
-func (v *accountView) approvedNamed(prefix string) *reveal.Proposal {
+func (v *accountView) approvedNamed(prefix string) *approval {
 	for i := range v.approved {
 		if prefix != "" && books.Names(prefix, v.approved[i].BookProposal.ID, "") {
 			return &v.approved[i]
@@ -270,7 +232,8 @@ func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) 
 		debtWarning = d.warning
 	}
 	item.taken = m.grade > doubtful
-	*d = decision{Answer: item.Answer, by: ByMatch, warning: debtWarning}
+	*d = newDecision(item.Answer, ByMatch)
+	d.warning = debtWarning
 	d.Who = ruled.Who
 	if item.debt != nil && item.taken && c.debts.exact[l] == nil {
 		item.debt.Units -= l.size()
@@ -298,7 +261,7 @@ func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) 
 	case item.byAge:
 		c.assume(d, "the approved payment names no bill, and several are open, so reports will guess which one it settles")
 		d.doubtAbout(DoubtSettles, item.Settles, item.evidence())
-	case item.proposal != nil && c.file == nil:
+	case item.proposal != nil && !c.in.FromFile:
 		// The line is in the inbox, where answering another line must not use up an approval.
 		d.ask(matchesApproval)
 		d.doubtAbout(DoubtApproved, item.Settles, item.evidence())

@@ -4,7 +4,7 @@ import "pyvnode/node/apps/books/treasury/banktext"
 
 // closestEntry is like [best], but among inexact candidates it prefers the one that resembles the
 // line most.
-func (ix *bookIndex) closestEntry(l *line, candidates []*entry, gradeOf func(*entry) grade) (m match[*entry]) {
+func (ix *index) closestEntry(l *line, candidates []*entry, gradeOf func(*entry) grade) (m match[*entry]) {
 	for i, e := range candidates {
 		next := match[*entry]{found: candidates[i : i+1], grade: gradeOf(e)}
 		if next.grade == unrelated || next.grade < m.grade {
@@ -24,7 +24,7 @@ func (ix *bookIndex) closestEntry(l *line, candidates []*entry, gradeOf func(*en
 }
 
 // entryText returns an entry's counterparty and the bank's text.
-func (ix *bookIndex) entryText(e *entry) banktext.Phrase {
+func (ix *index) entryText(e *entry) banktext.Phrase {
 	if e.said == "" {
 		details := ix.describe(e)
 		e.said = banktext.PhraseOf(details.Who, details.Text)

@@ -32,11 +32,11 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 			continue
 		}
 		answer := l.planRow()
-		date, ref := l.Date.String(), l.bankRef+"/"+l.mark+string(answer.seen)
+		date, ref := l.Date.String(), l.BankRef()+"/"+l.internals().mark+string(answer.seenOf())
 		if answer != l.Answer {
-			ref = l.bankRef + "/" + answer.mark() + string(answer.seen)
+			ref = l.BankRef() + "/" + answer.mark() + string(answer.seenOf())
 		}
-		if l.bankRef == "" { // The line is unreadable. ReadPlan skips a row without a reference.
+		if l.BankRef() == "" { // The line is unreadable. ReadPlan skips a row without a reference.
 			date, ref = "", ""
 		}
 		note := l.planNote()
@@ -53,19 +53,19 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 
 // planRow returns the answer that a plan shows for the line.
 func (l *ImportedLine) planRow() Answer {
-	if l.withoutGuesses {
+	if l.internals().withoutGuesses {
 		return l.row()
 	}
-	return l.leftEmpty.clear(l.Answer)
+	return l.internals().leftEmpty.clear(l.Answer)
 }
 
 // planNote returns the text of a line's column "note".
 func (l *ImportedLine) planNote() string {
 	notes := l.notes()
-	if l.Why == noRule && l.history.repeats {
+	if l.Why == noRule && l.internals().history.repeats {
 		notes[0] = "the same as last time"
 	}
-	if l.Why == noRule && l.history.entries > 0 && !l.history.repeats {
+	if l.Why == noRule && l.internals().history.entries > 0 && !l.internals().history.repeats {
 		notes = append(notes, "its payee's earlier entries differ")
 	}
 	for _, o := range l.Debts { // A plan has the private names, which an import's report omits.
@@ -73,13 +73,13 @@ func (l *ImportedLine) planNote() string {
 			notes = append(notes, o.Ref+" has the name "+o.Who)
 		}
 	}
-	if l.isGuess() && !l.withoutGuesses {
+	if l.isGuess() && !l.internals().withoutGuesses {
 		notes = append(notes, "this row is only a guess")
 	}
-	if l.withoutGuesses && l.fundImplied {
+	if l.internals().withoutGuesses && l.internals().fundImplied {
 		notes = append(notes, describeImplied(l.Answer, l.Amount))
 	}
-	notes = append(notes, l.leftEmpty.notes(l.Answer)...)
+	notes = append(notes, l.internals().leftEmpty.notes(l.Answer)...)
 	if l.Evidence != "" {
 		notes = append(notes, l.Evidence)
 	}
@@ -118,9 +118,9 @@ func ReadPlan(in io.Reader) (map[string]Answer, error) {
 		case ref == "":
 		case !split:
 			answer := answerIn(row).Since(mark)
-			answer.guessed = uneditedGuesses(answer, cellMarks)
+			answer = answer.withGuessedCells(uneditedGuesses(answer, cellMarks))
 			if isRow {
-				answer.seen = seenList(seenPrefix + hashes)
+				answer = answer.withSeen(seenList(seenPrefix + hashes))
 			}
 			answers[ref] = answer
 		case len(first.parts()) == MaxParts:

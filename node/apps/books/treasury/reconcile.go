@@ -88,7 +88,7 @@ func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, err
 	if err != nil {
 		return nil, err
 	}
-	check := ix.newBalanceCheck(a, nil)
+	check := newBalanceCheck(ix.index, a, nil)
 	results := check.compareAll(done)
 	gaps, agreed := check.gaps(results, done)
 	if n := len(gaps); n > 0 && gaps[n-1].ClosedOn == 0 {

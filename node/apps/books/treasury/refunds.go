@@ -121,10 +121,10 @@ func (v *accountView) fundOf(part Answer) string {
 
 // addOriginal makes a line of this run available to later refunds and fees, as an entry with the
 // reference ref.
-func (v *accountView) addOriginal(l *line, d *decision, ref string) {
+func (v *accountView) addOriginal(l *line, d *outcome, ref string) {
 	a := d.Answer
 	var paysDebt bool
-	if other := v.byLabel[accountKey{a.Account, v.account.Asset}]; other != nil && a.more == nil {
+	if other := v.byLabel[accountKey{a.Account, v.account.Asset}]; other != nil && !a.isSplit() {
 		paysDebt = reducesDebt(other.Class, l.Units)
 	}
 	v.originals.all = append(v.originals.all, &entry{
@@ -134,14 +134,14 @@ func (v *accountView) addOriginal(l *line, d *decision, ref string) {
 		other:    a.Account,
 		fund:     v.fundOf(a),
 		paysDebt: paysDebt,
-		simple:   a.more == nil && slices.Contains([]string{AsGift, AsIncome, AsPayment, ""}, a.What),
+		simple:   !a.isSplit() && slices.Contains([]string{AsGift, AsIncome, AsPayment, ""}, a.What),
 		details:  &books.PrivateDetails{Who: a.Who},
 		from:     l,
 	})
 }
 
 // dependOn makes a line wait for, and be booked after, the line of an entry.
-func (d *decision) dependOn(e *entry) {
+func (d *outcome) dependOn(e *entry) {
 	if e.from == nil {
 		return
 	}
@@ -391,7 +391,7 @@ func (v *accountView) refundOfParts(e *entry, who string) Answer {
 }
 
 // summary describes an entry for a person who compares a line with it.
-func (ix *bookIndex) summary(a *ownAccount, e *entry) string {
+func (ix *index) summary(a *ownAccount, e *entry) string {
 	about := ix.describe(e)
 	return describeLine(cmp.Or(about.Who, about.Text, e.other), e.date, a.Asset, e.units)
 }

@@ -132,7 +132,7 @@ func TestMatchRefund(t *testing.T) {
 				test.setUp(c, l, gift)
 			}
 
-			d := decision{Answer: Answer{What: AsRefund, Who: l.Who}}
+			d := decision{outcome: outcome{Answer: Answer{What: AsRefund, Who: l.Who}}}
 			c.matchRefund(l, &d)
 			test.want.check(t, d)
 			if gift.refunded != test.refunded {

@@ -3,7 +3,6 @@ package treasury
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"sort"
 
@@ -129,7 +128,7 @@ func (r *Register) readWaiting(ctx context.Context, t *Treasury, b *books.BookBa
 			}
 		}
 		r.Categories = ix.categories(a)
-		r.Names = slices.Sorted(maps.Keys(ix.learnPayees(a).names))
+		r.Names = ix.history.payeeNames(a)
 	}
 
 	r.Similar = similarRows(r.Waiting)
@@ -158,7 +157,7 @@ func (r *Register) merge(booked []books.RegisterLine, from *int) {
 			row.RegisterLine, booked = booked[0], booked[1:]
 		} else {
 			row.Waiting, waiting = waiting[0], waiting[1:]
-			row.RegisterLine = books.RegisterLine{Ref: row.Waiting.bankRef, Date: row.Waiting.Date, Units: row.Waiting.Units}
+			row.RegisterLine = books.RegisterLine{Ref: row.Waiting.BankRef(), Date: row.Waiting.Date, Units: row.Waiting.Units}
 		}
 
 		if row.Counted() {

@@ -2,6 +2,7 @@ package treasury
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"unicode"
@@ -59,12 +60,33 @@ type payees struct {
 	funds          banktext.Phrase // the labels of all funds
 }
 
+// payeeHistory tells how the earlier entries of a book's payees were booked. It caches the result for each
+// account, so all runs over one index share it.
+type payeeHistory struct {
+	ix        *index
+	byAccount map[*ownAccount]*payees
+}
+
+// newPayeeHistory returns the history of an index. It reads no entry until one is needed.
+func newPayeeHistory(ix *index) *payeeHistory {
+	return &payeeHistory{ix: ix, byAccount: map[*ownAccount]*payees{}}
+}
+
+// payeeNames returns the sorted names of the recent payees and donors in an account's currency.
+func (h *payeeHistory) payeeNames(a *ownAccount) []string {
+	return slices.Sorted(maps.Keys(h.learnPayees(a).names))
+}
+
+// release frees the memory that is cached for an account.
+func (h *payeeHistory) release(a *ownAccount) { delete(h.byAccount, a) }
+
 // learnPayees indexes the newest entries in an account's currency.
-func (ix *bookIndex) learnPayees(of *ownAccount) *payees {
-	if of.payees != nil {
-		return of.payees
+func (h *payeeHistory) learnPayees(of *ownAccount) *payees {
+	if cached := h.byAccount[of]; cached != nil {
+		return cached
 	}
 
+	ix := h.ix
 	var newest []*entry
 	for _, a := range ix.own {
 		if a.Asset != of.Asset || !isOwn(a.BookAccount) {
@@ -89,11 +111,11 @@ func (ix *bookIndex) learnPayees(of *ownAccount) *payees {
 	ix.describeAll(newest)
 	for _, e := range slices.Backward(newest) {
 		about := ix.describe(e)
-		answer := ix.answerOf(e)
+		answer := answerOf(ix, e)
 		answer.Who = about.Who
 		p.add(e.units, about.Text, precedent{answer, e.amended})
 	}
-	of.payees = p
+	h.byAccount[of] = p
 	return p
 }
 
@@ -117,7 +139,7 @@ func (p *payees) add(units int64, text string, a precedent) {
 
 // answerOf returns the answer that would book an entry again. It is empty for one that a row of the
 // register cannot repeat, such as a split or a refund.
-func (ix *bookIndex) answerOf(e *entry) Answer {
+func answerOf(ix *index, e *entry) Answer {
 	at := slices.IndexFunc(ix.balance.Accounts, func(a books.BookAccount) bool { return a.Label == e.other && !a.Retired })
 	if at < 0 || e.partRefs != nil {
 		return Answer{}

@@ -61,7 +61,9 @@ func (r *WaitingRow) Ready() bool { return RowAnswer{Category: r.Category, Fund:
 func (r *WaitingRow) IsComplex() bool { return isComplex(r.row(), r.Why) }
 
 // OffersAllFunds reports whether the row's funds can follow from the book.
-func (r *WaitingRow) OffersAllFunds() bool { return r.fundImplied && r.Answer.What == AsTransfer }
+func (r *WaitingRow) OffersAllFunds() bool {
+	return r.internals().fundImplied && r.Answer.What == AsTransfer
+}
 
 // newWaitingRow fills in a row from its line's suggestion.
 func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
@@ -72,9 +74,9 @@ func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
 		Who:          told.Answer.Who,
 		IsMatch:      g.IsMatch(),
 		Acceptable:   g.Acceptable || g.Doubt == DoubtDuplicate,
-		Earlier:      told.history.entries,
-		Repeats:      told.history.repeats,
-		KnownDonor:   told.history.knownDonor,
+		Earlier:      told.internals().history.entries,
+		Repeats:      told.internals().history.repeats,
+		KnownDonor:   told.internals().history.knownDonor,
 		group:        g.ID,
 	}
 	if told.Why != noRule {
@@ -88,7 +90,7 @@ func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
 	r.Fund = shown.Fund
 	if r.OffersAllFunds() {
 		r.Fund = AllFunds
-	} else if told.fundImplied { // The register has no field for a fund that follows an original.
+	} else if told.internals().fundImplied { // The register has no field for a fund that follows an original.
 		r.Fund = told.Answer.Fund
 	}
 	if shown.Account != "" || shown.What == AsSkipped {
@@ -125,16 +127,16 @@ func resolveRows(rows map[string]RowAnswer, inbox *Inbox) (answers map[string]An
 	for _, g := range inbox.Groups {
 		for i := range g.Lines {
 			l := &g.Lines[i]
-			switch row := rows[l.bankRef]; {
+			switch row := rows[l.BankRef()]; {
 			case !row.Complete():
 			case row.Seen != shortHash(l.fingerprint()):
 				return nil, nil, problem.Refuse(problem.ClassNotFound, "inbox-changed", "check it, and add the lines again",
 					"the line of %v for %s has changed since it was shown; nothing was written", l.Date, l.Amount)
 			case row.Reject && row.Debts == "":
-				distinct[l.bankRef] = rejectionOf(l)
+				distinct[l.BankRef()] = rejectionOf(l)
 			default:
 				if a := row.answer(l, g.Asset); a.What != "" {
-					answers[l.bankRef] = l.asWritten(a)
+					answers[l.BankRef()] = l.asWritten(a)
 				}
 			}
 		}
@@ -169,8 +171,7 @@ func (a RowAnswer) answer(l *ImportedLine, asset book.Asset) Answer {
 
 // asWritten tags a person's answer with what was shown for its line, so that it is booked exactly as written.
 func (l *ImportedLine) asWritten(a Answer) Answer {
-	a.seen = cmp.Or(l.seen, seenPrefix)
-	return a
+	return a.withSeen(cmp.Or(l.internals().seen, seenPrefix))
 }
 
 // SimilarRows are waiting rows with the same reason and the same values, which one answer can cover.
@@ -211,7 +212,7 @@ func (set *SimilarRows) Answer(a RowAnswer) map[string]RowAnswer {
 	for _, r := range set.Rows {
 		a.Seen = r.Seen
 		a.Who = r.Who
-		all[r.bankRef] = a
+		all[r.BankRef()] = a
 	}
 	return all
 }

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-
-	"pyvnode/node/apps/books/treasury/reveal"
 )
 
 // row is the instruction to book one statement line. Plans, the register, accepted groups and the
@@ -78,7 +76,7 @@ var seesAll = sight{allEntries: true, allExpected: true}
 func (s sight) hasEntry(key string) bool { return s.allEntries || s.list.has(seenEntry, key) }
 func (s sight) hasDebt(o *openDebt) bool { return s.allExpected || s.list.has(seenDebt, o.Ref) }
 
-func (s sight) hasApproval(p *reveal.Proposal) bool {
+func (s sight) hasApproval(p *approval) bool {
 	return s.allExpected || s.list.has(seenApproval, shortProposalID(p))
 }
 
@@ -143,15 +141,15 @@ func (l *ImportedLine) row() Answer {
 		a = Answer{Who: a.Who, Fund: a.Fund}
 	}
 	switch {
-	case l.fundImplied:
-		a.more = nil
+	case l.internals().fundImplied:
+		a = a.parts()[0]
 		a.Amount = ""
 		a.Fund = ""
-		if l.categoryImplied {
+		if l.internals().categoryImplied {
 			a.Category = ""
 		}
 	case a.What == AsSkipped || (a.What == "" && isMatch(l.Doubt)):
-		a.Fund = l.usualFund // It is needed if the line turns out to be new.
+		a.Fund = l.internals().usualFund // It is needed if the line turns out to be new.
 	}
 	return l.asWritten(a)
 }

@@ -15,7 +15,7 @@ func (c *classifier) learnFromAnswers(lines []*line) {
 	var fresh []Rule
 	for _, l := range lines {
 		a, ok := c.in.Answers[l.ref]
-		if !ok || c.once || a.isUnchanged() {
+		if !ok || c.in.Once || a.isUnchanged() {
 			continue
 		}
 		a, _ = c.in.withoutReplacedCells(a)
@@ -28,7 +28,7 @@ func (c *classifier) learnFromAnswers(lines []*line) {
 
 		r := ruleFrom(l, a)
 		r.Origin = PlanRule
-		if a.seen == "" {
+		if a.seenOf() == "" {
 			r.Origin = ScriptRule
 		}
 		// A fund that follows from this line's text, column or gift says nothing about the payee's
@@ -56,7 +56,7 @@ func (c *classifier) learnFromAnswers(lines []*line) {
 
 // canBecomeRule reports whether the answer to a line is valid, and can apply to similar lines too.
 func (c *classifier) canBecomeRule(l *line, a Answer) bool {
-	if a.more != nil || a.check(l.Units) != "" || l.Kind == bank.KindAsk {
+	if a.isSplit() || a.check(l.Units) != "" || l.Kind == bank.KindAsk {
 		return false
 	}
 	switch a.What {
@@ -74,7 +74,7 @@ func (c *classifier) canBecomeRule(l *line, a Answer) bool {
 // booked: the payee's newest entry is a corrected one, or repeats one. The rule is revised too, once
 // the line is booked.
 func (c *classifier) followCorrection(l *line, d *decision) {
-	history := c.learnPayees(c.account).history(l)
+	history := c.history.learnPayees(c.account).history(l)
 	repeatsNewest := func(p precedent) bool { return p.amended && p.general() == history[0].general() }
 	if !slices.ContainsFunc(history, repeatsNewest) || history[0].What == "" {
 		return
@@ -101,32 +101,31 @@ func (r Rules) with(more ...Rule) *Rules {
 	return &r
 }
 
-// learned returns the rules that follow from a person's answer to a line.
-func (w *writer) learned(l *line) (rules []Rule) {
-	told := &w.out.Lines[l.at]
-	if r, ok := w.revised[l]; ok && told.State == LineBooked && told.By == ByRule && told.RuleNumber > 0 {
+// learned returns the rules that follow from a person's answer to a line. told is the line's report.
+func (c *classifier) learned(l *line, told *ImportedLine) (rules []Rule) {
+	if r, ok := c.revised[l]; ok && told.State == LineBooked && told.By == ByRule && told.RuleNumber > 0 {
 		return []Rule{r}
 	}
 	switch {
 	case told.By != ByPerson || told.Parts != nil:
 		return nil
-	case told.State == LineAlike || w.isMerged(l): // The answer only says that it is a duplicate.
+	case told.State == LineAlike || l.isMerged(told): // The answer only says that it is a duplicate.
 		return nil
 	case told.State == LineSkipped: // skipping does not carry over to similar lines
 		return []Rule{{Says: l.ref, Way: l.way(), Answer: Answer{What: AsSkipped}}}
 	}
-	if r, ok := w.lessons[l]; ok {
+	if r, ok := c.lessons[l]; ok {
 		rules = append(rules, r)
 	}
 
 	// Each value of a fund or category column is asked about once.
 	column := func(field string, a Answer) {
 		r := Rule{Says: vault.Clean(literal.Replace(l.field(field))), Way: BothWays, Field: field, Answer: a}
-		if r.check() == "" && l.Kind == bank.KindPayment && !w.hasRuleFor(l, field) {
+		if r.check() == "" && l.Kind == bank.KindPayment && !c.hasRuleFor(l, field) {
 			rules = append(rules, r)
 		}
 	}
-	if told.Answer.Fund != "" && w.fund(l.Fund) == nil {
+	if told.Answer.Fund != "" && c.fund(l.Fund) == nil {
 		column(fieldFund, Answer{Fund: told.Answer.Fund})
 	}
 	if told.Answer.What == AsPayment {

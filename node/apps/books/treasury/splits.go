@@ -52,7 +52,7 @@ func (a Answer) parts() []Answer {
 
 // partUnits returns the amounts of an answer's parts, or why they do not make up the line.
 func (v *accountView) partUnits(l *line, a Answer) (amounts []int64, why string) {
-	if a.more == nil && a.Amount == "" {
+	if !a.isSplit() && a.Amount == "" {
 		return []int64{l.Units}, ""
 	}
 	parts := a.parts()
@@ -117,6 +117,7 @@ func (c *classifier) suggestParts(l *line, d *decision) {
 		d.warning = "the file splits it, but it is booked whole"
 		return
 	}
-	*d = decision{Answer: parts[0].And(parts[1:]...), why: "the file splits it, so confirm its parts"}
+	*d = newDecision(parts[0].And(parts[1:]...), "")
+	d.ask("the file splits it, so confirm its parts")
 	d.mayBeOrdinary = !contradicts
 }

@@ -165,7 +165,7 @@ func (c *classifier) gradeEnd(l *line, d *decision, end otherEnd, looksLikeTrans
 // suggestTransfer replaces a decision with the question whether a line and an end are one transfer.
 func (c *classifier) suggestTransfer(l *line, d *decision, end otherEnd, g grade) {
 	other := end.account.Label
-	*d = decision{Answer: Answer{What: AsTransfer, Who: d.Who, Account: other, Settles: end.ref()}}
+	*d = newDecision(Answer{What: AsTransfer, Who: d.Who, Account: other, Settles: end.ref()}, "")
 
 	// Lines are grouped by their question, so the caution also separates these from the clear cases.
 	var caution string

@@ -12,12 +12,12 @@ func TestMatchOtherEnd(t *testing.T) {
 	t.Parallel()
 	const caution = "does not name this account"
 	var (
-		guessed   = decision{Answer: Answer{What: AsGift}, by: ByFallback}
-		ruled     = decision{Answer: Answer{What: AsGift}, by: ByRule, rule: &numberedRule{Rule: &Rule{Says: "Ann"}}}
-		caught    = decision{Answer: Answer{What: AsGift}, by: ByRule, rule: &numberedRule{Rule: &Rule{Says: anyText}}}
-		unsure    = decision{Answer: Answer{What: AsTransfer}, why: "say with which"}
-		toSavings = decision{Answer: Answer{What: AsTransfer, Account: "Savings"}, by: ByRule}
-		learned   = decision{Answer: toSavings.Answer, by: ByRule, learned: true}
+		guessed   = decision{outcome: outcome{Answer: Answer{What: AsGift}}, by: ByFallback}
+		ruled     = decision{outcome: outcome{Answer: Answer{What: AsGift}}, by: ByRule, rule: &numberedRule{Rule: &Rule{Says: "Ann"}}}
+		caught    = decision{outcome: outcome{Answer: Answer{What: AsGift}}, by: ByRule, rule: &numberedRule{Rule: &Rule{Says: anyText}}}
+		unsure    = decision{outcome: outcome{Answer: Answer{What: AsTransfer}, why: "say with which"}}
+		toSavings = decision{outcome: outcome{Answer: Answer{What: AsTransfer, Account: "Savings"}}, by: ByRule}
+		learned   = decision{outcome: toSavings.outcome, by: ByRule, learned: true}
 
 		namesBank = bank.Line{Who: "Bank"}
 		unpaired  = wantedDecision{answer: AsGift, by: ByFallback}
@@ -151,7 +151,7 @@ func TestMatchOtherEndPrefersAnUnnamedEndToAPayment(t *testing.T) {
 		newTestLine("unnamed", bank.Line{Units: -500}),
 	}
 
-	d := decision{Answer: Answer{What: AsTransfer}, why: "say with which"}
+	d := decision{outcome: outcome{Answer: Answer{What: AsTransfer}, why: "say with which"}}
 	c.matchOtherEnd(newTestLine("line", bank.Line{Units: 500}), &d)
 	if d.Settles != "unnamed" {
 		t.Errorf("the other end is %q", d.Settles)

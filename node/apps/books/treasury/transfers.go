@@ -63,11 +63,11 @@ func (c *classifier) transferAccount(l *line, d *decision) {
 // transferFunds chooses the funds of a transfer from those that the paying account holds, or that owe
 // money on the card that it pays.
 func (c *classifier) transferFunds(l *line, d *decision) {
-	if card := c.paidCard(l, d); card != nil && c.cardBillFunds(l, d, card) {
+	if card := c.paidCard(l, &d.outcome); card != nil && c.cardBillFunds(l, d, card) {
 		return
 	}
 
-	from, to := c.transferEnds(l, d)
+	from, to := c.transferEnds(l, &d.outcome)
 	if from == nil || from.Class != book.Holding {
 		return
 	}
@@ -96,7 +96,7 @@ func (c *classifier) transferFunds(l *line, d *decision) {
 		}
 	}
 
-	c.splitByFund(l, d, held)
+	c.splitByFund(l, &d.outcome, held)
 	if len(held) > 1 {
 		d.ask(from.Label + " holds several funds, so confirm how the transfer is split between them")
 	}
@@ -108,7 +108,7 @@ func (c *classifier) followsBalances(l *line, d *decision) bool {
 	if !c.in.Review || len(c.funds) < 2 {
 		return false
 	}
-	source, _, total := c.transferShares(l, d)
+	source, _, total := c.transferShares(l, &d.outcome)
 	if source == nil {
 		return false
 	}
@@ -129,12 +129,12 @@ func (c *classifier) awaitPurchases(l *line, d *decision) {
 	if d.why != "" || !d.fundImplied || d.What != AsTransfer {
 		return
 	}
-	card := c.paidCard(l, d)
+	card := c.paidCard(l, &d.outcome)
 	if card == nil || !c.sharesMayChange(l, card) {
 		return
 	}
 
-	isNew := c.file != nil && l.earlier == nil
+	isNew := c.in.FromFile && l.earlier == nil
 	if isNew && card != c.account {
 		d.addTask(precedesPurchases)
 	} else {
@@ -158,8 +158,8 @@ func (c *classifier) cardBillFunds(l *line, d *decision, card *ownAccount) bool 
 		return false
 	}
 
-	c.splitByFund(l, d, owed)
-	if d.more != nil {
+	c.splitByFund(l, &d.outcome, owed)
+	if d.isSplit() {
 		d.ask("several funds owe money on " + card.Label + ", so confirm how the payment is split between them")
 	} else if usual != "" {
 		c.assume(d, "it is paid from "+d.Fund+", which owes this amount on "+card.Label)
@@ -176,7 +176,7 @@ func (c *classifier) cardBillFunds(l *line, d *decision, card *ownAccount) bool 
 // money there. The receiving account may be nil, and an empty fund means any fund.
 func (c *classifier) openingMayCover(from, to *ownAccount, fund string, day book.Date) bool {
 	statedLater := func(a *ownAccount, fund string) bool {
-		return a != nil && slices.ContainsFunc(c.stated(), func(s books.StatedBalance) bool {
+		return a != nil && slices.ContainsFunc(c.in.Stated(), func(s books.StatedBalance) bool {
 			includesFund := s.Fund == "" || fund == "" || strings.EqualFold(s.Fund, fund)
 			return s.Account == a.Label && s.Asset == a.Asset && s.Date > day && includesFund
 		})

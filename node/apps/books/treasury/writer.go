@@ -9,6 +9,7 @@ import (
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
 )
 
 // writer passes the decisions of a [classifier] about one account's statement lines to a [booker], and
@@ -16,24 +17,70 @@ import (
 // runs and inbox listings stop before that step.
 type writer struct {
 	*accountView
-	*classifier
-	*booker
+	classifier *classifier
+	booker     *booker
+	ix         *bookIndex
+
+	in      Importing   // the request; options has its current answers
+	options *runOptions // shared with the classifier
+	deriver *vault.Deriver
+	file    *statementFile // nil for the inbox
+	out     *ImportedStatement
+
 	opening *openingPlan // nil unless the import changes the opening balance
 
 	// unnamed is the error that asks the user for a default account or fund, if a line needs one.
 	unnamed error
 }
 
-func newWriter(c *classifier) *writer {
+func (ix *bookIndex) newWriter(a *ownAccount, in Importing, d *vault.Deriver) *writer {
+	view := ix.newAccountView(a)
+	options := in.classifierOptions()
 	out := &ImportedStatement{
-		BookName: c.balance.BookName,
-		Account:  c.account.Label,
-		Asset:    c.account.Asset,
-		DryRun:   c.in.DryRun,
+		BookName: ix.balance.BookName,
+		Account:  a.Label,
+		Asset:    a.Asset,
+		DryRun:   in.DryRun,
 		Lines:    []ImportedLine{},
 	}
-	b := &booker{accountView: c.accountView, keys: c.deriver, bookID: c.balance.ID.String(), out: out}
-	return &writer{accountView: c.accountView, classifier: c, booker: b}
+	return &writer{
+		accountView: view,
+		classifier:  newClassifier(view, ix.rules, ix.history, options),
+		booker:      newBooker(view, &out.Lines, ix.bookerAccess(d)),
+		ix:          ix,
+		in:          in,
+		options:     options,
+		deriver:     d,
+		out:         out,
+	}
+}
+
+func (in *Importing) classifierOptions() *runOptions {
+	return &runOptions{
+		From:       in.From,
+		To:         in.To,
+		Fund:       in.Fund,
+		Category:   in.Category,
+		Alike:      in.Alike,
+		Review:     in.Review,
+		ForPlan:    in.ForPlan,
+		FilePlan:   in.filePlan,
+		AskPerLine: in.AskPerLine || in.Review,
+		Answers:    in.Answers,
+		LeaveRest:  in.LeaveRest,
+	}
+}
+
+// bookerAccess lets a booker derive vault entries and simulate records, but write neither.
+func (t *Treasury) bookerAccess(d *vault.Deriver) access {
+	return access{
+		Keys:    d,
+		Network: t.Vault.Network,
+		Simulate: func(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
+			a.DryRun = true
+			return t.Books.Act(ctx, a, p)
+		},
+	}
 }
 
 // plan classifies the lines, and simulates their transactions.
@@ -46,32 +93,32 @@ func (w *writer) plan(ctx context.Context, p problem.Progress) error {
 
 // draft classifies the lines, and puts their transactions in order.
 func (w *writer) draft(ctx context.Context, p problem.Progress) error {
-	if err := w.loadExpected(ctx, w.in.Answers, p); err != nil {
+	if err := w.loadExpected(ctx, p); err != nil {
 		return err
 	}
-	w.stated = func() []books.StatedBalance { return w.statedBalances(ctx) }
+	w.options.Stated = func() []books.StatedBalance { return w.ix.statedBalances(ctx) }
 	w.addLines()
 	if w.err != nil {
 		return w.err
 	}
 	w.originals = originals{}
-	w.sortActs()
+	w.booker.sortActs()
 	return nil
 }
 
 // simulate makes the lines wait that the book would refuse. It returns an error if a refusal is due to the
 // import's own options.
 func (w *writer) simulate(ctx context.Context, p problem.Progress) error {
-	if err := w.try(ctx, w.rehearseOpening(), p); err != nil {
+	if err := w.booker.try(ctx, w.rehearseOpening(), p); err != nil {
 		return err
 	}
 	for i := range w.out.Lines {
 		l := &w.out.Lines[i]
-		if l.badDefault != nil && !w.in.AskPerLine {
-			return l.badDefault
+		if l.internals().badDefault != nil && !w.options.AskPerLine {
+			return l.internals().badDefault
 		}
-		if l.fundWithdrawn {
-			l.mark = l.Answer.mark()
+		if l.internals().fundWithdrawn {
+			l.internals().mark = l.Answer.mark()
 		}
 	}
 	return nil
@@ -85,7 +132,7 @@ func (w *writer) addLines() {
 	w.out.Lines = slices.Grow(w.out.Lines, len(w.lines))
 	for _, l := range w.lines {
 		told := w.reportLine(l)
-		w.claimEntry(l)
+		w.classifier.claimEntry(l)
 		if w.known[told.Ref] {
 			if l.rewordedAs != "" {
 				told.recordReworded(l)
@@ -94,25 +141,25 @@ func (w *writer) addLines() {
 		}
 
 		open = append(open, l)
-		if w.startMatch(l) {
+		if w.classifier.startMatch(l) {
 			unmatched = append(unmatched, l)
 		}
 	}
 
 	w.listFree()
 	for _, l := range unmatched {
-		if a := w.in.Answers[l.ref]; a.What == AsTransfer || a.What == AsExchange {
-			w.reserveTransfer(l, a)
+		if a := w.options.Answers[l.ref]; a.What == AsTransfer || a.What == AsExchange {
+			w.booker.reserveTransfer(l, a)
 		}
 	}
-	w.matchLines(unmatched)
-	if w.in.Review && w.in.Answers == nil {
+	w.classifier.matchLines(unmatched)
+	if w.options.Review && w.options.Answers == nil {
 		for _, l := range open {
-			w.out.Lines[l.at].seen = w.listSeen(l)
+			w.out.Lines[l.at].internals().seen = w.listSeen(l)
 		}
 	}
 
-	w.prepare(open, unmatched)
+	w.classifier.prepare(open, unmatched)
 	for _, l := range open {
 		w.handle(l)
 	}
@@ -121,7 +168,7 @@ func (w *writer) addLines() {
 // handle decides a line, applies its row if it has one, and reports the result.
 func (w *writer) handle(l *line) {
 	w.untrackWrittenParts(l)
-	d, seen := w.classify(l)
+	d, seen := w.classifier.classify(l)
 	isLeftOut := d.What == AsSkipped && d.by != ByPerson
 	if d.why == "" && !d.matched && !isLeftOut {
 		w.applyRow(l, &d, seen)
@@ -132,35 +179,36 @@ func (w *writer) handle(l *line) {
 		told.Said += " " + excerpt(l.Note)
 	}
 	w.unnamed = cmp.Or(w.unnamed, d.unnamed)
-	told.mark = cmp.Or(w.in.Answers[l.ref].since, d.mark())
+	told.internals().mark = cmp.Or(w.options.Answers[l.ref].shownMark(), d.mark())
 
 	switch {
 	case d.matched:
 		told.State = LineAlike
 		told.Ref = refsOf(l.twin.found)
-	case d.doubt == DoubtDuplicate && l.Repeats != "" && l.Doubt == bankfeed.LikelyRepeat && !w.in.Review:
+	case d.doubt == DoubtDuplicate && l.Repeats != "" && l.Doubt == bankfeed.LikelyRepeat && !w.options.Review:
 		told.State = LineAlike
 		told.Ref = d.like
-		d = decision{Answer: d.Answer, by: ByMatch, warning: "it seems to repeat a line of another statement, but may be a second payment, so it waits in the inbox"}
+		d = newDecision(d.Answer, ByMatch)
+		d.warn("it seems to repeat a line of another statement, but may be a second payment, so it waits in the inbox")
 	case d.why == "" && d.What == AsSkipped:
 		told.State = LineSkipped
 	default:
 		told.State = LineBooked
 	}
-	told.record(&d)
-	if told.seen != "" {
+	d.record(told)
+	if told.internals().seen != "" {
 		w.prepareRow(l, &d, told)
 	}
-	w.remember(l, &d, told.Ref)
+	w.remember(l, &d.outcome, told.Ref)
 }
 
 // applyRow has the booker apply a decision's row, and adds the result to the decision.
 func (w *writer) applyRow(l *line, d *decision, seen sight) {
-	applied := w.apply(l, row{
+	applied := w.booker.apply(l, row{
 		Answer:     d.Answer,
 		seen:       seen,
 		confirmed:  d.by == ByPerson,
-		unattended: !w.in.Review && seen.list == "",
+		unattended: !w.options.Review && seen.list == "",
 		after:      d.after,
 	})
 
@@ -180,13 +228,13 @@ func (w *writer) applyRow(l *line, d *decision, seen sight) {
 // prepareRow adds to a line's report what [ImportedLine.row] needs.
 func (w *writer) prepareRow(l *line, d *decision, told *ImportedLine) {
 	for _, o := range d.debts { // A rule's name for the payee can add to the debts that the line itself fits.
-		told.seen = told.seen.with(seenDebt, o.Ref)
+		told.internals().seen = told.internals().seen.with(seenDebt, o.Ref)
 	}
 
-	told.fundImplied = d.fundImplied && d.needsFund()
-	told.categoryImplied = d.What == AsFee && d.Category == feeCategory(w.fund(d.Fund))
+	told.internals().fundImplied = d.fundImplied && d.needsFund()
+	told.internals().categoryImplied = d.What == AsFee && d.Category == feeCategory(w.fund(d.Fund))
 	if d.What == "" || d.What == AsSkipped {
-		told.usualFund = w.fundIfNew(l)
+		told.internals().usualFund = w.classifier.fundIfNew(l)
 	}
 }
 

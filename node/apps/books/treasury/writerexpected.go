@@ -1,0 +1,61 @@
+package treasury
+
+import (
+	"context"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+)
+
+// loadExpected reads the debts and the approved payments that the account's lines can settle.
+func (w *writer) loadExpected(ctx context.Context, p problem.Progress) error {
+	debts, guessed, err := w.openDebts(ctx, p)
+	if err != nil {
+		return err
+	}
+	approved, err := w.approvedPayments(ctx, p)
+	if err != nil {
+		return err
+	}
+
+	w.setExpected(debts, guessed, approved, w.options.Answers)
+	return nil
+}
+
+// openDebts returns the open bills, invoices, loans and credits in the account's asset, with names from
+// the vault. It also returns the debts that reports only guess to be paid. Both lists are empty for
+// a card, whose lines settle no debts.
+func (w *writer) openDebts(ctx context.Context, p problem.Progress) (open, guessed []books.ReportLine, err error) {
+	accounts := w.accounts(book.Liability, book.Receivable)
+	if w.isCard() || len(accounts) == 0 {
+		return nil, nil, nil
+	}
+
+	open, guessed, err = w.ix.revealer().OpenItems(ctx, w.balance, p)
+	isForeign := func(o books.ReportLine) bool {
+		return o.Asset != w.account.Asset || !slices.Contains(accounts, o.Of) || w.fund(o.Fund) == nil
+	}
+	return slices.DeleteFunc(open, isForeign), slices.DeleteFunc(guessed, isForeign), err
+}
+
+// approvedPayments returns the approved payments. They include transfers that repay a debt or make a loan.
+func (w *writer) approvedPayments(ctx context.Context, p problem.Progress) (approved []approval, err error) {
+	if w.balance.Approver == nil {
+		return nil, nil
+	}
+	all, err := w.ix.Proposals(ctx, w.ix.question.Book, p)
+	if err != nil {
+		return nil, err
+	}
+
+	debts := w.accounts(book.Liability, book.Receivable)
+	for _, one := range all {
+		pays := one.Type == book.Payment || (one.Type == book.Transfer && slices.Contains(debts, one.Moves[0].To))
+		if pays && one.State == books.ProposalApproved && one.Corrects == "" {
+			approved = append(approved, approval{ProposalOf: one.ProposalOf, Payee: one.Payee})
+		}
+	}
+	return approved, nil
+}
