@@ -178,12 +178,27 @@ var importRules = []importRule{
 		},
 	},
 	{
-		why:  "the treasury's subjects share code only through donors and the shared packages",
-		from: patterns{"node/apps/books/treasury/*"},
-		barred: patterns{
+		why:    "the treasury's subjects share code only through donors and the shared packages",
+		from:   patterns{"node/apps/books/treasury/*"},
+		exempt: importEngine,
+		barred: slices.Concat(importEngine, patterns{
 			"node/apps/books/treasury", "node/apps/books/treasury/letters", "node/apps/books/treasury/taxclaim",
 			"node/apps/books/treasury/reveal", "node/apps/books/treasury/bankfeed",
+		}),
+	},
+	{
+		why:    "the classifier, the booker and the comparison of balances share code only through the model",
+		from:   importEngine,
+		barred: patterns{"node/apps/books/treasury/..."},
+		except: patterns{
+			"node/apps/books/treasury/model", "node/apps/books/treasury/bankfeed", "node/apps/books/treasury/banktext",
+			"node/apps/books/treasury/bookvault", "node/apps/books/treasury/contact", "node/apps/books/treasury/csvtable",
 		},
+	},
+	{
+		why:    "these packages work on a book in memory, and need no network",
+		from:   importEngine,
+		barred: patterns{"p2p", "node/apps/books/disclosure"},
 	},
 	{
 		why: "these packages work on values, and read no book",
@@ -210,6 +225,12 @@ var importRules = []importRule{
 const recountModule = "ledger/recount/wasm"
 
 var countingRules = patterns{"ledger/election/...", "ledger/sealed/...", "ledger/book/..."}
+
+// importEngine lists the packages that do the work of a bank import for the treasury.
+var importEngine = patterns{
+	"node/apps/books/treasury/model", "node/apps/books/treasury/classify",
+	"node/apps/books/treasury/booker", "node/apps/books/treasury/balances",
+}
 
 // TestLayers enforces layers and importRules.
 func TestLayers(t *testing.T) {
@@ -285,25 +306,27 @@ func TestPebbleStaysInOnePackage(t *testing.T) {
 func TestLayersRejectImports(t *testing.T) {
 	t.Parallel()
 	for pkg, dependency := range map[string]string{
-		"ledger/store":                "p2p",
-		"ledger/recount":              "ledger/store",
-		recountModule:                 "github.com/libp2p/go-libp2p/core/peer",
-		"legacy/wire":                 "p2p/relay",
-		"node/base/vault":             "node/core/health",
-		"node/core/records":           "ledger/election",
-		"node/core/health":            "p2p",
-		"p2p/netstatus":               "p2p/tunnel",
-		"node/apps/books/treasury":    "node/apps/ballots/roll",
-		"node/apps/ballots":           "node/services/audience",
-		"node/services/mail":          "node/frontend/reach",
-		"node/maintenance/recovery":   "node",
-		"node/frontend/web/public":    "node/base/vault",
-		"node/frontend/console/votes": "node/frontend/console/books",
-		"node/frontend/console/books": "node/frontend/console/statements",
-		"node/client":                 "github.com/libp2p/go-libp2p-pubsub",
-		"ledger/proof":                "net/http",
-		"cmd/pyvnode/bookcmd":         "cmd/pyvnode/electioncmd",
-		"scripts/speed":               "node/api",
+		"ledger/store":                    "p2p",
+		"ledger/recount":                  "ledger/store",
+		recountModule:                     "github.com/libp2p/go-libp2p/core/peer",
+		"legacy/wire":                     "p2p/relay",
+		"node/base/vault":                 "node/core/health",
+		"node/core/records":               "ledger/election",
+		"node/core/health":                "p2p",
+		"p2p/netstatus":                   "p2p/tunnel",
+		"node/apps/books/treasury":        "node/apps/ballots/roll",
+		"node/apps/books/treasury/booker": "node/apps/books/treasury/classify",
+		"node/apps/books/treasury/model":  "p2p",
+		"node/apps/ballots":               "node/services/audience",
+		"node/services/mail":              "node/frontend/reach",
+		"node/maintenance/recovery":       "node",
+		"node/frontend/web/public":        "node/base/vault",
+		"node/frontend/console/votes":     "node/frontend/console/books",
+		"node/frontend/console/books":     "node/frontend/console/statements",
+		"node/client":                     "github.com/libp2p/go-libp2p-pubsub",
+		"ledger/proof":                    "net/http",
+		"cmd/pyvnode/bookcmd":             "cmd/pyvnode/electioncmd",
+		"scripts/speed":                   "node/api",
 	} {
 		if checkImport(pkg, dependency) == nil {
 			t.Errorf("%s may import %s", pkg, dependency)

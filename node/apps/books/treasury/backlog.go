@@ -17,6 +17,8 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/balances"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 )
 
@@ -46,11 +48,11 @@ type Backlog struct {
 	// Guesses has only the first entries of each guess.
 	Guesses []Guess `json:"guesses,omitempty"`
 
-	Gaps      []BalanceGap       `json:"gaps,omitempty"`
-	Skipped   []SkippedLine      `json:"skipped,omitempty"`
-	Dropped   []DroppedEntry     `json:"dropped,omitempty"`
-	Unchecked []UncheckedBalance `json:"unchecked,omitempty"`
-	Openings  []OpeningChange    `json:"openings,omitempty"`
+	Gaps      []BalanceGap            `json:"gaps,omitempty"`
+	Skipped   []balances.SkippedLine  `json:"skipped,omitempty"`
+	Dropped   []balances.DroppedEntry `json:"dropped,omitempty"`
+	Unchecked []UncheckedBalance      `json:"unchecked,omitempty"`
+	Openings  []OpeningChange         `json:"openings,omitempty"`
 
 	// Imported lists the IDs of the accounts that have statements.
 	Imported []string `json:"imported,omitempty"`
@@ -77,14 +79,14 @@ const backlogVersion = 1
 
 // during returns the part of the backlog that can change the figures of a period.
 func (n Backlog) during(period books.Days) Backlog {
-	n.Gaps = slices.DeleteFunc(slices.Clone(n.Gaps), func(g BalanceGap) bool { return !g.affects(period) })
-	n.Skipped = slices.DeleteFunc(slices.Clone(n.Skipped), func(l SkippedLine) bool { return !l.affects(period) })
+	n.Gaps = slices.DeleteFunc(slices.Clone(n.Gaps), func(g BalanceGap) bool { return !g.Affects(period) })
+	n.Skipped = slices.DeleteFunc(slices.Clone(n.Skipped), func(l balances.SkippedLine) bool { return !l.Affects(period) })
 	if period.Until == 0 {
 		return n
 	}
 	n.Guesses = slices.DeleteFunc(slices.Clone(n.Guesses), func(g Guess) bool { return g.Since > period.Until })
 	n.Openings = slices.DeleteFunc(slices.Clone(n.Openings), func(o OpeningChange) bool { return o.Date > period.Until })
-	n.Dropped = slices.DeleteFunc(slices.Clone(n.Dropped), func(d DroppedEntry) bool { return d.Date > period.Until })
+	n.Dropped = slices.DeleteFunc(slices.Clone(n.Dropped), func(d balances.DroppedEntry) bool { return d.Date > period.Until })
 	n.Unchecked = slices.DeleteFunc(slices.Clone(n.Unchecked), func(u UncheckedBalance) bool { return u.Agreed >= period.Until })
 	if n.Since > period.Until {
 		n.Lines = 0
@@ -139,39 +141,39 @@ func CheckStatements(ctx context.Context, t *Treasury, q books.BookQuestion, p p
 		return nil, nil, err
 	}
 	n, err := ix.saveBacklog(ctx)
-	for _, a := range ix.own {
+	for _, a := range ix.OwnAccounts {
 		doubled = append(doubled, ix.listDoubled(a)...)
 	}
-	return n.during(books.Days{}).Gaps, doubled, cmp.Or(err, ix.err)
+	return n.during(books.Days{}).Gaps, doubled, cmp.Or(err, ix.Err)
 }
 
 // backlog collects the open questions and findings of all accounts. It needs an index of the whole book.
 func (ix *bookIndex) backlog(ctx context.Context) (n Backlog, err error) {
 	const maxExamples, maxGuessed = 5, 50
 	n.Version = backlogVersion
-	for _, a := range ix.own {
-		if len(a.imports) > 0 {
+	for _, a := range ix.OwnAccounts {
+		if len(a.Imports) > 0 {
 			n.Imported = append(n.Imported, a.ID.String())
 			if err := ix.checkBalances(ctx, a, &n); err != nil {
 				return n, err
 			}
 		}
-		for _, l := range a.waiting {
+		for _, l := range a.Waiting {
 			n.Lines++
 			n.Since = min(cmp.Or(n.Since, l.Date), l.Date)
-			if l.Date <= ix.balance.Closed {
+			if l.Date <= ix.Balance.Closed {
 				n.Closed++
 			}
 		}
-		for _, g := range a.listGuesses() {
+		for _, g := range listGuesses(a) {
 			g.Entries = slices.Clone(g.Entries[:min(len(g.Entries), maxGuessed)])
 			g.lines = nil
 			n.Guesses = append(n.Guesses, g)
 		}
-		for _, l := range a.doubled {
+		for _, l := range a.Doubled {
 			n.DoubledSince = min(cmp.Or(n.DoubledSince, l.Date), l.Date)
 			if n.Doubled++; n.Doubled <= maxExamples {
-				n.Examples = append(n.Examples, a.publicText(a.byKey[l.ref])+" in "+a.Label)
+				n.Examples = append(n.Examples, a.PublicText(a.ByKey[l.Ref])+" in "+a.Label)
 			}
 		}
 	}
@@ -180,27 +182,27 @@ func (ix *bookIndex) backlog(ctx context.Context) (n Backlog, err error) {
 
 // checkBalances adds the findings about an account's balances to a backlog. It drops the
 // questions about doubled entries that the newest balance answers.
-func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlog) error {
+func (ix *bookIndex) checkBalances(ctx context.Context, a *model.Account, n *Backlog) error {
 	done, err := ix.reconciliations(ctx, a)
 	if err != nil {
 		return err
 	}
-	check := newBalanceCheck(ix.index, a, nil)
-	results := check.compareAll(done)
-	gaps, agreed := check.gaps(results, done)
+	check := balances.NewCheck(ix.Index, a, nil)
+	results := check.CompareAll(done)
+	gaps, agreed := check.Gaps(results, done)
 	n.Gaps = append(n.Gaps, gaps...)
-	n.Skipped = append(n.Skipped, check.skippedLines(results, done)...)
+	n.Skipped = append(n.Skipped, check.SkippedLines(results, done)...)
 	if len(results) > 0 {
 		newest := results[len(results)-1]
-		n.Dropped = append(n.Dropped, newest.droppedEntries()...)
-		a.doubled = slices.DeleteFunc(a.doubled, newest.provesDistinct)
+		n.Dropped = append(n.Dropped, newest.DroppedEntries()...)
+		a.Doubled = slices.DeleteFunc(a.Doubled, newest.ProvesDistinct)
 	}
 	hasOpenGap := len(gaps) > 0 && gaps[len(gaps)-1].ClosedOn == 0
-	if u := check.uncheckedBalance(agreed); u != nil && !hasOpenGap {
+	if u := check.UncheckedBalance(agreed); u != nil && !hasOpenGap {
 		n.Unchecked = append(n.Unchecked, *u)
 	}
 
-	if a.awaitsOpening() {
+	if awaitsOpening(a) {
 		n.Settling = append(n.Settling, a.ID.String())
 		return nil
 	}
@@ -222,7 +224,7 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 	// It is also proposed if statement lines dated up to the opening entry have not been booked
 	// yet, or if it keeps the amount and corrects only the date or the funds.
 	startDiffers := agreed == 0 || (len(gaps) > 0 && gaps[0].Agreed == 0)
-	linesWait := len(a.waiting) > 0 && a.waiting[0].Date <= p.WasDate
+	linesWait := len(a.Waiting) > 0 && a.Waiting[0].Date <= p.WasDate
 	misdated := p.Was == p.Amount && p.Obstacle == ""
 	if startDiffers || linesWait || misdated {
 		n.Openings = append(n.Openings, p.OpeningChange)
@@ -260,7 +262,7 @@ func saveIfChanged(file string, value any) (hash string, err error) {
 	if err != nil {
 		return "", err
 	}
-	hash = shortHash(string(raw))
+	hash = model.ShortHash(string(raw))
 	if was, err := os.ReadFile(file); err == nil && bytes.Equal(bytes.TrimSpace(was), raw) {
 		return hash, nil
 	}
@@ -276,7 +278,7 @@ func (ix *bookIndex) saveBacklog(ctx context.Context) (Backlog, error) {
 	// again.
 	outline := ix.outline()
 	n, err := ix.backlog(ctx)
-	if err != nil || books.RequireHistory(ix.balance) != nil {
+	if err != nil || books.RequireHistory(ix.Balance) != nil {
 		return n, err
 	}
 
@@ -284,8 +286,8 @@ func (ix *bookIndex) saveBacklog(ctx context.Context) (Backlog, error) {
 		return n, fmt.Errorf("comparing the payees of payments and debts: %w", err)
 	}
 
-	path := backlogPath(ix.Vault.DataDir(), ix.balance)
-	n.UpTo = fmt.Sprint(ix.balance.UpTo)
+	path := backlogPath(ix.Vault.DataDir(), ix.Balance)
+	n.UpTo = fmt.Sprint(ix.Balance.UpTo)
 	if n.Outline, err = saveIfChanged(path+outlineSuffix, outline); err != nil {
 		return n, fmt.Errorf("saving the outline of the statements: %w", err)
 	}
@@ -343,4 +345,49 @@ func readBacklog(ctx context.Context, from books.Books, dir string, b *books.Boo
 	n.OtherPayee = saved.OtherPayee
 	rechecked.Store(path, n)
 	return n, nil
+}
+
+// SkippedFindings describes the skipped lines whose money is proven to be missing. An account has one
+// finding for the lines that are settled, and one for the others.
+func (n Backlog) SkippedFindings() (all []string) {
+	type group struct {
+		model.AccountKey
+		settled bool
+	}
+	var order []group
+	lines := map[group][]balances.SkippedLine{}
+	for _, l := range n.Skipped {
+		if !l.Proven {
+			continue
+		}
+		g := group{model.AccountKey{Label: l.Account, Asset: l.Asset}, l.Settled != 0}
+		if lines[g] == nil {
+			order = append(order, g)
+		}
+		lines[g] = append(lines[g], l)
+	}
+
+	for _, g := range order {
+		all = append(all, describeSkipped(lines[g]))
+	}
+	return all
+}
+
+// describeSkipped describes some lines of one account, which are sorted by date.
+func describeSkipped(lines []balances.SkippedLine) string {
+	var units int64
+	var settled book.Date
+	for _, l := range lines {
+		units += l.Units
+		settled = max(settled, l.Settled)
+	}
+
+	first := lines[0]
+	text := fmt.Sprintf("%s differs from its imported balance because of %s of %s %s in all, the oldest from %v. ",
+		first.Account, problem.Plural(len(lines), "skipped line", "skipped lines"),
+		first.Asset.Text(units), first.Asset.Name(), first.Date)
+	if settled != 0 {
+		return text + fmt.Sprintf("The book has caught up by %v, so that money may be in the wrong period", settled)
+	}
+	return text + "Enter that money by hand, unless you have done so already. Then reconcile the account to a later day"
 }

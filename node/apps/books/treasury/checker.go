@@ -8,6 +8,8 @@ import (
 	"slices"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/balances"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/problem/ignored"
 	"pyvnode/node/base/vault"
@@ -65,7 +67,7 @@ func (c *Checked) qualify(r *books.BankReconciliation) {
 	// The period's closing balance can be derived from a later statement only if the book's entries
 	// have the same dates as the bank's lines.
 	mayBeMisdated := r.StatementDate > r.Date && (n.Lines > 0 || hasGap)
-	isOwn := func(l SkippedLine) bool { return l.Account == r.Account && l.Asset == r.Asset }
+	isOwn := func(l balances.SkippedLine) bool { return l.Account == r.Account && l.Asset == r.Asset }
 	if mayBeMisdated || slices.ContainsFunc(n.Skipped, isOwn) {
 		books.WithholdAgreement(r)
 	}
@@ -172,7 +174,7 @@ func (k Checker) hasImported(ctx context.Context, b *books.BookBalance) (found b
 	}
 	q := books.TransactionsQuestion{BookQuestion: books.BookQuestion{Book: b.ID.String()}, Newest: recent}
 	err = k.Transactions(ctx, q, nil, func(t *books.BookTransaction) error {
-		found = found || derivedRef.MatchString(t.Ref)
+		found = found || model.DerivedRef.MatchString(t.Ref)
 		return nil
 	})
 	return found, err

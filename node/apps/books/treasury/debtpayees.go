@@ -12,34 +12,22 @@ import (
 	"pyvnode/ledger/book/report"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/banktext"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 )
 
 // The ledger has only random IDs for most payees, so the names of a payment and its debt can be compared
 // only while the vault is open.
 
-// namesOtherPayee reports whether a payment's name, or else the bank's text, names somebody other than
-// a creditor.
-func namesOtherPayee(creditor string, payment *books.PrivateDetails) bool {
-	name := banktext.NameWords(creditor)
-	text := banktext.PhraseOf(payment.Text)
-	joined := strings.Join(banktext.PhraseOf(creditor).Words(), "") // as in BRITISHGAS
-	switch {
-	case creditor == "", text.HasWords(name), text.HasWord(joined):
-		return false
-	case payment.Who != "":
-		return books.DifferentPayees(creditor, payment.Who)
-	}
-	isShared := func(word string) bool { return banktext.IsNameWord(word) && text.HasWord(word) }
-	return banktext.NamingWords(payment.Text) != nil && !slices.ContainsFunc(name.Words(), isShared)
-}
-
 // paymentKey identifies a payment together with its debts.
-func paymentKey(p books.DebtPayment) string { return shortHash(fmt.Sprintf("%q %q", p.Ref, p.Debts)) }
+func paymentKey(p books.DebtPayment) string {
+	return model.ShortHash(fmt.Sprintf("%q %q", p.Ref, p.Debts))
+}
 
 // comparePayees returns the value of [Backlog.OtherPayee].
 func (ix *bookIndex) comparePayees(ctx context.Context) (map[string]bool, error) {
-	hasDebts := slices.ContainsFunc(ix.balance.Accounts, func(a books.BookAccount) bool { return a.Class.Owed() })
+	hasDebts := slices.ContainsFunc(ix.Balance.Accounts, func(a books.BookAccount) bool { return a.Class.Owed() })
 	if !hasDebts {
 		return nil, nil
 	}
@@ -47,8 +35,8 @@ func (ix *bookIndex) comparePayees(ctx context.Context) (map[string]bool, error)
 	if err != nil || len(check.DebtPayments) == 0 {
 		return nil, err
 	}
-	if ix.own == nil { // the index of a book without statements has no entries
-		if ix, err = ix.indexLedger(ctx, ix.question, ix.balance, nil, nil); err != nil {
+	if ix.OwnAccounts == nil { // the index of a book without statements has no entries
+		if ix, err = ix.indexLedger(ctx, ix.question, ix.Balance, nil, nil); err != nil {
 			return nil, err
 		}
 	}
@@ -58,25 +46,25 @@ func (ix *bookIndex) comparePayees(ctx context.Context) (map[string]bool, error)
 	for _, p := range check.DebtPayments {
 		other[paymentKey(p)] = slices.ContainsFunc(p.Debts, func(ref string) bool {
 			payment, debt := entries[p.Ref], entries[ref]
-			if payment == nil || debt == nil || debt.severalMoves {
+			if payment == nil || debt == nil || debt.SeveralMoves {
 				return false
 			}
-			return namesOtherPayee(ix.describe(debt).Who, ix.describe(payment))
+			return model.NamesOtherPayee(ix.Describe(debt).Who, ix.Describe(payment))
 		})
 	}
-	return other, ix.err
+	return other, ix.Err
 }
 
 // debtEntries returns the entries of the debt accounts by reference.
-func (ix *bookIndex) debtEntries() map[string]*entry {
-	entries := map[string]*entry{}
-	for _, a := range ix.own {
+func (ix *bookIndex) debtEntries() map[string]*model.Entry {
+	entries := map[string]*model.Entry{}
+	for _, a := range ix.OwnAccounts {
 		if !a.Class.Owed() {
 			continue
 		}
-		for _, e := range a.entries {
-			entries[e.ref] = e
-			for _, ref := range e.partRefs {
+		for _, e := range a.Entries {
+			entries[e.Ref] = e
+			for _, ref := range e.PartRefs {
 				entries[ref] = e
 			}
 		}
@@ -105,9 +93,9 @@ func (c *Checked) addPayees() {
 
 // recipientEntry returns the index of the entry that holds the private name of a single transaction's
 // or proposal's recipient, or -1.
-func recipientEntry(a *books.BookAct, entries []privateEntry) int {
+func recipientEntry(a *books.BookAct, entries []bookvault.ActEntry) int {
 	n := cmp.Or(a.Post, a.Propose)
-	return slices.IndexFunc(entries, func(e privateEntry) bool { return n != nil && e.ID.String() == n.Recipient })
+	return slices.IndexFunc(entries, func(e bookvault.ActEntry) bool { return n != nil && e.ID.String() == n.Recipient })
 }
 
 // openDebtWarnings warns if a proposal of new spending is to a payee who has open debts. Booked by
@@ -126,10 +114,10 @@ func (t *Treasury) openDebtWarnings(ctx context.Context, a *books.BookAct, payee
 	}
 
 	open, _, err := t.revealer().OpenItems(ctx, b, p)
-	payment := lineNaming(payee)
+	payment := model.LineNaming(payee)
 	var refs []string
 	for _, o := range open {
-		if o.What == string(report.Owes) && o.Units > 0 && payment.mayName(o.Who, "") {
+		if o.What == string(report.Owes) && o.Units > 0 && payment.MayName(o.Who, "") {
 			refs = append(refs, o.Ref)
 		}
 	}
@@ -142,7 +130,7 @@ func (t *Treasury) openDebtWarnings(ctx context.Context, a *books.BookAct, payee
 // withApprovedPayee rewrites a refused transaction so that it uses the private ID of an approved proposal
 // for the same payee, if the book then accepts it. Each mention of a name gets a new ID, so the book
 // cannot tell that the payee is the approved one. It reports whether it changed a.
-func (t *Treasury) withApprovedPayee(ctx context.Context, a *books.BookAct, payee *privateEntry) (bool, error) {
+func (t *Treasury) withApprovedPayee(ctx context.Context, a *books.BookAct, payee *bookvault.ActEntry) (bool, error) {
 	proposals, err := t.Proposals(ctx, a.Book, nil)
 	if err != nil {
 		return false, err

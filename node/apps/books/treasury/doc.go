@@ -17,23 +17,26 @@
 //	contact    comparing people's names and addresses
 //	csvtable   reading a table that was edited in a spreadsheet
 //
+// Four more packages do the work of an import in memory. This package reads the book for them, and writes
+// their results. Other packages use their types through aliases.go.
+//
+//	model      lines, answers, the book's index and its debts, which the other three share
+//	classify   deciding how to book a line, with the rules and the adapter for older scripts
+//	booker     turning a row into transactions
+//	balances   comparing the statements' balances with the book
+//
 // Start with treasury.go, and then import.go. Imports and the inbox work in the same way. A person, the
-// classifier (classifier.go) or the adapter (adapter.go) produces a row (row.go) for each statement line.
-// The booker (apply.go) books that row as written, or leaves the line waiting. The writer (writer.go)
-// connects them, and reports the result. [Checker] assembles all warnings about a book. Most files are
-// named after one of these subjects:
+// classifier or the adapter produces a row for each statement line. The booker books that row as written,
+// or leaves the line waiting. The writer (writer.go) connects them, and reports the result. [Checker]
+// assembles all warnings about a book. Most files are named after one of these subjects:
 //
 //	import    importing a bank statement, and undoing an import
 //	feed      storing an account's imports and lines
-//	classify  deciding how to book a line
-//	adapter   turning the answers of older scripts into rows; it is frozen
-//	apply     booking a row
-//	match     finding the entry, bill or pledge that a line belongs to
+//	plan      the table in which a person answers an import's lines
 //	debt      comparing the private names of payments and their debts
-//	rule      the user's rules for lines
+//	rule      storing the user's rules for lines
 //	inbox     lines that wait for an answer
 //	register  an account's entries and waiting lines, with suggested answers
-//	balance   comparing the statements' balances with the book
 //
 // A statement line is booked by a person's [Answer], a [Rule] or an exact match. Otherwise it waits in
 // the [Inbox]. Only an import without [Importing.Review] assumes more, and says so.

@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 )
 
@@ -42,7 +43,7 @@ type importRecord struct {
 
 // loadImports gives each account its imports, and the imported entries their sources and provider IDs.
 func (ix *bookIndex) loadImports() error {
-	notes, err := ix.reader().Notes(ix.balance, importNote)
+	notes, err := ix.reader().Notes(ix.Balance, importNote)
 	if err != nil {
 		return err
 	}
@@ -51,10 +52,10 @@ func (ix *bookIndex) loadImports() error {
 	parts := map[bankfeed.Source]int{} // the number of records of the highest revision that were read
 	for position, note := range notes {
 		var r importRecord
-		if json.Unmarshal([]byte(note.Person.Notes), &r) != nil || ix.byAlias[r.Account] == nil {
+		if json.Unmarshal([]byte(note.Person.Notes), &r) != nil || ix.ByAlias[r.Account] == nil {
 			continue
 		}
-		a, source := ix.byAlias[r.Account], bankfeed.Source{Import: note.Person.Number, Account: r.Account, Number: r.Number}
+		a, source := ix.ByAlias[r.Account], bankfeed.Source{Import: note.Person.Number, Account: r.Account, Number: r.Number}
 		if r.Revision == 0 {
 			ix.oldRecords[a] = append(ix.oldRecords[a], oldRecord{r, source, note.ID})
 			continue
@@ -64,7 +65,7 @@ func (ix *bookIndex) loadImports() error {
 		if i == nil {
 			i = &bankfeed.Import{Position: position}
 			imports[source] = i
-			a.imports = append(a.imports, i)
+			a.Imports = append(a.Imports, i)
 		}
 		if r.Revision > i.Revision {
 			*i = bankfeed.Import{Header: r.Header, Source: source, Position: i.Position, Notes: i.Notes}
@@ -85,23 +86,23 @@ func (ix *bookIndex) loadImports() error {
 
 // linkImports connects the entries and the open questions with the accounts' imports.
 func (ix *bookIndex) linkImports() {
-	for _, a := range ix.own {
-		for _, i := range a.imports {
+	for _, a := range ix.OwnAccounts {
+		for _, i := range a.Imports {
 			for _, row := range i.Rows {
 				ix.attribute(row, &i.Source)
 			}
 		}
-		ix.dropSettledQuestions(a, slices.Concat(a.waiting, a.doubled))
-		a.doubled = slices.DeleteFunc(a.doubled, func(l *line) bool { return l.Repeats == "" })
+		ix.dropSettledQuestions(a, slices.Concat(a.Waiting, a.Doubled))
+		a.Doubled = slices.DeleteFunc(a.Doubled, func(l *model.Line) bool { return l.Repeats == "" })
 	}
 }
 
 // attribute notes the first import that lists an entry. A transfer is an entry of two accounts.
 func (ix *bookIndex) attribute(row bankfeed.Row, source *bankfeed.Source) {
-	for _, a := range ix.own {
-		if e := a.byKey[row.Ref]; e != nil && source.Import != unrecordedImport {
-			e.source = cmp.Or(e.source, source)
-			e.id = cmp.Or(e.id, row.ID)
+	for _, a := range ix.OwnAccounts {
+		if e := a.ByKey[row.Ref]; e != nil && source.Import != model.UnrecordedImport {
+			e.Source = cmp.Or(e.Source, source)
+			e.ID = cmp.Or(e.ID, row.ID)
 		}
 	}
 }
@@ -132,13 +133,13 @@ func encodeImport(i *bankfeed.Import, b *books.BookBalance) (notes []vault.Entry
 
 // saveFeed stores an account's changed imports and some lines, and erases other entries, in one
 // atomic write. The imports must be loaded again before they are saved a second time.
-func (ix *bookIndex) saveFeed(ctx context.Context, a *ownAccount, lines []*line, erase []uuid.UUID) error {
+func (ix *bookIndex) saveFeed(ctx context.Context, a *model.Account, lines []*model.Line, erase []uuid.UUID) error {
 	var notes []vault.Entry
-	for _, i := range a.imports {
+	for _, i := range a.Imports {
 		if !i.Changed {
 			continue
 		}
-		encoded, err := encodeImport(i, ix.balance)
+		encoded, err := encodeImport(i, ix.Balance)
 		if err != nil {
 			return err
 		}
@@ -146,20 +147,20 @@ func (ix *bookIndex) saveFeed(ctx context.Context, a *ownAccount, lines []*line,
 		erase = append(erase, i.Notes...)
 	}
 	for _, l := range lines {
-		note, err := l.note(ix.balance)
+		note, err := lineNoteEntry(l, ix.Balance)
 		if err != nil {
 			return err
 		}
 		notes = append(notes, note)
-		erase = append(erase, l.notes...)
-		l.notes = []uuid.UUID{note.ID}
+		erase = append(erase, l.Notes...)
+		l.Notes = []uuid.UUID{note.ID}
 	}
 	return ix.store().Replace(ctx, erase, notes)
 }
 
 // alignWith aligns a file with an account's feed. It reads the words of only those lines that it may
 // compare.
-func (ix *bookIndex) alignWith(a *ownAccount, feed []*bankfeed.Line, file *bankfeed.Import, words []bankfeed.Wording) ([]bankfeed.Pairing, []*bankfeed.Line) {
+func (ix *bookIndex) alignWith(a *model.Account, feed []*bankfeed.Line, file *bankfeed.Import, words []bankfeed.Wording) ([]bankfeed.Pairing, []*bankfeed.Line) {
 	amounts, refs := map[int64]bool{}, file.Refs()
 	for _, row := range file.Rows {
 		amounts[row.Units] = true
@@ -185,85 +186,81 @@ func (ix *bookIndex) alignWith(a *ownAccount, feed []*bankfeed.Line, file *bankf
 }
 
 // wordings returns the words of some feed lines, from their notes or their entries.
-func (ix *bookIndex) wordings(a *ownAccount, refs []string) []bankfeed.Wording {
-	var booked []*entry
+func (ix *bookIndex) wordings(a *model.Account, refs []string) []bankfeed.Wording {
+	var booked []*model.Entry
 	for _, ref := range refs {
-		if e := a.byKey[ref]; e != nil && e.details == nil {
+		if e := a.ByKey[ref]; e != nil && e.Details == nil {
 			booked = append(booked, e)
 		}
 	}
-	ix.describeAll(booked)
+	ix.DescribeAll(booked)
 
 	words := make([]bankfeed.Wording, len(refs))
 	for i, ref := range refs {
-		if l := a.stored[ref]; l != nil {
+		if l := a.Stored[ref]; l != nil {
 			words[i] = bankfeed.WordingOf(l.Line)
-		} else if e := a.byKey[ref]; e != nil {
-			words[i] = bankfeed.Wording{Who: ix.describe(e).Who, Text: ix.describe(e).Text}
+		} else if e := a.ByKey[ref]; e != nil {
+			words[i] = bankfeed.Wording{Who: ix.Describe(e).Who, Text: ix.Describe(e).Text}
 		}
 	}
 	return words
 }
 
-// listUnrecorded adds the lines that no import lists to the [unrecordedImport], which it returns.
-func (ix *bookIndex) listUnrecorded(a *ownAccount, postings *books.BookStatement) *bankfeed.Import {
+// listUnrecorded adds the lines that no import lists to the [model.UnrecordedImport], which it returns.
+func (ix *bookIndex) listUnrecorded(a *model.Account, postings *books.BookStatement) *bankfeed.Import {
 	listed := map[string]bool{}
-	for _, other := range ix.own {
-		for _, i := range other.imports {
+	for _, other := range ix.OwnAccounts {
+		for _, i := range other.Imports {
 			for _, row := range i.Rows {
 				listed[row.Ref] = true
 			}
 		}
 	}
-	at := slices.IndexFunc(a.imports, func(i *bankfeed.Import) bool { return i.Source.Import == unrecordedImport })
-	all := &bankfeed.Import{Source: bankfeed.Source{Import: unrecordedImport, Account: a.id.String()}}
+	at := slices.IndexFunc(a.Imports, func(i *bankfeed.Import) bool { return i.Source.Import == model.UnrecordedImport })
+	all := &bankfeed.Import{Source: bankfeed.Source{Import: model.UnrecordedImport, Account: a.StableID.String()}}
 	if at >= 0 {
-		all = a.imports[at]
-		a.imports = slices.Delete(a.imports, at, at+1)
+		all = a.Imports[at]
+		a.Imports = slices.Delete(a.Imports, at, at+1)
 	}
 
 	known := len(all.Rows)
 	for _, row := range ix.bookedRows(a, postings) {
 		// A transfer may come from the other account's statement.
-		e := a.byKey[row.Ref]
-		mayHaveSource := e != nil && (e.source != nil || e.crosses)
+		e := a.ByKey[row.Ref]
+		mayHaveSource := e != nil && (e.Source != nil || e.Crosses)
 		if !listed[row.Ref] && !mayHaveSource {
 			all.Add(row)
 		}
 	}
 	all.Changed = all.Changed || len(all.Rows) > known
-	a.imports = slices.Insert(a.imports, 0, all)
+	a.Imports = slices.Insert(a.Imports, 0, all)
 	return all
 }
 
 // bookedRows returns an account's imported entries with the dates and amounts that they were booked with.
 // It includes those that were cancelled by hand, which must not come back.
-func (ix *bookIndex) bookedRows(a *ownAccount, postings *books.BookStatement) (rows []bankfeed.Row) {
-	for _, e := range a.entries {
-		if !e.amended && isLineRef(e.key) {
-			rows = append(rows, bankfeed.Row{Ref: e.key, Date: e.date, Units: e.units})
+func (ix *bookIndex) bookedRows(a *model.Account, postings *books.BookStatement) (rows []bankfeed.Row) {
+	for _, e := range a.Entries {
+		if !e.Amended && isLineRef(e.Key) {
+			rows = append(rows, bankfeed.Row{Ref: e.Key, Date: e.Date, Units: e.Units})
 		}
 	}
 	for i := range postings.Lines {
 		l := &postings.Lines[i]
 		key := withoutSuffix(l.Ref)
-		e := a.byKey[key]
+		e := a.ByKey[key]
 		wasCancelled := e == nil && l.Type != book.Transfer
-		wasAmended := e != nil && e.amended
+		wasAmended := e != nil && e.Amended
 		if !wasCancelled && !wasAmended {
 			continue
 		}
-		if isLineRef(key) && ix.postingRef(key) == l.Ref {
+		if isLineRef(key) && ix.PostingRef(key) == l.Ref {
 			units := l.Units * books.SignOf(a.Class)
-			for _, part := range a.parts[key] {
-				units += part.units
+			for _, part := range a.Parts[key] {
+				units += part.Units
 			}
 			rows = append(rows, bankfeed.Row{Ref: key, Date: l.Date, Units: units})
 		}
 	}
 	return rows
 }
-
-// unrecordedImport is the ID of a placeholder import for lines whose files are unknown. Such lines
-// were booked by release 0.1.0, or by an earlier treasurer who did not hand over the vault.
-const unrecordedImport = "unrecorded"

@@ -6,12 +6,13 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/model"
 )
 
 // One export can list a batch of payments as a total, and another as its parts. The form that is imported
 // second waits, and a person matches it with the entries of the first.
 
-// maxBatchRefs bounds [lineState.Batch], which must fit into a vault entry.
+// maxBatchRefs bounds [model.LineState.Batch], which must fit into a vault entry.
 const maxBatchRefs = 20
 
 // dayAmount is a key for the lines of one day and amount.
@@ -22,7 +23,7 @@ type dayAmount struct {
 
 // batchSide holds the lines of one day and direction that either the file or the feed has, but not both.
 type batchSide struct {
-	rows []*line
+	rows []*model.Line
 	feed []*bankfeed.Line
 }
 
@@ -38,7 +39,7 @@ func (w *writer) findBatches(file *bankfeed.Import, feed []*bankfeed.Line, pairs
 	sides := map[dayAmount]*batchSide{}
 	paired := map[*bankfeed.Line]bool{}
 	overlaps := map[*bankfeed.Import]bool{}
-	for i, l := range w.lines {
+	for i, l := range w.Lines {
 		if p := pairs[i]; p.Line != nil {
 			paired[p.Line] = true
 			for _, in := range p.Line.Listings {
@@ -57,7 +58,7 @@ func (w *writer) findBatches(file *bankfeed.Import, feed []*bankfeed.Line, pairs
 	}
 
 	itemised := map[*bankfeed.Import]bool{}
-	for _, other := range w.account.imports {
+	for _, other := range w.Account.Imports {
 		itemised[other] = file.Itemises(other) || other.Itemises(file)
 	}
 
@@ -87,7 +88,7 @@ func (b *batchSide) pair(shouldList func(f *bankfeed.Line, isOneRow bool) bool) 
 
 	var rest []*bankfeed.Line
 	for _, total := range b.feed {
-		from, to := runWithSum(b.rows, (*line).size, sizeOf(total))
+		from, to := runWithSum(b.rows, (*model.Line).Size, sizeOf(total))
 		if from < to && shouldList(total, b.rows[from].Line.Line == b.rows[to-1].Line.Line) {
 			for _, part := range b.rows[from:to] {
 				part.Batch = []string{total.Ref}
@@ -99,7 +100,7 @@ func (b *batchSide) pair(shouldList func(f *bankfeed.Line, isOneRow bool) bool) 
 	}
 
 	for _, total := range b.rows {
-		from, to := runWithSum(rest, sizeOf, total.size())
+		from, to := runWithSum(rest, sizeOf, total.Size())
 		for _, part := range rest[from:min(to, from+maxBatchRefs)] {
 			total.Batch = append(total.Batch, part.Ref)
 		}
@@ -119,45 +120,4 @@ func runWithSum[T any](items []T, size func(T) int64, total int64) (from, to int
 		}
 	}
 	return 0, 0
-}
-
-// batchOf returns the entries that book a line's batch in its other form, as a total or as parts, and
-// reports whether a line of that form still waits. Both results are zero if a person has rejected the
-// match, or if the other lines no longer exist.
-func (a *ownAccount) batchOf(l *line) (entries []*entry, waits bool) {
-	if l.Distinct {
-		return nil, false
-	}
-	for _, ref := range l.Batch {
-		switch other := a.stored[ref]; {
-		case a.byKey[ref] != nil:
-			entries = append(entries, a.byKey[ref])
-		case other == nil, other.LeftOut != "":
-		case other.Matched == nil:
-			waits = true
-		default:
-			for _, key := range other.Matched {
-				entries = append(entries, a.byKey[key])
-			}
-		}
-	}
-	return entries, waits
-}
-
-// inBatch reports whether the account already has a line's money in another form.
-func (a *ownAccount) inBatch(l *line) bool {
-	entries, waits := a.batchOf(l)
-	return waits || entries != nil
-}
-
-// askAboutBatch sends a line to the inbox because it may repeat a batch's total or its parts.
-func (c *classifier) askAboutBatch(l *line, d *decision) {
-	const found = "one statement seems to list a batch as its total, and another as its parts. "
-	if l.twin.grade == unrelated {
-		d.Answer = Answer{Who: d.Who}
-		d.follow(found + "Answer the other statement's lines first")
-		return
-	}
-	d.Answer = Answer{What: AsSkipped, Who: d.Who} // an unedited plan must not book it again
-	d.why = found + "Skip this line if the book has its money already; otherwise say what it is"
 }

@@ -3,12 +3,9 @@ package treasury
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/google/uuid"
 
@@ -18,6 +15,8 @@ import (
 	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 )
 
@@ -30,59 +29,10 @@ import (
 // matched line returns to the inbox when its transaction is reversed.
 const lineNote = "line of a bank statement"
 
-// line is a statement line on its way into the book. Its exported fields are stored.
-type line struct {
-	*bank.Line `json:"-"`
-	Source     *bankfeed.Source `json:"source"`
-	lineState
-	Aligned bool `json:"aligned"` // false if a release without a feed stored it
-
-	ref   string
-	said  banktext.Phrase // its name and text
-	noted banktext.Phrase // its other cells
-	notes []uuid.UUID     // its vault entries, oldest first
-	at    int             // its index in ImportedStatement.Lines
-	twin  match[*entry]
-	score int  // its resemblance to its closest inexact candidate
-	waits bool // it has been classified, and cannot be booked yet
-
-	earlier    *line  // its stored form, if it is a row of the file that is being imported
-	rewordedAs string // its derived reference, if the feed words the line differently
-}
-
-// lineState holds the decision about an unbooked line, or the open question about a booked line.
-type lineState struct {
-	Matched  []string `json:"matched,omitempty"`  // the keys of the entries that it is
-	LeftOut  string   `json:"left_out,omitempty"` // leftOutForGood or leftOutOfPlan
-	Distinct bool     `json:"distinct,omitempty"` // a person rejected the suggested match
-	Question string   `json:"question,omitempty"` // why only a person may book it
-	// PaysNoDebt is set with Distinct if the rejected match was with debts. The line may still be an
-	// approved payment or settle a promise.
-	PaysNoDebt bool `json:"pays_no_debt,omitempty"`
-	// TransferWith is the other account that a person named for a payout that then had to wait.
-	TransferWith string `json:"transfer_with,omitempty"`
-	// Repeats is the reference of a feed line that may be the same payment.
-	Repeats string         `json:"repeats,omitempty"`
-	Doubt   bankfeed.Doubt `json:"doubt,omitempty"`
-	// Batch has the references of the lines that may be the same money: a batch's total if this line is
-	// a part, or the parts if this line is the total.
-	Batch []string `json:"batch,omitempty"`
-	// Guess is set if the line was booked or matched on a guess that nobody has confirmed.
-	Guess *storedGuess `json:"guess,omitempty"`
-	// ClearedBefore has the clearing dates that matching the line replaced, by key, for an undo.
-	ClearedBefore map[string]book.Date `json:"cleared_before,omitempty"`
-}
-
-// Values of [lineState.LeftOut].
-const (
-	leftOutForGood = "answer"
-	leftOutOfPlan  = "plan" // the next import of the line offers it again
-)
-
 // storedLine is the JSON form of a line.
 type storedLine struct {
 	storedCells
-	State *line `json:"state"`
+	State *model.Line `json:"state"`
 }
 
 // storedCells fixes the stored form of a [bank.Line].
@@ -141,95 +91,28 @@ func (c *storedCells) line() *bank.Line {
 	return l
 }
 
-func (l *line) prepare() {
-	l.Kind = cmp.Or(l.Kind, bank.KindPayment)
-	l.said = banktext.PhraseOf(l.Name, l.Who, l.Text)
-	l.noted = banktext.PhraseOf(l.Note, l.Fund, l.Category)
+func feedRow(l *model.Line) bankfeed.Row {
+	return bankfeed.Row{Ref: l.Ref, Date: l.Date, Units: l.Units, ID: l.ProviderID()}
 }
 
-func compareLines(a, b *line) int {
-	return cmp.Or(cmp.Compare(a.Date, b.Date), strings.Compare(a.ref, b.ref))
-}
-
-func (l *line) size() int64     { return max(l.Units, -l.Units) }
-func (l *line) subject() string { return cmp.Or(l.Party(), l.Text) }
-
-func (l *line) row() bankfeed.Row {
-	return bankfeed.Row{Ref: l.ref, Date: l.Date, Units: l.Units, ID: l.providerID()}
-}
-
-func (l *line) way() string {
-	if l.Units < 0 {
-		return Left
-	}
-	return CameIn
-}
-
-func (l *line) field(name string) string {
-	switch name {
-	case fieldName:
-		return l.Party()
-	case fieldNote:
-		return l.Note
-	case fieldType:
-		return l.Type
-	case fieldFund:
-		return l.Fund
-	case fieldCategory:
-		return l.Category
-	}
-	return l.Text
-}
-
-func (l *line) providerID() bankfeed.ProviderID {
-	if l.ID == "" && l.Related == "" {
-		return bankfeed.ProviderID{}
-	}
-	const maxIDs = 4
-	related := strings.Fields(l.Related)
-	related = related[:min(len(related), maxIDs)]
-	if l.Related == l.ID {
-		related = []string{l.ID}
-	}
-	for i := range related {
-		related[i] = shortHash(related[i])
-	}
-	return bankfeed.ProviderID{Kind: l.Kind, ID: shortHash(l.ID), Related: strings.Join(related, " ")}
-}
-
-func shortHash(text string) string {
-	if text == "" {
-		return ""
-	}
-	sum := sha256.Sum256([]byte(text))
-	return hex.EncodeToString(sum[:8])
-}
-
-// note returns the line's vault entry. A line that does not fit is shortened, and left to a person.
-func (l *line) note(b *books.BookBalance) (vault.Entry, error) {
+// lineNoteEntry returns the line's vault entry. A line that does not fit is shortened, and left to a person.
+func lineNoteEntry(l *model.Line, b *books.BookBalance) (vault.Entry, error) {
 	l.Aligned = true
-	e, err := bookvault.NewNote(b, lineNote, l.ref, storedLine{cellsOf(l.Line), l})
+	e, err := bookvault.NewNote(b, lineNote, l.Ref, storedLine{cellsOf(l.Line), l})
 	if err == nil {
 		return e, nil
 	}
 	short := *l
 	short.Line = &bank.Line{Line: l.Line.Line, Date: l.Date, Units: l.Units, Alike: l.Alike, Kind: l.Kind,
-		Who: excerpt(l.Party()), Text: excerpt(l.Text), Note: excerpt(l.Note)}
+		Who: model.Excerpt(l.Party()), Text: model.Excerpt(l.Text), Note: model.Excerpt(l.Note)}
 	short.Matched = l.Matched[:min(len(l.Matched), 10)]
 	short.ClearedBefore = nil
 	short.Question = "it is too long to keep in full, so look it up in the statement"
-	return bookvault.NewNote(b, lineNote, l.ref, storedLine{cellsOf(short.Line), &short})
-}
-
-// excerpt returns the printable beginning of a text.
-func excerpt(text string) string {
-	const maxBytes = 300
-	text = strings.ToValidUTF8(text[:min(len(text), maxBytes)], "")
-	return vault.Clean(strings.Join(strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }), " "))
+	return bookvault.NewNote(b, lineNote, l.Ref, storedLine{cellsOf(short.Line), &short})
 }
 
 // storedLines returns the lines of a book that the vault holds, by date.
-func (t *Treasury) storedLines(b *books.BookBalance) (all []*line, err error) {
+func (t *Treasury) storedLines(b *books.BookBalance) (all []*model.Line, err error) {
 	if t.Vault == nil {
 		return nil, nil
 	}
@@ -239,7 +122,7 @@ func (t *Treasury) storedLines(b *books.BookBalance) (all []*line, err error) {
 		if err != nil {
 			return nil, err
 		}
-		l := &line{ref: e.Person.Number, notes: []uuid.UUID{e.ID}}
+		l := &model.Line{Ref: e.Person.Number, Notes: []uuid.UUID{e.ID}}
 		stored := storedLine{State: l}
 		if json.Unmarshal([]byte(e.Person.Notes), &stored) != nil || stored.Units == 0 || l.Source == nil {
 			continue
@@ -247,36 +130,36 @@ func (t *Treasury) storedLines(b *books.BookBalance) (all []*line, err error) {
 		l.Line = stored.line()
 		l.Source = cmp.Or(sources[*l.Source], l.Source)
 		sources[*l.Source] = l.Source
-		l.prepare()
+		l.Prepare()
 
-		if at, ok := byRef[l.ref]; ok {
-			l.notes = append(all[at].notes, e.ID)
+		if at, ok := byRef[l.Ref]; ok {
+			l.Notes = append(all[at].Notes, e.ID)
 			all[at] = l
 		} else {
-			byRef[l.ref] = len(all)
+			byRef[l.Ref] = len(all)
 			all = append(all, l)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b *line) int { return cmp.Compare(a.Date, b.Date) })
+	slices.SortStableFunc(all, func(a, b *model.Line) int { return cmp.Compare(a.Date, b.Date) })
 	return all, nil
 }
 
 // storeLines writes lines to the vault, and returns the entries that they supersede.
-func (t *Treasury) storeLines(ctx context.Context, b *books.BookBalance, lines []*line) (old []uuid.UUID, err error) {
+func (t *Treasury) storeLines(ctx context.Context, b *books.BookBalance, lines []*model.Line) (old []uuid.UUID, err error) {
 	for some := range slices.Chunk(lines, linesPerWrite) {
 		var entries []vault.Entry
 		for _, l := range some {
-			e, err := l.note(b)
+			e, err := lineNoteEntry(l, b)
 			if err != nil {
 				return nil, err
 			}
-			if n := len(l.notes); n > 0 {
-				if was, err := t.Vault.Get(l.notes[n-1]); err == nil && was.Person == e.Person {
+			if n := len(l.Notes); n > 0 {
+				if was, err := t.Vault.Get(l.Notes[n-1]); err == nil && was.Person == e.Person {
 					continue
 				}
 			}
 			entries = append(entries, e)
-			old = append(old, l.notes...)
+			old = append(old, l.Notes...)
 		}
 		if _, err := t.Vault.Put(ctx, entries...); err != nil {
 			return nil, err
@@ -291,18 +174,16 @@ func IsBookingNote(p *vault.Person) bool {
 	return p.Name == lineNote || p.Name == ruleNote || p.Name == oldRuleNote
 }
 
-const detailsErased = "its details were erased, so look it up in the statement"
-
 // WithoutDetails strips a stored statement line down to its date, amount and decision, for an
 // erasure. It reports false for any other vault entry.
 func WithoutDetails(e vault.Entry) (vault.Entry, bool) {
-	stored := storedLine{State: new(line)}
+	stored := storedLine{State: new(model.Line)}
 	if e.Person.Name != lineNote || json.Unmarshal([]byte(e.Person.Notes), &stored) != nil || stored.State == nil {
 		return vault.Entry{}, false
 	}
 	stored.Texts = nil
 	stored.Parts = nil
-	stored.State.Question = detailsErased
+	stored.State.Question = model.DetailsErased
 
 	text, err := json.Marshal(stored)
 	e.Person.Notes = string(text)
@@ -316,11 +197,11 @@ func BookingNoteNames(p *vault.Person, name string) bool {
 		Says, Who, Origin string
 		Texts             struct{ Who, Name, Text, Note string }
 	}
-	if json.Unmarshal([]byte(p.Notes), &note) != nil || note.Origin == StarterRule {
+	if json.Unmarshal([]byte(p.Notes), &note) != nil || note.Origin == classify.StarterRule {
 		return false
 	}
 	wanted, longer := banktext.NameWords(name), false
-	parties := append(strings.Split(note.Says, alternative), note.Who, note.Texts.Who, note.Texts.Name)
+	parties := append(strings.Split(note.Says, classify.AlternativeSeparator), note.Who, note.Texts.Who, note.Texts.Name)
 	for _, party := range parties {
 		if words := banktext.NameWords(party); words.HasWords(wanted) {
 			if !slices.ContainsFunc(words.Words(), func(w string) bool { return banktext.IsNameWord(w) && !wanted.Has(banktext.PhraseOf(w)) }) {

@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 )
 
@@ -36,7 +37,7 @@ type oldRecord struct {
 
 // skippedLines returns the references of the lines in [skippedNote] entries, by hash.
 func (ix *bookIndex) skippedLines() (map[string]string, error) {
-	notes, err := ix.reader().Notes(ix.balance, skippedNote)
+	notes, err := ix.reader().Notes(ix.Balance, skippedNote)
 	refs := map[string]string{}
 	for _, e := range notes {
 		refs[e.Person.Notes] = e.Person.Number
@@ -44,19 +45,19 @@ func (ix *bookIndex) skippedLines() (map[string]string, error) {
 	return refs, err
 }
 
-func (a *ownAccount) oldLines() []*line {
-	lines := slices.DeleteFunc(slices.Collect(maps.Values(a.stored)), func(l *line) bool { return l.Aligned })
-	slices.SortFunc(lines, compareLines)
+func oldLines(a *model.Account) []*model.Line {
+	lines := slices.DeleteFunc(slices.Collect(maps.Values(a.Stored)), func(l *model.Line) bool { return l.Aligned })
+	slices.SortFunc(lines, model.CompareLines)
 	return lines
 }
 
-func (ix *bookIndex) needsConversion(a *ownAccount) bool {
-	return len(ix.oldRecords[a])+len(a.oldLines()) > 0
+func (ix *bookIndex) needsConversion(a *model.Account) bool {
+	return len(ix.oldRecords[a])+len(oldLines(a)) > 0
 }
 
 // convert converts the accounts that need it. The index is out of date afterwards.
 func (ix *bookIndex) convert(ctx context.Context) error {
-	rules, err := ix.rulesOf(ix.balance)
+	rules, err := ix.rulesOf(ix.Balance)
 	if err != nil {
 		return err
 	}
@@ -65,18 +66,18 @@ func (ix *bookIndex) convert(ctx context.Context) error {
 		skipping[source] = skipping[source] || (r.What == AsSkipped && isLineRef(r.Says))
 	}
 
-	for _, a := range ix.own { // first for all accounts, since they share their transfers
+	for _, a := range ix.OwnAccounts { // first for all accounts, since they share their transfers
 		for _, r := range slices.Backward(ix.oldRecords[a]) { // after an undo, a later import booked the line again
 			for _, ref := range r.Refs {
 				ix.attribute(bankfeed.Row{Ref: withoutSuffix(ref)}, &r.source)
 			}
 		}
 	}
-	for _, a := range ix.own {
+	for _, a := range ix.OwnAccounts {
 		if !ix.needsConversion(a) {
 			continue
 		}
-		c := &conversion{bookIndex: ix, account: a, skipping: skipping, into: redirects{}, store: map[string]*line{}}
+		c := &conversion{bookIndex: ix, account: a, skipping: skipping, into: redirects{}, store: map[string]*model.Line{}}
 		// An entry is missing if another process has just converted the account.
 		if err := c.run(ctx); err != nil && !errors.Is(err, vault.ErrNoEntry) {
 			return fmt.Errorf("converting the statements of %s: %w", a.Label, err)
@@ -88,12 +89,12 @@ func (ix *bookIndex) convert(ctx context.Context) error {
 // conversion builds one account's feed.
 type conversion struct {
 	*bookIndex
-	account  *ownAccount
+	account  *model.Account
 	skipping map[string]bool // the imports whose skipped lines are unknown
 
 	files []*bankfeed.Import
 	into  redirects
-	store map[string]*line // the lines to write
+	store map[string]*model.Line // the lines to write
 	erase []uuid.UUID
 }
 
@@ -107,10 +108,10 @@ func (c *conversion) run(ctx context.Context) error {
 	c.listStored()
 
 	// One file may already be in the feed, if a vault with the old records was adopted again.
-	c.files = slices.DeleteFunc(c.files, func(file *bankfeed.Import) bool { return slices.ContainsFunc(a.imports, file.Is) })
+	c.files = slices.DeleteFunc(c.files, func(file *bankfeed.Import) bool { return slices.ContainsFunc(a.Imports, file.Is) })
 	c.listUnrecorded(a, postings)
-	a.imports = append(a.imports, c.files...)
-	all := a.imports
+	a.Imports = append(a.Imports, c.files...)
+	all := a.Imports
 	earlier := len(all) - len(c.files)
 
 	for n, file := range c.files {
@@ -129,16 +130,16 @@ func (c *conversion) run(ctx context.Context) error {
 		}
 	}
 	c.into.apply(all)
-	if c.err != nil {
-		return c.err
+	if c.Err != nil {
+		return c.Err
 	}
 
-	var lines []*line
-	_, feed := bankfeed.LinesOf(a.imports)
+	var lines []*model.Line
+	_, feed := bankfeed.LinesOf(a.Imports)
 	for _, ref := range slices.Sorted(maps.Keys(c.store)) {
 		l := c.store[ref]
 		if feed[ref] == nil && l.Source.Import != "" {
-			c.erase = append(c.erase, l.notes...)
+			c.erase = append(c.erase, l.Notes...)
 			continue
 		}
 		if strings.HasPrefix(l.Question, copyQuestion) {
@@ -165,8 +166,8 @@ func (c *conversion) listBooked(postings *books.BookStatement) {
 	for _, row := range c.bookedRows(c.account, postings) {
 		rows[row.Ref] = row
 	}
-	for ref, l := range c.account.stored {
-		rows[ref] = l.row()
+	for ref, l := range c.account.Stored {
+		rows[ref] = feedRow(l)
 	}
 
 	owners := map[string]*bankfeed.Import{} // an undo left its records behind, so the last one counts
@@ -188,7 +189,7 @@ func (c *conversion) listBooked(postings *books.BookStatement) {
 				row.ID = r.IDs[n]
 			}
 			isShared := n >= len(r.Refs)
-			bookedByFile := owners[row.Ref] == file && c.account.stored[row.Ref] == nil
+			bookedByFile := owners[row.Ref] == file && c.account.Stored[row.Ref] == nil
 			if exists && (isShared || bookedByFile) {
 				file.Add(row)
 			}
@@ -199,21 +200,21 @@ func (c *conversion) listBooked(postings *books.BookStatement) {
 // listStored adds the waiting and matched lines. A line that was matched with another file's line is
 // merged with it.
 func (c *conversion) listStored() {
-	matchedWith := map[string]*line{}
-	for _, l := range c.account.oldLines() {
-		c.store[l.ref] = l
+	matchedWith := map[string]*model.Line{}
+	for _, l := range oldLines(c.account) {
+		c.store[l.Ref] = l
 		if l.Source.Import != "" {
-			c.fileOf(*l.Source).Add(l.row())
+			c.fileOf(*l.Source).Add(feedRow(l))
 		}
 		if len(l.Matched) == 0 {
 			continue
 		}
 
 		key := l.Matched[0]
-		if first := matchedWith[key]; c.account.imported(c.account.byKey[key]) {
-			c.into[l.ref] = key
+		if first := matchedWith[key]; c.account.Imported(c.account.ByKey[key]) {
+			c.into[l.Ref] = key
 		} else if first != nil {
-			c.into[l.ref] = first.ref
+			c.into[l.Ref] = first.Ref
 		} else {
 			matchedWith[key] = l
 		}
@@ -234,8 +235,8 @@ func (c *conversion) listStored() {
 // settle merges a waiting copy into the line that it repeats. It never cancels an entry.
 func (c *conversion) settle(file *bankfeed.Import, row bankfeed.Row, p bankfeed.Pairing) {
 	later, earlier := c.store[row.Ref], c.store[p.Line.Ref]
-	waits := func(l *line) bool { return l != nil && l.Matched == nil && c.account.byKey[l.ref] == nil }
-	matchRejected := func(l *line) bool { return l != nil && l.Distinct }
+	waits := func(l *model.Line) bool { return l != nil && l.Matched == nil && c.account.ByKey[l.Ref] == nil }
+	matchRejected := func(l *model.Line) bool { return l != nil && l.Distinct }
 	if matchRejected(later) || matchRejected(earlier) {
 		return
 	}
@@ -245,7 +246,7 @@ func (c *conversion) settle(file *bankfeed.Import, row bankfeed.Row, p bankfeed.
 	if waits(earlier) && (!waits(later) || strings.HasPrefix(earlier.Question, copyQuestion)) {
 		repeat, original = earlier, row.Ref
 	}
-	bothBooked := c.account.byKey[row.Ref] != nil && c.account.byKey[p.Line.Ref] != nil
+	bothBooked := c.account.ByKey[row.Ref] != nil && c.account.ByKey[p.Line.Ref] != nil
 	certain := p.Doubt == bankfeed.NoDoubt && !c.skipping[file.Source.Import] // its skipped line may have been the copy
 
 	// A skipped copy leaves a hole in its file, so the donor's next gift can look like the missing line.
@@ -255,18 +256,15 @@ func (c *conversion) settle(file *bankfeed.Import, row bankfeed.Row, p bankfeed.
 
 	switch {
 	case waits(repeat) && certain:
-		c.into[repeat.ref] = original
+		c.into[repeat.Ref] = original
 	case waits(repeat):
 		repeat.Repeats = original
 		repeat.Doubt = max(p.Doubt, bankfeed.Unclear)
 	case hasHole && !p.SameID:
 	case bothBooked && looksRepeated:
-		doubled := &line{Line: &bank.Line{Date: row.Date, Units: row.Units}, Source: &file.Source, ref: row.Ref}
+		doubled := &model.Line{Line: &bank.Line{Date: row.Date, Units: row.Units}, Source: &file.Source, Ref: row.Ref}
 		doubled.Repeats = original
 		doubled.Doubt = bankfeed.Redated
 		c.store[row.Ref] = doubled
 	}
 }
-
-// leftOutBefore is the [lineState.Question] of a line that may have been skipped as the copy of a line that is gone.
-const leftOutBefore = "you left it out before, but no other statement has it"

@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/model"
 )
 
 // feedOutline holds the parts of a book's feeds that the balance check needs: references, dates,
@@ -28,13 +29,13 @@ type outlinedImport struct {
 type outlinedLine struct {
 	Account string       `json:"account"`
 	Row     bankfeed.Row `json:"row"`
-	lineState
+	model.LineState
 }
 
 func (ix *bookIndex) outline() (o feedOutline) {
-	for _, a := range ix.own {
-		account := a.id.String()
-		for n, i := range a.imports {
+	for _, a := range ix.OwnAccounts {
+		account := a.StableID.String()
+		for n, i := range a.Imports {
 			rows := slices.Clone(i.Rows)
 			for r := range rows {
 				rows[r].ID = bankfeed.ProviderID{}
@@ -47,10 +48,10 @@ func (ix *bookIndex) outline() (o feedOutline) {
 			source := bankfeed.Source{Import: i.Source.Import, Account: account, Number: strconv.Itoa(n)}
 			o.Imports = append(o.Imports, outlinedImport{source, header, rows})
 		}
-		for _, l := range slices.Concat(slices.SortedFunc(maps.Values(a.stored), compareLines), a.doubled, a.bookedGuesses()) {
-			state := l.lineState
+		for _, l := range slices.Concat(slices.SortedFunc(maps.Values(a.Stored), model.CompareLines), a.Doubled, bookedGuesses(a)) {
+			state := l.LineState
 			state.Question = ""
-			o.Lines = append(o.Lines, outlinedLine{account, bankfeed.Row{Ref: l.ref, Date: l.Date, Units: l.Units}, state})
+			o.Lines = append(o.Lines, outlinedLine{account, bankfeed.Row{Ref: l.Ref, Date: l.Date, Units: l.Units}, state})
 		}
 	}
 	return o
@@ -58,13 +59,13 @@ func (ix *bookIndex) outline() (o feedOutline) {
 
 // index indexes a book with the outline in place of the vault.
 func (o *feedOutline) index(ctx context.Context, from books.Books, b *books.BookBalance) (*bookIndex, error) {
-	stored := make([]*line, len(o.Lines))
+	stored := make([]*model.Line, len(o.Lines))
 	for i, l := range o.Lines {
-		stored[i] = &line{
+		stored[i] = &model.Line{
 			Line:      &bank.Line{Date: l.Row.Date, Units: l.Row.Units},
 			Source:    &bankfeed.Source{Account: l.Account},
-			lineState: l.lineState,
-			ref:       l.Row.Ref,
+			LineState: l.LineState,
+			Ref:       l.Row.Ref,
 		}
 	}
 	t := &Treasury{Books: from}
@@ -79,8 +80,8 @@ func (o *feedOutline) index(ctx context.Context, from books.Books, b *books.Book
 		if i.Closing != nil {
 			file.Cover(i.Closing.Date)
 		}
-		if a := ix.byAlias[i.Source.Account]; a != nil {
-			a.imports = append(a.imports, file)
+		if a := ix.ByAlias[i.Source.Account]; a != nil {
+			a.Imports = append(a.Imports, file)
 		}
 	}
 	ix.linkImports()

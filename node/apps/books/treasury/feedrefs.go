@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,27 +12,24 @@ import (
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/apps/books/treasury/banktext"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 )
 
 // A new feed line's reference is a keyed hash of its account's stable ID and its contents, so that a
 // saved plan and a repeated import find the line. The reference never changes: rows of later files
 // get it by alignment with the feed.
 
-// derivedRef matches a line's reference at the start of a transaction's; see postingRef.
-var derivedRef = regexp.MustCompile(`^b-[0-9a-f]{20}`)
-
-const lineRefLength = len("b-") + 20
-
 func isLineRef(ref string) bool {
-	return len(ref) == lineRefLength && strings.HasPrefix(ref, "b-") && strings.Trim(ref[2:], "0123456789abcdef") == ""
+	return len(ref) == model.LineRefLength && strings.HasPrefix(ref, "b-") && strings.Trim(ref[2:], "0123456789abcdef") == ""
 }
 
 // withoutSuffix returns a line's reference, given that of a version or a part of its transaction.
-func withoutSuffix(ref string) string { return ref[:min(len(ref), lineRefLength)] }
+func withoutSuffix(ref string) string { return ref[:min(len(ref), model.LineRefLength)] }
 
 // fields returns the texts from which a line's reference is derived.
 func (w *writer) fields(account string, l *bank.Line) []string {
-	return []string{account, l.Date.String(), w.account.Asset.Text(l.Units), l.Who, l.Text, strconv.Itoa(l.Alike)}
+	return []string{account, l.Date.String(), w.Account.Asset.Text(l.Units), l.Who, l.Text, strconv.Itoa(l.Alike)}
 }
 
 // deriveReferences derives each line's reference from its contents. It prefers a reference that is
@@ -48,27 +44,27 @@ func (w *writer) deriveReferences(feed map[string]*bankfeed.Line) error {
 		ruled[r.Says] = cmp.Or(ruled[r.Says], r.What)
 	}
 
-	for _, l := range w.lines {
+	for _, l := range w.Lines {
 		var candidates []string
-		for _, account := range w.account.aliases {
+		for _, account := range w.Account.Aliases {
 			candidates = append(candidates, w.deriver.Ref(w.fields(account, l.Line)...))
 		}
 		var skippedAs string
 		if len(skipped) > 0 {
-			skippedAs = skipped[shortHash(fmt.Sprintf("%q", w.fields(w.account.id.String(), l.Line)))]
+			skippedAs = skipped[model.ShortHash(fmt.Sprintf("%q", w.fields(w.Account.StableID.String(), l.Line)))]
 		}
 
 		var listed, named string
 		for _, ref := range append(candidates, skippedAs) {
-			if _, answered := w.options.Answers[ref]; feed[ref] != nil || w.known[w.postingRef(ref)] {
+			if _, answered := w.options.Answers[ref]; feed[ref] != nil || w.Known[w.PostingRef(ref)] {
 				listed = cmp.Or(listed, ref)
 			} else if answered || ruled[ref] != "" {
 				named = cmp.Or(ref, named)
 			}
 		}
-		l.ref = cmp.Or(listed, named, candidates[0])
-		if ruled[l.ref] == AsSkipped && listed == "" { // it may have been skipped as the copy of a line that is gone
-			l.Question = leftOutBefore
+		l.Ref = cmp.Or(listed, named, candidates[0])
+		if ruled[l.Ref] == AsSkipped && listed == "" { // it may have been skipped as the copy of a line that is gone
+			l.Question = model.LeftOutBefore
 		}
 	}
 	return nil
@@ -81,11 +77,11 @@ func (w *writer) deriveReferences(feed map[string]*bankfeed.Line) error {
 func (w *writer) describeFile(read *bank.Statement) *bankfeed.Import {
 	file := &bankfeed.Import{
 		Source:  w.file.WithoutDefaults(),
-		Rows:    make([]bankfeed.Row, 0, len(w.lines)),
+		Rows:    make([]bankfeed.Row, 0, len(w.Lines)),
 		Changed: true,
 	}
 	file.NotesOpening = true
-	for _, i := range w.account.imports {
+	for _, i := range w.Account.Imports {
 		if w.sameFile(&i.Source) {
 			file.NotesOpening = i.NotesOpening
 			file.Source = i.Source // it may have been imported under another of the account's IDs
@@ -94,15 +90,15 @@ func (w *writer) describeFile(read *bank.Statement) *bankfeed.Import {
 	}
 
 	var total int64
-	for _, l := range w.lines {
+	for _, l := range w.Lines {
 		total += l.Units
-		row := l.row()
+		row := feedRow(l)
 		if read.Held != nil {
 			_, row.Pending = slices.BinarySearch(read.Held.Pending, l.Line.Line)
 		}
 		file.Add(row)
 		if file.Export == "" && l.ID != "" {
-			file.Export = shortHash(read.Profile + " " + l.ID[:max(0, strings.IndexFunc(l.ID, isIDSeparator))])
+			file.Export = model.ShortHash(read.Profile + " " + l.ID[:max(0, strings.IndexFunc(l.ID, isIDSeparator))])
 		}
 	}
 	if held := read.Held; held != nil {
@@ -120,102 +116,86 @@ func (w *writer) describeFile(read *bank.Statement) *bankfeed.Import {
 // "ch_1".
 func isIDSeparator(r rune) bool { return r == '_' || unicode.IsSpace(r) }
 
-// insistsOnBooking reports whether an answer books its line, although the line was shown as a repeat of the
-// feed line with a reference.
-func (a Answer) insistsOnBooking(l *line, repeated string) bool {
-	if a.seenOf() != "" {
-		return a.books() && a.seenOf().has(seenEntry, repeated)
-	}
-	return a.books() && a.mayHaveShownMatch(l.Party())
-}
-
 // join gives a line the reference of the feed line that it repeats, or else an unused reference.
-func (w *writer) join(l *line, p bankfeed.Pairing, feed map[string]*bankfeed.Line) {
-	answer, answered := w.options.Answers[l.ref]
+func (w *writer) join(l *model.Line, p bankfeed.Pairing, feed map[string]*bankfeed.Line) {
+	answer, answered := w.options.Answers[l.Ref]
 	reworded := p.IsReworded()
 	if p.Line != nil && p.Doubt == bankfeed.NoDoubt {
-		insists := w.options.Alike || (answered && answer.insistsOnBooking(l, p.Line.Ref))
-		booked := w.known[w.postingRef(p.Line.Ref)]
+		insists := w.options.Alike || (answered && classify.InsistsOnBooking(answer, l, p.Line.Ref))
+		booked := w.Known[w.PostingRef(p.Line.Ref)]
 		if !insists || !booked || !reworded || w.sameFile(&p.Line.Listings[0].File.Source) {
-			cancelled := booked && w.account.byKey[p.Line.Ref] == nil // the index has no text for a cancelled entry
+			cancelled := booked && w.Account.ByKey[p.Line.Ref] == nil // the index has no text for a cancelled entry
 			w.repeat(l, p.Line.Ref, reworded && !cancelled)
 			return
 		}
 	}
 
 	// Another payment may have had the same contents.
-	for n := 1; feed[l.ref] != nil; n++ {
-		l.ref = w.deriver.Ref(append(w.fields(w.account.aliases[0], l.Line), strconv.Itoa(n))...)
+	for n := 1; feed[l.Ref] != nil; n++ {
+		l.Ref = w.deriver.Ref(append(w.fields(w.Account.Aliases[0], l.Line), strconv.Itoa(n))...)
 		l.Question = ""
 	}
 	if p.Doubt != bankfeed.NoDoubt && !w.options.Alike {
 		l.Repeats = p.Line.Ref
 		l.Doubt = p.Doubt
 	}
-	if l.Doubt == bankfeed.Redated && w.account.stored[l.Repeats] != nil && w.classifier.mayBeTyped(l) { // booking it would double a manual entry
+	if l.Doubt == bankfeed.Redated && w.Account.Stored[l.Repeats] != nil && w.classifier.MayBeTyped(l) { // booking it would double a manual entry
 		l.Doubt = bankfeed.Unclear
 	}
 }
 
-// mayBeTyped reports whether a line resembles an entry that was not booked from a statement of the
-// account.
-func (c *classifier) mayBeTyped(l *line) bool {
-	near := within(c.account.byAmount[l.Units], l.Date.AddDays(-daysToClear), l.Date.AddDays(daysToClear))
-	return c.matchEntry(l, slices.DeleteFunc(slices.Clone(near), c.account.imported)).grade != unrelated
-}
-
 // repeat gives a line the reference and the decision of a feed line.
-func (w *writer) repeat(l *line, ref string, reworded bool) {
+func (w *writer) repeat(l *model.Line, ref string, reworded bool) {
 	// Release 0.4.0 proposed to skip a reworded row as a copy. Such an answer must not skip the feed
 	// line.
-	if answer, ok := w.options.Answers[l.ref]; ok && l.ref != ref && answer.What != AsSkipped {
+	if answer, ok := w.options.Answers[l.Ref]; ok && l.Ref != ref && answer.What != AsSkipped {
 		w.options.Answers[ref] = cmp.Or(w.options.Answers[ref], answer)
 	}
 	if reworded {
-		l.rewordedAs = l.ref
+		l.RewordedAs = l.Ref
 	}
-	l.ref = ref
+	l.Ref = ref
 	l.Question = ""
 
-	stored := w.account.stored[ref]
+	stored := w.Account.Stored[ref]
 	if stored == nil {
 		return
 	}
-	l.earlier = stored
-	l.notes = stored.notes
-	l.lineState = stored.lineState
-	if !reworded || l.LeftOut == leftOutOfPlan { // rules and answers decide again
+	l.Earlier = stored
+	l.Notes = stored.Notes
+	l.LineState = stored.LineState
+	if !reworded || l.LeftOut == model.LeftOutOfPlan { // rules and answers decide again
 		l.LeftOut = ""
 	}
-	if l.Question == detailsErased {
+	if l.Question == model.DetailsErased {
 		l.Question = ""
 	}
 	if reworded && !w.sameFile(stored.Source) && banktext.NamingWords(stored.Party()+" "+stored.Text) != nil {
 		kept := *stored.Line // the row may have been paired only by count
 		kept.Line = l.Line.Line
 		l.Line = &kept
-		l.prepare()
+		l.Prepare()
 	}
 }
 
 // replaceImport adds the file to the feed, in place of an earlier reading of it.
 func (w *writer) replaceImport(file *bankfeed.Import, feed map[string]*bankfeed.Line) {
 	w.file.listed = file
-	at := slices.IndexFunc(w.account.imports, file.Is)
+	at := slices.IndexFunc(w.Account.Imports, file.Is)
 	if at < 0 {
-		w.account.imports = append(w.account.imports, file)
+		w.Account.Imports = append(w.Account.Imports, file)
 		return
 	}
 
-	earlier, listed := w.account.imports[at], file.Refs()
+	earlier, listed := w.Account.Imports[at], file.Refs()
 	for _, row := range earlier.Rows {
 		if listed[row.Ref] || len(feed[row.Ref].Listings) > 1 {
 			continue
 		}
-		if l := w.account.stored[row.Ref]; l != nil {
-			w.stale = append(w.stale, l)
-			delete(w.account.stored, row.Ref)
-		} else if w.account.byKey[row.Ref] != nil {
+		if l := w.Account.Stored[row.Ref]; l != nil {
+			w.Stale = append(w.Stale, l)
+			delete(w.Account.Stored, row.Ref)
+		} else if w.Account.ByKey[row.Ref] != nil {
 			w.file.misread++
 			file.Add(row) // so that an undo still finds it
 		}
@@ -223,5 +203,5 @@ func (w *writer) replaceImport(file *bankfeed.Import, feed map[string]*bankfeed.
 	file.Revision = earlier.Revision
 	file.Notes = earlier.Notes
 	file.Changed = !slices.Equal(file.Rows, earlier.Rows) || !reflect.DeepEqual(file.Header, earlier.Header)
-	w.account.imports[at] = file
+	w.Account.Imports[at] = file
 }

@@ -8,11 +8,12 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 )
 
 // If the files do not show whether two rows are one payment or two, the later row becomes its own
-// feed line, with the other's reference in [lineState.Repeats]. If the user says that they are the
+// feed line, with the other's reference in [model.LineState.Repeats]. If the user says that they are the
 // same, the two lines are merged. Otherwise Repeats is cleared.
 
 // DoubledEntry is an imported entry that may repeat another line of its account.
@@ -31,51 +32,40 @@ type DoubledEntry struct {
 	Evidence string `json:"-"`
 }
 
-func doubledID(l *line) string { return shortHash(l.ref + l.Repeats)[:8] }
+func doubledID(l *model.Line) string { return model.ShortHash(l.Ref + l.Repeats)[:8] }
 
-func (ix *bookIndex) listDoubled(a *ownAccount) (all []DoubledEntry) {
-	for _, l := range a.doubled {
-		e := a.byKey[l.ref]
-		like, evidence := ix.describeOriginal(a, l)
+func (ix *bookIndex) listDoubled(a *model.Account) (all []DoubledEntry) {
+	for _, l := range a.Doubled {
+		e := a.ByKey[l.Ref]
+		like, evidence := ix.DescribeOriginal(a, l)
 		all = append(all, DoubledEntry{
 			ID:       doubledID(l),
 			Account:  a.Label,
 			Asset:    a.Asset,
-			Date:     e.date,
-			Amount:   a.Asset.Text(e.units),
-			Ref:      e.ref,
+			Date:     e.Date,
+			Amount:   a.Asset.Text(e.Units),
+			Ref:      e.Ref,
 			Like:     like,
-			Said:     ix.summary(a, e),
+			Said:     ix.Summary(a, e),
 			Evidence: evidence,
 		})
 	}
 	return all
 }
 
-// describeOriginal describes the feed line that l may repeat.
-func (ix *index) describeOriginal(a *ownAccount, l *line) (ref, evidence string) {
-	if e := a.byKey[l.Repeats]; e != nil {
-		return e.ref, ix.summary(a, e)
-	}
-	if other := a.stored[l.Repeats]; other != nil {
-		return other.ref, describeLine(other.subject(), other.Date, a.Asset, other.Units)
-	}
-	return ix.postingRef(l.Repeats), "an entry that was cancelled"
-}
-
 // dropSettledQuestions drops the questions that need no answer any more: the other line is gone, or
 // one file lists both, so that they are two payments.
-func (ix *bookIndex) dropSettledQuestions(a *ownAccount, lines []*line) {
-	if !slices.ContainsFunc(lines, func(l *line) bool { return l.Repeats != "" }) {
+func (ix *bookIndex) dropSettledQuestions(a *model.Account, lines []*model.Line) {
+	if !slices.ContainsFunc(lines, func(l *model.Line) bool { return l.Repeats != "" }) {
 		return
 	}
-	_, feed := bankfeed.LinesOf(a.imports)
+	_, feed := bankfeed.LinesOf(a.Imports)
 	for _, l := range lines {
-		exists := a.byKey[l.Repeats] != nil || a.stored[l.Repeats] != nil
+		exists := a.ByKey[l.Repeats] != nil || a.Stored[l.Repeats] != nil
 		// If the other line's entry was cancelled, booking l would revive it, so the question
 		// stays.
-		cancelled := a.byKey[l.ref] == nil && ix.known[ix.postingRef(l.Repeats)]
-		if (!exists && !cancelled) || listedTogether(feed[l.ref], feed[l.Repeats]) {
+		cancelled := a.ByKey[l.Ref] == nil && ix.Known[ix.PostingRef(l.Repeats)]
+		if (!exists && !cancelled) || listedTogether(feed[l.Ref], feed[l.Repeats]) {
 			l.Repeats = ""
 		}
 	}
@@ -85,49 +75,27 @@ func listedTogether(a, b *bankfeed.Line) bool {
 	return a != nil && b != nil && slices.ContainsFunc(a.Listings, func(in bankfeed.Listing) bool { return b.ListedBy(in.File) })
 }
 
-// asksAboutRepeat reports whether a line waits for a person to say if it is a repeat. Until then it
-// must not be matched with a bill or a transfer.
-func (c *classifier) asksAboutRepeat(l *line) bool {
-	return l.Repeats != "" && (l.Doubt != bankfeed.Redated || c.in.Review)
-}
-
-// askAboutRepeat changes a decision so that it asks whether the line is a repeat. Outside a review, a
-// redated line is booked with a warning instead.
-func (c *classifier) askAboutRepeat(l *line, d *decision) {
-	like, evidence := c.describeOriginal(c.account, l)
-	if !c.asksAboutRepeat(l) && d.why == "" {
-		d.warning = "an earlier statement has the same amount on a nearby day, so it may be booked twice; the inbox lists it"
-		return
-	}
-
-	d.why = "another statement has a line with this amount. Skip this one if it is the same money; otherwise say what it is"
-	if c.in.Review || l.Doubt == bankfeed.LikelyRepeat || c.account.byKey[l.Repeats] == nil || c.account.byKey[l.Repeats].date != l.Date {
-		d.Answer = Answer{What: AsSkipped, Who: d.Who} // an unedited plan must not book it again
-	}
-	d.doubtAbout(DoubtDuplicate, like, evidence)
-}
-
 // merge merges each line into the line that it repeats, and saves the feed.
-func (ix *bookIndex) merge(ctx context.Context, a *ownAccount, lines []*line) error {
+func (ix *bookIndex) merge(ctx context.Context, a *model.Account, lines []*model.Line) error {
 	if len(lines) == 0 {
 		return ix.saveFeed(ctx, a, nil, nil)
 	}
-	_, feed := bankfeed.LinesOf(a.imports)
+	_, feed := bankfeed.LinesOf(a.Imports)
 	into := redirects{}
 	var erase []uuid.UUID
 	for _, l := range lines {
-		from, to := feed[l.ref], feed[into.resolve(l.Repeats)]
+		from, to := feed[l.Ref], feed[into.resolve(l.Repeats)]
 		if from != nil && to != nil && from != to && !listedTogether(from, to) {
-			into[l.ref] = to.Ref
+			into[l.Ref] = to.Ref
 			to.Listings = append(to.Listings, from.Listings...)
-			erase = append(erase, l.notes...)
+			erase = append(erase, l.Notes...)
 		}
 	}
-	into.apply(a.imports)
+	into.apply(a.Imports)
 
-	var changed []*line
-	for _, l := range slices.Concat(a.waiting, a.doubled) {
-		if into[l.ref] == "" && into[l.Repeats] != "" {
+	var changed []*model.Line
+	for _, l := range slices.Concat(a.Waiting, a.Doubled) {
+		if into[l.Ref] == "" && into[l.Repeats] != "" {
 			l.Repeats = into.resolve(l.Repeats)
 			changed = append(changed, l)
 		}
@@ -166,16 +134,16 @@ func (t *Treasury) answerDoubled(ctx context.Context, d *Decisions, p problem.Pr
 	if err != nil {
 		return err
 	}
-	for _, a := range ix.own {
-		var merged []*line
+	for _, a := range ix.OwnAccounts {
+		var merged []*model.Line
 		var kept []uuid.UUID
 		refs := map[string]bool{}
-		for _, l := range a.doubled {
+		for _, l := range a.Doubled {
 			if id := doubledID(l); slices.Contains(d.Accept, id) {
 				merged = append(merged, l)
-				refs[l.ref] = true
+				refs[l.Ref] = true
 			} else if slices.Contains(d.Reject, id) {
-				kept = append(kept, l.notes...)
+				kept = append(kept, l.Notes...)
 				l.Repeats = ""
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 )
 
@@ -27,7 +28,7 @@ type Guess struct {
 	Since   book.Date      `json:"since"` // the date of the oldest line
 	Entries []GuessedEntry `json:"entries"`
 
-	lines []*line
+	lines []*model.Line
 }
 
 // GuessedEntry is an entry of a [Guess].
@@ -50,41 +51,31 @@ func (g *Guess) String() string {
 		problem.Plural(g.Count, "line", "lines"), g.Account, strings.Join(refs, ", "), g.Why)
 }
 
-// storedGuess is the open question about one line.
-type storedGuess struct {
-	Why string `json:"why"`
-	Ref string `json:"ref"` // the entry's reference at the time
-}
-
-// isAbout reports whether a guess is about an entry that nobody has changed since. Both may be nil.
-func (g *storedGuess) isAbout(e *entry) bool {
-	return g != nil && e != nil && e.ref == g.Ref && !e.allocated
-}
-
 // noteGuess stores the task that a line's report has, if the line is booked or matched.
-func (l *line) noteGuess(told *ImportedLine) {
+func noteGuess(l *model.Line, told *ImportedLine) {
+	internals := model.InternalsOf(told)
 	switch {
-	case told.State == LineAlike && told.internals().task == "": // An earlier guess stays with its match.
+	case told.State == LineAlike && internals.Task == "": // An earlier guess stays with its match.
 	case told.State == LineAlike:
-		l.Guess = &storedGuess{told.internals().task, l.twin.found[0].ref}
-	case told.State == LineBooked && told.internals().task != "":
-		l.Guess = &storedGuess{told.internals().task, told.Ref}
+		l.Guess = &model.StoredGuess{Why: internals.Task, Ref: l.Twin.Found[0].Ref}
+	case told.State == LineBooked && internals.Task != "":
+		l.Guess = &model.StoredGuess{Why: internals.Task, Ref: told.Ref}
 	default:
 		l.Guess = nil
 	}
 }
 
-// bookedGuesses returns the guessed lines that have entries of their own, and so are not in a.stored.
-func (a *ownAccount) bookedGuesses() []*line {
-	return slices.DeleteFunc(slices.Clone(a.guessed), func(l *line) bool { return l.Matched != nil })
+// bookedGuesses returns the guessed lines that have entries of their own, and so are not in a.Stored.
+func bookedGuesses(a *model.Account) []*model.Line {
+	return slices.DeleteFunc(slices.Clone(a.Guessed), func(l *model.Line) bool { return l.Matched != nil })
 }
 
 // listGuesses returns the account's open guesses.
-func (a *ownAccount) listGuesses() (all []Guess) {
+func listGuesses(a *model.Account) (all []Guess) {
 	byWhy := map[string]int{}
-	for _, l := range slices.SortedFunc(slices.Values(a.guessed), compareLines) {
+	for _, l := range slices.SortedFunc(slices.Values(a.Guessed), model.CompareLines) {
 		at, isListed := byWhy[l.Guess.Why]
-		key := l.ref
+		key := l.Ref
 		if l.Matched != nil {
 			isListed = false
 			key = l.Matched[0]
@@ -96,9 +87,9 @@ func (a *ownAccount) listGuesses() (all []Guess) {
 		}
 
 		g := &all[at]
-		g.ID = shortHash(g.ID + l.ref + g.Why)[:8] // A new entry changes the ID, so that it is not confirmed unseen.
+		g.ID = model.ShortHash(g.ID + l.Ref + g.Why)[:8] // A new entry changes the ID, so that it is not confirmed unseen.
 		g.Count++
-		g.Entries = append(g.Entries, GuessedEntry{l.Guess.Ref, a.publicText(a.byKey[key])})
+		g.Entries = append(g.Entries, GuessedEntry{l.Guess.Ref, a.PublicText(a.ByKey[key])})
 		g.lines = append(g.lines, l)
 	}
 	return all
@@ -119,10 +110,10 @@ func (t *Treasury) answerGuesses(ctx context.Context, d *Decisions, p problem.Pr
 		return err
 	}
 
-	var changed []*line
+	var changed []*model.Line
 	var erase []uuid.UUID
-	for _, a := range ix.own {
-		for _, g := range a.listGuesses() {
+	for _, a := range ix.OwnAccounts {
+		for _, g := range listGuesses(a) {
 			rejected := slices.Contains(d.Reject, g.ID)
 			if !rejected && !slices.Contains(d.Accept, g.ID) {
 				continue
@@ -130,7 +121,7 @@ func (t *Treasury) answerGuesses(ctx context.Context, d *Decisions, p problem.Pr
 			for _, l := range g.lines {
 				l.Guess = nil
 				if !g.Matched {
-					erase = append(erase, l.notes...)
+					erase = append(erase, l.Notes...)
 					continue
 				}
 				if rejected {
@@ -143,7 +134,7 @@ func (t *Treasury) answerGuesses(ctx context.Context, d *Decisions, p problem.Pr
 		}
 	}
 
-	superseded, err := t.storeLines(ctx, ix.balance, changed)
+	superseded, err := t.storeLines(ctx, ix.Balance, changed)
 	if err != nil {
 		return fmt.Errorf("saving the answered guesses: %w", err)
 	}
@@ -151,8 +142,8 @@ func (t *Treasury) answerGuesses(ctx context.Context, d *Decisions, p problem.Pr
 }
 
 // unmatch rejects a line's match, and gives its entries their earlier clearing dates back.
-func (ix *bookIndex) unmatch(ctx context.Context, a *ownAccount, l *line) error {
-	if err := ix.writeRecords(ctx, ix.balance, a.restoredClearings(l), nil); err != nil {
+func (ix *bookIndex) unmatch(ctx context.Context, a *model.Account, l *model.Line) error {
+	if err := ix.writeRecords(ctx, ix.Balance, restoredClearings(a, l), nil); err != nil {
 		return fmt.Errorf("restoring the clearing dates: %w", err)
 	}
 	l.Matched = nil

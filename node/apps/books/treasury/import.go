@@ -9,6 +9,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -46,26 +48,6 @@ type Importing struct {
 	signRemembered bool // An earlier import said that amounts without a minus went out.
 }
 
-// Outcomes of a statement line.
-const (
-	LineBooked  = "booked"  // or would be, in a dry run
-	LineKnown   = "known"   // already imported
-	LineAlike   = "alike"   // a likely duplicate of a transaction in the book
-	LineSkipped = "skipped" // at the user's request
-	LineWrong   = "wrong"   // unreadable, or waiting in the inbox
-)
-
-// Values of [ImportedLine.Doubt].
-const (
-	DoubtDuplicate = "duplicate" // is the line already in the book?
-	DoubtApproved  = "approved"  // is it the payment that was approved?
-	DoubtFund      = "fund"      // which fund does it belong to?
-	DoubtSettles   = "settles"   // does it settle this bill or pledge, or refund this entry?
-	DoubtTransfer  = "transfer"  // is this the transfer's other end?
-	DoubtFollows   = "follows"   // it needs no answer, but other lines do
-	DoubtRefused   = "refused"   // the book refuses it
-)
-
 // ImportedStatement is the result of importing a statement.
 type ImportedStatement struct {
 	books.BookName
@@ -95,7 +77,7 @@ type ImportedStatement struct {
 	options  problem.Options // how hints spell options for this caller
 	importID string
 
-	// unrecorded holds those of the file's lines that the [unrecordedImport] lists.
+	// unrecorded holds those of the file's lines that the [model.UnrecordedImport] lists.
 	unrecorded *bankfeed.Import
 
 	cardSign string // see [bank.Statement.CardSign]
@@ -103,84 +85,6 @@ type ImportedStatement struct {
 
 // SayAlike is the option to book likely duplicates too.
 const SayAlike problem.Option = "alike"
-
-// ImportedLine is the result for one statement line. The bank's text is meant only for the
-// importing user's console page and plan, and is never printed to a terminal.
-type ImportedLine struct {
-	Line     int       `json:"line"` // line number in the file
-	Date     book.Date `json:"date"`
-	Amount   string    `json:"amount"` // negative for an outflow
-	Units    int64     `json:"units"`  // Amount in the asset's smallest units
-	State    string    `json:"state"`
-	Ref      string    `json:"ref"`                // for a likely duplicate, the reference of the existing entry
-	Promise  string    `json:"promise,omitempty"`  // the pledge, the commitment or the bill that it settles
-	Fee      bool      `json:"fee,omitempty"`      // a bank fee
-	Transfer string    `json:"transfer,omitempty"` // the other account of a transfer
-	Answer   Answer    `json:"answer"`             // its classification
-	Rule     bool      `json:"rule,omitempty"`     // the answer comes from one of the user's rules
-	Why      string    `json:"why,omitempty"`      // why it cannot be booked
-	Remark   string    `json:"remark,omitempty"`   // explains the proposal
-
-	// Breaches lists the overdrafts and violations of fund terms that the line causes when it is
-	// booked after the preceding lines.
-	Breaches []string `json:"breaches,omitempty"`
-
-	Said string `json:"-"` // the bank's counterparty and description
-	// Doubt is set if Why is a question with fixed answers. Like is the reference of the entry, or the
-	// ID of the proposal, that the line may be.
-	Doubt string `json:"doubt,omitempty"`
-	Like  string `json:"like,omitempty"`
-	// Evidence describes Like. It is as private as Said.
-	Evidence string `json:"-"`
-
-	By         string   `json:"by,omitempty"`          // what decided it: a person, a rule, a match or the fallback
-	RuleNumber int      `json:"rule_number,omitempty"` // the position of its rule in [Rules.All], from 1
-	Parts      []Answer `json:"parts,omitempty"`       // all parts of a split line
-	// Debts are those that a waiting line may settle.
-	Debts []OpenDebt `json:"debts,omitempty"`
-
-	// Findings are the Breaches that do not depend on the order of entry, and warnings that an approved
-	// payment leaves a commitment open.
-	Findings []string `json:"-"`
-
-	bankRef  string // the line's own reference, even if Ref is that of another entry
-	internal lineInternals
-}
-
-// lineInternals holds the parts of an [ImportedLine] that are hidden from node/api.
-type lineInternals struct {
-	guess   *Answer // see [FillGuesses]
-	planned *Answer // see [classifier.plannedAnswer]
-	guessed bool    // Answer is the guess.
-
-	// undecided lists the cells that a file's plan with guesses leaves empty. [FillGuesses] copies it to
-	// leftEmpty.
-	undecided guessedCells
-	leftEmpty guessedCells
-
-	// These fields are for [ImportedLine.row]. They are set only by a review without answers.
-	withoutGuesses  bool // see [DropGuesses]
-	fundImplied     bool // as in a [decision]
-	fundWithdrawn   bool // The simulation has removed the suggested fund.
-	categoryImplied bool // The line is a fee, whose category follows from its fund.
-	seen            seenList
-	usualFund       string
-
-	task string // as in a [decision]
-
-	// badDefault is the book's refusal of the line, if that is due to one of the import's defaults.
-	badDefault *problem.RefusedError
-
-	history learning
-	assumed bool   // Remark is a warning about an assumption.
-	mark    string // hash of the proposed answer
-}
-
-// internals returns the hidden parts of a line's report. It is no method, because node/api must not grow.
-func (l *ImportedLine) internals() *lineInternals { return &l.internal }
-
-// setBankRef sets the result of [ImportedLine.BankRef].
-func (l *ImportedLine) setBankRef(ref string) { l.bankRef = ref }
 
 // Import books the lines of a bank statement, which must cover whole days. The bank's text is
 // stored only in the vault.
@@ -203,12 +107,12 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err != nil {
 		return nil, err
 	}
-	account := ix.byAlias[of.OfID.String()]
+	account := ix.ByAlias[of.OfID.String()]
 	if account == nil {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name the account to which it belongs", "%q is neither a bank account nor a card", of.Of)
 	}
-	options := optionRules(&m, of.Of)
-	ix.rules.add(options...)
+	options := classify.OptionRules(&m, of.Of)
+	classify.AddRules(ix.rules, options...)
 	m.Review = m.Review || in.Review
 	in.filePlan = in.ForPlan && !in.Review
 	in.Review = in.Review || in.ForPlan
@@ -218,7 +122,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err != nil {
 		return nil, err
 	}
-	broken := len(w.out.Lines) > 0 && len(w.lines) == 0
+	broken := len(w.out.Lines) > 0 && len(w.Lines) == 0
 	if err := w.joinFeed(read, of); err != nil {
 		return nil, err
 	}
@@ -234,7 +138,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	w.compareHeld(w.file.listed)
 	w.warnOfNoOpening()
 	w.out.warnOfAssumptions(w.options.Review)
-	w.out.Warnings = append(w.out.Warnings, w.booker.shortfalls...)
+	w.out.Warnings = append(w.out.Warnings, w.booker.Shortfalls...)
 	if w.unnamed != nil {
 		return w.out, w.unnamed
 	}
@@ -245,7 +149,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := w.writeOpening(ctx); err != nil {
 		return nil, err
 	}
-	othersWait := len(w.booker.acts) > 0 && slices.ContainsFunc(ix.own, func(a *ownAccount) bool { return a != w.account && len(a.waiting) > 0 })
+	othersWait := len(w.booker.Acts) > 0 && slices.ContainsFunc(ix.OwnAccounts, func(a *model.Account) bool { return a != w.Account && len(a.Waiting) > 0 })
 	err = w.write(ctx, p)
 	if err == nil && in.keepRules {
 		err = t.addRules(ctx, b, w.file.Import, options)

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 )
@@ -33,9 +34,9 @@ type statementFile struct {
 
 // read parses the file into w.lines.
 func (w *writer) read(file io.Reader, m bank.Mapping) (*bank.Statement, error) {
-	m.Card = w.account.Class == book.Payable
+	m.Card = w.Account.Class == book.Payable
 	digest := sha256.New()
-	read, err := bank.Read(io.TeeReader(file, digest), w.account.Asset, m)
+	read, err := bank.Read(io.TeeReader(file, digest), w.Account.Asset, m)
 	if bad := new(sheet.FileError); errors.As(err, &bad) {
 		return nil, refuseStatement(bad, err)
 	}
@@ -43,21 +44,21 @@ func (w *writer) read(file io.Reader, m bank.Mapping) (*bank.Statement, error) {
 		return nil, err
 	}
 
-	ids := importIDs(w.deriver, w.account.id, digest.Sum(nil))
+	ids := importIDs(w.deriver, w.Account.StableID, digest.Sum(nil))
 	w.file = &statementFile{ids: ids, Source: bankfeed.Source{
 		Import:   ids[0],
-		Account:  w.account.id.String(),
+		Account:  w.Account.StableID.String(),
 		Number:   m.Number,
-		From:     w.label(w.options.From),
-		To:       w.label(w.options.To),
-		Fund:     w.label(w.options.Fund),
+		From:     w.Label(w.options.From),
+		To:       w.Label(w.options.To),
+		Fund:     w.Label(w.options.Fund),
 		Category: w.options.Category,
 	}}
 	w.options.FromFile = true
-	w.lines = make([]*line, len(read.Lines))
+	w.Lines = make([]*model.Line, len(read.Lines))
 	for i := range read.Lines {
-		w.lines[i] = &line{Line: &read.Lines[i], Source: &w.file.Source}
-		w.lines[i].prepare()
+		w.Lines[i] = &model.Line{Line: &read.Lines[i], Source: &w.file.Source}
+		w.Lines[i].Prepare()
 	}
 
 	w.out.options = m.Options
@@ -86,40 +87,40 @@ func (w *writer) read(file io.Reader, m bank.Mapping) (*bank.Statement, error) {
 // joinFeed aligns the file with the account's feed, and gives each of its lines a reference. It rejects
 // answers that match none of the lines, since they belong to another statement.
 func (w *writer) joinFeed(read *bank.Statement, postings *books.BookStatement) error {
-	if len(w.lines) == 0 {
+	if len(w.Lines) == 0 {
 		return nil
 	}
-	unrecorded := w.ix.listUnrecorded(w.account, postings)
-	feed, byRef := bankfeed.LinesOf(w.account.imports)
+	unrecorded := w.ix.listUnrecorded(w.Account, postings)
+	feed, byRef := bankfeed.LinesOf(w.Account.Imports)
 	if err := w.deriveReferences(byRef); err != nil {
 		return err
 	}
 	file := w.describeFile(read)
 	w.out.importID = w.file.Import
 
-	pairs := make([]bankfeed.Pairing, len(w.lines))
+	pairs := make([]bankfeed.Pairing, len(w.Lines))
 	var missing []*bankfeed.Line
 	if len(feed) > 0 {
-		words := make([]bankfeed.Wording, len(w.lines))
-		for i, l := range w.lines {
+		words := make([]bankfeed.Wording, len(w.Lines))
+		for i, l := range w.Lines {
 			words[i] = bankfeed.WordingOf(l.Line)
 		}
-		pairs, missing = w.ix.alignWith(w.account, feed, file, words)
+		pairs, missing = w.ix.alignWith(w.Account, feed, file, words)
 	}
 
 	answered := false
 	w.options.Answers = maps.Clone(w.options.Answers)
-	for i, l := range w.lines {
+	for i, l := range w.Lines {
 		w.join(l, pairs[i], byRef)
 		// An entry that no import lists is a transfer, so it is added to the unrecorded import here.
-		if e := w.account.byKey[l.ref]; e != nil && e.source == nil && byRef[l.ref] == nil {
-			unrecorded.Add(bankfeed.Row{Ref: l.ref, Date: l.Date, Units: l.Units})
+		if e := w.Account.ByKey[l.Ref]; e != nil && e.Source == nil && byRef[l.Ref] == nil {
+			unrecorded.Add(bankfeed.Row{Ref: l.Ref, Date: l.Date, Units: l.Units})
 			unrecorded.Changed = true
 		}
 		_, before := w.options.Answers[file.Rows[i].Ref]
-		_, after := w.options.Answers[l.ref]
+		_, after := w.options.Answers[l.Ref]
 		answered = answered || before || after
-		file.Rows[i].Ref = l.ref
+		file.Rows[i].Ref = l.Ref
 	}
 	if len(w.options.Answers) > 0 && !answered {
 		return problem.Refuse(problem.ClassBad, "bad-table", "create a plan for this statement",
@@ -136,7 +137,7 @@ func (w *writer) joinFeed(read *bank.Statement, postings *books.BookStatement) e
 	w.findBatches(file, feed, pairs)
 	w.warnOfMissing(file, missing)
 	w.replaceImport(file, byRef)
-	w.ix.dropSettledQuestions(w.account, w.lines)
+	w.ix.dropSettledQuestions(w.Account, w.Lines)
 	return nil
 }
 
@@ -147,19 +148,19 @@ func (w *writer) warnOfMissing(file *bankfeed.Import, lines []*bankfeed.Line) {
 		return
 	}
 	listed, asked := file.Refs(), map[string]bool{}
-	for _, l := range slices.Concat(w.account.waiting, w.account.doubled) {
-		asked[l.ref] = asked[l.ref] || listed[l.Repeats]
-		asked[l.Repeats] = asked[l.Repeats] || listed[l.ref]
+	for _, l := range slices.Concat(w.Account.Waiting, w.Account.Doubled) {
+		asked[l.Ref] = asked[l.Ref] || listed[l.Repeats]
+		asked[l.Repeats] = asked[l.Repeats] || listed[l.Ref]
 	}
-	for _, l := range slices.AppendSeq(slices.Clone(w.lines), maps.Values(w.account.stored)) {
+	for _, l := range slices.AppendSeq(slices.Clone(w.Lines), maps.Values(w.Account.Stored)) {
 		for _, ref := range l.Batch {
-			asked[l.ref] = asked[l.ref] || listed[ref]
-			asked[ref] = asked[ref] || listed[l.ref]
+			asked[l.Ref] = asked[l.Ref] || listed[ref]
+			asked[ref] = asked[ref] || listed[l.Ref]
 		}
 	}
 
 	lines = slices.DeleteFunc(lines, func(f *bankfeed.Line) bool {
-		return asked[f.Ref] || (w.account.byKey[f.Ref] == nil && w.account.stored[f.Ref] == nil)
+		return asked[f.Ref] || (w.Account.ByKey[f.Ref] == nil && w.Account.Stored[f.Ref] == nil)
 	})
 	if len(lines) > 0 {
 		first := lines[0]

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"io"
 	"slices"
-	"strconv"
 
 	"github.com/google/uuid"
 
@@ -14,16 +13,13 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
 
 // SayReverse is the option to reverse an import.
 const SayReverse problem.Option = "reverse"
-
-// reversalSuffix marks the correction that reverses an imported line. Unlike a correction made by
-// hand, it allows the line to be imported again.
-const reversalSuffix = "/reversed"
 
 // importIDs returns the IDs that the import of a file, given by its SHA-256 digest, has under each of
 // an account's aliases. A new import gets the first.
@@ -32,20 +28,6 @@ func importIDs(d *vault.Deriver, account books.StableID, digest []byte) (ids []s
 		ids = append(ids, d.Ref("file", alias, string(digest)))
 	}
 	return ids
-}
-
-// postingRef returns the reference under which a line is or will be in the book. References cannot
-// be reused, so a line gets a numbered one after each reversal.
-func (ix *index) postingRef(ref string) string {
-	current := ref
-	for n, version := 2, ref; ix.known[version]; n++ { // an amendment also takes a number
-		reversed := ix.known[version+reversalSuffix]
-		version = ref + "/" + strconv.Itoa(n)
-		if reversed {
-			current = version
-		}
-	}
-	return current
 }
 
 // sameFile reports whether a line came from the file that is being imported.
@@ -60,7 +42,7 @@ func (w *writer) sameFile(source *bankfeed.Source) bool {
 // add any lines. The same money could otherwise be booked twice.
 func (w *writer) checkReading() error {
 	stale := w.file.misread
-	if stale == 0 || (len(w.booker.acts) == 0 && !slices.ContainsFunc(w.lines, func(l *line) bool { return w.out.Lines[l.at].State == LineWrong })) {
+	if stale == 0 || (len(w.booker.Acts) == 0 && !slices.ContainsFunc(w.Lines, func(l *model.Line) bool { return w.out.Lines[l.At].State == LineWrong })) {
 		return nil
 	}
 	return problem.Refuse(problem.ClassBad, "read-differently", "reverse the earlier import with "+w.out.options.Say(SayReverse)+", and then import the file again",
@@ -115,10 +97,10 @@ func (t *Treasury) Imports(ctx context.Context, q books.BookQuestion, p problem.
 	rules, err := t.reader().Notes(b, ruleNote)
 
 	var all []PastImport
-	for _, a := range ix.own {
-		_, feed := bankfeed.LinesOf(a.imports)
-		for _, file := range a.imports {
-			if file.Source.Import != unrecordedImport {
+	for _, a := range ix.OwnAccounts {
+		_, feed := bankfeed.LinesOf(a.Imports)
+		for _, file := range a.Imports {
+			if file.Source.Import != model.UnrecordedImport {
 				isFirst := func(f *bankfeed.Line) bool { return f.Listings[0].File == file }
 				all = append(all, ix.summarise(a, file, feed, rules, isFirst))
 			}
@@ -129,7 +111,7 @@ func (t *Treasury) Imports(ctx context.Context, q books.BookQuestion, p problem.
 }
 
 // summarise describes an import. Its totals include only the lines for which counts returns true.
-func (ix *bookIndex) summarise(a *ownAccount, file *bankfeed.Import, feed map[string]*bankfeed.Line, rules []vault.Entry, counts func(*bankfeed.Line) bool) PastImport {
+func (ix *bookIndex) summarise(a *model.Account, file *bankfeed.Import, feed map[string]*bankfeed.Line, rules []vault.Entry, counts func(*bankfeed.Line) bool) PastImport {
 	i := PastImport{
 		ID:       file.Source.Import,
 		Account:  a.Label,
@@ -141,21 +123,21 @@ func (ix *bookIndex) summarise(a *ownAccount, file *bankfeed.Import, feed map[st
 	}
 	var units int64
 	for _, row := range file.Rows {
-		f, l := feed[row.Ref], a.stored[row.Ref]
+		f, l := feed[row.Ref], a.Stored[row.Ref]
 		if slices.ContainsFunc(f.Listings, func(in bankfeed.Listing) bool { return in.File != file }) {
 			i.Shared++
 		}
 		// An amendment may have moved the entry to another account.
-		isBooked := func(in *ownAccount) bool { return in.byKey[row.Ref] != nil }
+		isBooked := func(in *model.Account) bool { return in.ByKey[row.Ref] != nil }
 		switch {
 		case !counts(f):
-		case l == nil && slices.ContainsFunc(ix.own, isBooked):
+		case l == nil && slices.ContainsFunc(ix.OwnAccounts, isBooked):
 			i.Lines++
-			if row.Date <= ix.balance.Closed {
+			if row.Date <= ix.Balance.Closed {
 				i.Closed++
 			}
-			if e := a.byKey[row.Ref]; e != nil {
-				units += e.units * books.SignOf(a.Class)
+			if e := a.ByKey[row.Ref]; e != nil {
+				units += e.Units * books.SignOf(a.Class)
 			}
 		case l == nil, l.LeftOut != "":
 		case l.Matched == nil:

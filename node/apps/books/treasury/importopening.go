@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 )
 
@@ -18,28 +19,28 @@ func (w *writer) pendingMovements(classified bool) (all []books.PendingMovement)
 	add := func(fund string, date book.Date, units int64) {
 		sums[books.PendingMovement{Fund: fund, Date: date}] += units
 	}
-	for _, l := range w.lines {
+	for _, l := range w.Lines {
 		switch {
-		case w.known[w.postingRef(l.ref)] || l.LeftOut+l.Repeats != "":
+		case w.Known[w.PostingRef(l.Ref)] || l.LeftOut+l.Repeats != "":
 		case !classified && l.Matched != nil:
-		case l.Date <= w.balance.Closed && l.twin.grade == unrelated: // A closed period takes no new entries.
+		case l.Date <= w.Balance.Closed && l.Twin.Grade == model.Unrelated: // A closed period takes no new entries.
 		case !classified:
 			add("", l.Date, l.Units)
-		case l.twin.grade != unrelated:
+		case l.Twin.Grade != model.Unrelated:
 			// The line is already in the book. It adds no money, and only moves its entries to the
 			// bank's date.
-			for _, e := range l.twin.found {
-				add(e.fund, e.cleared, -e.units)
-				add(e.fund, l.Date, e.units)
+			for _, e := range l.Twin.Found {
+				add(e.Fund, e.Cleared, -e.Units)
+				add(e.Fund, l.Date, e.Units)
 			}
-		case w.out.Lines[l.at].State != LineSkipped:
-			answer := w.out.Lines[l.at].Answer
-			amounts, why := w.partUnits(l, answer)
+		case w.out.Lines[l.At].State != LineSkipped:
+			answer := w.out.Lines[l.At].Answer
+			amounts, why := w.PartUnits(l, answer)
 			if why != "" {
 				amounts = []int64{l.Units}
 			}
 			for i, units := range amounts {
-				add(answer.parts()[i].Fund, l.Date, units)
+				add(model.PartsOf(answer)[i].Fund, l.Date, units)
 			}
 		}
 	}
@@ -59,8 +60,8 @@ func (w *writer) proposeOpening(ctx context.Context, classified bool) error {
 	w.opening = nil
 	w.out.Opening = nil
 	file := w.file.listed
-	isDeposit := func(e *entry) bool { return e.kind == book.Opening && e.link != nil }
-	if file == nil || (slices.ContainsFunc(w.account.entries, isDeposit) && !w.account.heldMoneyAtStart()) {
+	isDeposit := func(e *model.Entry) bool { return e.Kind == book.Opening && e.Link != nil }
+	if file == nil || (slices.ContainsFunc(w.Account.Entries, isDeposit) && !w.Account.HeldMoneyAtStart()) {
 		return nil
 	}
 
@@ -68,12 +69,12 @@ func (w *writer) proposeOpening(ctx context.Context, classified bool) error {
 	// require a change, because its lines may precede a stated balance.
 	var p *openingPlan
 	var err error
-	first := w.account.firstStatement()
-	showsOrder := first.PossibleOpenings != nil && len(w.account.openingsOf(first)) == 1
-	if pending := w.pendingMovements(classified); file == first || file.First == w.account.firstDay() || showsOrder {
-		p, err = w.ix.planOpening(ctx, w.account, w.file.Fund, pending)
+	first := w.Account.FirstStatement()
+	showsOrder := first.PossibleOpenings != nil && len(w.Account.OpeningsOf(first)) == 1
+	if pending := w.pendingMovements(classified); file == first || file.First == w.Account.FirstDay() || showsOrder {
+		p, err = w.ix.planOpening(ctx, w.Account, w.file.Fund, pending)
 	} else if classified {
-		p, err = w.ix.tryOpening(ctx, books.NewOpening{Account: w.account.ID.String()}, pending)
+		p, err = w.ix.tryOpening(ctx, books.NewOpening{Account: w.Account.ID.String()}, pending)
 	}
 	if p == nil {
 		return err
@@ -99,12 +100,12 @@ func (w *writer) planWithOpening(ctx context.Context, p problem.Progress) error 
 	}
 	if w.opening != nil {
 		for _, part := range w.opening.parts {
-			w.pending.add(w.account, part.Fund, part.Date, part.Units)
-			w.pending.add(w.account, part.Fund, part.WasDate, -part.WasUnits)
+			w.Pending.Add(w.Account, part.Fund, part.Date, part.Units)
+			w.Pending.Add(w.Account, part.Fund, part.WasDate, -part.WasUnits)
 		}
-		mayMatch := w.opening.units == 0 && w.account.mayBeFirstDeposit()
-		for _, e := range w.account.entries {
-			e.taken = e.taken || (w.account.isOpening(e) && !mayMatch)
+		mayMatch := w.opening.units == 0 && mayBeFirstDeposit(w.Account)
+		for _, e := range w.Account.Entries {
+			e.Taken = e.Taken || (w.Account.IsOpening(e) && !mayMatch)
 		}
 	}
 
@@ -125,16 +126,16 @@ func (w *writer) rehearseOpening() (acts []books.BookAct) {
 		return nil
 	}
 	equity := books.OpeningAccount
-	if existing := w.accounts(book.Equity); len(existing) > 0 {
+	if existing := w.Accounts(book.Equity); len(existing) > 0 {
 		equity = existing[0]
 	} else {
-		account := &books.NewAccount{Label: equity, Class: string(book.Equity), Asset: string(w.account.Asset)}
+		account := &books.NewAccount{Label: equity, Class: string(book.Equity), Asset: string(w.Account.Asset)}
 		acts = append(acts, books.BookAct{Account: account})
 	}
 
 	post := func(fund string, date book.Date, units int64) {
 		t := &books.NewTransaction{Type: string(book.Opening), Date: date.String(), Fund: fund, Units: max(units, -units)}
-		t.From, t.To = equity, w.account.ID.String()
+		t.From, t.To = equity, w.Account.ID.String()
 		if units < 0 {
 			t.From, t.To = t.To, t.From
 		}
@@ -152,12 +153,12 @@ func (w *writer) rehearseOpening() (acts []books.BookAct) {
 // warnOfNoOpening explains why an account's first statement gives no opening balance. It warns only
 // if the user asked for one, and the account seems to need it.
 func (w *writer) warnOfNoOpening() {
-	a := w.account
+	a := w.Account
 	file := w.file.listed
-	if !w.in.Opening || w.out.Opening != nil || file == nil || file != a.firstStatement() {
+	if !w.in.Opening || w.out.Opening != nil || file == nil || file != a.FirstStatement() {
 		return
 	}
-	if file.Closing == nil && file.PossibleOpenings == nil && !slices.ContainsFunc(a.entries, a.isOpening) {
+	if file.Closing == nil && file.PossibleOpenings == nil && !slices.ContainsFunc(a.Entries, a.IsOpening) {
 		w.out.Warnings = append(w.out.Warnings, fmt.Sprintf(
 			"this file gives no opening balance, because it has no balances or its rows are out of order. "+
 				"If %s held money before its first entry, add an opening balance yourself", a.Label))
@@ -166,14 +167,14 @@ func (w *writer) warnOfNoOpening() {
 		return
 	}
 	isWaiting := func(l ImportedLine) bool { return l.State == LineWrong }
-	if a.hasClosedLineBeforeOpening(file, w.balance.Closed) && slices.ContainsFunc(w.out.Lines, isWaiting) {
+	if hasClosedLineBeforeOpening(a, file, w.Balance.Closed) && slices.ContainsFunc(w.out.Lines, isWaiting) {
 		w.out.Warnings = append(w.out.Warnings, fmt.Sprintf(
 			"the opening balance of %s stays as it is, because this file's earlier lines are in a closed period. "+
 				"That balance already includes them, so skip them", a.Label))
 		return
 	}
 	agreesWithBank := w.out.Held != nil && w.out.Held.Explained()
-	if !file.Closing.Later || slices.ContainsFunc(a.entries, a.isOpening) || agreesWithBank {
+	if !file.Closing.Later || slices.ContainsFunc(a.Entries, a.IsOpening) || agreesWithBank {
 		return
 	}
 	w.out.Warnings = append(w.out.Warnings, fmt.Sprintf(
@@ -187,7 +188,7 @@ func (w *writer) writeOpening(ctx context.Context) error {
 	if w.opening == nil {
 		return nil
 	}
-	proposed, err := w.ix.correct(ctx, w.balance.BookName, books.BookAct{Opening: &w.opening.request})
+	proposed, err := w.ix.correct(ctx, w.Balance.BookName, books.BookAct{Opening: &w.opening.request})
 	switch {
 	case proposed:
 		w.out.Opening.Confirmed = false
@@ -198,7 +199,7 @@ func (w *writer) writeOpening(ctx context.Context) error {
 		// The change needs the money that the lines bring in, so finishImport makes it after they are
 		// booked.
 	case err != nil:
-		return fmt.Errorf("setting the opening balance of %s: %w", w.account.Label, err)
+		return fmt.Errorf("setting the opening balance of %s: %w", w.Account.Label, err)
 	}
 	return nil
 }
@@ -210,7 +211,7 @@ func (w *writer) finishImport(ctx context.Context) error {
 		return slices.ContainsFunc(w.out.Lines, func(l ImportedLine) bool { return l.State == state })
 	}
 	if w.opening != nil && !has(LineWrong) {
-		warnings, err := w.ix.settleOpening(ctx, w.balance.BookName, w.opening.request)
+		warnings, err := w.ix.settleOpening(ctx, w.Balance.BookName, w.opening.request)
 		if err != nil {
 			return err
 		}
@@ -233,8 +234,8 @@ func (w *writer) finishImport(ctx context.Context) error {
 // awaitsOpening reports whether the account has waiting lines from an import with which the treasurer
 // confirmed a change to the opening balance. Each fund's opening amount is settled once those lines
 // are answered.
-func (a *ownAccount) awaitsOpening() bool {
-	return slices.ContainsFunc(a.waiting, func(l *line) bool { return l.Source.Opening })
+func awaitsOpening(a *model.Account) bool {
+	return slices.ContainsFunc(a.Waiting, func(l *model.Line) bool { return l.Source.Opening })
 }
 
 // settledInbox returns the inbox after the treasurer has classified some of its lines.

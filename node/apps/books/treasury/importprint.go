@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/paper"
 )
@@ -57,7 +58,7 @@ func (s *ImportedStatement) Page() *paper.Page {
 	}
 	for i := range s.Lines {
 		l := &s.Lines[i]
-		p.Rows = append(p.Rows, []string{strconv.Itoa(l.Line), l.Date.String(), l.Amount, l.outcome(), l.Ref, strings.Join(l.notes(), "; ")})
+		p.Rows = append(p.Rows, []string{strconv.Itoa(l.Line), l.Date.String(), l.Amount, describeOutcome(l), l.Ref, strings.Join(lineNotes(l), "; ")})
 	}
 	if slices.ContainsFunc(s.Lines, func(l ImportedLine) bool { return l.State == LineAlike }) {
 		p.Notes = append(p.Notes, "What is alike was not booked: the transaction that is named looks the same. If it is another one, import again with "+s.options.Say(SayAlike)+".")
@@ -65,9 +66,9 @@ func (s *ImportedStatement) Page() *paper.Page {
 	return p
 }
 
-// outcome returns a line's state as it is shown to a person. It divides [LineWrong] into
+// describeOutcome returns a line's state as it is shown to a person. It divides [LineWrong] into
 // "unreadable" and "waiting".
-func (l *ImportedLine) outcome() string {
+func describeOutcome(l *ImportedLine) string {
 	switch {
 	case l.State != LineWrong:
 		return l.State
@@ -77,8 +78,8 @@ func (l *ImportedLine) outcome() string {
 	return "waiting"
 }
 
-// notes returns the remarks shown beside a line's state.
-func (l *ImportedLine) notes() (notes []string) {
+// lineNotes returns the remarks shown beside a line's state.
+func lineNotes(l *ImportedLine) (notes []string) {
 	if l.Why != "" {
 		notes = append(notes, l.Why)
 	}
@@ -92,7 +93,7 @@ func (l *ImportedLine) notes() (notes []string) {
 		notes = append(notes, problem.Plural(len(l.Parts), "part", "parts"))
 	}
 	// An assumption that the line settles a promise is listed among the import's warnings instead.
-	if l.Remark != "" && (!l.internals().assumed || l.Promise == "") {
+	if l.Remark != "" && (!model.InternalsOf(l).Assumed || l.Promise == "") {
 		notes = append(notes, l.Remark)
 	}
 	if l.Promise != "" {
@@ -146,12 +147,12 @@ func (s *ImportedStatement) warnOfAssumptions(isReview bool) {
 	}
 	for i := range s.Lines {
 		l := &s.Lines[i]
-		if l.internals().assumed && l.State != LineWrong {
+		if model.InternalsOf(l).Assumed && l.State != LineWrong {
 			add(l.Remark, l.Units)
 		}
-		if l.By == ByFallback && l.Units > 0 {
+		if l.By == model.ByFallback && l.Units > 0 {
 			add("no rule matches, so money in is taken as a gift", l.Units)
-		} else if l.By == ByFallback {
+		} else if l.By == model.ByFallback {
 			add("no rule matches, so money out is taken as a payment", l.Units)
 		}
 	}

@@ -16,6 +16,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/booker"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -53,11 +55,6 @@ func ReverseFile(ctx context.Context, t *Treasury, in Importing, file io.Reader,
 		"the account has no recorded lines from this file, and %s", obstacle)
 }
 
-// reversal returns the correction after which a line can be imported again.
-func reversal(ref string, date book.Date) *books.NewTransaction {
-	return &books.NewTransaction{Type: string(book.Correction), Ref: ref + reversalSuffix, Target: ref, Date: date.String()}
-}
-
 // ReverseImport removes an import with its rules, and the lines that no other import lists. It
 // reverses their transactions, as amended. If the book refuses one correction, nothing changes.
 // Afterwards the lines can be imported again, and the other ends of their transfers wait in the
@@ -78,23 +75,23 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 		return nil, err
 	}
 	if unrecorded != nil {
-		ix.byAlias[unrecorded.Source.Account].recordImport(unrecorded)
+		recordImport(ix.ByAlias[unrecorded.Source.Account], unrecorded)
 	}
 	rules, err := t.reader().Notes(b, ruleNote)
 	if err != nil {
 		return nil, err
 	}
 
-	isUndone := func(i *bankfeed.Import) bool { return i.Source.Import == id && id != unrecordedImport }
-	at := slices.IndexFunc(ix.own, func(a *ownAccount) bool { return slices.ContainsFunc(a.imports, isUndone) })
+	isUndone := func(i *bankfeed.Import) bool { return i.Source.Import == id && id != model.UnrecordedImport }
+	at := slices.IndexFunc(ix.OwnAccounts, func(a *model.Account) bool { return slices.ContainsFunc(a.Imports, isUndone) })
 	if at < 0 {
 		return nil, problem.Refuse(problem.ClassNotFound, "no-such-import", "give the same file, unchanged, and the same account as for the import",
 			"the account has no lines from this file, or they are reversed already")
 	}
-	a := ix.own[at]
-	file := a.imports[slices.IndexFunc(a.imports, isUndone)]
+	a := ix.OwnAccounts[at]
+	file := a.Imports[slices.IndexFunc(a.Imports, isUndone)]
 
-	_, feed := bankfeed.LinesOf(a.imports)
+	_, feed := bankfeed.LinesOf(a.Imports)
 	gone := file.Refs()
 	maps.DeleteFunc(gone, func(ref string, _ bool) bool {
 		return slices.ContainsFunc(feed[ref].Listings, func(in bankfeed.Listing) bool { return in.File != file })
@@ -123,7 +120,7 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 	if err := t.forgetMapping(ctx, id); err != nil {
 		return nil, err
 	}
-	wasFirst := file == a.firstStatement() || file.First == a.firstDay()
+	wasFirst := file == a.FirstStatement() || file.First == a.FirstDay()
 	if err := ix.removeImport(ctx, a, file, gone, found.notes); err != nil {
 		return nil, err
 	}
@@ -135,51 +132,51 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 	return &found, t.updateInbox(ctx, q, false, p)
 }
 
-// recordImport adds a file to the feed, and takes its lines out of the [unrecordedImport].
-func (a *ownAccount) recordImport(file *bankfeed.Import) {
+// recordImport adds a file to the feed, and takes its lines out of the [model.UnrecordedImport].
+func recordImport(a *model.Account, file *bankfeed.Import) {
 	refs := file.Refs()
-	for _, i := range a.imports {
-		if i.Source.Import == unrecordedImport {
+	for _, i := range a.Imports {
+		if i.Source.Import == model.UnrecordedImport {
 			i.Rows = slices.DeleteFunc(i.Rows, func(row bankfeed.Row) bool { return refs[row.Ref] })
 			i.Changed = true
 		}
 	}
-	a.imports = append(a.imports, file)
+	a.Imports = append(a.Imports, file)
 }
 
 // removeImport removes an import from the feed. It also erases the stored lines whose references are
 // in gone, and the vault entries in erase.
-func (ix *bookIndex) removeImport(ctx context.Context, a *ownAccount, file *bankfeed.Import, gone map[string]bool, erase []uuid.UUID) error {
-	a.imports = slices.DeleteFunc(a.imports, func(i *bankfeed.Import) bool { return i == file })
-	_, feed := bankfeed.LinesOf(a.imports)
+func (ix *bookIndex) removeImport(ctx context.Context, a *model.Account, file *bankfeed.Import, gone map[string]bool, erase []uuid.UUID) error {
+	a.Imports = slices.DeleteFunc(a.Imports, func(i *bankfeed.Import) bool { return i == file })
+	_, feed := bankfeed.LinesOf(a.Imports)
 	erase = append(erase, file.Notes...)
 
 	var clearings []books.BookAct
-	var changed []*line
+	var changed []*model.Line
 	// If several lines may repeat a removed line, the first takes its place for the others.
 	heirs := map[string]string{}
-	for _, l := range slices.Concat(slices.SortedFunc(maps.Values(a.stored), compareLines), a.doubled, a.bookedGuesses(), ix.stale) {
-		if gone[l.ref] {
-			clearings = append(clearings, a.restoredClearings(l)...)
-			erase = append(erase, l.notes...)
+	for _, l := range slices.Concat(slices.SortedFunc(maps.Values(a.Stored), model.CompareLines), a.Doubled, bookedGuesses(a), ix.Stale) {
+		if gone[l.Ref] {
+			clearings = append(clearings, restoredClearings(a, l)...)
+			erase = append(erase, l.Notes...)
 			continue
 		}
-		if feed[l.ref] == nil || (l.Source.Import != file.Source.Import && !gone[l.Repeats]) {
+		if feed[l.Ref] == nil || (l.Source.Import != file.Source.Import && !gone[l.Repeats]) {
 			continue
 		}
 		if l.Source.Import == file.Source.Import {
 			// The line passes to another import that lists it, and loses the reversed import's
 			// defaults.
-			l.Source = &feed[l.ref].Listings[0].File.Source
+			l.Source = &feed[l.Ref].Listings[0].File.Source
 		}
 		if original := l.Repeats; gone[original] {
 			l.Repeats = heirs[original]
-			heirs[original] = cmp.Or(heirs[original], l.ref)
+			heirs[original] = cmp.Or(heirs[original], l.Ref)
 		}
 		changed = append(changed, l)
 	}
 
-	if err := ix.writeRecords(ctx, ix.balance, clearings, nil); err != nil {
+	if err := ix.writeRecords(ctx, ix.Balance, clearings, nil); err != nil {
 		return err
 	}
 	return ix.saveFeed(ctx, a, changed, erase)
@@ -192,22 +189,22 @@ func (ix *bookIndex) reverseLines(ctx context.Context, refs map[string]bool, dry
 	if len(refs) == 0 {
 		return 0, nil
 	}
-	act := books.BookAct{Book: ix.balance.ID.String(), DryRun: true}
+	act := books.BookAct{Book: ix.Balance.ID.String(), DryRun: true}
 	var reallocations []books.BookAct
 	debtOf := map[string]string{} // for the payments that stay
 	err = ix.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: ix.question}, p, func(one *books.BookTransaction) error {
-		if one.Settles == "" && one.SettledFirst != "" && !one.Reversed && !refs[entryKey(one)] {
+		if one.Settles == "" && one.SettledFirst != "" && !one.Reversed && !refs[model.EntryKey(one)] {
 			debtOf[one.Ref] = one.SettledFirst
 		}
-		if refs[entryKey(one)] && !one.Reversed && one.Type != book.Correction {
-			day := books.CorrectionDate(one.Date, ix.balance.Closed, ix.balance.YearStart, ix.CorrectInYear)
-			if day > books.CorrectionDate(one.Date, ix.balance.Closed, ix.balance.YearStart, true) {
+		if refs[model.EntryKey(one)] && !one.Reversed && one.Type != book.Correction {
+			day := books.CorrectionDate(one.Date, ix.Balance.Closed, ix.Balance.YearStart, ix.CorrectInYear)
+			if day > books.CorrectionDate(one.Date, ix.Balance.Closed, ix.Balance.YearStart, true) {
 				late++
 			}
-			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Post: reversal(one.Ref, day)})
+			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Post: model.Reversal(one.Ref, day)})
 
 			// The line has returned a payment, which therefore settles its debt again.
-			if debt := debtOf[one.Settles]; debt != "" && one.Purpose == returnedPayment {
+			if debt := debtOf[one.Settles]; debt != "" && one.Purpose == booker.ReturnedPayment {
 				note := &books.NewAllocation{Ref: one.Settles, Debts: []string{debt}}
 				reallocations = append(reallocations, books.BookAct{Book: act.Book, Allocate: note})
 			}
@@ -234,5 +231,5 @@ func (ix *bookIndex) reverseLines(ctx context.Context, refs map[string]bool, dry
 	if dryRun {
 		return late, nil
 	}
-	return late, ix.writeRecords(ctx, ix.balance, append(act.Batch, reallocations...), p)
+	return late, ix.writeRecords(ctx, ix.Balance, append(act.Batch, reallocations...), p)
 }

@@ -10,6 +10,9 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/booker"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 )
 
@@ -20,58 +23,58 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 		return err
 	}
 
-	var keep []*line
+	var keep []*model.Line
 	var gone []uuid.UUID
 	learned := map[string][]Rule{} // by import
-	for _, l := range w.lines {
-		told := &w.out.Lines[l.at]
-		if w.known[w.postingRef(l.ref)] || l.isMerged(told) {
+	for _, l := range w.Lines {
+		told := &w.out.Lines[l.At]
+		if w.Known[w.PostingRef(l.Ref)] || l.IsMerged(told) {
 			continue
 		}
-		if rules := w.classifier.learned(l, told); rules != nil {
+		if rules := w.classifier.LearnedRules(l, told); rules != nil {
 			learned[l.Source.Import] = append(learned[l.Source.Import], rules...)
 		}
 
-		l.noteGuess(told)
-		if a := w.options.Answers[l.ref]; told.waitsForFunds() && a.What == AsTransfer && a.Account != "" {
+		noteGuess(l, told)
+		if a := w.options.Answers[l.Ref]; waitsForFunds(told) && a.What == AsTransfer && a.Account != "" {
 			l.TransferWith = a.Account
 		}
 
 		switch {
-		case told.State == LineBooked && !l.needsNoteOnceBooked():
-			gone = append(gone, l.notes...)
+		case told.State == LineBooked && !needsNoteOnceBooked(l):
+			gone = append(gone, l.Notes...)
 			continue
-		case told.State != LineSkipped, l.Question == leftOutBefore && told.internals().assumed:
+		case told.State != LineSkipped, l.Question == model.LeftOutBefore && model.InternalsOf(told).Assumed:
 			l.LeftOut = ""
 		case told.By != "":
-			l.LeftOut = leftOutForGood
-			if l.Question == leftOutBefore { // The user has now answered that question.
+			l.LeftOut = model.LeftOutForGood
+			if l.Question == model.LeftOutBefore { // The user has now answered that question.
 				l.Question = ""
 			}
-		case l.earlier != nil: // The plan omits a stored line, so it stays as it is.
+		case l.Earlier != nil: // The plan omits a stored line, so it stays as it is.
 			continue
 		default:
-			l.LeftOut = leftOutOfPlan
+			l.LeftOut = model.LeftOutOfPlan
 		}
-		if l.earlier != nil && !w.sameFile(l.earlier.Source) {
-			l.Source = l.earlier.Source
-			l.Line.Line = l.earlier.Line.Line
+		if l.Earlier != nil && !w.sameFile(l.Earlier.Source) {
+			l.Source = l.Earlier.Source
+			l.Line.Line = l.Earlier.Line.Line
 		}
 		keep = append(keep, l)
 	}
-	for _, a := range w.booker.acts {
-		if a.end != nil {
-			a.end.Matched = []string{a.line.ref}
-			keep = append(keep, a.end)
+	for _, a := range w.booker.Acts {
+		if a.End != nil {
+			a.End.Matched = []string{a.Line.Ref}
+			keep = append(keep, a.End)
 		}
 	}
-	for _, l := range w.stale {
-		gone = append(gone, l.notes...)
+	for _, l := range w.Stale {
+		gone = append(gone, l.Notes...)
 	}
-	accounts := w.booker.newAccounts()
+	accounts := w.booker.NewAccounts()
 	w.release()
 
-	superseded, err := w.ix.storeLines(ctx, w.balance, keep)
+	superseded, err := w.ix.storeLines(ctx, w.Balance, keep)
 	if err != nil {
 		return err
 	}
@@ -79,7 +82,7 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 		return err
 	}
 	for _, source := range slices.Sorted(maps.Keys(learned)) {
-		if err := w.ix.addRules(ctx, w.balance, source, learned[source]); err != nil {
+		if err := w.ix.addRules(ctx, w.Balance, source, learned[source]); err != nil {
 			return err
 		}
 	}
@@ -87,28 +90,23 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 }
 
 // needsNoteOnceBooked reports whether a question about the line stays open when it is booked.
-func (l *line) needsNoteOnceBooked() bool { return l.Repeats != "" || l.Guess != nil }
-
-// isMerged reports whether a person has confirmed that a line is a repeat. told is the line's report.
-func (l *line) isMerged(told *ImportedLine) bool {
-	return l.Repeats != "" && told.State == LineSkipped && told.By == ByPerson
-}
+func needsNoteOnceBooked(l *model.Line) bool { return l.Repeats != "" || l.Guess != nil }
 
 // mergeRepeats merges the lines that a person has confirmed as repeats, and saves the imports. It
 // runs before any line is booked, so that an interrupted import can resume.
 func (w *writer) mergeRepeats(ctx context.Context) error {
-	var merged []*line
-	for _, l := range w.lines {
-		if l.isMerged(&w.out.Lines[l.at]) {
+	var merged []*model.Line
+	for _, l := range w.Lines {
+		if l.IsMerged(&w.out.Lines[l.At]) {
 			merged = append(merged, l)
-		} else if l.Repeats != "" && l.earlier != nil {
+		} else if l.Repeats != "" && l.Earlier != nil {
 			// The line from the file is newer than its stored form, and replaces it.
-			if at := slices.Index(w.account.waiting, l.earlier); at >= 0 {
-				w.account.waiting[at] = l
+			if at := slices.Index(w.Account.Waiting, l.Earlier); at >= 0 {
+				w.Account.Waiting[at] = l
 			}
 		}
 	}
-	return w.ix.merge(ctx, w.account, merged)
+	return w.ix.merge(ctx, w.Account, merged)
 }
 
 // release frees the data that only classification needed, because memory peaks while a large
@@ -117,33 +115,33 @@ func (w *writer) release() {
 	if w.file == nil { // only an import reports each line
 		w.out.Lines = nil
 	}
-	w.lines = nil
-	w.account.stored = nil
-	w.account.waiting = nil
-	w.account.pairable = nil
-	w.account.imports = nil
-	w.ix.history.release(w.account)
+	w.Lines = nil
+	w.Account.Stored = nil
+	w.Account.Waiting = nil
+	w.Account.Pairable = nil
+	w.Account.Imports = nil
+	w.ix.history.Release(w.Account)
 	blank := new(bank.Line)
-	for i := range w.booker.acts {
-		if l := w.booker.acts[i].line; !l.needsNoteOnceBooked() {
-			*l = line{Line: blank, Source: l.Source, at: l.at}
+	for i := range w.booker.Acts {
+		if l := w.booker.Acts[i].Line; !needsNoteOnceBooked(l) {
+			*l = model.Line{Line: blank, Source: l.Source, At: l.At}
 		}
 	}
 }
 
 func (w *writer) writeActs(ctx context.Context, accounts []books.BookAct, p problem.Progress) error {
-	if err := w.ix.writeRecords(ctx, w.balance, accounts, nil); err != nil {
+	if err := w.ix.writeRecords(ctx, w.Balance, accounts, nil); err != nil {
 		return err
 	}
 	done := 0
-	for part := range slices.Chunk(w.booker.acts, linesPerWrite) {
-		if err := w.writePart(ctx, part, partProgress(p, done, len(w.booker.acts))); err != nil {
+	for part := range slices.Chunk(w.booker.Acts, linesPerWrite) {
+		if err := w.writePart(ctx, part, partProgress(p, done, len(w.booker.Acts))); err != nil {
 			return err
 		}
 		clear(part) // the book and the vault hold their own copies now
 		done += len(part)
 	}
-	w.booker.acts = nil
+	w.booker.Acts = nil
 	return nil
 }
 
@@ -163,16 +161,16 @@ func partProgress(p problem.Progress, before, total int) problem.Progress {
 
 // writePart books some lines. It writes their private data to the vault first, and removes it again
 // for lines that fail to be written.
-func (w *writer) writePart(ctx context.Context, part []bankAct, p problem.Progress) error {
-	private := make([]privateEntry, 0, maxLineEntries*len(part))
+func (w *writer) writePart(ctx context.Context, part []booker.Act, p problem.Progress) error {
+	private := make([]bookvault.ActEntry, 0, booker.MaxLineEntries*len(part))
 	for i := range part {
-		private = w.booker.appendEntries(private, part[i].entries)
+		private = w.booker.AppendEntries(private, part[i].Entries)
 	}
 	fresh, err := w.ix.put(ctx, private)
 	if err != nil {
 		return err
 	}
-	if _, err := w.ix.Books.Act(ctx, w.booker.batch(nil, part), p); err != nil {
+	if _, err := w.ix.Books.Act(ctx, w.booker.Batch(nil, part), p); err != nil {
 		return errors.Join(err, w.forgetUnwritten(context.WithoutCancel(ctx), part, fresh))
 	}
 	return nil
@@ -180,8 +178,8 @@ func (w *writer) writePart(ctx context.Context, part []bankAct, p problem.Progre
 
 // forgetUnwritten removes the new vault entries of lines that did not reach the book, for example
 // because of a concurrent write.
-func (w *writer) forgetUnwritten(ctx context.Context, part []bankAct, fresh []uuid.UUID) error {
-	now, err := w.ix.Books.Statement(ctx, books.StatementQuestion{BookQuestion: w.ix.question, Of: w.account.ID.String()}, nil)
+func (w *writer) forgetUnwritten(ctx context.Context, part []booker.Act, fresh []uuid.UUID) error {
+	now, err := w.ix.Books.Statement(ctx, books.StatementQuestion{BookQuestion: w.ix.question, Of: w.Account.ID.String()}, nil)
 	if err != nil {
 		return err // keep the entries: the lines may be in the book
 	}
@@ -192,9 +190,9 @@ func (w *writer) forgetUnwritten(ctx context.Context, part []bankAct, fresh []uu
 	isWritten := func(t *books.NewTransaction) bool { return written[t.Ref] }
 	var gone []uuid.UUID
 	for i := range part {
-		for _, e := range part[i].entries {
-			if !slices.ContainsFunc(part[i].posts, isWritten) && slices.Contains(fresh, e.id) {
-				gone = append(gone, e.id)
+		for _, e := range part[i].Entries {
+			if !slices.ContainsFunc(part[i].Posts, isWritten) && slices.Contains(fresh, e.ID) {
+				gone = append(gone, e.ID)
 			}
 		}
 	}

@@ -12,6 +12,9 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/balances"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -25,13 +28,13 @@ type Inbox struct {
 	// Groups are in the order in which to answer them. Duplicates come first, and then money in.
 	Groups []InboxGroup `json:"groups"`
 
-	Gaps      []BalanceGap       `json:"gaps,omitempty"`
-	Doubled   []DoubledEntry     `json:"doubled,omitempty"`
-	Guesses   []Guess            `json:"guesses,omitempty"`
-	Dropped   []DroppedEntry     `json:"dropped,omitempty"`
-	Unchecked []UncheckedBalance `json:"unchecked,omitempty"`
-	Openings  []OpeningChange    `json:"openings,omitempty"`
-	Dates     []DateChange       `json:"dates,omitempty"`
+	Gaps      []BalanceGap            `json:"gaps,omitempty"`
+	Doubled   []DoubledEntry          `json:"doubled,omitempty"`
+	Guesses   []Guess                 `json:"guesses,omitempty"`
+	Dropped   []balances.DroppedEntry `json:"dropped,omitempty"`
+	Unchecked []UncheckedBalance      `json:"unchecked,omitempty"`
+	Openings  []OpeningChange         `json:"openings,omitempty"`
+	Dates     []DateChange            `json:"dates,omitempty"`
 
 	settling []string // see [Backlog.Settling]
 }
@@ -50,27 +53,23 @@ type InboxGroup struct {
 	Acceptable bool           `json:"acceptable"` // the suggestion is complete
 	Lines      []ImportedLine `json:"lines"`
 
-	lines []*line
+	lines []*model.Line
 }
 
 // IsMatch reports whether the suggestion is a match, which a person can reject.
-func (g *InboxGroup) IsMatch() bool { return isMatch(g.Doubt) }
-
-func isMatch(doubt string) bool {
-	return slices.Contains([]string{DoubtDuplicate, DoubtApproved, DoubtSettles, DoubtTransfer}, doubt)
-}
+func (g *InboxGroup) IsMatch() bool { return model.IsMatch(g.Doubt) }
 
 // fingerprint identifies the visible content of a waiting line. It ignores the fields that were
 // filled in from earlier entries, because the register may have read only some of those entries.
-func (l *ImportedLine) fingerprint() string {
-	return fmt.Sprint(l.BankRef(), l.withoutHistory().internals().mark, l.Like, l.Parts, l.Debts, l.internals().seen)
+func fingerprint(l *ImportedLine) string {
+	return fmt.Sprint(l.BankRef(), withoutHistory(l).Mark(), l.Like, l.Parts, l.Debts, model.InternalsOf(l).Seen)
 }
 
-// acceptable reports whether a waiting line's suggestion may be taken without looking at the line, as an
+// isAcceptable reports whether a waiting line's suggestion may be taken without looking at the line, as an
 // accepted group and an unedited plan do. The suggestion is always l.Answer, which the classifier leaves
 // incomplete if a person has to decide.
-func (l *ImportedLine) acceptable() bool {
-	return l.Doubt != DoubtFollows && l.Doubt != DoubtRefused && l.Answer.isComplete(l.Units)
+func isAcceptable(l *ImportedLine) bool {
+	return l.Doubt != DoubtFollows && l.Doubt != DoubtRefused && model.IsComplete(l.Answer, l.Units)
 }
 
 // indexInbox is like [Treasury.indexBook], but does not read the book if the vault has neither lines nor
@@ -101,9 +100,9 @@ func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p probl
 }
 
 // review returns a writer for an account's waiting lines.
-func (ix *bookIndex) review(a *ownAccount, d *vault.Deriver) *writer {
+func (ix *bookIndex) review(a *model.Account, d *vault.Deriver) *writer {
 	w := ix.newWriter(a, Importing{Review: true}, d)
-	w.lines = a.waiting
+	w.Lines = a.Waiting
 	return w
 }
 
@@ -140,18 +139,18 @@ func ListInbox(ctx context.Context, t *Treasury, q books.BookQuestion, p problem
 }
 
 func (ix *bookIndex) inbox(ctx context.Context, p problem.Progress) (*Inbox, error) {
-	inbox := &Inbox{BookName: ix.balance.BookName, Groups: []InboxGroup{}}
-	for _, a := range ix.own {
+	inbox := &Inbox{BookName: ix.Balance.BookName, Groups: []InboxGroup{}}
+	for _, a := range ix.OwnAccounts {
 		inbox.Doubled = append(inbox.Doubled, ix.listDoubled(a)...)
-		inbox.Guesses = append(inbox.Guesses, a.listGuesses()...)
-		if len(a.waiting) == 0 {
+		inbox.Guesses = append(inbox.Guesses, listGuesses(a)...)
+		if len(a.Waiting) == 0 {
 			continue
 		}
 		w := ix.review(a, new(vault.Deriver)) // Nothing is written, so any key will do.
 		if err := w.plan(ctx, p); err != nil {
 			return nil, err
 		}
-		inbox.Waiting += len(w.lines)
+		inbox.Waiting += len(w.Lines)
 		inbox.Groups = append(inbox.Groups, w.groups()...)
 	}
 	slices.SortStableFunc(inbox.Groups, func(a, b InboxGroup) int { return a.rank() - b.rank() })
@@ -183,13 +182,13 @@ func (w *writer) groups() (groups []InboxGroup) {
 		alone            string // the reference of a line that needs its own answer
 	}
 	position := map[key]int{}
-	for _, l := range w.lines {
-		told := &w.out.Lines[l.at]
-		plain := told.inGroup()
-		k := key{plain.Answer.general(), cmp.Or(told.Why, "a rule or an exact match decides it now"), l.way(), l.Fund, plain.acceptable(), ""}
-		needsChoice := !k.acceptable || told.internals().guess != nil
+	for _, l := range w.Lines {
+		told := &w.out.Lines[l.At]
+		plain := inGroup(told)
+		k := key{model.Generalise(plain.Answer), cmp.Or(told.Why, "a rule or an exact match decides it now"), classify.WayOf(l), l.Fund, isAcceptable(plain), ""}
+		needsChoice := !k.acceptable || model.InternalsOf(told).Guess != nil
 		if needsChoice && (told.Debts != nil || told.Doubt == DoubtDuplicate) {
-			k.alone = l.ref
+			k.alone = l.Ref
 		}
 		if told.Doubt == DoubtFollows {
 			k = key{why: k.why, way: k.way}
@@ -199,8 +198,8 @@ func (w *writer) groups() (groups []InboxGroup) {
 		if _, ok := position[k]; !ok {
 			position[k] = len(groups)
 			groups = append(groups, InboxGroup{
-				Account:    w.account.Label,
-				Asset:      w.account.Asset,
+				Account:    w.Account.Label,
+				Asset:      w.Account.Asset,
 				Why:        k.why,
 				Doubt:      told.Doubt,
 				Suggestion: k.suggestion,
@@ -219,9 +218,9 @@ func (w *writer) groups() (groups []InboxGroup) {
 		for j := range g.Lines {
 			l := &g.Lines[j]
 			units += l.Units
-			shown.WriteString(l.fingerprint())
+			shown.WriteString(fingerprint(l))
 		}
-		g.ID = shortHash(shown.String())[:8]
+		g.ID = model.ShortHash(shown.String())[:8]
 		g.Total = g.Asset.Text(units)
 	}
 	return groups
@@ -231,7 +230,7 @@ func (w *writer) groups() (groups []InboxGroup) {
 // person's changes. See [Rule.Says] and [Decisions.Change].
 func (g *InboxGroup) RuleFor(says string, change Answer) Rule {
 	first := g.lines[0]
-	r := ruleFrom(first, g.Suggestion.changed(change, new(ImportedLine)))
+	r := classify.RuleFrom(first, changedAnswer(g.Suggestion, change, new(ImportedLine)))
 	r.Says = says
 	r.Statement = g.Account
 	// The fund of a transfer, a fee or a refund follows from the book, unless the person chose one.
@@ -239,7 +238,7 @@ func (g *InboxGroup) RuleFor(says string, change Answer) Rule {
 		r.Fund = change.Fund
 	}
 
-	differs := func(l *line) bool { return l.subject() == "" || l.subject() != first.subject() }
+	differs := func(l *model.Line) bool { return l.Subject() == "" || l.Subject() != first.Subject() }
 	// If the lines have no name or text in common, the rule must match their kind.
 	if first.Kind != bank.KindPayment && slices.ContainsFunc(g.lines, differs) {
 		r.Kind = first.Kind
@@ -276,29 +275,17 @@ func TryRule(ctx context.Context, t *Treasury, q books.BookQuestion, r Rule, amo
 	if err != nil || ix.rules == nil {
 		return nil, err
 	}
-	ix.rules = ix.rules.with(r)
+	ix.rules = classify.WithRules(*ix.rules, r)
 	if among != nil {
-		ix.rules = rulesFrom(among)
+		ix.rules = classify.RulesFrom(among)
 	}
 	number := 1 + slices.Index(ix.rules.All(), r)
-	err = ix.eachWaiting(ctx, nil, func(w *writer, l *line) {
-		if slices.Contains(w.classifier.appliedRules(l), number) {
-			lines = append(lines, w.out.Lines[l.at])
+	err = ix.eachWaiting(ctx, nil, func(w *writer, l *model.Line) {
+		if slices.Contains(w.classifier.AppliedRules(l), number) {
+			lines = append(lines, w.out.Lines[l.At])
 		}
 	})
 	return lines, err
-}
-
-// appliedRules returns the numbers of the rule that decides a line, and of those that add details.
-func (c *classifier) appliedRules(l *line) (numbers []int) {
-	decided := false
-	for _, r := range c.ruleSet.matching(l) {
-		if r.What == "" || !decided {
-			numbers = append(numbers, r.number)
-		}
-		decided = decided || r.What != ""
-	}
-	return numbers
 }
 
 func (t *Treasury) countMatches(ctx context.Context, q books.BookQuestion, rules *Rules, p problem.Progress) error {
@@ -308,28 +295,28 @@ func (t *Treasury) countMatches(ctx context.Context, q books.BookQuestion, rules
 	}
 	ix.rules = rules
 	rules.Matches = make([]int, len(rules.All()))
-	return ix.eachWaiting(ctx, p, func(w *writer, l *line) {
-		for _, number := range w.classifier.appliedRules(l) {
+	return ix.eachWaiting(ctx, p, func(w *writer, l *model.Line) {
+		for _, number := range w.classifier.AppliedRules(l) {
 			rules.Matches[number-1]++
 		}
 	})
 }
 
 // eachWaiting classifies the waiting lines, without writing anything.
-func (ix *bookIndex) eachWaiting(ctx context.Context, p problem.Progress, each func(*writer, *line)) error {
-	for _, a := range ix.own {
-		if len(a.waiting) == 0 {
+func (ix *bookIndex) eachWaiting(ctx context.Context, p problem.Progress, each func(*writer, *model.Line)) error {
+	for _, a := range ix.OwnAccounts {
+		if len(a.Waiting) == 0 {
 			continue
 		}
 		w := ix.review(a, new(vault.Deriver))
 		if err := w.draft(ctx, p); err != nil {
 			return err
 		}
-		for _, l := range w.lines {
+		for _, l := range w.Lines {
 			each(w, l)
 		}
 	}
-	return ix.err
+	return ix.Err
 }
 
 // updateInbox records the clearing dates of matched lines, and saves the backlog again. If link is
@@ -340,9 +327,9 @@ func (t *Treasury) updateInbox(ctx context.Context, q books.BookQuestion, link b
 		return err
 	}
 
-	var changed []*line
+	var changed []*model.Line
 	if link {
-		err = ix.eachWaiting(ctx, p, func(_ *writer, l *line) {
+		err = ix.eachWaiting(ctx, p, func(_ *writer, l *model.Line) {
 			if l.Matched != nil {
 				changed = append(changed, l)
 			}
@@ -356,13 +343,13 @@ func (t *Treasury) updateInbox(ctx context.Context, q books.BookQuestion, link b
 		return err
 	}
 	changed = append(changed, cleared...)
-	slices.SortFunc(changed, func(a, b *line) int { return strings.Compare(a.ref, b.ref) })
+	slices.SortFunc(changed, func(a, b *model.Line) int { return strings.Compare(a.Ref, b.Ref) })
 
-	superseded, err := t.storeLines(ctx, ix.balance, slices.Compact(changed))
+	superseded, err := t.storeLines(ctx, ix.Balance, slices.Compact(changed))
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(t.writeRecords(ctx, ix.balance, notes, nil), t.store().Forget(ctx, superseded)); err != nil {
+	if err := errors.Join(t.writeRecords(ctx, ix.Balance, notes, nil), t.store().Forget(ctx, superseded)); err != nil {
 		return err
 	}
 	if len(notes)+len(changed) > 0 { // the index is out of date

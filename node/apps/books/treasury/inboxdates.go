@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/model"
 )
 
 // DateChange offers to give an entry the date on which it cleared, in an earlier year.
@@ -16,7 +17,7 @@ type DateChange struct {
 
 func dateChanges(c *books.BookCheck) (all []DateChange) {
 	for _, e := range c.Misdated {
-		all = append(all, DateChange{shortHash(fmt.Sprint(e))[:8], e})
+		all = append(all, DateChange{model.ShortHash(fmt.Sprint(e))[:8], e})
 	}
 	return all
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -53,16 +55,16 @@ type Decided struct {
 	Inbox
 }
 
-// changed returns a suggestion with a person's changes.
-func (a Answer) changed(by Answer, line *ImportedLine) Answer {
-	parts := by.parts()
+// changedAnswer returns a suggestion with a person's changes.
+func changedAnswer(a Answer, by Answer, line *ImportedLine) Answer {
+	parts := model.PartsOf(by)
 	if by.What == "" {
-		parts = a.parts()
+		parts = model.PartsOf(a)
 	}
 	for i := range parts {
 		if by.What == "" {
-			for n, field := range parts[i].fields() {
-				*field = cmp.Or(*by.fields()[n], *field)
+			for n, field := range model.AnswerFields(&parts[i]) {
+				*field = cmp.Or(*model.AnswerFields(&by)[n], *field)
 			}
 		}
 		parts[i].Who = cmp.Or(parts[i].Who, line.Answer.Who)
@@ -138,9 +140,9 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what its lines are", "group %s has no complete suggestion: %s", id, g.Why)
 		}
 		for j := range g.Lines {
-			l := g.Lines[j].withoutHistory()
+			l := withoutHistory(&g.Lines[j])
 			if len(d.Only) == 0 {
-				l = g.Lines[j].inGroup()
+				l = inGroup(&g.Lines[j])
 			}
 
 			switch {
@@ -148,11 +150,11 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 			case rejected:
 				distinct[l.BankRef()] = rejectionOf(l)
 			case d.AsWritten:
-				answers[l.BankRef()] = l.asWritten(d.Change.withName(l.Answer.Who))
+				answers[l.BankRef()] = asWritten(l, withName(d.Change, l.Answer.Who))
 			case d.Change == Answer{}:
-				answers[l.BankRef()] = l.Answer.changed(d.Change, l).Since(l.internals().mark)
+				answers[l.BankRef()] = changedAnswer(l.Answer, d.Change, l).Since(l.Mark())
 			default:
-				answers[l.BankRef()] = l.Answer.changed(d.Change, l)
+				answers[l.BankRef()] = changedAnswer(l.Answer, d.Change, l)
 			}
 		}
 	}
@@ -229,7 +231,7 @@ func refuseWaiting(lines []ImportedLine) error {
 	later := 0
 	var refused []ImportedLine
 	for _, l := range lines {
-		if l.Why == leftForLater {
+		if l.Why == classify.LeftForLater {
 			later++
 		} else {
 			refused = append(refused, l)
@@ -274,8 +276,8 @@ func (t *Treasury) saveRule(ctx context.Context, d *Decisions, inbox *Inbox, p p
 	}
 	var source string
 	for _, g := range inbox.Groups {
-		set := newRuleSet(rules, g.Account, func(*Rule) bool { return true })
-		if at := slices.IndexFunc(g.lines, func(l *line) bool { return len(set.matching(l)) > 0 }); at >= 0 {
+		set := classify.NewRuleSet(rules, g.Account, func(*Rule) bool { return true })
+		if at := slices.IndexFunc(g.lines, func(l *model.Line) bool { return len(set.Matching(l)) > 0 }); at >= 0 {
 			source = cmp.Or(source, g.lines[at].Source.Import)
 		}
 	}
@@ -283,8 +285,8 @@ func (t *Treasury) saveRule(ctx context.Context, d *Decisions, inbox *Inbox, p p
 }
 
 // withName gives a name to the parts of an answer that have none.
-func (a Answer) withName(who string) Answer {
-	parts := a.parts()
+func withName(a Answer, who string) Answer {
+	parts := model.PartsOf(a)
 	for i := range parts {
 		parts[i].Who = cmp.Or(parts[i].Who, who)
 	}

@@ -6,13 +6,13 @@ import (
 	"strings"
 
 	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 )
-
-const disputedTransfer = "one row says that it is an end of a transfer, and another row gives it another kind or fund. Change one of them"
 
 // answeredLine is a waiting line, with its account's label and its answer.
 type answeredLine struct {
-	*line
+	*model.Line
 	account string
 	answer  Answer
 }
@@ -27,8 +27,8 @@ func pairEnds(answers map[string]Answer, inbox *Inbox) (disputed map[string]bool
 	transfers := map[int64][]answeredLine{}
 	for _, g := range inbox.Groups {
 		for _, l := range g.lines {
-			waiting[l.ref] = true
-			if a := answers[l.ref]; a.What == AsTransfer {
+			waiting[l.Ref] = true
+			if a := answers[l.Ref]; a.What == AsTransfer {
 				transfers[l.Units] = append(transfers[l.Units], answeredLine{l, g.Account, a})
 			}
 		}
@@ -43,14 +43,14 @@ func pairEnds(answers map[string]Answer, inbox *Inbox) (disputed map[string]bool
 			}
 
 			end := answers[named]
-			isOtherKind := end.books() && end.What != AsTransfer && !end.mayBeDecided()
+			isOtherKind := model.AddsEntries(end) && end.What != AsTransfer && !classify.MayBeDecided(end)
 			switch {
-			case l.answer.seenOf() != "" && end.What == AsTransfer && haveOtherFunds(l.answer, end):
-				disputed[l.ref], disputed[named] = true, true
-			case l.answer.seenOf() != "" && slices.ContainsFunc(transfers[-units], l.isOtherEndOf):
-				answers[l.ref] = l.answer.withoutSettles()
+			case model.SeenOf(l.answer) != "" && end.What == AsTransfer && haveOtherFunds(l.answer, end):
+				disputed[l.Ref], disputed[named] = true, true
+			case model.SeenOf(l.answer) != "" && slices.ContainsFunc(transfers[-units], l.isOtherEndOf):
+				answers[l.Ref] = withoutSettles(l.answer)
 			case isOtherKind:
-				disputed[l.ref], disputed[named] = true, true
+				disputed[l.Ref], disputed[named] = true, true
 			}
 		}
 	}
@@ -72,7 +72,7 @@ func (l answeredLine) isOtherEndOf(other answeredLine) bool {
 func haveOtherFunds(a, b Answer) bool {
 	fundsOf := func(a Answer) map[string]bool {
 		funds := map[string]bool{}
-		for _, part := range a.parts() {
+		for _, part := range model.PartsOf(a) {
 			funds[strings.ToLower(part.Fund)] = true
 		}
 		return funds
@@ -80,15 +80,15 @@ func haveOtherFunds(a, b Answer) bool {
 	return a.Fund != "" && b.Fund != "" && !maps.Equal(fundsOf(a), fundsOf(b))
 }
 
-func (a Answer) withoutSettles() Answer {
-	parts := a.parts()
+func withoutSettles(a Answer) Answer {
+	parts := model.PartsOf(a)
 	for i := range parts {
 		parts[i].Settles = ""
 	}
 
 	bare := parts[0].And(parts[1:]...)
-	if a.isUnchanged() { // No rule may be learned from this change.
-		return bare.Since(bare.mark())
+	if model.IsUnchanged(a) { // No rule may be learned from this change.
+		return bare.Since(model.MarkOf(bare))
 	}
 	return bare
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 )
 
@@ -19,15 +21,15 @@ type answerRun struct {
 	progress problem.Progress
 
 	// waiting holds the answered lines that each account's latest run has left waiting.
-	waiting map[accountKey][]ImportedLine
+	waiting map[model.AccountKey][]ImportedLine
 }
 
 // accountsOf returns the accounts that have waiting lines, starting with those that have answers.
-func (r *answerRun) accountsOf(inbox *Inbox) (accounts []accountKey) {
+func (r *answerRun) accountsOf(inbox *Inbox) (accounts []model.AccountKey) {
 	for _, needsAnswer := range []bool{true, false} {
 		for _, g := range inbox.Groups {
-			key := accountKey{g.Account, g.Asset}
-			isAnswered := slices.ContainsFunc(g.lines, func(l *line) bool { return r.answers[l.ref].What != "" })
+			key := model.AccountKey{Label: g.Account, Asset: g.Asset}
+			isAnswered := slices.ContainsFunc(g.lines, func(l *model.Line) bool { return r.answers[l.Ref].What != "" })
 			if (isAnswered || !needsAnswer) && !slices.Contains(accounts, key) {
 				accounts = append(accounts, key)
 			}
@@ -38,10 +40,10 @@ func (r *answerRun) accountsOf(inbox *Inbox) (accounts []accountKey) {
 
 // bookAccounts runs the accounts in order. A row may need what another row books, so an account with waiting
 // rows runs again after each run that has booked something.
-func (r *answerRun) bookAccounts(ctx context.Context, queue []accountKey) error {
-	r.waiting = map[accountKey][]ImportedLine{}
+func (r *answerRun) bookAccounts(ctx context.Context, queue []model.AccountKey) error {
+	r.waiting = map[model.AccountKey][]ImportedLine{}
 
-	var stalled []accountKey
+	var stalled []model.AccountKey
 	for queue = slices.Clone(queue); len(queue) > 0; queue = queue[1:] {
 		key := queue[0]
 		booked := r.out.Booked
@@ -62,37 +64,37 @@ func (r *answerRun) bookAccounts(ctx context.Context, queue []accountKey) error 
 
 func (r *answerRun) mayYetBeBooked(l ImportedLine) bool {
 	a := r.answers[l.BankRef()]
-	return a.books() || a.What == AsSkipped
+	return model.AddsEntries(a) || a.What == AsSkipped
 }
 
 // bookAccount books the answered lines of one account.
-func (r *answerRun) bookAccount(ctx context.Context, key accountKey) error {
+func (r *answerRun) bookAccount(ctx context.Context, key model.AccountKey) error {
 	ix, err := r.indexInbox(ctx, r.BookQuestion, r.progress)
-	if err != nil || ix.byLabel[key] == nil {
+	if err != nil || ix.ByLabel[key] == nil {
 		return err
 	}
-	w := ix.review(ix.byLabel[key], r.Deriver)
+	w := ix.review(ix.ByLabel[key], r.Deriver)
 	w.options.Answers = r.answers
 	w.options.Disputed = r.disputed
 	w.options.Once = r.Plan == nil
-	for _, l := range w.lines {
+	for _, l := range w.Lines {
 		r.applyRejection(l)
 	}
 
 	if err := w.draft(ctx, r.progress); err != nil {
 		return err
 	}
-	w.account.stored = nil // Memory peaks in the simulation.
+	w.Account.Stored = nil // Memory peaks in the simulation.
 	if err := w.simulate(ctx, r.progress); err != nil {
 		return err
 	}
-	r.out.Warnings = append(r.out.Warnings, w.booker.shortfalls...)
+	r.out.Warnings = append(r.out.Warnings, w.booker.Shortfalls...)
 	r.count(key, w.out.Lines)
 	return w.write(ctx, r.progress)
 }
 
-func (r *answerRun) applyRejection(l *line) {
-	switch rejected, ok := r.distinct[l.ref]; {
+func (r *answerRun) applyRejection(l *model.Line) {
+	switch rejected, ok := r.distinct[l.Ref]; {
 	case !ok:
 	case l.Repeats != "": // It is no repeat, but may still match a typed entry.
 		l.Repeats = ""
@@ -100,11 +102,11 @@ func (r *answerRun) applyRejection(l *line) {
 		l.Distinct = true
 		l.PaysNoDebt = rejected == rejectsDebts
 	}
-	delete(r.distinct, l.ref)
+	delete(r.distinct, l.Ref)
 }
 
 // count adds the outcomes of an account's lines to the result, and removes the answers that were used.
-func (r *answerRun) count(key accountKey, lines []ImportedLine) {
+func (r *answerRun) count(key model.AccountKey, lines []ImportedLine) {
 	out := r.out
 	r.waiting[key] = nil
 	for i := range lines {
@@ -118,15 +120,15 @@ func (r *answerRun) count(key accountKey, lines []ImportedLine) {
 			out.Skipped++
 		case l.State == LineWrong && answered:
 			if answer.What == AsLater {
-				l.Why = leftForLater
+				l.Why = classify.LeftForLater
 			}
 			r.waiting[key] = append(r.waiting[key], *l)
 			continue
-		case l.Why == matchesApproval && r.Rows == nil && !r.AsWritten:
+		case l.Why == classify.MatchesApproval && r.Rows == nil && !r.AsWritten:
 			out.Warnings = append(out.Warnings, "a line matches an approved payment, and waits until you answer it too")
 		}
 
-		if l.State != LineWrong && l.internals().assumed && (answered || l.internals().task != "") {
+		if l.State != LineWrong && model.InternalsOf(l).Assumed && (answered || model.InternalsOf(l).Task != "") {
 			out.Warnings = append(out.Warnings, l.Remark)
 		}
 		delete(r.answers, l.BankRef())
@@ -140,7 +142,7 @@ func (r *answerRun) count(key accountKey, lines []ImportedLine) {
 func (r *answerRun) stillWaiting(inbox *Inbox) []ImportedLine {
 	lines := []ImportedLine{}
 	for _, g := range inbox.Groups {
-		key := accountKey{g.Account, g.Asset}
+		key := model.AccountKey{Label: g.Account, Asset: g.Asset}
 		lines = append(lines, r.waiting[key]...)
 		delete(r.waiting, key)
 	}
@@ -151,13 +153,13 @@ func (r *answerRun) stillWaiting(inbox *Inbox) []ImportedLine {
 	waits := map[string]bool{}
 	for _, g := range inbox.Groups {
 		for _, l := range g.lines {
-			waits[l.ref] = true
+			waits[l.Ref] = true
 		}
 	}
 	return slices.DeleteFunc(lines, func(l ImportedLine) bool {
 		a := r.answers[l.BankRef()]
 		receivesPayout := a.What == AsTransfer && l.Units > 0
-		isAccepted := a.mayBeDecided() && (a.What == AsTransfer || a.What == AsFee)
+		isAccepted := classify.MayBeDecided(a) && (a.What == AsTransfer || a.What == AsFee)
 		return !waits[l.BankRef()] || (l.Doubt == DoubtFollows && (receivesPayout || isAccepted))
 	})
 }

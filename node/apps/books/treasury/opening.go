@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/count"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 )
 
@@ -74,7 +75,7 @@ type openingPlan struct {
 
 func newOpeningPlan(c *books.OpeningCorrection, request books.NewOpening) *openingPlan {
 	p := &openingPlan{request: request, parts: c.Parts, OpeningChange: OpeningChange{
-		ID:       shortHash(fmt.Sprint(c.AccountID, c.Parts))[:8],
+		ID:       model.ShortHash(fmt.Sprint(c.AccountID, c.Parts))[:8],
 		Account:  c.Account,
 		Asset:    c.Asset,
 		Date:     c.Date,
@@ -91,16 +92,12 @@ func newOpeningPlan(c *books.OpeningCorrection, request books.NewOpening) *openi
 	return p
 }
 
-// isOpening reports whether an entry is an opening balance. An opening entry that is matched with a
-// statement line counts as a deposit instead.
-func (a *ownAccount) isOpening(e *entry) bool { return e.kind == book.Opening && e.link == nil }
-
-// opened returns the sum of an account's opening entries, and the latest of their dates.
-func (a *ownAccount) opened() (units int64, day book.Date) {
-	for _, e := range a.entries {
-		if a.isOpening(e) {
-			units += e.units
-			day = e.date
+// openingOf returns the sum of an account's opening entries, and the latest of their dates.
+func openingOf(a *model.Account) (units int64, day book.Date) {
+	for _, e := range a.Entries {
+		if a.IsOpening(e) {
+			units += e.Units
+			day = e.Date
 		}
 	}
 	return units, day
@@ -111,7 +108,7 @@ func (a *ownAccount) opened() (units int64, day book.Date) {
 func (ix *bookIndex) statedBalances(ctx context.Context) []books.StatedBalance {
 	check, err := ix.ledgerCheck(ctx)
 	if err != nil {
-		ix.err = cmp.Or(ix.err, fmt.Errorf("reading the stated balances: %w", err))
+		ix.Err = cmp.Or(ix.Err, fmt.Errorf("reading the stated balances: %w", err))
 		return nil
 	}
 	return check.Stated
@@ -124,76 +121,76 @@ func (ix *bookIndex) statedBalances(ctx context.Context) []books.StatedBalance {
 // is so if the statement begins before the book's opening entry, and the treasurer has skipped all
 // of its lines up to that entry's date, or one of them cannot be booked because its period is closed.
 // It is also so if the opening entry may really be the first deposit into a new account.
-func (a *ownAccount) startingBalances(closed book.Date) []int64 {
-	first := a.firstStatement()
-	if first == nil || !isOwn(a.BookAccount) || a.mayBeFirstDeposit() || a.hasClosedLineBeforeOpening(first, closed) {
+func startingBalances(a *model.Account, closed book.Date) []int64 {
+	first := a.FirstStatement()
+	if first == nil || !model.IsOwn(a.BookAccount) || mayBeFirstDeposit(a) || hasClosedLineBeforeOpening(a, first, closed) {
 		return nil
 	}
-	_, day := a.opened()
+	_, day := openingOf(a)
 	counts := func(row bankfeed.Row) bool {
-		return row.Date <= day && (a.stored[row.Ref] == nil || a.stored[row.Ref].LeftOut == "")
+		return row.Date <= day && (a.Stored[row.Ref] == nil || a.Stored[row.Ref].LeftOut == "")
 	}
 	if first.First < day && !slices.ContainsFunc(first.Rows, counts) {
 		return nil
 	}
-	return a.openingsOf(first)
+	return a.OpeningsOf(first)
 }
 
 // hasClosedLineBeforeOpening reports whether a file has a line that the opening balance includes, and
 // that the book lacks and can no longer take. Moving the opening balance before it would lose its money.
-func (a *ownAccount) hasClosedLineBeforeOpening(file *bankfeed.Import, closed book.Date) bool {
-	_, opened := a.opened()
+func hasClosedLineBeforeOpening(a *model.Account, file *bankfeed.Import, closed book.Date) bool {
+	_, opened := openingOf(a)
 	return file.First < opened && slices.ContainsFunc(file.Rows, func(row bankfeed.Row) bool {
-		isMatched := a.stored[row.Ref] != nil && a.stored[row.Ref].Matched != nil
-		return row.Date <= min(opened, closed) && a.byKey[row.Ref] == nil && !isMatched
+		isMatched := a.Stored[row.Ref] != nil && a.Stored[row.Ref].Matched != nil
+		return row.Date <= min(opened, closed) && a.ByKey[row.Ref] == nil && !isMatched
 	})
 }
 
 // mayBeFirstDeposit reports whether the book's opening balance may really be the first deposit into a
 // new account, and so the same money as a line of the first statement.
-func (a *ownAccount) mayBeFirstDeposit() bool {
-	units, day := a.opened()
-	return !a.heldMoneyAtStart() && slices.ContainsFunc(a.firstStatement().Rows, func(row bankfeed.Row) bool {
-		return row.Units == units && bankfeed.DaysBetween(row.Date, day) <= bankfeed.DaysApart && a.byKey[row.Ref] == nil
+func mayBeFirstDeposit(a *model.Account) bool {
+	units, day := openingOf(a)
+	return !a.HeldMoneyAtStart() && slices.ContainsFunc(a.FirstStatement().Rows, func(row bankfeed.Row) bool {
+		return row.Units == units && bankfeed.DaysBetween(row.Date, day) <= bankfeed.DaysApart && a.ByKey[row.Ref] == nil
 	})
 }
 
 // totalRequest returns the request that states the balance before the account's first line.
-func (a *ownAccount) totalRequest(units int64, fund string) books.NewOpening {
+func totalRequest(a *model.Account, units int64, fund string) books.NewOpening {
 	return books.NewOpening{
 		Account: a.ID.String(),
 		Amount:  a.Asset.Text(units),
 		Fund:    fund,
-		Date:    a.firstDay().AddDays(-1).String(),
+		Date:    a.FirstDay().AddDays(-1).String(),
 		Total:   true,
 	}
 }
 
 // planOpening returns the change that an account's statements and stated balances call for once some
 // pending lines are booked, or nil.
-func (ix *bookIndex) planOpening(ctx context.Context, a *ownAccount, fund string, pending []books.PendingMovement) (*openingPlan, error) {
+func (ix *bookIndex) planOpening(ctx context.Context, a *model.Account, fund string, pending []books.PendingMovement) (*openingPlan, error) {
 	own, err := ix.tryOpening(ctx, books.NewOpening{Account: a.ID.String()}, pending)
-	possible := a.startingBalances(ix.balance.Closed)
+	possible := startingBalances(a, ix.Balance.Closed)
 	if err != nil || len(possible) == 0 {
 		return own, err
 	}
 
-	units, day := a.opened()
+	units, day := openingOf(a)
 	if own != nil {
 		units = own.units
 	}
 	fits := slices.Contains(possible, units)
-	hasEarlier := slices.ContainsFunc(within(a.entries, 0, a.firstDay()-1), func(e *entry) bool {
-		return !a.isOpening(e) && e.link == nil && !e.taken
+	hasEarlier := slices.ContainsFunc(model.EntriesWithin(a.Entries, 0, a.FirstDay()-1), func(e *model.Entry) bool {
+		return !a.IsOpening(e) && e.Link == nil && !e.Taken
 	})
-	if own == nil && fits && day <= a.firstDay() && !hasEarlier {
+	if own == nil && fits && day <= a.FirstDay() && !hasEarlier {
 		return nil, nil
 	}
 	if !fits {
 		units = possible[0]
 	}
 
-	p, err := ix.tryOpening(ctx, a.totalRequest(units, fund), pending)
+	p, err := ix.tryOpening(ctx, totalRequest(a, units, fund), pending)
 	if p == nil {
 		return nil, err
 	}
@@ -208,7 +205,7 @@ func (ix *bookIndex) planOpening(ctx context.Context, a *ownAccount, fund string
 // account can have no opening balance.
 func (ix *bookIndex) tryOpening(ctx context.Context, request books.NewOpening, pending []books.PendingMovement) (*openingPlan, error) {
 	request.Import = &books.OpeningImport{Pending: pending}
-	tried, err := ix.Books.Act(ctx, books.BookAct{Book: ix.balance.ID.String(), DryRun: true, Opening: &request}, nil)
+	tried, err := ix.Books.Act(ctx, books.BookAct{Book: ix.Balance.ID.String(), DryRun: true, Opening: &request}, nil)
 	switch {
 	case errors.As(err, new(*problem.RefusedError)):
 		return nil, nil
@@ -273,7 +270,7 @@ func (t *Treasury) acceptOpenings(ctx context.Context, d *Decisions, inbox *Inbo
 	}
 
 	for _, o := range inbox.Openings {
-		a := ix.byLabel[accountKey{o.Account, o.Asset}]
+		a := ix.ByLabel[model.AccountKey{Label: o.Account, Asset: o.Asset}]
 		if a == nil || !slices.Contains(d.Accept, o.ID) {
 			continue
 		}
@@ -301,14 +298,14 @@ func (t *Treasury) acceptOpenings(ctx context.Context, d *Decisions, inbox *Inbo
 // withdrawOpening updates the opening balance after an account's first statement is undone. A balance
 // that came from the statement moves to the next statement, or else returns to the amount that the
 // treasurer had entered. If the book refuses the correction, the opening balance stays.
-func (ix *bookIndex) withdrawOpening(ctx context.Context, a *ownAccount, undone *bankfeed.Import) error {
+func (ix *bookIndex) withdrawOpening(ctx context.Context, a *model.Account, undone *bankfeed.Import) error {
 	request := books.NewOpening{Account: a.ID.String()}
-	if next := a.firstStatement(); next != nil && len(a.openingsOf(next)) == 1 {
-		request = a.totalRequest(a.openingsOf(next)[0], "")
+	if next := a.FirstStatement(); next != nil && len(a.OpeningsOf(next)) == 1 {
+		request = totalRequest(a, a.OpeningsOf(next)[0], "")
 	}
 	request.Import = &books.OpeningImport{Undone: undone.First, Unnoted: !undone.NotesOpening}
 
-	_, err := ix.correct(ctx, ix.balance.BookName, books.BookAct{Opening: &request})
+	_, err := ix.correct(ctx, ix.Balance.BookName, books.BookAct{Opening: &request})
 	if errors.As(err, new(*problem.RefusedError)) {
 		return nil
 	}

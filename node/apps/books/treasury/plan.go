@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"pyvnode/node/apps/books/treasury/banktext"
+	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/csvtable"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 )
@@ -31,18 +33,18 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 		if l.State == LineKnown {
 			continue
 		}
-		answer := l.planRow()
-		date, ref := l.Date.String(), l.BankRef()+"/"+l.internals().mark+string(answer.seenOf())
+		answer := planRow(l)
+		date, ref := l.Date.String(), l.BankRef()+"/"+l.Mark()+string(model.SeenOf(answer))
 		if answer != l.Answer {
-			ref = l.BankRef() + "/" + answer.mark() + string(answer.seenOf())
+			ref = l.BankRef() + "/" + model.MarkOf(answer) + string(model.SeenOf(answer))
 		}
 		if l.BankRef() == "" { // The line is unreadable. ReadPlan skips a row without a reference.
 			date, ref = "", ""
 		}
-		note := l.planNote()
-		for _, part := range answer.parts() {
+		note := planNote(l)
+		for _, part := range model.PartsOf(answer) {
 			fromBank := []string{strconv.Itoa(l.Line), date, cmp.Or(part.Amount, l.Amount), l.Said}
-			row := slices.Concat(fromBank, csvtable.Cells(part.fields()), []string{note, ref})
+			row := slices.Concat(fromBank, csvtable.Cells(model.AnswerFields(&part)), []string{note, ref})
 			if err := w.Row(row...); err != nil {
 				return err
 			}
@@ -52,20 +54,21 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 }
 
 // planRow returns the answer that a plan shows for the line.
-func (l *ImportedLine) planRow() Answer {
-	if l.internals().withoutGuesses {
-		return l.row()
+func planRow(l *ImportedLine) Answer {
+	if model.InternalsOf(l).WithoutGuesses {
+		return shownRow(l)
 	}
-	return l.internals().leftEmpty.clear(l.Answer)
+	return classify.ClearGuessedCells(model.InternalsOf(l).LeftEmpty, l.Answer)
 }
 
 // planNote returns the text of a line's column "note".
-func (l *ImportedLine) planNote() string {
-	notes := l.notes()
-	if l.Why == noRule && l.internals().history.repeats {
+func planNote(l *ImportedLine) string {
+	internals := model.InternalsOf(l)
+	notes := lineNotes(l)
+	if l.Why == classify.NoRule && internals.History.Repeats {
 		notes[0] = "the same as last time"
 	}
-	if l.Why == noRule && l.internals().history.entries > 0 && !l.internals().history.repeats {
+	if l.Why == classify.NoRule && internals.History.Entries > 0 && !internals.History.Repeats {
 		notes = append(notes, "its payee's earlier entries differ")
 	}
 	for _, o := range l.Debts { // A plan has the private names, which an import's report omits.
@@ -73,13 +76,13 @@ func (l *ImportedLine) planNote() string {
 			notes = append(notes, o.Ref+" has the name "+o.Who)
 		}
 	}
-	if l.isGuess() && !l.internals().withoutGuesses {
+	if isGuess(l) && !internals.WithoutGuesses {
 		notes = append(notes, "this row is only a guess")
 	}
-	if l.internals().withoutGuesses && l.internals().fundImplied {
+	if internals.WithoutGuesses && internals.FundImplied {
 		notes = append(notes, describeImplied(l.Answer, l.Amount))
 	}
-	notes = append(notes, l.internals().leftEmpty.notes(l.Answer)...)
+	notes = append(notes, classify.DescribeGuessedCells(internals.LeftEmpty, l.Answer)...)
 	if l.Evidence != "" {
 		notes = append(notes, l.Evidence)
 	}
@@ -96,7 +99,7 @@ func describeImplied(a Answer, amount string) string {
 	}
 
 	var shares []string
-	for _, part := range a.parts() {
+	for _, part := range model.PartsOf(a) {
 		shares = append(shares, cmp.Or(part.Amount, amount)+" of "+cmp.Or(part.Fund, "an undecided fund"))
 	}
 	return "an empty fund follows the balances, now " + strings.Join(shares, " and ")
@@ -111,23 +114,36 @@ func ReadPlan(in io.Reader) (map[string]Answer, error) {
 	}
 	answers := map[string]Answer{}
 	for _, row := range rows {
-		tags, hashes, isRow := strings.Cut(row[refHeading], seenPrefix)
+		tags, hashes, isRow := strings.Cut(row[refHeading], model.SeenPrefix)
 		ref, marks, _ := strings.Cut(tags, "/")
 		mark, cellMarks, _ := strings.Cut(marks, "/")
 		switch first, split := answers[ref]; {
 		case ref == "":
 		case !split:
 			answer := answerIn(row).Since(mark)
-			answer = answer.withGuessedCells(uneditedGuesses(answer, cellMarks))
+			answer = model.WithGuessedCells(answer, classify.UneditedGuesses(answer, cellMarks))
 			if isRow {
-				answer = answer.withSeen(seenList(seenPrefix + hashes))
+				answer = model.WithSeen(answer, model.SeenList(model.SeenPrefix+hashes))
 			}
 			answers[ref] = answer
-		case len(first.parts()) == MaxParts:
+		case len(model.PartsOf(first)) == MaxParts:
 			return nil, problem.Refuse(problem.ClassBad, "bad-table", "use fewer rows", "the plan splits a line into more than %d parts", MaxParts)
 		default:
 			answers[ref] = first.And(answerIn(row))
 		}
 	}
 	return answers, nil
+}
+
+// answerHeadings are the column headings for an answer's fields.
+var answerHeadings = []string{"what", "who", "account", "fund", "category", "settles"}
+
+// answerIn parses an answer from a table row.
+func answerIn(row map[string]string) (a Answer) {
+	for i, field := range model.AnswerFields(&a) {
+		*field = row[answerHeadings[i]]
+	}
+	a.Amount = row["amount"]
+	a.What = strings.ToLower(a.What)
+	return a
 }

@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -79,14 +80,14 @@ func (t *Treasury) storeNames(ctx context.Context, a books.BookAct, fields []nam
 	if err != nil {
 		return nil, err
 	}
-	entries := make([]privateEntry, len(fields))
+	entries := make([]bookvault.ActEntry, len(fields))
 	for i, f := range fields {
 		// Only the name is stored: nobody is there to say which of two namesakes is meant.
 		person := vault.Person{Name: vault.Clean(*f.text)}
 		if err := person.Check(); err != nil {
 			return nil, err
 		}
-		entries[i] = privateEntry{Entry: vault.NewEntry(b.ID.String(), person), item: f.item}
+		entries[i] = bookvault.ActEntry{Entry: vault.NewEntry(b.ID.String(), person), Item: f.item}
 		*f.text = entries[i].ID.String()
 		*f.commits = append(*f.commits, entries[i].Commitment(t.Vault.Network()))
 	}

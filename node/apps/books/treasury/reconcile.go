@@ -10,6 +10,8 @@ import (
 	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/balances"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 )
 
@@ -76,7 +78,7 @@ func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, err
 	if ix.check, err = t.Books.Check(ctx, in.BookQuestion, nil); err != nil {
 		return nil, err
 	}
-	a := ix.byAlias[in.Account.String()]
+	a := ix.ByAlias[in.Account.String()]
 	if a == nil {
 		return nil, problem.Refuse(problem.ClassNotFound, "no-such-account", "choose another one", "this account has no statements")
 	}
@@ -88,9 +90,9 @@ func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, err
 	if err != nil {
 		return nil, err
 	}
-	check := newBalanceCheck(ix.index, a, nil)
-	results := check.compareAll(done)
-	gaps, agreed := check.gaps(results, done)
+	check := balances.NewCheck(ix.Index, a, nil)
+	results := check.CompareAll(done)
+	gaps, agreed := check.Gaps(results, done)
 	if n := len(gaps); n > 0 && gaps[n-1].ClosedOn == 0 {
 		c.FirstGap = &gaps[n-1]
 	}
@@ -104,10 +106,10 @@ func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, err
 		return c, err
 	}
 
-	done = slices.DeleteFunc(done, func(one reconciliation) bool { return one.date == c.Date })
-	done = append(done, reconciliation{date: c.Date, units: r.sign * c.Closing})
-	r.compare(in.Ticks, check.clearingDates(results, done))
-	return c, ix.err
+	done = slices.DeleteFunc(done, func(one balances.Reconciliation) bool { return one.Date == c.Date })
+	done = append(done, balances.Reconciliation{Date: c.Date, Units: r.sign * c.Closing})
+	r.compare(in.Ticks, check.ClearingDates(results, done))
+	return c, ix.Err
 }
 
 // Reconcile records the clearing dates and the balance of a comparison. It never adds an entry to make
@@ -132,7 +134,7 @@ func Reconcile(ctx context.Context, t *Treasury, in Reconciling) error {
 type reconciler struct {
 	*Comparison
 	ix      *bookIndex
-	account *ownAccount
+	account *model.Account
 	sign    int64
 
 	reconciledTo book.Date       // the latest day that agrees, or once did
@@ -155,21 +157,21 @@ func (r *reconciler) readEarlier() {
 
 // useImportedBalance selects the oldest balance after the last reconciliation. If that day has
 // several, it selects the newest. It skips balances inside a closed gap.
-func (r *reconciler) useImportedBalance(results []*balanceResult, done []reconciliation, agreed book.Date) {
-	var last reconciliation
+func (r *reconciler) useImportedBalance(results []*balances.Result, done []balances.Reconciliation, agreed book.Date) {
+	var last balances.Reconciliation
 	if len(done) > 0 {
 		last = done[len(done)-1]
 	}
-	recorded := last.statementOf(results)
+	recorded := last.StatementOf(results)
 
 	for _, result := range results {
-		isLaterThatDay := result.Date == last.date && recorded != nil && result.position > recorded.position
-		isNew := result.Date > last.date || isLaterThatDay
+		isLaterThatDay := result.Date == last.Date && recorded != nil && result.Position > recorded.Position
+		isNew := result.Date > last.Date || isLaterThatDay
 		isOnOldestDay := r.Date == 0 || result.Date == r.Date
 		inClosedGap := !result.Explained() && result.Date < agreed
 		if isNew && isOnOldestDay && !inClosedGap {
 			r.Date = result.Date
-			r.Closing = r.sign * result.file.balance
+			r.Closing = r.sign * result.Statement.Balance
 			r.Imported = true
 		}
 	}
@@ -188,34 +190,34 @@ func (r *reconciler) useTypedBalance(date, balance string) error {
 }
 
 // compare decides which entries had cleared by the statement's day.
-func (r *reconciler) compare(ticks map[string]bool, clearingDates map[*entry]book.Date) {
+func (r *reconciler) compare(ticks map[string]bool, clearingDates map[*model.Entry]book.Date) {
 	var settledTo book.Date // entries that cleared by then are not offered again
 	for _, a := range r.Earlier {
 		if a.State == report.Agrees && a.Date < r.Date {
 			settledTo = max(settledTo, a.Date)
 		}
 	}
-	hasStatements := len(r.account.stored) > 0 || slices.ContainsFunc(r.account.entries, r.account.hasLine)
+	hasStatements := len(r.account.Stored) > 0 || slices.ContainsFunc(r.account.Entries, r.account.HasLine)
 
-	for _, e := range r.account.entries {
+	for _, e := range r.account.Entries {
 		date := clearingDates[e]
-		item := OpenItem{Ref: e.ref, Date: e.date, Units: r.sign * e.units, Cleared: date != 0 && date <= r.Date}
-		if e.units == 0 || (e.date > r.Date && !item.Cleared) {
+		item := OpenItem{Ref: e.Ref, Date: e.Date, Units: r.sign * e.Units, Cleared: date != 0 && date <= r.Date}
+		if e.Units == 0 || (e.Date > r.Date && !item.Cleared) {
 			continue
 		}
 		r.Booked += item.Units
 
 		// A statement's date is a fact, unless the entry was given another one afterwards.
-		keepsImportedDate := r.account.imported(e) && !e.amended && !e.noted
-		certain := e.link != nil || keepsImportedDate
-		needsNoTick := certain || date <= settledTo || e.kind == book.Opening
+		keepsImportedDate := r.account.Imported(e) && !e.Amended && !e.Noted
+		certain := e.Link != nil || keepsImportedDate
+		needsNoTick := certain || date <= settledTo || e.Kind == book.Opening
 		switch {
 		case item.Cleared && needsNoTick:
 		case certain:
 			item.ClearedOn = date
 			r.addItem(e, item)
 		default:
-			ticked, chosen := ticks[e.ref]
+			ticked, chosen := ticks[e.Ref]
 			if !chosen {
 				ticked = item.Cleared && (!hasStatements || r.wasSeen(e))
 			}
@@ -227,28 +229,28 @@ func (r *reconciler) compare(ticks map[string]bool, clearingDates map[*entry]boo
 			item.Cleared = ticked
 			r.addItem(e, item)
 		}
-		r.records = append(r.records, r.account.clearingNotes(e, date)...)
+		r.records = append(r.records, clearingNotes(r.account, e, date)...)
 	}
 
-	for _, l := range r.account.waiting {
+	for _, l := range r.account.Waiting {
 		if l.Date <= r.Date {
 			r.Waiting++
 		}
 	}
 	assertion := books.NewAssertion{Account: r.account.ID.String(), Date: r.Date.String(), Amount: r.account.Asset.Text(r.Closing)}
 	r.records = append(r.records, books.BookAct{Assert: &assertion})
-	r.Digest = shortHash(fmt.Sprint(assertion, r.Booked, r.Items))
+	r.Digest = model.ShortHash(fmt.Sprint(assertion, r.Booked, r.Items))
 }
 
 // wasSeen reports whether a statement or a person has already shown that an entry cleared.
-func (r *reconciler) wasSeen(e *entry) bool {
-	wasReconciled := e.cleared <= r.reconciledTo && !r.changedSince[e.ref]
-	return e.noted || e.presumed || r.account.hasLine(e) || wasReconciled
+func (r *reconciler) wasSeen(e *model.Entry) bool {
+	wasReconciled := e.Cleared <= r.reconciledTo && !r.changedSince[e.Ref]
+	return e.Noted || e.Presumed || r.account.HasLine(e) || wasReconciled
 }
 
-func (r *reconciler) addItem(e *entry, item OpenItem) {
-	item.PrivateDetails = *r.ix.describe(e)
-	item.Text = cmp.Or(item.Text, e.category, e.other)
+func (r *reconciler) addItem(e *model.Entry, item OpenItem) {
+	item.PrivateDetails = *r.ix.Describe(e)
+	item.Text = cmp.Or(item.Text, e.Category, e.Other)
 	r.Items = append(r.Items, item)
 	if !item.Cleared {
 		r.Uncleared += item.Units

@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
 )
@@ -84,16 +85,16 @@ func ReadRegister(ctx context.Context, t *Treasury, q RegisterQuestion) (*Regist
 	return r, r.describeEntries(ctx, t, b)
 }
 
-func registerAccount(b *books.BookBalance, id record.ContentID, stored []*line) (books.BookAccount, error) {
-	accounts := slices.DeleteFunc(slices.Clone(b.Accounts), func(a books.BookAccount) bool { return !hasStatements(a.Class) })
+func registerAccount(b *books.BookBalance, id record.ContentID, stored []*model.Line) (books.BookAccount, error) {
+	accounts := slices.DeleteFunc(slices.Clone(b.Accounts), func(a books.BookAccount) bool { return !model.HasStatements(a.Class) })
 	at := slices.IndexFunc(accounts, func(a books.BookAccount) bool {
-		return slices.Contains(books.StableIDOf(b, a.ID).Aliases(), id) || (id == record.ContentID{} && isOwn(&a))
+		return slices.Contains(books.StableIDOf(b, a.ID).Aliases(), id) || (id == record.ContentID{} && model.IsOwn(&a))
 	})
 	if at < 0 {
 		return books.BookAccount{}, problem.Refuse(problem.ClassNotFound, "no-such-account", b.See("balance"), "the book has no such account")
 	}
 
-	if oldest := slices.IndexFunc(stored, func(l *line) bool { return l.Matched == nil && l.LeftOut == "" }); oldest >= 0 && id == (record.ContentID{}) {
+	if oldest := slices.IndexFunc(stored, func(l *model.Line) bool { return l.Matched == nil && l.LeftOut == "" }); oldest >= 0 && id == (record.ContentID{}) {
 		for _, a := range accounts {
 			if slices.Contains(books.StableIDOf(b, a.ID).Keys(), stored[oldest].Source.Account) {
 				return a, nil
@@ -104,7 +105,7 @@ func registerAccount(b *books.BookBalance, id record.ContentID, stored []*line) 
 }
 
 // readWaiting adds the account's waiting lines, and the categories and names that their rows offer.
-func (r *Register) readWaiting(ctx context.Context, t *Treasury, b *books.BookBalance, stored []*line) error {
+func (r *Register) readWaiting(ctx context.Context, t *Treasury, b *books.BookBalance, stored []*model.Line) error {
 	if t.Vault == nil {
 		return nil
 	}
@@ -114,9 +115,9 @@ func (r *Register) readWaiting(ctx context.Context, t *Treasury, b *books.BookBa
 	}
 
 	r.WaitingIn = map[record.ContentID]int{}
-	for _, a := range ix.own {
-		r.WaitingIn[a.ID] = len(a.waiting)
-		if a.ID != r.Account.ID || len(a.waiting) == 0 {
+	for _, a := range ix.OwnAccounts {
+		r.WaitingIn[a.ID] = len(a.Waiting)
+		if a.ID != r.Account.ID || len(a.Waiting) == 0 {
 			continue
 		}
 
@@ -128,12 +129,12 @@ func (r *Register) readWaiting(ctx context.Context, t *Treasury, b *books.BookBa
 			}
 		}
 		r.Categories = ix.categories(a)
-		r.Names = ix.history.payeeNames(a)
+		r.Names = ix.history.PayeeNames(a)
 	}
 
 	r.Similar = similarRows(r.Waiting)
 	slices.SortStableFunc(r.Waiting, func(a, b *WaitingRow) int { return cmp.Or(cmp.Compare(a.Date, b.Date), a.Line-b.Line) })
-	return ix.err
+	return ix.Err
 }
 
 // merge fills in the rows of one page. Within a day, waiting lines follow the entries.

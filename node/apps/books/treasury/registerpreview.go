@@ -9,6 +9,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 )
 
 // Most of a large book consists of old gifts and payments from statements, which cannot affect a new
@@ -16,9 +18,9 @@ import (
 // and refuses an answer to a line that then looks different.
 
 // previewInbox is like [ListInbox], and also returns the index that it used.
-func (t *Treasury) previewInbox(ctx context.Context, b *books.BookBalance, stored []*line) (*bookIndex, *Inbox, error) {
+func (t *Treasury) previewInbox(ctx context.Context, b *books.BookBalance, stored []*model.Line) (*bookIndex, *Inbox, error) {
 	q := books.BookQuestion{Book: b.ID.String()}
-	isOld := func(l *line) bool { return !l.Aligned }
+	isOld := func(l *model.Line) bool { return !l.Aligned }
 	if len(stored) > 0 && books.RequireHistory(b) == nil && !slices.ContainsFunc(stored, isOld) {
 		filter := newRelevance(b, stored)
 		ix, err := t.indexWith(q, b, stored, func(add func(*books.BookTransaction)) error {
@@ -48,10 +50,10 @@ func (t *Treasury) previewInbox(ctx context.Context, b *books.BookBalance, store
 func (ix *bookIndex) needsRecords() bool {
 	// Transfers, amended entries and opening balances may come from another account's statement, or from
 	// before the first statement.
-	ambiguous := func(e *entry) bool { return e.crosses || e.amended || e.kind == book.Opening }
-	for _, a := range ix.own {
-		for _, l := range slices.Concat(a.waiting, a.doubled) {
-			if l.Repeats != "" || slices.ContainsFunc(a.byAmount[l.Units], ambiguous) {
+	ambiguous := func(e *model.Entry) bool { return e.Crosses || e.Amended || e.Kind == book.Opening }
+	for _, a := range ix.OwnAccounts {
+		for _, l := range slices.Concat(a.Waiting, a.Doubled) {
+			if l.Repeats != "" || slices.ContainsFunc(a.ByAmount[l.Units], ambiguous) {
 				return true
 			}
 		}
@@ -67,7 +69,7 @@ type relevance struct {
 	skipped bool
 }
 
-func newRelevance(b *books.BookBalance, stored []*line) *relevance {
+func newRelevance(b *books.BookBalance, stored []*model.Line) *relevance {
 	r := &relevance{named: map[string]bool{}, near: map[dayAmount]bool{}, cards: map[record.ContentID]bool{}}
 	for _, a := range b.Accounts {
 		if a.Class == book.Payable {
@@ -76,11 +78,11 @@ func newRelevance(b *books.BookBalance, stored []*line) *relevance {
 	}
 
 	for _, l := range stored {
-		for _, ref := range slices.Concat([]string{l.ref, l.Repeats}, l.Matched, l.Batch) {
+		for _, ref := range slices.Concat([]string{l.Ref, l.Repeats}, l.Matched, l.Batch) {
 			r.named[ref] = true
 		}
 		for days := -bankfeed.DaysToSend; days <= bankfeed.DaysToSend && l.Matched == nil && l.LeftOut == ""; days++ {
-			r.near[dayAmount{l.Date.AddDays(days), l.size()}] = true
+			r.near[dayAmount{l.Date.AddDays(days), l.Size()}] = true
 		}
 	}
 	return r
@@ -89,7 +91,7 @@ func newRelevance(b *books.BookBalance, stored []*line) *relevance {
 func (r *relevance) keep(t *book.Transaction, following int) bool {
 	isIncomeOrSpending := t.Type == book.Donation || t.Type == book.Payment || t.Type == book.Fee
 	plain := len(t.Moves) == 1 && !r.cards[t.Moves[0].To] && isIncomeOrSpending
-	if !isLineRef(t.Ref) || !plain || following < entriesLearned || r.named[t.Ref] || r.near[dayAmount{t.Date, t.Moves[0].Units}] {
+	if !isLineRef(t.Ref) || !plain || following < classify.EntriesLearned || r.named[t.Ref] || r.near[dayAmount{t.Date, t.Moves[0].Units}] {
 		return true
 	}
 	r.skipped = true
@@ -101,7 +103,7 @@ func (r *relevance) keep(t *book.Transaction, following int) bool {
 func (r *relevance) needsWholeBook(g InboxGroup) bool {
 	for i, l := range g.lines {
 		simple := slices.Contains([]string{AsGift, AsIncome, AsPayment, AsFee, AsSkipped}, g.Lines[i].Answer.What)
-		if !simple || l.Kind != bank.KindPayment || !r.near[dayAmount{l.Date, l.size()}] {
+		if !simple || l.Kind != bank.KindPayment || !r.near[dayAmount{l.Date, l.Size()}] {
 			return true
 		}
 	}

@@ -8,18 +8,14 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 )
 
 // AllFunds takes the place of a fund's label in the register. It splits a payout or a card's bill by the
 // balances that are booked before it. No label starts with a space.
 const AllFunds = " all"
-
-// Category is a choice in the register. It sets a line's type and counter-account too.
-type Category struct{ What, Account, Name string }
-
-// CategoryOf returns the category of an answer.
-func CategoryOf(a Answer) Category { return Category{a.What, a.Account, a.Category} }
 
 // WaitingRow is a waiting line with the values that the register fills in. A value that would be a
 // guess is left empty.
@@ -58,11 +54,11 @@ type WaitingRow struct {
 func (r *WaitingRow) Ready() bool { return RowAnswer{Category: r.Category, Fund: r.Fund}.Complete() }
 
 // IsComplex reports whether the line's own suggestion has more than a category and a fund.
-func (r *WaitingRow) IsComplex() bool { return isComplex(r.row(), r.Why) }
+func (r *WaitingRow) IsComplex() bool { return classify.IsComplex(shownRow(r.ImportedLine), r.Why) }
 
 // OffersAllFunds reports whether the row's funds can follow from the book.
 func (r *WaitingRow) OffersAllFunds() bool {
-	return r.internals().fundImplied && r.Answer.What == AsTransfer
+	return model.InternalsOf(r.ImportedLine).FundImplied && r.Answer.What == AsTransfer
 }
 
 // newWaitingRow fills in a row from its line's suggestion.
@@ -70,27 +66,27 @@ func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
 	told := &g.Lines[i]
 	r := &WaitingRow{
 		ImportedLine: told,
-		Seen:         shortHash(told.fingerprint()),
+		Seen:         model.ShortHash(fingerprint(told)),
 		Who:          told.Answer.Who,
 		IsMatch:      g.IsMatch(),
 		Acceptable:   g.Acceptable || g.Doubt == DoubtDuplicate,
-		Earlier:      told.internals().history.entries,
-		Repeats:      told.internals().history.repeats,
-		KnownDonor:   told.internals().history.knownDonor,
+		Earlier:      model.InternalsOf(told).History.Entries,
+		Repeats:      model.InternalsOf(told).History.Repeats,
+		KnownDonor:   model.InternalsOf(told).History.KnownDonor,
 		group:        g.ID,
 	}
-	if told.Why != noRule {
+	if told.Why != classify.NoRule {
 		r.Reason = g.Why
 	}
 	if r.IsMatch || r.IsComplex() || told.Doubt == DoubtFollows {
 		return r
 	}
 
-	shown := told.row()
+	shown := shownRow(told)
 	r.Fund = shown.Fund
 	if r.OffersAllFunds() {
 		r.Fund = AllFunds
-	} else if told.internals().fundImplied { // The register has no field for a fund that follows an original.
+	} else if model.InternalsOf(told).FundImplied { // The register has no field for a fund that follows an original.
 		r.Fund = told.Answer.Fund
 	}
 	if shown.Account != "" || shown.What == AsSkipped {
@@ -129,14 +125,14 @@ func resolveRows(rows map[string]RowAnswer, inbox *Inbox) (answers map[string]An
 			l := &g.Lines[i]
 			switch row := rows[l.BankRef()]; {
 			case !row.Complete():
-			case row.Seen != shortHash(l.fingerprint()):
+			case row.Seen != model.ShortHash(fingerprint(l)):
 				return nil, nil, problem.Refuse(problem.ClassNotFound, "inbox-changed", "check it, and add the lines again",
 					"the line of %v for %s has changed since it was shown; nothing was written", l.Date, l.Amount)
 			case row.Reject && row.Debts == "":
 				distinct[l.BankRef()] = rejectionOf(l)
 			default:
 				if a := row.answer(l, g.Asset); a.What != "" {
-					answers[l.BankRef()] = l.asWritten(a)
+					answers[l.BankRef()] = asWritten(l, a)
 				}
 			}
 		}
@@ -154,11 +150,11 @@ func (a RowAnswer) answer(l *ImportedLine, asset book.Asset) Answer {
 		if len(chosen) == 0 {
 			return Answer{}
 		}
-		return settling(chosen, l.Units, asset, l.Answer.Who)
+		return model.AnswerSettling(chosen, l.Units, asset, l.Answer.Who)
 	case a.Accept && l.Doubt == DoubtDuplicate: // The row showed the line beside the entry.
 		return Answer{What: AsSkipped, Who: cmp.Or(a.Who, l.Answer.Who)}
 	case a.Accept:
-		return l.row().changed(Answer{Who: a.Who}, l)
+		return changedAnswer(shownRow(l), Answer{Who: a.Who}, l)
 	}
 
 	c := a.Category
@@ -170,8 +166,8 @@ func (a RowAnswer) answer(l *ImportedLine, asset book.Asset) Answer {
 }
 
 // asWritten tags a person's answer with what was shown for its line, so that it is booked exactly as written.
-func (l *ImportedLine) asWritten(a Answer) Answer {
-	return a.withSeen(cmp.Or(l.internals().seen, seenPrefix))
+func asWritten(l *ImportedLine, a Answer) Answer {
+	return model.WithSeen(a, cmp.Or(model.InternalsOf(l).Seen, model.SeenPrefix))
 }
 
 // SimilarRows are waiting rows with the same reason and the same values, which one answer can cover.
@@ -195,7 +191,7 @@ func similarRows(rows []*WaitingRow) (all []*SimilarRows) {
 			all = append(all, sets[k])
 		}
 		set := sets[k]
-		set.ID = shortHash(set.ID + r.Seen)
+		set.ID = model.ShortHash(set.ID + r.Seen)
 		set.Rows = append(set.Rows, r)
 		set.Units += r.Units
 	}
@@ -224,17 +220,17 @@ var commonCategories = []string{
 }
 
 // categories returns the choices for an account's lines, in both directions.
-func (ix *bookIndex) categories(of *ownAccount) (all []Category) {
+func (ix *bookIndex) categories(of *model.Account) (all []Category) {
 	var spending []string
-	for i := range ix.balance.Accounts {
-		switch a := &ix.balance.Accounts[i]; {
+	for i := range ix.Balance.Accounts {
+		switch a := &ix.Balance.Accounts[i]; {
 		case a.Retired || a.Asset != of.Asset || a.ID == of.ID:
 		case a.Class == book.Income:
-			all = append(all, Category{What: incomeKind(a), Account: a.Label})
+			all = append(all, Category{What: classify.IncomeKind(a), Account: a.Label})
 		case a.Class == book.Spending:
 			all = append(all, Category{What: AsPayment, Account: a.Label})
 			spending = append(spending, a.Label)
-		case isOwn(a):
+		case model.IsOwn(a):
 			all = append(all, Category{What: AsTransfer, Account: a.Label})
 		}
 	}
@@ -246,17 +242,17 @@ func (ix *bookIndex) categories(of *ownAccount) (all []Category) {
 	offer := func(account string, names ...string) {
 		for _, name := range names {
 			if key := strings.ToLower(name); name != "" && slices.Contains(spending, account) {
-				named[key] = cmp.Or(named[key], Category{AsPayment, account, name})
+				named[key] = cmp.Or(named[key], Category{What: AsPayment, Account: account, Name: name})
 			}
 		}
 	}
-	for _, a := range ix.own {
-		for _, e := range slices.Backward(a.entries[max(0, len(a.entries)-entriesLearned):]) {
-			offer(e.other, e.category)
+	for _, a := range ix.OwnAccounts {
+		for _, e := range slices.Backward(a.Entries[max(0, len(a.Entries)-classify.EntriesLearned):]) {
+			offer(e.Other, e.Category)
 		}
 	}
 	if len(spending) == 1 { // otherwise the account of a new category would be a guess
-		for _, f := range ix.balance.Funds {
+		for _, f := range ix.Balance.Funds {
 			if f.Terms != nil && !f.Retired {
 				offer(spending[0], f.Terms.Categories...)
 				offer(spending[0], f.Terms.Administration)

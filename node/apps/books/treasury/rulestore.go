@@ -6,16 +6,15 @@ import (
 	"encoding/json"
 	"io"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/google/uuid"
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/csvtable"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
 )
 
@@ -32,91 +31,14 @@ const (
 	placedKey = "placed"
 )
 
-// Rules lists a book's rules.
-type Rules struct {
-	books.BookName
-	Rules    []Rule `json:"rules"` // the user's own, in order
-	Starters []Rule `json:"starters"`
-	// Matches is set if the rules were only tried. It counts the waiting lines that each of [Rules.All] decides.
-	Matches []int `json:"matches,omitempty"`
-}
-
-// All returns the rules in the order in which they are tried: the user's own, the starter rules, and
-// last those that match every line.
-func (r *Rules) All() []Rule {
-	var first, last []Rule
-	for _, rule := range r.Rules {
-		if rule.catchesAll() {
-			last = append(last, rule)
-		} else {
-			first = append(first, rule)
-		}
-	}
-	return slices.Concat(first, r.Starters, last)
-}
-
-// rulesFrom is the inverse of [Rules.All].
-func rulesFrom(all []Rule) *Rules {
-	out := &Rules{Rules: []Rule{}, Starters: []Rule{}}
-	for _, r := range all {
-		if r.Origin == StarterRule {
-			out.Starters = append(out.Starters, r)
-		} else {
-			out.Rules = append(out.Rules, r)
-		}
-	}
-	return out
-}
-
-// add inserts rules, given oldest first, in place of those with the same conditions. Rules for an
-// exact text go first, and the others before the first rule of their sort.
-func (r *Rules) add(fresh ...Rule) {
-	var exact, wide []Rule
-	seen := map[Rule]bool{}
-	for _, rule := range slices.Backward(fresh) {
-		switch {
-		case seen[rule.conditions()]:
-		case rule.contains():
-			wide = append(wide, rule)
-		default:
-			exact = append(exact, rule)
-		}
-		seen[rule.conditions()] = true
-	}
-	kept := slices.DeleteFunc(r.Rules, func(old Rule) bool { return seen[old.conditions()] })
-	at := slices.IndexFunc(kept, func(old Rule) bool { return old.contains() })
-	if at < 0 {
-		at = len(kept)
-	}
-	r.Rules = append([]Rule{}, slices.Concat(exact, kept[:at], wide, kept[at:])...)
-}
-
-// RuleHeadings are the columns of the rules table.
-var RuleHeadings = []string{"says", "way", "what", "who", "account", "fund", "category", "field", "statement", "kind", "origin"}
-
-func (r *Rule) columns() []*string {
-	return []*string{&r.Says, &r.Way, &r.What, &r.Who, &r.Account, &r.Fund, &r.Category, &r.Field, &r.Statement, &r.Kind, &r.Origin}
-}
-
-// ParseRule returns the rule in a row with [RuleHeadings].
-func ParseRule(row map[string]string) (r Rule) {
-	for i, column := range r.columns() {
-		*column = row[RuleHeadings[i]]
-	}
-	for _, keyword := range []*string{&r.Way, &r.What, &r.Field, &r.Kind, &r.Origin} {
-		*keyword = strings.ToLower(*keyword)
-	}
-	return r
-}
-
 // byOldPrecedence orders rules as release 0.2.0 chose among them: a reference, an exact text, the
 // longest pattern, and on a tie the newest.
 func byOldPrecedence(rules []Rule) []Rule {
 	rank := func(r Rule) int {
 		switch {
-		case r.contains():
+		case classify.HasWildcard(&r):
 			return len(r.Says)
-		case derivedRef.MatchString(r.Says):
+		case model.DerivedRef.MatchString(r.Says):
 			return vault.MaxNotes + 1
 		}
 		return vault.MaxNotes
@@ -125,7 +47,7 @@ func byOldPrecedence(rules []Rule) []Rule {
 	slices.Reverse(rules)
 	slices.SortStableFunc(rules, func(a, b Rule) int { return rank(b) - rank(a) })
 	for i := range rules {
-		rules[i].Origin = OldRule
+		rules[i].Origin = classify.OldRule
 	}
 	return rules
 }
@@ -142,7 +64,7 @@ func (t *Treasury) rulesOf(b *books.BookBalance) (*storedRules, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &storedRules{Rules: Rules{BookName: b.BookName, Starters: starterRules(b)}, sources: map[Rule]string{}}
+	out := &storedRules{Rules: Rules{BookName: b.BookName, Starters: classify.StarterRules(b)}, sources: map[Rule]string{}}
 	var old, placed, added []Rule
 	for _, e := range entries {
 		out.ids = append(out.ids, e.ID)
@@ -158,7 +80,7 @@ func (t *Treasury) rulesOf(b *books.BookBalance) (*storedRules, error) {
 		switch {
 		case e.Person.Name == oldRuleNote:
 			old = append(old, r)
-		case r.Origin == StarterRule:
+		case r.Origin == classify.StarterRule:
 			out.Starters = append(out.Starters, r)
 		case row[placedKey] != "":
 			placed = append(placed, r)
@@ -167,13 +89,13 @@ func (t *Treasury) rulesOf(b *books.BookBalance) (*storedRules, error) {
 		}
 	}
 	out.Rules.Rules = slices.Concat(placed, byOldPrecedence(old))
-	out.add(added...)
+	classify.AddRules(&out.Rules, added...)
 	return out, nil
 }
 
-func (r *Rule) entry(b *books.BookBalance, source string, placed bool) (vault.Entry, error) {
+func ruleEntry(r *Rule, b *books.BookBalance, source string, placed bool) (vault.Entry, error) {
 	row := map[string]string{}
-	for i, column := range r.columns() {
+	for i, column := range classify.RuleColumns(r) {
 		if *column != "" {
 			row[RuleHeadings[i]] = vault.Clean(*column)
 		}
@@ -196,14 +118,14 @@ func (t *Treasury) addRules(ctx context.Context, b *books.BookBalance, source st
 	}
 	current := map[Rule]Rule{}
 	for _, r := range stored.Rules.Rules {
-		current[r.conditions()] = r
+		current[classify.ConditionsOf(&r)] = r
 	}
 	var entries []vault.Entry
 	for _, r := range fresh {
-		e, err := r.entry(b, source, false)
-		if err == nil && current[r.conditions()] != r { // if a rule is too long, the user is asked again
+		e, err := ruleEntry(&r, b, source, false)
+		if err == nil && current[classify.ConditionsOf(&r)] != r { // if a rule is too long, the user is asked again
 			entries = append(entries, e)
-			current[r.conditions()] = r
+			current[classify.ConditionsOf(&r)] = r
 		}
 	}
 	return t.store().Put(ctx, entries)
@@ -251,8 +173,8 @@ func ReadRules(in io.Reader) (edit RuleEdit, err error) {
 
 func checkRules(rules []Rule) error {
 	for i := range rules {
-		why := rules[i].check()
-		if _, err := rules[i].entry(new(books.BookBalance), "", true); err != nil {
+		why := classify.CheckRule(&rules[i])
+		if _, err := ruleEntry(&rules[i], new(books.BookBalance), "", true); err != nil {
 			why = cmp.Or(why, "it is too long, or has unprintable characters")
 		}
 		if why != "" {
@@ -292,7 +214,7 @@ func EditRules(ctx context.Context, t *Treasury, edit RuleEdit, p problem.Progre
 	if err != nil {
 		return nil, err
 	}
-	out := rulesFrom(edit.Rules)
+	out := classify.RulesFrom(edit.Rules)
 	out.BookName = b.BookName
 	if !edit.WithStarters && len(out.Starters) == 0 {
 		out.Starters = old.Starters
@@ -303,37 +225,18 @@ func EditRules(ctx context.Context, t *Treasury, edit RuleEdit, p problem.Progre
 
 	var entries []vault.Entry
 	stored := out.Rules
-	if !slices.Equal(out.Starters, starterRules(b)) {
+	if !slices.Equal(out.Starters, classify.StarterRules(b)) {
 		entries = append(entries, vault.NewEntry(b.ID.String(), vault.Person{Name: startersNote}))
 		stored = out.All()
 	}
 	for _, r := range stored {
-		e, err := r.entry(b, old.sources[r], true)
+		e, err := ruleEntry(&r, b, old.sources[r], true)
 		if err != nil {
 			return nil, err
 		}
 		entries = append(entries, e)
 	}
 	return out, t.store().Replace(ctx, old.ids, entries)
-}
-
-// Page returns the rules as a printable page.
-func (r *Rules) Page() *paper.Page {
-	p := &paper.Page{
-		Title: "Rules for bank statements",
-		About: [][2]string{{"book", r.Title}},
-		Heads: paper.Heads(strings.Join(RuleHeadings, ",") + ",number"),
-	}
-	if r.Matches != nil {
-		p.About = append(p.About, [2]string{"dry run", "nothing was changed"})
-	}
-	for i, rule := range r.All() {
-		p.Rows = append(p.Rows, append(csvtable.Cells(rule.columns()), strconv.Itoa(i+1)))
-		if r.Matches != nil && r.Matches[i] > 0 {
-			p.About = append(p.About, [2]string{"rule " + strconv.Itoa(i+1), "matches " + problem.Plural(r.Matches[i], "waiting line", "waiting lines")})
-		}
-	}
-	return p
 }
 
 // renameByRule adds a rule for each old name in renamed, which gives later lines the new name.
@@ -345,7 +248,7 @@ func (t *Treasury) renameByRule(ctx context.Context, b *books.BookBalance, renam
 	rules := stored.Rules.Rules
 	var fresh []Rule
 	for was, is := range renamed {
-		r := Rule{Says: vault.Clean(literal.Replace(was)), Way: CameIn}
+		r := Rule{Says: vault.Clean(classify.LiteralText.Replace(was)), Way: CameIn}
 		isSame := func(old Rule) bool { return old.Way == CameIn && vault.Fold(old.Says) == vault.Fold(was) }
 		if i := slices.IndexFunc(rules, isSame); i >= 0 {
 			r = rules[i]

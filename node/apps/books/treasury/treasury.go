@@ -10,7 +10,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/disclosure"
@@ -37,7 +36,8 @@ type Treasury struct {
 }
 
 func (t *Treasury) reader() bookvault.Reader { return bookvault.NewReader(t.Vault) }
-func (t *Treasury) store() bookvault.Store   { return bookvault.NewStore(t.Vault) }
+
+func (t *Treasury) store() bookvault.Store { return bookvault.NewStore(t.Vault) }
 
 // Private is the data about a transaction that stays in the vault. Only commitments to it are
 // published.
@@ -85,12 +85,12 @@ func (t *Treasury) act(ctx context.Context, a books.BookAct, of Private, p probl
 	if err != nil {
 		return nil, err
 	}
-	publish(&a, entries, t.Vault.Network())
+	bookvault.Publish(&a, entries, t.Vault.Network())
 	return t.writeWith(ctx, a, entries, p)
 }
 
 // writeWith writes an act and the vault entries to which it commits.
-func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []privateEntry, p problem.Progress) (*books.BookActed, error) {
+func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []bookvault.ActEntry, p problem.Progress) (*books.BookActed, error) {
 	r, err := t.rehearse(ctx, &a, entries, p)
 	if err != nil {
 		return nil, err
@@ -101,7 +101,7 @@ func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []pri
 		return plan, nil
 	}
 	if len(a.Batch) > 0 {
-		entries = slices.DeleteFunc(entries, func(e privateEntry) bool { return plan.Batch[e.item].Put != nil })
+		entries = slices.DeleteFunc(entries, func(e bookvault.ActEntry) bool { return plan.Batch[e.Item].Put != nil })
 	}
 	fresh, err := t.put(ctx, entries)
 	if err != nil {
@@ -119,7 +119,7 @@ func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []pri
 
 // rehearse makes an act's dry run. If the act has a private payee, rehearse also completes it with the
 // approval or the debt that has the same name.
-func (t *Treasury) rehearse(ctx context.Context, a *books.BookAct, entries []privateEntry, p problem.Progress) (*rehearsal, error) {
+func (t *Treasury) rehearse(ctx context.Context, a *books.BookAct, entries []bookvault.ActEntry, p problem.Progress) (*rehearsal, error) {
 	r := &rehearsal{entries: entries}
 	try := func() (err error) {
 		dry := *a
@@ -167,12 +167,12 @@ func (t *Treasury) rehearse(ctx context.Context, a *books.BookAct, entries []pri
 // rehearsal is the result of [Treasury.rehearse].
 type rehearsal struct {
 	plan     *books.BookActed
-	entries  []privateEntry // the vault entries that the act still needs
-	warnings []string       // the warnings that depend on private names
+	entries  []bookvault.ActEntry // the vault entries that the act still needs
+	warnings []string             // the warnings that depend on private names
 }
 
 // put stores entries in the vault and returns the IDs of those that are new.
-func (t *Treasury) put(ctx context.Context, entries []privateEntry) (fresh []uuid.UUID, err error) {
+func (t *Treasury) put(ctx context.Context, entries []bookvault.ActEntry) (fresh []uuid.UUID, err error) {
 	all, ids := make([]vault.Entry, len(entries)), make([]uuid.UUID, len(entries))
 	for i, e := range entries {
 		all[i], ids[i] = e.Entry, e.ID
@@ -183,68 +183,27 @@ func (t *Treasury) put(ctx context.Context, entries []privateEntry) (fresh []uui
 	return fresh, t.store().Put(ctx, all)
 }
 
-// Roles of a vault entry in a transaction.
-const (
-	asDonor     = "donor"
-	asRecipient = "recipient"
-	asPaper     = "paper"
-)
-
-type privateEntry struct {
-	vault.Entry
-	as   string
-	item int // the index of its transaction in a batch
-}
-
-// publish adds the entries' IDs and commitments to the act.
-func publish(a *books.BookAct, entries []privateEntry, network ledger.Hash) {
-	var donor, recipient string
-	var commits []ledger.Hash
-	for i := range entries {
-		switch e := &entries[i]; e.as {
-		case asDonor:
-			donor = e.ID.String()
-		case asRecipient:
-			recipient = e.ID.String()
-		}
-		commits = append(commits, entries[i].Commitment(network))
-	}
-	if a.Pledge != nil {
-		pledge := *a.Pledge
-		pledge.Donor, pledge.Commits = donor, commits
-		a.Pledge = &pledge
-		return
-	}
-	for _, part := range []**books.NewTransaction{&a.Post, &a.Propose} {
-		if *part != nil {
-			t := **part
-			t.Donor, t.Recipient, t.Commits = cmp.Or(donor, t.Donor), cmp.Or(recipient, t.Recipient), commits
-			*part = &t
-		}
-	}
-}
-
 // entries builds the vault entries for an act.
-func (t *Treasury) entries(book *books.BookBalance, a *books.BookAct, of Private) (all []privateEntry, err error) {
+func (t *Treasury) entries(book *books.BookBalance, a *books.BookAct, of Private) (all []bookvault.ActEntry, err error) {
 	add := func(as string, n int, p *vault.Person) {
 		if p == nil || err != nil {
 			return
 		}
 		if of.Deriver != nil {
-			all = append(all, privateEntry{Entry: of.Deriver.Entry(book.ID.String(), a.Post.Ref, as+strconv.Itoa(n), *p), as: as})
+			all = append(all, bookvault.ActEntry{Entry: of.Deriver.Entry(book.ID.String(), a.Post.Ref, as+strconv.Itoa(n), *p), As: as})
 			return
 		}
-		if *p == (vault.Person{Name: p.Name}) && as != asPaper {
+		if *p == (vault.Person{Name: p.Name}) && as != bookvault.AsPaper {
 			if p, err = t.reader().Person(book, p.Name); err != nil {
 				return
 			}
 		}
-		all = append(all, privateEntry{Entry: vault.NewEntry(book.ID.String(), *p), as: as})
+		all = append(all, bookvault.ActEntry{Entry: vault.NewEntry(book.ID.String(), *p), As: as})
 	}
-	add(asDonor, 0, of.Donor)
-	add(asRecipient, 0, of.Recipient)
+	add(bookvault.AsDonor, 0, of.Donor)
+	add(bookvault.AsRecipient, 0, of.Recipient)
 	for i := range of.Papers {
-		add(asPaper, i, &of.Papers[i])
+		add(bookvault.AsPaper, i, &of.Papers[i])
 	}
 	return all, err
 }

@@ -6,23 +6,25 @@ import (
 	"slices"
 
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/booker"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
 
-// writer passes the decisions of a [classifier] about one account's statement lines to a [booker], and
-// reports them. [writer.plan] builds and simulates the transactions, and [writer.write] books them. Dry
-// runs and inbox listings stop before that step.
+// writer passes the decisions of a [classify.Classifier] about one account's statement lines to a
+// [booker.Booker], and reports them. [writer.plan] builds and simulates the transactions, and
+// [writer.write] books them. Dry runs and inbox listings stop before that step.
 type writer struct {
-	*accountView
-	classifier *classifier
-	booker     *booker
+	*model.View
+	classifier *classify.Classifier
+	booker     *booker.Booker
 	ix         *bookIndex
 
-	in      Importing   // the request; options has its current answers
-	options *runOptions // shared with the classifier
+	in      Importing         // the request; options has its current answers
+	options *classify.Options // shared with the classifier
 	deriver *vault.Deriver
 	file    *statementFile // nil for the inbox
 	out     *ImportedStatement
@@ -33,30 +35,30 @@ type writer struct {
 	unnamed error
 }
 
-func (ix *bookIndex) newWriter(a *ownAccount, in Importing, d *vault.Deriver) *writer {
-	view := ix.newAccountView(a)
+func (ix *bookIndex) newWriter(a *model.Account, in Importing, d *vault.Deriver) *writer {
+	view := ix.NewView(a)
 	options := in.classifierOptions()
 	out := &ImportedStatement{
-		BookName: ix.balance.BookName,
+		BookName: ix.Balance.BookName,
 		Account:  a.Label,
 		Asset:    a.Asset,
 		DryRun:   in.DryRun,
 		Lines:    []ImportedLine{},
 	}
 	return &writer{
-		accountView: view,
-		classifier:  newClassifier(view, ix.rules, ix.history, options),
-		booker:      newBooker(view, &out.Lines, ix.bookerAccess(d)),
-		ix:          ix,
-		in:          in,
-		options:     options,
-		deriver:     d,
-		out:         out,
+		View:       view,
+		classifier: classify.New(view, ix.rules, ix.history, options),
+		booker:     booker.New(view, &out.Lines, ix.bookerAccess(d)),
+		ix:         ix,
+		in:         in,
+		options:    options,
+		deriver:    d,
+		out:        out,
 	}
 }
 
-func (in *Importing) classifierOptions() *runOptions {
-	return &runOptions{
+func (in *Importing) classifierOptions() *classify.Options {
+	return &classify.Options{
 		From:       in.From,
 		To:         in.To,
 		Fund:       in.Fund,
@@ -72,8 +74,8 @@ func (in *Importing) classifierOptions() *runOptions {
 }
 
 // bookerAccess lets a booker derive vault entries and simulate records, but write neither.
-func (t *Treasury) bookerAccess(d *vault.Deriver) access {
-	return access{
+func (t *Treasury) bookerAccess(d *vault.Deriver) booker.Access {
+	return booker.Access{
 		Keys:    d,
 		Network: t.Vault.Network,
 		Simulate: func(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
@@ -98,27 +100,28 @@ func (w *writer) draft(ctx context.Context, p problem.Progress) error {
 	}
 	w.options.Stated = func() []books.StatedBalance { return w.ix.statedBalances(ctx) }
 	w.addLines()
-	if w.err != nil {
-		return w.err
+	if w.Err != nil {
+		return w.Err
 	}
-	w.originals = originals{}
-	w.booker.sortActs()
+	w.Originals = model.Originals{}
+	w.booker.SortActs()
 	return nil
 }
 
 // simulate makes the lines wait that the book would refuse. It returns an error if a refusal is due to the
 // import's own options.
 func (w *writer) simulate(ctx context.Context, p problem.Progress) error {
-	if err := w.booker.try(ctx, w.rehearseOpening(), p); err != nil {
+	if err := w.booker.Try(ctx, w.rehearseOpening(), p); err != nil {
 		return err
 	}
 	for i := range w.out.Lines {
 		l := &w.out.Lines[i]
-		if l.internals().badDefault != nil && !w.options.AskPerLine {
-			return l.internals().badDefault
+		internals := model.InternalsOf(l)
+		if internals.BadDefault != nil && !w.options.AskPerLine {
+			return internals.BadDefault
 		}
-		if l.internals().fundWithdrawn {
-			l.internals().mark = l.Answer.mark()
+		if internals.FundWithdrawn {
+			internals.Mark = model.MarkOf(l.Answer)
 		}
 	}
 	return nil
@@ -128,120 +131,113 @@ func (w *writer) simulate(ctx context.Context, p problem.Progress) error {
 // the book. Each decision is applied before the next is made, because a line whose transactions
 // cannot be built must wait, and so must the lines that depend on it.
 func (w *writer) addLines() {
-	var open, unmatched []*line
-	w.out.Lines = slices.Grow(w.out.Lines, len(w.lines))
-	for _, l := range w.lines {
+	var open, unmatched []*model.Line
+	w.out.Lines = slices.Grow(w.out.Lines, len(w.Lines))
+	for _, l := range w.Lines {
 		told := w.reportLine(l)
-		w.classifier.claimEntry(l)
-		if w.known[told.Ref] {
-			if l.rewordedAs != "" {
-				told.recordReworded(l)
+		w.classifier.ClaimEntry(l)
+		if w.Known[told.Ref] {
+			if l.RewordedAs != "" {
+				recordReworded(told, l)
 			}
 			continue
 		}
 
 		open = append(open, l)
-		if w.classifier.startMatch(l) {
+		if w.classifier.StartMatch(l) {
 			unmatched = append(unmatched, l)
 		}
 	}
 
-	w.listFree()
+	w.ListFree()
 	for _, l := range unmatched {
-		if a := w.options.Answers[l.ref]; a.What == AsTransfer || a.What == AsExchange {
-			w.booker.reserveTransfer(l, a)
+		if a := w.options.Answers[l.Ref]; a.What == AsTransfer || a.What == AsExchange {
+			w.booker.ReserveTransfer(l, a)
 		}
 	}
-	w.classifier.matchLines(unmatched)
+	w.classifier.MatchLines(unmatched)
 	if w.options.Review && w.options.Answers == nil {
 		for _, l := range open {
-			w.out.Lines[l.at].internals().seen = w.listSeen(l)
+			model.InternalsOf(&w.out.Lines[l.At]).Seen = w.ListSeen(l)
 		}
 	}
 
-	w.classifier.prepare(open, unmatched)
+	w.classifier.Prepare(open, unmatched)
 	for _, l := range open {
 		w.handle(l)
 	}
 }
 
 // handle decides a line, applies its row if it has one, and reports the result.
-func (w *writer) handle(l *line) {
-	w.untrackWrittenParts(l)
-	d, seen := w.classifier.classify(l)
-	isLeftOut := d.What == AsSkipped && d.by != ByPerson
-	if d.why == "" && !d.matched && !isLeftOut {
+func (w *writer) handle(l *model.Line) {
+	w.UntrackWrittenParts(l)
+	d, seen := w.classifier.Classify(l)
+	isLeftOut := d.What == AsSkipped && d.By != model.ByPerson
+	if d.Why == "" && !d.Matched && !isLeftOut {
 		w.applyRow(l, &d, seen)
 	}
 
-	told := &w.out.Lines[l.at]
-	if d.citesNote {
-		told.Said += " " + excerpt(l.Note)
+	told := &w.out.Lines[l.At]
+	if d.CitesNote {
+		told.Said += " " + model.Excerpt(l.Note)
 	}
-	w.unnamed = cmp.Or(w.unnamed, d.unnamed)
-	told.internals().mark = cmp.Or(w.options.Answers[l.ref].shownMark(), d.mark())
+	w.unnamed = cmp.Or(w.unnamed, d.Unnamed)
+	model.InternalsOf(told).Mark = cmp.Or(model.ShownMark(w.options.Answers[l.Ref]), model.MarkOf(d.Answer))
 
 	switch {
-	case d.matched:
+	case d.Matched:
 		told.State = LineAlike
-		told.Ref = refsOf(l.twin.found)
-	case d.doubt == DoubtDuplicate && l.Repeats != "" && l.Doubt == bankfeed.LikelyRepeat && !w.options.Review:
+		told.Ref = model.RefsOf(l.Twin.Found)
+	case d.Doubt == DoubtDuplicate && l.Repeats != "" && l.Doubt == bankfeed.LikelyRepeat && !w.options.Review:
 		told.State = LineAlike
-		told.Ref = d.like
-		d = newDecision(d.Answer, ByMatch)
-		d.warn("it seems to repeat a line of another statement, but may be a second payment, so it waits in the inbox")
-	case d.why == "" && d.What == AsSkipped:
+		told.Ref = d.Like
+		d = classify.NewDecision(d.Answer, model.ByMatch)
+		d.Warn("it seems to repeat a line of another statement, but may be a second payment, so it waits in the inbox")
+	case d.Why == "" && d.What == AsSkipped:
 		told.State = LineSkipped
 	default:
 		told.State = LineBooked
 	}
-	d.record(told)
-	if told.internals().seen != "" {
+	d.Record(told)
+	if model.InternalsOf(told).Seen != "" {
 		w.prepareRow(l, &d, told)
 	}
-	w.remember(l, &d.outcome, told.Ref)
+	w.Remember(l, &d.Outcome, told.Ref)
 }
 
 // applyRow has the booker apply a decision's row, and adds the result to the decision.
-func (w *writer) applyRow(l *line, d *decision, seen sight) {
-	applied := w.booker.apply(l, row{
+func (w *writer) applyRow(l *model.Line, d *classify.Decision, seen model.Sight) {
+	applied := w.booker.Apply(l, booker.Row{
 		Answer:     d.Answer,
-		seen:       seen,
-		confirmed:  d.by == ByPerson,
-		unattended: !w.options.Review && seen.list == "",
-		after:      d.after,
+		Seen:       seen,
+		Confirmed:  d.By == model.ByPerson,
+		Unattended: !w.options.Review && seen.List == "",
+		After:      d.After,
 	})
 
 	d.Answer = applied.Answer
-	d.matched = applied.matched
-	d.why = applied.why
-	d.doubt = applied.doubt
-	d.like = applied.like
-	if applied.warning != "" {
-		d.warn(applied.warning)
+	d.Matched = applied.Matched
+	d.Why = applied.Why
+	d.Doubt = applied.Doubt
+	d.Like = applied.Like
+	if applied.Warning != "" {
+		d.Warn(applied.Warning)
 	}
-	if d.matched && l.twin.certain() {
-		d.by = ByMatch
+	if d.Matched && l.Twin.Certain() {
+		d.By = model.ByMatch
 	}
 }
 
-// prepareRow adds to a line's report what [ImportedLine.row] needs.
-func (w *writer) prepareRow(l *line, d *decision, told *ImportedLine) {
-	for _, o := range d.debts { // A rule's name for the payee can add to the debts that the line itself fits.
-		told.internals().seen = told.internals().seen.with(seenDebt, o.Ref)
+// prepareRow adds to a line's report what [shownRow] needs.
+func (w *writer) prepareRow(l *model.Line, d *classify.Decision, told *ImportedLine) {
+	internals := model.InternalsOf(told)
+	for _, o := range d.Debts { // A rule's name for the payee can add to the debts that the line itself fits.
+		internals.Seen = internals.Seen.With(model.SeenDebt, o.Ref)
 	}
 
-	told.internals().fundImplied = d.fundImplied && d.needsFund()
-	told.internals().categoryImplied = d.What == AsFee && d.Category == feeCategory(w.fund(d.Fund))
+	internals.FundImplied = d.FundImplied && model.NeedsFund(d.Answer)
+	internals.CategoryImplied = d.What == AsFee && d.Category == model.FeeCategory(w.Fund(d.Fund))
 	if d.What == "" || d.What == AsSkipped {
-		told.internals().usualFund = w.classifier.fundIfNew(l)
+		internals.UsualFund = w.classifier.FundIfNew(l)
 	}
-}
-
-// fundIfNew returns the fund that a line would get as a new gift or payment, or "" if that needs a person.
-func (c *classifier) fundIfNew(l *line) string {
-	if len(c.funds) > 1 && (l.Fund != "" || l.followsPayment() || l.Kind == bank.KindTransfer || c.mentions(l).restricted()) {
-		return ""
-	}
-	return c.usualFund(l)
 }

@@ -6,6 +6,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 )
 
@@ -20,7 +21,7 @@ func (w *writer) loadExpected(ctx context.Context, p problem.Progress) error {
 		return err
 	}
 
-	w.setExpected(debts, guessed, approved, w.options.Answers)
+	w.SetExpected(debts, guessed, approved, w.options.Answers)
 	return nil
 }
 
@@ -28,21 +29,21 @@ func (w *writer) loadExpected(ctx context.Context, p problem.Progress) error {
 // the vault. It also returns the debts that reports only guess to be paid. Both lists are empty for
 // a card, whose lines settle no debts.
 func (w *writer) openDebts(ctx context.Context, p problem.Progress) (open, guessed []books.ReportLine, err error) {
-	accounts := w.accounts(book.Liability, book.Receivable)
-	if w.isCard() || len(accounts) == 0 {
+	accounts := w.Accounts(book.Liability, book.Receivable)
+	if w.IsCard() || len(accounts) == 0 {
 		return nil, nil, nil
 	}
 
-	open, guessed, err = w.ix.revealer().OpenItems(ctx, w.balance, p)
+	open, guessed, err = w.ix.revealer().OpenItems(ctx, w.Balance, p)
 	isForeign := func(o books.ReportLine) bool {
-		return o.Asset != w.account.Asset || !slices.Contains(accounts, o.Of) || w.fund(o.Fund) == nil
+		return o.Asset != w.Account.Asset || !slices.Contains(accounts, o.Of) || w.Fund(o.Fund) == nil
 	}
 	return slices.DeleteFunc(open, isForeign), slices.DeleteFunc(guessed, isForeign), err
 }
 
 // approvedPayments returns the approved payments. They include transfers that repay a debt or make a loan.
-func (w *writer) approvedPayments(ctx context.Context, p problem.Progress) (approved []approval, err error) {
-	if w.balance.Approver == nil {
+func (w *writer) approvedPayments(ctx context.Context, p problem.Progress) (approved []model.Approval, err error) {
+	if w.Balance.Approver == nil {
 		return nil, nil
 	}
 	all, err := w.ix.Proposals(ctx, w.ix.question.Book, p)
@@ -50,11 +51,11 @@ func (w *writer) approvedPayments(ctx context.Context, p problem.Progress) (appr
 		return nil, err
 	}
 
-	debts := w.accounts(book.Liability, book.Receivable)
+	debts := w.Accounts(book.Liability, book.Receivable)
 	for _, one := range all {
 		pays := one.Type == book.Payment || (one.Type == book.Transfer && slices.Contains(debts, one.Moves[0].To))
 		if pays && one.State == books.ProposalApproved && one.Corrects == "" {
-			approved = append(approved, approval{ProposalOf: one.ProposalOf, Payee: one.Payee})
+			approved = append(approved, model.Approval{ProposalOf: one.ProposalOf, Payee: one.Payee})
 		}
 	}
 	return approved, nil

@@ -7,4 +7,6 @@
 //
 // A note is a vault entry whose Name says what it holds. The package that stores a note defines its
 // name, and treasury.IsNote lists all of them.
+//
+// [Publish] makes an act commit to its vault entries. It works on values, and stores nothing.
 package bookvault

@@ -1,0 +1,145 @@
+package booker
+
+import (
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
+	"pyvnode/node/apps/books/treasury/model"
+)
+
+// fillTransferFunds splits a transfer with an empty fund by the balances that are booked before it. That is
+// implied for a card's bill, for a provider's payout, and if the paying account has no other money.
+func (b *Booker) fillTransferFunds(l *model.Line, d *model.Outcome) {
+	if d.What != model.AsTransfer || d.Fund != "" || d.Why != "" || len(b.Funds) < 2 {
+		return
+	}
+	source, shares, total := b.TransferShares(l, d)
+	if source == nil {
+		return
+	}
+
+	isPayoutOrBill := source.Class == book.Payable || b.IsPayoutOf(source, l)
+	switch {
+	case isPayoutOrBill && b.SharesMayChange(l, source):
+		d.Follow(model.FollowsMoney)
+	case !isPayoutOrBill && len(shares) != 1 && total != l.Size():
+	case total >= l.Size():
+		b.SplitByFund(l, d, shares)
+		d.FundImplied = true
+	default:
+		d.Ask("the book has less than this in " + source.Label + ", so import its statement first, or say which fund it is")
+		d.DoubtAbout(model.DoubtFund, "", "")
+	}
+}
+
+// checkPayout makes a payout wait that would empty its provider's account, but overdraw a fund there.
+// Another fund's money would then stay behind in an account that holds nothing.
+func (b *Booker) checkPayout(l *model.Line, d *model.Outcome) {
+	if d.What != model.AsTransfer || d.Why != "" || len(b.Funds) < 2 {
+		return
+	}
+	from, shares, total := b.TransferShares(l, d)
+	if from == nil || from.Class != book.Holding || !b.IsPayoutOf(from, l) {
+		return
+	}
+	if total != l.Size() {
+		b.warnOfRemainder(l, d, from)
+		return
+	}
+
+	switch fund := b.ExceededFund(l, d.Answer, shares); {
+	case fund == "":
+	case b.SharesMayChange(l, from):
+		d.Follow(model.FollowsMoney)
+	default:
+		d.Ask("it empties " + from.Label + ", which holds less than this for " + fund +
+			`. To split it by the balances, give it a single row with an empty fund, or choose "All funds"`)
+		d.DoubtAbout(model.DoubtFund, "", "")
+	}
+}
+
+// warnOfRemainder warns if a payout empties an account in which a fund is below zero already, as it is after
+// the refund of a gift that was paid out. No split of the payout can settle that.
+func (b *Booker) warnOfRemainder(l *model.Line, d *model.Outcome, from *model.Account) {
+	var held int64
+	var overdrawn []string
+	for _, f := range b.Funds {
+		units := b.FundBalance(from, f.Label, b.PayoutLine(l, from).Date)
+		held += units
+		if units < 0 {
+			overdrawn = append(overdrawn, f.Label)
+		}
+	}
+	if held == l.Size() && overdrawn != nil {
+		d.Warn("it empties " + from.Label + ", but " + strings.Join(overdrawn, " and ") + " stays below zero there. " +
+			"Enter a transfer to that account for that fund, and one back for the fund that has money left")
+	}
+}
+
+// checkCardBill handles a user's answer that pays a card's bill from one fund although other
+// funds owe part of it. The user may not have chosen that fund, because forms require one and fill in
+// the default. If the payment equals the total that the funds owe, it is split among them. Otherwise a
+// split would be a guess, so the answer is kept. Both cases set a warning.
+func (b *Booker) checkCardBill(l *model.Line, d *model.Outcome) {
+	if d.What != model.AsTransfer || model.IsSplit(d.Answer) || d.Why != "" {
+		return
+	}
+	card := b.PaidCard(l, d)
+	fund := b.Fund(b.Label(d.Fund))
+	if card == nil || fund == nil {
+		return
+	}
+
+	owed, total := b.CardBill(l, card)
+	switch own := owed[fund.Label]; {
+	case own >= l.Size(), own == total:
+	case total == l.Size():
+		b.SplitByFund(l, d, owed)
+		d.Warn("the bill of " + card.Label + " is paid from the funds that owe it, instead of from " + fund.Label + " alone")
+	default:
+		d.Warn(books.CardOverpaidWarning(card.Label, fund.Label))
+	}
+}
+
+// joinOtherEnd matches a transfer with its other end, which a.Settles names. If that end was booked
+// as a gift or payment, it adds a reversal of that entry. It returns why it failed, or "".
+func (b *Booker) joinOtherEnd(act *Act, a model.Answer) (why string) {
+	if a.What != model.AsTransfer || a.Settles == "" {
+		return ""
+	}
+	ends := b.OtherEnds(act.Line, true)
+	at := slices.IndexFunc(ends, func(end model.OtherEnd) bool {
+		return end.Ref() == a.Settles && end.Account == b.OtherAccount(a.Account)
+	})
+	if at < 0 {
+		return "the transfer's other end is not in that account, or no longer open; clear what it settles"
+	}
+	e := ends[at].Entry
+	if e == nil {
+		act.End = ends[at].Line
+		return ""
+	}
+
+	day := books.CorrectionDate(e.Date, b.Balance.Closed, b.Balance.YearStart, true)
+	if e.Date <= b.Balance.Closed { // no day may count both the transfer and the entry that it replaces
+		day = min(day, act.Line.Date)
+	}
+	act.Posts = append(act.Posts, model.Reversal(e.Ref, day))
+	act.End = e.Link
+	if act.End == nil && model.DerivedRef.MatchString(e.Key) {
+		about := b.Describe(e)
+		act.End = &model.Line{
+			Line:   &bank.Line{Date: e.Date, Units: e.Units, Who: about.Who, Text: about.Text},
+			Source: e.Source,
+			Ref:    e.Key,
+		}
+		if act.End.Source == nil {
+			act.End.Source = &bankfeed.Source{Account: ends[at].Account.StableID.String()}
+		}
+	}
+	return ""
+}

@@ -1,0 +1,271 @@
+package classify
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/banktext"
+	"pyvnode/node/apps/books/treasury/model"
+	"pyvnode/node/base/vault"
+)
+
+// Rule classifies the statement lines that meet its conditions. The first matching rule with a What
+// decides. A rule without one only supplies a name, account, fund or category.
+type Rule struct {
+	// Says is the text that the field must equal, ignoring case, accents and punctuation. With a *, the
+	// field must contain its words, and a * alone matches every line. " | " separates alternatives. A
+	// line's reference matches only that line.
+	Says string `json:"says"`
+	Way  string `json:"way"`           // [CameIn], [Left] or [BothWays]
+	Who  string `json:"who,omitempty"` // the name to store in the vault, if it differs from the bank's
+	model.Answer
+
+	// Field is one of [RuleFields]. By default, Says is compared with the name, or else the text, and
+	// words are looked for in the name, text and note.
+	Field     string `json:"field,omitempty"`
+	Statement string `json:"statement,omitempty"` // the label of the statement's account; default: any
+	Kind      string `json:"kind,omitempty"`      // one of [bank.Kinds]; default: those that suit What
+	Origin    string `json:"origin,omitempty"`    // [StarterRule], [OldRule], [PlanRule], [ScriptRule] or empty
+}
+
+// Directions of the lines that a rule applies to.
+const (
+	CameIn   = "in"
+	Left     = "out"
+	BothWays = "both"
+)
+
+// Values of [Rule.Origin].
+const (
+	StarterRule = "starter" // Every book begins with these rules.
+	OldRule     = "old"     // The rule is from a release that ignored words with digits.
+	PlanRule    = "plan"    // The rule is from an edited row of a plan without guesses. A review ignores it.
+	ScriptRule  = "script"  // The rule is from an edited row of a plan with guesses. A review adds a treasury.Guess.
+)
+
+// The fields of a line that a rule can test.
+const (
+	fieldName     = "name"
+	fieldText     = "text"
+	fieldNote     = "note"
+	fieldType     = "type"
+	fieldFund     = "fund"
+	fieldCategory = "category"
+)
+
+// RuleFields lists the values of [Rule.Field].
+var RuleFields = []string{fieldName, fieldText, fieldNote, fieldType, fieldFund, fieldCategory}
+
+const (
+	anyText = "*"
+
+	// AlternativeSeparator separates the alternatives in [Rule.Says].
+	AlternativeSeparator = " | "
+)
+
+// suitedKinds lists the kinds, besides payments, to which a rule without a Kind applies. A rule for a
+// donor must not turn their refund or fee into a gift.
+var suitedKinds = map[string][]string{
+	model.AsTransfer: {bank.KindTransfer},
+	model.AsFee:      {bank.KindFee},
+	model.AsIncome:   {bank.KindInterest},
+	model.AsSkipped:  bank.Kinds,
+	"":               bank.Kinds,
+}
+
+// CheckRule validates a rule. It returns the problem, or "" if there is none.
+func CheckRule(r *Rule) string {
+	switch {
+	case vault.Fold(r.Says) == "" && r.Says != anyText:
+		return "a rule needs words from the bank's description, or * for every line"
+	case r.Way != CameIn && r.Way != Left && r.Way != BothWays:
+		return "the direction of a rule is in, out or both"
+	case r.What != "" && !slices.Contains(model.LineKinds, r.What):
+		return "a rule says one of " + strings.Join(model.LineKinds, ", ")
+	case r.Field != "" && !slices.Contains(RuleFields, r.Field):
+		return "the field of a rule is one of " + strings.Join(RuleFields, ", ")
+	case r.Kind != "" && !slices.Contains(bank.Kinds, r.Kind):
+		return "the kind of a rule is one of " + strings.Join(bank.Kinds, ", ")
+	case !slices.Contains([]string{"", StarterRule, OldRule, PlanRule, ScriptRule}, r.Origin):
+		return "the origin of a rule is starter, old, plan, script or empty"
+	}
+	return ""
+}
+
+// HasWildcard reports whether a rule looks for words within a text, instead of a whole text.
+func HasWildcard(r *Rule) bool { return strings.Contains(r.Says, anyText) }
+
+func (r *Rule) catchesAll() bool { return r.Says == anyText && r.Kind == "" }
+
+// isSpecific reports whether the user wrote the rule for particular lines.
+func (r *Rule) isSpecific() bool { return r != nil && r.Origin != StarterRule && !r.catchesAll() }
+
+// ConditionsOf returns a value that is equal for rules that match the same lines.
+func ConditionsOf(r *Rule) Rule {
+	c := Rule{Says: vault.Fold(r.Says), Way: r.Way, Field: r.Field, Statement: r.Statement, Kind: r.Kind}
+	if HasWildcard(r) {
+		c.Says += anyText
+	}
+	return c
+}
+
+// numberedRule is a rule that is prepared for matching.
+type numberedRule struct {
+	*Rule
+	number   int // its position in the list, from 1
+	patterns []banktext.Phrase
+}
+
+// isLearned reports whether the rule is from an edited row of a plan. The rule may be nil.
+func (r *numberedRule) isLearned() bool {
+	return r != nil && (r.Origin == PlanRule || r.Origin == ScriptRule)
+}
+
+// RuleSet holds the rules for one account. A book can have a rule for each of thousands of donors,
+// so the rules for an exact name or text are indexed. The others are scanned.
+type RuleSet struct {
+	bySubject map[banktext.Phrase][]*numberedRule
+	scanned   []*numberedRule
+}
+
+// NewRuleSet prepares the rules that apply to the account with a label, and for which keep reports true.
+func NewRuleSet(rules []Rule, account string, keep func(*Rule) bool) RuleSet {
+	set := RuleSet{bySubject: map[banktext.Phrase][]*numberedRule{}}
+	for i := range rules {
+		r := &numberedRule{Rule: &rules[i], number: i + 1}
+		if !keep(r.Rule) || (r.Statement != "" && !strings.EqualFold(r.Statement, account)) {
+			continue
+		}
+		r.patterns = []banktext.Phrase{banktext.PhraseOf(r.Says)}
+		if r.Origin != OldRule && strings.Contains(r.Says, AlternativeSeparator) {
+			r.patterns = nil
+			for text := range strings.SplitSeq(r.Says, AlternativeSeparator) {
+				r.patterns = append(r.patterns, banktext.PhraseOf(text))
+			}
+		}
+		if HasWildcard(r.Rule) || r.Field != "" {
+			set.scanned = append(set.scanned, r)
+			continue
+		}
+		for _, p := range r.patterns {
+			set.bySubject[p] = append(set.bySubject[p], r)
+		}
+	}
+	return set
+}
+
+// Matching returns the rules that match a line, in order.
+func (set RuleSet) Matching(l *model.Line) (found []*numberedRule) {
+	if len(set.bySubject) > 0 {
+		found = slices.Concat(set.bySubject[banktext.PhraseOf(l.Ref)], set.bySubject[banktext.PhraseOf(l.Subject())])
+		if l.Name != "" {
+			found = append(found, set.bySubject[banktext.PhraseOf(cmp.Or(l.Who, l.Text))]...)
+		}
+		found = slices.DeleteFunc(found, func(r *numberedRule) bool { return !r.suits(l) })
+	}
+	for _, r := range set.scanned {
+		if r.suits(l) && r.matchesText(l) {
+			found = append(found, r)
+		}
+	}
+	slices.SortFunc(found, func(a, b *numberedRule) int { return a.number - b.number })
+	return found
+}
+
+// withoutDigits returns the old rule that matches a line if words with digits are ignored, or nil.
+func (set RuleSet) withoutDigits(l *model.Line) *numberedRule {
+	if l.Who != "" || len(set.bySubject) == 0 {
+		return nil
+	}
+	words := slices.DeleteFunc(strings.Fields(l.Text), func(w string) bool { return strings.ContainsFunc(w, unicode.IsDigit) })
+	for _, r := range set.bySubject[banktext.PhraseOf(words...)] {
+		if r.Origin == OldRule && r.suits(l) {
+			return r
+		}
+	}
+	return nil
+}
+
+func (r *Rule) suits(l *model.Line) bool {
+	switch {
+	case r.Way != BothWays && r.Way != WayOf(l):
+		return false
+	case r.Kind != "":
+		return r.Kind == l.Kind
+	}
+	return l.Kind == bank.KindPayment || slices.Contains(suitedKinds[r.What], l.Kind)
+}
+
+func (r *numberedRule) matchesText(l *model.Line) bool {
+	switch {
+	case r.Says == anyText:
+		return true
+	// Only the user's own rules search the note, because a starter rule's words are too common
+	// there.
+	case r.Field == "":
+		return slices.ContainsFunc(r.patterns, l.Said.Has) || (r.Origin == "" && slices.ContainsFunc(r.patterns, l.Noted.Has))
+	case HasWildcard(r.Rule):
+		return slices.ContainsFunc(r.patterns, banktext.PhraseOf(fieldOf(l, r.Field)).Has)
+	}
+	text := fieldOf(l, r.Field)
+	for cell := range strings.SplitSeq(text, "; ") { // a text can join several columns
+		if cell != text && slices.Contains(r.patterns, banktext.PhraseOf(cell)) {
+			return true
+		}
+	}
+	return text != "" && slices.Contains(r.patterns, banktext.PhraseOf(text))
+}
+
+// LiteralText removes the characters that have a meaning in [Rule.Says]. Card statements are full of stars.
+var LiteralText = strings.NewReplacer(anyText, " ", "|", " ")
+
+// RuleFrom returns the rule that gives an answer to the lines with the same counterparty or text.
+func RuleFrom(l *model.Line, a model.Answer) Rule {
+	r := Rule{Says: vault.Clean(LiteralText.Replace(l.Subject())), Way: WayOf(l), Answer: model.Generalise(a)}
+	if a.Who != l.Party() {
+		r.Who = a.Who
+	}
+	if !r.suits(l) {
+		r.Kind = l.Kind
+	}
+	return r
+}
+
+// WayOf returns the direction of a line's money: [CameIn] or [Left].
+func WayOf(l *model.Line) string {
+	if l.Units < 0 {
+		return Left
+	}
+	return CameIn
+}
+
+func fieldOf(l *model.Line, name string) string {
+	switch name {
+	case fieldName:
+		return l.Party()
+	case fieldNote:
+		return l.Note
+	case fieldType:
+		return l.Type
+	case fieldFund:
+		return l.Fund
+	case fieldCategory:
+		return l.Category
+	}
+	return l.Text
+}
+
+// AppliedRules returns the numbers of the rule that decides a line, and of those that add details.
+func (c *Classifier) AppliedRules(l *model.Line) (numbers []int) {
+	decided := false
+	for _, r := range c.ruleSet.Matching(l) {
+		if r.What == "" || !decided {
+			numbers = append(numbers, r.number)
+		}
+		decided = decided || r.What != ""
+	}
+	return numbers
+}

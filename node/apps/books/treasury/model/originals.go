@@ -1,0 +1,209 @@
+package model
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/base/vault"
+)
+
+// Originals indexes the entries, including those of this run, to which a refund, fee or hold can belong.
+// Most statements have no such line, so each index is filled on demand.
+type Originals struct {
+	all                 []*Entry
+	byID, byName, byRef lazyIndex
+
+	// elsewhere holds the entries of the other accounts. It is nil until it is needed.
+	elsewhere map[string]*Entry
+}
+
+type lazyIndex struct {
+	entries map[string][]*Entry
+	done    int
+}
+
+// DescribeOriginal describes the feed line that l may repeat.
+func (ix *Index) DescribeOriginal(a *Account, l *Line) (ref, evidence string) {
+	if e := a.ByKey[l.Repeats]; e != nil {
+		return e.Ref, ix.Summary(a, e)
+	}
+	if other := a.Stored[l.Repeats]; other != nil {
+		return other.Ref, DescribeLine(other.Subject(), other.Date, a.Asset, other.Units)
+	}
+	return ix.PostingRef(l.Repeats), "an entry that was cancelled"
+}
+
+func (x *lazyIndex) get(key string, all []*Entry, keysOf func(*Entry) []string) []*Entry {
+	if x.entries == nil {
+		x.entries = map[string][]*Entry{}
+	}
+	for _, e := range all[x.done:] {
+		for _, key := range slices.Compact(keysOf(e)) {
+			if key != "" {
+				x.entries[key] = append(x.entries[key], e)
+			}
+		}
+	}
+	x.done = len(all)
+	return x.entries[key]
+}
+
+// rowKey is equal for the lines from one row of a file.
+func (l *Line) rowKey() string { return l.Source.Import + "/" + strconv.Itoa(l.Line.Line) }
+
+// maxRelated bounds the work for a file that gives all rows one ID.
+const maxRelated = 100
+
+// Related returns the entries with the ID that a line refers to, or else those from its row.
+func (v *View) Related(l *Line) (found []*Entry) {
+	keysOf := func(e *Entry) []string {
+		id, row := e.ID, ""
+		if of := cmp.Or(e.From, e.Link); of != nil {
+			id = of.ProviderID()
+			row = of.rowKey()
+		}
+		return append(strings.Fields(id.Related), id.ID, row)
+	}
+	id := l.ProviderID()
+	for key := range strings.FieldsSeq(cmp.Or(id.Related, id.ID, l.rowKey())) {
+		for _, e := range v.Originals.byID.get(key, v.Originals.all, keysOf) {
+			if len(found) < maxRelated && !slices.Contains(found, e) {
+				found = append(found, e)
+			}
+		}
+	}
+	return found
+}
+
+// EntryByRef returns the entry that has a transaction, and that transaction's part of it. It prefers this
+// account's side of the transaction, and then that of another own account. The entry is nil if there is none.
+func (v *View) EntryByRef(ref string) (*Entry, EntryPart) {
+	var e *Entry
+	if found := v.Originals.byRef.get(ref, v.Originals.all, (*Entry).refs); len(found) > 0 {
+		e = found[0]
+	} else if e = v.entriesElsewhere()[ref]; e == nil {
+		return nil, EntryPart{}
+	}
+
+	if at := slices.IndexFunc(e.Parts, func(part EntryPart) bool { return part.Ref == ref }); at >= 0 {
+		return e, e.Parts[at]
+	}
+	return e, EntryPart{ref, e.Fund, e.Units}
+}
+
+func (e *Entry) refs() []string { return append([]string{e.Ref}, e.PartRefs...) }
+
+func (v *View) entriesElsewhere() map[string]*Entry {
+	if v.Originals.elsewhere != nil {
+		return v.Originals.elsewhere
+	}
+
+	all := map[string]*Entry{}
+	for _, a := range v.OwnAccounts {
+		if a == v.Account {
+			continue
+		}
+		for _, e := range a.Entries {
+			for _, ref := range e.refs() {
+				if all[ref] == nil || IsOwn(a.BookAccount) {
+					all[ref] = e
+				}
+			}
+		}
+	}
+	v.Originals.elsewhere = all
+	return all
+}
+
+// fundOf returns the fund of an answer's part. That of a refund is its original's.
+func (v *View) fundOf(part Answer) string {
+	if part.What != AsRefund || part.Settles == "" {
+		return part.Fund
+	}
+	_, original := v.EntryByRef(part.Settles)
+	return original.Fund
+}
+
+// addOriginal makes a line of this run available to later refunds and fees, as an entry with the
+// reference ref.
+func (v *View) addOriginal(l *Line, d *Outcome, ref string) {
+	a := d.Answer
+	var paysDebt bool
+	if other := v.ByLabel[AccountKey{a.Account, v.Account.Asset}]; other != nil && !IsSplit(a) {
+		paysDebt = reducesDebt(other.Class, l.Units)
+	}
+	v.Originals.all = append(v.Originals.all, &Entry{
+		Ref:      ref,
+		Date:     l.Date,
+		Units:    l.Units,
+		Other:    a.Account,
+		Fund:     v.fundOf(a),
+		PaysDebt: paysDebt,
+		Simple:   !IsSplit(a) && slices.Contains([]string{AsGift, AsIncome, AsPayment, ""}, a.What),
+		Details:  &books.PrivateDetails{Who: a.Who},
+		From:     l,
+	})
+}
+
+// Reasons for [DoubtFollows].
+const (
+	FollowsLine  = "it belongs to a line that is waiting, and will follow it"
+	FollowsMoney = "it needs money that is still waiting, and will follow it"
+)
+
+// FollowsPayment reports whether a line is a fee, a hold or a reinstated gift. Each of these belongs
+// to an earlier payment.
+func (l *Line) FollowsPayment() bool {
+	return l.Kind == bank.KindFee || l.Kind == bank.KindHold || l.Kind == bank.KindReinstated
+}
+
+// OriginalOf returns the entry to which a fee, a hold or a reinstated gift belongs, or nil. It prefers a
+// gift or a payment.
+func (v *View) OriginalOf(l *Line) *Entry {
+	found := v.Related(l)
+	if at := slices.IndexFunc(found, func(e *Entry) bool { return e.IsFromRowOf(l) }); at >= 0 {
+		found = found[at:]
+	}
+	if len(found) == 0 {
+		return nil
+	}
+	return found[max(0, slices.IndexFunc(found, func(e *Entry) bool { return e.Simple }))]
+}
+
+// RefundDays is the age above which an entry with the same name and amount may be a coincidence.
+const RefundDays = 90
+
+// EntriesNamed returns the account's entries with a counterparty, oldest first.
+func (v *View) EntriesNamed(who string) []*Entry {
+	return v.Originals.byName.get(vault.PersonKey(who), v.Originals.all, func(e *Entry) []string {
+		return []string{vault.PersonKey(v.Describe(e).Who)}
+	})
+}
+
+// IsFromRowOf reports whether the entry is booked from the same row of a file as l.
+func (e *Entry) IsFromRowOf(l *Line) bool { return e.From != nil && e.From.rowKey() == l.rowKey() }
+
+// RefundOfParts returns the answer that gives back every part of a split entry.
+func (v *View) RefundOfParts(e *Entry, who string) Answer {
+	var parts []Answer
+	for _, p := range e.Parts {
+		parts = append(parts, Answer{What: AsRefund, Who: who, Fund: p.Fund, Settles: p.Ref, Amount: v.Account.Asset.Text(-p.Units)})
+	}
+	return parts[0].And(parts[1:]...)
+}
+
+// Summary describes an entry for a person who compares a line with it.
+func (ix *Index) Summary(a *Account, e *Entry) string {
+	about := ix.Describe(e)
+	return DescribeLine(cmp.Or(about.Who, about.Text, e.Other), e.Date, a.Asset, e.Units)
+}
+
+// DescribeLine describes a line or an entry by a text, its amount without a sign, and its date.
+func DescribeLine(text string, date book.Date, asset book.Asset, units int64) string {
+	return text + ", " + asset.Text(max(units, -units)) + ", " + date.String()
+}

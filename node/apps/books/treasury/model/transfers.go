@@ -1,0 +1,122 @@
+package model
+
+import (
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
+)
+
+// OtherEnd is a line or an entry of another account that may be the other end of a transfer.
+type OtherEnd struct {
+	Account *Account // the account that has Line or Entry
+	Line    *Line    // waiting
+	Entry   *Entry   // or booked as a gift or payment
+}
+
+// TransferShares returns the account whose balances decide the funds of a transfer, with each fund's
+// share and their total. That account is the card that the transfer pays, or else the paying account. It is
+// nil if it is not known.
+func (v *View) TransferShares(l *Line, d *Outcome) (source *Account, shares map[string]int64, total int64) {
+	if card := v.PaidCard(l, d); card != nil {
+		shares, total = v.CardBill(l, card)
+		return card, shares, total
+	}
+
+	from, _ := v.TransferEnds(l, d)
+	if from == nil || from.Class != book.Holding {
+		return nil, nil, 0
+	}
+	shares, total = v.FundBalances(from, v.PayoutLine(l, from).Date)
+	return from, shares, total
+}
+
+// PayoutLine returns the waiting payout of a provider whose money l receives, or else l itself.
+func (v *View) PayoutLine(l *Line, provider *Account) *Line {
+	for _, end := range v.OtherEnds(l, false) {
+		if end.Account == provider && end.Line.IsPayout() {
+			return end.Line
+		}
+	}
+	return l
+}
+
+// IsPayoutOf reports whether a line is either end of a payout from an account.
+func (v *View) IsPayoutOf(from *Account, l *Line) bool {
+	return v.PayoutLine(l, from).IsPayout() || l.Said.HasWord("payout")
+}
+
+// SharesMayChange reports whether a line waits whose answer can change how a transfer from an account, or
+// to a card, is split.
+func (v *View) SharesMayChange(l *Line, source *Account) bool {
+	payout := v.PayoutLine(l, source)
+	if source != v.Account {
+		return slices.ContainsFunc(source.Waiting, payout.ChangesShares)
+	}
+	return slices.ContainsFunc(v.Lines, func(other *Line) bool { return other.waits && payout.ChangesShares(other) })
+}
+
+// ChangesShares reports whether the answer to another line can change how a transfer is split.
+func (l *Line) ChangesShares(other *Line) bool {
+	isTransfer := other.Kind == bank.KindTransfer || other.Kind == bank.KindHold
+	mayBeOtherEnd := other.Units == -l.Units && other.Source.Account != l.Source.Account
+	return other != l && other.Date <= l.Date && !isTransfer && !mayBeOtherEnd
+}
+
+// ExceededFund returns a fund from which an answer takes more than its share, or "".
+func (v *View) ExceededFund(l *Line, a Answer, shares map[string]int64) string {
+	amounts, _ := v.PartUnits(l, a)
+	taken := map[string]int64{}
+	for i, units := range amounts {
+		part := PartsOf(a)[i]
+		fund := v.Label(part.Fund)
+		taken[fund] += max(units, -units)
+		if part.What == AsTransfer && taken[fund] > shares[fund] {
+			return fund
+		}
+	}
+	return ""
+}
+
+// IsPayout reports whether a provider's statement marks the line as a transfer out of the account.
+func (l *Line) IsPayout() bool { return l.Kind == bank.KindTransfer && l.Units < 0 }
+
+// PaysOut reports whether a payout may include another line of its account: a gift or a fee that is
+// not dated after it. Held money that the provider releases is neither.
+func (l *Line) PaysOut(other *Line) bool {
+	isGift := other.Units > 0 && other.Kind != bank.KindHold
+	return other.Date <= l.Date && (isGift || other.Kind == bank.KindFee)
+}
+
+// Ref returns the reference of the end's line or entry.
+func (end OtherEnd) Ref() string {
+	if end.Line != nil {
+		return end.Line.Ref
+	}
+	return end.Entry.Ref
+}
+
+// OtherEnds returns the candidates with the opposite amount, waiting lines first.
+func (v *View) OtherEnds(l *Line, booked bool) (ends []OtherEnd) {
+	first, last := l.Date.AddDays(-bankfeed.DaysApart), l.Date.AddDays(bankfeed.DaysToSend)
+	if l.Units > 0 {
+		first, last = l.Date.AddDays(-bankfeed.DaysToSend), l.Date.AddDays(bankfeed.DaysApart)
+	}
+	for _, a := range v.Others {
+		for _, other := range a.Pairable[-l.Units] {
+			mayBeTransfer := other.Kind == bank.KindPayment || other.Kind == bank.KindTransfer
+			if first <= other.Date && other.Date <= last && mayBeTransfer {
+				ends = append(ends, OtherEnd{Account: a, Line: other})
+			}
+		}
+	}
+	for _, a := range v.Others {
+		for _, e := range EntriesWithin(a.ByAmount[-l.Units], first, last) {
+			if booked && e.Simple && e.Refunded == 0 {
+				ends = append(ends, OtherEnd{Account: a, Entry: e})
+			}
+		}
+	}
+	return ends
+}
