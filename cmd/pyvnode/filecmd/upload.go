@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"sync/atomic"
+	"time"
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
@@ -36,7 +37,7 @@ func upload(ctx context.Context, a *cli.App, node localapi.Files, path string, u
 			u.Size = info.Size()
 		}
 
-		content := &stableFile{file: file, before: info}
+		content := &stableFile{ctx: ctx, file: file, before: info}
 		progress := showProgress(a, "adding", content, u.Size)
 		defer progress.stop()
 		u.Content = progress
@@ -50,9 +51,13 @@ func upload(ctx context.Context, a *cli.App, node localapi.Files, path string, u
 	return added, err
 }
 
-// stableFile is a reader that fails at the end of a regular file if that has changed meanwhile. Otherwise
-// the node would notarise a part of a scan that is still being written.
+// interruptDelay is how long an interrupt may take to be noticed after it has ended a pipe's writer.
+const interruptDelay = 500 * time.Millisecond
+
+// stableFile is a reader that fails at the end of its content if that may be incomplete: a regular file has
+// changed meanwhile, or Ctrl-C has ended a pipe. Otherwise the node would notarise a fragment.
 type stableFile struct {
+	ctx     context.Context
 	file    *os.File
 	before  fs.FileInfo
 	changed atomic.Bool
@@ -60,8 +65,17 @@ type stableFile struct {
 
 func (s *stableFile) Read(p []byte) (int, error) {
 	n, err := s.file.Read(p)
-	if err != io.EOF || !s.before.Mode().IsRegular() {
+	if err != io.EOF {
 		return n, err
+	}
+
+	if !s.before.Mode().IsRegular() {
+		select {
+		case <-s.ctx.Done():
+			return n, context.Cause(s.ctx)
+		case <-time.After(interruptDelay):
+			return n, io.EOF
+		}
 	}
 
 	now, err := s.file.Stat()
