@@ -57,9 +57,16 @@ test("a daily backup is tested, fails loudly, and restores with a report", async
     await page.goto(backupPage);
     await warning.waitFor();
     await looked(page, "backup-too-large");
+  });
 
-    await rm(path.dirname(sparse), { recursive: true });
+  await t.test("an erasure deletes the backup that waits, and the page says so", async () => {
+    const scan = path.join(home, "scan.txt");
+    await writeFile(scan, "payslip");
+    await lost.run(["file", "erase", (await lost.json("file", "add", scan)).id, "--yes"]);
+
     await page.goto(backupPage);
+    await page.getByText("deleted it before it was downloaded").first().waitFor();
+    assert.equal(await page.locator("a[href$='/backup/file']").count(), 0);
   });
 
   await writeFile(path.join(lost.data, "statements.json"), "", { mode: 0o600 });

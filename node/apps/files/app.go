@@ -113,9 +113,7 @@ func (a *App) watch(ctx context.Context, claims chan []item) {
 }
 
 func (a *App) survey(ctx context.Context, claims chan []item) error {
-	a.adding.Lock() // a file that is being added would show as not recorded
-	all, err := a.items(ctx)
-	a.adding.Unlock()
+	all, err := a.settledItems(ctx)
 	if err != nil {
 		return err
 	}
@@ -129,6 +127,13 @@ func (a *App) survey(ctx context.Context, claims chan []item) error {
 	}
 	claims <- unclaimed
 	return nil
+}
+
+// settledItems is like items, but waits for a file that is being added, which would show as not recorded.
+func (a *App) settledItems(ctx context.Context) ([]item, error) {
+	a.adding.Lock()
+	defer a.adding.Unlock()
+	return a.items(ctx)
 }
 
 // noteChange asks for a survey.

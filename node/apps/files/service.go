@@ -81,7 +81,7 @@ type ListRequest struct {
 
 // List returns the files that this party owns or was sent, newest first.
 func (s *Service) List(ctx context.Context, req ListRequest, _ problem.Progress) (*client.FilePage, error) {
-	all, err := s.app.items(ctx)
+	all, err := s.app.settledItems(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,8 @@ package backup
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -9,8 +11,29 @@ import (
 )
 
 // ConsoleDirs matches the subdirectories of a data directory in which the console keeps a backup that is
-// to be downloaded or restored. Every erasure must remove them.
+// to be downloaded or restored. Every erasure must remove them with [DiscardConsoleDir].
 const ConsoleDirs = "backup-to-*"
+
+// DiscardConsoleDir removes one of the [ConsoleDirs]. If it has the node's last backup, which nobody has
+// downloaded yet, that backup is recorded as failed, so that the node asks for a new one.
+func DiscardConsoleDir(dir string) error {
+	data := filepath.Dir(dir)
+	log, _ := health.ReadBackupLog(data) // the node's status reports damage
+	isLast := Exists(dir) && filepath.Base(log.Dir) == filepath.Base(dir)
+
+	// The erasure comes first, because it must work on a full disk.
+	if err := os.RemoveAll(dir); err != nil || !isLast {
+		return err
+	}
+
+	log.BackedUp = health.BackedUp{}
+	log.Contents = nil
+	log.Error = "an erasure deleted it before it was downloaded"
+	if err := log.Write(data); err != nil {
+		return fmt.Errorf("record that the last backup is deleted: %w", err)
+	}
+	return nil
+}
 
 // ErasureNotice says where and for how long data that is erased now stays in the backups of a data
 // directory. It returns "" if no backup directory is known.

@@ -436,7 +436,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: backup.ConsoleDirs, Scope: ScopeTemporary, Backup: BackupNever, Dir: true, Private: true,
-		Erase:    privacy.Entirely,
+		Erase:    privacy.ConsoleBackup,
 		Contents: "a backup that the console offers or received",
 	},
 	{

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/backup"
 	"pyvnode/node/services/mail"
 )
 
@@ -127,6 +128,14 @@ func FromDisclosures(_ context.Context, e *Erasure, dir string) error {
 		}
 	}
 	return err
+}
+
+// ConsoleBackup is the [Eraser] of a backup that waits in the data directory.
+func ConsoleBackup(_ context.Context, e *Erasure, path string) error {
+	if e.DryRun {
+		return nil
+	}
+	return backup.DiscardConsoleDir(path)
 }
 
 // Entirely is the [Eraser] of temporary copies.
