@@ -46,7 +46,7 @@ func ClearGuessedCells(g model.GuessedCells, a model.Answer) model.Answer {
 	return a
 }
 
-// DescribeGuessedCells says what booking will put into the cells that clear removes from an answer.
+// DescribeGuessedCells says what booking will put into the cells that [ClearGuessedCells] removes from an answer.
 func DescribeGuessedCells(g model.GuessedCells, a model.Answer) []string {
 	cleared := ClearGuessedCells(g, a)
 	var values []string
@@ -58,7 +58,7 @@ func DescribeGuessedCells(g model.GuessedCells, a model.Answer) []string {
 	if values == nil {
 		return nil
 	}
-	return []string{"its empty cells default to " + strings.Join(values, ", ")}
+	return []string{"its empty cells follow the payee's earlier entries, or else default to " + strings.Join(values, ", ")}
 }
 
 // UneditedGuesses returns the cells of a row of release 0.8.0 that still have the hashes in marks, which is
