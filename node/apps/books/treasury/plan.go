@@ -80,7 +80,7 @@ func planNote(l *ImportedLine) string {
 		notes = append(notes, "this row is only a guess")
 	}
 	if internals.WithoutGuesses && internals.FundImplied {
-		notes = append(notes, describeImplied(l.Answer, l.Amount))
+		notes = append(notes, describeImplied(l))
 	}
 	notes = append(notes, classify.DescribeGuessedCells(internals.LeftEmpty, l.Answer)...)
 	if l.Evidence != "" {
@@ -93,14 +93,19 @@ func planNote(l *ImportedLine) string {
 }
 
 // describeImplied says what a row's empty fund means if the other rows stay as they are.
-func describeImplied(a Answer, amount string) string {
+func describeImplied(l *ImportedLine) string {
+	a := l.Answer
 	if a.What != AsTransfer {
 		return "an empty fund follows its original, now " + cmp.Or(a.Fund, "undecided")
+	}
+	awaitsOtherAccount := l.Units > 0 && l.Doubt == DoubtFollows
+	if awaitsOtherAccount { // The suggestion has only the default fund, because the split is not known yet.
+		return "an empty fund follows the balances"
 	}
 
 	var shares []string
 	for _, part := range model.PartsOf(a) {
-		shares = append(shares, cmp.Or(part.Amount, amount)+" of "+cmp.Or(part.Fund, "an undecided fund"))
+		shares = append(shares, cmp.Or(part.Amount, l.Amount)+" of "+cmp.Or(part.Fund, "an undecided fund"))
 	}
 	return "an empty fund follows the balances, now " + strings.Join(shares, " and ")
 }

@@ -132,6 +132,11 @@ func (r *Register) readWaiting(ctx context.Context, t *Treasury, b *books.BookBa
 		r.Names = ix.history.PayeeNames(a)
 	}
 
+	offersTransfers := slices.ContainsFunc(r.Categories, func(c Category) bool { return c.What == AsTransfer })
+	for _, row := range r.Waiting {
+		row.mayBeTransfer = offersTransfers
+	}
+
 	r.Similar = similarRows(r.Waiting)
 	slices.SortStableFunc(r.Waiting, func(a, b *WaitingRow) int { return cmp.Or(cmp.Compare(a.Date, b.Date), a.Line-b.Line) })
 	return ix.Err

@@ -48,6 +48,9 @@ type WaitingRow struct {
 	KnownDonor bool
 
 	group string
+
+	// mayBeTransfer is set if the register offers a transfer as the row's category.
+	mayBeTransfer bool
 }
 
 // Ready reports whether the row can be booked as it is filled in.
@@ -56,8 +59,12 @@ func (r *WaitingRow) Ready() bool { return RowAnswer{Category: r.Category, Fund:
 // IsComplex reports whether the line's own suggestion has more than a category and a fund.
 func (r *WaitingRow) IsComplex() bool { return classify.IsComplex(shownRow(r.ImportedLine), r.Why) }
 
-// OffersAllFunds reports whether the row's funds can follow from the book.
-func (r *WaitingRow) OffersAllFunds() bool {
+// OffersAllFunds reports whether a person can choose [AllFunds] for the row. Any line may turn out to be a
+// payout or a card's bill, even if it was not recognised as one.
+func (r *WaitingRow) OffersAllFunds() bool { return r.mayBeTransfer || r.SuggestsAllFunds() }
+
+// SuggestsAllFunds reports whether the row is a transfer whose funds follow from the book.
+func (r *WaitingRow) SuggestsAllFunds() bool {
 	return model.InternalsOf(r.ImportedLine).FundImplied && r.Answer.What == AsTransfer
 }
 
@@ -84,7 +91,7 @@ func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
 
 	shown := shownRow(told)
 	r.Fund = shown.Fund
-	if r.OffersAllFunds() {
+	if r.SuggestsAllFunds() {
 		r.Fund = AllFunds
 	} else if model.InternalsOf(told).FundImplied { // The register has no field for a fund that follows an original.
 		r.Fund = told.Answer.Fund

@@ -123,7 +123,7 @@ func (b *Booker) post(l *model.Line, r Row, d *model.Outcome) {
 		b.checkCardBill(l, d)
 	}
 	b.checkDebts(l, r, d)
-	b.checkPayout(l, d)
+	b.checkPayout(l, r, d)
 	b.checkIncome(d)
 	if d.Why == "" {
 		d.Why = b.addAct(l, r, d)

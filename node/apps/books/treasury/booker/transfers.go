@@ -36,48 +36,65 @@ func (b *Booker) fillTransferFunds(l *model.Line, d *model.Outcome) {
 	}
 }
 
-// checkPayout makes a payout wait that would empty its provider's account, but overdraw a fund there.
+// checkPayout makes a transfer wait that would empty its paying account, but overdraw a fund there.
 // Another fund's money would then stay behind in an account that holds nothing.
-func (b *Booker) checkPayout(l *model.Line, d *model.Outcome) {
+//
+// Scripts rely on their transfers being booked. So an older call waits only if a statement calls the line a
+// payout, and otherwise gets a warning.
+func (b *Booker) checkPayout(l *model.Line, r Row, d *model.Outcome) {
 	if d.What != model.AsTransfer || d.Why != "" || len(b.Funds) < 2 {
 		return
 	}
 	from, shares, total := b.TransferShares(l, d)
-	if from == nil || from.Class != book.Holding || !b.IsPayoutOf(from, l) {
+	if from == nil || from.Class != book.Holding {
 		return
 	}
-	if total != l.Size() {
-		b.warnOfRemainder(l, d, from)
+
+	// A hold has its original's fund, and the balances still include an entry that the transfer replaces.
+	replaced, _ := b.EntryByRef(d.Settles)
+	isCheckedRow := r.Seen.IsListed() && !l.FollowsPayment() && replaced == nil
+	isPayout := b.IsPayoutOf(from, l)
+	if !isCheckedRow && !isPayout {
 		return
 	}
+
+	balance, overdrawn := b.balanceBefore(l, from)
+	empties := total == l.Size() || (isCheckedRow && balance == l.Size())
+	mayWait := isCheckedRow || b.IsStatedPayout(from, l)
+	mayAwaitMoney := isCheckedRow && (isPayout || from != b.Account)
 
 	switch fund := b.ExceededFund(l, d.Answer, shares); {
 	case fund == "":
-	case b.SharesMayChange(l, from):
+	case empties && mayWait && b.SharesMayChange(l, from), mayAwaitMoney && b.SharesMayGrow(l, from):
 		d.Follow(model.FollowsMoney)
-	default:
+		return
+	case empties && mayWait:
 		d.Ask("it empties " + from.Label + ", which holds less than this for " + fund +
 			`. To split it by the balances, give it a single row with an empty fund, or choose "All funds"`)
 		d.DoubtAbout(model.DoubtFund, "", "")
+		return
+	case empties, isCheckedRow && isPayout && total > l.Size():
+		d.Warn("it takes more from " + fund + " than that fund holds in " + from.Label + ", so check its funds")
+	}
+
+	// A fund is below zero after the refund of a gift that was paid out. No split of the payout can settle that.
+	if isPayout && balance == l.Size() && overdrawn != nil {
+		d.Warn("it empties " + from.Label + ", but " + strings.Join(overdrawn, " and ") + " stays below zero there. " +
+			"Enter a transfer to that account for that fund, and one back for the fund that has money left")
 	}
 }
 
-// warnOfRemainder warns if a payout empties an account in which a fund is below zero already, as it is after
-// the refund of a gift that was paid out. No split of the payout can settle that.
-func (b *Booker) warnOfRemainder(l *model.Line, d *model.Outcome, from *model.Account) {
-	var held int64
-	var overdrawn []string
+// balanceBefore returns the balance of a transfer's paying account, and the funds that are below zero there.
+func (b *Booker) balanceBefore(l *model.Line, from *model.Account) (balance int64, overdrawn []string) {
+	day := b.PayoutLine(l, from).Date
 	for _, f := range b.Funds {
-		units := b.FundBalance(from, f.Label, b.PayoutLine(l, from).Date)
-		held += units
+		units := b.FundBalance(from, f.Label, day)
+		balance += units
 		if units < 0 {
 			overdrawn = append(overdrawn, f.Label)
 		}
 	}
-	if held == l.Size() && overdrawn != nil {
-		d.Warn("it empties " + from.Label + ", but " + strings.Join(overdrawn, " and ") + " stays below zero there. " +
-			"Enter a transfer to that account for that fund, and one back for the fund that has money left")
-	}
+	return balance, overdrawn
 }
 
 // checkCardBill handles a user's answer that pays a card's bill from one fund although other

@@ -92,8 +92,13 @@ func (c *Classifier) followsBalances(l *model.Line, d *Decision) bool {
 	if source == nil {
 		return false
 	}
-	isPayoutOrBill := source.Class == book.Payable || c.PayoutLine(l, source).IsPayout()
-	return isPayoutOrBill && (total >= l.Size() || c.SharesMayChange(l, source))
+	if source.Class == book.Payable || c.PayoutLine(l, source).IsPayout() {
+		return total >= l.Size() || c.SharesMayChange(l, source)
+	}
+
+	// The provider lists no payout. While its gifts wait, any fund in the row would be a guess.
+	needsWaitingMoney := total < l.Size() && c.SharesMayGrow(l, source)
+	return needsWaitingMoney && c.IsPayoutOf(source, l)
 }
 
 // awaitsPayout reports whether a line receives a payout whose own line still waits in the provider's

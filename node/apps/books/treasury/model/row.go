@@ -58,6 +58,9 @@ type Sight struct {
 // SeesAll is the sight of a row that was decided from the book as it is now.
 var SeesAll = Sight{AllEntries: true, AllExpected: true}
 
+// IsListed reports whether the row has a list, and so comes from the register or a plan without guesses.
+func (s Sight) IsListed() bool { return s.List != "" }
+
 // HasEntry reports whether the row has seen the entry with a key.
 func (s Sight) HasEntry(key string) bool { return s.AllEntries || s.List.Has(SeenEntry, key) }
 

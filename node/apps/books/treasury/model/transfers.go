@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
 )
@@ -42,19 +43,59 @@ func (v *View) PayoutLine(l *Line, provider *Account) *Line {
 	return l
 }
 
-// IsPayoutOf reports whether a line is either end of a payout from an account.
+// IsPayoutOf reports whether a line is either end of a payout from an account. Some providers' exports list
+// no payouts, so a line also counts if it receives money from an account that only collects.
 func (v *View) IsPayoutOf(from *Account, l *Line) bool {
+	return v.IsStatedPayout(from, l) || (from != v.Account && from.OnlyCollects())
+}
+
+// IsStatedPayout reports whether either statement says that a line is a payout from an account.
+func (v *View) IsStatedPayout(from *Account, l *Line) bool {
 	return v.PayoutLine(l, from).IsPayout() || l.Said.HasWord("payout")
+}
+
+// OnlyCollects reports whether an account is used like a provider's: it receives gifts or income, pays for
+// nothing but fees and refunds, and gets no money from a bank account.
+func (a *Account) OnlyCollects() bool {
+	receives := false
+	for _, e := range a.Entries {
+		isTopUp := e.Crosses && e.Units > 0 && e.Other != HeldAccount
+		if e.Kind == book.Payment || isTopUp {
+			return false
+		}
+		receives = receives || e.Kind == book.Donation
+	}
+	for _, l := range a.Waiting {
+		if l.Kind == bank.KindPayment && l.Units < 0 {
+			return false
+		}
+		receives = receives || l.Kind == bank.KindPayment
+	}
+	return receives
 }
 
 // SharesMayChange reports whether a line waits whose answer can change how a transfer from an account, or
 // to a card, is split.
 func (v *View) SharesMayChange(l *Line, source *Account) bool {
+	return v.anyWaits(source, v.PayoutLine(l, source).ChangesShares)
+}
+
+// SharesMayGrow is like [View.SharesMayChange], but counts only money into the account, or purchases
+// on the card.
+func (v *View) SharesMayGrow(l *Line, source *Account) bool {
 	payout := v.PayoutLine(l, source)
-	if source != v.Account {
-		return slices.ContainsFunc(source.Waiting, payout.ChangesShares)
+	return v.anyWaits(source, func(other *Line) bool {
+		addsToShares := other.Units*books.SignOf(source.Class) > 0
+		return addsToShares && payout.ChangesShares(other)
+	})
+}
+
+// anyWaits reports whether one of an account's waiting lines satisfies f.
+func (v *View) anyWaits(a *Account, f func(*Line) bool) bool {
+	if a != v.Account {
+		return slices.ContainsFunc(a.Waiting, f)
 	}
-	return slices.ContainsFunc(v.Lines, func(other *Line) bool { return other.waits && payout.ChangesShares(other) })
+	return slices.ContainsFunc(v.Lines, func(l *Line) bool { return l.waits && f(l) })
 }
 
 // ChangesShares reports whether the answer to another line can change how a transfer is split.

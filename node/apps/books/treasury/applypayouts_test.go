@@ -1,0 +1,111 @@
+package treasury_test
+
+import (
+	"strings"
+	"testing"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/nodetest"
+)
+
+// newCollector returns a book in which two gifts wait in Stripe, whose statement lists no payouts.
+func newCollector(t *testing.T) *importer {
+	y := newDebtor(t)
+	y.review("Stripe", statementHeadings+"2025-04-01,Sara Lind,slates,300.00\n2025-04-02,Tom Hale,thanks,100.00\n")
+	return y
+}
+
+// answerGifts gives the first gift of [newCollector] to Roof, and the second to General.
+func answerGifts(p *planTable) *planTable {
+	return p.edit("Sara", "what=gift", "fund=Roof").edit("Tom", "what=gift")
+}
+
+func TestUntouchedPayoutRowFollowsWaitingGifts(t *testing.T) {
+	t.Parallel()
+	for amount, want := range map[string]map[string]int64{
+		"400.00": {"Stripe General": 0, "Stripe Roof": 0, "Bank Roof": 300},
+		"200.00": {"Stripe General": 50, "Stripe Roof": 150, "Bank Roof": 150},
+	} {
+		y := newCollector(t)
+		y.review("Bank", statementHeadings+"2025-04-10,Stripe Payments UK,STRIPE,"+amount+"\n")
+		nodetest.Must(t, y.bookPlan(answerGifts(y.planWithoutGuesses())))
+		y.expectTotals(want)
+	}
+}
+
+func TestBankLineMayNotOverdrawAFundOfAnEmptiedProvider(t *testing.T) {
+	t.Parallel()
+	for name, giftsFirst := range map[string]bool{"after the gifts": true, "in one plan with them": false} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newCollector(t)
+			if giftsFirst {
+				nodetest.Must(t, y.bookPlan(answerGifts(y.planWithoutGuesses())))
+			}
+			y.review("Bank", statementHeadings+"2025-04-10,SPUK LTD,credit,400.00\n")
+			plan := y.planWithoutGuesses().edit("SPUK", "what=transfer", "account=Stripe")
+			if !giftsFirst {
+				answerGifts(plan)
+			}
+			y.expectWaiting(plan, "it empties Stripe")
+
+			nodetest.Must(t, y.bookPlan(plan.edit("SPUK", "fund=")))
+			y.expectTotals(map[string]int64{"Stripe General": 0, "Stripe Roof": 0})
+		})
+	}
+}
+
+func TestPayoutRowWaitsIfItsGiftHasMovedToAnotherFund(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	gift := books.NewTransaction{Type: "donation", Ref: "G", From: "Gifts", To: "Stripe", Fund: "General", Date: "2025-04-01", Amount: "300"}
+	y.post(gift)
+	y.post(books.NewTransaction{Type: "fee", From: "Stripe", To: "Aid", Fund: "General", Date: "2025-04-01", Amount: "6"})
+	y.review("Bank", statementHeadings+"2025-04-10,Stripe Payments UK,STRIPE,294.00\n")
+	plan := y.planWithoutGuesses().edit("STRIPE", "what=transfer", "account=Stripe")
+
+	// The fee stays behind, so General is below zero already.
+	y.post(books.NewTransaction{Type: "correction", Target: "G", Date: "2025-04-01"})
+	gift.Ref = "G2"
+	gift.Fund = "Roof"
+	y.post(gift)
+	y.expectWaiting(plan, "it empties Stripe")
+}
+
+func TestPartialPayoutWarnsIfItOverdrawsAFund(t *testing.T) {
+	t.Parallel()
+	y := newCollector(t)
+	y.review("Bank", statementHeadings+"2025-04-10,SPUK LTD,credit,200.00\n")
+	plan := answerGifts(y.planWithoutGuesses()).edit("SPUK", "what=transfer", "account=Stripe")
+	warnings := strings.Join(y.decide(treasury.Decisions{Plan: plan.answers(t)}).Warnings, "\n")
+	if !strings.Contains(warnings, "takes more from General") {
+		t.Errorf("the warnings are %q", warnings)
+	}
+}
+
+func TestRegisterOffersAllFundsForAnUnrecognisedPayout(t *testing.T) {
+	t.Parallel()
+	y := newCollector(t)
+	nodetest.Must(t, y.bookPlan(answerGifts(y.planWithoutGuesses())))
+	y.review("Bank", statementHeadings+"2025-04-10,SPUK LTD,credit,400.00\n")
+
+	r, err := treasury.ReadRegister(t.Context(), y.Treasury, treasury.RegisterQuestion{BookQuestion: relief})
+	nodetest.Must(t, err)
+	row := r.Waiting[0]
+	if !row.OffersAllFunds() || row.Fund != "General" {
+		t.Errorf("the row has the fund %q, and offers all funds: %v", row.Fund, row.OffersAllFunds())
+	}
+
+	answerWith := func(fund string) error {
+		fromStripe := treasury.Category{What: treasury.AsTransfer, Account: "Stripe"}
+		rows := map[string]treasury.RowAnswer{row.BankRef(): {Seen: row.Seen, Category: fromStripe, Fund: fund}}
+		_, err := y.tryDeciding(treasury.Decisions{Rows: rows})
+		return err
+	}
+	if answerWith("General") == nil {
+		t.Fatal("the payout is booked from General alone")
+	}
+	nodetest.Must(t, answerWith(treasury.AllFunds))
+	y.expectTotals(map[string]int64{"Stripe General": 0, "Stripe Roof": 0})
+}
