@@ -109,3 +109,24 @@ func TestRegisterOffersAllFundsForAnUnrecognisedPayout(t *testing.T) {
 	nodetest.Must(t, answerWith(treasury.AllFunds))
 	y.expectTotals(map[string]int64{"Stripe General": 0, "Stripe Roof": 0})
 }
+
+func TestCardBillWithTheDefaultFundFollowsItsPurchases(t *testing.T) {
+	t.Parallel()
+	for name, inOnePlan := range map[string]bool{"in one plan": true, "answered later": false} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtor(t)
+			y.openFund("Bank", "Roof", "2024-12-31", "500")
+			y.act(books.BookAct{Account: &books.NewAccount{Label: "Card", Class: "payable", Asset: "USD/2"}})
+			y.review("Card", statementHeadings+"2025-03-04,Slate Shop,order,-300.00\n2025-03-14,Paper Shop,order,-50.00\n")
+			y.review("Bank", statementHeadings+"2025-04-10,Barclaycard,DD,-350.00\n")
+
+			plan := y.planWithoutGuesses().edit("Barclaycard", "what=transfer", "account=Card")
+			if !inOnePlan {
+				y.expectWaiting(plan, "still waiting")
+			}
+			nodetest.Must(t, y.bookPlan(plan.edit("Shop", "what=payment").edit("Slate", "fund=Roof")))
+			y.expectTotals(map[string]int64{"Bank Roof": 200, "Card Roof": 0, "Card General": 0})
+		})
+	}
+}

@@ -120,7 +120,7 @@ func (b *Booker) post(l *model.Line, r Row, d *model.Outcome) {
 	b.fillEmptyCells(l, d)
 	b.warnOfDebtsFund(r, d)
 	if r.Confirmed {
-		b.checkCardBill(l, d)
+		b.checkCardBill(l, r, d)
 	}
 	b.checkDebts(l, r, d)
 	b.checkPayout(l, r, d)

@@ -101,7 +101,9 @@ func (b *Booker) balanceBefore(l *model.Line, from *model.Account) (balance int6
 // funds owe part of it. The user may not have chosen that fund, because forms require one and fill in
 // the default. If the payment equals the total that the funds owe, it is split among them. Otherwise a
 // split would be a guess, so the answer is kept. Both cases set a warning.
-func (b *Booker) checkCardBill(l *model.Line, d *model.Outcome) {
+//
+// Waiting purchases may decide which case applies, so a row follows them. An older call does not.
+func (b *Booker) checkCardBill(l *model.Line, r Row, d *model.Outcome) {
 	if d.What != model.AsTransfer || model.IsSplit(d.Answer) || d.Why != "" {
 		return
 	}
@@ -112,7 +114,12 @@ func (b *Booker) checkCardBill(l *model.Line, d *model.Outcome) {
 	}
 
 	owed, total := b.CardBill(l, card)
+
+	// In the card's own run, the total includes the waiting purchases, with funds that are only suggested.
+	mayCoverWaiting := total < l.Size() || card == b.Account
 	switch own := owed[fund.Label]; {
+	case r.Seen.IsListed() && mayCoverWaiting && b.SharesMayGrow(l, card):
+		d.Follow(model.FollowsMoney)
 	case own >= l.Size(), own == total:
 	case total == l.Size():
 		b.SplitByFund(l, d, owed)
