@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
 
@@ -91,4 +93,31 @@ func TestAmendedPaymentWarnsOfAnOverpayment(t *testing.T) {
 	if !strings.Contains(warnings, "overpayment") {
 		t.Errorf("the warnings are %q", warnings)
 	}
+}
+
+func TestOwedRowWithTheDefaultFundFindsARestrictedBill(t *testing.T) {
+	t.Parallel()
+	for _, account := range []string{"", "Bills"} {
+		y := newDebtor(t)
+		y.openFund("Bank", "Roof", "2024-12-31", "500")
+		bill := &books.NewTransaction{Debt: books.DebtBill, Ref: "S", Fund: "Roof", Date: "2025-03-03", Amount: "500"}
+		payee := treasury.Private{Recipient: &vault.Person{Name: "Slate Ltd"}}
+		_, err := y.Act(t.Context(), books.BookAct{Book: "Relief", Post: bill}, payee, nil)
+		nodetest.Must(t, err)
+		y.review("Bank", statementHeadings+"2025-04-01,Slate Ltd,part,-70.00\n")
+
+		plan := y.planWithoutGuesses().edit("part", "what=owed", "account="+account)
+		warnings := strings.Join(y.decide(treasury.Decisions{Plan: plan.answers(t)}).Warnings, "\n")
+		if !strings.Contains(warnings, "the fund of the debt") {
+			t.Errorf("the warnings are %q", warnings)
+		}
+		y.expectTotals(map[string]int64{"Bank Roof": 430, "Bank General": 5000})
+	}
+}
+
+func TestOwedRowSaysThatNoDebtFits(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.review("Bank", statementHeadings+"2025-04-01,Slate Ltd,part,-70.00\n")
+	y.expectWaiting(y.planWithoutGuesses().edit("part", "what=owed"), "no open debt fits")
 }

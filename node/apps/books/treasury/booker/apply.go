@@ -117,7 +117,7 @@ func (b *Booker) post(l *model.Line, r Row, d *model.Outcome) {
 	if b.checkEntries(l, r, d); d.Why != "" {
 		return
 	}
-	b.fillEmptyCells(l, d)
+	b.fillEmptyCells(l, r, d)
 	b.warnOfDebtsFund(r, d)
 	if r.Confirmed {
 		b.checkCardBill(l, r, d)

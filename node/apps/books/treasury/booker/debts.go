@@ -11,19 +11,27 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// fillFromPayeesDebts chooses the debt for a row that pays one without naming it. That is its payee's debt of
-// the same amount, or else the oldest larger one, or else those that add up to it.
-func (b *Booker) fillFromPayeesDebts(l *model.Line, d *model.Outcome) {
+// noFittingDebt is the reason for waiting of a row that pays a debt, but leaves open which.
+const noFittingDebt = "no open debt fits its payee and its amount. Name the debt as what it settles, " +
+	"or for a new loan or deposit, name the account that holds the debt"
+
+// fillFromPayeesDebts chooses the debt for a row that pays one without naming it. It prefers the debts in the
+// row's fund. That fund may be only the prefilled default, so a debt in another fund counts too, except for
+// an older call.
+func (b *Booker) fillFromPayeesDebts(l *model.Line, r Row, d *model.Outcome) {
 	if d.What != model.AsOwed || d.Settles != "" || model.IsUnlinked(d.Answer) {
 		return
 	}
-	debts := b.payeesDebts(l, d.Answer)
-	chosen := model.DebtsAddingUpTo(debts, l.Size())
-	larger := slices.IndexFunc(debts, func(o *model.Debt) bool { return o.Units > l.Size() })
-	if len(chosen) != 1 && larger >= 0 {
-		chosen = debts[larger : larger+1]
+	chosen := chooseDebts(b.payeesDebts(l, d.Answer), l.Size())
+	if len(chosen) == 0 && r.Seen.IsListed() {
+		inAnyFund := d.Answer
+		inAnyFund.Fund = ""
+		chosen = chooseDebts(b.payeesDebts(l, inAnyFund), l.Size())
 	}
 	if len(chosen) == 0 {
+		if d.Account == "" && r.Seen.IsListed() {
+			d.Ask(noFittingDebt)
+		}
 		return
 	}
 
@@ -33,6 +41,17 @@ func (b *Booker) fillFromPayeesDebts(l *model.Line, d *model.Outcome) {
 		o.Units -= min(o.Units, l.Size())
 	}
 	d.Answer = model.AnswerSettling(shares, l.Units, b.Account.Asset, d.Who)
+}
+
+// chooseDebts returns the debt of a payment's amount, or else the oldest larger one, or else those that add
+// up to it.
+func chooseDebts(debts []*model.Debt, units int64) []*model.Debt {
+	chosen := model.DebtsAddingUpTo(debts, units)
+	larger := slices.IndexFunc(debts, func(o *model.Debt) bool { return o.Units > units })
+	if len(chosen) != 1 && larger >= 0 {
+		return debts[larger : larger+1]
+	}
+	return chosen
 }
 
 // payeesDebts returns the debts in an answer's account and fund that its payee can have paid with a line.
@@ -53,13 +72,14 @@ func (b *Booker) payeesDebts(l *model.Line, a model.Answer) []*model.Debt {
 	return debts
 }
 
-// warnOfDebtsFund warns if a row has another fund than the debt that it names, which decides the fund.
+// warnOfDebtsFund warns if a row has another fund than a debt that it settles, which decides the fund.
 func (b *Booker) warnOfDebtsFund(r Row, d *model.Outcome) {
-	booked := model.PartsOf(d.Answer)
-	for i, written := range model.PartsOf(r.Answer) {
-		namesFundAndDebt := written.Fund != "" && written.Settles != "" && booked[i].What == model.AsOwed
-		if namesFundAndDebt && b.Label(written.Fund) != b.Label(booked[i].Fund) {
-			d.Warn("it has the fund of the debt that it settles, " + booked[i].Fund + ", and not the one in its row")
+	written := model.PartsOf(r.Answer)
+	for i, booked := range model.PartsOf(d.Answer) {
+		fund := written[min(i, len(written)-1)].Fund // One row can settle several debts.
+		settlesDebt := booked.What == model.AsOwed && booked.Settles != ""
+		if settlesDebt && fund != "" && b.Label(fund) != b.Label(booked.Fund) {
+			d.Warn("it has the fund of the debt that it settles, " + booked.Fund + ", and not the one in its row")
 		}
 	}
 }

@@ -11,11 +11,11 @@ import (
 // book leaves open makes the row wait.
 
 // fillEmptyCells fills in the remaining cells of a row.
-func (b *Booker) fillEmptyCells(l *model.Line, d *model.Outcome) {
+func (b *Booker) fillEmptyCells(l *model.Line, r Row, d *model.Outcome) {
 	b.checkReturn(l, d)
 	if !model.IsSplit(d.Answer) {
 		b.fillFromOriginal(l, d)
-		b.fillFromPayeesDebts(l, d)
+		b.fillFromPayeesDebts(l, r, d)
 		b.fillTransferFunds(l, d)
 	}
 
