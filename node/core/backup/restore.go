@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records/intake"
 )
 
@@ -337,29 +338,31 @@ func importSegment(ctx context.Context, s *store.Store, f *File, dir string, pro
 	return added, err
 }
 
+// movedLast lists the files that [PutInPlace] moves after all others, in order. The key and the ledger
+// let a node sign, so they must not arrive before the file that pauses it. The genesis document marks a
+// complete ledger.
+var movedLast = []string{identity.File, store.LedgerDir, store.WatermarkFile, store.GenesisFile}
+
 // PutInPlace moves the contents of the staging directory up into data, replacing files of the same
-// name. The genesis document moves last, because its presence marks a complete ledger.
+// name. After an interruption, data has the restored ledger only if it also has the restore's other stores.
 func PutInPlace(making, data string) error {
 	all, err := os.ReadDir(making)
 	if err != nil {
 		return err
 	}
-	up := func(name string) error {
-		return errors.Join(os.RemoveAll(filepath.Join(data, name)), durable.Rename(filepath.Join(making, name), filepath.Join(data, name)))
-	}
+	rank := func(e fs.DirEntry) int { return slices.Index(movedLast, e.Name()) }
+	slices.SortStableFunc(all, func(a, b fs.DirEntry) int { return cmp.Compare(rank(a), rank(b)) })
+
 	for _, e := range all {
-		if e.Name() == store.GenesisFile {
-			continue
+		if slices.Contains(movedLast, e.Name()) { // a power cut must not reorder the moves
+			if err := durable.SyncDir(data); err != nil {
+				return err
+			}
 		}
-		if err := up(e.Name()); err != nil {
+		target := filepath.Join(data, e.Name())
+		if err := errors.Join(os.RemoveAll(target), durable.Rename(filepath.Join(making, e.Name()), target)); err != nil {
 			return err
 		}
-	}
-	if err := durable.SyncDir(data); err != nil {
-		return err
-	}
-	if err := up(store.GenesisFile); err != nil {
-		return err
 	}
 	return errors.Join(os.Remove(making), durable.SyncDir(data))
 }
