@@ -10,11 +10,10 @@ import (
 
 	"pyvnode/ledger/durable"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/datadir"
 )
 
 const (
-	// syncLock is the file in a data directory that makes checks and syncs take turns.
-	syncLock = "sync.lock"
 	// turnPatience limits the wait for that lock, so that a check that hangs cannot silence all later ones.
 	turnPatience = 10 * time.Minute
 	turnPoll     = 100 * time.Millisecond
@@ -28,7 +27,7 @@ func (a *App) AwaitSyncTurn(ctx context.Context) (end func(), err error) {
 		_ = durable.MkdirAll(data) // for a first sync, which reports any failure
 	}
 
-	lock := flock.New(filepath.Join(data, syncLock))
+	lock := flock.New(filepath.Join(data, datadir.SyncLockFile))
 	end = func() { _ = lock.Close() }
 	locked, err := lock.TryLock()
 	_ = durable.Give(lock.Path(), data)

@@ -16,6 +16,7 @@ var commands = map[problem.Task]string{
 	problem.CompareLedgers:   "diff A B",
 	problem.CreateIdentity:   "identity --create",
 	problem.ListBackups:      "backup DIR --list",
+	problem.RestoreBackup:    "restore DIR",
 	problem.RestoreStore:     "restore DIR --only STORE",
 	problem.DismissRestore:   "restore --dismiss",
 	problem.AddFile:          "file add FILE",

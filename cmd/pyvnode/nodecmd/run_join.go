@@ -21,7 +21,11 @@ import (
 const localPeerList = "./" + settings.BootstrapFile
 
 // joinBeforeRun joins the network of the node's peer list, if the data directory is new or unused.
+// It refuses a directory with an unfinished restore, unless the flags ask to join a network.
 func joinBeforeRun(ctx context.Context, a *cli.App, trust cli.TrustFlags) error {
+	if err := datadir.CheckRestoreFinished(a.Config.Data()); err != nil && !trust.Given() {
+		return err
+	}
 	if err := stores.Dir(a.Config.Data()).Settle(ctx, a.Log); err != nil {
 		return err
 	}

@@ -19,6 +19,7 @@ const (
 	ConfirmOnlyCopy  Task = "confirm-only-copy"
 	CreateIdentity   Task = "create-identity"
 	ListBackups      Task = "list-backups"
+	RestoreBackup    Task = "restore-backup"
 	RestoreStore     Task = "restore-store"
 	DismissRestore   Task = "dismiss-restore"
 	ExportEntries    Task = "export-entries"

@@ -132,28 +132,31 @@ func Restore(ctx context.Context, from, data string, o RestoreOptions) (*Result,
 	if err := durable.MkdirAll(data); err != nil {
 		return nil, err
 	}
-	making := filepath.Join(data, unfinished)
-	if err := os.RemoveAll(making); err != nil { // left by a killed restore
-		return nil, err
-	}
 	there, err := os.ReadDir(data)
 	if err != nil {
 		return nil, err
 	}
 	there = slices.DeleteFunc(there, func(e fs.DirEntry) bool {
 		// A newly formatted disk has lost+found.
-		return e.Name() == "lost+found" || slices.Contains(o.Harmless, e.Name())
+		return e.Name() == "lost+found" || e.Name() == unfinished || slices.Contains(o.Harmless, e.Name())
 	})
 	if len(there) > 0 {
 		return nil, &problem.Problem{Reason: "not-empty", Message: fmt.Sprintf("%s is not empty, and was left as it is: there is %s", data, there[0].Name()),
 			Hint: "restore into a new directory", ToDo: problem.Do(problem.GiveOption, "data")}
 	}
 
+	making := filepath.Join(data, unfinished)
+	if err := os.RemoveAll(making); err != nil { // left by a killed restore
+		return nil, err
+	}
 	if err := r.stage(ctx, making); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(making))
 	}
 	return r.result(), PutInPlace(making, data)
 }
+
+// HasStaging reports whether a data directory has the staging directory of a killed or running [Restore].
+func HasStaging(data string) bool { return durable.Exists(filepath.Join(data, unfinished)) }
 
 // stage fills the staging directory.
 func (r *restorer) stage(ctx context.Context, dir string) error {

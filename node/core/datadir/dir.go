@@ -20,6 +20,9 @@ const CosignedFile = "cosigned.json"
 // receipts after the network has ended.
 const CheckpointsFile = "checkpoints.json"
 
+// SyncLockFile is the lock file that makes checks and syncs take turns.
+const SyncLockFile = "sync.lock"
+
 // RestoringDir is the subdirectory in which a running node stages a restore.
 const RestoringDir = "restoring"
 

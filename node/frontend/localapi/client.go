@@ -48,7 +48,10 @@ func (e *NotRunningError) Unwrap() error { return e.Err }
 // Explain implements [problem.Explained].
 func (e *NotRunningError) Explain() *problem.Problem {
 	p := &problem.Problem{Class: problem.ClassUnreachable, Reason: "not-running", Hint: "start it", ToDo: problem.Do(problem.RunNode, e.Data)}
-	if datadir.HasPendingJoin(e.Data) {
+	if datadir.HasUnfinishedRestore(e.Data) {
+		p.Hint = "a restore into this directory has not finished; " + datadir.HintUnfinishedRestore
+		p.ToDo = problem.Do(problem.RestoreBackup)
+	} else if datadir.HasPendingJoin(e.Data) {
 		p.Hint = "a node that was started keeps trying if it can, and logs why it fails. Stop it with Ctrl-C, or with " +
 			`"systemctl stop pyvnode" for the service. Creating a network gives up the join. To try now`
 		p.ToDo = problem.Do(problem.JoinNetwork)

@@ -45,7 +45,7 @@ func (o *RestoreOptions) backup() backup.RestoreOptions {
 		Generation: o.Generation,
 		Salvage:    o.Salvage,
 		Describe:   describeStore,
-		Harmless:   []string{datadir.PendingJoinFile},
+		Harmless:   []string{datadir.PendingJoinFile, datadir.SyncLockFile},
 		Ledger:     datadir.StoreOptions(o.Options, store.Options{}),
 		Progress:   o.Progress,
 	}
