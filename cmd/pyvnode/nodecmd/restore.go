@@ -323,6 +323,9 @@ func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.Rest
 	case noKey != nil:
 		a.Talk("This directory has no key, but can be read and checked: pyvnode list%s. "+
 			"Only if it is to replace the node, put identity.pem back from your own copy, and start it.", a.DataFlag())
+	case m.IsPartial():
+		a.Talk("Next: pyvnode rebuild%s --backup %s, which recovers the readable entries of the damaged files.",
+			a.DataFlag(), from.name)
 	case health.ReadRestoreState(a.Config.Data()).Signed.Entries > 0:
 		a.Talk("Next: pyvnode rebuild%s, which looks for the entries that the node's log lacks.", a.DataFlag())
 	case a.Config.Bool(settings.Alone):

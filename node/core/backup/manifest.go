@@ -81,6 +81,9 @@ type Manifest struct {
 	partial bool
 }
 
+// IsPartial reports whether a salvage has left out a part of the current network's ledger.
+func (m *Manifest) IsPartial() bool { return m.partial }
+
 // Copy is the backed-up content of one store.
 type Copy struct {
 	Name string    `json:"name"`           // slash-separated path in a data directory

@@ -77,6 +77,11 @@ func newRestorer(ctx context.Context, from string, o RestoreOptions) (*restorer,
 	return r, ctx.Err()
 }
 
+// rebuildAdvice follows the warning that a salvage has skipped segments. A rebuild also reads the intact
+// entries of a damaged segment.
+const rebuildAdvice = "Before the node writes, rebuild the ledger with this backup, which recovers the entries " +
+	"that are still readable. Peers may have the rest"
+
 // salvage returns a manifest with the newest intact copy of each part.
 func (r *restorer) salvage(ctx context.Context) *Manifest {
 	m := *r.m
@@ -88,11 +93,11 @@ func (r *restorer) salvage(ctx context.Context) *Manifest {
 		segments = segments[:bad]
 		m.Time = segments[bad-1].Time
 		m.partial = true
-		r.warn("the ledger is restored only as of %s", FormatTime(m.Time))
+		r.warn("the ledger is restored only as of %s. %s", FormatTime(m.Time), rebuildAdvice)
 	} else if bad == 0 && m.Genesis != nil {
 		segments = nil
 		m.partial = true
-		r.warn("the ledger is restored without any entries: only peers can bring them back")
+		r.warn("the ledger is restored without any entries. %s", rebuildAdvice)
 	}
 	m.Files = segments
 
