@@ -237,6 +237,7 @@ func (s *headCheck) check() *netstatus.NotReadyError {
 		refusal.Twin = true
 	case s.rival != nil && !s.twinBelieved:
 		refusal.Why = s.describeRival()
+		refusal.AwaitsRestart = s.rival.settled
 	case s.shownEntriesAreLost():
 		s.explainLoss(refusal)
 	case s.stage != netstatus.SigningWaiting:

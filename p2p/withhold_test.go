@@ -132,7 +132,7 @@ func TestReplacedEntriesAreSetAsideOnceAllPartiesHaveAnswered(t *testing.T) {
 				observer := r.start("observer", p2p.Options{}, r.replaced[:entries]...)
 				bob := r.start("bob", p2p.Options{}, r.replaced[:entries]...)
 				r.wantRefusal(alice, "different entry 1")
-				if r.rival.Load() != nil || alice.ConfirmOnlyCopy() == nil {
+				if r.rival.Load() != nil || alice.ConfirmOnlyCopy() == nil || alice.Overview().AwaitsRestart {
 					r.Fatal("alice does not wait for carol")
 				}
 
@@ -141,6 +141,9 @@ func TestReplacedEntriesAreSetAsideOnceAllPartiesHaveAnswered(t *testing.T) {
 					r.Errorf("the rival is %v", rival)
 				}
 				r.wantRefusal(alice, "when it restarts")
+				if !alice.Overview().AwaitsRestart {
+					r.Error("alice does not report that she needs a restart")
+				}
 				r.wantEvidence(false, alice, bob, carol, observer)
 			})
 		})

@@ -105,9 +105,10 @@ type Overview struct {
 	OwnMissing uint64 `json:"own_missing,omitempty"`
 	// OwnWithheld is the number of entries of its own log that a paused node keeps from its peers.
 	OwnWithheld uint64 `json:"-"`
-	// Contradicted and AwaitsRival are as in [NotReadyError].
-	Contradicted bool `json:"-"`
-	AwaitsRival  bool `json:"-"`
+	// Contradicted, AwaitsRestart and AwaitsRival are as in [NotReadyError].
+	Contradicted  bool `json:"-"`
+	AwaitsRestart bool `json:"-"`
+	AwaitsRival   bool `json:"-"`
 	// SinglePoints are the machines through which parties must connect. If one fails, nothing is
 	// confirmed, although enough cosigners still run.
 	SinglePoints []peer.ID `json:"single_points,omitempty"`

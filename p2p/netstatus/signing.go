@@ -68,6 +68,9 @@ type NotReadyError struct {
 	// Contradicted reports whether a peer has a different entry in the place of one that the node
 	// withholds.
 	Contradicted bool
+	// AwaitsRestart reports whether the contradicted entries are known to be replaced. The node sets them
+	// aside only when it starts.
+	AwaitsRestart bool
 	// AwaitsRival reports whether the node has set replaced entries aside, and a party that has not
 	// answered may have the ones that took their place.
 	AwaitsRival bool

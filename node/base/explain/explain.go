@@ -221,6 +221,9 @@ func explainSigning(e *netstatus.NotReadyError) *problem.Problem {
 	case netstatus.SigningStopped:
 		return problem.Because(problem.ClassDisagree, "own-log-forked", "before anything else, find out who else has this node's key").Try(problem.ShowStatus)
 	}
+	if e.AwaitsRestart {
+		return problem.Because(problem.ClassFailure, "not-ready", problem.HintAwaitRestart)
+	}
 	if e.Contradicted && !e.Twin {
 		return problem.Because(problem.ClassFailure, "not-ready", problem.HintContradicted)
 	}

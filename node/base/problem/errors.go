@@ -62,6 +62,11 @@ const HintPaused = "ask everybody who has a node of this network to start it. " 
 const HintContradicted = "keep this node running, and wait until every other party has answered. " +
 	"If one is lost for good, restore the older backup again"
 
+// HintAwaitRestart is the advice for a node that has yet to set replaced entries aside. It restarts by
+// itself only once, so waiting does not help after a failure.
+const HintAwaitRestart = "restart this node. It needs as much free disk space as its ledger takes, " +
+	"and its log output names any other obstacle"
+
 // HintAwaitRival is the advice for a node that has set replaced entries aside, and lacks those that took
 // their place.
 const HintAwaitRival = "keep this node running, and wait for the party that has the missing entries. " +

@@ -29,6 +29,8 @@ func (w *warnings) checkSigning(s *Status) {
 	case s.Signing == netstatus.SigningStopped:
 		w.grave("own-log-forked", "find out who else has this node's key: a copied or restored directory, or a thief",
 			"this node does not write any more: %s", s.SigningWhy)
+	case s.AwaitsRestart: // freeing disk space is not enough
+		w.grave("not-writing", problem.HintAwaitRestart, "this node does not write yet: %s", s.SigningWhy)
 	case s.Space.Short(): // reported by checkDiskSpace
 	case s.Contradicted:
 		w.grave("not-writing", problem.HintContradicted, "this node does not write yet: %s", s.SigningWhy)

@@ -121,7 +121,7 @@ func (w *warnings) checkDiskSpace(s *store.Space) {
 	const hint = "move other files off the disk, or the data directory to a larger one"
 	switch {
 	case s.Short():
-		w.grave("disk-full", hint+"; the node goes on by itself when there is room", "%v", &store.SpaceError{Space: *s})
+		w.grave("disk-full", hint+"; the node notices when there is room", "%v", &store.SpaceError{Space: *s})
 	case s != nil && s.Free < 2*s.Least:
 		w.warn("disk-low", hint, "the disk is filling up: %d MiB are free, and below %d MiB nothing more is stored", s.Free>>20, s.Least>>20)
 	}
