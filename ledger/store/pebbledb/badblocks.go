@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -50,8 +51,17 @@ func (b *badBlocks) add(path string, err error) {
 		return
 	}
 	if offset, invalid := strconv.ParseInt(match[1], 10, 64); invalid == nil {
-		b.failures.Store(blockPlace{filepath.Base(path), offset}, err)
+		b.failures.Store(blockPlace{filepath.Base(path), offset}, withoutOpenContext(err))
 	}
+}
+
+// withoutOpenContext removes the prefix that Pebble adds to an error while it opens a table. Pebble
+// adds the prefix again whenever [tableFile] repeats the error.
+func withoutOpenContext(err error) error {
+	for strings.HasPrefix(err.Error(), "pebble: backing file ") && errors.Unwrap(err) != nil {
+		err = errors.Unwrap(err)
+	}
+	return err
 }
 
 // check returns the known error of a block that was just read, or nil. It verifies the checksum again,

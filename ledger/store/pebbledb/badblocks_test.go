@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"pyvnode/ledger/audit"
@@ -120,5 +121,31 @@ func TestBadBlockHidesOnlyItsOwnKeys(t *testing.T) {
 	invertFirstSector(t, dir)
 	if _, err := db.Get(t.Context(), raw.Key(first)); err != nil {
 		t.Errorf("read %s after the fault has passed: %v", first, err)
+	}
+}
+
+// TestRepeatedErrorKeepsItsText damages the blocks at the end of a table, which Pebble reads to open it.
+func TestRepeatedErrorKeepsItsText(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	db, err := pebbledb.Open(dir, pebbledb.Options{})
+	must(t, err)
+	putKeys(t, db, 0, 1000, 1000)
+	must(t, errors.Join(db.Flush(), db.Close()))
+
+	tables, err := durable.Glob(dir, pebbledb.TablePattern)
+	must(t, err)
+	content, err := os.ReadFile(tables[0])
+	must(t, err)
+	clear(content[len(content)-300 : len(content)-70]) // spares the footer
+	must(t, os.WriteFile(tables[0], content, 0o600))
+
+	db = openReadOnly(t, dir)
+	for range 3 {
+		_, err := db.Get(t.Context(), raw.Key("/k/000000"))
+		damage, ok := errors.AsType[*raw.DamageError](err)
+		if !ok || strings.Count(damage.Detail, "backing file") != 1 {
+			t.Errorf("got %v, want damage that names the backing file once", err)
+		}
 	}
 }
