@@ -16,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/oserror"
 	"pyvnode/ledger/store/pebbledb/internal/wal"
 )
 
@@ -142,6 +143,16 @@ func (e *LogDamageError) Error() string {
 		return fmt.Sprintf("the write log %s is damaged at byte %d: at least %d bytes of it were acknowledged, %s", e.Path, e.Offset, e.Acknowledged, lost)
 	}
 	return fmt.Sprintf("the write log %s is damaged at byte %d, although it was closed cleanly, %s", e.Path, e.Offset, lost)
+}
+
+// IsLogFault reports whether err says that the disk failed to read or write a write-ahead log.
+func IsLogFault(err error) bool {
+	file, ok := errors.AsType[*fs.PathError](err)
+	if !ok {
+		return false
+	}
+	_, isLog := logNumber(file.Path)
+	return isLog && oserror.IsDeviceFault(file)
 }
 
 // logNumber parses the number in a write-ahead log's file name.

@@ -345,8 +345,17 @@ func explainStore(err error) *problem.Problem {
 		return problem.Because(problem.ClassFailure, "disk-full", "free up space, then run the command again; everything reported as stored is safe")
 	case oserror.IsReadOnly(err):
 		return problem.Because(problem.ClassDenied, "read-only", "commands that only read the ledger still work, such as an audit or an export")
+	case isLedgerFault(err):
+		return problem.Because(problem.ClassFailure, "failure",
+			"check the disk, which may be failing. If the error remains, "+problem.HintRebuild).Try(problem.RebuildLedger)
 	}
 	return nil
+}
+
+// isLedgerFault reports whether err says that the disk failed to read or write a file of a ledger.
+func isLedgerFault(err error) bool {
+	file, ok := errors.AsType[*fs.PathError](err)
+	return ok && oserror.IsDeviceFault(file) && filepath.Base(filepath.Dir(file.Path)) == store.LedgerDir
 }
 
 // explainDamage returns the advice for a damaged file in the data directory.

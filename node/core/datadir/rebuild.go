@@ -197,11 +197,11 @@ var errUncountedLoss = errors.New("the write log has lost acknowledged data. If 
 	"raw export, and check that its last records are there")
 
 // hasLogDamage reports whether acknowledged data in a database's write-ahead log is unreadable. It
-// reports false if the database does not open at all.
+// reports false if the database fails to open for another reason.
 func hasLogDamage(database string) bool {
 	db, err := pebbledb.Open(database, pebbledb.Options{ReadOnly: true, MustExist: true, Frugal: true})
 	if err != nil {
-		return false
+		return pebbledb.IsLogFault(err)
 	}
 	defer func() { _ = db.Close() }() // nothing was written
 
