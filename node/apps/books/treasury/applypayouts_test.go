@@ -1,6 +1,7 @@
 package treasury_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -127,6 +128,39 @@ func TestCardBillWithTheDefaultFundFollowsItsPurchases(t *testing.T) {
 			}
 			nodetest.Must(t, y.bookPlan(plan.edit("Shop", "what=payment").edit("Slate", "fund=Roof")))
 			y.expectTotals(map[string]int64{"Bank Roof": 200, "Card Roof": 0, "Card General": 0})
+		})
+	}
+}
+
+func TestFeeOfASplitGiftGoesToItsLargestPart(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ isReversed, feeWaits bool }{
+		"as written":     {},
+		"reversed":       {isReversed: true},
+		"fee afterwards": {feeWaits: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtor(t)
+			y.review("Stripe", "id,Type,Source,Amount,Fee,Net,Currency,Created (UTC),Available On (UTC),Description,Customer Name\n"+
+				"txn_1,charge,ch_1,300.00,6.00,294.00,usd,2025-04-01 10:00,2025-04-01 10:00,Donation,Sara Lind\n")
+			plan := y.planWithoutGuesses().edit("300.00", "what=gift", "fund=Roof")
+			first := plan.rowsWith("300.00")[0]
+			second := slices.Clone(first)
+			*plan.cell(first, "amount") = "200.00"
+			*plan.cell(second, "amount") = "100.00"
+			*plan.cell(second, "fund") = "General"
+			plan.rows = append(plan.rows, second)
+			if c.isReversed {
+				slices.Reverse(plan.rows)
+			}
+
+			if c.feeWaits {
+				y.expectWaiting(plan.edit("-6.00", "what=later"), "later")
+				plan.edit("-6.00", "what=fee")
+			}
+			nodetest.Must(t, y.bookPlan(plan))
+			y.expectTotals(map[string]int64{"Stripe Roof": 194, "Stripe General": 100})
 		})
 	}
 }

@@ -35,7 +35,7 @@ func (b *Booker) fillFromOriginal(l *model.Line, d *model.Outcome) {
 		}
 	case l.FollowsPayment() && model.NeedsFund(d.Answer) && d.Fund == "":
 		if e := b.OriginalOf(l); e != nil {
-			d.Fund = e.Fund
+			d.Fund = e.MainFund()
 			d.DependOn(e)
 		}
 	}

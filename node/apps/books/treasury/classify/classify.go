@@ -145,7 +145,7 @@ func (c *Classifier) Classify(l *model.Line) (Decision, model.Sight) {
 
 // takeRow passes on a row that is to be booked as written.
 func (c *Classifier) takeRow(l *model.Line, a model.Answer) (Decision, model.Sight) {
-	d := NewDecision(model.WithoutTags(a), model.ByPerson)
+	d := NewDecision(c.LargestPartFirst(l, model.WithoutTags(a)), model.ByPerson)
 	if !c.in.Once {
 		d.Answer = c.fillFromOptions(l, d.Answer)
 	}

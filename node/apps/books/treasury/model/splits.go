@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -37,6 +38,46 @@ func PartsOf(a Answer) []Answer {
 		return []Answer{first}
 	}
 	return append([]Answer{first}, *a.more...)
+}
+
+// LargestPartFirst sorts the parts of a split gift, income or payment by size, and equal ones by their cells.
+// The first part bears the line's fee and has its reference, so the order of a plan's rows must not choose it.
+func (v *View) LargestPartFirst(l *Line, a Answer) Answer {
+	if !IsSplit(a) {
+		return a
+	}
+	parts := PartsOf(a)
+	isOtherKind := func(part Answer) bool { return !slices.Contains([]string{AsGift, AsIncome, AsPayment}, part.What) }
+	amounts, why := v.PartUnits(l, a)
+	if why != "" || slices.ContainsFunc(parts, isOtherKind) {
+		return a
+	}
+
+	size := map[string]int64{}
+	for i, part := range parts {
+		size[part.Amount] = max(amounts[i], -amounts[i])
+	}
+	slices.SortStableFunc(parts, func(x, y Answer) int {
+		return cmp.Or(
+			cmp.Compare(size[y.Amount], size[x.Amount]),
+			strings.Compare(v.Label(x.Fund), v.Label(y.Fund)),
+			strings.Compare(x.Account, y.Account),
+			strings.Compare(x.Category, y.Category),
+			strings.Compare(x.Who, y.Who),
+		)
+	})
+	return parts[0].And(parts[1:]...)
+}
+
+// MainFund returns the fund of an entry's largest part. It breaks a tie as [View.LargestPartFirst] does.
+func (e *Entry) MainFund() string {
+	if len(e.Parts) == 0 {
+		return e.Fund
+	}
+	largest := slices.MinFunc(e.Parts, func(x, y EntryPart) int {
+		return cmp.Or(cmp.Compare(max(y.Units, -y.Units), max(x.Units, -x.Units)), strings.Compare(x.Fund, y.Fund))
+	})
+	return largest.Fund
 }
 
 // PartUnits returns the amounts of an answer's parts, or why they do not make up the line.
