@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/csvtable"
@@ -255,6 +256,11 @@ func (t *Treasury) renameByRule(ctx context.Context, b *books.BookBalance, renam
 		}
 		r.Who = is
 		fresh = append(fresh, r)
+
+		// A review ignores a plan's rule, so the name needs its own. Its kind keeps it from replacing that rule.
+		if r.Origin == classify.PlanRule {
+			fresh = append(fresh, Rule{Says: r.Says, Way: CameIn, Kind: bank.KindPayment, Who: is})
+		}
 	}
 	return t.addRules(ctx, b, "", fresh)
 }

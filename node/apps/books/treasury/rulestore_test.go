@@ -63,3 +63,21 @@ func TestRenamedDonorKeepsTheirRule(t *testing.T) {
 		t.Errorf("got the rules %+v, want only %+v", got, rule)
 	}
 }
+
+func TestReviewKnowsTheNewNameOfADonorFromAPlan(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	first := y.review("Bank", statementHeadings+"2025-03-19,MRS A LEE,standing order,30.00\n").Lines[0]
+	nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("LEE", "what=gift", "fund=Roof")))
+	_, err := y.NameDonors(t.Context(), relief, strings.NewReader("reference,name\n"+first.Ref+",Ann Lee\n"), nil)
+	nodetest.Must(t, err)
+
+	reviewed := y.review("Bank", statementHeadings+"2025-04-19,MRS A LEE,standing order,30.00\n").Lines[0]
+	if reviewed.Answer.Who != "Ann Lee" || reviewed.State != treasury.LineWrong {
+		t.Errorf("in a review, the line is %v with the name %q", reviewed.State, reviewed.Answer.Who)
+	}
+	plain := y.script("Bank", statementHeadings+"2025-05-19,MRS A LEE,standing order,30.00\n").Lines[0]
+	if plain.Answer.Who != "Ann Lee" || plain.Answer.Fund != "Roof" {
+		t.Errorf("without a review, the line has the name %q and the fund %q", plain.Answer.Who, plain.Answer.Fund)
+	}
+}
