@@ -14,9 +14,9 @@ import (
 
 var (
 	// skippedPages show the ledger, the network or the machine, all of which a change is meant to
-	// alter, or are downloads and empty forms.
+	// alter, or are the manual, downloads and empty forms.
 	skippedPages = regexp.MustCompile(`^(/en)?/(records?|audit|network|parties|earlier|administration|backup|account|log|assets|files|` +
-		`api|tlog|receipts|live|check|recount|practice|address|setup|welcome)\b|/(do|new|export|audit-pack|files|voter)\b|lang=|&.*&`)
+		`api|help|tlog|receipts|live|check|recount|practice|address|setup|welcome)\b|/(do|new|export|audit-pack|files|voter)\b|lang=|&.*&`)
 	otherLanguage = regexp.MustCompile(`^/(ar|de|es|fr|tr|ur)(/|$)`)
 	earlierSite   = regexp.MustCompile(`/earlier/[0-9a-f]+`)
 	idInPath      = regexp.MustCompile(`[0-9a-f][0-9a-f-]{7,}[0-9a-f]{4}`)
