@@ -65,7 +65,9 @@ export async function answerAll(page) {
   const lines = page.locator("tbody.unbooked");
   for (const yes of await lines.getByRole("radio", { name: "Yes" }).all()) await yes.check();
   for (const field of await lines.locator("select").all()) {
-    if (!(await field.inputValue())) await field.selectOption({ index: 1 });
+    if (await field.inputValue()) continue;
+    const offersAllFunds = (await field.locator("option").nth(1).textContent())?.trim() === "All funds"; // which suits only transfers
+    await field.selectOption({ index: offersAllFunds ? 2 : 1 });
   }
   await press(page, "Add completed lines to the book");
   await page.locator(".go", { hasText: /Reconcile|Confirm the reconciliation/ }).waitFor();
