@@ -48,7 +48,7 @@ const (
 	FramePush      = byte(framePush)
 )
 
-// SaidToCount is what [Network.Supports] returns of a party that is connected to neighbours alone.
+// SaidToCount returns the result of [Network.Supports] for a party that is not connected directly.
 func (n *Network) SaidToCount(party ledger.Origin, name protocol.ID) (counts, known bool) {
 	return n.parties.saysCounts(party.PeerID(), name)
 }

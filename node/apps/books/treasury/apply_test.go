@@ -151,7 +151,7 @@ func TestInterruptedSplitByBalancesIsFinished(t *testing.T) {
 	y.review("Stripe", statementHeadings+"2025-04-01,Hope Trust,sent,-100.00\n")
 	plan := y.planWithoutGuesses().edit("sent", "what=transfer", "account=Bank", "fund=")
 
-	// Parts are written in reverse, so this is what an interruption leaves.
+	// Parts are written in reverse, so an interruption leaves only the last ones in the book.
 	funds, err := y.Books.Balance(t.Context(), relief, nil)
 	nodetest.Must(t, err)
 	last := books.NewTransaction{Type: "transfer", From: "Stripe", To: "Bank", Fund: "Roof", Amount: "40", Date: "2025-04-01"}

@@ -16,7 +16,7 @@ type Composer struct {
 	Letterhead Letterhead
 }
 
-// Letterhead is what letters to donors show besides the book's data.
+// Letterhead holds the parts of a letter to a donor that do not come from the book.
 type Letterhead struct {
 	Logo   string // the bytes of a PNG, or ""; a string keeps api.Treasury comparable
 	Public string // the address of the public pages; "" for none

@@ -178,7 +178,8 @@ func (l *Line) Take(m Match[*Entry]) {
 	}
 }
 
-// GradeEntry compares a line with an entry of its amount. ruled is what is known of the line, and may be empty.
+// GradeEntry grades how well a line matches an entry of the same amount. ruled is the line's answer so
+// far, and may be empty.
 func (v *View) GradeEntry(e *Entry, l *Line, ruled Answer) Grade {
 	switch {
 	case e.Cleared == 0 && l.Date > e.Date && !l.Near(e.Date): // The entry is marked as not cleared.
