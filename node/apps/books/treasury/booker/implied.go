@@ -14,7 +14,7 @@ import (
 func (b *Booker) fillEmptyCells(l *model.Line, r Row, d *model.Outcome) {
 	b.checkReturn(l, d)
 	if !model.IsSplit(d.Answer) {
-		b.fillFromOriginal(l, d)
+		b.fillFromOriginal(l, r, d)
 		b.fillFromPayeesDebts(l, r, d)
 		b.fillTransferFunds(l, d)
 	}
@@ -27,7 +27,7 @@ func (b *Booker) fillEmptyCells(l *model.Line, r Row, d *model.Outcome) {
 }
 
 // fillFromOriginal gives a fee, a hold or a refund the fund of its original, and makes it follow that line.
-func (b *Booker) fillFromOriginal(l *model.Line, d *model.Outcome) {
+func (b *Booker) fillFromOriginal(l *model.Line, r Row, d *model.Outcome) {
 	switch {
 	case d.What == model.AsRefund:
 		if e, _ := b.EntryByRef(d.Settles); e != nil {
@@ -35,7 +35,10 @@ func (b *Booker) fillFromOriginal(l *model.Line, d *model.Outcome) {
 		}
 	case l.FollowsPayment() && model.NeedsFund(d.Answer) && d.Fund == "":
 		if e := b.OriginalOf(l); e != nil {
-			d.Fund = e.MainFund()
+			d.Fund = e.Fund
+			if r.Seen.IsListed() { // Older calls keep the fund that earlier releases gave them.
+				d.Fund = e.MainFund()
+			}
 			d.DependOn(e)
 		}
 	}
