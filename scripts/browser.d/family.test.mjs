@@ -9,7 +9,7 @@ import { freePort } from "./ports.mjs";
 import { expectFailures } from "./failures.mjs";
 import { found, until, user } from "./nodes.mjs";
 import { startSMTP } from "./smtp.mjs";
-import { choose, enter, moreOptions, send } from "./voting.mjs";
+import { choose, enter, moreOptions, send, untilListed } from "./voting.mjs";
 
 const inbox = [];
 let dir, smtp, network, club, browser, site;
@@ -54,6 +54,7 @@ async function setUp(t, title) {
   const ben = await register("ben", "b2");
   for (const motion of ["Oars", "Huts"]) await chair("add", "--title", motion, "--motion");
   await chair("start");
+  await untilListed(site, ballot);
 
   const phone = await visitor(browser);
   t.after(phone.leave);
@@ -179,6 +180,7 @@ test("a proxy holder's phone gathers her cards, names them, and forgets them", a
 
   await step("she is not finished, although she has not opened the proxy's email", async () => {
     await chair("start");
+    await untilListed(site, ballot);
     await phone.goto(ownLink);
     await press(phone, "Yes, it is mine");
     await press(phone, "I am here");

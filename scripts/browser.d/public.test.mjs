@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import { accessible, looked, open, visitor } from "./browser.mjs";
 import { expectFailures } from "./failures.mjs";
 import { found, until } from "./nodes.mjs";
-import { choose, enter, received, send, vote } from "./voting.mjs";
+import { choose, enter, received, send, untilListed, vote } from "./voting.mjs";
 
 const telephone = { viewport: { width: 375, height: 667 } };
 const otherBallots = /^403 GET \/api\/v1\/cards\//; // a typed code is tried in every version of every ballot
@@ -234,6 +234,7 @@ async function register(draft, voters) {
     const lines = await office.run(["--format", "json", "election", "register", id, "--voter", `voter-${n}`, "--new-card", "--commit", `${n}`.repeat(64), "--wait", "backed"]);
     texts.push(JSON.parse(lines.split("\n")[0]).card_text); // the second line reports the wait
   }
+  await untilListed(office.ready.web_cast, id);
   return { id, texts, codes: texts.map((text) => /code=([^&]*)/.exec(text)[1]) };
 }
 

@@ -12,7 +12,7 @@ import { asMember, looked, open, visitor } from "./browser.mjs";
 import { freePort } from "./ports.mjs";
 import { expectFailures, expectOutages } from "./failures.mjs";
 import { found, until } from "./nodes.mjs";
-import { choose, enter, send, vote } from "./voting.mjs";
+import { choose, enter, send, untilListed, vote } from "./voting.mjs";
 
 expectOutages();
 
@@ -46,6 +46,7 @@ async function register(ballot, voters) {
   for (let i = 0; i < voters; i++) {
     cards.push(await club.json("election", "register", ballot, "--voter", `v${i}`, "--commit", `a${i}`.repeat(32), "--new-card"));
   }
+  await untilListed(site, ballot);
   return cards;
 }
 

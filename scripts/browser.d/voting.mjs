@@ -1,7 +1,21 @@
 // What a voter does on the voting page, for every test that needs a vote.
 import { connect, createServer } from "node:net";
+import { until } from "./nodes.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
+
+/**
+ * untilListed waits until a site lists a new ballot. The node caches its list for two seconds, and a page needs the
+ * list to find a typed code, and to keep a meeting's cards through a reload.
+ * @param {string} site
+ * @param {string} ballot
+ */
+export async function untilListed(site, ballot) {
+  await until("the voting page lists the ballot", async () => {
+    const response = await fetch(`${site}/api/v1/ballots`);
+    return (await response.text()).includes(ballot);
+  });
+}
 
 /**
  * enter opens a card's link, or types its code into the voting page at an address.
