@@ -101,6 +101,8 @@ func (n *stubNetwork) Overview() netstatus.Overview {
 	return netstatus.Overview{ID: ledger.OriginOf(n.o.Key).PeerID(), Listen: n.o.Listen, Digest: f.Digest(n.Genesis().Network()), Entries: f.Entries(), Signing: netstatus.SigningReady}
 }
 
+func (*stubNetwork) OtherNetworks() map[peer.ID]netstatus.NetworkReport { return nil }
+
 func (n *stubNetwork) Peers() []netstatus.PeerInfo {
 	return []netstatus.PeerInfo{{ID: peer.ID(mustPeer(otherPeer)), Agent: "x"}}
 }

@@ -3,10 +3,12 @@ package p2p
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
+	"pyvnode/p2p/netstatus"
 )
 
 // noteNetwork records the network that a party or configured peer reported. A peer of another
@@ -25,11 +27,11 @@ func (n *Network) noteNetwork(id peer.ID, theirs ledger.Hash) {
 	if _, known := n.otherNetworks[id]; !known {
 		n.log.Info("a peer belongs to another network", "peer", id, "network", theirs)
 	}
-	n.otherNetworks[id] = theirs
+	n.otherNetworks[id] = netstatus.NetworkReport{Network: theirs, At: time.Now()}
 }
 
-// networksOfPeers returns the peers that last reported another network, with that network's ID.
-func (n *Network) networksOfPeers() map[peer.ID]ledger.Hash {
+// OtherNetworks returns the parties and configured peers that last reported another network.
+func (n *Network) OtherNetworks() map[peer.ID]netstatus.NetworkReport {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return maps.Clone(n.otherNetworks)

@@ -37,6 +37,7 @@ type Network interface {
 	AllPartiesVouch(since time.Time) bool
 	Overview() netstatus.Overview
 	Peers() []netstatus.PeerInfo
+	OtherNetworks() map[peer.ID]netstatus.NetworkReport
 	DeliverableLedger() *store.Held
 	FrontierReports() map[peer.ID]p2p.FrontierReport
 	Links() []netstatus.LinkInfo

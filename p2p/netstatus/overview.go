@@ -46,6 +46,12 @@ type PeerInfo struct {
 	Upgrade Upgrade `json:"upgrade,omitempty"`
 }
 
+// NetworkReport is a peer's statement that it belongs to a network.
+type NetworkReport struct {
+	Network ledger.Hash
+	At      time.Time
+}
+
 // OfflineParty describes a party that is connected neither to this node nor to a neighbour.
 type OfflineParty struct {
 	ID    peer.ID   `json:"id"`

@@ -80,6 +80,19 @@ func (s *Survey) askNetwork(ctx context.Context, id peer.ID) (ledger.Hash, error
 	return sha256.Sum256(raw), err
 }
 
+// observeOtherNetworks records the parties that have reported another network and are no longer connected.
+// Nodes of unrelated networks disconnect at once, usually before [Survey.probeNetwork] can run. Such a party
+// must not pass for one that is offline, whose earlier answers still count.
+func (s *Survey) observeOtherNetworks() {
+	for id, report := range s.o.Network.OtherNetworks() {
+		party := originOf(id)
+		isConnected := s.o.Network.Host().Network().Connectedness(id) != network.NotConnected
+		if !isConnected && s.o.Store.Genesis().Names(party) {
+			s.note(party, health.ResultOtherNetwork, report.At)
+		}
+	}
+}
+
 // probeNetwork finds out why a connected peer does not sync as a party. If the peer is in another
 // network, it compares the last ledger that both chains have.
 func (s *Survey) probeNetwork(ctx context.Context, id peer.ID, p *probe) error {

@@ -47,6 +47,7 @@ const (
 type Network interface {
 	Host() host.Host
 	Peers() []netstatus.PeerInfo
+	OtherNetworks() map[peer.ID]netstatus.NetworkReport
 	DeliverableLedger() *store.Held
 	DialReached(id, other peer.ID) bool
 }
@@ -182,7 +183,7 @@ func (s *Survey) Refresh(state health.SyncState, began time.Time) health.SyncSta
 	return state
 }
 
-// observe records the digests that the parties have last reported.
+// observe records the digests and networks that the parties have last reported.
 func (s *Survey) observe(peers []netstatus.PeerInfo) {
 	entries := s.o.Store.Held().Entries
 	for _, p := range peers {
@@ -197,6 +198,7 @@ func (s *Survey) observe(peers []netstatus.PeerInfo) {
 			s.note(party, health.ResultDiffers, p.LastHeard)
 		}
 	}
+	s.observeOtherNetworks()
 }
 
 func (s *Survey) note(party ledger.Origin, result string, at time.Time) {

@@ -35,7 +35,10 @@ func must(t *testing.T, err error) {
 type node struct {
 	host    host.Host
 	earlier *earlier.Service
+	reports map[peer.ID]netstatus.NetworkReport
 }
+
+func (n node) OtherNetworks() map[peer.ID]netstatus.NetworkReport { return n.reports }
 
 func (n node) Host() host.Host              { return n.host }
 func (node) Peers() []netstatus.PeerInfo    { return nil }
@@ -57,7 +60,7 @@ func startNode(t *testing.T, evidence func(context.Context) [][]byte) node {
 		service.Close()
 		must(t, h.Close())
 	})
-	return node{h, service}
+	return node{host: h, earlier: service}
 }
 
 // startSurvey runs the survey of a node that has dialled another, until the test ends.
@@ -134,4 +137,31 @@ func TestSyncGetsEvidenceThatAPeerFindsLater(t *testing.T) {
 		saved, _ := health.ReadContradictions(data, first.Last()) // it may be in the middle of being saved
 		return len(saved) == 1
 	})
+}
+
+// Nodes of unrelated networks disconnect at once, so no probe may ever see the party.
+func TestPartyOfAnUnrelatedNetworkIsNotJustOffline(t *testing.T) {
+	chain := handover.NewChain(ledgertest.Genesis(t, ledgertest.Doc("a")))
+	party := chain.Last().Named()[0]
+	current, _, err := store.Open(t.Context(), storetest.NewMemory(), chain.Last(), store.Options{})
+	must(t, err)
+	defer func() { must(t, current.Close()) }()
+
+	data := t.TempDir()
+	matched := health.Comparison{}.With(health.ResultSame, time.Now().Add(-time.Hour))
+	must(t, health.Comparisons{party: matched}.Write(data))
+
+	own := startNode(t, nil)
+	own.reports = map[peer.ID]netstatus.NetworkReport{party.PeerID(): {Network: ledger.Hash{1}, At: time.Now()}}
+	s := survey.New(survey.Options{
+		Data:    data,
+		Store:   current,
+		Chain:   chain,
+		Network: own,
+		Log:     slog.New(slog.DiscardHandler),
+	})
+
+	if got := s.Comparisons(nil)[party]; got.Result != health.ResultOtherNetwork {
+		t.Errorf("the party %s", got.Describe())
+	}
 }
