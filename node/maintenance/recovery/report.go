@@ -73,6 +73,9 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 	} else if _, err := os.Lstat(filepath.Join(dir, identity.File)); err != nil && r.Origin != nil {
 		report.Add(identity.File, "the backup lacks the node's current key")
 	}
+	if !hasSecrets && hasEarlierDropped(dir) {
+		report.Add(store.EarlierDir, lostOmissions)
+	}
 	if r.FormerSize > 0 {
 		report.Add(store.LedgerDir, "the backup lacks entries that the node's log once had, so the node signs nothing until they are back")
 	}
@@ -107,6 +110,11 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 		report.Add(store.LedgerDir, importedRolls)
 	}
 	return report
+}
+
+// hasEarlierDropped reports whether a restored data directory has both earlier networks and dropped records.
+func hasEarlierDropped(dir string) bool {
+	return durable.Exists(filepath.Join(dir, store.EarlierDir)) && durable.Exists(filepath.Join(dir, backup.DroppedDir))
 }
 
 // unfinishedBallots returns the quoted titles of the open ballots in a restored data directory. voting
@@ -223,6 +231,11 @@ const outdatedSecrets = "repeat any changes to users, settings and private detai
 // restoredFiles is advice in the report of a restore that brings files back.
 const restoredFiles = "files that were erased since the backup are back. They show as \"to erase\" once another node returns " +
 	"the record of their erasure. If this is the only party, repeat those erasures yourself"
+
+// lostOmissions is advice in the report of a restore without secrets, which lacks the node's own copies of earlier
+// ledgers. The warning [health.RecordsDropped] is derived from those copies.
+const lostOmissions = "this node no longer warns if a successor network has left out final records. " +
+	"It still has dropped records, so list those and look through them"
 
 // outdatedClaims is advice in the report of any restore that replaces the vault.
 const outdatedClaims = "record later tax claims again so that no gift is claimed twice"
