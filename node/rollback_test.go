@@ -95,7 +95,7 @@ func (r *readersRig) startAfresh(export *bytes.Buffer) {
 }
 
 func (r *readersRig) answer(lost bool) {
-	_, err := datadir.AnswerDoubt(r.Context(), r.options[0].Data, lost)
+	_, err := datadir.AnswerDoubt(r.Context(), r.options[0].Data, datadir.DoubtAnswer{Lost: lost})
 	must(r, err)
 }
 
@@ -225,7 +225,7 @@ func TestPartiesPutBackTogetherKeepTheirDoubt(t *testing.T) {
 
 	// The partner is still behind after it has dealt with its own loss.
 	partner := r.options[1].Data
-	_, err := datadir.AnswerDoubt(t.Context(), partner, true)
+	_, err := datadir.AnswerDoubt(t.Context(), partner, datadir.DoubtAnswer{Lost: true})
 	must(t, err)
 	r.until("the office has the partner's notice", func() bool { return r.consequences().Signed })
 	_, err = health.DismissRestoreReport(partner)

@@ -236,13 +236,14 @@ func markCopied(ctx context.Context, a *cli.App) error {
 // endOfPause says what lets a restored or copied node sign again.
 func endOfPause(a *cli.App) string {
 	if g, err := a.OwnGenesis(); err == nil && p2p.HasSoleParty(g) {
-		return `you run "pyvnode confirm-only-copy` + a.DataFlag() + `"`
+		return `you run "pyvnode confirm-only-copy` + a.DataFlag() + `". If an auditor has a node, import their export first`
 	}
 	return "all other parties have answered"
 }
 
 func answerDoubt(ctx context.Context, a *cli.App, lost bool) error {
-	open, err := operations.AnswerDoubt.Run(ctx, a.Caller(), a.Config.Data(), lost)
+	answer := datadir.DoubtAnswer{Lost: lost, Alone: a.Config.Bool(settings.Alone)}
+	open, err := operations.AnswerDoubt.Run(ctx, a.Caller(), a.Config.Data(), answer)
 	switch {
 	case err != nil:
 		return err
@@ -331,8 +332,7 @@ func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.Rest
 	case a.Config.Bool(settings.Alone):
 		a.Talk("Next: pyvnode run%s. It goes on from here: what was signed after the backup is considered lost.", a.DataFlag())
 	default:
-		a.Talk("Next: pyvnode run%s. It signs nothing before others have said how far its log goes, "+
-			"and waits for all other parties. Never run the old node again.", a.DataFlag())
+		a.Talk("Next: pyvnode run%s. It signs nothing until %s. Never run the old node again.", a.DataFlag(), endOfPause(a))
 	}
 	return nil
 }

@@ -149,7 +149,7 @@ func TestRebuildSavesWhatIsReadable(t *testing.T) {
 
 			// A known loss pauses even a sole party, cannot be denied, and is announced once it is accepted.
 			lost := report.Entries < all
-			_, refusal := AnswerDoubt(t.Context(), r.Data, false)
+			_, refusal := AnswerDoubt(t.Context(), r.Data, DoubtAnswer{})
 			if paused := Pause(r.Data) == netstatus.PauseRebuilt; paused != lost || (refusal != nil) != lost {
 				t.Errorf("with %d entries: paused %v, and denying a loss gives %v", report.Entries, paused, refusal)
 			}
@@ -232,7 +232,7 @@ func TestNothingEndsAShortLogByAccident(t *testing.T) {
 			r.rebuild()
 		},
 		"loss reported": func(r *rebuildRig) {
-			_, err := AnswerDoubt(r.Context(), r.Data, true)
+			_, err := AnswerDoubt(r.Context(), r.Data, DoubtAnswer{Lost: true})
 			r.must(err)
 			_, err = health.DismissRestoreReport(r.Data)
 			r.must(err)

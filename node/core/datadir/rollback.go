@@ -9,6 +9,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
@@ -31,6 +32,24 @@ func ExpectsOwnEntries(data string, own ledger.Origin) bool {
 		return Restored(data)
 	}
 	return len(health.ForeignWarnings(data, own)) == 0
+}
+
+// ExplainOwnFork adds advice to the error of an import that contradicts the log of a restored node. The usual
+// cause is a second restore, and the fork does no harm as long as no other node sees it. It returns other errors
+// unchanged.
+func ExplainOwnFork(data string, err error) error {
+	var fork *store.ForkError
+	if !errors.As(err, &fork) || !Restored(data) {
+		return err
+	}
+	if key, keyErr := identity.Read(data); keyErr != nil || ledger.OriginOf(key) != fork.Held.Header.Origin {
+		return err
+	}
+
+	const hint = "do not start this node, or its peers will reject its key for good. If it has run from another backup or copy " +
+		"since this one was made, restore that one into an empty directory, and import the file there. " +
+		"Otherwise somebody else may have its key"
+	return problem.Refuse(problem.ClassBad, "fork", hint, "%s", problem.MessageOf(err))
 }
 
 // EndPause ends any pause of the node whose open ledger is s, once peers have reported the head of its
@@ -125,9 +144,19 @@ func lockStopped(data string) (unlock func() error, err error) {
 	return unlock, err
 }
 
-// AnswerDoubt records the operator's answer to whether a node, running or stopped, has lost records.
-// It reports whether that question was open.
-func AnswerDoubt(ctx context.Context, data string, lost bool) (open bool, err error) {
+// DoubtAnswer is the operator's answer to whether a node has lost records.
+type DoubtAnswer struct {
+	Lost  bool
+	Alone bool // no other node has the ledger
+}
+
+// AnswerDoubt records the answer for a running or stopped node, and reports whether the question was open.
+//
+// A sole party's copy does not pause by itself unless it knows of another node. But an older copy may be from
+// before an auditor's first sync. So if the answer is that records are lost, and comes before the copy has
+// signed or run, the node pauses as it does after a restore.
+func AnswerDoubt(ctx context.Context, data string, answer DoubtAnswer) (open bool, err error) {
+	knownDoubt := health.ReadRestoreState(data).Doubt
 	if err := noticeRollback(ctx, data); err != nil && !errors.Is(err, durable.ErrLocked) {
 		return false, err
 	}
@@ -135,7 +164,11 @@ func AnswerDoubt(ctx context.Context, data string, lost bool) (open bool, err er
 	var refusal error
 	err = health.UpdateRestoreState(data, func(s *health.RestoreState) {
 		open = !s.Doubt.IsZero()
-		refusal = s.AnswerDoubt(lost)
+		isUnusedCopy := s.Doubt.Until.After(knownDoubt.Until)
+		if isUnusedCopy && answer.Lost && !answer.Alone {
+			s.SetPause(netstatus.PauseCopied)
+		}
+		refusal = s.AnswerDoubt(answer.Lost)
 	})
 	return open, errors.Join(err, refusal)
 }

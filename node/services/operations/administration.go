@@ -116,12 +116,12 @@ var (
 		}
 		return audit.ForgetBaseline(store.CachePath(data))
 	})
-	AnswerDoubt = define(changes("question of lost records answered", users.Admin), func(ctx context.Context, c *call, data string, lost bool) (bool, error) {
+	AnswerDoubt = define(changes("question of lost records answered", users.Admin), func(ctx context.Context, c *call, data string, answer datadir.DoubtAnswer) (bool, error) {
 		c.Detail = "nothing was lost"
-		if lost {
+		if answer.Lost {
 			c.Detail = "records may be lost"
 		}
-		return datadir.AnswerDoubt(ctx, data, lost)
+		return datadir.AnswerDoubt(ctx, data, answer)
 	})
 	ConfirmOnlyCopy = action(changes("only copy confirmed", users.Admin), func(_ context.Context, _ *call, confirm func() error, _ None) error {
 		return confirm()

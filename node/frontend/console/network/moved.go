@@ -1,6 +1,7 @@
 package network
 
 import (
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
@@ -23,7 +24,7 @@ func (h *Handlers) answerMoved(x *web.Exchange) error {
 		return x.Redirect(movedPath)
 	}
 
-	if _, err := operations.AnswerDoubt.Run(x.Context(), h.Caller(x), h.Data, answer == "yes"); err != nil {
+	if _, err := operations.AnswerDoubt.Run(x.Context(), h.Caller(x), h.Data, datadir.DoubtAnswer{Lost: answer == "yes"}); err != nil {
 		return err
 	}
 	return x.Redirect("/")
