@@ -20,7 +20,7 @@ type Question struct {
 // Figures holds the numbers that decide a question. In a weighted ballot, votes are weights.
 type Figures struct {
 	Options []Option `json:"options"` // in the order of the definition
-	Rounds  int      `json:"rounds"`  // of a ranked count; the options have the totals of the last
+	Rounds  int      `json:"rounds"`  // of a ranked count, up to the deciding round, whose totals the options have
 
 	Base   int64 `json:"base,omitempty"` // the total that the threshold refers to, if there is one
 	Needed int64 `json:"needed"`         // the fewest votes that pass the threshold
@@ -116,8 +116,8 @@ func figuresOf(asked *election.Question, r *election.QuestionResult, weights boo
 	if r.Turnout != nil {
 		f.TurnoutNeeded = new(r.Turnout.Needed(f.Registered))
 	}
-	if r.Ranked != nil {
-		f.Rounds = len(r.Ranked.Rounds)
+	if r.Ranked != nil && len(r.Ranked.Rounds) > 0 {
+		f.Rounds = wording.DecidingRound(r.Ranked) + 1
 	}
 
 	for n, got := range r.All.Options {

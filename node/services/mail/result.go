@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/recount/wording"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/announce"
 	"pyvnode/node/apps/ballots/announce/sentence"
@@ -168,7 +169,7 @@ func addCaveats(c composer, t *ballots.Tally) {
 func addQuestion(c composer, t *ballots.Tally, question int, prefix string) {
 	q, r := &t.Definition.Questions[question], t.ResultOf(question)
 	outcome := sentence.Plain(c.Texts, announce.Outcome(t, question))
-	if announce.DecidingRound(r.Ranked) > 0 {
+	if wording.DecidingRound(r.Ranked) > 0 {
 		outcome += " " + c.text("result.deciding")
 	} else if r.Ranked != nil {
 		outcome += " " + c.text("result.ranked")

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/recount/wording"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/announce"
 )
@@ -136,7 +137,7 @@ type Votes struct{ Label, Votes string }
 
 // DecidingRound returns the totals of the deciding round, winners first, or nil if first choices decide.
 func (q Question) DecidingRound() []announce.Total {
-	if len(q.Rounds) == 0 || announce.DecidingRound(q.Result.Ranked) == 0 {
+	if len(q.Rounds) == 0 || wording.DecidingRound(q.Result.Ranked) == 0 {
 		return nil
 	}
 	return announce.DecidingTotals(&q.DraftQuestion, q.Result.Ranked)

@@ -10,7 +10,7 @@ import { say } from './language.js';
 /**
  * @typedef {object} Figures
  * @property {{label: string, total: string, base: number}[]} options
- * @property {number} rounds
+ * @property {number} rounds of a ranked count, up to the deciding round
  * @property {number} [base]
  * @property {number} needed
  * @property {number} voted

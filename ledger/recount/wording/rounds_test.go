@@ -1,11 +1,11 @@
-package announce_test
+package wording_test
 
 import (
 	"testing"
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/ranked"
-	"pyvnode/node/apps/ballots/announce"
+	"pyvnode/ledger/recount/wording"
 )
 
 func TestDecidingRound(t *testing.T) {
@@ -33,7 +33,7 @@ func TestDecidingRound(t *testing.T) {
 			round(ranked.Surplus, 1, "4.00000", "6.00000", "0.00000"),
 		}, 1},
 	} {
-		if got := announce.DecidingRound(&election.RankedResult{Rounds: c.rounds}); got != c.want {
+		if got := wording.DecidingRound(&election.RankedResult{Rounds: c.rounds}); got != c.want {
 			t.Errorf("%s: got round %d, want %d", name, got, c.want)
 		}
 	}
