@@ -163,6 +163,9 @@ type config struct {
 	Notified    map[string]time.Time        `json:"notified,omitempty"`    // see [Service.notify]
 	Summaries   map[string]Summary          `json:"summaries,omitempty"`
 	Traces      map[record.ContentID]traces `json:"traces,omitempty"` // by ballot
+	// Restored holds the keys of the summaries whose deliveries were lost in a restore. Unlike
+	// [Summary.Unrecorded], it outlasts a new mailing, which skips the cards whose codes are lost.
+	Restored map[string]bool `json:"restored,omitempty"`
 }
 
 func configCipher(secret []byte) (cipher.AEAD, error) {
@@ -196,7 +199,7 @@ func (s *Service) updateConfig(change func(*config) error) error {
 	s.configMu.Lock()
 	defer s.configMu.Unlock()
 	old := s.config.Load()
-	c := &config{old.Setup, map[string]string{}, map[string]time.Time{}, old.Summaries, old.Traces}
+	c := &config{old.Setup, map[string]string{}, map[string]time.Time{}, old.Summaries, old.Traces, old.Restored}
 	maps.Copy(c.Subscribers, old.Subscribers)
 	maps.Copy(c.Notified, old.Notified)
 	if err := change(c); err != nil {

@@ -147,9 +147,21 @@ func (s *Service) saveSummaries() error {
 
 // markUnrecorded is for a node that has summaries but no outbox. The caller must hold mu.
 func (s *Service) markUnrecorded() error {
-	return s.changeSummaries(func(all map[string]Summary) {
-		for key, sum := range all {
-			all[key] = sum.withoutOutbox()
-		}
+	old := s.config.Load()
+	if len(old.Summaries) == 0 {
+		return nil
+	}
+
+	summaries := map[string]Summary{}
+	restored := map[string]bool{}
+	maps.Copy(restored, old.Restored)
+	for key, sum := range old.Summaries {
+		summaries[key] = sum.withoutOutbox()
+		restored[key] = true
+	}
+	return s.updateConfig(func(c *config) error {
+		c.Summaries = summaries
+		c.Restored = restored
+		return nil
 	})
 }

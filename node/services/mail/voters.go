@@ -43,7 +43,7 @@ type voterFacts struct {
 //
 // The kind of message decides who reads it, and whether it has the voter's link:
 //
-//   - A card has the link. It goes to the voter, or on request to their proxy holder.
+//   - A card has the link. It goes to the voter or their proxy holder; see [targetBuilder.goesToProxy].
 //   - A reminder goes to the proxy holder if there is one, and otherwise to the voter. It has the
 //     link only if the voter's card email was accepted for the same address.
 //   - A result goes to the voter, and has no link.
@@ -164,15 +164,15 @@ func (tb *targetBuilder) target(voter *registry.NamedVoter) *target {
 
 	emailed := tb.emailedCard(reader)
 	t := contact(reader, emailed, tb.addresses)
-	toProxy := holder != nil && tb.request.goesToProxy(voter, emailed)
-	if toProxy {
-		t.redirect(contact(holder, tb.emailedCard(holder), tb.addresses))
-	}
 	t.ID = voter.VoterID
 	t.voted = voter.Stands == election.ActionCast && !tb.ballot.IsMeeting
 	if held, ok := tb.printed[deref(voter.Card)]; ok && t.card == nil {
 		t.card = &storedCard{held.Code.Print(), held.Ballot, *voter.Card, voter.Commit, held.Language}
 		t.trace = tb.traced.of(t.card)
+	}
+	toProxy := holder != nil && tb.goesToProxy(t, voter, emailed)
+	if toProxy {
+		t.redirect(contact(holder, tb.emailedCard(holder), tb.addresses))
 	}
 
 	// The card's language applies even to a message without a link, so it is read before the card is dropped.
@@ -260,11 +260,25 @@ func contact(voter *registry.NamedVoter, emailed *delivery, addresses map[uuid.U
 	return t
 }
 
-// goesToProxy reports whether a voter's card goes to their proxy holder: on request, or because it did before.
-func (m *Mailing) goesToProxy(voter *registry.NamedVoter, emailed *delivery) bool {
-	requested := m.ToProxy && m.Only == voter.VoterID
-	wentBefore := emailed != nil && emailed.Proxy == voter.Proxy
-	return m.Kind == Card && (requested || wentBefore)
+// goesToProxy reports whether a voter's card goes to their proxy holder: on request, or because it did
+// before. t must still have the voter's own address.
+//
+// A restore loses the record of who got the card. The card then goes to the holder, who votes with it,
+// unless its trace shows that it was emailed to the voter.
+func (tb *targetBuilder) goesToProxy(t *target, voter *registry.NamedVoter, emailed *delivery) bool {
+	m := tb.request
+	switch {
+	case m.Kind != Card:
+		return false
+	case m.ToProxy && m.Only == voter.VoterID:
+		return true
+	case emailed != nil:
+		return emailed.Proxy == voter.Proxy
+	}
+
+	restored := tb.s.config.Load().Restored[summaryKey(Card, tb.ballot.First())]
+	wentToVoter := t.trace != "" && (t.mayReach(normalAddress(t.Address)) || t.mayReach(normalAddress(t.registered)))
+	return restored && !wentToVoter
 }
 
 // redirect addresses a voter's card to their proxy holder.

@@ -2,6 +2,8 @@ package mail
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -9,6 +11,8 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/vault"
 	"pyvnode/node/core/health"
 	"pyvnode/node/nodetest"
 )
@@ -124,5 +128,41 @@ func TestRestoredNodeSendsNothing(t *testing.T) {
 
 	if got := restored.Summary(Card, ballot); got != (Summary{Unrecorded: 1}) {
 		t.Errorf("the restored node counts %+v", got)
+	}
+}
+
+// restore deletes the outbox and restarts the service, because a backup has only the settings.
+func (f *fixture) restore() {
+	f.Helper()
+	nodetest.Must(f, os.Remove(filepath.Join(f.sender.o.Data, vault.Dir, "outbox")))
+	restored, err := New(f.sender.o)
+	nodetest.Must(f, err)
+	f.sender.Service = restored
+}
+
+func TestProxyCardsFindTheirRecipientAfterARestore(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, `name,email,proxy
+Ann,ann@example.org,
+Bob,bob@example.org,
+Gina,gina@example.org,Hal
+Hal,hal@example.org,
+`)
+	_, err := f.sender.HandOver(t.Context(), f.vault, registry.Proxy{Ballot: "Roof", Voter: f.voterID("Ann"), Holder: f.voterID("Bob")})
+	nodetest.Must(t, err)
+	f.deliver(Mailing{Kind: Card})
+	f.restore()
+
+	for voter, want := range map[string]string{"Ann": "bob@example.org", "Gina": "gina@example.org"} {
+		if got := f.describeTarget(Mailing{Kind: Card}, f.voterID(voter)); !strings.HasPrefix(got, want) {
+			t.Errorf("the card of %s: got %q, want it to go to %s", voter, got, want)
+		}
+	}
+
+	// Emailing everybody again clears the count of unrecorded messages.
+	f.deliver(Mailing{Kind: Card, Again: true})
+	f.send(Mailing{Kind: Card, Only: "Ann", Replace: true})
+	if got, want := f.queued(), "card bob@example.org"; got != want {
+		t.Errorf("replacing the card queued %q, want %q", got, want)
 	}
 }
