@@ -249,6 +249,43 @@ test("a recount states the deciding round, a missed turnout and a rehearsal as t
   await looked(page, "recount-turnout-ar");
 });
 
+test("only a card whose objection the result shows is offered one", async (t) => {
+  expectFailures(/^403 \w+ \/api\/v1\/(cards|passes)/); // a cancelled card cannot log in
+  const { ballot } = (await club.json("election", "define", "--title", "Roof", "--motion")).ballot;
+  const [removed, replacedEarly, replacedLate, watching] = await register(ballot, 4);
+  const remove = (voter) => club.run(["election", "withdraw", ballot, voter]);
+  const replace = (i) => club.run(["election", "register", ballot, "--replaces", `v${i}`, "--commit", `a${i}`.repeat(32), "--new-card"]);
+  const page = await device(t);
+  const offer = page.locator("summary", { hasText: /object/i });
+  const advice = "If you think that this is a mistake, contact the organiser.";
+
+  // This card is removed while its page is open.
+  await enter(page, linkOf(watching));
+  await offer.click();
+  await remove("v3");
+  await page.locator("[data-action=challenge]").dispatchEvent("click"); // a poll may have hidden it already
+  await shows(page, advice);
+
+  await remove("v0");
+  await replace(1);
+  await club.run(["election", "open", ballot]);
+  await replace(2);
+  for (const card of [replacedEarly, removed]) {
+    await reopen(page, linkOf(card));
+    await shows(page, advice);
+    assert.ok(await offer.isHidden());
+  }
+  await looked(page, "cast-removed");
+
+  await reopen(page, linkOf(replacedLate));
+  await offer.click();
+  await press(page, "Object on the record");
+  await send(page);
+  await close(ballot);
+  await asMember(page, club);
+  await until("the result shows the objection", () => page.goto(resultPage(ballot)).then(() => page.getByText("This is not what I did.").count()));
+});
+
 test("visitors keep the same proofs, which expose a tie that is settled again after a restore", async (t) => {
   const withPassphrase = (...args) => club.run([...args, "--passphrase-file", "-"], "correct horse battery");
   const { ballot, cards } = await hold(2, "--option", "Ada", "--option", "Bo");

@@ -201,9 +201,9 @@ func (g *Gate) checkCard(ctx context.Context, s *Subject, card *election.CardKey
 		refused.Refusal.Versions = s.Versions
 		return refused
 	case state.Replaced:
-		return s.allowObjection(ctx, *state.Registration, refusal(casting.RefusedReplaced, "the card was replaced, and no longer opens the ballot"))
+		return s.allowObjection(ctx, *card, *state.Registration, refusal(casting.RefusedReplaced, "the card was replaced, and no longer opens the ballot"))
 	case state.Withdrawn:
-		return s.allowObjection(ctx, *state.Registration, refusal(casting.RefusedWithdrawn, "the registration was withdrawn"))
+		return s.allowObjection(ctx, *card, *state.Registration, refusal(casting.RefusedWithdrawn, "the registration was withdrawn"))
 	}
 	return nil
 }
@@ -221,7 +221,7 @@ func (s *Subject) card(ctx context.Context, card election.CardKey) (election.Car
 
 // allowObjection adds the IDs that a refused card needs to object, so that the office cannot silence
 // a voter by replacing their card.
-func (s *Subject) allowObjection(ctx context.Context, registration election.Place, refused *casting.RefusedError) error {
+func (s *Subject) allowObjection(ctx context.Context, card election.CardKey, registration election.Place, refused *casting.RefusedError) error {
 	e, err := s.in.Store.Exact(ctx, store.Ref{Origin: registration.Origin, Seq: registration.Seq}, registration.Hash)
 	if err != nil {
 		return err
@@ -234,7 +234,19 @@ func (s *Subject) allowObjection(ctx context.Context, registration election.Plac
 	if err != nil {
 		return err
 	}
-	refused.Refusal.Objection = &casting.Objection{Ballot: s.newest(), Reg: id}
+	def, err := s.in.Ballots.Definition(ctx, s.newest())
+	if err != nil {
+		return err
+	}
+	vote, err := livetally.VoteOf(ctx, s.in.Ballots, def, card)
+	if errors.As(err, new(*livetally.BusyError)) {
+		return refusal(casting.RefusedBusy, err.Error())
+	}
+	if err != nil {
+		return err
+	}
+
+	refused.Refusal.Objection = &casting.Objection{Ballot: s.newest(), Reg: id, OffRoll: vote == nil}
 	return refused
 }
 

@@ -51,6 +51,8 @@ func (c *Client) Genesis(ctx context.Context, ballot record.ContentID) (*ledger.
 type Objection struct {
 	Ballot record.ContentID `json:"ballot"`
 	Reg    record.ContentID `json:"reg"`
+	// OffRoll is set if the card was cancelled before the opening. The count ignores its challenges.
+	OffRoll bool `json:"-"`
 }
 
 // ObjectionPaper returns a paper that is good only for a challenge, if the error from [Client.CardOf]

@@ -17,7 +17,7 @@ import { forgetResultProofs, isBorrowed, setBorrowed } from './resultproof.js';
 import { SignedStore, browserStorage, recentRecords } from './signedstore.js';
 import { addressAfter, clearItself } from './tablet.js';
 import { showTracker } from './tracker.js';
-import { cautionFor, describeReplaced, hasClosed, isAlarming, outlastsPause, votesOf } from './votestatus.js';
+import { canObject, cautionFor, describeReplaced, hasClosed, isAlarming, outlastsPause, votesOf } from './votestatus.js';
 import { dropCards, forgetEndedMeetings, hasEnded, isFamiliar, keepCard, keptCards, lookUpKept, lookUpToResume, onCardsChange } from './wallet.js';
 import { check as checkProofs, noteLossShown } from './witness.js';
 import { carries, knows, say } from './words.js';
@@ -168,7 +168,7 @@ async function showBallot(found, own, revote = false) {
   find('[name=card]').value = '';
   only('data-secrecy', ...(sealed ? ['secret', ...(paper.risks ?? [])] : [!withheld && 'open']));
   only('data-if', test && 'test', sealed && 'sealed', ended ? 'ended' : 'usable', paper.amended && 'amended',
-    paper.restored && !ended && 'restored',
+    paper.restored && !ended && 'restored', canObject(paper) ? 'on-roll' : 'off-roll',
     sealed ? 'secret' : 'recorded', withheld ? 'withheld' : 'readable');
   fill('[data-title]', () => [bdi(title)]);
   fill('[data-ended]', () => (ended ? say(ended) : []));
@@ -452,7 +452,8 @@ function refuseObstacle(action) {
 // review shows what will be signed. Nothing is signed or sent until the voter presses Send.
 async function review(action) {
   if (paper.withheld && action !== 'challenge') return;
-  if (action === 'uncast' || action === 'withdraw') await vote.refresh();
+  if (action !== 'cast') await vote.refresh();
+  if (action === 'challenge' && !canObject(vote.paper ?? paper)) return; // the refresh shows that the card was cancelled
   refuseObstacle(action);
   const { definition: { title, questions }, reg } = paper;
   const choices = action === 'cast' ? choicesIn(questions) : {};

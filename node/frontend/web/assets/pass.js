@@ -2,6 +2,7 @@
 import { hex, utf8 } from './bytes.js';
 import { sign } from './noble.js';
 import { Refused } from './refused.js';
+import { isCancelled } from './votestatus.js';
 
 /**
  * logIn returns a pass. It throws Refused if the node does not accept the keys.
@@ -32,7 +33,7 @@ export async function logIn(box, keys, ballot, remember) {
 
 /**
  * paperWithPass fetches a card's paper, and logs in if necessary. A replaced or withdrawn card gets a paper without
- * content, with which it can object.
+ * content, with which it can object if it is on the roll.
  * @param {import('./ballotbox.js').BallotBox} box
  * @param {string} path
  * @param {string} card the public key of a card that was looked up
@@ -54,9 +55,9 @@ export async function paperWithPass(box, path, card) {
     holder.pass = await logIn(box, keys, printed, Boolean(box.login?.remember));
   } catch (error) {
     const { objection, message } = /** @type {Refused & {objection?: {ballot: string, reg: string}}} */ (error);
-    if (!objection) throw error;
+    if (!isCancelled({ ended: message })) throw error;
     holder.pass = '';
-    return { ...objection, withheld: true, ended: message, known: [], definition: { title: '', questions: [] } };
+    return { ballot: printed, ...objection, withheld: true, ended: message, known: [], definition: { title: '', questions: [] } };
   }
 
   const first = await paper();

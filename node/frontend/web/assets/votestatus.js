@@ -30,6 +30,7 @@ import { sha256 } from './noble.js';
  * @property {boolean} [restored]
  * @property {boolean} [paused] the restored node refuses votes, and may still recover some
  * @property {boolean} [truncated] known may lack older statements
+ * @property {string} [reg] the card's registration, which a withheld paper has only if the card is on the roll
  * @property {boolean} [withheld] a private network tells a replaced or withdrawn card nothing more
  */
 
@@ -84,6 +85,16 @@ export const identify = ({ sig }) => hex(sha256(utf8(sig)));
  * @param {Paper} paper
  */
 export const hasClosed = ({ ended }) => ended === 'closed' || ended === 'count-started';
+
+/** @param {{ended?: string}} paper */
+export const isCancelled = ({ ended }) => ended === 'card-replaced' || ended === 'withdrawn';
+
+/**
+ * canObject reports whether the result would show a card's objection. The count ignores a card that was cancelled
+ * before voting opened.
+ * @param {Paper} paper
+ */
+export const canObject = ({ withheld, reg, vote }) => Boolean(withheld ? reg : vote);
 
 /**
  * votesOf returns a card's votes and retractions, newest first.

@@ -63,7 +63,8 @@ func (g guard) issuePass(x *web.Exchange) error {
 	}
 	x.AllowMoreTime()
 	pass, scope, err := g.gate.LogIn(x.Context(), login, time.Now())
-	if refused, ok := errors.AsType[*casting.RefusedError](err); ok && refused.Refusal.Objection != nil {
+	refused, ok := errors.AsType[*casting.RefusedError](err)
+	if ok && refused.Refusal.Objection != nil && !refused.Refusal.Objection.OffRoll {
 		return x.SendJSONAs(http.StatusForbidden, map[string]any{"error": explain.Error(err), "objection": refused.Refusal.Objection})
 	}
 	if err != nil {
