@@ -112,6 +112,37 @@ test("each member's card on a phone checks in and leaves by itself", async (t) =
   assert.equal(await present(), 1);
 });
 
+test("a phone that opens a cancelled card names it, and keeps following the meeting", async (t) => {
+  const { chair, phone, ana, ben } = await setUp(t, "Summer meeting");
+  await club.run(["election", "register", "Summer meeting", "--replaces", "ben", "--commit", "b2".repeat(32), "--new-card"]);
+  const openCancelled = async () => {
+    await phone.goto("about:blank");
+    await enter(phone, `${site}/en#${ben.card_text}`);
+    await rowOf(phone, ben).getByText("This card has been replaced").waitFor();
+    assert.ok(await heading(phone, "You are checked in").isVisible());
+  };
+
+  await openCancelled();
+  await looked(phone, "hall-cancelled-card");
+  await chair("open");
+  await phone.locator("[data-step=choose]").waitFor();
+
+  // While an item is open, Ana's ballot must not appear as if it were Ben's.
+  await openCancelled();
+  await offers(phone, ana);
+
+  const objection = rowOf(phone, ben).getByRole("link", { name: "Object on the record" });
+  const [tab] = await Promise.all([phone.context().waitForEvent("page"), objection.click()]);
+  await tab.locator("summary").getByText("Object on the record").click();
+  await press(tab, "Object on the record");
+  await send(tab);
+  await tab.close();
+
+  await press(rowOf(phone, ana), "Vote with this card");
+  await choose(phone, "Yes");
+  await send(phone);
+});
+
 test("a proxy holder's phone gathers her cards, names them, and forgets them", async (t) => {
   expectFailures(/^403 \w+ \/api\/v1\/(cards|passes|meetings)/);
   const [ana, ben] = ["Anastasia Quill", "Benedikt Żółw"];

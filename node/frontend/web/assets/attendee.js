@@ -10,7 +10,7 @@ import { replaceChanged, sentences } from './mycard.js';
 import { fragment } from './page.js';
 import { SignedStore, browserStorage } from './signedstore.js';
 import { showTracker } from './tracker.js';
-import { isAlarming, placeInMeeting } from './votestatus.js';
+import { canObject, isAlarming, placeInMeeting } from './votestatus.js';
 import { dropCards, keptCards } from './wallet.js';
 import { check as checkProofs } from './witness.js';
 import { say } from './words.js';
@@ -34,6 +34,8 @@ import { say } from './words.js';
  * @property {string} [shownElsewhere] the item that was open when another tab brought the card, and showed that item
  * @property {boolean} justOpened whether its link or code opened this page, and no item was shown, opened or closed since
  */
+
+/** @typedef {Pick<Card, 'code' | 'name' | 'membership'>} NamedCard */
 
 /**
  * Another card that the same person votes with; see RelatedCard in package ballots.
@@ -88,6 +90,9 @@ export class Attendee {
     this.votes = new Map();
     /** @type {CardVote | undefined} the vote whose questions were shown, until the node has it */
     this.voting = undefined;
+    /** @type {NamedCard | undefined} the cancelled card that opened this page, which is not among the cards */
+    this.cancelled = undefined;
+    this.cancelledJustOpened = false; // like justOpened of a Card
     this.meeting = '';
     this.isKept = false; // whether the browser's storage has had one of the cards, while the meeting lasts
     this.forgottenPresent = false; // whether the card that a shared device forgot was checked in
@@ -145,6 +150,15 @@ export class Attendee {
     return undefined;
   }
 
+  /**
+   * showCancelled lists the cancelled card that opened this page.
+   * @param {NamedCard} card
+   */
+  showCancelled(card) {
+    this.cancelled = card;
+    this.cancelledJustOpened = true;
+  }
+
   /** @param {string} selector */
   part(selector) {
     return /** @type {HTMLElement} */ (this.root.querySelector(selector));
@@ -188,6 +202,7 @@ export class Attendee {
   /** forgetNames removes the cards from the browser's storage, and their names from the page, once the meeting has ended. */
   forgetNames() {
     this.isKept = false;
+    this.cancelled = undefined;
     if (!this.shared) dropCards(({ printed }) => this.cards.some((card) => card.printed === printed));
 
     for (const card of this.cards) {
@@ -298,6 +313,7 @@ export class Attendee {
    * @param {Card} card
    */
   opensByItself(card) {
+    if (this.cancelledJustOpened) return false; // the ballot would be taken for that of the cancelled card
     if (card.shownElsewhere && card.shownElsewhere === this.hall?.open) return false;
     if (this.cards.some(({ justOpened }) => justOpened)) return card.justOpened;
     return !this.hasSeveralMembers();
@@ -306,6 +322,7 @@ export class Attendee {
   /** forgetOpener stops assuming that the member who opened the page is still holding the phone. */
   forgetOpener() {
     for (const card of this.cards) card.justOpened = false;
+    this.cancelledJustOpened = false;
   }
 
   /** hasSeveralMembers reports whether more than one usable card is not a proxy's. */
@@ -604,6 +621,7 @@ export class Attendee {
     const missing = this.shared ? [] : this.missingRows();
     const own = (/** @type {Card[]} */ cards) => cards.map((card) => this.rowOf(card)).filter((row) => row.hasChildNodes());
     const rows = this.hall?.open ? [...own(unvoted), ...missing, ...own(others)] : [...own(others), ...missing];
+    if (this.cancelled) rows.push(element('li', { class: 'tight' }, element('b', {}, nameOf(this.cancelled)), this.cancellationOf(this.cancelled)));
 
     replaceChanged(this.part('[data-cards]'), rows);
     this.part('[data-cards]').hidden = rows.length === 0;
@@ -625,7 +643,7 @@ export class Attendee {
     const inHeading = card.vote !== undefined && card.vote === this.page.shown();
     const row = element('li', { class: 'tight' });
     if (!inHeading || this.cards.length > 1 || this.missingCards().length > 0) row.append(element('b', {}, nameOf(card)));
-    if (card.membership.ended === 'card-replaced') row.append(element('p', {}, say('card-replaced')));
+    if (card.membership.ended === 'card-replaced') row.append(...this.cancellationOf(card));
     else if (card.vote && this.isOpen(card.vote) && !inHeading) row.append(...summaryOf(card.vote));
     row.append(...this.attendanceOf(card));
     if (!this.canVote(card) || card.vote?.isExhausted) return row;
@@ -635,6 +653,20 @@ export class Attendee {
     button.addEventListener('click', () => this.offer(card, button));
     row.append(button);
     return row;
+  }
+
+  /**
+   * cancellationOf returns the lines in a cancelled card's row. An objection opens in another tab, so that this one keeps
+   * following the meeting.
+   * @param {NamedCard} card
+   * @returns {HTMLElement[]}
+   */
+  cancellationOf({ code, membership }) {
+    const reason = element('p', {}, say(membership.ended));
+    if (this.shared || !canObject(membership)) return [reason];
+
+    const link = element('a', { href: `?object#${code}`, target: '_blank', rel: 'noopener' }, say('do-challenge'));
+    return [reason, element('p', {}, link)];
   }
 
   /**
@@ -715,7 +747,7 @@ function drawNotices(place, votes) {
 
 /**
  * nameOf names a card by its member or, if no link has brought their name, by the end of its code.
- * @param {Card} card
+ * @param {NamedCard} card
  * @returns {Node[]}
  */
 function nameOf({ code, name, membership }) {

@@ -17,8 +17,10 @@ import { forgetResultProofs, isBorrowed, setBorrowed } from './resultproof.js';
 import { SignedStore, browserStorage, recentRecords } from './signedstore.js';
 import { addressAfter, clearItself } from './tablet.js';
 import { showTracker } from './tracker.js';
-import { canObject, cautionFor, describeReplaced, hasClosed, isAlarming, outlastsPause, votesOf } from './votestatus.js';
-import { dropCards, forgetEndedMeetings, hasEnded, isFamiliar, keepCard, keptCards, lookUpKept, lookUpToResume, onCardsChange } from './wallet.js';
+import { canObject, cautionFor, describeReplaced, hasClosed, isAlarming, isCancelled, outlastsPause, votesOf } from './votestatus.js';
+import {
+  dropCards, forgetEndedMeetings, hasEnded, isFamiliar, keepCard, keptCards, lookUpBeside, lookUpKept, lookUpToResume, onCardsChange,
+} from './wallet.js';
 import { check as checkProofs, noteLossShown } from './witness.js';
 import { carries, knows, say } from './words.js';
 import { Sealer } from './worker.js';
@@ -35,6 +37,7 @@ const watchInterval = 3000; // ms between checks for news
 const hasCosigners = root.dataset.quorum !== '0';
 const draftSteps = ['choose', 'review', 'opened'];
 const deliverySteps = ['sending', 'failed', 'done'];
+const openedToObject = new URLSearchParams(location.search).has('object'); // see cancellationOf in attendee.js
 
 let step = 'card';
 let given = ''; // the card as it was entered, for the same page in another language
@@ -142,6 +145,10 @@ async function showEarlierResult(earlier) {
 // take starts to follow a card that was looked up.
 async function take(found) {
   const { withheld, ended } = found.paper;
+  if (isCancelled(found.paper) && !isBorrowed() && !openedToObject) {
+    const [kept] = await lookUpBeside(box, { code: card.code, printed: found.printed });
+    if (kept) return joinInstead(kept, found);
+  }
   if (!withheld && ended !== 'card-replaced' && (await readBallot(found.printed, found.paper)).meeting) return arrive(found);
 
   setBorrowed(atDesk);
@@ -361,6 +368,22 @@ async function join(shared) {
   show('loading');
   for (const one of cards) attendee.add(one);
   if (shared && !atDesk) clearWhenIdle();
+}
+
+/**
+ * joinInstead follows the meeting with the kept cards, so that a cancelled card's link makes nobody miss an item.
+ * @param {import('./wallet.js').EnteredCard} kept
+ * @param {import('./ballotbox.js').Found} found the cancelled card
+ */
+async function joinInstead(kept, found) {
+  const cancelled = { code: card.code, name: card.name, membership: found.paper };
+  dropCards(({ code }) => code === cancelled.code);
+  find('[name=card]').value = given = '';
+  card = undefined;
+
+  arriving = kept;
+  await join(false);
+  attendee.showCancelled(cancelled);
 }
 
 // followOtherTabs adds the cards that other tabs have kept. If they have signed out, it drops this tab's keys too.

@@ -108,13 +108,34 @@ export async function lookUpKept(box, meeting, except) {
 }
 
 /**
+ * lookUpBeside returns the usable cards that are kept for the meeting of a cancelled card.
+ * @param {BallotBox} box
+ * @param {{code: string, printed: string}} cancelled
+ * @returns {Promise<EnteredCard[]>}
+ */
+export async function lookUpBeside(box, cancelled) {
+  if (keptCards().length === 0) return [];
+
+  // A private network may not tell a cancelled card that its meeting was amended.
+  const meeting = meetingOf(cancelled, await box.ballots());
+  return meeting ? lookUpKept(box, meeting.ballot, [cancelled.code]) : [];
+}
+
+/**
+ * meetingOf returns the newest version of the meeting on a card, if the node lists it.
+ * @param {{printed: string}} card
+ * @param {ListedBallot[]} listed
+ */
+function meetingOf({ printed }, listed) {
+  return listed.find(({ ballot, amends = [] }) => ballot === printed || amends.includes(printed));
+}
+
+/**
  * statusOf returns the status of the meeting on a card. A meeting that the node does not list is over.
  * @param {{printed: string}} card
  * @param {ListedBallot[]} listed
  */
-function statusOf({ printed }, listed) {
-  return listed.find(({ ballot, amends = [] }) => ballot === printed || amends.includes(printed))?.status ?? 'closed';
-}
+const statusOf = (card, listed) => meetingOf(card, listed)?.status ?? 'closed';
 
 /**
  * hasEnded asks the node whether the meeting on a card is over.
