@@ -180,6 +180,13 @@ test("a link without its whole secret is called incomplete", async () => {
   await looked(phone, "result-link-incomplete");
 });
 
+test("a link whose # was encoded says how to fix it", async () => {
+  expectFailures(/^404 GET /);
+  await phone.goto(link.replace("#", "%23"));
+  await phone.getByText("replace %23 by #").waitFor();
+  await looked(phone, "result-link-altered");
+});
+
 test("making the member link ends the result link", async () => {
   expectFailures(/^403 POST \/\w+\/results\/\w+$/);
   const member = await visitor(browser);

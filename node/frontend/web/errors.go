@@ -50,8 +50,8 @@ var errBadToken = &StatusError{
 		"the token is wrong, expired or revoked, belongs to another node, or its account is locked out").Try(problem.CreateToken),
 }
 
-// errAlteredLink says that a mail scanner has encoded the # of a link, which made its fragment a part of the path.
-var errAlteredLink = &Refusal{Status: http.StatusNotFound, Reason: "no-such-page", Text: "error.altered-link"}
+// ErrAlteredLink says that a mail scanner has encoded the # of a link, which made its fragment a part of the path.
+var ErrAlteredLink = &Refusal{Status: http.StatusNotFound, Reason: "no-such-page", Text: "error.altered-link"}
 
 // ErrNoPage says that a page does not exist.
 var ErrNoPage = &Refusal{Status: http.StatusNotFound, Reason: "no-such-page", Text: "error.page"}

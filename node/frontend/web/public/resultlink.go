@@ -3,6 +3,7 @@ package public
 import (
 	"errors"
 	"net/http"
+	"strings"
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
@@ -39,6 +40,9 @@ type totalsData struct {
 
 // showResultLink leads visitors who may read the whole ballot to its full page. Others get the script.
 func (s *server) showResultLink(x *web.Exchange) error {
+	if strings.Contains(x.PathValue("ballot"), "#") {
+		return web.ErrAlteredLink
+	}
 	id, err := record.ParseContentID(x.PathValue("ballot"))
 	if err != nil {
 		return errNoBallot
