@@ -740,7 +740,8 @@ export class Attendee {
 function drawNotices(place, votes) {
   replaceChanged(place, votes.map(([{ status, title }, name]) => {
     const [heading, ...details] = status.says.map((key) => say(key, { title }));
-    return note(status.mood, heading, element('small', {}, bdi(title), ' · ', name.cloneNode(true)), ...details);
+    const item = title ? [bdi(title), ' · '] : []; // a private network withholds the title from a cancelled card
+    return note(status.mood, heading, element('small', {}, item, name.cloneNode(true)), ...details);
   }));
   place.hidden = votes.length === 0;
 }
