@@ -21,7 +21,11 @@ func (l *laptop) candidate(ballot, name string) string {
 func (l *laptop) removeVoter(ballot, name string) {
 	l.t.Helper()
 	_, reg, _ := strings.Cut(l.voterPage(ballot, name), "/voter/")
-	l.Step(l.officer, ballot+"/do/withdraw?voter="+reg)
+	step := l.page(ballot+"/do/withdraw?voter="+reg, "It stays in the public record")
+	if strings.Contains(step.Text, "cannot be undone") {
+		l.t.Error("the removal is called final, although the member can be added again")
+	}
+	l.post(ballot+"/do/withdraw", "header", step.Value(l.t, "header"), "voter", reg)
 }
 
 func TestAddingAMemberDeliversTheirCard(t *testing.T) {

@@ -25,6 +25,7 @@ type Step struct {
 	Back      string // path of that ballot or page
 	Path      string // the form's target; defaults to the current path
 	Kept      bool   // the action writes a permanent public record
+	Undoable  bool   // another action reverses it, although its record stays
 	Changes   []string
 	Remaining []string // the copies that an erasure leaves
 	Notes     []string // things to know first

@@ -77,6 +77,7 @@ func (h *Handlers) confirmStep(x *web.Exchange) error {
 		return err
 	}
 	q.Risk = h.riskOf(x, b, plan)
+	q.Undoable = a.Action == election.ActionWithdraw && b.Opened == nil // "Add a member" brings them back
 	if err := h.describeStep(x, b, a, &q); err != nil {
 		return err
 	}
