@@ -18,13 +18,13 @@ type ReceiptFile struct {
 	File      string          // the header line of a notarised file; empty if there is none
 }
 
-// ParseReceiptFile splits a receipt's file into its parts, and ignores a leading byte order mark. In
-// JSON, member names must match exactly, and the last of a repeated member counts. The error is a
-// [*ReceiptError].
+// ParseReceiptFile splits a receipt's file into its parts, and ignores a leading byte order mark. It
+// restores the line endings of a text receipt. In JSON, member names must match exactly, and the last
+// of a repeated member counts. The error is a [*ReceiptError].
 func ParseReceiptFile(raw []byte) (*ReceiptFile, error) {
 	raw = record.TrimMark(raw)
 	if !bytes.HasPrefix(bytes.TrimLeft(raw, " \t\r\n"), []byte("{")) {
-		return &ReceiptFile{Text: raw}, nil
+		return &ReceiptFile{Text: restoreLineEndings(raw)}, nil
 	}
 
 	// A struct would match member names in any case, which the other verifiers do not.
@@ -40,4 +40,11 @@ func ParseReceiptFile(raw []byte) (*ReceiptFile, error) {
 	parts := &ReceiptFile{Text: []byte(*text), Handovers: members["handovers"], Seen: members["seen"]}
 	_ = json.Unmarshal(members["file"], &parts.File) // anything but a string counts as absent
 	return parts, nil
+}
+
+// restoreLineEndings undoes the changes that editors and mail programs make to a text. Every line of the result ends
+// with one line feed, and no empty line follows the last one.
+func restoreLineEndings(text []byte) []byte {
+	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+	return append(bytes.TrimRight(text, "\n"), '\n')
 }

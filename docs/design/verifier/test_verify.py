@@ -76,7 +76,10 @@ def flipped_sightings(sighting: dict) -> Iterator[dict]:
 
 
 def receipt_reason(case: dict, g: verify.Genesis) -> str:
-    found, existed = verify.check_receipt_file(case["receipt"].encode(), g)
+    file = case["receipt"]
+    if case.get("reason") and file.startswith("pyvnode/"):
+        file = json.dumps({"receipt": file})  # so that its line endings stay as they are
+    found, existed = verify.check_receipt_file(file.encode(), g)
     if "existence" in case:
         got = {
             "by": existence.end_of(existed.second) or "",

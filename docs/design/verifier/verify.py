@@ -487,7 +487,8 @@ def unwrap_receipt(raw: bytes) -> tuple[bytes, object]:
     """Return the text of a receipt, and its sightings or None. The receipt may be text or JSON."""
     members = receipt_members(raw)
     if not members:
-        return raw.removeprefix(codecs.BOM_UTF8), None
+        text = raw.removeprefix(codecs.BOM_UTF8)
+        return text.replace(b"\r\n", b"\n").rstrip(b"\n") + b"\n", None  # editors and mail programs change line endings
     return str(members["receipt"]).encode(errors="replace"), members.get("seen")
 
 

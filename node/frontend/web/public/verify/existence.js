@@ -35,13 +35,30 @@ const byteOrderMark = [0xef, 0xbb, 0xbf];
 export const isJSONReceipt = (text) => /"receipt"\s*:\s*"|"handovers"\s*:\s*\{/.test(text);
 
 /**
+ * restoreLineEndings undoes the changes that editors and mail programs make to a text.
+ * @param {Uint8Array} text
+ * @returns {Uint8Array} with one line feed at the end of every line, and no empty line after the last one
+ */
+function restoreLineEndings(text) {
+  const [carriageReturn, lineFeed] = [13, 10];
+  const unix = text.filter((byte, i) => byte !== carriageReturn || text[i + 1] !== lineFeed);
+
+  let end = unix.length;
+  while (unix[end - 1] === lineFeed) end -= 1;
+
+  const restored = new Uint8Array(end + 1).fill(lineFeed);
+  restored.set(unix.subarray(0, end));
+  return restored;
+}
+
+/**
  * unwrapReceipt returns the parts of a receipt, which may be text or JSON, after a byte order mark.
  * @param {Uint8Array} raw
  * @returns {ReceiptFile}
  */
 export function unwrapReceipt(raw) {
   const text = byteOrderMark.every((byte, i) => raw[i] === byte) ? raw.subarray(byteOrderMark.length) : raw;
-  if (!/^[ \t\r\n]*\{/.test(new TextDecoder('latin1').decode(text))) return { text };
+  if (!/^[ \t\r\n]*\{/.test(new TextDecoder('latin1').decode(text))) return { text: restoreLineEndings(text) };
 
   let file;
   try {
