@@ -77,6 +77,8 @@ test("a receipt of a real node holds, and a changed one does not, in both langua
   assert.match(await page.said(), /The signature of (Treasurer|Oak Party|Maple Party|Observers) does not match/);
   await page.locator("#network").fill(number.replace(/^./, (c) => (c === "0" ? "1" : "0")));
   assert.equal(await page.judge(), "told");
+  assert.match(await page.said(), /ask one of them for handovers\.json/);
+  await looked(page, "verify-other-network");
   await page.leave();
 });
 
@@ -260,7 +262,7 @@ test("it says of all receipts what nodes say", async () => {
   let last;
   for (const { name, receipt, genesis: own = genesis } of cases) {
     if (own !== last) await page.give("genesis", (last = own));
-    await page.give("receipt", receipt);
+    await page.give("receipt", JSON.stringify({ receipt })); // so that its line endings stay as they are
     const answer = await page.judge();
     said[name] = answer === "holds" ? "" : answer;
   }

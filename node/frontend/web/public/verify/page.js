@@ -303,7 +303,7 @@ async function judge() {
     const named = given.certificate || isVoteProof(text) ? /"network": ?"([0-9a-f]{64})"/.exec(text)?.[1] : networkOfReceipt(receipt.text);
     const network = networks.find(({ id }) => id === named) ?? networks[networks.length - 1];
     if (number && !networks.some(({ id, first }) => first === network.first && number.startsWith(id))) {
-      return ['told', () => [told('bad', say('refused'), say('bad-told'), ' ', code(network.first))]];
+      return ['told', () => [told('bad', say('refused'), say('bad-told'), ' ', code(network.first)), element('p', {}, say('try-handovers'))]];
     }
     if (given.certificate) {
       const proven = await checkCertificate(given.certificate, network.document);
