@@ -125,9 +125,9 @@ var storeTable = []Store{
 		Contents: "marks those records as dismissed",
 	},
 	{
-		Path: earlierPattern + datadir.CheckpointsFile, Scope: ScopeNode, Backup: BackupSecret, Optional: true, Cache: true,
+		Path: earlierPattern + datadir.CheckpointsFile, Scope: ScopeNode, Backup: BackupSecret, Optional: true,
 		Check:    checkJSON,
-		Contents: "its cosigned checkpoints, for ledger receipts",
+		Contents: "its cosigned checkpoints, for ledger receipts. Keys that have left cannot sign them again",
 	},
 	{
 		Path: earlierPattern + vault.Dir, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Private: true,
