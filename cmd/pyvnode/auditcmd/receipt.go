@@ -14,6 +14,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
@@ -79,6 +80,7 @@ everything in the log that is confirmed by now. If the log now has another entry
 or a fork, the command writes nothing and exits with 5. Keep the old receipt: it proves the lost record.
 
 Newer signatures carry later times, so keep the old receipt in any case: it may prove that the record existed earlier.
+If --output replaces such a receipt, the command first copies it to a file whose name ends in that time.
 The sightings of a receipt from "pyvnode receipt --seen" are copied into the new one, which is then JSON. A JSON receipt
 that --output replaces in place also stays JSON, so that it keeps its handovers. Any other receipt is written as text.
 The receipt of a file keeps its header line, and so stays JSON too.`,
@@ -102,18 +104,23 @@ The receipt of a file keeps its header line, and so stays JSON too.`,
 				return err
 			}
 
+			inPlace := out.replaces(args[0])
+			if inPlace && out.force {
+				out.replaced = old
+			}
+
 			req := receiptRequest{
 				network:       old.Network,
 				ref:           records.PinnedRef(old.Place),
 				keptSightings: file.Seen,
 				keptFile:      file.File,
-				keepHandovers: file.Handovers != nil && out.replaces(args[0]),
+				keepHandovers: file.Handovers != nil && inPlace,
 			}
 			err = makeReceipt(a, cmd, req, &out)
 			if errors.Is(err, store.ErrNotFound) {
 				return fmt.Errorf("the receipt is valid, but this node cannot renew it. Its history differs, or it has not synced yet: %w", err)
 			}
-			if err == nil && !a.JSON() {
+			if err == nil && !a.JSON() && !inPlace {
 				a.Talk("keep the old receipt too: its signatures may prove that the record existed earlier")
 			}
 			return err
@@ -158,6 +165,8 @@ type receiptOutput struct {
 	file  string
 	force bool
 	print bool
+
+	replaced *records.Receipt // the receipt that file holds now, if it is being renewed in place
 }
 
 func (o *receiptOutput) addFlags(cmd *cobra.Command) {
@@ -222,9 +231,7 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 				}
 			}
 			if req.findSightings {
-				for _, missing := range receipt.Existence.NotShown {
-					a.Talk("warning: found no sighting by %s, so the receipt may prove only a later time. Keep any earlier receipt", missing.Party)
-				}
+				a.WarnOfMissingSightings(receipt.Existence)
 			}
 			return out.write(ctx, a, c, receipt, isJSON)
 		})
@@ -272,6 +279,9 @@ func (o *receiptOutput) write(ctx context.Context, a *cli.App, c *localapi.Clien
 			return err
 		}
 	}
+	if err := o.keepEarlierProof(a, receipt); err != nil {
+		return err
+	}
 	if err := a.WriteDocument(o.file, o.force, text); err != nil || o.file == "" {
 		return err
 	}
@@ -281,6 +291,25 @@ func (o *receiptOutput) write(ctx context.Context, a *cli.App, c *localapi.Clien
 		what = "secret vote with the tracker " + tracker
 	}
 	a.Talk("wrote the receipt of a %s to %s: %s", what, o.file, signedBy(receipt))
+	return nil
+}
+
+// keepEarlierProof copies the receipt that is about to be replaced, if it proves an earlier time than the
+// renewed one. No node may be able to prove that time again.
+func (o *receiptOutput) keepEarlierProof(a *cli.App, renewed *records.Receipt) error {
+	if o.replaced == nil || !o.replaced.Existence.By.Before(renewed.Existence.By) {
+		return nil
+	}
+
+	raw, err := os.ReadFile(o.file)
+	if err != nil {
+		return fmt.Errorf("keep the old receipt: %w", err)
+	}
+	name := o.file + "." + o.replaced.Existence.By.UTC().Format("20060102-150405")
+	if err := durable.WriteFile(name, raw, 0o600); err != nil {
+		return fmt.Errorf("keep the old receipt: %w", err)
+	}
+	a.Talk("kept the old receipt as %s, because it proves an earlier time", name)
 	return nil
 }
 

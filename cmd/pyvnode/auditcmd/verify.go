@@ -162,7 +162,10 @@ func printReceipt(w io.Writer, g *ledger.Genesis, r *verifiedReceipt) error {
 	if r.Party != "" {
 		rows = append(rows, [2]string{"log of", r.Party})
 	}
-	rows = append(rows, [2]string{"made", terminal.UTCAndLocal(r.Made.Time)}, [2]string{"stored", terminal.UTCAndLocal(r.Stored.Time)})
+	rows = append(rows,
+		[2]string{"made", terminal.UTCAndLocal(r.Made.Time) + ", as its author claims"},
+		[2]string{"stored", terminal.UTCAndLocal(r.Stored.Time)},
+	)
 	for _, c := range r.Cosigned {
 		rows = append(rows, [2]string{"signed by", cli.PartyText(g, c.Origin, false) + ", " + terminal.UTCAndLocal(c.Time.Time)})
 	}

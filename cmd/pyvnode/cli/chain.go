@@ -62,6 +62,13 @@ func ChainAt(path string) *handover.Chain {
 // networkField matches the network ID in a certificate, which is canonical JSON.
 var networkField = regexp.MustCompile(`"network":"([0-9a-f]{64})"`)
 
+// WarnOfMissingSightings names the cosigners of which a new receipt has no sighting.
+func (a *App) WarnOfMissingSightings(e *proof.Existence) {
+	for _, missing := range e.NotShown {
+		a.Talk("warning: found no sighting by %s, so the receipt may prove only a later time. Keep any earlier receipt", missing.Party)
+	}
+}
+
 // GenesisFor returns the document of the network that a receipt or a certificate names. If the chain
 // lacks it, it returns the newest, against which the file then fails its check.
 func GenesisFor(chain *handover.Chain, raw []byte) *ledger.Genesis {

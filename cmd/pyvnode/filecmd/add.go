@@ -113,7 +113,10 @@ func finishAdd(ctx context.Context, a *cli.App, node localapi.Files, added *clie
 	if err != nil {
 		return err
 	}
-	checked, err := saveReceipt(a, out, receipt)
+	checked, err := checkReceipt(a, receipt)
+	if err == nil {
+		err = saveReceipt(out, receipt)
+	}
 	if err != nil {
 		return fmt.Errorf("the file %s is stored, but its receipt was not saved: %w", added.ID, err)
 	}

@@ -31,6 +31,12 @@ to prove later.`,
 				if err != nil {
 					return err
 				}
+				checked, err := checkReceipt(a, receipt)
+				if err != nil {
+					return err
+				}
+				a.WarnOfMissingSightings(checked.Existence)
+
 				if output == "" {
 					return json.NewEncoder(a.RawOut()).Encode(receipt)
 				}
@@ -40,8 +46,7 @@ to prove later.`,
 					return err
 				}
 				defer func() { _ = out.Abort() }() // no-op after Commit
-				_, err = saveReceipt(a, out, receipt)
-				return err
+				return saveReceipt(out, receipt)
 			})
 		},
 	}
@@ -50,21 +55,21 @@ to prove later.`,
 	return cmd
 }
 
-// saveReceipt verifies a receipt, commits it to out, and returns what it proves.
-func saveReceipt(a *cli.App, out *durable.File, receipt *client.Receipt) (*records.Receipt, error) {
+// checkReceipt verifies a receipt against the node's chain, and returns what it proves.
+func checkReceipt(a *cli.App, receipt *client.Receipt) (*records.Receipt, error) {
 	chain, err := a.ReadChain("")
 	if err != nil {
 		return nil, err
 	}
 	text := []byte(receipt.Text)
-	checked, err := records.CheckSeenReceipt(cli.GenesisFor(chain, text), text, receipt.Seen)
-	if err != nil {
-		return nil, err
-	}
+	return records.CheckSeenReceipt(cli.GenesisFor(chain, text), text, receipt.Seen)
+}
 
+// saveReceipt writes a receipt to out, and commits it.
+func saveReceipt(out *durable.File, receipt *client.Receipt) error {
 	if err := json.NewEncoder(out).Encode(receipt); err != nil {
-		return nil, fmt.Errorf("write the receipt: %w", err)
+		return fmt.Errorf("write the receipt: %w", err)
 	}
 	out.Mode = 0o600
-	return checked, out.Commit()
+	return out.Commit()
 }
