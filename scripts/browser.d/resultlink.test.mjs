@@ -182,7 +182,7 @@ test("a link without its whole secret is called incomplete", async () => {
 
 test("a link whose # was encoded says how to fix it", async () => {
   expectFailures(/^404 GET /);
-  await phone.goto(link.replace("#", "%23"));
+  await phone.goto(link.replace(/#.*/, "%23abc")); // no request may carry the real secret
   await phone.getByText("replace %23 by #").waitFor();
   await looked(phone, "result-link-altered");
 });
