@@ -35,6 +35,82 @@ func TestUntouchedPayoutRowFollowsWaitingGifts(t *testing.T) {
 	}
 }
 
+// Nothing may depend on whether an account looks like a provider's.
+func TestUntouchedTransferRowOverdrawsNoFund(t *testing.T) {
+	t.Parallel()
+	for name, earlier := range map[string]books.NewTransaction{
+		"a top-up":   {Type: "transfer", From: "Bank", To: "Stripe", Amount: "10"},
+		"a purchase": {Type: "payment", From: "Stripe", To: "Aid", Amount: "10"},
+	} {
+		for _, amount := range []string{"50.00", "200.00", "390.00"} {
+			t.Run(name+" and "+amount, func(t *testing.T) {
+				t.Parallel()
+				y := newCollector(t)
+				earlier := earlier
+				earlier.Fund = "General"
+				earlier.Date = "2025-04-03"
+				y.post(earlier)
+				y.review("Bank", statementHeadings+"2025-04-10,Stripe Payments UK,STRIPE,"+amount+"\n")
+
+				nodetest.Must(t, y.bookPlan(answerGifts(y.planWithoutGuesses())))
+				if totals := y.totals(); totals["Stripe General"] < 0 || totals["Stripe Roof"] < 0 {
+					t.Errorf("the totals are %v", totals)
+				}
+			})
+		}
+	}
+}
+
+func TestBothEndsOfATransferFollowWaitingMoney(t *testing.T) {
+	t.Parallel()
+	for fund, want := range map[string]map[string]int64{
+		"General": {"Savings General": 9000, "Savings Roof": 0},
+		"Roof":    {"Savings General": 3000, "Savings Roof": 6000},
+	} {
+		y := newDebtor(t)
+		y.act(books.BookAct{Account: &books.NewAccount{Label: "Savings", Class: "holding", Asset: "USD/2"}})
+		y.review("Bank", statementHeadings+"2025-04-03,Lottery,grant,10000.00\n2025-04-10,,TO SAVINGS,-9000.00\n")
+		y.review("Savings", statementHeadings+"2025-04-10,,FROM BANK,9000.00\n")
+
+		nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("Lottery", "what=gift", "fund="+fund)))
+		y.expectTotals(want)
+	}
+}
+
+func TestCardBillWarnsOrWaitsIfItsFundDoesNotOweIt(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.act(books.BookAct{Account: &books.NewAccount{Label: "Card", Class: "payable", Asset: "USD/2"}})
+	y.review("Bank", statementHeadings+"2025-02-10,Barclaycard,DD,-40.00\n")
+	plan := y.planWithoutGuesses().edit("Barclaycard", "what=transfer", "account=Card")
+	warnings := strings.Join(y.decide(treasury.Decisions{Plan: plan.answers(t)}).Warnings, "\n")
+	if !strings.Contains(warnings, "more than the book owes on Card") {
+		t.Errorf("the warnings are %q", warnings)
+	}
+
+	y.post(books.NewTransaction{Type: "payment", From: "Card", To: "Aid", Fund: "Roof", Date: "2025-03-04", Amount: "300"})
+	y.review("Card", statementHeadings+"2025-03-08,Slate Shop,refund,100.00\n")
+	y.review("Bank", statementHeadings+"2025-04-10,Barclaycard,DD,-200.00\n")
+	y.expectWaiting(y.planWithoutGuesses().edit("Barclaycard", "what=transfer", "account=Card", "fund=General"), "still waiting")
+}
+
+func TestExchangeWarnsIfItsEndsNameDifferentFunds(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.act(books.BookAct{Account: &books.NewAccount{Label: "Euros", Class: "holding", Asset: "EUR/2"}})
+	y.act(books.BookAct{Account: &books.NewAccount{Label: "Euro equity", Class: "equity", Asset: "EUR/2"}})
+	y.review("Bank", statementHeadings+"2025-04-10,Wise,sold,-50.00\n")
+	y.review("Euros", statementHeadings+"2025-04-10,Wise,bought,45.00\n")
+
+	plan := y.planWithoutGuesses().
+		edit("sold", "what=exchange", "account=Euros", "settles=45").
+		edit("bought", "what=exchange", "account=Bank", "settles=50", "fund=Roof")
+	warnings := strings.Join(y.decide(treasury.Decisions{Plan: plan.answers(t)}).Warnings, "\n")
+	if !strings.Contains(warnings, "booked from its other end already, in the fund") {
+		t.Errorf("the warnings are %q", warnings)
+	}
+}
+
 func TestBankLineMayNotOverdrawAFundOfAnEmptiedProvider(t *testing.T) {
 	t.Parallel()
 	for name, giftsFirst := range map[string]bool{"after the gifts": true, "in one plan with them": false} {

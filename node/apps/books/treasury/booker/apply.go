@@ -105,7 +105,7 @@ func (b *Booker) ReserveTransfer(l *model.Line, a model.Answer) {
 // matchTransfer matches a line with the transfer that its other end has booked.
 func (b *Booker) matchTransfer(l *model.Line, d *model.Outcome) {
 	e := l.Twin.Found[0]
-	hasOneFund := !model.IsSplit(d.Answer) && d.Fund != "" && e.PartRefs == nil && !e.SeveralMoves
+	hasOneFund := !model.IsSplit(d.Answer) && d.Fund != "" && e.PartRefs == nil && (!e.SeveralMoves || e.Kind == book.Exchange)
 	if hasOneFund && b.Label(d.Fund) != e.Fund {
 		d.Warn("the transfer is booked from its other end already, in the fund " + e.Fund)
 	}

@@ -11,8 +11,9 @@ import (
 	"pyvnode/node/apps/books/treasury/model"
 )
 
-// fillTransferFunds splits a transfer with an empty fund by the balances that are booked before it. That is
-// implied for a card's bill, for a provider's payout, and if the paying account has no other money.
+// fillTransferFunds gives a transfer with an empty fund the funds that the balances before it imply. A card's
+// bill and a provider's payout are split by those balances. Other transfers leave restricted money where it is,
+// and so are split only if the unrestricted fund has too little.
 func (b *Booker) fillTransferFunds(l *model.Line, d *model.Outcome) {
 	if d.What != model.AsTransfer || d.Fund != "" || d.Why != "" || len(b.Funds) < 2 {
 		return
@@ -22,11 +23,15 @@ func (b *Booker) fillTransferFunds(l *model.Line, d *model.Outcome) {
 		return
 	}
 
-	isPayoutOrBill := source.Class == book.Payable || b.IsPayoutOf(source, l)
+	free := b.OnlyUnrestricted()
+	isOrdinary := source.Class != book.Payable && !b.IsPayoutOf(source, l)
+	leavesChoice := len(shares) != 1 && total != l.Size()
 	switch {
-	case isPayoutOrBill && b.SharesMayChange(l, source):
+	case isOrdinary && shares[free] >= l.Size():
+		d.Fund = free
+	case isOrdinary && free == "" && leavesChoice:
+	case b.SharesMayChange(l, source):
 		d.Follow(model.FollowsMoney)
-	case !isPayoutOrBill && len(shares) != 1 && total != l.Size():
 	case total >= l.Size():
 		b.SplitByFund(l, d, shares)
 		d.FundImplied = true
@@ -36,11 +41,12 @@ func (b *Booker) fillTransferFunds(l *model.Line, d *model.Outcome) {
 	}
 }
 
-// checkPayout makes a transfer wait that would empty its paying account, but overdraw a fund there.
-// Another fund's money would then stay behind in an account that holds nothing.
+// checkPayout handles a transfer that takes more from a fund than that fund holds in the paying account. It
+// follows any waiting money that may cover it. It waits if it empties the account, because another fund's money
+// would stay behind in an account that holds nothing. Otherwise it gets a warning.
 //
 // Scripts rely on their transfers being booked. So an older call waits only if a statement calls the line a
-// payout, and otherwise gets a warning.
+// payout, and is warned only if it empties a provider's account.
 func (b *Booker) checkPayout(l *model.Line, r Row, d *model.Outcome) {
 	if d.What != model.AsTransfer || d.Why != "" || len(b.Funds) < 2 {
 		return
@@ -63,6 +69,9 @@ func (b *Booker) checkPayout(l *model.Line, r Row, d *model.Outcome) {
 	mayWait := isCheckedRow || b.IsStatedPayout(from, l)
 	mayAwaitMoney := isCheckedRow && (isPayout || from != b.Account)
 
+	// The statement's own account has too little in all funds until its opening balance is entered.
+	mayLackOpening := from == b.Account && total < l.Size()
+
 	switch fund := b.ExceededFund(l, d.Answer, shares); {
 	case fund == "":
 	case empties && mayWait && b.SharesMayChange(l, from), mayAwaitMoney && b.SharesMayGrow(l, from):
@@ -73,7 +82,7 @@ func (b *Booker) checkPayout(l *model.Line, r Row, d *model.Outcome) {
 			`. To split it by the balances, give it a single row with an empty fund, or choose "All funds"`)
 		d.DoubtAbout(model.DoubtFund, "", "")
 		return
-	case empties, isCheckedRow && isPayout && total > l.Size():
+	case empties, isCheckedRow && !mayLackOpening:
 		d.Warn("it takes more from " + fund + " than that fund holds in " + from.Label + ", so check its funds")
 	}
 
@@ -117,9 +126,13 @@ func (b *Booker) checkCardBill(l *model.Line, r Row, d *model.Outcome) {
 
 	// In the card's own run, the total includes the waiting purchases, with funds that are only suggested.
 	mayCoverWaiting := total < l.Size() || card == b.Account
-	switch own := owed[fund.Label]; {
-	case r.Seen.IsListed() && mayCoverWaiting && b.SharesMayGrow(l, card):
+	own := owed[fund.Label]
+	awaitsLines := (mayCoverWaiting && b.SharesMayGrow(l, card)) || (own < l.Size() && b.SharesMayChange(l, card))
+	switch {
+	case r.Seen.IsListed() && awaitsLines:
 		d.Follow(model.FollowsMoney)
+	case r.Seen.IsListed() && own == total && total < l.Size():
+		d.Warn("it pays more than the book owes on " + card.Label + ", so check its fund once that statement is imported")
 	case own >= l.Size(), own == total:
 	case total == l.Size():
 		b.SplitByFund(l, d, owed)

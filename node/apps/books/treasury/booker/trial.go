@@ -201,7 +201,8 @@ func (b *Booker) payoutMustWait(a *Act) bool {
 
 	var payout *model.Line
 	var earlier []*model.Line // the waiting lines that this run does not decide
-	if l.IsPayout() || (a.followsBalances && l.Units < 0 && b.IsPayoutOf(b.Account, l)) {
+	paysCard := b.PaidCard(l, &model.Outcome{Answer: told.Answer}) != nil
+	if l.IsPayout() || (a.followsBalances && l.Units < 0 && !paysCard) {
 		waits := func(other *model.Line) bool {
 			decidesFunds := l.PaysOut(other) || (a.followsBalances && l.ChangesShares(other))
 			return decidesFunds && b.report(other).State == model.LineWrong

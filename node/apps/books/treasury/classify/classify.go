@@ -311,9 +311,7 @@ func (c *Classifier) inCurrency(label string) string {
 // usualFund returns the import's default fund. In a review, that defaults to the only unrestricted one.
 func (c *Classifier) usualFund(l *model.Line) string {
 	if l.Source.Fund == "" && c.in.Review {
-		if free := slices.DeleteFunc(slices.Clone(c.Funds), func(f model.FundName) bool { return f.Restricted }); len(free) == 1 {
-			return free[0].Label
-		}
+		return c.OnlyUnrestricted()
 	}
 	return l.Source.Fund
 }

@@ -82,8 +82,9 @@ func (c *Classifier) transferFunds(l *model.Line, d *Decision) {
 	}
 }
 
-// followsBalances reports whether a transfer is a payout or a card's bill, and the book has the money that
-// decides its funds, or will have it once the waiting lines are booked.
+// followsBalances reports whether a transfer's row leaves its fund to the booker, which knows the balances
+// once the other rows are booked. A row is booked as written, so it shows the unrestricted fund only if that
+// has the money whatever the answers to the other lines are.
 func (c *Classifier) followsBalances(l *model.Line, d *Decision) bool {
 	if !c.in.Review || len(c.Funds) < 2 {
 		return false
@@ -96,9 +97,13 @@ func (c *Classifier) followsBalances(l *model.Line, d *Decision) bool {
 		return total >= l.Size() || c.SharesMayChange(l, source)
 	}
 
-	// The provider lists no payout. While its gifts wait, any fund in the row would be a guess.
-	needsWaitingMoney := total < l.Size() && c.SharesMayGrow(l, source)
-	return needsWaitingMoney && c.IsPayoutOf(source, l)
+	free := c.OnlyUnrestricted()
+	if free == "" || !strings.EqualFold(c.usualFund(l), free) || c.SurelyHolds(source, free, l) {
+		return false
+	}
+	_, to := c.TransferEnds(l, &d.Outcome)
+	hasMoney := total >= l.Size() || c.SharesMayGrow(l, source)
+	return hasMoney && !c.openingMayCover(source, to, free, l.Date)
 }
 
 // awaitsPayout reports whether a line receives a payout whose own line still waits in the provider's

@@ -66,6 +66,21 @@ func (v *View) FundBalance(a *Account, fund string, day book.Date) int64 {
 	return books.SignOf(a.Class) * (v.changes.until(a, fund, day) + v.Pending.until(a, fund, day))
 }
 
+// SurelyHolds reports whether a fund has a line's amount in an account, whether or not this run books its lines.
+func (v *View) SurelyHolds(a *Account, fund string, l *Line) bool {
+	booked := v.changes.until(a, fund, l.Date)
+	return min(booked, v.FundBalance(a, fund, l.Date)) >= l.Size()
+}
+
+// OnlyUnrestricted returns the label of the book's unrestricted fund, or "" unless it has exactly one.
+func (v *View) OnlyUnrestricted() string {
+	free := slices.DeleteFunc(slices.Clone(v.Funds), func(f FundName) bool { return f.Restricted })
+	if len(free) != 1 {
+		return ""
+	}
+	return free[0].Label
+}
+
 // SplitByFund divides a line among funds in proportion to their weights, which must not all be zero.
 func (v *View) SplitByFund(l *Line, d *Outcome, weights map[string]int64) {
 	var total int64
