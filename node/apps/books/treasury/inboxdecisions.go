@@ -198,6 +198,7 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	}
 
 	run := &answerRun{Treasury: t, Decisions: &d, answers: answers, distinct: distinct, out: out, progress: p}
+	run.isOlderCall = model.HasOlderAnswers(answers) || (len(d.Accept) > 0 && !d.AsWritten)
 	run.disputed = pairEnds(answers, inbox)
 	accounts := run.accountsOf(inbox)
 	waited := inbox.Waiting

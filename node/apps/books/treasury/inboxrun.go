@@ -20,6 +20,8 @@ type answerRun struct {
 	out      *Decided
 	progress problem.Progress
 
+	isOlderCall bool // as in a [model.View]
+
 	// waiting holds the answered lines that each account's latest run has left waiting.
 	waiting map[model.AccountKey][]ImportedLine
 }
@@ -74,6 +76,7 @@ func (r *answerRun) bookAccount(ctx context.Context, key model.AccountKey) error
 		return err
 	}
 	w := ix.review(ix.ByLabel[key], r.Deriver)
+	w.IsOlderCall = r.isOlderCall
 	w.options.Answers = r.answers
 	w.options.Disputed = r.disputed
 	w.options.Once = r.Plan == nil

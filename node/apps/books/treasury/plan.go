@@ -96,7 +96,7 @@ func planNote(l *ImportedLine) string {
 func describeImplied(l *ImportedLine) string {
 	a := l.Answer
 	if a.What != AsTransfer {
-		return "an empty fund follows its original, now " + cmp.Or(a.Fund, "undecided")
+		return "an empty fund follows its original, now " + cmp.Or(model.InternalsOf(l).OriginalFund, "undecided")
 	}
 	awaitsOtherAccount := l.Units > 0 && l.Doubt == DoubtFollows
 	if awaitsOtherAccount { // The suggestion has only the default fund, because the split is not known yet.

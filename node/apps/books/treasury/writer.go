@@ -37,6 +37,7 @@ type writer struct {
 
 func (ix *bookIndex) newWriter(a *model.Account, in Importing, d *vault.Deriver) *writer {
 	view := ix.NewView(a)
+	view.IsOlderCall = !in.Review || model.HasOlderAnswers(in.Answers)
 	options := in.classifierOptions()
 	out := &ImportedStatement{
 		BookName: ix.Balance.BookName,
@@ -236,6 +237,11 @@ func (w *writer) prepareRow(l *model.Line, d *classify.Decision, told *ImportedL
 	}
 
 	internals.FundImplied = d.FundImplied && model.NeedsFund(d.Answer)
+	if internals.FundImplied && l.FollowsPayment() {
+		if e := w.OriginalOf(l); e != nil {
+			internals.OriginalFund = e.MainFund()
+		}
+	}
 	internals.CategoryImplied = d.What == AsFee && d.Category == model.FeeCategory(w.Fund(d.Fund))
 	if d.What == "" || d.What == AsSkipped {
 		internals.UsualFund = w.classifier.FundIfNew(l)

@@ -18,6 +18,9 @@ type Originals struct {
 	all                 []*Entry
 	byID, byName, byRef lazyIndex
 
+	// twins holds the entries that [View.addTwin] has added, by the IDs or the row of their lines.
+	twins map[string]*Entry
+
 	// elsewhere holds the entries of the other accounts. It is nil until it is needed.
 	elsewhere map[string]*Entry
 }
@@ -56,6 +59,12 @@ func (x *lazyIndex) get(key string, all []*Entry, keysOf func(*Entry) []string) 
 // rowKey is equal for the lines from one row of a file.
 func (l *Line) rowKey() string { return l.Source.Import + "/" + strconv.Itoa(l.Line.Line) }
 
+// originalKeys returns the keys by which a line refers to its original.
+func (l *Line) originalKeys() []string {
+	id := l.ProviderID()
+	return strings.Fields(cmp.Or(id.Related, id.ID, l.rowKey()))
+}
+
 // maxRelated bounds the work for a file that gives all rows one ID.
 const maxRelated = 100
 
@@ -69,8 +78,7 @@ func (v *View) Related(l *Line) (found []*Entry) {
 		}
 		return append(strings.Fields(id.Related), id.ID, row)
 	}
-	id := l.ProviderID()
-	for key := range strings.FieldsSeq(cmp.Or(id.Related, id.ID, l.rowKey())) {
+	for _, key := range l.originalKeys() {
 		for _, e := range v.Originals.byID.get(key, v.Originals.all, keysOf) {
 			if len(found) < maxRelated && !slices.Contains(found, e) {
 				found = append(found, e)
@@ -150,6 +158,33 @@ func (v *View) addOriginal(l *Line, d *Outcome, ref string) {
 	})
 }
 
+// addTwin lets later fees find the original of a line that is, or may be, in the book already. While the line
+// waits, an entry without a fund stands in for it, so that its fees wait too.
+func (v *View) addTwin(l *Line, d *Outcome) {
+	if l.Kind != bank.KindPayment || len(l.Twin.Found) == 0 {
+		return
+	}
+
+	var e *Entry
+	switch {
+	case d.Matched:
+		e = slices.MaxFunc(l.Twin.Found, func(x, y *Entry) int {
+			return cmp.Compare(max(x.Units, -x.Units), max(y.Units, -y.Units))
+		})
+	case l.waits:
+		e = &Entry{Units: l.Units, Simple: true, Details: &books.PrivateDetails{Who: d.Who}, From: l}
+	default:
+		return
+	}
+
+	if v.Originals.twins == nil {
+		v.Originals.twins = map[string]*Entry{}
+	}
+	for _, key := range append(l.originalKeys(), l.ProviderID().ID) {
+		v.Originals.twins[key] = e
+	}
+}
+
 // Reasons for [DoubtFollows].
 const (
 	FollowsLine  = "it belongs to a line that is waiting, and will follow it"
@@ -166,6 +201,12 @@ func (l *Line) FollowsPayment() bool {
 // gift or a payment.
 func (v *View) OriginalOf(l *Line) *Entry {
 	found := v.Related(l)
+	for _, key := range l.originalKeys() {
+		if e := v.Originals.twins[key]; e != nil {
+			found = append(found, e)
+		}
+	}
+
 	if at := slices.IndexFunc(found, func(e *Entry) bool { return e.IsFromRowOf(l) }); at >= 0 {
 		found = found[at:]
 	}

@@ -87,6 +87,7 @@ type Internals struct {
 	// without answers.
 	WithoutGuesses  bool     // see treasury.DropGuesses
 	FundImplied     bool     // as in an [Outcome]
+	OriginalFund    string   // the fund that a fee or a hold follows, if that is known
 	FundWithdrawn   bool     // The simulation has removed the suggested fund.
 	CategoryImplied bool     // The line is a fee, whose category follows from its fund.
 	Seen            SeenList // the entries, debts and approvals that are shown for the line

@@ -46,6 +46,16 @@ func (s SeenList) Has(kind, id string) bool {
 	return false
 }
 
+// HasOlderAnswers reports whether any of some answers lacks a [SeenList].
+func HasOlderAnswers(answers map[string]Answer) bool {
+	for _, a := range answers {
+		if a.seen == "" {
+			return true
+		}
+	}
+	return false
+}
+
 // Sight records which entries, debts and approvals were shown to the person who answered a row.
 type Sight struct {
 	List SeenList // empty unless the row is to be booked exactly as written

@@ -25,6 +25,10 @@ type View struct {
 	approved  []Approval
 	Originals Originals // the entries to which refunds and fees can belong
 
+	// IsOlderCall is set if the run serves an older script, which must book what it always did: an import
+	// without a review, an accepted group, or a plan with guesses.
+	IsOlderCall bool
+
 	// Pending holds the changes that this run's lines will make to the funds' balances.
 	Pending FundChanges
 }
@@ -49,6 +53,8 @@ func (v *View) Remember(l *Line, d *Outcome, ref string) {
 	if d.What != AsSkipped && d.Doubt != DoubtDuplicate {
 		v.trackFunds(l, d)
 		v.addOriginal(l, d, ref)
+	} else if !v.IsOlderCall {
+		v.addTwin(l, d)
 	}
 }
 

@@ -1,0 +1,61 @@
+package treasury_test
+
+import (
+	"fmt"
+	"testing"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/nodetest"
+)
+
+const chargeHeadings = "id,Type,Source,Amount,Fee,Net,Currency,Created (UTC),Available On (UTC),Description,Customer Name\n"
+
+// chargeRow returns a row for [chargeHeadings]. Its amounts are whole dollars.
+func chargeRow(date, who string, amount, fee int) string {
+	return fmt.Sprintf("txn_%[1]d,charge,ch_%[1]d,%[1]d.00,%[2]d.00,%[3]d.00,usd,%[4]s 10:00,%[4]s 10:00,Charge,%[5]s\n",
+		amount, fee, amount-fee, date, who)
+}
+
+// newTypistOfGift returns a book with a typed gift of 1000 for Roof, and with 50 of General, both in Stripe.
+func newTypistOfGift(t *testing.T, donor string) *importer {
+	y := newDebtor(t)
+	y.openFund("Stripe", "General", "2024-12-31", "50")
+	gift := &books.NewTransaction{Type: "donation", From: "Gifts", To: "Stripe", Fund: "Roof", Date: "2025-04-05", Amount: "1000"}
+	_, err := y.Act(t.Context(), books.BookAct{Book: "Relief", Post: gift}, treasury.Private{Donor: &vault.Person{Name: donor}}, nil)
+	nodetest.Must(t, err)
+	return y
+}
+
+func TestFeeOfATypedGiftHasItsFund(t *testing.T) {
+	t.Parallel()
+	earlier := chargeRow("2025-04-01", "Tom Hale", 100, 2)
+	for name, c := range map[string]struct {
+		donor, earlier string
+		general        int64
+	}{
+		"a similar name":                   {"S Lind", "", 50},
+		"a similar name after another fee": {"S Lind", earlier, 148},
+		"the same name after another fee":  {"Sara Lind", earlier, 148},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newTypistOfGift(t, c.donor)
+			y.review("Stripe", chargeHeadings+c.earlier+chargeRow("2025-04-05", "Sara Lind", 1000, 20))
+			nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("Tom", "what=gift")))
+			y.expectTotals(map[string]int64{"Stripe Roof": 980, "Stripe General": c.general})
+		})
+	}
+}
+
+func TestFeeWaitsForAGiftThatMayBeTyped(t *testing.T) {
+	t.Parallel()
+	y := newTypistOfGift(t, "S Lind")
+	y.review("Stripe", chargeHeadings+chargeRow("2025-04-05", "Sara Lind", 1000, 20))
+	plan := y.planWithoutGuesses()
+	y.expectWaiting(plan.edit("Sara", "what=later"), "will follow it")
+
+	nodetest.Must(t, y.bookPlan(plan.edit("Sara", "what=gift")))
+	y.expectTotals(map[string]int64{"Stripe Roof": 1000, "Stripe General": 1030})
+}
