@@ -135,6 +135,9 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := w.out.addUp(read); err != nil {
 		return nil, err
 	}
+	if err := w.warnOfUnusedRows(ctx, p); err != nil {
+		return nil, err
+	}
 	w.compareHeld(w.file.listed)
 	w.warnOfNoOpening()
 	w.out.warnOfAssumptions(w.options.Review)

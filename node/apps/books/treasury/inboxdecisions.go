@@ -173,7 +173,11 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	if err != nil {
 		return nil, err
 	}
-	out := &Decided{Refused: []ImportedLine{}, Warnings: []string{}}
+	unused, err := t.checkUnusedRows(ctx, d.BookQuestion, rowsOutside(inbox, d.Plan), p)
+	if err != nil {
+		return nil, err
+	}
+	out := &Decided{Refused: []ImportedLine{}, Warnings: append([]string{}, unused...)}
 	if slices.ContainsFunc(d.Accept, inbox.isOpening) {
 		if err := t.acceptOpenings(ctx, &d, inbox, out); err != nil {
 			return nil, err

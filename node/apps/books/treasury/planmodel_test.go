@@ -159,7 +159,13 @@ func (k *planKeeper) answerByInboxPlan() {
 		_, err := treasury.Decide(ctx, k.Treasury, d, p)
 		k.t.Log("interrupted:", err)
 	})
-	k.bookTwice(rows, func() { k.t.Log(k.bookPlan(plan)) })
+	k.bookTwice(rows, func() {
+		out, err := k.tryDeciding(treasury.Decisions{Plan: plan.answers(k.t)})
+		k.t.Log(err)
+		if out != nil {
+			expectUnusedRows(k.t, out.Warnings, "")
+		}
+	})
 }
 
 func (k *planKeeper) answerByFilePlans() {
@@ -184,7 +190,7 @@ func (k *planKeeper) answerByFilePlans() {
 			_, err := k.load(ctx, in, p)
 			k.t.Log("interrupted:", err)
 		})
-		k.bookTwice(rows, func() { k.mustLoad(in) })
+		k.bookTwice(rows, func() { expectUnusedRows(k.t, k.mustLoad(in).Warnings, "") })
 	}
 }
 
