@@ -2,6 +2,7 @@ package treasury_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"pyvnode/node/apps/books"
@@ -58,4 +59,31 @@ func TestFeeWaitsForAGiftThatMayBeTyped(t *testing.T) {
 
 	nodetest.Must(t, y.bookPlan(plan.edit("Sara", "what=gift")))
 	y.expectTotals(map[string]int64{"Stripe Roof": 1000, "Stripe General": 1030})
+}
+
+func TestFeeOfSeveralInvoicesGoesToTheLargest(t *testing.T) {
+	t.Parallel()
+	for name, edit := range map[string]func(*planTable){
+		"as written": func(*planTable) {},
+		"reversed":   func(p *planTable) { slices.Reverse(p.rows) },
+		"without the fee's row": func(p *planTable) {
+			p.rows = p.rowsWith("Yoga")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtor(t)
+			y.withPayee("Yoga Club", books.NewTransaction{Debt: books.DebtInvoice, From: "Hire", Ref: "I1", Date: "2025-04-01", Amount: "30"})
+			larger := &books.NewTransaction{Debt: books.DebtInvoice, From: "Hire", Ref: "I2", Fund: "Roof", Date: "2025-04-02", Amount: "70"}
+			payee := treasury.Private{Recipient: &vault.Person{Name: "Yoga Club"}}
+			_, err := y.Act(t.Context(), books.BookAct{Book: "Relief", Post: larger}, payee, nil)
+			nodetest.Must(t, err)
+			y.review("Stripe", chargeHeadings+chargeRow("2025-04-04", "Yoga Club", 100, 2))
+
+			plan := y.planWithoutGuesses()
+			edit(plan)
+			nodetest.Must(t, y.bookPlan(plan))
+			y.expectTotals(map[string]int64{"Stripe Roof": 68, "Stripe General": 30})
+		})
+	}
 }

@@ -24,8 +24,13 @@ func (c *Classifier) followRelated(l *model.Line, d *Decision) {
 		d.Account = cmp.Or(d.Account, e.Other)
 	}
 	if e != nil {
+		// The register gives a fee no row of its own, but must book it as a plan does.
+		fund := e.Fund
+		if len(c.in.Answers) > 0 && !c.IsOlderCall {
+			fund = e.MainFund()
+		}
 		d.FundImplied = d.Fund == ""
-		d.Fund = cmp.Or(d.Fund, e.Fund)
+		d.Fund = cmp.Or(d.Fund, fund)
 		d.fundKnown = d.Fund != ""
 		d.DependOn(e)
 	}

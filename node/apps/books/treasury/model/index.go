@@ -38,6 +38,7 @@ type Entry struct {
 	allocated bool
 
 	Parts    []EntryPart // the gifts or payments of a split line
+	mainFund string      // the result of [Entry.MainFund] for a line of this run, which has no Parts
 	Refunded int64       // the amount that has been given back, without a sign
 	Category string      // the category of a payment
 	Cleared  book.Date   // 0 if it has not cleared

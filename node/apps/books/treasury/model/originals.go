@@ -151,6 +151,7 @@ func (v *View) addOriginal(l *Line, d *Outcome, ref string) {
 		Units:    l.Units,
 		Other:    a.Account,
 		Fund:     v.fundOf(a),
+		mainFund: v.mainFundOf(l, a),
 		PaysDebt: paysDebt,
 		Simple:   !IsSplit(a) && slices.Contains([]string{AsGift, AsIncome, AsPayment, ""}, a.What),
 		Details:  &books.PrivateDetails{Who: a.Who},

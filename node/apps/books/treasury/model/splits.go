@@ -72,9 +72,30 @@ func (v *View) LargestPartFirst(l *Line, a Answer) Answer {
 // MainFund returns the fund of an entry's largest part. It breaks a tie as [View.LargestPartFirst] does.
 func (e *Entry) MainFund() string {
 	if len(e.Parts) == 0 {
-		return e.Fund
+		return cmp.Or(e.mainFund, e.Fund)
 	}
-	largest := slices.MinFunc(e.Parts, func(x, y EntryPart) int {
+	return fundOfLargest(e.Parts)
+}
+
+// mainFundOf returns the fund of the largest part of a split answer, or "" for any other answer.
+func (v *View) mainFundOf(l *Line, a Answer) string {
+	if !IsSplit(a) {
+		return ""
+	}
+	amounts, why := v.PartUnits(l, a)
+	if why != "" {
+		return ""
+	}
+
+	var parts []EntryPart
+	for i, part := range PartsOf(a) {
+		parts = append(parts, EntryPart{Fund: v.Label(v.fundOf(part)), Units: amounts[i]})
+	}
+	return fundOfLargest(parts)
+}
+
+func fundOfLargest(parts []EntryPart) string {
+	largest := slices.MinFunc(parts, func(x, y EntryPart) int {
 		return cmp.Or(cmp.Compare(max(y.Units, -y.Units), max(x.Units, -x.Units)), strings.Compare(x.Fund, y.Fund))
 	})
 	return largest.Fund
