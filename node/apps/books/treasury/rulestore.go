@@ -240,7 +240,8 @@ func EditRules(ctx context.Context, t *Treasury, edit RuleEdit, p problem.Progre
 	return out, t.store().Replace(ctx, old.ids, entries)
 }
 
-// renameByRule adds a rule for each old name in renamed, which gives later lines the new name.
+// renameByRule gives later lines the new names in renamed. It adds a rule for each old name, and updates the
+// rules that give an old name, such as those from an earlier correction.
 func (t *Treasury) renameByRule(ctx context.Context, b *books.BookBalance, renamed map[string]string) error {
 	stored, err := t.rulesOf(b)
 	if err != nil {
@@ -248,19 +249,29 @@ func (t *Treasury) renameByRule(ctx context.Context, b *books.BookBalance, renam
 	}
 	rules := stored.Rules.Rules
 	var fresh []Rule
+	add := func(r Rule, who string) {
+		r.Who = who
+		fresh = append(fresh, r)
+
+		// A review ignores a plan's rule, so the name needs its own. Its kind keeps it from replacing that rule.
+		if r.Origin == classify.PlanRule {
+			fresh = append(fresh, Rule{Says: r.Says, Way: CameIn, Kind: bank.KindPayment, Who: who})
+		}
+	}
+
+	// Saving a rule moves it ahead of those of its sort. A pattern could then take over another rule's lines.
+	for _, r := range slices.Backward(rules) {
+		if is := renamed[r.Who]; is != "" && r.Way != Left && !classify.HasWildcard(&r) {
+			add(r, is)
+		}
+	}
 	for was, is := range renamed {
 		r := Rule{Says: vault.Clean(classify.LiteralText.Replace(was)), Way: CameIn}
 		isSame := func(old Rule) bool { return old.Way == CameIn && vault.Fold(old.Says) == vault.Fold(was) }
 		if i := slices.IndexFunc(rules, isSame); i >= 0 {
 			r = rules[i]
 		}
-		r.Who = is
-		fresh = append(fresh, r)
-
-		// A review ignores a plan's rule, so the name needs its own. Its kind keeps it from replacing that rule.
-		if r.Origin == classify.PlanRule {
-			fresh = append(fresh, Rule{Says: r.Says, Way: CameIn, Kind: bank.KindPayment, Who: is})
-		}
+		add(r, is)
 	}
 	return t.addRules(ctx, b, "", fresh)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
@@ -79,5 +80,26 @@ func TestReviewKnowsTheNewNameOfADonorFromAPlan(t *testing.T) {
 	plain := y.script("Bank", statementHeadings+"2025-05-19,MRS A LEE,standing order,30.00\n").Lines[0]
 	if plain.Answer.Who != "Ann Lee" || plain.Answer.Fund != "Roof" {
 		t.Errorf("without a review, the line has the name %q and the fund %q", plain.Answer.Who, plain.Answer.Fund)
+	}
+}
+
+func TestEachCorrectionOfANameAppliesToLaterGifts(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	first := y.review("Bank", statementHeadings+"2025-03-19,MRS A LEE,standing order,30.00\n").Lines[0]
+	nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("LEE", "what=gift")))
+
+	for i, name := range []string{"Ann Lee", "Anne Leigh", "Ann Lee"} {
+		_, err := y.NameDonors(t.Context(), relief, strings.NewReader("reference,name\n"+first.Ref+","+name+"\n"), nil)
+		nodetest.Must(t, err)
+
+		statement := fmt.Sprintf("%s2025-%02d-19,MRS A LEE,standing order,30.00\n", statementHeadings, 4+i)
+		for _, review := range []bool{true, false} {
+			in := treasury.Importing{Account: "Bank", Review: review, DryRun: true}
+			next := y.file(in, bank.Mapping{}, statement).Lines[0]
+			if next.Answer.Who != name {
+				t.Errorf("the next gift has the name %q, want %q; in a review: %v", next.Answer.Who, name, review)
+			}
+		}
 	}
 }
