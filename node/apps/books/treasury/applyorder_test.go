@@ -44,3 +44,24 @@ func TestPublishedOrder(t *testing.T) {
 		t.Errorf("equal gifts are not in the order of their references: %q", equalGifts)
 	}
 }
+
+func TestPlanBooksAProvidersGiftsBeforeTheBanksPayments(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.review("Stripe", chargeHeadings+chargeRow("2025-04-03", "Sara Lind", 300, 6)+
+		"txn_2,payout,po_2,-294.00,0.00,-294.00,usd,2025-04-06 10:00,2025-04-06 10:00,STRIPE PAYOUT,\n")
+	y.review("Bank", statementHeadings+
+		"2025-04-02,Ann Reed,thanks,10.00\n"+
+		"2025-04-07,Stripe,STRIPE,294.00\n"+
+		"2025-04-20,Slate Ltd,tiles,-200.00\n")
+
+	plan := y.planWithoutGuesses()
+	plan.edit("Ann", "what=gift")
+	plan.edit("Sara", "what=gift", "fund=Roof")
+	plan.edit("tiles", "what=payment", "fund=Roof")
+	nodetest.Must(t, y.bookPlan(plan))
+	y.expectTotals(map[string]int64{"Bank Roof": 94, "Stripe": 0})
+	if findings := y.findings(); strings.Contains(findings, "overspent") {
+		t.Errorf("the findings are %q", findings)
+	}
+}

@@ -27,6 +27,9 @@ type answerRun struct {
 }
 
 // accountsOf returns the accounts that have waiting lines, starting with those that have answers.
+//
+// Except in an older call, the accounts that only collect money come first. Otherwise a payment could reach the
+// book before an earlier gift in another account, and the book's check would call that gift backdated.
 func (r *answerRun) accountsOf(inbox *Inbox) (accounts []model.AccountKey) {
 	for _, needsAnswer := range []bool{true, false} {
 		for _, g := range inbox.Groups {
@@ -37,7 +40,41 @@ func (r *answerRun) accountsOf(inbox *Inbox) (accounts []model.AccountKey) {
 			}
 		}
 	}
-	return accounts
+	if r.isOlderCall {
+		return accounts
+	}
+
+	var collecting, others []model.AccountKey
+	for _, key := range accounts {
+		if r.onlyCollects(inbox, key) {
+			collecting = append(collecting, key)
+		} else {
+			others = append(others, key)
+		}
+	}
+	return append(collecting, others...)
+}
+
+// onlyCollects reports whether an account's answers bring money in, and need none from another account.
+// Its fees, refunds and payouts are covered by its own gifts.
+func (r *answerRun) onlyCollects(inbox *Inbox, key model.AccountKey) (collects bool) {
+	for _, g := range inbox.Groups {
+		if key != (model.AccountKey{Label: g.Account, Asset: g.Asset}) {
+			continue
+		}
+		for _, l := range g.lines {
+			a := r.answers[l.Ref]
+			isMove := a.What == AsTransfer || a.What == AsExchange
+			switch {
+			case !model.AddsEntries(a), a.What == AsFee, a.What == AsRefund, isMove && l.Units < 0:
+			case isMove, l.Units < 0:
+				return false
+			default:
+				collects = true
+			}
+		}
+	}
+	return collects
 }
 
 // bookAccounts runs the accounts in order. A row may need what another row books, so an account with waiting
