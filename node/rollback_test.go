@@ -165,7 +165,13 @@ func TestSolePartyNeverSettlesItsDoubt(t *testing.T) {
 	}{
 		"restart":      {func(r *readersRig) { r.whileStopped(func(string) {}) }, inDoubt},
 		"nothing lost": {func(r *readersRig) { r.answer(false) }, consequences{Readers: allReaders}},
-		"lost":         {func(r *readersRig) { r.answer(true) }, consequences{Readers: "card", Notice: true, Signed: true}},
+		"lost": {func(r *readersRig) {
+			r.answer(true)
+			if s := r.nodes[0].Status(); s.Paused != netstatus.PauseCopied {
+				r.Fatalf("the running node does not pause at once: %+v", s)
+			}
+			must(r, r.nodes[0].core.ConfirmOnlyCopy())
+		}, consequences{Readers: "card", Notice: true, Signed: true}},
 		"an item closes": {func(r *readersRig) {
 			r.add(motion("Roof", false))
 			r.attend(voterIDs(0, 1), nil)

@@ -277,6 +277,7 @@ func (s *headCheck) refresh() {
 // update brings the state up to date with the store and the peers' reports. The caller holds mu.
 func (s *headCheck) update() {
 	s.followOwnLog()
+	s.followOperator()
 	s.followTwinReports()
 	s.followWithheld()
 	if !s.settling && s.decided() {

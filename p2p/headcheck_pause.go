@@ -27,6 +27,17 @@ func (s *headCheck) beginPause(cause string) {
 	s.compareWithAll()
 }
 
+// followOperator begins a pause that the operator has asked for. The caller holds mu.
+func (s *headCheck) followOperator() {
+	if s.n.o.LatePause == nil {
+		return
+	}
+	if cause := s.n.o.LatePause(); cause != "" && s.pause == "" && s.stage != netstatus.SigningStopped {
+		s.startCause = cause
+		s.beginPause(cause)
+	}
+}
+
 // becomeReady ends the wait, and any pause. The caller holds mu.
 func (s *headCheck) becomeReady() {
 	s.stage = netstatus.SigningReady

@@ -93,6 +93,7 @@ func (n *Node) networkOptions(ctx context.Context) p2p.Options {
 	o.BacklogFile = filepath.Join(n.o.Data, health.BacklogFile)
 
 	o.Alone = n.o.Alone
+	o.LatePause = n.safeguards.latePauses() // first, so that no answer falls between the two
 	o.Paused = datadir.Pause(n.o.Data)
 	o.PauseChanged = n.storePause
 	o.FormerSize = n.ledger.FormerSize

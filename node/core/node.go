@@ -133,6 +133,9 @@ func (n *Node) openLedger(ctx context.Context) error {
 		return err
 	}
 	n.own = ledger.OriginOf(n.key)
+	if err := datadir.CheckNotContradicted(n.o.Data); err != nil {
+		return err
+	}
 	if n.journal, err = journal.Open(n.o.Data, nil); err != nil {
 		return err
 	}

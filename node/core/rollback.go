@@ -15,7 +15,7 @@ import (
 const doubtCheck = 250 * time.Millisecond
 
 // safeguards is a running node's access to its [health.RestoreState], which every request consults.
-// Commands can turn safeguards off, but only the node turns them on, so their absence is cached.
+// A command can turn a safeguard on only while another is on, so their absence is cached.
 type safeguards struct {
 	data string
 
@@ -47,6 +47,20 @@ func (g *safeguards) update(change func(*health.RestoreState)) error {
 	defer g.mu.Unlock()
 	g.off = false
 	return health.UpdateRestoreState(g.data, change)
+}
+
+// latePauses returns a function for [p2p.Options.LatePause]. It reports each
+// [health.RestoreState.SkippedPause] once, after a command or the console has begun it.
+func (g *safeguards) latePauses() func() string {
+	wasSkipped := g.state().SkippedPause != ""
+	return func() (cause string) {
+		s := g.state()
+		if wasSkipped {
+			cause = s.Pause()
+		}
+		wasSkipped = s.SkippedPause != ""
+		return cause
+	}
 }
 
 // storePause saves the beginning of a pause, or its end if cause is empty, so that the change

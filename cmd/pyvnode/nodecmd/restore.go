@@ -250,6 +250,9 @@ func answerDoubt(ctx context.Context, a *cli.App, lost bool) error {
 	case a.JSON():
 		return terminal.PrintJSON(a.Stdout, map[string]bool{"answered": open})
 	case !open:
+		if lost {
+			a.Talk("If this directory is an older copy, stop the node, and run: pyvnode restore --copied%s", a.DataFlag())
+		}
 		return terminal.PrintLine(a.Stdout, "No question is open, so nothing was changed. A notice after a restore, or one in the ledger, cannot be cleared.")
 	}
 

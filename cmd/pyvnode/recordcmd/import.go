@@ -154,7 +154,7 @@ func importEntries(ctx context.Context, a *cli.App, to cli.Importer, name string
 	if err == nil && sum.Read == 0 && sum.Proofs == 0 {
 		err = problem.Empty(problem.ClassBad, name, "nothing was imported: it has no entries")
 	}
-	return datadir.ExplainOwnFork(a.Config.Data(), err)
+	return datadir.NoteOwnFork(a.Config.Data(), err)
 }
 
 func importRecords(ctx context.Context, a *cli.App, w *intake.Writer, name string, format intake.InputFormat, kind string, inputs iter.Seq2[records.Input, error]) error {

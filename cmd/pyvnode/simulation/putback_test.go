@@ -88,6 +88,9 @@ func (w *world) snapshotsOf(nodes []*machine) (copies []string) {
 func (w *world) reportLosses(nodes []*machine, lost bool) {
 	for _, m := range nodes {
 		m.answerDoubt(lost)
+		if lost && len(w.partners) == 0 { // that answer pauses a copy which knows of no other node
+			m.endWait()
+		}
 		if m.dismissReport() {
 			w.set(fact{kindGap, w.currentBallot()}, "yes")
 		}

@@ -9,7 +9,6 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
-	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
@@ -32,24 +31,6 @@ func ExpectsOwnEntries(data string, own ledger.Origin) bool {
 		return Restored(data)
 	}
 	return len(health.ForeignWarnings(data, own)) == 0
-}
-
-// ExplainOwnFork adds advice to the error of an import that contradicts the log of a restored node. The usual
-// cause is a second restore, and the fork does no harm as long as no other node sees it. It returns other errors
-// unchanged.
-func ExplainOwnFork(data string, err error) error {
-	var fork *store.ForkError
-	if !errors.As(err, &fork) || !Restored(data) {
-		return err
-	}
-	if key, keyErr := identity.Read(data); keyErr != nil || ledger.OriginOf(key) != fork.Held.Header.Origin {
-		return err
-	}
-
-	const hint = "do not start this node, or its peers will reject its key for good. If it has run from another backup or copy " +
-		"since this one was made, restore that one into an empty directory, and import the file there. " +
-		"Otherwise somebody else may have its key"
-	return problem.Refuse(problem.ClassBad, "fork", hint, "%s", problem.MessageOf(err))
 }
 
 // EndPause ends any pause of the node whose open ledger is s, once peers have reported the head of its
@@ -151,12 +132,8 @@ type DoubtAnswer struct {
 }
 
 // AnswerDoubt records the answer for a running or stopped node, and reports whether the question was open.
-//
-// A sole party's copy does not pause by itself unless it knows of another node. But an older copy may be from
-// before an auditor's first sync. So if the answer is that records are lost, and comes before the copy has
-// signed or run, the node pauses as it does after a restore.
+// A loss begins any [health.RestoreState.SkippedPause], unless the node is alone.
 func AnswerDoubt(ctx context.Context, data string, answer DoubtAnswer) (open bool, err error) {
-	knownDoubt := health.ReadRestoreState(data).Doubt
 	if err := noticeRollback(ctx, data); err != nil && !errors.Is(err, durable.ErrLocked) {
 		return false, err
 	}
@@ -164,9 +141,8 @@ func AnswerDoubt(ctx context.Context, data string, answer DoubtAnswer) (open boo
 	var refusal error
 	err = health.UpdateRestoreState(data, func(s *health.RestoreState) {
 		open = !s.Doubt.IsZero()
-		isUnusedCopy := s.Doubt.Until.After(knownDoubt.Until)
-		if isUnusedCopy && answer.Lost && !answer.Alone {
-			s.SetPause(netstatus.PauseCopied)
+		if s.SkippedPause != "" && answer.Lost && !answer.Alone {
+			s.SetPause(s.SkippedPause)
 		}
 		refusal = s.AnswerDoubt(answer.Lost)
 	})

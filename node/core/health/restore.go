@@ -27,6 +27,9 @@ type RestoreReport struct {
 	Vault      time.Time `json:"vault,omitzero"` // time of the restored vault; zero if there is none
 	Losses     []Loss    `json:"losses"`
 
+	// Contradicted keeps the node from connecting to peers; see [RestoreState.Contradict].
+	Contradicted bool `json:"contradicted,omitempty"`
+
 	// Later counts the node's own records with private details that are newer than the vault. Names lists
 	// the first few of them. Once Verified is set, it lists only those whose details the vault really
 	// lacks.

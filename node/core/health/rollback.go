@@ -78,6 +78,8 @@ func (s *RestoreState) RollBack(g *ledger.Genesis, r Rollback) {
 	// log is known to have lost entries, pause anyway, because a backup may still have them.
 	if !r.Alone || r.Signed.Entries > 0 {
 		s.SetPause(r.Cause)
+	} else if !s.Waiting {
+		s.SkippedPause = r.Cause
 	}
 
 	gap := Gap{From: r.Since, Until: time.Now().UTC()}
@@ -98,7 +100,8 @@ func (s *RestoreState) RollBack(g *ledger.Genesis, r Rollback) {
 // BeginPause records a pause that a running node has begun by itself. If the node has only now learnt of
 // a rollback, it tells the other parties of that until they have ruled out a loss.
 func (s *RestoreState) BeginPause(cause string) {
-	if netstatus.MayLackOwnEntries(cause) && s.Behind.IsZero() && s.Doubt.IsZero() {
+	isNewRollback := !s.Waiting && s.Behind.IsZero() && s.Doubt.IsZero()
+	if netstatus.MayLackOwnEntries(cause) && isNewRollback {
 		s.Behind = Gap{Until: time.Now().UTC()}
 	}
 	s.SetPause(cause)
@@ -113,6 +116,15 @@ func (s *RestoreState) GiveUp(entries uint64, file string) {
 	s.Add(store.LedgerDir, "the node went on without %s that its ledger once had", problem.Plural(entries, "entry", "entries"))
 	if file != "" {
 		s.Add(store.LedgerDir, "the intact entries that were given up are in %s", file)
+	}
+}
+
+// Contradict records that an import has shown other entries in place of the newest ones of the node's log.
+func (s *RestoreState) Contradict() {
+	s.openReport()
+	if !s.Contradicted {
+		s.Contradicted = true
+		s.Add(store.LedgerDir, "an imported file has other entries in place of this node's newest ones, so it must not connect to anybody")
 	}
 }
 

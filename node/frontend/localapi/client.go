@@ -51,6 +51,9 @@ func (e *NotRunningError) Explain() *problem.Problem {
 	if datadir.HasUnfinishedRestore(e.Data) {
 		p.Hint = "a restore into this directory has not finished; " + datadir.HintUnfinishedRestore
 		p.ToDo = problem.Do(problem.RestoreBackup)
+	} else if datadir.IsContradicted(e.Data) {
+		p.Hint = datadir.HintContradicted
+		p.ToDo = nil
 	} else if datadir.HasPendingJoin(e.Data) {
 		p.Hint = "a node that was started keeps trying if it can, and logs why it fails. Stop it with Ctrl-C, or with " +
 			`"systemctl stop pyvnode" for the service. Creating a network gives up the join. To try now`
