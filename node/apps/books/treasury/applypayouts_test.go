@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/nodetest"
 )
@@ -75,6 +76,59 @@ func TestBothEndsOfATransferFollowWaitingMoney(t *testing.T) {
 		nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("Lottery", "what=gift", "fund="+fund)))
 		y.expectTotals(want)
 	}
+}
+
+// newSaver returns a book with Savings, in which Bank holds 5,000 for General and 5,000 for Roof.
+func newSaver(t *testing.T) *importer {
+	y := newDebtor(t)
+	y.openFund("Bank", "Roof", "2024-12-31", "5000")
+	y.act(books.BookAct{Account: &books.NewAccount{Label: "Savings", Class: "holding", Asset: "USD/2"}})
+	return y
+}
+
+func TestTransferDoesNotSpendAGiftThatKeepsWaiting(t *testing.T) {
+	t.Parallel()
+	y := newSaver(t)
+	y.review("Bank", statementHeadings+"2025-04-03,Lottery,grant,3000.00\n2025-04-10,,TO SAVINGS,-6000.00\n")
+	y.review("Savings", statementHeadings+"2025-04-10,,FROM BANK,6000.00\n")
+	y.expectWaiting(y.planWithoutGuesses(), "still waiting")
+	y.expectTotals(map[string]int64{"Bank General": 5000})
+}
+
+func TestTransferIntoAnAccountFollowsThePayersEarlierPayments(t *testing.T) {
+	t.Parallel()
+	y := newSaver(t)
+	y.review("Savings", statementHeadings+"2025-04-10,,FROM BANK,3000.00\n")
+	y.review("Bank", statementHeadings+"2025-04-03,Landlord,rent,-4000.00\n")
+	plan := y.planWithoutGuesses().edit("FROM BANK", "what=transfer", "account=Bank", "fund=General")
+	y.expectWaiting(plan, "no rule says") // The rent has no answer yet.
+	y.expectTotals(map[string]int64{"Savings General": 0})
+
+	nodetest.Must(t, y.bookPlan(plan.edit("FROM BANK", "fund=").edit("Landlord", "what=payment")))
+	y.expectTotals(map[string]int64{"Savings General": 500, "Savings Roof": 2500})
+}
+
+func TestImportsFundDoesNotFillATransferThatItCannotPay(t *testing.T) {
+	t.Parallel()
+	y := newSaver(t)
+	text := statementHeadings + "2025-04-10,,TO SAVINGS,-8000.00\n"
+	tried := y.file(treasury.Importing{Account: "Bank", Review: true, DryRun: true}, bank.Mapping{}, text)
+	treasury.DropGuesses(tried.Lines)
+	var written strings.Builder
+	nodetest.Must(t, tried.Plan(&written))
+
+	plan := parsePlan(t, written.String()).edit("SAVINGS", "what=transfer", "account=Savings", "fund=")
+	y.file(treasury.Importing{Account: "Bank", Review: true, Answers: plan.answers(t)}, bank.Mapping{}, text)
+	y.expectTotals(map[string]int64{"Savings General": 4000, "Savings Roof": 4000})
+}
+
+func TestTransferFollowsMoneyThatIsListedAfterItOnTheSameDay(t *testing.T) {
+	t.Parallel()
+	y := newSaver(t)
+	y.review("Bank", statementHeadings+"2025-04-10,,TO SAVINGS,-12000.00\n2025-04-10,Lottery,grant,10000.00\n")
+	y.review("Savings", statementHeadings+"2025-04-10,,FROM BANK,12000.00\n")
+	nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("Lottery", "what=gift", "fund=Roof")))
+	y.expectTotals(map[string]int64{"Savings General": 3000, "Savings Roof": 9000})
 }
 
 func TestCardBillWarnsOrWaitsIfItsFundDoesNotOweIt(t *testing.T) {

@@ -163,6 +163,7 @@ func (w *writer) addLines() {
 		}
 	}
 
+	w.BooksRows = len(w.options.Answers) > 0 && !w.IsOlderCall
 	w.classifier.Prepare(open, unmatched)
 	for _, l := range open {
 		w.handle(l)

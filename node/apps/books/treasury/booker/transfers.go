@@ -25,12 +25,13 @@ func (b *Booker) fillTransferFunds(l *model.Line, d *model.Outcome) {
 
 	free := b.OnlyUnrestricted()
 	isOrdinary := source.Class != book.Payable && !b.IsPayoutOf(source, l)
-	leavesChoice := len(shares) != 1 && total != l.Size()
+	couldPay := func(f model.FundName) bool { return !f.Restricted && shares[f.Label] >= l.Size() }
+	leavesChoice := free == "" && len(shares) > 1 && slices.ContainsFunc(b.Funds, couldPay)
 	switch {
-	case isOrdinary && shares[free] >= l.Size():
+	case isOrdinary && b.Covers(source, free, l):
 		d.Fund = free
-	case isOrdinary && free == "" && leavesChoice:
-	case b.SharesMayChange(l, source):
+	case isOrdinary && leavesChoice: // The row waits, because several unrestricted funds fit.
+	case b.SharesMayChange(l, source), isOrdinary && b.MoneyFollows(l, source):
 		d.Follow(model.FollowsMoney)
 	case total >= l.Size():
 		b.SplitByFund(l, d, shares)
@@ -67,14 +68,20 @@ func (b *Booker) checkPayout(l *model.Line, r Row, d *model.Outcome) {
 	balance, overdrawn := b.balanceBefore(l, from)
 	empties := total == l.Size() || (isCheckedRow && balance == l.Size())
 	mayWait := isCheckedRow || b.IsStatedPayout(from, l)
-	mayAwaitMoney := isCheckedRow && (isPayout || from != b.Account)
 
 	// The statement's own account has too little in all funds until its opening balance is entered.
-	mayLackOpening := from == b.Account && total < l.Size()
+	mayLackOpening := from == b.Account && total < l.Size() && !b.MoneyFollows(l, from)
 
-	switch fund := b.ExceededFund(l, d.Answer, shares); {
+	// Another account's rows may be booked after this one, and spend the same money.
+	fund := b.ExceededFund(l, d.Answer, shares)
+	mayBeSpent := isCheckedRow && from != b.Account && !model.IsSplit(d.Answer) && !b.Covers(from, b.Label(d.Fund), l)
+
+	switch {
+	case fund == "" && mayBeSpent:
+		d.Follow(model.FollowsMoney)
+		return
 	case fund == "":
-	case empties && mayWait && b.SharesMayChange(l, from), mayAwaitMoney && b.SharesMayGrow(l, from):
+	case empties && mayWait && b.SharesMayChange(l, from), isCheckedRow && b.SharesMayGrow(l, from):
 		d.Follow(model.FollowsMoney)
 		return
 	case empties && mayWait:

@@ -147,7 +147,7 @@ func (c *Classifier) fillFromOptions(l *model.Line, a model.Answer) model.Answer
 }
 
 // impliesFund reports whether an answer with an empty fund follows its original, a provider's balances or
-// what is owed on a card.
+// what is owed on a card. So does any transfer that needs money which the import's fund may not have.
 func (c *Classifier) impliesFund(l *model.Line, a model.Answer) bool {
 	if l.FollowsPayment() && c.OriginalOf(l) != nil {
 		return true
@@ -155,6 +155,13 @@ func (c *Classifier) impliesFund(l *model.Line, a model.Answer) bool {
 	if a.What != model.AsTransfer {
 		return false
 	}
-	source, _, _ := c.TransferShares(l, &model.Outcome{Answer: a})
-	return source != nil && (source.Class == book.Payable || c.IsPayoutOf(source, l))
+	source, _, total := c.TransferShares(l, &model.Outcome{Answer: a})
+	if source == nil {
+		return false
+	}
+	if source.Class == book.Payable || c.IsPayoutOf(source, l) {
+		return true
+	}
+	hasMoney := total >= l.Size() || c.SharesMayGrow(l, source)
+	return hasMoney && !c.Covers(source, c.Label(l.Source.Fund), l)
 }

@@ -98,11 +98,11 @@ func (c *Classifier) followsBalances(l *model.Line, d *Decision) bool {
 	}
 
 	free := c.OnlyUnrestricted()
-	if free == "" || !strings.EqualFold(c.usualFund(l), free) || c.SurelyHolds(source, free, l) {
+	if free == "" || !strings.EqualFold(c.usualFund(l), free) || c.SurelyCovers(source, free, l) {
 		return false
 	}
 	_, to := c.TransferEnds(l, &d.Outcome)
-	hasMoney := total >= l.Size() || c.SharesMayGrow(l, source)
+	hasMoney := total >= l.Size() || c.SharesMayGrow(l, source) || c.MoneyFollows(l, source)
 	return hasMoney && !c.openingMayCover(source, to, free, l.Date)
 }
 

@@ -66,10 +66,26 @@ func (v *View) FundBalance(a *Account, fund string, day book.Date) int64 {
 	return books.SignOf(a.Class) * (v.changes.until(a, fund, day) + v.Pending.until(a, fund, day))
 }
 
-// SurelyHolds reports whether a fund has a line's amount in an account, whether or not this run books its lines.
-func (v *View) SurelyHolds(a *Account, fund string, l *Line) bool {
+// Covers reports whether a fund has a transfer's amount in the paying account, even if all earlier payments
+// that wait there turn out to be that fund's.
+func (v *View) Covers(a *Account, fund string, l *Line) bool {
+	return v.FundBalance(a, fund, l.Date)-v.waitingPayments(a, l) >= l.Size()
+}
+
+// SurelyCovers is like [View.Covers], but does not count on any money that this run's lines bring in.
+func (v *View) SurelyCovers(a *Account, fund string, l *Line) bool {
 	booked := v.changes.until(a, fund, l.Date)
-	return min(booked, v.FundBalance(a, fund, l.Date)) >= l.Size()
+	return booked-v.waitingPayments(a, l) >= l.Size() && v.FundBalance(a, fund, l.Date) >= l.Size()
+}
+
+// waitingPayments returns the money that leaves an account before a transfer, in lines that still wait.
+func (v *View) waitingPayments(a *Account, l *Line) (units int64) {
+	for other := range v.waitingIn(a) {
+		if other.Units < 0 && l.ChangesShares(other) {
+			units += other.Size()
+		}
+	}
+	return units
 }
 
 // OnlyUnrestricted returns the label of the book's unrestricted fund, or "" unless it has exactly one.

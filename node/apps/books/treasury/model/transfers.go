@@ -1,6 +1,7 @@
 package model
 
 import (
+	"iter"
 	"slices"
 
 	"pyvnode/ledger/book"
@@ -90,12 +91,38 @@ func (v *View) SharesMayGrow(l *Line, source *Account) bool {
 	})
 }
 
+// MoneyFollows reports whether the statement lists money into a transfer's paying account after the transfer,
+// but on the same day. Banks do not list the lines of one day in the order of events.
+func (v *View) MoneyFollows(l *Line, source *Account) bool {
+	return source == v.Account && slices.ContainsFunc(v.Lines, func(other *Line) bool {
+		isLaterIncome := other.Date == l.Date && other.At > l.At && other.Units > 0
+		return isLaterIncome && other.Twin.Grade == Unrelated && !v.Known[v.PostingRef(other.Ref)]
+	})
+}
+
 // anyWaits reports whether one of an account's waiting lines satisfies f.
 func (v *View) anyWaits(a *Account, f func(*Line) bool) bool {
-	if a != v.Account {
-		return slices.ContainsFunc(a.Waiting, f)
+	for l := range v.waitingIn(a) {
+		if f(l) {
+			return true
+		}
 	}
-	return slices.ContainsFunc(v.Lines, func(l *Line) bool { return l.waits && f(l) })
+	return false
+}
+
+// waitingIn returns an account's waiting lines. For the run's own account, those are the lines that it has
+// left waiting so far.
+func (v *View) waitingIn(a *Account) iter.Seq[*Line] {
+	if a != v.Account {
+		return slices.Values(a.Waiting)
+	}
+	return func(yield func(*Line) bool) {
+		for _, l := range v.Lines {
+			if l.waits && !yield(l) {
+				return
+			}
+		}
+	}
 }
 
 // ChangesShares reports whether the answer to another line can change how a transfer is split.

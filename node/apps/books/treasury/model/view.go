@@ -29,6 +29,10 @@ type View struct {
 	// without a review, an accepted group, or a plan with guesses.
 	IsOlderCall bool
 
+	// BooksRows is set if the run books rows as they are written. The suggestions for the lines that keep
+	// waiting then stay out of Pending, so that no row spends their money.
+	BooksRows bool
+
 	// Pending holds the changes that this run's lines will make to the funds' balances.
 	Pending FundChanges
 }
@@ -51,7 +55,9 @@ func (ix *Index) NewView(a *Account) *View {
 func (v *View) Remember(l *Line, d *Outcome, ref string) {
 	l.waits = d.Why != ""
 	if d.What != AsSkipped && d.Doubt != DoubtDuplicate {
-		v.trackFunds(l, d)
+		if !l.waits || !v.BooksRows {
+			v.trackFunds(l, d)
+		}
 		v.addOriginal(l, d, ref)
 	} else if !v.IsOlderCall {
 		v.addTwin(l, d)
