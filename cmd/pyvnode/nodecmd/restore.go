@@ -335,7 +335,8 @@ func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.Rest
 	case a.Config.Bool(settings.Alone):
 		a.Talk("Next: pyvnode run%s. It goes on from here: what was signed after the backup is considered lost.", a.DataFlag())
 	default:
-		a.Talk("Next: pyvnode run%s. It signs nothing until %s. Never run the old node again.", a.DataFlag(), endOfPause(a))
+		a.Talk("Next: pyvnode run%s. It signs nothing before others have said how far its log goes, "+
+			"and waits until %s. Never run the old node again.", a.DataFlag(), endOfPause(a))
 	}
 	return nil
 }
