@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/nodetest"
 )
@@ -112,13 +111,7 @@ func TestImportsFundDoesNotFillATransferThatItCannotPay(t *testing.T) {
 	t.Parallel()
 	y := newSaver(t)
 	text := statementHeadings + "2025-04-10,,TO SAVINGS,-8000.00\n"
-	tried := y.file(treasury.Importing{Account: "Bank", Review: true, DryRun: true}, bank.Mapping{}, text)
-	treasury.DropGuesses(tried.Lines)
-	var written strings.Builder
-	nodetest.Must(t, tried.Plan(&written))
-
-	plan := parsePlan(t, written.String()).edit("SAVINGS", "what=transfer", "account=Savings", "fund=")
-	y.file(treasury.Importing{Account: "Bank", Review: true, Answers: plan.answers(t)}, bank.Mapping{}, text)
+	y.bookFilePlan("Bank", text, y.filePlan("Bank", text).edit("SAVINGS", "what=transfer", "account=Savings", "fund="))
 	y.expectTotals(map[string]int64{"Savings General": 4000, "Savings Roof": 4000})
 }
 

@@ -163,7 +163,9 @@ func (w *writer) addLines() {
 		}
 	}
 
-	w.BooksRows = len(w.options.Answers) > 0 && !w.IsOlderCall
+	if len(w.options.Answers) > 0 && !w.IsOlderCall {
+		w.TakeRows(w.options.Answers)
+	}
 	w.classifier.Prepare(open, unmatched)
 	for _, l := range open {
 		w.handle(l)

@@ -31,11 +31,14 @@ func (b *Booker) fillTransferFunds(l *model.Line, d *model.Outcome) {
 	case isOrdinary && b.Covers(source, free, l):
 		d.Fund = free
 	case isOrdinary && leavesChoice: // The row waits, because several unrestricted funds fit.
-	case b.SharesMayChange(l, source), isOrdinary && b.MoneyFollows(l, source):
+	case b.SharesMayChange(l, source):
 		d.Follow(model.FollowsMoney)
 	case total >= l.Size():
 		b.SplitByFund(l, d, shares)
 		d.FundImplied = true
+	case isOrdinary && free != "": // The account may lack its opening balance, which is mostly unrestricted.
+		d.Fund = free
+		d.Warn("the book has less than this in " + source.Label + ", so it is paid from " + free)
 	default:
 		d.Ask("the book has less than this in " + source.Label + ", so import its statement first, or say which fund it is")
 		d.DoubtAbout(model.DoubtFund, "", "")
@@ -70,7 +73,7 @@ func (b *Booker) checkPayout(l *model.Line, r Row, d *model.Outcome) {
 	mayWait := isCheckedRow || b.IsStatedPayout(from, l)
 
 	// The statement's own account has too little in all funds until its opening balance is entered.
-	mayLackOpening := from == b.Account && total < l.Size() && !b.MoneyFollows(l, from)
+	mayLackOpening := from == b.Account && total < l.Size()
 
 	// Another account's rows may be booked after this one, and spend the same money.
 	fund := b.ExceededFund(l, d.Answer, shares)

@@ -36,6 +36,9 @@ type Line struct {
 	Score int             `json:"-"` // its resemblance to its closest inexact candidate
 	waits bool            // it has been classified, and cannot be booked yet
 
+	// HasTransferRow is set if a row of the current call says that the line is a transfer.
+	HasTransferRow bool `json:"-"`
+
 	Earlier    *Line  `json:"-"` // its stored form, if it is a row of the file that is being imported
 	RewordedAs string `json:"-"` // its derived reference, if the feed words the line differently
 }

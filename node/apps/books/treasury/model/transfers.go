@@ -125,11 +125,13 @@ func (v *View) waitingIn(a *Account) iter.Seq[*Line] {
 	}
 }
 
-// ChangesShares reports whether the answer to another line can change how a transfer is split.
+// ChangesShares reports whether the answer to another line can change how a transfer is split. The transfers
+// of one day do not count, because they could wait for each other.
 func (l *Line) ChangesShares(other *Line) bool {
 	isTransfer := other.Kind == bank.KindTransfer || other.Kind == bank.KindHold
+	isSameDayTransfer := other.HasTransferRow && other.Date == l.Date
 	mayBeOtherEnd := other.Units == -l.Units && other.Source.Account != l.Source.Account
-	return other != l && other.Date <= l.Date && !isTransfer && !mayBeOtherEnd
+	return other != l && other.Date <= l.Date && !isTransfer && !isSameDayTransfer && !mayBeOtherEnd
 }
 
 // ExceededFund returns a fund from which an answer takes more than its share, or "".

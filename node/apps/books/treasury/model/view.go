@@ -29,9 +29,9 @@ type View struct {
 	// without a review, an accepted group, or a plan with guesses.
 	IsOlderCall bool
 
-	// BooksRows is set if the run books rows as they are written. The suggestions for the lines that keep
+	// booksRows is set if the run books rows as they are written. The suggestions for the lines that keep
 	// waiting then stay out of Pending, so that no row spends their money.
-	BooksRows bool
+	booksRows bool
 
 	// Pending holds the changes that this run's lines will make to the funds' balances.
 	Pending FundChanges
@@ -50,12 +50,27 @@ func (ix *Index) NewView(a *Account) *View {
 	return v
 }
 
+// TakeRows prepares a run that books rows as they are written. The rows may be for the lines of any account.
+func (v *View) TakeRows(rows map[string]Answer) {
+	v.booksRows = true
+
+	mark := func(lines []*Line) {
+		for _, l := range lines {
+			l.HasTransferRow = rows[l.Ref].What == AsTransfer
+		}
+	}
+	mark(v.Lines)
+	for _, a := range v.Others {
+		mark(a.Waiting)
+	}
+}
+
 // Remember makes the final decision about a line available to later lines. ref is the line's
 // reference in the book.
 func (v *View) Remember(l *Line, d *Outcome, ref string) {
 	l.waits = d.Why != ""
 	if d.What != AsSkipped && d.Doubt != DoubtDuplicate {
-		if !l.waits || !v.BooksRows {
+		if !l.waits || !v.booksRows {
 			v.trackFunds(l, d)
 		}
 		v.addOriginal(l, d, ref)
