@@ -156,6 +156,8 @@ func (n *Node) openLedger(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	n.ledger.WatchImports(n.o.Data, n.Restart) // The next start refuses, and says why.
+
 	// Read the restore state only now, because opening the ledger may have detected that the
 	// directory is a copy. A node that has just given up on missing entries is no longer paused,
 	// but peers may still return those entries. Its state then has a gap.

@@ -12,7 +12,6 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/original"
 	"pyvnode/node/core/records"
@@ -154,7 +153,7 @@ func importEntries(ctx context.Context, a *cli.App, to cli.Importer, name string
 	if err == nil && sum.Read == 0 && sum.Proofs == 0 {
 		err = problem.Empty(problem.ClassBad, name, "nothing was imported: it has no entries")
 	}
-	return datadir.NoteOwnFork(a.Config.Data(), err)
+	return err
 }
 
 func importRecords(ctx context.Context, a *cli.App, w *intake.Writer, name string, format intake.InputFormat, kind string, inputs iter.Seq2[records.Input, error]) error {

@@ -9,6 +9,7 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
 )
 
 // After a second restore, a node's log can end with entries that it has since replaced. That fork does no
@@ -20,16 +21,26 @@ const HintContradicted = "do not run this node, or its peers will reject its key
 	"backup or copy since this one was made, restore that one into an empty directory, and import the file there. " +
 	"Otherwise somebody else may have its key. To run it anyway, dismiss the restore's report"
 
-// NoteOwnFork marks the directory of a sole party that is paused, if an import has failed because it
-// contradicts that party's log. It returns the import's error, with advice in that case.
-func NoteOwnFork(data string, importErr error) error {
-	var fork *store.ForkError
-	if !errors.As(importErr, &fork) || !Restored(data) || !isSoleParty(data, fork.Held.Header.Origin) {
-		return importErr
-	}
+// WatchImports has the ledger mark its data directory if an import contradicts the log of a sole party that
+// may be an older copy. The import then calls marked, and fails with advice.
+func (l *Ledger) WatchImports(data string, marked func()) {
+	intake.OnFailure(l.Importer, func(importErr error) error {
+		fork, ok := errors.AsType[*store.ForkError](importErr)
+		if !ok || !mayBeOlderCopy(data) || !isSoleParty(data, fork.Held.Header.Origin) {
+			return importErr
+		}
 
-	refusal := problem.Refuse(problem.ClassBad, "fork", HintContradicted, "%s", problem.MessageOf(importErr))
-	return errors.Join(refusal, health.UpdateRestoreState(data, (*health.RestoreState).Contradict))
+		err := health.UpdateRestoreState(data, (*health.RestoreState).Contradict)
+		if err == nil {
+			marked()
+		}
+		return errors.Join(problem.Refuse(problem.ClassBad, "fork", HintContradicted, "%s", problem.MessageOf(importErr)), err)
+	})
+}
+
+// mayBeOlderCopy reports whether a node is paused after a rollback, or asks whether it has lost records.
+func mayBeOlderCopy(data string) bool {
+	return Restored(data) || !health.ReadRestoreState(data).Doubt.IsZero()
 }
 
 // isSoleParty reports whether a key is that of the directory's node, and the only one that may write.
@@ -39,7 +50,7 @@ func isSoleParty(data string, origin ledger.Origin) bool {
 	return genesisErr == nil && keyErr == nil && ledger.OriginOf(key) == origin && g.OnlyWriter(origin)
 }
 
-// IsContradicted reports whether [NoteOwnFork] has marked a directory, and the operator has not dismissed that.
+// IsContradicted reports whether [Ledger.WatchImports] has marked a directory, and the operator has not dismissed that.
 func IsContradicted(data string) bool {
 	report := health.ReadRestoreState(data).RestoreReport
 	return report != nil && report.Contradicted

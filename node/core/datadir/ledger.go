@@ -102,6 +102,7 @@ func OpenForImport(ctx context.Context, o Options) (*Ledger, error) {
 	if err := resetUnusedFingerprint(o.Data, l.Store()); err != nil {
 		return nil, errors.Join(fmt.Errorf("renew the data directory's fingerprint: %w", err), l.Close())
 	}
+	l.WatchImports(o.Data, func() {})
 	return l, nil
 }
 

@@ -121,6 +121,10 @@ func (s *RestoreState) GiveUp(entries uint64, file string) {
 
 // Contradict records that an import has shown other entries in place of the newest ones of the node's log.
 func (s *RestoreState) Contradict() {
+	if s.SkippedPause != "" {
+		s.SetPause(s.SkippedPause)
+	}
+
 	s.openReport()
 	if !s.Contradicted {
 		s.Contradicted = true

@@ -133,7 +133,11 @@ type Importer struct {
 	archive Archive                              // nil if earlier networks cannot be imported
 	follow  *func(*handover.Chain) (bool, error) // see OnBehind; a pointer keeps Importer comparable
 	givenUp *func() GivenUp                      // see RefuseGivenUp
+	explain *func(error) error                   // see OnFailure
 }
+
+// OnFailure has i pass the error of a failed import to explain, and return its result. Call it before i is used.
+func OnFailure(i *Importer, explain func(error) error) { i.explain = &explain }
 
 // NewImporter returns an importer for a store.
 func NewImporter(s *store.Store) *Importer { return &Importer{s: s} }
@@ -158,7 +162,12 @@ func (i *Importer) ImportEntries(ctx context.Context, in io.Reader, progress fun
 	if err := audit.ForgetBaseline(store.CacheOf(i.s).Path); err != nil {
 		return EntrySummary{}, err
 	}
-	return i.importChain(ctx, f, progress)
+
+	sum, err := i.importChain(ctx, f, progress)
+	if err != nil && i.explain != nil {
+		err = (*i.explain)(err)
+	}
+	return sum, err
 }
 
 // RestoreEntries is like [Importer.ImportEntries] for a ledger that has almost none of the file's
