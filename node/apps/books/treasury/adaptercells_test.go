@@ -244,3 +244,17 @@ func TestPlanWarnsIfATransferGetsOtherFunds(t *testing.T) {
 		t.Errorf("the warnings are %q", out.Warnings)
 	}
 }
+
+func TestUneditedRowReportsItsRule(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	wages := treasury.Answer{What: treasury.AsPayment, Account: "Aid", Fund: "General"}
+	y.decide(treasury.Decisions{Rule: &treasury.Rule{Says: "Ann Lee", Way: treasury.Left, Answer: wages}})
+
+	const statement = textHeadings + "2025-03-05,Ann Lee,-45\n"
+	answers := y.planOf(treasury.Importing{}, statement, treasury.FillGuesses)
+	l := y.importWithPlan(treasury.Importing{Answers: answers}, statement).Lines[0]
+	if l.State != treasury.LineBooked || !l.Rule || l.RuleNumber == 0 {
+		t.Errorf("the line is %s, with rule %t and number %d", l.State, l.Rule, l.RuleNumber)
+	}
+}

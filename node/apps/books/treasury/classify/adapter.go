@@ -83,6 +83,11 @@ func (c *Classifier) adaptUnedited(l *model.Line, given model.Answer) Decision {
 		d.By = model.ByRule
 	}
 	c.noteGuesses(l, &d)
+
+	// Scripts read from the report which rule is behind a row.
+	if ruled := c.applyRules(c.ruleSet, l); ruled.What == d.What {
+		d.rule = ruled.rule
+	}
 	return d
 }
 
