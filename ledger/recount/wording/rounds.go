@@ -34,3 +34,13 @@ func DecidingRound(r *election.RankedResult) int {
 	}
 	return last
 }
+
+// decidedByTieBreak reports whether the last rival of the winners was level with one of them in the
+// [DecidingRound]. Its totals then do not explain the result.
+func decidedByTieBreak(r *election.RankedResult) bool {
+	if r == nil {
+		return false
+	}
+	next := DecidingRound(r) + 1
+	return next == len(r.Rounds)-1 && len(r.Rounds[next].Tie) > 0
+}

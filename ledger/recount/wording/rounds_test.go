@@ -1,6 +1,7 @@
 package wording_test
 
 import (
+	"slices"
 	"testing"
 
 	"pyvnode/ledger/election"
@@ -35,6 +36,31 @@ func TestDecidingRound(t *testing.T) {
 	} {
 		if got := wording.DecidingRound(&election.RankedResult{Rounds: c.rounds}); got != c.want {
 			t.Errorf("%s: got round %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestOutcomeMentionsALevelDecidingRound(t *testing.T) {
+	t.Parallel()
+	for _, tie := range [][]string{nil, {"pia", "quin"}} {
+		q := wording.Question{
+			Result: &election.QuestionResult{
+				Seats:   1,
+				Outcome: election.Outcome{Elected: []string{"pia"}},
+				Ranked: &election.RankedResult{Rounds: []election.RankedRound{
+					{Action: ranked.First, Votes: []string{"4", "3", "1"}},
+					{Action: ranked.Exclusion, Votes: []string{"4", "4", "0"}},
+					{Action: ranked.Exclusion, Votes: []string{"4", "0", "0"}, Tie: tie, Elected: []string{"pia"}},
+				}},
+			},
+			Labels: func(ids []string) []string { return ids },
+			Ranked: true,
+			Closed: true,
+		}
+
+		mentions := slices.ContainsFunc(q.Outcome(), func(p wording.Phrase) bool { return p.Key == "deciding-level" })
+		if mentions != (tie != nil) {
+			t.Errorf("with the tie %v, the outcome is %v", tie, q.Outcome())
 		}
 	}
 }

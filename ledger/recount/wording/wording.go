@@ -119,6 +119,9 @@ func (q Question) election() (all []Phrase) {
 	if len(tied) > 0 && q.Ranked && q.Closed {
 		all = append(all, Phrase{Key: "count-stopped"})
 	}
+	if len(elected) > 0 && len(tied) == 0 && decidedByTieBreak(q.Result.Ranked) {
+		all = append(all, Phrase{Key: "deciding-level"})
+	}
 	if len(runOff) > 0 {
 		all = append(all, Phrase{Key: "run-off", Names: runOff, Tone: Warning})
 	}
