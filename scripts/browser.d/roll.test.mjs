@@ -1,6 +1,6 @@
 // A club for members only adds one member, moves proxies, and emails a result that has an objection.
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
@@ -106,6 +106,25 @@ test("both holders' phones learn that a proxy has moved", async (t) => {
   await looked(officer, "voter-with-proxy");
   await missing(ben).waitFor();
   await until("Ana holds one proxy", async () => !(await missing(ana).innerText()).includes("×2"));
+
+  // A member who takes back their vote during an item is absent until they check in.
+  await node.run(["meeting", "add", ballot, "--title", "New robes", "--motion"]);
+  await node.run(["meeting", "open", ballot]);
+  const voter = (await withVault("election", "voters", ballot, "--format", "json")).split("\n").find((line) => line.includes('"name":"Cy"'));
+  const card = path.join(dir, "cy.html");
+  await withVault("election", "proxy", ballot, JSON.parse(voter).nuuid, "--in-person", "--output", card);
+  const [code] = (await readFile(card, "utf8")).replace(/<[^>]*>|[\s-]/g, "").match(/[0-9A-Z]{20}/);
+
+  const cy = await visitor(browser, { viewport: { width: 375, height: 720 } });
+  t.after(cy.leave);
+  await cy.goto(`${node.ready.web_cast}/en#${code}`);
+  await press(cy, "Yes, it is mine");
+  await choose(cy, "Yes");
+  await send(cy);
+  await looked(cy, "receipt-while-absent");
+  await press(cy, "I am here");
+  await cy.getByRole("button", { name: "I am here" }).waitFor({ state: "hidden" });
+  await until("Cy is present", async () => /^present +4\b/m.test(await node.run(["meeting", "status", ballot])));
 });
 
 test("a forgotten member votes, objects, and fetches the certificate that the email lacks", async (t) => {
