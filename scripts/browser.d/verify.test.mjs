@@ -265,6 +265,7 @@ test("it says of all receipts what nodes say", async () => {
     await page.give("receipt", JSON.stringify({ receipt })); // so that its line endings stay as they are
     const answer = await page.judge();
     said[name] = answer === "holds" ? "" : answer;
+    if (answer === "network") assert.match(await page.said(), /ask one of them for handovers\.json/);
   }
   assert.deepEqual(said, Object.fromEntries(cases.map(({ name, reason }) => [name, reason])));
   await page.leave();

@@ -286,6 +286,7 @@ function refused(reason, { line, party, signed, quorum }) {
   const why = party ? say('bad-signature', { Party: seen(party) }) : say(`bad-${reason}`, { Line: line, Signed: signed, Quorum: quorum });
   if (given.certificate) return [told('bad', say('refused-certificate'), why)];
   if (reason === 'content') return [told('bad', say('file-differs'), why)];
+  if (reason === 'network') return [told('bad', say('refused'), why), element('p', {}, say('try-handovers'))];
   if (reason === 'file') return [told('bad', say('refused-file'), why, ' ', say('file-again'))];
   return [told('bad', say('refused'), why, ['genesis', 'proof'].includes(reason) ? '' : [' ', ...say('again')])];
 }
