@@ -104,10 +104,11 @@ The receipt of a file keeps its header line, and so stays JSON too.`,
 				return err
 			}
 
-			inPlace := out.replaces(args[0])
+			inPlace := out.replaces(args[0]) || (args[0] == "-" && out.holds(a, file))
 			if inPlace && out.force {
 				out.replaced = old
 			}
+			out.private = file.File != ""
 
 			req := receiptRequest{
 				network:       old.Network,
@@ -167,6 +168,7 @@ type receiptOutput struct {
 	print bool
 
 	replaced *records.Receipt // the receipt that file holds now, if it is being renewed in place
+	private  bool             // the receipt has the name and the salt of a notarised file
 }
 
 func (o *receiptOutput) addFlags(cmd *cobra.Command) {
@@ -183,6 +185,15 @@ func (o *receiptOutput) replaces(path string) bool {
 	}
 	output, err := os.Stat(o.file)
 	return err == nil && os.SameFile(input, output)
+}
+
+// holds reports whether the output file has a receipt already.
+func (o *receiptOutput) holds(a *cli.App, receipt *client.Receipt) bool {
+	if info, err := os.Stat(o.file); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	held, err := readReceipt(a, o.file)
+	return err == nil && held.Text == receipt.Text
 }
 
 // receiptRequest says which receipt to make.
@@ -282,7 +293,12 @@ func (o *receiptOutput) write(ctx context.Context, a *cli.App, c *localapi.Clien
 	if err := o.keepEarlierProof(a, receipt); err != nil {
 		return err
 	}
-	if err := a.WriteDocument(o.file, o.force, text); err != nil || o.file == "" {
+
+	write := a.WriteDocument
+	if o.private {
+		write = a.WritePrivateDocument
+	}
+	if err := write(o.file, o.force, text); err != nil || o.file == "" {
 		return err
 	}
 

@@ -5,6 +5,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -176,6 +177,15 @@ func narrowColumns(heads []paper.Head, widths []int) {
 
 // WriteDocument writes raw unchanged to standard output, or atomically to a file.
 func (a *App) WriteDocument(output string, force bool, raw []byte) error {
+	return a.writeDocument(output, force, raw, 0o644)
+}
+
+// WritePrivateDocument is like [App.WriteDocument], but only its owner can read the file.
+func (a *App) WritePrivateDocument(output string, force bool, raw []byte) error {
+	return a.writeDocument(output, force, raw, 0o600)
+}
+
+func (a *App) writeDocument(output string, force bool, raw []byte, mode fs.FileMode) error {
 	if output == "" {
 		_, err := a.RawOut().Write(raw)
 		return err
@@ -185,6 +195,8 @@ func (a *App) WriteDocument(output string, force bool, raw []byte) error {
 		return err
 	}
 	defer func() { _ = f.Abort() }() // no-op after Commit
+
+	f.Mode = mode
 	if _, err := f.Write(raw); err != nil {
 		return err
 	}
@@ -193,6 +205,11 @@ func (a *App) WriteDocument(output string, force bool, raw []byte) error {
 
 // CreateOutput creates an output file. It replaces an existing file only if force is set.
 func CreateOutput(path string, force bool) (*durable.File, error) {
+	if isStream(path) {
+		return nil, terminal.UsageError(path+" is a device or a stream, and writing would replace it by a file",
+			"name an ordinary file, or print to standard output and redirect that")
+	}
+
 	create := durable.CreateNew
 	if force {
 		create = durable.Create
@@ -202,6 +219,21 @@ func CreateOutput(path string, force bool) (*durable.File, error) {
 		return nil, terminal.FileExists(path)
 	}
 	return f, err
+}
+
+// isStream reports whether a path is a device, a pipe, a socket, or a link such as /dev/stdout.
+func isStream(path string) bool {
+	info, err := os.Stat(path)
+	if err != nil || info.IsDir() {
+		return false
+	}
+	if !info.Mode().IsRegular() {
+		return true
+	}
+
+	// A standard stream may be redirected to a regular file.
+	target, err := os.Readlink(path)
+	return err == nil && filepath.Base(filepath.Dir(target)) == "fd"
 }
 
 // RecreateOutput is like [CreateOutput], but also replaces the command's own earlier output, as
