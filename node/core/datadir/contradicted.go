@@ -17,9 +17,9 @@ import (
 // once an import has shown the other entries, a sole party's directory must stay offline.
 
 // HintContradicted is the advice for a directory for which [IsContradicted] is true.
-const HintContradicted = "do not run this node, or its peers will reject its key for good. If it has run from another " +
-	"backup or copy since this one was made, restore that one into an empty directory, and import the file there. " +
-	"Otherwise somebody else may have its key. To run it anyway, dismiss the restore's report"
+const HintContradicted = "do not run this node, or its peers will reject its key for good. Restore a backup from before " +
+	"the disagreement into an empty directory, and import the file there. If this node never ran from another backup " +
+	"or copy, somebody else may have its key. To run it anyway, dismiss the restore's report"
 
 // WatchImports has the ledger mark its data directory if an import contradicts the log of a sole party that
 // may be an older copy. The import then calls marked, and fails with advice.
@@ -38,9 +38,11 @@ func (l *Ledger) WatchImports(data string, marked func()) {
 	})
 }
 
-// mayBeOlderCopy reports whether a node is paused after a rollback, or asks whether it has lost records.
+// mayBeOlderCopy reports whether a node is paused after a rollback, asks whether it has lost records, or still
+// has the report of a restore.
 func mayBeOlderCopy(data string) bool {
-	return Restored(data) || !health.ReadRestoreState(data).Doubt.IsZero()
+	s := health.ReadRestoreState(data)
+	return Restored(data) || !s.Doubt.IsZero() || s.RestoreReport != nil
 }
 
 // isSoleParty reports whether a key is that of the directory's node, and the only one that may write.
