@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/store"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/base/vault"
@@ -16,6 +17,7 @@ import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
+	"pyvnode/node/core/tlog/cosign"
 	"pyvnode/node/services/logo"
 	"pyvnode/node/services/mail"
 	"pyvnode/node/services/unconfirmed"
@@ -35,6 +37,14 @@ func checkJSON(path string) error {
 func checkChain(path string) error {
 	_, err := datadir.ReadStoredChain(filepath.Dir(path))
 	return err
+}
+
+func checkEarlierCheckpoints(path string) error {
+	g, err := store.ReadGenesisFile(filepath.Dir(path))
+	if err != nil { // the check of the earlier ledger reports that
+		return checkJSON(path)
+	}
+	return cosign.CheckSaved(g, path)
 }
 
 func checkDeriver(path string) error {

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
@@ -79,6 +80,33 @@ func CosignedByOthers(ctx context.Context, s *store.Store, file string, own ledg
 	return 0
 }
 
+// CheckSaved returns an error if a file of saved checkpoints has one that a quorum of g has not signed.
+func CheckSaved(g *ledger.Genesis, file string) error {
+	var saved keptFile
+	if _, err := jsonfile.Read(file, maxKeptFile, &saved); err != nil {
+		return err
+	}
+	if len(saved.Checkpoints) == 0 { // the file is written only when there is one
+		return &durable.DamageError{Path: file, Detail: "it has no checkpoints"}
+	}
+
+	for _, note := range saved.Checkpoints {
+		if _, err := openCosigned(g, note); err != nil {
+			return &durable.DamageError{Path: file, Detail: "a checkpoint is invalid: " + err.Error()}
+		}
+	}
+	return nil
+}
+
+// openCosigned verifies a checkpoint, which must have a quorum's signatures.
+func openCosigned(g *ledger.Genesis, note []byte) (*proof.Signed, error) {
+	c, err := proof.OpenCheckpoint(g, note)
+	if err != nil {
+		return nil, err
+	}
+	return c, c.Enough(g)
+}
+
 // load reads the file, and skips checkpoints that lack a quorum's signatures.
 func (k *kept) load() error {
 	if k.file == "" {
@@ -91,7 +119,7 @@ func (k *kept) load() error {
 
 	g := k.store.Genesis()
 	for _, note := range saved.Checkpoints {
-		if c, err := proof.OpenCheckpoint(g, note); err == nil && c.Enough(g) == nil {
+		if c, err := openCosigned(g, note); err == nil {
 			k.logs[c.Origin] = &keptCheckpoint{Signed: c}
 		}
 	}
