@@ -142,7 +142,7 @@ func vouchedRows(v *health.Vouched) (rows [][2]string) {
 func peersText(s *health.Status) string {
 	text := "none"
 	if s.Peers > 0 {
-		text = fmt.Sprintf("%d connected, %d of them with the same", s.Peers, s.PeersWithSameRecords())
+		text = fmt.Sprintf("%d connected, %d of them with the same records", s.Peers, s.PeersWithSameRecords())
 	}
 	if s.Waiting > 0 {
 		text += fmt.Sprintf("; %d more without a place", s.Waiting)
