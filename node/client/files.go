@@ -19,7 +19,7 @@ type File struct {
 	// Name is empty unless the node has the bytes. It is untrusted text, and must not be used as a path.
 	Name string `json:"name,omitempty"`
 	Size int64  `json:"size"` // bytes, including a header line of about 140 bytes and the name
-	// State is here, unconfirmed, waiting, missing, damaged, to-erase, erased, withdrawn or not-recorded.
+	// State is here, unconfirmed, waiting, missing, damaged, to-erase, erased, withdrawn, not-recorded or unknown.
 	State string `json:"state"`
 
 	// The other fields are empty if the file is not recorded.

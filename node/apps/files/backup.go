@@ -3,7 +3,9 @@ package files
 import (
 	"context"
 	"crypto/sha256"
+	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 
 	"pyvnode/ledger"
@@ -20,16 +22,16 @@ func Snapshots(r *records.Reader) func(context.Context, string) (*backup.Snapsho
 	own, _ := r.Own()
 	statements := newCatalog(r, own)
 
-	return func(ctx context.Context, path string) (*backup.Snapshot, error) {
+	return func(ctx context.Context, file string) (*backup.Snapshot, error) {
 		_ = statements.update(ctx)                     // a damaged ledger must not keep the files out of the backup
-		id, _ := ledger.ParseHash(filepath.Base(path)) // any other name has no statement
-		return snapshot(ctx, path, statements.get(id).add)
+		id, _ := ledger.ParseHash(filepath.Base(file)) // any other name has no statement
+		return snapshot(ctx, file, statements.get(id).add)
 	}
 }
 
 // snapshot checks an object or a marker. add is the file's statement, or nil if that is unknown.
-func snapshot(ctx context.Context, path string, add *statement) (*backup.Snapshot, error) {
-	f, err := os.Open(path)
+func snapshot(ctx context.Context, file string, add *statement) (*backup.Snapshot, error) {
+	f, err := os.Open(file)
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +45,7 @@ func snapshot(ctx context.Context, path string, add *statement) (*backup.Snapsho
 	hash := ledger.Hash(sum.Sum(nil))
 
 	switch {
-	case isMarker(path, size):
+	case isMarker(file, size):
 		return &backup.Snapshot{Version: markerVersion}, nil
 	case add != nil:
 		_, err := checkObject(f, add, size, hash)
@@ -55,13 +57,42 @@ func snapshot(ctx context.Context, path string, add *statement) (*backup.Snapsho
 	return &backup.Snapshot{Version: hash.String(), Extends: extends}, nil
 }
 
-// CountReceived returns the number of other parties' files in a data directory. No backup has them.
-func CountReceived(data string) (n int, err error) {
-	holdings, err := newDisk(data).scan()
-	for _, h := range holdings {
-		if h.dir == ReceivedDir && h.hasObject() {
-			n++
+// BackupWarnings returns what users must know about the files of a data directory after a backup.
+func BackupWarnings(data string, m *backup.Manifest) (warnings []string) {
+	accounted := map[string]bool{}
+	for _, c := range m.Stores {
+		accounted[c.Name] = true
+	}
+	for _, name := range m.Accepted {
+		accounted[name] = true
+	}
+
+	anyFailed := false
+	for _, f := range m.Failures {
+		accounted[f.Store] = true
+		anyFailed = anyFailed || path.Dir(f.Store) == OwnDir
+	}
+	if anyFailed {
+		warnings = append(warnings, `if a file that was not backed up is meant to be erased, do not restore it, but repeat "file erase"`)
+	}
+
+	var received, leftOut int
+	holdings, _ := newDisk(data).scan() // the node's status reports an unreadable directory
+	for id, h := range holdings {
+		switch {
+		case !h.hasObject():
+		case h.dir == ReceivedDir:
+			received++
+		case !accounted[path.Join(OwnDir, id.String())]:
+			leftOut++
 		}
 	}
-	return n, err
+
+	if leftOut > 0 {
+		warnings = append(warnings, fmt.Sprintf("this backup lacks %d of this party's files: back up again, with a recipient or a passphrase", leftOut))
+	}
+	if received > 0 {
+		warnings = append(warnings, fmt.Sprintf("other parties' files are never backed up, and this node has %d: save those that you must keep", received))
+	}
+	return warnings
 }

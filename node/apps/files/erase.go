@@ -60,10 +60,14 @@ func (s *Service) remaining(ctx context.Context, it item, f *client.File) []stri
 		all = append(all, "Backups that were downloaded or copied elsewhere keep the file.")
 	}
 
-	if it.add == nil {
-		return all
+	switch {
+	case it.add != nil:
+		return append(all, s.otherCopies(ctx, f)...)
+	case it.lacksLedger:
+		return append(all, "Its record may be in an earlier network's ledger, which this node lacks. "+
+			"If that ledger arrives, the other parties learn of this erasure, and may erase their copies too.")
 	}
-	return append(all, s.otherCopies(ctx, f)...)
+	return all
 }
 
 // otherCopies returns sentences that name the other parties that have not said that they erased a file.

@@ -27,6 +27,7 @@ const (
 	Erased      State = "erased"       // a user of this node erased the bytes
 	Withdrawn   State = "withdrawn"    // the owner says erased, and the node has no bytes
 	NotRecorded State = "not-recorded" // the node has bytes, but the ledger has no record of them
+	Unknown     State = "unknown"      // likewise, but the node lacks the ledger of an earlier network
 )
 
 // item joins what the ledger and the disk have of one file.
@@ -34,11 +35,14 @@ type item struct {
 	id ledger.Hash
 	history
 	holding
+	lacksLedger bool // the node lacks the ledger of an earlier network, which may have the file's record
 }
 
 // state returns the file's state for the party own. It is empty if users need not see the file.
 func (it item) state(own ledger.Origin) State {
 	switch {
+	case it.add == nil && it.hasBytes() && it.lacksLedger:
+		return Unknown
 	case it.add == nil && it.hasBytes():
 		return NotRecorded
 	case it.add == nil, !it.add.confirmed && it.add.party != own:
@@ -67,10 +71,10 @@ func (it item) isDamaged() bool { return it.damaged || it.size != it.add.Size }
 // isIntact reports whether the node has a recorded file, and knows of no damage to it.
 func (it item) isIntact() bool { return it.hasObject() && !it.isDamaged() }
 
-// home returns the directory in which the file's object or marker belongs.
+// home returns the directory in which the file's object belongs.
 func (it item) home(own ledger.Origin) string {
 	switch {
-	case it.dir != "":
+	case it.dir != "" && !it.hasMarker():
 		return it.dir
 	case it.add != nil && it.add.party == own:
 		return OwnDir
@@ -114,13 +118,18 @@ func (l *library) item(ctx context.Context, id ledger.Hash) (item, error) {
 	if err := l.catalog.update(ctx); err != nil {
 		return item{}, err
 	}
-	return l.lastKnown(id)
+
+	it, err := l.lastKnown(id)
+	it.lacksLedger = l.lacksLedger(ctx)
+	return it, err
 }
+
+func (l *library) lacksLedger(ctx context.Context) bool { return records.Missing(ctx, l.reader) != nil }
 
 // lastKnown is like item, but does not look for new statements.
 func (l *library) lastKnown(id ledger.Hash) (item, error) {
 	held, err := l.disk.stat(id)
-	return item{id, l.catalog.get(id), held}, err
+	return item{id: id, history: l.catalog.get(id), holding: held}, err
 }
 
 // items returns the files that have a state, newest first.
@@ -135,11 +144,12 @@ func (l *library) items(ctx context.Context) ([]item, error) {
 
 	var all []item
 	for id, h := range l.catalog.all() {
-		all = append(all, item{id, h, holdings[id]})
+		all = append(all, item{id: id, history: h, holding: holdings[id]})
 		delete(holdings, id)
 	}
+	lacksLedger := l.lacksLedger(ctx)
 	for id, held := range holdings {
-		all = append(all, item{id: id, holding: held})
+		all = append(all, item{id: id, holding: held, lacksLedger: lacksLedger})
 	}
 
 	all = slices.DeleteFunc(all, func(it item) bool { return it.state(l.own) == "" })
@@ -218,4 +228,4 @@ func stateWarnings(all []item, own ledger.Origin) (warnings []health.Warning) {
 }
 
 const refetchHint = "the node fetches a shared file again when a party that has it is online; " +
-	"otherwise restore it from a backup, or erase it"
+	`otherwise erase it, or restore it from a backup. "restore DIR --only ` + OwnDir + `" brings back all that are missing`

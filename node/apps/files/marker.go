@@ -23,7 +23,8 @@ func isMarker(path string, size int64) bool {
 	return string(content) == erasureMarker
 }
 
-// erase leaves a marker in dir, and no bytes of the file.
+// erase leaves no bytes of a file whose object belongs in dir. Its marker is always in [OwnDir], so that a
+// backup keeps an erasure which the node has not been able to announce.
 func (d *disk) erase(dir string, id ledger.Hash) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -40,15 +41,13 @@ func (d *disk) erase(dir string, id ledger.Hash) error {
 	if err := d.erasePartial(id); err != nil {
 		return err
 	}
-	for _, other := range []string{ReceivedDir, OwnDir} {
-		if path := d.path(other, id); other != dir && durable.Exists(path) {
-			if err := overwrite(path, erasureMarker); err != nil {
-				return err
-			}
+	if path := d.path(ReceivedDir, id); durable.Exists(path) {
+		if err := overwrite(path, erasureMarker); err != nil {
+			return err
 		}
 	}
 
-	marker := d.path(dir, id)
+	marker := d.path(OwnDir, id)
 	if err := durable.MkdirAll(filepath.Dir(marker)); err != nil {
 		return err
 	}

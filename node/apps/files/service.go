@@ -202,7 +202,7 @@ func (s *Service) absent(it item) error {
 	case Waiting:
 		return problem.Refuse(problem.ClassFailure, "file-waiting", "keep this node online together with a party that has it",
 			"the file %s has not arrived yet", it.id.Short())
-	case Missing, NotRecorded:
+	case Missing, NotRecorded, Unknown:
 		s.app.noteChange()
 		return problem.Refuse(problem.ClassFailure, "file-missing", refetchHint, "the file %s is missing from this node's disk", it.id.Short())
 	}
@@ -216,8 +216,11 @@ func (s *Service) Receipt(ctx context.Context, ref Ref, _ problem.Progress) (*cl
 		return nil, err
 	}
 	if it.add == nil {
-		return nil, problem.Refuse(problem.ClassNotFound, "file-not-recorded", "download it, and add it again",
-			"the ledger has no record of the file %s", it.id.Short())
+		hint := "download it, and add it again"
+		if it.lacksLedger {
+			hint = "keep the file: its record may be in an earlier network, whose ledger this node lacks"
+		}
+		return nil, problem.Refuse(problem.ClassNotFound, "file-not-recorded", hint, "the ledger has no record of the file %s", it.id.Short())
 	}
 
 	// The salt and the name exist only in the object, and a damaged one may have wrong ones.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"strconv"
 
@@ -44,27 +45,60 @@ func Repair(ctx context.Context, from, name, target string, o RestoreOptions, ac
 	if err := accept(r.m); err != nil {
 		return nil, "", err
 	}
+
+	if aside, err = r.repair(ctx, name, target); err != nil {
+		return nil, aside, err
+	}
+	return r.result(), aside, nil
+}
+
+// RepairMissing restores those stores in a directory of a data directory that it lacks, if accept allows the
+// generation. It returns their number.
+func RepairMissing(ctx context.Context, from, data, dir string, o RestoreOptions, accept func(*Manifest) error) (_ *Result, restored int, err error) {
+	r, err := newRestorer(ctx, from, o)
+	if err != nil {
+		return nil, 0, err
+	}
+	if err := accept(r.m); err != nil {
+		return nil, 0, err
+	}
+
+	for _, c := range r.m.Stores {
+		target := filepath.Join(data, filepath.FromSlash(c.Name))
+		if path.Dir(c.Name) != dir || !filepath.IsLocal(c.Name) || durable.Exists(target) {
+			continue
+		}
+		if _, err := r.repair(ctx, c.Name, target); err != nil {
+			return nil, restored, err
+		}
+		restored++
+	}
+	return r.result(), restored, nil
+}
+
+// repair replaces target by the copy of one store.
+func (r *restorer) repair(ctx context.Context, name, target string) (aside string, err error) {
 	if linked, err := filepath.EvalSymlinks(target); err == nil { // stay on the disk that the link chose
 		target = linked
 	}
 
 	staging := target + durable.Unfinished + "1"
 	if err := os.RemoveAll(staging); err != nil {
-		return nil, "", err
+		return "", err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(staging)) }()
 	r.only = name
 	if err := r.stage(ctx, staging); err != nil {
-		return nil, "", err
+		return "", err
 	}
 	staged := filepath.Join(staging, filepath.FromSlash(name))
 	if _, err := os.Lstat(staged); err != nil {
-		return nil, "", problem.Refuse(problem.ClassNotFound, "no-backup", "check the name, or try an older generation",
+		return "", problem.Refuse(problem.ClassNotFound, "no-backup", "check the name, or try an older generation",
 			"generation %d has no copy of %s", r.m.Number, name)
 	}
 
 	if aside, err = SetAside(target); err != nil {
-		return nil, "", err
+		return "", err
 	}
-	return r.result(), aside, errors.Join(durable.Rename(staged, target), durable.SyncDir(filepath.Dir(target)))
+	return aside, errors.Join(durable.Rename(staged, target), durable.SyncDir(filepath.Dir(target)))
 }

@@ -13,7 +13,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"pyvnode/ledger"
@@ -249,9 +248,8 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	if vanished && r != nil {
 		r.Warnings = append(r.Warnings, "the backup that was in "+dir+" is not there, so a new one was begun: check that its disk is mounted")
 	}
-	if received, _ := files.CountReceived(o.Data); received > 0 && r != nil { // the status reports an unreadable directory
-		r.Warnings = append(r.Warnings, "other parties' files are never backed up, and this node has "+strconv.Itoa(received)+
-			": save those that you must keep")
+	if r != nil {
+		r.Warnings = append(r.Warnings, files.BackupWarnings(o.Data, r.Manifest)...)
 	}
 	if unsaved != nil && r != nil {
 		r.Warnings = append(r.Warnings, "a backup without secrets may lack the proof of a fork, which could not be saved: "+unsaved.Error())

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"pyvnode/ledger"
+	"pyvnode/node/apps/files"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
@@ -114,9 +115,12 @@ func (o *BackupOptions) check(reader *records.Reader, every time.Duration, probe
 		return c
 	}
 
-	sealed, err := os.Stat(filepath.Join(o.Data, vault.Dir, vault.Sealed))
-	vaultChanged := err == nil && sealed.ModTime().Truncate(time.Second).After(log.Secrets)
-	c.Unsaved = vaultChanged || (soleWriter && entries > log.Contents.Entries)
+	isNewer := func(secret string) bool {
+		info, err := os.Stat(filepath.Join(o.Data, secret))
+		return err == nil && info.ModTime().Truncate(time.Second).After(log.Secrets)
+	}
+	secretsChanged := isNewer(filepath.Join(vault.Dir, vault.Sealed)) || isNewer(files.OwnDir)
+	c.Unsaved = secretsChanged || (soleWriter && entries > log.Contents.Entries)
 
 	destination := cmp.Or(log.Destination(log.Dir), new(health.Destination))
 	if destination != configured {

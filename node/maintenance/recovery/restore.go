@@ -16,6 +16,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/files"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
@@ -203,7 +204,7 @@ func VerifyBackup(ctx context.Context, from string, o RestoreOptions) (*backup.R
 }
 
 // RestoreStore replaces one store of a stopped node, or one file of it, by its copy in a backup. The
-// old content is set aside.
+// old content is set aside. For [files.OwnDir], it restores only the files that are missing.
 func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *backup.Result, err error) {
 	g, err := records.OwnGenesis(o.Data)
 	if err != nil {
@@ -212,7 +213,8 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 
 	name = path.Clean(filepath.ToSlash(name))
 	s, root := stores.Find(name)
-	if root == "" || s.Backup == stores.BackupNever || s.Scope == stores.ScopeNetwork {
+	isRestorable := root != "" && s.Backup != stores.BackupNever && s.Scope != stores.ScopeNetwork
+	if !isRestorable && name != files.OwnDir {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name a path in the data directory, such as vault; a damaged ledger needs a rebuild",
 			"%q is not a store that can be restored by itself", name)
 	}
@@ -221,6 +223,11 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 		return nil, fmt.Errorf("stop the node first: %s is %w", o.Data, err)
 	}
 	defer func() { err = errors.Join(err, unlock()) }()
+
+	accept := func(m *backup.Manifest) error { return checkOwnBackup(o.Data, g, m) }
+	if name == files.OwnDir {
+		return restoreMissingFiles(ctx, from, o, accept)
+	}
 
 	target := cmp.Or((&BackupOptions{LegacyDir: o.LegacyDir}).elsewhere(name), filepath.Join(o.Data, name))
 	opts := o.backup()
@@ -231,9 +238,7 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 		}
 		return checkKeepsKey(o.Data, staged, g)
 	}
-	r, aside, err := backup.Repair(ctx, from, name, target, opts, func(m *backup.Manifest) error {
-		return checkOwnBackup(o.Data, g, m)
-	})
+	r, aside, err := backup.Repair(ctx, from, name, target, opts, accept)
 	if err != nil {
 		return nil, err
 	}
@@ -256,6 +261,16 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 		err = finishVaultRepair(o.Data, aside, r)
 	case path.Join(vault.Dir, vault.Sealed):
 		err = finishVaultRepair(o.Data, "", r) // the outbox stayed in place
+	}
+	return r, err
+}
+
+// restoreMissingFiles leaves existing files alone, so that no marker of an erasure is replaced.
+func restoreMissingFiles(ctx context.Context, from string, o RestoreOptions, accept func(*backup.Manifest) error) (*backup.Result, error) {
+	r, restored, err := backup.RepairMissing(ctx, from, o.Data, files.OwnDir, o.backup(), accept)
+	if err == nil && restored == 0 {
+		return nil, problem.Refuse(problem.ClassNotFound, "no-backup", "try an older generation. To replace a damaged file, add its full ID to the path",
+			"generation %d has no file that this node lacks", r.Number)
 	}
 	return r, err
 }

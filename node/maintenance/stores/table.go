@@ -125,8 +125,8 @@ var storeTable = []Store{
 		Contents: "marks those records as dismissed",
 	},
 	{
-		Path: earlierPattern + datadir.CheckpointsFile, Scope: ScopeNode, Backup: BackupSecret, Optional: true,
-		Check:    checkJSON,
+		Path: earlierPattern + datadir.CheckpointsFile, Scope: ScopeNode, Backup: BackupSecret,
+		Check:    checkEarlierCheckpoints,
 		Contents: "its cosigned checkpoints, for ledger receipts. Keys that have left cannot sign them again",
 	},
 	{
@@ -206,7 +206,7 @@ var storeTable = []Store{
 	{
 		// Each file is a store of its own, so that a missing or damaged one keeps its last copy.
 		Path: files.OwnDir + "/*", Scope: ScopeNode, Backup: BackupSecret,
-		Contents: "the files that this party added",
+		Contents: "the files that this party added, and a marker for each file that it erased",
 	},
 	{
 		Path: files.ReceivedDir, Scope: ScopeNode, Backup: BackupNever, Dir: true,
