@@ -235,10 +235,15 @@ func markCopied(ctx context.Context, a *cli.App) error {
 
 // endOfPause says what lets a restored or copied node sign again.
 func endOfPause(a *cli.App) string {
-	if g, err := a.OwnGenesis(); err == nil && p2p.HasSoleParty(g) {
+	if isSoleParty(a) {
 		return `you run "pyvnode confirm-only-copy` + a.DataFlag() + `". If an auditor has a node, import their export first`
 	}
 	return "all other parties have answered"
+}
+
+func isSoleParty(a *cli.App) bool {
+	g, err := a.OwnGenesis()
+	return err == nil && p2p.HasSoleParty(g)
 }
 
 func answerDoubt(ctx context.Context, a *cli.App, lost bool) error {
@@ -335,8 +340,12 @@ func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.Rest
 	case a.Config.Bool(settings.Alone):
 		a.Talk("Next: pyvnode run%s. It goes on from here: what was signed after the backup is considered lost.", a.DataFlag())
 	default:
+		waits := "for all other parties"
+		if isSoleParty(a) {
+			waits = "until " + endOfPause(a)
+		}
 		a.Talk("Next: pyvnode run%s. It signs nothing before others have said how far its log goes, "+
-			"and waits until %s. Never run the old node again.", a.DataFlag(), endOfPause(a))
+			"and waits %s. Never run the old node again.", a.DataFlag(), waits)
 	}
 	return nil
 }
