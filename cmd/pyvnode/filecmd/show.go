@@ -24,7 +24,7 @@ var stateTexts = map[files.State]string{
 	files.Erased:      "this node no longer has the file, and never fetches it again",
 	files.Withdrawn:   "its owner says erased, and this node does not have it",
 	files.NotRecorded: "this node has the bytes, but the ledger has no record of them",
-	files.Unknown:     "this node has the bytes, but lacks an earlier network's ledger, which may have their record",
+	files.Unknown:     "this node has the bytes, and may yet get their record, because its ledger may be incomplete",
 }
 
 func newShowCmd(a *cli.App) *cobra.Command {

@@ -63,9 +63,9 @@ func (s *Service) remaining(ctx context.Context, it item, f *client.File) []stri
 	switch {
 	case it.add != nil:
 		return append(all, s.otherCopies(ctx, f)...)
-	case it.lacksLedger:
-		return append(all, "Its record may be in an earlier network's ledger, which this node lacks. "+
-			"If that ledger arrives, the other parties learn of this erasure, and may erase their copies too.")
+	case it.mayLackRecord:
+		return append(all, "This node's ledger may be incomplete. "+
+			"If the file's record arrives, the other parties learn of this erasure, and may erase their copies too.")
 	}
 	return all
 }

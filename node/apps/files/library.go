@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
+	"pyvnode/p2p/netstatus"
 )
 
 // State says what this node has of a file.
@@ -27,7 +28,7 @@ const (
 	Erased      State = "erased"       // a user of this node erased the bytes
 	Withdrawn   State = "withdrawn"    // the owner says erased, and the node has no bytes
 	NotRecorded State = "not-recorded" // the node has bytes, but the ledger has no record of them
-	Unknown     State = "unknown"      // likewise, but the node lacks the ledger of an earlier network
+	Unknown     State = "unknown"      // likewise, but the node's copy of the ledger may be incomplete
 )
 
 // item joins what the ledger and the disk have of one file.
@@ -35,13 +36,13 @@ type item struct {
 	id ledger.Hash
 	history
 	holding
-	lacksLedger bool // the node lacks the ledger of an earlier network, which may have the file's record
+	mayLackRecord bool // see [library.mayLackRecords]
 }
 
 // state returns the file's state for the party own. It is empty if users need not see the file.
 func (it item) state(own ledger.Origin) State {
 	switch {
-	case it.add == nil && it.hasBytes() && it.lacksLedger:
+	case it.add == nil && it.hasBytes() && it.mayLackRecord:
 		return Unknown
 	case it.add == nil && it.hasBytes():
 		return NotRecorded
@@ -120,11 +121,15 @@ func (l *library) item(ctx context.Context, id ledger.Hash) (item, error) {
 	}
 
 	it, err := l.lastKnown(id)
-	it.lacksLedger = l.lacksLedger(ctx)
+	it.mayLackRecord = it.add == nil && l.mayLackRecords(ctx)
 	return it, err
 }
 
-func (l *library) lacksLedger(ctx context.Context) bool { return records.Missing(ctx, l.reader) != nil }
+// mayLackRecords reports whether the node lacks an earlier network's ledger, or is paused after a rollback.
+func (l *library) mayLackRecords(ctx context.Context) bool {
+	isPaused := netstatus.MayLackOwnEntries(health.ReadRestoreState(l.disk.data).Pause())
+	return isPaused || records.Missing(ctx, l.reader) != nil
+}
 
 // lastKnown is like item, but does not look for new statements.
 func (l *library) lastKnown(id ledger.Hash) (item, error) {
@@ -147,9 +152,9 @@ func (l *library) items(ctx context.Context) ([]item, error) {
 		all = append(all, item{id: id, history: h, holding: holdings[id]})
 		delete(holdings, id)
 	}
-	lacksLedger := l.lacksLedger(ctx)
+	mayLackRecord := len(holdings) > 0 && l.mayLackRecords(ctx)
 	for id, held := range holdings {
-		all = append(all, item{id: id, holding: held, lacksLedger: lacksLedger})
+		all = append(all, item{id: id, holding: held, mayLackRecord: mayLackRecord})
 	}
 
 	all = slices.DeleteFunc(all, func(it item) bool { return it.state(l.own) == "" })

@@ -217,8 +217,8 @@ func (s *Service) Receipt(ctx context.Context, ref Ref, _ problem.Progress) (*cl
 	}
 	if it.add == nil {
 		hint := "download it, and add it again"
-		if it.lacksLedger {
-			hint = "keep the file: its record may be in an earlier network, whose ledger this node lacks"
+		if it.mayLackRecord {
+			hint = "keep the file, and wait until this node has caught up, because its ledger may be incomplete"
 		}
 		return nil, problem.Refuse(problem.ClassNotFound, "file-not-recorded", hint, "the ledger has no record of the file %s", it.id.Short())
 	}

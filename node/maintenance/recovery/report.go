@@ -230,7 +230,7 @@ const outdatedSecrets = "repeat any changes to users, settings and private detai
 
 // restoredFiles is advice in the report of a restore that brings files back.
 const restoredFiles = "files that were erased since the backup are back. They show as \"to erase\" once another node returns " +
-	"the record of their erasure. If this is the only party, repeat those erasures yourself"
+	"the record of their erasure. If no other node had that record, repeat those erasures yourself"
 
 // lostOmissions is advice in the report of a restore without secrets, which lacks the node's own copies of earlier
 // ledgers. The warning [health.RecordsDropped] is derived from those copies.
