@@ -39,7 +39,8 @@ type Ref struct {
 // find returns the file that a reference names.
 func (s *Service) find(ctx context.Context, ref Ref) (item, error) {
 	prefix := strings.ToLower(ref.ID)
-	if len(prefix) < minPrefix {
+	isHex := strings.Trim(prefix, "0123456789abcdef") == ""
+	if len(prefix) < minPrefix || !isHex { // The message reaches the journal, so it must not quote a name.
 		return item{}, problem.Refuse(problem.ClassUsage, "usage", "", "give at least the first %d digits of the file's ID", minPrefix)
 	}
 	if id, err := ledger.ParseHash(prefix); err == nil {
