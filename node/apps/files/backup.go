@@ -49,12 +49,12 @@ func snapshot(ctx context.Context, file string, add *statement) (*backup.Snapsho
 		return &backup.Snapshot{Version: markerVersion}, nil
 	case add != nil:
 		_, err := checkObject(f, add, size, hash)
-		return &backup.Snapshot{Version: hash.String()}, err
+		return &backup.Snapshot{Version: hash.String(), Length: size}, err
 	}
 
 	// An object never changes, but can follow a marker after the restore of an older generation.
 	extends := func(before string) bool { return before == hash.String() || before == markerVersion }
-	return &backup.Snapshot{Version: hash.String(), Extends: extends}, nil
+	return &backup.Snapshot{Version: hash.String(), Length: size, Extends: extends}, nil
 }
 
 // BackupWarnings returns what users must know about the files of a data directory after a backup.

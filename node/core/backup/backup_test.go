@@ -418,3 +418,16 @@ func FuzzManifest(f *testing.F) {
 		}
 	})
 }
+
+func TestFileThatShrinksAfterItsCheckFails(t *testing.T) {
+	t.Parallel()
+	n := node(t)
+	n.Sources[0].Snapshot = func(_ context.Context, path string) (*Snapshot, error) {
+		return &Snapshot{Length: int64(len("open"))}, os.Truncate(path, 2)
+	}
+
+	r, err := Write(t.Context(), t.TempDir(), n, Options{})
+	if err == nil || r == nil || r.Store("settings") != nil {
+		t.Errorf("the backup returns %v", err)
+	}
+}

@@ -40,6 +40,8 @@ type Snapshot struct {
 	Version string
 	// Extends reports whether the store descends from an earlier version.
 	Extends func(version string) bool
+	// Length, if not zero, is the number of bytes that were checked in a file that may change meanwhile.
+	Length int64
 	// Unchecked, if not empty, says why damage may have gone unnoticed.
 	Unchecked string
 	// Files returns the checked content of each file of a directory. A function returns nil, nil for a

@@ -249,6 +249,9 @@ func (w *writer) items(ctx context.Context, s *Source, snap *Snapshot, previous 
 	}
 	if snap.Files == nil {
 		it, err := w.wholeItem(ctx, s, before[""])
+		if err == nil && snap.Length != 0 && it.Length != snap.Length {
+			err = sourceError{errChanged}
+		}
 		return []Item{it}, err
 	}
 
