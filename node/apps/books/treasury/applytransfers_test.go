@@ -16,14 +16,20 @@ import (
 type busyDays struct {
 	lines    map[string][]string // by account
 	answers  map[string][]string // by the text of a line
-	balances map[string]int64    // the changes in dollars, by account
+	balances map[string]int64    // in dollars, by account
+	roof     map[string]int64    // the restricted part of those balances, which no transfer needs
 }
 
 var busyAccounts = []string{"Bank", "Savings", "Reserve"}
 
 // newBusyDays returns events that overdraw no account of [newSaver]. Each day's lines are listed in any order.
 func newBusyDays(rng *rand.Rand) *busyDays {
-	d := &busyDays{lines: map[string][]string{}, answers: map[string][]string{}, balances: map[string]int64{"Bank": 10000}}
+	d := &busyDays{
+		lines:    map[string][]string{},
+		answers:  map[string][]string{},
+		balances: map[string]int64{"Bank": 10000},
+		roof:     map[string]int64{"Bank": 5000},
+	}
 	add := func(account string, day int, dollars int64, answer ...string) {
 		text := "REF" + strings.Repeat(string(rune('A'+len(d.answers))), 3)
 		d.lines[account] = append(d.lines[account], fmt.Sprintf("2025-04-%02d,,%s,%d.00\n", day, text, dollars))
@@ -35,14 +41,17 @@ func newBusyDays(rng *rand.Rand) *busyDays {
 		day := 10 + event/5
 		order := rng.Perm(len(busyAccounts))
 		from, to := busyAccounts[order[0]], busyAccounts[order[1]]
-		dollars := 100*(30+rng.Int64N(60)) + int64(event) + 1 // No two amounts are equal.
+		dollars := 100*(10+rng.Int64N(40)) + int64(event) + 1 // No two amounts are equal.
 
 		switch {
-		case d.balances[from] < dollars, rng.IntN(4) == 0:
-			add(from, day, dollars, "what=gift", "fund="+[]string{"General", "Roof"}[rng.IntN(2)])
+		case d.balances[from]-d.roof[from] >= dollars && rng.IntN(5) > 0:
+			add(from, day, -dollars, "what=transfer", "account="+to, "fund=")
+			add(to, day, dollars, "what=transfer", "account="+from, "fund=")
+		case rng.IntN(2) == 0:
+			add(from, day, dollars, "what=gift", "fund=General")
 		default:
-			add(from, day, -dollars, "what=transfer", "account="+to)
-			add(to, day, dollars, "what=transfer", "account="+from)
+			add(from, day, dollars, "what=gift", "fund=Roof")
+			d.roof[from] += dollars
 		}
 	}
 
@@ -80,28 +89,29 @@ func (y *importer) filePlan(account, statement string) *planTable {
 	return parsePlan(y.t, written.String())
 }
 
-func (y *importer) bookFilePlan(account, statement string, p *planTable) {
+func (y *importer) bookFilePlan(account, statement string, p *planTable) (warnings []string) {
 	y.t.Helper()
-	y.file(treasury.Importing{Account: account, Review: true, Answers: p.answers(y.t)}, bank.Mapping{}, statement)
+	return y.file(treasury.Importing{Account: account, Review: true, Answers: p.answers(y.t)}, bank.Mapping{}, statement).Warnings
 }
 
-func TestAnsweredTransfersNeverWait(t *testing.T) {
+func TestAnsweredTransfersNeitherWaitNorMoveRestrictedMoneySilently(t *testing.T) {
 	t.Parallel()
-	ways := map[string]func(*importer, *busyDays){
-		"inbox": func(y *importer, d *busyDays) {
+	ways := map[string]func(*importer, *busyDays) (warnings []string){
+		"inbox": func(y *importer, d *busyDays) []string {
 			for _, account := range busyAccounts {
 				if d.lines[account] != nil {
 					y.review(account, d.statement(account))
 				}
 			}
-			nodetest.Must(y.t, y.bookPlan(d.answer(y.planWithoutGuesses())))
+			return y.decide(treasury.Decisions{Plan: d.answer(y.planWithoutGuesses()).answers(y.t)}).Warnings
 		},
-		"files": func(y *importer, d *busyDays) {
+		"files": func(y *importer, d *busyDays) (warnings []string) {
 			for _, account := range busyAccounts {
 				if statement := d.statement(account); d.lines[account] != nil {
-					y.bookFilePlan(account, statement, d.answer(y.filePlan(account, statement)))
+					warnings = append(warnings, y.bookFilePlan(account, statement, d.answer(y.filePlan(account, statement)))...)
 				}
 			}
+			return warnings
 		},
 	}
 
@@ -113,9 +123,16 @@ func TestAnsweredTransfersNeverWait(t *testing.T) {
 				y.act(books.BookAct{Account: &books.NewAccount{Label: "Reserve", Class: "holding", Asset: "USD/2"}})
 				d := newBusyDays(rand.New(rand.NewPCG(seed, 0)))
 
-				book(y, d)
+				warnings := strings.Join(book(y, d), "\n")
 				y.expectInbox("")
 				y.expectTotals(d.balances)
+
+				isWarned := strings.Contains(warnings, "takes money of Roof")
+				for _, account := range busyAccounts {
+					if cents := y.totals()[account+" Roof"]; cents != 100*d.roof[account] && !isWarned {
+						t.Errorf("%s has %d cents of Roof, want %d dollars; warnings: %q", account, cents, d.roof[account], warnings)
+					}
+				}
 			})
 		}
 	}
@@ -143,4 +160,57 @@ func TestFilePlanBooksATransferThatIsListedBeforeItsMoney(t *testing.T) {
 	y.bookFilePlan("Bank", text, plan)
 	y.expectTotals(map[string]int64{"Savings General": 12000})
 	y.expectFindings("")
+}
+
+func TestReturnTransferOfTheSameDayLeavesRestrictedMoney(t *testing.T) {
+	t.Parallel()
+	out, back := "2025-04-10,,TO SAVINGS,-500.00\n", "2025-04-10,,FROM SAVINGS,47.00\n"
+	for _, lines := range []string{out + back, back + out} {
+		y := newSaver(t)
+		y.openFund("Savings", "Roof", "2024-12-31", "900")
+		text := statementHeadings + lines
+
+		y.bookFilePlan("Bank", text, y.filePlan("Bank", text).edit("SAVINGS", "what=transfer", "account=Savings", "fund="))
+		y.expectTotals(map[string]int64{"Savings General": 453, "Savings Roof": 900})
+	}
+}
+
+func TestEmptyFundTakesRestrictedMoneyOnlyWithAWarning(t *testing.T) {
+	t.Parallel()
+	y := newSaver(t)
+	y.review("Bank", statementHeadings+"2025-04-10,,TO SAVINGS,-8000.00\n")
+	plan := y.planWithoutGuesses().edit("SAVINGS", "what=transfer", "account=Savings", "fund=")
+
+	done := y.decide(treasury.Decisions{Plan: plan.answers(t)})
+	if warnings := strings.Join(done.Warnings, "\n"); !strings.Contains(warnings, "takes money of Roof") {
+		t.Errorf("the warnings are %q", warnings)
+	}
+}
+
+func TestBothEndsAgreeWithTwoUnrestrictedFunds(t *testing.T) {
+	t.Parallel()
+	y := newSaver(t)
+	y.act(books.BookAct{Fund: &books.NewFund{Label: "Reserve"}})
+	y.review("Bank", statementHeadings+"2025-04-09,Tom Hale,thanks,200.00\n2025-04-10,,TO SAVINGS,-5100.00\n")
+	y.review("Savings", statementHeadings+"2025-04-10,,FROM BANK,5100.00\n")
+
+	nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("Tom", "what=gift", "fund=General")))
+	y.expectTotals(map[string]int64{"Savings General": 5100})
+}
+
+func TestPlanWithGuessesSplitsAPayoutThatIsListedBeforeItsGifts(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.review("Stripe", statementHeadings+"2025-04-10,,TO BANK,-160.00\n2025-04-10,Sara Lind,slates,100.00\n2025-04-10,Tom Hale,thanks,60.00\n")
+	y.review("Bank", statementHeadings+"2025-04-10,,FROM STRIPE,160.00\n")
+
+	inbox := y.inbox()
+	for _, g := range inbox.Groups {
+		treasury.FillGuesses(g.Lines)
+	}
+	var written strings.Builder
+	nodetest.Must(t, inbox.Plan(&written))
+
+	nodetest.Must(t, y.bookPlan(parsePlan(t, written.String()).edit("Sara", "fund=Roof")))
+	y.expectTotals(map[string]int64{"Stripe General": 0, "Stripe Roof": 0, "Bank Roof": 100})
 }

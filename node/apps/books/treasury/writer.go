@@ -167,9 +167,7 @@ func (w *writer) addLines() {
 		w.TakeRows(w.options.Answers)
 	}
 	w.classifier.Prepare(open, unmatched)
-	for _, l := range open {
-		w.handle(l)
-	}
+	w.handleByDay(open)
 }
 
 // handle decides a line, applies its row if it has one, and reports the result.

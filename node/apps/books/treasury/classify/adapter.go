@@ -85,7 +85,7 @@ func (c *Classifier) adaptUnedited(l *model.Line, given model.Answer) Decision {
 	c.noteGuesses(l, &d)
 
 	// Scripts read from the report which rule is behind a row.
-	if ruled := c.applyRules(c.ruleSet, l); ruled.What == d.What {
+	if ruled := c.applyRules(c.taught, l); ruled.What == d.What {
 		d.rule = ruled.rule
 	}
 	return d
@@ -226,12 +226,19 @@ func (c *Classifier) adaptTransfer(l *model.Line, d *Decision) {
 	}
 
 	source, shares, total := c.TransferShares(l, &d.Outcome)
-	if d.Fund == "" || source == nil || total < l.Size() || c.ExceededFund(l, d.Answer, shares) == "" {
+	if d.Fund == "" || source == nil {
 		return
 	}
+	isNamed := l.Fund != "" || len(c.mentions(l).funds) > 0 || c.applyRules(c.ruleSet, l).Fund != ""
+	if restricted := c.RestrictedFundsOf(d.Answer); restricted != nil && !isNamed && c.MoneyFollows(l, source) {
+		d.Warn("it takes money of " + strings.Join(restricted, " and ") + ", but more comes in later that day, so check its funds")
+	}
+	if total < l.Size() || c.ExceededFund(l, d.Answer, shares) == "" {
+		return
+	}
+
 	from, to := c.TransferEnds(l, &d.Outcome)
 	correctsEntry, _ := c.EntryByRef(d.Settles)
-	isNamed := l.Fund != "" || len(c.mentions(l).funds) > 0 || c.applyRules(c.ruleSet, l).Fund != ""
 	mayBeCovered := source == from && !l.IsPayout() && c.openingMayCover(from, to, d.Fund, l.Date)
 	if correctsEntry != nil || isNamed || mayBeCovered {
 		return

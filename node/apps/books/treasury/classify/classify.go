@@ -98,13 +98,9 @@ func (c *Classifier) Prepare(open, unmatched []*model.Line) {
 
 	// Within a day, a line comes after those that it can depend on.
 	later := []string{bank.KindHold, bank.KindRefund, bank.KindReinstated, bank.KindFee, bank.KindTransfer}
-	rank := func(l *model.Line) int {
-		if l.HasTransferRow && l.Units < 0 {
-			return len(later)
-		}
-		return slices.Index(later, l.Kind)
-	}
-	slices.SortStableFunc(open, func(a, b *model.Line) int { return cmp.Or(cmp.Compare(a.Date, b.Date), rank(a)-rank(b)) })
+	slices.SortStableFunc(open, func(a, b *model.Line) int {
+		return cmp.Or(cmp.Compare(a.Date, b.Date), slices.Index(later, a.Kind)-slices.Index(later, b.Kind))
+	})
 	c.reserveDebts(open)
 }
 

@@ -98,7 +98,11 @@ func (c *Classifier) followsBalances(l *model.Line, d *Decision) bool {
 	}
 
 	free := c.OnlyUnrestricted()
-	if free == "" || !strings.EqualFold(c.usualFund(l), free) || c.SurelyCovers(source, free, l) {
+	if free == "" { // Only the paying end's suggestion counts the lines that wait before it.
+		isPayingEnd := func(end model.OtherEnd) bool { return end.Account == source }
+		return c.SharesMayChange(l, source) && slices.ContainsFunc(c.OtherEnds(l, false), isPayingEnd)
+	}
+	if !strings.EqualFold(c.usualFund(l), free) || c.SurelyCovers(source, free, l) {
 		return false
 	}
 	_, to := c.TransferEnds(l, &d.Outcome)

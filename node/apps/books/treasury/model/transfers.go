@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 
@@ -132,6 +133,33 @@ func (l *Line) ChangesShares(other *Line) bool {
 	isSameDayTransfer := other.HasTransferRow && other.Date == l.Date
 	mayBeOtherEnd := other.Units == -l.Units && other.Source.Account != l.Source.Account
 	return other != l && other.Date <= l.Date && !isTransfer && !isSameDayTransfer && !mayBeOtherEnd
+}
+
+// LacksMoney reports whether the paying account has too little for a transfer in the funds of its answer.
+// An empty fund means all funds for a payout, and otherwise the import's fund or the only unrestricted one.
+func (v *View) LacksMoney(l *Line, a Answer) bool {
+	source, shares, total := v.TransferShares(l, &Outcome{Answer: a})
+	if source == nil || source.Class != book.Holding {
+		return false
+	}
+
+	if a.Fund == "" && !v.IsPayoutOf(source, l) {
+		a.Fund = cmp.Or(l.Source.Fund, v.OnlyUnrestricted())
+	}
+	if a.Fund == "" {
+		return total < l.Size()
+	}
+	return v.ExceededFund(l, a, shares) != ""
+}
+
+// RestrictedFundsOf returns the labels of the restricted funds that an answer names.
+func (v *View) RestrictedFundsOf(a Answer) (labels []string) {
+	for _, part := range PartsOf(a) {
+		if f := v.Fund(v.Label(part.Fund)); f != nil && f.Restricted {
+			labels = append(labels, f.Label)
+		}
+	}
+	return labels
 }
 
 // ExceededFund returns a fund from which an answer takes more than its share, or "".
