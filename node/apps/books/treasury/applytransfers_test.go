@@ -164,15 +164,22 @@ func TestFilePlanBooksATransferThatIsListedBeforeItsMoney(t *testing.T) {
 
 func TestReturnTransferOfTheSameDayLeavesRestrictedMoney(t *testing.T) {
 	t.Parallel()
-	out, back := "2025-04-10,,TO SAVINGS,-500.00\n", "2025-04-10,,FROM SAVINGS,47.00\n"
-	for _, lines := range []string{out + back, back + out} {
-		y := newSaver(t)
-		y.openFund("Savings", "Roof", "2024-12-31", "900")
-		text := statementHeadings + lines
+	y := newSaver(t)
+	y.openFund("Savings", "Roof", "2024-12-31", "900")
+	text := statementHeadings + "2025-04-10,,TO SAVINGS,-500.00\n2025-04-10,,FROM SAVINGS,47.00\n"
 
-		y.bookFilePlan("Bank", text, y.filePlan("Bank", text).edit("SAVINGS", "what=transfer", "account=Savings", "fund="))
-		y.expectTotals(map[string]int64{"Savings General": 453, "Savings Roof": 900})
-	}
+	y.bookFilePlan("Bank", text, y.filePlan("Bank", text).edit("SAVINGS", "what=transfer", "account=Savings", "fund="))
+	y.expectTotals(map[string]int64{"Savings General": 453, "Savings Roof": 900})
+}
+
+func TestTransferThatEmptiesAnAccountLeavesALaterGift(t *testing.T) {
+	t.Parallel()
+	y := newSaver(t)
+	text := statementHeadings + "2025-04-10,,TO SAVINGS,-10000.00\n2025-04-10,Lottery,grant,20000.00\n"
+	plan := y.filePlan("Bank", text).edit("Lottery", "what=gift").edit("SAVINGS", "what=transfer", "account=Savings", "fund=")
+
+	y.bookFilePlan("Bank", text, plan)
+	y.expectTotals(map[string]int64{"Savings General": 5000, "Savings Roof": 5000})
 }
 
 func TestEmptyFundTakesRestrictedMoneyOnlyWithAWarning(t *testing.T) {

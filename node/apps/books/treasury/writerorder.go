@@ -3,11 +3,12 @@ package treasury
 import (
 	"slices"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/treasury/model"
 )
 
-// Banks do not list the lines of one day in the order of events, so a transfer can come before the gift or
-// the other transfer that pays for it. Its funds would then follow from balances that never existed.
+// A transfer's funds follow from the balances before it, so the order of a day's lines matters. The bank's
+// order is the best evidence, unless it lists a transfer before the account has the money.
 
 // handleByDay handles lines that are sorted by date. A transfer that lacks its money is postponed until
 // the rest of its day is handled.
@@ -41,8 +42,13 @@ func (w *writer) handlePostponed(transfers []*model.Line) {
 // transfersCompared bounds the search among one day's transfers, which would otherwise be quadratic.
 const transfersCompared = 32
 
-// lacksMoney reports whether a line's answer is a transfer for which its paying account has too little.
+// lacksMoney reports whether a line's answer is a transfer for which the paying account has too little in
+// all funds together.
 func (w *writer) lacksMoney(l *model.Line) bool {
 	a := w.options.Answers[l.Ref]
-	return a.What == AsTransfer && len(w.Funds) > 1 && w.LacksMoney(l, model.WithoutTags(a))
+	if a.What != AsTransfer || len(w.Funds) < 2 {
+		return false
+	}
+	source, _, total := w.TransferShares(l, &model.Outcome{Answer: a})
+	return source != nil && source.Class == book.Holding && total < l.Size()
 }

@@ -36,10 +36,7 @@ func (b *Booker) fillTransferFunds(l *model.Line, d *model.Outcome) {
 	case total >= l.Size():
 		b.SplitByFund(l, d, shares)
 		d.FundImplied = true
-		if restricted := b.RestrictedFundsOf(d.Answer); isOrdinary && restricted != nil && total > l.Size() {
-			d.Warn("it takes money of " + strings.Join(restricted, " and ") + ", because " + source.Label +
-				" has too little unrestricted money, so check its funds")
-		}
+		b.WarnOfRestrictedMoney(l, d)
 	case isOrdinary && free != "": // The account may lack its opening balance, which is mostly unrestricted.
 		d.Fund = free
 		d.Warn("the book has less than this in " + source.Label + ", so it is paid from " + free)

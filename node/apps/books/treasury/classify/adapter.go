@@ -226,21 +226,19 @@ func (c *Classifier) adaptTransfer(l *model.Line, d *Decision) {
 	}
 
 	source, shares, total := c.TransferShares(l, &d.Outcome)
-	if d.Fund == "" || source == nil {
+	isNamed := l.Fund != "" || len(c.mentions(l).funds) > 0 || c.applyRules(c.ruleSet, l).Fund != ""
+	if d.Fund == "" || source == nil || isNamed {
 		return
 	}
-	isNamed := l.Fund != "" || len(c.mentions(l).funds) > 0 || c.applyRules(c.ruleSet, l).Fund != ""
-	if restricted := c.RestrictedFundsOf(d.Answer); restricted != nil && !isNamed && c.MoneyFollows(l, source) {
-		d.Warn("it takes money of " + strings.Join(restricted, " and ") + ", but more comes in later that day, so check its funds")
-	}
 	if total < l.Size() || c.ExceededFund(l, d.Answer, shares) == "" {
+		c.WarnOfRestrictedMoney(l, &d.Outcome)
 		return
 	}
 
 	from, to := c.TransferEnds(l, &d.Outcome)
 	correctsEntry, _ := c.EntryByRef(d.Settles)
 	mayBeCovered := source == from && !l.IsPayout() && c.openingMayCover(from, to, d.Fund, l.Date)
-	if correctsEntry != nil || isNamed || mayBeCovered {
+	if correctsEntry != nil || mayBeCovered {
 		return
 	}
 

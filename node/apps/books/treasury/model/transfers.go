@@ -1,7 +1,6 @@
 package model
 
 import (
-	"cmp"
 	"iter"
 	"slices"
 
@@ -135,31 +134,19 @@ func (l *Line) ChangesShares(other *Line) bool {
 	return other != l && other.Date <= l.Date && !isTransfer && !isSameDayTransfer && !mayBeOtherEnd
 }
 
-// LacksMoney reports whether the paying account has too little for a transfer in the funds of its answer.
-// An empty fund means all funds for a payout, and otherwise the import's fund or the only unrestricted one.
-func (v *View) LacksMoney(l *Line, a Answer) bool {
-	source, shares, total := v.TransferShares(l, &Outcome{Answer: a})
-	if source == nil || source.Class != book.Holding {
-		return false
+// WarnOfRestrictedMoney warns if a transfer, whose funds nobody has chosen, moves restricted money. That is
+// expected only of a card's bill, a payout, and a transfer that empties its account.
+func (v *View) WarnOfRestrictedMoney(l *Line, d *Outcome) {
+	source, _, total := v.TransferShares(l, d)
+	if source == nil || source.Class != book.Holding || total == l.Size() || v.IsPayoutOf(source, l) {
+		return
 	}
 
-	if a.Fund == "" && !v.IsPayoutOf(source, l) {
-		a.Fund = cmp.Or(l.Source.Fund, v.OnlyUnrestricted())
-	}
-	if a.Fund == "" {
-		return total < l.Size()
-	}
-	return v.ExceededFund(l, a, shares) != ""
-}
-
-// RestrictedFundsOf returns the labels of the restricted funds that an answer names.
-func (v *View) RestrictedFundsOf(a Answer) (labels []string) {
-	for _, part := range PartsOf(a) {
+	for _, part := range PartsOf(d.Answer) {
 		if f := v.Fund(v.Label(part.Fund)); f != nil && f.Restricted {
-			labels = append(labels, f.Label)
+			d.Warn("it takes money of " + f.Label + " out of " + source.Label + ", so check its funds")
 		}
 	}
-	return labels
 }
 
 // ExceededFund returns a fund from which an answer takes more than its share, or "".
