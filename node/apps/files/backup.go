@@ -73,7 +73,7 @@ func BackupWarnings(data string, m *backup.Manifest) (warnings []string) {
 		anyFailed = anyFailed || path.Dir(f.Store) == OwnDir
 	}
 	if anyFailed {
-		warnings = append(warnings, `if a file that was not backed up is meant to be erased, do not restore it, but repeat "file erase"`)
+		warnings = append(warnings, "if a file that was not backed up is meant to be erased, erase it again instead of restoring it")
 	}
 
 	var received, leftOut int

@@ -208,7 +208,7 @@ func stateWarnings(all []item, own ledger.Origin) (warnings []health.Warning) {
 		byState[state] = append(byState[state], it.id)
 	}
 
-	warn := func(state State, what, hint string, task problem.Task) {
+	warn := func(state State, what, hint string, todo *problem.ToDo) {
 		ids := byState[state]
 		if len(ids) == 0 {
 			return
@@ -221,16 +221,16 @@ func stateWarnings(all []item, own ledger.Origin) (warnings []health.Warning) {
 			Reason:  "files-" + string(state),
 			Message: message,
 			Hint:    hint,
-			ToDo:    problem.Do(task),
+			ToDo:    todo,
 		})
 	}
-	warn(ToErase, "to erase, as the owner or this party has asked", "to keep evidence, do nothing; otherwise erase", problem.EraseFiles)
-	warn(Missing, "missing from this node's disk", refetchHint, problem.ListFiles)
-	warn(Damaged, "damaged", refetchHint, problem.ListFiles)
+	warn(ToErase, "to erase, as the owner or this party has asked", "to keep evidence, do nothing; otherwise erase", problem.Do(problem.EraseFiles))
+	warn(Missing, "missing from this node's disk", refetchHint, problem.Do(problem.RestoreStore, "", OwnDir))
+	warn(Damaged, "damaged", refetchHint, problem.Do(problem.ListFiles))
 	warn(NotRecorded, "not recorded in the ledger, and so neither notarised nor shared",
-		"download it and add it again, then erase this copy", problem.ListFiles)
+		"download it and add it again, then erase this copy", problem.Do(problem.ListFiles))
 	return warnings
 }
 
 const refetchHint = "the node fetches a shared file again when a party that has it is online; " +
-	`otherwise erase it, or restore it from a backup. "restore DIR --only ` + OwnDir + `" brings back all that are missing`
+	"otherwise erase it, or restore it from a backup"
