@@ -211,13 +211,38 @@ func TestPlanWithGuessesSplitsAPayoutThatIsListedBeforeItsGifts(t *testing.T) {
 	y.review("Stripe", statementHeadings+"2025-04-10,,TO BANK,-160.00\n2025-04-10,Sara Lind,slates,100.00\n2025-04-10,Tom Hale,thanks,60.00\n")
 	y.review("Bank", statementHeadings+"2025-04-10,,FROM STRIPE,160.00\n")
 
+	nodetest.Must(t, y.bookPlan(y.planWithGuesses().edit("Sara", "fund=Roof")))
+	y.expectTotals(map[string]int64{"Stripe General": 0, "Stripe Roof": 0, "Bank Roof": 100})
+}
+
+// planWithGuesses does what "book inbox --output" does.
+func (y *importer) planWithGuesses() *planTable {
+	y.t.Helper()
 	inbox := y.inbox()
 	for _, g := range inbox.Groups {
 		treasury.FillGuesses(g.Lines)
 	}
-	var written strings.Builder
-	nodetest.Must(t, inbox.Plan(&written))
 
-	nodetest.Must(t, y.bookPlan(parsePlan(t, written.String()).edit("Sara", "fund=Roof")))
-	y.expectTotals(map[string]int64{"Stripe General": 0, "Stripe Roof": 0, "Bank Roof": 100})
+	var written strings.Builder
+	nodetest.Must(y.t, inbox.Plan(&written))
+	return parsePlan(y.t, written.String())
+}
+
+// Such a row's fund was chosen without the lines that wait in the paying account.
+func TestPlanWithGuessesWarnsOfATransferThatOnlyItsReceiverLists(t *testing.T) {
+	t.Parallel()
+	for want, c := range map[string]struct{ fund, waiting string }{
+		"takes money of Roof": {"Roof", "2025-04-01,Tom Hale,thanks,400.00\n"},
+		"may have spent":      {"General", "2025-04-01,Landlord,rent,-850.00\n"},
+	} {
+		y := newSaver(t)
+		y.openFund("Savings", c.fund, "2024-12-31", "900")
+		y.review("Savings", statementHeadings+c.waiting)
+		y.review("Bank", statementHeadings+"2025-04-02,,Transfer from Savings,300.00\n")
+
+		done := y.decide(treasury.Decisions{Plan: y.planWithGuesses().answers(t)})
+		if warnings := strings.Join(done.Warnings, "\n"); !strings.Contains(warnings, want) {
+			t.Errorf("the warnings are %q, want %q", warnings, want)
+		}
+	}
 }

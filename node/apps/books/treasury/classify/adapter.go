@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/treasury/model"
 )
 
@@ -232,6 +233,9 @@ func (c *Classifier) adaptTransfer(l *model.Line, d *Decision) {
 	}
 	if total < l.Size() || c.ExceededFund(l, d.Answer, shares) == "" {
 		c.WarnOfRestrictedMoney(l, &d.Outcome)
+		if c.mayBeSpent(l, d, source, shares) {
+			d.Warn("earlier payments that waited in " + source.Label + " may have spent this money of " + d.Fund + ", so check its funds")
+		}
 		return
 	}
 
@@ -244,6 +248,13 @@ func (c *Classifier) adaptTransfer(l *model.Line, d *Decision) {
 
 	d.Answer = model.Answer{What: model.AsTransfer, Who: d.Who, Account: d.Account, Settles: d.Settles}
 	d.Warn("its funds differ from those in the plan, because one of those lacks the money")
+}
+
+// mayBeSpent reports whether a transfer's fund has its money only if no waiting payment is that fund's.
+func (c *Classifier) mayBeSpent(l *model.Line, d *Decision, source *model.Account, shares map[string]int64) bool {
+	fund := c.Label(d.Fund)
+	isPaidFromOneFund := source.Class == book.Holding && !model.IsSplit(d.Answer)
+	return isPaidFromOneFund && shares[fund] >= l.Size() && !c.Covers(source, fund, l)
 }
 
 // fillFromHistory fills in the cells that a file's plan has left empty, if no option names them and the

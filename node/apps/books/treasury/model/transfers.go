@@ -135,10 +135,10 @@ func (l *Line) ChangesShares(other *Line) bool {
 }
 
 // WarnOfRestrictedMoney warns if a transfer, whose funds nobody has chosen, moves restricted money. That is
-// expected only of a card's bill, a payout, and a transfer that empties its account.
+// expected only of a card's bill, a stated payout, and a transfer that empties its account.
 func (v *View) WarnOfRestrictedMoney(l *Line, d *Outcome) {
 	source, _, total := v.TransferShares(l, d)
-	if source == nil || source.Class != book.Holding || total == l.Size() || v.IsPayoutOf(source, l) {
+	if source == nil || source.Class != book.Holding || total == l.Size() || v.IsStatedPayout(source, l) {
 		return
 	}
 
