@@ -112,7 +112,10 @@ func check(t *testing.T, dir string, got, said ledger.Frontier) {
 // TestReleases opens what every release left.
 func TestReleases(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"8684926", "d408fb7", "v0.1.0", "v0.2.0", "v0.3.0", "v0.4.0", "v0.5.0", "v0.6.0", "v0.7.0", "v0.8.0"} {
+	releases := []string{
+		"8684926", "d408fb7", "v0.1.0", "v0.2.0", "v0.3.0", "v0.4.0", "v0.5.0", "v0.6.0", "v0.7.0", "v0.8.0", "v0.9.0",
+	}
+	for _, release := range releases {
 		dir, said := left(t, release)
 		got, err := open(t, dir, Options{})
 		must(t, err)
