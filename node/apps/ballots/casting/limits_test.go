@@ -242,16 +242,17 @@ func TestForget(t *testing.T) {
 	})
 }
 
-// TestCloseEndsAll: closing a server ends who waits, and leaves nothing that runs.
+// TestCloseEndsAll checks that closing a server ends waiting requests and all of its goroutines. A
+// waiting client gets a reset, or an answer with the level reached so far, whichever is sent first.
 func TestCloseEndsAll(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w, c := simulated(t, worldOptions{})
 		s := w.next(w.paper(c, 0), 0, election.ActionCast, nil, time.Now())
-		done := make(chan error)
+		done := make(chan *Receipt)
 		go func() {
-			_, err := c.Send(t.Context(), w.g, s, w.card(0), Safe)
-			done <- err
+			receipt, _ := c.Send(t.Context(), w.g, s, w.card(0), Safe)
+			done <- receipt
 		}()
 		time.Sleep(time.Second)
 		begin := time.Now()
@@ -259,8 +260,8 @@ func TestCloseEndsAll(t *testing.T) {
 		if took := time.Since(begin); took > time.Second {
 			t.Errorf("it took %v to close", took)
 		}
-		if err := <-done; err == nil {
-			t.Error("who waited was told that all is well")
+		if receipt := <-done; receipt != nil && receipt.Level != Recorded {
+			t.Errorf("the waiting client was told that its vote is %s", receipt.Level)
 		}
 		if _, err := c.Ballot(t.Context(), ledger.Hash{}, w.ballot.ID); !unreachable(err) {
 			t.Errorf("a server that is closed: %v", err)
