@@ -49,11 +49,15 @@ test("a secretary checks members in, writes the minutes and stops the node", asy
   await page.getByLabel("Passphrase").fill(passphrase);
   await page.keyboard.press("Enter");
   const row = page.locator("li", { hasText: "Member 35" });
-  await row.scrollIntoViewIfNeeded();
-  const before = await row.boundingBox();
+  const button = await row.getByRole("button").getAttribute("id");
+
+  // The button is found and used in one step, because a live update may replace it at any time.
+  const top = () => page.evaluate((id) => document.getElementById(id).getBoundingClientRect().top, button);
+  await page.evaluate((id) => document.getElementById(id).scrollIntoView({ block: "center" }), button);
+  const before = await top();
   await press(page, "Check in Member 35");
   await row.locator("button:focus", { hasText: "Check out" }).waitFor();
-  assert.ok(Math.abs((await row.boundingBox()).y - before.y) < 2, "the list has moved");
+  assert.ok(Math.abs((await top()) - before) < 2, "the list has moved");
 
   const decide = async (...result) => {
     await meeting("open", "--by", "hands");

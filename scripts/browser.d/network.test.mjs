@@ -114,9 +114,11 @@ test("fourteen parties fit, and the table stays scrolled while it is updated", a
   await looked(page, "fourteen-parties");
 
   await page.setViewportSize({ width: 375, height: 720 });
-  await table(page).evaluate((element) => (element.scrollLeft = 200));
+
+  // A locator finds its element and uses it in two steps, and a live update may replace it in between.
+  await page.evaluate(() => (document.getElementById("holdings").scrollLeft = 200));
   await partner.run(["put", "--kind", "note", "text=hello"]);
   await page.getByText("which arrived here in 1 hop.").waitFor();
-  assert.equal(await table(page).evaluate((element) => element.scrollLeft), 200);
+  assert.equal(await page.evaluate(() => document.getElementById("holdings").scrollLeft), 200);
   await page.leave();
 });
