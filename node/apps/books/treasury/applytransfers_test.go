@@ -246,3 +246,27 @@ func TestPlanWithGuessesWarnsOfATransferThatOnlyItsReceiverLists(t *testing.T) {
 		}
 	}
 }
+
+func TestFilePlanWithGuessesWarnsOfRestrictedMoney(t *testing.T) {
+	t.Parallel()
+	expectWarning := func(y *importer, statement string, edit ...string) {
+		y.t.Helper()
+		answers := y.planOf(treasury.Importing{}, statement, treasury.FillGuesses, edit...)
+		done := y.importWithPlan(treasury.Importing{Answers: answers}, statement)
+		if warnings := strings.Join(done.Warnings, "\n"); !strings.Contains(warnings, "takes money of Roof") {
+			y.t.Errorf("the warnings are %q", warnings)
+		}
+	}
+
+	t.Run("an edited gift splits the transfer", func(t *testing.T) {
+		statement := statementHeadings + "2025-04-09,Lottery,grant,9000.00\n2025-04-10,,Transfer to Savings,-8000.00\n"
+		expectWarning(newSaver(t), statement, "Lottery,Gifts,,", "Lottery,Gifts,Roof,")
+	})
+
+	t.Run("the transfer only seems to empty its account", func(t *testing.T) {
+		y := newSaver(t)
+		y.openFund("Savings", "Roof", "2024-12-31", "300")
+		y.review("Savings", statementHeadings+"2025-04-01,Tom Hale,thanks,400.00\n")
+		expectWarning(y, statementHeadings+"2025-04-02,,Transfer from Savings,300.00\n")
+	})
+}

@@ -295,6 +295,7 @@ func (c *Classifier) fillFund(l *model.Line, d *Decision) {
 			c.transferFunds(l, &funded)
 		}
 		d.Answer = funded.Answer
+		c.WarnOfRestrictedMoney(l, &d.Outcome)
 	}
 	if d.Fund == "" && l.Source.Fund == "" && len(c.Funds) > 1 && c.usualFund(l) != "" {
 		d.Warn("nothing names its fund, so it is in the only unrestricted one")

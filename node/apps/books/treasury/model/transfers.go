@@ -138,7 +138,12 @@ func (l *Line) ChangesShares(other *Line) bool {
 // expected only of a card's bill, a stated payout, and a transfer that empties its account.
 func (v *View) WarnOfRestrictedMoney(l *Line, d *Outcome) {
 	source, _, total := v.TransferShares(l, d)
-	if source == nil || source.Class != book.Holding || total == l.Size() || v.IsStatedPayout(source, l) {
+	if source == nil || source.Class != book.Holding || v.IsStatedPayout(source, l) {
+		return
+	}
+
+	// The total leaves out another account's waiting lines.
+	if empties := total == l.Size() && !v.SharesMayChange(l, source); empties {
 		return
 	}
 
