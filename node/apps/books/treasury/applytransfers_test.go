@@ -263,7 +263,13 @@ func TestFilePlanWithGuessesWarnsOfRestrictedMoney(t *testing.T) {
 		expectWarning(newSaver(t), statement, "Lottery,Gifts,,", "Lottery,Gifts,Roof,")
 	})
 
-	t.Run("the transfer only seems to empty its account", func(t *testing.T) {
+	t.Run("the transfer only seems to empty the statement's account", func(t *testing.T) {
+		y := newSaver(t)
+		y.review("Bank", statementHeadings+"2025-04-01,Tom Hale,thanks,9000.00\n")
+		expectWarning(y, statementHeadings+"2025-04-02,,Transfer to Savings,-10000.00\n")
+	})
+
+	t.Run("the transfer only seems to empty another account", func(t *testing.T) {
 		y := newSaver(t)
 		y.openFund("Savings", "Roof", "2024-12-31", "300")
 		y.review("Savings", statementHeadings+"2025-04-01,Tom Hale,thanks,400.00\n")

@@ -36,7 +36,9 @@ func (b *Booker) fillTransferFunds(l *model.Line, d *model.Outcome) {
 	case total >= l.Size():
 		b.SplitByFund(l, d, shares)
 		d.FundImplied = true
-		b.WarnOfRestrictedMoney(l, d)
+		if total > l.Size() { // A transfer that empties its account has no choice of funds.
+			b.WarnOfRestrictedMoney(l, d)
+		}
 	case isOrdinary && free != "": // The account may lack its opening balance, which is mostly unrestricted.
 		d.Fund = free
 		d.Warn("the book has less than this in " + source.Label + ", so it is paid from " + free)

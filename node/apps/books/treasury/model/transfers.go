@@ -135,15 +135,10 @@ func (l *Line) ChangesShares(other *Line) bool {
 }
 
 // WarnOfRestrictedMoney warns if a transfer, whose funds nobody has chosen, moves restricted money. That is
-// expected only of a card's bill, a stated payout, and a transfer that empties its account.
+// expected only of a card's bill and a stated payout.
 func (v *View) WarnOfRestrictedMoney(l *Line, d *Outcome) {
-	source, _, total := v.TransferShares(l, d)
+	source, _, _ := v.TransferShares(l, d)
 	if source == nil || source.Class != book.Holding || v.IsStatedPayout(source, l) {
-		return
-	}
-
-	// The total leaves out another account's waiting lines.
-	if empties := total == l.Size() && !v.SharesMayChange(l, source); empties {
 		return
 	}
 
