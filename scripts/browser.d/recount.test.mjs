@@ -190,6 +190,37 @@ test("the page works offline, with files dropped on it", async (t) => {
   await leads(await offline(t, "early.entries", "certificate.json"), /^You have a receipt for something that is not in these records/);
 });
 
+test("a file that is chosen while the page is busy gets the last answer", async (t) => {
+  await writeFile(file("large.entries"), "");
+  await truncate(file("large.entries"), 50_000_001);
+
+  // The script starts before the end of the page arrives. With the clock paused, it is still waiting for that end.
+  const loading = await visitor(browser, { offline: true });
+  t.after(loading.leave);
+  await loading.clock.pauseAt(Date.now() + 3_600_000);
+  await loading.goto(pathToFileURL(file("recount.html")).href);
+  await loading.locator("#files").setInputFiles(file("large.entries"));
+  await loading.clock.runFor(1000);
+  await leads(loading, /larger than 50 MB/);
+
+  // The first file is still being read when the second is dropped.
+  const reading = await offline(t);
+  await reading.evaluate(() => {
+    for (const size of [1, 50_000_001]) {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File([new Uint8Array(size)], "chain.entries"));
+      document.dispatchEvent(new DragEvent("drop", { dataTransfer }));
+    }
+  });
+  await reading.waitForFunction(() => document.querySelector("progress").hidden);
+  await leads(reading, /larger than 50 MB/);
+
+  const counting = await offline(t);
+  await Promise.all([counting.waitForEvent("worker"), counting.locator("#files").setInputFiles(file("chain.entries"))]);
+  await counting.locator("#files").setInputFiles(file("gift.receipt"));
+  await counting.getByText("It matches the records.").waitFor();
+});
+
 test("the page works on a static host without HTTPS", async (t) => {
   const page = await visitor(browser);
   t.after(page.leave);

@@ -49,12 +49,13 @@ export async function count(files, request, progress, signal) {
 
   const source = URL.createObjectURL(new Blob([find('#worker').textContent ?? ''], { type: 'text/javascript' }));
   const worker = new Worker(source);
-  signal.addEventListener('abort', () => {
-    worker.terminate();
-    URL.revokeObjectURL(source);
-  });
 
   return new Promise((resolve, reject) => {
+    signal.addEventListener('abort', () => {
+      worker.terminate();
+      URL.revokeObjectURL(source);
+      reject(new Error('cancelled'));
+    });
     worker.onerror = () => reject(new Refusal('unsupported'));
     worker.onmessage = ({ data }) => {
       if (data.stage) progress(data.stage, data.percent);

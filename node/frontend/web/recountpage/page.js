@@ -25,6 +25,7 @@ let copies = [];
 /** @type {View} */
 let view;
 let running = new AbortController();
+let lastRun = Promise.resolve();
 
 /** @param {View} next */
 function show(next) {
@@ -59,7 +60,7 @@ function adviceAfter(state) {
   if (!['no-download', 'records-incomplete', 'members-only'].includes(state)) return say('use-command', { Command: command() });
 
   const button = element('button', { type: 'button' }, say('try-again'));
-  button.addEventListener('click', () => recount([]));
+  button.addEventListener('click', () => restart([]));
   return [button];
 }
 
@@ -80,33 +81,41 @@ function translate(...wishes) {
 }
 
 /**
- * recount adds files to the inputs, and starts again. Any earlier run is cancelled.
+ * restart cancels the current recount, and starts a new one with more files. The new run waits for
+ * the cancelled one to end, which could otherwise replace its answer or add files too late.
  * @param {File[]} files
  */
-async function recount(files) {
+function restart(files) {
   running.abort();
   const run = new AbortController();
   running = run;
 
+  lastRun = lastRun.then(() => recount(files, run.signal)).finally(() => run.abort());
+}
+
+/**
+ * recount adds files to the inputs, counts, and shows the answer.
+ * @param {File[]} files
+ * @param {AbortSignal} signal
+ */
+async function recount(files, signal) {
   try {
     checkBrowser();
     await addFiles(files);
-    await awaitPage(showProgress, run.signal);
+    await awaitPage(showProgress, signal);
     if (downloads && !downloaded && copies.length === 0) {
-      downloaded = await download.fetchRest(showProgress, run.signal);
+      downloaded = await download.fetchRest(showProgress, signal);
       download = new RecordsDownload(); // if this copy turns out to be damaged, the next try starts afresh
       find('#save-records').setAttribute('href', URL.createObjectURL(downloaded)); // the very copy that is counted
     }
     const all = entryFiles();
     if (all.length === 0) return showWaiting();
 
-    const report = await count(all, { ...shownResult(link), receipts }, showProgress, run.signal);
+    const report = await count(all, { ...shownResult(link), receipts }, showProgress, signal);
     if (report.outcome === 'damaged') forget(all[0]);
     show({ state: report.outcome, lead: () => leadOf(report), details: () => detailsOf(report, all[0].name) });
   } catch (error) {
-    if (!run.signal.aborted) showError(error);
-  } finally {
-    run.abort();
+    if (!signal.aborted) showError(error);
   }
 }
 
@@ -144,7 +153,7 @@ function showWaiting() {
 /** @param {FileList | null | undefined} files */
 function acceptFiles(files) {
   if (!files?.length) return;
-  recount([...files]);
+  restart([...files]);
   scrollTo(0, 0);
 }
 
@@ -166,4 +175,4 @@ find('#save').hidden = !hosted;
 find('#save-records').hidden = !downloads;
 find('#fallback').hidden = true;
 find('#page').hidden = false;
-recount([]);
+restart([]);
