@@ -171,6 +171,8 @@ func reportDifferences(t *testing.T, plain, twin []answer, rules []rule) {
 func TestTwinsNoticeDifferences(t *testing.T) {
 	t.Parallel()
 	const cancels = `the vote "Roof" has not opened, and the change cancels it with its roll and cards`
+	const turnoutChart = "When people voted highest: 1\n5 January 2027, 16:20 UTC 5 January 2027, 16:30 UTC\n" +
+		"Show the numbers\nFrom When people voted\n5 January 2027, 16:20 UTC 1\n5 January 2027, 16:30 UTC 1\n"
 	for _, c := range []struct {
 		question, plain, twin, proposal string
 		want                            int
@@ -181,6 +183,8 @@ func TestTwinsNoticeDifferences(t *testing.T) {
 		{"election open Roof", "exit code 0", "exit code 1", cancels, 0},
 		{"election open Roofing", "exit code 0", "exit code 1", cancels, 1},
 		{"book balance Relief", "holding Bank 900.00", "holding Bank 901.00", cancels, 1},
+		{"public /en/elections/Board", "Ana 2", turnoutChart + "Ana 2", "", 0},
+		{"public /en/elections/Board", "Ana 2", turnoutChart + "Ana 1", "", 1},
 	} {
 		t.Run(fmt.Sprint(c.question, " ", c.want), func(t *testing.T) {
 			rules := readAllowed(t).after([]string{c.proposal})
