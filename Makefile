@@ -104,7 +104,7 @@ demo-resources: build ## allocate and use the hours of a shared machine
 interop: build ## test the original server's programs against nodes; needs Python
 	scripts/interop bin/pyvnode
 
-releases: build ## test mixed networks with every earlier release, and upgrades from it; needs git
+releases: build ## test a network with the latest release, and upgrades from every release; needs git
 	scripts/releases bin/pyvnode
 
 natlab: build ## test nodes behind simulated routers; needs root, iproute2 and nftables

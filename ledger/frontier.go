@@ -21,25 +21,6 @@ type Row struct {
 	Frozen *Freeze `json:"freeze,omitempty"` // nil unless there is evidence against the origin
 }
 
-// ShownRow is a Row as it appears in JSON output. For compatibility with the first release it
-// repeats the freeze under the key "frozen". Files store plain Rows.
-type ShownRow struct {
-	Row
-	Frozen *Freeze `json:"frozen,omitempty"`
-}
-
-// Shown converts the rows for JSON output.
-func (f Frontier) Shown() []ShownRow {
-	if f == nil {
-		return nil
-	}
-	rows := make([]ShownRow, len(f))
-	for i, r := range f {
-		rows[i] = ShownRow{r, r.Frozen}
-	}
-	return rows
-}
-
 // Freeze records where the disputed part of a log begins, and the evidence for it.
 type Freeze struct {
 	Seq      uint64 `json:"seq"`      // the first disputed entry

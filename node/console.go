@@ -51,7 +51,7 @@ func (r *Running) keptCopy() *site.KeptCopy {
 	return &site.KeptCopy{
 		Reader:    reader,
 		Elections: elections,
-		Books:     motions.Check(books.NewBooks(reader, nil, nil, nil), elections),
+		Books:     motions.Check(books.NewBooks(reader, nil, nil), elections),
 	}
 }
 

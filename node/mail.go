@@ -28,7 +28,6 @@ func (r *Running) openMail(context.Context) (err error) {
 		Status:         r.Status,
 		VerifyAddress:  func(ctx context.Context) error { return r.address.Verify(ctx) },
 		Links:          func() (voting, pages string) { return r.address.Links() },
-		PageIsOld:      func() bool { return r.address.PageIsOld() },
 		Entries:        func() uint64 { return r.host.Reader.Store().Frontier().Entries() },
 		HidesBook:      r.visitors.HidesBook,
 		MemberLink:     r.memberLink,

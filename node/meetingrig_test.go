@@ -79,8 +79,7 @@ func newMeetingRig(t testing.TB, parties int, quick bool, options ...func(*ledge
 	}
 	r.until("the nodes know each other", func() bool {
 		return !slices.ContainsFunc(doc.Members, func(o ledger.Origin) bool {
-			counts, _ := r.nodes[0].host.Supports(p2p.Ballots5ProtocolID)(o)
-			return !counts
+			return o != r.nodes[0].host.Own && !r.nodes[0].host.Reachable(o)
 		})
 	})
 	return r

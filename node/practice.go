@@ -109,7 +109,6 @@ func (p *Practice) addSamples(ctx context.Context, v *vault.Vault) error {
 		Vault:      v,
 		Page:       page + "/",
 		ShortLinks: true,
-		NamedLinks: true,
 	})
 	if err != nil {
 		return err

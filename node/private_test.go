@@ -80,7 +80,7 @@ func walkProtocols(t *testing.T, r *Running, key ed25519.PrivateKey) (found []pr
 		must(t, err)
 		must(t, h.Connect(ctx, to))
 		for _, request := range [][]byte{nil, g.Predecessor.Network[:], g.Predecessor.Digest[:], []byte("{}\n")} {
-			if name == p2p.ResumeEarlierProtocolID {
+			if name == p2p.EarlierProtocolID {
 				request = slices.Concat(request, make([]byte, 8)) // the offset
 			}
 			answer := askProtocol(ctx, h, to.ID, name, request)
@@ -136,13 +136,13 @@ func TestProtocolWalk(t *testing.T) {
 			for _, who := range []string{"stranger", "removed", "observer"} {
 				var want []protocol.ID
 				if !private || who == "observer" {
-					want = []protocol.ID{p2p.InspectProtocolID, p2p.EarlierProtocolID, p2p.ResumeEarlierProtocolID}
+					want = []protocol.ID{p2p.InspectProtocolID, p2p.EarlierProtocolID}
 				}
 				if got := walkProtocols(t, r, ledgertest.Key(who)); !slices.Equal(got, want) {
 					t.Errorf("%s reads through %v, want %v", who, got, want)
 				}
 			}
-			earlier := []protocol.ID{p2p.EarlierProtocolID, p2p.ResumeEarlierProtocolID}
+			earlier := []protocol.ID{p2p.EarlierProtocolID}
 			if private && !slices.Equal(walkProtocols(t, r, retired), earlier) {
 				t.Error("a former party must get the ledger that named it, and nothing else")
 			}

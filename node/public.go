@@ -100,7 +100,7 @@ func (n endedNode) RedactedBooks(g *audience.Gate) books.Reader {
 func (n endedNode) Ledger() public.Ledger { return n.e.Reader }
 
 func (n endedNode) bookkeeping() *books.Local {
-	return motions.Check(books.NewBooks(n.e.Reader, nil, books.BalancesOf(n.e.Earlier), nil), n.Elections())
+	return motions.Check(books.NewBooks(n.e.Reader, nil, books.BalancesOf(n.e.Earlier)), n.Elections())
 }
 
 func (n endedNode) Books() books.Reader { return n.bookkeeping() }

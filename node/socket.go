@@ -45,6 +45,7 @@ func (r *Running) listenSocket(context.Context) error {
 func (r *Running) socketOptions() localapi.Options {
 	writer := r.host.Writer.Noting(r.host.Journal, journal.Entry{Way: journal.Socket, Who: "operator"})
 	o := localapi.Options{
+		Version:         r.o.Version,
 		Writer:          writer,
 		Elections:       r.elections.Office(writer),
 		Books:           r.books.Books(writer),

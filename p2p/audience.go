@@ -28,10 +28,10 @@ const (
 // AudienceOf returns the audience of a protocol. Every protocol that a node serves must have one.
 func AudienceOf(name protocol.ID) Audience {
 	switch name {
-	case PackedSyncProtocolID, SyncProtocolID, OlderSyncProtocolID,
+	case PackedSyncProtocolID, SyncProtocolID,
 		LinkProtocolID, PartiesProtocolID, HurryProtocolID, CosignProtocolID, DisclosureProtocolID, FileProtocolID:
 		return AudienceReaders
-	case CastProtocolID, PagesProtocolID, EarlierProtocolID, ResumeEarlierProtocolID, InspectProtocolID, LapseProtocolID:
+	case CastProtocolID, PagesProtocolID, EarlierProtocolID, HasEarlierProtocolID, InspectProtocolID, LapseProtocolID:
 		return AudienceHandler
 	case GenesisProtocolID, HandoverProtocolID, InviteProtocolID, AddressProtocolID, IncompleteProtocolID,
 		relay.ProtocolID, circuit.ProtoIDv2Hop, circuit.ProtoIDv2Stop,

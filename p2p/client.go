@@ -91,7 +91,7 @@ func (c *Client) open(ctx context.Context) (*session, func(error), error) {
 		return nil, nil, NewUnreachableError(c.to, explainRefusal(err))
 	}
 	stop := context.AfterFunc(ctx, func() { _ = s.Reset() })
-	session := newSession(s, false)
+	session := newSession(s)
 	return session, func(err error) { stop(); session.close(err) }, nil
 }
 

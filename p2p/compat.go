@@ -2,8 +2,6 @@ package p2p
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/binary"
 	"errors"
 	"slices"
 	"time"
@@ -16,17 +14,15 @@ import (
 	"pyvnode/p2p/netstatus"
 )
 
-// Three wire formats shared the ID /pyvnode/sync/1 before protocol IDs were versioned strictly. The
-// later two are supported, provided that the run ID is not sent to nodes that encode it as 16 bytes
-// (before d408fb7). The first (8684926) requests logs in a different form, and its nodes mistake an
-// honest log for a Byzantine one if it has the same content under two kinds. Such a node is sent
-// nothing, on any protocol, except a request to upgrade.
-//
-// The only way to recognise the first format is that its have messages carry no run ID. Later
-// releases send one as soon as they connect.
+// A node works with nodes of its own release and of the previous one. It sends no entries to an older
+// node, and answers that node's sync requests by asking for an upgrade. Releases do not announce their
+// version, so they are recognised by the protocols that they list.
 
-// runIDTimeout is how long a peer may take to send its run ID.
-const runIDTimeout = 3 * time.Second
+// identifyTimeout is how long a peer may take to list its protocols.
+const identifyTimeout = 3 * time.Second
+
+// firstSyncProtocolID is listed by every release up to 0.9.0, and by no later one.
+const firstSyncProtocolID = "/pyvnode/sync/1"
 
 // upgradeYours is sent to a node that is too old. That release displays it in its list of peers and
 // links.
@@ -35,20 +31,17 @@ const upgradeYours = "your node is too old to exchange data with this one: upgra
 var (
 	errTooOld = errors.New("its release of pyvnode is too old for this node: its operator has to upgrade it")
 	errTooNew = errors.New("its release of pyvnode is too new for this node: upgrade this one")
-	// errLeftBehind is sent to a node of release 0.1.0, which shows it in its list of peers.
-	errLeftBehind = errors.New("the network has changed its parties: upgrade this node, or follow with network join")
-	errNoNode     = errors.New("the peer is not a node: it does not support the sync protocol")
+	errNoNode = errors.New("the peer is not a node: it does not support the sync protocol")
 )
 
 // compatibility holds the reason why a peer is incompatible with this node, or nil.
 type compatibility struct{ error }
 
 var (
-	compatible   = compatibility{}
-	unidentified = compatibility{errors.New("the peer has not identified its release yet")}
-	tooOld       = compatibility{errTooOld}
-	tooNew       = compatibility{errTooNew}
-	noNode       = compatibility{errNoNode}
+	compatible = compatibility{}
+	tooOld     = compatibility{errTooOld}
+	tooNew     = compatibility{errTooNew}
+	noNode     = compatibility{errNoNode}
 )
 
 func (a compatibility) upgrade() netstatus.Upgrade {
@@ -62,59 +55,43 @@ func (n *Network) compatibilityOf(id peer.ID) compatibility {
 	for _, name := range listed {
 		newest = max(newest, syncVersion(name))
 	}
+	sharesProtocol := slices.ContainsFunc(syncProtocols, func(name protocol.ID) bool { return slices.Contains(listed, name) })
 	switch {
-	case readsRuns(listed):
-		return compatible
 	case newest == 0:
 		return noNode
-	case !slices.Contains(listed, OlderSyncProtocolID):
+	case isUnsupportedRelease(listed):
+		return tooOld
+	case !sharesProtocol:
 		return tooNew
 	}
-	b := n.neighbour(id)
-	if b == nil {
-		return unidentified
-	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	switch {
-	case b.runs.now > 0:
-		return compatible
-	case b.compat == tooOld:
-		return tooOld
-	}
-	return unidentified
+	return compatible
 }
 
-// readsRuns reports whether a peer understands this node's run ID encoding. Among peers on the
-// older protocol, those are the releases that support [CastProtocolID].
-func readsRuns(listed []protocol.ID) bool {
-	if slices.Contains(listed, PackedSyncProtocolID) || slices.Contains(listed, SyncProtocolID) {
-		return true
+// isUnsupportedRelease reports whether a node that lists these protocols runs a release before 0.9.0.
+func isUnsupportedRelease(listed []protocol.ID) bool {
+	lists := func(name protocol.ID) bool { return slices.Contains(listed, name) }
+	if !lists(firstSyncProtocolID) {
+		return false
 	}
-	return slices.Contains(listed, OlderSyncProtocolID) && slices.Contains(listed, CastProtocolID)
+
+	// Release 0.9.0 added files. It does not list them while it starts or stops, in a short run that only
+	// syncs, or to a stranger on its tunnel. It then lacks one of these two protocols as well.
+	listsEverything := lists(CastProtocolID) && lists(AddressProtocolID)
+	return !lists(Ballots5ProtocolID) || (listsEverything && !lists(FileProtocolID))
 }
 
-// checkCompatible returns nil if the peer is compatible, and otherwise the reason. If that is not
-// known yet, it waits briefly for the peer to identify itself.
+// checkCompatible returns nil if the peer is compatible, and otherwise the reason. A peer that is
+// starting may not have listed all its protocols yet, so it gets a moment before it is first refused.
 func (n *Network) checkCompatible(ctx context.Context, id peer.ID) error {
-	patience := time.NewTimer(runIDTimeout)
-	defer patience.Stop()
-	tick := time.NewTicker(runIDTimeout / 60)
-	defer tick.Stop()
+	deadline := time.Now().Add(identifyTimeout)
 	a := n.compatibilityOf(id)
-	for a == unidentified || a == noNode {
+	for (a == noNode || a == tooOld) && !n.incompatible(id) && time.Now().Before(deadline) {
 		select {
-		case <-tick.C:
-			a = n.compatibilityOf(id)
-			continue
-		case <-patience.C:
+		case <-time.After(identifyTimeout / 60):
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		if a == unidentified {
-			a = tooOld
-		}
-		break
+		a = n.compatibilityOf(id)
 	}
 	n.neighbour(id).setCompatibility(a)
 	return a.error
@@ -138,12 +115,6 @@ func (b *neighbour) whoUpgrades() netstatus.Upgrade {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.compat.upgrade()
-}
-
-// olderRun converts a run ID encoded as bytes to a number.
-func olderRun(data []byte) uint64 {
-	sum := sha256.Sum256(data)
-	return 1 + binary.BigEndian.Uint64(sum[:])%maxRunID
 }
 
 // incompatible reports whether the peer is known to be incompatible.

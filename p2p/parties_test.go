@@ -50,7 +50,7 @@ func TestPartiesFindEachOther(t *testing.T) {
 		all("was written by all")
 		counts := func(p *party, of string) string {
 			said := ""
-			for _, name := range []protocol.ID{p2p.BallotsProtocolID, p2p.Ballots4ProtocolID, p2p.BallotRulesProtocol(5), p2p.BooksProtocolID} {
+			for _, name := range []protocol.ID{p2p.BallotsProtocolID, p2p.Ballots4ProtocolID, p2p.Ballots5ProtocolID, p2p.BooksProtocolID} {
 				yes, known := p.Supports(ledgertest.Origin(of), name)
 				said += fmt.Sprintln(yes, known)
 			}
@@ -60,7 +60,7 @@ func TestPartiesFindEachOther(t *testing.T) {
 			if got := counts(p, "north") + counts(p, "office"); got != strings.Repeat("true true\n", 8) {
 				t.Errorf("%s knows of the newest rules: %s", p.Name, got)
 			}
-			for _, name := range []protocol.ID{p2p.BallotsProtocolID, p2p.Ballots4ProtocolID, p2p.BallotRulesProtocol(5), p2p.BooksProtocolID} {
+			for _, name := range []protocol.ID{p2p.BallotsProtocolID, p2p.Ballots4ProtocolID, p2p.Ballots5ProtocolID, p2p.BooksProtocolID} {
 				if yes, known := p.SaidToCount(ledgertest.Origin("south"), name); p.Name != "south" && !(yes && known) {
 					t.Errorf("%s hears from others who counts by %s: %v %v", p.Name, name, yes, known)
 				}
@@ -75,10 +75,6 @@ func TestPartiesFindEachOther(t *testing.T) {
 			}
 			if got := counts(p, "office"); got != strings.Repeat("true true\n", 4) {
 				t.Errorf("%s forgot the rules of an offline party: %s", p.Name, got)
-			}
-			saved := p2p.ReadKnownRules(options(p.Name).PeersFile)
-			if yes, known := saved.Supports(ledgertest.Origin("office"), p2p.BallotsProtocolID); !yes || !known {
-				t.Errorf("%s did not save the rules of an offline party: %v", p.Name, saved)
 			}
 		}
 		all("was written without the first")

@@ -74,7 +74,7 @@ func query(ctx context.Context, h host.Host, id peer.ID, ask func(*session) erro
 	}
 	defer context.AfterFunc(ctx, func() { _ = stream.Reset() })()
 
-	s := newSession(stream, false)
+	s := newSession(stream)
 	err = ask(s)
 	s.close(err)
 	return explainRefusal(err)

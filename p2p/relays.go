@@ -178,7 +178,7 @@ func (r *relays) enrol(ctx context.Context, id peer.ID, c *handover.Chain) error
 		return relay.Enrol(ctx, r.n.host, id, token, c, r.n.observers()...)
 	}
 	if !r.n.speaks(id, SyncProtocolID) { // a relay that is also a node learns of handovers by itself
-		_ = relay.Enrol(ctx, r.n.host, id, "", c) // Release 0.2.0 refuses an enrolment without a token.
+		_ = relay.Enrol(ctx, r.n.host, id, "", c) // a relay that does not know the network refuses
 	}
 	return nil
 }

@@ -152,8 +152,7 @@ func (r *routes) singlePoints() []peer.ID {
 // linkGraph holds the connections between machines. A link is true if it is direct.
 type linkGraph map[peer.ID]map[peer.ID]bool
 
-// add records one end's report of a link. Older releases do not say which links are relayed, so a
-// link is direct only if neither end says otherwise.
+// add records one end's report of a link. A link is direct only if neither end says otherwise.
 func (g linkGraph) add(a, b peer.ID, direct bool) {
 	if was, ok := g[a][b]; ok {
 		direct = direct && was

@@ -15,13 +15,6 @@ import (
 // offline party does not block a new ballot or book.
 type KnownRules map[string][]protocol.ID
 
-// ReadKnownRules reads the rules that a node saved in its [Options.PeersFile]. A missing or
-// damaged file is a cache miss: no party is known.
-func ReadKnownRules(peersFile string) KnownRules {
-	file, _ := readPeersFile(peersFile)
-	return file.Rules
-}
-
 // Supports reports whether the party's node supports the named rules, and whether that is known.
 func (k KnownRules) Supports(party ledger.Origin, name protocol.ID) (supports, known bool) {
 	supported, known := k[party.String()]

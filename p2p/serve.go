@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"slices"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
@@ -49,7 +48,7 @@ func (n *Network) serve(s network.Stream) {
 			if errors.Is(err, errTooOld) {
 				why = upgradeYours
 			}
-			refused := errors.Is(err, errFrame) || errors.Is(err, errBusy) || errors.Is(err, errTooOld) || errors.Is(err, errLeftBehind)
+			refused := errors.Is(err, errFrame) || errors.Is(err, errBusy) || errors.Is(err, errTooOld)
 			if refused && f.send(frameError, []byte(why)) == nil {
 				_ = s.Close() // a reset would discard the error frame
 			} else {
@@ -184,13 +183,10 @@ func (n *Network) answerHave(a *serverStream, body []byte) error {
 	if err != nil {
 		return err
 	}
-	if a.s.Protocol() == OlderSyncProtocolID && theirs.run == 0 && n.compatibilityOf(from) != noNode {
+	if n.compatibilityOf(from) == tooOld {
 		if err := n.checkCompatible(n.ctx, from); err != nil {
 			return err
 		}
-	}
-	if slices.Contains(n.o.Earlier, theirs.network) && n.isNode(from) && !n.speaks(from, HandoverProtocolID) {
-		return errLeftBehind
 	}
 	n.noteNetwork(from, theirs.network)
 	mine := n.view()

@@ -17,10 +17,9 @@ import (
 // session is the client side of a sync stream.
 type session struct {
 	*framer
-	s         network.Stream
-	readsRuns bool        // the peer understands run IDs
-	patience  *waitBudget // nil unless the session holds a pull turn
-	until     time.Time   // overall deadline; zero for none
+	s        network.Stream
+	patience *waitBudget // nil unless the session holds a pull turn
+	until    time.Time   // overall deadline; zero for none
 }
 
 // waitBudget limits how long a peer may stall during its turn. The budget is [pullPatience], or
@@ -58,12 +57,11 @@ func (n *Network) open(ctx context.Context, id peer.ID) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	listed, _ := n.host.Peerstore().GetProtocols(id)
-	return newSession(s, readsRuns(listed)), nil
+	return newSession(s), nil
 }
 
-func newSession(stream network.Stream, readsRuns bool) *session {
-	s := &session{s: stream, readsRuns: readsRuns}
+func newSession(stream network.Stream) *session {
+	s := &session{s: stream}
 	s.framer = newFramer(meteredStream{stream, s})
 	return s
 }

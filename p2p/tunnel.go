@@ -20,7 +20,7 @@ import (
 var followerProtocols = slices.Concat(syncProtocols, rulesProtocols, pubsub.GossipSubDefaultProtocols, []protocol.ID{
 	identify.ID, identify.IDPush, ping.ID,
 	GenesisProtocolID, PartiesProtocolID, InspectProtocolID, LapseProtocolID, CosignProtocolID,
-	EarlierProtocolID, ResumeEarlierProtocolID,
+	EarlierProtocolID, HasEarlierProtocolID,
 	InviteProtocolID, // serves only the holder of an invitation's token
 })
 

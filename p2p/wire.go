@@ -181,9 +181,6 @@ func parseHave(body []byte) (have, error) {
 			h.known = new(ledger.Hash)
 			return hashField(h.known, data)
 		case haveRun:
-			if data != nil { // encoding of releases before d408fb7
-				value = olderRun(data)
-			}
 			if value > maxRunID {
 				return fmt.Errorf("%w: run ID %d exceeds %d", errFrame, value, maxRunID)
 			}

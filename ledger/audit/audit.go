@@ -109,15 +109,12 @@ type Report struct {
 	lacksSignatures bool // an earlier ledger is sealed, but its handover is not certified
 }
 
-// MarshalJSON encodes the report, with its frontier as [ledger.ShownRow] values.
+// MarshalJSON encodes the report, with empty lists instead of null.
 func (r Report) MarshalJSON() ([]byte, error) {
 	type plain Report // plain lacks this method, which would recurse.
 	r.Networks = append([]Network{}, r.Networks...)
 	r.Warnings = append([]Warning{}, r.Warnings...)
-	return json.Marshal(struct {
-		plain
-		Frontier []ledger.ShownRow `json:"frontier"`
-	}{plain(r), r.Frontier.Shown()})
+	return json.Marshal(plain(r))
 }
 
 // Clean reports whether there are no findings, which means that the copy is undamaged. It says

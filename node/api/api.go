@@ -710,9 +710,9 @@ func NewBallotTable(ctx context.Context, e Elections, q BallotQuestion, name str
 func NewBooks(r *Reader, w *Writer, follows *livebook.Books) Books {
 	votes := ballots.NewOfficeReader(r, nil)
 	if w == nil { // a nil *Writer would make a non-nil interface
-		return motions.Check(books.NewBooks(r, nil, follows, nil), votes)
+		return motions.Check(books.NewBooks(r, nil, follows), votes)
 	}
-	return motions.Check(books.NewBooks(r, w, follows, nil), votes)
+	return motions.Check(books.NewBooks(r, w, follows), votes)
 }
 
 // NewDesk returns the desk for a node. See [intake.NewDesk].

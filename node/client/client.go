@@ -238,10 +238,7 @@ func decodeError(response *http.Response, raw []byte) *Error {
 		e.earlierMissing = true
 	}
 	if e.Reason == "no-such-page" || e.Reason == "method" {
-		e.Hint = "check the node's address, and that its release is newer than 0.3.0"
-	}
-	if e.Reason == "no-such-page" && strings.HasSuffix(response.Request.URL.Path, historyPath) {
-		e.Hint = "check the node's address, and that its release is newer than 0.4.0"
+		e.Hint = "check the node's address, and that its release is not older than this client's"
 	}
 	if response.StatusCode == http.StatusRequestEntityTooLarge && strings.HasSuffix(response.Request.URL.Path, batchPath) {
 		e = &Error{Reason: "batch-too-large", Message: "the batch exceeds 4 MiB, or the limit of a proxy", Hint: "split it; nothing was stored"}

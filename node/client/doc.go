@@ -21,8 +21,7 @@
 // # Nodes
 //
 // References and cursors work on every node of a network, but tokens belong to one node. Observers
-// serve everything except Put. Nodes of release 0.3.0 serve only Get. Those of 0.4.0 refuse History,
-// conditions and [FromNow], and never report [Page.OutOfTouch].
+// serve everything except Put.
 //
 // If a response has a Retry-After header, the call waits that long, up to two minutes, before it returns
 // the error. If the node was only busy, the call is repeated instead, for up to two minutes.

@@ -19,7 +19,7 @@ type foundEntry struct {
 	ID       string `json:"content_id"`
 	Origin   ledger.Origin
 	Seq      uint64
-	Network  ledger.Hash // not sent by release 0.3.0
+	Network  ledger.Hash
 	Ended    ledger.Hash
 	Disputed bool
 	Final    bool

@@ -36,7 +36,7 @@ func (c *Client) SeenReceipt(ctx context.Context, ref string) (*Receipt, error) 
 		return nil, err
 	}
 	if r.Seen == nil {
-		return nil, errors.New("the node sent no sightings; check that its release is newer than 0.8.0")
+		return nil, errors.New("the node sent no sightings")
 	}
 	return r, nil
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/host"
 	libp2pnet "github.com/libp2p/go-libp2p/core/network"
-	"github.com/libp2p/go-libp2p/core/protocol"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
@@ -101,11 +100,6 @@ func (h *Host) ChangePending(ctx context.Context) bool { return h.writes.gate.Pe
 func (h *Host) Observer() bool {
 	refusal, ok := errors.AsType[*netstatus.NotReadyError](h.net.MaySign())
 	return ok && refusal.State == netstatus.SigningNever
-}
-
-// Supports reports, for each party, whether its node advertises a protocol.
-func (h *Host) Supports(name protocol.ID) records.Counts {
-	return func(party ledger.Origin) (supports, known bool) { return h.net.Supports(party, name) }
 }
 
 // Reachable reports whether this node is connected to a party, directly or through a relay.

@@ -163,27 +163,6 @@ func (p *parties) Present(o ledger.Origin) bool {
 	return supports && !slices.ContainsFunc(p.node.net.Overview().Away, func(a netstatus.OfflineParty) bool { return a.ID == o.PeerID() })
 }
 
-func (p *parties) SupportsPrivate(o ledger.Origin) bool {
-	supports, _ := p.node.net.Supports(o, p2p.PrivateProtocolID)
-	return supports
-}
-
-func (p *parties) Outdated() (names []string) {
-	g := p.node.ledger.Genesis()
-	for _, o := range g.Named() {
-		if supports, _ := p.node.net.Supports(o, p2p.HandoverProtocolID); !supports {
-			names = append(names, g.Parties.Of(o))
-		}
-	}
-	for _, id := range p.node.neighbours(p2p.SyncProtocolID) {
-		if o, err := ledger.ParseOrigin(id.String()); err == nil && !p.node.speaks(id, p2p.HandoverProtocolID) {
-			names = append(names, g.Parties.Of(o))
-		}
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
 func (p *parties) ReplacedKeys(ctx context.Context) map[ledger.Hash]map[ledger.Origin]ledger.Origin {
 	return records.ReplacedKeys(ctx, p.node.ledger.Reader)
 }

@@ -31,8 +31,6 @@ func (n *Node) signLastCheckpoints() {
 		return
 	}
 
-	n.cosigning.Flush() // first, because releases before 0.8.0 cosign only confirmed records here
-
 	ctx, cancel := context.WithTimeout(context.Background(), checkpointsTime)
 	defer cancel()
 	err := n.parties.ReadCut(ctx, next.Predecessor.Digest, func(final *store.Store) error {
@@ -45,8 +43,8 @@ func (n *Node) signLastCheckpoints() {
 }
 
 // retireKey releases the node's public address at its relay, if the node is about to switch to a
-// network that does not name its key. That must happen before the switch: a relay of release 0.2.0
-// does not follow handovers, so it lets only the old key release the address.
+// network that does not name its key. That must happen before the switch, while the node still has
+// the key that holds the address.
 func (n *Node) retireKey() {
 	own := n.own
 	c, _ := datadir.ReadStoredChain(n.o.Data) // the next start reports damage

@@ -144,5 +144,4 @@ func TestDefineFormWorksWithoutJavaScript(t *testing.T) {
 
 	warned := save(t, s, c, s.Get(c, path), "title", "Roof", "q0-list", "Yes\nNo").Want(t, http.StatusOK, "Not saved yet", "define it as a motion")
 	save(t, s, c, warned).Want(t, http.StatusSeeOther)
-	s.Get(c, "/elections/new").Want(t, http.StatusSeeOther)
 }

@@ -37,7 +37,7 @@ type enrolRequest struct {
 	Token   string      `json:"token"`
 	Members []peer.ID   `json:"members"`
 	Network ledger.Hash `json:"network,omitzero"`
-	// Chain is the size of the handovers, which directly follow the request. Release 0.2.0 ignores them.
+	// Chain is the size of the handovers, which directly follow the request.
 	Chain int `json:"chain,omitempty"`
 }
 

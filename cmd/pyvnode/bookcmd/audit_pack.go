@@ -37,7 +37,7 @@ The auditor checks it with "pyvnode book verify-pack".`,
 			ctx := cmd.Context()
 			write := func(v *vault.Vault) error {
 				return a.WithReader(ctx, func(r *records.Reader) error {
-					t := &treasury.Treasury{Books: books.NewBooks(r, nil, nil, nil), Vault: v}
+					t := &treasury.Treasury{Books: books.NewBooks(r, nil, nil), Vault: v}
 					var withheld []string
 					err := a.WriteFile(&f, func(w io.Writer) (err error) {
 						pack := operations.AuditPack{Book: args[0], Period: days, Ledger: r, To: w}

@@ -39,7 +39,7 @@ func forwarding(ctx context.Context, a *cli.App, earlier string, w *cli.ActionFl
 		return err
 	}
 	return readingEarlier(ctx, a, earlier, func(r *records.Reader) error {
-		f := &books.Forwarding{Before: books.NewBooks(r, nil, nil, nil), Here: g, Own: ledger.OriginOf(own)}
+		f := &books.Forwarding{Before: books.NewBooks(r, nil, nil), Here: g, Own: ledger.OriginOf(own)}
 		return writingBooks(ctx, a, w, func(b books.Books) error {
 			f.Now = b
 			p := a.ShowProgress()

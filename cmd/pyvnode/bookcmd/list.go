@@ -1,7 +1,6 @@
 package bookcmd
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -39,8 +38,7 @@ func newBookListCmd(a *cli.App) *cobra.Command {
 			if !b.Ended.IsZero() {
 				who += " (not continued)"
 			}
-			// A node of release 0.2.0 reports no stable ID.
-			id := cmp.Or(b.StableID, b.ID)
+			id := b.StableID
 			// A book that was upgraded or taken over shares the stable ID of its predecessor, which
 			// is listed first. Show its own ID instead.
 			if listed[id] {

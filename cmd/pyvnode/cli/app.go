@@ -61,6 +61,9 @@ func (a *App) Configure(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
+	if !worksWithAnyNode(cmd) {
+		cmd.SetContext(localapi.RequireVersion(cmd.Context(), a.Version))
+	}
 	if cfg.DataError() == nil && !isServer(cmd) {
 		ctx, end := localapi.WithCommand(cmd.Context(), cfg.Data())
 		cmd.SetContext(ctx)
@@ -88,6 +91,11 @@ func (a *App) Finish() {
 // isServer reports whether cmd runs a node or a relay itself.
 func isServer(cmd *cobra.Command) bool {
 	return cmd.Parent() == cmd.Root() && slices.Contains([]string{"run", "open", "relay", "sync"}, cmd.Name())
+}
+
+// worksWithAnyNode reports whether cmd is needed to find and stop a node that kept running through an upgrade.
+func worksWithAnyNode(cmd *cobra.Command) bool {
+	return cmd.Parent() == cmd.Root() && slices.Contains([]string{"stop", "status", "doctor"}, cmd.Name())
 }
 
 // LoadConfig reads the settings that apply to cmd.

@@ -345,9 +345,6 @@ func (a *App) WithElections(ctx context.Context, s Source, do func(ballots.Elect
 	return a.WithSource(ctx, s, func(c *localapi.Client) error { return do(c.Elections()) },
 		func(r *records.Reader) error {
 			var o ballots.ElectionOptions
-			if data := a.Config.Data(); data != "" {
-				o.Rules = electionapp.KnownRules(data)
-			}
 			if s.In == "" {
 				o.Gap = electionapp.UnsignedGap(func() health.RestoreState { return datadir.RestoreStateOf(ctx, a.Config.Data(), r) })
 			}

@@ -10,7 +10,7 @@ import (
 
 // warnIfOutOfTouch warns a reader if the running node may lack records.
 func (a *App) warnIfOutOfTouch(ctx context.Context, c *localapi.Client) {
-	w, _ := localapi.OutOfTouch(ctx, c) // a node of release 0.5.0 or older cannot say
+	w, _ := localapi.OutOfTouch(ctx, c) // the command's own request reports a failure
 	if w != nil && w.Reason != health.MayBeBehind && w.Reason != health.MayHaveLost && w.Reason != health.Counting {
 		if a.Quiet { // scheduled jobs would report every partner that is offline
 			return

@@ -46,7 +46,7 @@ func (d *bookDemo) run(t *testing.T) (events, linked int) {
 	outcome, err := os.ReadFile(filepath.Join(work, d.outcome))
 	must(t, err)
 	return alterEvents(t, readExport(t, filepath.Join(work, d.export)), []string{book.Kind}, bytes.TrimSpace(outcome), func(r *records.Reader) ([]byte, error) {
-		again, err := d.recount(books.NewBooks(r, nil, nil, nil))
+		again, err := d.recount(books.NewBooks(r, nil, nil))
 		if err != nil {
 			return nil, err
 		}

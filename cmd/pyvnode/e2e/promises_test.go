@@ -30,8 +30,7 @@ import (
 	"pyvnode/node/frontend/web/public"
 )
 
-// Releases are kept in testdata/releases: what programs that were written for one rely on. A new one
-// is written down with
+// testdata/releases records the interfaces of the latest release. A new release is recorded with
 //
 //	go test -run '^TestPromises$' ./cmd/pyvnode/e2e -release NAME
 var (
@@ -39,7 +38,7 @@ var (
 	program = flag.String("program", "", "absolute path of that release's program (default: the one under test)")
 )
 
-// releasesDir has a file for each release, of lines that name what they hold for, separated by commas:
+// releasesDir has the file RELEASE.txt. Each line is a promise, followed by the names that it covers:
 //
 //	flags --NAME TYPE --NAME TYPE …: COMMANDS     can be called, and take these flags
 //	exit CODE: COMMANDS WITH ARGUMENTS            end so without a data directory
@@ -54,7 +53,8 @@ const releasesDir = "../testdata/releases"
 // promise is one thing that programs rely on: what holds, and for what.
 type promise struct{ what, of string }
 
-// TestPromises finds in the program of today all that releases have promised to programs.
+// TestPromises checks that the program keeps the promises of the latest release, except those that
+// its breaks.txt lists.
 func TestPromises(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test")
@@ -68,10 +68,6 @@ func TestPromises(t *testing.T) {
 		}
 		return
 	}
-	files, err := filepath.Glob(filepath.Join(releasesDir, "*.txt"))
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no releases: %v", err)
-	}
 	has := map[string]promisetest.Fields{} // by sort and name
 	for _, p := range today {
 		key := sortOf(p.what) + " " + p.of
@@ -80,38 +76,70 @@ func TestPromises(t *testing.T) {
 		}
 		has[key].Add(promisetest.Read(p.what))
 	}
+	latest := latestRelease(t)
+	raw, err := os.ReadFile(latest + ".txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	root := rootcmd.New(new(cli.App))
-	for _, file := range files {
-		if filepath.Base(file) == "go-api.txt" { // scripts/apidiff checks it
-			continue
-		}
-		raw, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for line := range strings.Lines(string(raw)) {
-			what, names, _ := strings.Cut(strings.TrimSpace(line), ": ")
-			for name := range strings.SplitSeq(names, ", ") {
-				if broken := kept(root, has, what, name); broken != "" {
-					t.Errorf("%s: %s of %s: %s", filepath.Base(file), sortOf(what), name, broken)
-				}
+	var breaks []string
+	for line := range strings.Lines(string(raw)) {
+		what, names, _ := strings.Cut(strings.TrimSpace(line), ": ")
+		for name := range strings.SplitSeq(names, ", ") {
+			for _, broken := range brokenParts(root, has, what, name) {
+				breaks = append(breaks, fmt.Sprintf("%s of %s: %s", sortOf(what), name, broken))
 			}
+		}
+	}
+	checkBreaks(t, filepath.Join(latest, "breaks.txt"), breaks)
+}
+
+// latestRelease returns the directory of the only release whose promises are recorded.
+func latestRelease(t *testing.T) string {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(releasesDir, "v*.txt"))
+	if err != nil || len(files) != 1 {
+		t.Fatalf("want the promises of exactly one release, got %q: %v", files, err)
+	}
+	return strings.TrimSuffix(files[0], ".txt")
+}
+
+// checkBreaks fails for each broken promise, unless its description ends with a line of the file. The
+// file need not exist.
+func checkBreaks(t *testing.T, file string, breaks []string) {
+	t.Helper()
+	raw, err := os.ReadFile(file)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		t.Fatal(err)
+	}
+	isComment := func(line string) bool { return line == "" || line[0] == '#' }
+	intended := slices.DeleteFunc(strings.Split(string(raw), "\n"), isComment)
+
+	for _, broken := range breaks {
+		if !slices.ContainsFunc(intended, func(line string) bool { return strings.HasSuffix(broken, line) }) {
+			t.Errorf("broken promise: %s", broken)
+		}
+	}
+	for _, line := range intended {
+		if !slices.ContainsFunc(breaks, func(broken string) bool { return strings.HasSuffix(broken, line) }) {
+			t.Errorf("%s lists a promise that is kept: %s", file, line)
 		}
 	}
 }
 
-// kept says what is no longer as a release had it.
-func kept(root *cobra.Command, has map[string]promisetest.Fields, what, name string) string {
+// brokenParts describes the parts of a promise that no longer hold.
+func brokenParts(root *cobra.Command, has map[string]promisetest.Fields, what, name string) []string {
 	key := sortOf(what) + " " + name
 	if sortOf(what) != "flags" {
 		if has[key] == nil {
-			return "gone"
+			return []string{"gone"}
 		}
-		return strings.Join(has[key].Breaks(promisetest.Read(what)), ", ")
+		return has[key].Breaks(promisetest.Read(what))
 	}
 	cmd, rest, err := root.Find(strings.Fields(name)) // by other names too
 	if err != nil || (len(rest) > 0 && name != "(all)") {
-		return "gone"
+		return []string{"gone"}
 	}
 	var gone []string
 	for flag := range strings.SplitSeq(strings.TrimPrefix(what, "flags"), " --") {
@@ -120,7 +148,7 @@ func kept(root *cobra.Command, has map[string]promisetest.Fields, what, name str
 			gone = append(gone, "--"+flag)
 		}
 	}
-	return strings.Join(gone, ", ")
+	return gone
 }
 
 func sortOf(what string) string {
@@ -252,9 +280,6 @@ func settingPromises(t *testing.T) (all []promise) {
 func apiPromises(t *testing.T) (all []promise) {
 	t.Helper()
 	raw, err := os.ReadFile("../../../node/frontend/console/api/openapi.json")
-	if errors.Is(err, os.ErrNotExist) { // as in the first release
-		return nil
-	}
 	var doc struct {
 		Paths      map[string]map[string]any
 		Components struct {

@@ -115,7 +115,7 @@ func callRoute(ts *testscript.TestScript, _ bool, args []string) {
 	addCall(ts, "GET "+args[0], response.StatusCode, string(body))
 }
 
-// compare checks the transcript against that of every release that ran the script. With -release, it
+// compare checks the transcript against that of the latest release. With -release, it
 // records the transcript instead.
 func compareTranscript(ts *testscript.TestScript, _ bool, _ []string) {
 	today := transcriptOf(ts).String()
@@ -127,19 +127,13 @@ func compareTranscript(ts *testscript.TestScript, _ bool, _ []string) {
 	}
 
 	files, err := filepath.Glob(filepath.Join(releasesDir, "*", ts.Name()+".tsv"))
-	if err != nil || len(files) == 0 {
-		ts.Fatalf("no release has a transcript of this script: %v", err)
+	if err != nil || len(files) != 1 {
+		ts.Fatalf("want exactly one transcript of this script, got %q: %v", files, err)
 	}
-	var report strings.Builder
-	for _, file := range files {
-		released, err := os.ReadFile(file)
-		ts.Check(err)
-		for _, broken := range brokenCalls(string(released), today) {
-			fmt.Fprintf(&report, "\n%s:%s", file, broken)
-		}
-	}
-	if report.Len() > 0 {
-		ts.Fatalf("incompatible answers:%s", &report)
+	released, err := os.ReadFile(files[0])
+	ts.Check(err)
+	if broken := brokenCalls(string(released), today); len(broken) > 0 {
+		ts.Fatalf("answers that are incompatible with %s:\n%s", files[0], strings.Join(broken, "\n"))
 	}
 }
 

@@ -20,8 +20,6 @@ import (
 	"pyvnode/node/core/records"
 )
 
-const olderRulesUsage = "use counting rules that release 0.2.0 can follow, which accept a decryption without proof"
-
 // draftFlags describes a ballot, given either as a file or by flags.
 type draftFlags struct {
 	cli.ActionFlags
@@ -64,11 +62,6 @@ now, decrypts only the totals, and destroys the key. Until then, anyone who cont
 and read every vote unnoticed.
 
 A running node does not open a ballot whose automatic end (--autoclose) has passed.
-
-The newest counting rules apply only if all cosigners, desks and trustees support them. Otherwise older rules apply, and
-motions and rankings are rejected. A secret ballot requires proofs of decryption if all trustees and a quorum of
-cosigners run a release after 0.2.0; otherwise there is a warning. Older programs cannot see or vote in such a ballot,
-unless you give --older-rules ("older_rules": true).
 
 FILE can also be a PyvServer ballot: ballots.pydb, or a ballot as shown by "pyvnode list" or "pyvnode export". It keeps
 its uuid, so PyvServer clients can vote in it with this node as the desk. --draft prints it for editing.`,
@@ -128,7 +121,6 @@ func (d *draftFlags) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&d.sealed, "sealed", false, "encrypt votes: only the totals are decrypted, by the trustees")
 	flags.StringArrayVar(&d.trustees.Trustees, "trustee", nil, "with --sealed: party that holds a key share; repeat for each (default: all cosigners, or the only party)")
 	flags.IntVar(&d.trustees.Threshold, "trustees-needed", 0, "with --sealed: number of trustees needed to decrypt the totals (default: the quorum)")
-	flags.BoolVar(&d.draft.OlderRules, "older-rules", false, "with --sealed: "+olderRulesUsage)
 	flags.VisitAll(func(f *pflag.Flag) { d.says = append(d.says, f.Name) })
 	flags.BoolVar(&d.print, "draft", false, "define nothing; print the ballot as a draft, to be edited")
 	flags.StringVar(&d.pick, "pick", "", "name or uuid of the ballot, if FILE is the original server's ballots.pydb and has several")

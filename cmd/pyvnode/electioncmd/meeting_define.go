@@ -51,8 +51,7 @@ after the count, anyone who controls this computer could copy it and read every 
 	flags.StringVar(&d.Contact, "contact", "", "contact for members with questions")
 	flags.StringVar(&d.Language, "language", "", "default language of letters, documents and pages: "+locale.Names())
 	flags.BoolVar(&d.Test, "test", false, "mark the meeting as a rehearsal")
-	flags.BoolVar(&d.OlderRules, "older-rules", false, olderRulesUsage)
-	flags.BoolVar(&m.Tellers, "allow-tellers", false, "with --none-secret: allow hands and paper, as other meetings do; release 0.2.0 cannot follow")
+	flags.BoolVar(&m.Tellers, "allow-tellers", false, "allow votes by hands and on paper, as every new meeting does")
 	names = addNamesFlags(cmd, meetingNameFlags...)
 	w.AddFlags(flags)
 	return cmd

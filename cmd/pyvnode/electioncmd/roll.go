@@ -18,7 +18,6 @@ import (
 	"pyvnode/node/apps/ballots/roll"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/services/logo"
 	"pyvnode/node/services/operations"
@@ -32,8 +31,6 @@ type rollRegistry struct {
 	page  string
 	// ownPage reports that the page field holds the running node's public address.
 	ownPage bool
-	// namedLinks reports that the voting page understands links that carry the voter's name.
-	namedLinks bool
 	// language is the language of letters to voters for whom the list gives none.
 	language string
 }
@@ -62,7 +59,6 @@ func (r *rollRegistry) findPage(ctx context.Context, a *cli.App) {
 		s, err := c.Status(ctx)
 		if err == nil && s.CastPage != "" {
 			r.page, r.ownPage = s.CastPage+"/", true
-			r.namedLinks = health.ReadsNames(s.Address)
 		}
 		return err
 	})
@@ -78,7 +74,7 @@ func (r *rollRegistry) open(ctx context.Context, a *cli.App, withVault bool, ele
 	if err != nil {
 		return err
 	}
-	office := &registry.Registry{Genesis: g, Nodes: r.nodes, Page: r.page, ShortLinks: r.ownPage, NamedLinks: r.namedLinks, Commands: cli.CommandOf}
+	office := &registry.Registry{Genesis: g, Nodes: r.nodes, Page: r.page, ShortLinks: r.ownPage, Commands: cli.CommandOf}
 	if office.Language, err = cli.ParseLanguage(r.language); err != nil {
 		return err
 	}

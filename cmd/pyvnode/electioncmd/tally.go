@@ -61,7 +61,7 @@ func printTally(w io.Writer, t *ballots.Tally) error {
 	secrecy := t.Secrecy()
 	rows := [][2]string{cli.BallotRow(t.BallotName), {"count", cmp.Or(ballots.EndedWarning(t.EndedAs), secrecy, count)}}
 	rows = append(rows, decryptionRows(t.Decryption)...)
-	rows = append(rows, cli.LabelledRows("warning", ballots.MergeWarnings(t.Warnings, t.Beside))...) // older nodes keep them apart
+	rows = append(rows, cli.LabelledRows("warning", t.Warnings)...)
 	if t.Test {
 		rows = append(rows, [2]string{"test", "this is a rehearsal"})
 	}
@@ -100,7 +100,7 @@ func decryptionRows(state election.Decryption) [][2]string {
 func votedText(t *ballots.Tally) string {
 	all := &t.Document.Questions[0].All
 	text := amountText(all.Voted(), t.Definition.Weights) + " of " + amountText(all.Registered, t.Definition.Weights)
-	if percent := t.FiguresOf(0).Turnout.Percent(); percent != "" {
+	if percent := t.Figures[0].Turnout.Percent(); percent != "" {
 		text += ", " + percent
 	}
 	return text
@@ -108,7 +108,7 @@ func votedText(t *ballots.Tally) string {
 
 // printQuestion prints the count of one question, with options sorted by votes.
 func printQuestion(w io.Writer, t *ballots.Tally, question int) error {
-	q, r, f := &t.Definition.Questions[question], t.ResultOf(question), t.FiguresOf(question)
+	q, r, f := &t.Definition.Questions[question], t.ResultOf(question), t.Figures[question]
 	weights, alone := t.Definition.Weights, r.All.WeightsAlone()
 	err := errors.Join(terminal.PrintLine(w, ""), terminal.Pairs(w, [2]string{q.ID + ":", q.Text + " (" + choiceText(q) + ")"}))
 	if q.Motion {
@@ -335,7 +335,7 @@ func printAttested(w io.Writer, t *ballots.Tally, question int) (err error) {
 		}
 		lines = append(lines, fmt.Sprintf("The %s is %s.", motionKind(t), declared))
 	} else {
-		q, r, f, totals := &t.Definition.Questions[question], t.ResultOf(question), t.FiguresOf(question), c.Totals[question]
+		q, r, f, totals := &t.Definition.Questions[question], t.ResultOf(question), t.Figures[question], c.Totals[question]
 		for i, votes := range totals.Options {
 			lines = append(lines, fmt.Sprintf("%s: %d%s", optionText(q, i), votes, markText(t, question, q.Options[i].ID)))
 		}

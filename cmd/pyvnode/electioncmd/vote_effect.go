@@ -5,7 +5,6 @@ import (
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/casting"
-	"pyvnode/node/base/problem"
 )
 
 // warnOfEffect tells the voter, before they sign, if the action will not do all that it promises.
@@ -22,24 +21,11 @@ func (v *voteCommand) warnOfEffect(p *casting.Paper) {
 	}
 
 	switch {
-	case p.Vote == nil:
-		v.warnWithoutCount(p)
+	case p.Vote == nil: // the card is not on the roll
 	case v.action == election.ActionUncast && p.Vote.Action != election.ActionCast:
 		v.Talk("You have no vote to take back.")
 	case p.Vote.Left == 1:
 		v.Talk("In this ballot %s: after this, the card cannot vote again.", ballots.Replaceable(p.Definition.Overwrite))
-	}
-}
-
-// warnWithoutCount warns of an ineffective action, judging only by the card's own statements. It is
-// the fallback for nodes up to release 0.5.0, which do not report which vote counts.
-func (v *voteCommand) warnWithoutCount(p *casting.Paper) {
-	if limit := p.Definition.Overwrite; limit >= 0 && p.Votes() > limit {
-		v.Talk("In this ballot %s, and the card has voted %s: this vote may not count.",
-			ballots.Replaceable(limit), problem.Plural(p.Votes(), "time", "times"))
-	}
-	if v.action == election.ActionUncast && p.Registration.Replaces != nil {
-		v.Talk("warning: unless this card has voted, any vote from before it was issued still counts")
 	}
 }
 

@@ -153,9 +153,6 @@ func proposalRows(p *change.Proposal) (rows [][2]string) {
 	if p.TakeOver != "" {
 		add("hint", "pyvnode network finish --by "+cli.ShellQuote(p.TakeOver))
 	}
-	if len(p.Outdated) > 0 {
-		add("warning", "not known to support a change of parties, and may need an upgrade: "+strings.Join(p.Outdated, ", "))
-	}
 	return rows
 }
 

@@ -71,7 +71,7 @@ func listUnconfirmed(
 ) (all []unconfirmed.Record, incomplete bool, err error) {
 	err = a.WithReader(ctx, func(r *records.Reader) error {
 		incomplete = records.Missing(ctx, r) != nil
-		all, err = unconfirmed.List(ctx, r, books.NewBooks(r, nil, nil, nil))
+		all, err = unconfirmed.List(ctx, r, books.NewBooks(r, nil, nil))
 		return err
 	})
 	if err != nil || len(headers) == 0 {
@@ -100,7 +100,7 @@ func resubmitRecords(ctx context.Context, a *cli.App, some []unconfirmed.Record)
 		left, err = operations.Resubmit.Run(ctx, a.Caller(), operations.Writers{Records: w.Writer, Books: c.Books()}, some)
 		return errors.Join(err, w.Close())
 	}, func(n *node.Node, w *intake.Writer) error {
-		left, err = operations.Resubmit.Run(ctx, a.Caller(), operations.Writers{Records: w, Books: books.NewBooks(n.Reader, w, nil, nil)}, some)
+		left, err = operations.Resubmit.Run(ctx, a.Caller(), operations.Writers{Records: w, Books: books.NewBooks(n.Reader, w, nil)}, some)
 		return err
 	})
 	if err == nil {

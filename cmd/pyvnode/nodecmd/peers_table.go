@@ -8,7 +8,6 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/localapi"
 )
@@ -56,7 +55,7 @@ func listHoldings(w io.Writer, h *health.Holdings) error {
 	for _, holder := range h.Holders {
 		var lines []string
 		for i, held := range holder.Held {
-			if holder.Own || difference(h, held) != "" {
+			if holder.Own || difference(held) != "" {
 				lines = append(lines, logName(h.Logs[i])+": "+heldText(h, held))
 			}
 		}
@@ -113,19 +112,17 @@ func comparedText(h health.Holder) string {
 }
 
 func heldText(h *health.Holdings, held health.Held) string {
-	if text := difference(h, held); text != "" {
+	if text := difference(held); text != "" {
 		return fmt.Sprintf("%d (%s)", held.Entries, text)
 	}
 	return fmt.Sprint(held.Entries)
 }
 
 // difference says how far a cell is behind or ahead of this node. It returns "" if it is neither.
-func difference(h *health.Holdings, held health.Held) string {
+func difference(held health.Held) string {
 	switch {
 	case held.RecordsBehind > 0:
 		return fmt.Sprintf("%d behind", held.RecordsBehind)
-	case held.Behind > 0 && !h.CountsRecords: // any of the entries may be a record
-		return problem.Plural(held.Behind, "entry", "entries") + " behind"
 	case held.Ahead > 0:
 		return fmt.Sprintf("%d ahead", held.Ahead)
 	}

@@ -13,7 +13,7 @@ import (
 
 // holdingsOf returns a table in which the last party lacks one record of the first log.
 func holdingsOf(names []string) *health.Holdings {
-	h := &health.Holdings{CountsRecords: true}
+	h := &health.Holdings{}
 	for i, name := range names {
 		h.Logs = append(h.Logs, health.LogColumn{Origin: ledgertest.Origin(name), Name: name})
 		holder := health.Holder{Party: health.Party{Name: name, Own: i == 0}, Reported: time.Unix(1e9, 0)}
@@ -57,27 +57,20 @@ func TestHoldingsKeepEachNumberWithItsLog(t *testing.T) {
 	}
 }
 
-func TestHoldingsClaimNoMoreThanTheNodeSaid(t *testing.T) {
+func TestMissingWitnessEntriesAreNoLag(t *testing.T) {
 	t.Parallel()
 
 	// Short names give a table, and long ones a list.
 	for _, name := range []string{"P", strings.Repeat("Long ", 10)} {
-		for _, countsRecords := range []bool{false, true} {
-			h := holdingsOf([]string{name + "1", name + "2"})
-			h.CountsRecords = countsRecords
-			h.Holders[1].Held[0].RecordsBehind = 0
+		h := holdingsOf([]string{name + "1", name + "2"})
+		h.Holders[1].Held[0].RecordsBehind = 0
 
-			var out strings.Builder
-			if err := printHoldings(&out, h); err != nil {
-				t.Fatal(err)
-			}
-			text := out.String()
-			if countsRecords && strings.Contains(text, "behind") {
-				t.Errorf("a party that lacks only witness entries is behind:\n%s", text)
-			}
-			if !countsRecords && (!strings.Contains(text, "117 (3 entries behind)") || strings.Contains(text, "every record")) {
-				t.Errorf("the lag that an older node reported is hidden:\n%s", text)
-			}
+		var out strings.Builder
+		if err := printHoldings(&out, h); err != nil {
+			t.Fatal(err)
+		}
+		if strings.Contains(out.String(), "behind") {
+			t.Errorf("a party that lacks only witness entries is behind:\n%s", &out)
 		}
 	}
 }

@@ -122,7 +122,7 @@ func awaitSync(ctx context.Context, a *cli.App, mode syncMode, state syncSource)
 			} else if s.Declined() {
 				hint = "ask the parties why they are not in this node's network, and run an audit"
 			} else if s.Earlier && s.Peers > 0 {
-				hint = "import a party's export. Through a relay, a large earlier ledger arrives only from release 0.8.0 or later"
+				hint = "import a party's export"
 			}
 			return s, problem.Refuse(problem.ClassUnreachable, "not-synced", hint, "the sync has stalled: %s", s.Obstacle)
 		case (stalled || slow) && s.Obstacle != reported:

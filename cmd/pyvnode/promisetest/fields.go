@@ -70,9 +70,9 @@ func (f Fields) typesOf(name string) (types []string) {
 // allows reports whether a program that expects one type can read every value of another.
 func allows(was, is string) bool {
 	switch {
-	case was == "":
+	case was == "": // a name without a type, such as a setting
 		return true
-	case strings.HasPrefix(is, emptyList) && (was == emptyList || was == "null"): // a null list may be corrected
+	case strings.HasPrefix(is, emptyList) && (was == emptyList || was == "[]any" || was == "null"): // a null list may be corrected
 		return true
 	case is == emptyList:
 		return strings.HasPrefix(was, emptyList)

@@ -191,15 +191,13 @@ func (f *follower) printPage(a *cli.App, page *follow.Page) (records int, err er
 	return records, err
 }
 
-// cursorAfter returns the cursor of a page's i-th event. An older node has one only for the last event.
+// cursorAfter returns the cursor of a page's i-th event. That of the last event also skips the records
+// that the page left out after it.
 func cursorAfter(page *follow.Page, i int) string {
-	switch {
-	case i == len(page.Events)-1:
+	if i == len(page.Events)-1 {
 		return page.Cursor
-	case i < len(page.Cursors):
-		return page.Cursors[i]
 	}
-	return ""
+	return page.Cursors[i]
 }
 
 // followedEvent is a line of the JSON output.

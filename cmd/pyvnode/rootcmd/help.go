@@ -152,7 +152,7 @@ var flagGroups = map[string][]terminal.FlagGroup{
 		{
 			Title: "Ballot",
 			Usual: "title test draft example",
-			More:  "contact language original personal older-rules",
+			More:  "contact language original personal",
 		},
 		{
 			Title: "Question",
@@ -178,7 +178,7 @@ var flagGroups = map[string][]terminal.FlagGroup{
 		{
 			Title: "Meeting",
 			Usual: "title opens place chair secretary test",
-			More:  "zone contact language allow-tellers older-rules",
+			More:  "zone contact language allow-tellers",
 		},
 		{
 			Title: "Voters",

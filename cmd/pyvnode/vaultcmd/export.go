@@ -48,7 +48,7 @@ generated for it. It holds no members or voters. The next treasurer reads it wit
 
 func bookIDs(ctx context.Context, a *cli.App, names []string) (ids []string, err error) {
 	err = a.WithReader(ctx, func(r *records.Reader) error {
-		all := books.NewBooks(r, nil, nil, nil)
+		all := books.NewBooks(r, nil, nil)
 		for _, name := range names {
 			b, err := all.Balance(ctx, books.BookQuestion{Book: name}, nil)
 			if err != nil {

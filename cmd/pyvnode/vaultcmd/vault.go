@@ -134,7 +134,7 @@ func aliasesOf(ctx context.Context, a *cli.App, ballot string) []string {
 		return all
 	}
 	_ = a.WithReader(ctx, func(r *records.Reader) error { // the ID need not be a book's
-		b, err := books.NewBooks(r, nil, nil, nil).Balance(ctx, books.BookQuestion{Book: ballot}, nil)
+		b, err := books.NewBooks(r, nil, nil).Balance(ctx, books.BookQuestion{Book: ballot}, nil)
 		// The name must be one of the book's IDs, and not merely its title.
 		if err == nil && slices.Contains(books.VaultKeys(b), ballot) {
 			all = books.StableIDOf(b, b.ID).Keys()
@@ -150,5 +150,5 @@ func compartments(ctx context.Context, a *cli.App) (privacy.Index, error) {
 	if err := a.WithElections(ctx, cli.Source{}, func(e ballots.Elections) error { return index.AddVotes(ctx, e) }); err != nil {
 		return index, err
 	}
-	return index, a.WithReader(ctx, func(r *records.Reader) error { return index.AddBooks(ctx, books.NewBooks(r, nil, nil, nil)) })
+	return index, a.WithReader(ctx, func(r *records.Reader) error { return index.AddBooks(ctx, books.NewBooks(r, nil, nil)) })
 }

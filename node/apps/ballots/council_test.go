@@ -69,9 +69,8 @@ func (n *councillor) restarted() *councillor {
 		Writer:  writer,
 		Follows: fresh.tallies,
 		Venue:   ballots.NewVenue(n.t.TempDir()),
-		Rules:   func(int) records.Counts { return func(ledger.Origin) (bool, bool) { return true, true } },
 	})
-	fresh.books = books.NewBooks(reader, writer, livebook.New(n.store, counted), nil)
+	fresh.books = books.NewBooks(reader, writer, livebook.New(n.store, counted))
 	return fresh
 }
 

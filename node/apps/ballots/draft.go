@@ -48,9 +48,6 @@ type BallotDraft struct {
 	Sealed    *DraftSealed    `json:"sealed,omitempty"`   // votes are secret
 	// Unopposed lets a candidate be elected without a single vote if there are enough seats.
 	Unopposed bool `json:"unopposed,omitempty"`
-	// OlderRules gives a secret ballot or a meeting rules that release 0.2.0 can follow, and that do
-	// not require share proofs. A defined ballot does not report it.
-	OlderRules bool `json:"older_rules,omitempty"`
 
 	Meeting *DraftMeeting `json:"meeting,omitempty"` // the ballot is a meeting
 	// The remaining fields describe an item of a meeting. Only the meeting sets them.

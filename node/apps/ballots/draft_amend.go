@@ -63,7 +63,6 @@ func (o *Office) amend(ctx context.Context, s *ballotState, d *BallotDraft, prog
 		return nil, err
 	}
 	p.describeAmendment(s, def, roll)
-	o.warnOfOlderNodes(p, def, roll)
 	p.written = func(ctx context.Context) (err error) {
 		if err := o.countHeld(ctx, nil); err != nil {
 			return err
@@ -199,17 +198,6 @@ func (o *OfficeReader) refuseVoters(s *ballotState, def *election.Definition, ro
 		}
 	}
 	return nil
-}
-
-// warnOfOlderNodes warns about older nodes, which would tell voters with printed cards that their
-// ballot is not open.
-func (o *OfficeReader) warnOfOlderNodes(p *recordPlan, def *election.Definition, roll []*election.Registration) {
-	if !slices.ContainsFunc(roll, func(r *election.Registration) bool { return r.Card != election.CardKey{} }) {
-		return
-	}
-	if older, _ := o.rules.of(election.StatutesRulesVersion).Behind(def.Registrar, o.reader.Genesis().Named()...); len(older) > 0 {
-		p.warns("cards that are printed already are not understood by the older release at %s: have it upgraded, or send voters to another node", o.reader.Genesis().Parties.List(older))
-	}
 }
 
 // rollOfFormer returns the active registrations of the superseded ballots, in the order of

@@ -111,15 +111,6 @@ func (t *Tally) addFigures() {
 	}
 }
 
-// FiguresOf returns the figures of the question at an index. A node of release 0.1.0 sends none, so
-// they are then derived from the document, which does not say which options are doubtful.
-func (t *Tally) FiguresOf(question int) Figures {
-	if question < len(t.Figures) {
-		return t.Figures[question]
-	}
-	return figuresOf(&t.Definition.Questions[question], &t.Document.Questions[question], t.Definition.Weights, nil)
-}
-
 // isDoubtful reports whether doubtful voters could have changed the outcome for an option.
 func (t *Tally) isDoubtful(question, option string) bool {
 	return slices.ContainsFunc(t.Figures, func(f Figures) bool {

@@ -69,9 +69,6 @@ func (o *OfficeReader) open(ctx context.Context, p *recordPlan, s *ballotState) 
 	if err := o.refusePartOfRoll(ctx, s); err != nil {
 		return err
 	}
-	if err := o.checkReleases(p, s.Definition); err != nil {
-		return err
-	}
 	if s.Sealed != nil { // key generation precedes the roll and the cards
 		if err := o.refuseWithoutKey(ctx, s); err != nil {
 			return err

@@ -3,12 +3,13 @@ package ballots
 import (
 	"cmp"
 	"errors"
+	"slices"
+	"strings"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/locale"
-	"slices"
-	"strings"
 
 	"golang.org/x/text/language"
 )
@@ -18,8 +19,8 @@ type DraftMeeting struct {
 	Quorum   int64 `json:"quorum,omitempty"`   // the number of members who must be present, or their weight
 	Secret   bool  `json:"secret,omitempty"`   // every item must be secret
 	Recorded bool  `json:"recorded,omitempty"` // no item can be secret, so there are no trustees
-	// Tellers asks for the rules that allow a show of hands or paper, which a meeting with trustees
-	// gets anyway. A defined meeting reports whether it has them.
+	// Tellers reports whether a defined meeting allows a show of hands and paper votes, as every new one
+	// does. It is ignored in a draft.
 	Tellers bool `json:"tellers,omitempty"`
 	// Trustees and Threshold apply to the secret items, and default as in [DraftSealed].
 	Trustees  []string `json:"trustees,omitempty"`

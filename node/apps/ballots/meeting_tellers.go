@@ -30,7 +30,7 @@ func (m *sitting) withMethod(item *AgendaItem, by election.Method) (*AgendaItem,
 	case by == "":
 		return item, nil
 	case m.Rules() < election.ProofRulesVersion:
-		return nil, badAgenda("this meeting votes by card only: it was defined without tellers, or for partners with an older release")
+		return nil, badAgenda("this meeting votes by card only: it was defined with older counting rules")
 	case by == election.ByHands && m.Meeting.Secret:
 		return nil, badAgenda("the meeting allows only secret votes, so there can be no show of hands")
 	}

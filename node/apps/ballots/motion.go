@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/text/language"
 
+	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/text/locale"
 )
@@ -182,4 +183,23 @@ func (d *BallotDraft) reversalWarnings() (warnings []string) {
 		}
 	}
 	return warnings
+}
+
+// asksMotions warns about elections that look like motions. In an election, "No" can be elected and
+// "Abstain" is an ordinary option.
+func (p *recordPlan) asksMotions(d *election.Definition) {
+	for i := range d.Questions {
+		q := &d.Questions[i]
+		if q.Motion || q.Seats > 1 || q.Max > 1 || len(q.Options) < 2 || len(q.Options) > 3 {
+			continue
+		}
+		if role, match := recogniseAnswer(q.Options[0].Label); role != roleFor || match != certain {
+			continue
+		}
+		text := fmt.Sprintf("%q is an election, in which %q can be elected", record.Shorten(cmp.Or(q.Text, d.Title)), q.Options[1].Label)
+		if len(q.Options) == 3 && q.Threshold != nil {
+			text += fmt.Sprintf(", and votes for %q count against %q", q.Options[2].Label, q.Options[0].Label)
+		}
+		p.warns("%s; if it is to be carried or rejected, define it as a motion", text)
+	}
 }

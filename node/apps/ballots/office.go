@@ -42,8 +42,6 @@ type ElectionOptions struct {
 	Acting *sync.Mutex
 	// Secrets holds this node's trustee secrets; it may be nil.
 	Secrets *trustee.Secrets
-	// Rules is nil if this node knows nothing of the other parties' releases.
-	Rules RuleSupport
 	// Venue holds the local state of meetings. If it is nil, there are no agendas.
 	Venue *Venue
 	// Holds is nil if this node records no outages.

@@ -31,7 +31,6 @@ type OfficeReader struct {
 
 	// These fields are described in [ElectionOptions].
 	viewAfter     time.Duration
-	rules         RuleSupport
 	gap           func() health.Gap
 	reachable     func(ledger.Origin) bool
 	changePending func(context.Context) bool
@@ -63,7 +62,6 @@ func newOfficeReader(r *records.Reader, opts ElectionOptions) *OfficeReader {
 		meetings:      &opts.Venue.meetingCache,
 		holdsBack:     opts.Holds.holdsBack,
 		viewAfter:     cmp.Or(opts.ViewAfter, livetally.DefaultViewAfter),
-		rules:         opts.Rules,
 		gap:           opts.Gap,
 		reachable:     opts.Reachable,
 		changePending: opts.ChangePending,

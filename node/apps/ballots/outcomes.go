@@ -104,8 +104,8 @@ func (o *OfficeReader) addOutcomesUpTo(ctx context.Context, t *Tally, r *electio
 // hasNoOutcome reports whether the ballot decides nothing: it is a meeting, or a void item of one.
 func (t *Tally) hasNoOutcome() bool { return t.IsMeeting || t.Item.Void() }
 
-// OutcomeOf returns the outcome of the question at an index. It is the zero value if there is none: the
-// totals are encrypted, or the tally comes from a node of release 0.1.0.
+// OutcomeOf returns the outcome of the question at an index. It is the zero value while the totals
+// are encrypted.
 func (t *Tally) OutcomeOf(question int) election.QuestionOutcome {
 	if question < len(t.Outcomes) {
 		return t.Outcomes[question]

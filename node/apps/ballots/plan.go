@@ -169,13 +169,8 @@ func (o *Office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 	p := &recordPlan{Acted: &Acted{Ballot: nameOf(def), Kind: election.KindBallot, MustCite: []records.Place{}, Changes: []string{}}}
 	p.checkDraft(d, def)
 
-	// An amendment keeps the rules of the former ballot, whose voters may rely on older programs.
-	older := d.OlderRules || (former != nil && former.AcceptsUnproved())
-	formerAllowsTellers := former != nil && former.Rules() >= election.ProofRulesVersion
-	tellers := d.Meeting != nil && (d.Meeting.Tellers || formerAllowsTellers)
-	if err := o.chooseRules(p, def, older, tellers); err != nil {
-		return nil, nil, err
-	}
+	def.Version = rulesFor(def, former)
+	p.warnOfOlderRules(def)
 	if p.payload, err = def.Payload(); err != nil {
 		return nil, nil, err
 	}

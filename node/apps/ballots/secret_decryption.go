@@ -2,7 +2,6 @@ package ballots
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -14,7 +13,7 @@ import (
 // OlderRulesWarning is shown to the registrar and the trustees of a ballot that does not require share
 // proofs.
 const OlderRulesWarning = "this vote has older counting rules, which accept a decryption without proof: " +
-	"unless enough trustees run a release after 0.2.0 at the close, one of them could change the totals unnoticed"
+	"unless enough trustees add their proofs at the close, one of them could change the totals unnoticed"
 
 const unprovedWarning = "the decryption is unproved: these totals rest on the trustees' word. " +
 	"One of them, with one voting card, could have changed them"
@@ -66,7 +65,7 @@ func refuseContradicted(b BallotName, state election.Decryption) error {
 		"the totals of %q are contradicted by the trustees' proofs", b.Title).Try(problem.CountBallot, b.Short())
 }
 
-// warnOfOlderRules tells a trustee's officer if the registrar chose rules without share proofs.
+// warnOfOlderRules warns an officer of a ballot whose rules do not require share proofs.
 func (p *recordPlan) warnOfOlderRules(d *election.Definition) {
 	if d.AcceptsUnproved() {
 		p.warns(OlderRulesWarning)
@@ -92,8 +91,6 @@ func ProofsOf(ctx context.Context, e Reader, q BallotQuestion, p problem.Progres
 		return nil, problem.Refuse(problem.ClassFailure, "not-secret", "", "the ballot is not secret, so nothing was decrypted")
 	case t.Sealed.Hides():
 		return nil, notOpen(t.BallotName, "there are no proofs", t.Secrecy())
-	case t.Proofs == nil: // an older node answered
-		return nil, errors.ErrUnsupported
 	}
 	return t.Proofs, nil
 }

@@ -97,9 +97,6 @@ func (o *OfficeReader) Status(ctx context.Context, q BallotQuestion, p problem.P
 	b.Warnings = append(b.Warnings, textsOf(b.Caveats)...)
 	o.addAwaited(b, s)
 	b.warn()
-	if warning, _ := o.outdatedParties(s.Definition); warning != "" && s.closed == nil {
-		b.Warnings = append(b.Warnings, warning)
-	}
 	if s.closed == nil {
 		if b.PendingChange, err = o.changeWarning(ctx, b.BallotName, b.Phase); err != nil {
 			return nil, err

@@ -164,12 +164,8 @@ func (k *Local) planBook(ctx context.Context, plan *BookActed, own ledger.Origin
 	if len(def.Trustees) == 0 {
 		plan.Warnings = append(plan.Warnings, "without trustees nobody can continue the book if this node's key is lost")
 	}
-	// A book that continues after a handover keeps its rules, so it need not wait for offline
-	// parties.
-	if a.prepared != nil {
+	if a.prepared != nil { // a book that continues after a handover keeps its rules
 		def = a.prepared.body.(*book.Definition)
-	} else if why := k.newestRules(def); why != "" {
-		plan.Warnings = append(plan.Warnings, "the book is counted by older rules, which have no accounts for loans, grants in advance and invoices; for the newest, "+why+". It can be upgraded later")
 	}
 	plan.Book, plan.What = BookName{Title: def.Title, Writer: own}, describeBook(k.words, def, k.reader.Genesis().Parties)
 	event, toMake, err := a.buildRecord(record.ContentID{}, def, "")

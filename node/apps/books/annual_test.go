@@ -110,7 +110,7 @@ func TestClosedPeriod(t *testing.T) {
 	t.Parallel()
 	for _, seals := range []bool{true, false} {
 		n := nodetest.NewNode(t)
-		b := books.NewBooks(n.Reader, n.Writer, nil, nil)
+		b := books.NewBooks(n.Reader, n.Writer, nil)
 		created, err := books.Start(t.Context(), b, books.Setup{NewBook: books.NewBook{Title: "Relief"}, Currency: "USD"}, nil)
 		nodetest.Must(t, err)
 		write := func(body any) {
@@ -163,7 +163,7 @@ func TestClosedPeriod(t *testing.T) {
 func TestLateBudget(t *testing.T) {
 	t.Parallel()
 	n := nodetest.NewNode(t)
-	b := books.NewBooks(n.Reader, n.Writer, nil, nil)
+	b := books.NewBooks(n.Reader, n.Writer, nil)
 	_, err := books.Start(t.Context(), b, books.Setup{NewBook: books.NewBook{Title: "Relief"}, Currency: "USD"}, nil)
 	nodetest.Must(t, err)
 

@@ -49,9 +49,6 @@ func (r *BookReport) annualDocument() *paper.Document {
 
 func (r *BookReport) checkSections() []paper.Section {
 	checks := paper.Section{Heading: "Checks", Concerns: r.Annual.Concerns, Passed: r.Annual.Passed}
-	if len(checks.Concerns)+len(checks.Passed) == 0 { // from a node of an earlier release
-		checks.Concerns = r.Warnings
-	}
 	if n := len(checks.Concerns); n > 0 {
 		checks.Heading += ": " + problem.Plural(n, "thing", "things") + " for trustees to look at"
 	}

@@ -15,7 +15,7 @@ func TestRepeatIsADuplicateWithOrWithoutAnAsset(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	n := nodetest.NewNode(t)
-	b := books.NewBooks(n.Reader, n.Writer, nil, nil)
+	b := books.NewBooks(n.Reader, n.Writer, nil)
 	gift := func(ref, amount string) books.BookAct {
 		return books.BookAct{Book: "Relief", Post: &books.NewTransaction{Type: "donation", Ref: ref, Amount: amount, Date: "2025-03-01"}}
 	}

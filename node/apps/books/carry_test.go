@@ -58,15 +58,11 @@ func firstNetwork(t *testing.T, members ...string) *network {
 
 func newNetwork(t *testing.T, chain *handover.Chain, cuts []*store.Store, members ...string) *network {
 	n := &network{t, chain.Last(), map[string]*nodetest.Party{}, map[string]*books.Local{}, chain, cuts}
-	upToDate := func(ledger.Origin) (bool, bool) { return true, true }
-	if len(cuts) > 0 {
-		upToDate = func(ledger.Origin) (bool, bool) { return false, false } // everybody else is offline
-	}
 	for _, name := range members {
 		p := nodetest.Opened(t, n.genesis, store.Options{Key: ledgertest.Key(name)})
 		p.Own = ledgertest.Origin(name)
 		records.Link(p.Reader, n)
-		n.parties[name], n.books[name] = p, books.NewBooks(p.Reader, p.Writer, nil, upToDate)
+		n.parties[name], n.books[name] = p, books.NewBooks(p.Reader, p.Writer, nil)
 	}
 	return n
 }
@@ -154,7 +150,7 @@ func (n *network) balance(who string) *books.BookBalance {
 
 func (n *network) forwarding(who string) *books.Forwarding {
 	before := slices.Collect(records.History(n.t.Context(), n.parties[who].Reader))[0]
-	return &books.Forwarding{Now: n.books[who], Before: books.NewBooks(before.Reader, nil, books.BalancesOf(before), nil), Here: n.genesis, Own: ledgertest.Origin(who)}
+	return &books.Forwarding{Now: n.books[who], Before: books.NewBooks(before.Reader, nil, books.BalancesOf(before)), Here: n.genesis, Own: ledgertest.Origin(who)}
 }
 
 func (n *network) bring(who string, roles books.NewBook) {
@@ -403,10 +399,6 @@ func TestOldTrusteesAgreeToAnUnnamedWriter(t *testing.T) {
 				t.Error("a book without a writer was carried")
 			}
 			refusedFor(t, n.books["erin"], books.BookAct{Book: "Relief", Close: "2026-02-01"}, "not been continued")
-			for who := range n.parties { // as a running node would know
-				p := n.parties[who]
-				n.books[who] = books.NewBooks(p.Reader, p.Writer, nil, func(ledger.Origin) (bool, bool) { return true, true })
-			}
 			n.bring("erin", books.NewBook{Trustees: []string{"frank"}})
 			for _, who := range []string{"frank", "bob", "carol"} {
 				n.carry("dave")
@@ -431,8 +423,6 @@ func TestStrangerCannotContinueABookWithoutTrustees(t *testing.T) {
 	first.act("alice", reliefAccounts...)
 	for who, joined := range map[string]bool{"alice": true, "bob": false} {
 		n := first.next(nil, "alice", "bob")
-		p := n.parties[who]
-		n.books[who] = books.NewBooks(p.Reader, p.Writer, nil, func(ledger.Origin) (bool, bool) { return true, true })
 		n.bring(who, books.NewBook{})
 		if f := n.balance("bob").Forward; f.Joined != joined {
 			t.Errorf("brought forward by %s: %+v", who, f)

@@ -3,7 +3,6 @@ package books
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -147,9 +146,7 @@ func (f *Forwarding) viewEarlier(ctx context.Context, name string, p problem.Pro
 // so it can be repeated after an interruption.
 func (f *Forwarding) Bring(ctx context.Context, n NewForward, p problem.Progress) (*Forwarded, error) {
 	out := &Forwarded{DryRun: n.DryRun, Trustees: []string{}, Opening: []OpeningBalance{}, Warnings: []string{}}
-	rules := 0
 	err := f.viewEarlier(ctx, n.Book, p, func(v *bookView) error {
-		rules = v.Definition().RulesOf()
 		if heirs := v.Successors(); len(heirs) > 0 {
 			return problem.Refuse(problem.ClassFailure, "continued", "bring that one forward", "another book continues %q already: %s", v.Title, heirs[0].String()[:records.ShortVoter])
 		}
@@ -172,7 +169,7 @@ func (f *Forwarding) Bring(ctx context.Context, n NewForward, p problem.Progress
 			out.Trustees = append(out.Trustees, f.Here.Parties.Of(o))
 		}
 	}
-	if out.Book, err = f.create(ctx, &n, out.From.ID, rules, p); err != nil || n.DryRun {
+	if out.Book, err = f.create(ctx, &n, out.From.ID, p); err != nil || n.DryRun {
 		return out, err
 	}
 	for _, step := range []func(*remainder) []BookAct{(*remainder).funds, (*remainder).accounts, (*remainder).entries} {
@@ -217,23 +214,17 @@ func (f *Forwarding) keepApprover(old *bookView, n *NewForward, out *Forwarded) 
 }
 
 // create creates the new book if it does not exist yet.
-func (f *Forwarding) create(ctx context.Context, n *NewForward, from record.ContentID, rules int, p problem.Progress) (BookName, error) {
+func (f *Forwarding) create(ctx context.Context, n *NewForward, from record.ContentID, p problem.Progress) (BookName, error) {
 	mine, err := ownBook(ctx, f.Now, n.Title, p)
 	if err != nil {
 		return BookName{}, err
 	}
 	if mine == nil {
-		act := BookAct{DryRun: true, Create: &n.NewBook}
+		act := BookAct{DryRun: n.DryRun, Create: &n.NewBook}
 		if f.definition != nil {
 			act.Create, act.prepared = &NewBook{Title: n.Title}, &preparedBody{body: f.definition}
 		}
 		created, err := f.Now.Act(ctx, act, p)
-		if err == nil && f.definition == nil {
-			err = checkRules(created, rules)
-		}
-		if act.DryRun = false; err == nil && !n.DryRun {
-			created, err = f.Now.Act(ctx, act, p)
-		}
 		if err != nil {
 			return BookName{}, err
 		}
@@ -245,20 +236,6 @@ func (f *Forwarding) create(ctx context.Context, n *NewForward, from record.Cont
 		return BookName{}, problem.Refuse(problem.ClassFailure, "already", "give the new one another title", "this node writes another book %q already", n.Title)
 	}
 	return mine.BookName, nil
-}
-
-// checkRules rejects a new book whose rules are older than the old book's, because they may not
-// support its account classes. This can happen just after startup, before the node has learned
-// which rules its peers support.
-func checkRules(created *BookActed, rules int) error {
-	var said struct {
-		Rules int `json:"rules"`
-	}
-	if err := json.Unmarshal(created.Payload, &said); err != nil || said.Rules >= rules {
-		return err
-	}
-	return problem.Refuse(problem.ClassFailure, "older-nodes", "wait until this node is connected to the trustees and the cosigners; if it is, they have to upgrade pyvnode",
-		"some nodes may not support this book's rules").Try(problem.ShowPeers)
 }
 
 // write writes the records of one step that the new book still lacks.

@@ -23,7 +23,7 @@ func partyNamed(text string, parties ledger.Parties) (ledger.Origin, error) {
 }
 
 func (n *NewBook) definition(own ledger.Origin, parties ledger.Parties) (*book.Definition, error) {
-	d := &book.Definition{Writer: own, Title: n.Title}
+	d := &book.Definition{Writer: own, Title: n.Title, Rules: book.OwedRulesVersion}
 	for _, text := range n.Trustees {
 		o, err := partyNamed(text, parties)
 		if err != nil {

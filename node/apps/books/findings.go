@@ -76,10 +76,6 @@ func (l describedList[T]) limitTo(period Days) {
 // lists returns the lists that hold findings, in the order in which they are shown.
 // TestEveryFindingHasAPeriodAndAnEnd covers each of them.
 func (c *BookCheck) lists() []findingList {
-	nearLimit := listOf(&c.NearLimitGroups, nearLimitFinding)
-	if c.NearLimitGroups == nil { // a node of release 0.7.0 or older has only the totals
-		nearLimit = listOf(&c.NearLimit, undatedFinding("near limit"))
-	}
 	var rivals []string
 	if len(c.Successors) > 1 {
 		rivals = []string{"its trustees agreed to more than one successor"}
@@ -105,7 +101,7 @@ func (c *BookCheck) lists() []findingList {
 		listOf(&c.Stale, staleFinding),
 		listOf(&c.Breaches, breachFinding),
 		listOf(&c.Doubtful, c.doubtfulFinding),
-		nearLimit,
+		listOf(&c.NearLimitGroups, nearLimitFinding),
 	}
 }
 

@@ -27,7 +27,6 @@ type Local struct {
 	live   *livebook.Books
 
 	unjoined bool            // see [BookQuestion]
-	counts   records.Counts  // nil if this node has no peers
 	words    paper.Words     // formats dates and amounts in messages
 	carried  <-chan struct{} // see [Local.AfterCarry]; may be nil
 
@@ -45,14 +44,13 @@ func (k *Local) In(w paper.Words) *Local {
 
 // NewBooks returns the [Books] of an open ledger. If w is nil, they are read-only.
 //
-// A running node supplies follows and counts. If follows is nil, the ledger is read on demand. If
-// counts is nil, nothing is known about other nodes.
-func NewBooks(r *records.Reader, w records.Writer, follows *livebook.Books, counts records.Counts) *Local {
+// A running node supplies follows. If it is nil, the ledger is read on demand.
+func NewBooks(r *records.Reader, w records.Writer, follows *livebook.Books) *Local {
 	if follows == nil {
 		own, _ := r.Own()
 		follows = livebook.New(r.Store(), livecount.New(r.Store(), own))
 	}
-	return &Local{reader: r, writer: w, live: follows, counts: counts}
+	return &Local{reader: r, writer: w, live: follows}
 }
 
 // update processes new ledger entries. The first call can be slow.
@@ -80,7 +78,6 @@ type bookView struct {
 	link    *bookshelf.Link // nil in a view of another book
 	parties ledger.Parties
 	other   func(name string) (*bookView, error) // looks up another book
-	newest  func(*book.Definition) (why string)  // sets the newest rules on a definition, or returns why it cannot
 	alike   amountIndex
 	// inBatch marks the copy of a book on which a batch is simulated.
 	inBatch bool
@@ -113,7 +110,8 @@ func (k *Local) view(ctx context.Context, name string, p problem.Progress, look 
 		if err != nil {
 			return err
 		}
-		v.newest, v.words, v.named = k.newestRules, k.words, k.named
+		v.words = k.words
+		v.named = k.named
 		o := v.Organisation()
 		v.LegalName, v.Registration = o.LegalName, o.Registration
 		v.all = func() (all []*book.Book) {

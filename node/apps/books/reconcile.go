@@ -161,9 +161,6 @@ func ReconciliationsOf(c *BookCheck, account *BookAccount) []BookAssertion {
 // Unexplained reports whether an asserted balance still counts, and the book differs from it or has
 // changed since.
 func (a BookAssertion) Unexplained() bool {
-	if a.State == "" { // from a node of an earlier release
-		return a.Off != "" && a.Explained == "" && !a.Superseded
-	}
 	return a.State != report.Agrees && !a.Superseded
 }
 

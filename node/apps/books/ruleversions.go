@@ -2,37 +2,10 @@ package books
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
-	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/node/base/problem"
 )
-
-// newestRules sets the newest rules on a new book if its cosigners, trustees and approver all
-// support them. Otherwise it returns what must happen first. A node cannot evaluate a book whose
-// rules it does not know.
-func (k *Local) newestRules(d *book.Definition) (why string) {
-	genesis := k.reader.Genesis()
-	parties := slices.Concat(genesis.Cosigners, d.Trustees)
-	if d.Approver != (ledger.Origin{}) {
-		parties = append(parties, d.Approver)
-	}
-	older, unknown := k.counts.Behind(d.Writer, parties...)
-	if len(older)+len(unknown) == 0 {
-		d.Rules = book.OwedRulesVersion
-		return ""
-	}
-	var all []string
-	if len(older) > 0 {
-		all = append(all, "pyvnode has to be upgraded at "+genesis.Parties.List(older))
-	}
-	if len(unknown) > 0 {
-		all = append(all, "this node has to be connected to "+genesis.Parties.List(unknown))
-	}
-	return strings.Join(all, ", and ")
-}
 
 // refuseOwed rejects a liability or receivable account in a book whose rules predate them.
 func (v *bookView) refuseOwed(class book.Class) error {
@@ -61,9 +34,14 @@ func (v *bookView) upgrade(plan *BookActed) (any, error) {
 		return nil, problem.Refuse(problem.ClassFailure, "already", "", "the book %q is counted by the newest rules already", v.Title)
 	}
 	id := v.BookName.ID
-	d := &book.Definition{Writer: old.Writer, Title: old.Title, Trustees: old.Trustees, Approver: old.Approver, Above: old.Above, Renews: &id}
-	if why := v.newest(d); why != "" {
-		return nil, problem.Refuse(problem.ClassFailure, "older-nodes", why, "some nodes do not support the newest rules")
+	d := &book.Definition{
+		Writer:   old.Writer,
+		Title:    old.Title,
+		Trustees: old.Trustees,
+		Approver: old.Approver,
+		Above:    old.Above,
+		Renews:   &id,
+		Rules:    book.OwedRulesVersion,
 	}
 	waiting := 0
 	for _, p := range v.Proposals() {

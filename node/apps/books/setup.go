@@ -107,14 +107,9 @@ func Start(ctx context.Context, b Books, s Setup, p problem.Progress) (*BookActe
 		return created, err
 	}
 	rest := BookAct{Book: created.Book.ID.String(), Batch: []BookAct{{Fund: &NewFund{Label: GeneralFund}}}}
-	is, err := b.Balance(ctx, BookQuestion{Book: rest.Book}, p)
-	if err != nil {
-		return nil, err
-	}
 	for _, account := range usualAccounts {
-		if account.Asset = string(asset); is.Rules >= book.OwedRulesVersion || !book.Class(account.Class).Owed() {
-			rest.Batch = append(rest.Batch, BookAct{Account: &account})
-		}
+		account.Asset = string(asset)
+		rest.Batch = append(rest.Batch, BookAct{Account: &account})
 	}
 	if s.YearStart != "" {
 		rest.Batch = append(rest.Batch, BookAct{YearStart: s.YearStart})

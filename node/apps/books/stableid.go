@@ -45,7 +45,7 @@ func (s StableID) Keys() []string {
 func VaultKeys(b *BookBalance) []string {
 	ids := slices.Concat(StableIDOf(b, b.ID).aliases, b.Before)
 	if f := b.Forward; f != nil {
-		ids = append(append(ids, f.Book), f.Earlier...) // a node of release 0.2.0 reports no aliases
+		ids = append(append(ids, f.Book), f.Earlier...)
 	}
 	keys := StableID{ids}.Keys()
 	slices.Sort(keys)

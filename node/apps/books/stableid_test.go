@@ -256,8 +256,6 @@ func TestBookCarriedWithoutLateRolesStaysJoined(t *testing.T) {
 	n := reliefNetwork(t)
 	terms := bookTerms(n.balance("alice").ID, handover.Roles{Trustees: []ledger.Origin{ledgertest.Origin("erin")}})
 	n = n.carried().next(terms, "alice", "bob", "carol", "erin")
-	alice := n.parties["alice"]
-	n.books["alice"] = books.NewBooks(alice.Reader, alice.Writer, nil, func(ledger.Origin) (bool, bool) { return true, true })
 	n.bring("alice", books.NewBook{Trustees: []string{"bob", "carol"}})
 	if b := n.balance("erin"); !b.Forward.Joined || len(b.Trustees) != 2 {
 		t.Errorf("trustees %v, %+v", b.Trustees, b.Forward)

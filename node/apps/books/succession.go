@@ -107,9 +107,6 @@ func (v *bookView) successorDefinition(plan *BookActed, own ledger.Origin, n *Co
 	if n.Approver == "" && len(n.Above) == 0 && old.Approver != own {
 		d.Approver, d.Above = old.Approver, old.Above
 	}
-	if why := v.newest(d); why != "" && old.RulesOf() > d.RulesOf() {
-		return nil, problem.Refuse(problem.ClassFailure, "older-nodes", why, "some nodes do not support this book's rules")
-	}
 	d.Continues = &agreed.ID
 	for _, a := range agreed.Approvals {
 		d.Approvals = append(d.Approvals, a.ID)

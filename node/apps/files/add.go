@@ -19,7 +19,6 @@ import (
 	"pyvnode/node/client"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/p2p"
 )
 
 // AllParties is the recipient that stands for all other parties of the current network.
@@ -283,21 +282,13 @@ func (s *Service) put(ctx context.Context, request intake.PutRequest, before ite
 
 // RecipientWarnings names the recipients that have not answered, and cannot fetch a file now.
 func (s *Service) RecipientWarnings(f *client.File) (warnings []string) {
-	h := s.app.host
 	for _, recipient := range f.Recipients {
 		party, err := ledger.ParseOrigin(recipient.Origin)
 		if err != nil || !recipient.Received.IsZero() || !recipient.Erased.IsZero() {
 			continue
 		}
-		name := recipient.Party
-		protocols, _ := h.Streams.Peerstore().GetProtocols(party.PeerID()) // none if the peer is unknown
-
-		// A node withdraws the protocol as it stops, so only a connected peer's list shows its release.
-		switch {
-		case !h.Reachable(party):
-			warnings = append(warnings, name+" is offline, and will fetch the file when it is online together with a party that has it")
-		case len(protocols) > 0 && !slices.Contains(protocols, p2p.FileProtocolID):
-			warnings = append(warnings, name+" runs an older release, and will fetch the file after it has upgraded")
+		if !s.app.host.Reachable(party) {
+			warnings = append(warnings, recipient.Party+" is offline, and will fetch the file when it is online together with a party that has it")
 		}
 	}
 	return warnings

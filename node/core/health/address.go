@@ -31,8 +31,6 @@ type Address struct {
 	// Tested is the time of the last test. TestedBy names the tester, unless it was this node.
 	Tested   time.Time `json:"tested,omitzero"`
 	TestedBy string    `json:"tested_by,omitempty"`
-	// OldPage means that a partner with an older release serves the page, so links carry no names.
-	OldPage bool `json:"old_page,omitempty"`
 	// NoWebSockets means that voters can use the address, but observers cannot follow through it.
 	NoWebSockets bool `json:"no_websockets,omitempty"`
 	// Arrived is when another device last opened a page at this address.
@@ -46,9 +44,6 @@ type Address struct {
 
 // Works reports whether the address passed its last test.
 func (a *Address) Works() bool { return a.Problem == nil && !a.Pending && !a.Tested.IsZero() }
-
-// ReadsNames reports whether the voting page at an address, which may be nil, reads links with a name.
-func ReadsNames(a *Address) bool { return a == nil || !a.OldPage }
 
 // AddressProblem explains why an address does not work.
 type AddressProblem struct {

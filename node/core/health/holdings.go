@@ -19,9 +19,6 @@ type Holdings struct {
 	Logs    []LogColumn   `json:"logs"`
 	Holders []Holder      `json:"holders"`          // this node, and then the other parties
 	Newest  *NewestRecord `json:"newest,omitempty"` // omitted if there are no records
-	// CountsRecords means that the cells have [Held.RecordsBehind]. A node of release 0.8.0 or earlier,
-	// which may keep running through an upgrade, counts only entries.
-	CountsRecords bool `json:"counts_records,omitempty"`
 
 	Observers int `json:"observers"` // connected nodes that are not parties
 	// ObserversAgreeing counts the observers whose last digest equals this node's.
@@ -102,7 +99,6 @@ func HoldingsOf(s *Status, own OwnHoldings, parties map[ledger.Origin]PartyHoldi
 	logs := allLogs(own, parties)
 	h := &Holdings{Logs: logColumns(s, logs), Observers: s.Peers, ObserversAgreeing: s.Agreeing}
 	h.ObserversWithSameRecords = s.PeersWithSameRecords()
-	h.CountsRecords = true
 
 	for _, p := range s.Named {
 		holder := Holder{Party: p, Summary: p.summary(&s.Overview)}

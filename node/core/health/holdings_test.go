@@ -42,9 +42,6 @@ func TestHoldingsCompareEachLog(t *testing.T) {
 	report := PartyHoldings{Reported: time.Unix(1e9, 0), Sizes: sizesOf(map[string]uint64{"alice": 3, "bob": 3, "guest": 1, "visitor": 3})}
 	h := HoldingsOf(s, own, map[ledger.Origin]PartyHoldings{ledgertest.Origin("bob"): report})
 
-	if !h.CountsRecords {
-		t.Error("the table does not say that it counts records")
-	}
 	if len(h.Logs) != 4 || !h.Logs[3].Others() {
 		t.Fatalf("the columns are %v; want three parties and the other logs", h.Logs)
 	}

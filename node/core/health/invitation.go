@@ -65,7 +65,7 @@ func TunnelAddr(s *Status) string {
 
 // PeerListAddrs returns the addresses for a peer list: those of the node, and of its dialable peers.
 // Loopback addresses are left out if the node has a port that other machines can reach. They are kept
-// if the node is reachable only through its public address, which older releases cannot dial.
+// if the node is reachable only through its public address.
 func PeerListAddrs(s *Status, peers []Peer) []string {
 	addrs := append([]string{}, s.Listen...)
 	if tunnel := TunnelAddr(s); tunnel != "" && s.Invite().Nearby {

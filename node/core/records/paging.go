@@ -172,7 +172,7 @@ func (b *reverseCursor) fill(ctx context.Context, s *store.Store) (err error) {
 
 // pageOfAll lists each network in reverse canonical order, newest network first. The cursor identifies
 // the first entry of the following page, as NETWORK-HEIGHT.ORIGIN. For a disputed entry, .SEQ.HASH
-// follows, since branches can have entries of equal height. Cursors of release 0.2.0 have no network.
+// follows, since branches can have entries of equal height. A cursor without a network means the newest.
 func (r *Reader) pageOfAll(ctx context.Context, p Paged) (entries []Listed, next string, err error) {
 	newest := r
 	if network, rest, ok := strings.Cut(p.After, "-"); ok {

@@ -174,7 +174,7 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	jsonAPI.SubjectRoutes = slices.Concat(votePages.APIRoutes(), filePages.APIRoutes())
 
 	routes := slices.Concat(
-		[]web.Route{web.AssetsRoute}, web.LoginRoutes(), web.WelcomeRoutes(), s.Routes(), redirectRoutes(), helpRoutes(),
+		[]web.Route{web.AssetsRoute}, web.LoginRoutes(), web.WelcomeRoutes(), s.Routes(), helpRoutes(),
 		homePages.Routes(), votePages.Routes(), meetingPages.Routes(), memberPages.Routes(),
 		bookPages.Routes(), statementPages.Routes(), readerPages.Routes(), filePages.Routes(),
 		mailPages.Routes(), networkPages.Routes(), explorerPages.Routes(), adminPages.Routes(), jsonAPI.Routes(),

@@ -89,6 +89,8 @@ type Client struct {
 	data  string
 	where Endpoint
 	http  *http.Client
+	// refusal fails every request. Dial does not return it, because callers would conclude that no node runs.
+	refusal error
 }
 
 // NoAccessError reports that this user lacks permission to access a data directory or its node.
@@ -159,12 +161,14 @@ func Dial(ctx context.Context, data string) (*Client, error) {
 	return c, nil
 }
 
-// probe returns a [*NotAnsweringError] if the node hangs. Any response counts as alive.
+// probe returns a [*NotAnsweringError] if the node hangs. Any response counts as alive. It also
+// compares the versions; see [RequireVersion].
 func (c *Client) probe(ctx context.Context) error {
 	ctx, cancel := c.withTimeout(ctx, probeTimeout)
 	defer cancel()
 	answer, err := c.send(ctx, http.MethodGet, "/v1/levels", nil)
 	if err == nil {
+		c.refusal = checkVersion(ctx, answer.Header.Get(versionHeader))
 		return answer.Body.Close()
 	}
 	if late := (*NotAnsweringError)(nil); errors.As(err, &late) {
@@ -184,6 +188,9 @@ func (c *Client) Close() { c.http.CloseIdleConnections() }
 // send sends a request and returns the response, whose body the caller must close. Error responses
 // are returned as errors.
 func (c *Client) send(ctx context.Context, method, path string, body io.Reader) (*http.Response, error) {
+	if c.refusal != nil {
+		return nil, c.refusal
+	}
 	r, err := http.NewRequestWithContext(ctx, method, "http://node"+path, body)
 	if err != nil {
 		return nil, err
@@ -207,7 +214,7 @@ func (c *Client) send(ctx context.Context, method, path string, body io.Reader) 
 	e := new(wireError)
 	if err := json.NewDecoder(io.LimitReader(answer.Body, maxBody)).Decode(e); err != nil || e.Message == "" {
 		if answer.StatusCode == http.StatusNotFound {
-			return nil, errOlderNode
+			return nil, errOtherVersion
 		}
 		return nil, fmt.Errorf("the running node responded with %q to %s", answer.Status, path)
 	}
@@ -298,10 +305,6 @@ func (c *Client) WebLogin(ctx context.Context, user string) (*health.WebLogin, e
 
 // errNotUnderstood indicates a response that this program cannot parse.
 var errNotUnderstood = fmt.Errorf("%w: cannot parse its response; it may be a different version of pyvnode", problem.ErrConnectionLost)
-
-// errOlderNode indicates a route that the node lacks, usually because it kept running through an upgrade.
-var errOlderNode = problem.New(problem.ClassFailure, "failure", "the running node is an older version of pyvnode, which cannot do this",
-	"stop it, and start this version; if no command stops it, press Ctrl-C in its window, stop its service, or restart the computer")
 
 // maxLine is the maximum length of a stream line in bytes. An error may contain two entries as
 // JSON.

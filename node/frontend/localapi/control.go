@@ -2,6 +2,7 @@ package localapi
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"time"
 
@@ -30,14 +31,11 @@ func (s *Server) stopNode(w http.ResponseWriter, r *http.Request) error {
 
 func (s *Server) syncState(w http.ResponseWriter, r *http.Request) error {
 	began, err := time.Parse(time.RFC3339Nano, r.URL.Query().Get("since"))
-	if err != nil { // the commands of release 0.6.0 send no time
-		began = time.Now().Add(-recentAnswer)
+	if err != nil {
+		return &requestError{fmt.Errorf("since: %w", err)}
 	}
 	return reply(w, s.o.SyncState(began))
 }
-
-// recentAnswer is the age up to which answers count for a client that does not say when it began.
-const recentAnswer = 5 * time.Second
 
 // SyncState reports how far the node has caught up with the peers that have answered since began.
 func (c *Client) SyncState(ctx context.Context, began time.Time) (state health.SyncState, err error) {

@@ -112,11 +112,8 @@ func (f Files) Erase(ctx context.Context, req files.EraseRequest) (*client.FileE
 	return call(ctx, f.Client, operations.EraseFile, req, nil)
 }
 
-// Check has the node hash its files. A node of an older release has none.
+// Check has the node hash its files.
 func (f Files) Check(ctx context.Context, p problem.Progress) error {
 	_, err := call(ctx, f.Client, operations.CheckFiles, operations.None{}, p)
-	if errors.Is(err, errOlderNode) {
-		return nil
-	}
 	return err
 }

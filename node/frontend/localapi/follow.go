@@ -8,8 +8,7 @@ import (
 	"pyvnode/node/services/operations"
 )
 
-// Follow calls [ledgerapi.Service.Follow] on the running node. The page has a cursor for each event,
-// unless the node is of release 0.4.0.
+// Follow calls [ledgerapi.Service.Follow] on the running node. The page has a cursor for each event.
 func Follow(ctx context.Context, c *Client, req ledgerapi.FollowRequest) (*follow.Page, error) {
 	return call(ctx, c, operations.FollowByEvent, req, nil)
 }

@@ -28,8 +28,7 @@ import (
 	"pyvnode/node/services/operations"
 )
 
-// The paths of record streams. Records with conditions have their own path, because an older node
-// refuses an unknown path but would ignore an unknown parameter.
+// The paths of record streams. On conditionalPath, a condition follows each record.
 const (
 	recordsPath     = "/v1/records"
 	conditionalPath = "/v1/conditional-records"

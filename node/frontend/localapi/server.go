@@ -75,6 +75,7 @@ type snapshotLine struct {
 
 // Options provide the services that a server exposes.
 type Options struct {
+	Version     string         // the program's version
 	Writer      *intake.Writer // writes as the operator, the only user who can reach the server
 	Importer    *intake.Importer
 	Vouching    records.Vouching
@@ -188,6 +189,7 @@ func (s *Server) routes() http.Handler {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			s.active.Add(1)
 			defer s.active.Add(-1)
+			w.Header().Set(versionHeader, s.o.Version)
 			answer := &statusWriter{ResponseWriter: w, status: http.StatusOK}
 			if err := h(answer, r); err != nil {
 				s.log.Debug("request failed", "route", route, "error", err)

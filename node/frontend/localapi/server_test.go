@@ -53,7 +53,7 @@ func serverOf(tb testing.TB, s *store.Store, changes ...func(*Options)) *served 
 	o := Options{
 		Data:   tb.TempDir(),
 		Writer: w, Elections: ballots.NewElections(records.NewReader(s, &own), ballots.ElectionOptions{Writer: w}),
-		Books:    books.NewBooks(records.NewReader(s, &own), w, nil, nil),
+		Books:    books.NewBooks(records.NewReader(s, &own), w, nil),
 		Importer: intake.NewImporter(s), Snapshot: s.Snapshot,
 		Status: func() health.Status { return health.Status{} },
 		Peers:  func() []health.Peer { return nil }, Links: func() []netstatus.LinkInfo { return nil },
@@ -332,8 +332,8 @@ func TestUnknownRouteMeansAnOlderNode(t *testing.T) {
 	dir, _ := serving(t, ledgertest.Genesis(t, ledgertest.Doc("alice")))
 
 	err := dial(t, dir).call(t.Context(), http.MethodPost, "/v1/added-later", nil, new(struct{}))
-	if !errors.Is(err, errOlderNode) {
-		t.Errorf("got %v, want %v", err, errOlderNode)
+	if !errors.Is(err, errOtherVersion) {
+		t.Errorf("got %v, want %v", err, errOtherVersion)
 	}
 }
 

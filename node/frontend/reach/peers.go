@@ -56,7 +56,9 @@ type offer struct {
 	Forwards bool `json:"forwards,omitempty"`
 	// Taken is set if the relay forwards to a node other than the one that asked.
 	Taken bool `json:"taken,omitempty"`
-	Names bool `json:"names,omitempty"` // the voting page reads links that carry a name
+	// Names says that the voting page reads links that carry a name. Release 0.9.0 leaves the name out of
+	// its links otherwise.
+	Names bool `json:"names,omitempty"`
 }
 
 // cleaned returns the offer without invalid URLs. They end up on cards and pages.
@@ -78,7 +80,7 @@ func (o offer) cleaned() offer {
 	return o
 }
 
-// speaks reports whether a peer is connected and knows the protocol. Release 0.1.0 does not.
+// speaks reports whether a peer is connected and knows the protocol.
 func speaks(h host.Host, id peer.ID) bool {
 	known, _ := h.Peerstore().SupportsProtocols(id, p2p.AddressProtocolID)
 	return len(known) > 0 && h.Network().Connectedness(id) == network.Connected

@@ -7,8 +7,6 @@ import (
 	"net/http/httptest"
 	"net/netip"
 	"net/url"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -42,7 +40,7 @@ func TestPartner(t *testing.T) {
 		t.Errorf("the office passes on Oak's address as its own: %+v", oak.Status().Offers)
 	}
 
-	if office.PageIsOld() {
+	if !oak.ownOffer(office.o.Host.ID(), request{}).Names {
 		t.Error("Oak did not say that its page reads names")
 	}
 
@@ -64,18 +62,6 @@ func TestPartner(t *testing.T) {
 		Dir: office.o.Dir, Config: Config{Address: settings.Address{Via: oakHost.ID().String()}}})
 	if voting, _ := rotated.Links(); voting != moved {
 		t.Errorf("after Oak replaced its key, the voting page is %q", voting)
-	}
-}
-
-func TestOlderPartnerGetsLinksWithoutNames(t *testing.T) {
-	oak := newHost(t).ID()
-	dir := t.TempDir()
-	stored := `{"offers": {"` + oak.String() + `": {"url": "https://vote.example.org"}}}`
-	must(t, os.WriteFile(filepath.Join(dir, StateFile), []byte(stored), 0o600))
-
-	office := start(t, Options{Parties: map[peer.ID]string{oak: "Oak"}, Dir: dir, Config: Config{Address: settings.Address{Via: "Oak"}}})
-	if a := office.Status(); a.URL != "https://vote.example.org" || !a.OldPage || !office.PageIsOld() {
-		t.Errorf("the address is %+v", a)
 	}
 }
 

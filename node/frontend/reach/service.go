@@ -437,18 +437,6 @@ func (s *Service) Links() (voting, pages string) {
 	return voting, pages
 }
 
-// PageIsOld reports whether a partner serves the voting page, and has not said that it reads links with a name.
-func (s *Service) PageIsOld() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.pageIsOldLocked()
-}
-
-func (s *Service) pageIsOldLocked() bool {
-	theirs := s.state.Offers[s.viaLocked().String()]
-	return s.address.Via != "" && !theirs.Forwards && !theirs.Names
-}
-
 // Status returns the state of the address. Its Kind is empty if there is none.
 func (s *Service) Status() *health.Address {
 	separate, _ := s.o.Separate()
@@ -471,7 +459,6 @@ func (s *Service) Status() *health.Address {
 	case s.address.Via != "":
 		a.Kind = health.AddressVia
 		a.Via, failure = s.viaStatusLocked()
-		a.OldPage = s.pageIsOldLocked()
 	case separate != "":
 		a.Kind, a.URL = health.AddressSeparate, separate
 	}

@@ -74,7 +74,7 @@ func lossesOf(ctx context.Context, r *records.Reader, e ballots.Reader) (texts [
 		}
 	}
 
-	shelf := books.NewBooks(r, nil, nil, nil)
+	shelf := books.NewBooks(r, nil, nil)
 	for _, kind := range []change.WorkKind{change.LooseEnd, change.Notice} {
 		add(electionapp.Unfinished(ctx, e, r.Genesis(), kind))
 		add(bookapp.Unfinished(ctx, shelf, kind))

@@ -116,6 +116,6 @@ func needsOwnCopy(ctx context.Context, r *records.Reader) bool {
 		}
 	}
 
-	waiting, err := unconfirmed.List(ctx, r, books.NewBooks(r, nil, nil, nil))
+	waiting, err := unconfirmed.List(ctx, r, books.NewBooks(r, nil, nil))
 	return err != nil || len(waiting) > 0
 }

@@ -29,7 +29,7 @@ func New(t *testing.T) *treasury.Treasury {
 	v, err := registry.OpenVault(t.Context(), n.Dir, key)
 	nodetest.Must(t, err)
 	t.Cleanup(func() { nodetest.Must(t, v.Close()) })
-	b := books.NewBooks(n.Reader, n.Writer, nil, nil)
+	b := books.NewBooks(n.Reader, n.Writer, nil)
 	for _, a := range []books.BookAct{
 		{Create: &books.NewBook{Title: "Relief"}}, {Fund: &books.NewFund{Label: "General"}},
 		{Account: &books.NewAccount{Label: "Cash", Class: "holding", Asset: "USD/2", Refuse: true}},

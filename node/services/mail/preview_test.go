@@ -9,20 +9,16 @@ import (
 	"pyvnode/node/apps/ballots"
 )
 
-func TestLinkToAnOlderPageHasNoName(t *testing.T) {
+func TestLinkCarriesTheName(t *testing.T) {
 	t.Parallel()
-	name := "." + base64.RawURLEncoding.EncodeToString([]byte("Ana"))
-	for _, isOld := range []bool{false, true} {
-		s := &Service{o: Options{
-			Genesis:   new(ledger.Genesis),
-			Links:     func() (string, string) { return "https://vote.example.org", "" },
-			PageIsOld: func() bool { return isOld },
-			Branding:  func() Branding { return Branding{} },
-		}}
-		text := s.Preview(Sample{Name: "Ana", Draft: &ballots.BallotDraft{Title: "Roof"}}).Text()
-		if hasName := strings.Contains(text, name); hasName == isOld {
-			t.Errorf("the page is old: %v, and the link has a name: %v", isOld, hasName)
-		}
+	s := &Service{o: Options{
+		Genesis:  new(ledger.Genesis),
+		Links:    func() (string, string) { return "https://vote.example.org", "" },
+		Branding: func() Branding { return Branding{} },
+	}}
+	text := s.Preview(Sample{Name: "Ana", Draft: &ballots.BallotDraft{Title: "Roof"}}).Text()
+	if name := "." + base64.RawURLEncoding.EncodeToString([]byte("Ana")); !strings.Contains(text, name) {
+		t.Errorf("the link lacks %s:\n%s", name, text)
 	}
 }
 

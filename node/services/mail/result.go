@@ -208,7 +208,7 @@ func figureRows(c composer, t *ballots.Tally, question int) (rows [][]string) {
 	for _, o := range q.Options {
 		labels[o.ID] = o.Label
 	}
-	options := slices.Clone(t.FiguresOf(question).Options)
+	options := slices.Clone(t.Figures[question].Options)
 	if r.Motion == "" {
 		slices.SortStableFunc(options, func(a, b ballots.OptionFigures) int { return cmp.Compare(b.Votes, a.Votes) })
 	}

@@ -54,8 +54,6 @@ type Options struct {
 	// ledger. They are called for every message.
 	Links   func() (voting, pages string)
 	Entries func() uint64
-	// PageIsOld reports whether the voting page cannot read links that carry a name. It may be nil.
-	PageIsOld func() bool
 	// VerifyAddress returns an error if voters cannot reach the voting page.
 	VerifyAddress func(context.Context) error
 	// Branding returns the organisation's name and logo.

@@ -50,10 +50,7 @@ func (bm *ballotMailing) addLink(c composer, l voterLetter, sample bool) {
 		c.say("sample")
 	}
 	link := cards.Link(bm.page+"/", l.Language, code, bm.s.o.Genesis.Network(), l.card.Ballot)
-	if isOld := bm.s.o.PageIsOld; isOld == nil || !isOld() {
-		link = cards.WithName(link, l.Name)
-	}
-	c.add(Block{Text: c.text("vote"), URL: link})
+	c.add(Block{Text: c.text("vote"), URL: cards.WithName(link, l.Name)})
 	c.add(Block{Text: c.text("type-code", "Page", isolate(c, bm.page)), Code: code.Print()})
 	c.sayIf(isOnLocalNetwork(bm.page), "wifi")
 	if l.Holder != "" && !l.toProxy {

@@ -25,7 +25,7 @@ func Check(b *books.Local, e ballots.Reader) *books.Local { return b.WithMotions
 // Books returns the books of a ledger that no running node follows, with their citations checked.
 // If w is nil, they are read-only.
 func Books(r *records.Reader, w records.Writer) books.Books {
-	return Check(books.NewBooks(r, w, nil, nil), ballots.NewOfficeReader(r, nil))
+	return Check(books.NewBooks(r, w, nil), ballots.NewOfficeReader(r, nil))
 }
 
 // Of implements [books.Motions].

@@ -37,7 +37,7 @@ func registrationEffects(r *ballots.Registering) ignored.Effects {
 
 // setByMeeting lists the fields of an item's draft that its meeting decides.
 var setByMeeting = ignored.Fields("uuid", "voters", "desks", "opens", "closes", "zone", "autoclose", "weights", "late", "original",
-	"personal", "test", "contact", "proxies", "older_rules", "meeting", "item", "members", "number")
+	"personal", "test", "contact", "proxies", "meeting", "item", "members", "number")
 
 func chairEffects(c *ballots.Chairing) ignored.Effects {
 	is := func(actions ...ballots.ChairAction) bool { return slices.Contains(actions, c.Action) }

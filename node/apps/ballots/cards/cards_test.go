@@ -207,11 +207,6 @@ func TestScannedLinkNamesTheVoter(t *testing.T) {
 	about, voters := sample()
 	about.ShortLinks = true
 	voter := &voters[0]
-	if link := about.Link(voter); link != about.shortLink(voter) {
-		t.Errorf("an older page cannot read %s", link)
-	}
-
-	about.NamedLinks = true
 	for name, want := range map[string]string{
 		"Zoë O’Neil #1?": "Zoë O’Neil #1?",
 		"Александра Константиновна Иванова": "Александра Константиновна Иванова",

@@ -74,10 +74,8 @@ type About struct {
 	// Page is the URL of a casting page, if any. The QR code links to it with the card in the
 	// fragment, which browsers do not send to the server.
 	Page string
-	// ShortLinks says that Page reads the compact form of cards. That of release 0.1.0 does not.
+	// ShortLinks says that Page is a node's public address, which reads the compact form of cards.
 	ShortLinks bool `json:",omitempty"`
-	// NamedLinks says that Page also reads a name after that form. Those of releases up to 0.7.0 do not.
-	NamedLinks bool `json:",omitempty"`
 	// Vote is the command for voting without a page, and Needs are its options. MakeCard is the
 	// page or command with which voters generate their own card. All are optional.
 	Vote, MakeCard string

@@ -42,9 +42,6 @@ func (a *About) Link(v *Voter) string {
 	if link == "" {
 		return a.Text(v)
 	}
-	if !a.NamedLinks {
-		return link
-	}
 	return WithName(link, v.Person.Name)
 }
 
@@ -62,15 +59,4 @@ func localized(page string, lang language.Tag) string {
 		return page
 	}
 	return strings.TrimSuffix(page, "/") + "/" + lang.String()
-}
-
-// SetPage points the cards at another voting page that reads short links.
-func (a *About) SetPage(page string) {
-	if rest, ok := strings.CutPrefix(a.MakeCard, strings.TrimSuffix(a.Page, "/")+"/"); ok && a.Page != "" {
-		a.MakeCard = strings.TrimSuffix(page, "/") + "/" + rest
-	}
-	a.Page = page
-	a.ShortLinks = true
-	// The page may be served by a partner whose release cannot read names.
-	a.NamedLinks = false
 }

@@ -88,7 +88,7 @@ type Answer struct {
 	// Deadline is the planned end of voting. It is set if voting has ended only because that time has
 	// passed, in which case the deadline can still be extended.
 	Deadline time.Time `json:"deadline,omitzero"`
-	// Vote describes how the vote of the card's voter is counted. Nodes up to release 0.5.0 omit it.
+	// Vote describes how the vote of the card's voter is counted. It is nil unless the card is on the roll.
 	Vote *livetally.VoteState `json:"vote,omitempty"`
 	// Statements are those of the card, highest number first.
 	Statements []Known `json:"statements,omitempty"`

@@ -20,7 +20,6 @@ import (
 	"pyvnode/node/core"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
-	"pyvnode/p2p"
 )
 
 // CheckedFile is the file in which a node caches verified card signatures.
@@ -85,7 +84,6 @@ func (a *App) Office(w records.Writer) *ballots.Office {
 		ViewAfter:     a.viewAfter,
 		Acting:        &a.acting,
 		Secrets:       a.secrets,
-		Rules:         func(version int) records.Counts { return a.host.Supports(p2p.BallotRulesProtocol(version)) },
 		Venue:         a.venue,
 		Holds:         a.holds,
 		Gap:           UnsignedGap(a.host.Safeguards),

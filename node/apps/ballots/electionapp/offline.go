@@ -2,22 +2,19 @@ package electionapp
 
 import (
 	"context"
-	"path/filepath"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/core"
-	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/p2p"
 )
 
 // Offline is the election state of a node that is not running. The zero value has no key shares or
-// agendas, and knows nothing of other parties.
+// agendas.
 type Offline struct {
 	// These fields are described in [ballots.ElectionOptions].
 	Gap           func() health.Gap
@@ -25,12 +22,11 @@ type Offline struct {
 
 	secrets *trustee.Secrets
 	venue   *ballots.Venue
-	rules   ballots.RuleSupport
 }
 
 // OfflineIn returns the state in a data directory.
 func OfflineIn(data string) Offline {
-	return Offline{secrets: trustee.In(data), venue: ballots.NewVenue(data), rules: KnownRules(data)}
+	return Offline{secrets: trustee.In(data), venue: ballots.NewVenue(data)}
 }
 
 // Office returns a ledger's ballots. Users act through w, which is nil for reading, and the node itself
@@ -40,7 +36,6 @@ func (o Offline) Office(r *records.Reader, w records.Writer, own *intake.Writer)
 		Writer:        w,
 		Secrets:       o.secrets,
 		Venue:         o.venue,
-		Rules:         o.rules,
 		Gap:           o.Gap,
 		ChangePending: o.ChangePending,
 		NodeWrite: func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error {
@@ -53,13 +48,4 @@ func (o Offline) Office(r *records.Reader, w records.Writer, own *intake.Writer)
 func (o Offline) ShareWarnings(ctx context.Context, reader *records.Reader) ([]health.Warning, error) {
 	losses, err := ballots.LostShares(ctx, reader, o.secrets)
 	return shareWarnings(losses, reader.Genesis().Parties), err
-}
-
-// KnownRules reports which ballot rules the parties supported when the node in a data
-// directory last saw them.
-func KnownRules(data string) ballots.RuleSupport {
-	known := p2p.ReadKnownRules(filepath.Join(data, datadir.RememberedFile))
-	return func(version int) records.Counts {
-		return func(party ledger.Origin) (bool, bool) { return known.Supports(party, p2p.BallotRulesProtocol(version)) }
-	}
 }

@@ -107,9 +107,6 @@ func (o *outline) addNotes(notes []string) {
 }
 
 func (o *outline) addVote(v *Vote) {
-	if v.Definition == nil { // the running node is still of release 0.2.0
-		v.Definition = new(ballots.BallotDraft)
-	}
 	v.Names = o.names.Items[v.Definition.UUID]
 
 	number, title := v.Number, v.Title

@@ -45,8 +45,6 @@ type Registry struct {
 	VerifyPage func(context.Context) error
 	// ShortLinks says that Page is the public address, which reads short links.
 	ShortLinks bool
-	// NamedLinks says that Page also reads links that carry the voter's name.
-	NamedLinks bool
 	Logo       []byte // a PNG image for letters; may be nil
 	// Language is the default language of cards and letters. If unset, the ballot's language is
 	// used.
@@ -97,7 +95,7 @@ func (r *Registry) label(of ledger.Origin) string {
 func (r *Registry) about(b *ballots.BallotStatus) *cards.About {
 	a := &cards.About{
 		Language: r.Language,
-		Network:  r.Genesis.Network(), NetworkName: r.Genesis.Name, Quorum: r.Genesis.Quorum, Nodes: r.Nodes, Page: r.Page, ShortLinks: r.ShortLinks, NamedLinks: r.NamedLinks,
+		Network:  r.Genesis.Network(), NetworkName: r.Genesis.Name, Quorum: r.Genesis.Quorum, Nodes: r.Nodes, Page: r.Page, ShortLinks: r.ShortLinks,
 		Logo: r.Logo,
 		Vote: r.Commands.Line(problem.Vote), MakeCard: r.Commands.Line(problem.MakeCard),
 	}

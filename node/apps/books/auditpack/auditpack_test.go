@@ -24,7 +24,7 @@ func newPackedBook(t *testing.T) (*nodetest.Party, *treasury.Treasury, books.Boo
 	key, err := vault.CreateKeyFile(t.TempDir()+"/key", n.Dir)
 	nodetest.Must(t, err)
 	nodetest.Must(t, registry.CreateVault(t.Context(), n.Dir, key))
-	y := &treasury.Treasury{Books: books.NewBooks(n.Reader, n.Writer, nil, nil)}
+	y := &treasury.Treasury{Books: books.NewBooks(n.Reader, n.Writer, nil)}
 	y.Vault, err = registry.OpenVault(t.Context(), n.Dir, key)
 	nodetest.Must(t, err)
 	t.Cleanup(func() { nodetest.Must(t, y.Vault.Close()) })

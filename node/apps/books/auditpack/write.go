@@ -33,8 +33,8 @@ import (
 
 const (
 	format = "pyvnode-audit-pack"
-	// A pack of networkVersion holds one network, and one of chainVersion all of them. Release
-	// 0.2.0 reads only networkVersion, so chainVersion is used only if there is an earlier network.
+	// A pack of chainVersion holds all networks. One of networkVersion holds a single network, and is
+	// only read.
 	networkVersion = 1
 	chainVersion   = 2
 
@@ -146,12 +146,7 @@ func Write(
 		return nil, err
 	}
 	r = records.InNetwork(ctx, r, before.EndedIn)
-	version, export := networkVersion, r.ExportEntries
-	// Even a book that began in this network can cite the motions of an earlier one.
-	if before.Forward != nil || len(records.Ledgers(ctx, r)) > 1 {
-		version, export = chainVersion, r.ExportChain
-	}
-	w := &writer{Treasury: t, manifest: manifest{Format: format, Version: version, Book: before.ID, Period: of, Proofs: []proof{}},
+	w := &writer{Treasury: t, manifest: manifest{Format: format, Version: chainVersion, Book: before.ID, Period: of, Proofs: []proof{}},
 		zip: zip.NewWriter(to), details: map[string]books.PrivateDetails{}, files: map[ledger.Hash]string{}}
 	if err := w.addFindings(ctx, q, p); err != nil {
 		return nil, err
@@ -168,7 +163,7 @@ func Write(
 		return nil, err
 	}
 	err = w.add(ledgerFile, zip.Deflate, func(f io.Writer) error {
-		_, err := export(ctx, f, nil)
+		_, err := r.ExportChain(ctx, f, nil)
 		return err
 	})
 	if err != nil {

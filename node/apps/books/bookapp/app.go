@@ -15,7 +15,6 @@ import (
 	"pyvnode/node/core"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
-	"pyvnode/p2p"
 )
 
 // App implements [core.App] and [core.BookRoles] for books.
@@ -46,10 +45,10 @@ func (a *App) Books(w records.Writer) *books.Local {
 
 // Unchecked returns read-only books for background work. They neither wait for [App.Carried] nor check
 // cited votes.
-func (a *App) Unchecked() *books.Local { return books.NewBooks(a.host.Reader, nil, a.balances, nil) }
+func (a *App) Unchecked() *books.Local { return books.NewBooks(a.host.Reader, nil, a.balances) }
 
 func (a *App) writing(w records.Writer) *books.Local {
-	return books.NewBooks(a.host.Reader, w, a.balances, a.host.Supports(p2p.BooksProtocolID))
+	return books.NewBooks(a.host.Reader, w, a.balances)
 }
 
 // Run implements [core.App].

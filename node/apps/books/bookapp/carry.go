@@ -7,7 +7,6 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/store"
-	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
@@ -96,25 +95,4 @@ func (a *App) Warnings() []health.Warning {
 		Hint:    "the node tries again every minute, and the earlier book stays readable",
 		ToDo:    problem.Do(problem.ListBooks),
 	}}
-}
-
-// awaitCarried returns a book, after waiting briefly for its writer to carry it into the current
-// network. Roles can be proposed for either ID, but nodes of release 0.2.0 ignore those for the old
-// one once the book is carried.
-func awaitCarried(ctx context.Context, b books.Books, name string) (*books.BookBalance, error) {
-	const patience, retry = 10 * time.Second, 100 * time.Millisecond
-	deadline := time.After(patience)
-	for {
-		balance, err := b.Balance(ctx, books.BookQuestion{Book: name}, nil)
-		if err != nil || !balance.Ended {
-			return balance, err
-		}
-		select {
-		case <-time.After(retry):
-		case <-deadline:
-			return balance, nil
-		case <-ctx.Done():
-			return nil, context.Cause(ctx)
-		}
-	}
 }

@@ -125,7 +125,7 @@ func waitingFor(ctx context.Context, k *books.Local, b *books.ListedBook, gifts 
 
 // FindBook implements [core.BookRoles].
 func (a *App) FindBook(ctx context.Context, name string, above []string) (id record.ContentID, thresholds []handover.Amount, err error) {
-	b, err := awaitCarried(ctx, a.Unchecked(), name)
+	b, err := a.Unchecked().Balance(ctx, books.BookQuestion{Book: name}, nil)
 	if err != nil {
 		return id, nil, err
 	}

@@ -83,7 +83,7 @@ func FetchChain(ctx context.Context, from peer.AddrInfo, network *ledger.Hash) (
 
 // fetchChainTo returns a node's chain if that is valid and ends with the network last, and otherwise nil.
 func fetchChainTo(ctx context.Context, from peer.AddrInfo, last ledger.Hash) *handover.Chain {
-	raw, _ := p2p.FetchChain(ctx, from) // Release 0.1.0 serves no chain.
+	raw, _ := p2p.FetchChain(ctx, from) // ParseChain rejects the nil result of a failure
 	c, err := handover.ParseChain(raw)
 	if err != nil || c.Last().Network() != last {
 		return nil

@@ -51,12 +51,8 @@ type Node interface {
 	// which it would refuse them.
 	Submit(context.Context, ...*ledger.Draft) (store.Pending, error)
 	MaySign() error
-	// Present reports whether another party's node is reachable and supports handovers.
+	// Present reports whether another party's node is reachable.
 	Present(ledger.Origin) bool
-	// Outdated names the parties and neighbours that are not known to support handovers.
-	Outdated() []string
-	// SupportsPrivate reports whether a party's node is known to support private networks.
-	SupportsPrivate(ledger.Origin) bool
 	// Unfinished lists the work of one kind that a handover would interrupt.
 	Unfinished(ctx context.Context, kind WorkKind) ([]Unfinished, error)
 	// FindBook resolves a book's title or ID, and approval thresholds for it.

@@ -81,7 +81,7 @@ func (p *Party) termsOf(ctx context.Context, plan *Plan) (*handover.Terms, error
 		return nil, err
 	}
 	if plan.Private {
-		if err := p.makePrivate(&doc); err != nil {
+		if err := makePrivate(&doc); err != nil {
 			return nil, err
 		}
 	}
@@ -132,17 +132,10 @@ func lowerStrength(doc *ledger.GenesisDoc, strength int) error {
 	return nil
 }
 
-// makePrivate makes the successor doc private, unless a party that stays could not follow.
-func (p *Party) makePrivate(doc *ledger.GenesisDoc) error {
+// makePrivate makes the successor doc private.
+func makePrivate(doc *ledger.GenesisDoc) error {
 	if doc.Private {
 		return usage("", "the network is private already")
-	}
-	outdated := slices.DeleteFunc(slices.Clone(doc.Members), func(o ledger.Origin) bool {
-		return !p.genesis.Names(o) || p.o.Node.SupportsPrivate(o)
-	})
-	if len(outdated) > 0 {
-		return refuse("private-unsupported", "ask them to upgrade pyvnode, and to connect once",
-			"these parties are not known to support private networks: %s", p.genesis.Parties.List(outdated))
 	}
 	doc.Private = true
 	return nil

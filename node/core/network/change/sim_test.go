@@ -140,13 +140,9 @@ func (n *simNode) Present(o ledger.Origin) bool {
 	return slices.ContainsFunc(n.sim.up(), func(other *simNode) bool { return other.own == o })
 }
 
-func (n *simNode) SupportsPrivate(ledger.Origin) bool { return true }
-
 func (n *simNode) ReplacedKeys(context.Context) map[ledger.Hash]map[ledger.Origin]ledger.Origin {
 	return nil
 }
-
-func (n *simNode) Outdated() []string { return nil }
 
 func (n *simNode) Unfinished(_ context.Context, kind WorkKind) (all []Unfinished, _ error) {
 	switch kind {

@@ -84,7 +84,6 @@ type Proposal struct {
 	Waiting  []string `json:"waiting,omitempty"`   // conditions for sealing, besides approvals
 	// LooseEnds cannot be completed after the change. The proposer must accept that with Finish.
 	LooseEnds []string `json:"loose_ends,omitempty"`
-	Outdated  []string `json:"outdated,omitempty"` // nodes that are not known to support handovers
 	// Warnings name everything else that the change ends. They do not delay it.
 	Warnings []string `json:"warnings,omitempty"`
 }
@@ -208,7 +207,6 @@ func (p *Party) describe(ctx context.Context, s *livehandover.State, of *handove
 		Outcome: outcomeOf(old, of.Proposed, t.Keys), Rules: ruleChanges(old, of.Proposed), Abandon: namesOf(old, t.Abandon),
 		Needed: s.Quorum, ApprovedBy: namesOf(old, approvers), SealedBy: namesOf(old, handover.Undisputed(of.Seals)), SignedBy: []string{},
 		Approved: slices.Contains(approvers, p.own), UnderWay: p.sealedProposal(s) == of, Assembler: old.Parties.Of(p.assembler(of)),
-		Outdated: p.o.Node.Outdated(),
 	}
 	if d.Books, err = p.o.Node.BookChanges(ctx, t, of.Proposed); err != nil {
 		return nil, err

@@ -69,7 +69,7 @@ func Start(o Options) *Service {
 	s := &Service{o: o}
 	s.ctx, s.stop = context.WithCancel(context.Background())
 	o.Host.SetStreamHandler(p2p.EarlierProtocolID, s.serve)
-	o.Host.SetStreamHandler(p2p.ResumeEarlierProtocolID, s.serve)
+	o.Host.SetStreamHandler(p2p.HasEarlierProtocolID, func(stream network.Stream) { _ = stream.Reset() })
 	if o.FetchMissing != nil {
 		o.Host.SetStreamHandler(p2p.IncompleteProtocolID, func(stream network.Stream) { _ = stream.Reset() })
 		s.running.Go(s.fetch)
@@ -80,7 +80,7 @@ func Start(o Options) *Service {
 // Close stops the service and waits for its goroutines.
 func (s *Service) Close() {
 	s.o.Host.RemoveStreamHandler(p2p.EarlierProtocolID)
-	s.o.Host.RemoveStreamHandler(p2p.ResumeEarlierProtocolID)
+	s.o.Host.RemoveStreamHandler(p2p.HasEarlierProtocolID)
 	s.mu.Lock()
 	s.stop()
 	s.mu.Unlock()
@@ -130,10 +130,8 @@ func (s *Service) send(stream idleStream) error {
 		return err
 	}
 	var offset uint64
-	if stream.Protocol() == p2p.ResumeEarlierProtocolID {
-		if err := binary.Read(stream, binary.BigEndian, &offset); err != nil {
-			return err
-		}
+	if err := binary.Read(stream, binary.BigEndian, &offset); err != nil {
+		return err
 	}
 	if !s.o.MayFetch(stream.Conn().RemotePeer(), wanted) {
 		return stream.ResetWithError(network.StreamGated)

@@ -12,8 +12,7 @@ import (
 	"pyvnode/ledger"
 )
 
-// evidenceRequest is sent instead of a network's ID to ask for evidence. Release 0.6.0 takes it for the
-// digest of a cut that it lacks, and sends nothing.
+// evidenceRequest is sent instead of a network's ID to ask for evidence.
 var evidenceRequest = ledger.Hash(sha256.Sum256([]byte("pyvnode/earlier-evidence/1")))
 
 // maxEvidenceBytes limits the response to an evidenceRequest.

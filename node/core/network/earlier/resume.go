@@ -26,10 +26,7 @@ const (
 	reconnectTime = 20 * time.Second
 )
 
-var (
-	errTooSlow      = errors.New("the peer sends too slowly")
-	errCannotResume = errors.New("the peer's release cannot resume a download")
-)
+var errTooSlow = errors.New("the peer sends too slowly")
 
 // download reads a peer's response. If the stream breaks, it requests the rest on a new one, so that
 // the reader keeps its state. A relay ends a visitor's connection long before a large ledger is through.
@@ -54,19 +51,14 @@ type download struct {
 // open requests the response from d.offset on. The stream is reset when d.ctx ends.
 func (d *download) open() error {
 	ctx := network.WithNoDial(d.ctx, "connected")
-	stream, err := d.s.o.Host.NewStream(ctx, d.peer, p2p.ResumeEarlierProtocolID, p2p.EarlierProtocolID)
+	stream, err := d.s.o.Host.NewStream(ctx, d.peer, p2p.EarlierProtocolID)
 	if err != nil {
 		return err
 	}
 	context.AfterFunc(d.ctx, func() { _ = stream.Reset() })
 	d.stream = stream
 
-	request := d.wanted[:]
-	if stream.Protocol() == p2p.ResumeEarlierProtocolID {
-		request = binary.BigEndian.AppendUint64(request, d.offset)
-	} else if d.offset > 0 {
-		return errCannotResume
-	}
+	request := binary.BigEndian.AppendUint64(d.wanted[:], d.offset)
 	_, err = idleStream{stream}.Write(request)
 	return err
 }
@@ -104,8 +96,6 @@ func (d *download) resume(broken error, deadline time.Time) error {
 		return broken
 	case d.resumes > maxResumes, !time.Now().Before(deadline):
 		return fmt.Errorf("%w: %w", errTooSlow, broken)
-	case d.stream.Protocol() != p2p.ResumeEarlierProtocolID:
-		return fmt.Errorf("%w: %w", errCannotResume, broken)
 	}
 
 	isOther := func(id peer.ID) bool { return id != d.peer }
@@ -117,8 +107,8 @@ func (d *download) resume(broken error, deadline time.Time) error {
 		}
 
 		err := d.open()
-		if err == nil || errors.Is(err, errCannotResume) {
-			return err
+		if err == nil {
+			return nil
 		}
 		askAnother := time.Since(began) > reconnectTime && slices.ContainsFunc(d.s.o.Neighbours(), isOther)
 		if askAnother || time.Now().After(deadline) {

@@ -14,7 +14,6 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
-	"pyvnode/p2p"
 )
 
 var testNetwork = ledger.Hash{1}
@@ -58,44 +57,28 @@ func TestDownloadAcrossConnections(t *testing.T) {
 	file := make([]byte, 24<<20) // more than a stream buffers
 	_, _ = rand.NewChaCha8([32]byte{}).Read(file)
 
-	for name, c := range map[string]struct {
-		oldServer bool
-		breaks    int
-		want      error
-	}{
-		"resumes":                    {breaks: maxResumes + 1},
-		"old server":                 {oldServer: true},
-		"old server, with one reset": {oldServer: true, breaks: 1, want: errCannotResume},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			client := startService(t, nil)
-			server := startService(t, exportFunc(func(w io.Writer) error {
-				_, err := io.Copy(w, io.LimitReader(bytes.NewReader(file), int64(len(file)))) // in many writes
-				return err
-			})).o.Host
-			if c.oldServer {
-				server.RemoveStreamHandler(p2p.ResumeEarlierProtocolID)
-			}
-			connect := func() { must(t, client.o.Host.Connect(t.Context(), *host.InfoFromHost(server))) }
-			connect()
+	client := startService(t, nil)
+	server := startService(t, exportFunc(func(w io.Writer) error {
+		_, err := io.Copy(w, io.LimitReader(bytes.NewReader(file), int64(len(file)))) // in many writes
+		return err
+	})).o.Host
+	connect := func() { must(t, client.o.Host.Connect(t.Context(), *host.InfoFromHost(server))) }
+	connect()
 
-			var got bytes.Buffer
-			err := client.Fetch(t.Context(), testNetwork, func(_ context.Context, in io.Reader) error {
-				for range c.breaks {
-					if _, err := io.CopyN(&got, in, perConnection); err != nil {
-						return err
-					}
-					must(t, client.o.Host.Network().ClosePeer(server.ID()))
-					connect()
-				}
-				_, err := io.Copy(&got, in)
+	var got bytes.Buffer
+	must(t, client.Fetch(t.Context(), testNetwork, func(_ context.Context, in io.Reader) error {
+		for range maxResumes + 1 {
+			if _, err := io.CopyN(&got, in, perConnection); err != nil {
 				return err
-			})
-			if !errors.Is(err, c.want) || (err == nil && !bytes.Equal(got.Bytes(), file)) {
-				t.Errorf("got %d of %d bytes and error %v, want error %v", got.Len(), len(file), err, c.want)
 			}
-		})
+			must(t, client.o.Host.Network().ClosePeer(server.ID()))
+			connect()
+		}
+		_, err := io.Copy(&got, in)
+		return err
+	}))
+	if !bytes.Equal(got.Bytes(), file) {
+		t.Errorf("the %d bytes received differ from the %d sent", got.Len(), len(file))
 	}
 }
 

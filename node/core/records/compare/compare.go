@@ -3,7 +3,6 @@ package compare
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"iter"
 	"slices"
@@ -65,16 +64,6 @@ type LogComparison struct {
 	// signed by the origin.
 	HashA *ledger.Hash `json:"hash_a,omitempty"`
 	HashB *ledger.Hash `json:"hash_b,omitempty"`
-}
-
-// MarshalJSON also writes the freezes under their names from the first release.
-func (l LogComparison) MarshalJSON() ([]byte, error) {
-	type plain LogComparison // drops this method to avoid recursion
-	return json.Marshal(struct {
-		plain
-		A *ledger.Freeze `json:"frozen_a,omitempty"`
-		B *ledger.Freeze `json:"frozen_b,omitempty"`
-	}{plain(l), l.FrozenA, l.FrozenB})
 }
 
 // MissingEntry is an entry that one side holds and the other does not.

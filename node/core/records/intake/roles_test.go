@@ -80,7 +80,7 @@ func newOffice(t *testing.T, g *ledger.Genesis) *office {
 		writer:    n.Serving(admission.NewDesk(n.S, n.Own)),
 		tallies:   livetally.New(n.S, livecount.New(n.S, n.Own), n.Own),
 		elections: ballottest.Elections(n),
-		books:     books.NewBooks(n.Reader, n.Writer, nil, nil),
+		books:     books.NewBooks(n.Reader, n.Writer, nil),
 	}
 }
 

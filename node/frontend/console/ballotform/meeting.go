@@ -55,7 +55,6 @@ func readMeeting(x *web.Exchange, page *Page) *ballots.BallotDraft {
 	r, stored := draftReader{page.Form, x}, page.Stored
 	votes := cmp.Or(r.Value("votes"), votesRecorded)
 	m := &ballots.DraftMeeting{Quorum: int64(r.number("quorum", 0, math.MaxInt32)), Secret: votes == votesAllSecret, Recorded: votes == votesRecorded}
-	m.Tellers = stored.Meeting.Tellers
 	d := &ballots.BallotDraft{
 		Meeting: m, Language: r.Value("language"), Weights: r.checked("weights"), Test: r.checked("test"),
 		Contact: r.line("contact", election.MaxLabel, stored.Contact), Proxies: r.number("proxies", 0, election.MaxProxies),

@@ -12,7 +12,7 @@ func (h *Handlers) newMeetingPage(x *web.Exchange) (*ballotform.Page, error) {
 	if err != nil {
 		return nil, err
 	}
-	data.Stored.Meeting = &ballots.DraftMeeting{Recorded: !data.CanSeal, Tellers: true}
+	data.Stored.Meeting = &ballots.DraftMeeting{Recorded: !data.CanSeal}
 	return data, nil
 }
 

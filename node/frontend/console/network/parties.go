@@ -2,7 +2,6 @@ package network
 
 import (
 	"slices"
-	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/node/apps/books"
@@ -206,9 +205,6 @@ func (h *Handlers) confirmProposal(x *web.Exchange, title string, act func(dryRu
 		x.PostForm.Del(site.ConfirmedField)
 		step := site.Step{Do: title, Of: x.Text("parties.title"), Back: "/parties", Kept: true, Change: p, Fields: []site.Field{{Name: "seen", Value: "yes"}},
 			Changes: []string{x.Text("parties.means", "Count", p.Needed)}}
-		if len(p.Outdated) > 0 {
-			step.Changes = append(step.Changes, x.Text("parties.outdated", "Parties", strings.Join(p.Outdated, ", ")))
-		}
 		if !p.Own {
 			step.Notes = []string{x.Text("parties.phone", "Party", p.Proposer)}
 			step.Risk = x.Text("parties.phone-risk")

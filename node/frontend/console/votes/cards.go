@@ -7,7 +7,6 @@ import (
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
@@ -32,7 +31,6 @@ func (h *Handlers) setVotingPage(x *web.Exchange, r *registry.Registry) (err err
 		r.Nodes = []string{i.Address}
 	}
 	r.Language, r.Page, r.ShortLinks = locale.Spoken(x.PostFormValue("language")), h.Ballots.VotingPage(), true
-	r.NamedLinks = health.ReadsNames(status.Address)
 	if r.Logo, err = logo.Read(h.Data); err != nil {
 		return err
 	}

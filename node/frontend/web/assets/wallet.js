@@ -14,8 +14,7 @@ const tabKey = 'meeting'; // in session storage: the ballot on the card that thi
 /** @returns {KeptCard[]} the card that was opened last comes first */
 export function keptCards() {
   try {
-    // Release 0.7.0 kept the cards in session storage, and a tab can outlive an upgrade.
-    const cards = JSON.parse(localStorage.getItem(cardsKey) ?? sessionStorage.getItem(cardsKey) ?? '[]');
+    const cards = JSON.parse(localStorage.getItem(cardsKey) ?? '[]');
     return cards.filter((/** @type {KeptCard} */ { code, printed }) => typeof code === 'string' && typeof printed === 'string');
   } catch {
     return []; // the browser blocks storage
@@ -25,7 +24,6 @@ export function keptCards() {
 /** @param {KeptCard[]} cards */
 function write(cards) {
   try {
-    sessionStorage.removeItem(cardsKey);
     if (cards.length > 0) {
       localStorage.setItem(cardsKey, JSON.stringify(cards));
     } else {

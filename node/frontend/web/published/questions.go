@@ -171,7 +171,7 @@ func Questions(t *ballots.Tally) (all []Question) {
 	for i := range t.Document.Questions {
 		r, q := t.ResultOf(i), t.Definition.Questions[i]
 		c := Question{DraftQuestion: q, Ballot: t.Definition, Result: r, Weights: t.Definition.Weights, Closed: t.Document.Close != nil, Rounds: roundsOf(&q, r.Ranked)}
-		c.Valid, c.Figures = r.All.Valid.Measure(c.Weights), t.FiguresOf(i)
+		c.Valid, c.Figures = r.All.Valid.Measure(c.Weights), t.Figures[i]
 		c.InMeeting, c.Zone = t.ItemOf != nil, announce.Zone(t.Definition, t.Item)
 		c.addOutcome(t, i)
 		for n, o := range c.Figures.Options {
