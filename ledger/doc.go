@@ -56,4 +56,6 @@
 //
 // This package opens no files or sockets, starts no goroutines and reads no clock. Time, randomness
 // and bytes are passed in as arguments.
+//
+// This package is internal to pyvnode, except for the names that docs/reference/api.md lists.
 package ledger

@@ -66,7 +66,7 @@ func TestBackupCheck(t *testing.T) {
 			plain.backUp("")
 		}},
 		"a new recovery key": {0, health.BackupOutdated, func(b *backupRig) {
-			_, err := vault.NewRecoveryKey(b.t.Context(), b.open(b.Data))
+			_, err := b.open(b.Data).NewRecoveryKey(b.t.Context())
 			must(b.t, err)
 		}},
 		"a new recipient": {0, health.BackupOutdated, func(b *backupRig) {

@@ -159,17 +159,15 @@ func (n *Node) finishRestore(ctx context.Context, data string) error {
 }
 
 // Safeguards returns a node's safeguards after a rollback, including those that a stopped node will turn
-// on at its next start. It is not a method, because [Node] is part of the stable API.
-func Safeguards(n *Node) health.RestoreState { return n.safeguards() }
+// on at its next start.
+func (n *Node) Safeguards() health.RestoreState { return n.safeguards() }
 
 // NoteDamage raises the warning "damaged-ledger" if n was opened in the user's own data directory, and
 // a read has met a damaged file. It leaves any other directory, such as a copy under audit, unchanged.
-// It is not a method, because [Node] is part of the stable API.
-func NoteDamage(n *Node, own string) error { return n.noteDamage(own) }
+func (n *Node) NoteDamage(own string) error { return n.noteDamage(own) }
 
-// RollbackWarning returns the reason why a node may lack records after a rollback, or nil. It is not a
-// method, because [Node] is part of the stable API.
-func RollbackWarning(n *Node) *health.Warning {
+// RollbackWarning returns the reason why a node may lack records after a rollback, or nil.
+func (n *Node) RollbackWarning() *health.Warning {
 	if own, ok := n.Own(); !ok || !n.Genesis().MayWrite(own) {
 		return nil
 	}

@@ -724,7 +724,7 @@ func TestMetrics(t *testing.T) {
 	if sum, err := r.host.Writer.Write(t.Context(), inputs("ballot", ledgertest.Records(t, 15, 7)), false, func(records.Outcome) error { return nil }); err != nil || sum.Stored != 7 {
 		t.Fatal(sum, err)
 	}
-	must(t, health.KeepBackup(dir, &health.BackedUp{Time: time.Now()}))
+	must(t, (&health.BackupLog{BackedUp: health.BackedUp{Time: time.Now()}, External: true}).Write(dir))
 	client := dial(t, dir)
 	if _, err := client.Status(t.Context()); err != nil {
 		t.Fatal(err)

@@ -140,7 +140,7 @@ func ledgerWarnings(ctx context.Context, c *settings.Config, o Options) (all []h
 	backups := recovery.BackupOptionsOf(c)
 	every := time.Duration(c.Int(settings.BackupEvery)) * time.Hour
 	all = backups.Warnings(n.Reader, every, time.Now())
-	all = append(all, records.ForkWarnings(ctx, n.Reader, o.Data)...)
+	all = append(all, n.Reader.ForkWarnings(ctx, o.Data)...)
 	all = append(all, datadir.GenesisWarnings(o.Data, n.Genesis())...)
 	all = append(all, datadir.MissingWarnings(n.Reader)...)
 	all = append(all, n.safeguards().Warnings()...)

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"pyvnode/ledger/delay"
+
 	"github.com/libp2p/go-libp2p/core/peer"
 )
 
@@ -59,7 +61,7 @@ func (n *Network) awaitDelivery(ctx context.Context, id peer.ID, size uint64) (e
 		if err != nil || (head != nil && head.Header.Seq+1 >= size) {
 			return err
 		}
-		sleep(ctx, flushPoll)
+		delay.Sleep(ctx, flushPoll)
 	}
 	return ctx.Err()
 }

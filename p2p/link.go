@@ -18,6 +18,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/peerstore"
 
+	"golang.org/x/sync/semaphore"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 	"pyvnode/p2p/netstatus"
@@ -279,8 +281,8 @@ type servedLink struct {
 	n      *Network
 	s      network.Stream
 	from   peer.ID
-	pushes chan push      // pushes awaiting a reply, in order
-	room   *byteSemaphore // limits the bytes in flight
+	pushes chan push           // pushes awaiting a reply, in order
+	room   *semaphore.Weighted // limits the bytes in flight
 }
 
 // push is a received entry that is awaiting its reply.
@@ -297,7 +299,7 @@ func (n *Network) serveLink(s network.Stream) {
 	}
 	defer leave()
 	l := &servedLink{framer: newFramer(s), n: n, s: s, from: s.Conn().RemotePeer(),
-		pushes: make(chan push, linkWindow), room: newByteSemaphore(linkBytes)}
+		pushes: make(chan push, linkWindow), room: semaphore.NewWeighted(linkBytes)}
 	var answering sync.WaitGroup
 	defer answering.Wait()
 	defer close(l.pushes)
@@ -326,7 +328,7 @@ func (l *servedLink) take(kind frameKind, body []byte) error {
 		return err
 	}
 	in, p := l.n.intake, push{bytes: len(raw), done: make(chan error, 1)}
-	l.room.take(p.bytes)
+	_ = l.room.Acquire(context.Background(), int64(p.bytes)) // answer releases every push, even at shutdown
 	excess, err := in.admit(l.from, len(raw))
 	if l.n.incompatible(l.from) {
 		err = errors.New(upgradeYours)
@@ -374,7 +376,7 @@ func (l *servedLink) answer() {
 		case <-l.n.ctx.Done():
 			refusal = l.n.ctx.Err()
 		}
-		l.room.give(p.bytes)
+		l.room.Release(int64(p.bytes))
 		if broken {
 			continue
 		}
@@ -393,34 +395,4 @@ func (l *servedLink) answer() {
 			_ = l.s.Reset()
 		}
 	}
-}
-
-// byteSemaphore is a semaphore weighted in bytes.
-type byteSemaphore struct {
-	mu   sync.Mutex
-	some sync.Cond
-	left int
-}
-
-func newByteSemaphore(bytes int) *byteSemaphore {
-	r := &byteSemaphore{left: bytes}
-	r.some.L = &r.mu
-	return r
-}
-
-// take blocks until the bytes are available. The caller must release them with give.
-func (r *byteSemaphore) take(bytes int) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for r.left < bytes {
-		r.some.Wait()
-	}
-	r.left -= bytes
-}
-
-func (r *byteSemaphore) give(bytes int) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.left += bytes
-	r.some.Signal()
 }

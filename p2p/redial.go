@@ -17,6 +17,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/proto"
 	ma "github.com/multiformats/go-multiaddr"
 
+	"pyvnode/ledger/delay"
 	"pyvnode/p2p/relay"
 )
 
@@ -60,7 +61,7 @@ func (n *Network) keepConnected(p peer.AddrInfo) {
 				}
 			}
 			if _, full := n.sources.lastFull(p.ID); full {
-				sleep(n.ctx, reviewInterval) // the review of sources decides when to redial
+				delay.Sleep(n.ctx, reviewInterval) // the review of sources decides when to redial
 			}
 			// Reset the backoff only if the connection lasted. A peer that closes it quickly had no
 			// slot for this node.

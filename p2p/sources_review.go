@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"pyvnode/ledger/delay"
+
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/peerstore"
@@ -25,7 +27,7 @@ type reviewer struct {
 // run reviews the sources until the network closes.
 func (s *sources) run() {
 	r := &reviewer{sources: s, asked: time.Now(), askPause: referralMin}
-	for sleep(s.n.ctx, reviewInterval) {
+	for delay.Sleep(s.n.ctx, reviewInterval) {
 		r.review()
 	}
 }

@@ -23,6 +23,8 @@
 //
 // Start with directory.go, which audits a data directory; files.go does the same for an exported
 // file. A build for WebAssembly audits only files, and so contains no database.
+//
+// This package is internal to pyvnode, except for the names that docs/reference/api.md lists.
 package audit
 
 import (

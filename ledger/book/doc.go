@@ -26,4 +26,6 @@
 // events one by one in causal order. It keeps each book's state at the tip of each branch of its
 // writer's log, and replays the book from the start for any other entry. [Book] is a read-only view
 // of a book in a domain. It can also trace which gift paid for which expense.
+//
+// This package is internal to pyvnode, and can change with every release.
 package book

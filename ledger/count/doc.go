@@ -54,4 +54,6 @@
 // entry, which only grows. Each entry therefore costs a few steps per cosigner.
 //
 // Ballots and books need the graph. A node and an audit find confirmations without it, in package marks.
+//
+// This package is internal to pyvnode, and can change with every release.
 package count

@@ -14,12 +14,6 @@ func (c *Counter) Follow(own ledger.Origin) {
 	}
 }
 
-// Cosigns reports whether an origin is a cosigner.
-func (c *Counter) Cosigns(o ledger.Origin) bool {
-	_, ok := c.number[o]
-	return ok
-}
-
 func (c *Counter) touch(chain uint32) {
 	if c.own >= 0 {
 		c.touched.Add(ID(c.g.chains[chain].log))

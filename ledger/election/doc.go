@@ -42,4 +42,6 @@
 // an entry and [Count] for any domain. Both work on a snapshot of the events, so they do not block
 // other work. [Live] maintains the sums incrementally: a new entry recounts only the registrations
 // whose votes it adds or backs. A change to a lower layer triggers a full recount.
+//
+// This package is internal to pyvnode, except for the names that docs/reference/api.md lists.
 package election

@@ -72,4 +72,6 @@
 // every header that cites the entry. A [Sighting] is such a header with the proof that it covers the
 // entry. [Proven.Existence] combines these clocks into a time by which the record existed, and names
 // the parties that would all have to be wrong. No validity rule depends on a clock.
+//
+// This package is internal to pyvnode, except for the names that docs/reference/api.md lists.
 package proof

@@ -62,4 +62,6 @@
 //
 // Values and records also have a lossless JSON form, for people and for programs without Python's
 // types ([AppendJSON], [ParseJSON]).
+//
+// This package is internal to pyvnode, and can change with every release.
 package record

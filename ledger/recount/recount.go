@@ -2,7 +2,7 @@
 // the results that the parties signed (rule A1). "audit --recount", the console and the
 // recount page all take their verdict from it.
 //
-// This package is internal to pyvnode, and can change with every release.
+// This package is internal to pyvnode, except for the names that docs/reference/api.md lists.
 //
 // It works in memory, and imports no database, network or application. Together with the audit of an
 // entry file, it and its imports are all the code that an auditor has to trust.

@@ -253,18 +253,8 @@ func (s *Store) RecordCount(ctx context.Context, kind string) (uint64, error) {
 	return x.seen - uint64(len(x.skipped)), nil
 }
 
-// RecordAt returns the ref of a kind's n-th distinct record in arrival order, counting from 0, or
+// Numbered returns the entry of a kind's n-th distinct record in arrival order, counting from 0, or
 // [ErrNotFound]. A record's number changes only if a log is frozen.
-func (s *Store) RecordAt(ctx context.Context, kind string, n uint64) (Ref, error) {
-	e, err := Numbered(ctx, s, kind, n)
-	if err != nil {
-		return Ref{}, err
-	}
-	return e.Ref(), nil
-}
-
-// Numbered is like [Store.RecordAt], but returns the entry instead of its ref. In a forked log,
-// several entries can have the same ref.
 func Numbered(ctx context.Context, s *Store, kind string, n uint64) (*Stored, error) {
 	x, release, err := s.records(ctx, kind)
 	if err != nil {
@@ -281,16 +271,8 @@ func Numbered(ctx context.Context, s *Store, kind string, n uint64) (*Stored, er
 	return l.at(ctx, position)
 }
 
-// RecordNumber returns the number by which [Store.RecordAt] finds a record, or [ErrNotFound].
-func (s *Store) RecordNumber(ctx context.Context, kind string, id uuid.UUID) (uint64, error) {
-	named, err := s.Named(ctx, kind, id)
-	if err != nil {
-		return 0, err
-	}
-	return NumberOf(ctx, s, named)
-}
-
-// NumberOf is like [Store.RecordNumber] for the record of an entry, which may be from another ledger.
+// NumberOf returns the number by which [Numbered] finds an entry's record. The entry may be from
+// another ledger.
 func NumberOf(ctx context.Context, s *Store, of *Stored) (uint64, error) {
 	x, release, err := s.records(ctx, of.Header.Kind)
 	if err != nil {

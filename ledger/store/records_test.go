@@ -57,9 +57,7 @@ func TestRecords(t *testing.T) {
 					rt.Fatalf("%d records of kind %s, %v; want %d", count, kind, err, len(want))
 				}
 				for i, h := range want {
-					ref, err := s.RecordAt(ctx, kind, uint64(i))
-					must(t, err)
-					e, err := s.Get(ctx, ref)
+					e, err := store.Numbered(ctx, s, kind, uint64(i))
 					must(t, err)
 					if got := draftOf(t, g, e.Entry).Facts.ContentID; e.Header.RecordUUID != h.id || got != h.content {
 						rt.Fatalf("record %d of kind %s is %v, %v; want %v, %v", i, kind, e.Header.RecordUUID, got, h.id, h.content)
@@ -71,14 +69,14 @@ func TestRecords(t *testing.T) {
 					if got := draftOf(t, g, named.Entry).Facts.ContentID; got != first.content {
 						rt.Fatalf("header %v of kind %s names %v, first was %v", h.id, kind, got, first.content)
 					}
-					if n, err := s.RecordNumber(ctx, kind, h.id); err != nil || n != uint64(number) {
+					if n, err := store.NumberOf(ctx, s, named); err != nil || n != uint64(number) {
 						rt.Fatalf("record %d of kind %s is said to be number %d, %v; want %d", i, kind, n, err, number)
 					}
 				}
-				if _, err := s.RecordAt(ctx, kind, count); !errors.Is(err, store.ErrNotFound) {
+				if _, err := store.Numbered(ctx, s, kind, count); !errors.Is(err, store.ErrNotFound) {
 					rt.Fatalf("behind the last record: %v", err)
 				}
-				if _, err := s.RecordNumber(ctx, kind, uuid.Nil); !errors.Is(err, store.ErrNotFound) {
+				if _, err := s.Named(ctx, kind, uuid.Nil); !errors.Is(err, store.ErrNotFound) {
 					rt.Fatalf("of no record: %v", err)
 				}
 				span := store.TimeSpan{}

@@ -141,11 +141,14 @@ func (l *Ledger) read(ctx context.Context, ref store.Ref) (legacy.Record, error)
 
 // Position implements [legacy.Ledger].
 func (l *Ledger) Position(ctx context.Context, kind string, header uuid.UUID) (uint64, error) {
-	n, err := l.Store.RecordNumber(ctx, kind, header)
+	named, err := l.Store.Named(ctx, kind, header)
 	if errors.Is(err, store.ErrNotFound) {
-		err = legacy.ErrNotFound
+		return 0, legacy.ErrNotFound
 	}
-	return n, err
+	if err != nil {
+		return 0, err
+	}
+	return store.NumberOf(ctx, l.Store, named)
 }
 
 // Between implements [legacy.Ledger].

@@ -2,107 +2,154 @@ package api_test
 
 import (
 	"bytes"
-	"fmt"
+	"context"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io"
 	"os"
 	"path/filepath"
-	"reflect"
-	"regexp"
 	"strings"
 	"testing"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/ledgertest"
-	"pyvnode/ledger/store"
+	"pyvnode/ledger/audit"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/proof"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/recount"
+	"pyvnode/node"
 	"pyvnode/node/api"
-	"pyvnode/node/base/access/authority"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/core/records"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 )
 
-// must returns the value of a call that the test needs to succeed.
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
+// The manual promises these names of the ledger packages. TestAuditAndRecount uses the others.
+var (
+	_ func([]byte) (*ledger.Genesis, error)                                      = ledger.ParseGenesis
+	_ func([]byte) (*proof.Receipt, error)                                       = proof.ParseReceipt
+	_ func(*proof.Receipt, *ledger.Genesis) (*proof.Proven, error)               = (*proof.Receipt).Verify
+	_ func([]byte) (*proof.Evidence, error)                                      = proof.ParseEvidence
+	_ func(*proof.Evidence, *ledger.Genesis) error                               = (*proof.Evidence).Verify
+	_ func(*ledger.Genesis, []byte) (*election.Document, []ledger.Origin, error) = election.CheckCertificate
+	_ func(*ledger.Genesis, []byte) (*election.Summary, []ledger.Origin, error)  = election.CheckSummaryCertificate
+	_ func(context.Context, io.Reader, audit.Options) (*audit.Report, error)     = audit.EntryFile
+	_ func(context.Context, string, audit.Options) (*audit.Report, error)        = audit.Directory
+)
+
+// village returns a data directory with the ballot "Roof" and the book "Relief", which holds 25 dollars.
+// It also returns an export of that ledger.
+func village(t *testing.T) (dir string, export []byte) {
+	t.Helper()
+	ctx := t.Context()
+	dir = t.TempDir()
+	_, _, err := node.FoundNetwork(ctx, dir, ledger.GenesisDoc{Name: "Village"})
+	nodetest.Must(t, err)
+	n, err := node.OpenForWriting(ctx, node.Options{Data: dir}, nil)
+	nodetest.Must(t, err)
+
+	roof := ballottest.Roof()
+	roof.Title = "Roof"
+	ballottest.Act(t, n.Elections(n.Writer), ballots.Act{Action: election.ActionDefine, Draft: roof})
+	for _, act := range []books.BookAct{
+		{Create: &books.NewBook{Title: "Relief"}},
+		{Book: "Relief", Fund: &books.NewFund{Label: "General"}},
+		{Book: "Relief", Account: &books.NewAccount{Label: "Cash", Class: "holding", Asset: "USD/2"}},
+		{Book: "Relief", Account: &books.NewAccount{Label: "Gifts", Class: "income", Asset: "USD/2"}},
+		{Book: "Relief", Post: &books.NewTransaction{Type: "donation", Amount: "25"}},
+	} {
+		_, err := books.NewBooks(n.Reader, n.Writer, nil).Act(ctx, act, nil)
+		nodetest.Must(t, err)
 	}
-	return value
+
+	var out bytes.Buffer
+	_, err = n.ExportChain(ctx, &out, nil)
+	nodetest.Must(t, err)
+	nodetest.Must(t, n.Close())
+	return dir, out.Bytes()
 }
 
-func equal[T any](t *testing.T, got, want T) {
+func checkVillage(t *testing.T, r *records.Reader) {
 	t.Helper()
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("got %+v, want %+v", got, want)
+	ctx := t.Context()
+	elections := api.NewElections(r, api.ElectionOptions{})
+	tally, err := elections.Tally(ctx, api.TallyQuestion{BallotQuestion: api.BallotQuestion{Ballot: "Roof"}}, nil)
+	if err != nil || len(tally.Document.Questions) == 0 {
+		t.Errorf("the tally is %+v: %v", tally, err)
 	}
-}
-
-func contains(t *testing.T, got, want string) {
-	t.Helper()
-	if !strings.Contains(got, want) {
-		t.Errorf("%q does not contain %q", got, want)
+	_, err = elections.Status(ctx, api.BallotQuestion{Ballot: "Missing"}, nil)
+	if err == nil || !strings.Contains(api.Explain(err).Message, "Missing") {
+		t.Errorf("an unknown ballot gives %v", err)
 	}
-}
 
-func failsWith(t *testing.T, err error, reason string) {
-	t.Helper()
-	if err == nil {
-		t.Errorf("no error, want %s", reason)
-		return
-	}
-	equal(t, api.Explain(err).Reason, reason)
-}
-
-func tempFile(t *testing.T, content []byte) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "file")
-	nodetest.Must(t, os.WriteFile(path, content, 0o600))
-	return path
-}
-
-// party is an open ledger, with the reader and writer that a program would build for it.
-type party struct {
-	dir     string
-	own     ledger.Origin
-	store   *store.Store
-	genesis *ledger.Genesis
-	reader  *api.Reader
-	writer  *api.Writer
-	close   func() error
-}
-
-// newParty opens the ledger of the first member of a network in which all members cosign.
-func newParty(t *testing.T, members ...string) *party {
-	t.Helper()
-	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc(members...)))
-	n := nodetest.Opened(t, g, store.Options{Key: ledgertest.Key(members[0])})
-	writer := api.NewWriter(g, api.SubmitTo(n.S.Submit), authority.Author{Operator: true})
-
-	return &party{
-		dir:     n.Dir,
-		own:     n.Own,
-		store:   n.S,
-		genesis: g,
-		reader:  api.NewReader(n.S, &n.Own),
-		writer:  writer.Serving(api.NewDesk(n.S, n.Own)),
-		close:   n.Close,
+	balance, err := api.NewBooks(r, nil, nil).Balance(ctx, api.BookQuestion{Book: "Relief"}, nil)
+	if err != nil || balance.Held[0].Balance != "25.00" {
+		t.Errorf("the balance is %+v: %v", balance, err)
 	}
 }
 
-// note stores a record, and returns its entry.
-func (p *party) note(t *testing.T, text string) *ledger.Entry {
-	t.Helper()
-	in := api.Input{Kind: "note", Text: ledgertest.Fresh(t, ledgertest.Texts("text", text))}
-	out := must(p.writer.WriteOne(t.Context(), in))
-	return must(p.store.Get(t.Context(), store.Ref{Origin: p.own, Seq: out.Ack.Seq})).Entry
+func TestReadDirectory(t *testing.T) {
+	t.Parallel()
+	dir, _ := village(t)
+	n, err := api.OpenForReading(t.Context(), api.Options{Data: dir})
+	nodetest.Must(t, err)
+	checkVillage(t, n.Reader)
+	nodetest.Must(t, n.Close())
 }
 
-func TestEveryFunctionIsCalled(t *testing.T) {
-	var tests []byte
-	for _, file := range must(filepath.Glob("*_test.go")) {
-		tests = append(tests, must(os.ReadFile(file))...)
+func TestReadExport(t *testing.T) {
+	t.Parallel()
+	_, export := village(t)
+	file := filepath.Join(t.TempDir(), "all.entries")
+	nodetest.Must(t, os.WriteFile(file, export, 0o600))
+
+	if g, err := api.ReadGenesis(file); err != nil || g.Name != "Village" {
+		t.Errorf("the genesis document is %+v: %v", g, err)
+	}
+	entries, err := api.OpenEntries(t.Context(), file, api.DirOptions{}, nil, nil)
+	nodetest.Must(t, err)
+	checkVillage(t, entries.Reader)
+	nodetest.Must(t, entries.Close())
+}
+
+func TestAuditAndRecount(t *testing.T) {
+	t.Parallel()
+	_, export := village(t)
+	report, err := audit.EntryFile(t.Context(), bytes.NewReader(export), audit.Options{})
+	if err != nil || !report.Clean() {
+		t.Fatalf("the audit reports %+v: %v", report, err)
 	}
 
-	exported := regexp.MustCompile(`(?m)^func ([A-Z]\w*)`)
-	for _, match := range exported.FindAllSubmatch(must(os.ReadFile("api.go")), -1) {
-		if !bytes.Contains(tests, fmt.Appendf(nil, "api.%s(", match[1])) {
-			t.Errorf("no test calls %s", match[1])
+	counted, err := recount.Read(t.Context(), bytes.NewReader(export), recount.Options{})
+	nodetest.Must(t, err)
+	all, err := counted.Ballots(t.Context(), record.ContentID{})
+	if err != nil || len(all) != 1 || len(counted.Books(record.ContentID{})) != 1 {
+		t.Errorf("counted the ballots %+v and the books %+v: %v", all, counted.Books(record.ContentID{}), err)
+	}
+}
+
+func TestManualShowsEveryName(t *testing.T) {
+	t.Parallel()
+	manual, err := os.ReadFile("../../docs/reference/api.md")
+	nodetest.Must(t, err)
+	file, err := parser.ParseFile(token.NewFileSet(), "api.go", nil, parser.SkipObjectResolution)
+	nodetest.Must(t, err)
+
+	for n := range ast.Preorder(file) {
+		var name *ast.Ident
+		switch n := n.(type) {
+		case *ast.FuncDecl:
+			name = n.Name
+		case *ast.TypeSpec:
+			name = n.Name
+		default:
+			continue
+		}
+		if !bytes.Contains(manual, []byte("`"+name.Name+"`")) {
+			t.Errorf("the manual does not show %s", name)
 		}
 	}
 }

@@ -1,11 +1,8 @@
-// Package api is the stable Go interface to a node and its ledger. Its names stay compatible when
-// the internal packages behind them change. Types are aliases: their fields and methods are
-// documented in the package that each group names.
+// Package api reads the ballots and books of a data directory or an export. Its names stay compatible
+// with the previous release. Most types are aliases, and are documented in the package that they name.
 //
-// To read a ledger, open it with [OpenForReading] or [OpenEntries], and use the [Reader]. To write,
-// use [OpenForWriting]. [Elections] and [Books] work with ballots and books. [Explain] turns any
-// error into a message and a hint.
+// Open a ledger with [OpenForReading] or [OpenEntries], and pass its Reader to [NewElections] or
+// [NewBooks]. [Explain] turns any error into a message and a hint.
 //
-// This package does not grow, and cannot write while a node runs. An application that stores its own
-// records should use package [pyvnode/node/client].
+// To write records, use package [pyvnode/node/client] with a running node.
 package api

@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/delay"
 )
 
 const (
@@ -130,16 +131,9 @@ func (c *Client) Follow(ctx context.Context, cursor string, filter Filter) iter.
 			request["cursor"] = page.Cursor
 			request["timeout"] = maxWait.Seconds()
 			if err != nil {
-				pause(ctx, retryPause)
+				delay.Sleep(ctx, retryPause)
 			}
 		}
-	}
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
 	}
 }
 
@@ -163,7 +157,7 @@ func (c *Client) call(ctx context.Context, method, path string, in, out any) err
 		// A busy node has done nothing, so even records without keys can be sent again.
 		repeat := false
 		if refusal, ok := errors.AsType[*Error](err); ok && refusal.retryAfter > 0 {
-			pause(ctx, min(refusal.retryAfter, maxRetryAfter))
+			delay.Sleep(ctx, min(refusal.retryAfter, maxRetryAfter))
 			repeat = refusal.Reason == "busy" && time.Since(start) < maxRetryAfter
 		}
 		if ctx.Err() != nil {

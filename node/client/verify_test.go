@@ -108,7 +108,7 @@ func TestSeenReceiptDoesNotTrustTheNode(t *testing.T) {
 			t.Errorf("with %d sightings: got %+v, want %v and both parties", len(seen), got, want)
 		}
 	}
-	for why, seen := range map[string][]proof.Sighting{"(seen)": {sighting, sighting}, "newer than 0.8.0": nil} {
+	for why, seen := range map[string][]proof.Sighting{"(seen)": {sighting, sighting}, "no sightings": nil} {
 		if _, err := fetch(seen); err == nil || !strings.Contains(err.Error(), why) {
 			t.Errorf("got %v, want %q", err, why)
 		}

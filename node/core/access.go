@@ -65,7 +65,7 @@ func (a *Access) mayFetchEarlier(id peer.ID, wanted ledger.Hash) bool {
 	}
 
 	named := false
-	for _, l := range records.Ledgers(context.Background(), a.reader) {
+	for _, l := range a.reader.Ledgers(context.Background()) {
 		if l.Store().EvidenceOf(key) != nil {
 			return false
 		}

@@ -49,7 +49,7 @@ func (n *Node) FormerParties() ledger.Parties {
 	for i := range n.parties.chain.Links {
 		maps.Copy(all, n.parties.chain.At(i).Parties)
 	}
-	maps.Copy(all, records.FormerNames(context.Background(), n.ledger.Reader))
+	maps.Copy(all, n.ledger.Reader.FormerNames(context.Background()))
 	return all
 }
 
@@ -62,11 +62,11 @@ func (n *Node) openHistory(ctx context.Context) {
 		Ledgers:    map[ledger.Hash]earlier.Ledger{},
 		MayFetch:   n.access.mayFetchEarlier,
 		Cut:        n.parties.ExportCut,
-		Evidence:   func(ctx context.Context) [][]byte { return records.LateEvidence(ctx, n.ledger.Reader) },
+		Evidence:   func(ctx context.Context) [][]byte { return n.ledger.Reader.LateEvidence(ctx) },
 		Neighbours: func() []peer.ID { return n.neighbours(p2p.EarlierProtocolID) },
 		Log:        n.log,
 	}
-	for e := range records.History(ctx, n.ledger.Reader) {
+	for e := range n.ledger.Reader.History(ctx) {
 		saved := n.cosigning.AddEnded(e.Store(), e.Certified(), checkpointFiles(e.Data))
 		logs := n.tiles.AddEarlier(e.Store(), saved.Checkpoint, e.Certified())
 		n.history.networks = append(n.history.networks, &Earlier{e, logs})
@@ -74,7 +74,7 @@ func (n *Node) openHistory(ctx context.Context) {
 	}
 
 	// An imported file can bring handovers and earlier ledgers too.
-	intake.OnBehind(n.ledger.Importer, func(c *handover.Chain) (bool, error) {
+	n.ledger.Importer.OnBehind(func(c *handover.Chain) (bool, error) {
 		err := n.parties.Adopt(c)
 		return n.parties.Chain().Index(c.Last().Network()) >= 0, err
 	})
@@ -82,7 +82,7 @@ func (n *Node) openHistory(ctx context.Context) {
 		n.ledger.Archive.RestartWith(n.Restart)
 	}
 
-	if missing := records.Missing(ctx, n.ledger.Reader); missing != nil {
+	if missing := n.ledger.Reader.Missing(ctx); missing != nil {
 		n.log.Info("an earlier network's ledger is missing; requesting it from other parties",
 			"network", missing.Network.Short(), "reason", missing.Cause)
 		n.history.missing = true

@@ -20,7 +20,6 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/network/survey"
-	"pyvnode/node/core/records"
 	"pyvnode/p2p"
 	"pyvnode/p2p/netstatus"
 )
@@ -164,7 +163,7 @@ func (p *parties) Present(o ledger.Origin) bool {
 }
 
 func (p *parties) ReplacedKeys(ctx context.Context) map[ledger.Hash]map[ledger.Origin]ledger.Origin {
-	return records.ReplacedKeys(ctx, p.node.ledger.Reader)
+	return p.node.ledger.Reader.ReplacedKeys(ctx)
 }
 
 func (p *parties) Unfinished(ctx context.Context, kind change.WorkKind) ([]change.Unfinished, error) {

@@ -11,7 +11,6 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/core/records"
 	"pyvnode/p2p"
 )
 
@@ -62,7 +61,7 @@ func (n *Node) retireKey() {
 // ReplacedKeys maps each key that a handover has replaced to its party's current key.
 func (n *Node) ReplacedKeys() map[peer.ID]peer.ID {
 	all := map[peer.ID]peer.ID{}
-	for e := range records.History(context.Background(), n.ledger.Reader) { // newest first
+	for e := range n.ledger.Reader.History(context.Background()) { // newest first
 		if !e.Certified() {
 			break
 		}

@@ -61,7 +61,7 @@ func (n *Node) Status() health.Status {
 	peers := n.Peers()
 	s.SetDoubts(n.ownDoubt(), peers)
 	s.Named = health.PartiesOf(held, n.host.Live, n.own, &s.Overview, s.Vouched, peers)
-	health.AddComparisons(&s, n.parties.survey().Comparisons(n.net.Peers()))
+	s.AddComparisons(n.parties.survey().Comparisons(n.net.Peers()))
 	if s.Kinds, s.KindsAll, err = n.ledger.Kinds(context.Background(), kindsShown); err != nil {
 		n.log.Warn("cannot count the records of each kind", "error", err)
 	}

@@ -14,7 +14,6 @@ import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/survey"
-	"pyvnode/node/core/records"
 )
 
 // newSurvey reads the record of comparisons with the parties. It does not use the network yet.
@@ -36,7 +35,7 @@ func (n *Node) newSurvey() *survey.Survey {
 // withLedger calls do with the ledger of the current or an earlier network. If an earlier network's
 // final ledger has not arrived, it uses the copy that the node had itself.
 func (n *Node) withLedger(ctx context.Context, network ledger.Hash, do func(*store.Store) error) error {
-	if r := records.InNetwork(ctx, n.ledger.Reader, network); r.Genesis().Network() == network {
+	if r := n.ledger.Reader.InNetwork(ctx, network); r.Genesis().Network() == network {
 		return do(r.Store())
 	}
 

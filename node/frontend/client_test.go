@@ -18,7 +18,6 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node"
-	"pyvnode/node/api"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/client"
 	"pyvnode/node/frontend/web"
@@ -280,16 +279,5 @@ func TestFollowResumesAfterATemporaryError(t *testing.T) {
 	}
 	if want := []string{"+false", "+true", "++false", "++true"}; !slices.Equal(got, want) {
 		t.Errorf("the cursors and errors are %q, want %q", got, want)
-	}
-}
-
-func TestOpenForWritingPointsHereWhileANodeRuns(t *testing.T) {
-	t.Parallel()
-	for _, others := range [][]ledger.Origin{nil, {ledgertest.Origin("bob")}} {
-		n := startNode(t, ledger.GenesisDoc{Members: others})
-		_, err := api.OpenForWriting(t.Context(), api.Options{Data: n.Dir}, nil)
-		if err == nil || !strings.Contains(api.Explain(err).Message, "node/client") {
-			t.Errorf("with %d other parties: got %v, want an error that names this package", len(others), err)
-		}
 	}
 }

@@ -92,7 +92,7 @@ func TestEarlierVaultIsImportedOnlyWithRoleAndPassphrase(t *testing.T) {
 			nodetest.Must(t, err)
 			var upload bytes.Buffer
 			if source == "uploaded" {
-				_, _, err = vault.Export(earlier, &upload, key, []string{bookID})
+				_, _, err = earlier.Export(&upload, key, []string{bookID})
 				nodetest.Must(t, err)
 			}
 			nodetest.Must(t, earlier.Close())

@@ -47,7 +47,7 @@ func placesOf(t *testing.T, s *webtest.Site, own *vault.Vault, name string) (pla
 		nodetest.Must(t, err)
 		for e, err := range v.All() {
 			nodetest.Must(t, err)
-			document, _ := vault.DocumentPart(&e.Person)
+			document, _ := e.Person.DocumentPart()
 			file, _ := v.ReadFile(e) // most entries have none
 			search(path, slices.Concat(e.Person.Canonical(), []byte(document), file))
 		}
@@ -164,7 +164,7 @@ func TestErasedNamesAreInNoStore(t *testing.T) {
 	webtest.CheckPage(t, "copy", s.Get(treasurer, "/voters/copy").Want(t, http.StatusOK, "Relief").Text)
 	archive := s.Post(treasurer, "/voters/copy", "secret", mailPassphrase, "book", bookID, "book", ballot).Want(t, http.StatusOK, "files/").Text
 	nodetest.Must(t, vault.WithCopy(t.Context(), t.TempDir(), []ledger.Hash{v.Network()}, strings.NewReader(archive), key, func(copied *vault.Vault) error {
-		tags, err := vault.Tags(copied)
+		tags, err := copied.Tags()
 		if !slices.Contains(tags, bookID) || slices.Contains(tags, ballot) || slices.Contains(tags, vault.MemberList) {
 			t.Errorf("the treasurer's copy has %q", tags)
 		}

@@ -17,6 +17,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
+	"pyvnode/ledger/handover"
 	"pyvnode/legacy"
 	"pyvnode/legacy/legacytest"
 	"pyvnode/node"
@@ -67,7 +68,7 @@ func TestPagesShowPartnerConnectionAndEquivocation(t *testing.T) {
 	s.Get(c, "/").Want(t, http.StatusOK, "South signed two histories")
 	page := s.Get(c, "/network").Want(t, http.StatusOK, "signed two different entries")
 	file := regexp.MustCompile(`/network/evidence/[0-9a-f]+`).FindString(page.Text)
-	_, err = records.VerifyEvidence(strings.NewReader(s.Get(c, file).Want(t, http.StatusOK).Text), "evidence", g)
+	_, err = records.VerifyAccusation(strings.NewReader(s.Get(c, file).Want(t, http.StatusOK).Text), "evidence", handover.NewChain(g))
 	nodetest.Must(t, err)
 
 	// Pages and commands say the same.

@@ -114,8 +114,7 @@ func TestCodesAreErased(t *testing.T) {
 	o.open()
 	o.withRegistry(func(r *registry.Registry) error {
 		_, err := r.Reissue(t.Context(), registry.Reissue{Ballot: "Roof", Voter: o.recipient(mail.Card, "Member 0").ID}, nil, func(about *cards.About, v *cards.Voter) error {
-			_, err := o.cardFiles().Keep(about, v)
-			return err
+			return ballottest.WriteCardFile(o.cardFiles().Dir, about, v)
 		})
 		return err
 	})

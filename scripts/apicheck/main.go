@@ -7,10 +7,6 @@
 // It lists every declaration of the promised packages, and every exported field and method that a
 // caller can reach from them, one line each. It fails if a line of FILE is missing from that list,
 // or if an interface in FILE has gained a method. With -write it replaces FILE instead.
-//
-// Most of node/api consists of aliases for types in internal packages. Such types are listed under
-// their alias, so they can move and be renamed freely. Every internal type that callers can reach
-// must have an alias, and a new type in node/api must be added to FILE by hand.
 package main
 
 import (
@@ -24,11 +20,9 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// promised lists the packages that other programs may import.
-var promised = []string{
-	"./ledger", "./ledger/record", "./ledger/proof", "./ledger/audit", "./ledger/count", "./ledger/election",
-	"./ledger/book", "./legacy/client", "./node/api", "./node/client",
-}
+// promised lists the packages whose whole API is promised. Package node/api has tests for its own names,
+// and for those of the ledger packages.
+var promised = []string{"./legacy/client", "./node/client"}
 
 func main() {
 	write := flag.Bool("write", false, "record the current API in FILE")
@@ -48,10 +42,6 @@ func run(file string, write bool) error {
 	if err != nil {
 		return err
 	}
-	if len(api.unaliased) > 0 {
-		return fmt.Errorf("callers can reach these internal types, so they need an alias in node/api:\n\t%s",
-			strings.Join(api.unaliased, "\n\t"))
-	}
 	if write {
 		return os.WriteFile(file, []byte(strings.Join(api.lines, "\n")+"\n"), 0o644)
 	}
@@ -60,10 +50,6 @@ func run(file string, write bool) error {
 		return err
 	}
 	listed := strings.Split(strings.TrimSpace(string(released)), "\n")
-	if added := newTypes(listed, api.lines); len(added) > 0 {
-		return fmt.Errorf("node/api does not grow: use node/services/operations, or promise these types by adding them to %s:\n\t%s",
-			file, strings.Join(added, "\n\t"))
-	}
 	if broken := breaks(listed, api.lines); len(broken) > 0 {
 		return fmt.Errorf("these parts of the released Go API were removed or changed:\n\t%s", strings.Join(broken, "\n\t"))
 	}
@@ -88,13 +74,5 @@ func breaks(released, current []string) []string {
 	return slices.DeleteFunc(slices.Clone(released), func(line string) bool {
 		_, found := slices.BinarySearch(current, line)
 		return found
-	})
-}
-
-// newTypes returns the declarations of types in node/api that are not listed.
-func newTypes(listed, current []string) []string {
-	return slices.DeleteFunc(slices.Clone(current), func(line string) bool {
-		name, rest, _ := strings.Cut(line, " ")
-		return !strings.HasPrefix(name, "api.") || !strings.HasPrefix(rest, "type ") || slices.Contains(listed, line)
 	})
 }

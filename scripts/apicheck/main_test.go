@@ -3,7 +3,6 @@ package main
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -68,19 +67,5 @@ func TestBreaksBehindAliases(t *testing.T) {
 		if (len(got) == 0) != (c.broken == "") || (len(got) > 0 && !strings.HasPrefix(got[0], c.broken)) {
 			t.Errorf("%s: broken lines are %q, want %q", c.name, got, c.broken)
 		}
-	}
-}
-
-func TestReachableTypeNeedsAlias(t *testing.T) {
-	if got := loadEdited(t, "Row    = inner.Row", "").unaliased; !slices.Equal(got, []string{"example/inner.Row"}) {
-		t.Errorf("types without an alias are %q, want inner.Row", got)
-	}
-}
-
-func TestNewTypesOfNodeAPIAreReported(t *testing.T) {
-	t.Parallel()
-	current := []string{"api.New type struct", "api.Old type struct", "api.Old.Field field int", "ledger.New type struct"}
-	if got := newTypes(current[1:2], current); !slices.Equal(got, current[:1]) {
-		t.Errorf("new types = %q, want %q", got, current[:1])
 	}
 }

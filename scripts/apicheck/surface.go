@@ -13,8 +13,7 @@ import (
 
 // surface is the API of a set of packages.
 type surface struct {
-	lines     []string // one for each declaration, field and method; sorted
-	unaliased []string // exported types of internal packages that callers can reach but not name
+	lines []string // one for each declaration, field and method; sorted
 
 	module string
 	names  map[*types.TypeName]string // the name by which callers know each type of the module
@@ -48,7 +47,6 @@ func describe(pkgs []*packages.Package) *surface {
 		s.addType(s.queue[i])
 	}
 	slices.Sort(s.lines)
-	slices.Sort(s.unaliased)
 	return s
 }
 
@@ -203,8 +201,6 @@ func (s *surface) nameOf(obj *types.TypeName) string {
 		return obj.Name()
 	case !s.inModule(obj):
 		return obj.Pkg().Path() + "." + obj.Name()
-	case s.names[obj] == "" && obj.Exported():
-		s.unaliased = append(s.unaliased, obj.Pkg().Path()+"."+obj.Name())
 	}
 	s.register(obj, qualified(obj))
 	return s.names[obj]

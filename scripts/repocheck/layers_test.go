@@ -69,7 +69,7 @@ var importRules = []importRule{
 			"ledger/...", "github.com/libp2p/go-libp2p...", "github.com/cockroachdb/pebble...", "github.com/ipfs/go-datastore...",
 		},
 		except: patterns{
-			"ledger", "ledger/record", "ledger/proof", "ledger/count", "ledger/handover", "ledger/document", "ledger/jsonscan", "ledger/notary",
+			"ledger", "ledger/record", "ledger/proof", "ledger/count", "ledger/handover", "ledger/document", "ledger/jsonscan", "ledger/notary", "ledger/delay",
 			"github.com/libp2p/go-libp2p/core/crypto/...", "github.com/libp2p/go-libp2p/core/peer/...",
 			"github.com/libp2p/go-libp2p/core/record/...", "github.com/libp2p/go-libp2p/core/internal/...",
 		},

@@ -43,7 +43,7 @@ change of parties is included, and names its network. So is the evidence that a 
 }
 
 func listEvidence(ctx context.Context, a *cli.App, r *records.Reader) (err error) {
-	all := records.Accusations(ctx, r)
+	all := r.Accusations(ctx)
 
 	// Only the rows of the table need the chain, for the names of the parties.
 	var chain *handover.Chain
@@ -97,7 +97,7 @@ the network's genesis document can check it with "pyvnode evidence verify", with
 				return terminal.UsageError("--output cannot be used with --base64", terminal.HelpHint(cmd))
 			}
 			return a.WithReader(cmd.Context(), func(r *records.Reader) error {
-				ev, err := records.FindAccusation(cmd.Context(), r, args[0])
+				ev, err := r.FindAccusation(cmd.Context(), args[0])
 				if err != nil {
 					return err
 				}

@@ -213,8 +213,8 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 	ctx := cmd.Context()
 	return a.WithClient(ctx, func(c *localapi.Client) error {
 		return a.WithReader(ctx, func(r *records.Reader) error {
-			r = records.InNetwork(ctx, r, req.network)
-			ambiguous, err := records.IsAmbiguous(ctx, r, req.ref, req.kind)
+			r = r.InNetwork(ctx, req.network)
+			ambiguous, err := r.IsAmbiguous(ctx, req.ref, req.kind)
 			if err != nil {
 				return err
 			}
@@ -223,7 +223,7 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 			}
 
 			receipts := func(ended ledger.Hash) records.Receipts { return localapi.ReceiptsIn(c, ended) }
-			receipt, err := records.FindReceipt(ctx, r, req.ref, req.kind, receipts)
+			receipt, err := r.FindReceipt(ctx, req.ref, req.kind, receipts)
 			if err != nil {
 				return err
 			}

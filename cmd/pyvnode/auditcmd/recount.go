@@ -123,7 +123,7 @@ func resultRows(b ballots.Recounted) (rows [][2]string) {
 	t := b.Tally
 	if c := t.Tellers(); c != nil && c.Declared != "" {
 		declared := string(c.Declared)
-		if ballots.InDoubt(t) {
+		if t.InDoubt() {
 			declared = string(ballots.Undetermined)
 		}
 		return [][2]string{{"declared", declared + ", by the chair and without a count"}}

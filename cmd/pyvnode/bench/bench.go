@@ -28,6 +28,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
+	"pyvnode/ledger/delay"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node"
@@ -558,8 +559,8 @@ func (p *ProbeResult) run(ctx context.Context, dir string) (err error) {
 	defer func() { err = errors.Join(err, r.Close()) }()
 	p.Listening = time.Since(start)
 	for r.Status().Vouched.Events.Entries == 0 {
-		if err := pause(ctx, 20*time.Millisecond); err != nil {
-			return err
+		if !delay.Sleep(ctx, 20*time.Millisecond) {
+			return context.Cause(ctx)
 		}
 	}
 	p.Counted = time.Since(start)
@@ -567,22 +568,13 @@ func (p *ProbeResult) run(ctx context.Context, dir string) (err error) {
 	var before time.Duration
 	for _, d := range []time.Duration{probeSettle, probeIdle} {
 		before, start = ProcessorTime(), time.Now()
-		if err := pause(ctx, d); err != nil {
-			return err
+		if !delay.Sleep(ctx, d) {
+			return context.Cause(ctx)
 		}
 	}
 	p.Idle = 100 * (ProcessorTime() - before).Seconds() / time.Since(start).Seconds()
 	p.IdleResident = residentMiB()
 	return nil
-}
-
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
 }
 
 func (p *ProbeResult) lookUp(ctx context.Context, dir string) error {

@@ -92,7 +92,7 @@ func renameInBook(ctx context.Context, a *cli.App, w *bookFlags, q books.BookQue
 		if err := operations.RenameInBook.Do(ctx, a.Caller(), t, operations.Renaming{Book: q.Book, Ref: ref, Name: name}); err != nil {
 			return err
 		}
-		found, err := t.Search(ctx, books.EntriesQuestion{BookQuestion: q, Ref: ref}, nil)
+		found, err := t.Revealer().Search(ctx, books.EntriesQuestion{BookQuestion: q, Ref: ref}, nil)
 		if err != nil {
 			return err
 		}

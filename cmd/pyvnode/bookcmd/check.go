@@ -12,13 +12,14 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/balances"
 	"pyvnode/node/base/problem"
 )
 
 // checkedBook is the result of "book check".
 type checkedBook struct {
 	*books.BookCheck
-	Gaps       []treasury.BalanceGap `json:"gaps,omitempty"`
+	Gaps       []balances.BalanceGap `json:"gaps,omitempty"`
 	NotChecked []string              `json:"not_checked"`
 }
 
@@ -48,7 +49,7 @@ amend --settles". To compare private names, give the vault's key file or passphr
 			return nil
 		}
 		return withNames(cmd.Context(), a, cli.Source{}, &key, true, func(t *treasury.Treasury) error {
-			_, _, err := treasury.CheckStatements(cmd.Context(), t, books.BookQuestion{Book: args[0]}, nil)
+			_, _, err := t.CheckStatements(cmd.Context(), books.BookQuestion{Book: args[0]}, nil)
 			return err
 		})
 	}
@@ -95,7 +96,7 @@ amend --settles". To compare private names, give the vault's key file or passphr
 func reconciliationRows(all []books.BankReconciliation) (rows [][2]string) {
 	for _, r := range all {
 		rows = append(rows, [2]string{"reconciliation", r.Text})
-		for _, row := range books.ReconciliationRows(r) {
+		for _, row := range r.Rows() {
 			if row[1] != "" {
 				rows = append(rows, [2]string{"", fmt.Sprintf("%s: %s %s", row[0], row[1], r.Asset.Name())})
 			}

@@ -41,7 +41,7 @@ because other users of the machine can see arguments.
 		}
 		q.Book = args[0]
 		return operations.ReadBookNames(ctx, a.Caller(), t, q.Book, "entries", func() (*reveal.Entries, error) {
-			return t.Search(ctx, q, p)
+			return t.Revealer().Search(ctx, q, p)
 		})
 	})
 }

@@ -15,6 +15,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
@@ -51,7 +52,7 @@ and date; the bank's other details stay in this node's vault.
 
 Give --review. A line is then booked only by your answer, a rule or an exact match. The others wait, and the exit code
 is 4. Answer them in the console, or with "pyvnode book inbox --output FILE --no-guesses" and then --plan. In the plan,
-edit each line's type (` + strings.Join(treasury.LineKinds, ", ") + `),
+edit each line's type (` + strings.Join(model.LineKinds, ", ") + `),
 name, other account, fund, category and settled item. To split a line, copy its row and change the amounts.
 
 Without --review, other incoming money becomes gifts and other outgoing money payments, with a warning. That, and the

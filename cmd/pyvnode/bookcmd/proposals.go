@@ -39,7 +39,7 @@ approver's node fetches them from there. Save the invoices with "pyvnode book re
 				defer p.Stop()
 				book := strings.Join(args, "")
 				all, err := operations.ReadBookNames(cmd.Context(), a.Caller(), t, book, "proposals", func() ([]reveal.Proposal, error) {
-					return t.Proposals(cmd.Context(), book, p.Show)
+					return t.Revealer().Proposals(cmd.Context(), book, p.Show)
 				})
 				p.Stop()
 				if err != nil {

@@ -31,7 +31,7 @@ To list the payments that have no receipt, use "pyvnode book entries --no-receip
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return withNames(cmd.Context(), a, cli.Source{}, &key, true, func(t *treasury.Treasury) error {
 				all, err := operations.ReadBookNames(cmd.Context(), a.Caller(), t, args[0], "receipts", func() ([]reveal.Receipt, error) {
-					return t.ReceiptsOf(cmd.Context(), books.BookQuestion{Book: args[0]}, args[1], nil)
+					return t.Revealer().ReceiptsOf(cmd.Context(), books.BookQuestion{Book: args[0]}, args[1], nil)
 				})
 				if err == nil && dir != "" {
 					err = saveReceipts(cmd.Context(), a, t, all, dir)

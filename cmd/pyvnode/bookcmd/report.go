@@ -54,7 +54,7 @@ the period.
 		t.Books = checker
 		if named(args) {
 			return operations.ReadBookNames(ctx, a.Caller(), t, q.Book, q.Kind, func() (*books.BookReport, error) {
-				return t.Owed(ctx, q, p)
+				return t.Revealer().Owed(ctx, q, p)
 			})
 		}
 		return t.Books.Report(ctx, q, p)

@@ -11,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
@@ -31,7 +32,7 @@ replaces all rules. With --dry-run, it only counts the waiting lines that each r
 
   says       the whole name, or else text; *words* that the line contains; or * for every line
   way        in, out or both
-  field      what "says" tests instead: ` + strings.Join(treasury.RuleFields, ", ") + `
+  field      what "says" tests instead: ` + strings.Join(classify.RuleFields, ", ") + `
   statement  the account that the statement belongs to
   kind       the row's kind, such as fee or refund
 
@@ -42,7 +43,7 @@ Rules contain names, so they are stored in the vault.`,
 	}
 	cmd.Flags().StringVar(&table, "read", "", "replace all rules with this table")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing; try the rules on the waiting lines")
-	load := func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (out *treasury.Rules, err error) {
+	load := func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (out *classify.Rules, err error) {
 		q := books.BookQuestion{Book: args[0]}
 		if t.Vault == nil {
 			return nil, vault.ErrNoVault
@@ -71,7 +72,7 @@ Rules contain names, so they are stored in the vault.`,
 
 // rulesReport prints rules as a list on a terminal, for which their table is too wide.
 type rulesReport struct {
-	*treasury.Rules
+	*classify.Rules
 	asList bool
 }
 
@@ -84,7 +85,7 @@ func (r rulesReport) Page() *paper.Page {
 	p.Heads = paper.Heads("number,rule")
 	for i, row := range p.Rows {
 		var fields []string
-		for n, heading := range treasury.RuleHeadings {
+		for n, heading := range classify.RuleHeadings {
 			if row[n] != "" {
 				fields = append(fields, heading+": "+row[n])
 			}

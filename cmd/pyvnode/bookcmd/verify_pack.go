@@ -120,6 +120,6 @@ func (p *verifiedPack) rows() [][2]string {
 		rows = append(rows, [2]string{"warning", "receipts were attached to these entries, but are not in the pack: " + strings.Join(p.Withheld, ", ")})
 	}
 	rows = append(rows, cli.LabelledRows("takeover", p.Check.Takeovers)...)
-	explained := cli.LabelledRows("explained", books.ExplainedFindings(p.Check))
+	explained := cli.LabelledRows("explained", p.Check.ExplainedFindings())
 	return slices.Concat(rows, reconciliationRows(p.Reconciliations), p.Check.Findings(), explained, cli.NotCheckedRows(p.NotChecked))
 }

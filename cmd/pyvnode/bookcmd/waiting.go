@@ -14,6 +14,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/identity"
@@ -35,7 +36,7 @@ func (f *waitingFlags) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.list, "lines", false, "list the waiting lines of bank statements; the flags below imply it")
 	flags.StringSliceVar(&f.Accept, "accept", nil, "book these groups as suggested")
 	flags.StringSliceVar(&f.Reject, "reject", nil, "reject the match that these groups suggest")
-	flags.StringVar(&f.Change.What, "what", "", "with --accept: book them as "+strings.Join(treasury.LineKinds, ", "))
+	flags.StringVar(&f.Change.What, "what", "", "with --accept: book them as "+strings.Join(model.LineKinds, ", "))
 	flags.StringVar(&f.Change.Account, "account", "", "with --accept: the other account")
 	flags.StringVar(&f.Change.Fund, "fund", "", "with --accept: the fund")
 	flags.StringVar(&f.Change.Category, "category", "", "with --accept: the category")
@@ -51,12 +52,12 @@ func (f *waitingFlags) addFlags(flags *pflag.FlagSet) {
 func (f *waitingFlags) answers() bool { return len(f.Accept)+len(f.Reject) > 0 || f.plan != "" }
 
 func (f *waitingFlags) given() bool {
-	return f.list || f.noGuesses || f.answers() || f.Change != (treasury.Answer{}) || f.always+f.to.Output+f.key.File+f.key.Passphrase.File != ""
+	return f.list || f.noGuesses || f.answers() || f.Change != (model.Answer{}) || f.always+f.to.Output+f.key.File+f.key.Passphrase.File != ""
 }
 
 func (f *waitingFlags) check() error {
 	switch {
-	case f.Change != (treasury.Answer{}) && len(f.Accept) == 0:
+	case f.Change != (model.Answer{}) && len(f.Accept) == 0:
 		return terminal.UsageError("--what, --account, --fund, --category and --settles require --accept", "name a group")
 	case f.noGuesses && f.to.Output == "":
 		return errNoGuessesAlone()
@@ -90,7 +91,7 @@ func (f *waitingFlags) run(ctx context.Context, a *cli.App) (err error) {
 			case err != nil:
 				return err
 			case f.to.Output != "":
-				var groups [][]treasury.ImportedLine
+				var groups [][]model.ImportedLine
 				for _, g := range inbox.Groups {
 					groups = append(groups, g.Lines)
 				}
@@ -122,7 +123,7 @@ func fillGuesses(inbox *treasury.Inbox) {
 
 // handleGuesses removes the guesses from the lines of a plan, or else fills them in and warns of them.
 // It also warns of the lines that the plan skips.
-func handleGuesses(a *cli.App, drop bool, groups ...[]treasury.ImportedLine) {
+func handleGuesses(a *cli.App, drop bool, groups ...[]model.ImportedLine) {
 	var guesses, repeats int
 	for _, lines := range groups {
 		if drop {
@@ -145,7 +146,7 @@ func handleGuesses(a *cli.App, drop bool, groups ...[]treasury.ImportedLine) {
 }
 
 // readPlan returns the answers in a plan, or nil if no file is named.
-func readPlan(a *cli.App, file string) (answers map[string]treasury.Answer, err error) {
+func readPlan(a *cli.App, file string) (answers map[string]model.Answer, err error) {
 	if file != "" {
 		err = a.WithInput(file, func(in io.Reader) (err error) {
 			answers, err = treasury.ReadPlan(in)
@@ -205,7 +206,7 @@ func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
 	}
 	err := terminal.Pairs(w, first...)
 	for _, o := range inbox.Openings {
-		pairs := [][2]string{{"group", o.ID}, {"opening", treasury.DescribeOpening(o)}}
+		pairs := [][2]string{{"group", o.ID}, {"opening", o.Describe()}}
 		if o.Obstacle == "" {
 			pairs = append(pairs, [2]string{"suggestion", "--accept sets this opening balance; money without a stated fund is in " + o.Fund})
 		}
@@ -216,7 +217,7 @@ func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
 		_, failed := fmt.Fprintln(w)
 		err = errors.Join(err, failed, terminal.Pairs(w,
 			[2]string{"group", c.ID},
-			[2]string{"wrong year", books.DescribeMisdated(c.MisdatedEntry)},
+			[2]string{"wrong year", c.MisdatedEntry.Describe()},
 			[2]string{"suggestion", "--accept amends the date"}))
 	}
 	for _, e := range inbox.Doubled {
@@ -241,7 +242,7 @@ func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
 			suggestion += " (only a guess)"
 		}
 		pairs := [][2]string{{"group", g.ID}, {"lines", lines}, {"why", g.Why}, {"suggestion", cmp.Or(suggestion, "none")}}
-		if g.Doubt == treasury.DoubtDuplicate && !g.Acceptable {
+		if g.Doubt == model.DoubtDuplicate && !g.Acceptable {
 			pairs = append(pairs,
 				[2]string{"may be", g.Lines[0].Like},
 				[2]string{"next", "--output writes a plan with both names. If it is the same money, give --accept with --what skip; " +

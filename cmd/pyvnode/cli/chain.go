@@ -132,7 +132,7 @@ func (a *App) WithChainReader(ctx context.Context, file, network string, do func
 			return do(r)
 		}
 		if network != "current" {
-			if r, err = records.FindNetwork(ctx, r, network); err != nil {
+			if r, err = r.FindNetwork(ctx, network); err != nil {
 				return err
 			}
 		}

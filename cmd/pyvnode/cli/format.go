@@ -128,7 +128,7 @@ func BookCheckRows(c *books.BookCheck) [][2]string {
 	default:
 		rows = append(rows, [2]string{"found", "nothing needs attention"})
 	}
-	rows = append(rows, LabelledRows("explained", books.ExplainedFindings(c))...)
+	rows = append(rows, LabelledRows("explained", c.ExplainedFindings())...)
 	for i := range c.Motions {
 		rows = append(rows, LabelledRows("motion", describeCitations(&c.Motions[i]))...)
 	}

@@ -321,11 +321,11 @@ func (a *App) UseNode(n *node.Node, err error, do func(*node.Node) error) error 
 	for _, what := range n.Recovery.Mended {
 		a.Log.Warn("repaired after a crash", "what", what)
 	}
-	a.warnMayLack(node.RollbackWarning(n))
+	a.warnMayLack(n.RollbackWarning())
 	warn := a.qualify(n.Reader)
 	err = do(n)
 	warn()
-	if err := node.NoteDamage(n, a.Config.Data()); err != nil {
+	if err := n.NoteDamage(a.Config.Data()); err != nil {
 		a.Log.Warn("the warning about a damaged file was not stored", "error", err)
 	}
 	if closing := n.Close(); err == nil {

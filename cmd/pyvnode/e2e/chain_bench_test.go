@@ -150,7 +150,7 @@ func measureProcess(b *testing.B, cmd *exec.Cmd, done func() bool) (cost process
 // measureLookups returns the mean time to find a record, over records from all parts of the ledger.
 func measureLookups(b *testing.B, n *node.Node, entries int, by func(*record.Facts) records.Reference) time.Duration {
 	const lookups = 5000
-	for _, l := range records.Ledgers(b.Context(), n.Reader) { // count beforehand, as a running node does
+	for _, l := range n.Reader.Ledgers(b.Context()) { // count beforehand, as a running node does
 		counted := livecount.New(l.Store(), ledger.Origin{})
 		_, err := counted.Update(b.Context(), time.Now())
 		nodetest.Must(b, err)

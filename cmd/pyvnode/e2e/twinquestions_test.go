@@ -50,12 +50,12 @@ func (w *world) askEverything() {
 			continue
 		}
 		b := rowsOf[books.BookBalance](w, "book", "balance", listed.ID.String())[0]
-		labels := map[string][]string{b.Title: books.StableIDOf(&b, b.ID).Keys()}
+		labels := map[string][]string{b.Title: b.StableIDOf(b.ID).Keys()}
 		for _, a := range b.Accounts {
-			labels[a.Label] = append(labels[a.Label], books.StableIDOf(&b, a.ID).Keys()...)
+			labels[a.Label] = append(labels[a.Label], b.StableIDOf(a.ID).Keys()...)
 		}
 		for _, f := range b.Funds {
-			labels[f.Label] = append(labels[f.Label], books.StableIDOf(&b, f.ID).Keys()...)
+			labels[f.Label] = append(labels[f.Label], b.StableIDOf(f.ID).Keys()...)
 			w.ask("book", "statement", b.Title, f.Label)
 		}
 		for label, ids := range labels {

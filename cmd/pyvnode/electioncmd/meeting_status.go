@@ -137,7 +137,7 @@ func outcomeSummary(t *ballots.Tally) string {
 
 // questionSummary describes the outcome of the question at an index, in a few words for each part.
 func questionSummary(t *ballots.Tally, question int) (parts []string) {
-	if ballots.InDoubt(t) {
+	if t.InDoubt() {
 		return []string{string(ballots.Undetermined)}
 	}
 
@@ -152,7 +152,7 @@ func questionSummary(t *ballots.Tally, question int) (parts []string) {
 	case o.Motion != "":
 		parts = append(parts, t.MotionOutcome(r))
 	case len(o.Elected) > 0:
-		list(string(ballots.StandingOf(t, r, o.Elected[0])), o.Elected) // All winners have the same standing.
+		list(string(t.StandingOf(r, o.Elected[0])), o.Elected) // All winners have the same standing.
 	case len(o.Tied)+len(o.RunOff) == 0:
 		parts = append(parts, "nobody elected")
 	}

@@ -162,7 +162,7 @@ func printQuestion(w io.Writer, t *ballots.Tally, question int) error {
 
 // markText returns the note after an option's label, such as "(elected)".
 func markText(t *ballots.Tally, question int, id string) string {
-	standing := ballots.StandingOf(t, t.ResultOf(question), id)
+	standing := t.StandingOf(t.ResultOf(question), id)
 	if standing == ballots.NoStanding {
 		return ""
 	}
@@ -194,7 +194,7 @@ func printRounds(w io.Writer, t *ballots.Tally, q *ballots.DraftQuestion, r *ele
 		}
 		text += ". " + strings.Join(votes, ", ") + "; without a further preference " + round.Exhausted + "; needed " + round.Needed + "."
 		for _, id := range round.Elected {
-			if !ballots.InDoubt(t) {
+			if !t.InDoubt() {
 				text += " " + labels[id] + " is elected."
 			}
 		}
@@ -250,7 +250,7 @@ func outcomeLines(t *ballots.Tally, question int) (lines []string) {
 	if len(leftOut) > 0 {
 		lines = append(lines, "Not elected without a vote, although the result document lists them: "+strings.Join(q.Labels(leftOut), "; ")+".")
 	}
-	if len(elected) > 0 && ballots.StandingOf(t, t.ResultOf(question), elected[0]) == ballots.Elected {
+	if len(elected) > 0 && t.StandingOf(t.ResultOf(question), elected[0]) == ballots.Elected {
 		lines = append(lines, "WARNING: elected without a single vote, which this ballot allows: "+strings.Join(q.Labels(elected), "; ")+".")
 	}
 	decided := false // but not confirmed yet
@@ -330,7 +330,7 @@ func printAttested(w io.Writer, t *ballots.Tally, question int) (err error) {
 	lines := []string{"Voted on " + ballots.DescribeAttested(t.Definition.By, c) + "."}
 	if c.Declared != "" {
 		declared := string(c.Declared)
-		if ballots.InDoubt(t) {
+		if t.InDoubt() {
 			declared = string(ballots.Undetermined)
 		}
 		lines = append(lines, fmt.Sprintf("The %s is %s.", motionKind(t), declared))

@@ -14,6 +14,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/ledger/delay"
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots/casting"
 	"pyvnode/node/core/records"
@@ -102,7 +103,7 @@ func (v *voteCommand) send(ctx context.Context, c *casting.Client, p *casting.Pa
 			}
 		}
 		if r = next; !r.Level.AtLeast(v.want) {
-			pause(limited) // a node with many waiting clients replies immediately
+			delay.Sleep(limited, time.Second) // a node with many waiting clients replies immediately
 		}
 	}
 	out.setReceipt(r)
@@ -142,7 +143,7 @@ func (v *voteCommand) store(ctx context.Context, c *casting.Client, p *casting.P
 		} else if retries++; retries > maxStoreRetries {
 			break
 		} else {
-			pause(ctx)
+			delay.Sleep(ctx, time.Second)
 		}
 		r, err = c.Send(ctx, p.Genesis, s, card, casting.Recorded)
 	}
@@ -183,14 +184,6 @@ func (v *voteCommand) waitOutNumber(ctx context.Context, n uint64) {
 		case <-time.After(left):
 		case <-ctx.Done():
 		}
-	}
-}
-
-// pause waits between two requests to a node.
-func pause(ctx context.Context) {
-	select {
-	case <-time.After(time.Second):
-	case <-ctx.Done():
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -80,7 +79,7 @@ func add(ctx context.Context, a *cli.App, node localapi.Files, path string, f *a
 		return terminal.UsageError(err.Error(), "give another with --name")
 	}
 
-	if isSameFile(path, f.receipt) {
+	if durable.SameFile(path, f.receipt) {
 		return terminal.UsageError("the receipt would replace "+path, "name another file with --output")
 	}
 
@@ -139,12 +138,6 @@ func withHint(err error, hint string) error {
 	}
 	failure.Hint = hint
 	return failure
-}
-
-func isSameFile(a, b string) bool {
-	infoA, errA := os.Stat(a)
-	infoB, errB := os.Stat(b)
-	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
 }
 
 func awaitReceipt(ctx context.Context, node localapi.Files, id string, timeout time.Duration) (*client.Receipt, error) {

@@ -70,7 +70,7 @@ func listUnconfirmed(
 	ctx context.Context, a *cli.App, headers []string,
 ) (all []unconfirmed.Record, incomplete bool, err error) {
 	err = a.WithReader(ctx, func(r *records.Reader) error {
-		incomplete = records.Missing(ctx, r) != nil
+		incomplete = r.Missing(ctx) != nil
 		all, err = unconfirmed.List(ctx, r, books.NewBooks(r, nil, nil))
 		return err
 	})

@@ -57,7 +57,7 @@ set and the node keeps trying.`,
 				case address.Kind == "" && len(args) == 0:
 					return problem.Refuse(problem.ClassNotFound, "not-found", "give one, such as lan", "this node has no public address")
 				}
-				return health.AddressErr(address)
+				return address.Err()
 			})
 		},
 	}

@@ -152,7 +152,7 @@ func backUpNode(ctx context.Context, a *cli.App, o recovery.BackupOptions) error
 	opened := false
 	err := a.WithNode(ctx, func(n *node.Node) error {
 		opened = true
-		o.Safeguards = new(node.Safeguards(n))
+		o.Safeguards = new(n.Safeguards())
 		return backUp(ctx, a, o, func(o recovery.BackupOptions) (*backup.Result, error) {
 			return recovery.Backup(ctx, n.Reader, o)
 		})

@@ -28,8 +28,8 @@ genesis document.`,
 					return err
 				}
 
-				invitation := health.InviteObserver(s)
-				if tunnel := health.TunnelAddr(s); tunnel != "" && tunnel != invitation.Address {
+				invitation := s.InviteObserver()
+				if tunnel := s.TunnelAddr(); tunnel != "" && tunnel != invitation.Address {
 					a.Talk("An observer who cannot reach this address can use the public one instead: --from %s", tunnel)
 				}
 				return printInvitation(a, invitation)

@@ -71,11 +71,11 @@ func printPeerList(ctx context.Context, a *cli.App, c *localapi.Client, peers []
 	if err != nil {
 		return err
 	}
-	if health.InviteObserver(s).Nearby {
+	if s.InviteObserver().Nearby {
 		a.Talk(loopbackNote)
 	}
 
-	list := settings.PeerList{Network: &s.Network, Addrs: health.PeerListAddrs(s, peers)}
+	list := settings.PeerList{Network: &s.Network, Addrs: s.PeerListAddrs(peers)}
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, list)
 	}

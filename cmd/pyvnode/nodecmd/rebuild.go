@@ -203,7 +203,7 @@ func warnOfForks(ctx context.Context, a *cli.App) {
 	}
 	defer func() { _ = l.Close() }() // nothing was written
 
-	for _, w := range records.ForkWarnings(ctx, l.Reader, a.Config.Data()) {
+	for _, w := range l.Reader.ForkWarnings(ctx, a.Config.Data()) {
 		a.PrintWarning(w)
 	}
 }

@@ -118,7 +118,7 @@ func warnOfOmittedRecords(ctx context.Context, a *cli.App, r *records.Reader, f 
 // warnOfOmittedEvidence warns if the node has evidence outside its ledgers, for which an entry file has
 // no place.
 func warnOfOmittedEvidence(ctx context.Context, a *cli.App, r *records.Reader) {
-	omitted := len(records.LateEvidence(ctx, r))
+	omitted := len(r.LateEvidence(ctx))
 	if omitted == 0 {
 		return
 	}
@@ -147,7 +147,7 @@ func exportFile(ctx context.Context, a *cli.App, r *records.Reader, flags export
 	}
 	var lacks ledger.Hash
 	var caveat string
-	if missing := records.Missing(ctx, r); missing != nil {
+	if missing := r.Missing(ctx); missing != nil {
 		lacks = missing.Network
 		caveat = "; INCOMPLETE: it lacks network " + lacks.Short() + " and any before it"
 	}
@@ -161,7 +161,7 @@ func exportFile(ctx context.Context, a *cli.App, r *records.Reader, flags export
 
 func export(ctx context.Context, a *cli.App, r *records.Reader, w io.Writer, f exportFlags) (uint64, error) {
 	var total uint64
-	for _, l := range records.Ledgers(ctx, r) {
+	for _, l := range r.Ledgers(ctx) {
 		total += l.Holding().Entries
 	}
 	p := a.Progress("exporting", "entries", total)

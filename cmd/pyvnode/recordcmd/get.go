@@ -57,7 +57,7 @@ dropped. Their status is "dropped".`,
 					return err
 				}
 				noteKinds(a, ref, kindsOf(found))
-				for _, network := range records.Shadowed(cmd.Context(), r, ref, &found[0]) {
+				for _, network := range r.Shadowed(cmd.Context(), ref, &found[0]) {
 					a.Talk("An earlier network has another entry at this place: %s/%s", network.Short(), ref)
 				}
 				return a.Buffered(func(w io.Writer) error {
@@ -148,7 +148,7 @@ func printFound(a *cli.App, w io.Writer, parties ledger.Parties, i int, f record
 
 // partiesOf returns the parties of an earlier network, or the current ones if ended is zero.
 func partiesOf(ctx context.Context, r *records.Reader, ended ledger.Hash) ledger.Parties {
-	return records.InNetwork(ctx, r, ended).Genesis().Parties
+	return r.InNetwork(ctx, ended).Genesis().Parties
 }
 
 func kindsOf(found []records.Found) []string {

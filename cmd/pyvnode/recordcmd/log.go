@@ -80,7 +80,7 @@ type logPart struct {
 
 // logParts returns the logs of origin, or this node's own if it is nil, oldest network first.
 func logParts(ctx context.Context, r *records.Reader, origin *ledger.Origin) (parts []logPart) {
-	for _, l := range records.Ledgers(ctx, r) {
+	for _, l := range r.Ledgers(ctx) {
 		o, _ := l.Own()
 		if origin != nil {
 			o = *origin
@@ -131,7 +131,7 @@ func printLog(ctx context.Context, a *cli.App, w io.Writer, parts []logPart, fro
 
 func listLogs(ctx context.Context, a *cli.App, r *records.Reader) error {
 	var logs []records.LogInfo
-	for _, l := range records.Ledgers(ctx, r) {
+	for _, l := range r.Ledgers(ctx) {
 		logs = append(logs, l.Logs()...)
 	}
 

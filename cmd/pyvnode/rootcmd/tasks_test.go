@@ -108,7 +108,6 @@ func TestNoCommandsBelow(t *testing.T) {
 		"bench.go",         // "pyvnode bench " seeds the benchmark's keys
 		"relay/code.go",    // "pyvnode relay token" separates the domain of a MAC
 		"setup.en.json",    // a relay runs on another machine, which has no console
-		"node/api/api.go",  // it keeps a constant of releases
 		"export.html",      // an auditor checks the pack on a machine that has no console
 		"client/doc.go",    // the documentation of an application's library says where its token comes from
 		"awake_other.go",   // its flags are those of systemd-inhibit

@@ -136,8 +136,8 @@ func aliasesOf(ctx context.Context, a *cli.App, ballot string) []string {
 	_ = a.WithReader(ctx, func(r *records.Reader) error { // the ID need not be a book's
 		b, err := books.NewBooks(r, nil, nil).Balance(ctx, books.BookQuestion{Book: ballot}, nil)
 		// The name must be one of the book's IDs, and not merely its title.
-		if err == nil && slices.Contains(books.VaultKeys(b), ballot) {
-			all = books.StableIDOf(b, b.ID).Keys()
+		if err == nil && slices.Contains(b.VaultKeys(), ballot) {
+			all = b.StableIDOf(b.ID).Keys()
 		}
 		return err
 	})

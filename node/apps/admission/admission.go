@@ -36,9 +36,9 @@ func NewWriter(g *ledger.Genesis, submit records.Submitter, by authority.Author)
 // NewDesk is [intake.NewDesk] with [Rules].
 func NewDesk(s *store.Store, own ledger.Origin) *intake.Desk { return intake.NewDesk(s, own, Rules) }
 
-// ShareTallies is [intake.ShareCount] for the tallies of a running node.
+// ShareTallies is [intake.Writer.ShareCount] for the tallies of a running node.
 func ShareTallies(w *intake.Writer, tallies *livetally.Elections) {
-	intake.ShareCount(w, count{tallies})
+	w.ShareCount(count{tallies})
 }
 
 type rules struct{}

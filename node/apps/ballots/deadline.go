@@ -33,9 +33,9 @@ func DescribePassedDeadline(end time.Time, zone string) string {
 }
 
 // DeadlinePassed reports whether an open ballot takes no more votes; see [PassedDeadline].
-func DeadlinePassed(b *BallotStatus) bool { return b.Overdue() && b.Definition.Autoclose }
+func (b *BallotStatus) DeadlinePassed() bool { return b.Overdue() && b.Definition.Autoclose }
 
-// AwaitsClosing is [DeadlinePassed] for a ballot that was listed in this process. It is a function, and
+// AwaitsClosing is [BallotStatus.DeadlinePassed] for a ballot that was listed in this process. It is a function, and
 // not a field, because [ListedBallot] is part of the stable API.
 func AwaitsClosing(b *ListedBallot) bool { return b.Phase == election.PhaseOpen && b.pastDeadline }
 
@@ -60,7 +60,7 @@ type Period struct {
 
 // VotingPeriod returns the period of voting. It reports false unless the ballot is a vote that this
 // node has opened.
-func VotingPeriod(b *BallotStatus) (Period, bool) {
+func (b *BallotStatus) VotingPeriod() (Period, bool) {
 	if b.Opened == nil || b.IsMeeting || !b.Is("registrar") {
 		return Period{}, false
 	}
@@ -154,8 +154,8 @@ func (h *Holds) isMarked(ballotUUID string) (bool, error) {
 
 // holdsBack reports whether a ballot's deadline has passed, and its closing waits for the officer.
 func (h *Holds) holdsBack(b *BallotStatus) (bool, error) {
-	period, ok := VotingPeriod(b)
-	if !ok || !DeadlinePassed(b) {
+	period, ok := b.VotingPeriod()
+	if !ok || !b.DeadlinePassed() {
 		return false, nil
 	}
 	marked, err := h.isMarked(b.UUID)

@@ -53,7 +53,7 @@ func (o *OfficeReader) holder(ctx context.Context, name string, p problem.Progre
 	// the hint about a missing ledger has to come from here.
 	if refused, ok := errors.AsType[*problem.RefusedError](err); ok {
 		unknownName := name != "" && refused.Class == problem.ClassNotFound
-		mayBeInMissingLedger := unknownName && records.Missing(ctx, o.reader) != nil
+		mayBeInMissingLedger := unknownName && o.reader.Missing(ctx) != nil
 		if !mayBeInMissingLedger {
 			return found, nil
 		}
@@ -102,7 +102,7 @@ func (o *Office) changeEarlierTopic(ctx context.Context, c *Chairing, p problem.
 
 // listEarlier returns the official ballots of earlier networks, oldest first.
 func (o *OfficeReader) listEarlier(ctx context.Context, p problem.Progress) (all []ListedBallot, err error) {
-	for e := range records.History(ctx, o.reader) {
+	for e := range o.reader.History(ctx) {
 		some, err := earlierOffice(e).List(ctx, ListBallots{}, p)
 		if err != nil {
 			return nil, err

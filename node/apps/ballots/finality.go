@@ -43,6 +43,6 @@ func (o *OfficeReader) summaryFinality(ctx context.Context, at election.Place) (
 
 // InDoubt reports whether a count cannot be trusted even if it is settled: the trustees' proofs
 // contradict its totals, or both branches of a forked log are backed.
-func InDoubt(t *Tally) bool {
+func (t *Tally) InDoubt() bool {
 	return t.Decryption == election.DecryptionContradicted || (t.Document != nil && len(t.Document.Alarms) > 0)
 }

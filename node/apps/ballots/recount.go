@@ -40,7 +40,7 @@ type Recounted struct {
 // verified lists the slow checks that passed in the recount, which are not repeated.
 func DescribeRecount(ctx context.Context, r *records.Reader, counted []recount.Ballot, verified []ledger.Hash, p problem.Progress) ([]Recounted, error) {
 	offices := map[ledger.Hash]*OfficeReader{r.Genesis().Network(): NewOfficeReader(r, nil)}
-	for e := range records.History(ctx, r) {
+	for e := range r.History(ctx) {
 		offices[e.Genesis().Network()] = earlierOffice(e)
 	}
 	for _, o := range offices {

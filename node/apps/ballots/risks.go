@@ -17,9 +17,8 @@ const (
 	ReversedAnswers                 // a motion's answers seem to count as their opposites
 )
 
-// RisksOf returns the risks of a plan that was made in this process. It is not a method, because
-// [Acted] is part of the stable API.
-func RisksOf(plan *Acted) []Risk { return plan.risks }
+// Risks returns the risks of a plan that was made in this process.
+func (plan *Acted) Risks() []Risk { return plan.risks }
 
 // warnOfRisk is like warns, for a warning that describes a risk.
 func (p *recordPlan) warnOfRisk(r Risk, format string, args ...any) {

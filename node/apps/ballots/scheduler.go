@@ -180,7 +180,7 @@ func (a *scheduler) due(ctx context.Context, b *livetally.Ballot) (act election.
 		return "", at, err
 	}
 	status, err := a.Status(ctx, BallotQuestion{Ballot: b.ID.String()}, nil)
-	if err != nil || status.ClosingHeld || !DeadlinePassed(status) { // an officer may just have extended the deadline
+	if err != nil || status.ClosingHeld || !status.DeadlinePassed() { // an officer may just have extended the deadline
 		return "", at, err
 	}
 	return election.ActionClosing, at, nil

@@ -90,8 +90,8 @@ func (l *ShareLoss) Message(parties ledger.Parties) string {
 		problem.PluralWord(len(l.Lost), "its key share", "their key shares"), l.Ballot.Title, consequence)
 }
 
-// ShareLossOf returns the lost key shares of a ballot, or nil if none that matter are lost.
-func ShareLossOf(b *BallotStatus) *ShareLoss { return b.Sealed.loss(b.BallotName) }
+// ShareLoss returns the lost key shares of a ballot, or nil if none that matter are lost.
+func (b *BallotStatus) ShareLoss() *ShareLoss { return b.Sealed.loss(b.BallotName) }
 
 // loss returns the ballot's lost key shares, or nil if none that matter are lost.
 func (s *SealedStatus) loss(ballot BallotName) *ShareLoss {

@@ -27,20 +27,18 @@ const (
 // that applies decides:
 //
 //   - The answers of a motion have no standing; see [Tally.MotionOutcome].
-//   - If the count is [InDoubt], every candidate is [Undetermined].
+//   - If the count is [Tally.InDoubt], every candidate is [Undetermined].
 //   - A winner is [Elected] once the ballot is closed, and [Ahead] until then.
 //   - A candidate in a tie is [InRunOff] if the tie was left to another ballot, and otherwise [Tied].
 //   - A candidate who misses the question's threshold is [BelowThreshold].
 //
 // For example, votes of 5, 3, 3 and 1 for two seats give elected, tied, tied and no standing.
-//
-// It is not a method, because the methods of Tally are part of package api.
-func StandingOf(t *Tally, r *election.QuestionResult, id string) CandidateStanding {
+func (t *Tally) StandingOf(r *election.QuestionResult, id string) CandidateStanding {
 	wins := slices.Contains(r.Elected, id)
 	switch {
 	case r.Motion != "":
 		return NoStanding
-	case InDoubt(t):
+	case t.InDoubt():
 		return Undetermined
 	case wins && t.Phase == election.PhaseClosed:
 		return Elected
@@ -60,7 +58,7 @@ func StandingOf(t *Tally, r *election.QuestionResult, id string) CandidateStandi
 // options.
 func (t *Tally) Outcome(r *election.QuestionResult, id string) string {
 	var words []string
-	switch standing := StandingOf(t, r, id); {
+	switch standing := t.StandingOf(r, id); {
 	case r.Motion != "":
 		if id != r.All.Options[roleFor].ID {
 			return ""
@@ -82,7 +80,7 @@ func (t *Tally) MotionOutcome(r *election.QuestionResult) string {
 	if t.EndedAs != "" {
 		return "not decided, because the vote was " + t.EndedAs
 	}
-	if InDoubt(t) {
+	if t.InDoubt() {
 		return string(Undetermined)
 	}
 

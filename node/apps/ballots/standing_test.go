@@ -128,7 +128,7 @@ func TestStandingOf(t *testing.T) {
 		result.Elected = c.elected
 		result.Tied = c.tied
 
-		if got := StandingOf(tally, result, "ana"); got != c.want {
+		if got := tally.StandingOf(result, "ana"); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}

@@ -119,7 +119,7 @@ func (d *description) addQuestion(t Tally, item *election.ItemSummary, i int) {
 		case o.Weight != o.Number:
 			votes += fmt.Sprintf(" (weight %d)", o.Weight)
 		}
-		switch standing := StandingOf(&t, signed, o.ID); {
+		switch standing := t.StandingOf(signed, o.ID); {
 		case q.Motion:
 			label += " (" + q.Role(n) + ")"
 		case standing == InRunOff:

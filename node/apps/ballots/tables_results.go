@@ -159,7 +159,7 @@ func writeRounds(w *sheet.Writer, t *Tally, q *DraftQuestion, r *election.Questi
 			outcome := ""
 			switch {
 			case !elected && !excluded:
-			case InDoubt(t):
+			case t.InDoubt():
 				outcome = string(Undetermined)
 			case elected:
 				outcome = string(Elected)

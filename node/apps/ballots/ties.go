@@ -80,7 +80,7 @@ func HasOpenTie(item *election.ItemSummary) bool {
 }
 
 // IsTied reports whether a count has a tie that is not settled.
-func IsTied(t *Tally) bool {
+func (t *Tally) IsTied() bool {
 	return slices.ContainsFunc(t.Outcomes, func(o election.QuestionOutcome) bool { return len(o.Tied) > 0 })
 }
 

@@ -16,9 +16,8 @@ import (
 // payment is its payee's credit, and reports do not match it with other payees' debts.
 const NoDebt = "none"
 
-// NewAllocation confirms or changes the debts that a stored payment settles. It is an alias, because
-// node/api must not grow.
-type NewAllocation = struct {
+// NewAllocation confirms or changes the debts that a stored payment settles.
+type NewAllocation struct {
 	Ref string `json:"ref"` // the payment's reference
 	// Debts has the references of the debts, or only [NoDebt]. If it is empty, the debts that the
 	// reports assume now are confirmed.
@@ -219,7 +218,7 @@ func (v *bookView) warnOfDebt(plan *BookActed, t *book.Transaction) {
 		i, _ := v.FindID(*t.Settles)
 		payment := report.Payment{Link: report.Link{Debts: []int{i}}, Settled: []int{i}}
 		if doubt := v.doubtAbout(t, &payment); doubt != "" {
-			text := DescribeDebtPayment(DebtPayment{Ref: t.Ref, Debts: v.refsOf(payment.Debts), Doubt: doubt})
+			text := (DebtPayment{Ref: t.Ref, Debts: v.refsOf(payment.Debts), Doubt: doubt}).Describe()
 			plan.warnWith(text+advice, do)
 		}
 	}

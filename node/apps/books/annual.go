@@ -35,9 +35,8 @@ type AnnualAccounts struct {
 	Notes    []string `json:"notes,omitempty"`
 }
 
-// AnnualFund is a fund's movement over the year, in its asset's smallest units. It is an alias,
-// because a named type would have to be added to node/api, which must not grow.
-type AnnualFund = struct {
+// AnnualFund is a fund's movement over the year, in its asset's smallest units.
+type AnnualFund struct {
 	Fund       string     `json:"fund"`
 	Restricted bool       `json:"restricted,omitempty"`
 	Asset      book.Asset `json:"asset"`

@@ -131,7 +131,7 @@ func (r *BookReport) addChecks(c *BookCheck) {
 	a := r.Annual
 	minor := a.Concerns
 	a.Concerns = nil
-	LimitToPeriod(c, r.Days)
+	c.LimitToPeriod(r.Days)
 
 	others := *c
 	others.Assertions, others.Shortfalls, others.Stale, others.Overdue = nil, nil, nil, nil
@@ -147,7 +147,7 @@ func (r *BookReport) addChecks(c *BookCheck) {
 			printedMoney(o.Amount, o.Asset), o.Fund, inEnglish().Day(o.Due))
 	}
 
-	for _, text := range ExplainedFindings(c) {
+	for _, text := range c.ExplainedFindings() {
 		// The text ends with the quoted explanation, so it gets no further full stop.
 		a.Notes = append(a.Notes, strings.TrimSuffix(Sentence(text), "."))
 	}
@@ -220,7 +220,7 @@ func (r *BookReport) checkShortfalls(c *BookCheck) {
 		}
 	}
 
-	overLimit := slices.ContainsFunc(ReportedBreaches(c), func(b BookBreach) bool { return b.Kind == book.Overdrawn })
+	overLimit := slices.ContainsFunc(c.ReportedBreaches(), func(b BookBreach) bool { return b.Kind == book.Overdrawn })
 	if !found[report.Overdrawn] && !overLimit {
 		addSentence(&a.Passed, "no account ended a day below zero, or below its agreed limit")
 	}

@@ -160,7 +160,7 @@ func TestProposalShowsItsBill(t *testing.T) {
 	_, err = tr.Act(t.Context(), propose, treasury.Private{Receipts: private.Receipts}, nil)
 	nodetest.Must(t, err)
 
-	all, err := tr.Proposals(t.Context(), "Relief", nil)
+	all, err := tr.Revealer().Proposals(t.Context(), "Relief", nil)
 	nodetest.Must(t, err)
 	if p := all[0]; p.Payee != "Beta Cleaning" || p.Purpose != "deep clean" || len(p.Receipts) != 1 {
 		t.Errorf("the proposal is %+v", p)

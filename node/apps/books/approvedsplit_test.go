@@ -9,6 +9,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -60,13 +62,13 @@ func (b *builderBook) approveSpending(payee, amount string) {
 }
 
 // importLine imports a payment to the builder.
-func (b *builderBook) importLine(date, amount string, review bool) treasury.ImportedLine {
+func (b *builderBook) importLine(date, amount string, review bool) model.ImportedLine {
 	b.t.Helper()
 	return b.importRow(date+",Best Builders,invoices,-"+amount, review)
 }
 
 // importRow imports a row with a date, a payee, a description and an amount.
-func (b *builderBook) importRow(row string, review bool) treasury.ImportedLine {
+func (b *builderBook) importRow(row string, review bool) model.ImportedLine {
 	b.t.Helper()
 	in := treasury.Importing{BookQuestion: reliefBook, Account: "Bank", Review: review}
 	file := strings.NewReader("date,payee,description,amount\n" + row + "\n")
@@ -80,13 +82,13 @@ func (b *builderBook) importRow(row string, review bool) treasury.ImportedLine {
 func (b *builderBook) decide(d treasury.Decisions) error {
 	d.BookQuestion = reliefBook
 	d.Deriver = &b.deriver
-	_, err := treasury.Decide(b.t.Context(), b.treasury, d, nil)
+	_, err := b.treasury.Decide(b.t.Context(), d, nil)
 	return err
 }
 
 func (b *builderBook) bookUneditedPlan() error {
 	b.t.Helper()
-	inbox, err := treasury.ListInbox(b.t.Context(), b.treasury, reliefBook, nil)
+	inbox, err := b.treasury.ListInbox(b.t.Context(), reliefBook, nil)
 	nodetest.Must(b.t, err)
 	var plan bytes.Buffer
 	nodetest.Must(b.t, inbox.Plan(&plan))
@@ -98,7 +100,7 @@ func (b *builderBook) bookUneditedPlan() error {
 // acceptGroup accepts the inbox's first group, as "book inbox --accept" does.
 func (b *builderBook) acceptGroup() error {
 	b.t.Helper()
-	inbox, err := treasury.ListInbox(b.t.Context(), b.treasury, reliefBook, nil)
+	inbox, err := b.treasury.ListInbox(b.t.Context(), reliefBook, nil)
 	nodetest.Must(b.t, err)
 	return b.decide(treasury.Decisions{Accept: []string{inbox.Groups[0].ID}})
 }
@@ -122,19 +124,19 @@ func (b *builderBook) expectSpending(want string) {
 // answerRow answers the register's only waiting row.
 func (b *builderBook) answerRow(answer treasury.RowAnswer) error {
 	b.t.Helper()
-	r, err := treasury.ReadRegister(b.t.Context(), b.treasury, treasury.RegisterQuestion{BookQuestion: reliefBook})
+	r, err := b.treasury.ReadRegister(b.t.Context(), treasury.RegisterQuestion{BookQuestion: reliefBook})
 	nodetest.Must(b.t, err)
 	if len(r.Waiting) != 1 {
 		b.t.Fatalf("%d lines wait, want 1", len(r.Waiting))
 	}
 	answer.Seen = r.Waiting[0].Seen
-	return b.decide(treasury.Decisions{Rows: map[string]treasury.RowAnswer{r.Waiting[0].BankRef(): answer}})
+	return b.decide(treasury.Decisions{Rows: map[string]treasury.RowAnswer{r.Waiting[0].BankRef: answer}})
 }
 
 // expect checks the number of open bills and of unused proposals, and that the book has no breach.
 func (b *builderBook) expect(bills, proposals int) {
 	b.t.Helper()
-	owed, err := b.treasury.Owed(b.t.Context(), books.ReportQuestion{BookQuestion: reliefBook}, nil)
+	owed, err := b.treasury.Revealer().Owed(b.t.Context(), books.ReportQuestion{BookQuestion: reliefBook}, nil)
 	nodetest.Must(b.t, err)
 	b.sync()
 	check := b.check("bob")
@@ -237,7 +239,7 @@ func TestApprovalNamesThePayeeOfItsLine(t *testing.T) {
 				t.Parallel()
 				b := newBuilderBook(t)
 				b.approveSpending("Best Builders", "95")
-				if line := b.importRow("2026-02-01,"+cells+",-95", answer.review); line.State != treasury.LineWrong {
+				if line := b.importRow("2026-02-01,"+cells+",-95", answer.review); line.State != model.LineWrong {
 					t.Fatalf("the line does not wait: %+v", line)
 				}
 
@@ -265,7 +267,7 @@ func TestShortenedNameIsOfferedItsDebts(t *testing.T) {
 			b.actFor("The Hampshire Roofing Services Ltd", books.BookAct{Post: bill})
 
 			line := b.importRow("2026-02-01,"+cells+",-20", true)
-			if line.State != treasury.LineWrong || len(line.Debts) != offered {
+			if line.State != model.LineWrong || len(line.Debts) != offered {
 				t.Errorf("the line is %+v, want %d debts", line, offered)
 			}
 		})
@@ -312,20 +314,20 @@ func TestSimilarNameSettlesNoDebt(t *testing.T) {
 				b.actFor(c.creditor, books.BookAct{Post: bill})
 			}
 			if c.approved != "" {
-				b.approveParts(c.approved, "", treasury.Answer{Amount: c.amount, Fund: "Wells"})
+				b.approveParts(c.approved, "", model.Answer{Amount: c.amount, Fund: "Wells"})
 			}
 			if c.hasRule {
-				rule := &treasury.Rule{Says: c.payee, Way: treasury.Left, Answer: treasury.Answer{What: treasury.AsPayment, Fund: "Wells"}}
+				rule := &classify.Rule{Says: c.payee, Way: classify.Left, Answer: model.Answer{What: model.AsPayment, Fund: "Wells"}}
 				nodetest.Must(t, b.decide(treasury.Decisions{Rule: rule}))
 			}
 
 			line := b.importRow("2026-02-01,"+c.payee+",inv,-"+c.amount, c.review)
 			warns := strings.Contains(line.Remark, "similar name")
-			if len(line.Debts) != c.offered || line.Answer.What == treasury.AsOwed || warns != c.warns {
+			if len(line.Debts) != c.offered || line.Answer.What == model.AsOwed || warns != c.warns {
 				t.Fatalf("the line is %+v", line)
 			}
 			mayWait := c.offered > 0 || (c.review && !c.hasRule && c.approved == "")
-			if waits := line.State == treasury.LineWrong; waits != mayWait {
+			if waits := line.State == model.LineWrong; waits != mayWait {
 				t.Fatalf("the line is %+v", line)
 			}
 			if !c.planWaits {
@@ -337,7 +339,7 @@ func TestSimilarNameSettlesNoDebt(t *testing.T) {
 			}
 
 			var plan bytes.Buffer
-			nodetest.Must(t, (&treasury.ImportedStatement{Lines: []treasury.ImportedLine{line}}).Plan(&plan))
+			nodetest.Must(t, (&treasury.ImportedStatement{Lines: []model.ImportedLine{line}}).Plan(&plan))
 			if !strings.Contains(plan.String(), firm) {
 				t.Errorf("the plan lacks the name on the debts: %s", &plan)
 			}
@@ -359,16 +361,16 @@ func TestAcceptingAnApprovedSplitCausesNoBreach(t *testing.T) {
 	gift := &books.NewTransaction{Type: "donation", Date: "2026-01-10", Amount: "100", Fund: "Roof"}
 	b.act("alice", books.BookAct{Fund: roof}, books.BookAct{Post: gift})
 	line := b.importRow("2026-02-01,Oak Joinery,inv,-90", true)
-	parts := []treasury.Answer{
-		{What: treasury.AsPayment, Amount: "50", Fund: "Wells", Category: "Tools"},
-		{What: treasury.AsPayment, Amount: "40", Fund: "Roof", Category: "Wood"},
+	parts := []model.Answer{
+		{What: model.AsPayment, Amount: "50", Fund: "Wells", Category: "Tools"},
+		{What: model.AsPayment, Amount: "40", Fund: "Roof", Category: "Wood"},
 	}
 	b.approveParts("Oak Joinery", "", parts...)
 
 	if err := b.answerRow(treasury.RowAnswer{Accept: true}); err == nil || !strings.Contains(err.Error(), "Edit or split") {
 		t.Fatalf("accepting gives %v", err)
 	}
-	if again := b.importRow("2026-02-01,Oak Joinery,inv,-90", true); again.State != treasury.LineWrong {
+	if again := b.importRow("2026-02-01,Oak Joinery,inv,-90", true); again.State != model.LineWrong {
 		t.Fatalf("a review books the line: %+v", again)
 	}
 	nodetest.Must(t, b.answer(line, parts...))
@@ -379,8 +381,8 @@ func TestPartAboveTheLimitIsApprovedAlone(t *testing.T) {
 	t.Parallel()
 	b := newBuilderBook(t)
 	line := b.importRow("2026-02-01,Oak Joinery,inv,-90", true)
-	large := treasury.Answer{What: treasury.AsPayment, Amount: "85", Fund: "Wells", Category: "Wood"}
-	small := treasury.Answer{What: treasury.AsPayment, Amount: "5", Fund: "Wells", Category: "Tools"}
+	large := model.Answer{What: model.AsPayment, Amount: "85", Fund: "Wells", Category: "Wood"}
+	small := model.Answer{What: model.AsPayment, Amount: "5", Fund: "Wells", Category: "Tools"}
 	if err := b.answer(line, large, small); err == nil || !strings.Contains(err.Error(), "that part alone") {
 		t.Fatalf("the first answer gives %v", err)
 	}
@@ -412,19 +414,19 @@ func TestAnsweringAnotherLineUsesNoApproval(t *testing.T) {
 	small := b.importRow("2026-02-02,Corner Shop,tea,-5", true)
 	b.approveSpending("Land Lord", "90")
 
-	nodetest.Must(t, b.answer(small, treasury.Answer{What: treasury.AsPayment}))
+	nodetest.Must(t, b.answer(small, model.Answer{What: model.AsPayment}))
 	b.expect(2, 1)
 	nodetest.Must(t, b.acceptGroup())
 	b.expect(2, 0)
 }
 
 // answer answers a line with a plan that has a row for each part.
-func (b *builderBook) answer(l treasury.ImportedLine, parts ...treasury.Answer) error {
-	return b.decide(treasury.Decisions{Plan: map[string]treasury.Answer{l.BankRef(): parts[0].And(parts[1:]...)}})
+func (b *builderBook) answer(l model.ImportedLine, parts ...model.Answer) error {
+	return b.decide(treasury.Decisions{Plan: map[string]model.Answer{l.BankRef: parts[0].And(parts[1:]...)}})
 }
 
 // approveParts has a payment with the amounts and funds of some parts approved, and returns its ID.
-func (b *builderBook) approveParts(payee, category string, parts ...treasury.Answer) string {
+func (b *builderBook) approveParts(payee, category string, parts ...model.Answer) string {
 	b.t.Helper()
 	proposal := &books.NewTransaction{Type: "payment", Category: category}
 	for _, part := range parts {
@@ -464,23 +466,23 @@ func TestApprovalNeverOverridesAnAnswer(t *testing.T) {
 		t.Skip("long test")
 	}
 	t.Parallel()
-	part := func(amount, fund, category string) treasury.Answer {
-		return treasury.Answer{What: treasury.AsPayment, Amount: amount, Fund: fund, Category: category}
+	part := func(amount, fund, category string) model.Answer {
+		return model.Answer{What: model.AsPayment, Amount: amount, Fund: fund, Category: category}
 	}
 	for name, c := range map[string]struct {
 		category string // of the first approval, which is for 90 from Wells
-		answer   []treasury.Answer
+		answer   []model.Answer
 		differs  bool
 		want     string
 	}{
-		"added category":   {"", []treasury.Answer{part("90", "Wells", "Tools")}, false, "90.00 Wells Tools"},
-		"another category": {"Rent", []treasury.Answer{part("90", "Wells", "Tools")}, true, "90.00 Wells Tools"},
-		"another fund":     {"", []treasury.Answer{part("90", "Roof", "Tools")}, true, "90.00 Roof Tools"},
-		"two categories": {"", []treasury.Answer{part("50", "Wells", "Tools"), part("40", "Wells", "Wood")},
+		"added category":   {"", []model.Answer{part("90", "Wells", "Tools")}, false, "90.00 Wells Tools"},
+		"another category": {"Rent", []model.Answer{part("90", "Wells", "Tools")}, true, "90.00 Wells Tools"},
+		"another fund":     {"", []model.Answer{part("90", "Roof", "Tools")}, true, "90.00 Roof Tools"},
+		"two categories": {"", []model.Answer{part("50", "Wells", "Tools"), part("40", "Wells", "Wood")},
 			false, "40.00 Wells Wood; 50.00 Wells Tools"},
-		"two funds": {"", []treasury.Answer{part("85", "Wells", "Wood"), part("5", "Roof", "Wood")},
+		"two funds": {"", []model.Answer{part("85", "Wells", "Wood"), part("5", "Roof", "Wood")},
 			true, "5.00 Roof Wood; 85.00 Wells Wood"},
-		"two funds and categories": {"", []treasury.Answer{part("50", "Wells", "Tools"), part("40", "Roof", "Wood")},
+		"two funds and categories": {"", []model.Answer{part("50", "Wells", "Tools"), part("40", "Roof", "Wood")},
 			true, "40.00 Roof Wood; 50.00 Wells Tools"},
 	} {
 		for way, namesApproval := range map[string]bool{"named": true, "not named": false} {
@@ -505,7 +507,7 @@ func TestApprovalNeverOverridesAnAnswer(t *testing.T) {
 					if err == nil || !strings.Contains(err.Error(), id[:8]+" is for 90.00") {
 						t.Fatalf("the answer gives %v", err)
 					}
-					if again := b.importRow(row, true); again.State != treasury.LineWrong {
+					if again := b.importRow(row, true); again.State != model.LineWrong {
 						t.Fatalf("another import books the line: %+v", again)
 					}
 					b.approveParts("Oak Joinery", "", answer...)
@@ -530,12 +532,12 @@ func TestPaymentThatNamesBillsSettlesThem(t *testing.T) {
 	b.approveSpending("Best Builders", "95")
 
 	// Without the bills, the answer could count them twice.
-	if err := b.answer(line, treasury.Answer{What: treasury.AsPayment}); err == nil || !strings.Contains(err.Error(), "open debt") {
+	if err := b.answer(line, model.Answer{What: model.AsPayment}); err == nil || !strings.Contains(err.Error(), "open debt") {
 		t.Fatalf("as new spending: %v", err)
 	}
 	nodetest.Must(t, b.answer(line,
-		treasury.Answer{What: treasury.AsPayment, Amount: "50", Settles: "B50"},
-		treasury.Answer{What: treasury.AsPayment, Amount: "45", Settles: "B45"}))
+		model.Answer{What: model.AsPayment, Amount: "50", Settles: "B50"},
+		model.Answer{What: model.AsPayment, Amount: "45", Settles: "B45"}))
 	b.expectSpending("95.00")
 	b.expect(0, 0)
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // ReportedBreaches returns the breaches that are findings, whether or not they have been explained.
-func ReportedBreaches(c *BookCheck) []BookBreach {
+func (c *BookCheck) ReportedBreaches() []BookBreach {
 	return slices.DeleteFunc(slices.Clone(c.Breaches), func(b BookBreach) bool { return breachFinding(b).settled })
 }
 

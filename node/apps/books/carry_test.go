@@ -18,7 +18,6 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/books"
-	"pyvnode/node/core/records"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/services/recount"
 )
@@ -61,7 +60,7 @@ func newNetwork(t *testing.T, chain *handover.Chain, cuts []*store.Store, member
 	for _, name := range members {
 		p := nodetest.Opened(t, n.genesis, store.Options{Key: ledgertest.Key(name)})
 		p.Own = ledgertest.Origin(name)
-		records.Link(p.Reader, n)
+		p.Reader.Link(n)
 		n.parties[name], n.books[name] = p, books.NewBooks(p.Reader, p.Writer, nil)
 	}
 	return n
@@ -149,7 +148,7 @@ func (n *network) balance(who string) *books.BookBalance {
 }
 
 func (n *network) forwarding(who string) *books.Forwarding {
-	before := slices.Collect(records.History(n.t.Context(), n.parties[who].Reader))[0]
+	before := slices.Collect(n.parties[who].Reader.History(n.t.Context()))[0]
 	return &books.Forwarding{Now: n.books[who], Before: books.NewBooks(before.Reader, nil, books.BalancesOf(before)), Here: n.genesis, Own: ledgertest.Origin(who)}
 }
 

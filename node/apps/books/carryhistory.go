@@ -21,7 +21,7 @@ func (k *Local) shelves(ctx context.Context, p problem.Progress, look func(*book
 		return err
 	}
 	all, followed := []*bookshelf.Shelf{{Genesis: k.reader.Genesis(), Ended: records.Ended(k.reader)}}, []*livebook.Books{k.live}
-	for e := range records.History(ctx, k.reader) {
+	for e := range k.reader.History(ctx) {
 		if err := (&Local{live: BalancesOf(e)}).update(ctx, p); err != nil {
 			return err
 		}
@@ -29,7 +29,7 @@ func (k *Local) shelves(ctx context.Context, p problem.Progress, look func(*book
 		all[len(all)-1].Before = s
 		all, followed = append(all, s), append(followed, BalancesOf(e))
 	}
-	missing := records.Missing(ctx, k.reader)
+	missing := k.reader.Missing(ctx)
 	for _, s := range all {
 		s.Gap = missing != nil && missing.Certified
 	}

@@ -65,7 +65,7 @@ func TestClaimsAndLettersFollowCorrections(t *testing.T) {
 	nodetest.Must(t, err)
 	expect("[[7.00]]", 2)
 
-	letter, err := y.Donated(t.Context(), q, "Ida Marsh", books.Period{}, nil)
+	letter, err := y.Letters().Statement(t.Context(), q, "Ida Marsh", books.Period{}, nil)
 	nodetest.Must(t, err)
 	for _, want := range [][2]string{{"Total", "42.00 USD"}, {"Organisation", "Relief Trust"}, {"Registration number", "1234567"}} {
 		if about := letter.Page().About; !slices.Contains(about, want) {

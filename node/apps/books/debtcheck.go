@@ -9,8 +9,7 @@ import (
 )
 
 // DebtPayment is a payment whose debt the treasurer should confirm or change, with a [NewAllocation].
-// It is an alias, because node/api must not grow.
-type DebtPayment = struct {
+type DebtPayment struct {
 	Ref   string    `json:"ref"`
 	Date  book.Date `json:"date"`
 	Debts []string  `json:"debts,omitempty"` // the references of the debts that reports match it with
@@ -30,8 +29,8 @@ const (
 	DoubtGuessed    = "guessed"
 )
 
-// DescribeDebtPayment says why a payment is doubtful.
-func DescribeDebtPayment(p DebtPayment) string {
+// Describe says why a payment is doubtful.
+func (p DebtPayment) Describe() string {
 	payment := "entry " + p.Ref
 	switch p.Doubt {
 	case DoubtNoDebt:

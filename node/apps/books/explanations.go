@@ -16,11 +16,9 @@ import (
 // Some findings report what really happened, such as an overdraft, so no correction can end them. The
 // treasurer explains them instead. That ends the warning, but hides nothing: the check and the annual
 // report show the finding together with its explanation.
-//
-// The types in this file are aliases, because node/api must not grow.
 
 // ExplainableFinding is a finding that a [NewExplanation] can resolve.
-type ExplainableFinding = struct {
+type ExplainableFinding struct {
 	ID    string `json:"id"`
 	Label string `json:"label"`
 	Text  string `json:"text"`
@@ -30,7 +28,7 @@ type ExplainableFinding = struct {
 }
 
 // NewExplanation explains a finding.
-type NewExplanation = struct {
+type NewExplanation struct {
 	Finding string `json:"finding"` // the ID of an [ExplainableFinding]
 	Reason  string `json:"reason"`  // permanently public
 }
@@ -84,7 +82,7 @@ func explainedIDs(c *BookCheck) map[string]bool {
 }
 
 // ExplainedFindings describes the findings that the treasurer has explained, with their explanations.
-func ExplainedFindings(c *BookCheck) (all []string) {
+func (c *BookCheck) ExplainedFindings() (all []string) {
 	for _, e := range c.Explainable {
 		if e.Explanation != "" {
 			all = append(all, fmt.Sprintf("%s: %s%s. The treasurer wrote: “%s”", e.Label, e.Text, c.details(e.Refs...), e.Explanation))

@@ -182,7 +182,7 @@ func (n *network) checkDuring(who string, period books.Days) (c *books.BookCheck
 	n.t.Helper()
 	c, err := n.books[who].WithMotions(smallMotion{}).Check(n.t.Context(), books.BookQuestion{Book: "Relief"}, nil)
 	nodetest.Must(n.t, err)
-	books.LimitToPeriod(c, period)
+	c.LimitToPeriod(period)
 	for _, f := range c.Findings() {
 		labels = append(labels, f[0])
 	}

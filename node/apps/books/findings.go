@@ -116,7 +116,7 @@ func (c *BookCheck) allFindings() (all []finding) {
 // LimitToPeriod removes the findings of other periods from a check. It keeps those about the whole book,
 // such as alarms, and earlier ones that last into the period, such as a cheque that has still not cleared.
 // A shortfall has the amount that it had reached by the period's end.
-func LimitToPeriod(c *BookCheck, period Days) {
+func (c *BookCheck) LimitToPeriod(period Days) {
 	c.rewindShortfalls(cmp.Or(period.Until, endOfDays))
 	for _, list := range c.lists() {
 		list.limitTo(period)
@@ -174,7 +174,7 @@ func statedFinding(s StatedBalance) finding {
 func misdatedFinding(e MisdatedEntry) finding {
 	return finding{
 		label: "wrong year",
-		text:  DescribeMisdated(e),
+		text:  e.Describe(),
 		refs:  []string{e.Ref},
 		days:  Days{Since: e.Cleared, Until: e.Date},
 	}
@@ -183,7 +183,7 @@ func misdatedFinding(e MisdatedEntry) finding {
 func debtFinding(p DebtPayment) finding {
 	return finding{
 		label:   "debt",
-		text:    DescribeDebtPayment(p),
+		text:    p.Describe(),
 		refs:    append([]string{p.Ref}, p.Debts...),
 		days:    oneDay(p.Date),
 		settled: p.Doubt == "",

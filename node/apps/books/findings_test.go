@@ -38,7 +38,7 @@ func TestEveryFaultOfABookIsAFinding(t *testing.T) {
 		"an uncleared entry":     {Stale: make([]books.UnclearedEntry, 1)},
 		"a breach":               {Breaches: make([]books.BookBreach, 1)},
 		"a doubtful payment":     {Doubtful: one},
-		"a split payment":        {NearLimit: one},
+		"a split payment":        {NearLimitGroups: []books.NearLimitGroup{{Refs: one}}},
 	} {
 		if found := c.Findings(); len(found) != 1 {
 			t.Errorf("%s gives the findings %q, want one", name, found)

@@ -180,7 +180,7 @@ func (k *Local) Balance(ctx context.Context, q BookQuestion, p problem.Progress)
 		out.Held, out.Funds = v.heldAmounts()
 		own, _ := k.reader.Own()
 		out.Aliases = v.aliases()
-		out.FormerNames = records.FormerNames(ctx, k.reader)
+		out.FormerNames = k.reader.FormerNames(ctx)
 		out.Forward = v.forwardStatus(own)
 		out.EndedIn, out.Ended = v.shelf.Ended, !v.shelf.Ended.IsZero()
 		return nil

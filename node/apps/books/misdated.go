@@ -10,9 +10,8 @@ import (
 	"pyvnode/node/base/problem"
 )
 
-// MisdatedEntry is an entry that the bank dates in an earlier financial year, which is still open. It
-// is an alias, because a named type would have to be added to node/api, which must not grow.
-type MisdatedEntry = struct {
+// MisdatedEntry is an entry that the bank dates in an earlier financial year, which is still open.
+type MisdatedEntry struct {
 	Ref     string    `json:"ref"`
 	Account string    `json:"account"`
 	Date    book.Date `json:"date"`
@@ -20,8 +19,8 @@ type MisdatedEntry = struct {
 	Cleared book.Date `json:"cleared"`
 }
 
-// DescribeMisdated names a misdated entry, and says what to do about it.
-func DescribeMisdated(e MisdatedEntry) string {
+// Describe names a misdated entry, and says what to do about it.
+func (e MisdatedEntry) Describe() string {
 	return fmt.Sprintf("entry %s is dated %v, but cleared in %s in an earlier year. Amend its date to %v",
 		e.Ref, e.Date, e.Account, e.Cleared)
 }

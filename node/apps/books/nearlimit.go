@@ -7,8 +7,8 @@ import (
 )
 
 // NearLimitGroup holds one month's payments to one recipient that are just below the approval threshold.
-// Private recipients count as one. It is an alias, because node/api must not grow.
-type NearLimitGroup = struct {
+// Private recipients count as one.
+type NearLimitGroup struct {
 	Refs  []string  `json:"refs"`
 	Since book.Date `json:"since"` // the date of the first payment
 	Until book.Date `json:"until"` // the date of the last

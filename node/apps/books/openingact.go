@@ -15,13 +15,10 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// The exported types in this file are aliases, because a named type would have to be added to
-// node/api, which must not grow.
-
 // NewOpening corrects an account's opening entries, so that the book agrees with the account's stated
 // balances. If Amount is set, it is first recorded as a stated balance. A correction that needs an
 // approval is proposed instead. Once it is approved, a request with a new header makes it.
-type NewOpening = struct {
+type NewOpening struct {
 	Account string `json:"account"`
 	Amount  string `json:"amount,omitempty"` // what the account held for Fund on Date; a debt is negative
 	Fund    string `json:"fund,omitempty"`
@@ -37,7 +34,7 @@ type NewOpening = struct {
 }
 
 // OpeningImport tells a [NewOpening] about the import of a statement.
-type OpeningImport = struct {
+type OpeningImport struct {
 	Pending []PendingMovement `json:"pending,omitempty"` // the lines that it is about to book
 	// Undone is the first day of a statement whose import was undone. If the account's stated total
 	// is dated on or before that day, it is withdrawn.
@@ -47,7 +44,7 @@ type OpeningImport = struct {
 }
 
 // PendingMovement is a change to a fund's balance that is not in the book yet.
-type PendingMovement = struct {
+type PendingMovement struct {
 	Fund  string    `json:"fund,omitempty"` // empty if it is not known
 	Date  book.Date `json:"date"`
 	Units int64     `json:"units"`

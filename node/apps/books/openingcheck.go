@@ -11,11 +11,10 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// The types in this file are aliases, because a named type would have to be added to node/api, which
-// must not grow. In their amounts, a debt or an overdraft is negative.
+// In the amounts of this file, a debt or an overdraft is negative.
 
 // StatedBalance is the fact behind an opening balance: what an account held on a day.
-type StatedBalance = struct {
+type StatedBalance struct {
 	Account string     `json:"account"`
 	Fund    string     `json:"fund,omitempty"` // empty for a statement's balance, which covers all funds
 	Asset   book.Asset `json:"asset"`
@@ -26,7 +25,7 @@ type StatedBalance = struct {
 }
 
 // OpeningCorrection is the change to an account's opening entries that keeps its stated balances true.
-type OpeningCorrection = struct {
+type OpeningCorrection struct {
 	AccountID record.ContentID `json:"account_id"`
 	Account   string           `json:"account"`
 	Asset     book.Asset       `json:"asset"`
@@ -44,7 +43,7 @@ type OpeningCorrection = struct {
 }
 
 // OpeningPart is one fund's part of an [OpeningCorrection].
-type OpeningPart = struct {
+type OpeningPart struct {
 	Fund     string    `json:"fund"`
 	Date     book.Date `json:"date"`
 	Units    int64     `json:"units"`

@@ -9,9 +9,8 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// RepeatedOpening is an account and a fund with more than one opening balance. It is an alias,
-// because a named type would have to be added to node/api, which must not grow.
-type RepeatedOpening = struct {
+// RepeatedOpening is an account and a fund with more than one opening balance.
+type RepeatedOpening struct {
 	Account string     `json:"account"`
 	Fund    string     `json:"fund"`
 	Asset   book.Asset `json:"asset"`

@@ -13,13 +13,10 @@ import (
 	"pyvnode/node/base/text/paper"
 )
 
-// The types in this file are aliases, because a named type would have to be added to node/api, which
-// must not grow.
-
 // BankReconciliation explains the difference between a statement's balance and an account's figure at
 // the end of a period. Statement, the amounts of Items and Difference add up to Booked. A debt is
 // negative, as in the accounts.
-type BankReconciliation = struct {
+type BankReconciliation struct {
 	Account       string            `json:"account"`
 	Asset         book.Asset        `json:"asset"`
 	Date          book.Date         `json:"date"`                     // the period's last day
@@ -33,7 +30,7 @@ type BankReconciliation = struct {
 }
 
 // OutstandingItem is a line of a [BankReconciliation].
-type OutstandingItem = struct {
+type OutstandingItem struct {
 	Kind string `json:"kind"` // uncleared, dated-later, reversed-later or between
 	Ref  string `json:"ref,omitempty"`
 	// Date is the item's date in the book.
@@ -154,7 +151,7 @@ func comparedTooEarly(r *BankReconciliation) string {
 // RejectEarlyStatement marks a reconciliation as not agreeing if its statement is dated before the
 // end of the period. Callers use it if the bank may have movements between those two days that the
 // book lacks.
-func RejectEarlyStatement(r *BankReconciliation) {
+func (r *BankReconciliation) RejectEarlyStatement() {
 	if r.Agrees && r.StatementDate < r.Date {
 		r.Agrees = false
 		r.Text = comparedTooEarly(r)
@@ -163,7 +160,7 @@ func RejectEarlyStatement(r *BankReconciliation) {
 
 // WithholdAgreement marks a reconciliation as not agreeing, whatever the date of its statement. Callers
 // use it if the imported statements suggest another balance at the end of the period.
-func WithholdAgreement(r *BankReconciliation) {
+func (r *BankReconciliation) WithholdAgreement() {
 	if r.Agrees {
 		r.Agrees = false
 		r.Text = fmt.Sprintf("%s may differ from the bank on %s, because imported lines up to that day are waiting, skipped or missing",
@@ -171,9 +168,9 @@ func WithholdAgreement(r *BankReconciliation) {
 	}
 }
 
-// ReconciliationRows returns the sum of a reconciliation, as pairs of label and amount. The amount of a
+// Rows returns the sum of a reconciliation, as pairs of label and amount. The amount of a
 // missing statement is empty.
-func ReconciliationRows(r BankReconciliation) [][2]string {
+func (r BankReconciliation) Rows() [][2]string {
 	rows := [][2]string{{"No statement has been reconciled", ""}}
 	if r.StatementDate != 0 {
 		rows[0] = [2]string{"Statement of " + inEnglish().Day(r.StatementDate), r.Statement}
@@ -196,7 +193,7 @@ func reconciliationTable(w paper.Words, all []BankReconciliation) *paper.Page {
 	for _, r := range all {
 		table.Strong[len(table.Rows)] = true
 		table.Rows = append(table.Rows, []string{r.Account + " (" + r.Asset.Name() + ")", ""})
-		for _, row := range ReconciliationRows(r) {
+		for _, row := range r.Rows() {
 			table.Rows = append(table.Rows, []string{row[0], w.Amount(row[1])})
 		}
 		table.Strong[len(table.Rows)-1] = true

@@ -12,18 +12,15 @@ import (
 	"pyvnode/node/base/problem"
 )
 
-// The types in this file are aliases, because a named type would have to be added to node/api, which
-// must not grow.
-
 // NewClearing says when an entry appeared on an account's statement.
-type NewClearing = struct {
+type NewClearing struct {
 	Account string `json:"account"`
 	Of      string `json:"of"`             // the entry's reference
 	Date    string `json:"date,omitempty"` // empty if it has not cleared
 }
 
 // UnclearedEntry is an entry that is in the book, but not on a statement.
-type UnclearedEntry = struct {
+type UnclearedEntry struct {
 	Ref     string     `json:"ref"`
 	Account string     `json:"account"`
 	Date    book.Date  `json:"date"`
@@ -150,7 +147,7 @@ func (v *bookView) toUncleared(account record.ContentID, postings []report.Posti
 }
 
 // ReconciliationsOf returns an account's assertions that still count, the latest day first.
-func ReconciliationsOf(c *BookCheck, account *BookAccount) []BookAssertion {
+func (c *BookCheck) ReconciliationsOf(account *BookAccount) []BookAssertion {
 	some := slices.DeleteFunc(slices.Clone(c.Assertions), func(a BookAssertion) bool {
 		return a.Superseded || a.Account != account.Label || a.Asset != account.Asset
 	})

@@ -45,7 +45,7 @@ func (b *BookBalance) PageIn(w paper.Words) *paper.Page {
 		p.About = append(p.About, [2]string{"closed", "up to " + w.Day(b.Closed)})
 	}
 	if f := b.Forward; f != nil {
-		p.About = append(p.About, [2]string{"stable ID", StableIDOf(b, b.ID).String()[:records.ShortVoter]})
+		p.About = append(p.About, [2]string{"stable ID", b.StableIDOf(b.ID).String()[:records.ShortVoter]})
 		p.About = append(p.About, f.about()...)
 	}
 	for _, id := range b.After {

@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/nodetest"
 )
 
@@ -26,7 +27,7 @@ func TestApprovalThatIsSetAsideStaysValid(t *testing.T) {
 		t.Errorf("the approver sees %+v and %q", check.Proposed, check.Proposals)
 	}
 
-	if line := b.importRow("2026-02-01,Land Lord,rent,-99", false); line.State != treasury.LineWrong || line.Answer.Settles != "" {
+	if line := b.importRow("2026-02-01,Land Lord,rent,-99", false); line.State != model.LineWrong || line.Answer.Settles != "" {
 		t.Errorf("the line is %+v", line)
 	}
 
@@ -51,13 +52,13 @@ func TestApprovedPartPaymentSettlesItsBillOnce(t *testing.T) {
 
 			b.actFor("Slate Roofing", books.BookAct{Propose: proposal})
 			b.approve()
-			if line := b.importRow("2026-02-01,Slate Roofing,deposit,-90", true); line.State == treasury.LineWrong {
+			if line := b.importRow("2026-02-01,Slate Roofing,deposit,-90", true); line.State == model.LineWrong {
 				nodetest.Must(t, b.answerRow(treasury.RowAnswer{Debts: "B200"}))
 			}
 
 			b.expect(3, 0)
 			b.expectSpending(spent)
-			owed, err := b.treasury.Owed(t.Context(), books.ReportQuestion{BookQuestion: reliefBook}, nil)
+			owed, err := b.treasury.Revealer().Owed(t.Context(), books.ReportQuestion{BookQuestion: reliefBook}, nil)
 			nodetest.Must(t, err)
 			if last := owed.Lines[2]; last.Ref != "B200" || last.Amount != "110.00" {
 				t.Errorf("the bill is %+v", last)
@@ -87,7 +88,7 @@ func TestLargeBounceNeedsAnApproval(t *testing.T) {
 	nodetest.Must(t, b.answerRow(treasury.RowAnswer{Accept: true}))
 
 	b.expect(3, 0)
-	owed, err := b.treasury.Owed(t.Context(), books.ReportQuestion{BookQuestion: reliefBook}, nil)
+	owed, err := b.treasury.Revealer().Owed(t.Context(), books.ReportQuestion{BookQuestion: reliefBook}, nil)
 	nodetest.Must(t, err)
 	if !slices.ContainsFunc(owed.Lines, func(o books.ReportLine) bool { return o.Ref == "I1" }) {
 		t.Errorf("the open items are %+v", owed.Lines)

@@ -11,9 +11,8 @@ import (
 )
 
 // Shortfall is a period in which an account or a fund ended each day below zero; see
-// [report.Shortfall]. It is an alias, because a named type would have to be added to node/api, which
-// must not grow.
-type Shortfall = struct {
+// [report.Shortfall].
+type Shortfall struct {
 	Kind  string     `json:"kind"`         // overdrawn, overspent or borrowed
 	Of    string     `json:"of,omitempty"` // the account or the restricted fund
 	Asset book.Asset `json:"asset"`

@@ -9,9 +9,8 @@ import (
 )
 
 // ShortfallStage is a shortfall as it stood before it deepened. The report of a period that ended by then
-// shows the stage instead, so that later spending does not change it. It is an alias, because node/api
-// must not grow.
-type ShortfallStage = struct {
+// shows the stage instead, so that later spending does not change it.
+type ShortfallStage struct {
 	Shortfall Shortfall `json:"shortfall"`
 	Deepened  book.Date `json:"deepened"` // the day on which more was missing
 	// Explanation is that of this stage, or else that of the next stage that has an explanation.

@@ -15,7 +15,7 @@ type StableID struct {
 }
 
 // StableIDOf returns the stable ID for the current ID of b, or of one of its accounts or funds.
-func StableIDOf(b *BookBalance, id record.ContentID) StableID {
+func (b *BookBalance) StableIDOf(id record.ContentID) StableID {
 	if aliases := b.Aliases[id]; len(aliases) > 0 {
 		return StableID{aliases}
 	}
@@ -42,8 +42,8 @@ func (s StableID) Keys() []string {
 
 // VaultKeys returns the IDs under which a vault can have entries of b: its aliases, and the books
 // that it continues even if they are not shown as one book, since the donors are the same.
-func VaultKeys(b *BookBalance) []string {
-	ids := slices.Concat(StableIDOf(b, b.ID).aliases, b.Before)
+func (b *BookBalance) VaultKeys() []string {
+	ids := slices.Concat(b.StableIDOf(b.ID).aliases, b.Before)
 	if f := b.Forward; f != nil {
 		ids = append(append(ids, f.Book), f.Earlier...)
 	}
@@ -54,7 +54,7 @@ func VaultKeys(b *BookBalance) []string {
 
 // RequireHistory returns an error while the node lacks an earlier ledger that holds a part of b. Its
 // stable IDs and old transactions are unknown until then.
-func RequireHistory(b *BookBalance) error {
+func (b *BookBalance) RequireHistory() error {
 	if b.Forward == nil || !b.Forward.Incomplete {
 		return nil
 	}

@@ -18,6 +18,7 @@ import (
 	"pyvnode/node/apps/books/auditpack"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
@@ -72,9 +73,9 @@ func (y *treasurer) workAs(who string, n *network) {
 const headings = "date,cleared,payee,description,amount\n"
 
 // expect imports lines, and compares their states.
-func (y *treasurer) expect(in treasury.Importing, m bank.Mapping, lines, want string) []treasury.ImportedLine {
+func (y *treasurer) expect(in treasury.Importing, m bank.Mapping, lines, want string) []model.ImportedLine {
 	y.t.Helper()
-	out, err := treasury.ImportAndRemember(y.t.Context(), &y.Treasury, in, strings.NewReader(headings+lines), m, &y.deriver, nil)
+	out, err := y.Treasury.ImportAndRemember(y.t.Context(), in, strings.NewReader(headings+lines), m, &y.deriver, nil)
 	nodetest.Must(y.t, err)
 	var states []string
 	for _, l := range out.Lines {
@@ -105,7 +106,7 @@ func TestStableIDs(t *testing.T) {
 	last := n.balance("dave")
 
 	for old, now := range map[record.ContentID]record.ContentID{first.ID: last.ID, first.Accounts[0].ID: last.Accounts[0].ID, first.Funds[0].ID: last.Funds[0].ID} {
-		if id := books.StableIDOf(last, now); id.First() != old || len(id.Aliases()) != 3 || id.Aliases()[2] != now {
+		if id := last.StableIDOf(now); id.First() != old || len(id.Aliases()) != 3 || id.Aliases()[2] != now {
 			t.Errorf("aliases %v, want three from %v to %v", id.Aliases(), old, now)
 		}
 	}
@@ -130,7 +131,7 @@ func TestImportsContinue(t *testing.T) {
 	in.DryRun = true
 	lines := y.expect(in, cleared, april, "booked booked booked booked")
 	in.DryRun = false
-	in.Answers = map[string]treasury.Answer{lines[3].Ref: {What: treasury.AsSkipped}}
+	in.Answers = map[string]model.Answer{lines[3].Ref: {What: model.AsSkipped}}
 	y.expect(in, cleared, april, "booked booked booked skipped")
 	n.act("alice", books.BookAct{Correct: &books.NewCorrection{Ref: lines[1].Ref, Date: "2026-04-20"}},
 		books.BookAct{Correct: &books.NewCorrection{Ref: lines[2].Ref, Cancel: true}})
@@ -176,15 +177,15 @@ func TestWaitingLinesContinue(t *testing.T) {
 		if out, err := y.Import(t.Context(), in, strings.NewReader(headings+lines), bank.Mapping{}, &y.deriver, nil); out == nil {
 			t.Fatal(err)
 		}
-		inbox, err := treasury.ListInbox(t.Context(), &y.Treasury, in.BookQuestion, nil)
+		inbox, err := y.Treasury.ListInbox(t.Context(), in.BookQuestion, nil)
 		if err != nil || inbox.Waiting != waiting {
 			t.Fatalf("%+v, %v; want %d waiting", inbox, err, waiting)
 		}
 		return inbox.Groups
 	}
-	accept := func(g treasury.InboxGroup, change treasury.Answer) error {
+	accept := func(g treasury.InboxGroup, change model.Answer) error {
 		d := treasury.Decisions{BookQuestion: bankImport.BookQuestion, Accept: []string{g.ID}, Change: change, Deriver: &y.deriver}
-		_, err := treasury.Decide(t.Context(), &y.Treasury, d, nil)
+		_, err := y.Treasury.Decide(t.Context(), d, nil)
 		return err
 	}
 	review(2)
@@ -192,8 +193,8 @@ func TestWaitingLinesContinue(t *testing.T) {
 	n = n.next(bookTerms(n.balance("alice").ID, handover.Roles{Writer: ledgertest.Origin("carol")}), everybody[1:]...)
 	n.carry("carol")
 	y.workAs("carol", n)
-	nodetest.Must(t, accept(review(2)[0], treasury.Answer{}))
-	half := treasury.Answer{What: treasury.AsPayment, Amount: "45"}
+	nodetest.Must(t, accept(review(2)[0], model.Answer{}))
+	half := model.Answer{What: model.AsPayment, Amount: "45"}
 	if err := accept(review(1)[0], half.And(half)); err == nil || !strings.Contains(err.Error(), "approval limit") {
 		t.Errorf("a split below the limit: %v", err)
 	}

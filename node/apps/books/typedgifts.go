@@ -14,9 +14,8 @@ import (
 // have typed it in. Only the treasurer can tell that from another gift of the same amount. The inbox
 // therefore names the likely entry, and a note records the answer.
 
-// NewAdoption says that a stored entry books a waiting gift of an earlier network. It is an alias,
-// because node/api must not grow.
-type NewAdoption = struct {
+// NewAdoption says that a stored entry books a waiting gift of an earlier network.
+type NewAdoption struct {
 	Source string `json:"source"` // the gift's place in the inbox
 	Ref    string `json:"ref"`    // the entry's reference
 }

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"pyvnode/ledger/delay"
 	"pyvnode/ledger/notary"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/chores"
@@ -95,7 +96,7 @@ func (a *App) watch(ctx context.Context, claims chan []item) {
 			a.host.Log.Warn("cannot look after the files", "error", err)
 		}
 
-		if !sleep(ctx, min(minPause+restFactor*time.Since(began), maxPause)) {
+		if !delay.Sleep(ctx, min(minPause+restFactor*time.Since(began), maxPause)) {
 			return
 		}
 		due = false
@@ -193,7 +194,7 @@ func (a *App) writeClaims(ctx context.Context, claims <-chan []item) {
 		} else {
 			queue = queue[:last]
 		}
-		if !sleep(ctx, claimEvery) {
+		if !delay.Sleep(ctx, claimEvery) {
 			return
 		}
 	}
@@ -261,14 +262,4 @@ func (a *App) Warnings() []health.Warning {
 // Unfinished implements core.App. Transfers and claims continue in the next network.
 func (a *App) Unfinished(context.Context, change.WorkKind) ([]change.Unfinished, error) {
 	return nil, nil
-}
-
-// sleep waits for a duration, and reports false if ctx is done first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -115,7 +115,7 @@ func (c *catalog) update(ctx context.Context) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	for earlier := range records.History(ctx, c.reader) {
+	for earlier := range c.reader.History(ctx) {
 		if err := c.updateNetwork(ctx, earlier.Reader, earlier.Certified()); err != nil {
 			return fmt.Errorf("read the files of an earlier network: %w", err)
 		}
@@ -185,7 +185,7 @@ func (c *catalog) readBranches(ctx context.Context, s *scan) error {
 // read adds an entry to the waiting statements, if it is one that matters to this party.
 func (c *catalog) read(ctx context.Context, s *scan, e *ledger.Entry) {
 	network := e.Header.Network
-	party := records.CurrentKey(ctx, c.reader, network, e.Header.Origin)
+	party := c.reader.CurrentKey(ctx, network, e.Header.Origin)
 	if party != c.own && !s.reader.Genesis().Names(e.Header.Origin) {
 		return // anybody can write to an open network
 	}
@@ -204,10 +204,10 @@ func (c *catalog) read(ctx context.Context, s *scan, e *ledger.Entry) {
 		party:     party,
 	}
 	for _, key := range parsed.To {
-		st.recipients = append(st.recipients, records.CurrentKey(ctx, c.reader, network, key))
+		st.recipients = append(st.recipients, c.reader.CurrentKey(ctx, network, key))
 	}
 	// A node whose key was replaced still has the files that now belong to the new key.
-	if st.Action != notary.Add || st.concerns(records.CurrentKey(ctx, c.reader, network, c.own)) {
+	if st.Action != notary.Add || st.concerns(c.reader.CurrentKey(ctx, network, c.own)) {
 		s.waiting = append(s.waiting, st)
 	}
 }

@@ -128,7 +128,7 @@ func (l *library) item(ctx context.Context, id ledger.Hash) (item, error) {
 // mayLackRecords reports whether the node lacks an earlier network's ledger, or is paused after a rollback.
 func (l *library) mayLackRecords(ctx context.Context) bool {
 	isPaused := netstatus.MayLackOwnEntries(health.ReadRestoreState(l.disk.data).Pause())
-	return isPaused || records.Missing(ctx, l.reader) != nil
+	return isPaused || l.reader.Missing(ctx) != nil
 }
 
 // lastKnown is like item, but does not look for new statements.
@@ -165,7 +165,7 @@ func (l *library) items(ctx context.Context) ([]item, error) {
 // mayExchange reports whether a key may send and receive files: it belongs to a party of the current
 // network, and no network has frozen its log.
 func (l *library) mayExchange(ctx context.Context, key ledger.Origin) bool {
-	return l.reader.Genesis().Names(key) && !slices.Contains(records.FrozenKeys(ctx, l.reader), key)
+	return l.reader.Genesis().Names(key) && !slices.Contains(l.reader.FrozenKeys(ctx), key)
 }
 
 // check hashes every recorded file on the disk, and remembers which are damaged.

@@ -119,7 +119,7 @@ func (l *library) describe(ctx context.Context, it item) *client.File {
 		return f
 	}
 
-	former := records.FormerNames(ctx, l.reader)
+	former := l.reader.FormerNames(ctx)
 	party := func(key ledger.Origin) client.FileParty {
 		return client.FileParty{
 			Origin:   key.String(),

@@ -33,7 +33,7 @@ func BallotsWithCodes(data string) (all []record.ContentID) {
 }
 
 // ReadCodes returns a ballot's codes, or nil if there are none.
-func ReadCodes(v *Vault, ballot record.ContentID) (plain []byte, err error) {
+func (v *Vault) ReadCodes(ballot record.ContentID) (plain []byte, err error) {
 	err = v.read(func() error { plain, err = v.readCodes(ballot); return err })
 	return plain, err
 }
@@ -56,7 +56,7 @@ func (v *Vault) readCodes(ballot record.ContentID) ([]byte, error) {
 
 // UpdateCodes atomically and durably replaces a ballot's codes with the result of change. An empty
 // result deletes them.
-func UpdateCodes(ctx context.Context, v *Vault, ballot record.ContentID, change func([]byte) ([]byte, error)) error {
+func (v *Vault) UpdateCodes(ctx context.Context, ballot record.ContentID, change func([]byte) ([]byte, error)) error {
 	return v.update(ctx, func() error {
 		before, err := v.readCodes(ballot)
 		if err != nil {

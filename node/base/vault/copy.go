@@ -69,7 +69,7 @@ func (v *Vault) extractFiles(files *tar.Reader) error {
 // ImportPattern matches the directories in which [WithCopy] unpacks.
 const ImportPattern = "vault-to-import-*"
 
-// WithCopy calls use with the vault in from, which is an archive from [Export] or a sealed file. The
+// WithCopy calls use with the vault in from, which is an archive from [Vault.Export] or a sealed file. The
 // copy is unpacked in the data directory, and removed afterwards.
 // WithCopy returns [ErrCopy] if from is not a vault, and [ErrNetwork] unless it belongs to one of the
 // networks, of which the current one comes first, or to their chain.
@@ -108,7 +108,7 @@ func WithCopy(ctx context.Context, data string, networks []ledger.Hash, from io.
 
 // KeepCopy moves the vault that [WithCopy] unpacked into an earlier network's data directory, so that
 // commands can show names there. It does nothing if that has a vault, or the copy is newer.
-func KeepCopy(v *Vault, earlier string) error {
+func (v *Vault) KeepCopy(earlier string) error {
 	to := filepath.Join(earlier, Dir)
 	if durable.Exists(to) || v.file.Network == v.network {
 		return nil

@@ -32,7 +32,7 @@ func TestExportHasOnlyTheChosenBooks(t *testing.T) {
 	receipt, other := NewFile(book, "pumps.pdf", nil), NewFile(ledger.Hash{8}.String(), "rent.pdf", nil)
 	must(t, errors.Join(v.PutFile(t.Context(), receipt, nil), v.PutFile(t.Context(), other, nil)))
 	var archive bytes.Buffer
-	_, _, err := Export(v, &archive, passphrase(t, second), []string{book})
+	_, _, err := v.Export(&archive, passphrase(t, second), []string{book})
 	must(t, err)
 	if strings.Contains(archive.String(), other.ID.String()) {
 		t.Error("the archive has another book's receipt")
@@ -65,7 +65,7 @@ func TestArchiveCarriesFiles(t *testing.T) {
 	raw, err := os.ReadFile(old.path(Sealed))
 	must(t, err)
 	var archive bytes.Buffer
-	_, _, err = Export(old, &archive, passphrase(t, first), []string{""})
+	_, _, err = old.Export(&archive, passphrase(t, first), []string{""})
 	must(t, err)
 
 	now, _, _ := made(t)

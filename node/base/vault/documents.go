@@ -13,7 +13,7 @@ import (
 // hold the parts in base64.
 
 // PutDocument atomically appends a document to those with the same ballot and name.
-func PutDocument(ctx context.Context, v *Vault, ballot, name string, value any) error {
+func (v *Vault) PutDocument(ctx context.Context, ballot, name string, value any) error {
 	raw, err := json.Marshal(value)
 	if err != nil {
 		return err
@@ -59,7 +59,7 @@ func Documents[T any](v *Vault, name string, ballots ...string) ([]T, error) {
 }
 
 // DocumentPart returns the text of an entry that has the form of a document's part.
-func DocumentPart(p *Person) (text string, ok bool) {
+func (p *Person) DocumentPart() (text string, ok bool) {
 	if _, err := strconv.Atoi(p.Number); err != nil || *p != (Person{Name: p.Name, Number: p.Number, Notes: p.Notes}) {
 		return "", false
 	}

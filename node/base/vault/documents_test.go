@@ -11,7 +11,7 @@ func TestDocuments(t *testing.T) {
 	v, _, _ := made(t, "Ana")
 	all := []string{"first", strings.Repeat("two  spaces", MaxNotes), "last"}
 	for _, text := range all {
-		must(t, PutDocument(t.Context(), v, MemberList, "note", text))
+		must(t, v.PutDocument(t.Context(), MemberList, "note", text))
 	}
 	expect := func(want ...string) {
 		t.Helper()

@@ -14,7 +14,7 @@ import (
 
 // Export writes a tar archive of a new vault that key opens. It holds the entries and files of the given
 // books, and nothing else. Export returns the number of entries, and of files that this vault lacks.
-func Export(v *Vault, to io.Writer, key Key, books []string) (entries, missing int, err error) {
+func (v *Vault) Export(to io.Writer, key Key, books []string) (entries, missing int, err error) {
 	h := header{Format: sealedFormat, Version: sealedVersion, Vault: uuid.New(), derivation: newDerivation(key)}
 	wrapping, err := h.wrapping(key)
 	if err != nil {
@@ -66,7 +66,7 @@ func addToArchive(archive *tar.Writer, name string, raw []byte) error {
 }
 
 // Tags returns the distinct values of [Entry.Ballot], oldest first.
-func Tags(v *Vault) (tags []string, err error) {
+func (v *Vault) Tags() (tags []string, err error) {
 	err = v.read(func() error {
 		seen := map[string]bool{}
 		for _, h := range v.order {

@@ -100,7 +100,7 @@ func (v *Vault) named(name string) []*memEntry {
 
 // ByCommitments is like [Vault.ByCommitment] for many entries, and omits the missing ones. It checks
 // the file for changes only once, which takes much longer than a lookup. each must not use the vault.
-func ByCommitments(v *Vault, commits []ledger.Hash, each func(index int, e *Entry)) error {
+func (v *Vault) ByCommitments(commits []ledger.Hash, each func(index int, e *Entry)) error {
 	return v.read(func() error {
 		for i, commit := range commits {
 			h := v.byCommit[commit]

@@ -23,7 +23,7 @@ func TestVaultFollowsTheSetUp(t *testing.T) {
 		member := NewEntry(MemberList, Person{Name: "Ann"})
 		_, err = v.Put(ctx, member)
 		must(t, err)
-		secret, err := NewRecoveryKey(ctx, v)
+		secret, err := v.NewRecoveryKey(ctx)
 		must(t, errors.Join(err, v.Close()))
 
 		if recovered {

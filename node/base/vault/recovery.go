@@ -67,7 +67,7 @@ func withRecoverySum(wrapped []byte, file *preamble) []byte {
 }
 
 // NewRecoveryKey returns a secret that opens the vault until the next call, or the next [Vault.Rotate].
-func NewRecoveryKey(ctx context.Context, v *Vault) (string, error) {
+func (v *Vault) NewRecoveryKey(ctx context.Context) (string, error) {
 	secret := NewSecret()
 	aead, err := recoveryCipher(secret)
 	if err != nil {

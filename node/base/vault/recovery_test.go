@@ -21,10 +21,10 @@ func TestRecoveryKeyReplacesThePassphraseOnce(t *testing.T) {
 	}
 	try(NewSecret(), ErrNoRecoveryKey)
 
-	must(t, UpdateCodes(ctx, v, ballot, func([]byte) ([]byte, error) { return []byte("codes"), nil }))
-	replaced, err := NewRecoveryKey(ctx, v)
+	must(t, v.UpdateCodes(ctx, ballot, func([]byte) ([]byte, error) { return []byte("codes"), nil }))
+	replaced, err := v.NewRecoveryKey(ctx)
 	must(t, err)
-	secret, err := NewRecoveryKey(ctx, v)
+	secret, err := v.NewRecoveryKey(ctx)
 	must(t, err)
 	_, err = v.Forget(ctx, entries[1].ID)
 	must(t, err)
@@ -38,7 +38,7 @@ func TestRecoveryKeyReplacesThePassphraseOnce(t *testing.T) {
 	try(strings.NewReplacer("-", " ", "0", "o", "1", "l").Replace(strings.ToLower(secret)), nil)
 	v = opened(t, data, second)
 	holds(t, v, entries[:1])
-	if codes, err := ReadCodes(v, ballot); string(codes) != "codes" {
+	if codes, err := v.ReadCodes(ballot); string(codes) != "codes" {
 		t.Errorf("codes after the recovery: %q, %v", codes, err)
 	}
 	try(secret, ErrNoRecoveryKey)

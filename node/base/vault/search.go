@@ -172,11 +172,11 @@ next:
 // matches by its last digits, with or without a dialling prefix. An email address matches by a
 // prefix that includes the @. A number must match in full.
 func (v *Vault) Search(text, ballot string, limit int) (found []Entry, more int, err error) {
-	return SearchIn(v, text, limit, ballot)
+	return v.SearchIn(text, limit, ballot)
 }
 
 // SearchIn is like [Vault.Search] for the entries of several ballots or books.
-func SearchIn(v *Vault, text string, limit int, ballots ...string) (found []Entry, more int, err error) {
+func (v *Vault) SearchIn(text string, limit int, ballots ...string) (found []Entry, more int, err error) {
 	everywhere := slices.Contains(ballots, "")
 	limit = max(1, min(limit, MaxFound))
 	q := newQuery(text)

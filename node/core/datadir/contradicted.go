@@ -9,7 +9,6 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
-	"pyvnode/node/core/records/intake"
 )
 
 // After a second restore, a node's log can end with entries that it has since replaced. That fork does no
@@ -24,7 +23,7 @@ const HintContradicted = "do not run this node, or its peers will reject its key
 // WatchImports has the ledger mark its data directory if an import contradicts the log of a sole party that
 // may be an older copy. The import then calls marked, and fails with advice.
 func (l *Ledger) WatchImports(data string, marked func()) {
-	intake.OnFailure(l.Importer, func(importErr error) error {
+	l.Importer.OnFailure(func(importErr error) error {
 		fork, ok := errors.AsType[*store.ForkError](importErr)
 		if !ok || !mayBeOlderCopy(data) || !isSoleParty(data, fork.Held.Header.Origin) {
 			return importErr

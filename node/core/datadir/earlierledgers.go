@@ -12,7 +12,7 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// EarlierLedgers holds all of a node's ledgers of earlier networks. Unlike [records.History], it does
+// EarlierLedgers holds all of a node's ledgers of earlier networks. Unlike [records.Reader.History], it does
 // not stop at the first network whose final ledger is missing.
 type EarlierLedgers struct {
 	Final      []*records.Reader
@@ -28,7 +28,7 @@ type EarlierLedgers struct {
 func OpenEarlierLedgers(ctx context.Context, data string, r *records.Reader) *EarlierLedgers {
 	all := &EarlierLedgers{Lost: checkEarlierLost(ctx, r)}
 	for _, want := range finalsBefore(data, r.Genesis()) {
-		if known := records.InNetwork(ctx, r, want.Network); known != r {
+		if known := r.InNetwork(ctx, want.Network); known != r {
 			all.Final = append(all.Final, known)
 		} else if err := all.open(ctx, data, want); err != nil {
 			all.Lost = cmp.Or(all.Lost, fmt.Errorf("open the ledger of the earlier network %s: %w", want.Network.Short(), err))

@@ -36,7 +36,7 @@ func (d Dir) KeptCopy(ctx context.Context) string {
 		return ""
 	}
 	entries := current.Holding().Entries
-	missing := records.Missing(ctx, current.Reader)
+	missing := current.Reader.Missing(ctx)
 	if current.Close() != nil || missing == nil {
 		return ""
 	}

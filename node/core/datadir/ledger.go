@@ -32,8 +32,6 @@ type Options struct {
 	Alone      bool   // sign without first asking peers for the head of the node's log
 	Frugal     bool   // save memory with smaller write buffers; see pebbledb.Options
 	Logger     *slog.Logger
-
-	_ [0]func() // keeps the promised type free to gain fields of any type
 }
 
 // OptionsOf returns the options for a configuration.
@@ -228,9 +226,9 @@ func newLedger(o Options, s *store.Store, own *ledger.Origin, recovery *store.Re
 	if g := s.Genesis(); g.Predecessor != nil {
 		l.Archive = newArchive(store.HomeOf(o.Data, g.Network()), o.MinFree)
 		l.Importer = intake.NewChainImporter(s, l.Archive)
-		records.Link(l.Reader, l.Archive)
+		l.Reader.Link(l.Archive)
 	}
-	intake.RefuseGivenUp(l.Importer, func() intake.GivenUp { return givenUpIn(o.Data) })
+	l.Importer.RefuseGivenUp(func() intake.GivenUp { return givenUpIn(o.Data) })
 	return l
 }
 
@@ -241,7 +239,7 @@ func (l *Ledger) NewWriter(rules intake.Rules, submit change.Submit, ready func(
 	if l.Keys != nil {
 		guard := intake.NewKeyGuard(l.Keys, intake.SubmitTo(submit), ready)
 		w = intake.NewWriter(l.Genesis(), guard.Submit, authority.Operator(), rules)
-		w = intake.WithConditions(w, guard.SubmitIf)
+		w = w.WithConditions(guard.SubmitIf)
 	}
 
 	if own, ok := l.Own(); ok {

@@ -13,7 +13,7 @@ import (
 // MissingWarnings warns that results are incomplete if r lacks an earlier ledger. A second warning
 // follows if the reason is damage.
 func MissingWarnings(r *records.Reader) []health.Warning {
-	missing := records.Missing(context.Background(), r)
+	missing := r.Missing(context.Background())
 	if missing == nil {
 		return nil
 	}
@@ -44,7 +44,7 @@ func MissingWarnings(r *records.Reader) []health.Warning {
 // checkEarlierLost returns an error if r lacks an earlier ledger. A ledger that the node has not
 // fetched yet is no error, as long as there is a party to fetch it from.
 func checkEarlierLost(ctx context.Context, r *records.Reader) error {
-	missing := records.Missing(ctx, r)
+	missing := r.Missing(ctx)
 	if missing == nil || (isUnfetched(missing) && !hasNoPartyToAsk(r, missing)) {
 		return nil
 	}

@@ -15,7 +15,6 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
-	"pyvnode/node/core/records"
 )
 
 // setAsideLedgers returns the directories with the damaged ledgers that rebuilds have replaced.
@@ -96,14 +95,14 @@ func ReviewSetAside(ctx context.Context, o Options) (all []SetAside, err error) 
 	defer func() { err = errors.Join(err, l.Close()) }()
 
 	var ledgers []*store.Store
-	for _, r := range records.Ledgers(ctx, l.Reader) {
+	for _, r := range l.Reader.Ledgers(ctx) {
 		ledgers = append(ledgers, r.Store())
 	}
 
 	for _, dir := range setAsideLedgers(o.Data) {
 		// If a ledger is missing, any set-aside ledger may have its entries.
 		worth := salvage.Needed
-		if records.Missing(ctx, l.Reader) == nil {
+		if l.Reader.Missing(ctx) == nil {
 			worth, _ = salvage.Review(ctx, dir, ledgers) // after an error, the files are unaccounted for
 		}
 		all = append(all, SetAside{Dir: dir, Worth: worth})

@@ -223,7 +223,7 @@ func forgetFormerSize(s *health.RestoreState) { s.Signed = health.LogSize{} }
 // the final ledger lacks can never return, so they are reported as lost. It does nothing until the
 // node has that ledger.
 func reviewEndedLog(ctx context.Context, data string, r *records.Reader, former health.LogSize) error {
-	for e := range records.History(ctx, r) {
+	for e := range r.History(ctx) {
 		if e.Genesis().Network() != former.Network {
 			continue
 		}

@@ -112,8 +112,8 @@ func NoWebSocketsWarning() Warning {
 	}
 }
 
-// AddressErr returns an error unless the address is usable.
-func AddressErr(a *Address) error {
+// Err returns an error unless the address is usable.
+func (a *Address) Err() error {
 	switch {
 	case a.Problem != nil:
 		return problem.Refuse(problem.ClassUnreachable, "address-"+a.Problem.Reason, a.Problem.Hint, "%s", a.Problem.Message)
@@ -123,10 +123,10 @@ func AddressErr(a *Address) error {
 	return nil
 }
 
-// ErrNoPhone is the error for an address of which [AwaitsPhone] is true.
+// ErrNoPhone is the error for an address of which [Address.AwaitsPhone] is true.
 var ErrNoPhone = problem.New(problem.ClassPending, "address-no-phone",
 	"no phone has opened the voting page through the tunnel yet", "open its address on a phone with Wi-Fi turned off")
 
 // AwaitsPhone reports whether an address belongs to a proxy through which no other device has come yet.
 // The node's own test is not enough, because it can bypass a tunnel.
-func AwaitsPhone(a *Address) bool { return a.Kind == AddressProxy && a.Arrived.IsZero() }
+func (a *Address) AwaitsPhone() bool { return a.Kind == AddressProxy && a.Arrived.IsZero() }

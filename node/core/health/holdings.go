@@ -218,7 +218,7 @@ func (h *Holder) describeLag(ownEntries uint64) {
 	}
 }
 
-// summary returns the party's state without the dates that [AddComparisons] has added.
+// summary returns the party's state without the dates that [Status.AddComparisons] has added.
 func (p Party) summary(s *netstatus.Overview) string {
 	if p.Declines() && p.Disputed == nil {
 		return resultTexts[p.Result]

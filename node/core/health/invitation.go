@@ -33,8 +33,8 @@ func (s *Status) Invite() Invitation {
 
 // InviteObserver is like [Status.Invite], but falls back on the public address if the node has no open
 // port. That address lets a stranger follow the ledger, and nothing else.
-func InviteObserver(s *Status) Invitation {
-	if tunnel := TunnelAddr(s); tunnel != "" && s.Invite().Nearby {
+func (s *Status) InviteObserver() Invitation {
+	if tunnel := s.TunnelAddr(); tunnel != "" && s.Invite().Nearby {
 		return s.invitationTo(tunnel)
 	}
 	return s.Invite()
@@ -52,7 +52,7 @@ func (s *Status) invitationTo(address string) Invitation {
 
 // TunnelAddr returns the multiaddr at which other nodes reach this one through its public address, or
 // "" if the node does not serve such an address itself.
-func TunnelAddr(s *Status) string {
+func (s *Status) TunnelAddr() string {
 	if s.Address == nil || !slices.Contains([]AddressKind{AddressLAN, AddressOwn, AddressProxy}, s.Address.Kind) {
 		return ""
 	}
@@ -66,9 +66,9 @@ func TunnelAddr(s *Status) string {
 // PeerListAddrs returns the addresses for a peer list: those of the node, and of its dialable peers.
 // Loopback addresses are left out if the node has a port that other machines can reach. They are kept
 // if the node is reachable only through its public address.
-func PeerListAddrs(s *Status, peers []Peer) []string {
+func (s *Status) PeerListAddrs(peers []Peer) []string {
 	addrs := append([]string{}, s.Listen...)
-	if tunnel := TunnelAddr(s); tunnel != "" && s.Invite().Nearby {
+	if tunnel := s.TunnelAddr(); tunnel != "" && s.Invite().Nearby {
 		addrs = slices.Insert(addrs, 0, tunnel) // "peers" shows the first address of a peer that is offline
 	} else if tunnel != "" {
 		addrs = append(addrs, tunnel)

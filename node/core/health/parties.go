@@ -179,7 +179,7 @@ func (p Party) Declines() bool {
 }
 
 // AddComparisons adds the dates and results of the last comparisons to the parties of a status.
-func AddComparisons(s *Status, all Comparisons) {
+func (s *Status) AddComparisons(all Comparisons) {
 	for i := range s.Named {
 		p := &s.Named[i]
 		c := all[p.Origin]

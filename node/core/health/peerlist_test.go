@@ -29,7 +29,7 @@ func TestPeerListAddrs(t *testing.T) {
 			Overview: netstatus.Overview{ID: id, Listen: c.listen},
 			Address:  &health.Address{Kind: c.kind, URL: "https://vote.example.org"},
 		}
-		if got := health.PeerListAddrs(s, nil); !slices.Equal(got, c.want) {
+		if got := s.PeerListAddrs(nil); !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %v, want %v", c.kind, got, c.want)
 		}
 	}

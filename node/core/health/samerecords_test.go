@@ -32,7 +32,7 @@ func TestEqualDigestsClaimSameRecordsOnlyWithoutDoubt(t *testing.T) {
 		party := Party{Origin: ledgertest.Origin("party"), Peer: &peers[0], Doubt: peers[0].Doubt}
 		party.Mood, party.State = party.describe(&s.Overview)
 		s.Named = []Party{party}
-		AddComparisons(s, Comparisons{party.Origin: Comparison{}.With(ResultSame, time.Now())})
+		s.AddComparisons(Comparisons{party.Origin: Comparison{}.With(ResultSame, time.Now())})
 
 		_, sentence := s.Sentence()
 		holdings := HoldingsOf(s, OwnHoldings{}, nil)

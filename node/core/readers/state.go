@@ -85,14 +85,14 @@ func Read(ctx context.Context, r *records.Reader) (*State, error) {
 	for _, party := range s.genesis.Named() {
 		s.frozen[party] = r.Store().EvidenceOf(party) != nil
 	}
-	s.accused = records.FrozenKeys(ctx, r)
+	s.accused = r.FrozenKeys(ctx)
 
-	for _, l := range records.Ledgers(ctx, r) {
+	for _, l := range r.Ledgers(ctx) {
 		if !l.Genesis().Private {
 			// In that network any user could write access records, so they do not count.
 			continue
 		}
-		currentKey := func(key ledger.Origin) ledger.Origin { return records.CurrentKey(ctx, r, l.Genesis().Network(), key) }
+		currentKey := func(key ledger.Origin) ledger.Origin { return r.CurrentKey(ctx, l.Genesis().Network(), key) }
 		if err := s.applyLedger(ctx, l.Store(), currentKey); err != nil {
 			return nil, fmt.Errorf("reading the access records: %w", err)
 		}

@@ -34,7 +34,7 @@ func (r *Reader) Check(ctx context.Context, at store.Ref) ([]Checked, error) {
 // CheckFound is like [Reader.Check] for an entry that r found, which may be on a disputed branch or
 // in an earlier network.
 func CheckFound(ctx context.Context, r *Reader, f *Found) ([]Checked, error) {
-	r = InNetwork(ctx, r, f.Ended)
+	r = r.InNetwork(ctx, f.Ended)
 	e, err := r.s.Exact(ctx, store.Ref{Origin: f.Origin, Seq: f.Seq}, f.Hash)
 	if err != nil {
 		return nil, err

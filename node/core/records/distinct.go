@@ -23,10 +23,10 @@ func (d Distinct) Kinds(ctx context.Context) ([]string, error) { return Listing{
 // node awaits an earlier ledger, because every number would change when that arrives. The
 // predecessor of an uncertified network may never arrive, so it is not waited for.
 func (d Distinct) numbered(ctx context.Context) ([]*Reader, error) {
-	if missing := Missing(ctx, d.Reader); missing != nil && missing.Certified {
+	if missing := d.Reader.Missing(ctx); missing != nil && missing.Certified {
 		return nil, missing
 	}
-	return Ledgers(ctx, d.Reader), nil
+	return d.Reader.Ledgers(ctx), nil
 }
 
 // Count returns the number of records of a kind.

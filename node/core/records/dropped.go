@@ -73,7 +73,7 @@ type droppedEntry struct {
 
 // eachUncovered visits the entries that entry files leave out, oldest network first.
 func (d Dropped) eachUncovered(ctx context.Context, visit func(droppedEntry) error) error {
-	for _, in := range Ledgers(ctx, d.r) {
+	for _, in := range d.r.Ledgers(ctx) {
 		err := salvage.EachUncovered(ctx, in.s, d.remains, map[ledger.Hash]bool{}, func(e *ledger.Entry) error {
 			mark, err := in.markOf(ctx, e)
 			if err != nil {
@@ -232,8 +232,8 @@ func (d Dropped) list(ctx context.Context, l Listing) (all []Listed, err error) 
 		return nil, err
 	}
 
-	ledgers := Ledgers(ctx, d.r)
-	age := func(e Listed) int { return slices.Index(ledgers, InNetwork(ctx, d.r, e.Ended)) }
+	ledgers := d.r.Ledgers(ctx)
+	age := func(e Listed) int { return slices.Index(ledgers, d.r.InNetwork(ctx, e.Ended)) }
 	slices.SortFunc(all, func(a, b Listed) int {
 		return cmp.Or(
 			cmp.Compare(age(a), age(b)),

@@ -42,7 +42,7 @@ func accusationOfFork(f audit.Fork) Accusation {
 }
 
 // Accusations describes all the evidence that a node has, without its bytes.
-func Accusations(ctx context.Context, r *Reader) []Accusation {
+func (r *Reader) Accusations(ctx context.Context) []Accusation {
 	all := accusationsWithBytes(ctx, r)
 	for i := range all {
 		all[i].Bytes = nil
@@ -72,7 +72,7 @@ func accusationsWithBytes(ctx context.Context, r *Reader) []Accusation {
 // ledgerEvidence returns the evidence in the ledgers of all networks, newest network first.
 func ledgerEvidence(ctx context.Context, r *Reader) (all []*proof.Evidence) {
 	all = r.Evidence()
-	for e := range History(ctx, r) {
+	for e := range r.History(ctx) {
 		all = append(all, e.Evidence()...)
 		for _, f := range e.Dropped(ctx).Forks {
 			all = append(all, f.Proof)
@@ -83,8 +83,8 @@ func ledgerEvidence(ctx context.Context, r *Reader) (all []*proof.Evidence) {
 
 // FrozenKeys returns the keys whose logs are frozen in the ledger of any network that r has. A revoked
 // key is frozen too.
-func FrozenKeys(ctx context.Context, r *Reader) (all []ledger.Origin) {
-	for _, l := range Ledgers(ctx, r) {
+func (r *Reader) FrozenKeys(ctx context.Context) (all []ledger.Origin) {
+	for _, l := range r.Ledgers(ctx) {
 		for _, ev := range l.Store().Evidence() {
 			if !slices.Contains(all, ev.Origin()) {
 				all = append(all, ev.Origin())
@@ -95,8 +95,8 @@ func FrozenKeys(ctx context.Context, r *Reader) (all []ledger.Origin) {
 }
 
 // LateEvidence returns the encoded evidence about earlier networks that their final ledgers lack.
-func LateEvidence(ctx context.Context, r *Reader) (all [][]byte) {
-	for e := range History(ctx, r) {
+func (r *Reader) LateEvidence(ctx context.Context) (all [][]byte) {
+	for e := range r.History(ctx) {
 		for _, f := range e.Dropped(ctx).Forks {
 			all = append(all, f.Proof.Bytes())
 		}
@@ -109,19 +109,9 @@ func LateEvidence(ctx context.Context, r *Reader) (all [][]byte) {
 	return all
 }
 
-// FindEvidence returns the stored evidence identified by name: the accused origin, or an ID prefix
-// of at least 12 digits.
-func (r *Reader) FindEvidence(name string) (*proof.Evidence, error) {
-	a, err := FindAccusation(context.Background(), r, name)
-	if err != nil {
-		return nil, err
-	}
-	return proof.ParseEvidence(a.Bytes)
-}
-
 // FindAccusation is like [Reader.FindEvidence], and also finds the evidence of two successors. The
 // result has the evidence's bytes.
-func FindAccusation(ctx context.Context, r *Reader, name string) (Accusation, error) {
+func (r *Reader) FindAccusation(ctx context.Context, name string) (Accusation, error) {
 	for _, a := range accusationsWithBytes(ctx, r) {
 		if a.Origin.String() == name || Abbreviates(name, a.ID) {
 			return a, nil
@@ -136,18 +126,8 @@ func Abbreviates(name string, id ledger.Hash) bool {
 	return len(name) >= len(id.Short()) && strings.HasPrefix(id.String(), strings.ToLower(name))
 }
 
-// VerifyEvidence reads binary or base64 evidence and verifies it using only the genesis document.
-// file is used in error messages.
-func VerifyEvidence(in io.Reader, file string, g *ledger.Genesis) (*proof.Evidence, error) {
-	raw, err := readEvidenceText(in, file)
-	if err != nil {
-		return nil, err
-	}
-	return verifyFork(raw, file, handover.NewChain(g))
-}
-
-// VerifyAccusation is like [VerifyEvidence] for any network of a chain, and also accepts the evidence
-// of two successors.
+// VerifyAccusation reads binary or base64 evidence of a fork or of two successors, and verifies it using
+// only a chain of networks. file is used in error messages.
 func VerifyAccusation(in io.Reader, file string, chain *handover.Chain) (Accusation, error) {
 	raw, err := readEvidenceText(in, file)
 	if err != nil {

@@ -27,7 +27,7 @@ func (r *Reader) ExportEntries(ctx context.Context, w io.Writer, progress func(d
 // ExportChain is like [Reader.ExportEntries], but includes the available earlier networks and the
 // handovers between them. If the parties have never changed, both write the same file.
 func (r *Reader) ExportChain(ctx context.Context, w io.Writer, progress func(done uint64)) (uint64, error) {
-	if missing := Missing(ctx, r); r.past == nil || (r.past.before == nil && !missing.Certified) {
+	if missing := r.Missing(ctx); r.past == nil || (r.past.before == nil && !missing.Certified) {
 		return r.ExportEntries(ctx, w, progress)
 	}
 	known, err := r.past.source.Chain()
@@ -40,7 +40,7 @@ func (r *Reader) ExportChain(ctx context.Context, w io.Writer, progress func(don
 	}
 
 	var done uint64
-	all := Ledgers(ctx, r)
+	all := r.Ledgers(ctx)
 	for _, l := range slices.Backward(all) {
 		var f *ledger.EntryFileWriter
 		if l == r {
@@ -87,7 +87,7 @@ func (r *Reader) ExportLines(ctx context.Context, w io.Writer, kind string, prog
 	out := bufio.NewWriterSize(w, 256<<10)
 	var line []byte
 	var done, written uint64
-	for e, err := range canonical(ctx, Ledgers(ctx, r)) {
+	for e, err := range canonical(ctx, r.Ledgers(ctx)) {
 		if err != nil {
 			return written, fmt.Errorf("export: %w", err)
 		}
@@ -130,7 +130,7 @@ func (r *Reader) Exported(ctx context.Context, file io.Reader) bool {
 			return false // The file may have networks that r lacks.
 		}
 		network := f.Genesis().Network()
-		return InNetwork(ctx, r, network).Genesis().Network() == network
+		return r.InNetwork(ctx, network).Genesis().Network() == network
 	}
 	line, err := in.ReadSlice('\n')
 	if err != nil {
@@ -140,7 +140,7 @@ func (r *Reader) Exported(ctx context.Context, file io.Reader) bool {
 	if err != nil || l.Origin == nil || l.Seq == nil || l.Hash == nil {
 		return false
 	}
-	return slices.ContainsFunc(Ledgers(ctx, r), func(in *Reader) bool {
+	return slices.ContainsFunc(r.Ledgers(ctx), func(in *Reader) bool {
 		_, err := in.s.Exact(ctx, store.Ref{Origin: *l.Origin, Seq: *l.Seq}, *l.Hash)
 		return err == nil
 	})
@@ -148,7 +148,7 @@ func (r *Reader) Exported(ctx context.Context, file io.Reader) bool {
 
 // hasWholeChain reports whether r has earlier networks, and has the ledgers of all of them.
 func (r *Reader) hasWholeChain(ctx context.Context) bool {
-	return r.past != nil && Missing(ctx, r) == nil
+	return r.past != nil && r.Missing(ctx) == nil
 }
 
 // SameAccusation reports whether a file holds evidence against the same origin as ev.

@@ -179,7 +179,7 @@ func (r *Reader) Have(ctx context.Context, ref Reference, kind string) (Presence
 // locate returns the entries of all networks that match a reference, in canonical order.
 func (r *Reader) locate(ctx context.Context, ref Reference, kind string) (all []*store.Stored, err error) {
 	if ref.network != "" {
-		in, err := FindNetwork(ctx, r, ref.network)
+		in, err := r.FindNetwork(ctx, ref.network)
 		if err != nil {
 			return nil, err
 		}
@@ -190,7 +190,7 @@ func (r *Reader) locate(ctx context.Context, ref Reference, kind string) (all []
 	}
 
 	var differs error
-	for _, l := range slices.Backward(Ledgers(ctx, r)) {
+	for _, l := range slices.Backward(r.Ledgers(ctx)) {
 		entries, err := l.matches(ctx, ref, kind)
 		if err != nil {
 			return nil, err
@@ -208,11 +208,11 @@ func (r *Reader) locate(ctx context.Context, ref Reference, kind string) (all []
 
 // Shadowed returns the other networks that have an entry at the position that ref names, if ref does
 // not name its network. found is the entry that ref resolved to.
-func Shadowed(ctx context.Context, r *Reader, ref Reference, found *Found) (networks []ledger.Hash) {
+func (r *Reader) Shadowed(ctx context.Context, ref Reference, found *Found) (networks []ledger.Hash) {
 	if ref.Place == nil || ref.network != "" || ref.hash != "" {
 		return nil
 	}
-	for e := range History(ctx, InNetwork(ctx, r, found.Ended)) {
+	for e := range r.InNetwork(ctx, found.Ended).History(ctx) {
 		if _, err := store.EntriesAt(ctx, e.s, *ref.Place); err == nil {
 			networks = append(networks, e.ended)
 		}
@@ -222,7 +222,7 @@ func Shadowed(ctx context.Context, r *Reader, ref Reference, found *Found) (netw
 
 // withHeader returns the entries of all networks with a kind and header, oldest network first.
 func (r *Reader) withHeader(ctx context.Context, kind string, header uuid.UUID) (all []*store.Stored, err error) {
-	for _, l := range Ledgers(ctx, r) {
+	for _, l := range r.Ledgers(ctx) {
 		c, err := store.CatalogOf(ctx, l.s)
 		if err != nil {
 			return nil, err
@@ -245,7 +245,7 @@ func (r *Reader) compare(ctx context.Context, a, b *ledger.Entry) int {
 	if a.Header.Network == b.Header.Network {
 		return ledger.CompareCanonical(a, b)
 	}
-	all := Ledgers(ctx, r)
+	all := r.Ledgers(ctx)
 	return cmp.Compare(slices.Index(all, r.holder(ctx, a)), slices.Index(all, r.holder(ctx, b)))
 }
 
@@ -319,7 +319,7 @@ func (r *Reader) describe(ctx context.Context, e *store.Stored) (Found, error) {
 	in := r.holder(ctx, e.Entry)
 	f.Fate = Held
 	f.Position = e.Position
-	f.Final = IsFinal(ctx, r, in.ended, e.Ref())
+	f.Final = r.IsFinal(ctx, in.ended, e.Ref())
 	f.setRoute(in.routeOf(e))
 
 	ofKind, err := in.sequenceOf(ctx, h.Kind)

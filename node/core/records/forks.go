@@ -14,7 +14,7 @@ import (
 )
 
 // Forks classifies the evidence of all networks as an audit does, but trusts the store.
-func Forks(ctx context.Context, r *Reader) ([]audit.Fork, error) {
+func (r *Reader) Forks(ctx context.Context) ([]audit.Fork, error) {
 	current, err := r.forks(ctx)
 	if err != nil {
 		return nil, err
@@ -24,7 +24,7 @@ func Forks(ctx context.Context, r *Reader) ([]audit.Fork, error) {
 }
 
 func earlierForks(ctx context.Context, r *Reader) (all []audit.Fork, err error) {
-	for e := range History(ctx, r) {
+	for e := range r.History(ctx) {
 		forks, err := e.forks(ctx)
 		if err != nil {
 			return nil, err
@@ -70,13 +70,13 @@ func (e *Earlier) Dropped(ctx context.Context) health.Dropped {
 	return e.dropped.found
 }
 
-// FindFork is like [FindAccusation], and classifies the evidence.
-func FindFork(ctx context.Context, r *Reader, name string) (audit.Fork, error) {
-	ev, err := FindAccusation(ctx, r, name)
+// FindFork is like [Reader.FindAccusation], and classifies the evidence.
+func (r *Reader) FindFork(ctx context.Context, name string) (audit.Fork, error) {
+	ev, err := r.FindAccusation(ctx, name)
 	if err != nil {
 		return audit.Fork{}, err
 	}
-	forks, err := Forks(ctx, r)
+	forks, err := r.Forks(ctx)
 	if err != nil {
 		return audit.Fork{}, err
 	}
@@ -91,7 +91,7 @@ func FindFork(ctx context.Context, r *Reader, name string) (audit.Fork, error) {
 }
 
 // ForkWarnings warns of the forks in all networks that are not settled in the data directory.
-func ForkWarnings(ctx context.Context, r *Reader, data string) []health.Warning {
+func (r *Reader) ForkWarnings(ctx context.Context, data string) []health.Warning {
 	forks, err := r.forks(ctx)
 	return append(warnOfForks(data, forks, err), earlierWarnings(ctx, r, data)...)
 }
@@ -103,7 +103,7 @@ func earlierWarnings(ctx context.Context, r *Reader, data string) []health.Warni
 	if _, err := r.contradictions(); err != nil {
 		all = append(all, warnOfForks(data, nil, err)...)
 	}
-	for e := range History(ctx, r) {
+	for e := range r.History(ctx) {
 		all = append(all, e.Dropped(ctx).Omissions...)
 	}
 	return all

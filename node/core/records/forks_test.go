@@ -62,7 +62,7 @@ func TestQueriesReturnWhatTheDigestCovers(t *testing.T) {
 			next := doc
 			next.Predecessor = &ledger.Predecessor{Network: g.Network(), Digest: late.Holding().Digest}
 			successor := openReader(t, storetest.NewMemory(), ledgertest.Genesis(t, next))
-			records.Link(successor, predecessor{late.Store()})
+			successor.Link(predecessor{late.Store()})
 			checkQueries(t, successor, before)
 
 			byArrival := records.Listing{Order: records.ByArrival}
@@ -266,7 +266,7 @@ func checkQueries(t *testing.T, r *records.Reader, want []*ledger.Entry) {
 	wantSame(t, "newest", rowHashes(newest), reversed(hashes(want)))
 
 	var inLogs []ledger.Hash
-	first := records.Ledgers(t.Context(), r)[0]
+	first := r.Ledgers(t.Context())[0]
 	for _, l := range first.Logs() {
 		entries, err := first.Log(t.Context(), l.Origin, 0, ledger.MaxSeq)
 		nodetest.Must(t, err)

@@ -21,7 +21,7 @@ import (
 )
 
 // Earlier is the final ledger of a network that a successor has replaced. Every reader of records,
-// ballots and books reaches earlier ledgers through [History].
+// ballots and books reaches earlier ledgers through [Reader.History].
 type Earlier struct {
 	*Reader
 	Data string // its data directory
@@ -95,7 +95,7 @@ type past struct {
 }
 
 // Link extends r to the earlier networks in source. Call it before r or its store is used.
-func Link(r *Reader, source Source) {
+func (r *Reader) Link(source Source) {
 	if r.Genesis().Predecessor == nil {
 		return
 	}
@@ -156,7 +156,7 @@ func (r *Reader) openPredecessor(ctx context.Context) (*Earlier, *MissingError) 
 
 	before.party = earlierKey(r.party, s.Genesis(), g, terms)
 
-	Link(before, r.past.source)
+	before.Link(r.past.source)
 	e := newEarlier(before, data, terms)
 	if r.counting != nil {
 		e.ShowCounting(*r.counting)
@@ -167,7 +167,7 @@ func (r *Reader) openPredecessor(ctx context.Context) (*Earlier, *MissingError) 
 // PartyKey returns the key with which this node's party wrote in r's network. Unlike [Reader.Own], it
 // goes by the party's name where a successor is uncertified. A name proves nothing, so the result
 // must not grant rights.
-func PartyKey(r *Reader) ledger.Origin { return r.party }
+func (r *Reader) PartyKey() ledger.Origin { return r.party }
 
 // earlierKey maps a party's key in the network next to its key in the preceding network, before.
 // terms is nil if next is uncertified.
@@ -207,13 +207,13 @@ func CheckFinal(s *store.Store, want *ledger.Predecessor) error {
 
 // Ledgers returns a reader for each available network, oldest first and ending with r. The caller
 // must not modify the slice.
-func Ledgers(ctx context.Context, r *Reader) []*Reader { return r.loadPast(ctx).ledgers }
+func (r *Reader) Ledgers(ctx context.Context) []*Reader { return r.loadPast(ctx).ledgers }
 
 // Missing describes the newest earlier ledger that r lacks. It returns nil if r has them all.
-func Missing(ctx context.Context, r *Reader) *MissingError { return r.loadPast(ctx).missing }
+func (r *Reader) Missing(ctx context.Context) *MissingError { return r.loadPast(ctx).missing }
 
 // History yields the ledgers before r, newest first. It stops at one that this node lacks.
-func History(ctx context.Context, r *Reader) iter.Seq[*Earlier] {
+func (r *Reader) History(ctx context.Context) iter.Seq[*Earlier] {
 	return func(yield func(*Earlier) bool) {
 		for e := r.loadPast(ctx).before; e != nil; e = e.loadPast(ctx).before {
 			if !yield(e) {
@@ -232,13 +232,13 @@ func Locate[T any](ctx context.Context, r *Reader, find func(*Earlier) (T, error
 	if first == nil {
 		return result, err
 	}
-	for e := range History(ctx, r) {
+	for e := range r.History(ctx) {
 		if found, err := find(e); notFound(err) == nil {
 			return found, err
 		}
 	}
 
-	if missing := Missing(ctx, r); missing != nil {
+	if missing := r.Missing(ctx); missing != nil {
 		explained := *first
 		explained.Hint = "it may be in the earlier network " + missing.Network.Short() + ", whose ledger this copy lacks"
 		err = &explained
@@ -257,9 +257,9 @@ func notFound(err error) *problem.RefusedError {
 func Ended(r *Reader) ledger.Hash { return r.ended }
 
 // InNetwork returns the reader of the earlier network with the given ID, or r if there is none.
-func InNetwork(ctx context.Context, r *Reader, network ledger.Hash) *Reader {
+func (r *Reader) InNetwork(ctx context.Context, network ledger.Hash) *Reader {
 	if !network.IsZero() && network != r.Genesis().Network() {
-		for e := range History(ctx, r) {
+		for e := range r.History(ctx) {
 			if e.Genesis().Network() == network {
 				return e.Reader
 			}
@@ -269,8 +269,8 @@ func InNetwork(ctx context.Context, r *Reader, network ledger.Hash) *Reader {
 }
 
 // FindNetwork returns the reader of the network with an ID, or a prefix of at least 12 digits.
-func FindNetwork(ctx context.Context, r *Reader, id string) (*Reader, error) {
-	for _, l := range Ledgers(ctx, r) {
+func (r *Reader) FindNetwork(ctx context.Context, id string) (*Reader, error) {
+	for _, l := range r.Ledgers(ctx) {
 		if isNetworkID(id) && strings.HasPrefix(l.Genesis().Network().String(), strings.ToLower(id)) {
 			return l, nil
 		}
@@ -290,5 +290,5 @@ func Alone(r *Reader) *Reader {
 
 // holder returns the reader of the network in which an entry was written.
 func (r *Reader) holder(ctx context.Context, e *ledger.Entry) *Reader {
-	return InNetwork(ctx, r, e.Header.Network)
+	return r.InNetwork(ctx, e.Header.Network)
 }

@@ -49,7 +49,7 @@ func (r *Reader) Kinds(ctx context.Context, limit int) (some []health.KindInfo, 
 
 // Count returns the number of entries of the given kinds in all networks.
 func Count(ctx context.Context, r *Reader, kinds ...string) (n uint64, err error) {
-	for _, l := range Ledgers(ctx, r) {
+	for _, l := range r.Ledgers(ctx) {
 		c, err := store.CatalogOf(ctx, l.s)
 		if err != nil {
 			return 0, err

@@ -126,9 +126,9 @@ func (r *Reader) list(ctx context.Context, l Listing) iter.Seq2[*ledger.Entry, e
 		return l.filter(r.byArrival(ctx, l))
 	}
 	if l.Kind != "" {
-		return l.filter(canonicalOfKind(ctx, Ledgers(ctx, r), l.Kind))
+		return l.filter(canonicalOfKind(ctx, r.Ledgers(ctx), l.Kind))
 	}
-	return l.filter(canonical(ctx, Ledgers(ctx, r)))
+	return l.filter(canonical(ctx, r.Ledgers(ctx)))
 }
 
 // canonical yields the entries of one ledger after another, each in canonical order.
@@ -154,7 +154,7 @@ func (l Listing) kinds(ctx context.Context, r *Reader) (kinds []string, err erro
 	if l.Kind != "" {
 		return []string{l.Kind}, nil
 	}
-	for _, in := range Ledgers(ctx, r) {
+	for _, in := range r.Ledgers(ctx) {
 		c, err := store.CatalogOf(ctx, in.s)
 		if err != nil {
 			return nil, err
@@ -279,7 +279,7 @@ func (r *Reader) byArrival(ctx context.Context, l Listing) iter.Seq2[*ledger.Ent
 // byTime merges all networks by header timestamp.
 func (r *Reader) byTime(ctx context.Context, l Listing) iter.Seq2[*ledger.Entry, error] {
 	var networks []iter.Seq2[*ledger.Entry, error]
-	for _, in := range Ledgers(ctx, r) {
+	for _, in := range r.Ledgers(ctx) {
 		networks = append(networks, in.networkByTime(ctx, l))
 	}
 	return merge(networks, func(a, b *ledger.Entry) int { return compareHeaders(a.Header.RecordUUID, b.Header.RecordUUID) })

@@ -136,7 +136,7 @@ func TestStatesOfARareKindNeedFewEntries(t *testing.T) {
 
 	chain := handovertest.Extend(t, handover.NewChain(s.Genesis()), doc, s.Held().Digest)
 	successor := nodetest.Opened(t, chain.Last(), store.Options{}).Reader
-	records.Link(successor, finalLedger{chain, s})
+	successor.Link(finalLedger{chain, s})
 
 	for name, r := range map[string]*records.Reader{
 		"running node":    running,

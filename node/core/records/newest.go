@@ -47,7 +47,7 @@ func (r *Reader) listBefore(ctx context.Context, all sequence, before uint64, mo
 // their confirmation state.
 func (r *Reader) Refresh(ctx context.Context, entries []Listed) error {
 	for i, e := range entries {
-		entries[i].Disputed = InNetwork(ctx, r, e.Ended).s.Disputed(store.Ref{Origin: e.Origin, Seq: e.Seq})
+		entries[i].Disputed = r.InNetwork(ctx, e.Ended).s.Disputed(store.Ref{Origin: e.Origin, Seq: e.Seq})
 	}
 	return r.addStandings(ctx, entries)
 }
@@ -73,7 +73,7 @@ func (r *Reader) placesIn(entries []Listed) (indexes []int, places []Place) {
 
 // addStandings asks each entry's network for its confirmation state.
 func (r *Reader) addStandings(ctx context.Context, entries []Listed) error {
-	for _, l := range Ledgers(ctx, r) {
+	for _, l := range r.Ledgers(ctx) {
 		indexes, places := l.placesIn(entries)
 		standings, err := l.Standings(ctx, places)
 		if err != nil {

@@ -176,14 +176,14 @@ func (b *reverseCursor) fill(ctx context.Context, s *store.Store) (err error) {
 func (r *Reader) pageOfAll(ctx context.Context, p Paged) (entries []Listed, next string, err error) {
 	newest := r
 	if network, rest, ok := strings.Cut(p.After, "-"); ok {
-		if newest, err = FindNetwork(ctx, r, network); err != nil {
+		if newest, err = r.FindNetwork(ctx, network); err != nil {
 			return nil, "", errAfter
 		}
 		p.After = rest
 	}
 
 	looked := 0
-	for _, in := range slices.Backward(Ledgers(ctx, newest)) {
+	for _, in := range slices.Backward(newest.Ledgers(ctx)) {
 		older, err := in.backward(ctx, p.After)
 		if err != nil {
 			return nil, "", err

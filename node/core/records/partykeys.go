@@ -12,9 +12,9 @@ import (
 // is the same party under a new key, so use it before comparing an owner or looking up a name.
 //
 // It returns key itself if network is r's own or unknown, and the last key of a party that has left.
-func CurrentKey(ctx context.Context, r *Reader, network ledger.Hash, key ledger.Origin) ledger.Origin {
+func (r *Reader) CurrentKey(ctx context.Context, network ledger.Hash, key ledger.Origin) ledger.Origin {
 	var changes []*handover.Terms
-	for e := range History(ctx, r) {
+	for e := range r.History(ctx) {
 		changes = append(changes, e.Terms)
 		if e.Genesis().Network() == network {
 			slices.Reverse(changes)
@@ -26,11 +26,11 @@ func CurrentKey(ctx context.Context, r *Reader, network ledger.Hash, key ledger.
 
 // FormerNames names the keys of r's earlier networks. Each gets its party's current name or, if the
 // party has left or has no name now, the last one that went with the key. It is nil if there are none.
-func FormerNames(ctx context.Context, r *Reader) (names ledger.Parties) {
-	for e := range History(ctx, r) {
+func (r *Reader) FormerNames(ctx context.Context) (names ledger.Parties) {
+	for e := range r.History(ctx) {
 		old := e.Genesis()
 		for _, key := range old.Named() {
-			name := r.Genesis().Parties[CurrentKey(ctx, r, old.Network(), key)]
+			name := r.Genesis().Parties[r.CurrentKey(ctx, old.Network(), key)]
 			if name == "" {
 				name = old.Parties[key]
 			}
@@ -48,9 +48,9 @@ func FormerNames(ctx context.Context, r *Reader) (names ledger.Parties) {
 
 // ReplacedKeys returns, for each earlier network that a certified change ended, the new key of each key
 // that the change replaced.
-func ReplacedKeys(ctx context.Context, r *Reader) map[ledger.Hash]map[ledger.Origin]ledger.Origin {
+func (r *Reader) ReplacedKeys(ctx context.Context) map[ledger.Hash]map[ledger.Origin]ledger.Origin {
 	all := map[ledger.Hash]map[ledger.Origin]ledger.Origin{}
-	for e := range History(ctx, r) {
+	for e := range r.History(ctx) {
 		if e.Terms != nil {
 			all[e.Genesis().Network()] = e.Terms.Keys
 		}

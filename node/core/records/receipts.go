@@ -77,12 +77,12 @@ type Cosigned struct {
 // Receipt returns a receipt for the first copy of the record that matches a reference. receipts must
 // serve the network that holds the record; see [Found.Ended].
 func (r *Reader) Receipt(ctx context.Context, ref Reference, kind string, receipts Receipts) (*Receipt, error) {
-	return FindReceipt(ctx, r, ref, kind, func(ledger.Hash) Receipts { return receipts })
+	return r.FindReceipt(ctx, ref, kind, func(ledger.Hash) Receipts { return receipts })
 }
 
 // FindReceipt returns a receipt for the record that matches a reference. If several parties stored it,
 // any copy will do. in returns the receipts of an earlier network, or of the current one for zero.
-func FindReceipt(ctx context.Context, r *Reader, ref Reference, kind string, in func(ended ledger.Hash) Receipts) (*Receipt, error) {
+func (r *Reader) FindReceipt(ctx context.Context, ref Reference, kind string, in func(ended ledger.Hash) Receipts) (*Receipt, error) {
 	found, err := r.Find(ctx, ref, kind)
 	if err != nil {
 		return nil, err
@@ -106,7 +106,7 @@ func FindReceipt(ctx context.Context, r *Reader, ref Reference, kind string, in 
 }
 
 // IsAmbiguous reports whether ref is a header under which writers have stored different contents.
-func IsAmbiguous(ctx context.Context, r *Reader, ref Reference, kind string) (bool, error) {
+func (r *Reader) IsAmbiguous(ctx context.Context, ref Reference, kind string) (bool, error) {
 	if ref.Header == nil {
 		return false, nil
 	}
@@ -128,7 +128,7 @@ func (r *Reader) receiptOf(ctx context.Context, f *Found, receipts Receipts) (*R
 		return nil, err
 	}
 
-	receipt, err := CheckReceipt(InNetwork(ctx, r, f.Ended).Genesis(), raw) // never hand out a receipt that does not verify
+	receipt, err := CheckReceipt(r.InNetwork(ctx, f.Ended).Genesis(), raw) // never hand out a receipt that does not verify
 	if err == nil && receipt.Place.Hash != f.Hash {
 		return nil, fmt.Errorf("receipt of %v, which is not on the cosigned branch of its forked log: %w", at, store.ErrNotFound)
 	}

@@ -58,7 +58,7 @@ func (r *Reader) routeOf(e *store.Stored) Route {
 
 // Routes returns the routes of entries of r's own ledger. The store keeps no route for an entry on a
 // side branch of a forked log.
-func Routes(ctx context.Context, r *Reader, places []Place) ([]Route, error) {
+func (r *Reader) Routes(ctx context.Context, places []Place) ([]Route, error) {
 	routes := make([]Route, len(places))
 	var refs []store.Ref
 	var indexes []int
@@ -87,9 +87,9 @@ func Routes(ctx context.Context, r *Reader, places []Place) ([]Route, error) {
 
 // addRoutes looks up the route of each entry in the ledger of its network.
 func (r *Reader) addRoutes(ctx context.Context, entries []Listed) error {
-	for _, l := range Ledgers(ctx, r) {
+	for _, l := range r.Ledgers(ctx) {
 		indexes, places := l.placesIn(entries)
-		routes, err := Routes(ctx, l, places)
+		routes, err := l.Routes(ctx, places)
 		if err != nil {
 			return err
 		}

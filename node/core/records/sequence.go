@@ -15,7 +15,7 @@ type sequence []*store.Listing
 
 func (r *Reader) sequenceOf(ctx context.Context, kind string) (sequence, error) {
 	var all sequence
-	for _, in := range Ledgers(ctx, r) {
+	for _, in := range r.Ledgers(ctx) {
 		l, err := store.List(ctx, in.s, kind)
 		if err != nil {
 			return nil, err

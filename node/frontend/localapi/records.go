@@ -104,7 +104,7 @@ func (c *Client) Writer(ctx context.Context) (*Writer, error) {
 		return c.submitIf(ctx, drafts, conditions)
 	}
 	w := admission.NewWriter(g, sink.submit, authority.Operator())
-	return &Writer{Writer: intake.WithConditions(w, submitIf), sink: sink}, nil
+	return &Writer{Writer: w.WithConditions(submitIf), sink: sink}, nil
 }
 
 // submitIf is an [intake.ConditionalSubmitter]. It returns once the node has answered.

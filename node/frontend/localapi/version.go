@@ -12,8 +12,8 @@ const versionHeader = "Pyvnode-Version"
 // errOtherVersion reports a node that has kept running through an upgrade. Such a node could ignore a
 // part of a request, or leave out a part of the answer.
 var errOtherVersion = problem.New(problem.ClassFailure, "other-version", "the running node is another version of pyvnode than this command",
-	`restart the node: run "pyvnode stop", and start it with this version. If that does not stop it, `+
-		"press Ctrl-C in its window, stop its service, or restart the computer")
+	"restart the node: stop it, and start this version. If the stop command fails, "+
+		"press Ctrl-C in the node's window, stop its service, or restart the computer")
 
 type versionKey struct{}
 

@@ -27,9 +27,9 @@ func TestNodeOfAnotherVersionGetsNoRequest(t *testing.T) {
 	same, err := Dial(RequireVersion(t.Context(), "1.0.0"), dir)
 	must(t, err)
 	defer same.Close()
-	_, err = same.Status(t.Context())
+	_, err = same.Levels(t.Context())
 	must(t, err)
 
-	_, err = dial(t, dir).Status(t.Context()) // it requires no version
+	_, err = dial(t, dir).Levels(t.Context()) // it requires no version
 	must(t, err)
 }

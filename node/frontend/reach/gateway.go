@@ -81,7 +81,7 @@ func StartGateway(o GatewayOptions) (*Gateway, error) {
 	if o.Address.URL != nil {
 		var failure *health.AddressProblem
 		if g.endpoint, failure = o.open(o.Address, o.Dir, admit(g.proxy(g.requests), g.proxy(g.polls)), o.Log); failure != nil {
-			return nil, health.AddressErr(&health.Address{Problem: failure})
+			return nil, (&health.Address{Problem: failure}).Err()
 		}
 	}
 	ctx, stop := context.WithCancel(context.Background())

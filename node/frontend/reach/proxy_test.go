@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"pyvnode/node/base/settings"
-	"pyvnode/node/core/health"
 )
 
 func TestProxyAwaitsAPhone(t *testing.T) {
@@ -37,17 +36,17 @@ func TestProxyAwaitsAPhone(t *testing.T) {
 		body, err := io.ReadAll(response.Body)
 		must(t, errors.Join(err, response.Body.Close()))
 
-		if awaits := health.AwaitsPhone(s.Status()); string(body) != "page for "+c.client || awaits != c.awaits {
+		if awaits := s.Status().AwaitsPhone(); string(body) != "page for "+c.client || awaits != c.awaits {
 			t.Errorf("forwarded for %q: %q, awaits a phone %v; want %s, %v", c.forwarded, body, awaits, c.client, c.awaits)
 		}
 	}
 
 	s.Close()
 	s = start(t, o)
-	if health.AwaitsPhone(s.Status()) {
+	if s.Status().AwaitsPhone() {
 		t.Error("a restart forgot the phone")
 	}
-	if !health.AwaitsPhone(choose(t, s, "proxy:"+freeAddress(t).String())) {
+	if !choose(t, s, "proxy:"+freeAddress(t).String()).AwaitsPhone() {
 		t.Error("the phone counts for another address")
 	}
 	if _, err := s.Choose(t.Context(), "proxy:http://vote.localhost"); err == nil {

@@ -102,7 +102,7 @@ func wantWorks(t *testing.T, a *health.Address, tester string) {
 
 func wantProblem(t *testing.T, a *health.Address, reason string) {
 	t.Helper()
-	if a.Problem == nil || a.Problem.Reason != reason || health.AddressErr(a) == nil {
+	if a.Problem == nil || a.Problem.Reason != reason || a.Err() == nil {
 		t.Fatalf("got %+v with problem %+v; want problem %s", a, a.Problem, reason)
 	}
 }

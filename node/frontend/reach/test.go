@@ -55,7 +55,7 @@ func (s *Service) Verify(ctx context.Context) error {
 		s.refresh(ctx)
 		s.test(ctx, false)
 	}
-	return health.AddressErr(s.Status())
+	return s.Status().Err()
 }
 
 // test records a new result. With again, a failed certificate request is repeated first.

@@ -56,7 +56,7 @@ func successionOf(ctx context.Context, r *records.Reader, e ballots.Reader) (*Su
 		Predecessor: ledger.Predecessor{Network: held.Network, Digest: held.Digest},
 		Unfinished:  electionapp.Uncounted(all),
 		Losses:      lossesOf(ctx, r, e),
-		Frozen:      records.FrozenKeys(ctx, r),
+		Frozen:      r.FrozenKeys(ctx),
 	}, nil
 }
 

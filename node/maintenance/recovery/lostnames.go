@@ -61,7 +61,7 @@ func commitmentsBetween(ctx context.Context, r *records.Reader, from, to time.Ti
 		attached: map[record.ContentID]int{},
 		bookings: map[record.ContentID]book.Event{},
 	}
-	ledgers := records.Ledgers(ctx, r)
+	ledgers := r.Ledgers(ctx)
 	for _, l := range ledgers {
 		own, ok := l.Own()
 		if !ok {

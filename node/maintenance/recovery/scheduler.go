@@ -61,7 +61,7 @@ const fetchPatience = 10 * time.Minute
 // the newest generation would restore less than the one before. The node restarts when it has fetched it.
 func (s *Scheduler) firstDue(ctx context.Context, every time.Duration) time.Duration {
 	wait := chores.Due(s.last(), every)
-	if records.Missing(ctx, s.Reader) != nil {
+	if s.Reader.Missing(ctx) != nil {
 		return max(wait, min(every, fetchPatience))
 	}
 	return wait
@@ -147,7 +147,7 @@ func (s *Scheduler) SaveNewKeys(ctx context.Context) error {
 	s.mu.Lock()
 	tried := s.tried.Lacks(needed) == ""
 	s.mu.Unlock()
-	if tried || records.Missing(ctx, s.Reader) != nil { // see firstDue
+	if tried || s.Reader.Missing(ctx) != nil { // see firstDue
 		return nil
 	}
 	return s.once(ctx)

@@ -107,10 +107,10 @@ func snapshotVault(ctx context.Context, dir string) (*backup.Snapshot, error) {
 // needsOwnCopy reports whether the copy that a final ledger replaced may hold anything of value: the
 // proof of a rewrite, or records that missed the end of their network.
 func needsOwnCopy(ctx context.Context, r *records.Reader) bool {
-	if records.Missing(ctx, r) != nil { // older copies cannot be compared with their final ledgers
+	if r.Missing(ctx) != nil { // older copies cannot be compared with their final ledgers
 		return true
 	}
-	for e := range records.History(ctx, r) {
+	for e := range r.History(ctx) {
 		if d := e.Dropped(ctx); len(d.Forks) > 0 || len(d.Omissions) > 0 {
 			return true
 		}

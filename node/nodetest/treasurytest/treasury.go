@@ -4,6 +4,7 @@
 package treasurytest
 
 import (
+	"context"
 	"errors"
 	"path/filepath"
 	"strings"
@@ -13,6 +14,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
@@ -90,4 +93,13 @@ func ExpectRefusal(t *testing.T, err error, text string) {
 	if !errors.As(err, new(*problem.RefusedError)) || !strings.Contains(err.Error(), text) {
 		t.Errorf("got the error %v, want a refusal with %q", err, text)
 	}
+}
+
+// Activity returns a person's vault entries and transactions in a book.
+func Activity(ctx context.Context, all books.Books, v *vault.Vault, q books.BookQuestion, who string) (*donors.Activity, error) {
+	b, err := all.Balance(ctx, q, nil)
+	if err != nil {
+		return nil, err
+	}
+	return donors.ActivityOf(ctx, all, bookvault.NewReader(v), q, b, who, nil)
 }

@@ -42,7 +42,7 @@ var ErrSuspended error = refusal(casting.RefusedCannot, "this node cannot tell a
 // key, and whether that key has opened the subject to everyone. The choice of an earlier key has lapsed,
 // because that key may have been stolen. Unreadable records open nothing.
 func (g *Gate) addAudience(ctx context.Context, network ledger.Hash, s *Subject) *Subject {
-	s.Owner = records.CurrentKey(ctx, g.Ledger, network, s.Owner)
+	s.Owner = g.Ledger.CurrentKey(ctx, network, s.Owner)
 
 	current := g.Suspended() == readers.SuspendNone
 	state, err := g.Access.State(ctx)

@@ -27,10 +27,10 @@ func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken
 		return nil, err
 	}
 	composer.Letterhead.MembersOnly = s.o.HidesBook != nil && s.o.HidesBook(ctx, b.ID)
-	if err := books.RequireHistory(b); err != nil {
+	if err := b.RequireHistory(); err != nil {
 		return nil, err
 	}
-	book := books.StableIDOf(b, b.ID)
+	book := b.StableIDOf(b.ID)
 	all, err := composer.Mailing(ctx, books.BookQuestion{Book: m.Of}, m.Period, nil)
 	if err != nil {
 		return nil, err

@@ -47,7 +47,7 @@ func (s *Service) CardObstacle(ctx context.Context) error {
 	if s.config.Load().Setup == nil {
 		return errNoMailbox
 	}
-	if address := s.o.Status().Address; address != nil && health.AwaitsPhone(address) {
+	if address := s.o.Status().Address; address != nil && address.AwaitsPhone() {
 		return health.ErrNoPhone
 	}
 	return s.o.VerifyAddress(ctx)

@@ -60,8 +60,8 @@ func (r *results) blocked() *problem.Problem {
 
 // tied reports whether the results have a tie that is not settled. A nil r has none.
 func (r *results) tied() bool {
-	itemIsTied := func(item ballots.AgendaItem) bool { return item.Result != nil && ballots.IsTied(item.Result) }
-	return r != nil && (ballots.IsTied(r.tally) || slices.ContainsFunc(r.items, itemIsTied))
+	itemIsTied := func(item ballots.AgendaItem) bool { return item.Result != nil && item.Result.IsTied() }
+	return r != nil && (r.tally.IsTied() || slices.ContainsFunc(r.items, itemIsTied))
 }
 
 // hasTiedMotion reports whether a motion has a tie that is not settled. Such a motion is not carried.

@@ -78,7 +78,7 @@ func (o *outbox) copySent(ctx context.Context, v *vault.Vault) error {
 		if len(changed) == 0 {
 			continue
 		}
-		if err := vault.PutDocument(ctx, v, book.String(), sentNote, changed); err != nil {
+		if err := v.PutDocument(ctx, book.String(), sentNote, changed); err != nil {
 			return err
 		}
 	}

@@ -110,7 +110,7 @@ func (a *audience) warnOfLinks(m *Mailing, status *health.Status, doubt string) 
 	if status.Address != nil && status.Address.Kind == health.AddressLAN {
 		a.Warnings = append(a.Warnings, "the link works only on the Wi-Fi that this computer is using now")
 	}
-	if status.Address != nil && health.AwaitsPhone(status.Address) {
+	if status.Address != nil && status.Address.AwaitsPhone() {
 		a.Warnings = append(a.Warnings, problem.MessageOf(health.ErrNoPhone))
 	}
 }
@@ -371,7 +371,7 @@ func (bm *ballotMailing) blocked(kind Kind) *problem.Problem {
 		return refuse("not-open", "voting has ended", "")
 	case kind == Reminder && b.Phase != election.PhaseOpen:
 		return refuse("not-open", "voting has not opened yet", "remind members once it is open")
-	case kind == Reminder && ballots.DeadlinePassed(b):
+	case kind == Reminder && b.DeadlinePassed():
 		return refuse("not-open", "the deadline has passed", "extend it first")
 	case bm.page == "":
 		return refuse(reasonNoPage, "there is no voting page to link to", "choose how members reach the voting page")

@@ -66,7 +66,7 @@ func stateOf(t *ballots.Tally, question int) books.MotionState {
 		return books.MotionAmendment
 	case t.Item != nil && t.Phase == election.PhaseClosed && !t.Item.Attendance.QuorumMet:
 		return books.MotionNoQuorum
-	case t.Phase != election.PhaseClosed, !ballots.Settled(t.Final), ballots.InDoubt(t), t.Sealed.Hides():
+	case t.Phase != election.PhaseClosed, !ballots.Settled(t.Final), t.InDoubt(), t.Sealed.Hides():
 		return books.MotionPending
 	case t.OutcomeOf(question).Motion == election.Carried:
 		return books.MotionCarried

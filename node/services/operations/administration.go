@@ -150,7 +150,7 @@ var AcknowledgeUncounted = action(changes("unknown rules or a warning acknowledg
 // AcknowledgeEvidence ends the alerts about a piece of evidence, named by its ID or its accused.
 var AcknowledgeEvidence = define(changes("evidence acknowledged", users.Admin),
 	func(ctx context.Context, c *call, r *records.Reader, name string) (audit.Fork, error) {
-		fork, err := records.FindFork(ctx, r, name)
+		fork, err := r.FindFork(ctx, name)
 		if err != nil {
 			return fork, err
 		}

@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/vault"
 )
@@ -19,23 +20,23 @@ var (
 
 func listInbox(ctx context.Context, c *call, t *treasury.Treasury, q books.BookQuestion) (*treasury.Inbox, error) {
 	c.On = q.Book
-	return treasury.ListInbox(ctx, t, q, c.Progress)
+	return t.ListInbox(ctx, q, c.Progress)
 }
 
 func answerInbox(ctx context.Context, c *call, t *treasury.Treasury, in treasury.Decisions) (*treasury.Decided, error) {
 	c.On = in.Book
 	c.Detail = "waiting lines"
-	return treasury.Decide(ctx, t, in, c.Progress)
+	return t.Decide(ctx, in, c.Progress)
 }
 
-func listRules(ctx context.Context, c *call, t *treasury.Treasury, q books.BookQuestion) (*treasury.Rules, error) {
+func listRules(ctx context.Context, c *call, t *treasury.Treasury, q books.BookQuestion) (*classify.Rules, error) {
 	c.On = q.Book
 	return t.Rules(ctx, q, c.Progress)
 }
 
-func editRules(ctx context.Context, c *call, t *treasury.Treasury, in treasury.RuleEdit) (*treasury.Rules, error) {
+func editRules(ctx context.Context, c *call, t *treasury.Treasury, in treasury.RuleEdit) (*classify.Rules, error) {
 	c.On = in.Book
-	return treasury.EditRules(ctx, t, in, c.Progress)
+	return t.EditRules(ctx, in, c.Progress)
 }
 
 // VaultBooks is the service for API requests that need the console's vault to be unlocked.

@@ -55,11 +55,11 @@ var (
 	EditParticulars = action(changes("meeting names", users.Officer),
 		func(ctx context.Context, c *call, r *registry.Registry, in ParticularsEdit) error {
 			c.On = in.Meeting
-			return registry.EditParticulars(ctx, r, in.Meeting, in.Edit)
+			return r.EditParticulars(ctx, in.Meeting, in.Edit)
 		})
 	ExportMeetingNames = define(exports("meeting attendance", users.Officer),
 		func(ctx context.Context, c *call, r *registry.Registry, meeting string) (*ballots.MeetingNames, error) {
 			c.On = meeting
-			return registry.MeetingNames(ctx, r, meeting, c.Progress)
+			return r.MeetingNames(ctx, meeting, c.Progress)
 		})
 )

@@ -91,12 +91,12 @@ func (o *Opener) check(ctx context.Context, in Opening) error {
 	}
 
 	address := o.Address.Test(ctx)
-	switch err := health.AddressErr(address); {
+	switch err := address.Err(); {
 	case err != nil:
 		return err
 	case address.URL == "":
 		return problem.Refuse(problem.ClassUsage, "no-address", "choose where members vote", "there is no voting page yet")
-	case health.AwaitsPhone(address):
+	case address.AwaitsPhone():
 		return health.ErrNoPhone
 	case in.Email:
 		return o.Mail.CheckMailbox(ctx)

@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/access/users"
@@ -110,15 +111,15 @@ var (
 	RenameInBook = action(changes("book donors", users.Treasurer).lenient(),
 		func(ctx context.Context, c *call, t *treasury.Treasury, in Renaming) error {
 			c.On = in.Book
-			return t.Rename(ctx, books.BookQuestion{Book: in.Book}, in.Ref, in.Name, c.Progress)
+			return donors.Rename(ctx, t.Books, bookvault.NewStore(t.Vault), books.BookQuestion{Book: in.Book}, in.Ref, in.Name, c.Progress)
 		})
 	ImportStatement = define(changes("book import", users.Treasurer),
 		func(ctx context.Context, c *call, t *treasury.Treasury, in StatementFile) (*treasury.ImportedStatement, error) {
 			c.On = in.Book
-			return treasury.ImportAndRemember(ctx, t, in.Importing, in.File, in.Mapping, in.Deriver, c.Progress)
+			return t.ImportAndRemember(ctx, in.Importing, in.File, in.Mapping, in.Deriver, c.Progress)
 		})
 	Reconcile = action(bookRecords, func(ctx context.Context, _ *call, t *treasury.Treasury, in treasury.Reconciling) error {
-		return treasury.Reconcile(ctx, t, in)
+		return t.Reconcile(ctx, in)
 	})
 	SaveStationery = action(changes("book stationery", users.Treasurer),
 		func(ctx context.Context, c *call, t *treasury.Treasury, in InBook[letters.Stationery]) error {
@@ -129,7 +130,7 @@ var (
 		func(ctx context.Context, c *call, t *treasury.Treasury, in StatementFile) (*treasury.PastImport, error) {
 			c.On = in.Book
 			c.Detail = "reversed"
-			return treasury.ReverseFile(ctx, t, in.Importing, in.File, in.Mapping, in.Deriver, c.Progress)
+			return t.ReverseFile(ctx, in.Importing, in.File, in.Mapping, in.Deriver, c.Progress)
 		})
 	ReverseImport = define(changes("book import", users.Treasurer),
 		func(ctx context.Context, c *call, t *treasury.Treasury, in BookItem) (*treasury.PastImport, error) {
@@ -142,17 +143,20 @@ var (
 // The operations that export a book's private data.
 var (
 	ListDonors      = onBook(exports("book donors listed", users.Treasurer), (*treasury.Treasury).Donors)
-	DonorStatements = onBook(exports("book statements", users.Treasurer), (*treasury.Treasury).Givers)
+	DonorStatements = onBook(exports("book statements", users.Treasurer),
+		func(t *treasury.Treasury, ctx context.Context, q books.BookQuestion, of books.Period, p problem.Progress) (*letters.MailMerge, error) {
+			return t.Letters().MailMerge(ctx, q, of, p)
+		})
 
 	DonorLetter = define(exports("book donor", users.Treasurer),
 		func(ctx context.Context, c *call, t *treasury.Treasury, in Gifts) (*letters.Statement, error) {
 			c.On = in.Book
-			return t.Donated(ctx, books.BookQuestion{Book: in.Book}, in.Donor, in.Period, c.Progress)
+			return t.Letters().Statement(ctx, books.BookQuestion{Book: in.Book}, in.Donor, in.Period, c.Progress)
 		})
 	Acknowledge = define(exports("book acknowledge", users.Treasurer),
 		func(ctx context.Context, c *call, t *treasury.Treasury, q books.TraceQuestion) (*letters.Acknowledgement, error) {
 			c.On = q.Book
-			return t.Acknowledge(ctx, q, c.Progress)
+			return t.Letters().Acknowledge(ctx, q, c.Progress)
 		})
 	ReadReceipt = define(exports("book receipts", users.Treasurer),
 		func(_ context.Context, c *call, t *treasury.Treasury, commit ledger.Hash) (*treasury.File, error) {
@@ -162,7 +166,7 @@ var (
 	ExportNamedBook = defineStream(exports("book export", users.Treasurer),
 		func(ctx context.Context, c *call, t *treasury.Treasury, q books.ExportQuestion, each func(string) error) error {
 			c.On = q.Book
-			return t.Export(ctx, q, c.Progress, each)
+			return t.Revealer().Export(ctx, q, c.Progress, each)
 		})
 	WriteAuditPack = define(exports("book audit-pack", users.Treasurer),
 		func(ctx context.Context, c *call, t *treasury.Treasury, in AuditPack) (withheld []string, err error) {

@@ -128,12 +128,12 @@ var (
 
 	MakeRecoveryKey = define(changes("vault recovery key", VaultUsers),
 		func(ctx context.Context, _ *call, v *vault.Vault, _ None) (string, error) {
-			return vault.NewRecoveryKey(ctx, v)
+			return v.NewRecoveryKey(ctx)
 		})
 	CopyBooks = define(changes("vault copied", users.Treasurer),
 		func(_ context.Context, c *call, v *vault.Vault, in BookCopy) (out Copied, err error) {
 			c.Detail = problem.Plural(len(in.Books), "book", "books")
-			out.Entries, out.Missing, err = vault.Export(v, in.To, in.Key, in.Index.ForTreasurer(in.Books))
+			out.Entries, out.Missing, err = v.Export(in.To, in.Key, in.Index.ForTreasurer(in.Books))
 			return out, err
 		})
 	SearchVault = define(exports("vault search", users.Officer),
@@ -225,7 +225,7 @@ func adoptVault(ctx context.Context, c *call, data string, in EarlierVault) (add
 		}
 		added, err = treasury.AdoptVault(ctx, own, other)
 		if err == nil && in.Keep && in.Into == nil {
-			err = vault.KeepCopy(other, in.Data)
+			err = other.KeepCopy(in.Data)
 		}
 		return err
 	}

@@ -76,7 +76,7 @@ var (
 	AddMember = define(changes("member added to a vote", users.Officer),
 		func(ctx context.Context, c *call, r *registry.Registry, in registry.Addition) (*registry.Added, error) {
 			c.On = in.Ballot
-			added, err := registry.AddMember(ctx, r, in)
+			added, err := r.AddMember(ctx, in)
 			if err == nil && added.VoterID == "" { // nothing was written
 				c.What = ""
 			}

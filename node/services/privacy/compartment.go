@@ -109,13 +109,13 @@ func (ix Index) AddBooks(ctx context.Context, r books.Reader) error {
 		}
 	}
 
-	aliases := func(b *books.BookBalance) []string { return books.StableIDOf(b, b.ID).Keys() }
+	aliases := func(b *books.BookBalance) []string { return b.StableIDOf(b.ID).Keys() }
 	slices.SortStableFunc(all, func(a, b *books.BookBalance) int { return len(aliases(b)) - len(aliases(a)) })
 	for _, b := range all {
-		ix.add(Compartment{Kind: Book, Title: b.Title, earlier: books.VaultKeys(b)}, aliases(b)...)
+		ix.add(Compartment{Kind: Book, Title: b.Title, earlier: b.VaultKeys()}, aliases(b)...)
 	}
 	for _, b := range all {
-		ix.add(Compartment{Kind: Book, Title: b.Title + " (earlier book)"}, books.VaultKeys(b)...)
+		ix.add(Compartment{Kind: Book, Title: b.Title + " (earlier book)"}, b.VaultKeys()...)
 	}
 	return nil
 }
@@ -130,7 +130,7 @@ func (ix Index) Of(tag string) Compartment {
 
 // Owned returns the compartments of v that have entries and belong to the roles, oldest first.
 func (ix Index) Owned(v *vault.Vault, roles users.Roles) (all []Compartment, err error) {
-	tags, err := vault.Tags(v)
+	tags, err := v.Tags()
 	seen := map[string]bool{}
 	for _, tag := range tags {
 		if c := ix.Of(tag); c.OwnedBy(roles) && !seen[c.Tags[0]] {
@@ -169,10 +169,10 @@ func (ix Index) Search(v *vault.Vault, roles users.Roles, text string, limit int
 	return found, more, nil
 }
 
-// SearchIn is like [vault.SearchIn], but after the people it lists the notes and documents that mention
+// SearchIn is like [vault.Vault.SearchIn], but after the people it lists the notes and documents that mention
 // the name, such as the names for a meeting's minutes.
 func SearchIn(v *vault.Vault, text string, limit int, tags ...string) (found []vault.Entry, more int, err error) {
-	if found, more, err = vault.SearchIn(v, text, limit, tags...); err != nil {
+	if found, more, err = v.SearchIn(text, limit, tags...); err != nil {
 		return nil, 0, err
 	}
 	entries := v.Of(tags...)
@@ -198,7 +198,7 @@ func SearchIn(v *vault.Vault, text string, limit int, tags ...string) (found []v
 func mentions(name string) func(*vault.Person) bool {
 	wanted := strings.Fields(vault.Fold(name))
 	return func(p *vault.Person) bool {
-		text, ok := vault.DocumentPart(p)
+		text, ok := p.DocumentPart()
 		if !ok {
 			text = p.Notes
 		}

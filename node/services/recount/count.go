@@ -28,7 +28,7 @@ type counted struct {
 
 // count recounts an entry file or, if file is empty, an export of r.
 func count(ctx context.Context, r *records.Reader, file string, p problem.Progress) (*counted, error) {
-	if all := records.Ledgers(ctx, r); file == "" && !slices.ContainsFunc(all, mayHaveDefinitions) {
+	if all := r.Ledgers(ctx); file == "" && !slices.ContainsFunc(all, mayHaveDefinitions) {
 		return &counted{open: slices.ContainsFunc(all, func(l *records.Reader) bool { return l.Genesis().Open })}, nil
 	}
 

@@ -37,7 +37,7 @@ func Skip(why string) *Report {
 // Run recounts all networks of a ledger (rule A1). Audit the ledger first: it must be undamaged, but
 // may have forks. file names the entry file from which r was loaded, and is empty for a data directory.
 func Run(ctx context.Context, r *records.Reader, file string, p problem.Progress) (report *Report, err error) {
-	if missing := records.Missing(ctx, r); missing != nil && missing.Certified {
+	if missing := r.Missing(ctx); missing != nil && missing.Certified {
 		return nil, missing
 	}
 
@@ -97,13 +97,13 @@ func (r *Report) Summary() *health.RecountSummary {
 
 	for _, b := range r.Books {
 		// A change of parties gives the book a new ID, but must not bring acknowledged warnings back.
-		id := books.StableIDOf(b.Balance, b.ID).String()[:records.ShortVoter]
+		id := b.Balance.StableIDOf(b.ID).String()[:records.ShortVoter]
 		for _, finding := range b.Check.Findings() {
 			label, text := finding[0], finding[1]
 			warn("book", b.Title, id, label+": "+text)
 		}
 		// The audited party writes the explanations, so they must not end the auditor's warnings.
-		for _, text := range books.ExplainedFindings(b.Check) {
+		for _, text := range b.Check.ExplainedFindings() {
 			warn("book", b.Title, id, text)
 		}
 		if b.Skipped != "" {

@@ -28,9 +28,9 @@ func markSuperseded(ctx context.Context, r *records.Reader, all []Record, positi
 		return err
 	}
 
-	ledgers := records.Ledgers(ctx, r)
-	age := func(network ledger.Hash) int { return slices.Index(ledgers, records.InNetwork(ctx, r, network)) }
-	checkable := records.Missing(ctx, r) == nil // the node refuses conditions while it lacks a ledger
+	ledgers := r.Ledgers(ctx)
+	age := func(network ledger.Hash) int { return slices.Index(ledgers, r.InNetwork(ctx, network)) }
+	checkable := r.Missing(ctx) == nil // the node refuses conditions while it lacks a ledger
 
 	for i := range all {
 		one := &all[i]

@@ -75,7 +75,7 @@ type Record struct {
 
 // List returns the records of the node's own log that an earlier network never confirmed, oldest
 // first, and that were neither resubmitted nor dismissed. It cannot list those of a network whose final
-// ledger is missing, so an empty result proves nothing unless [records.Missing] returns nil.
+// ledger is missing, so an empty result proves nothing unless [records.Reader.Missing] returns nil.
 func List(ctx context.Context, r *records.Reader, b *books.Local) ([]Record, error) {
 	positions := map[recordID]int{}
 	all, err := listAll(ctx, r, b, positions)
@@ -91,7 +91,7 @@ func listAll(ctx context.Context, r *records.Reader, b *books.Local, positions m
 	own, _ := r.Own()
 	desk := admission.NewDesk(r.Store(), own)
 	listed := map[recordID]bool{} // a resubmitted record can miss the next network's end too
-	for _, e := range slices.Backward(slices.Collect(records.History(ctx, r))) {
+	for _, e := range slices.Backward(slices.Collect(r.History(ctx))) {
 		if dismissed(e.Data) {
 			continue
 		}
@@ -172,7 +172,7 @@ func eachStranded(ctx context.Context, e *records.Earlier, visit func(*ledger.En
 		return fmt.Errorf("count the confirmations of an earlier network: %w", err)
 	}
 
-	party := records.PartyKey(e.Reader)
+	party := e.Reader.PartyKey()
 	for entry, err := range e.Store().Log(ctx, party, e.Counted.Log(party).Confirmed, e.Store().Held().Undisputed(party)) {
 		if err != nil {
 			return err

@@ -20,7 +20,7 @@ func Deadline(b *ballots.BallotStatus) []Sentence {
 		return []Sentence{sentence.Say(sentence.Warning, "on-hold", "When", when)}
 	case b.ClosingHeld:
 		return []Sentence{sentence.Say(sentence.Warning, "on-hold", "When", when), say("held")}
-	case ballots.DeadlinePassed(b):
+	case b.DeadlinePassed():
 		return []Sentence{sentence.Say(sentence.Warning, "closed", "When", when), say("not-counted")}
 	case b.Overdue():
 		return []Sentence{sentence.Say(sentence.Warning, "overdue", "When", when), say("stays-open")}

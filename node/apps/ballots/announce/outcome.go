@@ -16,7 +16,7 @@ func Outcome(t *ballots.Tally, question int) []Sentence {
 	switch {
 	case t.IsMeeting, t.Item.Void(), t.Sealed.Hides():
 		return nil
-	case ballots.InDoubt(t):
+	case t.InDoubt():
 		return sentences(wording.InDoubt)
 	}
 

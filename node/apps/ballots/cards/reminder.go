@@ -26,10 +26,7 @@ type Reminder struct {
 // Text joins the sentences on one line, because some mail merge programs cannot handle line breaks.
 func (r *Reminder) Text() string { return strings.Join(r.Sentences, " ") }
 
-// Remind returns a voter's reminder in their language. A proxy holder is reminded of the votes they
-// hold.
-func (a *About) Remind(v *Voter) *Reminder { return a.remind(speak(a.spokenBy(v)), v) }
-
+// remind returns a voter's reminder. A proxy holder is reminded of the votes they hold.
 func (a *About) remind(in localizer, v *Voter) *Reminder {
 	r := &Reminder{Subject: in.Plain("reminder.subject", "Title", a.Title), Greeting: in.Plain("reminder.greeting", "Name", v.Person.Name)}
 	say := func(said bool, key string, pairs ...any) {

@@ -39,7 +39,7 @@ func (a *App) ServeCards(o CardOptions) *casting.Server {
 		Gate:     o.Gate,
 		Log:      o.Log,
 	}
-	for e := range records.History(context.Background(), a.host.Reader) {
+	for e := range a.host.Reader.History(context.Background()) {
 		server.Earlier = append(server.Earlier, casting.Options{
 			Genesis:  e.Genesis(),
 			Counts:   casting.Counted(ballots.TallyOf(e), e.Store()),

@@ -9,7 +9,6 @@ import (
 	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
-	"pyvnode/node/core/records"
 )
 
 // beTrustee performs this node's trustee duties in secret ballots (DKG and partial decryption)
@@ -53,7 +52,7 @@ type keptShare struct {
 // destroySpentShares destroys the key shares of the ballots that were counted in earlier networks.
 func (a *App) destroySpentShares(ctx context.Context) {
 	var all []keptShare
-	for e := range records.History(ctx, a.host.Reader) {
+	for e := range a.host.Reader.History(ctx) {
 		kept, err := ballots.DestroySpentShares(ctx, e)
 		if err != nil && ctx.Err() == nil {
 			a.host.Log.Error("cannot destroy the key shares of an earlier network", "dir", e.Data, "error", err)

@@ -22,7 +22,7 @@ type Candidate struct {
 }
 
 // Candidates returns the members who are not on a ballot's roll, sorted by name.
-func Candidates(ctx context.Context, r *Registry, ballot string) ([]Candidate, error) {
+func (r *Registry) Candidates(ctx context.Context, ballot string) ([]Candidate, error) {
 	e, list, err := startAddition(ctx, r, ballot)
 	if err != nil {
 		return nil, err
@@ -62,7 +62,7 @@ type Added struct {
 
 // AddMember registers one person, even if they were removed from the ballot, and stores the code of
 // their card in the vault. It changes no other voter. Calls must not overlap.
-func AddMember(ctx context.Context, r *Registry, ask Addition) (*Added, error) {
+func (r *Registry) AddMember(ctx context.Context, ask Addition) (*Added, error) {
 	e, list, err := startAddition(ctx, r, ask.Ballot)
 	if err != nil {
 		return nil, err

@@ -40,7 +40,7 @@ func TestVoterWithoutANumberIsNotOfferedAgain(t *testing.T) {
 	v := voteFromFile(t, false, "name,email\nAda Alder,ada@example.org\nBen Birch,ben@example.org\nEli Elm,\n",
 		"1,Ada Alder,ADA@example.org\n2,Ben Birch,other@example.org\n3,Eli Elm,\n")
 
-	offered, err := registry.Candidates(t.Context(), v.Registry, v.ballot)
+	offered, err := v.Registry.Candidates(t.Context(), v.ballot)
 	nodetest.Must(t, err)
 	if len(offered) != 1 || offered[0].Person.Name != "Ben Birch" {
 		t.Errorf("%d members are offered, want only the namesake with another address", len(offered))
@@ -49,7 +49,7 @@ func TestVoterWithoutANumberIsNotOfferedAgain(t *testing.T) {
 	list, err := members.List(v.Vault)
 	nodetest.Must(t, err)
 	ask := registry.Addition{Ballot: v.ballot, Member: members.Member{ID: list[0].ID}, Confirmed: true}
-	if _, err := registry.AddMember(t.Context(), v.Registry, ask); err == nil || !strings.Contains(err.Error(), "can already vote") {
+	if _, err := v.Registry.AddMember(t.Context(), ask); err == nil || !strings.Contains(err.Error(), "can already vote") {
 		t.Errorf("adding a voter again: %v", err)
 	}
 }
@@ -76,7 +76,7 @@ func (v *listedVote) remove(name string) {
 func (v *listedVote) add(m members.Member) string {
 	v.t.Helper()
 	ask := registry.Addition{Ballot: v.ballot, Member: m, Confirmed: true}
-	added, err := registry.AddMember(v.t.Context(), v.Registry, ask)
+	added, err := v.Registry.AddMember(v.t.Context(), ask)
 	nodetest.Must(v.t, err)
 	return strings.Join(added.Doubts, "\n")
 }

@@ -1,14 +1,11 @@
 package registry
 
 import (
-	"bytes"
 	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
-
-	"github.com/google/uuid"
 
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/record"
@@ -66,20 +63,6 @@ func (c CardFiles) Read(name string) ([]byte, error) {
 		}
 	}
 	return nil, problem.Refuse(problem.ClassNotFound, "not-found", "they were removed when the voters had them; anybody who needs a card gets a new one", "there is no such file of cards")
-}
-
-// Keep writes the card or letter of an individually registered voter to its own file, and returns
-// the name.
-func (c CardFiles) Keep(about *cards.About, card *cards.Voter) (name string, err error) {
-	if err := durable.MkdirAll(c.Dir); err != nil {
-		return "", err
-	}
-	var out bytes.Buffer
-	if err := cards.Sheets(&out, about, []cards.Voter{*card}); err != nil {
-		return "", err
-	}
-	name = ownSheet + uuid.NewString()[:8] + ".html" // a random name does not reveal the voter
-	return name, durable.WriteFile(filepath.Join(c.Dir, name), out.Bytes(), 0o600)
 }
 
 // Count returns how many cards and letters there are in the files.

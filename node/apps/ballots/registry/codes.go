@@ -46,7 +46,7 @@ func decodeCodes(raw []byte) (all []storedCode, err error) {
 }
 
 func updateCodes(ctx context.Context, v *vault.Vault, ballot record.ContentID, change func([]storedCode) []storedCode) error {
-	return vault.UpdateCodes(ctx, v, ballot, func(raw []byte) ([]byte, error) {
+	return v.UpdateCodes(ctx, ballot, func(raw []byte) ([]byte, error) {
 		all, err := decodeCodes(raw)
 		if err != nil {
 			return nil, err
@@ -68,7 +68,7 @@ func Codes(v *vault.Vault, ballot record.ContentID) ([]cards.Held, error) {
 	if err != nil {
 		return nil, err
 	}
-	raw, err := vault.ReadCodes(v, ballot)
+	raw, err := v.ReadCodes(ballot)
 	if err != nil {
 		return nil, err
 	}

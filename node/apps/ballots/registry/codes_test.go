@@ -32,8 +32,7 @@ func TestCardFilesMigrateAfterAnyInterruption(t *testing.T) {
 	held, err := original.Codes()
 	nodetest.Must(t, err)
 	_, err = r.Reissue(ctx, registry.Reissue{Ballot: ballot, Voter: held[0].VoterID}, nil, func(a *cards.About, v *cards.Voter) error {
-		_, err := original.Keep(a, v)
-		return err
+		return ballottest.WriteCardFile(original.Dir, a, v)
 	})
 	nodetest.Must(t, err)
 	names, err := original.List()

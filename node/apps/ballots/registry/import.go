@@ -71,7 +71,7 @@ type EnterRoll struct {
 
 	skipRemoved bool // see WithoutRemoved
 	// trustContact recognises a voter by their name and contact details alone. An import refuses such
-	// a row, but [AddMember] would only ask, and then give the voter a second card.
+	// a row, but [Registry.AddMember] would only ask, and then give the voter a second card.
 	trustContact bool
 }
 

@@ -18,7 +18,7 @@ import (
 const ParticularsDocument = "(names for the minutes)"
 
 // Particulars returns the place and the names for a meeting's minutes.
-func Particulars(ctx context.Context, r *Registry, meeting string) (*ballots.Particulars, error) {
+func (r *Registry) Particulars(ctx context.Context, meeting string) (*ballots.Particulars, error) {
 	of, _, err := r.loadParticulars(ctx, meeting)
 	return of, err
 }
@@ -44,7 +44,7 @@ func (r *Registry) loadParticulars(ctx context.Context, meeting string) (*ballot
 }
 
 // EditParticulars changes the place and the names for a meeting's minutes, and erases the old ones.
-func EditParticulars(ctx context.Context, r *Registry, meeting string, edit func(*ballots.Particulars)) error {
+func (r *Registry) EditParticulars(ctx context.Context, meeting string, edit func(*ballots.Particulars)) error {
 	of, id, err := r.loadParticulars(ctx, meeting)
 	if err != nil {
 		return err
@@ -62,7 +62,7 @@ func EditParticulars(ctx context.Context, r *Registry, meeting string, edit func
 		}
 		old = append(old, e.ID)
 	}
-	if err := vault.PutDocument(ctx, r.Vault, id, ParticularsDocument, of); err != nil || len(old) == 0 {
+	if err := r.Vault.PutDocument(ctx, id, ParticularsDocument, of); err != nil || len(old) == 0 {
 		return err
 	}
 	_, err = r.Vault.Forget(ctx, old...)
@@ -70,8 +70,8 @@ func EditParticulars(ctx context.Context, r *Registry, meeting string, edit func
 }
 
 // MeetingNames returns the particulars of a meeting, its agenda and its attendance list.
-func MeetingNames(ctx context.Context, r *Registry, meeting string, p problem.Progress) (*ballots.MeetingNames, error) {
-	particulars, err := Particulars(ctx, r, meeting)
+func (r *Registry) MeetingNames(ctx context.Context, meeting string, p problem.Progress) (*ballots.MeetingNames, error) {
+	particulars, err := r.Particulars(ctx, meeting)
 	if err != nil {
 		return nil, err
 	}

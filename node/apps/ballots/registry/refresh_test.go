@@ -27,8 +27,7 @@ func TestRefresh(t *testing.T) {
 	cem, err := r.FindVoter(t.Context(), ballot, "Cem", nil)
 	nodetest.Must(t, err)
 	_, err = r.Reissue(t.Context(), registry.Reissue{Ballot: ballot, Voter: cem.VoterID}, nil, func(a *cards.About, v *cards.Voter) error {
-		_, err := files.Keep(a, v)
-		return err
+		return ballottest.WriteCardFile(files.Dir, a, v)
 	})
 	nodetest.Must(t, err)
 	read := func(name string) string {

@@ -14,7 +14,7 @@ import (
 )
 
 // WithoutRemoved returns a request that leaves out everybody who was removed from the ballot.
-// [AddMember] puts such a person back. Other requests add them again, with a warning.
+// [Registry.AddMember] puts such a person back. Other requests add them again, with a warning.
 func WithoutRemoved(ask EnterRoll) EnterRoll {
 	ask.skipRemoved = true
 	return ask

@@ -153,17 +153,6 @@ func KeptUnder(ctx context.Context, e ballots.Elections, ballot string) string {
 	return ballot
 }
 
-// EntriesOf returns the IDs of a ballot's entries.
-func EntriesOf(v *vault.Vault, ballot string) (ids []uuid.UUID, err error) {
-	for e, err := range v.Of(ballot) {
-		if err != nil {
-			return nil, err
-		}
-		ids = append(ids, e.ID)
-	}
-	return ids, nil
-}
-
 // Verified is the content of a verified revelation.
 type Verified struct {
 	Status  string       `json:"status"`

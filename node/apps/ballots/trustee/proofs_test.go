@@ -7,6 +7,10 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/sealed/ceremony"
+	"pyvnode/node/apps/admission"
+	"pyvnode/node/base/access/authority"
+	"pyvnode/node/core/records/intake"
+	"pyvnode/node/nodetest/ballottest"
 )
 
 // withoutProof makes a node publish one share without a proof, as release 0.2.0 does.
@@ -32,7 +36,11 @@ func TestUpgradedTrusteeProvesEarlierCount(t *testing.T) {
 		w := newWorld(t, 1, "anna", "bert")
 		anna, bert := w.parties[0], w.parties[1]
 		bert.lies = withoutProof()
-		w.define()
+		withOlderRules := draft(anna.own.String(), bert.own.String())
+		withOlderRules.Sealed.Threshold = 2
+		writer := admission.NewWriter(w.g, intake.SubmitTo(anna.node.Submit), authority.Operator())
+		w.ballot = ballottest.DefineUnchecked(t, writer, anna.own, withOlderRules, func(*election.Definition) {})
+		w.pass(10 * time.Second)
 		anna.accept()
 		bert.accept()
 		w.pass(time.Minute)

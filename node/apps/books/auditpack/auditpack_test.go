@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/apps/books/auditpack"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
@@ -69,13 +70,13 @@ func TestPackDoesNotAgreeWhileLinesWait(t *testing.T) {
 		t.Error("the pack agrees although later lines of that year wait")
 	}
 
-	inbox, err := treasury.ListInbox(t.Context(), y, q, nil)
+	inbox, err := y.ListInbox(t.Context(), q, nil)
 	nodetest.Must(t, err)
-	skip := treasury.Decisions{BookQuestion: q, Change: treasury.Answer{What: treasury.AsSkipped}, Deriver: &deriver}
+	skip := treasury.Decisions{BookQuestion: q, Change: model.Answer{What: model.AsSkipped}, Deriver: &deriver}
 	for _, g := range inbox.Groups {
 		skip.Accept = append(skip.Accept, g.ID)
 	}
-	_, err = treasury.Decide(t.Context(), y, skip, nil)
+	_, err = y.Decide(t.Context(), skip, nil)
 	nodetest.Must(t, err)
 	if agrees() {
 		t.Error("the pack agrees although later lines of that year were skipped")

@@ -188,10 +188,10 @@ func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Prog
 	for i := range v.out.Reconciliations {
 		r := &v.out.Reconciliations[i]
 		if len(p.Statements) > 0 { // any of these findings may be about money that the book lacks
-			books.RejectEarlyStatement(r)
+			r.RejectEarlyStatement()
 		}
 		if slices.Contains(p.Unconfirmed, keyOf(*r)) {
-			books.WithholdAgreement(r)
+			r.WithholdAgreement()
 		}
 	}
 
@@ -207,7 +207,7 @@ func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Prog
 		v.out.NotChecked = append(v.out.NotChecked, "whether the bank shows further movements between its last statement and the year end")
 	}
 	v.out.NotChecked = append(v.out.NotChecked, p.NotChecked...)
-	v.out.StableID = books.StableIDOf(balance, balance.ID).First()
+	v.out.StableID = balance.StableIDOf(balance.ID).First()
 	oldest, err := b.Balance(ctx, books.BookQuestion{Book: v.out.StableID.String(), Unjoined: true}, progress)
 	if err != nil {
 		return nil, err

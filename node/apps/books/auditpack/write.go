@@ -142,10 +142,10 @@ func Write(
 	if err != nil {
 		return nil, err
 	}
-	if err := books.RequireHistory(before); err != nil {
+	if err := before.RequireHistory(); err != nil {
 		return nil, err
 	}
-	r = records.InNetwork(ctx, r, before.EndedIn)
+	r = r.InNetwork(ctx, before.EndedIn)
 	w := &writer{Treasury: t, manifest: manifest{Format: format, Version: chainVersion, Book: before.ID, Period: of, Proofs: []proof{}},
 		zip: zip.NewWriter(to), details: map[string]books.PrivateDetails{}, files: map[ledger.Hash]string{}}
 	if err := w.addFindings(ctx, q, p); err != nil {
@@ -185,7 +185,7 @@ func (w *writer) addFindings(ctx context.Context, q books.BookQuestion, p proble
 	if err != nil || w.Vault == nil {
 		return err
 	}
-	if _, _, err := treasury.CheckStatements(ctx, w.Treasury, q, p); err != nil {
+	if _, _, err := w.Treasury.CheckStatements(ctx, q, p); err != nil {
 		return err
 	}
 	checker := treasury.Checker{Books: w.Books, Dir: w.Vault.DataDir()}
@@ -220,7 +220,7 @@ func (w *writer) add(name string, method uint16, write func(io.Writer) error) er
 func (w *writer) addEntry(t *books.BookTransaction) error {
 	var revealed []vault.Revelation
 	for i, commit := range slices.Concat(t.Commits, t.Attached) {
-		r, err := w.Reveal(commit)
+		r, err := w.Revealer().Reveal(commit)
 		if err != nil {
 			return err
 		}

@@ -9,7 +9,6 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
-	"pyvnode/node/core/records"
 )
 
 // Pauses between attempts to carry books.
@@ -56,7 +55,7 @@ func (a *App) carryBooks(ctx context.Context) {
 			a.host.Log.Warn("a book was not carried into this network", "error", err)
 			pause, changed = carryRetry, nil
 		} else if !waiting {
-			done.Set(inputs, records.Missing(ctx, a.host.Reader) == nil)
+			done.Set(inputs, a.host.Reader.Missing(ctx) == nil)
 			return
 		}
 		select {
@@ -75,7 +74,7 @@ func (a *App) carryBooks(ctx context.Context) {
 }
 
 func (a *App) hasEarlierBooks(ctx context.Context) bool {
-	for e := range records.History(ctx, a.host.Reader) {
+	for e := range a.host.Reader.History(ctx) {
 		if store.HasKind(ctx, e.Store(), book.Kind) {
 			return true
 		}

@@ -10,6 +10,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/nodetest"
 )
 
@@ -42,7 +44,7 @@ func (y *importer) importWithPlan(in treasury.Importing, statement string) *trea
 }
 
 // planOf writes the plan of a statement, applies an edit to its text, and reads it back.
-func (y *importer) planOf(in treasury.Importing, statement string, guess func([]treasury.ImportedLine), edit ...string) map[string]treasury.Answer {
+func (y *importer) planOf(in treasury.Importing, statement string, guess func([]model.ImportedLine), edit ...string) map[string]model.Answer {
 	y.t.Helper()
 	in.DryRun = true
 	out := y.importWithPlan(in, statement)
@@ -119,7 +121,7 @@ func TestOptionsFillAPlansEmptyCells(t *testing.T) {
 			c.booking.Answers = y.planOf(c.writing, statement, guess, c.edit...)
 			out := y.importWithPlan(c.booking, statement)
 
-			if l := out.Lines[0]; l.State != treasury.LineBooked || treasury.Summarise(l.Answer) != c.want {
+			if l := out.Lines[0]; l.State != model.LineBooked || treasury.Summarise(l.Answer) != c.want {
 				t.Errorf("the line is %s as %q, want %q", l.State, treasury.Summarise(l.Answer), c.want)
 			}
 			rules, err := y.Rules(t.Context(), relief, nil)
@@ -140,7 +142,7 @@ func TestUneditedPlanBooksNoFeeThatBreaksTerms(t *testing.T) {
 	in := treasury.Importing{Fund: "Alms"}
 	in.Answers = y.planOf(in, statement, treasury.FillGuesses)
 
-	if l := y.importWithPlan(in, statement).Lines[0]; l.State != treasury.LineWrong || !strings.Contains(l.Why, "terms of Alms") {
+	if l := y.importWithPlan(in, statement).Lines[0]; l.State != model.LineWrong || !strings.Contains(l.Why, "terms of Alms") {
 		t.Errorf("the fee is %s, because %q", l.State, l.Why)
 	}
 }
@@ -160,7 +162,7 @@ func TestOptionsReplaceTheMarkedCellsOfAnOlderPlan(t *testing.T) {
 			t.Parallel()
 			y := newPayerOfShops(t)
 			line := y.importWithPlan(treasury.Importing{DryRun: true}, statement).Lines[0]
-			ref := line.BankRef() + "/" + line.Mark() + mark("Projects") + mark("General") + mark("pumps")
+			ref := line.BankRef + "/" + line.Mark + mark("Projects") + mark("General") + mark("pumps")
 			plan := "amount,what,account,fund,category,reference\n" + strings.ReplaceAll(c.rows, "REF", ref)
 			answers, err := treasury.ReadPlan(strings.NewReader(plan))
 			nodetest.Must(t, err)
@@ -184,7 +186,7 @@ func TestSplitRowKeepsTheGuessesOfItsPlan(t *testing.T) {
 	var in treasury.Importing
 	in.Answers = y.planOf(in, statement, treasury.FillGuesses, ",-45.00,", ",-30.00,")
 	for ref, first := range in.Answers {
-		in.Answers[ref] = first.And(treasury.Answer{What: treasury.AsPayment, Account: "Aid", Fund: "Youth", Amount: "(£15.00)"})
+		in.Answers[ref] = first.And(model.Answer{What: model.AsPayment, Account: "Aid", Fund: "Youth", Amount: "(£15.00)"})
 	}
 
 	y.importWithPlan(in, statement)
@@ -195,11 +197,11 @@ func TestSplitRowKeepsTheGuessesOfItsPlan(t *testing.T) {
 func TestPlanKeepsAGuessThatLacksItsFund(t *testing.T) {
 	t.Parallel()
 	y := newPayerOfShops(t)
-	book := func(line string, edit ...string) treasury.Answer {
+	book := func(line string, edit ...string) model.Answer {
 		in := treasury.Importing{To: "Aid", Fund: "Youth"}
 		in.Answers = y.planOf(treasury.Importing{}, textHeadings+line, treasury.FillGuesses, edit...)
 		l := y.importWithPlan(in, textHeadings+line).Lines[0]
-		if l.State != treasury.LineBooked {
+		if l.State != model.LineBooked {
 			t.Errorf("%s is %s, because %s", line, l.State, l.Why)
 		}
 		return l.Answer
@@ -223,7 +225,7 @@ func TestTransferKeepsTheFundOfItsPlan(t *testing.T) {
 	answers := y.planOf(treasury.Importing{Fund: "Youth"}, statement, treasury.FillGuesses)
 	out := y.importWithPlan(treasury.Importing{Answers: answers}, statement)
 
-	if l := out.Lines[0]; l.State != treasury.LineBooked || l.Parts != nil || treasury.Summarise(l.Answer) != "transfer, Reserve, Youth" {
+	if l := out.Lines[0]; l.State != model.LineBooked || l.Parts != nil || treasury.Summarise(l.Answer) != "transfer, Reserve, Youth" {
 		t.Errorf("the transfer is %s as %+v", l.State, l.Answer)
 	}
 }
@@ -248,13 +250,13 @@ func TestPlanWarnsIfATransferGetsOtherFunds(t *testing.T) {
 func TestUneditedRowReportsItsRule(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)
-	wages := treasury.Answer{What: treasury.AsPayment, Account: "Aid", Fund: "General"}
-	y.decide(treasury.Decisions{Rule: &treasury.Rule{Says: "Ann Lee", Way: treasury.Left, Answer: wages}})
+	wages := model.Answer{What: model.AsPayment, Account: "Aid", Fund: "General"}
+	y.decide(treasury.Decisions{Rule: &classify.Rule{Says: "Ann Lee", Way: classify.Left, Answer: wages}})
 
 	const statement = textHeadings + "2025-03-05,Ann Lee,-45\n"
 	answers := y.planOf(treasury.Importing{}, statement, treasury.FillGuesses)
 	l := y.importWithPlan(treasury.Importing{Answers: answers}, statement).Lines[0]
-	if l.State != treasury.LineBooked || !l.Rule || l.RuleNumber == 0 {
+	if l.State != model.LineBooked || !l.Rule || l.RuleNumber == 0 {
 		t.Errorf("the line is %s, with rule %t and number %d", l.State, l.Rule, l.RuleNumber)
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/nodetest"
 )
 
@@ -143,8 +145,8 @@ func TestInexactMatchLeavesOlderDebtsAlone(t *testing.T) {
 func TestRuleForDebtsNeedsNoName(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)
-	owed := treasury.Answer{What: treasury.AsOwed, Account: "Bills", Fund: "General"}
-	y.decide(treasury.Decisions{Rule: &treasury.Rule{Says: "Hall cleaning", Way: treasury.Left, Answer: owed}})
+	owed := model.Answer{What: model.AsOwed, Account: "Bills", Fund: "General"}
+	y.decide(treasury.Decisions{Rule: &classify.Rule{Says: "Hall cleaning", Way: classify.Left, Answer: owed}})
 
 	y.script("Bank", textHeadings+"2025-03-05,Hall cleaning,-50\n")
 	y.expectOwed("Dora 80.00, Northern 300.00")
@@ -165,8 +167,8 @@ func TestRuleOutweighsADebtWithASimilarName(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)
 	y.withPayee("Ann Lee-Jones", books.NewTransaction{Debt: books.DebtBill, Ref: "L", Date: "2025-03-02", Amount: "100"})
-	wages := treasury.Answer{What: treasury.AsPayment, Fund: "General", Category: "wages"}
-	y.decide(treasury.Decisions{Rule: &treasury.Rule{Says: "Ann Lee", Way: treasury.Left, Answer: wages}})
+	wages := model.Answer{What: model.AsPayment, Fund: "General", Category: "wages"}
+	y.decide(treasury.Decisions{Rule: &classify.Rule{Says: "Ann Lee", Way: classify.Left, Answer: wages}})
 
 	const headings = "Date,Name,Description,Amount\n"
 	y.script("Bank", headings+"2025-03-05,Ann Lee,wages,-100\n")
@@ -203,16 +205,16 @@ func TestScriptsFollowAnEditedPlan(t *testing.T) {
 		},
 	}
 
-	hire := treasury.Answer{What: treasury.AsIncome, Account: "Hire", Fund: "General"}
+	hire := model.Answer{What: model.AsIncome, Account: "Hire", Fund: "General"}
 	renamed := hire
 	renamed.Who = "Village Choir"
-	spending := treasury.Answer{What: treasury.AsPayment, Account: "Aid", Fund: "General"}
+	spending := model.Answer{What: model.AsPayment, Account: "Aid", Fund: "General"}
 	instalment := spending
 	instalment.Settles = "W"
 
 	for name, c := range map[string]struct {
 		line    string // a format for the amount
-		edit    treasury.Answer
+		edit    model.Answer
 		account string
 		total   int64
 	}{
@@ -228,7 +230,7 @@ func TestScriptsFollowAnEditedPlan(t *testing.T) {
 				y := newDebtor(t)
 				y.script("Bank", headings+"2025-03-05,"+fmt.Sprintf(c.line, 11))
 				y.review("Bank", headings+"2025-04-05,"+fmt.Sprintf(c.line, 12))
-				y.decide(treasury.Decisions{Plan: map[string]treasury.Answer{y.register().Waiting[0].BankRef(): c.edit}})
+				y.decide(treasury.Decisions{Plan: map[string]model.Answer{y.register().Waiting[0].BankRef: c.edit}})
 
 				book(y, headings+"2025-05-05,"+fmt.Sprintf(c.line, 80))
 				y.expectTotals(map[string]int64{c.account: c.total})
@@ -243,7 +245,7 @@ func TestPlanKeepsWhatTheImportNamed(t *testing.T) {
 	y := newDebtor(t)
 	y.act(books.BookAct{Fund: &books.NewFund{Label: "Steeple", Restricted: true}})
 	y.review("Bank", "Date,Name,Description,Amount\n2025-03-05,Ann Lee,thanks,300\n")
-	earlier := treasury.Answer{What: treasury.AsIncome, Account: "Hire", Fund: "Steeple"}
+	earlier := model.Answer{What: model.AsIncome, Account: "Hire", Fund: "Steeple"}
 	y.decide(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}, Change: earlier})
 
 	in := treasury.Importing{Account: "Bank", From: "Gifts", Review: true}
@@ -254,7 +256,7 @@ func TestPlanKeepsWhatTheImportNamed(t *testing.T) {
 	}
 
 	treasury.FillGuesses(lines)
-	if got := lines[0].Answer; got.What != treasury.AsGift || got.Account != "Gifts" || got.Fund != "General" {
+	if got := lines[0].Answer; got.What != model.AsGift || got.Account != "Gifts" || got.Fund != "General" {
 		t.Errorf("with guesses, the plan has %+v", got)
 	}
 	if n := treasury.CountGuesses(lines); n != 1 {

@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -78,7 +79,7 @@ func TestAnswers(t *testing.T) {
 	// The next month says the same of who says the same. What was skipped once is only that.
 	_, got = take(treasury.Importing{Account: "Bank", Fund: "General", DryRun: true}, "2026-11-06,Somebody,error of the bank,1\n2026-12-02,paypal 7781,gift,30\n2026-12-03,City Energy,bill,-9\n2026-12-06,Somebody,gift,1\n2026-12-07,City Energy,back,9\n")
 	same(got, "2 skipped skip,Somebody,,,; 3 booked gift,Amina Haddad,Gifts,Wells,; 4 booked payment,City Energy,Office,General,energy; 5 booked gift,Somebody,Gifts,General,; 6 booked gift,City Energy,Gifts,General,; ")
-	of, err := y.Of(t.Context(), q, "Amina Haddad", nil)
+	of, err := treasurytest.Activity(t.Context(), y.Books, y.Vault, q, "Amina Haddad")
 	nodetest.Must(t, err)
 	if len(of.Transactions) != 1 {
 		t.Errorf("Amina has %d gifts", len(of.Transactions))
@@ -93,10 +94,18 @@ func TestAnswers(t *testing.T) {
 	if changed == table.String() {
 		t.Fatalf("the rules have no such rule:\n%s", changed)
 	}
-	if _, err := y.ChangeRules(t.Context(), q, strings.NewReader(strings.Replace(changed, ",out,", ",up,", 1)), nil); err == nil {
+	changeRules := func(table string) (*classify.Rules, error) {
+		edit, err := treasury.ReadRules(strings.NewReader(table))
+		if err != nil {
+			return nil, err
+		}
+		edit.BookQuestion = q
+		return y.EditRules(t.Context(), edit, nil)
+	}
+	if _, err := changeRules(strings.Replace(changed, ",out,", ",up,", 1)); err == nil {
 		t.Error("a rule for no way was taken")
 	}
-	rules, err = y.ChangeRules(t.Context(), q, strings.NewReader(changed), nil)
+	rules, err = changeRules(changed)
 	nodetest.Must(t, err)
 	again, err := y.Rules(t.Context(), q, nil)
 	nodetest.Must(t, err)

@@ -161,7 +161,7 @@ func TestInterruptedSplitByBalancesIsFinished(t *testing.T) {
 	if slices.IndexFunc(funds.Funds, isFund("Roof")) < slices.IndexFunc(funds.Funds, isFund("General")) {
 		last.Fund, last.Amount = "General", "60"
 	}
-	last.Ref = y.inbox().Groups[0].Lines[0].BankRef() + "+2"
+	last.Ref = y.inbox().Groups[0].Lines[0].BankRef + "+2"
 	y.post(last)
 
 	nodetest.Must(t, y.bookPlan(plan))

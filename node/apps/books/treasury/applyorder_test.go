@@ -8,6 +8,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -25,7 +26,7 @@ func TestPublishedOrder(t *testing.T) {
 		nodetest.Must(t, err)
 		var units []int64
 		err = y.Books.Transactions(t.Context(), books.TransactionsQuestion{BookQuestion: q}, nil, func(one *books.BookTransaction) error {
-			i := slices.IndexFunc(out.Lines, func(l treasury.ImportedLine) bool { return l.Ref == one.Ref })
+			i := slices.IndexFunc(out.Lines, func(l model.ImportedLine) bool { return l.Ref == one.Ref })
 			refs, units = append(refs, one.Ref), append(units, out.Lines[i].Units)
 			return nil
 		})

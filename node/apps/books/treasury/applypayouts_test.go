@@ -7,6 +7,8 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/nodetest"
 )
 
@@ -214,7 +216,7 @@ func TestRegisterOffersAllFundsForAnUnrecognisedPayout(t *testing.T) {
 	nodetest.Must(t, y.bookPlan(answerGifts(y.planWithoutGuesses())))
 	y.review("Bank", statementHeadings+"2025-04-10,SPUK LTD,credit,400.00\n")
 
-	r, err := treasury.ReadRegister(t.Context(), y.Treasury, treasury.RegisterQuestion{BookQuestion: relief})
+	r, err := y.Treasury.ReadRegister(t.Context(), treasury.RegisterQuestion{BookQuestion: relief})
 	nodetest.Must(t, err)
 	row := r.Waiting[0]
 	if !row.OffersAllFunds() || row.Fund != "General" {
@@ -222,8 +224,8 @@ func TestRegisterOffersAllFundsForAnUnrecognisedPayout(t *testing.T) {
 	}
 
 	answerWith := func(fund string) error {
-		fromStripe := treasury.Category{What: treasury.AsTransfer, Account: "Stripe"}
-		rows := map[string]treasury.RowAnswer{row.BankRef(): {Seen: row.Seen, Category: fromStripe, Fund: fund}}
+		fromStripe := classify.Category{What: model.AsTransfer, Account: "Stripe"}
+		rows := map[string]treasury.RowAnswer{row.BankRef: {Seen: row.Seen, Category: fromStripe, Fund: fund}}
 		_, err := y.tryDeciding(treasury.Decisions{Rows: rows})
 		return err
 	}

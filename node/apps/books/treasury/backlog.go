@@ -48,11 +48,11 @@ type Backlog struct {
 	// Guesses has only the first entries of each guess.
 	Guesses []Guess `json:"guesses,omitempty"`
 
-	Gaps      []BalanceGap            `json:"gaps,omitempty"`
-	Skipped   []balances.SkippedLine  `json:"skipped,omitempty"`
-	Dropped   []balances.DroppedEntry `json:"dropped,omitempty"`
-	Unchecked []UncheckedBalance      `json:"unchecked,omitempty"`
-	Openings  []OpeningChange         `json:"openings,omitempty"`
+	Gaps      []balances.BalanceGap       `json:"gaps,omitempty"`
+	Skipped   []balances.SkippedLine      `json:"skipped,omitempty"`
+	Dropped   []balances.DroppedEntry     `json:"dropped,omitempty"`
+	Unchecked []balances.UncheckedBalance `json:"unchecked,omitempty"`
+	Openings  []OpeningChange             `json:"openings,omitempty"`
 
 	// Imported lists the IDs of the accounts that have statements.
 	Imported []string `json:"imported,omitempty"`
@@ -79,7 +79,7 @@ const backlogVersion = 1
 
 // during returns the part of the backlog that can change the figures of a period.
 func (n Backlog) during(period books.Days) Backlog {
-	n.Gaps = slices.DeleteFunc(slices.Clone(n.Gaps), func(g BalanceGap) bool { return !g.Affects(period) })
+	n.Gaps = slices.DeleteFunc(slices.Clone(n.Gaps), func(g balances.BalanceGap) bool { return !g.Affects(period) })
 	n.Skipped = slices.DeleteFunc(slices.Clone(n.Skipped), func(l balances.SkippedLine) bool { return !l.Affects(period) })
 	if period.Until == 0 {
 		return n
@@ -87,7 +87,7 @@ func (n Backlog) during(period books.Days) Backlog {
 	n.Guesses = slices.DeleteFunc(slices.Clone(n.Guesses), func(g Guess) bool { return g.Since > period.Until })
 	n.Openings = slices.DeleteFunc(slices.Clone(n.Openings), func(o OpeningChange) bool { return o.Date > period.Until })
 	n.Dropped = slices.DeleteFunc(slices.Clone(n.Dropped), func(d balances.DroppedEntry) bool { return d.Date > period.Until })
-	n.Unchecked = slices.DeleteFunc(slices.Clone(n.Unchecked), func(u UncheckedBalance) bool { return u.Agreed >= period.Until })
+	n.Unchecked = slices.DeleteFunc(slices.Clone(n.Unchecked), func(u balances.UncheckedBalance) bool { return u.Agreed >= period.Until })
 	if n.Since > period.Until {
 		n.Lines = 0
 	}
@@ -118,7 +118,7 @@ func (n Backlog) findings() (all []string) {
 		all = append(all, g.String())
 	}
 	for _, o := range n.Openings {
-		all = append(all, DescribeOpening(o))
+		all = append(all, o.Describe())
 	}
 	for _, d := range n.Dropped {
 		all = append(all, d.String())
@@ -135,7 +135,7 @@ func (n Backlog) findings() (all []string) {
 
 // CheckStatements compares a book with the statements in the vault, and saves the result for
 // [Checker]. It returns the open gaps, and the entries that may be doubled.
-func CheckStatements(ctx context.Context, t *Treasury, q books.BookQuestion, p problem.Progress) (gaps []BalanceGap, doubled []DoubledEntry, err error) {
+func (t *Treasury) CheckStatements(ctx context.Context, q books.BookQuestion, p problem.Progress) (gaps []balances.BalanceGap, doubled []DoubledEntry, err error) {
 	ix, err := t.indexInbox(ctx, q, p)
 	if err != nil {
 		return nil, nil, err
@@ -249,7 +249,7 @@ const (
 )
 
 func backlogPath(dir string, b *books.BookBalance) string {
-	return filepath.Join(dir, BacklogDir, books.StableIDOf(b, b.ID).String())
+	return filepath.Join(dir, BacklogDir, b.StableIDOf(b.ID).String())
 }
 
 // maxBacklogFile limits the size of a file in [BacklogDir]. An outline has a row for every line.
@@ -278,7 +278,7 @@ func (ix *bookIndex) saveBacklog(ctx context.Context) (Backlog, error) {
 	// again.
 	outline := ix.outline()
 	n, err := ix.backlog(ctx)
-	if err != nil || books.RequireHistory(ix.Balance) != nil {
+	if err != nil || ix.Balance.RequireHistory() != nil {
 		return n, err
 	}
 
@@ -319,7 +319,7 @@ func readBacklog(ctx context.Context, from books.Books, dir string, b *books.Boo
 		}
 	}
 	isCurrent := saved.UpTo == upTo && saved.Version == backlogVersion
-	if saved.Imported == nil || isCurrent || books.RequireHistory(b) != nil {
+	if saved.Imported == nil || isCurrent || b.RequireHistory() != nil {
 		return saved, nil
 	}
 	cached, _ := rechecked.Load(path)

@@ -9,13 +9,14 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/balances"
 	"pyvnode/node/nodetest"
 )
 
 // expectGaps checks each gap's date, size and last agreeing date.
 func (y *importer) expectGaps(want string) {
 	y.t.Helper()
-	gaps, _, err := treasury.CheckStatements(y.t.Context(), y.Treasury, relief, nil)
+	gaps, _, err := y.Treasury.CheckStatements(y.t.Context(), relief, nil)
 	nodetest.Must(y.t, err)
 
 	var got []string
@@ -69,7 +70,7 @@ func TestMissingStatementIsAGap(t *testing.T) {
 		if a.Label != "Bank" {
 			continue
 		}
-		c, err := treasury.Compare(t.Context(), y.Treasury, treasury.Reconciling{BookQuestion: relief, Account: a.ID})
+		c, err := y.Treasury.Compare(t.Context(), treasury.Reconciling{BookQuestion: relief, Account: a.ID})
 		if err != nil || c.Difference() != 0 || c.FirstGap == nil {
 			t.Errorf("reconciling January does not mention March: %+v, %v", c, err)
 		}
@@ -91,7 +92,7 @@ func TestExplainedDifferencesAreNoGaps(t *testing.T) {
 
 	y.typeIn("payment", "2025-01-20", "40")
 	held := y.review("Bank", balanceHeadings+"2025-01-30,Tom,5,99\n2025-01-31,Tom,6,105\n").Held
-	if held.Why != treasury.OffByUncleared {
+	if held.Why != balances.OffByUncleared {
 		t.Errorf("with a cheque that has not cleared: %+v", held)
 	}
 	y.expectGaps("")
@@ -130,7 +131,7 @@ func TestDroppedPendingRowsAreNamed(t *testing.T) {
 	y.reconcile()
 	y.expectWarnings(books.Days{}, "")
 
-	if held := y.start(march).Held; held.Why != treasury.OffByDropped || !y.reconcile() {
+	if held := y.start(march).Held; held.Why != balances.OffByDropped || !y.reconcile() {
 		t.Errorf("the next statement differs: %v", held)
 	}
 	y.expectGaps("")

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/nodetest"
 )
 
@@ -56,7 +57,7 @@ const (
 
 // balanceModel holds its history in the order in which the bank posted it.
 type balanceModel struct {
-	*model
+	*feedModel
 	balances                                   string
 	pending, newestFirst, shuffled, reconciles bool
 
@@ -75,8 +76,8 @@ type coveredBalance struct {
 
 func newBalanceModel(t *testing.T, seed int) *balanceModel {
 	bankAccount := books.BookAct{Account: &books.NewAccount{Label: "Bank", Class: "holding", Asset: "USD/2"}}
-	m := &balanceModel{model: &model{importer: newImporter(t, bankAccount), random: rand.New(rand.NewPCG(uint64(seed), 111))}}
-	m.balances = pick(m.model, runningBalances, runningBalances, runningBalances, runningBalances, laterBalance, noBalances)
+	m := &balanceModel{feedModel: &feedModel{importer: newImporter(t, bankAccount), random: rand.New(rand.NewPCG(uint64(seed), 111))}}
+	m.balances = pick(m.feedModel, runningBalances, runningBalances, runningBalances, runningBalances, laterBalance, noBalances)
 	m.pending = m.balances == runningBalances && m.chance(40)
 	m.newestFirst = m.chance(40)
 	m.shuffled = m.chance(40)
@@ -88,11 +89,11 @@ func newBalanceModel(t *testing.T, seed int) *balanceModel {
 	t.Logf("%+v, commands: %v", m, m.traits.commands)
 
 	late := m.chance(60)
-	for day := 5; len(m.truth) < 14; day += pick(m.model, 0, 0, 1, 1, 2) {
-		one := movement{number: len(m.truth), day: min(day, modelDays), dollars: pick(m.model, 10, 10, 20, 25), who: pick(m.model, modelDonors...)}
+	for day := 5; len(m.truth) < 14; day += pick(m.feedModel, 0, 0, 1, 1, 2) {
+		one := movement{number: len(m.truth), day: min(day, modelDays), dollars: pick(m.feedModel, 10, 10, 20, 25), who: pick(m.feedModel, modelDonors...)}
 		if m.chance(35) {
-			one.who = pick(m.model, modelShops...)
-			one.dollars = pick(m.model, -12, -31)
+			one.who = pick(m.feedModel, modelShops...)
+			one.dollars = pick(m.feedModel, -12, -31)
 			if late && m.chance(50) {
 				one.day -= 1 + m.random.IntN(3)
 			}
@@ -111,11 +112,11 @@ func newBalanceModel(t *testing.T, seed int) *balanceModel {
 		payment := movement{day: 1, dollars: -15, who: "Elm Hall N99"}
 		m.truth = append([]movement{gift, payment}, m.truth...)
 		m.addFile(0, 2)
-		from = pick(m.model, 0, 1, 2, 2)
+		from = pick(m.feedModel, 0, 1, 2, 2)
 	}
 	for _, to := range []int{len(m.truth) - 11 + m.random.IntN(3), len(m.truth) - 6 + m.random.IntN(3), len(m.truth)} {
 		m.addFile(from, to)
-		from = max(0, to-pick(m.model, 0, 0, 1, 2, 3, 7))
+		from = max(0, to-pick(m.feedModel, 0, 0, 1, 2, 3, 7))
 	}
 	return m
 }
@@ -141,7 +142,7 @@ func (m *balanceModel) addFile(from, to int) {
 	}
 	if m.pending && to < len(m.truth) {
 		hold := movement{day: m.truth[to].day, who: modelHold, dollars: -100 - to}
-		rows = append(rows, cells(pick(m.model, hold, m.truth[to]))+",")
+		rows = append(rows, cells(pick(m.feedModel, hold, m.truth[to]))+",")
 	}
 	if m.newestFirst {
 		slices.Reverse(rows)
@@ -183,7 +184,7 @@ func (m *balanceModel) laterBalance(n int) (book.Date, int) {
 		m.covered = append(m.covered, balance)
 		return day, m.heldAfter(at)
 	}
-	return 20251120, m.heldAfter(len(m.truth)) + pick(m.model, 0, 77)
+	return 20251120, m.heldAfter(len(m.truth)) + pick(m.feedModel, 0, 77)
 }
 
 func ofxOf(rows []movement, asOf book.Date, held int) string {
@@ -225,7 +226,7 @@ func (m *balanceModel) keepBook() {
 			}
 		}
 		for _, l := range out.Lines {
-			if strings.Contains(l.Said, modelHold) && (m.keepsHolds || l.State == treasury.LineBooked) {
+			if strings.Contains(l.Said, modelHold) && (m.keepsHolds || l.State == model.LineBooked) {
 				m.holds = append(m.holds, l.Ref)
 			}
 		}
@@ -283,7 +284,7 @@ func (m *balanceModel) answerAll() {
 		return strings.Contains(evidence, text)
 	}
 	for inbox := m.inbox(); inbox.Waiting+len(inbox.Doubled) > 0; {
-		d := treasury.Decisions{Plan: map[string]treasury.Answer{}}
+		d := treasury.Decisions{Plan: map[string]model.Answer{}}
 		for _, e := range inbox.Doubled {
 			if isSame(e.Said, e.Evidence) {
 				d.Accept = append(d.Accept, e.ID)
@@ -293,13 +294,13 @@ func (m *balanceModel) answerAll() {
 		}
 		for _, g := range inbox.Groups {
 			for _, l := range g.Lines {
-				what := treasury.AsGift
-				if (strings.Contains(l.Said, modelHold) && !m.keepsHolds) || (l.Doubt == treasury.DoubtDuplicate && isSame(l.Said, l.Evidence)) {
-					what = treasury.AsSkipped
+				what := model.AsGift
+				if (strings.Contains(l.Said, modelHold) && !m.keepsHolds) || (l.Doubt == model.DoubtDuplicate && isSame(l.Said, l.Evidence)) {
+					what = model.AsSkipped
 				} else if l.Units < 0 {
-					what = treasury.AsPayment
+					what = model.AsPayment
 				}
-				d.Plan[l.BankRef()] = treasury.Answer{What: what, Fund: "General"}
+				d.Plan[l.BankRef] = model.Answer{What: what, Fund: "General"}
 			}
 		}
 		inbox = &m.decide(d).Inbox
@@ -329,9 +330,9 @@ func (m *balanceModel) checkMistake() {
 		}
 		return nil
 	}))
-	ref := pick(m.model, refs...)
+	ref := pick(m.feedModel, refs...)
 
-	mistake := pick(m.model, "cancelled", "mistyped", "second opening", "invented", "missing file")
+	mistake := pick(m.feedModel, "cancelled", "mistyped", "second opening", "invented", "missing file")
 	position := 0
 	switch mistake {
 	case "cancelled":
@@ -341,7 +342,7 @@ func (m *balanceModel) checkMistake() {
 		position = max(0, positions[ref])
 		m.act(books.BookAct{Correct: &books.NewCorrection{Ref: ref, Amount: "1234"}})
 	case "second opening":
-		m.open(pick(m.model, "2025-09-01", "2025-11-01"), "500", "General")
+		m.open(pick(m.feedModel, "2025-09-01", "2025-11-01"), "500", "General")
 	case "invented":
 		m.typeIn("donation", "2025-09-20", "10")
 	case "missing file":

@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 )
 
 const lateDecember = balanceHeadings + "2024-12-29,Ida Voss,500.00,600.00\n2024-12-30,Elm Hall,-20.00,580.00\n"
@@ -12,10 +13,10 @@ const lateDecember = balanceHeadings + "2024-12-29,Ida Voss,500.00,600.00\n2024-
 // skipAll skips every waiting line.
 func (y *importer) skipAll() {
 	y.t.Helper()
-	plan := map[string]treasury.Answer{}
+	plan := map[string]model.Answer{}
 	for _, g := range y.inbox().Groups {
 		for _, l := range g.Lines {
-			plan[l.BankRef()] = treasury.Answer{What: treasury.AsSkipped}
+			plan[l.BankRef] = model.Answer{What: model.AsSkipped}
 		}
 	}
 	y.decide(treasury.Decisions{Plan: plan})

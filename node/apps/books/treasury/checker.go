@@ -59,9 +59,9 @@ func (c *Checked) Summary() []string {
 // statements are unchecked, imported lines are waiting or were skipped, or the account has a gap.
 func (c *Checked) qualify(r *books.BankReconciliation) {
 	n := c.whole.during(books.Days{Until: r.Date})
-	hasGap := slices.ContainsFunc(n.Gaps, func(g BalanceGap) bool { return g.Account == r.Account })
+	hasGap := slices.ContainsFunc(n.Gaps, func(g balances.BalanceGap) bool { return g.Account == r.Account })
 	if c.Unchecked || n.Lines > 0 || hasGap {
-		books.RejectEarlyStatement(r)
+		r.RejectEarlyStatement()
 	}
 
 	// The period's closing balance can be derived from a later statement only if the book's entries
@@ -69,7 +69,7 @@ func (c *Checked) qualify(r *books.BankReconciliation) {
 	mayBeMisdated := r.StatementDate > r.Date && (n.Lines > 0 || hasGap)
 	isOwn := func(l balances.SkippedLine) bool { return l.Account == r.Account && l.Asset == r.Asset }
 	if mayBeMisdated || slices.ContainsFunc(n.Skipped, isOwn) {
-		books.WithholdAgreement(r)
+		r.WithholdAgreement()
 	}
 }
 
@@ -102,7 +102,7 @@ func (k Checker) complete(ctx context.Context, q books.BookQuestion, check *book
 		c.qualify(&c.YearEnds[i])
 	}
 	c.addPayees()
-	books.LimitToPeriod(c.BookCheck, period)
+	c.BookCheck.LimitToPeriod(period)
 	for _, finding := range c.Findings() {
 		c.Warnings = append(c.Warnings, finding[0]+": "+finding[1])
 	}

@@ -37,12 +37,12 @@ func TestCorrectedGiftKeepsItsYear(t *testing.T) {
 			y.act(books.BookAct{Close: year.Until})
 			correct(y)
 
-			given, err := y.Givers(t.Context(), relief, year, nil)
+			given, err := y.Letters().MailMerge(t.Context(), relief, year, nil)
 			nodetest.Must(t, err)
 			if len(given.Givers) != 1 || given.Givers[0].Totals[0].Balance != "12.00" || given.Givers[0].Gifts[0].Date != 20250620 {
 				t.Errorf("donors of 2025: %+v", given.Givers)
 			}
-			later, err := y.Donated(t.Context(), relief, "Tom Reed", books.Period{Since: "2026-01-01"}, nil)
+			later, err := y.Letters().Statement(t.Context(), relief, "Tom Reed", books.Period{Since: "2026-01-01"}, nil)
 			if nodetest.Must(t, err); len(later.Gifts) > 0 {
 				t.Errorf("later gifts: %+v", later.Gifts)
 			}

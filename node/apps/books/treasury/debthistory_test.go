@@ -7,7 +7,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 )
 
 // This file invents what happened to a charity in the months around a year end, and adds up the true
@@ -43,8 +43,8 @@ type trueLine struct {
 	date      book.Date
 	cents     int64
 	who, text string
-	answer    []treasury.Answer // nil for a fee or a payout, whose suggestion must be right
-	corrected *treasury.Answer  // the truth, if the answer is a mistake
+	answer    []model.Answer // nil for a fee or a payout, whose suggestion must be right
+	corrected *model.Answer  // the truth, if the answer is a mistake
 }
 
 // trueMonth holds the facts of a month.
@@ -139,7 +139,7 @@ func (h *debtHistory) count(day book.Date, label, fund string, cents int64, base
 var bothBases = []string{books.CashBasis, books.AccrualBasis}
 
 // addBankLine adds a line on the month's next day, so that its date identifies it.
-func (h *debtHistory) addBankLine(m *trueMonth, who string, cents int64, answer ...treasury.Answer) *trueLine {
+func (h *debtHistory) addBankLine(m *trueMonth, who string, cents int64, answer ...model.Answer) *trueLine {
 	l := &trueLine{account: "Bank", date: m.first.AddDays(len(m.lines)), cents: cents, who: who, answer: answer}
 	l.text = fmt.Sprint("REF ", h.random.IntN(9000))
 	m.lines = append(m.lines, l)
@@ -148,7 +148,7 @@ func (h *debtHistory) addBankLine(m *trueMonth, who string, cents int64, answer 
 
 func (h *debtHistory) addGiftsAndPayments(m *trueMonth) {
 	for i, who := range []string{"Ann Reed", "Bilal Anwar"} {
-		gift := treasury.Answer{What: treasury.AsGift, Account: "Gifts", Fund: modelFunds[i]}
+		gift := model.Answer{What: model.AsGift, Account: "Gifts", Fund: modelFunds[i]}
 		if h.chance(20) {
 			gift.Fund = modelFunds[1-i]
 		}
@@ -165,7 +165,7 @@ func (h *debtHistory) addGiftsAndPayments(m *trueMonth) {
 
 // addPayment adds ordinary spending, which the treasurer sometimes books wrongly.
 func (h *debtHistory) addPayment(m *trueMonth, who string, cents int64, category string) {
-	payment := treasury.Answer{What: treasury.AsPayment, Account: "Aid", Fund: "General", Category: category}
+	payment := model.Answer{What: model.AsPayment, Account: "Aid", Fund: "General", Category: category}
 	l := h.addBankLine(m, who, -cents, payment)
 	if m.last <= modelYear && h.chance(30) {
 		payment.Fund = "Roof"
@@ -201,18 +201,18 @@ func (d *trueDebt) sign() int64 {
 	return -1
 }
 
-func (d *trueDebt) answer(ref string, cents int64) treasury.Answer {
+func (d *trueDebt) answer(ref string, cents int64) model.Answer {
 	account := "Bills"
 	if d.category == "" {
 		account = "Invoices"
 	}
-	return treasury.Answer{What: treasury.AsOwed, Account: account, Fund: "General", Settles: ref, Amount: dollars.Text(d.sign() * cents)}
+	return model.Answer{What: model.AsOwed, Account: account, Fund: "General", Settles: ref, Amount: dollars.Text(d.sign() * cents)}
 }
 
 // addSettlement adds at most one line for a payee: a refund, or the payment of one or several debts, of
 // which the last may be paid in part.
 func (h *debtHistory) addSettlement(m *trueMonth, who string) {
-	var parts []treasury.Answer
+	var parts []model.Answer
 	var total int64
 	pay := func(d *trueDebt, ref string, cents int64) {
 		parts = append(parts, d.answer(ref, cents))
@@ -260,7 +260,7 @@ func (h *debtHistory) addProviderMonth(m *trueMonth) {
 			fund, feeLabel = "Zakat", "amil"
 		}
 		gift := &trueLine{account: "Stripe", date: m.first.AddDays(i), cents: h.amount(), who: h.pick([]string{"Sara Lind", "Omar Said"})}
-		gift.answer = []treasury.Answer{{What: treasury.AsGift, Account: "Gifts", Fund: fund}}
+		gift.answer = []model.Answer{{What: model.AsGift, Account: "Gifts", Fund: fund}}
 		if fund == "Zakat" && h.chance(50) { // otherwise only the treasurer knows
 			gift.text = "Zakat"
 		}

@@ -18,6 +18,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
@@ -153,8 +155,8 @@ func (k *debtKeeper) find(m *trueMonth, date book.Date, cents int64, ref string)
 }
 
 // agrees reports whether a suggestion is a line's answer, apart from the name.
-func (l *trueLine) agrees(suggested []treasury.Answer) bool {
-	return slices.EqualFunc(l.answer, suggested, func(a, b treasury.Answer) bool {
+func (l *trueLine) agrees(suggested []model.Answer) bool {
+	return slices.EqualFunc(l.answer, suggested, func(a, b model.Answer) bool {
 		b.Settles = strings.TrimSuffix(b.Settles, "/2")
 		if len(suggested) == 1 {
 			b.Amount = a.Amount
@@ -206,7 +208,7 @@ func (k *debtKeeper) enterByPlans(m *trueMonth) {
 }
 
 // editPlan replaces the rows that are wrong, as a treasurer does in a spreadsheet, and reads the plan back.
-func (k *debtKeeper) editPlan(m *trueMonth, plan *bytes.Buffer) map[string]treasury.Answer {
+func (k *debtKeeper) editPlan(m *trueMonth, plan *bytes.Buffer) map[string]model.Answer {
 	const date, amount, what, who, account, fund, category, settles, ref = 1, 2, 4, 5, 6, 7, 8, 9, 11
 	k.t.Log(plan)
 	rows, err := csv.NewReader(strings.NewReader(strings.TrimPrefix(plan.String(), "\ufeff"))).ReadAll()
@@ -215,13 +217,13 @@ func (k *debtKeeper) editPlan(m *trueMonth, plan *bytes.Buffer) map[string]treas
 	edited := [][]string{rows[0]}
 	for rows = rows[1:]; len(rows) > 0; {
 		var parts [][]string
-		var suggested []treasury.Answer
+		var suggested []model.Answer
 		var cents int64
 		for first := rows[0]; len(rows) > 0 && rows[0][ref] == first[ref]; rows = rows[1:] {
 			row := rows[0]
 			parts = append(parts, row)
 			cents += k.cents(row[amount])
-			suggested = append(suggested, treasury.Answer{
+			suggested = append(suggested, model.Answer{
 				What: row[what], Account: row[account], Fund: row[fund], Category: row[category], Settles: row[settles], Amount: row[amount],
 			})
 		}
@@ -231,7 +233,7 @@ func (k *debtKeeper) editPlan(m *trueMonth, plan *bytes.Buffer) map[string]treas
 		lineRef, _, _ := strings.Cut(parts[0][ref], "/")
 		l := k.find(m, day, cents, lineRef)
 		if l.answer == nil && parts[0][what] == "" { // It is a first payout, whose account the plan does not guess.
-			parts[0][what] = treasury.AsTransfer
+			parts[0][what] = model.AsTransfer
 			parts[0][account] = map[bool]string{true: "Bank", false: "Stripe"}[cents < 0]
 		}
 		if l.answer == nil || l.agrees(suggested) {
@@ -263,14 +265,14 @@ func (k *debtKeeper) enterInRegister(m *trueMonth) {
 	for round, done := 0, false; !done && round < 4; round++ {
 		done = true
 		for _, file := range files {
-			r, err := treasury.ReadRegister(k.t.Context(), k.Treasury, treasury.RegisterQuestion{BookQuestion: relief, Account: k.account(file[0]).ID})
+			r, err := k.Treasury.ReadRegister(k.t.Context(), treasury.RegisterQuestion{BookQuestion: relief, Account: k.account(file[0]).ID})
 			nodetest.Must(k.t, err)
 			rows := map[string]treasury.RowAnswer{}
 			for _, row := range r.Waiting {
 				done = false
-				if row.Doubt != treasury.DoubtFollows {
-					rows[row.BankRef()] = answerRow(row, k.find(m, row.Date, row.Units, row.BankRef()))
-					k.t.Logf("%v %s %s: %#v", row.Date, row.Amount, row.Why, rows[row.BankRef()])
+				if row.Doubt != model.DoubtFollows {
+					rows[row.BankRef] = answerRow(row, k.find(m, row.Date, row.Units, row.BankRef))
+					k.t.Logf("%v %s %s: %#v", row.Date, row.Amount, row.Why, rows[row.BankRef])
 				}
 			}
 			if len(rows) > 0 {
@@ -286,23 +288,23 @@ func answerRow(row *treasury.WaitingRow, l *trueLine) treasury.RowAnswer {
 	answer := treasury.RowAnswer{Seen: row.Seen, Who: row.Who}
 	suggested := row.Parts
 	if suggested == nil {
-		suggested = []treasury.Answer{row.Answer}
+		suggested = []model.Answer{row.Answer}
 	}
 
 	switch {
 	case l.answer == nil && (row.IsMatch || row.IsComplex()), row.IsMatch && l.agrees(suggested):
 		answer.Accept = true
 	case l.answer == nil:
-		answer.Category = treasury.CategoryOf(row.Answer)
+		answer.Category = classify.CategoryOf(row.Answer)
 		answer.Fund = row.Fund
-	case l.answer[0].What == treasury.AsOwed:
+	case l.answer[0].What == model.AsOwed:
 		for _, part := range l.answer {
 			answer.Debts += part.Settles + "\n" + part.Settles + "/2\n" // the reference changes with a correction
 		}
 	case row.IsMatch:
 		answer.Reject = true
 	default:
-		answer.Category = treasury.CategoryOf(l.answer[0])
+		answer.Category = classify.CategoryOf(l.answer[0])
 		answer.Fund = l.answer[0].Fund
 	}
 	return answer
@@ -339,7 +341,7 @@ func (k *debtKeeper) checkBalances() {
 }
 
 func (k *debtKeeper) checkDebts(until string, want map[string]int64) {
-	r, err := k.Owed(k.t.Context(), books.ReportQuestion{BookQuestion: relief, Period: books.Period{Until: until}}, nil)
+	r, err := k.Revealer().Owed(k.t.Context(), books.ReportQuestion{BookQuestion: relief, Period: books.Period{Until: until}}, nil)
 	nodetest.Must(k.t, err)
 	got := map[string]int64{}
 	for _, l := range r.Lines {

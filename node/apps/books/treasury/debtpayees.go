@@ -113,7 +113,7 @@ func (t *Treasury) openDebtWarnings(ctx context.Context, a *books.BookAct, payee
 		return nil, nil
 	}
 
-	open, _, err := t.revealer().OpenItems(ctx, b, p)
+	open, _, err := t.Revealer().OpenItems(ctx, b, p)
 	payment := model.LineNaming(payee)
 	var refs []string
 	for _, o := range open {
@@ -131,7 +131,7 @@ func (t *Treasury) openDebtWarnings(ctx context.Context, a *books.BookAct, payee
 // for the same payee, if the book then accepts it. Each mention of a name gets a new ID, so the book
 // cannot tell that the payee is the approved one. It reports whether it changed a.
 func (t *Treasury) withApprovedPayee(ctx context.Context, a *books.BookAct, payee *bookvault.ActEntry) (bool, error) {
-	proposals, err := t.Proposals(ctx, a.Book, nil)
+	proposals, err := t.Revealer().Proposals(ctx, a.Book, nil)
 	if err != nil {
 		return false, err
 	}
@@ -169,7 +169,7 @@ func (t *Treasury) withPayeesDebt(ctx context.Context, a *books.BookAct, plan *b
 		return nil, nil
 	}
 
-	open, _, err := t.revealer().OpenItems(ctx, b, p)
+	open, _, err := t.Revealer().OpenItems(ctx, b, p)
 	if err != nil {
 		return nil, err
 	}
@@ -180,7 +180,7 @@ func (t *Treasury) withPayeesDebt(ctx context.Context, a *books.BookAct, plan *b
 		isOthers := func(o books.ReportLine) bool { return o.Ref == post.Settles && books.DifferentPayees(o.Who, payee) }
 		if slices.ContainsFunc(open, isOthers) {
 			doubt := books.DebtPayment{Ref: plan.Ref, Debts: []string{post.Settles}, Doubt: books.DoubtOtherPayee}
-			return []string{books.DescribeDebtPayment(doubt)}, nil
+			return []string{doubt.Describe()}, nil
 		}
 		return nil, nil
 	}
@@ -214,5 +214,5 @@ func paidDebt(b *books.BookBalance, changes []books.BalanceChange) (*books.Balan
 // concern about that payment that was made without the private names.
 func replaceDebtConcern(concerns []string, p books.DebtPayment) []string {
 	concerns = slices.DeleteFunc(concerns, func(text string) bool { return strings.HasPrefix(text, "Debt: entry "+p.Ref+" ") })
-	return append(concerns, books.Sentence("debt: "+books.DescribeDebtPayment(p)))
+	return append(concerns, books.Sentence("debt: "+p.Describe()))
 }

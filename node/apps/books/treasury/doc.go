@@ -38,6 +38,6 @@
 //	inbox     lines that wait for an answer
 //	register  an account's entries and waiting lines, with suggested answers
 //
-// A statement line is booked by a person's [Answer], a [Rule] or an exact match. Otherwise it waits in
+// A statement line is booked by a person's [model.Answer], a [classify.Rule] or an exact match. Otherwise it waits in
 // the [Inbox]. Only an import without [Importing.Review] assumes more, and says so.
 package treasury

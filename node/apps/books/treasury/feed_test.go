@@ -12,6 +12,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/balances"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
@@ -19,17 +21,17 @@ import (
 // bookAsGift books the waiting line whose text contains a word.
 func (y *importer) bookAsGift(word string) {
 	y.t.Helper()
-	y.answerLine(word, treasury.AsGift)
+	y.answerLine(word, model.AsGift)
 }
 
 // answerLine answers the waiting line whose text contains a word.
 func (y *importer) answerLine(word, what string) {
 	y.t.Helper()
-	plan := map[string]treasury.Answer{}
+	plan := map[string]model.Answer{}
 	for _, g := range y.inbox().Groups {
 		for _, l := range g.Lines {
 			if strings.Contains(l.Said, word) {
-				plan[l.BankRef()] = treasury.Answer{What: what, Who: l.Answer.Who}
+				plan[l.BankRef] = model.Answer{What: what, Who: l.Answer.Who}
 			}
 		}
 	}
@@ -144,7 +146,7 @@ func TestLeftOutLineStaysOut(t *testing.T) {
 	const second = balanceHeadings + "2025-03-01,FP KING K,20,20\n2025-03-02,FP LANE L,5,25\n"
 	y := newCharity(t)
 	y.review("Bank", first)
-	y.answerLine("Kim King", treasury.AsSkipped)
+	y.answerLine("Kim King", model.AsSkipped)
 	if got := states(y.script("Bank", second)); got != "skipped booked" {
 		t.Errorf("got %q", got)
 	}
@@ -163,7 +165,7 @@ func TestSavedPlanDoesNotLeaveOutTheFeedLine(t *testing.T) {
 	lines := y.file(treasury.Importing{Account: "Bank", DryRun: true}, bank.Mapping{}, second).Lines
 	y.review("Bank", statementHeadings+"2025-03-01,Kim King,,12\n2025-03-02,Leo Lane,,7\n")
 
-	plan := map[string]treasury.Answer{lines[0].BankRef(): {What: treasury.AsSkipped}, lines[1].BankRef(): {What: treasury.AsGift}}
+	plan := map[string]model.Answer{lines[0].BankRef: {What: model.AsSkipped}, lines[1].BankRef: {What: model.AsGift}}
 	y.file(treasury.Importing{Account: "Bank", Answers: plan, LeaveRest: true}, bank.Mapping{}, second)
 	y.expectInbox("1 gift, Gifts, General")
 	y.expectTotals(map[string]int64{"Bank": 7})
@@ -175,9 +177,9 @@ func TestFeedSurvivesErasureAndANewKey(t *testing.T) {
 	y := newCharity(t)
 	y.typeIn("donation", "2025-03-02", "5")
 	lines := y.review("Bank", file).Lines
-	y.decide(treasury.Decisions{Plan: map[string]treasury.Answer{
-		lines[0].BankRef(): {What: treasury.AsGift, Who: "Kim King"},
-		lines[1].BankRef(): {What: treasury.AsSkipped},
+	y.decide(treasury.Decisions{Plan: map[string]model.Answer{
+		lines[0].BankRef: {What: model.AsGift, Who: "Kim King"},
+		lines[1].BankRef: {What: model.AsSkipped},
 	}})
 
 	var erase []uuid.UUID
@@ -218,7 +220,7 @@ func (y *importer) answerTruthfully() {
 	for inbox := y.inbox(); inbox.Waiting > 0; inbox = y.inbox() {
 		g := inbox.Groups[0]
 		l := g.Lines[0]
-		d := treasury.Decisions{Only: []string{l.BankRef()}}
+		d := treasury.Decisions{Only: []string{l.BankRef}}
 		if g.IsMatch() && donorIn(l.Evidence) != donorIn(l.Said) {
 			d.Reject = []string{g.ID}
 		} else {
@@ -289,13 +291,13 @@ func TestWaitingLinesExplainTheBalance(t *testing.T) {
 
 	for _, step := range []struct {
 		name, lines string
-		want        treasury.HeldOff
+		want        balances.HeldOff
 		unexplained string
 	}{
-		{"a repeat and a new line", "2025-03-01,CREDIT 0042,5,25\n2025-03-02,Tom Reed,7,32\n", treasury.OffByLines, ""},
-		{"an earlier file's lines still wait", "2025-04-01,Tom Reed,1,33\n2025-04-02,Tom Reed,2,35\n", treasury.OffByLines, ""},
-		{"a month is missing", "2025-06-01,Tom Reed,1,101\n2025-06-02,Tom Reed,2,103\n", treasury.OffBefore, "65.00"},
-		{"so is an earlier gift", "2025-02-10,Kim King,1,25\n2025-02-11,Kim King,2,27\n", treasury.OffBefore, "4.00"},
+		{"a repeat and a new line", "2025-03-01,CREDIT 0042,5,25\n2025-03-02,Tom Reed,7,32\n", balances.OffByLines, ""},
+		{"an earlier file's lines still wait", "2025-04-01,Tom Reed,1,33\n2025-04-02,Tom Reed,2,35\n", balances.OffByLines, ""},
+		{"a month is missing", "2025-06-01,Tom Reed,1,101\n2025-06-02,Tom Reed,2,103\n", balances.OffBefore, "65.00"},
+		{"so is an earlier gift", "2025-02-10,Kim King,1,25\n2025-02-11,Kim King,2,27\n", balances.OffBefore, "4.00"},
 	} {
 		if got := y.review("Bank", headings+step.lines).Held; got.Why != step.want || got.Unexplained != step.unexplained {
 			t.Errorf("%s: got %+v, want the reason %q and %q unexplained", step.name, got, step.want, step.unexplained)

@@ -118,7 +118,7 @@ func (t *Treasury) storedLines(b *books.BookBalance) (all []*model.Line, err err
 	}
 	byRef := map[string]int{}
 	sources := map[bankfeed.Source]*bankfeed.Source{}
-	for e, err := range t.Vault.Named(lineNote, books.VaultKeys(b)...) {
+	for e, err := range t.Vault.Named(lineNote, b.VaultKeys()...) {
 		if err != nil {
 			return nil, err
 		}

@@ -63,7 +63,7 @@ func (ix *bookIndex) convert(ctx context.Context) error {
 	}
 	skipping := map[string]bool{}
 	for r, source := range rules.sources {
-		skipping[source] = skipping[source] || (r.What == AsSkipped && isLineRef(r.Says))
+		skipping[source] = skipping[source] || (r.What == model.AsSkipped && isLineRef(r.Says))
 	}
 
 	for _, a := range ix.OwnAccounts { // first for all accounts, since they share their transfers

@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
@@ -45,7 +46,7 @@ func (y *importer) storeAs040(downloads []*download) {
 	}
 
 	stored := map[string]bool{}
-	for e, err := range y.Vault.Named(lineNote, books.VaultKeys(b)...) {
+	for e, err := range y.Vault.Named(lineNote, b.VaultKeys()...) {
 		nodetest.Must(y.t, err)
 		erase = append(erase, e.ID)
 		var l object
@@ -62,7 +63,7 @@ func (y *importer) storeAs040(downloads []*download) {
 	}
 
 	wordings := map[string]string{} // of each line's first file
-	for e, err := range y.Vault.Named(importNote, books.VaultKeys(b)...) {
+	for e, err := range y.Vault.Named(importNote, b.VaultKeys()...) {
 		nodetest.Must(y.t, err)
 		erase = append(erase, e.ID)
 		var r struct {
@@ -151,7 +152,7 @@ func TestSkippedDuplicateWaitsAfterAnUndo(t *testing.T) {
 	const second = statementHeadings + "2025-03-01,FP KING K,,12\n2025-03-02,FP LANE L,,7\n"
 	y := newCharity(t)
 	y.review("Bank", second)
-	y.answerLine("KING", treasury.AsSkipped)
+	y.answerLine("KING", model.AsSkipped)
 	y.bookAsGift("LANE")
 	y.storeAs040(nil)
 	y.script("Bank", first)
@@ -172,7 +173,7 @@ func TestSkippedLineIsNoOpeningBalance(t *testing.T) {
 	const file = balanceHeadings + "2025-03-01,Kim King,20,20\n2025-03-02,Leo Lane,5,25\n"
 	y := newCharity(t)
 	y.review("Bank", file)
-	y.answerLine("Leo", treasury.AsSkipped)
+	y.answerLine("Leo", model.AsSkipped)
 	y.bookAsGift("Kim")
 	y.storeAs040(nil)
 	if gaps := y.inbox().Gaps; len(gaps) != 1 || gaps[0].Opening {
@@ -207,19 +208,19 @@ func TestConversionResumesAfterACrash(t *testing.T) {
 	const bankFile = statementHeadings + "2025-03-01,Kim King,,50\n2025-03-02,,to PayPal,-20\n2025-03-03,Leo Lane,,7\n"
 	const payPalFile = statementHeadings + "2025-03-02,,from Bank,20\n2025-03-04,Ida Voss,,3\n"
 	y := newCharity(t)
-	transfer := func(account string) treasury.Answer {
-		return treasury.Answer{What: treasury.AsTransfer, Account: account, Fund: "General"}
+	transfer := func(account string) model.Answer {
+		return model.Answer{What: model.AsTransfer, Account: account, Fund: "General"}
 	}
 	lines := y.review("Bank", bankFile).Lines
 	y.bookAsGift("Kim")
-	y.decide(treasury.Decisions{Plan: map[string]treasury.Answer{lines[1].BankRef(): transfer("PayPal")}})
+	y.decide(treasury.Decisions{Plan: map[string]model.Answer{lines[1].BankRef: transfer("PayPal")}})
 	y.script("PayPal", payPalFile)
 	y.storeAs040(nil)
 	before := y.transactions()
 
 	crashing := *y.Treasury
 	crashing.Books = &crashingBooks{Books: y.Books}
-	if _, err := treasury.ListInbox(t.Context(), &crashing, relief, nil); !errors.Is(err, errCrash) {
+	if _, err := crashing.ListInbox(t.Context(), relief, nil); !errors.Is(err, errCrash) {
 		t.Fatalf("got %v, want the crash", err)
 	}
 	converted := map[bool]int{}
@@ -251,10 +252,10 @@ func TestConversionKeepsDecisions(t *testing.T) {
 	y := newCharity(t)
 	y.typeIn("donation", "2025-03-01", "5")
 	y.review("Bank", file)
-	y.answerLine("Ann", treasury.AsSkipped) // it is the typed entry
-	y.answerLine("Ben", treasury.AsSkipped)
-	y.answerLine("Cy", treasury.AsGift)
-	y.answerLine("Dee", treasury.AsGift)
+	y.answerLine("Ann", model.AsSkipped) // it is the typed entry
+	y.answerLine("Ben", model.AsSkipped)
+	y.answerLine("Cy", model.AsGift)
+	y.answerLine("Dee", model.AsGift)
 	cancelled := y.review("Bank", file).Lines[3].Ref
 	y.act(books.BookAct{Post: &books.NewTransaction{Type: string(book.Correction), Target: cancelled}})
 	y.storeAs040(nil)
@@ -270,7 +271,7 @@ func TestConversionKeepsDecisions(t *testing.T) {
 		if got := states(y.review("Bank", file)); got != want {
 			t.Errorf("got the states %q, want %q", got, want)
 		}
-		y.answerLine("Ben", treasury.AsSkipped)
+		y.answerLine("Ben", model.AsSkipped)
 		_, err := y.Vault.Put(t.Context(), old...)
 		nodetest.Must(t, err)
 	}
@@ -284,7 +285,7 @@ func TestConversionKeepsTheGiftAfterASkippedCopy(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
 	y.review("Bank", statementHeadings+"2025-10-02,FP HALE T,,25\n2025-10-04,FP VOSS I copy,,11\n2025-10-08,FP VOSS I,,10\n2025-10-09,FP HALL E,,30\n")
-	y.answerLine("copy", treasury.AsSkipped)
+	y.answerLine("copy", model.AsSkipped)
 	y.acceptAll()
 	y.file(treasury.Importing{Account: "Bank", Alike: true}, bank.Mapping{}, statementHeadings+"2025-10-01,Ann Reed,,20\n2025-10-04,Ida Voss,,10\n")
 	y.storeAs040(nil)

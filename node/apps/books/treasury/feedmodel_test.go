@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
@@ -97,7 +98,7 @@ type download struct {
 	id      string // of its import, or empty if it is not imported
 }
 
-type model struct {
+type feedModel struct {
 	*importer
 	random *rand.Rand
 	traits struct {
@@ -110,8 +111,8 @@ type model struct {
 	twins bool     // a question was about one of two equal payments
 }
 
-func newModel(t *testing.T, seed int, redated bool) *model {
-	m := &model{importer: newImporter(t), random: rand.New(rand.NewPCG(uint64(seed), 98))}
+func newModel(t *testing.T, seed int, redated bool) *feedModel {
+	m := &feedModel{importer: newImporter(t), random: rand.New(rand.NewPCG(uint64(seed), 98))}
 	traits := &m.traits
 	traits.redated = redated
 	traits.reworded = m.chance(60)
@@ -137,12 +138,12 @@ func newModel(t *testing.T, seed int, redated bool) *model {
 	return m
 }
 
-func (m *model) chance(percent int) bool { return m.random.IntN(100) < percent }
+func (m *feedModel) chance(percent int) bool { return m.random.IntN(100) < percent }
 
-func pick[T any](m *model, among ...T) T { return among[m.random.IntN(len(among))] }
+func pick[T any](m *feedModel, among ...T) T { return among[m.random.IntN(len(among))] }
 
 // makeHistory gives the donations of one day the same amount, so that they are easy to confuse.
-func (m *model) makeHistory() {
+func (m *feedModel) makeHistory() {
 	for day := 1; day <= modelDays; day++ {
 		dollars := pick(m, 10, 10, 20, 25)
 		for range pick(m, 0, 0, 1, 1, 2, 3) {
@@ -164,7 +165,7 @@ func (m *model) makeHistory() {
 }
 
 // makeDownloads adds three to five files that together have all movements of one export.
-func (m *model) makeDownloads(exported func(movement) bool) {
+func (m *feedModel) makeDownloads(exported func(movement) bool) {
 	ends := m.random.Perm(modelDays - 5)[:2+m.random.IntN(3)]
 	slices.Sort(ends)
 	wording := pick(m, modelWordings...)
@@ -211,7 +212,7 @@ func (m *model) makeDownloads(exported func(movement) bool) {
 // canDivide reports whether a download can begin at a movement. If the rest of that day repeats all of its
 // earlier payments, the download would look exactly like one that has the whole day, unless it has balances
 // or lasting IDs.
-func (m *model) canDivide(all []movement, at int) bool {
+func (m *feedModel) canDivide(all []movement, at int) bool {
 	if m.traits.balances || m.traits.ids == stableIDs || at == 0 {
 		return true
 	}
@@ -241,7 +242,7 @@ func (d *download) words(one movement) string {
 	return fmt.Sprintf(d.wording, first, last, first[:1])
 }
 
-func (m *model) addDownload(all []movement, from, to int, wording string) {
+func (m *feedModel) addDownload(all []movement, from, to int, wording string) {
 	d := &download{rows: all[from:to], wording: wording, text: "Date,Description,Amount"}
 	if m.traits.balances {
 		d.text += ",Balance"
@@ -269,7 +270,7 @@ func (m *model) addDownload(all []movement, from, to int, wording string) {
 	}
 }
 
-func (m *model) play() {
+func (m *feedModel) play() {
 	m.act(books.BookAct{Batch: []books.BookAct{
 		{Book: "Relief", Account: &books.NewAccount{Label: "Bank", Class: "holding", Asset: "USD/2"}},
 		{Book: "Relief", Account: &books.NewAccount{Label: savings, Class: "holding", Asset: "USD/2"}},
@@ -320,7 +321,7 @@ func (m *model) play() {
 	}
 }
 
-func (m *model) load(d *download) {
+func (m *feedModel) load(d *download) {
 	m.t.Logf("import\n%s", d.text)
 	in := treasury.Importing{Account: "Bank", Review: !m.traits.commands}
 	out := m.file(in, bank.Mapping{}, d.text)
@@ -335,7 +336,7 @@ func (m *model) load(d *download) {
 	nodetest.Must(m.t, err)
 }
 
-func (m *model) unload(d *download) {
+func (m *feedModel) unload(d *download) {
 	m.t.Logf("undo file %d", slices.Index(m.files, d))
 	_, err := m.ReverseImport(m.t.Context(), relief, d.id, false, nil)
 	nodetest.Must(m.t, err)
@@ -344,12 +345,12 @@ func (m *model) unload(d *download) {
 
 // answer answers some of the open questions, and returns how many there were. The treasurer confirms a
 // suggested match if it names the same person.
-func (m *model) answer(percent int) (open int) {
+func (m *feedModel) answer(percent int) (open int) {
 	if percent == 0 {
 		return 0
 	}
 	inbox := m.inbox()
-	d := treasury.Decisions{Plan: map[string]treasury.Answer{}}
+	d := treasury.Decisions{Plan: map[string]model.Answer{}}
 	for _, e := range inbox.Doubled {
 		if m.isSame(e.Said, e.Evidence, e.Date.String()) {
 			d.Accept = append(d.Accept, e.ID)
@@ -361,21 +362,21 @@ func (m *model) answer(percent int) (open int) {
 		for _, l := range g.Lines {
 			who := personIn(l.Said)
 			switch {
-			case !m.chance(percent), l.Doubt == treasury.DoubtFollows, l.State == treasury.LineAlike:
-			case l.Doubt == treasury.DoubtDuplicate && l.Units < 4000 && l.Units > -4000 && !m.isSame(l.Said, l.Evidence, l.Date.String()):
+			case !m.chance(percent), l.Doubt == model.DoubtFollows, l.State == model.LineAlike:
+			case l.Doubt == model.DoubtDuplicate && l.Units < 4000 && l.Units > -4000 && !m.isSame(l.Said, l.Evidence, l.Date.String()):
 				d.Reject = append(d.Reject, g.ID)
-				d.Only = append(d.Only, l.BankRef())
-			case l.Doubt == treasury.DoubtDuplicate:
-				d.Plan[l.BankRef()] = treasury.Answer{What: treasury.AsSkipped}
+				d.Only = append(d.Only, l.BankRef)
+			case l.Doubt == model.DoubtDuplicate:
+				d.Plan[l.BankRef] = model.Answer{What: model.AsSkipped}
 			case g.Account == savings && strings.Contains(l.Why, "booked as a payment") && inbox.Doubled == nil: // by a command, and only once
-				d.Plan[l.BankRef()] = l.Answer
+				d.Plan[l.BankRef] = l.Answer
 			case g.Account == savings:
 			case who == savings:
-				d.Plan[l.BankRef()] = treasury.Answer{What: treasury.AsTransfer, Account: savings, Fund: "General"}
+				d.Plan[l.BankRef] = model.Answer{What: model.AsTransfer, Account: savings, Fund: "General"}
 			case l.Units > 0:
-				d.Plan[l.BankRef()] = treasury.Answer{What: treasury.AsGift, Who: who, Fund: "General"}
+				d.Plan[l.BankRef] = model.Answer{What: model.AsGift, Who: who, Fund: "General"}
 			default:
-				d.Plan[l.BankRef()] = treasury.Answer{What: treasury.AsPayment, Who: who, Fund: "General"}
+				d.Plan[l.BankRef] = model.Answer{What: model.AsPayment, Who: who, Fund: "General"}
 			}
 		}
 	}
@@ -388,7 +389,7 @@ func (m *model) answer(percent int) (open int) {
 	return open
 }
 
-func (m *model) isSame(said, evidence, date string) bool {
+func (m *feedModel) isSame(said, evidence, date string) bool {
 	who := personIn(said)
 	m.t.Logf("is %q of %s the same as %q?", said, date, evidence)
 	m.asked = append(m.asked, who)
@@ -398,7 +399,7 @@ func (m *model) isSame(said, evidence, date string) bool {
 	return who == personIn(evidence)
 }
 
-func (m *model) check() {
+func (m *feedModel) check() {
 	want := map[string]int64{"Bank": 100_000}
 	for _, one := range m.truth {
 		want["Bank"] += int64(100 * one.dollars)
@@ -408,14 +409,14 @@ func (m *model) check() {
 	}
 
 	got := map[string]int64{"Bank": m.totals()["Bank"]}
-	entries, err := m.Search(m.t.Context(), books.EntriesQuestion{BookQuestion: relief}, nil)
+	entries, err := m.Revealer().Search(m.t.Context(), books.EntriesQuestion{BookQuestion: relief}, nil)
 	nodetest.Must(m.t, err)
 	for _, e := range entries.Entries {
 		if who := personIn(e.Summary()); e.Type == "donation" && who != "" {
 			got[who] += e.Moves[0].Units
 		}
 	}
-	gaps, _, err := treasury.CheckStatements(m.t.Context(), m.Treasury, relief, nil)
+	gaps, _, err := m.Treasury.CheckStatements(m.t.Context(), relief, nil)
 	nodetest.Must(m.t, err)
 	m.t.Logf("result: questions=%d right=%v balance=%v gaps=%d", len(m.asked), maps.Equal(got, want), got["Bank"] == want["Bank"], len(gaps))
 

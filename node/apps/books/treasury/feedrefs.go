@@ -63,7 +63,7 @@ func (w *writer) deriveReferences(feed map[string]*bankfeed.Line) error {
 			}
 		}
 		l.Ref = cmp.Or(listed, named, candidates[0])
-		if ruled[l.Ref] == AsSkipped && listed == "" { // it may have been skipped as the copy of a line that is gone
+		if ruled[l.Ref] == model.AsSkipped && listed == "" { // it may have been skipped as the copy of a line that is gone
 			l.Question = model.LeftOutBefore
 		}
 	}
@@ -148,7 +148,7 @@ func (w *writer) join(l *model.Line, p bankfeed.Pairing, feed map[string]*bankfe
 func (w *writer) repeat(l *model.Line, ref string, reworded bool) {
 	// Release 0.4.0 proposed to skip a reworded row as a copy. Such an answer must not skip the feed
 	// line.
-	if answer, ok := w.options.Answers[l.Ref]; ok && l.Ref != ref && answer.What != AsSkipped {
+	if answer, ok := w.options.Answers[l.Ref]; ok && l.Ref != ref && answer.What != model.AsSkipped {
 		w.options.Answers[ref] = cmp.Or(w.options.Answers[ref], answer)
 	}
 	if reworded {

@@ -52,14 +52,13 @@ func (g *Guess) String() string {
 }
 
 // noteGuess stores the task that a line's report has, if the line is booked or matched.
-func noteGuess(l *model.Line, told *ImportedLine) {
-	internals := model.InternalsOf(told)
+func noteGuess(l *model.Line, told *model.ImportedLine) {
 	switch {
-	case told.State == LineAlike && internals.Task == "": // An earlier guess stays with its match.
-	case told.State == LineAlike:
-		l.Guess = &model.StoredGuess{Why: internals.Task, Ref: l.Twin.Found[0].Ref}
-	case told.State == LineBooked && internals.Task != "":
-		l.Guess = &model.StoredGuess{Why: internals.Task, Ref: told.Ref}
+	case told.State == model.LineAlike && told.Task == "": // An earlier guess stays with its match.
+	case told.State == model.LineAlike:
+		l.Guess = &model.StoredGuess{Why: told.Task, Ref: l.Twin.Found[0].Ref}
+	case told.State == model.LineBooked && told.Task != "":
+		l.Guess = &model.StoredGuess{Why: told.Task, Ref: told.Ref}
 	default:
 		l.Guess = nil
 	}

@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/balances"
 	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
@@ -34,8 +35,8 @@ type Importing struct {
 
 	// Answers classifies individual lines, by reference. The other lines are booked as proposed, or
 	// skipped if LeaveRest is set.
-	Answers   map[string]Answer `json:"-"`
-	LeaveRest bool              `json:"-"`
+	Answers   map[string]model.Answer `json:"-"`
+	LeaveRest bool                    `json:"-"`
 	// ForPlan decides the lines as Review does, so that a plan has the console's suggestions. Unlike
 	// Review, it does not change how the file is read.
 	ForPlan bool `json:"-"`
@@ -51,20 +52,20 @@ type Importing struct {
 // ImportedStatement is the result of importing a statement.
 type ImportedStatement struct {
 	books.BookName
-	Account  string         `json:"account"`
-	Asset    book.Asset     `json:"asset"`
-	DryRun   bool           `json:"dry_run,omitempty"`
-	LeftOut  []int          `json:"left_out"`           // numbers of the lines that moved no money
-	Unmoved  []int          `json:"unmoved,omitempty"`  // the subset that the bank marks as pending or failed
-	Others   []int          `json:"others,omitempty"`   // lines for other accounts or currencies
-	Withheld []int          `json:"withheld,omitempty"` // valid lines that wait because the file is inconsistent
-	Outliers []int          `json:"outliers,omitempty"` // lines whose dates are years away from all others
-	Profile  string         `json:"profile,omitempty"`  // the profile by which the file was read
-	Told     []string       `json:"told,omitempty"`     // columns read without a known heading, as HEADING=COLUMN
-	Unread   []string       `json:"unread,omitempty"`   // headings of unrecognised columns
-	Lines    []ImportedLine `json:"lines"`              // by date
-	Wrong    int            `json:"wrong"`              // number of lines in the state [LineWrong]
-	Held     *ComparedHeld  `json:"held,omitempty"`     // nil if the file has no balances
+	Account  string                 `json:"account"`
+	Asset    book.Asset             `json:"asset"`
+	DryRun   bool                   `json:"dry_run,omitempty"`
+	LeftOut  []int                  `json:"left_out"`           // numbers of the lines that moved no money
+	Unmoved  []int                  `json:"unmoved,omitempty"`  // the subset that the bank marks as pending or failed
+	Others   []int                  `json:"others,omitempty"`   // lines for other accounts or currencies
+	Withheld []int                  `json:"withheld,omitempty"` // valid lines that wait because the file is inconsistent
+	Outliers []int                  `json:"outliers,omitempty"` // lines whose dates are years away from all others
+	Profile  string                 `json:"profile,omitempty"`  // the profile by which the file was read
+	Told     []string               `json:"told,omitempty"`     // columns read without a known heading, as HEADING=COLUMN
+	Unread   []string               `json:"unread,omitempty"`   // headings of unrecognised columns
+	Lines    []model.ImportedLine   `json:"lines"`              // by date
+	Wrong    int                    `json:"wrong"`              // number of lines in the state [model.LineWrong]
+	Held     *balances.ComparedHeld `json:"held,omitempty"`     // nil if the file has no balances
 	// Opening is the change to the opening balance that the statement calls for, or nil.
 	Opening *OpeningChange `json:"opening,omitempty"`
 
@@ -112,7 +113,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name the account to which it belongs", "%q is neither a bank account nor a card", of.Of)
 	}
 	options := classify.OptionRules(&m, of.Of)
-	classify.AddRules(ix.rules, options...)
+	ix.rules.Add(options...)
 	m.Review = m.Review || in.Review
 	in.filePlan = in.ForPlan && !in.Review
 	in.Review = in.Review || in.ForPlan
@@ -177,7 +178,7 @@ func (t *Treasury) findAccount(ctx context.Context, in *Importing, p problem.Pro
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := books.RequireHistory(b); err != nil {
+	if err := b.RequireHistory(); err != nil {
 		return nil, nil, err
 	}
 	of, err := t.Books.Statement(ctx, books.StatementQuestion{BookQuestion: in.BookQuestion, Of: in.Account}, p)

@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
@@ -93,7 +94,7 @@ func TestImportStatement(t *testing.T) {
 	out, err := y.Import(t.Context(), treasury.Importing{BookQuestion: q, Account: "Cash"}, strings.NewReader("date,payee,description,amount\n"+first), bank.Mapping{Columns: map[string]bank.Column{"description": bank.Ignore}}, &d, nil)
 	nodetest.Must(t, err)
 	for _, l := range out.Lines {
-		if l.State != treasury.LineAlike {
+		if l.State != model.LineAlike {
 			t.Errorf("a line that reads otherwise now is %s", l.State)
 		}
 	}
@@ -103,7 +104,7 @@ func TestImportStatement(t *testing.T) {
 	if last := s.Lines[len(s.Lines)-1]; last.Type != book.Fee {
 		t.Errorf("what the bank took is booked as a %s", last.Type)
 	}
-	of, err := y.Of(t.Context(), q, "Amina", nil)
+	of, err := treasurytest.Activity(t.Context(), y.Books, y.Vault, q, "Amina")
 	nodetest.Must(t, err)
 	if len(of.Transactions) != 1 {
 		t.Errorf("Amina has %d gifts, want that of the bank", len(of.Transactions))
@@ -197,7 +198,7 @@ func TestImportAccounts(t *testing.T) {
 	add("Card", "payable", "EUR/2") // what comes in there is no gift, which is said of the line
 	in.Account = "Card"
 	out, err := y.Import(t.Context(), in, strings.NewReader("date,amount\n2026-12-02,30.00\n2026-12-03,-5.00\n"), bank.Mapping{Out: "-"}, &d, nil)
-	if out == nil || out.Wrong != 1 || out.Lines[0].State != treasury.LineWrong {
+	if out == nil || out.Wrong != 1 || out.Lines[0].State != model.LineWrong {
 		t.Errorf("a card's statement: %+v, %v", out, err)
 	}
 }

@@ -49,7 +49,7 @@ func (ix *bookIndex) reconciliations(ctx context.Context, a *model.Account) (all
 	if err != nil {
 		return nil, err
 	}
-	for _, one := range slices.Backward(books.ReconciliationsOf(check, a.BookAccount)) {
+	for _, one := range slices.Backward(check.ReconciliationsOf(a.BookAccount)) {
 		units, err := books.ParseBalance(a.Asset, one.Asserted)
 		if err != nil {
 			return nil, fmt.Errorf("reading the reconciliation of %v: %w", one.Date, err)

@@ -79,7 +79,7 @@ func (w *writer) read(file io.Reader, m bank.Mapping) (*bank.Statement, error) {
 				"If they came in, this file needs %s; undo any import of it first", m.Say(bank.SayOut, "-")))
 	}
 	for _, f := range read.Findings {
-		w.out.Lines = append(w.out.Lines, ImportedLine{Line: f.Line, State: LineWrong, Why: f.Message})
+		w.out.Lines = append(w.out.Lines, model.ImportedLine{Line: f.Line, State: model.LineWrong, Why: f.Message})
 	}
 	return read, nil
 }

@@ -42,7 +42,7 @@ func (w *writer) sameFile(source *bankfeed.Source) bool {
 // add any lines. The same money could otherwise be booked twice.
 func (w *writer) checkReading() error {
 	stale := w.file.misread
-	if stale == 0 || (len(w.booker.Acts) == 0 && !slices.ContainsFunc(w.Lines, func(l *model.Line) bool { return w.out.Lines[l.At].State == LineWrong })) {
+	if stale == 0 || (len(w.booker.Acts) == 0 && !slices.ContainsFunc(w.Lines, func(l *model.Line) bool { return w.out.Lines[l.At].State == model.LineWrong })) {
 		return nil
 	}
 	return problem.Refuse(problem.ClassBad, "read-differently", "reverse the earlier import with "+w.out.options.Say(SayReverse)+", and then import the file again",
@@ -66,7 +66,7 @@ type PastImport struct {
 	// reversed too, and the other figures of a reversal exclude them.
 	Shared int `json:"shared,omitempty"`
 
-	// Unrecorded is set if its lines were found by reading the file again; see [ReverseFile].
+	// Unrecorded is set if its lines were found by reading the file again; see [Treasury.ReverseFile].
 	Unrecorded bool `json:"unrecorded,omitempty"`
 	// Closed counts the booked lines in a closed period. Once they are reversed, no import can book
 	// them again.
@@ -172,7 +172,7 @@ func (t *Treasury) ImportOf(ctx context.Context, in Importing, file io.Reader, d
 	if _, err := io.Copy(digest, io.LimitReader(file, bank.MaxBytes)); err != nil {
 		return "", err
 	}
-	ids := importIDs(d, books.StableIDOf(b, of.OfID), digest.Sum(nil))
+	ids := importIDs(d, b.StableIDOf(of.OfID), digest.Sum(nil))
 	if len(ids) == 1 || t.Vault == nil {
 		return ids[0], nil
 	}

@@ -130,7 +130,7 @@ func TestReverseUnrecordedImport(t *testing.T) {
 	reverse := func(file string, succeeds bool, left int64) {
 		t.Helper()
 		in := treasury.Importing{BookQuestion: relief, Account: "Bank"}
-		if _, err := treasury.ReverseFile(t.Context(), y.Treasury, in, strings.NewReader(file), bank.Mapping{}, &y.deriver, nil); (err == nil) != succeeds {
+		if _, err := y.Treasury.ReverseFile(t.Context(), in, strings.NewReader(file), bank.Mapping{}, &y.deriver, nil); (err == nil) != succeeds {
 			t.Errorf("error: %v", err)
 		}
 		y.expectTotals(map[string]int64{"Bank": left})
@@ -150,7 +150,7 @@ func TestRememberedSignIsAnnounced(t *testing.T) {
 	for day, sign := range []string{"+", "", "-"} {
 		file := strings.NewReader(fmt.Sprintf("Date,Description,Amount\n2025-03-1%d,Ann Reed,3%[1]d.00\n", day))
 		in := treasury.Importing{BookQuestion: relief, Account: "Bank", Fund: "General"}
-		out, err := treasury.ImportAndRemember(t.Context(), y.Treasury, in, file, bank.Mapping{Out: sign}, &y.deriver, nil)
+		out, err := y.Treasury.ImportAndRemember(t.Context(), in, file, bank.Mapping{Out: sign}, &y.deriver, nil)
 		nodetest.Must(t, err)
 		if warned := strings.Contains(fmt.Sprint(out.Warnings), "answer for an earlier file"); warned != (sign == "") {
 			t.Errorf("with the sign %q, the warnings are %q", sign, out.Warnings)

@@ -25,12 +25,12 @@ var ReadingsKey = ledger.Hash(sha256.Sum256([]byte("pyvnode/vault/readings/1\n")
 
 // ImportAndRemember is like [Treasury.Import], but adds the account's remembered mapping to m, and
 // remembers the result unless it is a dry run.
-func ImportAndRemember(ctx context.Context, t *Treasury, in Importing, file io.Reader, m bank.Mapping, d *vault.Deriver, p problem.Progress) (*ImportedStatement, error) {
+func (t *Treasury) ImportAndRemember(ctx context.Context, in Importing, file io.Reader, m bank.Mapping, d *vault.Deriver, p problem.Progress) (*ImportedStatement, error) {
 	b, of, err := t.findAccount(ctx, &in, p)
 	if err != nil {
 		return nil, err
 	}
-	account := books.StableIDOf(b, of.OfID)
+	account := b.StableIDOf(of.OfID)
 	kept, err := t.keptMapping(account)
 	if err != nil {
 		return nil, err
@@ -73,14 +73,14 @@ func (t *Treasury) forgetMapping(ctx context.Context, importID string) error {
 	return CopyReadings(ctx, t.Vault)
 }
 
-// PreviewLayout returns the layout with which [ImportAndRemember] would read a file, or nil if the
+// PreviewLayout returns the layout with which [Treasury.ImportAndRemember] would read a file, or nil if the
 // file has no table.
-func PreviewLayout(ctx context.Context, t *Treasury, in Importing, file []byte, m bank.Mapping) (*bank.Layout, error) {
+func (t *Treasury) PreviewLayout(ctx context.Context, in Importing, file []byte, m bank.Mapping) (*bank.Layout, error) {
 	b, of, err := t.findAccount(ctx, &in, nil)
 	if err != nil || !of.Account {
 		return nil, err
 	}
-	kept, err := t.keptMapping(books.StableIDOf(b, of.OfID))
+	kept, err := t.keptMapping(b.StableIDOf(of.OfID))
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +100,7 @@ func CopyReadings(ctx context.Context, v *vault.Vault) error {
 	if err != nil || reflect.DeepEqual(copied, now) {
 		return err
 	}
-	return vault.PutDocument(ctx, v, ReadingsKey, readingsNote, now)
+	return v.PutDocument(ctx, ReadingsKey, readingsNote, now)
 }
 
 func copiedReadings(v *vault.Vault) (bank.Readings, error) {

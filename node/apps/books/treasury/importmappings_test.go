@@ -16,7 +16,7 @@ func TestAdoptedVaultBringsItsReadings(t *testing.T) {
 	y := newImporter(t)
 	in := treasury.Importing{BookQuestion: relief, Account: "Cash"}
 	file := strings.NewReader(statementHeadings + "2025-03-01,Kim King,,20\n")
-	_, err := treasury.ImportAndRemember(t.Context(), y.Treasury, in, file, bank.Mapping{Out: "-"}, &y.deriver, nil)
+	_, err := y.Treasury.ImportAndRemember(t.Context(), in, file, bank.Mapping{Out: "-"}, &y.deriver, nil)
 	nodetest.Must(t, err)
 	want, err := bank.Mappings(y.Vault.DataDir())
 	nodetest.Must(t, err)

@@ -33,14 +33,14 @@ func (w *writer) pendingMovements(classified bool) (all []books.PendingMovement)
 				add(e.Fund, e.Cleared, -e.Units)
 				add(e.Fund, l.Date, e.Units)
 			}
-		case w.out.Lines[l.At].State != LineSkipped:
+		case w.out.Lines[l.At].State != model.LineSkipped:
 			answer := w.out.Lines[l.At].Answer
 			amounts, why := w.PartUnits(l, answer)
 			if why != "" {
 				amounts = []int64{l.Units}
 			}
 			for i, units := range amounts {
-				add(model.PartsOf(answer)[i].Fund, l.Date, units)
+				add(answer.Parts()[i].Fund, l.Date, units)
 			}
 		}
 	}
@@ -166,7 +166,7 @@ func (w *writer) warnOfNoOpening() {
 	if file.Closing == nil {
 		return
 	}
-	isWaiting := func(l ImportedLine) bool { return l.State == LineWrong }
+	isWaiting := func(l model.ImportedLine) bool { return l.State == model.LineWrong }
 	if hasClosedLineBeforeOpening(a, file, w.Balance.Closed) && slices.ContainsFunc(w.out.Lines, isWaiting) {
 		w.out.Warnings = append(w.out.Warnings, fmt.Sprintf(
 			"the opening balance of %s stays as it is, because this file's earlier lines are in a closed period. "+
@@ -208,16 +208,16 @@ func (w *writer) writeOpening(ctx context.Context) error {
 // of entries that the file has shown to be dated in the wrong year.
 func (w *writer) finishImport(ctx context.Context) error {
 	has := func(state string) bool {
-		return slices.ContainsFunc(w.out.Lines, func(l ImportedLine) bool { return l.State == state })
+		return slices.ContainsFunc(w.out.Lines, func(l model.ImportedLine) bool { return l.State == state })
 	}
-	if w.opening != nil && !has(LineWrong) {
+	if w.opening != nil && !has(model.LineWrong) {
 		warnings, err := w.ix.settleOpening(ctx, w.Balance.BookName, w.opening.request)
 		if err != nil {
 			return err
 		}
 		w.out.Warnings = append(w.out.Warnings, warnings...)
 	}
-	if !has(LineAlike) {
+	if !has(model.LineAlike) {
 		return nil
 	}
 
@@ -226,7 +226,7 @@ func (w *writer) finishImport(ctx context.Context) error {
 		return err
 	}
 	for _, e := range c.Misdated {
-		w.out.Warnings = append(w.out.Warnings, books.DescribeMisdated(e)+", as the inbox offers")
+		w.out.Warnings = append(w.out.Warnings, e.Describe()+", as the inbox offers")
 	}
 	return nil
 }
@@ -244,7 +244,7 @@ func awaitsOpening(a *model.Account) bool {
 // still unclassified. awaited lists the accounts that were in that state before the treasurer's
 // answers. For each of them that no longer is, settledInbox first books the final opening balance.
 func (t *Treasury) settledInbox(ctx context.Context, q books.BookQuestion, awaited []string, out *Decided, p problem.Progress) (*Inbox, error) {
-	inbox, err := ListInbox(ctx, t, q, p)
+	inbox, err := t.ListInbox(ctx, q, p)
 	if err != nil || len(inbox.Openings) == 0 || slices.Equal(awaited, inbox.settling) {
 		return inbox, err
 	}
@@ -259,5 +259,5 @@ func (t *Treasury) settledInbox(ctx context.Context, q books.BookQuestion, await
 		}
 		out.Warnings = append(out.Warnings, warnings...)
 	}
-	return ListInbox(ctx, t, q, p)
+	return t.ListInbox(ctx, q, p)
 }

@@ -47,7 +47,7 @@ func (s *ImportedStatement) Page() *paper.Page {
 		p.About = append(p.About, [2]string{"warning", warning})
 	}
 	if o := s.Opening; o != nil {
-		text := DescribeOpening(*o)
+		text := o.Describe()
 		if !o.Confirmed && o.Obstacle == "" {
 			text += ". To confirm that, import the file again with " + s.options.Say(SayOpening)
 		}
@@ -60,26 +60,26 @@ func (s *ImportedStatement) Page() *paper.Page {
 		l := &s.Lines[i]
 		p.Rows = append(p.Rows, []string{strconv.Itoa(l.Line), l.Date.String(), l.Amount, describeOutcome(l), l.Ref, strings.Join(lineNotes(l), "; ")})
 	}
-	if slices.ContainsFunc(s.Lines, func(l ImportedLine) bool { return l.State == LineAlike }) {
+	if slices.ContainsFunc(s.Lines, func(l model.ImportedLine) bool { return l.State == model.LineAlike }) {
 		p.Notes = append(p.Notes, "What is alike was not booked: the transaction that is named looks the same. If it is another one, import again with "+s.options.Say(SayAlike)+".")
 	}
 	return p
 }
 
-// describeOutcome returns a line's state as it is shown to a person. It divides [LineWrong] into
+// describeOutcome returns a line's state as it is shown to a person. It divides [model.LineWrong] into
 // "unreadable" and "waiting".
-func describeOutcome(l *ImportedLine) string {
+func describeOutcome(l *model.ImportedLine) string {
 	switch {
-	case l.State != LineWrong:
+	case l.State != model.LineWrong:
 		return l.State
-	case l.BankRef() == "":
+	case l.BankRef == "":
 		return "unreadable"
 	}
 	return "waiting"
 }
 
 // lineNotes returns the remarks shown beside a line's state.
-func lineNotes(l *ImportedLine) (notes []string) {
+func lineNotes(l *model.ImportedLine) (notes []string) {
 	if l.Why != "" {
 		notes = append(notes, l.Why)
 	}
@@ -93,7 +93,7 @@ func lineNotes(l *ImportedLine) (notes []string) {
 		notes = append(notes, problem.Plural(len(l.Parts), "part", "parts"))
 	}
 	// An assumption that the line settles a promise is listed among the import's warnings instead.
-	if l.Remark != "" && (!model.InternalsOf(l).Assumed || l.Promise == "") {
+	if l.Remark != "" && (!l.Assumed || l.Promise == "") {
 		notes = append(notes, l.Remark)
 	}
 	if l.Promise != "" {
@@ -105,7 +105,7 @@ func lineNotes(l *ImportedLine) (notes []string) {
 	if l.Transfer != "" {
 		notes = append(notes, "a transfer, "+l.Transfer)
 	}
-	if l.RuleNumber > 0 && l.State != LineWrong {
+	if l.RuleNumber > 0 && l.State != model.LineWrong {
 		notes = append(notes, "rule "+strconv.Itoa(l.RuleNumber))
 	}
 	return append(notes, l.Findings...)
@@ -126,7 +126,7 @@ func (s *ImportedStatement) Pending() string {
 }
 
 // Summarise returns the public part of an answer in a few words.
-func Summarise(a Answer) string {
+func Summarise(a model.Answer) string {
 	return strings.Join(slices.DeleteFunc([]string{a.What, a.Account, a.Fund, a.Category}, func(text string) bool { return text == "" }), ", ")
 }
 
@@ -147,7 +147,7 @@ func (s *ImportedStatement) warnOfAssumptions(isReview bool) {
 	}
 	for i := range s.Lines {
 		l := &s.Lines[i]
-		if model.InternalsOf(l).Assumed && l.State != LineWrong {
+		if l.Assumed && l.State != model.LineWrong {
 			add(l.Remark, l.Units)
 		}
 		if l.By == model.ByFallback && l.Units > 0 {

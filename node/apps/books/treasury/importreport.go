@@ -9,43 +9,44 @@ import (
 	"pyvnode/node/base/vault"
 )
 
-// reportLine adds a line to the report in the state [LineKnown], and returns its row.
-func (w *writer) reportLine(l *model.Line) *ImportedLine {
+// reportLine adds a line to the report in the state [model.LineKnown], and returns its row.
+func (w *writer) reportLine(l *model.Line) *model.ImportedLine {
 	l.At = len(w.out.Lines)
-	w.out.Lines = append(w.out.Lines, ImportedLine{
+	w.out.Lines = append(w.out.Lines, model.ImportedLine{
 		Line:   l.Line.Line,
 		Date:   l.Date,
 		Amount: w.Account.Asset.Text(l.Units),
 		Units:  l.Units,
-		State:  LineKnown,
+		State:  model.LineKnown,
 		Ref:    w.PostingRef(l.Ref),
 		Said:   vault.Clean(strings.Join([]string{l.Party(), l.Text, l.Fund, l.Category}, " ")),
 	})
 
 	told := &w.out.Lines[l.At]
-	model.SetBankRef(told, l.Ref)
+	told.BankRef = l.Ref
 	return told
 }
 
 // recordReworded marks l in the import report as skipped, because it is probably a duplicate. The
 // book already has the line, but from an import in which the bank described it differently.
-func recordReworded(l *ImportedLine, of *model.Line) {
-	l.State = LineAlike
-	model.SetBankRef(l, of.RewordedAs) // A plan can use this reference to book the line anyway.
-	skip := classify.NewDecision(Answer{What: AsSkipped, Who: of.Party()}, model.ByMatch)
+func recordReworded(l *model.ImportedLine, of *model.Line) {
+	l.State = model.LineAlike
+	l.BankRef = of.RewordedAs // A plan can use this reference to book the line anyway.
+	skip := classify.NewDecision(model.Answer{What: model.AsSkipped, Who: of.Party()}, model.ByMatch)
 	skip.Record(l)
-	internals := model.InternalsOf(l)
-	internals.Mark = model.MarkOf(l.Answer)
-	internals.Seen = internals.Seen.With(model.SeenEntry, of.Ref)
+	l.Mark = l.Answer.Mark()
+	l.Seen = l.Seen.With(model.SeenEntry, of.Ref)
 }
 
 // waitsForFunds reports whether a line waits only because its funds are not settled.
-func waitsForFunds(l *ImportedLine) bool { return l.Doubt == DoubtFollows || l.Doubt == DoubtFund }
+func waitsForFunds(l *model.ImportedLine) bool {
+	return l.Doubt == model.DoubtFollows || l.Doubt == model.DoubtFund
+}
 
 // unbooked counts the lines that cannot be booked, and returns an error if there are any.
 func (w *writer) unbooked(broken bool) error {
 	for _, l := range w.out.Lines {
-		if l.State == LineWrong {
+		if l.State == model.LineWrong {
 			w.out.Wrong++
 		}
 	}

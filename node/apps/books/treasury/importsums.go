@@ -15,13 +15,13 @@ type LineSum struct {
 
 // Planned reports whether the statement has any line that a plan could list.
 func (s *ImportedStatement) Planned() bool {
-	return slices.ContainsFunc(s.Lines, func(l ImportedLine) bool { return l.BankRef() != "" })
+	return slices.ContainsFunc(s.Lines, func(l model.ImportedLine) bool { return l.BankRef != "" })
 }
 
 // Unreadable returns the lines that could not be read. No answer can book them.
-func (s *ImportedStatement) Unreadable() (lines []ImportedLine) {
+func (s *ImportedStatement) Unreadable() (lines []model.ImportedLine) {
 	for i := range s.Lines {
-		if l := &s.Lines[i]; l.State == LineWrong && l.BankRef() == "" {
+		if l := &s.Lines[i]; l.State == model.LineWrong && l.BankRef == "" {
 			lines = append(lines, *l)
 		}
 	}
@@ -33,13 +33,13 @@ func (s *ImportedStatement) PlanSum() LineSum {
 	sum := s.Sum()
 	for i := range s.Lines {
 		switch l := &s.Lines[i]; {
-		case l.State != LineWrong || l.BankRef() == "":
-		case l.Doubt == DoubtDuplicate && l.Answer.What == "": // the plan suggests nothing
-		case l.Doubt == DoubtDuplicate:
+		case l.State != model.LineWrong || l.BankRef == "":
+		case l.Doubt == model.DoubtDuplicate && l.Answer.What == "": // the plan suggests nothing
+		case l.Doubt == model.DoubtDuplicate:
 			sum.Wrong--
 			sum.Known++
-		case model.InternalsOf(l).WithoutGuesses && isGuess(l):
-		case isAcceptable(l) || l.Doubt == DoubtFollows:
+		case l.WithoutGuesses && isGuess(l):
+		case isAcceptable(l) || l.Doubt == model.DoubtFollows:
 			sum.Wrong--
 			sum.Booked++
 		}
@@ -51,11 +51,11 @@ func (s *ImportedStatement) PlanSum() LineSum {
 func (s *ImportedStatement) Sum() (sum LineSum) {
 	for _, l := range s.Lines {
 		switch l.State {
-		case LineBooked:
+		case model.LineBooked:
 			sum.Booked++
-		case LineWrong:
+		case model.LineWrong:
 			sum.Wrong++
-		case LineKnown, LineAlike:
+		case model.LineKnown, model.LineAlike:
 			sum.Known++
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 )
@@ -44,11 +45,11 @@ func (s *ImportedStatement) Totals() string {
 	for i := range s.Lines {
 		l, outcome := &s.Lines[i], leftOut
 		switch l.State {
-		case LineBooked:
+		case model.LineBooked:
 			outcome, units = booked, units+l.Units
-		case LineKnown, LineAlike:
+		case model.LineKnown, model.LineAlike:
 			outcome = known
-		case LineWrong:
+		case model.LineWrong:
 			outcome = waiting
 		}
 		rows[l.Line] = max(rows[l.Line], outcome)
@@ -65,9 +66,8 @@ func (s *ImportedStatement) Totals() string {
 		n[booked], verb, s.Asset.Text(units), n[known], n[leftOut], n[waiting])
 }
 
-// OutcomeSum is the total of the rows with one outcome and currency. It is an alias, because a named
-// type would have to be added to node/api, which must not grow.
-type OutcomeSum = struct {
+// OutcomeSum is the total of the rows with one outcome and currency.
+type OutcomeSum struct {
 	Outcome string     `json:"outcome"`          // file, booked, matched, waiting or left out
 	Reason  string     `json:"reason,omitempty"` // why they are left out
 	Asset   book.Asset `json:"asset"`
@@ -79,12 +79,12 @@ type OutcomeSum = struct {
 // addUp fills in s.Sums. It fails unless they equal the totals of the file's cells.
 func (s *ImportedStatement) addUp(read *bank.Statement) error {
 	const waiting, booked, matched, skipped = 0, 1, 2, 3 // a row with several lines counts as the first of these
-	outcomes := map[string]int{LineWrong: waiting, LineBooked: booked, LineKnown: matched, LineAlike: matched, LineSkipped: skipped}
+	outcomes := map[string]int{model.LineWrong: waiting, model.LineBooked: booked, model.LineKnown: matched, model.LineAlike: matched, model.LineSkipped: skipped}
 	var totals [4]bank.Total
 	rows := map[int]int{}
 	for i := range s.Lines {
 		l := &s.Lines[i]
-		if l.BankRef() == "" {
+		if l.BankRef == "" {
 			continue
 		}
 		outcome := outcomes[l.State]

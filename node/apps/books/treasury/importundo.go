@@ -24,7 +24,7 @@ import (
 
 // ReverseFile is like [Treasury.ReverseImport], for the import of a file. Release 0.1.0 did not
 // record its imports, so their lines are found by reading the file again.
-func ReverseFile(ctx context.Context, t *Treasury, in Importing, file io.Reader, m bank.Mapping, d *vault.Deriver, p problem.Progress) (*PastImport, error) {
+func (t *Treasury) ReverseFile(ctx context.Context, in Importing, file io.Reader, m bank.Mapping, d *vault.Deriver, p problem.Progress) (*PastImport, error) {
 	raw, err := io.ReadAll(io.LimitReader(file, bank.MaxBytes))
 	if err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ func ReverseFile(ctx context.Context, t *Treasury, in Importing, file io.Reader,
 
 	var obstacle string
 	trial := Importing{BookQuestion: in.BookQuestion, Account: in.Account, DryRun: true, AskPerLine: true}
-	switch out, err := ImportAndRemember(ctx, t, trial, bytes.NewReader(raw), m, d, p); {
+	switch out, err := t.ImportAndRemember(ctx, trial, bytes.NewReader(raw), m, d, p); {
 	case out == nil || (!out.Planned() && err != nil):
 		obstacle = "reading it again failed: " + err.Error()
 	case out.unrecorded == nil || len(out.unrecorded.Rows) == 0:

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/booker"
 	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 )
@@ -25,7 +26,7 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 
 	var keep []*model.Line
 	var gone []uuid.UUID
-	learned := map[string][]Rule{} // by import
+	learned := map[string][]classify.Rule{} // by import
 	for _, l := range w.Lines {
 		told := &w.out.Lines[l.At]
 		if w.Known[w.PostingRef(l.Ref)] || l.IsMerged(told) {
@@ -36,15 +37,15 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 		}
 
 		noteGuess(l, told)
-		if a := w.options.Answers[l.Ref]; waitsForFunds(told) && a.What == AsTransfer && a.Account != "" {
+		if a := w.options.Answers[l.Ref]; waitsForFunds(told) && a.What == model.AsTransfer && a.Account != "" {
 			l.TransferWith = a.Account
 		}
 
 		switch {
-		case told.State == LineBooked && !needsNoteOnceBooked(l):
+		case told.State == model.LineBooked && !needsNoteOnceBooked(l):
 			gone = append(gone, l.Notes...)
 			continue
-		case told.State != LineSkipped, l.Question == model.LeftOutBefore && model.InternalsOf(told).Assumed:
+		case told.State != model.LineSkipped, l.Question == model.LeftOutBefore && told.Assumed:
 			l.LeftOut = ""
 		case told.By != "":
 			l.LeftOut = model.LeftOutForGood

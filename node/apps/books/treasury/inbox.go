@@ -28,13 +28,13 @@ type Inbox struct {
 	// Groups are in the order in which to answer them. Duplicates come first, and then money in.
 	Groups []InboxGroup `json:"groups"`
 
-	Gaps      []BalanceGap            `json:"gaps,omitempty"`
-	Doubled   []DoubledEntry          `json:"doubled,omitempty"`
-	Guesses   []Guess                 `json:"guesses,omitempty"`
-	Dropped   []balances.DroppedEntry `json:"dropped,omitempty"`
-	Unchecked []UncheckedBalance      `json:"unchecked,omitempty"`
-	Openings  []OpeningChange         `json:"openings,omitempty"`
-	Dates     []DateChange            `json:"dates,omitempty"`
+	Gaps      []balances.BalanceGap       `json:"gaps,omitempty"`
+	Doubled   []DoubledEntry              `json:"doubled,omitempty"`
+	Guesses   []Guess                     `json:"guesses,omitempty"`
+	Dropped   []balances.DroppedEntry     `json:"dropped,omitempty"`
+	Unchecked []balances.UncheckedBalance `json:"unchecked,omitempty"`
+	Openings  []OpeningChange             `json:"openings,omitempty"`
+	Dates     []DateChange                `json:"dates,omitempty"`
 
 	settling []string // see [Backlog.Settling]
 }
@@ -44,14 +44,14 @@ type InboxGroup struct {
 	// ID changes whenever the group's lines or suggestions do, so an outdated group cannot be accepted.
 	ID string `json:"group"`
 
-	Account    string         `json:"account"`
-	Asset      book.Asset     `json:"asset"`
-	Total      string         `json:"total"`
-	Why        string         `json:"why"`
-	Doubt      string         `json:"doubt,omitempty"`
-	Suggestion Answer         `json:"suggestion"`
-	Acceptable bool           `json:"acceptable"` // the suggestion is complete
-	Lines      []ImportedLine `json:"lines"`
+	Account    string               `json:"account"`
+	Asset      book.Asset           `json:"asset"`
+	Total      string               `json:"total"`
+	Why        string               `json:"why"`
+	Doubt      string               `json:"doubt,omitempty"`
+	Suggestion model.Answer         `json:"suggestion"`
+	Acceptable bool                 `json:"acceptable"` // the suggestion is complete
+	Lines      []model.ImportedLine `json:"lines"`
 
 	lines []*model.Line
 }
@@ -61,15 +61,15 @@ func (g *InboxGroup) IsMatch() bool { return model.IsMatch(g.Doubt) }
 
 // fingerprint identifies the visible content of a waiting line. It ignores the fields that were
 // filled in from earlier entries, because the register may have read only some of those entries.
-func fingerprint(l *ImportedLine) string {
-	return fmt.Sprint(l.BankRef(), withoutHistory(l).Mark(), l.Like, l.Parts, l.Debts, model.InternalsOf(l).Seen)
+func fingerprint(l *model.ImportedLine) string {
+	return fmt.Sprint(l.BankRef, withoutHistory(l).Mark, l.Like, l.Parts, l.Debts, l.Seen)
 }
 
 // isAcceptable reports whether a waiting line's suggestion may be taken without looking at the line, as an
 // accepted group and an unedited plan do. The suggestion is always l.Answer, which the classifier leaves
 // incomplete if a person has to decide.
-func isAcceptable(l *ImportedLine) bool {
-	return l.Doubt != DoubtFollows && l.Doubt != DoubtRefused && model.IsComplete(l.Answer, l.Units)
+func isAcceptable(l *model.ImportedLine) bool {
+	return l.Doubt != model.DoubtFollows && l.Doubt != model.DoubtRefused && l.Answer.IsComplete(l.Units)
 }
 
 // indexInbox is like [Treasury.indexBook], but does not read the book if the vault has neither lines nor
@@ -87,7 +87,7 @@ func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p probl
 	if err != nil {
 		return nil, err
 	}
-	incomplete := books.RequireHistory(b)
+	incomplete := b.RequireHistory()
 	if len(stored) == 0 {
 		if imports, err := t.reader().Notes(b, importNote); err != nil || len(imports) == 0 || incomplete != nil {
 			return t.emptyIndex(q, b), err
@@ -107,7 +107,7 @@ func (ix *bookIndex) review(a *model.Account, d *vault.Deriver) *writer {
 }
 
 // ListInbox returns a book's waiting lines.
-func ListInbox(ctx context.Context, t *Treasury, q books.BookQuestion, p problem.Progress) (*Inbox, error) {
+func (t *Treasury) ListInbox(ctx context.Context, q books.BookQuestion, p problem.Progress) (*Inbox, error) {
 	ix, err := t.indexInbox(ctx, q, p)
 	if err != nil {
 		return nil, err
@@ -158,11 +158,11 @@ func (ix *bookIndex) inbox(ctx context.Context, p problem.Progress) (*Inbox, err
 }
 
 func (g *InboxGroup) rank() int {
-	in, transfer := g.Lines[0].Units > 0, g.Suggestion.What == AsTransfer
+	in, transfer := g.Lines[0].Units > 0, g.Suggestion.What == model.AsTransfer
 	switch {
-	case g.Doubt == DoubtDuplicate:
+	case g.Doubt == model.DoubtDuplicate:
 		return -1
-	case g.Doubt == DoubtFollows:
+	case g.Doubt == model.DoubtFollows:
 		return 4
 	case in && !transfer:
 		return 0
@@ -176,7 +176,7 @@ func (g *InboxGroup) rank() int {
 
 func (w *writer) groups() (groups []InboxGroup) {
 	type key struct {
-		suggestion       Answer
+		suggestion       model.Answer
 		why, way, column string
 		acceptable       bool
 		alone            string // the reference of a line that needs its own answer
@@ -185,12 +185,12 @@ func (w *writer) groups() (groups []InboxGroup) {
 	for _, l := range w.Lines {
 		told := &w.out.Lines[l.At]
 		plain := inGroup(told)
-		k := key{model.Generalise(plain.Answer), cmp.Or(told.Why, "a rule or an exact match decides it now"), classify.WayOf(l), l.Fund, isAcceptable(plain), ""}
-		needsChoice := !k.acceptable || model.InternalsOf(told).Guess != nil
-		if needsChoice && (told.Debts != nil || told.Doubt == DoubtDuplicate) {
+		k := key{plain.Answer.Generalise(), cmp.Or(told.Why, "a rule or an exact match decides it now"), classify.WayOf(l), l.Fund, isAcceptable(plain), ""}
+		needsChoice := !k.acceptable || told.Guess != nil
+		if needsChoice && (told.Debts != nil || told.Doubt == model.DoubtDuplicate) {
 			k.alone = l.Ref
 		}
-		if told.Doubt == DoubtFollows {
+		if told.Doubt == model.DoubtFollows {
 			k = key{why: k.why, way: k.way}
 		} else if told.Parts != nil {
 			k.suggestion.Fund = ""
@@ -227,14 +227,14 @@ func (w *writer) groups() (groups []InboxGroup) {
 }
 
 // RuleFor returns a rule for the lines that match says. Its answer is the group's suggestion with a
-// person's changes. See [Rule.Says] and [Decisions.Change].
-func (g *InboxGroup) RuleFor(says string, change Answer) Rule {
+// person's changes. See [classify.Rule.Says] and [Decisions.Change].
+func (g *InboxGroup) RuleFor(says string, change model.Answer) classify.Rule {
 	first := g.lines[0]
-	r := classify.RuleFrom(first, changedAnswer(g.Suggestion, change, new(ImportedLine)))
+	r := classify.RuleFrom(first, changedAnswer(g.Suggestion, change, new(model.ImportedLine)))
 	r.Says = says
 	r.Statement = g.Account
 	// The fund of a transfer, a fee or a refund follows from the book, unless the person chose one.
-	if r.What == AsTransfer || first.Kind != bank.KindPayment {
+	if r.What == model.AsTransfer || first.Kind != bank.KindPayment {
 		r.Fund = change.Fund
 	}
 
@@ -267,15 +267,15 @@ func (in *Inbox) Group(id string) (*InboxGroup, error) {
 
 // TryRule returns the waiting lines that a rule applies to. If among is not nil, it is the whole
 // list of rules to try, and includes r. Otherwise r is added to the book's rules for the trial.
-func TryRule(ctx context.Context, t *Treasury, q books.BookQuestion, r Rule, among []Rule) (lines []ImportedLine, err error) {
-	if err := checkRules([]Rule{r}); err != nil {
+func (t *Treasury) TryRule(ctx context.Context, q books.BookQuestion, r classify.Rule, among []classify.Rule) (lines []model.ImportedLine, err error) {
+	if err := checkRules([]classify.Rule{r}); err != nil {
 		return nil, err
 	}
 	ix, err := t.indexInbox(ctx, q, nil)
 	if err != nil || ix.rules == nil {
 		return nil, err
 	}
-	ix.rules = classify.WithRules(*ix.rules, r)
+	ix.rules = ix.rules.With(r)
 	if among != nil {
 		ix.rules = classify.RulesFrom(among)
 	}
@@ -288,7 +288,7 @@ func TryRule(ctx context.Context, t *Treasury, q books.BookQuestion, r Rule, amo
 	return lines, err
 }
 
-func (t *Treasury) countMatches(ctx context.Context, q books.BookQuestion, rules *Rules, p problem.Progress) error {
+func (t *Treasury) countMatches(ctx context.Context, q books.BookQuestion, rules *classify.Rules, p problem.Progress) error {
 	ix, err := t.indexInbox(ctx, q, p)
 	if err != nil {
 		return err

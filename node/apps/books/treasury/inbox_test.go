@@ -12,6 +12,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
@@ -58,7 +60,7 @@ func (y *importer) undo(account, text string) {
 
 func (y *importer) inbox() *treasury.Inbox {
 	y.t.Helper()
-	inbox, err := treasury.ListInbox(y.t.Context(), y.Treasury, relief, nil)
+	inbox, err := y.Treasury.ListInbox(y.t.Context(), relief, nil)
 	nodetest.Must(y.t, err)
 	return inbox
 }
@@ -81,7 +83,7 @@ func (y *importer) expectInbox(want string) (ids []string) {
 func (y *importer) tryDeciding(d treasury.Decisions) (*treasury.Decided, error) {
 	d.BookQuestion = relief
 	d.Deriver = &y.deriver
-	return treasury.Decide(y.t.Context(), y.Treasury, d, nil)
+	return y.Treasury.Decide(y.t.Context(), d, nil)
 }
 
 func (y *importer) decide(d treasury.Decisions) *treasury.Decided {
@@ -126,7 +128,7 @@ func (y *importer) expectTotals(want map[string]int64) {
 	}
 }
 
-func (y *importer) rules() *treasury.Rules {
+func (y *importer) rules() *classify.Rules {
 	rules, err := y.Rules(y.t.Context(), relief, nil)
 	nodetest.Must(y.t, err)
 	return rules
@@ -154,14 +156,14 @@ func TestInbox(t *testing.T) {
 		nodetest.Must(t, err)
 		backup = append(backup, e)
 	}
-	y.decide(treasury.Decisions{Accept: stale, Only: []string{y.inbox().Groups[0].Lines[0].BankRef()}})
+	y.decide(treasury.Decisions{Accept: stale, Only: []string{y.inbox().Groups[0].Lines[0].BankRef}})
 	if _, err := y.tryDeciding(treasury.Decisions{Accept: stale}); err == nil {
 		t.Error("a group that has changed was accepted")
 	}
 	y.acceptFirst("39 gift, Gifts, General; 1 gift, Gifts, Zakat") // identical lines are not duplicates
 	_, err := y.Vault.Put(t.Context(), backup...)
 	nodetest.Must(t, err)
-	y.decide(treasury.Decisions{Accept: y.expectInbox("1 gift, Gifts, Zakat"), Change: treasury.Answer{What: treasury.AsSkipped}})
+	y.decide(treasury.Decisions{Accept: y.expectInbox("1 gift, Gifts, Zakat"), Change: model.Answer{What: model.AsSkipped}})
 	y.review("Bank", file)
 	y.expectInbox("")
 	y.expectTotals(map[string]int64{"Bank": 198, "Gifts General": 200})
@@ -190,8 +192,8 @@ func TestRulesAndUndo(t *testing.T) {
 	const file = statementHeadings + "2025-03-01,Ann,thanks,5\n2025-03-02,Ben,zakat,30\n2025-03-03,,STANDING ORDER 41,9\n"
 	ref := y.review("Bank", file).Lines[0].Ref
 
-	all := treasury.Rule{Says: "*", Way: treasury.CameIn, Answer: treasury.Answer{What: treasury.AsGift, Fund: "General"}}
-	if lines, err := treasury.TryRule(t.Context(), y.Treasury, relief, all, nil); err != nil || len(lines) != 3 || len(y.rules().Rules) != 1 {
+	all := classify.Rule{Says: "*", Way: classify.CameIn, Answer: model.Answer{What: model.AsGift, Fund: "General"}}
+	if lines, err := y.Treasury.TryRule(t.Context(), relief, all, nil); err != nil || len(lines) != 3 || len(y.rules().Rules) != 1 {
 		t.Errorf("trying a rule: %d lines, %v", len(lines), err)
 	}
 	y.decide(treasury.Decisions{Rule: &all})
@@ -204,7 +206,7 @@ func TestRulesAndUndo(t *testing.T) {
 	nodetest.Must(t, err)
 	edit.BookQuestion = relief
 	edit.Rules = slices.Delete(edit.Rules, 1, 2)
-	_, err = treasury.EditRules(t.Context(), y.Treasury, edit, nil)
+	_, err = y.Treasury.EditRules(t.Context(), edit, nil)
 	nodetest.Must(t, err)
 	if got := y.rules().All(); !slices.Equal(got, edit.Rules) {
 		t.Errorf("rules %v, want %v", got, edit.Rules)
@@ -229,7 +231,7 @@ func TestFundAndCategoryAreAskedOnce(t *testing.T) {
 	const file = "Date,Name,Fund,Category,Amount\n2025-0%d-01,Ann,Ramadan,,50\n2025-0%[1]d-02,Shop,,Utilities,-5\n"
 	y.review("Bank", fmt.Sprintf(file, 3))
 	ids := y.expectInbox("1 gift, Gifts, General; 1 payment, Aid, General, Utilities")
-	y.decide(treasury.Decisions{Accept: ids[:1], Change: treasury.Answer{Fund: "Zakat"}})
+	y.decide(treasury.Decisions{Accept: ids[:1], Change: model.Answer{Fund: "Zakat"}})
 	y.decide(treasury.Decisions{Accept: ids[1:]})
 	if l := y.script("Bank", fmt.Sprintf(file, 4)).Lines; l[0].Answer.Fund != "Zakat" || l[1].Answer.Category != "Utilities" {
 		t.Errorf("the next month: %+v", l)
@@ -306,10 +308,10 @@ func TestSplit(t *testing.T) {
 	y := newCharity(t)
 	const file = statementHeadings + "2025-03-01,Ann,see letter,300\n"
 	y.review("Bank", file)
-	part := func(amount, fund string) treasury.Answer {
-		return treasury.Answer{What: treasury.AsGift, Amount: amount, Fund: fund}
+	part := func(amount, fund string) model.Answer {
+		return model.Answer{What: model.AsGift, Amount: amount, Fund: fund}
 	}
-	refused := func(a treasury.Answer, booked int64) {
+	refused := func(a model.Answer, booked int64) {
 		t.Helper()
 		if _, err := y.tryDeciding(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}, Change: a}); err == nil {
 			t.Fatalf("%+v was booked", a)
@@ -324,7 +326,7 @@ func TestSplit(t *testing.T) {
 	y.Books = cutShort{whole}
 	refused(split, 100)
 	y.Books = whole
-	refused(treasury.Answer{}, 100)
+	refused(model.Answer{}, 100)
 	y.decide(treasury.Decisions{Accept: y.expectInbox("1 gift, Gifts, General"), Change: split})
 	y.script("Bank", file)
 	y.expectTotals(map[string]int64{"Gifts Zakat": 200, "Gifts General": 100})
@@ -338,7 +340,7 @@ func TestDividedGiftAndItsRefund(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
 	y.script("Bank", statementHeadings+"2025-03-01,Ann,zakat 30 dues 20.00,50\n2025-03-01,Ben,Zakat and sadaqah,50\n2025-03-01,Cy,zakat 2025 3/4,7\n")
-	parts := []treasury.Answer{{What: treasury.AsGift, Amount: "30", Fund: "Zakat"}, {What: treasury.AsGift, Amount: "20", Fund: "General"}}
+	parts := []model.Answer{{What: model.AsGift, Amount: "30", Fund: "Zakat"}, {What: model.AsGift, Amount: "20", Fund: "General"}}
 	y.decide(treasury.Decisions{Accept: y.expectInbox("2 gift, Gifts fund"), Parts: parts})
 
 	y.script("Bank", statementHeadings+"2025-03-05,Ann,refund,-50\n2025-03-05,Ben,refund,-10\n")
@@ -354,7 +356,7 @@ func TestTransferIsNotPairedWithEqualGift(t *testing.T) {
 		y := newCharity(t)
 		y.script("Stripe", statementHeadings+"2025-03-01,Ben,gift,97\n2025-03-02,,payout to bank,-97\n")
 		lines := y.review("Bank", statementHeadings+"2025-03-03,Ann,gift,97\n2025-03-04,"+arrival+",97\n").Lines
-		if lines[0].Answer.What != treasury.AsGift || lines[1].Doubt != treasury.DoubtTransfer {
+		if lines[0].Answer.What != model.AsGift || lines[1].Doubt != model.DoubtTransfer {
 			t.Errorf("%s: %+v", arrival, lines)
 		}
 		for _, g := range y.inbox().Groups {

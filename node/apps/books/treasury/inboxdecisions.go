@@ -23,54 +23,54 @@ type Decisions struct {
 	Only   []string `json:"only,omitempty"`   // the references of some lines in those groups; default: all
 	// Change overrides the suggestion for the accepted groups. If its What is set, it replaces the
 	// whole suggestion. Otherwise only its non-empty fields apply.
-	Change Answer `json:"change,omitzero"`
+	Change model.Answer `json:"change,omitzero"`
 
 	// Parts splits each accepted line, in place of Change. Their amounts must add up to the line's.
-	Parts []Answer `json:"parts,omitempty"`
+	Parts []model.Answer `json:"parts,omitempty"`
 
 	// AsWritten books Change or Parts as they are. Only an empty name is taken from the suggestion.
 	AsWritten bool `json:"-"`
 
-	// Plan answers lines by reference. Its edited rows become a rule each. [Decide] may remove
+	// Plan answers lines by reference. Its edited rows become a rule each. [Treasury.Decide] may remove
 	// the answers that it has used, to free their memory.
-	Plan map[string]Answer `json:"-"`
+	Plan map[string]model.Answer `json:"-"`
 
 	// Rows answers lines of the register by reference, in place of the fields above. No rules are
 	// learned from them.
 	Rows map[string]RowAnswer `json:"-"`
 
 	// Rule is saved first. Undoing the import of the first line that it matches removes it.
-	Rule *Rule `json:"rule,omitempty"`
+	Rule *classify.Rule `json:"rule,omitempty"`
 
 	Deriver *vault.Deriver `json:"-"`
 }
 
 // Decided is the result of answering waiting lines.
 type Decided struct {
-	Booked   int            `json:"booked"`
-	Matched  int            `json:"matched"`
-	Skipped  int            `json:"skipped"`
-	Refused  []ImportedLine `json:"refused"`  // answered lines that still wait
-	Warnings []string       `json:"warnings"` // accepted guesses, and the shortfalls and breaches of the booked lines
+	Booked   int                  `json:"booked"`
+	Matched  int                  `json:"matched"`
+	Skipped  int                  `json:"skipped"`
+	Refused  []model.ImportedLine `json:"refused"`  // answered lines that still wait
+	Warnings []string             `json:"warnings"` // accepted guesses, and the shortfalls and breaches of the booked lines
 	Inbox
 }
 
 // changedAnswer returns a suggestion with a person's changes.
-func changedAnswer(a Answer, by Answer, line *ImportedLine) Answer {
-	parts := model.PartsOf(by)
+func changedAnswer(a model.Answer, by model.Answer, line *model.ImportedLine) model.Answer {
+	parts := by.Parts()
 	if by.What == "" {
-		parts = model.PartsOf(a)
+		parts = a.Parts()
 	}
 	for i := range parts {
 		if by.What == "" {
-			for n, field := range model.AnswerFields(&parts[i]) {
-				*field = cmp.Or(*model.AnswerFields(&by)[n], *field)
+			for n, field := range parts[i].Fields() {
+				*field = cmp.Or(*by.Fields()[n], *field)
 			}
 		}
 		parts[i].Who = cmp.Or(parts[i].Who, line.Answer.Who)
 
 		// A transfer keeps its other end, and a refund its original, unless the kind or account changed.
-		hasCounterpart := a.What == AsTransfer || a.What == AsRefund
+		hasCounterpart := a.What == model.AsTransfer || a.What == model.AsRefund
 		if hasCounterpart && parts[i].What == a.What && parts[i].Account == a.Account {
 			parts[i].Settles = cmp.Or(parts[i].Settles, a.Settles)
 		}
@@ -87,7 +87,7 @@ const (
 )
 
 // rejectionOf returns what a person rejects by answering a line's question with no.
-func rejectionOf(l *ImportedLine) rejection {
+func rejectionOf(l *model.ImportedLine) rejection {
 	if l.Debts != nil {
 		return rejectsDebts
 	}
@@ -95,20 +95,20 @@ func rejectionOf(l *ImportedLine) rejection {
 }
 
 // resolve returns the answers by line, and the lines whose match is rejected.
-func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct map[string]rejection, err error) {
+func (d *Decisions) resolve(inbox *Inbox) (answers map[string]model.Answer, distinct map[string]rejection, err error) {
 	if d.Rows != nil {
 		return resolveRows(d.Rows, inbox)
 	}
 	if len(d.Parts) > 0 {
-		if d.Change != (Answer{}) || len(d.Parts) > MaxParts || d.Parts[0].What == "" {
-			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what each part is", "a split has up to %d parts, and no other change", MaxParts)
+		if d.Change != (model.Answer{}) || len(d.Parts) > model.MaxParts || d.Parts[0].What == "" {
+			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what each part is", "a split has up to %d parts, and no other change", model.MaxParts)
 		}
 		d.Change = d.Parts[0].And(d.Parts[1:]...)
 	}
 	if len(d.Accept)+len(d.Reject) == 0 {
 		return d.Plan, nil, nil
 	}
-	answers = map[string]Answer{}
+	answers = map[string]model.Answer{}
 	distinct = map[string]rejection{}
 	maps.Copy(answers, d.Plan)
 	for i, id := range slices.Concat(d.Accept, d.Reject) {
@@ -136,7 +136,7 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 		switch {
 		case rejected && !g.IsMatch():
 			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what its lines are", "group %s suggests no match to reject", id)
-		case !rejected && !g.Acceptable && d.Change == (Answer{}):
+		case !rejected && !g.Acceptable && d.Change == (model.Answer{}):
 			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what its lines are", "group %s has no complete suggestion: %s", id, g.Why)
 		}
 		for j := range g.Lines {
@@ -146,15 +146,15 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 			}
 
 			switch {
-			case len(d.Only) > 0 && !slices.Contains(d.Only, l.BankRef()) && !slices.Contains(d.Only, l.Ref):
+			case len(d.Only) > 0 && !slices.Contains(d.Only, l.BankRef) && !slices.Contains(d.Only, l.Ref):
 			case rejected:
-				distinct[l.BankRef()] = rejectionOf(l)
+				distinct[l.BankRef] = rejectionOf(l)
 			case d.AsWritten:
-				answers[l.BankRef()] = asWritten(l, withName(d.Change, l.Answer.Who))
-			case d.Change == Answer{}:
-				answers[l.BankRef()] = changedAnswer(l.Answer, d.Change, l).Since(l.Mark())
+				answers[l.BankRef] = asWritten(l, withName(d.Change, l.Answer.Who))
+			case d.Change == model.Answer{}:
+				answers[l.BankRef] = changedAnswer(l.Answer, d.Change, l).Since(l.Mark)
 			default:
-				answers[l.BankRef()] = changedAnswer(l.Answer, d.Change, l)
+				answers[l.BankRef] = changedAnswer(l.Answer, d.Change, l)
 			}
 		}
 	}
@@ -164,8 +164,8 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 // Decide books the answered lines, and with them those that a rule or an exact match now decides, such
 // as their fees. A line that matches an approved payment is booked only if it is answered itself. If
 // the book refuses an answer, Decide books the others and also returns an error.
-func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (*Decided, error) {
-	inbox, err := ListInbox(ctx, t, d.BookQuestion, p)
+func (t *Treasury) Decide(ctx context.Context, d Decisions, p problem.Progress) (*Decided, error) {
+	inbox, err := t.ListInbox(ctx, d.BookQuestion, p)
 	if err != nil {
 		return nil, err
 	}
@@ -177,7 +177,7 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	if err != nil {
 		return nil, err
 	}
-	out := &Decided{Refused: []ImportedLine{}, Warnings: append([]string{}, unused...)}
+	out := &Decided{Refused: []model.ImportedLine{}, Warnings: append([]string{}, unused...)}
 	if slices.ContainsFunc(d.Accept, inbox.isOpening) {
 		if err := t.acceptOpenings(ctx, &d, inbox, out); err != nil {
 			return nil, err
@@ -224,7 +224,7 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 }
 
 // refuseWaiting returns the error about some answered lines that still wait, or nil if there are none.
-func refuseWaiting(lines []ImportedLine) error {
+func refuseWaiting(lines []model.ImportedLine) error {
 	if len(lines) == 0 {
 		return nil
 	}
@@ -234,7 +234,7 @@ func refuseWaiting(lines []ImportedLine) error {
 	}
 
 	later := 0
-	var refused []ImportedLine
+	var refused []model.ImportedLine
 	for _, l := range lines {
 		if l.Why == classify.LeftForLater {
 			later++
@@ -254,9 +254,9 @@ func refuseWaiting(lines []ImportedLine) error {
 }
 
 // listReasons returns why some lines wait. If their reasons differ, it names the first few lines.
-func listReasons(lines []ImportedLine) string {
+func listReasons(lines []model.ImportedLine) string {
 	const maxNamed = 5
-	if !slices.ContainsFunc(lines, func(l ImportedLine) bool { return l.Why != lines[0].Why }) {
+	if !slices.ContainsFunc(lines, func(l model.ImportedLine) bool { return l.Why != lines[0].Why }) {
 		return lines[0].Why
 	}
 
@@ -271,7 +271,7 @@ func (t *Treasury) saveRule(ctx context.Context, d *Decisions, inbox *Inbox, p p
 	if d.Rule == nil {
 		return nil
 	}
-	rules := []Rule{*d.Rule}
+	rules := []classify.Rule{*d.Rule}
 	if err := checkRules(rules); err != nil {
 		return err
 	}
@@ -281,7 +281,7 @@ func (t *Treasury) saveRule(ctx context.Context, d *Decisions, inbox *Inbox, p p
 	}
 	var source string
 	for _, g := range inbox.Groups {
-		set := classify.NewRuleSet(rules, g.Account, func(*Rule) bool { return true })
+		set := classify.NewRuleSet(rules, g.Account, func(*classify.Rule) bool { return true })
 		if at := slices.IndexFunc(g.lines, func(l *model.Line) bool { return len(set.Matching(l)) > 0 }); at >= 0 {
 			source = cmp.Or(source, g.lines[at].Source.Import)
 		}
@@ -290,8 +290,8 @@ func (t *Treasury) saveRule(ctx context.Context, d *Decisions, inbox *Inbox, p p
 }
 
 // withName gives a name to the parts of an answer that have none.
-func withName(a Answer, who string) Answer {
-	parts := model.PartsOf(a)
+func withName(a model.Answer, who string) model.Answer {
+	parts := a.Parts()
 	for i := range parts {
 		parts[i].Who = cmp.Or(parts[i].Who, who)
 	}

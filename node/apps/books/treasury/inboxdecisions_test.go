@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/nodetest/treasurytest"
 )
 
@@ -13,17 +14,17 @@ func TestInvalidDecisionsBookNothing(t *testing.T) {
 	y := newCharity(t)
 	y.review("Bank", statementHeadings+"2025-03-01,Kim King,,20\n")
 	group := []string{y.inbox().Groups[0].ID}
-	gift := treasury.Answer{What: treasury.AsGift, Account: "Gifts", Fund: "Zakat"}
+	gift := model.Answer{What: model.AsGift, Account: "Gifts", Fund: "Zakat"}
 
 	_, err := y.tryDeciding(treasury.Decisions{Reject: group})
 	treasurytest.ExpectRefusal(t, err, "no match to reject")
-	_, err = y.tryDeciding(treasury.Decisions{Accept: group, Change: gift, Parts: []treasury.Answer{gift}})
+	_, err = y.tryDeciding(treasury.Decisions{Accept: group, Change: gift, Parts: []model.Answer{gift}})
 	treasurytest.ExpectRefusal(t, err, "no other change")
 	y.expectTotals(map[string]int64{"Bank": 0})
 
 	y.decide(treasury.Decisions{Accept: group, Change: gift, AsWritten: true})
 	y.expectTotals(map[string]int64{"Bank Zakat": 20})
-	if _, err := y.Donated(t.Context(), relief, "Kim King", books.Period{}, nil); err != nil {
+	if _, err := y.Letters().Statement(t.Context(), relief, "Kim King", books.Period{}, nil); err != nil {
 		t.Errorf("the gift lacks the bank's name for its donor: %v", err)
 	}
 }

@@ -14,7 +14,7 @@ import (
 type answeredLine struct {
 	*model.Line
 	account string
-	answer  Answer
+	answer  model.Answer
 }
 
 // pairEnds compares the answers to the two ends of each transfer. It returns the references of the lines
@@ -22,13 +22,13 @@ type answeredLine struct {
 //
 // A transfer's row may name a waiting line as its other end. If some row describes that end itself, the name
 // is removed, so that each of the two rows is checked against the book, and no third line is used up.
-func pairEnds(answers map[string]Answer, inbox *Inbox) (disputed map[string]bool) {
+func pairEnds(answers map[string]model.Answer, inbox *Inbox) (disputed map[string]bool) {
 	waiting := map[string]bool{}
 	transfers := map[int64][]answeredLine{}
 	for _, g := range inbox.Groups {
 		for _, l := range g.lines {
 			waiting[l.Ref] = true
-			if a := answers[l.Ref]; a.What == AsTransfer {
+			if a := answers[l.Ref]; a.What == model.AsTransfer {
 				transfers[l.Units] = append(transfers[l.Units], answeredLine{l, g.Account, a})
 			}
 		}
@@ -43,11 +43,11 @@ func pairEnds(answers map[string]Answer, inbox *Inbox) (disputed map[string]bool
 			}
 
 			end := answers[named]
-			isOtherKind := model.AddsEntries(end) && end.What != AsTransfer && !classify.MayBeDecided(end)
+			isOtherKind := end.AddsEntries() && end.What != model.AsTransfer && !classify.MayBeDecided(end)
 			switch {
-			case model.SeenOf(l.answer) != "" && end.What == AsTransfer && haveOtherFunds(l.answer, end):
+			case l.answer.Seen != "" && end.What == model.AsTransfer && haveOtherFunds(l.answer, end):
 				disputed[l.Ref], disputed[named] = true, true
-			case model.SeenOf(l.answer) != "" && slices.ContainsFunc(transfers[-units], l.isOtherEndOf):
+			case l.answer.Seen != "" && slices.ContainsFunc(transfers[-units], l.isOtherEndOf):
 				answers[l.Ref] = withoutSettles(l.answer)
 			case isOtherKind:
 				disputed[l.Ref], disputed[named] = true, true
@@ -69,10 +69,10 @@ func (l answeredLine) isOtherEndOf(other answeredLine) bool {
 }
 
 // haveOtherFunds reports whether two answers both name their funds, and name different ones.
-func haveOtherFunds(a, b Answer) bool {
-	fundsOf := func(a Answer) map[string]bool {
+func haveOtherFunds(a, b model.Answer) bool {
+	fundsOf := func(a model.Answer) map[string]bool {
 		funds := map[string]bool{}
-		for _, part := range model.PartsOf(a) {
+		for _, part := range a.Parts() {
 			funds[strings.ToLower(part.Fund)] = true
 		}
 		return funds
@@ -80,15 +80,15 @@ func haveOtherFunds(a, b Answer) bool {
 	return a.Fund != "" && b.Fund != "" && !maps.Equal(fundsOf(a), fundsOf(b))
 }
 
-func withoutSettles(a Answer) Answer {
-	parts := model.PartsOf(a)
+func withoutSettles(a model.Answer) model.Answer {
+	parts := a.Parts()
 	for i := range parts {
 		parts[i].Settles = ""
 	}
 
 	bare := parts[0].And(parts[1:]...)
-	if model.IsUnchanged(a) { // No rule may be learned from this change.
-		return bare.Since(model.MarkOf(bare))
+	if a.IsUnchanged() { // No rule may be learned from this change.
+		return bare.Since(bare.Mark())
 	}
 	return bare
 }

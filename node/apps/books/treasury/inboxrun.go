@@ -9,12 +9,12 @@ import (
 	"pyvnode/node/base/problem"
 )
 
-// answerRun books the answers of one call of [Decide], account by account. Each account sees what the
+// answerRun books the answers of one call of [Treasury.Decide], account by account. Each account sees what the
 // earlier ones have booked.
 type answerRun struct {
 	*Treasury
 	*Decisions
-	answers  map[string]Answer // It loses the answers that have been used.
+	answers  map[string]model.Answer // It loses the answers that have been used.
 	distinct map[string]rejection
 	disputed map[string]bool
 	out      *Decided
@@ -23,7 +23,7 @@ type answerRun struct {
 	isOlderCall bool // as in a [model.View]
 
 	// waiting holds the answered lines that each account's latest run has left waiting.
-	waiting map[model.AccountKey][]ImportedLine
+	waiting map[model.AccountKey][]model.ImportedLine
 }
 
 // accountsOf returns the accounts that have waiting lines, starting with those that have answers.
@@ -64,9 +64,9 @@ func (r *answerRun) onlyCollects(inbox *Inbox, key model.AccountKey) (collects b
 		}
 		for _, l := range g.lines {
 			a := r.answers[l.Ref]
-			isMove := a.What == AsTransfer || a.What == AsExchange
+			isMove := a.What == model.AsTransfer || a.What == model.AsExchange
 			switch {
-			case !model.AddsEntries(a), a.What == AsFee, a.What == AsRefund, isMove && l.Units < 0:
+			case !a.AddsEntries(), a.What == model.AsFee, a.What == model.AsRefund, isMove && l.Units < 0:
 			case isMove, l.Units < 0:
 				return false
 			default:
@@ -80,7 +80,7 @@ func (r *answerRun) onlyCollects(inbox *Inbox, key model.AccountKey) (collects b
 // bookAccounts runs the accounts in order. A row may need what another row books, so an account with waiting
 // rows runs again after each run that has booked something.
 func (r *answerRun) bookAccounts(ctx context.Context, queue []model.AccountKey) error {
-	r.waiting = map[model.AccountKey][]ImportedLine{}
+	r.waiting = map[model.AccountKey][]model.ImportedLine{}
 
 	var stalled []model.AccountKey
 	for queue = slices.Clone(queue); len(queue) > 0; queue = queue[1:] {
@@ -101,9 +101,9 @@ func (r *answerRun) bookAccounts(ctx context.Context, queue []model.AccountKey) 
 	return nil
 }
 
-func (r *answerRun) mayYetBeBooked(l ImportedLine) bool {
-	a := r.answers[l.BankRef()]
-	return model.AddsEntries(a) || a.What == AsSkipped
+func (r *answerRun) mayYetBeBooked(l model.ImportedLine) bool {
+	a := r.answers[l.BankRef]
+	return a.AddsEntries() || a.What == model.AsSkipped
 }
 
 // bookAccount books the answered lines of one account.
@@ -146,20 +146,20 @@ func (r *answerRun) applyRejection(l *model.Line) {
 }
 
 // count adds the outcomes of an account's lines to the result, and removes the answers that were used.
-func (r *answerRun) count(key model.AccountKey, lines []ImportedLine) {
+func (r *answerRun) count(key model.AccountKey, lines []model.ImportedLine) {
 	out := r.out
 	r.waiting[key] = nil
 	for i := range lines {
 		l := &lines[i]
-		answer, answered := r.answers[l.BankRef()]
+		answer, answered := r.answers[l.BankRef]
 		switch {
-		case l.State == LineBooked:
+		case l.State == model.LineBooked:
 			out.Booked++
 			out.Warnings = append(out.Warnings, l.Findings...)
-		case l.State == LineSkipped:
+		case l.State == model.LineSkipped:
 			out.Skipped++
-		case l.State == LineWrong && answered:
-			if answer.What == AsLater {
+		case l.State == model.LineWrong && answered:
+			if answer.What == model.AsLater {
 				l.Why = classify.LeftForLater
 			}
 			r.waiting[key] = append(r.waiting[key], *l)
@@ -168,10 +168,10 @@ func (r *answerRun) count(key model.AccountKey, lines []ImportedLine) {
 			out.Warnings = append(out.Warnings, "a line matches an approved payment, and waits until you answer it too")
 		}
 
-		if l.State != LineWrong && model.InternalsOf(l).Assumed && (answered || model.InternalsOf(l).Task != "") {
+		if l.State != model.LineWrong && l.Assumed && (answered || l.Task != "") {
 			out.Warnings = append(out.Warnings, l.Remark)
 		}
-		delete(r.answers, l.BankRef())
+		delete(r.answers, l.BankRef)
 	}
 	slices.Sort(out.Warnings)
 	out.Warnings = slices.Compact(out.Warnings)
@@ -179,8 +179,8 @@ func (r *answerRun) count(key model.AccountKey, lines []ImportedLine) {
 
 // stillWaiting returns the answered lines that the inbox still has. It omits two kinds of line that only
 // follow others: one that receives a payout, and a fee or a transfer whose suggestion was accepted.
-func (r *answerRun) stillWaiting(inbox *Inbox) []ImportedLine {
-	lines := []ImportedLine{}
+func (r *answerRun) stillWaiting(inbox *Inbox) []model.ImportedLine {
+	lines := []model.ImportedLine{}
 	for _, g := range inbox.Groups {
 		key := model.AccountKey{Label: g.Account, Asset: g.Asset}
 		lines = append(lines, r.waiting[key]...)
@@ -196,10 +196,10 @@ func (r *answerRun) stillWaiting(inbox *Inbox) []ImportedLine {
 			waits[l.Ref] = true
 		}
 	}
-	return slices.DeleteFunc(lines, func(l ImportedLine) bool {
-		a := r.answers[l.BankRef()]
-		receivesPayout := a.What == AsTransfer && l.Units > 0
-		isAccepted := classify.MayBeDecided(a) && (a.What == AsTransfer || a.What == AsFee)
-		return !waits[l.BankRef()] || (l.Doubt == DoubtFollows && (receivesPayout || isAccepted))
+	return slices.DeleteFunc(lines, func(l model.ImportedLine) bool {
+		a := r.answers[l.BankRef]
+		receivesPayout := a.What == model.AsTransfer && l.Units > 0
+		isAccepted := classify.MayBeDecided(a) && (a.What == model.AsTransfer || a.What == model.AsFee)
+		return !waits[l.BankRef] || (l.Doubt == model.DoubtFollows && (receivesPayout || isAccepted))
 	})
 }

@@ -18,7 +18,7 @@ type bookIndex struct {
 	*Treasury
 	*model.Index
 	question   books.BookQuestion
-	rules      *Rules
+	rules      *classify.Rules
 	history    *classify.History
 	oldRecords map[*model.Account][]oldRecord
 	check      *books.BookCheck // cached by bookIndex.ledgerCheck
@@ -40,11 +40,11 @@ func (t *Treasury) emptyIndex(q books.BookQuestion, b *books.BookBalance) *bookI
 type vaultNames struct{ treasury *Treasury }
 
 func (n vaultNames) Details(party string, commits []ledger.Hash) (books.PrivateDetails, error) {
-	return n.treasury.revealer().Details(party, commits)
+	return n.treasury.Revealer().Details(party, commits)
 }
 
 func (n vaultNames) ByCommitments(commits []ledger.Hash, each func(int, *vault.Entry)) error {
-	return vault.ByCommitments(n.treasury.Vault, commits, each)
+	return n.treasury.Vault.ByCommitments(commits, each)
 }
 
 // indexAll is like [Treasury.indexBook], and reads the stored lines itself.
@@ -66,7 +66,7 @@ func (t *Treasury) indexBook(ctx context.Context, q books.BookQuestion, b *books
 	if err := ix.loadImports(); err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(ix.OwnAccounts, ix.needsConversion) || q.Unjoined || books.RequireHistory(b) != nil {
+	if !slices.ContainsFunc(ix.OwnAccounts, ix.needsConversion) || q.Unjoined || b.RequireHistory() != nil {
 		return ix, nil
 	}
 

@@ -9,6 +9,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
@@ -49,7 +51,7 @@ func (y *importer) withPayee(who string, n books.NewTransaction) string {
 // expectOwed checks the payees and amounts of the open items.
 func (y *importer) expectOwed(want string) {
 	y.t.Helper()
-	r, err := y.Owed(y.t.Context(), books.ReportQuestion{BookQuestion: relief}, nil)
+	r, err := y.Revealer().Owed(y.t.Context(), books.ReportQuestion{BookQuestion: relief}, nil)
 	nodetest.Must(y.t, err)
 	var got []string
 	for _, l := range r.Lines {
@@ -142,11 +144,11 @@ func TestOnlyAPersonMatchesAnotherPayeesEntry(t *testing.T) {
 	t.Parallel()
 	for name, confirm := range map[string]func(*importer) treasury.Decisions{
 		"in a group": func(y *importer) treasury.Decisions {
-			return treasury.Decisions{Accept: y.expectInbox("1 duplicate"), Change: treasury.Answer{What: treasury.AsSkipped}}
+			return treasury.Decisions{Accept: y.expectInbox("1 duplicate"), Change: model.Answer{What: model.AsSkipped}}
 		},
 		"in the register": func(y *importer) treasury.Decisions {
 			row := y.register().Waiting[0]
-			return treasury.Decisions{Rows: map[string]treasury.RowAnswer{row.BankRef(): {Seen: row.Seen, Accept: row.Acceptable}}}
+			return treasury.Decisions{Rows: map[string]treasury.RowAnswer{row.BankRef: {Seen: row.Seen, Accept: row.Acceptable}}}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -171,7 +173,7 @@ func TestChosenDebtsAreNotAskedAboutAgain(t *testing.T) {
 	y.review("Bank", textHeadings+"2025-01-05,DORA FINCH,-80\n2025-03-05,NORTHERN WATER,-310\n")
 	rows := map[string]treasury.RowAnswer{}
 	for i, row := range y.register().Waiting {
-		rows[row.BankRef()] = treasury.RowAnswer{Seen: row.Seen, Debts: []string{"B1", "W"}[i]}
+		rows[row.BankRef] = treasury.RowAnswer{Seen: row.Seen, Debts: []string{"B1", "W"}[i]}
 	}
 	y.decide(treasury.Decisions{Rows: rows})
 	y.expectOwed("Dora 50.00, Northern -10.00")
@@ -199,7 +201,7 @@ func TestDebtThatAGuessSettlesIsStillOffered(t *testing.T) {
 				t.Fatal("the unedited plan books the line")
 			}
 			row := y.register().Waiting[0]
-			y.decide(treasury.Decisions{Rows: map[string]treasury.RowAnswer{row.BankRef(): {Seen: row.Seen, Debts: "W"}}})
+			y.decide(treasury.Decisions{Rows: map[string]treasury.RowAnswer{row.BankRef: {Seen: row.Seen, Debts: "W"}}})
 			y.expectOwed("Slate -" + deposit + ".00")
 			y.expectTotals(map[string]int64{"Aid": 120})
 		})
@@ -277,8 +279,8 @@ func TestRuleFromAPlanFollowsACorrection(t *testing.T) {
 	y := newDebtor(t)
 	y.openFund("Bank", "Roof", "2024-12-31", "500")
 	line := y.review("Bank", statementHeadings+"2025-01-05,Hill Street Shop,,-10\n").Lines[0]
-	food := treasury.Answer{What: treasury.AsPayment, Who: "Hill Street Shop", Fund: "General", Category: "Food"}
-	y.decide(treasury.Decisions{Plan: map[string]treasury.Answer{line.BankRef(): food}})
+	food := model.Answer{What: model.AsPayment, Who: "Hill Street Shop", Fund: "General", Category: "Food"}
+	y.decide(treasury.Decisions{Plan: map[string]model.Answer{line.BankRef: food}})
 	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: line.Ref, Fund: "Roof", Category: new("Repairs")}})
 	y.review("Bank", statementHeadings+"2025-02-05,Hill Street Shop,,-11\n")
 	nodetest.Must(t, y.bookUnedited())
@@ -305,7 +307,7 @@ func TestPlanWithoutGuessesBooksWhatTheRegisterDoes(t *testing.T) {
 	console := prepare()
 	rows := map[string]treasury.RowAnswer{}
 	for _, row := range console.register().Waiting {
-		rows[row.BankRef()] = treasury.RowAnswer{Seen: row.Seen, Who: row.Who, Category: row.Category, Fund: row.Fund}
+		rows[row.BankRef] = treasury.RowAnswer{Seen: row.Seen, Who: row.Who, Category: row.Category, Fund: row.Fund}
 	}
 	console.decide(treasury.Decisions{Rows: rows})
 
@@ -340,14 +342,14 @@ func TestPayoutWaitsForItsFee(t *testing.T) {
 	)
 	headings := exportHeadings["Stripe"]
 	addPayoutRule := func(y *importer) {
-		toBank := treasury.Answer{What: treasury.AsTransfer, Account: "Bank"}
-		y.decide(treasury.Decisions{Rule: &treasury.Rule{Says: "*payout*", Way: "out", Answer: toBank}})
+		toBank := model.Answer{What: model.AsTransfer, Account: "Bank"}
+		y.decide(treasury.Decisions{Rule: &classify.Rule{Says: "*payout*", Way: "out", Answer: toBank}})
 	}
 	// answerLine answers the line with an amount as a transfer, and ignores that it may keep waiting.
-	answerLine := func(y *importer, units int64, a treasury.Answer) {
+	answerLine := func(y *importer, units int64, a model.Answer) {
 		for _, g := range y.inbox().Groups {
 			if l := g.Lines[0]; l.Units == units {
-				_, _ = y.tryDeciding(treasury.Decisions{Plan: map[string]treasury.Answer{l.BankRef(): a}})
+				_, _ = y.tryDeciding(treasury.Decisions{Plan: map[string]model.Answer{l.BankRef: a}})
 				return
 			}
 		}
@@ -364,15 +366,15 @@ func TestPayoutWaitsForItsFee(t *testing.T) {
 		"edited payout": func(y *importer) {
 			y.script("Stripe", headings+gifts)
 			y.review("Stripe", headings+payout)
-			wells := treasury.Answer{What: treasury.AsTransfer, Account: "Bank", Fund: "Wells", Amount: "-49"}
-			general := treasury.Answer{What: treasury.AsTransfer, Account: "Bank", Fund: "General", Amount: "-98"}
+			wells := model.Answer{What: model.AsTransfer, Account: "Bank", Fund: "Wells", Amount: "-49"}
+			general := model.Answer{What: model.AsTransfer, Account: "Bank", Fund: "General", Amount: "-98"}
 			answerLine(y, -14700, wells.And(general))
 		},
 		"the bank's line": func(y *importer) {
 			y.script("Stripe", headings+gifts)
 			y.review("Stripe", headings+payout)
 			y.review("Bank", textHeadings+"2025-03-06,STRIPE PAYOUT,147\n")
-			answerLine(y, 14700, treasury.Answer{What: treasury.AsTransfer, Account: "Stripe", Fund: "General"})
+			answerLine(y, 14700, model.Answer{What: model.AsTransfer, Account: "Stripe", Fund: "General"})
 		},
 		"script": func(y *importer) {
 			addPayoutRule(y)
@@ -383,7 +385,7 @@ func TestPayoutWaitsForItsFee(t *testing.T) {
 			in := treasury.Importing{Account: "Stripe", ForPlan: true, DryRun: true}
 			line := y.file(in, bank.Mapping{}, headings+payout).Lines[0]
 			in.DryRun = false
-			in.Answers = map[string]treasury.Answer{line.BankRef(): line.Answer.Since(line.Mark())}
+			in.Answers = map[string]model.Answer{line.BankRef: line.Answer.Since(line.Mark)}
 			y.file(in, bank.Mapping{}, headings+payout)
 		},
 	} {
@@ -395,8 +397,8 @@ func TestPayoutWaitsForItsFee(t *testing.T) {
 			y.expectTotals(map[string]int64{"Stripe Wells": 50, "Stripe General": 98})
 
 			for _, g := range y.inbox().Groups {
-				if g.Doubt == treasury.DoubtFund {
-					y.decide(treasury.Decisions{Accept: []string{g.ID}, Change: treasury.Answer{Fund: "General"}})
+				if g.Doubt == model.DoubtFund {
+					y.decide(treasury.Decisions{Accept: []string{g.ID}, Change: model.Answer{Fund: "General"}})
 				}
 			}
 			nodetest.Must(t, y.bookUnedited())
@@ -414,19 +416,19 @@ func TestWaitingPayoutKeepsItsAccount(t *testing.T) {
 		"txn_1,2025-03-01 10:00:00,usd,100.00,2.00,98.00,charge,ch_1,ch_1,Gift,Ann\n"+
 		"txn_2,2025-03-02 10:00:00,usd,50.00,1.00,49.00,charge,ch_2,ch_2,Wells,Ben\n")
 	y.review("Stripe", exportHeadings["Stripe"]+"txn_3,2025-03-05 10:00:00,usd,-147.00,0.00,-147.00,payout,po_1,,Payout,\n")
-	payout := func() treasury.ImportedLine {
+	payout := func() model.ImportedLine {
 		for _, g := range y.inbox().Groups {
 			if g.Lines[0].Units == -14700 {
 				return g.Lines[0]
 			}
 		}
 		t.Fatal("the payout does not wait")
-		return treasury.ImportedLine{}
+		return model.ImportedLine{}
 	}
 
 	line := payout()
-	answer := treasury.Answer{What: treasury.AsTransfer, Account: "Reserve", Fund: "General"}
-	if _, err := y.tryDeciding(treasury.Decisions{Plan: map[string]treasury.Answer{line.BankRef(): answer}}); err == nil {
+	answer := model.Answer{What: model.AsTransfer, Account: "Reserve", Fund: "General"}
+	if _, err := y.tryDeciding(treasury.Decisions{Plan: map[string]model.Answer{line.BankRef: answer}}); err == nil {
 		t.Error("the payout is booked before its fee")
 	}
 	if got := payout().Answer.Account; got != "Reserve" {
@@ -441,8 +443,8 @@ func TestScriptWarnsOfAPayoutBeforeAnEarlierFilesFee(t *testing.T) {
 	y.script("Stripe", exportHeadings["Stripe"]+
 		"txn_1,2025-03-01 10:00:00,usd,100.00,2.00,98.00,charge,ch_1,ch_1,Gift,Ann\n"+
 		"txn_2,2025-03-02 10:00:00,usd,50.00,1.00,49.00,charge,ch_2,ch_2,Wells,Ben\n")
-	toBank := treasury.Answer{What: treasury.AsTransfer, Account: "Bank"}
-	y.decide(treasury.Decisions{Rule: &treasury.Rule{Says: "*payout*", Way: "out", Answer: toBank}})
+	toBank := model.Answer{What: model.AsTransfer, Account: "Bank"}
+	y.decide(treasury.Decisions{Rule: &classify.Rule{Says: "*payout*", Way: "out", Answer: toBank}})
 
 	out := y.file(treasury.Importing{Account: "Stripe"}, bank.Mapping{}, exportHeadings["Stripe"]+
 		"txn_3,2025-03-05 10:00:00,usd,-98.00,0.00,-98.00,payout,po_1,,Payout to Bank,\n")
@@ -462,12 +464,12 @@ func TestOnePlanAnswersBothEndsOfAPayout(t *testing.T) {
 				"txn_1,2025-03-01 10:00:00,usd,100.00,2.00,98.00,charge,ch_1,ch_1,Gift,Ann\n"+
 				"txn_3,2025-03-05 10:00:00,usd,-98.00,0.00,-98.00,payout,po_1,,Payout to Bank,\n")
 
-			plan := map[string]treasury.Answer{}
+			plan := map[string]model.Answer{}
 			for _, g := range y.inbox().Groups {
 				for _, l := range g.Lines {
-					plan[l.BankRef()] = l.Answer.Since(l.Mark())
+					plan[l.BankRef] = l.Answer.Since(l.Mark)
 					if l.Units == 9800 {
-						plan[l.BankRef()] = treasury.Answer{What: treasury.AsTransfer, Account: "Stripe", Fund: "General"}
+						plan[l.BankRef] = model.Answer{What: model.AsTransfer, Account: "Stripe", Fund: "General"}
 					}
 				}
 			}
@@ -490,7 +492,7 @@ func TestFeeDoesNotBreakTermsUnasked(t *testing.T) {
 		t.Errorf("the unedited plan gives %v", err)
 	}
 
-	y.decide(treasury.Decisions{Accept: y.expectInbox("1 fee, Aid fund"), Change: treasury.Answer{Fund: "General"}})
+	y.decide(treasury.Decisions{Accept: y.expectInbox("1 fee, Aid fund"), Change: model.Answer{Fund: "General"}})
 	y.expectWarnings(books.Days{}, "")
 }
 

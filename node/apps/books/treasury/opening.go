@@ -19,9 +19,8 @@ import (
 const SayOpening problem.Option = "opening"
 
 // OpeningChange adds an account's opening balance, or moves it to the start of its first statement.
-// Amounts have the bank's sign. It is an alias, because a named type would have to be added to
-// node/api, which must not grow.
-type OpeningChange = struct {
+// Amounts have the bank's sign.
+type OpeningChange struct {
 	ID        string     `json:"group"` // for [Decisions.Accept]
 	Account   string     `json:"account"`
 	Asset     book.Asset `json:"asset"`
@@ -37,8 +36,8 @@ type OpeningChange = struct {
 	Confirmed bool       `json:"confirmed,omitempty"` // the import makes it, or would in a dry run
 }
 
-// DescribeOpening describes a change to an opening balance.
-func DescribeOpening(o OpeningChange) string {
+// Describe describes a change to an opening balance.
+func (o OpeningChange) Describe() string {
 	verb := "should open"
 	if o.Confirmed {
 		verb = "opens"

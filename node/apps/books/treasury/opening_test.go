@@ -43,12 +43,12 @@ func (y *importer) start(text string) *treasury.ImportedStatement {
 func (y *importer) reconcile() bool {
 	y.t.Helper()
 	in := treasury.Reconciling{BookQuestion: relief, Account: y.account("Bank").ID}
-	c, err := treasury.Compare(y.t.Context(), y.Treasury, in)
+	c, err := y.Treasury.Compare(y.t.Context(), in)
 	nodetest.Must(y.t, err)
 	y.t.Logf("reconcile %d on %v: off by %d", c.Closing, c.Date, c.Difference())
 	if c.Date != 0 && c.Difference() == 0 {
 		in.Digest = c.Digest
-		nodetest.Must(y.t, treasury.Reconcile(y.t.Context(), y.Treasury, in))
+		nodetest.Must(y.t, y.Treasury.Reconcile(y.t.Context(), in))
 	}
 	return c.Difference() == 0
 }

@@ -10,6 +10,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/nodetest"
 )
@@ -90,10 +92,10 @@ func TestTransferBeforeAStatedBalanceKeepsItsFund(t *testing.T) {
 			y.openFund("Bank", "General", "2025-03-31", "200")
 			y.openFund("Bank", "Roof", "2025-03-31", "2500")
 			y.openFund("Cash", c.fund, "2025-03-31", "600")
-			_, err := y.SetRules(t.Context(), relief, []treasury.Rule{
-				{Says: "Bob Stone", Way: "in", Answer: treasury.Answer{What: treasury.AsGift, Fund: "Roof"}},
-				{Says: "transfer to Cash", Way: "out", Answer: treasury.Answer{What: treasury.AsTransfer, Account: "Cash"}},
-			}, nil)
+			_, err := y.EditRules(t.Context(), treasury.RuleEdit{BookQuestion: relief, Rules: []classify.Rule{
+				{Says: "Bob Stone", Way: "in", Answer: model.Answer{What: model.AsGift, Fund: "Roof"}},
+				{Says: "transfer to Cash", Way: "out", Answer: model.Answer{What: model.AsTransfer, Account: "Cash"}},
+			}}, nil)
 			nodetest.Must(t, err)
 
 			c.in.Account = "Bank"

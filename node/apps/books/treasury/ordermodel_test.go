@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/nodetest"
 )
@@ -257,19 +258,19 @@ func (k *bookkeeper) importStatement(after, until book.Date) bool {
 	out := k.file(treasury.Importing{Account: "Bank", Review: true, Opening: k.random.IntN(2) == 0}, bank.Mapping{}, text)
 	k.t.Logf("import\n%s\n%+v", text, out.Opening)
 
-	plan := map[string]treasury.Answer{}
+	plan := map[string]model.Answer{}
 	for _, l := range out.Lines {
 		p := k.payments[slices.IndexFunc(k.payments, func(p payment) bool { return int64(100*p.dollars) == l.Units })]
-		answer := treasury.Answer{What: treasury.AsGift, Fund: p.fund}
-		if p.typed != 0 && l.Doubt == treasury.DoubtDuplicate {
-			answer = treasury.Answer{What: treasury.AsSkipped}
+		answer := model.Answer{What: model.AsGift, Fund: p.fund}
+		if p.typed != 0 && l.Doubt == model.DoubtDuplicate {
+			answer = model.Answer{What: model.AsSkipped}
 		} else if p.dollars < 0 {
-			answer.What = treasury.AsPayment
+			answer.What = model.AsPayment
 		}
-		plan[l.BankRef()] = answer
+		plan[l.BankRef] = answer
 	}
 	k.decide(treasury.Decisions{Plan: plan})
-	_, err := k.SetRules(k.t.Context(), relief, nil, nil) // one payee has payments from both funds
+	_, err := k.EditRules(k.t.Context(), treasury.RuleEdit{BookQuestion: relief}, nil) // one payee has payments from both funds
 	nodetest.Must(k.t, err)
 	return true
 }
@@ -281,7 +282,7 @@ func (k *bookkeeper) acceptOffers() bool {
 	inbox := k.inbox()
 	var d treasury.Decisions
 	for _, o := range inbox.Openings {
-		k.t.Log("accept: ", treasury.DescribeOpening(o))
+		k.t.Log("accept: ", o.Describe())
 		if o.Account == "Cash" {
 			accepted = k.attempt(books.BookAct{Opening: &books.NewOpening{Account: o.Account}})
 		} else {
@@ -333,10 +334,10 @@ func (k *bookkeeper) reconcileOn(day book.Date) {
 	for _, account := range []string{"Bank", "Cash"} {
 		in := treasury.Reconciling{BookQuestion: relief, Account: k.account(account).ID, Date: day.String()}
 		in.Balance = fmt.Sprint(k.held(pot{account: account}, day))
-		c, err := treasury.Compare(k.t.Context(), k.Treasury, in)
+		c, err := k.Treasury.Compare(k.t.Context(), in)
 		nodetest.Must(k.t, err)
 		in.Digest = c.Digest
-		nodetest.Must(k.t, treasury.Reconcile(k.t.Context(), k.Treasury, in))
+		nodetest.Must(k.t, k.Treasury.Reconcile(k.t.Context(), in))
 	}
 }
 

@@ -55,7 +55,7 @@ func TestImportPaysBills(t *testing.T) {
 	if want := "owed Invoices I1; income Interest ; owed Bills B1; payment Aid ; "; got != want {
 		t.Errorf("lines: %s, want %s", got, want)
 	}
-	open, err := y.Owed(t.Context(), books.ReportQuestion{BookQuestion: books.BookQuestion{Book: "Relief"}}, nil)
+	open, err := y.Revealer().Owed(t.Context(), books.ReportQuestion{BookQuestion: books.BookQuestion{Book: "Relief"}}, nil)
 	nodetest.Must(t, err)
 	if len(open.Lines) != 1 || open.Lines[0].Who != "Printer & Sons" || open.Lines[0].Amount != "99.50" {
 		t.Errorf("open: %+v", open.Lines)

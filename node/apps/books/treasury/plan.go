@@ -30,21 +30,21 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 	}
 	for i := range s.Lines {
 		l := &s.Lines[i]
-		if l.State == LineKnown {
+		if l.State == model.LineKnown {
 			continue
 		}
 		answer := planRow(l)
-		date, ref := l.Date.String(), l.BankRef()+"/"+l.Mark()+string(model.SeenOf(answer))
+		date, ref := l.Date.String(), l.BankRef+"/"+l.Mark+string(answer.Seen)
 		if answer != l.Answer {
-			ref = l.BankRef() + "/" + model.MarkOf(answer) + string(model.SeenOf(answer))
+			ref = l.BankRef + "/" + answer.Mark() + string(answer.Seen)
 		}
-		if l.BankRef() == "" { // The line is unreadable. ReadPlan skips a row without a reference.
+		if l.BankRef == "" { // The line is unreadable. ReadPlan skips a row without a reference.
 			date, ref = "", ""
 		}
 		note := planNote(l)
-		for _, part := range model.PartsOf(answer) {
+		for _, part := range answer.Parts() {
 			fromBank := []string{strconv.Itoa(l.Line), date, cmp.Or(part.Amount, l.Amount), l.Said}
-			row := slices.Concat(fromBank, csvtable.Cells(model.AnswerFields(&part)), []string{note, ref})
+			row := slices.Concat(fromBank, csvtable.Cells(part.Fields()), []string{note, ref})
 			if err := w.Row(row...); err != nil {
 				return err
 			}
@@ -54,21 +54,20 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 }
 
 // planRow returns the answer that a plan shows for the line.
-func planRow(l *ImportedLine) Answer {
-	if model.InternalsOf(l).WithoutGuesses {
+func planRow(l *model.ImportedLine) model.Answer {
+	if l.WithoutGuesses {
 		return shownRow(l)
 	}
-	return classify.ClearGuessedCells(model.InternalsOf(l).LeftEmpty, l.Answer)
+	return classify.ClearGuessedCells(l.LeftEmpty, l.Answer)
 }
 
 // planNote returns the text of a line's column "note".
-func planNote(l *ImportedLine) string {
-	internals := model.InternalsOf(l)
+func planNote(l *model.ImportedLine) string {
 	notes := lineNotes(l)
-	if l.Why == classify.NoRule && internals.History.Repeats {
+	if l.Why == classify.NoRule && l.History.Repeats {
 		notes[0] = "the same as last time"
 	}
-	if l.Why == classify.NoRule && internals.History.Entries > 0 && !internals.History.Repeats {
+	if l.Why == classify.NoRule && l.History.Entries > 0 && !l.History.Repeats {
 		notes = append(notes, "its payee's earlier entries differ")
 	}
 	for _, o := range l.Debts { // A plan has the private names, which an import's report omits.
@@ -76,35 +75,35 @@ func planNote(l *ImportedLine) string {
 			notes = append(notes, o.Ref+" has the name "+o.Who)
 		}
 	}
-	if isGuess(l) && !internals.WithoutGuesses {
+	if isGuess(l) && !l.WithoutGuesses {
 		notes = append(notes, "this row is only a guess")
 	}
-	if internals.WithoutGuesses && internals.FundImplied {
+	if l.WithoutGuesses && l.FundImplied {
 		notes = append(notes, describeImplied(l))
 	}
-	notes = append(notes, classify.DescribeGuessedCells(internals.LeftEmpty, l.Answer)...)
+	notes = append(notes, classify.DescribeGuessedCells(l.LeftEmpty, l.Answer)...)
 	if l.Evidence != "" {
 		notes = append(notes, l.Evidence)
 	}
-	if l.State == LineAlike {
+	if l.State == model.LineAlike {
 		notes = append(notes, "looks like "+l.Ref+", which is in the book")
 	}
 	return strings.Join(notes, "; ")
 }
 
 // describeImplied says what a row's empty fund means if the other rows stay as they are.
-func describeImplied(l *ImportedLine) string {
+func describeImplied(l *model.ImportedLine) string {
 	a := l.Answer
-	if a.What != AsTransfer {
-		return "an empty fund follows its original, now " + cmp.Or(model.InternalsOf(l).OriginalFund, "undecided")
+	if a.What != model.AsTransfer {
+		return "an empty fund follows its original, now " + cmp.Or(l.OriginalFund, "undecided")
 	}
-	awaitsOtherAccount := l.Units > 0 && l.Doubt == DoubtFollows
+	awaitsOtherAccount := l.Units > 0 && l.Doubt == model.DoubtFollows
 	if awaitsOtherAccount { // The suggestion has only the default fund, because the split is not known yet.
 		return "an empty fund follows the balances"
 	}
 
 	var shares []string
-	for _, part := range model.PartsOf(a) {
+	for _, part := range a.Parts() {
 		shares = append(shares, cmp.Or(part.Amount, l.Amount)+" of "+cmp.Or(part.Fund, "an undecided fund"))
 	}
 	return "an empty fund follows the balances, now " + strings.Join(shares, " and ")
@@ -112,12 +111,12 @@ func describeImplied(l *ImportedLine) string {
 
 // ReadPlan parses a plan and returns its answers by line reference. Rows with the same reference are
 // the parts of a split line.
-func ReadPlan(in io.Reader) (map[string]Answer, error) {
+func ReadPlan(in io.Reader) (map[string]model.Answer, error) {
 	rows, _, err := csvtable.Read(in, refHeading, "what")
 	if err != nil {
 		return nil, err
 	}
-	answers := map[string]Answer{}
+	answers := map[string]model.Answer{}
 	for _, row := range rows {
 		tags, hashes, isRow := strings.Cut(row[refHeading], model.SeenPrefix)
 		ref, marks, _ := strings.Cut(tags, "/")
@@ -126,13 +125,13 @@ func ReadPlan(in io.Reader) (map[string]Answer, error) {
 		case ref == "":
 		case !split:
 			answer := answerIn(row).Since(mark)
-			answer = model.WithGuessedCells(answer, classify.UneditedGuesses(answer, cellMarks))
+			answer.Guessed = classify.UneditedGuesses(answer, cellMarks)
 			if isRow {
-				answer = model.WithSeen(answer, model.SeenList(model.SeenPrefix+hashes))
+				answer.Seen = model.SeenList(model.SeenPrefix + hashes)
 			}
 			answers[ref] = answer
-		case len(model.PartsOf(first)) == MaxParts:
-			return nil, problem.Refuse(problem.ClassBad, "bad-table", "use fewer rows", "the plan splits a line into more than %d parts", MaxParts)
+		case len(first.Parts()) == model.MaxParts:
+			return nil, problem.Refuse(problem.ClassBad, "bad-table", "use fewer rows", "the plan splits a line into more than %d parts", model.MaxParts)
 		default:
 			answers[ref] = first.And(answerIn(row))
 		}
@@ -144,8 +143,8 @@ func ReadPlan(in io.Reader) (map[string]Answer, error) {
 var answerHeadings = []string{"what", "who", "account", "fund", "category", "settles"}
 
 // answerIn parses an answer from a table row.
-func answerIn(row map[string]string) (a Answer) {
-	for i, field := range model.AnswerFields(&a) {
+func answerIn(row map[string]string) (a model.Answer) {
+	for i, field := range a.Fields() {
 		*field = row[answerHeadings[i]]
 	}
 	a.Amount = row["amount"]

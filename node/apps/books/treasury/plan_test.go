@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/nodetest"
 )
 
@@ -64,7 +65,7 @@ func (p *planTable) String() string {
 	return text.String()
 }
 
-func (p *planTable) answers(t *testing.T) map[string]treasury.Answer {
+func (p *planTable) answers(t *testing.T) map[string]model.Answer {
 	t.Helper()
 	answers, err := treasury.ReadPlan(strings.NewReader(p.String()))
 	nodetest.Must(t, err)

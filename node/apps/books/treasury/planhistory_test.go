@@ -8,7 +8,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 )
 
 // planHistory is what really happened in two months, with the accidents that make plans hard.
@@ -28,7 +28,7 @@ type planLine struct {
 	date    book.Date
 	cents   int64
 	who     string
-	answer  []treasury.Answer
+	answer  []model.Answer
 
 	// entry is the typed entry that is the same money, or the bill that the line pays.
 	entry *typedEntry
@@ -83,14 +83,14 @@ func (h *planHistory) amount() int64 {
 	}
 }
 
-func (h *planHistory) add(account string, date book.Date, cents int64, who string, answer ...treasury.Answer) *planLine {
+func (h *planHistory) add(account string, date book.Date, cents int64, who string, answer ...model.Answer) *planLine {
 	l := &planLine{account: account, date: date, cents: cents, who: who, answer: answer}
 	h.lines = append(h.lines, l)
 	return l
 }
 
 func (h *planHistory) receive(date book.Date, who, what, account string) *planLine {
-	a := treasury.Answer{What: what, Account: account, Fund: h.fund()}
+	a := model.Answer{What: what, Account: account, Fund: h.fund()}
 	l := h.add("Bank", date, h.amount(), who, a)
 	h.balances["Bank "+a.Fund] += l.cents
 	h.balances[account+" "+a.Fund] += l.cents
@@ -98,7 +98,7 @@ func (h *planHistory) receive(date book.Date, who, what, account string) *planLi
 }
 
 func (h *planHistory) spend(account string, date book.Date, who string) *planLine {
-	a := treasury.Answer{What: treasury.AsPayment, Account: "Aid", Fund: h.fund(), Category: choose(h, []string{"Food", "Repairs"})}
+	a := model.Answer{What: model.AsPayment, Account: "Aid", Fund: h.fund(), Category: choose(h, []string{"Food", "Repairs"})}
 	l := h.add(account, date, -h.amount(), who, a)
 	h.balances["Aid "+a.Fund] -= l.cents
 	h.balances["Bank "+a.Fund] += l.cents // The card's bill is paid from there too.
@@ -106,10 +106,10 @@ func (h *planHistory) spend(account string, date book.Date, who string) *planLin
 }
 
 func (h *planHistory) gift(date book.Date) {
-	h.receive(date, choose(h, planDonors), treasury.AsGift, "Gifts")
+	h.receive(date, choose(h, planDonors), model.AsGift, "Gifts")
 }
 func (h *planHistory) hire(date book.Date) {
-	h.receive(date, choose(h, planDonors), treasury.AsIncome, "Hire")
+	h.receive(date, choose(h, planDonors), model.AsIncome, "Hire")
 }
 func (h *planHistory) payment(date book.Date) { h.spend("Bank", date, choose(h, planShops)) }
 
@@ -121,7 +121,7 @@ func (h *planHistory) typeIn(who string, n books.NewTransaction) *typedEntry {
 
 // typedGift is a gift that is also typed in, under the bank's name or another.
 func (h *planHistory) typedGift(date book.Date) {
-	l := h.receive(date, "MARGARET LUND", treasury.AsGift, "Gifts")
+	l := h.receive(date, "MARGARET LUND", model.AsGift, "Gifts")
 	n := books.NewTransaction{Type: "donation", From: "Gifts", To: "Bank", Fund: l.answer[0].Fund, Units: l.cents}
 	n.Date = date.AddDays(-h.random.IntN(3)).String()
 	l.entry = h.typeIn(choose(h, []string{"Margaret Lund", "M Lund", "Peggy Lund"}), n)
@@ -146,7 +146,7 @@ func (h *planHistory) bill(date book.Date) {
 	}
 
 	fund := h.fund()
-	l := h.add("Bank", date, -paid, who, treasury.Answer{What: treasury.AsOwed, Account: "Bills", Fund: fund, Settles: ref})
+	l := h.add("Bank", date, -paid, who, model.Answer{What: model.AsOwed, Account: "Bills", Fund: fund, Settles: ref})
 	l.entry = h.typeIn(who, books.NewTransaction{
 		Debt: books.DebtBill, From: "Bills", Ref: ref, Fund: fund, Units: total, Date: date.AddDays(-9).String(),
 	})
@@ -163,9 +163,9 @@ func (h *planHistory) transfer(date book.Date) {
 		from, to = to, from
 	}
 	cents := h.amount()
-	h.add(from, date, -cents, "HOPE TRUST RESERVE", treasury.Answer{What: treasury.AsTransfer, Account: to, Fund: "General"})
+	h.add(from, date, -cents, "HOPE TRUST RESERVE", model.Answer{What: model.AsTransfer, Account: to, Fund: "General"})
 	arrival := date.AddDays(h.random.IntN(3))
-	h.add(to, arrival, cents, "HOPE TRUST CURRENT", treasury.Answer{What: treasury.AsTransfer, Account: from, Fund: "General"})
+	h.add(to, arrival, cents, "HOPE TRUST CURRENT", model.Answer{What: model.AsTransfer, Account: from, Fund: "General"})
 	h.balances[from+" General"] -= cents
 	h.balances[to+" General"] += cents
 }
@@ -185,12 +185,12 @@ func (h *planHistory) providerMonths() {
 			date, fund, gross, fee := first.AddDays(2*n), h.fund(), h.amount(), int64(11+len(h.lines))
 			charge, who := fmt.Sprint("ch_", len(h.lines)), choose(h, planDonors)
 			list(date, gross, fee, "charge", charge, who)
-			h.add("Stripe", date, gross, who, treasury.Answer{What: treasury.AsGift, Account: "Gifts", Fund: fund})
-			h.add("Stripe", date, -fee, "", treasury.Answer{What: treasury.AsFee, Account: "Aid"})
+			h.add("Stripe", date, gross, who, model.Answer{What: model.AsGift, Account: "Gifts", Fund: fund})
+			h.add("Stripe", date, -fee, "", model.Answer{What: model.AsFee, Account: "Aid"})
 
 			if h.random.IntN(4) == 0 {
 				list(date.AddDays(1), -gross/2, 0, "refund", charge, who)
-				h.add("Stripe", date.AddDays(1), -gross/2, who, treasury.Answer{What: treasury.AsRefund})
+				h.add("Stripe", date.AddDays(1), -gross/2, who, model.Answer{What: model.AsRefund})
 				gross -= gross / 2
 			}
 			held += gross - fee
@@ -201,8 +201,8 @@ func (h *planHistory) providerMonths() {
 
 		h.used[held] = true
 		list(first.AddDays(20), -held, 0, "payout", "", "")
-		h.add("Stripe", first.AddDays(20), -held, "", treasury.Answer{What: treasury.AsTransfer, Account: "Bank"})
-		h.add("Bank", first.AddDays(22), held, "STRIPE PAYMENTS", treasury.Answer{What: treasury.AsTransfer, Account: "Stripe"})
+		h.add("Stripe", first.AddDays(20), -held, "", model.Answer{What: model.AsTransfer, Account: "Bank"})
+		h.add("Bank", first.AddDays(22), held, "STRIPE PAYMENTS", model.Answer{What: model.AsTransfer, Account: "Stripe"})
 	}
 }
 
@@ -212,8 +212,8 @@ func (h *planHistory) cardMonth() {
 	for n := range 2 + h.random.IntN(2) {
 		owed -= h.spend("Card", planStart.AddDays(3*n), choose(h, planShops)).cents
 	}
-	h.add("Bank", planStart.AddDays(30), -owed, "CARD SERVICES", treasury.Answer{What: treasury.AsTransfer, Account: "Card"})
-	h.add("Card", planStart.AddDays(31), owed, "PAYMENT RECEIVED THANK YOU", treasury.Answer{What: treasury.AsTransfer, Account: "Bank"})
+	h.add("Bank", planStart.AddDays(30), -owed, "CARD SERVICES", model.Answer{What: model.AsTransfer, Account: "Card"})
+	h.add("Card", planStart.AddDays(31), owed, "PAYMENT RECEIVED THANK YOU", model.Answer{What: model.AsTransfer, Account: "Bank"})
 }
 
 // statement returns an account's file, or "" if it has no lines.
@@ -240,14 +240,14 @@ func (h *planHistory) find(date book.Date, cents int64) *planLine {
 
 // known returns a line's answer as far as the treasurer knows it. They take a line for new money until its
 // entry or its bill is typed in.
-func (l *planLine) known() treasury.Answer {
+func (l *planLine) known() model.Answer {
 	a := l.answer[0]
 	switch {
 	case l.entry == nil:
-	case a.What == treasury.AsOwed && !l.entry.isTyped:
-		return treasury.Answer{What: treasury.AsPayment, Account: "Aid", Fund: a.Fund}
-	case a.What != treasury.AsOwed && l.entry.isTyped:
-		return treasury.Answer{What: treasury.AsSkipped}
+	case a.What == model.AsOwed && !l.entry.isTyped:
+		return model.Answer{What: model.AsPayment, Account: "Aid", Fund: a.Fund}
+	case a.What != model.AsOwed && l.entry.isTyped:
+		return model.Answer{What: model.AsSkipped}
 	}
 	return a
 }

@@ -15,6 +15,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
@@ -156,7 +158,7 @@ func (k *planKeeper) answerByInboxPlan() {
 
 	k.sometimesInterrupt(func(ctx context.Context, p problem.Progress) {
 		d := treasury.Decisions{BookQuestion: relief, Deriver: &k.deriver, Plan: plan.answers(k.t)}
-		_, err := treasury.Decide(ctx, k.Treasury, d, p)
+		_, err := k.Treasury.Decide(ctx, d, p)
 		k.t.Log("interrupted:", err)
 	})
 	k.bookTwice(rows, func() {
@@ -197,7 +199,7 @@ func (k *planKeeper) answerByFilePlans() {
 // writtenRow is what a plan says about a line.
 type writtenRow struct {
 	*planLine
-	treasury.Answer
+	model.Answer
 	wasTyped bool // The line's entry or bill was in the book when the plan was written.
 }
 
@@ -215,10 +217,10 @@ func (k *planKeeper) fillIn(plan *planTable) map[string]writtenRow {
 
 		l := k.truth.find(date, cents)
 		a := l.known()
-		isShownTransfer := a.What == treasury.AsTransfer && (*cell("what") == treasury.AsSkipped || *cell("account") == a.Account)
+		isShownTransfer := a.What == model.AsTransfer && (*cell("what") == model.AsSkipped || *cell("account") == a.Account)
 		switch {
 		case *cell("what") == "" && k.isCareless && k.random.IntN(6) == 0:
-		case a.What == treasury.AsFee, a.What == treasury.AsRefund, isShownTransfer && a.Fund == "":
+		case a.What == model.AsFee, a.What == model.AsRefund, isShownTransfer && a.Fund == "":
 		default:
 			*cell("what"), *cell("account"), *cell("fund"), *cell("category") = a.What, a.Account, a.Fund, a.Category
 			if !isShownTransfer {
@@ -229,7 +231,7 @@ func (k *planKeeper) fillIn(plan *planTable) map[string]writtenRow {
 		ref, _, _ := strings.Cut(*cell("reference"), "/")
 		written[ref] = writtenRow{
 			planLine: l,
-			Answer:   treasury.Answer{What: *cell("what"), Account: *cell("account"), Fund: *cell("fund"), Category: *cell("category")},
+			Answer:   model.Answer{What: *cell("what"), Account: *cell("account"), Fund: *cell("fund"), Category: *cell("category")},
 			wasTyped: l.entry != nil && l.entry.isTyped,
 		}
 		*cell("amount") = strings.TrimSuffix(strings.TrimRight(*cell("amount"), "0"), ".")
@@ -278,7 +280,7 @@ func (k *planKeeper) bookTwice(rows map[string]writtenRow, run func()) {
 }
 
 // mayFollow reports whether a row has an empty fund, and a line waits that can decide that fund.
-func (k *planKeeper) mayFollow(row writtenRow, waiting map[string]treasury.ImportedLine) bool {
+func (k *planKeeper) mayFollow(row writtenRow, waiting map[string]model.ImportedLine) bool {
 	for _, l := range waiting {
 		other := k.truth.find(l.Date, l.Units)
 		isRelated := other.account == row.account || other.account == row.Account
@@ -289,11 +291,11 @@ func (k *planKeeper) mayFollow(row writtenRow, waiting map[string]treasury.Impor
 	return false
 }
 
-func (k *planKeeper) waitingLines() map[string]treasury.ImportedLine {
-	waiting := map[string]treasury.ImportedLine{}
+func (k *planKeeper) waitingLines() map[string]model.ImportedLine {
+	waiting := map[string]model.ImportedLine{}
 	for _, g := range k.inbox().Groups {
 		for _, l := range g.Lines {
-			waiting[l.BankRef()] = l
+			waiting[l.BankRef] = l
 		}
 	}
 	return waiting
@@ -316,7 +318,7 @@ func (k *planKeeper) checkEntry(ref string, row writtenRow, t *books.BookTransac
 	m := t.Moves[0]
 	hasAccount := row.Account == "" || row.Account == m.From || row.Account == m.To
 	hasFund := row.Fund == "" || row.Fund == m.Fund
-	if row.What == treasury.AsSkipped || !hasAccount || !hasFund || row.Category != t.Category {
+	if row.What == model.AsSkipped || !hasAccount || !hasFund || row.Category != t.Category {
 		k.t.Errorf("%s is booked as %+v with the category %q, but its row says %s", ref, m, t.Category, treasury.Summarise(row.Answer))
 	}
 }
@@ -324,7 +326,7 @@ func (k *planKeeper) checkEntry(ref string, row writtenRow, t *books.BookTransac
 // checkOneEdit moves one gift or payment of a plan to another fund, and compares the two dry runs.
 func (k *planKeeper) checkOneEdit(in treasury.Importing, plan *planTable) {
 	refs := slices.DeleteFunc(slices.Sorted(maps.Keys(in.Answers)), func(ref string) bool {
-		return in.Answers[ref].What != treasury.AsGift && in.Answers[ref].What != treasury.AsPayment
+		return in.Answers[ref].What != model.AsGift && in.Answers[ref].What != model.AsPayment
 	})
 	if len(refs) == 0 {
 		return
@@ -339,13 +341,13 @@ func (k *planKeeper) checkOneEdit(in treasury.Importing, plan *planTable) {
 	edited.Who = "Somebody Else"
 	in.Answers[ref] = edited
 
-	describe := func(l treasury.ImportedLine) string {
+	describe := func(l model.ImportedLine) string {
 		return fmt.Sprint(l.State, l.Answer.Who, treasury.Summarise(l.Answer), l.Parts)
 	}
 	for i, l := range k.mustLoad(in).Lines {
-		mayChange := l.BankRef() == ref || in.Answers[l.BankRef()].Fund == ""
+		mayChange := l.BankRef == ref || in.Answers[l.BankRef].Fund == ""
 		if changed := describe(l) != describe(before[i]); changed && !mayChange {
-			k.t.Errorf("editing %s has changed %s from %s to %s", ref, l.BankRef(), describe(before[i]), describe(l))
+			k.t.Errorf("editing %s has changed %s from %s to %s", ref, l.BankRef, describe(before[i]), describe(l))
 		}
 	}
 }
@@ -354,14 +356,14 @@ func (k *planKeeper) answerInRegister() {
 	k.reviewAll()
 	k.typeEntries(true)
 	for _, account := range k.accounts() {
-		r, err := treasury.ReadRegister(k.t.Context(), k.Treasury, treasury.RegisterQuestion{BookQuestion: relief, Account: k.account(account).ID})
+		r, err := k.Treasury.ReadRegister(k.t.Context(), treasury.RegisterQuestion{BookQuestion: relief, Account: k.account(account).ID})
 		nodetest.Must(k.t, err)
 
 		rows := map[string]treasury.RowAnswer{}
 		for _, row := range r.Waiting {
-			if row.Doubt != treasury.DoubtFollows {
-				rows[row.BankRef()] = answerPlanLine(row, k.truth.find(row.Date, row.Units).known())
-				k.t.Logf("%v %s %s: %+v", row.Date, row.Amount, row.Why, rows[row.BankRef()])
+			if row.Doubt != model.DoubtFollows {
+				rows[row.BankRef] = answerPlanLine(row, k.truth.find(row.Date, row.Units).known())
+				k.t.Logf("%v %s %s: %+v", row.Date, row.Amount, row.Why, rows[row.BankRef])
 			}
 		}
 		_, err = k.tryDeciding(treasury.Decisions{Rows: rows})
@@ -370,22 +372,22 @@ func (k *planKeeper) answerInRegister() {
 }
 
 // answerPlanLine uses only the choices that the register offers for a row.
-func answerPlanLine(row *treasury.WaitingRow, a treasury.Answer) treasury.RowAnswer {
+func answerPlanLine(row *treasury.WaitingRow, a model.Answer) treasury.RowAnswer {
 	answer := treasury.RowAnswer{Seen: row.Seen, Who: row.Who}
-	isSameTransfer := a.What == treasury.AsTransfer && (row.Doubt == treasury.DoubtDuplicate || row.Answer.Account == a.Account)
+	isSameTransfer := a.What == model.AsTransfer && (row.Doubt == model.DoubtDuplicate || row.Answer.Account == a.Account)
 	switch {
-	case a.What == treasury.AsOwed:
+	case a.What == model.AsOwed:
 		answer.Debts = a.Settles
 	case row.IsMatch:
-		answer.Accept = a.What == treasury.AsSkipped || isSameTransfer
+		answer.Accept = a.What == model.AsSkipped || isSameTransfer
 		answer.Reject = !answer.Accept
-	case a.What == treasury.AsRefund, row.IsComplex() && isSameTransfer:
+	case a.What == model.AsRefund, row.IsComplex() && isSameTransfer:
 		answer.Accept = true
 	case a.Fund == "":
-		answer.Category = treasury.CategoryOf(a)
+		answer.Category = classify.CategoryOf(a)
 		answer.Fund = row.Fund
 	default:
-		answer.Category = treasury.CategoryOf(a)
+		answer.Category = classify.CategoryOf(a)
 		answer.Fund = a.Fund
 	}
 	return answer
@@ -402,7 +404,7 @@ func (k *planKeeper) checkBook() {
 		}
 	}
 
-	report, err := k.Owed(k.t.Context(), books.ReportQuestion{BookQuestion: relief}, nil)
+	report, err := k.Revealer().Owed(k.t.Context(), books.ReportQuestion{BookQuestion: relief}, nil)
 	nodetest.Must(k.t, err)
 	want := maps.Clone(k.truth.owed)
 	maps.DeleteFunc(want, func(_ string, cents int64) bool { return cents == 0 })

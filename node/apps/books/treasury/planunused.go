@@ -18,7 +18,7 @@ import (
 // time. The user must be told if the book lacks the line, or has it in another form than the row says.
 
 // rowsOutside returns the answers of a plan whose lines are not in the inbox.
-func rowsOutside(inbox *Inbox, plan map[string]Answer) map[string]Answer {
+func rowsOutside(inbox *Inbox, plan map[string]model.Answer) map[string]model.Answer {
 	rows := maps.Clone(plan)
 	for _, g := range inbox.Groups {
 		for _, l := range g.lines {
@@ -30,11 +30,11 @@ func rowsOutside(inbox *Inbox, plan map[string]Answer) map[string]Answer {
 
 // warnOfUnusedRows warns of the rows of a file's plan that contradict lines which are booked already.
 func (w *writer) warnOfUnusedRows(ctx context.Context, p problem.Progress) error {
-	rows := map[string]Answer{}
+	rows := map[string]model.Answer{}
 	for i := range w.out.Lines {
 		l := &w.out.Lines[i]
-		if a, ok := w.options.Answers[l.BankRef()]; ok && l.State == LineKnown {
-			rows[l.BankRef()] = a
+		if a, ok := w.options.Answers[l.BankRef]; ok && l.State == model.LineKnown {
+			rows[l.BankRef] = a
 		}
 	}
 	warnings, err := w.ix.checkUnusedRows(ctx, w.ix.question, rows, p)
@@ -45,9 +45,9 @@ func (w *writer) warnOfUnusedRows(ctx context.Context, p problem.Progress) error
 // checkUnusedRows compares the book with answers whose lines do not wait, and returns the warnings. It
 // removes the unanswered rows from the map.
 func (t *Treasury) checkUnusedRows(
-	ctx context.Context, q books.BookQuestion, rows map[string]Answer, p problem.Progress,
+	ctx context.Context, q books.BookQuestion, rows map[string]model.Answer, p problem.Progress,
 ) ([]string, error) {
-	maps.DeleteFunc(rows, func(_ string, a Answer) bool { return !model.AddsEntries(a) && a.What != AsSkipped })
+	maps.DeleteFunc(rows, func(_ string, a model.Answer) bool { return !a.AddsEntries() && a.What != model.AsSkipped })
 	if len(rows) == 0 {
 		return nil, nil
 	}
@@ -59,12 +59,12 @@ func (t *Treasury) checkUnusedRows(
 	var unknown, changed []string
 	for _, ref := range slices.Sorted(maps.Keys(rows)) {
 		a := rows[ref]
-		refs := slices.Repeat([]string{ref}, len(model.PartsOf(a)))
+		refs := slices.Repeat([]string{ref}, len(a.Parts()))
 		stored := ix.storedLine(ref)
 		switch {
 		case stored == nil && !ix.Known[ix.PostingRef(ref)]:
 			// Skipping a repeat of another statement's line removes it, but its row has then shown that line.
-			mayBeMerged := a.What == AsSkipped && model.SeenOf(a) != model.SeenPrefix
+			mayBeMerged := a.What == model.AsSkipped && a.Seen != model.SeenPrefix
 			if !mayBeMerged {
 				unknown = append(unknown, refs...)
 			}
@@ -106,9 +106,9 @@ func (ix *bookIndex) storedLine(ref string) *model.Line {
 
 // agreesWithStored reports whether an answer fits a line that is skipped or matched. The second end of a
 // transfer or an exchange is matched although its row does not skip it.
-func agreesWithStored(a Answer, l *model.Line) bool {
-	isSecondEnd := l.Matched != nil && (a.What == AsTransfer || a.What == AsExchange)
-	return a.What == AsSkipped || isSecondEnd
+func agreesWithStored(a model.Answer, l *model.Line) bool {
+	isSecondEnd := l.Matched != nil && (a.What == model.AsTransfer || a.What == model.AsExchange)
+	return a.What == model.AsSkipped || isSecondEnd
 }
 
 // bookedMove is a posting of a transaction that was booked from a line.
@@ -122,7 +122,7 @@ type bookedMove struct {
 
 // indexMoves indexes a book without its imports, and returns the postings of the lines that have rows.
 func (t *Treasury) indexMoves(
-	ctx context.Context, q books.BookQuestion, rows map[string]Answer, p problem.Progress,
+	ctx context.Context, q books.BookQuestion, rows map[string]model.Answer, p problem.Progress,
 ) (*bookIndex, map[string][]bookedMove, error) {
 	q.Unjoined = false
 	b, err := t.Books.Balance(ctx, q, p)
@@ -152,17 +152,17 @@ func (t *Treasury) indexMoves(
 
 // agreesWithMoves reports whether booking an answer can have given a line its postings. A cancelled or
 // amended entry no longer shows how it was booked, so it agrees with any answer.
-func agreesWithMoves(a Answer, moves []bookedMove) bool {
+func agreesWithMoves(a model.Answer, moves []bookedMove) bool {
 	if len(moves) == 0 || slices.ContainsFunc(moves, func(m bookedMove) bool { return m.amended }) {
 		return true
 	}
-	if model.GuessedCellsOf(a) != (model.GuessedCells{}) { // Options may have replaced its cells.
+	if a.Guessed != (model.GuessedCells{}) { // Options may have replaced its cells.
 		return true
 	}
 
-	parts := model.PartsOf(a)
+	parts := a.Parts()
 	for _, part := range parts {
-		if part.What == AsTransfer && model.SeenOf(a) == "" { // An older call may split a transfer anew.
+		if part.What == model.AsTransfer && a.Seen == "" { // An older call may split a transfer anew.
 			part.Fund = ""
 		}
 		if !slices.ContainsFunc(moves, func(m bookedMove) bool { return m.fits(part) }) {
@@ -174,7 +174,7 @@ func agreesWithMoves(a Answer, moves []bookedMove) bool {
 
 // hasSameShares reports whether the parts of a split gift, income or payment give each fund what the postings
 // do. It compares totals, because an approved payment can join several parts. Other answers always pass.
-func hasSameShares(parts []Answer, moves []bookedMove) bool {
+func hasSameShares(parts []model.Answer, moves []bookedMove) bool {
 	if len(parts) < 2 {
 		return true
 	}
@@ -182,7 +182,7 @@ func hasSameShares(parts []Answer, moves []bookedMove) bool {
 	for _, part := range parts {
 		text, _ := bank.CutSign(part.Amount)
 		units, err := moves[0].Asset.Units(text)
-		isNewMoney := slices.Contains([]string{AsGift, AsIncome, AsPayment}, part.What) && part.Settles == ""
+		isNewMoney := slices.Contains([]string{model.AsGift, model.AsIncome, model.AsPayment}, part.What) && part.Settles == ""
 		fund := moves[0].fundNamed(part.Fund)
 		if err != nil || !isNewMoney || fund == "" {
 			return true
@@ -201,7 +201,7 @@ func hasSameShares(parts []Answer, moves []bookedMove) bool {
 
 // fits reports whether a posting can come from one part of an answer. It ignores the cells that the book
 // may overrule, such as the fund of a debt's payment or of a card's bill.
-func (m bookedMove) fits(part Answer) bool {
+func (m bookedMove) fits(part model.Answer) bool {
 	from, to := m.accountNamed(m.From), m.accountNamed(m.To)
 	if from == nil || to == nil {
 		return true
@@ -216,22 +216,22 @@ func (m bookedMove) fits(part Answer) bool {
 	hasCategory := part.Category == "" || strings.EqualFold(part.Category, m.category)
 
 	switch {
-	case part.What == AsSkipped:
+	case part.What == model.AsSkipped:
 		return false
-	case part.What == AsOwed:
+	case part.What == model.AsOwed:
 		return isDebt(from) || isDebt(to) || (named != nil && isOwn(named) && hasAccount)
-	case part.What == AsRefund:
+	case part.What == model.AsRefund:
 		return m.kind == book.Refund || isDebt(from) || isDebt(to)
-	case part.What == AsExchange:
+	case part.What == model.AsExchange:
 		return m.kind == book.Exchange
-	case part.What == AsTransfer:
+	case part.What == model.AsTransfer:
 		isCardBill := m.kind != book.Transfer
 		return hasAccount && (named != nil || isOwn(from) == isOwn(to)) && (hasFund || isCardBill)
 	case part.Settles != "": // The debt, the approval or the promise may have decided every cell.
 		return true
-	case part.What == AsIncome && named == nil:
+	case part.What == model.AsIncome && named == nil:
 		return from.Income != "" && hasFund
-	case part.What == AsGift, part.What == AsIncome:
+	case part.What == model.AsGift, part.What == model.AsIncome:
 		return m.kind == book.Donation && hasAccount && hasFund
 	}
 	isSpending := to.Class == book.Spending || named != nil

@@ -53,6 +53,6 @@ func TestRepeatedBatchStoresEachNameOnce(t *testing.T) {
 	if n, err := y.Vault.Len(); n != 1 || err != nil {
 		t.Errorf("the vault has %d entries (%v), want 1", n, err)
 	}
-	_, err := y.Of(t.Context(), books.BookQuestion{Book: "Relief"}, "amina haddad", nil)
+	_, err := treasurytest.Activity(t.Context(), y.Books, y.Vault, books.BookQuestion{Book: "Relief"}, "amina haddad")
 	nodetest.Must(t, err)
 }

@@ -9,6 +9,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -73,8 +74,8 @@ func (y *importer) answer(line, fund string) {
 		y.t.Fatal(err)
 	}
 	l := &out.Lines[0]
-	a := treasury.Answer{What: treasury.AsGift, Who: l.Answer.Who, Account: "Gifts", Fund: fund}.Since(l.Mark())
-	y.expect(treasury.Importing{Answers: map[string]treasury.Answer{l.BankRef(): a}}, line, "booked gift "+fund)
+	a := model.Answer{What: model.AsGift, Who: l.Answer.Who, Account: "Gifts", Fund: fund}.Since(l.Mark)
+	y.expect(treasury.Importing{Answers: map[string]model.Answer{l.BankRef: a}}, line, "booked gift "+fund)
 }
 
 var dryRun = treasury.Importing{DryRun: true}

@@ -104,7 +104,7 @@ func (t *Treasury) Attach(ctx context.Context, q books.BookQuestion, of string, 
 	if err != nil {
 		return nil, err
 	}
-	has, err := t.ReceiptsOf(ctx, q, of, p)
+	has, err := t.Revealer().ReceiptsOf(ctx, q, of, p)
 	if err != nil {
 		return nil, err
 	}
@@ -155,16 +155,4 @@ func (t *Treasury) ReadReceipt(commit ledger.Hash) (*File, error) {
 	}
 	f := &File{r.Person.Name, content}
 	return f, f.Check() // another party chose it
-}
-
-// EraseReceipt erases a file from the vault. Its salted hash stays in the ledger.
-func (t *Treasury) EraseReceipt(ctx context.Context, commit ledger.Hash) error {
-	e, err := t.Vault.ByCommitment(commit)
-	if err != nil {
-		return err
-	}
-	if !e.HasFile() {
-		return vault.ErrNoFile
-	}
-	return t.store().Forget(ctx, []uuid.UUID{e.ID})
 }

@@ -7,9 +7,12 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/google/uuid"
+
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
@@ -48,7 +51,7 @@ func TestAttachStoresEachFileOnce(t *testing.T) {
 		nodetest.Must(t, err)
 	}
 
-	receipts, err := y.ReceiptsOf(t.Context(), relief, "G", nil)
+	receipts, err := y.Revealer().ReceiptsOf(t.Context(), relief, "G", nil)
 	nodetest.Must(t, err)
 	if len(receipts) != 2 || receipts[0].Name != "invoice-12.pdf" || receipts[1].Name != "till.jpg" {
 		t.Errorf("got the receipts %+v", receipts)
@@ -99,14 +102,13 @@ func TestEraseReceiptErasesOnlyThatFile(t *testing.T) {
 	private := treasury.Private{Donor: &vault.Person{Name: "Ida Marsh"}, Receipts: []treasury.File{invoice, photo}}
 	_, err := y.Act(t.Context(), gift, private, nil)
 	nodetest.Must(t, err)
-	found, err := y.Search(t.Context(), books.EntriesQuestion{BookQuestion: relief}, nil)
+	found, err := y.Revealer().Search(t.Context(), books.EntriesQuestion{BookQuestion: relief}, nil)
 	nodetest.Must(t, err)
 	entry := found.Entries[0]
 
-	if err := y.EraseReceipt(t.Context(), entry.Commits[0]); !errors.Is(err, vault.ErrNoFile) {
-		t.Errorf("erasing the donor as a receipt: %v", err)
-	}
-	nodetest.Must(t, y.EraseReceipt(t.Context(), entry.Attached[0]))
+	stored, err := y.Vault.ByCommitment(entry.Attached[0])
+	nodetest.Must(t, err)
+	nodetest.Must(t, bookvault.NewStore(y.Vault).Forget(t.Context(), []uuid.UUID{stored.ID}))
 	treasurytest.ExpectVaultLen(t, y, 2)
 
 	if _, err := y.ReadReceipt(entry.Attached[0]); !errors.Is(err, vault.ErrNoFile) {

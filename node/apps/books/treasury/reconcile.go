@@ -24,7 +24,7 @@ type Reconciling struct {
 	Balance string
 	// Ticks overrides the proposal: it says, by reference, whether an entry is on the statement.
 	Ticks map[string]bool
-	// Digest is that of the comparison that the person saw. Only [Reconcile] needs it.
+	// Digest is that of the comparison that the person saw. Only [Treasury.Reconcile] needs it.
 	Digest string
 }
 
@@ -42,7 +42,7 @@ type Comparison struct {
 	Waiting int // the lines up to Date that still need an answer
 	Digest  string
 	// FirstGap is the account's open gap, or nil.
-	FirstGap *BalanceGap
+	FirstGap *balances.BalanceGap
 
 	records []books.BookAct // what confirming writes
 	balance *books.BookBalance
@@ -66,7 +66,7 @@ func (c *Comparison) Difference() int64 { return c.Expected() - c.Booked }
 
 // Compare proposes a reconciliation, and writes nothing. It needs the vault only if the book has
 // imported statements.
-func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, error) {
+func (t *Treasury) Compare(ctx context.Context, in Reconciling) (*Comparison, error) {
 	b, err := t.Books.Balance(ctx, in.BookQuestion, nil)
 	if err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, err
 		return nil, problem.Refuse(problem.ClassNotFound, "no-such-account", "choose another one", "this account has no statements")
 	}
 
-	c := &Comparison{Earlier: books.ReconciliationsOf(ix.check, a.BookAccount), balance: b}
+	c := &Comparison{Earlier: ix.check.ReconciliationsOf(a.BookAccount), balance: b}
 	r := reconciler{Comparison: c, ix: ix, account: a, sign: books.SignOf(a.Class)}
 	r.readEarlier()
 	done, err := ix.reconciliations(ctx, a)
@@ -114,8 +114,8 @@ func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, err
 
 // Reconcile records the clearing dates and the balance of a comparison. It never adds an entry to make
 // the book agree.
-func Reconcile(ctx context.Context, t *Treasury, in Reconciling) error {
-	c, err := Compare(ctx, t, in)
+func (t *Treasury) Reconcile(ctx context.Context, in Reconciling) error {
+	c, err := t.Compare(ctx, in)
 	if err != nil {
 		return err
 	}
@@ -126,7 +126,7 @@ func Reconcile(ctx context.Context, t *Treasury, in Reconciling) error {
 	if err := t.writeRecords(ctx, c.balance, c.records, nil); err != nil || t.Vault == nil {
 		return err
 	}
-	_, _, err = CheckStatements(ctx, t, in.BookQuestion, nil)
+	_, _, err = t.CheckStatements(ctx, in.BookQuestion, nil)
 	return err
 }
 

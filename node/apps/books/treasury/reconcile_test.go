@@ -91,16 +91,16 @@ func TestLateChequeReconciles(t *testing.T) {
 	y.enter("Q", "2025-03-20", "-35.50", "General")
 
 	in := treasury.Reconciling{BookQuestion: relief, Account: y.account("Bank").ID}
-	c, err := treasury.Compare(t.Context(), y.Treasury, in)
+	c, err := y.Treasury.Compare(t.Context(), in)
 	nodetest.Must(t, err)
 	if c.Date != 20250331 || c.Closing != 10000 || c.Uncleared != -3550 || c.Difference() != 0 {
 		t.Fatalf("proposed %+v", c)
 	}
-	if treasury.Reconcile(t.Context(), y.Treasury, in) == nil {
+	if y.Treasury.Reconcile(t.Context(), in) == nil {
 		t.Error("a comparison that nobody saw was recorded")
 	}
 	in.Digest = c.Digest
-	nodetest.Must(t, treasury.Reconcile(t.Context(), y.Treasury, in))
+	nodetest.Must(t, y.Treasury.Reconcile(t.Context(), in))
 	y.expectFindings(`entry Q .* has still not cleared \(2025-03-20, 35.50 USD, payment\)`)
 	t.Run("hledger", func(t *testing.T) {
 		if got := hledgerBalance(t, y.journal(), "Bank", "--cleared"); got != 10000 {

@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
@@ -40,7 +41,7 @@ type Register struct {
 	Waiting []*WaitingRow
 
 	Similar    []*SimilarRows
-	Categories []Category
+	Categories []classify.Category
 	Names      []string                 // the names of recent payees and donors
 	WaitingIn  map[record.ContentID]int // the number of waiting lines in each account
 }
@@ -55,11 +56,11 @@ type RegisterRow struct {
 
 // Counted reports whether the balance includes the row. A suspected duplicate is left out.
 func (r *RegisterRow) Counted() bool {
-	return r.Waiting == nil || (r.Waiting.Doubt != DoubtDuplicate && r.Waiting.State != LineAlike)
+	return r.Waiting == nil || (r.Waiting.Doubt != model.DoubtDuplicate && r.Waiting.State != model.LineAlike)
 }
 
 // ReadRegister returns a page of a register. Without a vault, it has neither names nor waiting lines.
-func ReadRegister(ctx context.Context, t *Treasury, q RegisterQuestion) (*Register, error) {
+func (t *Treasury) ReadRegister(ctx context.Context, q RegisterQuestion) (*Register, error) {
 	b, err := t.Books.Balance(ctx, q.BookQuestion, nil)
 	if err != nil {
 		return nil, err
@@ -88,7 +89,7 @@ func ReadRegister(ctx context.Context, t *Treasury, q RegisterQuestion) (*Regist
 func registerAccount(b *books.BookBalance, id record.ContentID, stored []*model.Line) (books.BookAccount, error) {
 	accounts := slices.DeleteFunc(slices.Clone(b.Accounts), func(a books.BookAccount) bool { return !model.HasStatements(a.Class) })
 	at := slices.IndexFunc(accounts, func(a books.BookAccount) bool {
-		return slices.Contains(books.StableIDOf(b, a.ID).Aliases(), id) || (id == record.ContentID{} && model.IsOwn(&a))
+		return slices.Contains(b.StableIDOf(a.ID).Aliases(), id) || (id == record.ContentID{} && model.IsOwn(&a))
 	})
 	if at < 0 {
 		return books.BookAccount{}, problem.Refuse(problem.ClassNotFound, "no-such-account", b.See("balance"), "the book has no such account")
@@ -96,7 +97,7 @@ func registerAccount(b *books.BookBalance, id record.ContentID, stored []*model.
 
 	if oldest := slices.IndexFunc(stored, func(l *model.Line) bool { return l.Matched == nil && l.LeftOut == "" }); oldest >= 0 && id == (record.ContentID{}) {
 		for _, a := range accounts {
-			if slices.Contains(books.StableIDOf(b, a.ID).Keys(), stored[oldest].Source.Account) {
+			if slices.Contains(b.StableIDOf(a.ID).Keys(), stored[oldest].Source.Account) {
 				return a, nil
 			}
 		}
@@ -132,7 +133,7 @@ func (r *Register) readWaiting(ctx context.Context, t *Treasury, b *books.BookBa
 		r.Names = ix.history.PayeeNames(a)
 	}
 
-	offersTransfers := slices.ContainsFunc(r.Categories, func(c Category) bool { return c.What == AsTransfer })
+	offersTransfers := slices.ContainsFunc(r.Categories, func(c classify.Category) bool { return c.What == model.AsTransfer })
 	for _, row := range r.Waiting {
 		row.mayBeTransfer = offersTransfers
 	}
@@ -163,7 +164,7 @@ func (r *Register) merge(booked []books.RegisterLine, from *int) {
 			row.RegisterLine, booked = booked[0], booked[1:]
 		} else {
 			row.Waiting, waiting = waiting[0], waiting[1:]
-			row.RegisterLine = books.RegisterLine{Ref: row.Waiting.BankRef(), Date: row.Waiting.Date, Units: row.Waiting.Units}
+			row.RegisterLine = books.RegisterLine{Ref: row.Waiting.BankRef, Date: row.Waiting.Date, Units: row.Waiting.Units}
 		}
 
 		if row.Counted() {
@@ -196,7 +197,7 @@ func (r *Register) describeEntries(ctx context.Context, t *Treasury, b *books.Bo
 	for i := range r.Rows {
 		if row := &r.Rows[i]; row.Waiting == nil {
 			row.Entry = &reveal.Entry{BookEntry: entries[row.Ref]}
-			if err := t.revealer().AddDetails(row.Entry, named); err != nil {
+			if err := t.Revealer().AddDetails(row.Entry, named); err != nil {
 				return err
 			}
 		}

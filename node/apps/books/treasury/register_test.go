@@ -11,6 +11,8 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
@@ -19,7 +21,7 @@ const textHeadings = "date,description,amount\n"
 
 func (y *importer) register() *treasury.Register {
 	y.t.Helper()
-	r, err := treasury.ReadRegister(y.t.Context(), y.Treasury, treasury.RegisterQuestion{BookQuestion: relief})
+	r, err := y.Treasury.ReadRegister(y.t.Context(), treasury.RegisterQuestion{BookQuestion: relief})
 	nodetest.Must(y.t, err)
 	return r
 }
@@ -34,8 +36,8 @@ func TestRegisterSuggestsFromEarlierEntries(t *testing.T) {
 2025-03-05,CHEQUE 101,-5
 `
 	y.review("Bank", march)
-	gift := treasury.Category{What: treasury.AsGift, Account: "Gifts"}
-	water := treasury.Category{What: treasury.AsPayment, Account: "Aid", Name: "Water"}
+	gift := classify.Category{What: model.AsGift, Account: "Gifts"}
+	water := classify.Category{What: model.AsPayment, Account: "Aid", Name: "Water"}
 	answers := []treasury.RowAnswer{
 		{Who: "Ida Marsh", Category: gift, Fund: "Zakat"},
 		{Who: "Tom Reed", Category: gift, Fund: "General"},
@@ -45,11 +47,11 @@ func TestRegisterSuggestsFromEarlierEntries(t *testing.T) {
 	}
 	rows := map[string]treasury.RowAnswer{}
 	for i, row := range y.register().Waiting {
-		if _, err := y.tryDeciding(treasury.Decisions{Rows: map[string]treasury.RowAnswer{row.BankRef(): answers[i]}}); err == nil {
+		if _, err := y.tryDeciding(treasury.Decisions{Rows: map[string]treasury.RowAnswer{row.BankRef: answers[i]}}); err == nil {
 			t.Fatal("an answer to a row that was not shown was booked")
 		}
 		answers[i].Seen = row.Seen
-		rows[row.BankRef()] = answers[i]
+		rows[row.BankRef] = answers[i]
 	}
 	for range 2 {
 		y.decide(treasury.Decisions{Rows: rows})
@@ -88,10 +90,10 @@ func TestPayoutThatWasIncomeIsFilledIn(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
 	y.review("Bank", textHeadings+"2025-03-01,STRIPE PAYOUT,25\n")
-	y.decide(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}, Change: treasury.Answer{What: treasury.AsGift}})
+	y.decide(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}, Change: model.Answer{What: model.AsGift}})
 
 	y.review("Bank", textHeadings+"2025-04-01,STRIPE PAYOUT,30\n")
-	if row := y.register().Waiting[0]; row.Category.What != treasury.AsGift {
+	if row := y.register().Waiting[0]; row.Category.What != model.AsGift {
 		t.Errorf("got %+v, want last month's category", row)
 	}
 }
@@ -172,13 +174,13 @@ func TestRegisterOfLargeBook(t *testing.T) {
 		"2025-03-02,Ida Marsh,refund,-30",
 	} {
 		y.review("Bank", statementHeadings+line+"\n")
-		got, want := map[string]treasury.ImportedLine{}, map[string]treasury.ImportedLine{}
+		got, want := map[string]model.ImportedLine{}, map[string]model.ImportedLine{}
 		for _, row := range y.register().Waiting {
-			got[row.BankRef()] = *row.ImportedLine
+			got[row.BankRef] = *row.ImportedLine
 		}
 		for _, g := range y.inbox().Groups {
 			for _, l := range g.Lines {
-				want[l.BankRef()] = l
+				want[l.BankRef] = l
 			}
 		}
 		if len(want) == 0 || !reflect.DeepEqual(got, want) {
@@ -198,16 +200,16 @@ func TestTransferIsLearnedAtBothEnds(t *testing.T) {
 	month(2, y.review)
 	for _, g := range y.inbox().Groups {
 		if g.Account == "Bank" {
-			y.decide(treasury.Decisions{Accept: []string{g.ID}, Change: treasury.Answer{What: treasury.AsTransfer, Account: "PayPal"}})
+			y.decide(treasury.Decisions{Accept: []string{g.ID}, Change: model.Answer{What: model.AsTransfer, Account: "PayPal"}})
 		}
 	}
 	y.acceptAll()
 
 	month(3, y.review)
 	for _, label := range []string{"Bank", "PayPal"} {
-		r, err := treasury.ReadRegister(t.Context(), y.Treasury, treasury.RegisterQuestion{BookQuestion: relief, Account: y.account(label).ID})
+		r, err := y.Treasury.ReadRegister(t.Context(), treasury.RegisterQuestion{BookQuestion: relief, Account: y.account(label).ID})
 		nodetest.Must(t, err)
-		if row := r.Waiting[0]; !row.Ready() || row.Category.What != treasury.AsTransfer {
+		if row := r.Waiting[0]; !row.Ready() || row.Category.What != model.AsTransfer {
 			t.Errorf("%s has %+v", label, row)
 		}
 	}
@@ -234,7 +236,7 @@ func TestDonorIsProposedFromTheDescription(t *testing.T) {
 	y := newCharity(t)
 	y.review("Bank", file)
 
-	r, err := treasury.ReadRegister(t.Context(), y.Treasury, treasury.RegisterQuestion{BookQuestion: relief})
+	r, err := y.Treasury.ReadRegister(t.Context(), treasury.RegisterQuestion{BookQuestion: relief})
 	nodetest.Must(t, err)
 	got := map[string]string{}
 	for _, row := range r.Waiting {
@@ -251,7 +253,7 @@ func TestRegisterPrefersKnownDonors(t *testing.T) {
 	y.script("Bank", statementHeadings+"2025-03-01,Ann Lee,,5\n2025-03-02,Mary Ann Lee,,6\n2025-03-03,Ida Voss,,7\n")
 	y.review("Bank", textHeadings+"2025-03-09,CASH PAID IN 500112,9\n")
 	y.bookAsGift("CASH")
-	_, err := y.SetRules(t.Context(), relief, nil, nil)
+	_, err := y.EditRules(t.Context(), treasury.RuleEdit{BookQuestion: relief}, nil)
 	nodetest.Must(t, err)
 
 	want := map[string]string{

@@ -14,14 +14,14 @@ import (
 )
 
 // Most of a large book consists of old gifts and payments from statements, which cannot affect a new
-// gift or payment. The register leaves them out of its index. [Decide] always indexes the whole book,
+// gift or payment. The register leaves them out of its index. [Treasury.Decide] always indexes the whole book,
 // and refuses an answer to a line that then looks different.
 
-// previewInbox is like [ListInbox], and also returns the index that it used.
+// previewInbox is like [Treasury.ListInbox], and also returns the index that it used.
 func (t *Treasury) previewInbox(ctx context.Context, b *books.BookBalance, stored []*model.Line) (*bookIndex, *Inbox, error) {
 	q := books.BookQuestion{Book: b.ID.String()}
 	isOld := func(l *model.Line) bool { return !l.Aligned }
-	if len(stored) > 0 && books.RequireHistory(b) == nil && !slices.ContainsFunc(stored, isOld) {
+	if len(stored) > 0 && b.RequireHistory() == nil && !slices.ContainsFunc(stored, isOld) {
 		filter := newRelevance(b, stored)
 		ix, err := t.indexWith(q, b, stored, func(add func(*books.BookTransaction)) error {
 			return books.SelectTransactions(ctx, t.Books, q, filter.keep, add)
@@ -102,7 +102,7 @@ func (r *relevance) keep(t *book.Transaction, following int) bool {
 // gift, for example, and a transfer for the balances of funds.
 func (r *relevance) needsWholeBook(g InboxGroup) bool {
 	for i, l := range g.lines {
-		simple := slices.Contains([]string{AsGift, AsIncome, AsPayment, AsFee, AsSkipped}, g.Lines[i].Answer.What)
+		simple := slices.Contains([]string{model.AsGift, model.AsIncome, model.AsPayment, model.AsFee, model.AsSkipped}, g.Lines[i].Answer.What)
 		if !simple || l.Kind != bank.KindPayment || !r.near[dayAmount{l.Date, l.Size()}] {
 			return true
 		}

@@ -20,13 +20,13 @@ const AllFunds = " all"
 // WaitingRow is a waiting line with the values that the register fills in. A value that would be a
 // guess is left empty.
 type WaitingRow struct {
-	*ImportedLine
+	*model.ImportedLine
 
 	// Seen is a hash of the line's suggestion, by which an outdated answer is detected.
 	Seen string
 
 	Who      string
-	Category Category
+	Category classify.Category
 	Fund     string
 
 	// IsMatch is set if the row asks whether a suggested match is right.
@@ -65,7 +65,7 @@ func (r *WaitingRow) OffersAllFunds() bool { return r.mayBeTransfer || r.Suggest
 
 // SuggestsAllFunds reports whether the row is a transfer whose funds follow from the book.
 func (r *WaitingRow) SuggestsAllFunds() bool {
-	return model.InternalsOf(r.ImportedLine).FundImplied && r.Answer.What == AsTransfer
+	return r.ImportedLine.FundImplied && r.Answer.What == model.AsTransfer
 }
 
 // newWaitingRow fills in a row from its line's suggestion.
@@ -76,16 +76,16 @@ func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
 		Seen:         model.ShortHash(fingerprint(told)),
 		Who:          told.Answer.Who,
 		IsMatch:      g.IsMatch(),
-		Acceptable:   g.Acceptable || g.Doubt == DoubtDuplicate,
-		Earlier:      model.InternalsOf(told).History.Entries,
-		Repeats:      model.InternalsOf(told).History.Repeats,
-		KnownDonor:   model.InternalsOf(told).History.KnownDonor,
+		Acceptable:   g.Acceptable || g.Doubt == model.DoubtDuplicate,
+		Earlier:      told.History.Entries,
+		Repeats:      told.History.Repeats,
+		KnownDonor:   told.History.KnownDonor,
 		group:        g.ID,
 	}
 	if told.Why != classify.NoRule {
 		r.Reason = g.Why
 	}
-	if r.IsMatch || r.IsComplex() || told.Doubt == DoubtFollows {
+	if r.IsMatch || r.IsComplex() || told.Doubt == model.DoubtFollows {
 		return r
 	}
 
@@ -93,11 +93,11 @@ func newWaitingRow(g *InboxGroup, i int) *WaitingRow {
 	r.Fund = shown.Fund
 	if r.SuggestsAllFunds() {
 		r.Fund = AllFunds
-	} else if model.InternalsOf(told).FundImplied { // The register has no field for a fund that follows an original.
+	} else if told.FundImplied { // The register has no field for a fund that follows an original.
 		r.Fund = told.Answer.Fund
 	}
-	if shown.Account != "" || shown.What == AsSkipped {
-		r.Category = CategoryOf(shown)
+	if shown.Account != "" || shown.What == model.AsSkipped {
+		r.Category = classify.CategoryOf(shown)
 	}
 	return r
 }
@@ -108,7 +108,7 @@ type RowAnswer struct {
 	Accept   bool // The person accepts the line's suggestion or match.
 	Reject   bool // The person rejects the suggested match.
 	Who      string
-	Category Category
+	Category classify.Category
 	Fund     string
 
 	// Debts holds the references of the offered debts that the line settles, separated by newlines.
@@ -119,27 +119,27 @@ type RowAnswer struct {
 // Complete reports whether the answer decides its line.
 func (a RowAnswer) Complete() bool {
 	isFilledIn := a.Category.What != "" && a.Fund != ""
-	return a.Accept || a.Reject || a.Debts != "" || a.Category.What == AsSkipped || isFilledIn
+	return a.Accept || a.Reject || a.Debts != "" || a.Category.What == model.AsSkipped || isFilledIn
 }
 
 // resolveRows is [Decisions.resolve] for rows. Incomplete ones keep waiting. Lines that no longer wait
 // are ignored, so sending a form twice does no harm.
-func resolveRows(rows map[string]RowAnswer, inbox *Inbox) (answers map[string]Answer, distinct map[string]rejection, err error) {
-	answers = map[string]Answer{}
+func resolveRows(rows map[string]RowAnswer, inbox *Inbox) (answers map[string]model.Answer, distinct map[string]rejection, err error) {
+	answers = map[string]model.Answer{}
 	distinct = map[string]rejection{}
 	for _, g := range inbox.Groups {
 		for i := range g.Lines {
 			l := &g.Lines[i]
-			switch row := rows[l.BankRef()]; {
+			switch row := rows[l.BankRef]; {
 			case !row.Complete():
 			case row.Seen != model.ShortHash(fingerprint(l)):
 				return nil, nil, problem.Refuse(problem.ClassNotFound, "inbox-changed", "check it, and add the lines again",
 					"the line of %v for %s has changed since it was shown; nothing was written", l.Date, l.Amount)
 			case row.Reject && row.Debts == "":
-				distinct[l.BankRef()] = rejectionOf(l)
+				distinct[l.BankRef] = rejectionOf(l)
 			default:
 				if a := row.answer(l, g.Asset); a.What != "" {
-					answers[l.BankRef()] = asWritten(l, a)
+					answers[l.BankRef] = asWritten(l, a)
 				}
 			}
 		}
@@ -149,23 +149,23 @@ func resolveRows(rows map[string]RowAnswer, inbox *Inbox) (answers map[string]An
 
 // answer returns the cells of a complete row that rejects nothing. They are empty if the row has ticked
 // only debts that were not offered.
-func (a RowAnswer) answer(l *ImportedLine, asset book.Asset) Answer {
+func (a RowAnswer) answer(l *model.ImportedLine, asset book.Asset) model.Answer {
 	switch {
 	case a.Debts != "":
 		refs := strings.Split(a.Debts, "\n")
-		chosen := slices.DeleteFunc(slices.Clone(l.Debts), func(o OpenDebt) bool { return !slices.Contains(refs, o.Ref) })
+		chosen := slices.DeleteFunc(slices.Clone(l.Debts), func(o model.OpenDebt) bool { return !slices.Contains(refs, o.Ref) })
 		if len(chosen) == 0 {
-			return Answer{}
+			return model.Answer{}
 		}
 		return model.AnswerSettling(chosen, l.Units, asset, l.Answer.Who)
-	case a.Accept && l.Doubt == DoubtDuplicate: // The row showed the line beside the entry.
-		return Answer{What: AsSkipped, Who: cmp.Or(a.Who, l.Answer.Who)}
+	case a.Accept && l.Doubt == model.DoubtDuplicate: // The row showed the line beside the entry.
+		return model.Answer{What: model.AsSkipped, Who: cmp.Or(a.Who, l.Answer.Who)}
 	case a.Accept:
-		return changedAnswer(shownRow(l), Answer{Who: a.Who}, l)
+		return changedAnswer(shownRow(l), model.Answer{Who: a.Who}, l)
 	}
 
 	c := a.Category
-	answer := Answer{What: c.What, Who: a.Who, Account: c.Account, Category: c.Name, Fund: a.Fund}
+	answer := model.Answer{What: c.What, Who: a.Who, Account: c.Account, Category: c.Name, Fund: a.Fund}
 	if a.Fund == AllFunds {
 		answer.Fund = ""
 	}
@@ -173,8 +173,9 @@ func (a RowAnswer) answer(l *ImportedLine, asset book.Asset) Answer {
 }
 
 // asWritten tags a person's answer with what was shown for its line, so that it is booked exactly as written.
-func asWritten(l *ImportedLine, a Answer) Answer {
-	return model.WithSeen(a, cmp.Or(model.InternalsOf(l).Seen, model.SeenPrefix))
+func asWritten(l *model.ImportedLine, a model.Answer) model.Answer {
+	a.Seen = cmp.Or(l.Seen, model.SeenPrefix)
+	return a
 }
 
 // SimilarRows are waiting rows with the same reason and the same values, which one answer can cover.
@@ -188,7 +189,7 @@ type SimilarRows struct {
 func similarRows(rows []*WaitingRow) (all []*SimilarRows) {
 	type key struct {
 		group, fund string
-		category    Category
+		category    classify.Category
 	}
 	sets := map[key]*SimilarRows{}
 	for _, r := range rows {
@@ -206,7 +207,7 @@ func similarRows(rows []*WaitingRow) (all []*SimilarRows) {
 	for _, set := range all {
 		slices.SortStableFunc(set.Rows, func(a, b *WaitingRow) int { return cmp.Compare(max(b.Units, -b.Units), max(a.Units, -a.Units)) })
 	}
-	return slices.DeleteFunc(all, func(set *SimilarRows) bool { return len(set.Rows) < 2 || set.Rows[0].Doubt == DoubtFollows })
+	return slices.DeleteFunc(all, func(set *SimilarRows) bool { return len(set.Rows) < 2 || set.Rows[0].Doubt == model.DoubtFollows })
 }
 
 // Answer gives one answer to all of the rows. Each keeps its name.
@@ -215,7 +216,7 @@ func (set *SimilarRows) Answer(a RowAnswer) map[string]RowAnswer {
 	for _, r := range set.Rows {
 		a.Seen = r.Seen
 		a.Who = r.Who
-		all[r.BankRef()] = a
+		all[r.BankRef] = a
 	}
 	return all
 }
@@ -227,29 +228,29 @@ var commonCategories = []string{
 }
 
 // categories returns the choices for an account's lines, in both directions.
-func (ix *bookIndex) categories(of *model.Account) (all []Category) {
+func (ix *bookIndex) categories(of *model.Account) (all []classify.Category) {
 	var spending []string
 	for i := range ix.Balance.Accounts {
 		switch a := &ix.Balance.Accounts[i]; {
 		case a.Retired || a.Asset != of.Asset || a.ID == of.ID:
 		case a.Class == book.Income:
-			all = append(all, Category{What: classify.IncomeKind(a), Account: a.Label})
+			all = append(all, classify.Category{What: classify.IncomeKind(a), Account: a.Label})
 		case a.Class == book.Spending:
-			all = append(all, Category{What: AsPayment, Account: a.Label})
+			all = append(all, classify.Category{What: model.AsPayment, Account: a.Label})
 			spending = append(spending, a.Label)
 		case model.IsOwn(a):
-			all = append(all, Category{What: AsTransfer, Account: a.Label})
+			all = append(all, classify.Category{What: model.AsTransfer, Account: a.Label})
 		}
 	}
 	if len(spending) == 0 {
 		return all
 	}
 
-	named := map[string]Category{} // "Rent" and "rent" are one category
+	named := map[string]classify.Category{} // "Rent" and "rent" are one category
 	offer := func(account string, names ...string) {
 		for _, name := range names {
 			if key := strings.ToLower(name); name != "" && slices.Contains(spending, account) {
-				named[key] = cmp.Or(named[key], Category{What: AsPayment, Account: account, Name: name})
+				named[key] = cmp.Or(named[key], classify.Category{What: model.AsPayment, Account: account, Name: name})
 			}
 		}
 	}

@@ -34,10 +34,10 @@ const (
 
 // byOldPrecedence orders rules as release 0.2.0 chose among them: a reference, an exact text, the
 // longest pattern, and on a tie the newest.
-func byOldPrecedence(rules []Rule) []Rule {
-	rank := func(r Rule) int {
+func byOldPrecedence(rules []classify.Rule) []classify.Rule {
+	rank := func(r classify.Rule) int {
 		switch {
-		case classify.HasWildcard(&r):
+		case r.HasWildcard():
 			return len(r.Says)
 		case model.DerivedRef.MatchString(r.Says):
 			return vault.MaxNotes + 1
@@ -46,7 +46,7 @@ func byOldPrecedence(rules []Rule) []Rule {
 	}
 	rules = slices.Clone(rules)
 	slices.Reverse(rules)
-	slices.SortStableFunc(rules, func(a, b Rule) int { return rank(b) - rank(a) })
+	slices.SortStableFunc(rules, func(a, b classify.Rule) int { return rank(b) - rank(a) })
 	for i := range rules {
 		rules[i].Origin = classify.OldRule
 	}
@@ -55,9 +55,9 @@ func byOldPrecedence(rules []Rule) []Rule {
 
 // storedRules is a book's rules with their vault entries.
 type storedRules struct {
-	Rules
+	classify.Rules
 	ids     []uuid.UUID
-	sources map[Rule]string // the imports that created them
+	sources map[classify.Rule]string // the imports that created them
 }
 
 func (t *Treasury) rulesOf(b *books.BookBalance) (*storedRules, error) {
@@ -65,18 +65,18 @@ func (t *Treasury) rulesOf(b *books.BookBalance) (*storedRules, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &storedRules{Rules: Rules{BookName: b.BookName, Starters: classify.StarterRules(b)}, sources: map[Rule]string{}}
-	var old, placed, added []Rule
+	out := &storedRules{Rules: classify.Rules{BookName: b.BookName, Starters: classify.StarterRules(b)}, sources: map[classify.Rule]string{}}
+	var old, placed, added []classify.Rule
 	for _, e := range entries {
 		out.ids = append(out.ids, e.ID)
 		if e.Person.Name == startersNote {
-			out.Starters = []Rule{}
+			out.Starters = []classify.Rule{}
 		}
 		var row map[string]string
 		if json.Unmarshal([]byte(e.Person.Notes), &row) != nil {
 			continue
 		}
-		r := ParseRule(row)
+		r := classify.ParseRule(row)
 		out.sources[r] = e.Person.Number
 		switch {
 		case e.Person.Name == oldRuleNote:
@@ -90,15 +90,15 @@ func (t *Treasury) rulesOf(b *books.BookBalance) (*storedRules, error) {
 		}
 	}
 	out.Rules.Rules = slices.Concat(placed, byOldPrecedence(old))
-	classify.AddRules(&out.Rules, added...)
+	out.Rules.Add(added...)
 	return out, nil
 }
 
-func ruleEntry(r *Rule, b *books.BookBalance, source string, placed bool) (vault.Entry, error) {
+func ruleEntry(r *classify.Rule, b *books.BookBalance, source string, placed bool) (vault.Entry, error) {
 	row := map[string]string{}
-	for i, column := range classify.RuleColumns(r) {
+	for i, column := range r.Columns() {
 		if *column != "" {
-			row[RuleHeadings[i]] = vault.Clean(*column)
+			row[classify.RuleHeadings[i]] = vault.Clean(*column)
 		}
 	}
 	if placed {
@@ -109,7 +109,7 @@ func ruleEntry(r *Rule, b *books.BookBalance, source string, placed bool) (vault
 
 // addRules stores rules that an import created, or the user if source is empty. The rules that they
 // replace stay in the vault, so that undoing the import restores them.
-func (t *Treasury) addRules(ctx context.Context, b *books.BookBalance, source string, fresh []Rule) error {
+func (t *Treasury) addRules(ctx context.Context, b *books.BookBalance, source string, fresh []classify.Rule) error {
 	if len(fresh) == 0 {
 		return nil
 	}
@@ -117,23 +117,23 @@ func (t *Treasury) addRules(ctx context.Context, b *books.BookBalance, source st
 	if err != nil {
 		return err
 	}
-	current := map[Rule]Rule{}
+	current := map[classify.Rule]classify.Rule{}
 	for _, r := range stored.Rules.Rules {
-		current[classify.ConditionsOf(&r)] = r
+		current[r.Conditions()] = r
 	}
 	var entries []vault.Entry
 	for _, r := range fresh {
 		e, err := ruleEntry(&r, b, source, false)
-		if err == nil && current[classify.ConditionsOf(&r)] != r { // if a rule is too long, the user is asked again
+		if err == nil && current[r.Conditions()] != r { // if a rule is too long, the user is asked again
 			entries = append(entries, e)
-			current[classify.ConditionsOf(&r)] = r
+			current[r.Conditions()] = r
 		}
 	}
 	return t.store().Put(ctx, entries)
 }
 
 // Rules lists the rules of a book.
-func (t *Treasury) Rules(ctx context.Context, q books.BookQuestion, p problem.Progress) (*Rules, error) {
+func (t *Treasury) Rules(ctx context.Context, q books.BookQuestion, p problem.Progress) (*classify.Rules, error) {
 	b, err := t.Books.Balance(ctx, q, p)
 	if err != nil {
 		return nil, err
@@ -148,19 +148,19 @@ func (t *Treasury) Rules(ctx context.Context, q books.BookQuestion, p problem.Pr
 // RuleEdit is a new list of a book's rules.
 type RuleEdit struct {
 	books.BookQuestion
-	Rules        []Rule `json:"rules"`                   // in order
-	WithStarters bool   `json:"with_starters,omitempty"` // Rules replaces the starter rules too
-	DryRun       bool   `json:"dry_run,omitempty"`       // only try the rules on the waiting lines
+	Rules        []classify.Rule `json:"rules"`                   // in order
+	WithStarters bool            `json:"with_starters,omitempty"` // Rules replaces the starter rules too
+	DryRun       bool            `json:"dry_run,omitempty"`       // only try the rules on the waiting lines
 }
 
-// ReadRules parses an edited [Rules.Page] table, or one that an earlier release wrote.
+// ReadRules parses an edited [classify.Rules.Page] table, or one that an earlier release wrote.
 func ReadRules(in io.Reader) (edit RuleEdit, err error) {
 	rows, headings, err := csvtable.Read(in, "says", "way", "what")
 	if err != nil {
 		return edit, err
 	}
 	for _, row := range rows {
-		edit.Rules = append(edit.Rules, ParseRule(row))
+		edit.Rules = append(edit.Rules, classify.ParseRule(row))
 	}
 	if err := checkRules(edit.Rules); err != nil {
 		return edit, err
@@ -172,9 +172,9 @@ func ReadRules(in io.Reader) (edit RuleEdit, err error) {
 	return edit, nil
 }
 
-func checkRules(rules []Rule) error {
+func checkRules(rules []classify.Rule) error {
 	for i := range rules {
-		why := classify.CheckRule(&rules[i])
+		why := rules[i].Check()
 		if _, err := ruleEntry(&rules[i], new(books.BookBalance), "", true); err != nil {
 			why = cmp.Or(why, "it is too long, or has unprintable characters")
 		}
@@ -185,24 +185,8 @@ func checkRules(rules []Rule) error {
 	return nil
 }
 
-// ChangeRules replaces all of a book's rules with those in an edited [Rules.Page] table.
-func (t *Treasury) ChangeRules(ctx context.Context, q books.BookQuestion, in io.Reader, p problem.Progress) (*Rules, error) {
-	edit, err := ReadRules(in)
-	if err != nil {
-		return nil, err
-	}
-	edit.BookQuestion = q
-	return EditRules(ctx, t, edit, p)
-}
-
-// SetRules replaces a book's own rules. It puts rules for an exact text first, and then the longest
-// patterns.
-func (t *Treasury) SetRules(ctx context.Context, q books.BookQuestion, rules []Rule, p problem.Progress) (*Rules, error) {
-	return EditRules(ctx, t, RuleEdit{BookQuestion: q, Rules: byOldPrecedence(rules)}, p)
-}
-
 // EditRules replaces a book's rules in one write. It books nothing.
-func EditRules(ctx context.Context, t *Treasury, edit RuleEdit, p problem.Progress) (*Rules, error) {
+func (t *Treasury) EditRules(ctx context.Context, edit RuleEdit, p problem.Progress) (*classify.Rules, error) {
 	q := edit.BookQuestion
 	if err := checkRules(edit.Rules); err != nil {
 		return nil, err
@@ -248,26 +232,28 @@ func (t *Treasury) renameByRule(ctx context.Context, b *books.BookBalance, renam
 		return err
 	}
 	rules := stored.Rules.Rules
-	var fresh []Rule
-	add := func(r Rule, who string) {
+	var fresh []classify.Rule
+	add := func(r classify.Rule, who string) {
 		r.Who = who
 		fresh = append(fresh, r)
 
 		// A review ignores a plan's rule, so the name needs its own. Its kind keeps it from replacing that rule.
 		if r.Origin == classify.PlanRule {
-			fresh = append(fresh, Rule{Says: r.Says, Way: CameIn, Kind: bank.KindPayment, Who: who})
+			fresh = append(fresh, classify.Rule{Says: r.Says, Way: classify.CameIn, Kind: bank.KindPayment, Who: who})
 		}
 	}
 
 	// Saving a rule moves it ahead of those of its sort. A pattern could then take over another rule's lines.
 	for _, r := range slices.Backward(rules) {
-		if is := renamed[r.Who]; is != "" && r.Way != Left && !classify.HasWildcard(&r) {
+		if is := renamed[r.Who]; is != "" && r.Way != classify.Left && !r.HasWildcard() {
 			add(r, is)
 		}
 	}
 	for was, is := range renamed {
-		r := Rule{Says: vault.Clean(classify.LiteralText.Replace(was)), Way: CameIn}
-		isSame := func(old Rule) bool { return old.Way == CameIn && vault.Fold(old.Says) == vault.Fold(was) }
+		r := classify.Rule{Says: vault.Clean(classify.LiteralText.Replace(was)), Way: classify.CameIn}
+		isSame := func(old classify.Rule) bool {
+			return old.Way == classify.CameIn && vault.Fold(old.Says) == vault.Fold(was)
+		}
 		if i := slices.IndexFunc(rules, isSame); i >= 0 {
 			r = rules[i]
 		}

@@ -8,6 +8,8 @@ import (
 
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -17,26 +19,26 @@ func TestRulesStayUnlessAnEditIsValidAndFinal(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
 	y.review("Bank", statementHeadings+"2025-03-01,Kim King,,20\n")
-	rule := treasury.Rule{Says: "Kim King", Way: treasury.CameIn, Answer: treasury.Answer{What: treasury.AsGift}}
+	rule := classify.Rule{Says: "Kim King", Way: classify.CameIn, Answer: model.Answer{What: model.AsGift}}
 
-	for want, change := range map[string]func(*treasury.Rule){
-		"needs words":  func(r *treasury.Rule) { r.Says = "" },
-		"direction":    func(r *treasury.Rule) { r.Way = "up" },
-		"says one of":  func(r *treasury.Rule) { r.What = "loan" },
-		"the field of": func(r *treasury.Rule) { r.Field = "colour" },
-		"the kind of":  func(r *treasury.Rule) { r.Kind = "barter" },
-		"the origin":   func(r *treasury.Rule) { r.Origin = "guess" },
-		"too long":     func(r *treasury.Rule) { r.Who = strings.Repeat("a", vault.MaxNotes) },
+	for want, change := range map[string]func(*classify.Rule){
+		"needs words":  func(r *classify.Rule) { r.Says = "" },
+		"direction":    func(r *classify.Rule) { r.Way = "up" },
+		"says one of":  func(r *classify.Rule) { r.What = "loan" },
+		"the field of": func(r *classify.Rule) { r.Field = "colour" },
+		"the kind of":  func(r *classify.Rule) { r.Kind = "barter" },
+		"the origin":   func(r *classify.Rule) { r.Origin = "guess" },
+		"too long":     func(r *classify.Rule) { r.Who = strings.Repeat("a", vault.MaxNotes) },
 	} {
 		bad := rule
 		change(&bad)
-		edit := treasury.RuleEdit{BookQuestion: relief, Rules: []treasury.Rule{rule, bad}}
-		_, err := treasury.EditRules(t.Context(), y.Treasury, edit, nil)
+		edit := treasury.RuleEdit{BookQuestion: relief, Rules: []classify.Rule{rule, bad}}
+		_, err := y.Treasury.EditRules(t.Context(), edit, nil)
 		treasurytest.ExpectRefusal(t, err, want)
 	}
 
-	trial := treasury.RuleEdit{BookQuestion: relief, Rules: []treasury.Rule{rule}, DryRun: true}
-	tried, err := treasury.EditRules(t.Context(), y.Treasury, trial, nil)
+	trial := treasury.RuleEdit{BookQuestion: relief, Rules: []classify.Rule{rule}, DryRun: true}
+	tried, err := y.Treasury.EditRules(t.Context(), trial, nil)
 	nodetest.Must(t, err)
 	if tried.Matches[0] != 1 {
 		t.Errorf("the rule matches %d waiting lines, want 1", tried.Matches[0])
@@ -49,8 +51,8 @@ func TestRulesStayUnlessAnEditIsValidAndFinal(t *testing.T) {
 func TestRenamedDonorKeepsTheirRule(t *testing.T) {
 	t.Parallel()
 	y := newImporter(t)
-	rule := treasury.Rule{Says: "K KING", Way: treasury.CameIn, Answer: treasury.Answer{What: treasury.AsGift, Fund: "General"}}
-	_, err := treasury.EditRules(t.Context(), y.Treasury, treasury.RuleEdit{BookQuestion: relief, Rules: []treasury.Rule{rule}}, nil)
+	rule := classify.Rule{Says: "K KING", Way: classify.CameIn, Answer: model.Answer{What: model.AsGift, Fund: "General"}}
+	_, err := y.Treasury.EditRules(t.Context(), treasury.RuleEdit{BookQuestion: relief, Rules: []classify.Rule{rule}}, nil)
 	nodetest.Must(t, err)
 	lines := y.script("Cash", statementHeadings+"2025-03-01,K KING,,20\n2025-03-02,L LANE,,7\n2025-03-03,L LANE,,8\n").Lines
 
@@ -60,7 +62,7 @@ func TestRenamedDonorKeepsTheirRule(t *testing.T) {
 	nodetest.Must(t, err)
 
 	rule.Who = "Kim King"
-	if got := y.rules().Rules; !slices.Equal(got, []treasury.Rule{rule}) {
+	if got := y.rules().Rules; !slices.Equal(got, []classify.Rule{rule}) {
 		t.Errorf("got the rules %+v, want only %+v", got, rule)
 	}
 }
@@ -74,7 +76,7 @@ func TestReviewKnowsTheNewNameOfADonorFromAPlan(t *testing.T) {
 	nodetest.Must(t, err)
 
 	reviewed := y.review("Bank", statementHeadings+"2025-04-19,MRS A LEE,standing order,30.00\n").Lines[0]
-	if reviewed.Answer.Who != "Ann Lee" || reviewed.State != treasury.LineWrong {
+	if reviewed.Answer.Who != "Ann Lee" || reviewed.State != model.LineWrong {
 		t.Errorf("in a review, the line is %v with the name %q", reviewed.State, reviewed.Answer.Who)
 	}
 	plain := y.script("Bank", statementHeadings+"2025-05-19,MRS A LEE,standing order,30.00\n").Lines[0]

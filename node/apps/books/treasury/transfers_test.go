@@ -8,6 +8,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 )
 
 func TestCardBillIsSplitByFund(t *testing.T) {
@@ -23,7 +24,7 @@ func TestCardBillIsSplitByFund(t *testing.T) {
 		purchase.From = "Card"
 		y.post(purchase)
 	}
-	payBill := func(line string, answers map[string]treasury.Answer) *treasury.ImportedStatement {
+	payBill := func(line string, answers map[string]model.Answer) *treasury.ImportedStatement {
 		in := treasury.Importing{Account: "Bank", Answers: answers}
 		return y.file(in, bank.Mapping{Transfers: map[string]string{"CARD BILL": "Card"}}, statementHeadings+line)
 	}
@@ -32,7 +33,7 @@ func TestCardBillIsSplitByFund(t *testing.T) {
 	asked := payBill(bill, nil).Lines[0]
 	y.expectTotals(map[string]int64{"Bank": 0})
 
-	payBill(bill, map[string]treasury.Answer{asked.BankRef(): {What: treasury.AsTransfer, Account: "Card"}})
+	payBill(bill, map[string]model.Answer{asked.BankRef: {What: model.AsTransfer, Account: "Card"}})
 	y.expectTotals(map[string]int64{"Card General": 500, "Card Zakat": 0, "Bank General": -120, "Bank Zakat": -300})
 
 	// The card's own statement lists the payment as one line.
@@ -50,7 +51,7 @@ func TestCardBillIsSplitOnEveryPath(t *testing.T) {
 		cardLine = statementHeadings + "2025-02-20,Payment received,thank you,60\n"
 		bankLine = statementHeadings + "2025-02-20,Plastic Ltd,bill,-60\n"
 	)
-	accept := func(y *importer, change treasury.Answer) *treasury.Decided {
+	accept := func(y *importer, change model.Answer) *treasury.Decided {
 		return y.decide(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}, Change: change})
 	}
 	for name, pay := range map[string]func(*importer){
@@ -58,17 +59,17 @@ func TestCardBillIsSplitOnEveryPath(t *testing.T) {
 			if l := y.review("Card", cardLine).Lines[0]; len(l.Parts) != 2 {
 				y.t.Errorf("the suggestion is %+v, want a split", l.Answer)
 			}
-			accept(y, treasury.Answer{Account: "Bank"})
+			accept(y, model.Answer{Account: "Bank"})
 			y.review("Bank", bankLine)
-			accept(y, treasury.Answer{}) // the line does not name the card, so its match is confirmed
+			accept(y, model.Answer{}) // the line does not name the card, so its match is confirmed
 		},
 		"the card's line is answered with a fund": func(y *importer) {
 			y.review("Card", cardLine)
-			accept(y, treasury.Answer{What: treasury.AsTransfer, Account: "Bank", Fund: "Zakat"})
+			accept(y, model.Answer{What: model.AsTransfer, Account: "Bank", Fund: "Zakat"})
 		},
 		"the bank's line is answered with a fund": func(y *importer) {
 			y.review("Bank", bankLine)
-			done := accept(y, treasury.Answer{What: treasury.AsTransfer, Account: "Card", Fund: "General"})
+			done := accept(y, model.Answer{What: model.AsTransfer, Account: "Card", Fund: "General"})
 			if !strings.Contains(strings.Join(done.Warnings, ";"), "the funds that owe it") {
 				y.t.Errorf("the warnings %q do not mention the split", done.Warnings)
 			}
@@ -77,7 +78,7 @@ func TestCardBillIsSplitOnEveryPath(t *testing.T) {
 		"the bank's line was booked as a payment": func(y *importer) {
 			y.script("Bank", bankLine)
 			y.review("Card", cardLine)
-			accept(y, treasury.Answer{})
+			accept(y, model.Answer{})
 			y.review("Bank", bankLine)
 		},
 	} {
@@ -108,7 +109,7 @@ func TestCardBillFromOneFundWarns(t *testing.T) {
 	y.review("Bank", statementHeadings+"2025-02-20,Plastic Ltd,bill,-50\n")
 	done := y.decide(treasury.Decisions{
 		Accept: []string{y.inbox().Groups[0].ID},
-		Change: treasury.Answer{What: treasury.AsTransfer, Account: "Card", Fund: "General"},
+		Change: model.Answer{What: model.AsTransfer, Account: "Card", Fund: "General"},
 	})
 	y.expectTotals(map[string]int64{"Bank General": 250, "Bank Zakat": 300})
 	if !slices.Contains(done.Warnings, want) {

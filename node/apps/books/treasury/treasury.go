@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/apps/books/treasury/letters"
+	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
@@ -38,6 +39,16 @@ type Treasury struct {
 func (t *Treasury) reader() bookvault.Reader { return bookvault.NewReader(t.Vault) }
 
 func (t *Treasury) store() bookvault.Store { return bookvault.NewStore(t.Vault) }
+
+// Letters returns the composer of donors' statements and acknowledgements.
+func (t *Treasury) Letters() letters.Composer {
+	return letters.Composer{Books: t.Books, Vault: t.reader(), Letterhead: t.Letterhead}
+}
+
+// Revealer returns a reader that adds private names and receipts to a book's entries.
+func (t *Treasury) Revealer() reveal.Reader {
+	return reveal.Reader{Books: t.Books, Vault: t.reader(), Disclosed: t.Disclosed}
+}
 
 // Private is the data about a transaction that stays in the vault. Only commitments to it are
 // published.
@@ -214,6 +225,6 @@ func IsNote(p *vault.Person) bool {
 	case donors.DeclarationNote, bookvault.DonorNote, importNote, lineNote, oldRuleNote, ruleNote, startersNote, skippedNote, bookvault.StatementNote, letters.StationeryNote:
 		return true
 	}
-	_, document := vault.DocumentPart(p)
+	_, document := p.DocumentPart()
 	return document || strings.HasPrefix(p.Name, donors.ClaimNotePrefix)
 }

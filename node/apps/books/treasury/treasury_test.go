@@ -48,7 +48,7 @@ func TestTreasury(t *testing.T) {
 		t.Errorf("what is refused left %d entries, %v", after-before, err)
 	}
 
-	of, err := y.Of(t.Context(), books.BookQuestion{Book: "Relief"}, "amina haddad", nil)
+	of, err := treasurytest.Activity(t.Context(), y.Books, y.Vault, books.BookQuestion{Book: "Relief"}, "amina haddad")
 	nodetest.Must(t, err)
 	var refs []string
 	public := map[string]bool{}
@@ -119,11 +119,11 @@ func TestWhomBefore(t *testing.T) {
 	old, err := y.Books.Balance(t.Context(), books.BookQuestion{Book: "Relief"}, nil)
 	nodetest.Must(t, err)
 	heir := &books.BookBalance{Before: []record.ContentID{old.ID}}
-	if found, err := y.Whom(heir, "Amina Haddad"); err != nil || len(found) != 1 {
+	if found, err := bookvault.NewReader(y.Vault).Whom(heir, "Amina Haddad"); err != nil || len(found) != 1 {
 		t.Errorf("found %d entries, %v", len(found), err)
 	}
 	heir.Before = nil
-	if found, err := y.Whom(heir, "Amina Haddad"); err != nil || len(found) != 0 {
+	if found, err := bookvault.NewReader(y.Vault).Whom(heir, "Amina Haddad"); err != nil || len(found) != 0 {
 		t.Errorf("another book has %d entries, %v", len(found), err)
 	}
 }

@@ -44,7 +44,7 @@ func (ix *bookIndex) newWriter(a *model.Account, in Importing, d *vault.Deriver)
 		Account:  a.Label,
 		Asset:    a.Asset,
 		DryRun:   in.DryRun,
-		Lines:    []ImportedLine{},
+		Lines:    []model.ImportedLine{},
 	}
 	return &writer{
 		View:       view,
@@ -117,12 +117,11 @@ func (w *writer) simulate(ctx context.Context, p problem.Progress) error {
 	}
 	for i := range w.out.Lines {
 		l := &w.out.Lines[i]
-		internals := model.InternalsOf(l)
-		if internals.BadDefault != nil && !w.options.AskPerLine {
-			return internals.BadDefault
+		if l.BadDefault != nil && !w.options.AskPerLine {
+			return l.BadDefault
 		}
-		if internals.FundWithdrawn {
-			internals.Mark = model.MarkOf(l.Answer)
+		if l.FundWithdrawn {
+			l.Mark = l.Answer.Mark()
 		}
 	}
 	return nil
@@ -152,14 +151,14 @@ func (w *writer) addLines() {
 
 	w.ListFree()
 	for _, l := range unmatched {
-		if a := w.options.Answers[l.Ref]; a.What == AsTransfer || a.What == AsExchange {
+		if a := w.options.Answers[l.Ref]; a.What == model.AsTransfer || a.What == model.AsExchange {
 			w.booker.ReserveTransfer(l, a)
 		}
 	}
 	w.classifier.MatchLines(unmatched)
 	if w.options.Review && w.options.Answers == nil {
 		for _, l := range open {
-			model.InternalsOf(&w.out.Lines[l.At]).Seen = w.ListSeen(l)
+			w.out.Lines[l.At].Seen = w.ListSeen(l)
 		}
 	}
 
@@ -174,7 +173,7 @@ func (w *writer) addLines() {
 func (w *writer) handle(l *model.Line) {
 	w.UntrackWrittenParts(l)
 	d, seen := w.classifier.Classify(l)
-	isLeftOut := d.What == AsSkipped && d.By != model.ByPerson
+	isLeftOut := d.What == model.AsSkipped && d.By != model.ByPerson
 	if d.Why == "" && !d.Matched && !isLeftOut {
 		w.applyRow(l, &d, seen)
 	}
@@ -184,24 +183,24 @@ func (w *writer) handle(l *model.Line) {
 		told.Said += " " + model.Excerpt(l.Note)
 	}
 	w.unnamed = cmp.Or(w.unnamed, d.Unnamed)
-	model.InternalsOf(told).Mark = cmp.Or(model.ShownMark(w.options.Answers[l.Ref]), model.MarkOf(d.Answer))
+	told.Mark = cmp.Or(w.options.Answers[l.Ref].ShownMark, d.Answer.Mark())
 
 	switch {
 	case d.Matched:
-		told.State = LineAlike
+		told.State = model.LineAlike
 		told.Ref = model.RefsOf(l.Twin.Found)
-	case d.Doubt == DoubtDuplicate && l.Repeats != "" && l.Doubt == bankfeed.LikelyRepeat && !w.options.Review:
-		told.State = LineAlike
+	case d.Doubt == model.DoubtDuplicate && l.Repeats != "" && l.Doubt == bankfeed.LikelyRepeat && !w.options.Review:
+		told.State = model.LineAlike
 		told.Ref = d.Like
 		d = classify.NewDecision(d.Answer, model.ByMatch)
 		d.Warn("it seems to repeat a line of another statement, but may be a second payment, so it waits in the inbox")
-	case d.Why == "" && d.What == AsSkipped:
-		told.State = LineSkipped
+	case d.Why == "" && d.What == model.AsSkipped:
+		told.State = model.LineSkipped
 	default:
-		told.State = LineBooked
+		told.State = model.LineBooked
 	}
 	d.Record(told)
-	if model.InternalsOf(told).Seen != "" {
+	if told.Seen != "" {
 		w.prepareRow(l, &d, told)
 	}
 	w.Remember(l, &d.Outcome, told.Ref)
@@ -231,20 +230,19 @@ func (w *writer) applyRow(l *model.Line, d *classify.Decision, seen model.Sight)
 }
 
 // prepareRow adds to a line's report what [shownRow] needs.
-func (w *writer) prepareRow(l *model.Line, d *classify.Decision, told *ImportedLine) {
-	internals := model.InternalsOf(told)
+func (w *writer) prepareRow(l *model.Line, d *classify.Decision, told *model.ImportedLine) {
 	for _, o := range d.Debts { // A rule's name for the payee can add to the debts that the line itself fits.
-		internals.Seen = internals.Seen.With(model.SeenDebt, o.Ref)
+		told.Seen = told.Seen.With(model.SeenDebt, o.Ref)
 	}
 
-	internals.FundImplied = d.FundImplied && model.NeedsFund(d.Answer)
-	if internals.FundImplied && l.FollowsPayment() {
+	told.FundImplied = d.FundImplied && d.Answer.NeedsFund()
+	if told.FundImplied && l.FollowsPayment() {
 		if e := w.OriginalOf(l); e != nil {
-			internals.OriginalFund = e.MainFund()
+			told.OriginalFund = e.MainFund()
 		}
 	}
-	internals.CategoryImplied = d.What == AsFee && d.Category == model.FeeCategory(w.Fund(d.Fund))
-	if d.What == "" || d.What == AsSkipped {
-		internals.UsualFund = w.classifier.FundIfNew(l)
+	told.CategoryImplied = d.What == model.AsFee && d.Category == model.FeeCategory(w.Fund(d.Fund))
+	if d.What == "" || d.What == model.AsSkipped {
+		told.UsualFund = w.classifier.FundIfNew(l)
 	}
 }

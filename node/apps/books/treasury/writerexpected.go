@@ -34,7 +34,7 @@ func (w *writer) openDebts(ctx context.Context, p problem.Progress) (open, guess
 		return nil, nil, nil
 	}
 
-	open, guessed, err = w.ix.revealer().OpenItems(ctx, w.Balance, p)
+	open, guessed, err = w.ix.Revealer().OpenItems(ctx, w.Balance, p)
 	isForeign := func(o books.ReportLine) bool {
 		return o.Asset != w.Account.Asset || !slices.Contains(accounts, o.Of) || w.Fund(o.Fund) == nil
 	}
@@ -46,7 +46,7 @@ func (w *writer) approvedPayments(ctx context.Context, p problem.Progress) (appr
 	if w.Balance.Approver == nil {
 		return nil, nil
 	}
-	all, err := w.ix.Proposals(ctx, w.ix.question.Book, p)
+	all, err := w.ix.Revealer().Proposals(ctx, w.ix.question.Book, p)
 	if err != nil {
 		return nil, err
 	}

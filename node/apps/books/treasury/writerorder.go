@@ -46,7 +46,7 @@ const transfersCompared = 32
 // all funds together.
 func (w *writer) lacksMoney(l *model.Line) bool {
 	a := w.options.Answers[l.Ref]
-	if a.What != AsTransfer || len(w.Funds) < 2 {
+	if a.What != model.AsTransfer || len(w.Funds) < 2 {
 		return false
 	}
 	source, _, total := w.TransferShares(l, &model.Outcome{Answer: a})

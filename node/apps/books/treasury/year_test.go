@@ -18,6 +18,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/nodetest"
 )
 
@@ -155,8 +156,8 @@ func (y *importer) workThroughInbox() {
 		g := groups[0]
 		d := treasury.Decisions{Accept: []string{g.ID}}
 		for _, l := range g.Lines {
-			if g.IsMatch() && (g.Doubt == treasury.DoubtSettles || outsider.MatchString(l.Said+l.Evidence)) {
-				d = treasury.Decisions{Reject: []string{g.ID}, Only: []string{l.BankRef()}}
+			if g.IsMatch() && (g.Doubt == model.DoubtSettles || outsider.MatchString(l.Said+l.Evidence)) {
+				d = treasury.Decisions{Reject: []string{g.ID}, Only: []string{l.BankRef}}
 			}
 		}
 		switch {
@@ -165,7 +166,7 @@ func (y *importer) workThroughInbox() {
 		case d.Reject != nil:
 			rejected[g.ID] = true
 		case g.Acceptable:
-		case g.Suggestion.What == treasury.AsTransfer && g.Doubt == "":
+		case g.Suggestion.What == model.AsTransfer && g.Doubt == "":
 			d.Change.Account = "Bank"
 		default:
 			groups = groups[1:]

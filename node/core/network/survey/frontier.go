@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/delay"
 	"pyvnode/ledger/store"
 	"pyvnode/p2p"
 )
@@ -17,7 +18,7 @@ func (s *Survey) probeFrontier(ctx context.Context, party ledger.Origin, retry b
 	defer cancel()
 
 	own := s.o.Network.DeliverableLedger()
-	for pause(ctx, tick) { // in which the party can fetch this node's newest entries
+	for delay.Sleep(ctx, tick) { // in which the party can fetch this node's newest entries
 		asked := time.Now()
 		theirs, err := p2p.AskFrontier(ctx, s.o.Network.Host(), party.PeerID(), s.o.Store)
 		if err != nil {
@@ -41,7 +42,7 @@ func (s *Survey) probeFrontier(ctx context.Context, party ledger.Origin, retry b
 // awaitHeads waits until the ledger has everything in a frontier, and reports false if ctx is done first.
 func (s *Survey) awaitHeads(ctx context.Context, theirs ledger.Frontier) bool {
 	for !reaches(s.o.Store.Frontier(), theirs) {
-		if !pause(ctx, tick/10) {
+		if !delay.Sleep(ctx, tick/10) {
 			return false
 		}
 	}
@@ -67,14 +68,4 @@ func reaches(a, b ledger.Frontier) bool {
 		}
 	}
 	return true
-}
-
-// pause waits for d, and reports false if ctx is done first.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -135,11 +135,6 @@ func auditDirectory(ctx context.Context, path string, o Auditing) (*audit.Report
 	return report, nil
 }
 
-// AuditError returns an error if an audit had findings, a grave fork or nothing to check.
-func AuditError(path string, r *audit.Report) error {
-	return VerdictError(path, health.Judge(health.Checks{Report: r}))
-}
-
 // VerdictError returns an error unless the ledger at path passed its checks.
 func VerdictError(path string, v *health.Verdict) error {
 	if v.Outcome != health.OutcomeEmpty {

@@ -129,10 +129,10 @@ func (s *Source) present(ctx context.Context, q *Query) (*Page, error) {
 
 func (s *Source) openCursor(ctx context.Context, q *Query) (*cursor, error) {
 	if q.Cursor == "" {
-		if missing := records.Missing(ctx, s.Reader); missing != nil {
+		if missing := s.Reader.Missing(ctx); missing != nil {
 			return nil, s.missingError(ctx, missing)
 		}
-		return s.startOf(records.Ledgers(ctx, s.Reader)[0].Genesis().Network(), q), nil
+		return s.startOf(s.Reader.Ledgers(ctx)[0].Genesis().Network(), q), nil
 	}
 	if network, err := ledger.ParseHash(q.Cursor); err == nil {
 		return s.startOf(network, q), nil
@@ -168,7 +168,7 @@ func (s *Source) read(ctx context.Context, q *Query, c *cursor, t turn) (*Page, 
 		p.complete = complete
 		return t.fill(ctx, p)
 	}
-	for e := range records.History(ctx, s.Reader) {
+	for e := range s.Reader.History(ctx) {
 		if c.Network == e.Genesis().Network() {
 			return s.readEarlier(ctx, q, c, e, successor, t)
 		}
@@ -179,7 +179,7 @@ func (s *Source) read(ctx context.Context, q *Query, c *cursor, t turn) (*Page, 
 	if root >= 0 && root+int(c.Depth) > s.Chain.Index(s.Reader.Genesis().Network()) {
 		return &Page{Page: client.Page{Events: []client.Event{}, Behind: true}}, nil
 	}
-	if m := records.Missing(ctx, s.Reader); m != nil && (m.Network == c.Network || s.Chain.Index(c.Network) >= 0) {
+	if m := s.Reader.Missing(ctx); m != nil && (m.Network == c.Network || s.Chain.Index(c.Network) >= 0) {
 		return nil, s.missingError(ctx, m)
 	}
 	return nil, badCursor("the cursor belongs to another network, " + c.Network.Short())
@@ -220,7 +220,7 @@ func (s *Source) readEarlier(
 }
 
 func (s *Source) missingError(ctx context.Context, missing *records.MissingError) error {
-	oldest := records.Ledgers(ctx, s.Reader)[0].Genesis().Network()
+	oldest := s.Reader.Ledgers(ctx)[0].Genesis().Network()
 	hint := "wait until this node has fetched it, or ask another node; to skip it, use the cursor " + oldest.String()
 	return problem.Refuse(problem.ClassFailure, problem.EarlierMissing, hint,
 		"this node lacks the ledger of the earlier network %s", missing.Network.Short())

@@ -219,7 +219,7 @@ func TestChangeOfParties(t *testing.T) {
 		first := ledgertest.NewNetwork(t, chain.Last()).Put("bob")
 		s := newSource(t, chain.Last(), first)
 		s.Chain = chain
-		records.Link(s.Reader, archive{chain, held})
+		s.Reader.Link(archive{chain, held})
 		return s, first
 	}
 	switched, fresh := successor(final, "alice", "bob")

@@ -279,7 +279,7 @@ func (p *pager) deliver(ctx context.Context, e *ledger.Entry, state client.State
 	if err != nil {
 		return err
 	}
-	routes, err := records.Routes(ctx, p.reader, []records.Place{records.PlaceOf(e)})
+	routes, err := p.reader.Routes(ctx, []records.Place{records.PlaceOf(e)})
 	if err != nil {
 		return err
 	}

@@ -13,7 +13,7 @@ import (
 
 // PutBatch stores records in order, and returns the outcome of each. It submits them together, so that
 // they share one fsync. An error concerns the whole batch, such as a node that cannot write now.
-func PutBatch(ctx context.Context, w *Writer, requests []PutRequest) ([]records.Outcome, error) {
+func (w *Writer) PutBatch(ctx context.Context, requests []PutRequest) ([]records.Outcome, error) {
 	minting, cancel := context.WithTimeout(ctx, mintTimeout)
 	defer cancel()
 	checker := ledger.Checker{Genesis: w.genesis}

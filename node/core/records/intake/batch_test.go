@@ -19,7 +19,7 @@ func TestBatchIsOneCommit(t *testing.T) {
 	p := nodetest.Opened(t, g, store.Options{Key: ledgertest.Key("alice"), Committed: func(store.Commit) { commits.Add(1) }})
 	w := intake.NewWriter(g, intake.SubmitTo(p.S.Submit), authority.Operator(), nil)
 
-	_, err := intake.PutBatch(t.Context(), w, slices.Repeat([]intake.PutRequest{{Kind: "note", JSON: []byte("true")}}, 256))
+	_, err := w.PutBatch(t.Context(), slices.Repeat([]intake.PutRequest{{Kind: "note", JSON: []byte("true")}}, 256))
 	nodetest.Must(t, err)
 	if stored := p.S.Count("note"); stored != 256 || commits.Load() > 1 {
 		t.Errorf("%d records took %d commits, want 256 in one", stored, commits.Load())

@@ -126,7 +126,7 @@ type ConditionalSubmitter func(ctx context.Context, drafts []*ledger.Draft, cond
 
 // WithConditions returns a writer that passes records to submit whenever one of them has a condition.
 // Other writers refuse such records.
-func WithConditions(w *Writer, submit ConditionalSubmitter) *Writer {
+func (w *Writer) WithConditions(submit ConditionalSubmitter) *Writer {
 	conditional := *w
 	conditional.submitIf = submit
 	return &conditional

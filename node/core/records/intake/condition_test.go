@@ -43,7 +43,7 @@ func newKeyedParty(t *testing.T, g *ledger.Genesis, name string) *keyedParty {
 
 	p.reader = records.NewReader(s, new(ledgertest.Origin(name)))
 	guard := intake.NewKeyGuard(keyindex.New(p.reader, "", slog.New(slog.DiscardHandler)), p.submit, nil)
-	w := intake.WithConditions(intake.NewWriter(g, guard.Submit, authority.Operator(), nil), guard.SubmitIf)
+	w := intake.NewWriter(g, guard.Submit, authority.Operator(), nil).WithConditions(guard.SubmitIf)
 	p.writer = w.By(authority.Operator())
 	return p
 }
@@ -88,7 +88,7 @@ func (p *keyedParty) ref(seq uint64) string {
 // put stores a batch, and compares the results: "stored", or a reason and the newest record.
 func (p *keyedParty) put(want string, batch ...intake.PutRequest) {
 	p.t.Helper()
-	outcomes, err := intake.PutBatch(p.t.Context(), p.writer, batch)
+	outcomes, err := p.writer.PutBatch(p.t.Context(), batch)
 	if err != nil {
 		p.t.Error(err)
 	}
@@ -187,7 +187,7 @@ func TestConditionByContent(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
 	contentAfter := func(p *keyedParty, req intake.PutRequest) string {
-		outcomes, err := intake.PutBatch(t.Context(), p.writer, []intake.PutRequest{req})
+		outcomes, err := p.writer.PutBatch(t.Context(), []intake.PutRequest{req})
 		nodetest.Must(t, err)
 		return outcomes[0].ContentID.String()
 	}
@@ -248,7 +248,7 @@ func TestConditionNeedsAllEarlierLedgers(t *testing.T) {
 	doc := ledgertest.Doc("alice")
 	doc.Predecessor = &ledger.Predecessor{Network: ledger.Hash{1}, Digest: ledger.Hash{2}}
 	p := newKeyedParty(t, ledgertest.Genesis(t, doc), "alice")
-	records.Link(p.reader, lostLedgers{})
+	p.reader.Link(lostLedgers{})
 
 	p.put("earlier-missing, stored", version(1, "1", "absent"), version(2, "2", ""))
 	p.put("duplicate", version(2, "2", "absent"))

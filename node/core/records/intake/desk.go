@@ -49,7 +49,7 @@ func NewDesk(s *store.Store, own ledger.Origin, rules Rules) *Desk {
 }
 
 // ShareCount gives the desk of w the count of a running node, so that it need not keep its own.
-func ShareCount(w *Writer, c Count) {
+func (w *Writer) ShareCount(c Count) {
 	w.desk.mu.Lock()
 	defer w.desk.mu.Unlock()
 	w.desk.tallies = c

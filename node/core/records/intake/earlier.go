@@ -30,7 +30,7 @@ func NewChainImporter(s *store.Store, a Archive) *Importer { return &Importer{s:
 
 // OnBehind has i call follow when a file's certified handovers lead beyond the node's network. follow
 // reports whether the node will switch to the file's network. Call it before i is used.
-func OnBehind(i *Importer, follow func(*handover.Chain) (bool, error)) { i.follow = &follow }
+func (i *Importer) OnBehind(follow func(*handover.Chain) (bool, error)) { i.follow = &follow }
 
 // ReasonSwitching is the reason code of an import that can be repeated once the node has switched.
 const ReasonSwitching = "not-ready"

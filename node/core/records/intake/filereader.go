@@ -60,7 +60,7 @@ func OpenEntries(ctx context.Context, path string, o store.DirOptions, own *ledg
 		}
 
 		r = &FileReader{records.NewReader(file.open[file.chain.Last().Network()].Store, own), file.close}
-		records.Link(r.Reader, file)
+		r.Reader.Link(file)
 		return nil
 	})
 	return r, err

@@ -21,7 +21,7 @@ type GivenUp struct {
 // RefuseGivenUp makes the importer i refuse the entries that the node gave up, unless the entries
 // that they depend on are stored or in the same file. lookup is called for each import. Call
 // RefuseGivenUp before i is used.
-func RefuseGivenUp(i *Importer, lookup func() GivenUp) { i.givenUp = &lookup }
+func (i *Importer) RefuseGivenUp(lookup func() GivenUp) { i.givenUp = &lookup }
 
 // givenUpCheck keeps given-up entries from a store that cannot accept them. The store would take such
 // an entry as proof that a newer copy of its log exists, and sign nothing until that copy arrives.

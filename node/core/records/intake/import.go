@@ -137,7 +137,7 @@ type Importer struct {
 }
 
 // OnFailure has i pass the error of a failed import to explain, and return its result. Call it before i is used.
-func OnFailure(i *Importer, explain func(error) error) { i.explain = &explain }
+func (i *Importer) OnFailure(explain func(error) error) { i.explain = &explain }
 
 // NewImporter returns an importer for a store.
 func NewImporter(s *store.Store) *Importer { return &Importer{s: s} }

@@ -139,7 +139,7 @@ func (g *KeyGuard) check(ctx context.Context, d *ledger.Draft, c Condition) (new
 		return "", duplicate
 	}
 
-	if missing := records.Missing(ctx, g.index.Reader()); missing != nil {
+	if missing := g.index.Reader().Missing(ctx); missing != nil {
 		return "", problem.Refuse(problem.ClassFailure, problem.EarlierMissing, "wait until this node has fetched it",
 			"the condition cannot be checked: this node lacks the ledger of the earlier network %s", missing.Network.Short())
 	}
@@ -161,7 +161,7 @@ func (g *KeyGuard) check(ctx context.Context, d *ledger.Draft, c Condition) (new
 // findRetry looks among the records with a draft's header for this party's copy of it, and for a
 // different record of any party.
 func (g *KeyGuard) findRetry(ctx context.Context, d *ledger.Draft) (duplicate *store.DuplicateError, conflict *store.ConflictError, err error) {
-	for _, in := range records.Ledgers(ctx, g.index.Reader()) {
+	for _, in := range g.index.Reader().Ledgers(ctx) {
 		c, err := store.CatalogOf(ctx, in.Store())
 		if err != nil {
 			return nil, nil, err
@@ -171,7 +171,7 @@ func (g *KeyGuard) findRetry(ctx context.Context, d *ledger.Draft) (duplicate *s
 			return nil, nil, err
 		}
 
-		own := records.PartyKey(in)
+		own := in.PartyKey()
 		for _, e := range entries {
 			_, id, err := records.ContentOf(e)
 			at := e.Ref()
@@ -201,7 +201,7 @@ func (g *KeyGuard) explainRefusal(ctx context.Context, err error, newest string)
 	}
 
 	r := g.index.Reader()
-	if own, _ := records.InNetwork(ctx, r, duplicate.Ended).Own(); duplicate.Origin == own {
+	if own, _ := r.InNetwork(ctx, duplicate.Ended).Own(); duplicate.Origin == own {
 		return err
 	}
 	network := cmp.Or(duplicate.Ended, r.Genesis().Network())

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/problem"
@@ -58,13 +57,6 @@ func CheckAnonymous(kind string, packed []byte) error {
 		return anonymousOnly(claims.Personal)
 	}
 	return nil
-}
-
-// CheckPersonal applies the [NoPersonalVotesServed] rule to a vote. The error is a
-// [*PersonalDataError] or comes from the store.
-func (w *Writer) CheckPersonal(ctx context.Context, d *ledger.Draft) error {
-	claims := authority.ReadClaims(d.Kind, d.Payload, w.rules)
-	return w.desk.checkPersonal(ctx, &claims)
 }
 
 // checkPersonal rejects a vote that identifies its voter if the node serves its ballot and the

@@ -43,7 +43,7 @@ type Writer struct {
 	journal *journal.Journal // nil if writes are not journalled
 	as      journal.Entry
 
-	submitIf ConditionalSubmitter // nil unless [WithConditions] was called
+	submitIf ConditionalSubmitter // nil unless [Writer.WithConditions] was called
 
 	throttle *throttle     // nil if no user is limited
 	limiter  *rate.Limiter // nil if the author is not limited

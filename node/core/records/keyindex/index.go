@@ -147,7 +147,7 @@ func (x *Index) open(ctx context.Context) error {
 	}
 	x.db = db
 
-	for _, in := range records.Ledgers(ctx, x.reader) {
+	for _, in := range x.reader.Ledgers(ctx) {
 		// An interruption would leave the database open without its marks.
 		if err := x.loadMarks(context.WithoutCancel(ctx), in.Store()); err != nil {
 			return indexError{err}

@@ -42,7 +42,7 @@ func (m Match) Read(ctx context.Context) (*ledger.Entry, error) {
 // each. It starts after a match, or at the beginning if that is the zero value.
 func (x *Index) History(ctx context.Context, key Key, after Match, limit int) (all []Match, err error) {
 	x.used.Store(true)
-	ledgers := records.Ledgers(ctx, x.reader)
+	ledgers := x.reader.Ledgers(ctx)
 	ledgers = ledgers[max(0, slices.Index(ledgers, after.In)):]
 
 	err = x.withUpdated(ctx, func() error {
@@ -71,8 +71,8 @@ func (x *Index) History(ctx context.Context, key Key, after Match, limit int) (a
 func (x *Index) Newest(ctx context.Context, key Key) (newest *Match, err error) {
 	x.used.Store(true)
 	err = x.withUpdated(ctx, func() error {
-		for _, in := range slices.Backward(records.Ledgers(ctx, x.reader)) {
-			last, err := x.findLast(ctx, in.Store(), key, records.PartyKey(in))
+		for _, in := range slices.Backward(x.reader.Ledgers(ctx)) {
+			last, err := x.findLast(ctx, in.Store(), key, in.PartyKey())
 			if err != nil {
 				return err
 			}

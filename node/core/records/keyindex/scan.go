@@ -17,7 +17,7 @@ func ScanNewest(ctx context.Context, r *records.Reader, keys map[Key]bool) (map[
 		return newest, nil
 	}
 
-	for _, in := range records.Ledgers(ctx, r) {
+	for _, in := range r.Ledgers(ctx) {
 		if err := scanNewestIn(ctx, in, keys, newest); err != nil {
 			return nil, fmt.Errorf("look the keys up: %w", err)
 		}
@@ -37,7 +37,7 @@ func scanNewestIn(ctx context.Context, in *records.Reader, keys map[Key]bool, ne
 	if err != nil {
 		return err
 	}
-	party := records.PartyKey(in)
+	party := in.PartyKey()
 	for e, err := range in.Store().Log(ctx, party, 0, c.Undisputed(party)) {
 		if err != nil {
 			return err

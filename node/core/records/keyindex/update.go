@@ -65,7 +65,7 @@ func (x *Index) burst() uint64 {
 }
 
 func (x *Index) countEntries(ctx context.Context) (n uint64) {
-	for _, in := range records.Ledgers(ctx, x.reader) {
+	for _, in := range x.reader.Ledgers(ctx) {
 		n += in.Store().Held().Entries
 	}
 	return n
@@ -76,7 +76,7 @@ func (x *Index) update(ctx context.Context) error {
 	if x.db == nil {
 		return nil
 	}
-	for _, in := range records.Ledgers(ctx, x.reader) {
+	for _, in := range x.reader.Ledgers(ctx) {
 		s := in.Store()
 		for _, log := range s.Logs() {
 			id := logID{s.Genesis().Network(), log.Origin}

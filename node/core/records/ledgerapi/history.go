@@ -97,7 +97,7 @@ func (req *HistoryRequest) check() error {
 func describe(ctx context.Context, r *records.Reader, m keyindex.Match, e *ledger.Entry, covered Coverage) (client.Entry, error) {
 	disputed := m.In.Store().Disputed(m.Ref())
 	cosigned := covered != nil && m.In == r && covered(ctx, m.Ref())
-	if cosigned || records.IsFinal(ctx, r, records.Ended(m.In), m.Ref()) {
+	if cosigned || r.IsFinal(ctx, records.Ended(m.In), m.Ref()) {
 		return follow.EntryOf(e, client.Confirmed, disputed)
 	}
 
@@ -141,7 +141,7 @@ func parseHistoryCursor(ctx context.Context, r *records.Reader, text string) (ke
 		return keyindex.Match{}, problem.Refuse(problem.ClassUsage, "bad-cursor", hint, "the cursor is damaged or incomplete")
 	}
 
-	in := records.InNetwork(ctx, r, c.Network)
+	in := r.InNetwork(ctx, c.Network)
 	if in.Genesis().Network() != c.Network {
 		return keyindex.Match{}, problem.Refuse(problem.ClassUsage, "bad-cursor", hint,
 			"the cursor belongs to the network %s, whose ledger this node does not have", c.Network.Short())

@@ -112,8 +112,8 @@ type Lookup struct {
 
 // Receipt returns a record's receipt, with the handovers that a verifier needs.
 func (s *Service) Receipt(ctx context.Context, l Lookup) (*client.Receipt, error) {
-	reader := records.InNetwork(ctx, s.Reader, l.Network)
-	ambiguous, err := records.IsAmbiguous(ctx, reader, l.Ref, l.Kind)
+	reader := s.Reader.InNetwork(ctx, l.Network)
+	ambiguous, err := reader.IsAmbiguous(ctx, l.Ref, l.Kind)
 	if err != nil {
 		return nil, err
 	}
@@ -121,7 +121,7 @@ func (s *Service) Receipt(ctx context.Context, l Lookup) (*client.Receipt, error
 		return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "name one by its place", "%s names different records", l.Ref)
 	}
 
-	r, err := records.FindReceipt(ctx, reader, l.Ref, l.Kind, s.Receipts)
+	r, err := reader.FindReceipt(ctx, l.Ref, l.Kind, s.Receipts)
 	if err != nil {
 		if p := explain.Error(err); p.Class == problem.ClassPending { // its status, 202, would pass for success
 			err = &problem.RefusedError{Class: problem.ClassFailure, Reason: p.Reason, Detail: p.Message, Hint: p.Hint, ToDo: p.ToDo}

@@ -20,7 +20,7 @@ var errBatchTimeout = problem.Refuse(problem.ClassPending, "batch-timeout", "sen
 // that needs them is stored in parts, and only the first part may start after the deadline. Every retry
 // then makes progress.
 func (s *Service) storeBatch(ctx context.Context, batch Batch, deadline time.Time) ([]records.Outcome, error) {
-	outcomes, err := intake.PutBatch(ctx, s.Writer, s.nextPart(ctx, batch))
+	outcomes, err := s.Writer.PutBatch(ctx, s.nextPart(ctx, batch))
 	if err != nil {
 		return nil, err
 	}
@@ -33,7 +33,7 @@ func (s *Service) storeBatch(ctx context.Context, batch Batch, deadline time.Tim
 		if !time.Now().Before(deadline) {
 			return failRest(errBatchTimeout), nil
 		}
-		part, err := intake.PutBatch(ctx, s.Writer, s.nextPart(ctx, batch[len(outcomes):]))
+		part, err := s.Writer.PutBatch(ctx, s.nextPart(ctx, batch[len(outcomes):]))
 		switch {
 		case err == nil:
 			outcomes = append(outcomes, part...)
@@ -80,7 +80,7 @@ func (s *Service) findProof(ctx context.Context, req *intake.PutRequest) (stored
 	found, _ := s.Reader.Find(ctx, records.Reference{Content: &id}, req.Kind) // at worst, the work is repeated
 	required := s.Reader.Genesis().StrengthOf(req.Kind)
 	for _, f := range found {
-		if records.InNetwork(ctx, s.Reader, f.Ended).Genesis().StrengthOf(req.Kind) >= required {
+		if s.Reader.InNetwork(ctx, f.Ended).Genesis().StrengthOf(req.Kind) >= required {
 			return &f, false
 		}
 	}

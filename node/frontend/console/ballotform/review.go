@@ -138,7 +138,7 @@ func (r *review) Emails() bool { return r.ByEmail() && r.Coverage.Emailed > 0 }
 func (r *review) Printed() int { return r.Members - r.Coverage.Emailed }
 
 // AwaitsPhone reports whether the address has yet to be tested with a phone.
-func (r *review) AwaitsPhone() bool { return health.AwaitsPhone(r.Address) }
+func (r *review) AwaitsPhone() bool { return r.Address.AwaitsPhone() }
 
 // missingStep is a page that the officer has to visit before voting can open.
 type missingStep struct {

@@ -12,7 +12,6 @@ import (
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/audience"
@@ -57,7 +56,7 @@ func (l *Loader) Named(x *web.Exchange, page, name string) (View, error) {
 	if err != nil {
 		return View{}, err
 	}
-	own, _ := records.InNetwork(x.Context(), l.Reader(), s.Ended).Own() // the party's key at the time
+	own, _ := l.Reader().InNetwork(x.Context(), s.Ended).Own() // the party's key at the time
 	b := View{
 		BallotStatus: s, Here: page, Officer: x.HasRole(users.Officer), Node: own, names: l.DeskNames(x),
 		Desk: x.HasRole(users.Desk) && (len(s.Desks) > 0 || s.Sealed != nil),

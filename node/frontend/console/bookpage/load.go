@@ -83,12 +83,12 @@ func (ts *Treasuries) Check(x *web.Exchange, b View) (*treasury.Checked, error) 
 // CheckStatements renews the findings about imported statements, if the vault is unlocked. It returns the
 // entries that may be doubled.
 func (ts *Treasuries) CheckStatements(x *web.Exchange, b View) (doubled []treasury.DoubledEntry, err error) {
-	if !b.Own || books.RequireHistory(b.BookBalance) != nil {
+	if !b.Own || b.BookBalance.RequireHistory() != nil {
 		return nil, nil
 	}
 	err = ts.WithNames(x, func(t *treasury.Treasury) (err error) {
 		if t.Vault != nil {
-			_, doubled, err = treasury.CheckStatements(x.Context(), t, b.Question(), nil)
+			_, doubled, err = t.CheckStatements(x.Context(), b.Question(), nil)
 		}
 		return err
 	})
@@ -98,6 +98,6 @@ func (ts *Treasuries) CheckStatements(x *web.Exchange, b View) (doubled []treasu
 // NameEntries adds names to the entries in a book's warnings, if the vault is unlocked.
 func (ts *Treasuries) NameEntries(x *web.Exchange, b View) error {
 	return ts.WithNames(x, func(t *treasury.Treasury) error {
-		return treasury.NameEntries(x.Context(), t, b.BookBalance, b.Checked.BookCheck)
+		return t.Revealer().NameEntries(x.Context(), b.BookBalance, b.Checked.BookCheck)
 	})
 }

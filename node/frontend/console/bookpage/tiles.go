@@ -44,7 +44,7 @@ func (b View) AccountTiles() *AccountTiles {
 			continue
 		}
 		tile := accountTile{BookAccount: a}
-		for _, done := range books.ReconciliationsOf(b.Checked.BookCheck, &a) {
+		for _, done := range b.Checked.BookCheck.ReconciliationsOf(&a) {
 			if done.Unexplained() {
 				tile.Disagrees = true
 			} else {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/balances"
 )
 
 // otherWarnings returns the number of warnings besides the one about waiting lines, which pages count themselves.
@@ -43,13 +43,13 @@ func (b View) ReconcileLink(a books.BookAssertion) string {
 
 // shownGap is a gap with the links to what may close it.
 type shownGap struct {
-	treasury.BalanceGap
+	balances.BalanceGap
 	Book View
 	Link string // of the reconciliation for that day
 }
 
 // ShownGap returns a gap with its links.
-func (b View) ShownGap(g treasury.BalanceGap) shownGap {
+func (b View) ShownGap(g balances.BalanceGap) shownGap {
 	closing := books.BookAssertion{Account: g.Account, Asset: g.Asset, Date: g.Date, Asserted: g.Bank}
 	isDebt := func(a books.BookAccount) bool { return a.Label == g.Account && books.SignOf(a.Class) < 0 }
 	if units, err := books.ParseBalance(g.Asset, g.Bank); err == nil && slices.ContainsFunc(b.Accounts, isDebt) {
@@ -68,7 +68,7 @@ func (g shownGap) Size() string { return strings.TrimPrefix(g.Off, "-") }
 type Reconciliation struct{ books.BankReconciliation }
 
 // Rows returns the labels and amounts of the sum.
-func (r Reconciliation) Rows() [][2]string { return books.ReconciliationRows(r.BankReconciliation) }
+func (r Reconciliation) Rows() [][2]string { return r.BankReconciliation.Rows() }
 
 // Reconciliations prepares some reconciliations for a page.
 func Reconciliations(all []books.BankReconciliation) (shown []Reconciliation) {

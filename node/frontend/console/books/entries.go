@@ -48,7 +48,7 @@ func (h *Handlers) readBookPage(x *web.Exchange, t *treasury.Treasury) (*bookPag
 	if public := t.Letterhead.Public; public != "" && !b.Ended {
 		data.Public = public + "/en" + b.Path()
 	}
-	if data.Found, err = t.Search(x.Context(), q, nil); err != nil && bookpage.IsInputError(err) {
+	if data.Found, err = t.Revealer().Search(x.Context(), q, nil); err != nil && bookpage.IsInputError(err) {
 		form.FailWith("", err)
 		data.Found = new(reveal.Entries)
 		tabs, err := h.Treasuries.LoadWithTabs(x, data.Here)

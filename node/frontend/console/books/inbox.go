@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/balances"
 	"pyvnode/node/base/problem"
 	printed "pyvnode/node/base/text/paper"
 	"pyvnode/node/frontend/console/bookpage"
@@ -83,7 +84,7 @@ func (h *Handlers) answerDoubled(x *web.Exchange) error {
 
 // NothingToDo reports whether there is nothing to do.
 func (d inboxData) NothingToDo() bool {
-	mayLackOpening := func(u treasury.UncheckedBalance) bool { return u.Opening != "" }
+	mayLackOpening := func(u balances.UncheckedBalance) bool { return u.Opening != "" }
 	if d.Checked.Unchecked || slices.ContainsFunc(d.Checked.Backlog.Unchecked, mayLackOpening) {
 		return false
 	}
@@ -135,7 +136,7 @@ func (h *Handlers) shownProposals(x *web.Exchange, name string, keep func(*books
 			if !keep(&p.BookProposal) {
 				continue
 			}
-			private, err := t.Proposal(&p)
+			private, err := t.Revealer().Proposal(&p)
 			if err != nil {
 				return err
 			}

@@ -5,11 +5,12 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/balances"
 )
 
 func TestNothingToDoNeedsACompleteCheck(t *testing.T) {
 	t.Parallel()
-	lacksOpening := []treasury.UncheckedBalance{{Opening: "5.00"}}
+	lacksOpening := []balances.UncheckedBalance{{Opening: "5.00"}}
 	for name, add := range map[string]func(*inboxData){
 		"nothing":                   func(*inboxData) {},
 		"unchecked statements":      func(d *inboxData) { d.Checked.Unchecked = true },

@@ -47,7 +47,7 @@ func (r shownReceipt) Picture() bool {
 func (h *Handlers) shownReceipts(t *treasury.Treasury, b bookpage.View, commits []ledger.Hash, key, value string) (shownReceipts, error) {
 	shown := shownReceipts{Path: b.Path(), Query: template.URL(url.Values{key: {value}}.Encode()), ID: receiptField, Own: b.Own, Form: web.NewForm()}
 	shown.Unlock = h.UnlockPrompt(shown.Form)
-	all, err := t.Receipts(commits)
+	all, err := t.Revealer().Receipts(commits)
 	for _, r := range all {
 		if r.Name == "" {
 			shown.Missing++

@@ -164,7 +164,7 @@ func (h *Handlers) readReport(x *web.Exchange, d *reportData) error {
 	}
 	d.Locked = d.Own && h.Treasuries.NamesLocked()
 	return h.withReportNames(x, of.Book, func(t *treasury.Treasury) error {
-		return t.AddNames(x.Context(), books.EntriesQuestion{BookQuestion: of}, d.Sheet, nil)
+		return t.Revealer().AddNames(x.Context(), books.EntriesQuestion{BookQuestion: of}, d.Sheet, nil)
 	})
 }
 
@@ -210,7 +210,7 @@ func (h *Handlers) readAnnualReport(x *web.Exchange, d *reportData) error {
 // owed lists the open items, with names if the vault is unlocked.
 func (h *Handlers) owed(x *web.Exchange, of books.ReportQuestion) (out *books.BookReport, err error) {
 	err = h.withReportNames(x, of.Book, func(t *treasury.Treasury) error {
-		out, err = t.Owed(x.Context(), of, nil)
+		out, err = t.Revealer().Owed(x.Context(), of, nil)
 		return err
 	})
 	return out, err

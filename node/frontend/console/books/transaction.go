@@ -53,7 +53,7 @@ func (h *Handlers) readTransaction(x *web.Exchange) (*transactionData, error) {
 	}
 	data := &transactionData{View: b, Done: x.URL.Query().Get("done")}
 	err = h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
-		found, err := t.Search(x.Context(), books.EntriesQuestion{BookQuestion: b.Question(), Ref: ref}, nil)
+		found, err := t.Revealer().Search(x.Context(), books.EntriesQuestion{BookQuestion: b.Question(), Ref: ref}, nil)
 		if err != nil {
 			return err
 		}
@@ -69,7 +69,7 @@ func (h *Handlers) readTransaction(x *web.Exchange) (*transactionData, error) {
 	if data.Motion, err = h.citedMotion(x, b.ID, e.Motion); err != nil {
 		return nil, err
 	}
-	r := records.InNetwork(x.Context(), h.ShownReader(), cmp.Or(e.Ended, b.EndedIn))
+	r := h.ShownReader().InNetwork(x.Context(), cmp.Or(e.Ended, b.EndedIn))
 	standings, err := r.Standings(x.Context(), []records.Place{e.Place})
 	if err != nil {
 		return nil, err

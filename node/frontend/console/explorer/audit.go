@@ -4,7 +4,6 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
-	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
 )
@@ -26,7 +25,7 @@ type auditData struct {
 
 func (h *Handlers) showAudit(x *web.Exchange) error {
 	data := auditData{Now: h.Feed.CurrentID(), Status: h.Status(), Saves: x.HasRole(users.Admin | users.Officer | users.Treasurer)}
-	forks, err := records.Forks(x.Context(), h.Reader())
+	forks, err := h.Reader().Forks(x.Context())
 	if err != nil {
 		return err
 	}

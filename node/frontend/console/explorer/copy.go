@@ -64,7 +64,7 @@ func (h *Handlers) checkCopy(ctx context.Context, path string, p problem.Progres
 	}
 
 	signed := !report.Network.IsZero()
-	known := report.Network == records.InNetwork(ctx, h.Reader(), report.Network).Genesis().Network()
+	known := report.Network == h.Reader().InNetwork(ctx, report.Network).Genesis().Network()
 	found := &checkedCopy{Report: report, OtherNetwork: signed && !known}
 	checks := health.Checks{Report: report, Acknowledged: h.acknowledgements(), KnownNetwork: known}
 
@@ -103,7 +103,7 @@ func (h *Handlers) recountCopy(ctx context.Context, path string, found *checkedC
 	if found.OtherNetwork {
 		return recounted, nil
 	}
-	return recounted, found.compareEntries(ctx, r.Reader, records.InNetwork(ctx, h.Reader(), found.Report.Network))
+	return recounted, found.compareEntries(ctx, r.Reader, h.Reader().InNetwork(ctx, found.Report.Network))
 }
 
 // compareEntries finds what no audit of one copy can: that it is stale, or was rewritten as a whole.

@@ -73,7 +73,7 @@ func (h *Handlers) showRecord(x *web.Exchange) error {
 // readerFor returns the reader of the network that the query names, or of the current one.
 func (h *Handlers) readerFor(x *web.Exchange) *records.Reader {
 	network, _ := ledger.ParseHash(x.URL.Query().Get("network")) // zero if there is none
-	return records.InNetwork(x.Context(), h.ShownReader(), network)
+	return h.ShownReader().InNetwork(x.Context(), network)
 }
 
 // payloadFields returns the fields of a payload in their order. Values other than text are JSON.

@@ -188,7 +188,7 @@ func (h *Handlers) findBooks(ctx context.Context, x *web.Exchange, d *findData) 
 			if one.Continued { // its successor has the same entries
 				continue
 			}
-			found, err := t.Search(ctx, books.EntriesQuestion{BookQuestion: books.BookQuestion{Book: one.ID.String()}, Text: d.What, Corrected: true, Limit: findEntries}, nil)
+			found, err := t.Revealer().Search(ctx, books.EntriesQuestion{BookQuestion: books.BookQuestion{Book: one.ID.String()}, Text: d.What, Corrected: true, Limit: findEntries}, nil)
 			if err != nil {
 				return err
 			}

@@ -269,7 +269,7 @@ func (h *Handlers) sendMailing(x *web.Exchange) error {
 	if x.PostForm.Has("only") && m.Only == "" {
 		return h.showMailingWith(x, explain.Error(mail.ErrNobody))
 	}
-	if a := h.Status().Address; a != nil && health.AwaitsPhone(a) && m.Kind == mail.Card && m.SampleTo == "" && !m.Cancel {
+	if a := h.Status().Address; a != nil && a.AwaitsPhone() && m.Kind == mail.Card && m.SampleTo == "" && !m.Cancel {
 		return h.showMailingWith(x, explain.Error(health.ErrNoPhone))
 	}
 

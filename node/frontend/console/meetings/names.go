@@ -39,7 +39,7 @@ func (h *Handlers) particularsForm(x *web.Exchange, b ballotpage.View) (form *we
 		if r.Vault == nil {
 			return nil
 		}
-		p, err := registry.Particulars(x.Context(), r, b.ID.String())
+		p, err := r.Particulars(x.Context(), b.ID.String())
 		if err != nil {
 			return err
 		}

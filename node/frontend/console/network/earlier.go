@@ -12,7 +12,6 @@ import (
 	"pyvnode/node/base/problem"
 	printed "pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
@@ -47,7 +46,7 @@ type earlierData struct {
 
 // lastLinkCertified reports whether the previous network's parties approved this one.
 func (h *Handlers) lastLinkCertified(x *web.Exchange) bool {
-	for e := range records.History(x.Context(), h.Reader()) {
+	for e := range h.Reader().History(x.Context()) {
 		return e.Certified()
 	}
 	return false

@@ -2,7 +2,6 @@ package network
 
 import (
 	"pyvnode/node/base/access/users"
-	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/founding"
 	"pyvnode/node/frontend/web"
 )
@@ -19,7 +18,7 @@ func (h *Handlers) showInvitation(x *web.Exchange) error {
 	}
 	s := h.Node.Status()
 	var tunnel []string
-	if addr := health.TunnelAddr(&s); addr != "" {
+	if addr := s.TunnelAddr(); addr != "" {
 		tunnel = []string{addr}
 	}
 

@@ -108,13 +108,13 @@ func (h *Handlers) showNetwork(x *web.Exchange) error {
 		data.Network = data.Network.Plain()
 		data.Replication = data.Replication.Plain()
 	}
-	data.Evidence = records.Accusations(x.Context(), h.Reader())
+	data.Evidence = h.Reader().Accusations(x.Context())
 	return x.ShowPage("network", data)
 }
 
 // sendEvidence responds with the proof of a node's misbehaviour, as a file that anyone can verify.
 func (h *Handlers) sendEvidence(x *web.Exchange) error {
-	ev, err := records.FindAccusation(x.Context(), h.Reader(), x.PathValue("id"))
+	ev, err := h.Reader().FindAccusation(x.Context(), x.PathValue("id"))
 	if err != nil {
 		return err
 	}

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"pyvnode/node/base/access/users"
-	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
 	"pyvnode/node/services/unconfirmed"
@@ -43,7 +42,7 @@ func (h *Handlers) showUnconfirmedWith(x *web.Exchange, all []unconfirmed.Record
 		Records:     all[:shown],
 		More:        len(all) - shown,
 		Resubmitted: resubmitted,
-		Incomplete:  records.Missing(x.Context(), h.Reader()) != nil,
+		Incomplete:  h.Reader().Missing(x.Context()) != nil,
 	})
 }
 

@@ -126,7 +126,7 @@ func (s *Site) HasEarlier() bool { return s.Reader().Genesis().Predecessor != ni
 
 // GenesisOf returns the genesis document of an earlier network, or the current one for a zero ID.
 func (s *Site) GenesisOf(x *web.Exchange, ended ledger.Hash) *ledger.Genesis {
-	return records.InNetwork(x.Context(), s.ShownReader(), ended).Genesis()
+	return s.ShownReader().InNetwork(x.Context(), ended).Genesis()
 }
 
 // Caller returns the request's user as the caller of an operation.

@@ -5,14 +5,15 @@ import (
 	"strings"
 
 	"pyvnode/ledger/book"
-	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/booker"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/frontend/console/bookpage"
 )
 
 // answerFields is the classification of a statement line, as a text or as the fields of a form.
 type answerFields struct {
-	treasury.Answer
+	model.Answer
 	Book bookpage.View
 	ID   string // makes the fields' IDs unique
 }
@@ -21,14 +22,14 @@ type answerFields struct {
 type answerPage struct{ bookpage.View }
 
 // AnswerFields returns the fields for an answer.
-func (d answerPage) AnswerFields(a treasury.Answer, id string) answerFields {
+func (d answerPage) AnswerFields(a model.Answer, id string) answerFields {
 	return answerFields{Answer: a, Book: d.View, ID: id}
 }
 
 // ProposalForm returns the path, below the book's, of the form that asks for the approval which a
 // problem calls for. It returns "" for any other problem. p may be nil.
 func (answerPage) ProposalForm(p *problem.Problem) string {
-	if p == nil || !strings.Contains(p.Message, treasury.AskForApproval) {
+	if p == nil || !strings.Contains(p.Message, booker.AskForApproval) {
 		return ""
 	}
 	return "/do/propose"
@@ -37,8 +38,8 @@ func (answerPage) ProposalForm(p *problem.Problem) string {
 // kind is a classification of a line, with its text key.
 type kind struct{ Name, Text string }
 
-var kinds = []kind{{treasury.AsGift, "bank.gift"}, {treasury.AsIncome, "bank.no-gift"}, {treasury.AsPayment, "bank.payment"}, {treasury.AsFee, "bank.bank-fee"}, {treasury.AsTransfer, "bank.own-transfer"},
-	{treasury.AsExchange, "bank.exchange"}, {treasury.AsRefund, "bank.refund"}, {treasury.AsOwed, "bank.owed"}, {treasury.AsSkipped, "bank.skip"}}
+var kinds = []kind{{model.AsGift, "bank.gift"}, {model.AsIncome, "bank.no-gift"}, {model.AsPayment, "bank.payment"}, {model.AsFee, "bank.bank-fee"}, {model.AsTransfer, "bank.own-transfer"},
+	{model.AsExchange, "bank.exchange"}, {model.AsRefund, "bank.refund"}, {model.AsOwed, "bank.owed"}, {model.AsSkipped, "bank.skip"}}
 
 // Text returns the text key of a classification, or "" for an unknown one.
 func (f answerFields) Text() string {

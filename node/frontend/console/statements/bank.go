@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
@@ -86,9 +87,9 @@ func (h *Handlers) readStatementForm(x *web.Exchange) (*bankData, error) {
 		return nil, web.BadRequest("choose the file again", "the answers came back incomplete")
 	}
 	data.Read.AnyDate, data.Read.Profiles = x.PostFormValue("any-date") != "", filepath.Join(h.Data, bank.ProfilesDir)
-	data.Typed.Answers = map[string]treasury.Answer{}
+	data.Typed.Answers = map[string]model.Answer{}
 	for _, ref := range x.PostForm["later"] {
-		data.Typed.Answers[ref] = treasury.Answer{What: treasury.AsLater}
+		data.Typed.Answers[ref] = model.Answer{What: model.AsLater}
 	}
 	return data, nil
 }

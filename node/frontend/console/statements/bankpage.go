@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
@@ -63,8 +64,8 @@ func (d *bankData) Routine() bool {
 }
 
 // Shown returns the first lines that need no answer, beginning with those that would be booked.
-func (d *bankData) Shown() (lines []*treasury.ImportedLine) {
-	for _, state := range []string{treasury.LineBooked, treasury.LineAlike, treasury.LineSkipped, treasury.LineKnown} {
+func (d *bankData) Shown() (lines []*model.ImportedLine) {
+	for _, state := range []string{model.LineBooked, model.LineAlike, model.LineSkipped, model.LineKnown} {
 		for i := range d.Found.Lines {
 			if l := &d.Found.Lines[i]; l.State == state && len(lines) < linesShown {
 				lines = append(lines, l)
@@ -116,13 +117,13 @@ func (d *bankData) Reversed() *treasury.PastImport {
 }
 
 // Sample returns the first readable lines, with money both in and out if there is any.
-func (d *bankData) Sample() (lines []treasury.ImportedLine) {
+func (d *bankData) Sample() (lines []model.ImportedLine) {
 	for _, l := range d.Found.Lines {
 		switch {
-		case l.BankRef() == "":
+		case l.BankRef == "":
 		case len(lines) < linesSampled:
 			lines = append(lines, l)
-		case !slices.ContainsFunc(lines, func(other treasury.ImportedLine) bool { return (other.Units < 0) == (l.Units < 0) }):
+		case !slices.ContainsFunc(lines, func(other model.ImportedLine) bool { return (other.Units < 0) == (l.Units < 0) }):
 			lines[linesSampled-1] = l
 		}
 	}

@@ -14,7 +14,7 @@ import (
 // that continuing confirms it.
 func (h *Handlers) previewLayout(x *web.Exchange, d *bankData, raw []byte) error {
 	err := h.Treasuries.WithVault(x, func(t *treasury.Treasury) (err error) {
-		d.Layout, err = treasury.PreviewLayout(x.Context(), t, d.Typed, raw, d.Read.With(d.answered))
+		d.Layout, err = t.PreviewLayout(x.Context(), d.Typed, raw, d.Read.With(d.answered))
 		return err
 	})
 	if d.Layout == nil {

@@ -78,7 +78,7 @@ func (h *Handlers) showReconcile(x *web.Exchange) error {
 
 func (h *Handlers) showComparison(x *web.Exchange, data *reconcileData, in treasury.Reconciling) error {
 	err := h.Treasuries.WithNames(x, func(t *treasury.Treasury) (err error) {
-		data.Comparison, err = treasury.Compare(x.Context(), t, in)
+		data.Comparison, err = t.Compare(x.Context(), in)
 		return err
 	})
 	if err != nil {

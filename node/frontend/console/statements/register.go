@@ -110,7 +110,7 @@ func (h *Handlers) readRegister(x *web.Exchange, b bookpage.View, withNames bool
 	}
 
 	read := func(t *treasury.Treasury) (err error) {
-		r, err = treasury.ReadRegister(x.Context(), t, q)
+		r, err = t.ReadRegister(x.Context(), q)
 		return err
 	}
 	if withNames {
@@ -154,7 +154,7 @@ func (h *Handlers) showRegisterWith(x *web.Exchange, data *registerData, answere
 // proposeReconciliation offers the account's next imported balance, if the book agrees with it.
 func (h *Handlers) proposeReconciliation(x *web.Exchange, data *registerData) error {
 	return h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
-		c, err := treasury.Compare(x.Context(), t, treasury.Reconciling{BookQuestion: data.Question(), Account: data.Account.ID})
+		c, err := t.Compare(x.Context(), treasury.Reconciling{BookQuestion: data.Question(), Account: data.Account.ID})
 		if err == nil && c.Imported && c.Difference() == 0 && c.FirstGap == nil {
 			data.Agreed = c
 		}

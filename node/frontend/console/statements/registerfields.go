@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 )
 
@@ -72,7 +74,7 @@ func typedSet(form url.Values, set *treasury.SimilarRows) map[string]treasury.Ro
 }
 
 // categoryValue encodes a category for a form.
-func categoryValue(c treasury.Category) string {
+func categoryValue(c classify.Category) string {
 	if c.What == "" {
 		return ""
 	}
@@ -80,16 +82,16 @@ func categoryValue(c treasury.Category) string {
 }
 
 // parseCategory is the inverse of categoryValue. It returns the empty category for other text.
-func parseCategory(value string) treasury.Category {
+func parseCategory(value string) classify.Category {
 	parts := strings.SplitN(value, "/", 3)
 	if len(parts) < 3 {
-		return treasury.Category{}
+		return classify.Category{}
 	}
 	account, err := url.PathUnescape(parts[1])
 	if err != nil {
-		return treasury.Category{}
+		return classify.Category{}
 	}
-	return treasury.Category{What: parts[0], Account: account, Name: parts[2]}
+	return classify.Category{What: parts[0], Account: account, Name: parts[2]}
 }
 
 // rowFields are the fields that answer a waiting row, or a set of similar rows.
@@ -123,7 +125,7 @@ func (d *registerData) Fields(row *treasury.WaitingRow, id string) rowFields {
 // neither does a row whose only debt is the suggested one.
 func (f rowFields) OffersDebts() bool {
 	isSuggested := f.Row.Acceptable && len(f.Row.Debts) == 1
-	return f.ID == f.Row.BankRef() && len(f.Row.Debts) > 0 && !isSuggested
+	return f.ID == f.Row.BankRef && len(f.Row.Debts) > 0 && !isSuggested
 }
 
 // AllFunds returns the value of the choice that splits a transfer by the funds' balances.
@@ -135,27 +137,27 @@ func (f rowFields) HasDebt(ref string) bool {
 }
 
 // SuggestedDebts returns the offered debts that the row's suggestion settles.
-func (f rowFields) SuggestedDebts() []treasury.OpenDebt {
-	return slices.DeleteFunc(slices.Clone(f.Row.Debts), func(o treasury.OpenDebt) bool {
-		settles := func(a treasury.Answer) bool { return a.Settles == o.Ref }
+func (f rowFields) SuggestedDebts() []model.OpenDebt {
+	return slices.DeleteFunc(slices.Clone(f.Row.Debts), func(o model.OpenDebt) bool {
+		settles := func(a model.Answer) bool { return a.Settles == o.Ref }
 		return !settles(f.Row.Answer) && !slices.ContainsFunc(f.Row.Parts, settles)
 	})
 }
 
 // categoryOption is an option of a row's category field.
 type categoryOption struct {
-	treasury.Category
+	classify.Category
 	Value string
 }
 
 // Options returns the categories that suit the row's direction, with transfers last.
 func (f rowFields) Options() (options []categoryOption) {
-	kinds := []string{treasury.AsGift, treasury.AsIncome, treasury.AsTransfer}
+	kinds := []string{model.AsGift, model.AsIncome, model.AsTransfer}
 	if f.Row.Units < 0 {
-		kinds = []string{treasury.AsPayment, treasury.AsFee, treasury.AsTransfer}
+		kinds = []string{model.AsPayment, model.AsFee, model.AsTransfer}
 	}
 
-	all := slices.Concat(f.Page.Categories, []treasury.Category{f.Row.Category, treasury.CategoryOf(f.Row.Answer)})
+	all := slices.Concat(f.Page.Categories, []classify.Category{f.Row.Category, classify.CategoryOf(f.Row.Answer)})
 	for _, kind := range kinds {
 		for i, c := range all {
 			if c.What == kind && c.Account != "" && slices.Index(all, c) == i {
@@ -164,6 +166,6 @@ func (f rowFields) Options() (options []categoryOption) {
 		}
 	}
 
-	skip := treasury.Category{What: treasury.AsSkipped}
+	skip := classify.Category{What: model.AsSkipped}
 	return append(options, categoryOption{skip, categoryValue(skip)})
 }

@@ -8,6 +8,8 @@ import (
 
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
@@ -20,13 +22,13 @@ import (
 type rulesData struct {
 	answerPage
 	Locked  bool
-	All     []treasury.Rule
+	All     []classify.Rule
 	Problem *problem.Problem
 
-	Rule     *treasury.Rule // the one being edited
+	Rule     *classify.Rule // the one being edited
 	Number   int            // its number, or 0 for a new rule
 	Position int            // the number that it is to have
-	Matches  []treasury.ImportedLine
+	Matches  []model.ImportedLine
 }
 
 // NumberOf returns the number of the rule with an index.
@@ -41,7 +43,7 @@ func (d *rulesData) Was() string {
 }
 
 // RuleFields returns the fields that a rule can test.
-func (*rulesData) RuleFields() []string { return treasury.RuleFields }
+func (*rulesData) RuleFields() []string { return classify.RuleFields }
 
 // RowKinds returns the kinds that a rule can test.
 func (*rulesData) RowKinds() []string {
@@ -49,12 +51,12 @@ func (*rulesData) RowKinds() []string {
 }
 
 // Shown returns the matches that the page lists.
-func (d *rulesData) Shown() []treasury.ImportedLine {
+func (d *rulesData) Shown() []model.ImportedLine {
 	return d.Matches[:min(len(d.Matches), linesShown)]
 }
 
 // edited returns all rules with the edit applied.
-func (d *rulesData) edited(keep bool) []treasury.Rule {
+func (d *rulesData) edited(keep bool) []classify.Rule {
 	all := slices.Delete(slices.Clone(d.All), d.Number-1, d.Number)
 	if keep {
 		all = slices.Insert(all, min(max(d.Position, 1)-1, len(all)), *d.Rule)
@@ -88,7 +90,7 @@ func (h *Handlers) showRules(x *web.Exchange) error {
 	switch n, err := strconv.Atoi(x.URL.Query().Get("rule")); {
 	case err != nil || n < 0 || n > len(data.All):
 	case n == 0:
-		data.Rule = &treasury.Rule{Way: treasury.CameIn}
+		data.Rule = &classify.Rule{Way: classify.CameIn}
 	default:
 		data.Rule = &data.All[n-1]
 		data.Number = n
@@ -100,12 +102,12 @@ func (h *Handlers) showRules(x *web.Exchange) error {
 
 // tryRule shows a rule with the waiting lines that it matches.
 func (h *Handlers) tryRule(x *web.Exchange, data *rulesData) error {
-	var among []treasury.Rule
+	var among []classify.Rule
 	if data.Number > 0 {
 		among = data.edited(true)
 	}
 	err := h.Treasuries.WithVault(x, func(t *treasury.Treasury) (err error) {
-		data.Matches, err = treasury.TryRule(x.Context(), t, data.Question(), *data.Rule, among)
+		data.Matches, err = t.TryRule(x.Context(), data.Question(), *data.Rule, among)
 		return err
 	})
 	if err != nil {
@@ -129,10 +131,10 @@ func (h *Handlers) changeRules(x *web.Exchange) error {
 		return err
 	}
 	row := map[string]string{}
-	for _, name := range treasury.RuleHeadings {
+	for _, name := range classify.RuleHeadings {
 		row[name] = vault.Clean(x.PostFormValue(name))
 	}
-	data := &rulesData{answerPage: answerPage{b}, Rule: new(treasury.ParseRule(row))}
+	data := &rulesData{answerPage: answerPage{b}, Rule: new(classify.ParseRule(row))}
 	data.Number, _ = strconv.Atoi(x.PostFormValue("number"))
 	data.Position, _ = strconv.Atoi(x.PostFormValue("position"))
 	if err := h.loadRules(x, data); err != nil {

@@ -8,6 +8,8 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/booker"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/bookpage"
@@ -23,8 +25,8 @@ type waitingData struct {
 	answerPage
 	Problem *problem.Problem
 	Group   *treasury.InboxGroup
-	Line    *treasury.ImportedLine
-	Parts   []treasury.Answer
+	Line    *model.ImportedLine
+	Parts   []model.Answer
 }
 
 func (h *Handlers) listWaiting(x *web.Exchange, b bookpage.View) (inbox *treasury.Inbox, err error) {
@@ -51,7 +53,7 @@ func (h *Handlers) showWaitingWith(x *web.Exchange, data *waitingData) error {
 	}
 	for i := range inbox.Groups {
 		g := &inbox.Groups[i]
-		if at := slices.IndexFunc(g.Lines, func(l treasury.ImportedLine) bool { return l.BankRef() == x.PathValue("line") }); at >= 0 {
+		if at := slices.IndexFunc(g.Lines, func(l model.ImportedLine) bool { return l.BankRef == x.PathValue("line") }); at >= 0 {
 			data.Group = g
 			data.Line = &g.Lines[at]
 		}
@@ -65,11 +67,11 @@ func (h *Handlers) showWaitingWith(x *web.Exchange, data *waitingData) error {
 		data.Parts = l.Parts
 	}
 	if data.Parts == nil {
-		data.Parts = []treasury.Answer{l.Answer}
+		data.Parts = []model.Answer{l.Answer}
 		data.Parts[0].Amount = l.Amount
 	}
-	for range min(spareParts, treasury.MaxParts-len(data.Parts)) {
-		data.Parts = append(data.Parts, treasury.Answer{What: l.Answer.What, Who: l.Answer.Who, Account: l.Answer.Account})
+	for range min(spareParts, model.MaxParts-len(data.Parts)) {
+		data.Parts = append(data.Parts, model.Answer{What: l.Answer.What, Who: l.Answer.Who, Account: l.Answer.Account})
 	}
 	return x.ShowPageAs(bookpage.StatusOf(data.Problem), "waiting", data)
 }
@@ -78,7 +80,7 @@ func (h *Handlers) showWaitingWith(x *web.Exchange, data *waitingData) error {
 // fills in the amounts, accounts and funds of the refused answer. It leaves out the payee, whose name
 // is private.
 func (d *waitingData) ProposalForm(p *problem.Problem) string {
-	if p == nil || !strings.Contains(p.Message, treasury.AskForSameParts) {
+	if p == nil || !strings.Contains(p.Message, booker.AskForSameParts) {
 		return d.answerPage.ProposalForm(p)
 	}
 
@@ -104,16 +106,16 @@ func (d *waitingData) ProposalForm(p *problem.Problem) string {
 }
 
 // partsTyped returns the answers of a form. Further parts count only if they have an amount.
-func partsTyped(x *web.Exchange) (parts []treasury.Answer) {
+func partsTyped(x *web.Exchange) (parts []model.Answer) {
 	field := func(name string, i int) string {
 		if all := x.PostForm[name]; i < len(all) {
 			return vault.Clean(all[i])
 		}
 		return ""
 	}
-	for i := range treasury.MaxParts {
+	for i := range model.MaxParts {
 		if i == 0 || field("amount", i) != "" {
-			parts = append(parts, treasury.Answer{
+			parts = append(parts, model.Answer{
 				What:     field("what", i),
 				Who:      field("who", i),
 				Account:  field("account", i),

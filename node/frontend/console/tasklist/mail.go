@@ -70,7 +70,7 @@ func (v voteProgress) cardsWithEmail() *Task {
 }
 
 func (v voteProgress) closeWithReminder() *Task {
-	if v.Closing != nil || ballots.DeadlinePassed(v.BallotStatus) {
+	if v.Closing != nil || v.BallotStatus.DeadlinePassed() {
 		return v.close()
 	}
 	return v.withEmail(v.close(), mail.Reminder, "mailing.task.reminder", "mailing.task.reminders-sent")
@@ -108,7 +108,7 @@ func (v voteProgress) withResultEmail(t *Task) *Task {
 func (v voteProgress) hasOpenTie() bool {
 	if v.IsMeeting {
 		return slices.ContainsFunc(v.Meeting.Agenda, func(item ballots.AgendaItem) bool {
-			return item.Result != nil && ballots.IsTied(item.Result)
+			return item.Result != nil && item.Result.IsTied()
 		})
 	}
 	if !v.Counted() || v.Contradicted() {
@@ -116,5 +116,5 @@ func (v voteProgress) hasOpenTie() bool {
 	}
 	q := ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: v.ID.String()}}
 	t, err := v.lister.Elections(v.x).Tally(v.x.Context(), q, nil)
-	return err == nil && ballots.IsTied(t) // the result page reports the error
+	return err == nil && t.IsTied() // the result page reports the error
 }

@@ -14,7 +14,7 @@ import (
 // this node organises. It leaves out the time since a restored backup, which only looks like an outage:
 // the node may have run, and taken votes that are now lost.
 func (l *Lister) Outages(b ballotpage.View) []reach.Outage {
-	period, ok := ballots.VotingPeriod(b.BallotStatus)
+	period, ok := b.BallotStatus.VotingPeriod()
 	if !ok {
 		return nil
 	}
@@ -34,7 +34,7 @@ func withoutRestore(all []reach.Outage, restore *ballots.Caveat) []reach.Outage 
 // LostTime returns how long members could not vote in a ballot that this node organises, since its
 // deadline was last moved. A restore counts only if it has put the closing on hold.
 func (l *Lister) LostTime(b ballotpage.View) time.Duration {
-	period, ok := ballots.VotingPeriod(b.BallotStatus)
+	period, ok := b.BallotStatus.VotingPeriod()
 	if !ok {
 		return 0
 	}

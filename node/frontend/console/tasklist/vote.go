@@ -245,7 +245,7 @@ func (v voteProgress) address() *Task {
 			{Label: v.x.Text("address.room-do"), Path: "/address", Fields: []site.Field{{Name: "address", Value: settings.LAN}, {Name: "next", Value: v.Path()}}},
 			{Label: v.x.Text("address.home-do"), Path: path},
 		}
-	case health.AwaitsPhone(a):
+	case a.AwaitsPhone():
 		t.State = taskReady
 		t.Actions = []taskAction{{Label: v.x.Text("address.phone"), Path: path}}
 	case t.State != taskDone:

@@ -41,7 +41,7 @@ func (h *Handlers) showAddMember(x *web.Exchange) error {
 func (h *Handlers) showAddMemberWith(x *web.Exchange, b ballotpage.View, form *web.Form) error {
 	data := addData{View: b, Form: form, Emails: h.Mail.Status().Mailbox != nil}
 	err := h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
-		all, err := registry.Candidates(x.Context(), r, b.ID.String())
+		all, err := r.Candidates(x.Context(), b.ID.String())
 		data.Candidates, data.Next = site.PageOf(x, all)
 		return err
 	})

@@ -28,11 +28,11 @@ type ballotPageData struct {
 }
 
 // DeadlinePassed reports whether the deadline has ended the voting, although the ballot is still open.
-func (d ballotPageData) DeadlinePassed() bool { return ballots.DeadlinePassed(d.BallotStatus) }
+func (d ballotPageData) DeadlinePassed() bool { return d.BallotStatus.DeadlinePassed() }
 
-// InDoubt reports whether the result must not be called final; see [ballots.InDoubt].
+// InDoubt reports whether the result must not be called final; see [ballots.Tally.InDoubt].
 func (b ballotPageData) InDoubt() bool {
-	return b.Contradicted() || (b.Result != nil && ballots.InDoubt(b.Result))
+	return b.Contradicted() || (b.Result != nil && b.Result.InDoubt())
 }
 
 // WithoutRegistrar reports whether this party's officer can state a result that does not need the registrar.

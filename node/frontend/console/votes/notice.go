@@ -80,7 +80,7 @@ func factsOf(b ballotpage.View, result *ballots.Tally) []announce.Caveat {
 
 // ownShareLoss returns the loss of a key share if this node alone has lost one, and otherwise nil.
 func ownShareLoss(b ballotpage.View) *ballots.ShareLoss {
-	loss := ballots.ShareLossOf(b.BallotStatus)
+	loss := b.BallotStatus.ShareLoss()
 	if loss == nil || !loss.Own || len(loss.Lost) > 1 {
 		return nil
 	}
@@ -113,7 +113,7 @@ func (n *notice) addOutages(x *web.Exchange, b ballotpage.View, outages []reach.
 func (h *Handlers) addNextStep(x *web.Exchange, n *notice, b ballotpage.View) {
 	opening := h.Editor.UnfinishedOpening(b)
 	extendUntil := extendedEnd(b, h.Tasks.LostTime(b))
-	loss := ballots.ShareLossOf(b.BallotStatus)
+	loss := b.BallotStatus.ShareLoss()
 	canRestoreKey := loss != nil && loss.Own && b.Officer
 
 	switch {

@@ -42,7 +42,7 @@ func (h *Handlers) riskOf(x *web.Exchange, b ballotpage.View, plan *ballots.Acte
 		}
 	}
 
-	for _, risk := range ballots.RisksOf(plan) {
+	for _, risk := range plan.Risks() {
 		harms = append(harms, x.Text(harmTexts[risk]))
 	}
 	return site.Although(x, action, harms...)

@@ -118,7 +118,7 @@ type refusedEvents struct {
 
 // InVotingPeriod reports whether the ballot is open, and its deadline has not passed.
 func (d electionData) InVotingPeriod() bool {
-	return d.Status.Phase == election.PhaseOpen && !ballots.DeadlinePassed(d.Status)
+	return d.Status.Phase == election.PhaseOpen && !d.Status.DeadlinePassed()
 }
 
 // TakesVotes reports whether the page can link to a voting page that accepts votes.

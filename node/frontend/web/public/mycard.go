@@ -67,7 +67,7 @@ func newOutcomeData(p *published.Published, card *casting.Paper) outcomeData {
 	}
 
 	d.Questions = questionsShown(p.Tally)
-	if ballots.InDoubt(p.Tally) {
+	if p.Tally.InDoubt() {
 		d.Verdict = cardInDoubt
 		return d
 	}

@@ -156,7 +156,7 @@ func (p *PublishedBook) cut() {
 	f.DebtPayments = nil // they are tasks for the treasurer, and affect no balance
 	// Breaches that are not findings must not push a finding off the page.
 	if len(f.Breaches) > publishedLines {
-		f.Breaches = books.ReportedBreaches(f)
+		f.Breaches = f.ReportedBreaches()
 	}
 	f.Shortfalls = slices.DeleteFunc(f.Shortfalls, func(s books.Shortfall) bool { return s.Verified })
 

@@ -17,7 +17,7 @@ func Functions() template.FuncMap {
 		"restores":  announce.Restores,
 		"caveat":    announce.Of,
 		"zoneOf":    announce.Zone,
-		"inDoubt":   ballots.InDoubt,
+		"inDoubt":   (*ballots.Tally).InDoubt,
 		"finality":  finalityName,
 	}
 }

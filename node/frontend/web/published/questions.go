@@ -62,7 +62,7 @@ func (q Question) TiedOptions() []ballots.DraftOption {
 // addOutcome adds the outcome of the question at an index, and how it came about.
 func (q *Question) addOutcome(t *ballots.Tally, i int) {
 	q.Outcome = t.OutcomeOf(i)
-	q.InDoubt = ballots.InDoubt(t)
+	q.InDoubt = t.InDoubt()
 	q.Announced = announce.Outcome(t, i)
 
 	q.Tally = t
@@ -116,7 +116,7 @@ func (o *Option) setStanding(q *Question, id string) {
 		return
 	}
 
-	standing := ballots.StandingOf(q.Tally, q.Result, id)
+	standing := q.Tally.StandingOf(q.Result, id)
 	o.Elected = standing == ballots.Elected
 	o.Ahead = standing == ballots.Ahead
 	o.Tied = standing == ballots.Tied

@@ -95,7 +95,7 @@ func (b *Booker) ReserveTransfer(l *model.Line, a model.Answer) {
 		return
 	}
 	for _, e := range model.EntriesWithin(b.Free[l.Units], l.Date.AddDays(-bankfeed.DaysToSend), l.Date.AddDays(bankfeed.DaysToSend)) {
-		if !e.Taken && model.DescribesTransfer(a, e) && model.GradeTransfer(e, l, a) == model.Exact {
+		if !e.Taken && a.DescribesTransfer(e) && model.GradeTransfer(e, l, a) == model.Exact {
 			l.Take(model.Match[*model.Entry]{Found: []*model.Entry{e}, Grade: model.SameID})
 			return
 		}
@@ -105,7 +105,7 @@ func (b *Booker) ReserveTransfer(l *model.Line, a model.Answer) {
 // matchTransfer matches a line with the transfer that its other end has booked.
 func (b *Booker) matchTransfer(l *model.Line, d *model.Outcome) {
 	e := l.Twin.Found[0]
-	hasOneFund := !model.IsSplit(d.Answer) && d.Fund != "" && e.PartRefs == nil && (!e.SeveralMoves || e.Kind == book.Exchange)
+	hasOneFund := !d.Answer.IsSplit() && d.Fund != "" && e.PartRefs == nil && (!e.SeveralMoves || e.Kind == book.Exchange)
 	if hasOneFund && b.Label(d.Fund) != e.Fund {
 		d.Warn("the transfer is booked from its other end already, in the fund " + e.Fund)
 	}
@@ -194,7 +194,7 @@ func (b *Booker) checkDebts(l *model.Line, r Row, d *model.Outcome) {
 	isNewMoney := func(part model.Answer) bool {
 		return slices.Contains([]string{model.AsGift, model.AsIncome, model.AsPayment}, part.What)
 	}
-	if r.Seen.AllExpected || d.Why != "" || !slices.ContainsFunc(model.PartsOf(d.Answer), isNewMoney) {
+	if r.Seen.AllExpected || d.Why != "" || !slices.ContainsFunc(d.Answer.Parts(), isNewMoney) {
 		return
 	}
 
@@ -211,7 +211,7 @@ func (b *Booker) checkDebts(l *model.Line, r Row, d *model.Outcome) {
 
 // checkIncome makes a row wait that would count earned income as a gift.
 func (b *Booker) checkIncome(d *model.Outcome) {
-	for _, part := range model.PartsOf(d.Answer) {
+	for _, part := range d.Answer.Parts() {
 		if part.What != model.AsIncome {
 			continue
 		}

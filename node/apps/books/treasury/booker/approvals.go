@@ -27,7 +27,7 @@ type linePart struct {
 // partsOf returns the parts of an answer, or why they do not make up the line.
 func (b *Booker) partsOf(l *model.Line, a model.Answer) (parts []linePart, why string) {
 	amounts, why := b.PartUnits(l, a)
-	answers := model.PartsOf(a)
+	answers := a.Parts()
 	for i, units := range amounts {
 		parts = append(parts, linePart{Answer: answers[i], units: units})
 	}

@@ -19,7 +19,7 @@ const noFittingDebt = "no open debt fits its payee and its amount. Name the debt
 // row's fund. That fund may be only the prefilled default, so a debt in another fund counts too, except for
 // an older call.
 func (b *Booker) fillFromPayeesDebts(l *model.Line, r Row, d *model.Outcome) {
-	if d.What != model.AsOwed || d.Settles != "" || model.IsUnlinked(d.Answer) {
+	if d.What != model.AsOwed || d.Settles != "" || d.Answer.Unlinked {
 		return
 	}
 	chosen := chooseDebts(b.payeesDebts(l, d.Answer), l.Size())
@@ -74,8 +74,8 @@ func (b *Booker) payeesDebts(l *model.Line, a model.Answer) []*model.Debt {
 
 // warnOfDebtsFund warns if a row has another fund than a debt that it settles, which decides the fund.
 func (b *Booker) warnOfDebtsFund(r Row, d *model.Outcome) {
-	written := model.PartsOf(r.Answer)
-	for i, booked := range model.PartsOf(d.Answer) {
+	written := r.Answer.Parts()
+	for i, booked := range d.Answer.Parts() {
 		fund := written[min(i, len(written)-1)].Fund // One row can settle several debts.
 		settlesDebt := booked.What == model.AsOwed && booked.Settles != ""
 		if settlesDebt && fund != "" && b.Label(fund) != b.Label(booked.Fund) {
@@ -91,7 +91,7 @@ func (b *Booker) settlesOwed(t *books.NewTransaction, date book.Date, units int6
 	reduces := t.Debt == books.DebtCollect || t.Debt == books.DebtRepay
 	debt := b.Debts.Named(*a)
 	switch {
-	case model.IsUnlinked(*a):
+	case a.Unlinked:
 	case reduces && a.Settles == "":
 		t.Settles = b.Debts.Choose(*a, date, t.Units)
 	case reduces, debt != nil && debt.IsCredit:
@@ -177,7 +177,7 @@ func (b *Booker) checkCreditNote(payment *model.Entry) (why string) {
 // checkReturn handles a refund whose payee has recently paid a debt with the same amount. If the refund names
 // nothing, it returns that payment. If it names an invoice or a bill instead, it gets a warning.
 func (b *Booker) checkReturn(l *model.Line, d *model.Outcome) {
-	if d.What != model.AsRefund || model.IsSplit(d.Answer) {
+	if d.What != model.AsRefund || d.Answer.IsSplit() {
 		return
 	}
 	named, _ := b.EntryByRef(d.Settles)
@@ -218,7 +218,7 @@ func (b *Booker) takeApprovalOfReturn(part linePart) *model.Approval {
 func (b *Booker) payDebtAsApproved(act *Act) bool {
 	answer := b.report(act.Line).Answer
 	debt := b.Debts.Named(answer)
-	if model.IsSplit(answer) || debt == nil || debt.Incoming || debt.IsCredit || act.usesApproval() {
+	if answer.IsSplit() || debt == nil || debt.Incoming || debt.IsCredit || act.usesApproval() {
 		return false
 	}
 	bill, _ := b.EntryByRef(debt.Ref)

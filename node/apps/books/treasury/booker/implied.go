@@ -13,13 +13,13 @@ import (
 // fillEmptyCells fills in the remaining cells of a row.
 func (b *Booker) fillEmptyCells(l *model.Line, r Row, d *model.Outcome) {
 	b.checkReturn(l, d)
-	if !model.IsSplit(d.Answer) {
+	if !d.Answer.IsSplit() {
 		b.fillFromOriginal(l, r, d)
 		b.fillFromPayeesDebts(l, r, d)
 		b.fillTransferFunds(l, d)
 	}
 
-	parts := model.PartsOf(d.Answer)
+	parts := d.Answer.Parts()
 	for i := range parts {
 		b.fillOnlyChoices(l, &parts[i], d)
 	}
@@ -33,7 +33,7 @@ func (b *Booker) fillFromOriginal(l *model.Line, r Row, d *model.Outcome) {
 		if e, _ := b.EntryByRef(d.Settles); e != nil {
 			d.DependOn(e)
 		}
-	case l.FollowsPayment() && model.NeedsFund(d.Answer) && d.Fund == "":
+	case l.FollowsPayment() && d.Answer.NeedsFund() && d.Fund == "":
 		if e := b.OriginalOf(l); e != nil {
 			d.Fund = e.Fund
 			if r.Seen.IsListed() { // Older calls keep the fund that earlier releases gave them.
@@ -57,7 +57,7 @@ func (b *Booker) fillOnlyChoices(l *model.Line, part *model.Answer, d *model.Out
 	if part.Account == "" {
 		choose(&part.Account, b.AccountsFor(l, part))
 	}
-	if part.Fund == "" && (model.NeedsFund(*part) || part.Settles == books.NoDebt) {
+	if part.Fund == "" && (part.NeedsFund() || part.Settles == books.NoDebt) {
 		choose(&part.Fund, model.LabelsOf(b.Funds))
 	}
 	if part.What == model.AsFee && part.Category == "" {

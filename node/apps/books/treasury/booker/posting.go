@@ -66,7 +66,7 @@ func (b *Booker) addAct(l *model.Line, r Row, d *model.Outcome) string {
 	// An interrupted import may have written some of the parts already.
 	written := slices.Clone(b.Account.Parts[l.Ref])
 	for i, part := range slices.Backward(parts) {
-		if why := model.CheckAnswer(part.Answer, part.units); why != "" {
+		if why := part.Answer.Check(part.units); why != "" {
 			return why
 		}
 		if part.What == model.AsSkipped {

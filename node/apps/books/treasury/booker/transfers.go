@@ -80,7 +80,7 @@ func (b *Booker) checkPayout(l *model.Line, r Row, d *model.Outcome) {
 
 	// Another account's rows may be booked after this one, and spend the same money.
 	fund := b.ExceededFund(l, d.Answer, shares)
-	mayBeSpent := isCheckedRow && from != b.Account && !model.IsSplit(d.Answer) && !b.Covers(from, b.Label(d.Fund), l)
+	mayBeSpent := isCheckedRow && from != b.Account && !d.Answer.IsSplit() && !b.Covers(from, b.Label(d.Fund), l)
 
 	switch {
 	case fund == "" && mayBeSpent:
@@ -126,7 +126,7 @@ func (b *Booker) balanceBefore(l *model.Line, from *model.Account) (balance int6
 //
 // Waiting purchases may decide which case applies, so a row follows them. An older call does not.
 func (b *Booker) checkCardBill(l *model.Line, r Row, d *model.Outcome) {
-	if d.What != model.AsTransfer || model.IsSplit(d.Answer) || d.Why != "" {
+	if d.What != model.AsTransfer || d.Answer.IsSplit() || d.Why != "" {
 		return
 	}
 	card := b.PaidCard(l, d)

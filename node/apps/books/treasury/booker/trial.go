@@ -84,7 +84,7 @@ func (b *Booker) judge(a *Act, results []books.BatchedAct, incomeWaits bool) (re
 
 	switch {
 	case a.after != nil && b.report(a.after).State == model.LineWrong:
-		model.MakeWait(told, model.FollowsLine, model.DoubtFollows)
+		told.MakeWait(model.FollowsLine, model.DoubtFollows)
 	case b.payoutMustWait(a):
 		waitForMoney(told)
 	case tried.breaksTermsOf != "" && told.Fee && !personChoseFund:
@@ -94,11 +94,11 @@ func (b *Booker) judge(a *Act, results []books.BatchedAct, incomeWaits bool) (re
 	case lacksApproval && a.confirmed && b.payDebtAsApproved(a):
 		return true
 	case lacksApproval:
-		model.MakeWait(told, b.explainUnapproved(a, tried.refused.Error()), model.DoubtRefused)
+		told.MakeWait(b.explainUnapproved(a, tried.refused.Error()), model.DoubtRefused)
 	case tried.refused != nil:
 		recordRefusal(told, tried.refused)
 	case tried.units != a.units:
-		model.MakeWait(told, "what it settles is not of this account; book it by hand", model.DoubtRefused)
+		told.MakeWait("what it settles is not of this account; book it by hand", model.DoubtRefused)
 	}
 	return tried.counted && told.State == model.LineWrong
 }
@@ -167,7 +167,7 @@ func (a *Act) mayWaitForIncome(told *model.ImportedLine) bool {
 // recordRefusal makes a line wait because the book refuses its transaction.
 func recordRefusal(l *model.ImportedLine, refused *problem.RefusedError) {
 	if l.By != model.ByPerson && !l.Rule && refused.Class == problem.ClassUsage {
-		model.InternalsOf(l).BadDefault = refused
+		l.BadDefault = refused
 	}
 
 	why := refused.Error()
@@ -175,13 +175,13 @@ func recordRefusal(l *model.ImportedLine, refused *problem.RefusedError) {
 		why = "what it settles is no open debt, pledge, commitment or approval. Approvals lapse when a party or a key " +
 			"changes. If it had one, " + AskForApproval + " again, and clear what it settles"
 	}
-	model.MakeWait(l, why, model.DoubtRefused)
+	l.MakeWait(why, model.DoubtRefused)
 }
 
 // waitForMoney makes a line follow the waiting lines that bring its money. It drops the breaches
 // that the lack of that money caused.
 func waitForMoney(l *model.ImportedLine) {
-	model.MakeWait(l, model.FollowsMoney, model.DoubtFollows)
+	l.MakeWait(model.FollowsMoney, model.DoubtFollows)
 	l.Findings = nil
 	l.Breaches = nil
 }
@@ -226,7 +226,7 @@ func (b *Booker) payoutMustWait(a *Act) bool {
 	}
 	if a.unattended {
 		told.Remark = "it is a payout of gifts or fees that still wait in the inbox, so check its funds"
-		model.InternalsOf(told).Assumed = true
+		told.Assumed = true
 	}
 	return !a.unattended
 }
@@ -246,11 +246,11 @@ func (b *Booker) waitingElsewhere() []*model.Line {
 // askAboutFee makes a fee wait that would break the terms of a fund, and withdraws the suggestion of
 // that fund.
 func askAboutFee(l *model.ImportedLine, fund string) {
-	model.MakeWait(l, "this fee would break the terms of "+fund+", so choose another fund, or a category that the terms allow", model.DoubtFund)
+	l.MakeWait("this fee would break the terms of "+fund+", so choose another fund, or a category that the terms allow", model.DoubtFund)
 	l.Answer.Fund = ""
 	l.Answer.Category = ""
-	model.InternalsOf(l).FundImplied = false
-	model.InternalsOf(l).FundWithdrawn = true
+	l.FundImplied = false
+	l.FundWithdrawn = true
 	l.Findings = nil
 	l.Breaches = nil
 }
@@ -283,7 +283,7 @@ func (b *Booker) checkApprovalLimit(ctx context.Context, p problem.Progress) err
 	}
 	for i, one := range tried.Batch {
 		if one.Refused != nil && one.Refused.Reason == string(book.ReasonNotApproved) {
-			model.MakeWait(b.report(whole[i].Line), b.explainSplit(&whole[i]), model.DoubtRefused)
+			b.report(whole[i].Line).MakeWait(b.explainSplit(&whole[i]), model.DoubtRefused)
 		}
 	}
 	b.dropWaiting()
@@ -311,7 +311,7 @@ func (b *Booker) Batch(first []books.BookAct, lines []Act) books.BookAct {
 func (b *Booker) NewAccounts() (records []books.BookAct) {
 	missing := map[string]bool{}
 	for i := range b.Acts {
-		for _, part := range model.PartsOf(b.report(b.Acts[i].Line).Answer) {
+		for _, part := range b.report(b.Acts[i].Line).Answer.Parts() {
 			if b.MissingAccount(part) {
 				missing[part.Account] = true
 			}

@@ -147,7 +147,7 @@ func TestJudgeSimulatedLine(t *testing.T) {
 
 			repeat := b.judge(a, []books.BatchedAct{test.result}, test.incomeWaits)
 			told := (*b.reports)[0]
-			if got := (outcome{told.Doubt, len(told.Breaches), len(told.Findings), repeat, model.InternalsOf(&told).BadDefault != nil}); got != test.want {
+			if got := (outcome{told.Doubt, len(told.Breaches), len(told.Findings), repeat, told.BadDefault != nil}); got != test.want {
 				t.Errorf("got %+v, want %+v", got, test.want)
 			}
 		})

@@ -38,7 +38,7 @@ func (r Reader) Notes(b *books.BookBalance, names ...string) (all []vault.Entry,
 		return nil, nil
 	}
 	for _, name := range names {
-		for e, err := range r.vault.Named(name, books.VaultKeys(b)...) {
+		for e, err := range r.vault.Named(name, b.VaultKeys()...) {
 			if err != nil {
 				return nil, err
 			}

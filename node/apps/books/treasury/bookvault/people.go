@@ -22,7 +22,7 @@ func (r Reader) EntriesByID(book *books.BookBalance) (map[string]*vault.Entry, e
 		return nil, nil
 	}
 	all := map[string]*vault.Entry{}
-	for e, err := range r.vault.Of(books.VaultKeys(book)...) {
+	for e, err := range r.vault.Of(book.VaultKeys()...) {
 		if err != nil {
 			return nil, err
 		}
@@ -50,7 +50,7 @@ func (r Reader) Whom(book *books.BookBalance, who string) ([]vault.Entry, error)
 		known, key = &e.Person, vault.PersonKey(e.Person.Name)
 	}
 	var found []vault.Entry
-	for e, err := range r.vault.Of(books.VaultKeys(book)...) {
+	for e, err := range r.vault.Of(book.VaultKeys()...) {
 		if err != nil {
 			return nil, err
 		}

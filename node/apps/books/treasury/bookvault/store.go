@@ -30,12 +30,12 @@ func (r Reader) Reveal(commit ledger.Hash) (vault.Revelation, error) { return r.
 
 // Match searches a book's people and its banks' descriptions for a text. The vault must be open.
 func (r Reader) Match(b *books.BookBalance, text string) ([]vault.Match, error) {
-	return r.vault.Match(text, StatementNote, books.VaultKeys(b)...)
+	return r.vault.Match(text, StatementNote, b.VaultKeys()...)
 }
 
 // ByCommitments calls each for the commitments whose entries the vault has. The vault must be open.
 func (r Reader) ByCommitments(commits []ledger.Hash, each func(index int, e *vault.Entry)) error {
-	return vault.ByCommitments(r.vault, commits, each)
+	return r.vault.ByCommitments(commits, each)
 }
 
 // Store is a [Reader] that also adds and erases entries. Writing needs an open vault.

@@ -19,7 +19,7 @@ import (
 // adapt turns an answer without a [model.SeenList] into a row. The row has seen everything, except a certain
 // match that its mark does not show.
 func (c *Classifier) adapt(l *model.Line, given model.Answer) (Decision, model.Sight) {
-	d := NewDecision(model.WithoutTags(given), model.ByPerson)
+	d := NewDecision(given.WithoutTags(), model.ByPerson)
 	seen := model.SeesAll
 	switch {
 	case given.What == model.AsSkipped && c.mergesStrangers(l, given):
@@ -29,7 +29,7 @@ func (c *Classifier) adapt(l *model.Line, given model.Answer) (Decision, model.S
 	case l.IsBookedTransfer(given):
 	case l.Twin.Certain() && !mayHaveShownMatch(given, l.Party(), given.Who, c.applyRules(c.ruleSet, l).Who):
 		seen.AllEntries = false
-	case model.IsUnchanged(given):
+	case given.IsUnchanged():
 		d = c.adaptUnedited(l, given)
 	default:
 		l.Repeats = "" // The user says that it is a separate payment.
@@ -41,9 +41,9 @@ func (c *Classifier) adapt(l *model.Line, given model.Answer) (Decision, model.S
 // mayHaveShownMatch reports whether the answer replaces the suggestion to skip a line that has one of some
 // names, or has no mark that could tell.
 func mayHaveShownMatch(a model.Answer, names ...string) bool {
-	return model.ShownMark(a) == "" || slices.ContainsFunc(names, func(who string) bool {
+	return a.ShownMark == "" || slices.ContainsFunc(names, func(who string) bool {
 		skip := model.Answer{What: model.AsSkipped, Who: who}
-		return model.ShownMark(a) == model.MarkOf(skip)
+		return a.ShownMark == skip.Mark()
 	})
 }
 
@@ -51,11 +51,11 @@ func mayHaveShownMatch(a model.Answer, names ...string) bool {
 // plans of 0.7.0 do.
 func (c *Classifier) mergesStrangers(l *model.Line, given model.Answer) bool {
 	isDoubtful := l.Twin.Grade == model.Doubtful && l.Batch == nil
-	return isDoubtful && model.IsUnchanged(given) && l.Party() != "" && !c.twinSharesWord(l)
+	return isDoubtful && given.IsUnchanged() && l.Party() != "" && !c.twinSharesWord(l)
 }
 
 // MayBeDecided reports whether the classifier may decide a line whose answer is empty.
-func MayBeDecided(a model.Answer) bool { return model.SeenOf(a) == "" && model.IsUnchanged(a) }
+func MayBeDecided(a model.Answer) bool { return a.Seen == "" && a.IsUnchanged() }
 
 // adaptUnedited returns the row for a suggestion that nobody has changed. If that is incomplete, it does not
 // count as an answer, and the line is decided with the rules that the edited rows have taught.
@@ -74,8 +74,8 @@ func (c *Classifier) adaptUnedited(l *model.Line, given model.Answer) Decision {
 	}
 
 	d := c.completeRow(l, given)
-	isIncomplete := (d.Why != "" && d.Doubt != model.DoubtFollows) || model.CheckAnswer(d.Answer, l.Units) != ""
-	if !model.IsSplit(given) && isIncomplete {
+	isIncomplete := (d.Why != "" && d.Doubt != model.DoubtFollows) || d.Answer.Check(l.Units) != ""
+	if !given.IsSplit() && isIncomplete {
 		return c.decide(l, c.taught)
 	}
 
@@ -119,7 +119,7 @@ func (c *Classifier) hasOnlyLaterDebts(l *model.Line, a model.Answer) bool {
 
 // isNewMoney reports whether an answer is a gift, income or a payment that settles nothing.
 func isNewMoney(a model.Answer) bool {
-	return !model.IsSplit(a) && a.Settles == "" && slices.Contains([]string{model.AsGift, model.AsIncome, model.AsPayment}, a.What)
+	return !a.IsSplit() && a.Settles == "" && slices.Contains([]string{model.AsGift, model.AsIncome, model.AsPayment}, a.What)
 }
 
 // hasOwnRule reports whether a rule for particular lines, even one from a plan, says what a line is.
@@ -129,7 +129,7 @@ func (c *Classifier) hasOwnRule(l *model.Line) bool {
 
 // lacksCell reports whether an answer has an empty account or fund that no option fills.
 func (c *Classifier) lacksCell(l *model.Line, a model.Answer) bool {
-	if model.IsSplit(a) || !model.NeedsFund(a) || (l.FollowsPayment() && c.OriginalOf(l) != nil) {
+	if a.IsSplit() || !a.NeedsFund() || (l.FollowsPayment() && c.OriginalOf(l) != nil) {
 		return false
 	}
 	lacksFund := cmp.Or(a.Fund, l.Source.Fund) == "" && len(c.Funds) > 1
@@ -148,28 +148,28 @@ func (c *Classifier) hasLesson(l *model.Line) bool {
 // completeRow fills in the empty cells of an answer, and those that the other rows have outdated.
 func (c *Classifier) completeRow(l *model.Line, given model.Answer) Decision {
 	a, replaced := c.in.withoutReplacedCells(given)
-	d := NewDecision(c.WithSettledDetails(l, model.WithoutTags(a)), model.ByPerson)
+	d := NewDecision(c.WithSettledDetails(l, a.WithoutTags()), model.ByPerson)
 	if replaced {
 		d.Warn(optionsReplaceGuess)
 	}
 
 	switch {
-	case !model.IsSplit(d.Answer) && l.FollowsPayment():
+	case !d.Answer.IsSplit() && l.FollowsPayment():
 		c.adaptFollower(l, given, &d)
 	case d.What == model.AsTransfer && c.keepsPlannedFunds(given):
 		c.adaptTransfer(l, &d)
 	}
 
-	if c.in.ForPlan && model.ShownMark(given) != "" {
-		parts := model.PartsOf(d.Answer)
+	if c.in.ForPlan && given.ShownMark != "" {
+		parts := d.Answer.Parts()
 		for i := range parts {
-			if c.fillFromHistory(l, &parts[i], model.IsUnchanged(given)) {
+			if c.fillFromHistory(l, &parts[i], given.IsUnchanged()) {
 				d.Warn(copiesHistory)
 			}
 		}
 		d.Answer = parts[0].And(parts[1:]...)
 	}
-	if !model.IsSplit(d.Answer) && model.NeedsFund(d.Answer) && d.Fund == "" {
+	if !d.Answer.IsSplit() && d.Answer.NeedsFund() && d.Fund == "" {
 		c.fillFund(l, &d)
 	}
 	c.completeAll(l, &d)
@@ -179,9 +179,9 @@ func (c *Classifier) completeRow(l *model.Line, given model.Answer) Decision {
 // adaptFollower gives a fee or a hold the fund that its original has now, unless somebody chose another.
 func (c *Classifier) adaptFollower(l *model.Line, given model.Answer, d *Decision) {
 	lacksFund := cmp.Or(d.Fund, l.Source.Fund) == ""
-	followsOriginal := lacksFund || (model.IsUnchanged(given) && l.Fund == "" && c.applyRules(c.ruleSet, l).Fund == "")
+	followsOriginal := lacksFund || (given.IsUnchanged() && l.Fund == "" && c.applyRules(c.ruleSet, l).Fund == "")
 	original := c.OriginalOf(l)
-	if !followsOriginal || original == nil || !model.NeedsFund(d.Answer) {
+	if !followsOriginal || original == nil || !d.Answer.NeedsFund() {
 		return
 	}
 
@@ -202,11 +202,11 @@ func (c *Classifier) adaptFollower(l *model.Line, given model.Answer, d *Decisio
 // its rows, and the user may have filled in its account.
 func (c *Classifier) keepsPlannedFunds(given model.Answer) bool {
 	funds := model.LabelsOf(c.Funds)
-	parts := model.PartsOf(given)
+	parts := given.Parts()
 	slices.SortStableFunc(parts, func(a, b model.Answer) int { return slices.Index(funds, a.Fund) - slices.Index(funds, b.Fund) })
 	isSuggested := func() bool {
 		a := parts[0].And(parts[1:]...)
-		return model.MarkOf(a) == model.ShownMark(given)
+		return a.Mark() == given.ShownMark
 	}
 	if isSuggested() {
 		return true
@@ -253,7 +253,7 @@ func (c *Classifier) adaptTransfer(l *model.Line, d *Decision) {
 // mayBeSpent reports whether a transfer's fund has its money only if no waiting payment is that fund's.
 func (c *Classifier) mayBeSpent(l *model.Line, d *Decision, source *model.Account, shares map[string]int64) bool {
 	fund := c.Label(d.Fund)
-	isPaidFromOneFund := source.Class == book.Holding && !model.IsSplit(d.Answer)
+	isPaidFromOneFund := source.Class == book.Holding && !d.Answer.IsSplit()
 	return isPaidFromOneFund && shares[fund] >= l.Size() && !c.Covers(source, fund, l)
 }
 
@@ -314,8 +314,8 @@ func (c *Classifier) namedFundCovers(l *model.Line, d *Decision) bool {
 // InsistsOnBooking reports whether an answer books its line, although the line was shown as a repeat of the
 // feed line with a reference.
 func InsistsOnBooking(a model.Answer, l *model.Line, repeated string) bool {
-	if model.SeenOf(a) != "" {
-		return model.AddsEntries(a) && model.SeenOf(a).Has(model.SeenEntry, repeated)
+	if a.Seen != "" {
+		return a.AddsEntries() && a.Seen.Has(model.SeenEntry, repeated)
 	}
-	return model.AddsEntries(a) && mayHaveShownMatch(a, l.Party())
+	return a.AddsEntries() && mayHaveShownMatch(a, l.Party())
 }

@@ -18,7 +18,7 @@ const optionsReplaceGuess = "this command's account, fund or category replaces t
 // undecidedCells returns the cells that only a default or the payee's earlier entries can fill. It must be
 // called before [Classifier.applyHistory].
 func (c *Classifier) undecidedCells(l *model.Line, d *Decision) model.GuessedCells {
-	if model.IsSplit(d.Answer) || !c.in.FilePlan {
+	if d.Answer.IsSplit() || !c.in.FilePlan {
 		return model.GuessedCells{}
 	}
 	ruled := c.applyRules(c.withPlanRules(), l)
@@ -31,7 +31,7 @@ func (c *Classifier) undecidedCells(l *model.Line, d *Decision) model.GuessedCel
 
 // ClearGuessedCells returns an answer without these cells.
 func ClearGuessedCells(g model.GuessedCells, a model.Answer) model.Answer {
-	if model.IsSplit(a) || !model.NeedsFund(a) {
+	if a.IsSplit() || !a.NeedsFund() {
 		return a
 	}
 	if g.Account {
@@ -50,8 +50,8 @@ func ClearGuessedCells(g model.GuessedCells, a model.Answer) model.Answer {
 func DescribeGuessedCells(g model.GuessedCells, a model.Answer) []string {
 	cleared := ClearGuessedCells(g, a)
 	var values []string
-	for i, cell := range model.AnswerFields(&a) {
-		if *cell != *model.AnswerFields(&cleared)[i] {
+	for i, cell := range a.Fields() {
+		if *cell != *cleared.Fields()[i] {
 			values = append(values, *cell)
 		}
 	}
@@ -86,7 +86,7 @@ func cellMark(text string) string {
 // withoutReplacedCells empties each marked cell that differs from the import's option for it, so that
 // [Classifier.complete] fills the cell from that option. It reports whether it has emptied any.
 func (in *Options) withoutReplacedCells(a model.Answer) (_ model.Answer, replaced bool) {
-	if model.IsSplit(a) { // Options never replace the cells of a split line.
+	if a.IsSplit() { // Options never replace the cells of a split line.
 		return a, false
 	}
 	empty := func(cell *string, option string) {
@@ -97,13 +97,13 @@ func (in *Options) withoutReplacedCells(a model.Answer) (_ model.Answer, replace
 	}
 
 	options := bankfeed.Source{From: in.From, To: in.To}
-	if model.GuessedCellsOf(a).Fund && model.NeedsFund(a) {
+	if a.Guessed.Fund && a.NeedsFund() {
 		empty(&a.Fund, in.Fund)
 	}
-	if model.GuessedCellsOf(a).Category && a.What == model.AsPayment {
+	if a.Guessed.Category && a.What == model.AsPayment {
 		empty(&a.Category, in.Category)
 	}
-	if model.GuessedCellsOf(a).Account {
+	if a.Guessed.Account {
 		empty(&a.Account, defaultAccount(&options, a.What))
 	}
 	return a, replaced
@@ -123,8 +123,8 @@ func defaultAccount(s *bankfeed.Source, what string) string {
 // fillFromOptions fills the empty cells of a plan without guesses from the import's options, as release 0.8.0
 // did. It leaves a fund empty if the book implies it, or if the line mentions a restricted one.
 func (c *Classifier) fillFromOptions(l *model.Line, a model.Answer) model.Answer {
-	written := model.PartsOf(a)
-	parts := model.PartsOf(c.WithSettledDetails(l, a))
+	written := a.Parts()
+	parts := c.WithSettledDetails(l, a).Parts()
 	for i := range parts {
 		part := &parts[i]
 		if part.What == model.AsOwed && part.Settles != "" { // The debt decides, and no option.
@@ -136,7 +136,7 @@ func (c *Classifier) fillFromOptions(l *model.Line, a model.Answer) model.Answer
 			part.Category = cmp.Or(part.Category, l.Source.Category)
 		}
 
-		if part.Fund != "" || c.in.Fund == "" || !model.NeedsFund(*part) {
+		if part.Fund != "" || c.in.Fund == "" || !part.NeedsFund() {
 			continue
 		}
 		if !c.impliesFund(l, *part) && !c.mentions(l).restricted() {

@@ -35,12 +35,12 @@ func (c *Classifier) assumeDebt(l *model.Line, d *Decision, fits []*model.Debt) 
 	}
 
 	o.Units = 0
-	*d = NewDecision(model.DebtAnswer(o.OpenDebt, d.Who), model.ByMatch)
+	*d = NewDecision(o.OpenDebt.Answer(d.Who), model.ByMatch)
 
 	hasOtherPayee := func(other *model.Debt) bool { return banktext.NameWords(other.Who) != banktext.NameWords(o.Who) }
 	if slices.ContainsFunc(fits, hasOtherPayee) {
 		d.Settles = ""
-		d.Answer = model.AsUnlinked(d.Answer)
+		d.Answer.Unlinked = true
 		d.Warning = namesNoDebt
 		return true
 	}
@@ -57,7 +57,7 @@ func (d *Decision) guessDebt(o *model.Debt) {
 		return
 	}
 	o.IsGuess = true
-	d.guess = new(model.DebtAnswer(o.OpenDebt, d.Who))
+	d.guess = new(o.OpenDebt.Answer(d.Who))
 }
 
 // assumeNoDebt handles a line that probably settles none of some debts. A review offers them with a
@@ -120,9 +120,9 @@ func (c *Classifier) guessAboutTwin(l *model.Line, d *Decision, rules RuleSet) *
 func (c *Classifier) guessForFile(l *model.Line, d *Decision, guess *model.Answer) *model.Answer {
 	a := *cmp.Or(guess, &d.Answer)
 	switch {
-	case a.What == model.AsPayment && !model.IsSplit(a) && a.Category != "" && a.Category == l.Category && d.Why == newCategory:
+	case a.What == model.AsPayment && !a.IsSplit() && a.Category != "" && a.Category == l.Category && d.Why == newCategory:
 		a.Category = l.Source.Category
-	case a.What == model.AsTransfer && model.IsSplit(a) && d.FundImplied && c.namedFundCovers(l, d):
+	case a.What == model.AsTransfer && a.IsSplit() && d.FundImplied && c.namedFundCovers(l, d):
 		a = model.Answer{What: model.AsTransfer, Who: a.Who, Account: a.Account, Fund: l.Source.Fund, Settles: a.Settles}
 	default:
 		return guess
@@ -137,7 +137,7 @@ func (c *Classifier) guessFromHistory(l *model.Line, d *Decision) *model.Answer 
 		if guess.Who == l.Party() { // Earlier entries may have a better name than the bank's.
 			guess.Who = d.Who
 		}
-		if model.MarkOf(guess) == model.MarkOf(d.Answer) {
+		if guess.Mark() == d.Answer.Mark() {
 			return nil
 		}
 		return &guess
@@ -162,7 +162,7 @@ func (c *Classifier) guessFromHistory(l *model.Line, d *Decision) *model.Answer 
 		guess.Fund = before.Fund
 	}
 
-	if model.MarkOf(guess) == model.MarkOf(d.Answer) || model.CheckAnswer(guess, l.Units) != "" {
+	if guess.Mark() == d.Answer.Mark() || guess.Check(l.Units) != "" {
 		return nil
 	}
 	return &guess
@@ -183,7 +183,7 @@ func (c *Classifier) plannedAnswer(l *model.Line, d *Decision) *model.Answer {
 		ruled.Fund = d.Fund
 	}
 	c.complete(l, &ruled.Answer, d.Doubt != model.DoubtFund)
-	if model.CheckAnswer(ruled.Answer, l.Units) != "" {
+	if ruled.Answer.Check(l.Units) != "" {
 		return nil
 	}
 	return new(ruled.Answer)
@@ -234,7 +234,7 @@ func (c *Classifier) guessAsNew(l *model.Line, d *Decision, rules RuleSet) *mode
 	guess := cmp.Or(again.guess, &again.Answer)
 	// Such a line was offered debts only because of the approved payment that it may be.
 	isApproved := again.Doubt == model.DoubtApproved && len(c.Debts.OfPayee(l, again.Who)) == 0
-	if (again.Doubt != "" && !isApproved) || model.CheckAnswer(*guess, l.Units) != "" {
+	if (again.Doubt != "" && !isApproved) || guess.Check(l.Units) != "" {
 		return nil
 	}
 	d.undecided = again.undecided

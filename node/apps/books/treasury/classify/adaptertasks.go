@@ -34,7 +34,7 @@ const copiesHistory = "it copies a name, an account, a fund or a category from i
 
 // noteMerge adds a task if an unedited row merges a line with entries that only their amount supports.
 func (c *Classifier) noteMerge(l *model.Line, given model.Answer, d *Decision) {
-	if !model.IsUnchanged(given) || l.Twin.Grade == model.Unrelated || l.Twin.Grade >= model.Exact || l.Batch != nil {
+	if !given.IsUnchanged() || l.Twin.Grade == model.Unrelated || l.Twin.Grade >= model.Exact || l.Batch != nil {
 		return
 	}
 	lacksName := l.Party() == "" && !l.Twin.Found[0].Crosses
@@ -53,7 +53,7 @@ func (c *Classifier) noteGuesses(l *model.Line, d *Decision) {
 	switch {
 	case c.returnsPayment(d.Answer):
 		d.addTask(reopensInvoice)
-	case model.IsSplit(d.Answer):
+	case d.Answer.IsSplit():
 	case debt != nil:
 		c.noteDebtGuess(l, d, debt)
 	case d.What == model.AsTransfer:

@@ -93,7 +93,7 @@ func New(v *model.View, rules *Rules, history *History, in *Options) *Classifier
 func (c *Classifier) applicableRules(lessons ...Rule) RuleSet {
 	rules := c.rules
 	if len(lessons) > 0 {
-		rules = WithRules(*rules, lessons...)
+		rules = rules.With(lessons...)
 	}
 	return NewRuleSet(rules.All(), c.Account.Label, func(r *Rule) bool { return !c.in.Review || r.Origin != PlanRule })
 }

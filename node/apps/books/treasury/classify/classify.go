@@ -76,7 +76,7 @@ func (c *Classifier) MatchLines(lines []*model.Line) {
 	for _, l := range lines {
 		a := c.in.Answers[l.Ref]
 		switch {
-		case !model.AddsEntries(a):
+		case !a.AddsEntries():
 			rest = append(rest, l)
 		case !l.IsBookedTransfer(a):
 			for _, e := range l.Twin.Found {
@@ -112,10 +112,10 @@ const LeftForLater = "you left it for later"
 // caller must pass the outcome to [model.View.Remember] before it classifies the next line.
 func (c *Classifier) Classify(l *model.Line) (Decision, model.Sight) {
 	answer, answered := c.in.Answers[l.Ref]
-	switch decides := model.AddsEntries(answer) || answer.What == model.AsSkipped; {
+	switch decides := answer.AddsEntries() || answer.What == model.AsSkipped; {
 	case c.in.Disputed[l.Ref]:
-		return Decision{Outcome: model.Outcome{Answer: model.WithoutTags(answer), Why: disputedTransfer}}, model.SeesAll
-	case decides && model.SeenOf(answer) != "":
+		return Decision{Outcome: model.Outcome{Answer: answer.WithoutTags(), Why: disputedTransfer}}, model.SeesAll
+	case decides && answer.Seen != "":
 		return c.takeRow(l, answer)
 	case decides:
 		return c.adapt(l, answer)
@@ -131,7 +131,7 @@ func (c *Classifier) Classify(l *model.Line) (Decision, model.Sight) {
 	case answered:
 		d = c.decide(l, c.ruleSet)
 		if !MayBeDecided(answer) {
-			d.Ask(model.CheckAnswer(answer, l.Units))
+			d.Ask(answer.Check(l.Units))
 		}
 	case l.LeftOut != "":
 		d = NewDecision(model.Answer{What: model.AsSkipped, Who: l.Party()}, model.ByMatch)
@@ -145,11 +145,11 @@ func (c *Classifier) Classify(l *model.Line) (Decision, model.Sight) {
 
 // takeRow passes on a row that is to be booked as written.
 func (c *Classifier) takeRow(l *model.Line, a model.Answer) (Decision, model.Sight) {
-	d := NewDecision(c.LargestPartFirst(l, model.WithoutTags(a)), model.ByPerson)
+	d := NewDecision(c.LargestPartFirst(l, a.WithoutTags()), model.ByPerson)
 	if !c.in.Once {
 		d.Answer = c.fillFromOptions(l, d.Answer)
 	}
-	return d, model.Sight{List: model.SeenOf(a), AllEntries: c.in.Alike}
+	return d, model.Sight{List: a.Seen, AllEntries: c.in.Alike}
 }
 
 // link matches a line with the entries that it resembles, if the match is certain. Outside a review, it
@@ -187,7 +187,7 @@ func (c *Classifier) applyRules(rules RuleSet, l *model.Line) (d Decision) {
 	if at := slices.IndexFunc(found, func(r *numberedRule) bool { return r.What != "" }); at >= 0 {
 		d.rule = found[at]
 		d.By = model.ByRule
-		d.Answer = model.Generalise(d.rule.Answer)
+		d.Answer = d.rule.Answer.Generalise()
 		d.Who = d.rule.Who
 		d.fundKnown = d.rule.Field == fieldFund && d.Fund != ""
 	}
@@ -236,7 +236,7 @@ func (c *Classifier) fallBack(l *model.Line, d *Decision) {
 
 // completeAll fills in the accounts and funds that a decision leaves open.
 func (c *Classifier) completeAll(l *model.Line, d *Decision) {
-	parts := model.PartsOf(d.Answer)
+	parts := d.Answer.Parts()
 	for i := range parts {
 		option, fit := c.complete(l, &parts[i], d.Doubt != model.DoubtFund)
 		if option == "" {

@@ -68,30 +68,29 @@ func (d *Decision) addTask(text string) {
 
 // Record copies the decision into a line's report.
 func (d *Decision) Record(l *model.ImportedLine) {
-	internals := model.InternalsOf(l)
 	l.Answer = d.Answer
-	if !model.IsSplit(d.Answer) {
+	if !d.Answer.IsSplit() {
 		l.Answer.Amount = ""
 	}
 	l.By = d.By
-	internals.History = d.history
-	internals.Undecided = d.undecided
+	l.History = d.history
+	l.Undecided = d.undecided
 	l.Remark = cmp.Or(d.Warning, d.remark)
-	internals.Assumed = d.Warning != ""
-	internals.Task = d.task
-	if model.IsSplit(d.Answer) {
-		l.Parts = model.PartsOf(d.Answer)
+	l.Assumed = d.Warning != ""
+	l.Task = d.task
+	if d.Answer.IsSplit() {
+		l.Parts = d.Answer.Parts()
 	}
 	if d.rule != nil {
 		l.Rule = d.rule.Origin != StarterRule
 		l.RuleNumber = d.rule.number
 	}
 	if d.Why != "" {
-		model.MakeWait(l, d.Why, d.Doubt)
+		l.MakeWait(d.Why, d.Doubt)
 		l.Like = d.Like
 		l.Evidence = d.Evidence
 		l.Debts = d.Debts
-		internals.Guess = d.guess
-		internals.Planned = d.planned
+		l.Guess = d.guess
+		l.Planned = d.planned
 	}
 }

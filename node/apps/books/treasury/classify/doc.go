@@ -17,7 +17,4 @@
 //	adapter     turning the answers of older scripts into rows; it is frozen
 //
 // The adapter is in this package because it and the classifier call each other.
-//
-// [Rule] and [Rules] are part of node/api, which must not gain methods. Their other operations are therefore
-// functions, such as [CheckRule].
 package classify

@@ -69,7 +69,7 @@ func IsComplex(a model.Answer, why string) bool {
 	if why == likeEarlierTransfer {
 		return false
 	}
-	return model.IsSplit(a) || a.Settles != "" || slices.Contains([]string{model.AsRefund, model.AsExchange, model.AsOwed}, a.What)
+	return a.IsSplit() || a.Settles != "" || slices.Contains([]string{model.AsRefund, model.AsExchange, model.AsOwed}, a.What)
 }
 
 // suggestedCategory chooses between a line's own suggestion and that of earlier entries. It returns

@@ -42,7 +42,7 @@ func (c *Classifier) reserveDebts(lines []*model.Line) {
 		}
 		amounts, _ := c.PartUnits(l, a)
 		for i, units := range amounts {
-			if o := c.Debts.Named(model.PartsOf(a)[i]); o != nil {
+			if o := c.Debts.Named(a.Parts()[i]); o != nil {
 				o.Units -= max(units, -units)
 			}
 		}
@@ -143,7 +143,7 @@ func (c *Classifier) matchPayeesDebts(l *model.Line, d *Decision) bool {
 	guessed := c.Debts.Guessed.OfPayee(l, d.Who)
 	if o := cmp.Or(c.Debts.Exact[l], exactMatch(l, d.Who, payees)); o != nil {
 		o.Units = 0
-		*d = NewDecision(model.DebtAnswer(o.OpenDebt, d.Who), model.ByMatch)
+		*d = NewDecision(o.OpenDebt.Answer(d.Who), model.ByMatch)
 		c.noteDebtGuess(l, d, o)
 		return true
 	}

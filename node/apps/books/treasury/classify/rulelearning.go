@@ -16,7 +16,7 @@ func (c *Classifier) learnFromAnswers(lines []*model.Line) {
 	var fresh []Rule
 	for _, l := range lines {
 		a, ok := c.in.Answers[l.Ref]
-		if !ok || c.in.Once || model.IsUnchanged(a) {
+		if !ok || c.in.Once || a.IsUnchanged() {
 			continue
 		}
 		a, _ = c.in.withoutReplacedCells(a)
@@ -29,7 +29,7 @@ func (c *Classifier) learnFromAnswers(lines []*model.Line) {
 
 		r := RuleFrom(l, a)
 		r.Origin = PlanRule
-		if model.SeenOf(a) == "" {
+		if a.Seen == "" {
 			r.Origin = ScriptRule
 		}
 		// A fund that follows from this line's text, column or gift says nothing about the payee's
@@ -37,7 +37,7 @@ func (c *Classifier) learnFromAnswers(lines []*model.Line) {
 		if !c.mentions(l).coveredBy(&r) || l.Fund != "" || l.Kind == bank.KindFee {
 			r.Fund = ""
 		}
-		if CheckRule(&r) != "" {
+		if r.Check() != "" {
 			continue
 		}
 
@@ -57,7 +57,7 @@ func (c *Classifier) learnFromAnswers(lines []*model.Line) {
 
 // canBecomeRule reports whether the answer to a line is valid, and can apply to similar lines too.
 func (c *Classifier) canBecomeRule(l *model.Line, a model.Answer) bool {
-	if model.IsSplit(a) || model.CheckAnswer(a, l.Units) != "" || l.Kind == bank.KindAsk {
+	if a.IsSplit() || a.Check(l.Units) != "" || l.Kind == bank.KindAsk {
 		return false
 	}
 	switch a.What {
@@ -77,19 +77,19 @@ func (c *Classifier) canBecomeRule(l *model.Line, a model.Answer) bool {
 func (c *Classifier) followCorrection(l *model.Line, d *Decision) {
 	history := c.history.learnPayees(c.Account).history(l)
 	repeatsNewest := func(p precedent) bool {
-		return p.amended && model.Generalise(p.Answer) == model.Generalise(history[0].Answer)
+		return p.amended && p.Answer.Generalise() == history[0].Answer.Generalise()
 	}
 	if !slices.ContainsFunc(history, repeatsNewest) || history[0].What == "" {
 		return
 	}
 
 	revised := *d.rule.Rule
-	revised.Answer = model.Generalise(history[0].Answer)
+	revised.Answer = history[0].Answer.Generalise()
 	revised.Who = d.rule.Who
 	if d.rule.Fund == "" { // The rule leaves the fund to each line.
 		revised.Fund = ""
 	}
-	if revised != *d.rule.Rule && CheckRule(&revised) == "" {
+	if revised != *d.rule.Rule && revised.Check() == "" {
 		who := d.Who
 		d.Answer = revised.Answer
 		d.Who = who
@@ -117,7 +117,7 @@ func (c *Classifier) LearnedRules(l *model.Line, told *model.ImportedLine) (rule
 	// Each value of a fund or category column is asked about once.
 	column := func(field string, a model.Answer) {
 		r := Rule{Says: vault.Clean(LiteralText.Replace(fieldOf(l, field))), Way: BothWays, Field: field, Answer: a}
-		if CheckRule(&r) == "" && l.Kind == bank.KindPayment && !c.hasRuleFor(l, field) {
+		if r.Check() == "" && l.Kind == bank.KindPayment && !c.hasRuleFor(l, field) {
 			rules = append(rules, r)
 		}
 	}

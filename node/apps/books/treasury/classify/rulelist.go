@@ -20,10 +20,10 @@ type Rules struct {
 	Matches []int `json:"matches,omitempty"`
 }
 
-// WithRules returns a copy of the rules, with more added.
-func WithRules(r Rules, more ...Rule) *Rules {
+// With returns a copy of the rules, with more added.
+func (r Rules) With(more ...Rule) *Rules {
 	r.Rules = slices.Clone(r.Rules)
-	AddRules(&r, more...)
+	r.Add(more...)
 	return &r
 }
 
@@ -54,23 +54,23 @@ func RulesFrom(all []Rule) *Rules {
 	return out
 }
 
-// AddRules inserts rules, given oldest first, in place of those with the same conditions. Rules for an
+// Add inserts rules, given oldest first, in place of those with the same conditions. Rules for an
 // exact text go first, and the others before the first rule of their sort.
-func AddRules(r *Rules, fresh ...Rule) {
+func (r *Rules) Add(fresh ...Rule) {
 	var exact, wide []Rule
 	seen := map[Rule]bool{}
 	for _, rule := range slices.Backward(fresh) {
 		switch {
-		case seen[ConditionsOf(&rule)]:
-		case HasWildcard(&rule):
+		case seen[rule.Conditions()]:
+		case rule.HasWildcard():
 			wide = append(wide, rule)
 		default:
 			exact = append(exact, rule)
 		}
-		seen[ConditionsOf(&rule)] = true
+		seen[rule.Conditions()] = true
 	}
-	kept := slices.DeleteFunc(r.Rules, func(old Rule) bool { return seen[ConditionsOf(&old)] })
-	at := slices.IndexFunc(kept, func(old Rule) bool { return HasWildcard(&old) })
+	kept := slices.DeleteFunc(r.Rules, func(old Rule) bool { return seen[old.Conditions()] })
+	at := slices.IndexFunc(kept, func(old Rule) bool { return old.HasWildcard() })
 	if at < 0 {
 		at = len(kept)
 	}
@@ -80,14 +80,14 @@ func AddRules(r *Rules, fresh ...Rule) {
 // RuleHeadings are the columns of the rules table.
 var RuleHeadings = []string{"says", "way", "what", "who", "account", "fund", "category", "field", "statement", "kind", "origin"}
 
-// RuleColumns returns pointers to the cells of a rule, in the order of [RuleHeadings].
-func RuleColumns(r *Rule) []*string {
+// Columns returns pointers to the cells of a rule, in the order of [RuleHeadings].
+func (r *Rule) Columns() []*string {
 	return []*string{&r.Says, &r.Way, &r.What, &r.Who, &r.Account, &r.Fund, &r.Category, &r.Field, &r.Statement, &r.Kind, &r.Origin}
 }
 
 // ParseRule returns the rule in a row with [RuleHeadings].
 func ParseRule(row map[string]string) (r Rule) {
-	for i, column := range RuleColumns(&r) {
+	for i, column := range r.Columns() {
 		*column = row[RuleHeadings[i]]
 	}
 	for _, keyword := range []*string{&r.Way, &r.What, &r.Field, &r.Kind, &r.Origin} {
@@ -107,7 +107,7 @@ func (r *Rules) Page() *paper.Page {
 		p.About = append(p.About, [2]string{"dry run", "nothing was changed"})
 	}
 	for i, rule := range r.All() {
-		p.Rows = append(p.Rows, append(csvtable.Cells(RuleColumns(&rule)), strconv.Itoa(i+1)))
+		p.Rows = append(p.Rows, append(csvtable.Cells(rule.Columns()), strconv.Itoa(i+1)))
 		if r.Matches != nil && r.Matches[i] > 0 {
 			p.About = append(p.About, [2]string{"rule " + strconv.Itoa(i+1), "matches " + problem.Plural(r.Matches[i], "waiting line", "waiting lines")})
 		}

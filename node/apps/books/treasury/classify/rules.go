@@ -76,8 +76,8 @@ var suitedKinds = map[string][]string{
 	"":               bank.Kinds,
 }
 
-// CheckRule validates a rule. It returns the problem, or "" if there is none.
-func CheckRule(r *Rule) string {
+// Check validates a rule. It returns the problem, or "" if there is none.
+func (r *Rule) Check() string {
 	switch {
 	case vault.Fold(r.Says) == "" && r.Says != anyText:
 		return "a rule needs words from the bank's description, or * for every line"
@@ -96,17 +96,17 @@ func CheckRule(r *Rule) string {
 }
 
 // HasWildcard reports whether a rule looks for words within a text, instead of a whole text.
-func HasWildcard(r *Rule) bool { return strings.Contains(r.Says, anyText) }
+func (r *Rule) HasWildcard() bool { return strings.Contains(r.Says, anyText) }
 
 func (r *Rule) catchesAll() bool { return r.Says == anyText && r.Kind == "" }
 
 // isSpecific reports whether the user wrote the rule for particular lines.
 func (r *Rule) isSpecific() bool { return r != nil && r.Origin != StarterRule && !r.catchesAll() }
 
-// ConditionsOf returns a value that is equal for rules that match the same lines.
-func ConditionsOf(r *Rule) Rule {
+// Conditions returns a value that is equal for rules that match the same lines.
+func (r *Rule) Conditions() Rule {
 	c := Rule{Says: vault.Fold(r.Says), Way: r.Way, Field: r.Field, Statement: r.Statement, Kind: r.Kind}
-	if HasWildcard(r) {
+	if r.HasWildcard() {
 		c.Says += anyText
 	}
 	return c
@@ -146,7 +146,7 @@ func NewRuleSet(rules []Rule, account string, keep func(*Rule) bool) RuleSet {
 				r.patterns = append(r.patterns, banktext.PhraseOf(text))
 			}
 		}
-		if HasWildcard(r.Rule) || r.Field != "" {
+		if r.Rule.HasWildcard() || r.Field != "" {
 			set.scanned = append(set.scanned, r)
 			continue
 		}
@@ -207,7 +207,7 @@ func (r *numberedRule) matchesText(l *model.Line) bool {
 	// there.
 	case r.Field == "":
 		return slices.ContainsFunc(r.patterns, l.Said.Has) || (r.Origin == "" && slices.ContainsFunc(r.patterns, l.Noted.Has))
-	case HasWildcard(r.Rule):
+	case r.Rule.HasWildcard():
 		return slices.ContainsFunc(r.patterns, banktext.PhraseOf(fieldOf(l, r.Field)).Has)
 	}
 	text := fieldOf(l, r.Field)
@@ -224,7 +224,7 @@ var LiteralText = strings.NewReplacer(anyText, " ", "|", " ")
 
 // RuleFrom returns the rule that gives an answer to the lines with the same counterparty or text.
 func RuleFrom(l *model.Line, a model.Answer) Rule {
-	r := Rule{Says: vault.Clean(LiteralText.Replace(l.Subject())), Way: WayOf(l), Answer: model.Generalise(a)}
+	r := Rule{Says: vault.Clean(LiteralText.Replace(l.Subject())), Way: WayOf(l), Answer: a.Generalise()}
 	if a.Who != l.Party() {
 		r.Who = a.Who
 	}

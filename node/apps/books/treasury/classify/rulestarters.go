@@ -87,7 +87,7 @@ func StarterRules(b *books.BookBalance) []Rule {
 // OptionRules converts a mapping's fee and transfer phrases to rules, weakest first.
 func OptionRules(m *bank.Mapping, account string) (rules []Rule) {
 	add := func(words, way string, a model.Answer) {
-		if r := (Rule{Says: anyText + words + anyText, Way: way, Statement: account, Answer: a}); CheckRule(&r) == "" {
+		if r := (Rule{Says: anyText + words + anyText, Way: way, Statement: account, Answer: a}); r.Check() == "" {
 			rules = append(rules, r)
 		}
 	}

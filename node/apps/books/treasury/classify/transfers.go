@@ -153,7 +153,7 @@ func (c *Classifier) cardBillFunds(l *model.Line, d *Decision, card *model.Accou
 	}
 
 	c.SplitByFund(l, &d.Outcome, owed)
-	if model.IsSplit(d.Answer) {
+	if d.Answer.IsSplit() {
 		d.Ask("several funds owe money on " + card.Label + ", so confirm how the payment is split between them")
 	} else if usual != "" {
 		c.assume(d, "it is paid from "+d.Fund+", which owes this amount on "+card.Label)

@@ -48,7 +48,7 @@ func (c *Classifier) decide(l *model.Line, rules RuleSet) Decision {
 	d.fundChosen = d.Fund != ""
 	d.CitesNote = len(mentions.funds) > 0 && l.Note != ""
 	c.completeAll(l, &d)
-	if !model.IsSplit(d.Answer) && c.MissingAccount(d.Answer) {
+	if !d.Answer.IsSplit() && c.MissingAccount(d.Answer) {
 		d.Ask("it needs the account " + d.Account + ", which confirming the line adds to the book")
 	}
 
@@ -113,7 +113,7 @@ func (c *Classifier) connect(l *model.Line, d *Decision) {
 // chooseFund chooses a line's fund from the file's columns, from the line's text, or for a transfer
 // from the funds' balances. A match and the parts of a split line have their funds already.
 func (c *Classifier) chooseFund(l *model.Line, d *Decision, mentions fundMentions) {
-	if d.By == model.ByMatch || model.IsSplit(d.Answer) || !model.NeedsFund(d.Answer) {
+	if d.By == model.ByMatch || d.Answer.IsSplit() || !d.Answer.NeedsFund() {
 		return
 	}
 	c.applyColumns(l, d)

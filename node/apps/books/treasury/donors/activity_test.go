@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -18,18 +20,18 @@ func TestRenameMovesOneGiftToAKnownDonor(t *testing.T) {
 	treasurytest.Give(t, y, "B", vault.Person{Name: "Tom Reed"})
 	treasurytest.Give(t, y, "C", vault.Person{Name: "Tom Reed"})
 
-	if err := y.Rename(t.Context(), q, "D", "Ida Marsh", nil); err == nil {
+	if err := donors.Rename(t.Context(), y.Books, bookvault.NewStore(y.Vault), q, "D", "Ida Marsh", nil); err == nil {
 		t.Error("an entry that the book lacks was renamed")
 	}
 	treasurytest.ExpectVaultLen(t, y, 3)
 
-	nodetest.Must(t, y.Rename(t.Context(), q, "B", "marsh, ida", nil))
+	nodetest.Must(t, donors.Rename(t.Context(), y.Books, bookvault.NewStore(y.Vault), q, "B", "marsh, ida", nil))
 	list, err := y.Donors(t.Context(), q, books.Period{}, nil)
 	nodetest.Must(t, err)
 	if list.Gifts[1].Donor != ida || list.Gifts[2].Donor.Name != "Tom Reed" {
 		t.Errorf("got the gifts %+v", list.Gifts)
 	}
-	tom, err := y.Of(t.Context(), q, "Tom Reed", nil)
+	tom, err := treasurytest.Activity(t.Context(), y.Books, y.Vault, q, "Tom Reed")
 	nodetest.Must(t, err)
 	if len(tom.Transactions) != 1 {
 		t.Errorf("the former donor has %d gifts, want 1", len(tom.Transactions))

@@ -32,15 +32,15 @@ func TestNameDonors(t *testing.T) {
 		t.Fatalf("%+v have another donor, %v:\n%s", renamed, err, changed)
 	}
 	treasurytest.Import(t, y, "2026-12-02,A Haddad,gift,11\n")
-	gave, err := y.Donated(t.Context(), q, "amina haddad", books.Period{}, nil)
+	gave, err := y.Letters().Statement(t.Context(), q, "amina haddad", books.Period{}, nil)
 	nodetest.Must(t, err)
 	if len(gave.Gifts) != 4 || gave.Totals[0].Balance != "66.00" {
 		t.Errorf("she gave %+v", gave)
 	}
-	if _, err := y.Donated(t.Context(), q, "A Haddad", books.Period{}, nil); err == nil {
+	if _, err := y.Letters().Statement(t.Context(), q, "A Haddad", books.Period{}, nil); err == nil {
 		t.Error("nobody of the other name gave anything any more")
 	}
-	letter, err := y.Acknowledge(t.Context(), books.TraceQuestion{BookQuestion: q, Ref: list.Gifts[0].Ref}, nil)
+	letter, err := y.Letters().Acknowledge(t.Context(), books.TraceQuestion{BookQuestion: q, Ref: list.Gifts[0].Ref}, nil)
 	nodetest.Must(t, err)
 	if letter.Donor != "Amina Haddad" || letter.Person.Address != "Hill 1" {
 		t.Errorf("the letter goes to %s", letter.Donor)

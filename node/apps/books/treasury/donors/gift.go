@@ -54,12 +54,11 @@ type DonatedGift struct {
 	units int64 // Kept in the asset's smallest units
 }
 
-// KeptUnits returns a gift's Kept in the asset's smallest units. It is not a method, because node/api
-// exposes the type and must not grow.
-func KeptUnits(g DonatedGift) int64 { return g.units }
+// KeptUnits returns a gift's Kept in the asset's smallest units.
+func (g DonatedGift) KeptUnits() int64 { return g.units }
 
 // Deduct returns a gift with some units taken off its Kept.
-func Deduct(g DonatedGift, units int64) DonatedGift {
+func (g DonatedGift) Deduct(units int64) DonatedGift {
 	g.units -= units
 	g.Kept = g.Asset.Text(g.units)
 	return g

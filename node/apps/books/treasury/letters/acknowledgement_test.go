@@ -19,9 +19,9 @@ func TestReceiptOfAmendedGiftNamesEarlierReceipts(t *testing.T) {
 	treasurytest.Act(t, y, books.BookAct{Correct: &books.NewCorrection{Ref: "G", Amount: "70"}})
 	treasurytest.Act(t, y, books.BookAct{Correct: &books.NewCorrection{Ref: "G/2", Amount: "71"}})
 
-	single, err := y.Acknowledge(t.Context(), books.TraceQuestion{BookQuestion: treasurytest.Relief, Ref: "G/3"}, nil)
+	single, err := y.Letters().Acknowledge(t.Context(), books.TraceQuestion{BookQuestion: treasurytest.Relief, Ref: "G/3"}, nil)
 	nodetest.Must(t, err)
-	mailed, err := y.DonorLetters(t.Context(), treasurytest.Relief, books.Period{}, nil)
+	mailed, err := y.Letters().Mailing(t.Context(), treasurytest.Relief, books.Period{}, nil)
 	nodetest.Must(t, err)
 	receipts := append(mailed.Donors[0].Gifts, single)
 	if len(receipts) != 3 {

@@ -54,7 +54,7 @@ func TestGivers(t *testing.T) {
 		t.Errorf("a declaration without a date: %v", err)
 	}
 
-	all, err := tr.Givers(t.Context(), q, books.Period{Since: "2026-01-01", Until: "2026-12-31"}, nil)
+	all, err := tr.Letters().MailMerge(t.Context(), q, books.Period{Since: "2026-01-01", Until: "2026-12-31"}, nil)
 	nodetest.Must(t, err)
 	page := all.Page()
 	if len(page.Rows) != 2 || len(page.Sheets) != 2 || page.Rows[1][1] != "12a Hill Street, Upper Hill" || strings.Join(page.Rows[1][9:], " ") != "3 85.00 GBP 2026-05-01 2026-07-03" {

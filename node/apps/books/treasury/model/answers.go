@@ -44,35 +44,38 @@ type Answer struct {
 	// Amount is set for each part of a split line; see [Answer.And].
 	Amount string `json:"amount,omitempty"`
 
-	// since is the mark of the suggestion that the user saw; see [Answer.Since].
-	since string
+	// ShownMark is the mark of the suggestion that the user saw; see [Answer.Since].
+	ShownMark string `json:"-"`
 
-	// seen is set for a row that is to be booked exactly as written. It lists what was shown for the
+	// Seen is set for a row that is to be booked exactly as written. It lists what was shown for the
 	// row's line; see [SeenList]. Other answers go through the adapter.
-	seen SeenList
+	Seen SeenList `json:"-"`
 
-	// guessed lists the cells that a plan of release 0.8.0 guessed, and nobody edited.
-	guessed GuessedCells
+	// Guessed lists the cells that a plan of release 0.8.0 guessed, and nobody edited.
+	Guessed GuessedCells `json:"-"`
 
-	// unlinked is set for the payment of a debt that must not be linked to one automatically.
-	unlinked bool
+	// Unlinked is set for the payment of a debt that must not be linked to one automatically.
+	Unlinked bool `json:"-"`
 
 	// more holds the further parts of a split line. It is a pointer so that answers stay
 	// comparable.
 	more *[]Answer
 }
 
+// IsSplit reports whether the answer has more than one part.
+func (a Answer) IsSplit() bool { return a.more != nil }
+
 // Generalise returns the fields that can apply to other lines too.
-func Generalise(a Answer) Answer {
+func (a Answer) Generalise() Answer {
 	return Answer{What: a.What, Account: a.Account, Fund: a.Fund, Category: a.Category}
 }
 
-// MarkOf returns a short hash of the answer, used to detect edits.
-func MarkOf(a Answer) string {
-	values := csvtable.Cells(AnswerFields(&a))
+// Mark returns a short hash of the answer, used to detect edits.
+func (a Answer) Mark() string {
+	values := csvtable.Cells(a.Fields())
 	if a.more != nil {
-		for _, part := range PartsOf(a) {
-			values = append(values, csvtable.Cells(AnswerFields(&part))...)
+		for _, part := range a.Parts() {
+			values = append(values, csvtable.Cells(part.Fields())...)
 			values = append(values, plainAmount(part.Amount))
 		}
 	}
@@ -91,31 +94,31 @@ func plainAmount(amount string) string {
 // Since returns the answer tagged with its line's [ImportedLine.Mark], so that Import can tell
 // whether the user edited it.
 func (a Answer) Since(mark string) Answer {
-	a.since = mark
+	a.ShownMark = mark
 	return a
 }
 
 // IsUnchanged reports whether the answer equals the proposed one, in which case there is no rule to
 // learn.
-func IsUnchanged(a Answer) bool { return a.since == MarkOf(a) }
+func (a Answer) IsUnchanged() bool { return a.ShownMark == a.Mark() }
 
 // IsComplete reports whether the answer can be booked for a line with the given amount.
-func IsComplete(a Answer, units int64) bool {
-	return !slices.ContainsFunc(PartsOf(a), func(part Answer) bool {
-		isInvalid := part.Amount == "" && CheckAnswer(part, units) != ""
+func (a Answer) IsComplete(units int64) bool {
+	return !slices.ContainsFunc(a.Parts(), func(part Answer) bool {
+		isInvalid := part.Amount == "" && part.Check(units) != ""
 		hasBlanks := part.Fund == "" || part.Account == ""
-		return isInvalid || (NeedsFund(part) && hasBlanks)
+		return isInvalid || (part.NeedsFund() && hasBlanks)
 	})
 }
 
-// AnswerFields returns pointers to an answer's cells, in the order of a plan's columns.
-func AnswerFields(a *Answer) []*string {
+// Fields returns pointers to an answer's cells, in the order of a plan's columns.
+func (a *Answer) Fields() []*string {
 	return []*string{&a.What, &a.Who, &a.Account, &a.Fund, &a.Category, &a.Settles}
 }
 
-// CheckAnswer validates the answer for a line with the given amount. It returns the problem, or "" if
+// Check validates the answer for a line with the given amount. It returns the problem, or "" if
 // there is none.
-func CheckAnswer(a Answer, units int64) string {
+func (a Answer) Check(units int64) string {
 	switch {
 	case !slices.Contains(LineKinds, a.What):
 		return "it is not classified; choose one of: " + strings.Join(LineKinds, ", ")
@@ -140,15 +143,15 @@ func CheckAnswer(a Answer, units int64) string {
 }
 
 // WithoutTags returns the answer without its tags.
-func WithoutTags(a Answer) Answer {
-	a.since = ""
-	a.seen = ""
-	a.guessed = GuessedCells{}
+func (a Answer) WithoutTags() Answer {
+	a.ShownMark = ""
+	a.Seen = ""
+	a.Guessed = GuessedCells{}
 	return a
 }
 
 // AddsEntries reports whether the answer is to put its line into the book as new entries.
-func AddsEntries(a Answer) bool {
+func (a Answer) AddsEntries() bool {
 	isEmpty := a.What+a.Category+a.Settles == ""
 	return !isEmpty && a.What != AsSkipped && a.What != AsLater
 }

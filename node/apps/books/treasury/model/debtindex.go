@@ -11,9 +11,8 @@ import (
 	"pyvnode/node/apps/books/treasury/banktext"
 )
 
-// OpenDebt is a bill, an invoice, a loan or a refund that is due, which a line may settle. It is an
-// alias, because node/api must not grow.
-type OpenDebt = struct {
+// OpenDebt is a bill, an invoice, a loan or a refund that is due, which a line may settle.
+type OpenDebt struct {
 	Ref     string    `json:"ref"`
 	Date    book.Date `json:"date"`
 	Amount  string    `json:"amount"` // what is outstanding, without a sign
@@ -59,8 +58,8 @@ func ExceedsAll(l *Line, debts []*Debt) bool {
 	return rest > 0
 }
 
-// DebtAnswer returns the answer that settles a debt.
-func DebtAnswer(o OpenDebt, who string) Answer {
+// Answer returns the answer that settles a debt.
+func (o OpenDebt) Answer(who string) Answer {
 	return Answer{What: AsOwed, Who: who, Account: o.Account, Fund: o.Fund, Settles: o.Ref}
 }
 

@@ -36,7 +36,7 @@ func AnswerSettling(debts []OpenDebt, units int64, asset book.Asset, who string)
 	var parts []Answer
 	for _, o := range debts {
 		if share := min(o.Units, rest); share > 0 {
-			part := DebtAnswer(o, who)
+			part := o.Answer(who)
 			part.Amount = asset.Text(sign * share)
 			parts = append(parts, part)
 			rest -= share
@@ -45,7 +45,7 @@ func AnswerSettling(debts []OpenDebt, units int64, asset book.Asset, who string)
 
 	if rest > 0 {
 		last := debts[len(debts)-1]
-		credit := DebtAnswer(last, cmp.Or(who, last.Who))
+		credit := last.Answer(cmp.Or(who, last.Who))
 		credit.Settles = books.NoDebt
 		credit.Amount = asset.Text(sign * rest)
 		parts = append(parts, credit)

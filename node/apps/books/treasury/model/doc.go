@@ -18,7 +18,4 @@
 //
 // The other files hold queries on a [View]: which entry, debt, approval or transfer fits a line, and what
 // each fund holds.
-//
-// [Answer] and [ImportedLine] are part of node/api, which must not gain fields or methods. Their other
-// operations are therefore functions, such as [PartsOf] and [InternalsOf].
 package model

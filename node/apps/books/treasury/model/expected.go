@@ -56,7 +56,7 @@ func DescribeApproved(p *Approval) string {
 func (v *View) SetExpected(debts, guessed []books.ReportLine, approved []Approval, answers map[string]Answer) {
 	answered := map[string]bool{}
 	for _, a := range answers {
-		for _, part := range PartsOf(a) {
+		for _, part := range a.Parts() {
 			answered[part.Settles] = true
 		}
 	}

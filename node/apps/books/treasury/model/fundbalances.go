@@ -146,7 +146,7 @@ func (v *View) trackFunds(l *Line, d *Outcome) {
 	if why != "" {
 		return
 	}
-	for i, part := range PartsOf(d.Answer) {
+	for i, part := range d.Answer.Parts() {
 		part.Fund = v.Label(v.fundOf(part))
 		v.Pending.Add(v.Account, part.Fund, l.Date, amounts[i])
 		if other := v.OtherAccount(part.Account); other != nil {

@@ -59,7 +59,7 @@ func LabelsOf(funds []FundName) (labels []string) {
 
 // NeedsFund reports whether the user chooses the answer's fund. A refund or the payment of a debt
 // has the fund of the original transaction.
-func NeedsFund(a Answer) bool {
+func (a Answer) NeedsFund() bool {
 	switch a.What {
 	case "", AsSkipped, AsRefund:
 		return false

@@ -14,11 +14,11 @@ import (
 // the account and the fund. An approval or a promise fills only empty cells. Without any of these, money
 // out that has a category is a payment.
 func (v *View) WithSettledDetails(l *Line, a Answer) Answer {
-	if !IsSplit(a) {
+	if !a.IsSplit() {
 		v.fillFromSettled(l, &a)
 		return a
 	}
-	parts := PartsOf(a)
+	parts := a.Parts()
 	for i := range parts {
 		v.fillFromSettled(l, &parts[i])
 	}

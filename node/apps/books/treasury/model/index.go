@@ -212,7 +212,7 @@ func (ix *Index) addAccounts() {
 	for i := range b.Accounts {
 		a := &Account{
 			BookAccount: &b.Accounts[i],
-			StableID:    books.StableIDOf(b, b.Accounts[i].ID),
+			StableID:    b.StableIDOf(b.Accounts[i].ID),
 			ByKey:       map[string]*Entry{},
 			ByAmount:    map[int64][]*Entry{},
 			Parts:       map[string][]WrittenPart{},

@@ -27,19 +27,19 @@ type Match[T any] struct {
 
 // DescribesTransfer reports whether an entry has the kind and the other account of a transfer or an
 // exchange that is answered with a.
-func DescribesTransfer(a Answer, e *Entry) bool {
+func (a Answer) DescribesTransfer(e *Entry) bool {
 	differs := func(part Answer) bool {
 		if e.Kind == book.Exchange {
 			return part.What != AsExchange
 		}
 		return part.What != AsTransfer || !strings.EqualFold(cmp.Or(part.Account, e.Other), e.Other)
 	}
-	return e.Crosses && !slices.ContainsFunc(PartsOf(a), differs)
+	return e.Crosses && !slices.ContainsFunc(a.Parts(), differs)
 }
 
 // IsBookedTransfer reports whether a line is assigned to the transfer that an answer describes.
 func (l *Line) IsBookedTransfer(a Answer) bool {
-	return l.Twin.Grade == SameID && DescribesTransfer(a, l.Twin.Found[0])
+	return l.Twin.Grade == SameID && a.DescribesTransfer(l.Twin.Found[0])
 }
 
 // AnsweredBeforeMatch is the [LineState.Question] that stops a line from being matched without an answer.

@@ -142,7 +142,7 @@ func (v *View) fundOf(part Answer) string {
 func (v *View) addOriginal(l *Line, d *Outcome, ref string) {
 	a := d.Answer
 	var paysDebt bool
-	if other := v.ByLabel[AccountKey{a.Account, v.Account.Asset}]; other != nil && !IsSplit(a) {
+	if other := v.ByLabel[AccountKey{a.Account, v.Account.Asset}]; other != nil && !a.IsSplit() {
 		paysDebt = reducesDebt(other.Class, l.Units)
 	}
 	v.Originals.all = append(v.Originals.all, &Entry{
@@ -153,7 +153,7 @@ func (v *View) addOriginal(l *Line, d *Outcome, ref string) {
 		Fund:     v.fundOf(a),
 		mainFund: v.mainFundOf(l, a),
 		PaysDebt: paysDebt,
-		Simple:   !IsSplit(a) && slices.Contains([]string{AsGift, AsIncome, AsPayment, ""}, a.What),
+		Simple:   !a.IsSplit() && slices.Contains([]string{AsGift, AsIncome, AsPayment, ""}, a.What),
 		Details:  &books.PrivateDetails{Who: a.Who},
 		From:     l,
 	})

@@ -69,12 +69,15 @@ type ImportedLine struct {
 	// payment leaves a commitment open.
 	Findings []string `json:"-"`
 
-	bankRef  string // the line's own reference, even if Ref is that of another entry
-	internal Internals
+	// BankRef is the line's own reference, even if Ref is that of another entry. It is the line's key in
+	// the answers of an import.
+	BankRef string `json:"-"`
+
+	Reasoning `json:"-"`
 }
 
-// Internals holds the parts of an [ImportedLine] that are hidden from node/api.
-type Internals struct {
+// Reasoning records how an import arrived at a line's answer, for the register and for plans.
+type Reasoning struct {
 	Guess   *Answer // the answer that scripts get instead of the suggestion, or nil
 	Planned *Answer // the answer that an earlier plan gave to a similar line, or nil
 	Guessed bool    // The line's Answer has been replaced with Guess.
@@ -101,14 +104,8 @@ type Internals struct {
 
 	History HistoryUse // how the payee's earlier entries changed the suggestion
 	Assumed bool       // Remark is a warning about an assumption.
-	Mark    string     // hash of the proposed answer
+	Mark    string     // hash of the proposed answer; see [Answer.Since]
 }
-
-// BankRef returns the line's key in the Answers of an import.
-func (l *ImportedLine) BankRef() string { return l.bankRef }
-
-// Mark returns a hash of the answer proposed for the line. See [Answer.Since].
-func (l *ImportedLine) Mark() string { return l.internal.Mark }
 
 // Values of [ImportedLine.By].
 const (
@@ -138,14 +135,8 @@ const (
 	DoubtRefused   = "refused"   // the book refuses it
 )
 
-// InternalsOf returns the hidden parts of a line's report. It is no method, because node/api must not grow.
-func InternalsOf(l *ImportedLine) *Internals { return &l.internal }
-
-// SetBankRef sets the result of [ImportedLine.BankRef].
-func SetBankRef(l *ImportedLine, ref string) { l.bankRef = ref }
-
 // MakeWait changes a line's report to say that the line waits. doubt is a value of [ImportedLine.Doubt].
-func MakeWait(l *ImportedLine, why, doubt string) {
+func (l *ImportedLine) MakeWait(why, doubt string) {
 	l.State = LineWrong
 	l.Why = why
 	l.Doubt = doubt

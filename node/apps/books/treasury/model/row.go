@@ -49,7 +49,7 @@ func (s SeenList) Has(kind, id string) bool {
 // HasOlderAnswers reports whether any of some answers lacks a [SeenList].
 func HasOlderAnswers(answers map[string]Answer) bool {
 	for _, a := range answers {
-		if a.seen == "" {
+		if a.Seen == "" {
 			return true
 		}
 	}

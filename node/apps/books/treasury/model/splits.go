@@ -24,14 +24,14 @@ func isPart(ref string) bool { return lineRef.MatchString(ref) && strings.Contai
 // line's.
 func (a Answer) And(more ...Answer) Answer {
 	if len(more) > 0 {
-		all := slices.Concat(PartsOf(a)[1:], more)
+		all := slices.Concat(a.Parts()[1:], more)
 		a.more = &all
 	}
 	return a
 }
 
-// PartsOf returns a new slice with the parts of an answer. An answer that is not split has one.
-func PartsOf(a Answer) []Answer {
+// Parts returns a new slice with the parts of an answer. An answer that is not split has one.
+func (a Answer) Parts() []Answer {
 	first := a
 	first.more = nil
 	if a.more == nil {
@@ -43,10 +43,10 @@ func PartsOf(a Answer) []Answer {
 // LargestPartFirst sorts the parts of a split gift, income or payment by size, and equal ones by their cells.
 // The first part bears the line's fee and has its reference, so the order of a plan's rows must not choose it.
 func (v *View) LargestPartFirst(l *Line, a Answer) Answer {
-	if !IsSplit(a) {
+	if !a.IsSplit() {
 		return a
 	}
-	parts := PartsOf(a)
+	parts := a.Parts()
 	isOtherKind := func(part Answer) bool { return !slices.Contains([]string{AsGift, AsIncome, AsPayment}, part.What) }
 	amounts, why := v.PartUnits(l, a)
 	if why != "" || slices.ContainsFunc(parts, isOtherKind) {
@@ -79,7 +79,7 @@ func (e *Entry) MainFund() string {
 
 // mainFundOf returns the fund of the largest part of a split answer, or "" for any other answer.
 func (v *View) mainFundOf(l *Line, a Answer) string {
-	if !IsSplit(a) {
+	if !a.IsSplit() {
 		return ""
 	}
 	amounts, why := v.PartUnits(l, a)
@@ -88,7 +88,7 @@ func (v *View) mainFundOf(l *Line, a Answer) string {
 	}
 
 	var parts []EntryPart
-	for i, part := range PartsOf(a) {
+	for i, part := range a.Parts() {
 		parts = append(parts, EntryPart{Fund: v.Label(v.fundOf(part)), Units: amounts[i]})
 	}
 	return fundOfLargest(parts)
@@ -103,10 +103,10 @@ func fundOfLargest(parts []EntryPart) string {
 
 // PartUnits returns the amounts of an answer's parts, or why they do not make up the line.
 func (v *View) PartUnits(l *Line, a Answer) (amounts []int64, why string) {
-	if !IsSplit(a) && a.Amount == "" {
+	if !a.IsSplit() && a.Amount == "" {
 		return []int64{l.Units}, ""
 	}
-	parts := PartsOf(a)
+	parts := a.Parts()
 	if len(parts) > MaxParts {
 		return nil, fmt.Sprintf("a line has at most %d parts", MaxParts)
 	}

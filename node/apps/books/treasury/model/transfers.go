@@ -142,7 +142,7 @@ func (v *View) WarnOfRestrictedMoney(l *Line, d *Outcome) {
 		return
 	}
 
-	for _, part := range PartsOf(d.Answer) {
+	for _, part := range d.Answer.Parts() {
 		if f := v.Fund(v.Label(part.Fund)); f != nil && f.Restricted {
 			d.Warn("it takes money of " + f.Label + " out of " + source.Label + ", so check its funds")
 		}
@@ -154,7 +154,7 @@ func (v *View) ExceededFund(l *Line, a Answer, shares map[string]int64) string {
 	amounts, _ := v.PartUnits(l, a)
 	taken := map[string]int64{}
 	for i, units := range amounts {
-		part := PartsOf(a)[i]
+		part := a.Parts()[i]
 		fund := v.Label(part.Fund)
 		taken[fund] += max(units, -units)
 		if part.What == AsTransfer && taken[fund] > shares[fund] {

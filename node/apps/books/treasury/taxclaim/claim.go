@@ -132,7 +132,7 @@ func Draft(ctx context.Context, from books.Reader, v bookvault.Reader, q books.B
 		out.LeftOut = append(out.LeftOut, problem.Plural(len(groups), "donor", "donors")+" "+reason)
 	}
 	slices.Sort(out.LeftOut)
-	if books.RequireHistory(all.Book) == nil { // otherwise claimed gifts may only seem to be gone
+	if all.Book.RequireHistory() == nil { // otherwise claimed gifts may only seem to be gone
 		b.reportOverclaims(all.Gifts)
 	}
 	out.Cautions = append(out.Cautions, b.respelt...)
@@ -165,11 +165,11 @@ func (b *claimBuilder) addDonor(donor *donors.Group) {
 			continue
 		}
 		for _, gift := range g.Amounts {
-			if earlier := b.history.gifts[giftKey{gift.Ref, gift.Asset}]; earlier.Units >= donors.KeptUnits(gift) {
+			if earlier := b.history.gifts[giftKey{gift.Ref, gift.Asset}]; earlier.Units >= gift.KeptUnits() {
 				b.omit(donor, fmt.Sprintf("with a gift that is already in claim %d", earlier.Claim), gift)
 				continue
 			} else if earlier.Units > 0 { // it has been corrected upwards
-				gift = donors.Deduct(gift, earlier.Units)
+				gift = gift.Deduct(earlier.Units)
 			}
 			if reason := b.giftFault(donor, declarations, g, &gift); reason != "" {
 				b.omit(donor, reason, gift)
@@ -280,7 +280,7 @@ func (b *claimBuilder) addRow(donor *donors.Group, c *donorTotal, doubtful bool)
 		return
 	}
 	for _, gift := range c.gifts {
-		b.amounts[giftKey{gift.Ref, gift.Asset}] = donors.KeptUnits(gift)
+		b.amounts[giftKey{gift.Ref, gift.Asset}] = gift.KeptUnits()
 	}
 	if text := respelling(c.name, fields); s.Rules == hmrcRules && text != "" && !slices.Contains(b.respelt, text) {
 		b.respelt = append(b.respelt, text)

@@ -73,7 +73,7 @@ func TestGiftAid(t *testing.T) {
 
 	scheme, err := taxclaim.SchemeNamed("gift-aid")
 	nodetest.Must(t, err)
-	claim, err := tr.Claim(t.Context(), q, books.Period{}, scheme, nil)
+	claim, err := taxclaim.Draft(t.Context(), tr.Books, bookvault.NewReader(tr.Vault), q, books.Period{}, scheme, nil)
 	nodetest.Must(t, err)
 	var rows []string
 	for _, row := range claim.Rows {
@@ -100,11 +100,11 @@ Prof|Jane|Smith|Flat 2, 5|AB1 2CD|||01/05/y2|10.00
 	}
 
 	// The declaration is noted on a gift outside this period.
-	claim, err = tr.Claim(t.Context(), q, books.Period{Since: years.Replace("Y2-09-01")}, scheme, nil)
+	claim, err = taxclaim.Draft(t.Context(), tr.Books, bookvault.NewReader(tr.Vault), q, books.Period{Since: years.Replace("Y2-09-01")}, scheme, nil)
 	if err != nil || claim.Total.Balance != "10.00" {
 		t.Errorf("a later period: %+v, %v", claim, err)
 	}
-	if _, err := tr.Donated(t.Context(), q, "Tom Hale", books.Period{}, nil); err == nil || !strings.Contains(err.Error(), "different addresses") {
+	if _, err := tr.Letters().Statement(t.Context(), q, "Tom Hale", books.Period{}, nil); err == nil || !strings.Contains(err.Error(), "different addresses") {
 		t.Errorf("one letter for two donors: %v", err)
 	}
 }
@@ -189,7 +189,7 @@ func TestDeclarationOutlivesItsGift(t *testing.T) {
 			}
 			expect := func(claimed, listed string, warned bool) {
 				t.Helper()
-				claim, err := y.Claim(t.Context(), treasurytest.Relief, books.Period{}, scheme, nil)
+				claim, err := taxclaim.Draft(t.Context(), y.Books, bookvault.NewReader(y.Vault), treasurytest.Relief, books.Period{}, scheme, nil)
 				nodetest.Must(t, err)
 				list, err := y.Donors(t.Context(), treasurytest.Relief, books.Period{}, nil)
 				nodetest.Must(t, err)
@@ -245,7 +245,7 @@ func TestGiftAidSpelling(t *testing.T) {
 		table := "reference,name,addr1,zip,declaration,title,first name,last name,house\nG,Tom Reed,27 Mill Lane,AB1 2CD,2020-01-01," + c.typed
 		_, err := y.NameDonors(t.Context(), treasurytest.Relief, strings.NewReader(table), nil)
 		nodetest.Must(t, err)
-		claim, err := y.Claim(t.Context(), treasurytest.Relief, books.Period{}, scheme, nil)
+		claim, err := taxclaim.Draft(t.Context(), y.Books, bookvault.NewReader(y.Vault), treasurytest.Relief, books.Period{}, scheme, nil)
 		nodetest.Must(t, err)
 
 		var row string

@@ -53,7 +53,7 @@ func (b *claimBuilder) standings(gifts []donors.Record) map[giftKey]standing {
 		g := &gifts[i]
 		donorFault, known := donorFaults[g]
 		for _, gift := range g.Amounts {
-			now := standing{gift: g, units: donors.KeptUnits(gift), unchecked: !known}
+			now := standing{gift: g, units: gift.KeptUnits(), unchecked: !known}
 			if fault := cmp.Or(b.moneyFault(g, &gift), donorFault); fault != "" {
 				now = standing{gift: g, fault: fault}
 			}
