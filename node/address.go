@@ -13,7 +13,6 @@ import (
 	"pyvnode/node/frontend/reach"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/frontend/web/public"
-	"pyvnode/node/maintenance/stores"
 )
 
 // newAddress returns the service for the public address. It is not started yet.
@@ -85,7 +84,7 @@ func (s *addressSite) open() {
 	}
 	if s.err == nil {
 		o.Base = reach.ResultsPath
-		s.pages.public, s.err = public.Listen(context.Background(), o, r.publicOptions(filepath.Join(r.o.Data, stores.DownloadsDir, "address")))
+		s.pages.public, s.err = public.Listen(context.Background(), o, r.publicOptions(filepath.Join(r.o.Data, DownloadsDir, "address")))
 	}
 	if s.err != nil {
 		r.log.Error("cannot set up the pages of the public address", "error", s.err)

@@ -22,7 +22,6 @@ import (
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/compare"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
 	"pyvnode/p2p/netstatus"
 )
@@ -256,7 +255,7 @@ func TestImportChain(t *testing.T) {
 	forged := slices.Concat(whole[:bytes.LastIndex(whole, []byte("pyvnode-entries-2"))], exportChain(t, store.EarlierData(other, chain.First.Network())))
 
 	dir := t.TempDir()
-	_, err := stores.Dir(dir).Join(ctx, chain.Last())
+	_, err := DataDir(dir).Join(ctx, chain.Last())
 	must(t, err)
 	take := func(file []byte) (sum intake.EntrySummary, imported, counted error) {
 		n, err := OpenForImport(ctx, Options{Data: dir})

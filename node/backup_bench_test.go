@@ -54,7 +54,7 @@ func BenchmarkGenerations(b *testing.B) {
 	today := time.Date(2026, 1, 1, 3, 0, 0, 0, time.UTC)
 	o := backup.Options{Recipients: []age.Recipient{identity.Recipient()}, Now: func() time.Time { return today }}
 	backUp := func(dir string) (kept int, megabytes float64) {
-		_, err := recovery.Backup(b.Context(), n.Reader, recovery.BackupOptions{Dir: dir, Data: data, Options: o})
+		_, err := recovery.Backup(b.Context(), n.Reader, recovery.BackupOptions{Stores: node.Stores, Dir: dir, Data: data, Options: o})
 		nodetest.Must(b, err)
 		files, err := os.ReadDir(dir)
 		nodetest.Must(b, err)

@@ -37,7 +37,7 @@ func TestBackup(t *testing.T) {
 	must(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, card)), 0o700))
 	must(t, os.WriteFile(filepath.Join(dir, card), nil, 0o600))
 	must(t, trustee.In(dir).Keep(t.Context(), trustee.New(g.Network(), record.ContentID{1}, 1)))
-	o := recovery.BackupOptions{Dir: filepath.Join(dir, "..", "backup"), Data: dir, LegacyDir: filepath.Join(dir, "legacy")}
+	o := recovery.BackupOptions{Stores: Stores, Dir: filepath.Join(dir, "..", "backup"), Data: dir, LegacyDir: filepath.Join(dir, "legacy")}
 	o.Recipients = []age.Recipient{key.Recipient()}
 	r, _ := running(t, RunOptions{Options: Options{Data: dir}, Backup: o, BackupEvery: time.Hour})
 	ended := make(chan struct{})
@@ -78,7 +78,7 @@ func TestBackup(t *testing.T) {
 	writing.Wait()
 
 	to := filepath.Join(shortTemp(t), "new")
-	_, err = recovery.Restore(t.Context(), o.Dir, recovery.RestoreOptions{Options: Options{Data: to}, Unlock: func(bool) ([]age.Identity, error) { return []age.Identity{key}, nil }})
+	_, err = recovery.Restore(t.Context(), o.Dir, recovery.RestoreOptions{Stores: Stores, Options: Options{Data: to}, Unlock: func(bool) ([]age.Identity, error) { return []age.Identity{key}, nil }})
 	must(t, err)
 	if v, err := vault.Open(t.Context(), to, g.Network(), secret); err != nil {
 		t.Errorf("the vault: %v", err)

@@ -16,7 +16,6 @@ import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/maintenance/recovery"
-	"pyvnode/node/maintenance/stores"
 )
 
 // breakLedger overwrites the first block of each table, so that a data directory's ledger does not open.
@@ -44,7 +43,7 @@ func (b *backupRig) succeed() string {
 
 	next, err := datadir.NewGenesis(own, ledger.GenesisDoc{Name: "Next", Predecessor: before})
 	must(b.t, err)
-	_, err = stores.Dir(b.Data).Join(b.t.Context(), next)
+	_, err = DataDir(b.Data).Join(b.t.Context(), next)
 	must(b.t, err)
 	return store.EarlierData(b.Data, b.network)
 }
@@ -74,7 +73,7 @@ func TestVerifyBackupNamesAnUnfetchedLedger(t *testing.T) {
 	must(t, os.RemoveAll(b.succeed()))
 	b.backUp("")
 
-	r, err := recovery.VerifyBackup(t.Context(), b.Dir, recovery.RestoreOptions{Unlock: backup.UnlockWith(b.secret)})
+	r, err := recovery.VerifyBackup(t.Context(), b.Dir, recovery.RestoreOptions{Stores: Stores, Unlock: backup.UnlockWith(b.secret)})
 	must(t, err)
 	if !strings.Contains(strings.Join(r.Warnings, "\n"), "no intact final ledger of 1 earlier network") {
 		t.Errorf("got the warnings %q", r.Warnings)

@@ -35,7 +35,7 @@ type backupRig struct {
 
 func newBackupRig(t *testing.T) *backupRig {
 	t.Helper()
-	b := &backupRig{t: t, BackupOptions: recovery.BackupOptions{Data: founded(t), Dir: t.TempDir()}}
+	b := &backupRig{t: t, BackupOptions: recovery.BackupOptions{Stores: Stores, Data: founded(t), Dir: t.TempDir()}}
 	key, err := age.GenerateX25519Identity()
 	must(t, err)
 	b.Recipients = []age.Recipient{key.Recipient()}
@@ -80,7 +80,7 @@ func (b *backupRig) backUp(reason string) *backup.Result {
 
 func (b *backupRig) restore() string {
 	b.t.Helper()
-	o := recovery.RestoreOptions{Options: Options{Data: filepath.Join(shortTemp(b.t), "new")}, Unlock: backup.UnlockWith(b.secret)}
+	o := recovery.RestoreOptions{Stores: Stores, Options: Options{Data: filepath.Join(shortTemp(b.t), "new")}, Unlock: backup.UnlockWith(b.secret)}
 	_, err := recovery.Restore(b.t.Context(), b.Dir, o)
 	must(b.t, err)
 	return o.Data

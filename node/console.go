@@ -15,17 +15,16 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/founding"
+	"pyvnode/node/core/privacy"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/reach"
 	"pyvnode/node/maintenance/founder"
 	"pyvnode/node/maintenance/recovery"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/services/audience"
 	"pyvnode/node/services/motions"
 	"pyvnode/node/services/practice"
-	"pyvnode/node/services/privacy"
 )
 
 // consoleNode implements [console.Node]. Most methods are those of the embedded parts.
@@ -73,7 +72,7 @@ func (n consoleNode) Audiences(w *intake.Writer) *audience.Service { return n.r.
 
 func (n consoleNode) Files(w *intake.Writer) *files.Service { return n.r.files.Service(n.Ledger(w)) }
 
-func (n consoleNode) PersonalStores() []privacy.Store { return stores.Personal(n.r.o.Data) }
+func (n consoleNode) PersonalStores() []privacy.Store { return Stores.Personal(n.r.o.Data) }
 
 func (n consoleNode) CastingPage() string { return publicNode{n.r}.CastingPage() }
 
@@ -114,6 +113,7 @@ func (n consoleNode) BackUpTo(ctx context.Context, dir string, o backup.Options)
 
 func (n consoleNode) VerifyBackup(ctx context.Context, dir string, o backup.RestoreOptions) (*backup.Result, error) {
 	return recovery.VerifyBackup(ctx, dir, recovery.RestoreOptions{
+		Stores:   Stores,
 		Options:  Options{Frugal: true},
 		Unlock:   o.Unlock,
 		Progress: o.Progress,
@@ -127,6 +127,7 @@ func (n consoleNode) Restore(ctx context.Context, from string, alone bool, how b
 		return founding.ErrInUse
 	}
 	o := recovery.RestoreOptions{
+		Stores:     Stores,
 		Options:    n.r.o.Options,
 		Unlock:     how.Unlock,
 		Generation: how.Generation,

@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/needtest"
 	"pyvnode/node/apps/files"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/client"
 	"pyvnode/node/frontend/localapi"
 )
@@ -59,7 +60,7 @@ func eraseOnFullDisk(t *testing.T, disk string) {
 	if err := os.WriteFile(filler, make([]byte, 250<<20), 0o600); !errors.Is(err, syscall.ENOSPC) {
 		t.Fatalf("the disk is not full: %v", err)
 	}
-	_, err = localapi.Files{Client: dial(t, dir)}.Erase(t.Context(), files.EraseRequest{Ref: files.Ref{ID: id}})
+	_, err = localapi.Call(t.Context(), dial(t, dir), fileops.EraseFile, files.EraseRequest{Ref: files.Ref{ID: id}}, nil)
 	must(t, err)
 	if object, err := os.ReadFile(filepath.Join(dir, files.OwnDir, id)); err != nil || string(object) != "pyvnode/file/erased\n" {
 		t.Errorf("the marker is %q, %v", object, err)

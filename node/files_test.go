@@ -33,7 +33,6 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/reach"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 	"pyvnode/p2p/relay"
 	"pyvnode/p2p/tunnel"
@@ -83,7 +82,7 @@ func routedParties(t *testing.T, count int, quota int64, route func(earlier []*f
 
 	for i, p := range parties {
 		if i > 0 {
-			_, err := stores.Dir(dirs[i]).Join(t.Context(), g)
+			_, err := DataDir(dirs[i]).Join(t.Context(), g)
 			must(t, err)
 		}
 		p.Running, err = Run(t.Context(), RunOptions{

@@ -22,7 +22,6 @@ import (
 	"pyvnode/node/client"
 	"pyvnode/node/core"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 	"pyvnode/p2p/netstatus"
 )
@@ -126,7 +125,7 @@ func TestOnlyTheConfirmedBranchOfAForkHasFiles(t *testing.T) {
 	doc := ledgertest.Cosigned(ledgertest.Doc("bob", "carol"))
 	doc.Members = []ledger.Origin{recipient, ledgertest.Origin("bob"), ledgertest.Origin("carol"), ledgertest.Origin("mallory")}
 	g := ledgertest.Genesis(t, doc)
-	_, err = stores.Dir(dir).Join(ctx, g)
+	_, err = DataDir(dir).Join(ctx, g)
 	must(t, err)
 	r, _ := running(t, RunOptions{Options: Options{Data: dir}})
 	p := &fileParty{Running: r, t: t}

@@ -19,7 +19,6 @@ import (
 	"pyvnode/node/core/network/founding"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 	"pyvnode/p2p/netstatus"
 )
@@ -33,11 +32,11 @@ func TestAgain(t *testing.T) {
 	dir, err := os.MkdirTemp("", "n") // short enough for a socket
 	must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	made, err := stores.Dir(dir).FoundProvisional(t.Context())
+	made, err := DataDir(dir).FoundProvisional(t.Context())
 	must(t, err)
 	options := func() (RunOptions, error) {
 		o := RunOptions{Options: Options{Data: dir, Logger: quietLog}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}, Web: &web.Options{Listen: "127.0.0.1:0"}}
-		return o, stores.Dir(dir).Settle(t.Context(), quietLog)
+		return o, DataDir(dir).Settle(t.Context(), quietLog)
 	}
 	o, err := options()
 	must(t, err)
@@ -84,12 +83,12 @@ func TestSettle(t *testing.T) {
 		prepare func(t *testing.T, dir string)
 		settles bool
 	}{
-		{"made up", func(t *testing.T, dir string) { _, err := stores.Dir(dir).FoundProvisional(t.Context()); must(t, err) }, true},
+		{"made up", func(t *testing.T, dir string) { _, err := DataDir(dir).FoundProvisional(t.Context()); must(t, err) }, true},
 		{"interrupted", func(t *testing.T, dir string) {
-			_, err := stores.Dir(dir).FoundProvisional(t.Context())
+			_, err := DataDir(dir).FoundProvisional(t.Context())
 			must(t, err)
 			other := handover.NewChain(ledgertest.Genesis(t, ledgertest.Doc("alice")))
-			if left, err := stores.Dir(dir).LeaveUnused(t.Context(), other); left == nil || err != nil {
+			if left, err := DataDir(dir).LeaveUnused(t.Context(), other); left == nil || err != nil {
 				t.Fatalf("the provisional network was not discarded: %v", err)
 			}
 		}, true},
@@ -115,7 +114,7 @@ func TestSettle(t *testing.T) {
 			must(t, err)
 			must(t, (&founding.State{Decided: g.Bytes()}).Write(dir))
 			for range 2 { // the second time, there is nothing to do
-				must(t, stores.Dir(dir).Settle(t.Context(), quietLog))
+				must(t, DataDir(dir).Settle(t.Context(), quietLog))
 				if got := network(dir) == "Decided"; got != c.settles {
 					t.Errorf("it is in %q", network(dir))
 				}
@@ -132,7 +131,7 @@ func TestSettle(t *testing.T) {
 func TestJoinOverMadeUp(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	_, err := stores.Dir(dir).FoundProvisional(t.Context())
+	_, err := DataDir(dir).FoundProvisional(t.Context())
 	must(t, err)
 	_, _, err = FoundNetwork(t.Context(), dir, ledger.GenesisDoc{})
 	must(t, err)
@@ -163,7 +162,7 @@ func TestJoinToRead(t *testing.T) {
 	run := func(name string) (*Running, func() (RunOptions, error)) {
 		dir := filepath.Join(home, name)
 		options := func() (RunOptions, error) {
-			return RunOptions{Options: Options{Data: dir, Logger: quietLog}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}, stores.Dir(dir).Settle(t.Context(), quietLog)
+			return RunOptions{Options: Options{Data: dir, Logger: quietLog}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}, DataDir(dir).Settle(t.Context(), quietLog)
 		}
 		o, err := options()
 		must(t, err)
@@ -173,7 +172,7 @@ func TestJoinToRead(t *testing.T) {
 	}
 	_, _, err = FoundNetwork(t.Context(), filepath.Join(home, "a"), ledger.GenesisDoc{Name: "Village", Parties: ledger.Parties{{}: "Office"}})
 	must(t, err)
-	_, err = stores.Dir(filepath.Join(home, "b")).FoundProvisional(t.Context())
+	_, err = DataDir(filepath.Join(home, "b")).FoundProvisional(t.Context())
 	must(t, err)
 	office, _ := run("a")
 	defer func() { must(t, office.Close()) }()
@@ -207,7 +206,7 @@ func TestAgainAfterCommand(t *testing.T) {
 			dir, err := os.MkdirTemp("", "n") // short enough for a socket
 			must(t, err)
 			t.Cleanup(func() { _ = os.RemoveAll(dir) })
-			_, err = stores.Dir(dir).FoundProvisional(t.Context())
+			_, err = DataDir(dir).FoundProvisional(t.Context())
 			must(t, err)
 			var command *Node
 			waited := false
@@ -230,7 +229,7 @@ func TestAgainAfterCommand(t *testing.T) {
 			r, err = r.Again(t.Context(), func() (RunOptions, error) {
 				intrude("before")
 				defer intrude("after")
-				return o, stores.Dir(dir).Settle(t.Context(), quietLog)
+				return o, DataDir(dir).Settle(t.Context(), quietLog)
 			})
 			must(t, err)
 			defer func() { must(t, r.Close()) }()
@@ -252,7 +251,7 @@ func (l logLines) Write(line []byte) (int, error) {
 func TestRestartSurvivesLosingItsRandomPort(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	_, err := stores.Dir(dir).FoundProvisional(t.Context())
+	_, err := DataDir(dir).FoundProvisional(t.Context())
 	must(t, err)
 	o := RunOptions{Options: Options{Data: dir, Logger: quietLog}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}
 	r, err := Run(t.Context(), o)

@@ -18,7 +18,6 @@ import (
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/network/bootstrap"
 	"pyvnode/node/core/records"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 )
 
@@ -62,7 +61,7 @@ func TestJoinFromPeer(t *testing.T) {
 	dir := filepath.Join(shortTemp(t), "second")
 	must(t, os.MkdirAll(dir, 0o700))
 	must(t, settings.AddPeers(dir, "/ip4/127.0.0.1/tcp/1/p2p/"+otherPeer)) // was there before, and stays
-	_, err = stores.Dir(dir).Join(t.Context(), g, address)
+	_, err = DataDir(dir).Join(t.Context(), g, address)
 	must(t, err)
 	if list, err := settings.ReadPeers(filepath.Join(dir, settings.BootstrapFile)); err != nil || len(list) != 2 {
 		t.Errorf("peers: %v, %v", list, err)

@@ -29,7 +29,6 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/original"
 	"pyvnode/node/core/records"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 )
 
@@ -118,7 +117,7 @@ func twoNodes(t *testing.T, change func(*RunOptions)) (dirs [2]string, peers [2]
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := stores.Dir(second).Join(t.Context(), g); err != nil {
+	if _, err := DataDir(second).Join(t.Context(), g); err != nil {
 		t.Fatal(err)
 	}
 	alone := func(o *RunOptions) {
@@ -329,7 +328,7 @@ func TestLegacyRefusals(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := stores.Dir(stranger).Join(t.Context(), g); err != nil {
+	if _, err := DataDir(stranger).Join(t.Context(), g); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ name, dir, kind, want string }{

@@ -7,7 +7,6 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/records"
-	"pyvnode/node/maintenance/stores"
 )
 
 // BenchmarkList lists a ledger in every order, from its directory and through the node that runs on
@@ -18,7 +17,7 @@ func BenchmarkList(b *testing.B) {
 	n := ledgertest.NewNetwork(b, g)
 	n.Random(1, count, "alice", "bob")
 	dir := filepath.Join(shortTemp(b), "node")
-	if _, err := stores.Dir(dir).Join(b.Context(), g); err != nil {
+	if _, err := DataDir(dir).Join(b.Context(), g); err != nil {
 		b.Fatal(err)
 	}
 	o := Options{Data: dir}

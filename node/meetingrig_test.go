@@ -25,7 +25,6 @@ import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 )
 
@@ -72,7 +71,7 @@ func newMeetingRig(t testing.TB, parties int, quick bool, options ...func(*ledge
 	})
 	for i := range parties {
 		if i > 0 {
-			_, err := stores.Dir(r.options[i].Data).Join(t.Context(), g)
+			_, err := DataDir(r.options[i].Data).Join(t.Context(), g)
 			must(t, err)
 		}
 		r.start(i)

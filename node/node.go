@@ -21,7 +21,6 @@ import (
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 	"pyvnode/p2p/netstatus"
 )
@@ -197,7 +196,7 @@ func (n *Node) ExportOriginal(ctx context.Context, b *dataroot.Builder, o origin
 
 // FoundNetwork creates a network from doc, with dir as its first node; see [datadir.Dir.Found].
 func FoundNetwork(ctx context.Context, dir string, doc ledger.GenesisDoc) (*ledger.Genesis, ledger.Origin, error) {
-	return stores.Dir(dir).Found(ctx, doc)
+	return DataDir(dir).Found(ctx, doc)
 }
 
 // OpenAccounts opens the user database of a data directory with a ledger, whether or not a node is

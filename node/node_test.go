@@ -17,7 +17,6 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/records"
-	"pyvnode/node/maintenance/stores"
 )
 
 func TestMain(m *testing.M) {
@@ -69,14 +68,14 @@ func TestOpenErrors(t *testing.T) {
 	}
 	n := newNode(t)
 	dir := t.TempDir()
-	if _, err := stores.Dir(dir).Join(t.Context(), n.Genesis()); err != nil {
+	if _, err := DataDir(dir).Join(t.Context(), n.Genesis()); err != nil {
 		t.Fatal(err)
 	}
 	var stranger *problem.NotMemberError
 	if _, err := OpenForWriting(t.Context(), Options{Data: dir}, nil); !errors.As(err, &stranger) {
 		t.Errorf("a stranger: %v", err)
 	}
-	if _, err := stores.Dir(dir).Join(t.Context(), n.Genesis()); !errors.Is(err, store.ErrLedgerExists) {
+	if _, err := DataDir(dir).Join(t.Context(), n.Genesis()); !errors.Is(err, store.ErrLedgerExists) {
 		t.Errorf("joining twice: %v", err)
 	}
 	var genesis *records.GenesisError

@@ -17,7 +17,6 @@ import (
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/services/practice"
 )
 
@@ -137,7 +136,7 @@ func (p *PracticeNetwork) found(ctx context.Context) error {
 	p.network = g.Network()
 
 	for _, n := range p.Nodes[1:] {
-		if _, err := stores.Dir(n.Data).Join(ctx, g); err != nil {
+		if _, err := DataDir(n.Data).Join(ctx, g); err != nil {
 			return err
 		}
 	}

@@ -12,7 +12,6 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
 	"pyvnode/p2p"
 )
@@ -59,7 +58,7 @@ func syncSource(b *testing.B, private bool, entries int) *Running {
 
 func timeSync(b *testing.B, source *Running) time.Duration {
 	ctx, dir, g := b.Context(), shortTemp(b), source.host.Genesis()
-	key, err := stores.Dir(dir).Join(ctx, g)
+	key, err := DataDir(dir).Join(ctx, g)
 	nodetest.Must(b, err)
 	if g.Private {
 		s, err := source.core.Access().Records.State(ctx)

@@ -10,7 +10,6 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/listen"
 	"pyvnode/node/frontend/reach"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 )
 
@@ -29,15 +28,15 @@ func (r *Relay) Close() error {
 // StartRelay starts the relay of a data directory, and creates its key on first use. It sets o.Key and
 // o.MembersFile. If there is a public address, the relay serves a member's pages there.
 func StartRelay(ctx context.Context, data string, o p2p.RelayOptions, address reach.Config) (_ *Relay, err error) {
-	dir := filepath.Join(data, stores.RelayDir)
+	dir := filepath.Join(data, RelayDir)
 	if o.Key, _, err = identity.Create(dir, rand.Reader); err != nil {
 		return nil, err
 	}
 	if err := listen.CheckFree(ctx, o.Listen, o.Logger); err != nil {
 		return nil, err
 	}
-	o.MembersFile = filepath.Join(dir, stores.RelayMembersFile)
-	stores.SetAsideDamagedCaches(data, true, settings.PartLogger(o.Logger, settings.PartNode))
+	o.MembersFile = filepath.Join(dir, RelayMembersFile)
+	relayStores.SetAsideDamagedCaches(data, settings.PartLogger(o.Logger, settings.PartNode))
 	r := new(Relay)
 	if r.Relay, err = p2p.StartRelay(o); err != nil {
 		return nil, err

@@ -12,7 +12,6 @@ import (
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 	"pyvnode/p2p/netstatus"
 )
@@ -26,7 +25,7 @@ func TestRestoreInPlace(t *testing.T) {
 	run := func(dir string) (*Running, func() (RunOptions, error)) {
 		options := func() (RunOptions, error) {
 			o := RunOptions{Options: Options{Data: dir, Logger: quietLog}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}
-			return o, stores.Dir(dir).Settle(t.Context(), quietLog)
+			return o, DataDir(dir).Settle(t.Context(), quietLog)
 		}
 		o, err := options()
 		must(t, err)
@@ -57,7 +56,7 @@ func TestRestoreInPlace(t *testing.T) {
 	must(t, os.Mkdir(brought, 0o700))
 	must(t, backup.Unpack(t.Context(), &file, brought))
 
-	_, err = stores.Dir(fresh).FoundProvisional(t.Context())
+	_, err = DataDir(fresh).FoundProvisional(t.Context())
 	must(t, err)
 	must(t, registry.CreateVault(t.Context(), fresh, key))
 	r, options := run(fresh)

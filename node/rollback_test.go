@@ -14,7 +14,6 @@ import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p/netstatus"
 )
 
@@ -80,7 +79,7 @@ func (r *readersRig) startAfresh(export *bytes.Buffer) {
 		r.options[0].Data = data
 		must(r, os.Mkdir(data, 0o700))
 		must(r, os.Rename(filepath.Join(old, identity.File), filepath.Join(data, identity.File)))
-		_, err := stores.Dir(data).Join(r.Context(), g)
+		_, err := DataDir(data).Join(r.Context(), g)
 		must(r, err)
 		if export == nil {
 			return

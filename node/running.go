@@ -21,10 +21,10 @@ import (
 	"pyvnode/node/core/listen"
 	"pyvnode/node/core/metrics"
 	"pyvnode/node/core/records"
+	"pyvnode/node/core/stores"
 	"pyvnode/node/frontend/console/feed"
 	"pyvnode/node/frontend/reach"
 	"pyvnode/node/maintenance/recovery"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/services/audience"
 	"pyvnode/node/services/mail"
 	"pyvnode/node/services/motions"
@@ -205,6 +205,7 @@ func newRunning(o RunOptions) *Running {
 		r.metrics = metrics.New(o.Version)
 	}
 	r.o.Backup.Data = o.Data
+	r.o.Backup.Stores = Stores
 	r.log = r.logger(settings.PartNode)
 	r.ports = listen.NewPorts(o.FallbackPorts, o.portsBefore, r.log)
 
@@ -254,7 +255,7 @@ func (r *Running) openCore(ctx context.Context) (err error) {
 		Join:              r.o.join,
 		Hooks: core.Hooks{
 			Progress:  r.o.Progress,
-			Locked:    func() { stores.SetAsideDamagedCaches(r.o.Data, false, r.log) },
+			Locked:    func() { nodeStores.SetAsideDamagedCaches(r.o.Data, r.log) },
 			Submitted: noteSubmitted,
 			Retiring:  func(ctx context.Context) { r.address.Release(ctx) },
 		},

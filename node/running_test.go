@@ -45,7 +45,6 @@ import (
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/tunnel"
@@ -532,7 +531,7 @@ func TestListThroughRunning(t *testing.T) {
 		}
 	}
 	dir := filepath.Join(shortTemp(t), "node")
-	_, err := stores.Dir(dir).Join(t.Context(), g)
+	_, err := DataDir(dir).Join(t.Context(), g)
 	must(t, err)
 	o := Options{Data: dir}
 	here, err := OpenForImport(t.Context(), o)
@@ -603,7 +602,7 @@ func TestImportThroughRunning(t *testing.T) {
 	}
 	n := exported(700)
 	dir := filepath.Join(shortTemp(t), "node")
-	if _, err := stores.Dir(dir).Join(t.Context(), n.Genesis()); err != nil {
+	if _, err := DataDir(dir).Join(t.Context(), n.Genesis()); err != nil {
 		t.Fatal(err)
 	}
 	r, _ := running(t, RunOptions{Options: Options{Data: dir}})

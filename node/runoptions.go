@@ -99,7 +99,7 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 		FilesQuota:   int64(c.Int(settings.FilesQuota)) << 20,
 		ViewAfter:    time.Duration(c.Int(settings.ViewAfter)) * time.Second,
 		Legacy:       original.OptionsOf(c),
-		Backup:       recovery.BackupOptionsOf(c),
+		Backup:       recovery.BackupOptionsOf(c, Stores),
 		BackupEvery:  time.Duration(c.Int(settings.BackupEvery)) * time.Hour,
 		AuditEvery:   time.Duration(c.Int(settings.AuditEvery)) * 24 * time.Hour,
 		Sendmail:     c.Text(settings.MailSendmail),

@@ -128,7 +128,7 @@ func fullBackup(t *testing.T, n *records.Reader, data string) {
 	disk := filepath.Join(data, "backups")
 	must(t, os.Mkdir(disk, 0o700))
 	must(t, syscall.Mount("none", disk, "tmpfs", 0, "size=1m"))
-	o := recovery.BackupOptions{Dir: filepath.Join(disk, "b"), Data: data, LegacyDir: filepath.Join(data, "legacy"), MinFree: 1 << 40}
+	o := recovery.BackupOptions{Stores: Stores, Dir: filepath.Join(disk, "b"), Data: data, LegacyDir: filepath.Join(data, "legacy"), MinFree: 1 << 40}
 	first, err := recovery.Backup(t.Context(), n, o)
 	must(t, err)
 	_, err = n.Store().Append(t.Context(), ledgertest.Draft(t, n.Genesis(), "vote", 1<<20))
@@ -140,7 +140,7 @@ func fullBackup(t *testing.T, n *records.Reader, data string) {
 	if _, err := recovery.Backup(t.Context(), n, o); explain.Error(err).Reason != "disk-full" {
 		t.Errorf("to a full disk: %v", err)
 	}
-	restored, err := recovery.Restore(t.Context(), o.Dir, recovery.RestoreOptions{Options: Options{Data: filepath.Join(data, "new")}})
+	restored, err := recovery.Restore(t.Context(), o.Dir, recovery.RestoreOptions{Stores: Stores, Options: Options{Data: filepath.Join(data, "new")}})
 	if err != nil || restored.Number != first.Number {
 		t.Errorf("the last good one: %+v, %v", restored, err)
 	}

@@ -6,12 +6,21 @@ import (
 	"fmt"
 	"net"
 
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/listen"
 	"pyvnode/node/core/metrics"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/mail"
+	"pyvnode/node/services/serviceops"
 )
 
 // socket is the server through which commands reach the node.
@@ -44,25 +53,36 @@ func (r *Running) listenSocket(context.Context) error {
 
 func (r *Running) socketOptions() localapi.Options {
 	writer := r.host.Writer.Noting(r.host.Journal, journal.Entry{Way: journal.Socket, Who: "operator"})
+	ledger := r.core.Ledger(writer)
+	elections := r.elections.Office(writer)
+	fileService := r.files.Service(ledger)
+	services := []localapi.Service{
+		localapi.NewService(operations.Table, ledger),
+		localapi.NewService[operations.Address](operations.Table, r.address),
+		localapi.NewService[change.Service](operations.Table, r.core.Parties()),
+		localapi.NewService[ballots.Elections](ballotops.Table, elections),
+		localapi.NewService(ballotops.Table, ballots.MeetingsOf(elections)),
+		localapi.NewService[books.Books](bookops.Table, r.books.Books(writer)),
+		localapi.NewService(fileops.Table, fileService),
+		localapi.NewService(serviceops.Table, r.audiences(writer)),
+		localapi.NewService(serviceops.Table, r.mail).Explaining(),
+		localapi.NewService(serviceops.Table, mail.Sender{Service: r.mail, Elections: elections}).Explaining(),
+	}
+
 	o := localapi.Options{
+		Services:        services,
 		Version:         r.o.Version,
 		Writer:          writer,
-		Elections:       r.elections.Office(writer),
-		Books:           r.books.Books(writer),
-		Files:           r.files.Service(r.core.Ledger(writer)),
-		Audiences:       r.audiences(writer),
-		Mail:            r.mail,
-		Parties:         r.core.Parties(),
+		Files:           fileService,
 		Importer:        r.core.Importer(),
 		Vouching:        records.Counting(r.host.Live),
-		Ledger:          r.core.Ledger(writer),
+		Ledger:          ledger,
 		Snapshot:        r.host.Reader.Store().Snapshot,
 		Status:          r.Status,
 		Peers:           r.core.Peers,
 		Holdings:        r.core.Holdings,
 		Links:           r.core.Links,
 		Replication:     r.core.Replication,
-		Address:         r.address,
 		Welcome:         r.WelcomeLink,
 		Stopping:        r.stopping.Load,
 		Levels:          r.o.Levels,

@@ -20,9 +20,9 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/original"
 	"pyvnode/node/core/records"
+	"pyvnode/node/core/stores"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/maintenance/recovery"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 	"pyvnode/p2p/netstatus"
 )
@@ -42,7 +42,7 @@ func (r *Running) Status() health.Status {
 	more = slices.Concat(
 		more,
 		r.mail.Warnings(),
-		r.stores.Warnings(r.o.Data),
+		r.stores.Warnings(Stores, r.o.Data),
 		r.unconfirmed.Warnings(),
 		health.ConfigWarnings(r.o.UnreachableConfig),
 	)
@@ -85,7 +85,7 @@ func (r *Running) Answers(ctx context.Context) error { return r.host.Reader.Stor
 // peers, nor clocks, email or the public address.
 func StoppedWarnings(ctx context.Context, c *settings.Config, o Options) []health.Warning {
 	all := slices.Concat(
-		new(stores.Monitor).Warnings(o.Data),
+		new(stores.Monitor).Warnings(Stores, o.Data),
 		health.DamageWarnings(health.NewAudits(o.Data)),
 		health.SeenDamageWarnings(o.Data),
 		health.SuspendedWarnings(o.Data),
@@ -137,7 +137,7 @@ func ledgerWarnings(ctx context.Context, c *settings.Config, o Options) (all []h
 	}
 	defer func() { err = errors.Join(err, n.Close()) }()
 
-	backups := recovery.BackupOptionsOf(c)
+	backups := recovery.BackupOptionsOf(c, Stores)
 	every := time.Duration(c.Int(settings.BackupEvery)) * time.Hour
 	all = backups.Warnings(n.Reader, every, time.Now())
 	all = append(all, n.Reader.ForkWarnings(ctx, o.Data)...)

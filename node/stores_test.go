@@ -14,8 +14,8 @@ import (
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
+	"pyvnode/node/core/stores"
 	"pyvnode/node/frontend/reach"
-	"pyvnode/node/maintenance/stores"
 )
 
 func plant(t *testing.T, data, name, content string) {
@@ -41,7 +41,7 @@ func TestRunningNodeChecksItsStores(t *testing.T) {
 		t.Error("the damaged certificates were not set aside")
 	}
 	must(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
-		if _, ok := stores.Of(name); err == nil && !e.IsDir() && !ok {
+		if _, ok := Stores.Of(name); err == nil && !e.IsDir() && !ok {
 			t.Errorf("%s has no row in the table of stores", name)
 		}
 		return err
@@ -60,7 +60,7 @@ func TestStoresOfTheLastBackupMustExist(t *testing.T) {
 	t.Parallel()
 	dir := founded(t)
 	missing := func() (messages string) {
-		for _, w := range new(stores.Monitor).Warnings(dir) {
+		for _, w := range new(stores.Monitor).Warnings(Stores, dir) {
 			if strings.Contains(w.Message, "at its last backup") {
 				messages += w.Message
 			}
@@ -89,7 +89,7 @@ func TestErasureCoversEveryCopyOfPersonalData(t *testing.T) {
 	for _, name := range all {
 		plant(t, dir, name, "")
 	}
-	for _, s := range stores.Personal(dir) {
+	for _, s := range Stores.Personal(dir) {
 		must(t, os.RemoveAll(s.Path))
 	}
 	for _, name := range all {

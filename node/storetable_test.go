@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"pyvnode/ledger/durable"
-	"pyvnode/node/maintenance/stores"
+	"pyvnode/node/core/stores"
 )
 
 var updateDocs = flag.Bool("update-docs", false, "rewrite the table of the data directory")
@@ -19,8 +19,8 @@ var updateDocs = flag.Bool("update-docs", false, "rewrite the table of the data 
 func TestStoreTable(t *testing.T) {
 	t.Parallel()
 	table := "| path | contents | backup | notes |\n| --- | --- | --- | --- |\n"
-	for _, s := range stores.All() {
-		found, _ := stores.Of(strings.ReplaceAll(s.Path, "*", "x"))
+	for _, s := range Stores {
+		found, _ := Stores.Of(strings.ReplaceAll(s.Path, "*", "x"))
 		if s.Scope == 0 || s.Backup == 0 || s.Contents == "" || found.Path != s.Path {
 			t.Errorf("the row %s is incomplete, or hidden by %s", s.Path, found.Path)
 		}
@@ -79,7 +79,7 @@ func TestStoreOf(t *testing.T) {
 		"vault/../restored":                     "",
 		"unknown":                               "",
 	} {
-		if s, ok := stores.Of(name); s.Path != want || ok != (want != "") {
+		if s, ok := Stores.Of(name); s.Path != want || ok != (want != "") {
 			t.Errorf("Of(%q) = %q, %v; want %q", name, s.Path, ok, want)
 		}
 	}

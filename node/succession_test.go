@@ -15,7 +15,6 @@ import (
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/network/founding"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 )
 
@@ -29,7 +28,7 @@ func runParty(t *testing.T, dir string) *party {
 	t.Helper()
 	p := &party{options: func() (RunOptions, error) {
 		o := RunOptions{Options: Options{Data: dir, Logger: quietLog}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}, Public: &web.Options{Listen: "127.0.0.1:0"}, WitnessAfter: time.Second}
-		err := stores.Dir(dir).Settle(t.Context(), quietLog)
+		err := DataDir(dir).Settle(t.Context(), quietLog)
 		o.Network.Peers, _ = settings.ReadPeers(filepath.Join(dir, settings.BootstrapFile)) // there are none before
 		return o, err
 	}}
@@ -64,7 +63,7 @@ func TestSucceed(t *testing.T) {
 	old, _, err := FoundNetwork(t.Context(), board, ledger.GenesisDoc{Name: "Relief 2026", Strength: 1, PrivateKinds: []string{"patient"}, Parties: ledger.Parties{{}: "Board"}})
 	must(t, err)
 	putNote(t, board)
-	_, err = stores.Dir(next).FoundProvisional(t.Context())
+	_, err = DataDir(next).FoundProvisional(t.Context())
 	must(t, err)
 	a, b := runParty(t, board), runParty(t, next)
 	held := a.host.Reader.Holding()

@@ -17,7 +17,6 @@ import (
 	"pyvnode/node/core/readers"
 	"pyvnode/node/core/tlog/tiles"
 	"pyvnode/node/maintenance/recovery"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/services/audience"
 )
 
@@ -67,7 +66,7 @@ func (r *readersRig) wantAdmitted(node int, want string) {
 func (r *readersRig) backUp() (restore func()) {
 	key, err := age.GenerateX25519Identity()
 	must(r, err)
-	o := recovery.BackupOptions{Dir: r.TempDir(), Data: r.options[0].Data}
+	o := recovery.BackupOptions{Stores: Stores, Dir: r.TempDir(), Data: r.options[0].Data}
 	o.Recipients = []age.Recipient{key.Recipient()}
 	_, err = recovery.Backup(r.Context(), r.nodes[0].host.Reader, o)
 	must(r, err)
@@ -75,6 +74,7 @@ func (r *readersRig) backUp() (restore func()) {
 		r.stop(0)
 		r.options[0].Data += "-new"
 		_, err := recovery.Restore(r.Context(), o.Dir, recovery.RestoreOptions{
+			Stores:  Stores,
 			Options: Options{Data: r.options[0].Data},
 			Unlock:  func(bool) ([]age.Identity, error) { return []age.Identity{key}, nil },
 		})
@@ -95,7 +95,7 @@ func (r *readersRig) access() *readers.State {
 func (r *readersRig) addObserver() {
 	o := r.options[0]
 	o.Data += "-obs"
-	key, err := stores.Dir(o.Data).Join(r.Context(), r.genesis())
+	key, err := DataDir(o.Data).Join(r.Context(), r.genesis())
 	must(r, err)
 	must(r, r.access().Admit(r.Context(), r.nodes[0].host.Writer, key, "Auditors"))
 	r.options, r.nodes = append(r.options, o), append(r.nodes, nil)

@@ -25,7 +25,6 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/services/mail"
 )
 
@@ -85,7 +84,7 @@ func TestSwitchResumes(t *testing.T) {
 		move(dir, earlier, store.WatermarkFile),
 		move(dir, earlier, store.LedgerDir),
 		func() (err error) {
-			for _, s := range stores.Dir(dir).Stores {
+			for _, s := range DataDir(dir).Stores {
 				if !s.Inherited && durable.Exists(filepath.Join(dir, s.Name)) {
 					err = errors.Join(err, move(dir, earlier, s.Name)())
 				}
@@ -93,7 +92,7 @@ func TestSwitchResumes(t *testing.T) {
 			return err
 		},
 		func() error { return identity.KeepDeriver(dir) },
-		func() error { return stores.Dir(dir).InstallNextKey(chain) },
+		func() error { return DataDir(dir).InstallNextKey(chain) },
 		func() error { return store.CreateDir(ctx, dir, chain.Last()) },
 		func() error {
 			return os.Rename(filepath.Join(earlier, store.LedgerDir), filepath.Join(earlier, "ledger.own"))
@@ -160,7 +159,7 @@ func TestRestoredNodeFollowsTwoHandovers(t *testing.T) {
 	must(t, err)
 	a := runParty(t, dir("a"))
 	join := func(name string) *party {
-		_, err := stores.Dir(dir(name)).Join(ctx, first, a.Status().Listen...)
+		_, err := DataDir(dir(name)).Join(ctx, first, a.Status().Listen...)
 		must(t, err)
 		return runParty(t, dir(name))
 	}

@@ -19,7 +19,6 @@ import (
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/frontend/web/public"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p/netstatus"
 )
 
@@ -103,13 +102,19 @@ func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server
 	o.EarlierMissing = r.core.EarlierMissing()
 	o.OutOfTouch = r.core.OutOfTouch
 	if !o.Practice { // which never gets an administrator
-		o.WelcomeFile = filepath.Join(r.o.Data, stores.WelcomeFile)
+		o.WelcomeFile = filepath.Join(r.o.Data, WelcomeFile)
 	}
 	o.NoteFirst = func(ctx context.Context, name, from string, do func() error) error {
 		return r.host.Journal.Do(ctx, journal.Entry{Way: journal.Web, Who: name, From: from, What: "first administrator", On: name}, do)
 	}
 	return console.Listen(ctx, o, console.Options{
-		Apps:        site.Apps{Elections: r.elections.Office, Books: r.books.Books, Kept: r.keptCopy()},
+		Apps: site.Apps{
+			Elections:    r.elections.Office,
+			Books:        r.books.Books,
+			InVault:      VaultApps,
+			Compartments: compartments,
+			Kept:         r.keptCopy(),
+		},
 		Node:        r.consoleNode(),
 		Data:        r.o.Data,
 		Settings:    r.o.Settings,
@@ -127,7 +132,7 @@ func (r *Running) listenVoting(ctx context.Context, o web.Options) (*web.Server,
 }
 
 func (r *Running) listenPublic(ctx context.Context, o web.Options) (*web.Server, error) {
-	return public.Listen(ctx, o, r.publicOptions(filepath.Join(r.o.Data, stores.DownloadsDir)))
+	return public.Listen(ctx, o, r.publicOptions(filepath.Join(r.o.Data, DownloadsDir)))
 }
 
 // publicOptions returns the options of the public pages, which keep their downloads in dir.

@@ -51,7 +51,7 @@ func OpenForReading(ctx context.Context, o Options) (*node.Node, error) {
 	return node.OpenForReading(ctx, o)
 }
 
-// OpenEntries verifies and opens an export from "pyvnode export --raw". own, the party whose view to
+// OpenEntries verifies and opens a raw export of a ledger. own, the party whose view to
 // take, and progress may be nil. The caller must close the result.
 func OpenEntries(
 	ctx context.Context, path string, o DirOptions, own *ledger.Origin, progress func(intake.ImportProgress),

@@ -56,7 +56,7 @@ func TestBackupTestNamesWhatItDidNotCover(t *testing.T) {
 	t.Parallel()
 	disk := t.TempDir()
 	s := webtest.NewSite(t, web.Options{}, func(o *node.RunOptions) {
-		o.Backup = recovery.BackupOptions{Dir: disk, Data: o.Data} // without recipients, it has no secrets
+		o.Backup = recovery.BackupOptions{Stores: node.Stores, Dir: disk, Data: o.Data} // without recipients, it has no secrets
 		o.Settings = []settings.Value{{Setting: settings.Setting{Name: settings.BackupDir}, Text: disk}}
 	})
 	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
@@ -76,7 +76,7 @@ func TestDailyBackupIsListedTestedAndPurged(t *testing.T) {
 	nodetest.Must(t, err)
 	disk := t.TempDir()
 	s := webtest.NewSite(t, web.Options{}, func(o *node.RunOptions) {
-		o.Backup = recovery.BackupOptions{Dir: disk, Data: o.Data, Options: backup.Options{Recipients: []age.Recipient{key.Recipient()}}}
+		o.Backup = recovery.BackupOptions{Stores: node.Stores, Dir: disk, Data: o.Data, Options: backup.Options{Recipients: []age.Recipient{key.Recipient()}}}
 		o.Settings = []settings.Value{{Setting: settings.Setting{Name: settings.BackupDir}, Text: disk}}
 	})
 	admin := s.Login("anna", s.AddUser("anna", users.Administrator))

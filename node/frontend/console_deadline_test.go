@@ -15,6 +15,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/reach"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/maintenance/recovery"
@@ -28,7 +29,7 @@ func (l *laptop) elections() ballots.Elections {
 	client, err := localapi.Dial(l.t.Context(), l.Dir)
 	nodetest.Must(l.t, err)
 	l.t.Cleanup(client.Close)
-	return client.Elections()
+	return remote.Elections(client)
 }
 
 func (l *laptop) statusOf(path string) *ballots.BallotStatus {
@@ -234,6 +235,7 @@ func replaceByBackup(t *testing.T, data string) {
 	n, err := node.OpenForReading(t.Context(), node.Options{Data: data})
 	nodetest.Must(t, err)
 	_, err = recovery.Backup(t.Context(), n.Reader, recovery.BackupOptions{
+		Stores:  node.Stores,
 		Dir:     disk,
 		Data:    data,
 		Options: backup.Options{Passphrase: passphrase, WorkFactor: 10},
@@ -242,6 +244,7 @@ func replaceByBackup(t *testing.T, data string) {
 
 	nodetest.Must(t, os.RemoveAll(data))
 	_, err = recovery.Restore(t.Context(), disk, recovery.RestoreOptions{
+		Stores:  node.Stores,
 		Options: node.Options{Data: data},
 		Unlock:  backup.UnlockWith(passphrase),
 	})

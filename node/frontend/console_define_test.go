@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
@@ -24,7 +25,7 @@ func newOffice(t *testing.T) (*webtest.Site, *http.Client, ballots.Elections) {
 	client, err := localapi.Dial(t.Context(), s.Dir)
 	nodetest.Must(t, err)
 	t.Cleanup(client.Close)
-	return s, s.Officer("olga", users.Officer), client.Elections()
+	return s, s.Officer("olga", users.Officer), remote.Elections(client)
 }
 
 func definitionOf(t *testing.T, e ballots.Elections, ballot string) *ballots.BallotDraft {

@@ -10,11 +10,11 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/node"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/network/founding"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
 )
@@ -23,7 +23,7 @@ import (
 func startVacant(t *testing.T) *webtest.Site {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "node")
-	_, err := stores.Dir(dir).FoundProvisional(t.Context())
+	_, err := node.DataDir(dir).FoundProvisional(t.Context())
 	nodetest.Must(t, err)
 	return webtest.RunSite(t, dir, web.Options{})
 }

@@ -22,6 +22,7 @@ import (
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
@@ -56,10 +57,10 @@ func defineForMail(t *testing.T, s *webtest.Site, list string) (ballot string) {
 	nodetest.Must(t, err)
 	g, err := records.OwnGenesis(s.Dir)
 	nodetest.Must(t, err)
-	id := ballottest.Act(t, client.Elections(), ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID
+	id := ballottest.Act(t, remote.Elections(client), ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID
 	ask := registry.EnterRoll{Ballot: id.String(), Cards: registry.CardFilesOf(s.Dir, id).Dir, DryRun: true}
 	ask.Read.Otherwise = "card"
-	r := &registry.Registry{Elections: client.Elections(), Genesis: g, Vault: v}
+	r := &registry.Registry{Elections: remote.Elections(client), Genesis: g, Vault: v}
 	plan, err := r.EnterRoll(t.Context(), strings.NewReader(list), ask, nil)
 	nodetest.Must(t, err)
 	ask.DryRun, ask.Agreed = false, plan.Agree

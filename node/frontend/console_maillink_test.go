@@ -14,13 +14,16 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/nodetest/webtest"
 	"pyvnode/node/services/audience"
 	"pyvnode/node/services/mail/mailtest"
+	"pyvnode/node/services/serviceops"
 )
 
 func TestOnlyAnAdministratorMailsTheMemberLink(t *testing.T) {
@@ -43,7 +46,7 @@ func TestOnlyAnAdministratorMailsTheMemberLink(t *testing.T) {
 	nodetest.Must(t, err)
 	defer client.Close()
 	for _, action := range []election.Action{election.ActionOpen, election.ActionClosing, election.ActionClose} {
-		ballottest.Act(t, client.Elections(), ballots.Act{Action: action, Ballot: ballot})
+		ballottest.Act(t, remote.Elections(client), ballots.Act{Action: action, Ballot: ballot})
 	}
 
 	officer := s.Officer("olga", users.Officer)
@@ -91,7 +94,7 @@ func TestOnlyAnAdministratorMailsTheMemberLink(t *testing.T) {
 	linked := send(step.FilledForm(t)...)
 	s.Post(admin, "/readers/link").Want(t, http.StatusOK, "Send this only to members")
 	send("member-link", "yes", "again", "yes") // the link exists now, so nothing ends
-	link, err := localapi.MemberLink(t.Context(), client, false)
+	link, err := localapi.Call(t.Context(), client, serviceops.ShowMemberLink, operations.None{}, nil)
 	nodetest.Must(t, err)
 	wantText(t, linked, "\n"+link.URL+"\n", link.Code, "Count it again")
 

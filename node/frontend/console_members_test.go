@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
@@ -26,7 +27,7 @@ func TestMemberListCanBeEditedUpdatedAndReused(t *testing.T) {
 	define := func(title string) string {
 		d := ballottest.Roof()
 		d.Title, d.Voters, d.Desks = title, string(election.ByCard), nil
-		return "/elections/" + ballottest.Act(t, client.Elections(), ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
+		return "/elections/" + ballottest.Act(t, remote.Elections(client), ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
 	}
 	check := func(page webtest.Answer) webtest.Answer {
 		t.Helper()

@@ -25,7 +25,6 @@ import (
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/readers"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
 )
@@ -41,7 +40,7 @@ func loginWithout(s *webtest.Site, roles users.Roles) *http.Client {
 func runAgain(t *testing.T, s *webtest.Site) *webtest.Site {
 	t.Helper()
 	nodetest.Must(t, s.Node.Close())
-	nodetest.Must(t, stores.Dir(s.Dir).Settle(t.Context(), slog.New(slog.DiscardHandler)))
+	nodetest.Must(t, node.DataDir(s.Dir).Settle(t.Context(), slog.New(slog.DiscardHandler)))
 	return webtest.RunSite(t, s.Dir, web.Options{}, webtest.Alone)
 }
 

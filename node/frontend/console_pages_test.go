@@ -26,7 +26,6 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
 	"pyvnode/p2p"
@@ -50,7 +49,7 @@ func TestPagesShowPartnerConnectionAndEquivocation(t *testing.T) {
 	s.Get(c, "/").Want(t, http.StatusOK, "1 partner is offline.", "Alone: no other node is connected, and no peers are configured.")
 	s.Get(c, "/network").Want(t, http.StatusOK, "North &lt;b&gt;", "South")
 
-	_, err = stores.Dir(south).Join(t.Context(), g, s.Node.Status().Listen...)
+	_, err = node.DataDir(south).Join(t.Context(), g, s.Node.Status().Listen...)
 	nodetest.Must(t, err)
 	first, err := peer.AddrInfoFromString(s.Node.Status().Listen[0])
 	nodetest.Must(t, err)

@@ -20,8 +20,8 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
 )
@@ -38,7 +38,7 @@ func startPartners(t *testing.T) (office, board *webtest.Site) {
 	office = startNode(t, doc).Site
 
 	listen := office.Node.Status().Listen
-	_, err = stores.Dir(dir).Join(t.Context(), genesisOf(office), listen...)
+	_, err = node.DataDir(dir).Join(t.Context(), genesisOf(office), listen...)
 	nodetest.Must(t, err)
 	address, err := peer.AddrInfoFromString(listen[0])
 	nodetest.Must(t, err)
@@ -90,7 +90,7 @@ func TestApproversNodeFetchesPayeeOfProposal(t *testing.T) {
 	defer api.Close()
 	act := func(a books.BookAct) {
 		t.Helper()
-		_, err := api.Books().Act(t.Context(), a, nil)
+		_, err := remote.Books(api).Act(t.Context(), a, nil)
 		nodetest.Must(t, err)
 	}
 	act(books.BookAct{Create: &books.NewBook{Title: "Relief", Approver: "Board", Above: []string{"10.00 USD/2"}}})
@@ -106,7 +106,7 @@ func TestApproversNodeFetchesPayeeOfProposal(t *testing.T) {
 	nodetest.Must(t, err)
 	defer func() { nodetest.Must(t, v.Close()) }()
 	payment := &books.NewTransaction{Type: "payment", Amount: "95", Fund: "General", Recipient: payee}
-	treasurer := &treasury.Treasury{Books: api.Books(), Vault: v}
+	treasurer := &treasury.Treasury{Books: remote.Books(api), Vault: v}
 	_, err = treasurer.ActUnnamed(t.Context(), books.BookAct{Book: "Relief", Propose: payment}, nil)
 	nodetest.Must(t, err)
 

@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
@@ -68,7 +69,7 @@ func TestOfficersSeeNeitherIDsNorTechnicalAdvice(t *testing.T) {
 	client, err := localapi.Dial(t.Context(), dir)
 	nodetest.Must(t, err)
 	defer client.Close()
-	ballot := ballottest.Act(t, client.Elections(), ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID
+	ballot := ballottest.Act(t, remote.Elections(client), ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID
 	for _, path := range []string{"/votes", "/elections/" + ballot.String()} {
 		wantUnseen(t, s.Get(officer, path).Want(t, http.StatusOK, "Organisation "), own[len(own)-8:], partner.String()[len(own)-8:])
 	}
@@ -101,7 +102,7 @@ func TestPausedNodeAsksNobodyToVoteAgain(t *testing.T) {
 	ballot := defineForMail(t, s, "name,email\nAda Byron,ada@example.org\n")
 	client, err := localapi.Dial(t.Context(), s.Dir)
 	nodetest.Must(t, err)
-	ballottest.Act(t, client.Elections(), ballots.Act{Action: election.ActionOpen, Ballot: ballot})
+	ballottest.Act(t, remote.Elections(client), ballots.Act{Action: election.ActionOpen, Ballot: ballot})
 	client.Close()
 	nodetest.Must(t, s.Node.Close())
 

@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
@@ -72,7 +73,7 @@ func TestReprintedCardsKeepTheirCodes(t *testing.T) {
 	client, err := localapi.Dial(t.Context(), s.Dir)
 	nodetest.Must(t, err)
 	defer client.Close()
-	ballot := "/elections/" + ballottest.Act(t, client.Elections(), ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID.String()
+	ballot := "/elections/" + ballottest.Act(t, remote.Elections(client), ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID.String()
 	list := s.Upload(c, ballot+"/list", "Name;E-mail;Card\nAna;ana@planted.example;card\nBen;;card\nCem;;card\n", "passphrase", passphrase, "again", passphrase)
 	s.Post(c, ballot+"/list/enter", "file", list.Value(t, "file")).Want(t, http.StatusSeeOther)
 	s.WaitFor(c, ballot+"/cards", "Print 3 cards")

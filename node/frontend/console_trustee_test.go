@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
@@ -34,7 +35,7 @@ func TestOnlyOfficerCanAcceptTrusteeRole(t *testing.T) {
 	client, err := localapi.Dial(t.Context(), dir)
 	nodetest.Must(t, err)
 	t.Cleanup(client.Close)
-	defined, err := client.Elections().Act(t.Context(), ballots.Act{Action: election.ActionDefine, Draft: &ballots.BallotDraft{Title: "Board <b>",
+	defined, err := remote.Elections(client).Act(t.Context(), ballots.Act{Action: election.ActionDefine, Draft: &ballots.BallotDraft{Title: "Board <b>",
 		Sealed:    &ballots.DraftSealed{Trustees: []string{"this", "Auditors"}},
 		Questions: []ballots.DraftQuestion{{Text: "Who?", Options: []ballots.DraftOption{{Label: "Ana"}, {Label: "Ben"}}}}}}, nil)
 	nodetest.Must(t, err)

@@ -15,10 +15,13 @@ import (
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/operations"
+	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/services/mail"
 	"pyvnode/node/services/mail/mailtest"
+	"pyvnode/node/services/serviceops"
 )
 
 // pause keeps messages in the queue, by means of a wrong password.
@@ -41,7 +44,7 @@ func (o *office) moveAddress() string {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	nodetest.Must(o, err)
 	nodetest.Must(o, l.Close())
-	a, err := o.client.ChooseAddress(o.Context(), "http://"+l.Addr().String())
+	a, err := localapi.Call(o.Context(), o.client, operations.ChooseAddress, "http://"+l.Addr().String(), nil)
 	nodetest.Must(o, err)
 	return a.URL
 }
@@ -239,7 +242,7 @@ func TestStrictServer(t *testing.T) {
 	}
 
 	disabled.Store(true)
-	_, err := o.client.Mail().Test(t.Context(), "me@example.org")
+	_, err := localapi.Call(t.Context(), o.client, serviceops.TestMail, "me@example.org", nil)
 	wantReason(t, err, "mail-login")
 	wantText(t, explain.Error(err).Hint, mail.MicrosoftAdvice)
 }

@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/services/mail"
 	"pyvnode/node/services/mail/mailtest"
@@ -25,13 +26,13 @@ func TestDonors(t *testing.T) {
 		{Book: "Relief", Account: &books.NewAccount{Label: "Cash", Class: "holding", Asset: "EUR/2"}},
 		{Book: "Relief", Account: &books.NewAccount{Label: "Gifts", Class: "income", Asset: "EUR/2"}},
 	} {
-		_, err := o.client.Books().Act(t.Context(), a, nil)
+		_, err := remote.Books(o.client).Act(t.Context(), a, nil)
 		nodetest.Must(t, err)
 	}
 	give := func(donor vault.Person, amount, date string) {
 		o.withRegistry(func(r *registry.Registry) error {
 			gift := books.BookAct{Book: "Relief", Post: &books.NewTransaction{Type: "donation", Amount: amount, Date: date}}
-			_, err := (&treasury.Treasury{Books: o.client.Books(), Vault: r.Vault}).Act(t.Context(), gift, treasury.Private{Donor: &donor}, nil)
+			_, err := (&treasury.Treasury{Books: remote.Books(o.client), Vault: r.Vault}).Act(t.Context(), gift, treasury.Private{Donor: &donor}, nil)
 			return err
 		})
 	}
@@ -62,7 +63,7 @@ func TestDonors(t *testing.T) {
 
 	// Once the book has a legal name, letters use it instead of the party's name or the book's title.
 	rename := books.BookAct{Book: "Relief", Organisation: &book.Organisation{LegalName: "Hall Trust"}}
-	_, err := o.client.Books().Act(t.Context(), rename, nil)
+	_, err := remote.Books(o.client).Act(t.Context(), rename, nil)
 	nodetest.Must(t, err)
 	give(amina, "3", "2025-07-01")
 	acknowledgement := messageTo(t, o.send(thanks, 1), amina.Email)
@@ -79,7 +80,7 @@ func TestDonors(t *testing.T) {
 	o.pause()
 	for _, r := range o.queue(thanks, 2).Recipients {
 		if r.Selected && r.Name == berta.Name {
-			_, err := o.client.Books().Act(t.Context(), books.BookAct{Book: "Relief", Post: &books.NewTransaction{Type: "correction", Target: r.ID}}, nil)
+			_, err := remote.Books(o.client).Act(t.Context(), books.BookAct{Book: "Relief", Post: &books.NewTransaction{Type: "correction", Target: r.ID}}, nil)
 			nodetest.Must(t, err)
 		}
 	}

@@ -25,13 +25,16 @@ import (
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/identity"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/nodetest/webtest"
 	"pyvnode/node/services/mail"
 	"pyvnode/node/services/mail/mailtest"
+	"pyvnode/node/services/serviceops"
 	"pyvnode/p2p"
 )
 
@@ -148,7 +151,7 @@ func (o *office) setup() mail.Setup {
 
 func (o *office) configure(setup mail.Setup) {
 	o.Helper()
-	_, err := o.client.Mail().Configure(o.Context(), setup)
+	_, err := localapi.Call(o.Context(), o.client, serviceops.ConfigureMail, setup, nil)
 	nodetest.Must(o, err)
 }
 
@@ -157,7 +160,7 @@ func (o *office) act(a ballots.Act) *ballots.Acted {
 	if a.Action != election.ActionDefine {
 		a.Ballot = "Roof"
 	}
-	done, err := o.client.Elections().Act(o.Context(), a, nil)
+	done, err := remote.Elections(o.client).Act(o.Context(), a, nil)
 	nodetest.Must(o, err)
 	return done
 }
@@ -170,7 +173,7 @@ func (o *office) withRegistry(do func(*registry.Registry) error) {
 	own, err := identity.Read(o.data)
 	nodetest.Must(o, err)
 	names := map[ledger.Origin]string{ledger.OriginOf(own): "Hall"}
-	nodetest.Must(o, do(&registry.Registry{Elections: o.client.Elections(), Genesis: o.genesis, Vault: v, Names: names}))
+	nodetest.Must(o, do(&registry.Registry{Elections: remote.Elections(o.client), Genesis: o.genesis, Vault: v, Names: names}))
 }
 
 // register defines the ballot and registers a list of voters, as the console does.
@@ -219,7 +222,7 @@ func (o *office) try(m mail.Mailing) (*mail.Report, error) {
 	if m.Of == "" {
 		m.Of = "Roof"
 	}
-	return o.client.Mail().Send(o.Context(), o.key, m)
+	return localapi.Call(o.Context(), o.client, serviceops.SendKeyedMail, serviceops.KeyedMailing{Mailing: m}.Keyed(o.key), nil)
 }
 
 // queue sends a request and checks how many recipients it selects.
@@ -256,7 +259,7 @@ func wantReason(t testing.TB, err error, reason string) {
 }
 
 func (o *office) status() mail.Status {
-	status, err := o.client.Mail().Status(o.Context())
+	status, err := localapi.Call(o.Context(), o.client, serviceops.MailStatus, operations.None{}, nil)
 	nodetest.Must(o, err)
 	return status
 }

@@ -19,11 +19,13 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/core/health"
+	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/maintenance/recovery"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
 	"pyvnode/node/services/mail"
 	"pyvnode/node/services/mail/mailtest"
+	"pyvnode/node/services/serviceops"
 )
 
 func smtpError(code int, enhanced smtp.EnhancedCode, message string) error {
@@ -88,7 +90,7 @@ func addOfficer(o *office, name string) error {
 	}
 	err = accounts.Add(o.Context(), name, webtest.Password, 0)
 	_, roles := accounts.ChangeRoles(o.Context(), name, users.Officer, 0)
-	_, subscribe := o.client.Mail().Subscribe(o.Context(), mail.Subscription{User: name, Address: name + "@example.org"})
+	_, subscribe := localapi.Call(o.Context(), o.client, serviceops.Subscribe, mail.Subscription{User: name, Address: name + "@example.org"}, nil)
 	return errors.Join(err, roles, subscribe, accounts.Close())
 }
 
@@ -169,7 +171,7 @@ func TestTestMessageMustBeTakenWhole(t *testing.T) {
 		o := newMailOffice(t, mailtest.Options{Received: func(mailtest.Message) error { return answer }})
 		o.start()
 		o.configure(o.setup())
-		if _, err := o.client.Mail().Test(t.Context(), "me@example.org"); (err == nil) != (answer == nil) {
+		if _, err := localapi.Call(t.Context(), o.client, serviceops.TestMail, "me@example.org", nil); (err == nil) != (answer == nil) {
 			t.Errorf("the server %s, and the test returns %v", name, err)
 		}
 	}
@@ -180,7 +182,7 @@ func TestMailboxFailures(t *testing.T) {
 	o := newMailOffice(t, mailtest.Options{})
 	o.start()
 	test := func() error {
-		_, err := o.client.Mail().Test(t.Context(), "me@example.org")
+		_, err := localapi.Call(t.Context(), o.client, serviceops.TestMail, "me@example.org", nil)
 		return err
 	}
 	wantReason(t, test(), "no-mailbox")
@@ -230,7 +232,7 @@ func TestMailboxFailures(t *testing.T) {
 	} {
 		bad := setup
 		change(&bad)
-		_, err := o.client.Mail().Configure(t.Context(), bad)
+		_, err := localapi.Call(t.Context(), o.client, serviceops.ConfigureMail, bad, nil)
 		wantReason(t, err, "bad-mailbox")
 	}
 	o.keepsSecret()
@@ -289,12 +291,12 @@ func (o *office) restore() {
 	nodetest.Must(o, err)
 	n, err := node.OpenForReading(o.Context(), node.Options{Data: o.data})
 	nodetest.Must(o, err)
-	backup := recovery.BackupOptions{Dir: o.TempDir(), Data: o.data, LegacyDir: filepath.Join(o.data, "legacy")}
+	backup := recovery.BackupOptions{Stores: node.Stores, Dir: o.TempDir(), Data: o.data, LegacyDir: filepath.Join(o.data, "legacy")}
 	backup.Recipients = []age.Recipient{identity.Recipient()}
 	_, err = recovery.Backup(o.Context(), n.Reader, backup)
 	nodetest.Must(o, errors.Join(err, n.Close()))
 	o.data += "2"
-	_, err = recovery.Restore(o.Context(), backup.Dir, recovery.RestoreOptions{Options: node.Options{Data: o.data, Alone: true},
+	_, err = recovery.Restore(o.Context(), backup.Dir, recovery.RestoreOptions{Stores: node.Stores, Options: node.Options{Data: o.data, Alone: true},
 		Unlock: func(bool) ([]age.Identity, error) { return []age.Identity{identity}, nil }})
 	nodetest.Must(o, err)
 
@@ -334,7 +336,7 @@ func TestRestore(t *testing.T) {
 func TestNotices(t *testing.T) {
 	t.Parallel()
 	o := openOffice(t, mailtest.Options{}, numbered(1)) // its desk waits to be opened
-	_, err := o.client.Mail().Subscribe(t.Context(), mail.Subscription{User: "nobody", Address: "nobody@example.org"})
+	_, err := localapi.Call(t.Context(), o.client, serviceops.Subscribe, mail.Subscription{User: "nobody", Address: "nobody@example.org"}, nil)
 	wantReason(t, err, "no-such-user")
 	nodetest.Must(t, addOfficer(o, "anna"))
 	if o.node.Mail().CheckNotices(t.Context(), 1); len(o.smtp.Messages()) > 0 {

@@ -11,10 +11,12 @@ import (
 	"pyvnode/node/apps/ballots/members"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/services/mail"
 	"pyvnode/node/services/mail/mailtest"
+	"pyvnode/node/services/serviceops"
 )
 
 var card = mail.Mailing{Kind: mail.Card}
@@ -97,7 +99,7 @@ func TestCodesAreErased(t *testing.T) {
 	sent := o.send(card, 3)
 	replaced, forgotten, kept := messageTo(t, sent, "member0@example.org"), messageTo(t, sent, "member1@example.org"), messageTo(t, sent, "member2@example.org")
 	unlock := func() {
-		_, err := o.client.Mail().Resume(t.Context(), o.key)
+		_, err := localapi.Call(t.Context(), o.client, serviceops.ResumeMail, serviceops.KeyedMailing{}.Keyed(o.key), nil)
 		nodetest.Must(t, err)
 	}
 

@@ -33,6 +33,7 @@ import (
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/core/tlog/tiles"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/frontend/web/public"
 	"pyvnode/node/frontend/web/published"
@@ -73,7 +74,7 @@ func newOpen(t *testing.T, cards int) *open {
 	nodetest.Must(t, err)
 	t.Cleanup(c.Close)
 	act := func(a ballots.Act) *ballots.Acted {
-		acted, err := c.Elections().Act(t.Context(), a, nil)
+		acted, err := remote.Elections(c).Act(t.Context(), a, nil)
 		nodetest.Must(t, err)
 		return acted
 	}
@@ -119,7 +120,7 @@ func (o *open) book() books.BookName {
 		if a.Create == nil {
 			a.Book = book.ID.String()
 		}
-		acted, err := c.Books().Act(o.T.Context(), a, nil)
+		acted, err := remote.Books(c).Act(o.T.Context(), a, nil)
 		nodetest.Must(o.T, err)
 		book = acted.Book
 	}
@@ -230,10 +231,10 @@ func (o *open) prints(t *testing.T) {
 	nodetest.Must(t, err)
 	defer c.Close()
 	for _, action := range []election.Action{election.ActionClosing, election.ActionClose} {
-		_, err := c.Elections().Act(t.Context(), ballots.Act{Action: action, Ballot: id}, nil)
+		_, err := remote.Elections(c).Act(t.Context(), ballots.Act{Action: action, Ballot: id}, nil)
 		nodetest.Must(t, err)
 	}
-	_, err = public.Paper(t.Context(), c.Elections(), g, ballots.BallotQuestion{Ballot: id}, public.Certificate, language.Und, nil)
+	_, err = public.Paper(t.Context(), remote.Elections(c), g, ballots.BallotQuestion{Ballot: id}, public.Certificate, language.Und, nil)
 	if err == nil {
 		t.Error("there is a certificate that nobody signed")
 	}
@@ -245,7 +246,7 @@ func (o *open) prints(t *testing.T) {
 	page := o.Get(o.Browser(), at+"/minutes").Want(t, http.StatusOK, "Tutanak", "2 Ocak 2030, 20:00 Europe/Istanbul", "Önerge kabul edildi.", "%100", "İmzalar")
 	webtest.CheckPage(t, at+"/minutes", page.Text)
 	file := o.Get(o.Browser(), files+"/minutes-tr.html").Want(t, http.StatusOK, `lang="tr"`, "@page paper")
-	made, err := public.Paper(t.Context(), c.Elections(), g, ballots.BallotQuestion{Ballot: id}, public.Minutes, language.Und, nil)
+	made, err := public.Paper(t.Context(), remote.Elections(c), g, ballots.BallotQuestion{Ballot: id}, public.Minutes, language.Und, nil)
 	nodetest.Must(t, err)
 	if file.Text != string(made) || !strings.HasPrefix(file.Header.Get("Content-Disposition"), "attachment") {
 		t.Error("the file is not what the command writes")

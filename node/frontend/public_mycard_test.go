@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/casting"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/nodetest"
 )
 
@@ -23,7 +24,7 @@ func TestCardOutcome(t *testing.T) {
 
 	act := func(a ballots.Act) *ballots.Acted {
 		a.Ballot = o.ballot.ID.String()
-		acted, err := c.Elections().Act(t.Context(), a, nil)
+		acted, err := remote.Elections(c).Act(t.Context(), a, nil)
 		nodetest.Must(t, err)
 		return acted
 	}

@@ -16,7 +16,6 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
 )
@@ -88,7 +87,7 @@ func observe(t *testing.T, secret *electiontest.Secret) (*open, *webtest.Site, f
 	nodetest.Must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	dir = filepath.Join(dir, "node")
-	_, err = stores.Dir(dir).Join(t.Context(), secret.Network.Genesis)
+	_, err = node.DataDir(dir).Join(t.Context(), secret.Network.Genesis)
 	nodetest.Must(t, err)
 	console := webtest.RunSite(t, dir, web.Options{}, func(o *node.RunOptions) { o.Public = &web.Options{Listen: "127.0.0.1:0"} })
 	o := &open{Site: &webtest.Site{T: t, URL: console.Node.Status().Public, Dir: dir, Node: console.Node}}

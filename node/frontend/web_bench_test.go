@@ -19,7 +19,6 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
 )
@@ -103,7 +102,7 @@ func newLedger(b *testing.B, entries int) (console, public *webtest.Site, l *ele
 	doc := ledgertest.Doc(append(names, "erin", "frank")...)
 	doc.Cosigners, doc.Quorum = doc.Members[:4], 3
 	g := ledgertest.Genesis(b, doc)
-	_, err = stores.Dir(dir).Join(b.Context(), g)
+	_, err = node.DataDir(dir).Join(b.Context(), g)
 	nodetest.Must(b, err)
 	d, _, err := store.OpenDir(b.Context(), dir, store.DirOptions{})
 	nodetest.Must(b, err)

@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
@@ -38,7 +39,7 @@ func TestResultPagesShowDecidingFigures(t *testing.T) {
 	nodetest.Must(t, err)
 	ballot := ballottest.DefineUnchecked(t, w, own, draft, func(d *election.Definition) { slices.Reverse(d.Questions[0].Options[:2]) })
 	nodetest.Must(t, w.Close())
-	e := client.Elections()
+	e := remote.Elections(client)
 	ballottest.VoteAtDesk(t, e, ballot, []ballottest.DeskVoter{{Choice: "no", Weight: 6}, {Choice: "yes", Weight: 3}, {Choice: "abstain", Weight: 4}, {Weight: 52}}...)
 	ballottest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: ballot})
 	ballottest.Act(t, e, ballots.Act{Action: election.ActionClose, Ballot: ballot})

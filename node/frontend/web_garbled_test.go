@@ -25,6 +25,7 @@ import (
 	"pyvnode/node/core/tlog/tiles"
 	"pyvnode/node/frontend/console"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/frontend/web/public"
 	"pyvnode/node/nodetest"
@@ -284,12 +285,12 @@ func listed(s *webtest.Site) map[string][]string {
 	for i := range 70 {
 		add("seq", i)
 	}
-	all, err := c.Elections().List(s.T.Context(), ballots.ListBallots{}, nil)
+	all, err := remote.Elections(c).List(s.T.Context(), ballots.ListBallots{}, nil)
 	nodetest.Must(s.T, err)
 	for _, b := range all {
 		id := b.ID.String()
 		add("ballot", id)
-		nodetest.Must(s.T, c.Elections().Events(s.T.Context(), ballots.EventsQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: id}}, nil, func(e *ballots.ToldEvent) error {
+		nodetest.Must(s.T, remote.Elections(c).Events(s.T.Context(), ballots.EventsQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: id}}, nil, func(e *ballots.ToldEvent) error {
 			add(id+"what", e.Event)
 			if e.Voter != "" {
 				add(id+"what", e.Voter)
@@ -299,7 +300,7 @@ func listed(s *webtest.Site) map[string][]string {
 			add("reason", e.Reason)
 			return nil
 		}))
-		nodetest.Must(s.T, c.Elections().Voters(s.T.Context(), ballots.VotersQuestion{Ballot: id}, nil, func(e *ballots.Voter) error {
+		nodetest.Must(s.T, remote.Elections(c).Voters(s.T.Context(), ballots.VotersQuestion{Ballot: id}, nil, func(e *ballots.Voter) error {
 			add(id+"what", e.Reg)
 			add(id+"reg", e.Reg)
 			if e.Card != nil {
@@ -308,7 +309,7 @@ func listed(s *webtest.Site) map[string][]string {
 			return nil
 		}))
 	}
-	books, err := c.Books().List(s.T.Context(), books.ListBooks{}, nil)
+	books, err := remote.Books(c).List(s.T.Context(), books.ListBooks{}, nil)
 	nodetest.Must(s.T, err)
 	for _, b := range books {
 		add("book", b.ID)

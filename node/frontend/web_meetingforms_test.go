@@ -15,6 +15,7 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
@@ -36,7 +37,7 @@ func newMeetingSite(t *testing.T) *meetingSite {
 	client, err := localapi.Dial(t.Context(), s.Dir)
 	nodetest.Must(t, err)
 	t.Cleanup(client.Close)
-	s.officer, s.meetings = s.Officer("olga", users.Officer), ballots.MeetingsOf(client.Elections())
+	s.officer, s.meetings = s.Officer("olga", users.Officer), ballots.MeetingsOf(remote.Elections(client))
 	defined := s.submit("/meetings/new", "publish", "yes", "title", "AGM", "proxies", "1", "quorum", "1", "contact", "The office", "opens", "2099-05-01T18:00")
 	s.path = strings.TrimSuffix(defined.Want(t, http.StatusSeeOther).Header.Get("Location"), "/list")
 	s.id = strings.TrimPrefix(s.path, "/elections/")

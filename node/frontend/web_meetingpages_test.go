@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
@@ -30,7 +31,7 @@ func TestMeetingPages(t *testing.T) {
 	client, err := localapi.Dial(t.Context(), s.Dir)
 	nodetest.Must(t, err)
 	t.Cleanup(client.Close)
-	c, meetings := s.Officer("olga", users.Officer), ballots.MeetingsOf(client.Elections())
+	c, meetings := s.Officer("olga", users.Officer), ballots.MeetingsOf(remote.Elections(client))
 	public, voting := &webtest.Site{T: t, URL: s.Node.Status().Public}, &webtest.Site{T: t, URL: s.Node.Status().CastPage}
 	submit := func(path string, edits ...string) webtest.Answer {
 		t.Helper()

@@ -17,6 +17,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
@@ -52,7 +53,7 @@ func newResultSite(t *testing.T) *resultSite {
 	client, err := localapi.Dial(t.Context(), s.Dir)
 	nodetest.Must(t, err)
 	t.Cleanup(client.Close)
-	return &resultSite{s, &webtest.Site{T: t, URL: s.Node.Status().Public}, s.Officer("olga", users.Officer), client.Elections()}
+	return &resultSite{s, &webtest.Site{T: t, URL: s.Node.Status().Public}, s.Officer("olga", users.Officer), remote.Elections(client)}
 }
 
 // wantEverywhere checks the console's pages, the members' result page and the minutes of a vote.
@@ -112,7 +113,7 @@ func TestEveryOutcomeInAMeeting(t *testing.T) {
 		}
 		if o.Decide != nil {
 			item := s.status().Agenda[i].Ballot.String()
-			ballottest.Act(t, client.Elections(), ballots.Act{Action: election.ActionDecide, Ballot: item, Decide: o.Decide})
+			ballottest.Act(t, remote.Elections(client), ballots.Act{Action: election.ActionDecide, Ballot: item, Decide: o.Decide})
 		}
 
 		last := o.Says[len(o.Says)-1]

@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
@@ -25,7 +26,7 @@ func TestTiesOnPages(t *testing.T) {
 	client, err := localapi.Dial(t.Context(), s.Dir)
 	nodetest.Must(t, err)
 	t.Cleanup(client.Close)
-	e, officer := client.Elections(), s.Officer("olga", users.Officer)
+	e, officer := remote.Elections(client), s.Officer("olga", users.Officer)
 	public := &webtest.Site{T: t, URL: s.Node.Status().Public}
 	candidates := []ballots.DraftOption{{Label: "Ana"}, {Label: "Ben"}, {Label: "Cy"}}
 	for _, c := range []struct {

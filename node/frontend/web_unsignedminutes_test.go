@@ -13,7 +13,6 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
 )
@@ -42,7 +41,7 @@ func TestUnsignedMinutes(t *testing.T) {
 		t.Fatalf("the parties did not change: %v", err)
 	}
 	nodetest.Must(t, s.Node.Close())
-	nodetest.Must(t, stores.Dir(s.Dir).Settle(ctx, slog.New(slog.DiscardHandler)))
+	nodetest.Must(t, node.DataDir(s.Dir).Settle(ctx, slog.New(slog.DiscardHandler)))
 
 	s = webtest.RunSite(t, s.Dir, web.Options{})
 	c = s.Officer("omar", users.Officer)

@@ -20,7 +20,7 @@ var layers = []patterns{
 	{"node/frontend/..."},
 	{"node/services/..."},
 	{"node/apps"},
-	{"node/apps/ballots/...", "node/apps/books/...", "node/apps/files"},
+	{"node/apps/ballots/...", "node/apps/books/...", "node/apps/files/..."},
 	{"node/apps/admission"},
 	{"node/core/..."},
 	{"node/base/..."},
@@ -53,6 +53,17 @@ var importRules = []importRule{
 		why:    "the core stores records without counting them",
 		from:   patterns{"node/core/..."},
 		barred: countingRules,
+	},
+	{
+		why: "only the books' own parts, and the packages that assemble the product, need the treasury",
+		from: patterns{
+			"node/maintenance/...", "node/services/...", "node/frontend/localapi", "node/frontend/console/*",
+		},
+		exempt: patterns{
+			"node/services/practice", "node/frontend/console/api", "node/frontend/console/home", "node/frontend/console/network",
+			"node/frontend/console/books", "node/frontend/console/bookpage", "node/frontend/console/statements",
+		},
+		barred: patterns{"node/apps/books/treasury"},
 	},
 	{
 		why:  "the formats and their verifiers do no I/O",

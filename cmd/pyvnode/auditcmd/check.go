@@ -21,8 +21,8 @@ import (
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
-	"pyvnode/node/services/operations"
 )
 
 type checkFlags struct {

@@ -5,8 +5,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
-	"pyvnode/node/services/operations"
 )
 
 func newEvidenceAcknowledgeCmd(a *cli.App) *cobra.Command {

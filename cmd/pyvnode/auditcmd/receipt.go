@@ -23,9 +23,11 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/ledgerapi"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web/public"
 )
 
@@ -230,7 +232,7 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 
 			seen := req.keptSightings
 			if req.findSightings {
-				seen, err = localapi.Sightings(ctx, c, ledgerapi.SightingsRequest{Network: receipt.Network, Place: receipt.Place})
+				seen, err = localapi.Call(ctx, c, operations.GetSightings, ledgerapi.SightingsRequest{Network: receipt.Network, Place: receipt.Place}, nil)
 				if err != nil {
 					return err
 				}
@@ -273,7 +275,7 @@ func asJSONReceipt(a *cli.App, receipt *records.Receipt, seen json.RawMessage, f
 
 // write writes a receipt as the flags say. isJSON reports whether its text is JSON already.
 func (o *receiptOutput) write(ctx context.Context, a *cli.App, c *localapi.Client, receipt *records.Receipt, isJSON bool) error {
-	tracker, err := trackerOf(ctx, c.Elections(), receipt)
+	tracker, err := trackerOf(ctx, remote.Elections(c), receipt)
 	if err != nil {
 		return err
 	}

@@ -10,13 +10,15 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/services/audience"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 func newBookAcknowledgeCmd(a *cli.App) *cobra.Command {
@@ -42,7 +44,7 @@ the gift.
 		if t.Letterhead.MembersOnly, err = isForMembers(ctx, a, t.Books, args[0]); err != nil {
 			return nil, err
 		}
-		out, err := operations.Acknowledge.Run(ctx, a.Caller().Showing(p), t, books.TraceQuestion{BookQuestion: books.BookQuestion{Book: args[0]}, Ref: args[1]})
+		out, err := bookops.Acknowledge.Run(ctx, a.Caller().Showing(p), t, books.TraceQuestion{BookQuestion: books.BookQuestion{Book: args[0]}, Ref: args[1]})
 		if err == nil {
 			out.Language = spoken
 		}
@@ -77,7 +79,7 @@ func isForMembers(ctx context.Context, a *cli.App, held books.Reader, book strin
 	}
 	var all []audience.ListedSubject
 	_ = a.WithClient(ctx, func(c *localapi.Client) (err error) { // the letter can do without
-		all, err = localapi.Audiences(ctx, c)
+		all, err = localapi.Call(ctx, c, serviceops.ListAudiences, operations.None{}, nil)
 		return err
 	})
 	return !slices.ContainsFunc(all, func(s audience.ListedSubject) bool { return s.ID == b.ID && s.Audience == audience.Everyone }), nil

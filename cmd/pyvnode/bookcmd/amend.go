@@ -8,9 +8,9 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
 )
 
 func newBookAmendCmd(a *cli.App) *cobra.Command {
@@ -89,7 +89,7 @@ func renameInBook(ctx context.Context, a *cli.App, w *bookFlags, q books.BookQue
 		return err
 	}
 	return withNames(ctx, a, cli.Source{}, &w.key, true, func(t *treasury.Treasury) error {
-		if err := operations.RenameInBook.Do(ctx, a.Caller(), t, operations.Renaming{Book: q.Book, Ref: ref, Name: name}); err != nil {
+		if err := bookops.RenameInBook.Do(ctx, a.Caller(), t, bookops.Renaming{Book: q.Book, Ref: ref, Name: name}); err != nil {
 			return err
 		}
 		found, err := t.Revealer().Search(ctx, books.EntriesQuestion{BookQuestion: q, Ref: ref}, nil)

@@ -11,10 +11,10 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
 )
 
 // readReceipts reads and checks the files to attach.
@@ -60,8 +60,8 @@ invoices of a proposal are also encrypted for its approver.`,
 			}
 			return a.WithVault(ctx, &w.key, func(v *vault.Vault) error {
 				return actInBooks(ctx, a, &w, func(b books.Books, p problem.Progress) (*books.BookActed, error) {
-					return operations.AttachReceipts.Run(ctx, a.Caller().Showing(p), &treasury.Treasury{Books: b, Vault: v},
-						operations.Attachment{Book: q.Book, Of: args[1], Files: files})
+					return bookops.AttachReceipts.Run(ctx, a.Caller().Showing(p), &treasury.Treasury{Books: b, Vault: v},
+						bookops.Attachment{Book: q.Book, Of: args[1], Files: files})
 				})
 			})
 		},

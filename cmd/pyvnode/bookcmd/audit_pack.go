@@ -9,10 +9,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/records"
-	"pyvnode/node/services/operations"
 )
 
 func newBookAuditPackCmd(a *cli.App) *cobra.Command {
@@ -40,8 +40,8 @@ The auditor checks it with "pyvnode book verify-pack".`,
 					t := &treasury.Treasury{Books: books.NewBooks(r, nil, nil), Vault: v}
 					var withheld []string
 					err := a.WriteFile(&f, func(w io.Writer) (err error) {
-						pack := operations.AuditPack{Book: args[0], Period: days, Ledger: r, To: w}
-						withheld, err = operations.WriteAuditPack.Run(ctx, a.Caller(), t, pack)
+						pack := bookops.AuditPack{Book: args[0], Period: days, Ledger: r, To: w}
+						withheld, err = bookops.WriteAuditPack.Run(ctx, a.Caller(), t, pack)
 						return err
 					})
 					if err == nil && len(withheld) > 0 {

@@ -13,10 +13,10 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
-	"pyvnode/node/services/operations"
 )
 
 // earlierUsage is the help text of --earlier.
@@ -79,7 +79,7 @@ other parties. The approver is kept unless you give --approver.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n.Book, n.DryRun = args[0], w.DryRun
 			return forwarding(cmd.Context(), a, earlier, &w, func(f *books.Forwarding, p problem.Progress) error {
-				done, err := operations.BringForward.Run(cmd.Context(), a.Caller().Showing(p), f, n)
+				done, err := bookops.BringForward.Run(cmd.Context(), a.Caller().Showing(p), f, n)
 				if err != nil {
 					return err
 				}

@@ -6,8 +6,8 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/services/operations"
 )
 
 func newBookCompareOpeningCmd(a *cli.App) *cobra.Command {
@@ -22,7 +22,7 @@ publishes this party's confirmation. Otherwise it lists the differences and exit
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return forwarding(cmd.Context(), a, earlier, &w, func(f *books.Forwarding, p problem.Progress) error {
-				done, err := operations.CompareOpening.Run(cmd.Context(), a.Caller().Showing(p), f, operations.BookItem{Book: args[0], DryRun: w.DryRun})
+				done, err := bookops.CompareOpening.Run(cmd.Context(), a.Caller().Showing(p), f, bookops.BookItem{Book: args[0], DryRun: w.DryRun})
 				if err != nil {
 					return err
 				}

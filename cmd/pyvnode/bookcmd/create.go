@@ -7,8 +7,8 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/services/operations"
 )
 
 // addBookFlags adds the flags for a book's immutable settings.
@@ -44,7 +44,7 @@ Spending, Opening balances, Unpaid bills and Owed to us.`,
 				return actInBook(a, cmd, &w, books.BookAct{Create: &s.NewBook})
 			}
 			return actInBooks(cmd.Context(), a, &w, func(b books.Books, p problem.Progress) (*books.BookActed, error) {
-				return operations.StartBook.Run(cmd.Context(), a.Caller().Showing(p), b, s)
+				return bookops.StartBook.Run(cmd.Context(), a.Caller().Showing(p), b, s)
 			})
 		},
 	}

@@ -9,12 +9,12 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bookapp"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/services/logo"
-	"pyvnode/node/services/operations"
 )
 
 const aboutVault = `On the treasurer's node, names come from the vault. Without the vault, as in an export, gifts show only
@@ -122,7 +122,7 @@ because other users of the machine can see arguments.
 		if err != nil {
 			return nil, err
 		}
-		out, err := operations.DonorLetter.Run(ctx, a.Caller().Showing(p), t, operations.Gifts{Book: args[0], Period: days, Donor: who})
+		out, err := bookops.DonorLetter.Run(ctx, a.Caller().Showing(p), t, bookops.Gifts{Book: args[0], Period: days, Donor: who})
 		if err == nil {
 			out.Language = spoken
 		}

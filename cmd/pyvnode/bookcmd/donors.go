@@ -10,10 +10,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/services/operations"
 )
 
 func newBookDonorsCmd(a *cli.App) *cobra.Command {
@@ -42,11 +42,11 @@ claim, fill in "title", "first name", "last name" and "house" for their newest g
 	cli.AddPeriodFlags(cmd, &days)
 	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*donors.List, error) {
 		if table == "" {
-			return operations.ListDonors.Run(ctx, a.Caller().Showing(p), t, operations.In(args[0], days))
+			return bookops.ListDonors.Run(ctx, a.Caller().Showing(p), t, bookops.In(args[0], days))
 		}
 		var changed *donors.List
 		err := terminal.WithFile(table, func(in *os.File) (err error) {
-			if changed, err = operations.NameDonors.Run(ctx, a.Caller().Showing(p), t, operations.In[io.Reader](args[0], in)); err == nil {
+			if changed, err = bookops.NameDonors.Run(ctx, a.Caller().Showing(p), t, bookops.In[io.Reader](args[0], in)); err == nil {
 				a.Talk("The name or details of the donor have changed for %s.", problem.Plural(len(changed.Gifts), "gift", "gifts"))
 			}
 			return err

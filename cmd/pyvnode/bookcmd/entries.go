@@ -8,10 +8,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/services/operations"
 )
 
 func newBookEntriesCmd(a *cli.App) *cobra.Command {
@@ -40,7 +40,7 @@ because other users of the machine can see arguments.
 			return nil, err
 		}
 		q.Book = args[0]
-		return operations.ReadBookNames(ctx, a.Caller(), t, q.Book, "entries", func() (*reveal.Entries, error) {
+		return bookops.ReadBookNames(ctx, a.Caller(), t, q.Book, "entries", func() (*reveal.Entries, error) {
 			return t.Revealer().Search(ctx, q, p)
 		})
 	})

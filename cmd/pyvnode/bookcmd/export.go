@@ -10,9 +10,9 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/services/operations"
 )
 
 func newBookExportCmd(a *cli.App) *cobra.Command {
@@ -48,7 +48,7 @@ To let outsiders verify the data, give them the output of "pyvnode export --raw"
 				export := t.Books.Export
 				if f.Private {
 					export = func(ctx context.Context, q books.ExportQuestion, p problem.Progress, each func(string) error) error {
-						return operations.ExportNamedBook.Each(ctx, a.Caller().Showing(p), t, q, each)
+						return bookops.ExportNamedBook.Each(ctx, a.Caller().Showing(p), t, q, each)
 					}
 				}
 				warnings, err := checkerFor(a, cmd, t.Books).Warnings(cmd.Context(), q.BookQuestion, q.Period)

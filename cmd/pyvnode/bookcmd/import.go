@@ -14,13 +14,13 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/services/operations"
 )
 
 // statementFlags holds the arguments and flags of "book import".
@@ -191,7 +191,7 @@ func importStatement(ctx context.Context, a *cli.App, s *statementFlags) error {
 func takeStatement(ctx context.Context, a *cli.App, s *statementFlags, t *treasury.Treasury, in io.Reader, d *vault.Deriver) error {
 	p := a.ShowProgress()
 	defer p.Stop()
-	out, err := operations.ImportStatement.Run(ctx, a.Caller().Showing(p.Show), t, operations.StatementFile{Importing: s.Importing, File: in, Mapping: s.Mapping, Deriver: d})
+	out, err := bookops.ImportStatement.Run(ctx, a.Caller().Showing(p.Show), t, bookops.StatementFile{Importing: s.Importing, File: in, Mapping: s.Mapping, Deriver: d})
 	p.Stop()
 	if out == nil {
 		return err
@@ -210,7 +210,7 @@ func takeStatement(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 func reverseImport(ctx context.Context, a *cli.App, s *statementFlags, t *treasury.Treasury, in io.Reader, d *vault.Deriver) error {
 	p := a.ShowProgress()
 	defer p.Stop()
-	done, err := operations.ReverseFile.Run(ctx, a.Caller().Showing(p.Show), t, operations.StatementFile{Importing: s.Importing, File: in, Mapping: s.Mapping, Deriver: d})
+	done, err := bookops.ReverseFile.Run(ctx, a.Caller().Showing(p.Show), t, bookops.StatementFile{Importing: s.Importing, File: in, Mapping: s.Mapping, Deriver: d})
 	p.Stop()
 	if err != nil {
 		return err

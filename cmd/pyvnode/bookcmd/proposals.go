@@ -11,11 +11,11 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
 )
 
 func newBookProposalsCmd(a *cli.App) *cobra.Command {
@@ -38,7 +38,7 @@ approver's node fetches them from there. Save the invoices with "pyvnode book re
 				p := a.ShowProgress()
 				defer p.Stop()
 				book := strings.Join(args, "")
-				all, err := operations.ReadBookNames(cmd.Context(), a.Caller(), t, book, "proposals", func() ([]reveal.Proposal, error) {
+				all, err := bookops.ReadBookNames(cmd.Context(), a.Caller(), t, book, "proposals", func() ([]reveal.Proposal, error) {
 					return t.Revealer().Proposals(cmd.Context(), book, p.Show)
 				})
 				p.Stop()
@@ -74,7 +74,7 @@ func discloseDebt(ctx context.Context, a *cli.App, key *cli.KeySource, proposed 
 	}
 	if slices.ContainsFunc(all, hasDetails) {
 		err = withNames(ctx, a, cli.Source{}, key, true, func(t *treasury.Treasury) error {
-			return operations.Disclose.Do(ctx, a.Caller(), t, q)
+			return bookops.Disclose.Do(ctx, a.Caller(), t, q)
 		})
 	}
 	if err != nil {

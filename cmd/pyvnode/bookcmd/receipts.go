@@ -11,9 +11,9 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/reveal"
-	"pyvnode/node/services/operations"
 )
 
 func newBookReceiptsCmd(a *cli.App) *cobra.Command {
@@ -30,7 +30,7 @@ To list the payments that have no receipt, use "pyvnode book entries --no-receip
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return withNames(cmd.Context(), a, cli.Source{}, &key, true, func(t *treasury.Treasury) error {
-				all, err := operations.ReadBookNames(cmd.Context(), a.Caller(), t, args[0], "receipts", func() ([]reveal.Receipt, error) {
+				all, err := bookops.ReadBookNames(cmd.Context(), a.Caller(), t, args[0], "receipts", func() ([]reveal.Receipt, error) {
 					return t.Revealer().ReceiptsOf(cmd.Context(), books.BookQuestion{Book: args[0]}, args[1], nil)
 				})
 				if err == nil && dir != "" {
@@ -66,7 +66,7 @@ func saveReceipts(ctx context.Context, a *cli.App, t *treasury.Treasury, all []r
 		if r.Name == "" {
 			continue
 		}
-		f, err := operations.ReadReceipt.Run(ctx, a.Caller(), t, r.Commit)
+		f, err := bookops.ReadReceipt.Run(ctx, a.Caller(), t, r.Commit)
 		if err != nil {
 			return err
 		}

@@ -8,9 +8,9 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/services/operations"
 )
 
 func newBookReportCmd(a *cli.App) *cobra.Command {
@@ -53,7 +53,7 @@ the period.
 		checker.OnUnchecked = func() { a.Talk("Not checked: %s.", uncheckedStatements) }
 		t.Books = checker
 		if named(args) {
-			return operations.ReadBookNames(ctx, a.Caller(), t, q.Book, q.Kind, func() (*books.BookReport, error) {
+			return bookops.ReadBookNames(ctx, a.Caller(), t, q.Book, q.Kind, func() (*books.BookReport, error) {
 				return t.Revealer().Owed(ctx, q, p)
 			})
 		}

@@ -10,9 +10,9 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
-	"pyvnode/node/services/operations"
 )
 
 func newResourceCmd(a *cli.App) *cobra.Command {
@@ -65,7 +65,7 @@ Rerun the command to add holders, or to resume after an interruption. Holders' n
 			return writingBooks(cmd.Context(), a, &w, func(b books.Books) error {
 				p := a.ShowProgress()
 				defer p.Stop()
-				done, err := operations.DefineResource.Run(cmd.Context(), a.Caller().Showing(p.Show), b, n)
+				done, err := bookops.DefineResource.Run(cmd.Context(), a.Caller().Showing(p.Show), b, n)
 				p.Stop()
 				if err != nil {
 					return err

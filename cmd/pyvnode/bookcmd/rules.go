@@ -10,12 +10,12 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
 )
 
 func newBookRulesCmd(a *cli.App) *cobra.Command {
@@ -50,7 +50,7 @@ Rules contain names, so they are stored in the vault.`,
 		}
 		var edit treasury.RuleEdit
 		if table == "" {
-			if out, err = operations.ListRules.Run(ctx, a.Caller().Showing(p), t, q); err != nil || !dryRun {
+			if out, err = bookops.ListRules.Run(ctx, a.Caller().Showing(p), t, q); err != nil || !dryRun {
 				return out, err
 			}
 			edit.Rules = out.All()
@@ -62,7 +62,7 @@ Rules contain names, so they are stored in the vault.`,
 		}
 		edit.BookQuestion = q
 		edit.DryRun = dryRun
-		return operations.EditRules.Run(ctx, a.Caller().Showing(p), t, edit)
+		return bookops.EditRules.Run(ctx, a.Caller().Showing(p), t, edit)
 	}
 	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (rulesReport, error) {
 		rules, err := load(ctx, t, args, p)

@@ -8,10 +8,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/services/operations"
 )
 
 func newBookStatementsCmd(a *cli.App) *cobra.Command {
@@ -35,7 +35,7 @@ and --as csv writes names, addresses and amounts for a mail merge. Reversed and 
 		if err != nil {
 			return nil, err
 		}
-		out, err := operations.DonorStatements.Run(ctx, a.Caller().Showing(p), t, operations.In(args[0], days))
+		out, err := bookops.DonorStatements.Run(ctx, a.Caller().Showing(p), t, bookops.In(args[0], days))
 		if err != nil {
 			return nil, err
 		}

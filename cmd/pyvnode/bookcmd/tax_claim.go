@@ -10,11 +10,11 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/paper"
-	"pyvnode/node/services/operations"
 )
 
 func newBookTaxClaimCmd(a *cli.App) *cobra.Command {
@@ -53,13 +53,13 @@ were refunded since.`,
 			return nil, terminal.UsageError("--record cannot be combined with --left-out", "")
 		}
 		if withdraw != 0 {
-			if err := operations.WithdrawClaim.Do(ctx, a.Caller(), t, operations.ClaimNumber{Book: args[0], Number: withdraw}); err != nil {
+			if err := bookops.WithdrawClaim.Do(ctx, a.Caller(), t, bookops.ClaimNumber{Book: args[0], Number: withdraw}); err != nil {
 				return nil, err
 			}
 			a.Talk("Claim %d is withdrawn.", withdraw)
 		}
-		q := operations.ClaimQuestion{Book: args[0], Period: days, Custom: s}
-		claim, err := operations.TaxClaim.Run(ctx, a.Caller().Showing(p), t, q)
+		q := bookops.ClaimQuestion{Book: args[0], Period: days, Custom: s}
+		claim, err := bookops.TaxClaim.Run(ctx, a.Caller().Showing(p), t, q)
 		if err != nil {
 			return nil, err
 		}
@@ -78,7 +78,7 @@ were refunded since.`,
 				}
 				return nil
 			}
-			done, err := operations.RecordClaim.Run(ctx, a.Caller(), t, operations.SentClaim{ClaimQuestion: q, Digest: claim.Digest})
+			done, err := bookops.RecordClaim.Run(ctx, a.Caller(), t, bookops.SentClaim{ClaimQuestion: q, Digest: claim.Digest})
 			if err == nil {
 				a.Talk("It is recorded as claim %d.", done.Number)
 			}

@@ -13,14 +13,15 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/services/motions"
-	"pyvnode/node/services/operations"
 )
 
 // transactionCmd describes a command that books or proposes a transaction. Its first argument is
@@ -145,7 +146,7 @@ func actInBook(a *cli.App, cmd *cobra.Command, w *bookFlags, act books.BookAct) 
 	if private == nil {
 		var done *books.BookActed
 		err := actInBooks(ctx, a, w, func(b books.Books, p problem.Progress) (_ *books.BookActed, err error) {
-			done, err = operations.ActInBook.Run(ctx, a.Caller().Showing(p), checkerFor(a, cmd, b), act)
+			done, err = bookops.ActInBook.Run(ctx, a.Caller().Showing(p), checkerFor(a, cmd, b), act)
 			return done, err
 		})
 		if done != nil && done.Put != nil && act.Propose != nil && act.Propose.Settles != "" {
@@ -161,7 +162,7 @@ func actInBook(a *cli.App, cmd *cobra.Command, w *bookFlags, act books.BookAct) 
 	}
 	return a.WithVault(ctx, &w.key, func(v *vault.Vault) error {
 		return actInBooks(ctx, a, w, func(b books.Books, p problem.Progress) (*books.BookActed, error) {
-			return operations.ActPrivately.Run(ctx, a.Caller().Showing(p), &treasury.Treasury{Books: b, Vault: v}, operations.PrivateAct{Act: act, Private: *private})
+			return bookops.ActPrivately.Run(ctx, a.Caller().Showing(p), &treasury.Treasury{Books: b, Vault: v}, bookops.PrivateAct{Act: act, Private: *private})
 		})
 	})
 }
@@ -189,7 +190,7 @@ func writingBooks(ctx context.Context, a *cli.App, w *cli.ActionFlags, do func(b
 		return a.WithBooks(ctx, cli.Source{}, do)
 	}
 	return a.PutAndWait(ctx, &w.Waiting, func() error {
-		return a.WithClientOrWriter(ctx, func(c *localapi.Client) error { return do(c.Books()) },
+		return a.WithClientOrWriter(ctx, func(c *localapi.Client) error { return do(remote.Books(c)) },
 			func(n *node.Node, w *intake.Writer) error { return do(motions.Books(n.Reader, w)) })
 	})
 }

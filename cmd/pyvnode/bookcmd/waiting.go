@@ -13,12 +13,12 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/services/operations"
 )
 
 // waitingFlags holds the flags of "book inbox" that concern statement lines.
@@ -86,7 +86,7 @@ func (f *waitingFlags) run(ctx context.Context, a *cli.App) (err error) {
 			if f.answers() {
 				return f.answer(ctx, a, t)
 			}
-			inbox, err := operations.ListInbox.Run(ctx, a.Caller(), t, f.BookQuestion)
+			inbox, err := bookops.ListInbox.Run(ctx, a.Caller(), t, f.BookQuestion)
 			switch {
 			case err != nil:
 				return err
@@ -163,7 +163,7 @@ func (f *waitingFlags) answer(ctx context.Context, a *cli.App, t *treasury.Treas
 	}
 	f.Deriver = &d
 	if f.always != "" {
-		inbox, err := operations.ListInbox.Run(ctx, a.Caller(), t, f.BookQuestion)
+		inbox, err := bookops.ListInbox.Run(ctx, a.Caller(), t, f.BookQuestion)
 		if err != nil {
 			return err
 		}
@@ -178,7 +178,7 @@ func (f *waitingFlags) answer(ctx context.Context, a *cli.App, t *treasury.Treas
 	}
 
 	p := a.ShowProgress()
-	out, err := operations.AnswerInbox.Run(ctx, a.Caller().Showing(p.Show), t, f.Decisions)
+	out, err := bookops.AnswerInbox.Run(ctx, a.Caller().Showing(p.Show), t, f.Decisions)
 	p.Stop()
 	if out == nil {
 		return err

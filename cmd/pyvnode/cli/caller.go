@@ -2,7 +2,7 @@ package cli
 
 import (
 	"pyvnode/node/base/access/journal"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/core/operations"
 )
 
 // Caller returns the user of the command line as the caller of an operation.

@@ -16,12 +16,12 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
+	"pyvnode/node"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/maintenance/stores"
 )
 
 // ReadChain returns the chain of handovers in file, which may also be a genesis document or an entry
@@ -196,7 +196,7 @@ func (a *App) WarnOfSuspension() {
 // ReadableCopy returns the directory from which to read the records of a data directory. If that is
 // its [datadir.Dir.KeptCopy], it warns that results are incomplete.
 func (a *App) ReadableCopy(ctx context.Context, data string) string {
-	kept := stores.Dir(data).KeptCopy(ctx)
+	kept := node.DataDir(data).KeptCopy(ctx)
 	if kept == "" {
 		return data
 	}

@@ -10,12 +10,12 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
+	"pyvnode/node"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/network/bootstrap"
-	"pyvnode/node/maintenance/stores"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/core/operations"
 )
 
 // TrustFlags says how to decide that a genesis document is the right one.
@@ -98,7 +98,7 @@ func (a *App) FetchChain(ctx context.Context, list settings.PeerList, trust Trus
 func (a *App) JoinChain(ctx context.Context, chain *handover.Chain, peers []string) (own ledger.Origin, err error) {
 	err = operations.JoinNetwork.Do(ctx, a.Caller(), chain.Last().Name, func(n *operations.Note) error {
 		n.Detail = chain.Last().Network().String()
-		left, err := stores.Dir(a.Config.Data()).LeaveUnused(ctx, chain)
+		left, err := node.DataDir(a.Config.Data()).LeaveUnused(ctx, chain)
 		if err != nil {
 			return err
 		}
@@ -106,7 +106,7 @@ func (a *App) JoinChain(ctx context.Context, chain *handover.Chain, peers []stri
 			a.Talk("Left the network %q, in which this node had stored nothing. The node keeps its key.", left.Name)
 		}
 
-		own, err = stores.Dir(a.Config.Data()).JoinChain(ctx, chain, peers...)
+		own, err = node.DataDir(a.Config.Data()).JoinChain(ctx, chain, peers...)
 		if err == nil && len(peers) > 0 {
 			err = datadir.MarkNeverSynced(a.Config.Data())
 		}

@@ -24,6 +24,7 @@ import (
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/services/motions"
 )
 
@@ -336,13 +337,13 @@ func (a *App) UseNode(n *node.Node, err error, do func(*node.Node) error) error 
 
 // WithBooks calls do with read access to the books of a ledger.
 func (a *App) WithBooks(ctx context.Context, s Source, do func(books.Books) error) error {
-	return a.WithSource(ctx, s, func(c *localapi.Client) error { return do(c.Books()) }, func(r *records.Reader) error { return do(motions.Books(r, nil)) })
+	return a.WithSource(ctx, s, func(c *localapi.Client) error { return do(remote.Books(c)) }, func(r *records.Reader) error { return do(motions.Books(r, nil)) })
 }
 
 // WithElections calls do with read access to the ballots of a ledger. It prefers a running node,
 // which has the counts cached.
 func (a *App) WithElections(ctx context.Context, s Source, do func(ballots.Elections) error) error {
-	return a.WithSource(ctx, s, func(c *localapi.Client) error { return do(c.Elections()) },
+	return a.WithSource(ctx, s, func(c *localapi.Client) error { return do(remote.Elections(c)) },
 		func(r *records.Reader) error {
 			var o ballots.ElectionOptions
 			if s.In == "" {

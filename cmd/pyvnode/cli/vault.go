@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/services/mail"
+	"pyvnode/node/services/serviceops"
 )
 
 // KeySource selects the vault's key: a key file or a passphrase. The secret itself is never a
@@ -78,7 +79,7 @@ func (a *App) tendOutbox(ctx context.Context, v *vault.Vault, key vault.Key) {
 		return
 	}
 	err := a.WithSource(ctx, Source{}, func(c *localapi.Client) error {
-		_, err := c.Mail().Tend(ctx, key)
+		_, err := localapi.Call(ctx, c, serviceops.ResumeMail, serviceops.KeyedMailing{Routine: true}.Keyed(key), nil)
 		return err
 	}, func(r *records.Reader) error {
 		return mail.Sweep(ctx, v, ballots.NewOfficeReader(r, nil))

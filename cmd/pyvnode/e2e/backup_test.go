@@ -41,7 +41,7 @@ func TestBackupKilled(t *testing.T) {
 	restores := func(want ledger.Hash) {
 		t.Helper()
 		o := node.Options{Data: filepath.Join(t.TempDir(), "new")}
-		_, err := recovery.Restore(t.Context(), to, recovery.RestoreOptions{Options: o})
+		_, err := recovery.Restore(t.Context(), to, recovery.RestoreOptions{Stores: node.Stores, Options: o})
 		must(t, err)
 		n, err := node.OpenForReading(t.Context(), o)
 		must(t, err)

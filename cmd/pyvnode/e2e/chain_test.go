@@ -19,7 +19,7 @@ import (
 	"testing"
 
 	"pyvnode/ledger"
-	"pyvnode/node/maintenance/stores"
+	"pyvnode/node"
 	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/p2p/netstatus"
 )
@@ -87,7 +87,7 @@ func TestChangeOfPartiesIsInvisible(t *testing.T) {
 	}
 
 	elm := ps.add("elm")
-	_, err := stores.Dir(elm.dir).FoundProvisional(t.Context())
+	_, err := node.DataDir(elm.dir).FoundProvisional(t.Context())
 	must(t, err)
 	c.start(elm)
 	c.save("INVITATION", c.ask(office, "network invite Elm --format text"))

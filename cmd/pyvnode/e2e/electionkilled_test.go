@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/p2p/netstatus"
 )
 
@@ -109,5 +110,5 @@ func (p *party) elections(ask func(ballots.Elections) error) error {
 		return err
 	}
 	defer c.Close()
-	return ask(c.Elections())
+	return ask(remote.Elections(c))
 }

@@ -39,7 +39,6 @@ import (
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/keyindex"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p/netstatus"
 )
 
@@ -105,7 +104,7 @@ func foundParties(t *testing.T, change func(*ledger.GenesisDoc), names ...string
 	g, _, err := node.FoundNetwork(t.Context(), ps.all[0].dir, doc)
 	must(t, err)
 	for _, p := range ps.all[1:] {
-		_, err := stores.Dir(p.dir).Join(t.Context(), g)
+		_, err := node.DataDir(p.dir).Join(t.Context(), g)
 		must(t, err)
 	}
 	return ps

@@ -13,8 +13,8 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
-	"pyvnode/node/services/operations"
 )
 
 // amendFlags describes an amendment: either a whole ballot in a file, or individual changes.
@@ -133,7 +133,7 @@ func refreshCards(ctx context.Context, a *cli.App, ballot string, files registry
 		if err != nil {
 			return err
 		}
-		done, err := operations.RefreshCardFiles.Run(ctx, a.Caller(), files, s)
+		done, err := ballotops.RefreshCardFiles.Run(ctx, a.Caller(), files, s)
 		for _, name := range done.Updated {
 			a.Talk("Updated %s.", filepath.Join(files.Dir, name))
 		}

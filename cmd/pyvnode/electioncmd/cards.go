@@ -9,12 +9,13 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/cards"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 // reprintFlags are the flags of "election cards".
@@ -72,9 +73,18 @@ func reprint(ctx context.Context, a *cli.App, office *registry.Registry, key vau
 	}
 	if vault.HasOutbox(a.Config.Data()) {
 		err := a.WithClient(ctx, func(c *localapi.Client) error {
-			emailed, err := c.Mail().Codes(ctx, key, b.First())
-			held = append(held, emailed...)
-			return err
+			emailed, err := localapi.Call(ctx, c, serviceops.EmailedCards, serviceops.KeyedMailing{Ballot: b.First()}.Keyed(key), nil)
+			if err != nil {
+				return err
+			}
+			for _, card := range emailed {
+				parsed, err := card.Held()
+				if err != nil {
+					return err
+				}
+				held = append(held, parsed)
+			}
+			return nil
 		})
 		if err != nil {
 			a.Talk("Emailed cards are left out: %v", err)
@@ -98,7 +108,7 @@ func reprint(ctx context.Context, a *cli.App, office *registry.Registry, key vau
 	if f.small {
 		layout = cards.Small
 	}
-	err = operations.PrintCards.Do(ctx, a.Caller(), out, func() error {
+	err = ballotops.PrintCards.Do(ctx, a.Caller(), out, func() error {
 		if err := out.Write(f.dir, layout); err != nil || !office.ShortLinks {
 			return err
 		}

@@ -16,11 +16,12 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/frontend/localapi/remote"
 )
 
 func newElectionCmd(a *cli.App) *cobra.Command {
@@ -53,7 +54,7 @@ func runAction(a *cli.App, cmd *cobra.Command, w *cli.ActionFlags, act ballots.A
 func actIn(ctx context.Context, a *cli.App, e ballots.Elections, w *cli.ActionFlags, act ballots.Act) error {
 	p := a.ShowProgress()
 	defer p.Stop()
-	done, err := operations.ActInBallot.Run(ctx, a.Caller().Showing(p.Show), e, act)
+	done, err := ballotops.ActInBallot.Run(ctx, a.Caller().Showing(p.Show), e, act)
 	p.Stop()
 	if err != nil {
 		return err
@@ -68,7 +69,7 @@ func actIn(ctx context.Context, a *cli.App, e ballots.Elections, w *cli.ActionFl
 // writingElections calls do with write access to the ballots, through the running node if there is
 // one.
 func writingElections(ctx context.Context, a *cli.App, do func(ballots.Elections) error) error {
-	return a.WithClientOrWriter(ctx, func(c *localapi.Client) error { return do(c.Elections()) },
+	return a.WithClientOrWriter(ctx, func(c *localapi.Client) error { return do(remote.Elections(c)) },
 		func(n *node.Node, w *intake.Writer) error { return do(n.Elections(w)) })
 }
 
@@ -130,7 +131,7 @@ not voted, if a minimum turnout is not reached, or if the totals of a secret bal
 func confirmsEnd(ctx context.Context, a *cli.App, ballot string) (sure bool, err error) {
 	var plan *ballots.Acted
 	err = a.WithElections(ctx, cli.Source{}, func(e ballots.Elections) (err error) {
-		plan, err = operations.ActInBallot.Run(ctx, a.Caller(), e, ballots.Act{Action: election.ActionClosing, Ballot: ballot, DryRun: true})
+		plan, err = ballotops.ActInBallot.Run(ctx, a.Caller(), e, ballots.Act{Action: election.ActionClosing, Ballot: ballot, DryRun: true})
 		return err
 	})
 	if err != nil || len(plan.Warnings) == 0 {

@@ -12,10 +12,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
 )
 
 func newElectionExportCmd(a *cli.App) *cobra.Command {
@@ -121,7 +121,7 @@ func exportElection(a *cli.App, cmd *cobra.Command, s cli.Source, q ballots.Ball
 			}
 			return printExported(cmd.Context(), a, e, q, files)
 		}
-		out, err := operations.ExportToOriginal.Run(cmd.Context(), a.Caller().Showing(p.Show), e, *original)
+		out, err := ballotops.ExportToOriginal.Run(cmd.Context(), a.Caller().Showing(p.Show), e, *original)
 		p.Stop()
 		if err != nil {
 			return err

@@ -10,8 +10,8 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/services/operations"
 )
 
 func newMeetingCmd(a *cli.App) *cobra.Command {
@@ -72,7 +72,7 @@ func chair(ctx context.Context, a *cli.App, c ballots.Chairing) error {
 		print = printClosedItem
 	}
 	return inMeeting(ctx, a, print, func(m ballots.Meetings, p problem.Progress) (*ballots.MeetingStatus, error) {
-		return operations.Chair.Run(ctx, a.Caller().Showing(p), m, c)
+		return ballotops.Chair.Run(ctx, a.Caller().Showing(p), m, c)
 	})
 }
 
@@ -164,7 +164,7 @@ func attendCommand(a *cli.App, arrive bool, cmd *cobra.Command) *cobra.Command {
 		}
 		print := func(w io.Writer, s *ballots.MeetingStatus) error { return terminal.Pairs(w, meetingRows(s)...) }
 		return inMeeting(cmd.Context(), a, print, func(m ballots.Meetings, p problem.Progress) (*ballots.MeetingStatus, error) {
-			return operations.Attend.Run(cmd.Context(), a.Caller().Showing(p), m, in)
+			return ballotops.Attend.Run(cmd.Context(), a.Caller().Showing(p), m, in)
 		})
 	}
 	return cmd

@@ -12,11 +12,12 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/frontend/localapi/remote"
 )
 
 // namesFlags holds the flags for the place and the names in the minutes, which go into the vault.
@@ -59,7 +60,7 @@ func (n *namesFlags) save(ctx context.Context, a *cli.App, r *registry.Registry,
 		}
 		p.Items[item] = of
 	}
-	return operations.EditParticulars.Do(ctx, a.Caller(), r, operations.ParticularsEdit{Meeting: meeting, Edit: edit})
+	return ballotops.EditParticulars.Do(ctx, a.Caller(), r, ballotops.ParticularsEdit{Meeting: meeting, Edit: edit})
 }
 
 // withMeeting calls do with the unlocked registry and the status of a meeting.
@@ -79,7 +80,7 @@ func (n *namesFlags) addItems(ctx context.Context, a *cli.App, c ballots.Chairin
 		return chair(ctx, a, c)
 	}
 	return n.withMeeting(ctx, a, c.Meeting, func(r *registry.Registry, before *ballots.MeetingStatus) error {
-		s, err := operations.Chair.Run(ctx, a.Caller(), ballots.MeetingsOf(r.Elections), c)
+		s, err := ballotops.Chair.Run(ctx, a.Caller(), ballots.MeetingsOf(r.Elections), c)
 		if err != nil {
 			return err
 		}
@@ -144,7 +145,7 @@ They stay in the vault, and appear only in "pyvnode election minutes --names". A
 func (r *rollRegistry) meetingNames(ctx context.Context, a *cli.App, meeting string) (names *ballots.MeetingNames, err error) {
 	// Unlike readOpener, this reads the agendas of a stopped node.
 	withAgendas := func(do func(ballots.Elections) error) error {
-		online := func(c *localapi.Client) error { return do(c.Elections()) }
+		online := func(c *localapi.Client) error { return do(remote.Elections(c)) }
 		offline := func(reader *records.Reader) error {
 			return do(ballots.NewElections(reader, ballots.ElectionOptions{Venue: ballots.NewVenue(a.Config.Data())}))
 		}
@@ -152,7 +153,7 @@ func (r *rollRegistry) meetingNames(ctx context.Context, a *cli.App, meeting str
 	}
 
 	err = r.open(ctx, a, true, withAgendas, func(office *registry.Registry) error {
-		names, err = operations.ExportMeetingNames.Run(ctx, a.Caller(), office, meeting)
+		names, err = ballotops.ExportMeetingNames.Run(ctx, a.Caller(), office, meeting)
 		return err
 	})
 	return names, err

@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/base/text/docx"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web/public"
 )
 
@@ -113,7 +114,7 @@ func paper(ctx context.Context, a *cli.App, s cli.Source, q ballots.BallotQuesti
 		if err != nil {
 			return err
 		}
-		return print(c.Elections(), g)
+		return print(remote.Elections(c), g)
 	}, func(r *records.Reader) error {
 		return print(ballots.NewOfficeReader(r, nil), r.Genesis())
 	})

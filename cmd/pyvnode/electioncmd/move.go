@@ -10,10 +10,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
 )
 
 func newElectionMoveCmd(a *cli.App) *cobra.Command {
@@ -61,7 +61,7 @@ func moveVoters(ctx context.Context, a *cli.App, r *rollRegistry, w *cli.ActionF
 	run := func(elections func(func(ballots.Elections) error) error) error {
 		return r.open(ctx, a, vault.Exists(a.Config.Data()), elections, func(office *registry.Registry) error {
 			p := a.ShowProgress()
-			moved, err := operations.MoveVoters.Run(ctx, a.Caller().Showing(p.Show), office, ask)
+			moved, err := ballotops.MoveVoters.Run(ctx, a.Caller().Showing(p.Show), office, ask)
 			p.Stop()
 			if moved != nil && moved.Status == "begun" {
 				a.Talk("Not everybody has been moved yet. Run the same command again to continue.")

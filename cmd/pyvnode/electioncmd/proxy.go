@@ -8,9 +8,9 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
 )
 
 func newElectionProxyCmd(a *cli.App) *cobra.Command {
@@ -58,7 +58,7 @@ func giveProxy(ctx context.Context, a *cli.App, r *rollRegistry, w *cli.ActionFl
 	run := func(elections func(func(ballots.Elections) error) error) error {
 		return r.open(ctx, a, vault.Exists(a.Config.Data()), elections, func(office *registry.Registry) error {
 			p := a.ShowProgress()
-			done, err := operations.GiveProxy.Run(ctx, a.Caller().Showing(p.Show), office, of)
+			done, err := ballotops.GiveProxy.Run(ctx, a.Caller().Showing(p.Show), office, of)
 			p.Stop()
 			if err != nil {
 				return err

@@ -10,10 +10,10 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/cards"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
 )
 
 func newElectionReissueCmd(a *cli.App) *cobra.Command {
@@ -56,7 +56,7 @@ func reissue(ctx context.Context, a *cli.App, r *rollRegistry, w *cli.ActionFlag
 			p := a.ShowProgress()
 			defer p.Stop()
 			keep := func(about *cards.About, card *cards.Voter) error { return writeCard(output, about, card) }
-			done, err := operations.ReissueCard.Run(ctx, a.Caller().Showing(p.Show), office, operations.NewCard{Reissue: of, Keep: keep})
+			done, err := ballotops.ReissueCard.Run(ctx, a.Caller().Showing(p.Show), office, ballotops.NewCard{Reissue: of, Keep: keep})
 			p.Stop()
 			if err != nil {
 				return err

@@ -5,9 +5,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/services/operations"
 )
 
 func newElectionRemindCmd(a *cli.App) *cobra.Command {
@@ -34,7 +34,7 @@ Send the reminders before they go out of date. Then delete the directory, becaus
 			r.findPage(ctx, a)
 			return r.open(ctx, a, true, readOpener(ctx, a), func(office *registry.Registry) error {
 				p := a.ShowProgress()
-				out, err := operations.RemindVoters.Run(ctx, a.Caller().Showing(p.Show), office, args[0])
+				out, err := ballotops.RemindVoters.Run(ctx, a.Caller().Showing(p.Show), office, args[0])
 				p.Stop()
 				if err == nil && out.Voters > 0 {
 					err = out.Write(dir)

@@ -14,13 +14,14 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/apps/ballots/roll"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/services/logo"
-	"pyvnode/node/services/operations"
 )
 
 // rollRegistry holds the flags shared by the election office's commands.
@@ -108,7 +109,10 @@ func (r *rollRegistry) open(ctx context.Context, a *cli.App, withVault bool, ele
 
 // verifyAddress tests the running node's public address.
 func verifyAddress(ctx context.Context, a *cli.App) error {
-	err := a.WithClient(ctx, func(c *localapi.Client) error { return c.VerifyAddress(ctx) })
+	err := a.WithClient(ctx, func(c *localapi.Client) error {
+		_, err := localapi.Call(ctx, c, operations.VerifyAddress, operations.None{}, nil)
+		return err
+	})
 	if refusal, ok := errors.AsType[*problem.RefusedError](err); ok {
 		refusal.Hint += "; or give an address with --page, which is not tested"
 		return refusal
@@ -221,11 +225,11 @@ func enterRoll(ctx context.Context, a *cli.App, r *rollRegistry, file string, as
 	r.findPage(ctx, a)
 	return r.open(ctx, a, withVault, elections, func(office *registry.Registry) error {
 		p := a.ShowProgress()
-		list := operations.Roll{EnterRoll: ask}
+		list := ballotops.Roll{EnterRoll: ask}
 		if file != "" {
 			list.File = in
 		}
-		entered, err := operations.EnterRoll.Run(ctx, a.Caller().Showing(p.Show), office, list)
+		entered, err := ballotops.EnterRoll.Run(ctx, a.Caller().Showing(p.Show), office, list)
 		p.Stop()
 		switch {
 		case entered == nil:

@@ -14,10 +14,10 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
-	"pyvnode/node/services/operations"
 )
 
 func newElectionTrusteeCmd(a *cli.App) *cobra.Command {
@@ -103,7 +103,7 @@ record.`,
 			}
 			var payload *record.Dict
 			err = a.WithReader(cmd.Context(), func(r *records.Reader) error {
-				payload, err = operations.ExportDecryption.Run(cmd.Context(), a.Caller(), r, args[0])
+				payload, err = ballotops.ExportDecryption.Run(cmd.Context(), a.Caller(), r, args[0])
 				return err
 			})
 			if err != nil {
@@ -179,7 +179,7 @@ Backups do not include the key share. Load it again with "pyvnode election trust
 				return err
 			}
 			save := func(secret []byte) error { return writeSecret(secret, args[1]) }
-			err = operations.SaveKeyShare.Do(cmd.Context(), a.Caller(), part, operations.ShareCopy{File: args[1], Save: save})
+			err = ballotops.SaveKeyShare.Do(cmd.Context(), a.Caller(), part, ballotops.ShareCopy{File: args[1], Save: save})
 			if err != nil {
 				return err
 			}
@@ -221,7 +221,7 @@ key share again.`,
 			if err != nil {
 				return err
 			}
-			err = operations.RestoreKeyShare.Do(cmd.Context(), a.Caller(), part, operations.ShareCopy{File: args[1], Secret: secret})
+			err = ballotops.RestoreKeyShare.Do(cmd.Context(), a.Caller(), part, ballotops.ShareCopy{File: args[1], Secret: secret})
 			if err != nil {
 				return err
 			}
@@ -245,7 +245,7 @@ key shares can read every vote, even years later.`,
 			if err != nil {
 				return err
 			}
-			err = operations.ForgetKeyShare.Do(cmd.Context(), a.Caller(), part, unopened)
+			err = ballotops.ForgetKeyShare.Do(cmd.Context(), a.Caller(), part, unopened)
 			if err != nil {
 				return err
 			}

@@ -11,9 +11,9 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/services/operations"
 )
 
 func newElectionVotersCmd(a *cli.App) *cobra.Command {
@@ -49,7 +49,7 @@ writes a spreadsheet that includes phone numbers and email addresses.`,
 			of.Ballot = args[0]
 			return r.open(cmd.Context(), a, !anonymous, readOpener(cmd.Context(), a), func(office *registry.Registry) error {
 				p := a.ShowProgress()
-				voters, err := operations.ExportVoters.Run(cmd.Context(), a.Caller().Showing(p.Show), office, of)
+				voters, err := ballotops.ExportVoters.Run(cmd.Context(), a.Caller().Showing(p.Show), office, of)
 				p.Stop()
 				if err != nil {
 					return err

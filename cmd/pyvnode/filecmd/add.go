@@ -16,6 +16,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/notary"
 	"pyvnode/node/apps/files"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
@@ -61,7 +62,7 @@ later with "pyvnode file receipt".`,
 			}
 			f.upload.Name = cmp.Or(f.upload.Name, filepath.Base(args[0]))
 			f.receipt = cmp.Or(f.receipt, args[0]+".receipt")
-			return withFiles(cmd.Context(), a, func(node localapi.Files) error { return add(cmd.Context(), a, node, args[0], &f) })
+			return a.WithClient(cmd.Context(), func(node *localapi.Client) error { return add(cmd.Context(), a, node, args[0], &f) })
 		},
 	}
 	flags := cmd.Flags()
@@ -74,7 +75,7 @@ later with "pyvnode file receipt".`,
 	return cmd
 }
 
-func add(ctx context.Context, a *cli.App, node localapi.Files, path string, f *addFlags) error {
+func add(ctx context.Context, a *cli.App, node *localapi.Client, path string, f *addFlags) error {
 	if err := notary.CheckName(f.upload.Name); err != nil {
 		return terminal.UsageError(err.Error(), "give another with --name")
 	}
@@ -107,7 +108,7 @@ func add(ctx context.Context, a *cli.App, node localapi.Files, path string, f *a
 }
 
 // finishAdd saves the receipt of a file that is stored, and prints the result.
-func finishAdd(ctx context.Context, a *cli.App, node localapi.Files, added *client.File, out *durable.File, f *addFlags) error {
+func finishAdd(ctx context.Context, a *cli.App, node *localapi.Client, added *client.File, out *durable.File, f *addFlags) error {
 	receipt, err := awaitReceipt(ctx, node, added.ID, f.timeout)
 	if err != nil {
 		return err
@@ -120,7 +121,7 @@ func finishAdd(ctx context.Context, a *cli.App, node localapi.Files, added *clie
 		return fmt.Errorf("the file %s is stored, but its receipt was not saved: %w", added.ID, err)
 	}
 
-	current, err := node.Show(ctx, added.ID)
+	current, err := localapi.Call(ctx, node, fileops.ShowFile, files.Ref{ID: added.ID}, nil)
 	if err != nil {
 		return err
 	}
@@ -140,11 +141,11 @@ func withHint(err error, hint string) error {
 	return failure
 }
 
-func awaitReceipt(ctx context.Context, node localapi.Files, id string, timeout time.Duration) (*client.Receipt, error) {
+func awaitReceipt(ctx context.Context, node *localapi.Client, id string, timeout time.Duration) (*client.Receipt, error) {
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	receipt, err := node.AwaitReceipt(limited, id)
+	receipt, err := localapi.Call(limited, node, fileops.AwaitFileReceipt, files.Ref{ID: id}, nil)
 	switch {
 	case err == nil:
 		return receipt, nil

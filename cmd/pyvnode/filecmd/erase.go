@@ -9,6 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/files"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
 	"pyvnode/node/frontend/localapi"
@@ -33,7 +34,7 @@ keep one as evidence, name the others by their IDs instead.`,
 			}
 
 			ctx := cmd.Context()
-			return withFiles(ctx, a, func(node localapi.Files) error {
+			return a.WithClient(ctx, func(node *localapi.Client) error {
 				chosen, err := choose(ctx, node, ids)
 				if err != nil {
 					return err
@@ -57,9 +58,9 @@ keep one as evidence, name the others by their IDs instead.`,
 }
 
 // choose returns the files with the given IDs or, if there are none, those that are to erase.
-func choose(ctx context.Context, node localapi.Files, ids []string) (chosen []client.File, err error) {
+func choose(ctx context.Context, node *localapi.Client, ids []string) (chosen []client.File, err error) {
 	if len(ids) == 0 {
-		page, err := node.List(ctx, files.ListRequest{Pending: true})
+		page, err := localapi.Call(ctx, node, fileops.ListFiles, files.ListRequest{Pending: true}, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -67,7 +68,7 @@ func choose(ctx context.Context, node localapi.Files, ids []string) (chosen []cl
 	}
 
 	for _, id := range ids {
-		f, err := node.Show(ctx, id)
+		f, err := localapi.Call(ctx, node, fileops.ShowFile, files.Ref{ID: id}, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -94,9 +95,9 @@ func confirmErasure(ctx context.Context, a *cli.App, chosen []client.File) error
 	return err
 }
 
-func erase(ctx context.Context, a *cli.App, node localapi.Files, chosen []client.File) error {
+func erase(ctx context.Context, a *cli.App, node *localapi.Client, chosen []client.File) error {
 	for _, f := range chosen {
-		erasure, err := node.Erase(ctx, files.EraseRequest{Ref: files.Ref{ID: f.ID}})
+		erasure, err := localapi.Call(ctx, node, fileops.EraseFile, files.EraseRequest{Ref: files.Ref{ID: f.ID}}, nil)
 		if err != nil {
 			return err
 		}

@@ -4,12 +4,9 @@
 package filecmd
 
 import (
-	"context"
-
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
-	"pyvnode/node/frontend/localapi"
 )
 
 // Commands returns the top-level commands of this package.
@@ -20,9 +17,4 @@ func Commands(a *cli.App) []*cobra.Command {
 name. These commands need the running node. An ID can be shortened to its first four digits or more. For a guide, see
 "pyvnode help share-files".`
 	return []*cobra.Command{cmd}
-}
-
-// withFiles calls do with the files of the running node.
-func withFiles(ctx context.Context, a *cli.App, do func(localapi.Files) error) error {
-	return a.WithClient(ctx, func(c *localapi.Client) error { return do(localapi.Files{Client: c}) })
 }

@@ -26,7 +26,7 @@ a file's name comes from its sender.`,
 			if output.Output == "" {
 				return terminal.UsageError("no output given", "name the file to write with --output, or - for standard output")
 			}
-			return withFiles(cmd.Context(), a, func(node localapi.Files) error {
+			return a.WithClient(cmd.Context(), func(node *localapi.Client) error {
 				write := func(w io.Writer) error { return download(cmd.Context(), a, node, args[0], w) }
 				if output.Output == "-" {
 					return write(a.RawOut())
@@ -40,8 +40,8 @@ a file's name comes from its sender.`,
 	return cmd
 }
 
-func download(ctx context.Context, a *cli.App, node localapi.Files, id string, w io.Writer) error {
-	content, size, err := node.Open(ctx, id)
+func download(ctx context.Context, a *cli.App, node *localapi.Client, id string, w io.Writer) error {
+	content, size, err := node.DownloadFile(ctx, id)
 	if err != nil {
 		return err
 	}

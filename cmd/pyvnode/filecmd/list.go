@@ -9,6 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/files"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/client"
 	"pyvnode/node/frontend/localapi"
 )
@@ -24,8 +25,8 @@ func newListCmd(a *cli.App) *cobra.Command {
 		Example: `  pyvnode file list`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return withFiles(cmd.Context(), a, func(node localapi.Files) error {
-				page, err := node.List(cmd.Context(), files.ListRequest{})
+			return a.WithClient(cmd.Context(), func(node *localapi.Client) error {
+				page, err := localapi.Call(cmd.Context(), node, fileops.ListFiles, files.ListRequest{}, nil)
 				if err != nil {
 					return err
 				}

@@ -9,6 +9,8 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
+	"pyvnode/node/apps/files"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/client"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
@@ -26,8 +28,8 @@ to prove later.`,
 		Example: `  pyvnode file receipt 7f3a --output scan.pdf.receipt`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return withFiles(cmd.Context(), a, func(node localapi.Files) error {
-				receipt, err := node.Receipt(cmd.Context(), args[0])
+			return a.WithClient(cmd.Context(), func(node *localapi.Client) error {
+				receipt, err := localapi.Call(cmd.Context(), node, fileops.FileReceipt, files.Ref{ID: args[0]}, nil)
 				if err != nil {
 					return err
 				}

@@ -9,6 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/files"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/client"
 	"pyvnode/node/frontend/localapi"
 )
@@ -36,8 +37,8 @@ nothing proves that a party still has a file, or that it kept no copy. Their tim
 		Example: `  pyvnode file show 7f3a`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return withFiles(cmd.Context(), a, func(node localapi.Files) error {
-				f, err := node.Show(cmd.Context(), args[0])
+			return a.WithClient(cmd.Context(), func(node *localapi.Client) error {
+				f, err := localapi.Call(cmd.Context(), node, fileops.ShowFile, files.Ref{ID: args[0]}, nil)
 				if err != nil {
 					return err
 				}

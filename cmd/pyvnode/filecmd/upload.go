@@ -23,7 +23,7 @@ var errChanged = &terminal.Failure{
 }
 
 // upload streams a file to the node.
-func upload(ctx context.Context, a *cli.App, node localapi.Files, path string, u files.Upload) (added *client.File, err error) {
+func upload(ctx context.Context, a *cli.App, node *localapi.Client, path string, u files.Upload) (added *client.File, err error) {
 	err = terminal.WithFile(path, func(file *os.File) error {
 		info, err := file.Stat()
 		if err != nil {
@@ -42,7 +42,7 @@ func upload(ctx context.Context, a *cli.App, node localapi.Files, path string, u
 		defer progress.stop()
 		u.Content = progress
 
-		added, err = node.Add(ctx, u)
+		added, err = node.UploadFile(ctx, u)
 		if content.changed.Load() {
 			return errChanged
 		}

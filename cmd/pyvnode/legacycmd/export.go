@@ -17,8 +17,8 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/original"
-	"pyvnode/node/services/operations"
 )
 
 func newExportCmd(a *cli.App) *cobra.Command {

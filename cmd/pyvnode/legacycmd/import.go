@@ -19,10 +19,10 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/original"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/node/services/operations"
 )
 
 // foundProblem is the printed form of an item that was not imported.

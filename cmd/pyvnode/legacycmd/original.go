@@ -16,9 +16,9 @@ import (
 	"pyvnode/legacy/replicate"
 	"pyvnode/legacy/wire"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/services/operations"
 )
 
 // newLegacyCmd returns the "pyvnode legacy" command with its subcommands.

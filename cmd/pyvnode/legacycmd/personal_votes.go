@@ -10,9 +10,9 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/original"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/node/services/operations"
 )
 
 var policyMeanings = map[original.PersonalPolicy]string{

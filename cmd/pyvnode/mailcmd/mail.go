@@ -12,8 +12,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/services/mail"
+	"pyvnode/node/services/serviceops"
 )
 
 func newMailCmd(a *cli.App) *cobra.Command {
@@ -24,9 +26,9 @@ func newMailCmd(a *cli.App) *cobra.Command {
 }
 
 // changeMail performs an action in the running node, records it in the journal and prints the status.
-func changeMail(ctx context.Context, a *cli.App, act func(localapi.Mail) (mail.Status, error)) error {
+func changeMail(ctx context.Context, a *cli.App, act func(*localapi.Client) (mail.Status, error)) error {
 	return a.WithClient(ctx, func(c *localapi.Client) error {
-		status, err := act(c.Mail())
+		status, err := act(c)
 		if err != nil {
 			return err
 		}
@@ -58,19 +60,21 @@ Most providers need an app password instead of the usual one. It is stored encry
 			ctx := cmd.Context()
 			switch {
 			case remove:
-				return changeMail(ctx, a, func(m localapi.Mail) (mail.Status, error) { return m.RemoveMailbox(ctx) })
+				return changeMail(ctx, a, func(c *localapi.Client) (mail.Status, error) {
+					return localapi.Call(ctx, c, serviceops.RemoveMailbox, operations.None{}, nil)
+				})
 			case provider != "" && (setup.Host != "" || !setup.UseProvider(provider)):
 				return terminal.UsageError("--provider: want one of "+strings.Join(providers, ", ")+", and no --host", terminal.HelpHint(cmd))
 			case provider == "microsoft":
 				a.Talk("%s.", mail.MicrosoftAdvice)
 			}
-			return changeMail(ctx, a, func(m localapi.Mail) (status mail.Status, err error) {
+			return changeMail(ctx, a, func(c *localapi.Client) (status mail.Status, err error) {
 				if setup.User != "" || password.File != "" {
 					if setup.Password, err = password.ReadOnce(ctx, &a.Terminal); err != nil {
 						return status, err
 					}
 				}
-				return m.Configure(ctx, setup)
+				return localapi.Call(ctx, c, serviceops.ConfigureMail, setup, nil)
 			})
 		},
 	}
@@ -96,8 +100,8 @@ func newMailTestCmd(a *cli.App) *cobra.Command {
 		Example: "  pyvnode mail test me@example.org",
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return changeMail(cmd.Context(), a, func(m localapi.Mail) (mail.Status, error) {
-				status, err := m.Test(cmd.Context(), args[0])
+			return changeMail(cmd.Context(), a, func(c *localapi.Client) (mail.Status, error) {
+				status, err := localapi.Call(cmd.Context(), c, serviceops.TestMail, args[0], nil)
 				if err == nil {
 					a.Talk("The mail server accepted the test message.")
 				}
@@ -116,7 +120,7 @@ func newMailStatusCmd(a *cli.App) *cobra.Command {
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
-				status, err := c.Mail().Status(cmd.Context())
+				status, err := localapi.Call(cmd.Context(), c, serviceops.MailStatus, operations.None{}, nil)
 				if err != nil {
 					return err
 				}
@@ -174,12 +178,12 @@ If the mail server has paused the queue, this command also tries again at once.`
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			ctx := cmd.Context()
-			return changeMail(ctx, a, func(m localapi.Mail) (mail.Status, error) {
+			return changeMail(ctx, a, func(c *localapi.Client) (mail.Status, error) {
 				key, err := source.Read(ctx, a)
 				if err != nil {
 					return mail.Status{}, err
 				}
-				return m.Resume(ctx, key)
+				return localapi.Call(ctx, c, serviceops.ResumeMail, serviceops.KeyedMailing{}.Keyed(key), nil)
 			})
 		},
 	}
@@ -200,7 +204,9 @@ func newMailNotifyCmd(a *cli.App) *cobra.Command {
 			if sub.Address == "off" {
 				sub.Address = ""
 			}
-			return changeMail(cmd.Context(), a, func(m localapi.Mail) (mail.Status, error) { return m.Subscribe(cmd.Context(), sub) })
+			return changeMail(cmd.Context(), a, func(c *localapi.Client) (mail.Status, error) {
+				return localapi.Call(cmd.Context(), c, serviceops.Subscribe, sub, nil)
+			})
 		},
 	}
 }

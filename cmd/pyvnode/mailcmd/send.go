@@ -18,6 +18,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/services/mail"
+	"pyvnode/node/services/serviceops"
 )
 
 // mailingFlags holds the flags that the commands about one mailing share.
@@ -58,7 +59,9 @@ func newMailingCmd(a *cli.App, f *mailingFlags, cmd *cobra.Command, run func(con
 			if err != nil {
 				return err
 			}
-			return run(ctx, func(m mail.Mailing) (*mail.Report, error) { return c.Mail().Send(ctx, key, m) })
+			return run(ctx, func(m mail.Mailing) (*mail.Report, error) {
+				return localapi.Call(ctx, c, serviceops.SendKeyedMail, serviceops.KeyedMailing{Mailing: m}.Keyed(key), nil)
+			})
 		})
 	}
 	f.key.AddFlags(cmd.Flags())

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/network/founding"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
 )
 
@@ -34,8 +35,8 @@ Read the printed key to the parties that approve the change. Once they have, the
 				text = string(raw)
 			}
 			var answered *change.Answered
-			err := changeParties(cmd.Context(), a, func(s localapi.Parties) (err error) {
-				answered, err = s.Answer(cmd.Context(), text)
+			err := a.WithClient(cmd.Context(), func(c *localapi.Client) (err error) {
+				answered, err = localapi.Call(cmd.Context(), c, operations.AnswerInvitation, text, nil)
 				return err
 			})
 			if err != nil {

@@ -6,6 +6,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
 )
 
@@ -21,9 +22,9 @@ terminal the command shows the change and asks first.`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return confirmProposal(cmd.Context(), a, "Approve this change?", approval.DryRun,
-				func(s localapi.Parties, dryRun bool) (*change.Proposal, error) {
+				func(c *localapi.Client, dryRun bool) (*change.Proposal, error) {
 					approval.Proposal, approval.DryRun = args[0], dryRun
-					return s.Approve(cmd.Context(), approval)
+					return localapi.Call(cmd.Context(), c, operations.ApproveChange, approval, nil)
 				})
 		},
 	}

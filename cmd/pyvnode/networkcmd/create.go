@@ -13,7 +13,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/core/operations"
 )
 
 // networkFlags holds the flags that describe a new network.

@@ -6,6 +6,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
 )
 
@@ -31,7 +32,10 @@ With --follow, the node follows a change that somebody else signed with its key.
 			if f.Follow && f.By != "" {
 				return terminal.UsageError("--follow cannot be used with --by", terminal.HelpHint(cmd))
 			}
-			err := changeParties(cmd.Context(), a, func(s localapi.Parties) error { return s.Finish(cmd.Context(), f) })
+			err := a.WithClient(cmd.Context(), func(c *localapi.Client) error {
+				_, err := localapi.Call(cmd.Context(), c, operations.FinishChange, f, nil)
+				return err
+			})
 			if err != nil {
 				return err
 			}

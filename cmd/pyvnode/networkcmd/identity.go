@@ -12,7 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/core/operations"
 )
 
 func newIdentityCmd(a *cli.App) *cobra.Command {

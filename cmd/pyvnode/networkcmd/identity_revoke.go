@@ -12,8 +12,8 @@ import (
 	"pyvnode/node/core"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/services/operations"
 )
 
 // revokeFlags holds the flags of "identity --revoke".

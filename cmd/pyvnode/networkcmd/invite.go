@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
 )
 
@@ -19,8 +20,8 @@ its key. Inviting a party again replaces its earlier invitation.`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var text string
-			err := changeParties(cmd.Context(), a, func(s localapi.Parties) (err error) {
-				text, err = s.Invite(cmd.Context(), args[0])
+			err := a.WithClient(cmd.Context(), func(c *localapi.Client) (err error) {
+				text, err = localapi.Call(cmd.Context(), c, operations.InviteParty, args[0], nil)
 				return err
 			})
 			if err != nil {

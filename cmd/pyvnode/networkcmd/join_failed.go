@@ -5,10 +5,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/maintenance/stores"
 )
 
 // keepFailedJoin records that a new node was meant to join a network, so that "run" does not create one.
@@ -19,7 +19,7 @@ func keepFailedJoin(ctx context.Context, a *cli.App, j joinFlags, failure error)
 	}
 
 	// Ctrl-C may have ended the attempt.
-	kept, err := stores.Dir(a.Config.Data()).KeepPendingJoin(context.WithoutCancel(ctx), pending)
+	kept, err := node.DataDir(a.Config.Data()).KeepPendingJoin(context.WithoutCancel(ctx), pending)
 	switch {
 	case a.JSON(): // standard error must hold only the failure
 	case err != nil:

@@ -9,10 +9,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/readers"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/node/services/operations"
 )
 
 func newObserverCmd(a *cli.App) *cobra.Command {

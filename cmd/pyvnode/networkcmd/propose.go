@@ -9,6 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
 )
 
@@ -68,9 +69,9 @@ automatically. A single party needs nobody's approval. On a terminal the command
 				plan.Strength = &strength
 			}
 			return confirmProposal(cmd.Context(), a, "Propose this change?", plan.DryRun,
-				func(s localapi.Parties, dryRun bool) (*change.Proposal, error) {
+				func(c *localapi.Client, dryRun bool) (*change.Proposal, error) {
 					plan.DryRun = dryRun
-					return s.Propose(cmd.Context(), plan)
+					return localapi.Call(cmd.Context(), c, operations.ProposeChange, plan, nil)
 				})
 		},
 	}

@@ -13,6 +13,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
 )
 
@@ -26,7 +27,7 @@ the pending proposals and what each one still needs. The node must be running.`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
-				s, err := localapi.PartiesOf(c).Status(cmd.Context())
+				s, err := localapi.Call(cmd.Context(), c, operations.ShowChange, operations.None{}, nil)
 				if err != nil {
 					return err
 				}
@@ -160,18 +161,10 @@ func printProposal(a *cli.App, p *change.Proposal) error {
 	return a.Show(p, proposalRows(p)...)
 }
 
-// changeParties runs an action on the running node, and records it in the journal.
-func changeParties(ctx context.Context, a *cli.App, do func(localapi.Parties) error) error {
-	return a.WithClient(ctx, func(c *localapi.Client) error {
-		return do(localapi.PartiesOf(c))
-	})
-}
-
 // confirmProposal proposes or approves a change. On a terminal, it first shows the change and asks.
-func confirmProposal(ctx context.Context, a *cli.App, question string, dryRun bool, act func(_ localapi.Parties, dryRun bool) (*change.Proposal, error)) error {
+func confirmProposal(ctx context.Context, a *cli.App, question string, dryRun bool, act func(_ *localapi.Client, dryRun bool) (*change.Proposal, error)) error {
 	return a.WithClient(ctx, func(c *localapi.Client) error {
-		s := localapi.PartiesOf(c)
-		p, err := act(s, true)
+		p, err := act(c, true)
 		if err != nil {
 			return err
 		}
@@ -186,7 +179,7 @@ func confirmProposal(ctx context.Context, a *cli.App, question string, dryRun bo
 				return err
 			}
 		}
-		p, err = act(s, false)
+		p, err = act(c, false)
 		if err != nil {
 			return err
 		}

@@ -13,10 +13,12 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/frontend/localapi/remote"
+	"pyvnode/node/services/serviceops"
 	"pyvnode/node/services/unconfirmed"
 )
 
@@ -44,7 +46,7 @@ A JSON document that the earlier network's final ledger already holds is stored 
 			switch {
 			case err != nil:
 			case dismiss:
-				err = operations.DismissUnconfirmed.Do(ctx, a.Caller(), operations.None{}, all)
+				err = serviceops.DismissUnconfirmed.Do(ctx, a.Caller(), operations.None{}, all)
 				all = nil
 			case resubmit && len(all) > 0:
 				all, err = resubmitRecords(ctx, a, all)
@@ -97,10 +99,10 @@ func resubmitRecords(ctx context.Context, a *cli.App, some []unconfirmed.Record)
 		if err != nil {
 			return err
 		}
-		left, err = operations.Resubmit.Run(ctx, a.Caller(), operations.Writers{Records: w.Writer, Books: c.Books()}, some)
+		left, err = serviceops.Resubmit.Run(ctx, a.Caller(), serviceops.Writers{Records: w.Writer, Books: remote.Books(c)}, some)
 		return errors.Join(err, w.Close())
 	}, func(n *node.Node, w *intake.Writer) error {
-		left, err = operations.Resubmit.Run(ctx, a.Caller(), operations.Writers{Records: w, Books: books.NewBooks(n.Reader, w, nil)}, some)
+		left, err = serviceops.Resubmit.Run(ctx, a.Caller(), serviceops.Writers{Records: w, Books: books.NewBooks(n.Reader, w, nil)}, some)
 		return err
 	})
 	if err == nil {

@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
 )
 
@@ -17,8 +18,8 @@ possible until the change is under way.`,
 		Example: `  pyvnode network withdraw`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return changeParties(cmd.Context(), a, func(s localapi.Parties) error {
-				p, err := s.Withdraw(cmd.Context())
+			return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
+				p, err := localapi.Call(cmd.Context(), c, operations.WithdrawChange, operations.None{}, nil)
 				if err != nil {
 					return err
 				}

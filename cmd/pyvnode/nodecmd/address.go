@@ -11,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/reach"
 )
@@ -41,13 +42,7 @@ set and the node keeps trying.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, tested := cmd.Context(), test || len(args) > 0
 			return a.WithClient(ctx, func(c *localapi.Client) error {
-				ask := c.Address
-				if len(args) > 0 {
-					ask = func(ctx context.Context) (*health.Address, error) { return c.ChooseAddress(ctx, args[0]) }
-				} else if test {
-					ask = c.TestAddress
-				}
-				address, err := ask(ctx)
+				address, err := askAddress(ctx, c, args, test)
 				if err == nil {
 					err = printAddress(a, address)
 				}
@@ -108,4 +103,15 @@ func printAddress(a *cli.App, s *health.Address) error {
 		a.Talk("This address has no HTTPS: others on the same network could change the voting page, and so read or change votes.")
 	}
 	return terminal.Pairs(a.Stdout, rows...)
+}
+
+// askAddress chooses the address in args, or else tests or shows the current one.
+func askAddress(ctx context.Context, c *localapi.Client, args []string, test bool) (*health.Address, error) {
+	switch {
+	case len(args) > 0:
+		return localapi.Call(ctx, c, operations.ChooseAddress, args[0], nil)
+	case test:
+		return localapi.Call(ctx, c, operations.TestAddress, operations.None{}, nil)
+	}
+	return localapi.Call(ctx, c, operations.ShowAddress, operations.None{}, nil)
 }

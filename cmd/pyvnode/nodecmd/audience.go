@@ -8,9 +8,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/services/audience"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 func newAudienceCmd(a *cli.App) *cobra.Command {
@@ -38,20 +39,20 @@ have been stolen. The list marks those subjects. Check them, and open them all a
 			}
 			return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
 				if republish {
-					opened, err := localapi.Republish(cmd.Context(), c)
+					opened, err := localapi.Call(cmd.Context(), c, serviceops.Republish, operations.None{}, nil)
 					if err != nil {
 						return err
 					}
 					return printAudiences(a, "Nothing of this party has closed with an earlier key.", opened...)
 				}
 				if len(args) == 0 {
-					all, err := localapi.Audiences(cmd.Context(), c)
+					all, err := localapi.Call(cmd.Context(), c, serviceops.ListAudiences, operations.None{}, nil)
 					if err != nil {
 						return err
 					}
 					return printAudiences(a, "There are no votes, meetings or books.", all...)
 				}
-				changed, err := localapi.SetAudience(cmd.Context(), c, operations.AudienceChoice{Subject: args[0], Audience: args[1]})
+				changed, err := localapi.Call(cmd.Context(), c, serviceops.SetAudience, serviceops.AudienceChoice{Subject: args[0], Audience: args[1]}, nil)
 				if err != nil {
 					return err
 				}

@@ -22,8 +22,8 @@ import (
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/maintenance/recovery"
-	"pyvnode/node/services/operations"
 )
 
 func newBackupCmd(a *cli.App) *cobra.Command {
@@ -50,7 +50,7 @@ cards and key shares never are.
   pyvnode backup /mnt/usb/pyvnode --list`,
 		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			o := recovery.BackupOptionsOf(a.Config)
+			o := recovery.BackupOptionsOf(a.Config, node.Stores)
 			if len(args) > 0 {
 				o.Dir = args[0]
 			}

@@ -15,8 +15,10 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/node"
 	"pyvnode/node/apps/files"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
 )
@@ -64,7 +66,8 @@ func checkFiles(ctx context.Context, a *cli.App, c *localapi.Client) error {
 	}
 	progress := a.ShowProgress()
 	defer progress.Stop()
-	return localapi.Files{Client: c}.Check(ctx, progress.Show)
+	_, err := localapi.Call(ctx, c, fileops.CheckFiles, operations.None{}, progress.Show)
+	return err
 }
 
 // noteOtherVersion tells the user if the node has kept running through an upgrade.

@@ -7,7 +7,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/core/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 func newLogoCmd(a *cli.App) *cobra.Command {
@@ -31,7 +32,7 @@ most 512 by 512 pixels. A running node shows it at once.`,
 				return err
 			}
 			defer func() { _ = file.Close() }()
-			if err := operations.SetLogo.Do(cmd.Context(), a.Caller(), a.Config.Data(), file); err != nil {
+			if err := serviceops.SetLogo.Do(cmd.Context(), a.Caller(), a.Config.Data(), file); err != nil {
 				return err
 			}
 			return printLogoChange(a, "logo-set", "the logo is set")
@@ -48,7 +49,7 @@ func newLogoRemoveCmd(a *cli.App) *cobra.Command {
 		Args:    terminal.Arguments(cobra.NoArgs),
 		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := operations.RemoveLogo.Do(cmd.Context(), a.Caller(), a.Config.Data(), operations.None{}); err != nil {
+			if err := serviceops.RemoveLogo.Do(cmd.Context(), a.Caller(), a.Config.Data(), operations.None{}); err != nil {
 				return err
 			}
 			return printLogoChange(a, "logo-removed", "the logo is removed")

@@ -8,7 +8,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/serviceops"
 )
 
 func newMemberLinkCmd(a *cli.App) *cobra.Command {
@@ -26,7 +28,7 @@ the command warns first, and asks for confirmation at a terminal.`,
 		Args: terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
-				ends, err := c.Mail().EndsResultLinks(cmd.Context(), replace)
+				ends, err := localapi.Call(cmd.Context(), c, serviceops.EndsResultLinks, replace, nil)
 				if err != nil {
 					return err
 				}
@@ -36,7 +38,11 @@ the command warns first, and asks for confirmation at a terminal.`,
 					}
 				}
 
-				link, err := localapi.MemberLink(cmd.Context(), c, replace)
+				op := serviceops.ShowMemberLink
+				if replace {
+					op = serviceops.ReplaceMemberLink
+				}
+				link, err := localapi.Call(cmd.Context(), c, op, operations.None{}, nil)
 				if err != nil {
 					return err
 				}

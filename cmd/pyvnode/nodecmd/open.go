@@ -15,7 +15,6 @@ import (
 	"pyvnode/node/base/settings"
 	"pyvnode/node/base/timerslack"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/maintenance/stores"
 )
 
 func newOpenCmd(a *cli.App) *cobra.Command {
@@ -64,7 +63,7 @@ func openConsole(a *cli.App, console, welcome string) error {
 	removeSetupCopy()
 	to := console
 	if welcome != "" {
-		file, err := filepath.Abs(filepath.Join(a.Config.Data(), stores.WelcomeFile))
+		file, err := filepath.Abs(filepath.Join(a.Config.Data(), node.WelcomeFile))
 		if err != nil {
 			return err
 		}

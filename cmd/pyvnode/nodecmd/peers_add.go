@@ -11,8 +11,8 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/services/operations"
 )
 
 // addedPeers is the result of "peers add".

@@ -16,8 +16,8 @@ import (
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
-	"pyvnode/node/services/operations"
 )
 
 type rebuildFlags struct {

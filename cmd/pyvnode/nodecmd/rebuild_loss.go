@@ -9,7 +9,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/core/operations"
 )
 
 // stepsAfterLoss is the advice if a rebuild leaves the node's log short. The steps that lose nothing come first.

@@ -24,13 +24,13 @@ import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/maintenance/recovery"
-	"pyvnode/node/services/operations"
 	"pyvnode/p2p"
 )
 
 func newRestoreCmd(a *cli.App) *cobra.Command {
-	var o recovery.RestoreOptions
+	o := recovery.RestoreOptions{Stores: node.Stores}
 	var identities fileList
 	var only string
 	var noSecrets, dryRun, dismiss, copied, lost, nothingLost bool

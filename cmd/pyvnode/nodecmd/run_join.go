@@ -9,12 +9,12 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
+	"pyvnode/node"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
-	"pyvnode/node/maintenance/stores"
 )
 
 // localPeerList is the peer list that a new node looks for in the working directory.
@@ -26,7 +26,7 @@ func joinBeforeRun(ctx context.Context, a *cli.App, trust cli.TrustFlags) error 
 	if err := datadir.CheckRestoreFinished(a.Config.Data()); err != nil && !trust.Given() {
 		return err
 	}
-	if err := stores.Dir(a.Config.Data()).Settle(ctx, a.Log); err != nil {
+	if err := node.DataDir(a.Config.Data()).Settle(ctx, a.Log); err != nil {
 		return err
 	}
 	own, err := datadir.ReadChain(a.Config.Data())
@@ -83,7 +83,7 @@ func chainToJoin(ctx context.Context, a *cli.App, own *handover.Chain, list sett
 		return nil, nil
 	case network == nil && (!trust.Peer || !onlyWriter(a, own)): // peers are trusted on first use only
 		return nil, nil
-	case stores.Dir(a.Config.Data()).Unused(ctx):
+	case node.DataDir(a.Config.Data()).Unused(ctx):
 		chain, err := a.FetchChain(ctx, list, trust)
 		if err != nil || chain.Index(own.Last().Network()) >= 0 {
 			return nil, err
@@ -120,7 +120,7 @@ func findLocalPeerList(ctx context.Context, a *cli.App, own *handover.Chain, tru
 	command := "pyvnode run" + a.DataFlag() + " --peers " + settings.BootstrapFile
 
 	switch {
-	case own != nil && (len(list.Peers) == 0 || !stores.Dir(a.Config.Data()).Unused(ctx)):
+	case own != nil && (len(list.Peers) == 0 || !node.DataDir(a.Config.Data()).Unused(ctx)):
 	case err != nil:
 		a.Talk("Not using %s: %v", localPeerList, err)
 	case len(list.Peers) == 0:

@@ -13,7 +13,6 @@ import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/network/bootstrap"
 	"pyvnode/node/maintenance/service"
-	"pyvnode/node/maintenance/stores"
 )
 
 // The pause between attempts to join doubles from firstJoinPause up to maxJoinPause.
@@ -32,7 +31,7 @@ func (run *nodeRun) completeJoin(ctx context.Context) error {
 	lastFailure := ""
 
 	for pause := firstJoinPause; ; pause = min(2*pause, maxJoinPause) {
-		pending := stores.Dir(a.Config.Data()).PendingJoin(ctx)
+		pending := node.DataDir(a.Config.Data()).PendingJoin(ctx)
 		if pending == nil {
 			return nil
 		}

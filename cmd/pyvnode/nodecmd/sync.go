@@ -19,7 +19,6 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/maintenance/stores"
 )
 
 func newSyncCmd(a *cli.App) *cobra.Command {
@@ -173,7 +172,7 @@ func runUntilAgreed(ctx context.Context, a *cli.App, trust cli.TrustFlags) (*cli
 	}
 
 	options := func() (node.RunOptions, error) {
-		if err := stores.Dir(a.Config.Data()).Settle(ctx, a.Log); err != nil {
+		if err := node.DataDir(a.Config.Data()).Settle(ctx, a.Log); err != nil {
 			return node.RunOptions{}, err
 		}
 		o, err := node.RunOptionsOf(a.Config, a.Log, a.Levels)

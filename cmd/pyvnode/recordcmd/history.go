@@ -12,6 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/client"
 	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/keyindex"
 	"pyvnode/node/core/records/ledgerapi"
@@ -57,7 +58,7 @@ type historySource func(ledgerapi.HistoryRequest) (*ledgerapi.HistoryPage, error
 func showHistory(ctx context.Context, a *cli.App, req ledgerapi.HistoryRequest) error {
 	running := func(c *localapi.Client) error {
 		return printHistory(a, req, func(req ledgerapi.HistoryRequest) (*ledgerapi.HistoryPage, error) {
-			return localapi.History(ctx, c, req)
+			return localapi.Call(ctx, c, operations.History, req, nil)
 		})
 	}
 	stopped := func(r *records.Reader) error {

@@ -11,13 +11,14 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/original"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/maintenance/catchup"
-	"pyvnode/node/services/operations"
 )
 
 func newImportCmd(a *cli.App) *cobra.Command {
@@ -72,7 +73,7 @@ func importFrom(ctx context.Context, a *cli.App, r io.Reader, name string, size 
 		if kind != "" {
 			return terminal.UsageError("--kind cannot be used with an entry file: its entries name their kinds", "")
 		}
-		in, switched, err := catchup.FollowFile(ctx, a.Caller(), a.Config.Data(), in)
+		in, switched, err := catchup.FollowFile(ctx, a.Caller(), node.DataDir(a.Config.Data()), in)
 		if err != nil {
 			return err
 		}

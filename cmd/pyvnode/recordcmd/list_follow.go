@@ -19,6 +19,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records/follow"
 	"pyvnode/node/core/records/ledgerapi"
 	"pyvnode/node/frontend/localapi"
@@ -105,7 +106,7 @@ func (f *follower) run(ctx context.Context, a *cli.App, kinds []string, limit in
 func (f *follower) next(ctx context.Context, a *cli.App) (page *follow.Page, err error) {
 	for attempt := 0; ; attempt++ {
 		err = a.WithClient(ctx, func(c *localapi.Client) (err error) {
-			page, err = localapi.Follow(ctx, c, f.request)
+			page, err = localapi.Call(ctx, c, operations.FollowByEvent, f.request, nil)
 			return err
 		})
 		f.connected = f.connected || err == nil

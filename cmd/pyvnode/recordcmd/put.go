@@ -15,10 +15,10 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/services/operations"
 )
 
 // putResult is the output of "put" for one record.

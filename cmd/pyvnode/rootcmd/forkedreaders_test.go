@@ -20,7 +20,6 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
 )
@@ -59,7 +58,7 @@ func joinedNode(t *testing.T, g *ledger.Genesis) *garbled {
 	nodetest.Must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 
-	_, err = stores.Dir(dir).Join(t.Context(), g)
+	_, err = node.DataDir(dir).Join(t.Context(), g)
 	nodetest.Must(t, err)
 	return &garbled{t: t, dir: dir}
 }

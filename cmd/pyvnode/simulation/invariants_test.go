@@ -22,8 +22,8 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
+	"pyvnode/node"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/maintenance/stores"
 )
 
 // invariants lists the conditions that the nodes' data must meet after every event. Nodes update
@@ -140,10 +140,10 @@ func (w *world) checkAddress() {
 func (w *world) checkFiles() {
 	for _, m := range append(w.parties(), w.relay) {
 		for _, file := range filesIn(m.data) {
-			_, found := stores.Of(must(filepath.Rel(m.data, file)))
+			_, found := node.Stores.Of(must(filepath.Rel(m.data, file)))
 			require(found, "%s has no row", file)
 		}
-		for _, store := range stores.All() {
+		for _, store := range node.Stores {
 			for _, path := range must(filepath.Glob(m.path(store.Path))) {
 				mode := must(os.Stat(path)).Mode()
 				require(!store.Private || mode&0o077 == 0, "%s has mode %v", path, mode)

@@ -12,9 +12,9 @@ import (
 	"strconv"
 	"strings"
 
+	"pyvnode/node"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/backup"
-	"pyvnode/node/maintenance/stores"
 )
 
 // otherFileSystem returns a directory on another file system than the temporary one, or "".
@@ -255,7 +255,7 @@ func (w *world) damage(args []string) {
 		} else {
 			harm(w.office.path(name), args[1])
 		}
-		if store, _ := stores.Of(name); !store.Cache {
+		if store, _ := node.Stores.Of(name); !store.Cache {
 			w.damaged = append(w.damaged, name)
 		}
 	}
@@ -266,7 +266,7 @@ func (w *world) damage(args []string) {
 
 // stores returns the patterns of the stores that have content in the data directory.
 func (m *machine) stores() (patterns []string) {
-	for _, store := range stores.All() {
+	for _, store := range node.Stores {
 		if slices.ContainsFunc(must(filepath.Glob(m.path(store.Path))), func(path string) bool { return len(filesIn(path)) > 0 }) {
 			patterns = append(patterns, store.Path)
 		}

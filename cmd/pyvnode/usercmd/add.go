@@ -12,7 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/core/health"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/core/operations"
 )
 
 func newUserAddCmd(a *cli.App) *cobra.Command {

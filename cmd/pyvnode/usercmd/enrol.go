@@ -11,7 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
 	"pyvnode/node/base/access/users"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/core/operations"
 )
 
 func newUserEnrolCmd(a *cli.App) *cobra.Command {

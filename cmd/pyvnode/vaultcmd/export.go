@@ -13,7 +13,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/records"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 func newVaultExportCmd(a *cli.App) *cobra.Command {
@@ -31,7 +31,7 @@ generated for it. It holds no members or voters. The next treasurer reads it wit
 				return terminal.UsageError("name a new file with --output", terminal.HelpHint(cmd))
 			}
 			ctx := cmd.Context()
-			var in operations.BookCopy
+			var in serviceops.BookCopy
 			if in.Index, err = compartments(ctx, a); err != nil {
 				return err
 			}
@@ -61,7 +61,7 @@ func bookIDs(ctx context.Context, a *cli.App, names []string) (ids []string, err
 	return ids, err
 }
 
-func exportBooks(ctx context.Context, a *cli.App, v *vault.Vault, in operations.BookCopy, file string) (err error) {
+func exportBooks(ctx context.Context, a *cli.App, v *vault.Vault, in serviceops.BookCopy, file string) (err error) {
 	secret := vault.NewSecret()
 	if in.Key, err = vault.Passphrase(secret); err != nil {
 		return err
@@ -72,7 +72,7 @@ func exportBooks(ctx context.Context, a *cli.App, v *vault.Vault, in operations.
 	}
 	f.Mode = 0o600
 	in.To = f
-	copied, err := operations.CopyBooks.Run(ctx, a.Caller(), v, in)
+	copied, err := serviceops.CopyBooks.Run(ctx, a.Caller(), v, in)
 	if err != nil {
 		return errors.Join(err, f.Abort())
 	}

@@ -10,11 +10,11 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/maintenance/stores"
-	"pyvnode/node/services/operations"
-	"pyvnode/node/services/privacy"
+	"pyvnode/node/core/privacy"
+	"pyvnode/node/services/serviceops"
 )
 
 // maxForgotten is the number of IDs that fit in one journal entry.
@@ -72,8 +72,8 @@ a while.`,
 }
 
 func forget(ctx context.Context, a *cli.App, v *vault.Vault, r privacy.Request) error {
-	r.Stores = stores.Personal(a.Config.Data())
-	report, err := operations.ForgetPeople.Run(ctx, a.Caller(), v, operations.Erasure{Request: r})
+	r.Stores = node.Stores.Personal(a.Config.Data())
+	report, err := serviceops.ForgetPeople.Run(ctx, a.Caller(), v, serviceops.Erasure{Request: r})
 	if err != nil {
 		return err
 	}

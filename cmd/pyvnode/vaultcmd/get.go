@@ -8,7 +8,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 func newVaultGetCmd(a *cli.App) *cobra.Command {
@@ -26,7 +26,7 @@ func newVaultGetCmd(a *cli.App) *cobra.Command {
 				return err
 			}
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
-				e, err := operations.GetPerson.Run(cmd.Context(), a.Caller(), v, name)
+				e, err := serviceops.GetPerson.Run(cmd.Context(), a.Caller(), v, name)
 				if err != nil {
 					return err
 				}
@@ -39,12 +39,12 @@ func newVaultGetCmd(a *cli.App) *cobra.Command {
 }
 
 // parseEntryName parses an entry's ID or commitment.
-func parseEntryName(text string) (operations.EntryName, error) {
+func parseEntryName(text string) (serviceops.EntryName, error) {
 	if commit, err := ledger.ParseHash(text); err == nil {
-		return operations.EntryName{Commit: commit}, nil
+		return serviceops.EntryName{Commit: commit}, nil
 	}
 	id, err := parseEntryID(text)
-	return operations.EntryName{ID: id}, err
+	return serviceops.EntryName{ID: id}, err
 }
 
 func printEntry(a *cli.App, e registry.VaultEntry) error {

@@ -9,9 +9,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/store"
+	"pyvnode/node"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 func newVaultImportCmd(a *cli.App) *cobra.Command {
@@ -47,7 +48,7 @@ another key, add --own-passphrase-file or --own-key-file, or type that passphras
 				certified := chain != nil && len(chain.Links) > 0 && chain.Links[len(chain.Links)-1].Certified
 				keep := earlier != "" && !certified
 				return terminal.WithFile(args[0], func(f *os.File) error {
-					return importVault(cmd.Context(), a, &key, &own, operations.EarlierVault{Copy: f, Data: earlier, Keep: keep})
+					return importVault(cmd.Context(), a, &key, &own, serviceops.EarlierVault{Apps: node.VaultApps, Copy: f, Data: earlier, Keep: keep})
 				})
 			}
 
@@ -57,7 +58,7 @@ another key, add --own-passphrase-file or --own-key-file, or type that passphras
 			if !vault.Exists(earlier) { // check before prompting for a passphrase
 				return &problem.Problem{Class: problem.ClassNotFound, Reason: "no-vault", Message: "this node has no vault of the earlier network", Hint: "give a copy of the one that somebody else kept"}
 			}
-			return importVault(cmd.Context(), a, &key, &own, operations.EarlierVault{Data: earlier})
+			return importVault(cmd.Context(), a, &key, &own, serviceops.EarlierVault{Apps: node.VaultApps, Data: earlier})
 		},
 	}
 	key.AddFlags(cmd.Flags())
@@ -66,13 +67,13 @@ another key, add --own-passphrase-file or --own-key-file, or type that passphras
 	return cmd
 }
 
-func importVault(ctx context.Context, a *cli.App, key, own *cli.KeySource, in operations.EarlierVault) (err error) {
+func importVault(ctx context.Context, a *cli.App, key, own *cli.KeySource, in serviceops.EarlierVault) (err error) {
 	if in.Key, err = key.Read(ctx, a); err != nil {
 		return err
 	}
 	adopt := func(into *vault.Vault) error {
 		in.Into = into
-		added, err := operations.AdoptVault.Run(ctx, a.Caller(), a.Config.Data(), in)
+		added, err := serviceops.AdoptVault.Run(ctx, a.Caller(), a.Config.Data(), in)
 		if err != nil {
 			return err
 		}

@@ -6,7 +6,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 func newVaultInitCmd(a *cli.App) *cobra.Command {
@@ -29,7 +29,7 @@ with "pyvnode vault recovery-key".`,
 				return err
 			}
 			key, err := installKey(cmd.Context(), a, &passphrase, file, func(key vault.Key) error {
-				return operations.CreateVault.Do(cmd.Context(), a.Caller(), a.Config.Data(), key)
+				return serviceops.CreateVault.Do(cmd.Context(), a.Caller(), a.Config.Data(), key)
 			})
 			if err != nil {
 				return err

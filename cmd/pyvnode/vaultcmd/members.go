@@ -11,12 +11,13 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/members"
 	"pyvnode/node/apps/ballots/roll"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/health"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/core/operations"
 )
 
 func newMembersCmd(a *cli.App) *cobra.Command {
@@ -37,7 +38,7 @@ read back with "pyvnode members import".`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
-				all, err := operations.ExportMembers.Run(cmd.Context(), a.Caller(), v, operations.None{})
+				all, err := ballotops.ExportMembers.Run(cmd.Context(), a.Caller(), v, operations.None{})
 				if err != nil {
 					return err
 				}
@@ -113,7 +114,7 @@ func importMembers(ctx context.Context, a *cli.App, v *vault.Vault, in io.Reader
 	if m.dryRun {
 		return errors.Join(printUpdate(a, u), u.Err())
 	}
-	err = operations.ImportMembers.Do(ctx, a.Caller(), v, operations.MemberUpdate{Update: u, Agreed: m.agreed, RemoveMissing: m.removeMissing})
+	err = ballotops.ImportMembers.Do(ctx, a.Caller(), v, ballotops.MemberUpdate{Update: u, Agreed: m.agreed, RemoveMissing: m.removeMissing})
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 func newVaultPutCmd(a *cli.App) *cobra.Command {
@@ -104,7 +104,7 @@ func askPerson(ctx context.Context, a *cli.App) (vault.Person, error) {
 }
 
 func putPeople(ctx context.Context, a *cli.App, v *vault.Vault, ballot string, people []vault.Person) error {
-	kept, err := operations.PutPeople.Run(ctx, a.Caller(), v, operations.People{Ballot: ballot, People: people})
+	kept, err := serviceops.PutPeople.Run(ctx, a.Caller(), v, serviceops.People{Ballot: ballot, People: people})
 	if err != nil {
 		return err
 	}

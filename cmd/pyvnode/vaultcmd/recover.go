@@ -5,10 +5,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/maintenance/stores"
-	"pyvnode/node/services/operations"
-	"pyvnode/node/services/privacy"
+	"pyvnode/node/core/privacy"
+	"pyvnode/node/services/serviceops"
 )
 
 func newVaultRecoverCmd(a *cli.App) *cobra.Command {
@@ -28,13 +28,13 @@ If the command is abandoned, nothing changes.`,
 				return err
 			}
 			ctx := cmd.Context()
-			var in operations.Recovery
+			var in serviceops.Recovery
 			if in.Secret, err = secret.ReadOnce(ctx, &a.Terminal); err != nil {
 				return err
 			}
 			_, err = installKey(ctx, a, &fresh, file, func(next vault.Key) error {
 				in.Next = next
-				return operations.RecoverVault.Do(ctx, a.Caller(), a.Config.Data(), in)
+				return serviceops.RecoverVault.Do(ctx, a.Caller(), a.Config.Data(), in)
 			})
 			if err != nil {
 				return err
@@ -42,7 +42,7 @@ If the command is abandoned, nothing changes.`,
 			if err := offerRecoveryKey(ctx, a, in.Next); err != nil {
 				return err
 			}
-			remaining := privacy.Unrecovered(a.Config.Data(), stores.Personal(a.Config.Data()))
+			remaining := privacy.Unrecovered(a.Config.Data(), node.Stores.Personal(a.Config.Data()))
 			return printKeyChange(a, vaultStatus{Status: "recovered", Remaining: remaining})
 		},
 	}

@@ -11,7 +11,8 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/core/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 const recoveryAdvice = "Print or copy the recovery key, and lock it away. It opens the vault, and is not shown again."
@@ -27,7 +28,7 @@ recovery key. If that may have been stolen, use "pyvnode vault rotate": with an 
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
-				secret, err := operations.MakeRecoveryKey.Run(cmd.Context(), a.Caller(), v, operations.None{})
+				secret, err := serviceops.MakeRecoveryKey.Run(cmd.Context(), a.Caller(), v, operations.None{})
 				if err != nil {
 					return err
 				}
@@ -50,7 +51,7 @@ func offerRecoveryKey(ctx context.Context, a *cli.App, key vault.Key) error {
 	if err != nil {
 		return err
 	}
-	secret, err := operations.MakeRecoveryKey.Run(ctx, a.Caller(), v, operations.None{})
+	secret, err := serviceops.MakeRecoveryKey.Run(ctx, a.Caller(), v, operations.None{})
 	if err == nil {
 		_, err = fmt.Fprintf(a.Stderr, "Recovery key: %s\n%s\n", secret, recoveryAdvice)
 	}

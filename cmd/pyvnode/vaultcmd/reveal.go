@@ -9,7 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 func newVaultRevealCmd(a *cli.App) *cobra.Command {
@@ -32,7 +32,7 @@ For a commitment that was published before the parties changed, give that commit
 				return err
 			}
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
-				r, err := operations.RevealPerson.Run(cmd.Context(), a.Caller(), v, name)
+				r, err := serviceops.RevealPerson.Run(cmd.Context(), a.Caller(), v, name)
 				if err != nil {
 					return err
 				}

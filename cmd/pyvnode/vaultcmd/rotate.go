@@ -5,11 +5,11 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
-	"pyvnode/node/maintenance/stores"
-	"pyvnode/node/services/operations"
-	"pyvnode/node/services/privacy"
+	"pyvnode/node/core/privacy"
+	"pyvnode/node/services/serviceops"
 )
 
 func newVaultRotateCmd(a *cli.App) *cobra.Command {
@@ -35,8 +35,8 @@ the old key or the new one. The recovery key is revoked; on a terminal, a new on
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
 				var done privacy.Rotation
 				next, err := installKey(cmd.Context(), a, &fresh, file, func(next vault.Key) (err error) {
-					in := operations.KeyChange{Next: next, Stores: stores.Personal(a.Config.Data())}
-					done, err = operations.RotateVault.Run(cmd.Context(), a.Caller(), v, in)
+					in := serviceops.KeyChange{Next: next, Stores: node.Stores.Personal(a.Config.Data())}
+					done, err = serviceops.RotateVault.Run(cmd.Context(), a.Caller(), v, in)
 					return err
 				})
 				if err != nil {

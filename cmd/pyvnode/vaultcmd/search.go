@@ -8,9 +8,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 func newVaultSearchCmd(a *cli.App) *cobra.Command {
@@ -43,7 +44,7 @@ which other users could see. Search by:
 				if err != nil {
 					return err
 				}
-				found, err := operations.SearchVault.Run(cmd.Context(), a.Caller(), v, operations.VaultQuery{Text: text, Ballot: aliases[0], Aliases: aliases[1:], Limit: limit})
+				found, err := serviceops.SearchVault.Run(cmd.Context(), a.Caller(), v, serviceops.VaultQuery{Apps: node.VaultApps, Text: text, Ballot: aliases[0], Aliases: aliases[1:], Limit: limit})
 				if err != nil {
 					return err
 				}

@@ -7,8 +7,9 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 func newVaultSetAsideCmd(a *cli.App) *cobra.Command {
@@ -27,7 +28,7 @@ Nothing is deleted. If the key turns up, rename the directory back, or import it
 				c.Close()
 				return problem.Refuse(problem.ClassFailure, "locked", "stop it first, or start afresh in its console", "the node is running, and may be using the vault")
 			}
-			aside, err := operations.SetVaultAside.Run(cmd.Context(), a.Caller(), nil, operations.None{})
+			aside, err := serviceops.SetVaultAside.Run(cmd.Context(), a.Caller(), nil, operations.None{})
 			if err != nil {
 				return err
 			}

@@ -13,13 +13,16 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotstores"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookstores"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
+	"pyvnode/node/core/privacy"
 	"pyvnode/node/core/records"
-	"pyvnode/node/services/privacy"
 )
 
 func newVaultCmd(a *cli.App) *cobra.Command {
@@ -146,9 +149,11 @@ func aliasesOf(ctx context.Context, a *cli.App, ballot string) []string {
 
 // compartments returns the index of the vault's compartments. After an error it is incomplete.
 func compartments(ctx context.Context, a *cli.App) (privacy.Index, error) {
-	index := privacy.NewIndex()
-	if err := a.WithElections(ctx, cli.Source{}, func(e ballots.Elections) error { return index.AddVotes(ctx, e) }); err != nil {
+	index := privacy.NewIndex(node.VaultApps)
+	if err := a.WithElections(ctx, cli.Source{}, func(e ballots.Elections) error { return ballotstores.AddCompartments(ctx, index, e) }); err != nil {
 		return index, err
 	}
-	return index, a.WithReader(ctx, func(r *records.Reader) error { return index.AddBooks(ctx, books.NewBooks(r, nil, nil)) })
+	return index, a.WithReader(ctx, func(r *records.Reader) error {
+		return bookstores.AddCompartments(ctx, index, books.NewBooks(r, nil, nil))
+	})
 }

@@ -1,6 +1,8 @@
 package books
 
 import (
+	"time"
+
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/core/records"
@@ -141,4 +143,11 @@ type BookLine struct {
 
 	// ByEntryOrder is set if all of the transaction's breaches have [BookBreach.ByEntryOrder].
 	ByEntryOrder bool `json:"by_entry_order,omitempty"`
+}
+
+// LastYear returns the default year for letters and claims: the previous one for six months after
+// its end, then the current one.
+func LastYear(start book.YearStart, now time.Time) Period {
+	first, last := start.Around(book.DateOf(now).AddMonths(-6))
+	return Period{Since: first.String(), Until: last.String()}
 }

@@ -16,9 +16,9 @@ import (
 // markerVersion is the version of a marker in a backup.
 const markerVersion = "erased"
 
-// Snapshots returns the [backup.Source.Snapshot] of a node's objects. It checks each against the ledger,
+// snapshots returns the [backup.Source.Snapshot] of a node's objects. It checks each against the ledger,
 // so that damage never replaces a backup's good copy, and a repaired object replaces a damaged one.
-func Snapshots(r *records.Reader) func(context.Context, string) (*backup.Snapshot, error) {
+func snapshots(r *records.Reader) func(context.Context, string) (*backup.Snapshot, error) {
 	own, _ := r.Own()
 	statements := newCatalog(r, own)
 
@@ -57,8 +57,8 @@ func snapshot(ctx context.Context, file string, add *statement) (*backup.Snapsho
 	return &backup.Snapshot{Version: hash.String(), Length: size, Extends: extends}, nil
 }
 
-// BackupWarnings returns what users must know about the files of a data directory after a backup.
-func BackupWarnings(data string, m *backup.Manifest) (warnings []string) {
+// backupWarnings returns what users must know about the files of a data directory after a backup.
+func backupWarnings(data string, m *backup.Manifest) (warnings []string) {
 	accounted := map[string]bool{}
 	for _, c := range m.Stores {
 		accounted[c.Name] = true

@@ -15,9 +15,9 @@ import (
 	"pyvnode/node/core/backup"
 )
 
-// IsLeftover reports whether a slash-separated path of a data directory is a copy of a file that a
+// isLeftover reports whether a slash-separated path of a data directory is a copy of a file that a
 // restore has set aside or left unfinished.
-func IsLeftover(name string) bool {
+func isLeftover(name string) bool {
 	return strings.HasPrefix(name, Dir) &&
 		(strings.Contains(name, backup.SetAsideInfix) || strings.Contains(name, durable.Unfinished))
 }
@@ -31,7 +31,7 @@ func (d *disk) removeLeftovers(id ledger.Hash) error {
 	}
 
 	for _, name := range names {
-		if !IsLeftover(name) {
+		if !isLeftover(name) {
 			continue
 		}
 		leftover := filepath.Join(d.data, name)

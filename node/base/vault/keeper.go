@@ -15,6 +15,8 @@ const IdleTime = 10 * time.Minute
 type Keeper struct {
 	// Idle is the inactivity timeout. Zero means [IdleTime]. Set it before use.
 	Idle time.Duration
+	// AfterOpen, if set, is called by [Keeper.Unlock] before others can use the vault. Set it before use.
+	AfterOpen func(context.Context, *Vault)
 	// AfterUse, if set, is called at the end of each [Keeper.Use]. Set it before use.
 	AfterUse func(*Vault)
 
@@ -32,6 +34,10 @@ func (k *Keeper) Unlock(ctx context.Context, open func(context.Context) (*Vault,
 	if err != nil {
 		return err
 	}
+	if k.AfterOpen != nil {
+		k.AfterOpen(ctx, v)
+	}
+
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	err = k.lock()

@@ -13,10 +13,12 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books/disclosure"
 	"pyvnode/node/base/access/journal"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/console/admin"
 	"pyvnode/node/frontend/console/api"
@@ -41,8 +43,8 @@ import (
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/frontend/web/published"
 	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
 	"pyvnode/node/services/practice"
+	"pyvnode/node/services/serviceops"
 )
 
 // Node is the console's interface to the running node. Each package declares the methods it uses.
@@ -104,11 +106,16 @@ func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) 
 	searches := records.NewSearches(shown)
 	c := assemble(w, o, searches)
 	c.site.Vault.AfterUse = o.Mail.VaultUsed
+	c.site.Vault.AfterOpen = func(ctx context.Context, v *vault.Vault) {
+		if err := o.Apps.InVault.Unlocked(ctx, v); err != nil {
+			w.Log.Warn("some work that needs the vault has failed", "error", explain.Error(err).Message)
+		}
+	}
 	if w.Practice {
 		c.site.Vault.Idle = 24 * time.Hour
 		caller := operations.Operator("practice", journal.Web, o.Data, w.Log)
 		caller.Vault = &c.site.Vault
-		if err := operations.UnlockVault.Do(ctx, caller, o.Mail, practice.Passphrase); err != nil {
+		if err := serviceops.UnlockVault.Do(ctx, caller, o.Mail, practice.Passphrase); err != nil {
 			return nil, err
 		}
 	}

@@ -1,24 +1,28 @@
-package localapi
+package localapi_test
 
 import (
 	"errors"
 	"testing"
 
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/nodetest"
+
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/frontend/localapi/remote"
 )
 
 // TestBooks: what the running node says of books is what is said in its process, and a refusal
 // arrives as what it was.
 func TestBooks(t *testing.T) {
 	t.Parallel()
-	dir, s := serving(t, ledgertest.Genesis(t, ledgertest.Doc("alice")))
-	c, err := Dial(t.Context(), dir)
-	must(t, err)
+	dir, here := localapi.ServeBooks(t, ledgertest.Genesis(t, ledgertest.Doc("alice")))
+	c, err := localapi.Dial(t.Context(), dir)
+	nodetest.Must(t, err)
 	defer c.Close()
-	there := c.Books()
+	there := remote.Books(c)
 	for _, a := range []books.BookAct{
 		{Create: &books.NewBook{Title: "Relief"}},
 		{Book: "relief", Fund: &books.NewFund{Label: "General"}},
@@ -27,7 +31,7 @@ func TestBooks(t *testing.T) {
 		{Book: "relief", Post: &books.NewTransaction{Type: "donation", Amount: "12.50"}},
 	} {
 		done, err := there.Act(t.Context(), a, nil)
-		must(t, err)
+		nodetest.Must(t, err)
 		if done.Put == nil {
 			t.Errorf("nothing was written for %+v", a)
 		}
@@ -44,7 +48,7 @@ func TestBooks(t *testing.T) {
 	}
 	batch.Batch[1].Post.Amount = ""
 	done, err := there.Act(t.Context(), batch, nil)
-	must(t, err)
+	nodetest.Must(t, err)
 	if len(done.Batch) != 2 || done.Batch[1].Put == nil || done.Batch[1].Ref != "3" {
 		t.Errorf("a batch: %+v", done)
 	}
@@ -59,10 +63,10 @@ func TestBooks(t *testing.T) {
 			return b.Trace(t.Context(), books.TraceQuestion{BookQuestion: q, Ref: "1"}, nil)
 		},
 	} {
-		want, err := ask(s.o.Books)
-		must(t, err)
+		want, err := ask(here)
+		nodetest.Must(t, err)
 		got, err := ask(there)
-		must(t, err)
+		nodetest.Must(t, err)
 		if asJSON(t, got) != asJSON(t, want) {
 			t.Errorf("%s: %s, want %s", name, asJSON(t, got), asJSON(t, want))
 		}

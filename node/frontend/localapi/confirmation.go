@@ -12,8 +12,6 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
-	"pyvnode/node/core/records/ledgerapi"
-	"pyvnode/node/services/operations"
 )
 
 // standingRequest asks for the confirmation status of entries, or waits for one to reach a state.
@@ -136,9 +134,4 @@ func ReceiptsIn(c *Client, ended ledger.Hash) records.Receipts {
 		err = c.call(ctx, http.MethodPost, "/v1/receipts", receiptRequest{at, ended}, &receipt)
 		return receipt, err
 	}
-}
-
-// Sightings asks the running node for the sightings of an entry, as a JSON receipt has them.
-func Sightings(ctx context.Context, c *Client, req ledgerapi.SightingsRequest) (json.RawMessage, error) {
-	return call(ctx, c, operations.GetSightings, req, nil)
 }

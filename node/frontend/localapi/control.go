@@ -8,7 +8,7 @@ import (
 
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/core/operations"
 )
 
 const (

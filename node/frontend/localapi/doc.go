@@ -15,30 +15,26 @@
 //
 // # Requests
 //
-//	GET  /v1/status                   api.Status
+//	GET  /v1/status                   health.Status
 //	GET  /v1/holdings                 health.Holdings
-//	GET  /v1/peers, /v1/links         []api.Peer, []netstatus.LinkInfo
+//	GET  /v1/peers, /v1/links         []health.Peer, []netstatus.LinkInfo
 //	GET  /v1/replication              []replicate.HostInfo
 //	GET  /v1/levels, PUT              log levels, by part
 //	POST /v1/only-copy                ends the wait for peers after a start
 //	GET  /v1/web/welcome              the setup link for the first administrator, or ""
-//	POST /v1/web/login                user name in, api.WebLogin out
-//	POST /v1/address, /v1/address/…   showing, choosing and testing the public address
+//	POST /v1/web/login                user name in, health.WebLogin out
 //	POST /v1/records                  records in (see appendDraft); one outcomeLine out for each, as
 //	                                  soon as it is durable
 //	POST /v1/conditional-records      the same, with a condition after each record (see appendCondition)
-//	POST /v1/standings, /v1/await     standingRequest in, []api.Standing out; await returns one, once
+//	POST /v1/standings, /v1/await     standingRequest in, []records.Standing out; await returns one, once
 //	                                  it reaches the wanted state
 //	POST /v1/receipts                 entry position in, receipt out
-//	POST /v1/sightings                ledgerapi.SightingsRequest in, a receipt's sightings out
 //	POST /v1/entries                  entry file in, importLine lines out
 //	POST /v1/snapshots                one line with an ID; the snapshot lives as long as the request
 //	GET  /v1/snapshots/{id}/value     ?key; status 204 if the key does not exist
 //	POST /v1/snapshots/{id}/values    keys in (see appendText); one page of values out (see appendValue)
 //	GET  /v1/snapshots/{id}/pairs     ?lower&upper&bytes; about that many bytes of pairs (see appendPair)
-//	POST /v1/elections/…              arguments of an api.Elections method in; responseLine lines out
-//	POST /v1/books/…                  the same for api.Books
-//	POST /v1/mail/…                   the same for mail.Service
+//	POST, an operation's Socket path  its input in; responseLine lines out; see [Call]
 //
 // Keys in queries are hex-encoded. An error is sent as a wireError, either as the body of a non-200
 // response or at the end of a stream. Errors that callers inspect keep their type.

@@ -1,4 +1,4 @@
-package localapi
+package localapi_test
 
 import (
 	"encoding/json"
@@ -6,27 +6,30 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/nodetest"
+
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/frontend/localapi/remote"
 )
 
 // TestElections: what the running node says of ballots is what is said in its process, and a
 // refusal arrives as what it was.
 func TestElections(t *testing.T) {
 	t.Parallel()
-	dir, s := serving(t, ledgertest.Genesis(t, ledgertest.Doc("alice")))
-	here := s.o.Elections
-	c, err := Dial(t.Context(), dir)
-	must(t, err)
+	dir, here := localapi.ServeElections(t, ledgertest.Genesis(t, ledgertest.Doc("alice")))
+	c, err := localapi.Dial(t.Context(), dir)
+	nodetest.Must(t, err)
 	defer c.Close()
-	there := c.Elections()
+	there := remote.Elections(c)
 
 	draft := &ballots.BallotDraft{Title: "Roof", Questions: []ballots.DraftQuestion{{Text: "Now?", Options: []ballots.DraftOption{{Label: "Yes"}, {Label: "No"}}}}}
 	defined, err := there.Act(t.Context(), ballots.Act{Action: election.ActionDefine, Draft: draft}, nil)
-	must(t, err)
+	nodetest.Must(t, err)
 	_, err = there.Act(t.Context(), ballots.Act{Action: election.ActionServe, Ballot: "Roof"}, nil)
 	var refused *problem.RefusedError
 	if !errors.As(err, &refused) || refused.Reason != "not-a-desk" || explain.Error(err).Class != problem.ClassDenied || explain.Error(err).Hint == "" {
@@ -69,9 +72,9 @@ func TestElections(t *testing.T) {
 		},
 	} {
 		want, err := ask(here)
-		must(t, err)
+		nodetest.Must(t, err)
 		got, err := ask(there)
-		must(t, err)
+		nodetest.Must(t, err)
 		if asJSON(t, got) != asJSON(t, want) {
 			t.Errorf("%s: %s, want %s", name, asJSON(t, got), asJSON(t, want))
 		}
@@ -88,6 +91,6 @@ func TestElections(t *testing.T) {
 func asJSON(t *testing.T, v any) string {
 	t.Helper()
 	raw, err := json.Marshal(v)
-	must(t, err)
+	nodetest.Must(t, err)
 	return string(raw)
 }

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"pyvnode/node/apps/files"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
-	"pyvnode/node/services/operations"
 )
 
 // The routes that stream a file's content. The other operations on files are RPCs.
@@ -37,7 +37,7 @@ func (s *Server) uploadFile(w http.ResponseWriter, r *http.Request) error {
 	defer context.AfterFunc(out.ctx, func() { _ = out.rc.SetReadDeadline(time.Now()) })() // a stalled pipe must not delay a stop
 
 	upload := files.Upload{Name: query.Get("name"), To: query["to"], Salt: query.Get("salt"), Size: size, Content: out.body}
-	f, err := operations.AddFile.Run(out.ctx, s.caller(r), s.o.Files, upload)
+	f, err := fileops.AddFile.Run(out.ctx, s.caller(r), s.o.Files, upload)
 	return errors.Join(err, out.send(responseLine[client.File]{Item: f, End: true, Error: carry(err)}))
 }
 
@@ -46,7 +46,7 @@ func (s *Server) downloadFile(w http.ResponseWriter, r *http.Request) error {
 	if err := http.NewResponseController(w).SetWriteDeadline(time.Time{}); err != nil {
 		return err
 	}
-	download, err := operations.OpenFile.Run(r.Context(), s.caller(r), s.o.Files, files.Ref{ID: r.URL.Query().Get("id")})
+	download, err := fileops.OpenFile.Run(r.Context(), s.caller(r), s.o.Files, files.Ref{ID: r.URL.Query().Get("id")})
 	if download != nil {
 		defer func() { _ = download.Close() }()
 	}
@@ -59,13 +59,10 @@ func (s *Server) downloadFile(w http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-// Files calls the operations on files of a running node. See [files.Service] for the methods.
-type Files struct{ Client *Client }
-
-// Add streams a file to the node.
-func (f Files) Add(ctx context.Context, u files.Upload) (*client.File, error) {
+// UploadFile streams a file to the node.
+func (c *Client) UploadFile(ctx context.Context, u files.Upload) (*client.File, error) {
 	query := url.Values{"name": {u.Name}, "to": u.To, "salt": {u.Salt}, "size": {strconv.FormatInt(u.Size, 10)}}
-	answer, err := f.Client.send(ctx, http.MethodPost, uploadPath+"?"+query.Encode(), io.NopCloser(u.Content))
+	answer, err := c.send(ctx, http.MethodPost, uploadPath+"?"+query.Encode(), io.NopCloser(u.Content))
 	if err != nil {
 		return nil, err
 	}
@@ -78,42 +75,11 @@ func (f Files) Add(ctx context.Context, u files.Upload) (*client.File, error) {
 	return line.Item, line.Error.error()
 }
 
-// Open returns a file's content and its size. The caller must close the content.
-func (f Files) Open(ctx context.Context, id string) (content io.ReadCloser, size int64, err error) {
-	answer, err := f.Client.send(ctx, http.MethodGet, downloadPath+"?id="+url.QueryEscape(id), nil)
+// DownloadFile returns a file's content and its size. The caller must close the content.
+func (c *Client) DownloadFile(ctx context.Context, id string) (content io.ReadCloser, size int64, err error) {
+	answer, err := c.send(ctx, http.MethodGet, downloadPath+"?id="+url.QueryEscape(id), nil)
 	if err != nil {
 		return nil, 0, err
 	}
 	return answer.Body, answer.ContentLength, nil
-}
-
-// List returns a page of files.
-func (f Files) List(ctx context.Context, req files.ListRequest) (*client.FilePage, error) {
-	return call(ctx, f.Client, operations.ListFiles, req, nil)
-}
-
-// Show describes a file.
-func (f Files) Show(ctx context.Context, id string) (*client.File, error) {
-	return call(ctx, f.Client, operations.ShowFile, files.Ref{ID: id}, nil)
-}
-
-// Receipt returns a file's receipt.
-func (f Files) Receipt(ctx context.Context, id string) (*client.Receipt, error) {
-	return call(ctx, f.Client, operations.FileReceipt, files.Ref{ID: id}, nil)
-}
-
-// AwaitReceipt waits for a file's receipt until ctx is done.
-func (f Files) AwaitReceipt(ctx context.Context, id string) (*client.Receipt, error) {
-	return call(ctx, f.Client, operations.AwaitFileReceipt, files.Ref{ID: id}, nil)
-}
-
-// Erase erases a file from the node.
-func (f Files) Erase(ctx context.Context, req files.EraseRequest) (*client.FileErasure, error) {
-	return call(ctx, f.Client, operations.EraseFile, req, nil)
-}
-
-// Check has the node hash its files.
-func (f Files) Check(ctx context.Context, p problem.Progress) error {
-	_, err := call(ctx, f.Client, operations.CheckFiles, operations.None{}, p)
-	return err
 }

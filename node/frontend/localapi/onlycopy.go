@@ -4,7 +4,7 @@ import (
 	"context"
 	"net/http"
 
-	"pyvnode/node/services/operations"
+	"pyvnode/node/core/operations"
 )
 
 const onlyCopyPath = "/v1/only-copy"

@@ -23,9 +23,9 @@ import (
 	"pyvnode/node/apps/admission"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
-	"pyvnode/node/services/operations"
 )
 
 // The paths of record streams. On conditionalPath, a condition follows each record.

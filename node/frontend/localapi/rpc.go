@@ -9,15 +9,15 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"reflect"
 	"time"
+
+	"pyvnode/node/base/explain"
 
 	"pyvnode/ledger/jsonlimit"
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/core/operations"
 )
 
 // progressEvery is the minimum interval between progress reports.
@@ -34,20 +34,35 @@ type responseLine[Out any] struct {
 	End   bool          `json:"end,omitempty"`
 }
 
-// serveRPCs registers the operations of a service, which is nil if the node does not offer it.
-func serveRPCs[T any](s *Server, handle func(string, func(http.ResponseWriter, *http.Request) error), service T) {
-	for _, op := range operations.On[T]() {
-		if op.Socket != "" {
-			handle("POST "+op.Socket, rpcHandler(s, service, op))
-		}
-	}
+// Service is a value on which operations run, with those operations.
+type Service struct {
+	value      any
+	operations operations.Entries
+	explains   bool // see [Service.Explaining]
 }
 
-func rpcHandler(s *Server, service any, op *operations.Entry) func(http.ResponseWriter, *http.Request) error {
+// NewService returns the service for a table's operations on T.
+func NewService[T any](table operations.Entries, value T) Service {
+	return Service{value: value, operations: operations.On[T](table)}
+}
+
+// Explaining returns a service whose errors cross the socket with their reason and hint, instead of
+// their type.
+func (s Service) Explaining() Service {
+	s.explains = true
+	return s
+}
+
+// asRefusal converts an error to one that keeps its reason and hint across the socket.
+func asRefusal(err error) error {
+	p := explain.Error(err)
+	refused := problem.Refuse(p.Class, p.Reason, p.Hint, "%s", p.Message)
+	refused.ToDo = p.ToDo
+	return refused
+}
+
+func (s *Server) rpcHandler(service Service, op *operations.Entry) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		if service == nil {
-			return errors.ErrUnsupported
-		}
 		in, body, err := s.readInput(w, r, op)
 		defer body.Release()
 		if err != nil {
@@ -75,9 +90,9 @@ func rpcHandler(s *Server, service any, op *operations.Entry) func(http.Response
 		items := newEncoder(answerWriter{ctx: out.ctx, answer: answer, to: w})
 		emit := func(item any) error { return items.Encode(responseLine[any]{Item: &item}) }
 
-		err = op.Serve(inflight.WithAnswer(out.ctx, answer), s.caller(r).Showing(progress), service, in, emit)
+		err = op.Serve(inflight.WithAnswer(out.ctx, answer), s.caller(r).Showing(progress), service.value, in, emit)
 		answer.EndTurn()
-		if err != nil && (op.Service == reflect.TypeFor[*mail.Service]() || op.Service == reflect.TypeFor[mail.Sender]()) {
+		if err != nil && service.explains {
 			err = asRefusal(err)
 		}
 		return errors.Join(err, out.send(responseLine[any]{End: true, Error: carry(err)}))
@@ -138,8 +153,8 @@ func readJSON(w http.ResponseWriter, r *http.Request, limit int64, into any) err
 	return jsonlimit.Unmarshal(body, into)
 }
 
-// call runs a unary operation on the running node.
-func call[T, In, Out any](ctx context.Context, c *Client, op operations.Operation[T, In, Out], in In, p problem.Progress) (out Out, err error) {
+// Call runs a unary operation on the running node.
+func Call[T, In, Out any](ctx context.Context, c *Client, op operations.Operation[T, In, Out], in In, p problem.Progress) (out Out, err error) {
 	err = exchange(ctx, c, op.Entry.Socket, in, p, func(item Out) error {
 		out = item
 		return nil
@@ -147,8 +162,8 @@ func call[T, In, Out any](ctx context.Context, c *Client, op operations.Operatio
 	return out, err
 }
 
-// callEach runs a streaming operation on the running node.
-func callEach[T, In, Out any](ctx context.Context, c *Client, op operations.Stream[T, In, Out], in In, p problem.Progress, each func(Out) error) error {
+// CallEach runs a streaming operation on the running node.
+func CallEach[T, In, Out any](ctx context.Context, c *Client, op operations.Stream[T, In, Out], in In, p problem.Progress, each func(Out) error) error {
 	return exchange(ctx, c, op.Entry.Socket, in, p, each)
 }
 

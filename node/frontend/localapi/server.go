@@ -25,20 +25,15 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/legacy/replicate"
-	"pyvnode/node/apps/ballots"
-	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/files"
 	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
-	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/core/records/ledgerapi"
-	"pyvnode/node/services/audience"
-	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
 	"pyvnode/p2p/netstatus"
 )
 
@@ -79,14 +74,9 @@ type Options struct {
 	Writer      *intake.Writer // writes as the operator, the only user who can reach the server
 	Importer    *intake.Importer
 	Vouching    records.Vouching
+	Services    []Service          // those whose operations are served
+	Files       *files.Service     // for streaming their content; nil if not offered
 	Ledger      *ledgerapi.Service // nil if not offered
-	Elections   ballots.Elections  // nil if not offered
-	Books       books.Books        // nil if not offered
-	Files       *files.Service     // nil if not offered
-	Audiences   *audience.Service
-	Address     operations.Address
-	Parties     change.Service
-	Mail        *mail.Service
 	Snapshot    func() (store.Snapshot, error)
 	Status      func() health.Status
 	Peers       func() []health.Peer
@@ -233,26 +223,17 @@ func (s *Server) routes() http.Handler {
 	handle("GET /v1/snapshots/{id}/value", s.value)
 	handle("POST /v1/snapshots/{id}/values", s.values)
 	handle("GET /v1/snapshots/{id}/pairs", s.pairs)
-	if s.o.Mail != nil {
-		serveRPCs(s, handle, s.o.Mail)
-		serveRPCs(s, handle, mail.Sender{Service: s.o.Mail, Elections: s.o.Elections})
-	}
-	serveRPCs(s, handle, s.o.Elections)
-	serveRPCs(s, handle, ballots.MeetingsOf(s.o.Elections))
-	serveRPCs(s, handle, s.o.Books)
-	if s.o.Audiences != nil {
-		serveRPCs(s, handle, s.o.Audiences)
-	}
-	if s.o.Ledger != nil {
-		serveRPCs(s, handle, s.o.Ledger)
-	}
 	if s.o.Files != nil {
-		serveRPCs(s, handle, s.o.Files)
 		handle("POST "+uploadPath, s.uploadFile)
 		handle("GET "+downloadPath, s.downloadFile)
 	}
-	serveRPCs(s, handle, s.o.Address)
-	serveRPCs(s, handle, s.o.Parties)
+	for _, service := range s.o.Services {
+		for _, op := range service.operations {
+			if op.Socket != "" {
+				handle("POST "+op.Socket, s.rpcHandler(service, op))
+			}
+		}
+	}
 	return mux
 }
 

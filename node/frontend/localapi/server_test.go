@@ -23,7 +23,9 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/admission"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
@@ -52,8 +54,11 @@ func serverOf(tb testing.TB, s *store.Store, changes ...func(*Options)) *served 
 	w := admission.NewWriter(s.Genesis(), intake.SubmitTo(s.Submit), authority.Operator())
 	o := Options{
 		Data:   tb.TempDir(),
-		Writer: w, Elections: ballots.NewElections(records.NewReader(s, &own), ballots.ElectionOptions{Writer: w}),
-		Books:    books.NewBooks(records.NewReader(s, &own), w, nil),
+		Writer: w,
+		Services: []Service{
+			NewService[ballots.Elections](ballotops.Table, ballots.NewElections(records.NewReader(s, &own), ballots.ElectionOptions{Writer: w})),
+			NewService[books.Books](bookops.Table, books.NewBooks(records.NewReader(s, &own), w, nil)),
+		},
 		Importer: intake.NewImporter(s), Snapshot: s.Snapshot,
 		Status: func() health.Status { return health.Status{} },
 		Peers:  func() []health.Peer { return nil }, Links: func() []netstatus.LinkInfo { return nil },

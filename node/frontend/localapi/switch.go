@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"pyvnode/node/base/problem"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/core/operations"
 	"pyvnode/p2p/netstatus"
 )
 
@@ -70,10 +70,10 @@ func AwaitSwitch(ctx context.Context, dir string) bool {
 	return false
 }
 
-// callAcrossSwitch is like call, for a write that [AcrossSwitch] can repeat.
-func callAcrossSwitch[T, In, Out any](ctx context.Context, c *Client, op operations.Operation[T, In, Out], in In, p problem.Progress) (out Out, err error) {
+// CallAcrossSwitch is like [Call], for a write that [AcrossSwitch] can repeat.
+func CallAcrossSwitch[T, In, Out any](ctx context.Context, c *Client, op operations.Operation[T, In, Out], in In, p problem.Progress) (out Out, err error) {
 	err = AcrossSwitch(ctx, c.data, func() (err error) {
-		out, err = call(ctx, c, op, in, p)
+		out, err = Call(ctx, c, op, in, p)
 		return err
 	})
 	return out, err

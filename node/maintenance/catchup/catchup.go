@@ -17,16 +17,16 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/identity"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/maintenance/stores"
-	"pyvnode/node/services/operations"
 )
 
 // FollowFile prepares the import of an entry file. If the file's certified handovers lead beyond the
 // network of a data directory, it switches the node, running or not, to the file's network. It returns
 // a reader of the whole file. An invalid file is left for the import to report.
-func FollowFile(ctx context.Context, by operations.Caller, dir string, in io.Reader) (file io.Reader, switched bool, err error) {
+func FollowFile(ctx context.Context, by operations.Caller, data datadir.Dir, in io.Reader) (file io.Reader, switched bool, err error) {
+	dir := data.Path
 	var head bytes.Buffer
 	f, err := ledger.NewEntryFileReader(io.TeeReader(in, &head))
 	file = io.MultiReader(bytes.NewReader(head.Bytes()), in)
@@ -51,7 +51,7 @@ func FollowFile(ctx context.Context, by operations.Caller, dir string, in io.Rea
 	}
 	return file, true, operations.JoinNetwork.Do(ctx, by, c.Last().Name, func(n *operations.Note) error {
 		n.Detail = c.Last().Network().String()
-		_, err := stores.Dir(dir).JoinChain(ctx, c)
+		_, err := data.JoinChain(ctx, c)
 		return err
 	})
 }

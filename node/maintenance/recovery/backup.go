@@ -16,7 +16,6 @@ import (
 	"strings"
 
 	"pyvnode/ledger"
-	"pyvnode/node/apps/files"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/sandbox"
 	"pyvnode/node/base/settings"
@@ -26,16 +25,17 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
-	"pyvnode/node/maintenance/stores"
+	"pyvnode/node/core/stores"
 )
 
 // BackupOptions configures [Backup].
 type BackupOptions struct {
-	Dir       string // the backup directory
-	Data      string // the data directory
-	Config    string // the configuration file; empty if there is none
-	LegacyDir string // see [settings.Config.LegacyDir]
-	MinFree   uint64 // see [datadir.Options]
+	Stores    stores.Table // everything that the data directory can contain
+	Dir       string       // the backup directory
+	Data      string       // the data directory
+	Config    string       // the configuration file; empty if there is none
+	LegacyDir string       // see [settings.Config.LegacyDir]
+	MinFree   uint64       // see [datadir.Options]
 	// Copied, if not nil, sets [health.Destination.Copied] for the directory.
 	Copied *bool
 	// Safeguards, if not nil, is used instead of the stored state. The files of a stopped node can reveal
@@ -68,44 +68,16 @@ func (o *BackupOptions) ReadCheckpoints() {
 }
 
 // BackupOptionsOf returns the backup options for a configuration.
-func BackupOptionsOf(c *settings.Config) BackupOptions {
-	return BackupOptions{Dir: c.Text(settings.BackupDir), Data: c.Data(), Config: c.File, LegacyDir: c.LegacyDir(), MinFree: datadir.MinFree(c),
-		Options: backup.Options{Recipients: c.Recipients()}}
-}
-
-// describeStore implements [backup.Describe].
-func describeStore(name string) (backup.Source, bool) {
-	if files.IsLeftover(name) { // a backup would keep it as a missing store after the file's erasure
-		return backup.Source{}, false
+func BackupOptionsOf(c *settings.Config, all stores.Table) BackupOptions {
+	return BackupOptions{
+		Stores:    all,
+		Dir:       c.Text(settings.BackupDir),
+		Data:      c.Data(),
+		Config:    c.File,
+		LegacyDir: c.LegacyDir(),
+		MinFree:   datadir.MinFree(c),
+		Options:   backup.Options{Recipients: c.Recipients()},
 	}
-	s, root := stores.Find(name)
-	if s.Backup != stores.BackupPlain && s.Backup != stores.BackupSecret {
-		return backup.Source{}, false
-	}
-	return backup.Source{
-		Name:     root,
-		Dir:      s.Dir,
-		Secret:   s.Backup == stores.BackupSecret,
-		Optional: s.Optional,
-		External: root == stores.SettingsFile,
-		Cache:    s.Cache,
-		Unshared: s.Unshared,
-		Check:    s.Check,
-		Snapshot: s.Snapshot,
-	}, true
-}
-
-// isBackedUp reports whether a path is a backed-up store, lies in one, or is a directory of such stores.
-func isBackedUp(name string) bool {
-	for _, s := range stores.All() {
-		for pattern := s.Path; pattern != "." && s.Backup != stores.BackupNever; pattern = path.Dir(pattern) {
-			if ok, _ := path.Match(pattern, name); ok {
-				return true
-			}
-		}
-	}
-	_, ok := describeStore(name)
-	return ok
 }
 
 // elsewhere returns the path of a store that the settings can place outside the data directory, and
@@ -123,8 +95,7 @@ func (o *BackupOptions) elsewhere(name string) string {
 
 // sources returns the stores to back up besides the ledgers.
 func (o *BackupOptions) sources(ctx context.Context, reader *records.Reader) (all []backup.Source) {
-	fileSnapshots := files.Snapshots(reader)
-	for _, s := range stores.All() {
+	for _, s := range o.Stores {
 		found := maps.Collect(stores.Matches(o.Data, s.Path))
 		if path := o.elsewhere(s.Path); path != "" {
 			found[s.Path] = path
@@ -132,36 +103,18 @@ func (o *BackupOptions) sources(ctx context.Context, reader *records.Reader) (al
 		if len(found) == 0 || (s.Needed != nil && !s.Needed(ctx, reader)) {
 			continue
 		}
+		snapshot := s.Snapshot
+		switch {
+		case s.Path == datadir.CheckpointsFile:
+			snapshot = o.checkpoints
+		case s.Collection != nil:
+			snapshot = s.Collection.Snapshots(reader)
+		}
 		for _, name := range slices.Sorted(maps.Keys(found)) {
-			if source, ok := describeStore(name); ok {
+			if source, ok := (storeTable{o.Stores}).describeStore(name); ok {
 				source.Path = found[name]
-				switch {
-				case name == datadir.CheckpointsFile:
-					source.Snapshot = o.checkpoints
-				case path.Dir(name) == files.OwnDir:
-					source.Snapshot = fileSnapshots
-				}
+				source.Snapshot = snapshot
 				all = append(all, source)
-			}
-		}
-	}
-	return all
-}
-
-// omittedStores returns the stores that have content which a restore will lack.
-func omittedStores(data string) (all []string) {
-	for _, s := range stores.All() {
-		if s.Loss == "" {
-			continue
-		}
-		for name, path := range stores.Matches(data, s.Path) {
-			entries, _ := os.ReadDir(path)
-			if !s.Dir || slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
-				_, root := stores.Find(name + "/" + e.Name())
-				return root == name
-			}) {
-				all = append(all, s.Path)
-				break
 			}
 		}
 	}
@@ -171,12 +124,15 @@ func omittedStores(data string) (all []string) {
 // Backup adds a generation to a node's backup; see [backup.Write], which may return both a result and
 // an error. It records the outcome in the data directory, if that is writable.
 func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*backup.Result, error) {
+	if len(o.Stores) == 0 {
+		return nil, errNoStores
+	}
 	dir, err := filepath.Abs(o.Dir)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range o.AcceptLoss {
-		if !isBackedUp(path.Clean(name)) {
+		if !(storeTable{o.Stores}).isBackedUp(path.Clean(name)) {
 			return nil, problem.Refuse(problem.ClassUsage, "usage", "name a path in the data directory, such as vault",
 				"%q is not a store that is backed up", name)
 		}
@@ -206,7 +162,7 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 		Store:         reader.Store(),
 		Data:          o.Data,
 		Sources:       o.sources(ctx, reader),
-		Describe:      describeStore,
+		Describe:      storeTable{o.Stores}.describeStore,
 		Irreplaceable: []string{vault.Dir},
 		DigestKey:     []byte(rand.Text()),
 		Predecessors:  datadir.Predecessors(o.Data, reader.Genesis()),
@@ -215,7 +171,7 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 		EarlierError:  earlier.Lost,
 		Remains:       datadir.RemainsIn(o.Data),
 		Unopened:      o.unopened,
-		Omitted:       omittedStores(o.Data),
+		Omitted:       storeTable{o.Stores}.omittedStores(o.Data),
 		Destinations:  log.Dirs(),
 		GapFrom:       restore.Gap.Union(restore.Doubt).From,
 		FormerSize:    restore.Signed.In(reader.Genesis()),
@@ -249,7 +205,9 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 		r.Warnings = append(r.Warnings, "the backup that was in "+dir+" is not there, so a new one was begun: check that its disk is mounted")
 	}
 	if r != nil {
-		r.Warnings = append(r.Warnings, files.BackupWarnings(o.Data, r.Manifest)...)
+		for _, c := range o.Stores.Collections() {
+			r.Warnings = append(r.Warnings, c.Warnings(o.Data, r.Manifest)...)
+		}
 	}
 	if unsaved != nil && r != nil {
 		r.Warnings = append(r.Warnings, "a backup without secrets may lack the proof of a fork, which could not be saved: "+unsaved.Error())

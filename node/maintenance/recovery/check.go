@@ -13,7 +13,6 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"pyvnode/ledger"
-	"pyvnode/node/apps/files"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
@@ -119,7 +118,10 @@ func (o *BackupOptions) check(reader *records.Reader, every time.Duration, probe
 		info, err := os.Stat(filepath.Join(o.Data, secret))
 		return err == nil && info.ModTime().Truncate(time.Second).After(log.Secrets)
 	}
-	secretsChanged := isNewer(filepath.Join(vault.Dir, vault.Sealed)) || isNewer(files.OwnDir)
+	secretsChanged := isNewer(filepath.Join(vault.Dir, vault.Sealed))
+	for dir := range o.Stores.Collections() {
+		secretsChanged = secretsChanged || isNewer(dir)
+	}
 	c.Unsaved = secretsChanged || (soleWriter && entries > log.Contents.Entries)
 
 	destination := cmp.Or(log.Destination(log.Dir), new(health.Destination))

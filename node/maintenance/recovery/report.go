@@ -15,19 +15,18 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/trustee"
-	"pyvnode/node/apps/files"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/maintenance/stores"
+	"pyvnode/node/core/stores"
 )
 
 // storeTime returns the time as of which a generation has a store. If it has no copy, the store did not
 // exist when the secrets were last backed up.
-func storeTime(m *backup.Manifest, name string) time.Time {
+func (o *RestoreOptions) storeTime(m *backup.Manifest, name string) time.Time {
 	if c := m.Store(name); c != nil {
 		return c.Time
 	}
@@ -36,18 +35,18 @@ func storeTime(m *backup.Manifest, name string) time.Time {
 			return f.Kept
 		}
 	}
-	if s, _ := describeStore(name); s.Secret {
+	if s, _ := (storeTable{o.Stores}).describeStore(name); s.Secret {
 		return m.Secrets()
 	}
 	return m.Time
 }
 
-func newRestoreReport(r *backup.Result) *health.RestoreReport {
+func (o *RestoreOptions) newRestoreReport(r *backup.Result) *health.RestoreReport {
 	report := &health.RestoreReport{
 		Restored:   time.Now().UTC(),
 		Backup:     cmp.Or(r.LedgerTime(), r.Time),
 		Generation: r.Number,
-		Vault:      storeTime(r.Manifest, vault.Dir),
+		Vault:      o.storeTime(r.Manifest, vault.Dir),
 	}
 	for _, w := range r.Warnings {
 		report.Add("", "%s", w)
@@ -58,7 +57,7 @@ func newRestoreReport(r *backup.Result) *health.RestoreReport {
 // report lists what the restored data directory dir lacks. Its first line says which records may be
 // lost. The others follow in the order in which the operator should deal with them.
 func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Result) *health.RestoreReport {
-	report := newRestoreReport(r)
+	report := o.newRestoreReport(r)
 	if !vault.Exists(dir) {
 		report.Vault = time.Time{}
 	}
@@ -79,7 +78,7 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 	if r.FormerSize > 0 {
 		report.Add(store.LedgerDir, "the backup lacks entries that the node's log once had, so the node signs nothing until they are back")
 	}
-	keyShares, _ := stores.Find(trustee.Dir)
+	keyShares, _ := o.Stores.Find(trustee.Dir)
 	addOmitted(report, r, keyShares)
 
 	switch {
@@ -101,11 +100,13 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 	if hasSecrets {
 		report.Add("", outdatedSecrets, describeTime(r.Secrets(), r.Manifest))
 	}
-	if durable.Exists(filepath.Join(dir, files.OwnDir)) {
-		report.Add(files.OwnDir, restoredFiles)
+	for name, c := range o.Stores.Collections() {
+		if durable.Exists(filepath.Join(dir, name)) {
+			report.Add(name, "%s", c.Restored)
+		}
 	}
 	report.Add(ballots.AgendaDir, outdatedMeetings)
-	addMissingStores(report, r)
+	o.addMissingStores(report, r)
 	if listErr == nil && !voting {
 		report.Add(store.LedgerDir, importedRolls)
 	}
@@ -169,7 +170,7 @@ func describeTime(at time.Time, m *backup.Manifest) string {
 }
 
 // addMissingStores reports the stores that a generation lacks, or that need the operator.
-func addMissingStores(report *health.RestoreReport, r *backup.Result) {
+func (o *RestoreOptions) addMissingStores(report *health.RestoreReport, r *backup.Result) {
 	for _, f := range r.Failures {
 		report.Add(f.Store, "the last backup could not include %v", f)
 	}
@@ -182,7 +183,7 @@ func addMissingStores(report *health.RestoreReport, r *backup.Result) {
 		}
 	}
 
-	for _, s := range stores.All() {
+	for _, s := range o.Stores {
 		addOmitted(report, r, s)
 	}
 	if r.Genesis == nil {
@@ -227,10 +228,6 @@ const suspendedAccess = "access is as of the backup, so member links, observers 
 // outdatedSecrets is advice in a restore's report. Its argument is the time of the restored secrets.
 const outdatedSecrets = "repeat any changes to users, settings and private details since %s, including erasures. " +
 	"Check later mailings, and " + outdatedClaims
-
-// restoredFiles is advice in the report of a restore that brings files back.
-const restoredFiles = "files that were erased since the backup are back. They show as \"to erase\" once another node returns " +
-	"the record of their erasure. If no other node had that record, repeat those erasures yourself"
 
 // lostOmissions is advice in the report of a restore without secrets, which lacks the node's own copies of earlier
 // ledgers. The warning [health.RecordsDropped] is derived from those copies.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -16,7 +17,6 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots"
-	"pyvnode/node/apps/files"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
@@ -24,14 +24,15 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
-	"pyvnode/node/maintenance/stores"
+	"pyvnode/node/core/stores"
 	"pyvnode/p2p/netstatus"
 )
 
 // RestoreOptions configures [Restore], [VerifyBackup] and [RestoreStore].
 type RestoreOptions struct {
 	datadir.Options
-	LegacyDir string // see [BackupOptions]; used only by [RestoreStore]
+	Stores    stores.Table // see [BackupOptions]
+	LegacyDir string       // see [BackupOptions]; used only by [RestoreStore]
 
 	// See [backup.RestoreOptions].
 	Unlock     func(passphrase bool) ([]age.Identity, error)
@@ -45,7 +46,7 @@ func (o *RestoreOptions) backup() backup.RestoreOptions {
 		Unlock:     o.Unlock,
 		Generation: o.Generation,
 		Salvage:    o.Salvage,
-		Describe:   describeStore,
+		Describe:   storeTable{o.Stores}.describeStore,
 		Harmless:   []string{datadir.PendingJoinFile, datadir.SyncLockFile},
 		Ledger:     datadir.StoreOptions(o.Options, store.Options{}),
 		Progress:   o.Progress,
@@ -56,9 +57,12 @@ func (o *RestoreOptions) backup() backup.RestoreOptions {
 // Unless o.Alone is set, the node signs nothing until all parties have reported the head of its log.
 // A log that was known to lack entries when it was backed up still counts as short.
 func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result, error) {
+	if len(o.Stores) == 0 {
+		return nil, errNoStores
+	}
 	opts := o.backup()
 	opts.Finish = func(dir string, r *backup.Result) error {
-		if err := checkRestoredKey(dir, from, r.Origin); err != nil {
+		if err := o.checkRestoredKey(dir, from, r.Origin); err != nil {
 			return err
 		}
 		if err := identity.AcceptRestored(dir); err != nil {
@@ -125,7 +129,7 @@ func Stage(ctx context.Context, from string, o RestoreOptions) error {
 
 // checkRestoredKey returns an error if the restored key is not that of the backed-up node. The secrets
 // may be older than a key rotation: the next key is then installed, or else the retired one set aside.
-func checkRestoredKey(dir, from string, want *ledger.Origin) error {
+func (o *RestoreOptions) checkRestoredKey(dir, from string, want *ledger.Origin) error {
 	key, err := identity.Read(dir)
 	if errors.Is(err, identity.ErrMissing) {
 		return nil
@@ -140,7 +144,7 @@ func checkRestoredKey(dir, from string, want *ledger.Origin) error {
 		return err
 	}
 	if next, err := identity.ReadNext(dir); err == nil && ledger.OriginOf(next) == *want {
-		return stores.Dir(dir).InstallNextKey(chain)
+		return o.Stores.Dir(dir).InstallNextKey(chain)
 	}
 	for i := range chain.Links {
 		if chain.At(i).Names(have) && !chain.Last().Names(have) {
@@ -204,7 +208,7 @@ func VerifyBackup(ctx context.Context, from string, o RestoreOptions) (*backup.R
 }
 
 // RestoreStore replaces one store of a stopped node, or one file of it, by its copy in a backup. The
-// old content is set aside. For [files.OwnDir], it restores only the files that are missing.
+// old content is set aside. For a [stores.Collection], it restores only the files that are missing.
 func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *backup.Result, err error) {
 	g, err := records.OwnGenesis(o.Data)
 	if err != nil {
@@ -212,9 +216,10 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 	}
 
 	name = path.Clean(filepath.ToSlash(name))
-	s, root := stores.Find(name)
+	s, root := o.Stores.Find(name)
+	_, isCollection := maps.Collect(o.Stores.Collections())[name]
 	isRestorable := root != "" && s.Backup != stores.BackupNever && s.Scope != stores.ScopeNetwork
-	if !isRestorable && name != files.OwnDir {
+	if !isRestorable && !isCollection {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name a path in the data directory, such as vault; a damaged ledger needs a rebuild",
 			"%q is not a store that can be restored by itself", name)
 	}
@@ -225,8 +230,8 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 	defer func() { err = errors.Join(err, unlock()) }()
 
 	accept := func(m *backup.Manifest) error { return checkOwnBackup(o.Data, g, m) }
-	if name == files.OwnDir {
-		return restoreMissingFiles(ctx, from, o, accept)
+	if isCollection {
+		return restoreMissingFiles(ctx, from, name, o, accept)
 	}
 
 	target := cmp.Or((&BackupOptions{LegacyDir: o.LegacyDir}).elsewhere(name), filepath.Join(o.Data, name))
@@ -243,7 +248,7 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 		return nil, err
 	}
 
-	asOf := storeTime(r.Manifest, root)
+	asOf := o.storeTime(r.Manifest, root)
 	r.Warnings = append(r.Warnings, fmt.Sprintf("changes to %s after %s are lost", name, backup.FormatTime(asOf)))
 	if key, err := identity.Read(o.Data); err == nil && name == identity.File && g.Predecessor != nil && !g.Names(ledger.OriginOf(key)) {
 		r.Warnings = append(r.Warnings, "the current network does not name the restored key, which may be a retired one")
@@ -258,16 +263,16 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 	case identity.File:
 		err = finishKeyRepair(o.Data)
 	case vault.Dir:
-		err = finishVaultRepair(o.Data, aside, r)
+		err = o.finishVaultRepair(aside, r)
 	case path.Join(vault.Dir, vault.Sealed):
-		err = finishVaultRepair(o.Data, "", r) // the outbox stayed in place
+		err = o.finishVaultRepair("", r) // the outbox stayed in place
 	}
 	return r, err
 }
 
 // restoreMissingFiles leaves existing files alone, so that no marker of an erasure is replaced.
-func restoreMissingFiles(ctx context.Context, from string, o RestoreOptions, accept func(*backup.Manifest) error) (*backup.Result, error) {
-	r, restored, err := backup.RepairMissing(ctx, from, o.Data, files.OwnDir, o.backup(), accept)
+func restoreMissingFiles(ctx context.Context, from, dir string, o RestoreOptions, accept func(*backup.Manifest) error) (*backup.Result, error) {
+	r, restored, err := backup.RepairMissing(ctx, from, o.Data, dir, o.backup(), accept)
 	if err == nil && restored == 0 {
 		return nil, problem.Refuse(problem.ClassNotFound, "no-backup", "try an older generation. To replace a damaged file, add its full ID to the path",
 			"generation %d has no file that this node lacks", r.Number)
@@ -309,7 +314,8 @@ func finishKeyRepair(data string) error {
 }
 
 // finishVaultRepair keeps the outbox if it can, and has the node look for the names that are lost.
-func finishVaultRepair(data, aside string, r *backup.Result) error {
+func (o *RestoreOptions) finishVaultRepair(aside string, r *backup.Result) error {
+	data := o.Data
 	if aside != "" {
 		left, err := vault.MoveOutbox(aside, filepath.Join(data, vault.Dir))
 		if err != nil {
@@ -321,7 +327,7 @@ func finishVaultRepair(data, aside string, r *backup.Result) error {
 	}
 
 	return health.UpdateRestoreState(data, func(s *health.RestoreState) {
-		report := newRestoreReport(r)
+		report := o.newRestoreReport(r)
 		report.Add(vault.Dir, outdatedClaims)
 		if s.RestoreReport != nil {
 			report.Losses = append(s.Losses, report.Losses...)

@@ -22,8 +22,8 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/node"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/maintenance/stores"
 )
 
 // Texts are hostile values for free-text fields.
@@ -61,7 +61,7 @@ func New(tb testing.TB, dir string, seed uint64) {
 	w.must(err)
 	w.must(os.MkdirAll(dir, 0o700))
 	w.must(os.WriteFile(filepath.Join(dir, identity.File), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), 0o600))
-	_, err = stores.Dir(dir).Join(tb.Context(), w.g)
+	_, err = node.DataDir(dir).Join(tb.Context(), w.g)
 	w.must(err)
 	d, _, err := store.OpenDir(tb.Context(), dir, store.DirOptions{})
 	w.must(err)

@@ -24,6 +24,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/nodetest"
 )
 
@@ -51,7 +52,7 @@ func (s *Site) EmptyBook(title string) string {
 	c, err := localapi.Dial(s.T.Context(), s.Dir)
 	nodetest.Must(s.T, err)
 	defer c.Close()
-	done, err := c.Books().Act(s.T.Context(), books.BookAct{Create: &books.NewBook{Title: title}}, nil)
+	done, err := remote.Books(c).Act(s.T.Context(), books.BookAct{Create: &books.NewBook{Title: title}}, nil)
 	nodetest.Must(s.T, err)
 	return "/books/" + done.ID.String()
 }

@@ -36,7 +36,7 @@ func TestUpgradedTrusteeProvesEarlierCount(t *testing.T) {
 		w := newWorld(t, 1, "anna", "bert")
 		anna, bert := w.parties[0], w.parties[1]
 		bert.lies = withoutProof()
-		withOlderRules := draft(anna.own.String(), bert.own.String())
+		withOlderRules := draft("anna", "bert")
 		withOlderRules.Sealed.Threshold = 2
 		writer := admission.NewWriter(w.g, intake.SubmitTo(anna.node.Submit), authority.Operator())
 		w.ballot = ballottest.DefineUnchecked(t, writer, anna.own, withOlderRules, func(*election.Definition) {})

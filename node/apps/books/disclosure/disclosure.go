@@ -30,7 +30,8 @@ import (
 )
 
 const (
-	dirName = "disclosures"
+	// Dir is the subdirectory of a data directory that holds the envelopes.
+	Dir = "disclosures"
 	// maxEnvelope allows for the revelation and for age's overhead.
 	maxEnvelope = vault.MaxFile + 2*vault.MaxRevelation
 	// maxHeader limits the header, which age parses in full however many recipients it lists. Ours
@@ -39,7 +40,7 @@ const (
 )
 
 func pathOf(data string, approver ledger.Origin, commit ledger.Hash) string {
-	return filepath.Join(data, dirName, approver.String(), commit.String())
+	return filepath.Join(data, Dir, approver.String(), commit.String())
 }
 
 func store(path string, envelope []byte) error {

@@ -157,7 +157,7 @@ func (s *Service) update(ctx context.Context) error {
 
 // prune removes the envelopes that are no longer needed, and returns the size of the others.
 func (s *Service) prune(waiting map[string]bool) (stored int64, err error) {
-	files, err := durable.Glob(filepath.Join(s.Reader.data, dirName), "*/*")
+	files, err := durable.Glob(filepath.Join(s.Reader.data, Dir), "*/*")
 	for _, file := range files {
 		info, gone := os.Lstat(file)
 		switch {

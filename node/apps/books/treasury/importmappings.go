@@ -111,18 +111,11 @@ func copiedReadings(v *vault.Vault) (bank.Readings, error) {
 	return all[len(all)-1], nil
 }
 
-// AdoptVault copies the entries and readings of another vault into v, and returns how many entries
-// were new.
-func AdoptVault(ctx context.Context, v, other *vault.Vault) (added int, err error) {
+// AdoptReadings adds the readings in another vault to those of v's node.
+func AdoptReadings(v, other *vault.Vault) error {
 	readings, err := copiedReadings(other)
 	if err != nil {
-		return 0, err
+		return err
 	}
-	if err := readings.AddTo(v.DataDir()); err != nil {
-		return 0, err
-	}
-	if added, err = v.Adopt(ctx, other); err != nil {
-		return added, err
-	}
-	return added, CopyReadings(ctx, v)
+	return readings.AddTo(v.DataDir())
 }

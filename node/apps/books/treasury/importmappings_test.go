@@ -6,7 +6,9 @@ import (
 	"testing"
 
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/bookstores"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/core/privacy"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
 )
@@ -23,7 +25,7 @@ func TestAdoptedVaultBringsItsReadings(t *testing.T) {
 
 	heir := treasurytest.New(t).Vault
 	for _, isFirst := range []bool{true, false} {
-		added, err := treasury.AdoptVault(t.Context(), heir, y.Vault)
+		added, err := privacy.Apps{bookstores.InVault}.Adopt(t.Context(), heir, y.Vault)
 		if err != nil || (added > 0) != isFirst {
 			t.Fatalf("first time %v: %d entries were new, %v", isFirst, added, err)
 		}

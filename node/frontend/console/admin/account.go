@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // accountRoutes let every user manage their own login.

@@ -18,9 +18,9 @@ import (
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 func (h *Handlers) backupRoutes() []web.Route {

@@ -4,9 +4,9 @@ import (
 	"errors"
 
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // enrolmentData is the data of the page "enrolment".

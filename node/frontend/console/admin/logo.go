@@ -4,8 +4,9 @@ import (
 	"errors"
 
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 // saveLogo replaces the organisation's logo with the uploaded image.
@@ -17,7 +18,7 @@ func (h *Handlers) saveLogo(x *web.Exchange) error {
 		return h.showAdministrationWith(x, form)
 	}
 	defer func() { _ = file.Close() }()
-	err = operations.SetLogo.Do(x.Context(), h.Caller(x), h.Data, file)
+	err = serviceops.SetLogo.Do(x.Context(), h.Caller(x), h.Data, file)
 	switch {
 	case errors.As(err, new(*problem.Problem)):
 		form.FailWith("logo", err)
@@ -29,7 +30,7 @@ func (h *Handlers) saveLogo(x *web.Exchange) error {
 }
 
 func (h *Handlers) removeLogo(x *web.Exchange) error {
-	if err := operations.RemoveLogo.Do(x.Context(), h.Caller(x), h.Data, operations.None{}); err != nil {
+	if err := serviceops.RemoveLogo.Do(x.Context(), h.Caller(x), h.Data, operations.None{}); err != nil {
 		return err
 	}
 	return x.Redirect("/administration")

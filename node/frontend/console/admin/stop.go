@@ -4,9 +4,9 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // stopRoutes shut the node down. One that was started from a desktop's menu has no terminal for Ctrl-C.

@@ -9,9 +9,9 @@ import (
 	"pyvnode/legacy"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // userFilesData is what the page "userfiles" shows: the files that a user has stored with an original client.

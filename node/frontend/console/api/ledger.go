@@ -9,9 +9,9 @@ import (
 
 	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records/ledgerapi"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // ledgerRoutes returns the routes of package client, apart from getting a record.

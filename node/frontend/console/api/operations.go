@@ -14,15 +14,19 @@ import (
 	"strings"
 
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/files"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/audience"
 	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 // operationRoute is the HTTP route of an entry in a table of operations.
@@ -36,23 +40,23 @@ type operationRoute struct {
 // operationRoutes returns the routes that the API shares with the local socket.
 func (h *Handlers) operationRoutes() []operationRoute {
 	return slices.Concat(
-		routesOf(h, h.Elections),
-		routesOf(h, func(x *web.Exchange) ballots.Meetings { return ballots.MeetingsOf(h.Elections(x)) }),
-		routesOf(h, func(x *web.Exchange) books.Books { return treasury.Checker{Books: h.Books(x), Dir: h.Data} }),
-		routesOf(h, func(x *web.Exchange) operations.VaultBooks {
-			return operations.VaultBooks{Books: h.Books(x), Deriver: h.Deriver}
+		routesOf(h, ballotops.Table, h.Elections),
+		routesOf(h, ballotops.Table, func(x *web.Exchange) ballots.Meetings { return ballots.MeetingsOf(h.Elections(x)) }),
+		routesOf(h, bookops.Table, func(x *web.Exchange) books.Books { return treasury.Checker{Books: h.Books(x), Dir: h.Data} }),
+		routesOf(h, bookops.Table, func(x *web.Exchange) bookops.VaultBooks {
+			return bookops.VaultBooks{Books: h.Books(x), Deriver: h.Deriver}
 		}),
-		routesOf(h, func(*web.Exchange) operations.Address { return h.Node.Address() }),
-		routesOf(h, func(x *web.Exchange) *files.Service { return h.Node.Files(h.Writer(x)) }),
-		routesOf(h, func(*web.Exchange) *mail.Service { return h.Mail }),
-		routesOf(h, func(x *web.Exchange) *audience.Service { return h.Node.Audiences(h.Writer(x)) }),
-		routesOf(h, func(x *web.Exchange) mail.Sender { return mail.Sender{Service: h.Mail, Elections: h.Elections(x)} }),
+		routesOf(h, operations.Table, func(*web.Exchange) operations.Address { return h.Node.Address() }),
+		routesOf(h, fileops.Table, func(x *web.Exchange) *files.Service { return h.Node.Files(h.Writer(x)) }),
+		routesOf(h, serviceops.Table, func(*web.Exchange) *mail.Service { return h.Mail }),
+		routesOf(h, serviceops.Table, func(x *web.Exchange) *audience.Service { return h.Node.Audiences(h.Writer(x)) }),
+		routesOf(h, serviceops.Table, func(x *web.Exchange) mail.Sender { return mail.Sender{Service: h.Mail, Elections: h.Elections(x)} }),
 	)
 }
 
-// routesOf returns the routes of the operations on T. service returns the service as the request's user.
-func routesOf[T any](h *Handlers, service func(*web.Exchange) T) (routes []operationRoute) {
-	for _, op := range operations.On[T]() {
+// routesOf returns the routes of a table's operations on T. service returns the service as the request's user.
+func routesOf[T any](h *Handlers, table operations.Entries, service func(*web.Exchange) T) (routes []operationRoute) {
+	for _, op := range operations.On[T](table) {
 		method, path, ok := strings.Cut(op.Route, " ")
 		if !ok {
 			continue

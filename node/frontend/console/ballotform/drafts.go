@@ -7,11 +7,11 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/drafts"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // publishField is the button that publishes a new ballot. The page "review" submits the values that it
@@ -60,7 +60,7 @@ func (e *Editor) keepUnpublished(x *web.Exchange, data *Page, ballot *ballots.Ba
 	}
 	before, _ := drafts.Load(e.Data, id) // a new draft has no message
 	d := drafts.Draft{ID: id, Meeting: data.Stored.Meeting != nil, Form: data.Form.Values, Message: before.Message}
-	if err := operations.SaveDraft.Do(x.Context(), e.Caller(x), e.Data, d); err != nil {
+	if err := ballotops.SaveDraft.Do(x.Context(), e.Caller(x), e.Data, d); err != nil {
 		return err
 	}
 
@@ -142,7 +142,7 @@ func (e *Editor) deleteDraft(x *web.Exchange) error {
 	if !site.IsConfirmed(x) {
 		return site.ShowStep(x, site.Step{Do: "draft.delete", Of: x.Text("draft.title"), Back: draftPath(id), Changes: []string{x.Text("draft.deletes")}})
 	}
-	if err := operations.DeleteDraft.Do(x.Context(), e.Caller(x), e.Data, id); err != nil {
+	if err := ballotops.DeleteDraft.Do(x.Context(), e.Caller(x), e.Data, id); err != nil {
 		return err
 	}
 	return x.Redirect("/votes")

@@ -14,6 +14,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/drafts"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/vault"
@@ -23,7 +24,6 @@ import (
 	"pyvnode/node/frontend/reach"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
 )
 
 // Files holds the package's templates and texts.
@@ -197,7 +197,7 @@ func (e *Editor) saveDraft(x *web.Exchange, data *Page, draft *ballots.BallotDra
 	if act.Header, err = site.FormHeader(x); err != nil {
 		return err
 	}
-	done, err := operations.ActInBallot.Run(x.Context(), e.Caller(x), e.Elections(x), act)
+	done, err := ballotops.ActInBallot.Run(x.Context(), e.Caller(x), e.Elections(x), act)
 	if err == nil && done.Put == nil { // Put is set if the form was sent twice
 		if err := e.refusePublished(x, data.draftID()); err != nil {
 			return err
@@ -221,10 +221,10 @@ func (e *Editor) saveDraft(x *web.Exchange, data *Page, draft *ballots.BallotDra
 			draft.UUID = id.String()
 		}
 		act.DryRun = false
-		done, err = operations.ActInBallot.Run(x.Context(), e.Caller(x), e.Elections(x), act)
+		done, err = ballotops.ActInBallot.Run(x.Context(), e.Caller(x), e.Elections(x), act)
 	}
 	if err == nil && data.draftID() != uuid.Nil {
-		err = operations.DeleteDraft.Do(x.Context(), e.Caller(x), e.Data, data.draftID())
+		err = ballotops.DeleteDraft.Do(x.Context(), e.Caller(x), e.Data, data.draftID())
 	}
 	switch {
 	case err != nil:

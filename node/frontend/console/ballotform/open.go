@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/drafts"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/problem"
@@ -16,7 +17,7 @@ import (
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 func openingJobName(draft uuid.UUID) string { return "open " + draft.String() }
@@ -90,7 +91,7 @@ func (e *Editor) saveReview(x *web.Exchange, d drafts.Draft, r *review) (started
 
 	d.Message = r.Message
 	d.Opening = d.Opening || opens
-	if err := operations.SaveDraft.Do(x.Context(), e.Caller(x), e.Data, d); err != nil {
+	if err := ballotops.SaveDraft.Do(x.Context(), e.Caller(x), e.Data, d); err != nil {
 		return false, err
 	}
 	switch {
@@ -104,7 +105,7 @@ func (e *Editor) saveReview(x *web.Exchange, d drafts.Draft, r *review) (started
 
 func (e *Editor) sendSample(x *web.Exchange, r *review) error {
 	sample := mail.Sample{Draft: r.Preview, Name: x.Text("review.member"), Note: r.Message}
-	if err := operations.SendSample.Do(x.Context(), e.Caller(x), e.Mail, sample); err != nil {
+	if err := serviceops.SendSample.Do(x.Context(), e.Caller(x), e.Mail, sample); err != nil {
 		r.Form.FailWith("", err)
 	}
 	r.Sampled = !r.Form.Failed()
@@ -113,7 +114,7 @@ func (e *Editor) sendSample(x *web.Exchange, r *review) error {
 
 // startOpening runs the operation as a job, so that it outlives a request that a second click cancels.
 func (e *Editor) startOpening(x *web.Exchange, d drafts.Draft, ballot *ballots.BallotDraft, email bool) error {
-	opener := operations.Opener{
+	opener := serviceops.Opener{
 		Registry: registry.Registry{
 			Elections: e.ElectionsFor(e.Writer(x)),
 			Genesis:   e.Reader().Genesis(),
@@ -123,10 +124,10 @@ func (e *Editor) startOpening(x *web.Exchange, d drafts.Draft, ballot *ballots.B
 		Address: e.Node.Address(),
 		Mail:    e.Mail,
 	}
-	in := operations.Opening{Draft: d.ID, Ballot: *ballot, Email: email, Note: d.Message}
+	in := serviceops.Opening{Draft: d.ID, Ballot: *ballot, Email: email, Note: d.Message}
 	caller := e.Caller(x)
 	return e.StartJob(openingJobName(d.ID), func(ctx context.Context, p problem.Progress) (any, error) {
-		return nil, operations.OpenAndSend.Do(ctx, caller.Showing(p), opener, in)
+		return nil, serviceops.OpenAndSend.Do(ctx, caller.Showing(p), opener, in)
 	})
 }
 

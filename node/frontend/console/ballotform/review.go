@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/drafts"
 	"pyvnode/node/apps/ballots/members"
 	"pyvnode/node/base/access/users"
@@ -19,7 +20,6 @@ import (
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
 )
 
 // cardsField says how members get their cards: by email, unless it has the value cardsOnPaper.
@@ -96,7 +96,7 @@ func (e *Editor) readReview(x *web.Exchange, d drafts.Draft) (*review, error) {
 	}
 
 	act := ballots.Act{Action: election.ActionDefine, Draft: r.ballot, DryRun: true}
-	plan, err := operations.ActInBallot.Run(x.Context(), e.Caller(x), e.Elections(x), act)
+	plan, err := ballotops.ActInBallot.Run(x.Context(), e.Caller(x), e.Elections(x), act)
 	if err != nil { // its keyholders may have left
 		page.Form.FailWith("", err)
 		return r, nil

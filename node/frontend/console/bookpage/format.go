@@ -4,9 +4,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
-	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	printed "pyvnode/node/base/text/paper"
@@ -27,11 +25,4 @@ func Amounts(w printed.Words, moves []books.BookMove) string {
 		all = append(all, w.Amount(m.Amount)+" "+m.Asset.Name())
 	}
 	return strings.Join(slices.Compact(all), ", ")
-}
-
-// LastYear returns the default year for letters and claims: the previous one for six months after
-// its end, then the current one.
-func LastYear(start book.YearStart, now time.Time) books.Period {
-	first, last := start.Around(book.DateOf(now).AddMonths(-6))
-	return books.Period{Since: first.String(), Until: last.String()}
 }

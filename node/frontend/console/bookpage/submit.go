@@ -6,12 +6,12 @@ import (
 	"net/http"
 
 	"pyvnode/ledger/record"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // ImportJob names the job that books a statement.
@@ -31,7 +31,7 @@ func (ts *Treasuries) Decide(x *web.Exchange, b View, d treasury.Decisions) (*pr
 	err = ts.StartJob(ImportJob(b.ID), func(ctx context.Context, p problem.Progress) (any, error) {
 		var out *treasury.Decided
 		err := ts.Vault.Use(func(open *vault.Vault) (err error) {
-			out, err = operations.AnswerInbox.Run(ctx, caller.Showing(p), &treasury.Treasury{Books: writing, Vault: open, CorrectInYear: true}, d)
+			out, err = bookops.AnswerInbox.Run(ctx, caller.Showing(p), &treasury.Treasury{Books: writing, Vault: open, CorrectInYear: true}, d)
 			return err
 		})
 		if out != nil { // the job outlives the unlocked vault

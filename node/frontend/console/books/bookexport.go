@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 func periodOf(x *web.Exchange) books.Period {
@@ -38,7 +38,7 @@ func (h *Handlers) sendBookJournal(x *web.Exchange) (err error) {
 		err = h.Books(x).Export(x.Context(), ask, nil, collect)
 	} else {
 		err = h.withAllNames(x, func(t *treasury.Treasury) error {
-			return operations.ExportNamedBook.Each(x.Context(), h.Caller(x), t, ask, collect)
+			return bookops.ExportNamedBook.Each(x.Context(), h.Caller(x), t, ask, collect)
 		})
 	}
 	if err != nil {
@@ -65,7 +65,7 @@ func (h *Handlers) sendAuditPack(x *web.Exchange) error {
 	}
 	to := &site.LazyResponse{Exchange: x, Begin: func() { x.SetFileHeaders("audit-pack.zip", "application/zip") }}
 	err = h.withAllNames(x, func(t *treasury.Treasury) error {
-		return operations.WriteAuditPack.Do(x.Context(), h.Caller(x), t, operations.AuditPack{Book: b.ID.String(), Period: periodOf(x), Ledger: h.Reader(), To: to})
+		return bookops.WriteAuditPack.Do(x.Context(), h.Caller(x), t, bookops.AuditPack{Book: b.ID.String(), Period: periodOf(x), Ledger: h.Reader(), To: to})
 	})
 	if err != nil && to.Started {
 		h.Log.Warn("an audit pack was cut off", x.LogAttr(), "error", err)

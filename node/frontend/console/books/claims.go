@@ -4,11 +4,11 @@ import (
 	"net/url"
 	"strconv"
 
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // maxUnconfirmed is the number of donors that one form asks about.
@@ -21,20 +21,20 @@ func (d reportData) Unconfirmed() []taxclaim.UnconfirmedDonor {
 
 // changeClaim confirms donors' names, or records or withdraws a claim, and returns to the claim's page.
 func (h *Handlers) changeClaim(x *web.Exchange) error {
-	q := operations.ClaimQuestion{Book: x.PathValue("book"), Period: periodOf(x), Scheme: x.PostFormValue("scheme")}
+	q := bookops.ClaimQuestion{Book: x.PathValue("book"), Period: periodOf(x), Scheme: x.PostFormValue("scheme")}
 	err := h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
 		if digest := x.PostFormValue("digest"); digest != "" {
-			return operations.RecordClaim.Do(x.Context(), h.Caller(x), t, operations.SentClaim{ClaimQuestion: q, Digest: digest})
+			return bookops.RecordClaim.Do(x.Context(), h.Caller(x), t, bookops.SentClaim{ClaimQuestion: q, Digest: digest})
 		}
 		if number, err := strconv.Atoi(x.PostFormValue("withdraw")); err == nil {
-			return operations.WithdrawClaim.Do(x.Context(), h.Caller(x), t, operations.ClaimNumber{Book: q.Book, Number: number})
+			return bookops.WithdrawClaim.Do(x.Context(), h.Caller(x), t, bookops.ClaimNumber{Book: q.Book, Number: number})
 		}
 		names := map[string]donors.ClaimName{}
 		for _, row := range x.PostForm["confirm"] {
 			value := func(name string) string { return x.PostFormValue(name + row) }
 			names[value("ref")] = donors.ClaimName{Title: value("title"), First: value("first"), Last: value("last"), House: value("house")}
 		}
-		return operations.ConfirmClaimNames.Do(x.Context(), h.Caller(x), t, operations.ClaimNames{Book: q.Book, Names: names})
+		return bookops.ConfirmClaimNames.Do(x.Context(), h.Caller(x), t, bookops.ClaimNames{Book: q.Book, Names: names})
 	})
 	if err != nil {
 		return err

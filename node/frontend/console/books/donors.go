@@ -8,6 +8,7 @@ import (
 	"golang.org/x/text/language"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/base/explain"
@@ -16,7 +17,6 @@ import (
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // Reports about donors.
@@ -37,7 +37,7 @@ func (h *Handlers) donors(x *web.Exchange, d *reportData, of books.BookQuestion)
 	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
 		switch d.Kind {
 		case statementsReport:
-			all, err := operations.DonorStatements.Run(x.Context(), h.Caller(x), t, operations.In(of.Book, d.Period))
+			all, err := bookops.DonorStatements.Run(x.Context(), h.Caller(x), t, bookops.In(of.Book, d.Period))
 			if err == nil {
 				all.Language = spokenIn(d.In)
 				d.Unnamed = all.Unnamed
@@ -45,12 +45,12 @@ func (h *Handlers) donors(x *web.Exchange, d *reportData, of books.BookQuestion)
 			}
 			return err
 		case giftsReport:
-			sheet, err = d.words.Of(operations.ListDonors.Run(x.Context(), h.Caller(x), t, operations.In(of.Book, d.Period)))
+			sheet, err = d.words.Of(bookops.ListDonors.Run(x.Context(), h.Caller(x), t, bookops.In(of.Book, d.Period)))
 			return err
 		}
 		scheme, err := d.scheme()
 		if err == nil {
-			d.Claim, err = operations.TaxClaim.Run(x.Context(), h.Caller(x), t, operations.ClaimQuestion{Book: of.Book, Period: d.Period, Custom: scheme})
+			d.Claim, err = bookops.TaxClaim.Run(x.Context(), h.Caller(x), t, bookops.ClaimQuestion{Book: of.Book, Period: d.Period, Custom: scheme})
 		}
 		if err == nil {
 			sheet = d.Claim.PageIn(d.words)
@@ -65,7 +65,7 @@ func (h *Handlers) sendDonorLetter(x *web.Exchange) error {
 	of := periodOf(x)
 	var out bytes.Buffer
 	err := h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-		given, err := operations.DonorLetter.Run(x.Context(), h.Caller(x), t, operations.Gifts{Book: x.PathValue("book"), Period: of, Donor: x.PostFormValue("name")})
+		given, err := bookops.DonorLetter.Run(x.Context(), h.Caller(x), t, bookops.Gifts{Book: x.PathValue("book"), Period: of, Donor: x.PostFormValue("name")})
 		if err != nil {
 			return err
 		}
@@ -88,7 +88,7 @@ func (h *Handlers) nameDonors(x *web.Exchange) error {
 	raw, err := site.ReadUpload(x, "table")
 	if err == nil {
 		err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-			changed, err := operations.NameDonors.Run(x.Context(), h.Caller(x), t, operations.In[io.Reader](b.ID.String(), bytes.NewReader(raw)))
+			changed, err := bookops.NameDonors.Run(x.Context(), h.Caller(x), t, bookops.In[io.Reader](b.ID.String(), bytes.NewReader(raw)))
 			if err == nil {
 				data.Renamed, data.Changed = true, len(changed.Gifts)
 			}
@@ -121,7 +121,7 @@ func (h *Handlers) sendOtherClaim(x *web.Exchange) error {
 	of := periodOf(x)
 	var out bytes.Buffer
 	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-		claim, err := operations.TaxClaim.Run(x.Context(), h.Caller(x), t, operations.ClaimQuestion{Book: x.PathValue("book"), Period: of, Custom: scheme})
+		claim, err := bookops.TaxClaim.Run(x.Context(), h.Caller(x), t, bookops.ClaimQuestion{Book: x.PathValue("book"), Period: of, Custom: scheme})
 		if err != nil {
 			return err
 		}

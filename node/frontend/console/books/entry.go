@@ -10,6 +10,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
@@ -19,7 +20,6 @@ import (
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/motions"
-	"pyvnode/node/services/operations"
 )
 
 // entryData is what the page "entry" shows: a form, or the review of its effect.
@@ -147,10 +147,10 @@ func (h *Handlers) submitEntry(x *web.Exchange) error {
 // writeEntry writes a record into a book, and private data into the vault.
 func (h *Handlers) writeEntry(x *web.Exchange, act books.BookAct, private treasury.Private) (done *books.BookActed, err error) {
 	if private.Donor == nil && private.Recipient == nil && len(private.Receipts) == 0 {
-		return operations.ActInBook.Run(x.Context(), h.Caller(x), h.Treasuries.Checker(x), act)
+		return bookops.ActInBook.Run(x.Context(), h.Caller(x), h.Treasuries.Checker(x), act)
 	}
 	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-		done, err = operations.ActPrivately.Run(x.Context(), h.Caller(x), t, operations.PrivateAct{Act: act, Private: private})
+		done, err = bookops.ActPrivately.Run(x.Context(), h.Caller(x), t, bookops.PrivateAct{Act: act, Private: private})
 		return err
 	})
 	return done, err

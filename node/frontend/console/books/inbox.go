@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/balances"
 	"pyvnode/node/base/problem"
@@ -15,7 +16,6 @@ import (
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // inboxData is the data of the page "inbox": the treasurer's pending items and warnings.
@@ -57,7 +57,7 @@ func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form, refused *probl
 		data.Locked = h.Treasuries.NamesLocked()
 		// Proposals from before a restore, or made with the vault locked, have no envelopes yet.
 		if err := h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
-			return operations.Disclose.Do(x.Context(), h.Caller(x), t, b.Question())
+			return bookops.Disclose.Do(x.Context(), h.Caller(x), t, b.Question())
 		}); err != nil {
 			return err
 		}

@@ -11,12 +11,12 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/text/paper"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // newBookData is the data of the page "newbook".
@@ -92,7 +92,7 @@ func (h *Handlers) startBook(x *web.Exchange) (err error) {
 	if setup.Header, err = site.FormHeader(x); err != nil {
 		return err
 	}
-	done, err := operations.StartBook.Run(x.Context(), h.Caller(x), h.Books(x), setup)
+	done, err := bookops.StartBook.Run(x.Context(), h.Caller(x), h.Books(x), setup)
 	switch {
 	case err == nil:
 		return x.Redirect(bookpage.Path(done.Book.ID))

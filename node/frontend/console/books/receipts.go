@@ -12,14 +12,15 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/privacy"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
-	"pyvnode/node/services/privacy"
+	"pyvnode/node/services/serviceops"
 )
 
 // receiptField is the name of the file input for receipts.
@@ -98,7 +99,7 @@ func (h *Handlers) attachReceipts(x *web.Exchange) error {
 	}
 	if !form.Failed() {
 		err := h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-			return operations.AttachReceipts.Do(x.Context(), h.Caller(x), t, operations.Attachment{Book: b.ID.String(), Of: of, Files: files})
+			return bookops.AttachReceipts.Do(x.Context(), h.Caller(x), t, bookops.Attachment{Book: b.ID.String(), Of: of, Files: files})
 		})
 		if err == nil {
 			return x.Redirect(next)
@@ -127,7 +128,7 @@ func (h *Handlers) sendReceiptFile(x *web.Exchange) error {
 		return web.ErrNoPage
 	}
 	return h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
-		f, err := operations.ReadReceipt.Run(x.Context(), h.Caller(x), t, commit)
+		f, err := bookops.ReadReceipt.Run(x.Context(), h.Caller(x), t, commit)
 		if errors.Is(err, vault.ErrNoFile) && h.Treasuries.NamesLocked() {
 			return vault.ErrLocked
 		}
@@ -162,6 +163,6 @@ func (h *Handlers) eraseReceipt(x *web.Exchange) error {
 			return cmp.Or(err, vault.ErrNoFile)
 		}
 		step := site.Step{Do: "receipt.erase", Of: b.Title, Back: back, Path: x.URL.RequestURI(), Changes: []string{x.Text("receipt.erases")}}
-		return h.Erase(x, operations.EraseReceipt, privacy.Request{IDs: []uuid.UUID{e.ID}}, step, back)
+		return h.Erase(x, serviceops.EraseReceipt, privacy.Request{IDs: []uuid.UUID{e.ID}}, step, back)
 	})
 }

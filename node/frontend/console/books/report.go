@@ -9,17 +9,18 @@ import (
 	"time"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/base/problem"
 	printed "pyvnode/node/base/text/paper"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/logo"
-	"pyvnode/node/services/operations"
 )
 
 // reports are the reports on a book. Those without a text are linked from other pages.
@@ -74,9 +75,9 @@ func (h *Handlers) showReport(x *web.Exchange) error {
 	q := x.URL.Query()
 	data := reportData{View: b, text: x.Text, Kind: x.PathValue("report"), Period: books.Period{Since: q.Get("since"), Until: q.Get("until")}, Of: q.Get("of"), Ref: q.Get("ref"), In: q.Get("language"), Currency: q.Get("currency"), By: q.Get("by"), Scheme: q.Get("scheme")}
 	if named := data.Kind == statementsReport || data.Kind == claimReport; named && !q.Has("since") && !q.Has("until") {
-		data.Period = bookpage.LastYear(0, time.Now())
+		data.Period = books.LastYear(0, time.Now())
 		if scheme, err := data.scheme(); err == nil && data.Kind == claimReport && scheme.ByFinancialYear() {
-			data.Period = bookpage.LastYear(b.YearStart, time.Now())
+			data.Period = books.LastYear(b.YearStart, time.Now())
 		}
 	}
 	if q.Get("as") != "csv" {
@@ -174,7 +175,7 @@ func (h *Handlers) withReportNames(x *web.Exchange, book string, do func(*treasu
 		if x.URL.Query().Get("as") == "" {
 			return do(t)
 		}
-		_, err := operations.ReadBookNames(x.Context(), h.Caller(x), t, book, x.PathValue("report"), func() (operations.None, error) {
+		_, err := bookops.ReadBookNames(x.Context(), h.Caller(x), t, book, x.PathValue("report"), func() (operations.None, error) {
 			return operations.None{}, do(t)
 		})
 		return err
@@ -235,7 +236,7 @@ func (reportData) Schemes() []string { return taxclaim.Schemes() }
 // acknowledgement is the letter to a donor.
 func (h *Handlers) acknowledgement(x *web.Exchange, of books.TraceQuestion, in string) (page *printed.Page, err error) {
 	err = h.withAllNames(x, func(t *treasury.Treasury) error {
-		letter, err := operations.Acknowledge.Run(x.Context(), h.Caller(x), t, of)
+		letter, err := bookops.Acknowledge.Run(x.Context(), h.Caller(x), t, of)
 		if err == nil {
 			letter.Language = spokenIn(in)
 			page = letter.Page()

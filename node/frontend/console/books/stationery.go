@@ -1,12 +1,12 @@
 package books
 
 import (
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // stationeryData is the data of the page "stationery".
@@ -45,7 +45,7 @@ func (h *Handlers) saveStationery(x *web.Exchange) error {
 	}
 
 	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-		return operations.SaveStationery.Do(x.Context(), h.Caller(x), t, operations.In(b.ID.String(), s))
+		return bookops.SaveStationery.Do(x.Context(), h.Caller(x), t, bookops.In(b.ID.String(), s))
 	})
 	switch {
 	case err == nil:

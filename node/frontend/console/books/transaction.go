@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/explain"
@@ -21,7 +22,6 @@ import (
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // transactionData is the data of the page "transaction", which shows one entry of a book.
@@ -172,11 +172,11 @@ func (h *Handlers) correctTransaction(x *web.Exchange) error {
 	next := bookpage.EntryPath(data.ID, data.Entry.Ref) + "&done=renamed"
 	err = use(x, func(t *treasury.Treasury) error {
 		if rename {
-			if err := operations.RenameInBook.Do(x.Context(), h.Caller(x), t, operations.Renaming{Book: act.Book, Ref: data.Entry.Ref, Name: name}); err != nil {
+			if err := bookops.RenameInBook.Do(x.Context(), h.Caller(x), t, bookops.Renaming{Book: act.Book, Ref: data.Entry.Ref, Name: name}); err != nil {
 				return err
 			}
 		}
-		done, err := operations.ActInBook.Run(x.Context(), h.Caller(x), t.Books, act)
+		done, err := bookops.ActInBook.Run(x.Context(), h.Caller(x), t.Books, act)
 		switch {
 		case err != nil && rename && explain.Error(err).Reason == books.ReasonUnchanged:
 			return nil
@@ -184,7 +184,7 @@ func (h *Handlers) correctTransaction(x *web.Exchange) error {
 			return err
 		case done.Action == book.ActionPropose:
 			next = bookpage.EntryPath(data.ID, done.Ref) + "&done=proposed"
-			return operations.Disclose.Do(x.Context(), h.Caller(x), t, data.Question())
+			return bookops.Disclose.Do(x.Context(), h.Caller(x), t, data.Question())
 		case slices.ContainsFunc(done.Warnings, books.IsDuplicateWarning):
 			next = bookpage.EntryPath(data.ID, done.Ref) + "&done=doubled"
 			return nil

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/console/feed"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // liveData is what the page "live" shows.

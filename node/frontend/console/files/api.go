@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"pyvnode/node/apps/files"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // anyLength leaves the limit of an upload to the service, which refuses a long one without reading it.
@@ -49,7 +49,7 @@ func (h *Handlers) apiAdd(x *web.Exchange) error {
 		Size:    x.ContentLength,
 		Content: x.LongBody(x.Body),
 	}
-	added, err := operations.AddFile.Run(x.Context(), h.Caller(x), h.service(x), upload)
+	added, err := fileops.AddFile.Run(x.Context(), h.Caller(x), h.service(x), upload)
 	x.AllowMoreTime()
 	if err != nil {
 		return err

@@ -16,13 +16,13 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/notary"
 	"pyvnode/node/apps/files"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/client"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // Files holds the package's templates and texts.
@@ -92,11 +92,11 @@ func (h *Handlers) readFiles(x *web.Exchange) (*filesData, error) {
 	ctx := x.Context()
 	service := h.Node.Files(h.Writer(x))
 
-	page, err := operations.ListFiles.Run(ctx, h.Caller(x), service, files.ListRequest{After: paging.After, Rows: paging.Rows})
+	page, err := fileops.ListFiles.Run(ctx, h.Caller(x), service, files.ListRequest{After: paging.After, Rows: paging.Rows})
 	if err != nil {
 		return nil, err
 	}
-	pending, err := operations.ListFiles.Run(ctx, h.Caller(x), service, files.ListRequest{Pending: true, Rows: paging.Rows})
+	pending, err := fileops.ListFiles.Run(ctx, h.Caller(x), service, files.ListRequest{Pending: true, Rows: paging.Rows})
 	if err != nil {
 		return nil, err
 	}
@@ -158,7 +158,7 @@ func (h *Handlers) add(x *web.Exchange) error {
 	var added *client.File
 	received, err := x.ReceiveNamedFile("file", func(name string, content io.Reader) (err error) {
 		upload := files.Upload{Name: name, To: x.PostForm["to"], Size: -1, Content: x.LongBody(content)}
-		added, err = operations.AddFile.Run(x.Context(), h.Caller(x), h.service(x), upload)
+		added, err = fileops.AddFile.Run(x.Context(), h.Caller(x), h.service(x), upload)
 		return err
 	})
 	x.AllowMoreTime()
@@ -173,7 +173,7 @@ func (h *Handlers) add(x *web.Exchange) error {
 }
 
 func (h *Handlers) sendContent(x *web.Exchange) error {
-	download, err := operations.OpenFile.Run(x.Context(), h.Caller(x), h.service(x), refOf(x))
+	download, err := fileops.OpenFile.Run(x.Context(), h.Caller(x), h.service(x), refOf(x))
 	if download != nil {
 		defer func() { _ = download.Close() }()
 	}
@@ -190,7 +190,7 @@ func (h *Handlers) sendContent(x *web.Exchange) error {
 }
 
 func (h *Handlers) sendReceipt(x *web.Exchange) error {
-	receipt, err := operations.FileReceipt.Run(x.Context(), h.Caller(x), h.service(x), refOf(x))
+	receipt, err := fileops.FileReceipt.Run(x.Context(), h.Caller(x), h.service(x), refOf(x))
 	if err != nil {
 		return err
 	}
@@ -205,7 +205,7 @@ func (h *Handlers) sendReceipt(x *web.Exchange) error {
 
 func (h *Handlers) erase(x *web.Exchange) error {
 	request := files.EraseRequest{Ref: refOf(x), DryRun: !site.IsConfirmed(x)}
-	erasure, err := operations.EraseFile.Run(x.Context(), h.Caller(x), h.service(x), request)
+	erasure, err := fileops.EraseFile.Run(x.Context(), h.Caller(x), h.service(x), request)
 	if err != nil {
 		return err
 	}

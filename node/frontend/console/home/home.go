@@ -6,13 +6,13 @@ import (
 
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/core/network/founding"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/console/ballotform"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/console/tasklist"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 	"pyvnode/node/services/practice"
 )
 

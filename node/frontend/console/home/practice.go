@@ -2,8 +2,8 @@ package home
 
 import (
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // practiceData is the data of the page "practice".

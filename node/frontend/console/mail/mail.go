@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
 )
 
 // Files holds the package's templates and texts.

@@ -7,9 +7,10 @@ import (
 	"strings"
 
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 // mailboxData is the data of the page "mailbox".
@@ -74,7 +75,7 @@ func (h *Handlers) saveMailbox(x *web.Exchange) error {
 		form.Fail("", x.Text("mailbox.no-provider"))
 	}
 	if !form.Failed() {
-		err := operations.ConfigureMail.Do(x.Context(), h.Caller(x), h.Mail, setup)
+		err := serviceops.ConfigureMail.Do(x.Context(), h.Caller(x), h.Mail, setup)
 		if field := (*mail.FieldError)(nil); errors.As(err, &field) {
 			form.FailWith(strings.ReplaceAll(field.Field, "_", "-"), err)
 		} else if err != nil {
@@ -95,11 +96,11 @@ func (h *Handlers) saveMailbox(x *web.Exchange) error {
 
 func (h *Handlers) sendTestMail(x *web.Exchange, address string) error {
 	x.AllowMoreTime()
-	return operations.TestMail.Do(x.Context(), h.Caller(x), h.Mail, address)
+	return serviceops.TestMail.Do(x.Context(), h.Caller(x), h.Mail, address)
 }
 
 func (h *Handlers) removeMailbox(x *web.Exchange) error {
-	if err := operations.RemoveMailbox.Do(x.Context(), h.Caller(x), h.Mail, operations.None{}); err != nil {
+	if err := serviceops.RemoveMailbox.Do(x.Context(), h.Caller(x), h.Mail, operations.None{}); err != nil {
 		return err
 	}
 	return x.Redirect("/mail")
@@ -116,7 +117,7 @@ func (h *Handlers) testMailbox(x *web.Exchange) error {
 
 func (h *Handlers) saveNotices(x *web.Exchange) error {
 	form := x.TypedForm()
-	if err := operations.Subscribe.Do(x.Context(), h.Caller(x), h.Mail, mail.Subscription{User: x.User.Name, Address: form.Value("notices")}); err != nil {
+	if err := serviceops.Subscribe.Do(x.Context(), h.Caller(x), h.Mail, mail.Subscription{User: x.User.Name, Address: form.Value("notices")}); err != nil {
 		form.FailWith("notices", err)
 		return h.showMailbox(x, mailboxData{Subscribe: form})
 	}

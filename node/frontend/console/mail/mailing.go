@@ -15,11 +15,10 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/health"
-	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 // mailingRoutes are the pages that email the voters of a ballot or the donors of a book. A search
@@ -65,7 +64,7 @@ func readMailingPage(x *web.Exchange) (mailingPage, error) {
 		now := time.Now()
 		usual := books.Period{Since: now.AddDate(0, -1, 0).Format(time.DateOnly), Until: now.Format(time.DateOnly)}
 		if p.Kind == mail.Statement {
-			usual = bookpage.LastYear(0, now)
+			usual = books.LastYear(0, now)
 		}
 		p.Since, p.Until, p.Language = cmp.Or(q.Get("since"), usual.Since), cmp.Or(q.Get("until"), usual.Until), q.Get("language")
 	}
@@ -148,7 +147,7 @@ func (h *Handlers) showMailingWith(x *web.Exchange, failure *problem.Problem) er
 	}
 	data.Status = h.Mail.Status()
 	data.NeedsLink = page.Kind == mail.Result && h.Reader().Genesis().Private
-	data.MayLink = data.NeedsLink && x.HasRole(operations.LinkKeepers)
+	data.MayLink = data.NeedsLink && x.HasRole(serviceops.LinkKeepers)
 	data.LinkWarning = h.Mail.MemberLinkWarning()
 	skip, _ := strconv.Atoi(x.URL.Query().Get("after"))
 	found, find := 0, vault.Fold(data.Find)
@@ -251,7 +250,7 @@ func refusalText(reply string) string {
 
 // mailing carries out a request, and records it in the journal unless it is a dry run.
 func (h *Handlers) mailing(x *web.Exchange, m mail.Mailing) (*mail.Report, error) {
-	return operations.SendMail.Run(x.Context(), h.Caller(x), mail.Sender{Service: h.Mail, Elections: h.Elections(x)}, m)
+	return serviceops.SendMail.Run(x.Context(), h.Caller(x), mail.Sender{Service: h.Mail, Elections: h.Elections(x)}, m)
 }
 
 func (h *Handlers) sendMailing(x *web.Exchange) error {

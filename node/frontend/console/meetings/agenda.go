@@ -3,11 +3,11 @@ package meetings
 import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/frontend/console/ballotform"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 func (h *Handlers) showAgenda(x *web.Exchange) error {
@@ -72,7 +72,7 @@ func (h *Handlers) changeAgenda(x *web.Exchange) error {
 			return site.ShowStep(x, site.Step{Do: "agenda.remove-item", Who: item.Draft.Title, Of: b.Title, Back: b.Path() + "/agenda", Changes: changes})
 		}
 	}
-	if _, err := operations.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ask); err != nil {
+	if _, err := ballotops.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ask); err != nil {
 		return err
 	}
 	return x.Redirect(b.Path() + "/agenda")
@@ -86,7 +86,7 @@ func (h *Handlers) addTopic(x *web.Exchange) error {
 	}
 	form := x.TypedForm()
 	ask := ballots.Chairing{Meeting: b.ID.String(), Action: ballots.ChairTopic, Text: form.Value("topic"), Before: form.Value("before")}
-	if _, err := operations.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ask); err != nil {
+	if _, err := ballotops.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ask); err != nil {
 		form.FailWith("topic", err)
 		return x.ShowPageAs(form.Status(), "agenda", agendaData{View: b, Form: form})
 	}
@@ -155,7 +155,7 @@ func (h *Handlers) saveItem(x *web.Exchange, data *ballotform.Page, d *ballots.B
 	} else if next := nextItem(data.Meeting); next != nil && data.Form.Value("next") != "" {
 		ask.Before = next.ID
 	}
-	if _, err := operations.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ask); err != nil {
+	if _, err := ballotops.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ask); err != nil {
 		data.Form.FailWith("", err)
 		return data.Show(x)
 	}

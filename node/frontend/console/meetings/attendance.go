@@ -5,12 +5,12 @@ import (
 	"slices"
 
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/frontend/web/public"
-	"pyvnode/node/services/operations"
 )
 
 // attendanceData is the data of the page "attendance", where staff check members in and out.
@@ -52,9 +52,9 @@ func (h *Handlers) changeAttendance(x *web.Exchange) (err error) {
 	form, meeting := x.TypedForm(), x.PathValue("ballot")
 	switch in, out := form.Values["in"], form.Values["out"]; {
 	case len(in)+len(out) > 0:
-		_, err = operations.Attend.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ballots.Attending{Meeting: meeting, In: in, Out: out, Queue: true})
+		_, err = ballotops.Attend.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ballots.Attending{Meeting: meeting, In: in, Out: out, Queue: true})
 	case form.Value("door") != "":
-		_, err = operations.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ballots.Chairing{Meeting: meeting, Action: ballots.ChairDoor, Door: form.Value("door") == "on"})
+		_, err = ballotops.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ballots.Chairing{Meeting: meeting, Action: ballots.ChairDoor, Door: form.Value("door") == "on"})
 	}
 	if err != nil {
 		form.FailWith("", err)

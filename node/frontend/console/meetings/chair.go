@@ -10,13 +10,13 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/frontend/web/public"
 	"pyvnode/node/frontend/web/published"
 	"pyvnode/node/services/audience"
-	"pyvnode/node/services/operations"
 )
 
 // chairData is the data of the page "chair", from which a meeting is run. It shows the last result
@@ -209,7 +209,7 @@ func (h *Handlers) chair(x *web.Exchange) error {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(x.Context()))
 	defer context.AfterFunc(h.Stopping(), cancel)()
 	defer cancel()
-	_, err = operations.Chair.Run(ctx, h.Caller(x), h.Ballots.Meetings(x), ask)
+	_, err = ballotops.Chair.Run(ctx, h.Caller(x), h.Ballots.Meetings(x), ask)
 	switch {
 	case err == nil && action == ballots.ChairEnd:
 		return x.Redirect(data.Path() + "/count")

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/text/docx"
 	"pyvnode/node/base/text/locale"
@@ -13,7 +14,6 @@ import (
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/frontend/web/public"
-	"pyvnode/node/services/operations"
 )
 
 // eachParticular calls visit with every field of the minutes' form and its stored text, which it may change.
@@ -64,7 +64,7 @@ func (h *Handlers) saveNames(x *web.Exchange) error {
 		})
 	}
 	err = h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
-		return operations.EditParticulars.Do(x.Context(), h.Caller(x), r, operations.ParticularsEdit{Meeting: b.ID.String(), Edit: edit})
+		return ballotops.EditParticulars.Do(x.Context(), h.Caller(x), r, ballotops.ParticularsEdit{Meeting: b.ID.String(), Edit: edit})
 	})
 	if err != nil {
 		form.FailWith("", err)
@@ -81,7 +81,7 @@ func (h *Handlers) sendNamed(x *web.Exchange) error {
 	}
 	var names *ballots.MeetingNames
 	err = h.Ballots.WithRegistry(x, func(r *registry.Registry) (err error) {
-		names, err = operations.ExportMeetingNames.Run(x.Context(), h.Caller(x), r, b.ID.String())
+		names, err = ballotops.ExportMeetingNames.Run(x.Context(), h.Caller(x), r, b.ID.String())
 		return err
 	})
 	if err != nil {

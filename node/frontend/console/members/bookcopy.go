@@ -6,10 +6,10 @@ import (
 
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/privacy"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
-	"pyvnode/node/services/privacy"
+	"pyvnode/node/services/serviceops"
 )
 
 func (h *Handlers) copyRoutes() []web.Route {
@@ -41,7 +41,7 @@ func (h *Handlers) showBookCopy(x *web.Exchange) error {
 }
 
 func (h *Handlers) sendBookCopy(x *web.Exchange) (err error) {
-	in := operations.BookCopy{Books: x.TypedForm().Values["book"]}
+	in := serviceops.BookCopy{Books: x.TypedForm().Values["book"]}
 	if len(in.Books) == 0 {
 		return web.BadRequest("go back, and tick at least one", "no book was chosen")
 	}
@@ -55,7 +55,7 @@ func (h *Handlers) sendBookCopy(x *web.Exchange) (err error) {
 	return h.Vault.Use(func(open *vault.Vault) error {
 		x.SetFileHeaders("people.tar", "application/x-tar")
 		in.To = x.LongAnswer()
-		copied, err := operations.CopyBooks.Run(x.Context(), h.Caller(x), open, in)
+		copied, err := serviceops.CopyBooks.Run(x.Context(), h.Caller(x), open, in)
 		if err != nil {
 			h.Log.Warn("the copy was not sent completely", x.LogAttr(), "error", err)
 			panic(http.ErrAbortHandler) // so that the browser notices

@@ -5,12 +5,12 @@ import (
 	"cmp"
 	"errors"
 
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/members"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/peoplefile"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // memberImportData is the data of the page "memberimport", which updates the list from a file.
@@ -65,8 +65,8 @@ func (h *Handlers) importMembers(x *web.Exchange) error {
 			return nil
 		}
 		applied = true
-		return operations.ImportMembers.Do(x.Context(), h.Caller(x), open,
-			operations.MemberUpdate{Update: u, Agreed: form.Value("apply"), RemoveMissing: form.Value("missing") == "remove"})
+		return ballotops.ImportMembers.Do(x.Context(), h.Caller(x), open,
+			ballotops.MemberUpdate{Update: u, Agreed: form.Value("apply"), RemoveMissing: form.Value("missing") == "remove"})
 	})
 	switch {
 	case errors.As(err, new(*problem.RefusedError)):

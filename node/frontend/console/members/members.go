@@ -10,16 +10,18 @@ import (
 
 	"github.com/google/uuid"
 
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/members"
 	"pyvnode/node/apps/ballots/roll"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/operations"
+	"pyvnode/node/core/privacy"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
-	"pyvnode/node/services/privacy"
+	"pyvnode/node/services/serviceops"
 )
 
 // Files holds the package's templates and texts.
@@ -98,7 +100,7 @@ func (h *Handlers) showMembers(x *web.Exchange) error {
 func (h *Handlers) sendMemberTable(x *web.Exchange) error {
 	var out bytes.Buffer
 	err := h.Vault.Use(func(open *vault.Vault) error {
-		all, err := operations.ExportMembers.Run(x.Context(), h.Caller(x), open, operations.None{})
+		all, err := ballotops.ExportMembers.Run(x.Context(), h.Caller(x), open, operations.None{})
 		return errors.Join(err, members.WriteTable(&out, all))
 	})
 	if err != nil {
@@ -165,7 +167,7 @@ func (h *Handlers) saveMember(x *web.Exchange) error {
 	h.UnlockWith(x, form)
 	if m := readMemberForm(x, form, old.ID); !form.Failed() {
 		err = h.Vault.Use(func(open *vault.Vault) error {
-			return operations.SaveMember.Do(x.Context(), h.Caller(x), open, m)
+			return ballotops.SaveMember.Do(x.Context(), h.Caller(x), open, m)
 		})
 	}
 	if bad, ok := errors.AsType[*vault.FieldError](err); ok {
@@ -212,5 +214,5 @@ func (h *Handlers) removeMember(x *web.Exchange) error {
 	}
 	step := site.Step{Do: "member.remove", Who: m.Person.Name, Of: x.Text("members.title"), Back: "/members/" + m.ID.String(),
 		Changes: []string{x.Text("member.remove-later"), x.Text("member.remove-earlier")}}
-	return h.Erase(x, operations.RemoveMember, privacy.Request{IDs: []uuid.UUID{m.ID}}, step, "/members?done=removed")
+	return h.Erase(x, serviceops.RemoveMember, privacy.Request{IDs: []uuid.UUID{m.ID}}, step, "/members?done=removed")
 }

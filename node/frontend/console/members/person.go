@@ -9,11 +9,11 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/privacy"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
-	"pyvnode/node/services/privacy"
+	"pyvnode/node/services/serviceops"
 )
 
 // personData is the template data of the page "person".
@@ -51,7 +51,7 @@ func (h *Handlers) showPerson(x *web.Exchange) error {
 // revealPerson responds with a file that opens the commitment, proving whose registration it is.
 func (h *Handlers) revealPerson(x *web.Exchange) error {
 	return h.WithVaultEntry(x, func(open *vault.Vault, e vault.Entry) error {
-		revealed, err := operations.RevealPerson.Run(x.Context(), h.Caller(x), open, operations.EntryName{ID: e.ID})
+		revealed, err := serviceops.RevealPerson.Run(x.Context(), h.Caller(x), open, serviceops.EntryName{ID: e.ID})
 		if err != nil {
 			return err
 		}
@@ -68,7 +68,7 @@ func (h *Handlers) forgetPerson(x *web.Exchange) error {
 	return h.WithVaultEntry(x, func(_ *vault.Vault, e vault.Entry) error {
 		step := site.Step{Do: "person.forget", Who: e.Person.Name, Of: x.Text("person.title"), Back: "/voters/person/" + e.ID.String(),
 			Changes: []string{x.Text("person.forget-help")}}
-		return h.Erase(x, operations.ForgetPeople, privacy.Request{IDs: []uuid.UUID{e.ID}}, step, "/voters?erased")
+		return h.Erase(x, serviceops.ForgetPeople, privacy.Request{IDs: []uuid.UUID{e.ID}}, step, "/voters?erased")
 	})
 }
 

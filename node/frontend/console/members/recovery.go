@@ -3,10 +3,11 @@ package members
 import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/operations"
+	"pyvnode/node/core/privacy"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
-	"pyvnode/node/services/privacy"
+	"pyvnode/node/services/serviceops"
 )
 
 func (h *Handlers) recoveryRoutes() []web.Route {
@@ -40,7 +41,7 @@ func (h *Handlers) makeRecoveryKey(x *web.Exchange) error {
 
 func (h *Handlers) showNewRecoveryKey(x *web.Exchange, data recoveryKeyData) error {
 	return h.Vault.Use(func(open *vault.Vault) error {
-		secret, err := operations.MakeRecoveryKey.Run(x.Context(), h.Caller(x), open, operations.None{})
+		secret, err := serviceops.MakeRecoveryKey.Run(x.Context(), h.Caller(x), open, operations.None{})
 		if err != nil {
 			return err
 		}
@@ -61,15 +62,15 @@ func (h *Handlers) showRecover(x *web.Exchange, form *web.Form) error {
 
 func (h *Handlers) recoverVault(x *web.Exchange) error {
 	form := x.TypedForm()
-	in := operations.Recovery{Secret: form.Value("key"), Next: newPassphrase(x, form)}
+	in := serviceops.Recovery{Secret: form.Value("key"), Next: newPassphrase(x, form)}
 	if form.Failed() {
 		return h.showRecover(x, form)
 	}
-	if err := operations.RecoverVault.Do(x.Context(), h.Caller(x), h.Data, in); err != nil {
+	if err := serviceops.RecoverVault.Do(x.Context(), h.Caller(x), h.Data, in); err != nil {
 		form.FailWith("key", err)
 		return h.showRecover(x, form)
 	}
-	if err := operations.UnlockVault.Do(x.Context(), h.Caller(x), h.Mail, x.PostFormValue("new")); err != nil {
+	if err := serviceops.UnlockVault.Do(x.Context(), h.Caller(x), h.Mail, x.PostFormValue("new")); err != nil {
 		return err
 	}
 	return h.showNewRecoveryKey(x, recoveryKeyData{Changed: true, Remaining: privacy.Unrecovered(h.Data, h.PersonalStores())})
@@ -81,7 +82,7 @@ func (h *Handlers) setVaultAside(x *web.Exchange) error {
 			Changes: []string{x.Text("recover.aside-kept"), x.Text("recover.aside-works"), x.Text("recover.aside-backups")},
 			Risk:    x.Text("recover.aside-lost")})
 	}
-	if err := operations.SetVaultAside.Do(x.Context(), h.Caller(x), h.Mail, operations.None{}); err != nil {
+	if err := serviceops.SetVaultAside.Do(x.Context(), h.Caller(x), h.Mail, operations.None{}); err != nil {
 		return err
 	}
 	return x.Redirect("/")

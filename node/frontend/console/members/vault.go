@@ -4,10 +4,11 @@ import (
 	"errors"
 
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/operations"
+	"pyvnode/node/core/privacy"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
-	"pyvnode/node/services/privacy"
+	"pyvnode/node/services/serviceops"
 )
 
 // unlockVault creates or unlocks the vault for all officers of this node, until it has not been
@@ -33,8 +34,8 @@ func (h *Handlers) changePassphrase(x *web.Exchange) error {
 	}
 	var done privacy.Rotation
 	err := h.Vault.Use(func(open *vault.Vault) (err error) {
-		in := operations.KeyChange{Next: next, Stores: h.PersonalStores()}
-		done, err = operations.RotateVault.Run(x.Context(), h.Caller(x), open, in)
+		in := serviceops.KeyChange{Next: next, Stores: h.PersonalStores()}
+		done, err = serviceops.RotateVault.Run(x.Context(), h.Caller(x), open, in)
 		return err
 	})
 	if err != nil {
@@ -44,7 +45,7 @@ func (h *Handlers) changePassphrase(x *web.Exchange) error {
 }
 
 func (h *Handlers) lockVault(x *web.Exchange) error {
-	if err := operations.LockVault.Do(x.Context(), h.Caller(x), &h.Vault, operations.None{}); err != nil {
+	if err := serviceops.LockVault.Do(x.Context(), h.Caller(x), &h.Vault, operations.None{}); err != nil {
 		return err
 	}
 	return x.Redirect("/voters")
@@ -79,5 +80,5 @@ func (h *Handlers) eraseCompartment(x *web.Exchange) error {
 		return web.ErrNoPage
 	}
 	step := site.Step{Do: "voters.erase", Of: x.Text("voters.title"), Back: "/voters"}
-	return h.Erase(x, operations.ForgetPeople, privacy.Request{Tag: tag}, step, "/voters?erased")
+	return h.Erase(x, serviceops.ForgetPeople, privacy.Request{Tag: tag}, step, "/voters?erased")
 }

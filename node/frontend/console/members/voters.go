@@ -3,10 +3,10 @@ package members
 import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/operations"
+	"pyvnode/node/core/privacy"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
-	"pyvnode/node/services/privacy"
 )
 
 // vaultRoutes returns the vault's routes. Private data appears only in request and response bodies,

@@ -13,8 +13,8 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 	"pyvnode/p2p/netstatus"
 	"pyvnode/p2p/relay"
 )

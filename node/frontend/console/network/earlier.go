@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
@@ -14,7 +15,7 @@ import (
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 func (h *Handlers) earlierRoutes() []web.Route {
@@ -114,7 +115,7 @@ func (h *Handlers) bringForward(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	out, err := operations.BringForward.Run(x.Context(), h.Caller(x), f, books.NewForward{Book: x.PathValue("book"), DryRun: !site.IsConfirmed(x)})
+	out, err := bookops.BringForward.Run(x.Context(), h.Caller(x), f, books.NewForward{Book: x.PathValue("book"), DryRun: !site.IsConfirmed(x)})
 	if err != nil {
 		return h.showEarlierWith(x, func(d *earlierData) { d.Problem = explain.Error(err) })
 	}
@@ -148,7 +149,7 @@ func (h *Handlers) adoptVault(x *web.Exchange) error {
 }
 
 func (h *Handlers) adopt(x *web.Exchange, e *site.Earlier) (added int, err error) {
-	in := operations.EarlierVault{Network: e.Genesis.Name, Data: e.Data}
+	in := serviceops.EarlierVault{Apps: h.VaultApps(), Network: e.Genesis.Name, Data: e.Data}
 	if in.Key, err = vault.Passphrase(x.PostFormValue("passphrase")); err != nil {
 		return 0, vault.ErrWrongKey
 	}
@@ -158,7 +159,7 @@ func (h *Handlers) adopt(x *web.Exchange, e *site.Earlier) (added int, err error
 	}
 	adopt := func(into *vault.Vault) (err error) {
 		in.Into = into
-		added, err = operations.AdoptVault.Run(x.Context(), h.Caller(x), h.Data, in)
+		added, err = serviceops.AdoptVault.Run(x.Context(), h.Caller(x), h.Data, in)
 		if into != nil && errors.Is(err, vault.ErrWrongKey) { // the copy's key, which is no reason to lock
 			return web.BadRequest("try again", "this passphrase does not open the copy")
 		}
@@ -184,7 +185,7 @@ func (h *Handlers) showOpening(x *web.Exchange) error {
 		return err
 	}
 	data := openingData{}
-	if data.OpeningChecked, err = operations.CompareOpening.Run(x.Context(), h.Caller(x), f, operations.BookItem{Book: x.PathValue("book"), DryRun: true}); err != nil {
+	if data.OpeningChecked, err = bookops.CompareOpening.Run(x.Context(), h.Caller(x), f, bookops.BookItem{Book: x.PathValue("book"), DryRun: true}); err != nil {
 		return err
 	}
 	b, err := f.Now.Balance(x.Context(), books.BookQuestion{Book: x.PathValue("book")}, nil)
@@ -201,7 +202,7 @@ func (h *Handlers) confirmOpening(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	if err := operations.CompareOpening.Do(x.Context(), h.Caller(x), f, operations.BookItem{Book: x.PathValue("book")}); err != nil {
+	if err := bookops.CompareOpening.Do(x.Context(), h.Caller(x), f, bookops.BookItem{Book: x.PathValue("book")}); err != nil {
 		return err
 	}
 	return x.Redirect("/books/" + x.PathValue("book") + "/opening")

@@ -3,8 +3,8 @@ package network
 import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 const movedPath = "/network/moved"

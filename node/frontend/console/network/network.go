@@ -12,13 +12,13 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/network/founding"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/console/feed"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/reach"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // Files holds the package's templates and texts.

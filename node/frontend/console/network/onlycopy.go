@@ -2,9 +2,9 @@ package network
 
 import (
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 	"pyvnode/p2p/netstatus"
 )
 

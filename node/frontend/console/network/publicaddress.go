@@ -10,9 +10,9 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/reach"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 func (h *Handlers) addressRoutes() []web.Route {

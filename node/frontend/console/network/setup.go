@@ -10,10 +10,10 @@ import (
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/founding"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/console/feed"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 func (h *Handlers) setupRoutes() []web.Route {

@@ -6,8 +6,8 @@ import (
 
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // The steps of the first start that follow the question of what the user wants to do.

@@ -4,8 +4,9 @@ import (
 	"slices"
 
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 	"pyvnode/node/services/unconfirmed"
 )
 
@@ -53,7 +54,7 @@ func (h *Handlers) resubmitUnconfirmed(x *web.Exchange) error {
 		return err
 	}
 	if x.PostFormValue("do") == "dismiss" {
-		if err := operations.DismissUnconfirmed.Do(x.Context(), h.Caller(x), operations.None{}, all); err != nil {
+		if err := serviceops.DismissUnconfirmed.Do(x.Context(), h.Caller(x), operations.None{}, all); err != nil {
 			return err
 		}
 		return x.Redirect("/network/unconfirmed")
@@ -66,7 +67,7 @@ func (h *Handlers) resubmitUnconfirmed(x *web.Exchange) error {
 			others = append(others, r)
 		}
 	}
-	left, err := operations.Resubmit.Run(x.Context(), h.Caller(x), operations.Writers{Records: h.Writer(x), Books: h.Books(x)}, chosen)
+	left, err := serviceops.Resubmit.Run(x.Context(), h.Caller(x), serviceops.Writers{Records: h.Writer(x), Books: h.Books(x)}, chosen)
 	if err != nil {
 		return err
 	}

@@ -9,12 +9,13 @@ import (
 	"slices"
 
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/audience"
 	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 // Files holds the package's templates and texts.
@@ -40,8 +41,8 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /readers", Needs: operations.Staff, Handle: func(x *web.Exchange) error { return h.show(x, nil) }},
 		{Pattern: "POST /readers/audience", Needs: operations.VaultUsers, Handle: h.setAudience},
 		{Pattern: "POST /readers/republish", Needs: operations.VaultUsers, Handle: h.republish},
-		{Pattern: "POST /readers/link", Needs: operations.LinkKeepers, Handle: h.showLink},
-		{Pattern: "POST /readers/link/replace", Needs: operations.LinkKeepers, Handle: h.replaceLink},
+		{Pattern: "POST /readers/link", Needs: serviceops.LinkKeepers, Handle: h.showLink},
+		{Pattern: "POST /readers/link/replace", Needs: serviceops.LinkKeepers, Handle: h.replaceLink},
 	}
 }
 
@@ -66,19 +67,19 @@ func (h *Handlers) service(x *web.Exchange) *audience.Service {
 }
 
 func (h *Handlers) show(x *web.Exchange, link *audience.MemberLink) error {
-	all, err := operations.ListAudiences.Run(x.Context(), h.Caller(x), h.service(x), operations.None{})
+	all, err := serviceops.ListAudiences.Run(x.Context(), h.Caller(x), h.service(x), operations.None{})
 	if err != nil {
 		return err
 	}
 	for i, s := range all {
-		all[i].Own = s.Own && x.HasRole(operations.AudienceRole(s.Kind))
+		all[i].Own = s.Own && x.HasRole(serviceops.AudienceRole(s.Kind))
 	}
-	return x.ShowPage("readers", readersData{Subjects: all, KeepsLink: x.HasRole(operations.LinkKeepers), Link: link,
+	return x.ShowPage("readers", readersData{Subjects: all, KeepsLink: x.HasRole(serviceops.LinkKeepers), Link: link,
 		Replaced: x.URL.Query().Has("replaced"), Suspended: health.SuspendedWarnings(h.Data)})
 }
 
 func (h *Handlers) setAudience(x *web.Exchange) error {
-	choice := operations.AudienceChoice{Subject: x.PostFormValue("subject"), Audience: x.PostFormValue("audience")}
+	choice := serviceops.AudienceChoice{Subject: x.PostFormValue("subject"), Audience: x.PostFormValue("audience")}
 	if choice.Audience == audience.Everyone && !site.IsConfirmed(x) {
 		subject, err := h.service(x).Find(x.Context(), choice.Subject)
 		if err != nil {
@@ -91,21 +92,21 @@ func (h *Handlers) setAudience(x *web.Exchange) error {
 		return site.ShowStep(x, site.Step{Do: "readers.publish", Of: subject.Title, Back: "/readers",
 			Changes: []string{x.Text(shown), x.Text("readers.copies")}})
 	}
-	if err := operations.SetAudience.Do(x.Context(), h.Caller(x), h.service(x), choice); err != nil {
+	if err := serviceops.SetAudience.Do(x.Context(), h.Caller(x), h.service(x), choice); err != nil {
 		return err
 	}
 	return x.Redirect("/readers")
 }
 
 func (h *Handlers) republish(x *web.Exchange) error {
-	if err := operations.Republish.Do(x.Context(), h.Caller(x), h.service(x), operations.None{}); err != nil {
+	if err := serviceops.Republish.Do(x.Context(), h.Caller(x), h.service(x), operations.None{}); err != nil {
 		return err
 	}
 	return x.Redirect("/readers")
 }
 
 func (h *Handlers) showLink(x *web.Exchange) error {
-	ends, err := operations.EndsResultLinks.Run(x.Context(), h.Caller(x), h.Mail, false)
+	ends, err := serviceops.EndsResultLinks.Run(x.Context(), h.Caller(x), h.Mail, false)
 	if err != nil {
 		return err
 	}
@@ -114,7 +115,7 @@ func (h *Handlers) showLink(x *web.Exchange) error {
 			Changes: []string{x.Text("readers.no-link"), x.Text("readers.ends-results")}})
 	}
 
-	link, err := operations.ShowMemberLink.Run(x.Context(), h.Caller(x), h.service(x), operations.None{})
+	link, err := serviceops.ShowMemberLink.Run(x.Context(), h.Caller(x), h.service(x), operations.None{})
 	if err != nil {
 		return err
 	}
@@ -125,14 +126,14 @@ func (h *Handlers) replaceLink(x *web.Exchange) error {
 	if !site.IsConfirmed(x) {
 		return h.confirmReplacement(x)
 	}
-	if err := operations.ReplaceMemberLink.Do(x.Context(), h.Caller(x), h.service(x), operations.None{}); err != nil {
+	if err := serviceops.ReplaceMemberLink.Do(x.Context(), h.Caller(x), h.service(x), operations.None{}); err != nil {
 		return err
 	}
 	return x.Redirect("/readers?replaced") // so that reloading does not replace it again
 }
 
 func (h *Handlers) confirmReplacement(x *web.Exchange) error {
-	ends, err := operations.EndsResultLinks.Run(x.Context(), h.Caller(x), h.Mail, true)
+	ends, err := serviceops.EndsResultLinks.Run(x.Context(), h.Caller(x), h.Mail, true)
 	if err != nil {
 		return err
 	}

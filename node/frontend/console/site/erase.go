@@ -2,30 +2,29 @@ package site
 
 import (
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/privacy"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
-	"pyvnode/node/services/privacy"
+	"pyvnode/node/services/serviceops"
 )
 
 // Compartments returns the index of the vault's compartments.
 func (s *Site) Compartments(x *web.Exchange) (privacy.Index, error) {
-	index := privacy.NewIndex()
-	if err := index.AddVotes(x.Context(), s.Elections(x)); err != nil {
-		return nil, err
-	}
-	return index, index.AddBooks(x.Context(), s.Books(x))
+	return s.apps.Compartments(x.Context(), s.Elections(x), s.Books(x))
 }
+
+// VaultApps returns the applications that use the vault.
+func (s *Site) VaultApps() privacy.Apps { return s.apps.InVault }
 
 // Erase shows step with what an erasure removes and what remains. Once the user has confirmed that, it
 // runs op and redirects to next.
-func (s *Site) Erase(x *web.Exchange, op operations.Eraser, r privacy.Request, step Step, next string) (err error) {
+func (s *Site) Erase(x *web.Exchange, op serviceops.Eraser, r privacy.Request, step Step, next string) (err error) {
 	r.Stores, r.DryRun = s.node.PersonalStores(), !IsConfirmed(x)
 	if r.Index, err = s.Compartments(x); err != nil {
 		return err
 	}
 	var report privacy.Report
 	err = s.Vault.Use(func(open *vault.Vault) (err error) {
-		report, err = op.Run(x.Context(), s.Caller(x), open, operations.Erasure{Request: r, Mail: s.mail})
+		report, err = op.Run(x.Context(), s.Caller(x), open, serviceops.Erasure{Request: r, Mail: s.mail})
 		return err
 	})
 	if err != nil {

@@ -9,8 +9,8 @@ import (
 
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // jobs tracks long-running work by name. A job outlives its request and is cancelled when the node

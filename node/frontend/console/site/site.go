@@ -1,6 +1,7 @@
 package site
 
 import (
+	"context"
 	"embed"
 	"log/slog"
 
@@ -14,12 +15,12 @@ import (
 	printed "pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
+	"pyvnode/node/core/privacy"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
-	"pyvnode/node/services/privacy"
 )
 
 // Files holds the package's templates and texts.
@@ -40,7 +41,10 @@ type Node interface {
 type Apps struct {
 	Elections func(records.Writer) *ballots.Office
 	Books     func(records.Writer) *books.Local
-	Kept      *KeptCopy // nil unless an observer is following a change of parties
+	InVault   privacy.Apps
+	// Compartments returns the index of the vault's compartments.
+	Compartments func(context.Context, ballots.Reader, books.Reader) (privacy.Index, error)
+	Kept         *KeptCopy // nil unless an observer is following a change of parties
 }
 
 // Site is the state that all pages of the console share.

@@ -12,8 +12,9 @@ import (
 
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 // unlockFirstField marks a form that the page "unlock" submits again, with the passphrase added.
@@ -144,11 +145,11 @@ func (s *Site) Unlock(x *web.Exchange) error {
 		if err := cmp.Or(TypedTwice(x, "passphrase"), err); err != nil {
 			return err
 		}
-		if err := operations.CreateVault.Do(x.Context(), s.Caller(x), s.Data, key); err != nil {
+		if err := serviceops.CreateVault.Do(x.Context(), s.Caller(x), s.Data, key); err != nil {
 			return err
 		}
 	}
-	return operations.UnlockVault.Do(x.Context(), s.Caller(x), s.mail, passphrase)
+	return serviceops.UnlockVault.Do(x.Context(), s.Caller(x), s.mail, passphrase)
 }
 
 // TypedTwice checks that a new passphrase matches its confirmation.

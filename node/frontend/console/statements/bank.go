@@ -11,16 +11,17 @@ import (
 	"pyvnode/ledger/jsonlimit"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 const importsShown = 12
@@ -126,8 +127,8 @@ func (h *Handlers) importStatement(ctx context.Context, d *bankData, books books
 	m := d.Read.With(d.answered)
 	m.Options = d.Read.Options
 	err = h.Vault.Use(func(open *vault.Vault) error {
-		out, err = operations.ImportStatement.Run(ctx, caller, &treasury.Treasury{Books: books, Vault: open},
-			operations.StatementFile{Importing: d.Typed, File: bytes.NewReader(raw), Mapping: m, Deriver: &derive})
+		out, err = bookops.ImportStatement.Run(ctx, caller, &treasury.Treasury{Books: books, Vault: open},
+			bookops.StatementFile{Importing: d.Typed, File: bytes.NewReader(raw), Mapping: m, Deriver: &derive})
 		return err
 	})
 	return out, err
@@ -260,7 +261,7 @@ func (h *Handlers) reverseImport(x *web.Exchange) error {
 	caller := h.Caller(x)
 	err = h.StartJob(bookpage.ImportJob(b.ID), func(ctx context.Context, p problem.Progress) (done any, err error) {
 		err = h.Vault.Use(func(open *vault.Vault) (err error) {
-			done, err = operations.ReverseImport.Run(ctx, caller.Showing(p), &treasury.Treasury{Books: writing, Vault: open, CorrectInYear: true}, operations.BookItem{Book: b.ID.String(), ID: id})
+			done, err = bookops.ReverseImport.Run(ctx, caller.Showing(p), &treasury.Treasury{Books: writing, Vault: open, CorrectInYear: true}, bookops.BookItem{Book: b.ID.String(), ID: id})
 			return err
 		})
 		return done, err

@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // reconcileData is the data of the page "reconcile".
@@ -114,7 +114,7 @@ func (h *Handlers) reconcile(x *web.Exchange) error {
 	}
 
 	err = h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
-		return operations.Reconcile.Do(x.Context(), h.Caller(x), t, in)
+		return bookops.Reconcile.Do(x.Context(), h.Caller(x), t, in)
 	})
 	switch {
 	case err == nil:

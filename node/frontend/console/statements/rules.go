@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
@@ -15,7 +16,6 @@ import (
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // rulesData is the data of the page "rules", which lists the rules for statement lines or edits one.
@@ -155,7 +155,7 @@ func (h *Handlers) changeRules(x *web.Exchange) error {
 		return x.Redirect(b.Path() + "/register?answered")
 	case do == "save", do == "delete" && data.Number > 0:
 		err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-			return operations.EditRules.Do(x.Context(), h.Caller(x), t, treasury.RuleEdit{BookQuestion: b.Question(), Rules: data.edited(do == "save"), WithStarters: true})
+			return bookops.EditRules.Do(x.Context(), h.Caller(x), t, treasury.RuleEdit{BookQuestion: b.Question(), Rules: data.edited(do == "save"), WithStarters: true})
 		})
 		if err != nil {
 			return showRuleError(x, data, err)

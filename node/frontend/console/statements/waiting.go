@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/booker"
 	"pyvnode/node/apps/books/treasury/model"
@@ -14,7 +15,6 @@ import (
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // spareParts is the number of empty parts that are offered for splitting a line.
@@ -31,7 +31,7 @@ type waitingData struct {
 
 func (h *Handlers) listWaiting(x *web.Exchange, b bookpage.View) (inbox *treasury.Inbox, err error) {
 	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) (err error) {
-		inbox, err = operations.ListInbox.Run(x.Context(), h.Caller(x), t, b.Question())
+		inbox, err = bookops.ListInbox.Run(x.Context(), h.Caller(x), t, b.Question())
 		return err
 	})
 	return inbox, err

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/members"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/apps/ballots/roll"
@@ -15,7 +16,7 @@ import (
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 // addData is the data of the page "add", which adds one member to a ballot.
@@ -122,7 +123,7 @@ func (h *Handlers) registerMember(x *web.Exchange, b ballotpage.View, ask regist
 		if err := h.setVotingPage(x, r); err != nil {
 			return err
 		}
-		added, err = operations.AddMember.Run(x.Context(), h.Caller(x), r, ask)
+		added, err = ballotops.AddMember.Run(x.Context(), h.Caller(x), r, ask)
 		return err
 	})
 	return added, err
@@ -143,7 +144,7 @@ func (h *Handlers) deliverFirstCard(x *web.Exchange, b ballotpage.View, added *r
 	err := h.Mail.CardObstacle(x.Context())
 	if err == nil {
 		card := mail.Mailing{Kind: mail.Card, Of: b.ID.String(), Only: added.VoterID}
-		err = operations.SendMail.Do(x.Context(), h.Caller(x), h.sender(x), card)
+		err = serviceops.SendMail.Do(x.Context(), h.Caller(x), h.sender(x), card)
 	}
 	if err != nil {
 		return h.showVoterWith(x, voterData{Reg: added.VoterID, Added: true, NewCard: true, Unsent: problem.MessageOf(err)})

@@ -3,6 +3,7 @@ package votes
 import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/cards"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/text/locale"
@@ -11,7 +12,6 @@ import (
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/logo"
-	"pyvnode/node/services/operations"
 )
 
 // cardSaver returns a function that stores a new card's code, with the language chosen for it.
@@ -50,7 +50,7 @@ func (h *Handlers) removeCards(x *web.Exchange) error {
 	if !site.IsConfirmed(x) {
 		return h.confirmCardRemoval(x, &ballot)
 	}
-	if err := operations.DeleteCodes.Do(x.Context(), h.Caller(x), h.Data, ballot.BallotStatus); err != nil {
+	if err := ballotops.DeleteCodes.Do(x.Context(), h.Caller(x), h.Data, ballot.BallotStatus); err != nil {
 		return err
 	}
 	return x.Redirect("/elections/" + x.PathValue("ballot"))

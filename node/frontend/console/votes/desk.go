@@ -15,6 +15,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/cards"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/access/users"
@@ -25,7 +26,6 @@ import (
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/frontend/web/public"
-	"pyvnode/node/services/operations"
 )
 
 func (h *Handlers) deskRoutes() []web.Route {
@@ -160,7 +160,7 @@ func (h *Handlers) votesElsewhere(x *web.Exchange, n *registry.NamedVoter) *prob
 // startObjection shows the recorded vote for a slip's code and offers to challenge it.
 func (h *Handlers) startObjection(x *web.Exchange, data *deskData, code string) error {
 	a := ballots.Act{Action: election.ActionChallenge, Ballot: data.ID.String(), Code: code, Text: data.Text, DryRun: true}
-	plan, err := operations.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a)
+	plan, err := ballotops.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a)
 	if err != nil {
 		if explain.Error(err).Reason != "no-such-slip" {
 			return h.showDeskRefusal(x, data, err)
@@ -209,7 +209,7 @@ func (h *Handlers) findVoters(x *web.Exchange, data *deskData, text string) (fou
 
 // offerChoices shows the questions. Each voter gets the options in a different order.
 func (h *Handlers) offerChoices(x *web.Exchange, data *deskData, voter string) (err error) {
-	data.Plan, err = operations.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), ballots.Act{Action: election.ActionCast, Ballot: data.ID.String(), Voter: voter, DryRun: true})
+	data.Plan, err = ballotops.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), ballots.Act{Action: election.ActionCast, Ballot: data.ID.String(), Voter: voter, DryRun: true})
 	if err != nil {
 		return err
 	}
@@ -315,7 +315,7 @@ func (h *Handlers) reviewDeskAct(x *web.Exchange) error {
 		}
 	}
 	a.DryRun = true
-	plan, err := operations.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a)
+	plan, err := ballotops.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a)
 	if err != nil {
 		if a.Action == election.ActionCast && explain.Error(err).Reason == "bad-choice" {
 			if err := h.offerChoices(x, data, a.Voter); err != nil {
@@ -347,7 +347,7 @@ func (h *Handlers) saveDeskAct(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	if data.Done, err = operations.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a); err != nil {
+	if data.Done, err = ballotops.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a); err != nil {
 		return h.showDeskRefusal(x, data, err)
 	}
 	data.Code = ""

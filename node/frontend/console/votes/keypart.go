@@ -3,6 +3,7 @@ package votes
 import (
 	"pyvnode/ledger"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/explain"
@@ -10,7 +11,6 @@ import (
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 func (h *Handlers) keyPartRoutes() []web.Route {
@@ -68,7 +68,7 @@ func (h *Handlers) saveKeyPart(x *web.Exchange) error {
 		return h.showKeyPartProblem(x, data, err)
 	}
 	var raw []byte
-	err = operations.SaveKeyShare.Do(x.Context(), h.Caller(x), data.KeyPart, operations.ShareCopy{Save: func(share []byte) error {
+	err = ballotops.SaveKeyShare.Do(x.Context(), h.Caller(x), data.KeyPart, ballotops.ShareCopy{Save: func(share []byte) error {
 		raw = share
 		return nil
 	}})
@@ -91,7 +91,7 @@ func (h *Handlers) restoreKeyPart(x *web.Exchange) error {
 	if err != nil {
 		return h.showKeyPartProblem(x, data, web.BadRequest("take the copy that this party saved", "%v", err))
 	}
-	err = operations.RestoreKeyShare.Do(x.Context(), h.Caller(x), data.KeyPart, operations.ShareCopy{Secret: secret})
+	err = ballotops.RestoreKeyShare.Do(x.Context(), h.Caller(x), data.KeyPart, ballotops.ShareCopy{Secret: secret})
 	if err != nil {
 		return h.showKeyPartProblem(x, data, err)
 	}
@@ -112,7 +112,7 @@ func (h *Handlers) forgetKeyPart(x *web.Exchange) error {
 		}
 		return site.ShowStep(x, step)
 	}
-	err = operations.ForgetKeyShare.Do(x.Context(), h.Caller(x), data.KeyPart, false)
+	err = ballotops.ForgetKeyShare.Do(x.Context(), h.Caller(x), data.KeyPart, false)
 	if err != nil {
 		return h.showKeyPartProblem(x, data, err)
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/members"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/apps/ballots/roll"
@@ -14,7 +15,6 @@ import (
 	"pyvnode/node/frontend/console/peoplefile"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // listData is the data of the page "list", which adds voters to a ballot from the member list or a file.
@@ -107,7 +107,7 @@ func (h *Handlers) previewList(x *web.Exchange, data *listData, raw []byte) erro
 		ask := h.enterRollRequest(data)
 		ask.DryRun, ask.Shown = true, peoplefile.MaxRowsShown
 		ask.KeepMembers = true // the preview explains the checkbox before it is ticked
-		data.Entered, err = operations.EnterRoll.Run(x.Context(), h.Caller(x), r, rollOf(raw, ask))
+		data.Entered, err = ballotops.EnterRoll.Run(x.Context(), h.Caller(x), r, rollOf(raw, ask))
 		return err
 	})
 	if data.Entered != nil {
@@ -145,11 +145,11 @@ func (h *Handlers) enterRollRequest(data *listData) registry.EnterRoll {
 }
 
 // rollOf returns the people of a file, or those of the member list if raw is nil.
-func rollOf(raw []byte, ask registry.EnterRoll) operations.Roll {
+func rollOf(raw []byte, ask registry.EnterRoll) ballotops.Roll {
 	if raw == nil {
-		return operations.Roll{EnterRoll: ask}
+		return ballotops.Roll{EnterRoll: ask}
 	}
-	return operations.Roll{EnterRoll: ask, File: bytes.NewReader(raw)}
+	return ballotops.Roll{EnterRoll: ask, File: bytes.NewReader(raw)}
 }
 
 // enterList registers the previewed voters in a job. If that is quick, the user goes straight back
@@ -182,7 +182,7 @@ func (h *Handlers) enterList(x *web.Exchange) error {
 		var done *registry.Entered
 		err := h.Vault.Use(func(open *vault.Vault) (err error) {
 			r.Vault = open
-			done, err = operations.EnterRoll.Run(ctx, caller.Showing(p), r, rollOf(raw, ask))
+			done, err = ballotops.EnterRoll.Run(ctx, caller.Showing(p), r, rollOf(raw, ask))
 			return err
 		})
 		return done, err

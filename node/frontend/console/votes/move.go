@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"pyvnode/ledger/record"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/apps/ballots/roll"
 	"pyvnode/node/base/explain"
@@ -13,7 +14,6 @@ import (
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // moveData is the data of the page "move", which moves voters to another desk or to cards.
@@ -71,7 +71,7 @@ func (h *Handlers) moveVoters(x *web.Exchange) error {
 			if err := h.setVotingPage(x, r); err != nil {
 				return err
 			}
-			plan, err := operations.MoveVoters.Run(x.Context(), h.Caller(x), r, ask)
+			plan, err := ballotops.MoveVoters.Run(x.Context(), h.Caller(x), r, ask)
 			var refused *problem.RefusedError
 			if errors.As(err, &refused) {
 				data.Problem = explain.Error(err)
@@ -90,12 +90,12 @@ func (h *Handlers) moveVoters(x *web.Exchange) error {
 	caller := h.Caller(x)
 	err = h.StartJob(moveJobName(data.ID), func(ctx context.Context, p problem.Progress) (any, error) {
 		if !ask.StoreCodes { // no names are needed
-			return operations.MoveVoters.Run(ctx, caller.Showing(p), r, ask)
+			return ballotops.MoveVoters.Run(ctx, caller.Showing(p), r, ask)
 		}
 		var done *registry.Moved
 		err := h.Vault.Use(func(open *vault.Vault) (err error) {
 			r.Vault = open
-			done, err = operations.MoveVoters.Run(ctx, caller.Showing(p), r, ask)
+			done, err = ballotops.MoveVoters.Run(ctx, caller.Showing(p), r, ask)
 			return err
 		})
 		return done, err

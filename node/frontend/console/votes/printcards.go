@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/cards"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/access/users"
@@ -15,7 +16,7 @@ import (
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 func (h *Handlers) printRoutes() []web.Route {
@@ -162,7 +163,7 @@ func (h *Handlers) sendPrintout(x *web.Exchange, ask PrintRequest) error {
 		write = cards.Write
 	}
 	var document bytes.Buffer
-	err = operations.PrintCards.Do(x.Context(), h.Caller(x), out, func() error {
+	err = ballotops.PrintCards.Do(x.Context(), h.Caller(x), out, func() error {
 		if err := write(&document, out.About, out.Voters); err != nil || strings.TrimSpace(ask.Find) != "" || ask.voter != "" {
 			return err
 		}
@@ -197,7 +198,7 @@ func (ask PrintRequest) filter() func(*cards.Voter) bool {
 // dropEmailed removes the cards that have been emailed, or are about to be.
 func (h *Handlers) dropEmailed(x *web.Exchange, out *registry.Printout) error {
 	ask := mail.Mailing{Kind: mail.Card, Of: out.Ballot.ID.String(), DryRun: true}
-	report, err := operations.SendMail.Run(x.Context(), h.Caller(x), mail.Sender{Service: h.Mail}, ask)
+	report, err := serviceops.SendMail.Run(x.Context(), h.Caller(x), mail.Sender{Service: h.Mail}, ask)
 	if err != nil {
 		return err
 	}

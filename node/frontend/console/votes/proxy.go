@@ -4,12 +4,13 @@ import (
 	"cmp"
 	"strings"
 
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/mail"
-	"pyvnode/node/services/operations"
+	"pyvnode/node/services/serviceops"
 )
 
 // proxyChange is a request to appoint or end a proxy.
@@ -72,7 +73,7 @@ func (h *Handlers) readProxyChange(x *web.Exchange) (*proxyChange, error) {
 func (h *Handlers) changeDeskProxy(x *web.Exchange, c *proxyChange) error {
 	step := c.step()
 	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
-		plan, err := operations.GiveProxy.Run(x.Context(), h.Caller(x), r, c.request(x))
+		plan, err := ballotops.GiveProxy.Run(x.Context(), h.Caller(x), r, c.request(x))
 		if err != nil {
 			return err
 		}
@@ -91,7 +92,7 @@ func (h *Handlers) changeDeskProxy(x *web.Exchange, c *proxyChange) error {
 
 // handOverCard changes the proxy of a voter who has a card, and gives whoever now votes a new one.
 func (h *Handlers) handOverCard(x *web.Exchange, c *proxyChange) error {
-	done, err := operations.HandOverCard.Run(x.Context(), h.Caller(x), h.sender(x), c.request(x))
+	done, err := serviceops.HandOverCard.Run(x.Context(), h.Caller(x), h.sender(x), c.request(x))
 	if err != nil {
 		return err
 	}

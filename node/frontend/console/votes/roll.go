@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"errors"
 
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 func (h *Handlers) rollRoutes() []web.Route {
@@ -83,7 +83,7 @@ func (h *Handlers) sendRollTable(x *web.Exchange) error {
 		if r.Vault == nil {
 			return vault.ErrLocked
 		}
-		voters, err := operations.ExportVoters.Run(x.Context(), h.Caller(x), r, of)
+		voters, err := ballotops.ExportVoters.Run(x.Context(), h.Caller(x), r, of)
 		return errors.Join(err, registry.WriteVoters(&out, voters))
 	})
 	if err != nil {
@@ -100,7 +100,7 @@ func (h *Handlers) sendReminders(x *web.Exchange) error {
 		if err := h.setVotingPage(x, r); err != nil {
 			return err
 		}
-		reminders, err := operations.RemindVoters.Run(x.Context(), h.Caller(x), r, ballot)
+		reminders, err := ballotops.RemindVoters.Run(x.Context(), h.Caller(x), r, ballot)
 		if err != nil {
 			return err
 		}

@@ -6,13 +6,13 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // approveField is sent by a closing page that warned that the totals could reveal votes. It approves
@@ -62,7 +62,7 @@ func (h *Handlers) confirmStep(x *web.Exchange) error {
 		return err
 	}
 	a.DryRun = true
-	plan, err := operations.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a)
+	plan, err := ballotops.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a)
 	if err != nil {
 		return err
 	}
@@ -192,7 +192,7 @@ func (h *Handlers) performStep(x *web.Exchange) error {
 		}
 		return x.Redirect(back)
 	}
-	done, err := operations.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a)
+	done, err := ballotops.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a)
 	if err != nil {
 		return err
 	}
@@ -234,7 +234,7 @@ func (h *Handlers) startClosing(x *web.Exchange, a ballots.Act) error {
 	err = h.StartJob(ballotpage.ClosingJobName(s.ID), func(ctx context.Context, p problem.Progress) (any, error) {
 		for _, act := range acts {
 			// If the ballot has an automatic end, the scheduler may have closed it already.
-			_, err := operations.ActInBallot.Run(ctx, caller.Showing(p), elections, act)
+			_, err := ballotops.ActInBallot.Run(ctx, caller.Showing(p), elections, act)
 			if err != nil && explain.Error(err).Reason != string(election.ReasonAlready) {
 				return nil, err
 			}

@@ -8,12 +8,12 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
-	"pyvnode/node/services/operations"
 )
 
 // voterData is what the page "voter" shows: what happened to one voter.
@@ -141,7 +141,7 @@ func (h *Handlers) reissue(x *web.Exchange, r *registry.Registry, of registry.Re
 	if err := h.setVotingPage(x, r); err != nil {
 		return nil, err
 	}
-	done, err := operations.ReissueCard.Run(x.Context(), h.Caller(x), r, operations.NewCard{Reissue: of, Keep: cardSaver(x, r.Vault)})
+	done, err := ballotops.ReissueCard.Run(x.Context(), h.Caller(x), r, ballotops.NewCard{Reissue: of, Keep: cardSaver(x, r.Vault)})
 	if err != nil || !of.DryRun {
 		return done, err
 	}
@@ -172,7 +172,7 @@ func (h *Handlers) registerPerson(x *web.Exchange) error {
 		}
 		by := x.PostFormValue("by")
 		if of.Opened != nil && !site.IsConfirmed(x) { // before the opening, a registration can be undone
-			plan, err := operations.RegisterVoter.Run(x.Context(), h.Caller(x), r, operations.Registration{Entry: &e, By: by})
+			plan, err := ballotops.RegisterVoter.Run(x.Context(), h.Caller(x), r, ballotops.Registration{Entry: &e, By: by})
 			if err != nil {
 				return err
 			}
@@ -181,7 +181,7 @@ func (h *Handlers) registerPerson(x *web.Exchange) error {
 			}
 			return site.ShowStep(x, h.describeNewCard(x, r, plan, site.Step{Do: "person.register", Back: "/voters/person/" + e.ID.String()}))
 		}
-		done, err := operations.RegisterVoter.Run(x.Context(), h.Caller(x), r, operations.Registration{Entry: &e, By: by, Keep: cardSaver(x, r.Vault)})
+		done, err := ballotops.RegisterVoter.Run(x.Context(), h.Caller(x), r, ballotops.Registration{Entry: &e, By: by, Keep: cardSaver(x, r.Vault)})
 		if err != nil {
 			return err
 		}

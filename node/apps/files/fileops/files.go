@@ -1,0 +1,60 @@
+package fileops
+
+import (
+	"context"
+
+	"pyvnode/node/core/operations"
+
+	"pyvnode/node/apps/files"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/client"
+)
+
+var readsFiles = operations.Spec{Needs: users.Files}
+
+// The operations on files. The journal gets only IDs, because it would keep a name after an erasure.
+var (
+	ListFiles = operations.Unary(&Table, (*files.Service).List, operations.Spec{
+		Needs:   users.Files,
+		Socket:  "/v1/files/list",
+		Route:   "GET /files",
+		Query:   "pending after rows",
+		Summary: "The files that this party owns or was sent, newest first",
+	})
+	ShowFile = operations.Unary(&Table, (*files.Service).Show,
+		readsFiles.OnSocket("/v1/files/show").InAPI("GET /files/{id}", "A file, and who says that they received or erased it"))
+	FileReceipt = operations.Unary(&Table, (*files.Service).Receipt,
+		readsFiles.OnSocket("/v1/files/receipt").InAPI("GET /files/{id}/receipt", "The receipt of a confirmed file"))
+	AwaitFileReceipt = operations.Unary(&Table, (*files.Service).AwaitReceipt, readsFiles.OnSocket("/v1/files/await"))
+	CheckFiles       = operations.Unary(&Table, (*files.Service).Check, readsFiles.OnSocket("/v1/files/check"))
+
+	AddFile = operations.Define(&Table, operations.Changing("file added", users.Files),
+		func(ctx context.Context, c *operations.Call, s *files.Service, in files.Upload) (*client.File, error) {
+			f, err := s.Add(ctx, in)
+			if err == nil {
+				c.On = f.ID
+			}
+			return f, err
+		})
+
+	// OpenFile may return a download with an error. The caller must close it in any case.
+	OpenFile = operations.Define(&Table, operations.Exporting("file downloaded", users.Files),
+		func(ctx context.Context, c *operations.Call, s *files.Service, in files.Ref) (*files.Download, error) {
+			download, err := s.Open(ctx, in)
+			if err == nil {
+				c.On = download.ID.String()
+			}
+			return download, err
+		})
+
+	// EraseFile is lenient, because erasing is how an operator frees a full disk.
+	EraseFile = operations.Define(&Table, erasesFile, func(ctx context.Context, c *operations.Call, s *files.Service, in files.EraseRequest) (*client.FileErasure, error) {
+		erasure, err := s.Erase(ctx, in, c.Progress)
+		if erasure != nil {
+			c.On = erasure.File.ID
+		}
+		return erasure, err
+	})
+	erasesFile = operations.Changing("file erased", users.Files).Leniently().
+			OnSocket("/v1/files/erase").InAPI("DELETE /files/{id}", "Erase a file from this node; its owner thereby asks the recipients to do so")
+)

@@ -1,0 +1,47 @@
+package files
+
+import (
+	"context"
+
+	"pyvnode/node/core/privacy"
+	"pyvnode/node/core/stores"
+)
+
+// Stores lists the directories of files in a data directory.
+var Stores = stores.Table{
+	{
+		Path: Dir, Scope: stores.ScopeNode, Backup: stores.BackupNever, Dir: true, Private: true,
+		Erase:    reportFiles,
+		Contents: "notarised files, which are not encrypted, and markers of erased ones",
+	},
+	{
+		// Each file is a store of its own, so that a missing or damaged one keeps its last copy.
+		Path: OwnDir + "/*", Scope: stores.ScopeNode, Backup: stores.BackupSecret,
+		Collection: &stores.Collection{
+			IsLeftover: isLeftover,
+			Snapshots:  snapshots,
+			Warnings:   backupWarnings,
+			Restored:   restoredFiles,
+		},
+		Contents: "the files that this party added, and a marker for each file that it erased",
+	},
+	{
+		Path: ReceivedDir, Scope: stores.ScopeNode, Backup: stores.BackupNever, Dir: true,
+		Contents: "the files that other parties shared with this one",
+		Loss:     "other parties' files are not in the backup: the node fetches them again from a party that still has them",
+	},
+	{
+		Path: PartialDir, Scope: stores.ScopeTemporary, Backup: stores.BackupNever, Dir: true,
+		Contents: "files that are being uploaded or fetched",
+	},
+}
+
+// restoredFiles is advice in the report of a restore that brings files back.
+const restoredFiles = "files that were erased since the backup are back. They show as \"to erase\" once another node returns " +
+	"the record of their erasure. If no other node had that record, repeat those erasures yourself"
+
+// reportFiles is the [privacy.Eraser] of the files, which an erasure of people leaves alone.
+func reportFiles(_ context.Context, e *privacy.Erasure, _ string) error {
+	e.Remains("Notarised files are not in the vault, and stay until each is erased.")
+	return nil
+}
