@@ -56,7 +56,7 @@ quick: ## rerun only the tests that a change affects, without the end-to-end tes
 UNRACED = cmd/pyvnode cmd/pyvnode/% ledger/book/report ledger/count \
 	ledger/election ledger/election/ranked ledger/handover ledger/proof ledger/sealed/ceremony ledger/store/raw \
 	legacy/chainfile legacy/client legacy/dataroot legacy/wire node/apps/ballots/cards \
-	node/apps/ballots/roll node/apps/books/bank node/apps/books/treasury/% node/services/logo node/core/operations node/core/original/desktop node/base/settings node/base/text/% scripts/%
+	node/apps/ballots/roll node/apps/books/bank node/apps/books/treasury/% node/services/logo node/core/operations node/apps/ballots/ballotops node/core/original/desktop node/base/settings node/base/text/% scripts/%
 RACE_GO = GOGC=400 GOTOOLCHAIN=go1.27.3+auto CGO_ENABLED=1 $(GO)
 race: ## run the tests of concurrent code with the race detector; needs a C compiler, and downloads a newer Go
 	$(RACE_GO) test -race -vet=off -p 3 -shuffle=on -timeout 1h ./p2p $(filter-out $(addprefix $(shell $(GO) list -m)/,$(UNRACED)),$(shell $(GO) list ./...))

@@ -2,7 +2,7 @@
 // API, the public and voting pages (web), the socket for commands (localapi), and the public address
 // (reach). It has no code of its own.
 //
-// A front end parses its input, calls node/core/operations or an application, and renders the
+// A front end parses its input, runs an operation or calls an application, and renders the
 // result. It has no rules of its own.
 //
 // The tests in this directory start a whole node. They share one test program, because linking a node

@@ -360,7 +360,11 @@ func (s *schemas) of(t reflect.Type) object {
 }
 
 // subjects are the packages whose types have schemas of the same name. Names of releases stay.
-var subjects = []string{"problem", "health", "records", "intake", "compare", "ballots", "registry", "books", "treasury", "model", "classify", "balances", "donors", "taxclaim", "published", "web", "api", "feed", "network", "votes", "operations"}
+var subjects = []string{
+	"problem", "health", "records", "intake", "compare", "ballots", "registry", "books", "treasury", "model", "classify",
+	"balances", "donors", "taxclaim", "published", "web", "api", "feed", "network", "votes",
+	"operations", "ballotops", "bookops", "fileops", "serviceops",
+}
 
 // releasedNames keeps the schema names of types and packages that were renamed after a release.
 var releasedNames = strings.NewReplacer(
