@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"pyvnode/ledger/delay"
-
 	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/ledger/delay"
 )
 
 // flushPeers is the maximum number of neighbours that [gossip.flush] waits for.

@@ -5,11 +5,11 @@ import (
 	"strings"
 	"time"
 
-	"pyvnode/ledger/delay"
-
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/peerstore"
+
+	"pyvnode/ledger/delay"
 )
 
 // reviewer is the state of the loop that keeps an observer's [sources].

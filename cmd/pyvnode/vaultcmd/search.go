@@ -44,7 +44,8 @@ which other users could see. Search by:
 				if err != nil {
 					return err
 				}
-				found, err := serviceops.SearchVault.Run(cmd.Context(), a.Caller(), v, serviceops.VaultQuery{Apps: node.VaultApps, Text: text, Ballot: aliases[0], Aliases: aliases[1:], Limit: limit})
+				query := serviceops.VaultQuery{Apps: node.VaultApps, Text: text, Ballot: aliases[0], Aliases: aliases[1:], Limit: limit}
+				found, err := serviceops.SearchVault.Run(cmd.Context(), a.Caller(), v, query)
 				if err != nil {
 					return err
 				}

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/text/language"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/locale"
-
-	"golang.org/x/text/language"
 )
 
 // DraftMeeting makes a ballot a meeting. Its draft then needs no questions.

@@ -11,10 +11,10 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
-
-	"github.com/google/uuid"
 )
 
 // maxCopy is the maximum size of a vault copy in bytes. It exceeds that of a vault with

@@ -53,39 +53,45 @@ type (
 
 // The operations on files of the data directory, which is their service.
 var (
-	ChooseSettings = Action(&Table, Changing("settings chosen", users.Admin), func(_ context.Context, c *Call, data string, in Choice) error {
-		c.On = in.On
-		c.Detail = in.Detail
-		return settings.Choose(data, in.Values)
-	})
-	ScheduleBackups = Action(&Table, Changing("settings chosen", users.Admin), func(_ context.Context, c *Call, data string, in BackupSchedule) error {
-		c.On = settings.BackupDir
-		c.Detail = in.Dir
-		probe := filepath.Join(in.Dir, ".pyvnode-can-write")
-		if err := cmp.Or(os.WriteFile(probe, nil, 0o600), os.Remove(probe)); err != nil {
-			hint := cmp.Or(sandbox.Cause(err), "create the folder, and allow pyvnode to write there")
-			return problem.Refuse(problem.ClassUsage, "usage", hint, "this folder cannot be written to: %v", errors.Unwrap(err))
-		}
-		if err := health.ForgetDestination(data, filepath.Clean(in.Dir)); err != nil {
-			return err
-		}
-		return settings.Choose(data, map[string]string{settings.BackupDir: in.Dir, settings.BackupRecipients: in.Recipient})
-	})
-	SetPeerAddress = Action(&Table, Changing("peer address changed", users.Admin), func(_ context.Context, c *Call, data string, in PeerAddress) error {
-		c.On = in.Party.String()
-		c.Detail = in.Address
-		return settings.SetPeer(data, in.Party.PeerID(), in.Address)
-	})
-	AddPeers = Action(&Table, Changing("peers added", users.Admin), func(_ context.Context, c *Call, data string, addrs []string) error {
-		c.Detail = strings.Join(addrs, " ")
-		return settings.AddPeers(data, addrs...)
-	})
-	DismissKeyAlarm = Define(&Table, Changing("key alarm dismissed", users.Admin), func(_ context.Context, _ *Call, data string, _ None) (bool, error) {
-		return health.DismissForeign(data)
-	})
-	DismissRestoreReport = Define(&Table, Changing("restore report dismissed", users.Admin), func(_ context.Context, _ *Call, data string, _ None) (bool, error) {
-		return health.DismissRestoreReport(data)
-	})
+	ChooseSettings = Action(&Table, Changing("settings chosen", users.Admin),
+		func(_ context.Context, c *Call, data string, in Choice) error {
+			c.On = in.On
+			c.Detail = in.Detail
+			return settings.Choose(data, in.Values)
+		})
+	ScheduleBackups = Action(&Table, Changing("settings chosen", users.Admin),
+		func(_ context.Context, c *Call, data string, in BackupSchedule) error {
+			c.On = settings.BackupDir
+			c.Detail = in.Dir
+			probe := filepath.Join(in.Dir, ".pyvnode-can-write")
+			if err := cmp.Or(os.WriteFile(probe, nil, 0o600), os.Remove(probe)); err != nil {
+				hint := cmp.Or(sandbox.Cause(err), "create the folder, and allow pyvnode to write there")
+				return problem.Refuse(problem.ClassUsage, "usage", hint, "this folder cannot be written to: %v", errors.Unwrap(err))
+			}
+			if err := health.ForgetDestination(data, filepath.Clean(in.Dir)); err != nil {
+				return err
+			}
+			return settings.Choose(data, map[string]string{settings.BackupDir: in.Dir, settings.BackupRecipients: in.Recipient})
+		})
+	SetPeerAddress = Action(&Table, Changing("peer address changed", users.Admin),
+		func(_ context.Context, c *Call, data string, in PeerAddress) error {
+			c.On = in.Party.String()
+			c.Detail = in.Address
+			return settings.SetPeer(data, in.Party.PeerID(), in.Address)
+		})
+	AddPeers = Action(&Table, Changing("peers added", users.Admin),
+		func(_ context.Context, c *Call, data string, addrs []string) error {
+			c.Detail = strings.Join(addrs, " ")
+			return settings.AddPeers(data, addrs...)
+		})
+	DismissKeyAlarm = Define(&Table, Changing("key alarm dismissed", users.Admin),
+		func(_ context.Context, _ *Call, data string, _ None) (bool, error) {
+			return health.DismissForeign(data)
+		})
+	DismissRestoreReport = Define(&Table, Changing("restore report dismissed", users.Admin),
+		func(_ context.Context, _ *Call, data string, _ None) (bool, error) {
+			return health.DismissRestoreReport(data)
+		})
 )
 
 // The operations on a running node.
@@ -93,35 +99,41 @@ var (
 	AddOriginalServer    = onName(Changing("host added", users.Admin), Originals.AddHost)
 	RemoveOriginalServer = onName(Changing("host deleted", users.Admin), Originals.RemoveHost)
 
-	DeleteUserFile = Action(&Table, Changing("file deleted", users.Admin), func(_ context.Context, c *Call, o Originals, f UserFile) error {
-		c.On = f.User
-		c.Detail = f.Name
-		return o.DeleteFile(f.User, f.Name)
-	})
-	SetLogLevels = Action(&Table, Changing("log levels set", users.Admin).Leniently(), func(_ context.Context, c *Call, l *settings.Levels, levels []string) error {
-		c.Detail = strings.Join(levels, ",")
-		return l.Set(levels...)
-	})
-	MarkCopied = Action(&Table, Changing("marked as a copy", users.Admin), func(ctx context.Context, _ *Call, data string, _ None) error {
-		if err := datadir.MarkCopied(ctx, data); err != nil {
-			return err
-		}
-		return audit.ForgetBaseline(store.CachePath(data))
-	})
-	AnswerDoubt = Define(&Table, Changing("question of lost records answered", users.Admin), func(ctx context.Context, c *Call, data string, answer datadir.DoubtAnswer) (bool, error) {
-		c.Detail = "nothing was lost"
-		if answer.Lost {
-			c.Detail = "records may be lost"
-		}
-		return datadir.AnswerDoubt(ctx, data, answer)
-	})
-	ConfirmOnlyCopy = Action(&Table, Changing("only copy confirmed", users.Admin), func(_ context.Context, _ *Call, confirm func() error, _ None) error {
-		return confirm()
-	})
-	StopNode = Action(&Table, Changing("stop requested", users.Admin).Leniently(), func(_ context.Context, _ *Call, stop func(), _ None) error {
-		stop()
-		return nil
-	})
+	DeleteUserFile = Action(&Table, Changing("file deleted", users.Admin),
+		func(_ context.Context, c *Call, o Originals, f UserFile) error {
+			c.On = f.User
+			c.Detail = f.Name
+			return o.DeleteFile(f.User, f.Name)
+		})
+	SetLogLevels = Action(&Table, Changing("log levels set", users.Admin).Leniently(),
+		func(_ context.Context, c *Call, l *settings.Levels, levels []string) error {
+			c.Detail = strings.Join(levels, ",")
+			return l.Set(levels...)
+		})
+	MarkCopied = Action(&Table, Changing("marked as a copy", users.Admin),
+		func(ctx context.Context, _ *Call, data string, _ None) error {
+			if err := datadir.MarkCopied(ctx, data); err != nil {
+				return err
+			}
+			return audit.ForgetBaseline(store.CachePath(data))
+		})
+	AnswerDoubt = Define(&Table, Changing("question of lost records answered", users.Admin),
+		func(ctx context.Context, c *Call, data string, answer datadir.DoubtAnswer) (bool, error) {
+			c.Detail = "nothing was lost"
+			if answer.Lost {
+				c.Detail = "records may be lost"
+			}
+			return datadir.AnswerDoubt(ctx, data, answer)
+		})
+	ConfirmOnlyCopy = Action(&Table, Changing("only copy confirmed", users.Admin),
+		func(_ context.Context, _ *Call, confirm func() error, _ None) error {
+			return confirm()
+		})
+	StopNode = Action(&Table, Changing("stop requested", users.Admin).Leniently(),
+		func(_ context.Context, _ *Call, stop func(), _ None) error {
+			stop()
+			return nil
+		})
 	BeginAudit = Action(&Table, Changing("audit begun", anyUser), func(_ context.Context, _ *Call, a Auditor, _ None) error {
 		return a.BeginAudit()
 	})

@@ -72,7 +72,9 @@ func Unary[T, In, Out any](t *Entries, method func(T, context.Context, In, probl
 }
 
 // Streaming is like [Unary], for a method with any number of outputs.
-func Streaming[T, In, Out any](t *Entries, method func(T, context.Context, In, problem.Progress, func(Out) error) error, s Spec) Stream[T, In, Out] {
+func Streaming[T, In, Out any](
+	t *Entries, method func(T, context.Context, In, problem.Progress, func(Out) error) error, s Spec,
+) Stream[T, In, Out] {
 	return DefineStream(t, s, func(ctx context.Context, c *Call, service T, in In, each func(Out) error) error {
 		return method(service, ctx, in, c.Progress, each)
 	})

@@ -33,24 +33,28 @@ var (
 	RenewGuest    = onName(Changing("invitation renewed", users.Admin), (*founding.Service).Renew)
 	UninviteGuest = onName(Changing("invitation withdrawn", users.Admin), (*founding.Service).Uninvite)
 
-	PlanNetwork = Action(&Table, Changing("network planned", users.Admin), func(_ context.Context, c *Call, s *founding.Service, in NetworkPlan) error {
-		c.On = in.Network
-		return s.Begin(in.Network, in.Party, in.Others, in.Private)
-	})
-	AbandonNetwork = Action(&Table, Changing("network abandoned", users.Admin), func(_ context.Context, _ *Call, s *founding.Service, _ None) error {
-		return s.Abandon()
-	})
-	ConfirmGuest = Action(&Table, Changing("party confirmed", users.Admin), func(_ context.Context, c *Call, s *founding.Service, in GuestPhrase) error {
-		c.On = in.ID
-		return s.Confirm(in.ID, in.Phrase)
-	})
-	ComparePhrase = Action(&Table, Changing("words compared", users.Admin), func(_ context.Context, c *Call, s *founding.Service, same bool) error {
-		c.On = "others"
-		if same {
-			c.On = "the same"
-		}
-		return s.Compared(same)
-	})
+	PlanNetwork = Action(&Table, Changing("network planned", users.Admin),
+		func(_ context.Context, c *Call, s *founding.Service, in NetworkPlan) error {
+			c.On = in.Network
+			return s.Begin(in.Network, in.Party, in.Others, in.Private)
+		})
+	AbandonNetwork = Action(&Table, Changing("network abandoned", users.Admin),
+		func(_ context.Context, _ *Call, s *founding.Service, _ None) error {
+			return s.Abandon()
+		})
+	ConfirmGuest = Action(&Table, Changing("party confirmed", users.Admin),
+		func(_ context.Context, c *Call, s *founding.Service, in GuestPhrase) error {
+			c.On = in.ID
+			return s.Confirm(in.ID, in.Phrase)
+		})
+	ComparePhrase = Action(&Table, Changing("words compared", users.Admin),
+		func(_ context.Context, c *Call, s *founding.Service, same bool) error {
+			c.On = "others"
+			if same {
+				c.On = "the same"
+			}
+			return s.Compared(same)
+		})
 	AcceptInvitation = Action(&Table, Changing("invitation answered", users.Admin),
 		func(ctx context.Context, c *Call, s *founding.Service, in Acceptance) error {
 			c.On = in.Invitation.Network

@@ -15,13 +15,12 @@ import (
 	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/files/fileops"
-	"pyvnode/node/core/operations"
-	"pyvnode/node/services/serviceops"
-
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/services/serviceops"
 )
 
 // attempt runs an entry with its work replaced by one that ends in outcome.

@@ -23,15 +23,18 @@ var plainRecords = Spec{Effect: Records, AnyUser: true}
 
 // The operations that store records of any kind.
 var (
-	PutRecord = Define(&Table, plainRecords, func(ctx context.Context, _ *Call, w *intake.Writer, in intake.PutRequest) (records.Outcome, error) {
-		return w.Put(ctx, in)
-	})
-	PutMinted = Define(&Table, plainRecords, func(ctx context.Context, _ *Call, w *intake.Writer, in records.Input) (records.Outcome, error) {
-		return w.WriteOne(ctx, in)
-	})
-	PutRecords = Define(&Table, plainRecords, func(ctx context.Context, _ *Call, w *intake.Writer, in RecordStream) (records.Summary, error) {
-		return w.Write(ctx, in.Inputs, in.FailFast, in.Report)
-	})
+	PutRecord = Define(&Table, plainRecords,
+		func(ctx context.Context, _ *Call, w *intake.Writer, in intake.PutRequest) (records.Outcome, error) {
+			return w.Put(ctx, in)
+		})
+	PutMinted = Define(&Table, plainRecords,
+		func(ctx context.Context, _ *Call, w *intake.Writer, in records.Input) (records.Outcome, error) {
+			return w.WriteOne(ctx, in)
+		})
+	PutRecords = Define(&Table, plainRecords,
+		func(ctx context.Context, _ *Call, w *intake.Writer, in RecordStream) (records.Summary, error) {
+			return w.Write(ctx, in.Inputs, in.FailFast, in.Report)
+		})
 )
 
 // The operations of package client. It gets a record with [records.Reader.Find].

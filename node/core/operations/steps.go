@@ -26,13 +26,14 @@ func NewStep(t *Entries, effect Effect, journal string, needs users.Roles) Step 
 
 // importStep is the step of an import from any kind of file, after which the next check audits everything.
 func importStep() Step {
-	return Step{Action(&Table, Changing("import", users.Admin), func(_ context.Context, c *Call, work func(*Note) error, n Note) error {
-		c.On = n.On
-		if err := audit.ForgetBaseline(store.CachePath(c.Data)); err != nil {
-			return err
-		}
-		return work(&c.Note)
-	})}
+	return Step{Action(&Table, Changing("import", users.Admin),
+		func(_ context.Context, c *Call, work func(*Note) error, n Note) error {
+			c.On = n.On
+			if err := audit.ForgetBaseline(store.CachePath(c.Data)); err != nil {
+				return err
+			}
+			return work(&c.Note)
+		})}
 }
 
 // Do runs the step on a target. work can complete the note.

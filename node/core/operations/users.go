@@ -61,24 +61,27 @@ var (
 	AddProgram  = Define(&Table, Changing("user added", users.Admin), addProgram)
 	ChangeRoles = Define(&Table, Changing("user role", users.Admin), changeRoles)
 
-	DeleteUser = Action(&Table, Changing("user deleted", users.Admin), func(ctx context.Context, c *Call, a *users.Accounts, name string) error {
-		c.On = name
-		return a.Delete(ctx, name, c.accountRules()...)
-	})
-	DisableUser = Action(&Table, Changing("user disabled", users.Admin), func(ctx context.Context, c *Call, a *users.Accounts, in Switch) error {
-		c.On = in.Name
-		if !in.On {
-			c.What = "user enabled"
-		}
-		return a.SetDisabled(ctx, in.Name, in.On, c.accountRules()...)
-	})
-	SetWebOnly = Action(&Table, Changing("user web-only", users.Admin), func(ctx context.Context, c *Call, a *users.Accounts, in Switch) error {
-		c.On = in.Name
-		if !in.On {
-			c.What = "user not-web-only"
-		}
-		return a.SetWebOnly(ctx, in.Name, in.On)
-	})
+	DeleteUser = Action(&Table, Changing("user deleted", users.Admin),
+		func(ctx context.Context, c *Call, a *users.Accounts, name string) error {
+			c.On = name
+			return a.Delete(ctx, name, c.accountRules()...)
+		})
+	DisableUser = Action(&Table, Changing("user disabled", users.Admin),
+		func(ctx context.Context, c *Call, a *users.Accounts, in Switch) error {
+			c.On = in.Name
+			if !in.On {
+				c.What = "user enabled"
+			}
+			return a.SetDisabled(ctx, in.Name, in.On, c.accountRules()...)
+		})
+	SetWebOnly = Action(&Table, Changing("user web-only", users.Admin),
+		func(ctx context.Context, c *Call, a *users.Accounts, in Switch) error {
+			c.On = in.Name
+			if !in.On {
+				c.What = "user not-web-only"
+			}
+			return a.SetWebOnly(ctx, in.Name, in.On)
+		})
 	SetPassword = Action(&Table, Changing("user password-changed", users.Admin),
 		func(ctx context.Context, c *Call, a *users.Accounts, in Login) error {
 			c.On = in.Name

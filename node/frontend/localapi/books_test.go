@@ -4,14 +4,13 @@ import (
 	"errors"
 	"testing"
 
-	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/nodetest"
-
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/localapi/remote"
+	"pyvnode/node/nodetest"
 )
 
 // TestBooks: what the running node says of books is what is said in its process, and a refusal

@@ -6,15 +6,14 @@ import (
 	"strings"
 	"testing"
 
-	"pyvnode/node/frontend/localapi"
-	"pyvnode/node/nodetest"
-
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/localapi/remote"
+	"pyvnode/node/nodetest"
 )
 
 // TestElections: what the running node says of ballots is what is said in its process, and a

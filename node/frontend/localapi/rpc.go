@@ -11,10 +11,9 @@ import (
 	"net/http"
 	"time"
 
-	"pyvnode/node/base/explain"
-
 	"pyvnode/ledger/jsonlimit"
 	"pyvnode/node/base/access/journal"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/operations"
@@ -154,7 +153,9 @@ func readJSON(w http.ResponseWriter, r *http.Request, limit int64, into any) err
 }
 
 // Call runs a unary operation on the running node.
-func Call[T, In, Out any](ctx context.Context, c *Client, op operations.Operation[T, In, Out], in In, p problem.Progress) (out Out, err error) {
+func Call[T, In, Out any](
+	ctx context.Context, c *Client, op operations.Operation[T, In, Out], in In, p problem.Progress,
+) (out Out, err error) {
 	err = exchange(ctx, c, op.Entry.Socket, in, p, func(item Out) error {
 		out = item
 		return nil
@@ -163,7 +164,9 @@ func Call[T, In, Out any](ctx context.Context, c *Client, op operations.Operatio
 }
 
 // CallEach runs a streaming operation on the running node.
-func CallEach[T, In, Out any](ctx context.Context, c *Client, op operations.Stream[T, In, Out], in In, p problem.Progress, each func(Out) error) error {
+func CallEach[T, In, Out any](
+	ctx context.Context, c *Client, op operations.Stream[T, In, Out], in In, p problem.Progress, each func(Out) error,
+) error {
 	return exchange(ctx, c, op.Entry.Socket, in, p, each)
 }
 

@@ -71,7 +71,9 @@ func AwaitSwitch(ctx context.Context, dir string) bool {
 }
 
 // CallAcrossSwitch is like [Call], for a write that [AcrossSwitch] can repeat.
-func CallAcrossSwitch[T, In, Out any](ctx context.Context, c *Client, op operations.Operation[T, In, Out], in In, p problem.Progress) (out Out, err error) {
+func CallAcrossSwitch[T, In, Out any](
+	ctx context.Context, c *Client, op operations.Operation[T, In, Out], in In, p problem.Progress,
+) (out Out, err error) {
 	err = AcrossSwitch(ctx, c.data, func() (err error) {
 		out, err = Call(ctx, c, op, in, p)
 		return err

@@ -3,10 +3,9 @@ package serviceops
 import (
 	"context"
 
-	"pyvnode/node/core/operations"
-
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/services/audience"
 )
 

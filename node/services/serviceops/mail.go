@@ -5,17 +5,16 @@ import (
 	"fmt"
 	"maps"
 
-	"pyvnode/node/apps/ballots/cards"
-	"pyvnode/node/apps/ballots/registry"
-	"pyvnode/node/core/operations"
-
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
+	"pyvnode/node/apps/ballots/cards"
+	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem/ignored"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/services/mail"
 )
 
@@ -131,15 +130,18 @@ var (
 
 // onMailbox adds an action that answers with the status. Only administrators see the addresses of
 // other users in it.
-func onMailbox[In any](spec operations.Spec, do func(context.Context, *operations.Call, *mail.Service, In) error) operations.Operation[*mail.Service, In, mail.Status] {
-	return operations.Define(&Table, spec, func(ctx context.Context, c *operations.Call, s *mail.Service, in In) (mail.Status, error) {
-		err := do(ctx, c, s, in)
-		status := s.Status()
-		if !c.Roles.Has(users.Admin) {
-			maps.DeleteFunc(status.Notices, func(user, _ string) bool { return user != c.Name })
-		}
-		return status, err
-	})
+func onMailbox[In any](
+	spec operations.Spec, do func(context.Context, *operations.Call, *mail.Service, In) error,
+) operations.Operation[*mail.Service, In, mail.Status] {
+	return operations.Define(&Table, spec,
+		func(ctx context.Context, c *operations.Call, s *mail.Service, in In) (mail.Status, error) {
+			err := do(ctx, c, s, in)
+			status := s.Status()
+			if !c.Roles.Has(users.Admin) {
+				maps.DeleteFunc(status.Notices, func(user, _ string) bool { return user != c.Name })
+			}
+			return status, err
+		})
 }
 
 func subscribe(ctx context.Context, c *operations.Call, s *mail.Service, sub mail.Subscription) error {
@@ -147,7 +149,9 @@ func subscribe(ctx context.Context, c *operations.Call, s *mail.Service, sub mai
 	return s.Subscribe(ctx, sub)
 }
 
-func sendMail(ctx context.Context, c *operations.Call, s mail.Sender, m mail.Mailing, withVault func(func(*vault.Vault) error) error) (report *mail.Report, err error) {
+func sendMail(
+	ctx context.Context, c *operations.Call, s mail.Sender, m mail.Mailing, withVault func(func(*vault.Vault) error) error,
+) (report *mail.Report, err error) {
 	c.On = m.Of
 	c.What, c.Detail = m.Journal()
 	role := users.Officer

@@ -5,13 +5,11 @@ import (
 	"fmt"
 	"time"
 
-	"pyvnode/node/apps/ballots/ballotops"
-	"pyvnode/node/core/operations"
-
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/drafts"
 	"pyvnode/node/apps/ballots/members"
 	"pyvnode/node/apps/ballots/registry"
@@ -19,6 +17,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/services/mail"
 )
 
@@ -41,13 +40,14 @@ type Opening struct {
 //
 // It keeps no state of its own. Each step finds in the ledger or the outbox whether it is done, so a
 // repeated call continues after a crash or a failure. Calls for one draft must not overlap.
-var OpenAndSend = operations.Action(&Table, operations.Changing("open and send", users.Officer), func(ctx context.Context, c *operations.Call, o Opener, in Opening) error {
-	c.On = in.Draft.String()
-	return c.Vault.Use(func(v *vault.Vault) error {
-		o.Registry.Vault = v
-		return o.run(ctx, c.Caller, in)
+var OpenAndSend = operations.Action(&Table, operations.Changing("open and send", users.Officer),
+	func(ctx context.Context, c *operations.Call, o Opener, in Opening) error {
+		c.On = in.Draft.String()
+		return c.Vault.Use(func(v *vault.Vault) error {
+			o.Registry.Vault = v
+			return o.run(ctx, c.Caller, in)
+		})
 	})
-})
 
 func (o *Opener) run(ctx context.Context, c operations.Caller, in Opening) error {
 	b, err := drafts.Published(ctx, o.Registry.Elections, in.Draft)

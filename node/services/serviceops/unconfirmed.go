@@ -4,10 +4,9 @@ import (
 	"context"
 	"strconv"
 
-	"pyvnode/node/core/operations"
-
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/services/unconfirmed"
 )

@@ -9,8 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"pyvnode/node/core/operations"
-
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
@@ -20,6 +18,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/privacy"
 	"pyvnode/node/core/records"
 	"pyvnode/node/services/mail"
@@ -90,27 +89,30 @@ type (
 
 // The operations on the vault's files. Their service is the data directory.
 var (
-	CreateVault = operations.Action(&Table, operations.Changing("vault init", operations.VaultUsers), func(ctx context.Context, _ *operations.Call, data string, key vault.Key) error {
-		return registry.CreateVault(ctx, data, key)
-	})
+	CreateVault = operations.Action(&Table, operations.Changing("vault init", operations.VaultUsers),
+		func(ctx context.Context, _ *operations.Call, data string, key vault.Key) error {
+			return registry.CreateVault(ctx, data, key)
+		})
 	AdoptVault = operations.Define(&Table, operations.Changing("vault import", operations.VaultUsers), adoptVault)
 
-	RecoverVault = operations.Action(&Table, operations.Changing("vault recovered", operations.VaultUsers), func(ctx context.Context, _ *operations.Call, data string, in Recovery) error {
-		g, err := records.OwnGenesis(data)
-		if err != nil {
-			return err
-		}
-		return vault.Recover(ctx, data, g.Network(), in.Secret, in.Next)
-	})
+	RecoverVault = operations.Action(&Table, operations.Changing("vault recovered", operations.VaultUsers),
+		func(ctx context.Context, _ *operations.Call, data string, in Recovery) error {
+			g, err := records.OwnGenesis(data)
+			if err != nil {
+				return err
+			}
+			return vault.Recover(ctx, data, g.Network(), in.Secret, in.Next)
+		})
 )
 
 // The operations on the console's vault, [operations.Caller.Vault]. The outbox is encrypted with its key.
 var (
 	UnlockVault = operations.Action(&Table, operations.Changing("vault unlocked", operations.VaultUsers), unlockVault)
 
-	LockVault = operations.Action(&Table, operations.Changing("vault locked", operations.VaultUsers), func(_ context.Context, _ *operations.Call, k *vault.Keeper, _ operations.None) error {
-		return k.Lock()
-	})
+	LockVault = operations.Action(&Table, operations.Changing("vault locked", operations.VaultUsers),
+		func(_ context.Context, _ *operations.Call, k *vault.Keeper, _ operations.None) error {
+			return k.Lock()
+		})
 	// SetVaultAside returns the vault's new path. Its service is nil if the node is stopped.
 	SetVaultAside = operations.Define(&Table, operations.Changing("vault set aside", users.Admin), setVaultAside)
 )

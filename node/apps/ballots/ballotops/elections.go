@@ -4,13 +4,12 @@ import (
 	"context"
 	"errors"
 
-	"pyvnode/node/core/operations"
-
 	"pyvnode/node/apps/admission"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 )
 
 // The operations on ballots.

@@ -3,12 +3,11 @@ package ballotops
 import (
 	"context"
 
-	"pyvnode/node/core/operations"
-
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 )
 
 // The operations on meetings.

@@ -3,12 +3,11 @@ package ballotops
 import (
 	"context"
 
-	"pyvnode/node/core/operations"
-
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 )
 

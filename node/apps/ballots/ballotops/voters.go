@@ -5,8 +5,6 @@ import (
 	"context"
 	"io"
 
-	"pyvnode/node/core/operations"
-
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/cards"
 	"pyvnode/node/apps/ballots/members"
@@ -14,6 +12,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/operations"
 )
 
 // Inputs of the operations on voters and members.

@@ -3,11 +3,10 @@ package bookops
 import (
 	"context"
 
-	"pyvnode/node/core/operations"
-
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 )
 
 // maxBatch is the maximum size in bytes of one write to a book. A bank statement has up to

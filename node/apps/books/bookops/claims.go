@@ -3,8 +3,6 @@ package bookops
 import (
 	"context"
 
-	"pyvnode/node/core/operations"
-
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/bookvault"
@@ -12,6 +10,7 @@ import (
 	"pyvnode/node/apps/books/treasury/taxclaim"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/operations"
 )
 
 // Inputs of the operations on tax claims.
@@ -81,7 +80,9 @@ func draftClaim(ctx context.Context, c *operations.Call, t *treasury.Treasury, i
 }
 
 // onClaims adds an operation on the treasury, and its route, which uses the console's vault.
-func onClaims[In, Out any](s operations.Spec, do func(context.Context, *operations.Call, *treasury.Treasury, In) (Out, error)) operations.Operation[*treasury.Treasury, In, Out] {
+func onClaims[In, Out any](
+	s operations.Spec, do func(context.Context, *operations.Call, *treasury.Treasury, In) (Out, error),
+) operations.Operation[*treasury.Treasury, In, Out] {
 	operations.Define(&Table, s, func(ctx context.Context, c *operations.Call, b books.Books, in In) (out Out, err error) {
 		err = c.Vault.Use(func(v *vault.Vault) (err error) {
 			out, err = do(ctx, c, &treasury.Treasury{Books: b, Vault: v}, in)

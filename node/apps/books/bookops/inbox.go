@@ -3,13 +3,12 @@ package bookops
 import (
 	"context"
 
-	"pyvnode/node/core/operations"
-
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/operations"
 )
 
 // The operations on a book's waiting statement lines and its rules.
@@ -55,7 +54,9 @@ var (
 	_ = unlocked(ListRules.Entry.InAPI("GET /books/{book}/rules", "The rules for bank statement lines."), listRules)
 )
 
-func unlocked[In, Out any](s operations.Spec, do func(context.Context, *operations.Call, *treasury.Treasury, In) (Out, error)) operations.Operation[VaultBooks, In, Out] {
+func unlocked[In, Out any](
+	s operations.Spec, do func(context.Context, *operations.Call, *treasury.Treasury, In) (Out, error),
+) operations.Operation[VaultBooks, In, Out] {
 	s.Summary += " The vault must be unlocked."
 	return operations.Define(&Table, s, func(ctx context.Context, c *operations.Call, b VaultBooks, in In) (out Out, err error) {
 		if d, ok := any(&in).(*treasury.Decisions); ok {

@@ -3,10 +3,9 @@ package bookops
 import (
 	"context"
 
-	"pyvnode/node/core/operations"
-
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/operations"
 )
 
 // ExportBookNames hands out a report or list of a book, to which the front end has added private
@@ -14,7 +13,9 @@ import (
 var ExportBookNames = operations.NewStep(&Table, operations.Exports, "book names", users.Treasurer)
 
 // ReadBookNames calls read as [ExportBookNames], or directly if t has no private names to give.
-func ReadBookNames[Out any](ctx context.Context, c operations.Caller, t *treasury.Treasury, book, what string, read func() (Out, error)) (out Out, err error) {
+func ReadBookNames[Out any](
+	ctx context.Context, c operations.Caller, t *treasury.Treasury, book, what string, read func() (Out, error),
+) (out Out, err error) {
 	if t.Vault == nil && t.Disclosed == nil {
 		return read()
 	}

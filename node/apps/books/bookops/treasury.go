@@ -4,8 +4,6 @@ import (
 	"context"
 	"io"
 
-	"pyvnode/node/core/operations"
-
 	"pyvnode/ledger"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/auditpack"
@@ -18,6 +16,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 )
 
@@ -33,11 +32,14 @@ func In[T any](book string, input T) InBook[T] {
 }
 
 // onBook adds a method of the treasury to the table, with the book as its target in the journal.
-func onBook[T, Out any](s operations.Spec, method func(*treasury.Treasury, context.Context, books.BookQuestion, T, problem.Progress) (Out, error)) operations.Operation[*treasury.Treasury, InBook[T], Out] {
-	return operations.Define(&Table, s, func(ctx context.Context, c *operations.Call, t *treasury.Treasury, in InBook[T]) (Out, error) {
-		c.On = in.Book
-		return method(t, ctx, in.BookQuestion, in.Input, c.Progress)
-	})
+func onBook[T, Out any](
+	s operations.Spec, method func(*treasury.Treasury, context.Context, books.BookQuestion, T, problem.Progress) (Out, error),
+) operations.Operation[*treasury.Treasury, InBook[T], Out] {
+	return operations.Define(&Table, s,
+		func(ctx context.Context, c *operations.Call, t *treasury.Treasury, in InBook[T]) (Out, error) {
+			c.On = in.Book
+			return method(t, ctx, in.BookQuestion, in.Input, c.Progress)
+		})
 }
 
 // Inputs of the operations on a book's private data.
@@ -88,12 +90,14 @@ var (
 	NameDonors   = onBook(operations.Changing("book donors", users.Treasurer), (*treasury.Treasury).NameDonors)
 	BringForward = operations.Unary(&Table, (*books.Forwarding).Bring, bookRecords)
 
-	StartBook = operations.Define(&Table, bookRecords, func(ctx context.Context, c *operations.Call, b books.Books, in books.Setup) (*books.BookActed, error) {
-		return books.Start(ctx, b, in, c.Progress)
-	})
-	DefineResource = operations.Define(&Table, bookRecords, func(ctx context.Context, c *operations.Call, b books.Books, in books.NewResource) (*books.ResourceDefined, error) {
-		return books.DefineResource(ctx, b, in, c.Progress)
-	})
+	StartBook = operations.Define(&Table, bookRecords,
+		func(ctx context.Context, c *operations.Call, b books.Books, in books.Setup) (*books.BookActed, error) {
+			return books.Start(ctx, b, in, c.Progress)
+		})
+	DefineResource = operations.Define(&Table, bookRecords,
+		func(ctx context.Context, c *operations.Call, b books.Books, in books.NewResource) (*books.ResourceDefined, error) {
+			return books.DefineResource(ctx, b, in, c.Progress)
+		})
 	CompareOpening = operations.Define(&Table, bookRecords,
 		func(ctx context.Context, c *operations.Call, f *books.Forwarding, in BookItem) (*books.OpeningChecked, error) {
 			return f.Compare(ctx, in.Book, in.DryRun, c.Progress)
@@ -106,9 +110,10 @@ var (
 		func(ctx context.Context, c *operations.Call, t *treasury.Treasury, in Attachment) (*books.BookActed, error) {
 			return t.Attach(ctx, books.BookQuestion{Book: in.Book}, in.Of, in.Files, c.Progress)
 		})
-	Disclose = operations.Action(&Table, bookRecords, func(ctx context.Context, c *operations.Call, t *treasury.Treasury, q books.BookQuestion) error {
-		return t.Disclose(ctx, q, c.Progress)
-	})
+	Disclose = operations.Action(&Table, bookRecords,
+		func(ctx context.Context, c *operations.Call, t *treasury.Treasury, q books.BookQuestion) error {
+			return t.Disclose(ctx, q, c.Progress)
+		})
 	RenameInBook = operations.Action(&Table, operations.Changing("book donors", users.Treasurer).Leniently(),
 		func(ctx context.Context, c *operations.Call, t *treasury.Treasury, in Renaming) error {
 			c.On = in.Book
@@ -119,9 +124,10 @@ var (
 			c.On = in.Book
 			return t.ImportAndRemember(ctx, in.Importing, in.File, in.Mapping, in.Deriver, c.Progress)
 		})
-	Reconcile = operations.Action(&Table, bookRecords, func(ctx context.Context, _ *operations.Call, t *treasury.Treasury, in treasury.Reconciling) error {
-		return t.Reconcile(ctx, in)
-	})
+	Reconcile = operations.Action(&Table, bookRecords,
+		func(ctx context.Context, _ *operations.Call, t *treasury.Treasury, in treasury.Reconciling) error {
+			return t.Reconcile(ctx, in)
+		})
 	SaveStationery = operations.Action(&Table, operations.Changing("book stationery", users.Treasurer),
 		func(ctx context.Context, c *operations.Call, t *treasury.Treasury, in InBook[letters.Stationery]) error {
 			c.On = in.Book

@@ -3,11 +3,10 @@ package fileops
 import (
 	"context"
 
-	"pyvnode/node/core/operations"
-
 	"pyvnode/node/apps/files"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/client"
+	"pyvnode/node/core/operations"
 )
 
 var readsFiles = operations.Spec{Needs: users.Files}
@@ -48,13 +47,14 @@ var (
 		})
 
 	// EraseFile is lenient, because erasing is how an operator frees a full disk.
-	EraseFile = operations.Define(&Table, erasesFile, func(ctx context.Context, c *operations.Call, s *files.Service, in files.EraseRequest) (*client.FileErasure, error) {
-		erasure, err := s.Erase(ctx, in, c.Progress)
-		if erasure != nil {
-			c.On = erasure.File.ID
-		}
-		return erasure, err
-	})
+	EraseFile = operations.Define(&Table, erasesFile,
+		func(ctx context.Context, c *operations.Call, s *files.Service, in files.EraseRequest) (*client.FileErasure, error) {
+			erasure, err := s.Erase(ctx, in, c.Progress)
+			if erasure != nil {
+				c.On = erasure.File.ID
+			}
+			return erasure, err
+		})
 	erasesFile = operations.Changing("file erased", users.Files).Leniently().
 			OnSocket("/v1/files/erase").InAPI("DELETE /files/{id}", "Erase a file from this node; its owner thereby asks the recipients to do so")
 )

@@ -5,12 +5,11 @@ import (
 	"crypto/rand"
 	"time"
 
-	"pyvnode/node/frontend/localapi"
-
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/frontend/localapi"
 )
 
 // booksClient implements [books.Books] by calling the running node.
@@ -69,7 +68,9 @@ func (b booksClient) Export(ctx context.Context, q books.ExportQuestion, p probl
 	return localapi.CallEach(ctx, b.c, bookops.ExportBook, q, p, each)
 }
 
-func (b booksClient) Transactions(ctx context.Context, q books.TransactionsQuestion, p problem.Progress, each func(*books.BookTransaction) error) error {
+func (b booksClient) Transactions(
+	ctx context.Context, q books.TransactionsQuestion, p problem.Progress, each func(*books.BookTransaction) error,
+) error {
 	return localapi.CallEach(ctx, b.c, bookops.Transactions, q, p, each)
 }
 

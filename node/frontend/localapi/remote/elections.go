@@ -3,11 +3,10 @@ package remote
 import (
 	"context"
 
-	"pyvnode/node/frontend/localapi"
-
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/frontend/localapi"
 )
 
 // electionsClient implements [ballots.Elections] by calling the running node.
@@ -48,7 +47,9 @@ func (e electionsClient) Enroll(ctx context.Context, in ballots.Enrolling, p pro
 	return localapi.Call(ctx, e.c, ballotops.Enroll, in, p)
 }
 
-func (e electionsClient) Events(ctx context.Context, q ballots.EventsQuestion, p problem.Progress, each func(*ballots.ToldEvent) error) error {
+func (e electionsClient) Events(
+	ctx context.Context, q ballots.EventsQuestion, p problem.Progress, each func(*ballots.ToldEvent) error,
+) error {
 	return localapi.CallEach(ctx, e.c, ballotops.Events, q, p, each)
 }
 
