@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/identity"
+	"pyvnode/node/core/original"
 	"pyvnode/node/core/privacy"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/stores"
@@ -88,6 +89,11 @@ var serviceStores = stores.Table{
 		Path: reach.CertificatesDir, Scope: stores.ScopeNode, Backup: stores.BackupNever, Dir: true, Private: true, Cache: true,
 		Check:    reach.CheckCertificates,
 		Contents: "the HTTPS certificate, its key and the ACME account",
+	},
+	{
+		Path: original.PersonalFile, Scope: stores.ScopeNode, Backup: stores.BackupPlain,
+		Check:    stores.CheckJSON,
+		Contents: "whether votes with names or birth dates from original servers may be published",
 	},
 	{
 		Path: "copy-to-check", Scope: stores.ScopeTemporary, Backup: stores.BackupNever, Private: true,

@@ -121,7 +121,10 @@ var importRules = []importRule{
 			"node/services/motions", "node/services/recount", "node/frontend/web", "node/frontend/web/published",
 			"cmd/pyvnode/terminal",
 		},
-		exempt: patterns{"node/core/records/compare", "node/apps/ballots/casting", "node/apps/ballots/electionapp"},
+		exempt: patterns{
+			"node/core/records/compare", "node/apps/ballots/casting", "node/apps/ballots/electionapp",
+			"node/apps/ballots/ballotops", "node/apps/ballots/ballotstores",
+		},
 		barred: patterns{"p2p"},
 	},
 	{

@@ -17,7 +17,6 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/network/founding"
-	"pyvnode/node/core/original"
 	"pyvnode/node/core/privacy"
 	"pyvnode/node/core/records/keyindex"
 )
@@ -261,11 +260,6 @@ var Core = Table{
 	{
 		Path: settings.LegacyDirName + "/payload", Scope: ScopeNode, Backup: BackupSecret, Dir: true,
 		Contents: "the files of its users",
-	},
-	{
-		Path: original.PersonalFile, Scope: ScopeNode, Backup: BackupPlain,
-		Check:    CheckJSON,
-		Contents: "whether votes with names or birth dates from original servers may be published",
 	},
 	{
 		Path: backup.ConsoleDirs, Scope: ScopeTemporary, Backup: BackupNever, Dir: true, Private: true,
