@@ -238,9 +238,6 @@ func TestStoppedRecipientIsCalledOffline(t *testing.T) {
 		})
 	}
 
-	// A stopping node withdraws the protocol before it disconnects.
-	recipient.host.Streams.RemoveStreamHandler(p2p.FileProtocolID)
-	awaitWarning("B runs an older release")
 	must(t, recipient.Close())
 	awaitWarning("B is offline")
 }

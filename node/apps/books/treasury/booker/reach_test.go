@@ -24,8 +24,8 @@ func TestBookerReadsNoOptionOrMark(t *testing.T) {
 	p := checkOwnSource(t)
 	forbidden := slices.Concat(
 		p.fields("bankfeed", "Source", "Fund", "From", "To", "Category"),
-		p.fields("model", "Answer", "since", "guessed"),
-		p.fields("model", "Internals", "Mark", "History", "Guess", "Planned"),
+		p.fields("model", "Answer", "ShownMark", "Guessed"),
+		p.fields("model", "Reasoning", "Mark", "History", "Guess", "Planned"),
 	)
 
 	var reached []types.Object
