@@ -152,7 +152,7 @@ func TestMajorityOfMembers(t *testing.T) {
 	for _, voter := range voterIDs(0, 84) {
 		arrivals[election.CardKeyOf(r.key(voter))[0]]++
 	}
-	r.follow(0, func(s *ballots.MeetingState) bool { return slices.Equal(ballots.Arrivals(s), arrivals) })
+	r.follow(0, func(s *ballots.MeetingState) bool { return slices.Equal(s.Arrivals(), arrivals) })
 	for of, outcome := range map[election.ThresholdOf]string{election.OfRegistered: "carried", election.OfMembers: "rejected"} {
 		d := motion(string(of), false)
 		d.Questions[0].Threshold = &ballots.DraftThreshold{Of: of, More: [2]int64{1, 2}}

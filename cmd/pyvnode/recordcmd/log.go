@@ -108,7 +108,7 @@ func printLog(ctx context.Context, a *cli.App, w io.Writer, parts []logPart, fro
 	}
 	for _, p := range parts {
 		entries, err := p.Log(ctx, p.origin, from, to)
-		onlyCurrentNetwork := len(parts) == 1 && records.Ended(p.Reader).IsZero()
+		onlyCurrentNetwork := len(parts) == 1 && p.Reader.Ended().IsZero()
 		if err == nil && !a.JSON() && !onlyCurrentNetwork {
 			err = terminal.PrintLine(w, "network %s", p.Genesis().Network().Short())
 		}

@@ -47,7 +47,7 @@ func New(s *store.Store, counted *livecount.Ledger) *Books {
 	g, rules := count.NewGraph(), &s.Genesis().Rules
 	return &Books{
 		store:   s,
-		counted: livecount.GraphOf(counted),
+		counted: counted.Graph(),
 		turn:    make(chan struct{}, 1),
 		graph:   g,
 		books:   book.New(g, rules),

@@ -26,8 +26,8 @@ type Graph struct {
 	counter *count.Counter
 }
 
-// GraphOf returns the graph that all users of l share.
-func GraphOf(l *Ledger) *Graph { return l.graph }
+// Graph returns the graph that all users of l share.
+func (l *Ledger) Graph() *Graph { return l.graph }
 
 func newGraph(l *Ledger) *Graph {
 	g := &Graph{l: l, updating: make(mutex, 1), soundness: l.store.NewSoundness(), graph: count.NewGraph()}

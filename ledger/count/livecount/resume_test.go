@@ -116,7 +116,7 @@ func damageSome(t *testing.T, dir string, r *rand.Rand) {
 
 func compareWithGraph(t *testing.T, l *livecount.Ledger, uncached *store.Store, entries []*ledger.Entry) {
 	t.Helper()
-	reference := livecount.GraphOf(livecount.New(uncached, alice))
+	reference := livecount.New(uncached, alice).Graph()
 	held, err := reference.Update(t.Context())
 	must(t, err)
 	if l.Held().Digest != held.Digest {

@@ -72,7 +72,7 @@ func New(s *store.Store, counted *livecount.Ledger, own ledger.Origin) *Election
 		meetings: map[record.ContentID]*meetingLog{}, forkHashes: map[count.ID]ledger.Hash{},
 		results: map[record.ContentID]*cachedResult{}, finals: map[finalKey]*cachedResult{}, changed: make(chan struct{}),
 	}
-	e.causal = livecount.GraphOf(counted)
+	e.causal = counted.Graph()
 	e.idle = store.NewIdleMark(s, "ballots", election.KindBallot)
 	e.board = newBoard(rules, own, e.backed)
 	e.awaited.Store(new([]Awaited))

@@ -44,9 +44,8 @@ func (v *VoteState) Inherited() bool {
 }
 
 // VoteOf returns the state of a card's voter, or nil if the card is not on the roll. Until the ballot
-// is closed it counts all stored entries, as the close will once cosigners have backed them. It is a
-// function because the methods of [Elections] are part of the stable API.
-func VoteOf(ctx context.Context, e *Elections, def *election.Definition, card election.CardKey) (*VoteState, error) {
+// is closed it counts all stored entries, as the close will once cosigners have backed them.
+func (e *Elections) VoteOf(ctx context.Context, def *election.Definition, card election.CardKey) (*VoteState, error) {
 	var voter election.VoterState
 	err := e.count(ctx, countKey{def.ID, true}, nil, func(l *election.Live) (err error) {
 		voter, err = l.Voter(card)

@@ -35,9 +35,8 @@ func DescribePassedDeadline(end time.Time, zone string) string {
 // DeadlinePassed reports whether an open ballot takes no more votes; see [PassedDeadline].
 func (b *BallotStatus) DeadlinePassed() bool { return b.Overdue() && b.Definition.Autoclose }
 
-// AwaitsClosing is [BallotStatus.DeadlinePassed] for a ballot that was listed in this process. It is a function, and
-// not a field, because [ListedBallot] is part of the stable API.
-func AwaitsClosing(b *ListedBallot) bool { return b.Phase == election.PhaseOpen && b.pastDeadline }
+// AwaitsClosing is [BallotStatus.DeadlinePassed] for a ballot that was listed in this process.
+func (b *ListedBallot) AwaitsClosing() bool { return b.Phase == election.PhaseOpen && b.pastDeadline }
 
 // refuseAfterDeadline refuses a desk's record after an automatic end. Without a running node it
 // allows the record, so that a past paper vote can be entered.
@@ -84,8 +83,7 @@ func (b *BallotStatus) VotingPeriod() (Period, bool) {
 const HoldsDir = "holds"
 
 // HoldAfterOutage returns a definition whose ballot does not close by itself if members could not vote
-// for a while. Its officer then chooses between extending the deadline and counting. It is a function,
-// and not a field, because [Act] is part of the stable API.
+// for a while. Its officer then chooses between extending the deadline and counting.
 func HoldAfterOutage(define Act) Act {
 	define.holdAfterOutage = true
 	return define

@@ -123,7 +123,7 @@ const (
 func (o *OfficeReader) endedAs(phase election.Phase, hidden bool, item *ItemFacts) string {
 	counted := phase == election.PhaseClosed && !hidden
 	switch {
-	case records.Ended(o.reader).IsZero() || counted:
+	case o.reader.Ended().IsZero() || counted:
 		return ""
 	// Such an item had no count to interrupt.
 	case item != nil && (item.Void() || phase == election.PhaseDefined):
@@ -157,7 +157,7 @@ func (b *BallotStatus) Interrupted() bool { return b.EndedAs != "" }
 
 // markEnded notes in the status of an earlier network's ballot that nothing more can happen to it.
 func (o *OfficeReader) markEnded(b *BallotStatus) {
-	if b.Ended = records.Ended(o.reader); b.Ended.IsZero() {
+	if b.Ended = o.reader.Ended(); b.Ended.IsZero() {
 		return
 	}
 	b.Awaited = []Awaited{}

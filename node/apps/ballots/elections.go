@@ -106,11 +106,11 @@ type ListedBallot struct {
 	Gaps []Caveat `json:"gaps,omitempty"`
 
 	pastDeadline bool      // see AwaitsClosing
-	date         time.Time // see DateOf
+	date         time.Time // see Date
 }
 
-// DateOf returns the time at which an official ballot was opened or, until then, published.
-func DateOf(b *ListedBallot) time.Time { return b.date }
+// Date returns the time at which an official ballot was opened or, until then, published.
+func (b *ListedBallot) Date() time.Time { return b.date }
 
 // BallotQuestion identifies a ballot and, optionally, the entry as of which to count it.
 type BallotQuestion struct {
@@ -243,7 +243,7 @@ type Acted struct {
 	// the totals only on a count-sum, because they could reveal votes.
 	NeedsApproval bool `json:"needs_approval,omitempty"`
 
-	risks []Risk // see RisksOf
+	risks []Risk // see Risks
 }
 
 // With returns a copy of a whose Next includes the command to run.

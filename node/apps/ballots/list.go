@@ -78,7 +78,7 @@ func (o *OfficeReader) listedBallot(ctx context.Context, b *livetally.Ballot, p 
 		Registrar:  b.Registrar,
 		Official:   b.Standing == livetally.Official,
 		At:         records.Place(b.At),
-		Ended:      records.Ended(o.reader),
+		Ended:      o.reader.Ended(),
 	}
 	switch b.Standing {
 	case livetally.Copied:

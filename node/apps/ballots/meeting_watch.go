@@ -15,7 +15,6 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/core/records"
 )
 
 const (
@@ -81,7 +80,7 @@ func (o *OfficeReader) State(ctx context.Context, q MeetingQuestion, p problem.P
 	if err != nil {
 		return nil, err
 	}
-	if !o.live || !records.Ended(o.reader).IsZero() {
+	if !o.live || !o.reader.Ended().IsZero() {
 		m, err := o.loadSitting(ctx, b.ID.String())
 		if err != nil {
 			return nil, err
@@ -206,11 +205,11 @@ func (o *OfficeReader) stateOf(ctx context.Context, m *sitting) (*MeetingState, 
 
 // Arrivals counts the members present by the first byte of their card's key, modulo 256. A waiting
 // phone can tell from it that most check-ins are not its own, without a request.
-func Arrivals(s *MeetingState) []byte { return s.arrivals[:] }
+func (s *MeetingState) Arrivals() []byte { return s.arrivals[:] }
 
 // ProxiesTag returns a text that changes when a proxy is appointed, moved or ended, or gets another
 // card. Version and Step change with it, so that phones learn which cards their members now hold.
-func ProxiesTag(s *MeetingState) string { return s.proxies }
+func (s *MeetingState) ProxiesTag() string { return s.proxies }
 
 func (m *sitting) proxiesTag() string {
 	var proxies []string

@@ -401,7 +401,7 @@ func (o *OfficeReader) Certificate(ctx context.Context, q BallotQuestion, p prob
 		stated = append(stated, e)
 	}
 	made, err := election.NewCertificate(o.reader.Genesis(), doc, stated)
-	if err != nil && !records.Ended(o.reader).IsZero() {
+	if err != nil && !o.reader.Ended().IsZero() {
 		return nil, ErrNeverCertified
 	}
 	if err != nil && o.reader.Genesis().Quorum == 0 {

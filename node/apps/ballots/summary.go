@@ -219,7 +219,7 @@ func (o *OfficeReader) addSignatures(ctx context.Context, s *Summary) error {
 	g := o.reader.Genesis()
 	signers, needed := election.Certifiers(&g.Rules, s.Document.Office)
 	s.Signers, s.Needed = append([]ledger.Origin{}, signers...), needed
-	s.ReadOnly = !records.Ended(o.reader).IsZero()
+	s.ReadOnly = !o.reader.Ended().IsZero()
 	s.Signed, s.Differ = []ledger.Origin{}, []ledger.Origin{}
 	var entries []*ledger.Entry
 	for _, c := range o.tallies.Certifications(s.ID) {

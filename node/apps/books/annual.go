@@ -330,6 +330,6 @@ func (r *BookReport) annualPage(w paper.Words, p *paper.Page) *paper.Page {
 	for _, one := range r.Annual.Reconciliations {
 		p.Annex.Notes = append(p.Annex.Notes, Sentence(one.Text))
 	}
-	paper.PrintAs(p, r.annualDocument())
+	p.PrintAs(r.annualDocument())
 	return p
 }

@@ -20,7 +20,7 @@ func (k *Local) shelves(ctx context.Context, p problem.Progress, look func(*book
 	if err := k.update(ctx, p); err != nil {
 		return err
 	}
-	all, followed := []*bookshelf.Shelf{{Genesis: k.reader.Genesis(), Ended: records.Ended(k.reader)}}, []*livebook.Books{k.live}
+	all, followed := []*bookshelf.Shelf{{Genesis: k.reader.Genesis(), Ended: k.reader.Ended()}}, []*livebook.Books{k.live}
 	for e := range k.reader.History(ctx) {
 		if err := (&Local{live: BalancesOf(e)}).update(ctx, p); err != nil {
 			return err

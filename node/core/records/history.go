@@ -254,7 +254,7 @@ func notFound(err error) *problem.RefusedError {
 }
 
 // Ended returns the ID of r's network if r is an earlier ledger, and zero otherwise.
-func Ended(r *Reader) ledger.Hash { return r.ended }
+func (r *Reader) Ended() ledger.Hash { return r.ended }
 
 // InNetwork returns the reader of the earlier network with the given ID, or r if there is none.
 func (r *Reader) InNetwork(ctx context.Context, network ledger.Hash) *Reader {

@@ -238,7 +238,7 @@ func (s *Subject) allowObjection(ctx context.Context, card election.CardKey, reg
 	if err != nil {
 		return err
 	}
-	vote, err := livetally.VoteOf(ctx, s.in.Ballots, def, card)
+	vote, err := s.in.Ballots.VoteOf(ctx, def, card)
 	if errors.As(err, new(*livetally.BusyError)) {
 		return refusal(casting.RefusedBusy, err.Error())
 	}

@@ -109,7 +109,7 @@ func (c *counted) addCard(ctx context.Context, def *election.Definition, key ele
 		if h.Registration, err = c.entry(ctx, *state.Registration); err != nil {
 			return err
 		}
-		if h.Vote, err = livetally.VoteOf(ctx, c.elections, def, key); err != nil {
+		if h.Vote, err = c.elections.VoteOf(ctx, def, key); err != nil {
 			return err
 		}
 	}

@@ -107,9 +107,9 @@ type Entered struct {
 	Early    string         `json:"early,omitempty"` // why it is too early to print cards
 	Warnings []string       `json:"warnings,omitempty"`
 
-	leavers      []Leaver       // see LeaversOf
-	memberDoubts []roll.Finding // see MemberDoubtsOf
-	removed      []string       // see RemovedOf
+	leavers      []Leaver       // see Leavers
+	memberDoubts []roll.Finding // see MemberDoubts
+	removed      []string       // see Removed
 }
 
 // Placed counts the voters who use one voting method.

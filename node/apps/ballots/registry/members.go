@@ -112,16 +112,16 @@ type Leaver struct {
 	Name string
 }
 
-// LeaversOf returns the voters whom [Entered.Unlisted] counts, sorted by name.
-func LeaversOf(e *Entered) []Leaver {
+// Leavers returns the voters whom [Entered.Unlisted] counts, sorted by name.
+func (e *Entered) Leavers() []Leaver {
 	return slices.SortedFunc(slices.Values(e.leavers), func(a, b Leaver) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Reg, b.Reg))
 	})
 }
 
-// MemberDoubtsOf returns the doubts that a dry run with [EnterRoll.KeepMembers] has about adding the
+// MemberDoubts returns the doubts that a dry run with [EnterRoll.KeepMembers] has about adding the
 // file's people to the member list. They name people.
-func MemberDoubtsOf(e *Entered) []roll.Finding { return e.memberDoubts }
+func (e *Entered) MemberDoubts() []roll.Finding { return e.memberDoubts }
 
 // previewMembers finds the doubts about adding the people of the file to the member list, if that was
 // asked for.

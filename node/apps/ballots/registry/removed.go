@@ -20,8 +20,8 @@ func WithoutRemoved(ask EnterRoll) EnterRoll {
 	return ask
 }
 
-// RemovedOf returns the names of the people whom a [WithoutRemoved] request leaves out.
-func RemovedOf(e *Entered) []string { return e.removed }
+// Removed returns the names of the people whom a [WithoutRemoved] request leaves out.
+func (e *Entered) Removed() []string { return e.removed }
 
 // readEarlierRemovals adds the voters who were removed before the ballot was amended. An amendment
 // copies only the active registrations.

@@ -57,8 +57,8 @@ func TestRemovalOutlastsAnAmendment(t *testing.T) {
 
 	e, err := r.EnterMembers(t.Context(), registry.WithoutRemoved(ask), nil)
 	nodetest.Must(t, err)
-	if e.New != 0 || !slices.Equal(registry.RemovedOf(e), []string{"Cy Young"}) {
-		t.Errorf("%d voters were added, and %q left out", e.New, registry.RemovedOf(e))
+	if e.New != 0 || !slices.Equal(e.Removed(), []string{"Cy Young"}) {
+		t.Errorf("%d voters were added, and %q left out", e.New, e.Removed())
 	}
 }
 

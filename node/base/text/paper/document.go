@@ -102,7 +102,7 @@ func (c *Chart) Placed() (all []PlacedBar) {
 }
 
 // PrintAs makes d the HTML form of p. Terminals and spreadsheets still get the page's own fields.
-func PrintAs(p *Page, d *Document) { p.document = d }
+func (p *Page) PrintAs(d *Document) { p.document = d }
 
 //go:embed document.html
 var documentSource string

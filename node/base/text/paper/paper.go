@@ -41,7 +41,7 @@ type Page struct {
 	// still uses the table.
 	Sheets []*Page
 
-	document *Document // see [PrintAs]
+	document *Document // see [Page.PrintAs]
 }
 
 // Of returns answer.Page(), or err if it is not nil.

@@ -180,9 +180,9 @@ func (g *KeyGuard) findRetry(ctx context.Context, d *ledger.Draft) (duplicate *s
 			case err != nil:
 				return nil, nil, err
 			case id == d.Facts.ContentID && at.Origin == own:
-				return &store.DuplicateError{Ref: at, Ended: records.Ended(in)}, nil, nil
+				return &store.DuplicateError{Ref: at, Ended: in.Ended()}, nil, nil
 			case id != d.Facts.ContentID && byParty && conflict == nil:
-				conflict = &store.ConflictError{Ref: at, Ended: records.Ended(in)}
+				conflict = &store.ConflictError{Ref: at, Ended: in.Ended()}
 			}
 		}
 	}

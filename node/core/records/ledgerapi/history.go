@@ -97,7 +97,7 @@ func (req *HistoryRequest) check() error {
 func describe(ctx context.Context, r *records.Reader, m keyindex.Match, e *ledger.Entry, covered Coverage) (client.Entry, error) {
 	disputed := m.In.Store().Disputed(m.Ref())
 	cosigned := covered != nil && m.In == r && covered(ctx, m.Ref())
-	if cosigned || r.IsFinal(ctx, records.Ended(m.In), m.Ref()) {
+	if cosigned || r.IsFinal(ctx, m.In.Ended(), m.Ref()) {
 		return follow.EntryOf(e, client.Confirmed, disputed)
 	}
 

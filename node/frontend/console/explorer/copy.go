@@ -113,7 +113,7 @@ func (c *checkedCopy) compareEntries(ctx context.Context, copied, ours *records.
 		return fmt.Errorf("compare the copy with this node's ledger: %w", err)
 	}
 
-	c.Superseded = !records.Ended(ours).IsZero()
+	c.Superseded = !ours.Ended().IsZero()
 	c.Lacks = diff.A.Lacks
 	c.Extra = diff.B.Lacks
 	c.LacksEvidence = slices.ContainsFunc(diff.Logs, func(l compare.LogComparison) bool {

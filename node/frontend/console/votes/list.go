@@ -29,15 +29,6 @@ type listData struct {
 	Unsure  []roll.Finding    // rows that may or may not be registered voters; shown above the preview
 }
 
-// Leavers returns the voters who are no longer on the member list.
-func (d listData) Leavers() []registry.Leaver { return registry.LeaversOf(d.Entered) }
-
-// Removed returns the names of the people who stay off the roll, because they were removed from it.
-func (d listData) Removed() []string { return registry.RemovedOf(d.Entered) }
-
-// MemberDoubts returns the doubts about also adding the file's people to the member list.
-func (d listData) MemberDoubts() []roll.Finding { return registry.MemberDoubtsOf(d.Entered) }
-
 func (h *Handlers) readListPage(x *web.Exchange) (listData, error) {
 	b, err := h.Ballots.FromPath(x, "list")
 	if err != nil {
@@ -207,7 +198,7 @@ func (d listData) HiddenRows() int {
 	if d.FromMembers() {
 		return d.Entered.New - len(d.Entered.Preview)
 	}
-	return max(0, d.Entered.Rows-len(d.Entered.Preview)-len(d.Removed()))
+	return max(0, d.Entered.Rows-len(d.Entered.Preview)-len(d.Entered.Removed()))
 }
 
 // Result returns the result of the last job.

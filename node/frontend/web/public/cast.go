@@ -306,7 +306,7 @@ func (s *castingServer) sendBallots(x *web.Exchange) error {
 	for _, b := range slices.Backward(all) {
 		if b.Official {
 			counted := b.Phase == election.PhaseClosed && !b.Hidden
-			rows = append(rows, listedBallot{b.ID, b.Amends, b.Phase, counted, ballots.AwaitsClosing(&b)})
+			rows = append(rows, listedBallot{b.ID, b.Amends, b.Phase, counted, b.AwaitsClosing()})
 		}
 	}
 	return x.SendJSON(ballotList{Rows: rows, Earlier: s.earlier, Paused: s.isPaused(all)})

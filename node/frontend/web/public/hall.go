@@ -133,7 +133,7 @@ func (s *castingServer) sendHall(x *web.Exchange) error {
 		Phase:   data.Phase,
 		Present: data.Attendance.Present.Number,
 		Door:    data.Door,
-		Proxies: ballots.ProxiesTag(data.MeetingState),
+		Proxies: data.MeetingState.ProxiesTag(),
 		Pass:    x.Scope,
 		Stopped: data.Stopped,
 	}
@@ -151,7 +151,7 @@ func (s *castingServer) sendHall(x *web.Exchange) error {
 	case "door":
 		out.Tag = data.Version
 		out.Absent = data.Attendance.Members.Number - out.Present
-		out.Arrivals = ballots.Arrivals(data.MeetingState)
+		out.Arrivals = data.MeetingState.Arrivals()
 	}
 	var html strings.Builder
 	if err := s.RenderPart(&html, language, page, part, data); err != nil {

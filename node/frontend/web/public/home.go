@@ -28,7 +28,7 @@ type homeData struct {
 
 // DateOf returns a ballot's date, which tells apart the votes that have the same title each year.
 func (homeData) DateOf(b ballots.ListedBallot) string {
-	return ballots.DateOf(&b).Local().Format(time.DateOnly)
+	return b.Date().Local().Format(time.DateOnly)
 }
 
 func (s *server) showHome(x *web.Exchange) error {

@@ -104,7 +104,7 @@ func (d *Statement) Page() *paper.Page {
 	}
 
 	p.Notes = slices.Concat(Lines(d.head.Message), p.Notes)
-	paper.PrintAs(p, d.document())
+	p.PrintAs(d.document())
 	return p
 }
 
@@ -158,6 +158,6 @@ func (a *Acknowledgement) Page() *paper.Page {
 		notes = append(notes, l.say("public"))
 	}
 	p.Notes = l.notes(a.Language, notes...)
-	paper.PrintAs(p, a.document(p.About))
+	p.PrintAs(a.document(p.About))
 	return p
 }
