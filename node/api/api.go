@@ -22,25 +22,43 @@ type (
 	DirOptions = store.DirOptions // for [OpenEntries]; the zero value will do
 )
 
-// The ballots of a ledger, and the questions about them.
+// Elections reads the ballots of a ledger. Its promised methods are List, Status and Tally; see
+// [ballots.Reader].
+type Elections = ballots.Reader
+
+// The questions about ballots. The types that they name describe their fields.
 type (
-	Elections      = ballots.Elections
-	ListBallots    = ballots.ListBallots
+	// ListBallots is the argument of Elections.List.
+	ListBallots = ballots.ListBallots
+	// BallotQuestion is the argument of Elections.Status. Ballot is a title, or a prefix of an ID.
 	BallotQuestion = ballots.BallotQuestion
-	TallyQuestion  = ballots.TallyQuestion
+	// TallyQuestion is the argument of Elections.Tally, and embeds a [BallotQuestion].
+	TallyQuestion = ballots.TallyQuestion
 )
 
-// The books of a ledger, and the questions about them.
+// Books reads the books of a ledger. Its promised methods are List, Balance, Statement, Report, Trace
+// and Transactions; see [books.Reader].
+type Books = books.Reader
+
+// The questions about books. The types that they name describe their fields.
 type (
-	Books                = books.Books
-	ListBooks            = books.ListBooks
-	BookQuestion         = books.BookQuestion
-	StatementQuestion    = books.StatementQuestion
-	ReportQuestion       = books.ReportQuestion
-	TraceQuestion        = books.TraceQuestion
+	// ListBooks is the argument of Books.List.
+	ListBooks = books.ListBooks
+	// BookQuestion is the argument of Books.Balance, and the next four questions embed it. Book is a title,
+	// or a prefix of an ID.
+	BookQuestion = books.BookQuestion
+	// StatementQuestion is the argument of Books.Statement.
+	StatementQuestion = books.StatementQuestion
+	// ReportQuestion is the argument of Books.Report.
+	ReportQuestion = books.ReportQuestion
+	// TraceQuestion is the argument of Books.Trace.
+	TraceQuestion = books.TraceQuestion
+	// TransactionsQuestion is the argument of Books.Transactions.
 	TransactionsQuestion = books.TransactionsQuestion
-	BookTransaction      = books.BookTransaction
 )
+
+// BookTransaction is what Books.Transactions passes to its callback.
+type BookTransaction = books.BookTransaction
 
 // ElectionOptions configures [NewElections]. Reading needs no options.
 type ElectionOptions struct{}

@@ -74,6 +74,12 @@ func TestAmendmentOfUnprovedBallotKeepsItsRules(t *testing.T) {
 	if !slices.Contains(done.Warnings, ballots.OlderRulesWarning) {
 		t.Errorf("warnings: %q", done.Warnings)
 	}
+
+	status, err := e.Status(t.Context(), ballots.BallotQuestion{Ballot: old.Title}, nil)
+	nodetest.Must(t, err)
+	if !slices.Contains(status.Warnings, ballots.OlderRulesWarning) {
+		t.Errorf("the status warns %q", status.Warnings)
+	}
 }
 
 func short(name string) string { return ledgertest.Origin(name).String() }

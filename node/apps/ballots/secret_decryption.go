@@ -10,8 +10,7 @@ import (
 	"pyvnode/node/base/problem"
 )
 
-// OlderRulesWarning is shown to the registrar and the trustees of a ballot that does not require share
-// proofs.
+// OlderRulesWarning is shown for a ballot that does not require share proofs, until it is closed.
 const OlderRulesWarning = "this vote has older counting rules, which accept a decryption without proof: " +
 	"unless enough trustees add their proofs at the close, one of them could change the totals unnoticed"
 

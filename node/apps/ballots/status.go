@@ -102,6 +102,9 @@ func (o *OfficeReader) Status(ctx context.Context, q BallotQuestion, p problem.P
 			return nil, err
 		}
 		b.Warnings = appendWarning(b.Warnings, b.PendingChange)
+		if s.AcceptsUnproved() {
+			b.Warnings = append(b.Warnings, OlderRulesWarning)
+		}
 	}
 	o.markEnded(b)
 	return b, o.warnOfNamedSum(ctx, b, s)
