@@ -37,9 +37,10 @@ type Options struct {
 	// ThrottleOff disables the greeting delay for addresses that connect often. Administrators can
 	// change this at run time.
 	ThrottleOff bool
-	// UiniOff disables `uini`, so that only the operator can create the first user. This matters
-	// behind a tunnel, where every client appears to be local.
-	UiniOff bool
+	// Uini says when a client on this machine may create the first user.
+	Uini UiniPolicy
+	// Vacant reports whether the network is unnamed and has no records. Nil means that it is not.
+	Vacant func() bool
 	// ReplicationOff prevents replication hosts from being added.
 	ReplicationOff bool
 	// Private restricts the commands that read records to users who have a role.
@@ -51,6 +52,28 @@ type Options struct {
 	Limits Limits
 	// Logger receives the server's log. If nil, nothing is logged.
 	Logger *slog.Logger
+}
+
+// UiniPolicy says when `uini` may create the first user, who is an administrator.
+type UiniPolicy int
+
+// The policies for `uini`.
+const (
+	// UiniDefault allows it in a public network, and in a private one only while that is vacant.
+	// Otherwise any local user could read a private ledger.
+	UiniDefault UiniPolicy = iota
+	// UiniOn always allows it.
+	UiniOn
+	// UiniOff leaves the first user to the operator. This matters behind a tunnel, where every client
+	// appears to be local.
+	UiniOff
+)
+
+func (o Options) allowsUini() bool {
+	if o.Uini != UiniDefault {
+		return o.Uini == UiniOn
+	}
+	return !o.Private || (o.Vacant != nil && o.Vacant())
 }
 
 func (o Options) withDefaults() Options {

@@ -84,7 +84,7 @@ func TestOldPasswordChangesNothing(t *testing.T) {
 func TestUiniOff(t *testing.T) {
 	t.Parallel()
 	w := &world{ledger: legacytest.NewLedger(t), accounts: legacytest.NewAccounts(), dir: t.TempDir()}
-	w.serve(t, func(o *legacy.Options) { o.UiniOff = true })
+	w.serve(t, func(o *legacy.Options) { o.Uini = legacy.UiniOff })
 	wantError(t, w.dial(t).Call(t, "uini", "root", "pw"), "by the operator")
 	users, err := w.accounts.Users(t.Context())
 	must(t, err)

@@ -107,12 +107,6 @@ func (s *site) readHosts() error {
 	return nil
 }
 
-// HasHosts reports whether an adapter directory lists any replication hosts.
-func HasHosts(dir string) bool {
-	s := site{dir: dir}
-	return s.readHosts() == nil && len(s.hostList) > 0
-}
-
 func (s *site) hosts() []string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

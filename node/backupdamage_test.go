@@ -2,6 +2,7 @@ package node
 
 import (
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -15,6 +16,7 @@ import (
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/stores"
 	"pyvnode/node/maintenance/recovery"
 )
 
@@ -140,4 +142,24 @@ func TestRestoreReportDatesALossBeforeTheBackup(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestRestoreSkipsTheHoldsOfOlderBackups(t *testing.T) {
+	t.Parallel()
+	b := newBackupRig(t)
+	const hold = "holds/8a6e0804-2bd0-4672-b79d-d97027f9071a.json"
+	must(t, os.Mkdir(filepath.Join(b.Data, "holds"), 0o700))
+	must(t, os.WriteFile(filepath.Join(b.Data, hold), []byte("{}\n"), 0o600))
+	b.Stores = append(slices.Clone(Stores), stores.Store{Path: "holds/*.json", Scope: stores.ScopeNode, Backup: stores.BackupSecret, Private: true})
+	b.backUp("")
+
+	restored := filepath.Join(t.TempDir(), "data")
+	r, err := recovery.Restore(t.Context(), b.Dir, recovery.RestoreOptions{Stores: Stores, Options: Options{Data: restored}, Unlock: backup.UnlockWith(b.secret)})
+	must(t, err)
+	if r.Store(hold) == nil || durable.Exists(filepath.Join(restored, hold)) {
+		t.Errorf("the backup lacks %s, or it was restored", hold)
+	}
+
+	b.Stores = Stores
+	b.backUp("")
 }

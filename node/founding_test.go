@@ -46,7 +46,7 @@ func TestAgain(t *testing.T) {
 	if !r.core.Vacant() || before.Name != made.Name || r.WelcomeLink() == "" {
 		t.Errorf("the node runs in %q, vacant %v, with the link %q", before.Name, r.core.Vacant(), r.WelcomeLink())
 	}
-	must(t, r.consoleNode().FoundAlone("Village poll", "Office", false))
+	must(t, r.consoleNode().FoundAlone("Village poll", "Office", true))
 	if err := r.Wait(t.Context()); !errors.Is(err, ErrDecided) {
 		t.Fatalf("it goes on: %v", err)
 	}
@@ -219,7 +219,7 @@ func TestAgainAfterCommand(t *testing.T) {
 			o := RunOptions{Options: Options{Data: dir, Logger: log}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}
 			r, err := Run(t.Context(), o)
 			must(t, err)
-			must(t, r.consoleNode().FoundAlone("Village poll", "Office", false))
+			must(t, r.consoleNode().FoundAlone("Village poll", "Office", true))
 			intrude := func(now string) {
 				if now == when && command == nil {
 					command, err = OpenForReading(t.Context(), Options{Data: dir})

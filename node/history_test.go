@@ -34,8 +34,13 @@ func TestHistoryAfterHandover(t *testing.T) {
 	ballottest.VoteAtDesk(t, e, roof, ballottest.Choosing("Yes", "Yes", "No")...)
 	ballottest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: roof})
 	ballottest.Act(t, e, ballots.Act{Action: election.ActionClose, Ballot: roof})
-	secret := &ballots.BallotDraft{Title: "Chair", Late: true, Sealed: &ballots.DraftSealed{}, Questions: ballottest.Roof().Questions}
+	secret := &ballots.BallotDraft{Title: "Chair", Sealed: &ballots.DraftSealed{}, Questions: ballottest.Roof().Questions}
 	chair := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: secret}).Ballot.ID
+	await(t, "the secret ballot takes a voter", func() bool {
+		voter := &ballots.Registering{Commit: ballottest.Commitment, NewCard: true}
+		_, err := e.Act(t.Context(), ballots.Act{Action: election.ActionRegister, Ballot: chair.String(), Register: voter}, nil)
+		return err == nil
+	})
 	await(t, "the secret ballot opens", func() bool {
 		_, err := e.Act(t.Context(), ballots.Act{Action: election.ActionOpen, Ballot: chair.String()}, nil)
 		return err == nil

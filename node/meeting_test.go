@@ -173,15 +173,18 @@ func TestMeetingOnThreeNodes(t *testing.T) {
 	r.convene(ballots.BallotDraft{Weights: true, Meeting: &ballots.DraftMeeting{Secret: true}}, 12, func(i int, in *ballots.Registering) {
 		in.Weight = int64(i + 1)
 	})
-	r.add(motion("First", false), motion("Second", false), motion("Third", false))
+	r.add(motion("First", true), motion("Second", true), motion("Third", true))
 	r.until("a partner takes the check-in", func() bool {
 		return r.send(2, r.key(voterID(11)), true, election.ActionCast, election.AttendancePresent) == nil
 	})
 	r.attend(voterIDs(0, 10), nil)
 	r.follow(1, func(s *ballots.MeetingState) bool { return s.Attendance.Present.Number == 11 })
 
-	// No officer is asked, although the weights are unequal and the turnout is low.
-	r.open()
+	// Once the chair has accepted the unequal weights, no officer is asked, although the turnout is low.
+	_, err := r.tryChair(ballots.Chairing{Action: ballots.ChairOpen})
+	r.refused(err, "reveals-votes")
+	r.chair(ballots.Chairing{Action: ballots.ChairOpen, AcceptRisk: true})
+	r.offered()
 	r.attend(voterIDs(10, 11), nil)
 	r.vote(1, "yes", voterID(0), voterID(10))
 	r.vote(2, "no", voterID(1))

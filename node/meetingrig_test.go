@@ -206,11 +206,7 @@ func (r *meetingRig) attend(in, out []string) {
 
 // motion returns the draft of an item with one motion.
 func motion(title string, secret bool) ballots.BallotDraft {
-	d := ballots.BallotDraft{Title: title, Questions: []ballots.DraftQuestion{{Text: title, Motion: true}}}
-	if secret {
-		d.Sealed = new(ballots.DraftSealed)
-	}
-	return d
+	return ballots.BallotDraft{Title: title, Recorded: !secret, Questions: []ballots.DraftQuestion{{Text: title, Motion: true}}}
 }
 
 func (r *meetingRig) add(drafts ...ballots.BallotDraft) {

@@ -50,6 +50,7 @@ func StartPractice(ctx context.Context, lan bool) (_ *Practice, err error) {
 func (p *Practice) start(ctx context.Context, lan bool) error {
 	data, doc := p.dir.Data(), datadir.DefaultGenesis()
 	doc.Name = "Practice"
+	doc.Private = false // the sample pages open without a member link
 	doc.Parties = ledger.Parties{{}: "Sampleton Garden Society"}
 	if _, _, err := FoundNetwork(ctx, data, doc); err != nil {
 		return err

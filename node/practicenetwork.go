@@ -119,6 +119,7 @@ func (p *PracticeNetwork) create(ctx context.Context) error {
 func (p *PracticeNetwork) found(ctx context.Context) error {
 	doc := datadir.DefaultGenesis()
 	doc.Name = "Practice"
+	doc.Private = false // observers follow without being admitted
 	doc.Parties = ledger.Parties{}
 	for _, n := range p.Parties() {
 		key, _, err := identity.Create(n.Data, rand.Reader)

@@ -19,7 +19,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/legacy"
 	"pyvnode/legacy/legacytest"
-	"pyvnode/node/base/settings"
+	"pyvnode/node/base/access/users"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/readers"
@@ -149,18 +149,18 @@ func TestProtocolWalk(t *testing.T) {
 			if got := strings.Contains(page(t, r.Status().Metrics), peerMarker); got == private {
 				t.Errorf("the metrics have the marker: %v", got)
 			}
-			checkOriginalReaders(t, original, private)
+			checkOriginalReaders(t, r, original, private)
 		})
 	}
 }
 
 // checkOriginalReaders reads through the original protocol, with and without a role.
-func checkOriginalReaders(t *testing.T, address string, private bool) {
+func checkOriginalReaders(t *testing.T, r *Running, address string, private bool) {
 	t.Helper()
 	c := legacytest.Dial(t, address)
 	c.StartSession(t)
 	reads := func() bool { return strings.Contains(fmt.Sprintf("%s", c.Call(t, "rabs", "book", "0")), peerMarker) }
-	c.Call(t, "uini", "admin", "1234")
+	must(t, r.users.Add(t.Context(), "admin", "1234", users.Administrator))
 	c.Login(t, "admin", "1234")
 	if !reads() {
 		t.Error("an administrator cannot read")
@@ -169,6 +169,13 @@ func checkOriginalReaders(t *testing.T, address string, private bool) {
 	c.Call(t, "uadd", "clerk", "5678")
 	c.Call(t, "logout")
 	c.Login(t, "clerk", "5678")
+	if !reads() {
+		t.Error("a user whom an original client added cannot read")
+	}
+
+	must(t, r.users.Add(t.Context(), "writer", "5678", 0))
+	c.Call(t, "logout")
+	c.Login(t, "writer", "5678")
 	if got := reads(); got == private {
 		t.Errorf("a user without a role reads: %v", got)
 	}
@@ -179,25 +186,53 @@ func checkOriginalReaders(t *testing.T, address string, private bool) {
 	}
 }
 
-func TestOriginalProtocolIsOffInPrivateNetwork(t *testing.T) {
+// Any local program can send uini, so its account must not reach a private ledger unasked.
+func TestInitialUserOfPrivateNetwork(t *testing.T) {
 	t.Parallel()
-	dir := shortTempDir(t)
-	_, _, err := FoundNetwork(t.Context(), dir, ledger.GenesisDoc{Private: true})
-	must(t, err)
-	runWithout := func(unset ...string) *legacy.Options {
-		r, _ := legacyNode(t, dir, func(o *RunOptions) {
-			for _, name := range unset {
-				o.Settings = append(o.Settings, settings.Value{Setting: settings.Setting{Name: name}, Source: settings.FromDefault})
-			}
-		})
+	call := func(dir string, policy legacy.UiniPolicy, commands ...[]any) (last string) {
+		r, address := legacyNode(t, dir, func(o *RunOptions) { o.Legacy.Uini = policy })
+		c := legacytest.Dial(t, address)
+		c.StartSession(t)
+		for _, command := range commands {
+			last = fmt.Sprint(c.Call(t, command...))
+		}
 		must(t, r.Close())
-		return r.o.Legacy
+		return last
+	}
+	uini := []any{"uini", "admin", "1234"}
+	login := func(name string) [][]any { return [][]any{{"user", name}, {"pass", "1234"}} }
+
+	named := shortTempDir(t)
+	g, _, err := FoundNetwork(t.Context(), named, ledger.GenesisDoc{Name: "Club", Private: true})
+	must(t, err)
+	if got := call(named, legacy.UiniDefault, uini); !strings.Contains(got, "made by the operator") {
+		t.Errorf("by default: %s", got)
+	}
+	if got := call(named, legacy.UiniOn, uini); !strings.Contains(got, "Added initial user") {
+		t.Errorf("with the setting: %s", got)
 	}
 
-	if runWithout(settings.LegacyListen) != nil {
-		t.Error("the node listens by default")
+	// A successor without a name or records still shows those of its predecessor.
+	successor := shortTempDir(t)
+	before := &ledger.Predecessor{Network: g.Network(), Digest: ledger.Hash{1}}
+	_, _, err = FoundNetwork(t.Context(), successor, ledger.GenesisDoc{Private: true, Predecessor: before})
+	must(t, err)
+	if got := call(successor, legacy.UiniDefault, uini); !strings.Contains(got, "made by the operator") {
+		t.Errorf("in a successor: %s", got)
 	}
-	if o := runWithout(settings.LegacyReplication, settings.LegacyUini); !o.ReplicationOff || !o.UiniOff {
-		t.Errorf("with only an address, the options are %+v", o)
+
+	vacant := shortTempDir(t)
+	_, err = DataDir(vacant).FoundProvisional(t.Context())
+	must(t, err)
+	setUp := slices.Concat([][]any{uini}, login("admin"), [][]any{{"aadd", "second", "1234"}})
+	if got := call(vacant, legacy.UiniDefault, setUp...); !strings.Contains(got, "Added admin") {
+		t.Errorf("on a vacant node: %s", got)
+	}
+	_, err = DataDir(vacant).Join(t.Context(), g)
+	must(t, err)
+	for _, name := range []string{"admin", "second"} {
+		if got := call(vacant, legacy.UiniDefault, login(name)...); strings.Contains(got, "Authenticated") {
+			t.Errorf("%s logs in after the node has joined: %s", name, got)
+		}
 	}
 }

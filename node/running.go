@@ -89,9 +89,6 @@ func Run(ctx context.Context, o RunOptions) (*Running, error) {
 	if err != nil {
 		return nil, err
 	}
-	if g.Private {
-		o.applyPrivateDefaults()
-	}
 
 	r := newRunning(o)
 	if err := r.start(ctx); err != nil {
@@ -278,7 +275,13 @@ func (r *Running) openApps(context.Context) error {
 	r.stopElections = cancel
 	r.core.Attach(ctx, r.elections)
 
-	r.unconfirmed = &unconfirmed.Monitor{Reader: r.host.Reader, Books: r.books.Unchecked(), Log: r.log}
+	r.unconfirmed = &unconfirmed.Monitor{
+		Reader: r.host.Reader,
+		Writer: r.host.Writer,
+		Books:  r.books.Books(r.host.Writer),
+		Ready:  r.books.Writable,
+		Log:    r.log,
+	}
 	r.backups = &recovery.Scheduler{
 		Options: r.o.Backup,
 		Every:   r.o.BackupEvery,
@@ -337,7 +340,7 @@ func (r *Running) serve(serve func() error) {
 }
 
 func (r *Running) startChores() {
-	r.chores.Go(r.unconfirmed.Find)
+	r.chores.Go(r.unconfirmed.Run)
 	r.chores.Go(func(ctx context.Context) { recovery.FindLostNames(ctx, r.o.Data, r.host.Reader, r.log) })
 	r.backups.Start(r.chores)
 	if r.o.AuditEvery > 0 {

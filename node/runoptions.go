@@ -4,7 +4,6 @@ import (
 	"context"
 	"log/slog"
 	"net/netip"
-	"slices"
 	"time"
 
 	"pyvnode/legacy"
@@ -191,21 +190,6 @@ func (o *RunOptions) exposeConsole() error {
 	}
 	o.PublicConsole, o.Web.URL, o.Web.Base = true, u, "/console"
 	return nil
-}
-
-// applyPrivateDefaults turns off those parts of the original protocol that no setting asks for.
-func (o *RunOptions) applyPrivateDefaults() {
-	unset := func(name string) bool {
-		return slices.ContainsFunc(o.Settings, func(v settings.Value) bool { return v.Name == name && v.Source == settings.FromDefault })
-	}
-	if o.Legacy == nil || unset(settings.LegacyListen) {
-		o.Legacy = nil
-		return
-	}
-	server := *o.Legacy
-	server.ReplicationOff = server.ReplicationOff || unset(settings.LegacyReplication)
-	server.UiniOff = server.UiniOff || unset(settings.LegacyUini)
-	o.Legacy = &server
 }
 
 // SyncOnly returns the options for a short run that only catches up with the network. Such a node

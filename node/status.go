@@ -18,7 +18,6 @@ import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/core/original"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/stores"
 	"pyvnode/node/frontend/localapi"
@@ -90,7 +89,6 @@ func StoppedWarnings(ctx context.Context, c *settings.Config, o Options) []healt
 		health.SeenDamageWarnings(o.Data),
 		health.SuspendedWarnings(o.Data),
 		health.ConfigWarnings(c.Unreachable),
-		personalVoteWarnings(ctx, c, o),
 	)
 	if free, _, err := durable.Disk(filepath.Join(o.Data, store.LedgerDir)); err == nil {
 		all = append(all, health.SpaceWarnings(&store.Space{Free: free, Least: o.MinFree})...)
@@ -114,19 +112,6 @@ func StoppedWarnings(ctx context.Context, c *settings.Config, o Options) []healt
 	}
 	health.SortWarnings(all)
 	return all
-}
-
-// personalVoteWarnings is [original.PersonalWarnings] for a stopped node.
-func personalVoteWarnings(ctx context.Context, c *settings.Config, o Options) []health.Warning {
-	if original.OptionsOf(c) == nil {
-		return nil
-	}
-	accounts, err := OpenAccounts(o)
-	if err != nil {
-		return nil // damaged accounts have a warning of their own
-	}
-	defer func() { _ = accounts.Close() }()
-	return original.PersonalWarnings(ctx, o.Data, c.LegacyDir(), accounts)
 }
 
 // ledgerWarnings returns the part of [StoppedWarnings] that needs the ledger.

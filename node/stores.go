@@ -65,6 +65,10 @@ var serviceStores = stores.Table{
 		Contents: "marks those records as dismissed",
 	},
 	{
+		Path: stores.EarlierPattern + datadir.ResubmitFile, Scope: stores.ScopeNode, Backup: stores.BackupNever, Cache: true,
+		Contents: "marks those records for the node to store again; a restored node leaves that to its administrator",
+	},
+	{
 		Path: mail.File, Scope: stores.ScopeNode, Backup: stores.BackupSecret, Private: true,
 		Check: checkMailbox, Rekey: mail.Rekey,
 		Contents: "email settings, encrypted with the node's key",

@@ -40,11 +40,13 @@ sha256() { if command -v sha256sum >/dev/null; then sha256sum; else shasum -a 25
 # The exit code of a command that may fail.
 code() { local c=0; "$@" >out.txt 2>err.txt || c=$?; echo "$c"; }
 
-# found NAME OTHER… makes keys, and a network of which all are members and which all join.
+# found NAME OTHER… makes keys, and a network of which all are members and which all join. The network is public,
+# which was the default before there was a --public.
 found() {
     local name=$1 other members=()
     shift
     for other; do members+=(--member "$(json "$other" identity --create | field origin)"); done
+    [[ $(json "$name" network create --help) != *--public* ]] || members+=(--public)
     json "$name" network create --name "$network" --private-kind none "${members[@]}" >/dev/null
     for other; do json "$other" network join "$name/genesis.json" >/dev/null; done
 }

@@ -81,13 +81,13 @@ func TestCreateNew(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "file")
-	f, err := CreateNew(file)
+	f, err := CreateNew(file, Readable)
 	must(t, err)
 	must(t, os.WriteFile(file, []byte("of somebody else"), 0o600))
 	if err := f.Commit(); !errors.Is(err, fs.ErrExist) {
 		t.Errorf("Commit: %v, want to hear that there is one", err)
 	}
-	if _, err := CreateNew(file); !errors.Is(err, fs.ErrExist) {
+	if _, err := CreateNew(file, Readable); !errors.Is(err, fs.ErrExist) {
 		t.Errorf("CreateNew: %v, want to hear that there is one", err)
 	}
 	if raw, err := os.ReadFile(file); err != nil || string(raw) != "of somebody else" {
@@ -102,9 +102,8 @@ func TestCreateNew(t *testing.T) {
 func TestFileMode(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "secret")
-	f, err := Create(file)
+	f, err := Create(file, Private)
 	must(t, err)
-	f.Mode = 0o600
 	info, err := f.Stat()
 	must(t, errors.Join(err, CheckPrivate(f.Name(), info)))
 	must(t, f.Commit())
@@ -159,7 +158,7 @@ func TestRemoveUnfinished(t *testing.T) {
 	for _, name := range append([]string{"a.unfinished-1", "a.unfinished-23456789"}, kept...) {
 		must(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))
 	}
-	f, err := create(filepath.Join(dir, "a"), Unfinished+"*") // as WriteFile does
+	f, err := create(filepath.Join(dir, "a"), Private, Unfinished+"%d") // as WriteFile does
 	must(t, err)
 	must(t, f.Close())
 	must(t, os.Mkdir(filepath.Join(dir, "a.unfinished-2"), 0o700))

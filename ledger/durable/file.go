@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 )
@@ -45,14 +46,17 @@ func ReadFile(path string, limit int64) ([]byte, error) {
 	return raw, err
 }
 
-// WriteFile replaces a file atomically and durably.
+// WriteFile replaces one of the node's own files atomically and durably. It gets exactly the given
+// mode, because root may write it for the service's user.
 func WriteFile(path string, data []byte, mode fs.FileMode) error {
-	f, err := create(path, Unfinished+"*")
+	f, err := create(path, Private, Unfinished+"%d")
 	if err != nil {
 		return err
 	}
-	f.Mode = mode
-	err = Give(f.Name(), filepath.Dir(path))
+	if mode != Private { // skipping chmod lets private files go on file systems without modes
+		err = f.Chmod(mode)
+	}
+	err = errors.Join(err, Give(f.Name(), filepath.Dir(path)))
 	if err == nil {
 		_, err = f.Write(data)
 	}
@@ -62,43 +66,50 @@ func WriteFile(path string, data []byte, mode fs.FileMode) error {
 	return f.Commit()
 }
 
+// The permissions of a new [File], which the umask may narrow.
+const (
+	Private  fs.FileMode = 0o600
+	Readable fs.FileMode = 0o644
+)
+
 // File is a file that is written as a stream and appears atomically on Commit. The caller must call
 // Commit or Abort. To write a byte slice, use [WriteFile].
 type File struct {
 	*os.File
-	Mode  fs.FileMode // applied by Commit; defaults to 0644; 0 keeps the temporary file's 0600
 	path  string
 	fresh bool // must not replace an existing file
 	done  bool
 }
 
-// Create starts a temporary file next to path, readable only by its owner. Commit renames it to
-// path, replacing any existing file.
-func Create(path string) (*File, error) { return create(path, ".*.part") }
+// Create starts a temporary file next to path, with the permissions perm before the umask. Commit
+// renames it to path, replacing any existing file.
+func Create(path string, perm fs.FileMode) (*File, error) { return create(path, perm, ".%d.part") }
 
 // CreateNew is like [Create], but it and Commit fail with an error wrapping [fs.ErrExist] if path
 // exists.
-func CreateNew(path string) (*File, error) {
+func CreateNew(path string, perm fs.FileMode) (*File, error) {
 	if err := vacant(path); err != nil {
 		return nil, err
 	}
-	f, err := Create(path)
+	f, err := Create(path, perm)
 	if err == nil {
 		f.fresh = true
 	}
 	return f, err
 }
 
-// create starts a temporary file named path followed by pattern.
-func create(path, pattern string) (*File, error) {
-	f, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+pattern)
+// create starts a temporary file named path followed by suffix, which formats a random number.
+// [os.CreateTemp] would need a chmod afterwards, which ignores the umask.
+func create(path string, perm fs.FileMode, suffix string) (*File, error) {
+	name := path + fmt.Sprintf(suffix, rand.Uint32())
+	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_EXCL, perm)
 	if err != nil {
 		if failed := (*fs.PathError)(nil); errors.As(err, &failed) {
 			failed.Op, failed.Path = "create", path // report the final name, not the temporary one
 		}
 		return nil, err
 	}
-	return &File{File: f, Mode: 0o644, path: path}, nil
+	return &File{File: f, path: path}, nil
 }
 
 func vacant(path string) error {
@@ -115,11 +126,7 @@ func vacant(path string) error {
 // Commit syncs the file and renames it to its final name. If that fails, it removes the temporary
 // file.
 func (f *File) Commit() error {
-	var err error
-	if f.Mode != 0 { // skipping chmod lets private files go on file systems without modes
-		err = f.Chmod(f.Mode)
-	}
-	err = errors.Join(err, f.Sync(), f.File.Close())
+	err := errors.Join(f.Sync(), f.File.Close())
 	if err == nil && f.fresh {
 		err = vacant(f.path)
 	}

@@ -14,7 +14,7 @@ func TestFile(t *testing.T) {
 	if err := os.WriteFile(path, []byte("before"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	f, err := Create(path)
+	f, err := Create(path, Readable)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +27,7 @@ func TestFile(t *testing.T) {
 	if raw, err := os.ReadFile(path); err != nil || string(raw) != "before" {
 		t.Errorf("after Abort: %q, %v", raw, err)
 	}
-	if f, err = Create(path); err != nil {
+	if f, err = Create(path, Readable); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := f.WriteString("whole"); err != nil {
@@ -45,7 +45,7 @@ func TestFile(t *testing.T) {
 	if names, err := filepath.Glob(filepath.Join(dir, "*")); err != nil || len(names) != 1 {
 		t.Errorf("left behind: %v, %v", names, err)
 	}
-	if _, err := Create(filepath.Join(dir, "nowhere", "out")); !os.IsNotExist(err) {
+	if _, err := Create(filepath.Join(dir, "nowhere", "out"), Readable); !os.IsNotExist(err) {
 		t.Errorf("in a missing directory: %v", err)
 	}
 	if info, err := os.Stat(path); err != nil || info.Mode().Perm()&^fs.FileMode(0o644) != 0 {

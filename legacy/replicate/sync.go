@@ -50,8 +50,6 @@ type SyncOptions struct {
 	// Report, if not nil, receives every record that is unreadable or still missing from the
 	// target.
 	Report func(SyncRecord) error
-	// Offering, if not nil, receives each record before it is sent, or would be in a dry run.
-	Offering func(packed []byte)
 	// Progress, if not nil, receives the number of records examined on both sides and the expected
 	// total.
 	Progress func(done, total uint64)
@@ -320,7 +318,7 @@ func (s *syncer) window(ctx context.Context, w syncSpan, headers []syncHeader) e
 				return err
 			}
 		}
-		return s.preview(ctx, missing)
+		return nil
 	}
 	slices.Reverse(missing) // oldest first
 	return s.source.get(ctx, missing, func(h syncHeader, packed []byte, err error) error {
@@ -328,19 +326,6 @@ func (s *syncer) window(ctx context.Context, w syncSpan, headers []syncHeader) e
 			return s.report(SyncRecord{Status: SyncUnreadable, Header: h.text, Because: err.Error()})
 		}
 		return s.put(ctx, h.text, packed)
-	})
-}
-
-// preview reads the records that a dry run would send, if the caller wants to see them.
-func (s *syncer) preview(ctx context.Context, missing []syncHeader) error {
-	if s.Offering == nil {
-		return nil
-	}
-	return s.source.get(ctx, missing, func(_ syncHeader, packed []byte, unreadable error) error {
-		if unreadable == nil {
-			s.Offering(packed)
-		}
-		return nil
 	})
 }
 
@@ -416,7 +401,6 @@ func (s *syncer) byPosition(ctx context.Context, after bool) error {
 			s.sum.Held++
 			return nil
 		case s.DryRun:
-			s.offer(packed)
 			return s.report(SyncRecord{Status: SyncMissing, Header: header})
 		}
 		return s.put(ctx, header, packed)
@@ -448,7 +432,6 @@ func (s *syncer) put(ctx context.Context, header string, packed []byte) error {
 	if err != nil {
 		return s.report(SyncRecord{Status: SyncUnreadable, Header: header, Because: err.Error()})
 	}
-	s.offer(packed)
 	r := SyncRecord{Status: SyncRefused, Header: header}
 	outcome, why, err := s.target.put(ctx, fields)
 	switch {
@@ -468,12 +451,6 @@ func (s *syncer) put(ctx context.Context, header string, packed []byte) error {
 	}
 	r.Because = why
 	return s.report(r)
-}
-
-func (s *syncer) offer(packed []byte) {
-	if s.Offering != nil {
-		s.Offering(packed)
-	}
 }
 
 // withNextHop returns the record's fields with the hop count incremented.

@@ -15,6 +15,7 @@ import (
 // that administrators have named, with the given login. Call it at most once, before the node's status
 // is first read. The accounts must stay open until the node is closed.
 func (n *Node) ServeOriginals(ctx context.Context, server legacy.Options, accounts *users.Accounts, login original.Login) error {
+	server.Vacant = n.Vacant
 	return n.o.Ports.TCP(settings.LegacyListen, server.Address, func(address string) (_ net.Addr, err error) {
 		server.Address = address
 		n.originals, err = original.Start(ctx, original.Options{

@@ -127,9 +127,6 @@ func (n *Node) Warnings(s *health.Status, more ...health.Warning) []health.Warni
 		n.parties.Warnings(ctx),
 		n.missingWarnings(),
 	)...)
-	if n.originals != nil {
-		all = append(all, n.originals.Warnings(ctx)...)
-	}
 	health.SortWarnings(all)
 	return all
 }

@@ -43,9 +43,7 @@ func TestAPIRejectsRequestsThatItWouldPartlyIgnore(t *testing.T) {
 	p.Get("books/Relief").Want(t, http.StatusOK, "Deep wells")
 
 	pledged := p.Send(http.MethodPost, "books", `{"book": "Relief", "pledge": {"amount": "5", "asset": "EUR/2", "fund": "Deep wells", "donor": "Amina Haddad"}}`)
-	if strings.Contains(pledged.Text, "Amina Haddad") || !strings.Contains(pledged.Text, "1 name was not stored") {
-		t.Errorf("a name without an open vault: got %s, want a warning and no name", pledged.Text)
-	}
+	pledged.Want(t, http.StatusServiceUnavailable, "nothing was booked")
 }
 
 func TestLargestStatementIsWithinTheInputLimit(t *testing.T) {

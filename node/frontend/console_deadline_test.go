@@ -45,13 +45,13 @@ func TestNewVotesCloseAtTheirDeadline(t *testing.T) {
 	const promise = "Voting closes on 18 January 2099, 20:00 Asia/Tokyo."
 	l.wantOpenedOnce(ballot)
 	sent := l.smtp.Messages()
-	if text := sent[len(sent)-1].Text; !strings.Contains(text, promise) || !l.statusOf(ballot).Definition.Autoclose {
+	if text := sent[len(sent)-1].Text; !strings.Contains(text, promise) || !l.statusOf(ballot).Definition.ClosesItself() {
 		t.Errorf("the deadline does not end voting, or the email does not say so:\n%s", text)
 	}
 
 	endless := l.statusOf(l.DefineVote(l.officer, "title", "Endless", "q0-list", "Ana\nBo", "votes", "recorded", "zone", "Asia/Tokyo")).Definition
-	if endless.Autoclose || endless.Zone != "Asia/Tokyo" {
-		t.Errorf("without a deadline, autoclose is %v and the zone is %q", endless.Autoclose, endless.Zone)
+	if endless.ClosesItself() || endless.Zone != "Asia/Tokyo" {
+		t.Errorf("without a deadline, autoclose is %v and the zone is %q", endless.ClosesItself(), endless.Zone)
 	}
 }
 
@@ -87,7 +87,7 @@ func TestOutageHoldsBackTheClosing(t *testing.T) {
 	ballottest.VoteAtDesk(t, e, "Desk", ballottest.Choosing("ana", "")...)
 
 	command := ballottest.Roof()
-	command.Closes, command.Autoclose = "2099-01-18T20:00:00Z", true
+	command.Closes = "2099-01-18T20:00:00Z"
 	ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: command})
 	ballottest.VoteAtDesk(t, e, command.Title, ballottest.Choosing("yes")...)
 
@@ -96,9 +96,8 @@ func TestOutageHoldsBackTheClosing(t *testing.T) {
 		backdateLastRun(t, l.Dir)
 	})
 
-	// The scheduler takes the ballots in order, so it has seen the other two once it closes the last.
-	l.WaitFor(l.officer, "/elections/"+l.statusOf(command.Title).ID.String(), "is elected")
-	for _, ballot := range []string{counted, extended} {
+	for _, ballot := range []string{counted, extended, "/elections/" + l.statusOf(command.Title).ID.String()} {
+		l.WaitFor(l.officer, ballot, "Voting has been on hold")
 		l.page(ballot, "Voting has been on hold since the deadline", "Extend the deadline", "Count the votes now")
 		if s := l.statusOf(ballot); !s.ClosingHeld || s.Phase != election.PhaseOpen || s.Decryption != "" {
 			t.Errorf("%s: held is %v, the phase %q and the decryption %q", s.Title, s.ClosingHeld, s.Phase, s.Decryption)
@@ -211,7 +210,6 @@ func TestPassedDeadlineIsNotCalledOpen(t *testing.T) {
 	ballot := lastPage(t, l.open(l.draft("cards", "paper", "closes", "2099-01-18T20:00")))
 	nodetest.Must(t, l.Node.Close())
 	letDeadlinesPass(t, l.Dir, strings.TrimPrefix(ballot, "/elections/"))
-	nodetest.Must(t, os.RemoveAll(filepath.Join(l.Dir, ballots.HoldsDir))) // as if a command had defined the vote
 	replaceByBackup(t, l.Dir)
 
 	s := webtest.RunSite(t, l.Dir, web.Options{})

@@ -50,7 +50,7 @@ func TestAmendFormPreservesUneditedValues(t *testing.T) {
 		`"zone": "Europe/Berlin"`,
 		`"zone": "Europe/Berlin", "closes": "2099-10-25T02:30:00+02:00", "autoclose": true`,
 	} {
-		d, err := ballots.ReadBallotDraft([]byte(`{"title": "Board\u200c", ` + times + `, "overwrite": 0, "language": "fr",
+		d, err := ballots.ReadBallotDraft([]byte(`{"title": "Board\u200c", ` + times + `, "recorded": true, "overwrite": 0, "language": "fr",
 			"desks": ["` + ledgertest.Origin("stranger").String() + `", "this"], "questions": [
 			{"id": "chair", "text": "Who chiars?", "rule": "instant-runoff", "lot": ["c", "a", "b"], "shuffle": true, "options": [
 				{"id": "a", "label": "An", "statement": "One.\n\nTwo\u202e.", "link": "https://example.org/a"},

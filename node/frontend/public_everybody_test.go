@@ -79,7 +79,8 @@ func newOpen(t *testing.T, cards int) *open {
 		return acted
 	}
 	o.ballot = act(ballots.Act{Action: election.ActionDefine, Draft: &ballots.BallotDraft{
-		Title: `<script>alert(1)</script> \u202evote`, Contact: webtest.Hostile[0], Proxies: 1, Language: "Turkish", Zone: "Europe/Istanbul", Closes: "2030-01-02 20:00",
+		Recorded: true,
+		Title:    `<script>alert(1)</script> \u202evote`, Contact: webtest.Hostile[0], Proxies: 1, Language: "Turkish", Zone: "Europe/Istanbul", Closes: "2030-01-02 20:00",
 		Questions: []ballots.DraftQuestion{{ID: "q", Text: webtest.Hostile[1], Options: []ballots.DraftOption{{ID: "a", Label: webtest.Hostile[2]}, {ID: "b", Label: "Ben"}}},
 			{ID: "fee", Text: "Shall the fee be raised?", Motion: true, Turnout: &ballots.DraftThreshold{Least: [2]int64{1, 2}}},
 			{ID: "chair", Text: "Who takes the chair?", Rule: ranked.InstantRunoff, Options: []ballots.DraftOption{{ID: "ana", Label: "Ana"}, {ID: "cem", Label: webtest.Hostile[3]}}}},

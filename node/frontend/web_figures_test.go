@@ -31,7 +31,7 @@ func TestResultPagesShowDecidingFigures(t *testing.T) {
 	t.Cleanup(client.Close)
 	w, err := client.Writer(t.Context())
 	nodetest.Must(t, err)
-	draft := &ballots.BallotDraft{Title: "Fee", Desks: []string{"this"}, Weights: true, Questions: []ballots.DraftQuestion{{
+	draft := &ballots.BallotDraft{Title: "Fee", Recorded: true, Desks: []string{"this"}, Weights: true, Questions: []ballots.DraftQuestion{{
 		Motion: true, Turnout: &ballots.DraftThreshold{Least: [2]int64{1, 2}},
 		Threshold: &ballots.DraftThreshold{Of: election.OfForAndAgainst, Least: [2]int64{2, 3}},
 	}}}

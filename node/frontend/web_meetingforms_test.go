@@ -71,7 +71,7 @@ func TestUnchangedMeetingFormsChangeNothing(t *testing.T) {
 		{"title": "Roof", "overwrite": 2, "questions": [{"text": "Roof", "for": "Approve", "against": "Reject", "details": "One.\nTwo.", "amount": "9000 GBP"}]},
 		{"title": "Van", "sealed": true, "unopposed": true, "questions": [{"motion": true, "options": [{"id": "aye", "label": "Aye"}, "Nay"],
 			"threshold": {"of": "members", "least": [3, 4]}, "turnout": {"of": "members", "more": [1, 5]}}]},
-		{"title": "Board", "unopposed": true, "questions": [
+		{"title": "Board", "recorded": true, "unopposed": true, "questions": [
 			{"text": "Chair?", "rule": "instant-runoff", "lot": ["b", "a"], "options": ["A", {"label": "B", "statement": "Hello"}]},
 			{"text": "Others?", "seats": 2, "min": 1, "shuffle": true, "options": ["C", "D", "E"]}]}]`), &add.Drafts))
 	for _, c := range []ballots.Chairing{add, {Meeting: s.id, Action: ballots.ChairAmend, Item: "1", Text: "Three.", Amount: "40 GBP"},

@@ -104,7 +104,7 @@ func TestEveryOutcomeInAMeeting(t *testing.T) {
 	// Tellers cannot count rankings.
 	outcomes := slices.DeleteFunc(ballottest.Outcomes(), func(o ballottest.Outcome) bool { return o.Question.Rule != "" })
 	for i, o := range outcomes {
-		draft := ballots.BallotDraft{Title: o.Name, Questions: []ballots.DraftQuestion{o.Question}}
+		draft := ballots.BallotDraft{Title: o.Name, Recorded: true, Questions: []ballots.DraftQuestion{o.Question}}
 		_, err := s.meetings.Chair(t.Context(), ballots.Chairing{Meeting: s.id, Action: ballots.ChairAdd, Drafts: []ballots.BallotDraft{draft}}, nil)
 		nodetest.Must(t, err)
 		s.countOnPaper(s.status().Agenda[i].ID, o.Votes)
@@ -164,6 +164,7 @@ func TestLateVotesAreNoted(t *testing.T) {
 	s := newResultSite(t)
 	draft := ballottest.Roof()
 	draft.Closes = "2099-01-18T20:00:00Z"
+	draft.Autoclose = new(false)
 	ballot := ballottest.Act(t, s.elections, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID.String()
 	ballottest.VoteAtDesk(t, s.elections, ballot, ballottest.Choosing("yes", "", "")...)
 

@@ -40,7 +40,7 @@ func TestTiesOnPages(t *testing.T) {
 		{ballots.DraftQuestion{Motion: true}, []string{"yes", "no"}, "Which answer won?", "by=chair&winner=yes", "casting vote"},
 		{ballots.DraftQuestion{Options: candidates, Rule: ranked.InstantRunoff}, []string{"ana", "ben"}, "Who drops out?", "by=lot&exclude=ana", "Excluded:"},
 	} {
-		draft := &ballots.BallotDraft{Title: c.asks, Desks: []string{"this"}, Questions: []ballots.DraftQuestion{c.question}}
+		draft := &ballots.BallotDraft{Title: c.asks, Recorded: true, Desks: []string{"this"}, Questions: []ballots.DraftQuestion{c.question}}
 		name := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot
 		ballot, path := name.ID.String(), "/elections/"+name.ID.String()
 		ballottest.VoteAtDesk(t, e, ballot, ballottest.Choosing(c.votes...)...)

@@ -38,7 +38,7 @@ before(async () => {
   const file = async (name, text) => (await writeFile(path.join(network.home, name), text, { mode: 0o600 }), path.join(network.home, name));
   key = ["--passphrase-file", await file("passphrase", passphrase)];
   await office.run(["vault", "init", ...key]);
-  const draft = { title: "Annual general meeting 2027", questions: [{ id: "chair", text: "Who takes the chair?", options: ["Ana", "Ben"] }] };
+  const draft = { title: "Annual general meeting 2027", recorded: true, questions: [{ id: "chair", text: "Who takes the chair?", options: ["Ana", "Ben"] }] };
   ballot = (await office.json("election", "define", await file("draft.json", JSON.stringify(draft)))).ballot.ballot;
   const list = await file("list.csv", "Name,Card\nCem,card\nDana,card\n");
   await office.run(["election", "roll", "--ballot", ballot, list, "--cards", path.join(office.data, "cards", ballot), ...key]);

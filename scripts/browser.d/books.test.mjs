@@ -100,7 +100,7 @@ test("donations and payments are entered, with names and a receipt", async () =>
 });
 
 test("the members carry a motion", async () => {
-  const { ballot } = (await treasurer.json("election", "define", "--title", "Glass", "--question", motion, "--amount", "800 GBP", "--motion", "--desk", "this")).ballot;
+  const { ballot } = (await treasurer.json("election", "define", "--recorded", "--title", "Glass", "--question", motion, "--amount", "800 GBP", "--motion", "--desk", "this")).ballot;
   const steps = [["serve"], ["register", "--commit", "9f".repeat(32), "--desk", "this", "--voter", "v1"], ["open"], ["cast", "v1", "yes", "--wait", "confirmed"], ["closing"], ["close", "--wait", "confirmed"]];
   for (const [step, ...args] of steps) await treasurer.run(["election", step, ballot, ...args]);
 });

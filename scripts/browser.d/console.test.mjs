@@ -217,7 +217,7 @@ test("a copied key and a flipped bit show on the pages that say so", async () =>
   // A node that vouches for others reads all at its start, and does not run with what is damaged.
   // So this one is alone.
   const alone = new Node(one.home, "Archive", "alone");
-  await alone.run(["init", "--strength", "1"]);
+  await alone.run(["init", "--public", "--strength", "1"]);
   await alone.run(["import", "-"], await one.run(["mint", "--strength", "1", "--kind", "charity", "--count", "1000", "donor=Amina"]));
   users.set(alone, await user(alone, "anna", "admin"));
   await alone.start("--alone");

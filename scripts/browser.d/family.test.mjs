@@ -52,7 +52,7 @@ async function setUp(t, title) {
   const register = (voter, commit) => club.json("election", "register", ballot, "--voter", voter, "--commit", commit.repeat(32), "--new-card");
   const ana = await register("ana", "a1");
   const ben = await register("ben", "b2");
-  for (const motion of ["Oars", "Huts"]) await chair("add", "--title", motion, "--motion");
+  for (const motion of ["Oars", "Huts"]) await chair("add", "--recorded", "--title", motion, "--motion");
   await chair("start");
   await untilListed(site, ballot);
 
@@ -149,7 +149,7 @@ test("a proxy holder's phone gathers her cards, names them, and forgets them", a
   const passphrase = "an oar for every member";
   const { ballot } = (await club.json("meeting", "define", "--title", "Winter meeting", "--proxies", "1")).ballot;
   const chair = (step, ...more) => until(`meeting ${step}`, () => club.json("meeting", step, ballot, ...more));
-  for (const motion of ["Oars", "Huts", "Flags", "Fees"]) await chair("add", "--title", motion, "--motion");
+  for (const motion of ["Oars", "Huts", "Flags", "Fees"]) await chair("add", "--recorded", "--title", motion, "--motion");
 
   const [list, cards] = [path.join(dir, "members.csv"), path.join(dir, "cards")];
   await writeFile(list, `name,email\n${ana},ana@example.org\n${ben},ben@example.org\n`);

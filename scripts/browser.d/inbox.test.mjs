@@ -255,14 +255,10 @@ test("a book starts from its statements, and a later month with savings takes at
   await page.getByLabel("Change the opening balance of Bank to 80.00 GBP").uncheck();
   await openWaiting(page);
   await answerAll(page);
-  await node.json("book", "post", "Relief", "5", "--type", "opening", "--to", "Savings", "--ref", "again");
   await page.goto(node.ready.web);
-  await page.getByText("Savings has 2 opening balances").waitFor();
   await looked(page, "home-warnings");
   await choose(page, "See what needs a look");
-  await page.getByRole("heading", { name: "Savings has more than one opening balance" }).waitFor();
   await looked(page, "opening-to-do");
-  await node.json("book", "correct", "Relief", "again");
   await press(page, "Confirm the opening balance");
   await page.getByText("There is nothing to do.").waitFor();
   await page.goto(book);

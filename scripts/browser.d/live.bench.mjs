@@ -15,7 +15,7 @@ const pause = (ms) => new Promise((wake) => setTimeout(wake, ms));
 
 const home = await mkdtemp(path.join(tmpdir(), "pyvnode-bench-"));
 const node = new Node(home, "Bench", "node");
-await node.run(["init", "--name", "Bench", "--strength", "0"]);
+await node.run(["init", "--public", "--name", "Bench", "--strength", "0"]);
 await node.start();
 const browser = await open();
 

@@ -37,7 +37,7 @@ before(async () => {
   network = await found("Allotments", ["Allotment Society"], "--mail-ca", smtp.ca, ...ca.flags);
   [node] = network.nodes;
   await node.run(["address", ca.url]);
-  ballot = (await node.json("election", "define", "--title", "New chair", "--option", "Ada", "--option", "Ben", "--voters", "card")).ballot.ballot;
+  ballot = (await node.json("election", "define", "--recorded", "--title", "New chair", "--option", "Ada", "--option", "Ben", "--voters", "card")).ballot.ballot;
   const rows = Array.from({ length: members }, (_, n) => `Member ${n},${n === 0 ? "farid@typo.example" : addressOf(n)},${languages[n % languages.length]}`);
   const list = path.join(dir, "members.csv");
   await writeFile(list, `name,email,language\n${rows.join("\n")}\n`);

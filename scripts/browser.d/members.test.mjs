@@ -45,7 +45,7 @@ test("a member list is imported, edited, updated and used", async (t) => {
   await press("Update the member list");
   await page.getByText("4 members. 1 has no email address.").waitFor();
 
-  await node.run(["election", "define", "--title", "New roof", "--option", "Yes", "--option", "No", "--voters", "card"]);
+  await node.run(["election", "define", "--recorded", "--title", "New roof", "--option", "Yes", "--option", "No", "--voters", "card"]);
   const vote = `${node.ready.web}/elections/${(await node.json("election", "list")).ballot}`;
   await page.goto(`${vote}/list`);
   await looked(page, "vote-members");

@@ -36,7 +36,7 @@ test("a secretary checks members in, writes the minutes and stops the node", asy
   await motion("Accounts", "That the accounts be adopted.");
   await motion("Subscription", "That the subscription be £35 from January.");
   await motion("Bicycle shelter", "That a bicycle shelter be built.");
-  await meeting("add", "--title", "Election of the treasurer", "--option", "Chloe", "--option", "Dev");
+  await meeting("add", "--recorded", "--title", "Election of the treasurer", "--option", "Chloe", "--option", "Dev");
   await motion("New rules", longMotion, "--threshold", "at-least-2/3:valid");
   await meeting("start");
   await meeting("check-in", ...numbers.slice(0, 23).map((n) => `M${n}`), "--names", ...unlock);

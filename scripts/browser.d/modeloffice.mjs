@@ -55,11 +55,11 @@ export class Office {
   async define() {
     const { secret, meeting, membersOnly, overwrite } = this.kind;
     this.node = new Node(await mkdtemp(path.join(tmpdir(), "pyvnode-model-")), "Club", "node");
-    const access = membersOnly ? ["--private"] : [];
+    const access = membersOnly ? [] : ["--public"];
     this.network = (await this.node.json("network", "create", "--name", "Club", "--party", "Club", "--strength", "0", ...access)).network;
     await this.start();
 
-    this.motion = { title: "Roof", questions: [{ text: "Roof", motion: true }], sealed: secret || undefined };
+    this.motion = { title: "Roof", questions: [{ text: "Roof", motion: true }], recorded: !secret };
     const draft = meeting ? { title: "AGM", meeting: {} } : { ...this.motion, overwrite };
     this.printed = (await this.act("define", { draft })).ballot.ballot;
   }

@@ -29,8 +29,8 @@ test("a meeting records what was decided, and the books follow it", async (t) =>
   }
   const address = node.ready.listen[0];
   const vote = (voter, choice) => node.run(["vote", path.join(home, voter), "--node", address, "--choice", choice, "--yes"]);
-  await meeting("add", "--title", "£9,000 for the roof", "--motion", "--details", "That the roof be replaced in May.", "--amount", "9000 GBP");
-  await meeting("add", "--title", "Chair", "--option", "Rosa", "--option", "Sam", "--option", "Tom", "--rule", "instant-runoff");
+  await meeting("add", "--recorded", "--title", "£9,000 for the roof", "--motion", "--details", "That the roof be replaced in May.", "--amount", "9000 GBP");
+  await meeting("add", "--recorded", "--title", "Chair", "--option", "Rosa", "--option", "Sam", "--option", "Tom", "--rule", "instant-runoff");
   await meeting("start");
 
   const chair = await visitor(browser);

@@ -1,8 +1,6 @@
 // What the voting page tells a member outside a meeting: on a family's phone, without storage, on a shared tablet,
 // with a replacement card, and at the deadline.
 import assert from "node:assert/strict";
-import { mkdir, writeFile } from "node:fs/promises";
-import path from "node:path";
 import { after, before, test } from "node:test";
 import { looked, open, visitor } from "./browser.mjs";
 import { expectFailures, expectOutages } from "./failures.mjs";
@@ -140,9 +138,6 @@ test("a member is told before signing what a replacement card and the last chang
 
 test("a brief stop over the deadline holds the vote, and an open page follows the extension", async (t) => {
   expectFailures(/^403 \w+ \/api\/v1\/(cards|passes)/); // a restart ends passes and challenges
-  const { uuid } = await office.call("elections/status", { ballot: office.printed });
-  await mkdir(path.join(office.node.data, "holds"));
-  await writeFile(path.join(office.node.data, "holds", `${uuid}.json`), "{}"); // as the console does
   const page = await device(t);
   await openCard(page, "fay");
   await choose(page, "Yes");

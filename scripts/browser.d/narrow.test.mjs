@@ -28,7 +28,7 @@ before(async () => {
     const draft = path.join(network.home, "draft.json");
     const questions = [{ text: `${long}?`, options: [long, "No"] }];
     await writeFile(draft, JSON.stringify({ title: `${long} ${phase}`, contact: `${long}@example.org`, questions, desks: ["this"], voters: "both" }));
-    const { ballot } = (await node.json("election", "define", draft)).ballot;
+    const { ballot } = (await node.json("election", "define", "--recorded", draft)).ballot;
     ballots.push(ballot);
     await node.run(["election", "serve", ballot]);
     await node.run(["election", "roll", members, "--ballot", ballot, "--passphrase-file", secret, "--cards", path.join(network.home, phase)]);
@@ -47,7 +47,7 @@ before(async () => {
   const held = `${long} held`;
   await node.run(["meeting", "define", "--title", held]);
   await node.run(["election", "register", held, "--voter", "v1", "--commit", "0".repeat(64), "--new-card"]);
-  for (const [step, ...more] of [["add", "--title", long, "--motion"], ["start"], ["check-in", "v1"], ["open"], ["close"], ["note", long], ["end"]]) {
+  for (const [step, ...more] of [["add", "--recorded", "--title", long, "--motion"], ["start"], ["check-in", "v1"], ["open"], ["close"], ["note", long], ["end"]]) {
     await node.run(["meeting", step, held, ...more]);
   }
   const keep = (...args) => node.json("book", ...args);

@@ -99,7 +99,7 @@ test("fourteen parties fit, and the table stays scrolled while it is updated", a
   });
   const members = [];
   for (const node of nodes.slice(1)) members.push("--member", `${node.name}=${(await node.json("identity", "--create")).origin}`);
-  await office.run(["network", "create", "--party", office.name, "--no-cosigners", ...members]);
+  await office.run(["network", "create", "--public", "--party", office.name, "--no-cosigners", ...members]);
   await office.run(["user", "add", "anna", "--admin", "--web-only", "--password-file", "-"], "correct horse battery\n");
   await office.start("--alone");
   await partner.run(["network", "join", path.join(office.data, "genesis.json"), office.ready.listen[0]]);

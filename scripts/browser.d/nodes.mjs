@@ -108,7 +108,7 @@ export class Node {
 
 // found makes a network of which all are members, runs their nodes, and waits until they are
 // connected. Options are those of every node; a function makes one for each. Who lists the members' names.
-// Only members can read the network, as is the console's default. With { open: names }, anybody can read and write.
+// Only members can read the network, as is the default. With { open: names }, anybody can read and write.
 export async function found(title, who, ...options) {
   const names = who.open ?? who;
   const home = await mkdtemp(path.join(tmpdir(), "pyvnode-browser-"));
@@ -116,7 +116,7 @@ export async function found(title, who, ...options) {
   const [first, ...others] = nodes;
   const members = [];
   for (const node of who.open ? nodes : others) members.push(who.open ? "--cosigner" : "--member", `${node.name}=${(await node.json("identity", "--create")).origin}`);
-  members.push(...(who.open ? ["--open"] : ["--private", "--party", first.name]));
+  members.push(...(who.open ? ["--open"] : ["--party", first.name]));
   await first.json("network", "create", "--name", title, "--strength", "1", ...members);
   for (const node of others) await node.json("network", "join", path.join(first.data, "genesis.json"));
   for (const [i, node] of nodes.entries()) {

@@ -87,13 +87,13 @@ test("an observer's console shows its last copy while it follows a change of key
   const observer = new Node(home, "Auditor", "observer");
   t.after(() => Promise.all([party.stop(), observer.stop()]));
 
-  await party.run(["network", "create", "--name", "Village Fund", "--party", party.name, "--strength", "1"]);
+  await party.run(["network", "create", "--public", "--name", "Village Fund", "--party", party.name, "--strength", "1"]);
   await party.run(["book", "create", "Wells"]);
   await party.run(["book", "fund", "Wells", "General"]);
   await party.run(["book", "account", "Wells", "Bank", "--class", "holding", "--asset", "USD/2"]);
   await party.run(["book", "account", "Wells", "Gifts", "--class", "income", "--asset", "USD/2"]);
   await party.run(["book", "donate", "Wells", "119.75"]);
-  await party.run(["election", "define", "--title", "Roof", "--option", "Slate", "--option", "Tiles"]);
+  await party.run(["election", "define", "--recorded", "--title", "Roof", "--option", "Slate", "--option", "Tiles"]);
   await party.start();
   await observer.run(["network", "join", path.join(party.data, "genesis.json"), party.ready.listen[0]]);
   await observer.run(["sync"]);

@@ -19,13 +19,13 @@ before(async () => {
   [office, oak, , observers] = network.nodes;
   const draft = path.join(network.home, "draft.json");
   await writeFile(draft, JSON.stringify({
-    title: "Town council 2026", contact: "office@example.org", closes: new Date(Date.now() - 3_600_000).toISOString(),
+    title: "Town council 2026", contact: "office@example.org", closes: new Date(Date.now() - 3_600_000).toISOString(), autoclose: false,
     questions: [
       { id: "chair", text: "Who takes the chair?", options: [{ id: "oak", label: "Oka Party" }, { id: "maple", label: "Maple Party" }, { id: "elm", label: "Elm" }] },
       { id: "roads", text: "Which roads are mended first?", max: 2, options: ["Mill Lane", "High Street", "Harbour Road"] },
     ],
   }));
-  ballot = (await office.json("election", "define", draft)).ballot.ballot;
+  ballot = (await office.json("election", "define", "--recorded", draft)).ballot.ballot;
   cards = [];
   for (let n = 1; n <= 3; n++) {
     const { card_text: text } = await office.json("election", "register", ballot, "--voter", `member-${n}`, "--new-card", "--commit", `${n}`.repeat(64));
@@ -228,7 +228,7 @@ test("in Arabic a card votes, and withdraws", async () => {
 async function register(draft, voters) {
   const file = path.join(network.home, "draft.json");
   await writeFile(file, JSON.stringify(draft));
-  const { ballot: id } = (await office.json("election", "define", file)).ballot;
+  const { ballot: id } = (await office.json("election", "define", "--recorded", file)).ballot;
   const texts = [];
   for (let n = 1; n <= voters; n++) {
     const lines = await office.run(["--format", "json", "election", "register", id, "--voter", `voter-${n}`, "--new-card", "--commit", `${n}`.repeat(64), "--wait", "backed"]);

@@ -138,7 +138,7 @@ test("a meeting is recounted with its items", async () => {
   const meeting = (step, ...more) => until(`meeting ${step}`, () => club.json("meeting", step, "AGM", ...more));
   const defined = await club.json("meeting", "define", "--title", "AGM");
   const card = await register("AGM", "ana");
-  await meeting("add", "--title", "Captain", "--option", "Di", "--option", "Ed");
+  await meeting("add", "--recorded", "--title", "Captain", "--option", "Di", "--option", "Ed");
   await meeting("start");
   await meeting("check-in", "ana");
   await meeting("open");

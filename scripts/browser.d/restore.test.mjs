@@ -26,7 +26,7 @@ test("a refused backup is explained", async (t) => {
   const backup = path.join(home, "backup");
   const passphrase = path.join(home, "passphrase");
   await writeFile(passphrase, "four words for later", { mode: 0o600 });
-  await lost.run(["network", "create", "--name", "Choir", "--party", "Choir", "--strength", "1"]);
+  await lost.run(["network", "create", "--public", "--name", "Choir", "--party", "Choir", "--strength", "1"]);
   await lost.run(["backup", backup, "--passphrase-file", passphrase]);
   const members = (await readdir(backup)).filter((name) => name === "backup.json" || /^pyvnode-(?!.*manifest)/.test(name));
 

@@ -23,8 +23,9 @@ test("a restored roll is pointed out to the officer and in the result", async (t
   });
   const disk = path.join(home, "disk");
   const page = await visitor(browser);
+  await lost.run(["init", "--public"]);
   await firstUser(page, await lost.start(), "ana", password);
-  await lost.run(["election", "define", "--title", "Roof", "--motion", "--voters", "card"]);
+  await lost.run(["election", "define", "--recorded", "--title", "Roof", "--motion", "--voters", "card"]);
   await lost.run(["election", "register", "Roof", "--commit", "ab".repeat(32), "--new-card"]);
   await lost.run(["election", "open", "Roof"]);
   await lost.run(["backup", disk, "--passphrase-file", "-"], password);
@@ -75,7 +76,7 @@ test("the report of a restore leads to unlocking, and back", async (t) => {
   await page.goto("about:blank"); // live updates would fail while the node is stopped
   await node.stop();
   await withPassphrase("vault", "init");
-  await node.run(["election", "define", "--title", "Roof", "--motion", "--voters", "card"]);
+  await node.run(["election", "define", "--recorded", "--title", "Roof", "--motion", "--voters", "card"]);
   await withPassphrase("backup", disk);
   await withPassphrase("election", "roll", list, "--ballot", "Roof", "--cards", path.join(home, "cards"));
   const receipt = path.join(home, "receipt.pdf");
@@ -112,8 +113,9 @@ test("a moved node asks whether anything was lost, and withdraws its notice", as
     await rm(home, { recursive: true });
   });
   const page = await visitor(browser);
+  await node.run(["init", "--public"]);
   await firstUser(page, await node.start(), "ana", password);
-  await node.run(["election", "define", "--title", "Roof", "--motion", "--voters", "card"]);
+  await node.run(["election", "define", "--recorded", "--title", "Roof", "--motion", "--voters", "card"]);
   await node.run(["election", "register", "Roof", "--commit", "ab".repeat(32), "--new-card"]);
   await node.run(["election", "open", "Roof"]);
   await page.goto("about:blank"); // live updates would fail while the node is stopped
@@ -160,7 +162,7 @@ for (const [kind, parties] of [["public", { open: ["Club", "Partner"] }], ["priv
     });
 
     const disk = path.join(network.home, "disk");
-    await club.run(["election", "define", "--title", "Roof", "--motion", "--voters", "card"]);
+    await club.run(["election", "define", "--recorded", "--title", "Roof", "--motion", "--voters", "card"]);
     const { code } = await club.json("election", "register", "Roof", "--commit", "ab".repeat(32), "--new-card");
     await club.run(["election", "open", "Roof"]);
     await club.run(["backup", disk, "--passphrase-file", "-"], password);

@@ -82,7 +82,7 @@ test("a new vote takes a forgotten member, but does not open empty", async () =>
   [ballot] = officer.url().match(/[0-9a-f]{64}/);
 
   await officer.goto(`${node.ready.web}/elections/${ballot}/do/open`);
-  await officer.getByText("This vote has no members").waitFor();
+  await officer.getByText("Nobody is registered").waitFor();
 
   const first = await addAndEmail();
   await node.run(["election", "open", ballot]);
@@ -149,7 +149,7 @@ test("the link opens the totals and caveats, and nothing else", async () => {
 test("a meeting's results are emailed in the same way", async () => {
   const meeting = (await node.json("meeting", "define", "--title", "AGM", "--allow-tellers")).ballot.ballot;
   await withVault("election", "roll", "--members", "--ballot", meeting, "--cards", path.join(dir, "cards"));
-  await node.run(["meeting", "add", meeting, "--title", "Buy a piano", "--motion"]);
+  await node.run(["meeting", "add", meeting, "--recorded", "--title", "Buy a piano", "--motion"]);
   await node.run(["meeting", "start", meeting]);
   await withVault("meeting", "check-in", meeting, "Hana", "Omar", "--names");
   await node.run(["meeting", "open", meeting, "--by", "hands"]);

@@ -52,7 +52,7 @@ async function register(ballot, voters) {
 
 /** hold opens a ballot. All have the same title, so that nothing can tell them apart by it. */
 async function hold(voters, ...rules) {
-  const { ballot } = (await club.json("election", "define", "--title", "Roof", ...rules)).ballot;
+  const { ballot } = (await club.json("election", "define", "--recorded", "--title", "Roof", ...rules)).ballot;
   const cards = await register(ballot, voters);
   await club.run(["election", "open", ballot]);
   return { ballot, cards };
@@ -158,7 +158,7 @@ test("the look-up still warns of a lost change once the meeting has moved on", a
   const { ballot } = (await club.json("meeting", "define", "--title", "Winter meeting")).ballot;
   const chair = (step, ...more) => until(`meeting ${step}`, () => club.json("meeting", step, ballot, ...more));
   const [card] = await register(ballot, 1);
-  for (const title of ["Ropes", "Sails"]) await chair("add", "--title", title, "--motion");
+  for (const title of ["Ropes", "Sails"]) await chair("add", "--recorded", "--title", title, "--motion");
   await chair("start");
   await chair("check-in", "v0");
   const { item } = await chair("open");
@@ -185,7 +185,7 @@ test("a meeting warns of a replaced vote, but never above another item's result"
   const chair = (step, ...more) => until(`meeting ${step}`, () => club.json("meeting", step, "AGM", ...more));
   const { ballot: meeting } = (await club.json("meeting", "define", "--title", "AGM")).ballot;
   const cards = await register(meeting, 4);
-  for (const title of ["Fees", "Boats"]) await chair("add", "--title", title, "--motion");
+  for (const title of ["Fees", "Boats"]) await chair("add", "--recorded", "--title", title, "--motion");
   await chair("start");
   await chair("check-in", "v0", "v1", "v2", "v3");
   await chair("open");
@@ -251,7 +251,7 @@ test("a recount states the deciding round, a missed turnout and a rehearsal as t
 
 test("only a card whose objection the result shows is offered one", async (t) => {
   expectFailures(/^403 \w+ \/api\/v1\/(cards|passes)/); // a cancelled card cannot log in
-  const { ballot } = (await club.json("election", "define", "--title", "Roof", "--motion")).ballot;
+  const { ballot } = (await club.json("election", "define", "--recorded", "--title", "Roof", "--motion")).ballot;
   const [removed, replacedEarly, replacedLate, watching] = await register(ballot, 4);
   const remove = (voter) => club.run(["election", "withdraw", ballot, voter]);
   const replace = (i) => club.run(["election", "register", ballot, "--replaces", `v${i}`, "--commit", `a${i}`.repeat(32), "--new-card"]);
@@ -384,7 +384,7 @@ async function holdRobbedMeeting(t) {
   const { ballot } = (await club.json("meeting", "define", "--title", "Spring meeting")).ballot;
   const chair = (step, ...more) => until(`meeting ${step}`, () => club.json("meeting", step, ballot, ...more));
   const [card] = await register(ballot, 1);
-  for (const title of ["Oars", "Huts"]) await chair("add", "--title", title, "--motion");
+  for (const title of ["Oars", "Huts"]) await chair("add", "--recorded", "--title", title, "--motion");
   await chair("start");
   await chair("check-in", "v0");
 

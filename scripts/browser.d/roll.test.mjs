@@ -108,7 +108,7 @@ test("both holders' phones learn that a proxy has moved", async (t) => {
   await until("Ana holds one proxy", async () => !(await missing(ana).innerText()).includes("×2"));
 
   // A member who takes back their vote during an item is absent until they check in.
-  await node.run(["meeting", "add", ballot, "--title", "New robes", "--motion"]);
+  await node.run(["meeting", "add", ballot, "--recorded", "--title", "New robes", "--motion"]);
   await node.run(["meeting", "open", ballot]);
   const voter = (await withVault("election", "voters", ballot, "--format", "json")).split("\n").find((line) => line.includes('"name":"Cy"'));
   const card = path.join(dir, "cy.html");
@@ -129,7 +129,7 @@ test("both holders' phones learn that a proxy has moved", async (t) => {
 
 test("a forgotten member votes, objects, and fetches the certificate that the email lacks", async (t) => {
   expectFailures(/^403 \w+ \/api\/v1\/(cards|passes)/, /^404 GET .*%23/);
-  await node.run(["election", "define", "--title", "Roof", "--option", "Yes", "--option", "No", "--voters", "card", "--proxies", "1", "--late"]);
+  await node.run(["election", "define", "--recorded", "--title", "Roof", "--option", "Yes", "--option", "No", "--voters", "card", "--proxies", "1", "--late"]);
   const { ballot } = await node.json("election", "status", "Roof");
   const page = `${node.ready.web}/elections/${ballot}`;
   await enrol(ballot, 4);

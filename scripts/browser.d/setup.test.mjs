@@ -111,7 +111,7 @@ test("an invited party sees what waits for it, without reloading", async () => {
   const draft = path.join(home, "draft.json");
   const questions = [{ text: "Who is mayor?", options: ["Ana", "Ben"] }];
   await writeFile(draft, JSON.stringify({ title: "City council", questions, desks: [oak.ready.id], voters: "desk" }));
-  const { ballot } = (await office.json("election", "define", draft)).ballot;
+  const { ballot } = (await office.json("election", "define", "--recorded", draft)).ballot;
   const theirs = pages.get(oak);
   const waits = theirs.getByRole("listitem").filter({ hasText: "City council" }).getByRole("link", { name: "Open the desk" });
   await waits.waitFor();

@@ -22,7 +22,7 @@ before(async () => {
 
   const { ballot } = (await node.json("meeting", "define", "--title", "AGM")).ballot;
   await node.json("election", "register", "AGM", "--voter", "ana", "--commit", "9f".repeat(32), "--new-card");
-  for (const title of ["A new roof", "A new shed"]) await meeting("add", "--title", title, "--motion");
+  for (const title of ["A new roof", "A new shed"]) await meeting("add", "--recorded", "--title", title, "--motion");
   await meeting("start");
   await meeting("check-in", "ana");
   await meeting("open", "--by", "hands");
@@ -94,7 +94,7 @@ test("an amendment keeps its text and the cursor when the agenda changes", async
     await page.getByText("Someone has moved an amendment").click();
     await wording.fill("Patch.");
     await page.keyboard.press("ArrowLeft");
-    await meeting("add", "--title", "A new gate", "--motion");
+    await meeting("add", "--recorded", "--title", "A new gate", "--motion");
   });
   await page.keyboard.type(" the roof");
 

@@ -153,11 +153,11 @@ test("a sole party's receipt says that nobody else vouches for the time", async 
 
 test("the certificate of a meeting holds, and shows what its minutes say", async () => {
   const club = new Node(network.home, "Club", "club");
-  await club.run(["network", "create", "--name", "Club", "--party", "Club", "--strength", "1"]);
+  await club.run(["network", "create", "--public", "--name", "Club", "--party", "Club", "--strength", "1"]);
   await club.run(["meeting", "define", "--title", "AGM", "--quorum", "2"]);
   await club.run(["election", "register", "AGM", "--voter", "ana", "--commit", "0".repeat(64), "--new-card"]);
   const opening = ["open", "--without-quorum"];
-  for (const [step, ...more] of [["add", "--title", "Fee <b>", "--motion"], ["start"], ["check-in", "ana"], opening, ["stop"], opening, ["close"], ["note", "No other business"], ["end"]]) {
+  for (const [step, ...more] of [["add", "--recorded", "--title", "Fee <b>", "--motion"], ["start"], ["check-in", "ana"], opening, ["stop"], opening, ["close"], ["note", "No other business"], ["end"]]) {
     await club.run(["meeting", step, "AGM", ...more]);
   }
   await club.run(["election", "certify", "AGM"]);
@@ -185,8 +185,8 @@ test("the certificate of a meeting holds, and shows what its minutes say", async
 
 test("a sole party's certificate has the fingerprint of the count, the minutes and the printed sheet", async () => {
   const club = new Node(network.home, "Choir", "choir");
-  await club.run(["network", "create", "--name", "Choir", "--party", "Choir", "--strength", "1"]);
-  await club.run(["election", "define", "--title", "Piano", "--option", "Upright", "--option", "Grand"]);
+  await club.run(["network", "create", "--public", "--name", "Choir", "--party", "Choir", "--strength", "1"]);
+  await club.run(["election", "define", "--recorded", "--title", "Piano", "--option", "Upright", "--option", "Grand"]);
   await club.run(["election", "register", "Piano", "--voter", "ana", "--commit", "0".repeat(64), "--new-card"]);
   for (const step of ["open", "closing", "close", "certify"]) await club.run(["election", step, "Piano"]);
   const { digest } = await club.json("election", "tally", "Piano");
@@ -211,8 +211,8 @@ test("a sole party's certificate has the fingerprint of the count, the minutes a
 
 test("the figures of a ranked vote are labelled as first choices", async () => {
   const club = new Node(network.home, "Rowers", "rowers");
-  await club.run(["network", "create", "--name", "Rowers", "--party", "Rowers", "--strength", "1"]);
-  await club.run(["election", "define", "--title", "Venue", "--option", "Hall", "--option", "Pub", "--rule", "instant-runoff"]);
+  await club.run(["network", "create", "--public", "--name", "Rowers", "--party", "Rowers", "--strength", "1"]);
+  await club.run(["election", "define", "--recorded", "--title", "Venue", "--option", "Hall", "--option", "Pub", "--rule", "instant-runoff"]);
   await club.run(["election", "register", "Venue", "--voter", "ana", "--commit", "0".repeat(64), "--new-card"]);
   for (const step of ["open", "closing", "close", "certify"]) await club.run(["election", step, "Venue"]);
   const summary = await club.run(["election", "certificate", "Venue"]);

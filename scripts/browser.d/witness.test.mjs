@@ -99,7 +99,7 @@ before(async () => {
   const names = ["Ada", "Bo", "Cy", "Di"];
   await writeFile(file("people.csv"), `name,email\n${names.map((name) => `${name} Lee,${name}@example.org\n`).join("")}`);
   for (const title of titles) {
-    const secrecy = title === "Secret" ? ["--sealed"] : [];
+    const secrecy = title === "Secret" ? [] : ["--recorded"];
     ballots[title] = (await club.json("election", "define", "--title", title, "--option", "Ana", "--option", "Ben", "--voters", "card", ...secrecy)).ballot.ballot;
     await withVault("election", "roll", file("people.csv"), "--ballot", title, "--cards", file(title));
     await until("the ballot opens", () => club.json("election", "open", title));
@@ -280,7 +280,7 @@ test("a lagging node, a change of parties and another network at the same addres
   const partners = await found("League", ["Office", "North", "South"], "--web-cast-listen", (node) => (node.name === "Office" ? address : "off"));
   const [office, north, south] = partners.nodes;
   t.after(partners.end);
-  await office.json("election", "define", "--title", "Roof", "--motion", "--voters", "card");
+  await office.json("election", "define", "--recorded", "--title", "Roof", "--motion", "--voters", "card");
   const { code } = await office.json("election", "register", "Roof", "--commit", "ab".repeat(32), "--new-card");
   await office.json("election", "open", "Roof");
   await office.stop();

@@ -70,7 +70,8 @@ def run(report, work, pyvnode):
         (node.work / "1234").chmod(0o600)
         node.do("user", "add", "admin", "--replicator", "--from", "127.0.0.1/32", "--password-file", node.work / "1234")
         node.do("user", "role", "admin", "+desk")
-        node.do("election", "define", "--title", "New roof", "--option", "Yes", "--option", "No", "--desk", "this", "--original")
+        node.do("legacy", "personal-votes", "yes")  # so that the ballot decides
+        node.do("election", "define", "--recorded", "--title", "New roof", "--option", "Yes", "--option", "No", "--desk", "this", "--original")
         node.do("election", "serve", "New roof")
         for voter in VOTERS:
             node.do("election", "register", "New roof", "--commit", COMMIT, "--desk", "this", "--voter", voter)

@@ -245,7 +245,7 @@ def run_all(report, work, original, node):
     run_steps(report, steps.WINDOWS, (node,), files, more)
 
     report.heading("Keys. The node gets those that the original's key tools make, the original server those that pyvnode makes:")
-    node.do("init", "--name", "interop")
+    node.do("init")
     run_steps(report, steps.KEYS, (node,), files, more)
     made = sorted((node.data / "legacy" / "private").glob("*.pem"))
     report.check("pyvgenkeys", "keys in the node's pool, of both tools", 3, len(made))

@@ -65,7 +65,7 @@ class Network:
         """Starts all. The original's replicator logs in as admin with 1234; at a node, that is a restricted account."""
         one, two = self.servers["one"], self.servers["two"]
         member = json.loads(two.do("--format", "json", "identity", "--create"))["origin"]
-        one.do("network", "create", "--name", "interop", "--no-cosigners", "--member", member)  # witness entries would blur who sent what
+        one.do("network", "create", "--public", "--name", "interop", "--no-cosigners", "--member", member)  # witness entries would blur who sent what
         for name, node in (("one", one), ("two", two)):
             if node is two:
                 two.do("network", "join", one.data / "genesis.json", one.status["listen"][0])

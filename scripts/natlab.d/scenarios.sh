@@ -6,7 +6,7 @@ everywhere=/ip4/0.0.0.0/udp/4711/quic-v1,/ip4/0.0.0.0/tcp/4711,/ip6/::/udp/4711/
 create() { # [strength=N] create FOUNDER GUEST…: a network made by commands, with the founder's node running
     local name members=() address
     for name in "${@:2}"; do members+=(--member "$name=$(pv "$name" identity --create 2>/dev/null)"); done
-    pv "$1" network create --name Club --party "$1" ${strength:+--strength "$strength"} "${members[@]}" >/dev/null 2>&1
+    pv "$1" network create --public --name Club --party "$1" ${strength:+--strength "$strength"} "${members[@]}" >/dev/null 2>&1
     start "$1" --listen "$everywhere"
     address=$(pv "$1" invite --format json | jq -r .address)
     for name in "${@:2}"; do pv "$name" network join "$lab/$1/genesis.json" "$address" >/dev/null 2>&1; done

@@ -45,7 +45,7 @@ func listenAddrs(node int) []string {
 }
 
 func (p *pyvnode) found() error {
-	create := []string{"network", "create", "--name", "speed"}
+	create := []string{"network", "create", "--public", "--name", "speed"}
 	join := []string{"network", "join", nameOf(0) + "/genesis.json"}
 	for node := range *parties {
 		id, err := p.at(node, "identity", "--create")

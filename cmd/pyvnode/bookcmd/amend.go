@@ -24,9 +24,9 @@ func newBookAmendCmd(a *cli.App) *cobra.Command {
 		Long: `Reverses a book entry, and books a corrected one with the same donor or recipient and attached receipts. Both stay in
 the book. Fields that you do not give are copied.
 
-If the entry's period is closed, the accounts show the correction today, but donor statements and tax claims keep the
-original date. With --in-year, the accounts show it in the entry's own financial year, if that still has an open day. If
---date names an open day, the reversal gets that date too, or the last open day of the entry's year if that is earlier.
+If the entry's period is closed, the accounts show the correction today, or on the last day of the entry's financial
+year if that is past and still open. Donor statements and tax claims keep the original date. If --date names an open day,
+the reversal gets that date too, or the last open day of the entry's year if that is earlier.
 If the correction needs approval, it is proposed: run the same command again once it is approved.
 
 --settles confirms or changes the debt that a payment settles, and reverses nothing. Repeat it for several debts, or give
@@ -34,7 +34,7 @@ If the correction needs approval, it is proposed: run the same command again onc
 
 --name changes only the vault, and writes nothing to the ledger.`,
 		Example: `  pyvnode book amend "Relief fund" 17 --fund Wells --reason "given for the wells"
-  pyvnode book amend "Relief fund" 17 --category repairs --in-year
+  pyvnode book amend "Relief fund" 17 --category repairs
   pyvnode book amend "Relief fund" 18 --settles B12
   pyvnode book amend "Relief fund" 17 --name -`,
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
@@ -65,7 +65,7 @@ If the correction needs approval, it is proposed: run the same command again onc
 	flags := cmd.Flags()
 	flags.StringVar(&n.Amount, "amount", "", "corrected amount")
 	flags.StringVar(&n.Date, "date", "", "corrected date, YYYY-MM-DD")
-	flags.BoolVar(&n.InYear, "in-year", false, "if the entry's period is closed, date the correction in its financial year instead of today")
+	flags.BoolVar(&n.InYear, "in-year", false, "if the entry's period is closed, date the correction in its financial year, which is the default")
 	flags.StringArrayVar(&settles, "settles", nil, "reference of the debt that this payment settles, or none; repeat for more")
 	flags.StringVar(&n.Fund, "fund", "", "corrected fund")
 	flags.StringVar(&n.From, "from", "", "corrected source account")

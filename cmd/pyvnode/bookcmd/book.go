@@ -122,8 +122,8 @@ template; AMOUNT or --part overrides its amounts.` + aboutAmounts,
 the book. To reverse and replace it in one step, use "pyvnode book amend". An entry that you book with the
 reference 17/2 also counts as the replacement of 17.
 
-Without --date, the reversal is dated today, so reports on earlier days still include the entry. You are warned if
-that leaves it in an earlier year that is still open; try --dry-run first. An opening balance is reversed on its own date instead, unless that period is closed.`,
+Without --date, the reversal gets the entry's date. If that period is closed, it is dated today, or on the last day
+of the entry's financial year if that is past and still open.`,
 		example: `  pyvnode book correct "Relief fund" 17`},
 	{use: "change-fund BOOK AMOUNT", short: "Move money to another fund", preset: preset(book.FundChange), flags: ofMoves + "to-fund",
 		long:    `Moves an amount to another fund. The book needs an equity account for its asset.` + aboutAmounts,

@@ -2,7 +2,6 @@ package bookcmd
 
 import (
 	"context"
-	"io"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -14,10 +13,11 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/sheet"
 )
 
 func newBookDonorsCmd(a *cli.App) *cobra.Command {
-	var table string
+	var table, encoding string
 	var days books.Period
 	cmd := &cobra.Command{
 		Use:   "donors BOOK",
@@ -39,6 +39,7 @@ claim, fill in "title", "first name", "last name" and "house" for their newest g
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 	}
 	cmd.Flags().StringVar(&table, "read", "", "read the donors of gifts from this table")
+	cli.AddEncodingFlag(cmd.Flags(), &encoding, "the table to read")
 	cli.AddPeriodFlags(cmd, &days)
 	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*donors.List, error) {
 		if table == "" {
@@ -46,7 +47,8 @@ claim, fill in "title", "first name", "last name" and "house" for their newest g
 		}
 		var changed *donors.List
 		err := terminal.WithFile(table, func(in *os.File) (err error) {
-			if changed, err = bookops.NameDonors.Run(ctx, a.Caller().Showing(p), t, bookops.In[io.Reader](args[0], in)); err == nil {
+			file := sheet.File{Reader: in, Encoding: encoding}
+			if changed, err = bookops.NameDonors.Run(ctx, a.Caller().Showing(p), t, bookops.In(args[0], file)); err == nil {
 				a.Talk("The name or details of the donor have changed for %s.", problem.Plural(len(changed.Gifts), "gift", "gifts"))
 			}
 			return err

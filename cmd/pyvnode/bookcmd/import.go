@@ -27,17 +27,18 @@ import (
 type statementFlags struct {
 	treasury.Importing
 	bank.Mapping
-	key     cli.KeySource
-	file    string
-	plan    string          // plan file to read
-	to      cli.ReportFlags // plan file to write
-	columns []string
-	own     []string
-	marked  []string
-	types   []string
-	dates   string
-	reverse bool
-	inYear  bool
+	planEncoding string
+	key          cli.KeySource
+	file         string
+	plan         string          // plan file to read
+	to           cli.ReportFlags // plan file to write
+	columns      []string
+	own          []string
+	marked       []string
+	types        []string
+	dates        string
+	reverse      bool
+	inYear       bool
 
 	noGuesses bool
 }
@@ -131,7 +132,7 @@ The flags that you choose are saved for the account. Put your own profiles in
 	flags.BoolVar(&s.Opening, "opening", false, "if this is the account's earliest statement, take the opening balance from it, or move that back")
 	flags.BoolVar(&s.Alike, "alike", false, "also book lines that seem to be in the book already")
 	flags.BoolVar(&s.reverse, "reverse", false, "undo this file's import: reverse its lines, and remove its waiting lines and rules")
-	flags.BoolVar(&s.inYear, "in-year", false, "with --reverse: date the reversal of a closed line in its financial year instead of today")
+	flags.BoolVar(&s.inYear, "in-year", false, "with --reverse: date the reversal of a closed line in its financial year, which is the default")
 	flags.BoolVar(&s.DryRun, "dry-run", false, "write nothing; show how each line would be booked")
 	flags.StringVarP(&s.to.Output, "output", "o", "", "with --dry-run: write a plan to this file, with all of the bank's details")
 	flags.BoolVar(&s.noGuesses, "no-guesses", false, aboutNoGuesses)
@@ -145,7 +146,8 @@ The flags that you choose are saved for the account. Put your own profiles in
 	flags.BoolVar(&s.AnyDate, "any-date", false, "also book lines whose dates are in the future or implausibly old")
 	flags.StringVar(&s.dates, "dates", "", "day-first or month-first, if the dates are ambiguous")
 	flags.StringVar(&s.Decimal, "decimal", "", "decimal mark, a comma or a point, if the amounts are ambiguous; or cents if 1250 means 12.50")
-	flags.StringVar(&s.Encoding, "encoding", "", "encoding of the file, if it is detected wrongly: "+strings.Join(sheet.Encodings(), ", "))
+	cli.AddEncodingFlag(flags, &s.Encoding, "the statement")
+	flags.StringVar(&s.planEncoding, "plan-encoding", "", "encoding of the plan, if it is not UTF-8; the names are those of --encoding")
 	s.key.AddFlags(flags)
 	terminal.AddSettings(flags, terminal.OfWriting)
 	return cmd
@@ -170,7 +172,7 @@ func importStatement(ctx context.Context, a *cli.App, s *statementFlags) error {
 	if err != nil {
 		return err
 	}
-	if s.Answers, err = readPlan(a, s.plan); err != nil {
+	if s.Answers, err = readPlan(a, s.plan, s.planEncoding, "plan-encoding"); err != nil {
 		return err
 	}
 	s.LeaveRest = s.plan != ""
@@ -178,7 +180,7 @@ func importStatement(ctx context.Context, a *cli.App, s *statementFlags) error {
 	return a.WithInput(s.file, func(in io.Reader) error {
 		return a.WithVault(ctx, &s.key, func(v *vault.Vault) error {
 			return writingBooks(ctx, a, &cli.ActionFlags{DryRun: s.DryRun}, func(b books.Books) error {
-				t := &treasury.Treasury{Books: b, Vault: v, CorrectInYear: s.inYear}
+				t := &treasury.Treasury{Books: b, Vault: v}
 				if s.reverse {
 					return reverseImport(ctx, a, s, t, in, &d)
 				}
@@ -216,9 +218,7 @@ func reverseImport(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 		return err
 	}
 	if !a.JSON() {
-		for _, warning := range done.Warnings {
-			a.WarnBesideFile([]string{withCommand(warning, done.ToDo)})
-		}
+		a.WarnBesideFile(done.Warnings)
 	}
 	if done.Shared > 0 {
 		a.Talk("%s, because another imported statement overlaps this one.", problem.Plural(done.Shared, "line stays", "lines stay"))

@@ -15,11 +15,12 @@ import (
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/paper"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 )
 
 func newBookRulesCmd(a *cli.App) *cobra.Command {
-	var table string
+	var table, encoding string
 	var dryRun bool
 	cmd := &cobra.Command{
 		Use:   "rules BOOK",
@@ -42,6 +43,7 @@ Rules contain names, so they are stored in the vault.`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 	}
 	cmd.Flags().StringVar(&table, "read", "", "replace all rules with this table")
+	cli.AddEncodingFlag(cmd.Flags(), &encoding, "the table to read")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing; try the rules on the waiting lines")
 	load := func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (out *classify.Rules, err error) {
 		q := books.BookQuestion{Book: args[0]}
@@ -55,7 +57,7 @@ Rules contain names, so they are stored in the vault.`,
 			}
 			edit.Rules = out.All()
 		} else if err := terminal.WithFile(table, func(in *os.File) (err error) {
-			edit, err = treasury.ReadRules(in)
+			edit, err = treasury.ReadRules(sheet.File{Reader: in, Encoding: encoding})
 			return err
 		}); err != nil {
 			return nil, err

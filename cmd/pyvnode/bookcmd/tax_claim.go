@@ -21,7 +21,7 @@ func newBookTaxClaimCmd(a *cli.App) *cobra.Command {
 	var days books.Period
 	var scheme string
 	var leftOut, record bool
-	var withdraw int
+	var sent, withdraw int
 	cmd := &cobra.Command{
 		Use:   "tax-claim BOOK --scheme SCHEME",
 		Short: "List donors for a tax claim, such as Gift Aid",
@@ -35,7 +35,8 @@ Every gift that is left out is listed with the reason. A CSV file holds only the
 A donor whose name or house is unclear is left out until you confirm it in the same table.
 
 Add --record to the claim that you send, so that later ones leave its gifts out. They also report claimed gifts that
-were refunded since.`,
+were refunded since. Once a claim's file is written, no other one is until you have recorded that claim, marked it with
+--sent, or withdrawn it.`,
 		Example: `  pyvnode book tax-claim "Relief fund" --scheme gift-aid --since 2026-04-06 --until 2027-04-05 --as csv --output claim.csv`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 	}
@@ -43,7 +44,8 @@ were refunded since.`,
 	cmd.Flags().StringVar(&scheme, "scheme", "", "tax scheme: "+strings.Join(taxclaim.Schemes(), ", ")+", or a file of your own")
 	cmd.Flags().BoolVar(&leftOut, "left-out", false, "list only the gifts that are left out, with the reasons")
 	cmd.Flags().BoolVar(&record, "record", false, "record the claim as sent, once it is written")
-	cmd.Flags().IntVar(&withdraw, "withdraw", 0, "first withdraw the recorded claim with this number, so that its gifts count again")
+	cmd.Flags().IntVar(&sent, "sent", 0, "first record the claim with this number as sent, as its file had it")
+	cmd.Flags().IntVar(&withdraw, "withdraw", 0, "first withdraw the claim with this number, so that its gifts count again")
 	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (cli.Report, error) {
 		s, err := schemeOf(scheme)
 		if err != nil {
@@ -58,8 +60,20 @@ were refunded since.`,
 			}
 			a.Talk("Claim %d is withdrawn.", withdraw)
 		}
+		if sent != 0 {
+			if err := bookops.MarkClaimSent.Do(ctx, a.Caller(), t, bookops.ClaimNumber{Book: args[0], Number: sent}); err != nil {
+				return nil, err
+			}
+			a.Talk("Claim %d is recorded as sent.", sent)
+		}
+
+		draft := bookops.TaxClaim
+		isFile := cmd.Flags().Changed("output") || cmd.Flag("as").Value.String() != "text"
+		if isFile && !leftOut {
+			draft = bookops.ClaimFile
+		}
 		q := bookops.ClaimQuestion{Book: args[0], Period: days, Custom: s}
-		claim, err := bookops.TaxClaim.Run(ctx, a.Caller().Showing(p), t, q)
+		claim, err := draft.Run(ctx, a.Caller().Showing(p), t, q)
 		if err != nil {
 			return nil, err
 		}

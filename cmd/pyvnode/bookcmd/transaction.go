@@ -49,7 +49,7 @@ func transactionFields(t *books.NewTransaction) map[string]transactionField {
 		"PROMISE":   {&t.Promise, ""},
 
 		"ref":      {&t.Ref, "your own reference, unique in the book (default: the next number)"},
-		"date":     {&t.Date, "day of the book entry, YYYY-MM-DD (default: today)"},
+		"date":     {&t.Date, "day of the book entry, YYYY-MM-DD (default: today, except for a correction)"},
 		"type":     {&t.Type, "type of book entry, such as payment or transfer; see above"},
 		"from":     {&t.From, "account that the amount comes from (default: the only one that fits)"},
 		"to":       {&t.To, "account that the amount goes to (default: the only one that fits)"},

@@ -17,6 +17,7 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/identity"
 )
@@ -29,6 +30,7 @@ type waitingFlags struct {
 	noGuesses bool
 	always    string
 	plan      string          // plan file to read
+	encoding  string          // of the plan to read
 	to        cli.ReportFlags // plan file to write
 }
 
@@ -46,6 +48,7 @@ func (f *waitingFlags) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.noGuesses, "no-guesses", false, aboutNoGuesses)
 	flags.BoolVar(&f.to.Force, "force", false, "replace an existing plan")
 	flags.StringVar(&f.plan, "plan", "", "book the lines in this plan")
+	cli.AddEncodingFlag(flags, &f.encoding, "the plan")
 	f.key.AddFlags(flags)
 }
 
@@ -77,7 +80,7 @@ func (f *waitingFlags) run(ctx context.Context, a *cli.App) (err error) {
 		return vault.ErrNoVault
 	}
 	a.LimitBulkMemory()
-	if f.Plan, err = readPlan(a, f.plan); err != nil {
+	if f.Plan, err = readPlan(a, f.plan, f.encoding, "encoding"); err != nil {
 		return err
 	}
 	return a.WithVault(ctx, &f.key, func(v *vault.Vault) error {
@@ -145,13 +148,18 @@ func handleGuesses(a *cli.App, drop bool, groups ...[]model.ImportedLine) {
 	}
 }
 
-// readPlan returns the answers in a plan, or nil if no file is named.
-func readPlan(a *cli.App, file string) (answers map[string]model.Answer, err error) {
-	if file != "" {
-		err = a.WithInput(file, func(in io.Reader) (err error) {
-			answers, err = treasury.ReadPlan(in)
-			return err
-		})
+// readPlan returns the answers in a plan, or nil if no file is named. encodingFlag is the flag that
+// gives the plan's encoding.
+func readPlan(a *cli.App, file, encoding, encodingFlag string) (answers map[string]model.Answer, err error) {
+	if file == "" {
+		return nil, nil
+	}
+	err = a.WithInput(file, func(in io.Reader) (err error) {
+		answers, err = treasury.ReadPlan(sheet.File{Reader: in, Encoding: encoding})
+		return err
+	})
+	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && refused.ToDo != nil {
+		refused.ToDo = problem.Do(problem.GiveOption, encodingFlag, "NAME")
 	}
 	return answers, err
 }

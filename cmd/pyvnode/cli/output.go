@@ -86,14 +86,15 @@ func (a *App) WarnBesideFile(warnings []string) {
 
 // WriteFile writes a file atomically and prints its name.
 func (a *App) WriteFile(f *ReportFlags, write func(io.Writer) error) error {
-	file, err := CreateOutput(f.Output, f.Force)
+	perm := durable.Readable
+	if f.Private {
+		perm = durable.Private
+	}
+	file, err := CreateOutput(f.Output, f.Force, perm)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = file.Abort() }() // no-op after Commit
-	if f.Private {
-		file.Mode = 0o600
-	}
 	if err := write(file); err != nil {
 		return err
 	}
@@ -177,26 +178,25 @@ func narrowColumns(heads []paper.Head, widths []int) {
 
 // WriteDocument writes raw unchanged to standard output, or atomically to a file.
 func (a *App) WriteDocument(output string, force bool, raw []byte) error {
-	return a.writeDocument(output, force, raw, 0o644)
+	return a.writeDocument(output, force, raw, durable.Readable)
 }
 
 // WritePrivateDocument is like [App.WriteDocument], but only its owner can read the file.
 func (a *App) WritePrivateDocument(output string, force bool, raw []byte) error {
-	return a.writeDocument(output, force, raw, 0o600)
+	return a.writeDocument(output, force, raw, durable.Private)
 }
 
-func (a *App) writeDocument(output string, force bool, raw []byte, mode fs.FileMode) error {
+func (a *App) writeDocument(output string, force bool, raw []byte, perm fs.FileMode) error {
 	if output == "" {
 		_, err := a.RawOut().Write(raw)
 		return err
 	}
-	f, err := CreateOutput(output, force)
+	f, err := CreateOutput(output, force, perm)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Abort() }() // no-op after Commit
 
-	f.Mode = mode
 	if _, err := f.Write(raw); err != nil {
 		return err
 	}
@@ -204,7 +204,7 @@ func (a *App) writeDocument(output string, force bool, raw []byte, mode fs.FileM
 }
 
 // CreateOutput creates an output file. It replaces an existing file only if force is set.
-func CreateOutput(path string, force bool) (*durable.File, error) {
+func CreateOutput(path string, force bool, perm fs.FileMode) (*durable.File, error) {
 	if isStream(path) {
 		return nil, terminal.UsageError(path+" is a device or a stream, and writing would replace it by a file",
 			"name an ordinary file, or print to standard output and redirect that")
@@ -214,7 +214,7 @@ func CreateOutput(path string, force bool) (*durable.File, error) {
 	if force {
 		create = durable.Create
 	}
-	f, err := create(path)
+	f, err := create(path, perm)
 	if errors.Is(err, fs.ErrExist) {
 		return nil, terminal.FileExists(path)
 	}
@@ -239,7 +239,7 @@ func isStream(path string) bool {
 // RecreateOutput is like [CreateOutput], but also replaces the command's own earlier output, as
 // identified by ours. This lets the command run on a schedule.
 func RecreateOutput(path string, force bool, ours func(old io.Reader) bool) (*durable.File, error) {
-	return CreateOutput(path, force || IsOwnOutput(path, ours))
+	return CreateOutput(path, force || IsOwnOutput(path, ours), durable.Readable)
 }
 
 // IsOwnOutput reports whether path is a regular file that ours accepts.

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"pyvnode/ledger/durable"
 )
 
 func TestOutputNeverReplacesAStream(t *testing.T) {
@@ -32,7 +34,7 @@ func TestOutputNeverReplacesAStream(t *testing.T) {
 
 	for _, path := range []string{pipe, link} {
 		for _, force := range []bool{false, true} {
-			if _, err := CreateOutput(path, force); err == nil || !strings.Contains(err.Error(), "a device or a stream") {
+			if _, err := CreateOutput(path, force, durable.Readable); err == nil || !strings.Contains(err.Error(), "a device or a stream") {
 				t.Errorf("%s, with force %t: %v", path, force, err)
 			}
 		}

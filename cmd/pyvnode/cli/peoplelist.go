@@ -24,7 +24,7 @@ type ListFlags struct {
 func (l *ListFlags) AddFlags(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&l.columns, "map", nil, "meaning of a column, as HEADING=COLUMN; ignore leaves it out; repeat for more")
 	flags.StringVar(&l.dates, "dates", "", "day-first or month-first, if the dates are ambiguous")
-	flags.StringVar(&l.Read.Encoding, "encoding", "", "encoding of the list, if it is detected wrongly: "+strings.Join(roll.Encodings(), ", "))
+	AddEncodingFlag(flags, &l.Read.Encoding, "the list")
 	flags.StringVar(&l.Read.Sheet, "sheet", "", "sheet with the voters, if several sheets of a workbook list people")
 	flags.StringVar(&l.separator, "separator", "", "separator of the cells, if it is detected wrongly: semicolon, comma, tab or bar")
 	flags.BoolVar(&l.Read.OmitLapsed, "omit-lapsed", false, "leave out people who seem to have lapsed, left or died, instead of asking")

@@ -41,7 +41,7 @@ writes() { club confirm-only-copy || true; club put --kind gift "amount=$1"; }
 follow() { club network finish --follow; soon cmp club/genesis.json auditor/genesis.json; soon club status; }
 go_back() { club stop; rm -r club; cp -R older club; start; }
 
-club network create --name Fund --party Office --strength 1
+club network create --public --name Fund --party Office --strength 1
 club put --kind gift amount=5
 cp -R club older
 start
@@ -101,8 +101,8 @@ exits 0 club user add anna --web-only --password-file password
 says 'WARNING anna cannot log in with this password'
 `,
 	"rehearsal": `
-club election define --title Hall --motion --test
-club election define --title Roof --motion
+club election define --recorded --title Hall --motion --test
+club election define --recorded --title Roof --motion
 exits 0 auditor check
 says 'ballot Hall \([0-9a-f]+\) test this is a rehearsal'
 [ "$(grep -c rehearsal out)" = 1 ]
@@ -367,7 +367,7 @@ says 'WRONG on .*Office signed two histories in the earlier network'
 	"two parties go back": `
 club stop; rm -r club older auditor
 partner() { pyvnode --data partner "$@"; }
-club network create --name Town --party Office --strength 1 --member "Partner=$(partner identity --create)"
+club network create --public --name Town --party Office --strength 1 --member "Partner=$(partner identity --create)"
 partner network join club/genesis.json "$address/p2p/$(club identity)"
 confirms() { soon club put --kind gift "amount=$1" --wait confirmed; }
 start; partner run >>partner.log 2>&1 &

@@ -23,7 +23,7 @@ func TestBookLeaksNothing(t *testing.T) {
 	if err := os.WriteFile(paper, []byte("a receipt"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.run(false, 0, "", "init", "--strength", "1")
+	s.run(false, 0, "", "init", "--public", "--strength", "1")
 	running := nodeOf(s)
 	node, err := launch(running)
 	if err != nil {

@@ -151,7 +151,7 @@ func (c *chainTest) fill(office, oak *party) {
 		"book create Relief", "book fund Relief Wells",
 		"book account Relief Bank --class holding --asset USD/2", "book account Relief Gifts --class income --asset USD/2",
 		"book donate Relief 100.00 --date 2026-12-01 --ref G1",
-		"election define --title Fee --motion --desk this", "election serve Fee",
+		"election define --recorded --title Fee --motion --desk this", "election serve Fee",
 		"election register Fee --desk this --voter 1 --commit " + ballottest.Commitment,
 		"election open Fee --wait confirmed", "election cast Fee 1 yes --wait confirmed", "election closing Fee",
 	} {
@@ -175,7 +175,7 @@ func (c *chainTest) fill(office, oak *party) {
 func (c *chainTest) holdMeeting(office *party) {
 	for _, command := range []string{
 		"meeting define --title AGM", "election register AGM --voter ana --new-card --commit " + ballottest.Commitment,
-		"meeting add AGM --title Roof --motion", "meeting start AGM", "meeting check-in AGM ana",
+		"meeting add AGM --recorded --title Roof --motion", "meeting start AGM", "meeting check-in AGM ana",
 		"meeting open AGM", "meeting close AGM", "meeting note AGM Adjourned", "meeting end AGM",
 	} {
 		c.ask(office, command)

@@ -227,7 +227,7 @@ func (c *cheatingTest) startParties(all ...*party) {
 // holdVote carries a motion, signs its result, and returns the result document.
 func (c *cheatingTest) holdVote(office *party) string {
 	for _, command := range []string{
-		"election define --title Fee --motion --desk this",
+		"election define --recorded --title Fee --motion --desk this",
 		"election serve Fee",
 		"election register Fee --desk this --voter 1 --commit " + ballottest.Commitment,
 		"election open Fee --wait confirmed",

@@ -54,7 +54,7 @@ func TestElectionKilled(t *testing.T) {
 		}
 		return done
 	}
-	ballot := act(registrar, ballots.Act{Action: election.ActionDefine, Draft: &ballots.BallotDraft{Title: "Roof", Desks: []string{desk.own.String()},
+	ballot := act(registrar, ballots.Act{Action: election.ActionDefine, Draft: &ballots.BallotDraft{Title: "Roof", Recorded: true, Desks: []string{desk.own.String()},
 		Questions: []ballots.DraftQuestion{{Options: []ballots.DraftOption{{ID: "yes", Label: "Yes"}, {ID: "no", Label: "No"}}}}}}).Ballot.ID.String()
 	act(desk, ballots.Act{Action: election.ActionServe, Ballot: ballot})
 	for _, voter := range []string{"ana", "ben"} {

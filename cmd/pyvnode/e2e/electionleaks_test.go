@@ -38,7 +38,7 @@ func TestRollLeaksNothing(t *testing.T) {
 	changed := input("changed.csv", heading+strings.Replace(person, "7 Hidden", "8 Hidden", 1))
 	key, dir := filepath.Join(private, "key"), filepath.Join(private, "cards")
 
-	s.run(false, 0, "", "init", "--strength", "1")
+	s.run(false, 0, "", "init", "--public", "--strength", "1")
 	running := nodeOf(s)
 	node, err := launch(running)
 	if err != nil {
@@ -49,7 +49,7 @@ func TestRollLeaksNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.run(false, 0, "", "vault", "init", "--key-file", key)
-	s.run(false, 0, "", "election", "define", "--title", "Roof", "--option", "Yes", "--option", "No", "--voters", "both", "--desk", "this")
+	s.run(false, 0, "", "election", "define", "--recorded", "--title", "Roof", "--option", "Yes", "--option", "No", "--voters", "both", "--desk", "this")
 	roll := func(list string, more ...string) []string {
 		return append([]string{"election", "roll", list, "--ballot", "Roof", "--key-file", key, "--cards", dir}, more...)
 	}

@@ -73,7 +73,7 @@ func TestRollKilled(t *testing.T) {
 
 	t.Parallel()
 	o := &office{t: t, bin: binary(t), work: t.TempDir()}
-	o.run("init", "--strength", "2", "--name", "town")
+	o.run("init", "--public", "--strength", "2", "--name", "town")
 	o.run("vault", "init", "--key-file", "key")
 	const voters = 250
 	o.list(voters)
@@ -89,7 +89,7 @@ func TestRollKilled(t *testing.T) {
 			t.Fatalf("seed %d: only %d of so many runs were killed", seed, killed)
 		}
 		var defined ballots.Acted
-		if err := json.Unmarshal(o.run("election", "define", "--title", fmt.Sprint("Ballot ", tries), "--option", "Yes", "--option", "No", "--desk", "this")[0], &defined); err != nil {
+		if err := json.Unmarshal(o.run("election", "define", "--recorded", "--title", fmt.Sprint("Ballot ", tries), "--option", "Yes", "--option", "No", "--desk", "this")[0], &defined); err != nil {
 			t.Fatal(err)
 		}
 		ballot, dir := defined.Ballot.ID.String(), fmt.Sprint("cards", tries)

@@ -52,7 +52,7 @@ keep_book() {
 
 BACKUP=disk BOOK=Fees
 NORTH=$(at North identity --create)
-at Office network create --name Club --strength 1 --party Office --member "North=$NORTH" --member "South=$(at South identity --create)"
+at Office network create --public --name Club --strength 1 --party Office --member "North=$NORTH" --member "South=$(at South identity --create)"
 ADDRESS=/ip4/127.0.0.1/tcp/$PORT_Office/p2p/$(at Office identity)
 at North network join Office/genesis.json "$ADDRESS"
 at South network join Office/genesis.json "$ADDRESS"
@@ -174,7 +174,7 @@ func TestManualRepairs(t *testing.T) {
 	failed := shells(t, restoreManual, "A failed backup")
 	script := `export PYVNODE_DATA=$PWD/node
 fails() { if "$@"; then echo "succeeded: $*"; exit 1; fi; }
-pyvnode init --strength 1
+pyvnode init --public --strength 1
 pyvnode vault init --key-file vault.key
 cp node/vault/sealed sealed
 ` + shells(t, backupManual, "Make a backup")[0] + `

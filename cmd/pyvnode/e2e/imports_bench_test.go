@@ -48,7 +48,7 @@ func BenchmarkImports(b *testing.B) {
 		file := writeRows(b, rows, "Name,Number,Email,Street,City", func(i int) string {
 			return fmt.Sprintf("Member%d Surname%d,%d,m%[1]d@example.org,%[4]d Road%d,Town%d", i, i%977, i+1, i%300, i%1013, i%40)
 		})
-		benchmarkImport(b, program, []string{"election define --title Roof --option Yes --option No --voters both --desk this"},
+		benchmarkImport(b, program, []string{"election define --recorded --title Roof --option Yes --option No --voters both --desk this"},
 			fmt.Sprintf("card: %d", rows), "election", "roll", file, "--ballot", "Roof", "--cards", "cards", "--otherwise", "card", "--page", "https://vote.example.org/")
 	}
 	b.Run("roll", func(b *testing.B) { roll(b, "pyvnode") })

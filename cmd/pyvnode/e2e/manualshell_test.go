@@ -25,7 +25,7 @@ func TestManualRestore(t *testing.T) {
 	)
 
 	script := `export PYVNODE_DATA=$PWD/node
-pyvnode init --strength 1
+pyvnode init --public --strength 1
 pyvnode put --kind ballot choice=yes
 pyvnode frontier > before
 ` + strings.Join(texts, "") + `pyvnode frontier > after

@@ -127,7 +127,7 @@ func TestUploadsUnderMemoryCap(t *testing.T) {
 	for _, args := range []string{
 		"network create --name club --strength 1", "vault init --passphrase-file pass",
 		"user add ida --password-file pass --web-only --admin", "user enrol ida", "user role ida +officer +treasurer",
-		"election define --title Roof --motion",
+		"election define --recorded --title Roof --motion",
 		"book create Fund", "book account Fund Bank --class holding --asset USD/2", "book fund Fund General",
 	} {
 		c.run("", args)

@@ -62,7 +62,7 @@ func TestRootLeavesNothing(t *testing.T) {
 			t.Fatalf("user %d, %q: %v\n%s", uid, args, err, out)
 		}
 	}
-	does(0, "init", "--name", "x", "--strength", "1")
+	does(0, "init", "--public", "--name", "x", "--strength", "1")
 	does(0, "put", "--kind", "note", "by=root")
 	does(0, "user", "add", "anna", "--password-file", "passphrase")
 	does(0, "vault", "init", "--passphrase-file", "passphrase")

@@ -31,7 +31,7 @@ type damagedNode struct {
 func newDamagedNode(t *testing.T) *damagedNode {
 	n := &damagedNode{T: t, program: filepath.Join(binary(t), "pyvnode"), work: t.TempDir()}
 	n.data = filepath.Join(n.work, "data")
-	n.does("init", "--strength", "1")
+	n.does("init", "--public", "--strength", "1")
 	n.does("put", "--kind", "note", "text=first")
 	n.does("backup", "disk")
 	n.does("export", "--raw", "--output", "first.entries")

@@ -82,7 +82,11 @@ func callCommand(ts *testscript.TestScript, _ bool, args []string) {
 	for _, arg := range args {
 		expanded = append(expanded, expandVariables(ts, arg))
 	}
-	err := ts.Exec(ts.Getenv("PROGRAM"), expanded...)
+	command := append([]string{ts.Getenv("PROGRAM")}, expanded...)
+	if *release == "" {
+		command = withUpgradeSteps(command)
+	}
+	err := ts.Exec(command[0], command[1:]...)
 
 	code := 0
 	output := ts.ReadFile("stdout")
@@ -94,6 +98,24 @@ func callCommand(ts *testscript.TestScript, _ bool, args []string) {
 		ts.Check(err)
 	}
 	addCall(ts, strings.Join(args, " "), code, output)
+}
+
+// withUpgradeSteps changes a command of the latest release as the changelog says.
+func withUpgradeSteps(command []string) []string {
+	line := strings.Join(command, " ")
+	switch {
+	case strings.Contains(line, "--cursor-file"):
+		return append([]string{"tofile"}, command...)
+	case strings.Contains(line, "network create") && !strings.Contains(line, "--successor-of"):
+		return append(command, "--public")
+	case strings.Contains(line, "election define") && strings.Contains(line, "--late"):
+		return append(command, "--recorded")
+	case strings.Contains(line, "election define"):
+		return append(command, "--recorded", "--late=false")
+	case strings.Contains(line, "election open"):
+		return append(command, "--without-voters")
+	}
+	return command
 }
 
 func expandVariables(ts *testscript.TestScript, text string) string {

@@ -24,6 +24,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"golang.org/x/text/encoding/charmap"
 
 	"pyvnode/cmd/pyvnode/nodecmd"
 	"pyvnode/cmd/pyvnode/rootcmd"
@@ -48,6 +49,7 @@ func TestMain(m *testing.M) {
 	nodecmd.PassphraseWork = 10
 	testscript.Main(m, map[string]func(){
 		"pyvnode":     runProgram,
+		"tofile":      toFile,
 		"whilelocked": whileLocked,
 	})
 }
@@ -157,6 +159,27 @@ func whileLocked() {
 	if err != nil {
 		panic(err)
 	}
+}
+
+// tofile COMMAND … runs a command whose output is a file instead of a pipe, and then prints that output.
+func toFile() {
+	out, err := os.CreateTemp("", "output")
+	if err != nil {
+		panic(err)
+	}
+	cmd := exec.Command(os.Args[1], os.Args[2:]...)
+	cmd.Stdout, cmd.Stderr = out, os.Stderr
+	if err := cmd.Run(); err != nil && cmd.ProcessState == nil {
+		panic(err)
+	}
+	printed, err := os.ReadFile(out.Name())
+	if err != nil {
+		panic(err)
+	}
+	if _, err := os.Stdout.Write(printed); err != nil {
+		panic(err)
+	}
+	os.Exit(cmd.ProcessState.ExitCode())
 }
 
 // exits CODE COMMAND … runs a command that must end with that exit code.
@@ -365,7 +388,7 @@ func writeBytes(ts *testscript.TestScript, _ bool, args []string) {
 }
 
 // encode FORM IN OUT writes a text with a byte order mark (bom), in UTF-16 of either order
-// (utf16le, utf16be), or compressed (gzip).
+// (utf16le, utf16be), in windows-1254, or compressed (gzip).
 func encode(ts *testscript.TestScript, _ bool, args []string) {
 	text := ts.ReadFile(args[1])
 	var out []byte
@@ -380,6 +403,10 @@ func encode(ts *testscript.TestScript, _ bool, args []string) {
 				out = append(out, byte(unit>>8), byte(unit))
 			}
 		}
+	case "windows-1254":
+		var err error
+		out, err = charmap.Windows1254.NewEncoder().Bytes([]byte(text))
+		ts.Check(err)
 	case "gzip":
 		var b bytes.Buffer
 		w := gzip.NewWriter(&b)

@@ -53,7 +53,7 @@ func TestServiceRuns(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.hears(t, "STOPPING=1")
-	if out, err := s.command("init").CombinedOutput(); err != nil {
+	if out, err := s.command("init", "--public").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	node := s.start(t)

@@ -89,7 +89,7 @@ func TestVaultLeaksNothing(t *testing.T) {
 	pass, next := input("pass", "planted passphrase words"), input("next", "second planted passphrase")
 	const person = `{"name":"Zephyrine Plantagenet","dob":"1931-07-19","phone":"+49 171 5550199264","email":"zephyrine@planted.example","number":"PLANT-7731","addr1":"7 Hidden Lane"}`
 
-	s.run(false, 0, "", "init", "--strength", "1")
+	s.run(false, 0, "", "init", "--public", "--strength", "1")
 	running := nodeOf(s)
 	node, err := launch(running)
 	if err != nil {

@@ -22,9 +22,9 @@ start() {
 	office run --legacy-listen off --web-listen off >office.log 2>&1 &
 	until office peers --bootstrap >bootstrap.json; do sleep 0.2; done
 }
-office network create --name 'Village Fund' --party Office --strength 1
+office network create --public --name 'Village Fund' --party Office --strength 1
 start
-office election define --title Roof --motion --voters desk --desk this
+office election define --recorded --title Roof --motion --voters desk --desk this
 office election serve Roof
 for n in 1 2 3; do office election register Roof --desk this --voter $n --commit "$(printf %064d $n)"; done
 office election open Roof

@@ -162,7 +162,7 @@ func (f *amendFlags) apply(cmd *cobra.Command, d *ballots.BallotDraft) error {
 		}
 	}
 	if cmd.Flags().Changed("autoclose") {
-		d.Autoclose = f.autoclose
+		d.Autoclose = &f.autoclose
 	}
 	for _, text := range f.questions {
 		id, words, ok := strings.Cut(text, "=")

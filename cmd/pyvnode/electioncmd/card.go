@@ -54,11 +54,10 @@ used. No data directory or network connection is needed.`,
 				return terminal.UsageError("the card needs a ballot and a network", "give the full IDs, with --ballot and --network")
 			}
 			card.Code = election.NewCode()
-			f, err := durable.CreateNew(output)
+			f, err := durable.CreateNew(output, durable.Private)
 			if err != nil {
 				return err
 			}
-			f.Mode = 0o600
 			if err := terminal.PrintLine(f, "%s", card.Print()); err != nil {
 				return errors.Join(err, f.Abort())
 			}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -31,6 +32,9 @@ type draftFlags struct {
 	threshold  string
 	turnout    string
 	sealed     bool
+	recorded   bool
+	autoclose  bool
+	late       bool
 	trustees   ballots.DraftSealed
 	overwrite  int
 	example    bool
@@ -47,24 +51,25 @@ func newElectionDefineCmd(a *cli.App) *cobra.Command {
 		Long: `Defines a ballot's questions, voters and rules. This node becomes its registrar: only it can register
 voters, and open and close the ballot. Until it opens, "pyvnode election amend" can replace the definition.
 
-FILE is a JSON draft, in which omitted fields get defaults; --example prints every field. For a single question, flags
+FILE is a JSON draft, in which omitted fields get defaults; --example prints a sample. For a single question, flags
 are enough. Use --dry-run first to preview the ballot.
 
 A motion (--motion, or "motion": true) is carried if it has more votes for than against, or meets --threshold. Its
 answers are Yes, No and Abstain in the ballot's language; relabel them with --for, --against and --abstain, or the draft
 fields of the same names. Options given for a motion must be in that order, and are rejected if they appear not to be.
 
-Any other question is an election among its options, so even "No" could be elected. --rule lets voters rank the options,
-but not in a secret ballot. A candidate needs at least one vote, unless you give --unopposed.
+Any other question is an election among its options, so even "No" could be elected. --rule lets voters rank the options.
+A candidate needs at least one vote, unless you give --unopposed.
 
-Only --sealed makes a ballot secret. In a one-party network this node is then the sole trustee: it generates the key
-now, decrypts only the totals, and destroys the key. Until then, anyone who controls this computer could copy the key
-and read every vote unnoticed.
+Votes are secret unless you give --recorded, which rankings and desks need. In a one-party network this node is the sole
+trustee of a secret ballot: it generates the key now, decrypts only the totals, and destroys the key. Until then, anyone
+who controls this computer could copy the key and read every vote unnoticed.
 
-A running node does not open a ballot whose automatic end (--autoclose) has passed.
+Voting ends at --closes, and a running node does not open a ballot after that time. To enter a past paper vote, or to
+end voting yourself, give --autoclose=false.
 
 FILE can also be a PyvServer ballot: ballots.pydb, or a ballot as shown by "pyvnode list" or "pyvnode export". It keeps
-its uuid, so PyvServer clients can vote in it with this node as the desk. --draft prints it for editing.`,
+its uuid, so PyvServer clients can vote in it with this node as the desk. It needs --recorded. --draft prints it for editing.`,
 		Example: `  pyvnode election define --example > board.json
   pyvnode election define board.json --dry-run
   pyvnode election define --title "New roof" --motion
@@ -74,7 +79,7 @@ its uuid, so PyvServer clients can vote in it with this node as the desk. --draf
 		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if d.example {
-				return printDraft(a, ballots.ExampleDraft())
+				return printDraft(a, ballots.ExampleDraft(time.Now()))
 			}
 			draft, err := d.read(a, cmd, args)
 			if err != nil {
@@ -101,30 +106,36 @@ func printDraft(a *cli.App, d *ballots.BallotDraft) error {
 }
 
 func (d *draftFlags) addFlags(flags *pflag.FlagSet) {
-	flags.BoolVar(&d.example, "example", false, "print a draft with every field, as a start")
+	flags.BoolVar(&d.example, "example", false, "print a sample draft, as a start")
 	d.addQuestionFlags(flags)
 	flags.StringVar(&d.draft.Voters, "voters", "", "how voters vote: card, desk or both (default: both if there are desks, else card)")
 	flags.StringArrayVar(&d.draft.Desks, "desk", nil, "desk: its party, its peer ID, or this for this node; repeat for more")
 	flags.StringVar(&d.draft.Opens, "opens", "", "announced start of voting: 2026-12-01T08:00:00+01:00, or 2026-12-01 08:00 with --zone")
 	flags.StringVar(&d.draft.Closes, "closes", "", "announced end of voting, in the same format as --opens")
-	flags.BoolVar(&d.draft.Autoclose, "autoclose", false, "close the ballot automatically at the announced end")
+	flags.BoolVar(&d.autoclose, "autoclose", true, "close the ballot automatically at the announced end")
 	flags.StringVar(&d.draft.Zone, "zone", "", "name of the time zone, such as Europe/Madrid")
 	flags.StringVar(&d.draft.Contact, "contact", "", "contact for voters with questions")
 	flags.StringVar(&d.draft.Language, "language", "", "default language of letters, documents and pages: "+locale.Names())
 	flags.IntVar(&d.overwrite, "overwrite", -1, "how often a vote may be replaced; -1 means no limit")
 	flags.BoolVar(&d.draft.Weights, "weights", false, "count votes by the weight of their voters")
 	flags.IntVar(&d.draft.Proxies, "proxies", 0, "how many votes a voter may hold for others (default: none)")
-	flags.BoolVar(&d.draft.Late, "late", false, "voters may be registered after the opening")
+	flags.BoolVar(&d.late, "late", true, "voters may be registered after the opening; the result names them")
 	flags.BoolVar(&d.draft.Original, "original", false, "the original server's programs may vote at the desks")
 	flags.BoolVar(&d.draft.Personal, "personal", false, "with --original: let those programs permanently publish birth dates and parts of names")
 	flags.BoolVar(&d.draft.Test, "test", false, "mark the ballot as a rehearsal")
-	flags.BoolVar(&d.sealed, "sealed", false, "encrypt votes: only the totals are decrypted, by the trustees")
-	flags.StringArrayVar(&d.trustees.Trustees, "trustee", nil, "with --sealed: party that holds a key share; repeat for each (default: all cosigners, or the only party)")
-	flags.IntVar(&d.trustees.Threshold, "trustees-needed", 0, "with --sealed: number of trustees needed to decrypt the totals (default: the quorum)")
+	flags.BoolVar(&d.sealed, "sealed", false, "encrypt votes, which is the default: only the totals are decrypted, by the trustees")
+	flags.StringArrayVar(&d.trustees.Trustees, "trustee", nil, "party that holds a key share; repeat for each (default: all cosigners, or the only party)")
+	flags.IntVar(&d.trustees.Threshold, "trustees-needed", 0, "number of trustees needed to decrypt the totals (default: the quorum)")
 	flags.VisitAll(func(f *pflag.Flag) { d.says = append(d.says, f.Name) })
+	d.addRecordedFlag(flags)
 	flags.BoolVar(&d.print, "draft", false, "define nothing; print the ballot as a draft, to be edited")
 	flags.StringVar(&d.pick, "pick", "", "name or uuid of the ballot, if FILE is the original server's ballots.pydb and has several")
 	d.ActionFlags.AddFlags(flags)
+}
+
+// addRecordedFlag adds --recorded, which also applies to a file.
+func (d *draftFlags) addRecordedFlag(flags *pflag.FlagSet) {
+	flags.BoolVar(&d.recorded, "recorded", false, "publish each voter's choice beside their voter ID, for good")
 }
 
 // addQuestionFlags adds the flags for a title and a single question.
@@ -160,19 +171,27 @@ func (d *draftFlags) read(a *cli.App, cmd *cobra.Command, args []string) (*ballo
 				return nil, terminal.UsageError("--"+name+" cannot be used with a file, which defines the whole ballot", terminal.HelpHint(cmd))
 			}
 		}
-		return readDraft(a, args[0], d.pick)
+		draft, err := readDraft(a, args[0], d.pick)
+		if err == nil && d.recorded {
+			draft.Recorded = true
+		}
+		return draft, err
 	case d.draft.Title == "":
 		return nil, terminal.UsageError("name the draft's file, or give --title and --option", "a draft to begin with: pyvnode election define --example")
+	}
+	if cmd.Flags().Changed("autoclose") {
+		d.draft.Autoclose = &d.autoclose
 	}
 	if cmd.Flags().Changed("overwrite") {
 		d.draft.Overwrite = &d.overwrite
 	}
-	switch {
-	case d.sealed:
-		d.draft.Sealed = &d.trustees
-	case len(d.trustees.Trustees) > 0 || d.trustees.Threshold != 0:
-		return nil, terminal.UsageError("--trustee and --trustees-needed require --sealed", terminal.HelpHint(cmd))
+	if cmd.Flags().Changed("late") {
+		d.draft.Late = &d.late
 	}
+	if d.sealed || len(d.trustees.Trustees) > 0 || d.trustees.Threshold != 0 {
+		d.draft.Sealed = &d.trustees
+	}
+	d.draft.Recorded = d.recorded || (cmd.Flags().Changed("sealed") && !d.sealed)
 	if d.question.Rule != "" && !cmd.Flags().Changed("max") {
 		d.question.Max = 0 // rank all options
 	}

@@ -74,8 +74,9 @@ func writingElections(ctx context.Context, a *cli.App, do func(ballots.Elections
 }
 
 // newBallotAct builds a command whose only argument is a ballot.
-func newBallotAct(a *cli.App, action election.Action, short, long string) *cobra.Command {
+func newBallotAct(a *cli.App, act *ballots.Act, short, long string) *cobra.Command {
 	var w cli.ActionFlags
+	action := act.Action
 	cmd := &cobra.Command{
 		Use:     string(action) + " BALLOT",
 		Short:   short,
@@ -83,7 +84,8 @@ func newBallotAct(a *cli.App, action election.Action, short, long string) *cobra
 		Example: "  pyvnode election " + string(action) + " 4f1d22\n  pyvnode election " + string(action) + " \"New roof\" --dry-run",
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return runAction(a, cmd, &w, ballots.Act{Action: action, Ballot: args[0]})
+			act.Ballot = args[0]
+			return runAction(a, cmd, &w, *act)
 		},
 	}
 	w.AddFlags(cmd.Flags())
@@ -91,7 +93,7 @@ func newBallotAct(a *cli.App, action election.Action, short, long string) *cobra
 }
 
 func newElectionServeCmd(a *cli.App) *cobra.Command {
-	return newBallotAct(a, election.ActionServe, "Make this node a voting desk for a ballot",
+	return newBallotAct(a, &ballots.Act{Action: election.ActionServe}, "Make this node a voting desk for a ballot",
 		`Announces that this node accepts votes as one of a ballot's desks. Only votes that it writes afterwards
 count, and only users with the desk role can cast them.
 
@@ -99,15 +101,18 @@ BALLOT is the ballot's title or a prefix of its ID.`)
 }
 
 func newElectionOpenCmd(a *cli.App) *cobra.Command {
-	return newBallotAct(a, election.ActionOpen, "Open a ballot, and fix its roll",
+	act := &ballots.Act{Action: election.ActionOpen}
+	cmd := newBallotAct(a, act, "Open a ballot, and fix its roll",
 		`Opens a ballot. This node must be its registrar. The number and total weight of voters are published,
 and the registrar can no longer remove anyone. Voters registered later are marked as late, and count only if the ballot
 allows that.`)
+	cmd.Flags().BoolVar(&act.WithoutVoters, "without-voters", false, "open it although nobody is registered yet")
+	return cmd
 }
 
 func newElectionClosingCmd(a *cli.App) *cobra.Command {
 	var yes bool
-	cmd := newBallotAct(a, election.ActionClosing, "Announce the end of a ballot",
+	cmd := newBallotAct(a, &ballots.Act{Action: election.ActionClosing}, "Announce the end of a ballot",
 		`Announces that voting ends. Desks stop accepting votes automatically, and each cosigner states which
 votes it has seen. This takes a minute or two, and votes that reach the cosigners in time still count. Then close the
 ballot with "pyvnode election close".
@@ -356,7 +361,7 @@ func definitionRows(d *ballots.BallotDraft) (rows [][2]string) {
 	if d.Weights {
 		who += "; votes count by weight"
 	}
-	if d.Late {
+	if d.AllowsLate() {
 		who += "; late registrations are allowed"
 	}
 	if d.Original {
@@ -377,7 +382,7 @@ func definitionRows(d *ballots.BallotDraft) (rows [][2]string) {
 	rows = append(rows, [2]string{"votes", who})
 	if d.Opens != "" || d.Closes != "" {
 		text := strings.TrimSpace(d.Opens + " to " + d.Closes + " " + d.Zone)
-		if d.Autoclose {
+		if d.ClosesItself() {
 			text += "; it closes by itself"
 		}
 		rows = append(rows, [2]string{"planned", text})

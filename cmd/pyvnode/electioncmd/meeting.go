@@ -208,10 +208,11 @@ func newMeetingTopicCmd(a *cli.App) *cobra.Command {
 func newMeetingEditCmd(a *cli.App) *cobra.Command {
 	var d draftFlags
 	cmd := &cobra.Command{
-		Use:     "edit MEETING ITEM {FILE | --title TITLE …}",
-		Short:   "Replace an item on the agenda",
-		Long:    `Replaces the whole of an item that is waiting for its vote. The file and the flags are those of "pyvnode meeting add".`,
-		Example: `  pyvnode meeting edit 4f1d22 3 --title "Chair" --option Ana --option Ben --option Chloe --sealed`,
+		Use:   "edit MEETING ITEM {FILE | --title TITLE …}",
+		Short: "Replace an item on the agenda",
+		Long: `Replaces the whole of an item that is waiting for its vote. The file and the flags are those of "pyvnode meeting add".
+It stays secret or recorded unless you give --sealed or --recorded.`,
+		Example: `  pyvnode meeting edit 4f1d22 3 --title "Chair" --option Ana --option Ben --option Chloe`,
 		Args:    terminal.Arguments(cobra.RangeArgs(2, 3)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			drafts, err := d.readItems(a, cmd, args[2:])
@@ -276,6 +277,7 @@ func newMeetingNoteCmd(a *cli.App) *cobra.Command {
 
 func addOpeningFlags(cmd *cobra.Command, c *ballots.Chairing) *cobra.Command {
 	cmd.Flags().BoolVar(&c.WithoutQuorum, "without-quorum", false, "open it without a quorum; the result will say so")
+	cmd.Flags().BoolVar(&c.AcceptRisk, "accept-risk", false, "open this and later secret items although rare weights can reveal their votes")
 	cmd.Flags().StringVar((*string)(&c.By), "by", "", "hands or paper, if tellers count the votes (default: cards)")
 	return cmd
 }

@@ -17,13 +17,13 @@ func newMeetingAddCmd(a *cli.App) *cobra.Command {
 		Use:   "add MEETING {FILE … | --title TITLE …}",
 		Short: "Add items to the agenda",
 		Long: `Adds items to the agenda, before or during the meeting. The agenda is kept on this node. An item is published only when it is
-announced or opened.
+announced or opened. Its votes are secret unless you give --recorded, or the meeting was defined with --none-secret.
 
-Each FILE is a draft as for "pyvnode election define", of which title, questions, sealed, unopposed and overwrite are used. An item with
+Each FILE is a draft as for "pyvnode election define", of which title, questions, sealed, recorded, unopposed and overwrite are used. An item with
 one question needs no file. A threshold or turnout of "registered" refers to the members present, and one of "members" to all members.`,
-		Example: `  pyvnode meeting add 4f1d22 --title "Approve the accounts" --motion
+		Example: `  pyvnode meeting add 4f1d22 --title "Approve the accounts" --motion --recorded
   pyvnode meeting add 4f1d22 --title "New statutes" --motion --threshold 1/2:members
-  pyvnode meeting add 4f1d22 --title "Chair" --option Ana --option Ben --sealed --before 2`,
+  pyvnode meeting add 4f1d22 --title "Chair" --option Ana --option Ben --before 2`,
 		Args: terminal.Arguments(cobra.MinimumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			c.Meeting = args[0]
@@ -42,8 +42,9 @@ one question needs no file. A threshold or turnout of "registered" refers to the
 // addItemFlags adds the flags that describe an item of a meeting.
 func (d *draftFlags) addItemFlags(flags *pflag.FlagSet) {
 	d.addQuestionFlags(flags)
-	flags.BoolVar(&d.sealed, "sealed", false, "encrypt votes: only the totals are decrypted, by the meeting's trustees")
+	flags.BoolVar(&d.sealed, "sealed", false, "encrypt votes, which is the default: only the totals are decrypted, by the meeting's trustees")
 	flags.VisitAll(func(f *pflag.Flag) { d.says = append(d.says, f.Name) })
+	d.addRecordedFlag(flags)
 }
 
 // readItems returns the drafts in the files or, without any, the one that the flags describe.

@@ -25,14 +25,11 @@ func newElectionProxyCmd(a *cli.App) *cobra.Command {
 their own vote. The ballot must allow proxies, and limits how many one voter can hold ("pyvnode election define
 --proxies"). A proxy cannot be passed on. VOTER is a voter ID, a prefix of a registration ID, or a vault entry ID.
 
-Before the ballot opens, proxies can be changed freely. The card stays valid, so whoever has it can still vote, unless
-you replace it with --output.
+A card voter gets a new card with each change (--output), because whoever has seen the old one could still vote.
 
-After the opening, proxies can only be revoked, with --in-person. A card voter then gets a new card (--output), because
-the proxy has the old one. The proxy's vote counts until the voter votes.
-
-In a meeting, a proxy can also be appointed after the opening, and gets a new card (--output).`,
-		Example: `  pyvnode election proxy 4f1d22 10231 --holder 10240
+After the opening, a proxy can only be revoked, with --in-person, and the proxy's vote counts until the voter votes. In
+a meeting, a proxy can also be appointed after the opening.`,
+		Example: `  pyvnode election proxy 4f1d22 10231 --holder 10240 --output proxy.html
   pyvnode election proxy 4f1d22 10231 --in-person --output card.html`,
 		Args: terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {

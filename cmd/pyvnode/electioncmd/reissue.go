@@ -87,11 +87,10 @@ func writeCard(name string, about *cards.About, card *cards.Voter) error {
 	if name == "" {
 		return nil
 	}
-	f, err := durable.CreateNew(name)
+	f, err := durable.CreateNew(name, durable.Private)
 	if err != nil {
 		return err
 	}
-	f.Mode = 0o600
 	if err := cards.Sheets(f, about, []cards.Voter{*card}); err != nil {
 		return errors.Join(err, f.Abort())
 	}

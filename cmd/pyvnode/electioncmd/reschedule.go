@@ -19,8 +19,9 @@ func newElectionRescheduleCmd(a *cli.App) *cobra.Command {
 		Long: `Changes a ballot's planned end, even during voting. The old time, the new time and the time of the
 change are in the ledger.
 
-Voting continues past the planned end until you run "pyvnode election closing". With --autoclose, this node ends voting
-and closes the ballot at that time or, if it is stopped, when it next starts. --autoclose=false turns that off.
+This node ends voting and closes the ballot at that time, unless an outage has kept members from voting. With
+--autoclose=false, voting continues until you run "pyvnode election closing". A ballot that already has a planned end
+keeps that choice, unless you give the flag.
 
 A new or automatic end must be in the future.`,
 		Example: `  pyvnode election reschedule 4f1d22 "2026-12-01 21:00"

@@ -158,7 +158,7 @@ one card or letter per page. Only these files hold the codes, and anyone who rea
 them once the cards are delivered.
 
 Rerun the command to resume after an interruption, or to add voters from a longer list. Existing voters and cards are
-unchanged. Somebody who was removed from the ballot is added again if they are on the list, and a warning names them.`,
+unchanged. Somebody who was removed from the ballot is left out and named, unless you give --readmit.`,
 		Example: `  pyvnode election roll members.csv --ballot 4f1d22 --dry-run
   pyvnode election roll members.csv --ballot 4f1d22 --cards cards --page https://vote.example.org/
   pyvnode election roll members.csv --ballot 4f1d22 --cards cards --name "Town hall=12D3KooW…" --map "Wo=card"`,
@@ -195,6 +195,7 @@ unchanged. Somebody who was removed from the ballot is added again if they are o
 	flags.BoolVar(&ask.DryRun, "dry-run", false, "write nothing; show what was found, and how the first rows are understood")
 	flags.StringVar(&ask.Agreed, "agree", "", "confirm the list's open questions; --dry-run shows them, and the word to give")
 	flags.BoolVar(&ask.BesideOthers, "beside-others", false, "register the list although the roll has voters who are not in the vault; none of them may be on the list")
+	flags.StringArrayVar(&ask.Readmit, "readmit", nil, "name, number or voter ID of a removed voter to add again; repeat for more")
 	flags.BoolVar(&fromMembers, "members", false, "register the member list instead of a file")
 	flags.StringVar(&list.Read.Otherwise, "otherwise", "", "how voters vote if the list does not say: card, or a desk by its name, its peer ID, or this for this node")
 	list.AddFlags(flags)
@@ -285,6 +286,9 @@ func printEntered(a *cli.App, e *registry.Entered) error {
 		}
 		if e.Held > 0 {
 			rows = append(rows, [2]string{"unchanged", problem.Plural(e.Held, "voter", "voters")})
+		}
+		for _, name := range e.Removed {
+			rows = append(rows, [2]string{"left out", name + " was removed from this vote; --readmit adds them again"})
 		}
 		if e.Unlisted > 0 {
 			rows = append(rows, [2]string{"warning", problem.Plural(e.Unlisted, "voter is", "voters are") + " no longer on the member list, and can still vote"})

@@ -190,11 +190,10 @@ Backups do not include the key share. Load it again with "pyvnode election trust
 
 // writeSecret writes a secret to a new file that only its owner can read.
 func writeSecret(secret []byte, file string) error {
-	f, err := durable.CreateNew(file)
+	f, err := durable.CreateNew(file, durable.Private)
 	if err != nil {
 		return err
 	}
-	f.Mode = 0o600
 	if _, err := f.Write(secret); err != nil {
 		return errors.Join(err, f.Abort())
 	}

@@ -85,7 +85,7 @@ func add(ctx context.Context, a *cli.App, node *localapi.Client, path string, f 
 	}
 
 	// The output is created first, so that a receipt that cannot be saved stops the upload.
-	out, err := cli.CreateOutput(f.receipt, f.force)
+	out, err := cli.CreateOutput(f.receipt, f.force, durable.Private)
 	if err != nil {
 		return err
 	}

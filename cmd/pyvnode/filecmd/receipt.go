@@ -43,7 +43,7 @@ to prove later.`,
 					return json.NewEncoder(a.RawOut()).Encode(receipt)
 				}
 
-				out, err := cli.CreateOutput(output, force)
+				out, err := cli.CreateOutput(output, force, durable.Private)
 				if err != nil {
 					return err
 				}
@@ -72,6 +72,5 @@ func saveReceipt(out *durable.File, receipt *client.Receipt) error {
 	if err := json.NewEncoder(out).Encode(receipt); err != nil {
 		return fmt.Errorf("write the receipt: %w", err)
 	}
-	out.Mode = 0o600
 	return out.Commit()
 }

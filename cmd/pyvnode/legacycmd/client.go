@@ -388,7 +388,7 @@ func (c *session) get(ctx context.Context, name, to string) error {
 	if err := checkAbsent(to); err != nil {
 		return err
 	}
-	f, err := durable.Create(to)
+	f, err := durable.Create(to, durable.Readable)
 	if err != nil {
 		return err
 	}

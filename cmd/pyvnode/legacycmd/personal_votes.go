@@ -8,7 +8,6 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/base/access/authority"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/operations"
 	"pyvnode/node/core/original"
@@ -16,9 +15,8 @@ import (
 )
 
 var policyMeanings = map[original.PersonalPolicy]string{
-	original.PersonalUndecided: "imports refuse votes with names or birth dates, but replication publishes them",
-	original.PersonalAllowed:   "this node publishes votes with names or birth dates from original servers",
-	original.PersonalRefused:   "this node refuses votes with names or birth dates from original servers",
+	original.PersonalAllowed: "this node publishes votes with names or birth dates from original servers",
+	original.PersonalRefused: "this node refuses votes with names or birth dates from original servers",
 }
 
 func newPersonalVotesCmd(a *cli.App) *cobra.Command {
@@ -26,7 +24,8 @@ func newPersonalVotesCmd(a *cli.App) *cobra.Command {
 		Use:   "personal-votes [ANSWER]",
 		Short: "Show or decide whether votes with personal data are published",
 		Long: `The original's programs can put a voter's name and birth date into a vote, and nothing can be removed from the
-ledger. ANSWER, yes or no, says whether this node may publish such votes. Without it, the command shows the current one.
+ledger. ANSWER, yes or no, says whether this node may publish such votes. Without it, the command shows the current one,
+which starts as no.
 
 The answer applies at once to imports, to records that the node fetches from an original server or that one pushes, and
 to "pyvnode legacy sync" with this node as its target. It does not apply to original clients.
@@ -34,7 +33,7 @@ to "pyvnode legacy sync" with this node as its target. It does not apply to orig
 An import that refuses such a vote sets the answer to no, and one with --personal sets it to yes. After changing it to
 yes, import or sync again to get the votes that were refused.`,
 		Example: `  pyvnode legacy personal-votes
-  pyvnode legacy personal-votes no`,
+  pyvnode legacy personal-votes yes`,
 		Args:    terminal.Arguments(cobra.MaximumNArgs(1)),
 		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -97,34 +96,3 @@ func adoptPolicy(ctx context.Context, a *cli.App, policy original.PersonalPolicy
 }
 
 func isPersonal(kind string, packed []byte) bool { return intake.CheckAnonymous(kind, packed) != nil }
-
-// personalVoteWarner returns a function that warns of the first personal vote that a sync offers, or
-// nil if no warning is needed. The original protocol cannot query the target's policy, so the warning
-// is suppressed only if the local policy allows personal votes.
-func personalVoteWarner(a *cli.App, kind string) func(packed []byte) {
-	policy := original.PersonalUndecided
-	if a.Config.DataError() == nil {
-		policy = original.ReadPersonalPolicy(a.Config.Data())
-	}
-	if policy == original.PersonalAllowed || kind != authority.KindVote {
-		return nil
-	}
-
-	hint := "to refuse them, run there: pyvnode legacy personal-votes no"
-	if policy == original.PersonalRefused {
-		hint = "the node in " + a.Config.Data() + " already refuses them. If the target is another node, ask its operator"
-	}
-
-	warned := false
-	return func(packed []byte) {
-		if warned || !isPersonal(kind, packed) {
-			return
-		}
-		warned = true
-		a.PrintWarning(health.Warning{
-			Reason:  "personal-votes",
-			Message: "some votes contain names or birth dates. If the target is a node, it publishes them for ever unless it was told not to",
-			Hint:    hint,
-		})
-	}
-}

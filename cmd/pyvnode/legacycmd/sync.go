@@ -54,7 +54,7 @@ Servers do not list their kinds, so without --kind it copies ` + strings.Join(sy
 
 Copying increments a record's Replicated count, and applies no limit to it.
 
-The command warns of votes with names or birth dates. A target node refuses them after "pyvnode legacy personal-votes no".
+A target node refuses votes with names or birth dates, unless "pyvnode legacy personal-votes yes" was run there.
 
 Passwords and codes are prompted for, never given as arguments.`,
 		Example: `  pyvnode legacy sync --source-user admin --target-user anna old.example:6666 localhost:6666
@@ -184,7 +184,6 @@ func syncKind(ctx context.Context, a *cli.App, w io.Writer, source, target repli
 	p := a.Progress("comparing "+plan.Kind, "records", 0)
 	defer p.Stop()
 	plan.Progress = p.Tell
-	plan.Offering = personalVoteWarner(a, plan.Kind)
 	plan.Report = func(r replicate.SyncRecord) error { return printSyncRecord(a, w, r) }
 	sum, err := replicate.Sync(ctx, source, target, plan)
 	p.Stop()

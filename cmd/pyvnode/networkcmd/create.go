@@ -20,6 +20,8 @@ import (
 type networkFlags struct {
 	doc         ledger.GenesisDoc
 	party       string // name of this node's party
+	public      bool
+	private     bool
 	members     []string
 	cosigners   []string
 	noCosigners bool
@@ -31,8 +33,9 @@ func (f *networkFlags) addFlags(flags *pflag.FlagSet) {
 	f.doc = datadir.DefaultGenesis()
 	flags.StringVar(&f.doc.Name, "name", "", "display name of the new network")
 	flags.StringVar(&f.party, "party", "", "display name of this node's party")
-	flags.BoolVar(&f.doc.Open, "open", false, "let everyone write in the new network")
-	flags.BoolVar(&f.doc.Private, "private", false, "let only parties, admitted observers and members read the new network")
+	flags.BoolVar(&f.doc.Open, "open", false, "let everyone read and write in the new network")
+	flags.BoolVar(&f.public, "public", false, "let anybody copy and verify the new network")
+	flags.BoolVar(&f.private, "private", false, "let only parties, admitted observers and members read the new network, which is the default")
 	flags.IntVar(&f.doc.OriginBits, "origin-bits", 0, "proof of work that each node of an open network needs, in zero bits")
 	flags.StringArrayVar(&f.members, "member", nil, "another party, which may write: its node's peer ID, or PARTY=ID to name it; repeat for more")
 	flags.StringArrayVar(&f.cosigners, "cosigner", nil, "node that vouches for the ledger entries of others, given as for --member; repeat for more (default: all parties, if there are several)")
@@ -45,16 +48,22 @@ func (f *networkFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&f.doc.PrivateKinds, "private-kind", f.doc.PrivateKinds, "kind of records that must never be published; repeat for more")
 }
 
+// choosesPublic reports whether the flags let anybody read.
+func (f *networkFlags) choosesPublic() bool { return f.public || f.doc.Open }
+
 // foundNetwork creates a network and its data directory.
 func foundNetwork(a *cli.App, cmd *cobra.Command, f *networkFlags) error {
 	if f.doc.Open && len(f.members) > 0 {
 		return terminal.UsageError("--member cannot be used with --open: in an open network everyone may write", terminal.HelpHint(cmd))
 	}
-	if f.doc.Open && f.doc.Private {
-		return terminal.UsageError("--private cannot be used with --open: an open network lets anybody read", terminal.HelpHint(cmd))
+	if f.private && f.choosesPublic() {
+		return terminal.UsageError("--private cannot be used with --public or --open, which let anybody read", terminal.HelpHint(cmd))
 	}
 	if f.noCosigners && (len(f.cosigners) > 0 || f.doc.Quorum != 0) {
 		return terminal.UsageError("--no-cosigners cannot be used with --cosigner or --quorum", terminal.HelpHint(cmd))
+	}
+	if f.choosesPublic() {
+		f.doc.Private = false
 	}
 	var err error
 	f.doc.Parties = ledger.Parties{}
@@ -129,6 +138,9 @@ func newNetworkCreateCmd(a *cli.App) *cobra.Command {
 		Long: `Creates a network, and a data directory with this node's key, the genesis document and an empty ledger. This node and
 every party given with --member may write. An existing key is reused; an existing ledger is never replaced.
 
+The network is private: only its parties, the observers that they admit, and members with a link can read it. With
+--public, anybody who reaches a node can copy and verify the whole ledger. A private network can never become public.
+
 Cosigners confirm ledger entries: once a quorum of them has seen one, its writer can no longer take it back. If there are
 several parties, all are cosigners by default; --cosigner chooses them, also in an open network. The command prints how
 many cosigners may be dishonest, and how many may be offline.
@@ -138,9 +150,9 @@ Named writers need no proof of work. Choose --strength 4 if the network replaces
 --max-hops limits forwarding over replication links and to original servers. It does not limit gossip and sync, which
 bring every entry to every node.
 
-With --successor-of, the new network replaces an old one and inherits its private kinds and proof-of-work strength. The
-command warns of open or uncounted ballots, which can never be finished, and on a terminal it asks first.`,
-		Example: `  pyvnode network create --name "City election 2026" --party "Electoral office" --member "Oak Party=12D3KooW..."
+With --successor-of, the new network replaces an old one and inherits its readers, private kinds and proof-of-work
+strength. The command warns of open or uncounted ballots, which can never be finished, and on a terminal it asks first.`,
+		Example: `  pyvnode network create --name "City election 2026" --public --party "Electoral office" --member "Oak Party=12D3KooW..."
   pyvnode network create --name forum --open --cosigner 12D3KooW... --cosigner 12D3KooW... --quorum 2`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		PreRunE: a.RequireData,

@@ -89,9 +89,7 @@ func printInitialised(a *cli.App, g *ledger.Genesis, own ledger.Origin) error {
 		{"network", fmt.Sprintf("%s (%s)", g.Name, g.Network())},
 		{"origin", cli.Party(g.Parties, own)},
 		{"writers", writers},
-	}
-	if g.Private {
-		rows = append(rows, privateRow)
+		readersRow(g),
 	}
 	rows = append(rows, vouchingRows(&g.Rules)...)
 	err := terminal.Pairs(a.Stdout, append(rows,
@@ -116,4 +114,4 @@ func printInitialised(a *cli.App, g *ledger.Genesis, own ledger.Origin) error {
 }
 
 // foundingFlags lists the flags that [networkFlags.addFlags] adds.
-var foundingFlags = []string{"name", "party", "open", "private", "origin-bits", "member", "strength", "max-hops", "private-kind", "cosigner", "quorum", "no-cosigners", "successor-of", "force"}
+var foundingFlags = []string{"name", "party", "open", "public", "private", "origin-bits", "member", "strength", "max-hops", "private-kind", "cosigner", "quorum", "no-cosigners", "successor-of", "force"}

@@ -84,9 +84,7 @@ func printGenesis(a *cli.App, g *ledger.Genesis, file string) error {
 		for _, kind := range g.PrivateKinds {
 			rows = append(rows, [2]string{"private kind", kind})
 		}
-		if g.Private {
-			rows = append(rows, privateRow)
-		}
+		rows = append(rows, readersRow(g))
 		if g.Open {
 			rows = append(rows, [2]string{"writers", "everyone, for a proof of work of " + problem.Plural(g.OriginBits, "zero bit", "zero bits")})
 		}
@@ -106,7 +104,13 @@ func printGenesis(a *cli.App, g *ledger.Genesis, file string) error {
 	})
 }
 
-var privateRow = [2]string{"readers", "private: parties, admitted observers and members"}
+// readersRow says who may read a network.
+func readersRow(g *ledger.Genesis) [2]string {
+	if g.Private {
+		return [2]string{"readers", "private: parties, admitted observers and members"}
+	}
+	return [2]string{"readers", "public: anybody can copy the whole ledger"}
+}
 
 // vouchingRows describes the network's quorum and fault tolerance.
 func vouchingRows(r *ledger.Rules) (rows [][2]string) {

@@ -12,6 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node/core/identity"
+	"pyvnode/node/core/network/founding"
 	"pyvnode/node/core/records"
 	"pyvnode/node/maintenance/founder"
 )
@@ -28,11 +29,19 @@ func planSuccessor(a *cli.App, cmd *cobra.Command, f *networkFlags) (proceed boo
 	a.Talk("Nothing proves which earlier party a new key belongs to. If a party has a new key, keep its name: " +
 		"otherwise --if-absent and --if-newest do not see its earlier records.")
 	if s == nil {
+		if !f.private && !f.choosesPublic() {
+			return false, terminal.UsageError("the old ledger is not in this data directory, so it is unknown who could read it",
+				"give --public or --private, whichever the old network was")
+		}
 		f.doc.Predecessor = named
 		a.Talk("The old ledger is not in this data directory, so its ballots cannot be checked and its rules are not inherited. " +
 			"Repeat its --private-kind and --strength.")
 		return true, nil
 	}
+	if s.Old.Private && f.choosesPublic() {
+		return false, founding.ErrPublicSuccessor
+	}
+	f.doc.Private = f.private // a public network has a private successor only on request
 	given := f.doc
 	s.Inherit(&f.doc)
 	f.doc.Predecessor = named

@@ -28,7 +28,8 @@ func newNetworkUnconfirmedCmd(a *cli.App) *cobra.Command {
 		Use:   "unconfirmed [HEADER …]",
 		Short: "List the records that came too late for a change of parties",
 		Long: `Lists the records of this node's log that an earlier network never confirmed, such as those put after a quorum was lost.
-Check them first: if the key was stolen, some may be the thief's.
+After a change of parties, the node stores its dropped records again by itself, unless its key changed or raised an alarm,
+or it was restored. Check those that are left: if the key was stolen, some may be the thief's.
 
 --resubmit writes plain records and transactions to the current network: those with the given headers, or all. Other
 records have to be entered again. A record is left out if this party has since put a newer one with the same key.

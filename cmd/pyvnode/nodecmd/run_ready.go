@@ -18,6 +18,7 @@ func printReady(a *cli.App, r *node.Running, f runFlags, founded bool) error {
 	s, welcome := r.Status(), r.WelcomeLink()
 	if founded {
 		a.Talk("There was no ledger in %s: made a key and the network %q, in which only this node may write, so nobody vouches for anything.", s.Data, s.Name)
+		a.Talk("It is private: only this node and those whom it admits can read it. For a public one, start with: pyvnode network create --public")
 	}
 	rows := [][2]string{{"node", s.ID.String()}, {"network", fmt.Sprintf("%s (%s)", s.Name, s.Network)}}
 	rows = append(rows, statusAddresses(s)...)

@@ -53,7 +53,7 @@ the node is out of touch with the others. --cursor now skips the records that ex
 
 With --format json, each line has a "cursor". A program that must miss nothing saves it after processing the line, and
 passes it to --cursor the next time, on any node. --cursor-file instead saves the progress once a page is printed, so
-records that were still in a pipe are lost if its reader crashes. Without --follow, both flags print only the records
+the output must be a file or a terminal, and not a pipe. Without --follow, both flags print only the records
 after the cursor, and do not wait.`,
 		Example: `  pyvnode list --kind ballot --by time --from 2026-11-22 --to 2026-11-22
   pyvnode list --by arrival --reverse --limit 10

@@ -69,6 +69,10 @@ func (f *follower) checkFlags(flags *pflag.FlagSet) error {
 func (f *follower) run(ctx context.Context, a *cli.App, kinds []string, limit int) error {
 	f.request.Query = follow.Query{Kinds: kinds, Confirmed: new(!f.unconfirmed), Limit: limit}
 	f.request.Timeout = new(0.0)
+	if f.cursorFile != "" && terminal.IsPipe(a.Stdout) {
+		return terminal.UsageError("--cursor-file cannot be used with a pipe, because the cursor would pass lines that were never read",
+			`save the "cursor" of each line once it is processed, and give it with --cursor; or redirect the output to a file`)
+	}
 	if err := f.loadCursor(); err != nil {
 		return err
 	}

@@ -70,8 +70,8 @@ var sharedFlagGroups = []terminal.FlagGroup{
 var foundingFlagGroups = []terminal.FlagGroup{
 	{
 		Title: "Network",
-		Usual: "name private",
-		More:  "private-kind strength max-hops successor-of",
+		Usual: "name public",
+		More:  "private private-kind strength max-hops successor-of",
 	},
 	{
 		Title: "Parties",
@@ -83,8 +83,8 @@ var foundingFlagGroups = []terminal.FlagGroup{
 var agendaFlagGroups = []terminal.FlagGroup{
 	{
 		Title: "Item",
-		Usual: "title question motion amount option sealed",
-		More:  "details link statement for against abstain no-abstain shuffle",
+		Usual: "title question motion amount option recorded",
+		More:  "details link statement for against abstain no-abstain shuffle sealed",
 	},
 	{
 		Title: "Counting",
@@ -166,7 +166,8 @@ var flagGroups = map[string][]terminal.FlagGroup{
 		},
 		{
 			Title: "Secrecy",
-			Usual: "sealed trustee trustees-needed",
+			Usual: "recorded trustee trustees-needed",
+			More:  "sealed",
 		},
 		{
 			Title: "Schedule",
@@ -206,7 +207,7 @@ var flagGroups = map[string][]terminal.FlagGroup{
 		{
 			Title: "Reading the file",
 			Usual: "map dates",
-			More:  "decimal encoding sheet left marked number any-date",
+			More:  "decimal encoding plan-encoding sheet left marked number any-date",
 		},
 	},
 }

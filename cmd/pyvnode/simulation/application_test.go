@@ -27,7 +27,11 @@ func (w *world) followable() bool {
 func (w *world) checkFollower() {
 	newest := w.confirmed[len(w.confirmed)-1].String()
 	for _, m := range w.online() {
-		w.followed += string(m.run("list", "--kind", "note", "--cursor-file", "notes.cursor", "--limit", "1"))
+		out := m.run("list", "--kind", "note", "--cursor", w.cursor, "--limit", "1")
+		for _, event := range decodeLines[struct{ Cursor string }](out) {
+			w.cursor = event.Cursor
+		}
+		w.followed += string(out)
 		m.run("receipt", newest)
 	}
 	for _, id := range w.confirmed {

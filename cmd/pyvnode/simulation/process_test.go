@@ -103,6 +103,14 @@ func (m *machine) command(ctx context.Context, args ...string) *exec.Cmd {
 	return cmd
 }
 
+// withNewFlag adds a flag for a choice that is still the default of the latest release, unless that is running.
+func (w *world) withNewFlag(flag string, args ...string) []string {
+	if w.onRelease {
+		return args
+	}
+	return append(args, flag)
+}
+
 // output is the result of a command. The error includes the standard error.
 type output struct {
 	stdout, stderr []byte

@@ -51,11 +51,10 @@ func (w *world) reconcile(args []string) {
 		pay("2026-01-02")
 		importStatement("DD", "ELM HALL")
 		account = savingsAccount{misdated: true}
-	case "cancelled": // the correction is dated today, so the old year keeps both payments
+	case "cancelled": // the correction stays in the old year
 		importStatement("DD", "ELM HALL")
 		pay("2025-12-30")
 		w.office.run("book", "correct", book, ref)
-		account = savingsAccount{}
 	default:
 		check(fmt.Errorf("unknown payment %q", args[0]))
 	}

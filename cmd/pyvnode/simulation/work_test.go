@@ -192,7 +192,7 @@ func (w *world) openBallot(args []string) {
 	w.eventually("the address for the cards works", w.checkAddress)
 	w.closeBallot(nil)
 	title := fmt.Sprintf("Seat%03d", w.next())
-	define := []string{"election", "define", "--title", title, "--question", "Who?"}
+	define := w.withNewFlag("--recorded", "election", "define", "--title", title, "--question", "Who?")
 	for _, option := range options {
 		define = append(define, "--option", string(option))
 	}

@@ -45,6 +45,7 @@ type world struct {
 	auditor  *machine   // follows the ledger; nil until one is appointed
 	machines []*machine // all that ever existed
 	followed string     // everything that the follower of the notes has printed
+	cursor   string     // where the follower continues
 
 	replies      map[string]output // of the current round of questions; see machine.reply
 	atRest       bool              // no event is half done
@@ -111,7 +112,7 @@ func (w *world) setUp() {
 	w.startRelay()
 
 	w.office = w.newMachine("Office")
-	w.office.run("network", "create", "--name", "Charity", "--party", w.office.party, "--strength", "1")
+	w.office.run(w.withNewFlag("--public", "network", "create", "--name", "Charity", "--party", w.office.party, "--strength", "1")...)
 	w.office.unlocked("vault", "init")
 	w.office.run("book", "create", book, "--currency", "GBP")
 	w.equipOffice()

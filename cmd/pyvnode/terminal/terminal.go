@@ -11,6 +11,7 @@ package terminal
 
 import (
 	"io"
+	"io/fs"
 	"log/slog"
 	"os"
 
@@ -62,6 +63,19 @@ func IsTerminal(stream any) bool {
 	}
 	f, ok := stream.(*os.File)
 	return ok && term.IsTerminal(int(f.Fd()))
+}
+
+// IsPipe reports whether a stream is a pipe or a socket, which loses what its reader has not read.
+func IsPipe(stream any) bool {
+	if r, ok := stream.(results); ok {
+		return IsPipe(r.Writer)
+	}
+	f, ok := stream.(*os.File)
+	if !ok {
+		return false
+	}
+	info, err := f.Stat()
+	return err == nil && info.Mode()&(fs.ModeNamedPipe|fs.ModeSocket) != 0
 }
 
 // WithFile opens a file for reading, calls do and closes the file.

@@ -66,11 +66,10 @@ func exportBooks(ctx context.Context, a *cli.App, v *vault.Vault, in serviceops.
 	if in.Key, err = vault.Passphrase(secret); err != nil {
 		return err
 	}
-	f, err := durable.CreateNew(file)
+	f, err := durable.CreateNew(file, durable.Private)
 	if err != nil {
 		return err
 	}
-	f.Mode = 0o600
 	in.To = f
 	copied, err := serviceops.CopyBooks.Run(ctx, a.Caller(), v, in)
 	if err != nil {

@@ -64,10 +64,21 @@ var memberTable = cli.Table[members.Member]{
 
 // memberImport holds the flags of "members import".
 type memberImport struct {
-	key                   cli.KeySource
-	list                  cli.ListFlags
-	dryRun, removeMissing bool
-	agreed                string
+	key                        cli.KeySource
+	list                       cli.ListFlags
+	dryRun                     bool
+	removeMissing, keepMissing bool
+	agreed                     string
+}
+
+func (m *memberImport) missing() members.Fate {
+	switch {
+	case m.removeMissing:
+		return members.Remove
+	case m.keepMissing:
+		return members.Keep
+	}
+	return ""
 }
 
 func newMembersImportCmd(a *cli.App) *cobra.Command {
@@ -79,7 +90,7 @@ func newMembersImportCmd(a *cli.App) *cobra.Command {
 ones, all or none. The columns are those of "pyvnode election roll". Members are recognised by their number, then by
 their name with a birth date, email address or street, then by a name or email address that nobody else has. If the
 file has been renumbered, numbers come last. Doubtful rows are reported. Details for which the file has no column
-are kept. Members who are not in the file stay on the list unless you give --remove-missing.
+are kept. If members are not in the file, give --remove-missing or --keep-missing.
 
 --dry-run shows the differences, and any questions that need --agree. To register the members for a ballot, use
 "pyvnode election roll --members".`,
@@ -87,6 +98,9 @@ are kept. Members who are not in the file stay on the list unless you give --rem
   pyvnode members import members.csv --omit-lapsed --remove-missing`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if m.removeMissing && m.keepMissing {
+				return terminal.UsageError("--remove-missing cannot be combined with --keep-missing", "give one of them")
+			}
 			o, err := m.list.Options()
 			if err != nil {
 				return err
@@ -100,6 +114,7 @@ are kept. Members who are not in the file stay on the list unless you give --rem
 	flags := cmd.Flags()
 	flags.BoolVar(&m.dryRun, "dry-run", false, "write nothing; show the differences")
 	flags.BoolVar(&m.removeMissing, "remove-missing", false, "remove the members who are not in the file")
+	flags.BoolVar(&m.keepMissing, "keep-missing", false, "keep the members who are not in the file")
 	flags.StringVar(&m.agreed, "agree", "", "confirm the file's open questions; --dry-run shows them, and the word to give")
 	m.list.AddFlags(flags)
 	m.key.AddFlags(flags)
@@ -114,7 +129,7 @@ func importMembers(ctx context.Context, a *cli.App, v *vault.Vault, in io.Reader
 	if m.dryRun {
 		return errors.Join(printUpdate(a, u), u.Err())
 	}
-	err = ballotops.ImportMembers.Do(ctx, a.Caller(), v, ballotops.MemberUpdate{Update: u, Agreed: m.agreed, RemoveMissing: m.removeMissing})
+	err = ballotops.ImportMembers.Do(ctx, a.Caller(), v, ballotops.MemberUpdate{Update: u, Agreed: m.agreed, Missing: m.missing()})
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/durable"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/services/serviceops"
 )
@@ -50,12 +51,11 @@ func writeRevelation(a *cli.App, r *vault.Revelation, output string, force bool)
 	if output == "" {
 		return terminal.PrintJSON(a.Stdout, r)
 	}
-	f, err := cli.CreateOutput(output, force)
+	f, err := cli.CreateOutput(output, force, durable.Private)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Abort() }() // no-op after Commit
-	f.Mode = 0o600
 	if err := terminal.PrintJSON(f, r); err != nil {
 		return err
 	}

@@ -153,6 +153,7 @@ func TestReschedule(t *testing.T) {
 	day := func(n int) string { return time.Now().UTC().AddDate(0, 0, n).Format("2006-01-02 15:04") }
 	draft := ballottest.Roof()
 	draft.Zone, draft.Closes = "UTC", day(3)
+	draft.Autoclose = new(false)
 	ballot := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID.String()
 	planned := statusOf(t, e, ballot).Definition.Closes
 	ballottest.Act(t, e, ballots.Act{Action: election.ActionRegister, Ballot: ballot, Register: &ballots.Registering{Commit: ballottest.Commitment, NewCard: true}})
@@ -166,7 +167,7 @@ func TestReschedule(t *testing.T) {
 	itself := true
 	ballottest.Act(t, e, ballots.Act{Action: election.ActionReschedule, Ballot: ballot, Autoclose: &itself})
 	s := statusOf(t, e, ballot)
-	if len(s.Moved) != 1 || s.Moved[0].From != planned || s.Moved[0].To != s.Definition.Closes || s.Definition.Closes == planned || !s.Definition.Autoclose || s.Overdue() {
+	if len(s.Moved) != 1 || s.Moved[0].From != planned || s.Moved[0].To != s.Definition.Closes || s.Definition.Closes == planned || !s.Definition.ClosesItself() || s.Overdue() {
 		t.Errorf("it is planned as %+v, moved %+v", s.Definition, s.Moved)
 	}
 	if plan := ballottest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: ballot, DryRun: true}); len(plan.Warnings) != 2 {
@@ -178,8 +179,9 @@ func TestReschedule(t *testing.T) {
 
 func TestAmendExplanation(t *testing.T) {
 	t.Parallel()
-	e, d := ballottest.Elections(nodetest.NewNode(t)), ballots.ExampleDraft()
+	e, d := ballottest.Elections(nodetest.NewNode(t)), ballots.ExampleDraft(time.Now())
 	d.Opens, d.Closes = "", ""
+	d.Sealed, d.Recorded = nil, true
 	ballot := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
 	d = statusOf(t, e, ballot).Definition
 	refused(t, e, ballots.Act{Action: ballots.ActionAmend, Ballot: ballot, Draft: d}, "unchanged", "would not change")

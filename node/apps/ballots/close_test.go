@@ -15,8 +15,8 @@ func TestSolePartyShutsItsDeskBeforeTheClose(t *testing.T) {
 	party := nodetest.NewNode(t)
 	e := electionapp.Offline{}.Office(party.Reader, party.Writer, party.Writer)
 	d := ballottest.Roof()
-	d.Late = true
 	ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: d})
+	ballottest.Act(t, e, ballots.Act{Action: election.ActionRegister, Ballot: d.Title, Register: &ballots.Registering{Commit: ballottest.Commitment, NewCard: true}})
 	for _, action := range []election.Action{election.ActionServe, election.ActionOpen, election.ActionClosing, election.ActionClose} {
 		ballottest.Act(t, e, ballots.Act{Action: action, Ballot: d.Title})
 	}

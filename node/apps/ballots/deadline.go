@@ -2,16 +2,8 @@ package ballots
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"time"
 
-	"github.com/google/uuid"
-
-	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
 	"pyvnode/node/base/problem"
 )
@@ -33,7 +25,7 @@ func DescribePassedDeadline(end time.Time, zone string) string {
 }
 
 // DeadlinePassed reports whether an open ballot takes no more votes; see [PassedDeadline].
-func (b *BallotStatus) DeadlinePassed() bool { return b.Overdue() && b.Definition.Autoclose }
+func (b *BallotStatus) DeadlinePassed() bool { return b.Overdue() && b.Definition.ClosesItself() }
 
 // AwaitsClosing is [BallotStatus.DeadlinePassed] for a ballot that was listed in this process.
 func (b *ListedBallot) AwaitsClosing() bool { return b.Phase == election.PhaseOpen && b.pastDeadline }
@@ -78,17 +70,6 @@ func (b *BallotStatus) VotingPeriod() (Period, bool) {
 	return p, true
 }
 
-// HoldsDir is the subdirectory of the data directory that has a file for each ballot that was defined
-// with [HoldAfterOutage]. The file is named after the ballot's uuid.
-const HoldsDir = "holds"
-
-// HoldAfterOutage returns a definition whose ballot does not close by itself if members could not vote
-// for a while. Its officer then chooses between extending the deadline and counting.
-func HoldAfterOutage(define Act) Act {
-	define.holdAfterOutage = true
-	return define
-}
-
 // Outages records the times at which voters could not reach this node.
 type Outages interface {
 	// LostTime returns the length of the outages that no move of the deadline has made up for.
@@ -98,64 +79,9 @@ type Outages interface {
 	CheckDeadline(ctx context.Context, deadline, noticed time.Time)
 }
 
-// Holds decides whether the registrar holds back the closing of a ballot.
-type Holds struct {
-	Data    string // the data directory
-	Outages Outages
-}
-
-// file returns the path of the file that marks a ballot for [HoldAfterOutage]. Other registrars may
-// use any text as a uuid. Such a ballot has no file, and ok is false.
-func (h *Holds) file(ballotUUID string) (path string, ok bool) {
-	id, err := uuid.Parse(ballotUUID)
-	if h == nil || err != nil {
-		return "", false
-	}
-	return filepath.Join(h.Data, HoldsDir, id.String()+".json"), true
-}
-
-// markBefore marks a new or amended ballot before its definition is stored, so that no crash can leave
-// it unmarked. An amendment can change the uuid, and then inherits the mark.
-func (h *Holds) markBefore(p *recordPlan, a *Act, former *ballotState) error {
-	wanted := a.holdAfterOutage
-	if former != nil {
-		var err error
-		if wanted, err = h.isMarked(former.UUID); err != nil {
-			return err
-		}
-	}
-	path, ok := h.file(p.Ballot.UUID)
-	if !wanted || !ok || p.Ballot.IsMeeting {
-		return nil
-	}
-
-	p.admitted = func(context.Context) error {
-		if err := durable.MkdirAll(filepath.Dir(path)); err != nil {
-			return fmt.Errorf("mark the ballot: %w", err)
-		}
-		return durable.WriteFile(path, []byte("{}\n"), 0o600)
-	}
-	return nil
-}
-
-func (h *Holds) isMarked(ballotUUID string) (bool, error) {
-	path, ok := h.file(ballotUUID)
-	if !ok {
-		return false, nil
-	}
-	_, err := os.Stat(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
-	}
-	return err == nil, err
-}
-
-// holdsBack reports whether a ballot's deadline has passed, and its closing waits for the officer.
-func (h *Holds) holdsBack(b *BallotStatus) (bool, error) {
+// closingHeld reports whether a ballot's deadline has passed, and its closing waits because members could
+// not vote for a while. Its officer then chooses between extending the deadline and counting.
+func (o *OfficeReader) closingHeld(b *BallotStatus) bool {
 	period, ok := b.VotingPeriod()
-	if !ok || !b.DeadlinePassed() {
-		return false, nil
-	}
-	marked, err := h.isMarked(b.UUID)
-	return marked && h.Outages.LostTime(period) > 0, err
+	return ok && b.DeadlinePassed() && o.outages != nil && o.outages.LostTime(period) > 0
 }

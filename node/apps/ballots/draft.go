@@ -35,9 +35,9 @@ type BallotDraft struct {
 	Opens     string          `json:"opens,omitempty"`  // RFC 3339, or 2026-12-01 08:00 in the zone
 	Closes    string          `json:"closes,omitempty"`
 	Zone      string          `json:"zone,omitempty"`      // name of a time zone
-	Autoclose bool            `json:"autoclose,omitempty"` // this node ends the ballot automatically at Closes
+	Autoclose *bool           `json:"autoclose,omitempty"` // this node ends the ballot at Closes; default: true, except for a meeting
 	Weights   bool            `json:"weights,omitempty"`
-	Late      bool            `json:"late,omitempty"`
+	Late      *bool           `json:"late,omitempty"` // voters can be added after the opening; default: true
 	Original  bool            `json:"original,omitempty"`
 	Personal  bool            `json:"personal,omitempty"` // the original server's programs may publish birth dates and parts of names
 	Test      bool            `json:"test,omitempty"`
@@ -45,7 +45,9 @@ type BallotDraft struct {
 	Contact   string          `json:"contact,omitempty"`
 	Language  string          `json:"language,omitempty"` // default language of letters, papers and pages: a tag such as de
 	Proxies   int             `json:"proxies,omitempty"`  // how many votes one voter may hold for others
-	Sealed    *DraftSealed    `json:"sealed,omitempty"`   // votes are secret
+	Sealed    *DraftSealed    `json:"sealed,omitempty"`   // votes are secret, which is the default
+	// Recorded publishes each voter's choice. Rankings, desks and original clients need it.
+	Recorded bool `json:"recorded,omitempty"`
 	// Unopposed lets a candidate be elected without a single vote if there are enough seats.
 	Unopposed bool `json:"unopposed,omitempty"`
 
@@ -56,6 +58,26 @@ type BallotDraft struct {
 	Number  string              `json:"number,omitempty"`
 	Rewords *election.Rewording `json:"rewords,omitempty"` // the item is an amendment
 	By      election.Method     `json:"by,omitempty"`      // hands or paper, if tellers count the item
+}
+
+// ClosesItself reports whether the ballot ends at its deadline.
+func (d *BallotDraft) ClosesItself() bool {
+	if d.Autoclose != nil {
+		return *d.Autoclose
+	}
+	return d.Closes != "" && d.Meeting == nil
+}
+
+// AllowsLate reports whether voters can be added after the opening.
+func (d *BallotDraft) AllowsLate() bool { return d.Late == nil || *d.Late }
+
+// setEnd sets the planned end. It spells out whether that closes the ballot, so that no default applies.
+func (d *BallotDraft) setEnd(plan election.Schedule) {
+	d.Closes = plan.Closes
+	d.Autoclose = nil
+	if plan.Closes != "" {
+		d.Autoclose = new(plan.Autoclose)
+	}
 }
 
 // DraftQuestion is a question of a draft.
@@ -128,11 +150,11 @@ func (o *DraftOption) UnmarshalJSON(text []byte) error {
 	return dec.Decode((*plain)(o))
 }
 
-// ExampleDraft returns a sample draft for officers to start from.
-func ExampleDraft() *BallotDraft {
-	unlimited := -1
+// ExampleDraft returns a sample draft for officers to start from, for a vote a month after now.
+func ExampleDraft(now time.Time) *BallotDraft {
+	day := now.AddDate(0, 1, 0).Format(time.DateOnly)
 	return &BallotDraft{
-		Title: "Board of the association 2026",
+		Title: "Board of the association",
 		Questions: []DraftQuestion{{
 			ID: "chair", Text: "Who is to chair the board?", Max: 1, Seats: 1, Shuffle: true,
 			Options: []DraftOption{
@@ -141,13 +163,13 @@ func ExampleDraft() *BallotDraft {
 			},
 		}, {
 			ID: "fee", Text: "Shall the fee be raised to 30 euros?", Max: 1, Seats: 1, Motion: true,
-			Details: "From 2027, the yearly fee is 30 euros instead of 25.",
+			Details: "From next year, the yearly fee is 30 euros instead of 25.",
 			For:     "Yes", Against: "No", Abstain: "Abstain",
 			Threshold: &DraftThreshold{Of: election.OfForAndAgainst, More: [2]int64{1, 2}},
 		}},
-		Voters: "both", Desks: []string{"this"},
-		Opens: "2026-12-01 08:00", Closes: "2026-12-01 20:00", Zone: "Europe/Madrid",
-		Overwrite: &unlimited, Contact: "office@example.org", Language: "en",
+		Opens: day + " 08:00", Closes: day + " 20:00", Zone: "Europe/Madrid",
+		Contact: "office@example.org", Language: "en",
+		Sealed: new(DraftSealed),
 	}
 }
 
@@ -270,12 +292,12 @@ func (d *BallotDraft) settings(own ledger.Origin, parties ledger.Parties) (*elec
 		Zone:      d.Zone,
 		Contact:   d.Contact,
 		Weights:   d.Weights,
-		Late:      d.Late,
+		Late:      d.AllowsLate(),
 		Original:  d.Original,
 		Personal:  d.Personal,
 		Test:      d.Test,
 		Proxies:   d.Proxies,
-		Autoclose: d.Autoclose,
+		Autoclose: d.ClosesItself(),
 		Overwrite: -1,
 		NeedsVote: !d.Unopposed,
 	}
@@ -526,11 +548,12 @@ func parseDesk(text string, own ledger.Origin, parties ledger.Parties) (ledger.O
 // DraftOf converts a definition into a draft with every field set.
 func DraftOf(def *election.Definition) *BallotDraft {
 	d := &BallotDraft{
-		Title: def.Title, UUID: def.UUID, Voters: string(def.Voters), Opens: def.Opens, Closes: def.Closes, Zone: def.Zone,
-		Weights: def.Weights, Late: def.Late, Original: def.Original, Personal: def.Personal, Test: def.Test, Proxies: def.Proxies, Autoclose: def.Autoclose, Overwrite: &def.Overwrite, Contact: def.Contact, Language: def.Language,
-		Unopposed: !def.NeedsVote, Sealed: draftSealed(def.Sealed),
+		Title: def.Title, UUID: def.UUID, Voters: string(def.Voters), Opens: def.Opens, Zone: def.Zone,
+		Weights: def.Weights, Late: new(def.Late), Original: def.Original, Personal: def.Personal, Test: def.Test, Proxies: def.Proxies, Overwrite: &def.Overwrite, Contact: def.Contact, Language: def.Language,
+		Unopposed: !def.NeedsVote, Sealed: draftSealed(def.Sealed), Recorded: def.Sealed == nil && def.Meeting == nil,
 		Meeting: draftMeeting(def), Item: def.Item, Members: def.Members, Number: def.Number, Rewords: def.Rewords, By: def.By,
 	}
+	d.setEnd(election.Schedule{Closes: def.Closes, Autoclose: def.Autoclose})
 	for _, o := range def.Desks {
 		d.Desks = append(d.Desks, o.String())
 	}

@@ -105,12 +105,17 @@ func sameTrustees(a, b *election.Sealed) bool {
 }
 
 // inherited fills in the fields that officers omit from a draft with the old ballot's values: the
-// uuid, the trustees, and the IDs of questions and options.
+// uuid, the trustees, whether it closes itself or takes late voters, and the IDs of questions and options.
 func (o *OfficeReader) inherited(ctx context.Context, s *ballotState, d *BallotDraft) (*BallotDraft, error) {
 	out, old := *d, s.draft()
-	if out.Sealed != nil && len(out.Sealed.Trustees) == 0 && old.Sealed != nil {
+	namesTrustees := out.Sealed != nil && len(out.Sealed.Trustees) > 0
+	if old.Sealed != nil && !namesTrustees && !out.Recorded {
 		out.Sealed = old.Sealed
 	}
+	if out.Closes != "" {
+		out.Autoclose = cmp.Or(out.Autoclose, old.Autoclose)
+	}
+	out.Late = cmp.Or(out.Late, old.Late)
 	if m := out.Meeting; m != nil && !m.Recorded && len(m.Trustees) == 0 {
 		out.Meeting = &DraftMeeting{Quorum: m.Quorum, Secret: m.Secret, Trustees: old.Meeting.Trustees, Threshold: cmp.Or(m.Threshold, old.Meeting.Threshold)}
 	}

@@ -95,7 +95,7 @@ func changesOf(before, after *BallotDraft, parties ledger.Parties) []Change {
 		d.rest([]any{was.Quorum, was.Secret}, []any{is.Quorum, is.Secret})
 	}
 	rest := func(b *BallotDraft) any {
-		return []any{b.Voters, b.Weights, b.Late, b.Original, b.Personal, b.Test, b.Autoclose, b.Proxies, b.Language, b.Unopposed, *b.Overwrite}
+		return []any{b.Voters, b.Weights, b.AllowsLate(), b.Original, b.Personal, b.Test, b.ClosesItself(), b.Proxies, b.Language, b.Unopposed, *b.Overwrite}
 	}
 	d.rest(rest(before), rest(after))
 	find := func(in *BallotDraft, id string) *DraftQuestion {

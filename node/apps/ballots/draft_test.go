@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
@@ -19,17 +20,19 @@ import (
 // it says.
 func TestExampleDraft(t *testing.T) {
 	t.Parallel()
-	raw, err := json.Marshal(ballots.ExampleDraft())
+	now := time.Date(2026, 11, 1, 12, 0, 0, 0, time.UTC)
+	raw, err := json.Marshal(ballots.ExampleDraft(now))
 	nodetest.Must(t, err)
 	d, err := ballots.ReadBallotDraft(raw)
 	nodetest.Must(t, err)
-	if !reflect.DeepEqual(d, ballots.ExampleDraft()) {
+	if !reflect.DeepEqual(d, ballots.ExampleDraft(now)) {
 		t.Fatalf("read as %+v", d)
 	}
 	own := ledgertest.Origin("alice")
+	d.Sealed = &ballots.DraftSealed{Trustees: []string{"this"}, Threshold: 1} // as an office fills them in
 	def, err := d.Definition(own, nil)
 	nodetest.Must(t, err)
-	if def.Opens != "2026-12-01T08:00:00+01:00" || def.Desks[0] != own || def.Registrar != own || def.UUID == "" || def.Overwrite != -1 {
+	if def.Opens != "2026-12-01T08:00:00+01:00" || !def.SoleTrustee() || def.Registrar != own || def.UUID == "" {
 		t.Errorf("defined as %+v", def)
 	}
 	again, err := ballots.DraftOf(def).Definition(own, nil)

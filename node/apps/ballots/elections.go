@@ -183,6 +183,8 @@ type Act struct {
 	// RegistrarLost lets count-sum name an entry although the end was never announced. Once enough
 	// trustees do so, voting is over.
 	RegistrarLost bool `json:"registrar_lost,omitempty"`
+	// WithoutVoters opens a ballot with an empty roll, so that every voter is registered late.
+	WithoutVoters bool `json:"without_voters,omitempty"`
 
 	// For reschedule: the new end in the format of drafts, its time zone if that differs from the
 	// ballot's, and whether this node then ends the ballot automatically. Omitted fields are
@@ -190,8 +192,6 @@ type Act struct {
 	Closes    string `json:"closes,omitempty"`
 	Zone      string `json:"zone,omitempty"`
 	Autoclose *bool  `json:"autoclose,omitempty"`
-
-	holdAfterOutage bool // see HoldAfterOutage
 }
 
 // Registering is a voter to be registered.

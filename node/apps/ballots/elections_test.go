@@ -206,7 +206,7 @@ func TestActsAreNotRefused(t *testing.T) {
 		e := ballottest.Elections(n)
 		d := ballottest.Roof()
 		limit := r.IntN(4) - 1
-		d.Overwrite, d.Late, d.Weights = &limit, r.IntN(2) == 0, r.IntN(2) == 0
+		d.Overwrite, d.Late, d.Weights = &limit, new(r.IntN(2) == 0), r.IntN(2) == 0
 		ballot := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
 		for range 100 {
 			a := randomAct(r, ballot)

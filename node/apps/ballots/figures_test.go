@@ -57,7 +57,7 @@ func TestOnlyAffectedCandidatesAreDoubtful(t *testing.T) {
 	t.Parallel()
 	e := ballottest.Elections(nodetest.NewNode(t))
 	d := draftWith(t, `{"options": ["Ada", "Bo", "Cem", "Dov"], "seats": 2, "max": 2}`)
-	d.Late = true
+	d.Late = new(true)
 	ballot := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
 	voters := slices.Repeat(ballottest.Choosing("ada,bo", "ada,cem"), 3)
 	ballottest.VoteAtDesk(t, e, ballot, append(voters, ballottest.DeskVoter{Late: true})...)

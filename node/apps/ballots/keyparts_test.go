@@ -28,7 +28,8 @@ func trusteeNode(t *testing.T) (*nodetest.Party, *trustee.Secrets, ballots.Elect
 
 func secretDraft(title string) *ballots.BallotDraft {
 	d := ballottest.Roof()
-	d.Title, d.Desks, d.Sealed = title, nil, new(ballots.DraftSealed)
+	d.Title, d.Desks, d.Recorded = title, nil, false
+	d.Sealed = new(ballots.DraftSealed)
 	return d
 }
 

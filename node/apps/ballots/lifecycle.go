@@ -44,8 +44,21 @@ func (o *OfficeReader) serve(ctx context.Context, p *recordPlan, s *ballotState)
 	return err
 }
 
+// refuseEmptyRoll refuses to open a ballot without voters, because an opening cannot be undone.
+func refuseEmptyRoll(p *recordPlan, s *ballotState, intended bool) error {
+	switch {
+	case !s.Late:
+		return problem.Refuse(problem.ClassFailure, "no-voters", "register the voters first",
+			"nobody is registered, and nobody could be after the opening").Try(problem.EnterRoll, p.Ballot.Short())
+	case intended || s.Meeting != nil || s.Item != nil:
+		return nil
+	}
+	return problem.Refuse(problem.ClassFailure, "no-voters", "register the voters first, unless they are all meant to be late",
+		"nobody is registered").Try(problem.GiveOption, "without-voters")
+}
+
 // open plans the opening.
-func (o *OfficeReader) open(ctx context.Context, p *recordPlan, s *ballotState) (err error) {
+func (o *OfficeReader) open(ctx context.Context, p *recordPlan, s *ballotState, withoutVoters bool) (err error) {
 	if err := s.asRegistrar("open it"); err != nil {
 		return err
 	}
@@ -76,9 +89,10 @@ func (o *OfficeReader) open(ctx context.Context, p *recordPlan, s *ballotState) 
 	}
 	on := rollOf(s.word).Registered
 	roll := election.Open{Registered: on.Number, Weight: on.Weight}
-	if roll.Registered == 0 && !s.Late { // nobody could ever vote, and opening is irreversible
-		return problem.Refuse(problem.ClassFailure, "no-voters", "register the voters first",
-			"nobody is registered, and nobody could be after the opening").Try(problem.EnterRoll, p.Ballot.Short())
+	if roll.Registered == 0 {
+		if err := refuseEmptyRoll(p, s, withoutVoters); err != nil {
+			return err
+		}
 	}
 	if s.Sealed == nil {
 		p.payload, err = roll.Payload(s.ID)

@@ -181,6 +181,8 @@ type MeetingStatus struct {
 	Warnings []string `json:"warnings"`
 	// EndedAs has the same meaning as in a [ListedBallot].
 	EndedAs string `json:"ended_as,omitempty"`
+	// RevealingWeights is set while a secret item opens only if the chair accepts the risk.
+	RevealingWeights bool `json:"revealing_weights,omitempty"`
 }
 
 // MeetingTrustee is a trustee of a meeting's secret items.
@@ -280,7 +282,7 @@ const (
 	ChairWithdraw ChairAction = "withdraw"
 	// ChairNote adds Text to the minutes, for the item About.
 	ChairNote ChairAction = "note"
-	// ChairOpen opens Item. It also uses By and WithoutQuorum.
+	// ChairOpen opens Item. It also uses By, WithoutQuorum and AcceptRisk.
 	ChairOpen ChairAction = "open"
 	// ChairClose closes the open item. It uses NoWait, and Figures or Declared.
 	ChairClose ChairAction = "close"
@@ -305,7 +307,7 @@ type Chairing struct {
 	Item string `json:"item,omitempty"`
 	// Before names the item ahead of which to insert. If it is empty, the item goes at the end.
 	Before string `json:"before,omitempty"`
-	// Drafts give each item's title, questions, sealed and unopposed. The meeting sets the rest.
+	// Drafts give each item's title, questions, sealed or recorded, and unopposed. The meeting sets the rest.
 	Drafts []BallotDraft `json:"drafts,omitempty"`
 	Text   string        `json:"text,omitempty"`
 	About  string        `json:"about,omitempty"` // the item that a note belongs to
@@ -313,6 +315,8 @@ type Chairing struct {
 	Question      string `json:"question,omitempty"`
 	Door          bool   `json:"door,omitempty"`
 	WithoutQuorum bool   `json:"without_quorum,omitempty"` // open although the quorum is missed
+	// AcceptRisk opens a secret item although weights could reveal its votes. It holds for the whole meeting.
+	AcceptRisk bool `json:"accept_risk,omitempty"`
 	// NoWait returns once the closing is written. A running node does the rest.
 	NoWait bool `json:"no_wait,omitempty"`
 

@@ -30,6 +30,8 @@ type agenda struct {
 	Arrivals arrivals      `json:"arrivals,omitzero"`
 	// DoorAfter is the time of the last restore before the chair set Door; see [sitting.staffOnly].
 	DoorAfter time.Time `json:"door_after,omitzero"`
+	// RiskAccepted is set once the chair has accepted that weights can reveal secret votes.
+	RiskAccepted bool `json:"risk_accepted,omitempty"`
 
 	withdrawn []string // the item numbers that the ledger reports as withdrawn
 }
@@ -211,7 +213,11 @@ func (o *OfficeReader) checkedDraft(m *sitting, d *BallotDraft, rewords *electio
 		return BallotDraft{}, err
 	}
 	out := BallotDraft{Title: d.Title, Questions: d.Questions, Unopposed: d.Unopposed, Overwrite: d.Overwrite, Rewords: rewords}
-	if d.Sealed != nil || m.Meeting.Secret {
+	if d.Recorded && m.Meeting.Secret {
+		return out, badAgenda("%q is a recorded vote, but the meeting allows only secret ones", record.Shorten(d.Title))
+	}
+	out.Recorded = d.Sealed == nil && !m.Meeting.Secret
+	if !out.Recorded {
 		if out.Sealed = new(DraftSealed); m.Meeting.Sealed == nil {
 			return out, badAgenda("%q is secret, but the meeting has no trustees", record.Shorten(d.Title))
 		}
@@ -229,7 +235,11 @@ func (o *Office) addItems(m *sitting, c *Chairing) error {
 		return badAgenda("there are %d items to add; want 1 to %d", len(c.Drafts), maxAgenda)
 	}
 	for i := range c.Drafts {
-		d, err := o.checkedDraft(m, &c.Drafts[i], nil)
+		given, err := m.withSecrecy(&c.Drafts[i], m.Meeting.Sealed != nil)
+		if err != nil {
+			return err
+		}
+		d, err := o.checkedDraft(m, given, nil)
 		if err != nil {
 			return err
 		}
@@ -320,7 +330,11 @@ func (o *OfficeReader) editedDraft(m *sitting, item *AgendaItem, d BallotDraft) 
 		}
 	}
 
-	d, err := o.checkedDraft(m, &d, item.Draft.Rewords)
+	given, err := m.withSecrecy(&d, item.Secret)
+	if err != nil {
+		return d, err
+	}
+	d, err = o.checkedDraft(m, given, item.Draft.Rewords)
 	hasAmendment := slices.ContainsFunc(m.rows, func(r AgendaItem) bool { return r.Amends == item.ID && r.isPending() })
 	switch {
 	case err != nil:

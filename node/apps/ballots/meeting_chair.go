@@ -246,9 +246,12 @@ func (o *Office) itemToOpen(ctx context.Context, m *sitting, c *Chairing) (*Agen
 	}
 	if c.Action == ChairAnnounce {
 		_, err = m.pending(item.ID)
-	} else {
-		_, err = o.reopenable(ctx, m, item.ID)
+		return item, err
 	}
+	if err := o.checkWeights(m, item, c.AcceptRisk); err != nil {
+		return nil, err
+	}
+	_, err = o.reopenable(ctx, m, item.ID)
 	return item, err
 }
 

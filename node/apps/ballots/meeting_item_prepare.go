@@ -78,7 +78,7 @@ func (o *Office) prepare(ctx context.Context, m *sitting, item *AgendaItem, p pr
 func (m *sitting) definitionOf(item *AgendaItem) (*election.Definition, error) {
 	d := &BallotDraft{
 		Title: item.Draft.Title, UUID: item.ID, Questions: item.Draft.Questions, Unopposed: item.Draft.Unopposed, Overwrite: item.Draft.Overwrite,
-		Late: item.Draft.By == "", Weights: m.Weights, Proxies: m.Proxies, Test: m.Test, Contact: m.Contact, Language: m.Language,
+		Late: new(item.Draft.By == ""), Weights: m.Weights, Proxies: m.Proxies, Test: m.Test, Contact: m.Contact, Language: m.Language,
 		Item: &m.ID, Members: max(1, m.attendance.Members.Measure(m.Weights)), Number: item.Number,
 		Rewords: item.Draft.Rewords, By: item.Draft.By,
 	}

@@ -295,10 +295,7 @@ func castingVote(item record.ContentID) ballots.Act {
 }
 
 func motionDraft(text, amount string, secret bool) []ballots.BallotDraft {
-	d := ballots.BallotDraft{Title: "Plan", Questions: []ballots.DraftQuestion{{Motion: true, Details: text, Amount: amount}}}
-	if secret {
-		d.Sealed = new(ballots.DraftSealed)
-	}
+	d := ballots.BallotDraft{Title: "Plan", Recorded: !secret, Questions: []ballots.DraftQuestion{{Motion: true, Details: text, Amount: amount}}}
 	return []ballots.BallotDraft{d}
 }
 
@@ -309,7 +306,6 @@ func TestRestoredRollAffectsOnlyLaterItems(t *testing.T) {
 	hold := func(title string) {
 		add := chairElection()
 		add.Drafts[0].Title = title
-		add.Drafts[0].Sealed = nil
 		o.chair(add)
 		o.chair(ballots.Chairing{Action: ballots.ChairOpen})
 		o.chair(ballots.Chairing{Action: ballots.ChairClose})

@@ -277,6 +277,7 @@ func (o *OfficeReader) Meeting(ctx context.Context, q MeetingQuestion, p problem
 	s := &MeetingStatus{
 		MeetingState: *state, Office: m.isOffice(), Definition: DraftOf(m.Definition), Agenda: m.rows, Trustees: o.trusteesOf(m),
 		Notes: m.noteTexts(), Warnings: append([]string{}, textsOf(o.gapCaveats(m.ID))...),
+		RevealingWeights: m.isOffice() && len(m.revealingWeights()) > 0,
 	}
 	if s.EndedAs = o.endedAs(m.phase, false, nil); s.EndedAs != "" {
 		s.Warnings = append(s.Warnings, EndedWarning(s.EndedAs))

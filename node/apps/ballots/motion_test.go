@@ -17,7 +17,7 @@ import (
 // draftWith returns a ballot for this node's desk with one question, given as JSON.
 func draftWith(t *testing.T, question string) *ballots.BallotDraft {
 	t.Helper()
-	d, err := ballots.ReadBallotDraft([]byte(`{"title": "Fee", "desks": ["this"], "questions": [` + question + `]}`))
+	d, err := ballots.ReadBallotDraft([]byte(`{"title": "Fee", "recorded": true, "desks": ["this"], "questions": [` + question + `]}`))
 	nodetest.Must(t, err)
 	return d
 }
@@ -110,9 +110,9 @@ func TestStoredReversedMotion(t *testing.T) {
 	n := nodetest.NewNode(t)
 	e := ballottest.Elections(n)
 	ballot := ballottest.DefineUnchecked(t, n.Writer, n.Own, draftWith(t, `{"no_abstain": true}`), func(d *election.Definition) {
-		d.Late = true
 		slices.Reverse(d.Questions[0].Options)
 	})
+	ballottest.Act(t, e, ballots.Act{Action: election.ActionRegister, Ballot: ballot, Register: &ballots.Registering{Commit: ballottest.Commitment, NewCard: true}})
 	opening := ballottest.Act(t, e, ballots.Act{Action: election.ActionOpen, Ballot: ballot, DryRun: true})
 	ballottest.VoteAtDesk(t, e, ballot, ballottest.Choosing("yes", "yes", "no")...)
 	tally := tallyOf(t, e, ballot)

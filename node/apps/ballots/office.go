@@ -25,7 +25,6 @@ type Office struct {
 	acting    *sync.Mutex
 	secrets   *trustee.Secrets
 	venue     *Venue
-	holds     *Holds
 }
 
 // ElectionOptions configures [NewElections].
@@ -44,8 +43,8 @@ type ElectionOptions struct {
 	Secrets *trustee.Secrets
 	// Venue holds the local state of meetings. If it is nil, there are no agendas.
 	Venue *Venue
-	// Holds is nil if this node records no outages.
-	Holds *Holds
+	// Outages says when voters could not reach this node. It is nil unless the node is running.
+	Outages Outages
 	// Gap returns the gap of a rollback that this node has yet to announce. It may be nil.
 	Gap func() health.Gap
 	// Reachable reports whether this node is connected to a party. If it is nil, it is to none.
@@ -73,6 +72,5 @@ func NewElections(r *records.Reader, o ElectionOptions) *Office {
 		acting:       o.Acting,
 		secrets:      o.Secrets,
 		venue:        o.Venue,
-		holds:        o.Holds,
 	}
 }

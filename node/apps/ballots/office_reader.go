@@ -22,9 +22,9 @@ type OfficeReader struct {
 	reader  *records.Reader
 	tallies *livetally.Elections
 	// live is set if a running node keeps tallies up to date, so that new entries can arrive.
-	live      bool
-	meetings  *meetingCache
-	holdsBack func(*BallotStatus) (bool, error) // see [Holds.holdsBack]
+	live     bool
+	meetings *meetingCache
+	outages  Outages // may be nil
 
 	// readSecret is [trustee.Secrets.Of], or nil if no secrets are available.
 	readSecret func(ballot record.ContentID) (*trustee.Secret, error)
@@ -60,7 +60,7 @@ func newOfficeReader(r *records.Reader, opts ElectionOptions) *OfficeReader {
 		tallies:       opts.Follows,
 		live:          opts.Follows != nil,
 		meetings:      &opts.Venue.meetingCache,
-		holdsBack:     opts.Holds.holdsBack,
+		outages:       opts.Outages,
 		viewAfter:     cmp.Or(opts.ViewAfter, livetally.DefaultViewAfter),
 		gap:           opts.Gap,
 		reachable:     opts.Reachable,

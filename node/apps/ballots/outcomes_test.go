@@ -25,7 +25,7 @@ func TestWhichDecisionsCount(t *testing.T) {
 	t.Parallel()
 	n := nodetest.NewNode(t)
 	e := ballottest.Elections(n)
-	draft := &ballots.BallotDraft{Title: "Chair", Desks: []string{"this"}, Questions: []ballots.DraftQuestion{{
+	draft := &ballots.BallotDraft{Title: "Chair", Recorded: true, Desks: []string{"this"}, Questions: []ballots.DraftQuestion{{
 		Text: "Who?", Rule: ranked.InstantRunoff, Options: []ballots.DraftOption{{Label: `Ana "A"`}, {Label: "Ben"}, {Label: "Cy"}},
 	}}}
 	id := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID

@@ -88,21 +88,14 @@ func Span(d time.Duration) string {
 func (o *Office) plan(ctx context.Context, a *Act, progress problem.Progress) (*recordPlan, error) {
 	if a.Action == election.ActionDefine {
 		p, _, err := o.newBallot(ctx, a.Draft, nil)
-		if err != nil {
-			return nil, err
-		}
-		return p, o.holds.markBefore(p, a, nil)
+		return p, err
 	}
 	s, err := o.loadState(ctx, a.Ballot, progress)
 	if err != nil {
 		return nil, err
 	}
 	if a.Action == ActionAmend {
-		p, err := o.amend(ctx, s, a.Draft, progress)
-		if err != nil {
-			return nil, err
-		}
-		return p, o.holds.markBefore(p, a, s)
+		return o.amend(ctx, s, a.Draft, progress)
 	}
 	p := &recordPlan{Acted: &Acted{Ballot: nameOf(s.Definition), Kind: kindOf(a.Action), MustCite: []records.Place{}, Changes: []string{}}}
 	switch a.Action {
@@ -111,7 +104,7 @@ func (o *Office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 	case election.ActionServe:
 		err = o.serve(ctx, p, s)
 	case election.ActionOpen:
-		err = o.open(ctx, p, s)
+		err = o.open(ctx, p, s, a.WithoutVoters)
 	case election.ActionRegister:
 		if err = o.register(ctx, p, s, a.Register); err == nil {
 			err = o.checkKey(ctx, p, s)
@@ -156,7 +149,15 @@ func (o *Office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 	if d == nil {
 		return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "", "there is no draft")
 	}
-	def, err := d.withTrustees(&o.reader.Genesis().Rules).Definition(own, o.reader.Genesis().Parties)
+	g := o.reader.Genesis()
+	d, err := d.withSecrecy(former == nil || former.Sealed != nil)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := d.refuseWithoutTrustees(&g.Rules); err != nil {
+		return nil, nil, err
+	}
+	def, err := d.withTrustees(&g.Rules).Definition(own, g.Parties)
 	if err != nil {
 		return nil, nil, err
 	}

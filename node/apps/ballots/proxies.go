@@ -60,10 +60,6 @@ func (a *activeRoll) mayHold(r *election.Registration) error {
 	if r.Proxy == "" || (old != nil && old.Proxy == r.Proxy) {
 		return nil
 	}
-	if a.Meeting != nil && a.word.Opened != nil && old != nil && old.Card == r.Card {
-		return problem.Refuse(problem.ClassUsage, "same-card", "give the holder a new card for this vote",
-			"the meeting is open, and voter %s could go on voting with their card", r.VoterID).Try(problem.GiveProxy, nameOf(a.Definition).Short())
-	}
 	faults := election.ProxyGrant{
 		Limit:             a.Proxies,
 		Opened:            a.word.Opened != nil && !a.InMeeting(),
@@ -131,14 +127,20 @@ func (p *recordPlan) holdsVote(s *ballotState, r *election.Registration, old *el
 	default:
 		p.changes("voter %s does not hold the vote of voter %s any more", before, r.VoterID)
 	}
+}
 
-	keepsCard := p.changesProxy && r.Card == old.Card && r.Card != (election.CardKey{})
-	switch {
-	case keepsCard && r.Proxy == "":
-		p.warns("whoever has the card of voter %s can vote with it; if that is not the voter, make a new one", r.VoterID)
-	case keepsCard:
-		p.warns("whoever has the card of voter %s can vote with it; if that is not voter %s, make a new one", r.VoterID, r.Proxy)
+// refuseSameCard refuses to appoint, move or end a proxy while the voter keeps their card, because
+// whoever has seen the card could still vote with it.
+func (s *ballotState) refuseSameCard(r *election.Registration, old *election.RegState) error {
+	if old == nil || r.Card != old.Card || r.Card == (election.CardKey{}) || r.Proxy == s.Holder(old.Registration) {
+		return nil
 	}
+	refusal := problem.Refuse(problem.ClassUsage, "same-card", "give whoever now votes a new card",
+		"whoever has the card of voter %s could go on voting with it", r.VoterID)
+	if r.Proxy == "" {
+		return refusal.Try(problem.VoteInPerson, nameOf(s.Definition).Short(), r.VoterID)
+	}
+	return refusal.Try(problem.GiveProxy, nameOf(s.Definition).Short(), r.VoterID, r.Proxy)
 }
 
 // sameRegistration reports whether two registrations agree in commitment, weight, card, desk and

@@ -30,8 +30,7 @@ func (s *ballotState) draft() *BallotDraft { return rescheduledDraft(s.Definitio
 // original one.
 func rescheduledDraft(def *election.Definition, plan election.Schedule) *BallotDraft {
 	d := DraftOf(def)
-	d.Closes = plan.Closes
-	d.Autoclose = plan.Autoclose
+	d.setEnd(plan)
 	return d
 }
 
@@ -105,8 +104,11 @@ func (o *OfficeReader) reschedule(p *recordPlan, s *ballotState, a *Act) (err er
 			p.warns("%s", warning)
 		}
 	}
-	if a.Autoclose != nil {
+	switch {
+	case a.Autoclose != nil:
 		now.Autoclose = *a.Autoclose
+	case before.Closes == "":
+		now.Autoclose = now.Closes != "" && s.Meeting == nil // as for a new ballot
 	}
 	end, ending := time.Parse(time.RFC3339, now.Closes)
 	opens, opening := time.Parse(time.RFC3339, s.Opens)

@@ -25,7 +25,7 @@ func officeAlone(t *testing.T) (*nodetest.Party, ballots.Elections) {
 func secretRoof() *ballots.BallotDraft {
 	d := ballottest.Roof()
 	d.Desks = nil
-	d.Sealed = new(ballots.DraftSealed)
+	d.Recorded = false
 	return d
 }
 
@@ -45,7 +45,7 @@ func TestRulesDependOnTheBallotAlone(t *testing.T) {
 		rules int
 	}{
 		{"election", ballottest.Roof(), 3},
-		{"motion", &ballots.BallotDraft{Title: "Fee", Questions: []ballots.DraftQuestion{{Text: "Now?", Motion: true}}}, 3},
+		{"motion", &ballots.BallotDraft{Title: "Fee", Recorded: true, Questions: []ballots.DraftQuestion{{Text: "Now?", Motion: true}}}, 3},
 		{"secret ballot", secretRoof(), 5},
 		{"meeting", &ballots.BallotDraft{Title: "AGM", Meeting: new(ballots.DraftMeeting)}, 5},
 		{"meeting without trustees", &ballots.BallotDraft{Title: "AGM", Meeting: &ballots.DraftMeeting{Recorded: true}}, 5},

@@ -22,11 +22,11 @@ func TestPastAutomaticEnd(t *testing.T) {
 	}
 	d := ballottest.Roof()
 	d.Closes = "2020-01-18T20:00:00Z"
-	d.Autoclose = true
 	warns(ballots.Act{Action: election.ActionDefine, Draft: d}, "closes for good")
 
-	d.Late = true
+	d.Late = new(true)
 	warns(ballots.Act{Action: ballots.ActionAmend, Ballot: d.Title, Draft: d}, "closes for good")
+	ballottest.Act(t, e, ballots.Act{Action: election.ActionRegister, Ballot: d.Title, Register: &ballots.Registering{Commit: ballottest.Commitment, NewCard: true}})
 	warns(ballots.Act{Action: election.ActionOpen, Ballot: d.Title}, "closes for good")
 	warns(ballots.Act{Action: election.ActionReschedule, Ballot: d.Title, Autoclose: new(false)}, "in the past")
 	warns(ballots.Act{Action: election.ActionReschedule, Ballot: d.Title, Autoclose: new(true)}, "closes for good")
@@ -67,5 +67,43 @@ func TestTimesAreStoredInTheirZone(t *testing.T) {
 	plan := ballottest.Act(t, ballottest.Elections(nodetest.NewNode(t)), ballots.Act{Action: election.ActionDefine, Draft: d, DryRun: true})
 	if got := plan.Definition.Closes; got != "2099-01-02T20:00:00+01:00" {
 		t.Errorf("got %s", got)
+	}
+}
+
+func TestDeadlineClosesTheBallotUnlessDeclined(t *testing.T) {
+	t.Parallel()
+	const first, later = "2099-01-18T20:00:00Z", "2099-01-19T20:00:00Z"
+	draft := func(closes string, autoclose *bool) *ballots.BallotDraft {
+		d := ballottest.Roof()
+		d.Closes, d.Autoclose = closes, autoclose
+		return d
+	}
+	amend := ballots.Act{Action: ballots.ActionAmend, Draft: draft(later, nil)}
+	move := ballots.Act{Action: election.ActionReschedule, Closes: later}
+
+	for name, c := range map[string]struct {
+		defined *ballots.BallotDraft
+		then    ballots.Act
+		want    bool
+	}{
+		"defined and amended":  {draft(first, nil), amend, true},
+		"defined and moved":    {draft(first, nil), move, true},
+		"added by amendment":   {draft("", nil), amend, true},
+		"added by moving":      {draft("", nil), move, true},
+		"declined and amended": {draft(first, new(false)), amend, false},
+		"declined and moved":   {draft(first, new(false)), move, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, e := officeAlone(t)
+			ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: c.defined})
+			c.then.Ballot = c.defined.Title
+			ballottest.Act(t, e, c.then)
+
+			s, err := e.Status(t.Context(), ballots.BallotQuestion{Ballot: c.defined.Title}, nil)
+			nodetest.Must(t, err)
+			if s.Definition.Closes != later || s.Definition.ClosesItself() != c.want {
+				t.Errorf("it ends at %s, by itself: %v", s.Definition.Closes, s.Definition.ClosesItself())
+			}
+		})
 	}
 }

@@ -176,7 +176,7 @@ func (a *scheduler) due(ctx context.Context, b *livetally.Ballot) (act election.
 		return "", end, nil
 	}
 
-	if err := a.checkDeadline(ctx, def, end); err != nil {
+	if err := a.checkDeadline(ctx, end); err != nil {
 		return "", at, err
 	}
 	status, err := a.Status(ctx, BallotQuestion{Ballot: b.ID.String()}, nil)
@@ -186,15 +186,13 @@ func (a *scheduler) due(ctx context.Context, b *livetally.Ballot) (act election.
 	return election.ActionClosing, at, nil
 }
 
-// checkDeadline checks, once per deadline, whether the deadline passed during an outage. It does so
-// only for a ballot that was defined with [HoldAfterOutage].
-func (a *scheduler) checkDeadline(ctx context.Context, def *election.Definition, end time.Time) error {
-	marked, err := a.holds.isMarked(def.UUID)
-	if err != nil || !marked || a.checked[end.Unix()] {
-		return err
+// checkDeadline checks, once per deadline, whether the deadline passed during an outage.
+func (a *scheduler) checkDeadline(ctx context.Context, end time.Time) error {
+	if a.outages == nil || a.checked[end.Unix()] {
+		return nil
 	}
 	a.checked[end.Unix()] = true
-	a.holds.Outages.CheckDeadline(ctx, end, a.began)
+	a.outages.CheckDeadline(ctx, end, a.began)
 	return ctx.Err() // an interrupted test proves nothing
 }
 

@@ -64,9 +64,7 @@ func (o *OfficeReader) Status(ctx context.Context, q BallotQuestion, p problem.P
 	if b.Moved, err = o.movedEnds(ctx, s); err != nil {
 		return nil, err
 	}
-	if b.ClosingHeld, err = o.holdsBack(b); err != nil {
-		return nil, err
-	}
+	b.ClosingHeld = o.closingHeld(b)
 	for _, d := range s.course.Desks {
 		b.Desks = append(b.Desks, DeskStatus{Origin: d.Origin, Own: d.Origin == s.own, Serves: d.Serves, Shut: d.Shut, Frozen: d.Frozen})
 	}
@@ -217,7 +215,7 @@ func (o *OfficeReader) addAwaited(b *BallotStatus, s *ballotState) {
 			what := "%s, to end the voting: the planned end is over, and people can still vote"
 			if b.ClosingHeld {
 				what = "%s, to extend the deadline or end the voting after an outage or a restore: the planned end is over"
-			} else if b.Definition.Autoclose {
+			} else if b.Definition.ClosesItself() {
 				what = "the node of %s, to end the voting by itself: the planned end is over"
 			}
 			add(s.Registrar, problem.Moment{Time: b.PlannedEnd()}, what, s.parties.Of(s.Registrar))

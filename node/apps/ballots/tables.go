@@ -123,23 +123,22 @@ func Vacant(force bool, dir string, names ...string) error {
 // writeWhole writes a file atomically. [WritePrivate] does the same, but makes it readable only by
 // its owner.
 func writeWhole(path string, force bool, write func(io.Writer) error) error {
-	return writeFile(path, force, 0o644, write)
+	return writeFile(path, force, durable.Readable, write)
 }
 
 func WritePrivate(path string, force bool, write func(io.Writer) error) error {
-	return writeFile(path, force, 0o600, write)
+	return writeFile(path, force, durable.Private, write)
 }
 
-func writeFile(path string, force bool, mode fs.FileMode, write func(io.Writer) error) error {
+func writeFile(path string, force bool, perm fs.FileMode, write func(io.Writer) error) error {
 	create := durable.CreateNew
 	if force {
 		create = durable.Create
 	}
-	f, err := create(path)
+	f, err := create(path, perm)
 	if err != nil {
 		return err
 	}
-	f.Mode = mode
 	if err := write(f); err != nil {
 		return errors.Join(err, f.Abort())
 	}

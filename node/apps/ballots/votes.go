@@ -69,9 +69,6 @@ func (o *OfficeReader) register(ctx context.Context, p *recordPlan, s *ballotSta
 		}
 	} else if sameRegistration(old.Registration, r) {
 		return problem.Refuse(problem.ClassFailure, "unchanged", "", "voter %s already votes that way", r.VoterID)
-	} else if s.word.Opened != nil && s.Holder(old.Registration) != "" && r.Proxy == "" && r.Card == old.Card && r.Desk == old.Desk && r.Desk == (ledger.Origin{}) {
-		return problem.Refuse(problem.ClassUsage, "same-card", "give the voter a new card", "voter %s holds the card of voter %s, and could go on voting with it", old.Proxy, r.VoterID).
-			Try(problem.VoteInPerson, nameOf(s.Definition).Short(), r.VoterID)
 	}
 	if r.Proxy != "" {
 		roll, err := o.activeRoll(ctx, s)
@@ -81,6 +78,9 @@ func (o *OfficeReader) register(ctx context.Context, p *recordPlan, s *ballotSta
 		if err != nil {
 			return err
 		}
+	}
+	if err := s.refuseSameCard(r, old); err != nil {
+		return err
 	}
 	if p.payload, err = r.Payload(); err != nil {
 		return problem.Refuse(problem.ClassUsage, "bad-registration", "", "the voter cannot be registered this way: %v", err)

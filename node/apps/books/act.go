@@ -212,6 +212,14 @@ func (v *bookView) planRecord(plan *BookActed, own ledger.Origin, a *BookAct, tr
 		}
 		return toMake, nil
 	}
+	// A batch cannot contain corrections, so an import rehearses a changed opening balance as a second one.
+	// Such an item is a dry run itself, and can never be written.
+	isRehearsal := v.inBatch && a.DryRun
+	if t, ok := body.(*book.Transaction); ok && a.prepared == nil && !isRehearsal {
+		if err := v.refuseSecondOpening(t); err != nil {
+			return toMake, err
+		}
+	}
 	v.warn(plan, body)
 	if plan.What == "" {
 		plan.What = v.describeBody(body)
@@ -285,9 +293,7 @@ func (v *bookView) warn(plan *BookActed, body any) {
 		return
 	}
 	plan.Ref, plan.Warnings = t.Ref, append(plan.Warnings, v.privacyWarnings(t)...)
-	plan.Warnings = append(plan.Warnings, v.openingWarnings(t)...)
 	plan.Warnings = append(plan.Warnings, v.duplicateWarnings(t)...)
-	v.warnOfLateReversal(plan, t, problem.Do(problem.GiveOption, "date"))
 	if !v.inBatch { // these checks read the whole book, which is too slow for a batch
 		plan.Warnings = append(plan.Warnings, v.earlierEntryWarnings(t)...)
 		plan.Warnings = append(plan.Warnings, v.keptFactWarnings(t)...)

@@ -145,8 +145,6 @@ func TestStatedBalanceSurvivesAChangeOfParties(t *testing.T) {
 		t.Errorf("the findings are %q", c.Findings())
 	}
 
-	n.act("alice", parseAct(t, `"post": {"type": "opening", "to": "Box", "amount": "9", "purpose": "brought forward"}`))
-	if len(n.check("alice").RepeatedOpenings) != 1 {
-		t.Error("a description hides a second opening balance")
-	}
+	refusedFor(t, n.books["alice"], parseAct(t, `"post": {"type": "opening", "to": "Box", "amount": "9", "purpose": "brought forward"}`),
+		"already has an opening balance")
 }

@@ -177,12 +177,12 @@ func TestDatesOfCorrections(t *testing.T) {
 		reversal, replacement string
 	}{
 		"open month":               {"2024-06-30", books.NewCorrection{Date: "2024-12-31"}, "2024-07-20", "2024-12-31"},
-		"by default":               {"2024-11-30", books.NewCorrection{}, today, today},
+		"by default":               {"2024-11-30", books.NewCorrection{}, "2024-12-31", "2024-12-31"},
 		"in its year":              {"2024-11-30", books.NewCorrection{InYear: true}, "2024-12-31", "2024-12-31"},
-		"in its year, closed date": {"2024-11-30", books.NewCorrection{InYear: true, Date: "2024-07-21"}, "2024-12-31", "2024-12-31"},
+		"in its year, closed date": {"2024-11-30", books.NewCorrection{Date: "2024-07-21"}, "2024-12-31", "2024-12-31"},
 		"chosen date":              {"2024-11-30", books.NewCorrection{Date: "2024-12-05"}, "2024-12-05", "2024-12-05"},
 		"chosen in a later year":   {"2024-11-30", books.NewCorrection{Date: "2025-01-05"}, "2024-12-31", "2025-01-05"},
-		"closed year":              {"2024-12-31", books.NewCorrection{InYear: true}, today, today},
+		"closed year":              {"2024-12-31", books.NewCorrection{}, today, today},
 		"closed year, chosen date": {"2024-12-31", books.NewCorrection{Date: "2025-01-05"}, "2025-01-05", "2025-01-05"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -191,7 +191,7 @@ func TestDatesOfCorrections(t *testing.T) {
 			c.change.Ref = "P"
 			c.change.Amount = "48"
 			payment := books.BookAct{Post: &books.NewTransaction{Type: "payment", Ref: "P", Amount: "480", Date: "2024-07-20"}}
-			done := actAll(t, b, payment, books.BookAct{Close: c.closed}, amendAct(c.change))
+			actAll(t, b, payment, books.BookAct{Close: c.closed}, amendAct(c.change))
 
 			dates := map[string]string{}
 			err := b.Transactions(t.Context(), books.TransactionsQuestion{BookQuestion: books.BookQuestion{Book: "Relief"}}, nil, func(one *books.BookTransaction) error {
@@ -204,9 +204,6 @@ func TestDatesOfCorrections(t *testing.T) {
 			nodetest.Must(t, err)
 			if dates["P/corrected"] != c.reversal || dates["P/2"] != c.replacement {
 				t.Errorf("the dates are %v", dates)
-			}
-			if warned := offersOption(done, "in-year"); warned != (name == "by default") {
-				t.Errorf("the warnings are %q", done.Warnings)
 			}
 		})
 	}

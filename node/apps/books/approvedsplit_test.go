@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -92,7 +93,7 @@ func (b *builderBook) bookUneditedPlan() error {
 	nodetest.Must(b.t, err)
 	var plan bytes.Buffer
 	nodetest.Must(b.t, inbox.Plan(&plan))
-	answers, err := treasury.ReadPlan(&plan)
+	answers, err := treasury.ReadPlan(sheet.File{Reader: &plan})
 	nodetest.Must(b.t, err)
 	return b.decide(treasury.Decisions{Plan: answers})
 }

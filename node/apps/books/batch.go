@@ -178,7 +178,7 @@ func (v *bookView) refreshingCaches(play func(book.Event) book.Outcome) func(boo
 		case *book.Rename: // bookings carry the labels of their holders
 			v.booked = nil
 		case *book.Booking:
-			v.updateBookings(e.Content, body)
+			v.applyBooking(e.Content, body)
 		}
 		return play(e)
 	}

@@ -3,6 +3,7 @@ package books_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/nodetest"
@@ -41,4 +42,25 @@ func TestCalendar(t *testing.T) {
 	if rows := c.Page().Rows; len(rows) != 1 || strings.Join(rows[0][:5], "|") != "Tue 2027-01-12|12:00|2027-01-13 09:00|hall|South" {
 		t.Errorf("calendar: %q", rows)
 	}
+}
+
+func TestEarlyReservationOutlastsManyLaterOnes(t *testing.T) {
+	t.Parallel()
+	b := treasurytest.New(t).Books
+	_, err := books.DefineResource(t.Context(), b, books.NewResource{Title: "Hall", Unit: "hours", Holders: []string{"North", "South"}}, nil)
+	nodetest.Must(t, err)
+	reserve := func(holder string, day int) books.BookAct {
+		since := time.Date(2027, 1, day, 10, 0, 0, 0, time.UTC).Format("2006-01-02 15:04")
+		return books.BookAct{Book: "Hall", Booking: &books.NewBooking{Holder: holder, Since: since, Until: "12:00"}}
+	}
+
+	const days = 2100
+	batch := []books.BookAct{reserve("North", days)}
+	for day := range days {
+		batch = append(batch, reserve("South", day))
+	}
+	_, err = b.Act(t.Context(), books.BookAct{Book: "Hall", Batch: batch}, nil)
+	nodetest.Must(t, err)
+
+	refusedFor(t, b, reserve("South", days), "North has it")
 }

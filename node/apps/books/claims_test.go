@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/apps/books/treasury/taxclaim"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
@@ -26,7 +27,7 @@ func TestClaimsAndLettersFollowCorrections(t *testing.T) {
 		_, err := y.Act(t.Context(), gift, treasury.Private{Donor: &vault.Person{Name: "Ida Marsh"}}, nil)
 		nodetest.Must(t, err)
 	}
-	_, err := y.NameDonors(t.Context(), q, strings.NewReader("reference,name,declaration\nA,Ida Marsh,2026-01-01\n"), nil)
+	_, err := y.NameDonors(t.Context(), q, sheet.File{Reader: strings.NewReader("reference,name,declaration\nA,Ida Marsh,2026-01-01\n")}, nil)
 	nodetest.Must(t, err)
 
 	scheme := &taxclaim.Scheme{Name: "Test", Currency: "USD", Date: "2006", Columns: [][2]string{{"Amount", "amount"}}}

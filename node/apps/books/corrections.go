@@ -28,8 +28,8 @@ type NewCorrection struct {
 	Ref    string `json:"ref"`
 	Reason string `json:"reason,omitempty"` // permanently public
 	Cancel bool   `json:"cancel,omitempty"` // the transaction never happened, so nothing replaces it
-	// InYear dates the correction of a closed entry in that entry's financial year, if the year still has
-	// an open day. Otherwise it is dated today.
+	// InYear spells out the default: the correction of a closed entry is dated in that entry's financial
+	// year, if the year still has an open day.
 	InYear bool `json:"in_year,omitempty"`
 
 	Date     string  `json:"date,omitempty"` // when the money moved; it may be in a closed period
@@ -65,14 +65,12 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 	}
 	err := k.view(ctx, a.Book, nil, func(v *bookView) (err error) {
 		v.warnOfEarlierLinks(&noted, a.Correct.Ref)
-		noted.Warnings = append(noted.Warnings, v.ignoredInYear(a.Correct)...)
 		parts, proposals, err = v.correctionActs(a)
 		for _, part := range parts {
 			if t, ok := part.prepared.body.(*book.Transaction); ok {
 				noted.Warnings = append(noted.Warnings, v.duplicateWarnings(t)...)
 				noted.Warnings = append(noted.Warnings, v.keptFactWarnings(t)...)
 				noted.Warnings = append(noted.Warnings, v.leftFeeWarnings(t)...)
-				v.warnOfLateReversal(&noted, t, problem.Do(problem.GiveOption, "in-year"))
 				if t.Replaces != nil {
 					noted.Warnings = append(noted.Warnings, v.leftPaymentWarnings(a.Correct.Ref, t)...)
 				} else if a.Correct.Cancel {
@@ -270,19 +268,22 @@ func (v *bookView) correctionActs(a *BookAct) (parts, proposals []BookAct, err e
 		if err != nil {
 			return nil, nil, err
 		}
+		if err := v.refuseSecondOpening(t); err != nil {
+			return nil, nil, err
+		}
 		all = append(all, t)
 	}
 	parts, proposals = v.withProposals(a.Header, all)
 	return parts, proposals, nil
 }
 
-// reversalOf returns the correction that cancels a transaction on its own date, or today if that is closed.
+// reversalOf returns the correction that cancels a transaction on its [CorrectionDate].
 func (v *bookView) reversalOf(of *book.Posted, reason string) *book.Transaction {
 	return &book.Transaction{
 		Type:    book.Correction,
 		Target:  &of.ID,
 		Ref:     v.freeRef(of.Ref + "/corrected"),
-		Date:    CorrectionDate(of.Date, v.Closed(), v.YearStart(), false),
+		Date:    CorrectionDate(of.Date, v.Closed(), v.YearStart()),
 		Purpose: reason,
 	}
 }
@@ -299,21 +300,18 @@ func (v *bookView) reversalDate(of *book.Posted, n *NewCorrection) (book.Date, e
 			return keepInYear(chosen, of.Date, v.Closed(), v.YearStart()), nil
 		}
 	}
-	return CorrectionDate(of.Date, v.Closed(), v.YearStart(), n.InYear), nil
+	return CorrectionDate(of.Date, v.Closed(), v.YearStart()), nil
 }
 
 // CorrectionDate returns the default date for correcting an entry, in a book that is closed up to a day.
-// That is the entry's own date if it is open, and otherwise today. With inYear, it is never later than
-// the last open day of the entry's financial year, if there is one.
-func CorrectionDate(entry, closed book.Date, start book.YearStart, inYear bool) book.Date {
+// That is the entry's own date if it is open, and otherwise today, but never later than the last open day
+// of the entry's financial year. A later date would leave the entry in that year's report for good.
+func CorrectionDate(entry, closed book.Date, start book.YearStart) book.Date {
 	if entry > closed {
 		return entry
 	}
 	day := max(book.DateOf(time.Now()), closed.AddDays(1))
-	if inYear {
-		return keepInYear(day, entry, closed, start)
-	}
-	return day
+	return keepInYear(day, entry, closed, start)
 }
 
 // keepInYear returns day, or the last day of an entry's financial year if that is earlier and still open.

@@ -13,14 +13,16 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 // findingStory gives a book one finding in 2024, and ends it.
 type findingStory struct {
 	field, label string // its list in BookCheck, and its label
 	cause        string
-	lasts        bool   // it concerns later years too
-	end          string // empty if only an explanation ends it
+	older        func(*network) // completes the cause with what only an earlier release wrote; may be nil
+	lasts        bool           // it concerns later years too
+	end          string         // empty if only an explanation ends it
 }
 
 const (
@@ -113,8 +115,12 @@ var findingStories = map[string]findingStory{
 	"two opening balances": {
 		field: "RepeatedOpenings", label: "opened twice", lasts: true,
 		cause: addCash + `
-			"post": {"type": "opening", "to": "Cash", "fund": "Zakat", "amount": "5", "date": "2024-01-01"}
-			"post": {"type": "opening", "ref": "O", "to": "Cash", "fund": "Zakat", "amount": "5", "date": "2024-01-01"}`,
+			"post": {"type": "opening", "to": "Cash", "fund": "Zakat", "amount": "5", "date": "2024-01-01"}`,
+		older: func(n *network) {
+			second := book.Transaction{Ref: "O", Date: 20240101}
+			treasurytest.OpenUnchecked(n.t, n.books["alice"], n.parties["alice"].Writer, "Cash", "Zakat", 5_00, second)
+			n.sync()
+		},
 		end: `"correct": {"ref": "O", "cancel": true}`,
 	},
 	"an opening balance that includes a gift": {
@@ -202,6 +208,9 @@ func TestEveryFindingHasAPeriodAndAnEnd(t *testing.T) {
 			t.Parallel()
 			n := newFindingsNetwork(t)
 			n.tell(story.cause)
+			if story.older != nil {
+				story.older(n)
+			}
 			for period, concerned := range map[books.Days]bool{year2023: false, year2024: true, year2025: story.lasts} {
 				c, labels := n.checkDuring("alice", period)
 				if slices.Contains(labels, story.label) != concerned {

@@ -55,21 +55,6 @@ func (v *bookView) ignoredFields(a *BookAct, body any) (warnings []string) {
 	return nil
 }
 
-// ignoredInYear warns if a correction asks for its entry's year, although the entry is open or that whole
-// year is closed.
-func (v *bookView) ignoredInYear(n *NewCorrection) []string {
-	i, ok := v.Find(n.Ref)
-	if !ok {
-		return nil
-	}
-	date := v.Body(i).Date
-	_, yearEnd := v.YearStart().Around(date)
-	if n.InYear && yearEnd <= v.Closed() {
-		return []string{"in_year was ignored, because the entry's whole financial year is closed"}
-	}
-	return ignored.Effects{"in_year": date <= v.Closed()}.Warnings(n)
-}
-
 func (v *bookView) transactionEffects(n *NewTransaction, t *book.Transaction) ignored.Effects {
 	moves := v.movesOf(&book.Proposal{Type: t.Type, Moves: t.Moves, Target: t.Target})
 	anyMove := func(fits func(book.Move) bool) bool { return slices.ContainsFunc(moves, fits) }

@@ -87,7 +87,7 @@ type bookView struct {
 	attachments map[record.ContentID][]ledger.Hash // by transaction or proposal; nil until it is needed
 	// cited has the motion that each transaction cites. It is nil until it is needed.
 	cited  map[record.ContentID]*book.Citation
-	booked []Booked // see bookView.bookings; nil until it is needed
+	booked *calendar // see bookView.calendar; nil until it is needed
 	// named has the motions that the current act cites, by the names that the act gives.
 	named map[string]*Motion
 	all   func() []*book.Book // the books of the ledger
@@ -153,7 +153,7 @@ func (k *Local) List(ctx context.Context, q ListBooks, p problem.Progress) ([]Li
 // Balance implements [Books].
 func (k *Local) Balance(ctx context.Context, q BookQuestion, p problem.Progress) (out *BookBalance, err error) {
 	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
-		out = &BookBalance{BookName: v.BookName, UpTo: records.Place(v.Newest()), Rules: v.Definition().RulesOf(), Closed: v.Closed(), YearStart: v.YearStart(), Before: v.Predecessors(), After: v.Successors(), Accounts: []BookAccount{}, Balances: []FundBalance{}, Promises: v.promises(), Templates: v.toTemplates(), Bookings: v.bookings(), Trustees: v.Definition().Trustees}
+		out = &BookBalance{BookName: v.BookName, UpTo: records.Place(v.Newest()), Rules: v.Definition().RulesOf(), Closed: v.Closed(), YearStart: v.YearStart(), Before: v.Predecessors(), After: v.Successors(), Accounts: []BookAccount{}, Balances: []FundBalance{}, Promises: v.promises(), Templates: v.toTemplates(), Bookings: v.calendar().all(), Trustees: v.Definition().Trustees}
 		if approver := v.Definition().Approver; approver != (ledger.Origin{}) {
 			out.Approver = &approver
 		}

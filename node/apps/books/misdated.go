@@ -7,7 +7,6 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
-	"pyvnode/node/base/problem"
 )
 
 // MisdatedEntry is an entry that the bank dates in an earlier financial year, which is still open.
@@ -104,34 +103,4 @@ func (v *bookView) hasStatementLines(account record.ContentID) bool {
 		}
 	}
 	return false
-}
-
-// warnOfLateReversal warns if a reversal is dated in a later year than the entry that it reverses,
-// while the entry's year is still open. The report for that year then still includes the entry.
-func (v *bookView) warnOfLateReversal(plan *BookActed, t *book.Transaction, do *problem.ToDo) {
-	if t.Type != book.Correction || t.Target == nil {
-		return
-	}
-	i, ok := v.FindID(*t.Target)
-	if !ok {
-		return
-	}
-	of := v.Body(i)
-	if of.Date == t.Date { // a shortcut for the many reversals that undo an import
-		return
-	}
-
-	first, last := v.YearStart().Around(of.Date)
-	if last <= v.Closed() || t.Date <= last {
-		return
-	}
-	better := of.Date
-	if better <= v.Closed() {
-		better = last
-	}
-	warning := fmt.Sprintf(
-		"the reversal is dated %s, so the report for %s, which is still open, keeps entry %s. "+
-			"Only a reversal dated in that year, such as %v, takes it out, and an entry can be reversed only once. Date it in that year",
-		v.words.Day(t.Date), yearName(first), of.Ref, better)
-	plan.warnWith(warning, do)
 }

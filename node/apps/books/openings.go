@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
 )
 
 // RepeatedOpening is an account and a fund with more than one opening balance.
@@ -20,7 +21,7 @@ type RepeatedOpening struct {
 // openingKey identifies a balance that should be opened only once.
 type openingKey struct {
 	book.Cell
-	// debit is the direction. An amount in the other direction is an adjustment, and no repeat.
+	// debit is the direction. A stored amount in the other direction is an adjustment, and no repeat.
 	debit bool
 	debt  string // tells apart the bills or loans that share an account
 }
@@ -80,21 +81,36 @@ func (v *bookView) repeatedOpenings() (all []RepeatedOpening) {
 	return all
 }
 
-// openingWarnings warns if a new transaction opens a balance for the second time.
-func (v *bookView) openingWarnings(t *book.Transaction) (warnings []string) {
-	keys := v.openingKeys(t)
-	if len(keys) == 0 || t.Replaces != nil {
+// refuseSecondOpening refuses a new transaction that opens a balance for the second time, because the
+// count would add the two.
+func (v *bookView) refuseSecondOpening(t *book.Transaction) error {
+	if v.hasRef(t.Ref) { // the count tells a repeated request from a conflict
 		return nil
 	}
+	keys := v.openingKeys(t)
+	if len(keys) > 0 && t.Replaces != nil {
+		replaced, _ := v.FindID(*t.Replaces)
+		kept := v.openingKeys(v.Body(replaced))
+		keys = slices.DeleteFunc(keys, func(key openingKey) bool {
+			return slices.ContainsFunc(kept, func(was openingKey) bool { return was.Cell == key.Cell && was.debt == key.debt })
+		})
+	}
+	if len(keys) == 0 {
+		return nil
+	}
+
 	refs, _ := v.openings()
 	for _, key := range keys {
-		if earlier := refs[key]; earlier != nil {
-			warnings = append(warnings, fmt.Sprintf(
-				"%s already has an opening balance for %s: entry %s (%s). A second one is added to it, so correct that entry instead",
-				v.Label(key.Account), v.Label(key.Fund), earlier[0], v.describeEntry(earlier[0])))
+		opposite := key
+		opposite.debit = !key.debit
+		if earlier := slices.Concat(refs[key], refs[opposite]); len(earlier) > 0 {
+			return problem.Refuse(problem.ClassFailure, "second-opening", "change that balance instead",
+				"%s already has an opening balance for %s: entry %s (%s)",
+				v.Label(key.Account), v.Label(key.Fund), earlier[0], v.describeEntry(earlier[0])).
+				Try(problem.CorrectOpening, v.Short(), v.Label(key.Account))
 		}
 	}
-	return warnings
+	return nil
 }
 
 // laterOpenings warns of the opening balances that are dated within a year after the end of a period. An

@@ -171,7 +171,7 @@ type NewTransaction struct {
 	Motion string `json:"motion,omitempty"` // as in a [NewCitation]
 
 	// Named publishes the name of the donor or recipient for good. Without it, the HTTP API moves
-	// a name to the vault. The Go library always publishes it.
+	// a name to the vault.
 	Named bool `json:"named,omitempty"`
 	// Names or private IDs of people, and commitments to private data and documents.
 	Donor     string        `json:"donor,omitempty"`

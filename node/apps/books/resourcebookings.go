@@ -53,77 +53,28 @@ func (n *NewBooking) readTimes() (since, until book.Moment, err error) {
 	return since, until, nil
 }
 
-// maxBookings is the number of most recent bookings that a calendar considers.
-const maxBookings = 2000
-
-// bookings returns the bookings that were not cancelled, sorted by start time. If two overlap, the
-// one written first wins.
-func (v *bookView) bookings() []Booked {
-	if v.booked != nil {
-		return v.booked
-	}
-
-	tooOld := -maxBookings
-	for _, note := range v.Notes() {
-		if _, ok := note.(*book.Booking); ok {
-			tooOld++
-		}
-	}
-
-	v.booked = []Booked{}
-	for id, note := range v.Notes() {
-		b, ok := note.(*book.Booking)
-		if !ok {
-			continue
-		}
-		if tooOld--; tooOld < 0 {
-			v.applyBooking(id, b)
+// calendar returns the book's calendar, which it builds on first use.
+func (v *bookView) calendar() *calendar {
+	if v.booked == nil {
+		v.booked = newCalendar()
+		for id, note := range v.Notes() {
+			if b, ok := note.(*book.Booking); ok {
+				v.applyBooking(id, b)
+			}
 		}
 	}
 	return v.booked
 }
 
-// applyBooking applies a booking or a cancellation to the cached calendar.
+// applyBooking applies a booking or a cancellation to the calendar, if that has been built.
 func (v *bookView) applyBooking(id record.ContentID, b *book.Booking) {
-	if b.Cancels != nil {
-		v.booked = slices.DeleteFunc(v.booked, func(old Booked) bool { return old.ID == *b.Cancels })
-		return
+	switch {
+	case v.booked == nil:
+	case b.Cancels != nil:
+		v.booked.cancel(*b.Cancels)
+	case v.Label(b.Holder) != "":
+		v.booked.add(&Booked{id, string(b.Since), string(b.Until), v.Label(b.Holder), b.What, b.Purpose})
 	}
-
-	one := Booked{id, string(b.Since), string(b.Until), v.Label(b.Holder), b.What, b.Purpose}
-	if one.Holder == "" || slices.ContainsFunc(v.booked, one.overlaps) {
-		return
-	}
-	at, _ := slices.BinarySearchFunc(v.booked, one, func(a, b Booked) int {
-		return cmp.Or(strings.Compare(a.Since, b.Since), strings.Compare(a.What, b.What))
-	})
-	v.booked = slices.Insert(v.booked, at, one)
-}
-
-// updateBookings adds a batch's booking or cancellation to the cached calendar, because rebuilding
-// the calendar for each record would be slow. A calendar that has grown far beyond [maxBookings] is
-// dropped instead, which keeps the time for a large batch linear.
-func (v *bookView) updateBookings(id record.ContentID, b *book.Booking) {
-	if v.booked == nil || len(v.booked) >= 2*maxBookings {
-		v.booked = nil
-		return
-	}
-	v.applyBooking(id, b)
-}
-
-func (b Booked) overlaps(other Booked) bool {
-	return b.Since < other.Until && other.Since < b.Until && strings.EqualFold(b.What, other.What)
-}
-
-// conflicts is like overlaps, but also keeps other holders from every item during a booking that names
-// no item. Only new bookings are checked with it, so that bookings that earlier releases accepted stay
-// in the calendar.
-func (b Booked) conflicts(other Booked) bool {
-	coversAll := b.What == "" || other.What == ""
-	if coversAll && b.Holder != other.Holder {
-		b.What = other.What
-	}
-	return b.overlaps(other)
 }
 
 // booking builds a booking, provided that the slot is free.
@@ -138,8 +89,7 @@ func (v *bookView) booking(plan *BookActed, n *NewBooking) (any, error) {
 		return nil, err
 	}
 	one := Booked{Since: string(since), Until: string(until), Holder: v.Label(holder), What: strings.TrimSpace(n.What), Purpose: n.Purpose}
-	if all := v.bookings(); slices.ContainsFunc(all, one.conflicts) {
-		other := all[slices.IndexFunc(all, one.conflicts)]
+	if other := v.calendar().conflict(&one); other != nil {
 		return nil, problem.Refuse(problem.ClassFailure, "taken", "choose another time", "%s has it from %s to %s", other.Holder, other.Since, other.Until)
 	}
 	plan.What = one.String()
@@ -156,11 +106,9 @@ func (b Booked) String() string {
 
 // cancelBooking builds the cancellation of the booking with the given ID prefix.
 func (v *bookView) cancelBooking(plan *BookActed, name string) (any, error) {
-	for _, b := range v.bookings() {
-		if Names(name, b.ID, "") {
-			plan.What = "cancelled: " + b.String()
-			return &book.Booking{Cancels: &b.ID}, nil
-		}
+	if b := v.calendar().find(name); b != nil {
+		plan.What = "cancelled: " + b.String()
+		return &book.Booking{Cancels: &b.ID}, nil
 	}
 
 	if v.inBatch { // a batch may cancel a booking twice, which has the same effect as once

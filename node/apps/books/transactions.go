@@ -155,11 +155,7 @@ func (v *bookView) refundOrCorrect(plan *BookActed, t *book.Transaction, n *NewT
 			return problem.Refuse(problem.ClassUsage, "usage", "leave the amount out", "a correction reverses all of %s", of.Ref)
 		}
 		if n.Date == "" {
-			t.Date = max(t.Date, of.Date)
-			// A later date would leave a wrong opening balance in all reports until then.
-			if of.Date > v.Closed() && len(v.openingKeys(of.Transaction)) > 0 {
-				t.Date = of.Date
-			}
+			t.Date = CorrectionDate(of.Date, v.Closed(), v.YearStart())
 		}
 		v.warnOfEarlierLinks(plan, of.Ref)
 		if !v.inBatch { // that check reads the whole book, which would make undoing an import quadratic

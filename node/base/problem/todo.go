@@ -174,6 +174,7 @@ const (
 	BookTransaction  Task = "book-transaction"
 	BringForward     Task = "bring-forward" // a book of the predecessor network
 	CompareOpening   Task = "compare-opening"
+	CorrectOpening   Task = "correct-opening" // the account
 	CreateBook       Task = "create-book"
 	ListBooks        Task = "list-books"
 	ShowCalendar     Task = "show-calendar"

@@ -123,11 +123,10 @@ func (v *Vault) writeCopy(from io.Reader) error {
 	if err := durable.MkdirAll(v.dir); err != nil {
 		return err
 	}
-	f, err := durable.Create(v.path(Sealed))
+	f, err := durable.Create(v.path(Sealed), durable.Private)
 	if err != nil {
 		return err
 	}
-	f.Mode = 0o600
 	n, err := io.Copy(f, io.LimitReader(from, maxCopy+1))
 	if n > maxCopy {
 		err = ErrCopy

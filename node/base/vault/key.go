@@ -100,11 +100,10 @@ func CreateKeyFile(path, data string) (Key, error) {
 	}
 	key := make([]byte, keySize)
 	_, _ = rand.Read(key) // never fails
-	f, err := durable.CreateNew(path)
+	f, err := durable.CreateNew(path, durable.Private)
 	if err != nil {
 		return Key{}, err
 	}
-	f.Mode = 0o600
 	if _, err := fmt.Fprintf(f, "%x\n", key); err != nil {
 		return Key{}, errors.Join(err, f.Abort())
 	}

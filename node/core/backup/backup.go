@@ -242,7 +242,7 @@ func (w *writer) publish() error {
 	if err := w.next.encode(&text); err != nil {
 		return err
 	}
-	if err := durable.WriteFile(filepath.Join(w.dir, ManifestFile), text.Bytes(), 0); err != nil {
+	if err := durable.WriteFile(filepath.Join(w.dir, ManifestFile), text.Bytes(), durable.Private); err != nil {
 		return err
 	}
 	if _, err := Read(w.dir); err != nil {
@@ -280,7 +280,7 @@ func (w *writer) add(ctx context.Context, part string, write func(io.Writer) err
 // addFile writes a file and verifies it by reading it back. If write fails for a reason of its own,
 // the error is a [sourceError].
 func (w *writer) addFile(ctx context.Context, name string, write func(io.Writer) error) (File, error) {
-	f, err := durable.Create(filepath.Join(w.dir, name))
+	f, err := durable.Create(filepath.Join(w.dir, name), durable.Private)
 	if err != nil {
 		return File{}, err
 	}
@@ -288,7 +288,6 @@ func (w *writer) addFile(ctx context.Context, name string, write func(io.Writer)
 	if err := durable.Give(f.Name(), w.dir); err != nil {
 		return File{}, err
 	}
-	f.Mode = 0
 
 	sum := sha256.New()
 	out := bufio.NewWriterSize(&spaceGuard{w: w, to: io.MultiWriter(f, sum)}, 256<<10)

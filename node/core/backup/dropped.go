@@ -137,7 +137,7 @@ func copyEntryFile(path string, in io.Reader) error {
 	if err != nil {
 		return err
 	}
-	f, err := durable.Create(path)
+	f, err := durable.Create(path, durable.Private)
 	if err != nil {
 		return err
 	}

@@ -51,7 +51,7 @@ func (r *restorer) extractStores(ctx context.Context) error {
 	var locked []string // stores that the key does not open
 	opened := false
 	for _, c := range r.m.Stores {
-		if !r.wants(c.Name) || (c.secret() && r.Unlock == nil) {
+		if isRetired(c.Name) || !r.wants(c.Name) || (c.secret() && r.Unlock == nil) {
 			continue
 		}
 		s, ok := r.Describe(c.Name)
@@ -80,6 +80,10 @@ func (r *restorer) extractStores(ctx context.Context) error {
 	}
 	return r.extractOldSecrets(ctx)
 }
+
+// isRetired reports whether a store of an older backup has no meaning any more. Up to release 0.9.0,
+// "holds" marked the ballots that wait after an outage, as all now do.
+func isRetired(name string) bool { return path.Dir(name) == "holds" }
 
 func (r *restorer) foreign(name string) error {
 	return damaged(r.dir, fmt.Sprintf("%q in it does not belong to a backup", name))

@@ -8,10 +8,11 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// DefaultGenesis returns the default parameters of a new network of named writers. It needs no proof of
-// work, because each writer signs its entries and limits its own users.
+// DefaultGenesis returns the default parameters of a new network of named writers. It is private,
+// because a published record cannot be recalled. It needs no proof of work, because each writer signs
+// its entries and limits its own users.
 func DefaultGenesis() ledger.GenesisDoc {
-	return ledger.GenesisDoc{PrivateKinds: []string{"voter"}, MaxHops: 1}
+	return ledger.GenesisDoc{Private: true, PrivateKinds: []string{"voter"}, MaxHops: 1}
 }
 
 // NewGenesis fills in the defaults of a network that own founds.
@@ -63,9 +64,11 @@ func addCosigners(doc *ledger.GenesisDoc) {
 	doc.KindStrength = strength
 }
 
-// Provisional reports whether g is public, with a generated name, no named parties and a single member.
+// Provisional reports whether g has a generated name, a single unnamed member and no predecessor, whose
+// records it would show.
 func Provisional(g *ledger.Genesis) bool {
-	return !g.Private && len(g.Members) == 1 && len(g.Parties) == 0 && g.Name == defaultNetworkName(g.Members[0])
+	isUnnamed := len(g.Members) == 1 && len(g.Parties) == 0 && g.Name == defaultNetworkName(g.Members[0])
+	return isUnnamed && g.Predecessor == nil
 }
 
 // defaultNetworkName returns the generated name of an unnamed network.

@@ -90,7 +90,7 @@ func (d Dir) initialise(ctx context.Context, doc *ledger.GenesisDoc, genesis fun
 			return nil, own, err
 		}
 	}
-	if err := store.CreateDir(ctx, d.Path, g); err != nil {
+	if err := d.createLedger(ctx, g); err != nil {
 		return nil, own, err
 	}
 	return g, own, ForgetPendingJoin(d.Path)

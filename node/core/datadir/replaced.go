@@ -130,7 +130,7 @@ func (r *replacement) export(ctx context.Context, s *store.Store, path string) e
 	if err := durable.MkdirAll(dir); err != nil {
 		return err
 	}
-	f, err := durable.Create(path)
+	f, err := durable.Create(path, durable.Readable)
 	if err != nil {
 		return err
 	}

@@ -362,7 +362,7 @@ func exportSaved(ctx context.Context, data, database string, s *store.Store) (pa
 		path = filepath.Join(dir, fmt.Sprintf("%d.entries", n))
 	}
 
-	f, err := durable.CreateNew(path)
+	f, err := durable.CreateNew(path, durable.Readable)
 	if err != nil {
 		return "", err
 	}

@@ -42,6 +42,9 @@ func (d Dir) followChain(ctx context.Context, log *slog.Logger) error {
 	case now.Network() == c.Last().Network():
 		return completeSwitch(ctx, d.Path, c)
 	case CertifiedSuccessor(c, now) != nil:
+		if err := d.markForResubmitting(now, c.Last()); err != nil {
+			return err
+		}
 		if err := d.moveToEarlier(now, true); err != nil {
 			return err
 		}
@@ -58,7 +61,7 @@ func (d Dir) followChain(ctx context.Context, log *slog.Logger) error {
 	if err := errors.Join(d.InstallNextKey(c), closeInvitations(d.Path, c.Last())); err != nil {
 		return err
 	}
-	if err := store.CreateDir(ctx, d.Path, c.Last()); err != nil {
+	if err := d.createLedger(ctx, c.Last()); err != nil {
 		return err
 	}
 	log.Info("switched to the network of the new parties", "network", c.Last().Network().Short())

@@ -13,7 +13,7 @@ type (
 	NetworkPlan struct {
 		Network, Party string
 		Others         []string
-		Private        bool
+		Public         bool // anybody may read
 	}
 	// GuestPhrase is the words that an invited party has read out.
 	GuestPhrase struct {
@@ -36,7 +36,7 @@ var (
 	PlanNetwork = Action(&Table, Changing("network planned", users.Admin),
 		func(_ context.Context, c *Call, s *founding.Service, in NetworkPlan) error {
 			c.On = in.Network
-			return s.Begin(in.Network, in.Party, in.Others, in.Private)
+			return s.Begin(in.Network, in.Party, in.Others, in.Public)
 		})
 	AbandonNetwork = Action(&Table, Changing("network abandoned", users.Admin),
 		func(_ context.Context, _ *Call, s *founding.Service, _ None) error {

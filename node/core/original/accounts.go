@@ -105,7 +105,9 @@ func (a legacyAccounts) Initialise(ctx context.Context, name, password string) e
 
 // Add implements [legacy.Accounts].
 func (a legacyAccounts) Add(ctx context.Context, name, password string, flags legacy.Flags) error {
-	return errorOf(a.audit(ctx, "user added", name, func() error { return a.Accounts.Add(ctx, name, password, users.Flags(flags)) }))
+	return errorOf(a.audit(ctx, "user added", name, func() error {
+		return a.AddOriginal(ctx, name, password, flags&legacy.Administrator != 0)
+	}))
 }
 
 // Delete implements [legacy.Accounts].

@@ -400,11 +400,10 @@ func (i *importer) setAside(ctx context.Context, chain *dataroot.Chain, sum *Imp
 		return err
 	}
 	sum.SetAside = filepath.Join(dir, chain.Kind+".pydb")
-	f, err := durable.Create(sum.SetAside)
+	f, err := durable.Create(sum.SetAside, durable.Private)
 	if err != nil {
 		return err
 	}
-	f.Mode = 0o600
 	defer func() { err = errors.Join(err, f.Abort()) }() // does nothing after Commit
 	out := chainfile.NewWriter(f, nil, nil)
 	held := map[string]record.ContentID{}

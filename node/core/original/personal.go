@@ -1,17 +1,13 @@
 package original
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
 
 	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/legacy"
-	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 )
 
@@ -26,24 +22,20 @@ type PersonalPolicy string
 
 // The policies.
 const (
-	PersonalUndecided PersonalPolicy = "undecided" // imports refuse such votes, and replication publishes them
-	PersonalAllowed   PersonalPolicy = "yes"
-	PersonalRefused   PersonalPolicy = "no"
+	PersonalAllowed PersonalPolicy = "yes"
+	PersonalRefused PersonalPolicy = "no"
 )
 
 type personalFile struct {
 	Publish PersonalPolicy `json:"publish"`
 }
 
-// ReadPersonalPolicy returns the policy of a data directory. An unreadable file counts as a refusal,
-// because publishing cannot be undone.
+// ReadPersonalPolicy returns the policy of a data directory. A missing or unreadable file counts as a
+// refusal, because publishing cannot be undone.
 func ReadPersonalPolicy(data string) PersonalPolicy {
 	var saved personalFile
-	found, err := jsonfile.Read(filepath.Join(data, PersonalFile), maxPersonalFile, &saved)
-	switch {
-	case !found:
-		return PersonalUndecided
-	case err == nil && saved.Publish == PersonalAllowed:
+	_, err := jsonfile.Read(filepath.Join(data, PersonalFile), maxPersonalFile, &saved)
+	if err == nil && saved.Publish == PersonalAllowed {
 		return PersonalAllowed
 	}
 	return PersonalRefused
@@ -55,26 +47,6 @@ func SetPersonalPolicy(data string, p PersonalPolicy) error {
 		return fmt.Errorf("save the decision on personal votes: %w", err)
 	}
 	return nil
-}
-
-// PersonalWarnings warns if nobody has decided on personal votes, although the node fetches records from
-// an original server or lets one push them. dir is the adapter directory.
-func PersonalWarnings(ctx context.Context, data, dir string, accounts *users.Accounts) []health.Warning {
-	if ReadPersonalPolicy(data) != PersonalUndecided {
-		return nil
-	}
-	all, _ := accounts.Users(ctx) // damaged accounts have a warning of their own
-	pushes := func(u users.User) bool { return u.Flags.Has(users.Replicator) && !u.Flags.Has(users.Disabled) }
-	if !legacy.HasHosts(dir) && !slices.ContainsFunc(all, pushes) {
-		return nil
-	}
-
-	return []health.Warning{{
-		Reason:  "personal-votes",
-		Message: "votes from original servers are published for ever, even if they contain names or birth dates",
-		Hint:    "say whether this node may publish such votes, with yes or no",
-		ToDo:    problem.Do(problem.DecidePersonalVotes),
-	}}
 }
 
 // personalRefusal returns the reply to a server whose vote the policy refuses. It includes the hint,

@@ -29,8 +29,13 @@ func TestPersonalPolicyAppliesToServersOnly(t *testing.T) {
 			put := func(vote []byte) error { return l.Put(legacy.WithRequester(t.Context(), c.from), "vote", vote, c.hops) }
 			personal := func() []byte { return ledgertest.Fresh(t, ledgertest.Texts("vprim", "Yes", "ndob", "1970/01/02")) }
 
+			if err := put(personal()); (err != nil) != c.server {
+				t.Errorf("by default: got %v", err)
+			}
+
+			must(t, SetPersonalPolicy(l.data, PersonalAllowed))
 			early := personal()
-			must(t, put(early)) // nobody has decided
+			must(t, put(early))
 
 			must(t, SetPersonalPolicy(l.data, PersonalRefused))
 			must(t, put(ledgertest.Fresh(t, ledgertest.Texts("vprim", "No"))))
@@ -42,8 +47,6 @@ func TestPersonalPolicyAppliesToServersOnly(t *testing.T) {
 			}
 
 			must(t, SetPersonalPolicy(l.data, PersonalAllowed))
-			must(t, put(personal()))
-
 			must(t, os.Truncate(filepath.Join(l.data, PersonalFile), 3))
 			if err := put(personal()); (err != nil) != c.server {
 				t.Errorf("with a damaged policy: got %v", err)

@@ -40,9 +40,19 @@ func OptionsOf(c *settings.Config) *legacy.Options {
 		Production:     c.Text(settings.LegacyMode) == settings.LegacyProduction,
 		Timeout:        timeout,
 		ThrottleOff:    !c.Bool(settings.LegacyThrottle),
-		UiniOff:        !c.Bool(settings.LegacyUini),
+		Uini:           uiniPolicy(c),
 		ReplicationOff: !c.Bool(settings.LegacyReplication),
 	}
+}
+
+func uiniPolicy(c *settings.Config) legacy.UiniPolicy {
+	switch {
+	case !c.Bool(settings.LegacyUini):
+		return legacy.UiniOff
+	case c.Explicit(settings.LegacyUini):
+		return legacy.UiniOn
+	}
+	return legacy.UiniDefault
 }
 
 // Options configure [Start].
@@ -99,11 +109,6 @@ func (s *Server) Connections() int { return s.server.Connections() }
 
 // NotTaken returns the refused records from original servers, or nil if there are none.
 func (s *Server) NotTaken() *health.NotTaken { return s.ledger.not.summary() }
-
-// Warnings returns the server's part of the node's status.
-func (s *Server) Warnings(ctx context.Context) []health.Warning {
-	return PersonalWarnings(ctx, s.o.Data, s.o.Server.Dir, s.o.Users)
-}
 
 // AddHost adds a replication host, given as host:port.
 func (s *Server) AddHost(host string) error { return s.server.AddHost(host) }

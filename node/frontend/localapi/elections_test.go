@@ -26,7 +26,7 @@ func TestElections(t *testing.T) {
 	defer c.Close()
 	there := remote.Elections(c)
 
-	draft := &ballots.BallotDraft{Title: "Roof", Questions: []ballots.DraftQuestion{{Text: "Now?", Options: []ballots.DraftOption{{Label: "Yes"}, {Label: "No"}}}}}
+	draft := &ballots.BallotDraft{Title: "Roof", Recorded: true, Questions: []ballots.DraftQuestion{{Text: "Now?", Options: []ballots.DraftOption{{Label: "Yes"}, {Label: "No"}}}}}
 	defined, err := there.Act(t.Context(), ballots.Act{Action: election.ActionDefine, Draft: draft}, nil)
 	nodetest.Must(t, err)
 	_, err = there.Act(t.Context(), ballots.Act{Action: election.ActionServe, Ballot: "Roof"}, nil)

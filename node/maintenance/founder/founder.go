@@ -45,13 +45,13 @@ func (f *Founder) Found(ctx context.Context, force bool) error {
 }
 
 // FoundAlone commits to a network with this node as its only member.
-func (f *Founder) FoundAlone(network, party string, private bool) error {
+func (f *Founder) FoundAlone(network, party string, public bool) error {
 	if !f.node.Vacant() {
 		return founding.ErrInUse
 	}
 	doc := datadir.DefaultGenesis()
 	doc.Name, doc.Parties = network, ledger.Parties{f.host.Own: party}
-	doc.Private = private
+	doc.Private = !public
 	return f.decide(doc)
 }
 

@@ -29,5 +29,11 @@ func Act(t testing.TB, e ballots.Elections, a ballots.Act) *ballots.Acted {
 }
 
 func Roof() *ballots.BallotDraft {
-	return &ballots.BallotDraft{Title: "Roof", Desks: []string{"this"}, Questions: []ballots.DraftQuestion{{Text: "Now?", Options: []ballots.DraftOption{{Label: "Yes"}, {Label: "No"}}}}}
+	return &ballots.BallotDraft{
+		Title:     "Roof",
+		Recorded:  true,
+		Late:      new(false),
+		Desks:     []string{"this"},
+		Questions: []ballots.DraftQuestion{{Text: "Now?", Options: []ballots.DraftOption{{Label: "Yes"}, {Label: "No"}}}},
+	}
 }

@@ -73,7 +73,7 @@ func Outcomes() []Outcome {
 // Hold holds the vote at this node's desk, counts it, and returns its ID.
 func (o Outcome) Hold(t *testing.T, e ballots.Elections) string {
 	t.Helper()
-	draft := &ballots.BallotDraft{Title: o.Name, Desks: []string{"this"}, Questions: []ballots.DraftQuestion{o.Question}}
+	draft := &ballots.BallotDraft{Title: o.Name, Recorded: true, Desks: []string{"this"}, Questions: []ballots.DraftQuestion{o.Question}}
 	ballot := Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID.String()
 
 	voters := make([]DeskVoter, max(OutcomeVoters, len(o.Votes)))

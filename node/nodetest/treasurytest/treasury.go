@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
@@ -18,6 +20,7 @@ import (
 	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/records"
 	"pyvnode/node/nodetest"
 )
 
@@ -25,7 +28,12 @@ import (
 // and spending account.
 func New(t *testing.T) *treasury.Treasury {
 	t.Helper()
-	n := nodetest.NewNode(t)
+	return On(t, nodetest.NewNode(t))
+}
+
+// On is like [New], but uses the given node.
+func On(t *testing.T, n *nodetest.Party) *treasury.Treasury {
+	t.Helper()
 	key, err := vault.CreateKeyFile(filepath.Join(t.TempDir(), "key"), n.Dir)
 	nodetest.Must(t, err)
 	nodetest.Must(t, registry.CreateVault(t.Context(), n.Dir, key))
@@ -102,4 +110,30 @@ func Activity(ctx context.Context, all books.Books, v *vault.Vault, q books.Book
 		return nil, err
 	}
 	return donors.ActivityOf(ctx, all, bookvault.NewReader(v), q, b, who, nil)
+}
+
+// OpenUnchecked writes an opening balance into the book "Relief" although the account already has one, as
+// an earlier release could. It completes the transaction with its type and its move.
+func OpenUnchecked(t *testing.T, b books.Books, w records.Writer, account, fund string, units int64, opening book.Transaction) {
+	t.Helper()
+	has, err := b.Balance(t.Context(), Relief, nil)
+	nodetest.Must(t, err)
+	var equity record.ContentID
+	ids := map[string]record.ContentID{}
+	for _, a := range has.Accounts {
+		ids[a.Label] = a.ID
+		if a.Class == book.Equity {
+			equity = a.ID
+		}
+	}
+	for _, f := range has.Funds {
+		ids[f.Label] = f.ID
+	}
+
+	opening.Type = book.Opening
+	opening.Moves = []book.Move{{From: equity, To: ids[account], Fund: ids[fund], Units: units}}
+	payload, err := book.Payload(has.ID, &opening)
+	nodetest.Must(t, err)
+	_, err = w.WriteOne(t.Context(), records.Make(t.Context(), w.Genesis(), records.ToMake{Kind: book.Kind, Payload: payload}))
+	nodetest.Must(t, err)
 }

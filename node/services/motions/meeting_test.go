@@ -59,7 +59,7 @@ func TestItemsOfAMeeting(t *testing.T) {
 		return item.String()
 	}
 	for _, title := range []string{"Roof", "Van"} {
-		chair(ballots.Chairing{Action: ballots.ChairAdd, Drafts: []ballots.BallotDraft{{Title: title, Questions: []ballots.DraftQuestion{{Text: "Spend £900", Amount: "900 GBP", Motion: true}}}}})
+		chair(ballots.Chairing{Action: ballots.ChairAdd, Drafts: []ballots.BallotDraft{{Title: title, Recorded: true, Questions: []ballots.DraftQuestion{{Text: "Spend £900", Amount: "900 GBP", Motion: true}}}}})
 	}
 	attend([]string{"v0", "v1"}, nil)
 	abandoned := open(false)

@@ -37,7 +37,7 @@ func newSociety(t *testing.T) *society {
 
 // vote holds a ballot on one motion, and closes it unless choice is empty.
 func (s *society) vote(title, text, amount, choice string) record.ContentID {
-	draft := &ballots.BallotDraft{Title: title, Test: title == "Trial", Desks: []string{"this"}, Questions: []ballots.DraftQuestion{{Text: text, Amount: amount, For: "Yes", Against: "No"}}}
+	draft := &ballots.BallotDraft{Title: title, Recorded: true, Test: title == "Trial", Desks: []string{"this"}, Questions: []ballots.DraftQuestion{{Text: text, Amount: amount, For: "Yes", Against: "No"}}}
 	id := ballottest.Act(s.T, s.votes, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID
 	ballottest.VoteAtDesk(s.T, s.votes, title, ballottest.Choosing(choice)...)
 	if choice != "" {

@@ -68,8 +68,8 @@ func AddMeeting(ctx context.Context, r *registry.Registry) (*Meeting, error) {
 
 func openFirstItem(ctx context.Context, e ballots.Elections, present ballots.Attending) error {
 	agenda := []ballots.BallotDraft{
-		{Title: "A new shed", Questions: []ballots.DraftQuestion{{Text: "Shall we build a new shed?", Motion: true}}},
-		{Title: "Election of the chair", Sealed: new(ballots.DraftSealed), Questions: []ballots.DraftQuestion{
+		{Title: "A new shed", Recorded: true, Questions: []ballots.DraftQuestion{{Text: "Shall we build a new shed?", Motion: true}}},
+		{Title: "Election of the chair", Questions: []ballots.DraftQuestion{
 			{Text: "Who shall be the chair?", Options: []ballots.DraftOption{{Label: "Amira Sample"}, {Label: "Ben Example"}}},
 		}},
 	}

@@ -110,7 +110,7 @@ func (o *Opener) check(ctx context.Context, in Opening) error {
 // publish defines the ballot. A sole trustee makes its key in the same step.
 func (o *Opener) publish(ctx context.Context, c operations.Caller, in Opening) (*ballots.BallotStatus, error) {
 	in.Ballot.UUID = in.Draft.String()
-	define := ballots.HoldAfterOutage(ballots.Act{Action: election.ActionDefine, Draft: &in.Ballot})
+	define := ballots.Act{Action: election.ActionDefine, Draft: &in.Ballot}
 	if err := ballotops.ActInBallot.Do(ctx, c, o.Registry.Elections, define); err != nil {
 		return nil, err
 	}
@@ -119,7 +119,7 @@ func (o *Opener) publish(ctx context.Context, c operations.Caller, in Opening) (
 
 // open registers the members who are not on the roll yet, and opens voting.
 func (o *Opener) open(ctx context.Context, c operations.Caller, ballot string) error {
-	everybody := ballotops.Roll{EnterRoll: registry.WithoutRemoved(registry.EnterRoll{Ballot: ballot, StoreCodes: true})}
+	everybody := ballotops.Roll{EnterRoll: registry.EnterRoll{Ballot: ballot, StoreCodes: true}}
 	entered, err := ballotops.EnterRoll.Run(ctx, c, &o.Registry, everybody)
 	if err != nil {
 		return err

@@ -11,17 +11,28 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// Monitor warns a running node of the records that an earlier network never confirmed.
+// Monitor resubmits the records that a change of parties has just dropped, and warns of all others that an
+// earlier network never confirmed.
 type Monitor struct {
 	Reader *records.Reader
-	Books  *books.Local
-	Log    *slog.Logger
+	Writer records.Writer
+	Books  *books.Local // writes with Writer
+	// Ready reports whether the node can write, and has brought its books forward.
+	Ready func(context.Context) bool
+	Log   *slog.Logger
 
 	listed atomic.Pointer[[]Record] // as of the start
 }
 
-// Find finds the records that an earlier network never confirmed.
-func (m *Monitor) Find(ctx context.Context) {
+// Run finds the unconfirmed records, and resubmits those that need no administrator.
+func (m *Monitor) Run(ctx context.Context) {
+	m.find(ctx)
+	if err := m.resubmitMarked(ctx); err != nil && ctx.Err() == nil {
+		m.Log.Warn("cannot resubmit the records that the change of parties dropped", "error", err)
+	}
+}
+
+func (m *Monitor) find(ctx context.Context) {
 	all, err := List(ctx, m.Reader, m.Books)
 	if err != nil && ctx.Err() == nil {
 		m.Log.Warn("cannot list the unconfirmed records of an earlier network", "error", err)

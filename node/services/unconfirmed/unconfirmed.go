@@ -4,8 +4,9 @@
 // This package is internal to pyvnode, and can change with every release.
 //
 // Such a record either missed the network's final ledger, and remains in the node's own copy, or is
-// stranded in a final ledger that no quorum signed. Only an administrator may resubmit it, because a
-// thief of the node's key may have written it.
+// stranded in a final ledger that no quorum signed. A node that follows a change of parties with an
+// untainted key resubmits its records once. In every other case an administrator decides, because a thief
+// of the node's key may have written them.
 package unconfirmed
 
 import (

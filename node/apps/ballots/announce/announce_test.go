@@ -45,7 +45,7 @@ func TestOnlyAnAutomaticEndIsPromised(t *testing.T) {
 	} {
 		b := &ballots.BallotStatus{
 			Phase:       election.PhaseOpen,
-			Definition:  &ballots.BallotDraft{Closes: c.closes, Autoclose: c.autoclose, Zone: "Asia/Tokyo"},
+			Definition:  &ballots.BallotDraft{Closes: c.closes, Autoclose: &c.autoclose, Zone: "Asia/Tokyo"},
 			ClosingHeld: c.held,
 		}
 		if got := inEnglish(t, announce.Deadline(b)); !strings.HasPrefix(got, c.want) || (c.want == "" && got != "") {
@@ -58,7 +58,7 @@ func TestReplacedCardsAreNamedOnce(t *testing.T) {
 	t.Parallel()
 	e := ballottest.Elections(nodetest.NewNode(t))
 	options := []ballots.DraftOption{{Label: "Ana"}, {Label: "Ben"}}
-	draft := &ballots.BallotDraft{Title: "Board", Questions: []ballots.DraftQuestion{{Text: "Chair", Options: options}, {Text: "Roof", Motion: true}}}
+	draft := &ballots.BallotDraft{Title: "Board", Recorded: true, Questions: []ballots.DraftQuestion{{Text: "Chair", Options: options}, {Text: "Roof", Motion: true}}}
 	act := func(action election.Action, register *ballots.Registering) {
 		ballottest.Act(t, e, ballots.Act{Action: action, Ballot: draft.Title, Register: register})
 	}

@@ -25,7 +25,7 @@ func Deadline(b *ballots.BallotStatus) []Sentence {
 	case b.Overdue():
 		return []Sentence{sentence.Say(sentence.Warning, "overdue", "When", when), say("stays-open")}
 	}
-	return sentence.Deadline(when, d.Autoclose)
+	return sentence.Deadline(when, d.ClosesItself())
 }
 
 // Zone returns the name of a ballot's time zone: its own, or that of its meeting. If it is empty, the

@@ -35,9 +35,9 @@ type (
 	}
 	// MemberUpdate is a compared member list, with the user's answers.
 	MemberUpdate struct {
-		Update        *members.Update
-		Agreed        string
-		RemoveMissing bool
+		Update  *members.Update
+		Agreed  string
+		Missing members.Fate
 	}
 )
 
@@ -117,7 +117,7 @@ var (
 	ImportMembers = operations.Action(&Table, operations.Changing("members import", users.Officer),
 		func(ctx context.Context, c *operations.Call, v *vault.Vault, in MemberUpdate) error {
 			c.Detail = in.Update.Summary()
-			return in.Update.Apply(ctx, v, in.Agreed, in.RemoveMissing)
+			return in.Update.Apply(ctx, v, in.Agreed, in.Missing)
 		})
 	ExportMembers = operations.Define(&Table, operations.Exporting("members list", users.Officer),
 		func(_ context.Context, _ *operations.Call, v *vault.Vault, _ operations.None) ([]members.Member, error) {

@@ -53,11 +53,6 @@ var Stores = stores.Table{
 		Contents: "votes and meetings that are not published yet",
 	},
 	{
-		Path: ballots.HoldsDir + "/*.json", Scope: stores.ScopeNode, Backup: stores.BackupSecret, Private: true, Optional: true,
-		Check:    stores.CheckJSON,
-		Contents: "marks the votes from the console, which do not close by themselves after an outage",
-	},
-	{
 		Path: electionapp.CheckedFile, Scope: stores.ScopeNetwork, Backup: stores.BackupNever, Cache: true,
 		Contents: "the votes whose signatures were verified",
 	},

@@ -317,7 +317,7 @@ func TestOversizedCardFilesNameTheLimit(t *testing.T) {
 		read       func([]byte) ([]Held, error)
 		file, want string
 	}{
-		{Read, strings.Repeat(",", 3<<20), "longer than 1 MB"},
+		{Read, "code" + strings.Repeat(",", 3<<20), "longer than 1 MB"},
 		{ReadSheets, strings.Repeat(tag+`e30">`, maxSheets+1), "more than 10000 sheets"},
 		{ReadSheets, tag + strings.Repeat("A", maxSheetTag) + `">`, "more than 64 KiB"},
 	} {

@@ -104,15 +104,12 @@ func ReadFrom(file io.Reader) ([]Held, error) {
 	decoder := unicode.BOMOverride(transform.Nop) // the columns we need are ASCII in any other encoding
 	text := bufio.NewReader(transform.NewReader(file, decoder))
 	start, _ := text.Peek(text.Size()) // most files are longer, but need not be
-	heading, _, _ := strings.Cut(string(start), "\n")
-	separator := ','
-	for _, other := range ";\t" {
-		if strings.ContainsRune(heading, other) {
-			separator = other
-		}
+	heading, ok := sheet.FindHeading(string(start), sheet.Separators, 1, sheet.Needing("code"))
+	if !ok {
+		return nil, errNoCards
 	}
 
-	in := sheet.NewStreamReader(text, separator)
+	in := sheet.NewStreamReader(text, heading.Separator)
 	first, err := in.Read()
 	if err != nil {
 		return nil, badRow(err)

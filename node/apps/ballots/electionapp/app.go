@@ -36,7 +36,7 @@ type App struct {
 	proofs    io.Closer // the cache in [ProofsFile]
 	secrets   *trustee.Secrets
 	venue     *ballots.Venue
-	holds     *ballots.Holds
+	outages   ballots.Outages
 
 	acting sync.Mutex // serialises election actions
 	// lostShares holds the lost key shares that the scheduler's last check found.
@@ -63,11 +63,10 @@ func New(h *core.Host, viewAfter time.Duration) *App {
 	}
 }
 
-// SetOutages sets the source from which the application learns how much voting time was lost; see
-// [ballots.Holds]. Call it before attaching the application, whose first act may be to close a
-// ballot.
+// SetOutages sets the source from which the application learns how much voting time was lost. Call it
+// before attaching the application, whose first act may be to close a ballot.
 func (a *App) SetOutages(outages ballots.Outages) {
-	a.holds = &ballots.Holds{Data: a.host.Data, Outages: outages}
+	a.outages = outages
 }
 
 // Reader returns the running node's ballots for queries.
@@ -85,7 +84,7 @@ func (a *App) Office(w records.Writer) *ballots.Office {
 		Acting:        &a.acting,
 		Secrets:       a.secrets,
 		Venue:         a.venue,
-		Holds:         a.holds,
+		Outages:       a.outages,
 		Gap:           UnsignedGap(a.host.Safeguards),
 		Reachable:     a.host.Reachable,
 		ChangePending: a.host.ChangePending,

@@ -32,7 +32,7 @@ func listOf(t *testing.T, file string) *vault.Vault {
 	v := must(vault.Open(t.Context(), dir, ledger.Hash{1}, key))
 	t.Cleanup(func() { _ = v.Close() })
 	u := compare(v, file)
-	if err := u.Apply(t.Context(), v, u.Token, false); err != nil {
+	if err := u.Apply(t.Context(), v, u.Token, members.Keep); err != nil {
 		t.Fatal(err)
 	}
 	return v
@@ -81,7 +81,7 @@ func TestCompare(t *testing.T) {
 			if got := describe(u); got != c.want || u.Wrong > 0 {
 				t.Fatalf("differences are %q, want %q; findings: %v", got, c.want, u.Findings)
 			}
-			if err := u.Apply(t.Context(), v, u.Token, true); err != nil {
+			if err := u.Apply(t.Context(), v, u.Token, members.Remove); err != nil {
 				t.Fatal(err)
 			}
 			if again := compare(v, c.file); !again.Empty() {
@@ -125,7 +125,7 @@ func TestNumbersThatChange(t *testing.T) {
 			if len(u.IdentityDoubts) != c.doubts || u.Asked > 0 {
 				t.Errorf("got %v, want %d doubts that need no confirmation", u.IdentityDoubts, c.doubts)
 			}
-			if err := compare(v, c.file).Apply(t.Context(), v, u.Token, false); err != nil {
+			if err := compare(v, c.file).Apply(t.Context(), v, u.Token, members.Keep); err != nil {
 				t.Fatal(err)
 			}
 
@@ -219,7 +219,7 @@ func TestNewcomerInheritsOnlyTheNumber(t *testing.T) {
 func TestMissingMembersAreKeptUnlessAsked(t *testing.T) {
 	t.Parallel()
 	v := listOf(t, "name\nAda\nBen\n")
-	if err := compare(v, "name\nCy\n").Apply(t.Context(), v, "", false); err != nil {
+	if err := compare(v, "name\nCy\n").Apply(t.Context(), v, "", members.Keep); err != nil {
 		t.Fatal(err)
 	}
 	if all := must(members.List(v)); len(all) != 3 {
@@ -234,7 +234,7 @@ func TestKeptMemberLosesAReassignedNumber(t *testing.T) {
 	if last := u.IdentityDoubts[len(u.IdentityDoubts)-1]; strings.Join(last.Examples, ",") != "Ada" {
 		t.Errorf("no doubt names Ada: %v", u.IdentityDoubts)
 	}
-	if err := u.Apply(t.Context(), v, u.Token, false); err != nil {
+	if err := u.Apply(t.Context(), v, u.Token, members.Keep); err != nil {
 		t.Fatal(err)
 	}
 

@@ -59,7 +59,7 @@ func Compare(v *vault.Vault, in io.Reader, o roll.Options) (*Update, error) {
 	o.Members = true
 	file, err := roll.Read(in, o)
 	if bad, ok := errors.AsType[*roll.FileError](err); ok {
-		return nil, problem.Refuse(problem.ClassBad, "bad-roll", bad.Hint, "the list cannot be read: %s", bad.Message)
+		return nil, bad.Refusal("bad-roll", "the list")
 	}
 	if err != nil {
 		return nil, err
@@ -217,11 +217,19 @@ func (u *Update) Err() error {
 	return problem.Refuse(problem.ClassBad, "bad-roll", "correct the list, and try again", "the list has %s, so nothing was changed", problem.Plural(u.Wrong, "error", "errors"))
 }
 
-// Apply writes the differences atomically. Members who are missing from the file are removed only
-// if removeMissing is set. Otherwise they stay, but lose a number that the file gives to somebody
-// else. agreed is the Token of the preview that the user confirmed; it may be empty if the file
-// raises no questions.
-func (u *Update) Apply(ctx context.Context, v *vault.Vault, agreed string, removeMissing bool) error {
+// Fate says what happens to the members who are missing from a file. Neither choice is safe as a default:
+// a kept member gets a card, and a removed one loses their vote.
+type Fate string
+
+// The fates of missing members.
+const (
+	Remove Fate = "remove"
+	Keep   Fate = "keep" // they lose a number that the file gives to somebody else
+)
+
+// Apply writes the differences atomically. agreed is the Token of the preview that the user confirmed; it
+// may be empty if the file raises no questions. missing may be empty if nobody is missing.
+func (u *Update) Apply(ctx context.Context, v *vault.Vault, agreed string, missing Fate) error {
 	switch {
 	case u.Wrong > 0:
 		return u.Err()
@@ -230,6 +238,10 @@ func (u *Update) Apply(ctx context.Context, v *vault.Vault, agreed string, remov
 			problem.Plural(u.Asked, "question about the list needs", "questions about the list need")).Try(problem.GiveOption, "dry-run")
 	case agreed != "" && agreed != u.Token:
 		return problem.Refuse(problem.ClassFailure, "changed", "review the differences again", "the file or the member list has changed since the preview")
+	case len(u.Missing) > 0 && missing != Remove && missing != Keep:
+		return problem.Refuse(problem.ClassUsage, "members-missing", "keep them with the option keep-missing, or remove them",
+			"%s not in the file, so nothing was changed", problem.Plural(len(u.Missing), "member is", "members are")).
+			Try(problem.GiveOption, "remove-missing")
 	}
 	var erase []uuid.UUID
 	add := make([]vault.Entry, 0, len(u.Added)+len(u.Changed))
@@ -242,7 +254,7 @@ func (u *Update) Apply(ctx context.Context, v *vault.Vault, agreed string, remov
 		erase = append(erase, u.Changed[i].ID)
 		add = append(add, entry)
 	}
-	if removeMissing {
+	if missing == Remove {
 		for i := range u.Missing {
 			erase = append(erase, u.Missing[i].ID)
 		}

@@ -147,7 +147,7 @@ func startAddition(ctx context.Context, r *Registry, ballot string) (*importer, 
 	}
 
 	// Voters who are not in the vault are a doubt here, and no reason to refuse.
-	e := &importer{Registry: r, ask: EnterRoll{Ballot: ballot, StoreCodes: true, BesideOthers: true, trustContact: true}}
+	e := &importer{Registry: r, ask: EnterRoll{Ballot: ballot, StoreCodes: true, BesideOthers: true, readmitAll: true, trustContact: true}}
 	return e, list, e.readBallot(ctx)
 }
 

@@ -68,8 +68,11 @@ type EnterRoll struct {
 	KeepMembers bool
 	// StoreCodes keeps the codes in the vault, for [Registry.Reprint]. It is used instead of Cards.
 	StoreCodes bool
+	// Readmit names voters who were removed from the ballot and are to be added again, each by their
+	// name, number or former voter ID. Other removed voters are left out.
+	Readmit []string
 
-	skipRemoved bool // see WithoutRemoved
+	readmitAll bool // for [Registry.AddMember], which registers only the member that its user chose
 	// trustContact recognises a voter by their name and contact details alone. An import refuses such
 	// a row, but [Registry.AddMember] would only ask, and then give the voter a second card.
 	trustContact bool
@@ -106,10 +109,11 @@ type Entered struct {
 	Open     bool           `json:"open,omitempty"`  // the ballot is open already
 	Early    string         `json:"early,omitempty"` // why it is too early to print cards
 	Warnings []string       `json:"warnings,omitempty"`
+	// Removed names the people who are left out, because they were removed from the ballot.
+	Removed []string `json:"removed,omitempty"`
 
 	leavers      []Leaver       // see Leavers
 	memberDoubts []roll.Finding // see MemberDoubts
-	removed      []string       // see Removed
 }
 
 // Placed counts the voters who use one voting method.
@@ -164,7 +168,8 @@ type importRow struct {
 	// changed is set if the details in the voter's vault entry differ from the row.
 	changed bool
 	// removed is the person's last registration, if they were taken off this ballot's roll.
-	removed *ballots.Voter
+	removed    *ballots.Voter
+	readmitted bool // the request asks to add them again
 	// card is the card of a new voter.
 	card *cards.Voter
 	// key is the public key of the new card, once it has been derived.
@@ -320,7 +325,7 @@ func (e *importer) read(source listSource) error {
 	list, err := source(e, o)
 	var bad *roll.FileError
 	if errors.As(err, &bad) {
-		return problem.Refuse(problem.ClassBad, "bad-roll", bad.Hint, "the list cannot be read: %s", bad.Message)
+		return bad.Refusal("bad-roll", "the list")
 	}
 	if err != nil {
 		return err
@@ -335,7 +340,9 @@ func (e *importer) read(source listSource) error {
 	for i := range list.Rows {
 		e.rows[i].Row = &list.Rows[i]
 	}
-	e.recognise()
+	if err := e.recognise(); err != nil {
+		return err
+	}
 	slices.SortStableFunc(e.out.Findings, func(a, b roll.Finding) int { return a.Line - b.Line })
 	for i := range e.rows {
 		switch row := &e.rows[i]; {
@@ -430,7 +437,7 @@ func (e *importer) mayEnter() error {
 	case e.out.New == 0:
 	case e.ballot.Closing != nil:
 		return problem.Refuse(problem.ClassFailure, "closing", "", "the end of the ballot was announced: nobody can be registered any more")
-	case e.ballot.Opened != nil && !e.ballot.Definition.Late:
+	case e.ballot.Opened != nil && !e.ballot.Definition.AllowsLate():
 		first := slices.IndexFunc(e.rows, func(r importRow) bool { return r.voter == nil && !e.leavesOut(&r) })
 		return problem.Refuse(problem.ClassFailure, "late", "leave them out of the list; if one is on the roll by another name or birth date, write it as before",
 			"the ballot is open and takes no late registrations, and the list has %s not on the roll, the first in line %d",

@@ -12,7 +12,7 @@ import (
 
 // recognise matches rows to registered voters through the ballot's vault entries. Its findings
 // concern the existing roll, whereas package roll checks the list itself.
-func (e *importer) recognise() {
+func (e *importer) recognise() error {
 	claimed := map[string]bool{}
 	e.recogniseMembers(claimed)
 	entries := map[string][]string{} // commitments of registered people, by canonical bytes
@@ -40,6 +40,9 @@ func (e *importer) recognise() {
 	}
 	e.recogniseChanged(claimed)
 	e.recogniseRemoved()
+	if err := e.readmit(); err != nil {
+		return err
+	}
 	e.reportRemoved()
 	e.countUnlisted(claimed)
 	e.reportPossibleDuplicates()
@@ -60,6 +63,7 @@ func (e *importer) recognise() {
 			e.report(row, roll.Voter, true, roll.SameVoter, "somebody else on the roll has this voter ID", "correct it, or leave it empty: then one is made")
 		}
 	}
+	return nil
 }
 
 // besidesLanguage returns the key by which people are compared. It omits the language, which
@@ -151,9 +155,7 @@ func (e *importer) judge(row *importRow, voter *vault.Person, pair roll.Pairing,
 		f.Message = "this voter seems to be on the roll already with another number, and one of the two numbers is another voter's"
 		f.Hint = "keep the numbers that the voters were registered with, and give new voters unused ones"
 	case pair.Known < 0 || successor || weakMatch:
-		tooLateToWithdraw := fromMembers && e.out.Open
-		mayBeRenumbered := renumbered && !successor
-		f.Asks = tooLateToWithdraw || mayBeRenumbered
+		f.Asks = true
 		f.Message = "this person is added as a new voter, but resembles or replaces a voter who is on the roll already"
 		f.Hint = "both can vote unless you withdraw the earlier voter, which is possible only before the opening; do so if that voter has left, or is the same person"
 	case pair.Unsure:

@@ -121,7 +121,7 @@ func TestUpdatedMembersAreAddedOnce(t *testing.T) {
 			update := func(file string) {
 				u, err := members.Compare(r.Vault, strings.NewReader(heading+file), roll.Options{})
 				nodetest.Must(t, err)
-				nodetest.Must(t, u.Apply(t.Context(), r.Vault, u.Token, true))
+				nodetest.Must(t, u.Apply(t.Context(), r.Vault, u.Token, members.Remove))
 			}
 			ask := registry.EnterRoll{Ballot: ballot, Cards: t.TempDir()}
 			ask.Read.Otherwise = "card"
@@ -266,7 +266,7 @@ type listedVote struct {
 
 func newListedVote(t *testing.T, rows string) *listedVote {
 	draft := ballottest.Roof()
-	draft.Late = true
+	draft.Late = new(true)
 	v := &listedVote{t: t}
 	v.Registry, v.ballot = registryOf(t, nodetest.NewNode(t), draft)
 	v.update(rows)
@@ -277,7 +277,7 @@ func newListedVote(t *testing.T, rows string) *listedVote {
 func (v *listedVote) update(rows string) *members.Update {
 	u, err := members.Compare(v.Vault, strings.NewReader("number,name,email\n"+rows), roll.Options{})
 	nodetest.Must(v.t, err)
-	nodetest.Must(v.t, u.Apply(v.t.Context(), v.Vault, u.Token, true))
+	nodetest.Must(v.t, u.Apply(v.t.Context(), v.Vault, u.Token, members.Remove))
 	return u
 }
 
@@ -293,9 +293,15 @@ func (v *listedVote) addList() *registry.Entered {
 func (v *listedVote) addFile(rows string) *registry.Entered {
 	ask := registry.EnterRoll{Ballot: v.ballot, Cards: v.t.TempDir(), KeepMembers: true}
 	ask.Read.Otherwise = "card"
-	e, err := v.EnterRoll(v.t.Context(), strings.NewReader("number,name,email\n"+rows), ask, nil)
-	nodetest.Must(v.t, err)
-	return e
+	enter := func(ask registry.EnterRoll) *registry.Entered {
+		e, err := v.EnterRoll(v.t.Context(), strings.NewReader("number,name,email\n"+rows), ask, nil)
+		nodetest.Must(v.t, err)
+		return e
+	}
+	dryRun := ask
+	dryRun.DryRun = true
+	ask.Agreed = enter(dryRun).Agree
+	return enter(ask)
 }
 
 // wantHint adds the member list, which must leave one member out with the given hint.
@@ -310,12 +316,17 @@ func TestChangedNumbersRegisterNobodyTwice(t *testing.T) {
 	t.Parallel()
 	r, ballot := registryOf(t, nodetest.NewNode(t), ballottest.Roof())
 	dir := t.TempDir()
-	_, _, err := enter(t, r, ballot, dir, "number,name,card\n01,Ann,card\n02,Bob,card\n")
+	_, _, err := enter(t, r, ballot, dir, "number,name,card,email\n01,Ann,card,\n02,Bob,card,bob@example.org\n")
 	nodetest.Must(t, err)
 
 	got, found, err := enter(t, r, ballot, dir, "number,name,card\n1,Ann,card\n2,Bob,card\n")
 	if err != nil || got.New != 0 {
 		t.Errorf("without leading zeros: %+v, %s, %v", got, found, err)
+	}
+
+	got, _, err = enter(t, r, ballot, dir, "number,name,card,email\n1,Ann,card,\n20,Bob,card,bob@example.org\n")
+	if err != nil || got.Asked != 1 {
+		t.Errorf("a corrected number raises no question: %+v, %v", got, err)
 	}
 
 	_, found, err = enter(t, r, ballot, dir, "number,name,card\n01,Al,card\n02,Ann,card\n03,Bob,card\n")

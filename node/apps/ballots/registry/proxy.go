@@ -26,7 +26,7 @@ type Proxy struct {
 	DryRun   bool
 }
 
-// GiveProxy grants or revokes a proxy. Cards and desks are unchanged.
+// GiveProxy grants or revokes the proxy of a desk's voter. A card voter needs a [Reissue] instead.
 func (r *Registry) GiveProxy(ctx context.Context, of Proxy, p problem.Progress) (*ballots.Acted, error) {
 	voter, err := r.FindVoter(ctx, of.Ballot, of.Voter, p)
 	if err != nil {

@@ -18,7 +18,7 @@ func describeBallot(a *cards.About, b *ballots.BallotStatus) {
 	d := b.Definition
 	a.ID, a.First, a.Title, a.Test, a.BallotLanguage = b.ID, b.First(), b.Title, b.Test, locale.Spoken(b.Language)
 	a.Opens, a.Closes, a.Zone, a.Contact = d.Opens, d.Closes, d.Zone, d.Contact
-	a.Autoclose = d.Autoclose
+	a.Autoclose = d.ClosesItself()
 	a.Secret, a.Weights, a.Overwrite, a.Questions = d.Sealed != nil, d.Weights, -1, nil
 	if d.Overwrite != nil {
 		a.Overwrite = *d.Overwrite

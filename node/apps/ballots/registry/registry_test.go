@@ -161,13 +161,14 @@ func TestEnterRoll(t *testing.T) {
 		t.Errorf("a voter who votes elsewhere by the list: %+v, %v", got, err)
 	}
 
-	// Whoever was taken off the roll comes onto it again, with another voter ID and card.
+	// Whoever was taken off the roll can be readmitted, with another voter ID and card.
 	voters, err := r.Voters(t.Context(), registry.OfVoters{Ballot: ballot, Desk: "card"}, nil)
 	nodetest.Must(t, err)
 	ballottest.Act(t, r.Elections, ballots.Act{Action: election.ActionWithdraw, Ballot: ballot, Voter: voters[0].VoterID})
-	got, found, err = enter(t, r, ballot, dir, heading+"Ana Núñez;1980-02-29;1;Old Road 1;1;card;;\n")
-	if err != nil || got.New != 1 || found != "2 off-the-roll false" {
-		t.Errorf("again: %+v %s: %v", got, found, err)
+	again := registry.EnterRoll{Ballot: ballot, Cards: dir, Readmit: []string{voters[0].VoterID}}
+	got, err = r.EnterRoll(t.Context(), strings.NewReader(heading+"Ana Núñez;1980-02-29;1;Old Road 1;1;card;;\n"), again, nil)
+	if err != nil || got.New != 1 {
+		t.Errorf("again: %+v: %v", got, err)
 	}
 	if n := cardsHold(t, r, ballot, dir); n != 6 {
 		t.Errorf("%d voters", n)

@@ -51,7 +51,7 @@ func TestRemind(t *testing.T) {
 	nodetest.Must(t, err)
 	rows, err := csv.NewReader(strings.NewReader(strings.TrimPrefix(string(raw), "\ufeff"))).ReadAll()
 	nodetest.Must(t, err)
-	for i, want := range [][]string{{"Name", "Text"}, {"Ana Núñez", "bis zum 2. Januar 2030, 20:00 Europe/Berlin", "https://vote.example.org/de und"}, {"Béla", "Guten Tag Béla,"}, {"Cem", "Wahllokal ab: Town hall"},
+	for i, want := range [][]string{{"Name", "Text"}, {"Ana Núñez", "endet am 2. Januar 2030, 20:00 Europe/Berlin", "https://vote.example.org/de und"}, {"Béla", "Guten Tag Béla,"}, {"Cem", "Wahllokal ab: Town hall"},
 		{"Eva", "مرحبًا Eva", "https://vote.example.org/ar"}, {"Eva", "eva@example.org", "وكيل عن Fay"}} {
 		line := strings.Join(rows[i], "\t")
 		for _, part := range want {

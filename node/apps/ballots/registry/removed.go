@@ -8,20 +8,12 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/roll"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
-
-// WithoutRemoved returns a request that leaves out everybody who was removed from the ballot.
-// [Registry.AddMember] puts such a person back. Other requests add them again, with a warning.
-func WithoutRemoved(ask EnterRoll) EnterRoll {
-	ask.skipRemoved = true
-	return ask
-}
-
-// Removed returns the names of the people whom a [WithoutRemoved] request leaves out.
-func (e *Entered) Removed() []string { return e.removed }
 
 // readEarlierRemovals adds the voters who were removed before the ballot was amended. An amendment
 // copies only the active registrations.
@@ -97,9 +89,9 @@ func (e *importer) recogniseRemoved() {
 
 	pairs, _ := roll.Match(removed, people, linked)
 	for i, pair := range pairs {
-		// A newcomer may have inherited the number or the address of a removed voter.
-		if pair.Known >= 0 && !roll.Unrelated(removed[pair.Known], people[i]) {
-			rows[i].removed = laterRegistration(rows[i].removed, registrations[pair.Known])
+		// A removed voter may have a new number, but a newcomer may have inherited their number or address.
+		if at := max(pair.Known, pair.Like); at >= 0 && !roll.Unrelated(removed[at], people[i]) {
+			rows[i].removed = laterRegistration(rows[i].removed, registrations[at])
 		}
 	}
 }
@@ -113,20 +105,52 @@ func (e *importer) memberOf(row int) uuid.UUID {
 }
 
 // leavesOut reports whether the request skips a row.
-func (e *importer) leavesOut(row *importRow) bool { return e.ask.skipRemoved && row.removed != nil }
+func (e *importer) leavesOut(row *importRow) bool {
+	return row.removed != nil && !row.readmitted && !e.ask.readmitAll
+}
 
-// reportRemoved names each removed voter on the list, and says what happens to them.
+// readmit marks the rows of the removed voters whom the request names.
+func (e *importer) readmit() error {
+	for _, name := range e.ask.Readmit {
+		var removed []*importRow
+		isKnown := e.ids[name] // a repeated request finds the voter registered
+		for i := range e.rows {
+			if row := &e.rows[i]; row.isCalled(name) {
+				isKnown = true
+				if row.removed != nil {
+					removed = append(removed, row)
+				}
+			}
+		}
+
+		switch {
+		case !isKnown:
+			return problem.Refuse(problem.ClassNotFound, "not-registered", "check the spelling",
+				"nobody on the list has the name, number or voter ID %q", record.Shorten(name))
+		case len(removed) > 1:
+			return problem.Refuse(problem.ClassUsage, "ambiguous", "give the member's number",
+				"%d removed voters are called %q", len(removed), record.Shorten(name))
+		case len(removed) == 1:
+			removed[0].readmitted = true
+		}
+	}
+	return nil
+}
+
+// isCalled reports whether text is the person's name or number, or the voter ID from which they were removed.
+func (row *importRow) isCalled(text string) bool {
+	hasNumber := text != "" && text == row.Person.Number
+	hadID := row.removed != nil && text == row.removed.VoterID
+	return hasNumber || hadID || vault.PersonKey(text) == vault.PersonKey(row.Person.Name)
+}
+
+// reportRemoved names the removed voters who are left out, and refuses them as proxies.
 func (e *importer) reportRemoved() {
 	for i := range e.rows {
 		row := &e.rows[i]
 		if e.leavesOut(row) {
-			e.out.removed = append(e.out.removed, row.Person.Name)
+			e.out.Removed = append(e.out.Removed, row.Person.Name)
 			continue
-		}
-
-		if row.removed != nil {
-			e.report(row, roll.At, false, "off-the-roll", "this voter was taken off the roll, and would be added again", "check that this is intended")
-			e.out.Warnings = append(e.out.Warnings, row.Person.Name+" was removed from this vote, and this list adds them again")
 		}
 		if row.voter == nil && row.Holder > 0 && e.leavesOut(&e.rows[row.Holder-1]) {
 			e.report(row, roll.Proxy, true, roll.BadProxy, "this voter's proxy was removed from this vote", "name another proxy, or add that member again first")

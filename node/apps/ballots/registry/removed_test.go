@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/ballottest"
 )
@@ -16,7 +17,7 @@ import (
 func rollWithoutCy(t *testing.T) (*registry.Registry, registry.EnterRoll) {
 	t.Helper()
 	draft := ballottest.Roof()
-	draft.Proxies = 1
+	draft.Proxies = 2
 	r, _ := registryOf(t, nodetest.NewNode(t), draft)
 
 	ask := registry.EnterRoll{Ballot: draft.Title, StoreCodes: true, KeepMembers: true}
@@ -30,20 +31,43 @@ func rollWithoutCy(t *testing.T) (*registry.Registry, registry.EnterRoll) {
 	return r, ask
 }
 
-func TestRemovedVoterIsAddedAgainWithAWarning(t *testing.T) {
+func TestRemovedVoterReturnsOnlyByName(t *testing.T) {
 	t.Parallel()
 	r, ask := rollWithoutCy(t)
 
-	e, err := r.EnterMembers(t.Context(), ask, nil)
-	nodetest.Must(t, err)
-	if e.New != 1 || !strings.Contains(strings.Join(e.Warnings, "\n"), "Cy Young was removed from this vote") {
-		t.Errorf("%d voters were added, with the warnings %q", e.New, e.Warnings)
+	for _, c := range []struct {
+		readmit []string
+		added   int
+		leftOut []string
+	}{
+		{leftOut: []string{"Cy Young"}},
+		{readmit: []string{"Ana Lee"}, leftOut: []string{"Cy Young"}},
+		{readmit: []string{"cy young"}, added: 1},
+		{readmit: []string{"2"}},
+		{},
+	} {
+		ask.Readmit = c.readmit
+		e, err := r.EnterMembers(t.Context(), ask, nil)
+		nodetest.Must(t, err)
+		if e.New != c.added || !slices.Equal(e.Removed, c.leftOut) {
+			t.Errorf("readmitting %q added %d voters, and left out %q", c.readmit, e.New, e.Removed)
+		}
 	}
 
-	e, err = r.EnterMembers(t.Context(), ask, nil)
+	ask.Readmit = []string{"Cy Yung"}
+	if _, err := r.EnterMembers(t.Context(), ask, nil); err == nil || explain.Error(err).Reason != "not-registered" {
+		t.Errorf("a misspelt name: got %v", err)
+	}
+}
+
+func TestRemovalOutlastsANewNumber(t *testing.T) {
+	t.Parallel()
+	r, ask := rollWithoutCy(t)
+	ask.KeepMembers = false
+	e, err := r.EnterRoll(t.Context(), strings.NewReader("name,number\nCy Young,14\n"), ask, nil)
 	nodetest.Must(t, err)
-	if len(e.Warnings) > 0 {
-		t.Errorf("a voter who is back causes the warnings %q", e.Warnings)
+	if e.New != 0 || !slices.Equal(e.Removed, []string{"Cy Young"}) {
+		t.Errorf("%d voters were added, and %q left out", e.New, e.Removed)
 	}
 }
 
@@ -55,17 +79,16 @@ func TestRemovalOutlastsAnAmendment(t *testing.T) {
 	amended.Contact = "the secretary"
 	ballottest.Act(t, r.Elections, ballots.Act{Action: ballots.ActionAmend, Ballot: ask.Ballot, Draft: amended})
 
-	e, err := r.EnterMembers(t.Context(), registry.WithoutRemoved(ask), nil)
+	e, err := r.EnterMembers(t.Context(), ask, nil)
 	nodetest.Must(t, err)
-	if e.New != 0 || !slices.Equal(e.Removed(), []string{"Cy Young"}) {
-		t.Errorf("%d voters were added, and %q left out", e.New, e.Removed())
+	if e.New != 0 || !slices.Equal(e.Removed, []string{"Cy Young"}) {
+		t.Errorf("%d voters were added, and %q left out", e.New, e.Removed)
 	}
 }
 
 func TestLeavingOutARemovedVoterKeepsTheProxiesOfOthers(t *testing.T) {
 	t.Parallel()
 	r, ask := rollWithoutCy(t)
-	ask = registry.WithoutRemoved(ask)
 	const list = "name,number,email,proxy\nCy Young,2,cy@example.org,\nDee Dee,3,,\nEli Fox,4,,"
 
 	if e, err := r.EnterRoll(t.Context(), strings.NewReader(list+"Cy Young\n"), ask, nil); err == nil || e.Wrong != 1 {
@@ -81,17 +104,20 @@ func TestLeavingOutARemovedVoterKeepsTheProxiesOfOthers(t *testing.T) {
 	}
 }
 
-func TestChangeOfProxyWarnsThatTheCardStaysValid(t *testing.T) {
+func TestChangeOfProxyNeedsANewCard(t *testing.T) {
 	t.Parallel()
 	r, ask := rollWithoutCy(t)
-	_, err := r.EnterRoll(t.Context(), strings.NewReader("name,number\nDee Dee,3\nEli Fox,4\n"), ask, nil)
+	_, err := r.EnterRoll(t.Context(), strings.NewReader("name,number,proxy\nDee Dee,3,\nEli Fox,4,Dee Dee\n"), ask, nil)
 	nodetest.Must(t, err)
 
-	for _, holder := range []string{"Dee Dee", "Eli Fox", ""} {
-		done, err := r.GiveProxy(t.Context(), registry.Proxy{Ballot: ask.Ballot, Voter: "Ana Lee", Holder: holder, InPerson: holder == ""}, nil)
-		nodetest.Must(t, err)
-		if !strings.Contains(strings.Join(done.Warnings, "\n"), "whoever has the card") {
-			t.Errorf("giving the vote to %q warns %q", holder, done.Warnings)
+	for change, of := range map[string]registry.Proxy{
+		"appointed": {Voter: "Ana Lee", Holder: "Dee Dee"},
+		"moved":     {Voter: "Eli Fox", Holder: "Ana Lee"},
+		"ended":     {Voter: "Eli Fox", InPerson: true},
+	} {
+		of.Ballot = ask.Ballot
+		if _, err := r.GiveProxy(t.Context(), of, nil); err == nil || explain.Error(err).Reason != "same-card" {
+			t.Errorf("a proxy is %s: got %v", change, err)
 		}
 	}
 }

@@ -98,17 +98,6 @@ func (h *heading) score() (n int) {
 	return n
 }
 
-// knownWords returns the number of recognised columns plus the number spelled exactly right.
-func (h *heading) knownWords() int {
-	n := h.score()
-	for _, cell := range h.cells {
-		if known().spelled[strings.ToLower(strings.TrimSpace(cell))] {
-			n++
-		}
-	}
-	return n
-}
-
 // readHeading interprets a row as the header row.
 func readHeading(line int, cells []string, given map[string]Column) *heading {
 	h := &heading{line: line, columns: make([]Column, len(cells)), cells: slices.Clone(cells), said: make([]bool, len(cells)), own: isOwn(cells)}

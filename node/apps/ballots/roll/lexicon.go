@@ -14,7 +14,6 @@ var wordsText string
 // lexicon holds the normalised words of words.txt, in all languages.
 type lexicon struct {
 	columns map[string]Column // by [headingKey]
-	spelled map[string]bool   // headings with their accents, for detecting the encoding
 
 	anyNumber map[string]bool // generic headings such as "No."
 	card      map[string]bool // words for card
@@ -49,7 +48,7 @@ var known = sync.OnceValue(func() *lexicon {
 		return all
 	}
 	l := &lexicon{
-		columns: map[string]Column{}, spelled: map[string]bool{},
+		columns:   map[string]Column{},
 		anyNumber: set("*any-number", headingKey), card: set("*card", headingKey),
 		totals: set("*total", headingKey), sums: set("*sum", headingKey),
 		pages: set("*page", vault.Fold), remarks: set("*remark", vault.Fold), vacant: set("*vacant", vault.Fold), gone: set("*gone", vault.Fold),
@@ -68,7 +67,6 @@ var known = sync.OnceValue(func() *lexicon {
 			continue
 		}
 		for _, word := range list {
-			l.spelled[word] = true
 			if key := headingKey(word); key != "" {
 				l.columns[key] = column
 			}

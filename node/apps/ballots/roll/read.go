@@ -52,7 +52,7 @@ type Options struct {
 	// Columns maps unknown or misleading headings to their meaning. Headings are compared after
 	// [vault.Fold].
 	Columns map[string]Column
-	// Encoding is one of [Encodings]. If empty, it is detected from the bytes and the headings.
+	// Encoding is one of [Encodings]. It is needed unless the file is UTF-8 or has a byte order mark.
 	Encoding string
 	// Sheet names the workbook's sheet. It may be empty if only one sheet looks like a list of
 	// people.
@@ -190,11 +190,6 @@ func readTable(raw []byte, o Options, omit map[int]bool) (t *table, name string,
 	if err := t.indexDesks(); err != nil {
 		return nil, "", err
 	}
-	guessedWestern := o.Encoding == "" && (name == "latin-1" || name == "windows-1252")
-	if guessedWestern && sheet.Doubtful(t.text) {
-		t.add(Finding{Line: t.heading.line, Wrong: true, Reason: Garbled,
-			Message: "letters of the file are not what " + name + " would make of them: it seems to have another encoding", Hint: sheet.SaveAsUTF8})
-	}
 	return t, name, t.readRows()
 }
 
@@ -202,15 +197,6 @@ func readTable(raw []byte, o Options, omit map[int]bool) (t *table, name string,
 // encoding or format.
 func tableOf(raw []byte, o Options) (found *table, name string, err error) {
 	if !sheet.IsWorkbook(raw) {
-		if o.Encoding == "" {
-			o.Encoding = sheet.EncodingByWords(raw, func(text string) int {
-				t, err := newTable(text, o)
-				if err != nil {
-					return 0
-				}
-				return t.heading.knownWords()
-			})
-		}
 		text, name, err := sheet.Text(raw, o.Encoding)
 		if err != nil {
 			return nil, "", err
@@ -339,26 +325,22 @@ func (t *table) findHeading() error {
 			return sheet.Unreadable("there is no such separator", "it is a semicolon, a comma, a tab or |")
 		}
 	}
-	best := -1
-	for _, comma := range candidates {
-		r := t.reader(comma)
-		for range headingWithin {
-			cells, err := r.Read()
-			if errors.Is(err, io.EOF) {
-				break
-			}
-			if err != nil || len(cells) > MaxCells {
-				continue
-			}
-			if h := readHeading(t.line(r), cells, given); h.named() && h.score() > best {
-				best, t.heading, t.comma = h.score(), h, comma
-			}
+	read := func(row sheet.Heading) *heading { return readHeading(row.Line+t.skipped, row.Cells, given) }
+	found, ok := sheet.FindHeading(t.text, candidates, headingWithin, func(row sheet.Heading) int {
+		if len(row.Cells) > MaxCells {
+			return 0
 		}
-	}
-	if t.heading == nil {
+		if h := read(row); h.named() {
+			return 1 + h.score()
+		}
+		return 0
+	})
+	if !ok {
 		return sheet.Unreadable(fmt.Sprintf("no column among the first %d lines has the heading of a name", headingWithin),
 			"the first line says what the columns are, such as: name; date of birth; number; e-mail. Another heading can be given for the name")
 	}
+	t.heading = read(found)
+	t.comma = found.Separator
 	t.checkWeights()
 	if t.opts.Members {
 		t.dropBallotColumns()

@@ -57,6 +57,16 @@ func described(r *Roll, err error) string {
 	return out.String()
 }
 
+// encodings has the answers for the files of testdata that are neither UTF-8 nor marked.
+var encodings = map[string]string{
+	"cp850.csv":         "cp850",
+	"excel-german.csv":  "windows-1252",
+	"mac-french.csv":    "latin-1",
+	"utf16be-nobom.csv": "utf-16be",
+	"utf16le-nobom.csv": "utf-16le",
+	"windows-1251.csv":  "windows-1251",
+}
+
 // TestFiles reads the files of testdata, each as a program saves it, or with what goes wrong.
 func TestFiles(t *testing.T) {
 	t.Parallel()
@@ -74,7 +84,7 @@ func TestFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := described(Read(bytes.NewReader(raw), Options{Desks: desks, Otherwise: Card, Now: now}))
+		got := described(Read(bytes.NewReader(raw), Options{Desks: desks, Otherwise: Card, Now: now, Encoding: encodings[filepath.Base(file)]}))
 		if *update {
 			if err := os.WriteFile(file+".want", []byte(got), 0o644); err != nil {
 				t.Fatal(err)
@@ -172,9 +182,11 @@ func TestOptions(t *testing.T) {
 		"iso-8859-2":   "Imi\xea,Nazwisko,Numer\n\xa3ucja,Wi\xb6niewska,7\n",
 		"windows-1254": "Ad\xfd Soyad\xfd;\xdcye numaras\xfd\nI\xfe\xfdk Y\xfdlmaz;7\n",
 	} {
-		given, told := read(text, Options{Encoding: encoding, Otherwise: Card}), read(text, Options{Otherwise: Card})
-		if len(given.Rows) != 1 || told.Encoding != encoding || fmt.Sprint(given.Rows) != fmt.Sprint(told.Rows) || strings.ContainsAny(told.Rows[0].Person.Name, "?\ufffd") {
-			t.Errorf("%s: %+v, and told by its headings %+v", encoding, given, told)
+		if r := read(text, Options{Encoding: encoding, Otherwise: Card}); len(r.Rows) != 1 || strings.ContainsAny(r.Rows[0].Person.Name, "?\ufffd") {
+			t.Errorf("%s: %+v", encoding, r)
+		}
+		if _, err := Read(strings.NewReader(text), Options{Otherwise: Card}); err == nil {
+			t.Errorf("%s is guessed", encoding)
 		}
 	}
 	for weight, want := range map[string]int64{"4.500E+01": 45, "1,20E+02": 120, "4.55E+01": 0, "1.2E+03": 0, "1.0E+99999999999999999999": 0} {

@@ -249,9 +249,9 @@ func (c *cell) setText(text string) bool {
 	case c.text == "" || c.text == "-" || c.text == "–" || c.text == "—":
 		return false
 	case strings.ContainsRune(c.text, '\ufffd'):
-		c.report(true, Garbled, "characters were lost here", "type the text again, and "+sheet.SaveAsUTF8)
+		c.report(true, Garbled, "characters were lost here", "type the text again, and save the file as CSV UTF-8")
 	case strings.ContainsAny(c.text, "ÂÃâØÙ") && twice().MatchString(c.text):
-		c.report(true, Garbled, "the text seems to be UTF-8 that was read in another encoding, and saved that way", "type the text again, and "+sheet.SaveAsUTF8)
+		c.report(true, Garbled, "the text seems to be UTF-8 that was read in another encoding, and saved that way", "type the text again, and save the file as CSV UTF-8")
 	case strings.HasPrefix(c.text, "="), strings.HasPrefix(c.text, "@"):
 		c.report(true, Formula, "this is a formula, not its value", "replace formulas with their values (paste special), and save again")
 	case c.text[0] == '#' && fails().MatchString(c.text):

@@ -13,7 +13,7 @@ import (
 const LeastVotes = 10
 
 // LeastItemVotes replaces [LeastVotes] for the items of a meeting, to which the officer has consented
-// as a whole. Weights and turnout do not matter there.
+// as a whole. The chair answers for rare weights before an item opens.
 const LeastItemVotes = 3
 
 // earlyBy is how long before the planned end a closing counts as early. It allows for clocks.

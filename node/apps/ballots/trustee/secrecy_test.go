@@ -137,7 +137,7 @@ func TestAmendKeepsSecrecy(t *testing.T) {
 		amend := func(threshold int, trustees ...string) ballots.Act {
 			d := draft(trustees...)
 			if d.Sealed.Threshold = threshold; threshold == 0 {
-				d.Sealed = nil
+				d.Sealed, d.Recorded = nil, true
 			}
 			return ballots.Act{Action: ballots.ActionAmend, Draft: d}
 		}

@@ -47,7 +47,7 @@ func TestRead(t *testing.T) {
 		in, want string
 		Mapping
 	}{
-		"German":               {in: latin, want: "4 2026-12-17 125000 Jörg Öz|Spende; Gutschrift 0\n5 2026-12-18 -8050 Stadtwerke|Strom 0\n"},
+		"German":               {Mapping: Mapping{Encoding: "windows-1252"}, in: latin, want: "4 2026-12-17 125000 Jörg Öz|Spende; Gutschrift 0\n5 2026-12-18 -8050 Stadtwerke|Strom 0\n"},
 		"UTF-16":               {in: wide, want: "3 2026-12-03 -450 |Fee 0\n2 2026-12-17 500 |Gift 0\n"},
 		"newest first":         {in: plain + "2026-12-18 10:30,b,2\n2026-12-17,a,1\n2026-12-17,a,1\n", want: "4 2026-12-17 100 |a 0\n3 2026-12-17 100 |a 1\n2 2026-12-18 200 |b 0\n"},
 		"symbols":              {in: plain + "2026-12-17,,-$80.50\n2026-12-17,,($1.00)\n2026-12-17,,$ -\n2026-12-17,,Rs.50\n2026-12-17,,$.50\n2026-12-17,,S$7\n", want: "2 2026-12-17 -8050 | 0\n3 2026-12-17 -100 | 0\n5 2026-12-17 5000 | 0\n6 2026-12-17 50 | 0\n7 2026-12-17 700 | 0\n"},
@@ -67,7 +67,7 @@ func TestRead(t *testing.T) {
 		"said date":            {in: plain + "3/4/2026,,1\n", Mapping: Mapping{Dates: sheet.MonthFirst}, want: "2 2026-03-04 100 | 0\n"},
 		"told decimals":        {in: plain + "2026-12-17,,\"1,250\"\n2026-12-17,,2.50\n", want: "2 2026-12-17 125000 | 0\n3 2026-12-17 250 | 0\n"},
 		"blanks around quotes": {in: plain + "2026-12-17, \"a \"\" ,b\" ,\"1,500.00\"\t\n", want: "2 2026-12-17 150000 |a \" ,b 0\n"},
-		"cp852":                {in: "Datum za\xa3\x9ftov\xa0n\xa1;\xac\xa0stka;Text\n17.12.2026;1,00;\xfdeka\n", want: "2 2026-12-17 100 |řeka 0\n"},
+		"cp852":                {Mapping: Mapping{Encoding: "cp852"}, in: "Datum za\xa3\x9ftov\xa0n\xa1;\xac\xa0stka;Text\n17.12.2026;1,00;\xfdeka\n", want: "2 2026-12-17 100 |řeka 0\n"},
 		"the fuller date":      {in: "Settlement date,Date,Amount\n,2026-12-16,1\n,2026-12-17,-2\n2026-12-19,2026-12-18,3\n", want: "2 2026-12-16 100 | 0\n3 2026-12-17 -200 | 0\n4 2026-12-18 300 | 0\n"},
 		"paid abroad":          {in: "Date,Amount,Currency,Billing amount,Billing currency\n2026-12-17,-12.00,EUR,-13.05,USD\n", want: "2 2026-12-17 -1305 | 0\n"},
 		"partly refunded":      {in: "Date,Name,Amount,Amount Refunded\n2026-12-17,Ann,30.00,27.00\n", want: "2 2026-12-17 3000 Ann| 0\n2 2026-12-17 -2700 Ann|refund 0\n"},

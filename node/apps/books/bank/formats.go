@@ -2,15 +2,9 @@ package bank
 
 import (
 	"bytes"
-	"cmp"
-	"errors"
 	"regexp"
 	"slices"
 	"strings"
-	"unicode/utf8"
-
-	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/htmlindex"
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/base/text/sheet"
@@ -75,34 +69,6 @@ func joined(texts ...string) string {
 	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), "; ")
 }
 
-// textOf decodes a file to text. XML and SGML files declare their own encoding.
-func textOf(raw []byte, given string) (string, error) {
-	start := bytes.TrimLeft(bytes.TrimPrefix(raw, []byte(sheet.Mark)), " \t\r\n")
-	if !bytes.HasPrefix(start, []byte("<")) {
-		text, _, err := sheet.Text(raw, cmp.Or(given, sheet.EncodingByWords(raw, knownWords)))
-		if bad := new(sheet.FileError); errors.As(err, &bad) && given == "" && !errors.Is(err, sheet.ErrUnknownEncoding) {
-			return "", explainBinary(raw, bad)
-		}
-		return text, err
-	}
-	if utf8.Valid(start) {
-		return string(start), nil
-	}
-	enc, _ := htmlindex.Get("windows-1252")
-	if m := declared().FindSubmatch(start[:min(len(start), 200)]); m != nil {
-		if said, err := htmlindex.Get(string(m[1])); err == nil {
-			enc = said
-		}
-	}
-	out, err := enc.NewDecoder().Bytes(start)
-	if err != nil || enc == charmap.XUserDefined {
-		return "", sheet.Unreadable("its encoding cannot be read", askFor)
-	}
-	return string(out), nil
-}
-
-var declared = sheet.Pattern(`(?i)encoding=["']([\w.-]+)["']`)
-
 // explainBinary returns an error that identifies a binary file and says what to ask the bank for
 // instead.
 func explainBinary(raw []byte, bad *sheet.FileError) error {
@@ -144,15 +110,7 @@ func (r *parser) file(raw []byte) error {
 	if sheet.IsWorkbook(raw) {
 		return r.workbook(raw, profiles)
 	}
-	text, err := textOf(raw, r.Encoding)
-	if errors.Is(err, sheet.ErrUnknownEncoding) {
-		return r.ask("its letters are in an encoding that cannot be detected; where is the file from?",
-			Choice{"Central Europe (DOS)", Mapping{Encoding: "cp852"}},
-			Choice{"Central Europe (Windows)", Mapping{Encoding: "windows-1250"}},
-			Choice{"Western Europe (DOS)", Mapping{Encoding: "cp850"}},
-			Choice{"an old Macintosh", Mapping{Encoding: "macintosh"}},
-			Choice{"China", Mapping{Encoding: "gb18030"}})
-	}
+	text, err := r.decode(raw)
 	if err != nil {
 		return err
 	}

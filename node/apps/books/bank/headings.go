@@ -101,19 +101,8 @@ func ReadColumns(texts []string) (columns map[string]Column, ok bool) {
 //go:embed words.txt
 var wordsText string
 
-// known maps headings, normalised by [key], to their meanings. spelled holds the headings as banks
-// write them, for detecting the encoding.
-var known, spelled = sync.OnceValue(func() map[string]Column {
-	return readHeadings(wordsText)
-}), sync.OnceValue(func() map[string]bool {
-	all := map[string]bool{}
-	for _, list := range sheet.ReadWords(wordsText) {
-		for _, word := range list {
-			all[word] = true
-		}
-	}
-	return all
-})
+// known maps headings, normalised by [key], to their meanings.
+var known = sync.OnceValue(func() map[string]Column { return readHeadings(wordsText) })
 
 func readHeadings(text string) map[string]Column {
 	all := map[string]Column{}
@@ -123,16 +112,6 @@ func readHeadings(text string) map[string]Column {
 		}
 	}
 	return all
-}
-
-// knownWords counts the cells in text that are known headings.
-func knownWords(text string) (n int) {
-	for cell := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '\n' || strings.ContainsRune(sheet.Separators, r) }) {
-		if spelled()[strings.ToLower(strings.Trim(cell, "\" \r"))] {
-			n++
-		}
-	}
-	return n
 }
 
 // key normalises a heading for comparison.

@@ -43,6 +43,8 @@ type Mapping struct {
 	// fingerprint in its Headings.
 	Layouts  []Mapping `json:"layouts,omitempty"`
 	Headings string    `json:"headings,omitempty"`
+	// EncodingRemembered is set if Encoding was the answer for an earlier file.
+	EncodingRemembered bool `json:"-"`
 	// Review turns warnings into questions.
 	Review bool `json:"-"`
 	// AnyDate accepts implausible dates. It applies to one import only.
@@ -85,6 +87,13 @@ const (
 	SayEncoding problem.Option = "encoding" // one of [sheet.Encodings]
 	SayAnyDate  problem.Option = "any-date" // see [Mapping.AnyDate]
 )
+
+// Recalling returns m completed by the mapping that was stored for the account.
+func (m Mapping) Recalling(kept Mapping) Mapping {
+	all := kept.With(m)
+	all.EncodingRemembered = m.Encoding == "" && kept.Encoding != ""
+	return all
+}
 
 // With returns m merged with now, whose settings take precedence.
 func (m Mapping) With(now Mapping) Mapping {

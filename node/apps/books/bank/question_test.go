@@ -49,7 +49,7 @@ func TestQuestions(t *testing.T) {
 		{"Date,Status,Amount\n2026-11-13,Refunded,3\n", `did line 2, 3.00, with the status "Refunded", move money?`, []string{"11-13=300", "", "11-13=300"}},
 		{"Date,Description,Amount\n2026-11-13,Opening balance,90\n2026-11-14,bread,-3\n", "is line 2, 90.00, a balance or a payment?",
 			[]string{"11-14=-300", "11-13=9000 11-14=-300"}},
-		{":20:1\n:25:1\n:61:261113C5,00NTRFX\n:86:M\x81ller\n", "its letters are in an encoding that cannot be detected; where is the file from?",
+		{":20:1\n:25:1\n:61:261113C5,00NTRFX\n:86:M\x81ller\n", "line 4 is not UTF-8; which of these reads right?",
 			slices.Repeat([]string{"11-13=500"}, 5)},
 		{"Date,Amount,Gross\n2026-11-13,-3,-4\n", "how much did line 2 move?", []string{"11-13=-300", "11-13=-400"}},
 		{"Date,Credit,Charged\n2026-11-13,2,\n2026-11-14,,3\n", `the column "Charged" is not read, but could change line 3; what is it?`,

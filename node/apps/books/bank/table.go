@@ -181,26 +181,24 @@ const moreCells = 8
 // findHeader finds the row of headings that names a date and an amount, or else the first rows that
 // have both.
 func (r *parser) findHeader(text, separators string, profiles []*profile) (best header, ok bool) {
-	most := 0
-	for _, separator := range separators {
-		for line, cells := range rows(text, separator, nil) {
-			if line > headingWithin {
-				break
-			}
-			if len(cells) < 2 || slices.ContainsFunc(cells, func(cell string) bool { return isDay(shown(cell)) }) {
-				continue
-			}
-			p := matchProfile(profiles, cells)
-			columns := r.columnsOf(cells, p)
-			meanings := len(slices.Compact(slices.Sorted(slices.Values(append(columns, "")))))
-			if meanings > most && slices.Contains(columns, Date) && hasAmounts(columns) {
-				most, best = meanings, header{line, separator, slices.Clone(cells), p}
-			}
+	found, ok := sheet.FindHeading(text, separators, headingWithin, func(row sheet.Heading) int {
+		cells := row.Cells[:min(len(row.Cells), maxColumns)]
+		hasDay := slices.ContainsFunc(cells, func(cell string) bool { return isDay(shown(cell)) })
+		if row.Line > headingWithin || len(cells) < 2 || hasDay {
+			return 0
 		}
+		columns := r.columnsOf(cells, matchProfile(profiles, cells))
+		if !slices.Contains(columns, Date) || !hasAmounts(columns) {
+			return 0
+		}
+		return len(slices.Compact(slices.Sorted(slices.Values(append(columns, ""))))) // the number of meanings
+	})
+	if ok {
+		cells := found.Cells[:min(len(found.Cells), maxColumns)]
+		return header{found.Line, found.Separator, cells, matchProfile(profiles, cells)}, true
 	}
-	if most > 0 {
-		return best, true
-	}
+
+	most := 0
 	for _, isAmount := range []func(string) bool{isMoney, isNumber} {
 		for _, separator := range separators {
 			if h, n := r.findRows(text, separator, isAmount); n > most {

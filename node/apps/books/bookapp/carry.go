@@ -23,6 +23,15 @@ const carryPatience = 20 * time.Second
 // Carried is closed when users and backups need not wait for books to be carried any longer.
 func (a *App) Carried() <-chan struct{} { return a.carried }
 
+// Writable reports whether the node can write, and has continued the books of earlier networks.
+func (a *App) Writable(ctx context.Context) bool {
+	if a.host.MayWrite() != nil {
+		return false
+	}
+	must, _ := a.Unchecked().MustCarry(ctx) // writing to the book reports any error
+	return !must
+}
+
 // carryBooks continues the books of earlier networks, until this node has done its part or ctx is done.
 func (a *App) carryBooks(ctx context.Context) {
 	b := a.writing(a.host.AutomaticWriter())

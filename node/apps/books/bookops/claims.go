@@ -55,6 +55,21 @@ var (
 			}
 			return taxclaim.Record(ctx, bookvault.NewStore(t.Vault), draft, in.Digest)
 		})
+	// ClaimFile is like TaxClaim, for a claim that the caller writes to a file.
+	ClaimFile = operations.Define(&Table, operations.Changing("tax claim written", users.Treasurer),
+		func(ctx context.Context, c *operations.Call, t *treasury.Treasury, in ClaimQuestion) (*taxclaim.ClaimDraft, error) {
+			draft, err := draftClaim(ctx, c, t, in)
+			if err != nil {
+				return nil, err
+			}
+			return draft, taxclaim.NoteWritten(ctx, bookvault.NewStore(t.Vault), draft)
+		})
+	MarkClaimSent = onClaims(operations.Changing("tax claim recorded", users.Treasurer).
+			InAPI("POST /books/{book}/tax-claims/{number}/sent", "Record that the file of the unmarked claim was sent, with the gifts that it had."),
+		func(ctx context.Context, c *operations.Call, t *treasury.Treasury, in ClaimNumber) (taxclaim.RecordedClaim, error) {
+			c.On = in.Book
+			return taxclaim.MarkSent(ctx, t.Books, bookvault.NewStore(t.Vault), books.BookQuestion{Book: in.Book}, in.Number)
+		})
 	WithdrawClaim = onClaims(operations.Changing("tax claim withdrawn", users.Treasurer).
 			InAPI("DELETE /books/{book}/tax-claims/{number}", "Withdraw a recorded claim, so that its gifts can be claimed again."),
 		func(ctx context.Context, c *operations.Call, t *treasury.Treasury, in ClaimNumber) (taxclaim.RecordedClaim, error) {

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/nodetest"
 )
 
@@ -52,7 +53,7 @@ func (y *importer) planOf(in treasury.Importing, statement string, guess func([]
 
 	var plan bytes.Buffer
 	nodetest.Must(y.t, out.Plan(&plan))
-	answers, err := treasury.ReadPlan(strings.NewReader(strings.NewReplacer(edit...).Replace(plan.String())))
+	answers, err := treasury.ReadPlan(sheet.File{Reader: strings.NewReader(strings.NewReplacer(edit...).Replace(plan.String()))})
 	nodetest.Must(y.t, err)
 	return answers
 }
@@ -164,7 +165,7 @@ func TestOptionsReplaceTheMarkedCellsOfAnOlderPlan(t *testing.T) {
 			line := y.importWithPlan(treasury.Importing{DryRun: true}, statement).Lines[0]
 			ref := line.BankRef + "/" + line.Mark + mark("Projects") + mark("General") + mark("pumps")
 			plan := "amount,what,account,fund,category,reference\n" + strings.ReplaceAll(c.rows, "REF", ref)
-			answers, err := treasury.ReadPlan(strings.NewReader(plan))
+			answers, err := treasury.ReadPlan(sheet.File{Reader: strings.NewReader(plan)})
 			nodetest.Must(t, err)
 
 			out := y.importWithPlan(treasury.Importing{To: "Aid", Fund: "Youth", Category: "misc", Answers: answers}, statement)

@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/nodetest"
 )
 
@@ -101,7 +102,7 @@ func TestPlansAndGroupsGetGuesses(t *testing.T) {
 			var plan bytes.Buffer
 			nodetest.Must(t, inbox.Plan(&plan))
 			marked := strings.Contains(plan.String(), "only a guess")
-			answers, err := treasury.ReadPlan(&plan)
+			answers, err := treasury.ReadPlan(sheet.File{Reader: &plan})
 			nodetest.Must(t, err)
 
 			_, err = y.tryDeciding(treasury.Decisions{Plan: answers})

@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -67,7 +68,7 @@ func TestAnswers(t *testing.T) {
 		}
 		answered = strings.Replace(answered, edit[0], edit[1], 1)
 	}
-	answers, err := treasury.ReadPlan(strings.NewReader(strings.ReplaceAll(answered, ",", ";"))) // as spreadsheets elsewhere save it
+	answers, err := treasury.ReadPlan(sheet.File{Reader: strings.NewReader(strings.ReplaceAll(answered, ",", ";"))}) // as spreadsheets elsewhere save it
 	nodetest.Must(t, err)
 	_, got = take(treasury.Importing{Account: "Bank", Answers: answers, LeaveRest: true}, november+"2026-11-08,Late,gift,9\n")
 	same(got, "2 booked gift,Amina Haddad,Gifts,Wells,; 3 booked payment,City Energy,Office,General,energy; 4 booked gift,=1+1,Gifts,General,; 5 booked transfer,Amex,Card,General,; 6 skipped skip,Somebody,,,; 7 booked gift,Ann,Gifts,Wells,; 8 booked payment,City Energy,Office,General,energy; 9 skipped skip,Late,,,; ")
@@ -95,7 +96,7 @@ func TestAnswers(t *testing.T) {
 		t.Fatalf("the rules have no such rule:\n%s", changed)
 	}
 	changeRules := func(table string) (*classify.Rules, error) {
-		edit, err := treasury.ReadRules(strings.NewReader(table))
+		edit, err := treasury.ReadRules(sheet.File{Reader: strings.NewReader(table)})
 		if err != nil {
 			return nil, err
 		}

@@ -332,7 +332,7 @@ func (m *balanceModel) checkMistake() {
 	}))
 	ref := pick(m.feedModel, refs...)
 
-	mistake := pick(m.feedModel, "cancelled", "mistyped", "second opening", "invented", "missing file")
+	mistake := pick(m.feedModel, "cancelled", "mistyped", "invented", "missing file")
 	position := 0
 	switch mistake {
 	case "cancelled":
@@ -341,8 +341,6 @@ func (m *balanceModel) checkMistake() {
 	case "mistyped":
 		position = max(0, positions[ref])
 		m.act(books.BookAct{Correct: &books.NewCorrection{Ref: ref, Amount: "1234"}})
-	case "second opening":
-		m.open(pick(m.feedModel, "2025-09-01", "2025-11-01"), "500", "General")
 	case "invented":
 		m.typeIn("donation", "2025-09-20", "10")
 	case "missing file":

@@ -20,6 +20,7 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
@@ -125,7 +126,6 @@ func (k *debtKeeper) correctTheYear() {
 		if !k.inConsole && mayMove && k.random.IntN(2) == 0 {
 			c.Date = modelYear.String()
 		} else {
-			c.InYear = true
 		}
 		k.act(books.BookAct{Correct: &c})
 	}
@@ -250,7 +250,7 @@ func (k *debtKeeper) editPlan(m *trueMonth, plan *bytes.Buffer) map[string]model
 
 	plan.Reset()
 	nodetest.Must(k.t, csv.NewWriter(plan).WriteAll(edited))
-	answers, err := treasury.ReadPlan(plan)
+	answers, err := treasury.ReadPlan(sheet.File{Reader: plan})
 	nodetest.Must(k.t, err)
 	return answers
 }

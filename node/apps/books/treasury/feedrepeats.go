@@ -149,7 +149,7 @@ func (t *Treasury) answerDoubled(ctx context.Context, d *Decisions, p problem.Pr
 		}
 
 		// If this is interrupted, the cancelled line waits with its question.
-		if _, err := ix.reverseLines(ctx, refs, false, p); err != nil {
+		if err := ix.reverseLines(ctx, refs, false, p); err != nil {
 			return err
 		}
 		if err := ix.merge(ctx, a, merged); err != nil {

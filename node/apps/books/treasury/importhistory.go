@@ -74,8 +74,6 @@ type PastImport struct {
 
 	// Warnings says what a reversal cannot restore.
 	Warnings []string `json:"warnings,omitempty"`
-	// ToDo is as in [books.BookActed].
-	ToDo map[string]*problem.ToDo `json:"to_do,omitempty"`
 
 	position int
 	notes    []uuid.UUID // the vault entries of the import's rules

@@ -37,7 +37,7 @@ func (t *Treasury) ImportAndRemember(ctx context.Context, in Importing, file io.
 	}
 	turns := func(m bank.Mapping) bool { return m.Out == "+" }
 	in.signRemembered = m.Out == "" && (turns(kept) || slices.ContainsFunc(kept.Layouts, turns))
-	m = kept.With(m)
+	m = m.Recalling(kept)
 
 	in.keepRules = true
 	out, err := t.Import(ctx, in, file, m, d, p)
@@ -86,7 +86,7 @@ func (t *Treasury) PreviewLayout(ctx context.Context, in Importing, file []byte,
 	}
 	account := b.Accounts[slices.IndexFunc(b.Accounts, func(a books.BookAccount) bool { return a.ID == of.OfID })]
 	m.Card = account.Class == book.Payable
-	return bank.Preview(file, account.Asset, kept.With(m)), nil
+	return bank.Preview(file, account.Asset, m.Recalling(kept)), nil
 }
 
 // CopyReadings updates the vault's copy of the node's readings. A treasurer who takes over the vault

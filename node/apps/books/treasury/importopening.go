@@ -140,7 +140,7 @@ func (w *writer) rehearseOpening() (acts []books.BookAct) {
 			t.From, t.To = t.To, t.From
 		}
 		if units != 0 {
-			acts = append(acts, books.BookAct{Post: t})
+			acts = append(acts, books.BookAct{Post: t, DryRun: true})
 		}
 	}
 	for _, part := range w.opening.parts {

@@ -103,15 +103,8 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 			"the book is closed until %v, so %s cannot be booked again by importing the file. To fix single entries, amend them instead",
 			b.Closed, problem.Plural(found.Closed, "line", "lines"))}
 	}
-	late, err := ix.reverseLines(ctx, gone, dryRun, p)
-	if err != nil {
+	if err := ix.reverseLines(ctx, gone, dryRun, p); err != nil {
 		return nil, err
-	}
-	if late > 0 {
-		warning := fmt.Sprintf("the reversals are dated in a later year, so the report for a year that is still open keeps %s. "+
-			"An entry can be reversed only once. Date the reversals in that year", problem.Plural(late, "entry", "entries"))
-		found.Warnings = append(found.Warnings, warning)
-		found.ToDo = map[string]*problem.ToDo{warning: problem.Do(problem.GiveOption, "in-year")}
 	}
 	if dryRun {
 		return &found, nil
@@ -183,24 +176,20 @@ func (ix *bookIndex) removeImport(ctx context.Context, a *model.Account, file *b
 }
 
 // reverseLines reverses the transactions of some feed lines. It tries all corrections before it
-// writes any. It returns the number of reversals that are dated in a later year than their entry,
-// although the entry's year is still open.
-func (ix *bookIndex) reverseLines(ctx context.Context, refs map[string]bool, dryRun bool, p problem.Progress) (late int, err error) {
+// writes any.
+func (ix *bookIndex) reverseLines(ctx context.Context, refs map[string]bool, dryRun bool, p problem.Progress) error {
 	if len(refs) == 0 {
-		return 0, nil
+		return nil
 	}
 	act := books.BookAct{Book: ix.Balance.ID.String(), DryRun: true}
 	var reallocations []books.BookAct
 	debtOf := map[string]string{} // for the payments that stay
-	err = ix.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: ix.question}, p, func(one *books.BookTransaction) error {
+	err := ix.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: ix.question}, p, func(one *books.BookTransaction) error {
 		if one.Settles == "" && one.SettledFirst != "" && !one.Reversed && !refs[model.EntryKey(one)] {
 			debtOf[one.Ref] = one.SettledFirst
 		}
 		if refs[model.EntryKey(one)] && !one.Reversed && one.Type != book.Correction {
-			day := books.CorrectionDate(one.Date, ix.Balance.Closed, ix.Balance.YearStart, ix.CorrectInYear)
-			if day > books.CorrectionDate(one.Date, ix.Balance.Closed, ix.Balance.YearStart, true) {
-				late++
-			}
+			day := books.CorrectionDate(one.Date, ix.Balance.Closed, ix.Balance.YearStart)
 			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Post: model.Reversal(one.Ref, day)})
 
 			// The line has returned a payment, which therefore settles its debt again.
@@ -212,24 +201,24 @@ func (ix *bookIndex) reverseLines(ctx context.Context, refs map[string]bool, dry
 		return nil
 	})
 	if err != nil || len(act.Batch) == 0 {
-		return 0, err
+		return err
 	}
 	slices.Reverse(act.Batch)
 
 	tried, err := ix.Books.Act(ctx, act, p)
 	if err != nil {
-		return 0, err
+		return err
 	}
 	for i := range tried.Batch {
 		if why := tried.Batch[i].Refused; why != nil {
 			refused := *why
 			refused.Detail = fmt.Sprintf("%s cannot be reversed, so nothing was written: %s", act.Batch[i].Post.Target, why.Detail)
 			refused.Hint = "first reverse the later imports or transactions that depend on it"
-			return 0, &refused
+			return &refused
 		}
 	}
 	if dryRun {
-		return late, nil
+		return nil
 	}
-	return late, ix.writeRecords(ctx, ix.Balance, append(act.Batch, reallocations...), p)
+	return ix.writeRecords(ctx, ix.Balance, append(act.Batch, reallocations...), p)
 }

@@ -15,6 +15,7 @@ import (
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
@@ -202,7 +203,7 @@ func TestRulesAndUndo(t *testing.T) {
 	// Editing the table keeps a rule's import, and a deleted starter rule stays deleted.
 	var table bytes.Buffer
 	nodetest.Must(t, y.rules().Page().CSV(&table))
-	edit, err := treasury.ReadRules(&table)
+	edit, err := treasury.ReadRules(sheet.File{Reader: &table})
 	nodetest.Must(t, err)
 	edit.BookQuestion = relief
 	edit.Rules = slices.Delete(edit.Rules, 1, 2)

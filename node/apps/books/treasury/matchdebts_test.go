@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
@@ -72,7 +73,7 @@ func (y *importer) bookPlanOf(inbox *treasury.Inbox) error {
 	y.t.Helper()
 	var plan bytes.Buffer
 	nodetest.Must(y.t, inbox.Plan(&plan))
-	answers, err := treasury.ReadPlan(&plan)
+	answers, err := treasury.ReadPlan(sheet.File{Reader: &plan})
 	nodetest.Must(y.t, err)
 	_, err = y.tryDeciding(treasury.Decisions{Plan: answers})
 	return err
@@ -323,7 +324,7 @@ func TestPlanWithoutGuessesBooksWhatTheRegisterDoes(t *testing.T) {
 	if n := strings.Count(plan.String(), "the same as last time"); n != 2 {
 		t.Errorf("the plan explains %d rows by earlier entries:\n%s", n, &plan)
 	}
-	answers, err := treasury.ReadPlan(&plan)
+	answers, err := treasury.ReadPlan(sheet.File{Reader: &plan})
 	nodetest.Must(t, err)
 	left, _ := planned.tryDeciding(treasury.Decisions{Plan: answers}) // the error names the lines that wait
 
@@ -510,7 +511,6 @@ func TestUndoWarnsOfClosedLines(t *testing.T) {
 		t.Errorf("%d lines are closed, and the warnings are %q", past[0].Closed, dry.Warnings)
 	}
 
-	y.CorrectInYear = true
 	y.undo("Bank", file)
 	for _, l := range y.annual("2025").Annual.Lines {
 		if l.Label == "Gifts" {

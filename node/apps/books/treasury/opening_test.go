@@ -5,10 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 const (
@@ -163,16 +166,38 @@ func TestGiftIsNotTheOpeningBalance(t *testing.T) {
 	y.expectTotals(map[string]int64{"Bank": 17})
 }
 
-func TestSecondOpeningIsPostedAndReported(t *testing.T) {
+func TestSecondOpeningIsRefused(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
 	y.open("2025-04-15", "980", "General")
-	y.act(books.BookAct{Post: &books.NewTransaction{Type: "opening", Amount: "80", Fund: "General", From: "Bank", To: books.OpeningAccount}})
 	y.expectWarnings(books.Days{}, "")
 
-	if got := fmt.Sprint(y.open("2025-03-09", "1000", "General")); !strings.Contains(got, "already has an opening balance") {
-		t.Errorf("the warnings are %s", got)
+	y.open("2025-04-15", "5", "Zakat")
+	for name, act := range map[string]books.BookAct{
+		"posted":    {Post: &books.NewTransaction{Type: "opening", Amount: "1000", Fund: "General", To: "Bank"}},
+		"overdrawn": {Post: &books.NewTransaction{Type: "opening", Amount: "80", Fund: "General", From: "Bank", To: books.OpeningAccount}},
+		"amended":   {Correct: &books.NewCorrection{Ref: "2", Fund: "General"}},
+	} {
+		act.Book = "Relief"
+		if _, err := y.Books.Act(t.Context(), act, nil); err == nil || explain.Error(err).Reason != "second-opening" {
+			t.Errorf("%s: got %v", name, err)
+		}
 	}
+
+	// Only an item that is a dry run itself may stand in for a changed balance.
+	second := &books.NewTransaction{Type: "opening", Amount: "20", Fund: "General", To: "Bank"}
+	batch := books.BookAct{Book: "Relief", DryRun: true, Batch: []books.BookAct{{Post: second}, {Post: second, DryRun: true}}}
+	tried, err := y.Books.Act(t.Context(), batch, nil)
+	nodetest.Must(t, err)
+	if tried.Batch[0].Refused == nil || tried.Batch[1].Refused != nil {
+		t.Errorf("in a batch, the refusals are %v and %v", tried.Batch[0].Refused, tried.Batch[1].Refused)
+	}
+	batch.DryRun, batch.Batch = false, batch.Batch[1:]
+	if _, err := y.Books.Act(t.Context(), batch, nil); err == nil {
+		t.Error("a rehearsal was written")
+	}
+
+	treasurytest.OpenUnchecked(t, y.Books, y.writer, "Bank", "General", 1000_00, book.Transaction{Ref: "old", Date: 20250309})
 	y.expectWarnings(books.Days{}, "(2025-04-15, 980.00 USD, opening; 2025-03-09, 1000.00 USD, opening)")
 }
 
@@ -189,7 +214,7 @@ func TestOpeningIsReversedOnItsOwnDateUnlessClosed(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
 	y.open("2025-03-09", "1000", "General")
-	y.open("2025-04-15", "980", "General")
+	y.open("2025-04-15", "980", "Zakat")
 	y.act(books.BookAct{Close: "2025-03-31"})
 	y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: "1", Ref: "closed"}})
 	y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: "2", Ref: "open"}})

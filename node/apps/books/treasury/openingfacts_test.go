@@ -171,7 +171,6 @@ func TestOnlyTheFirstOpeningExcusesAShortfall(t *testing.T) {
 		"amended":  {Correct: &books.NewCorrection{Ref: "BankRoof", Amount: "90"}},
 		"restated": {Opening: &books.NewOpening{Account: "Bank", Fund: "Roof", Amount: "90"}},
 		"redated":  {Opening: &books.NewOpening{Account: "Bank", Fund: "Roof", Amount: "50", Date: "2025-03-31"}},
-		"second":   {Post: &books.NewTransaction{Type: "opening", To: "Bank", Fund: "Roof", Date: "2025-01-31", Amount: "40"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			y := newRoofCharity(t)

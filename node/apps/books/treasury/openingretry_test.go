@@ -6,9 +6,11 @@ import (
 
 	"github.com/google/uuid"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/core/records"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 // openingRequest returns a request with a new header that states an opening balance of Bank.
@@ -57,7 +59,8 @@ func TestOpeningRefusesTwoEntriesUntilOneIsCancelled(t *testing.T) {
 	y := newCharity(t)
 	y.expectFate(openingRequest("500"), records.Stored)
 	y.expectFate(openingRequest("450"), records.Stored)
-	y.open("2025-03-01", "500", "General") // stands in for the entry that was not reversed
+	// This stands in for the entry that was not reversed.
+	treasurytest.OpenUnchecked(t, y.Books, y.writer, "Bank", "General", 500_00, book.Transaction{Ref: "old", Date: 20250301})
 
 	retry := openingRequest("400")
 	if _, err := y.Books.Act(t.Context(), retry, nil); err == nil || !strings.Contains(err.Error(), "more than one opening") {

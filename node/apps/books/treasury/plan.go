@@ -111,7 +111,7 @@ func describeImplied(l *model.ImportedLine) string {
 
 // ReadPlan parses a plan and returns its answers by line reference. Rows with the same reference are
 // the parts of a split line.
-func ReadPlan(in io.Reader) (map[string]model.Answer, error) {
+func ReadPlan(in sheet.File) (map[string]model.Answer, error) {
 	rows, _, err := csvtable.Read(in, refHeading, "what")
 	if err != nil {
 		return nil, err

@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/model"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/nodetest"
 )
 
@@ -67,7 +68,7 @@ func (p *planTable) String() string {
 
 func (p *planTable) answers(t *testing.T) map[string]model.Answer {
 	t.Helper()
-	answers, err := treasury.ReadPlan(strings.NewReader(p.String()))
+	answers, err := treasury.ReadPlan(sheet.File{Reader: strings.NewReader(p.String())})
 	nodetest.Must(t, err)
 	return answers
 }

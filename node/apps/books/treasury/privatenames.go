@@ -13,6 +13,11 @@ import (
 	"pyvnode/node/base/vault"
 )
 
+// ErrNameNeedsVault refuses a request with a name that can be neither stored nor published.
+var ErrNameNeedsVault = problem.New(problem.ClassFailure, "not-ready",
+	"nothing was booked, because the vault for the donor's or recipient's name is locked or missing",
+	`unlock the vault and send it again; or send a random UUID instead of the name, or publish the name with "named": true`)
+
 // nameField is a field of a request that holds a person's name, and would publish it.
 type nameField struct {
 	text    *string
@@ -48,8 +53,7 @@ func nameFields(a *books.BookAct, item int) (fields []nameField) {
 func HasPrivateNames(a *books.BookAct) bool { return len(nameFields(a, 0)) > 0 }
 
 // ActUnnamed is like [books.Books.Act], but keeps names out of the ledger unless they are marked as
-// public. They go into the vault, or without one are dropped with a warning. It modifies the
-// transactions of a.
+// public. They go into the vault, which must then be open. It modifies the transactions of a.
 func (t *Treasury) ActUnnamed(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
 	if err := a.Validate(); err != nil {
 		return nil, err
@@ -58,20 +62,10 @@ func (t *Treasury) ActUnnamed(ctx context.Context, a books.BookAct, p problem.Pr
 	if len(fields) == 0 {
 		return t.Books.Act(ctx, a, p)
 	}
-	if t.Vault != nil {
-		return t.storeNames(ctx, a, fields, p)
+	if t.Vault == nil {
+		return nil, ErrNameNeedsVault
 	}
-
-	for _, f := range fields {
-		*f.text = uuid.NewString() // a fund may require a recipient
-	}
-	done, err := t.Books.Act(ctx, a, p)
-	if err != nil {
-		return nil, err
-	}
-	done.Warnings = append(done.Warnings, problem.Plural(len(fields), "name was", "names were")+
-		` not stored, because the vault is locked or missing. Unlock it in the console, or publish a name with "named": true`)
-	return done, nil
+	return t.storeNames(ctx, a, fields, p)
 }
 
 // storeNames replaces the names by new vault entries, and writes the act.

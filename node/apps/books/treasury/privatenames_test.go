@@ -1,12 +1,14 @@
 package treasury_test
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
 	"github.com/google/uuid"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
 )
@@ -30,11 +32,15 @@ func TestNamesArePublishedOnlyOnRequest(t *testing.T) {
 			} {
 				a.Book = "Relief"
 				done, err := y.ActUnnamed(t.Context(), a, nil)
+				if locked && !named {
+					if !errors.Is(err, treasury.ErrNameNeedsVault) {
+						t.Errorf("a name that cannot be stored: got %v", err)
+					}
+					continue
+				}
 				nodetest.Must(t, err)
-				published := strings.Contains(string(done.Payload), "Amina Haddad")
-				warned := strings.Contains(strings.Join(done.Warnings, "\n"), "1 name was not stored")
-				if published != named || warned != (locked && !named) {
-					t.Errorf("locked %v, named %v: wrote %s with the warnings %q", locked, named, done.Payload, done.Warnings)
+				if published := strings.Contains(string(done.Payload), "Amina Haddad"); published != named {
+					t.Errorf("locked %v, named %v: wrote %s", locked, named, done.Payload)
 				}
 			}
 		}

@@ -10,7 +10,9 @@ import (
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/model"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/records"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
 )
@@ -20,6 +22,7 @@ type importer struct {
 	*treasury.Treasury
 	t       *testing.T
 	deriver vault.Deriver
+	writer  records.Writer
 }
 
 var relief = books.BookQuestion{Book: "Relief"}
@@ -30,7 +33,8 @@ func newImporter(t *testing.T, acts ...books.BookAct) *importer {
 	t.Helper()
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
-	y := &importer{treasurytest.New(t), t, d}
+	n := nodetest.NewNode(t)
+	y := &importer{treasurytest.On(t, n), t, d, n.Writer}
 	for _, a := range acts {
 		y.act(a)
 	}
@@ -103,7 +107,7 @@ func TestLineNamesFund(t *testing.T) {
 	const unclear = "2026-11-02,Oden,ZAKAT2026,4\n"
 	var plan bytes.Buffer
 	nodetest.Must(t, y.expect(dryRun, unclear, "wrong gift").Plan(&plan))
-	answers, err := treasury.ReadPlan(&plan)
+	answers, err := treasury.ReadPlan(sheet.File{Reader: &plan})
 	nodetest.Must(t, err)
 	y.expect(treasury.Importing{Answers: answers}, unclear, "wrong gift")
 
@@ -157,7 +161,7 @@ func TestPlanListsUnreadableLines(t *testing.T) {
 	if bad := out.Unreadable(); len(bad) != 1 || !strings.Contains(plan.String(), bad[0].Why) {
 		t.Errorf("unreadable lines %+v, plan:\n%s", bad, &plan)
 	}
-	if answers, err := treasury.ReadPlan(&plan); err != nil || len(answers) != 1 {
+	if answers, err := treasury.ReadPlan(sheet.File{Reader: &plan}); err != nil || len(answers) != 1 {
 		t.Errorf("%d answers, %v; want 1", len(answers), err)
 	}
 }

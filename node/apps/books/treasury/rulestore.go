@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"io"
 	"slices"
 
 	"github.com/google/uuid"
@@ -16,6 +15,7 @@ import (
 	"pyvnode/node/apps/books/treasury/csvtable"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 )
 
@@ -154,7 +154,7 @@ type RuleEdit struct {
 }
 
 // ReadRules parses an edited [classify.Rules.Page] table, or one that an earlier release wrote.
-func ReadRules(in io.Reader) (edit RuleEdit, err error) {
+func ReadRules(in sheet.File) (edit RuleEdit, err error) {
 	rows, headings, err := csvtable.Read(in, "says", "way", "what")
 	if err != nil {
 		return edit, err

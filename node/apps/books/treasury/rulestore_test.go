@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -58,7 +59,7 @@ func TestRenamedDonorKeepsTheirRule(t *testing.T) {
 
 	// The bank's "L LANE" is two people, so no rule can name the next one.
 	table := fmt.Sprintf("reference,name\n%s,Kim King\n%s,Leo Lane\n%s,Liv Lane\n", lines[0].Ref, lines[1].Ref, lines[2].Ref)
-	_, err = y.NameDonors(t.Context(), relief, strings.NewReader(table), nil)
+	_, err = y.NameDonors(t.Context(), relief, sheet.File{Reader: strings.NewReader(table)}, nil)
 	nodetest.Must(t, err)
 
 	rule.Who = "Kim King"
@@ -72,7 +73,7 @@ func TestReviewKnowsTheNewNameOfADonorFromAPlan(t *testing.T) {
 	y := newDebtor(t)
 	first := y.review("Bank", statementHeadings+"2025-03-19,MRS A LEE,standing order,30.00\n").Lines[0]
 	nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("LEE", "what=gift", "fund=Roof")))
-	_, err := y.NameDonors(t.Context(), relief, strings.NewReader("reference,name\n"+first.Ref+",Ann Lee\n"), nil)
+	_, err := y.NameDonors(t.Context(), relief, sheet.File{Reader: strings.NewReader("reference,name\n" + first.Ref + ",Ann Lee\n")}, nil)
 	nodetest.Must(t, err)
 
 	reviewed := y.review("Bank", statementHeadings+"2025-04-19,MRS A LEE,standing order,30.00\n").Lines[0]
@@ -92,7 +93,7 @@ func TestEachCorrectionOfANameAppliesToLaterGifts(t *testing.T) {
 	nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("LEE", "what=gift")))
 
 	for i, name := range []string{"Ann Lee", "Anne Leigh", "Ann Lee"} {
-		_, err := y.NameDonors(t.Context(), relief, strings.NewReader("reference,name\n"+first.Ref+","+name+"\n"), nil)
+		_, err := y.NameDonors(t.Context(), relief, sheet.File{Reader: strings.NewReader("reference,name\n" + first.Ref + "," + name + "\n")}, nil)
 		nodetest.Must(t, err)
 
 		statement := fmt.Sprintf("%s2025-%02d-19,MRS A LEE,standing order,30.00\n", statementHeadings, 4+i)

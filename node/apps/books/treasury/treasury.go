@@ -31,9 +31,6 @@ type Treasury struct {
 	// Disclosed, if not nil, has the details that other parties sent with their proposals.
 	Disclosed  *disclosure.Reader
 	Letterhead letters.Letterhead
-
-	// CorrectInYear dates the reversals of closed entries as [books.NewCorrection.InYear] does.
-	CorrectInYear bool
 }
 
 func (t *Treasury) reader() bookvault.Reader { return bookvault.NewReader(t.Vault) }

@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -136,7 +137,7 @@ func TestNotesAreNoPeople(t *testing.T) {
 	ref := y.script("Bank", statementHeadings+"2025-03-01,K KING,roof,20\n").Lines[0].Ref
 	y.review("Bank", statementHeadings+"2025-04-01,Leo Lane,,7\n")
 	table := "reference,name,declaration,not claimable\n" + ref + ",Kim King,2025-01-01,tickets\n"
-	_, err := y.NameDonors(t.Context(), relief, strings.NewReader(table), nil)
+	_, err := y.NameDonors(t.Context(), relief, sheet.File{Reader: strings.NewReader(table)}, nil)
 	nodetest.Must(t, err)
 	nodetest.Must(t, letters.SaveStationery(t.Context(), y.Books, bookvault.NewStore(y.Vault), relief, letters.Stationery{Role: "Chair"}))
 

@@ -87,9 +87,7 @@ func TestReconciliationAddsUp(t *testing.T) {
 	y.act(assertion("Bank", "2025-01-31", "108"))
 	y.expectYearEnd("108.00 between -8.00 [-30.00] 70.00 false")
 
-	if got := y.post(books.NewTransaction{Type: "correction", Target: "P"}); !strings.Contains(got, "report for 2024, which is still open") {
-		t.Errorf("the warnings are %q", got)
-	}
+	y.post(books.NewTransaction{Type: "correction", Target: "P", Date: "2025-02-01"})
 	y.act(books.BookAct{Close: "2024-12-31"})
 	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: "G", Purpose: new("Harvest")}}) // the bank sees no change
 	y.expectYearEnd("108.00 between -8.00 reversed-later -30.00 [] 70.00 true")

@@ -172,6 +172,16 @@ func (a *Accounts) Add(ctx context.Context, name, password string, flags Flags) 
 	return a.add(ctx, &account{Name: name, Flags: flags}, password, nil)
 }
 
+// AddOriginal is like [Accounts.Add] for a user whom an original client adds. They get the role
+// [Records], because every user of an original server can read.
+func (a *Accounts) AddOriginal(ctx context.Context, name, password string, administrator bool) error {
+	u := &account{Name: name, Granted: Records}
+	if administrator {
+		u.Flags = Administrator
+	}
+	return a.add(ctx, u, password, nil)
+}
+
 // AddReplicator creates a restricted account for a server that pushes records here. It may log in
 // only from the given prefixes. The errors are those of [Accounts.Add].
 func (a *Accounts) AddReplicator(ctx context.Context, name, password string, from []netip.Prefix) error {
@@ -306,7 +316,7 @@ func importInto(users map[string]*account, imported []Imported) []error {
 	return each
 }
 
-// account converts i to a stored account.
+// account converts i to a stored account, which can read records as it could on the original server.
 func (i Imported) account() (*account, error) {
 	name, err := NormalName(i.Name)
 	if err != nil {
@@ -319,7 +329,7 @@ func (i Imported) account() (*account, error) {
 	if err := cmp.Or(err, i.Flags.check(nil)); err != nil {
 		return nil, fmt.Errorf("user %q: %w", name, err)
 	}
-	u := &account{Name: name, Flags: i.Flags, Password: p.text()}
+	u := &account{Name: name, Flags: i.Flags, Granted: Records, Password: p.text()}
 	u.renew()
 	return u, nil
 }

@@ -88,6 +88,7 @@ func parse(raw []byte) (*table, error) {
 		if users[u.Name] != nil {
 			return nil, fmt.Errorf("user %q is in it twice", u.Name)
 		}
+		u.migrate()
 		if users[u.Name] = u; u.Flags.Has(Initial) {
 			initial++
 		}

@@ -42,6 +42,32 @@ func (a *Accounts) InitialUser() (string, error) {
 	return initialUser(t.users), nil
 }
 
+// DisableInitial disables the user whom an original client created with uini, and every other account
+// of the original protocol, because that user may have added it. It does nothing if there is no such
+// user, or if the operator imported them from an original server.
+func (a *Accounts) DisableInitial(ctx context.Context) error {
+	t, err := a.file.current()
+	if err != nil {
+		return err
+	}
+	initial := t.users[initialUser(t.users)]
+	if initial == nil || initial.user().Imported {
+		return nil
+	}
+	return a.file.change(ctx, func(users map[string]*account) error {
+		for name, u := range users {
+			isOriginal := u.Flags.Has(Initial) || !u.Flags.Has(WebOnly)
+			if isOriginal && !u.Flags.Has(Disabled) {
+				disabled := *u
+				disabled.Flags |= Disabled
+				disabled.renew()
+				users[name] = &disabled
+			}
+		}
+		return nil
+	})
+}
+
 func initialUser(users map[string]*account) string {
 	for name, u := range users {
 		if u.Flags.Has(Initial) {

@@ -52,7 +52,7 @@ func TestRolesAreFlags(t *testing.T) {
 	must(t, a.Add(ctx, "bob", "pw", 0))
 	must(t, a.AddReplicator(ctx, "north", "pw", []netip.Prefix{netip.MustParsePrefix("192.0.2.7/32")}))
 	must(t, a.Import(ctx, []Imported{{Name: "old", Flags: Administrator, Hash: LegacyHash(strings.Repeat("0", 72))}}))
-	for name, want := range map[string]Roles{"root": Admin, "anna": Admin, "bob": 0, "north": Pusher, "old": Admin} {
+	for name, want := range map[string]Roles{"root": Admin, "anna": Admin, "bob": 0, "north": Pusher, "old": Admin | Records} {
 		u, err := a.User(ctx, name)
 		must(t, err)
 		if u.Roles() != want {

@@ -66,9 +66,9 @@ func newToken(now time.Time, life time.Duration, readOnly bool) (t token, text s
 	return token{ID: id, Hash: hashToken(text), Made: now, Ends: now.Add(life), ReadOnly: readOnly}, text
 }
 
-// AddToken creates a token that is valid for life, and returns its text, which is not stored. It
-// also deletes the user's expired tokens. It may return [ErrNoUser], [ErrTooManyTokens] or an error
-// from [User.MayEnter].
+// AddToken creates a token that is valid for life, and returns its text, which is not stored. The
+// token of a read-only account is always read-only. AddToken also deletes the user's expired tokens.
+// It may return [ErrNoUser], [ErrTooManyTokens] or an error from [User.MayEnter].
 func (a *Accounts) AddToken(ctx context.Context, name string, life time.Duration, readOnly bool) (t Token, text string, err error) {
 	made, text := newToken(a.opts.Now(), life, readOnly)
 	err = a.change(ctx, name, func(u *account) error {
@@ -78,6 +78,9 @@ func (a *Accounts) AddToken(ctx context.Context, name string, life time.Duration
 		tokens := slices.DeleteFunc(slices.Clone(u.Tokens), func(t token) bool { return !made.Made.Before(t.Ends) })
 		if len(tokens) >= MaxTokens {
 			return ErrTooManyTokens
+		}
+		if u.ReadOnly != nil && *u.ReadOnly {
+			made.ReadOnly = true
 		}
 		u.Tokens = append(tokens, made)
 		t = made.of(u)

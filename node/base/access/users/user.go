@@ -142,6 +142,8 @@ type account struct {
 	Second   *secondFactor  `json:"second_factor,omitempty"`
 	Granted  Roles          `json:"roles,omitempty"` // roles not implied by Flags
 	Tokens   []token        `json:"tokens,omitempty"`
+	// ReadOnly makes every token of a program read-only. It is nil for people. See also [account.migrate].
+	ReadOnly *bool `json:"read_only,omitempty"`
 	// Generation is as in [User]. It is 0 for users created by an earlier version.
 	Generation uint64 `json:"generation,omitempty"`
 }

@@ -94,8 +94,8 @@ func (r *Reader) Read() ([]string, error) {
 	r.in.N = maxRow
 	cells, err := r.csv.Read()
 	if r.in.N == 0 && !r.atEnd() {
-		r.err = &FileError{fmt.Sprintf("a row after line %d is longer than %d MB", r.line, maxPiece>>20),
-			"look there for a quotation mark that is not closed"}
+		r.err = Unreadable(fmt.Sprintf("a row after line %d is longer than %d MB", r.line, maxPiece>>20),
+			"look there for a quotation mark that is not closed")
 		return nil, r.err
 	}
 	if bad, ok := errors.AsType[*csv.ParseError](err); ok {

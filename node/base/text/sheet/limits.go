@@ -37,9 +37,9 @@ func (l TextLimit) cells() int { return int(l) / 8 }
 var errLimit = errors.New("workbook exceeds a limit")
 
 func largeWorkbook(maxText TextLimit) *FileError {
-	return &FileError{
+	return Unreadable(
 		fmt.Sprintf("this workbook is too large: the limits are %d MB unpacked, %d MB of text, %d sheets, %d rows, %d columns and %d MB in one cell",
 			maxUnpacked>>20, maxText>>20, maxSheets, maxLines, maxColumns, maxPiece>>20),
-		"keep the table alone, or " + saveAsCSV,
-	}
+		"keep the table alone, or "+saveAsCSV,
+	)
 }

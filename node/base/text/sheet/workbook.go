@@ -103,7 +103,7 @@ func readSheets(raw []byte, limit TextLimit, stored bool) (sheets []Sheet, kind 
 }
 
 func brokenWorkbook() *FileError {
-	return &FileError{"this workbook is incomplete, or has a password", "open it in a spreadsheet program, and save it again, without a password; or " + saveAsCSV}
+	return Unreadable("this workbook is incomplete, or has a password", "open it in a spreadsheet program, and save it again, without a password; or "+saveAsCSV)
 }
 
 // oneSheet returns the text of the only non-empty sheet.
@@ -113,7 +113,7 @@ func oneSheet(raw []byte) (text, kind string, err error) {
 	case err != nil:
 		return "", "", err
 	case len(sheets) > 1:
-		return "", "", &FileError{fmt.Sprintf("this workbook has %d sheets with something in them", len(sheets)), "keep the one that is meant, or save it as CSV"}
+		return "", "", Unreadable(fmt.Sprintf("this workbook has %d sheets with something in them", len(sheets)), "keep the one that is meant, or save it as CSV")
 	case len(sheets) == 0:
 		return "", kind, nil
 	}

@@ -52,7 +52,7 @@ func start(t testing.TB, name string) *Service {
 // begin has a founder invite some parties, and returns their invitations as they read them.
 func begin(t testing.TB, founder *Service, parties ...string) (all []*Invitation) {
 	t.Helper()
-	must(t, founder.Begin("City election", "Office", parties, false))
+	must(t, founder.Begin("City election", "Office", parties, true))
 	for _, g := range founder.State().Plan.Guests {
 		i, err := Parse("Please join us: " + founder.Invitation(g.ID()).String() + " Yours")
 		must(t, err)
@@ -237,7 +237,7 @@ func FuzzParse(f *testing.F) {
 func TestPrivateInvitation(t *testing.T) {
 	t.Parallel()
 	founder, guest := start(t, "founder"), start(t, "oak")
-	must(t, founder.Begin("Club", "Office", []string{"Oak"}, true))
+	must(t, founder.Begin("Club", "Office", []string{"Oak"}, false))
 	i := founder.Invitation(founder.State().Plan.Guests[0].ID())
 
 	older := *i

@@ -79,7 +79,7 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 	if !s.o.Vacant() && (i.Succeeds == nil || *i.Succeeds != s.o.Network) {
 		return ErrInUse
 	}
-	if s.o.Private && !i.Private {
+	if s.mustStayPrivate() && !i.Private {
 		return ErrPublicSuccessor
 	}
 	key := s.o.Key
@@ -290,8 +290,11 @@ func (s *Service) JoinFounded(ctx context.Context, i *Invitation) error {
 	if err != nil {
 		return badInvitation("the inviting node sends a different network from the one in the invitation", "ask for a new invitation")
 	}
-	if s.o.Private && !g.Private {
+	if s.mustStayPrivate() && !g.Private {
 		return ErrPublicSuccessor
 	}
 	return s.Decide(g, i.Addrs...)
 }
+
+// mustStayPrivate reports whether the node has a private ledger that a public network would publish.
+func (s *Service) mustStayPrivate() bool { return s.o.Private && !s.o.Vacant() }

@@ -147,11 +147,12 @@ func (s *Service) begin(now *State, plan *Plan, joining *Joining) error {
 }
 
 // Begin plans a network of this party and others. Unless the current network is vacant, the new one
-// succeeds it.
-func (s *Service) Begin(network, party string, others []string, private bool) error {
-	p := &Plan{Network: strings.TrimSpace(network), Party: strings.TrimSpace(party), Private: private || s.o.Private}
+// succeeds it, and has the same readers whatever public says.
+func (s *Service) Begin(network, party string, others []string, public bool) error {
+	p := &Plan{Network: strings.TrimSpace(network), Party: strings.TrimSpace(party), Private: !public}
 	if !s.o.Vacant() {
 		p.Succeeds = &s.o.Network
+		p.Private = s.o.Private
 	}
 	if p.Network == "" || len(p.Network) > ledger.MaxName {
 		return usage("give it a name of up to 128 letters", "the network has no name, or one that is too long")

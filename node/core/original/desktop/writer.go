@@ -113,17 +113,16 @@ func (w *Writer) write(ctx context.Context, name string, count int, payload func
 	}
 	path := filepath.Join(w.Dir, name)
 	stem := strings.TrimSuffix(path, filepath.Ext(path))
-	chain, err := create(path)
+	chain, err := create(path, durable.Private)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, chain.Abort()) }() // does nothing after Commit
-	index, err := durable.Create(stem + filepath.Ext(chainfile.IndexName))
+	index, err := durable.Create(stem+filepath.Ext(chainfile.IndexName), durable.Private)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, index.Abort()) }()
-	chain.Mode, index.Mode = 0o600, 0o600
 	out := chainfile.NewWriter(chain, index, nil)
 	for i := range count {
 		header, p, err := payload(i)

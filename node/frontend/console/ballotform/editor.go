@@ -111,7 +111,6 @@ func (e *Editor) ShowForm(x *web.Exchange) error {
 	data.Form.Values.Set("header", header.String())
 	if data.Amends == nil {
 		AddQuestion(data.Form, x.URL.Query().Get("kind"))
-		data.Form.Values.Set("late", "on") // so that a forgotten member can still be added
 		if e.Practice {
 			data.Form.Values.Set(cardsField, cardsOnPaper)
 		}
@@ -189,7 +188,7 @@ func (e *Editor) saveDraft(x *web.Exchange, data *Page, draft *ballots.BallotDra
 	}
 	data.Form.Values.Del("passphrase") // the form is about to be stored
 
-	act := ballots.HoldAfterOutage(ballots.Act{Action: election.ActionDefine, Draft: draft, DryRun: true})
+	act := ballots.Act{Action: election.ActionDefine, Draft: draft, DryRun: true}
 	if data.Amends != nil {
 		act.Action, act.Ballot = ballots.ActionAmend, data.Amends.ID.String()
 		x.AllowMoreTime() // the whole roll is registered again

@@ -125,7 +125,10 @@ func FormOfDraft(d *ballots.BallotDraft) *web.Form {
 			f.Values.Set(name, "on")
 		}
 	}
-	if d.Closes == "" { // a deadline that is typed later ends voting, unless the officer unticks this
+	if d.AllowsLate() {
+		f.Values.Set("late", "on")
+	}
+	if d.Closes == "" || d.ClosesItself() { // a deadline that is typed later ends voting, unless the officer unticks this
 		f.Values.Set("autoclose", "on")
 	}
 	f.Values["desk"] = d.Desks
@@ -210,7 +213,7 @@ func fillQuestion(set func(name, value string), q ballots.DraftQuestion, d *ball
 
 // draftFlags maps the form's checkboxes to the fields of a draft.
 func draftFlags(d *ballots.BallotDraft) map[string]*bool {
-	return map[string]*bool{"autoclose": &d.Autoclose, "weights": &d.Weights, "late": &d.Late, "test": &d.Test,
+	return map[string]*bool{"weights": &d.Weights, "test": &d.Test,
 		"original": &d.Original, "personal": &d.Personal, "unopposed": &d.Unopposed}
 }
 

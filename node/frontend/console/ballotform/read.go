@@ -48,11 +48,13 @@ func readDraft(x *web.Exchange, form *web.Form, page *Page) *ballots.BallotDraft
 	for name, on := range draftFlags(d) {
 		*on = r.checked(name)
 	}
+	d.Late = new(r.checked("late"))
 	r.times(d, stored)
 	d.Contact = r.line("contact", election.MaxLabel, stored.Contact)
 	d.Proxies = r.number("proxies", 0, election.MaxProxies)
 	maxOverwrite := math.MaxInt32
-	if r.Value("votes") == VotesSecret {
+	d.Recorded = r.Value("votes") != VotesSecret
+	if !d.Recorded {
 		r.secrecy(d, page)
 		maxOverwrite = election.MaxSealedOverwrite
 	}
@@ -83,7 +85,10 @@ func (r draftReader) times(d, stored *ballots.BallotDraft) {
 	if edited("closes") || edited("zone") {
 		d.Closes = r.Value("closes")
 	}
-	d.Autoclose = d.Autoclose && d.Closes != ""                                 // the box is ticked from the start
+	d.Autoclose = nil
+	if d.Closes != "" { // the box is ticked from the start
+		d.Autoclose = new(r.Value("autoclose") != "")
+	}
 	if closes := r.Value("closes"); closes != "" && closes < r.Value("opens") { // the format sorts by time
 		r.fail("closes", "define.early-deadline")
 	}

@@ -56,7 +56,9 @@ func (b View) HasSigned() bool {
 func (b View) Registers() bool { return b.Officer && b.Is("registrar") }
 
 // AddsMembers reports whether the ballot still takes new members.
-func (b View) AddsMembers() bool { return b.Closing == nil && (b.Opened == nil || b.Definition.Late) }
+func (b View) AddsMembers() bool {
+	return b.Closing == nil && (b.Opened == nil || b.Definition.AllowsLate())
+}
 
 // VotingWays returns the voting methods: card, and each desk.
 func (b View) VotingWays() (all []string) {

@@ -31,7 +31,7 @@ func (ts *Treasuries) Decide(x *web.Exchange, b View, d treasury.Decisions) (*pr
 	err = ts.StartJob(ImportJob(b.ID), func(ctx context.Context, p problem.Progress) (any, error) {
 		var out *treasury.Decided
 		err := ts.Vault.Use(func(open *vault.Vault) (err error) {
-			out, err = bookops.AnswerInbox.Run(ctx, caller.Showing(p), &treasury.Treasury{Books: writing, Vault: open, CorrectInYear: true}, d)
+			out, err = bookops.AnswerInbox.Run(ctx, caller.Showing(p), &treasury.Treasury{Books: writing, Vault: open}, d)
 			return err
 		})
 		if out != nil { // the job outlives the unlocked vault

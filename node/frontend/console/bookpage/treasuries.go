@@ -38,7 +38,7 @@ func (ts *Treasuries) WithNames(x *web.Exchange, do func(*treasury.Treasury) err
 
 // With calls do with a treasury that uses the given vault, which may be nil.
 func (ts *Treasuries) With(x *web.Exchange, open *vault.Vault, do func(*treasury.Treasury) error) (err error) {
-	t := &treasury.Treasury{Books: ts.Books(x), Vault: open, Letterhead: letters.Letterhead{Public: ts.Status().Public}, CorrectInYear: true}
+	t := &treasury.Treasury{Books: ts.Books(x), Vault: open, Letterhead: letters.Letterhead{Public: ts.Status().Public}}
 	if name := x.PathValue("book"); name != "" && ts.Reader().Genesis().Private {
 		b, err := t.Books.Balance(x.Context(), books.BookQuestion{Book: name}, nil)
 		t.Letterhead.MembersOnly = err != nil || ts.HidesBook(x.Context(), b.ID)

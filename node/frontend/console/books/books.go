@@ -48,7 +48,7 @@ func (h *Handlers) Routes() []web.Route {
 
 		{Pattern: "GET /books/{book}/report/{report}", Handle: h.showReport},
 		{Pattern: "POST /books/{book}/donor", Handle: h.sendDonorLetter},
-		{Pattern: "POST /books/{book}/donors", MaxBody: web.MaxUpload, Handle: h.nameDonors},
+		{Pattern: "POST /books/{book}/donors", MaxBody: 2 * web.MaxUpload, Handle: h.nameDonors},
 		{Pattern: "POST /books/{book}/tax-claim", MaxBody: web.MaxUpload, Handle: h.sendOtherClaim},
 		{Pattern: "POST /books/{book}/tax-claims", Handle: h.changeClaim},
 		{Pattern: "GET /books/{book}/schemes/{scheme}", Handle: h.sendScheme},

@@ -26,6 +26,9 @@ func (h *Handlers) changeClaim(x *web.Exchange) error {
 		if digest := x.PostFormValue("digest"); digest != "" {
 			return bookops.RecordClaim.Do(x.Context(), h.Caller(x), t, bookops.SentClaim{ClaimQuestion: q, Digest: digest})
 		}
+		if number, err := strconv.Atoi(x.PostFormValue("sent")); err == nil {
+			return bookops.MarkClaimSent.Do(x.Context(), h.Caller(x), t, bookops.ClaimNumber{Book: q.Book, Number: number})
+		}
 		if number, err := strconv.Atoi(x.PostFormValue("withdraw")); err == nil {
 			return bookops.WithdrawClaim.Do(x.Context(), h.Caller(x), t, bookops.ClaimNumber{Book: q.Book, Number: number})
 		}

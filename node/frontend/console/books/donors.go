@@ -3,7 +3,6 @@ package books
 import (
 	"bytes"
 	"cmp"
-	"io"
 
 	"golang.org/x/text/language"
 
@@ -14,6 +13,7 @@ import (
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/text/locale"
 	printed "pyvnode/node/base/text/paper"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
@@ -48,9 +48,13 @@ func (h *Handlers) donors(x *web.Exchange, d *reportData, of books.BookQuestion)
 			sheet, err = d.words.Of(bookops.ListDonors.Run(x.Context(), h.Caller(x), t, bookops.In(of.Book, d.Period)))
 			return err
 		}
+		draft := bookops.TaxClaim
+		if query := x.URL.Query(); query.Get("as") != "" && !query.Has("left-out") {
+			draft = bookops.ClaimFile
+		}
 		scheme, err := d.scheme()
 		if err == nil {
-			d.Claim, err = bookops.TaxClaim.Run(x.Context(), h.Caller(x), t, bookops.ClaimQuestion{Book: of.Book, Period: d.Period, Custom: scheme})
+			d.Claim, err = draft.Run(x.Context(), h.Caller(x), t, bookops.ClaimQuestion{Book: of.Book, Period: d.Period, Custom: scheme})
 		}
 		if err == nil {
 			sheet = d.Claim.PageIn(d.words)
@@ -85,10 +89,12 @@ func (h *Handlers) nameDonors(x *web.Exchange) error {
 		return err
 	}
 	data := reportData{View: b, text: x.Text, Kind: giftsReport, words: printed.Words{Format: x.Format()}}
-	raw, err := site.ReadUpload(x, "table")
-	if err == nil {
+	raw, err := site.ReadTable(x, "table")
+	data.Encoding = site.AskEncoding(x, raw)
+	if err == nil && data.Encoding == nil {
+		table := sheet.File{Reader: bytes.NewReader(raw), Encoding: x.PostFormValue("encoding")}
 		err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-			changed, err := bookops.NameDonors.Run(x.Context(), h.Caller(x), t, bookops.In[io.Reader](b.ID.String(), bytes.NewReader(raw)))
+			changed, err := bookops.NameDonors.Run(x.Context(), h.Caller(x), t, bookops.In(b.ID.String(), table))
 			if err == nil {
 				data.Renamed, data.Changed = true, len(changed.Gifts)
 			}
@@ -121,7 +127,7 @@ func (h *Handlers) sendOtherClaim(x *web.Exchange) error {
 	of := periodOf(x)
 	var out bytes.Buffer
 	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-		claim, err := bookops.TaxClaim.Run(x.Context(), h.Caller(x), t, bookops.ClaimQuestion{Book: x.PathValue("book"), Period: of, Custom: scheme})
+		claim, err := bookops.ClaimFile.Run(x.Context(), h.Caller(x), t, bookops.ClaimQuestion{Book: x.PathValue("book"), Period: of, Custom: scheme})
 		if err != nil {
 			return err
 		}

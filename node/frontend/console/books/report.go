@@ -56,11 +56,12 @@ type reportData struct {
 
 	Reconciliations []bookpage.Reconciliation // of the annual report
 
-	Renamed bool // an edited table of donors was uploaded
-	Changed int  // the number of gifts whose donor changed
-	Problem *problem.Problem
-	text    func(key string, pairs ...any) string
-	words   printed.Words // formats dates and amounts
+	Renamed  bool                 // an edited table of donors was uploaded
+	Changed  int                  // the number of gifts whose donor changed
+	Encoding *site.EncodingChoice // of an uploaded table; nil unless the user has to choose one
+	Problem  *problem.Problem
+	text     func(key string, pairs ...any) string
+	words    printed.Words // formats dates and amounts
 }
 
 // Variant implements [web.Varied].

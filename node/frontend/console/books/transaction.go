@@ -148,7 +148,7 @@ func (d *transactionData) correction(typed *web.Form) *books.NewCorrection {
 	}
 	value := func(name string) string { return *cmp.Or(changed(name), new(string)) }
 	return &books.NewCorrection{
-		Ref: d.Entry.Ref, Reason: validUTF8(typed.Value("reason")), Cancel: typed.Has("do", "cancel"), InYear: true,
+		Ref: d.Entry.Ref, Reason: validUTF8(typed.Value("reason")), Cancel: typed.Has("do", "cancel"),
 		Date: value("date"), Amount: value("amount"), Fund: value("fund"), From: value("from"), To: value("to"), Category: changed("category"), Purpose: changed("purpose"),
 	}
 }
@@ -218,7 +218,7 @@ func (d *transactionData) InClosedPeriod() bool { return d.Entry.Day() <= d.Clos
 
 // CorrectionDay returns the day on which the accounts would show a correction.
 func (d *transactionData) CorrectionDay() book.Date {
-	return books.CorrectionDate(d.Entry.Date, d.Closed, d.YearStart, true)
+	return books.CorrectionDate(d.Entry.Date, d.Closed, d.YearStart)
 }
 
 // PaysDebt reports whether the entry pays a bill or another debt, or collects one.

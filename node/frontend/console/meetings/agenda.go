@@ -144,7 +144,7 @@ func (h *Handlers) submitItemForm(x *web.Exchange) error {
 
 // saveItem adds an item to the agenda, or changes one.
 func (h *Handlers) saveItem(x *web.Exchange, data *ballotform.Page, d *ballots.BallotDraft) error {
-	draft := ballots.BallotDraft{Title: d.Title, Questions: d.Questions, Unopposed: d.Unopposed, Sealed: d.Sealed}
+	draft := ballots.BallotDraft{Title: d.Title, Questions: d.Questions, Unopposed: d.Unopposed, Sealed: d.Sealed, Recorded: d.Recorded}
 	draft.Overwrite = data.Stored.Overwrite // the form has no such field
 	if !data.HasElection() {
 		draft.Unopposed = data.Stored.Unopposed

@@ -185,6 +185,7 @@ func (h *Handlers) chair(x *web.Exchange) error {
 		Text: strings.ReplaceAll(form.Value("text"), "\r\n", "\n"), Amount: form.Value("amount"),
 		About:         form.Value("about"),
 		WithoutQuorum: form.Value("without-quorum") != "",
+		AcceptRisk:    form.Value("accept-risk") != "",
 		NoWait:        action == ballots.ChairClose, // the page follows the count
 	}
 	if by := election.Method(form.Value("action")); by == election.ByHands || by == election.ByPaper {

@@ -69,11 +69,16 @@ func (d *chairData) describeOpening(x *web.Exchange, q *site.Step, ask *ballots.
 		q.Notes = append(q.Notes, x.Text("chair.not-secret"))
 		harms = append(harms, x.Text("chair.not-secret-harm"))
 	}
+	if item.Secret && ask.By == "" && d.Meeting.RevealingWeights {
+		q.Notes = append(q.Notes, x.Text("chair.weights"))
+		harms = append(harms, x.Text("chair.weights-harm"))
+		q.Fields = append(q.Fields, site.Field{Name: "accept-risk", Value: "yes"})
+	}
 	if a := d.Meeting.Attendance; !a.QuorumMet && a.Present.Number > 0 {
 		q.Do, q.Changes = "chair.open-anyway", []string{x.Text("chair.no-quorum-means")}
 		q.Notes = append(q.Notes, x.Text("chair.no-quorum", "Present", a.Present.Measure(d.Definition.Weights), "Quorum", a.Quorum))
 		harms = append(harms, x.Text("chair.no-quorum-harm"))
-		q.Fields = []site.Field{{Name: "without-quorum", Value: "yes"}}
+		q.Fields = append(q.Fields, site.Field{Name: "without-quorum", Value: "yes"})
 	} else if len(q.Notes) > 0 {
 		q.Do, q.Changes = "step.open", []string{x.Text("chair.open-means")}
 	}

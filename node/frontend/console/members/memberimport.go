@@ -44,7 +44,7 @@ func (h *Handlers) importMembers(x *web.Exchange) error {
 		return err
 	}
 	data, form, applied := memberImportData{Upload: file, Next: nextPage(x)}, file.Form, false
-	if form.Failed() {
+	if file.NeedsAnswer() {
 		return x.ShowPageAs(form.Status(), "memberimport", data)
 	}
 	err = h.Vault.Use(func(open *vault.Vault) error {
@@ -66,7 +66,7 @@ func (h *Handlers) importMembers(x *web.Exchange) error {
 		}
 		applied = true
 		return ballotops.ImportMembers.Do(x.Context(), h.Caller(x), open,
-			ballotops.MemberUpdate{Update: u, Agreed: form.Value("apply"), RemoveMissing: form.Value("missing") == "remove"})
+			ballotops.MemberUpdate{Update: u, Agreed: form.Value("apply"), Missing: members.Fate(form.Value("missing"))})
 	})
 	switch {
 	case errors.As(err, new(*problem.RefusedError)):

@@ -48,7 +48,7 @@ type Node interface {
 	// unfinished ballots of the network that ends.
 	Found(ctx context.Context, force bool) error
 	// FoundAlone founds a network of this node only, and restarts the node.
-	FoundAlone(network, party string, private bool) error
+	FoundAlone(network, party string, public bool) error
 	// FoundingWarnings lists what would be lost by founding the planned network.
 	FoundingWarnings(context.Context) ([]string, error)
 	// Restore replaces a vacant node with a backup; alone declares that no other node has its ledger.

@@ -137,7 +137,7 @@ func readPlan(x *web.Exchange) change.Plan {
 	form := x.TypedForm()
 	plan := change.Plan{
 		Add: x.PostForm["add"], Replace: x.PostForm["replace"], Remove: x.PostForm["remove"], Abandon: x.PostForm["abandon"],
-		Party: form.Value("party"), Force: form.Value("force") != "", Private: choosesPrivate(form),
+		Party: form.Value("party"), Force: form.Value("force") != "", Private: form.Has("readers", "members"),
 	}
 	for _, id := range x.PostForm["book"] {
 		b := change.BookRoles{Book: id, Writer: form.Value("writer-" + id), Trustees: x.PostForm["trustee-"+id], Approver: form.Value("approver-" + id)}

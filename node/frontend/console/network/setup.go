@@ -188,7 +188,7 @@ func (h *Handlers) planNetwork(x *web.Exchange) error {
 	form := x.TypedForm()
 	err := operations.PlanNetwork.Do(x.Context(), h.Caller(x), h.Node.Founding(),
 		operations.NetworkPlan{Network: form.Value("network"), Party: form.Value("party"), Others: strings.Split(form.Value("others"), "\n"),
-			Private: choosesPrivate(form)})
+			Public: choosesPublic(form)})
 	if err != nil {
 		return h.showSetupProblem(x, err)
 	}

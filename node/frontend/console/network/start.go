@@ -64,7 +64,7 @@ func (h *Handlers) start(x *web.Exchange) error {
 		return h.showSetupWith(x, data)
 	}
 	err := operations.CreateNetwork.Do(x.Context(), h.Caller(x), name, func(*operations.Note) error {
-		return h.Node.FoundAlone(name, name, choosesPrivate(form))
+		return h.Node.FoundAlone(name, name, choosesPublic(form))
 	})
 	switch {
 	case err == nil:
@@ -76,8 +76,8 @@ func (h *Handlers) start(x *web.Exchange) error {
 	return h.showSetupWith(x, data)
 }
 
-// choosesPrivate reports whether a form answers that only members may read.
-func choosesPrivate(form *web.Form) bool { return form.Has("readers", "members") }
+// choosesPublic reports whether a form answers that anybody may read.
+func choosesPublic(form *web.Form) bool { return form.Has("readers", "anybody") }
 
 // redirectAfterRestart redirects once this server is stopping, so that the page comes from the node
 // in its new network. The browser waits at the listener meanwhile.

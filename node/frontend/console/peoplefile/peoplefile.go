@@ -3,7 +3,6 @@ package peoplefile
 import (
 	"embed"
 	"encoding/base64"
-	"net/http"
 	"slices"
 
 	"pyvnode/node/apps/ballots/roll"
@@ -29,6 +28,7 @@ type Upload struct {
 	Unlock *site.UnlockPrompt
 	// Encoded is the file in base64. The preview's form sends it back, so it is never stored.
 	Encoded  string
+	Encoding *site.EncodingChoice // nil unless the user has to choose one
 	Findings []roll.Finding
 	Lapsed   int
 }
@@ -37,24 +37,24 @@ type Upload struct {
 // preview. It records what is missing in the form.
 func Read(s *site.Site, x *web.Exchange) (f Upload, raw []byte, err error) {
 	f.Form = x.TypedForm()
-	if site.HasUpload(x) {
-		raw, err = site.ReadUpload(x, "list")
-	} else if raw, err = base64.StdEncoding.DecodeString(f.Form.Value("file")); err != nil {
-		err = web.BadRequest("choose the file again", "the list came back incomplete")
-	}
-	if err != nil {
+	if raw, err = site.ReadTable(x, "list"); err != nil {
 		return f, nil, err
-	}
-	if len(raw) > web.MaxUpload { // the route allows more, for a file that comes back in base64
-		return f, nil, &http.MaxBytesError{Limit: web.MaxUpload}
 	}
 	if len(raw) == 0 {
 		f.Form.Fail("list", x.Text("list.no-file"))
 	}
 	s.UnlockWith(x, f.Form)
 	f.Encoded, f.Unlock = base64.StdEncoding.EncodeToString(raw), s.UnlockPrompt(f.Form)
+	if !f.Form.Failed() {
+		if f.Encoding = site.AskEncoding(x, raw); f.Encoding != nil {
+			f.Encoding.Kept = f.Kept()
+		}
+	}
 	return f, raw, nil
 }
+
+// NeedsAnswer reports whether the page must be shown again before the file can be read.
+func (f Upload) NeedsAnswer() bool { return f.Form.Failed() || f.Encoding != nil }
 
 // Options returns the form's choices for reading the file.
 func (f Upload) Options() roll.Options {
@@ -70,7 +70,7 @@ func (f Upload) Omitting() bool { return f.Form.Value("lapsed") == "omit" }
 // Kept returns the fields that a preview's form sends back unchanged. The first value of a field
 // counts, so a button placed before them overrides one.
 func (f Upload) Kept() []site.Field {
-	kept := []site.Field{{Name: "file", Value: f.Encoded}}
+	kept := []site.Field{{Name: site.TableField, Value: f.Encoded}}
 	for _, name := range []string{"source", "otherwise", "dates", "sheet", "encoding", "random", "beside", "language", "lapsed"} {
 		if value := f.Form.Value(name); value != "" {
 			kept = append(kept, site.Field{Name: name, Value: value})

@@ -261,7 +261,7 @@ func (h *Handlers) reverseImport(x *web.Exchange) error {
 	caller := h.Caller(x)
 	err = h.StartJob(bookpage.ImportJob(b.ID), func(ctx context.Context, p problem.Progress) (done any, err error) {
 		err = h.Vault.Use(func(open *vault.Vault) (err error) {
-			done, err = bookops.ReverseImport.Run(ctx, caller.Showing(p), &treasury.Treasury{Books: writing, Vault: open, CorrectInYear: true}, bookops.BookItem{Book: b.ID.String(), ID: id})
+			done, err = bookops.ReverseImport.Run(ctx, caller.Showing(p), &treasury.Treasury{Books: writing, Vault: open}, bookops.BookItem{Book: b.ID.String(), ID: id})
 			return err
 		})
 		return done, err

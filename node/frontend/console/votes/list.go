@@ -68,7 +68,7 @@ func (h *Handlers) checkList(x *web.Exchange) error {
 	if data.Upload, raw, err = peoplefile.Read(h.Site, x); err != nil {
 		return err
 	}
-	if data.Form.Failed() {
+	if data.NeedsAnswer() {
 		return x.ShowPageAs(data.Form.Status(), "list", data)
 	}
 	return h.previewList(x, &data, raw)
@@ -125,14 +125,14 @@ func (h *Handlers) previewList(x *web.Exchange, data *listData, raw []byte) erro
 }
 
 func (h *Handlers) enterRollRequest(data *listData) registry.EnterRoll {
-	return registry.WithoutRemoved(registry.EnterRoll{
+	return registry.EnterRoll{
 		Ballot:       data.ID.String(),
 		Read:         data.Options(),
 		StoreCodes:   true,
 		BesideOthers: data.Form.Value("beside") != "",
 		Agreed:       data.Form.Value("agreed"),
 		KeepMembers:  data.Form.Value("keep") != "",
-	})
+	}
 }
 
 // rollOf returns the people of a file, or those of the member list if raw is nil.
@@ -158,7 +158,7 @@ func (h *Handlers) enterList(x *web.Exchange) error {
 		if data.Upload, raw, err = peoplefile.Read(h.Site, x); err != nil {
 			return err
 		}
-		if data.Form.Failed() {
+		if data.NeedsAnswer() {
 			return x.ShowPageAs(data.Form.Status(), "list", data)
 		}
 	}
@@ -198,7 +198,7 @@ func (d listData) HiddenRows() int {
 	if d.FromMembers() {
 		return d.Entered.New - len(d.Entered.Preview)
 	}
-	return max(0, d.Entered.Rows-len(d.Entered.Preview)-len(d.Entered.Removed()))
+	return max(0, d.Entered.Rows-len(d.Entered.Preview)-len(d.Entered.Removed))
 }
 
 // Result returns the result of the last job.

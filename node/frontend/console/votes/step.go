@@ -40,20 +40,7 @@ func (h *Handlers) readAct(x *web.Exchange) (ballots.Act, error) {
 	if stepTexts[a.Action] == "" || (a.Action == election.ActionWithdraw) != (a.Voter != "") {
 		return a, web.ErrNoPage
 	}
-	if a.Action == election.ActionOpen {
-		return a, h.refuseEmptyVote(x)
-	}
 	return a, nil
-}
-
-// refuseEmptyVote returns an error if a vote has no members. Commands can open such a vote if it takes
-// members later, but in the console that is the default, and says nothing of the officer's intent.
-func (h *Handlers) refuseEmptyVote(x *web.Exchange) error {
-	b, err := h.Ballots.FromPath(x, "step")
-	if err != nil || b.IsMeeting || b.Opened != nil || !b.Definition.Late || b.Held.Registered.Number > 0 {
-		return err
-	}
-	return problem.Refuse(problem.ClassFailure, "no-voters", "add the members first", "this vote has no members").Try(problem.EnterRoll, b.Short())
 }
 
 func (h *Handlers) confirmStep(x *web.Exchange) error {
@@ -135,7 +122,7 @@ func (h *Handlers) describeStep(x *web.Exchange, b ballotpage.View, a ballots.Ac
 		if b.Definition.Weights {
 			q.Changes = append(q.Changes, x.Text("step.open-weight", "Weight", held.Registered.Weight))
 		}
-		if !b.Definition.Late {
+		if !b.Definition.AllowsLate() {
 			q.Changes = append(q.Changes, x.Text("step.open-no-more"))
 		}
 		q.Changes = append(q.Changes, x.Text("step.open-means"))

@@ -174,7 +174,7 @@ func (b *Booker) joinOtherEnd(act *Act, a model.Answer) (why string) {
 		return ""
 	}
 
-	day := books.CorrectionDate(e.Date, b.Balance.Closed, b.Balance.YearStart, true)
+	day := books.CorrectionDate(e.Date, b.Balance.Closed, b.Balance.YearStart)
 	if e.Date <= b.Balance.Closed { // no day may count both the transfer and the entry that it replaces
 		day = min(day, act.Line.Date)
 	}

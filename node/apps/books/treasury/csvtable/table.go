@@ -4,13 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"pyvnode/ledger/book"
-	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 )
@@ -30,48 +28,47 @@ func Cells(fields []*string) (cells []string) {
 	return cells
 }
 
-// Read parses a table that pyvnode wrote and a spreadsheet saved again, in any encoding and
-// with any separator. It returns each row as a map from heading to cell, and the headings. The needed
-// headings must be present.
-func Read(in io.Reader, needed ...string) ([]map[string]string, []string, error) {
-	refuse := func(message, hint string) error {
-		return problem.Refuse(problem.ClassBad, "bad-table", hint, "%s", message)
+// Read parses a table that pyvnode wrote and a spreadsheet saved again, with any separator. It returns
+// each row as a map from heading to cell, and the headings. The needed headings must be present.
+func Read(in sheet.File, needed ...string) ([]map[string]string, []string, error) {
+	rows, headings, err := read(in, needed)
+	if bad, ok := errors.AsType[*sheet.FileError](err); ok {
+		return nil, nil, bad.Refusal("bad-table", "the table")
 	}
+	return rows, headings, err
+}
+
+func read(in sheet.File, needed []string) (rows []map[string]string, headings []string, err error) {
 	raw, err := sheet.ReadAll(in, maxTable)
-	text := ""
-	if err == nil {
-		text, _, err = sheet.Text(raw, "")
-	}
-	if bad := new(sheet.FileError); errors.As(err, &bad) {
-		return nil, nil, refuse(bad.Message, bad.Hint)
-	}
 	if err != nil {
 		return nil, nil, err
 	}
-	said, text := sheet.Separator(text)
-	for _, separator := range sheet.Separators {
-		if said != 0 && separator != said {
-			continue
-		}
-		c := sheet.NewReader(text, separator)
-		headings, err := c.Read()
-		if err != nil || len(headings) > maxTableColumns {
-			continue
-		}
-		headings = slices.Clone(headings)
-		for i := range headings {
-			headings[i] = strings.ToLower(vault.Clean(headings[i]))
-		}
-		if slices.ContainsFunc(needed, func(heading string) bool { return !slices.Contains(headings, heading) }) {
-			continue
-		}
-		rows, err := rowsBy(headings, c)
-		if err != nil {
-			return nil, nil, refuse(err.Error(), "save it from the spreadsheet again")
-		}
-		return rows, headings, nil
+	text, _, err := sheet.Text(raw, in.Encoding)
+	if err != nil {
+		return nil, nil, err
 	}
-	return nil, nil, refuse("this table does not have the columns "+strings.Join(needed, " and "), "leave the first line and its headings as they were written")
+	separators := sheet.Separators
+	said, text := sheet.Separator(text)
+	if said != 0 {
+		separators = string(said)
+	}
+	first, ok := sheet.FindHeading(text, separators, 1, sheet.Needing(needed...))
+	if !ok || len(first.Cells) > maxTableColumns {
+		return nil, nil, sheet.Unreadable("it does not have the columns "+strings.Join(needed, " and "),
+			"leave the first line and its headings as they were written")
+	}
+	for _, cell := range first.Cells {
+		headings = append(headings, strings.ToLower(vault.Clean(cell)))
+	}
+
+	c := sheet.NewReader(text, first.Separator)
+	if _, err = c.Read(); err == nil { // skip the headings
+		rows, err = rowsBy(headings, c)
+	}
+	if err != nil {
+		return nil, nil, sheet.Unreadable(err.Error(), "save it from the spreadsheet again")
+	}
+	return rows, headings, nil
 }
 
 // ParseDate parses a date in any form that a spreadsheet saves, including a two-digit year, which

@@ -2,7 +2,6 @@ package donors
 
 import (
 	"context"
-	"io"
 
 	"github.com/google/uuid"
 
@@ -25,7 +24,7 @@ type Changes struct {
 
 // Edit reads an edited [List.Page] table, and updates the donors that changed. Only the vault
 // changes, not the book.
-func Edit(ctx context.Context, from books.Reader, v bookvault.Store, q books.BookQuestion, in io.Reader, p problem.Progress) (*Changes, error) {
+func Edit(ctx context.Context, from books.Reader, v bookvault.Store, q books.BookQuestion, in sheet.File, p problem.Progress) (*Changes, error) {
 	if !v.IsOpen() {
 		return nil, vault.ErrNoVault
 	}

@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/apps/books/treasury/donors"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -27,7 +28,7 @@ func TestNameDonors(t *testing.T) {
 	nodetest.Must(t, list.Page().CSV(&table))
 	changed := strings.Replace(table.String(), ",A HADDAD,", ",Amina Haddad,", 1)
 	changed = strings.Replace(changed, list.Gifts[2].Ref+",,", list.Gifts[2].Ref+",Amina Haddad,Hill 1", 1)
-	renamed, err := y.NameDonors(t.Context(), q, strings.NewReader(changed), nil)
+	renamed, err := y.NameDonors(t.Context(), q, sheet.File{Reader: strings.NewReader(changed)}, nil)
 	if err != nil || len(renamed.Gifts) != 2 {
 		t.Fatalf("%+v have another donor, %v:\n%s", renamed, err, changed)
 	}
@@ -63,7 +64,7 @@ func TestDeclarationDates(t *testing.T) {
 	} {
 		table := fmt.Sprintf("date,reference,name,declaration\n%s,%s,Ada,%s\n", c.gift, ref, c.declared)
 		got := ""
-		changed, err := y.NameDonors(t.Context(), treasurytest.Relief, strings.NewReader(table), nil)
+		changed, err := y.NameDonors(t.Context(), treasurytest.Relief, sheet.File{Reader: strings.NewReader(table)}, nil)
 		if err == nil {
 			got = changed.Gifts[0].Declared
 		}
@@ -87,7 +88,7 @@ func TestBadRowChangesNoDonor(t *testing.T) {
 		"give both a first name":    start + "B,Tom Reed,,Tom\n",
 		"does not have the columns": "reference,donor\nA,Ida Moss\n",
 	} {
-		_, err := y.NameDonors(t.Context(), treasurytest.Relief, strings.NewReader(table), nil)
+		_, err := y.NameDonors(t.Context(), treasurytest.Relief, sheet.File{Reader: strings.NewReader(table)}, nil)
 		treasurytest.ExpectRefusal(t, err, want)
 	}
 	treasurytest.ExpectVaultLen(t, y, 2)
@@ -98,7 +99,7 @@ func TestWritesNeedTheVault(t *testing.T) {
 	from := treasurytest.New(t).Books
 	locked := bookvault.NewStore(nil)
 
-	_, editErr := donors.Edit(t.Context(), from, locked, treasurytest.Relief, strings.NewReader("reference,name\n"), nil)
+	_, editErr := donors.Edit(t.Context(), from, locked, treasurytest.Relief, sheet.File{Reader: strings.NewReader("reference,name\n")}, nil)
 	for name, err := range map[string]error{
 		"Edit":         editErr,
 		"Rename":       donors.Rename(t.Context(), from, locked, treasurytest.Relief, "A", "Ida Moss", nil),

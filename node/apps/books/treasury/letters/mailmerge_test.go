@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -48,9 +49,9 @@ func TestGivers(t *testing.T) {
 	back(books.NewTransaction{Type: "refund", Target: "4"})
 
 	table := "reference,name,addr1,zip,declaration\n1,Mrs Amina Haddad-Ali,\"12a Hill Street, Upper Hill\",s19 2bd,2026-04-30\n5,Carla Rossi,3 Low Road,S1 1AA,\n"
-	_, err := tr.NameDonors(t.Context(), q, strings.NewReader(table), nil)
+	_, err := tr.NameDonors(t.Context(), q, sheet.File{Reader: strings.NewReader(table)}, nil)
 	nodetest.Must(t, err)
-	if _, err = tr.NameDonors(t.Context(), q, strings.NewReader("reference,name,declaration\n5,Carla Rossi,yes\n"), nil); err == nil || !strings.Contains(err.Error(), "is not a date") {
+	if _, err = tr.NameDonors(t.Context(), q, sheet.File{Reader: strings.NewReader("reference,name,declaration\n5,Carla Rossi,yes\n")}, nil); err == nil || !strings.Contains(err.Error(), "is not a date") {
 		t.Errorf("a declaration without a date: %v", err)
 	}
 

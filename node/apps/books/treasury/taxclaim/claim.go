@@ -39,6 +39,8 @@ type ClaimDraft struct {
 	Digest      string             `json:"digest"` // identifies its gifts and amounts; empty if there are none
 	Unconfirmed []UnconfirmedDonor `json:"unconfirmed"`
 	Recorded    []RecordedClaim    `json:"recorded"` // the earlier claims, oldest first
+	// Unmarked is the claim whose file was written, but which is neither recorded nor withdrawn.
+	Unmarked *RecordedClaim `json:"unmarked,omitempty"`
 	// OverclaimedTax is the Gift Aid on claimed gifts that no longer qualify.
 	OverclaimedTax books.AssetBalance `json:"overclaimed_tax,omitzero"`
 
@@ -113,6 +115,9 @@ func Draft(ctx context.Context, from books.Reader, v bookvault.Reader, q books.B
 	out := &ClaimDraft{
 		Claim:       Claim{BookName: all.Book.BookName, Days: days, Scheme: s, Rows: [][]string{}, LeftOut: []string{}, Omitted: []OmittedGift{}, Cautions: []string{}},
 		Unconfirmed: []UnconfirmedDonor{}, Recorded: history.claims, history: history, amounts: map[giftKey]int64{},
+	}
+	if history.unmarked != nil {
+		out.Unmarked = &history.unmarked.RecordedClaim
 	}
 	b := claimBuilder{
 		ClaimDraft: out,

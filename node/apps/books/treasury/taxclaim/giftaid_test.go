@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/apps/books/treasury/taxclaim"
+	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -65,7 +66,7 @@ func TestGiftAid(t *testing.T) {
 		table, want[fmt.Sprint(i)] = table+fmt.Sprintf("%d,%q,%s\n", i, c.name, years.Replace(c.cells)), c.omitted
 	}
 	for _, table := range []string{table, "reference,name\n3,Mrs Amina Haddad-Ali\n"} { // the second lacks the column "not claimable"
-		_, err = tr.NameDonors(t.Context(), q, strings.NewReader(table), nil)
+		_, err = tr.NameDonors(t.Context(), q, sheet.File{Reader: strings.NewReader(table)}, nil)
 		nodetest.Must(t, err)
 	}
 	give("later", "Y2-07-01", "Tom Hale")
@@ -119,7 +120,7 @@ func TestGiftAidOverclaims(t *testing.T) {
 	draft := func(cells string) *taxclaim.ClaimDraft {
 		t.Helper()
 		table := "reference,addr1,zip,name,declaration,declared from,declared until,not claimable\nG,4 Mill Lane,AB1 2CD," + cells
-		_, err := y.NameDonors(t.Context(), treasurytest.Relief, strings.NewReader(table), nil)
+		_, err := y.NameDonors(t.Context(), treasurytest.Relief, sheet.File{Reader: strings.NewReader(table)}, nil)
 		nodetest.Must(t, err)
 		c, err := taxclaim.Draft(t.Context(), y.Books, bookvault.NewReader(y.Vault), treasurytest.Relief, books.Period{}, scheme, nil)
 		nodetest.Must(t, err)
@@ -184,7 +185,7 @@ func TestDeclarationOutlivesItsGift(t *testing.T) {
 			later := treasurytest.Import(t, y, "2025-04-01,Kim King,,30\n2025-05-01,Kim King,,40\n").Lines[0].Ref
 			declare := func(ref, cells string) {
 				table := "reference,name,addr1,zip,declaration,declared until\n" + ref + ",Kim King,4 Mill Lane,AB1 2CD," + cells
-				_, err := y.NameDonors(t.Context(), treasurytest.Relief, strings.NewReader(table), nil)
+				_, err := y.NameDonors(t.Context(), treasurytest.Relief, sheet.File{Reader: strings.NewReader(table)}, nil)
 				nodetest.Must(t, err)
 			}
 			expect := func(claimed, listed string, warned bool) {
@@ -243,7 +244,7 @@ func TestGiftAidSpelling(t *testing.T) {
 		{",Иван,Петров,27", "", "left out: 1 donor whose name or house has letters"},
 	} {
 		table := "reference,name,addr1,zip,declaration,title,first name,last name,house\nG,Tom Reed,27 Mill Lane,AB1 2CD,2020-01-01," + c.typed
-		_, err := y.NameDonors(t.Context(), treasurytest.Relief, strings.NewReader(table), nil)
+		_, err := y.NameDonors(t.Context(), treasurytest.Relief, sheet.File{Reader: strings.NewReader(table)}, nil)
 		nodetest.Must(t, err)
 		claim, err := taxclaim.Draft(t.Context(), y.Books, bookvault.NewReader(y.Vault), treasurytest.Relief, books.Period{}, scheme, nil)
 		nodetest.Must(t, err)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/apps/books/treasury/donors"
@@ -20,6 +21,7 @@ import (
 // A recorded claim is one vault entry for each gift. These name no person, so they outlive an erased donor.
 const (
 	claimedNote   = donors.ClaimNotePrefix + "claimed"   // Number is the gift's reference, and Notes a claimedGift
+	writtenNote   = donors.ClaimNotePrefix + "written"   // like claimedNote, for a claim whose file was written
 	withdrawnNote = donors.ClaimNotePrefix + "withdrawn" // Number is the claim's
 )
 
@@ -52,6 +54,8 @@ type claimHistory struct {
 	adjusted map[int]int     // by claim, a later one that pays back part of it
 	// gifts has each gift's claimed total and its newest claim, under its current reference.
 	gifts map[giftKey]claimedGift
+	// unmarked is the claim whose file was written, and which is neither recorded nor withdrawn, or nil.
+	unmarked *writtenClaim
 }
 
 func readHistory(v bookvault.Reader, all *donors.Register) (*claimHistory, error) {
@@ -64,36 +68,20 @@ func readHistory(v bookvault.Reader, all *donors.Register) (*claimHistory, error
 		withdrawn[e.Person.Number] = true
 	}
 
-	claimed, err := v.Notes(all.Book, claimedNote)
+	claimed, err := readGifts(v, all, claimedNote)
 	if err != nil {
-		return nil, fmt.Errorf("read the recorded tax claims: %w", err)
+		return nil, err
 	}
 
 	h, claims := &claimHistory{claims: []RecordedClaim{}, adjusted: map[int]int{}, gifts: map[giftKey]claimedGift{}}, map[int]RecordedClaim{}
-	seen := map[vault.Person]bool{} // two simultaneous requests store the same notes
-	for _, e := range claimed {
-		var c claimedGift
-		err := json.Unmarshal([]byte(e.Person.Notes), &c)
-		if err == nil {
-			_, err = book.ParseAsset(string(c.Asset))
-		}
-		if err != nil {
-			return nil, fmt.Errorf("read the recorded tax claims: %w", err)
-		}
-		if h.last = max(h.last, c.Claim); withdrawn[strconv.Itoa(c.Claim)] || seen[e.Person] {
+	for _, gift := range claimed {
+		c := gift.claimedGift
+		if h.last = max(h.last, c.Claim); withdrawn[strconv.Itoa(c.Claim)] {
 			continue
 		}
-		seen[e.Person] = true
-		claim := claims[c.Claim]
-		claim.Number = c.Claim
-		claim.Date = c.Date
-		claim.Total = books.BalanceOf(c.Asset, claim.Total.Units+max(0, c.Units))
-		if c.Units < 0 {
-			claim.Overclaimed = books.BalanceOf(c.Asset, claim.Overclaimed.Units-c.Units)
-		}
-		claims[c.Claim] = claim
+		claims[c.Claim] = claims[c.Claim].with(c)
 
-		key := giftKey{all.NewestRef(e.Person.Number), c.Asset}
+		key := gift.key
 		if c.Units < 0 {
 			h.adjusted[h.gifts[key].Claim] = c.Claim
 		}
@@ -103,7 +91,69 @@ func readHistory(v bookvault.Reader, all *donors.Register) (*claimHistory, error
 	for _, number := range slices.Sorted(maps.Keys(claims)) {
 		h.claims = append(h.claims, claims[number])
 	}
-	return h, nil
+
+	written, err := readGifts(v, all, writtenNote)
+	for _, gift := range written {
+		h.last = max(h.last, gift.Claim)
+		if _, recorded := claims[gift.Claim]; !recorded && !withdrawn[strconv.Itoa(gift.Claim)] {
+			h.unmarked = h.unmarked.with(gift)
+		}
+	}
+	return h, err
+}
+
+// with returns the claim with one more gift.
+func (r RecordedClaim) with(c claimedGift) RecordedClaim {
+	r.Number = c.Claim
+	r.Date = c.Date
+	r.Total = books.BalanceOf(c.Asset, r.Total.Units+max(0, c.Units))
+	if c.Units < 0 {
+		r.Overclaimed = books.BalanceOf(c.Asset, r.Overclaimed.Units-c.Units)
+	}
+	return r
+}
+
+// storedGift is a note about a gift, under the gift's current reference.
+type storedGift struct {
+	key giftKey
+	claimedGift
+}
+
+// readGifts returns the notes with the given name, oldest first.
+func readGifts(v bookvault.Reader, all *donors.Register, name string) (gifts []storedGift, err error) {
+	notes, err := v.Notes(all.Book, name)
+	if err != nil {
+		return nil, fmt.Errorf("read the recorded tax claims: %w", err)
+	}
+	seen := map[vault.Person]bool{} // two simultaneous requests store the same notes
+	for _, e := range notes {
+		var c claimedGift
+		err := json.Unmarshal([]byte(e.Person.Notes), &c)
+		if err == nil {
+			_, err = book.ParseAsset(string(c.Asset))
+		}
+		if err != nil {
+			return nil, fmt.Errorf("read the recorded tax claims: %w", err)
+		}
+		if !seen[e.Person] {
+			seen[e.Person] = true
+			gifts = append(gifts, storedGift{giftKey{all.NewestRef(e.Person.Number), c.Asset}, c})
+		}
+	}
+	return gifts, nil
+}
+
+// storeGifts stores a note with the given name for each gift of a claim.
+func storeGifts(ctx context.Context, v bookvault.Store, of record.ContentID, name string, claim RecordedClaim, amounts map[giftKey]int64) error {
+	var notes []vault.Entry
+	for key, units := range amounts {
+		text, err := json.Marshal(claimedGift{claim.Number, claim.Date, book.Amount{Asset: key.asset, Units: units}})
+		if err != nil {
+			return err
+		}
+		notes = append(notes, vault.NewEntry(of.String(), vault.Person{Name: name, Number: key.ref, Notes: string(text)}))
+	}
+	return v.Put(ctx, notes)
 }
 
 // Record records that a claim is sent, so that later ones leave its gifts out. The digest is that of
@@ -116,37 +166,45 @@ func Record(ctx context.Context, v bookvault.Store, c *ClaimDraft, digest string
 	case digest != c.Digest:
 		return done, problem.Refuse(problem.ClassFailure, "changed", "check it again", "the claim has changed since it was shown, so nothing was recorded")
 	}
-	var notes []vault.Entry
-	for key, units := range c.amounts {
-		text, err := json.Marshal(claimedGift{done.Number, done.Date, book.Amount{Asset: key.asset, Units: units}})
-		if err != nil {
-			return done, err
-		}
-		notes = append(notes, vault.NewEntry(c.ID.String(), vault.Person{Name: claimedNote, Number: key.ref, Notes: string(text)}))
+	if err := c.refuseUnmarked(); err != nil {
+		return done, err
 	}
-	return done, v.Put(ctx, notes)
+	if c.Unmarked != nil { // it is the same claim
+		done.Number = c.Unmarked.Number
+	}
+	return done, storeGifts(ctx, v, c.ID, claimedNote, done, c.amounts)
 }
 
-// Withdraw undoes [Record], for a claim that was not sent or was rejected.
+// Withdraw undoes [Record] or [NoteWritten], for a claim that was not sent or was rejected.
 func Withdraw(ctx context.Context, from books.Reader, v bookvault.Store, q books.BookQuestion, number int) (c RecordedClaim, err error) {
-	if !v.IsOpen() {
-		return c, vault.ErrNoVault
-	}
-	all, err := donors.Read(ctx, from, v.Reader, q, books.Period{}, nil)
+	id, h, err := loadHistory(ctx, from, v, q)
 	if err != nil {
 		return c, err
 	}
-	h, err := readHistory(v.Reader, all)
-	if err != nil {
-		return c, err
+	claims := h.claims
+	if h.unmarked != nil {
+		claims = append(claims, h.unmarked.RecordedClaim)
 	}
-	i := slices.IndexFunc(h.claims, func(c RecordedClaim) bool { return c.Number == number })
+	i := slices.IndexFunc(claims, func(c RecordedClaim) bool { return c.Number == number })
 	if i < 0 {
 		return c, problem.Refuse(problem.ClassNotFound, "not-found", "a new claim lists the recorded ones", "the book has no recorded claim %d", number)
 	}
 	if later := h.adjusted[number]; later != 0 {
 		return c, problem.Refuse(problem.ClassFailure, "changed", "withdraw that one first", "claim %d pays back part of claim %d", later, number)
 	}
-	note := vault.NewEntry(all.Book.ID.String(), vault.Person{Name: withdrawnNote, Number: strconv.Itoa(number)})
-	return h.claims[i], v.Put(ctx, []vault.Entry{note})
+	note := vault.NewEntry(id.String(), vault.Person{Name: withdrawnNote, Number: strconv.Itoa(number)})
+	return claims[i], v.Put(ctx, []vault.Entry{note})
+}
+
+// loadHistory returns a book's ID and its claims.
+func loadHistory(ctx context.Context, from books.Reader, v bookvault.Store, q books.BookQuestion) (id record.ContentID, h *claimHistory, err error) {
+	if !v.IsOpen() {
+		return id, nil, vault.ErrNoVault
+	}
+	all, err := donors.Read(ctx, from, v.Reader, q, books.Period{}, nil)
+	if err != nil {
+		return id, nil, err
+	}
+	h, err = readHistory(v.Reader, all)
+	return all.Book.ID, h, err
 }

@@ -1,0 +1,9 @@
+# The changelog's upgrade steps that most scripts need, for "sed -E". scripts.patch applies after them.
+
+/^(#|(! )?(stdout|stderr|grep) )/b
+
+# A new network is private unless it is founded with --public.
+/ --(private|open|genesis|successor-of|help)( |$)| (vault|help) /!s/((pyvnode|call|\$PROGRAM)( .*)? (init|network create))( |$)/\1 --public\5/
+
+# Votes are secret unless --recorded is given.
+/ --(sealed|trustee|example|help)\b| help /!s/ (election define|meeting add)( |$)/ \1 --recorded\2/
