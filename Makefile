@@ -48,17 +48,14 @@ cover: ## run the short tests and all command scripts, print each package's cove
 quick: ## rerun only the tests that a change affects, without the end-to-end tests, the simulation and repocheck
 	GOGC=400 $(GO) test -p 4 -vet=off -short $$($(GO) list ./... | grep -vE '/(e2e|simulation|repocheck)$$')
 
-# The race detector of Go 1.26 can crash when two timers of a synctest bubble fire at once. Go 1.27 fixes that
-# (https://github.com/golang/go/issues/78156).
-#
-# The detector makes tests ten times slower, so packages without concurrency are left out. Of the command line's tests,
-# only one has concurrent writers. Exhaustive tests try fewer cases: see ledger/ledgertest/race.go.
+# The race detector makes tests ten times slower, so packages without concurrency are left out. Of the command line's
+# tests, only one has concurrent writers. Exhaustive tests try fewer cases: see ledger/ledgertest/race.go.
 UNRACED = cmd/pyvnode cmd/pyvnode/% ledger/book/report ledger/count \
 	ledger/election ledger/election/ranked ledger/handover ledger/proof ledger/sealed/ceremony ledger/store/raw \
 	legacy/chainfile legacy/client legacy/dataroot legacy/wire node/apps/ballots/cards \
 	node/apps/ballots/roll node/apps/books/bank node/apps/books/treasury/% node/services/logo node/core/operations node/apps/ballots/ballotops node/core/original/desktop node/base/settings node/base/text/% scripts/%
-RACE_GO = GOGC=400 GOTOOLCHAIN=go1.27.3+auto CGO_ENABLED=1 $(GO)
-race: ## run the tests of concurrent code with the race detector; needs a C compiler, and downloads a newer Go
+RACE_GO = GOGC=400 CGO_ENABLED=1 $(GO)
+race: ## run the tests of concurrent code with the race detector; needs a C compiler
 	$(RACE_GO) test -race -vet=off -p 3 -shuffle=on -timeout 1h ./p2p $(filter-out $(addprefix $(shell $(GO) list -m)/,$(UNRACED)),$(shell $(GO) list ./...))
 	$(RACE_GO) test -race -vet=off -run '^TestNodesKilled$$' ./cmd/pyvnode/e2e
 

@@ -18,7 +18,7 @@ jobs:
     timeout-minutes: 90
     container:
       # .ci/run installs Debian's packages, and its tests create network namespaces.
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v5
@@ -34,9 +34,13 @@ jobs:
             ~/.cache/pyvnode
           key: linux-${{ hashFiles('go.sum', '.ci/run') }}
           restore-keys: linux-
+      - uses: actions/setup-node@v6
+        with:
+          node-version: '26'
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - run: .ci/run
-        env:
-          GOTOOLCHAIN: auto
 
   macos:
     runs-on: macos-latest
@@ -48,7 +52,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: '1.26' # go.mod would select 1.26.0, without its later fixes
+          go-version: '1.27' # go.mod would select 1.27.0, without its later fixes
           check-latest: true
       # With CI set, a test fails instead of skipping if an optional program is missing.
       - run: env -u CI make test

@@ -65,13 +65,11 @@ func FindVerifier(tb testing.TB) (python, dir string) {
 		tb.Fatal(err)
 	}
 
-	for _, python := range []string{"python3", "/usr/bin/python3"} {
-		if exec.CommandContext(tb.Context(), python, "-c", "import cryptography").Run() == nil {
-			return python, dir
-		}
+	python = "python3"
+	if exec.CommandContext(tb.Context(), python, "-c", "import cryptography").Run() != nil {
+		needtest.Missing(tb, "Python with the cryptography package", "pip install cryptography")
 	}
-	needtest.Missing(tb, "Python with the cryptography package", "apt-get install python3-cryptography")
-	return "", ""
+	return python, dir
 }
 
 // root returns the directory of the module.

@@ -65,7 +65,7 @@ func TestTorchwood(t *testing.T) {
 func TestTorchwoodVectors(t *testing.T) {
 	t.Parallel()
 	v := makeVectors(t)
-	looser := []string{"a fourth line, signed", "a signature in loose base64", "a stranger's signature in loose base64", "a signature beyond all time"}
+	looser := []string{"a fourth line, signed", "a signature in loose base64", "a stranger's signature in loose base64"}
 	refused := 0
 	for _, c := range v.Cases {
 		r, err := proof.ParseReceipt([]byte(c.Receipt))

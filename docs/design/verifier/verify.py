@@ -20,7 +20,7 @@ and count adds up the votes in the archive of a secret ballot.
 GENESIS is a genesis document, or the chain of handovers (handovers.json) of a network whose parties changed.
 A JSON receipt includes its chain, so it can also be its own GENESIS.
 
-It is written from docs/design/formats.md and docs/design/spec/. It needs Python 3.9 or newer and
+It is written from docs/design/formats.md and docs/design/spec/. It needs Python 3.15 or newer and
 the package "cryptography". The exit code is 0 if all holds, 4 if something does not, 2 for a wrong call and
 1 if a file cannot be read.
 """
