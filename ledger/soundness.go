@@ -71,8 +71,7 @@ func (s *Soundness) Check(e *Entry) error {
 	}
 	says, err := s.check(e, log, before)
 	if err != nil {
-		var bad *InvalidError
-		if errors.As(err, &bad) {
+		if _, ok := errors.AsType[*InvalidError](err); ok {
 			s.known[e.Hash] = &soundnessResult{err: err}
 		}
 		return err

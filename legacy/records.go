@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/google/uuid"
@@ -272,7 +273,7 @@ func (s *session) rget(ctx context.Context, in request) reply {
 	switch v := in.args[1].(type) {
 	case record.Text:
 		words := record.List{}
-		for _, word := range strings.Fields(string(v)) {
+		for word := range strings.FieldsSeq(string(v)) {
 			words = append(words, record.Text(word))
 		}
 		headers, echo = words, words
@@ -510,10 +511,5 @@ var recordChecks = map[record.Text]func(c *record.Checker, r Record, strength in
 // order header, hash, strength, proof, link.
 func onlyFails(err error, reasons ...record.Reason) bool {
 	first := record.ReasonOf(err)
-	for _, r := range reasons {
-		if first == r {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(reasons, first)
 }

@@ -45,22 +45,22 @@ func scoreParams(n *Network) (*pubsub.PeerScoreParams, *pubsub.PeerScoreThreshol
 	}
 	network := n.genesis.Network().String()
 	return &pubsub.PeerScoreParams{
-			SkipAtomicValidation: true,
-			AppSpecificScore:     n.baseScore,
-			AppSpecificWeight:    1,
-			DecayInterval:        time.Second,
-			DecayToZero:          0.01,
-			RetainScore:          time.Hour,
-			Topics: map[string]*pubsub.TopicScoreParams{
-				entriesTopic + network:  topic(),
-				evidenceTopic + network: topic(),
-			},
-		}, &pubsub.PeerScoreThresholds{
-			SkipAtomicValidation: true,
-			GossipThreshold:      gossipThreshold,
-			PublishThreshold:     publishThreshold,
-			GraylistThreshold:    -200,
-		}
+		SkipAtomicValidation: true,
+		AppSpecificScore:     n.baseScore,
+		AppSpecificWeight:    1,
+		DecayInterval:        time.Second,
+		DecayToZero:          0.01,
+		RetainScore:          time.Hour,
+		Topics: map[string]*pubsub.TopicScoreParams{
+			entriesTopic + network:  topic(),
+			evidenceTopic + network: topic(),
+		},
+	}, &pubsub.PeerScoreThresholds{
+		SkipAtomicValidation: true,
+		GossipThreshold:      gossipThreshold,
+		PublishThreshold:     publishThreshold,
+		GraylistThreshold:    -200,
+	}
 }
 
 // gossipParams returns GossipSub's defaults with three changes. The mesh degree is four instead of

@@ -45,8 +45,7 @@ func (b *neighbour) fetchPast(s *session, c ledger.Citation) (all store.Result, 
 		result, err := b.n.store.IngestDisputed(b.ctx, entries...)
 		b.n.received.sync.add(result)
 		all.Joined, all.Held = all.Joined+result.Joined, all.Held+result.Held
-		var missing *store.MissingError
-		if errors.As(err, &missing) {
+		if _, ok := errors.AsType[*store.MissingError](err); ok {
 			return all, nil
 		}
 		if err != nil {

@@ -432,8 +432,7 @@ func (c *chain) checkStateless(l *logState, it *item, disputed bool) (valid bool
 		it.invalid = slices.DeleteFunc(it.invalid, isSignature)
 	}
 	for _, err := range it.invalid {
-		var bad *ledger.InvalidError
-		if errors.As(err, &bad) {
+		if bad, ok := errors.AsType[*ledger.InvalidError](err); ok {
 			r.at(h.Origin, h.Seq, bad.Reason, "%s", bad.Detail)
 		} else {
 			r.at(h.Origin, h.Seq, ledger.ReasonEncoding, "%v", err)
@@ -487,8 +486,7 @@ func isSignature(err error) bool {
 // unreadable classifies a read error: storage corruption, a bad encoding, or an invalid or
 // misplaced entry.
 func unreadable(err error) ledger.Reason {
-	var invalid *ledger.InvalidError
-	if errors.As(err, &invalid) {
+	if invalid, ok := errors.AsType[*ledger.InvalidError](err); ok {
 		return invalid.Reason
 	}
 	if errors.Is(err, errStorage) {

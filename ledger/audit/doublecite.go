@@ -1,6 +1,10 @@
 package audit
 
-import "pyvnode/ledger"
+import (
+	"maps"
+
+	"pyvnode/ledger"
+)
 
 // In a network with cosigners, no undisputed entry may cite a different branch of a log than its
 // own log did earlier: that would be evidence, and the entry would be disputed. Like the rest of
@@ -58,9 +62,7 @@ func (c *chain) follow(paths map[ledger.Origin]*path, to ledger.Citation) bool {
 		p = &path{hashes: next}
 		paths[to.Origin] = p
 	}
-	for seq, hash := range next {
-		p.hashes[seq] = hash
-	}
+	maps.Copy(p.hashes, next)
 	p.top = to.Seq
 	return true
 }

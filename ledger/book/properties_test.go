@@ -3,6 +3,7 @@ package book_test
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -33,10 +34,7 @@ func TestInvariants(t *testing.T) {
 			f.add(t, e)
 		}
 		f.eachBook(t, func(v *book.Book) {
-			accounts := map[record.ContentID]*book.Account{}
-			for id, a := range v.Accounts() {
-				accounts[id] = a
-			}
+			accounts := maps.Collect(v.Accounts())
 			sums := map[poolKey]int64{}
 			for at, b := range v.Balances() {
 				a := accounts[at.Account]

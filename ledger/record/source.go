@@ -71,8 +71,7 @@ func ExplainJSON(text []byte, err error) string {
 	if syntax := jsonscan.New(text).Only(); syntax != nil {
 		return syntax.Error()
 	}
-	var wrong *json.UnmarshalTypeError
-	if errors.As(err, &wrong) {
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		where := ""
 		if wrong.Field != "" {
 			where = fmt.Sprintf("%q: ", wrong.Field)

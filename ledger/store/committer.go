@@ -165,9 +165,7 @@ func (s *Store) publish(b *batch) {
 	slices.SortFunc(fresh, byNumber)
 	s.byNum = append(s.byNum, fresh...)
 	s.publishFloor(b.floor)
-	for kind, n := range b.kinds {
-		s.kinds[kind] = n
-	}
+	maps.Copy(s.kinds, b.kinds)
 	s.version++
 	s.notify()
 }

@@ -170,8 +170,7 @@ func (r *Root) read(name string, limit int64) ([]byte, error) {
 
 // unreadable returns the finding for a file that cannot be read.
 func unreadable(file string, err error) Finding {
-	var inside *fs.PathError
-	if errors.As(err, &inside) {
+	if inside, ok := errors.AsType[*fs.PathError](err); ok {
 		err = inside.Err // the finding already has the path
 	}
 	return Finding{File: file, Reason: BadFile, Detail: err.Error()}
@@ -196,8 +195,7 @@ func chainPath(kind, name string) string { return path.Join(chainDir, kind, name
 
 // recordFinding converts an error from package record to a reason and a detail.
 func recordFinding(err error) (Reason, string) {
-	var bad *record.Error
-	if errors.As(err, &bad) {
+	if bad, ok := errors.AsType[*record.Error](err); ok {
 		return Reason(bad.Reason), bad.Detail
 	}
 	return Damaged, err.Error()

@@ -221,9 +221,7 @@ func (r *Replication) Close() error {
 func (r *Replication) Hosts(ctx context.Context) ([]HostInfo, error) {
 	r.mu.Lock()
 	hosts := make(map[string]*target, len(r.hosts))
-	for host, t := range r.hosts {
-		hosts[host] = t
-	}
+	maps.Copy(hosts, r.hosts)
 	r.mu.Unlock()
 
 	kinds, err := r.source.Kinds(ctx)

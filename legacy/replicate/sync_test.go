@@ -501,8 +501,8 @@ func TestSyncRefused(t *testing.T) {
 		`Not saved: records of kind "vote" are private in network "n" and never published`: replicate.ErrPrivate,
 		"Timeout occured, disconnecting.":                                                  errors.New("Timeout occured"),
 		"Duplicate header of a record with other content, not saved.":                      nil,
-		"Error on block hash.":                                                             nil,
-		"Duplicate block, not saved.":                                                      nil,
+		"Error on block hash.":        nil,
+		"Duplicate block, not saved.": nil,
 	} {
 		for _, by := range []replicate.SyncMethod{replicate.SyncByTime, replicate.SyncByPosition} {
 			source, target := newShelf(evenly(3)...), newShelf()

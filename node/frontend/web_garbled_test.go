@@ -126,7 +126,7 @@ func (v *visitor) all(routes []web.Route) {
 				path = []string{"/en", "/ar"}[v.IntN(2)] + strings.TrimSuffix(path, "/")
 			}
 			query := url.Values{}
-			for _, name := range strings.Fields(r.Query) {
+			for name := range strings.FieldsSeq(r.Query) {
 				if name == "what" || name == "topics" || v.IntN(4) == 0 {
 					query.Set(name, v.any(name))
 				}

@@ -71,8 +71,7 @@ func Reason(err error) string {
 }
 
 func InputReason(err error) records.InputReason {
-	var e *records.InputError
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*records.InputError](err); ok {
 		return e.Reason
 	}
 	return ""

@@ -96,7 +96,7 @@ func TestModulePathDefaultsToTheRemote(t *testing.T) {
 		"../a:b/new":                                    "local path",
 		"file:///srv/new.git":                           "local path",
 		"alias:Some/new":                                "no module path",
-		"https://user:secret@example.org:8443/new":      "no module path",
+		"https://user:secret@example.org:8443/new": "no module path",
 	} {
 		c := newClone(t, moduleFiles("old"))
 		if url != "" {

@@ -74,7 +74,7 @@ func newTransactionCmd(a *cli.App, c *transactionCmd) *cobra.Command {
 	t := c.preset
 	fields := transactionFields(&t)
 	cmd := &cobra.Command{Use: c.use, Short: c.short, Long: c.long, Example: c.example}
-	for _, name := range strings.Fields(c.flags) {
+	for name := range strings.FieldsSeq(c.flags) {
 		if name == "part" {
 			addParts(cmd, &t.Parts)
 		} else if name == "as" {

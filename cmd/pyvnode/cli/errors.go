@@ -24,15 +24,13 @@ import (
 // original server's files get hints that name this program's flags; package explain handles the
 // rest.
 func FailureOf(err error) *terminal.Failure {
-	var f *terminal.Failure
-	if errors.As(err, &f) {
+	if f, ok := errors.AsType[*terminal.Failure](err); ok {
 		return f
 	}
 	set := func(code int, reason, hint string) *terminal.Failure {
 		return &terminal.Failure{Code: code, Reason: reason, Message: problem.MessageOf(err), Hint: hint}
 	}
-	var listen *listen.Error
-	if errors.As(err, &listen) {
+	if listen, ok := errors.AsType[*listen.Error](err); ok {
 		return explainListening(listen, set)
 	}
 	if f := explainLegacy(err, set); f != nil {

@@ -561,11 +561,10 @@ func (c *session) qr(ctx context.Context, file string) error {
 
 // explainServer adds an exit code and a hint to an error from a server of the original protocol.
 func explainServer(err error) error {
-	var refused *client.RefusedError
 	set := func(code int, reason, hint string) error {
 		return &terminal.Failure{Code: code, Reason: reason, Message: err.Error(), Hint: hint}
 	}
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*client.RefusedError](err); ok {
 		text := strings.ToLower(refused.Error())
 		says := func(words ...string) bool {
 			return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(text, w) })

@@ -106,8 +106,7 @@ func probeInProcess(ctx context.Context, dir string) (p bench.ProbeResult, err e
 	}
 	out, err := exec.CommandContext(ctx, self, "bench", "probe", dir).Output()
 	if err != nil {
-		var exit *exec.ExitError
-		if errors.As(err, &exit) {
+		if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 			err = fmt.Errorf("%w: %s", err, exit.Stderr)
 		}
 		return p, err

@@ -118,8 +118,7 @@ func payloadObject(text string) (*record.Dict, error) {
 
 // detailOf returns the message of a [record.Error] without its reason code.
 func detailOf(err error) string {
-	var bad *record.Error
-	if errors.As(err, &bad) {
+	if bad, ok := errors.AsType[*record.Error](err); ok {
 		return bad.Detail
 	}
 	return err.Error()

@@ -160,7 +160,7 @@ func (g *garbled) arguments(use string) (args []string) {
 		return some[g.IntN(len(some))]
 	})
 	use, _, _ = strings.Cut(use, " | ")
-	for _, word := range strings.Fields(use) {
+	for word := range strings.FieldsSeq(use) {
 		name, _, _ := strings.Cut(strings.Trim(word, "[]"), "|")
 		if strings.ToUpper(name) == name && name != "…" {
 			name = g.value(name)

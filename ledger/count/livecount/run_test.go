@@ -144,8 +144,7 @@ func (n *network) send(ctx context.Context, from, to int, before, now *store.Hel
 		if err == nil {
 			_, err = n.store[to].IngestDisputed(ctx, e.Entry)
 		}
-		var fork *store.ForkError
-		if errors.As(err, &fork) {
+		if fork, ok := errors.AsType[*store.ForkError](err); ok {
 			ev, err := proof.Fork(n.g, fork.Held, fork.Other)
 			must(n.t, err)
 			_, err = n.store[to].AddEvidence(ctx, ev)

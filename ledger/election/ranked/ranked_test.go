@@ -11,7 +11,7 @@ import (
 // ballots reads words such as 3:abc, where a is candidate 0.
 func ballots(t *testing.T, text string) (all []Ballot) {
 	t.Helper()
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		weight, ranking, _ := strings.Cut(word, ":")
 		b := Ballot{Weight: int64(number(t, weight))}
 		for _, c := range ranking {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -35,10 +36,8 @@ func (f *fullDisk) MaybeError(op errorfs.Op) error {
 	if !f.full.Load() || !strings.Contains(filepath.Base(op.Path), f.suffix) {
 		return nil
 	}
-	for _, kind := range f.kinds {
-		if op.Kind == kind {
-			return &os.PathError{Op: "write", Path: op.Path, Err: syscall.ENOSPC}
-		}
+	if slices.Contains(f.kinds, op.Kind) {
+		return &os.PathError{Op: "write", Path: op.Path, Err: syscall.ENOSPC}
 	}
 	return nil
 }

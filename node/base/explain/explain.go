@@ -59,16 +59,14 @@ func classify(err error) *problem.Problem {
 // Why formats an error about one record as "reason: detail", without repeating the reason.
 func Why(err error) string {
 	p := Error(err)
-	var bad *record.Error
-	if errors.As(err, &bad) {
+	if bad, ok := errors.AsType[*record.Error](err); ok {
 		return p.Reason + ": " + bad.Detail
 	}
 	return p.Reason + ": " + p.Message
 }
 
 func explainItself(err error) *problem.Problem {
-	var explained problem.Explained
-	if errors.As(err, &explained) {
+	if explained, ok := errors.AsType[problem.Explained](err); ok {
 		return explained.Explain()
 	}
 	return nil

@@ -37,8 +37,7 @@ func errorOf(err error) error {
 	if err == nil {
 		return nil
 	}
-	var limited *users.LimitedError
-	if errors.As(err, &limited) {
+	if limited, ok := errors.AsType[*users.LimitedError](err); ok {
 		return &legacy.LimitedError{Wait: limited.RetryAfter}
 	}
 	for _, e := range legacyErrors {

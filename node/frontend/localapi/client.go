@@ -201,8 +201,7 @@ func (c *Client) send(ctx context.Context, method, path string, body io.Reader) 
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
-		var inside *url.Error // its URL is only a placeholder
-		if errors.As(err, &inside) {
+		if inside, ok := errors.AsType[*url.Error](err); ok {
 			err = inside.Err
 		}
 		return nil, fmt.Errorf("%w: %w", problem.ErrConnectionLost, err)

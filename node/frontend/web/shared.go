@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
+	"maps"
 	"net/http"
 	"strings"
 	"sync"
@@ -95,9 +96,7 @@ func (x *Exchange) sendShared() error {
 	}
 	k.mu.Unlock() // so that a slow reader does not block others
 	h := x.Answer.Header()
-	for name, values := range header {
-		h[name] = values
-	}
+	maps.Copy(h, header)
 	x.SetCacheControl("no-cache") // browsers may keep it, but must ask whether it changed
 	h.Set("Vary", "Accept-Encoding")
 	h.Set("ETag", tag)

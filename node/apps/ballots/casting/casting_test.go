@@ -89,8 +89,7 @@ func cites(t *testing.T, e *ledger.Entry, log *ledger.Log) {
 
 // refusal returns the reason of an error.
 func refusal(err error) RefusalReason {
-	var refused *RefusedError
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*RefusedError](err); ok {
 		return refused.Refusal.Reason
 	}
 	return ""

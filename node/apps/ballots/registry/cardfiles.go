@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"pyvnode/ledger/durable"
@@ -57,10 +58,8 @@ func (c CardFiles) Read(name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, one := range names {
-		if one == name {
-			return durable.ReadFile(filepath.Join(c.Dir, name), maxCards)
-		}
+	if slices.Contains(names, name) {
+		return durable.ReadFile(filepath.Join(c.Dir, name), maxCards)
 	}
 	return nil, problem.Refuse(problem.ClassNotFound, "not-found", "they were removed when the voters had them; anybody who needs a card gets a new one", "there is no such file of cards")
 }

@@ -323,8 +323,7 @@ func (e *importer) read(source listSource) error {
 		o.Weighing = roll.ByWeight
 	}
 	list, err := source(e, o)
-	var bad *roll.FileError
-	if errors.As(err, &bad) {
+	if bad, ok := errors.AsType[*roll.FileError](err); ok {
 		return bad.Refusal("bad-roll", "the list")
 	}
 	if err != nil {

@@ -29,8 +29,7 @@ var (
 // described is a roll as the files of testdata have it, one line for each thing.
 func described(r *Roll, err error) string {
 	var out strings.Builder
-	var bad *FileError
-	if errors.As(err, &bad) {
+	if bad, ok := errors.AsType[*FileError](err); ok {
 		return fmt.Sprintf("refused: %s\nhint: %s\n", bad.Message, bad.Hint)
 	}
 	if err != nil {

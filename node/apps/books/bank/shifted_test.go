@@ -116,7 +116,7 @@ func TestEmptyAmountIsReported(t *testing.T) {
 func TestFileOfGarbledRows(t *testing.T) {
 	t.Parallel()
 	for rows, want := range map[string]int{
-		"2025-06-15;Ann;25.00\n2025-06-16;Hall;-7.00":  2,
+		"2025-06-15;Ann;25.00\n2025-06-16;Hall;-7.00": 2,
 		"mid June,Ann,ten":                             1,
 		"No transactions since 2025-06-01":             0,
 		"Total,,0.00":                                  0,

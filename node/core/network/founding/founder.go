@@ -53,8 +53,7 @@ func (s *Service) serve(stream network.Stream) {
 	if err == nil {
 		err = s.exchange(stream)
 	}
-	var refused refusedError
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[refusedError](err); ok {
 		err = send(stream, &answer{Refused: refused.why})
 	}
 	if err != nil || stream.Close() != nil {

@@ -377,8 +377,7 @@ func TestImportOfRandomForks(t *testing.T) {
 			entries := ledgertest.Forks(t, g, r, 600)
 			for i, e := range entries {
 				_, err := n.S.IngestDisputed(t.Context(), e)
-				var fork *store.ForkError
-				if errors.As(err, &fork) {
+				if fork, ok := errors.AsType[*store.ForkError](err); ok {
 					ev, err := proof.Fork(g, fork.Held, fork.Other)
 					nodetest.Must(t, err)
 					d.accuse(t, n, ev)

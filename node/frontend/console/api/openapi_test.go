@@ -194,7 +194,7 @@ func TestOpenAPI(t *testing.T) {
 			t.Errorf("%s is not described", r.Pattern)
 			continue
 		}
-		for _, name := range strings.Fields(r.Query) {
+		for name := range strings.FieldsSeq(r.Query) {
 			if parameters[name] == "" {
 				t.Errorf("%s: parameter %s is not described", r.Pattern, name)
 			}
@@ -264,7 +264,7 @@ func (s *schemas) operation(r *web.Route, summary string, takes, answer any, sta
 			params = append(params, object{"name": strings.TrimSuffix(name, "}"), "in": "path", "required": true, "schema": object{"type": "string"}})
 		}
 	}
-	for _, name := range strings.Fields(r.Query) {
+	for name := range strings.FieldsSeq(r.Query) {
 		schema := object{"type": "string"}
 		if name == "rows" {
 			schema = object{"type": "integer", "minimum": 1, "maximum": web.MaxRows, "default": web.DefaultRows}

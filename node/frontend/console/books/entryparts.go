@@ -2,6 +2,7 @@ package books
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -53,9 +54,7 @@ func (d *entryData) readParts(x *web.Exchange) {
 			}
 		}
 		rows = max(rows, len(t.Moves))
-		for field, text := range map[string]string{"type": string(t.Type), "category": t.Category, "purpose": t.Purpose} {
-			d.Typed[field] = text
-		}
+		maps.Copy(d.Typed, map[string]string{"type": string(t.Type), "category": t.Category, "purpose": t.Purpose})
 	}
 	d.Typed[rowsField] = strconv.Itoa(rows)
 }

@@ -183,8 +183,7 @@ func (h *Handlers) startObjection(x *web.Exchange, data *deskData, code string) 
 
 // showDeskRefusal shows a problem that the people at the desk can solve.
 func (h *Handlers) showDeskRefusal(x *web.Exchange, data *deskData, err error) error {
-	var refused *problem.RefusedError
-	if !errors.As(err, &refused) {
+	if _, ok := errors.AsType[*problem.RefusedError](err); !ok {
 		return err
 	}
 	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {

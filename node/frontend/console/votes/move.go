@@ -72,8 +72,7 @@ func (h *Handlers) moveVoters(x *web.Exchange) error {
 				return err
 			}
 			plan, err := ballotops.MoveVoters.Run(x.Context(), h.Caller(x), r, ask)
-			var refused *problem.RefusedError
-			if errors.As(err, &refused) {
+			if _, ok := errors.AsType[*problem.RefusedError](err); ok {
 				data.Problem = explain.Error(err)
 				return x.ShowPage("move", data)
 			}
