@@ -22,7 +22,7 @@ const optional = {
 
 // Aggressive mode flags a method by its name, whatever the receiver. These names also belong to
 // arrays or to classes of our own, so their rules apply only where the receiver's type is evident.
-const ambiguous = /^es-x\/no-(iterator-prototype-(every|filter|find|flatmap|foreach|map|reduce|some|take)|set-prototype-difference|uint8array-prototype-tohex|(array|string)-prototype-at)$/;
+const ambiguous = /^es-x\/no-(iterator-prototype-(every|filter|find|flatmap|foreach|includes|join|map|reduce|some|take)|set-prototype-difference|uint8array-prototype-tohex|(array|string)-prototype-at)$/;
 
 const newer = [esx.configs['flat/restrict-to-es2021'], esx.configs['flat/restrict-to-es2021-intl-api'], esx.configs['flat/no-new-in-esnext']]
   .flatMap(({ rules }) => Object.keys(rules ?? {}));
