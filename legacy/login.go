@@ -14,7 +14,7 @@ func (s *session) uini(ctx context.Context, in request) reply {
 	name, password := in.text(0), in.text(1)
 	switch {
 	case !s.server.options.allowsUini():
-		return refuse("The initial user is made by the operator of this server.", in.name)
+		return refuse("The initial user is made by the operator of this server, who can add a user or turn on legacy_uini.", in.name)
 	case !s.from.IsLoopback():
 		return refuse("The initial user can be made from the server's own machine only.", in.name)
 	}

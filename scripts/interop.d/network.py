@@ -69,7 +69,7 @@ class Network:
         for name, node in (("one", one), ("two", two)):
             if node is two:
                 two.do("network", "join", one.data / "genesis.json", one.status["listen"][0])
-            for user, password, *options in (("admin", "1234", "--replicator", "--from", "127.0.0.1/32"), ("boss", "secret", "--admin")):
+            for user, password, *options in (("admin", "1234", "--replicator", "--from", "127.0.0.1/32"), ("boss", "secret", "--admin", "--web-only=false")):
                 file = node.work / password
                 file.write_text(password)
                 file.chmod(0o600)

@@ -217,8 +217,8 @@ func (c *chainTest) start(p *party) {
 	const free = "127.0.0.1:0"
 	p.start("--legacy-listen", free, "--web-listen", free, "--web-public-listen", free,
 		"--legacy-throttle=false", "--witness-after", "1", "--view-after", "1")
-	c.ask(p, "user add anna --admin --password-file $PASSWORD")
-	c.ask(p, "user add bob --password-file $PASSWORD")
+	c.ask(p, "user add anna --web-only=false --admin --password-file $PASSWORD")
+	c.ask(p, "user add bob --web-only=false --password-file $PASSWORD")
 	c.ask(p, "user role bob +officer +treasurer")
 	c.ask(p, "user enrol bob")
 	c.vars[p.name] = c.field(c.ask(p, "web token bob"), "token")

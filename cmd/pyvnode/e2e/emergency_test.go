@@ -65,7 +65,7 @@ var emergencies = map[string]string{
 	"stolen computer": `
 keep_book South
 echo 'a long password' >password
-at South user add treasurer --password-file password
+at South user add treasurer --web-only=false --password-file password
 at South backup disk --recipient "$RECIPIENT"
 stop South
 rm -r South

@@ -64,7 +64,7 @@ func TestRootLeavesNothing(t *testing.T) {
 	}
 	does(0, "init", "--public", "--name", "x", "--strength", "1")
 	does(0, "put", "--kind", "note", "by=root")
-	does(0, "user", "add", "anna", "--password-file", "passphrase")
+	does(0, "user", "add", "anna", "--web-only=false", "--password-file", "passphrase")
 	does(0, "vault", "init", "--passphrase-file", "passphrase")
 	does(0, "legacy", "keygen")
 	does(0, "backup", "b", "--passphrase-file", "passphrase")

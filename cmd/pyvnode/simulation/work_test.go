@@ -272,7 +272,7 @@ func (w *world) chooseSetting([]string) {
 func (w *world) toggleUser(args []string) {
 	user := fact{kindUser, "user" + args[0]}
 	if w.facts[user] == "" {
-		w.office.run("user", "add", user.id, "--password-file", "password")
+		w.office.run("user", "add", user.id, "--web-only=false", "--password-file", "password")
 		w.set(user, "yes")
 	} else {
 		w.office.run("user", "delete", user.id)

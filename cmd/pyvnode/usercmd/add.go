@@ -2,6 +2,7 @@ package usercmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -11,7 +12,6 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/base/access/users"
-	"pyvnode/node/core/health"
 	"pyvnode/node/core/operations"
 )
 
@@ -23,14 +23,14 @@ func newUserAddCmd(a *cli.App) *cobra.Command {
 		program                    programFlags
 	)
 	cmd := &cobra.Command{
-		Use:   "add NAME [--admin] [--web-only] | add NAME --program [--role ROLE …] | add NAME --replicator --from PREFIX …",
+		Use:   "add NAME [--admin] [--web-only=false] | add NAME --program [--role ROLE …] | add NAME --replicator --from PREFIX …",
 		Short: "Add a user",
 		Long: `Adds a user. The password is prompted for twice, or read from the first line of a file; it is never an
 argument, which other users could see. A replicator is a restricted account for a server that pushes records here: it
 can log in only from the listed addresses, and has no second factor.
 
-Logins over the original protocol can be intercepted. --web-only protects the password by barring the user from that
-protocol.
+A new user can log in to the console, with a password of 12 characters or more. Give --web-only=false if they also use
+PyvServer's clients, whose logins can be intercepted.
 
 --program creates an account for an application, and prints its API token once. It has no password, and cannot log in
 to the console. In a private network it needs a role; "records" is enough to put, get, follow and prove records. Renew or
@@ -47,7 +47,7 @@ revoke its tokens with "pyvnode web token".`,
 				return program.add(cmd.Context(), a, args[0])
 			}
 
-			if (admin || webOnly) && replicator {
+			if (admin || cmd.Flags().Changed("web-only")) && replicator {
 				return terminal.UsageError("--admin and --web-only cannot be used with --replicator", terminal.HelpHint(cmd))
 			}
 			if replicator != (len(from) > 0) {
@@ -61,13 +61,6 @@ revoke its tokens with "pyvnode web token".`,
 			if err != nil {
 				return err
 			}
-			var flags users.Flags
-			if admin {
-				flags |= users.Administrator
-			}
-			if webOnly {
-				flags |= users.WebOnly
-			}
 			return changeUser(a, name, "added", "added", func(accounts *users.Accounts) error {
 				if _, err := accounts.User(cmd.Context(), name); err == nil { // check before prompting for a password
 					return users.ErrUserExists
@@ -76,20 +69,18 @@ revoke its tokens with "pyvnode web token".`,
 				if err != nil {
 					return err
 				}
-				if webOnly && users.CheckWebPassword(secret) != nil {
-					a.PrintWarning(health.Warning{
-						Reason:  "short-password",
-						Message: fmt.Sprintf("%s cannot log in with this password: the console requires %d characters or more", name, users.MinWebPassword),
-						Hint:    "set a longer one: pyvnode user password " + name + a.DataFlag(),
-					})
+				user := operations.NewUser{Name: name, Password: secret, Admin: admin, Original: !webOnly, From: prefixes}
+				err = operations.AddUser.Do(cmd.Context(), a.Caller(), accounts, user)
+				if errors.Is(err, users.ErrShortPassword) {
+					return terminal.UsageError(err.Error(), "choose a longer one, or give --web-only=false for a user of PyvServer's clients")
 				}
-				return operations.AddUser.Do(cmd.Context(), a.Caller(), accounts, operations.Login{Name: name, Password: secret, Flags: flags, From: prefixes})
+				return err
 			})
 		},
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&admin, "admin", false, "the user may manage the users of this node")
-	flags.BoolVar(&webOnly, "web-only", false, "bar the user from the original protocol")
+	flags.BoolVar(&webOnly, "web-only", true, "bar the user from the original protocol")
 	flags.BoolVar(&replicator, "replicator", false, "a restricted account for a server that pushes records here")
 	flags.StringArrayVar(&from, "from", nil, "address, or prefix such as 192.0.2.0/24, from which a replicator may log in; repeat for more")
 	password.AddFlag(flags)

@@ -14,12 +14,18 @@ import (
 
 // Inputs and outputs of the operations on users.
 type (
-	// Login is a user's name and password. Flags and From apply to a new user; with From, the user
-	// is a replicator that may log in from those addresses.
+	// Login is a user's name and password.
 	Login struct {
 		Name, Password string
-		Flags          users.Flags
-		From           []netip.Prefix
+	}
+	// NewUser describes a person's account, or a replicator's.
+	NewUser struct {
+		Login
+		Admin bool
+		// Original lets the user log in with original clients, whose logins can be intercepted.
+		Original bool
+		// From makes the user a replicator, which may log in from those addresses.
+		From []netip.Prefix
 	}
 	// Switch turns a user's flag on or off.
 	Switch struct {
@@ -130,7 +136,7 @@ func acceptFactor(ctx context.Context, c *Call, a *users.Accounts, in OwnAccount
 	return a.AcceptFactor(ctx, in.User, in.Factor, in.Code)
 }
 
-func addUser(ctx context.Context, c *Call, a *users.Accounts, in Login) error {
+func addUser(ctx context.Context, c *Call, a *users.Accounts, in NewUser) error {
 	c.On = in.Name
 	if err := c.checkPassword(in.Password); err != nil {
 		return err
@@ -138,7 +144,18 @@ func addUser(ctx context.Context, c *Call, a *users.Accounts, in Login) error {
 	if len(in.From) > 0 {
 		return a.AddReplicator(ctx, in.Name, in.Password, in.From)
 	}
-	return a.Add(ctx, in.Name, in.Password, in.Flags)
+
+	var flags users.Flags
+	if in.Admin {
+		flags |= users.Administrator
+	}
+	if !in.Original {
+		if err := users.CheckWebPassword(in.Password); err != nil { // the user could log in nowhere
+			return err
+		}
+		flags |= users.WebOnly
+	}
+	return a.Add(ctx, in.Name, in.Password, flags)
 }
 
 func (r TokenRequest) life() time.Duration { return time.Duration(r.Days) * 24 * time.Hour }

@@ -132,12 +132,12 @@ func grantableRoles() []string {
 
 // addUser adds a user, who has no role and no second factor yet.
 func (h *Handlers) addUser(x *web.Exchange) error {
-	form, flags := x.TypedForm(), users.WebOnly
-	if form.Value("original") != "" {
-		flags = 0
-	}
-	name, password := form.Value("name"), x.PostFormValue("password")
-	err := operations.AddUser.Do(x.Context(), h.Caller(x), h.Users, operations.Login{Name: name, Password: password, Flags: flags})
+	form := x.TypedForm()
+	err := operations.AddUser.Do(x.Context(), h.Caller(x), h.Users, operations.NewUser{
+		Name:     form.Value("name"),
+		Password: x.PostFormValue("password"),
+		Original: form.Value("original") != "",
+	})
 	switch {
 	case err == nil:
 		return x.Redirect("/administration")

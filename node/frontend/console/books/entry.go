@@ -176,12 +176,28 @@ func (d *entryData) showError(x *web.Exchange, err error) error {
 	if p.Reason == string(book.ReasonNotApproved) {
 		d.ProposalForm = proposalForms[d.Name]
 	}
-	if field := fieldOfError(err, d.Form.Values.Has); field != "" {
+	if missing := d.missingField(p); missing != nil {
+		d.Form.Fail(missing.Name, x.Text("entry.missing", "Field", x.Text(missing.Text)))
+	} else if field := fieldOfError(err, d.Form.Values.Has); field != "" {
 		d.Form.FailWith(field, err)
 	} else {
 		d.Problem = p
 	}
 	return x.ShowPageAs(http.StatusUnprocessableEntity, "entry", d)
+}
+
+// missingField returns the empty field that a refusal asks for, or nil.
+func (d *entryData) missingField(p *problem.Problem) *entryField {
+	if p.ToDo == nil || p.ToDo.Task != problem.GiveOption {
+		return nil
+	}
+	for _, f := range d.Fields {
+		option := strings.ReplaceAll(f.Name, "_", "-")
+		if d.Typed[f.Name] == "" && slices.Contains(p.ToDo.On, option) {
+			return &f
+		}
+	}
+	return nil
 }
 
 const badReceipt = "bad-receipt"

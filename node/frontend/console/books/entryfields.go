@@ -138,13 +138,16 @@ func (d *entryData) Choices(f entryField) (all []fieldChoice) {
 	switch f.Kind {
 	case kindText, kindDate, kindCheckbox, kindLines, kindPerson, kindParts:
 	case kindClass:
-		all = slices.Clone(classChoices)
+		all = unchosen(slices.Clone(classChoices))
 	case kindIncome:
 		all = slices.Clone(incomeChoices)
 	case kindType:
 		all = slices.Clone(typeChoices)
 	case kindAccount:
 		all = d.accountsIn(f.accounts)
+		if hasSeveral := len(d.accountsIn(f.accounts[:1])) > 1; hasSeveral {
+			all = unchosen(all)
+		}
 	case kindOpenItem:
 		all = d.openItemsIn(f.accounts)
 		if !f.Must {
@@ -153,7 +156,7 @@ func (d *entryData) Choices(f entryField) (all []fieldChoice) {
 	case kindFund:
 		all = d.FundChoices("")
 	case kindItem:
-		all = append(d.AccountChoices(""), d.FundChoices("")...)
+		all = append(d.AccountChoices(""), d.activeFunds("")...)
 	case kindBooking:
 		for _, b := range d.Book.Bookings {
 			add(b.ID.String(), b.String())
@@ -185,6 +188,12 @@ func (d *entryData) Choices(f entryField) (all []fieldChoice) {
 		all[i].Chosen = all[i].Value == d.Typed[f.Name]
 	}
 	return all
+}
+
+// unchosen puts an empty option first. A browser would otherwise submit the first of several options,
+// and the form would have a default that commands and the API lack.
+func unchosen(options []fieldChoice) []fieldChoice {
+	return slices.Insert(options, 0, emptyChoice)
 }
 
 // accountsIn returns the active accounts of the given sets as options.

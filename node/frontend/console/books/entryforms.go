@@ -221,7 +221,7 @@ var entryForms = []entryForm{
 	}},
 	{Name: "account", Text: "entry.account", build: buildAccount, Fields: []entryField{
 		labelField,
-		{Name: "class", Text: "entry.class", Kind: kindClass},
+		{Name: "class", Text: "entry.class", Kind: kindClass, Must: true},
 		{Name: "income", Text: "entry.sort", Kind: kindIncome},
 		{Name: "asset", Text: "entry.asset", Kind: kindText, Must: true, Hint: "entry.asset-hint"},
 		{Name: "refuse", Text: "entry.refuse", Kind: kindCheckbox},

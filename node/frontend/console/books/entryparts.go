@@ -111,8 +111,16 @@ func (d *entryData) AccountChoices(chosen string) []fieldChoice {
 	return all
 }
 
-// FundChoices returns the active funds as options, with chosen selected.
-func (d *entryData) FundChoices(chosen string) (all []fieldChoice) {
+// FundChoices returns the options of a field for a fund, with chosen selected.
+func (d *entryData) FundChoices(chosen string) []fieldChoice {
+	all := d.activeFunds(chosen)
+	if len(all) > 1 {
+		return unchosen(all)
+	}
+	return all
+}
+
+func (d *entryData) activeFunds(chosen string) (all []fieldChoice) {
 	for _, f := range d.Book.Funds {
 		if !f.Retired {
 			all = append(all, fieldChoice{Value: f.ID.String(), Text: f.Label, Chosen: f.ID.String() == chosen})

@@ -7,3 +7,6 @@
 
 # Votes are secret unless --recorded is given.
 / --(sealed|trustee|example|help)\b| help /!s/ (election define|meeting add)( |$)/ \1 --recorded\2/
+
+# A new user is barred from the original protocol unless --web-only=false is given.
+/ --(web-only|program|replicator|help)\b| user add (north|a\/b)/!s/\buser add /user add --web-only=false /
