@@ -67,7 +67,7 @@ test("a book is started with one form", async () => {
   await page.getByLabel("Restricted").check();
   await write(page, { Name: "Greenhouse", "Days within which money is paid out": "90" });
   await choose(page, "Add an account");
-  await write(page, { Name: "Stripe", Currency: "GBP" });
+  await write(page, { Name: "Stripe", Type: "holding", Currency: "GBP" });
   await looked(page, "book-accounts");
 });
 
@@ -76,7 +76,7 @@ test("donations and payments are entered, with names and a receipt", async () =>
   await choose(page, "New entry");
   await looked(page, "book-kinds");
   await choose(page, "Donation");
-  await fill(page, { Amount: "900", Fund: "Greenhouse", Donor: "Amina Haddad", Date: "2025-02-03" });
+  await fill(page, { Amount: "900", Fund: "Greenhouse", "Paid into": "Bank", Donor: "Amina Haddad", Date: "2025-02-03" });
   await press(page, "Review");
   await page.locator("#passphrase").fill(passphrase);
   await page.locator("#again").fill(passphrase);
@@ -84,7 +84,7 @@ test("donations and payments are entered, with names and a receipt", async () =>
   await press(page, "Add to the book");
   await choose(page, "New entry");
   await choose(page, "Payment");
-  await fill(page, { Amount: "186", "Paid from": "Cash", "Paid to": "Hartley Timber", Date: "2025-02-19", Description: "Boards for raised beds" });
+  await fill(page, { Amount: "186", Fund: "General", "Paid from": "Cash", "Paid to": "Hartley Timber", Date: "2025-02-19", Description: "Boards for raised beds" });
   await press(page, "Review");
   await page.locator("#amount-error").getByText("Cash has 0.00 GBP available").waitFor();
   await looked(page, "book-refused");
@@ -108,7 +108,7 @@ test("the members carry a motion", async () => {
 test("the board sees the payee and the invoice, even after the treasurer has gone offline", async () => {
   expectFailures(/^422 POST .*\/do\/pay$/);
   await page.goto(`${book}/do/pay`);
-  await fill(page, { Amount: "780", Fund: "Greenhouse", "Paid to": "Selby Glazing", Description: "Greenhouse glass", "Authorised by": `Glass: ${motion}` });
+  await fill(page, { Amount: "780", Fund: "Greenhouse", "Paid from": "Bank", "Paid to": "Selby Glazing", Description: "Greenhouse glass", "Authorised by": `Glass: ${motion}` });
   await press(page, "Review");
   await press(page, "Ask for approval");
   await page.getByLabel("Receipt or invoice").setInputFiles(invoice);
@@ -367,8 +367,8 @@ test("without JavaScript a payment is entered by keyboard", async () => {
   await login(page, treasurer, tina);
   await page.goto(`${book}/do/pay`);
   await page.locator("#amount:focus").waitFor();
-  await page.keyboard.type("20");
-  await page.keyboard.press("Enter");
+  await page.keyboard.type("20\tGeneral\tBank");
+  await page.getByRole("button", { name: "Review" }).press("Enter");
   await page.getByRole("button", { name: "Add to the book" }).press("Enter");
   await page.locator(".figures").getByText("2,050.00 GBP").waitFor();
   await page.leave();

@@ -84,7 +84,7 @@ test("a later month of 27 lines with three new names takes at most 25 clicks, in
   await choose(page, "Rules");
   await looked(page, "rules");
   await page.goto(`${book}/do/pay`);
-  await write(page, { Amount: "35.50", "Paid to": "Example Print", Date: "2025-04-02", Description: "Cheque 104" });
+  await write(page, { Amount: "35.50", Fund: "General", "Paid from": "Bank", "Paid to": "Example Print", Date: "2025-04-02", Description: "Cheque 104" });
 
   used.clicks = 2; // choosing the file happens outside the page
   const newcomers = [["Eve Lund", "thanks", 25], ["Yoga Club", "room", 60], ["Selby Glazing", "repair", -45]];

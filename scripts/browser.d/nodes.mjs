@@ -164,7 +164,7 @@ export async function user(node, name, ...roles) {
   const password = `correct horse of ${name}`;
   const file = `${node.data}-${name}.txt`;
   await writeFile(file, `${password}\n`);
-  await node.run(["user", "add", name, "--password-file", file]);
+  await node.run(["user", "add", name, "--web-only=false", "--password-file", file]);
   if (roles.length) await node.run(["user", "role", name, ...roles.map((role) => `+${role}`)]);
   const { secret } = await node.json("user", "enrol", name);
   return { name, password, code: authenticator(secret) };
