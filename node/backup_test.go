@@ -88,8 +88,8 @@ func TestBackup(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(to, card)); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("a card that can vote is in the backup: %v", err)
 	}
-	if _, err := os.Stat(filepath.Join(to, trustee.Dir)); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("a trustee's secret is in the backup: %v", err)
+	if share, err := trustee.In(to).Of(record.ContentID{1}); err != nil || !share.Restored {
+		t.Errorf("the key share is %+v, %v", share, err)
 	}
 	var asks *problem.NeedsNodeError
 	if _, err := OpenForWriting(t.Context(), Options{Data: to}, nil); !errors.As(err, &asks) || !asks.Restored {

@@ -11,6 +11,7 @@ import (
 
 	"filippo.io/age"
 
+	"pyvnode/node/base/removals"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
@@ -59,12 +60,7 @@ func TestBackupCheck(t *testing.T) {
 		"a wrong date":      {-3 * day, health.OldBackup, nothing},
 		"the same disk":     {0, health.BackupSameDisk, notCopied},
 		"a new vault key":   {0, health.BackupOutdated, (*backupRig).rotateVault},
-		"a new vault key, then a backup without secrets": {0, health.BackupOutdated, func(b *backupRig) {
-			b.rotateVault()
-			plain := *b
-			plain.Recipients = nil
-			plain.backUp("")
-		}},
+		"an erasure":        {0, health.BackupOutdated, func(b *backupRig) { must(b.t, removals.Note(b.Data)) }},
 		"a new recovery key": {0, health.BackupOutdated, func(b *backupRig) {
 			_, err := b.open(b.Data).NewRecoveryKey(b.t.Context())
 			must(b.t, err)
@@ -84,6 +80,7 @@ func TestBackupCheck(t *testing.T) {
 		"a deleted backup": {0, health.BackupMissing, func(b *backupRig) {
 			notCopied(b)
 			must(b.t, os.RemoveAll(b.Dir))
+			b.New = true
 		}},
 		"a truncated file": {0, health.BackupMissing, func(b *backupRig) {
 			notCopied(b)
@@ -133,7 +130,7 @@ func TestNewKeyStartsScheduledBackup(t *testing.T) {
 	r, _ := running(t, RunOptions{Options: Options{Data: b.Data}, Backup: b.BackupOptions})
 
 	wantWarning(t, r, health.BackupOutdated, true)
-	must(t, r.backups.SaveNewKeys(t.Context()))
+	must(t, r.backups.CatchUp(t.Context()))
 	wantWarning(t, r, health.BackupOutdated, false)
 }
 

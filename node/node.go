@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path/filepath"
@@ -108,7 +109,7 @@ func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, e
 		}
 		return nil, &problem.NotMemberError{Origin: own, Network: g.Name}
 	}
-	if err := checkMayWriteStopped(o, g, own); err != nil {
+	if err := cmp.Or(checkMayWriteStopped(o, g, own), datadir.CheckNotContradicted(o.Data)); err != nil {
 		return nil, err
 	}
 

@@ -18,6 +18,7 @@ import (
 	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/listen"
 	"pyvnode/node/core/metrics"
 	"pyvnode/node/core/records"
@@ -90,6 +91,15 @@ func Run(ctx context.Context, o RunOptions) (*Running, error) {
 		return nil, err
 	}
 
+	if o.syncOnly {
+		err = datadir.CheckHasRun(o.Data)
+	} else {
+		err = datadir.NoteRun(o.Data)
+	}
+	if err != nil {
+		return nil, err
+	}
+
 	r := newRunning(o)
 	if err := r.start(ctx); err != nil {
 		return nil, errors.Join(err, r.Close())
@@ -149,6 +159,9 @@ func (r *Running) stop() error {
 	r.chores.Stop()
 	err = errors.Join(err, r.socket.close(), r.closeMetrics())
 	r.serving.Wait()
+	if r.started.Load() {
+		r.backups.Finish()
+	}
 	err = errors.Join(err, r.core.Close(), r.closeAccounts())
 
 	if r.started.Load() {

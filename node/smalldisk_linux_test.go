@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/core/backup"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/records"
 	"pyvnode/node/maintenance/recovery"
@@ -129,6 +130,8 @@ func fullBackup(t *testing.T, n *records.Reader, data string) {
 	must(t, os.Mkdir(disk, 0o700))
 	must(t, syscall.Mount("none", disk, "tmpfs", 0, "size=1m"))
 	o := recovery.BackupOptions{Stores: Stores, Dir: filepath.Join(disk, "b"), Data: data, LegacyDir: filepath.Join(data, "legacy"), MinFree: 1 << 40}
+	o.Passphrase = "four words"
+	o.WorkFactor = 2
 	first, err := recovery.Backup(t.Context(), n, o)
 	must(t, err)
 	_, err = n.Store().Append(t.Context(), ledgertest.Draft(t, n.Genesis(), "vote", 1<<20))
@@ -140,7 +143,7 @@ func fullBackup(t *testing.T, n *records.Reader, data string) {
 	if _, err := recovery.Backup(t.Context(), n, o); explain.Error(err).Reason != "disk-full" {
 		t.Errorf("to a full disk: %v", err)
 	}
-	restored, err := recovery.Restore(t.Context(), o.Dir, recovery.RestoreOptions{Stores: Stores, Options: Options{Data: filepath.Join(data, "new")}})
+	restored, err := recovery.Restore(t.Context(), o.Dir, recovery.RestoreOptions{Stores: Stores, Options: Options{Data: filepath.Join(data, "new")}, Unlock: backup.UnlockWith(o.Passphrase)})
 	if err != nil || restored.Number != first.Number {
 		t.Errorf("the last good one: %+v, %v", restored, err)
 	}
@@ -148,6 +151,7 @@ func fullBackup(t *testing.T, n *records.Reader, data string) {
 	_, err = recovery.Backup(t.Context(), n, o)
 	must(t, err)
 	must(t, syscall.Unmount(disk, 0))
+	o.New = true
 	if _, err := recovery.Backup(t.Context(), n, o); explain.Error(err).Reason != "disk-full" {
 		t.Errorf("to the ledger's own disk, where it would take its room: %v", err)
 	}

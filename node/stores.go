@@ -79,7 +79,7 @@ var serviceStores = stores.Table{
 		Loss:     "the record of sent and queued email is lost: that cancels no voting link, but letters may be sent twice",
 	},
 	{
-		Path: logo.File, Scope: stores.ScopeNode, Backup: stores.BackupPlain, Optional: true,
+		Path: logo.File, Scope: stores.ScopeNode, Backup: stores.BackupForNode, Optional: true,
 		Check:    checkLogo,
 		Contents: "the organisation's logo",
 	},
@@ -95,7 +95,7 @@ var serviceStores = stores.Table{
 		Contents: "the HTTPS certificate, its key and the ACME account",
 	},
 	{
-		Path: original.PersonalFile, Scope: stores.ScopeNode, Backup: stores.BackupPlain,
+		Path: original.PersonalFile, Scope: stores.ScopeNode, Backup: stores.BackupForNode,
 		Check:    stores.CheckJSON,
 		Contents: "whether votes with names or birth dates from original servers may be published",
 	},

@@ -24,7 +24,7 @@ func TestStoreTable(t *testing.T) {
 		if s.Scope == 0 || s.Backup == 0 || s.Contents == "" || found.Path != s.Path {
 			t.Errorf("the row %s is incomplete, or hidden by %s", s.Path, found.Path)
 		}
-		if (s.Private && s.Backup == stores.BackupPlain) || (s.Loss != "" && s.Backup != stores.BackupNever) {
+		if (s.Private && s.Backup == stores.BackupForNode) || (s.Loss != "" && s.Backup != stores.BackupNever && s.Backup != stores.BackupApart) {
 			t.Errorf("the row %s contradicts its backup mode", s.Path)
 		}
 
@@ -42,10 +42,11 @@ func TestStoreTable(t *testing.T) {
 			s.Path += "/"
 		}
 		mode := map[stores.BackupMode]string{
-			stores.BackupNever:  "no",
-			stores.BackupLedger: "plain",
-			stores.BackupPlain:  "plain",
-			stores.BackupSecret: "encrypted",
+			stores.BackupNever:   "no",
+			stores.BackupLedger:  "node's key",
+			stores.BackupForNode: "node's key",
+			stores.BackupSecret:  "secret",
+			stores.BackupApart:   "secret",
 		}
 		table += fmt.Sprintf("| `%s` | %s | %s | %s |\n", s.Path, s.Contents, mode[s.Backup], strings.Join(notes, ", "))
 	}

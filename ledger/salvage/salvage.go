@@ -198,16 +198,20 @@ func Export(ctx context.Context, dir string, g *ledger.Genesis, held ledger.Fron
 		return err
 	}
 
-	err = eachEntry(ctx, dir, prefixSaved, func(_ context.Context, _ pebbledb.DB, e *ledger.Entry) error {
-		if row, _ := held.Row(e.Header.Origin); e.Header.Seq < row.Size() {
-			return nil
-		}
-		return f.Write(e)
-	})
-	if err != nil {
+	if err := EachSaved(ctx, dir, held, f.Write); err != nil {
 		return err
 	}
 	return f.Close()
+}
+
+// EachSaved visits the saved entries of a database directory that lie beyond a frontier.
+func EachSaved(ctx context.Context, dir string, held ledger.Frontier, visit func(*ledger.Entry) error) error {
+	return eachEntry(ctx, dir, prefixSaved, func(_ context.Context, _ pebbledb.DB, e *ledger.Entry) error {
+		if row, _ := held.Row(e.Header.Origin); e.Header.Seq < row.Size() {
+			return nil
+		}
+		return visit(e)
+	})
 }
 
 // Drop removes the saved entries of a database directory. It renames them first, so that an

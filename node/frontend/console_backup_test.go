@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"filippo.io/age"
 
@@ -52,22 +53,33 @@ func TestBackupDownloadRequiresReauthentication(t *testing.T) {
 
 const backupQualified = "That does not cover the parts that are named below."
 
-func TestBackupTestNamesWhatItDidNotCover(t *testing.T) {
+// backupSettings returns the settings of daily backups, as the console sees them.
+func backupSettings(dir, recipient string) []settings.Value {
+	return []settings.Value{
+		{Setting: settings.Setting{Name: settings.BackupDir}, Text: dir, Source: settings.FromConsole},
+		{Setting: settings.Setting{Name: settings.BackupRecipients}, Text: recipient, Source: settings.FromConsole},
+	}
+}
+
+func TestDailyBackupsWithoutAKeyAreFixedInOneStep(t *testing.T) {
 	t.Parallel()
 	disk := t.TempDir()
 	s := webtest.NewSite(t, web.Options{}, func(o *node.RunOptions) {
-		o.Backup = recovery.BackupOptions{Stores: node.Stores, Dir: disk, Data: o.Data} // without recipients, it has no secrets
-		o.Settings = []settings.Value{{Setting: settings.Setting{Name: settings.BackupDir}, Text: disk}}
+		o.Backup = recovery.BackupOptions{Stores: node.Stores, Dir: disk, Data: o.Data}
+		o.BackupEvery = time.Hour
+		o.Settings = []settings.Value{{Setting: settings.Setting{Name: settings.BackupDir}, Text: disk, Source: settings.FromFlag}}
 	})
-	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
-	s.Post(admin, "/backup/now").Want(t, http.StatusSeeOther)
-	for strings.Contains(s.Get(admin, "/backup").Text, "<progress") {
-		runtime.Gosched()
-	}
+	code := s.AddUser("anna", users.Administrator)
+	admin := s.Login("anna", code)
+	s.Get(admin, "/").Want(t, http.StatusOK, "makes no automatic backups")
+	webtest.CheckPage(t, "/backup", s.Get(admin, "/backup").Want(t, http.StatusOK, "Make a key").Text)
 
-	s.Post(admin, "/backup/test", "secret", "any passphrase").Want(t, http.StatusSeeOther)
-	s.WaitFor(admin, "/backup", "The backup can be restored.")
-	s.Get(admin, "/backup").Want(t, http.StatusOK, backupQualified, "has no secrets")
+	s.Post(admin, "/backup/daily", "daily-code", code()).Want(t, http.StatusOK, "AGE-SECRET-KEY-")
+	chosen, err := os.ReadFile(filepath.Join(s.Dir, settings.ChosenFile))
+	nodetest.Must(t, err)
+	if !strings.Contains(string(chosen), `"age1`) || strings.Contains(string(chosen), settings.BackupDir) || backup.Exists(disk) {
+		t.Errorf("the console chose %s, and a backup exists: %v", chosen, backup.Exists(disk))
+	}
 }
 
 func TestDailyBackupIsListedTestedAndPurged(t *testing.T) {
@@ -77,7 +89,7 @@ func TestDailyBackupIsListedTestedAndPurged(t *testing.T) {
 	disk := t.TempDir()
 	s := webtest.NewSite(t, web.Options{}, func(o *node.RunOptions) {
 		o.Backup = recovery.BackupOptions{Stores: node.Stores, Dir: disk, Data: o.Data, Options: backup.Options{Recipients: []age.Recipient{key.Recipient()}}}
-		o.Settings = []settings.Value{{Setting: settings.Setting{Name: settings.BackupDir}, Text: disk}}
+		o.Settings = backupSettings(disk, key.Recipient().String())
 	})
 	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
 	run := func(path string, fields ...string) webtest.Answer {

@@ -28,7 +28,7 @@ func TestUnchangedSettingsFormsChangeNothing(t *testing.T) {
 	t.Cleanup(proxy.Close)
 	s := webtest.NewSite(t, web.Options{}, func(o *node.RunOptions) {
 		o.MailCA, o.Cast, o.Address.Listen = server.CAFile, true, "127.0.0.1:0"
-		o.Settings = []settings.Value{{Setting: settings.Setting{Name: settings.BackupDir}, Text: t.TempDir(), Source: settings.FromConsole}}
+		o.Settings = backupSettings(t.TempDir(), "age1…")
 	})
 	code := s.AddUser("anna", users.Administrator)
 	admin := s.Login("anna", code)

@@ -1,12 +1,13 @@
 // Daily backups from the console: testing one, a failure on the home page, and the report of a restore.
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { test } from "node:test";
-import { firstUser, looked, open, visitor } from "./browser.mjs";
+import { firstUser, login, looked, open, visitor } from "./browser.mjs";
 import { expectOutages } from "./failures.mjs";
-import { Node, until } from "./nodes.mjs";
+import { Node, until, user } from "./nodes.mjs";
 
 expectOutages(); // a node is stopped while its pages are open
 
@@ -103,4 +104,51 @@ test("a daily backup is tested, fails loudly, and restores with a report", async
   await page.getByRole("link", { name: "Read the report" }).click();
   await page.getByRole("button", { name: "Dismiss this report" }).waitFor();
   await looked(page, "restore-report");
+});
+
+test("a backup during a secret vote has a second file, which brings the key back", async (t) => {
+  const home = await mkdtemp(path.join(tmpdir(), "pyvnode-browser-"));
+  const [lost, fresh] = [new Node(home, "Club", "lost"), new Node(home, "Club", "fresh")];
+  const browser = await open();
+  t.after(async () => {
+    await Promise.all([browser.close(), lost.stop(), fresh.stop()]);
+    await rm(home, { recursive: true });
+  });
+  const page = await visitor(browser, { viewport: { width: 1280, height: 800 } });
+  await lost.run(["network", "create", "--name", "Club", "--party", "Club"]);
+  await lost.start("--backup-dir", path.join(home, "disk"));
+  const ana = await user(lost, "ana", "admin", "officer");
+  await login(page, lost, ana);
+  const { ballot } = (await lost.json("election", "define", "--title", "Roof", "--motion")).ballot;
+  await lost.run(["election", "open", "Roof", "--without-voters"]);
+
+  await page.goto(new URL(`elections/${ballot}`, lost.ready.web).href);
+  await page.getByRole("link", { name: "Download a backup" }).waitFor();
+  await looked(page, "vote-needs-backup");
+  await page.getByRole("link", { name: "Download a backup" }).click();
+  await page.getByRole("button", { name: "Make a key" }).waitFor();
+  for (const field of ["#passphrase", "#again"]) await page.locator(field).fill(password);
+  await page.locator("#code").fill(await ana.code());
+  await page.getByRole("button", { name: "Make a backup" }).click();
+  await page.getByRole("link", { name: "Download the key" }).waitFor();
+  await looked(page, "backup-two-files");
+
+  const files = [];
+  for (const name of ["Download the backup", "Download the key"]) {
+    const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name }).click()]);
+    files.push(path.join(home, download.suggestedFilename()));
+    await download.saveAs(files.at(-1));
+  }
+  await until("the node keeps no copy", () => !existsSync(path.join(lost.data, "backup-to-save")));
+
+  await firstUser(page, await fresh.start(), "ben", password);
+  await lost.stop();
+  await page.getByRole("link", { name: "Restore from a backup" }).click();
+  await page.getByLabel("Backup file").setInputFiles(files[0]);
+  await page.getByLabel("Its second file").setInputFiles(files[1]);
+  await page.locator("#secret").fill(password);
+  await looked(page, "restore-two-files");
+  await page.getByRole("button", { name: "Restore the backup" }).click();
+  await page.getByRole("button", { name: "Log in" }).waitFor();
+  await fresh.run(["election", "trustee", "save", "Roof", path.join(home, "share.json")]);
 });

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 
+	"filippo.io/age"
+
 	"pyvnode/ledger/durable"
 )
 
@@ -89,12 +91,19 @@ func (r *run) aged(p *pyvnode) error {
 
 // timeRestore backs up the stopped node 0, and measures a restore into a new directory.
 func (r *run) timeRestore(p *pyvnode) error {
-	const backup, restored = "backup", "restored"
-	if _, err := p.at(0, "backup", backup); err != nil {
+	const backup, restored, keyFile = "backup", "restored", "backup.key"
+	key, err := age.GenerateX25519Identity()
+	if err != nil {
+		return err
+	}
+	if err := os.WriteFile(keyFile, []byte(key.String()), 0o600); err != nil {
+		return err
+	}
+	if _, err := p.at(0, "backup", backup, "--recipient", key.Recipient().String(), "--new"); err != nil {
 		return err
 	}
 
-	err := r.timeCommand(p, restored, "restore", backup, "--no-secrets")
+	err = r.timeCommand(p, restored, "restore", backup, "--identity", keyFile, "--no-secrets")
 	return errors.Join(err, os.RemoveAll(backup), os.RemoveAll(restored))
 }
 

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -97,8 +98,8 @@ club confirm-only-copy
 club put --kind gift amount=1
 
 echo short >password
-exits 0 club user add anna --web-only --password-file password
-says 'WARNING anna cannot log in with this password'
+exits 2 club user add anna --password-file password
+says 'web-only=false'
 `,
 	"rehearsal": `
 club election define --recorded --title Hall --motion --test
@@ -209,7 +210,7 @@ cp -Rp auditor stick && find auditor -type f -exec rm {} + && cp -Rp stick/. aud
 starts_again 'another copy'
 cp -Rp auditor/ledger tables && cp -Rp tables/. auditor/ledger # overwrites the files in place
 starts_again 'another copy'
-auditor backup saved && rm -r auditor && auditor restore saved && cp moved/identity.pem auditor
+auditor backup saved --passphrase-file "$BACKUP_PASS" && rm -r auditor && auditor restore saved --no-secrets --passphrase-file "$BACKUP_PASS" && cp moved/identity.pem auditor
 starts_again 'restored'
 rm auditor/ledger/MANIFEST-* && auditor rebuild
 starts_again 'rebuilt'
@@ -248,13 +249,13 @@ exits 4 second check --max-age 1d
 says 'reached: Office answered with its former key .*contradicted .* WRONG on .*Office signed two histories'
 auditor evidence show "$(club identity)" --output fork.evidence
 pyvnode --data nobody evidence verify fork.evidence --genesis older/genesis.json
-auditor backup saved
-pyvnode --data restored restore saved
+auditor backup saved --passphrase-file "$BACKUP_PASS"
+pyvnode --data restored restore saved --no-secrets --passphrase-file "$BACKUP_PASS"
 exits 4 pyvnode --data restored audit
 auditor evidence acknowledge "$(club identity)"
 exits 0 auditor audit
 `,
-	"rewrite behind a new key, and a backup without secrets": `
+	"rewrite behind a new key, and a restore without secrets": `
 club put --kind gift amount=500
 exits 0 auditor check
 go_back
@@ -263,8 +264,8 @@ new_key
 exits 4 auditor check
 restore_fails() {
 	rm -rf saved restored
-	auditor backup saved
-	pyvnode --data restored restore saved
+	auditor backup saved --new --passphrase-file "$BACKUP_PASS"
+	pyvnode --data restored restore saved --no-secrets --passphrase-file "$BACKUP_PASS"
 	exits 4 pyvnode --data restored audit
 	says 'Office signed two histories in the earlier network'
 }
@@ -286,8 +287,8 @@ pyvnode --data older network create --successor-of older --name Next --party Off
 pyvnode --data older export --raw --output next.entries
 auditor network join older/genesis.json
 auditor import next.entries
-auditor backup saved
-pyvnode --data restored restore saved
+auditor backup saved --passphrase-file "$BACKUP_PASS"
+pyvnode --data restored restore saved --no-secrets --passphrase-file "$BACKUP_PASS"
 exits 4 pyvnode --data restored audit
 says 'Office signed two histories in the earlier network'
 `,
@@ -445,7 +446,7 @@ new_key
 exits 0 auditor check
 club put --kind gift amount=700
 exits 0 auditor check
-auditor backup saved
+auditor backup saved --passphrase-file "$BACKUP_PASS"
 club network propose --private
 soon grep '"private"' club/genesis.json
 soon club status
@@ -455,10 +456,10 @@ exits 6 auditor audit --recount
 says 'recount of 0 ballots.*this copy is incomplete.*hint: ask a party to admit this node'
 
 # A backup has the last copy, and the final ledger before it.
-exits 0 auditor backup saved
+exits 0 auditor backup saved --passphrase-file "$BACKUP_PASS"
 says 'last copy of the earlier network'
-auditor backup fresh
-pyvnode --data restored restore fresh
+auditor backup fresh --passphrase-file "$BACKUP_PASS"
+pyvnode --data restored restore fresh --no-secrets --passphrase-file "$BACKUP_PASS"
 pyvnode --data restored export >restored.txt
 auditor export | cmp - restored.txt
 [ "$(grep -c '"gift"' restored.txt)" = 2 ]
@@ -466,7 +467,7 @@ exits 6 pyvnode --data restored audit
 
 club network observer admit Auditor "$(auditor identity)"
 exits 0 auditor check
-exits 0 auditor backup saved --purge
+exits 0 auditor backup saved --passphrase-file "$BACKUP_PASS" --purge
 exits 1 compgen -G 'saved/*incomplete*'
 `,
 	"damage": `
@@ -494,7 +495,9 @@ exits 6 club doctor
 func runAuditorStory(t *testing.T, story string, env ...string) {
 	t.Helper()
 	t.Parallel()
-	env = append(env, "PATH="+binary(t)+string(os.PathListSeparator)+os.Getenv("PATH"), "CLUB_PORT="+freePort(t))
+	passphrase := filepath.Join(t.TempDir(), "passphrase")
+	must(t, os.WriteFile(passphrase, []byte("correct horse"), 0o600))
+	env = append(env, "BACKUP_PASS="+passphrase, "PATH="+binary(t)+string(os.PathListSeparator)+os.Getenv("PATH"), "CLUB_PORT="+freePort(t))
 	if out, err := bash(t, t.TempDir(), env, auditedClub+story); err != nil {
 		// The end comes first, because a viewer may cut a long log short.
 		lines := strings.SplitAfter(out, "\n")

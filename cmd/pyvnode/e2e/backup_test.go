@@ -10,9 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"filippo.io/age"
+
 	"pyvnode/ledger"
 	"pyvnode/node"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/core/backup"
 	"pyvnode/node/core/records"
 	"pyvnode/node/maintenance/recovery"
 )
@@ -29,6 +32,8 @@ func TestBackupKilled(t *testing.T) {
 	data, to := filepath.Join(work, "data"), filepath.Join(work, "backup")
 	_, _, err := node.FoundNetwork(t.Context(), data, ledger.GenesisDoc{Strength: 1})
 	must(t, err)
+	key, err := age.GenerateX25519Identity()
+	must(t, err)
 	put := func() ledger.Hash {
 		t.Helper()
 		n, err := node.OpenForWriting(t.Context(), node.Options{Data: data}, nil)
@@ -41,7 +46,7 @@ func TestBackupKilled(t *testing.T) {
 	restores := func(want ledger.Hash) {
 		t.Helper()
 		o := node.Options{Data: filepath.Join(t.TempDir(), "new")}
-		_, err := recovery.Restore(t.Context(), to, recovery.RestoreOptions{Stores: node.Stores, Options: o})
+		_, err := recovery.Restore(t.Context(), to, recovery.RestoreOptions{Stores: node.Stores, Options: o, Unlock: backup.UnlockWith(key.String())})
 		must(t, err)
 		n, err := node.OpenForReading(t.Context(), o)
 		must(t, err)
@@ -50,17 +55,17 @@ func TestBackupKilled(t *testing.T) {
 			t.Error("another ledger was restored")
 		}
 	}
-	backup := func() *exec.Cmd {
-		cmd := exec.CommandContext(t.Context(), bin, "--data", data, "backup", to)
+	backUp := func() *exec.Cmd {
+		cmd := exec.CommandContext(t.Context(), bin, "--data", data, "backup", to, "--recipient", key.Recipient().String())
 		cmd.Env = append(os.Environ(), "HOME="+work)
 		return cmd
 	}
 	first := put()
-	must(t, backup().Run())
+	must(t, backUp().Run())
 
 	second, pipe := put(), filepath.Join(data, settings.BootstrapFile)
 	must(t, syscall.Mkfifo(pipe, 0o600)) // whoever reads it waits for ever
-	hanging := backup()
+	hanging := backUp()
 	must(t, hanging.Start())
 	ended := make(chan error, 1)
 	go func() { ended <- hanging.Wait() }()
@@ -69,7 +74,7 @@ func TestBackupKilled(t *testing.T) {
 		case err := <-ended:
 			t.Fatalf("it ended before it was killed: %v", err)
 		case <-time.After(time.Millisecond):
-			_, err := os.Stat(filepath.Join(to, "pyvnode-000002-ledger.entries.zst"))
+			_, err := os.Stat(filepath.Join(to, "pyvnode-000002-ledger.entries.000001.zst.age"))
 			begun = err == nil
 		}
 	}
@@ -77,6 +82,6 @@ func TestBackupKilled(t *testing.T) {
 	<-ended
 	restores(first)
 	must(t, os.Remove(pipe))
-	must(t, backup().Run())
+	must(t, backUp().Run())
 	restores(second)
 }

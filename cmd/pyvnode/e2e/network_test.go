@@ -33,6 +33,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/core/backup"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
@@ -353,7 +354,7 @@ func (ps *parties) nothingLeft() {
 	known := []string{identity.File, store.GenesisFile, store.LedgerDir, "watermark.json", settings.BootstrapFile, datadir.RememberedFile, settings.StartedFile,
 		journal.File, journal.LockFile, health.BacklogFile, "commands.lock", "restart.lock", health.BackupFile, health.RestoreFile, "restore.lock",
 		datadir.CheckpointsFile, datadir.CosignedFile, datadir.FingerprintFile, datadir.SharedFile, keyindex.Dir,
-		health.ComparisonsFile, health.RestoreHistoryFile, identity.IDFile}
+		health.ComparisonsFile, health.RestoreHistoryFile, identity.IDFile, backup.KeysFile}
 	for _, p := range ps.all {
 		for _, name := range names(ps.t, p.dir) {
 			if !slices.Contains(known, name) && !ps.t.Failed() {

@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 
+	"filippo.io/age"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/store"
@@ -33,7 +35,9 @@ func newDamagedNode(t *testing.T) *damagedNode {
 	n.data = filepath.Join(n.work, "data")
 	n.does("init", "--public", "--strength", "1")
 	n.does("put", "--kind", "note", "text=first")
-	n.does("backup", "disk")
+	key, err := age.GenerateX25519Identity()
+	must(t, err)
+	n.does("backup", "disk", "--recipient", key.Recipient().String())
 	n.does("export", "--raw", "--output", "first.entries")
 	n.does("put", "--kind", "note", "text=second")
 	n.does("put", "--kind", "note", "text=third")

@@ -112,6 +112,10 @@ func withUpgradeSteps(command []string) []string {
 		return append(command, "--recorded")
 	case strings.Contains(line, "election define"):
 		return append(command, "--recorded", "--late=false")
+	case strings.HasSuffix(line, "backup copy"), strings.HasSuffix(line, "restore copy"):
+		return append(command, "--passphrase-file", "password")
+	case strings.Contains(line, "user add anna"):
+		return append(command, "--web-only=false")
 	case strings.Contains(line, "election open"):
 		return append(command, "--without-voters")
 	}

@@ -93,7 +93,9 @@ func TestScripts(t *testing.T) {
 			}
 			env.Setenv("TESTDATA", testdata)
 			env.Values[processesKey{}] = &processes{named: map[string]*process{}}
-			return os.Mkdir(home, 0o755)
+			passphrase := filepath.Join(env.WorkDir, ".backup-passphrase")
+			env.Setenv("BACKUP_PASS", passphrase)
+			return errors.Join(os.Mkdir(home, 0o755), os.WriteFile(passphrase, []byte("correct horse"), 0o600))
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits":     exits,

@@ -18,6 +18,8 @@ import (
 	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/maintenance/recovery"
 )
 
 func newElectionTrusteeCmd(a *cli.App) *cobra.Command {
@@ -28,8 +30,9 @@ its totals. Fewer trustees than the threshold can decrypt nothing, but that many
 Each trustee's officer accepts once, before cards are printed. The nodes do the rest automatically, in any order.
 "pyvnode election status" shows whom they are waiting for.
 
-In a one-party network this node is the sole trustee. Defining the ballot accepts the role, and the node destroys the
-key after the count.`
+In a one-party network this node is the sole trustee. Defining the ballot accepts the role.
+
+Each node destroys its key share once the count is proved and confirmed.`
 
 	cmd.AddCommand(newTrusteeAcceptCmd(a), newTrusteeCountCmd(a), newTrusteeShareCmd(a), newTrusteeSaveCmd(a), newTrusteeRestoreCmd(a), newTrusteeForgetCmd(a))
 	return cmd
@@ -43,8 +46,7 @@ func newTrusteeAcceptCmd(a *cli.App) *cobra.Command {
 		Long: `Makes this node a trustee of a secret ballot, and generates the secret behind its key share. Once all
 trustees have accepted, their nodes generate the ballot's key. After the close, they decrypt the totals.
 
-The key share is in the data directory, and is never backed up. Save it with "pyvnode election trustee save", or this node
-cannot help to decrypt if its disk is lost.`,
+Backups have the key share until the node destroys it after the count.`,
 		Example: "  pyvnode election trustee accept 4f1d22",
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -170,7 +172,8 @@ func newTrusteeSaveCmd(a *cli.App) *cobra.Command {
 		Long: `Writes this trustee's key share for a ballot to FILE, which must not exist. Keep it secure, for example on
 a USB stick in a safe: anyone with enough key shares can read every vote. Destroy it when the count is final.
 
-Backups do not include the key share. Load it again with "pyvnode election trustee restore".`,
+Backups have the key share too, and delete it after the count, so you rarely need this. Load the copy with
+"pyvnode election trustee restore".`,
 		Example: "  pyvnode election trustee save 4f1d22 /media/stick/board.json",
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -207,8 +210,8 @@ func newTrusteeRestoreCmd(a *cli.App) *cobra.Command {
 		Long: `Loads this trustee's key share from a FILE written by "pyvnode election trustee save". A restored or
 replaced node needs it to act as a trustee. The node recovers its progress from the ledger and resumes within seconds.
 
-If the totals are unproved, a running node uses the key share to publish its proof. A sole trustee then destroys the
-key share again.`,
+If the totals are unproved, a running node uses the key share to publish its proof. It then destroys the key share
+again. A sole trustee with a restored key decrypts only after "pyvnode election trustee count".`,
 		Example: "  pyvnode election trustee restore 4f1d22 /media/stick/board.json",
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -233,8 +236,10 @@ func newTrusteeForgetCmd(a *cli.App) *cobra.Command {
 	var unopened bool
 	cmd := &cobra.Command{
 		Use:   "forget BALLOT",
-		Short: "Destroy a trustee's key share when the count is final",
-		Long: `Overwrites and deletes this trustee's key share, once the count is final or the ballot can never get a key.
+		Short: "Destroy a trustee's key share of an interrupted ballot",
+		Long: `Overwrites and deletes this trustee's key share. The node does that by itself after a confirmed count, so this is for
+a ballot that was interrupted, can never get a key, or was counted without its close.
+
 SSDs and file system snapshots may retain the old bytes for a while. Destroy your saved copies too: anyone with enough
 key shares can read every vote, even years later.`,
 		Example: "  pyvnode election trustee forget 4f1d22",
@@ -299,4 +304,20 @@ var trusteeWords = map[ballots.TrusteeState]string{
 	ballots.TrusteeOpens:    "its node has to help to open the count",
 	ballots.TrusteeLost:     "its secret is gone",
 	ballots.TrusteeGuilty:   "broke the rules",
+}
+
+// askForBackup advises a node that holds a key share, and has no automatic backups, to make one.
+func askForBackup(ctx context.Context, a *cli.App) {
+	if len(recovery.KeyShares(a.Config.Data()).Live) == 0 {
+		return
+	}
+	isAutomatic := false
+	_ = a.WithClient(ctx, func(c *localapi.Client) error { // a stopped node makes no backups
+		status, err := c.Status(ctx)
+		isAutomatic = err == nil && status.Backups != nil && status.Backups.Every > 0
+		return err
+	})
+	if !isAutomatic {
+		a.Talk("Back up now, or the key of a secret ballot would be lost with this computer: pyvnode backup DIR%s", a.DataFlag())
+	}
 }

@@ -16,7 +16,6 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
-	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
@@ -28,7 +27,7 @@ import (
 
 func newBackupCmd(a *cli.App) *cobra.Command {
 	var recipients, acceptLoss []string
-	var passphrase, list, purge, copied bool
+	var passphrase, list, purge, copied, begin bool
 	from := terminal.PasswordSource{Word: "passphrase"}
 	cmd := &cobra.Command{
 		Use:   "backup [DIR]",
@@ -40,9 +39,12 @@ Each store is checked first. If one is damaged, rolled back or missing, its last
 backed up, and the exit code is 4. Repair it with "pyvnode restore --only", or give it up with --accept-loss. A damaged
 ledger needs "pyvnode rebuild" instead.
 
-Secrets, such as the node's key, users and the vault, are encrypted with age (https://age-encryption.org) for a
-passphrase, for --recipient, or for the setting backup_recipients. Without any of these they are not backed up. Voting
-cards and key shares never are.
+The backup is encrypted with age (https://age-encryption.org) for a passphrase, for --recipient, or for the setting
+backup_recipients. Without any of these, the command asks for a passphrase, or fails if it has no terminal. The backup
+has everything but the codes of voting cards and the record of email.
+
+The command fails if DIR had a backup that is gone, because its disk may not be mounted, or if the passphrase differs
+from the last one. If you meant that, give --new once. It deletes nothing.
 
 "pyvnode doctor" warns of a backup on the ledger's own disk, unless you have given --copied-elsewhere for DIR.`,
 		Example: `  pyvnode backup /mnt/usb/pyvnode --recipient age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p
@@ -57,7 +59,8 @@ cards and key shares never are.
 			if err := rejectPrivateKeys(slices.Concat(recipients, acceptLoss, []string{o.Dir, from.File})...); err != nil {
 				return err
 			}
-			passphrase = passphrase || from.File != ""
+			lacksKey := len(recipients) == 0 && len(o.Recipients) == 0
+			passphrase = passphrase || from.File != "" || (lacksKey && terminal.IsTerminal(a.Stdin))
 
 			switch {
 			case o.Dir == "":
@@ -65,7 +68,7 @@ cards and key shares never are.
 			case list && (purge || len(acceptLoss) > 0):
 				return terminal.UsageError("--list cannot be used with --purge or --accept-loss", "give one of them")
 			case list:
-				return withBackup(cmd.Context(), o.Dir, func(source backupSource) error { return listGenerations(a, source) })
+				return withBackup(cmd.Context(), o.Dir, "", func(source backupSource) error { return listGenerations(a, source) })
 			case passphrase && len(recipients) > 0:
 				return terminal.UsageError("a passphrase cannot be used with --recipient", "give one of them")
 			case passphrase:
@@ -75,6 +78,8 @@ cards and key shares never are.
 				}
 			case len(recipients) > 0:
 				o.Recipients, err = backupRecipients(recipients)
+			case lacksKey:
+				err = backup.ErrNoRecipient
 			}
 			if err != nil {
 				return err
@@ -83,10 +88,11 @@ cards and key shares never are.
 			o.WorkFactor = PassphraseWork
 			o.AcceptLoss = acceptLoss
 			o.Purge = purge
+			o.New = begin
 			if cmd.Flags().Changed("copied-elsewhere") {
 				o.Copied = &copied
 			}
-			o.ReadCheckpoints()
+			o.ReadAhead()
 
 			return backUpNode(cmd.Context(), a, o)
 		},
@@ -94,10 +100,11 @@ cards and key shares never are.
 	flags := cmd.Flags()
 	flags.BoolVar(&list, "list", false, "list the generations instead of adding one")
 	flags.BoolVar(&purge, "purge", false, "then delete all older generations, and with them any erased data")
+	flags.BoolVar(&begin, "new", false, "accept that the backup in DIR is gone or on another disk, or that the passphrase is new")
 	flags.BoolVar(&copied, "copied-elsewhere", false, "remember that another program copies DIR off this machine")
 	flags.StringArrayVar(&acceptLoss, "accept-loss", nil, "stop keeping the last good copy of this `store`, such as vault; repeat for more")
-	flags.StringArrayVar(&recipients, "recipient", nil, "age public key to encrypt the secrets to, or a file of such keys; repeat for more")
-	flags.BoolVar(&passphrase, "passphrase", false, "ask for a passphrase to encrypt the secrets")
+	flags.StringArrayVar(&recipients, "recipient", nil, "age public key to encrypt the backup for, or a file of such keys; repeat for more")
+	flags.BoolVar(&passphrase, "passphrase", false, "ask for a passphrase to encrypt the backup")
 	from.AddFlag(flags)
 	return cmd
 }
@@ -192,10 +199,6 @@ func backUp(ctx context.Context, a *cli.App, o recovery.BackupOptions, write fun
 			a.Log.Warn(w)
 		}
 	}
-	if shares, _ := trustee.In(o.Data).Ballots(); len(shares) > 0 {
-		a.Talk("The backup leaves out this node's %s of secret ballots. Save each with \"pyvnode election trustee save\".",
-			problem.Plural(len(shares), "key share", "key shares"))
-	}
 	return cmp.Or(printBackup(a, o.Dir, m), err)
 }
 
@@ -277,7 +280,7 @@ func printBackup(a *cli.App, dir string, m *backup.Result) error {
 	secrets := "encrypted"
 	switch at := m.Secrets(); {
 	case at.IsZero():
-		secrets = "none are in it, not even the node's key: name a --recipient, or keep a copy of identity.pem yourself"
+		secrets = "none are in it, not even the node's key"
 	case !at.Equal(m.Time):
 		secrets = "encrypted, as they were on " + terminal.UTC(at)
 	}

@@ -17,9 +17,12 @@ type backupSource struct {
 }
 
 // withBackup calls use with the backup at a path. A file that was downloaded from the console is
-// unpacked into a temporary directory first.
-func withBackup(ctx context.Context, path string, use func(backupSource) error) (err error) {
+// unpacked into a temporary directory first, along with its second file, if shares names that.
+func withBackup(ctx context.Context, path, shares string, use func(backupSource) error) (err error) {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		if shares != "" {
+			return terminal.UsageError("--key-shares is only for a backup that was downloaded", "a backup directory has its key shares")
+		}
 		return use(backupSource{name: path, dir: path}) // the reader explains a missing backup
 	}
 
@@ -32,6 +35,12 @@ func withBackup(ctx context.Context, path string, use func(backupSource) error) 
 	err = terminal.WithFile(path, func(f *os.File) error { return backup.Unpack(ctx, f, dir) })
 	if err != nil {
 		return fmt.Errorf("unpack %s: %w", path, err)
+	}
+	if shares != "" {
+		err = terminal.WithFile(shares, func(f *os.File) error { return backup.UnpackShares(ctx, f, dir) })
+		if err != nil {
+			return fmt.Errorf("unpack %s: %w", shares, err)
+		}
 	}
 	return use(backupSource{name: path, dir: dir})
 }

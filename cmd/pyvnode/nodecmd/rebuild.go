@@ -106,7 +106,7 @@ func rebuildWith(ctx context.Context, a *cli.App, path string) (report *datadir.
 	if _, err := records.ReadGenesis(path); err == nil { // a raw export
 		return rebuild(ctx, a, path)
 	}
-	err = withBackup(ctx, path, func(source backupSource) (err error) {
+	err = withBackup(ctx, path, "", func(source backupSource) (err error) {
 		report, err = rebuild(ctx, a, source.dir)
 		return err
 	})

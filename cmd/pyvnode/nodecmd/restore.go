@@ -19,6 +19,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node"
 	"pyvnode/node/apps/ballots/trustee"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/datadir"
@@ -32,14 +33,15 @@ import (
 func newRestoreCmd(a *cli.App) *cobra.Command {
 	o := recovery.RestoreOptions{Stores: node.Stores}
 	var identities fileList
-	var only string
-	var noSecrets, dryRun, dismiss, copied, lost, nothingLost bool
+	var only, shares string
+	var dryRun, dismiss, force, copied, lost, nothingLost bool
 	from := terminal.PasswordSource{Word: "passphrase"}
 	cmd := &cobra.Command{
 		Use:   "restore DIR",
 		Short: "Restore a data directory from a backup",
 		Long: `Restores the backup in DIR into an empty or missing data directory. Every file and entry is verified; if
-any is invalid, nothing is restored. DIR may also be a file that you downloaded from the console.
+any is invalid, nothing is restored. DIR may also be a file that you downloaded from the console. If you downloaded
+it during a secret vote, name its second file with --key-shares.
 
 Peers may hold entries that this node signed after the backup, so it signs nothing until all other parties have
 answered. Start it with "pyvnode run" and the same peers as before. If a party is lost for good, end the wait with
@@ -57,7 +59,7 @@ After a copy or a rebuild, the node asks whether it has lost records. Until you 
 unfinished ballots warn of missing votes, and a private network suspends its readers. Give --nothing-lost if the
 directory was only moved, and otherwise --lost.`,
 		Example: `  pyvnode restore /mnt/usb/pyvnode --identity key.txt
-  pyvnode --data restored restore /mnt/usb/pyvnode --no-secrets
+  pyvnode --data restored restore /mnt/usb/pyvnode --identity key.txt --no-secrets
   pyvnode restore /mnt/usb/pyvnode --identity key.txt --dry-run
   pyvnode restore /mnt/usb/pyvnode --identity key.txt --only vault
   pyvnode restore --copied
@@ -75,13 +77,11 @@ directory was only moved, and otherwise --lost.`,
 			}
 			o.Options = a.NodeOptions()
 			o.LegacyDir = a.Config.LegacyDir()
-			if !noSecrets {
-				o.Unlock = func(passphrase bool) ([]age.Identity, error) {
-					if passphrase {
-						return passphraseIdentity(cmd.Context(), a, &from)
-					}
-					return readIdentities(identities)
+			o.Unlock = func(passphrase bool) ([]age.Identity, error) {
+				if passphrase {
+					return passphraseIdentity(cmd.Context(), a, &from)
 				}
+				return readIdentities(identities)
 			}
 
 			modes := cli.CountTrue(dryRun, dismiss, only != "")
@@ -97,11 +97,14 @@ directory was only moved, and otherwise --lost.`,
 				return answerDoubt(cmd.Context(), a, lost)
 			case copied:
 				return markCopied(cmd.Context(), a)
+			case dismiss && !force && datadir.IsContradicted(a.Config.Data()):
+				return problem.Refuse(problem.ClassBad, "fork", datadir.HintContradicted,
+					"dismissing the report would let this node fork its log").Try(problem.GiveOption, "force")
 			case dismiss:
 				return dismissRestoreReport(cmd.Context(), a)
 			}
 
-			return withBackup(cmd.Context(), args[0], func(source backupSource) error {
+			return withBackup(cmd.Context(), args[0], shares, func(source backupSource) error {
 				switch {
 				case dryRun:
 					return testBackup(cmd.Context(), a, source, o)
@@ -115,15 +118,17 @@ directory was only moved, and otherwise --lost.`,
 	terminal.AddSettings(cmd.Flags(), terminal.OfWriting)
 	flags := cmd.Flags()
 	flags.Var(&identities, "identity", "file with a recipient's private key, as age-keygen writes it; repeat for older keys")
+	flags.StringVar(&shares, "key-shares", "", "the second `file` of a backup that was downloaded during a secret vote")
 	flags.IntVar(&o.Generation, "generation", 0, "restore this generation instead of the newest; see backup --list")
 	flags.BoolVar(&o.Salvage, "salvage", false, "take the newest intact copy of each part of a damaged backup")
 	flags.BoolVar(&dryRun, "dry-run", false, "only test the backup and its key")
 	flags.StringVar(&only, "only", "", "replace just this `store` of a stopped node, such as vault, and set the old one aside")
 	flags.BoolVar(&dismiss, "dismiss", false, "dismiss the report of the last restore; takes no DIR")
+	flags.BoolVar(&force, "force", false, "with --dismiss: let the node run although an import has contradicted its log")
 	flags.BoolVar(&copied, "copied", false, "treat the stopped node as a copy, after cloning or rolling back its machine; takes no DIR")
 	flags.BoolVar(&nothingLost, "nothing-lost", false, "say that a moved or rebuilt node has all its records; takes no DIR")
 	flags.BoolVar(&lost, "lost", false, "say that a copied or rebuilt node may lack records; takes no DIR")
-	flags.BoolVar(&noSecrets, "no-secrets", false, "leave out secrets: the node gets no key, and can only read and check")
+	flags.BoolVar(&o.NoSecrets, "no-secrets", false, "leave out secrets: the node gets no key, and can only read and check")
 	from.AddFlag(flags)
 	return cmd
 }
@@ -152,8 +157,7 @@ func passphraseIdentity(ctx context.Context, a *cli.App, from *terminal.Password
 // readIdentities reads age private keys from files.
 func readIdentities(files []string) (keys []age.Identity, err error) {
 	if len(files) == 0 {
-		return nil, terminal.UsageError("the secrets in this backup, among them the node's key, are encrypted",
-			"give the private key of a recipient with --identity, or leave them out with --no-secrets")
+		return nil, terminal.UsageError("this backup is encrypted for a recipient", "give the recipient's private key with --identity")
 	}
 	for _, file := range files {
 		err := terminal.WithFile(file, func(f *os.File) error {
@@ -288,7 +292,7 @@ func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.Rest
 	warnedOfShares := m.Entries <= maxEntriesToCount && warnOfLostShares(ctx, a)
 	data, whose := a.Config.Data(), "without its key"
 	report := cmp.Or(health.ReadRestoreState(data).RestoreReport, new(health.RestoreReport))
-	secrets := o.Unlock != nil && !m.Secrets().IsZero()
+	secrets := !o.NoSecrets && !m.Secrets().IsZero()
 	_, noKey := identity.Read(data)
 	if noKey == nil && m.Origin != nil {
 		whose = m.Origin.String()

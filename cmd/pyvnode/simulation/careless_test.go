@@ -20,12 +20,12 @@ func (w *world) unschedule([]string) {
 	w.start(w.office)
 }
 
-// blindBackup runs the nightly backup although its disk is not mounted. Nobody reads the output.
+// blindBackup runs the nightly backup although its disk is not mounted.
 func (w *world) blindBackup([]string) {
 	w.unplug(nil)
-	w.strayBackup = true
 	w.gift(nil)
-	_ = w.office.backUpTo(w.backupDir(), "--quiet") // whether or not it fails, doctor must notice
+	err := w.office.backUpTo(w.backupDir(), "--quiet")
+	require(hasReason(err, "no-backup"), "a backup without its disk: %v", err)
 }
 
 // overlapping has the events that can take place during a backup.

@@ -45,7 +45,7 @@ var invariants = []struct {
 	{"all parties are out of danger, and show the same notices", (*world).allRun, (*world).checkNotices},
 	{"the public address answers", (*world).officeRuns, (*world).checkAddress},
 	{"every file has a row in the table of stores, and its mode", (*world).officeIntact, (*world).checkFiles},
-	{"no scheduled backup goes to a missing disk", func(w *world) bool { return w.unplugged && !w.strayBackup }, (*world).checkMountPoint},
+	{"no backup goes to a missing disk", func(w *world) bool { return w.unplugged }, (*world).checkMountPoint},
 	{"the backup restores all that it was given", func(*world) bool { return true }, (*world).checkBackup},
 	{"a confirmed record never disappears", func(w *world) bool { return len(w.confirmed) > 0 }, (*world).checkConfirmed},
 	{"a follower gets every confirmed record, and any node proves it", (*world).followable, (*world).checkFollower},

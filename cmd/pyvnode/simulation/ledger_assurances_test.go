@@ -135,10 +135,6 @@ func (m *machine) saysBackupHolds() (answer, string) {
 // is accepted, because "doctor" may have other reasons to warn, such as a failed attempt since.
 func (m *machine) backupHolds() answer {
 	w := m.w
-	if w.strayBackup {
-		return no
-	}
-
 	relied, _ := health.LastBackup(m.data) // doctor warns if there is none
 	w.eventually("the backup restores all that it was given", w.checkBackup)
 	current := w.saved.signer == m.identify() && relied != nil && !w.saved.time.Before(relied.Time)

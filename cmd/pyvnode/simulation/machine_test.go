@@ -184,7 +184,7 @@ func (w *world) nextDay([]string) {
 	w.eventually("the scheduled backup runs, or fails loudly without its disk", func() {
 		s := w.office.status()
 		if w.unplugged {
-			require(s.warns("backup-failed") || (w.strayBackup && s.warns("backup-same-disk")), "no warning: %+v", s)
+			require(s.warns("backup-failed"), "no warning: %+v", s)
 		} else {
 			require(s.Backups.Error == "" && time.Since(s.Backups.Last.Time) < 24*time.Hour, "%+v", s.Backups)
 		}

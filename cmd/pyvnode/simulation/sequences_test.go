@@ -25,6 +25,7 @@ var soakSequences = map[string]string{
 	"files":           "add-party share-file share-file backup crash rotate-key erase-file purge restore erase-file",
 	"application":     "application:600",
 	"damaged vault":   "attach:0 backup damage:vault/sealed:corrupt backup repair gift backup damage:vault:rollback damage:vault:remove restore",
+	"backup keys":     "gift backup rotate-key backup damage:backup-keys.txt:remove backup restore rebuild-from-backup",
 	"earlier ledger":  "rotate-key backup damage:earlier/*/ledger:empty backup restore",
 	"outdated backup": "unplug add-party vote restore",
 	"lost key":        "attach:0 erase-vote vote recover restore recover",

@@ -46,7 +46,6 @@ func (w *world) replug() {
 	if w.unplugged {
 		check(os.Rename(w.mountPoint(), w.path(fmt.Sprint("hidden", w.next()))))
 		check(os.Symlink(w.disk(), w.mountPoint()))
-		w.strayBackup = false
 		w.unplugged = false
 	}
 }

@@ -64,7 +64,6 @@ type world struct {
 	disks       string // holds the backup disks; see otherFileSystem
 	unplugged   bool
 	unscheduled bool         // automatic backups are off
-	strayBackup bool         // a backup went to the empty mount point
 	backupDue   bool         // the backup has a retired key, or a network that no partner can update
 	verified    string       // listing of the backup that was last restored as a test
 	saved       restoredNode // the result of that test

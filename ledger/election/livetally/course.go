@@ -18,6 +18,7 @@ import (
 type Course struct {
 	Quorum int // number of views that the close needs
 	Desks  []DeskCourse
+	Opened bool // the registrar has opened the voting
 	// Closing is the announced end of the ballot, or nil if no closing needs a response. Views
 	// holds each cosigner's first view of it.
 	Closing *election.Place
@@ -61,6 +62,7 @@ func (e *Elections) Course(ctx context.Context, ballot record.ContentID) (*Cours
 	}
 	answered := e.board.closingOf(b)
 	c.NeedsBacking = e.board.index.NeedsBacking(e.graph, &e.domain, b.Registrar)
+	c.Opened = b.Opened()
 	c.Decided = len(b.Decided)
 	c.Plan = election.Schedule{Closes: b.Closes, Autoclose: b.Autoclose}
 	for _, r := range b.Reschedules(e.graph) {

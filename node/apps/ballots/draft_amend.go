@@ -97,7 +97,7 @@ func (p *recordPlan) describeAmendment(s *ballotState, def *election.Definition,
 		what = "the nodes of those who accepted before do it by themselves"
 	}
 	p.changes("the trustees make a new key, because a key is for one ballot: %s. Then each saves the new secret", what)
-	p.next("when the key is made, open the ballot; each trustee saves the new secret", problem.SaveTrustee)
+	p.next("when the key is made, open the ballot", problem.ShowBallot)
 }
 
 func sameTrustees(a, b *election.Sealed) bool {

@@ -113,8 +113,7 @@ type SealedStatus struct {
 	// Election is the hash of the document that votes are encrypted to. It is zero until the key is
 	// generated.
 	Election ledger.Hash `json:"election,omitzero"`
-	// Destroyed is set if this node destroyed its key after the count, as a sole trustee and every
-	// trustee of an item does.
+	// Destroyed is set if this node destroyed its key share after the count.
 	Destroyed bool `json:"destroyed,omitempty"`
 	// Void is set for an item that is never decrypted, because it was stopped or is invalid.
 	Void bool `json:"void,omitempty"`
@@ -152,7 +151,8 @@ func (o *OfficeReader) sealedStatus(ctx context.Context, s *ballotState, r *elec
 
 	step := ceremonyStep{key.Waits, key.Guilty, key.Problems}
 	if r != nil && r.Domain != (election.Place{}) {
-		c, err := trustee.CountOf(ctx, o.tallies, r, r.Close != nil && s.worth == Final)
+		own, _ := o.secret(s.ID) // addOwn reports damage
+		c, err := trustee.CountOf(ctx, o.tallies, r, r.Close != nil && s.worth == Final, own)
 		if err != nil {
 			return nil, err
 		}
@@ -233,14 +233,10 @@ func (s *SealedStatus) setDecryption(c *trustee.Count, closeUnconfirmed bool) ce
 	return step
 }
 
-// shareIsSpent reports whether a trustee's node destroys its key share on purpose. A sole trustee and
-// the trustees of an item do so once the closed ballot is decrypted or void.
+// shareIsSpent reports whether a trustee's node destroys its key share on purpose, because the closed
+// ballot is decrypted or void.
 func (s *ballotState) shareIsSpent(void bool) bool {
-	destroysAfterCount := s.SoleTrustee() || s.Item != nil
-	if !destroysAfterCount || s.closed == nil {
-		return false
-	}
-	return s.closed.Known() || void
+	return s.closed != nil && (s.closed.Known() || void)
 }
 
 // addOwn adds the state that only this trustee knows: whether it still has the secret matching its

@@ -50,10 +50,13 @@ func (o *OfficeReader) warnOfClosing(ctx context.Context, p *recordPlan, s *ball
 // of votes.
 func (o *OfficeReader) exposure(ctx context.Context, s *ballotState, closing time.Time) (trustee.Exposure, int, error) {
 	votes, err := o.publicVotes(ctx, s, func(r *election.RegState) bool { return r.Decides && r.Stands == election.ActionCast })
-	return trustee.Turnout{
+	exposure := trustee.Turnout{
 		Item: s.Item != nil, Weighted: s.Weights, Votes: votes, Roll: int(rollOf(s.word).Registered.Number),
 		Closing: closing, PlannedEnd: s.course.Plan.Closes,
-	}.Exposure(), len(votes), err
+	}.Exposure()
+	own, _ := o.secret(s.ID) // the ballot's status reports damage
+	exposure.Restored = own.WaitsAfterRestore(s.Definition)
+	return exposure, len(votes), err
 }
 
 // warnOfExposure warns of the ways in which the totals could reveal individual votes.
@@ -64,6 +67,10 @@ func (p *recordPlan) warnOfExposure(e trustee.Exposure, votes int) {
 	if len(e.RareWeights) > 0 {
 		p.warnOfRisk(RevealsVotes, "fewer than %d people voted with %s. Weights are public, so the totals can show how these people voted",
 			trustee.LeastVotes, weightList(e.RareWeights))
+	}
+	if e.Restored {
+		p.warnOfRisk(RevealsVotes, "this node's key was restored. If the old computer has published totals of this vote already, "+
+			"do not decrypt: the difference between two totals shows how people voted")
 	}
 	if e.EarlyClose {
 		p.warnOfRisk(RevealsVotes, "voting ends before the planned time, and at least half of the voters have not voted: "+

@@ -12,7 +12,7 @@ import (
 )
 
 // KeyPart is the secret from which this trustee's key share for a ballot is derived. An officer
-// saves a copy, restores it to a node that lost it, and destroys it once the count is final.
+// can save a copy, restore it to a node that lost it, and destroy it if the ballot was interrupted.
 type KeyPart struct {
 	of   *BallotStatus
 	kept *trustee.Secrets
@@ -40,7 +40,7 @@ func (k *KeyPart) missing(err error) error {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if k.of.Sealed.Sole() && !k.Needed() {
+	if k.of.Sealed.Destroyed || (k.of.Sealed.Sole() && !k.Needed()) {
 		why := "this node destroyed the key after the count"
 		if k.of.Sealed.Count != ceremony.Opened {
 			why = "the ballot will never be counted, so its key is no longer needed"
@@ -68,7 +68,7 @@ func (k *KeyPart) Restore(ctx context.Context, secret *trustee.Secret) error {
 	if k.of.Sealed.Sole() && !k.Needed() && !k.OwesProof() {
 		return k.missing(fs.ErrNotExist)
 	}
-	if err := k.kept.Keep(ctx, secret); !errors.Is(err, fs.ErrExist) {
+	if err := k.kept.Restore(ctx, secret); !errors.Is(err, fs.ErrExist) {
 		return err
 	}
 	return problem.Refuse(problem.ClassFailure, "already", "see how far the trustees are", "this node has its secret of the ballot, which is never overwritten").Try(problem.ShowBallot, k.of.Short())
@@ -100,6 +100,9 @@ func (k *KeyPart) OwesProof() bool {
 // while the count needs the secret, unless anyway is set.
 func (k *KeyPart) Forget(ctx context.Context, anyway bool) error {
 	if _, err := k.kept.Of(k.of.ID); errors.Is(err, fs.ErrNotExist) {
+		if k.of.Sealed.Destroyed { // the node was quicker
+			return nil
+		}
 		return k.missing(err)
 	}
 	if k.Needed() && !anyway {

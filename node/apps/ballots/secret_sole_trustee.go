@@ -16,7 +16,7 @@ import (
 // SoleTrusteeWarning is what an officer must know before defining a ballot with a sole trustee.
 const SoleTrusteeWarning = "this computer holds the only key. It decrypts only the totals, then destroys the key. " +
 	"Until then, anyone who controls it could copy the key and read every vote unnoticed. " +
-	"If it fails before the count and you saved no copy, the vote must be repeated. " +
+	"If it fails before the count and has no backup, the vote must be repeated. " +
 	"For a contested election, add independent parties"
 
 // OneParty reports whether a network has a single party. Only there may one trustee hold the whole key
@@ -64,7 +64,7 @@ func (o *OfficeReader) owesOffer(ctx context.Context, d *election.Definition) (b
 // then, so a failure is only a warning: a running node retries.
 func (o *Office) followUp(ctx context.Context, p *recordPlan) {
 	switch p.Action {
-	case election.ActionDefine, ActionAmend, election.ActionKeyOffer, election.ActionClose, election.ActionCountSum:
+	case election.ActionDefine, ActionAmend, election.ActionKeyOffer, election.ActionOpen, election.ActionClose, election.ActionCountSum:
 		if err := o.advanceSoleTrustee(ctx, p.Ballot.ID); err != nil {
 			p.warns("this node could not finish its work as trustee, and tries again while it runs: %s", problem.MessageOf(err))
 		}
@@ -103,7 +103,7 @@ func (o *OfficeReader) planSoleDecryption(ctx context.Context, p *recordPlan, s 
 		return err
 	}
 	if lacksKey {
-		p.next("the totals stay encrypted until you restore the saved copy of the key", problem.RestoreTrustee)
+		p.next("the totals stay encrypted until you restore the key from a backup or a saved copy", problem.RestoreTrustee)
 		return nil
 	}
 

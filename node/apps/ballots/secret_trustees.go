@@ -81,6 +81,7 @@ func (o *Office) accept(ctx context.Context, p *recordPlan, s *ballotState) erro
 	}
 	if secret == nil {
 		secret = trustee.New(o.reader.Genesis().Network(), s.ID, number)
+		secret.Item = s.Item != nil
 		p.admitted = func(ctx context.Context) error {
 			if o.secrets == nil {
 				return errors.ErrUnsupported
@@ -101,8 +102,8 @@ func (o *Office) accept(ctx context.Context, p *recordPlan, s *ballotState) erro
 	}
 	p.changes("this node is a trustee of the ballot: any %d of its %d trustees together can open the count, and fewer can open nothing", s.Sealed.Threshold, len(s.Sealed.Trustees))
 	p.changes("it does the rest by itself: it makes the ballot's key with the others, and opens the count with them after the close")
-	p.changes("it keeps a secret for that, which no backup has: save a copy, because without it the node cannot help to open the count after its disk was lost")
-	p.next("save the secret to a safe place", problem.SaveTrustee)
+	p.changes("it keeps a secret for that, and destroys it after the count")
+	p.next("see how far the other trustees are", problem.ShowBallot)
 	return nil
 }
 
@@ -134,16 +135,16 @@ func (o *Office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 	if err := cmp.Or(o.refuseEarlyResult(s, r), refuseWhileVoting(r, a.RegistrarLost), o.refuseVoid(ctx, r)); err != nil {
 		return err
 	}
-	c, err := trustee.CountOf(ctx, o.tallies, r, worth == Final)
+	secret, err := o.secret(s.ID)
+	if err != nil {
+		return err
+	}
+	c, err := trustee.CountOf(ctx, o.tallies, r, worth == Final, secret)
 	if err != nil {
 		return err
 	}
 	if c == nil {
 		return problem.Refuse(problem.ClassFailure, "not-open", "", "the ballot was never opened for voting, so there is nothing to count")
-	}
-	secret, err := o.secret(s.ID)
-	if err != nil {
-		return err
 	}
 	if secret == nil && o.secrets != nil && c.Opening.Stage != ceremony.Opened {
 		return s.noSecret()
@@ -308,7 +309,7 @@ func ShareElsewhere(ctx context.Context, r *records.Reader, secrets *trustee.Sec
 	}
 	var c *trustee.Count
 	if result != nil {
-		if c, err = trustee.CountOf(ctx, o.tallies, result, s.worth == Final); err != nil {
+		if c, err = trustee.CountOf(ctx, o.tallies, result, s.worth == Final, secret); err != nil {
 			return nil, err
 		}
 	}

@@ -3,9 +3,7 @@ package files
 import (
 	"context"
 	"crypto/sha256"
-	"fmt"
 	"os"
-	"path"
 	"path/filepath"
 
 	"pyvnode/ledger"
@@ -55,44 +53,4 @@ func snapshot(ctx context.Context, file string, add *statement) (*backup.Snapsho
 	// An object never changes, but can follow a marker after the restore of an older generation.
 	extends := func(before string) bool { return before == hash.String() || before == markerVersion }
 	return &backup.Snapshot{Version: hash.String(), Length: size, Extends: extends}, nil
-}
-
-// backupWarnings returns what users must know about the files of a data directory after a backup.
-func backupWarnings(data string, m *backup.Manifest) (warnings []string) {
-	accounted := map[string]bool{}
-	for _, c := range m.Stores {
-		accounted[c.Name] = true
-	}
-	for _, name := range m.Accepted {
-		accounted[name] = true
-	}
-
-	anyFailed := false
-	for _, f := range m.Failures {
-		accounted[f.Store] = true
-		anyFailed = anyFailed || path.Dir(f.Store) == OwnDir
-	}
-	if anyFailed {
-		warnings = append(warnings, "if a file that was not backed up is meant to be erased, erase it again instead of restoring it")
-	}
-
-	var received, leftOut int
-	holdings, _ := newDisk(data).scan() // the node's status reports an unreadable directory
-	for id, h := range holdings {
-		switch {
-		case !h.hasObject():
-		case h.dir == ReceivedDir:
-			received++
-		case !accounted[path.Join(OwnDir, id.String())]:
-			leftOut++
-		}
-	}
-
-	if leftOut > 0 {
-		warnings = append(warnings, fmt.Sprintf("this backup lacks %d of this party's files: back up again, with a recipient or a passphrase", leftOut))
-	}
-	if received > 0 {
-		warnings = append(warnings, fmt.Sprintf("other parties' files are never backed up, and this node has %d: save those that you must keep", received))
-	}
-	return warnings
 }

@@ -53,12 +53,10 @@ func (s *Service) remaining(ctx context.Context, it item, f *client.File) []stri
 	}
 	all = append(all, "Receipts and downloads stay wherever people saved them. A receipt has the file's name, and can confirm a copy.")
 
-	if it.home(s.app.own) == OwnDir {
-		if notice := backup.ErasureNotice(s.app.host.Data); notice != "" {
-			all = append(all, notice)
-		}
-		all = append(all, "Backups that were downloaded or copied elsewhere keep the file.")
+	if notice := backup.ErasureNotice(s.app.host.Data); notice != "" {
+		all = append(all, notice)
 	}
+	all = append(all, "Backups that were downloaded or copied elsewhere keep the file.")
 
 	switch {
 	case it.add != nil:

@@ -49,7 +49,7 @@ func (d *disk) removeLeftovers(id ledger.Hash) error {
 func (d *disk) removeConsoleBackups() error {
 	dirs, err := durable.Glob(d.data, backup.ConsoleDirs)
 	for _, dir := range dirs {
-		err = errors.Join(err, backup.DiscardConsoleDir(dir))
+		err = errors.Join(err, backup.DiscardConsoleDir(dir, backup.Erased))
 	}
 	return err
 }

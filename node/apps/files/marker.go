@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/node/base/removals"
 )
 
 // erasureMarker replaces an erased object. It is not empty, because a failed copy or a damaged disk can
@@ -33,15 +34,15 @@ func (d *disk) erase(dir string, id ledger.Hash) error {
 	if err := d.removeLeftovers(id); err != nil {
 		return err
 	}
-	if dir == OwnDir { // backups have no other files
-		if err := d.removeConsoleBackups(); err != nil {
-			return err
-		}
+	if err := d.removeConsoleBackups(); err != nil {
+		return err
 	}
 	if err := d.erasePartial(id); err != nil {
 		return err
 	}
-	if path := d.path(ReceivedDir, id); durable.Exists(path) {
+	// A backup keeps its copy of a received file that is merely missing, so that needs a marker too.
+	path := d.path(ReceivedDir, id)
+	if durable.Exists(path) || (dir == ReceivedDir && durable.Exists(filepath.Dir(path))) {
 		if err := overwrite(path, erasureMarker); err != nil {
 			return err
 		}
@@ -55,7 +56,10 @@ func (d *disk) erase(dir string, id ledger.Hash) error {
 		return err
 	}
 	delete(d.checks, id)
-	return durable.SyncDir(filepath.Dir(marker))
+	if err := durable.SyncDir(filepath.Dir(marker)); err != nil {
+		return err
+	}
+	return removals.Note(d.data)
 }
 
 // erasePartial erases the bytes of an unfinished transfer, if there are any.

@@ -17,23 +17,30 @@ var Stores = stores.Table{
 	{
 		// Each file is a store of its own, so that a missing or damaged one keeps its last copy.
 		Path: OwnDir + "/*", Scope: stores.ScopeNode, Backup: stores.BackupSecret,
-		Collection: &stores.Collection{
-			IsLeftover: isLeftover,
-			Snapshots:  snapshots,
-			Warnings:   backupWarnings,
-			Restored:   restoredFiles,
-		},
-		Contents: "the files that this party added, and a marker for each file that it erased",
+		Collection: collection,
+		Contents:   "the files that this party added, and a marker for each file that it erased",
 	},
 	{
-		Path: ReceivedDir, Scope: stores.ScopeNode, Backup: stores.BackupNever, Dir: true,
-		Contents: "the files that other parties shared with this one",
-		Loss:     "other parties' files are not in the backup: the node fetches them again from a party that still has them",
+		Path: ReceivedDir + "/*", Scope: stores.ScopeNode, Backup: stores.BackupSecret,
+		Collection: collection,
+		Contents:   "the files that other parties shared with this one",
+	},
+	{
+		Path: ReceivedDir, Scope: stores.ScopeNode, Backup: stores.BackupApart, Dir: true,
+		Contents: "their directory",
+		Loss:     "an older release made this backup, without other parties' files: the node fetches them again from a party that still has them",
 	},
 	{
 		Path: PartialDir, Scope: stores.ScopeTemporary, Backup: stores.BackupNever, Dir: true,
 		Contents: "files that are being uploaded or fetched",
 	},
+}
+
+var collection = &stores.Collection{
+	IsLeftover: isLeftover,
+	Snapshots:  snapshots,
+	Failed:     "if a file that was not backed up is meant to be erased, erase it again instead of restoring it",
+	Restored:   restoredFiles,
 }
 
 // restoredFiles is advice in the report of a restore that brings files back.

@@ -51,6 +51,8 @@ const (
 	ConfirmNothingLost  Task = "confirm-nothing-lost"
 	DecidePersonalVotes Task = "decide-personal-votes"
 	RebuildLedger       Task = "rebuild-ledger"
+	ChooseBackupKey     Task = "choose-backup-key"
+	BeginBackup         Task = "begin-backup"
 	RebuildFromBackup   Task = "rebuild-from-backup"
 	AcknowledgeEvidence Task = "acknowledge-evidence" // the ID
 )
@@ -131,7 +133,6 @@ const (
 	ReissueCard      Task = "reissue-card"   // the voter
 	ForgetTrustee    Task = "forget-trustee"
 	RestoreTrustee   Task = "restore-trustee"
-	SaveTrustee      Task = "save-trustee"
 	ServeBallot      Task = "serve-ballot"
 	ShowBallot       Task = "show-ballot"
 	ShowBallotDraft  Task = "show-ballot-draft"

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"filippo.io/age"
+	"github.com/klauspost/compress/zstd"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
@@ -50,8 +51,10 @@ type Node struct {
 	Remains func(*store.Store) []salvage.Source
 	// Unopened is set if the ledger does not open. Store is then an empty ledger of the same network.
 	Unopened UnopenedLedger
-	// Omitted, Destinations, GapFrom and FormerSize are copied to the [Manifest].
+	Shares   Shares
+	// Omitted, Destinations, Removal, GapFrom and FormerSize are copied to the [Manifest].
 	Omitted, Destinations []string
+	Removal               string
 	GapFrom               time.Time
 	FormerSize            uint64
 }
@@ -65,13 +68,15 @@ type UnopenedLedger struct {
 
 // Options configures [Write].
 type Options struct {
-	// Passphrase, or else Recipients, encrypts the secrets. Without either they are skipped.
+	// Passphrase, or else Recipients, is the key of the backup's owner. One of them is required.
 	Passphrase string
 	Recipients []age.Recipient
 	WorkFactor int // scrypt cost of the passphrase, as a power of two; 0 means age's default
 	// Expected means that the directory held a backup before. A missing one is then an error: its
 	// disk may be unmounted.
 	Expected bool
+	// New allows a missing backup although one is expected, and a passphrase other than the last.
+	New bool
 	// AcceptLoss names failed stores whose last good copy need not be kept.
 	AcceptLoss []string
 	// KeepAll stops generations from expiring.
@@ -82,12 +87,18 @@ type Options struct {
 	Least    uint64
 	Now      func() time.Time         // nil means [time.Now]
 	Progress func(done, total uint64) // called for each new entry; may be nil
+
+	pieceSize int // for tests; 0 means defaultPieceSize
 }
 
 // Result describes a generation that was written or restored.
 type Result struct {
 	*Manifest
 	Warnings []string // anything that was skipped, unchecked or repaired
+	// KeyShares has the contents of the key shares that a restore has read.
+	KeyShares [][]byte
+
+	catalog *Catalog
 }
 
 // writer writes one generation.
@@ -99,8 +110,11 @@ type writer struct {
 	next    *Manifest
 	extends bool // the ledger continues the segments of last
 	// damage is the error from opening or reading a damaged current ledger, or nil.
-	damage error
-	key    *encryption // nil if secrets are skipped
+	damage     error
+	ownerKey   *encryption // for secrets
+	nodeKey    *encryption // for everything else
+	compressor *zstd.Encoder
+	pieces     int // the number of pieces of entries that were begun
 	// moved lists the stores of the last generation that now have another name.
 	moved []string
 	added []string // names of the new files
@@ -113,9 +127,12 @@ type writer struct {
 // unchanged. If another backup is running, Write waits up to 30 seconds and then returns an error that
 // wraps [durable.ErrLocked].
 func Write(ctx context.Context, dir string, n Node, o Options) (r *Result, err error) {
-	if o.Expected && !Exists(dir) {
+	if o.Passphrase == "" && len(o.Recipients) == 0 {
+		return nil, ErrNoRecipient
+	}
+	if o.Expected && !o.New && !Exists(dir) {
 		return nil, problem.Refuse(problem.ClassFailure, "no-backup", "check that its disk is mounted, or begin a new backup there",
-			"the backup that was in %s is not there", dir).Try(problem.BackUp, dir)
+			"the backup that was in %s is not there", dir).Try(problem.BeginBackup, dir)
 	}
 	_, missing := os.Lstat(dir)
 	if err := durable.MkdirAll(dir); err != nil {
@@ -140,12 +157,16 @@ func Write(ctx context.Context, dir string, n Node, o Options) (r *Result, err e
 		return nil, err
 	}
 
+	if isFirstEncrypted := w.last.Held != nil && w.last.Details == nil; isFirstEncrypted && !o.Purge {
+		w.warn("an earlier release wrote the older generations, so anybody can read their ledgers until they expire or are purged")
+	}
+
 	err = w.prune()
 	if err != nil && !o.Purge {
 		w.warn("expired generations were not removed: %v", err)
 		err = nil
 	}
-	return &Result{w.next, w.Warnings}, cmp.Or(w.next.Err(), err)
+	return &Result{Manifest: w.next, Warnings: w.Warnings, catalog: w.Catalog}, cmp.Or(w.next.Err(), err)
 }
 
 func newWriter(dir string, n Node, o Options) (*writer, error) {
@@ -163,14 +184,29 @@ func newWriter(dir string, n Node, o Options) (*writer, error) {
 	if w.Now == nil {
 		w.Now = time.Now
 	}
+	if w.keys.node, err = ReadNodeKeys(n.Data); err != nil {
+		return nil, err
+	}
+	for _, m := range w.Generations {
+		_ = w.keys.revealDetails(m) // a copy that is kept needs its path; one with a lost key is not kept
+	}
+	if w.compressor, err = newCompressor(); err != nil {
+		return nil, err
+	}
 	return w, nil
 }
 
 // write backs up a snapshot of the ledger, which may keep growing meanwhile, and then the stores.
-func (w *writer) write(ctx context.Context, held *store.Held) error {
+func (w *writer) write(ctx context.Context, held *store.Held) (err error) {
 	if err := w.checkExtends(ctx); isLedgerDamage(err) {
 		w.damage = err
 	} else if err != nil {
+		return err
+	}
+	if w.ownerKey, err = w.newOwnerKey(); err != nil {
+		return err
+	}
+	if err := w.chooseNodeKey(); err != nil {
 		return err
 	}
 	if err := w.removeLeftovers(); err != nil {
@@ -187,6 +223,7 @@ func (w *writer) write(ctx context.Context, held *store.Held) error {
 		Genesis:      w.Store.Genesis().Bytes(),
 		Omitted:      w.Omitted,
 		Destinations: w.Destinations,
+		Removal:      w.Removal,
 		GapFrom:      w.GapFrom,
 		FormerSize:   w.FormerSize,
 	}
@@ -194,7 +231,10 @@ func (w *writer) write(ctx context.Context, held *store.Held) error {
 	if err := w.writeGeneration(ctx, held); err != nil {
 		return errors.Join(err, w.remove(w.added...))
 	}
-	return w.publish()
+	if err := w.publish(); err != nil {
+		return err
+	}
+	return w.destroySpentShares()
 }
 
 func (w *writer) writeGeneration(ctx context.Context, held *store.Held) error {
@@ -215,6 +255,13 @@ func (w *writer) writeGeneration(ctx context.Context, held *store.Held) error {
 	if err := w.stores(ctx); err != nil {
 		return err
 	}
+	if err := w.saveShares(ctx); err != nil {
+		return err
+	}
+	w.listKeys()
+	if err := w.sealManifest(); err != nil {
+		return err
+	}
 	if ctx.Err() != nil {
 		// A check that was interrupted would be mistaken for damage.
 		return context.Cause(ctx)
@@ -227,8 +274,7 @@ func (w *writer) writeGeneration(ctx context.Context, held *store.Held) error {
 		}
 	}
 	for _, m := range append(w.unsaved, w.next) {
-		_, err := w.addFile(ctx, m.fileName(), compressed(m.encode))
-		if err != nil {
+		if _, err := w.addFile(ctx, m.fileName(), w.compressed(m.encode)); err != nil {
 			return err
 		}
 	}
@@ -277,9 +323,18 @@ func (w *writer) add(ctx context.Context, part string, write func(io.Writer) err
 	return w.addFile(ctx, nameOf(w.next.Number, part), write)
 }
 
-// addFile writes a file and verifies it by reading it back. If write fails for a reason of its own,
-// the error is a [sourceError].
+// addFile is like writeFile, for a file that is removed if the generation fails.
 func (w *writer) addFile(ctx context.Context, name string, write func(io.Writer) error) (File, error) {
+	f, err := w.writeFile(ctx, name, write)
+	if f.Name != "" {
+		w.added = append(w.added, name)
+	}
+	return f, err
+}
+
+// writeFile writes a file and verifies it by reading it back. If write fails for a reason of its own,
+// the error is a [sourceError].
+func (w *writer) writeFile(ctx context.Context, name string, write func(io.Writer) error) (File, error) {
 	f, err := durable.Create(filepath.Join(w.dir, name), durable.Private)
 	if err != nil {
 		return File{}, err
@@ -306,7 +361,6 @@ func (w *writer) addFile(ctx context.Context, name string, write func(io.Writer)
 	if err := f.Commit(); err != nil {
 		return File{}, err
 	}
-	w.added = append(w.added, name)
 	file := File{Name: name, Time: w.next.Time, Size: size, SHA256: ledger.Hash(sum.Sum(nil))}
 	return file, file.check(ctx, w.dir)
 }

@@ -52,7 +52,7 @@ func BenchmarkBackup(b *testing.B) {
 		b.ReportMetric(time.Since(began).Seconds(), what)
 	}
 	write := func() error {
-		_, err := Write(b.Context(), to, Node{Store: d.Store}, Options{})
+		_, err := Write(b.Context(), to, Node{Store: d.Store, Data: data}, Options{Recipients: owners})
 		return err
 	}
 	_, missing := exec.LookPath("restic")
@@ -88,7 +88,7 @@ func BenchmarkBackup(b *testing.B) {
 		timed("restic-s/next", func() error { return restic("backup", data) })
 		timed("s/restore", func() error {
 			defer debug.SetGCPercent(debug.SetGCPercent(50)) // as the command does
-			_, err := Restore(b.Context(), to, filepath.Join(b.TempDir(), "new"), RestoreOptions{})
+			_, err := Restore(b.Context(), to, filepath.Join(b.TempDir(), "new"), restoring())
 			return err
 		})
 		copied := b.TempDir()

@@ -31,6 +31,8 @@ type Catalog struct {
 	unreadable []string      // names of damaged manifests
 	newestLost error         // the damage to a manifest that may be newer than all readable ones
 	checked    map[File]bool // whether a file is intact
+	later      []*Manifest   // the generations after the one that is being restored
+	keys       *keyring
 }
 
 // Exists reports whether dir has any file of a backup.
@@ -54,8 +56,29 @@ func List(dir string) (*Catalog, error) {
 		"there is no backup in %s: it has no %s", dir, ManifestFile)
 }
 
+// ListWith is like [List], but lets the catalog decrypt the ledgers that a node's keys open.
+func ListWith(dir string, keys NodeKeys) (*Catalog, error) {
+	c, err := List(dir)
+	if err == nil {
+		c.keys.node = keys
+	}
+	return c, err
+}
+
+// CheckReadable returns an error if the catalog can decrypt the ledger of no generation.
+func (c *Catalog) CheckReadable() error {
+	if slices.ContainsFunc(c.Generations, func(m *Manifest) bool { return c.canRead(m.of(segment)[0].Key) }) {
+		return nil
+	}
+	return errNoNodeKey
+}
+
+// canRead reports whether a file with the given key ID needs no key, or one of the node's that is known.
+func (c *Catalog) canRead(key string) bool { return key == "" || c.keys.node.find(key) != nil }
+
 func scan(dir string) (*Catalog, error) {
 	c := &Catalog{dir: dir, Warnings: []string{}, checked: map[File]bool{}}
+	c.keys = newKeyring(c)
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
@@ -89,7 +112,7 @@ func scan(dir string) (*Catalog, error) {
 	}
 	if top != nil {
 		c.published = true
-		current = top.Format == manifestFormat
+		current = !top.hasOldFormat()
 		c.adopt(top, "")
 	} else if len(c.names) > 0 {
 		// Files of a later generation may be all that is left of it.
@@ -132,7 +155,7 @@ func (c *Catalog) adopt(m *Manifest, sub string) {
 	if slices.ContainsFunc(c.Generations, func(known *Manifest) bool { return known.Number == m.Number }) {
 		return
 	}
-	if m.Format != manifestFormat {
+	if m.hasOldFormat() {
 		m.convertOldFiles(sub)
 	}
 	c.Generations = append(c.Generations, m)
@@ -165,7 +188,7 @@ func (c *Catalog) adoptSubdirectories(entries []fs.DirEntry, after int) error {
 		if err != nil {
 			return err
 		}
-		if m != nil && m.Format != manifestFormat && m.Held.Network.Short() == e.Name() {
+		if m != nil && m.hasOldFormat() && m.Held.Network.Short() == e.Name() {
 			m.Number = after + m.Predecessors
 			c.adopt(m, e.Name())
 		}
@@ -209,14 +232,14 @@ func (c *Catalog) intact(ctx context.Context, files ...File) bool {
 	return true
 }
 
-// lastGoodFile returns the newest intact file with a part name.
-func (c *Catalog) lastGoodFile(ctx context.Context, part string) (File, bool) {
+// lastGoodFiles returns the newest intact and readable files with a part name.
+func (c *Catalog) lastGoodFiles(ctx context.Context, part string) []File {
 	for _, m := range c.Generations {
-		if files := m.of(part); len(files) == 1 && c.intact(ctx, files[0]) {
-			return files[0], true
+		if files := m.of(part); len(files) > 0 && c.canRead(files[0].Key) && c.intact(ctx, files...) {
+			return files
 		}
 	}
-	return File{}, false
+	return nil
 }
 
 // lastGoodCopy returns the newest intact copy of a store, or nil. Damaged files other than the

@@ -8,25 +8,55 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
+
+	"pyvnode/ledger/store"
+	"pyvnode/node/core/records"
 
 	"filippo.io/age"
 )
 
+// writePlain writes the files of a backup as releases up to 0.9.0 did, and returns their writer. The manifest
+// is left to the caller.
+func writePlain(t *testing.T, dir string, n Node) *writer {
+	t.Helper()
+	must(t, os.MkdirAll(dir, 0o700))
+	w, err := newWriter(dir, n, Options{})
+	must(t, err)
+	w.next = &Manifest{
+		Time:    time.Now().UTC().Truncate(time.Second),
+		Name:    n.Store.Genesis().Name,
+		Origin:  n.Origin,
+		Number:  1,
+		Entries: n.Store.Held().Entries,
+		Held:    n.Store.Watermark(n.Store.Held()),
+	}
+	addPlain(t, w, segment, n.Store)
+	return w
+}
+
+// addPlain adds a ledger to a generation, without encryption.
+func addPlain(t *testing.T, w *writer, part string, s *store.Store) {
+	t.Helper()
+	f, err := w.add(t.Context(), part+compressedSuffix, w.compressed(func(out io.Writer) error {
+		_, err := records.NewReader(s, nil).ExportEntries(t.Context(), out, nil)
+		return err
+	}))
+	must(t, err)
+	w.next.Files = append(w.next.Files, f)
+}
+
 // writeFormat2 writes a backup as release 0.2.0 did, with the file "key" as its only secret.
 func writeFormat2(t *testing.T, dir string, n Node, predecessors int, to age.Recipient) {
 	t.Helper()
-	n.Sources = nil
-	m := write(t, dir, n).Manifest
-	must(t, os.Remove(filepath.Join(dir, m.fileName())))
-
-	w := &writer{Catalog: &Catalog{dir: dir}, next: m}
+	w := writePlain(t, dir, n)
+	m := w.next
 	secrets, err := w.add(t.Context(), oldSecrets, encryptionFor(to).encrypted(func(out io.Writer) error {
 		return w.archiveDir(t.Context(), out, n.Data, func(name string) bool { return name != "key" })
 	}))
 	must(t, err)
 	m.Files = append(m.Files, secrets)
 	m.Format = "pyvnode-backup-2"
-	m.Genesis = nil
 	m.Predecessors = predecessors
 	text, err := json.MarshalIndent(m, "", "  ")
 	must(t, err)

@@ -12,5 +12,6 @@
 // A backup never drops data merely because the node lacks it. A store that is damaged, rolled back or
 // missing is a [Failure], and the generation keeps its last good copy.
 //
-// Secrets are encrypted with age (age-encryption.org/v1). Without a key they are not backed up.
+// Everything but the manifests is encrypted with age (age-encryption.org/v1). Only the backup's owner can
+// decrypt the secrets. The rest is encrypted with the [NodeKeys], of which the owner gets a copy.
 package backup

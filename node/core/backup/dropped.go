@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/salvage"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
 )
 
 // A backup's ledgers have only the entries that their digests cover. The node's other entries, such as
@@ -29,9 +30,16 @@ func (f *File) isDropped() bool { return strings.HasPrefix(f.part(), droppedPref
 // dropped backs up the dropped entries of all networks.
 func (w *writer) dropped(ctx context.Context) error {
 	for _, f := range w.last.Files {
-		if f.isDropped() && w.intact(ctx, f) {
-			w.next.Files = append(w.next.Files, f)
+		if !f.isDropped() || !w.intact(ctx, f) {
+			continue
 		}
+		carried, err := w.carryEntries(ctx, []File{f})
+		if errors.As(err, new(sourceError)) {
+			w.warn("only generation %d still has some dropped records: %v", w.last.Number, problem.MessageOf(err))
+		} else if err != nil {
+			return err
+		}
+		w.next.Files = append(w.next.Files, carried...)
 	}
 
 	var ledgers []*store.Store
@@ -53,10 +61,7 @@ func (w *writer) dropped(ctx context.Context) error {
 	return nil
 }
 
-// errNothingNew abandons a file that would have no entries.
-var errNothingNew = errors.New("no new entries")
-
-// addDropped writes a file with the dropped entries of one network that the generation lacks, if any.
+// addDropped writes the dropped entries of one network that the generation lacks, if any.
 func (w *writer) addDropped(ctx context.Context, s *store.Store) error {
 	g := s.Genesis()
 	part := droppedPart(g.Network())
@@ -66,7 +71,7 @@ func (w *writer) addDropped(ctx context.Context, s *store.Store) error {
 		saved[e.Hash] = true
 		return true, nil
 	}
-	if err := sourceOf(w.dir, g.Network(), w.next.of(part)).Entries(ctx, g, noteSaved, nil); err != nil {
+	if err := w.sourceOf(g.Network(), w.next.of(part)).Entries(ctx, g, noteSaved, nil); err != nil {
 		return sourceError{err}
 	}
 
@@ -74,47 +79,29 @@ func (w *writer) addDropped(ctx context.Context, s *store.Store) error {
 		Sources: w.Remains,
 		Warn:    func(err error) { w.warn("dropped records may be missing from the backup: %v", err) },
 	}
-	f, err := w.add(ctx, part+compressedSuffix, compressed(func(out io.Writer) error {
-		entries, err := ledger.NewEntryFileWriter(out, g)
-		if err != nil {
-			return err
-		}
-
-		before := len(saved)
-		if err := salvage.EachUncovered(ctx, s, remains, saved, entries.Write); err != nil {
-			return err
-		}
-		if len(saved) == before {
-			return errNothingNew
-		}
-		return entries.Close()
-	}))
-
-	if errors.Is(err, errNothingNew) {
-		return nil
-	}
-	if err == nil {
-		w.next.Files = append(w.next.Files, f)
-	}
+	files, err := w.addEntries(ctx, part, g, func(p *pieceWriter) error {
+		return salvage.EachUncovered(ctx, s, remains, saved, p.Write)
+	})
+	w.next.Files = append(w.next.Files, files...)
 	return err
 }
 
 // RestoreDropped copies the newest generation's files with dropped entries into a data directory, unless
 // they are there already.
 func (c *Catalog) RestoreDropped(ctx context.Context, data string) error {
-	return c.Generations[0].restoreDropped(ctx, c.dir, data)
+	return c.restoreDropped(ctx, c.Generations[0], data)
 }
 
-// restoreDropped copies the files with dropped entries from the backup in "from" into [DroppedDir]. It
+// restoreDropped copies a generation's files with dropped entries into [DroppedDir]. It
 // names each after its hash, because files from several backups can meet there.
-func (m *Manifest) restoreDropped(ctx context.Context, from, data string) error {
+func (c *Catalog) restoreDropped(ctx context.Context, m *Manifest, data string) error {
 	dir := filepath.Join(data, DroppedDir)
 	for _, f := range m.Files {
 		path := filepath.Join(dir, f.SHA256.Short()+".entries")
 		if !f.isDropped() || durable.Exists(path) {
 			continue
 		}
-		if err := f.check(ctx, from); err != nil {
+		if err := f.check(ctx, c.dir); err != nil {
 			return err
 		}
 
@@ -124,7 +111,7 @@ func (m *Manifest) restoreDropped(ctx context.Context, from, data string) error 
 		if err := durable.Give(dir, data); err != nil {
 			return err
 		}
-		if err := f.read(from, func(in io.Reader) error { return copyEntryFile(path, in) }); err != nil {
+		if err := c.read(f, func(in io.Reader) error { return copyEntryFile(path, in) }); err != nil {
 			return err
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"path"
 	"slices"
 	"strings"
@@ -50,24 +49,30 @@ func (w *writer) earlierLost() error {
 func (w *writer) earlier(ctx context.Context, network ledger.Hash) (err error) {
 	part := earlierPart(network)
 	final := findLedger(w.Earlier, network)
-	f, kept := w.lastGoodFile(ctx, part)
+	kept := w.lastGoodFiles(ctx, part)
 
+	var files []File
 	switch {
-	case final == nil && !kept:
+	case final == nil && kept == nil:
 		return w.incomplete(ctx, network)
 	case final == nil:
-		w.fail(earlierStore(part), w.earlierLost(), f.Time)
-	case kept:
-		f.Entries = final.Store().Held().Entries // old manifests lack the number
+		w.fail(earlierStore(part), w.earlierLost(), kept[0].Time)
+		files, err = w.carryEntries(ctx, kept)
+	case kept != nil && w.keys.node.open(kept...):
+		files = kept
 	default:
-		f, err = w.addLedger(ctx, part, final)
+		files, err = w.addLedger(ctx, part, final)
+		if errors.As(err, new(sourceError)) && kept != nil {
+			w.fail(earlierStore(part), err, kept[0].Time)
+			files, err = w.carryEntries(ctx, kept)
+		}
 	}
 
 	if errors.As(err, new(sourceError)) {
 		w.fail(earlierStore(part), err, time.Time{})
 		return nil
 	}
-	w.next.Files = append(w.next.Files, f)
+	w.next.Files = append(w.next.Files, files...)
 	return err
 }
 
@@ -80,33 +85,34 @@ func (w *writer) incomplete(ctx context.Context, network ledger.Hash) error {
 	isShorter := func(entries uint64) bool { return own == nil || own.Store().Held().Entries < entries }
 
 	var unreadable error
-	f, kept := w.lastGoodFile(ctx, incompletePart(network))
-	if own != nil && (!kept || own.Store().Held().Entries > f.Entries) {
-		added, err := w.addLedger(ctx, incompletePart(network), own)
-		switch {
-		case errors.As(err, new(sourceError)):
-			unreadable = err
-		case err != nil:
-			return err
-		default:
-			f = added
-			kept = true
+	files, err := w.carryEntries(ctx, w.lastGoodFiles(ctx, incompletePart(network)))
+	if err == nil && own != nil && (files == nil || own.Store().Held().Entries > countEntries(files)) {
+		var added []File
+		if added, err = w.addLedger(ctx, incompletePart(network), own); err == nil {
+			files = added
 		}
 	}
-	if kept {
-		w.next.Files = append(w.next.Files, f)
+	if errors.As(err, new(sourceError)) {
+		unreadable = err
+	} else if err != nil {
+		return err
 	}
+	w.next.Files = append(w.next.Files, files...)
 
+	var asOf time.Time
+	if files != nil {
+		asOf = files[0].Time
+	}
 	older := slices.IndexFunc(w.Generations, func(m *Manifest) bool { return m.Held.Network == network })
 	hadLedger := len(w.last.of(earlierPart(network))) > 0 || len(w.last.of(incompletePart(network))) > 0
 	switch {
 	case unreadable != nil:
-		w.fail(name, unreadable, f.Time)
+		w.fail(name, unreadable, asOf)
 	case older >= 0 && isShorter(w.Generations[older].Entries):
 		m := w.Generations[older]
 		w.fail(name, fmt.Errorf("%w; a full restore of generation %d has its records", w.earlierLost(), m.Number), m.Time)
-	case w.EarlierError != nil, kept && isShorter(f.Entries), own == nil && (hadLedger || w.last.failed(name)):
-		w.fail(name, w.earlierLost(), f.Time)
+	case w.EarlierError != nil, files != nil && isShorter(countEntries(files)), own == nil && (hadLedger || w.last.failed(name)):
+		w.fail(name, w.earlierLost(), asOf)
 	case own == nil:
 		w.warn("the backup lacks the ledger of the earlier network %s, because this node does not have it", network.Short())
 	default:
@@ -117,11 +123,8 @@ func (w *writer) incomplete(ctx context.Context, network ledger.Hash) error {
 }
 
 // addLedger writes the whole ledger of an earlier network as a part of the new generation.
-func (w *writer) addLedger(ctx context.Context, part string, r *records.Reader) (File, error) {
-	f, err := w.add(ctx, part+compressedSuffix, compressed(func(out io.Writer) error {
-		_, err := r.ExportEntries(ctx, out, nil)
-		return err
-	}))
-	f.Entries = r.Store().Held().Entries
-	return f, err
+func (w *writer) addLedger(ctx context.Context, part string, r *records.Reader) ([]File, error) {
+	return w.addEntries(ctx, part, r.Genesis(), func(p *pieceWriter) error {
+		return writeSegment(ctx, p, r.Store(), nil, r.Store().Held(), nil)
+	})
 }

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,9 +15,12 @@ import (
 // to be downloaded or restored. Every erasure must remove them with [DiscardConsoleDir].
 const ConsoleDirs = "backup-to-*"
 
+// Erased is the reason for [DiscardConsoleDir] after an erasure.
+const Erased = "an erasure deleted it before it was downloaded"
+
 // DiscardConsoleDir removes one of the [ConsoleDirs]. If it has the node's last backup, which nobody has
-// downloaded yet, that backup is recorded as failed, so that the node asks for a new one.
-func DiscardConsoleDir(dir string) error {
+// downloaded yet, that backup is recorded as failed for the given reason, so that the node asks for a new one.
+func DiscardConsoleDir(dir, reason string) error {
 	data := filepath.Dir(dir)
 	log, _ := health.ReadBackupLog(data) // the node's status reports damage
 	isLast := Exists(dir) && filepath.Base(log.Dir) == filepath.Base(dir)
@@ -28,7 +32,7 @@ func DiscardConsoleDir(dir string) error {
 
 	log.BackedUp = health.BackedUp{}
 	log.Contents = nil
-	log.Error = "an erasure deleted it before it was downloaded"
+	log.Error = reason
 	if err := log.Write(data); err != nil {
 		return fmt.Errorf("record that the last backup is deleted: %w", err)
 	}
@@ -44,4 +48,27 @@ func ErasureNotice(data string) string {
 	}
 	return fmt.Sprintf("Unless you purge them, the backups in %s keep the old data until %s, or longer if backups stop or fail.",
 		strings.Join(log.Dirs(), ", "), Expiry(time.Now()).Format("2 January 2006"))
+}
+
+// RemoveDownloaded removes the generation from one of the [ConsoleDirs] once it has been downloaded, and the
+// directory too unless key shares still wait there.
+func RemoveDownloaded(dir string) error {
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		if !shareName.MatchString(e.Name()) {
+			err = errors.Join(err, os.Remove(filepath.Join(dir, e.Name())))
+		}
+	}
+	_ = os.Remove(dir) // fails unless it is empty
+	return err
+}
+
+// RemoveDownloadedShares is like [RemoveDownloaded] for the key shares.
+func RemoveDownloadedShares(dir string) error {
+	ballots, err := SharesIn(dir)
+	for _, ballot := range ballots {
+		err = errors.Join(err, DestroyShare(dir, ballot))
+	}
+	_ = os.Remove(dir) // fails unless it is empty
+	return err
 }

@@ -2,6 +2,7 @@ package backup
 
 import (
 	"archive/tar"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -51,7 +52,7 @@ func (r *restorer) extractStores(ctx context.Context) error {
 	var locked []string // stores that the key does not open
 	opened := false
 	for _, c := range r.m.Stores {
-		if isRetired(c.Name) || !r.wants(c.Name) || (c.secret() && r.Unlock == nil) {
+		if isRetired(c.Name) || !r.wants(c.Name) || (c.secret() && r.NoSecrets) {
 			continue
 		}
 		s, ok := r.Describe(c.Name)
@@ -61,7 +62,7 @@ func (r *restorer) extractStores(ctx context.Context) error {
 
 		for _, it := range c.Items {
 			switch err := r.extractItem(ctx, &s, &it); {
-			case errors.Is(err, errWrongKey) && r.Salvage:
+			case (errors.Is(err, errWrongKey) || errors.Is(err, errNoNodeKey)) && r.Salvage:
 				locked = append(locked, c.Name)
 			case errors.Is(err, errWrongKey):
 				return fmt.Errorf("%s: %w", c.Name, err)
@@ -78,7 +79,21 @@ func (r *restorer) extractStores(ctx context.Context) error {
 	for _, name := range locked {
 		r.warn("%s is left out or incomplete: it needs an older key or passphrase", name)
 	}
+	if err := r.extractNodeKeys(); err != nil {
+		return err
+	}
 	return r.extractOldSecrets(ctx)
+}
+
+// extractNodeKeys gives the node the keys that open its backups.
+func (r *restorer) extractNodeKeys() error {
+	if r.m.NodeKeys == nil || r.NoSecrets || !r.wants(KeysFile) {
+		return nil
+	}
+	if err := r.keys.loadNodeKeys(); err != nil {
+		return err
+	}
+	return r.create(KeysFile, time.Time{}, bytes.NewReader(r.keys.node.text()))
 }
 
 // isRetired reports whether a store of an older backup has no meaning any more. Up to release 0.9.0,
@@ -92,7 +107,7 @@ func (r *restorer) foreign(name string) error {
 func (r *restorer) extractItem(ctx context.Context, s *Source, it *Item) error {
 	name := path.Join(s.Name, it.Name)
 	// An altered manifest must not plant a plain file as a secret, or turn a secret into a public file.
-	if isEncrypted := it.Key != ""; isEncrypted != s.Secret {
+	if it.secret() != s.Secret && !s.FormerlySecret {
 		return r.foreign(name)
 	}
 	// Only a store with its own snapshots has named items, and their names must stay inside it.
@@ -103,7 +118,7 @@ func (r *restorer) extractItem(ctx context.Context, s *Source, it *Item) error {
 		return nil
 	}
 
-	in := &itemReader{ctx: ctx, r: r, key: it.Key, pieces: it.Pieces}
+	in := &itemReader{ctx: ctx, catalog: r.Catalog, key: it.Key, pieces: it.Pieces}
 	defer in.close()
 	if err := in.next(); err != nil { // try the key before creating a file
 		return err
@@ -124,8 +139,8 @@ func (r *restorer) extractItem(ctx context.Context, s *Source, it *Item) error {
 // extractOldSecrets extracts the single archive of secrets that old formats had. If the generation
 // also has newer secrets, the archive supplies only the stores whose backup failed.
 func (r *restorer) extractOldSecrets(ctx context.Context) error {
-	in := &itemReader{ctx: ctx, r: r, key: oldSecrets, pieces: r.m.of(oldSecrets)}
-	if len(in.pieces) == 0 || r.Unlock == nil {
+	in := &itemReader{ctx: ctx, catalog: r.Catalog, key: oldSecrets, pieces: r.m.of(oldSecrets)}
+	if len(in.pieces) == 0 || r.NoSecrets {
 		return nil
 	}
 	defer in.close()
@@ -133,7 +148,7 @@ func (r *restorer) extractOldSecrets(ctx context.Context) error {
 	hasNewerSecrets := slices.ContainsFunc(r.m.Stores, func(c Copy) bool { return c.secret() })
 	return r.untar(in, func(h *tar.Header, content io.Reader) error {
 		s, _ := r.Describe(h.Name)
-		if !s.Secret {
+		if !s.Secret && !s.FormerlySecret {
 			r.warn("%q is left out: it is not part of a backup", h.Name)
 			return nil
 		}
@@ -179,9 +194,9 @@ func (r *restorer) create(name string, modTime time.Time, content io.Reader) err
 
 // itemReader reads the verified and decrypted pieces of an item, with one file open at a time.
 type itemReader struct {
-	ctx context.Context
-	r   *restorer
-	key string
+	ctx     context.Context
+	catalog *Catalog
+	key     string
 	// pieces lists the files that have not been opened yet.
 	pieces []File
 	file   *os.File
@@ -195,17 +210,17 @@ func (in *itemReader) next() (err error) {
 		return io.EOF
 	}
 	piece := in.pieces[0]
-	if err := piece.check(in.ctx, in.r.dir); err != nil {
+	if err := piece.check(in.ctx, in.catalog.dir); err != nil {
 		return err
 	}
-	if in.file, err = os.Open(filepath.Join(in.r.dir, piece.Name)); err != nil {
+	if in.file, err = os.Open(filepath.Join(in.catalog.dir, piece.Name)); err != nil {
 		return err
 	}
 
 	in.pieces = in.pieces[1:]
 	in.plain = in.file
 	if in.key != "" {
-		in.plain, err = in.r.keys.decrypt(in.file, in.key)
+		in.plain, err = in.catalog.keys.decrypt(in.file, in.file.Name(), in.key)
 	}
 	return err
 }

@@ -163,9 +163,9 @@ func TestNewerFormatIsLeftAlone(t *testing.T) {
 	n, dir := node(t), t.TempDir()
 	var text bytes.Buffer
 	must(t, write(t, dir, n).encode(&text))
-	newer := strings.Replace(strings.TrimSpace(text.String()), manifestFormat, "pyvnode-backup-4", 1)
+	newer := strings.Replace(strings.TrimSpace(text.String()), manifestFormat, "pyvnode-backup-5", 1)
 	setFile(t, dir, ManifestFile, string(withSum([]byte(newer))))
-	if _, err := Write(t.Context(), dir, n, Options{}); !errors.Is(err, errNewer) {
+	if _, err := Write(t.Context(), dir, n, Options{Recipients: owners}); !errors.Is(err, errNewer) {
 		t.Errorf("got %v, want %v", err, errNewer)
 	}
 }
@@ -203,7 +203,7 @@ func TestLastGoodCopyIsKeptUntilItsLossIsAccepted(t *testing.T) {
 func TestNothingExpiresWhileHeld(t *testing.T) {
 	t.Parallel()
 	n, dir := node(t), t.TempDir()
-	o := Options{KeepAll: true, Now: func() time.Time { return time.Unix(1e9, 0) }}
+	o := Options{Recipients: owners, KeepAll: true, Now: func() time.Time { return time.Unix(1e9, 0) }}
 	for range 5 {
 		_, err := Write(t.Context(), dir, n, o)
 		must(t, err)
@@ -226,7 +226,7 @@ func TestFilesAreSharedOnlyUnderTheSamePassphrase(t *testing.T) {
 	}{{"first", 1}, {"first", 2}, {"second", 1}} {
 		log := strings.Repeat("line ", i+1)
 		setFile(t, n.Data, "log", log)
-		r, err := Write(t.Context(), dir, n, Options{Passphrase: step.passphrase, WorkFactor: 2})
+		r, err := Write(t.Context(), dir, n, Options{Passphrase: step.passphrase, WorkFactor: 2, New: true})
 		must(t, err)
 		if got := len(r.Store("log").files()); got != step.pieces {
 			t.Errorf("backup %d: %d pieces, want %d", i+1, got, step.pieces)

@@ -1,7 +1,6 @@
 package backup
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
@@ -9,10 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
-	"sync"
 
 	"filippo.io/age"
 	"filippo.io/age/armor"
@@ -31,9 +28,15 @@ const (
 	passphraseStanza = "\n-> scrypt "
 )
 
-var errWrongKey = problem.New(problem.ClassDenied, "wrong-key", "the secrets of this backup are not encrypted for that key or passphrase",
-	"use the backup's own passphrase, or a recipient's key and any key that it replaced; or restore without secrets",
-	problem.Do(problem.GiveOption, "no-secrets"))
+var (
+	errWrongKey = problem.New(problem.ClassDenied, "wrong-key", "this backup is not encrypted for that key or passphrase",
+		"use the backup's own passphrase, or a recipient's key and any key that it replaced")
+
+	// ErrNoRecipient is the error of a backup that has neither a passphrase nor a recipient.
+	ErrNoRecipient = problem.New(problem.ClassUsage, "backup-no-recipient", "a backup is encrypted, and needs a recipient or a passphrase",
+		"set backup_recipients to an age public key, or give a recipient or a passphrase file",
+		problem.Do(problem.GiveOption, "recipient"))
+)
 
 // Passphrase returns the identity that decrypts a backup made with a passphrase.
 func Passphrase(text string) ([]age.Identity, error) {
@@ -69,7 +72,7 @@ func UnlockWith(secret string) func(passphrase bool) ([]age.Identity, error) {
 	}
 }
 
-// encryption encrypts the secrets of one generation.
+// encryption encrypts files for a set of recipients.
 //
 // A passphrase costs a second for each file. So it encrypts only a generated identity, and the files
 // are encrypted to that.
@@ -111,12 +114,9 @@ func (m *Manifest) RecipientsOf(store string) string {
 	return c.Items[0].Key
 }
 
-// newEncryption returns nil if there is neither a passphrase nor a recipient.
-func (w *writer) newEncryption() (*encryption, error) {
+// newOwnerKey returns the encryption for the passphrase, or else for the recipients.
+func (w *writer) newOwnerKey() (*encryption, error) {
 	if w.Passphrase == "" {
-		if len(w.Recipients) == 0 {
-			return nil, nil
-		}
 		return encryptionFor(w.Recipients...), nil
 	}
 
@@ -124,15 +124,17 @@ func (w *writer) newEncryption() (*encryption, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, wrapped := range w.last.Keys {
+	for _, wrapped := range w.lastPassphraseKeys() {
 		if key, err := unwrap(wrapped, passphrase); err == nil {
 			e := encryptionFor(key.Recipient())
 			e.wrapped = wrapped
 			return e, nil
 		}
 	}
-	if len(w.last.Keys) > 0 {
-		w.warn("the passphrase differs from the last one, which older generations still need")
+	if len(w.lastPassphraseKeys()) > 0 && !w.New { // a typing error would make a backup that nobody can restore
+		return nil, problem.Refuse(problem.ClassDenied, "wrong-key",
+			"try again. To change it, say that it is new: older generations then still need the old one",
+			"the passphrase differs from the last one of the backup in %s", w.dir).Try(problem.GiveOption, "new")
 	}
 
 	key, err := age.GenerateX25519Identity()
@@ -142,6 +144,16 @@ func (w *writer) newEncryption() (*encryption, error) {
 	e := encryptionFor(key.Recipient())
 	e.wrapped, err = wrap(key, w.Passphrase, w.WorkFactor)
 	return e, err
+}
+
+// lastPassphraseKeys returns the encrypted identities of the newest generation that was made with a passphrase.
+func (c *Catalog) lastPassphraseKeys() map[string]string {
+	for _, m := range c.Generations {
+		if len(m.Keys) > 0 {
+			return m.Keys
+		}
+	}
+	return nil
 }
 
 // encrypted returns a function that writes the encrypted output of write.
@@ -165,10 +177,7 @@ func wrap(key *age.X25519Identity, passphrase string, workFactor int) (string, e
 
 	var text strings.Builder
 	out := armor.NewWriter(&text)
-	err = encryptionFor(to).encrypted(func(w io.Writer) error {
-		_, err := io.WriteString(w, key.String())
-		return err
-	})(out)
+	err = encryptionFor(to).encrypted(writeBytes([]byte(key.String())))(out)
 	err = errors.Join(err, out.Close())
 	return text.String(), err
 }
@@ -188,7 +197,7 @@ func unwrap(wrapped string, passphrase []age.Identity) (*age.X25519Identity, err
 
 // wrappedKey returns the encrypted identity with an ID, or "" if the ID belongs to recipients.
 func (c *Catalog) wrappedKey(id string) string {
-	for _, m := range c.Generations {
+	for _, m := range slices.Concat(c.Generations, c.later) {
 		if wrapped, ok := m.Keys[id]; ok {
 			return wrapped
 		}
@@ -199,72 +208,20 @@ func (c *Catalog) wrappedKey(id string) string {
 // listKeys adds the encrypted identities that the new generation needs to its manifest.
 func (w *writer) listKeys() {
 	w.next.Keys = map[string]string{}
-	if w.key != nil && w.key.wrapped != "" {
-		w.next.Keys[w.key.id] = w.key.wrapped
+	if w.ownerKey.wrapped != "" {
+		w.next.Keys[w.ownerKey.id] = w.ownerKey.wrapped
+	}
+	list := func(id string) {
+		if wrapped := w.wrappedKey(id); wrapped != "" {
+			w.next.Keys[id] = wrapped
+		}
 	}
 	for _, c := range w.next.Stores {
 		for _, it := range c.Items {
-			if wrapped := w.wrappedKey(it.Key); wrapped != "" {
-				w.next.Keys[it.Key] = wrapped
-			}
+			list(it.Key)
 		}
 	}
-}
-
-// keyring decrypts files, and asks for each kind of key only once.
-type keyring struct {
-	catalog                *Catalog
-	passphrase, identities func() ([]age.Identity, error)
-	unwrapped              map[string]age.Identity
-}
-
-func newKeyring(c *Catalog, unlock func(passphrase bool) ([]age.Identity, error)) *keyring {
-	return &keyring{
-		catalog:    c,
-		passphrase: sync.OnceValues(func() ([]age.Identity, error) { return unlock(true) }),
-		identities: sync.OnceValues(func() ([]age.Identity, error) { return unlock(false) }),
-		unwrapped:  map[string]age.Identity{},
+	for _, s := range w.next.Shares {
+		list(s.Key)
 	}
-}
-
-// keysFor returns the identities for a file with the given key ID and age header.
-func (k *keyring) keysFor(id string, header []byte) ([]age.Identity, error) {
-	wrapped := k.catalog.wrappedKey(id)
-	switch {
-	case bytes.Contains(header, []byte(passphraseStanza)):
-		return k.passphrase()
-	case wrapped == "":
-		return k.identities()
-	case k.unwrapped[id] == nil:
-		passphrase, err := k.passphrase()
-		if err != nil {
-			return nil, err
-		}
-		key, err := unwrap(wrapped, passphrase)
-		if err != nil {
-			return nil, err
-		}
-		k.unwrapped[id] = key
-	}
-	return []age.Identity{k.unwrapped[id]}, nil
-}
-
-func (k *keyring) decrypt(f *os.File, id string) (io.Reader, error) {
-	header, err := age.ExtractHeader(io.NewSectionReader(f, 0, maxAgeHeader))
-	if err != nil {
-		return nil, damaged(f.Name(), "it is not an age file")
-	}
-	keys, err := k.keysFor(id, header)
-	if err != nil {
-		return nil, err
-	}
-
-	plain, err := age.Decrypt(f, keys...)
-	if errors.As(err, new(*age.NoIdentityMatchError)) {
-		return nil, errWrongKey
-	}
-	if err != nil {
-		return nil, damaged(f.Name(), err.Error())
-	}
-	return plain, nil
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
@@ -28,7 +27,7 @@ func (w *writer) checkExtends(ctx context.Context) error {
 	}
 	ended := slices.Contains(w.Predecessors, last.Held.Network)
 	if !ended && last.Held.Network != g.Network() {
-		return other("of the network %q (%v)", last.Name, last.Held.Network)
+		return other("of another network, %v", last.Held.Network)
 	}
 	if otherKey := last.Origin != nil && w.Origin != nil && *last.Origin != *w.Origin; otherKey {
 		replacedByHandover := ended && !g.Names(*last.Origin)
@@ -77,8 +76,9 @@ func (w *writer) ledger(ctx context.Context, held *store.Held) error {
 // would let the older, good generations expire.
 func (w *writer) keepLedger(ctx context.Context, held *store.Held) error {
 	var kept time.Time
-	if w.last.Held != nil && w.last.Held.Network == w.next.Held.Network {
-		// Keep all segments even if some are damaged, because a salvage can use the rest.
+	sameNetwork := w.last.Held != nil && w.last.Held.Network == w.next.Held.Network
+	if sameNetwork && w.canRead(w.last.of(segment)[0].Key) {
+		// Keep all pieces as they are, even if some are damaged, because a salvage can use the rest.
 		w.next.Files = w.last.of(segment)
 		w.next.Held = w.last.Held
 		w.next.Entries = w.last.Entries
@@ -107,43 +107,39 @@ func (w *writer) keepLedger(ctx context.Context, held *store.Held) error {
 
 // emptyLedger gives the new generation a segment without entries, because every manifest needs one.
 func (w *writer) emptyLedger(ctx context.Context) error {
-	empty, err := w.add(ctx, segment+compressedSuffix, compressed(func(out io.Writer) error {
-		f, err := ledger.NewEntryFileWriter(out, w.Store.Genesis())
-		if err != nil {
-			return err
-		}
-		return f.Close()
-	}))
-	w.next.Files = []File{empty}
+	empty, err := w.addEntries(ctx, segment, w.Store.Genesis(), (*pieceWriter).begin)
+	w.next.Files = empty
 	w.next.Held = w.Store.Watermark(&store.Held{Frontier: ledger.Frontier{}})
 	w.next.Entries = 0
 	return err
 }
 
-// extendLedger writes a segment with the new entries, or with all entries if a segment is damaged.
+// extendLedger writes a segment with the new entries, or with all entries if a piece is damaged or
+// is not encrypted with one of the node's keys.
 func (w *writer) extendLedger(ctx context.Context, held *store.Held) error {
 	var before ledger.Frontier
-	if w.extends && w.intact(ctx, w.last.of(segment)...) {
+	if pieces := w.last.of(segment); w.extends && w.keys.node.open(pieces...) && w.intact(ctx, pieces...) {
 		before = w.last.Held.Frontier
-		w.next.Files = w.last.of(segment)
+		w.next.Files = pieces
 		if w.next.Held.Digest == w.last.Held.Digest {
 			return nil
 		}
 	}
 
-	f, err := w.add(ctx, segment+compressedSuffix, compressed(func(out io.Writer) error { return w.segment(ctx, out, before, held) }))
-	w.next.Files = append(w.next.Files, f)
+	added, err := w.addEntries(ctx, segment, w.Store.Genesis(), func(p *pieceWriter) error {
+		return writeSegment(ctx, p, w.Store, before, held, w.Progress)
+	})
+	w.next.Files = append(w.next.Files, added...)
 	return err
 }
 
-// segment writes an entry file with the evidence and entries added since before.
-func (w *writer) segment(ctx context.Context, out io.Writer, before ledger.Frontier, held *store.Held) error {
-	f, err := ledger.NewEntryFileWriter(out, w.Store.Genesis())
-	if err != nil {
+// writeSegment writes the evidence and entries that a ledger has gained since before. progress may be nil.
+func writeSegment(ctx context.Context, f *pieceWriter, s *store.Store, before ledger.Frontier, held *store.Held, progress func(done, total uint64)) error {
+	if err := f.begin(); err != nil { // an empty ledger needs a piece too
 		return err
 	}
 	same := map[ledger.Origin]bool{} // frozen logs whose disputed entries are unchanged
-	for _, now := range w.Store.Evidence() {
+	for _, now := range s.Evidence() {
 		o := now.Origin()
 		ev := held.Evidence(o)
 		if ev == nil {
@@ -161,7 +157,7 @@ func (w *writer) segment(ctx context.Context, out io.Writer, before ledger.Front
 		}
 	}
 	total, done := held.Entries-min(held.Entries, before.Entries()), uint64(0)
-	for e, err := range w.Store.Added(ctx, &store.Held{Frontier: before}, held) {
+	for e, err := range s.Added(ctx, &store.Held{Frontier: before}, held) {
 		if err != nil {
 			return err
 		}
@@ -171,9 +167,9 @@ func (w *writer) segment(ctx context.Context, out io.Writer, before ledger.Front
 		if err := f.Write(e.Entry); err != nil {
 			return err
 		}
-		if done++; w.Progress != nil {
-			w.Progress(done, total)
+		if done++; progress != nil {
+			progress(done, total)
 		}
 	}
-	return f.Close()
+	return nil
 }

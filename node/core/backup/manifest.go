@@ -27,7 +27,11 @@ import (
 // ManifestFile is the name of the copy of the newest generation's manifest.
 const ManifestFile = "backup.json"
 
-const manifestFormat = "pyvnode-backup-3"
+// The formats with generations. Releases 0.3.0 to 0.9.0 wrote plainFormat, which encrypts only secrets.
+const (
+	manifestFormat = "pyvnode-backup-4"
+	plainFormat    = "pyvnode-backup-3"
+)
 
 // oldFormats have one generation, and all secrets in one archive.
 var oldFormats = []string{"pyvnode-backup-1", "pyvnode-backup-2"}
@@ -38,12 +42,13 @@ const (
 	maxNumber   = 999_999_999
 )
 
-// Manifest lists the contents of a generation.
+// Manifest lists the contents of a generation. Name, Genesis, Destinations and each [Copy.From] are stored
+// encrypted, and are set only after a backup or a restore.
 type Manifest struct {
 	Format  string         `json:"format"`
-	Time    time.Time      `json:"time"`   // start of the backup, in UTC
-	Name    string         `json:"name"`   // the network's name
-	Origin  *ledger.Origin `json:"origin"` // the node that was backed up; nil if it has no key
+	Time    time.Time      `json:"time"`           // start of the backup, in UTC
+	Name    string         `json:"name,omitempty"` // the network's name
+	Origin  *ledger.Origin `json:"origin"`         // the node that was backed up; nil if it has no key
 	Entries uint64         `json:"entries"`
 	// Number is the generation's number, which is part of the names of its new files.
 	Number int    `json:"number"`
@@ -51,8 +56,16 @@ type Manifest struct {
 	Stores []Copy `json:"stores,omitempty"`
 	// Keys maps each [Item.Key] that belongs to a passphrase to its age identity, encrypted with that
 	// passphrase.
-	Keys     map[string]string `json:"keys,omitempty"`
-	Failures []Failure         `json:"failures,omitempty"`
+	Keys map[string]string `json:"keys,omitempty"`
+	// NodeKeys has the [KeysFile], encrypted for the backup's owner. Older formats lack it.
+	NodeKeys *Sealed `json:"node_keys,omitempty"`
+	// Details has the fields that are stored encrypted.
+	Details *Sealed `json:"details,omitempty"`
+	// Shares describes the key shares beside the generations.
+	Shares []SavedShare `json:"shares,omitempty"`
+	// Removal identifies the last erasure or removal of access that the generation reflects.
+	Removal  string    `json:"removal,omitempty"`
+	Failures []Failure `json:"failures,omitempty"`
 	// SavedOrigins identifies the node's keys among the secrets, which may be older than Origin.
 	SavedOrigins []ledger.Origin `json:"saved_origins,omitempty"`
 	// Accepted names the stores that still fail, but whose loss the operator has accepted.
@@ -79,6 +92,8 @@ type Manifest struct {
 
 	// partial means that a salvage had to skip segments, so the restored ledger falls short of Held.
 	partial bool
+	// undated means that it also had to skip a part of the first segment.
+	undated bool
 }
 
 // IsPartial reports whether a salvage has left out a part of the current network's ledger.
@@ -133,14 +148,16 @@ type File struct {
 	Time   time.Time   `json:"time"`
 	Size   int64       `json:"size"`
 	SHA256 ledger.Hash `json:"sha256"`
-	// Entries is set for the ledger of an earlier network.
+	// Entries is set for a piece of entries, and in older formats for an earlier network's ledger.
 	Entries uint64 `json:"entries,omitempty"`
+	// Key identifies the node's key that encrypts a piece of entries. It is empty in older formats.
+	Key string `json:"key,omitempty"`
 }
 
 // Part names, which follow the generation's number in file names.
 const (
-	segment          = "ledger.entries"  // an entry file that continues the previous segment
-	savedPart        = "saved.entries"   // an entry file with the entries that a rebuild could not store yet
+	segment          = "ledger.entries"  // the entries that a generation adds to those of the last one
+	savedPart        = "saved.entries"   // the entries that a rebuild could not store yet
 	earlierPrefix    = "earlier-"        // begins the name of an earlier network's final ledger
 	incompletePrefix = "incomplete-"     // begins the name of a non-final copy of an earlier network's ledger
 	droppedPrefix    = "dropped-"        // begins the name of a file with a network's dropped entries
@@ -152,6 +169,9 @@ const (
 // fileName matches backup files. Format 2 put those of each later network in a subdirectory.
 var fileName = regexp.MustCompile(`^(?:[0-9a-f]+/)?pyvnode-([0-9]{6,9})-([\w.-]+)$`)
 
+// partSuffix matches the end of a file's name that is not in its part name.
+var partSuffix = regexp.MustCompile(`\.zst$|\.[0-9]+\.zst\.age$`)
+
 func nameOf(number int, part string) string { return fmt.Sprintf("pyvnode-%06d-%s", number, part) }
 
 // splitName is the inverse of nameOf. It returns zero values for any other name.
@@ -161,7 +181,7 @@ func splitName(name string) (number int, part string) {
 		return 0, ""
 	}
 	number, _ = strconv.Atoi(found[1]) // at most nine digits
-	return number, strings.TrimSuffix(found[2], compressedSuffix)
+	return number, partSuffix.ReplaceAllString(found[2], "")
 }
 
 func (f *File) part() string {
@@ -169,9 +189,17 @@ func (f *File) part() string {
 	return part
 }
 
+// generation returns the number of the generation that wrote the file.
+func (f *File) generation() int {
+	number, _ := splitName(f.Name)
+	return number
+}
+
 func (f *File) isEarlier() bool { return strings.HasPrefix(f.part(), earlierPrefix) }
 
 func (f *File) isIncomplete() bool { return strings.HasPrefix(f.part(), incompletePrefix) }
+
+func (m *Manifest) hasOldFormat() bool { return slices.Contains(oldFormats, m.Format) }
 
 func (m *Manifest) fileName() string { return nameOf(m.Number, manifestPart+compressedSuffix) }
 
@@ -192,9 +220,20 @@ func (m *Manifest) failed(store string) bool {
 	return slices.ContainsFunc(m.Failures, func(f Failure) bool { return f.Store == store })
 }
 
-func (c *Copy) secret() bool {
-	return slices.ContainsFunc(c.Items, func(it Item) bool { return it.Key != "" })
+// parts returns the part names of the files that match, without repeats.
+func (m *Manifest) parts(match func(*File) bool) (parts []string) {
+	for _, f := range m.Files {
+		if match(&f) && !slices.Contains(parts, f.part()) {
+			parts = append(parts, f.part())
+		}
+	}
+	return parts
 }
+
+// secret reports whether only the backup's owner can decrypt the item.
+func (it Item) secret() bool { return it.Key != "" && !isNodeKey(it.Key) }
+
+func (c *Copy) secret() bool { return slices.ContainsFunc(c.Items, Item.secret) }
 
 func (c *Copy) files() (all []File) {
 	for _, it := range c.Items {
@@ -231,7 +270,7 @@ func (m *Manifest) Secrets() (last time.Time) {
 // LedgerTime returns the time as of which the generation has the ledger of the current network. It is
 // older than m.Time if that ledger was damaged, and zero if the backup had no good copy of it.
 func (m *Manifest) LedgerTime() time.Time {
-	if len(m.of(segment)) == 0 { // a salvage found no intact segment
+	if m.undated {
 		return time.Time{}
 	}
 	for _, f := range m.Failures {
@@ -254,7 +293,7 @@ func (m *Manifest) CompleteUntil() time.Time {
 
 // ErrRetiredKey describes a generation for which [Manifest.HasRetiredKey] is true.
 var ErrRetiredKey = problem.New(problem.ClassBad, "backup-incomplete", "the backup lacks the node's current key",
-	"back up again with a recipient or a passphrase", problem.Do(problem.BackUp))
+	"back up again", problem.Do(problem.BackUp))
 
 // HasRetiredKey reports whether the secrets are from before the node's current key was made.
 func (m *Manifest) HasRetiredKey() bool {
@@ -265,31 +304,20 @@ func (m *Manifest) HasRetiredKey() bool {
 func (m *Manifest) TotalEntries() uint64 {
 	total := m.Entries
 	for _, f := range m.Files {
-		total += f.Entries
+		if f.isEarlier() || f.isIncomplete() {
+			total += f.Entries
+		}
 	}
 	return total
 }
 
 // IncompleteLedgers returns the number of earlier networks for which the generation has only an
 // incomplete copy, and not the final ledger.
-func (m *Manifest) IncompleteLedgers() (n int) {
-	for _, f := range m.Files {
-		if f.isIncomplete() {
-			n++
-		}
-	}
-	return n
-}
+func (m *Manifest) IncompleteLedgers() int { return len(m.parts((*File).isIncomplete)) }
 
 // lackingEarlier returns the number of earlier networks of which the generation has no ledger at all.
 func (m *Manifest) lackingEarlier() int {
-	lacking := m.Predecessors - m.IncompleteLedgers()
-	for _, f := range m.Files {
-		if f.isEarlier() {
-			lacking--
-		}
-	}
-	return max(0, lacking)
+	return max(0, m.Predecessors-m.IncompleteLedgers()-len(m.parts((*File).isEarlier)))
 }
 
 // Size returns the total size of the files in bytes, including those shared with other generations.
@@ -340,7 +368,11 @@ func withSum(text []byte) []byte {
 }
 
 func (m Manifest) encode(out io.Writer) error {
-	m.Format = manifestFormat
+	m.Format = plainFormat // that of a generation that was adopted from an old format
+	if m.Details != nil {
+		m.Format = manifestFormat
+		m.hideDetails()
+	}
 	text, err := json.MarshalIndent(&m, "", "  ")
 	if err != nil {
 		return err
@@ -367,7 +399,7 @@ func Read(dir string) (*Manifest, error) { return readManifest(dir, ManifestFile
 
 func readManifest(dir, name string) (*Manifest, error) {
 	var raw []byte
-	err := (&File{Name: name}).read(dir, func(in io.Reader) (err error) {
+	err := (&Catalog{dir: dir}).read(File{Name: name}, func(in io.Reader) (err error) {
 		raw, err = io.ReadAll(io.LimitReader(in, maxManifest))
 		return err
 	})
@@ -390,12 +422,14 @@ func parseManifest(raw []byte) (*Manifest, error) {
 	m := new(Manifest)
 	err := jsonlimit.Unmarshal(raw, m)
 	switch {
-	case m.Format != "" && m.Format != manifestFormat && !slices.Contains(oldFormats, m.Format):
+	case m.Format != "" && m.Format != manifestFormat && m.Format != plainFormat && !m.hasOldFormat():
 		return nil, errNewer
 	case err != nil:
 		return nil, err
 	case m.Held == nil || m.Number < 1 || m.Number >= maxNumber || len(m.of(segment)) == 0:
 		return nil, errors.New("it names no ledger")
+	case (m.Details == nil) != (m.NodeKeys == nil):
+		return nil, errors.New("it lacks its keys or its details")
 	}
 
 	seen := map[string]bool{} // a repeated file could fill the disk

@@ -3,6 +3,7 @@ package backup
 import (
 	"context"
 	"errors"
+	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -101,4 +102,34 @@ func (r *restorer) repair(ctx context.Context, name, target string) (aside strin
 		return "", err
 	}
 	return aside, errors.Join(durable.Rename(staged, target), durable.SyncDir(filepath.Dir(target)))
+}
+
+// ErrNeedsOwner is the error of [Catalog.RestoreFile] for a store that only the backup's owner can decrypt.
+var ErrNeedsOwner = errors.New("only the backup's passphrase or key opens it")
+
+// RestoreFile writes the newest intact copy of a store that is one file to path, with the node's keys
+// alone. If the backup has none, the error wraps [fs.ErrNotExist].
+func (c *Catalog) RestoreFile(ctx context.Context, name, path string) error {
+	saved := c.lastGoodCopy(ctx, name)
+	switch {
+	case saved == nil || len(saved.Items) != 1:
+		return fs.ErrNotExist
+	case !c.canRead(saved.Items[0].Key):
+		return ErrNeedsOwner
+	}
+
+	f, err := durable.Create(path, durable.Private)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Abort() }() // no-op after Commit
+	in := &itemReader{ctx: ctx, catalog: c, key: saved.Items[0].Key, pieces: saved.Items[0].Pieces}
+	defer in.close()
+	if _, err := io.Copy(f, in); err != nil {
+		return err
+	}
+	if err := durable.Give(f.Name(), filepath.Dir(path)); err != nil {
+		return err
+	}
+	return f.Commit()
 }

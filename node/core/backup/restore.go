@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -23,10 +22,13 @@ import (
 
 // RestoreOptions configures [Restore], [Verify] and [Repair].
 type RestoreOptions struct {
-	// Unlock returns the identities that decrypt the secrets: a passphrase or recipients' keys. It is
-	// called at most once for each. If it is nil, secrets are not restored.
-	Unlock     func(passphrase bool) ([]age.Identity, error)
-	Generation int // 0 means the newest
+	// Unlock returns the identities of the backup's owner: a passphrase or recipients' keys. It is called at
+	// most once for each, and only if it is needed.
+	Unlock func(passphrase bool) ([]age.Identity, error)
+	// NodeKeys open everything but the secrets. If they are missing, the backup's copy is used.
+	NodeKeys   NodeKeys
+	NoSecrets  bool // leave the secrets out
+	Generation int  // 0 means the newest
 	// Salvage replaces damaged parts by their newest intact copies from older generations, and skips
 	// those that have none. The result's warnings name both.
 	Salvage  bool
@@ -48,29 +50,36 @@ const unfinished = "restore" + durable.Unfinished + "1"
 type restorer struct {
 	RestoreOptions
 	*Catalog
-	m    *Manifest
-	keys *keyring
-	root *os.Root // receives the stores; nil discards them
-	only string   // the only path to extract; empty means all
+	m      *Manifest
+	newest *Manifest
+	shares [][]byte // see [Result.KeyShares]
+	root   *os.Root // receives the stores; nil discards them
+	only   string   // the only path to extract; empty means all
 }
 
 func newRestorer(ctx context.Context, from string, o RestoreOptions) (*restorer, error) {
-	c, err := List(from)
+	c, err := ListWith(from, o.NodeKeys)
 	if err != nil {
 		return nil, err
 	}
+	newest := c.Generations[0]
 	if o.Generation != 0 {
 		i := slices.IndexFunc(c.Generations, func(m *Manifest) bool { return m.Number == o.Generation })
 		if i < 0 {
 			return nil, problem.Refuse(problem.ClassNotFound, "no-backup", "list the generations",
 				"the backup in %s has no generation %d", from, o.Generation).Try(problem.ListBackups, from)
 		}
+		c.later = c.Generations[:i]
 		c.Generations = c.Generations[i:]
 	} else if c.newestLost != nil && !o.Salvage { // an older generation would hide the damage
 		return nil, c.newestLost
 	}
 
-	r := &restorer{RestoreOptions: o, Catalog: c, m: c.Generations[0], keys: newKeyring(c, o.Unlock)}
+	r := &restorer{RestoreOptions: o, Catalog: c, m: c.Generations[0], newest: newest}
+	r.keys.generation = r.m
+	if o.Unlock != nil {
+		r.keys.askWith(o.Unlock)
+	}
 	if o.Salvage {
 		r.m = r.salvage(ctx)
 	}
@@ -87,28 +96,23 @@ func (r *restorer) salvage(ctx context.Context) *Manifest {
 	m := *r.m
 	m.Stores = nil
 
-	// The ledger is a prefix of the segments. Each is whole by itself, and peers have the rest.
-	segments := r.m.of(segment)
-	if bad := slices.IndexFunc(segments, func(f File) bool { return !r.intact(ctx, f) }); bad > 0 {
-		segments = segments[:bad]
-		m.Time = segments[bad-1].Time
-		m.partial = true
-		r.warn("the ledger is restored only as of %s. %s", FormatTime(m.Time), rebuildAdvice)
-	} else if bad == 0 && m.Genesis != nil {
-		segments = nil
-		m.partial = true
-		r.warn("the ledger is restored without any entries. %s", rebuildAdvice)
+	// The ledger is a prefix of the pieces. Each is whole by itself, and peers have the rest.
+	pieces := r.m.of(segment)
+	m.Files = pieces
+	bad := slices.IndexFunc(pieces, func(f File) bool { return !r.intact(ctx, f) })
+	if hasGenesis := bad > 0 || m.Genesis != nil || m.Details != nil; bad >= 0 && hasGenesis {
+		r.truncateLedger(&m, bad)
 	}
-	m.Files = segments
 
-	for _, f := range r.m.Files {
-		if f.part() == segment {
-			continue
+	for _, part := range r.m.parts(func(f *File) bool { return f.part() != segment }) {
+		files := r.m.of(part)
+		intact := slices.DeleteFunc(slices.Clone(files), func(f File) bool { return !r.intact(ctx, f) })
+		isWhole := len(intact) == len(files)
+		if !isWhole {
+			r.warn("%s is left out", part)
 		}
-		if r.intact(ctx, f) {
-			m.Files = append(m.Files, f)
-		} else {
-			r.warn("%s is left out", f.part())
+		if isWhole || files[0].isDropped() { // those entries need no others
+			m.Files = append(m.Files, intact...)
 		}
 	}
 	for _, want := range r.m.Stores {
@@ -125,7 +129,41 @@ func (r *restorer) salvage(ctx context.Context) *Manifest {
 	return &m
 }
 
-func (r *restorer) result() *Result { return &Result{r.m, r.Warnings} }
+// truncateLedger keeps only the first n pieces of a manifest whose files are those of its ledger.
+func (r *restorer) truncateLedger(m *Manifest, n int) {
+	lost := m.Files[n]
+	m.Files = m.Files[:n]
+	m.partial = true
+
+	for _, f := range slices.Backward(m.Files) {
+		if f.generation() != lost.generation() {
+			m.Time = f.Time
+			r.warn("the ledger is restored only as of %s. %s", FormatTime(m.Time), rebuildAdvice)
+			return
+		}
+	}
+	m.undated = true
+	if n == 0 {
+		r.warn("the ledger is restored without any entries. %s", rebuildAdvice)
+	} else {
+		r.warn("the ledger is restored with only its first %s. %s", problem.Plural(countEntries(m.Files), "entry", "entries"), rebuildAdvice)
+	}
+}
+
+func (r *restorer) result() *Result {
+	return &Result{Manifest: r.m, Warnings: r.Warnings, KeyShares: r.shares, catalog: r.Catalog}
+}
+
+// unlock decrypts the parts of a whole restore that are kept in memory.
+func (r *restorer) unlock() error {
+	if r.only != "" {
+		return nil
+	}
+	if err := r.keys.revealDetails(r.m); err != nil {
+		return err
+	}
+	return r.readShares()
+}
 
 // Restore creates a data directory from a backup. The directory must be empty or missing, and is
 // left empty on error.
@@ -165,6 +203,9 @@ func HasStaging(data string) bool { return durable.Exists(filepath.Join(data, un
 
 // stage fills the staging directory.
 func (r *restorer) stage(ctx context.Context, dir string) error {
+	if err := r.unlock(); err != nil {
+		return err
+	}
 	if err := r.extractInto(ctx, dir); err != nil {
 		return err
 	}
@@ -188,6 +229,9 @@ func Verify(ctx context.Context, from string, o RestoreOptions) (*Result, error)
 	if err != nil {
 		return nil, err
 	}
+	if err := r.unlock(); err != nil {
+		return nil, err
+	}
 	if err := r.extractStores(ctx); err != nil {
 		return nil, err
 	}
@@ -204,14 +248,13 @@ func Verify(ctx context.Context, from string, o RestoreOptions) (*Result, error)
 
 // ledgers imports the ledgers of all networks into a data directory.
 func (r *restorer) ledgers(ctx context.Context, data string) error {
-	for _, f := range r.m.Files {
-		wantedFinal := f.isEarlier() && r.wants(earlierStore(f.part()))
+	isWanted := func(f *File) bool {
 		// A repair of one store must not put an incomplete ledger in the place of a final one.
-		wantedIncomplete := f.isIncomplete() && r.only == ""
-		if wantedFinal || wantedIncomplete {
-			if err := r.earlier(ctx, &f, data); err != nil {
-				return err
-			}
+		return (f.isEarlier() && r.wants(earlierStore(f.part()))) || (f.isIncomplete() && r.only == "")
+	}
+	for _, part := range r.m.parts(isWanted) {
+		if err := r.earlier(ctx, r.m.of(part), data); err != nil {
+			return err
 		}
 	}
 	if r.only != "" {
@@ -232,10 +275,10 @@ func (r *restorer) ledgers(ctx context.Context, data string) error {
 			return err
 		}
 	}
-	if err := r.m.restoreDropped(ctx, r.dir, data); err != nil {
+	if err := r.restoreDropped(ctx, r.m, data); err != nil {
 		return err
 	}
-	return r.m.restoreLedger(ctx, r.dir, data, &r.RestoreOptions)
+	return r.restoreLedger(ctx, data)
 }
 
 // warnOfOlderCopies names the older generations that have entries of an earlier network whose final
@@ -252,11 +295,13 @@ func (r *restorer) warnOfOlderCopies(ctx context.Context) {
 }
 
 // earlier imports an earlier network's ledger. The node checks its digest when it opens it.
-func (r *restorer) earlier(ctx context.Context, f *File, data string) error {
-	if err := f.check(ctx, r.dir); err != nil {
-		return err
+func (r *restorer) earlier(ctx context.Context, pieces []File, data string) error {
+	for _, f := range pieces {
+		if err := f.check(ctx, r.dir); err != nil {
+			return err
+		}
 	}
-	g, err := f.genesis(r.dir)
+	g, err := r.genesisOf(pieces[0])
 	if err != nil {
 		return err
 	}
@@ -264,53 +309,64 @@ func (r *restorer) earlier(ctx context.Context, f *File, data string) error {
 	if err != nil {
 		return err
 	}
-	_, err = importSegment(ctx, d.Store, f, r.dir, func(uint64) {})
+	_, err = r.importSegment(ctx, d.Store, pieces, func(uint64) {})
 	return errors.Join(err, d.Close())
+}
+
+// genesisOf returns the genesis document of a piece.
+func (r *restorer) genesisOf(piece File) (*ledger.Genesis, error) {
+	in, err := r.openPieces(piece)
+	if err != nil {
+		return nil, err
+	}
+	defer in.close()
+	return in.Genesis(), nil
 }
 
 // restoreLedger imports the segments while it verifies their hashes, so that the other cores do not
 // wait for that. A damaged file stops the import, and is reported instead of the import's error.
-func (m *Manifest) restoreLedger(ctx context.Context, from, to string, o *RestoreOptions) error {
+func (r *restorer) restoreLedger(ctx context.Context, to string) error {
 	importing, stop := context.WithCancel(ctx)
 	defer stop()
 	checked := make(chan error, 1)
 	go func() {
 		defer close(checked)
-		for _, f := range m.of(segment) {
-			if err := f.check(ctx, from); err != nil {
+		for _, f := range r.m.of(segment) {
+			if err := f.check(ctx, r.dir); err != nil {
 				checked <- err
 				stop()
 				return
 			}
 		}
 	}()
-	err := m.importLedger(importing, from, to, o)
+	err := r.importLedger(importing, to)
 	return cmp.Or(<-checked, err)
 }
 
 // importLedger imports all segments into a new ledger, validating them like entries from other
 // nodes.
-func (m *Manifest) importLedger(ctx context.Context, from, to string, o *RestoreOptions) (err error) {
-	segments := m.of(segment)
+func (r *restorer) importLedger(ctx context.Context, to string) (err error) {
+	m := r.m
+	segments := segmentsOf(m.of(segment))
 	var g *ledger.Genesis
 	if len(segments) > 0 {
-		g, err = segments[0].genesis(from)
+		g, err = r.genesisOf(segments[0][0])
 	} else {
 		g, err = ledger.ParseGenesis(m.Genesis)
 	}
 	if err != nil {
 		return err
 	}
-	d, err := stageLedger(ctx, to, g, o.Ledger)
+	d, err := stageLedger(ctx, to, g, r.Ledger)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, d.Close()) }()
 	var before uint64
 	for _, s := range segments {
-		taken, err := importSegment(ctx, d.Store, &s, from, func(done uint64) {
-			if o.Progress != nil {
-				o.Progress(before+done, m.Entries)
+		taken, err := r.importSegment(ctx, d.Store, s, func(done uint64) {
+			if r.Progress != nil {
+				r.Progress(before+done, m.Entries)
 			}
 		})
 		if err != nil {
@@ -321,7 +377,7 @@ func (m *Manifest) importLedger(ctx context.Context, from, to string, o *Restore
 	if m.partial {
 		m.Entries = before
 	} else if is := d.Watermark(d.Held()); is.Digest != m.Held.Digest {
-		return damaged(filepath.Join(from, ManifestFile), fmt.Sprintf("the ledger that it names has the digest %v, but its files give %v", m.Held.Digest, is.Digest))
+		return damaged(filepath.Join(r.dir, ManifestFile), fmt.Sprintf("the ledger that it names has the digest %v, but its files give %v", m.Held.Digest, is.Digest))
 	}
 	return nil
 }
@@ -337,13 +393,16 @@ func stageLedger(ctx context.Context, dir string, g *ledger.Genesis, o store.Dir
 	return d, err
 }
 
-func importSegment(ctx context.Context, s *store.Store, f *File, dir string, progress func(done uint64)) (added uint64, err error) {
-	err = f.read(dir, func(in io.Reader) error {
-		sum, err := intake.RestoreEntries(ctx, s, in, func(p intake.ImportProgress) { progress(uint64(p.Entries)) })
-		added = uint64(sum.New)
-		return err
-	})
-	return added, err
+// importSegment imports pieces as one file, because a disputed entry is stored only with one that cites it.
+func (r *restorer) importSegment(ctx context.Context, s *store.Store, pieces []File, progress func(done uint64)) (added uint64, err error) {
+	in, err := r.openPieces(pieces...)
+	if err != nil {
+		return 0, err
+	}
+	defer in.close()
+
+	sum, err := intake.RestoreItems(ctx, s, in, func(p intake.ImportProgress) { progress(uint64(p.Entries)) })
+	return uint64(sum.New), err
 }
 
 // movedLast lists the files that [PutInPlace] moves after all others, in order. The key and the ledger

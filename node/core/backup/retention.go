@@ -128,8 +128,6 @@ func (w *writer) checkPurge() error {
 	case w.KeepAll:
 		return refuse("the report of a restore is still open, or entries are missing after a rebuild",
 			"check that nothing more is needed from the backup, then dismiss the report").Try(problem.DismissRestore)
-	case w.key == nil && !w.next.Secrets().IsZero():
-		return refuse("the secrets were not backed up again", "give a recipient or a passphrase")
 	case slices.ContainsFunc(w.Generations, func(old *Manifest) bool { return !w.next.covers(old) }):
 		return refuse("only older generations have the ledger of an earlier network", "let the node run until it has fetched that ledger")
 	}
@@ -215,6 +213,7 @@ func (w *writer) prune() error {
 		return nil
 	default:
 		keep = retained(all)
+		w.keepUnreadable(keep)
 	}
 
 	// needed also has the files of expired generations, with the value false.
@@ -230,6 +229,17 @@ func (w *writer) prune() error {
 		}
 	}
 	return nil
+}
+
+// keepUnreadable keeps the newest generation whose key the node has lost, until it expires. The new
+// generation could take nothing over from it.
+func (w *writer) keepUnreadable(keep map[*Manifest]bool) {
+	for _, m := range w.Generations {
+		if !w.canRead(m.of(segment)[0].Key) {
+			keep[m] = keep[m] || Expiry(m.Time).After(w.next.Time)
+			return
+		}
+	}
 }
 
 // sweep deletes the backup files in a subdirectory that are not needed. Files that no manifest lists
@@ -273,6 +283,10 @@ func (w *writer) removeLeftovers() (err error) {
 		}
 		return left
 	})
+	unfinished, _ := durable.Glob(w.dir, ShareFile("*")+".*.part") // the pattern is valid
+	for _, path := range unfinished {
+		err = errors.Join(err, durable.Shred(path))
+	}
 	return errors.Join(err, durable.RemoveUnfinished(w.dir, ManifestFile))
 }
 

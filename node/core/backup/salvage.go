@@ -20,8 +20,8 @@ type Copies struct {
 	Leftovers []salvage.Source // see [salvage.Options.Leftovers]
 }
 
-// Ledgers returns the backup's copies of a network's ledger, newest first. Ledgers are not encrypted, and
-// their entries are signed, so a reader needs neither a key nor intact files.
+// Ledgers returns the backup's copies of a network's ledger, newest first. Their entries are signed, so
+// the files need not be intact. They are encrypted with the keys that [ListWith] was given.
 func (c *Catalog) Ledgers(network ledger.Hash) (copies Copies) {
 	seen := map[string]bool{}
 	add := func(to []salvage.Source, files []File) []salvage.Source {
@@ -31,7 +31,7 @@ func (c *Catalog) Ledgers(network ledger.Hash) (copies Copies) {
 		for _, f := range files {
 			seen[f.Name] = true
 		}
-		return append(to, sourceOf(c.dir, network, files))
+		return append(to, c.sourceOf(network, files))
 	}
 
 	for _, m := range c.Generations {
@@ -63,22 +63,22 @@ func (c *Catalog) DescribeOlderCopy(ctx context.Context, network ledger.Hash) st
 }
 
 // Saved returns the entries that a rebuild had saved, but could not store yet, when the generation was
-// written to the backup in dir. It returns nil if there were none.
-func (m *Manifest) Saved(dir string) []salvage.Source {
-	files := m.of(savedPart)
+// written. It returns nil if there were none.
+func (r *Result) Saved() []salvage.Source {
+	files := r.of(savedPart)
 	if len(files) == 0 {
 		return nil
 	}
-	return []salvage.Source{sourceOf(dir, m.Held.Network, files)}
+	return []salvage.Source{r.catalog.sourceOf(r.Held.Network, files)}
 }
 
-// sourceOf returns the source for entry files of the backup in dir.
-func sourceOf(dir string, network ledger.Hash, files []File) salvage.Source {
+// sourceOf returns the source for entry files of the backup.
+func (c *Catalog) sourceOf(network ledger.Hash, files []File) salvage.Source {
 	var readers []salvage.File
 	for _, f := range files {
-		readers = append(readers, func(use func(io.Reader) error) error { return f.read(dir, use) })
+		readers = append(readers, func(use func(io.Reader) error) error { return c.read(f, use) })
 	}
-	return salvage.EntryFiles("the backup in "+dir, network, readers...)
+	return salvage.EntryFiles("the backup in "+c.dir, network, readers...)
 }
 
 // saved backs up the entries that a rebuild has saved, and that the new generation's ledger lacks.
@@ -88,16 +88,19 @@ func (w *writer) saved(ctx context.Context) error {
 		return nil
 	}
 
-	f, err := w.add(ctx, savedPart+compressedSuffix, compressed(func(out io.Writer) (err error) {
+	files, err := w.addEntries(ctx, savedPart, w.Store.Genesis(), func(p *pieceWriter) (err error) {
 		if w.next.FormerHeads, err = salvage.FormerHeads(ctx, database); err != nil {
 			return err
 		}
-		return salvage.Export(ctx, database, w.Store.Genesis(), w.next.Held.Frontier, out)
-	}))
+		if err := p.begin(); err != nil { // a restore takes the former heads only with a file
+			return err
+		}
+		return salvage.EachSaved(ctx, database, w.next.Held.Frontier, p.Write)
+	})
 	if errors.As(err, new(sourceError)) {
 		w.warn("the entries that a rebuild has saved are not in the backup, so rebuild again: %v", err)
 		return nil
 	}
-	w.next.Files = append(w.next.Files, f)
+	w.next.Files = append(w.next.Files, files...)
 	return err
 }

@@ -14,12 +14,14 @@ import (
 
 // Source describes a store of a data directory, other than a ledger.
 type Source struct {
-	Name     string // slash-separated path in a data directory
-	Path     string // where it is read from; a symbolic link is followed
-	Dir      bool
-	Secret   bool
-	Optional bool // users may remove it
-	Cache    bool // damage to it is no failure
+	Name   string // slash-separated path in a data directory
+	Path   string // where it is read from; a symbolic link is followed
+	Dir    bool
+	Secret bool // only the backup's owner can decrypt it, and not the node
+	// FormerlySecret stores were secrets in backups of release 0.9.0 and earlier.
+	FormerlySecret bool
+	Optional       bool // users may remove it
+	Cache          bool // damage to it is no failure
 	// External stores are found only if the caller names them, so a missing one keeps its last copy.
 	External bool
 	// Unshared stores are tiny and irreplaceable, so each generation has its own copy.

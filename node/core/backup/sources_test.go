@@ -51,7 +51,7 @@ func TestBackupKeepsAnEarlierLedgerThatTheNodeLost(t *testing.T) {
 	kept := before.Files[slices.IndexFunc(before.Files, func(f File) bool { return f.isEarlier() })]
 
 	n.Earlier = nil
-	after, err := Write(t.Context(), dir, n, Options{})
+	after, err := Write(t.Context(), dir, n, Options{Recipients: owners})
 	wantReason(t, err, "backup-incomplete")
 	if len(after.of(kept.part())) != 1 {
 		t.Errorf("the backup no longer lists %s", kept.Name)
@@ -96,7 +96,7 @@ func TestBackupKeepsTheBestCopyOfAnEarlierLedger(t *testing.T) {
 	} {
 		n.Earlier = step.final
 		n.Incomplete = step.incomplete
-		r, err := Write(t.Context(), dir, n, Options{})
+		r, err := Write(t.Context(), dir, n, Options{Recipients: owners})
 		if r == nil || (err != nil) != step.wantFailure {
 			t.Fatalf("%s: got the error %v", step.name, err)
 		}

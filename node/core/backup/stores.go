@@ -28,11 +28,7 @@ var (
 )
 
 // stores backs up every source, and keeps the copies of stores that have disappeared.
-func (w *writer) stores(ctx context.Context) (err error) {
-	if w.key, err = w.newEncryption(); err != nil {
-		return err
-	}
-
+func (w *writer) stores(ctx context.Context) error {
 	sources := slices.Clone(w.Sources)
 	for _, name := range w.last.storeNames() {
 		s, ok := w.Describe(name)
@@ -46,14 +42,11 @@ func (w *writer) stores(ctx context.Context) (err error) {
 	slices.SortStableFunc(sources, func(a, b Source) int { return strings.Count(b.Name, "/") - strings.Count(a.Name, "/") })
 
 	for _, s := range sources {
-		if s.Secret && w.key == nil {
-			w.carry(ctx, s.Name)
-		} else if err := w.store(ctx, &s); err != nil {
+		if err := w.store(ctx, &s); err != nil {
 			return err
 		}
 	}
 	w.keepOldSecrets(ctx)
-	w.listKeys()
 	w.listSavedOrigins()
 	for _, name := range w.orphanedStores() {
 		w.warn("%s is not in this generation, but the files of a lost manifest have a copy", name)
@@ -64,7 +57,7 @@ func (w *writer) stores(ctx context.Context) (err error) {
 // listSavedOrigins records which of the node's keys are among the secrets.
 func (w *writer) listSavedOrigins() {
 	switch {
-	case w.key != nil && w.Origin != nil:
+	case w.Origin != nil:
 		w.next.SavedOrigins = []ledger.Origin{*w.Origin}
 		if w.NextOrigin != nil {
 			w.next.SavedOrigins = append(w.next.SavedOrigins, *w.NextOrigin)
@@ -74,9 +67,6 @@ func (w *writer) listSavedOrigins() {
 		w.next.SavedOrigins = []ledger.Origin{*w.last.Origin}
 	default:
 		w.next.SavedOrigins = w.last.SavedOrigins
-	}
-	if w.next.HasRetiredKey() {
-		w.warn("%v: back up again with a recipient or a passphrase", ErrRetiredKey)
 	}
 }
 
@@ -99,11 +89,12 @@ func (w *writer) store(ctx context.Context, s *Source) error {
 	switch {
 	case err != nil:
 	case snap == nil && s.External && previous != nil && !w.accepts(s.Name):
-		if c := w.lastGoodCopy(ctx, s.Name); c != nil {
+		c, err := w.carryLastGood(ctx, s)
+		if c != nil {
 			w.warn("no %s was given, so the copy of %s is kept until you accept its loss", s.Name, FormatTime(c.Time))
 			w.next.Stores = append(w.next.Stores, *c)
 		}
-		return nil
+		return err
 	case snap == nil && s.Optional: // Users may remove this store.
 		return nil
 	case snap == nil && previous == nil && !w.last.failed(s.Name): // The last backup did not expect it either.
@@ -143,10 +134,9 @@ func (w *writer) store(ctx context.Context, s *Source) error {
 
 	if s.Cache {
 		w.warn("the cache %s is not backed up: %v", s.Name, err)
-	} else {
-		w.keepLastGood(ctx, s.Name, err)
+		return nil
 	}
-	return nil
+	return w.keepLastGood(ctx, s, err)
 }
 
 // previous returns the last generation's copy of a store. It returns nil if there is none, or if that
@@ -171,16 +161,48 @@ func (w *writer) noteMove(name string, snap *Snapshot) {
 }
 
 // keepLastGood records the failure of a store, and keeps its newest intact copy.
-func (w *writer) keepLastGood(ctx context.Context, name string, cause error) {
+func (w *writer) keepLastGood(ctx context.Context, s *Source, cause error) (err error) {
 	var c *Copy
-	if w.previous(name) != nil {
-		c = w.lastGoodCopy(ctx, name)
+	if w.previous(s.Name) != nil {
+		if c, err = w.carryLastGood(ctx, s); err != nil {
+			return err
+		}
 	}
 	if c == nil {
-		w.fail(name, cause, time.Time{})
-	} else if w.fail(name, cause, c.Time) {
+		w.fail(s.Name, cause, time.Time{})
+	} else if w.fail(s.Name, cause, c.Time) {
 		w.next.Stores = append(w.next.Stores, *c)
 	}
+	return nil
+}
+
+// carryLastGood returns the newest intact copy of a store that the new generation can use, or nil. It
+// encrypts a copy that an older release has left unencrypted.
+func (w *writer) carryLastGood(ctx context.Context, s *Source) (*Copy, error) {
+	c := w.lastGoodCopy(ctx, s.Name)
+	if c == nil {
+		return nil, nil
+	}
+	for i, it := range c.Items {
+		if isNodeKey(it.Key) && !w.canRead(it.Key) {
+			return nil, nil
+		}
+		if it.Key != "" {
+			continue
+		}
+
+		plain := &itemReader{ctx: ctx, catalog: w.Catalog, pieces: it.Pieces}
+		encrypted, err := w.item(ctx, s, Item{Name: it.Name}, func(out io.Writer) error {
+			_, err := io.Copy(out, plain)
+			return err
+		})
+		plain.close()
+		if err != nil {
+			return nil, err
+		}
+		c.Items[i] = encrypted
+	}
+	return c, nil
 }
 
 func (w *writer) accepts(name string) bool {
@@ -198,36 +220,13 @@ func (w *writer) fail(name string, cause error, kept time.Time) bool {
 	return true
 }
 
-// carry keeps the last generation's copy of a secret store. It is used if the backup has no key with
-// which to encrypt a new copy.
-func (w *writer) carry(ctx context.Context, name string) {
-	for _, f := range w.last.Failures {
-		if within(f.Store, name) && !w.next.failed(f.Store) {
-			w.next.Failures = append(w.next.Failures, f)
-		}
-	}
-	for _, accepted := range w.last.Accepted {
-		if within(accepted, name) && !slices.Contains(w.next.Accepted, accepted) {
-			w.next.Accepted = append(w.next.Accepted, accepted)
-		}
-	}
-
-	switch c := w.last.Store(name); {
-	case c == nil:
-	case w.intact(ctx, c.files()...):
-		w.next.Stores = append(w.next.Stores, *c)
-	default:
-		w.keepLastGood(ctx, name, errors.New("its copy is damaged, and a new one needs a recipient or passphrase"))
-	}
-}
-
 // keepOldSecrets keeps an archive of an old format while it may have the only good copy of a store.
 func (w *writer) keepOldSecrets(ctx context.Context) {
 	old := w.last.of(oldSecrets)
 	if len(old) == 0 || !w.intact(ctx, old...) {
 		return
 	}
-	needed := w.key == nil
+	needed := false
 	for i, f := range w.next.Failures {
 		if s, _ := w.Describe(f.Store); s.Secret && f.Kept.IsZero() {
 			w.next.Failures[i].Kept = old[0].Time
@@ -261,10 +260,7 @@ func (w *writer) items(ctx context.Context, s *Source, snap *Snapshot, previous 
 		content, failure := snap.Files[name]()
 		switch {
 		case failure == nil && content != nil:
-			it, err = w.item(ctx, s, it, func(out io.Writer) error {
-				_, err := out.Write(content)
-				return err
-			})
+			it, err = w.item(ctx, s, it, writeBytes(content))
 			if err != nil {
 				return nil, err
 			}
@@ -310,10 +306,12 @@ func (w *writer) item(ctx context.Context, s *Source, it Item, content func(io.W
 	if s.Dir && it.Name == "" {
 		part += ".tar"
 	}
+	part += ".age"
+	key := w.nodeKey
 	if s.Secret {
-		fresh.Key = w.key.id
-		part += ".age"
+		key = w.ownerKey
 	}
+	fresh.Key = key.id
 	if _, valid := splitName(nameOf(1, part)); valid != part {
 		return it, sourceError{errors.New("it has an unexpected name")}
 	}
@@ -337,10 +335,7 @@ func (w *writer) item(ctx context.Context, s *Source, it Item, content func(io.W
 		rest = w.newTail(&it, out)
 		return rest.copy(content)
 	}
-	if s.Secret {
-		write = w.key.encrypted(write)
-	}
-	piece, err := w.add(ctx, part, write)
+	piece, err := w.add(ctx, part, key.encrypted(write))
 	if err != nil {
 		return it, err
 	}
@@ -361,8 +356,12 @@ type tail struct {
 }
 
 func (w *writer) newTail(start *Item, out io.Writer) *tail {
-	key := append([]byte("pyvnode/backup/digest/1\n"), w.DigestKey...)
-	return &tail{start: start, out: out, mac: hmac.New(sha256.New, key)}
+	return &tail{start: start, out: out, mac: w.newDigest()}
+}
+
+// newDigest returns the hash for [Item.Digest].
+func (w *writer) newDigest() hash.Hash {
+	return hmac.New(sha256.New, append([]byte("pyvnode/backup/digest/1\n"), w.DigestKey...))
 }
 
 func (t *tail) digest() ledger.Hash { return ledger.Hash(t.mac.Sum(nil)) }

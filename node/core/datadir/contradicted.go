@@ -18,14 +18,14 @@ import (
 // HintContradicted is the advice for a directory for which [IsContradicted] is true.
 const HintContradicted = "do not run this node, or its peers will reject its key for good. Restore a backup from before " +
 	"the disagreement into an empty directory, and import the file there. If this node never ran from another backup " +
-	"or copy, somebody else may have its key. To run it anyway, dismiss the restore's report"
+	"or copy, somebody else may have its key. To run it anyway, dismiss this finding by force"
 
-// WatchImports has the ledger mark its data directory if an import contradicts the log of a sole party that
-// may be an older copy. The import then calls marked, and fails with advice.
+// WatchImports has the ledger mark its data directory if an import contradicts the log of a sole party. The
+// import then calls marked, and fails with advice.
 func (l *Ledger) WatchImports(data string, marked func()) {
 	l.Importer.OnFailure(func(importErr error) error {
 		fork, ok := errors.AsType[*store.ForkError](importErr)
-		if !ok || !mayBeOlderCopy(data) || !isSoleParty(data, fork.Held.Header.Origin) {
+		if !ok || !isSoleParty(data, fork.Held.Header.Origin) {
 			return importErr
 		}
 
@@ -35,13 +35,6 @@ func (l *Ledger) WatchImports(data string, marked func()) {
 		}
 		return errors.Join(problem.Refuse(problem.ClassBad, "fork", HintContradicted, "%s", problem.MessageOf(importErr)), err)
 	})
-}
-
-// mayBeOlderCopy reports whether a node is paused after a rollback, asks whether it has lost records, or still
-// has the report of a restore.
-func mayBeOlderCopy(data string) bool {
-	s := health.ReadRestoreState(data)
-	return Restored(data) || !s.Doubt.IsZero() || s.RestoreReport != nil
 }
 
 // isSoleParty reports whether a key is that of the directory's node, and the only one that may write.

@@ -50,6 +50,8 @@ type RebuildReport struct {
 	Earlier []EarlierRebuild `json:"earlier,omitempty"` // the earlier ledgers that were damaged or missing
 	// Warnings describes the backups that could not be used in full, and damage that the other fields omit.
 	Warnings []string `json:"warnings,omitempty"`
+
+	checkpoints error // why an earlier network's checkpoints were not restored
 }
 
 // rebuilder is the state of one call of [Rebuild].
@@ -61,6 +63,7 @@ type rebuilder struct {
 
 	knowsPeers bool // see [KnowsPeers]; set before the earlier ledgers are repaired
 
+	keys   backup.NodeKeys // for its own backups
 	export string          // the named entry file, or ""
 	named  *backup.Catalog // the named backup, or nil
 }
@@ -84,6 +87,9 @@ func Rebuild(ctx context.Context, o RebuildOptions) (*RebuildReport, error) {
 		o.Progress = func(uint64) {}
 	}
 	r := &rebuilder{RebuildOptions: o, genesis: g, own: ledger.OriginOf(key)}
+	if r.keys, err = backup.ReadNodeKeys(o.Data); err != nil {
+		return nil, err
+	}
 	if err := r.openNamedBackup(); err != nil {
 		return nil, err
 	}

@@ -34,7 +34,7 @@ func (r *rebuilder) openNamedBackup() (err error) {
 			return g.Network() == network || (g.Predecessor != nil && g.Predecessor.Network == network)
 		}
 	} else {
-		if r.named, err = backup.List(r.Backup); err != nil {
+		if r.named, err = backup.ListWith(r.Backup, r.keys); err != nil {
 			return err
 		}
 		has = func(network ledger.Hash) bool {
@@ -46,6 +46,9 @@ func (r *rebuilder) openNamedBackup() (err error) {
 	if !has(r.genesis.Network()) && !slices.ContainsFunc(Predecessors(r.Data, r.genesis), has) {
 		return problem.Refuse(problem.ClassDisagree, "other-backup", "name a backup or a raw export of this network",
 			"the backup has no ledger of the network %q (%s)", r.genesis.Name, r.genesis.Network().Short())
+	}
+	if r.named != nil {
+		return r.named.CheckReadable()
 	}
 	return nil
 }
@@ -154,7 +157,10 @@ func (r *rebuilder) ownBackups() (all []*backup.Catalog) {
 		if r.named != nil && dir == named {
 			continue
 		}
-		c, err := backup.List(dir)
+		c, err := backup.ListWith(dir, r.keys)
+		if err == nil {
+			err = c.CheckReadable()
+		}
 		if err != nil {
 			r.warn(fmt.Errorf("one of the node's backups was not used: %w", err))
 			continue

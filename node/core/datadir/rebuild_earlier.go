@@ -54,6 +54,7 @@ func (r *rebuilder) repairEarlier(ctx context.Context) (err error) {
 		if err := r.repairFinal(ctx, chain.At(i), link.Genesis.Predecessor, link.Certified); err != nil {
 			return fmt.Errorf("rebuild the ledger of the earlier network %s: %w", chain.At(i).Network().Short(), err)
 		}
+		r.report.checkpoints = errors.Join(r.report.checkpoints, r.repairCheckpoints(ctx, chain.At(i).Network()))
 	}
 
 	for i, e := range r.report.Earlier {
@@ -205,7 +206,7 @@ func restoreGenesis(data string, g *ledger.Genesis) error {
 }
 
 // CheckEarlier returns an error if an earlier ledger that the rebuild could not complete has not come
-// from a peer since.
+// from a peer since, or if it could not restore checkpoints that a backup has.
 func (r *RebuildReport) CheckEarlier(ctx context.Context, data string) error {
 	for _, e := range r.Earlier {
 		if e.Complete {
@@ -225,5 +226,5 @@ func (r *RebuildReport) CheckEarlier(ctx context.Context, data string) error {
 				"the ledger of the earlier network %s still lacks entries", e.Network.Short()).Try(problem.RebuildFromBackup)
 		}
 	}
-	return nil
+	return r.checkpoints
 }

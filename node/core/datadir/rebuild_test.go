@@ -459,7 +459,7 @@ func TestRebuildDoubtsBackupsFromBeforeALoss(t *testing.T) {
 			r := newRebuildRig(t)
 			disk := t.TempDir()
 			r.withLedger(func(l *Ledger) {
-				_, err := backup.Write(t.Context(), disk, backup.Node{Store: l.Store(), Data: r.Data}, backup.Options{})
+				_, err := backup.Write(t.Context(), disk, backup.Node{Store: l.Store(), Data: r.Data}, backup.Options{Passphrase: "four words", WorkFactor: 2})
 				r.must(err)
 			})
 			r.harm("ledger/*.sst", os.Remove)

@@ -97,9 +97,9 @@ func MayLackEntries(ctx context.Context, o Options) bool {
 func HasSaved(data string) bool { return salvage.HasSaved(databaseOf(data)) }
 
 // RestoreSaved gives a restored data directory the entries that were saved when it was backed up, if any.
-// from is the directory of the backup, and r the generation. It adds any warnings to r.
-func RestoreSaved(ctx context.Context, o Options, from string, r *backup.Result) (err error) {
-	saved := r.Saved(from)
+// It adds any warnings to r.
+func RestoreSaved(ctx context.Context, o Options, r *backup.Result) (err error) {
+	saved := r.Saved()
 	if len(saved) == 0 {
 		return nil
 	}

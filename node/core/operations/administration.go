@@ -61,6 +61,10 @@ var (
 		})
 	ScheduleBackups = Action(&Table, Changing("settings chosen", users.Admin),
 		func(_ context.Context, c *Call, data string, in BackupSchedule) error {
+			if in.Dir == "" { // the configured directory only gets a key
+				c.On = settings.BackupRecipients
+				return settings.Choose(data, map[string]string{settings.BackupRecipients: in.Recipient})
+			}
 			c.On = settings.BackupDir
 			c.Detail = in.Dir
 			probe := filepath.Join(in.Dir, ".pyvnode-can-write")

@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/removals"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
 )
@@ -70,6 +71,12 @@ func Erase(ctx context.Context, v *vault.Vault, roles users.Roles, r Request) (R
 	}
 	if err := e.forget(ctx, v, e.chosen); err != nil {
 		return Report{}, err
+	}
+
+	if !r.DryRun {
+		if err := removals.Note(v.DataDir()); err != nil {
+			return Report{}, err
+		}
 	}
 
 	if notice := backup.ErasureNotice(v.DataDir()); notice != "" {

@@ -57,7 +57,7 @@ func ConsoleBackup(_ context.Context, e *Erasure, path string) error {
 	if e.DryRun {
 		return nil
 	}
-	return backup.DiscardConsoleDir(path)
+	return backup.DiscardConsoleDir(path, backup.Erased)
 }
 
 // Entirely is the [Eraser] of temporary copies.

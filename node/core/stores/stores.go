@@ -44,25 +44,27 @@ type BackupMode int
 
 // The backup modes. Zero is invalid.
 const (
-	BackupNever  BackupMode = iota + 1
-	BackupLedger            // as entry files
-	BackupPlain
-	BackupSecret // encrypted, and only if the backup has a key
+	BackupNever   BackupMode = iota + 1
+	BackupLedger             // as entry files, encrypted like the next mode
+	BackupForNode            // encrypted with a key that the node keeps
+	BackupSecret             // encrypted for the backup's owner alone
+	BackupApart              // a secret with a place of its own in the backup, and not a store of a generation
 )
 
 // Store describes a file or directory of a data directory. Backups, restores, changes of parties, key
 // rotation, erasure, the node's warnings and the manual all work from these descriptions.
 type Store struct {
-	Path     string // slash-separated; a pattern for [path.Match]
-	Scope    Scope
-	Backup   BackupMode
-	Dir      bool
-	Private  bool   // other users of the machine must have no access
-	Optional bool   // may disappear without failing a backup
-	Cache    bool   // is rebuilt if missing, and so is set aside if damaged
-	Unshared bool   // see [backup.Source]
-	Contents string // for the manual
-	Loss     string // for the restore report, if the store is never backed up
+	Path           string // slash-separated; a pattern for [path.Match]
+	Scope          Scope
+	Backup         BackupMode
+	Dir            bool
+	Private        bool   // other users of the machine must have no access
+	Optional       bool   // may disappear without failing a backup
+	Cache          bool   // is rebuilt if missing, and so is set aside if damaged
+	Unshared       bool   // see [backup.Source]
+	FormerlySecret bool   // see [backup.Source]
+	Contents       string // for the manual
+	Loss           string // for the restore report, if a backup has left the store out
 
 	// Collection is set if Path is a pattern for the files of a [Collection].
 	Collection *Collection
@@ -83,8 +85,8 @@ type Collection struct {
 	IsLeftover func(name string) bool
 	// Snapshots returns the [Store.Snapshot] of the files, which can check them against the ledger.
 	Snapshots func(*records.Reader) func(ctx context.Context, path string) (*backup.Snapshot, error)
-	// Warnings returns the warnings about the files after a backup.
-	Warnings func(data string, m *backup.Manifest) []string
+	// Failed is advice for a backup that could not save one of the files.
+	Failed string
 	// Restored is advice for the report of a restore that brings files back.
 	Restored string
 }

@@ -9,6 +9,7 @@ import (
 	"pyvnode/legacy"
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/removals"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
@@ -52,7 +53,7 @@ var Core = Table{
 		Contents: "the index that finds records by key, for all networks",
 	},
 	{
-		Path: handover.ChainFile, Scope: ScopeNode, Backup: BackupPlain,
+		Path: handover.ChainFile, Scope: ScopeNode, Backup: BackupForNode,
 		Check:    checkChain,
 		Contents: "the signed chain from the first network to the current one",
 	},
@@ -87,7 +88,7 @@ var Core = Table{
 		Contents: "a damaged copy that was replaced. It may have dropped records, so make a backup before you delete it",
 	},
 	{
-		Path: EarlierPattern + datadir.CheckpointsFile, Scope: ScopeNode, Backup: BackupSecret,
+		Path: EarlierPattern + datadir.CheckpointsFile, Scope: ScopeNode, Backup: BackupForNode, FormerlySecret: true,
 		Check:    checkEarlierCheckpoints,
 		Contents: "its cosigned checkpoints, for ledger receipts. Keys that have left cannot sign them again",
 	},
@@ -117,6 +118,14 @@ var Core = Table{
 		Contents: "the secret that recognises imported bank statements after the key is replaced",
 	},
 	{
+		Path: backup.KeysFile, Scope: ScopeNode, Backup: BackupApart, Private: true,
+		Contents: "the keys that encrypt the ledgers in backups, so that a rebuild needs no passphrase",
+	},
+	{
+		Path: removals.File, Scope: ScopeNode, Backup: BackupNever,
+		Contents: "the time of the last erasure or removal of access, after which the node needs a new backup",
+	},
+	{
 		Path: users.File, Scope: ScopeNode, Backup: BackupSecret, Private: true,
 		Check:    users.CheckFile,
 		Contents: "users, with password hashes and TOTP secrets",
@@ -142,7 +151,7 @@ var Core = Table{
 		Contents: "settings chosen in the console",
 	},
 	{
-		Path: SettingsFile, Scope: ScopeNode, Backup: BackupPlain, Optional: true,
+		Path: SettingsFile, Scope: ScopeNode, Backup: BackupForNode, Optional: true,
 		Contents: "the configuration file from a backup. Nodes do not read this copy",
 	},
 	{
@@ -150,12 +159,12 @@ var Core = Table{
 		Contents: "the settings with which the node last started, for commands",
 	},
 	{
-		Path: settings.BootstrapFile, Scope: ScopeNode, Backup: BackupPlain, Optional: true,
+		Path: settings.BootstrapFile, Scope: ScopeNode, Backup: BackupForNode, Optional: true,
 		Check:    checkPeerList,
 		Contents: "the peer list, which you may edit",
 	},
 	{
-		Path: datadir.RememberedFile, Scope: ScopeChain, Backup: BackupPlain, Optional: true, Cache: true,
+		Path: datadir.RememberedFile, Scope: ScopeChain, Backup: BackupForNode, Optional: true, Cache: true,
 		Check:    CheckJSON,
 		Contents: "addresses of nodes seen before",
 	},
@@ -169,7 +178,7 @@ var Core = Table{
 		Contents: "the checkpoints that this node signed, so that it never signs an older one",
 	},
 	{
-		Path: datadir.CheckpointsFile, Scope: ScopeNetwork, Backup: BackupSecret, Optional: true, Cache: true,
+		Path: datadir.CheckpointsFile, Scope: ScopeNetwork, Backup: BackupForNode, FormerlySecret: true, Optional: true, Cache: true,
 		Check:    CheckJSON,
 		Contents: "cosigned checkpoints, for ledger receipts while their writers are offline",
 	},
@@ -179,12 +188,12 @@ var Core = Table{
 		Contents: "the result of the last audit",
 	},
 	{
-		Path: health.ForeignFile, Scope: ScopeNode, Backup: BackupPlain, Optional: true,
+		Path: health.ForeignFile, Scope: ScopeNode, Backup: BackupForNode, Optional: true,
 		Check:    CheckJSON,
 		Contents: "the alarm that someone else used this node's key",
 	},
 	{
-		Path: health.AcknowledgedFile, Scope: ScopeNode, Backup: BackupPlain, Optional: true,
+		Path: health.AcknowledgedFile, Scope: ScopeNode, Backup: BackupForNode, Optional: true,
 		Check:    CheckJSON,
 		Contents: "the evidence that an auditor has acknowledged",
 	},
@@ -193,7 +202,7 @@ var Core = Table{
 		Contents: "where and when the node was backed up; a restore recreates it",
 	},
 	{
-		Path: health.EvidenceDir, Scope: ScopeNode, Backup: BackupPlain, Dir: true, Optional: true,
+		Path: health.EvidenceDir, Scope: ScopeNode, Backup: BackupForNode, Dir: true, Optional: true,
 		Contents: "evidence of forks in earlier networks, and of second successors",
 	},
 	{
@@ -228,7 +237,7 @@ var Core = Table{
 		Contents: "reveals that the directory was copied or put back. Never delete it",
 	},
 	{
-		Path: datadir.SharedFile, Scope: ScopeChain, Backup: BackupPlain, Optional: true,
+		Path: datadir.SharedFile, Scope: ScopeChain, Backup: BackupForNode, Optional: true,
 		Contents: "records that another node has synced with this one, so that a copy of the directory pauses. Never delete it",
 	},
 	{
@@ -248,7 +257,7 @@ var Core = Table{
 		Contents: "an early form of that state: readers are suspended",
 	},
 	{
-		Path: health.OldGapFile, Scope: ScopeChain, Backup: BackupPlain, Optional: true,
+		Path: health.OldGapFile, Scope: ScopeChain, Backup: BackupForNode, Optional: true,
 		Check:    CheckJSON,
 		Contents: "an early form of that state: unfinished ballots must announce the restore",
 	},

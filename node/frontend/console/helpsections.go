@@ -207,7 +207,7 @@ var helpSections = map[string]string{
 	"step:move.do":              "ballots#other-ways-to-vote",
 	"step:step.withdraw":        "ballots#the-roll",
 	"step:step.accept":          "vote-with-partners#2-make-the-key",
-	"step:keypart.forget":       "vote-with-partners#6-destroy-the-key",
+	"step:keypart.forget":       "vote-with-partners#6-tidy-up",
 	"step:add.do":               "voting-problems#cards-and-members",
 	"step:voter.card":           "voting-problems#cards-and-members",
 	"step:person.register":      "voting-problems#cards-and-members",

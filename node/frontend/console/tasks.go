@@ -9,6 +9,8 @@ import (
 var taskPages = map[problem.Task]string{
 	problem.Audit:               "/audit",
 	problem.BackUp:              "/backup",
+	problem.ChooseBackupKey:     "/backup",
+	problem.BeginBackup:         "/backup",
 	problem.DismissRestore:      "/backup/report",
 	problem.Invite:              "/network/invite",
 	problem.ReadManual:          "/help/{topic}",
@@ -67,7 +69,6 @@ var taskPages = map[problem.Task]string{
 	problem.ReissueCard:     "/elections/{ballot}/voters",
 	problem.ForgetTrustee:   "/elections/{ballot}/key",
 	problem.RestoreTrustee:  "/elections/{ballot}/key",
-	problem.SaveTrustee:     "/elections/{ballot}/key",
 	problem.ServeBallot:     "/elections/{ballot}",
 	problem.ShowBallot:      "/elections/{ballot}",
 	problem.CertifySummary:  "/elections/{ballot}",

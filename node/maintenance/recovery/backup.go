@@ -17,6 +17,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/removals"
 	"pyvnode/node/base/sandbox"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/base/vault"
@@ -45,13 +46,19 @@ type BackupOptions struct {
 
 	download    bool                                                    // the directory is temporary, and so is not remembered
 	byNode      bool                                                    // the running node backs up to its configured directory
-	checkpoints func(context.Context, string) (*backup.Snapshot, error) // see ReadCheckpoints
-	unopened    backup.UnopenedLedger                                   // see BackupWithoutLedger
+	checkpoints func(context.Context, string) (*backup.Snapshot, error) // see ReadAhead
+	shares      backup.Shares
+	removal     string
+	unopened    backup.UnopenedLedger // see BackupWithoutLedger
 }
 
-// ReadCheckpoints reads the cosigned checkpoints that the backup will hold. A checkpoint is useless
-// without all its entries, so call it before taking a snapshot of the ledger. [Backup] calls it otherwise.
-func (o *BackupOptions) ReadCheckpoints() {
+// ReadAhead reads the things that must not be newer than the backup's ledger. A checkpoint is useless without
+// all its entries, and a destroyed key share must leave the backup only with the count. Call it before
+// taking a snapshot of the ledger. [Backup] calls it otherwise.
+func (o *BackupOptions) ReadAhead() {
+	o.shares = KeyShares(o.Data)
+	o.removal = removals.Last(o.Data)
+
 	raw, err := os.ReadFile(filepath.Join(o.Data, datadir.CheckpointsFile))
 	o.checkpoints = func(context.Context, string) (*backup.Snapshot, error) {
 		switch {
@@ -149,10 +156,13 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 		o.KeepAll = true // an old generation may have the entries that the node's log lacks
 	}
 	log, _ := health.ReadBackupLog(o.Data) // a damaged one is replaced
-	vanished := log.Destination(dir) != nil && !backup.Exists(dir)
+	o.Expected = o.Expected || log.Destination(dir) != nil
+	if err := o.checkMounted(log, dir); err != nil {
+		return nil, errors.Join(err, o.record(dir, nil, err))
+	}
 
 	if o.checkpoints == nil {
-		o.ReadCheckpoints()
+		o.ReadAhead()
 	}
 	earlier := datadir.OpenEarlierLedgers(ctx, o.Data, reader)
 	defer earlier.Close()
@@ -171,6 +181,8 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 		EarlierError:  earlier.Lost,
 		Remains:       datadir.RemainsIn(o.Data),
 		Unopened:      o.unopened,
+		Shares:        o.shares,
+		Removal:       o.removal,
 		Omitted:       storeTable{o.Stores}.omittedStores(o.Data),
 		Destinations:  log.Dirs(),
 		GapFrom:       restore.Gap.Union(restore.Doubt).From,
@@ -201,22 +213,38 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	if failed := o.record(dir, r, err); failed != nil && r != nil {
 		r.Warnings = append(r.Warnings, "the backup could not be recorded in the data directory: "+failed.Error())
 	}
-	if vanished && r != nil {
-		r.Warnings = append(r.Warnings, "the backup that was in "+dir+" is not there, so a new one was begun: check that its disk is mounted")
-	}
 	if r != nil {
-		for _, c := range o.Stores.Collections() {
-			r.Warnings = append(r.Warnings, c.Warnings(o.Data, r.Manifest)...)
-		}
+		r.Warnings = append(r.Warnings, storeTable{o.Stores}.adviceOn(r.Failures)...)
 	}
 	if unsaved != nil && r != nil {
-		r.Warnings = append(r.Warnings, "a backup without secrets may lack the proof of a fork, which could not be saved: "+unsaved.Error())
+		r.Warnings = append(r.Warnings, "a restore without secrets may lack the proof of a fork, which could not be saved: "+unsaved.Error())
 	}
 	return r, err
 }
 
+// checkMounted returns an error if dir is on the disk of the data directory, although the last backup there
+// or beside it was on another disk. The mount point may hold a stray backup, or a script may use a new
+// directory every day.
+func (o *BackupOptions) checkMounted(log *health.BackupLog, dir string) error {
+	last := log.Destination(dir)
+	for _, d := range log.Destinations { // newest first
+		if last == nil && filepath.Dir(d.Dir) == filepath.Dir(dir) {
+			last = &d
+		}
+	}
+	if last == nil || !last.OtherDisk || o.New || !o.holdsData(backup.DiskOf(dir)) {
+		return nil
+	}
+	// The directory that is beside a mount point is not on that disk.
+	if last.Dir != dir && !o.holdsData(backup.DiskOf(last.Dir)) {
+		return nil
+	}
+	return problem.Refuse(problem.ClassFailure, "no-backup", "check that its disk is mounted, or begin a new backup there",
+		"%s is on the same disk as the records, but the last backup in %s was on another", dir, last.Dir).Try(problem.BeginBackup, dir)
+}
+
 // saveProofs writes to [health.EvidenceDir] the proof of each fork between a final ledger and the
-// node's own copy of it. Release 0.6.0 kept such proof only in that copy, which a backup without
+// node's own copy of it. Release 0.6.0 kept such proof only in that copy, which a restore without
 // secrets omits.
 func saveProofs(ctx context.Context, data string, finals []*records.Reader) (err error) {
 	for _, final := range finals {
@@ -252,12 +280,13 @@ func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
 
 	if r != nil {
 		err = r.Err() // a refused purge is no failure of the backup
-		if err == nil && r.HasRetiredKey() {
-			err = backup.ErrRetiredKey
-		}
 		d.Time = r.Time
 		d.Network = r.Held.Network
 		d.Contents = contentsOf(r.Manifest)
+		d.OtherDisk = backup.DiskOf(dir) != "" && !o.holdsData(backup.DiskOf(dir))
+		if o.download { // no later backup can delete the key shares from a download
+			d.Contents.Shares = nil
+		}
 	}
 	if err != nil {
 		d.Error = problem.MessageOf(err)

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"pyvnode/ledger"
+	"pyvnode/node/base/removals"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
@@ -32,6 +33,13 @@ func contentsOf(m *backup.Manifest) *health.BackupContents {
 		Entries:    m.Entries,
 		Keys:       m.SavedOrigins,
 		Recipients: m.RecipientsOf(identity.File),
+		Removal:    m.Removal,
+	}
+	for _, s := range m.Shares {
+		c.Shares = append(c.Shares, s.Ballot)
+		if s.Opened {
+			c.OpenShares = append(c.OpenShares, s.Ballot)
+		}
 	}
 	if c.Keys == nil && m.Origin != nil && !m.Secrets().IsZero() { // written by release 0.2.0 or earlier
 		c.Keys = []ledger.Origin{*m.Origin}
@@ -42,7 +50,7 @@ func contentsOf(m *backup.Manifest) *health.BackupContents {
 	return c
 }
 
-// neededContents returns the network and the keys that a backup must have now.
+// neededContents returns the network, the keys and the removals that a backup must have now.
 func (o *BackupOptions) neededContents(reader *records.Reader) health.BackupContents {
 	g := reader.Genesis()
 	own, hasKey := reader.Own()
@@ -50,6 +58,14 @@ func (o *BackupOptions) neededContents(reader *records.Reader) health.BackupCont
 		Network:    g.Network(),
 		VaultKey:   vault.KeyID(o.Data),
 		Recipients: backup.RecipientsID(o.Recipients),
+		Removal:    removals.Last(o.Data),
+	}
+	shares := KeyShares(o.Data)
+	c.Destroyed = shares.Destroyed
+	for _, s := range shares.Live {
+		if s.Opened {
+			c.OpenShares = append(c.OpenShares, s.Ballot)
+		}
 	}
 	if !hasKey || (!g.MayWrite(own) && !g.Private) {
 		// The key needs no backup if it only reads a public network, which any other key can do too.
@@ -91,6 +107,7 @@ func (o *BackupOptions) check(reader *records.Reader, every time.Duration, probe
 	}
 	if o.Dir != "" {
 		c.Status.Every = every
+		c.NoRecipient = every > 0 && len(o.Recipients) == 0
 	}
 	configured := o.configured(log)
 	if err != nil {

@@ -66,7 +66,7 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 	lead := health.Loss{Store: store.LedgerDir, Message: o.lostRecords(r.Manifest, unfinished)}
 	report.Losses = slices.Insert(report.Losses, 0, lead)
 
-	hasSecrets := o.Unlock != nil && !r.Secrets().IsZero()
+	hasSecrets := !o.NoSecrets && !r.Secrets().IsZero()
 	if !hasSecrets {
 		report.Add(identity.File, "no secrets were restored: the node has no key, users, vault, or settings from the console")
 	} else if _, err := os.Lstat(filepath.Join(dir, identity.File)); err != nil && r.Origin != nil {
@@ -101,7 +101,7 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 		report.Add("", outdatedSecrets, describeTime(r.Secrets(), r.Manifest))
 	}
 	for name, c := range o.Stores.Collections() {
-		if durable.Exists(filepath.Join(dir, name)) {
+		if durable.Exists(filepath.Join(dir, name)) && !hasLine(report, c.Restored) {
 			report.Add(name, "%s", c.Restored)
 		}
 	}
@@ -199,10 +199,13 @@ func (o *RestoreOptions) addMissingStores(report *health.RestoreReport, r *backu
 
 // addOmitted reports the loss of a store that backups leave out, unless the report has that line already.
 func addOmitted(report *health.RestoreReport, r *backup.Result, s stores.Store) {
-	isReported := slices.ContainsFunc(report.Losses, func(l health.Loss) bool { return l.Message == s.Loss })
-	if s.Loss != "" && !isReported && slices.Contains(r.Omitted, s.Path) {
+	if s.Loss != "" && !hasLine(report, s.Loss) && slices.Contains(r.Omitted, s.Path) {
 		report.Add(s.Path, "%s", s.Loss)
 	}
+}
+
+func hasLine(report *health.RestoreReport, text string) bool {
+	return slices.ContainsFunc(report.Losses, func(l health.Loss) bool { return l.Message == text })
 }
 
 // lostAfter returns the time after which a restored ledger has none of the node's records, or zero

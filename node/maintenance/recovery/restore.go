@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
@@ -36,6 +37,7 @@ type RestoreOptions struct {
 
 	// See [backup.RestoreOptions].
 	Unlock     func(passphrase bool) ([]age.Identity, error)
+	NoSecrets  bool
 	Generation int
 	Salvage    bool
 	Progress   func(done, total uint64)
@@ -44,6 +46,7 @@ type RestoreOptions struct {
 func (o *RestoreOptions) backup() backup.RestoreOptions {
 	return backup.RestoreOptions{
 		Unlock:     o.Unlock,
+		NoSecrets:  o.NoSecrets,
 		Generation: o.Generation,
 		Salvage:    o.Salvage,
 		Describe:   storeTable{o.Stores}.describeStore,
@@ -83,8 +86,12 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 
 		staged := o.Options
 		staged.Data = dir
-		if err := datadir.RestoreSaved(ctx, staged, from, r); err != nil {
+		if err := datadir.RestoreSaved(ctx, staged, r); err != nil {
 			return fmt.Errorf("restore the entries that a rebuild had saved: %w", err)
+		}
+
+		if _, err := installShares(ctx, dir, r); err != nil {
+			return err
 		}
 
 		former := health.LogSize{Network: g.Network(), Entries: r.FormerSize}
@@ -95,6 +102,7 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 		report := o.report(ctx, dir, r)
 		return health.UpdateRestoreState(dir, func(s *health.RestoreState) {
 			s.RestoreReport = report
+			s.NeverRun = isParty(dir, g)
 			s.RollBack(g, health.Rollback{
 				Cause:  netstatus.PauseRestored,
 				Since:  r.CompleteUntil(),
@@ -112,6 +120,12 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 		r.Warnings = append(r.Warnings, err.Error())
 	}
 	return r, nil
+}
+
+// isParty reports whether a data directory has a key that signs in a network.
+func isParty(data string, g *ledger.Genesis) bool {
+	key, err := identity.Read(data)
+	return err == nil && (g.Names(ledger.OriginOf(key)) || g.MayWrite(ledger.OriginOf(key)))
 }
 
 // Stage restores a backup beside the unused node that runs in o.Data. [datadir.Dir.Settle] puts it in
@@ -181,6 +195,11 @@ func restoreBackupLog(dir, from string, m *backup.Manifest) error {
 	for _, d := range m.Destinations {
 		log.Destinations = append(log.Destinations, health.Destination{Dir: d})
 	}
+	if d := log.Destination(from); d != nil {
+		d.Contents = log.Contents
+	} else { // a download, or a copy of a directory, to which no later backup will go
+		log.Contents.Shares = nil
+	}
 	return log.Write(dir)
 }
 
@@ -199,7 +218,7 @@ func VerifyBackup(ctx context.Context, from string, o RestoreOptions) (*backup.R
 	switch {
 	case r.Secrets().IsZero():
 		r.Warnings = append(r.Warnings, "the backup has no secrets, not even the node's key")
-	case o.Unlock == nil:
+	case o.NoSecrets:
 		r.Warnings = append(r.Warnings, "the secrets were not tested")
 	case r.HasRetiredKey():
 		return nil, backup.ErrRetiredKey
@@ -219,7 +238,7 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 	s, root := o.Stores.Find(name)
 	_, isCollection := maps.Collect(o.Stores.Collections())[name]
 	isRestorable := root != "" && s.Backup != stores.BackupNever && s.Scope != stores.ScopeNetwork
-	if !isRestorable && !isCollection {
+	if !isRestorable && !isCollection && name != trustee.Dir {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name a path in the data directory, such as vault; a damaged ledger needs a rebuild",
 			"%q is not a store that can be restored by itself", name)
 	}
@@ -230,12 +249,18 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 	defer func() { err = errors.Join(err, unlock()) }()
 
 	accept := func(m *backup.Manifest) error { return checkOwnBackup(o.Data, g, m) }
-	if isCollection {
+	switch {
+	case isCollection:
 		return restoreMissingFiles(ctx, from, name, o, accept)
+	case name == trustee.Dir:
+		return restoreShares(ctx, from, o, accept)
 	}
 
 	target := cmp.Or((&BackupOptions{LegacyDir: o.LegacyDir}).elsewhere(name), filepath.Join(o.Data, name))
 	opts := o.backup()
+	if opts.NodeKeys, err = backup.ReadNodeKeys(o.Data); err != nil {
+		return nil, err
+	}
 	isAgenda := path.Dir(name) == ballots.AgendaDir
 	opts.Finish = func(staged string, _ *backup.Result) error {
 		if isAgenda && durable.Exists(filepath.Join(staged, name)) {
@@ -249,7 +274,9 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 	}
 
 	asOf := o.storeTime(r.Manifest, root)
-	r.Warnings = append(r.Warnings, fmt.Sprintf("changes to %s after %s are lost", name, backup.FormatTime(asOf)))
+	if name != backup.KeysFile { // those are merged
+		r.Warnings = append(r.Warnings, fmt.Sprintf("changes to %s after %s are lost", name, backup.FormatTime(asOf)))
+	}
 	if key, err := identity.Read(o.Data); err == nil && name == identity.File && g.Predecessor != nil && !g.Names(ledger.OriginOf(key)) {
 		r.Warnings = append(r.Warnings, "the current network does not name the restored key, which may be a retired one")
 	}
@@ -285,7 +312,7 @@ func checkKeepsKey(data, staged string, g *ledger.Genesis) error {
 	current, errCurrent := identity.Read(data)
 	saved, errSaved := identity.Read(staged)
 	if errCurrent == nil && errSaved == nil && g.Names(ledger.OriginOf(current)) && !current.Equal(saved) {
-		return problem.Refuse(problem.ClassDisagree, "other-backup", "the node's key needs no repair; back it up with a recipient or a passphrase",
+		return problem.Refuse(problem.ClassDisagree, "other-backup", "the node's key needs no repair; back it up",
 			"the backup has a retired key, so the current one was left in place").Try(problem.BackUp)
 	}
 	return nil
@@ -300,7 +327,7 @@ func checkOwnBackup(data string, g *ledger.Genesis, m *backup.Manifest) error {
 	}
 	if !ours {
 		return problem.Refuse(problem.ClassDisagree, "other-backup", "name this node's backup",
-			"the backup is of another node, %v in the network %q", m.Origin, m.Name)
+			"the backup is of another node, %v in the network %s", m.Origin, m.Held.Network.Short())
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"reflect"
 	"sync"
 	"time"
 
@@ -29,14 +30,24 @@ type Scheduler struct {
 	mu     sync.Mutex
 	failed error                  // error of the last attempt, if the backup log could not record it
 	tried  *health.BackupContents // the contents that the last attempt was to save
+	retry  time.Time              // when to repeat that attempt; zero if it wrote a generation
 }
 
 // Start adds the scheduled backups, if any, to a node's chores.
 func (s *Scheduler) Start(c *chores.Runner) {
-	if s.Options.Dir != "" && s.Every > 0 {
-		c.Repeat(s.firstDue(c.Context(), s.Every), s.Every, s.once)
-		c.Repeat(newKeysCheck, newKeysCheck, s.SaveNewKeys)
+	if s.Options.Data != "" {
+		c.Repeat(outdatedCheck, outdatedCheck, func(context.Context) error { return destroyUndownloadedShares(s.Options.Data) })
 	}
+
+	if s.isOn() {
+		c.Repeat(s.firstDue(c.Context(), s.Every), s.Every, s.once)
+		c.Repeat(outdatedCheck, outdatedCheck, s.CatchUp)
+	}
+}
+
+// isOn reports whether backups are scheduled. Without a recipient, the status says that none can be made.
+func (s *Scheduler) isOn() bool {
+	return s.Options.Dir != "" && s.Every > 0 && len(s.Options.Recipients) > 0
 }
 
 // last returns the time of the last scheduled backup. It is zero if that failed, is dated in the
@@ -102,10 +113,12 @@ func (s *Scheduler) BackUp(ctx context.Context, how backup.Options) (*backup.Res
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.failed = nil
+	s.retry = time.Time{}
 	if err != nil {
 		s.Log.Error("the backup failed", "dir", o.Dir, "error", err)
 	}
 	if result == nil {
+		s.retry = time.Now().Add(outdatedRetry)
 		if log, _ := health.ReadBackupLog(o.Data); s.Options.nodeFailure(log) != problem.MessageOf(err) {
 			s.failed = err
 		}
@@ -125,32 +138,62 @@ func (s *Scheduler) BackUpTo(ctx context.Context, dir string, how backup.Options
 	o.Dir = dir
 	o.Options = how
 	o.download = true
-	return Backup(ctx, s.Reader, o)
+	result, err := Backup(ctx, s.Reader, o)
+	if result == nil {
+		return nil, err
+	}
+	if tooLarge := backup.CheckPackable(dir); tooLarge != nil {
+		return nil, errors.Join(tooLarge, backup.DiscardConsoleDir(dir, tooLarge.Error()))
+	}
+	return result, err
 }
 
-// newKeysCheck is the interval at which a node looks for keys that its scheduled backup lacks.
-const newKeysCheck = 5 * time.Second
+const (
+	// outdatedCheck is the interval at which a node looks for changes that its scheduled backup lacks.
+	outdatedCheck = 5 * time.Second
+	// outdatedRetry is how long it then waits if it cannot write a generation.
+	outdatedRetry = time.Minute
+)
 
-// SaveNewKeys backs up at once when a key changes, since the old one may be gone before the next
-// scheduled backup. It makes one attempt for each change.
-func (s *Scheduler) SaveNewKeys(ctx context.Context) error {
+// CatchUp backs up at once after a change that must not wait for the next scheduled backup: a new key, an
+// erasure, a removed user or token, or the opening or count of a secret ballot.
+func (s *Scheduler) CatchUp(ctx context.Context) error {
 	o := &s.Options
-	if len(o.Recipients) == 0 {
-		return nil
-	}
 	needed := o.neededContents(s.Reader)
 	log, _ := health.ReadBackupLog(o.Data) // Check reports damage
-	if d := o.configured(log); d != nil && d.Contents.Lacks(needed) == "" {
+	if d := o.configured(log); d != nil && d.Contents.Outdated(needed) == "" {
 		return nil
 	}
 
 	s.mu.Lock()
-	tried := s.tried.Lacks(needed) == ""
+	isDue := !s.retry.IsZero() && time.Now().After(s.retry)
+	tried := reflect.DeepEqual(s.tried, &needed) && !isDue
 	s.mu.Unlock()
 	if tried || s.Reader.Missing(ctx) != nil { // see firstDue
 		return nil
 	}
 	return s.once(ctx)
+}
+
+// finishPatience is how long a stopping node works on its last backup.
+const finishPatience = time.Minute
+
+// Finish makes the backup that [Scheduler.CatchUp] owes for a removal or a secret ballot when the node stops,
+// because it may never start again. New keys and parties wait for the restart that they cause.
+func (s *Scheduler) Finish() {
+	if !s.isOn() {
+		return
+	}
+	needed := s.Options.neededContents(s.Reader)
+	log, _ := health.ReadBackupLog(s.Options.Data) // Check reports damage
+	d := s.Options.configured(log)
+	if d == nil || d.Contents.Lacks(needed) != "" || d.Contents.Outdated(needed) == "" {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(context.Background(), finishPatience)
+	defer cancel()
+	_ = s.once(ctx) // it logs and records a failure
 }
 
 // Check returns the backup status, which is nil if the node has no backup and none is scheduled, and

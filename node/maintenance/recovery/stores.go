@@ -23,19 +23,20 @@ func (t storeTable) describeStore(name string) (backup.Source, bool) {
 	if s.Collection != nil && s.Collection.IsLeftover(name) { // a backup would keep it as a missing store after the file's erasure
 		return backup.Source{}, false
 	}
-	if s.Backup != stores.BackupPlain && s.Backup != stores.BackupSecret {
+	if s.Backup != stores.BackupForNode && s.Backup != stores.BackupSecret {
 		return backup.Source{}, false
 	}
 	return backup.Source{
-		Name:     root,
-		Dir:      s.Dir,
-		Secret:   s.Backup == stores.BackupSecret,
-		Optional: s.Optional,
-		External: root == stores.SettingsFile,
-		Cache:    s.Cache,
-		Unshared: s.Unshared,
-		Check:    s.Check,
-		Snapshot: s.Snapshot,
+		Name:           root,
+		Dir:            s.Dir,
+		Secret:         s.Backup == stores.BackupSecret,
+		FormerlySecret: s.FormerlySecret,
+		Optional:       s.Optional,
+		External:       root == stores.SettingsFile,
+		Cache:          s.Cache,
+		Unshared:       s.Unshared,
+		Check:          s.Check,
+		Snapshot:       s.Snapshot,
 	}, true
 }
 
@@ -52,10 +53,20 @@ func (t storeTable) isBackedUp(name string) bool {
 	return ok
 }
 
+// adviceOn returns the advice of the collections whose files are among the failures.
+func (t storeTable) adviceOn(failures []backup.Failure) (advice []string) {
+	for _, f := range failures {
+		if s, _ := t.Find(f.Store); s.Collection != nil && !slices.Contains(advice, s.Collection.Failed) {
+			advice = append(advice, s.Collection.Failed)
+		}
+	}
+	return advice
+}
+
 // omittedStores returns the stores that have content which a restore will lack.
 func (t storeTable) omittedStores(data string) (all []string) {
 	for _, s := range t.Table {
-		if s.Loss == "" {
+		if s.Loss == "" || s.Backup != stores.BackupNever {
 			continue
 		}
 		for name, path := range stores.Matches(data, s.Path) {

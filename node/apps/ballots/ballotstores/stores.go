@@ -16,8 +16,12 @@ import (
 // Stores lists the files of elections in a data directory.
 var Stores = stores.Table{
 	{
-		Path: stores.EarlierPattern + trustee.Dir, Scope: stores.ScopeNode, Backup: stores.BackupNever, Dir: true, Private: true,
+		Path: stores.EarlierPattern + trustee.Dir, Scope: stores.ScopeNode, Backup: stores.BackupApart, Dir: true, Private: true,
 		Contents: "its remaining key shares",
+	},
+	{
+		Path: stores.EarlierPattern + trustee.DestroyedFile, Scope: stores.ScopeNode, Backup: stores.BackupSecret, Optional: true,
+		Contents: "its ballots whose key shares were destroyed",
 	},
 	{
 		Path: vault.Dir + "/codes*", Scope: stores.ScopeChain, Backup: stores.BackupNever, Dir: true, Private: true,
@@ -26,12 +30,16 @@ var Stores = stores.Table{
 		Loss:     cardsLoss,
 	},
 	{
-		Path: trustee.Dir, Scope: stores.ScopeNetwork, Backup: stores.BackupNever, Dir: true, Private: true,
-		Contents: "key shares of secret ballots",
-		Loss:     "key shares of secret ballots are lost: load the copies that the officer saved",
+		Path: trustee.Dir, Scope: stores.ScopeNetwork, Backup: stores.BackupApart, Dir: true, Private: true,
+		Contents: "key shares of secret ballots. Those of meetings' items are not backed up",
+		Loss:     "an older release made this backup, without the key shares of secret ballots: load the copies that the officer saved",
 	},
 	{
-		Path: trustee.Dir + "/*.progress", Scope: stores.ScopeNetwork, Backup: stores.BackupNever,
+		Path: trustee.DestroyedFile, Scope: stores.ScopeNetwork, Backup: stores.BackupSecret, Optional: true,
+		Contents: "the ballots whose key shares were destroyed, so that backups delete theirs",
+	},
+	{
+		Path: trustee.Dir + "/*.progress", Scope: stores.ScopeNetwork, Backup: stores.BackupApart,
 		Contents: "the progress of each key share",
 	},
 	{

@@ -35,7 +35,7 @@ func shareWarnings(losses []ballots.ShareLoss, parties ledger.Parties) (all []he
 			ToDo:    problem.Do(problem.ShowBallot, l.Ballot.Short()),
 		}
 		if l.Own {
-			w.Hint = "backups never contain key shares: restore the copy that your officer saved"
+			w.Hint = "restore the store trustees from a backup that was made during the vote, or a copy that your officer saved"
 			w.ToDo = problem.Do(problem.RestoreTrustee, l.Ballot.Short())
 		}
 		all = append(all, w)

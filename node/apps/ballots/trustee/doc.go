@@ -21,6 +21,6 @@
 // A node also publishes a proved share of a sum that is already decrypted, unless its log has one. That
 // proves, or contradicts, the totals of ballots with older rules.
 //
-// A sole trustee holds the whole key. Its node destroys the secret as soon as the ledger holds the
-// proved decryption, or at the next start if it stopped in between.
+// A node destroys its secret as soon as the close and the proved decryption are confirmed, or at the next
+// start if it stopped in between. Until then, its backups have a copy.
 package trustee

@@ -27,10 +27,15 @@ type Exposure struct {
 	// EarlyClose is set if voting ended early while at least half the roll had not voted. The
 	// office may have cast most of the votes itself, with cards that it kept.
 	EarlyClose bool
+	// Restored is set if a sole trustee's key was restored. The lost node may have published other totals,
+	// and the difference would reveal votes.
+	Restored bool
 }
 
 // Any reports whether the totals could reveal single votes.
-func (e Exposure) Any() bool { return e.FewVotes || len(e.RareWeights) > 0 || e.EarlyClose }
+func (e Exposure) Any() bool {
+	return e.FewVotes || len(e.RareWeights) > 0 || e.EarlyClose || e.Restored
+}
 
 // Vote holds the public facts of a secret vote.
 type Vote struct {

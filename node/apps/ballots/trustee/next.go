@@ -40,8 +40,8 @@ type Count struct {
 }
 
 // CountOf returns the encrypted sum of a result. It returns nil unless the ballot is secret and has
-// been opened for voting.
-func CountOf(ctx context.Context, e *livetally.Elections, r *election.Result, confirmed bool) (*Count, error) {
+// been opened for voting. own is this node's secret, or nil.
+func CountOf(ctx context.Context, e *livetally.Elections, r *election.Result, confirmed bool, own *Secret) (*Count, error) {
 	if r.Sealed == nil || r.Sealed.Opening == nil {
 		return nil, nil
 	}
@@ -65,10 +65,18 @@ func CountOf(ctx context.Context, e *livetally.Elections, r *election.Result, co
 	}
 	c := &Count{Sum: sum.Hash(), Votes: sum.Votes, Confirmed: confirmed, Exposure: t.Exposure(), Opening: r.Sealed.Opening, sum: sum}
 	c.key = r.Sealed.Key.Key
+	c.Exposure.Restored = own.WaitsAfterRestore(r.Definition)
 	if t.Item {
 		err = c.addItem(ctx, e, r)
 	}
 	return c, err
+}
+
+// WaitsAfterRestore reports whether a secret, which may be nil, needs its officer's approval to decrypt
+// because it was restored. A trustee with partners learns from them what it has decrypted, and no
+// backup has the key of a meeting's item.
+func (s *Secret) WaitsAfterRestore(d *election.Definition) bool {
+	return s != nil && s.Restored && d.SoleTrustee() && d.Item == nil
 }
 
 // ByNodes reports whether trustees' nodes name the sum by themselves. Otherwise their officers decide.

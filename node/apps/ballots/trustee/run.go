@@ -123,6 +123,9 @@ func (r *runner) ballot(ctx context.Context, id record.ContentID) error {
 		if err != nil {
 			return err
 		}
+		if err := r.noteOpening(ctx, secret); err != nil {
+			return err
+		}
 		if _, step, _, err := r.nextStep(ctx, secret); err != nil || step.Action == "" {
 			return err
 		}
@@ -157,9 +160,21 @@ func (r *runner) ballot(ctx context.Context, id record.ContentID) error {
 	}
 }
 
-// destroySpentKey destroys a sole trustee's key once the ledger holds its proved decryption of the
-// totals, along with the keys of the ballots that this one superseded. Every trustee destroys its share
-// of an item's key. It reports whether nothing else is to be done now.
+// noteOpening records in a secret that voting has begun, which makes the node back up.
+func (r *runner) noteOpening(ctx context.Context, secret *Secret) error {
+	if secret.Opened || secret.Item {
+		return nil
+	}
+	course, err := r.Elections.Course(ctx, secret.Ballot)
+	if err != nil || !course.Opened {
+		return err
+	}
+	return r.Secrets.noteOpened(ctx, secret.Ballot)
+}
+
+// destroySpentKey destroys a trustee's key share once the close and its proved decryption of the totals
+// are confirmed, along with its shares for the ballots that this one superseded. It reports whether
+// nothing else is to be done now.
 func (r *runner) destroySpentKey(ctx context.Context, id record.ContentID) (done bool, err error) {
 	def, err := r.Elections.Definition(ctx, id)
 	if errors.As(err, new(*election.UnknownBallotError)) {
@@ -175,12 +190,15 @@ func (r *runner) destroySpentKey(ctx context.Context, id record.ContentID) (done
 		}
 		return true, nil
 	}
-	if err != nil || !def.SoleTrustee() {
+	if err != nil {
 		return false, err
 	}
 	seen, err := Look(ctx, r.Elections, &Secret{Ballot: id})
 	if err != nil || seen.decrypted() == nil {
 		return false, err
+	}
+	if !seen.decrypted().Confirmed && !def.SoleTrustee() {
+		return false, nil
 	}
 	if owed, err := r.owesProof(ctx, def, seen, seen.decrypted()); owed || err != nil {
 		return false, err
@@ -226,7 +244,8 @@ func (r *runner) nextStep(ctx context.Context, secret *Secret) (*election.Defini
 	}
 	if c := seen.decrypted(); c != nil {
 		seen.Counts = []Count{*c} // a second sum is never decrypted
-		destroysKey := def.SoleTrustee() || def.Item != nil
+		// Totals as of another entry than the close are never confirmed, so their officer destroys the share.
+		destroysKey := def.SoleTrustee() || def.Item != nil || secret.Counted == nil
 		own := sentMessages{seen.Said.Records, secret.Trustee}
 		r.over[secret.Ballot] = !destroysKey && !own.mayGive(c.Sum, secret)
 	}
@@ -262,7 +281,7 @@ func Look(ctx context.Context, e *livetally.Elections, secret *Secret) (*Seen, e
 		if r.Close == nil && (secret.Counted == nil || at != *secret.Counted) {
 			continue
 		}
-		c, err := CountOf(ctx, e, r, r.Close != nil && e.Certainty(*r.Close) == livetally.Final)
+		c, err := CountOf(ctx, e, r, r.Close != nil && e.Certainty(*r.Close) == livetally.Final, secret)
 		if err != nil {
 			return nil, err
 		}

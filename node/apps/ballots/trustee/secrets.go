@@ -11,7 +11,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 
@@ -23,8 +22,7 @@ import (
 	"pyvnode/ledger/sealed"
 )
 
-// Dir is the subdirectory of the data directory that holds one secret per ballot. Backups exclude
-// it.
+// Dir is the subdirectory of the data directory that holds one secret per ballot.
 const Dir = "trustees"
 
 const (
@@ -48,6 +46,12 @@ type Secret struct {
 	// Counted is the entry as of which the officer approved decryption, if that is not a close.
 	// Otherwise it is nil.
 	Counted *election.Place
+
+	Item   bool // the ballot is an item of a meeting
+	Opened bool // voting has begun, so a backup from before that would not be enough
+	// Restored means that the secret came from a backup or a saved copy. The lost node may have decrypted a
+	// sum that this one does not know of.
+	Restored bool
 }
 
 // New generates a random secret.
@@ -65,6 +69,8 @@ type secretFile struct {
 	Ballot   record.ContentID `json:"ballot"`
 	Trustee  int              `json:"trustee"`
 	Seed     string           `json:"seed"`
+	Item     bool             `json:"item,omitempty"`
+	Restored bool             `json:"restored,omitempty"`
 	progress                  // in saved copies, and in files written by 0.2.0
 }
 
@@ -73,6 +79,7 @@ type secretFile struct {
 type progress struct {
 	Sum     ledger.Hash   `json:"sum,omitzero"`
 	Counted *countedPlace `json:"counted,omitempty"`
+	Opened  bool          `json:"opened,omitempty"`
 }
 
 type countedPlace struct {
@@ -85,11 +92,22 @@ const about = "A trustee's secret of a ballot. Show it to nobody. With it a lost
 
 // Bytes encodes the secret in its file format.
 func (s *Secret) Bytes() ([]byte, error) {
-	raw, err := json.MarshalIndent(&secretFile{version, about, s.Network, s.Ballot, s.Trustee, hex.EncodeToString(s.Seed[:]), s.progress()}, "", "  ")
+	f := secretFile{
+		Version:  version,
+		About:    about,
+		Network:  s.Network,
+		Ballot:   s.Ballot,
+		Trustee:  s.Trustee,
+		Seed:     hex.EncodeToString(s.Seed[:]),
+		Item:     s.Item,
+		Restored: s.Restored,
+		progress: s.progress(),
+	}
+	raw, err := json.MarshalIndent(&f, "", "  ")
 	return append(raw, '\n'), err
 }
 
-func (s *Secret) progress() progress { return progress{s.Sum, (*countedPlace)(s.Counted)} }
+func (s *Secret) progress() progress { return progress{s.Sum, (*countedPlace)(s.Counted), s.Opened} }
 
 // Parse decodes the output of [Secret.Bytes]. Its errors never quote the input.
 func Parse(raw []byte) (*Secret, error) {
@@ -104,7 +122,17 @@ func Parse(raw []byte) (*Secret, error) {
 	case f.Version < 1 || err != nil || len(seed) != len(sealed.TrusteeSeed{}) || f.Trustee < 1 || f.Trustee > sealed.MaxTrustees || f.Network.IsZero() || f.Ballot == (record.ContentID{}):
 		return nil, errors.New("it is not a trustee's secret, or only part of one")
 	}
-	return &Secret{f.Network, f.Ballot, f.Trustee, sealed.TrusteeSeed(seed), f.Sum, (*election.Place)(f.Counted)}, nil
+	return &Secret{
+		Network:  f.Network,
+		Ballot:   f.Ballot,
+		Trustee:  f.Trustee,
+		Seed:     sealed.TrusteeSeed(seed),
+		Sum:      f.Sum,
+		Counted:  (*election.Place)(f.Counted),
+		Item:     f.Item,
+		Opened:   f.Opened,
+		Restored: f.Restored,
+	}, nil
 }
 
 // ReadFile reads a secret that was saved to a file.
@@ -196,6 +224,7 @@ func (s *Secrets) readProgress(secret *Secret) error {
 	}
 	secret.Sum = cmp.Or(p.Sum, secret.Sum)
 	secret.Counted = (*election.Place)(p.Counted)
+	secret.Opened = secret.Opened || p.Opened
 	return nil
 }
 
@@ -230,6 +259,31 @@ func (s *Secrets) Keep(ctx context.Context, secret *Secret) error {
 		}
 		s.signalChange()
 		return nil
+	})
+}
+
+// Restore is like [Secrets.Keep] for a secret from a backup or a saved copy. It replaces a damaged one.
+func (s *Secrets) Restore(ctx context.Context, secret *Secret) error {
+	if _, err := s.Of(secret.Ballot); errors.As(err, new(*durable.DamageError)) {
+		if err := s.locked(ctx, func() error { return s.shred(secret.Ballot) }); err != nil {
+			return fmt.Errorf("remove the damaged key share: %w", err)
+		}
+	}
+
+	restored := *secret
+	restored.Restored = true
+	return s.Keep(ctx, &restored)
+}
+
+// noteOpened records that voting has begun in a ballot.
+func (s *Secrets) noteOpened(ctx context.Context, ballot record.ContentID) error {
+	return s.locked(ctx, func() error {
+		secret, err := s.Of(ballot)
+		if err != nil {
+			return err
+		}
+		secret.Opened = true
+		return s.writeProgress(secret)
 	})
 }
 
@@ -306,34 +360,32 @@ func samePlace(a, b *election.Place) bool {
 // wraps [fs.ErrNotExist].
 func (s *Secrets) Forget(ctx context.Context, ballot record.ContentID) error {
 	return s.locked(ctx, func() error {
-		unfinished, err := durable.Glob(s.dir, ballot.String()+suffix+durable.Unfinished+"*")
-		if err != nil {
-			return err
-		}
-		for _, file := range append(unfinished, s.file(ballot)) {
-			if err := erase(file); err != nil {
-				return err
+		secret, err := s.Of(ballot)
+		mayBeInBackup := !errors.Is(err, fs.ErrNotExist) && (err != nil || !secret.Item)
+		if mayBeInBackup {
+			if err := s.noteDestroyed(ballot); err != nil {
+				return fmt.Errorf("record that a key share is destroyed: %w", err)
 			}
 		}
-		// The progress goes last: a seed without it could decrypt a second sum.
-		if err := os.Remove(s.progressFile(ballot)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-		return durable.SyncDir(s.dir)
+
+		return s.shred(ballot)
 	})
 }
 
-func erase(file string) error {
-	f, err := os.OpenFile(file, os.O_WRONLY, 0)
+// shred overwrites and deletes the files of a ballot's secret. The caller holds the lock.
+func (s *Secrets) shred(ballot record.ContentID) error {
+	unfinished, err := durable.Glob(s.dir, ballot.String()+suffix+durable.Unfinished+"*")
 	if err != nil {
 		return err
 	}
-	info, err := f.Stat()
-	if err == nil {
-		_, err = f.Write(slices.Repeat([]byte{'\n'}, int(min(info.Size(), maxFile))))
+	for _, file := range append(unfinished, s.file(ballot)) {
+		if err := durable.Shred(file); err != nil {
+			return err
+		}
 	}
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+	// The progress goes last: a seed without it could decrypt a second sum.
+	if err := os.Remove(s.progressFile(ballot)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	return os.Remove(file)
+	return durable.SyncDir(s.dir)
 }

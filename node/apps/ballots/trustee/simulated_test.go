@@ -355,8 +355,8 @@ func TestTrusteesCompleteElection(t *testing.T) {
 		}
 		dora.start(false)
 		w.pass(time.Minute)
-		dora.wantsSaid("key-offer", "key-deal", "key-ready", "count-share") // not needed, but it would expose a wrong share
-		if s := dora.status(); s.Sealed.Count != ceremony.Opened {
+		dora.wantsSaid("key-offer", "key-deal", "key-ready") // the others have proved the totals
+		if s := dora.status(); s.Sealed.Count != ceremony.Opened || !s.Sealed.Destroyed {
 			t.Errorf("%s says that the count is at %+v", dora.name, s.Sealed)
 		}
 	})

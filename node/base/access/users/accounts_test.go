@@ -143,7 +143,7 @@ func TestUsers(t *testing.T) {
 		t.Error(d)
 	}
 	must(t, login(t, again, "carol", "pw3"))
-	if names, err := os.ReadDir(dir); err != nil || len(names) != 2 {
+	if names, err := os.ReadDir(dir); err != nil || len(names) != 3 { // with the lock, and the time of the removal
 		t.Errorf("files %v, %v", names, err)
 	}
 }

@@ -14,8 +14,10 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"time"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/node/base/removals"
 )
 
 const (
@@ -254,7 +256,31 @@ func (f *file) change(ctx context.Context, do func(users map[string]*account) er
 	if err != nil {
 		return err
 	}
-	return f.write(f.path(), raw, 0o600)
+	if err := f.write(f.path(), raw, 0o600); err != nil {
+		return err
+	}
+
+	for name, was := range before.users {
+		if was.losesAccess(users[name]) {
+			return removals.Note(f.dir)
+		}
+	}
+	return nil
+}
+
+// losesAccess reports whether a change deletes or disables an account, or takes a role or a valid token
+// from it. now is the changed account, or nil.
+func (u *account) losesAccess(now *account) bool {
+	if now == nil {
+		return true
+	}
+	isRevoked := func(old token) bool {
+		isKept := slices.ContainsFunc(now.Tokens, func(t token) bool { return t.ID == old.ID })
+		return !isKept && old.Ends.After(time.Now())
+	}
+	isDisabled := now.Flags.Has(Disabled) && !u.Flags.Has(Disabled)
+	lostRoles := u.user().Roles() &^ now.user().Roles()
+	return isDisabled || lostRoles != 0 || slices.ContainsFunc(u.Tokens, isRevoked)
 }
 
 // CheckFile reports damage to the [File] at path.

@@ -180,13 +180,25 @@ func RestoreEntries(ctx context.Context, s *store.Store, in io.Reader, progress 
 		return EntrySummary{}, err
 	}
 	f.SkipChecksum()
+	return RestoreItems(ctx, s, f, progress)
+}
+
+// ItemReader reads the items of an entry file, like a [ledger.EntryFileReader].
+type ItemReader interface {
+	Genesis() *ledger.Genesis
+	Next() (ledger.ItemKind, []byte, error)
+	Offset() int64
+}
+
+// RestoreItems is like [RestoreEntries] for a file that is open already.
+func RestoreItems(ctx context.Context, s *store.Store, f ItemReader, progress func(ImportProgress)) (EntrySummary, error) {
 	return NewImporter(s).importEntries(ctx, f, (*store.Pipeline).AddVerified, progress)
 }
 
 // addBatch adds undisputed entries to a pipeline.
 type addBatch func(*store.Pipeline, []*ledger.Entry) error
 
-func (i *Importer) importEntries(ctx context.Context, f *ledger.EntryFileReader, add addBatch, progress func(ImportProgress)) (EntrySummary, error) {
+func (i *Importer) importEntries(ctx context.Context, f ItemReader, add addBatch, progress func(ImportProgress)) (EntrySummary, error) {
 	if f.Genesis().Network() != i.s.Genesis().Network() {
 		return EntrySummary{}, otherNetwork(f.Genesis(), i.s.Genesis())
 	}
@@ -391,7 +403,7 @@ type importBatch struct {
 // readBatches yields an entry file in batches, reading one ahead. It ends after the last batch or
 // when ctx is done. It does not wait for the reading goroutine, which may be blocked in a read that
 // cannot be cancelled.
-func readBatches(ctx context.Context, f *ledger.EntryFileReader) iter.Seq[importBatch] {
+func readBatches(ctx context.Context, f ItemReader) iter.Seq[importBatch] {
 	return func(yield func(importBatch) bool) {
 		ctx, stop := context.WithCancel(ctx)
 		defer stop()
@@ -421,7 +433,7 @@ func readBatches(ctx context.Context, f *ledger.EntryFileReader) iter.Seq[import
 }
 
 // nextBatch reads until the batch is full.
-func nextBatch(f *ledger.EntryFileReader, order *ledger.EntryFileOrder) (b importBatch) {
+func nextBatch(f ItemReader, order *ledger.EntryFileOrder) (b importBatch) {
 	var decoder ledger.Decoder
 	for size := 0; b.end == nil && len(b.evidence)+len(b.entries) < store.RangeEntries && size < store.RangeBytes; {
 		at := f.Offset()

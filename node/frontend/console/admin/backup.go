@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -29,6 +30,7 @@ func (h *Handlers) backupRoutes() []web.Route {
 		{Pattern: "GET /api/parts/backup", Quiet: true, Handle: h.followBackup},
 		{Pattern: "POST /backup", Secret: "code", Handle: h.makeBackup},
 		{Pattern: "GET /backup/file", Handle: h.sendBackup},
+		{Pattern: "GET /backup/key-shares", Handle: h.sendKeyShares},
 		{Pattern: "POST /backup/daily", Secret: "daily-code", Handle: h.backUpDaily},
 		{Pattern: "POST /backup/now", Handle: h.backUpNow},
 		{Pattern: "POST /backup/accept", Handle: h.acceptLoss},
@@ -40,8 +42,7 @@ func (h *Handlers) backupRoutes() []web.Route {
 }
 
 const (
-	// backupDir is the subdirectory of the data directory that holds a backup to download. Its
-	// secrets are encrypted with the passphrase.
+	// backupDir is the subdirectory of the data directory that holds a backup to download.
 	backupDir = "backup-to-save"
 	backupJob = "backup"
 	// minPassphrase is the minimum length of a backup's passphrase.
@@ -54,9 +55,11 @@ type backupData struct {
 	Doubt    *health.Warning // why the last backup would not restore the node; usually nil
 	Job      *site.Job
 	Ready    time.Time // creation time of the backup that is ready to download; zero if there is none
+	Shares   bool      // the key shares of that backup are ready to download
 	TooLarge bool      // that backup is too large to upload when restoring in the console
 	Daily    string    // directory of the automatic backups
 	Fixed    bool      // the operator configured that outside the console
+	LacksKey bool      // they have no recipient, and the console can choose one
 	Key      string    // the key that decrypts the daily backups; shown once
 	Form     *web.Form
 	Enrolled bool // the user confirms with a code, and not with their password
@@ -83,6 +86,7 @@ func (h *Handlers) readBackup(*web.Exchange) (any, error) {
 		Fixed:      h.Settings.IsFixed(settings.BackupDir),
 		Recipients: h.Settings.Text(settings.BackupRecipients),
 	}
+	data.LacksKey = h.lacksKey()
 	if data.Daily != "" {
 		if c, err := backup.List(data.Daily); err == nil { // the status explains a missing backup
 			data.Generations = c.Generations
@@ -103,7 +107,16 @@ func (h *Handlers) readBackup(*web.Exchange) (any, error) {
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	return data, nil
+
+	shares, err := backup.SharesIn(filepath.Join(h.Data, backupDir))
+	isBeingMade := data.Job != nil && !data.Job.Over
+	data.Shares = len(shares) > 0 && !isBeingMade
+	return data, err
+}
+
+// lacksKey reports whether automatic backups have a directory, but no recipient.
+func (h *Handlers) lacksKey() bool {
+	return h.Settings.Text(settings.BackupDir) != "" && h.Settings.Text(settings.BackupRecipients) == ""
 }
 
 // sizeOfDir returns about the size of a tar archive of the files in a directory.
@@ -185,12 +198,33 @@ func (h *Handlers) sendBackup(x *web.Exchange) error {
 		return err
 	}
 
-	x.SetFileHeaders("backup "+site.FileName(m.Name)+" "+m.Time.Format(time.DateOnly)+".tar", "application/x-tar")
+	x.SetFileHeaders("backup "+site.FileName(h.Reader().Genesis().Name)+" "+m.Time.Format(time.DateOnly)+".tar", "application/x-tar")
 	if err := backup.Pack(x.Context(), dir, x.LongAnswer()); err != nil {
 		h.Log.Warn("a backup was not saved completely", x.LogAttr(), "error", err)
 		panic(http.ErrAbortHandler) // so that the browser notices
 	}
-	return os.RemoveAll(dir)
+	return backup.RemoveDownloaded(dir)
+}
+
+// sendKeyShares answers with the second file of a backup, which its owner deletes after the count.
+func (h *Handlers) sendKeyShares(x *web.Exchange) error {
+	dir := filepath.Join(h.Data, backupDir)
+	if ballots, err := backup.SharesIn(dir); err != nil || len(ballots) == 0 {
+		return cmp.Or(err, error(web.ErrNoPage))
+	}
+	if err := operations.DownloadBackup.Begin(x.Context(), h.Caller(x), "key shares", ""); err != nil {
+		return err
+	}
+
+	var file bytes.Buffer
+	if err := backup.PackShares(x.Context(), dir, &file); err != nil {
+		return err
+	}
+	name := "keys of secret votes " + time.Now().UTC().Format(time.DateOnly) + ".tar"
+	if err := x.SendFile(name, "application/x-tar", file.Bytes()); err != nil {
+		return err
+	}
+	return backup.RemoveDownloadedShares(dir)
 }
 
 // backUpDaily enables daily backups to another disk. It generates their decryption key and shows it
@@ -203,7 +237,8 @@ func (h *Handlers) backUpDaily(x *web.Exchange) error {
 
 	form := x.TypedForm()
 	dir := form.Value("dir")
-	if !filepath.IsAbs(dir) {
+	onlyKey := dir == "" && h.lacksKey()
+	if !filepath.IsAbs(dir) && !onlyKey {
 		form.Fail("dir", x.Text("backup.relative"))
 	}
 	if verifyUser(x, form, "daily-code"); form.Failed() {

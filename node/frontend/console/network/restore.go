@@ -50,6 +50,11 @@ func (h *Handlers) restoreBackup(x *web.Exchange) error {
 	if received {
 		from = upload
 	}
+	if shares := x.PostFormValue("shares"); received && shares != "" { // small enough to arrive as a field
+		if err := backup.UnpackShares(x.Context(), strings.NewReader(shares), upload); err != nil {
+			return h.showSetupProblem(x, err)
+		}
+	}
 	if from == "" {
 		return h.showSetupProblem(x, web.BadRequest("choose the backup file, or enter its folder on this computer", "no backup was chosen"))
 	}

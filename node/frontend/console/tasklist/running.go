@@ -17,12 +17,13 @@ func (l *Lister) RunsAlone(b ballotpage.View) bool {
 // runningTasks replaces voteTasks in a vote for which [Lister.RunsAlone] is true.
 var runningTasks = []func(voteProgress) *Task{
 	voteProgress.brokenAddress,
+	voteProgress.backUpKey,
 	voteProgress.delivery,
 	voteProgress.closeWhenDue,
 	voteProgress.pendingDecryption,
 	voteProgress.sign,
 	voteProgress.publishWithEmail,
-	voteProgress.keyCopy,
+	voteProgress.keyState,
 }
 
 func (v voteProgress) brokenAddress() *Task {
@@ -91,7 +92,11 @@ func (v voteProgress) pendingDecryption() *Task {
 	return v.decrypt()
 }
 
-func (v voteProgress) keyCopy() *Task {
+// keyState is the task of the key once that is lost or destroyed.
+func (v voteProgress) keyState() *Task {
+	if v.Sealed == nil || (!v.Sealed.Destroyed && v.OwnTrusteeState() != ballots.TrusteeLost) {
+		return nil
+	}
 	t := v.makeKey()
 	if t != nil {
 		t.Title = v.x.Text("tasks.key-copy")

@@ -90,6 +90,7 @@ var voteTasks = []func(voteProgress) *Task{
 	voteProgress.cardsWithEmail,
 	voteProgress.openDesk,
 	voteProgress.open,
+	voteProgress.backUpKey,
 	voteProgress.closeWithReminder,
 	voteProgress.decrypt,
 	voteProgress.sign,
@@ -211,6 +212,21 @@ func (v voteProgress) makeKey() *Task {
 	case v.hasKey():
 		t.State, t.Detail = taskDone, v.x.Text("tasks.key-made", "Needed", v.Sealed.Threshold, "All", len(v.Sealed.Trustees))
 	}
+	return t
+}
+
+// backUpKey asks for a backup while a running secret ballot could not be counted after the loss of this
+// computer.
+func (v voteProgress) backUpKey() *Task {
+	if v.OwnTrusteeState() != ballots.TrusteeHolds || !v.opened() || v.closed() {
+		return nil
+	}
+	unsaved := []string{health.KeyShareUnsaved, health.BackupNoRecipient, health.BackupFailed, health.OldBackup}
+	if w := health.BackupWarning(v.lister.Status().Warnings); w == nil || !slices.Contains(unsaved, w.Reason) {
+		return nil
+	}
+	t := v.task("tasks.back-up", taskReady, taskAction{Label: v.x.Text("tasks.back-up"), Path: "/backup"})
+	t.optional = true
 	return t
 }
 

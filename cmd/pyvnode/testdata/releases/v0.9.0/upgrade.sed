@@ -10,3 +10,9 @@
 
 # A new user is barred from the original protocol unless --web-only=false is given.
 / --(web-only|program|replicator|help)\b| user add (north|a\/b)/!s/\buser add /user add --web-only=false /
+
+# A backup needs a passphrase or a recipient, also to be restored without secrets.
+/ --(passphrase|passphrase-file|recipient|identity|list|help|dismiss|copied|lost|nothing-lost)( |$)| (trustee|help) /b
+s/(pyvnode( .*)? backup [^ -].*)/\1 --passphrase-file $BACKUP_PASS/
+/ --no-secrets/!s/(pyvnode( .*)? restore [^ -].*)/\1 --no-secrets/
+s/(pyvnode( .*)? restore [^ -].*)/\1 --passphrase-file $BACKUP_PASS/
