@@ -77,8 +77,16 @@ func (r *Running) ready() error {
 	return cmp.Or(held.Stalled(), held.Taking())
 }
 
-// Answers is a liveness check. It fails while a commit hangs, and blocks while reading hangs.
-func (r *Running) Answers(ctx context.Context) error { return r.host.Reader.Store().Answers(ctx) }
+// Answers is a liveness check. It fails while a commit hangs, and blocks while reading hangs. It
+// succeeds once the node has begun to stop, so that a service manager does not kill a long restart.
+func (r *Running) Answers(ctx context.Context) error {
+	r.checking.RLock()
+	defer r.checking.RUnlock()
+	if r.stopping.Load() {
+		return nil
+	}
+	return r.host.Reader.Store().Answers(ctx)
+}
 
 // StoppedWarnings returns the warnings that need no running node, grave ones first. It checks neither
 // peers, nor clocks, email or the public address.
