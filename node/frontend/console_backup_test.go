@@ -44,8 +44,8 @@ func TestBackupDownloadRequiresReauthentication(t *testing.T) {
 	file := s.Get(admin, "/backup/file").Want(t, http.StatusOK)
 	dir := t.TempDir()
 	nodetest.Must(t, backup.Unpack(t.Context(), strings.NewReader(file.Text), dir))
-	if m, err := backup.Read(dir); err != nil || m.Name != "City <election>" {
-		t.Errorf("downloaded backup: manifest %+v, error %v; want this network's name", m, err)
+	if m, err := backup.Read(dir); err != nil || m.Name != "" {
+		t.Errorf("downloaded backup: manifest %+v, error %v; want one that hides the network's name", m, err)
 	}
 	s.Get(admin, "/backup/file").Want(t, http.StatusNotFound) // once it is saved, nothing is left of it here
 	s.Get(s.Officer("olga", users.Officer), "/backup").Want(t, http.StatusForbidden)

@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/frontend/localapi"
@@ -145,10 +146,10 @@ func TestHeldClosingSurvivesARestartAndARestore(t *testing.T) {
 	wantHeld("a restart", "Extend the deadline")
 
 	l.restart(func() { replaceByBackup(t, l.Dir) })
-	wantHeld("a restore", "Restore the key")
+	wantHeld("a restore", "Extend the deadline")
 }
 
-// TestRestoreGetsOneNotice restores a secret vote that an outage has put on hold. The restore loses its
+// TestRestoreGetsOneNotice restores a secret vote that an outage has put on hold. The backup lacks its
 // key, and may lose votes and changes to its roll.
 func TestRestoreGetsOneNotice(t *testing.T) {
 	if testing.Short() {
@@ -162,6 +163,7 @@ func TestRestoreGetsOneNotice(t *testing.T) {
 		letDeadlinesPass(t, l.Dir, strings.TrimPrefix(ballot, "/elections/"))
 		backdateLastRun(t, l.Dir)
 		replaceByBackup(t, l.Dir)
+		loseKeyShares(t, l.Dir)
 	})
 	l.WaitFor(l.officer, "/", "These votes were unfinished")
 
@@ -176,7 +178,7 @@ func TestRestoreGetsOneNotice(t *testing.T) {
 		boxes int
 		step  string
 	}{
-		"/":               {0, "restore the copy"},
+		"/":               {0, "until a saved copy is restored"},
 		ballot:            {1, "Restore the key"},
 		ballot + "/count": {1, "may be missing"},
 	} {
@@ -211,6 +213,8 @@ func TestPassedDeadlineIsNotCalledOpen(t *testing.T) {
 	nodetest.Must(t, l.Node.Close())
 	letDeadlinesPass(t, l.Dir, strings.TrimPrefix(ballot, "/elections/"))
 	replaceByBackup(t, l.Dir)
+	// A known outage would put the vote on hold instead.
+	nodetest.Must(t, os.RemoveAll(filepath.Join(l.Dir, reach.StateFile)))
 
 	s := webtest.RunSite(t, l.Dir, web.Options{})
 	page := s.Get(s.Officer("petra", users.Officer), ballot).Want(t, http.StatusOK, "Voting closed at the deadline")
@@ -247,6 +251,12 @@ func replaceByBackup(t *testing.T, data string) {
 		Unlock:  backup.UnlockWith(passphrase),
 	})
 	nodetest.Must(t, err)
+}
+
+// loseKeyShares deletes a stopped node's key shares, as a restore from a backup of 0.9.0 does.
+func loseKeyShares(t *testing.T, data string) {
+	t.Helper()
+	nodetest.Must(t, os.RemoveAll(filepath.Join(data, trustee.Dir)))
 }
 
 // letDeadlinesPass moves deadlines to the next seconds, and waits for them. The node must be stopped,
