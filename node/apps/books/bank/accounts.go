@@ -62,9 +62,56 @@ func (r *parser) ofAccount(name string) {
 	}
 }
 
+// typeSeparator joins an account's number and type. It is not printable, so no bank uses it in a number.
+const typeSeparator = "\x1f"
+
+// separateTypes appends the type to an account if its number occurs with several types, or if the
+// mapping names that type. The argument has the types by the index of their part. Other accounts keep
+// their names, so that a remembered number selects them as before.
+func (r *parser) separateTypes(types map[int]string) {
+	firstType := map[string]string{}
+	shared := map[string]bool{}
+	for i, p := range r.parts {
+		if number := key(p.account); types[i] != "" {
+			firstType[number] = cmp.Or(firstType[number], types[i])
+			shared[number] = shared[number] || firstType[number] != types[i]
+		}
+	}
+
+	for i := range r.parts {
+		p := &r.parts[i]
+		isWanted := strings.Contains(key(r.Number), types[i])
+		if types[i] == "" || (!shared[key(p.account)] && !isWanted) {
+			continue
+		}
+		p.account += typeSeparator + types[i]
+		rows := r.rowsOf(i)
+		for n := range rows {
+			rows[n].account = p.account
+		}
+	}
+}
+
+// selects reports whether the user's choice names an account: by the end of its number, by its type,
+// or by both in either order.
+func selects(choice, account string) bool {
+	choice = key(choice)
+	number, kind, hasType := strings.Cut(account, typeSeparator)
+	if hasType {
+		choice = strings.TrimPrefix(strings.TrimSuffix(choice, kind), kind)
+	}
+	return strings.HasSuffix(key(number), choice)
+}
+
+// fullName returns an account's whole number or name, with its type if it has one.
+func fullName(account string) string { return shorten(strings.ReplaceAll(account, typeSeparator, " ")) }
+
 // ending returns a short display name for an account: its name, or the last digits of its number.
 func ending(account string) string {
 	const shown = 4
+	if number, kind, hasType := strings.Cut(account, typeSeparator); hasType {
+		return strings.TrimSpace(ending(number) + " " + kind)
+	}
 	account = shorten(account)
 	if bare := key(account); isAccount(account) && len(bare) > shown {
 		return strings.ToUpper(bare[len(bare)-shown:])
@@ -92,14 +139,14 @@ func (r *parser) chooseAccount() error {
 		}
 	}
 	if len(accounts) < 2 {
-		for name, account := range accounts {
-			if !strings.HasSuffix(name, key(r.Number)) {
+		for _, account := range accounts {
+			if !selects(r.Number, account) {
 				r.warn("the file is of the account %s, not %s", ending(account), shorten(r.Number))
 			}
 		}
 		return nil
 	}
-	is := func(account string) bool { return account == "" || strings.HasSuffix(key(account), key(r.Number)) }
+	is := func(account string) bool { return account == "" || selects(r.Number, account) }
 	if _, exact := accounts[key(r.Number)]; exact {
 		is = func(account string) bool { return account == "" || key(account) == key(r.Number) }
 	}
@@ -149,7 +196,7 @@ func (r *parser) askAccount(accounts map[string]string, ignore map[string]Column
 	for _, k := range slices.Sorted(maps.Keys(accounts)) {
 		name := ending(accounts[k])
 		if endings[name] > 1 {
-			name = shorten(accounts[k])
+			name = fullName(accounts[k])
 		}
 		choices = append(choices, Choice{name, Mapping{Number: name}})
 	}

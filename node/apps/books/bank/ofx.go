@@ -19,7 +19,7 @@ import (
 // A transaction in securities is a finding. An investment account without cash transactions is an
 // error.
 func (r *parser) ofx(text string) error {
-	o := ofxReader{parser: r, line: 1}
+	o := ofxReader{parser: r, line: 1, accountTypes: map[int]string{}}
 	for {
 		before, rest, ok := strings.Cut(text, "<")
 		if !ok {
@@ -38,7 +38,11 @@ func (r *parser) ofx(text string) error {
 	if o.hasSecurities && len(r.parts) == 0 {
 		return sheet.Unreadable("this is the OFX of an investment account, and has no cash transactions", askFor)
 	}
-	return o.endTransaction()
+	if err := o.endTransaction(); err != nil {
+		return err
+	}
+	r.separateTypes(o.accountTypes)
+	return nil
 }
 
 // ofxReader holds the state of parsing an OFX file.
@@ -47,6 +51,8 @@ type ofxReader struct {
 	line          int
 	currency      string
 	hasSecurities bool
+	// accountTypes has the type of each statement's account, such as savings, by the index of its part.
+	accountTypes map[int]string
 
 	// listEnd is the end date of the transaction list.
 	listEnd string
@@ -91,6 +97,10 @@ func (o *ofxReader) readTag(name, value string) error {
 		if !o.inTarget && o.cells == nil {
 			r.ofAccount(value)
 		}
+	case "ACCTTYPE":
+		if !o.inTarget && o.cells == nil {
+			o.setAccountType(value)
+		}
 
 	case "STMTTRN":
 		return o.beginTransaction(moves)
@@ -118,6 +128,13 @@ func (o *ofxReader) readTag(name, value string) error {
 		o.readField(name, value)
 	}
 	return nil
+}
+
+// setAccountType stores the type of the current statement's account.
+func (o *ofxReader) setAccountType(value string) {
+	if n := len(o.parser.parts); n > 0 {
+		o.accountTypes[n-1] = key(shorten(value))
+	}
 }
 
 // readField stores a field of the current transaction, if there is one.
