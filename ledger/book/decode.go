@@ -507,6 +507,8 @@ func (f *fields) proposal() *Proposal {
 	p.Replaces, p.Motion = f.lenientID(fieldReplaces), f.lenientCitation()
 	p.Settles = f.lenientID(fieldSettles)
 	p.Adjusts = f.lenientAdjustment(p.Type)
+	p.Date = newFields(f.Dict).date(fieldDate, false) // 0 if it is invalid
+	p.Amends = f.lenientAmendment()
 	return p
 }
 

@@ -296,6 +296,10 @@ type Proposal struct {
 	Replaces  *record.ContentID
 	Motion    *Citation
 	Adjusts   *Adjustment
+	// Date is the day on which the money moved or will move, or 0 if the writer gave none.
+	Date Date
+	// Amends is the correction of which the transaction is a part, or nil.
+	Amends *Amendment
 
 	// Continues is the last entry of the old book to carry over into the new one, or nil for a
 	// transaction.

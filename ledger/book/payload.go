@@ -113,7 +113,8 @@ func fieldsOf(body any) (a Action, p payload) {
 		}
 		return ActionPropose, p.text(fieldType, string(b.Type)).moves(b.Moves).id(fieldTarget, b.Target).
 			text(fieldCategory, b.Category).text(fieldPurpose, b.Purpose).text(fieldRecipient, b.Recipient).list(fieldCommits, texts(b.Commits, ledger.Hash.String)).
-			id(fieldSettles, b.Settles).id(fieldReplaces, b.Replaces).citation(b.Motion).adjustment(b.Adjusts)
+			id(fieldSettles, b.Settles).id(fieldReplaces, b.Replaces).citation(b.Motion).adjustment(b.Adjusts).
+			text(fieldDate, b.Date.String()).amendment(b.Amends)
 	case *Approval:
 		return ActionApprove, p.id(fieldProposal, &b.Proposal)
 	case *Rejection:
