@@ -16,7 +16,7 @@ func newBookCmd(a *cli.App) *cobra.Command {
 	}
 	cmd.AddCommand(
 		newBookCreateCmd(a), newBookAccountCmd(a), newBookFundCmd(a), newBookRenameCmd(a), newBookRetireCmd(a), newBookTemplateCmd(a), newBookTemplatesCmd(a), newBookPlanCmd(a), newBookRateCmd(a), newBookYearCmd(a), newBookOrganisationCmd(a), newBookPayoutCmd(a), newBookCiteCmd(a),
-		newBookPledgeCmd(a), newBookCommitCmd(a), newBookReleaseCmd(a), newBookUpgradeCmd(a), newBookProposalsCmd(a), newBookApproveCmd(a), newBookRejectCmd(a), newBookSetAsideCmd(a), newBookContinueCmd(a), newBookBringForwardCmd(a), newBookCompareOpeningCmd(a), newBookOpeningCmd(a), newBookAssertCmd(a), newBookCloseCmd(a),
+		newBookPledgeCmd(a), newBookCommitCmd(a), newBookReleaseCmd(a), newBookUpgradeCmd(a), newBookProposalsCmd(a), newBookApproveCmd(a), newBookRejectCmd(a), newBookSetAsideCmd(a), newBookContinueCmd(a), newBookBringForwardCmd(a), newBookCompareOpeningCmd(a), newBookOpeningCmd(a), newBookReconcileCmd(a), newBookAssertCmd(a), newBookCloseCmd(a),
 		newBookListCmd(a), newBookBalanceCmd(a), newBookStatementCmd(a), newBookReportCmd(a), newBookTraceCmd(a), newBookExportCmd(a), newBookInboxCmd(a), newBookCheckCmd(a), newBookExplainCmd(a),
 		newBookEntriesCmd(a), newBookAmendCmd(a), newBookAttachCmd(a), newBookReceiptsCmd(a), newBookAuditPackCmd(a), newBookVerifyPackCmd(a),
 		newBookImportCmd(a), newBookRulesCmd(a), newBookDonorsCmd(a), newBookDonorCmd(a), newBookStatementsCmd(a), newBookTaxClaimCmd(a), newBookAcknowledgeCmd(a),
@@ -171,7 +171,7 @@ var bookGroups = []terminal.CommandGroup{
 	{Title: "Refund and correct", Commands: "refund amend correct"},
 	{Title: "Keep receipts", Commands: "attach receipts audit-pack verify-pack"},
 	{Title: "Approve and authorise payments", Commands: "propose proposals approve reject set-aside cite"},
-	{Title: "Reconcile with the bank", Commands: "import rules assert check explain close-period"},
+	{Title: "Reconcile with the bank", Commands: "import rules reconcile assert check explain close-period"},
 	{Title: "Report", Commands: "list entries balance statement report trace export"},
 	{Title: "Manage donors", Commands: "donors donor acknowledge statements tax-claim"},
 	{Title: "Continue or upgrade a book", Commands: "continue upgrade bring-forward compare-opening"},
