@@ -146,10 +146,11 @@ If you have typed in a gift from before a change of parties by hand, name that e
 the inbox, and nothing is booked.`,
 		example: `  pyvnode book inbox "Relief fund"
   pyvnode book adopt "Relief fund" 12D3KooW…/12 25.00 --to Cash`},
-	{use: "propose BOOK [AMOUNT]", short: "Propose a book entry that needs an approval", preset: preset(book.Payment), flags: "type from to fund to-fund of settles gets category purpose recipient part template motion", proposes: true,
+	{use: "propose BOOK [AMOUNT]", short: "Propose a book entry that needs an approval", preset: preset(book.Payment), flags: "type date from to fund to-fund of settles gets category purpose recipient part template motion", proposes: true,
 		long: `Proposes a payment above the book's approval limit or, with --type, a fee, refund, correction or
 exchange. Once it is approved, book it with "pyvnode book post BOOK --proposal ID". It can be booked only once, exactly
 as proposed. Repeating the command that was refused also books it, unless its details differ from the approved ones.
+If you give --date, the entry gets that date unless you book it with another.
 
 To pay a bill or another debt, give its reference with --settles, as for "pyvnode book repay".
 

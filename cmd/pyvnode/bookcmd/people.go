@@ -63,10 +63,19 @@ func (b *privateData) name(ctx context.Context, a *cli.App, given, word string) 
 	return name, err
 }
 
+// canOpenVault reports whether there is a vault, and the user has given its key or can be asked for it.
+func (b *privateData) canOpenVault(a *cli.App) bool {
+	hasKey := b.key.File != "" || b.key.Passphrase.File != "" || terminal.IsTerminal(a.Stdin)
+	return hasKey && a.Config.DataError() == nil && vault.Exists(a.Config.Data())
+}
+
 // read returns the data to store in the vault, or nil if there is none. With --named, names go into
 // the record instead.
 func (b *privateData) read(ctx context.Context, a *cli.App, act *books.BookAct) (*treasury.Private, error) {
 	if b.donor == "" && b.recipient == "" && len(b.papers)+len(b.receipts) == 0 {
+		if treasury.ProposesDebtPayment(act) && b.canOpenVault(a) { // the debt's name may have been corrected
+			return &treasury.Private{}, nil
+		}
 		return nil, nil
 	}
 	if err := cli.CheckOneStdin(b.donor, b.recipient, b.key.Passphrase.File); err != nil {

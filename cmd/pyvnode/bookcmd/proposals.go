@@ -96,8 +96,14 @@ func proposalTable(names bool) cli.Table[reveal.Proposal] {
 			if p.SetAside {
 				state = "set aside"
 			}
-			if names && p.Recipient != "" {
+			switch {
+			case names && p.Recipient != "":
 				what = strings.Replace(what, p.Recipient, cmp.Or(p.Payee, "not available here"), 1)
+			case books.IsPrivateID(p.Recipient):
+				what = strings.Replace(what, p.Recipient, "kept private (see --names)", 1)
+			}
+			if names && p.PayeeBefore != "" {
+				what += "; the payee was " + p.PayeeBefore
 			}
 			if names && len(p.Receipts) > 0 {
 				what += "; " + problem.Plural(len(p.Receipts), "invoice", "invoices")

@@ -107,8 +107,9 @@ func partHeader(of *uuid.UUID, part int) *uuid.UUID {
 		return nil
 	}
 	header := *of
-	// The last bytes of a header are random, so changing one keeps the header's time and version.
+	// The last bytes of a header are random, so changing them keeps the header's time and version.
 	header[len(header)-1] ^= byte(part)
+	header[len(header)-2] ^= byte(part >> 8)
 	return &header
 }
 

@@ -149,7 +149,7 @@ func (v *bookView) unusedApproval(name string) (*book.Proposed, error) {
 		return nil, problem.Refuse(problem.ClassFailure, "not-approved", "the approver has to approve it first", "nobody has approved proposal %s yet", p.ID.String()[:records.ShortBallot]).
 			Try(problem.ApproveProposal, v.Short(), p.ID.String()[:records.ShortBallot])
 	}
-	if p.Replaces != nil {
+	if p.Replaces != nil || (p.Amends != nil && len(p.Amends.Moves) > 0) {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "make the correction again, which now uses the approval", "this proposal belongs to the correction of another entry")
 	}
 	return p, nil
@@ -193,10 +193,18 @@ func (v *bookView) useApproval(plan *BookActed, t *book.Transaction, n *NewTrans
 	t.Moves = p.Moves
 	t.Target = p.Target
 	t.Rate = v.exchangeRate(p.Type, p.Moves)
+	useProposedDate(t, n, p)
 	if p.Settles == nil && n.Settles != "" && len(t.Moves) > 0 {
 		v.linkToDebt(t, n.Settles)
 	}
 	return v.applyApproval(plan, t, p)
+}
+
+// useProposedDate gives a transaction the date of its proposal, unless the request has its own.
+func useProposedDate(t *book.Transaction, n *NewTransaction, p *book.Proposed) {
+	if n.Date == "" && p.Date != 0 {
+		t.Date = p.Date
+	}
 }
 
 // applyApproval links a transaction to its approved proposal, and copies the proposal's details.

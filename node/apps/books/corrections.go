@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
@@ -22,7 +23,9 @@ import (
 // NewCorrection reverses a transaction and books the right one in its place. Empty fields keep the
 // original's values.
 //
-// If either record needs an approval, it is proposed instead, and the result's Action is
+// If a debt moves to another fund or account, the payments that settle it move with it.
+//
+// If any record needs an approval, it is proposed instead, and the result's Action is
 // [book.ActionPropose]. Once it is approved, the same request makes the correction.
 type NewCorrection struct {
 	Ref    string `json:"ref"`
@@ -39,6 +42,11 @@ type NewCorrection struct {
 	Fund     string  `json:"fund,omitempty"`
 	Category *string `json:"category,omitempty"`
 	Purpose  *string `json:"purpose,omitempty"`
+
+	// Recipient is the private ID of the corrected payee, or empty for none. It cannot be a name.
+	Recipient *string `json:"recipient,omitempty"`
+	// Commits are added to the original's commitments, such as one to the corrected payee's name.
+	Commits []ledger.Hash `json:"commits,omitempty"`
 }
 
 // ReasonUnchanged is the reason for refusing a correction that equals the original.
@@ -59,29 +67,26 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 		return nil, err
 	}
 	var parts, proposals, clearings []BookAct
+	var corrected record.ContentID
 	var noted BookActed
 	if a.Correct.Cancel {
 		noted.Warnings = ignoredByCancel.Warnings(a.Correct)
 	}
-	err := k.view(ctx, a.Book, nil, func(v *bookView) (err error) {
+	err := k.view(ctx, a.Book, nil, func(v *bookView) error {
 		v.warnOfEarlierLinks(&noted, a.Correct.Ref)
-		parts, proposals, err = v.correctionActs(a)
-		for _, part := range parts {
-			if t, ok := part.prepared.body.(*book.Transaction); ok {
-				noted.Warnings = append(noted.Warnings, v.duplicateWarnings(t)...)
-				noted.Warnings = append(noted.Warnings, v.keptFactWarnings(t)...)
-				noted.Warnings = append(noted.Warnings, v.leftFeeWarnings(t)...)
-				if t.Replaces != nil {
-					noted.Warnings = append(noted.Warnings, v.leftPaymentWarnings(a.Correct.Ref, t)...)
-				} else if a.Correct.Cancel {
-					noted.Warnings = append(noted.Warnings, v.leftPaymentWarnings(a.Correct.Ref, nil)...)
-				}
-				for i, note := range v.keptClearings(t) {
-					clearings = append(clearings, BookAct{Header: itemHeader(*a.Header, i), prepared: &preparedBody{body: note}})
-				}
+		c, err := v.planCorrection(a.Correct)
+		if err != nil {
+			return err
+		}
+		corrected = c.of.ID
+		parts, proposals = v.withProposals(a.Header, c.transactions(), c.amendment())
+		noted.Warnings = append(noted.Warnings, v.correctionWarnings(c)...)
+		for _, t := range c.transactions() {
+			for _, note := range v.keptClearings(t) {
+				clearings = append(clearings, BookAct{Header: itemHeader(*a.Header, len(clearings)), prepared: &preparedBody{body: note}})
 			}
 		}
-		return err
+		return nil
 	})
 	if err != nil {
 		return nil, err
@@ -104,7 +109,20 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 	}
 	done.Warnings = append(done.Warnings, noted.Warnings...)
 	done.ToDo = noted.ToDo
-	return summariseCorrection(done, batch.Batch, action, a.Correct.Ref), nil
+	return summariseCorrection(done, batch.Batch, action, a.Correct.Ref, corrected), nil
+}
+
+// correctionWarnings returns the warnings about a correction as a whole.
+func (v *bookView) correctionWarnings(c *correction) (warnings []string) {
+	for _, t := range c.transactions() {
+		warnings = append(warnings, v.duplicateWarnings(t)...)
+		warnings = append(warnings, v.keptFactWarnings(t)...)
+		warnings = append(warnings, v.leftFeeWarnings(t)...)
+	}
+	if c.movedRefs != nil {
+		warnings = append(warnings, fmt.Sprintf("its payments move with it, which corrects %s too", listRefs(c.movedRefs)))
+	}
+	return append(warnings, v.leftPaymentWarnings(c.of.Ref, c.replacement)...)
 }
 
 // partsOrProposals returns the records to write for a correction, given its simulated results: its parts,
@@ -136,7 +154,7 @@ func partsOrProposals(tried []BatchedAct, parts, proposals []BookAct) ([]BookAct
 	return parts, book.ActionPost, nil
 }
 
-// bestOrder simulates the parts of a correction. It swaps them, and their proposals, if that avoids
+// bestOrder simulates the parts of a correction. It reverses them, and their proposals, if that avoids
 // a temporary overdraft, as it does for a gift that has been spent.
 func (k *Local) bestOrder(ctx context.Context, name string, parts, proposals []BookAct) (*BookActed, error) {
 	try := func(parts []BookAct) (tried *BookActed, faults int, err error) {
@@ -155,7 +173,9 @@ func (k *Local) bestOrder(ctx context.Context, name string, parts, proposals []B
 	if err != nil || faults == 0 || len(parts) == 1 {
 		return tried, err
 	}
-	swapped, fewer, err := try([]BookAct{parts[1], parts[0]})
+	reversed := slices.Clone(parts)
+	slices.Reverse(reversed)
+	swapped, fewer, err := try(reversed)
 	if err != nil || fewer >= faults {
 		return tried, err
 	}
@@ -166,7 +186,7 @@ func (k *Local) bestOrder(ctx context.Context, name string, parts, proposals []B
 
 // summariseCorrection describes a correction's batch as one act, whose Ref is that of the entry
 // that now counts.
-func summariseCorrection(done *BookActed, parts []BookAct, action book.Action, ref string) *BookActed {
+func summariseCorrection(done *BookActed, parts []BookAct, action book.Action, ref string, corrected record.ContentID) *BookActed {
 	done.Action, done.Ref, done.What = action, ref, "entry "+ref+" is reversed"
 	if action == book.ActionPropose {
 		done.What = "the correction of entry " + ref + " needs an approval, and is proposed; make it again once it is approved"
@@ -175,10 +195,10 @@ func summariseCorrection(done *BookActed, parts []BookAct, action book.Action, r
 		}
 	}
 	for i, one := range done.Batch {
-		if done.Put == nil || one.Put.Fate != records.Duplicate { // a repeated request reports what it added
+		if done.Put == nil || (one.Put != nil && one.Put.Fate != records.Duplicate) { // a repeated request reports what it added
 			done.ID, done.Put = one.ID, one.Put
 		}
-		if t, ok := parts[i].prepared.body.(*book.Transaction); ok && t.Replaces != nil && one.Ref != "" {
+		if t, ok := parts[i].prepared.body.(*book.Transaction); ok && sameID(t.Replaces, &corrected) && one.Ref != "" {
 			done.Ref, done.What = one.Ref, "entry "+ref+" is reversed, and replaced by "+one.Ref
 			if t.Happened != 0 {
 				done.Warnings = append(done.Warnings, closedPeriodWarning(t))
@@ -251,30 +271,58 @@ func closedPeriodWarning(t *book.Transaction) string {
 	return text + fmt.Sprintf("; donors' statements and tax claims keep the date %v", t.Happened)
 }
 
-// correctionActs returns the reversal and the replacement, if any, as [bookView.withProposals] does.
-func (v *bookView) correctionActs(a *BookAct) (parts, proposals []BookAct, err error) {
-	n := a.Correct
+// correction holds the transactions that correct one entry.
+type correction struct {
+	of          book.Posted
+	reversal    *book.Transaction
+	replacement *book.Transaction // nil if the entry is cancelled
+
+	moved     []*book.Transaction // the reversals and replacements of the payments that follow a debt
+	movedRefs []string            // the references of those payments
+}
+
+// transactions returns all transactions of the correction. The entry's own come first, so that a
+// repeated request gives them the same headers even after the payments have moved.
+func (c *correction) transactions() []*book.Transaction {
+	if c.replacement == nil {
+		return []*book.Transaction{c.reversal}
+	}
+	return append([]*book.Transaction{c.reversal, c.replacement}, c.moved...)
+}
+
+// amendment describes the correction for its approver.
+func (c *correction) amendment() *book.Amendment {
+	a := &book.Amendment{Of: c.of.ID, Reason: c.reversal.Purpose}
+	if t := c.replacement; t != nil {
+		a.Date = dayOf(t)
+		a.Moves = t.Moves
+		a.Category = t.Category
+		a.Purpose = t.Purpose
+	}
+	return a
+}
+
+// planCorrection builds the transactions for a request.
+func (v *bookView) planCorrection(n *NewCorrection) (*correction, error) {
 	of, err := v.findTransaction(n.Ref)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	reversal := v.reversalOf(&of, n.Reason)
-	if reversal.Date, err = v.reversalDate(&of, n); err != nil {
-		return nil, nil, err
+	c := &correction{of: of, reversal: v.reversalOf(&of, n.Reason)}
+	if c.reversal.Date, err = v.reversalDate(&of, n); err != nil {
+		return nil, err
 	}
-	all := []*book.Transaction{reversal}
-	if !n.Cancel {
-		t, err := v.replacement(&of, n, reversal.Date)
-		if err != nil {
-			return nil, nil, err
-		}
-		if err := v.refuseSecondOpening(t); err != nil {
-			return nil, nil, err
-		}
-		all = append(all, t)
+	if n.Cancel {
+		return c, nil
 	}
-	parts, proposals = v.withProposals(a.Header, all)
-	return parts, proposals, nil
+
+	if c.replacement, err = v.replacement(&of, n, c.reversal.Date); err != nil {
+		return nil, err
+	}
+	if err := v.refuseSecondOpening(c.replacement); err != nil {
+		return nil, err
+	}
+	return c, v.movePayments(c)
 }
 
 // reversalOf returns the correction that cancels a transaction on its [CorrectionDate].
@@ -323,12 +371,18 @@ func keepInYear(day, entry, closed book.Date, start book.YearStart) book.Date {
 }
 
 // withProposals returns the acts that post some transactions, and for each the act that would propose
-// it. That act is empty if the proposal is already waiting.
-func (v *bookView) withProposals(header *uuid.UUID, all []*book.Transaction) (parts, proposals []BookAct) {
+// it. That act is empty if the proposal is already waiting. The argument amends is the correction that
+// the transactions make, or nil.
+func (v *bookView) withProposals(header *uuid.UUID, all []*book.Transaction, amends *book.Amendment) (parts, proposals []BookAct) {
 	for i, t := range all {
+		wanted := proposalOf(t)
+		wanted.Amends = amends
 		part := BookAct{Header: partHeader(header, i), prepared: &preparedBody{body: t}}
-		proposal := BookAct{Header: partHeader(header, len(all)+i), prepared: &preparedBody{body: proposalOf(t)}}
+		proposal := BookAct{Header: partHeader(header, len(all)+i), prepared: &preparedBody{body: wanted}}
 		for _, p := range v.proposalsFor(t) {
+			if amends != nil && !coversCorrection(p.Proposal, wanted) {
+				continue
+			}
 			if proposal = (BookAct{}); p.Approval != nil {
 				t.Proposal, t.Approval, part.prepared.cites = &p.ID, p.Approval, []records.Place{records.Place(p.Approved)}
 			}
@@ -382,11 +436,34 @@ func (v *bookView) replacement(of *book.Posted, n *NewCorrection, open book.Date
 	if err := v.correctMoves(t, n); err != nil {
 		return nil, err
 	}
+	if err := correctRecipient(t, n); err != nil {
+		return nil, err
+	}
 	v.matchFundTerms(t)
-	if day == was && slices.Equal(t.Moves, of.Moves) && t.Category == of.Category && t.Purpose == of.Purpose {
+	sameText := t.Category == of.Category && t.Purpose == of.Purpose
+	samePayee := t.Recipient == of.Recipient && slices.Equal(t.Commits, of.Commits)
+	if day == was && slices.Equal(t.Moves, of.Moves) && sameText && samePayee {
 		return nil, problem.Refuse(problem.ClassUsage, ReasonUnchanged, "change what is wrong", "the correction is the same as entry %s", of.Ref)
 	}
 	return t, nil
+}
+
+// correctRecipient changes the payee of a transaction, and adds the request's commitments.
+func correctRecipient(t *book.Transaction, n *NewCorrection) error {
+	if n.Recipient != nil {
+		if isPublicName(*n.Recipient) {
+			return problem.Refuse(problem.ClassUsage, "usage", "give a random UUID, which keeps the name private",
+				"the recipient of a correction cannot be a name")
+		}
+		t.Recipient = *n.Recipient
+	}
+	t.Commits = slices.Clip(t.Commits)
+	for _, commit := range n.Commits {
+		if !slices.Contains(t.Commits, commit) {
+			t.Commits = append(t.Commits, commit)
+		}
+	}
+	return nil
 }
 
 // correctMoves changes the amount, accounts and fund of a transaction.
@@ -464,6 +541,28 @@ func (v *bookView) linkByReference(plan *BookActed, t *book.Transaction) {
 		t.Happened = day
 		plan.Warnings = append(plan.Warnings, "it replaces "+of.Ref+": "+closedPeriodWarning(t))
 	}
+}
+
+// earlierRefs returns the references of a transaction's earlier versions, newest first.
+func (v *bookView) earlierRefs(t *book.Transaction) (refs []string) {
+	for earlier := range v.replaced(t.Replaces) {
+		refs = append(refs, earlier.Ref)
+	}
+	return refs
+}
+
+// newestVersion returns the last replacement of a transaction, or else the transaction itself.
+func (v *bookView) newestVersion(number int) *book.Transaction {
+	if !v.Transaction(number).Reversed {
+		return v.Body(number)
+	}
+	versions := v.clearing()
+	for i := v.Transactions() - 1; i > number; i-- {
+		if versions.Original(i) == versions.Original(number) && v.Body(i).Type != book.Correction {
+			return v.Body(i)
+		}
+	}
+	return v.Body(number)
 }
 
 // replaced yields the transaction with an ID, the one that it replaces, and so on. It stops at one

@@ -135,10 +135,10 @@ func TestDebtsInReports(t *testing.T) {
 			acts:    after(toRoof),
 			owed:    "GAS 300.00",
 			cash:    "Water 400.00",
-			warning: "entry P-TAP, which still uses the fund General",
+			warning: "its payments move with it, which corrects entry P-TAP too",
 		},
-		"bill and payment moved to another fund": {
-			acts: after(toRoof, amendAct(books.NewCorrection{Ref: "P-TAP", Fund: "Roof"})),
+		"payment and then its bill moved to another fund": {
+			acts: after(amendAct(books.NewCorrection{Ref: "P-TAP", Fund: "Roof"}), toRoof),
 			owed: "GAS 300.00",
 			cash: "Water 400.00",
 		},

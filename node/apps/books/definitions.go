@@ -133,6 +133,7 @@ func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 		v.matchFundTerms(t)
 		v.linkByReference(plan, t)
 		if a.approved != nil {
+			useProposedDate(t, a.Post, a.approved)
 			if err := v.applyApproval(plan, t, a.approved); err != nil {
 				return nil, err
 			}
@@ -150,12 +151,16 @@ func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 		if err := v.citeMotion(plan, t, a.Propose.Motion); err != nil {
 			return nil, err
 		}
-		if IsPrivateID(t.Recipient) {
-			shown := proposalOf(t)
-			shown.Recipient = privateParty
-			plan.What = v.describeBody(shown)
+		proposal := proposalOf(t)
+		if a.Propose.Date != "" { // otherwise the payment is made on some day after its approval
+			proposal.Date = t.Date
 		}
-		return proposalOf(t), nil
+		if IsPrivateID(t.Recipient) {
+			shown := *proposal
+			shown.Recipient = privateParty
+			plan.What = v.describeBody(&shown)
+		}
+		return proposal, nil
 	}
 	return v.otherBodyOf(plan, a)
 }

@@ -57,6 +57,17 @@ func describeBook(w paper.Words, d *book.Definition, parties ledger.Parties) str
 	return strings.Join(s, "; ")
 }
 
+// classPurposes says in plain words what an account of each class is for.
+var classPurposes = map[book.Class]string{
+	book.Holding:    "money or goods that you hold",
+	book.Income:     "income",
+	book.Spending:   "spending",
+	book.Equity:     "opening balances",
+	book.Payable:    "a payment card",
+	book.Liability:  "money that you owe",
+	book.Receivable: "money that is owed to you",
+}
+
 // describeBody describes the body of a record that is about to be written.
 func (v *bookView) describeBody(body any) string {
 	var s description
@@ -83,9 +94,13 @@ func (v *bookView) describeBody(body any) string {
 		if b.Purpose != "" {
 			s.add("purpose %s", b.Purpose)
 		}
+		if b.Date != 0 {
+			s.add("on %s", v.words.Day(b.Date))
+		}
+		s = append(s, v.describeCorrection(b)...)
 		s.addField("motion", v.describeMotion(b.Motion))
 	case *book.Account:
-		s.add("an account %q begins, of the class %s, in %s", b.Label, b.Class, b.Asset)
+		s.add("an account %q begins, in %s, for %s", b.Label, b.Asset.Name(), classPurposes[b.Class])
 		if b.Limit.Refuse {
 			s.add("it can never be overdrawn")
 		}
@@ -160,7 +175,7 @@ func (v *bookView) describeAssertion(a *book.Assertion) string {
 		return text + "and so it has in the book"
 	}
 	return text + fmt.Sprintf("and in the book %s: they differ by %s, which every report shows until the book agrees or that day is checked again. "+
-		"If a cheque or a deposit had not cleared by then, import the statement that has it, or reconcile the account in the console",
+		"If a cheque or a deposit had not cleared by then, import the statement that has it, or reconcile the account",
 		amount(booked), amount(a.Units-booked))
 }
 

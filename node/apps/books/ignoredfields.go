@@ -13,7 +13,7 @@ import (
 // Fields that requests ignore in any book.
 var (
 	ignoredByCreate = ignored.Fields("book")
-	ignoredByCancel = ignored.Fields("date", "amount", "from", "to", "fund", "category", "purpose")
+	ignoredByCancel = ignored.Fields("date", "amount", "from", "to", "fund", "category", "purpose", "recipient", "commits")
 )
 
 // ignoredFields warns of the fields of an act that its record's body does not reflect.
@@ -29,7 +29,7 @@ func (v *bookView) ignoredFields(a *BookAct, body any) (warnings []string) {
 		if a.Continue != nil {
 			return ignored.Fields("title", "trustees", "approver", "above").Warnings(a.Continue)
 		}
-		effects := v.transactionEffects(a.Propose, &book.Transaction{Type: b.Type, Moves: b.Moves, Target: b.Target, Settles: b.Settles})
+		effects := v.transactionEffects(a.Propose, &book.Transaction{Type: b.Type, Moves: b.Moves, Target: b.Target, Settles: b.Settles, Date: b.Date})
 		if n := a.Propose; n.Promise != "" && n.Type+n.Debt+n.Proposal == "" { // the promise has supplied the omitted fields
 			effects["promise"] = true
 			warnings = []string{"the proposal does not name the money set aside. Once it is approved, choose that money again when you book the payment"}

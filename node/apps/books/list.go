@@ -52,9 +52,7 @@ func (v *bookView) toTransaction(number int, t *book.Posted) BookTransaction {
 		Donor: t.Donor, Recipient: t.Recipient, Commits: t.Commits, Reversed: t.Reversed, Attached: v.attachedTo(t), Happened: t.Happened, Motion: v.citationOf(t)}
 	out.Ended = t.Ended
 	out.Cleared = v.clearingDates(number)
-	for earlier := range v.replaced(t.Replaces) {
-		out.Replaces = append(out.Replaces, earlier.Ref)
-	}
+	out.Replaces = v.earlierRefs(t.Transaction)
 	given := map[book.Asset]int64{}
 	isGift := t.Type == book.Donation || t.Type == book.InKind
 	for _, m := range t.Moves {

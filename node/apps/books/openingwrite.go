@@ -53,7 +53,7 @@ func (p *openingPlan) records(change *OpeningCorrection) (w openingRecords, err 
 		equity = event.Content
 		w.first = append(w.first, act)
 	}
-	w.parts, w.proposals = p.v.withProposals(nil, p.transactions(equity))
+	w.parts, w.proposals = p.v.withProposals(nil, p.transactions(equity), nil)
 	return w, nil
 }
 

@@ -167,12 +167,22 @@ func (v *bookView) leftPaymentWarnings(ref string, replacement *book.Transaction
 	if !ok {
 		return nil
 	}
-	refs, paid := v.paymentsOf(debt)
+	payments := v.paymentsOf(debt)
+	refs := v.refsOf(payments)
 	if refs == nil {
 		return nil
 	}
 	if replacement == nil {
 		return []string{fmt.Sprintf("it was settled by %s, which will be listed as an overpayment", listRefs(refs))}
+	}
+
+	paid := map[book.Cell]int64{}
+	for _, i := range payments {
+		v.addDebts(paid, v.Body(i))
+	}
+	if from, to, ok := v.debtMove(v.Body(debt), replacement); ok { // the payments move with the debt
+		paid[to] += paid[from]
+		delete(paid, from)
 	}
 
 	owed := map[book.Cell]int64{}
@@ -193,20 +203,16 @@ func (v *bookView) leftPaymentWarnings(ref string, replacement *book.Transaction
 	return warnings
 }
 
-// paymentsOf returns the references of the transactions that settle any version of a debt, and
-// their total change to the debts.
-func (v *bookView) paymentsOf(debt int) (refs []string, change map[book.Cell]int64) {
+// paymentsOf returns the numbers of the transactions that settle any version of a debt.
+func (v *bookView) paymentsOf(debt int) (payments []int) {
 	versions := v.clearing()
 	isDebt := func(named int) bool { return versions.Original(named) == versions.Original(debt) }
-	change = map[book.Cell]int64{}
 	for i := range v.Transactions() {
-		t := v.Body(i)
 		if slices.ContainsFunc(versions.LinkOf(i, endOfDays).Debts, isDebt) && !v.Transaction(i).Reversed {
-			refs = append(refs, t.Ref)
-			v.addDebts(change, t)
+			payments = append(payments, i)
 		}
 	}
-	return refs, change
+	return payments
 }
 
 // addDebts adds a transaction's postings to debt accounts to sums. Positive units increase a debt.
@@ -240,8 +246,11 @@ func (v *bookView) openLines(items []report.Open, on book.Date) []ReportLine {
 		if line.Who == "" {
 			line.Who = t.Donor
 		}
+		line.NameFrom = v.earlierRefs(t.Transaction)
 		if debt, ok := v.linkedDebt(o.Transaction, on); ok && line.Who == "" { // an overpayment
-			line.Who = v.Body(debt).Recipient
+			named := v.newestVersion(debt)
+			line.Who = named.Recipient
+			line.NameFrom = slices.Concat(line.NameFrom, []string{named.Ref}, v.earlierRefs(named))
 		}
 		all = append(all, line)
 	}

@@ -41,8 +41,11 @@ type BookProposal struct {
 	Settles string `json:"settles,omitempty"`
 	// RecipientOfDebt means that the proposal names no recipient, and Recipient is that of its debt.
 	RecipientOfDebt bool `json:"recipient_of_debt,omitempty"`
-	// Corrects is the reference of the entry that the proposal reverses or replaces.
-	Corrects string `json:"corrects,omitempty"`
+	// Date is the day on which the money moved or will move, if the treasurer gave one.
+	Date book.Date `json:"date,omitempty"`
+	// Corrects is the reference of the entry that is corrected, and Correction says how.
+	Corrects   string              `json:"corrects,omitempty"`
+	Correction *ProposedCorrection `json:"correction,omitempty"`
 	// Commits, Attached and Motion have the same meaning as in a [BookTransaction].
 	Commits  []ledger.Hash  `json:"commits,omitempty"`
 	Attached []ledger.Hash  `json:"attached,omitempty"`
@@ -73,8 +76,10 @@ func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 			Commits: shown.Commits, Motion: p.Motion, Attached: attached}
 		one.Settles = v.refOf(p.Settles)
 		one.RecipientOfDebt = shown.Recipient != p.Recipient
-		if p.Replaces != nil || p.Type == book.Correction {
-			one.Corrects = v.refOf(cmp.Or(p.Replaces, p.Target))
+		one.Date = p.Date
+		if of, ok := v.correctedBy(p.Proposal); ok {
+			one.Corrects = of.Ref
+			one.Correction = v.proposedCorrection(p.Proposal, &of)
 		}
 		switch {
 		case p.Approval != nil:
@@ -107,10 +112,14 @@ func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 
 // withDebtDetails returns a proposal as its approver sees it, and its attachments. If the proposal
 // pays a debt, the result includes the debt's attachments, and uses the debt's recipient and purpose
-// where the proposal has none. It does not modify p.
+// where the proposal has none. The attachments of a correction include those of the entry that it
+// reverses or replaces. It does not modify p.
 func (v *bookView) withDebtDetails(p *book.Proposed) (*book.Proposal, []ledger.Hash) {
-	attached := v.attachedTo(&book.Posted{Transaction: &book.Transaction{Replaces: p.Replaces}, ID: p.ID})
-	if p.Settles == nil || p.Replaces != nil {
+	attached := v.attachedTo(&book.Posted{Transaction: new(book.Transaction), ID: p.ID})
+	if changed, ok := v.findPosted(changedBy(p.Proposal)); ok && !mayNameDonor(changed.Transaction) {
+		attached = slices.Concat(v.attachedTo(&changed), attached)
+	}
+	if p.Settles == nil {
 		return p.Proposal, attached
 	}
 	i, ok := v.FindID(*p.Settles)
@@ -121,6 +130,9 @@ func (v *bookView) withDebtDetails(p *book.Proposed) (*book.Proposal, []ledger.H
 	debt := v.Transaction(i)
 	if debt.Donor != "" { // the debt's private details and attachments would reveal the donor's name
 		return p.Proposal, attached
+	}
+	if p.Replaces != nil { // a replacement shows its own details, which the correction may have changed
+		return p.Proposal, slices.Concat(v.attachedTo(&debt), attached)
 	}
 
 	shown := *p.Proposal

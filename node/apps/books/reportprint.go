@@ -102,7 +102,11 @@ func (r *BookReport) owedPage(w paper.Words, p *paper.Page) *paper.Page {
 		if sums[of] += l.Units; !slices.Contains(order, of) {
 			order = append(order, of)
 		}
-		p.Rows = append(p.Rows, []string{owedWords[l.What], l.Of, cmp.Or(l.Who, l.Purpose), w.Date(l.Since), l.Ref, fund, w.Amount(l.Amount), l.Asset.Name()})
+		who := cmp.Or(l.Who, l.Purpose)
+		if IsPrivateID(l.Who) {
+			who = cmp.Or(l.Purpose, "kept private")
+		}
+		p.Rows = append(p.Rows, []string{owedWords[l.What], l.Of, who, w.Date(l.Since), l.Ref, fund, w.Amount(l.Amount), l.Asset.Name()})
 	}
 	for _, of := range order {
 		p.About = append(p.About, [2]string{of.what, w.Amount(of.asset.Text(sums[of])) + " " + of.asset.Name()})

@@ -100,6 +100,9 @@ type ReportLine struct {
 	Purpose string    `json:"purpose,omitempty"`
 	// Withheld marks a debt that is only a part of its entry, such as the tax on wages. It may not be owed to Who.
 	Withheld bool `json:"withheld,omitempty"`
+	// NameFrom has the references of the other entries whose corrected name applies to the debt: its
+	// earlier versions, and for an overpayment without a name, the debt that it paid.
+	NameFrom []string `json:"name_from,omitempty"`
 }
 
 // BookStatement lists the postings to an account, or to the holding accounts of a fund.

@@ -10,7 +10,6 @@ import (
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/bookvault"
-	"pyvnode/node/apps/books/treasury/donors"
 	"pyvnode/node/apps/books/treasury/letters"
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/access/users"
@@ -54,8 +53,6 @@ type (
 		Book, Of string
 		Files    []treasury.File
 	}
-	// Renaming changes the donor or recipient of a transaction.
-	Renaming struct{ Book, Ref, Name string }
 	// BookItem names a book, and an import in it if ID is set.
 	BookItem struct {
 		Book, ID string
@@ -114,10 +111,13 @@ var (
 		func(ctx context.Context, c *operations.Call, t *treasury.Treasury, q books.BookQuestion) error {
 			return t.Disclose(ctx, q, c.Progress)
 		})
-	RenameInBook = operations.Action(&Table, operations.Changing("book donors", users.Treasurer).Leniently(),
-		func(ctx context.Context, c *operations.Call, t *treasury.Treasury, in Renaming) error {
+	CorrectInBook = operations.Define(&Table, operations.Changing("book donors", users.Treasurer).Leniently(),
+		func(ctx context.Context, c *operations.Call, t *treasury.Treasury, in treasury.Correction) (*books.BookActed, error) {
 			c.On = in.Book
-			return donors.Rename(ctx, t.Books, bookvault.NewStore(t.Vault), books.BookQuestion{Book: in.Book}, in.Ref, in.Name, c.Progress)
+			if in.Name == nil { // the records are journalled when they are written
+				c.What = ""
+			}
+			return t.Correct(ctx, in, c.Progress)
 		})
 	ImportStatement = operations.Define(&Table, operations.Changing("book import", users.Treasurer),
 		func(ctx context.Context, c *operations.Call, t *treasury.Treasury, in StatementFile) (*treasury.ImportedStatement, error) {
@@ -184,13 +184,28 @@ var (
 
 // actInBook keeps the names in web requests out of the ledger, unless they are marked as public.
 // Commands and the socket send a name only when their user has asked to publish it.
+//
+// If the vault is unlocked, a web request that may go to the approver also gets its corrected payee.
 func actInBook(ctx context.Context, c *operations.Call, b books.Books, a books.BookAct) (done *books.BookActed, err error) {
-	if c.Way != journal.Web || !treasury.HasPrivateNames(&a) {
+	copiesPayee := a.Correct != nil || treasury.ProposesDebtPayment(&a)
+	if c.Way != journal.Web || (!copiesPayee && !treasury.HasPrivateNames(&a)) {
 		return b.Act(ctx, a, c.Progress)
+	}
+	if err := a.Validate(); err != nil {
+		return nil, err
 	}
 
 	act := func(v *vault.Vault) (err error) {
-		done, err = (&treasury.Treasury{Books: b, Vault: v}).ActUnnamed(ctx, a, c.Progress)
+		t := &treasury.Treasury{Books: b, Vault: v}
+		switch {
+		case a.Correct != nil:
+			in := treasury.Correction{BookQuestion: books.BookQuestion{Book: a.Book}, Changes: *a.Correct, Header: a.Header, DryRun: a.DryRun}
+			done, err = t.Correct(ctx, in, c.Progress)
+		case v != nil && !treasury.HasPrivateNames(&a):
+			done, err = t.Act(ctx, a, treasury.Private{}, c.Progress)
+		default:
+			done, err = t.ActUnnamed(ctx, a, c.Progress)
+		}
 		return err
 	}
 	if c.Vault.Locked() {

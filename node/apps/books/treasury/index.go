@@ -1,7 +1,6 @@
 package treasury
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -99,10 +98,7 @@ func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored 
 	if err != nil {
 		return nil, err
 	}
-	partyOf := func(one *books.BookTransaction) string {
-		return renamed.Of(one, cmp.Or(one.Donor, one.Recipient))
-	}
-	if err := ix.Load(read, partyOf, stored); err != nil {
+	if err := ix.Load(read, renamed.Of, stored); err != nil {
 		return nil, err
 	}
 	return ix, nil

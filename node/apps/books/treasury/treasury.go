@@ -89,6 +89,11 @@ func (t *Treasury) act(ctx context.Context, a books.BookAct, of Private, p probl
 	if err != nil {
 		return nil, err
 	}
+	if of.Recipient == nil && ProposesDebtPayment(&a) {
+		if of.Recipient, err = t.correctedCreditor(ctx, &a); err != nil {
+			return nil, err
+		}
+	}
 	entries, err := t.entries(b, &a, of)
 	if err != nil {
 		return nil, err

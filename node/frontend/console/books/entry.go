@@ -146,7 +146,9 @@ func (h *Handlers) submitEntry(x *web.Exchange) error {
 
 // writeEntry writes a record into a book, and private data into the vault.
 func (h *Handlers) writeEntry(x *web.Exchange, act books.BookAct, private treasury.Private) (done *books.BookActed, err error) {
-	if private.Donor == nil && private.Recipient == nil && len(private.Receipts) == 0 {
+	// The approver of a debt's payment gets the payee and invoices from the vault.
+	needsUnlocking := treasury.ProposesDebtPayment(&act) && h.Treasuries.NamesLocked()
+	if private.Donor == nil && private.Recipient == nil && len(private.Receipts) == 0 && !needsUnlocking {
 		return bookops.ActInBook.Run(x.Context(), h.Caller(x), h.Treasuries.Checker(x), act)
 	}
 	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {

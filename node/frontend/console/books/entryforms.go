@@ -33,26 +33,27 @@ func (f entryForm) Proposes() bool {
 
 // Fields shared by several forms.
 var (
-	amountField    = entryField{Name: "amount", Text: "entry.amount", Kind: kindText, Must: true, Hint: "entry.amount-hint"}
-	fundField      = entryField{Name: "fund", Text: "entry.for-fund", Kind: kindFund}
-	dateField      = entryField{Name: "date", Text: "entry.date", Kind: kindDate, Hint: "entry.date-hint"}
-	refField       = entryField{Name: "ref", Text: "entry.ref", Kind: kindText, Hint: "entry.ref-hint", rare: true}
-	purposeField   = entryField{Name: "purpose", Text: "entry.purpose", Kind: kindText, Hint: "entry.purpose-hint"}
-	categoryField  = entryField{Name: "category", Text: "entry.category", Kind: kindText, Hint: "entry.category-hint"}
-	promiseField   = entryField{Name: "promise", Text: "entry.promise", Kind: kindPromise, rare: true}
-	donorField     = entryField{Name: "donor", Text: "entry.donor", Kind: kindPerson, Hint: "entry.person-hint"}
-	recipientField = entryField{Name: "recipient", Text: "entry.recipient", Kind: kindPerson, Hint: "entry.person-hint"}
-	lenderField    = entryField{Name: "recipient", Text: "entry.lender", Kind: kindPerson, Hint: "entry.person-hint"}
-	payerField     = entryField{Name: "recipient", Text: "entry.payer", Kind: kindPerson, Hint: "entry.person-hint"}
-	debtorField    = entryField{Name: "recipient", Text: "entry.debtor", Kind: kindPerson, Hint: "entry.person-hint"}
-	typeField      = entryField{Name: "type", Text: "entry.type", Kind: kindType}
-	partField      = entryField{Name: "amount", Text: "entry.part", Kind: kindText}
-	boardField     = entryField{Name: "recipient", Text: "entry.recipient", Kind: kindPerson, Hint: "entry.board-hint"}
-	targetField    = entryField{Name: "target", Text: "entry.target", Kind: kindText, Must: true}
-	labelField     = entryField{Name: "label", Text: "entry.label", Kind: kindText, Must: true}
-	motionField    = entryField{Name: "motion", Text: "entry.motion", Kind: kindCarried, Hint: "entry.motion-hint"}
-	openedField    = accountField("account", "book.account", holdingAccounts, payableAccounts, liabilityAccounts, receivableAccounts)
-	dueField       = entryField{Name: "due", Text: "entry.due", Kind: kindDate}
+	amountField       = entryField{Name: "amount", Text: "entry.amount", Kind: kindText, Must: true, Hint: "entry.amount-hint"}
+	fundField         = entryField{Name: "fund", Text: "entry.for-fund", Kind: kindFund}
+	dateField         = entryField{Name: "date", Text: "entry.date", Kind: kindDate, Hint: "entry.date-hint"}
+	refField          = entryField{Name: "ref", Text: "entry.ref", Kind: kindText, Hint: "entry.ref-hint", rare: true}
+	purposeField      = entryField{Name: "purpose", Text: "entry.purpose", Kind: kindText, Hint: "entry.purpose-hint"}
+	categoryField     = entryField{Name: "category", Text: "entry.category", Kind: kindText, Hint: "entry.category-hint"}
+	promiseField      = entryField{Name: "promise", Text: "entry.promise", Kind: kindPromise, rare: true}
+	donorField        = entryField{Name: "donor", Text: "entry.donor", Kind: kindPerson, Hint: "entry.person-hint"}
+	recipientField    = entryField{Name: "recipient", Text: "entry.recipient", Kind: kindPerson, Hint: "entry.person-hint"}
+	lenderField       = entryField{Name: "recipient", Text: "entry.lender", Kind: kindPerson, Hint: "entry.person-hint"}
+	payerField        = entryField{Name: "recipient", Text: "entry.payer", Kind: kindPerson, Hint: "entry.person-hint"}
+	debtorField       = entryField{Name: "recipient", Text: "entry.debtor", Kind: kindPerson, Hint: "entry.person-hint"}
+	typeField         = entryField{Name: "type", Text: "entry.type", Kind: kindType}
+	partField         = entryField{Name: "amount", Text: "entry.part", Kind: kindText}
+	boardField        = entryField{Name: "recipient", Text: "entry.recipient", Kind: kindPerson, Hint: "entry.board-hint"}
+	targetField       = entryField{Name: "target", Text: "entry.target", Kind: kindText, Must: true}
+	labelField        = entryField{Name: "label", Text: "entry.label", Kind: kindText, Must: true}
+	motionField       = entryField{Name: "motion", Text: "entry.motion", Kind: kindCarried, Hint: "entry.motion-hint"}
+	openedField       = accountField("account", "book.account", holdingAccounts, payableAccounts, liabilityAccounts, receivableAccounts)
+	proposedDateField = entryField{Name: "date", Text: "entry.date", Kind: kindDate, Hint: "entry.proposed-date-hint"}
+	dueField          = entryField{Name: "due", Text: "entry.due", Kind: kindDate}
 )
 
 // entryForms lists all forms in display order.
@@ -194,25 +195,25 @@ var entryForms = []entryForm{
 	}},
 	{Name: "propose", Text: "entry.propose", build: buildProposal, Fields: []entryField{
 		amountField, fundField, accountField("from", "entry.out-of", holdingAccounts),
-		accountField("to", "entry.spent-on", spendingAccounts, payableAccounts), boardField, purposeField,
+		accountField("to", "entry.spent-on", spendingAccounts, payableAccounts), boardField, proposedDateField, purposeField,
 		categoryField, motionField,
 	}},
 	{Name: "propose-several", Text: "entry.propose", build: buildProposal, Fields: []entryField{
 		typeField,
 		{Name: partsField, Text: "entry.parts", Kind: kindParts},
-		boardField, purposeField, categoryField, motionField,
+		boardField, proposedDateField, purposeField, categoryField, motionField,
 	}},
 	{Name: "propose-repay", Text: "entry.propose", build: buildDebtProposal(books.DebtRepay), Fields: []entryField{
 		openItemField("to", liabilityAccounts, payableAccounts), partField,
-		accountField("from", "entry.out-of", holdingAccounts), boardField,
+		accountField("from", "entry.out-of", holdingAccounts), boardField, proposedDateField,
 	}},
 	{Name: "propose-lend", Text: "entry.propose", build: buildDebtProposal(books.DebtLend), Fields: []entryField{
 		amountField, fundField, accountField("from", "entry.out-of", holdingAccounts),
-		accountField("to", "entry.owed-in", receivableAccounts), boardField, purposeField,
+		accountField("to", "entry.owed-in", receivableAccounts), boardField, proposedDateField, purposeField,
 	}},
 	{Name: "propose-settle", Text: "entry.propose", build: buildCommitmentProposal, Fields: []entryField{
 		{Name: "promise", Text: "entry.promise", Kind: kindPromise, Must: true},
-		partField, boardField, purposeField,
+		partField, boardField, proposedDateField, purposeField,
 	}},
 	{Name: "proposed", Text: "entry.proposed", build: buildPost(""), Fields: []entryField{
 		{Name: "proposal", Text: "entry.proposal", Kind: kindProposal, states: []books.ProposalState{books.ProposalApproved}, Must: true},

@@ -117,11 +117,12 @@ func (d inboxData) IsExplained(c books.OpeningCorrection) bool {
 // shownProposal is a proposal, and what the user can do with it.
 type shownProposal struct {
 	books.ProposalOf
-	Payee    string
-	Amounts  string
-	Receipts shownReceipts
-	Cited    *books.CitedMotion
-	Own      bool // this node writes the book
+	Payee       string
+	PayeeBefore string // the payee that a correction replaces
+	Amounts     string
+	Receipts    shownReceipts
+	Cited       *books.CitedMotion
+	Own         bool // this node writes the book
 }
 
 // shownProposals returns some of the proposals of a book, or of all books if name is empty.
@@ -136,11 +137,12 @@ func (h *Handlers) shownProposals(x *web.Exchange, name string, keep func(*books
 			if !keep(&p.BookProposal) {
 				continue
 			}
-			private, err := t.Revealer().Proposal(&p)
+			private, err := t.Revealer().Proposal(x.Context(), &p)
 			if err != nil {
 				return err
 			}
 			one := shownProposal{ProposalOf: p, Payee: private.Payee, Amounts: bookpage.Amounts(printed.Words{Format: x.Format()}, p.Moves), Own: p.Writer == own}
+			one.PayeeBefore = private.PayeeBefore
 			of := bookpage.View{BookBalance: &books.BookBalance{BookName: p.BookName}, Own: one.Own}
 			if one.Receipts, err = h.shownReceipts(t, of, p.Attached, "proposal", p.BookProposal.ID.String()); err != nil {
 				return err

@@ -142,6 +142,7 @@ func (h *Handlers) readReport(x *web.Exchange, d *reportData) error {
 	case books.AnnualReport:
 		err = h.readAnnualReport(x, d)
 	case books.OwedReport:
+		d.Locked = d.Own && h.Treasuries.NamesLocked()
 		d.Sheet, err = d.words.Of(h.owed(x, books.ReportQuestion{BookQuestion: of, Period: d.Period, Currency: d.Currency}))
 	case books.ReceiptsReport, books.IncomeReport, books.SpendingReport, books.BudgetReport:
 		d.Sheet, err = d.words.Of(b.Report(x.Context(), books.ReportQuestion{BookQuestion: of, Period: d.Period, Kind: d.Kind, Currency: d.Currency, By: d.By}, nil))

@@ -15,7 +15,6 @@ import (
 	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/reveal"
-	"pyvnode/node/base/explain"
 	printed "pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/records"
@@ -38,6 +37,7 @@ type transactionData struct {
 	Done     string    // what the user has just done
 	Form     *web.Form // the correction
 	Open     bool      // show the correction's form
+	Cancels  bool      // the approved correction cancels the entry
 	Header   uuid.UUID
 }
 
@@ -75,7 +75,7 @@ func (h *Handlers) readTransaction(x *web.Exchange) (*transactionData, error) {
 		return nil, err
 	}
 	data.Standing, data.Network = standings[0], r.Genesis().Network()
-	data.Form = correctionForm(e.Day(), e.Moves, e.Category, e.Purpose, e.Who)
+	data.Form = correctionForm(books.EntryValues{Date: e.Day(), Moves: e.Moves, Category: e.Category, Purpose: e.Purpose}, e.Who)
 	data.Header, err = site.NewRecordHeader()
 	return data, err
 }
@@ -92,12 +92,17 @@ func (h *Handlers) citedMotion(x *web.Exchange, id record.ContentID, cited *book
 	return found.MotionOf(cited), nil
 }
 
-func correctionForm(day book.Date, moves []books.BookMove, category, purpose, who string) *web.Form {
+// shownName is the form's hidden copy of the name that it showed. The form has no name while the vault
+// is locked, so an empty name means "remove it" only if this field is not empty.
+const shownName = "shown-who"
+
+func correctionForm(v books.EntryValues, who string) *web.Form {
 	var m books.BookMove
-	if len(moves) == 1 {
-		m = moves[0]
+	if len(v.Moves) == 1 {
+		m = v.Moves[0]
 	}
-	form := web.NewForm("date", day.String(), "amount", m.Amount, "fund", m.Fund, "from", m.From, "to", m.To, "category", category, "purpose", purpose, "who", who)
+	form := web.NewForm("date", v.Date.String(), "amount", m.Amount, "fund", m.Fund, "from", m.From, "to", m.To,
+		"category", v.Category, "purpose", v.Purpose, "who", who, shownName, who)
 	for _, values := range form.Values {
 		values[0] = fieldText(values[0])
 	}
@@ -124,22 +129,46 @@ func (h *Handlers) showTransaction(x *web.Exchange) error {
 		return err
 	}
 	if id := x.URL.Query().Get("approved"); id != "" {
-		all, err := books.Proposals(x.Context(), h.Books(x), data.ID.String(), nil)
-		if err != nil {
+		if err := h.fillApproved(x, data, id); err != nil {
 			return err
 		}
-		for _, p := range all {
-			if p.BookProposal.ID.String() == id && p.Type != book.Correction {
-				data.Form = correctionForm(data.Entry.Day(), p.Moves, p.Category, p.Purpose, data.Entry.Who)
-			}
-		}
-		data.Open = true
 	}
 	return x.ShowPage("transaction", data)
 }
 
+// fillApproved opens the form with the values of a proposed correction.
+func (h *Handlers) fillApproved(x *web.Exchange, d *transactionData, id string) error {
+	if d.Own && h.Treasuries.NamesLocked() { // the correction may include a name
+		return vault.ErrLocked
+	}
+	d.Open = true
+	all, err := books.Proposals(x.Context(), h.Books(x), d.ID.String(), nil)
+	if err != nil {
+		return err
+	}
+	at := slices.IndexFunc(all, func(p books.ProposalOf) bool { return p.BookProposal.ID.String() == id && p.Corrects == d.Entry.Ref })
+	if at < 0 {
+		return nil
+	}
+
+	proposal := &all[at].BookProposal
+	if after := proposal.Correction.After; after != nil {
+		d.Form = correctionForm(*after, d.Entry.Who)
+	} else {
+		d.Cancels = true
+	}
+	d.Form.Values.Set("reason", fieldText(proposal.Correction.Reason))
+	return h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
+		name, err := t.Revealer().ProposedName(d.BookBalance, proposal.ID)
+		if name != nil {
+			d.Form.Values.Set("who", fieldText(*name))
+		}
+		return err
+	})
+}
+
 // correction returns the changes that the submitted form makes to the entry.
-func (d *transactionData) correction(typed *web.Form) *books.NewCorrection {
+func (d *transactionData) correction(typed *web.Form) treasury.Correction {
 	changed := func(name string) *string {
 		if value := validUTF8(typed.Value(name)); typed.Values.Has(name) && value != d.Form.Value(name) {
 			return &value
@@ -147,53 +176,56 @@ func (d *transactionData) correction(typed *web.Form) *books.NewCorrection {
 		return nil
 	}
 	value := func(name string) string { return *cmp.Or(changed(name), new(string)) }
-	return &books.NewCorrection{
+	in := treasury.Correction{BookQuestion: d.Question()}
+	in.Changes = books.NewCorrection{
 		Ref: d.Entry.Ref, Reason: validUTF8(typed.Value("reason")), Cancel: typed.Has("do", "cancel"),
 		Date: value("date"), Amount: value("amount"), Fund: value("fund"), From: value("from"), To: value("to"), Category: changed("category"), Purpose: changed("purpose"),
 	}
+
+	name := vault.Clean(typed.Value("who"))
+	if d.Own && !in.Changes.Cancel && typed.Values.Has("who") && name != vault.Clean(typed.Value(shownName)) {
+		in.Name = &name
+	}
+	return in
 }
 
-// correctTransaction reverses an entry and books the right one. A new name changes only the vault.
+// correctionOutcome returns the value of "done" that announces a correction's result.
+func correctionOutcome(done *books.BookActed) string {
+	switch {
+	case done.Action == "":
+		return "renamed"
+	case done.Action == book.ActionPropose:
+		return "proposed"
+	case slices.ContainsFunc(done.Warnings, books.IsDuplicateWarning):
+		return "doubled"
+	}
+	return "corrected"
+}
+
+// correctTransaction saves a correction, or proposes it.
 func (h *Handlers) correctTransaction(x *web.Exchange) error {
 	data, err := h.readTransaction(x)
 	if err != nil {
 		return err
 	}
 	typed := x.TypedForm()
-	act := books.BookAct{Book: data.ID.String(), Correct: data.correction(typed)}
-	if act.Header, err = site.FormHeader(x); err != nil {
+	in := data.correction(typed)
+	if in.Header, err = site.FormHeader(x); err != nil {
 		return err
 	}
-	name, use := vault.Clean(typed.Value("who")), h.Treasuries.WithNames
-	rename := name != "" && name != data.Entry.Who && !act.Correct.Cancel && data.Own
-	if rename {
+
+	use := h.Treasuries.WithNames
+	mayNeedPayee := data.Own && data.Approver != nil && h.Treasuries.NamesLocked() && data.Entry.Type == book.Payment
+	if in.Name != nil || mayNeedPayee {
 		use = h.Treasuries.WithVault
 	}
-	next := bookpage.EntryPath(data.ID, data.Entry.Ref) + "&done=renamed"
-	err = use(x, func(t *treasury.Treasury) error {
-		if rename {
-			if err := bookops.RenameInBook.Do(x.Context(), h.Caller(x), t, bookops.Renaming{Book: act.Book, Ref: data.Entry.Ref, Name: name}); err != nil {
-				return err
-			}
-		}
-		done, err := bookops.ActInBook.Run(x.Context(), h.Caller(x), t.Books, act)
-		switch {
-		case err != nil && rename && explain.Error(err).Reason == books.ReasonUnchanged:
-			return nil
-		case err != nil:
-			return err
-		case done.Action == book.ActionPropose:
-			next = bookpage.EntryPath(data.ID, done.Ref) + "&done=proposed"
-			return bookops.Disclose.Do(x.Context(), h.Caller(x), t, data.Question())
-		case slices.ContainsFunc(done.Warnings, books.IsDuplicateWarning):
-			next = bookpage.EntryPath(data.ID, done.Ref) + "&done=doubled"
-			return nil
-		}
-		next = bookpage.EntryPath(data.ID, done.Ref) + "&done=corrected"
-		return nil
+	var done *books.BookActed
+	err = use(x, func(t *treasury.Treasury) (err error) {
+		done, err = bookops.CorrectInBook.Run(x.Context(), h.Caller(x), t, in)
+		return err
 	})
 	if err == nil {
-		return x.Redirect(next)
+		return x.Redirect(bookpage.EntryPath(data.ID, done.Ref) + "&done=" + correctionOutcome(done))
 	}
 	if !bookpage.IsInputError(err) {
 		return err
@@ -206,6 +238,13 @@ func (h *Handlers) correctTransaction(x *web.Exchange) error {
 // CanCorrect reports whether the book would accept a reversal of the entry.
 func (d *transactionData) CanCorrect() bool {
 	return d.Own && !d.Entry.Reversed && d.Entry.Type != book.Correction && !slices.ContainsFunc(d.Entry.Refunded, func(a books.AssetBalance) bool { return a.Units > 0 })
+}
+
+// OffersName reports whether the correction's form has a field for the name.
+func (d *transactionData) OffersName() bool {
+	hasPerson := slices.Contains([]book.Type{book.Payment, book.Donation, book.InKind}, d.Entry.Type) || d.Entry.Who != ""
+	isChanged := d.Form.Values.Has("who") && d.Form.Value("who") != d.Form.Value(shownName)
+	return isChanged || (hasPerson && !d.Entry.Public)
 }
 
 // CanRefund reports whether the entry is a gift or a payment that can be refunded.

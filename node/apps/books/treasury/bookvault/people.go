@@ -11,11 +11,6 @@ import (
 	"pyvnode/node/base/vault"
 )
 
-// DonorNote is the Name of a vault entry that names a transaction's donor or payee after the fact.
-// Its Number is the reference, and its Notes hold the ID of the person's entry. The published
-// transaction does not change.
-const DonorNote = "donor of a gift"
-
 // EntriesByID returns the vault entries of a book by their private IDs.
 func (r Reader) EntriesByID(book *books.BookBalance) (map[string]*vault.Entry, error) {
 	if r.vault == nil {
@@ -87,31 +82,4 @@ func (r Reader) Person(book *books.BookBalance, who string) (*vault.Person, erro
 		return &e.Person, err
 	}
 	return &vault.Person{Name: merged.Name}, nil
-}
-
-// Attributions maps the references of entries to the vault IDs of people who were named or
-// corrected afterwards.
-type Attributions map[string]uuid.UUID
-
-// Of returns the private ID of the person named afterwards for a transaction or an earlier version
-// of it, or else published.
-func (a Attributions) Of(t *books.BookTransaction, published string) string {
-	for _, ref := range append([]string{t.Ref}, t.Replaces...) {
-		if id, ok := a[ref]; ok {
-			return id.String()
-		}
-	}
-	return published
-}
-
-// Attributions returns the people who were named after their entries were written.
-func (r Reader) Attributions(book *books.BookBalance) (Attributions, error) {
-	notes, err := r.Notes(book, DonorNote)
-	all := Attributions{}
-	for _, e := range notes {
-		if id, err := uuid.Parse(e.Person.Notes); err == nil {
-			all[e.Person.Number] = id
-		}
-	}
-	return all, err
 }

@@ -39,31 +39,12 @@ func ActivityOf(ctx context.Context, from books.Reader, v bookvault.Reader, q bo
 	}
 	isPerson := func(party string) bool { return party != "" && slices.Contains(people, party) }
 	err = from.Transactions(ctx, ask, p, func(one *books.BookTransaction) error {
-		if isPerson(named.Of(one, one.Donor)) || isPerson(one.Recipient) {
+		// An entry with two names belongs to its recipient too, but a gift counts only for its donor.
+		isSecondName := one.Donor != "" && len(one.Given) == 0 && isPerson(one.Recipient)
+		if isPerson(named.Of(one)) || isSecondName {
 			of.Transactions = append(of.Transactions, *one)
 		}
 		return nil
 	})
 	return of, err
-}
-
-// Rename names or corrects the donor or payee of an entry. Only the vault changes.
-func Rename(ctx context.Context, from books.Reader, v bookvault.Store, q books.BookQuestion, ref, name string, p problem.Progress) error {
-	if !v.IsOpen() {
-		return vault.ErrNoVault
-	}
-	b, err := from.Balance(ctx, q, p)
-	if err != nil {
-		return err
-	}
-	if _, err := books.Search(ctx, from, books.EntriesQuestion{BookQuestion: q, Ref: ref}, p); err != nil {
-		return err
-	}
-	person, err := v.Person(b, name)
-	if err != nil {
-		return err
-	}
-	e := vault.NewEntry(b.ID.String(), *person)
-	note := vault.NewEntry(e.Ballot, vault.Person{Name: bookvault.DonorNote, Number: ref, Notes: e.ID.String()})
-	return v.Put(ctx, []vault.Entry{e, note})
 }

@@ -4,8 +4,7 @@ import (
 	"testing"
 
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/treasury/bookvault"
-	"pyvnode/node/apps/books/treasury/donors"
+	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -20,12 +19,16 @@ func TestRenameMovesOneGiftToAKnownDonor(t *testing.T) {
 	treasurytest.Give(t, y, "B", vault.Person{Name: "Tom Reed"})
 	treasurytest.Give(t, y, "C", vault.Person{Name: "Tom Reed"})
 
-	if err := donors.Rename(t.Context(), y.Books, bookvault.NewStore(y.Vault), q, "D", "Ida Marsh", nil); err == nil {
+	rename := func(ref, name string) error {
+		_, err := y.Correct(t.Context(), treasury.Correction{BookQuestion: q, Changes: books.NewCorrection{Ref: ref}, Name: &name}, nil)
+		return err
+	}
+	if err := rename("D", "Ida Marsh"); err == nil {
 		t.Error("an entry that the book lacks was renamed")
 	}
 	treasurytest.ExpectVaultLen(t, y, 3)
 
-	nodetest.Must(t, donors.Rename(t.Context(), y.Books, bookvault.NewStore(y.Vault), q, "B", "marsh, ida", nil))
+	nodetest.Must(t, rename("B", "marsh, ida"))
 	list, err := y.Donors(t.Context(), q, books.Period{}, nil)
 	nodetest.Must(t, err)
 	if list.Gifts[1].Donor != ida || list.Gifts[2].Donor.Name != "Tom Reed" {

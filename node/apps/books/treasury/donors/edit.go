@@ -114,7 +114,7 @@ func (r *Register) byRef() map[string]*Record {
 // donorEntries returns the vault entries that give the gift its donor and declaration.
 func (g *Record) donorEntries(bookID string) []vault.Entry {
 	e := vault.NewEntry(bookID, g.Donor)
-	all := []vault.Entry{e, vault.NewEntry(bookID, vault.Person{Name: bookvault.DonorNote, Number: g.Ref, Notes: e.ID.String()})}
+	all := []vault.Entry{e, bookvault.NewAttribution(bookID, g.Ref, e.ID)}
 	if g.Declared != "" {
 		all = append(all, vault.NewEntry(bookID, vault.Person{Name: DeclarationNote, Number: g.Declared, Notes: e.ID.String()}))
 	}

@@ -102,7 +102,6 @@ func TestWritesNeedTheVault(t *testing.T) {
 	_, editErr := donors.Edit(t.Context(), from, locked, treasurytest.Relief, sheet.File{Reader: strings.NewReader("reference,name\n")}, nil)
 	for name, err := range map[string]error{
 		"Edit":         editErr,
-		"Rename":       donors.Rename(t.Context(), from, locked, treasurytest.Relief, "A", "Ida Moss", nil),
 		"ConfirmNames": donors.ConfirmNames(t.Context(), from, locked, treasurytest.Relief, nil),
 	} {
 		if !errors.Is(err, vault.ErrNoVault) {

@@ -138,7 +138,7 @@ func Read(ctx context.Context, from books.Reader, v bookvault.Reader, q books.Bo
 			return nil
 		}
 		gift := Record{Gift: Gift{Ref: one.Ref, Date: one.Day(), Asset: one.Given[0].Asset, Amount: one.Given[0].Balance}}
-		donor := named.Of(one, one.Donor)
+		donor := named.Of(one)
 		if e := people[donor]; e != nil {
 			gift.Donor, gift.Entry, gift.Declared = e.Person, e.ID, declared[donor]
 		} else if !books.IsPrivateID(donor) {

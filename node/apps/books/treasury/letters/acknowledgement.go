@@ -85,9 +85,10 @@ func (c Composer) Acknowledge(ctx context.Context, q books.TraceQuestion, p prob
 	if err != nil {
 		return nil, err
 	}
-	id, err := uuid.Parse(named.Of(&out.Gift, out.Gift.Donor))
+	donor := named.Of(&out.Gift)
+	id, err := uuid.Parse(donor)
 	if err != nil {
-		out.Donor = out.Gift.Donor
+		out.Donor = donor
 		return out, nil
 	}
 	if !c.Vault.IsOpen() {

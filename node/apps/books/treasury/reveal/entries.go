@@ -63,13 +63,49 @@ func (r Reader) Search(ctx context.Context, q books.EntriesQuestion, p problem.P
 	return out, nil
 }
 
-// AddDetails fills in an entry's private details.
+// Newest returns the newest version of the entry with a reference, without private details.
+func (r Reader) Newest(ctx context.Context, q books.BookQuestion, ref string) (*books.BookEntry, error) {
+	seen := map[string]bool{} // the rules do not check the links between versions
+	for {
+		e, err := r.Public(ctx, q, ref)
+		if err != nil || e.ReplacedBy == "" || seen[ref] {
+			return e, err
+		}
+		seen[ref] = true
+		ref = e.ReplacedBy
+	}
+}
+
+// Public returns the entry with a reference, without private details.
+func (r Reader) Public(ctx context.Context, q books.BookQuestion, ref string) (*books.BookEntry, error) {
+	if ref == "" { // a search would match every entry
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "give its reference", "no entry is named")
+	}
+	found, err := books.Search(ctx, r.Books, books.EntriesQuestion{BookQuestion: q, Ref: ref}, nil)
+	if err != nil {
+		return nil, err
+	}
+	return &found.Entries[0], nil
+}
+
+// AddDetails fills in an entry's private details. The entry no longer counts as approved if its payee
+// was replaced in the vault alone, as release 0.9.0 and earlier allowed.
 func (r Reader) AddDetails(e *Entry, named bookvault.Attributions) (err error) {
-	who := named.Of(&e.BookTransaction, cmp.Or(e.Donor, e.Recipient))
-	e.PrivateDetails, err = r.Details(who, e.Commits)
+	who := named.Of(&e.BookTransaction)
+	if e.PrivateDetails, err = r.Details(who, e.Commits); err != nil {
+		return err
+	}
 	e.Public = who != "" && e.Who == who
 	e.Hidden = who != "" && e.Who == ""
-	return err
+
+	if published := bookvault.Published(&e.BookTransaction); e.Approved && who != published {
+		approved, err := r.Details(published, nil)
+		if err != nil {
+			return err
+		}
+		e.Approved = approved.Who == e.Who
+	}
+	return nil
 }
 
 // privateMatches searches the vault for text.

@@ -1,6 +1,7 @@
 package reveal
 
 import (
+	"cmp"
 	"context"
 
 	"pyvnode/node/apps/books"
@@ -18,38 +19,42 @@ func (r Reader) Owed(ctx context.Context, q books.ReportQuestion, p problem.Prog
 	if err != nil {
 		return out, err
 	}
-	people, err := r.Vault.EntriesByID(b)
-	for i := range out.Lines {
-		if e := people[out.Lines[i].Who]; e != nil {
-			out.Lines[i].Who = e.Person.Name
-		}
-	}
-	return out, err
+	return out, r.nameDebts(b, out, func(o *books.ReportLine, name string) { o.Who = cmp.Or(name, o.Who) })
 }
 
 // OpenItems returns a book's open debts and credits, and its [books.BookReport.GuessedDebts], with
-// their names. Unlike [Reader.Owed], it reads only the vault entries that it needs.
+// their names. Unlike [Reader.Owed], it leaves Who empty unless it is the creditor's readable name.
 func (r Reader) OpenItems(ctx context.Context, b *books.BookBalance, p problem.Progress) (open, guessed []books.ReportLine, err error) {
 	q := books.ReportQuestion{BookQuestion: books.BookQuestion{Book: b.ID.String()}, Kind: books.OwedReport}
 	owed, err := r.Books.Report(ctx, q, p)
 	if err != nil || len(owed.Lines)+len(owed.GuessedDebts) == 0 {
 		return nil, nil, err
 	}
-	renamed, err := r.Vault.Attributions(b)
-	if err != nil {
-		return nil, nil, err
-	}
+	err = r.nameDebts(b, owed, func(o *books.ReportLine, name string) {
+		if o.Who = name; o.Withheld {
+			o.Who = ""
+		}
+	})
+	return owed.Lines, owed.GuessedDebts, err
+}
 
+// nameDebts applies the corrected names to a report's debts, and calls set with each debt's readable
+// name, which may be empty.
+func (r Reader) nameDebts(b *books.BookBalance, owed *books.BookReport, set func(o *books.ReportLine, name string)) error {
+	named, err := r.Vault.Attributions(b)
+	if err != nil {
+		return err
+	}
 	for _, lines := range [][]books.ReportLine{owed.Lines, owed.GuessedDebts} {
 		for i := range lines {
 			o := &lines[i]
-			o.Who = renamed.Of(&books.BookTransaction{Ref: o.Ref}, o.Who)
-			details, err := r.Details(books.Creditor(o), nil)
+			o.Who = named.OfDebt(o)
+			details, err := r.Details(o.Who, nil)
 			if err != nil {
-				return nil, nil, err
+				return err
 			}
-			o.Who = details.Who
+			set(o, details.Who)
 		}
 	}
-	return owed.Lines, owed.GuessedDebts, nil
+	return nil
 }
