@@ -49,7 +49,7 @@ func BenchmarkGenerations(b *testing.B) {
 		give()
 	}
 
-	identity, err := age.GenerateX25519Identity()
+	identity, err := backup.NewIdentity()
 	nodetest.Must(b, err)
 	today := time.Date(2026, 1, 1, 3, 0, 0, 0, time.UTC)
 	o := backup.Options{Recipients: []age.Recipient{identity.Recipient()}, Now: func() time.Time { return today }}

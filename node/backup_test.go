@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"pyvnode/node/core/backup"
+
 	"filippo.io/age"
 
 	"pyvnode/ledger/ledgertest"
@@ -26,7 +28,7 @@ import (
 func TestBackup(t *testing.T) {
 	t.Parallel()
 	dir := founded(t)
-	key, err := age.GenerateX25519Identity()
+	key, err := backup.NewIdentity()
 	must(t, err)
 	secret, err := vault.Passphrase("correct horse battery staple")
 	must(t, err)

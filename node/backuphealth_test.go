@@ -66,7 +66,7 @@ func TestBackupCheck(t *testing.T) {
 			must(b.t, err)
 		}},
 		"a new recipient": {0, health.BackupOutdated, func(b *backupRig) {
-			key, err := age.GenerateX25519Identity()
+			key, err := backup.NewIdentity()
 			must(b.t, err)
 			b.Recipients = []age.Recipient{key.Recipient()}
 		}},

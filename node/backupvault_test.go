@@ -36,7 +36,7 @@ type backupRig struct {
 func newBackupRig(t *testing.T) *backupRig {
 	t.Helper()
 	b := &backupRig{t: t, BackupOptions: recovery.BackupOptions{Stores: Stores, Data: founded(t), Dir: t.TempDir()}}
-	key, err := age.GenerateX25519Identity()
+	key, err := backup.NewIdentity()
 	must(t, err)
 	b.Recipients = []age.Recipient{key.Recipient()}
 	b.secret = key.String()

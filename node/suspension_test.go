@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/node/core/backup"
+
 	"filippo.io/age"
 
 	"pyvnode/ledger/election"
@@ -64,7 +66,7 @@ func (r *readersRig) wantAdmitted(node int, want string) {
 
 // backUp backs up the office, and returns a function that restores and starts it.
 func (r *readersRig) backUp() (restore func()) {
-	key, err := age.GenerateX25519Identity()
+	key, err := backup.NewIdentity()
 	must(r, err)
 	o := recovery.BackupOptions{Stores: Stores, Dir: r.TempDir(), Data: r.options[0].Data}
 	o.Recipients = []age.Recipient{key.Recipient()}

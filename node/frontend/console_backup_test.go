@@ -84,7 +84,7 @@ func TestDailyBackupsWithoutAKeyAreFixedInOneStep(t *testing.T) {
 
 func TestDailyBackupIsListedTestedAndPurged(t *testing.T) {
 	t.Parallel()
-	key, err := age.GenerateX25519Identity()
+	key, err := backup.NewIdentity()
 	nodetest.Must(t, err)
 	disk := t.TempDir()
 	s := webtest.NewSite(t, web.Options{}, func(o *node.RunOptions) {

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"pyvnode/node/core/backup"
+
 	"filippo.io/age"
 	"github.com/emersion/go-smtp"
 
@@ -287,7 +289,7 @@ echo "$@" >arguments && mv message accepted
 func (o *office) restore() {
 	nodetest.Must(o, o.node.Close())
 
-	identity, err := age.GenerateX25519Identity()
+	identity, err := backup.NewIdentity()
 	nodetest.Must(o, err)
 	n, err := node.OpenForReading(o.Context(), node.Options{Data: o.data})
 	nodetest.Must(o, err)

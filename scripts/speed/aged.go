@@ -92,7 +92,7 @@ func (r *run) aged(p *pyvnode) error {
 // timeRestore backs up the stopped node 0, and measures a restore into a new directory.
 func (r *run) timeRestore(p *pyvnode) error {
 	const backup, restored, keyFile = "backup", "restored", "backup.key"
-	key, err := age.GenerateX25519Identity()
+	key, err := age.GenerateHybridIdentity()
 	if err != nil {
 		return err
 	}

@@ -10,8 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"filippo.io/age"
-
 	"pyvnode/ledger"
 	"pyvnode/node"
 	"pyvnode/node/base/settings"
@@ -32,7 +30,7 @@ func TestBackupKilled(t *testing.T) {
 	data, to := filepath.Join(work, "data"), filepath.Join(work, "backup")
 	_, _, err := node.FoundNetwork(t.Context(), data, ledger.GenesisDoc{Strength: 1})
 	must(t, err)
-	key, err := age.GenerateX25519Identity()
+	key, err := backup.NewIdentity()
 	must(t, err)
 	put := func() ledger.Hash {
 		t.Helper()

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"filippo.io/age"
+	"pyvnode/node/core/backup"
 )
 
 // emergencyTools runs parties as directories. "step" runs a command of the manual, and repeats it as a
@@ -126,7 +126,7 @@ func TestEmergencies(t *testing.T) {
 	}
 
 	t.Parallel()
-	key, err := age.GenerateX25519Identity()
+	key, err := backup.NewIdentity()
 	must(t, err)
 	manual := emergencySteps(t)
 

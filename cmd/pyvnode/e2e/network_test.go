@@ -22,8 +22,6 @@ import (
 	"testing"
 	"time"
 
-	"filippo.io/age"
-
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
@@ -521,7 +519,7 @@ func TestOldBackup(t *testing.T) {
 	}
 	ps.awaitSigning(netstatus.SigningReady, ps.all...)
 	acked := ana.put(30)
-	key, err := age.GenerateX25519Identity()
+	key, err := backup.NewIdentity()
 	must(t, err)
 	backup, keyFile := ana.dir+".backup", ana.dir+".key"
 	must(t, os.WriteFile(keyFile, []byte(key.String()), 0o600))

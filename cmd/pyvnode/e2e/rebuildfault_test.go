@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"testing"
 
-	"filippo.io/age"
+	"pyvnode/node/core/backup"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
@@ -35,7 +35,7 @@ func newDamagedNode(t *testing.T) *damagedNode {
 	n.data = filepath.Join(n.work, "data")
 	n.does("init", "--public", "--strength", "1")
 	n.does("put", "--kind", "note", "text=first")
-	key, err := age.GenerateX25519Identity()
+	key, err := backup.NewIdentity()
 	must(t, err)
 	n.does("backup", "disk", "--recipient", key.Recipient().String())
 	n.does("export", "--raw", "--output", "first.entries")

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"filippo.io/age"
+	"pyvnode/node/core/backup"
 )
 
 func TestKeyFilesAreReadWithoutQuotingTheKey(t *testing.T) {
 	t.Parallel()
-	identity, err := age.GenerateX25519Identity()
+	identity, err := backup.NewIdentity()
 	if err != nil {
 		t.Fatal(err)
 	}

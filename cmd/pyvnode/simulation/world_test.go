@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"pyvnode/node/core/backup"
+
 	"filippo.io/age"
 
 	"pyvnode/node/base/settings"
@@ -101,7 +103,7 @@ func (w *world) setUp() {
 	w.disks = must(os.MkdirTemp(otherFileSystem(), "sim"))
 	w.replies = map[string]output{}
 	w.log = must(os.Create(w.path("commands.log")))
-	w.backupKey = must(age.GenerateX25519Identity())
+	w.backupKey = must(backup.NewIdentity())
 	w.write("backup.key", w.backupKey.String()+"\n")
 	w.smtp = must(mailtest.Start(w.dir, mailtest.Options{Received: w.answerMail}))
 	w.publicPort = must(acmetest.FreePort())

@@ -20,6 +20,7 @@ var privateKey = regexp.MustCompile(`(?i)SECRET-KEY-(PQ-)?1[0-9A-Z]{16}`)
 // ParseRecipients parses age public keys. Unlike age's, its error never quotes the input, which may be
 // a private key.
 func ParseRecipients(in io.Reader) ([]age.Recipient, error) {
+	//lint:ignore SA1019 The recipients that users have saved are not post-quantum.
 	all, err := age.ParseRecipients(in)
 	if err != nil {
 		return nil, errors.New("malformed recipient: each line must be a whole public key that begins with age1")

@@ -72,6 +72,7 @@ func TestStarted(t *testing.T) {
 // TestRecipients refuses those for whom nothing can be encrypted together.
 func TestRecipients(t *testing.T) {
 	t.Parallel()
+	//lint:ignore SA1019 Users have such keys.
 	classic, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

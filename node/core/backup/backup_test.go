@@ -79,7 +79,7 @@ func put(t *testing.T, s *store.Store, from, to int) {
 
 // owner is the key of the backups for which a test names none.
 var (
-	owner, _ = age.GenerateX25519Identity()
+	owner, _ = NewIdentity()
 	owners   = []age.Recipient{owner.Recipient()}
 )
 
@@ -121,7 +121,7 @@ func files(t *testing.T, dir string) (names []string) {
 
 func key(t *testing.T) *age.X25519Identity {
 	t.Helper()
-	key, err := age.GenerateX25519Identity()
+	key, err := NewIdentity()
 	must(t, err)
 	return key
 }

@@ -137,7 +137,7 @@ func (w *writer) newOwnerKey() (*encryption, error) {
 			"the passphrase differs from the last one of the backup in %s", w.dir).Try(problem.GiveOption, "new")
 	}
 
-	key, err := age.GenerateX25519Identity()
+	key, err := NewIdentity()
 	if err != nil {
 		return nil, err
 	}
@@ -224,4 +224,11 @@ func (w *writer) listKeys() {
 	for _, s := range w.next.Shares {
 		list(s.Key)
 	}
+}
+
+// NewIdentity generates a key for backups. It is not post-quantum, because age cannot encrypt one file both
+// to such a key and to the X25519 recipients that users have.
+func NewIdentity() (*age.X25519Identity, error) {
+	//lint:ignore SA1019 See above.
+	return age.GenerateX25519Identity()
 }

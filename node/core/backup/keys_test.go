@@ -3,13 +3,11 @@ package backup
 import (
 	"strings"
 	"testing"
-
-	"filippo.io/age"
 )
 
 func TestTypedKeyMayBeInLowerCase(t *testing.T) {
 	t.Parallel()
-	key, err := age.GenerateX25519Identity()
+	key, err := NewIdentity()
 	must(t, err)
 
 	keys, err := UnlockWith(" " + strings.ToLower(key.String()) + " ")(false)

@@ -127,7 +127,7 @@ func (w *writer) chooseNodeKey() (err error) {
 	}
 
 	key := nodeKey{madeFor: madeFor}
-	if key.identity, err = age.GenerateX25519Identity(); err != nil {
+	if key.identity, err = NewIdentity(); err != nil {
 		return fmt.Errorf("generate a key for the backup: %w", err)
 	}
 	w.keys.node = append(w.keys.node, key)

@@ -72,6 +72,7 @@ func Seal(v *vault.Vault, e vault.Entry, approver ledger.Origin) error {
 	if err != nil {
 		return err
 	}
+	//lint:ignore SA1019 The approver is known only by their Ed25519 key.
 	recipient, err := agessh.NewEd25519Recipient(key)
 	if err != nil {
 		return err

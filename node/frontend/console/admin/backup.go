@@ -11,8 +11,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"filippo.io/age"
-
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
@@ -244,7 +242,7 @@ func (h *Handlers) backUpDaily(x *web.Exchange) error {
 	if verifyUser(x, form, "daily-code"); form.Failed() {
 		return h.showBackupWith(x, form, "")
 	}
-	key, err := age.GenerateX25519Identity()
+	key, err := backup.NewIdentity()
 	if err != nil {
 		return err
 	}
