@@ -136,8 +136,8 @@ func TestStatementIsPreviewedAndBookedOnce(t *testing.T) {
 	account := regexp.MustCompile(`<option value="([0-9a-f]{64})">Bank<`).FindStringSubmatch(s.Get(c, page).Want(t, http.StatusOK).Text)[1]
 	const wrong = "date,payee,description,amount\n2026-12-02," + webtest.PlantedName + ",a gift,30.00\n2026-12-02,Shop,bread,five\n"
 	s.Upload(c, page, wrong, "account", account).Want(t, http.StatusOK, "Its amount cannot be read")
-	good := strings.Replace(wrong, "five", "-5.00", 1) + "2026-12-03,Bank,fee,-1.00\n"
-	checked := s.Upload(c, page, good, "account", account, "step", "answer").Want(t, http.StatusOK, "3 lines are ready", "Bank charge, ")
+	good := strings.Replace(wrong, "five", "-5.00", 1) + "2026-12-03,Shop,tea,-1.00\n"
+	checked := s.Upload(c, page, good, "account", account, "step", "answer").Want(t, http.StatusOK, "3 lines are ready")
 	webtest.CheckPage(t, page, checked.Text)
 	list := html.UnescapeString(regexp.MustCompile(`name="list" value="([^"]+)"`).FindStringSubmatch(checked.Text)[1])
 	s.Upload(c, page+"/write", "", "account", account, "list", list).Want(t, http.StatusSeeOther)
@@ -146,7 +146,7 @@ func TestStatementIsPreviewedAndBookedOnce(t *testing.T) {
 	s.Upload(c, page, good, "account", account, "step", "answer").Want(t, http.StatusOK, "0 lines are ready", "Already imported.")
 	odd := "date,payee,status,worth,balance\n2026-12-05,Bank box,booked,5.00,105.00\n2026-12-06,Shop,pending,-7.00,\n2026-12-07,Shop,booked,-1.00,%s\n"
 	s.Upload(c, page, strings.Replace(odd, "%s", "104.00", 1), "account", account, "map", "worth=amount", "transfer", "bank box=Till").Want(t, http.StatusOK, "pending or failed: <bdi>line 3<")
-	s.Upload(c, page, strings.Replace(odd, "%s", "104.00", 1), "account", account, "map", "worth=amount", "transfer", "bank box=Till", "step", "answer").Want(t, http.StatusOK, "1 line will wait")
+	s.Upload(c, page, strings.Replace(odd, "%s", "104.00", 1), "account", account, "map", "worth=amount", "transfer", "bank box=Till", "step", "answer").Want(t, http.StatusOK, "2 lines are ready")
 	s.Upload(c, page, strings.Replace(odd, "%s", "103.00", 1), "account", account, "map", "worth=amount").Want(t, http.StatusOK, `role="alert"`, "a line is missing here")
 	// A line that a rule would book can be held back.
 	const energy = "date,payee,description,amount\n2026-11-08," + webtest.PlantedName + ",power,-6.00\n"

@@ -33,16 +33,15 @@ func TestWaitingLines(t *testing.T) {
 	s.Upload(c, book+"/import/write", file, "account", "Bank").Want(t, http.StatusSeeOther)
 	s.WaitFor(c, book+"/import", "Answer them")
 
-	// An outdated answer, and a split that does not add up, come back as typed.
+	// A refused answer, and a split that does not add up, come back as typed.
 	list := s.Get(c, inbox).Want(t, http.StatusOK, "Plantagenet")
 	webtest.CheckPage(t, inbox, list.Text)
 	line := firstLineRef(list)
 	editor := inbox + "/" + line
-	group := s.Get(c, editor).Value(t, "group")
-	s.Post(c, inbox, "line", line, "seen-"+line, "outdated", "filled-"+line, "", "who-"+line, "Typed Name",
-		"category-"+line, "gift/Donations/", "fund-"+line, "General").Want(t, http.StatusUnprocessableEntity, "has changed", "Typed Name")
+	s.Post(c, inbox, "line", line, "seen-"+line, "", "filled-"+line, "", "who-"+line, "Typed Name",
+		"category-"+line, "gift/Donations/", "fund-"+line, "Wells").Want(t, http.StatusUnprocessableEntity, "Wells", "Typed Name")
 	split := func(rest string) webtest.Answer {
-		return s.Post(c, editor, "group", group,
+		return s.Post(c, editor, "who", webtest.PlantedName, "who", webtest.PlantedName,
 			"amount", "20", "what", "gift", "account", "", "amount", rest, "what", "income", "account", "Other income")
 	}
 	webtest.CheckPage(t, inbox, split("11").Want(t, http.StatusUnprocessableEntity, "add up to 31.00", `value="11"`).Text)
@@ -66,12 +65,11 @@ func TestWaitingLines(t *testing.T) {
 	}
 
 	erased := firstLineRef(webtest.Answer{Text: waiting})
-	s.Post(c, inbox+"/"+erased, "group", s.Get(c, inbox+"/"+erased).Value(t, "group"),
-		"amount", "7", "what", "gift", "account", "").Want(t, http.StatusSeeOther)
+	s.Post(c, inbox+"/"+erased, "amount", "7", "what", "gift", "account", "").Want(t, http.StatusSeeOther)
 	s.WaitFor(c, inbox, "2 lines are waiting")
 
 	api := s.As("script", users.Treasurer)
-	group = regexp.MustCompile(`"group": ?("\w+")`).FindStringSubmatch(api.Get(book[1:]+"/waiting").Want(t, http.StatusOK).Text)[1]
+	group := regexp.MustCompile(`"group": ?("\w+")`).FindStringSubmatch(api.Get(book[1:]+"/waiting").Want(t, http.StatusOK).Text)[1]
 	api.Send(http.MethodPost, book[1:]+"/waiting", `{"accept":[`+group+`],"parts":[{"what":"gift","amount":"4"}]}`).Want(t, http.StatusUnprocessableEntity, "add up to 4.00")
 	api.Send(http.MethodPost, book[1:]+"/waiting", `{"accept":[`+group+`],"parts":[{"what":"gift","amount":"4"},{"what":"gift","amount":"5"}]}`).Want(t, http.StatusOK, `"booked":1`)
 	api.Send(http.MethodPut, book[1:]+"/rules", `{"dry_run":true,"rules":[{"says":"shop","way":"out"}]}`).Want(t, http.StatusOK, `"matches":[1,0`)
@@ -99,9 +97,9 @@ func TestAnsweringSimilarLinesKeepsEdits(t *testing.T) {
 
 	register := book + "/register"
 	page := s.Get(c, register)
-	set := regexp.MustCompile(`name="similar" value="(\w+)"`).FindStringSubmatch(page.Text)[1]
+	set := regexp.MustCompile(`name="answer" value="(\w+)"`).FindStringSubmatch(page.Text)[1]
 	refs := regexp.MustCompile(`name="line" value="([\w-]+)"`).FindAllStringSubmatch(page.Text, -1)
-	form := []string{"similar", set, "category-" + set, "gift/Donations/", "fund-" + set, "General"}
+	form := []string{"answer", set, "category-" + set, "gift/Donations/", "fund-" + set, "General"}
 	for i, typed := range []struct{ who, category, fund string }{
 		{"Ida Marsh", "", "General"},
 		{"Tom", "income/Interest/", "General"},
@@ -113,12 +111,54 @@ func TestAnsweringSimilarLinesKeepsEdits(t *testing.T) {
 			"who-"+ref, typed.who, "category-"+ref, typed.category, "fund-"+ref, typed.fund)
 	}
 	s.Post(c, register, form...).Want(t, http.StatusOK)
-	s.WaitFor(c, register, "2 lines are waiting")
+	s.WaitFor(c, register, "1 line is waiting")
 
 	text := strings.Join(strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(s.Get(c, register).Text, " ")), " ")
 	for _, want := range []string{"Ida Marsh Donations General", "Tom Interest General"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("want %q in: %s", want, text)
 		}
+	}
+}
+
+func TestRegisterAnswersCandidates(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	c := s.Officer("tina", users.Treasurer|users.Officer)
+	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
+	book := s.Post(c, "/books/new", "title", "Relief", "currency", "GBP", "header", s.Get(c, "/books/new").Value(t, "header")).Header.Get("Location")
+	give := func(donor string, more ...string) webtest.Answer {
+		typed := []string{"amount", "10", "date", "2025-03-01", "donor", donor, "to", "Bank", "do", "write"}
+		typed = append(typed, "header", s.Get(c, "/books/new").Value(t, "header"))
+		return s.Post(c, book+"/do/donate", append(s.Get(c, book+"/do/donate").FilledForm(t, typed...), more...)...)
+	}
+	give("Ida Marsh").Want(t, http.StatusSeeOther)
+
+	const file = "date,payee,amount\n2025-03-01,Ida Marsh,10\n2025-03-02,Tom Reed,10\n2025-03-03,Ann Lee,10\n"
+	s.Upload(c, book+"/import/write", file, "account", "Bank").Want(t, http.StatusSeeOther)
+	s.WaitFor(c, book+"/import", "Answer them")
+	register := book + "/register"
+	page := s.Get(c, register).Want(t, http.StatusOK, "It may be the same money as", "<bdi>Tom Reed</bdi>, <bdi>Ann Lee</bdi>")
+	webtest.CheckPage(t, register, page.Text)
+	if strings.Contains(page.Text, " checked") {
+		t.Error("a candidate is preselected")
+	}
+
+	var refs, form []string
+	for _, found := range regexp.MustCompile(`name="line" value="([\w-]+)"`).FindAllStringSubmatch(page.Text, -1) {
+		ref := found[1]
+		refs = append(refs, ref)
+		form = append(form, "line", ref, "seen-"+ref, page.Value(t, "seen-"+ref), "filled-"+ref, page.Value(t, "filled-"+ref),
+			"who-"+ref, []string{"Ida Marsh", "Tom Reed", "Ann Lee"}[len(refs)-1])
+	}
+	s.Post(c, register, append(form, "none", "ticked", "tick", refs[1], "tick", refs[2], "category-ticked", "gift/Donations/")...).Want(t, http.StatusSeeOther)
+	s.WaitFor(c, register, "1 line is waiting")
+	s.Post(c, register, append(form, "accept", refs[0])...).Want(t, http.StatusSeeOther)
+	s.WaitFor(c, register, "30.00")
+
+	webtest.CheckPage(t, book, give("Tom Reed").Want(t, http.StatusUnprocessableEntity, "Which is it?", refs[1]).Text)
+	give("Tom Reed", "same-as", refs[1]).Want(t, http.StatusSeeOther)
+	if text := s.Get(c, register).Text; strings.Contains(text, "40.00") || strings.Contains(text, "is waiting") {
+		t.Errorf("the typed gift counts twice, or a line waits:\n%s", text)
 	}
 }

@@ -59,17 +59,20 @@ export async function openWaiting(page) {
  * @type {(page: Page, text: string | RegExp) => import("playwright-core").Locator} */
 export const waitingLine = (page, text) => page.locator("tbody.unbooked").filter({ has: page.locator(".said", { hasText: text }) });
 
-/** Confirms every match, gives each empty field its first choice, and adds the lines to the book.
+/** Answers every waiting line with its suggestion, or else with its closest candidate or its first category.
  * @type {(page: Page) => Promise<void>} */
 export async function answerAll(page) {
-  const lines = page.locator("tbody.unbooked");
-  for (const yes of await lines.getByRole("radio", { name: "Yes" }).all()) await yes.check();
-  for (const field of await lines.locator("select").all()) {
-    if (await field.inputValue()) continue;
-    const offersAllFunds = (await field.locator("option").nth(1).textContent())?.trim() === "All funds"; // which suits only transfers
-    await field.selectOption({ index: offersAllFunds ? 2 : 1 });
+  let button = "Add completed lines to the book";
+  for (const line of await page.locator("tbody.unbooked.needs").all()) {
+    const category = line.getByLabel("Category");
+    const candidate = line.locator("fieldset").getByRole("checkbox").first();
+    await line.locator("[name=tick]").check();
+    if (await category.inputValue()) continue;
+    if (await line.getByRole("button", { name: "Accept" }).count()) button = "Accept their suggestions";
+    else if (await candidate.count()) await candidate.check();
+    else await category.selectOption({ index: 1 });
   }
-  await press(page, "Add completed lines to the book");
+  await press(page, button);
   await page.locator(".go", { hasText: /Reconcile|Confirm the reconciliation/ }).waitFor();
 }
 

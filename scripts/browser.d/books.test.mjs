@@ -153,7 +153,7 @@ txn_2,2025-06-23 10:00:00,gbp,-44.00,0.00,-44.00,payout,,
 `);
   await page.getByText("Recognised as: Stripe").waitFor();
   await openWaiting(page);
-  await waitingLine(page, "payout").getByLabel("Fund").selectOption("General"); // It becomes spending, which the bank's line corrects.
+  await waitingLine(page, "payout").getByLabel("Category").selectOption({ label: "To Bank" });
   await answerAll(page);
 
   await upload(page, "Bank", `date,payee,description,amount,balance
@@ -165,9 +165,11 @@ txn_2,2025-06-23 10:00:00,gbp,-44.00,0.00,-44.00,payout,,
 `);
   await looked(page, "statement-check");
   await openWaiting(page);
-  await page.getByRole("heading", { name: "4 lines are waiting" }).waitFor();
+  await page.getByRole("heading", { name: "5 lines are waiting" }).waitFor();
   await looked(page, "register-questions");
   assert.equal(await waitingLine(page, "not greenhouse").getByLabel("Fund").inputValue(), "");
+  await waitingLine(page, "not greenhouse").getByLabel("Fund").selectOption("General");
+  await waitingLine(page, "Haddad").getByLabel("Fund").selectOption("Greenhouse");
   await answerAll(page);
   await allAccounts(page);
   await page.getByRole("row", { name: "Selby Glazing" }).getByText("Attached").waitFor();
@@ -367,7 +369,7 @@ test("without JavaScript a payment is entered by keyboard", async () => {
   await login(page, treasurer, tina);
   await page.goto(`${book}/do/pay`);
   await page.locator("#amount:focus").waitFor();
-  await page.keyboard.type("20\tGeneral\tBank");
+  await page.keyboard.type("20\tGeneral\tBank\tSpending");
   await page.getByRole("button", { name: "Review" }).press("Enter");
   await page.getByRole("button", { name: "Add to the book" }).press("Enter");
   await page.locator(".figures").getByText("2,050.00 GBP").waitFor();

@@ -1,7 +1,5 @@
 // Two months of statements: the first teaches the register, and the second is booked and reconciled in few clicks.
 import assert from "node:assert/strict";
-import { writeFile } from "node:fs/promises";
-import path from "node:path";
 import { test } from "node:test";
 import { answerAll, choose, fill, openWaiting, press, tab, upload, waitingLine, write } from "./bookkeeping.mjs";
 import { login, looked, meter, open, picture, visitor } from "./browser.mjs";
@@ -19,6 +17,12 @@ function statement(month, balance, lines) {
     return `2025-0${month}-${String(i + 1).padStart(2, "0")},${who},${text} ${month}${i},${amount}.00,${balance}.00`;
   });
   return `date,payee,description,amount,balance\n${rows.join("\n")}\n`;
+}
+
+/** Books the page's completed lines and its suggestions, with two clicks. */
+async function acceptAll(page) {
+  await page.getByRole("button", { name: "Tick all" }).click();
+  await press(page, "Accept their suggestions");
 }
 
 /** Starts a network that ends with the test, and logs in as a treasurer with the private details unlocked. */
@@ -43,7 +47,7 @@ async function startBook(t, parties) {
   await page.goto(new URL("books/new", node.ready.web).href);
   await fill(page, { "Name of the book": "Relief", Currency: "GBP" });
   await press(page, "Start the book");
-  return { home: network.home, node, page, used };
+  return { node, page, used };
 }
 
 test("a later month of 27 lines with three new names takes at most 25 clicks, including reconciliation", async (t) => {
@@ -69,6 +73,7 @@ test("a later month of 27 lines with three new names takes at most 25 clicks, in
   await heading("4 lines are waiting");
 
   await categorise(waitingLine(page, "Amina"), "Donations");
+  await waitingLine(page, "Amina").getByLabel("Fund").selectOption("Zakat");
   await categorise(waitingLine(page, "Water"), "Utilities");
   await categorise(waitingLine(page, "Parish"), "Rent");
   await waitingLine(page, "Hartley").getByLabel("Who").press("Enter"); // it must book nothing
@@ -79,6 +84,7 @@ test("a later month of 27 lines with three new names takes at most 25 clicks, in
   await page.getByLabel("Amount").nth(0).fill("-18");
   await page.getByLabel("Amount").nth(1).fill("12");
   await page.getByLabel("Fund").nth(1).selectOption("Zakat");
+  for (const part of [0, 1]) await page.locator(`#what-${part}`).selectOption("payment");
   await looked(page, "split");
   await press(page, "Add to the book");
   await choose(page, "Rules");
@@ -91,12 +97,12 @@ test("a later month of 27 lines with three new names takes at most 25 clicks, in
   await upload(page, "Bank", statement(4, 240, [...newcomers, ...regulars, donors[0]]));
   await openWaiting(page);
   await heading("27 lines are waiting");
-  await page.getByText("24 are filled in").waitFor();
+  await page.getByText("24 have a suggestion").waitFor();
   await looked(page, "register");
   await categorise(waitingLine(page, "Eve"), "Donations");
   await categorise(waitingLine(page, "Yoga"), "Other income");
   await categorise(waitingLine(page, "Selby"), "Repairs");
-  await press(page, "Add completed lines to the book");
+  await acceptAll(page);
   await page.getByText("27 lines").waitFor();
   for (const last of ["24 March", "27 April"]) {
     await choose(page, "Reconcile");
@@ -136,7 +142,8 @@ test("a later month of 27 lines with three new names takes at most 25 clicks, in
   });
 });
 
-test("a correction warns if it repeats an imported payment", async (t) => {
+test("a correction asks whether it repeats an imported payment", async (t) => {
+  expectFailures(/^422 POST .*\/correct/);
   const { node, page } = await startBook(t, ["Relief"]);
   await tab(page, "To do");
   const book = page.url().replace("/inbox", "");
@@ -150,43 +157,41 @@ test("a correction warns if it repeats an imported payment", async (t) => {
   await page.getByText("Correct this entry").click();
   await page.getByLabel("Amount").fill("120");
   await press(page, "Save correction");
-  await page.getByText("may now count twice").waitFor();
-  await looked(page, "correction-doubled");
+  await page.getByText("Which is it?").waitFor();
+  await looked(page, "correction-same-as");
+  await page.getByRole("radio", { name: "Parish Hall" }).check();
+  await press(page, "Save correction");
+  assert.match(await node.run(["book", "balance", "Relief"]), /Bank +General +380\.00/);
 });
 
-test("overlapping statements show their gap, their question and their doubled entry", async (t) => {
-  const { home, node, page } = await startBook(t, ["Relief"]);
+test("overlapping statements show their candidates, their unreadable rows and their gap", async (t) => {
+  const { page } = await startBook(t, ["Relief"]);
   await tab(page, "To do");
   const book = page.url().replace("/inbox", "");
 
-  // A command books a payment whose date the bank has changed, so it is in the book twice.
-  const passphrase = path.join(home, "passphrase");
-  const file = path.join(home, "march.csv");
-  await writeFile(passphrase, "a well for every village", { mode: 0o600 });
-  for (const day of [14, 16]) {
-    await writeFile(file, `date,payee,amount,balance\n2025-03-13,Ida Marsh,50,150\n2025-03-${day},Parish Hall,-20,130\n2025-03-18,Tom Reed,5,135\n`);
-    await node.json("book", "import", "Relief", file, "--account", "Bank", "--opening", "--passphrase-file", passphrase);
-  }
+  const march = (day) => `date,payee,amount,balance\n2025-03-13,Ida Marsh,50,150\n2025-03-${day},Parish Hall,-20,130\n2025-03-18,Tom Reed,5,135\n`;
+  await page.goto(book);
+  await upload(page, "Bank", march(14));
+  await openWaiting(page);
+  await answerAll(page);
+
+  // The bank has changed a date.
+  await upload(page, "Bank", march(16));
+  await openWaiting(page);
+  await waitingLine(page, "Parish Hall").getByText("Another statement’s line").waitFor();
+  await looked(page, "feed-question");
+  await answerAll(page);
+
+  await upload(page, "Bank", "date,payee,amount\n2025-03-19,Ben Doyle,-8\n2025-03-19,Una Hale,lots\n");
+  await openWaiting(page);
+  await answerAll(page);
+  await tab(page, "To do");
+  await page.getByText("1 row of a statement for Bank could not be read").waitFor();
+  await looked(page, "feed-to-do");
+  await press(page, "Dismiss");
+  await page.getByText("could not be read").waitFor({ state: "detached" });
 
   await page.goto(book);
-  await upload(page, "Bank", "date,payee,amount\n2025-03-18,Una Hale,5\n2025-03-19,Ben Doyle,-8\n");
-  await openWaiting(page);
-  await waitingLine(page, "Una Hale").getByText("Do you have this line already?").waitFor();
-  await looked(page, "feed-question");
-
-  await tab(page, "To do");
-  await page.getByText("has 20.00 GBP more than the book").waitFor();
-  await page.getByRole("heading", { name: "1 entry may be in the book twice" }).waitFor();
-  await looked(page, "feed-to-do");
-  await choose(page, "Compare that day");
-  await looked(page, "feed-compare");
-  await page.goBack();
-  await press(page, "It is the same: cancel this entry");
-  await page.getByText("in the book twice").waitFor({ state: "detached" });
-  assert.equal(await page.getByText("than the book").count(), 0);
-
-  await page.goto(`${book}/register`);
-  await answerAll(page);
   await upload(page, "Bank", "date,payee,amount,balance\n2025-03-20,Ida Marsh,10,137\n2025-03-21,Parish Hall,-7,130\n");
   await page.getByText("So has the book, counting the lines that are waiting or left out").waitFor();
   await looked(page, "feed-preview");
@@ -237,14 +242,15 @@ test("a book starts from its statements, and a later month with savings takes at
   await categorise("Eve", "Donations");
   await categorise("Yoga", "Other income");
   await categorise("Selby", "Repairs");
-  await press(page, "Add completed lines to the book");
+  await acceptAll(page);
   await page.getByText("The book agrees with the bank").waitFor();
   await looked(page, "register-agrees");
   await press(page, "Confirm the reconciliation");
   await choose(page, "Import for Savings");
   await page.getByLabel("Statement file").setInputFiles({ name: "savings.csv", mimeType: "text/csv", buffer: Buffer.from(saved(4, 602)) });
   await press(page, "Read the file");
-  await press(page, "Yes, continue");
+  await openWaiting(page);
+  await acceptAll(page);
   await press(page, "Confirm the reconciliation");
   await page.getByText("Reconciled to 28 Apr").nth(1).waitFor();
   t.diagnostic(`${used.clicks} clicks`);
@@ -349,12 +355,13 @@ test("payments name their bills, and the year's mistakes are corrected in that y
   await upload(page, "Bank", "date,payee,amount\n2025-10-05,Pat Print,-85.00\n2025-10-06,Dora Finch,-80.00\n2025-10-07,Northern Water,-35.00\n");
   await openWaiting(page);
   await looked(page, "register-debts");
-  await waitingLine(page, "Pat Print").getByRole("radio", { name: "Yes" }).check();
-  await waitingLine(page, "Dora").getByRole("radio", { name: "No" }).check();
+  for (const bill of ["B1", "B2"]) await waitingLine(page, "Pat Print").getByRole("checkbox", { name: bill }).check();
   await waitingLine(page, "Water").getByRole("checkbox", { name: "B5" }).check();
   await press(page, "Add completed lines to the book");
   await page.getByRole("heading", { name: "1 line is waiting" }).waitFor();
-  await answerAll(page);
+  await waitingLine(page, "Dora").getByLabel("Category").selectOption({ label: "Repairs" });
+  await waitingLine(page, "Dora").getByRole("button", { name: "None of these" }).click();
+  await page.getByText("1 line was added").waitFor();
 
   await command("repay", "7", "--from", "Bank", "--settles", "B4", "--ref", "P", "--date", "2025-11-03");
   await command("close-period", "2025-11-30");
@@ -418,16 +425,18 @@ test("a split above the approval limit offers its proposal, and is booked once t
   await choose(page, "Edit or split");
 
   const line = page.url();
-  const split = async () => {
+  const split = async (settles) => {
     await page.getByText("Another part", { exact: true }).first().click();
     for (const [i, amount, fund, category] of [[0, "1500", "General", "Repairs"], [1, "1000", "Roof", "Roofing"]]) {
       await page.locator(`#amount-${i}`).fill(amount);
+      await page.locator(`#what-${i}`).selectOption("payment");
+      await page.locator(`#settles-${i}`).fill(settles);
       await page.locator(`#fund-${i}`).selectOption(fund);
       await page.locator(`#category-${i}`).fill(category);
     }
     await press(page, "Add to the book");
   };
-  await split();
+  await split("");
   await looked(page, "split-refused");
   await choose(page, "Ask for approval");
   await fill(page, { "Paid to": "Oak Joinery" });
@@ -441,12 +450,12 @@ test("a split above the approval limit offers its proposal, and is booked once t
   await until("the approval has arrived", async () => (await node.run(["book", "check", "Hall"])).includes("is approved"));
 
   await page.goto(line);
-  await split();
+  await split(await page.locator("#candidates option").first().getAttribute("value"));
   await page.getByText("1 line was added").waitFor();
   assert.match(await node.run(["book", "balance", "Hall"]), /Roof.*4,?000\.00/);
 });
 
-test("a payout follows its gifts, and To do lets go of a guess and of an unused approval", async (t) => {
+test("a payout follows its gifts, and To do lets go of an unused approval", async (t) => {
   const { network, node, page } = await startNetwork(t, ["Relief", "Board"]);
   const board = network.nodes[1];
   const book = (command, ...args) => node.json("book", command, "Relief", ...args);
@@ -465,32 +474,23 @@ txn_3,2025-03-09 10:00:00,gbp,-492.10,0.00,-492.10,payout,STRIPE PAYOUT,
   for (const donor of ["Sara", "Bilal"]) await waitingLine(page, donor).getByLabel("Category").selectOption({ label: "Donations" });
   await waitingLine(page, "Sara").getByLabel("Fund").selectOption({ label: "Roof" });
   await waitingLine(page, "PAYOUT").getByLabel("Category").selectOption({ label: "To Bank" });
-  assert.equal(await waitingLine(page, "PAYOUT").getByLabel("Fund").locator(":checked").innerText(), "All funds");
   await looked(page, "register-all-funds");
   await press(page, "Add completed lines to the book");
   await page.getByText("In the book").first().waitFor();
   const { balances } = await book("balance");
   assert.equal(balances.find((cell) => cell.account === "Bank" && cell.fund === "Roof").balance, "295.30");
 
-  const [file, passphrase] = ["april.csv", "passphrase"].map((name) => path.join(network.home, name));
-  await writeFile(passphrase, "a well for every village", { mode: 0o600 });
-  await writeFile(file, "date,payee,description,amount\n2025-04-14,MARY ANN LEE,thanks,-61.00\n");
-  await book("bill", "61", "--fund", "General", "--date", "2025-04-01", "--with", "Ann Lee", "--passphrase-file", passphrase);
-  await book("import", file, "--account", "Bank", "--review", "--passphrase-file", passphrase);
   const { id } = await book("propose", "1500", "--type", "payment", "--from", "Bank", "--fund", "General");
   await until("the board has approved", () => board.json("book", "approve", "Relief", id));
   await until("the approval has arrived", async () => (await book("proposals")).state === "approved");
 
   await tab(page, "To do");
-  await page.getByRole("heading", { name: "Statement lines that were booked on a guess" }).waitFor();
-  await looked(page, "to-do-guess");
-  await press(page, "This is right");
   await choose(page, "Set this approval aside");
   await page.getByText("it stays valid in the ledger").waitFor();
   await looked(page, "set-aside");
   await write(page);
   await tab(page, "To do");
-  assert.doesNotMatch(await page.locator("main").innerText(), /on a guess|1,500\.00/);
+  assert.doesNotMatch(await page.locator("main").innerText(), /1,500\.00/);
 
   await tab(page, "Funds and accounts");
   await choose(page, "Close a period");

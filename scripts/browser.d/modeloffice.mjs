@@ -109,13 +109,9 @@ export class Office {
   }
 
   async restore() {
-    const hasKey = this.kind.secret && !this.kind.meeting;
-    const keyShare = (step) => this.node.run(["election", "trustee", step, this.printed, path.join(this.node.home, "share.json")]);
-    if (hasKey) await keyShare("save");
     await this.node.stop();
     await rm(this.node.data, { recursive: true });
     await this.node.run(["restore", path.join(this.node.home, "disk"), "--alone", "--passphrase-file", "-"], passphrase);
-    if (hasKey) await keyShare("restore");
     await this.start();
     await until("the restore is announced", async () => (await this.call("elections/list", {}))[0].gaps);
     if (!this.kind.meeting || !this.kind.secret) return;

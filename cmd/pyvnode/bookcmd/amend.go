@@ -90,6 +90,7 @@ that the approver gets the payee and invoices.`,
 	flags.StringVar(&purpose, "purpose", "", "corrected purpose, which stays public permanently")
 	flags.StringVar(&name, "name", "", "corrected name of the donor or recipient, for the vault; - asks for it, and an empty one removes it")
 	flags.StringVar(&n.Reason, "reason", "", "reason, which stays public permanently")
+	flags.StringVar(&n.SameAs, "same-as", "", "reference of the imported entry that the corrected one repeats, which cancels it; or none")
 	w.key.AddFlags(flags)
 	w.ActionFlags.AddFlags(flags)
 	return cmd
@@ -122,7 +123,11 @@ func correctInBook(ctx context.Context, a *cli.App, w *bookFlags, in treasury.Co
 		})
 	}
 
-	if in.Name == nil && (!w.canOpenVault(a) || !hasApprover(ctx, a, in.BookQuestion)) {
+	// The vault has the payee for an approver, and the names of the lines that the entry may repeat.
+	changesMoney := in.Changes.Amount+in.Changes.From+in.Changes.To+in.Changes.Date != ""
+	comparesNames := changesMoney && w.key.File+w.key.Passphrase.File != ""
+	usesNames := w.canOpenVault(a) && (comparesNames || hasApprover(ctx, a, in.BookQuestion))
+	if in.Name == nil && !usesNames {
 		return correct(nil)
 	}
 	return a.WithVault(ctx, &w.key, correct)

@@ -35,6 +35,17 @@ func newBookPrivate[Out cli.Report](a *cli.App, cmd *cobra.Command, ask func(con
 func newBookNaming[Out cli.Report](
 	a *cli.App, cmd *cobra.Command, named func(args []string) bool, ask func(context.Context, *treasury.Treasury, []string, problem.Progress) (Out, error),
 ) *cobra.Command {
+	return newBookReporting(a, cmd, named, withNames, ask)
+}
+
+// treasuryOpener calls do with a treasury, as [withNames] does.
+type treasuryOpener func(ctx context.Context, a *cli.App, s cli.Source, key *cli.KeySource, private bool, do func(*treasury.Treasury) error) error
+
+// newBookReporting is like [newBookNaming], with another way to open the treasury.
+func newBookReporting[Out cli.Report](
+	a *cli.App, cmd *cobra.Command, named func(args []string) bool, open treasuryOpener,
+	ask func(context.Context, *treasury.Treasury, []string, problem.Progress) (Out, error),
+) *cobra.Command {
 	var f cli.ReportFlags
 	var s cli.Source
 	var key cli.KeySource
@@ -43,7 +54,7 @@ func newBookNaming[Out cli.Report](
 			return err
 		}
 		f.Private = named(args)
-		return withNames(cmd.Context(), a, s, &key, f.Private, func(t *treasury.Treasury) error {
+		return open(cmd.Context(), a, s, &key, f.Private, func(t *treasury.Treasury) error {
 			p := a.ShowProgress()
 			defer p.Stop()
 			out, err := ask(cmd.Context(), t, args, p.Show)

@@ -16,7 +16,6 @@ import (
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
-	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
@@ -27,37 +26,28 @@ import (
 type statementFlags struct {
 	treasury.Importing
 	bank.Mapping
-	planEncoding string
-	key          cli.KeySource
-	file         string
-	plan         string          // plan file to read
-	to           cli.ReportFlags // plan file to write
-	columns      []string
-	own          []string
-	marked       []string
-	types        []string
-	dates        string
-	reverse      bool
-	inYear       bool
-
-	noGuesses bool
+	key     cli.KeySource
+	file    string
+	columns []string
+	own     []string
+	marked  []string
+	types   []string
+	dates   string
+	reverse bool
+	inYear  bool
 }
 
 func newBookImportCmd(a *cli.App) *cobra.Command {
-	s := statementFlags{to: cli.ReportFlags{Private: true}}
+	var s statementFlags
 	cmd := &cobra.Command{
 		Use:   "import BOOK FILE --account ACCOUNT",
 		Short: "Import a bank statement",
 		Long: `Books the lines of a bank statement in the format ` + bank.Formats + `. The book gets the amount
 and date; the bank's other details stay in this node's vault.
 
-Give --review. A line is then booked only by your answer, a rule or an exact match. The others wait, and the exit code
-is 4. Answer them in the console, or with "pyvnode book inbox --output FILE --no-guesses" and then --plan. In the plan,
-edit each line's type (` + strings.Join(model.LineKinds, ", ") + `),
-name, other account, fund, category and settled item. To split a line, copy its row and change the amounts.
-
-Without --review, other incoming money becomes gifts and other outgoing money payments, with a warning. That, and the
-plans that this command writes with --dry-run --output, are described in "pyvnode help older-imports".
+A line is booked only by a fact in the file, such as a row's type or ID, or by a rule that you have saved. The others
+wait, and the exit code is 4. Answer them in the console, or with "pyvnode book inbox". The exit code is 9 if the file
+or one of its rows cannot be read.
 
 Files may overlap, even with different wording: each movement at the bank is booked once. If the files cannot tell one
 payment from two, the inbox asks. Rerunning the command resumes an interrupted import.
@@ -75,8 +65,8 @@ The flags that you choose are saved for the account. Put your own profiles in
 
 --map names a column as one of: ` + bank.ColumnNames() + `. Ignored columns are never stored.
 --type gives a row type one of the kinds: ` + strings.Join(bank.Kinds, ", ") + `.`,
-		Example: `  pyvnode book import "Relief fund" december.csv --account Bank --review
-  pyvnode book import "Relief fund" december.csv --account Bank --review --map "Wert=amount" --dates day-first`,
+		Example: `  pyvnode book import "Relief fund" december.csv --account Bank
+  pyvnode book import "Relief fund" december.csv --account Bank --map "Wert=amount" --dates day-first`,
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -84,19 +74,10 @@ The flags that you choose are saved for the account. Put your own profiles in
 			if s.Account == "" {
 				return terminal.UsageError("--account is required", terminal.HelpHint(cmd))
 			}
-			if s.to.Output != "" && !s.DryRun {
-				return terminal.UsageError("--output writes a plan and requires --dry-run", "use --left for the mark of outgoing amounts")
-			}
-			if s.reverse && (s.plan != "" || s.to.Output != "") {
-				return terminal.UsageError("--reverse cannot be combined with --plan or --output", terminal.HelpHint(cmd))
-			}
-			if s.noGuesses && s.to.Output == "" {
-				return errNoGuessesAlone()
-			}
 			if s.inYear && !s.reverse {
 				return terminal.UsageError("--in-year requires --reverse", terminal.HelpHint(cmd))
 			}
-			if err := cli.CheckOneStdin(s.file, s.plan, s.key.Passphrase.File); err != nil {
+			if err := cli.CheckOneStdin(s.file, s.key.Passphrase.File); err != nil {
 				return err
 			}
 			s.Dates, s.Options = sheet.DateOrder(s.dates), flagOfStatement
@@ -115,29 +96,24 @@ The flags that you choose are saved for the account. Put your own profiles in
 			}
 			s.Profiles = filepath.Join(a.Config.Data(), bank.ProfilesDir)
 			s.Limit = sheet.CommandLimit
-			s.AcceptOutliers = true
 			return importStatement(cmd.Context(), a, &s)
 		},
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&s.Account, "account", "", "account in the book that the statement belongs to")
-	flags.StringVar(&s.Number, "number", "", "end of the account's number at the bank, or its name there, if the file has several")
-	flags.StringVar(&s.Fund, "fund", "", "fund for lines that settle no promise (default: the only one)")
+	flags.StringVar(&s.Number, "number", "", "end of the account's number at the bank, or its name or type there, if the file has several")
+	flags.StringVar(&s.Fund, "fund", "", "fund of the lines that name none (default: the only unrestricted one)")
 	flags.StringVar(&s.From, "from", "", "account that gifts come from (default: the only one that fits)")
 	flags.StringVar(&s.To, "to", "", "account that payments and fees go to (default: the only one that fits)")
 	flags.StringVar(&s.Category, "category", "", "category of payments")
 	flags.StringArrayVar(&s.Fees, "fee", nil, "words that mark the bank's own fees, if they are not detected; repeat for more")
 	flags.StringArrayVar(&s.own, "transfer", nil, "words that mark money to or from another account of yours, as WORDS=ACCOUNT; repeat for more")
-	flags.BoolVar(&s.Importing.Review, "review", false, "assume nothing: lines without a rule or an exact match wait in the inbox")
+	flags.BoolVar(new(bool), "review", false, "let the lines wait that no fact or rule decides, which is the default")
 	flags.BoolVar(&s.Opening, "opening", false, "if this is the account's earliest statement, take the opening balance from it, or move that back")
-	flags.BoolVar(&s.Alike, "alike", false, "also book lines that seem to be in the book already")
+	flags.BoolVar(&s.Alike, "alike", false, "say that no line is the same money as an entry or as a line of another statement")
 	flags.BoolVar(&s.reverse, "reverse", false, "undo this file's import: reverse its lines, and remove its waiting lines and rules")
 	flags.BoolVar(&s.inYear, "in-year", false, "with --reverse: date the reversal of a closed line in its financial year, which is the default")
 	flags.BoolVar(&s.DryRun, "dry-run", false, "write nothing; show how each line would be booked")
-	flags.StringVarP(&s.to.Output, "output", "o", "", "with --dry-run: write a plan to this file, with all of the bank's details")
-	flags.BoolVar(&s.noGuesses, "no-guesses", false, aboutNoGuesses)
-	flags.BoolVar(&s.to.Force, "force", false, "replace an existing plan")
-	flags.StringVar(&s.plan, "plan", "", "book only the lines in this plan, as specified there")
 	flags.StringArrayVar(&s.columns, "map", nil, "meaning of a column, as HEADING=COLUMN; without headings, give its number; repeat for more")
 	flags.StringVar(&s.Out, "left", "", "marker of outgoing amounts, if not detected: a word beside them, + if they are positive, or - if they are negative")
 	flags.StringArrayVar(&s.marked, "marked", nil, "whether lines with a status, currency or label moved money, as WORD=booked or WORD=skipped; repeat for more")
@@ -147,7 +123,6 @@ The flags that you choose are saved for the account. Put your own profiles in
 	flags.StringVar(&s.dates, "dates", "", "day-first or month-first, if the dates are ambiguous")
 	flags.StringVar(&s.Decimal, "decimal", "", "decimal mark, a comma or a point, if the amounts are ambiguous; or cents if 1250 means 12.50")
 	cli.AddEncodingFlag(flags, &s.Encoding, "the statement")
-	flags.StringVar(&s.planEncoding, "plan-encoding", "", "encoding of the plan, if it is not UTF-8; the names are those of --encoding")
 	s.key.AddFlags(flags)
 	terminal.AddSettings(flags, terminal.OfWriting)
 	return cmd
@@ -161,7 +136,7 @@ func flagOfStatement(o problem.Option, values ...string) string {
 	return cli.FlagOf(string(o), values...)
 }
 
-// importStatement opens the statement, the plan and the vault, loads the key that references are
+// importStatement opens the statement and the vault, loads the key that references are
 // derived from, and runs the import.
 func importStatement(ctx context.Context, a *cli.App, s *statementFlags) error {
 	if !vault.Exists(a.Config.Data()) { // check before prompting for a passphrase
@@ -172,11 +147,6 @@ func importStatement(ctx context.Context, a *cli.App, s *statementFlags) error {
 	if err != nil {
 		return err
 	}
-	if s.Answers, err = readPlan(a, s.plan, s.planEncoding, "plan-encoding"); err != nil {
-		return err
-	}
-	s.LeaveRest = s.plan != ""
-	s.ForPlan = s.plan != "" || s.to.Output != ""
 	return a.WithInput(s.file, func(in io.Reader) error {
 		return a.WithVault(ctx, &s.key, func(v *vault.Vault) error {
 			return writingBooks(ctx, a, &cli.ActionFlags{DryRun: s.DryRun}, func(b books.Books) error {
@@ -196,13 +166,6 @@ func takeStatement(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 	out, err := bookops.ImportStatement.Run(ctx, a.Caller().Showing(p.Show), t, bookops.StatementFile{Importing: s.Importing, File: in, Mapping: s.Mapping, Deriver: d})
 	p.Stop()
 	if out == nil {
-		return err
-	}
-	if s.to.Output != "" {
-		return writePlan(a, s, out, err)
-	}
-	// Report a usage error once, and not for every line.
-	if refused := new(problem.RefusedError); errors.As(err, &refused) && refused.Class == problem.ClassUsage {
 		return err
 	}
 	return errors.Join(a.PrintReport(&cli.ReportFlags{As: "text"}, out), err)
@@ -238,26 +201,4 @@ func reverseImport(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 		return a.Show(done, [2]string{"dry run", "nothing was written"}, [2]string{"would reverse", lines})
 	}
 	return a.Show(done, [2]string{"account", done.Account}, [2]string{"reversed", lines})
-}
-
-// writePlan writes the statement's lines, with any open questions, as a spreadsheet.
-func writePlan(a *cli.App, s *statementFlags, out *treasury.ImportedStatement, err error) error {
-	if len(out.Lines) > 0 && !out.Planned() { // no line is readable, so list the causes instead
-		return errors.Join(a.PrintReport(&cli.ReportFlags{As: "text"}, out), err)
-	}
-	handleGuesses(a, s.noGuesses, out.Lines)
-	if err := a.WriteFile(&s.to, out.Plan); err != nil {
-		return err
-	}
-	sum, unreadable := out.PlanSum(), out.Unreadable()
-	told := [][2]string{
-		{"dry run", "nothing was written into the book"},
-		{"proposed", problem.Plural(sum.Booked, "line", "lines")},
-		{"to answer", problem.Plural(sum.Wrong-len(unreadable), "line", "lines")},
-		{"in the book", problem.Plural(sum.Known, "line", "lines")},
-	}
-	for i := range unreadable {
-		told = append(told, [2]string{"unreadable", fmt.Sprintf("line %d: %s", unreadable[i].Line, unreadable[i].Why)})
-	}
-	return terminal.Pairs(a.Stdout, append(told, [2]string{"next", "change the plan in a spreadsheet, and import the same file with --plan"})...)
 }

@@ -27,18 +27,20 @@ func newBookInboxCmd(a *cli.App) *cobra.Command {
 		Long: `Lists incoming payments from other books, and gifts recorded by PyvServer clients. They affect no
 balance until you accept or adopt them, which is possible once enough cosigners have vouched for them.
 
-With --lines or the vault's key, it lists the waiting lines of bank statements instead. To answer them, write a plan
-with --output and --no-guesses, edit it in a spreadsheet, and book it with --plan. Each row is booked as written, or
-waits with a reason. Lines that a rule or an exact match now decides are booked with any answer, but a line for an
-approved payment needs its own answer.
+With --lines or the vault's key, it lists the waiting lines of bank statements instead, in groups that one answer can
+cover. --accept books a group by its suggestions, or as --what says. A line that may be the same money as an entry, a
+debt or an approval waits until --settles picks one of those, or says none.
 
-The list also has entries that may be booked twice or were booked on a guess, imported balances that the book does not
-reach, opening balances to add or correct, and entries that the bank dates in an earlier year. --accept confirms those.
+To answer lines one by one, write a plan with --output, edit it in a spreadsheet, and book it with --plan. Each row is
+booked as written, or waits with a reason. "pyvnode help statements" explains its columns.
 
-For plans with guesses, and for booking a group of lines with --accept, see "pyvnode help older-imports".`,
+The list also has rows that could not be read, entries that may be booked twice, imported balances that the book does
+not reach, opening balances to add or correct, and entries that the bank dates in an earlier year. --accept confirms or
+dismisses those.`,
 		Example: `  pyvnode book inbox "Relief fund"
   pyvnode book inbox "Relief fund" --lines
-  pyvnode book inbox "Relief fund" --output plan.csv --no-guesses
+  pyvnode book inbox "Relief fund" --accept 5f2c01ab --what gift --remember text
+  pyvnode book inbox "Relief fund" --output plan.csv
   pyvnode book inbox "Relief fund" --plan plan.csv`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 	}

@@ -17,6 +17,7 @@ import (
 	"pyvnode/node/base/text/paper"
 	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/identity"
 )
 
 func newBookRulesCmd(a *cli.App) *cobra.Command {
@@ -26,16 +27,18 @@ func newBookRulesCmd(a *cli.App) *cobra.Command {
 		Use:   "rules BOOK",
 		Short: "Show or change the rules for bank statement lines",
 		Long: `Shows the rules that book statement lines, in the order in which they are tried: yours, the starter rules,
-and last those for every line. The first match with a "what" decides; one without only adds details.
+and last those for every line. The first match with a "what" decides; one without only adds details. A starter
+rule that looks for words only suggests, and so does one from a plan. Clear its origin to let it book lines.
 
 To change them, write the table with --as csv --output, edit it in a spreadsheet, and load it with --read, which
-replaces all rules. With --dry-run, it only counts the waiting lines that each rule matches. The conditions are:
+replaces all rules, and books the waiting lines that they decide. With --dry-run, it only counts the waiting lines that each rule matches. The conditions are:
 
   says       the whole name, or else text; *words* that the line contains; or * for every line
   way        in, out or both
   field      what "says" tests instead: ` + strings.Join(classify.RuleFields, ", ") + `
   statement  the account that the statement belongs to
   kind       the row's kind, such as fee or refund
+  name       with the field wording, which ignores numbers and months: the name that the line must also have
 
 Rules contain names, so they are stored in the vault.`,
 		Example: `  pyvnode book rules "Relief fund" --as csv --output rules.csv
@@ -64,12 +67,33 @@ Rules contain names, so they are stored in the vault.`,
 		}
 		edit.BookQuestion = q
 		edit.DryRun = dryRun
-		return bookops.EditRules.Run(ctx, a.Caller().Showing(p), t, edit)
+		return editRules(ctx, a, t, edit, p)
 	}
-	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (rulesReport, error) {
+	open := func(ctx context.Context, a *cli.App, s cli.Source, key *cli.KeySource, private bool, do func(*treasury.Treasury) error) error {
+		if table == "" || dryRun || s.In != "" || !vault.Exists(a.Config.Data()) {
+			return withNames(ctx, a, s, key, private, do)
+		}
+		return a.WithVault(ctx, key, func(v *vault.Vault) error {
+			return writingBooks(ctx, a, new(cli.ActionFlags), func(b books.Books) error { return do(&treasury.Treasury{Books: b, Vault: v}) })
+		})
+	}
+	always := func([]string) bool { return true }
+	return newBookReporting(a, cmd, always, open, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (rulesReport, error) {
 		rules, err := load(ctx, t, args, p)
 		return rulesReport{rules, cmd.Flag("as").Value.String() == "text"}, err
 	})
+}
+
+// editRules saves or tries some rules. Saving them also books the waiting lines that they decide.
+func editRules(ctx context.Context, a *cli.App, t *treasury.Treasury, edit treasury.RuleEdit, p problem.Progress) (*classify.Rules, error) {
+	if !edit.DryRun {
+		d, err := identity.Deriver(a.Config.Data())
+		if err != nil {
+			return nil, err
+		}
+		edit.Deriver = &d
+	}
+	return bookops.EditRules.Run(ctx, a.Caller().Showing(p), t, edit)
 }
 
 // rulesReport prints rules as a list on a terminal, for which their table is too wide.

@@ -68,6 +68,8 @@ func transactionFields(t *books.NewTransaction) map[string]transactionField {
 	}
 }
 
+const aboutSameAs = "reference of the imported entry that this repeats or of the debt that it pays, or none"
+
 func newTransactionCmd(a *cli.App, c *transactionCmd) *cobra.Command {
 	var w bookFlags
 	var bookedAs string
@@ -84,6 +86,9 @@ func newTransactionCmd(a *cli.App, c *transactionCmd) *cobra.Command {
 		} else {
 			w.addPerson(cmd, name)
 		}
+	}
+	if !c.proposes && c.preset.Type != string(book.Correction) {
+		cmd.Flags().StringVar(&t.SameAs, "same-as", "", aboutSameAs)
 	}
 	names, _ := argumentsOf(c.use)
 	return newBookWriting(a, cmd, &w, func(args []string) books.BookAct {

@@ -159,6 +159,7 @@ var commands = map[problem.Task]string{
 	problem.Repay:            "book repay BOOK AMOUNT --to ACCOUNT",
 	problem.ShowBalance:      "book balance BOOK",
 	problem.ShowInbox:        "book inbox BOOK",
+	problem.ShowWaitingLines: "book inbox BOOK --lines",
 	problem.ShowOwed:         "book report BOOK owed",
 	problem.ShowTransactions: "book statement BOOK ACCOUNT",
 	problem.UpgradeBook:      "book upgrade BOOK",

@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"pyvnode/node/nodetest"
 )
 
 // TestBookLeaksNothing books gifts of a planted donor, by hand and from a bank's statement, and a payment
@@ -56,10 +58,13 @@ func TestBookLeaksNothing(t *testing.T) {
 	take := func(code int, text string, more ...string) {
 		s.run(false, code, text, append([]string{"book", "import", "Relief", "-", "--account", "Cash", "--key-file", key}, more...)...)
 	}
-	take(0, statement, "--dry-run")
+	take(4, statement, "--dry-run")
+	take(4, statement)
+	rules := filepath.Join(t.TempDir(), "rules.csv")
+	nodetest.Must(t, os.WriteFile(rules, []byte("says,way,what\n*,in,gift\n*,out,payment\n"), 0o600))
+	s.run(false, 0, "", "book", "rules", "Relief", "--read", rules, "--key-file", key)
 	take(0, statement)
-	take(0, statement)
-	take(4, statement+"2026-12-03,Plantagenet,Zephyrine,Plantagenet\n")
+	take(9, statement+"2026-12-03,Plantagenet,Zephyrine,Plantagenet\n")
 	take(4, statement+"2026-12-03,Plantagenet,Zephyrine,-90000.00\n")
 	s.run(false, 3, "Zephyrine@planted\n", "book", "donor", "Relief", "-", "--key-file", key)
 	if shown := s.run(true, 0, name, "book", "donor", "Relief", "-", "--key-file", key); len(leaks([]byte(shown))) < 2 {

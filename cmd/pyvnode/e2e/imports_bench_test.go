@@ -31,18 +31,24 @@ func BenchmarkImports(b *testing.B) {
 		"book account Relief Gifts --class income --asset EUR/2",
 	}
 	load := []string{"book", "import", "Relief", statement, "--account", "Bank"}
-	review := slices.Concat(load, []string{"--review"})
-	b.Run("statement", func(b *testing.B) { benchmarkImport(b, "pyvnode", relief, fmt.Sprintf("%d booked", rows), load...) })
+	ruled := append(slices.Clip(relief), "book rules Relief --key-file key --read "+writeRows(b, 1, "says,way,what", func(int) string { return "*,in,gift" }))
+	booked := fmt.Sprintf("%d booked", rows)
+	b.Run("statement", func(b *testing.B) { benchmarkImport(b, "pyvnode", ruled, booked, load...) })
 	release := os.Getenv("PYVNODE_RELEASE")
 	if release != "" {
-		b.Run("statement-release", func(b *testing.B) { benchmarkImport(b, release, relief, fmt.Sprintf("%d booked", rows), load...) })
+		b.Run("statement-release", func(b *testing.B) { benchmarkImport(b, release, ruled, booked, load...) })
 	}
-	b.Run("review", func(b *testing.B) {
-		benchmarkImport(b, "pyvnode", relief, fmt.Sprintf("%d to answer", rows), review...)
-	})
+
+	// Without a rule, the lines wait. The flag tells benchmarkImport so.
+	review := slices.Concat(load, []string{"--review"})
+	waiting := fmt.Sprintf("%d to answer", rows)
+	b.Run("review", func(b *testing.B) { benchmarkImport(b, "pyvnode", relief, waiting, review...) })
+	if release != "" {
+		b.Run("review-release", func(b *testing.B) { benchmarkImport(b, release, relief, waiting, review...) })
+	}
 	b.Run("inbox", func(b *testing.B) {
-		setup := slices.Concat(relief, []string{strings.Join(review, " ") + " --key-file key", "book inbox Relief --output plan.csv --key-file key"})
-		benchmarkImport(b, "pyvnode", setup, fmt.Sprintf("%d booked", rows), "book", "inbox", "Relief", "--plan", "plan.csv")
+		setup := append(slices.Clip(relief), strings.Join(review, " ")+" --key-file key")
+		benchmarkImport(b, "pyvnode", setup, fmt.Sprintf("%d waiting lines", rows), strings.Fields(ruled[len(relief)])...)
 	})
 	roll := func(b *testing.B, program string) {
 		file := writeRows(b, rows, "Name,Number,Email,Street,City", func(i int) string {

@@ -200,14 +200,22 @@ func exits(ts *testscript.TestScript, _ bool, args []string) {
 }
 
 // field NAME KEY sets an environment variable to a member of the first line of JSON on standard
-// output.
+// output. KEY can be a path with slashes, in which a list stands for its first item.
 func field(ts *testscript.TestScript, _ bool, args []string) {
 	line, _, _ := strings.Cut(ts.ReadFile("stdout"), "\n")
 	var object map[string]any
 	ts.Check(json.Unmarshal([]byte(line), &object))
-	value, ok := object[args[1]]
-	if !ok {
-		ts.Fatalf("no %q in %s", args[1], line)
+
+	var value any = object
+	for key := range strings.SplitSeq(args[1], "/") {
+		if list, isList := value.([]any); isList && len(list) > 0 {
+			value = list[0]
+		}
+		members, _ := value.(map[string]any) // Anything else has no members.
+		var ok bool
+		if value, ok = members[key]; !ok {
+			ts.Fatalf("no %q in %s", args[1], line)
+		}
 	}
 	ts.Setenv(args[0], fmt.Sprint(value))
 }

@@ -3,13 +3,20 @@
 package simulation
 
 import (
+	"bytes"
+	"encoding/csv"
 	"fmt"
+	"os"
+	"slices"
 	"strings"
 )
 
 type inboxGroup struct {
 	Group string
-	Lines []struct{ Amount string }
+	Lines []struct {
+		Amount string
+		MayBe  []struct{ Ref string } `json:"may_be"`
+	}
 }
 
 func (m *machine) inbox() []inboxGroup {
@@ -33,11 +40,49 @@ func (m *machine) observeInbox(got facts) {
 	}
 }
 
+// importAnswered imports a statement, and answers its waiting lines of some amounts in a plan. Each is its
+// closest candidate, or else a gift or a payment.
+func (w *world) importAnswered(file, account string, amounts []string, flags ...string) {
+	_, err := w.office.try(append([]string{"book", "import", book, file, "--account", account, "--key-file", "vault.key"}, flags...)...)
+	if !hasReason(err, "wrong-lines") {
+		check(err)
+		return
+	}
+
+	w.office.unlocked("book", "inbox", book, "--output", "plan.csv", "--force")
+	text, err := os.ReadFile(w.path("plan.csv"))
+	check(err)
+	rows, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(text, []byte("\ufeff")))).ReadAll()
+	check(err)
+
+	answered := rows[:1:1]
+	for _, row := range rows[1:] {
+		cell := func(heading string) *string { return &row[slices.Index(rows[0], heading)] }
+		switch {
+		case *cell("statement") != account || !slices.Contains(amounts, *cell("amount")):
+			continue
+		case *cell("may be") != "":
+			*cell("settles"), _, _ = strings.Cut(*cell("may be"), " ")
+		case strings.HasPrefix(*cell("amount"), "-"):
+			*cell("what") = "payment"
+		default:
+			*cell("what") = "gift"
+		}
+		answered = append(answered, row)
+	}
+	var plan strings.Builder
+	check(csv.NewWriter(&plan).WriteAll(answered))
+	w.office.unlocked("book", "inbox", book, "--plan", w.write("plan.csv", plan.String()))
+}
+
+// byClearedDate are the flags for the statements of Bank.
+var byClearedDate = []string{"--map", "Cleared=date", "--map", "Date=ignore"}
+
 // review imports a statement with a new line and those that already wait.
 func (w *world) review([]string) {
 	id := w.newGiftID()
 	file := w.statement(append(w.facts.ids(kindWaiting), id)...)
-	_, err := w.office.try("book", "import", book, file, "--account", "Bank", "--review", "--key-file", "vault.key",
+	_, err := w.office.try("book", "import", book, file, "--account", "Bank", "--key-file", "vault.key",
 		"--map", "Cleared=date", "--map", "Date=ignore")
 	require(hasReason(err, "wrong-lines"), "the line does not wait: %v", err)
 	w.reviewed = true
@@ -50,7 +95,7 @@ func (w *world) accept([]string) {
 		w.review(nil)
 	}
 	waiting := w.facts.ids(kindWaiting)
-	w.office.unlocked("book", "inbox", book, "--accept", w.office.inbox()[0].Group, "--always", donorOf(waiting[0]))
+	w.office.unlocked("book", "inbox", book, "--accept", w.office.inbox()[0].Group, "--what", "gift", "--always", donorOf(waiting[0]))
 	w.set(fact{kindRule, donorOf(waiting[0])}, "yes")
 	for _, id := range waiting {
 		w.imported[id] = true
@@ -68,12 +113,12 @@ func (w *world) clearLate([]string) {
 	w.completeGift(id)
 
 	file := w.write("late.csv", fmt.Sprintf("Date,Cleared,Name,Description,Amount\n2025-02-01,%s,%s,gift,%s\n", cleared, donorOf(id), id))
-	w.office.unlocked("book", "import", book, file, "--account", "Bank", "--map", "Cleared=date", "--map", "Date=ignore")
+	w.importAnswered(file, "Bank", []string{id}, byClearedDate...)
 	w.office.unlocked("book", "amend", book, "G"+id, "--purpose", "by cheque")
 	w.set(fact{kindCleared, id}, cleared)
 }
 
-// overlap imports a waiting line again in other words, and accepts the first suggestion. The line must
+// overlap imports a waiting line again in other words, and says that both are the same. The line must
 // still exist only once.
 func (w *world) overlap([]string) {
 	if len(w.facts.ids(kindWaiting)) == 0 {
@@ -81,10 +126,12 @@ func (w *world) overlap([]string) {
 	}
 	row := fmt.Sprintf("2025-02-01,%s,,credit %d,%s\n", giftDate, w.next(), w.facts.ids(kindWaiting)[0])
 	file := w.write("overlap.csv", "Date,Cleared,Name,Description,Amount\n"+row)
-	_, err := w.office.try("book", "import", book, file, "--account", "Bank", "--review", "--key-file", "vault.key",
+	_, err := w.office.try("book", "import", book, file, "--account", "Bank", "--key-file", "vault.key",
 		"--map", "Cleared=date", "--map", "Date=ignore")
 	require(hasReason(err, "wrong-lines"), "the line does not wait: %v", err)
-	w.office.unlocked("book", "inbox", book, "--accept", w.office.inbox()[0].Group)
+	if g := w.office.inbox()[0]; len(g.Lines[0].MayBe) > 0 {
+		w.office.unlocked("book", "inbox", book, "--accept", g.Group, "--settles", g.Lines[0].MayBe[0].Ref)
+	}
 }
 
 // importBalance imports a gift from a statement whose closing balance the book does not reach.
@@ -93,7 +140,7 @@ func (w *world) importBalance([]string) {
 	id := w.newGiftID()
 	row := fmt.Sprintf("2025-02-01,%s,%s,gift,%s,%s\n", giftDate, donorOf(id), id, balance)
 	file := w.write("balance.csv", "Date,Cleared,Name,Description,Amount,Balance\n"+row)
-	w.office.unlocked("book", "import", book, file, "--account", "Bank", "--map", "Cleared=date", "--map", "Date=ignore")
+	w.importAnswered(file, "Bank", []string{id}, byClearedDate...)
 
 	w.hasBalances = true
 	w.imported[id] = true

@@ -19,23 +19,13 @@ func (w *world) reconcile(args []string) {
 	name := fmt.Sprintf("Savings%03d", w.next())
 	ref := "P" + name
 	pay := func(date string) {
-		w.office.unlocked("book", "pay", book, "300.00", "--from", name, "--date", date, "--ref", ref, "--recipient", "Elm Hall")
+		w.office.unlocked("book", "pay", book, "300.00", "--from", name, "--date", date, "--ref", ref, "--recipient", "Elm Hall", "--same-as", "none")
 	}
 	importStatement := func(kind, description string) {
 		rows := "2025-11-20,SO,WATER BOARD,-30.00,1030.00\n" +
 			fmt.Sprintf("2025-12-30,%s,%s,-300.00,730.00\n", kind, description)
 		file := w.write("savings.csv", "Date,Type,Description,Amount,Balance\n"+rows)
-		_, err := w.office.try("book", "import", book, file, "--account", name, "--opening", "--key-file", "vault.key")
-		if !hasReason(err, "wrong-lines") {
-			check(err)
-			return
-		}
-
-		for _, g := range w.office.inbox() { // the treasurer accepts the suggestion for the payment
-			if g.Lines[0].Amount == "-300.00" {
-				w.office.unlocked("book", "inbox", book, "--accept", g.Group)
-			}
-		}
+		w.importAnswered(file, name, []string{"-30.00", "-300.00"}, "--opening")
 	}
 	w.office.run("book", "account", book, name, "--class", "holding", "--asset", "GBP/2")
 
@@ -44,7 +34,7 @@ func (w *world) reconcile(args []string) {
 	case "exact":
 		pay("2025-12-30")
 		importStatement("DD", "ELM HALL")
-	case "cheque": // it clears after more days than other payments may take
+	case "cheque": // it clears weeks later
 		pay("2025-12-14")
 		importStatement("CHQ", "000104")
 	case "next-year":

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"filippo.io/age"
+	"pyvnode/node/core/backup"
 
 	"pyvnode/node/base/settings"
 )
@@ -82,7 +82,7 @@ func (w *world) importRefund([]string) {
 }
 
 func (w *world) importGift(id string) {
-	w.office.unlocked("book", "import", book, w.statement(id), "--account", "Bank", "--map", "Cleared=date", "--map", "Date=ignore")
+	w.importAnswered(w.statement(id), "Bank", []string{id, "-1.00"}, byClearedDate...)
 	w.imported[id] = true
 	w.set(fact{kindGift, id}, giftDate)
 	w.set(fact{kindDonor, id}, donorOf(id))
@@ -265,7 +265,7 @@ func (w *world) choose(name, value string) {
 
 // chooseSetting adds a second key for backups, or replaces it.
 func (w *world) chooseSetting([]string) {
-	second := must(age.GenerateX25519Identity())
+	second := must(backup.NewIdentity())
 	w.choose(settings.BackupRecipients, w.backupKey.Recipient().String()+","+second.Recipient().String())
 }
 

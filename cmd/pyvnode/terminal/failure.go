@@ -18,6 +18,7 @@ const (
 	ExitUnreachable = 6
 	ExitDenied      = 7
 	ExitPending     = 8 // stored, but not confirmed in time
+	ExitUnread      = 9 // a bank statement, or a row of it, was not read
 )
 
 var exitMeanings = [...]string{
@@ -30,6 +31,7 @@ var exitMeanings = [...]string{
 	ExitUnreachable: "unreachable: no node runs on the data directory, a peer does not answer, or a check could not be completed",
 	ExitDenied:      "denied: directory locked, key missing or readable by others, not a party, private kind, no node to write through",
 	ExitPending:     "pending: the record is stored, but the cosigners did not vouch for it in time (`put --wait`)",
+	ExitUnread:      "not read: a bank statement, or one of its rows, cannot be read (`book import`)",
 }
 
 // ExitCodes returns a description of each exit code, indexed by code.
@@ -60,6 +62,7 @@ var exitCodes = map[problem.Class]int{
 	problem.ClassUnreachable: ExitUnreachable,
 	problem.ClassDenied:      ExitDenied,
 	problem.ClassPending:     ExitPending,
+	problem.ClassUnread:      ExitUnread,
 }
 
 // FailureOf converts a problem to a Failure.

@@ -294,7 +294,6 @@ func (v *bookView) warn(plan *BookActed, body any) {
 		return
 	}
 	plan.Ref, plan.Warnings = t.Ref, append(plan.Warnings, v.privacyWarnings(t)...)
-	plan.Warnings = append(plan.Warnings, v.duplicateWarnings(t)...)
 	if !v.inBatch { // these checks read the whole book, which is too slow for a batch
 		plan.Warnings = append(plan.Warnings, v.earlierEntryWarnings(t)...)
 		plan.Warnings = append(plan.Warnings, v.keptFactWarnings(t)...)

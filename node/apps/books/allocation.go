@@ -236,7 +236,7 @@ func ChooseDebt(open []ReportLine, class book.Class, payee string, day book.Date
 		open[i].Who = Creditor(&open[i])
 	}
 	mayBePayees := func(o ReportLine) bool { return !DifferentPayees(o.Who, payee) || ShareWord(o.Who, payee) }
-	if class != book.Payable && len(payeeWords(payee)) > 0 && !slices.ContainsFunc(open, mayBePayees) {
+	if class != book.Payable && len(PayeeWords(payee)) > 0 && !slices.ContainsFunc(open, mayBePayees) {
 		return NoDebt
 	}
 

@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
@@ -39,9 +40,12 @@ func (n *network) importPayment() *treasury.ImportedStatement {
 	tr := treasurytest.New(n.t)
 	tr.Books = n.books["alice"]
 
-	in := treasury.Importing{BookQuestion: books.BookQuestion{Book: "Relief"}, Account: "Bank", Review: true}
-	file := strings.NewReader("date,payee,description,amount\n2026-02-01,Land Lord,rent,-90\n")
-	imported, err := tr.Import(n.t.Context(), in, file, bank.Mapping{Out: "-"}, &deriver, nil)
+	in := treasury.Importing{BookQuestion: books.BookQuestion{Book: "Relief"}, Account: "Bank"}
+	const file = "date,payee,description,amount\n2026-02-01,Land Lord,rent,-90\n"
+	waiting, _ := tr.Import(n.t.Context(), in, strings.NewReader(file), bank.Mapping{Out: "-"}, &deriver, nil) // The line waits.
+	line := waiting.Lines[0]
+	in.Answers = map[string]model.Answer{line.BankRef: {Who: line.Answer.Who, Settles: line.Candidates[0].Ref, Seen: line.Seen()}}
+	imported, err := tr.Import(n.t.Context(), in, strings.NewReader(file), bank.Mapping{Out: "-"}, &deriver, nil)
 	nodetest.Must(n.t, err)
 	return imported
 }

@@ -1,7 +1,6 @@
 package books_test
 
 import (
-	"bytes"
 	"slices"
 	"strings"
 	"testing"
@@ -9,9 +8,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
-	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
-	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -63,15 +60,15 @@ func (b *builderBook) approveSpending(payee, amount string) {
 }
 
 // importLine imports a payment to the builder.
-func (b *builderBook) importLine(date, amount string, review bool) model.ImportedLine {
+func (b *builderBook) importLine(date, amount string) model.ImportedLine {
 	b.t.Helper()
-	return b.importRow(date+",Best Builders,invoices,-"+amount, review)
+	return b.importRow(date + ",Best Builders,invoices,-" + amount)
 }
 
 // importRow imports a row with a date, a payee, a description and an amount.
-func (b *builderBook) importRow(row string, review bool) model.ImportedLine {
+func (b *builderBook) importRow(row string) model.ImportedLine {
 	b.t.Helper()
-	in := treasury.Importing{BookQuestion: reliefBook, Account: "Bank", Review: review}
+	in := treasury.Importing{BookQuestion: reliefBook, Account: "Bank"}
 	file := strings.NewReader("date,payee,description,amount\n" + row + "\n")
 	out, err := b.treasury.Import(b.t.Context(), in, file, bank.Mapping{Out: "-"}, &b.deriver, nil)
 	if out == nil {
@@ -85,25 +82,6 @@ func (b *builderBook) decide(d treasury.Decisions) error {
 	d.Deriver = &b.deriver
 	_, err := b.treasury.Decide(b.t.Context(), d, nil)
 	return err
-}
-
-func (b *builderBook) bookUneditedPlan() error {
-	b.t.Helper()
-	inbox, err := b.treasury.ListInbox(b.t.Context(), reliefBook, nil)
-	nodetest.Must(b.t, err)
-	var plan bytes.Buffer
-	nodetest.Must(b.t, inbox.Plan(&plan))
-	answers, err := treasury.ReadPlan(sheet.File{Reader: &plan})
-	nodetest.Must(b.t, err)
-	return b.decide(treasury.Decisions{Plan: answers})
-}
-
-// acceptGroup accepts the inbox's first group, as "book inbox --accept" does.
-func (b *builderBook) acceptGroup() error {
-	b.t.Helper()
-	inbox, err := b.treasury.ListInbox(b.t.Context(), reliefBook, nil)
-	nodetest.Must(b.t, err)
-	return b.decide(treasury.Decisions{Accept: []string{inbox.Groups[0].ID}})
 }
 
 // spending returns the balance of the book's spending account.
@@ -122,16 +100,25 @@ func (b *builderBook) expectSpending(want string) {
 	}
 }
 
-// answerRow answers the register's only waiting row.
-func (b *builderBook) answerRow(answer treasury.RowAnswer) error {
+// waiting returns the line with a reference as the inbox shows it now, or else the first line.
+func (b *builderBook) waiting(ref string) *model.ImportedLine {
 	b.t.Helper()
 	r, err := b.treasury.ReadRegister(b.t.Context(), treasury.RegisterQuestion{BookQuestion: reliefBook})
 	nodetest.Must(b.t, err)
-	if len(r.Waiting) != 1 {
-		b.t.Fatalf("%d lines wait, want 1", len(r.Waiting))
-	}
-	answer.Seen = r.Waiting[0].Seen
-	return b.decide(treasury.Decisions{Rows: map[string]treasury.RowAnswer{r.Waiting[0].BankRef: answer}})
+	at := slices.IndexFunc(r.Waiting, func(row *treasury.WaitingRow) bool { return row.BankRef == ref })
+	return r.Waiting[max(at, 0)].ImportedLine
+}
+
+// settle answers the first waiting line with what it settles.
+func (b *builderBook) settle(refs string) error {
+	b.t.Helper()
+	return b.answer(*b.waiting(""), model.Answer{Settles: refs})
+}
+
+// settleClosest answers the first waiting line with its closest candidate.
+func (b *builderBook) settleClosest() error {
+	b.t.Helper()
+	return b.settle(b.waiting("").Candidates[0].Ref)
 }
 
 // expect checks the number of open bills and of unused proposals, and that the book has no breach.
@@ -149,21 +136,16 @@ func (b *builderBook) expect(bills, proposals int) {
 
 func TestApprovalOfTheWholeSettlesSeveralBills(t *testing.T) {
 	t.Parallel()
-	for name, confirm := range map[string]func(*builderBook) error{
-		"plan":     (*builderBook).bookUneditedPlan,
-		"accepted": func(b *builderBook) error { return b.answerRow(treasury.RowAnswer{Accept: true}) },
-		"ticked":   func(b *builderBook) error { return b.answerRow(treasury.RowAnswer{Debts: "B50\nB45"}) },
-	} {
+	for name, cells := range map[string]string{"full name": "Best Builders,invoices", "cheque": ",CHQ 1002"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			b := newBuilderBook(t)
-			b.importLine("2026-02-01", "95", true)
-			if err := confirm(b); err == nil || !strings.Contains(err.Error(), "approval limit") {
-				t.Fatalf("without an approval: %v", err)
-			}
-
 			b.approveSpending("Best Builders", "95")
-			nodetest.Must(t, confirm(b))
+			if line := b.importRow("2026-02-01," + cells + ",-95"); len(line.Candidates) != 3 || line.Suggestion != nil {
+				t.Fatalf("the approval hides the bills: %+v", line)
+			}
+			nodetest.Must(t, b.settle("B50,B45"))
+			b.expectSpending("95.00")
 			b.expect(0, 0)
 		})
 	}
@@ -173,83 +155,21 @@ func TestApprovalForAnotherPayeeSettlesNoBills(t *testing.T) {
 	t.Parallel()
 	b := newBuilderBook(t)
 	b.approveSpending("Land Lord", "95")
-	b.importLine("2026-02-01", "95", true)
-	if err := b.bookUneditedPlan(); err == nil {
-		t.Error("the unedited plan books the line")
+	b.importLine("2026-02-01", "95")
+	if err := b.settle("B50,B45"); err == nil || !strings.Contains(err.Error(), "approval limit") {
+		t.Errorf("without an approval of its own: %v", err)
 	}
 	b.expect(2, 1)
 }
 
-func TestApprovalDoesNotHideOpenBills(t *testing.T) {
+func TestApprovedChequeCanBeNewSpending(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct {
-		amount string
-		review bool
-		waits  bool
-	}{
-		"their sum, in a review":     {"95", true, true},
-		"their sum, in a script":     {"95", false, true},
-		"a part, in a review":        {"90", true, true},
-		"a part, in a script":        {"90", false, false},
-		"more than all, in a review": {"99", true, false},
-		"more than all, in a script": {"99", false, false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			b := newBuilderBook(t)
-			b.approveSpending("Best Builders", c.amount)
-
-			line := b.importLine("2026-02-01", c.amount, c.review)
-			if waits := len(line.Debts) == 2; waits != c.waits {
-				t.Fatalf("the line is %+v", line)
-			}
-			if c.waits { // The line pays none of the bills, so it is the approved spending.
-				nodetest.Must(t, b.answerRow(treasury.RowAnswer{Reject: true}))
-				nodetest.Must(t, b.answerRow(treasury.RowAnswer{Accept: true}))
-			} else if !strings.Contains(line.Remark, "open debts") {
-				t.Errorf("the remark is %q", line.Remark)
-			}
-			b.expect(2, 0)
-		})
-	}
-}
-
-func TestApprovalNamesThePayeeOfItsLine(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long test")
-	}
-	t.Parallel()
-	names := map[string]string{
-		"full name": "Best Builders,invoices",
-		"shortened": "B BUILDERS,invoices",
-		"cheque":    ",CHQ 1002",
-		"in a text": ",FPO BEST BUIL 1002",
-	}
-	answers := map[string]struct {
-		review  bool
-		confirm func(*builderBook) error
-	}{
-		"register":     {true, func(b *builderBook) error { return b.answerRow(treasury.RowAnswer{Accept: true}) }},
-		"plan":         {true, (*builderBook).bookUneditedPlan},
-		"accept":       {true, (*builderBook).acceptGroup},
-		"plain import": {false, (*builderBook).acceptGroup},
-	}
-	for name, cells := range names {
-		for way, answer := range answers {
-			t.Run(name+", "+way, func(t *testing.T) {
-				t.Parallel()
-				b := newBuilderBook(t)
-				b.approveSpending("Best Builders", "95")
-				if line := b.importRow("2026-02-01,"+cells+",-95", answer.review); line.State != model.LineWrong {
-					t.Fatalf("the line does not wait: %+v", line)
-				}
-
-				nodetest.Must(t, answer.confirm(b))
-				b.expectSpending("95.00")
-				b.expect(0, 0)
-			})
-		}
-	}
+	b := newBuilderBook(t)
+	b.approveSpending("Best Builders", "99")
+	b.importRow("2026-02-01,,CHQ 1002,-99")
+	nodetest.Must(t, b.settle(b.check("alice").Proposed[0].ID.String()[:8]))
+	b.expectSpending("194.00")
+	b.expect(2, 0)
 }
 
 func TestShortenedNameIsOfferedItsDebts(t *testing.T) {
@@ -258,7 +178,6 @@ func TestShortenedNameIsOfferedItsDebts(t *testing.T) {
 		"HAMPSHIRE ROOFING SE,inv":               1,
 		"Hampshire Roofing Services Limited,inv": 1,
 		",FPO HAMPSHIRE ROOFING SE 1002":         1,
-		"HAMPSHIRE ROOF,inv":                     0,
 		"Hampshire Bakers,inv":                   0,
 	} {
 		t.Run(cells, func(t *testing.T) {
@@ -267,90 +186,10 @@ func TestShortenedNameIsOfferedItsDebts(t *testing.T) {
 			bill := &books.NewTransaction{Debt: books.DebtBill, Date: "2026-01-11", Amount: "30"}
 			b.actFor("The Hampshire Roofing Services Ltd", books.BookAct{Post: bill})
 
-			line := b.importRow("2026-02-01,"+cells+",-20", true)
-			if line.State != model.LineWrong || len(line.Debts) != offered {
+			line := b.importRow("2026-02-01," + cells + ",-20")
+			if line.State != model.LineWrong || len(line.Candidates) != offered {
 				t.Errorf("the line is %+v, want %d debts", line, offered)
 			}
-		})
-	}
-}
-
-// A name that only resembles a debt's never settles that debt without a person's choice.
-func TestSimilarNameSettlesNoDebt(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long test")
-	}
-	t.Parallel()
-	const (
-		firm    = "Hampshire Roofing Services"
-		cutName = "HAMPSHIRE ROOFING SE"
-	)
-	for name, c := range map[string]struct {
-		creditor, payee, amount string // The creditor has bills of 60 and 30.
-		approved                string // the payee of an approval of that amount
-		hasRule, review         bool
-		offered                 int
-		warns, planWaits        bool
-	}{
-		"complete name":            {creditor: "Christine Smithson", payee: "Christine Smith", amount: "30"},
-		"complete name, review":    {creditor: "David Williamson", payee: "David Williams", amount: "20", review: true},
-		"complete name, rule":      {creditor: "David Williamson", payee: "David Williams", amount: "20", review: true, hasRule: true},
-		"complete name, approved":  {creditor: "Christine Smithson", payee: "Christine Smith", amount: "90", approved: "Christine Smith"},
-		"cut off":                  {creditor: firm, payee: cutName, amount: "30", warns: true},
-		"cut off, review":          {creditor: firm, payee: cutName, amount: "30", review: true, offered: 2, planWaits: true},
-		"cut off, another amount":  {creditor: firm, payee: cutName, amount: "20", review: true, offered: 2},
-		"cut off, rule":            {creditor: firm, payee: cutName, amount: "20", review: true, hasRule: true, warns: true},
-		"cut off, rule for a bill": {creditor: firm, payee: cutName, amount: "30", review: true, hasRule: true, offered: 2},
-		"cut off, approved":        {creditor: firm, payee: cutName, amount: "99", approved: cutName, review: true, warns: true},
-		"cut off, approved sum":    {creditor: firm, payee: cutName, amount: "90", approved: cutName, offered: 2, planWaits: true},
-		"sum approved in full":     {creditor: firm, payee: cutName, amount: "90", approved: firm, review: true, offered: 2, planWaits: true},
-		"fewer words, approved":    {creditor: firm, payee: "Hampshire Roofing", amount: "99", approved: "Hampshire Roofing", review: true, warns: true},
-		"fewer words, rule":        {creditor: firm, payee: "Hampshire Roofing", amount: "20", review: true, hasRule: true, warns: true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			b := newBuilderBook(t)
-			for _, amount := range []string{"60", "30"} {
-				bill := &books.NewTransaction{Debt: books.DebtBill, Ref: "B" + amount, Date: "2026-01-11", Amount: amount}
-				b.actFor(c.creditor, books.BookAct{Post: bill})
-			}
-			if c.approved != "" {
-				b.approveParts(c.approved, "", model.Answer{Amount: c.amount, Fund: "Wells"})
-			}
-			if c.hasRule {
-				rule := &classify.Rule{Says: c.payee, Way: classify.Left, Answer: model.Answer{What: model.AsPayment, Fund: "Wells"}}
-				nodetest.Must(t, b.decide(treasury.Decisions{Rule: rule}))
-			}
-
-			line := b.importRow("2026-02-01,"+c.payee+",inv,-"+c.amount, c.review)
-			warns := strings.Contains(line.Remark, "similar name")
-			if len(line.Debts) != c.offered || line.Answer.What == model.AsOwed || warns != c.warns {
-				t.Fatalf("the line is %+v", line)
-			}
-			mayWait := c.offered > 0 || (c.review && !c.hasRule && c.approved == "")
-			if waits := line.State == model.LineWrong; waits != mayWait {
-				t.Fatalf("the line is %+v", line)
-			}
-			if !c.planWaits {
-				if mayWait {
-					nodetest.Must(t, b.acceptGroup())
-				}
-				b.expect(4, 0)
-				return
-			}
-
-			var plan bytes.Buffer
-			nodetest.Must(t, (&treasury.ImportedStatement{Lines: []model.ImportedLine{line}}).Plan(&plan))
-			if !strings.Contains(plan.String(), firm) {
-				t.Errorf("the plan lacks the name on the debts: %s", &plan)
-			}
-			if b.bookUneditedPlan() == nil || b.acceptGroup() == nil {
-				t.Fatal("the line is booked without a choice")
-			}
-			ticked := map[string]string{"30": "B30", "90": "B60\nB30"}[c.amount]
-			nodetest.Must(t, b.answerRow(treasury.RowAnswer{Debts: ticked}))
-			b.expectSpending("185.00")
-			b.expect(4-len(strings.Fields(ticked)), 0)
 		})
 	}
 }
@@ -361,19 +200,20 @@ func TestAcceptingAnApprovedSplitCausesNoBreach(t *testing.T) {
 	roof := &books.NewFund{Label: "Roof", Restricted: true, Categories: []string{"Wood"}}
 	gift := &books.NewTransaction{Type: "donation", Date: "2026-01-10", Amount: "100", Fund: "Roof"}
 	b.act("alice", books.BookAct{Fund: roof}, books.BookAct{Post: gift})
-	line := b.importRow("2026-02-01,Oak Joinery,inv,-90", true)
+	line := b.importRow("2026-02-01,Oak Joinery,inv,-90")
 	parts := []model.Answer{
 		{What: model.AsPayment, Amount: "50", Fund: "Wells", Category: "Tools"},
 		{What: model.AsPayment, Amount: "40", Fund: "Roof", Category: "Wood"},
 	}
-	b.approveParts("Oak Joinery", "", parts...)
+	id := b.approveParts("Oak Joinery", "", parts...)[:8]
 
-	if err := b.answerRow(treasury.RowAnswer{Accept: true}); err == nil || !strings.Contains(err.Error(), "Edit or split") {
+	if err := b.settle(id); err == nil || !strings.Contains(err.Error(), "its category") {
 		t.Fatalf("accepting gives %v", err)
 	}
-	if again := b.importRow("2026-02-01,Oak Joinery,inv,-90", true); again.State != model.LineWrong {
+	if again := b.importRow("2026-02-01,Oak Joinery,inv,-90"); again.State != model.LineWrong {
 		t.Fatalf("a review books the line: %+v", again)
 	}
+	parts[0].Settles = id
 	nodetest.Must(t, b.answer(line, parts...))
 	b.expect(2, 0)
 }
@@ -381,7 +221,7 @@ func TestAcceptingAnApprovedSplitCausesNoBreach(t *testing.T) {
 func TestPartAboveTheLimitIsApprovedAlone(t *testing.T) {
 	t.Parallel()
 	b := newBuilderBook(t)
-	line := b.importRow("2026-02-01,Oak Joinery,inv,-90", true)
+	line := b.importRow("2026-02-01,Oak Joinery,inv,-90")
 	large := model.Answer{What: model.AsPayment, Amount: "85", Fund: "Wells", Category: "Wood"}
 	small := model.Answer{What: model.AsPayment, Amount: "5", Fund: "Wells", Category: "Tools"}
 	if err := b.answer(line, large, small); err == nil || !strings.Contains(err.Error(), "that part alone") {
@@ -396,34 +236,25 @@ func TestPartAboveTheLimitIsApprovedAlone(t *testing.T) {
 	b.expect(2, 0)
 }
 
-func TestApprovalSuggestsNoDebtsForAnotherName(t *testing.T) {
-	t.Parallel()
-	b := newBuilderBook(t)
-	b.approveSpending("Best Builders", "95")
-	if line := b.importRow("2026-02-01,Youth Club,grant,-95", true); len(line.Debts) != 2 || line.Answer.Settles != "" {
-		t.Errorf("the line is %+v", line)
-	}
-	if err := b.bookUneditedPlan(); err == nil {
-		t.Error("the unedited plan books the line")
-	}
-}
-
 func TestAnsweringAnotherLineUsesNoApproval(t *testing.T) {
 	t.Parallel()
 	b := newBuilderBook(t)
-	b.importRow("2026-02-01,Land Lord,rent,-90", true)
-	small := b.importRow("2026-02-02,Corner Shop,tea,-5", true)
+	b.importRow("2026-02-01,Land Lord,rent,-90")
+	small := b.importRow("2026-02-02,Corner Shop,tea,-5")
 	b.approveSpending("Land Lord", "90")
 
 	nodetest.Must(t, b.answer(small, model.Answer{What: model.AsPayment}))
 	b.expect(2, 1)
-	nodetest.Must(t, b.acceptGroup())
+	nodetest.Must(t, b.settleClosest())
 	b.expect(2, 0)
 }
 
 // answer answers a line with a plan that has a row for each part.
 func (b *builderBook) answer(l model.ImportedLine, parts ...model.Answer) error {
-	return b.decide(treasury.Decisions{Plan: map[string]model.Answer{l.BankRef: parts[0].And(parts[1:]...)}})
+	a := parts[0].And(parts[1:]...)
+	a.Who = l.Answer.Who
+	a.Seen = b.waiting(l.BankRef).Seen()
+	return b.decide(treasury.Decisions{Rows: map[string]model.Answer{l.BankRef: a}})
 }
 
 // approveParts has a payment with the amounts and funds of some parts approved, and returns its ID.
@@ -486,54 +317,53 @@ func TestApprovalNeverOverridesAnAnswer(t *testing.T) {
 		"two funds and categories": {"", []model.Answer{part("50", "Wells", "Tools"), part("40", "Roof", "Wood")},
 			true, "40.00 Roof Wood; 50.00 Wells Tools"},
 	} {
-		for way, namesApproval := range map[string]bool{"named": true, "not named": false} {
-			t.Run(name+", "+way, func(t *testing.T) {
-				t.Parallel()
-				b := newBuilderBook(t)
-				gift := &books.NewTransaction{Type: "donation", Date: "2026-01-10", Amount: "100", Fund: "Roof"}
-				b.act("alice", books.BookAct{Fund: &books.NewFund{Label: "Roof", Restricted: true}}, books.BookAct{Post: gift})
-				const row = "2026-02-01,Oak Joinery,inv,-90"
-				line := b.importRow(row, true)
-				id := b.approveParts("Oak Joinery", c.category, part("90", "Wells", ""))
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := newBuilderBook(t)
+			gift := &books.NewTransaction{Type: "donation", Date: "2026-01-10", Amount: "100", Fund: "Roof"}
+			b.act("alice", books.BookAct{Fund: &books.NewFund{Label: "Roof", Restricted: true}}, books.BookAct{Post: gift})
+			const row = "2026-02-01,Oak Joinery,inv,-90"
+			line := b.importRow(row)
+			id := b.approveParts("Oak Joinery", c.category, part("90", "Wells", ""))
 
-				answer := slices.Clone(c.answer)
+			answer := slices.Clone(c.answer)
+			for i := range answer {
+				answer[i].Settles = id[:8]
+			}
+			err := b.answer(line, answer...)
+			unused := 0
+			if c.differs {
+				if err == nil || !strings.Contains(err.Error(), id[:8]+" is for 90.00") {
+					t.Fatalf("the answer gives %v", err)
+				}
+				if again := b.importRow(row); again.State != model.LineWrong {
+					t.Fatalf("another import books the line: %+v", again)
+				}
+				id = b.approveParts("Oak Joinery", "", answer...)
 				for i := range answer {
-					if namesApproval {
-						answer[i].Settles = id[:8]
-					}
+					answer[i].Settles = id[:8]
 				}
-				err := b.answer(line, answer...)
-				unused := 0
-				if c.differs {
-					if err == nil || !strings.Contains(err.Error(), id[:8]+" is for 90.00") {
-						t.Fatalf("the answer gives %v", err)
-					}
-					if again := b.importRow(row, true); again.State != model.LineWrong {
-						t.Fatalf("another import books the line: %+v", again)
-					}
-					b.approveParts("Oak Joinery", "", answer...)
-					unused = 1
-					err = b.answer(line, answer...)
-				}
+				unused = 1
+				err = b.answer(line, answer...)
+			}
 
-				nodetest.Must(t, err)
-				if got := b.spentOnLines(); got != c.want {
-					t.Errorf("booked %q, want %q", got, c.want)
-				}
-				b.expect(2, unused)
-			})
-		}
+			nodetest.Must(t, err)
+			if got := b.spentOnLines(); got != c.want {
+				t.Errorf("booked %q, want %q", got, c.want)
+			}
+			b.expect(2, unused)
+		})
 	}
 }
 
 func TestPaymentThatNamesBillsSettlesThem(t *testing.T) {
 	t.Parallel()
 	b := newBuilderBook(t)
-	line := b.importLine("2026-02-01", "95", true)
+	line := b.importLine("2026-02-01", "95")
 	b.approveSpending("Best Builders", "95")
 
 	// Without the bills, the answer could count them twice.
-	if err := b.answer(line, model.Answer{What: model.AsPayment}); err == nil || !strings.Contains(err.Error(), "open debt") {
+	if err := b.answer(line, model.Answer{What: model.AsPayment}); err == nil || !strings.Contains(err.Error(), "the same money") {
 		t.Fatalf("as new spending: %v", err)
 	}
 	nodetest.Must(t, b.answer(line,
@@ -541,28 +371,6 @@ func TestPaymentThatNamesBillsSettlesThem(t *testing.T) {
 		model.Answer{What: model.AsPayment, Amount: "45", Settles: "B45"}))
 	b.expectSpending("95.00")
 	b.expect(0, 0)
-}
-
-func TestApprovedChequeCanBeNewSpending(t *testing.T) {
-	t.Parallel()
-	for name, confirm := range map[string]func(*builderBook) error{
-		"accept": (*builderBook).acceptGroup,
-		"register": func(b *builderBook) error {
-			nodetest.Must(b.t, b.answerRow(treasury.RowAnswer{Reject: true}))
-			return b.answerRow(treasury.RowAnswer{Accept: true})
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			b := newBuilderBook(t)
-			b.approveSpending("Best Builders", "99")
-			b.importRow("2026-02-01,,CHQ 1002,-99", true)
-
-			nodetest.Must(t, confirm(b))
-			b.expectSpending("194.00")
-			b.expect(2, 0)
-		})
-	}
 }
 
 func TestBookingAProposalWarnsOfOpenDebts(t *testing.T) {

@@ -47,10 +47,16 @@ type NewCorrection struct {
 	Recipient *string `json:"recipient,omitempty"`
 	// Commits are added to the original's commitments, such as one to the corrected payee's name.
 	Commits []ledger.Hash `json:"commits,omitempty"`
+
+	SameAs string `json:"same_as,omitempty"` // as in a [NewTransaction]
 }
 
 // ReasonUnchanged is the reason for refusing a correction that equals the original.
 const ReasonUnchanged = "unchanged"
+
+// ReturnsLine ends the reference of a correction that cancels the entry of a statement line. The line then
+// waits again, and its next entry gets a new reference.
+const ReturnsLine = "/reversed"
 
 // maxVersions bounds a chain of replaced transactions, which another party's book could make long.
 const maxVersions = 100
@@ -115,7 +121,6 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 // correctionWarnings returns the warnings about a correction as a whole.
 func (v *bookView) correctionWarnings(c *correction) (warnings []string) {
 	for _, t := range c.transactions() {
-		warnings = append(warnings, v.duplicateWarnings(t)...)
 		warnings = append(warnings, v.keptFactWarnings(t)...)
 		warnings = append(warnings, v.leftFeeWarnings(t)...)
 	}
@@ -208,13 +213,13 @@ func summariseCorrection(done *BookActed, parts []BookAct, action book.Action, r
 			done.Breaches, done.Warnings = append(done.Breaches, b), append(done.Warnings, b.Text)
 		}
 	}
-	done.Balances = netChanges(done.Batch)
+	done.Balances = NetChanges(done.Batch)
 	return done
 }
 
-// netChanges returns the net change that a batch makes to each balance. It omits the balances whose
+// NetChanges returns the net change that a batch makes to each balance. It omits the balances whose
 // changes cancel out.
-func netChanges(batch []BatchedAct) []BalanceChange {
+func NetChanges(batch []BatchedAct) []BalanceChange {
 	all := []BalanceChange{}
 	for _, one := range batch {
 		for _, change := range one.Balances {
@@ -309,6 +314,9 @@ func (v *bookView) planCorrection(n *NewCorrection) (*correction, error) {
 		return nil, err
 	}
 	c := &correction{of: of, reversal: v.reversalOf(&of, n.Reason)}
+	if n.Cancel && report.IsImported(of.Ref) {
+		c.reversal.Ref = v.freeRef(of.Ref + ReturnsLine)
+	}
 	if c.reversal.Date, err = v.reversalDate(&of, n); err != nil {
 		return nil, err
 	}
@@ -509,6 +517,12 @@ func splitVersion(ref string) (base string, version int) {
 		}
 	}
 	return ref, 1
+}
+
+// NextVersion returns the reference that follows one such as 17 or 17/2.
+func NextVersion(ref string) string {
+	base, version := splitVersion(ref)
+	return base + "/" + strconv.Itoa(version+1)
 }
 
 // freeRef returns ref, or a variant of it if it is taken or too long.

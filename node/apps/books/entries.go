@@ -2,9 +2,12 @@ package books
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
 	"pyvnode/node/core/records"
 )
@@ -17,6 +20,29 @@ type TransactionsQuestion struct {
 	People []string `json:"people,omitempty"`
 	Newest int      `json:"newest,omitempty"` // limit to the latest n transactions; 0 means all
 	Traced bool     `json:"traced,omitempty"` // also fill in Used and Left of each transaction
+
+	// Imported, if not nil, selects only some of the transactions that were booked from statement lines.
+	Imported *ImportedFilter `json:"imported,omitempty"`
+}
+
+// ImportedFilter selects the lines that have one of some amounts, or are not older than a day. It also
+// selects all lines that are split, because their amounts are sums.
+type ImportedFilter struct {
+	Units []int64   `json:"units"`           // without a sign, in ascending order
+	Since book.Date `json:"since,omitempty"` // 0 selects no line for its date
+}
+
+// selects reports whether a transaction passes the filter, which may be nil.
+func (f *ImportedFilter) selects(t *book.Transaction, hasRef func(string) bool) bool {
+	if f == nil {
+		return true
+	}
+	if !report.IsImported(t.Ref) || len(t.Moves) == 0 {
+		return false
+	}
+	_, hasAmount := slices.BinarySearch(f.Units, t.Moves[0].Units)
+	isSplit := len(t.Moves) > 1 || strings.Contains(t.Ref, "+") || hasRef(t.Ref+"+2")
+	return hasAmount || isSplit || (f.Since != 0 && t.Date >= f.Since)
 }
 
 // BookTransaction is a valid transaction of a book.

@@ -172,7 +172,8 @@ func TestEveryFieldTakesEffect(t *testing.T) {
 			}
 			for _, field := range reflect.VisibleFields(action.Type.Elem()) {
 				name := jsonName(field)
-				if field.Anonymous || name == "named" || name == "in_year" { // package bookops applies one, and the other is the default
+				isForTreasury := name == "named" || name == "same_as"
+				if field.Anonymous || isForTreasury || name == "in_year" { // That is the default.
 					continue
 				}
 				for _, text := range []string{"7", placeholders.Replace(cmp.Or(valid[name], "other"))} {

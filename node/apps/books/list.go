@@ -29,6 +29,9 @@ func (k *Local) Transactions(ctx context.Context, q TransactionsQuestion, p prob
 		}
 		var numbers []int
 		for i := first; i < v.Transactions(); i++ {
+			if !q.Imported.selects(v.Body(i), v.hasRef) {
+				continue
+			}
 			if t := v.Transaction(i); len(people) == 0 || isListed(t.Donor) || isListed(t.Recipient) {
 				all, numbers = append(all, v.toTransaction(i, &t)), append(numbers, i)
 			}

@@ -195,7 +195,7 @@ func (k *Local) writeOpening(ctx context.Context, a *BookAct, w openingRecords, 
 		out.ID = one.ID
 		out.Put = cmp.Or(one.Put, out.Put)
 	}
-	out.Balances = netChanges(done.Batch)
+	out.Balances = NetChanges(done.Batch)
 	switch {
 	case len(acts) == 0:
 	case action == book.ActionPropose:

@@ -33,8 +33,8 @@ func foldedWords(name string) []string {
 	return strings.Fields(folded)
 }
 
-// payeeWords returns the folded words that identify a payee.
-func payeeWords(name string) []string {
+// PayeeWords returns the folded words that identify a payee.
+func PayeeWords(name string) []string {
 	return slices.DeleteFunc(foldedWords(name), func(word string) bool {
 		return utf8.RuneCountInString(word) == 1 || slices.Contains(commonWords, word)
 	})
@@ -43,7 +43,7 @@ func payeeWords(name string) []string {
 // samePayee reports whether one name has all words of the other, as "Dora Finch Cleaning" and
 // "D Finch" do.
 func samePayee(a, b string) bool {
-	short, long := payeeWords(a), payeeWords(b)
+	short, long := PayeeWords(a), PayeeWords(b)
 	if len(short) > len(long) {
 		short, long = long, short
 	}
@@ -57,7 +57,7 @@ func StartsName(start, name string) bool {
 	if utf8.RuneCountInString(strings.TrimSpace(start)) < shortestField {
 		return false
 	}
-	return startsWords(foldedWords(start), foldedWords(name)) || startsWords(payeeWords(start), payeeWords(name))
+	return startsWords(foldedWords(start), foldedWords(name)) || startsWords(PayeeWords(start), PayeeWords(name))
 }
 
 // MinCutName is the number of letters that a cut-off name has at least.
@@ -74,14 +74,14 @@ func startsWords(start, name []string) bool {
 
 // DifferentPayees reports whether two names are both readable, and seem to name different payees.
 func DifferentPayees(a, b string) bool {
-	areReadable := len(payeeWords(a)) > 0 && len(payeeWords(b)) > 0
+	areReadable := len(PayeeWords(a)) > 0 && len(PayeeWords(b)) > 0
 	return areReadable && !samePayee(a, b) && !StartsName(a, b) && !StartsName(b, a)
 }
 
 // ShareWord reports whether two names have a word in common, apart from words such as "Ltd".
 func ShareWord(a, b string) bool {
-	words := payeeWords(b)
-	return slices.ContainsFunc(payeeWords(a), func(word string) bool { return slices.Contains(words, word) })
+	words := PayeeWords(b)
+	return slices.ContainsFunc(PayeeWords(a), func(word string) bool { return slices.Contains(words, word) })
 }
 
 // Creditor returns the other party to an open item, or "" if that is unknown.

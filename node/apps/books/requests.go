@@ -165,6 +165,9 @@ type NewTransaction struct {
 	Parts    []NewPart `json:"parts,omitempty"`
 	Template string    `json:"template,omitempty"`
 	Settles  string    `json:"settles,omitempty"` // reference of the transaction that created the debt being paid, or "none"
+	// SameAs answers the refusal of an entry that may be the same money as something in the book. It has the
+	// references of the entries or debts that it is, separated by commas, or "none".
+	SameAs string `json:"same_as,omitempty"`
 	// Holder is [HolderGives] or [HolderGets] for a resource. The holder's side of the posting
 	// cannot be the pool.
 	Holder string `json:"holder,omitempty"`

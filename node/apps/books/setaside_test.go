@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/nodetest"
 )
@@ -27,7 +26,7 @@ func TestApprovalThatIsSetAsideStaysValid(t *testing.T) {
 		t.Errorf("the approver sees %+v and %q", check.Proposed, check.Proposals)
 	}
 
-	if line := b.importRow("2026-02-01,Land Lord,rent,-99", false); line.State != model.LineWrong || line.Answer.Settles != "" {
+	if line := b.importRow("2026-02-01,Land Lord,rent,-99"); line.State != model.LineWrong || len(line.Candidates) > 0 {
 		t.Errorf("the line is %+v", line)
 	}
 
@@ -52,10 +51,8 @@ func TestApprovedPartPaymentSettlesItsBillOnce(t *testing.T) {
 
 			b.actFor("Slate Roofing", books.BookAct{Propose: proposal})
 			b.approve()
-			if line := b.importRow("2026-02-01,Slate Roofing,deposit,-90", true); line.State == model.LineWrong {
-				nodetest.Must(t, b.answerRow(treasury.RowAnswer{Debts: "B200"}))
-			}
-
+			b.importRow("2026-02-01,Slate Roofing,deposit,-90")
+			nodetest.Must(t, b.settle("B200"))
 			b.expect(3, 0)
 			b.expectSpending(spent)
 			owed, err := b.treasury.Revealer().Owed(t.Context(), books.ReportQuestion{BookQuestion: reliefBook}, nil)
@@ -64,10 +61,6 @@ func TestApprovedPartPaymentSettlesItsBillOnce(t *testing.T) {
 				t.Errorf("the bill is %+v", last)
 			}
 
-			returned := b.importRow("2026-02-03,Slate Roofing,returned payment,90", true)
-			if proposal.Settles == "" && !strings.Contains(returned.Why, "credit note") {
-				t.Errorf("the returned payment is %+v", returned)
-			}
 		})
 	}
 }
@@ -77,15 +70,16 @@ func TestLargeBounceNeedsAnApproval(t *testing.T) {
 	b := newBuilderBook(t)
 	b.act("alice", books.BookAct{Account: &books.NewAccount{Label: "Invoices", Class: "receivable", Asset: "USD/2"}})
 	b.actFor("Yoga Club", books.BookAct{Post: &books.NewTransaction{Debt: books.DebtInvoice, Ref: "I1", Date: "2026-01-12", Amount: "99"}})
-	b.importRow("2026-02-01,Yoga Club,hire,99", true)
-	b.importRow("2026-02-03,Yoga Club,returned,-99", true)
-	if err := b.answerRow(treasury.RowAnswer{Accept: true}); err == nil || !strings.Contains(err.Error(), "approval of a transfer") {
+	paid := b.importRow("2026-02-01,Yoga Club,hire,99").Ref
+	nodetest.Must(t, b.settle("I1"))
+	b.importRow("2026-02-03,Yoga Club,returned,-99")
+	if err := b.settle(paid); err == nil || !strings.Contains(err.Error(), "approval of a transfer") {
 		t.Fatalf("without an approval: %v", err)
 	}
 
 	b.act("alice", books.BookAct{Propose: &books.NewTransaction{Type: "transfer", From: "Bank", To: "Invoices", Amount: "99", Purpose: "bounced"}})
 	b.approve()
-	nodetest.Must(t, b.answerRow(treasury.RowAnswer{Accept: true}))
+	nodetest.Must(t, b.settle(paid))
 
 	b.expect(3, 0)
 	owed, err := b.treasury.Revealer().Owed(t.Context(), books.ReportQuestion{BookQuestion: reliefBook}, nil)

@@ -23,6 +23,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 var (
@@ -126,6 +127,7 @@ func TestImportsContinue(t *testing.T) {
 	cleared := bank.Mapping{Columns: map[string]bank.Column{"cleared": bank.Date, "date": bank.Ignore}}
 	n := reliefNetwork(t)
 	y := newTreasurer(n)
+	treasurytest.AddCatchAlls(t, &y.Treasury)
 
 	in := bankImport
 	in.DryRun = true
@@ -134,7 +136,7 @@ func TestImportsContinue(t *testing.T) {
 	in.Answers = map[string]model.Answer{lines[3].Ref: {What: model.AsSkipped}}
 	y.expect(in, cleared, april, "booked booked booked skipped")
 	n.act("alice", books.BookAct{Correct: &books.NewCorrection{Ref: lines[1].Ref, Date: "2026-04-20"}},
-		books.BookAct{Correct: &books.NewCorrection{Ref: lines[2].Ref, Cancel: true}})
+		books.BookAct{Post: &books.NewTransaction{Type: "correction", Ref: "cancelled", Target: lines[2].Ref}})
 
 	// An import that release 0.2.0 filed under the second ID is recognised, and can be reversed.
 	n = n.carried()
@@ -173,7 +175,6 @@ func TestWaitingLinesContinue(t *testing.T) {
 	review := func(waiting int) []treasury.InboxGroup {
 		t.Helper()
 		in := bankImport
-		in.Review = true
 		if out, err := y.Import(t.Context(), in, strings.NewReader(headings+lines), bank.Mapping{}, &y.deriver, nil); out == nil {
 			t.Fatal(err)
 		}
@@ -193,7 +194,7 @@ func TestWaitingLinesContinue(t *testing.T) {
 	n = n.next(bookTerms(n.balance("alice").ID, handover.Roles{Writer: ledgertest.Origin("carol")}), everybody[1:]...)
 	n.carry("carol")
 	y.workAs("carol", n)
-	nodetest.Must(t, accept(review(2)[0], model.Answer{}))
+	nodetest.Must(t, accept(review(2)[0], model.Answer{What: model.AsGift}))
 	half := model.Answer{What: model.AsPayment, Amount: "45"}
 	if err := accept(review(1)[0], half.And(half)); err == nil || !strings.Contains(err.Error(), "approval limit") {
 		t.Errorf("a split below the limit: %v", err)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 )
@@ -153,6 +154,9 @@ func (v *bookView) refundOrCorrect(plan *BookActed, t *book.Transaction, n *NewT
 	if t.Type == book.Correction {
 		if n.hasAmount() {
 			return problem.Refuse(problem.ClassUsage, "usage", "leave the amount out", "a correction reverses all of %s", of.Ref)
+		}
+		if n.Ref == "" && report.IsImported(of.Ref) {
+			t.Ref = v.freeRef(of.Ref + ReturnsLine)
 		}
 		if n.Date == "" {
 			t.Date = CorrectionDate(of.Date, v.Closed(), v.YearStart())

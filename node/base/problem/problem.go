@@ -20,6 +20,7 @@ const (
 	ClassUnreachable              // a node does not respond
 	ClassDenied                   // permission is denied
 	ClassPending                  // stored, but not confirmed in time
+	ClassUnread                   // a file, or a row of it, was not read
 )
 
 // Problem is an error in the form presented to users and API clients.

@@ -188,6 +188,7 @@ const (
 	Repay            Task = "repay"             // the amount and the debt's account
 	ShowBalance      Task = "show-balance"
 	ShowInbox        Task = "show-inbox"
+	ShowWaitingLines Task = "show-waiting-lines"
 	ShowOwed         Task = "show-owed"
 	ShowTransactions Task = "show-transactions"
 	UpgradeBook      Task = "upgrade-book"

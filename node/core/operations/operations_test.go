@@ -162,7 +162,7 @@ func TestOperatorContinuesIfAppendingFails(t *testing.T) {
 	t.Parallel()
 	data := nodetest.NewNode(t).Dir
 	nodetest.Must(t, os.Mkdir(filepath.Join(data, journal.LockFile), 0o700))
-	for _, e := range []*operations.Entry{operations.BackUp.Entry(), operations.SetLogLevels.Entry, operations.MakeLoginCode.Entry, operations.ChooseAddress.Entry, bookops.RenameInBook.Entry, serviceops.ResumeMail.Entry} {
+	for _, e := range []*operations.Entry{operations.BackUp.Entry(), operations.SetLogLevels.Entry, operations.MakeLoginCode.Entry, operations.ChooseAddress.Entry, serviceops.ResumeMail.Entry} {
 		var log bytes.Buffer
 		operator := operations.Operator("anna", journal.Socket, data, slog.New(slog.NewTextHandler(&log, nil)))
 		if _, answered, err := attempt(t, *e, operator, nil); !answered || err != nil || log.Len() == 0 {

@@ -93,6 +93,7 @@ var taskPages = map[problem.Task]string{
 	problem.Repay:            "/books/{book}/do/repay",
 	problem.ShowBalance:      "/books/{book}/accounts",
 	problem.ShowInbox:        "/books/{book}/inbox",
+	problem.ShowWaitingLines: "/books/{book}/register",
 	problem.ShowOwed:         "/books/{book}/report/owed",
 	problem.ShowTransactions: "/books/{book}",
 	problem.UpgradeBook:      "/books/{book}/do/upgrade",

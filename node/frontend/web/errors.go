@@ -66,6 +66,7 @@ var statuses = map[problem.Class]int{
 	problem.ClassUnreachable: http.StatusBadGateway,
 	problem.ClassDenied:      http.StatusForbidden,
 	problem.ClassPending:     http.StatusAccepted,
+	problem.ClassUnread:      http.StatusUnprocessableEntity,
 }
 
 // statusOf returns the HTTP status of an error.

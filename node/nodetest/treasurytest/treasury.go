@@ -73,8 +73,7 @@ func Import(t *testing.T, y *treasury.Treasury, rows string) *treasury.ImportedS
 	nodetest.Must(t, err)
 
 	in := treasury.Importing{BookQuestion: Relief, Account: "Cash"}
-	file := strings.NewReader("date,payee,description,amount\n" + rows)
-	out, err := y.Import(t.Context(), in, file, bank.Mapping{Out: "-"}, &deriver, nil)
+	out, err := ImportAnswered(t.Context(), y, in, "date,payee,description,amount\n"+rows, bank.Mapping{Out: "-"}, &deriver)
 	nodetest.Must(t, err)
 	return out
 }

@@ -62,7 +62,7 @@ func TestPackDoesNotAgreeWhileLinesWait(t *testing.T) {
 	deriver, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
 	lines := strings.NewReader("date,payee,amount\n2024-12-28,Elm Hall,-60.00\n2024-12-29,Ann Reed,1.00\n")
-	_, err = y.Import(t.Context(), treasury.Importing{BookQuestion: q, Account: "Bank", Review: true}, lines, bank.Mapping{}, &deriver, nil)
+	_, err = y.Import(t.Context(), treasury.Importing{BookQuestion: q, Account: "Bank"}, lines, bank.Mapping{}, &deriver, nil)
 	if err == nil || nodetest.Reason(err) != "wrong-lines" {
 		t.Fatalf("the import returned %v, want its lines to wait", err)
 	}

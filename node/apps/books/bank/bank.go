@@ -94,7 +94,6 @@ type Statement struct {
 	Unmoved  []int    // the subset that the bank marks as pending or failed
 	Others   []int    // lines for other accounts or currencies
 	Withheld []int    // valid lines that are not returned because the file is inconsistent
-	Outliers []int    // see [Mapping.AcceptOutliers]
 	Profile  string   // name of the profile that matched, if any
 	Told     []string // columns without a known heading that were read, as HEADING=COLUMN
 	Unread   []string // headings of unrecognised columns, as written

@@ -126,10 +126,6 @@ func (r *parser) doubtDates() {
 		}
 		why := implausible(of.date, r.Today)
 		if why == "" && len(rows) > 2 && isFar(i-1) && isFar(i+1) {
-			if r.AcceptOutliers {
-				r.Outliers = append(r.Outliers, of.line)
-				continue
-			}
 			why = "is years away from the other lines"
 		}
 		if why != "" {

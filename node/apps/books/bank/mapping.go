@@ -49,9 +49,6 @@ type Mapping struct {
 	Review bool `json:"-"`
 	// AnyDate accepts implausible dates. It applies to one import only.
 	AnyDate bool `json:"-"`
-	// AcceptOutliers accepts a date that is possible, but years away from all others. Such lines are
-	// listed in [Statement.Outliers].
-	AcceptOutliers bool `json:"-"`
 	// Limit bounds the text of a workbook; by default, it is that of uploads.
 	Limit sheet.TextLimit `json:"-"`
 	// Today is the day against which dates are checked; by default, the current one.
@@ -121,8 +118,6 @@ func (m Mapping) With(now Mapping) Mapping {
 		Review:    m.Review || now.Review,
 		Options:   now.Options,
 		Limit:     now.Limit,
-
-		AcceptOutliers: now.AcceptOutliers,
 	}
 }
 

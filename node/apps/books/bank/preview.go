@@ -114,7 +114,7 @@ func (r *parser) useLayout(headings []string) {
 	id := fingerprint(headings)
 	if i := slices.IndexFunc(r.Layouts, func(m Mapping) bool { return m.Headings == id }); i >= 0 {
 		layout := r.Layouts[i]
-		layout.Options, layout.Limit, layout.AcceptOutliers = r.Options, r.Limit, r.AcceptOutliers
+		layout.Options, layout.Limit = r.Options, r.Limit
 		r.use(r.With(layout))
 	}
 }

@@ -48,9 +48,9 @@ type VaultBooks struct {
 
 // The same operations in the HTTP API.
 var (
-	_ = unlocked(ListInbox.Entry.InAPI("GET /books/{book}/waiting", "The bank statement lines that need an answer, grouped by suggestion."), listInbox)
+	_ = unlocked(ListInbox.Entry.InAPI("GET /books/{book}/waiting", "The bank statement lines that need an answer, in groups that one answer can cover."), listInbox)
 	_ = unlocked(AnswerInbox.Entry.InAPI("POST /books/{book}/waiting", "Answer groups of waiting lines, or add a rule for them."), answerInbox)
-	_ = unlocked(EditRules.Entry.InAPI("PUT /books/{book}/rules", "Replace the rules for bank statement lines, or try them."), editRules)
+	_ = unlocked(EditRules.Entry.InAPI("PUT /books/{book}/rules", "Replace the rules for bank statement lines and book the lines that they decide, or only try them."), editRules)
 	_ = unlocked(ListRules.Entry.InAPI("GET /books/{book}/rules", "The rules for bank statement lines."), listRules)
 )
 
@@ -59,11 +59,17 @@ func unlocked[In, Out any](
 ) operations.Operation[VaultBooks, In, Out] {
 	s.Summary += " The vault must be unlocked."
 	return operations.Define(&Table, s, func(ctx context.Context, c *operations.Call, b VaultBooks, in In) (out Out, err error) {
-		if d, ok := any(&in).(*treasury.Decisions); ok {
-			d.Deriver = new(vault.Deriver)
-			if *d.Deriver, err = b.Deriver(); err != nil {
-				return out, err
-			}
+		derived := new(vault.Deriver)
+		switch in := any(&in).(type) {
+		case *treasury.Decisions:
+			in.Deriver = derived
+			*derived, err = b.Deriver()
+		case *treasury.RuleEdit:
+			in.Deriver = derived
+			*derived, err = b.Deriver()
+		}
+		if err != nil {
+			return out, err
 		}
 		err = c.Vault.Use(func(v *vault.Vault) (err error) {
 			out, err = do(ctx, c, &treasury.Treasury{Books: b.Books, Vault: v}, in)

@@ -182,14 +182,15 @@ var (
 		})
 )
 
-// actInBook keeps the names in web requests out of the ledger, unless they are marked as public.
-// Commands and the socket send a name only when their user has asked to publish it.
+// actInBook checks a typed entry against the booked lines and the open debts. A web request is checked with
+// their names if the vault is unlocked, and then also gets its corrected payee for the approver.
 //
-// If the vault is unlocked, a web request that may go to the approver also gets its corrected payee.
+// It keeps the names in web requests out of the ledger, unless they are marked as public. Commands and the
+// socket send a name only when their user has asked to publish it.
 func actInBook(ctx context.Context, c *operations.Call, b books.Books, a books.BookAct) (done *books.BookActed, err error) {
 	copiesPayee := a.Correct != nil || treasury.ProposesDebtPayment(&a)
-	if c.Way != journal.Web || (!copiesPayee && !treasury.HasPrivateNames(&a)) {
-		return b.Act(ctx, a, c.Progress)
+	if c.Way != journal.Web || (!copiesPayee && !treasury.NeedsNames(&a)) {
+		return (&treasury.Treasury{Books: b}).Write(ctx, a, c.Progress)
 	}
 	if err := a.Validate(); err != nil {
 		return nil, err
@@ -201,7 +202,7 @@ func actInBook(ctx context.Context, c *operations.Call, b books.Books, a books.B
 		case a.Correct != nil:
 			in := treasury.Correction{BookQuestion: books.BookQuestion{Book: a.Book}, Changes: *a.Correct, Header: a.Header, DryRun: a.DryRun}
 			done, err = t.Correct(ctx, in, c.Progress)
-		case v != nil && !treasury.HasPrivateNames(&a):
+		case v != nil && !treasury.NeedsNames(&a):
 			done, err = t.Act(ctx, a, treasury.Private{}, c.Progress)
 		default:
 			done, err = t.ActUnnamed(ctx, a, c.Progress)

@@ -48,6 +48,7 @@ type Backlog struct {
 	// Guesses has only the first entries of each guess.
 	Guesses []Guess `json:"guesses,omitempty"`
 
+	Unread    []UnreadFile                `json:"unread,omitempty"`
 	Gaps      []balances.BalanceGap       `json:"gaps,omitempty"`
 	Skipped   []balances.SkippedLine      `json:"skipped,omitempty"`
 	Dropped   []balances.DroppedEntry     `json:"dropped,omitempty"`
@@ -85,6 +86,7 @@ func (n Backlog) during(period books.Days) Backlog {
 		return n
 	}
 	n.Guesses = slices.DeleteFunc(slices.Clone(n.Guesses), func(g Guess) bool { return g.Since > period.Until })
+	n.Unread = slices.DeleteFunc(slices.Clone(n.Unread), func(u UnreadFile) bool { return u.Since > period.Until })
 	n.Openings = slices.DeleteFunc(slices.Clone(n.Openings), func(o OpeningChange) bool { return o.Date > period.Until })
 	n.Dropped = slices.DeleteFunc(slices.Clone(n.Dropped), func(d balances.DroppedEntry) bool { return d.Date > period.Until })
 	n.Unchecked = slices.DeleteFunc(slices.Clone(n.Unchecked), func(u balances.UncheckedBalance) bool { return u.Agreed >= period.Until })
@@ -113,6 +115,9 @@ func (n Backlog) findings() (all []string) {
 			text += " (" + strings.Join(n.Examples, "; ") + ")"
 		}
 		all = append(all, text)
+	}
+	for _, u := range n.Unread {
+		all = append(all, u.String())
 	}
 	for _, g := range n.Guesses {
 		all = append(all, g.String())
@@ -187,6 +192,8 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *model.Account, n *Bac
 	if err != nil {
 		return err
 	}
+	n.Unread = append(n.Unread, unreadFiles(a, done)...)
+
 	check := balances.NewCheck(ix.Index, a, nil)
 	results := check.CompareAll(done)
 	gaps, agreed := check.Gaps(results, done)

@@ -56,9 +56,9 @@ func (y *importer) typeIn(kind, date, amount string) {
 func TestMissingStatementIsAGap(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
-	y.script("Bank", balanceHeadings+"2025-01-01,Ann,10,10\n2025-01-02,Hall,-3,7\n")
-	y.script("Bank", balanceHeadings+"2025-03-01,Ann,10,517\n2025-03-02,Hall,-3,514\n")
-	y.review("Bank", balanceHeadings+"2025-04-01,Ann,10,524\n2025-04-02,Hall,-3,521\n")
+	y.importAnswered("Bank", balanceHeadings+"2025-01-01,Ann,10,10\n2025-01-02,Hall,-3,7\n")
+	y.importAnswered("Bank", balanceHeadings+"2025-03-01,Ann,10,517\n2025-03-02,Hall,-3,514\n")
+	y.importOnly("Bank", balanceHeadings+"2025-04-01,Ann,10,524\n2025-04-02,Hall,-3,521\n")
 	if got := y.lockedWarnings(); !strings.Contains(got, "on 2025-03-02, and the book is off by 500.00") {
 		t.Errorf("without the vault: %q", got)
 	}
@@ -86,12 +86,12 @@ func TestMissingStatementIsAGap(t *testing.T) {
 func TestExplainedDifferencesAreNoGaps(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
-	y.script("Bank", balanceHeadings+"2025-01-01,Ann,100,100\n2025-01-05,Hall,-3,97\n")
-	y.script("Bank", balanceHeadings+"2025-01-01,Ann,100,100\n2025-01-05,Hall,-3,97\n2025-01-05,Shop,-4,93\n2025-01-06,Ann,1,94\n")
+	y.importAnswered("Bank", balanceHeadings+"2025-01-01,Ann,100,100\n2025-01-05,Hall,-3,97\n")
+	y.importAnswered("Bank", balanceHeadings+"2025-01-01,Ann,100,100\n2025-01-05,Hall,-3,97\n2025-01-05,Shop,-4,93\n2025-01-06,Ann,1,94\n")
 	y.expectGaps("") // the first file ended at midday
 
 	y.typeIn("payment", "2025-01-20", "40")
-	held := y.review("Bank", balanceHeadings+"2025-01-30,Tom,5,99\n2025-01-31,Tom,6,105\n").Held
+	held := y.importOnly("Bank", balanceHeadings+"2025-01-30,Tom,5,99\n2025-01-31,Tom,6,105\n").Held
 	if held.Why != balances.OffByUncleared {
 		t.Errorf("with a cheque that has not cleared: %+v", held)
 	}
@@ -101,15 +101,16 @@ func TestExplainedDifferencesAreNoGaps(t *testing.T) {
 func TestGapOmitsLaterLinesOfItsDay(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
-	y.script("Bank", balanceHeadings+"2025-03-01,Kim King,20,50\n2025-03-02,Leo Lane,5,55\n")
-	y.review("Bank", statementHeadings+"2025-03-02,Ida Voss,,4\n2025-03-03,Tom Reed,,1\n")
+	y.importAnswered("Bank", balanceHeadings+"2025-03-01,Kim King,20,50\n2025-03-02,Leo Lane,5,55\n")
+	y.importOnly("Bank", statementHeadings+"2025-03-02,Ida Voss,,4\n2025-03-03,Tom Reed,,1\n")
 	y.expectGaps("2025-03-02 30.00")
 }
 
 func TestClosedGapWarnsOnlyAcrossAPeriodsEnd(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
-	y.cancel(y.start(february).Lines[1].Ref)
+	// Release 0.9.0 gave a cancellation any reference, and the line then stays out.
+	y.post(books.NewTransaction{Type: "correction", Ref: "cancelled", Target: y.start(february).Lines[1].Ref, Date: "2025-02-20"})
 	y.start(march)
 	y.expectWarnings(books.Days{}, "off by 50.00")
 
@@ -148,15 +149,12 @@ func TestGapLeavesARedatedEntryToTheInbox(t *testing.T) {
 	t.Parallel()
 	const rows = balanceHeadings + "2025-03-13,Ann,50,50\n2025-03-%d,Hall,-20,30\n2025-03-18,Ida,5,35\n"
 	y := newCharity(t)
-	y.script("Bank", fmt.Sprintf(rows, 14))
-	y.script("Bank", fmt.Sprintf(rows, 16))
+	y.importAnswered("Bank", fmt.Sprintf(rows, 14))
+	y.importAnswered("Bank", fmt.Sprintf(rows, 16))
 
-	got := y.lockedWarnings()
-	if !strings.Contains(got, "in the book twice") || !strings.Contains(got, "off by 20") || strings.Contains(got, "Cancel") {
-		t.Errorf("got the warnings %q, want the question and a gap that names no entry", got)
-	}
+	y.expectWarnings(books.Days{}, "1 statement line still waits")
 
-	y.decide(treasury.Decisions{Accept: []string{y.inbox().Doubled[0].ID}})
+	y.acceptAll()
 	y.expectWarnings(books.Days{}, "")
 }
 
@@ -190,8 +188,8 @@ func TestLaterBalancesRevealAMissingOpening(t *testing.T) {
 func TestLaterBalanceInTheMiddleOfABusyDay(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
-	y.script("Bank", "Balance as of 2025-04-05:,170.00\n\nDate,Description,Amount\n2025-03-10,Ann Reed,100.00\n2025-03-20,Elm Hall,-30.00\n")
-	y.script("Bank", statementHeadings+strings.Repeat("2025-04-05,Tom Hale,,10\n", 20)+"2025-04-20,Elm Hall,,-30\n")
+	y.importAnswered("Bank", "Balance as of 2025-04-05:,170.00\n\nDate,Description,Amount\n2025-03-10,Ann Reed,100.00\n2025-03-20,Elm Hall,-30.00\n")
+	y.importAnswered("Bank", statementHeadings+strings.Repeat("2025-04-05,Tom Hale,,10\n", 20)+"2025-04-20,Elm Hall,,-30\n")
 	y.expectGaps("")
 	y.open("2025-03-09", "1000", "General")
 	y.expectWarnings(books.Days{}, "off by")
@@ -201,7 +199,7 @@ func TestBacklogNamesNobody(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
 	y.start(february + "2025-02-21,Fuel Stop,-1.00,\n")
-	y.review("Bank", march)
+	y.importOnly("Bank", march)
 
 	files, err := filepath.Glob(filepath.Join(y.Vault.DataDir(), treasury.BacklogDir, "*"))
 	if err != nil || len(files) != 2 {
@@ -228,7 +226,7 @@ func TestLaterBalanceIsNoDifference(t *testing.T) {
 		"Balance as of 2025-04-30:,555.00\n\n" + balanceHeadings + "2025-03-10,Ann Reed,100.00,100.00\n2025-03-20,Elm Hall,-30.00,70.00\n": "",
 	} {
 		y := newCharity(t)
-		y.script("Bank", file)
+		y.importAnswered("Bank", file)
 		y.expectTotals(map[string]int64{"Bank": 70})
 		y.expectGaps(gaps)
 	}
@@ -249,7 +247,7 @@ func TestAnnualReportOfACorrectBook(t *testing.T) {
 func TestStatementsAreUncheckedAfterAnUpgrade(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
-	y.script("Bank", march)
+	y.importAnswered("Bank", march)
 	nodetest.Must(t, os.RemoveAll(filepath.Join(y.Vault.DataDir(), treasury.BacklogDir)))
 	if !y.checked(books.Days{}).Unchecked {
 		t.Error("the statements count as checked")
@@ -263,7 +261,7 @@ func TestStatementsAreUncheckedAfterAnUpgrade(t *testing.T) {
 func TestOldGapDoesNotAskForASecondOpening(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
-	y.script("Bank", march)
+	y.importAnswered("Bank", march)
 	files, err := filepath.Glob(filepath.Join(y.Vault.DataDir(), treasury.BacklogDir, "*"))
 	nodetest.Must(t, err)
 

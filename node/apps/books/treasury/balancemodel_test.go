@@ -10,7 +10,6 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/nodetest"
@@ -211,7 +210,7 @@ func (m *balanceModel) keepBook() {
 	}
 	for _, d := range files {
 		m.t.Logf("import\n%s", d.text)
-		out := m.file(treasury.Importing{Account: "Bank", Review: !m.traits.commands, Opening: true}, bank.Mapping{}, d.text)
+		out := m.fileIf(m.traits.commands, treasury.Importing{Account: "Bank", Opening: true}, d.text)
 		m.t.Logf("%s; %v; %+v", states(out), out.Held, out.Opening)
 		isComplete := !m.shuffled && !forgetsOpening
 		isDoubled := strings.Contains(fmt.Sprint(out.Warnings), "booked twice")
@@ -284,7 +283,7 @@ func (m *balanceModel) answerAll() {
 		return strings.Contains(evidence, text)
 	}
 	for inbox := m.inbox(); inbox.Waiting+len(inbox.Doubled) > 0; {
-		d := treasury.Decisions{Plan: map[string]model.Answer{}}
+		d := treasury.Decisions{Rows: map[string]model.Answer{}}
 		for _, e := range inbox.Doubled {
 			if isSame(e.Said, e.Evidence) {
 				d.Accept = append(d.Accept, e.ID)
@@ -294,13 +293,18 @@ func (m *balanceModel) answerAll() {
 		}
 		for _, g := range inbox.Groups {
 			for _, l := range g.Lines {
-				what := model.AsGift
-				if (strings.Contains(l.Said, modelHold) && !m.keepsHolds) || (l.Doubt == model.DoubtDuplicate && isSame(l.Said, l.Evidence)) {
-					what = model.AsSkipped
-				} else if l.Units < 0 {
-					what = model.AsPayment
+				a := model.Answer{What: model.AsGift, Fund: "General", Settles: model.None}
+				at := slices.IndexFunc(l.Candidates, func(c model.Candidate) bool { return isSame(l.Said, c.Who) })
+				switch {
+				case at >= 0:
+					a = model.Answer{Settles: l.Candidates[at].Ref}
+				case strings.Contains(l.Said, modelHold) && !m.keepsHolds:
+					a = model.Answer{What: model.AsSkipped, Settles: model.None}
+				case l.Units < 0:
+					a.What = model.AsPayment
 				}
-				d.Plan[l.BankRef] = model.Answer{What: what, Fund: "General"}
+				a.Seen = l.Seen()
+				d.Rows[l.BankRef] = a
 			}
 		}
 		inbox = &m.decide(d).Inbox
@@ -335,9 +339,9 @@ func (m *balanceModel) checkMistake() {
 	mistake := pick(m.feedModel, "cancelled", "mistyped", "invented", "missing file")
 	position := 0
 	switch mistake {
-	case "cancelled":
+	case "cancelled": // as release 0.9.0 did, after which the line stays out
 		position = max(0, positions[ref])
-		m.cancel(ref)
+		m.post(books.NewTransaction{Type: "correction", Ref: "cancelled", Target: ref})
 	case "mistyped":
 		position = max(0, positions[ref])
 		m.act(books.BookAct{Correct: &books.NewCorrection{Ref: ref, Amount: "1234"}})

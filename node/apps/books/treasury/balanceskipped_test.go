@@ -19,7 +19,7 @@ func (y *importer) skipAll() {
 			plan[l.BankRef] = model.Answer{What: model.AsSkipped}
 		}
 	}
-	y.decide(treasury.Decisions{Plan: plan})
+	y.decide(treasury.Decisions{Rows: plan})
 }
 
 // newDecemberCharity returns a book whose Bank is reconciled to 100.00 on 20 December 2024.
@@ -43,7 +43,7 @@ func TestSkippedLinesWithholdAgreement(t *testing.T) {
 			t.Parallel()
 			y := newDecemberCharity(t)
 			y.act(books.BookAct{Close: "2024-12-31"})
-			y.review("Bank", c.file)
+			y.importOnly("Bank", c.file)
 			y.skipAll()
 			y.expectYearEnd("100.00 [] 100.00 false")
 
@@ -60,7 +60,7 @@ func TestSkippedLinesWithholdAgreement(t *testing.T) {
 func TestSkippedLinesAreAFindingUntilEntered(t *testing.T) {
 	t.Parallel()
 	y := newDecemberCharity(t)
-	y.review("Bank", lateDecember)
+	y.importOnly("Bank", lateDecember)
 	y.skipAll()
 	y.expectWarnings(books.Days{}, "Enter that money by hand")
 	y.expectWarnings(books.Days{Until: 20241220}, "")
@@ -77,7 +77,7 @@ func TestSkippedLinesAreAFindingUntilEntered(t *testing.T) {
 func TestLaterStatementYieldsToAGapAtTheYearEnd(t *testing.T) {
 	t.Parallel()
 	y := newDecemberCharity(t)
-	y.script("Bank", balanceHeadings+"2024-12-29,Ida Voss,5.00,165.00\n2024-12-30,Elm Hall,-20.00,145.00\n")
+	y.importAnswered("Bank", balanceHeadings+"2024-12-29,Ida Voss,5.00,165.00\n2024-12-30,Elm Hall,-20.00,145.00\n")
 	y.enter("late", "2025-01-10", "60", "General")
 	y.act(assertion("Bank", "2025-01-31", "145"))
 	y.expectYearEnd("145.00 between -60.00 [] 85.00 false")

@@ -60,7 +60,7 @@ func (c *Checked) Summary() []string {
 func (c *Checked) qualify(r *books.BankReconciliation) {
 	n := c.whole.during(books.Days{Until: r.Date})
 	hasGap := slices.ContainsFunc(n.Gaps, func(g balances.BalanceGap) bool { return g.Account == r.Account })
-	if c.Unchecked || n.Lines > 0 || hasGap {
+	if c.Unchecked || n.Lines > 0 || len(n.Unread) > 0 || hasGap {
 		r.RejectEarlyStatement()
 	}
 

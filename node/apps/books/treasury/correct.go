@@ -49,7 +49,10 @@ func (t *Treasury) Correct(ctx context.Context, in Correction, p problem.Progres
 	case in.Name != nil && t.Vault == nil:
 		return nil, vault.ErrNoVault
 	case t.Vault == nil:
-		return t.Books.Act(ctx, in.act(in.DryRun), p)
+		return t.Write(ctx, in.act(in.DryRun), p)
+	}
+	if err := t.checkCorrection(ctx, &in); err != nil {
+		return nil, err
 	}
 
 	c, err := t.newCorrector(ctx, in)
@@ -67,6 +70,31 @@ func (t *Treasury) Correct(ctx context.Context, in Correction, p problem.Progres
 	}
 	// Any other refusal is left to the complete request, whose payee can change the outcome.
 	return c.replace(ctx, p)
+}
+
+// checkCorrection refuses a correction whose entry may then repeat a booked line. If the correction says
+// that it does, the entry is cancelled instead.
+func (t *Treasury) checkCorrection(ctx context.Context, in *Correction) error {
+	a := in.act(true)
+	if !needsCheck(&a) {
+		return nil
+	}
+	plan, err := t.Books.Act(ctx, a, nil)
+	if errors.As(err, new(*problem.RefusedError)) { // The complete request explains that.
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	checked, err := t.checkTyped(ctx, a, plan, nil)
+	if err != nil {
+		return err
+	}
+	in.Changes = *checked.Correct
+	if in.Changes.Cancel {
+		in.Name = nil
+	}
+	return nil
 }
 
 // corrector carries out one [Correction].

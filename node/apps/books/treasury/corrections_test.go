@@ -57,7 +57,7 @@ func TestCorrectedGiftKeepsItsYear(t *testing.T) {
 func TestMovedGiftNamesItsFee(t *testing.T) {
 	t.Parallel()
 	y := newRoofCharity(t)
-	lines := y.script("Bank", "Date,Name,Gross,Fee,Net\n2025-03-20,Ann Reed,50.00,-1.00,49.00\n2025-03-21,Tom Hale,20.00,0.00,20.00\n").Lines
+	lines := y.importAnswered("Bank", "Date,Name,Gross,Fee,Net\n2025-03-20,Ann Reed,50.00,-1.00,49.00\n2025-03-21,Tom Hale,20.00,0.00,20.00\n").Lines
 
 	got := y.warningsOf(books.BookAct{Correct: &books.NewCorrection{Ref: lines[0].Ref, Fund: "Roof"}})
 	if !strings.Contains(got, "fees stay in General: entry "+lines[1].Ref) {

@@ -117,7 +117,7 @@ func (t *Treasury) openDebtWarnings(ctx context.Context, a *books.BookAct, payee
 	payment := model.LineNaming(payee)
 	var refs []string
 	for _, o := range open {
-		if o.What == string(report.Owes) && o.Units > 0 && payment.MayName(o.Who, "") {
+		if o.What == string(report.Owes) && o.Units > 0 && payment.MayName(o.Who) {
 			refs = append(refs, o.Ref)
 		}
 	}

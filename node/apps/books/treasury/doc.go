@@ -21,23 +21,24 @@
 // their results. Other packages use their types through aliases.go.
 //
 //	model      lines, answers, the book's index and its debts, which the other three share
-//	classify   deciding how to book a line, with the rules and the adapter for older scripts
+//	classify   deciding what a line is, from facts, rules and answers
 //	booker     turning a row into transactions
 //	balances   comparing the statements' balances with the book
 //
-// Start with treasury.go, and then import.go. Imports and the inbox work in the same way. A person, the
-// classifier or the adapter produces a row for each statement line. The booker books that row as written,
+// Start with treasury.go, and then import.go. Imports and the inbox work in the same way. The
+// classifier produces a row for each statement line. The booker books that row as written,
 // or leaves the line waiting. The writer (writer.go) connects them, and reports the result. [Checker]
 // assembles all warnings about a book. Most files are named after one of these subjects:
 //
 //	import    importing a bank statement, and undoing an import
 //	feed      storing an account's imports and lines
-//	plan      the table in which a person answers an import's lines
+//	plan      the table in which a person answers waiting lines
 //	debt      comparing the private names of payments and their debts
+//	typed     checking a typed entry against the booked lines and the open debts
 //	rule      storing the user's rules for lines
 //	inbox     lines that wait for an answer
 //	register  an account's entries and waiting lines, with suggested answers
 //
-// A statement line is booked by a person's [model.Answer], a [classify.Rule] or an exact match. Otherwise it waits in
-// the [Inbox]. Only an import without [Importing.Review] assumes more, and says so.
+// Only a fact in the file, a saved [classify.Rule] or a person's [model.Answer] books a statement line.
+// Otherwise it waits in the [Inbox].
 package treasury

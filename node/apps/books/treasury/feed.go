@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/apps/books/treasury/model"
@@ -92,9 +93,40 @@ func (ix *bookIndex) linkImports() {
 				ix.attribute(row, &i.Source)
 			}
 		}
+		ix.returnCancelled(a)
 		ix.dropSettledQuestions(a, slices.Concat(a.Waiting, a.Doubled))
 		a.Doubled = slices.DeleteFunc(a.Doubled, func(l *model.Line) bool { return l.Repeats == "" })
 	}
+}
+
+// returnCancelled makes the lines wait again whose entries were cancelled with [books.ReturnsLine]. A line
+// that was only ever pending stays out, because such an entry is cancelled when the bank drops it.
+func (ix *bookIndex) returnCancelled(a *model.Account) {
+	if len(ix.Cancelled) == 0 {
+		return
+	}
+	for _, i := range a.Imports {
+		for _, row := range i.Rows {
+			e := ix.Cancelled[row.Ref]
+			isGone := e != nil && a.Stored[row.Ref] == nil && !ix.Known[ix.PostingRef(row.Ref)]
+			if !isGone || row.Pending || i.Source.Import == model.UnrecordedImport {
+				continue
+			}
+
+			about := ix.Describe(e)
+			l := &model.Line{
+				Line:    &bank.Line{Date: row.Date, Units: row.Units, Who: about.Who, Text: about.Text, Kind: row.ID.Kind},
+				Source:  &i.Source,
+				Aligned: true,
+				Ref:     row.Ref,
+			}
+			l.Question = model.WasCancelled
+			l.Prepare()
+			a.Stored[l.Ref] = l
+			a.Waiting = append(a.Waiting, l)
+		}
+	}
+	slices.SortStableFunc(a.Waiting, func(x, y *model.Line) int { return cmp.Compare(x.Date, y.Date) })
 }
 
 // attribute notes the first import that lists an entry. A transfer is an entry of two accounts.
@@ -109,8 +141,8 @@ func (ix *bookIndex) attribute(row bankfeed.Row, source *bankfeed.Source) {
 
 // encodeImport returns an import's vault entries.
 func encodeImport(i *bankfeed.Import, b *books.BookBalance) (notes []vault.Entry, err error) {
-	// A note keeps 600 bytes for the header. A row takes bytesPerRow and the length of its IDs.
-	const room, bytesPerRow = vault.MaxNotes - 600, 68
+	// A note keeps 850 bytes for the header. A row takes bytesPerRow and the length of its IDs.
+	const room, bytesPerRow = vault.MaxNotes - 850, 68
 	r := importRecord{Account: i.Source.Account, Number: i.Source.Number, Header: i.Header}
 	r.Revision++
 	for rest := i.Rows; len(rest) > 0 || (r.Part == 0 && i.Closing != nil); r.Part++ {

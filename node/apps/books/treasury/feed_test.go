@@ -9,43 +9,12 @@ import (
 
 	"github.com/google/uuid"
 
-	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/balances"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
-
-// bookAsGift books the waiting line whose text contains a word.
-func (y *importer) bookAsGift(word string) {
-	y.t.Helper()
-	y.answerLine(word, model.AsGift)
-}
-
-// answerLine answers the waiting line whose text contains a word.
-func (y *importer) answerLine(word, what string) {
-	y.t.Helper()
-	plan := map[string]model.Answer{}
-	for _, g := range y.inbox().Groups {
-		for _, l := range g.Lines {
-			if strings.Contains(l.Said, word) {
-				plan[l.BankRef] = model.Answer{What: what, Who: l.Answer.Who}
-			}
-		}
-	}
-	y.decide(treasury.Decisions{Plan: plan})
-}
-
-// states returns the state of each line.
-func states(out *treasury.ImportedStatement) string {
-	var all []string
-	for _, l := range out.Lines {
-		all = append(all, l.State)
-	}
-	return strings.Join(all, " ")
-}
 
 // TestAlignment imports two files with a command. Each row is "day,name,dollars", and then the further columns.
 func TestAlignment(t *testing.T) {
@@ -58,17 +27,17 @@ func TestAlignment(t *testing.T) {
 		"words choose the new row": {"", "1,Ann Lee,5;2,Tom Reed,5;3,Ann Lee,9", "1,LEE A,5;2,REED A,5;2,REED T,5;3,LEE A,9", "alike booked alike alike", ""},
 		"whole day repeated":       {"", "1,Ann Lee,5;2,Tom Reed,5", "2,REED T,5;2,KING K,5;3,LEE A,9", "alike booked booked", ""},
 		"divided day, two people":  {"", "1,Ann Lee,5;2,Tom Reed,5", "2,Kim King,5;3,Ann Lee,9", "wrong booked", ""},
-		"divided day, one person":  {"", "1,Ann Lee,5;2,Kim King,3;2,Tom Reed,5", "2,Tom Reed,5;3,Ann Lee,9", "alike booked", "may be a second payment"},
+		"divided day, one person":  {"", "1,Ann Lee,5;2,Kim King,3;2,Tom Reed,5", "2,Tom Reed,5;3,Ann Lee,9", "wrong booked", ""},
 		"divided day, two numbers": {"", "1,Ann Lee,5;2,Member 12,5", "2,Member 13,5;3,Ann Lee,9", "wrong booked", ""},
 		"complementary, by chance": {"", "1,Ann Lee,5;2,Ida Voss,6;3,Kim King,7", "1,Tom Reed,5;2,Tom Reed,6;3,Tom Reed,7", "wrong wrong wrong", ""},
 		"divided day, balances":    {",Balance", "1,Ann Lee,5,5;2,Tom Reed,5,10", "2,Tom Reed,5,15;3,Ann Lee,9,24", "booked booked", ""},
 		"shared day, balances":     {",Balance", "1,Ann Lee,5,5;2,Tom Reed,5,10", "2,CR 1,5,10;3,Ann Lee,9,19", "alike booked", ""},
 		"divided day, IDs":         {",Transaction ID", "1,Ann Lee,5,A1;2,Tom Reed,5,A2", "2,Kim King,5,A3;3,Ann Lee,9,A4", "booked booked", ""},
-		"new or renumbered ID":     {",Transaction ID", "1,Ann Lee,5,A1;2,Tom Reed,5,A2", "2,Tom Reed,5,A3;3,Ann Lee,9,A4", "alike booked", "may be a second payment"},
+		"new or renumbered ID":     {",Transaction ID", "1,Ann Lee,5,A1;2,Tom Reed,5,A2", "2,Tom Reed,5,A3;3,Ann Lee,9,A4", "wrong booked", ""},
 		"renumbered IDs":           {",Transaction ID", "1,Ann Lee,5,A1;2,Tom Reed,5,A2", "1,Ann Lee,5,B1;2,Tom Reed,5,B2", "known known", ""},
 		"reused IDs":               {",Transaction ID", "1,Ann Lee,5,A1;2,Tom Reed,5,A2", "3,Ann Lee,5,A1;4,Tom Reed,6,A2", "booked booked", ""},
 		"redated, with an ID":      {",Transaction ID", "1,Ann Lee,5,A1;2,Hall,-3,A2;5,Ann Lee,9,A3", "1,Ann Lee,5,A1;4,Hall,-3,A2;5,Ann Lee,9,A3", "known known known", ""},
-		"redated":                  {"", "1,Ann Lee,5;2,Hall,-3;5,Ann Lee,9", "1,Ann Lee,5;4,Hall,-3;5,Ann Lee,9", "known booked known", "may be booked twice"},
+		"redated":                  {"", "1,Ann Lee,5;2,Hall,-3;5,Ann Lee,9", "1,Ann Lee,5;4,Hall,-3;5,Ann Lee,9", "known wrong known", ""},
 		"withdrawn":                {",Balance", "1,Ann Lee,5,5;2,Hall,-3,2;5,Ann Lee,9,11", "1,Ann Lee,5,5;5,Ann Lee,9,14", "known known", "this file lacks 1 line"},
 		"complementary":            {"", "1,Ann Lee,5;3,Ann Lee,6;4,Ann Lee,7;9,Ann Lee,8", "1,Tom Reed,1;2,Tom Reed,2;4,Tom Reed,7;9,Tom Reed,3", "booked booked wrong booked", ""},
 	} {
@@ -78,17 +47,17 @@ func TestAlignment(t *testing.T) {
 				return "Date,Name,Amount" + c.columns + strings.ReplaceAll(";"+rows, ";", "\n2025-03-0")
 			}
 			y := newCharity(t)
-			y.script("Bank", file(c.first))
-			out := y.script("Bank", file(c.second))
+			y.importAnswered("Bank", file(c.first))
+			out := y.importAnswered("Bank", file(c.second))
 
-			warnings := slices.DeleteFunc(out.Warnings, func(w string) bool { return strings.Contains(w, "no rule matches") })
+			warnings := out.Warnings
 			if states(out) != c.states || !strings.Contains(fmt.Sprint(warnings), c.warning) || (c.warning == "" && len(warnings) > 0) {
 				t.Errorf("got %q with the warnings %q, want %q with %q", states(out), warnings, c.states, c.warning)
 			}
 
 			before := y.transactions()
-			y.script("Bank", file(c.second))
-			y.script("Bank", file(c.first))
+			y.importAnswered("Bank", file(c.second))
+			y.importAnswered("Bank", file(c.first))
 			if n := y.transactions() - before; n > 0 {
 				t.Errorf("importing both again wrote %d transactions", n)
 			}
@@ -101,12 +70,12 @@ func TestRedatedEntryIsMerged(t *testing.T) {
 	const rows = statementHeadings + "2025-03-01,Ann,,50\n2025-03-0%d,Elm Hall,rent,-20\n2025-03-08,Ida,,5\n"
 	first, second := fmt.Sprintf(rows, 4), fmt.Sprintf(rows, 6)
 	y := newCharity(t)
-	y.script("Bank", first)
-	y.script("Bank", second)
-	y.expectTotals(map[string]int64{"Bank": 15})
+	y.importAnswered("Bank", first)
+	y.importAnswered("Bank", second)
+	y.expectTotals(map[string]int64{"Bank": 35})
 
-	y.decide(treasury.Decisions{Accept: []string{y.inbox().Doubled[0].ID}})
-	y.script("Bank", second)
+	y.acceptFirst("1 candidates")
+	y.importAnswered("Bank", second)
 	y.undo("Bank", first)
 	y.expectTotals(map[string]int64{"Bank": 35})
 	y.undo("Bank", second)
@@ -119,8 +88,8 @@ func TestRedatedRowDoesNotDoubleATypedEntry(t *testing.T) {
 	first, second := fmt.Sprintf(rows, 4), fmt.Sprintf(rows, 5)
 	y := newCharity(t)
 	y.typeIn("donation", "2025-03-04", "20")
-	y.script("Bank", first)
-	y.script("Bank", second)
+	y.importAnswered("Bank", first)
+	y.importAnswered("Bank", second)
 	y.expectTotals(map[string]int64{"Bank": 75})
 
 	y.undo("Bank", first)
@@ -132,9 +101,9 @@ func TestLineWithAnOpenQuestionIsNotMissing(t *testing.T) {
 	t.Parallel()
 	const headings = "Date,Name,Amount,Transaction ID\n"
 	y := newCharity(t)
-	y.script("Bank", headings+"2025-03-02,Ann,1,A1\n2025-03-03,Tom,2,A2\n")
-	y.script("Bank", headings+"2025-03-03,Tom,2,B1\n2025-03-04,Ida,3,B2\n2025-03-05,Kim,4,B3\n2025-03-06,Leo,5,B4\n")
-	out := y.script("Bank", headings+"2025-03-02,Ann,1,C1\n2025-03-03,Tom,2,C2\n2025-03-04,Ida,3,C3\n2025-03-05,Kim,4,C4\n2025-03-06,Leo,5,C5\n")
+	y.importAnswered("Bank", headings+"2025-03-02,Ann,1,A1\n2025-03-03,Tom,2,A2\n")
+	y.importAnswered("Bank", headings+"2025-03-03,Tom,2,B1\n2025-03-04,Ida,3,B2\n2025-03-05,Kim,4,B3\n2025-03-06,Leo,5,B4\n")
+	out := y.importAnswered("Bank", headings+"2025-03-02,Ann,1,C1\n2025-03-03,Tom,2,C2\n2025-03-04,Ida,3,C3\n2025-03-05,Kim,4,C4\n2025-03-06,Leo,5,C5\n")
 	if len(out.Warnings) > 0 || y.inbox().Waiting != 1 {
 		t.Errorf("got the warnings %q, want none and one open question", out.Warnings)
 	}
@@ -145,30 +114,16 @@ func TestLeftOutLineStaysOut(t *testing.T) {
 	const first = balanceHeadings + "2025-03-01,Kim King,20,20\n2025-03-02,Leo Lane,5,25\n"
 	const second = balanceHeadings + "2025-03-01,FP KING K,20,20\n2025-03-02,FP LANE L,5,25\n"
 	y := newCharity(t)
-	y.review("Bank", first)
+	y.importOnly("Bank", first)
 	y.answerLine("Kim King", model.AsSkipped)
-	if got := states(y.script("Bank", second)); got != "skipped booked" {
+	if got := states(y.importAnswered("Bank", second)); got != "skipped booked" {
 		t.Errorf("got %q", got)
 	}
 
 	y.undo("Bank", first)
-	y.script("Bank", first)
+	y.importAnswered("Bank", first)
 	y.expectTotals(map[string]int64{"Bank": 5})
 	y.expectGaps("")
-}
-
-// A plan of release 0.4.0 skips the rows that repeat a waiting line.
-func TestSavedPlanDoesNotLeaveOutTheFeedLine(t *testing.T) {
-	t.Parallel()
-	const second = statementHeadings + "2025-03-01,FP KING K,,12\n2025-03-02,FP LANE L,,7\n"
-	y := newCharity(t)
-	lines := y.file(treasury.Importing{Account: "Bank", DryRun: true}, bank.Mapping{}, second).Lines
-	y.review("Bank", statementHeadings+"2025-03-01,Kim King,,12\n2025-03-02,Leo Lane,,7\n")
-
-	plan := map[string]model.Answer{lines[0].BankRef: {What: model.AsSkipped}, lines[1].BankRef: {What: model.AsGift}}
-	y.file(treasury.Importing{Account: "Bank", Answers: plan, LeaveRest: true}, bank.Mapping{}, second)
-	y.expectInbox("1 gift, Gifts, General")
-	y.expectTotals(map[string]int64{"Bank": 7})
 }
 
 func TestFeedSurvivesErasureAndANewKey(t *testing.T) {
@@ -176,10 +131,10 @@ func TestFeedSurvivesErasureAndANewKey(t *testing.T) {
 	const file = balanceHeadings + "2025-03-01,Kim King,20,20\n2025-03-02,Kim King,5,25\n2025-03-03,Kim King,7,32\n"
 	y := newCharity(t)
 	y.typeIn("donation", "2025-03-02", "5")
-	lines := y.review("Bank", file).Lines
-	y.decide(treasury.Decisions{Plan: map[string]model.Answer{
+	lines := y.importOnly("Bank", file).Lines
+	y.decide(treasury.Decisions{Rows: map[string]model.Answer{
 		lines[0].BankRef: {What: model.AsGift, Who: "Kim King"},
-		lines[1].BankRef: {What: model.AsSkipped},
+		lines[1].BankRef: {Settles: lines[1].Candidates[0].Ref, Seen: lines[1].Seen()},
 	}})
 
 	var erase []uuid.UUID
@@ -199,7 +154,7 @@ func TestFeedSurvivesErasureAndANewKey(t *testing.T) {
 
 	y.deriver, err = vault.NewDeriver([]byte("the key of the next treasurer"))
 	nodetest.Must(t, err)
-	y.script("Bank", file)
+	y.importAnswered("Bank", file)
 	y.acceptAll()
 	y.expectTotals(map[string]int64{"Bank": 32})
 }
@@ -215,18 +170,17 @@ func donorIn(text string) int {
 	return max(slices.IndexFunc(exportedDonors[0], named), slices.IndexFunc(exportedDonors[1], named))
 }
 
-// answerTruthfully empties the inbox, and accepts a match only if it names the line's donor.
+// answerTruthfully empties the inbox, and picks a candidate only if it names the line's donor.
 func (y *importer) answerTruthfully() {
-	for inbox := y.inbox(); inbox.Waiting > 0; inbox = y.inbox() {
-		g := inbox.Groups[0]
-		l := g.Lines[0]
-		d := treasury.Decisions{Only: []string{l.BankRef}}
-		if g.IsMatch() && donorIn(l.Evidence) != donorIn(l.Said) {
-			d.Reject = []string{g.ID}
-		} else {
-			d.Accept = []string{g.ID}
+	for lines := y.waiting(""); len(lines) > 0; lines = y.waiting("") {
+		l := lines[0]
+		a := model.Answer{What: model.AsGift, Who: l.Answer.Who, Settles: model.None, Seen: l.Seen()}
+		for _, c := range l.Candidates {
+			if donorIn(c.Who) == donorIn(l.Said) {
+				a = model.Answer{Settles: c.Ref, Seen: l.Seen()}
+			}
 		}
-		y.decide(d)
+		y.decide(treasury.Decisions{Rows: map[string]model.Answer{l.BankRef: a}})
 	}
 }
 
@@ -252,7 +206,7 @@ func TestEachDonorIsBookedOnce(t *testing.T) {
 				for _, donor := range donors {
 					fmt.Fprintf(&file, "2025-03-01,%s,,7\n", names[donor])
 				}
-				y.review("Bank", statementHeadings+file.String())
+				y.importOnly("Bank", statementHeadings+file.String())
 
 				for _, donor := range donors {
 					now := i == 0 && !booked[donor] && random.IntN(3) == 0
@@ -272,22 +226,11 @@ func TestEachDonorIsBookedOnce(t *testing.T) {
 	}
 }
 
-// acceptAll empties the inbox, and takes every suggestion.
-func (y *importer) acceptAll() {
-	for inbox := y.inbox(); inbox.Waiting > 0; inbox = y.inbox() {
-		var d treasury.Decisions
-		for _, g := range inbox.Groups {
-			d.Accept = append(d.Accept, g.ID)
-		}
-		y.decide(d)
-	}
-}
-
 func TestWaitingLinesExplainTheBalance(t *testing.T) {
 	t.Parallel()
 	const headings = "Date,Name,Amount,Balance\n"
 	y := newCharity(t)
-	y.script("Bank", headings+"2025-02-01,Ann Lee,20,20\n2025-03-01,Ann Lee,5,25\n")
+	y.importAnswered("Bank", headings+"2025-02-01,Ann Lee,20,20\n2025-03-01,Ann Lee,5,25\n")
 
 	for _, step := range []struct {
 		name, lines string
@@ -299,41 +242,8 @@ func TestWaitingLinesExplainTheBalance(t *testing.T) {
 		{"a month is missing", "2025-06-01,Tom Reed,1,101\n2025-06-02,Tom Reed,2,103\n", balances.OffBefore, "65.00"},
 		{"so is an earlier gift", "2025-02-10,Kim King,1,25\n2025-02-11,Kim King,2,27\n", balances.OffBefore, "4.00"},
 	} {
-		if got := y.review("Bank", headings+step.lines).Held; got.Why != step.want || got.Unexplained != step.unexplained {
+		if got := y.importOnly("Bank", headings+step.lines).Held; got.Why != step.want || got.Unexplained != step.unexplained {
 			t.Errorf("%s: got %+v, want the reason %q and %q unexplained", step.name, got, step.want, step.unexplained)
-		}
-	}
-}
-
-func TestEntryTypedAfterItsImportIsWarnedOf(t *testing.T) {
-	t.Parallel()
-	y := newCharity(t)
-	y.script("Bank", statementHeadings+"2025-03-01,Ann,,500\n2025-03-10,Elm Hall,rent,-45.60\n")
-	typed := func(kind, date, amount, from, to string) books.BookAct {
-		return books.BookAct{Post: &books.NewTransaction{Type: kind, Date: date, Amount: amount, Fund: "General", From: from, To: to}}
-	}
-	typo := typed("payment", "2025-03-07", "46.50", "Bank", "Aid")
-	typo.Post.Ref = "typo"
-	y.act(typo)
-
-	for name, c := range map[string]struct {
-		act   books.BookAct
-		warns bool
-	}{
-		"same payment":    {typed("payment", "2025-03-10", "45.60", "Bank", "Aid"), true},
-		"same gift":       {typed("donation", "2025-03-02", "500", "Gifts", "Bank"), true},
-		"corrected typo":  {books.BookAct{Correct: &books.NewCorrection{Ref: "typo", Amount: "45.60"}}, true},
-		"next week":       {typed("payment", "2025-03-17", "45.60", "Bank", "Aid"), false},
-		"other direction": {typed("donation", "2025-03-10", "45.60", "Gifts", "Bank"), false},
-		"other account":   {typed("donation", "2025-03-01", "500", "Gifts", "Cash"), false},
-		"both typed":      {typed("payment", "2025-03-07", "46.50", "Bank", "Aid"), false},
-	} {
-		c.act.Book = "Relief"
-		c.act.DryRun = true
-		out, err := y.Books.Act(t.Context(), c.act, nil)
-		nodetest.Must(t, err)
-		if strings.Contains(fmt.Sprint(out.Warnings), "counts twice") != c.warns {
-			t.Errorf("%s: the warnings are %q", name, out.Warnings)
 		}
 	}
 }

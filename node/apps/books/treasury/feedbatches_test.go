@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 )
 
@@ -26,8 +25,8 @@ func TestBatchCountsOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			y := newCharity(t)
-			y.file(treasury.Importing{Account: "Bank", Review: c.waits}, bank.Mapping{}, c.first)
-			out := y.script("Bank", c.second)
+			y.fileIf(!c.waits, treasury.Importing{Account: "Bank"}, c.first)
+			out := y.importAnswered("Bank", c.second)
 			if out.Wrong == 0 || !out.Held.Explained() || strings.Contains(fmt.Sprint(out.Warnings), "lacks") {
 				t.Errorf("got %q, %v and the warnings %q", states(out), out.Held, out.Warnings)
 			}
@@ -37,7 +36,7 @@ func TestBatchCountsOnce(t *testing.T) {
 				y.bookAsGift("Collection")
 			}
 			y.acceptAll()
-			y.script("Bank", c.second)
+			y.importAnswered("Bank", c.second)
 			y.expectTotals(map[string]int64{"Bank": 105})
 			y.expectWarnings(books.Days{}, "")
 
@@ -64,8 +63,8 @@ func TestFileOfOneBatchCountsOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			y := newCharity(t)
-			y.script("Bank", files[0])
-			y.script("Bank", files[1])
+			y.importAnswered("Bank", files[0])
+			y.importAnswered("Bank", files[1])
 			y.expectWarnings(books.Days{}, "in the inbox")
 
 			y.acceptAll()

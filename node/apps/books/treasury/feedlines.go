@@ -107,6 +107,7 @@ func lineNoteEntry(l *model.Line, b *books.BookBalance) (vault.Entry, error) {
 		Who: model.Excerpt(l.Party()), Text: model.Excerpt(l.Text), Note: model.Excerpt(l.Note)}
 	short.Matched = l.Matched[:min(len(l.Matched), 10)]
 	short.ClearedBefore = nil
+	short.Raised = nil
 	short.Question = "it is too long to keep in full, so look it up in the statement"
 	return bookvault.NewNote(b, lineNote, l.Ref, storedLine{cellsOf(short.Line), &short})
 }
@@ -194,14 +195,19 @@ func WithoutDetails(e vault.Entry) (vault.Entry, bool) {
 // longer name: Mary Ann Lee need not be Ann Lee.
 func BookingNoteNames(p *vault.Person, name string) bool {
 	var note struct {
-		Says, Who, Origin string
-		Texts             struct{ Who, Name, Text, Note string }
+		Says, Who, Name, Field, Origin string
+		Texts                          struct{ Who, Name, Text, Note string }
 	}
 	if json.Unmarshal([]byte(p.Notes), &note) != nil || note.Origin == classify.StarterRule {
 		return false
 	}
 	wanted, longer := banktext.NameWords(name), false
-	parties := append(strings.Split(note.Says, classify.AlternativeSeparator), note.Who, note.Texts.Who, note.Texts.Name)
+	parties := []string{note.Who, note.Name, note.Texts.Who, note.Texts.Name}
+	if note.Field == classify.FieldWording { // Such a rule has a line's whole text.
+		note.Texts.Text = note.Says
+	} else {
+		parties = append(parties, strings.Split(note.Says, classify.AlternativeSeparator)...)
+	}
 	for _, party := range parties {
 		if words := banktext.NameWords(party); words.HasWords(wanted) {
 			if !slices.ContainsFunc(words.Words(), func(w string) bool { return banktext.IsNameWord(w) && !wanted.Has(banktext.PhraseOf(w)) }) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -124,8 +123,8 @@ func TestConversionListsDoubledEntries(t *testing.T) {
 	const first = statementHeadings + "2025-03-01,Kim King,,12\n2025-03-02,Leo Lane,,7\n"
 	const second = statementHeadings + "2025-03-01,FP KING K,,12\n2025-03-02,FP LANE L,,7\n"
 	y := newCharity(t)
-	y.script("Bank", first)
-	y.file(treasury.Importing{Account: "Bank", Alike: true}, bank.Mapping{}, second)
+	y.importAnswered("Bank", first)
+	y.fileAnswered(treasury.Importing{Account: "Bank", Alike: true}, bank.Mapping{}, second)
 	y.storeAs040(nil)
 
 	before := y.transactions()
@@ -136,7 +135,7 @@ func TestConversionListsDoubledEntries(t *testing.T) {
 
 	slices.SortFunc(doubled, func(a, b treasury.DoubledEntry) int { return int(a.Date - b.Date) })
 	y.decide(treasury.Decisions{Accept: []string{doubled[0].ID}, Reject: []string{doubled[1].ID}})
-	y.script("Bank", second)
+	y.importAnswered("Bank", second)
 	y.expectTotals(map[string]int64{"Bank": 26})
 	y.undo("Bank", first)
 	y.expectTotals(map[string]int64{"Bank": 19})
@@ -151,17 +150,17 @@ func TestSkippedDuplicateWaitsAfterAnUndo(t *testing.T) {
 	const first = statementHeadings + "2025-03-01,Kim King,,12\n"
 	const second = statementHeadings + "2025-03-01,FP KING K,,12\n2025-03-02,FP LANE L,,7\n"
 	y := newCharity(t)
-	y.review("Bank", second)
+	y.importOnly("Bank", second)
 	y.answerLine("KING", model.AsSkipped)
 	y.bookAsGift("LANE")
 	y.storeAs040(nil)
-	y.script("Bank", first)
+	y.importAnswered("Bank", first)
 	y.undo("Bank", first)
 
 	for range 2 {
-		out := y.script("Bank", second)
-		if states(out) != "skipped known" || !strings.Contains(fmt.Sprint(out.Warnings), "you left it out before") {
-			t.Fatalf("got %q with the warnings %q", states(out), out.Warnings)
+		out := y.importOnly("Bank", second)
+		if states(out) != "wrong known" || !strings.Contains(out.Lines[0].Why, "you left it out before") {
+			t.Fatalf("got %q with the reason %q", states(out), out.Lines[0].Why)
 		}
 	}
 	y.bookAsGift("KING")
@@ -172,7 +171,7 @@ func TestSkippedLineIsNoOpeningBalance(t *testing.T) {
 	t.Parallel()
 	const file = balanceHeadings + "2025-03-01,Kim King,20,20\n2025-03-02,Leo Lane,5,25\n"
 	y := newCharity(t)
-	y.review("Bank", file)
+	y.importOnly("Bank", file)
 	y.answerLine("Leo", model.AsSkipped)
 	y.bookAsGift("Kim")
 	y.storeAs040(nil)
@@ -180,7 +179,7 @@ func TestSkippedLineIsNoOpeningBalance(t *testing.T) {
 		t.Fatalf("got %+v, want one gap that is not blamed on the opening balance", gaps)
 	}
 
-	y.script("Bank", file)
+	y.importAnswered("Bank", file)
 	y.acceptAll()
 	y.expectGaps("")
 	y.expectTotals(map[string]int64{"Bank": 20})
@@ -211,10 +210,10 @@ func TestConversionResumesAfterACrash(t *testing.T) {
 	transfer := func(account string) model.Answer {
 		return model.Answer{What: model.AsTransfer, Account: account, Fund: "General"}
 	}
-	lines := y.review("Bank", bankFile).Lines
+	lines := y.importOnly("Bank", bankFile).Lines
 	y.bookAsGift("Kim")
-	y.decide(treasury.Decisions{Plan: map[string]model.Answer{lines[1].BankRef: transfer("PayPal")}})
-	y.script("PayPal", payPalFile)
+	y.decide(treasury.Decisions{Rows: map[string]model.Answer{lines[1].BankRef: transfer("PayPal")}})
+	y.importAnswered("PayPal", payPalFile)
 	y.storeAs040(nil)
 	before := y.transactions()
 
@@ -234,8 +233,8 @@ func TestConversionResumesAfterACrash(t *testing.T) {
 		t.Fatalf("got %v, want both converted and old records", converted)
 	}
 
-	y.expectInbox("1 gift, Gifts, General")
-	got := states(y.review("Bank", bankFile)) + "; " + states(y.review("PayPal", payPalFile))
+	y.expectInbox("1")
+	got := states(y.importOnly("Bank", bankFile)) + "; " + states(y.importOnly("PayPal", payPalFile))
 	if got != "known known wrong; alike known" || y.transactions() != before {
 		t.Errorf("got %q and %d new transactions", got, y.transactions()-before)
 	}
@@ -251,13 +250,13 @@ func TestConversionKeepsDecisions(t *testing.T) {
 	const file = statementHeadings + "2025-03-01,Ann,,5\n2025-03-02,Ben,,6\n2025-03-03,Cy,,7\n2025-03-04,Dee,,8\n2025-03-05,Eve,,9\n"
 	y := newCharity(t)
 	y.typeIn("donation", "2025-03-01", "5")
-	y.review("Bank", file)
-	y.answerLine("Ann", model.AsSkipped) // it is the typed entry
+	y.importOnly("Bank", file)
+	y.answer("Ann", model.Answer{Settles: y.waiting("Ann")[0].Candidates[0].Ref})
 	y.answerLine("Ben", model.AsSkipped)
 	y.answerLine("Cy", model.AsGift)
 	y.answerLine("Dee", model.AsGift)
-	cancelled := y.review("Bank", file).Lines[3].Ref
-	y.act(books.BookAct{Post: &books.NewTransaction{Type: string(book.Correction), Target: cancelled}})
+	cancelled := y.importOnly("Bank", file).Lines[3].Ref
+	y.act(books.BookAct{Post: &books.NewTransaction{Type: string(book.Correction), Ref: "cancelled", Target: cancelled}})
 	y.storeAs040(nil)
 
 	var old []vault.Entry
@@ -267,11 +266,13 @@ func TestConversionKeepsDecisions(t *testing.T) {
 	}
 	// The skipped line is asked about once. The second round follows the adoption of the old vault.
 	for _, want := range []string{"alike wrong known known wrong", "alike skipped known known wrong"} {
-		y.expectInbox("1 gift, Gifts, General")
-		if got := states(y.review("Bank", file)); got != want {
+		y.expectInbox("1")
+		if got := states(y.importOnly("Bank", file)); got != want {
 			t.Errorf("got the states %q, want %q", got, want)
 		}
-		y.answerLine("Ben", model.AsSkipped)
+		if y.waiting("Ben") != nil {
+			y.answerLine("Ben", model.AsSkipped)
+		}
 		_, err := y.Vault.Put(t.Context(), old...)
 		nodetest.Must(t, err)
 	}
@@ -284,10 +285,10 @@ func TestConversionKeepsDecisions(t *testing.T) {
 func TestConversionKeepsTheGiftAfterASkippedCopy(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
-	y.review("Bank", statementHeadings+"2025-10-02,FP HALE T,,25\n2025-10-04,FP VOSS I copy,,11\n2025-10-08,FP VOSS I,,10\n2025-10-09,FP HALL E,,30\n")
+	y.importOnly("Bank", statementHeadings+"2025-10-02,FP HALE T,,25\n2025-10-04,FP VOSS I copy,,11\n2025-10-08,FP VOSS I,,10\n2025-10-09,FP HALL E,,30\n")
 	y.answerLine("copy", model.AsSkipped)
 	y.acceptAll()
-	y.file(treasury.Importing{Account: "Bank", Alike: true}, bank.Mapping{}, statementHeadings+"2025-10-01,Ann Reed,,20\n2025-10-04,Ida Voss,,10\n")
+	y.fileAnswered(treasury.Importing{Account: "Bank", Alike: true}, bank.Mapping{}, statementHeadings+"2025-10-01,Ann Reed,,20\n2025-10-04,Ida Voss,,10\n")
 	y.storeAs040(nil)
 	if doubled := y.inbox().Doubled; len(doubled) > 0 {
 		t.Errorf("got %+v", doubled)

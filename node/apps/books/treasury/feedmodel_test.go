@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
@@ -291,7 +290,7 @@ func (m *feedModel) play() {
 	for n, d := range m.files {
 		m.load(d)
 		if n == savedAt && saved != "" {
-			m.review(savings, statementHeadings+saved)
+			m.importOnly(savings, statementHeadings+saved)
 		}
 		m.answer(pick(m, 0, 50, 100))
 		if m.traits.upgraded && n == (len(m.files)-1)/2 {
@@ -323,8 +322,8 @@ func (m *feedModel) play() {
 
 func (m *feedModel) load(d *download) {
 	m.t.Logf("import\n%s", d.text)
-	in := treasury.Importing{Account: "Bank", Review: !m.traits.commands}
-	out := m.file(in, bank.Mapping{}, d.text)
+	in := treasury.Importing{Account: "Bank"}
+	out := m.fileIf(m.traits.commands, in, d.text)
 	m.t.Log(states(out))
 	if !m.traits.redated && !m.traits.complementary && strings.Contains(fmt.Sprint(out.Warnings), "this file lacks") {
 		m.t.Errorf("false alarm: %q", out.Warnings)
@@ -350,7 +349,7 @@ func (m *feedModel) answer(percent int) (open int) {
 		return 0
 	}
 	inbox := m.inbox()
-	d := treasury.Decisions{Plan: map[string]model.Answer{}}
+	d := treasury.Decisions{Rows: map[string]model.Answer{}}
 	for _, e := range inbox.Doubled {
 		if m.isSame(e.Said, e.Evidence, e.Date.String()) {
 			d.Accept = append(d.Accept, e.ID)
@@ -360,33 +359,50 @@ func (m *feedModel) answer(percent int) (open int) {
 	}
 	for _, g := range inbox.Groups {
 		for _, l := range g.Lines {
-			who := personIn(l.Said)
-			switch {
-			case !m.chance(percent), l.Doubt == model.DoubtFollows, l.State == model.LineAlike:
-			case l.Doubt == model.DoubtDuplicate && l.Units < 4000 && l.Units > -4000 && !m.isSame(l.Said, l.Evidence, l.Date.String()):
-				d.Reject = append(d.Reject, g.ID)
-				d.Only = append(d.Only, l.BankRef)
-			case l.Doubt == model.DoubtDuplicate:
-				d.Plan[l.BankRef] = model.Answer{What: model.AsSkipped}
-			case g.Account == savings && strings.Contains(l.Why, "booked as a payment") && inbox.Doubled == nil: // by a command, and only once
-				d.Plan[l.BankRef] = l.Answer
-			case g.Account == savings:
-			case who == savings:
-				d.Plan[l.BankRef] = model.Answer{What: model.AsTransfer, Account: savings, Fund: "General"}
-			case l.Units > 0:
-				d.Plan[l.BankRef] = model.Answer{What: model.AsGift, Who: who, Fund: "General"}
-			default:
-				d.Plan[l.BankRef] = model.Answer{What: model.AsPayment, Who: who, Fund: "General"}
+			if m.chance(percent) && l.Doubt != model.DoubtFollows {
+				a := m.answerTo(&l, g.Account)
+				a.Seen = l.Seen()
+				d.Rows[l.BankRef] = a
 			}
 		}
 	}
 
 	open = inbox.Waiting + len(inbox.Doubled)
 	if open > 0 {
-		m.t.Logf("answer %d of %d", len(d.Plan)+len(d.Accept)+len(d.Reject), open)
-		m.decide(d)
+		m.t.Logf("answer %d of %d", len(d.Rows)+len(d.Accept)+len(d.Reject), open)
+		if out, err := m.tryDeciding(d); out == nil { // One answer can give another line a new candidate.
+			m.t.Fatal(err)
+		}
 	}
 	return open
+}
+
+func (m *feedModel) answerTo(l *model.ImportedLine, account string) model.Answer {
+	who := personIn(l.Said)
+	isTransfer := account == savings || who == savings
+	for _, c := range l.Candidates {
+		isRepeat := c.Kind == model.MayBeRepeat
+		switch {
+		case isRepeat && (isTransfer || l.Units >= 4000 || l.Units <= -4000 || m.isSame(l.Said, c.Who, l.Date.String())):
+		case c.Kind == model.MayBeBooked && isTransfer && c.Date == l.Date:
+		case c.Kind == model.MayBeEntry && (isTransfer || personIn(c.Who) == who):
+		default:
+			continue
+		}
+		return model.Answer{Settles: c.Ref}.Filled(l.Answer)
+	}
+
+	a := model.Answer{What: model.AsGift, Who: who, Fund: "General", Settles: model.None}
+	switch {
+	case account == savings:
+		return model.Answer{What: model.AsTransfer, Account: "Bank", Fund: "General"}
+	case isTransfer:
+		a.What = model.AsTransfer
+		a.Account = savings
+	case l.Units < 0:
+		a.What = model.AsPayment
+	}
+	return a
 }
 
 func (m *feedModel) isSame(said, evidence, date string) bool {

@@ -42,7 +42,7 @@ func (ix *bookIndex) outline() (o feedOutline) {
 			}
 			// The bank's order within a day could help to identify donors.
 			slices.SortFunc(rows, func(x, y bankfeed.Row) int { return cmp.Or(cmp.Compare(x.Date, y.Date), cmp.Compare(x.Ref, y.Ref)) })
-			header := bankfeed.Header{Opening: i.Opening, Closing: i.Closing, PossibleOpenings: i.PossibleOpenings}
+			header := bankfeed.Header{Opening: i.Opening, Closing: i.Closing, PossibleOpenings: i.PossibleOpenings, Unread: i.Unread}
 
 			// The position replaces the bank's account number, which distinguishes imports of the same file.
 			source := bankfeed.Source{Import: i.Source.Import, Account: account, Number: strconv.Itoa(n)}

@@ -12,12 +12,11 @@ import (
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/apps/books/treasury/banktext"
-	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
 )
 
 // A new feed line's reference is a keyed hash of its account's stable ID and its contents, so that a
-// saved plan and a repeated import find the line. The reference never changes: rows of later files
+// repeated import finds the line. The reference never changes: rows of later files
 // get it by alignment with the feed.
 
 func isLineRef(ref string) bool {
@@ -56,9 +55,9 @@ func (w *writer) deriveReferences(feed map[string]*bankfeed.Line) error {
 
 		var listed, named string
 		for _, ref := range append(candidates, skippedAs) {
-			if _, answered := w.options.Answers[ref]; feed[ref] != nil || w.Known[w.PostingRef(ref)] {
+			if feed[ref] != nil || w.Known[w.PostingRef(ref)] {
 				listed = cmp.Or(listed, ref)
-			} else if answered || ruled[ref] != "" {
+			} else if ruled[ref] != "" {
 				named = cmp.Or(ref, named)
 			}
 		}
@@ -109,6 +108,7 @@ func (w *writer) describeFile(read *bank.Statement) *bankfeed.Import {
 	for _, closing := range read.PossiblyHeld {
 		file.PossibleOpenings = append(file.PossibleOpenings, closing-total)
 	}
+	file.Unread = unreadRows(read)
 	return file
 }
 
@@ -118,12 +118,10 @@ func isIDSeparator(r rune) bool { return r == '_' || unicode.IsSpace(r) }
 
 // join gives a line the reference of the feed line that it repeats, or else an unused reference.
 func (w *writer) join(l *model.Line, p bankfeed.Pairing, feed map[string]*bankfeed.Line) {
-	answer, answered := w.options.Answers[l.Ref]
 	reworded := p.IsReworded()
 	if p.Line != nil && p.Doubt == bankfeed.NoDoubt {
-		insists := w.options.Alike || (answered && classify.InsistsOnBooking(answer, l, p.Line.Ref))
 		booked := w.Known[w.PostingRef(p.Line.Ref)]
-		if !insists || !booked || !reworded || w.sameFile(&p.Line.Listings[0].File.Source) {
+		if !w.options.Alike || !booked || !reworded || w.sameFile(&p.Line.Listings[0].File.Source) {
 			cancelled := booked && w.Account.ByKey[p.Line.Ref] == nil // the index has no text for a cancelled entry
 			w.repeat(l, p.Line.Ref, reworded && !cancelled)
 			return
@@ -139,21 +137,11 @@ func (w *writer) join(l *model.Line, p bankfeed.Pairing, feed map[string]*bankfe
 		l.Repeats = p.Line.Ref
 		l.Doubt = p.Doubt
 	}
-	if l.Doubt == bankfeed.Redated && w.Account.Stored[l.Repeats] != nil && w.classifier.MayBeTyped(l) { // booking it would double a manual entry
-		l.Doubt = bankfeed.Unclear
-	}
 }
 
 // repeat gives a line the reference and the decision of a feed line.
 func (w *writer) repeat(l *model.Line, ref string, reworded bool) {
-	// Release 0.4.0 proposed to skip a reworded row as a copy. Such an answer must not skip the feed
-	// line.
-	if answer, ok := w.options.Answers[l.Ref]; ok && l.Ref != ref && answer.What != model.AsSkipped {
-		w.options.Answers[ref] = cmp.Or(w.options.Answers[ref], answer)
-	}
-	if reworded {
-		l.RewordedAs = l.Ref
-	}
+	l.IsReworded = reworded
 	l.Ref = ref
 	l.Question = ""
 

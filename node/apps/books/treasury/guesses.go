@@ -13,8 +13,8 @@ import (
 	"pyvnode/node/base/problem"
 )
 
-// Guess lists the entries of an account that a script has booked on the same guess. It stays under "To do"
-// until it is confirmed. An entry leaves the list when it is amended or cancelled, or its import is undone.
+// Guess lists the entries of an account that release 0.9.0 or older booked on the same guess. It stays
+// under "To do" until it is confirmed. An entry leaves the list when it is amended or cancelled, or its import is undone.
 type Guess struct {
 	// ID is for [Decisions]. Accepting it confirms the entries. Rejecting a match returns its line to the inbox.
 	ID      string `json:"group"`
@@ -49,19 +49,6 @@ func (g *Guess) String() string {
 	}
 	return fmt.Sprintf("%s of %s booked on a guess (%s): %s. Amend what is wrong, and confirm the rest in the inbox",
 		problem.Plural(g.Count, "line", "lines"), g.Account, strings.Join(refs, ", "), g.Why)
-}
-
-// noteGuess stores the task that a line's report has, if the line is booked or matched.
-func noteGuess(l *model.Line, told *model.ImportedLine) {
-	switch {
-	case told.State == model.LineAlike && told.Task == "": // An earlier guess stays with its match.
-	case told.State == model.LineAlike:
-		l.Guess = &model.StoredGuess{Why: told.Task, Ref: l.Twin.Found[0].Ref}
-	case told.State == model.LineBooked && told.Task != "":
-		l.Guess = &model.StoredGuess{Why: told.Task, Ref: told.Ref}
-	default:
-		l.Guess = nil
-	}
 }
 
 // bookedGuesses returns the guessed lines that have entries of their own, and so are not in a.Stored.
@@ -147,6 +134,5 @@ func (ix *bookIndex) unmatch(ctx context.Context, a *model.Account, l *model.Lin
 	}
 	l.Matched = nil
 	l.ClearedBefore = nil
-	l.Distinct = true
 	return nil
 }

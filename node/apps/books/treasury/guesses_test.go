@@ -1,86 +1,90 @@
 package treasury_test
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 
-	"pyvnode/node/apps/books"
+	"github.com/google/uuid"
+
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books/treasury/model"
+	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
 
-// onlyGuess returns the inbox's only guess.
-func (y *importer) onlyGuess() treasury.Guess {
+// storeLineAs090 changes the stored state of the book's only stored line, as release 0.9.0 could leave it.
+func (y *importer) storeLineAs090(change func(state object)) {
 	y.t.Helper()
-	guesses := y.inbox().Guesses
-	if len(guesses) != 1 {
-		y.t.Fatalf("the guesses are %+v, want one", guesses)
+	b, err := y.Books.Balance(y.t.Context(), relief, nil)
+	nodetest.Must(y.t, err)
+	var erase []uuid.UUID
+	var notes []vault.Entry
+	for e, err := range y.Vault.Named(lineNote, b.VaultKeys()...) {
+		nodetest.Must(y.t, err)
+		var l object
+		nodetest.Must(y.t, json.Unmarshal([]byte(e.Person.Notes), &l))
+		change(l["state"].(object))
+		text, err := json.Marshal(l)
+		nodetest.Must(y.t, err)
+
+		e.Person.Notes = string(text)
+		erase = append(erase, e.ID)
+		notes = append(notes, vault.NewEntry(b.ID.String(), e.Person))
 	}
-	return guesses[0]
+	_, err = y.Vault.Replace(y.t.Context(), erase, notes)
+	nodetest.Must(y.t, err)
 }
 
-func (y *importer) expectNoGuess() {
-	y.t.Helper()
-	if guesses, locked := y.inbox().Guesses, y.lockedWarnings(); len(guesses) > 0 || strings.Contains(locked, "guess") {
-		y.t.Errorf("the guesses are %+v, and the warnings %q", guesses, locked)
-	}
-}
-
-func TestGuessLastsUntilItIsChecked(t *testing.T) {
+func TestStoredGuessCanBeAnswered(t *testing.T) {
 	t.Parallel()
-	const topUp = statementHeadings + "2025-04-01,,Top-up,500.00\n"
-	endings := map[string]func(*importer, treasury.Guess){
-		"confirmed": func(y *importer, g treasury.Guess) { y.decide(treasury.Decisions{Accept: []string{g.ID}}) },
-		"amended": func(y *importer, g treasury.Guess) {
-			y.act(books.BookAct{Correct: &books.NewCorrection{Ref: g.Entries[0].Ref, Fund: "Roof"}})
-		},
-		"cancelled": func(y *importer, g treasury.Guess) { y.cancel(g.Entries[0].Ref) },
-		"undone":    func(y *importer, _ treasury.Guess) { y.undo("Bank", topUp) },
-	}
-	for name, end := range endings {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			y := newDebtor(t)
-			in := treasury.Importing{Account: "Bank", ForPlan: true}
-			in.Answers = y.planOf(in, topUp, treasury.FillGuesses)
-			y.importWithPlan(in, topUp)
-
-			g := y.onlyGuess()
-			y.expectInbox("")
-			if locked := y.lockedWarnings(); !strings.Contains(locked, g.Entries[0].Ref) {
-				t.Errorf("with a locked vault, the warnings are %q", locked)
-			}
-
-			end(y, g)
-			y.expectNoGuess()
-		})
-	}
-}
-
-func TestRejectedGuessReturnsItsLine(t *testing.T) {
-	t.Parallel()
-	y := newDebtor(t)
-	y.withPayee("Ben Stone", books.NewTransaction{Type: "payment", From: "Bank", Date: "2025-04-01", Amount: "45"})
-	y.review("Bank", statementHeadings+"2025-04-02,Stone Quarry,gravel,-45.00\n")
-	y.decide(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}})
-	y.expectInbox("")
-
-	g := y.onlyGuess()
-	y.decide(treasury.Decisions{Reject: []string{g.ID}})
-	y.expectNoGuess()
-
-	nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("Quarry", "what=payment")))
-	y.expectTotals(map[string]int64{"Bank": 4910})
-}
-
-func TestNamesakeIsAGuess(t *testing.T) {
-	t.Parallel()
-	for creditor, payee := range map[string]string{"Ann Lee": "MARY ANN LEE", "Mrs B Jones": "MR B JONES"} {
+	for _, rejected := range []bool{false, true} {
 		y := newDebtor(t)
-		y.withPayee(creditor, books.NewTransaction{Debt: books.DebtBill, Ref: "B9", Date: "2025-03-01", Amount: "61"})
-		y.review("Bank", statementHeadings+"2025-04-02,"+payee+",thanks,-61.00\n")
-		if g := y.onlyGuess(); !strings.Contains(g.Why, "name differs") {
-			t.Errorf("the guess about %s is %+v", payee, g)
+		y.enter("P", "2025-04-01", "-45", "General")
+		y.importAnswered("Bank", statementHeadings+"2025-04-02,Stone Quarry,gravel,-45.00\n")
+		y.storeLineAs090(func(state object) { state["guess"] = object{"why": "its name differs", "ref": "P"} })
+
+		guess := []string{y.inbox().Guesses[0].ID}
+		if !strings.Contains(y.lockedWarnings(), "guess") {
+			t.Errorf("with a locked vault, the warnings are %q", y.lockedWarnings())
+		}
+		if rejected {
+			y.decide(treasury.Decisions{Reject: guess})
+			y.answerLine("Quarry", model.AsPayment)
+			y.expectTotals(map[string]int64{"Bank": 4910})
+		} else {
+			y.decide(treasury.Decisions{Accept: guess})
+			y.expectTotals(map[string]int64{"Bank": 4955})
+		}
+		if left := y.inbox(); len(left.Guesses)+left.Waiting > 0 {
+			t.Errorf("still open: %+v", left)
 		}
 	}
+}
+
+func TestLineThatAnOldPlanLeftOutCanBeAnswered(t *testing.T) {
+	t.Parallel()
+	const file = statementHeadings + "2025-04-02,Ann Lee,thanks,45.00\n"
+	y := newDebtor(t)
+	y.importOnly("Bank", file)
+	y.storeLineAs090(func(state object) { state["left_out"] = model.LeftOutOfPlan })
+	y.expectInbox("")
+
+	y.importOnly("Bank", file)
+	y.bookAsGift("Ann")
+	y.expectTotals(map[string]int64{"Bank": 5045})
+}
+
+func TestRuleFromAnOldPlanOnlySuggests(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	rule := classify.Rule{Says: "Ann Lee", Way: classify.CameIn, Origin: classify.PlanRule, Answer: model.Answer{What: model.AsGift}}
+	y.decide(treasury.Decisions{Rule: &rule})
+	y.importOnly("Bank", statementHeadings+"2025-04-02,Ann Lee,thanks,45.00\n")
+	y.expectInbox("1 gift")
+
+	rule.Origin = ""
+	y.decide(treasury.Decisions{Rule: &rule})
+	y.expectTotals(map[string]int64{"Bank": 5045})
 }

@@ -4,8 +4,10 @@ import (
 	"context"
 	"io"
 	"slices"
+	"strings"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/balances"
@@ -22,29 +24,16 @@ type Importing struct {
 	Account  string `json:"account"`
 	From     string `json:"from,omitempty"`     // income account for gifts; default: the only candidate
 	To       string `json:"to,omitempty"`       // spending account for payments and fees; default: the only candidate
-	Fund     string `json:"fund,omitempty"`     // fund for lines that do not settle a promise
+	Fund     string `json:"fund,omitempty"`     // what an empty fund means; default: the only unrestricted one
 	Category string `json:"category,omitempty"` // category for payments
-	Alike    bool   `json:"alike,omitempty"`    // also book likely duplicates of existing entries
+	Alike    bool   `json:"alike,omitempty"`    // no line is the same money as an entry or another line
 	DryRun   bool   `json:"dry_run,omitempty"`
-	// Review books only what a person, a rule or an exact match decides. Otherwise other money in is
-	// a gift and other money out a payment, and likely matches are taken, all with a warning.
-	Review bool `json:"review,omitempty"`
-
 	// Opening confirms the change to the opening balance that the statement calls for, if any.
 	Opening bool `json:"opening,omitempty"`
 
-	// Answers classifies individual lines, by reference. The other lines are booked as proposed, or
-	// skipped if LeaveRest is set.
-	Answers   map[string]model.Answer `json:"-"`
-	LeaveRest bool                    `json:"-"`
-	// ForPlan decides the lines as Review does, so that a plan has the console's suggestions. Unlike
-	// Review, it does not change how the file is read.
-	ForPlan bool `json:"-"`
-	// AskPerLine reports a missing From, To or Fund on each line that needs it, and books the other
-	// lines. Otherwise the whole import is refused.
-	AskPerLine bool `json:"-"`
+	// Answers classifies individual lines, by reference.
+	Answers map[string]model.Answer `json:"-"`
 
-	filePlan       bool // ForPlan is set, and the caller has not asked for a review.
 	keepRules      bool // The mapping's fee and transfer phrases are stored as rules.
 	signRemembered bool // An earlier import said that amounts without a minus went out.
 }
@@ -59,12 +48,12 @@ type ImportedStatement struct {
 	Unmoved  []int                  `json:"unmoved,omitempty"`  // the subset that the bank marks as pending or failed
 	Others   []int                  `json:"others,omitempty"`   // lines for other accounts or currencies
 	Withheld []int                  `json:"withheld,omitempty"` // valid lines that wait because the file is inconsistent
-	Outliers []int                  `json:"outliers,omitempty"` // lines whose dates are years away from all others
 	Profile  string                 `json:"profile,omitempty"`  // the profile by which the file was read
 	Told     []string               `json:"told,omitempty"`     // columns read without a known heading, as HEADING=COLUMN
 	Unread   []string               `json:"unread,omitempty"`   // headings of unrecognised columns
 	Lines    []model.ImportedLine   `json:"lines"`              // by date
-	Wrong    int                    `json:"wrong"`              // number of lines in the state [model.LineWrong]
+	Wrong    int                    `json:"wrong"`              // number of lines that wait
+	Released int                    `json:"released,omitempty"` // number of lines of other files that no longer wait
 	Held     *balances.ComparedHeld `json:"held,omitempty"`     // nil if the file has no balances
 	// Opening is the change to the opening balance that the statement calls for, or nil.
 	Opening *OpeningChange `json:"opening,omitempty"`
@@ -72,7 +61,6 @@ type ImportedStatement struct {
 	// Sums totals the rows by outcome. In each currency, the outcome "file" is the sum of the others.
 	Sums []OutcomeSum `json:"sums,omitempty"`
 
-	// Warnings lists each assumption, with the number and total of the lines that it affects.
 	Warnings []string `json:"warnings,omitempty"`
 
 	options  problem.Options // how hints spell options for this caller
@@ -91,8 +79,8 @@ const SayAlike problem.Option = "alike"
 // stored only in the vault.
 //
 // The file is aligned with the account's feed, so lines already in the book are skipped and an
-// interrupted import can be repeated. A line that cannot be booked waits in the inbox: Import books
-// the others and then returns an error. If the statement is inconsistent, nothing is booked.
+// interrupted import can be repeated. A line that no fact, rule or answer decides waits in the inbox:
+// Import books the others and then returns an error. If the statement is inconsistent, nothing is booked.
 func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m bank.Mapping, d *vault.Deriver, p problem.Progress) (*ImportedStatement, error) {
 	if err := ctx.Err(); err != nil { // nothing else checks ctx if all lines are already booked
 		return nil, err
@@ -114,12 +102,14 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	}
 	options := classify.OptionRules(&m, of.Of)
 	ix.rules.Add(options...)
-	m.Review = m.Review || in.Review
-	in.filePlan = in.ForPlan && !in.Review
-	in.Review = in.Review || in.ForPlan
-	w := ix.newWriter(account, in, d)
+	m.Review = true
 
-	read, err := w.read(file, m)
+	w := ix.newWriter(account, in, d)
+	defaults, err := w.defaults()
+	if err != nil {
+		return nil, err
+	}
+	read, err := w.read(file, m, defaults)
 	if err != nil {
 		return nil, err
 	}
@@ -136,16 +126,9 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := w.out.addUp(read); err != nil {
 		return nil, err
 	}
-	if err := w.warnOfUnusedRows(ctx, p); err != nil {
-		return nil, err
-	}
 	w.compareHeld(w.file.listed)
 	w.warnOfNoOpening()
-	w.out.warnOfAssumptions(w.options.Review)
 	w.out.Warnings = append(w.out.Warnings, w.booker.Shortfalls...)
-	if w.unnamed != nil {
-		return w.out, w.unnamed
-	}
 	if in.DryRun {
 		return w.out, w.unbooked(broken)
 	}
@@ -153,13 +136,20 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := w.writeOpening(ctx); err != nil {
 		return nil, err
 	}
-	othersWait := len(w.booker.Acts) > 0 && slices.ContainsFunc(ix.OwnAccounts, func(a *model.Account) bool { return a != w.Account && len(a.Waiting) > 0 })
+	awaited := ix.awaitingOpening(account)
+	mayRelease := w.mayReleaseLines() || (len(options) > 0 && w.othersWait())
 	err = w.write(ctx, p)
 	if err == nil && in.keepRules {
 		err = t.addRules(ctx, b, w.file.Import, options)
 	}
+	if err == nil && mayRelease {
+		err = w.runRulesAgain(ctx, read, p)
+	}
 	if err == nil {
-		err = t.updateInbox(ctx, in.BookQuestion, othersWait, p)
+		err = t.updateInbox(ctx, in.BookQuestion, p)
+	}
+	if err == nil && mayRelease && len(awaited) > 0 {
+		_, err = t.settledInbox(ctx, in.BookQuestion, awaited, &w.out.Warnings, p)
 	}
 	if err == nil {
 		err = w.finishImport(ctx)
@@ -168,6 +158,55 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 		return nil, err
 	}
 	return w.out, w.unbooked(broken)
+}
+
+// defaults returns the import's default accounts and fund by their labels. It rejects unknown ones, which
+// would otherwise be stored with every waiting line.
+func (w *writer) defaults() (s bankfeed.Source, err error) {
+	s.Category = w.in.Category
+	label := func(what, name string, labels []string) string {
+		for _, a := range w.Balance.Accounts {
+			if books.Names(name, a.ID, a.Label) && slices.Contains(labels, a.Label) {
+				return a.Label
+			}
+		}
+		for _, f := range w.Funds {
+			if books.Names(name, f.ID, f.Label) && slices.Contains(labels, f.Label) {
+				return f.Label
+			}
+		}
+		if name != "" && err == nil {
+			err = problem.Refuse(problem.ClassNotFound, "no-such-"+what, "name one of: "+strings.Join(labels, ", "),
+				"the book has no suitable %s %q", what, record.Shorten(name))
+		}
+		return ""
+	}
+	s.From = label("account", w.in.From, w.Accounts(book.Income))
+	s.To = label("account", w.in.To, w.Accounts(book.Spending))
+	s.Fund = label("fund", w.in.Fund, model.LabelsOf(w.Funds))
+	return s, err
+}
+
+// runRulesAgain books the waiting lines that the import has made ready, and updates its report.
+func (w *writer) runRulesAgain(ctx context.Context, read *bank.Statement, p problem.Progress) error {
+	run := w.ix.newRun(w.ix.question, nil, w.deriver, p)
+	run.outcomes = map[string]model.ImportedLine{}
+	if err := run.bookAll(ctx); err != nil {
+		return err
+	}
+
+	w.out.Released = run.out.Booked + run.out.Matched + run.out.Skipped
+	w.out.Warnings = append(w.out.Warnings, run.out.Warnings...)
+	for i := range w.out.Lines {
+		l := &w.out.Lines[i]
+		if now, ok := run.outcomes[l.BankRef]; ok {
+			now.Line = l.Line
+			*l = now
+			w.out.Released--
+		}
+	}
+	w.out.Sums = nil
+	return w.out.addUp(read)
 }
 
 // findAccount returns the book of an import, and the postings of its account. It clears in.Unjoined,

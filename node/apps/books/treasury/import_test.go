@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,7 +13,6 @@ import (
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/model"
-	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
@@ -20,21 +20,14 @@ import (
 )
 
 // TestImportStatement: a bank's statement is booked once however often it comes, also after an
-// interruption, beside what was booked by hand; and a line that is wrong holds up itself.
+// interruption; and a line that is wrong holds up itself.
 func TestImportStatement(t *testing.T) {
 	t.Parallel()
 	y := treasurytest.New(t)
+	treasurytest.AddCatchAlls(t, y)
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
 	q := books.BookQuestion{Book: "Relief"}
-	for _, a := range []books.BookAct{
-		{Post: &books.NewTransaction{Type: "donation", Amount: "30", Date: "2026-12-01", Ref: "hand"}},
-		{Pledge: &books.NewPromise{Amount: "20"}}, {Commit: &books.NewPromise{Amount: "5"}},
-	} {
-		a.Book = "Relief"
-		_, err := y.Books.Act(t.Context(), a, nil)
-		nodetest.Must(t, err)
-	}
 	take := func(ctx context.Context, text string, p problem.Progress) (string, error) {
 		out, err := y.Import(ctx, treasury.Importing{BookQuestion: q, Account: "Cash"}, strings.NewReader("date,payee,description,amount\n"+text), bank.Mapping{}, &d, p)
 		if err != nil && (out == nil || out.Wrong == 0) {
@@ -43,9 +36,6 @@ func TestImportStatement(t *testing.T) {
 		states := ""
 		for _, l := range out.Lines {
 			states += fmt.Sprintf("%d %s", l.Line, l.State)
-			if l.Promise != "" {
-				states += "+"
-			}
 			if l.Fee {
 				states += " fee"
 			}
@@ -83,13 +73,19 @@ func TestImportStatement(t *testing.T) {
 	}
 	_, err = take(t.Context(), first, nil) // the rest, if any was left
 	nodetest.Must(t, err)
-	same(first+"2026-12-03,Eve,x,2.00\n", "2 alike; 3 known; 4 known; 5 known; 6 known; 7 booked; ")
+	same(first+"2026-12-03,Eve,x,2.00\n", "2 known; 3 known; 4 known; 5 known; 6 known; 7 booked; ")
 	balance("49.00")
-	same(first+"2026-12-04,Shop,bread,-900.00\n", "2 alike; 3 known; 4 known; 5 known; 6 known; 7 wrong; ") // which holds up itself
+	same(first+"2026-12-04,Shop,bread,-900.00\n", "2 known; 3 known; 4 known; 5 known; 6 known; 7 wrong; ") // which holds up itself
 	balance("49.00")
-	same(first+"2026-12-04,Ben,x,1.00\n", "2 alike; 3 known; 4 known; 5 known; 6 known; 7 booked; ")
+	same(first+"2026-12-04,Ben,x,1.00\n", "2 known; 3 known; 4 known; 5 known; 6 known; 7 booked; ")
 	balance("50.00")
-	same("2026-12-05,Savings Bank,Service charge,-0.50\n", "2 booked fee; ")
+	const charge = "2026-12-05,Savings Bank,Service charge,-0.50\n"
+	same(charge, "2 wrong; ") // Words only suggest, even against a rule for every line.
+	inbox, err := y.ListInbox(t.Context(), q, nil)
+	nodetest.Must(t, err)
+	fee := slices.IndexFunc(inbox.Groups, func(g treasury.InboxGroup) bool { return g.Suggestion.What == model.AsFee })
+	_, err = y.Decide(t.Context(), treasury.Decisions{BookQuestion: q, Accept: []string{inbox.Groups[fee].ID}, Deriver: &d}, nil)
+	nodetest.Must(t, err)
 	balance("49.50")
 	out, err := y.Import(t.Context(), treasury.Importing{BookQuestion: q, Account: "Cash"}, strings.NewReader("date,payee,description,amount\n"+first), bank.Mapping{Columns: map[string]bank.Column{"description": bank.Ignore}}, &d, nil)
 	nodetest.Must(t, err)
@@ -106,8 +102,8 @@ func TestImportStatement(t *testing.T) {
 	}
 	of, err := treasurytest.Activity(t.Context(), y.Books, y.Vault, q, "Amina")
 	nodetest.Must(t, err)
-	if len(of.Transactions) != 1 {
-		t.Errorf("Amina has %d gifts, want that of the bank", len(of.Transactions))
+	if len(of.Transactions) != 2 {
+		t.Errorf("Amina has %d gifts, want 2", len(of.Transactions))
 	}
 }
 
@@ -115,6 +111,7 @@ func TestImportStatement(t *testing.T) {
 func TestImportedBalance(t *testing.T) {
 	t.Parallel()
 	y := treasurytest.New(t)
+	treasurytest.AddCatchAlls(t, y)
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
 	q := books.BookQuestion{Book: "Relief"}
@@ -135,11 +132,11 @@ func TestImportedBalance(t *testing.T) {
 	}
 }
 
-// TestImportAccounts: a statement is booked between accounts of its currency, and who has to name one of several is
-// told so once, and not for each line.
+// TestImportAccounts: a statement is booked between accounts of its currency.
 func TestImportAccounts(t *testing.T) {
 	t.Parallel()
 	y := treasurytest.New(t)
+	treasurytest.AddCatchAlls(t, y)
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
 	add := func(label, class, asset string) {
@@ -158,7 +155,7 @@ func TestImportAccounts(t *testing.T) {
 	in.DryRun = true
 	nodetest.Must(t, take())
 	add("Beiträge", "income", "EUR/2")
-	if err := take(); err == nil || explain.Error(err).ToDo.On[0] != "from" {
+	if err := take(); err == nil {
 		t.Errorf("two accounts fit: %v", err)
 	}
 	in.From, in.DryRun = "Spenden", false

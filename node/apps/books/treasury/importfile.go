@@ -32,8 +32,8 @@ type statementFile struct {
 	misread int
 }
 
-// read parses the file into w.lines.
-func (w *writer) read(file io.Reader, m bank.Mapping) (*bank.Statement, error) {
+// read parses the file into w.Lines. source has the import's defaults.
+func (w *writer) read(file io.Reader, m bank.Mapping, source bankfeed.Source) (*bank.Statement, error) {
 	m.Card = w.Account.Class == book.Payable
 	digest := sha256.New()
 	read, err := bank.Read(io.TeeReader(file, digest), w.Account.Asset, m)
@@ -45,16 +45,11 @@ func (w *writer) read(file io.Reader, m bank.Mapping) (*bank.Statement, error) {
 	}
 
 	ids := importIDs(w.deriver, w.Account.StableID, digest.Sum(nil))
-	w.file = &statementFile{ids: ids, Source: bankfeed.Source{
-		Import:   ids[0],
-		Account:  w.Account.StableID.String(),
-		Number:   m.Number,
-		From:     w.Label(w.options.From),
-		To:       w.Label(w.options.To),
-		Fund:     w.Label(w.options.Fund),
-		Category: w.options.Category,
-	}}
-	w.options.FromFile = true
+	source.Import = ids[0]
+	source.Account = w.Account.StableID.String()
+	source.Number = m.Number
+	w.file = &statementFile{Source: source, ids: ids}
+
 	w.Lines = make([]*model.Line, len(read.Lines))
 	for i := range read.Lines {
 		w.Lines[i] = &model.Line{Line: &read.Lines[i], Source: &w.file.Source}
@@ -71,7 +66,6 @@ func (w *writer) read(file io.Reader, m bank.Mapping) (*bank.Statement, error) {
 	w.out.Others = read.Others
 	w.out.Told = read.Told
 	w.out.Unread = read.Unread
-	w.out.Outliers = read.Outliers
 	w.out.Warnings = read.Warnings
 	if read.Turned && w.in.signRemembered {
 		w.out.Warnings = append(w.out.Warnings, fmt.Sprintf(
@@ -79,13 +73,12 @@ func (w *writer) read(file io.Reader, m bank.Mapping) (*bank.Statement, error) {
 				"If they came in, this file needs %s; undo any import of it first", m.Say(bank.SayOut, "-")))
 	}
 	for _, f := range read.Findings {
-		w.out.Lines = append(w.out.Lines, model.ImportedLine{Line: f.Line, State: model.LineWrong, Why: f.Message})
+		w.out.Lines = append(w.out.Lines, model.ImportedLine{Line: f.Line, State: model.LineUnreadable, Why: f.Message})
 	}
 	return read, nil
 }
 
-// joinFeed aligns the file with the account's feed, and gives each of its lines a reference. It rejects
-// answers that match none of the lines, since they belong to another statement.
+// joinFeed aligns the file with the account's feed, and gives each of its lines a reference.
 func (w *writer) joinFeed(read *bank.Statement, postings *books.BookStatement) error {
 	if len(w.Lines) == 0 {
 		return nil
@@ -108,8 +101,6 @@ func (w *writer) joinFeed(read *bank.Statement, postings *books.BookStatement) e
 		pairs, missing = w.ix.alignWith(w.Account, feed, file, words)
 	}
 
-	answered := false
-	w.options.Answers = maps.Clone(w.options.Answers)
 	for i, l := range w.Lines {
 		w.join(l, pairs[i], byRef)
 		// An entry that no import lists is a transfer, so it is added to the unrecorded import here.
@@ -117,14 +108,7 @@ func (w *writer) joinFeed(read *bank.Statement, postings *books.BookStatement) e
 			unrecorded.Add(bankfeed.Row{Ref: l.Ref, Date: l.Date, Units: l.Units})
 			unrecorded.Changed = true
 		}
-		_, before := w.options.Answers[file.Rows[i].Ref]
-		_, after := w.options.Answers[l.Ref]
-		answered = answered || before || after
 		file.Rows[i].Ref = l.Ref
-	}
-	if len(w.options.Answers) > 0 && !answered {
-		return problem.Refuse(problem.ClassBad, "bad-table", "create a plan for this statement",
-			"the plan is of another statement or account: it has none of these lines").Try(problem.GiveOption, "dry-run")
 	}
 
 	w.out.unrecorded = &bankfeed.Import{Source: file.Source}

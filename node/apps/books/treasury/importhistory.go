@@ -45,7 +45,7 @@ func (w *writer) checkReading() error {
 	if stale == 0 || (len(w.booker.Acts) == 0 && !slices.ContainsFunc(w.Lines, func(l *model.Line) bool { return w.out.Lines[l.At].State == model.LineWrong })) {
 		return nil
 	}
-	return problem.Refuse(problem.ClassBad, "read-differently", "reverse the earlier import with "+w.out.options.Say(SayReverse)+", and then import the file again",
+	return problem.Refuse(problem.ClassUnread, "read-differently", "reverse the earlier import with "+w.out.options.Say(SayReverse)+", and then import the file again",
 		"this file was imported before and read differently (%s), so nothing was written", problem.Plural(stale, "line differs", "lines differ"))
 }
 

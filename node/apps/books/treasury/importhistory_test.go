@@ -33,7 +33,7 @@ func (y *importer) expectBalance(want string) {
 func TestImportWithAnotherReading(t *testing.T) {
 	t.Parallel()
 	y := newImporter(t)
-	const lines = "03/04/2026,Ann,gift,50\n03/05/2026,Shop,bread,-20\n03/06/2026,Shop,refund,5\n"
+	const lines = "03/04/2026,Ann,gift,50\n03/05/2026,Shop,bread,-20\n03/06/2026,Ben,gift,5\n"
 	read := func(order sheet.DateOrder) error {
 		_, err := y.try(treasury.Importing{}, bank.Mapping{Dates: order}, lines)
 		return err
@@ -77,11 +77,11 @@ func TestReverseImport(t *testing.T) {
 	nodetest.Must(t, err)
 	y.expectBalance("57.00") // the overlapping line belongs to the first import
 
-	// A line that was corrected by hand does not come back.
+	// A line that was cancelled by hand comes back too.
 	y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: out.Lines[1].Ref}})
 	_, err = y.reverse(first, false)
 	nodetest.Must(t, err)
-	y.expect(treasury.Importing{}, first, "booked gift General; known")
+	y.expect(treasury.Importing{}, first, "booked gift General; booked gift General")
 }
 
 func TestReverseOverlappingImports(t *testing.T) {
@@ -105,7 +105,7 @@ func TestReverseOverlappingImports(t *testing.T) {
 		for first := range files {
 			t.Logf("review %v, undoing file %d first", review, first)
 			for _, i := range []int{0, 1, 1} {
-				y.file(treasury.Importing{Account: "Bank", Review: review[i]}, bank.Mapping{}, files[i])
+				y.fileIf(!review[i], treasury.Importing{Account: "Bank"}, files[i])
 			}
 			expect(170)
 			y.undo("Bank", files[first])
@@ -121,7 +121,7 @@ func TestReverseUnrecordedImport(t *testing.T) {
 	y := newCharity(t)
 	const both = statementHeadings + "2025-03-02,Ben,gift,50\n"
 	const old, overlapping = both + "2025-03-01,Ann,gift,100\n", both + "2025-03-03,Cy,gift,20\n"
-	y.script("Bank", old)
+	y.importAnswered("Bank", old)
 	for e, err := range y.Vault.Named("import of a bank statement", y.rules().ID.String()) { // release 0.1.0 wrote none
 		nodetest.Must(t, err)
 		_, err = y.Vault.Forget(t.Context(), e.ID)
@@ -136,9 +136,9 @@ func TestReverseUnrecordedImport(t *testing.T) {
 		y.expectTotals(map[string]int64{"Bank": left})
 	}
 	reverse(overlapping, false, 150)
-	y.script("Bank", overlapping)
+	y.importAnswered("Bank", overlapping)
 	reverse(overlapping, true, 150)
-	y.script("Bank", overlapping)
+	y.importAnswered("Bank", overlapping)
 	reverse(old, true, 70)
 	reverse(old, false, 70)
 	reverse(overlapping, true, 0)
@@ -147,6 +147,7 @@ func TestReverseUnrecordedImport(t *testing.T) {
 func TestRememberedSignIsAnnounced(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
+	y.addCatchAlls()
 	for day, sign := range []string{"+", "", "-"} {
 		file := strings.NewReader(fmt.Sprintf("Date,Description,Amount\n2025-03-1%d,Ann Reed,3%[1]d.00\n", day))
 		in := treasury.Importing{BookQuestion: relief, Account: "Bank", Fund: "General"}
@@ -167,8 +168,30 @@ func TestRowsWithoutAmountsAreUnreadable(t *testing.T) {
 		"2025-03-01,Ann Reed,gift,,\n":                                      1,
 		"No transactions in this period\n":                                  0,
 	} {
-		if got := y.script("Bank", "Date,Name,Memo,Note,Amount\n"+rows).Unreadable(); len(got) != want {
+		if got := y.importAnswered("Bank", "Date,Name,Memo,Note,Amount\n"+rows).Unreadable(); len(got) != want {
 			t.Errorf("%q has the unreadable lines %+v, want %d", rows, got, want)
+		}
+	}
+}
+
+func TestUndoWarnsOfClosedLines(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	const file = statementHeadings + "2025-01-05,Ann,,10\n2025-02-05,Ann,,20\n"
+	y.importAnswered("Bank", file)
+	y.act(books.BookAct{Close: "2025-01-31"})
+	past, err := y.Imports(t.Context(), relief, nil)
+	nodetest.Must(t, err)
+	dry, err := y.ReverseImport(t.Context(), relief, past[0].ID, true, nil)
+	nodetest.Must(t, err)
+	if past[0].Closed != 1 || !strings.Contains(fmt.Sprint(dry.Warnings), "1 line cannot be booked again") {
+		t.Errorf("%d lines are closed, and the warnings are %q", past[0].Closed, dry.Warnings)
+	}
+
+	y.undo("Bank", file)
+	for _, l := range y.annual("2025").Annual.Lines {
+		if l.Label == "Gifts" {
+			t.Errorf("the year still has gifts of %s", l.Total)
 		}
 	}
 }

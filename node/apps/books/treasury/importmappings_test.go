@@ -16,6 +16,7 @@ import (
 func TestAdoptedVaultBringsItsReadings(t *testing.T) {
 	t.Parallel()
 	y := newImporter(t)
+	y.addCatchAlls()
 	in := treasury.Importing{BookQuestion: relief, Account: "Cash"}
 	file := strings.NewReader(statementHeadings + "2025-03-01,Kim King,,20\n")
 	_, err := y.Treasury.ImportAndRemember(t.Context(), in, file, bank.Mapping{Out: "-"}, &y.deriver, nil)

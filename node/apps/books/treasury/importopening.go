@@ -23,16 +23,18 @@ func (w *writer) pendingMovements(classified bool) (all []books.PendingMovement)
 		switch {
 		case w.Known[w.PostingRef(l.Ref)] || l.LeftOut+l.Repeats != "":
 		case !classified && l.Matched != nil:
-		case l.Date <= w.Balance.Closed && l.Twin.Grade == model.Unrelated: // A closed period takes no new entries.
+		case l.Date <= w.Balance.Closed && l.Matched == nil: // A closed period takes no new entries.
 		case !classified:
 			add("", l.Date, l.Units)
-		case l.Twin.Grade != model.Unrelated:
+		case l.Matched != nil:
 			// The line is already in the book. It adds no money, and only moves its entries to the
 			// bank's date.
-			for _, e := range l.Twin.Found {
+			for _, key := range l.Matched {
+				e := w.Account.ByKey[key]
 				add(e.Fund, e.Cleared, -e.Units)
 				add(e.Fund, l.Date, e.Units)
 			}
+		case mayBeEntry(&w.out.Lines[l.At]): // It probably adds no money either.
 		case w.out.Lines[l.At].State != model.LineSkipped:
 			answer := w.out.Lines[l.At].Answer
 			amounts, why := w.PartUnits(l, answer)
@@ -53,6 +55,13 @@ func (w *writer) pendingMovements(classified bool) (all []books.PendingMovement)
 	}
 	slices.SortFunc(all, func(a, b books.PendingMovement) int { return cmp.Compare(a.Date, b.Date) })
 	return all
+}
+
+// mayBeEntry reports whether a line waits because the book may have its money already.
+func mayBeEntry(l *model.ImportedLine) bool {
+	return l.State == model.LineWrong && slices.ContainsFunc(l.Candidates, func(c model.Candidate) bool {
+		return c.Stops && (c.Kind == model.MayBeEntry || c.Kind == model.MayBeBatch)
+	})
 }
 
 // proposeOpening finds the change to the opening balance that the file calls for.
@@ -102,10 +111,6 @@ func (w *writer) planWithOpening(ctx context.Context, p problem.Progress) error 
 		for _, part := range w.opening.parts {
 			w.Pending.Add(w.Account, part.Fund, part.Date, part.Units)
 			w.Pending.Add(w.Account, part.Fund, part.WasDate, -part.WasUnits)
-		}
-		mayMatch := w.opening.units == 0 && mayBeFirstDeposit(w.Account)
-		for _, e := range w.Account.Entries {
-			e.Taken = e.Taken || (w.Account.IsOpening(e) && !mayMatch)
 		}
 	}
 
@@ -238,12 +243,22 @@ func awaitsOpening(a *model.Account) bool {
 	return slices.ContainsFunc(a.Waiting, func(l *model.Line) bool { return l.Source.Opening })
 }
 
+// awaitingOpening returns the IDs of the accounts for which awaitsOpening is true, except one.
+func (ix *bookIndex) awaitingOpening(except *model.Account) (ids []string) {
+	for _, a := range ix.OwnAccounts {
+		if a != except && awaitsOpening(a) {
+			ids = append(ids, a.ID.String())
+		}
+	}
+	return ids
+}
+
 // settledInbox returns the inbox after the treasurer has classified some of its lines.
 //
 // An account's opening balance cannot be divided among its funds while lines from its import are
 // still unclassified. awaited lists the accounts that were in that state before the treasurer's
 // answers. For each of them that no longer is, settledInbox first books the final opening balance.
-func (t *Treasury) settledInbox(ctx context.Context, q books.BookQuestion, awaited []string, out *Decided, p problem.Progress) (*Inbox, error) {
+func (t *Treasury) settledInbox(ctx context.Context, q books.BookQuestion, awaited []string, warnings *[]string, p problem.Progress) (*Inbox, error) {
 	inbox, err := t.ListInbox(ctx, q, p)
 	if err != nil || len(inbox.Openings) == 0 || slices.Equal(awaited, inbox.settling) {
 		return inbox, err
@@ -253,11 +268,11 @@ func (t *Treasury) settledInbox(ctx context.Context, q books.BookQuestion, await
 		if slices.Contains(inbox.settling, account) {
 			continue
 		}
-		warnings, err := t.settleOpening(ctx, inbox.BookName, books.NewOpening{Account: account})
+		more, err := t.settleOpening(ctx, inbox.BookName, books.NewOpening{Account: account})
 		if err != nil {
 			return nil, err
 		}
-		out.Warnings = append(out.Warnings, warnings...)
+		*warnings = append(*warnings, more...)
 	}
 	return t.ListInbox(ctx, q, p)
 }

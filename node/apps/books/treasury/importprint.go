@@ -1,9 +1,7 @@
 package treasury
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,9 +35,6 @@ func (s *ImportedStatement) Page() *paper.Page {
 	if len(s.Told) > 0 {
 		p.About = append(p.About, [2]string{"told", strings.Join(s.Told, ", ") + ": by what is in the columns. If that is wrong, say what they are: " + s.options.Say(bank.SayColumns, "HEADING=COLUMN")})
 	}
-	for _, line := range s.Outliers {
-		p.About = append(p.About, [2]string{"warning", fmt.Sprintf("the date of line %d is years away from the other lines", line)})
-	}
 	if len(s.Unread) > 0 {
 		p.About = append(p.About, [2]string{"not read", strings.Join(s.Unread, ", ") + ": say what such a column is with " + s.options.Say(bank.SayColumns, "HEADING=COLUMN")})
 	}
@@ -56,26 +51,37 @@ func (s *ImportedStatement) Page() *paper.Page {
 	if s.Held != nil {
 		p.About = append(p.About, [2]string{"balance", s.Held.String()})
 	}
-	for i := range s.Lines {
-		l := &s.Lines[i]
-		p.Rows = append(p.Rows, []string{strconv.Itoa(l.Line), l.Date.String(), l.Amount, describeOutcome(l), l.Ref, strings.Join(lineNotes(l), "; ")})
+	if s.Released > 0 {
+		p.About = append(p.About, [2]string{"released", problem.Plural(s.Released, "line", "lines") + " of other statements no longer waiting"})
 	}
+	s.addRows(p)
 	if slices.ContainsFunc(s.Lines, func(l model.ImportedLine) bool { return l.State == model.LineAlike }) {
-		p.Notes = append(p.Notes, "What is alike was not booked: the transaction that is named looks the same. If it is another one, import again with "+s.options.Say(SayAlike)+".")
+		p.Notes = append(p.Notes, "What is alike was not booked, because it is the same money as the entry that is named. If it is not, import again with "+s.options.Say(SayAlike)+".")
 	}
 	return p
 }
 
-// describeOutcome returns a line's state as it is shown to a person. It divides [model.LineWrong] into
-// "unreadable" and "waiting".
-func describeOutcome(l *model.ImportedLine) string {
-	switch {
-	case l.State != model.LineWrong:
-		return l.State
-	case l.BankRef == "":
-		return "unreadable"
+// addRows lists the unreadable rows, and the first few of the others.
+func (s *ImportedStatement) addRows(p *paper.Page) {
+	const maxListed = 100
+	listed, omitted := 0, 0
+	for i := range s.Lines {
+		l := &s.Lines[i]
+		outcome := l.State
+		if outcome == model.LineWrong {
+			outcome = "waiting"
+		}
+		if l.State != model.LineUnreadable {
+			if listed++; listed > maxListed {
+				omitted++
+				continue
+			}
+		}
+		p.Rows = append(p.Rows, []string{strconv.Itoa(l.Line), l.Date.String(), l.Amount, outcome, l.Ref, strings.Join(lineNotes(l), "; ")})
 	}
-	return "waiting"
+	if omitted > 0 {
+		p.Notes = append(p.Notes, problem.Plural(omitted, "more line is", "more lines are")+" not listed. The JSON output has them all.")
+	}
 }
 
 // lineNotes returns the remarks shown beside a line's state.
@@ -83,18 +89,11 @@ func lineNotes(l *model.ImportedLine) (notes []string) {
 	if l.Why != "" {
 		notes = append(notes, l.Why)
 	}
-	if l.Like != "" {
-		notes = append(notes, "see "+l.Like)
-	}
-	for _, o := range l.Debts {
-		notes = append(notes, fmt.Sprintf("open: %s of %v, %s", o.Ref, o.Date, o.Amount))
+	for i := range l.Candidates[:min(len(l.Candidates), 3)] {
+		notes = append(notes, "may be "+l.Candidates[i].String())
 	}
 	if l.Parts != nil {
 		notes = append(notes, problem.Plural(len(l.Parts), "part", "parts"))
-	}
-	// An assumption that the line settles a promise is listed among the import's warnings instead.
-	if l.Remark != "" && (!l.Assumed || l.Promise == "") {
-		notes = append(notes, l.Remark)
 	}
 	if l.Promise != "" {
 		notes = append(notes, "settles "+l.Promise)
@@ -127,37 +126,16 @@ func (s *ImportedStatement) Pending() string {
 
 // Summarise returns the public part of an answer in a few words.
 func Summarise(a model.Answer) string {
-	return strings.Join(slices.DeleteFunc([]string{a.What, a.Account, a.Fund, a.Category}, func(text string) bool { return text == "" }), ", ")
-}
-
-// SayReview is the option that makes a line wait instead of booking it on an assumption.
-const SayReview problem.Option = "review"
-
-// warnOfAssumptions adds a warning for each assumption, with the number and total of its lines.
-func (s *ImportedStatement) warnOfAssumptions(isReview bool) {
-	totals := map[string]*bank.Total{}
-	add := func(text string, units int64) {
-		totals[text] = cmp.Or(totals[text], new(bank.Total))
-		totals[text].Rows++
-		totals[text].Add(units)
-	}
-	review := "; " + s.options.Say(SayReview) + " asks instead"
-	if isReview {
-		review = ""
-	}
-	for i := range s.Lines {
-		l := &s.Lines[i]
-		if l.Assumed && l.State != model.LineWrong {
-			add(l.Remark, l.Units)
+	var parts []string
+	for _, part := range a.Parts() {
+		cells := []string{part.What, part.Account, part.Fund, part.Category}
+		if part.Settles != "" {
+			cells = append(cells, "settles "+part.Settles)
 		}
-		if l.By == model.ByFallback && l.Units > 0 {
-			add("no rule matches, so money in is taken as a gift", l.Units)
-		} else if l.By == model.ByFallback {
-			add("no rule matches, so money out is taken as a payment", l.Units)
+		if a.IsSplit() {
+			cells = append(cells, part.Amount)
 		}
+		parts = append(parts, strings.Join(slices.DeleteFunc(cells, func(text string) bool { return text == "" }), ", "))
 	}
-	for _, text := range slices.Sorted(maps.Keys(totals)) {
-		t := totals[text]
-		s.Warnings = append(s.Warnings, fmt.Sprintf("%s, %s in all: %s%s", problem.Plural(t.Rows, "line", "lines"), s.Asset.Text(t.In+t.Out), text, review))
-	}
+	return strings.Join(parts, " and ")
 }

@@ -3,7 +3,6 @@ package treasury
 import (
 	"strings"
 
-	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
@@ -19,7 +18,7 @@ func (w *writer) reportLine(l *model.Line) *model.ImportedLine {
 		Units:  l.Units,
 		State:  model.LineKnown,
 		Ref:    w.PostingRef(l.Ref),
-		Said:   vault.Clean(strings.Join([]string{l.Party(), l.Text, l.Fund, l.Category}, " ")),
+		Said:   vault.Clean(strings.Join([]string{l.Party(), l.Text, l.Fund, l.Category, model.Excerpt(l.Note)}, " ")),
 	})
 
 	told := &w.out.Lines[l.At]
@@ -27,44 +26,37 @@ func (w *writer) reportLine(l *model.Line) *model.ImportedLine {
 	return told
 }
 
-// recordReworded marks l in the import report as skipped, because it is probably a duplicate. The
-// book already has the line, but from an import in which the bank described it differently.
-func recordReworded(l *model.ImportedLine, of *model.Line) {
-	l.State = model.LineAlike
-	l.BankRef = of.RewordedAs // A plan can use this reference to book the line anyway.
-	skip := classify.NewDecision(model.Answer{What: model.AsSkipped, Who: of.Party()}, model.ByMatch)
-	skip.Record(l)
-	l.Mark = l.Answer.Mark()
-	l.Seen = l.Seen.With(model.SeenEntry, of.Ref)
-}
-
-// waitsForFunds reports whether a line waits only because its funds are not settled.
-func waitsForFunds(l *model.ImportedLine) bool {
-	return l.Doubt == model.DoubtFollows || l.Doubt == model.DoubtFund
-}
-
-// unbooked counts the lines that cannot be booked, and returns an error if there are any.
+// unbooked counts the lines that wait. It returns an error if there are any, or if a row was not read.
+// broken says that no row could be used.
 func (w *writer) unbooked(broken bool) error {
-	for _, l := range w.out.Lines {
-		if l.State == model.LineWrong {
-			w.out.Wrong++
-		}
-	}
-	if w.out.Wrong == 0 {
-		return nil
-	}
-	hint, others := "follow the advice for each, and import the file again: what is booked is left alone", "the others were booked"
-	if w.out.Wrong == len(w.out.Lines) {
-		others = "nothing was booked"
-	}
+	sum := w.out.Sum()
+	w.out.Wrong = sum.Wrong
+	others := "the others were booked"
 	switch {
 	case broken:
 		others = "nothing was written"
 	case w.in.DryRun:
-		others = "the others would be booked"
-	case len(w.out.Unreadable()) == 0:
-		return problem.Refuse(problem.ClassBad, "wrong-lines", "answer them in the inbox; the file is not needed again",
-			"%s cannot be booked without an answer; %s", problem.Plural(w.out.Wrong, "line", "lines"), others).Try(problem.ShowInbox, w.Balance.Short())
+		others = "nothing was written, because this is a dry run"
+	case sum.Booked == 0:
+		others = "nothing was booked"
 	}
-	return problem.Refuse(problem.ClassBad, "wrong-lines", hint, "%s cannot be booked; %s", problem.Plural(w.out.Wrong, "line", "lines"), others)
+
+	if unread := len(w.out.Unreadable()); unread > 0 {
+		if sum.Wrong > 0 {
+			others = problem.Plural(sum.Wrong, "line waits", "lines wait") + " for an answer, and " + others
+		}
+		return problem.Refuse(problem.ClassUnread, "unreadable-lines",
+			"follow the advice for each, and import the file again: what is booked is left alone",
+			"%s cannot be read; %s", problem.Plural(unread, "row", "rows"), others)
+	}
+	if sum.Wrong == 0 {
+		return nil
+	}
+	refused := problem.Refuse(problem.ClassBad, "wrong-lines", "answer them in the inbox; the file is not needed again",
+		"%s cannot be booked without an answer; %s", problem.Plural(sum.Wrong, "line", "lines"), others)
+	if w.in.DryRun {
+		refused.Hint = "import the file, and then answer them in the inbox"
+		return refused
+	}
+	return refused.Try(problem.ShowWaitingLines, w.Balance.Short())
 }

@@ -25,9 +25,9 @@ func (e questionError) Unwrap() []error { return []error{e.error, e.question} }
 // refuseStatement converts an error of [bank.Read], which wraps bad, to a refusal.
 func refuseStatement(bad *sheet.FileError, err error) error {
 	if q, ok := errors.AsType[*bank.Question](err); ok {
-		return questionError{problem.Refuse(problem.ClassBad, "bad-statement", bad.Hint, "%s", q.Text), q}
+		return questionError{problem.Refuse(problem.ClassUnread, "bad-statement", bad.Hint, "%s", q.Text), q}
 	}
-	return problem.Refuse(problem.ClassBad, "bad-statement", bad.Hint, "the statement cannot be read: %s", bad.Message)
+	return problem.Refuse(problem.ClassUnread, "bad-statement", bad.Hint, "the statement cannot be read: %s", bad.Message)
 }
 
 // Totals says how many of the file's rows are booked, known, left out, and waiting for an answer. A row
@@ -117,7 +117,7 @@ func (s *ImportedStatement) addUp(read *bank.Statement) error {
 			take("left out", o.Reason, o.Asset, o.Total)
 		}
 		if rest != (bank.Total{}) {
-			return problem.Refuse(problem.ClassBad, "bad-statement", "export it in another format, and report this as a bug",
+			return problem.Refuse(problem.ClassUnread, "bad-statement", "export it in another format, and report this as a bug",
 				"%d rows, %s %s in and %s out are not accounted for, so nothing was written", rest.Rows, asset.Text(rest.In), asset.Name(), asset.Text(rest.Out))
 		}
 	}

@@ -39,13 +39,13 @@ func (t *Treasury) ReverseFile(ctx context.Context, in Importing, file io.Reader
 	}
 
 	var obstacle string
-	trial := Importing{BookQuestion: in.BookQuestion, Account: in.Account, DryRun: true, AskPerLine: true}
+	trial := Importing{BookQuestion: in.BookQuestion, Account: in.Account, DryRun: true}
 	switch out, err := t.ImportAndRemember(ctx, trial, bytes.NewReader(raw), m, d, p); {
-	case out == nil || (!out.Planned() && err != nil):
+	case out == nil || (!out.HasLines() && err != nil):
 		obstacle = "reading it again failed: " + err.Error()
 	case out.unrecorded == nil || len(out.unrecorded.Rows) == 0:
 		return nil, notFound
-	case out.Sum().Booked+out.Wrong == 0:
+	case out.Sum().Booked+out.Wrong+len(out.Unreadable()) == 0:
 		return t.reverse(ctx, in.BookQuestion, out.importID, out.unrecorded, in.DryRun, p)
 	default: // This may be another file, which merely overlaps the imported one.
 		obstacle = "only some of its lines are in the book"
@@ -122,7 +122,7 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 			return nil, err
 		}
 	}
-	return &found, t.updateInbox(ctx, q, false, p)
+	return &found, t.updateInbox(ctx, q, p)
 }
 
 // recordImport adds a file to the feed, and takes its lines out of the [model.UnrecordedImport].

@@ -29,33 +29,23 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 	learned := map[string][]classify.Rule{} // by import
 	for _, l := range w.Lines {
 		told := &w.out.Lines[l.At]
-		if w.Known[w.PostingRef(l.Ref)] || l.IsMerged(told) {
+		if w.Known[w.PostingRef(l.Ref)] || l.Merges {
 			continue
 		}
-		if rules := w.classifier.LearnedRules(l, told); rules != nil {
+		if rules := w.learned[l]; rules != nil && told.Doubt != model.DoubtRefused {
 			learned[l.Source.Import] = append(learned[l.Source.Import], rules...)
 		}
 
-		noteGuess(l, told)
-		if a := w.options.Answers[l.Ref]; waitsForFunds(told) && a.What == model.AsTransfer && a.Account != "" {
-			l.TransferWith = a.Account
-		}
-
-		switch {
-		case told.State == model.LineBooked && !needsNoteOnceBooked(l):
+		l.LeftOut = ""
+		switch told.State {
+		case model.LineBooked:
 			gone = append(gone, l.Notes...)
 			continue
-		case told.State != model.LineSkipped, l.Question == model.LeftOutBefore && told.Assumed:
-			l.LeftOut = ""
-		case told.By != "":
+		case model.LineSkipped:
 			l.LeftOut = model.LeftOutForGood
-			if l.Question == model.LeftOutBefore { // The user has now answered that question.
-				l.Question = ""
-			}
-		case l.Earlier != nil: // The plan omits a stored line, so it stays as it is.
-			continue
-		default:
-			l.LeftOut = model.LeftOutOfPlan
+			l.Question = ""
+		case model.LineWrong:
+			l.Guess = nil
 		}
 		if l.Earlier != nil && !w.sameFile(l.Earlier.Source) {
 			l.Source = l.Earlier.Source
@@ -90,15 +80,34 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 	return w.ix.store().Forget(ctx, append(gone, superseded...))
 }
 
-// needsNoteOnceBooked reports whether a question about the line stays open when it is booked.
-func needsNoteOnceBooked(l *model.Line) bool { return l.Repeats != "" || l.Guess != nil }
+// mayReleaseLines reports whether writing this run can make a line ready that it has not decided.
+func (w *writer) mayReleaseLines() bool {
+	isDecided := func(l *model.Line) bool {
+		state := w.out.Lines[l.At].State
+		return state != model.LineWrong && state != model.LineKnown
+	}
+	return w.othersWait() && slices.ContainsFunc(w.Lines, isDecided)
+}
+
+// othersWait reports whether any line of the book waits that is not among this run's.
+func (w *writer) othersWait() bool {
+	handled := map[string]bool{}
+	for _, l := range w.Lines {
+		if l.Earlier != nil || w.file == nil {
+			handled[l.Ref] = true
+		}
+	}
+	return slices.ContainsFunc(w.OwnAccounts, func(a *model.Account) bool {
+		return slices.ContainsFunc(a.Waiting, func(l *model.Line) bool { return !handled[l.Ref] })
+	})
+}
 
 // mergeRepeats merges the lines that a person has confirmed as repeats, and saves the imports. It
 // runs before any line is booked, so that an interrupted import can resume.
 func (w *writer) mergeRepeats(ctx context.Context) error {
 	var merged []*model.Line
 	for _, l := range w.Lines {
-		if l.IsMerged(&w.out.Lines[l.At]) {
+		if l.Merges {
 			merged = append(merged, l)
 		} else if l.Repeats != "" && l.Earlier != nil {
 			// The line from the file is newer than its stored form, and replaces it.
@@ -117,16 +126,16 @@ func (w *writer) release() {
 		w.out.Lines = nil
 	}
 	w.Lines = nil
+	w.learned = nil
+	w.classifier = nil
 	w.Account.Stored = nil
 	w.Account.Waiting = nil
-	w.Account.Pairable = nil
 	w.Account.Imports = nil
 	w.ix.history.Release(w.Account)
 	blank := new(bank.Line)
 	for i := range w.booker.Acts {
-		if l := w.booker.Acts[i].Line; !needsNoteOnceBooked(l) {
-			*l = model.Line{Line: blank, Source: l.Source, At: l.At}
-		}
+		l := w.booker.Acts[i].Line
+		*l = model.Line{Line: blank, Source: l.Source, At: l.At}
 	}
 }
 

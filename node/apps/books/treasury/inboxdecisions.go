@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -18,26 +17,22 @@ import (
 // Decisions holds a person's answers to waiting lines.
 type Decisions struct {
 	books.BookQuestion
-	Accept []string `json:"accept,omitempty"` // groups to book as suggested
-	Reject []string `json:"reject,omitempty"` // groups whose suggested match is wrong
-	Only   []string `json:"only,omitempty"`   // the references of some lines in those groups; default: all
-	// Change overrides the suggestion for the accepted groups. If its What is set, it replaces the
-	// whole suggestion. Otherwise only its non-empty fields apply.
-	Change model.Answer `json:"change,omitzero"`
+	// Accept books the lines of some groups by their suggestions, or by Change. It also confirms the inbox's
+	// other items.
+	Accept []string `json:"accept,omitempty"`
+	// Reject keeps both of two entries that may be doubled, or undoes an old guess.
+	Reject []string `json:"reject,omitempty"`
+	Only   []string `json:"only,omitempty"` // the references of some lines in the accepted groups; default: all
 
+	// Change holds cells for the accepted lines. If it has a kind or settles something, it replaces their
+	// suggestions. Otherwise the suggestions fill its empty cells.
+	Change model.Answer `json:"change,omitzero"`
 	// Parts splits each accepted line, in place of Change. Their amounts must add up to the line's.
 	Parts []model.Answer `json:"parts,omitempty"`
 
-	// AsWritten books Change or Parts as they are. Only an empty name is taken from the suggestion.
-	AsWritten bool `json:"-"`
-
-	// Plan answers lines by reference. Its edited rows become a rule each. [Treasury.Decide] may remove
-	// the answers that it has used, to free their memory.
-	Plan map[string]model.Answer `json:"-"`
-
-	// Rows answers lines of the register by reference, in place of the fields above. No rules are
-	// learned from them.
-	Rows map[string]RowAnswer `json:"-"`
+	// Rows answers lines by reference, as a plan or the register does. [Treasury.Decide] removes the answers
+	// that it has used, to free their memory.
+	Rows map[string]model.Answer `json:"-"`
 
 	// Rule is saved first. Undoing the import of the first line that it matches removes it.
 	Rule *classify.Rule `json:"rule,omitempty"`
@@ -51,133 +46,128 @@ type Decided struct {
 	Matched  int                  `json:"matched"`
 	Skipped  int                  `json:"skipped"`
 	Refused  []model.ImportedLine `json:"refused"`  // answered lines that still wait
-	Warnings []string             `json:"warnings"` // accepted guesses, and the shortfalls and breaches of the booked lines
+	Warnings []string             `json:"warnings"` // the shortfalls and breaches of the booked lines, and rows that were not used
 	Inbox
 }
 
-// changedAnswer returns a suggestion with a person's changes.
-func changedAnswer(a model.Answer, by model.Answer, line *model.ImportedLine) model.Answer {
-	parts := by.Parts()
-	if by.What == "" {
-		parts = a.Parts()
-	}
-	for i := range parts {
-		if by.What == "" {
-			for n, field := range parts[i].Fields() {
-				*field = cmp.Or(*by.Fields()[n], *field)
-			}
-		}
-		parts[i].Who = cmp.Or(parts[i].Who, line.Answer.Who)
-
-		// A transfer keeps its other end, and a refund its original, unless the kind or account changed.
-		hasCounterpart := a.What == model.AsTransfer || a.What == model.AsRefund
-		if hasCounterpart && parts[i].What == a.What && parts[i].Account == a.Account {
-			parts[i].Settles = cmp.Or(parts[i].Settles, a.Settles)
-		}
-	}
-	return parts[0].And(parts[1:]...)
-}
-
-// rejection is the kind of match that a person has rejected for a line.
-type rejection int
-
-const (
-	rejectsMatch rejection = iota + 1
-	rejectsDebts
-)
-
-// rejectionOf returns what a person rejects by answering a line's question with no.
-func rejectionOf(l *model.ImportedLine) rejection {
-	if l.Debts != nil {
-		return rejectsDebts
-	}
-	return rejectsMatch
-}
-
-// resolve returns the answers by line, and the lines whose match is rejected.
-func (d *Decisions) resolve(inbox *Inbox) (answers map[string]model.Answer, distinct map[string]rejection, err error) {
-	if d.Rows != nil {
-		return resolveRows(d.Rows, inbox)
-	}
+// resolve returns the answers by line.
+func (d *Decisions) resolve(inbox *Inbox) (map[string]model.Answer, error) {
 	if len(d.Parts) > 0 {
 		if d.Change != (model.Answer{}) || len(d.Parts) > model.MaxParts || d.Parts[0].What == "" {
-			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what each part is", "a split has up to %d parts, and no other change", model.MaxParts)
+			return nil, problem.Refuse(problem.ClassUsage, "usage", "say what each part is",
+				"a split has up to %d parts, and no other change", model.MaxParts)
 		}
 		d.Change = d.Parts[0].And(d.Parts[1:]...)
 	}
-	if len(d.Accept)+len(d.Reject) == 0 {
-		return d.Plan, nil, nil
+	for _, id := range d.Reject {
+		if err := inbox.checkRejection(id); err != nil {
+			return nil, err
+		}
 	}
-	answers = map[string]model.Answer{}
-	distinct = map[string]rejection{}
-	maps.Copy(answers, d.Plan)
-	for i, id := range slices.Concat(d.Accept, d.Reject) {
-		// These are not groups of lines, so Decide handles them separately.
-		rejected := i >= len(d.Accept)
-		isCorrection := inbox.isOpening(id) || inbox.isDateChange(id)
-		if inbox.isDoubled(id) || (isCorrection && !rejected) {
-			continue
-		}
-		if guess := inbox.guess(id); guess != nil {
-			if rejected && !guess.Matched {
-				return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "amend or cancel those that are wrong",
-					"the entries of group %s are booked, so there is no match to reject", id)
-			}
-			continue
-		}
-		g, err := inbox.Group(id)
-		if err != nil {
-			return nil, nil, err
-		}
-		// The console answers chosen lines of a group, and gets no guesses.
-		if !rejected && len(d.Only) == 0 && d.Change.What == "" && d.Change.Settles == "" {
-			g.FillGuess()
-		}
-		switch {
-		case rejected && !g.IsMatch():
-			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what its lines are", "group %s suggests no match to reject", id)
-		case !rejected && !g.Acceptable && d.Change == (model.Answer{}):
-			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what its lines are", "group %s has no complete suggestion: %s", id, g.Why)
-		}
-		for j := range g.Lines {
-			l := withoutHistory(&g.Lines[j])
-			if len(d.Only) == 0 {
-				l = inGroup(&g.Lines[j])
-			}
 
-			switch {
-			case len(d.Only) > 0 && !slices.Contains(d.Only, l.BankRef) && !slices.Contains(d.Only, l.Ref):
-			case rejected:
-				distinct[l.BankRef] = rejectionOf(l)
-			case d.AsWritten:
-				answers[l.BankRef] = asWritten(l, withName(d.Change, l.Answer.Who))
-			case d.Change == model.Answer{}:
-				answers[l.BankRef] = changedAnswer(l.Answer, d.Change, l).Since(l.Mark)
-			default:
-				answers[l.BankRef] = changedAnswer(l.Answer, d.Change, l)
+	answers := d.Rows
+	if answers == nil {
+		answers = map[string]model.Answer{}
+	}
+	for _, id := range d.Accept {
+		// These are not groups of lines, so Decide handles them separately.
+		if inbox.isOpening(id) || inbox.isDateChange(id) || inbox.isDoubled(id) || inbox.isUnread(id) || inbox.guess(id) != nil {
+			continue
+		}
+		if err := d.answerGroup(inbox, id, answers); err != nil {
+			return nil, err
+		}
+	}
+
+	for _, g := range inbox.Groups {
+		for i := range g.Lines {
+			if l := &g.Lines[i]; answers[l.BankRef].Accept {
+				answers[l.BankRef] = withSuggestion(answers[l.BankRef], l)
 			}
 		}
 	}
-	return answers, distinct, nil
+	return answers, nil
 }
 
-// Decide books the answered lines, and with them those that a rule or an exact match now decides, such
-// as their fees. A line that matches an approved payment is booked only if it is answered itself. If
-// the book refuses an answer, Decide books the others and also returns an error.
+// checkRejection returns an error unless the inbox has an item with an ID that can be rejected.
+func (in *Inbox) checkRejection(id string) error {
+	guess := in.guess(id)
+	switch {
+	case in.isDoubled(id), guess != nil && guess.Matched:
+		return nil
+	case guess != nil:
+		return problem.Refuse(problem.ClassUsage, "usage", "amend or cancel those that are wrong",
+			"the entries of group %s are booked, so there is no match to reject", id)
+	}
+	if _, err := in.Group(id); err != nil {
+		return err
+	}
+	return problem.Refuse(problem.ClassUsage, "usage", "accept the group, and say that it settles none",
+		"the lines of group %s wait, so there is no match to reject", id)
+}
+
+// answerGroup adds an answer for each chosen line of an accepted group.
+func (d *Decisions) answerGroup(inbox *Inbox, id string, answers map[string]model.Answer) error {
+	g, err := inbox.Group(id)
+	if err != nil {
+		return err
+	}
+	replacesSuggestion := d.Change.What != "" || d.Change.Settles != ""
+	if !replacesSuggestion && !g.Acceptable && (g.Lines[0].Answer.What == "" || d.Change.IsEmpty()) {
+		return problem.Refuse(problem.ClassUsage, "usage", "say what its lines are, or what they settle",
+			"group %s has no suggestion: %s", id, g.Why).Try(problem.GiveOption, "what")
+	}
+
+	for i := range g.Lines {
+		l := &g.Lines[i]
+		if len(d.Only) > 0 && !slices.Contains(d.Only, l.BankRef) && !slices.Contains(d.Only, l.Ref) {
+			continue
+		}
+		a := withName(d.Change, l.Answer.Who).Filled(l.Answer)
+		a.Seen = l.Seen()
+		a.Accept = !replacesSuggestion
+		answers[l.BankRef] = a
+	}
+	return nil
+}
+
+// withSuggestion fills the empty cells of an answer from its line's suggestion. It adds nothing unless the
+// person who answered has seen that suggestion.
+func withSuggestion(a model.Answer, l *model.ImportedLine) model.Answer {
+	s := l.Suggestion
+	if s == nil || !s.WasSeen(a.Seen) {
+		return a
+	}
+	if s.Who != "" && a.Who == l.Answer.Who { // An earlier entry may have a better name than the bank's.
+		a.Who = s.Who
+	}
+	if strings.EqualFold(a.Settles, model.None) && s.Settles != "" {
+		return a
+	}
+	if s.Settles != "" && !a.IsSplit() {
+		a.Settles = cmp.Or(a.Settles, s.Settles)
+	}
+	return a.Filled(s.Answer)
+}
+
+// Decide books the answered lines, and then those that facts and rules now decide, such as their fees. If
+// an answered line still waits, Decide also returns an error.
 func (t *Treasury) Decide(ctx context.Context, d Decisions, p problem.Progress) (*Decided, error) {
 	inbox, err := t.ListInbox(ctx, d.BookQuestion, p)
 	if err != nil {
 		return nil, err
 	}
-	answers, distinct, err := d.resolve(inbox)
+	answers, err := d.resolve(inbox)
 	if err != nil {
 		return nil, err
 	}
-	unused, err := t.checkUnusedRows(ctx, d.BookQuestion, rowsOutside(inbox, d.Plan), p)
+	unused, err := t.checkUnusedRows(ctx, d.BookQuestion, rowsOutside(inbox, answers), p)
 	if err != nil {
 		return nil, err
 	}
-	out := &Decided{Refused: []model.ImportedLine{}, Warnings: append([]string{}, unused...)}
+	run := t.newRun(d.BookQuestion, answers, d.Deriver, p)
+	out := run.out
+	out.Warnings = append(out.Warnings, unused...)
 	if slices.ContainsFunc(d.Accept, inbox.isOpening) {
 		if err := t.acceptOpenings(ctx, &d, inbox, out); err != nil {
 			return nil, err
@@ -186,8 +176,12 @@ func (t *Treasury) Decide(ctx context.Context, d Decisions, p problem.Progress) 
 	if err := t.acceptDates(ctx, &d, inbox, out); err != nil {
 		return nil, err
 	}
-	doubled := slices.ContainsFunc(slices.Concat(d.Accept, d.Reject), inbox.isDoubled)
-	if doubled {
+	if slices.ContainsFunc(d.Accept, inbox.isUnread) {
+		if err := t.dismissUnread(ctx, &d, p); err != nil {
+			return nil, err
+		}
+	}
+	if slices.ContainsFunc(slices.Concat(d.Accept, d.Reject), inbox.isDoubled) {
 		if err := t.answerDoubled(ctx, &d, p); err != nil {
 			return nil, err
 		}
@@ -201,25 +195,18 @@ func (t *Treasury) Decide(ctx context.Context, d Decisions, p problem.Progress) 
 		return nil, err
 	}
 
-	run := &answerRun{Treasury: t, Decisions: &d, answers: answers, distinct: distinct, out: out, progress: p}
-	run.isOlderCall = model.HasOlderAnswers(answers) || (len(d.Accept) > 0 && !d.AsWritten)
-	run.disputed = pairEnds(answers, inbox)
-	accounts := run.accountsOf(inbox)
-	waited := inbox.Waiting
 	inbox.Groups = nil // each run loads its own lines
-	if err := run.bookAccounts(ctx, accounts); err != nil {
+	if err := run.bookAll(ctx); err != nil {
 		return nil, err
 	}
-
-	if err := t.updateInbox(ctx, d.BookQuestion, len(accounts) > 1 || doubled, p); err != nil {
+	if err := t.updateInbox(ctx, d.BookQuestion, p); err != nil {
 		return nil, err
 	}
-	if inbox, err = t.settledInbox(ctx, d.BookQuestion, inbox.settling, out, p); err != nil {
+	if inbox, err = t.settledInbox(ctx, d.BookQuestion, inbox.settling, &out.Warnings, p); err != nil {
 		return nil, err
 	}
 	out.Inbox = *inbox
-	out.Matched = max(0, waited-out.Waiting-out.Booked-out.Skipped)
-	out.Refused = run.stillWaiting(inbox)
+	out.Refused = run.stillWaiting()
 	return out, refuseWaiting(out.Refused)
 }
 
@@ -281,7 +268,7 @@ func (t *Treasury) saveRule(ctx context.Context, d *Decisions, inbox *Inbox, p p
 	}
 	var source string
 	for _, g := range inbox.Groups {
-		set := classify.NewRuleSet(rules, g.Account, func(*classify.Rule) bool { return true })
+		set := classify.NewRuleSet(rules, g.Account)
 		if at := slices.IndexFunc(g.lines, func(l *model.Line) bool { return len(set.Matching(l)) > 0 }); at >= 0 {
 			source = cmp.Or(source, g.lines[at].Source.Import)
 		}

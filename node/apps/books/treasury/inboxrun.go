@@ -1,205 +1,176 @@
 package treasury
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strings"
 
-	"pyvnode/node/apps/books/treasury/classify"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
 )
 
-// answerRun books the answers of one call of [Treasury.Decide], account by account. Each account sees what the
-// earlier ones have booked.
+// answerRun books the waiting lines that answers, facts and rules decide, account by account. Each account
+// sees what the earlier ones have booked.
 type answerRun struct {
 	*Treasury
-	*Decisions
+	question books.BookQuestion
 	answers  map[string]model.Answer // It loses the answers that have been used.
-	distinct map[string]rejection
-	disputed map[string]bool
-	out      *Decided
+	deriver  *vault.Deriver
 	progress problem.Progress
 
-	isOlderCall bool // as in a [model.View]
-
+	out *Decided
+	// outcomes, if not nil, collects the reports of the lines that no longer wait, by reference.
+	outcomes map[string]model.ImportedLine
 	// waiting holds the answered lines that each account's latest run has left waiting.
 	waiting map[model.AccountKey][]model.ImportedLine
 }
 
-// accountsOf returns the accounts that have waiting lines, starting with those that have answers.
-//
-// Except in an older call, the accounts that only collect money come first. Otherwise a payment could reach the
-// book before an earlier gift in another account, and the book's check would call that gift backdated.
-func (r *answerRun) accountsOf(inbox *Inbox) (accounts []model.AccountKey) {
-	for _, needsAnswer := range []bool{true, false} {
-		for _, g := range inbox.Groups {
-			key := model.AccountKey{Label: g.Account, Asset: g.Asset}
-			isAnswered := slices.ContainsFunc(g.lines, func(l *model.Line) bool { return r.answers[l.Ref].What != "" })
-			if (isAnswered || !needsAnswer) && !slices.Contains(accounts, key) {
-				accounts = append(accounts, key)
-			}
-		}
+func (t *Treasury) newRun(q books.BookQuestion, answers map[string]model.Answer, d *vault.Deriver, p problem.Progress) *answerRun {
+	return &answerRun{
+		Treasury: t,
+		question: q,
+		answers:  answers,
+		deriver:  d,
+		progress: p,
+		out:      &Decided{Refused: []model.ImportedLine{}, Warnings: []string{}},
+		waiting:  map[model.AccountKey][]model.ImportedLine{},
 	}
-	if r.isOlderCall {
-		return accounts
-	}
-
-	var collecting, others []model.AccountKey
-	for _, key := range accounts {
-		if r.onlyCollects(inbox, key) {
-			collecting = append(collecting, key)
-		} else {
-			others = append(others, key)
-		}
-	}
-	return append(collecting, others...)
 }
 
-// onlyCollects reports whether an account's answers bring money in, and need none from another account.
-// Its fees, refunds and payouts are covered by its own gifts.
-func (r *answerRun) onlyCollects(inbox *Inbox, key model.AccountKey) (collects bool) {
-	for _, g := range inbox.Groups {
-		if key != (model.AccountKey{Label: g.Account, Asset: g.Asset}) {
-			continue
-		}
-		for _, l := range g.lines {
-			a := r.answers[l.Ref]
-			isMove := a.What == model.AsTransfer || a.What == model.AsExchange
-			switch {
-			case !a.AddsEntries(), a.What == model.AsFee, a.What == model.AsRefund, isMove && l.Units < 0:
-			case isMove, l.Units < 0:
-				return false
-			default:
-				collects = true
-			}
-		}
+// bookAll runs each account that has waiting lines, until none can book any more. A line may need what
+// another account's run books, or a rule that it saves.
+func (r *answerRun) bookAll(ctx context.Context) error {
+	ix, err := r.indexInbox(ctx, r.question, r.progress)
+	if err != nil {
+		return err
 	}
-	return collects
-}
-
-// bookAccounts runs the accounts in order. A row may need what another row books, so an account with waiting
-// rows runs again after each run that has booked something.
-func (r *answerRun) bookAccounts(ctx context.Context, queue []model.AccountKey) error {
-	r.waiting = map[model.AccountKey][]model.ImportedLine{}
+	queue := r.accountsOf(ix)
 
 	var stalled []model.AccountKey
-	for queue = slices.Clone(queue); len(queue) > 0; queue = queue[1:] {
+	for ; len(queue) > 0; queue = queue[1:] {
+		if ix == nil {
+			if ix, err = r.indexInbox(ctx, r.question, r.progress); err != nil {
+				return err
+			}
+		}
 		key := queue[0]
-		booked := r.out.Booked
-		if err := r.bookAccount(ctx, key); err != nil {
+		result, err := r.bookAccount(ctx, ix, key)
+		if err != nil {
 			return err
 		}
+		ix = nil // A run changes its index.
 
-		if slices.ContainsFunc(r.waiting[key], r.mayYetBeBooked) && !slices.Contains(queue[1:], key) {
-			stalled = append(stalled, key)
-		}
-		if r.out.Booked > booked {
+		if result.changed {
 			queue = append(queue, stalled...)
 			stalled = nil
+		}
+		switch {
+		case result.changed && result.mayContinue:
+			queue = append(queue, key)
+		case result.waits:
+			stalled = append(stalled, key)
 		}
 	}
 	return nil
 }
 
-func (r *answerRun) mayYetBeBooked(l model.ImportedLine) bool {
-	a := r.answers[l.BankRef]
-	return a.AddsEntries() || a.What == model.AsSkipped
-}
-
-// bookAccount books the answered lines of one account.
-func (r *answerRun) bookAccount(ctx context.Context, key model.AccountKey) error {
-	ix, err := r.indexInbox(ctx, r.BookQuestion, r.progress)
-	if err != nil || ix.ByLabel[key] == nil {
-		return err
+// accountsOf returns the accounts that have waiting lines, starting with those that only collect money.
+// Otherwise a payment could reach the book before an earlier gift in another account, and the book's check
+// would call that gift backdated.
+func (r *answerRun) accountsOf(ix *bookIndex) []model.AccountKey {
+	spends := func(l *model.Line) bool {
+		return l.Units < 0 && l.Kind == bank.KindPayment
 	}
-	w := ix.review(ix.ByLabel[key], r.Deriver)
-	w.IsOlderCall = r.isOlderCall
-	w.options.Answers = r.answers
-	w.options.Disputed = r.disputed
-	w.options.Once = r.Plan == nil
-	for _, l := range w.Lines {
-		r.applyRejection(l)
-	}
-
-	if err := w.draft(ctx, r.progress); err != nil {
-		return err
-	}
-	w.Account.Stored = nil // Memory peaks in the simulation.
-	if err := w.simulate(ctx, r.progress); err != nil {
-		return err
-	}
-	r.out.Warnings = append(r.out.Warnings, w.booker.Shortfalls...)
-	r.count(key, w.out.Lines)
-	return w.write(ctx, r.progress)
-}
-
-func (r *answerRun) applyRejection(l *model.Line) {
-	switch rejected, ok := r.distinct[l.Ref]; {
-	case !ok:
-	case l.Repeats != "": // It is no repeat, but may still match a typed entry.
-		l.Repeats = ""
-	default:
-		l.Distinct = true
-		l.PaysNoDebt = rejected == rejectsDebts
-	}
-	delete(r.distinct, l.Ref)
-}
-
-// count adds the outcomes of an account's lines to the result, and removes the answers that were used.
-func (r *answerRun) count(key model.AccountKey, lines []model.ImportedLine) {
-	out := r.out
-	r.waiting[key] = nil
-	for i := range lines {
-		l := &lines[i]
-		answer, answered := r.answers[l.BankRef]
+	var collecting, others []model.AccountKey
+	for _, a := range ix.OwnAccounts {
+		key := model.AccountKey{Label: a.Label, Asset: a.Asset}
 		switch {
-		case l.State == model.LineBooked:
-			out.Booked++
-			out.Warnings = append(out.Warnings, l.Findings...)
-		case l.State == model.LineSkipped:
-			out.Skipped++
-		case l.State == model.LineWrong && answered:
-			if answer.What == model.AsLater {
-				l.Why = classify.LeftForLater
-			}
-			r.waiting[key] = append(r.waiting[key], *l)
-			continue
-		case l.Why == classify.MatchesApproval && r.Rows == nil && !r.AsWritten:
-			out.Warnings = append(out.Warnings, "a line matches an approved payment, and waits until you answer it too")
+		case len(a.Waiting) == 0:
+		case slices.ContainsFunc(a.Waiting, spends):
+			others = append(others, key)
+		default:
+			collecting = append(collecting, key)
 		}
-
-		if l.State != model.LineWrong && l.Assumed && (answered || l.Task != "") {
-			out.Warnings = append(out.Warnings, l.Remark)
-		}
-		delete(r.answers, l.BankRef)
 	}
-	slices.Sort(out.Warnings)
-	out.Warnings = slices.Compact(out.Warnings)
+	return append(collecting, others...)
 }
 
-// stillWaiting returns the answered lines that the inbox still has. It omits two kinds of line that only
-// follow others: one that receives a payout, and a fee or a transfer whose suggestion was accepted.
-func (r *answerRun) stillWaiting(inbox *Inbox) []model.ImportedLine {
-	lines := []model.ImportedLine{}
-	for _, g := range inbox.Groups {
-		key := model.AccountKey{Label: g.Account, Asset: g.Asset}
-		lines = append(lines, r.waiting[key]...)
-		delete(r.waiting, key)
+// accountResult is what one run over an account has achieved.
+type accountResult struct {
+	changed     bool // Some line no longer waits.
+	waits       bool // Some line still does.
+	mayContinue bool // Another run over the account may decide one of those.
+}
+
+// bookAccount books the lines of one account that can be decided.
+func (r *answerRun) bookAccount(ctx context.Context, ix *bookIndex, key model.AccountKey) (result accountResult, err error) {
+	a := ix.ByLabel[key]
+	if a == nil {
+		return result, nil
 	}
-	if len(lines) == 0 {
-		return lines
+	w := ix.review(a, r.deriver)
+	w.options.Answers = r.answers
+	if err := w.draft(ctx, r.progress); err != nil {
+		return result, err
+	}
+	a.Stored = nil // Memory peaks in the simulation.
+	if err := w.simulate(ctx, r.progress); err != nil {
+		return result, err
 	}
 
-	waits := map[string]bool{}
-	for _, g := range inbox.Groups {
-		for _, l := range g.lines {
-			waits[l.Ref] = true
+	r.waiting[key] = nil
+	for i := range w.out.Lines {
+		l := &w.out.Lines[i]
+		if l.State != model.LineWrong {
+			result.changed = true
+			r.count(l)
+			continue
 		}
+		result.waits = true
+		answer, answered := r.answers[l.BankRef]
+		onlyRulesOut := answer.What == "" && answer.Settles == model.None && l.Doubt != model.DoubtCandidates
+		if answered && !onlyRulesOut {
+			r.waiting[key] = append(r.waiting[key], *l)
+		}
+		hasAnswer := l.Answer.What != "" || !answer.IsEmpty()
+		result.mayContinue = result.mayContinue || hasAnswer || len(w.learned) > 0
 	}
-	return slices.DeleteFunc(lines, func(l model.ImportedLine) bool {
-		a := r.answers[l.BankRef]
-		receivesPayout := a.What == model.AsTransfer && l.Units > 0
-		isAccepted := classify.MayBeDecided(a) && (a.What == model.AsTransfer || a.What == model.AsFee)
-		return !waits[l.BankRef] || (l.Doubt == model.DoubtFollows && (receivesPayout || isAccepted))
+
+	r.out.Warnings = slices.Concat(r.out.Warnings, w.out.Warnings, w.booker.Shortfalls)
+	slices.Sort(r.out.Warnings)
+	r.out.Warnings = slices.Compact(r.out.Warnings)
+	return result, w.write(ctx, r.progress)
+}
+
+// count adds a line that no longer waits to the result, and removes its answer.
+func (r *answerRun) count(l *model.ImportedLine) {
+	switch l.State {
+	case model.LineBooked:
+		r.out.Booked++
+		r.out.Warnings = append(r.out.Warnings, l.Findings...)
+	case model.LineSkipped:
+		r.out.Skipped++
+	default:
+		r.out.Matched++
+	}
+	if r.outcomes != nil {
+		r.outcomes[l.BankRef] = *l
+	}
+	delete(r.answers, l.BankRef)
+}
+
+// stillWaiting returns the answered lines that could not be booked, by date.
+func (r *answerRun) stillWaiting() []model.ImportedLine {
+	lines := []model.ImportedLine{}
+	for _, waiting := range r.waiting {
+		lines = append(lines, waiting...)
+	}
+	slices.SortFunc(lines, func(a, b model.ImportedLine) int {
+		return cmp.Or(cmp.Compare(a.Date, b.Date), strings.Compare(a.BankRef, b.BankRef))
 	})
+	return lines
 }

@@ -43,6 +43,9 @@ func (n vaultNames) Details(party string, commits []ledger.Hash) (books.PrivateD
 }
 
 func (n vaultNames) ByCommitments(commits []ledger.Hash, each func(int, *vault.Entry)) error {
+	if n.treasury.Vault == nil { // A typed entry is also checked while the vault is locked.
+		return nil
+	}
 	return n.treasury.Vault.ByCommitments(commits, each)
 }
 

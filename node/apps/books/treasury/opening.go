@@ -1,7 +1,6 @@
 package treasury
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -102,27 +101,15 @@ func openingOf(a *model.Account) (units int64, day book.Date) {
 	return units, day
 }
 
-// statedBalances returns the balances that the book's opening entries must lead to. It records a
-// failure in ix.err.
-func (ix *bookIndex) statedBalances(ctx context.Context) []books.StatedBalance {
-	check, err := ix.ledgerCheck(ctx)
-	if err != nil {
-		ix.Err = cmp.Or(ix.Err, fmt.Errorf("reading the stated balances: %w", err))
-		return nil
-	}
-	return check.Stated
-}
-
 // startingBalances returns the account's balance before the first line of its first bank statement.
 // It may return two candidates if the order of the statement's lines is unknown.
 //
 // It returns nil if the statement shows no balance, or should not decide the opening balance. That
 // is so if the statement begins before the book's opening entry, and the treasurer has skipped all
 // of its lines up to that entry's date, or one of them cannot be booked because its period is closed.
-// It is also so if the opening entry may really be the first deposit into a new account.
 func startingBalances(a *model.Account, closed book.Date) []int64 {
 	first := a.FirstStatement()
-	if first == nil || !model.IsOwn(a.BookAccount) || mayBeFirstDeposit(a) || hasClosedLineBeforeOpening(a, first, closed) {
+	if first == nil || !model.IsOwn(a.BookAccount) || hasClosedLineBeforeOpening(a, first, closed) {
 		return nil
 	}
 	_, day := openingOf(a)
@@ -142,15 +129,6 @@ func hasClosedLineBeforeOpening(a *model.Account, file *bankfeed.Import, closed 
 	return file.First < opened && slices.ContainsFunc(file.Rows, func(row bankfeed.Row) bool {
 		isMatched := a.Stored[row.Ref] != nil && a.Stored[row.Ref].Matched != nil
 		return row.Date <= min(opened, closed) && a.ByKey[row.Ref] == nil && !isMatched
-	})
-}
-
-// mayBeFirstDeposit reports whether the book's opening balance may really be the first deposit into a
-// new account, and so the same money as a line of the first statement.
-func mayBeFirstDeposit(a *model.Account) bool {
-	units, day := openingOf(a)
-	return !a.HeldMoneyAtStart() && slices.ContainsFunc(a.FirstStatement().Rows, func(row bankfeed.Row) bool {
-		return row.Units == units && bankfeed.DaysBetween(row.Date, day) <= bankfeed.DaysApart && a.ByKey[row.Ref] == nil
 	})
 }
 
@@ -180,7 +158,7 @@ func (ix *bookIndex) planOpening(ctx context.Context, a *model.Account, fund str
 	}
 	fits := slices.Contains(possible, units)
 	hasEarlier := slices.ContainsFunc(model.EntriesWithin(a.Entries, 0, a.FirstDay()-1), func(e *model.Entry) bool {
-		return !a.IsOpening(e) && e.Link == nil && !e.Taken
+		return !a.IsOpening(e) && e.Link == nil && e.From == nil
 	})
 	if own == nil && fits && day <= a.FirstDay() && !hasEarlier {
 		return nil, nil

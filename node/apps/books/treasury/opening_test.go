@@ -39,7 +39,7 @@ func (y *importer) cancel(ref string) {
 // start imports a statement of Bank, and confirms its opening balance.
 func (y *importer) start(text string) *treasury.ImportedStatement {
 	y.t.Helper()
-	return y.file(treasury.Importing{Account: "Bank", Opening: true}, bank.Mapping{}, text)
+	return y.fileAnswered(treasury.Importing{Account: "Bank", Opening: true}, bank.Mapping{}, text)
 }
 
 // reconcile confirms the proposed reconciliation of Bank, if there is one. It reports false if that differs.
@@ -67,7 +67,7 @@ func (y *importer) expectWarnings(period books.Days, want string) {
 func TestOpeningFollowsTheFirstStatement(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
-	dry := y.file(treasury.Importing{Account: "Bank", Opening: true, DryRun: true}, bank.Mapping{}, march)
+	dry := y.fileAnswered(treasury.Importing{Account: "Bank", Opening: true, DryRun: true}, bank.Mapping{}, march)
 	if dry.Held.Off != "" || dry.Opening.Amount != "1000.00" || strings.Contains(fmt.Sprint(dry.Warnings), "overdrawn") || y.transactions() > 0 {
 		t.Errorf("the dry run has %v, %+v and %q", dry.Held, dry.Opening, dry.Warnings)
 	}
@@ -96,7 +96,7 @@ func TestTypedOpeningMovesBackOnceConfirmed(t *testing.T) {
 			t.Parallel()
 			y := newCharity(t)
 			y.open("2025-04-15", "$980.00", "General")
-			y.script("Bank", file)
+			y.importAnswered("Bank", file)
 			y.expectWarnings(books.Days{}, "instead of 980.00 on 2025-04-15")
 
 			y.decide(treasury.Decisions{Accept: []string{y.inbox().Openings[0].ID}})
@@ -290,7 +290,7 @@ func TestOpeningFromOneDayWhoseRowsCancel(t *testing.T) {
 	const gift, payment = "2025-03-01,Tom Hale,50.00,1050.00\n", "2025-03-01,Fen Print,-50.00,1000.00\n"
 	for rows, want := range map[string]string{gift + payment: "1000.00 or 1050.00", payment + gift: "1050.00 or 1000.00"} {
 		y := newCharity(t)
-		y.script("Bank", balanceHeadings+rows)
+		y.importAnswered("Bank", balanceHeadings+rows)
 		y.expectWarnings(books.Days{}, "should open with")
 		if o := y.start(balanceHeadings + rows).Opening; o.Amount+" or "+o.Or != want {
 			t.Errorf("got %+v, want %s", o, want)
@@ -299,5 +299,13 @@ func TestOpeningFromOneDayWhoseRowsCancel(t *testing.T) {
 		y.start(march)
 		y.expectTotals(map[string]int64{"Bank": 980, books.OpeningAccount: 1000})
 		y.expectWarnings(books.Days{}, "")
+	}
+}
+
+func TestShuffledStatementSaysThatItGivesNoOpening(t *testing.T) {
+	t.Parallel()
+	out := newCharity(t).start("Date,Description,Amount,Balance\n2025-03-05,B,5,115\n2025-03-09,C,7,122\n2025-03-01,A,10,110\n2025-03-10,D,1,123\n")
+	if out.Opening == nil && !strings.Contains(fmt.Sprint(out.Warnings), "out of order") {
+		t.Errorf("the warnings are %q", out.Warnings)
 	}
 }

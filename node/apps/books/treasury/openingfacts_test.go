@@ -60,10 +60,10 @@ func TestEarlierMonthKeepsEachFundsBalance(t *testing.T) {
 			{Amount: "200", From: books.OpeningAccount, To: "Bank", Fund: "Roof"},
 			{Amount: "5", From: books.OpeningAccount, To: "Cash", Fund: "General"},
 		}})
-		y.script("Bank", march)
+		y.importAnswered("Bank", march)
 		y.reconcile()
 
-		y.file(treasury.Importing{Account: "Bank", Opening: true, Review: review}, bank.Mapping{}, roofFebruary)
+		y.fileIf(!review, treasury.Importing{Account: "Bank", Opening: true}, roofFebruary)
 		y.acceptAll()
 		want := map[string]int64{"Bank General": 780, "Bank Roof": 200, "Cash": 5}
 		y.expectTotals(want)
@@ -82,10 +82,10 @@ func TestTransferBeforeAStatedBalanceKeepsItsFund(t *testing.T) {
 		in   treasury.Importing
 		fund string // of the balance that is stated for Cash
 	}{
-		"opening not confirmed": {treasury.Importing{Review: true}, "General"},
-		"opening confirmed":     {treasury.Importing{Review: true, Opening: true}, "General"},
+		"opening not confirmed": {treasury.Importing{}, "General"},
+		"opening confirmed":     {treasury.Importing{Opening: true}, "General"},
 		"script":                {treasury.Importing{}, "General"},
-		"restricted cash box":   {treasury.Importing{Review: true}, "Roof"},
+		"restricted cash box":   {treasury.Importing{}, "Roof"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			y := newRoofCharity(t)
@@ -216,7 +216,7 @@ func TestGiftThatAnOlderReleaseCountedTwiceIsFound(t *testing.T) {
 	for ref, amount := range map[string]string{"BankGeneral": "690", "BankRoof": "200"} {
 		y.act(books.BookAct{Correct: &books.NewCorrection{Ref: ref, Amount: amount, Date: "2025-02-09", Purpose: new(report.OldStatementPurpose)}})
 	}
-	y.script("Bank", roofFebruary)
+	y.importAnswered("Bank", roofFebruary)
 	y.expectWarnings(books.Days{}, "50.00 for Roof instead of 200.00")
 
 	y.confirmOpening("Bank")
@@ -331,7 +331,7 @@ func TestEarliestStatementCorrectsAnOpeningFromALaterOne(t *testing.T) {
 	t.Parallel()
 	y := newRoofCharity(t)
 	y.start(balanceHeadings + "2025-07-10,Ann Reed,10.00,510.00\n2025-07-20,Elm Hall,-5.00,505.00\n")
-	y.script("Bank", roofFebruary)
+	y.importAnswered("Bank", roofFebruary)
 	y.confirmOpening("Bank") // the months in between are missing, so this works back to a wrong amount
 
 	y.expectWarnings(books.Days{Until: 20250331}, "Bank should open with 890.00 USD on 2025-02-09")
@@ -377,7 +377,7 @@ func TestClosedOpeningAdviceCoversAllFunds(t *testing.T) {
 func TestMissingOpeningIsAddedAfterAClose(t *testing.T) {
 	t.Parallel()
 	y := newRoofCharity(t)
-	y.script("Bank", february)
+	y.importAnswered("Bank", february)
 	y.act(books.BookAct{Close: "2025-03-31"})
 	y.expectWarnings(books.Days{}, "enter an opening balance of 900.00 for General and then amend that entry’s date to 2025-02-09")
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/text/sheet"
@@ -26,15 +27,11 @@ func parsePlan(t *testing.T, text string) *planTable {
 	return &planTable{rows[0], rows[1:]}
 }
 
-// planWithoutGuesses does what "book inbox --output --no-guesses" does.
-func (y *importer) planWithoutGuesses() *planTable {
+// plan does what "book inbox --output" does.
+func (y *importer) plan() *planTable {
 	y.t.Helper()
-	inbox := y.inbox()
-	for _, g := range inbox.Groups {
-		treasury.DropGuesses(g.Lines)
-	}
 	var text bytes.Buffer
-	nodetest.Must(y.t, inbox.Plan(&text))
+	nodetest.Must(y.t, y.inbox().Plan(&text))
 	return parsePlan(y.t, text.String())
 }
 
@@ -45,7 +42,7 @@ func (p *planTable) cell(row []string, column string) *string {
 // rowsWith returns the rows whose cells from the bank contain a text.
 func (p *planTable) rowsWith(text string) [][]string {
 	return slices.DeleteFunc(slices.Clone(p.rows), func(row []string) bool {
-		return !strings.Contains(strings.Join(row[1:4], ","), text)
+		return !strings.Contains(strings.Join(row[2:5], ","), text)
 	})
 }
 
@@ -75,6 +72,69 @@ func (p *planTable) answers(t *testing.T) map[string]model.Answer {
 
 func (y *importer) bookPlan(p *planTable) error {
 	y.t.Helper()
-	_, err := y.tryDeciding(treasury.Decisions{Plan: p.answers(y.t)})
+	_, err := y.tryDeciding(treasury.Decisions{Rows: p.answers(y.t)})
 	return err
+}
+
+// expectWaiting books a plan, and checks why it fails.
+func (y *importer) expectWaiting(p *planTable, why string) {
+	y.t.Helper()
+	if err := y.bookPlan(p); err == nil || !strings.Contains(err.Error(), why) {
+		y.t.Errorf("the error is %v, want %q, for:\n%s", err, why, p)
+	}
+}
+
+func TestRowWaitsWithAReason(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		amount  string
+		changes []string
+		typed   *books.NewTransaction // It is typed in after the plan is written.
+		why     string
+	}{
+		"an empty row":              {"-70.00", nil, nil, "no rule says"},
+		"a row for later":           {"-70.00", []string{"what=later"}, nil, "later"},
+		"income from gifts":         {"70.00", []string{"what=income", "account=Gifts"}, nil, "name one of: Hire"},
+		"a transfer without a fund": {"70.00", []string{"what=transfer", "account=Stripe"}, nil, "which fund it moves"},
+		"an entry typed meanwhile": {
+			"-70.00", []string{"what=payment"},
+			&books.NewTransaction{Type: "payment", From: "Bank", Date: "2025-04-01", Amount: "70"}, "may be the same money",
+		},
+		"a bill typed meanwhile": {
+			"-70.00", []string{"what=payment"},
+			&books.NewTransaction{Debt: books.DebtBill, Date: "2025-03-20", Amount: "90"}, "may be the same money",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtor(t)
+			y.importOnly("Bank", statementHeadings+"2025-04-01,Ace Print,order,"+c.amount+"\n")
+			plan := y.plan().edit("order", c.changes...)
+			if c.typed != nil {
+				y.withPayee("Ace Print", *c.typed)
+			}
+
+			before := y.transactions()
+			y.expectWaiting(plan, c.why)
+			if y.transactions() != before {
+				t.Error("the line is booked")
+			}
+		})
+	}
+}
+
+func TestSplitRowsMayBeFormattedAsMoney(t *testing.T) {
+	t.Parallel()
+	for _, amounts := range [][2]string{{"-$30.00", "-$40.00"}, {"(30.00)", "($40.00)"}} {
+		y := newDebtor(t)
+		y.importOnly("Bank", statementHeadings+"2025-04-01,Ace Print,order,-70.00\n")
+		plan := y.plan().edit("order", "what=payment", "category=ink", "amount="+amounts[0])
+		second := append([]string{}, plan.rows[0]...)
+		*plan.cell(second, "amount") = amounts[1]
+		*plan.cell(second, "category") = "paper"
+		plan.rows = append(plan.rows, second)
+
+		nodetest.Must(t, y.bookPlan(plan))
+		y.expectTotals(map[string]int64{"Bank": 4930})
+	}
 }

@@ -9,12 +9,11 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
-	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 )
 
-// A plan's row books nothing unless its line waits. That is as intended if the plan is booked a second
+// A row of a plan or the register books nothing unless its line waits. That is as intended if the plan is booked a second
 // time. The user must be told if the book lacks the line, or has it in another form than the row says.
 
 // rowsOutside returns the answers of a plan whose lines are not in the inbox.
@@ -28,26 +27,15 @@ func rowsOutside(inbox *Inbox, plan map[string]model.Answer) map[string]model.An
 	return rows
 }
 
-// warnOfUnusedRows warns of the rows of a file's plan that contradict lines which are booked already.
-func (w *writer) warnOfUnusedRows(ctx context.Context, p problem.Progress) error {
-	rows := map[string]model.Answer{}
-	for i := range w.out.Lines {
-		l := &w.out.Lines[i]
-		if a, ok := w.options.Answers[l.BankRef]; ok && l.State == model.LineKnown {
-			rows[l.BankRef] = a
-		}
-	}
-	warnings, err := w.ix.checkUnusedRows(ctx, w.ix.question, rows, p)
-	w.out.Warnings = append(w.out.Warnings, warnings...)
-	return err
-}
-
 // checkUnusedRows compares the book with answers whose lines do not wait, and returns the warnings. It
 // removes the unanswered rows from the map.
 func (t *Treasury) checkUnusedRows(
 	ctx context.Context, q books.BookQuestion, rows map[string]model.Answer, p problem.Progress,
 ) ([]string, error) {
-	maps.DeleteFunc(rows, func(_ string, a model.Answer) bool { return !a.AddsEntries() && a.What != model.AsSkipped })
+	maps.DeleteFunc(rows, func(_ string, a model.Answer) bool {
+		picks := a.Accept || (a.Settles != "" && a.Settles != model.None)
+		return a.What == model.AsLater || (a.What == "" && !picks)
+	})
 	if len(rows) == 0 {
 		return nil, nil
 	}
@@ -63,12 +51,10 @@ func (t *Treasury) checkUnusedRows(
 		stored := ix.storedLine(ref)
 		switch {
 		case stored == nil && !ix.Known[ix.PostingRef(ref)]:
-			// Skipping a repeat of another statement's line removes it, but its row has then shown that line.
-			mayBeMerged := a.What == model.AsSkipped && a.Seen != model.SeenPrefix
-			if !mayBeMerged {
+			// A line that was merged with the one that it repeats is gone.
+			if !isLineRef(a.Settles) && !a.Accept {
 				unknown = append(unknown, refs...)
 			}
-		case classify.MayBeDecided(a): // An unedited guess may rightly have been booked in another way.
 		case stored != nil && !agreesWithStored(a, stored), stored == nil && !agreesWithMoves(a, booked[ref]):
 			changed = append(changed, refs...)
 		}
@@ -80,7 +66,7 @@ func (t *Treasury) checkUnusedRows(
 			"If the plan is for this book, import its statements again, and then book the plan again")
 	}
 	if changed != nil {
-		warnings = append(warnings, countRows(changed)+" changed nothing, because a plan cannot change a line that is "+
+		warnings = append(warnings, countRows(changed)+" changed nothing, because an answer cannot change a line that is "+
 			"already booked, matched or skipped. Amend or cancel the line's entry, or type one in if it has none")
 	}
 	return warnings, nil
@@ -92,7 +78,7 @@ func countRows(refs []string) string {
 	if len(refs) > 1 {
 		example = "such as " + example
 	}
-	return problem.Plural(len(refs), "row", "rows") + " of the plan (" + example + ")"
+	return problem.Plural(len(refs), "row", "rows") + " (" + example + ")"
 }
 
 func (ix *bookIndex) storedLine(ref string) *model.Line {
@@ -104,11 +90,13 @@ func (ix *bookIndex) storedLine(ref string) *model.Line {
 	return nil
 }
 
-// agreesWithStored reports whether an answer fits a line that is skipped or matched. The second end of a
-// transfer or an exchange is matched although its row does not skip it.
+// agreesWithStored reports whether an answer fits a line that is skipped or matched.
 func agreesWithStored(a model.Answer, l *model.Line) bool {
-	isSecondEnd := l.Matched != nil && (a.What == model.AsTransfer || a.What == model.AsExchange)
-	return a.What == model.AsSkipped || isSecondEnd
+	if l.Matched == nil {
+		return a.What == model.AsSkipped
+	}
+	picks := a.Accept || (a.Settles != "" && a.Settles != model.None)
+	return picks || a.What == model.AsTransfer || a.What == model.AsExchange
 }
 
 // bookedMove is a posting of a transaction that was booked from a line.
@@ -156,15 +144,12 @@ func agreesWithMoves(a model.Answer, moves []bookedMove) bool {
 	if len(moves) == 0 || slices.ContainsFunc(moves, func(m bookedMove) bool { return m.amended }) {
 		return true
 	}
-	if a.Guessed != (model.GuessedCells{}) { // Options may have replaced its cells.
+	if a.Accept { // The suggestion may have decided every cell.
 		return true
 	}
 
 	parts := a.Parts()
 	for _, part := range parts {
-		if part.What == model.AsTransfer && a.Seen == "" { // An older call may split a transfer anew.
-			part.Fund = ""
-		}
 		if !slices.ContainsFunc(moves, func(m bookedMove) bool { return m.fits(part) }) {
 			return false
 		}
@@ -182,7 +167,7 @@ func hasSameShares(parts []model.Answer, moves []bookedMove) bool {
 	for _, part := range parts {
 		text, _ := bank.CutSign(part.Amount)
 		units, err := moves[0].Asset.Units(text)
-		isNewMoney := slices.Contains([]string{model.AsGift, model.AsIncome, model.AsPayment}, part.What) && part.Settles == ""
+		isNewMoney := part.IsNewMoney() && (part.Settles == "" || part.Settles == model.None)
 		fund := moves[0].fundNamed(part.Fund)
 		if err != nil || !isNewMoney || fund == "" {
 			return true
@@ -200,7 +185,7 @@ func hasSameShares(parts []model.Answer, moves []bookedMove) bool {
 }
 
 // fits reports whether a posting can come from one part of an answer. It ignores the cells that the book
-// may overrule, such as the fund of a debt's payment or of a card's bill.
+// may overrule, such as the fund of a debt's payment or of a payout.
 func (m bookedMove) fits(part model.Answer) bool {
 	from, to := m.accountNamed(m.From), m.accountNamed(m.To)
 	if from == nil || to == nil {
@@ -216,6 +201,8 @@ func (m bookedMove) fits(part model.Answer) bool {
 	hasCategory := part.Category == "" || strings.EqualFold(part.Category, m.category)
 
 	switch {
+	case part.Settles != "" && part.Settles != model.None: // What it settles may have decided every cell.
+		return true
 	case part.What == model.AsSkipped:
 		return false
 	case part.What == model.AsOwed:
@@ -225,10 +212,7 @@ func (m bookedMove) fits(part model.Answer) bool {
 	case part.What == model.AsExchange:
 		return m.kind == book.Exchange
 	case part.What == model.AsTransfer:
-		isCardBill := m.kind != book.Transfer
-		return hasAccount && (named != nil || isOwn(from) == isOwn(to)) && (hasFund || isCardBill)
-	case part.Settles != "": // The debt, the approval or the promise may have decided every cell.
-		return true
+		return hasAccount && (named != nil || isOwn(from) == isOwn(to))
 	case part.What == model.AsIncome && named == nil:
 		return from.Income != "" && hasFund
 	case part.What == model.AsGift, part.What == model.AsIncome:

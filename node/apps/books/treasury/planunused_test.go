@@ -14,7 +14,7 @@ import (
 // expectUnusedRows matches the warnings about the unused rows of a plan against a pattern.
 func expectUnusedRows(t *testing.T, warnings []string, pattern string) {
 	t.Helper()
-	isOther := func(text string) bool { return !strings.Contains(text, " of the plan (") }
+	isOther := func(text string) bool { return !regexp.MustCompile(`^\d+ rows? \(`).MatchString(text) }
 	got := strings.Join(slices.DeleteFunc(slices.Clone(warnings), isOther), "\n")
 	if !regexp.MustCompile("^" + pattern + "$").MatchString(got) {
 		t.Errorf("the warnings are %q, want %q", got, pattern)
@@ -34,7 +34,7 @@ func answerMixed(p *planTable) *planTable {
 	p.edit("Tom", "what=gift", "fund=roof")
 	p.edit("part", "settles=W")
 	p.edit("sent", "what=transfer", "account=Stripe", "fund=General")
-	p.edit("order", "what=payment", "category=ink", "amount=-65.00")
+	p.edit("order", "what=payment", "category=ink", "fund=General", "amount=-65.00")
 
 	second := slices.Clone(p.rowsWith("order")[0])
 	*p.cell(second, "amount") = "-5.00"
@@ -46,8 +46,8 @@ func answerMixed(p *planTable) *planTable {
 func TestChangedRowsOfABookedPlanWarn(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)
-	y.review("Bank", mixedStatement)
-	text := answerMixed(y.planWithoutGuesses()).String()
+	y.importOnly("Bank", mixedStatement)
+	text := answerMixed(y.plan()).String()
 	plan := func() *planTable { return parsePlan(t, text) }
 	nodetest.Must(t, y.bookPlan(plan()))
 
@@ -66,34 +66,31 @@ func TestChangedRowsOfABookedPlanWarn(t *testing.T) {
 		{plan().edit("part", "what=payment", "account=", "settles="), one},
 		{plan().edit("sent", "account=Cash"), one},
 	} {
-		expectUnusedRows(t, y.decide(treasury.Decisions{Plan: c.plan.answers(t)}).Warnings, c.want)
+		expectUnusedRows(t, y.decide(treasury.Decisions{Rows: c.plan.answers(t)}).Warnings, c.want)
 	}
-
-	fromFile := y.importWithPlan(treasury.Importing{Answers: plan().edit("Tom", "fund=General").answers(t)}, mixedStatement)
-	expectUnusedRows(t, fromFile.Warnings, one)
 }
 
 func TestRowsOfUnknownLinesWarn(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)
-	y.review("Bank", mixedStatement)
-	plan := answerMixed(y.planWithoutGuesses())
+	y.importOnly("Bank", mixedStatement)
+	plan := answerMixed(y.plan())
 	const want = "6 rows .* has no such line.*"
 
-	expectUnusedRows(t, newDebtor(t).decide(treasury.Decisions{Plan: plan.answers(t)}).Warnings, want)
+	expectUnusedRows(t, newDebtor(t).decide(treasury.Decisions{Rows: plan.answers(t)}).Warnings, want)
 
 	nodetest.Must(t, y.bookPlan(plan))
 	y.undo("Bank", mixedStatement)
-	expectUnusedRows(t, y.decide(treasury.Decisions{Plan: plan.answers(t)}).Warnings, want)
+	expectUnusedRows(t, y.decide(treasury.Decisions{Rows: plan.answers(t)}).Warnings, want)
 }
 
 func TestRowOfACancelledEntryDoesNotWarn(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)
-	line := y.review("Bank", statementHeadings+"2025-04-01,Sara Lind,thanks,65.00\n").Lines[0]
-	plan := y.planWithoutGuesses().edit("Sara", "what=gift")
+	line := y.importOnly("Bank", statementHeadings+"2025-04-01,Sara Lind,thanks,65.00\n").Lines[0]
+	plan := y.plan().edit("Sara", "what=gift")
 	nodetest.Must(t, y.bookPlan(plan))
 
 	y.post(books.NewTransaction{Type: "correction", Target: line.Ref, Date: "2025-04-01"})
-	expectUnusedRows(t, y.decide(treasury.Decisions{Plan: plan.answers(t)}).Warnings, "")
+	expectUnusedRows(t, y.decide(treasury.Decisions{Rows: plan.answers(t)}).Warnings, "")
 }

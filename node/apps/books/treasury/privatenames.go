@@ -49,8 +49,8 @@ func nameFields(a *books.BookAct, item int) (fields []nameField) {
 	return fields
 }
 
-// HasPrivateNames reports whether [Treasury.ActUnnamed] has names to store.
-func HasPrivateNames(a *books.BookAct) bool { return len(nameFields(a, 0)) > 0 }
+// NeedsNames reports whether [Treasury.ActUnnamed] has names to store, or to compare.
+func NeedsNames(a *books.BookAct) bool { return len(nameFields(a, 0)) > 0 || needsCheck(a) }
 
 // ActUnnamed is like [books.Books.Act], but keeps names out of the ledger unless they are marked as
 // public. They go into the vault, which must then be open. It modifies the transactions of a.
@@ -60,7 +60,7 @@ func (t *Treasury) ActUnnamed(ctx context.Context, a books.BookAct, p problem.Pr
 	}
 	fields := nameFields(&a, 0)
 	if len(fields) == 0 {
-		return t.Books.Act(ctx, a, p)
+		return t.Write(ctx, a, p)
 	}
 	if t.Vault == nil {
 		return nil, ErrNameNeedsVault

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/needtest"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/nodetest"
 )
 
@@ -87,7 +88,7 @@ func hledgerBalance(t *testing.T, journal, account string, options ...string) in
 func TestLateChequeReconciles(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
-	y.script("Bank", balanceHeadings+"2025-03-01,Ann,90.00,90.00\n2025-03-31,Ben,10.00,100.00\n")
+	y.importAnswered("Bank", balanceHeadings+"2025-03-01,Ann,90.00,90.00\n2025-03-31,Ben,10.00,100.00\n")
 	y.enter("Q", "2025-03-20", "-35.50", "General")
 
 	in := treasury.Reconciling{BookQuestion: relief, Account: y.account("Bank").ID}
@@ -110,8 +111,8 @@ func TestLateChequeReconciles(t *testing.T) {
 
 	// The line does not say that it is a cheque.
 	const april = balanceHeadings + "2025-04-20,000104,-35.50,64.50\n"
-	y.review("Bank", april)
-	y.acceptFirst("1 skip duplicate")
+	y.importOnly("Bank", april)
+	y.answer("000104", model.Answer{Settles: "Q"})
 	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: "Q", Category: new("Printing")}})
 	y.expectFindings("")
 	if a := y.check().Assertions[0]; a.Off != "35.50" || a.Uncleared == nil || (*a.Uncleared)[0].Ref != "Q/2" {

@@ -8,7 +8,6 @@ import (
 
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
@@ -38,10 +37,9 @@ type Register struct {
 	Closing int64 // the balance after the last row
 
 	// The following fields cover all pages. They are empty without the vault.
-	Waiting []*WaitingRow
-
-	Similar    []*SimilarRows
-	Categories []classify.Category
+	Waiting    []*WaitingRow
+	Sets       []*InboxGroup // the groups that have several lines to answer
+	Categories []Category
 	Names      []string                 // the names of recent payees and donors
 	WaitingIn  map[record.ContentID]int // the number of waiting lines in each account
 }
@@ -54,9 +52,13 @@ type RegisterRow struct {
 	Waiting *WaitingRow
 }
 
-// Counted reports whether the balance includes the row. A suspected duplicate is left out.
+// Counted reports whether the balance includes the row. A line that may be in the book already is left out.
 func (r *RegisterRow) Counted() bool {
-	return r.Waiting == nil || (r.Waiting.Doubt != model.DoubtDuplicate && r.Waiting.State != model.LineAlike)
+	if r.Waiting == nil {
+		return true
+	}
+	isRepeat := func(c model.Candidate) bool { return c.Kind == model.MayBeRepeat }
+	return r.Waiting.State != model.LineAlike && !mayBeEntry(r.Waiting.ImportedLine) && !slices.ContainsFunc(r.Waiting.Candidates, isRepeat)
 }
 
 // ReadRegister returns a page of a register. Without a vault, it has neither names nor waiting lines.
@@ -124,23 +126,30 @@ func (r *Register) readWaiting(ctx context.Context, t *Treasury, b *books.BookBa
 
 		for n := range inbox.Groups {
 			if g := &inbox.Groups[n]; g.Account == a.Label && g.Asset == a.Asset {
-				for i := range g.Lines {
-					r.Waiting = append(r.Waiting, newWaitingRow(g, i))
-				}
+				r.addGroup(g)
 			}
 		}
 		r.Categories = ix.categories(a)
 		r.Names = ix.history.PayeeNames(a)
 	}
 
-	offersTransfers := slices.ContainsFunc(r.Categories, func(c classify.Category) bool { return c.What == model.AsTransfer })
-	for _, row := range r.Waiting {
-		row.mayBeTransfer = offersTransfers
-	}
-
-	r.Similar = similarRows(r.Waiting)
 	slices.SortStableFunc(r.Waiting, func(a, b *WaitingRow) int { return cmp.Or(cmp.Compare(a.Date, b.Date), a.Line-b.Line) })
 	return ix.Err
+}
+
+func (r *Register) addGroup(g *InboxGroup) {
+	for i := range g.Lines {
+		r.Waiting = append(r.Waiting, &WaitingRow{ImportedLine: &g.Lines[i], Passive: g.passive})
+	}
+	if len(g.Lines) > 1 && !g.passive {
+		r.Sets = append(r.Sets, g)
+	}
+}
+
+// WaitingRow is a waiting line in the register.
+type WaitingRow struct {
+	*model.ImportedLine
+	Passive bool // The line needs no answer of its own, as a fee that follows its gift.
 }
 
 // merge fills in the rows of one page. Within a day, waiting lines follow the entries.

@@ -3,19 +3,19 @@ package treasury
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
-	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
 )
 
 // Most of a large book consists of old gifts and payments from statements, which cannot affect a new
 // gift or payment. The register leaves them out of its index. [Treasury.Decide] always indexes the whole book,
-// and refuses an answer to a line that then looks different.
+// so a line waits if it then has further candidates.
 
 // previewInbox is like [Treasury.ListInbox], and also returns the index that it used.
 func (t *Treasury) previewInbox(ctx context.Context, b *books.BookBalance, stored []*model.Line) (*bookIndex, *Inbox, error) {
@@ -33,7 +33,7 @@ func (t *Treasury) previewInbox(ctx context.Context, b *books.BookBalance, store
 			return nil, nil, err
 		}
 		inbox, err := ix.inbox(ctx, nil)
-		if err != nil || !filter.skipped || !slices.ContainsFunc(inbox.Groups, filter.needsWholeBook) {
+		if err != nil || !filter.skipped || (!filter.hasCancelled && !slices.ContainsFunc(inbox.Groups, needsWholeBook)) {
 			return ix, inbox, err
 		}
 	}
@@ -48,14 +48,12 @@ func (t *Treasury) previewInbox(ctx context.Context, b *books.BookBalance, store
 
 // needsRecords reports whether it matters to a waiting gift or payment which import an entry came from.
 func (ix *bookIndex) needsRecords() bool {
-	// Transfers, amended entries and opening balances may come from another account's statement, or from
-	// before the first statement.
-	ambiguous := func(e *model.Entry) bool { return e.Crosses || e.Amended || e.Kind == book.Opening }
+	// A transfer may come from either account's statement.
+	ambiguous := func(e *model.Entry) bool { return e.Crosses && model.DerivedRef.MatchString(e.Key) }
 	for _, a := range ix.OwnAccounts {
-		for _, l := range slices.Concat(a.Waiting, a.Doubled) {
-			if l.Repeats != "" || slices.ContainsFunc(a.ByAmount[l.Units], ambiguous) {
-				return true
-			}
+		isRepeat := func(l *model.Line) bool { return l.Repeats != "" }
+		if (len(a.Waiting) > 0 && slices.ContainsFunc(a.Entries, ambiguous)) || slices.ContainsFunc(a.Waiting, isRepeat) {
+			return true
 		}
 	}
 	return false
@@ -64,13 +62,14 @@ func (ix *bookIndex) needsRecords() bool {
 // relevance selects the transactions that can affect some stored lines, if those are gifts or payments.
 type relevance struct {
 	named   map[string]bool           // the references that the lines have or point to
-	near    map[dayAmount]bool        // the days on which an entry of a line's size may be the same money
 	cards   map[record.ContentID]bool // a payment into one has a line in two accounts
 	skipped bool
+	// hasCancelled is set if a line may wait again, whose entry the index must then have.
+	hasCancelled bool
 }
 
 func newRelevance(b *books.BookBalance, stored []*model.Line) *relevance {
-	r := &relevance{named: map[string]bool{}, near: map[dayAmount]bool{}, cards: map[record.ContentID]bool{}}
+	r := &relevance{named: map[string]bool{}, cards: map[record.ContentID]bool{}}
 	for _, a := range b.Accounts {
 		if a.Class == book.Payable {
 			r.cards[a.ID] = true
@@ -81,17 +80,15 @@ func newRelevance(b *books.BookBalance, stored []*model.Line) *relevance {
 		for _, ref := range slices.Concat([]string{l.Ref, l.Repeats}, l.Matched, l.Batch) {
 			r.named[ref] = true
 		}
-		for days := -bankfeed.DaysToSend; days <= bankfeed.DaysToSend && l.Matched == nil && l.LeftOut == ""; days++ {
-			r.near[dayAmount{l.Date.AddDays(days), l.Size()}] = true
-		}
 	}
 	return r
 }
 
 func (r *relevance) keep(t *book.Transaction, following int) bool {
+	r.hasCancelled = r.hasCancelled || strings.HasSuffix(t.Ref, books.ReturnsLine)
 	isIncomeOrSpending := t.Type == book.Donation || t.Type == book.Payment || t.Type == book.Fee
 	plain := len(t.Moves) == 1 && !r.cards[t.Moves[0].To] && isIncomeOrSpending
-	if !isLineRef(t.Ref) || !plain || following < classify.EntriesLearned || r.named[t.Ref] || r.near[dayAmount{t.Date, t.Moves[0].Units}] {
+	if !isLineRef(t.Ref) || !plain || following < classify.EntriesLearned || r.named[t.Ref] {
 		return true
 	}
 	r.skipped = true
@@ -100,10 +97,13 @@ func (r *relevance) keep(t *book.Transaction, following int) bool {
 
 // needsWholeBook reports whether a group can depend on a skipped transaction. A refund looks for its
 // gift, for example, and a transfer for the balances of funds.
-func (r *relevance) needsWholeBook(g InboxGroup) bool {
+func needsWholeBook(g InboxGroup) bool {
 	for i, l := range g.lines {
-		simple := slices.Contains([]string{model.AsGift, model.AsIncome, model.AsPayment, model.AsFee, model.AsSkipped}, g.Lines[i].Answer.What)
-		if !simple || l.Kind != bank.KindPayment || !r.near[dayAmount{l.Date, l.Size()}] {
+		a := g.Lines[i].Answer
+		if s := g.Lines[i].Suggestion; s != nil {
+			a = a.Filled(s.Answer)
+		}
+		if l.Kind != bank.KindPayment || a.What == model.AsRefund || a.What == model.AsTransfer {
 			return true
 		}
 	}

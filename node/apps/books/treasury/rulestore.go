@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 	"slices"
 
 	"github.com/google/uuid"
@@ -151,6 +152,8 @@ type RuleEdit struct {
 	Rules        []classify.Rule `json:"rules"`                   // in order
 	WithStarters bool            `json:"with_starters,omitempty"` // Rules replaces the starter rules too
 	DryRun       bool            `json:"dry_run,omitempty"`       // only try the rules on the waiting lines
+
+	Deriver *vault.Deriver `json:"-"`
 }
 
 // ReadRules parses an edited [classify.Rules.Page] table, or one that an earlier release wrote.
@@ -185,7 +188,7 @@ func checkRules(rules []classify.Rule) error {
 	return nil
 }
 
-// EditRules replaces a book's rules in one write. It books nothing.
+// EditRules replaces a book's rules in one write, and then books the waiting lines that they decide.
 func (t *Treasury) EditRules(ctx context.Context, edit RuleEdit, p problem.Progress) (*classify.Rules, error) {
 	q := edit.BookQuestion
 	if err := checkRules(edit.Rules); err != nil {
@@ -221,7 +224,16 @@ func (t *Treasury) EditRules(ctx context.Context, edit RuleEdit, p problem.Progr
 		}
 		entries = append(entries, e)
 	}
-	return out, t.store().Replace(ctx, old.ids, entries)
+	if err := t.store().Replace(ctx, old.ids, entries); err != nil {
+		return nil, err
+	}
+
+	decided, err := t.Decide(ctx, Decisions{BookQuestion: q, Deriver: edit.Deriver}, p)
+	if err != nil {
+		return nil, fmt.Errorf("the rules are saved, but booking the waiting lines failed: %w", err)
+	}
+	out.Decided = decided.Booked + decided.Matched + decided.Skipped
+	return out, nil
 }
 
 // renameByRule gives later lines the new names in renamed. It adds a rule for each old name, and updates the
@@ -237,8 +249,8 @@ func (t *Treasury) renameByRule(ctx context.Context, b *books.BookBalance, renam
 		r.Who = who
 		fresh = append(fresh, r)
 
-		// A review ignores a plan's rule, so the name needs its own. Its kind keeps it from replacing that rule.
-		if r.Origin == classify.PlanRule {
+		// A plan's rule only suggests, so the name needs its own. Its kind keeps it from replacing that rule.
+		if r.Origin == classify.PlanRule || r.Origin == classify.ScriptRule {
 			fresh = append(fresh, classify.Rule{Says: r.Says, Way: classify.CameIn, Kind: bank.KindPayment, Who: who})
 		}
 	}

@@ -19,7 +19,7 @@ import (
 func TestRulesStayUnlessAnEditIsValidAndFinal(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
-	y.review("Bank", statementHeadings+"2025-03-01,Kim King,,20\n")
+	y.importOnly("Bank", statementHeadings+"2025-03-01,Kim King,,20\n")
 	rule := classify.Rule{Says: "Kim King", Way: classify.CameIn, Answer: model.Answer{What: model.AsGift}}
 
 	for want, change := range map[string]func(*classify.Rule){
@@ -55,7 +55,7 @@ func TestRenamedDonorKeepsTheirRule(t *testing.T) {
 	rule := classify.Rule{Says: "K KING", Way: classify.CameIn, Answer: model.Answer{What: model.AsGift, Fund: "General"}}
 	_, err := y.Treasury.EditRules(t.Context(), treasury.RuleEdit{BookQuestion: relief, Rules: []classify.Rule{rule}}, nil)
 	nodetest.Must(t, err)
-	lines := y.script("Cash", statementHeadings+"2025-03-01,K KING,,20\n2025-03-02,L LANE,,7\n2025-03-03,L LANE,,8\n").Lines
+	lines := y.importAnswered("Cash", statementHeadings+"2025-03-01,K KING,,20\n2025-03-02,L LANE,,7\n2025-03-03,L LANE,,8\n").Lines
 
 	// The bank's "L LANE" is two people, so no rule can name the next one.
 	table := fmt.Sprintf("reference,name\n%s,Kim King\n%s,Leo Lane\n%s,Liv Lane\n", lines[0].Ref, lines[1].Ref, lines[2].Ref)
@@ -68,41 +68,20 @@ func TestRenamedDonorKeepsTheirRule(t *testing.T) {
 	}
 }
 
-func TestReviewKnowsTheNewNameOfADonorFromAPlan(t *testing.T) {
-	t.Parallel()
-	y := newDebtor(t)
-	first := y.review("Bank", statementHeadings+"2025-03-19,MRS A LEE,standing order,30.00\n").Lines[0]
-	nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("LEE", "what=gift", "fund=Roof")))
-	_, err := y.NameDonors(t.Context(), relief, sheet.File{Reader: strings.NewReader("reference,name\n" + first.Ref + ",Ann Lee\n")}, nil)
-	nodetest.Must(t, err)
-
-	reviewed := y.review("Bank", statementHeadings+"2025-04-19,MRS A LEE,standing order,30.00\n").Lines[0]
-	if reviewed.Answer.Who != "Ann Lee" || reviewed.State != model.LineWrong {
-		t.Errorf("in a review, the line is %v with the name %q", reviewed.State, reviewed.Answer.Who)
-	}
-	plain := y.script("Bank", statementHeadings+"2025-05-19,MRS A LEE,standing order,30.00\n").Lines[0]
-	if plain.Answer.Who != "Ann Lee" || plain.Answer.Fund != "Roof" {
-		t.Errorf("without a review, the line has the name %q and the fund %q", plain.Answer.Who, plain.Answer.Fund)
-	}
-}
-
 func TestEachCorrectionOfANameAppliesToLaterGifts(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)
-	first := y.review("Bank", statementHeadings+"2025-03-19,MRS A LEE,standing order,30.00\n").Lines[0]
-	nodetest.Must(t, y.bookPlan(y.planWithoutGuesses().edit("LEE", "what=gift")))
+	first := y.importOnly("Bank", statementHeadings+"2025-03-19,MRS A LEE,standing order,30.00\n").Lines[0]
+	nodetest.Must(t, y.bookPlan(y.plan().edit("LEE", "what=gift")))
 
 	for i, name := range []string{"Ann Lee", "Anne Leigh", "Ann Lee"} {
 		_, err := y.NameDonors(t.Context(), relief, sheet.File{Reader: strings.NewReader("reference,name\n" + first.Ref + "," + name + "\n")}, nil)
 		nodetest.Must(t, err)
 
 		statement := fmt.Sprintf("%s2025-%02d-19,MRS A LEE,standing order,30.00\n", statementHeadings, 4+i)
-		for _, review := range []bool{true, false} {
-			in := treasury.Importing{Account: "Bank", Review: review, DryRun: true}
-			next := y.file(in, bank.Mapping{}, statement).Lines[0]
-			if next.Answer.Who != name {
-				t.Errorf("the next gift has the name %q, want %q; in a review: %v", next.Answer.Who, name, review)
-			}
+		next := y.file(treasury.Importing{Account: "Bank", DryRun: true}, bank.Mapping{}, statement).Lines[0]
+		if next.Answer.Who != name {
+			t.Errorf("the next gift has the name %q, want %q", next.Answer.Who, name)
 		}
 	}
 }

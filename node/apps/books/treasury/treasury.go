@@ -104,17 +104,46 @@ func (t *Treasury) act(ctx context.Context, a books.BookAct, of Private, p probl
 
 // writeWith writes an act and the vault entries to which it commits.
 func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []bookvault.ActEntry, p problem.Progress) (*books.BookActed, error) {
+	a, err := t.withNamedDebt(ctx, a)
+	if err != nil {
+		return nil, err
+	}
 	r, err := t.rehearse(ctx, &a, entries, p)
 	if err != nil {
 		return nil, err
 	}
-	plan, entries := r.plan, r.entries
-	if a.DryRun || plan.Put != nil { // Put is set if it was already written
-		plan.Warnings = append(plan.Warnings, r.warnings...)
-		return plan, nil
+	plan := r.plan
+	if plan.Put != nil { // It was already written.
+		return t.Books.Act(ctx, a, p)
 	}
+
+	checked, err := t.checkTyped(ctx, a, plan, entries)
+	switch {
+	case err != nil:
+		return nil, err
+	case checked == nil:
+		return dropped(&a, plan), nil
+	}
+
+	entries = r.entries
 	if len(a.Batch) > 0 {
 		entries = slices.DeleteFunc(entries, func(e bookvault.ActEntry) bool { return plan.Batch[e.Item].Put != nil })
+	}
+	done, err := t.commit(ctx, *checked, entries, p)
+	if err != nil {
+		return nil, err
+	}
+	if a.Post != nil && checked.Batch != nil {
+		done = settled(&a, plan, done)
+	}
+	done.Warnings = append(done.Warnings, r.warnings...)
+	return done, nil
+}
+
+// commit stores an act's vault entries, and then writes it. A dry run stores nothing.
+func (t *Treasury) commit(ctx context.Context, a books.BookAct, entries []bookvault.ActEntry, p problem.Progress) (*books.BookActed, error) {
+	if a.DryRun || len(entries) == 0 {
+		return t.Books.Act(ctx, a, p)
 	}
 	fresh, err := t.put(ctx, entries)
 	if err != nil {
@@ -123,9 +152,6 @@ func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []boo
 	done, err := t.Books.Act(ctx, a, p)
 	if errors.As(err, new(*problem.RefusedError)) { // A concurrent write has invalidated the dry run.
 		err = errors.Join(err, t.store().Forget(ctx, fresh))
-	}
-	if err == nil {
-		done.Warnings = append(done.Warnings, r.warnings...)
 	}
 	return done, err
 }

@@ -134,8 +134,8 @@ func TestWhomBefore(t *testing.T) {
 func TestNotesAreNoPeople(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
-	ref := y.script("Bank", statementHeadings+"2025-03-01,K KING,roof,20\n").Lines[0].Ref
-	y.review("Bank", statementHeadings+"2025-04-01,Leo Lane,,7\n")
+	ref := y.importAnswered("Bank", statementHeadings+"2025-03-01,K KING,thanks,20\n").Lines[0].Ref
+	y.importOnly("Bank", statementHeadings+"2025-04-01,Leo Lane,,7\n")
 	table := "reference,name,declaration,not claimable\n" + ref + ",Kim King,2025-01-01,tickets\n"
 	_, err := y.NameDonors(t.Context(), relief, sheet.File{Reader: strings.NewReader(table)}, nil)
 	nodetest.Must(t, err)

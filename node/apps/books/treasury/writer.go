@@ -1,12 +1,10 @@
 package treasury
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/apps/books/treasury/booker"
 	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
@@ -23,7 +21,7 @@ type writer struct {
 	booker     *booker.Booker
 	ix         *bookIndex
 
-	in      Importing         // the request; options has its current answers
+	in      Importing
 	options *classify.Options // shared with the classifier
 	deriver *vault.Deriver
 	file    *statementFile // nil for the inbox
@@ -31,14 +29,13 @@ type writer struct {
 
 	opening *openingPlan // nil unless the import changes the opening balance
 
-	// unnamed is the error that asks the user for a default account or fund, if a line needs one.
-	unnamed error
+	// learned holds the rules that the answers ask to save.
+	learned map[*model.Line][]classify.Rule
 }
 
 func (ix *bookIndex) newWriter(a *model.Account, in Importing, d *vault.Deriver) *writer {
 	view := ix.NewView(a)
-	view.IsOlderCall = !in.Review || model.HasOlderAnswers(in.Answers)
-	options := in.classifierOptions()
+	options := &classify.Options{Alike: in.Alike, Answers: in.Answers}
 	out := &ImportedStatement{
 		BookName: ix.Balance.BookName,
 		Account:  a.Label,
@@ -55,22 +52,7 @@ func (ix *bookIndex) newWriter(a *model.Account, in Importing, d *vault.Deriver)
 		options:    options,
 		deriver:    d,
 		out:        out,
-	}
-}
-
-func (in *Importing) classifierOptions() *classify.Options {
-	return &classify.Options{
-		From:       in.From,
-		To:         in.To,
-		Fund:       in.Fund,
-		Category:   in.Category,
-		Alike:      in.Alike,
-		Review:     in.Review,
-		ForPlan:    in.ForPlan,
-		FilePlan:   in.filePlan,
-		AskPerLine: in.AskPerLine || in.Review,
-		Answers:    in.Answers,
-		LeaveRest:  in.LeaveRest,
+		learned:    map[*model.Line][]classify.Rule{},
 	}
 }
 
@@ -99,7 +81,9 @@ func (w *writer) draft(ctx context.Context, p problem.Progress) error {
 	if err := w.loadExpected(ctx, p); err != nil {
 		return err
 	}
-	w.options.Stated = func() []books.StatedBalance { return w.ix.statedBalances(ctx) }
+	if err := w.loadReconciled(ctx); err != nil {
+		return err
+	}
 	w.addLines()
 	if w.Err != nil {
 		return w.Err
@@ -109,140 +93,123 @@ func (w *writer) draft(ctx context.Context, p problem.Progress) error {
 	return nil
 }
 
-// simulate makes the lines wait that the book would refuse. It returns an error if a refusal is due to the
-// import's own options.
+// simulate makes the lines wait that the book would refuse, and completes the report.
 func (w *writer) simulate(ctx context.Context, p problem.Progress) error {
 	if err := w.booker.Try(ctx, w.rehearseOpening(), p); err != nil {
 		return err
 	}
 	for i := range w.out.Lines {
 		l := &w.out.Lines[i]
-		if l.BadDefault != nil && !w.options.AskPerLine {
-			return l.BadDefault
+		if l.State != model.LineWrong {
+			l.Candidates = nil
+			continue
 		}
-		if l.FundWithdrawn {
-			l.Mark = l.Answer.Mark()
-		}
+		l.Answer = l.Shown
+		l.Parts = nil
 	}
 	return nil
 }
 
-// addLines adds every line to the report, and has the classifier decide those that are not yet in
-// the book. Each decision is applied before the next is made, because a line whose transactions
-// cannot be built must wait, and so must the lines that depend on it.
+// addLines adds every line to the report, and decides those that are not yet in the book. Each decision is
+// applied before the next is made, because a line whose transactions cannot be built must wait, and so must
+// the lines that depend on it.
 func (w *writer) addLines() {
-	var open, unmatched []*model.Line
+	var open []*model.Line
 	w.out.Lines = slices.Grow(w.out.Lines, len(w.Lines))
 	for _, l := range w.Lines {
 		told := w.reportLine(l)
-		w.classifier.ClaimEntry(l)
-		if w.Known[told.Ref] {
-			if l.RewordedAs != "" {
-				recordReworded(told, l)
-			}
-			continue
+		if e := w.Account.ByKey[l.Ref]; e != nil {
+			e.From = l
 		}
-
-		open = append(open, l)
-		if w.classifier.StartMatch(l) {
-			unmatched = append(unmatched, l)
+		switch {
+		case !w.Known[told.Ref]:
+			open = append(open, l)
+		case l.IsReworded:
+			told.State = model.LineAlike
 		}
 	}
 
-	w.ListFree()
-	for _, l := range unmatched {
-		if a := w.options.Answers[l.Ref]; a.What == model.AsTransfer || a.What == model.AsExchange {
-			w.booker.ReserveTransfer(l, a)
+	w.Begin(w.options.Answers)
+	classify.SortLines(open)
+	w.classifier.Reserve(open)
+	for len(open) > 0 {
+		n := 1
+		for n < len(open) && open[n].Date == open[0].Date {
+			n++
 		}
+		w.handleDay(open[:n])
+		open = open[n:]
 	}
-	w.classifier.MatchLines(unmatched)
-	if w.options.Review && w.options.Answers == nil {
-		for _, l := range open {
-			w.out.Lines[l.At].Seen = w.ListSeen(l)
-		}
-	}
-
-	if len(w.options.Answers) > 0 && !w.IsOlderCall {
-		w.TakeRows(w.options.Answers)
-	}
-	w.classifier.Prepare(open, unmatched)
-	w.handleByDay(open)
 }
 
-// handle decides a line, applies its row if it has one, and reports the result.
-func (w *writer) handle(l *model.Line) {
+// handleDay handles the lines of one day, and last those transfers that need the others' money.
+func (w *writer) handleDay(lines []*model.Line) {
+	var transfers []*model.Line
+	for _, l := range lines {
+		d := w.classifier.Read(l)
+		if w.booker.EndsDay(l, d.Answer) {
+			l.HasTransferRow = true
+			transfers = append(transfers, l)
+		} else {
+			w.handle(l, &d)
+		}
+	}
+	for _, l := range transfers {
+		w.handle(l, new(w.classifier.Read(l)))
+	}
+}
+
+// handle decides a line, books it if it has a complete answer, and reports the result.
+func (w *writer) handle(l *model.Line, d *classify.Decision) {
 	w.UntrackWrittenParts(l)
-	d, seen := w.classifier.Classify(l)
-	isLeftOut := d.What == model.AsSkipped && d.By != model.ByPerson
-	if d.Why == "" && !d.Matched && !isLeftOut {
-		w.applyRow(l, &d, seen)
+	given := d.Answer
+	w.classifier.Decide(l, d)
+
+	rules, why := w.classifier.RulesToSave(l, d)
+	if why != "" && !l.Merges && d.Same == nil {
+		d.Ask(why)
+	} else if why != "" {
+		w.out.Warnings = append(w.out.Warnings, "a line is matched, but "+why)
+	}
+	if d.Why == "" && d.What != model.AsSkipped {
+		w.booker.Apply(l, booker.Row{
+			Outcome:     &d.Outcome,
+			Confirmed:   d.By == model.ByPerson,
+			NamesFund:   d.NamesFund,
+			DefaultFund: w.classifier.DefaultFund(l),
+		})
+	}
+	if rules != nil && why == "" {
+		w.learned[l] = rules
+	}
+	if d.By == model.ByPerson {
+		w.keepTransfer(l, given)
 	}
 
 	told := &w.out.Lines[l.At]
-	if d.CitesNote {
-		told.Said += " " + model.Excerpt(l.Note)
-	}
-	w.unnamed = cmp.Or(w.unnamed, d.Unnamed)
-	told.Mark = cmp.Or(w.options.Answers[l.Ref].ShownMark, d.Answer.Mark())
-
 	switch {
-	case d.Matched:
+	case d.Same != nil:
 		told.State = model.LineAlike
-		told.Ref = model.RefsOf(l.Twin.Found)
-	case d.Doubt == model.DoubtDuplicate && l.Repeats != "" && l.Doubt == bankfeed.LikelyRepeat && !w.options.Review:
+		told.Ref = model.RefsOf(d.Same)
+	case l.Merges:
 		told.State = model.LineAlike
-		told.Ref = d.Like
-		d = classify.NewDecision(d.Answer, model.ByMatch)
-		d.Warn("it seems to repeat a line of another statement, but may be a second payment, so it waits in the inbox")
-	case d.Why == "" && d.What == model.AsSkipped:
+		told.Ref = l.Repeats
+	case d.What == model.AsSkipped:
 		told.State = model.LineSkipped
 	default:
 		told.State = model.LineBooked
 	}
-	d.Record(told)
-	if told.Seen != "" {
-		w.prepareRow(l, &d, told)
-	}
+	w.classifier.Record(l, d, told)
 	w.Remember(l, &d.Outcome, told.Ref)
 }
 
-// applyRow has the booker apply a decision's row, and adds the result to the decision.
-func (w *writer) applyRow(l *model.Line, d *classify.Decision, seen model.Sight) {
-	applied := w.booker.Apply(l, booker.Row{
-		Answer:     d.Answer,
-		Seen:       seen,
-		Confirmed:  d.By == model.ByPerson,
-		Unattended: !w.options.Review && seen.List == "",
-		After:      d.After,
-	})
-
-	d.Answer = applied.Answer
-	d.Matched = applied.Matched
-	d.Why = applied.Why
-	d.Doubt = applied.Doubt
-	d.Like = applied.Like
-	if applied.Warning != "" {
-		d.Warn(applied.Warning)
-	}
-	if d.Matched && l.Twin.Certain() {
-		d.By = model.ByMatch
-	}
-}
-
-// prepareRow adds to a line's report what [shownRow] needs.
-func (w *writer) prepareRow(l *model.Line, d *classify.Decision, told *model.ImportedLine) {
-	for _, o := range d.Debts { // A rule's name for the payee can add to the debts that the line itself fits.
-		told.Seen = told.Seen.With(model.SeenDebt, o.Ref)
-	}
-
-	told.FundImplied = d.FundImplied && d.Answer.NeedsFund()
-	if told.FundImplied && l.FollowsPayment() {
-		if e := w.OriginalOf(l); e != nil {
-			told.OriginalFund = e.MainFund()
-		}
-	}
-	told.CategoryImplied = d.What == model.AsFee && d.Category == model.FeeCategory(w.Fund(d.Fund))
-	if d.What == "" || d.What == model.AsSkipped {
-		told.UsualFund = w.classifier.FundIfNew(l)
+// keepTransfer stores a person's answer with its line if it is a transfer. Such a line often waits for
+// another account's statement, and is then booked without a second answer.
+func (w *writer) keepTransfer(l *model.Line, a model.Answer) {
+	l.TransferWith = ""
+	l.TransferFund = ""
+	if other := w.OtherAccount(w.Label(a.Account)); other != nil && a.What == model.AsTransfer && !a.IsSplit() {
+		l.TransferWith = other.Label
+		l.TransferFund = a.Fund
 	}
 }

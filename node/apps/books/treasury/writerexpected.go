@@ -1,8 +1,12 @@
 package treasury
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
+
+	"pyvnode/ledger/book/report"
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
@@ -26,17 +30,22 @@ func (w *writer) loadExpected(ctx context.Context, p problem.Progress) error {
 }
 
 // openDebts returns the open bills, invoices, loans and credits in the account's asset, with names from
-// the vault. It also returns the debts that reports only guess to be paid. Both lists are empty for
-// a card, whose lines settle no debts.
+// the vault. It also returns the debts that reports only guess to be paid. A card can pay only
+// bills, and the account of a loan none.
 func (w *writer) openDebts(ctx context.Context, p problem.Progress) (open, guessed []books.ReportLine, err error) {
 	accounts := w.Accounts(book.Liability, book.Receivable)
-	if w.IsCard() || len(accounts) == 0 {
+	isCard := w.Account.Class == book.Payable
+	if isCard {
+		accounts = w.Accounts(book.Liability)
+	}
+	if (w.IsCard() && !isCard) || len(accounts) == 0 {
 		return nil, nil, nil
 	}
 
 	open, guessed, err = w.ix.Revealer().OpenItems(ctx, w.Balance, p)
 	isForeign := func(o books.ReportLine) bool {
-		return o.Asset != w.Account.Asset || !slices.Contains(accounts, o.Of) || w.Fund(o.Fund) == nil
+		isCredit := o.Units < 0
+		return o.Asset != w.Account.Asset || !slices.Contains(accounts, o.Of) || w.Fund(o.Fund) == nil || (isCard && isCredit)
 	}
 	return slices.DeleteFunc(open, isForeign), slices.DeleteFunc(guessed, isForeign), err
 }
@@ -59,4 +68,34 @@ func (w *writer) approvedPayments(ctx context.Context, p problem.Progress) (appr
 		}
 	}
 	return approved, nil
+}
+
+// loadReconciled marks the account's open entries that a reconciliation covers.
+func (w *writer) loadReconciled(ctx context.Context) error {
+	if !slices.ContainsFunc(w.Account.Entries, w.IsOpen) {
+		return nil
+	}
+	check, err := w.ix.ledgerCheck(ctx)
+	if err != nil {
+		return fmt.Errorf("reading the reconciliations: %w", err)
+	}
+
+	changedSince := map[string]bool{}
+	for _, a := range check.ReconciliationsOf(w.Account.BookAccount) {
+		if a.State != report.Differs {
+			w.Reconciled = append(w.Reconciled, a.Date)
+		}
+		for _, ref := range *cmp.Or(a.ChangedBy, new([]string)) {
+			changedSince[ref] = true
+		}
+	}
+	slices.Sort(w.Reconciled)
+
+	for _, e := range w.Account.Entries {
+		at, _ := slices.BinarySearch(w.Reconciled, e.Cleared)
+		if at < len(w.Reconciled) && e.Cleared != 0 && !changedSince[e.Ref] {
+			e.Reconciled = w.Reconciled[at]
+		}
+	}
+	return nil
 }

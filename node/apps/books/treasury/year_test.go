@@ -148,32 +148,59 @@ func (m *charityYear) statements() (files [][2]string) {
 
 var outsider = regexp.MustCompile(`Marsh|Reed|Shop|Water`)
 
-// workThroughInbox acts as a treasurer who accepts every complete suggestion. They know only that payouts go
-// to the bank, that a donor's or shop's line is no transfer, and that IDs do not lie.
+// workThroughInbox acts as a treasurer who knows what each line is, and has typed nothing in.
 func (y *importer) workThroughInbox() {
-	rejected := map[string]bool{}
-	for groups := y.inbox().Groups; len(groups) > 0; {
-		g := groups[0]
-		d := treasury.Decisions{Accept: []string{g.ID}}
-		for _, l := range g.Lines {
-			if g.IsMatch() && (g.Doubt == model.DoubtSettles || outsider.MatchString(l.Said+l.Evidence)) {
-				d = treasury.Decisions{Reject: []string{g.ID}, Only: []string{l.BankRef}}
+	for waiting := -1; ; {
+		rows := map[string]model.Answer{}
+		for _, g := range y.inbox().Groups {
+			for _, l := range g.Lines {
+				if a := answerInYear(&l, g.Account); a.What != "" {
+					a.Who = l.Answer.Who
+					a.Seen = l.Seen()
+					rows[l.BankRef] = a
+				}
 			}
 		}
-		switch {
-		case rejected[g.ID]:
-			y.t.Fatalf("a rejected match is suggested again: %+v", g)
-		case d.Reject != nil:
-			rejected[g.ID] = true
-		case g.Acceptable:
-		case g.Suggestion.What == model.AsTransfer && g.Doubt == "":
-			d.Change.Account = "Bank"
-		default:
-			groups = groups[1:]
-			continue
+		out, err := y.tryDeciding(treasury.Decisions{Rows: rows})
+		if out == nil {
+			y.t.Fatal(err)
 		}
-		groups = y.decide(d).Groups
+		if out.Waiting == waiting {
+			return
+		}
+		waiting = out.Waiting
 	}
+}
+
+func answerInYear(l *model.ImportedLine, account string) model.Answer {
+	transfer := model.Answer{What: model.AsTransfer, Account: "Bank"}
+	if !slices.ContainsFunc(l.Candidates, func(c model.Candidate) bool { return c.Kind == model.MayBeEntry }) {
+		transfer.Settles = model.None
+	}
+	switch service, _, isPayout := strings.Cut(l.Said, " Payments Ltd"); {
+	case isPayout:
+		transfer.Account = service
+		transfer.Fund = model.AllFunds
+		return transfer
+	case strings.Contains(l.Said, "TO CARD"):
+		transfer.Account = "Card"
+		return transfer
+	case strings.Contains(l.Said, "THANK YOU"), l.Answer.What == model.AsTransfer && l.Answer.Account == "" && account != "Bank":
+		return transfer
+	case l.Answer.What != "" && l.Doubt == model.DoubtCandidates:
+		a := l.Answer
+		a.Settles = model.None
+		return a
+	case l.Answer.What != "", !outsider.MatchString(l.Said):
+		return model.Answer{}
+	case strings.Contains(l.Said, "bill"):
+		return model.Answer{What: model.AsPayment, Settles: model.None}
+	case strings.Contains(strings.ToLower(l.Said), "zaka"):
+		return model.Answer{What: model.AsGift, Fund: "Zakat", Settles: model.None}
+	case strings.Contains(l.Said, "thanks"):
+		return model.Answer{What: model.AsGift, Settles: model.None}
+	}
+	return model.Answer{}
 }
 
 // balanceOn returns what an account's statement shows at the end of a day.
@@ -196,7 +223,7 @@ func (m *charityYear) importYear(t *testing.T, eagerness int) *importer {
 	y.act(books.BookAct{Account: &books.NewAccount{Label: "Card", Class: "payable", Asset: "USD/2"}})
 	files := m.statements()
 	for _, file := range files {
-		y.review(file[0], file[1])
+		y.importOnly(file[0], file[1])
 		if m.IntN(4) < eagerness {
 			y.workThroughInbox()
 		}
@@ -204,7 +231,7 @@ func (m *charityYear) importYear(t *testing.T, eagerness int) *importer {
 	y.workThroughInbox()
 	y.expectInbox("")
 	for _, file := range files {
-		if out := y.review(file[0], file[1]); out.Sum().Known != len(out.Lines) {
+		if out := y.importOnly(file[0], file[1]); out.Sum().Known != len(out.Lines) {
 			t.Errorf("a repeated import into %s: %+v", file[0], out.Sum())
 		}
 	}

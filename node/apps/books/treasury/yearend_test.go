@@ -13,6 +13,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/nodetest"
 )
 
@@ -63,9 +64,9 @@ func TestRedatedTransferStaysInTransit(t *testing.T) {
 	y := newCharity(t)
 	y.open("2024-01-01", "10", "General")
 	y.post(books.NewTransaction{Type: "donation", To: "PayPal", Fund: "General", Date: "2024-06-01", Amount: "300"})
-	y.review("Bank", balanceHeadings+"2025-01-02,Transfer from PayPal,300.00,310.00\n")
-	y.acceptAll()
-	y.review("PayPal", balanceHeadings+"2024-12-30,Transfer to Bank,-300.00,0.00\n")
+	y.importOnly("Bank", balanceHeadings+"2025-01-02,Transfer from PayPal,300.00,310.00\n")
+	y.answer("Transfer", model.Answer{What: model.AsTransfer, Account: "PayPal", Fund: "General"})
+	y.importOnly("PayPal", balanceHeadings+"2024-12-30,Transfer to Bank,-300.00,0.00\n")
 	y.acceptAll()
 	y.act(assertion("Bank", "2024-12-31", "10"))
 
@@ -177,7 +178,7 @@ func TestVaultBehindTheLedgerCausesNoGap(t *testing.T) {
 
 	y.enter("outstanding", "2025-03-15", "-12", "General")
 	y.enter("cleared", "2025-03-20", "-30", "General")
-	y.script("Bank", march)
+	y.importAnswered("Bank", march)
 	y.acceptAll()
 	var lost []uuid.UUID
 	for e, err := range y.Vault.All() {
@@ -190,7 +191,7 @@ func TestVaultBehindTheLedgerCausesNoGap(t *testing.T) {
 	nodetest.Must(t, err)
 
 	y.enter("recent", "2025-04-15", "-7", "General")
-	y.script("Bank", balanceHeadings+"2025-04-10,Ann Reed,1.00,981.00\n2025-04-20,Tom Hale,2.00,983.00\n")
+	y.importAnswered("Bank", balanceHeadings+"2025-04-10,Ann Reed,1.00,981.00\n2025-04-20,Tom Hale,2.00,983.00\n")
 	y.expectGaps("")
 	y.enter("invented", "2025-03-01", "500", "General")
 	y.expectWarnings(books.Days{}, "the book is off by")
@@ -208,7 +209,7 @@ func TestEarlyStatementYieldsToLaterLines(t *testing.T) {
 			y.reconcile()
 			y.expectYearEnd("100.00 [] 100.00 true")
 
-			y.review("Bank", balanceHeadings+later)
+			y.importOnly("Bank", balanceHeadings+later)
 			y.expectYearEnd("100.00 [] 100.00 false")
 			if a := y.annual("2024").Annual; strings.Contains(fmt.Sprint(a.Passed), "agrees") || !strings.Contains(fmt.Sprint(a.Concerns), "last compared") {
 				t.Errorf("the report passes %q, with the concerns %q", a.Passed, a.Concerns)

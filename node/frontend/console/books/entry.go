@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	printed "pyvnode/node/base/text/paper"
@@ -34,10 +35,12 @@ type entryData struct {
 	Waiting      []books.BookProposal // loaded if the form offers proposals
 	Open         []books.ReportLine   // loaded if the form offers open items
 	Motions      []books.Motion       // loaded if the form offers motions
-	Preview      *books.BookActed     // nil until there is one
-	Locked       bool                 // a receipt can be attached only after unlocking the vault
-	Header       uuid.UUID
-	words        printed.Words // formats dates and amounts
+	// Candidates lists what the entry may be the same money as, until the user has chosen.
+	Candidates []model.Candidate
+	Preview    *books.BookActed // nil until there is one
+	Locked     bool             // a receipt can be attached only after unlocking the vault
+	Header     uuid.UUID
+	words      printed.Words // formats dates and amounts
 }
 
 // readEntryForm returns the form that the path names, with the submitted values.
@@ -50,7 +53,7 @@ func (h *Handlers) readEntryForm(x *web.Exchange) (*entryData, error) {
 	if err != nil {
 		return nil, err
 	}
-	data := &entryData{entryForm: entryForms[i], Book: b, Typed: map[string]string{"named": x.FormValue("named")}, Form: web.NewForm(), Locked: h.Vault.Locked(), words: printed.Words{Format: x.Format()}}
+	data := &entryData{entryForm: entryForms[i], Book: b, Typed: map[string]string{"named": x.FormValue("named"), sameAsField: x.PostFormValue(sameAsField)}, Form: web.NewForm(), Locked: h.Vault.Locked(), words: printed.Words{Format: x.Format()}}
 	for _, f := range data.Fields {
 		data.Typed[f.Name] = strings.TrimSpace(x.FormValue(f.Name))
 		data.Form.Values.Set(f.Name, data.Typed[f.Name])
@@ -174,6 +177,10 @@ func (d *entryData) showError(x *web.Exchange, err error) error {
 	if !bookpage.IsInputError(err) {
 		return err
 	}
+	if repeat, ok := errors.AsType[*treasury.MayRepeatError](err); ok {
+		d.Candidates = repeat.Candidates
+		return x.ShowPageAs(http.StatusUnprocessableEntity, "entry", d)
+	}
 	p := explain.Error(err)
 	if p.Reason == string(book.ReasonNotApproved) {
 		d.ProposalForm = proposalForms[d.Name]
@@ -201,6 +208,9 @@ func (d *entryData) missingField(p *problem.Problem) *entryField {
 	}
 	return nil
 }
+
+// sameAsField is the choice among the candidates of a typed entry.
+const sameAsField = "same-as"
 
 const badReceipt = "bad-receipt"
 

@@ -37,6 +37,9 @@ func (d *entryData) act() (a books.BookAct, private treasury.Private) {
 	}
 	a = d.build(in)
 	a.Book = d.Book.ID.String()
+	if a.Post != nil {
+		a.Post.SameAs = d.Typed[sameAsField]
+	}
 	return a, private
 }
 

@@ -20,11 +20,15 @@ func TestEveryEntryFieldIsUsed(t *testing.T) {
 				typed[rowsField], typed[partCell("amount", 0)] = "1", "5"
 			}
 			act, _ := (&entryData{entryForm: form, Book: in, Typed: typed}).act()
-			if treasury.HasPrivateNames(&act) {
-				t.Errorf("form %s ignores the choice to publish its field %s", form.Name, f.Name)
-			}
 			if reflect.DeepEqual(act, empty) {
 				t.Errorf("form %s ignores its field %s", form.Name, f.Name)
+			}
+
+			if act.Post != nil {
+				act.Post.SameAs = books.NoDebt // Otherwise the check for repeats needs the names too.
+			}
+			if treasury.NeedsNames(&act) {
+				t.Errorf("form %s ignores the choice to publish its field %s", form.Name, f.Name)
 			}
 		}
 	}

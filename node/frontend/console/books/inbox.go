@@ -66,7 +66,7 @@ func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form, refused *probl
 }
 
 // answerDoubled cancels an entry that is in the book twice, or keeps it. It also confirms an opening balance,
-// and answers a guess.
+// answers a guess, and dismisses unreadable rows.
 func (h *Handlers) answerDoubled(x *web.Exchange) error {
 	b, err := h.Treasuries.LoadOwn(x, "inbox")
 	if err != nil {

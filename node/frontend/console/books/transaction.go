@@ -2,6 +2,8 @@ package books
 
 import (
 	"cmp"
+	"errors"
+	"net/http"
 	"slices"
 	"strings"
 	"unicode"
@@ -14,6 +16,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bookops"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/apps/books/treasury/reveal"
 	printed "pyvnode/node/base/text/paper"
 	"pyvnode/node/base/vault"
@@ -39,6 +42,9 @@ type transactionData struct {
 	Open     bool      // show the correction's form
 	Cancels  bool      // the approved correction cancels the entry
 	Header   uuid.UUID
+
+	// Candidates lists the booked lines that the corrected entry may repeat, until the user has chosen.
+	Candidates []model.Candidate
 }
 
 // readTransaction reads the entry that the query names.
@@ -196,8 +202,6 @@ func correctionOutcome(done *books.BookActed) string {
 		return "renamed"
 	case done.Action == book.ActionPropose:
 		return "proposed"
-	case slices.ContainsFunc(done.Warnings, books.IsDuplicateWarning):
-		return "doubled"
 	}
 	return "corrected"
 }
@@ -210,6 +214,7 @@ func (h *Handlers) correctTransaction(x *web.Exchange) error {
 	}
 	typed := x.TypedForm()
 	in := data.correction(typed)
+	in.Changes.SameAs = typed.Value(sameAsField)
 	if in.Header, err = site.FormHeader(x); err != nil {
 		return err
 	}
@@ -231,6 +236,10 @@ func (h *Handlers) correctTransaction(x *web.Exchange) error {
 		return err
 	}
 	data.Form, data.Open = typed, true
+	if repeat, ok := errors.AsType[*treasury.MayRepeatError](err); ok {
+		data.Candidates = repeat.Candidates
+		return x.ShowPageAs(http.StatusUnprocessableEntity, "transaction", data)
+	}
 	typed.FailWith(fieldOfError(err, typed.Values.Has), err)
 	return x.ShowPageAs(typed.Status(), "transaction", data)
 }

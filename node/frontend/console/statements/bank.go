@@ -71,7 +71,7 @@ func (h *Handlers) readStatementForm(x *web.Exchange) (*bankData, error) {
 	}
 	data, _ := read.(*bankData)
 	data.Typed = treasury.Importing{BookQuestion: books.BookQuestion{Book: data.ID.String()}, Account: x.PostFormValue("account"), Fund: x.PostFormValue("fund"),
-		From: x.PostFormValue("from"), To: x.PostFormValue("to"), Category: x.PostFormValue("category"), Alike: x.PostFormValue("alike") != "", Review: true}
+		From: x.PostFormValue("from"), To: x.PostFormValue("to"), Category: x.PostFormValue("category"), Alike: x.PostFormValue("alike") != ""}
 	data.Typed.Opening = x.PostFormValue("opening") != ""
 	data.Read = bank.Mapping{Dates: sheet.DateOrder(x.PostFormValue("dates")), Decimal: x.PostFormValue("decimal"), Out: strings.TrimSpace(x.PostFormValue("left")), Number: strings.TrimSpace(x.PostFormValue("number"))}
 	data.Read.Options = func(o problem.Option, values ...string) string { return fieldFor(x, o, values) }
@@ -187,7 +187,7 @@ func (h *Handlers) tryStatement(x *web.Exchange, data *bankData, raw []byte) (er
 	if errors.As(err, &data.Question) {
 		data.Problem = nil
 	}
-	if data.Found != nil && data.Found.Planned() && data.Found.Wrong > 0 {
+	if data.Found != nil && data.Found.HasLines() && data.Found.Wrong+len(data.Found.Unreadable()) > 0 {
 		data.Problem = nil
 	}
 	data.Answering = data.Answering && data.Found != nil && data.Problem == nil
@@ -215,7 +215,7 @@ func (h *Handlers) bookStatement(x *web.Exchange) error {
 		return vault.ErrLocked
 	}
 	data.Typed.DryRun = true
-	if found, err := h.importStatement(x.Context(), data, h.Books(x), raw, h.Caller(x)); err != nil && (found == nil || !found.Planned()) {
+	if found, err := h.importStatement(x.Context(), data, h.Books(x), raw, h.Caller(x)); err != nil && (found == nil || !found.HasLines()) {
 		return h.tryStatement(x, data, raw)
 	}
 	return h.startImport(x, data, raw)

@@ -44,7 +44,7 @@ const (
 func (*bankData) Booked(s *treasury.ImportedStatement) int { return s.Sum().Booked }
 
 // Waiting returns how many lines of a statement go to the inbox.
-func (*bankData) Waiting(s *treasury.ImportedStatement) int { return s.Wrong - len(s.Unreadable()) }
+func (*bankData) Waiting(s *treasury.ImportedStatement) int { return s.Wrong }
 
 // onlyFillsInbox reports whether the previewed statement would book nothing, but has lines that need
 // an answer.
@@ -76,7 +76,9 @@ func (d *bankData) Shown() (lines []*model.ImportedLine) {
 }
 
 // More returns the number of such lines that are not listed.
-func (d *bankData) More() int { return max(0, len(d.Found.Lines)-d.Found.Wrong-linesShown) }
+func (d *bankData) More() int {
+	return max(0, len(d.Found.Lines)-d.Found.Wrong-len(d.Found.Unreadable())-linesShown)
+}
 
 // Warnings returns the statement's warnings, and the breaches that its lines would cause.
 func (d *bankData) Warnings() []string {

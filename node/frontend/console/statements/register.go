@@ -2,7 +2,6 @@ package statements
 
 import (
 	"cmp"
-	"maps"
 	"net/url"
 	"slices"
 	"strconv"
@@ -11,9 +10,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/reveal"
-	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
@@ -63,10 +60,10 @@ func (d *registerData) OtherImported() []books.BookAccount {
 // Link returns the path of the account's register.
 func (d *registerData) Link() string { return d.Path() + "/register?account=" + d.Account.ID.String() }
 
-// Ready returns the number of waiting lines that are filled in.
-func (d *registerData) Ready() (n int) {
+// Suggested returns the number of waiting lines that have a suggestion.
+func (d *registerData) Suggested() (n int) {
 	for _, row := range d.Waiting {
-		if row.Ready() {
+		if row.Suggestion != nil {
 			n++
 		}
 	}
@@ -75,7 +72,7 @@ func (d *registerData) Ready() (n int) {
 
 // Answerable reports whether this page has a waiting line.
 func (d *registerData) Answerable() bool {
-	return slices.ContainsFunc(d.Rows, func(r treasury.RegisterRow) bool { return r.Waiting != nil })
+	return slices.ContainsFunc(d.Rows, func(r treasury.RegisterRow) bool { return r.Waiting != nil && !r.Waiting.Passive })
 }
 
 // Older returns the first row of the page before.
@@ -160,63 +157,4 @@ func (h *Handlers) proposeReconciliation(x *web.Exchange, data *registerData) er
 		}
 		return err
 	})
-}
-
-// answerRegister books the complete rows of a page, or a set of similar ones.
-func (h *Handlers) answerRegister(x *web.Exchange) error {
-	b, err := h.Treasuries.LoadOwn(x, "register")
-	if err != nil {
-		return err
-	}
-	if h.Vault.Locked() {
-		return vault.ErrLocked
-	}
-
-	data := new(registerData)
-	rows, err := h.typedRows(x, b)
-	data.typed = x.PostForm
-	if err != nil && bookpage.IsInputError(err) {
-		data.Problem = explain.Error(err)
-		return h.showRegisterWith(x, data, false)
-	}
-	if err != nil {
-		return err
-	}
-
-	if data.Problem, err = h.Treasuries.Decide(x, b, treasury.Decisions{BookQuestion: b.Question(), Rows: rows}); err != nil {
-		return err
-	}
-	unfinished := slices.ContainsFunc(x.PostForm["line"], func(ref string) bool {
-		return !rows[ref].Complete() && isEdited(x.PostForm, ref)
-	})
-	if data.Problem != nil || unfinished { // a redirect would lose what was typed
-		return h.showRegisterWith(x, data, true)
-	}
-	return x.Redirect(b.Path() + "/register?answered&account=" + url.QueryEscape(x.FormValue("account")))
-}
-
-// typedRows returns the form's complete answers by reference.
-func (h *Handlers) typedRows(x *web.Exchange, b bookpage.View) (map[string]treasury.RowAnswer, error) {
-	rows := map[string]treasury.RowAnswer{}
-	if id := x.PostFormValue("similar"); id != "" {
-		r, err := h.readRegister(x, b, true)
-		if err != nil {
-			return nil, err
-		}
-		at := slices.IndexFunc(r.Similar, func(set *treasury.SimilarRows) bool { return set.ID == id })
-		if at < 0 {
-			return nil, problem.Refuse(problem.ClassBad, "inbox-changed", "look at them again", "these lines have changed; nothing was written")
-		}
-		rows = typedSet(x.PostForm, r.Similar[at])
-	} else {
-		for _, ref := range x.PostForm["line"] {
-			rows[ref] = typedAnswer(x.PostForm, ref)
-		}
-	}
-
-	maps.DeleteFunc(rows, func(_ string, a treasury.RowAnswer) bool { return !a.Complete() })
-	if len(rows) == 0 {
-		return nil, problem.Refuse(problem.ClassBad, "usage", "choose a category and a fund", "no line is complete yet")
-	}
-	return rows, nil
 }

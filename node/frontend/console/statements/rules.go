@@ -42,6 +42,15 @@ func (d *rulesData) Was() string {
 	return fmt.Sprint(d.All[d.Number-1])
 }
 
+// SavedOrigin returns the origin that the rule has once it is saved. Only a starter rule for a kind of row
+// stays one, so that saving any other lets it book lines.
+func (d *rulesData) SavedOrigin() string {
+	if d.Rule.Origin == classify.StarterRule && d.Rule.Kind != "" {
+		return d.Rule.Origin
+	}
+	return ""
+}
+
 // RuleFields returns the fields that a rule can test.
 func (*rulesData) RuleFields() []string { return classify.RuleFields }
 
@@ -154,8 +163,12 @@ func (h *Handlers) changeRules(x *web.Exchange) error {
 		}
 		return x.Redirect(b.Path() + "/register?answered")
 	case do == "save", do == "delete" && data.Number > 0:
+		edit := treasury.RuleEdit{BookQuestion: b.Question(), Rules: data.edited(do == "save"), WithStarters: true, Deriver: new(vault.Deriver)}
+		if *edit.Deriver, err = h.Treasuries.Deriver(); err != nil {
+			return err
+		}
 		err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-			return bookops.EditRules.Do(x.Context(), h.Caller(x), t, treasury.RuleEdit{BookQuestion: b.Question(), Rules: data.edited(do == "save"), WithStarters: true})
+			return bookops.EditRules.Do(x.Context(), h.Caller(x), t, edit)
 		})
 		if err != nil {
 			return showRuleError(x, data, err)

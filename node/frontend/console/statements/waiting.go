@@ -63,8 +63,8 @@ func (h *Handlers) showWaitingWith(x *web.Exchange, data *waitingData) error {
 		return x.Redirect(data.Path() + "/register")
 	}
 
-	if data.Parts == nil {
-		data.Parts = l.Parts
+	if s := l.Suggestion; data.Parts == nil && s != nil && s.IsSplit() { // The file has these parts.
+		data.Parts = s.Parts()
 	}
 	if data.Parts == nil {
 		data.Parts = []model.Answer{l.Answer}
@@ -139,13 +139,10 @@ func (h *Handlers) answerWaitingLine(x *web.Exchange) error {
 		return h.showWaitingWith(x, data)
 	}
 
-	data.Problem, err = h.Treasuries.Decide(x, b, treasury.Decisions{
-		BookQuestion: b.Question(),
-		Accept:       []string{x.PostFormValue("group")},
-		Only:         []string{x.PathValue("line")},
-		AsWritten:    true,
-		Change:       data.Parts[0].And(data.Parts[1:]...),
-	})
+	answer := data.Parts[0].And(data.Parts[1:]...)
+	answer.Seen = model.SeenList(x.PostFormValue("seen"))
+	rows := map[string]model.Answer{x.PathValue("line"): answer}
+	data.Problem, err = h.Treasuries.Decide(x, b, treasury.Decisions{BookQuestion: b.Question(), Rows: rows})
 	if err != nil {
 		return err
 	}

@@ -77,7 +77,6 @@ var pageWeights = []struct {
 	{"operating/tour", 0.75},
 	{"operating/", 0.95},
 	{"reference/commands/", 0.6},
-	{"reference/older-imports", 0.6},
 	{"reference/", 0.85},
 	{"changelog.html#changelog", 1}, // the top of the page, but not the notes of each release
 	{"design/spec/", 0.45},

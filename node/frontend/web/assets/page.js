@@ -280,3 +280,14 @@ for (const form of document.querySelectorAll('form[data-unsaved]')) {
   form.addEventListener('submit', () => (changed = false));
   addEventListener('beforeunload', (event) => changed && event.preventDefault());
 }
+
+// A button with data-tick-all ticks every line of its form, or clears them if all are ticked.
+for (const button of document.querySelectorAll('button[data-tick-all]')) {
+  if (!(button instanceof HTMLButtonElement)) continue;
+  button.hidden = false;
+  button.addEventListener('click', () => {
+    const boxes = [...(button.form?.querySelectorAll('input') ?? [])].filter((box) => box.name === 'tick');
+    const allTicked = boxes.every((box) => box.checked);
+    for (const box of boxes) box.checked = !allTicked;
+  });
+}

@@ -187,7 +187,7 @@ func (c *Check) addEntries(places map[string]*placement, plan *PendingOpening) {
 }
 
 func (c *Check) addLine(l *model.Line, place *placement, booked bool) {
-	near := model.EntriesWithin(c.account.ByAmount[l.Units], l.Date.AddDays(-model.DaysToClear), l.Date.AddDays(bankfeed.DaysApart))
+	near := model.EntriesWithin(c.account.ByAmount[l.Units], l.Date.AddDays(-daysToClear), l.Date.AddDays(bankfeed.DaysApart))
 	isRecent := func(e *model.Entry) bool {
 		return isUnseen(c.account, e) && (l.Units < 0 || l.Date.Sub(e.Date) <= bankfeed.DaysToSend)
 	}
@@ -195,7 +195,7 @@ func (c *Check) addLine(l *model.Line, place *placement, booked bool) {
 	// lacks the match, but the ledger still has the entry's clearing date.
 	wasMatched := func(e *model.Entry) bool { return e.Noted && e.Cleared == l.Date && !c.account.HasLine(e) }
 	mayMatch := slices.ContainsFunc(near, isRecent) || slices.ContainsFunc(near, wasMatched)
-	mayBeEntry := (mayMatch && !l.Distinct) || l.Twin.Grade != model.Unrelated
+	mayBeEntry := (mayMatch && l.RuledOut == "") || l.Matched != nil
 	c.add(balanceItem{
 		place:    place,
 		date:     l.Date,

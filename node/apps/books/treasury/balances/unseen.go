@@ -6,7 +6,6 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/treasury/bankfeed"
-	"pyvnode/node/apps/books/treasury/model"
 )
 
 // The ledger records that an entry matched a statement's line only if their dates differ. Other
@@ -64,5 +63,8 @@ func (r *Result) mayBeOutstanding(item *balanceItem) bool {
 		return false
 	}
 	age := r.Statement.Day.Sub(item.date)
-	return age <= bankfeed.DaysToSend || (item.units < 0 && age <= model.DaysToClear)
+	return age <= bankfeed.DaysToSend || (item.units < 0 && age <= daysToClear)
 }
+
+// daysToClear is the maximum number of days between a cheque and its line. A cheque is valid for six months.
+const daysToClear = 190

@@ -60,6 +60,19 @@ type Header struct {
 	// NotesOpening is false if release 0.6.0 or older made the import, and so wrote no note for its
 	// opening balance.
 	NotesOpening bool `json:"notes_opening,omitempty"`
+
+	// Unread describes the rows that could not be read. It is nil if there are none, or a person has
+	// dismissed them.
+	Unread *UnreadRows `json:"unread,omitempty"`
+}
+
+// UnreadRows are the rows of a file that did not become lines.
+type UnreadRows struct {
+	Count int   `json:"count"`
+	Rows  []int `json:"rows"` // the numbers of the first few in the file
+	// Since and Until are the dates of the readable rows around them.
+	Since book.Date `json:"since"`
+	Until book.Date `json:"until"`
 }
 
 // ClosingBalance is the last balance of a statement.

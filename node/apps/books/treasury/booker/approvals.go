@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/model"
 )
 
@@ -35,14 +34,14 @@ func (b *Booker) partsOf(l *model.Line, a model.Answer) (parts []linePart, why s
 }
 
 // useApprovals returns the parts to book for a line, linked to the approvals that they use. It returns
-// a reason instead if the row contradicts an approval that it names, or leaves one unused that it has not seen.
-func (b *Booker) useApprovals(l *model.Line, r Row, d *model.Outcome, parts []linePart) (linked []linePart, why string) {
+// a reason instead if the row contradicts an approval that it names.
+func (b *Booker) useApprovals(l *model.Line, parts []linePart) (linked []linePart, why string) {
 	named := b.takeNamedApproval(l, parts)
 	for _, part := range parts {
 		p := b.ApprovedFor(part.Answer, part.units)
 		paysFromAccount := p != nil && part.What == model.AsPayment && b.UnitsOf(p) != 0
 		if paysFromAccount && !b.agrees(p, part) {
-			return nil, b.explainDifference(l, p, r.Confirmed)
+			return nil, explainDifference(p)
 		}
 	}
 
@@ -51,33 +50,17 @@ func (b *Booker) useApprovals(l *model.Line, r Row, d *model.Outcome, parts []li
 		return parts, ""
 	}
 
-	isReviewed := r.Confirmed || !r.Unattended
 	switch {
 	case slices.ContainsFunc(parts, paysDebt):
 		b.linkDebtsToApproval(l, parts, named)
-		return parts, ""
-	case named != nil && isReviewed && b.lacksCategories(named, parts):
+	case named == nil:
+	case b.lacksCategories(named, parts):
 		return nil, "the approved payment has several parts and no category, which would break a fund's terms. " +
 			"Give each part its category, under \"Edit or split\" or in a plan. It is for " + model.DescribeApproved(named)
-	case named != nil && (b.agrees(named, parts...) || b.isSuggested(named, parts)):
-		if r.Confirmed && model.NamesOtherPayee(named.Payee, &books.PrivateDetails{Who: l.Party(), Text: l.Text}) {
-			d.Warn("it is booked as an approved payment, although the bank does not name the approved payee")
-		}
+	case b.agrees(named, parts...), b.isSuggested(named, parts):
 		return bookAsApproved(l, named, parts), ""
-	}
-
-	if r.Confirmed {
-		if p := b.takeAgreeingApproval(l, parts); p != nil {
-			return bookAsApproved(l, p, parts), ""
-		}
-	}
-	if named != nil {
-		return nil, cmp.Or(b.suggestApproval(l, parts), b.explainDifference(l, named, r.Confirmed))
-	}
-	for _, p := range b.possibleApprovals(l, parts[0].Who) {
-		if !r.Seen.HasApproval(p) {
-			return nil, b.compareWithApprovals(l, parts, r.Confirmed)
-		}
+	default:
+		return nil, explainDifference(named)
 	}
 	return parts, ""
 }
@@ -149,28 +132,6 @@ func (b *Booker) lacksCategories(p *model.Approval, parts []linePart) bool {
 	return false
 }
 
-// takeAgreeingApproval returns an unused approval for a line's payee that agrees with a person's answer,
-// or nil. If that payee has open debts which the person has not rejected, it returns nil too, because
-// the line may pay those.
-func (b *Booker) takeAgreeingApproval(l *model.Line, parts []linePart) *model.Approval {
-	if slices.ContainsFunc(parts, func(part linePart) bool { return part.Settles != "" }) {
-		return nil
-	}
-	for _, item := range b.Expected[l.Units] {
-		p := item.Proposal
-		if item.Taken || p == nil || item.InDebtAccount || !l.MayName(p.Payee, parts[0].Who) {
-			continue
-		}
-		debts := model.JoinDebts(b.Debts.OfEither(l, parts[0].Who, l.PaidTo(p.Payee)), b.DebtsOfCutNames(l, parts[0].Who, p.Payee))
-		mayPayDebts := !l.PaysNoDebt && len(debts) > 0
-		if !mayPayDebts && b.agrees(p, parts...) {
-			item.Taken = true
-			return p
-		}
-	}
-	return nil
-}
-
 // bookAsApproved returns the parts to book for an answer that agrees with an approval. That is the
 // approved transaction itself, unless the parts differ in category or kind: a transaction has only one.
 func bookAsApproved(l *model.Line, p *model.Approval, parts []linePart) []linePart {
@@ -220,7 +181,7 @@ func (b *Booker) takeApprovalOfWhole(l *model.Line, alias string, debt *model.De
 		if item.Taken || item.Proposal == nil || item.Proposal.Settles != "" || item.Who == "" || !fits(item.Proposal) {
 			continue
 		}
-		if model.LineNaming(debt.Who).MayName(item.Who, "") || model.GradeName(item.Who, l, alias) == model.Exact {
+		if l.MayName(item.Who, alias, debt.Who) {
 			item.Taken = true
 			return item.Proposal
 		}
@@ -233,7 +194,7 @@ const AskForApproval = "ask for approval"
 
 // AskForSameParts is the advice for new spending that no approval agrees with.
 const AskForSameParts = AskForApproval + " of one payment that has the same parts and funds as your answer, " +
-	"the payee's name and no category, and then give that answer again"
+	"the payee's name and no category. Once it is approved, answer the line with that approval as what it settles"
 
 const askForPart = AskForApproval + " of that part alone, and give the proposal's ID as what that part settles"
 
@@ -241,8 +202,7 @@ const aboveLimit = "its parts together are above the approval limit; "
 
 // explainSplit returns what to do about a split line whose sum needs an approval.
 func (b *Booker) explainSplit(a *Act) string {
-	l := a.Line
-	parts, _ := b.partsOf(l, b.report(l).Answer)
+	parts, _ := b.partsOf(a.Line, b.report(a.Line).Answer)
 	isOther := func(part linePart) bool { return !isSpending(part) || part.Settles != "" }
 	switch {
 	case slices.ContainsFunc(parts, paysDebt):
@@ -258,7 +218,7 @@ func (b *Booker) explainSplit(a *Act) string {
 		advice += ". As the categories differ, that works only if each part is within the limit. " +
 			"If a part is above it, instead " + askForPart
 	}
-	return cmp.Or(b.compareWithApprovals(l, parts, a.confirmed), advice)
+	return advice
 }
 
 // explainUnapproved adds advice to the book's refusal of a transaction that lacks an approval.
@@ -275,50 +235,11 @@ func (b *Booker) explainUnapproved(a *Act, refusal string) string {
 		return "one of its parts is itself above the approval limit, so it cannot be a separate entry; " +
 			"make all parts payments of the same category, or " + askForPart
 	}
-	return cmp.Or(b.compareWithApprovals(a.Line, parts, a.confirmed), refusal)
+	return "an amount this large needs the approval of another party, so " + AskForSameParts
 }
 
-// compareWithApprovals explains why an answer uses none of the approvals that its line may be. It
-// returns "" if there are no such approvals.
-func (b *Booker) compareWithApprovals(l *model.Line, parts []linePart, confirmed bool) string {
-	if why := b.suggestApproval(l, parts); why != "" {
-		return why
-	}
-	if possible := b.possibleApprovals(l, parts[0].Who); len(possible) > 0 {
-		return b.explainDifference(l, possible[0], confirmed)
-	}
-	return ""
-}
-
-// possibleApprovals returns the unused approvals with a line's amount, except those for other payees.
-func (b *Booker) possibleApprovals(l *model.Line, alias string) (found []*model.Approval) {
-	for _, item := range b.Expected[l.Units] {
-		mayBePayee := item.Who == "" || l.Party() == "" || l.MayName(item.Who, alias)
-		if item.Proposal != nil && !item.Taken && mayBePayee {
-			found = append(found, item.Proposal)
-		}
-	}
-	return found
-}
-
-// suggestApproval points to an approval that agrees with an answer, but that only a person may choose.
-// It returns "" if there is none.
-func (b *Booker) suggestApproval(l *model.Line, parts []linePart) string {
-	for _, p := range b.possibleApprovals(l, parts[0].Who) {
-		if b.agrees(p, parts...) {
-			return fmt.Sprintf("it may be the approved payment %s. If it is, and it pays no open debt, "+
-				"give that ID as what it settles", model.ShortProposalID(p))
-		}
-	}
-	return ""
-}
-
-// explainDifference says what was approved, and how to go on. If a person has confirmed the row, it also
-// stores a question with the line, so that a later import does not book it as approved against that answer.
-func (b *Booker) explainDifference(l *model.Line, p *model.Approval, confirmed bool) string {
-	if confirmed {
-		l.Question = "an earlier answer differed from the approved payment, so answer it again"
-	}
+// explainDifference says what was approved, and how to go on.
+func explainDifference(p *model.Approval) string {
 	return fmt.Sprintf("the approved payment %s is for %s. To book that, answer with those details, "+
 		"and with that ID as what the line settles. Otherwise %s", model.ShortProposalID(p), model.DescribeApproved(p), AskForSameParts)
 }

@@ -7,9 +7,6 @@
 // [Access] it can derive vault entries and simulate records, but it writes neither to the vault nor to the
 // ledger. It cannot import the rules, the payees' history or an import's options.
 //
-// The model's values also carry an import's defaults and the marks of answers. The booker must not read
-// them, which TestBookerReadsNoOptionOrMark checks.
-//
 // A caller passes each row to [Booker.Apply], and then calls [Booker.SortActs] and [Booker.Try]. It writes
 // the remaining [Booker.Acts] itself. Start with apply.go.
 package booker

@@ -15,13 +15,7 @@ import (
 // Money comes in before it goes out, so no balance is lower than in the bank's order. A line that
 // may depend on an earlier one of the same day keeps its place, and nothing moves across it.
 func (b *Booker) SortActs() {
-	place := func(a Act) int {
-		if a.after != nil {
-			return max(a.Line.At, a.after.At)
-		}
-		return a.Line.At
-	}
-	slices.SortStableFunc(b.Acts, func(x, y Act) int { return place(x) - place(y) })
+	slices.SortStableFunc(b.Acts, func(x, y Act) int { return x.place - y.place })
 
 	for from := 0; from < len(b.Acts); from++ {
 		day, to := b.report(b.Acts[from].Line).Date, from
@@ -58,4 +52,22 @@ func isMovable(l *model.ImportedLine) bool {
 		return l.Answer.Settles != ""
 	}
 	return false
+}
+
+// EndsDay reports whether a line is booked after the other lines of its day. That holds for a transfer
+// out of the account, or onto a card, because banks do not list a day's lines in the order of events.
+func (b *Booker) EndsDay(l *model.Line, a model.Answer) bool {
+	return a.What == model.AsTransfer && !l.FollowsPayment() && (l.Units < 0 || b.IsCard())
+}
+
+// placeAct gives an act the position of its line, or of the last line that it depends on.
+func (b *Booker) placeAct(act *Act, r Row) {
+	act.place = act.Line.At
+	if act.after != nil {
+		act.place = max(act.place, act.after.At)
+	}
+	b.lastPlace = max(b.lastPlace, act.place)
+	if b.EndsDay(act.Line, r.Answer) {
+		act.place = b.lastPlace
+	}
 }

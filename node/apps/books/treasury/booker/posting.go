@@ -29,9 +29,9 @@ type Act struct {
 	// corrections are written before the posts, and notes after them.
 	corrections, notes []*books.NewAllocation
 
-	confirmed, unattended bool // as in its [Row]
-	namesFund             bool // The row itself has a fund.
-	followsBalances       bool // The row is a transfer that was split by the balances before it.
+	confirmed, namesFund bool // as in its [Row]
+	splits               bool // The row is a transfer that was split by the balances before it.
+	place                int  // its position among the acts; see [Booker.SortActs]
 }
 
 func (a *Act) usesApproval() bool {
@@ -39,27 +39,13 @@ func (a *Act) usesApproval() bool {
 }
 
 // addAct builds the transactions for a line. It returns why that is impossible, or "".
-func (b *Booker) addAct(l *model.Line, r Row, d *model.Outcome) string {
-	parts, why := b.partsOf(l, d.Answer)
+func (b *Booker) addAct(act *Act, r Row) string {
+	l := act.Line
+	parts, why := b.partsOf(l, r.Answer)
 	if why != "" {
 		return why
 	}
-	told := b.report(l)
-	act := Act{
-		Line:            l,
-		ref:             told.Ref,
-		after:           d.After,
-		confirmed:       r.Confirmed,
-		unattended:      r.Unattended,
-		namesFund:       r.Fund != "",
-		followsBalances: d.FundImplied,
-	}
-	if why := b.joinOtherEnd(&act, d.Answer); why != "" {
-		return why
-	}
-
-	parts, why = b.useApprovals(l, r, d, parts)
-	if why != "" {
+	if parts, why = b.useApprovals(l, parts); why != "" {
 		return why
 	}
 
@@ -76,14 +62,13 @@ func (b *Booker) addAct(l *model.Line, r Row, d *model.Outcome) string {
 			written = slices.Delete(written, at, at+1)
 			continue
 		}
-		ref := told.Ref
+		ref := act.ref
 		if i > 0 {
 			ref = b.partRef(ref)
 		}
-		if why := b.addPart(&act, part, ref); why != "" {
+		if why := b.addPartOfRow(act, r, part, ref); why != "" {
 			return why
 		}
-		b.noteDebt(&act, r, d, part.Answer, ref)
 	}
 	if len(written) > 0 {
 		return "some of its parts are in the book already. Split it as before, or reverse the import"
@@ -92,13 +77,31 @@ func (b *Booker) addAct(l *model.Line, r Row, d *model.Outcome) string {
 		act.spent = 0
 	}
 
-	told.Fee = d.What == model.AsFee
+	told := b.report(l)
+	told.Fee = r.What == model.AsFee
 	told.Promise = settledBy(act.Posts[len(act.Posts)-1])
-	if d.What == model.AsTransfer {
-		told.Transfer = d.Account
+	if r.What == model.AsTransfer {
+		told.Transfer = r.Account
 	}
-	b.Acts = append(b.Acts, act)
+	b.placeAct(act, r)
+	b.Acts = append(b.Acts, *act)
 	return ""
+}
+
+// addPartOfRow is like [Booker.addPart], and also handles what a card cannot do by itself.
+func (b *Booker) addPartOfRow(act *Act, r Row, part linePart, ref string) (why string) {
+	isCard := b.Account.Class == book.Payable
+	switch {
+	case isCard && part.units > 0 && (part.What == model.AsRefund || part.What == model.AsIncome):
+		return b.addCardCredit(act, r, part, ref)
+	case isCard && part.What == model.AsOwed:
+		why = b.payBillByCard(act, &part)
+	}
+	if why == "" {
+		why = b.addPart(act, part, ref)
+		b.noteDebt(act, part.Answer, ref)
+	}
+	return why
 }
 
 // addPart adds the transaction for one part of a line. It returns why that is impossible, or "".
@@ -130,25 +133,18 @@ func (b *Booker) addPart(act *Act, part linePart, ref string) (why string) {
 		a.Who = ""
 	}
 
-	// The book lets only a holding account reduce a card's debt, so a shop's credit passes through one.
-	if banks := b.Accounts(book.Holding); b.IsCard() && a.What == model.AsIncome && len(banks) > 0 {
-		income := *post
-		income.Ref = b.partRef(b.PostingRef(act.Line.Ref))
-		income.To = banks[0]
-		if b.OtherAccount(banks[0]).ByKey[act.Line.Ref] == nil {
-			act.Posts = append(act.Posts, &income)
-		}
-		post.Type = string(book.Payment)
-		post.From = banks[0]
-	}
+	b.addPost(act, post, a)
+	act.units += units
+	return ""
+}
 
-	entries := b.private(act.Line, &a, ref)
+// addPost adds a transaction that commits to the line's private details.
+func (b *Booker) addPost(act *Act, post *books.NewTransaction, a model.Answer) {
+	entries := b.private(act.Line, &a, post.Ref)
 	published := books.BookAct{Post: post}
 	bookvault.Publish(&published, b.AppendEntries(make([]bookvault.ActEntry, 0, MaxLineEntries), entries), b.access.Network())
 	act.Posts = append(act.Posts, published.Post)
 	act.Entries = append(act.Entries, entries...)
-	act.units += units
-	return ""
 }
 
 // transaction builds the transaction for a line.
@@ -171,7 +167,7 @@ func (b *Booker) transaction(date book.Date, units int64, a *model.Answer, ref s
 			t.Type = string(book.Payment)
 		}
 	case model.AsOwed:
-		b.settlesOwed(t, date, units, a)
+		b.settlesOwed(t, units, a)
 	case model.AsExchange:
 		exchanged(t, units, a.Settles, b.Account.Asset)
 	case model.AsRefund:

@@ -1,6 +1,7 @@
 package booker
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -43,6 +44,9 @@ func (b *Booker) Try(ctx context.Context, opening []books.BookAct, p problem.Pro
 			if b.judge(a, posted, incomeWaits) {
 				again = true
 			}
+			if b.report(a.Line).State == model.LineWrong {
+				b.refusedOn = min(cmp.Or(b.refusedOn, a.Line.Date), a.Line.Date)
+			}
 		}
 	}
 	if len(b.Acts) == 0 {
@@ -62,7 +66,7 @@ func (b *Booker) Try(ctx context.Context, opening []books.BookAct, p problem.Pro
 //   - The book refuses it otherwise, or it would not move this account by its amount. It waits.
 //   - Otherwise it is booked, and its breaches are reported.
 //
-// For example, a review holds back a payment that overdraws the account while an earlier gift waits,
+// For example, a rule's payment that overdraws the account is held back while an earlier gift waits,
 // because the breach would stay public after the gift is booked.
 //
 // judge reports whether the simulation must be repeated, because its order has changed or it counted
@@ -85,11 +89,11 @@ func (b *Booker) judge(a *Act, results []books.BatchedAct, incomeWaits bool) (re
 	switch {
 	case a.after != nil && b.report(a.after).State == model.LineWrong:
 		told.MakeWait(model.FollowsLine, model.DoubtFollows)
-	case b.payoutMustWait(a):
+	case b.splitIsOutdated(a):
 		waitForMoney(told)
 	case tried.breaksTermsOf != "" && told.Fee && !personChoseFund:
 		askAboutFee(told, tried.breaksTermsOf)
-	case tried.lacksMoney() && incomeWaits && a.mayWaitForIncome(told):
+	case tried.lacksMoney() && incomeWaits && told.Units < 0 && !a.confirmed:
 		waitForMoney(told)
 	case lacksApproval && a.confirmed && b.payDebtAsApproved(a):
 		return true
@@ -155,20 +159,8 @@ func (t *lineTrial) lacksMoney() bool {
 	return t.breaches != nil || (t.refused != nil && t.refused.Reason == string(book.ReasonInsufficient))
 }
 
-// mayWaitForIncome reports whether a line is money out that may be held back until earlier income is
-// booked. A person's answer is never held back, and of unattended rows only a transfer is.
-func (a *Act) mayWaitForIncome(told *model.ImportedLine) bool {
-	if told.Units >= 0 || a.confirmed {
-		return false
-	}
-	return !a.unattended || told.Transfer != ""
-}
-
 // recordRefusal makes a line wait because the book refuses its transaction.
 func recordRefusal(l *model.ImportedLine, refused *problem.RefusedError) {
-	if l.By != model.ByPerson && !l.Rule && refused.Class == problem.ClassUsage {
-		l.BadDefault = refused
-	}
 
 	why := refused.Error()
 	if refused.Reason == "no-such-promise" {
@@ -186,71 +178,18 @@ func waitForMoney(l *model.ImportedLine) {
 	l.Breaches = nil
 }
 
-// payoutMustWait reports whether a line is either end of a provider's payout that follows a waiting
-// gift or fee. Their answers decide how the payout is split between funds, so not even a person's
-// answer books it earlier.
-//
-// Scripts rely on a file being booked if all of its own lines are clear. Lines that wait from other files
-// therefore only add a warning to an unattended payout.
-func (b *Booker) payoutMustWait(a *Act) bool {
-	l := a.Line
-	told := b.report(l)
-	if len(b.Funds) < 2 {
+// splitIsOutdated reports whether a transfer was split by balances that include a line which now waits.
+func (b *Booker) splitIsOutdated(a *Act) bool {
+	if !a.splits || b.refusedOn == 0 || b.refusedOn > a.Line.Date {
 		return false
 	}
-
-	var payout *model.Line
-	var earlier []*model.Line // the waiting lines that this run does not decide
-	paysCard := b.PaidCard(l, &model.Outcome{Answer: told.Answer}) != nil
-	if l.IsPayout() || (a.followsBalances && l.Units < 0 && !paysCard) {
-		waits := func(other *model.Line) bool {
-			decidesFunds := l.PaysOut(other) || (a.followsBalances && l.ChangesShares(other))
-			return decidesFunds && b.report(other).State == model.LineWrong
-		}
-		if slices.ContainsFunc(b.Lines, waits) {
-			return true
-		}
-		payout = l
-		earlier = b.waitingElsewhere()
-	} else if provider := b.OtherAccount(told.Transfer); provider != nil {
-		for _, end := range b.OtherEnds(l, false) {
-			if end.Account == provider && end.Line.IsPayout() {
-				payout = end.Line
-				earlier = provider.Waiting
-			}
-		}
-	}
-
-	if payout == nil || !slices.ContainsFunc(earlier, payout.PaysOut) {
-		return false
-	}
-	if a.unattended {
-		told.Remark = "it is a payout of gifts or fees that still wait in the inbox, so check its funds"
-		told.Assumed = true
-	}
-	return !a.unattended
+	return b.SplitAccount(a.Line, b.OtherAccount(b.Label(b.report(a.Line).Transfer))) == b.Account
 }
 
-// waitingElsewhere returns the account's waiting lines that are not among the lines of this run.
-func (b *Booker) waitingElsewhere() []*model.Line {
-	if len(b.Account.Waiting) == 0 {
-		return nil
-	}
-	listed := map[string]bool{}
-	for _, l := range b.Lines {
-		listed[l.Ref] = true
-	}
-	return slices.DeleteFunc(slices.Clone(b.Account.Waiting), func(l *model.Line) bool { return listed[l.Ref] })
-}
-
-// askAboutFee makes a fee wait that would break the terms of a fund, and withdraws the suggestion of
-// that fund.
+// askAboutFee makes a fee wait that would break the terms of a fund.
 func askAboutFee(l *model.ImportedLine, fund string) {
 	l.MakeWait("this fee would break the terms of "+fund+", so choose another fund, or a category that the terms allow", model.DoubtFund)
-	l.Answer.Fund = ""
-	l.Answer.Category = ""
-	l.FundImplied = false
-	l.FundWithdrawn = true
+	l.Shown.Fund = ""
 	l.Findings = nil
 	l.Breaches = nil
 }
@@ -268,10 +207,10 @@ func (b *Booker) checkApprovalLimit(ctx context.Context, p problem.Progress) err
 	var whole []Act
 	for i := range b.Acts {
 		a := &b.Acts[i]
-		if a.spent > 0 && b.report(a.Line).Parts != nil {
+		if a.spent > 0 && !a.splits && b.report(a.Line).Parts != nil {
 			post := &books.NewTransaction{Type: string(book.Payment), Date: a.Line.Date.String(), Units: a.spent,
 				From: b.Account.Label, To: spending[0], Fund: b.Funds[0].Label}
-			whole = append(whole, Act{Line: a.Line, confirmed: a.confirmed, Posts: []*books.NewTransaction{post}})
+			whole = append(whole, Act{Line: a.Line, Posts: []*books.NewTransaction{post}})
 		}
 	}
 	if len(whole) == 0 {

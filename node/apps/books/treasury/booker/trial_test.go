@@ -60,14 +60,13 @@ func TestJudgeSimulatedLine(t *testing.T) {
 	breaksTerms := breach(books.BookBreach{Fund: "Zakat"})
 
 	type outcome struct {
-		doubt                 string // empty if the line is booked
-		breaches, findings    int
-		repeat, blamesOptions bool
+		doubt              string // empty if the line is booked
+		breaches, findings int
+		repeat             bool
 	}
 	for name, test := range map[string]struct {
 		result      books.BatchedAct
 		told        model.ImportedLine
-		review      bool
 		incomeWaits bool
 		setUp       func(*Booker, *Act)
 		want        outcome
@@ -87,8 +86,12 @@ func TestJudgeSimulatedLine(t *testing.T) {
 			setUp: func(b *Booker, a *Act) { a.after = b.Lines[1] },
 		},
 		"a payout follows a waiting gift": {
-			result: overdraft, review: true, want: outcome{doubt: model.DoubtFollows, repeat: true},
-			setUp: func(_ *Booker, a *Act) { a.Line.Kind = bank.KindTransfer },
+			result: overdraft, told: model.ImportedLine{Transfer: "Savings"}, want: outcome{doubt: model.DoubtFollows, repeat: true},
+			setUp: func(b *Booker, a *Act) {
+				a.splits = true
+				a.Line.Date = 20250302
+				b.refusedOn = 20250301
+			},
 		},
 		"a fee that breaks a restricted fund's terms waits": {
 			result: breaksTerms, told: model.ImportedLine{Fee: true}, want: outcome{doubt: model.DoubtFund, repeat: true},
@@ -99,27 +102,19 @@ func TestJudgeSimulatedLine(t *testing.T) {
 		"a fee that only overdraws is booked": {
 			result: overdraft, told: model.ImportedLine{Fee: true}, want: outcome{breaches: 1, findings: 1},
 		},
-		"in a review, an overdraft follows waiting income": {
-			result: overdraft, review: true, incomeWaits: true, want: outcome{doubt: model.DoubtFollows, repeat: true},
+		"an overdraft follows waiting income": {
+			result: overdraft, incomeWaits: true, want: outcome{doubt: model.DoubtFollows, repeat: true},
 		},
-		"in a review, a refusal for lack of money follows waiting income": {
-			result: noMoney, review: true, incomeWaits: true, want: outcome{doubt: model.DoubtFollows},
+		"a refusal for lack of money follows waiting income": {
+			result: noMoney, incomeWaits: true, want: outcome{doubt: model.DoubtFollows},
 		},
-		"in a review, an overdraft without waiting income is booked": {
-			result: overdraft, review: true, want: outcome{breaches: 1, findings: 1},
+		"an overdraft without waiting income is booked": {
+			result: overdraft, want: outcome{breaches: 1, findings: 1},
 		},
 		"a person's payment does not follow waiting income": {
-			result: overdraft, told: model.ImportedLine{By: model.ByPerson}, review: true, incomeWaits: true,
+			result: overdraft, told: model.ImportedLine{By: model.ByPerson}, incomeWaits: true,
 			want: outcome{breaches: 1, findings: 1},
 		},
-		"outside a review, a payment does not follow waiting income": {
-			result: overdraft, incomeWaits: true, want: outcome{breaches: 1, findings: 1},
-		},
-		"outside a review, a transfer follows waiting income": {
-			result: overdraft, told: model.ImportedLine{Transfer: "Savings"}, incomeWaits: true,
-			want: outcome{doubt: model.DoubtFollows, repeat: true},
-		},
-		"a wrong default is blamed": {result: badOptions, want: outcome{doubt: model.DoubtRefused, blamesOptions: true}},
 		"a wrong rule holds up its line": {
 			result: badOptions, told: model.ImportedLine{Rule: true}, want: outcome{doubt: model.DoubtRefused},
 		},
@@ -140,14 +135,13 @@ func TestJudgeSimulatedLine(t *testing.T) {
 			a := &Act{Line: payment, Posts: []*books.NewTransaction{{}}, units: payment.Units}
 			a.confirmed = test.told.By == model.ByPerson
 			a.namesFund = true
-			a.unattended = !test.review
 			if test.setUp != nil {
 				test.setUp(b, a)
 			}
 
 			repeat := b.judge(a, []books.BatchedAct{test.result}, test.incomeWaits)
 			told := (*b.reports)[0]
-			if got := (outcome{told.Doubt, len(told.Breaches), len(told.Findings), repeat, told.BadDefault != nil}); got != test.want {
+			if got := (outcome{told.Doubt, len(told.Breaches), len(told.Findings), repeat}); got != test.want {
 				t.Errorf("got %+v, want %+v", got, test.want)
 			}
 		})

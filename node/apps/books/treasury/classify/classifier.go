@@ -1,9 +1,9 @@
 package classify
 
 import (
-	"sync"
+	"cmp"
+	"slices"
 
-	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/model"
 )
@@ -11,97 +11,103 @@ import (
 // Classifier decides what each statement line of one account is: a gift, a payment, a refund, a
 // transfer, a repeat of an earlier line, and so on. The lines come from a file or from the inbox.
 //
-// It returns a [Decision] for each line, and has no access to the transactions that the booker builds
-// from them. A decision depends on the earlier ones, so a classifier serves one pass over its lines.
+// A decision depends on the earlier ones, so a classifier serves one pass over its lines. The caller passes
+// all lines to [Classifier.Reserve], and then each line to [Classifier.Read] and [Classifier.Decide].
 type Classifier struct {
 	*model.View
 	in      *Options
-	rules   *Rules
+	rules   RuleSet
 	history *History
 
-	ruleSet RuleSet
-
-	// withPlanRules returns ruleSet together with the rules that a review ignores.
-	withPlanRules func() RuleSet
-
-	// lessons are the rules derived from this run's answers. taught is ruleSet with those of them that
-	// the adapter may apply to the run's other lines.
-	lessons  map[*model.Line]Rule
-	taught   RuleSet
-	isLesson map[Rule]bool
-
-	// revised holds the rules that followCorrection has changed, by the line that used them.
-	revised map[*model.Line]Rule
-
-	// paired holds the references of the transfer ends that a line of this run has taken.
-	paired map[string]bool
-
-	// reserved holds the references of the ends that reserveEnds has set aside.
-	reserved map[string]bool
-
-	// transfers caches the result of learnTransfers. It is nil until it is needed.
-	transfers map[payeeKey]string
+	// picked holds the decisions that Reserve has made.
+	picked map[*model.Line]*Decision
 }
 
-// Options holds the settings and the answers for one pass of a [Classifier]. The caller may complete them
-// until it passes the first line, but must not change Review.
+// Options holds the settings and the answers for one pass of a [Classifier].
 type Options struct {
-	// From, To, Fund and Category are the import's defaults, as the user wrote them.
-	From, To, Fund, Category string
-
-	Alike      bool // Likely duplicates are booked too.
-	Review     bool // Only a person, a rule or an exact match decides a line.
-	ForPlan    bool // The run writes or books a plan.
-	FilePlan   bool // ForPlan is set, and the caller has not asked for a review.
-	AskPerLine bool // A missing default makes a line wait, instead of failing the import.
-	FromFile   bool // The lines come from a file, and not from the inbox.
-
-	// Answers classifies individual lines, by reference. If LeaveRest is set, the other lines are skipped.
-	Answers   map[string]model.Answer
-	LeaveRest bool // see Answers
-
-	// Once is set if the answers apply only to their own lines, and must not become rules.
-	Once bool
-
-	// Disputed holds the references of the lines whose answers contradict each other.
-	Disputed map[string]bool
-
-	// Stated returns the book's stated balances. It may read the whole book, so it is called only
-	// for a line that depends on them.
-	Stated func() []books.StatedBalance
+	// Alike rules out the entries and the lines of other statements that a line may repeat.
+	Alike bool
+	// Answers classifies individual lines, by reference.
+	Answers map[string]model.Answer
 }
 
 // New returns a classifier for the lines of a view.
 func New(v *model.View, rules *Rules, history *History, in *Options) *Classifier {
-	c := &Classifier{
+	return &Classifier{
 		View:    v,
 		in:      in,
-		rules:   rules,
+		rules:   NewRuleSet(rules.All(), v.Account.Label),
 		history: history,
-		revised: map[*model.Line]Rule{},
-		paired:  map[string]bool{},
+		picked:  map[*model.Line]*Decision{},
 	}
-	c.ruleSet = c.applicableRules()
-	c.withPlanRules = sync.OnceValue(func() RuleSet {
-		return NewRuleSet(c.rules.All(), v.Account.Label, func(*Rule) bool { return true })
+}
+
+// SortLines sorts lines by date. Within a day, a line comes after those that it can depend on.
+func SortLines(lines []*model.Line) {
+	later := []string{bank.KindHold, bank.KindRefund, bank.KindReinstated, bank.KindFee}
+	slices.SortStableFunc(lines, func(a, b *model.Line) int {
+		return cmp.Or(cmp.Compare(a.Date, b.Date), slices.Index(later, a.Kind)-slices.Index(later, b.Kind))
 	})
-	return c
 }
 
-// applicableRules returns the rules for this run. A review ignores each [PlanRule]: it learns from the
-// book's entries instead, and so from their corrections too.
-func (c *Classifier) applicableRules(lessons ...Rule) RuleSet {
-	rules := c.rules
-	if len(lessons) > 0 {
-		rules = rules.With(lessons...)
+// Decide finishes the decision that [Classifier.Read] has begun. The line then either has a complete
+// answer, or waits with a reason. The caller must pass the outcome to [model.View.Remember] before it decides
+// the next line.
+func (c *Classifier) Decide(l *model.Line, d *Decision) {
+	if d.isFinal {
+		return
 	}
-	return NewRuleSet(rules.All(), c.Account.Label, func(r *Rule) bool { return !c.in.Review || r.Origin != PlanRule })
+	if !d.hasPicked {
+		c.listCandidates(l, d)
+		c.stopForCandidates(d)
+	}
+	if _, otherFormWaits := c.Account.BatchOf(l); otherFormWaits {
+		d.Follow("another statement seems to list its batch in another form, so answer that statement's lines first")
+	}
+	if d.What == "" {
+		d.Ask(cmp.Or(l.Why, NoRule))
+	}
+	if d.Why == "" && d.What != model.AsSkipped {
+		c.complete(l, d)
+	}
 }
 
-// FundIfNew returns the fund that a line would get as a new gift or payment, or "" if that needs a person.
-func (c *Classifier) FundIfNew(l *model.Line) string {
-	if len(c.Funds) > 1 && (l.Fund != "" || l.FollowsPayment() || l.Kind == bank.KindTransfer || c.mentions(l).restricted()) {
-		return ""
+// listCandidates finds a line's candidates, and rules out those that its answer has seen and rejects.
+func (c *Classifier) listCandidates(l *model.Line, d *Decision) {
+	l.IsRefund = l.IsRefund || (d.By == model.ByPerson && d.What == model.AsRefund)
+	mayRefund := l.IsRefund || d.What == model.AsRefund || (d.hint != nil && d.hint.What == model.AsRefund)
+	d.Candidates = c.Candidates(l, d.Answer, mayRefund)
+
+	for i := range d.Candidates {
+		one := &d.Candidates[i]
+		isRepeat := slices.Contains([]string{model.MayBeEntry, model.MayBeEntries, model.MayBeRepeat, model.MayBeBatch}, one.Kind)
+		switch {
+		case !one.Stops:
+		case d.saysNone && d.seen.Has(one), c.in.Alike && isRepeat:
+			l.RuleOut(one)
+		case one.Kind == model.MayBeDebt && d.By == model.ByPerson && !d.seen.Has(one) && !slices.Contains(l.Raised, one.Ref):
+			// Only this answer's name may have found the debt, and the line's next row must show it.
+			l.Raised = append(l.Raised[:min(len(l.Raised), model.MaxCandidates)], one.Ref)
+		}
 	}
-	return c.usualFund(l)
 }
+
+// stopForCandidates makes a line wait that has not picked any of its candidates, nor ruled them out.
+func (c *Classifier) stopForCandidates(d *Decision) {
+	switch {
+	case len(d.stopping()) == 0:
+	case d.saysNone:
+		d.AskAbout(model.DoubtCandidates, unseenCandidate)
+	default:
+		d.AskAbout(model.DoubtCandidates, MayBeInBook)
+	}
+}
+
+// Reasons for which a line waits.
+const (
+	NoRule       = "no rule says what it is"
+	MayBeInBook  = "it may be the same money as something in the book, so say which it settles, or none"
+	LeftForLater = "you left it for later"
+
+	unseenCandidate = "it may be the same money as something that its row did not show, so look at the line again"
+)

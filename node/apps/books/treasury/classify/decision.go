@@ -1,96 +1,56 @@
 package classify
 
-import (
-	"cmp"
+import "pyvnode/node/apps/books/treasury/model"
 
-	"pyvnode/node/apps/books/treasury/model"
-)
-
-// Decision is how a line is booked, or the suggestion for one that waits.
+// Decision is how a line is booked, or why it waits.
 type Decision struct {
 	model.Outcome
-	By   string // a value of [model.ImportedLine.By], or empty
+	By string // a value of [model.ImportedLine.By], or empty
+
+	// Shown is what facts and rules say about the line, without a person's answer.
+	Shown      model.Answer
+	Candidates []model.Candidate
+	// NamesFund is set if the fund is not a default.
+	NamesFund bool
+
 	rule *numberedRule
+	// hint is the answer of a rule that may only suggest. It may be nil.
+	hint *model.Suggestion
 
-	// fundKnown is set if the fund comes from a column or a related entry, not from the line's
-	// text.
-	fundKnown bool
-
-	// fundChosen is set if the line had a fund before the defaults were filled in.
-	fundChosen bool
-
-	// learned is set if the line is taken for a transfer because it is worded like an earlier one.
-	learned bool
-
-	history model.HistoryUse
-
-	// Debts are the open debts that the user is offered for the line.
-	Debts []model.OpenDebt
-
-	// mayPayNoDebt is set if the line probably settles none of the offered debts.
-	mayPayNoDebt bool
-
-	// mayBeOrdinary is set if only a review takes the line for a transfer, or splits it.
-	mayBeOrdinary bool
-
-	// guess is the answer that scripts get instead of the suggestion. It may be nil.
-	guess *model.Answer
-
-	// undecided lists the cells that only a guess can fill. It is set only in a review.
-	undecided model.GuessedCells
-
-	// planned is the answer that an earlier plan gave to a similar line. It may be nil.
-	planned *model.Answer
-
-	// task is the part of Warning that stays under "To do" until a person has checked it; see treasury.Guess.
-	task string
-
-	remark string
-
-	// CitesNote is set if the line's note may be the evidence for a fund. The report then shows it.
-	CitesNote bool
-
-	// Unnamed is set if several accounts or funds fit the line, and the user has not named a
-	// default. The import then fails with this error.
-	Unnamed error
+	seen      model.SeenList // what the person who answered was shown
+	saysNone  bool           // The answer rules out the candidates in seen.
+	hasPicked bool           // The answer has picked among the candidates.
+	isFinal   bool           // The line is matched or left out, whatever else is open.
 }
 
-// NewDecision returns the decision to book a line with an answer. by is a value of [model.ImportedLine.By].
-func NewDecision(a model.Answer, by string) Decision {
-	return Decision{Outcome: model.Outcome{Answer: a}, By: by}
-}
-
-// addTask warns of a guess, and asks for it to be checked.
-func (d *Decision) addTask(text string) {
-	d.Warn(text)
-	d.task = cmp.Or(d.task, text)
-}
-
-// Record copies the decision into a line's report.
-func (d *Decision) Record(l *model.ImportedLine) {
-	l.Answer = d.Answer
-	if !d.Answer.IsSplit() {
-		l.Answer.Amount = ""
+// stopping returns the candidates that the line must pick or rule out.
+func (d *Decision) stopping() (all []*model.Candidate) {
+	for i := range d.Candidates {
+		if d.Candidates[i].Stops {
+			all = append(all, &d.Candidates[i])
+		}
 	}
-	l.By = d.By
-	l.History = d.history
-	l.Undecided = d.undecided
-	l.Remark = cmp.Or(d.Warning, d.remark)
-	l.Assumed = d.Warning != ""
-	l.Task = d.task
-	if d.Answer.IsSplit() {
-		l.Parts = d.Answer.Parts()
+	return all
+}
+
+// Record copies the decision into a line's report. A line that waits also gets a suggestion, if it has one.
+func (c *Classifier) Record(l *model.Line, d *Decision, told *model.ImportedLine) {
+	told.Answer = d.Answer
+	told.Shown = d.Shown
+	told.Candidates = d.Candidates
+	told.By = d.By
+	if d.IsSplit() {
+		told.Parts = d.Parts()
+	} else {
+		told.Answer.Amount = ""
 	}
 	if d.rule != nil {
-		l.Rule = d.rule.Origin != StarterRule
-		l.RuleNumber = d.rule.number
+		told.Rule = d.rule.Origin != StarterRule
+		told.RuleNumber = d.rule.number
 	}
+
 	if d.Why != "" {
-		l.MakeWait(d.Why, d.Doubt)
-		l.Like = d.Like
-		l.Evidence = d.Evidence
-		l.Debts = d.Debts
-		l.Guess = d.guess
-		l.Planned = d.planned
+		told.MakeWait(d.Why, d.Doubt)
+		told.Suggestion = c.suggest(l, d)
 	}
 }

@@ -1,20 +1,18 @@
-// Package classify decides what each statement line is, from a person's answers, the book's rules, and
-// matches with entries, debts and approved payments.
+// Package classify decides what each statement line is. Only a fact in the file, a saved rule or a person's
+// answer decides a line. Resemblance can stop a line or suggest an answer, but never books it.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// It sees the book through a [model.View], and may change that view's lines and matches. Its caller supplies
-// the [Rules], the [History] and the [Options]. It writes neither to the vault nor to the ledger, and
-// cannot import the booker, so it builds no transactions.
+// It sees the book through a [model.View], and may change that view's lines, debts and matches. Its caller
+// supplies the [Rules], the [History] and the [Options]. It writes neither to the vault nor to the ledger,
+// and cannot import the booker, so it builds no transactions.
 //
-// Start with classifier.go, and then classify.go. Most files are named after one of these subjects:
+// A line passes through these files in order:
 //
-//	unanswered  deciding a line that no person has answered
-//	rule        matching lines with rules, and learning rules from answers
-//	match       finding the entry, bill or pledge that a line belongs to
-//	transfer    finding the other account and the other end of a transfer
-//	payees      how each payee's earlier entries were booked
-//	adapter     turning the answers of older scripts into rows; it is frozen
-//
-// The adapter is in this package because it and the classifier call each other.
+//	read         its answer, from facts, rules and the person's row
+//	picks        what the answer names under "settles", or picks by itself
+//	classifier   the candidates that stop it
+//	complete     its empty cells; refunds, exchanges and funds have their own files
+//	suggestions  an answer to offer if it waits
+//	remember     the rules that a person asks to save
 package classify

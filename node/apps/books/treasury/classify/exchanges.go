@@ -28,5 +28,5 @@ func (c *Classifier) findExchange(l *model.Line, d *Decision) {
 			return
 		}
 	}
-	d.Ask("it looks like money that was changed into another currency. If both accounts are in the book it is an exchange: name the other one, and the amount there as what it settles")
+	d.Ask("it is money that was changed into another currency. If both accounts are in the book it is an exchange: name the other one, and the amount there as what it settles")
 }

@@ -1,140 +1,81 @@
 package classify
 
 import (
+	"cmp"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/apps/books/treasury/model"
-	"pyvnode/node/base/text/sheet"
 )
 
-// negations make a mention doubtful, as in "sadaqah, not zakat". They are folded.
-var negations = []string{"not", "no", "non", "except", "nicht", "kein", "keine", "pas", "niet", "geen", "degil"}
-
-// minStem is the number of letters from which one word of a label counts as a partial mention.
-const minStem = 4
-
-// isNamedIn reports whether the folded words of a text include all words of the label.
-func isNamedIn(f *model.FundName, text []string) bool {
-	return len(f.Words) > 0 && !slices.ContainsFunc(f.Words, func(word string) bool { return !slices.Contains(text, word) })
-}
-
-// isHintedIn reports whether a word of the text starts or ends with a word of the label, as
-// "ZAKAT2026" does. Banks cut references short and drop their spaces.
-func isHintedIn(f *model.FundName, text []string) bool {
-	return slices.ContainsFunc(f.Words, func(stem string) bool {
-		return utf8.RuneCountInString(stem) >= minStem &&
-			slices.ContainsFunc(text, func(word string) bool { return strings.HasPrefix(word, stem) || strings.HasSuffix(word, stem) })
-	})
-}
-
-// fundMentions lists the funds that a line mentions.
-type fundMentions struct {
-	funds []model.FundName
-	// certain is set for incoming money whose description names exactly one fund in full. A
-	// counterparty's name is never certain: Mr Wells may not mean the fund for wells.
-	certain bool
-	// limited is set if the text suggests that some or all of the money is for something else.
-	limited bool
-}
-
-// mentions finds the funds that a line mentions.
-func (c *Classifier) mentions(l *model.Line) (m fundMentions) {
-	if len(c.Funds) < 2 {
-		return m
+// applyFundColumn gives a line the fund whose label the file has for it, unless its text disagrees.
+func (c *Classifier) applyFundColumn(l *model.Line, d *Decision) {
+	f := c.Fund(l.Fund)
+	if f == nil || l.FollowsPayment() || (d.What != "" && !d.NeedsFund()) {
+		return
 	}
-	text, who := model.FoldedWords(l.Text+string(l.Noted)), model.FoldedWords(l.Party())
-	for _, f := range c.Funds {
-		if isMentionedIn(&f, text, who, l.Units > 0) {
-			m.funds = append(m.funds, f)
+	d.Fund = f.Label
+	if c.mentions(l).restrictedBesides(f.Label, l.Fund) {
+		d.Fund = ""
+	}
+}
+
+// hasUnknownCampaign reports whether the file gives a line a fund or a campaign that the book does not have.
+func (c *Classifier) hasUnknownCampaign(l *model.Line) bool {
+	return len(c.Funds) > 1 && l.Kind == bank.KindPayment && l.Fund != "" && c.Fund(l.Fund) == nil
+}
+
+// rulesCoverFund reports whether the rules that give a line a fund were written with its words in view.
+// They were not if the line names an unknown campaign or a restricted fund that none of them mentions.
+func (c *Classifier) rulesCoverFund(l *model.Line, fund string, rules []*numberedRule) bool {
+	var written []string
+	hasCampaign := false
+	for _, r := range rules {
+		if r.Fund == fund {
+			written = append(written, r.Says, r.Name)
+			hasCampaign = hasCampaign || r.Field == fieldFund || banktext.PhraseOf(r.Says).Has(banktext.PhraseOf(l.Fund))
 		}
 	}
-
-	mixesPurposes := m.restricted() && l.Units > 0 && c.namesSeveralPurposes(l, m)
-	m.limited = mixesPurposes || m.negatedIn(text)
-	m.certain = l.Units > 0 && len(m.funds) == 1 && isNamedIn(&m.funds[0], text) &&
-		!slices.ContainsFunc(model.FoldedWords(l.Text), isNegation) && !m.limited
-	return m
-}
-
-// isMentionedIn reports whether a line mentions the fund, given the folded words of its text and of its
-// counterparty. Any fund counts if the text names it in full. A restricted fund also counts if the
-// counterparty does, or if the money came in and either has a hint of it.
-func isMentionedIn(f *model.FundName, text, who []string, cameIn bool) bool {
-	switch {
-	case isNamedIn(f, text):
-		return true
-	case !f.Restricted:
+	if c.hasUnknownCampaign(l) && !hasCampaign {
 		return false
-	case isNamedIn(f, who):
+	}
+	m := c.mentions(l)
+	return !m.limited && !m.restrictedBesides(fund, strings.Join(written, " "))
+}
+
+// namesOtherFund reports whether a line's column or text names a fund other than the one with a label.
+func (c *Classifier) namesOtherFund(l *model.Line, label string) bool {
+	if f := c.Fund(l.Fund); f != nil && f.Label != label {
 		return true
 	}
-	return cameIn && (isHintedIn(f, text) || isHintedIn(f, who))
+	return slices.ContainsFunc(c.mentions(l).funds, func(f model.FundName) bool { return f.Label != label })
 }
 
-// namesSeveralPurposes reports whether a line's text suggests that only a part of the money is for
-// the funds in m, which must not be empty.
-func (c *Classifier) namesSeveralPurposes(l *model.Line, m fundMentions) bool {
-	return c.itemises(l) || m.mixesZakat(model.FoldedWords(l.Text))
+// DefaultFund returns the fund that an empty cell means: the import's, or else the only unrestricted one.
+func (c *Classifier) DefaultFund(l *model.Line) string {
+	return cmp.Or(l.Source.Fund, c.OnlyUnrestricted())
 }
 
-func isNegation(word string) bool { return slices.Contains(negations, word) }
-
-// negatedIn reports whether a text has one of the funds within three words after a negation.
-func (m fundMentions) negatedIn(text []string) bool {
-	for i := 1; i < len(text); i++ {
-		next := text[i:min(i+3, len(text))]
-		isNext := func(f model.FundName) bool { return isHintedIn(&f, next) || isNamedIn(&f, next) }
-		if isNegation(text[i-1]) && slices.ContainsFunc(m.funds, isNext) {
-			return true
-		}
+// fillFund gives a part the default fund. The line waits instead if it names a restricted fund or an unknown
+// campaign.
+func (c *Classifier) fillFund(l *model.Line, d *Decision, part *model.Answer) {
+	column := c.Fund(l.Fund)
+	fund := c.DefaultFund(l)
+	if column != nil {
+		fund = column.Label
 	}
-	return false
-}
 
-var amountInText = sheet.Pattern(`\d+([-/.,]\d+)*`)
-
-// itemises reports whether a line's text has amounts that add up to the line's, as in "roof 30 dues 20".
-func (c *Classifier) itemises(l *model.Line) bool {
-	var items []*model.Entry
-	for _, text := range amountInText().FindAllString(l.Text, model.MaxParts) {
-		if units, err := c.Account.Asset.Units(strings.ReplaceAll(text, ",", ".")); err == nil && units > 0 && units < l.Units {
-			items = append(items, &model.Entry{Units: units})
-		}
+	switch m := c.mentions(l); {
+	case m.restrictedBesides(fund, "") || m.limited:
+		named := strings.Join(model.LabelsOf(m.funds), " and ")
+		d.AskAbout(model.DoubtFund, "its text mentions "+named+", so say which fund it belongs to")
+	case c.hasUnknownCampaign(l):
+		d.AskAbout(model.DoubtFund, "no rule says which fund the file's fund or campaign is")
+	case fund == "":
+		d.AskAbout(model.DoubtFund, model.SeveralFit+strings.Join(model.LabelsOf(c.Funds), ", "))
+	default:
+		part.Fund = fund
 	}
-	return addingUpTo(items, l.Units) != nil
-}
-
-// voluntaryGiving has the folded words for gifts that are not Zakat.
-var voluntaryGiving = []string{"sadaqah", "sadaqa", "sadaka", "sadqa", "lillah"}
-
-// mixesZakat reports whether a text names both Zakat and another kind of gift that its fund does not
-// take.
-func (m fundMentions) mixesZakat(text []string) bool {
-	isVoluntary := func(word string) bool { return slices.Contains(voluntaryGiving, word) }
-	return slices.Contains(text, model.ZakatSpellings()[0]) && slices.ContainsFunc(text, isVoluntary) &&
-		!slices.ContainsFunc(m.funds[0].Words, isVoluntary)
-}
-
-func (m fundMentions) restricted() bool {
-	return slices.ContainsFunc(m.funds, func(f model.FundName) bool { return f.Restricted })
-}
-
-// only reports whether the line mentions no fund other than the one with this label.
-func (m fundMentions) only(label string) bool {
-	return !slices.ContainsFunc(m.funds, func(f model.FundName) bool { return !strings.EqualFold(f.Label, label) })
-}
-
-// contradicts reports whether the line mentions a restricted fund, and any fund but the one with this label.
-func (m fundMentions) contradicts(label string) bool { return m.restricted() && !m.only(label) }
-
-// coveredBy reports whether a rule's pattern has all the mentions too. The user then gave the
-// rule's answer with these words before their eyes.
-func (m fundMentions) coveredBy(r *Rule) bool {
-	if len(m.funds) == 0 {
-		return true
-	}
-	pattern := model.FoldedWords(r.Says)
-	return !slices.ContainsFunc(m.funds, func(f model.FundName) bool { return !isNamedIn(&f, pattern) && !isHintedIn(&f, pattern) })
 }

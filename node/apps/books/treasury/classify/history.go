@@ -1,96 +1,184 @@
 package classify
 
 import (
-	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/apps/books/treasury/model"
+	"pyvnode/node/base/problem"
 )
 
-// applyHistory fills in a waiting line's name, category and fund from its payee's earlier entries, and
-// clears those on which the entries disagree. Matches, rules and mentions of a fund take precedence.
-// The register and plans both show this suggestion, beside the bank's text.
-func (c *Classifier) applyHistory(l *model.Line, d *Decision) {
-	if model.IsMatch(d.Doubt) || d.Doubt == model.DoubtFollows || IsComplex(d.Answer, d.Why) {
+// Suggestions are derived from the book and the vault each time, and are never stored. Erasing a donor,
+// undoing an import or correcting an entry therefore changes them at once.
+
+// EntriesLearned is the number of an account's recent entries from which suggestions are derived.
+const EntriesLearned = 2000
+
+// History tells how the earlier lines of a book were booked. It caches the result for each account, so all
+// runs over one index share it.
+type History struct {
+	ix        *model.Index
+	byAccount map[*model.Account]*precedents
+}
+
+// precedents indexes one account's earlier lines by their wording.
+type precedents struct {
+	byWording map[wording]*precedent
+	names     map[string]bool
+}
+
+// wording is the direction of a line, with its sorted words except numbers and months.
+type wording struct {
+	in    bool
+	words string
+}
+
+func wordingOf(units int64, texts ...string) wording {
+	words := banktext.StableWords(strings.Join(texts, " "))
+	slices.Sort(words)
+	return wording{units > 0, strings.Join(slices.Compact(words), " ")}
+}
+
+// precedent is the answer on which the lines with one wording agree. It has no kind if they differ.
+type precedent struct {
+	model.Answer
+	lines int
+}
+
+// NewHistory returns the history of an index. It reads no entry until one is needed.
+func NewHistory(ix *model.Index) *History {
+	return &History{ix: ix, byAccount: map[*model.Account]*precedents{}}
+}
+
+// PayeeNames returns the sorted names of an account's recent payees and donors.
+func (h *History) PayeeNames(a *model.Account) []string {
+	return slices.Sorted(maps.Keys(h.of(a).names))
+}
+
+// Release frees the memory that is cached for an account.
+func (h *History) Release(a *model.Account) { delete(h.byAccount, a) }
+
+// of indexes an account's newest entries.
+func (h *History) of(a *model.Account) *precedents {
+	if cached := h.byAccount[a]; cached != nil {
+		return cached
+	}
+	p := &precedents{byWording: map[wording]*precedent{}, names: map[string]bool{}}
+	h.byAccount[a] = p
+
+	newest := a.Entries[max(0, len(a.Entries)-EntriesLearned):]
+	h.ix.DescribeAll(newest)
+	for _, e := range newest {
+		who := h.ix.Describe(e).Who
+		if who != "" {
+			p.names[who] = true
+		}
+
+		answer := h.answerOf(e)
+		answer.Who = who
+		switch {
+		case e.Link != nil:
+			p.add(lineWording(e.Link), answer)
+		case a.Imported(e):
+			// The kept text has the bank's name only if the entry has another.
+			withName, alone := wordingOf(e.Units, e.Kept, who), wordingOf(e.Units, e.Kept)
+			p.add(withName, answer)
+			if alone != withName {
+				p.add(alone, answer)
+			}
+		}
+	}
+	return p
+}
+
+func lineWording(l *model.Line) wording {
+	return wordingOf(l.Units, l.Party(), l.Text, l.Fund, l.Category)
+}
+
+func (p *precedents) add(key wording, a model.Answer) {
+	known := p.byWording[key]
+	if known == nil {
+		p.byWording[key] = &precedent{a, 1}
 		return
 	}
-	if d.Why == "" {
-		d.history.HasCategory = true
-		return
+	known.lines++
+	if known.Generalise() != a.Generalise() {
+		known.Answer = model.Answer{}
 	}
-
-	known := c.history.learnPayees(c.Account)
-	learned, entries := known.suggest(l)
-	d.history = model.HistoryUse{Before: new(d.Answer), Entries: entries}
-
-	d.suggestName(l, known, learned)
-
-	var category Category
-	if l.Question == "" {
-		category = d.suggestedCategory(CategoryOf(learned))
-	}
-	overridesFallback := d.By == model.ByFallback && entries > 0
-	if category.What != "" || overridesFallback {
-		d.What = category.What
-		d.Account = category.Account
-		d.Category = category.Name
-	}
-
-	switch {
-	case d.Why == unknownCampaign:
-		d.Fund = ""
-	case overridesFallback && !d.fundChosen && d.Doubt != model.DoubtFund:
-		d.Fund = learned.Fund
-	}
-	d.history.HasCategory = category.What != ""
-	repeatsFund := d.Fund != "" && d.Fund == learned.Fund
-	d.history.Repeats = d.history.HasCategory && category == CategoryOf(learned) && repeatsFund
-}
-
-// suggestName replaces the bank's name for a payee with that of their earlier entries. A gift
-// without such entries gets the name of a known donor, or else a name from the line's text.
-func (d *Decision) suggestName(l *model.Line, known *payees, learned model.Answer) {
-	mayBeGift := d.What == model.AsGift && cmp.Or(learned.What, model.AsGift) == model.AsGift
-	switch {
-	case d.Who != l.Party(): // a rule has named the payee
-	case learned.Who != "":
-		d.Who = learned.Who
-	case mayBeGift:
-		donor := known.donorOf(l)
-		d.history.KnownDonor = donor != ""
-		d.Who = cmp.Or(donor, d.Who, donorIn(l.Text, known.funds))
+	if known.Who != a.Who {
+		known.Who = ""
 	}
 }
 
-// IsComplex reports whether a suggestion has more than a category and a fund. why is the reason for
-// waiting.
-func IsComplex(a model.Answer, why string) bool {
-	if why == likeEarlierTransfer {
-		return false
+// answerOf returns the answer that would book an entry again. It is empty for one that cannot be repeated,
+// such as a split, a refund or the payment of a bill.
+func (h *History) answerOf(e *model.Entry) model.Answer {
+	accounts := h.ix.Balance.Accounts
+	at := slices.IndexFunc(accounts, func(a books.BookAccount) bool { return a.Label == e.Other && !a.Retired })
+	if at < 0 {
+		return model.Answer{}
 	}
-	return a.IsSplit() || a.Settles != "" || slices.Contains([]string{model.AsRefund, model.AsExchange, model.AsOwed}, a.What)
+
+	a := model.Answer{Account: e.Other, Fund: e.Fund}
+	switch other := &accounts[at]; {
+	case model.IsOwn(other) && !h.isPlainTransfer(e, other):
+		return model.Answer{}
+	case model.IsOwn(other) && e.PartRefs != nil:
+		a.What = model.AsTransfer
+		a.Fund = model.AllFunds
+	case model.IsOwn(other):
+		a.What = model.AsTransfer
+	case e.Kind == book.Fee:
+		a.What = model.AsFee
+	case !e.Simple:
+		return model.Answer{}
+	case other.Class == book.Spending:
+		a.What = model.AsPayment
+		a.Category = e.Category
+	default:
+		a.What = IncomeKind(other)
+	}
+	return a
 }
 
-// suggestedCategory chooses between a line's own suggestion and that of earlier entries. It returns
-// an empty category if the line waits for a reason that earlier entries cannot settle.
-func (d *Decision) suggestedCategory(learned Category) Category {
-	own := CategoryOf(d.Answer)
-	onlyFund := d.Doubt == model.DoubtFund || d.Why == unknownCampaign || strings.HasPrefix(d.Why, namesFund)
-	routine := d.Why == NoRule || d.Why == likeEarlierTransfer || onlyFund
-	isPlainTransfer := own.What == model.AsTransfer && d.Doubt == ""
+// isPlainTransfer reports whether an entry changes another own account by its amount. A card's refund only
+// passes through the bank account.
+func (h *History) isPlainTransfer(e *model.Entry, other *books.BookAccount) bool {
+	end := h.ix.ByLabel[model.AccountKey{Label: other.Label, Asset: other.Asset}].ByKey[e.Key]
+	return end != nil && end.Units == -e.Units
+}
 
-	switch {
-	case routine && (d.By != model.ByFallback || own.Name != ""):
-		return own
-	case routine && learned.What != model.AsTransfer:
-		return learned
-	case d.Why == mayBeInterest && learned.What != model.AsTransfer: // the treasurer has answered that before
-		return learned
-	case isPlainTransfer && own == learned:
-		return own
-	case isPlainTransfer && (learned.What == model.AsGift || learned.What == model.AsIncome):
-		return learned // The payouts of a service without an account in the book are booked like this.
+// suggest returns the answer of the earlier lines that have a line's name and text, if they all agree.
+func (h *History) suggest(v *model.View, l *model.Line) *model.Suggestion {
+	known := h.of(v.Account).byWording
+	if len(known) == 0 {
+		return nil
 	}
-	return Category{}
+	p := known[lineWording(l)]
+	if p == nil || p.What == "" || !l.IsRecognisable() {
+		return nil
+	}
+
+	a := p.Answer
+	if !books.ShareWord(a.Who, l.Party()+" "+l.Text) { // Other people may have used the same words.
+		a.Who = ""
+	}
+	// The funds of a payout or a card's bill follow from the balances, and not from the last one.
+	if other := v.OtherAccount(a.Account); other != nil && v.AlwaysSplits(l, other) {
+		a.Fund = ""
+	}
+	why := problem.Plural(p.lines, "earlier line has", "earlier lines have") + " the same name and text"
+	return &model.Suggestion{Answer: a, Why: why}
+}
+
+// IncomeKind returns the classification of money that comes from an income account: income or a gift.
+func IncomeKind(a *books.BookAccount) string {
+	if a.Income != "" {
+		return model.AsIncome
+	}
+	return model.AsGift
 }

@@ -18,6 +18,8 @@ type Rules struct {
 	Starters []Rule `json:"starters"`
 	// Matches is set if the rules were only tried. It counts the waiting lines that each of [Rules.All] decides.
 	Matches []int `json:"matches,omitempty"`
+	// Decided is set if the rules were changed. It counts the lines that no longer wait.
+	Decided int `json:"decided,omitempty"`
 }
 
 // With returns a copy of the rules, with more added.
@@ -62,7 +64,7 @@ func (r *Rules) Add(fresh ...Rule) {
 	for _, rule := range slices.Backward(fresh) {
 		switch {
 		case seen[rule.Conditions()]:
-		case rule.HasWildcard():
+		case rule.isWide():
 			wide = append(wide, rule)
 		default:
 			exact = append(exact, rule)
@@ -70,19 +72,24 @@ func (r *Rules) Add(fresh ...Rule) {
 		seen[rule.Conditions()] = true
 	}
 	kept := slices.DeleteFunc(r.Rules, func(old Rule) bool { return seen[old.Conditions()] })
-	at := slices.IndexFunc(kept, func(old Rule) bool { return old.HasWildcard() })
+	at := slices.IndexFunc(kept, func(old Rule) bool { return old.isWide() })
 	if at < 0 {
 		at = len(kept)
 	}
 	r.Rules = append([]Rule{}, slices.Concat(exact, kept[:at], wide, kept[at:])...)
 }
 
+// isWide reports whether a rule covers the lines of many payees, and so comes after the rules for one.
+func (r *Rule) isWide() bool {
+	return r.HasWildcard() || r.Field == fieldFund || (r.Field == FieldWording && r.Name == "")
+}
+
 // RuleHeadings are the columns of the rules table.
-var RuleHeadings = []string{"says", "way", "what", "who", "account", "fund", "category", "field", "statement", "kind", "origin"}
+var RuleHeadings = []string{"says", "way", "what", "who", "account", "fund", "category", "field", "statement", "kind", "origin", "name"}
 
 // Columns returns pointers to the cells of a rule, in the order of [RuleHeadings].
 func (r *Rule) Columns() []*string {
-	return []*string{&r.Says, &r.Way, &r.What, &r.Who, &r.Account, &r.Fund, &r.Category, &r.Field, &r.Statement, &r.Kind, &r.Origin}
+	return []*string{&r.Says, &r.Way, &r.What, &r.Who, &r.Account, &r.Fund, &r.Category, &r.Field, &r.Statement, &r.Kind, &r.Origin, &r.Name}
 }
 
 // ParseRule returns the rule in a row with [RuleHeadings].
@@ -105,6 +112,9 @@ func (r *Rules) Page() *paper.Page {
 	}
 	if r.Matches != nil {
 		p.About = append(p.About, [2]string{"dry run", "nothing was changed"})
+	}
+	if r.Decided > 0 {
+		p.About = append(p.About, [2]string{"decided", problem.Plural(r.Decided, "waiting line", "waiting lines")})
 	}
 	for i, rule := range r.All() {
 		p.Rows = append(p.Rows, append(csvtable.Cells(rule.Columns()), strconv.Itoa(i+1)))

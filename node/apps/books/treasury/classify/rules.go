@@ -2,6 +2,7 @@ package classify
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"unicode"
@@ -25,7 +26,9 @@ type Rule struct {
 
 	// Field is one of [RuleFields]. By default, Says is compared with the name, or else the text, and
 	// words are looked for in the name, text and note.
-	Field     string `json:"field,omitempty"`
+	Field string `json:"field,omitempty"`
+	// Name is the name that a line must also have, if Field is "wording". Says may then be empty.
+	Name      string `json:"name,omitempty"`
 	Statement string `json:"statement,omitempty"` // the label of the statement's account; default: any
 	Kind      string `json:"kind,omitempty"`      // one of [bank.Kinds]; default: those that suit What
 	Origin    string `json:"origin,omitempty"`    // [StarterRule], [OldRule], [PlanRule], [ScriptRule] or empty
@@ -42,8 +45,9 @@ const (
 const (
 	StarterRule = "starter" // Every book begins with these rules.
 	OldRule     = "old"     // The rule is from a release that ignored words with digits.
-	PlanRule    = "plan"    // The rule is from an edited row of a plan without guesses. A review ignores it.
-	ScriptRule  = "script"  // The rule is from an edited row of a plan with guesses. A review adds a treasury.Guess.
+	// Releases up to 0.9.0 learned these from the rows of plans. They only suggest until they are saved.
+	PlanRule   = "plan"
+	ScriptRule = "script"
 )
 
 // The fields of a line that a rule can test.
@@ -54,10 +58,13 @@ const (
 	fieldType     = "type"
 	fieldFund     = "fund"
 	fieldCategory = "category"
+
+	// FieldWording is the text without its numbers and months.
+	FieldWording = "wording"
 )
 
 // RuleFields lists the values of [Rule.Field].
-var RuleFields = []string{fieldName, fieldText, fieldNote, fieldType, fieldFund, fieldCategory}
+var RuleFields = []string{fieldName, fieldText, fieldNote, fieldType, fieldFund, fieldCategory, FieldWording}
 
 const (
 	anyText = "*"
@@ -79,7 +86,9 @@ var suitedKinds = map[string][]string{
 // Check validates a rule. It returns the problem, or "" if there is none.
 func (r *Rule) Check() string {
 	switch {
-	case vault.Fold(r.Says) == "" && r.Says != anyText:
+	case r.Name != "" && r.Field != FieldWording:
+		return "only a rule with the field " + FieldWording + " can have a name"
+	case vault.Fold(r.Says+r.Name) == "" && r.Says != anyText:
 		return "a rule needs words from the bank's description, or * for every line"
 	case r.Way != CameIn && r.Way != Left && r.Way != BothWays:
 		return "the direction of a rule is in, out or both"
@@ -100,12 +109,9 @@ func (r *Rule) HasWildcard() bool { return strings.Contains(r.Says, anyText) }
 
 func (r *Rule) catchesAll() bool { return r.Says == anyText && r.Kind == "" }
 
-// isSpecific reports whether the user wrote the rule for particular lines.
-func (r *Rule) isSpecific() bool { return r != nil && r.Origin != StarterRule && !r.catchesAll() }
-
 // Conditions returns a value that is equal for rules that match the same lines.
 func (r *Rule) Conditions() Rule {
-	c := Rule{Says: vault.Fold(r.Says), Way: r.Way, Field: r.Field, Statement: r.Statement, Kind: r.Kind}
+	c := Rule{Says: vault.Fold(r.Says), Way: r.Way, Field: r.Field, Name: vault.Fold(r.Name), Statement: r.Statement, Kind: r.Kind}
 	if r.HasWildcard() {
 		c.Says += anyText
 	}
@@ -119,24 +125,54 @@ type numberedRule struct {
 	patterns []banktext.Phrase
 }
 
-// isLearned reports whether the rule is from an edited row of a plan. The rule may be nil.
-func (r *numberedRule) isLearned() bool {
-	return r != nil && (r.Origin == PlanRule || r.Origin == ScriptRule)
+// onlySuggests returns why the rule may not book a line that it matches, or "" if it may.
+func (r *numberedRule) onlySuggests(l *model.Line) (why string) {
+	switch {
+	case r.Origin == StarterRule && r.Kind == "":
+		return "a word in its text suggests it"
+	case r.Origin == PlanRule, r.Origin == ScriptRule:
+		return fmt.Sprintf("rule %d says so, which came from a plan and has not been saved", r.number)
+	case r.Origin == OldRule && !r.HasWildcard() && r.Field == "" && !r.matchesSubject(l):
+		return fmt.Sprintf("rule %d says so if numbers are ignored", r.number)
+	}
+	return ""
+}
+
+// matchesSubject reports whether the rule has a line's reference, or its whole name or text.
+func (r *numberedRule) matchesSubject(l *model.Line) bool {
+	return slices.ContainsFunc(subjectsOf(l), func(p banktext.Phrase) bool { return slices.Contains(r.patterns, p) })
+}
+
+func subjectsOf(l *model.Line) []banktext.Phrase {
+	subjects := []banktext.Phrase{banktext.PhraseOf(l.Ref), banktext.PhraseOf(l.Subject())}
+	if l.Name != "" {
+		subjects = append(subjects, banktext.PhraseOf(cmp.Or(l.Who, l.Text)))
+	}
+	return subjects
 }
 
 // RuleSet holds the rules for one account. A book can have a rule for each of thousands of donors,
 // so the rules for an exact name or text are indexed. The others are scanned.
 type RuleSet struct {
 	bySubject map[banktext.Phrase][]*numberedRule
+	byWording map[nameAndText][]*numberedRule
 	scanned   []*numberedRule
 }
 
-// NewRuleSet prepares the rules that apply to the account with a label, and for which keep reports true.
-func NewRuleSet(rules []Rule, account string, keep func(*Rule) bool) RuleSet {
-	set := RuleSet{bySubject: map[banktext.Phrase][]*numberedRule{}}
+// nameAndText holds the words of a line or a rule, without numbers and months.
+type nameAndText struct{ name, text string }
+
+// NewRuleSet prepares the rules that apply to the account with a label.
+func NewRuleSet(rules []Rule, account string) RuleSet {
+	set := RuleSet{bySubject: map[banktext.Phrase][]*numberedRule{}, byWording: map[nameAndText][]*numberedRule{}}
 	for i := range rules {
 		r := &numberedRule{Rule: &rules[i], number: i + 1}
-		if !keep(r.Rule) || (r.Statement != "" && !strings.EqualFold(r.Statement, account)) {
+		if r.Statement != "" && !strings.EqualFold(r.Statement, account) {
+			continue
+		}
+		if r.Field == FieldWording {
+			key := nameAndText{stableText(r.Name), stableText(r.Says)}
+			set.byWording[key] = append(set.byWording[key], r)
 			continue
 		}
 		r.patterns = []banktext.Phrase{banktext.PhraseOf(r.Says)}
@@ -160,33 +196,34 @@ func NewRuleSet(rules []Rule, account string, keep func(*Rule) bool) RuleSet {
 // Matching returns the rules that match a line, in order.
 func (set RuleSet) Matching(l *model.Line) (found []*numberedRule) {
 	if len(set.bySubject) > 0 {
-		found = slices.Concat(set.bySubject[banktext.PhraseOf(l.Ref)], set.bySubject[banktext.PhraseOf(l.Subject())])
-		if l.Name != "" {
-			found = append(found, set.bySubject[banktext.PhraseOf(cmp.Or(l.Who, l.Text))]...)
+		for _, subject := range subjectsOf(l) {
+			found = append(found, set.bySubject[subject]...)
 		}
-		found = slices.DeleteFunc(found, func(r *numberedRule) bool { return !r.suits(l) })
+		found = append(found, set.withoutDigits(l)...)
 	}
+	if len(set.byWording) > 0 {
+		name, text := stableText(l.Party()), stableText(l.Text)
+		found = slices.Concat(found, set.byWording[nameAndText{name, text}], set.byWording[nameAndText{"", text}])
+	}
+	found = slices.DeleteFunc(found, func(r *numberedRule) bool { return !r.suits(l) })
+
 	for _, r := range set.scanned {
 		if r.suits(l) && r.matchesText(l) {
 			found = append(found, r)
 		}
 	}
 	slices.SortFunc(found, func(a, b *numberedRule) int { return a.number - b.number })
-	return found
+	return slices.Compact(found)
 }
 
-// withoutDigits returns the old rule that matches a line if words with digits are ignored, or nil.
-func (set RuleSet) withoutDigits(l *model.Line) *numberedRule {
-	if l.Who != "" || len(set.bySubject) == 0 {
+// withoutDigits returns the old rules that match a line if words with digits are ignored.
+func (set RuleSet) withoutDigits(l *model.Line) []*numberedRule {
+	if l.Who != "" {
 		return nil
 	}
 	words := slices.DeleteFunc(strings.Fields(l.Text), func(w string) bool { return strings.ContainsFunc(w, unicode.IsDigit) })
-	for _, r := range set.bySubject[banktext.PhraseOf(words...)] {
-		if r.Origin == OldRule && r.suits(l) {
-			return r
-		}
-	}
-	return nil
+	found := slices.Clone(set.bySubject[banktext.PhraseOf(words...)])
+	return slices.DeleteFunc(found, func(r *numberedRule) bool { return r.Origin != OldRule })
 }
 
 func (r *Rule) suits(l *model.Line) bool {
@@ -261,7 +298,7 @@ func fieldOf(l *model.Line, name string) string {
 // AppliedRules returns the numbers of the rule that decides a line, and of those that add details.
 func (c *Classifier) AppliedRules(l *model.Line) (numbers []int) {
 	decided := false
-	for _, r := range c.ruleSet.Matching(l) {
+	for _, r := range c.rules.Matching(l) {
 		if r.What == "" || !decided {
 			numbers = append(numbers, r.number)
 		}

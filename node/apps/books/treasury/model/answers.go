@@ -1,11 +1,11 @@
 package model
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
+	"cmp"
 	"slices"
 	"strings"
 
+	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/csvtable"
 )
 
@@ -25,6 +25,20 @@ const (
 	AsLater = "later"
 )
 
+// Words with a special meaning in an answer's cells.
+const (
+	// None is the [Answer.Settles] that rules out the candidates that were shown.
+	None = books.NoDebt
+	// AllFunds is the [Answer.Fund] that splits a transfer; see [View.Shares].
+	AllFunds = "all"
+)
+
+// Values of [Answer.Remember].
+const (
+	RememberPayee = "yes"  // The rule is for this name and text.
+	RememberText  = "text" // The rule is for this text from anybody.
+)
+
 // LineKinds lists all classifications.
 var LineKinds = []string{AsGift, AsIncome, AsPayment, AsFee, AsTransfer, AsExchange, AsRefund, AsOwed, AsSkipped}
 
@@ -37,26 +51,18 @@ type Answer struct {
 	Fund     string `json:"fund,omitempty"`     // the fund that the money belongs to
 	Category string `json:"category,omitempty"` // payments only
 
-	// Settles names the pledge or commitment that the line fulfils. For a refund or a debt it is
-	// the original entry's reference, and for an exchange it is the amount in the other currency.
+	// Settles has the references of the candidates that the line is, separated by commas, or [None]. For a
+	// refund it is the original entry's reference, and for an exchange the amount in the other currency.
 	Settles string `json:"settles,omitempty"`
-
 	// Amount is set for each part of a split line; see [Answer.And].
 	Amount string `json:"amount,omitempty"`
 
-	// ShownMark is the mark of the suggestion that the user saw; see [Answer.Since].
-	ShownMark string `json:"-"`
-
-	// Seen is set for a row that is to be booked exactly as written. It lists what was shown for the
-	// row's line; see [SeenList]. Other answers go through the adapter.
+	// Seen lists what was shown for the line to the person who answered.
 	Seen SeenList `json:"-"`
-
-	// Guessed lists the cells that a plan of release 0.8.0 guessed, and nobody edited.
-	Guessed GuessedCells `json:"-"`
-
-	// Unlinked is set for the payment of a debt that must not be linked to one automatically.
-	Unlinked bool `json:"-"`
-
+	// Accept fills the answer's empty cells from the line's suggestion.
+	Accept bool `json:"-"`
+	// Remember is [RememberPayee] or [RememberText] if the answer is to become a rule.
+	Remember string `json:"-"`
 	// more holds the further parts of a split line. It is a pointer so that answers stay
 	// comparable.
 	more *[]Answer
@@ -70,45 +76,45 @@ func (a Answer) Generalise() Answer {
 	return Answer{What: a.What, Account: a.Account, Fund: a.Fund, Category: a.Category}
 }
 
-// Mark returns a short hash of the answer, used to detect edits.
+// Mark returns a text that is equal for answers with the same cells.
 func (a Answer) Mark() string {
-	values := csvtable.Cells(a.Fields())
-	if a.more != nil {
-		for _, part := range a.Parts() {
-			values = append(values, csvtable.Cells(part.Fields())...)
-			values = append(values, plainAmount(part.Amount))
+	var values []string
+	for _, part := range a.Parts() {
+		values = append(values, csvtable.Cells(part.Fields())...)
+		if a.IsSplit() {
+			values = append(values, part.Amount)
 		}
 	}
-	sum := sha256.Sum256([]byte(strings.Join(values, "\x00")))
-	return hex.EncodeToString(sum[:4])
+	return strings.Join(values, "\x00")
 }
 
-// plainAmount removes the zeros that a spreadsheet drops from the end of a number.
-func plainAmount(amount string) string {
-	if !strings.Contains(amount, ".") {
-		return amount
+// IsEmpty reports whether the answer says nothing about its line but a name.
+func (a Answer) IsEmpty() bool {
+	return !a.IsSplit() && a.What+a.Account+a.Fund+a.Category+a.Settles == ""
+}
+
+// Filled returns the answer with its empty cells copied from another. An answer of a different kind
+// gives only its fund, because its account and category would not suit.
+func (a Answer) Filled(from Answer) Answer {
+	switch {
+	case a.IsSplit():
+	case from.IsSplit() && a.What == "":
+		a.Amount = from.Amount
+		a.more = from.more
+		fallthrough
+	case a.What == "", a.What == from.What:
+		for i, cell := range a.Fields() {
+			*cell = cmp.Or(*cell, *from.Fields()[i])
+		}
+	default:
+		a.Fund = cmp.Or(a.Fund, from.Fund)
 	}
-	return strings.TrimSuffix(strings.TrimRight(amount, "0"), ".")
-}
-
-// Since returns the answer tagged with its line's [ImportedLine.Mark], so that Import can tell
-// whether the user edited it.
-func (a Answer) Since(mark string) Answer {
-	a.ShownMark = mark
 	return a
 }
 
-// IsUnchanged reports whether the answer equals the proposed one, in which case there is no rule to
-// learn.
-func (a Answer) IsUnchanged() bool { return a.ShownMark == a.Mark() }
-
-// IsComplete reports whether the answer can be booked for a line with the given amount.
-func (a Answer) IsComplete(units int64) bool {
-	return !slices.ContainsFunc(a.Parts(), func(part Answer) bool {
-		isInvalid := part.Amount == "" && part.Check(units) != ""
-		hasBlanks := part.Fund == "" || part.Account == ""
-		return isInvalid || (part.NeedsFund() && hasBlanks)
-	})
+// IsNewMoney reports whether the answer is a gift, income or a payment.
+func (a Answer) IsNewMoney() bool {
+	return a.What == AsGift || a.What == AsIncome || a.What == AsPayment
 }
 
 // Fields returns pointers to an answer's cells, in the order of a plan's columns.
@@ -142,16 +148,10 @@ func (a Answer) Check(units int64) string {
 	return ""
 }
 
-// WithoutTags returns the answer without its tags.
-func (a Answer) WithoutTags() Answer {
-	a.ShownMark = ""
+// Cells returns the answer without the fields that say how it was given.
+func (a Answer) Cells() Answer {
 	a.Seen = ""
-	a.Guessed = GuessedCells{}
+	a.Accept = false
+	a.Remember = ""
 	return a
-}
-
-// AddsEntries reports whether the answer is to put its line into the book as new entries.
-func (a Answer) AddsEntries() bool {
-	isEmpty := a.What+a.Category+a.Settles == ""
-	return !isEmpty && a.What != AsSkipped && a.What != AsLater
 }

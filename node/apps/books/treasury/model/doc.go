@@ -14,8 +14,9 @@
 //	ImportedLine  the report about a line (report.go)
 //	Index         a book's accounts, with their entries and stored lines (index.go)
 //	View          the index as one run over an account's lines sees it (view.go)
+//	Candidate     something open that may be the same money as a line (candidates.go)
 //	DebtIndex     the open debts (debtindex.go)
 //
-// The other files hold queries on a [View]: which entry, debt, approval or transfer fits a line, and what
-// each fund holds.
+// The other files hold queries on a [View]: the original of a fee or a refund, what each fund holds,
+// and how a payout is split.
 package model

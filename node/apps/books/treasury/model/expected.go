@@ -9,7 +9,6 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/core/records"
 )
@@ -26,7 +25,6 @@ type ExpectedItem struct {
 	Answer
 	Proposal *Approval // nil unless the item is an approved payment
 	Debt     *Debt     // the debt that the approved payment settles, or nil
-	ByAge    bool      // The approved payment fits several debts, and names none.
 	Taken    bool      // A line of this run settles the item.
 
 	// InDebtAccount is set if the approved payment goes to an account for debts or loans.
@@ -67,8 +65,7 @@ func (v *View) SetExpected(debts, guessed []books.ReportLine, approved []Approva
 		}
 	}
 
-	v.Debts = newDebtIndex(debts)
-	v.Debts.Guessed = newDebtIndex(guessed)
+	v.Debts = NewDebtIndex(debts, guessed)
 	debts = slices.DeleteFunc(slices.Clone(debts), func(o books.ReportLine) bool { return o.Units < 0 })
 	v.approved = approved
 	debtAccounts := v.Accounts(book.Liability, book.Receivable)
@@ -88,8 +85,7 @@ func (v *View) SetExpected(debts, guessed []books.ReportLine, approved []Approva
 			Settles:  ShortProposalID(p),
 		}
 
-		debt, candidates := debtPaidBy(p, debts)
-		item.ByAge = p.Settles == "" && candidates > 1
+		debt := debtPaidBy(p, debts)
 		if debt != nil {
 			p.Settles = debt.Ref
 			item.Who = cmp.Or(p.Payee, debt.Who)
@@ -129,12 +125,11 @@ func (v *View) UnitsOf(p *Approval) (units int64) {
 	return units
 }
 
-// debtPaidBy returns the open debt that an approved payment is for, or else the number of debts in
-// the payment's account and fund. A payment that names no debt is for its payee's oldest debt of the
-// same amount, or for the payee's only debt if that is larger.
-func debtPaidBy(p *Approval, debts []books.ReportLine) (debt *books.ReportLine, candidates int) {
+// debtPaidBy returns the open debt that an approved payment is for, or nil. A payment that names no debt is
+// for its payee's oldest debt of the same amount, or for the payee's only debt if that is larger.
+func debtPaidBy(p *Approval, debts []books.ReportLine) *books.ReportLine {
 	if len(p.Moves) != 1 {
-		return nil, 0
+		return nil
 	}
 
 	m := p.Moves[0]
@@ -143,9 +138,8 @@ func debtPaidBy(p *Approval, debts []books.ReportLine) (debt *books.ReportLine, 
 		if o.What != string(report.Owes) || o.Of != m.To || o.Fund != m.Fund {
 			continue
 		}
-		candidates++
 		if o.Ref == p.Settles {
-			return &o, 0
+			return &o
 		}
 		if p.Settles == "" && p.Payee != "" && banktext.NameWords(o.Who) == banktext.NameWords(p.Payee) {
 			payees = append(payees, o)
@@ -154,10 +148,10 @@ func debtPaidBy(p *Approval, debts []books.ReportLine) (debt *books.ReportLine, 
 
 	for _, o := range payees {
 		if o.Units == m.Units || (len(payees) == 1 && o.Units > m.Units) {
-			return &o, 0
+			return &o
 		}
 	}
-	return nil, candidates
+	return nil
 }
 
 // ApprovedFor returns the approved payment that an answer books, or nil. The answer names either the
@@ -184,24 +178,4 @@ func (v *View) ApprovedNamed(prefix string) *Approval {
 		}
 	}
 	return nil
-}
-
-// DebtsOfCutNames returns the debts that [DebtIndex.OfCutName] finds for a line or an approval's payee.
-func (v *View) DebtsOfCutNames(l *Line, alias, payee string) []*Debt {
-	return JoinDebts(v.Debts.OfCutName(l, alias), v.Debts.OfCutName(l.PaidTo(payee), ""))
-}
-
-// LineNaming returns a line that has nothing but a payee's name.
-func LineNaming(payee string) *Line {
-	named := &Line{Line: &bank.Line{Who: payee}}
-	named.Prepare()
-	return named
-}
-
-// PaidTo returns a line with l's date and amount that names only a payee.
-func (l *Line) PaidTo(payee string) *Line {
-	named := LineNaming(payee)
-	named.Date = l.Date
-	named.Units = l.Units
-	return named
 }

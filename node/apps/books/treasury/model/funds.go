@@ -64,7 +64,19 @@ func (a Answer) NeedsFund() bool {
 	case "", AsSkipped, AsRefund:
 		return false
 	case AsOwed:
-		return a.Settles == ""
+		return a.Settles == "" || a.Settles == None
 	}
 	return true
+}
+
+// OnlyUnrestricted returns the label of the book's only fund, or of its only unrestricted one, or "".
+func (v *View) OnlyUnrestricted() string {
+	if len(v.Funds) == 1 {
+		return v.Funds[0].Label
+	}
+	free := slices.DeleteFunc(slices.Clone(v.Funds), func(f FundName) bool { return f.Restricted })
+	if len(free) != 1 {
+		return ""
+	}
+	return free[0].Label
 }

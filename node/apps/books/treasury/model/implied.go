@@ -11,8 +11,7 @@ import (
 )
 
 // WithSettledDetails fills in the cells that follow from what an answer settles. A debt decides the kind,
-// the account and the fund. An approval or a promise fills only empty cells. Without any of these, money
-// out that has a category is a payment.
+// the account and the fund. An approval or a promise fills only empty cells.
 func (v *View) WithSettledDetails(l *Line, a Answer) Answer {
 	if !a.IsSplit() {
 		v.fillFromSettled(l, &a)
@@ -26,10 +25,7 @@ func (v *View) WithSettledDetails(l *Line, a Answer) Answer {
 }
 
 func (v *View) fillFromSettled(l *Line, a *Answer) {
-	if a.Settles == "" {
-		if a.What == "" && a.Category != "" && l.Units < 0 {
-			a.What = AsPayment
-		}
+	if a.Settles == "" || a.Settles == None {
 		return
 	}
 	if a.What == AsRefund && lineRef.MatchString(a.Settles) { // An undo gives a line's next entry a new reference.
@@ -56,8 +52,6 @@ func (v *View) fillFromSettled(l *Line, a *Answer) {
 		a.Account = debt.Account
 		a.Fund = debt.Fund
 		a.Category = ""
-	case a.What == "":
-		a.What = AsOwed
 	}
 }
 
@@ -91,7 +85,7 @@ func (v *View) AccountsFor(l *Line, a *Answer) []string {
 		return v.Income(book.Earnings...)
 	case a.What == AsPayment, a.What == AsFee:
 		return v.Accounts(book.Spending)
-	case a.What != AsOwed || a.Settles != books.NoDebt:
+	case a.What != AsOwed || a.Settles != None:
 		return nil
 	case l.Units > 0:
 		return v.Accounts(book.Receivable)

@@ -10,7 +10,6 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/bankfeed"
-	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/base/vault"
 )
@@ -65,18 +64,22 @@ type Entry struct {
 	party   string // a name or a private ID
 	commits []ledger.Hash
 
-	// These fields are caches, which [Index.Describe] and the classifier fill.
+	// moves holds the changes to the funds' balances, if the entry Crosses.
+	moves []EntryPart
+
+	// These fields are caches, which [Index.Describe] fills.
 	Details *books.PrivateDetails
-	Kept    string          // the bank's text with its further columns
-	Said    banktext.Phrase // its counterparty and text, prepared for comparison
+	Kept    string // the bank's text with its further columns
 
-	Link  *Line // the stored line that is matched with it
-	From  *Line // the line of this run that books it
-	Taken bool  // A line of this run is, or may be, this entry.
+	// Reconciled is the day of the first reconciliation that covers it, or 0. It is set only if it has no line.
+	Reconciled book.Date
 
-	// claimed is set with Taken if that match is certain.
-	claimed bool
+	Link *Line // the line that is matched with it
+	From *Line // the line of this run that books it
 }
+
+// Size returns the entry's amount without a sign.
+func (e *Entry) Size() int64 { return max(e.Units, -e.Units) }
 
 // EntryPart is one transaction of a split [Entry].
 type EntryPart struct {
@@ -101,7 +104,6 @@ type Account struct {
 	Parts    map[string][]WrittenPart // the further parts of split lines, by key
 	Stored   map[string]*Line         // by reference
 	Waiting  []*Line                  // the stored lines that are in the inbox
-	Pairable map[int64][]*Line        // the waiting lines, by amount
 	Doubled  []*Line                  // the booked lines that may be repeats
 	Guessed  []*Line                  // the booked or matched lines whose guesses are still open
 	Imports  []*bankfeed.Import       // oldest first
@@ -114,6 +116,7 @@ type Index struct {
 	ByLabel     map[AccountKey]*Account // the accounts by label and asset
 	ByAlias     map[string]*Account     // the accounts by each form of their IDs
 	Known       map[string]bool         // the references of all transactions
+	Cancelled   map[string]*Entry       // by key, the cancelled entries that were booked from lines
 	Stale       []*Line                 // stored lines that have been booked since
 	Err         error                   // the first failure to read a name or the stated balances
 
@@ -177,6 +180,7 @@ func (ix *Index) Load(
 	stored []*Line,
 ) error {
 	ix.Known = map[string]bool{}
+	ix.Cancelled = map[string]*Entry{}
 	ix.changes = FundChanges{}
 	ix.addAccounts()
 
@@ -184,6 +188,8 @@ func (ix *Index) Load(
 		ix.Known[one.Ref] = true
 		if !one.Reversed {
 			ix.add(one, partyOf(one))
+		} else if lineRef.MatchString(one.Ref) {
+			ix.Cancelled[EntryKey(one)] = &Entry{party: partyOf(one), commits: one.Commits}
 		}
 	})
 	if err != nil {
@@ -199,6 +205,19 @@ func (ix *Index) Load(
 	for _, l := range stored {
 		if a := ix.ByAlias[l.Source.Account]; a != nil {
 			ix.place(a, l)
+		}
+	}
+
+	// A transfer moves money on the day of each account's own line.
+	for _, a := range ix.OwnAccounts {
+		for _, e := range a.Entries {
+			day := e.Date
+			if e.Link != nil {
+				day = e.Link.Date
+			}
+			for _, m := range e.moves {
+				ix.changes.AddTransfer(a, m.Fund, day, m.Units)
+			}
 		}
 	}
 	return nil
@@ -217,7 +236,6 @@ func (ix *Index) addAccounts() {
 			ByAmount:    map[int64][]*Entry{},
 			Parts:       map[string][]WrittenPart{},
 			Stored:      map[string]*Line{},
-			Pairable:    map[int64][]*Line{},
 		}
 		if !HasStatements(a.Class) {
 			continue
@@ -245,7 +263,6 @@ func (ix *Index) add(t *books.BookTransaction, party string) {
 		if a == nil {
 			return
 		}
-		ix.changes.Add(a, m.Fund, t.Date, units)
 		if key != t.Ref && isPart(t.Ref) {
 			a.Parts[key] = append(a.Parts[key], WrittenPart{units, m.Fund, other})
 		}
@@ -278,6 +295,11 @@ func (ix *Index) add(t *books.BookTransaction, party string) {
 		e.Ref = t.Ref
 		e.Units += units
 		counterIsOwn := counter != nil && IsOwn(counter.BookAccount)
+		if counterIsOwn {
+			e.moves = append(e.moves, EntryPart{t.Ref, m.Fund, units})
+		} else {
+			ix.changes.Add(a, m.Fund, t.Day(), units)
+		}
 		e.Crosses = e.Crosses || t.Type == book.Exchange || counterIsOwn
 		e.Simple = simple && !again
 		e.PaysDebt = paysDebt && (e.PaysDebt || !again)
@@ -320,7 +342,6 @@ func (ix *Index) place(a *Account, l *Line) {
 	if len(l.Matched) == 0 || slices.ContainsFunc(l.Matched, func(key string) bool { return a.ByKey[key] == nil }) {
 		l.Matched = nil
 		a.Waiting = append(a.Waiting, l)
-		a.Pairable[l.Units] = append(a.Pairable[l.Units], l)
 	}
 	for _, key := range l.Matched {
 		a.ByKey[key].Link = l
@@ -382,3 +403,6 @@ func EntriesWithin(entries []*Entry, first, last book.Date) []*Entry {
 	to, _ := slices.BinarySearchFunc(entries, last+1, byDate)
 	return entries[from:to]
 }
+
+// Party returns the public name or the private ID of an entry's counterparty.
+func (e *Entry) Party() string { return e.party }

@@ -32,35 +32,43 @@ type Line struct {
 	Noted banktext.Phrase `json:"-"` // its other cells
 	Notes []uuid.UUID     `json:"-"` // its vault entries, oldest first
 	At    int             `json:"-"` // the index of its [ImportedLine] in the run's report
-	Twin  Match[*Entry]   `json:"-"` // the entries that may be the same money
-	Score int             `json:"-"` // its resemblance to its closest inexact candidate
 	waits bool            // it has been classified, and cannot be booked yet
 
-	// HasTransferRow is set if a row of the current call says that the line is a transfer.
+	// HasTransferRow is set if an answer of the current call says that the line is a transfer.
 	HasTransferRow bool `json:"-"`
+	// Merges is set once a person has said that the line is the feed line in Repeats.
+	Merges bool `json:"-"`
 
-	Earlier    *Line  `json:"-"` // its stored form, if it is a row of the file that is being imported
-	RewordedAs string `json:"-"` // its derived reference, if the feed words the line differently
+	Earlier    *Line `json:"-"` // its stored form, if it is a row of the file that is being imported
+	IsReworded bool  `json:"-"` // the feed has it in other words
 }
 
 // LineState holds the decision about an unbooked line, or the open question about a booked line.
 type LineState struct {
 	Matched  []string `json:"matched,omitempty"`  // the keys of the entries that it is
 	LeftOut  string   `json:"left_out,omitempty"` // LeftOutForGood or LeftOutOfPlan
-	Distinct bool     `json:"distinct,omitempty"` // a person rejected the suggested match
+	Distinct bool     `json:"distinct,omitempty"` // release 0.9.0 or older recorded that a match was rejected
 	Question string   `json:"question,omitempty"` // why only a person may book it
-	// PaysNoDebt is set with Distinct if the rejected match was with debts. The line may still be an
-	// approved payment or settle a promise.
-	PaysNoDebt bool `json:"pays_no_debt,omitempty"`
-	// TransferWith is the other account that a person named for a payout that then had to wait.
+
+	// RuledOut lists the candidates that a person has answered with [None].
+	RuledOut SeenList `json:"ruled_out,omitempty"`
+	// Raised has the references of debts that became candidates through the name in an answer.
+	Raised []string `json:"raised,omitempty"`
+
+	// IsRefund is set once a person has called the line a refund, so that its row offers the originals.
+	IsRefund bool `json:"is_refund,omitempty"`
+
+	// TransferWith and TransferFund keep a person's answer to a transfer that then had to wait.
 	TransferWith string `json:"transfer_with,omitempty"`
+	TransferFund string `json:"transfer_fund,omitempty"`
+
 	// Repeats is the reference of a feed line that may be the same payment.
 	Repeats string         `json:"repeats,omitempty"`
 	Doubt   bankfeed.Doubt `json:"doubt,omitempty"`
 	// Batch has the references of the lines that may be the same money: a batch's total if this line is
 	// a part, or the parts if this line is the total.
 	Batch []string `json:"batch,omitempty"`
-	// Guess is set if the line was booked or matched on a guess that nobody has confirmed.
+	// Guess is set if release 0.9.0 or older booked or matched the line on a guess that nobody has confirmed.
 	Guess *StoredGuess `json:"guess,omitempty"`
 	// ClearedBefore has the clearing dates that matching the line replaced, by key, for an undo.
 	ClearedBefore map[string]book.Date `json:"cleared_before,omitempty"`
@@ -73,12 +81,9 @@ type StoredGuess struct {
 }
 
 // BatchOf returns the entries that book a line's batch in its other form, as a total or as parts, and
-// reports whether a line of that form still waits. Both results are zero if a person has rejected the
-// match, or if the other lines no longer exist.
+// reports whether a line of that form still waits. Both results are zero if the other lines no longer
+// exist.
 func (a *Account) BatchOf(l *Line) (entries []*Entry, waits bool) {
-	if l.Distinct {
-		return nil, false
-	}
 	for _, ref := range l.Batch {
 		switch other := a.Stored[ref]; {
 		case a.ByKey[ref] != nil:
@@ -104,7 +109,7 @@ func (a *Account) InBatch(l *Line) bool {
 // Values of [LineState.LeftOut].
 const (
 	LeftOutForGood = "answer"
-	LeftOutOfPlan  = "plan" // the next import of the line offers it again
+	LeftOutOfPlan  = "plan" // from a plan of release 0.9.0 or older; the next import offers the line again
 )
 
 // Prepare fills in the fields that are derived from the bank's cells. It must be called after they change.
@@ -164,6 +169,9 @@ const DetailsErased = "its details were erased, so look it up in the statement"
 // LeftOutBefore is the [LineState.Question] of a line that may have been skipped as the copy of a line that is gone.
 const LeftOutBefore = "you left it out before, but no other statement has it"
 
+// WasCancelled is the [LineState.Question] of a line whose entry was cancelled.
+const WasCancelled = "its entry was cancelled, so say what it is"
+
 // DerivedRef matches a line's reference at the start of a transaction's; see PostingRef.
 var DerivedRef = regexp.MustCompile(`^b-[0-9a-f]{20}`)
 
@@ -175,16 +183,12 @@ func (g *StoredGuess) isAbout(e *Entry) bool {
 	return g != nil && e != nil && e.Ref == g.Ref && !e.allocated
 }
 
-// reversalSuffix marks the correction that reverses an imported line. Unlike a correction made by
-// hand, it allows the line to be imported again.
-const reversalSuffix = "/reversed"
-
 // PostingRef returns the reference under which a line is or will be in the book. References cannot
 // be reused, so a line gets a numbered one after each reversal.
 func (ix *Index) PostingRef(ref string) string {
 	current := ref
 	for n, version := 2, ref; ix.Known[version]; n++ { // an amendment also takes a number
-		reversed := ix.Known[version+reversalSuffix]
+		reversed := ix.Known[version+books.ReturnsLine]
 		version = ref + "/" + strconv.Itoa(n)
 		if reversed {
 			current = version
@@ -195,10 +199,9 @@ func (ix *Index) PostingRef(ref string) string {
 
 // Reversal returns the correction after which a line can be imported again.
 func Reversal(ref string, date book.Date) *books.NewTransaction {
-	return &books.NewTransaction{Type: string(book.Correction), Ref: ref + reversalSuffix, Target: ref, Date: date.String()}
+	return &books.NewTransaction{Type: string(book.Correction), Ref: ref + books.ReturnsLine, Target: ref, Date: date.String()}
 }
 
-// IsMerged reports whether a person has confirmed that a line is a repeat. told is the line's report.
-func (l *Line) IsMerged(told *ImportedLine) bool {
-	return l.Repeats != "" && told.State == LineSkipped && told.By == ByPerson
-}
+// IsPayout reports whether a provider's statement marks the line as a payout. A file that names the other
+// account lists an ordinary transfer.
+func (l *Line) IsPayout() bool { return l.Kind == bank.KindTransfer && l.Units < 0 && l.Account == "" }

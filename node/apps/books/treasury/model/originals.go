@@ -18,9 +18,6 @@ type Originals struct {
 	all                 []*Entry
 	byID, byName, byRef lazyIndex
 
-	// twins holds the entries that [View.addTwin] has added, by the IDs or the row of their lines.
-	twins map[string]*Entry
-
 	// elsewhere holds the entries of the other accounts. It is nil until it is needed.
 	elsewhere map[string]*Entry
 }
@@ -153,37 +150,30 @@ func (v *View) addOriginal(l *Line, d *Outcome, ref string) {
 		Fund:     v.fundOf(a),
 		mainFund: v.mainFundOf(l, a),
 		PaysDebt: paysDebt,
-		Simple:   !a.IsSplit() && slices.Contains([]string{AsGift, AsIncome, AsPayment, ""}, a.What),
+		Simple:   !a.IsSplit() && a.IsNewMoney(),
 		Details:  &books.PrivateDetails{Who: a.Who},
 		From:     l,
 	})
 }
 
-// addTwin lets later fees find the original of a line that is, or may be, in the book already. While the line
-// waits, an entry without a fund stands in for it, so that its fees wait too.
-func (v *View) addTwin(l *Line, d *Outcome) {
-	if l.Kind != bank.KindPayment || len(l.Twin.Found) == 0 {
-		return
-	}
+// addWaiting lets the fees and refunds of a waiting line find it, so that they wait too.
+func (v *View) addWaiting(l *Line) {
+	l.waits = true
+	v.waiting = append(v.waiting, l)
+	v.Originals.all = append(v.Originals.all, &Entry{
+		Date:    l.Date,
+		Units:   l.Units,
+		Simple:  l.Kind == bank.KindPayment,
+		Details: new(books.PrivateDetails),
+		From:    l,
+	})
+}
 
-	var e *Entry
-	switch {
-	case d.Matched:
-		e = slices.MaxFunc(l.Twin.Found, func(x, y *Entry) int {
-			return cmp.Compare(max(x.Units, -x.Units), max(y.Units, -y.Units))
-		})
-	case l.waits:
-		e = &Entry{Units: l.Units, Simple: true, Details: &books.PrivateDetails{Who: d.Who}, From: l}
-	default:
-		return
-	}
-
-	if v.Originals.twins == nil {
-		v.Originals.twins = map[string]*Entry{}
-	}
-	for _, key := range append(l.originalKeys(), l.ProviderID().ID) {
-		v.Originals.twins[key] = e
-	}
+// addMatched lets the fees and refunds of a matched line find the largest of its entries.
+func (v *View) addMatched(l *Line, entries []*Entry) {
+	largest := *slices.MaxFunc(entries, func(x, y *Entry) int { return cmp.Compare(x.Size(), y.Size()) })
+	largest.From = l
+	v.Originals.all = append(v.Originals.all, &largest)
 }
 
 // Reasons for [DoubtFollows].
@@ -202,11 +192,6 @@ func (l *Line) FollowsPayment() bool {
 // gift or a payment.
 func (v *View) OriginalOf(l *Line) *Entry {
 	found := v.Related(l)
-	for _, key := range l.originalKeys() {
-		if e := v.Originals.twins[key]; e != nil {
-			found = append(found, e)
-		}
-	}
 
 	if at := slices.IndexFunc(found, func(e *Entry) bool { return e.IsFromRowOf(l) }); at >= 0 {
 		found = found[at:]
@@ -217,9 +202,6 @@ func (v *View) OriginalOf(l *Line) *Entry {
 	return found[max(0, slices.IndexFunc(found, func(e *Entry) bool { return e.Simple }))]
 }
 
-// RefundDays is the age above which an entry with the same name and amount may be a coincidence.
-const RefundDays = 90
-
 // EntriesNamed returns the account's entries with a counterparty, oldest first.
 func (v *View) EntriesNamed(who string) []*Entry {
 	return v.Originals.byName.get(vault.PersonKey(who), v.Originals.all, func(e *Entry) []string {
@@ -227,8 +209,17 @@ func (v *View) EntriesNamed(who string) []*Entry {
 	})
 }
 
-// IsFromRowOf reports whether the entry is booked from the same row of a file as l.
-func (e *Entry) IsFromRowOf(l *Line) bool { return e.From != nil && e.From.rowKey() == l.rowKey() }
+// IsFromRowOf reports whether the entry is booked from the same row as l, even that of another file.
+func (e *Entry) IsFromRowOf(l *Line) bool {
+	id := e.ID
+	if of := cmp.Or(e.From, e.Link); of != nil {
+		if of.rowKey() == l.rowKey() {
+			return true
+		}
+		id = of.ProviderID()
+	}
+	return id.ID != "" && id.ID == l.ProviderID().ID
+}
 
 // RefundOfParts returns the answer that gives back every part of a split entry.
 func (v *View) RefundOfParts(e *Entry, who string) Answer {

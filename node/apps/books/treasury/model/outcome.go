@@ -9,60 +9,43 @@ import (
 type Outcome struct {
 	Answer
 
-	// FundImplied is set if the fund follows from the line's original, or from an account's balances.
-	FundImplied bool
-
-	// Matched is set if the line is the same money as the entries in its [Line.Twin].
-	Matched bool
+	// Splits is set for a transfer that is split among all funds. Fund then pays what the account lacks.
+	Splits bool
+	// Same has the entries that are the same money as the line.
+	Same []*Entry
 
 	After *Line // the line that must be booked first
 
 	// Why is the reason for which the line waits. It is empty if the line can be booked.
 	Why string
 
-	Doubt, Like, Evidence string // as in [ImportedLine]
-
-	// Warning says what was assumed in order to book the line.
-	Warning string
+	Doubt string // as in [ImportedLine]
 }
 
 // Ask makes the line wait. If it already waits, the earlier reason is kept.
 func (d *Outcome) Ask(why string) { d.Why = cmp.Or(d.Why, why) }
 
-// Warn adds a warning.
-func (d *Outcome) Warn(text string) {
-	if d.Warning == "" {
-		d.Warning = text
-	} else if !strings.Contains(d.Warning, text) {
-		d.Warning += "; " + text
+// AskAbout is like Ask, and also records a value of [ImportedLine.Doubt].
+func (d *Outcome) AskAbout(doubt, why string) {
+	if d.Why == "" {
+		d.Why = why
+		d.Doubt = doubt
 	}
 }
 
-// Match makes the line the same money as the entries that it resembles.
-func (d *Outcome) Match(l *Line) {
+// Match makes the line the same money as some entries.
+func (d *Outcome) Match(l *Line, entries []*Entry) {
 	d.Answer = Answer{What: AsSkipped, Who: l.Party()}
-	d.Matched = true
+	d.Same = entries
 	l.Matched = nil
-	for _, e := range l.Twin.Found {
+	for _, e := range entries {
 		l.Matched = append(l.Matched, e.Key)
 		e.Link = l
 	}
 }
 
 // Follow makes the line wait for other lines.
-func (d *Outcome) Follow(why string) {
-	d.Why = why
-	d.DoubtAbout(DoubtFollows, "", "")
-}
-
-// DoubtAbout records the question that a waiting line raises. It does nothing if the line does not wait.
-func (d *Outcome) DoubtAbout(doubt, like, evidence string) {
-	if d.Why != "" {
-		d.Doubt = doubt
-		d.Like = like
-		d.Evidence = evidence
-	}
-}
+func (d *Outcome) Follow(why string) { d.AskAbout(DoubtFollows, why) }
 
 // RefsOf returns the references of some entries, separated by commas.
 func RefsOf(entries []*Entry) string {

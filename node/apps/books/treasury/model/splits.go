@@ -47,7 +47,7 @@ func (v *View) LargestPartFirst(l *Line, a Answer) Answer {
 		return a
 	}
 	parts := a.Parts()
-	isOtherKind := func(part Answer) bool { return !slices.Contains([]string{AsGift, AsIncome, AsPayment}, part.What) }
+	isOtherKind := func(part Answer) bool { return !part.IsNewMoney() }
 	amounts, why := v.PartUnits(l, a)
 	if why != "" || slices.ContainsFunc(parts, isOtherKind) {
 		return a

@@ -17,21 +17,18 @@ type View struct {
 	Funds   []FundName // the funds that are not retired
 	Lines   []*Line    // the lines of the run
 
-	// Free holds the entries that have no statement line yet, by amount.
-	Free map[int64][]*Entry
+	// open caches the entries that have no statement line, by the latest reconciliation before a line.
+	open map[book.Date]*openEntries
+	// Reconciled has the days to which the account was reconciled, in order.
+	Reconciled []book.Date
 
 	Expected  map[int64][]*ExpectedItem // by amount; see [View.SetExpected]
 	Debts     *DebtIndex                // the debts that the lines can settle
 	approved  []Approval
 	Originals Originals // the entries to which refunds and fees can belong
 
-	// IsOlderCall is set if the run serves an older script, which must book what it always did: an import
-	// without a review, an accepted group, or a plan with guesses.
-	IsOlderCall bool
-
-	// booksRows is set if the run books rows as they are written. The suggestions for the lines that keep
-	// waiting then stay out of Pending, so that no row spends their money.
-	booksRows bool
+	// waiting holds the account's lines that this run has left waiting, or does not handle.
+	waiting []*Line
 
 	// Pending holds the changes that this run's lines will make to the funds' balances.
 	Pending FundChanges
@@ -45,37 +42,44 @@ func (ix *Index) NewView(a *Account) *View {
 		Funds:     FundNames(ix.Balance.Funds),
 		Originals: Originals{all: slices.Clip(a.Entries)},
 		Pending:   FundChanges{},
+		open:      map[book.Date]*openEntries{},
 	}
 	v.Others = v.otherAccounts()
 	return v
 }
 
-// TakeRows prepares a run that books rows as they are written. The rows may be for the lines of any account.
-func (v *View) TakeRows(rows map[string]Answer) {
-	v.booksRows = true
-
-	mark := func(lines []*Line) {
-		for _, l := range lines {
-			l.HasTransferRow = rows[l.Ref].What == AsTransfer
+// Begin prepares the run over [View.Lines]. The answers may be for the lines of any account.
+func (v *View) Begin(answers map[string]Answer) {
+	for _, a := range v.Others {
+		for _, l := range a.Waiting {
+			l.HasTransferRow = answers[l.Ref].What == AsTransfer
 		}
 	}
-	mark(v.Lines)
-	for _, a := range v.Others {
-		mark(a.Waiting)
+	if len(v.Account.Waiting) == 0 {
+		return
+	}
+	handled := make(map[string]bool, len(v.Lines))
+	for _, l := range v.Lines {
+		handled[l.Ref] = true
+	}
+	for _, l := range v.Account.Waiting {
+		if !handled[l.Ref] {
+			v.addWaiting(l)
+		}
 	}
 }
 
 // Remember makes the final decision about a line available to later lines. ref is the line's
 // reference in the book.
 func (v *View) Remember(l *Line, d *Outcome, ref string) {
-	l.waits = d.Why != ""
-	if d.What != AsSkipped && d.Doubt != DoubtDuplicate {
-		if !l.waits || !v.booksRows {
-			v.trackFunds(l, d)
-		}
+	switch {
+	case d.Why != "":
+		v.addWaiting(l)
+	case d.Same != nil:
+		v.addMatched(l, d.Same)
+	case d.What != AsSkipped:
+		v.trackFunds(l, d)
 		v.addOriginal(l, d, ref)
-	} else if !v.IsOlderCall {
-		v.addTwin(l, d)
 	}
 }
 

@@ -1,0 +1,105 @@
+package model
+
+import (
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/bank"
+)
+
+// The reverse check: a typed entry, a bill or a transfer's other end may repeat a line that is booked
+// already.
+
+// DaysBefore is how much older than an entry a booked line may be, and still count for its amount alone.
+// Without that limit, every earlier line of a common amount would stop the entry.
+const DaysBefore = 10
+
+// addOtherEnds lists the lines of an account that were booked as new money, but may be the other end of
+// the line's transfer.
+func (s *search) addOtherEnds(other *Account) {
+	isCardPurchase := other.Class == book.Payable && s.line.Units > 0
+	if isCardPurchase { // The book has no transfer out of a card.
+		return
+	}
+	s.addBooked(other.ByAmount[-s.line.Units], func(e *Entry) bool { return e.IsNewMoney() && other.HasLine(e) })
+}
+
+// IsNewMoney reports whether an entry is a single gift or payment that can still be corrected.
+func (e *Entry) IsNewMoney() bool { return e.Simple && e.Refunded == 0 }
+
+// addBooked lists those of some entries with the line's amount that count, and are recent or have its name.
+func (s *search) addBooked(entries []*Entry, counts func(*Entry) bool) {
+	entries = slices.DeleteFunc(slices.Clone(entries), func(e *Entry) bool { return !counts(e) })
+	if s.line.Subject() != "" {
+		s.DescribeAll(entries)
+	}
+	for _, e := range entries {
+		if s.isRecent(e) || s.hasNameOf(e) {
+			s.addEntry(MayBeBooked, e)
+		}
+	}
+}
+
+func (s *search) isRecent(e *Entry) bool { return e.Date >= s.line.Date.AddDays(-DaysBefore) }
+
+// hasNameOf reports whether an entry's name or text is like the line's name.
+func (s *search) hasNameOf(e *Entry) bool {
+	if s.line.Subject() == "" {
+		return false
+	}
+	about := s.Describe(e)
+	booked := &Line{Line: &bank.Line{Who: about.Who, Text: about.Text}}
+	booked.Prepare()
+	return booked.MayName(s.line.Subject())
+}
+
+// TypedEntry is an entry that somebody is about to write, as the bank would list it.
+type TypedEntry struct {
+	*Line
+	Asset book.Asset
+	// Account is the label of the bank account, cash box or card. It is empty for a bill or an invoice,
+	// whose payment may be in any of them.
+	Account string
+	// Debts holds the debts that the entry may settle. It is empty unless the entry is new money.
+	Debts *DebtIndex
+}
+
+// CandidatesOf is like [View.Candidates], for a typed entry. It lists the booked lines that the entry may
+// repeat, and the debts that it may settle.
+func (ix *Index) CandidatesOf(t TypedEntry) []Candidate {
+	s := search{Index: ix, line: t.Line, asset: t.Asset}
+	isBill := t.Account == ""
+	counts := func(e *Entry) bool { return DerivedRef.MatchString(e.Key) && (!isBill || e.IsNewMoney()) }
+
+	for _, a := range ix.OwnAccounts {
+		if a.Asset != t.Asset || !IsOwn(a.BookAccount) || (!isBill && a.Label != t.Account) {
+			continue
+		}
+		s.addBooked(a.ByAmount[t.Units], counts)
+		if isBill && t.Subject() != "" {
+			s.addPartPayments(a, counts)
+		}
+	}
+	s.addDebts(t.Debts, nil)
+
+	// One person has typed both names, so a debt with another name is somebody else's.
+	s.found = slices.DeleteFunc(s.found, func(c Candidate) bool {
+		return c.Kind == MayBeDebt && c.Who != "" && t.Subject() != "" && !t.MayName(c.Who)
+	})
+	return s.sorted()
+}
+
+// addPartPayments lists an account's recent entries that have a bill's name, and a smaller amount.
+func (s *search) addPartPayments(a *Account, counts func(*Entry) bool) {
+	l := s.line
+	entries := slices.DeleteFunc(slices.Clone(a.Entries), func(e *Entry) bool {
+		isSmaller := (e.Units < 0) == (l.Units < 0) && e.Size() < l.Size()
+		return !isSmaller || !s.isRecent(e) || !counts(e)
+	})
+	s.DescribeAll(entries)
+	for _, e := range entries {
+		if s.hasNameOf(e) {
+			s.addEntry(MayBeBooked, e)
+		}
+	}
+}

@@ -1,0 +1,309 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/model"
+	"pyvnode/node/base/problem"
+)
+
+// An entry that somebody types may be the same money as a line that is booked already, or may pay an open
+// debt. It is refused until its SameAs picks one of those candidates, or says none.
+
+// ReasonMayRepeat is the reason of a [MayRepeatError].
+const ReasonMayRepeat = "may-repeat"
+
+// MayRepeatError refuses a typed entry that has candidates.
+type MayRepeatError struct {
+	error
+	Candidates []model.Candidate
+}
+
+func (e *MayRepeatError) Unwrap() error { return e.error }
+
+func refuseRepeat(what string, candidates []model.Candidate) error {
+	const maxNamed = 5
+	var named []string
+	for i := range candidates[:min(len(candidates), maxNamed)] {
+		named = append(named, candidates[i].String())
+	}
+	if len(candidates) > maxNamed {
+		named = append(named, "others")
+	}
+	refused := problem.Refuse(problem.ClassBad, ReasonMayRepeat, `say which it is by its reference, or "none"`,
+		"%s may be the same money as %s, so nothing was written", what, strings.Join(named, " or "))
+	return &MayRepeatError{refused.Try(problem.GiveOption, "same-as", "REFERENCE"), candidates}
+}
+
+// Write is like [books.Books.Act], but checks a typed entry against the booked lines and the open debts.
+// Without a vault, it compares only amounts and public names.
+func (t *Treasury) Write(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
+	if a.Validate() != nil || !needsCheck(&a) {
+		return t.Books.Act(ctx, a, p)
+	}
+	return t.writeWith(ctx, a, nil, p)
+}
+
+// needsCheck reports whether an act types or amends an entry, and has not ruled out all candidates.
+func needsCheck(a *books.BookAct) bool {
+	if n := a.Correct; n != nil {
+		changesMoney := n.Amount+n.From+n.To+n.Date != ""
+		return changesMoney && !n.Cancel && !report.IsImported(n.Ref) && !strings.EqualFold(n.SameAs, model.None)
+	}
+	if n := a.Post; n != nil {
+		movesMoney := n.Type != string(book.Opening) && n.Type != string(book.Correction)
+		return movesMoney && !report.IsImported(n.Ref) && !strings.EqualFold(n.SameAs, model.None)
+	}
+	return slices.ContainsFunc(a.Batch, func(one books.BookAct) bool { return needsCheck(&one) })
+}
+
+// typedItem is one transaction of a typed act, with the result of its dry run.
+type typedItem struct {
+	post    *books.NewTransaction
+	changes []books.BalanceChange
+	name    string
+	number  int // its position in a batch, from 1; otherwise 0
+
+	entries []model.TypedEntry
+}
+
+// typedCheck holds what the check of one act has read of the book.
+type typedCheck struct {
+	*bookIndex
+	items  []typedItem
+	booked map[string]*books.BookTransaction // the selected lines' transactions, by reference
+}
+
+// checkTyped returns the act to write in place of a, or nil if a is the same money as a booked line. plan is
+// the dry run of a, and entries are its private details.
+func (t *Treasury) checkTyped(
+	ctx context.Context, a books.BookAct, plan *books.BookActed, entries []bookvault.ActEntry,
+) (*books.BookAct, error) {
+	if !needsCheck(&a) {
+		return &a, nil
+	}
+	items, err := t.typedItems(ctx, &a, plan, entries)
+	if err != nil {
+		return nil, err
+	}
+	c, err := t.newTypedCheck(ctx, plan.Book, items)
+	if err != nil {
+		return nil, fmt.Errorf("comparing the entry with the imported lines: %w", err)
+	}
+
+	for i := range c.items {
+		item := &c.items[i]
+		var candidates []model.Candidate
+		for _, e := range item.entries {
+			candidates = append(candidates, c.CandidatesOf(e)...)
+		}
+		switch {
+		case c.Err != nil:
+			return nil, c.Err
+		case item.post.SameAs != "":
+			return c.pick(ctx, a, plan, item, candidates)
+		case len(candidates) > 0 && item.number > 0:
+			return nil, refuseRepeat(fmt.Sprintf("record %d of the batch", item.number), candidates)
+		case len(candidates) > 0:
+			return nil, refuseRepeat("this entry", candidates)
+		}
+	}
+	return new(withoutCandidates(a)), nil
+}
+
+// withoutCandidates marks an act as checked, so that a running node does not check it again.
+func withoutCandidates(a books.BookAct) books.BookAct {
+	if a.Post != nil {
+		a.Post = new(*a.Post)
+		a.Post.SameAs = model.None
+	}
+	if a.Correct != nil {
+		a.Correct = new(*a.Correct)
+		a.Correct.SameAs = model.None
+	}
+	a.Batch = slices.Clone(a.Batch)
+	for i := range a.Batch {
+		a.Batch[i] = withoutCandidates(a.Batch[i])
+	}
+	return a
+}
+
+// typedItems returns the transactions of an act that need the check.
+func (t *Treasury) typedItems(
+	ctx context.Context, a *books.BookAct, plan *books.BookActed, entries []bookvault.ActEntry,
+) (items []typedItem, err error) {
+	names := map[int]string{}
+	for i := range entries {
+		if entries[i].As != bookvault.AsPaper {
+			names[entries[i].Item] = entries[i].Person.Name
+		}
+	}
+	nameOf := func(item int, n *books.NewTransaction) string {
+		if public := cmp.Or(n.Recipient, n.Donor); !books.IsPrivateID(public) {
+			return public
+		}
+		return names[item]
+	}
+
+	switch {
+	case a.Post != nil:
+		return []typedItem{{post: a.Post, changes: plan.Balances, name: nameOf(0, a.Post)}}, nil
+	case a.Correct != nil:
+		return t.amendedItem(ctx, a, plan)
+	}
+	for i, one := range a.Batch {
+		if needsCheck(&one) && one.Post != nil && plan.Batch[i].Put == nil {
+			items = append(items, typedItem{post: one.Post, changes: plan.Batch[i].Balances, name: nameOf(i, one.Post), number: i + 1})
+		}
+	}
+	return items, nil
+}
+
+// amendedItem returns the entry that a correction would book. There is none while it needs an approval.
+func (t *Treasury) amendedItem(ctx context.Context, a *books.BookAct, plan *books.BookActed) ([]typedItem, error) {
+	at := slices.IndexFunc(plan.Batch, func(one books.BatchedAct) bool { return one.Ref == plan.Ref })
+	if at < 0 || plan.Action != book.ActionPost {
+		return nil, nil
+	}
+	found, err := t.Revealer().Search(ctx, books.EntriesQuestion{BookQuestion: books.BookQuestion{Book: a.Book}, Ref: a.Correct.Ref}, nil)
+	if err != nil {
+		return nil, fmt.Errorf("reading entry %s: %w", a.Correct.Ref, err)
+	}
+	was := &found.Entries[0]
+	if was.Type == book.Opening {
+		return nil, nil
+	}
+	post := &books.NewTransaction{Type: string(book.Correction), Date: cmp.Or(a.Correct.Date, was.Day().String()), SameAs: a.Correct.SameAs}
+	return []typedItem{{post: post, changes: plan.Batch[at].Balances, name: was.Who}}, nil
+}
+
+// newTypedCheck describes the items as the bank would list them, and reads the lines that they may repeat.
+func (t *Treasury) newTypedCheck(ctx context.Context, name books.BookName, items []typedItem) (*typedCheck, error) {
+	q := books.BookQuestion{Book: name.ID.String()}
+	b, err := t.Books.Balance(ctx, q, nil)
+	if err != nil {
+		return nil, err
+	}
+	debts, err := t.debtsByAsset(ctx, b)
+	if err != nil {
+		return nil, err
+	}
+
+	filter := new(books.ImportedFilter)
+	for i := range items {
+		items[i].describe(b, debts)
+		for _, e := range items[i].entries {
+			filter.Units = append(filter.Units, e.Size())
+			if since := e.Date.AddDays(-model.DaysBefore); e.Account == "" && e.Subject() != "" {
+				filter.Since = min(cmp.Or(filter.Since, since), since)
+			}
+		}
+	}
+	slices.Sort(filter.Units)
+	filter.Units = slices.Compact(filter.Units)
+
+	c := &typedCheck{items: items, booked: map[string]*books.BookTransaction{}}
+	c.bookIndex, err = t.indexWith(q, b, nil, func(add func(*books.BookTransaction)) error {
+		return t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q, Imported: filter}, nil, func(one *books.BookTransaction) error {
+			c.booked[one.Ref] = one
+			add(one)
+			return nil
+		})
+	})
+	return c, err
+}
+
+// debtsByAsset returns a book's open bills, invoices and loans.
+func (t *Treasury) debtsByAsset(ctx context.Context, b *books.BookBalance) (map[book.Asset]*model.DebtIndex, error) {
+	isDebtAccount := func(a books.BookAccount) bool { return a.Class == book.Liability || a.Class == book.Receivable }
+	if !slices.ContainsFunc(b.Accounts, isDebtAccount) {
+		return nil, nil
+	}
+	open, _, err := t.Revealer().OpenItems(ctx, b, nil)
+	if err != nil {
+		return nil, err
+	}
+
+	lines := map[book.Asset][]books.ReportLine{}
+	for _, o := range open {
+		if o.Units > 0 && isDebtAccount(accountOf(b, o.Of, o.Asset)) {
+			lines[o.Asset] = append(lines[o.Asset], o)
+		}
+	}
+	all := map[book.Asset]*model.DebtIndex{}
+	for asset := range lines {
+		all[asset] = model.NewDebtIndex(lines[asset], nil)
+	}
+	return all, nil
+}
+
+func accountOf(b *books.BookBalance, label string, asset book.Asset) (found books.BookAccount) {
+	for _, a := range b.Accounts {
+		if a.Label == label && a.Asset == asset && (found.Label == "" || found.Retired) {
+			found = a
+		}
+	}
+	return found
+}
+
+// describe fills in the item's entries: one for each bank account, cash box or card that it changes, or else
+// one for the payment of the bill or the invoice that it records.
+func (item *typedItem) describe(b *books.BookBalance, debts map[book.Asset]*model.DebtIndex) {
+	day, err := book.ParseDate(item.post.Date)
+	if err != nil { // The book has accepted the date, so it is empty.
+		day = book.DateOf(time.Now())
+	}
+	entry := func(key model.AccountKey, units int64) model.TypedEntry {
+		l := model.LineNaming(item.name)
+		l.Date = day
+		l.Units = units
+		return model.TypedEntry{Line: l, Asset: key.Asset, Account: key.Label, Debts: new(model.DebtIndex)}
+	}
+
+	var own []model.AccountKey
+	var bills []model.TypedEntry
+	moved := map[model.AccountKey]int64{}
+	isNewMoney := item.isPlain()
+	for _, change := range item.changes {
+		a := accountOf(b, change.Account, change.Asset)
+		key, units := model.AccountKey{Label: a.Label, Asset: a.Asset}, change.Units*books.SignOf(a.Class)
+		isNewMoney = isNewMoney && !a.Class.Owed()
+		switch {
+		case model.IsOwn(&a):
+			if _, known := moved[key]; !known {
+				own = append(own, key)
+			}
+			moved[key] += units
+		case a.Class.Owed() && change.Units > 0:
+			bills = append(bills, entry(model.AccountKey{Asset: a.Asset}, units))
+		}
+	}
+
+	for _, key := range own {
+		if moved[key] != 0 {
+			item.entries = append(item.entries, entry(key, moved[key]))
+		}
+	}
+	switch {
+	case len(own) == 0 && len(bills) == 1 && item.post.Type != string(book.Correction):
+		item.entries = bills
+	case len(item.entries) == 1 && isNewMoney && debts[own[0].Asset] != nil:
+		item.entries[0].Debts = debts[own[0].Asset]
+	}
+}
+
+// isPlain reports whether the item is a single gift, income or payment that nothing else in the book fixes.
+func (item *typedItem) isPlain() bool {
+	n := item.post
+	hasType := n.Type == string(book.Payment) || n.Type == string(book.Donation)
+	return hasType && len(n.Parts) == 0 && n.Template+n.Proposal+n.Promise+n.Source == ""
+}

@@ -1,0 +1,199 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury/model"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+)
+
+// withNamedDebt turns a typed gift, income or payment into the payment of the debt that its SameAs names.
+// It leaves any other act alone.
+func (t *Treasury) withNamedDebt(ctx context.Context, a books.BookAct) (books.BookAct, error) {
+	if a.Post == nil || a.Post.SameAs == "" || !needsCheck(&a) || !(&typedItem{post: a.Post}).isPlain() {
+		return a, nil
+	}
+	b, err := t.Books.Balance(ctx, books.BookQuestion{Book: a.Book}, nil)
+	if err != nil {
+		return a, err
+	}
+	debts, err := t.debtsByAsset(ctx, b)
+	if err != nil {
+		return a, fmt.Errorf("reading the open debts: %w", err)
+	}
+
+	n := *a.Post
+	isIncome := n.Type == string(book.Donation)
+	isNamed := func(o *model.Debt) bool { return o.Ref == n.SameAs && o.Incoming == isIncome }
+	hasDebt := func(x *model.DebtIndex) bool { return slices.ContainsFunc(x.All, isNamed) }
+	if !slices.ContainsFunc(slices.Collect(maps.Values(debts)), hasDebt) {
+		return a, nil
+	}
+
+	// The debt has the fund, the category and the other account.
+	n.Settles, n.SameAs = n.SameAs, model.None
+	n.Type = ""
+	n.Fund = ""
+	n.Category = ""
+	if isIncome {
+		n.Debt = books.DebtCollect
+		n.From = ""
+		n.Earned = false
+		n.Recipient = cmp.Or(n.Recipient, n.Donor)
+		n.Donor = ""
+	} else {
+		n.Debt = books.DebtRepay
+		n.To = ""
+	}
+	a.Post = &n
+	return a, nil
+}
+
+// pick is [Treasury.checkTyped] for an item that names booked lines. Their entries settle a bill or an
+// invoice. Any other typed entry is dropped.
+func (c *typedCheck) pick(
+	ctx context.Context, a books.BookAct, plan *books.BookActed, item *typedItem, candidates []model.Candidate,
+) (*books.BookAct, error) {
+	if item.number > 0 {
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "write it by itself",
+			"record %d of the batch names what it is the same as, but a batch can only say none", item.number)
+	}
+
+	var picked []*books.BookTransaction
+	for ref := range strings.SplitSeq(item.post.SameAs, ",") {
+		ref = strings.TrimSpace(ref)
+		isNamed := func(one model.Candidate) bool { return one.Ref == ref && one.Kind == model.MayBeBooked }
+		if !slices.ContainsFunc(candidates, isNamed) {
+			return nil, problem.Refuse(problem.ClassNotFound, "no-such-transaction", "leave it out to see the candidates",
+				"%q is neither an imported entry that this can repeat, nor a debt that it can pay", record.Shorten(ref))
+		}
+		picked = append(picked, c.booked[ref])
+	}
+
+	switch {
+	case a.Correct != nil:
+		a.Correct = &books.NewCorrection{Ref: a.Correct.Ref, Reason: a.Correct.Reason, Cancel: true}
+		return &a, nil
+	case item.entries[0].Account != "":
+		return nil, nil
+	}
+	return c.settledBill(ctx, withoutCandidates(a), plan.Ref, picked)
+}
+
+// settledBill returns one batch that records a bill or an invoice, and corrects some payments to settle it.
+//
+// The book cannot correct a card's purchase in that way, nor a large payment without a new approval. Those
+// stay as they are, and a credit note takes their amounts off the bill, so that the spending counts once.
+func (c *typedCheck) settledBill(ctx context.Context, a books.BookAct, ref string, payments []*books.BookTransaction) (*books.BookAct, error) {
+	a.Post.Ref = ref
+	bill := books.BookAct{Header: a.Header, Post: a.Post}
+	corrected := books.BookAct{Book: a.Book, DryRun: true, Batch: []books.BookAct{bill}}
+	credited := books.BookAct{Book: a.Book, DryRun: true, Batch: []books.BookAct{bill}}
+	for _, payment := range payments {
+		corrected.Batch = append(corrected.Batch, c.settlement(payment, ref)...)
+		credited.Batch = append(credited.Batch, books.BookAct{Post: c.creditNote(payment, ref)})
+	}
+
+	refused := c.firstRefusal(ctx, corrected)
+	batch := &corrected
+	if refused != nil && payments[0].Type == book.Payment && c.firstRefusal(ctx, credited) == nil {
+		batch, refused = &credited, nil
+	}
+	batch.DryRun = a.DryRun
+	return batch, refused
+}
+
+// firstRefusal simulates a batch, and returns why it cannot be written, or nil.
+func (c *typedCheck) firstRefusal(ctx context.Context, batch books.BookAct) error {
+	tried, err := c.Books.Act(ctx, batch, nil)
+	if err != nil {
+		return err
+	}
+	for _, one := range tried.Batch {
+		if one.Refused != nil {
+			return one.Refused
+		}
+	}
+	return nil
+}
+
+// settlement returns the records that replace a gift or a payment with the payment of a debt.
+func (c *typedCheck) settlement(of *books.BookTransaction, debt string) []books.BookAct {
+	e := c.entryOf(of)
+	day := books.CorrectionDate(of.Date, c.Balance.Closed, c.Balance.YearStart).String()
+	paid := &books.NewTransaction{
+		Ref:       books.NextVersion(of.Ref),
+		Date:      day,
+		Units:     of.Moves[0].Units,
+		Settles:   debt,
+		Recipient: e.Party(),
+		Commits:   of.Commits,
+	}
+	if of.Type == book.Payment {
+		paid.Debt = books.DebtRepay
+		paid.From = of.Moves[0].From
+	} else {
+		paid.Debt = books.DebtCollect
+		paid.To = of.Moves[0].To
+	}
+	return []books.BookAct{
+		{Post: &books.NewTransaction{Type: string(book.Correction), Ref: of.Ref + "/corrected", Target: of.Ref, Date: day}},
+		{Post: paid},
+		{Allocate: &books.NewAllocation{Ref: paid.Ref, Debts: []string{debt}}},
+	}
+}
+
+// entryOf returns the entry of a gift or a payment in its bank account, cash box or card.
+func (c *typedCheck) entryOf(t *books.BookTransaction) *model.Entry {
+	m := t.Moves[0]
+	label := m.To
+	if t.Type == book.Payment {
+		label = m.From
+	}
+	return c.ByLabel[model.AccountKey{Label: label, Asset: m.Asset}].ByKey[model.EntryKey(t)]
+}
+
+func (c *typedCheck) creditNote(payment *books.BookTransaction, bill string) *books.NewTransaction {
+	return &books.NewTransaction{
+		Type:    string(book.Refund),
+		Date:    books.CorrectionDate(payment.Date, c.Balance.Closed, c.Balance.YearStart).String(),
+		Units:   payment.Moves[0].Units,
+		Target:  bill,
+		Purpose: "paid by entry " + payment.Ref,
+		SameAs:  model.None,
+	}
+}
+
+// dropped returns the result of a typed entry that is not written, because it is a booked line.
+func dropped(a *books.BookAct, plan *books.BookActed) *books.BookActed {
+	return &books.BookActed{
+		DryRun:   a.DryRun,
+		Book:     plan.Book,
+		Action:   plan.Action,
+		Ref:      a.Post.SameAs,
+		What:     "nothing is written, because the book has this money as entry " + a.Post.SameAs,
+		Balances: []books.BalanceChange{},
+		Warnings: []string{},
+		MustCite: []records.Place{},
+	}
+}
+
+// settled describes the batch of [typedCheck.settledBill] as the result of its bill.
+func settled(a *books.BookAct, plan, batch *books.BookActed) *books.BookActed {
+	done := *plan
+	done.DryRun = a.DryRun
+	done.ID = batch.Batch[0].ID
+	done.Put = batch.Batch[0].Put
+	done.What += ", settled by entry " + a.Post.SameAs
+	done.Balances = books.NetChanges(batch.Batch)
+	return &done
+}
