@@ -1,7 +1,6 @@
 package treasury_test
 
 import (
-	"slices"
 	"testing"
 
 	"pyvnode/node/apps/books"
@@ -28,16 +27,8 @@ func TestInterruptedSplitByBalancesIsFinished(t *testing.T) {
 	y.importOnly("Stripe", statementHeadings+"2025-04-01,Hope Trust,sent,-100.00\n")
 	plan := y.plan().edit("sent", "what=transfer", "account=Bank", "fund=all")
 
-	// Parts are written in reverse, so an interruption leaves only the last ones in the book.
-	funds, err := y.Books.Balance(t.Context(), relief, nil)
-	nodetest.Must(t, err)
+	// The smallest share is written first, so an interruption leaves only that one in the book.
 	last := books.NewTransaction{Type: "transfer", From: "Stripe", To: "Bank", Fund: "Roof", Amount: "40", Date: "2025-04-01"}
-	isFund := func(label string) func(books.BookFund) bool {
-		return func(f books.BookFund) bool { return f.Label == label }
-	}
-	if slices.IndexFunc(funds.Funds, isFund("Roof")) < slices.IndexFunc(funds.Funds, isFund("General")) {
-		last.Fund, last.Amount = "General", "60"
-	}
 	last.Ref = y.inbox().Groups[0].Lines[0].BankRef + "+2"
 	y.post(last)
 
