@@ -134,7 +134,7 @@ func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []boo
 		return nil, err
 	}
 	if a.Post != nil && checked.Batch != nil {
-		done = settled(&a, plan, done)
+		done = describePick(&a, checked, plan, done)
 	}
 	done.Warnings = append(done.Warnings, r.warnings...)
 	return done, nil

@@ -68,10 +68,11 @@ func needsCheck(a *books.BookAct) bool {
 
 // typedItem is one transaction of a typed act, with the result of its dry run.
 type typedItem struct {
-	post    *books.NewTransaction
-	changes []books.BalanceChange
-	name    string
-	number  int // its position in a batch, from 1; otherwise 0
+	post      *books.NewTransaction
+	changes   []books.BalanceChange
+	name      string
+	hasPapers bool // It commits to private documents.
+	number    int  // its position in a batch, from 1; otherwise 0
 
 	entries []model.TypedEntry
 }
@@ -156,7 +157,8 @@ func (t *Treasury) typedItems(
 
 	switch {
 	case a.Post != nil:
-		return []typedItem{{post: a.Post, changes: plan.Balances, name: nameOf(0, a.Post)}}, nil
+		hasPapers := slices.ContainsFunc(entries, func(e bookvault.ActEntry) bool { return e.As == bookvault.AsPaper })
+		return []typedItem{{post: a.Post, changes: plan.Balances, name: nameOf(0, a.Post), hasPapers: hasPapers}}, nil
 	case a.Correct != nil:
 		return t.amendedItem(ctx, a, plan)
 	}
@@ -198,11 +200,23 @@ func (t *Treasury) newTypedCheck(ctx context.Context, name books.BookName, items
 		return nil, err
 	}
 
+	newest, err := t.newestTyped(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+
 	filter := new(books.ImportedFilter)
 	for i := range items {
-		items[i].describe(b, debts)
-		for _, e := range items[i].entries {
+		item := &items[i]
+		item.describe(b, debts)
+		if item.number == 0 && item.isPlain() && len(item.entries) == 1 {
+			item.entries[0].Sums = sumsWith(&item.entries[0], newest)
+		}
+		for _, e := range item.entries {
 			filter.Units = append(filter.Units, e.Size())
+			for total := range e.Sums {
+				filter.Units = append(filter.Units, max(total, -total))
+			}
 			if since := e.Date.AddDays(-model.DaysBefore); e.Account == "" && e.Subject() != "" {
 				filter.Since = min(cmp.Or(filter.Since, since), since)
 			}

@@ -1,10 +1,14 @@
 package treasury_test
 
 import (
+	"crypto/rand"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
+	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/model"
@@ -118,5 +122,85 @@ func TestLockedVaultComparesAmounts(t *testing.T) {
 		post.Date, post.Amount, post.Fund = "2025-03-09", "45", "General"
 		_, err := y.Write(t.Context(), books.BookAct{Book: "Relief", Post: &post}, nil)
 		treasurytest.ExpectRefusal(t, err, line)
+	}
+}
+
+func TestPickedLineTakesWhatWasTyped(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		line  string
+		typed books.NewTransaction
+		want  map[string]int64
+	}{
+		"a bill's payment": {"-100", books.NewTransaction{Debt: books.DebtRepay, Settles: "W", From: "Bank"}, map[string]int64{"Aid": 430, "Bills": 330}},
+		"a transfer":       {"100", books.NewTransaction{Type: "transfer", From: "Stripe", To: "Bank", Fund: "General"}, map[string]int64{"Stripe": -100, "Gifts": 0}},
+		"a loan":           {"100", books.NewTransaction{Debt: books.DebtBorrow, From: "Bills", To: "Bank", Fund: "General"}, map[string]int64{"Bills": 530, "Gifts": 0}},
+		"another fund":     {"100", books.NewTransaction{Type: "donation", From: "Gifts", To: "Bank", Fund: "Roof"}, map[string]int64{"Gifts Roof": 100, "Gifts General": 0}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtor(t)
+			statement := statementHeadings + "2025-03-10,Elm Hall,FPI," + c.line + "\n"
+			line := y.importAnswered("Bank", statement).Lines[0].Ref
+			c.want["Bank"] = y.totals()["Bank"] / 100
+
+			c.typed.Date, c.typed.Amount, c.typed.SameAs = "2025-03-09", "100", line
+			header, err := record.NewHeader(time.Now(), rand.Reader)
+			nodetest.Must(t, err)
+			act := books.BookAct{Book: "Relief", Post: &c.typed, Header: &header}
+			for range 2 { // A second click changes nothing.
+				_, err := y.Write(t.Context(), act, nil)
+				nodetest.Must(t, err)
+				y.expectTotals(c.want)
+			}
+
+			y.importOnly("Bank", statement)
+			y.expectTotals(c.want)
+			if n := y.inbox().Waiting; n != 0 {
+				t.Errorf("%d lines wait", n)
+			}
+		})
+	}
+}
+
+func TestPickedLineGetsTheTypedName(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	line := y.importAnswered("Bank", statementHeadings+"2025-03-10,J SMITH,wages,-45\n").Lines[0].Ref
+	y.typeWith("Caretaker", books.NewTransaction{Type: "payment", Date: "2025-03-10", Amount: "45", From: "Bank", SameAs: line})
+
+	found, err := y.Revealer().Search(t.Context(), books.EntriesQuestion{BookQuestion: relief, Ref: books.NextVersion(line)}, nil)
+	nodetest.Must(t, err)
+	if who := found.Entries[0].Who; who != "Caretaker" {
+		t.Errorf("the payee is %q", who)
+	}
+	y.expectTotals(map[string]int64{"Bank": 4955})
+}
+
+func TestAmendedEntryIsNotCancelledForADifferentLine(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	line := y.importAnswered("Bank", statementHeadings+"2025-03-10,Elm Hall,rent,-45\n").Lines[0].Ref
+	y.enter("typo", "2025-03-09", "-54", "Roof")
+
+	_, err := y.Write(t.Context(), books.BookAct{Book: "Relief", Correct: &books.NewCorrection{Ref: "typo", Amount: "45", SameAs: line}}, nil)
+	treasurytest.ExpectRefusal(t, err, "other accounts or funds")
+}
+
+func TestTypedEntriesMayAddUpToALine(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	line := y.importAnswered("Bank", statementHeadings+"2025-03-10,,BACS batch,-75\n").Lines[0].Ref
+	y.enter("first", "2025-03-10", "-51", "General")
+	second := books.NewTransaction{Type: "payment", Ref: "second", Date: "2025-03-10", Amount: "24", From: "Bank"}
+	if got := y.typeWith("Bob", second); !slices.Equal(got, []string{line}) {
+		t.Fatalf("the candidates are %q", got)
+	}
+
+	second.SameAs = line
+	y.typeWith("Bob", second)
+	y.expectTotals(map[string]int64{"Bank": 4925})
+	if plan := y.plan().String(); !strings.Contains(plan, "first, second (entries") {
+		t.Errorf("the line is not offered its parts:\n%s", plan)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/model"
@@ -59,7 +60,7 @@ func (t *Treasury) withNamedDebt(ctx context.Context, a books.BookAct) (books.Bo
 }
 
 // pick is [Treasury.checkTyped] for an item that names booked lines. Their entries settle a bill or an
-// invoice. Any other typed entry is dropped.
+// invoice. Any other typed entry names one line.
 func (c *typedCheck) pick(
 	ctx context.Context, a books.BookAct, plan *books.BookActed, item *typedItem, candidates []model.Candidate,
 ) (*books.BookAct, error) {
@@ -69,24 +70,26 @@ func (c *typedCheck) pick(
 	}
 
 	var picked []*books.BookTransaction
+	var line *model.Entry
 	for ref := range strings.SplitSeq(item.post.SameAs, ",") {
 		ref = strings.TrimSpace(ref)
 		isNamed := func(one model.Candidate) bool { return one.Ref == ref && one.Kind == model.MayBeBooked }
-		if !slices.ContainsFunc(candidates, isNamed) {
+		at := slices.IndexFunc(candidates, isNamed)
+		if at < 0 {
 			return nil, problem.Refuse(problem.ClassNotFound, "no-such-transaction", "leave it out to see the candidates",
 				"%q is neither an imported entry that this can repeat, nor a debt that it can pay", record.Shorten(ref))
 		}
 		picked = append(picked, c.booked[ref])
+		line = candidates[at].Entry
 	}
 
 	switch {
-	case a.Correct != nil:
-		a.Correct = &books.NewCorrection{Ref: a.Correct.Ref, Reason: a.Correct.Reason, Cancel: true}
-		return &a, nil
-	case item.entries[0].Account != "":
-		return nil, nil
+	case item.entries[0].Account == "":
+		return c.settledBill(ctx, withoutCandidates(a), plan.Ref, picked)
+	case len(picked) > 1:
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "name one of them", "only a bill or an invoice can name several lines")
 	}
-	return c.settledBill(ctx, withoutCandidates(a), plan.Ref, picked)
+	return c.pickLine(ctx, a, item, line)
 }
 
 // settledBill returns one batch that records a bill or an invoice, and corrects some payments to settle it.
@@ -96,8 +99,8 @@ func (c *typedCheck) pick(
 func (c *typedCheck) settledBill(ctx context.Context, a books.BookAct, ref string, payments []*books.BookTransaction) (*books.BookAct, error) {
 	a.Post.Ref = ref
 	bill := books.BookAct{Header: a.Header, Post: a.Post}
-	corrected := books.BookAct{Book: a.Book, DryRun: true, Batch: []books.BookAct{bill}}
-	credited := books.BookAct{Book: a.Book, DryRun: true, Batch: []books.BookAct{bill}}
+	corrected := books.BookAct{Book: a.Book, Batch: []books.BookAct{bill}}
+	credited := books.BookAct{Book: a.Book, Batch: []books.BookAct{bill}}
 	for _, payment := range payments {
 		corrected.Batch = append(corrected.Batch, c.settlement(payment, ref)...)
 		credited.Batch = append(credited.Batch, books.BookAct{Post: c.creditNote(payment, ref)})
@@ -114,6 +117,7 @@ func (c *typedCheck) settledBill(ctx context.Context, a books.BookAct, ref strin
 
 // firstRefusal simulates a batch, and returns why it cannot be written, or nil.
 func (c *typedCheck) firstRefusal(ctx context.Context, batch books.BookAct) error {
+	batch.DryRun = true
 	tried, err := c.Books.Act(ctx, batch, nil)
 	if err != nil {
 		return err
@@ -187,13 +191,24 @@ func dropped(a *books.BookAct, plan *books.BookActed) *books.BookActed {
 	}
 }
 
-// settled describes the batch of [typedCheck.settledBill] as the result of its bill.
-func settled(a *books.BookAct, plan, batch *books.BookActed) *books.BookActed {
+// describePick describes the batch that [typedCheck.pick] has made of a typed act, as the result of that act.
+func describePick(a, batch *books.BookAct, plan, result *books.BookActed) *books.BookActed {
+	isTyped := func(one books.BookAct) bool { return one.Post.Type != string(book.Correction) }
+	typed := result.Batch[slices.IndexFunc(batch.Batch, isTyped)]
+
 	done := *plan
 	done.DryRun = a.DryRun
-	done.ID = batch.Batch[0].ID
-	done.Put = batch.Batch[0].Put
-	done.What += ", settled by entry " + a.Post.SameAs
-	done.Balances = books.NetChanges(batch.Batch)
+	done.ID = typed.ID
+	done.Ref = typed.Ref
+	done.Put = typed.Put
+	done.Balances = books.NetChanges(result.Batch)
+	switch returnsLine := func(one books.BatchedAct) bool { return strings.HasSuffix(one.Ref, books.ReturnsLine) }; {
+	case slices.ContainsFunc(result.Batch, returnsLine):
+		done.What += "; entry " + a.Post.SameAs + " is cancelled, and its line waits to be matched with its parts"
+	case report.IsImported(typed.Ref):
+		done.What = "entry " + a.Post.SameAs + " is replaced by " + typed.Ref + ", which says what you typed"
+	default:
+		done.What += ", settled by entry " + a.Post.SameAs
+	}
 	return &done
 }

@@ -1,7 +1,9 @@
 package model
 
 import (
+	"maps"
 	"slices"
+	"strings"
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/bank"
@@ -62,6 +64,8 @@ type TypedEntry struct {
 	Account string
 	// Debts holds the debts that the entry may settle. It is empty unless the entry is new money.
 	Debts *DebtIndex
+	// Sums maps the totals that the entry makes with other typed entries to the references of those.
+	Sums map[int64][]string
 }
 
 // CandidatesOf is like [View.Candidates], for a typed entry. It lists the booked lines that the entry may
@@ -76,6 +80,7 @@ func (ix *Index) CandidatesOf(t TypedEntry) []Candidate {
 			continue
 		}
 		s.addBooked(a.ByAmount[t.Units], counts)
+		s.addSums(a, t.Sums)
 		if isBill && t.Subject() != "" {
 			s.addPartPayments(a, counts)
 		}
@@ -87,6 +92,18 @@ func (ix *Index) CandidatesOf(t TypedEntry) []Candidate {
 		return c.Kind == MayBeDebt && c.Who != "" && t.Subject() != "" && !t.MayName(c.Who)
 	})
 	return s.sorted()
+}
+
+// addSums lists an account's recent lines that the entry may be a part of.
+func (s *search) addSums(a *Account, sums map[int64][]string) {
+	for _, total := range slices.Sorted(maps.Keys(sums)) {
+		for _, e := range a.ByAmount[total] {
+			if DerivedRef.MatchString(e.Key) && e.IsNewMoney() && s.isRecent(e) {
+				s.addEntry(MayBeBooked, e)
+				s.found[len(s.found)-1].About = "this together with " + strings.Join(sums[total], ", ")
+			}
+		}
+	}
 }
 
 // addPartPayments lists an account's recent entries that have a bill's name, and a smaller amount.
