@@ -27,6 +27,9 @@ var detailColumns = []Column{Account, ID, Related, Name, Fund, Category, Note}
 
 func isDetail(c Column) bool { return slices.Contains(detailColumns, c) }
 
+// campaignColumn lists the headings in details.txt that stand in for [Fund] in a row that names no fund.
+const campaignColumn Column = "campaign"
+
 //go:embed details.txt
 var detailsText string
 
@@ -47,6 +50,9 @@ func (r *parser) findDetails() {
 			continue
 		case c == "":
 			r.details[i] = knownDetails()[key(heading)]
+		}
+		if r.details[i] == campaignColumn {
+			r.details[i] = Fund
 		}
 		for _, c := range detailColumns {
 			if containsKey(p.Columns[c], heading) {
@@ -87,6 +93,7 @@ func (r *parser) useNearProfile() {
 // describe fills the details of a row's main line.
 func (r *parser) describe(l *Line, of *row) {
 	var notes, related []string
+	var campaign string
 	dates := l.Dates[:0]
 	for i, c := range r.columns {
 		mayHoldDetail := r.details[i] != "" || c == "" || c == Type || c == Who
@@ -99,7 +106,11 @@ func (r *parser) describe(l *Line, of *row) {
 		case Related:
 			related = append(related, strings.ReplaceAll(cell, " ", ""))
 		case Fund:
-			l.Fund = joined(l.Fund, cell)
+			if knownDetails()[key(r.headings[i])] == campaignColumn {
+				campaign = joined(campaign, cell)
+			} else {
+				l.Fund = joined(l.Fund, cell)
+			}
 		case Category:
 			l.Category = cmp.Or(l.Category, cell)
 		case Name:
@@ -116,6 +127,11 @@ func (r *parser) describe(l *Line, of *row) {
 				notes = append(notes, cell)
 			}
 		}
+	}
+	if l.Fund == "" {
+		l.Fund = campaign
+	} else if campaign != "" {
+		notes = append(notes, campaign)
 	}
 	l.Type, l.Related = shorten(r.value(of, r.typeColumn)), shorten(strings.Join(slices.Compact(related), " "))
 	l.Note = shorten(joined(append(notes, of.continued)...))

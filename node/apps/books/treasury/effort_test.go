@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/model"
 )
@@ -88,13 +89,39 @@ func TestStripeGiftsTakeAnAnswerForEachCampaign(t *testing.T) {
 
 func TestChequeCannotBeRemembered(t *testing.T) {
 	t.Parallel()
-	y := newDebtor(t)
-	y.importOnly("Bank", textHeadings+"2025-04-01,CHEQUE 101,-7\n")
-	y.expectWaiting(y.plan().edit("CHEQUE", "what=payment", "remember=yes"), "cannot be remembered")
-	y.answerLine("CHEQUE", model.AsPayment)
+	for _, text := range []string{"CHEQUE", "Cheque presented", "Scheck Nr."} {
+		y := newDebtor(t)
+		y.importOnly("Bank", textHeadings+"2025-04-01,"+text+" 101,-7\n")
+		y.expectWaiting(y.plan().edit(text, "what=payment", "remember=yes"), "cannot be remembered")
+		y.answerLine(text, model.AsPayment)
 
-	y.importOnly("Bank", textHeadings+"2025-05-01,CHEQUE 102,-7\n")
-	y.expectInbox("1")
+		y.importOnly("Bank", textHeadings+"2025-05-01,"+text+" 102,-7\n")
+		y.expectInbox("1")
+	}
+}
+
+func TestRememberedPaymentOfABillWaitsForTheNextBill(t *testing.T) {
+	t.Parallel()
+	y := newDebtCharity(t)
+	y.withPayee("Cleanco", books.NewTransaction{Debt: books.DebtBill, Ref: "B1", Date: "2025-03-01", Amount: "200"})
+	y.importOnly("Bank", statementHeadings+"2025-03-03,Cleanco,INV 12,-200\n")
+	y.answer("Cleanco", model.Answer{Settles: "B1", Remember: model.RememberPayee})
+
+	y.importOnly("Bank", statementHeadings+"2025-04-03,Cleanco,INV 13,-200\n")
+	y.expectTotals(map[string]int64{"Bills": 0, "Bank": -200})
+}
+
+func TestUnknownCampaignStopsARule(t *testing.T) {
+	t.Parallel()
+	for _, heading := range []string{"Campaign", "campaign (metadata)"} {
+		y := newDebtor(t)
+		headings := "Date,Name,Description,Amount,Fund," + heading + "\n"
+		y.importOnly("Bank", headings+"2025-03-01,Ann,Donation,11,,General\n")
+		y.answer("Ann", model.Answer{What: model.AsGift, Remember: model.RememberText})
+
+		y.importOnly("Bank", headings+"2025-04-01,Bob,Donation,500,,Spire appeal\n2025-04-02,Cy,Donation,7,Roof,Spring\n")
+		y.expectTotals(map[string]int64{"Gifts General": 11, "Gifts Roof": 7})
+	}
 }
 
 func TestSuggestionNeedsEarlierLinesThatAgree(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/model"
@@ -121,13 +122,19 @@ func (c *Classifier) completeDebt(l *model.Line, d *Decision, part *model.Answer
 		return !o.IsOpenFor(l) || o.Guessed || o.IsCredit || !strings.EqualFold(o.Account, c.Label(part.Account))
 	})
 	switch {
-	case part.Account != "" && len(open) == 0:
+	case part.Account != "" && len(open) == 0 && (d.By == model.ByPerson || c.opensDebt(l, part.Account)):
 	case len(open) == 1 && open[0].Who == "" && !d.IsSplit():
 		*part = open[0].Answer(part.Who)
 		c.Debts.Reduce(open[0], l.Size())
 	default:
 		d.Ask("name the debt that it settles. For a new loan or a deposit, name the account, and settle none")
 	}
+}
+
+// opensDebt reports whether a line adds to the debts in an account, as a new loan or a deposit does.
+func (c *Classifier) opensDebt(l *model.Line, account string) bool {
+	a := c.ByLabel[model.AccountKey{Label: c.Label(account), Asset: c.Account.Asset}]
+	return a == nil || (a.Class == book.Receivable) == (l.Units < 0) // The book explains an unknown account.
 }
 
 // inCurrency returns the income account to use in the statement's currency. If label names one in

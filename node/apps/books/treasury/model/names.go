@@ -86,9 +86,13 @@ var chequeWords = []banktext.Phrase{" cheque ", " cheques ", " check ", " chq ",
 // IsRecognisable reports whether a line can be told from others without its numbers and months. A cheque
 // cannot, and neither can "TRANSFER TO 12345678".
 func (l *Line) IsRecognisable() bool {
-	if l.Party() != "" || banktext.NamingWords(l.Text) != nil {
-		return true
-	}
 	hasNumber := strings.ContainsFunc(l.Text, unicode.IsDigit)
-	return !l.Said.Empty() && !hasNumber && !slices.ContainsFunc(chequeWords, l.Said.Has)
+	isCheque := slices.ContainsFunc(chequeWords, l.Said.Has)
+	switch {
+	case l.Party() != "":
+		return true
+	case isCheque && hasNumber: // Its other words are the bank's, such as "presented".
+		return false
+	}
+	return banktext.NamingWords(l.Text) != nil || (!l.Said.Empty() && !hasNumber && !isCheque)
 }
