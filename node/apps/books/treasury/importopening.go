@@ -34,7 +34,13 @@ func (w *writer) pendingMovements(classified bool) (all []books.PendingMovement)
 				add(e.Fund, e.Cleared, -e.Units)
 				add(e.Fund, l.Date, e.Units)
 			}
-		case mayBeEntry(&w.out.Lines[l.At]): // It probably adds no money either.
+		case mayBeEntry(&w.out.Lines[l.At]):
+			// It probably adds no money either. The opening balance is settled again after its answer.
+			if e := offeredEntry(&w.out.Lines[l.At]); e != nil {
+				e.Offered = true
+				add(e.Fund, e.Cleared, -e.Units)
+				add(e.Fund, l.Date, e.Units)
+			}
 		case w.out.Lines[l.At].State != model.LineSkipped:
 			answer := w.out.Lines[l.At].Answer
 			amounts, why := w.PartUnits(l, answer)
@@ -62,6 +68,16 @@ func mayBeEntry(l *model.ImportedLine) bool {
 	return l.State == model.LineWrong && slices.ContainsFunc(l.Candidates, func(c model.Candidate) bool {
 		return c.Stops && (c.Kind == model.MayBeEntry || c.Kind == model.MayBeBatch)
 	})
+}
+
+// offeredEntry returns the closest entry that a waiting line may be, and no earlier line. It may return nil.
+func offeredEntry(l *model.ImportedLine) *model.Entry {
+	for _, c := range l.Candidates {
+		if c.Stops && c.Kind == model.MayBeEntry && !c.Entry.Offered {
+			return c.Entry
+		}
+	}
+	return nil
 }
 
 // proposeOpening finds the change to the opening balance that the file calls for.

@@ -158,7 +158,7 @@ func (ix *bookIndex) planOpening(ctx context.Context, a *model.Account, fund str
 	}
 	fits := slices.Contains(possible, units)
 	hasEarlier := slices.ContainsFunc(model.EntriesWithin(a.Entries, 0, a.FirstDay()-1), func(e *model.Entry) bool {
-		return !a.IsOpening(e) && e.Link == nil && e.From == nil
+		return !a.IsOpening(e) && e.Link == nil && e.From == nil && !e.Offered
 	})
 	if own == nil && fits && day <= a.FirstDay() && !hasEarlier {
 		return nil, nil

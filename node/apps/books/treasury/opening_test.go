@@ -9,6 +9,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/treasurytest"
@@ -308,4 +309,29 @@ func TestShuffledStatementSaysThatItGivesNoOpening(t *testing.T) {
 	if out.Opening == nil && !strings.Contains(fmt.Sprint(out.Warnings), "out of order") {
 		t.Errorf("the warnings are %q", out.Warnings)
 	}
+}
+
+func TestOpeningIsTheStatementsWhileALineMayBeAnEarlierEntry(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.enter("in transit", "2025-03-08", "10", "General")
+	out := y.file(treasury.Importing{Account: "Bank", Fund: "General", Opening: true}, bank.Mapping{}, march)
+	if o := out.Opening; o.Amount != "1000.00" || o.Derived {
+		t.Errorf("the opening balance is %+v", o)
+	}
+
+	y.answer("Ann Reed", model.Answer{Settles: "in transit"})
+	y.answerLine("Elm Hall", model.AsPayment)
+	y.expectTotals(map[string]int64{"Bank": 980})
+}
+
+func TestOpeningShrinksIfALineIsNotTheEarlierEntry(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.enter("earlier", "2025-03-08", "10", "General")
+	y.file(treasury.Importing{Account: "Bank", Fund: "General", Opening: true}, bank.Mapping{}, march)
+
+	y.answer("Ann Reed", model.Answer{What: model.AsGift, Settles: model.None})
+	y.answerLine("Elm Hall", model.AsPayment)
+	y.expectTotals(map[string]int64{"Bank": 980, "Gifts": 20})
 }

@@ -74,6 +74,9 @@ type Entry struct {
 	// Reconciled is the day of the first reconciliation that covers it, or 0. It is set only if it has no line.
 	Reconciled book.Date
 
+	// Offered is set if the estimate of the opening balance takes a waiting line of this run for it.
+	Offered bool
+
 	Link *Line // the line that is matched with it
 	From *Line // the line of this run that books it
 }
