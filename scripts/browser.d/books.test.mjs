@@ -369,7 +369,10 @@ test("without JavaScript a payment is entered by keyboard", async () => {
   await login(page, treasurer, tina);
   await page.goto(`${book}/do/pay`);
   await page.locator("#amount:focus").waitFor();
-  await page.keyboard.type("20\tGeneral\tBank\tSpending");
+  for (const text of ["20", "General", "Bank"]) {
+    await page.keyboard.type(text);
+    await page.keyboard.press("Tab");
+  }
   await page.getByRole("button", { name: "Review" }).press("Enter");
   await page.getByRole("button", { name: "Add to the book" }).press("Enter");
   await page.locator(".figures").getByText("2,050.00 GBP").waitFor();

@@ -21,6 +21,7 @@ import (
 
 func newBookInboxCmd(a *cli.App) *cobra.Command {
 	var waiting waitingFlags
+	var linesWait bool
 	cmd := &cobra.Command{
 		Use:   "inbox BOOK",
 		Short: "List or book waiting bank statement lines, payments and gifts",
@@ -49,6 +50,7 @@ dismisses those.`,
 		if err != nil {
 			return nil, err
 		}
+		linesWait = len(checked.Statements) > 0
 		for _, text := range checked.Statements {
 			a.WarnBesideFile([]string{text + "; see --lines"})
 		}
@@ -72,6 +74,10 @@ dismisses those.`,
 			}
 			place := records.PlaceRef(in.Ended, store.Ref{Origin: in.Origin, Seq: in.Seq})
 			rows = append(rows, []string{amount, from, state, place})
+		}
+		if len(all) == 0 && linesWait { // "none" would seem to deny that
+			_, err := fmt.Fprintln(w, "no payments from other books, and no gifts to adopt")
+			return err
 		}
 		err := terminal.RowsOrNone(w, []int{16, 20, 19, 0}, []string{"AMOUNT", "FROM", "STATE", "PLACE"}, rows)
 		if slices.ContainsFunc(all, func(in books.BookIncoming) bool { return in.MayBe != "" }) {

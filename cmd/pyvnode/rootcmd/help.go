@@ -207,7 +207,7 @@ var flagGroups = map[string][]terminal.FlagGroup{
 		{
 			Title: "Reading the file",
 			Usual: "map dates",
-			More:  "decimal encoding plan-encoding sheet left marked number any-date",
+			More:  "decimal encoding sheet left marked number any-date",
 		},
 	},
 }
