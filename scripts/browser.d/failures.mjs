@@ -1,9 +1,9 @@
 // Fails a test if a page has a script error, a failed request that the test does not expect, or a request that
-// leaves this machine.
+// leaves this machine, and if a request hits a bug in a node.
 import assert from "node:assert/strict";
 import path from "node:path";
 import { afterEach } from "node:test";
-import { isRetrying } from "./nodes.mjs";
+import { bugs, isRetrying } from "./nodes.mjs";
 
 /** @typedef {import("playwright-core").BrowserContext} Context */
 
@@ -84,7 +84,8 @@ export function watch(context) {
 /** @returns {string[]} the unexpected failures since the last call */
 export function takeFailures() {
   const expected = [...expectedInFile, ...expectedInTest.splice(0)];
-  return [...new Set(failures.splice(0))].filter((failure) => !expected.some((pattern) => pattern.test(failure)));
+  const unexpected = [...new Set(failures.splice(0))].filter((failure) => !expected.some((pattern) => pattern.test(failure)));
+  return [...unexpected, ...bugs.splice(0)];
 }
 
 /** @param {string} title */

@@ -12,6 +12,11 @@ import { promisify } from "node:util";
 const pyvnode = process.env.PYVNODE;
 const patience = 60_000; // milliseconds until something that should happen has not
 
+const bugMessage = "a request hit a bug"; // problem.BugMessage
+
+// bugs holds the nodes' log lines about handlers that have panicked, and pages that could not be rendered.
+export const bugs = [];
+
 let probes = 0; // in progress
 
 // isRetrying reports whether until is making an attempt, which is allowed to fail.
@@ -66,6 +71,7 @@ export class Node {
     this.process = spawn(pyvnode, args, { env: { ...environment, ...this.environment }, stdio: ["ignore", "pipe", "pipe"] });
     this.log = `${this.data}.log`;
     this.process.stderr.pipe(createWriteStream(this.log, { flags: "a" }));
+    createInterface({ input: this.process.stderr }).on("line", (line) => line.includes(bugMessage) && bugs.push(line));
     this.ended = new Promise((done) => this.process.once("exit", (code, signal) => done(code ?? signal)));
     const first = createInterface({ input: this.process.stdout })[Symbol.asyncIterator]().next();
     const line = await first;

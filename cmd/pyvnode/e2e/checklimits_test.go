@@ -39,7 +39,7 @@ func TestChecksStateTheirLimits(t *testing.T) {
 			env.Setenv("PYTHON", python)
 			env.Setenv("VERIFY", filepath.Join(verifier, "verify.py"))
 			env.Setenv("HISTORIES", histories)
-			env.Values[processesKey{}] = &processes{named: map[string]*process{}}
+			trackProcesses(env)
 			return nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){

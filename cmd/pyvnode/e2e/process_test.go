@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"pyvnode/node/base/problem"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/reach/acmetest"
 
@@ -114,6 +115,20 @@ type processes struct {
 }
 
 type processesKey struct{}
+
+// trackProcesses lets a script start nodes. The script fails if a request hits a bug in one of them.
+func trackProcesses(env *testscript.Env) {
+	all := &processes{named: map[string]*process{}}
+	env.Values[processesKey{}] = all
+	env.Defer(func() {
+		for name := range all.named {
+			logged, _ := os.ReadFile(filepath.Join(env.WorkDir, name+".log")) // The script may have removed it.
+			if strings.Contains(string(logged), problem.BugMessage) {
+				env.T().Fatal(name, ": ", string(logged))
+			}
+		}
+	})
+}
 
 func processesOf(ts *testscript.TestScript) *processes { return ts.Value(processesKey{}).(*processes) }
 

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -41,7 +42,7 @@ func TestReleases(t *testing.T) {
 			env.Setenv("PROGRAM", cmp.Or(*program, "pyvnode"))
 			env.Setenv("HOME", env.WorkDir)
 			env.Setenv("GORACE", "atexit_sleep_ms=0")
-			env.Values[processesKey{}] = &processes{named: map[string]*process{}}
+			trackProcesses(env)
 			env.Values[transcriptKey{}] = new(transcript)
 			return err
 		},
@@ -158,7 +159,9 @@ func compareTranscript(ts *testscript.TestScript, _ bool, _ []string) {
 	}
 	released, err := os.ReadFile(files[0])
 	ts.Check(err)
-	if broken := brokenCalls(string(released), today); len(broken) > 0 {
+	intended, err := readIntendedBreaks(filepath.Join(filepath.Dir(files[0]), "changed-answers.txt"))
+	ts.Check(err)
+	if broken := slices.DeleteFunc(brokenCalls(string(released), today), intended.has); len(broken) > 0 {
 		ts.Fatalf("answers that are incompatible with %s:\n%s", files[0], strings.Join(broken, "\n"))
 	}
 }

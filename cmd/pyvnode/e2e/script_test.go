@@ -92,7 +92,7 @@ func TestScripts(t *testing.T) {
 				return err
 			}
 			env.Setenv("TESTDATA", testdata)
-			env.Values[processesKey{}] = &processes{named: map[string]*process{}}
+			trackProcesses(env)
 			passphrase := filepath.Join(env.WorkDir, ".backup-passphrase")
 			env.Setenv("BACKUP_PASS", passphrase)
 			return errors.Join(os.Mkdir(home, 0o755), os.WriteFile(passphrase, []byte("correct horse"), 0o600))

@@ -44,7 +44,7 @@ func (w *world) setUp(env *testscript.Env) error {
 	env.Setenv("GORACE", "atexit_sleep_ms=0")
 	env.Setenv("KEY", "--passphrase-file="+w.path("passphrase"))
 	env.Setenv("BRANCH", "--data="+w.path("branch"))
-	env.Values[processesKey{}] = &processes{named: map[string]*process{}}
+	trackProcesses(env)
 
 	if err := os.WriteFile(w.path("passphrase"), []byte(storyPassphrase+"\n"), 0o600); err != nil {
 		return err

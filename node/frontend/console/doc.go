@@ -59,7 +59,11 @@
 //
 // A form posts to its own route. The handler reads x.PostFormValue, runs an entry of package
 // operations as h.Caller(x), and ends with x.Redirect, so that a reload does not repeat it.
+// If it returns an error, the user gets the form back with the error and their input. TestFormMistakes
+// tries that for every form, and fails for a new one that none of its states shows.
 //
+//   - A page that answers a form cannot be loaded again. If it has a form that takes input, the handler
+//     must show that page again itself, as with [web.Form].
 //   - For an irreversible action, return site.ShowStep(x, site.Step{…}) until site.IsConfirmed(x).
 //     Warnings are its Notes. Only an unusual harm is its Risk, which the user has to tick.
 //   - For slow work, start a job with h.StartJob. It continues if the user leaves the page.

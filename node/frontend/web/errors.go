@@ -157,6 +157,9 @@ func (x *Exchange) sendError(err error) {
 			return
 		}
 	}
+	if x.showInForm(status, p) {
+		return
+	}
 	if x.server.site.Public && r == nil { // messages of other packages are only in English
 		p.Message, p.Hint = x.Text("error.failed"), x.Text("error.failed-hint")
 	}

@@ -32,7 +32,7 @@ const (
 	codeField     = "login-code"
 )
 
-var loginFields = [...]string{authorField, nameField, passwordField, codeField}
+var loginFields = [...]string{authorField, nameField, passwordField, codeField, formPageField}
 
 // secretLabels maps each secret field to the label under which the page "relogin" asks for it again.
 // The page never sends a secret back to the browser.
@@ -65,18 +65,31 @@ type chosenFile struct{ Field, Name string }
 // errOtherUser is returned if the login was good, but not that of the form's author.
 var errOtherUser = errors.New("another user has logged in")
 
-// postForm matches the start tag of a form that is posted. Users' text cannot match, because templates
-// escape its angle brackets.
-var postForm = regexp.MustCompile(`<form\s[^>]*\bmethod="post"[^>]*>`)
+// formTag matches the start tag of a form. Users' text cannot match, because templates escape its angle
+// brackets.
+var formTag = regexp.MustCompile(`<form\s[^>]*>`)
 
-// nameAuthor adds the current user's name to each form of a page. Doing it here covers every template,
-// and needs neither scripts nor a cookie, which a later login would replace.
-func (x *Exchange) nameAuthor(page []byte) []byte {
-	if !x.LoggedIn() {
+// addFormFields adds the current user's name and [formPageField] to each form of a page. Doing it here
+// covers every template, and needs neither scripts nor a cookie, which a later login would replace.
+func (x *Exchange) addFormFields(page []byte) []byte {
+	author, from := hiddenField(authorField, x.User.Name), hiddenField(formPageField, x.formPage)
+	if author == "" && from == "" {
 		return page
 	}
-	field := `<input type="hidden" name="` + authorField + `" value="` + html.EscapeString(x.User.Name) + `">`
-	return postForm.ReplaceAllFunc(page, func(tag []byte) []byte { return []byte(string(tag) + field) })
+	return formTag.ReplaceAllFunc(page, func(tag []byte) []byte {
+		if bytes.Contains(tag, []byte(` method="post"`)) {
+			return []byte(string(tag) + author + from)
+		}
+		return []byte(string(tag) + from)
+	})
+}
+
+// hiddenField returns the HTML of a hidden field, or "" if it has no value.
+func hiddenField(name, value string) string {
+	if value == "" {
+		return ""
+	}
+	return `<input type="hidden" name="` + name + `" value="` + html.EscapeString(value) + `">`
 }
 
 // isForm reports whether the request submits a page's form that needs a login.
@@ -100,6 +113,7 @@ func (x *Exchange) ensureAuthor() (ok bool, err error) {
 	}
 
 	given := x.peekFields()
+	x.formPage = findFormPage(given, x.Referer())
 	author := given.Get(authorField)
 	if loggedIn && (author == "" || author == x.User.Name) {
 		return true, nil

@@ -70,6 +70,8 @@ func (s *sharedAnswers) find(path string) *sharedAnswer {
 func (x *Exchange) sendShared() error {
 	k := x.server.shared.find(x.Scope + "\n" + x.visitedHost() + " " + x.Language + x.URL.Path) // links depend on the host
 	k.mu.Lock()
+	unlock := sync.OnceFunc(k.mu.Unlock)
+	defer unlock() // also after a panic
 	if time.Since(k.at) > sharedLife {
 		r := &answerRecorder{sharedAnswer: sharedAnswer{status: http.StatusOK, header: http.Header{}}}
 		w := x.Answer
@@ -77,7 +79,6 @@ func (x *Exchange) sendShared() error {
 		err := x.route.Handle(x)
 		x.Answer = w
 		if err != nil {
-			k.mu.Unlock()
 			return err
 		}
 		sum := sha256.Sum256(r.body.Bytes())
@@ -94,7 +95,7 @@ func (x *Exchange) sendShared() error {
 	if zips {
 		body = k.zipped
 	}
-	k.mu.Unlock() // so that a slow reader does not block others
+	unlock() // so that a slow reader does not block others
 	h := x.Answer.Header()
 	maps.Copy(h, header)
 	x.SetCacheControl("no-cache") // browsers may keep it, but must ask whether it changed

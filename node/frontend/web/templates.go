@@ -2,16 +2,19 @@ package web
 
 import (
 	"embed"
+	"errors"
 	"fmt"
 	"html"
 	"html/template"
 	"io"
 	"io/fs"
+	"log/slog"
 	"maps"
 	"net/url"
 	"path"
 	"strings"
 	"sync"
+	texttemplate "text/template"
 
 	"pyvnode/ledger"
 	"pyvnode/node/apps/ballots/announce/sentence"
@@ -25,6 +28,7 @@ var commonFiles embed.FS // of every site
 // it is first shown, so that a node starts quickly.
 type templates struct {
 	texts *texts
+	log   *slog.Logger
 	pages map[string]func() (*template.Template, error) // by name
 }
 
@@ -39,7 +43,7 @@ const (
 
 // readTemplates finds all templates, for one language.
 func (s *Server) readTemplates(w *texts) (*templates, error) {
-	all := &templates{texts: w, pages: map[string]func() (*template.Template, error){}}
+	all := &templates{texts: w, log: s.o.Log, pages: map[string]func() (*template.Template, error){}}
 	layout := sync.OnceValues(func() (*template.Template, error) { return s.parseLayout(w) })
 	for _, from := range append([]fs.FS{commonFiles}, s.site.Files...) {
 		files, err := fs.Glob(from, "templates/*.html")
@@ -101,7 +105,12 @@ func (t *templates) render(out io.Writer, page, part string, data any) error {
 	if err != nil {
 		return err
 	}
-	return of.ExecuteTemplate(out, part, data)
+
+	err = of.ExecuteTemplate(out, part, data)
+	if errors.As(err, new(texttemplate.ExecError)) { // The data does not fit the template.
+		t.log.Error(problem.BugMessage, "page", page, "error", err)
+	}
+	return err
 }
 
 // RenderPart writes a part of a page: a template that the page defines.

@@ -25,6 +25,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
@@ -77,7 +78,7 @@ func NewSite(t testing.TB, o web.Options, more ...func(*node.RunOptions)) *Site 
 // Alone lets a node write without asking others.
 func Alone(o *node.RunOptions) { o.Alone = true }
 
-// RunSite starts the node of a directory.
+// RunSite starts the node of a directory. The test fails if a handler panics, or a page cannot be rendered.
 func RunSite(t testing.TB, dir string, o web.Options, more ...func(*node.RunOptions)) *Site {
 	t.Helper()
 	if o.Listen == "" {
@@ -99,6 +100,11 @@ func RunSite(t testing.TB, dir string, o web.Options, more ...func(*node.RunOpti
 	t.Cleanup(func() {
 		nodetest.Must(t, accounts.Close())
 		nodetest.Must(t, r.Close())
+		for line := range strings.Lines(log.String()) {
+			if strings.Contains(line, problem.BugMessage) {
+				t.Error(line)
+			}
+		}
 	})
 	return &Site{T: t, URL: r.Status().Web, Dir: dir, Node: r, Users: accounts, Log: log}
 }

@@ -108,6 +108,7 @@ type mailingData struct {
 	Status mail.Status
 	// Failure is the error of the form that was just sent.
 	Failure *problem.Problem
+	Typed   *web.Form // the fields of that form
 	Sampled bool
 	Find    string
 	Filters []string
@@ -141,6 +142,7 @@ func (h *Handlers) showMailingWith(x *web.Exchange, failure *problem.Problem) er
 	}
 	data := mailingData{mailingPage: page, Failure: failure, Sampled: x.URL.Query().Has("sampled"), Find: strings.TrimSpace(x.PostFormValue("find")),
 		Filters: recipientFilters, Counts: map[string]int{}}
+	data.Typed = x.TypedForm()
 	page.DryRun = true
 	if data.Report, err = h.mailing(x, page.Mailing); err != nil {
 		return err
@@ -155,6 +157,9 @@ func (h *Handlers) showMailingWith(x *web.Exchange, failure *problem.Problem) er
 		r := &data.Report.Recipients[i]
 		data.count(r)
 		if page.Show != "" && filterOf(r) != page.Show {
+			continue
+		}
+		if data.Typed.Value("address") != "" && !data.Typed.Has("only", r.ID) { // A refused address comes back alone.
 			continue
 		}
 		if find != "" && !strings.Contains(vault.Fold(r.Name+" "+r.Address), find) {

@@ -79,7 +79,7 @@ func NewRecordHeader() (uuid.UUID, error) { return record.NewHeader(time.Now(), 
 
 // FormHeader returns the record header from the form.
 func FormHeader(x *web.Exchange) (*uuid.UUID, error) {
-	h, err := uuid.Parse(x.PostFormValue("header"))
+	h, err := uuid.Parse(x.PostFormValue(web.HeaderField))
 	if err != nil {
 		return nil, web.BadRequest("open the page again, and do it there", "the form has no header")
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/base64"
 	"errors"
+	"net/http"
 	"path/filepath"
 	"strings"
 
@@ -76,14 +77,6 @@ func (h *Handlers) readStatementForm(x *web.Exchange) (*bankData, error) {
 	data.Read = bank.Mapping{Dates: sheet.DateOrder(x.PostFormValue("dates")), Decimal: x.PostFormValue("decimal"), Out: strings.TrimSpace(x.PostFormValue("left")), Number: strings.TrimSpace(x.PostFormValue("number"))}
 	data.Read.Options = func(o problem.Option, values ...string) string { return fieldFor(x, o, values) }
 	data.Map, data.Transfers = strings.TrimSpace(x.PostFormValue("map")), strings.TrimSpace(x.PostFormValue("transfer"))
-	each := func(typed string) []string { return strings.FieldsFunc(typed, func(r rune) bool { return r == ';' }) }
-	var ok bool
-	if data.Read.Columns, ok = bank.ReadColumns(each(data.Map)); !ok {
-		return nil, web.BadRequest("write each column as Heading=amount, with semicolons between them", "the list of columns cannot be read")
-	}
-	if data.Read.Transfers, ok = bank.ReadPairs(each(data.Transfers)); !ok {
-		return nil, web.BadRequest("write each as Words=Account, with semicolons between them", "the list of transfers cannot be read")
-	}
 	if answers := x.PostFormValue("answered"); answers != "" && jsonlimit.Unmarshal([]byte(answers), &data.answered) != nil {
 		return nil, web.BadRequest("choose the file again", "the answers came back incomplete")
 	}
@@ -93,6 +86,19 @@ func (h *Handlers) readStatementForm(x *web.Exchange) (*bankData, error) {
 		data.Typed.Answers[ref] = model.Answer{What: model.AsLater}
 	}
 	return data, nil
+}
+
+// parseTypedLists parses the columns and the transfers that the user has typed.
+func (d *bankData) parseTypedLists() error {
+	each := func(typed string) []string { return strings.FieldsFunc(typed, func(r rune) bool { return r == ';' }) }
+	var ok bool
+	if d.Read.Columns, ok = bank.ReadColumns(each(d.Map)); !ok {
+		return web.BadRequest("write each column as Heading=amount, with semicolons between them", "the list of columns cannot be read")
+	}
+	if d.Read.Transfers, ok = bank.ReadPairs(each(d.Transfers)); !ok {
+		return web.BadRequest("write each as Words=Account, with semicolons between them", "the list of transfers cannot be read")
+	}
+	return nil
 }
 
 // fieldFor names the form field that corresponds to an import option, for use in hints.
@@ -164,6 +170,11 @@ func (h *Handlers) checkStatement(x *web.Exchange) error {
 	if form.Failed() {
 		return h.showBankWith(x, data, form)
 	}
+	if err := data.parseTypedLists(); err != nil {
+		data.List = base64.StdEncoding.EncodeToString(raw)
+		data.Problem = explain.Error(err)
+		return x.ShowPageAs(http.StatusUnprocessableEntity, "bank", data)
+	}
 	data.Answering = !data.readMapping(x) && form.Has("step", "answer") // a changed mapping is previewed first
 	return h.tryStatement(x, data, raw)
 }
@@ -205,6 +216,9 @@ func isRoutine(x *web.Exchange) bool { return x.PostFormValue("routine") != "" }
 func (h *Handlers) bookStatement(x *web.Exchange) error {
 	data, err := h.readStatementForm(x)
 	if err != nil {
+		return err
+	}
+	if err := data.parseTypedLists(); err != nil {
 		return err
 	}
 	raw, err := h.statementSent(x)

@@ -169,7 +169,7 @@ const isFilledIn = (form) => form.hasAttribute('data-filled') || [...edited].som
  * @param {HTMLFormElement} form
  */
 function formKey(form) {
-  const controls = [...form.querySelectorAll('input, select, textarea, button')].map(({ type, name, value, textContent }) => {
+  const controls = [...form.querySelectorAll('input:not([name=form-page]), select, textarea, button')].map(({ type, name, value, textContent }) => {
     if (type === 'submit') return [name, value, textContent];
     return ['hidden', 'checkbox', 'radio'].includes(type) ? [name, value] : [name];
   });
