@@ -42,18 +42,21 @@ func lastPage(t *testing.T, a webtest.Answer) string {
 // laptop is an organisation that works alone. Two of its five members can be emailed.
 type laptop struct {
 	*webtest.Site
-	t        *testing.T
-	officer  *http.Client
-	smtp     *mailtest.Server
-	offline  atomic.Bool // it has left the Wi-Fi
-	badLogin atomic.Bool
-	restarts int
+	t         *testing.T
+	officer   *http.Client
+	smtp      *mailtest.Server
+	offline   atomic.Bool // it has left the Wi-Fi
+	badLogin  atomic.Bool
+	slowLogin sync.RWMutex // logins wait while it is locked
+	restarts  int
 }
 
 func newLaptop(t *testing.T) *laptop {
 	l := &laptop{t: t}
 	var err error
 	l.smtp, err = mailtest.Start(t.TempDir(), mailtest.Options{Login: func() error {
+		l.slowLogin.RLock()
+		defer l.slowLogin.RUnlock()
 		if l.badLogin.Load() {
 			return &smtp.SMTPError{Code: 535, Message: "wrong password"}
 		}

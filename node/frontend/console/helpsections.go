@@ -26,6 +26,7 @@ var helpSections = map[string]string{
 	"ballot":  "vote-on-one-laptop",
 	"define":  "vote-on-one-laptop#2-write-the-questions",
 	"review":  "vote-on-one-laptop#4-open-voting",
+	"openjob": "vote-on-one-laptop#4-open-voting",
 	"list":    "vote-on-one-laptop#3-add-the-members",
 	"add":     "voting-problems#cards-and-members",
 	"cards":   "vote-on-one-laptop#5-give-out-the-cards",

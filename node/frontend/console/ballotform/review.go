@@ -174,7 +174,7 @@ func (e *Editor) showReview(x *web.Exchange) error {
 	job := e.Job(openingJobName(id))
 	if job != nil && !job.Over {
 		x.Answer.Header().Set("Refresh", "2")
-		return x.ShowPage("review", &review{Job: job})
+		return x.ShowPage("openjob", job)
 	}
 
 	b, err := drafts.Published(x.Context(), e.Elections(x), id)
