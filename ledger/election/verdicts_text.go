@@ -119,7 +119,7 @@ var Catalogue = []Words{
 	{Administrative, ReasonLate, "A voter was registered after the ballot had opened. This ballot allows that."},
 	{Administrative, ReasonReplaced, "A voter got another way to vote after the ballot had opened: a new card, or another desk."},
 	{Administrative, ReasonWithdrawnBeforeOpen, "A voter was removed from the roll before the ballot opened."},
-	{Administrative, ReasonContested, "The registrar objected to a voter after the ballot had opened. The vote still counts, but the result also gives the totals without it."},
+	{Administrative, ReasonContested, "The registrar objected to a voter after the ballot had opened. The vote still counts. The result warns if it could have changed the outcome."},
 	{Administrative, ReasonOpen, "The ballot opened, and the roll was fixed."},
 	{Administrative, ReasonClosing, "The registrar announced the end of the ballot."},
 	{Administrative, ReasonShut, "A desk stopped taking votes, because the ballot was ending."},

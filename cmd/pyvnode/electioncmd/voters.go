@@ -109,6 +109,9 @@ func printVoters(a *cli.App, voters []registry.NamedVoter) error {
 			if v.Proxy != "" {
 				name += ", for whom " + cmp.Or(names[v.Proxy], v.Proxy) + " votes"
 			}
+			if v.Contested {
+				name += " (contested)"
+			}
 			return []string{shortID(&v), cutTo(v.By, 16), standsText[v.Stands], name}, nil
 		},
 	}.Print(a, voters)

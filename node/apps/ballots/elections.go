@@ -242,6 +242,9 @@ type Acted struct {
 	// NeedsApproval is set for a closing or close after which this node, the sole trustee, decrypts
 	// the totals only on a count-sum, because they could reveal votes.
 	NeedsApproval bool `json:"needs_approval,omitempty"`
+	// Contests is set for the registrar's withdrawal after the opening. It removes nobody: the voter
+	// is marked as contested, and their vote still counts. It is available only inside the node.
+	Contests bool `json:"-"`
 
 	risks []Risk // see Risks
 }

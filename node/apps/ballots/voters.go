@@ -64,10 +64,14 @@ func (o *OfficeReader) Voters(ctx context.Context, q VotersQuestion, p problem.P
 	replaced := map[record.ContentID]election.Action{} // actions under replaced registrations, keyed by the successor
 	actedWith := map[string]election.CardKey{}         // the cards of those actions, by voter ID
 	former := map[record.ContentID][]election.CardKey{}
+	contested := map[string]bool{} // by voter ID, because a new card does not end an objection
 	for i := range registrations {
 		r := &registrations[i]
 		if q.Voter != "" && r.VoterID != q.Voter {
 			continue
+		}
+		if r.Contested {
+			contested[r.VoterID] = true
 		}
 		stands, card := replaced[r.ID], actedWith[r.VoterID]
 		if r.Decides {
@@ -82,7 +86,7 @@ func (o *OfficeReader) Voters(ctx context.Context, q VotersQuestion, p problem.P
 			}
 			continue
 		}
-		v = Voter{VoterID: r.VoterID, Reg: r.ID, At: records.Place(r.At), Commit: r.Commit, Weight: r.Weight, Class: r.Class, Proxy: s.Holder(r.Registration), Contested: r.Contested, Stands: stands, FormerCards: former[r.ID]}
+		v = Voter{VoterID: r.VoterID, Reg: r.ID, At: records.Place(r.At), Commit: r.Commit, Weight: r.Weight, Class: r.Class, Proxy: s.Holder(r.Registration), Contested: contested[r.VoterID], Stands: stands, FormerCards: former[r.ID]}
 		if stands == election.ActionCast && s.Meeting == nil {
 			v.FormerVote = card != r.Card && card != election.CardKey{}
 		}

@@ -149,7 +149,7 @@ func (p *recordPlan) registers(s *ballotState, r *election.Registration, old *el
 	case r.Replaces != nil:
 		p.changes("voter %s gets another way to vote; the old one is void from then on", r.VoterID)
 	case s.word.Opened != nil:
-		p.changes("voter %s is registered late, with the weight %d; the result says what the late ones change", r.VoterID, r.Weight)
+		p.changes("voter %s is registered late, with the weight %d; the result warns if late voters could have changed the outcome", r.VoterID, r.Weight)
 	default:
 		p.changes("voter %s is on the roll, with the weight %d", r.VoterID, r.Weight)
 	}
@@ -424,7 +424,9 @@ func (o *OfficeReader) withdraw(ctx context.Context, p *recordPlan, s *ballotSta
 		if err := s.notClosed(); err != nil {
 			return err
 		}
-		p.changes("voter %s is contested. No count changes by it; the result says what it would change", r.VoterID)
+		p.Contests = true
+		p.changes("voter %s is contested, but can still vote, and their vote counts", r.VoterID)
+		p.changes("the result says how many voters are contested, and warns if they could have changed the outcome")
 	}
 	v := &election.Vote{Reg: r.ID, HasReg: true}
 	o.citeFor(p, s, r)

@@ -207,6 +207,7 @@ var helpSections = map[string]string{
 	"step:step.serve":           "ballots#other-ways-to-vote",
 	"step:move.do":              "ballots#other-ways-to-vote",
 	"step:step.withdraw":        "ballots#the-roll",
+	"step:voter.contest":        "voting-problems#cards-and-members",
 	"step:step.accept":          "vote-with-partners#2-make-the-key",
 	"step:keypart.forget":       "vote-with-partners#6-tidy-up",
 	"step:add.do":               "voting-problems#cards-and-members",

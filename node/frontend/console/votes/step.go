@@ -65,6 +65,10 @@ func (h *Handlers) confirmStep(x *web.Exchange) error {
 	}
 	q.Risk = h.riskOf(x, b, plan)
 	q.Undoable = a.Action == election.ActionWithdraw && b.Opened == nil // "Add a member" brings them back
+	if plan.Contests {
+		q.Do = "voter.contest"
+		q.Changes = []string{x.Text("voter.contest-means"), x.Text("voter.contest-result")}
+	}
 	if err := h.describeStep(x, b, a, &q); err != nil {
 		return err
 	}

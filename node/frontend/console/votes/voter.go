@@ -67,6 +67,25 @@ func (d voterData) RegistrationText(now *ballots.Registers) string {
 	return "voter.changed"
 }
 
+// WithdrawalText returns the text key of the button that writes a withdrawal, named for its effect.
+// It returns "" if the page has no such button.
+func (d voterData) WithdrawalText() string {
+	votesAtOwnDesk := d.Voter.Desk != nil && *d.Voter.Desk == d.Node
+	switch {
+	case d.Voter.Stands == election.ActionWithdraw:
+		return ""
+	case d.Opened == nil:
+		return "voter.off"
+	case d.IsMeeting:
+		return ""
+	case votesAtOwnDesk:
+		return "desk.withdraw"
+	case d.Voter.Contested:
+		return ""
+	}
+	return "voter.contest"
+}
+
 func (h *Handlers) showVoter(x *web.Exchange) error {
 	query := x.URL.Query()
 	return h.showVoterWith(x, voterData{Reg: x.PathValue("reg"), NewCard: query.Has("card"), Emailed: query.Has("emailed"), Added: query.Has("added")})

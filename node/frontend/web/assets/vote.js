@@ -66,9 +66,15 @@ function describeEvent(event) {
   return say(`did-${action}`, { chosen: chosen(choices), text: text ?? '' });
 }
 
+function historyItem(event) {
+  const verdict = say(`${event.class}-${event.reason}`);
+  // The organiser's objection is recorded as a withdrawal, but withdraws nobody.
+  if (event.reason === 'contested') return element('li', {}, verdict, element('small', {}, when(event.time)));
+  return element('li', {}, describeEvent(event), element('small', {}, when(event.time), ' · ', verdict));
+}
+
 function history({ voter, events }) {
-  const items = events.map((event) => element('li', {},
-    describeEvent(event), element('small', {}, when(event.time), ' · ', say(`${event.class}-${event.reason}`))));
+  const items = events.map(historyItem);
   const trackers = events.filter(({ tracker }) => tracker).map(({ tracker }) => fact(say('full-tracker'), code(tracker)));
   return element('div', {}, fold(say('story'), element('ol', { class: 'card list' }, items)),
     fold(say('technical'), element('dl', { class: 'facts tight' }, fact(say('voter'), code(voter)), trackers)));
