@@ -21,10 +21,10 @@ type MeetingLog struct {
 	Items           []Item        // the opened items, in the order of their openings
 	Notes           []RecordedNote
 
-	roll        *tally            // only its walk is used
-	checkedIn   map[string]bool   // false for those who have left
-	proxies     map[string]string // current holders, by voter ID
-	represented map[string]string // by voter ID: the last holder who was present for the member
+	roll        *tally              // only its walk is used
+	checkedIn   map[string]bool     // false for those who have left
+	proxies     map[string]string   // current holders, by voter ID
+	represented map[string][]string // see Holders
 	answered    map[ledger.Hash]bool
 	items       map[uint32]*itemLog // by ballot number
 	read        map[uint32]int      // by ballot number: how many of its events were read
@@ -123,7 +123,7 @@ func ReplayMeeting(g *count.Graph, rules *ledger.Rules, ev *Events, meeting reco
 	}
 	m := &MeetingLog{
 		Definition: t.def, roll: t.walker(t.number), checkedIn: map[string]bool{}, answered: map[ledger.Hash]bool{},
-		items: map[uint32]*itemLog{}, read: map[uint32]int{}, proxies: map[string]string{}, represented: map[string]string{},
+		items: map[uint32]*itemLog{}, read: map[uint32]int{}, proxies: map[string]string{}, represented: map[string][]string{},
 	}
 	m.Extend(tip)
 	return m, nil
@@ -210,7 +210,14 @@ func (m *MeetingLog) updateProxy(voterID string) {
 	}
 	m.proxies[voterID] = r.Proxy
 	if m.checkedIn[r.Proxy] {
-		m.represented[voterID] = r.Proxy
+		m.noteHolder(voterID, r.Proxy)
+	}
+}
+
+// noteHolder records that a proxy holder is present for a member.
+func (m *MeetingLog) noteHolder(voterID, holder string) {
+	if _, last := m.Came(voterID); last != holder {
+		m.represented[voterID] = append(m.represented[voterID], holder)
 	}
 }
 
@@ -250,7 +257,7 @@ func (m *MeetingLog) applyAttend(a *Attend) {
 	}
 	for id, holder := range m.proxies {
 		if m.checkedIn[holder] {
-			m.represented[id] = holder
+			m.noteHolder(id, holder)
 		}
 	}
 	for _, h := range a.Answers {
@@ -383,8 +390,15 @@ func (m *MeetingLog) Attendance() Attendance {
 // present for them, if any.
 func (m *MeetingLog) Came(voterID string) (inPerson bool, holder string) {
 	_, inPerson = m.checkedIn[voterID]
-	return inPerson, m.represented[voterID]
+	if holders := m.represented[voterID]; len(holders) > 0 {
+		holder = holders[len(holders)-1]
+	}
+	return inPerson, holder
 }
+
+// Holders returns the voter IDs of the proxy holders who were present for a member, in turn. A holder
+// appears again if the proxy came back to them.
+func (m *MeetingLog) Holders(voterID string) []string { return slices.Clone(m.represented[voterID]) }
 
 // Attended counts the members who were present at any time, in person or by proxy (rule M3). Before
 // [ProofRulesVersion], it takes the current proxies to have applied throughout.

@@ -245,6 +245,8 @@ type Attendee struct {
 	// proxy holder who was present for them.
 	Came          bool   `json:"came,omitempty"`
 	RepresentedBy string `json:"represented_by,omitempty"`
+	// Holders lists the voter IDs of all proxy holders who were present for the member, in turn.
+	Holders []string `json:"holders,omitempty"`
 }
 
 // Attending lists the members who arrive and leave, by voter ID or by their registration's short ID.

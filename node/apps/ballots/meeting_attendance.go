@@ -59,8 +59,14 @@ func (o *OfficeReader) attendees(ctx context.Context, m *sitting) ([]Attendee, e
 		for i := range all {
 			a := &all[i]
 			a.Came, a.RepresentedBy = log.Came(a.VoterID)
-			if m.members[i].queued {
-				a.Came, a.RepresentedBy = a.Came || a.Proxy == "", cmp.Or(a.Proxy, a.RepresentedBy)
+			a.Holders = log.Holders(a.VoterID)
+			switch {
+			case !m.members[i].queued:
+			case a.Proxy == "":
+				a.Came = true
+			case a.Proxy != a.RepresentedBy:
+				a.RepresentedBy = a.Proxy
+				a.Holders = append(a.Holders, a.Proxy)
 			}
 		}
 	})

@@ -99,7 +99,7 @@ type MeetingNames struct {
 type NamedAttendee struct {
 	Name, Number string
 	InPerson     bool
-	Holder       string // the name of the last proxy holder who was present for them
+	Holders      []string // the names of the proxy holders who were present for them, in turn
 }
 
 // WriteCSV writes the attendance list.
@@ -113,7 +113,7 @@ func (n *MeetingNames) WriteCSV(to io.Writer) error {
 		if a.InPerson {
 			inPerson = "yes"
 		}
-		if err := w.Row(a.Name, a.Number, inPerson, a.Holder); err != nil {
+		if err := w.Row(a.Name, a.Number, inPerson, strings.Join(a.Holders, "; ")); err != nil {
 			return err
 		}
 	}

@@ -102,8 +102,8 @@ func (r *Registry) MeetingNames(ctx context.Context, meeting string, p problem.P
 			names.Unnamed++
 		default:
 			row := ballots.NamedAttendee{Name: person.Name, Number: person.Number, InPerson: a.Came}
-			if a.RepresentedBy != "" {
-				row.Holder = cmp.Or(people[a.RepresentedBy].Name, "?")
+			for _, holder := range a.Holders {
+				row.Holders = append(row.Holders, cmp.Or(people[holder].Name, "?"))
 			}
 			names.Attended = append(names.Attended, row)
 		}

@@ -1,0 +1,59 @@
+package frontend_test
+
+import (
+	"net/http"
+	"regexp"
+	"testing"
+)
+
+// checkIn checks in the member whom a search finds.
+func (s *meetingSite) checkIn(name string) {
+	s.T.Helper()
+	page := s.path + "/attendance"
+	found := s.Post(s.officer, page, "find", name).Want(s.T, http.StatusOK)
+	s.Post(s.officer, page, "in", found.Value(s.T, "in")).Want(s.T, http.StatusOK, "is checked in")
+}
+
+func (s *meetingSite) appoint(voter, holder string) {
+	s.T.Helper()
+	s.Post(s.officer, s.path+"/proxy", "voter", voter, "holder", holder, "sure", "yes").Want(s.T, http.StatusSeeOther)
+}
+
+// addMotion adds a recorded vote to the agenda, and returns its ID.
+func (s *meetingSite) addMotion(title string) string {
+	s.T.Helper()
+	s.submit(s.path+"/agenda/item", "title", title, "votes", "recorded", "save", "yes").Want(s.T, http.StatusSeeOther)
+	agenda := s.status().Agenda
+	return agenda[len(agenda)-1].ID
+}
+
+// chair presses a button of the chair's page, and confirms it.
+func (s *meetingSite) chair(item, action string, more ...string) {
+	s.T.Helper()
+	s.Post(s.officer, s.path+"/chair", append(more, "item", item, "action", action, "sure", "yes")...).Want(s.T, http.StatusSeeOther)
+}
+
+func TestMinutesNameEveryProxyHolder(t *testing.T) {
+	t.Parallel()
+	s := newMeetingSite(t)
+	item := s.addMotion("Accounts")
+	s.submit(s.path+"/do/open").Want(t, http.StatusSeeOther)
+	s.appoint("Ben Roe", "Ana Lee")
+	s.checkIn("Ana Lee")
+	s.chair(item, "hands")
+	s.chair(item, "close", "result", "carried")
+
+	s.appoint("Ben Roe", "Cy Doe")
+	s.checkIn("Cy Doe")
+	wantBoth := func() {
+		t.Helper()
+		s.Post(s.officer, s.path+"/minutes/print", "as", "table").Want(t, http.StatusOK, "Ben Roe,M2,no,", "Ana Lee; Cy Doe")
+		minutes := s.Post(s.officer, s.path+"/minutes/print").Want(t, http.StatusOK).Text
+		if !regexp.MustCompile(`Ben Roe.*Represented by.*Ana Lee.*Then represented by.*Cy Doe`).MatchString(minutes) {
+			t.Errorf("the minutes do not name both holders:\n%s", minutes)
+		}
+	}
+	wantBoth() // Cy's check-in is still queued
+	s.chair("", "end")
+	wantBoth()
+}
