@@ -101,6 +101,8 @@ func itemText(s *ballots.MeetingStatus, item *ballots.AgendaItem) string {
 	switch {
 	case item.Result != nil:
 		return text + ": " + outcomeSummary(item.Result)
+	case item.Awaits != "":
+		return text + ": waits for the count of amendment " + item.Awaits
 	case item.Outdated:
 		return text + ": outdated; restate or withdraw it"
 	case current && item.Phase == ballots.ItemOpen && item.Draft.By == "":

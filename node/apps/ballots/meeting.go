@@ -216,6 +216,9 @@ type AgendaItem struct {
 	Outdated bool `json:"outdated,omitempty"`
 	// Lapses is the number of a tied amendment that is lost if this item opens before a casting vote.
 	Lapses string `json:"lapses,omitempty"`
+	// Awaits is the number of an amendment that is being counted, and may change or outdate this item's
+	// wording. The item cannot open until that count has ended.
+	Awaits string `json:"awaits,omitempty"`
 }
 
 // AttendeesQuestion requests the members of a meeting.

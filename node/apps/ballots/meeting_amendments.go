@@ -63,7 +63,7 @@ func (m *sitting) row(id string) *AgendaItem {
 	return &m.rows[slices.IndexFunc(m.rows, func(r AgendaItem) bool { return r.ID == id })]
 }
 
-// markAmendments sets Outdated and Lapses in the rows.
+// markAmendments sets Outdated, Lapses and Awaits in the rows.
 func (m *sitting) markAmendments() {
 	for i := range m.rows {
 		r := &m.rows[i]
@@ -75,6 +75,9 @@ func (m *sitting) markAmendments() {
 			related := other.Amends != "" && (other.Amends == r.ID || other.Amends == r.Amends)
 			if t := other.Result; related && t != nil && len(t.OutcomeOf(0).Tied) > 0 && len(t.Decisions) == 0 && m.latest(other.ID).Followed == nil {
 				r.Lapses = other.Number
+			}
+			if related && other.Phase == ItemCounting {
+				r.Awaits = other.Number
 			}
 		}
 	}

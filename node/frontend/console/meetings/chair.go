@@ -26,6 +26,8 @@ type chairData struct {
 	Form *web.Form
 	Done *ballots.AgendaItem // an item that is over, or being counted; may be nil
 	Now  *ballots.AgendaItem // the open item, or one that can be opened; may be nil
+	// Held takes the place of Now while the count of an amendment may still change its wording.
+	Held *ballots.AgendaItem
 	// AwaitsApproval means that Done has so few votes that this node's officer must agree to decrypt.
 	AwaitsApproval bool
 	Chosen         string // the item that the user picked from the agenda; usually empty
@@ -69,6 +71,10 @@ func (h *Handlers) readChairPage(x *web.Exchange) (*chairData, error) {
 		data.AwaitsApproval = item.OwnTrusteeState() == ballots.TrusteeDecides
 	}
 	if b.Closing != nil {
+		data.Now = nil
+	}
+	if data.Now != nil && data.Now.Awaits != "" {
+		data.Held = data.Now
 		data.Now = nil
 	}
 	return data, nil
