@@ -33,3 +33,15 @@ func TestMotionWaitsForTheCountOfItsAmendment(t *testing.T) {
 	s.submit("/elections/"+s.status().Agenda[0].Ballot.String()+"/do/count-sum", "sure", "yes").Want(t, http.StatusSeeOther)
 	s.WaitFor(s.officer, chair, "Read it aloud")
 }
+
+func TestImpossibleFiguresAreRefusedBeforeTheConfirmation(t *testing.T) {
+	t.Parallel()
+	s := newMeetingSite(t)
+	item := s.addMotion("Accounts")
+	s.submit(s.path+"/do/open").Want(t, http.StatusSeeOther)
+	s.checkIn("Ana Lee")
+	s.chair(item, "paper")
+
+	s.Post(s.officer, s.path+"/chair", "item", item, "action", "close", "result", "figures", "q0-0", "3").
+		Want(t, http.StatusUnprocessableEntity, "have only 1", `value="3"`)
+}

@@ -183,6 +183,8 @@ type MeetingStatus struct {
 	EndedAs string `json:"ended_as,omitempty"`
 	// RevealingWeights is set while a secret item opens only if the chair accepts the risk.
 	RevealingWeights bool `json:"revealing_weights,omitempty"`
+
+	open *election.Item // see CheckCount
 }
 
 // MeetingTrustee is a trustee of a meeting's secret items.

@@ -41,35 +41,57 @@ func (m *sitting) withMethod(item *AgendaItem, by election.Method) (*AgendaItem,
 
 // writeCount writes the tellers' count of the open item, if it is not voted on by card.
 func (o *Office) writeCount(ctx context.Context, m *sitting, item *election.Item, c *Chairing) error {
-	d := item.Definition
-	switch given := len(c.Figures) > 0 || c.Declared != ""; {
-	case !given && (d.By == "" || item.Tellers != nil):
+	count, err := checkedCount(item, m.attendance, c)
+	if count == nil || err != nil {
+		return err
+	}
+	if reflect.DeepEqual(item.Tellers, count) { // an earlier call was interrupted
 		return nil
-	case !given:
-		return badCount("item %s is voted on by %s: close it with the tellers' figures, or stop it", d.Number, d.By)
-	case len(c.Figures) > len(d.Questions):
-		return badCount("there are figures for %d questions, but the item has %d", len(c.Figures), len(d.Questions))
 	}
 
-	report := election.TellersReport{Meeting: m.ID, Item: d.ID, Count: election.TellersCount{Declared: c.Declared}}
-	for i, f := range c.Figures {
-		totals, err := f.totals(&d.Questions[i])
-		if err != nil {
-			return err
-		}
-		report.Count.Totals = append(report.Count.Totals, totals)
-	}
-	if err := item.CheckCount(&report.Count, m.attendance); err != nil {
-		return badCount("%v", err)
-	}
-	if reflect.DeepEqual(item.Tellers, &report.Count) { // an earlier call was interrupted
-		return nil
-	}
+	report := election.TellersReport{Meeting: m.ID, Item: item.Definition.ID, Count: *count}
 	payload, err := report.Payload()
 	if err != nil {
 		return err
 	}
 	return o.put(ctx, payload)
+}
+
+// CheckCount returns the refusal that closing the open item with c's figures would meet, or nil. It
+// checks nothing if the status came from another process.
+func (s *MeetingStatus) CheckCount(c *Chairing) error {
+	if s.open == nil {
+		return nil
+	}
+	_, err := checkedCount(s.open, s.Attendance, c)
+	return err
+}
+
+// checkedCount validates the tellers' count with which the chair closes an item. It returns nil if the
+// item needs none.
+func checkedCount(item *election.Item, attendance Attendance, c *Chairing) (*election.TellersCount, error) {
+	d := item.Definition
+	switch given := len(c.Figures) > 0 || c.Declared != ""; {
+	case !given && (d.By == "" || item.Tellers != nil):
+		return nil, nil
+	case !given:
+		return nil, badCount("item %s is voted on by %s: close it with the tellers' figures, or stop it", d.Number, d.By)
+	case len(c.Figures) > len(d.Questions):
+		return nil, badCount("there are figures for %d questions, but the item has %d", len(c.Figures), len(d.Questions))
+	}
+
+	count := &election.TellersCount{Declared: c.Declared}
+	for i, f := range c.Figures {
+		totals, err := f.totals(&d.Questions[i])
+		if err != nil {
+			return nil, err
+		}
+		count.Totals = append(count.Totals, totals)
+	}
+	if err := item.CheckCount(count, attendance); err != nil {
+		return nil, badCount("%v", err)
+	}
+	return count, nil
 }
 
 func (f *TellersFigures) totals(q *election.Question) (election.TellersTotals, error) {

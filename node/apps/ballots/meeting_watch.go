@@ -300,7 +300,7 @@ func (o *OfficeReader) Meeting(ctx context.Context, q MeetingQuestion, p problem
 		return nil, err
 	}
 	s.Warnings = append(s.Warnings, lostKeys...)
-	if m.openItem() == nil {
+	if s.open = m.openItem(); s.open == nil {
 		return s, nil
 	}
 	all, err := o.attendees(ctx, m)

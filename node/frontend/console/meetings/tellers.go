@@ -48,6 +48,13 @@ func (d *chairData) readResult(x *web.Exchange, ask *ballots.Chairing, item *bal
 	default:
 		ask.Declared = election.MotionOutcome(result)
 	}
+
+	if ask.Action != ballots.ChairClose || d.Form.Failed() {
+		return
+	}
+	if err := d.Meeting.CheckCount(ask); err != nil {
+		d.Form.FailWith("", err)
+	}
 }
 
 // describeFigures lists the figures for the chair to compare with the tellers' sheet.
