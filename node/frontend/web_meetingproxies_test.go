@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"regexp"
 	"testing"
+
+	"pyvnode/node/nodetest/webtest"
 )
 
 // checkIn checks in the member whom a search finds.
@@ -56,4 +58,23 @@ func TestMinutesNameEveryProxyHolder(t *testing.T) {
 	wantBoth() // Cy's check-in is still queued
 	s.chair("", "end")
 	wantBoth()
+}
+
+func TestProxyConfirmationWarnsOfALostQuorum(t *testing.T) {
+	t.Parallel()
+	const lost = "The meeting loses its quorum: it needs 1, and would have 0"
+	s := newMeetingSite(t)
+	s.submit(s.path+"/do/open").Want(t, http.StatusSeeOther)
+	ask := func(voter, holder string, wants ...string) webtest.Answer {
+		t.Helper()
+		return s.Post(s.officer, s.path+"/proxy", "voter", voter, "holder", holder).Want(t, http.StatusOK, wants...)
+	}
+
+	s.checkIn("Ana Lee")
+	ask("Ana Lee", "Ben Roe", "Ben Roe is absent, so Ana Lee no longer counts as present", lost)
+	wantUnseen(t, ask("Ben Roe", "Ana Lee"), "quorum", "is absent")
+
+	s.checkIn("Cy Doe")
+	wantUnseen(t, ask("Ana Lee", "Ben Roe", "no longer counts as present"), "quorum")
+	wantUnseen(t, ask("Ana Lee", "Cy Doe"), "quorum", "is absent")
 }

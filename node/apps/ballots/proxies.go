@@ -2,8 +2,11 @@ package ballots
 
 import (
 	"context"
+	"fmt"
+	"slices"
 
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 )
@@ -127,6 +130,45 @@ func (p *recordPlan) holdsVote(s *ballotState, r *election.Registration, old *el
 	default:
 		p.changes("voter %s does not hold the vote of voter %s any more", before, r.VoterID)
 	}
+}
+
+// warnOfAbsence warns if a planned change of proxy leaves a member of an open meeting absent, and if
+// the meeting thereby loses its quorum.
+func (o *OfficeReader) warnOfAbsence(ctx context.Context, p *recordPlan, s *ballotState) error {
+	if !p.changesProxy || s.Meeting == nil || s.word.Opened == nil {
+		return nil
+	}
+	m, err := o.loadLog(ctx, &livetally.Ballot{ID: s.ID})
+	if err == nil {
+		err = o.loadAgenda(m)
+	}
+	if err != nil {
+		return fmt.Errorf("read the attendance: %w", err)
+	}
+
+	voter := m.presentMember(p.Voter)
+	if voter == nil || m.presentMember(p.Proxy) != nil {
+		return nil
+	}
+	if p.Proxy != "" {
+		p.warns("voter %s is absent, so voter %s no longer counts as present", p.Proxy, p.Voter)
+	}
+
+	after := m.attendance
+	after.Present.Sub(election.Amount{Number: 1, Weight: voter.Weight})
+	if m.attendance.QuorumMet && !after.MeetsQuorum(m.Weights) {
+		p.warns("the meeting loses its quorum: it needs %d, and would have %d", after.Quorum, after.Present.Measure(m.Weights))
+	}
+	return nil
+}
+
+// presentMember returns the member with a voter ID, or nil unless they are present.
+func (m *sitting) presentMember(voterID string) *member {
+	at := slices.IndexFunc(m.members, func(r member) bool { return r.present && r.VoterID == voterID })
+	if at < 0 {
+		return nil
+	}
+	return &m.members[at]
 }
 
 // refuseSameCard refuses to appoint, move or end a proxy while the voter keeps their card, because

@@ -86,7 +86,7 @@ func (o *OfficeReader) register(ctx context.Context, p *recordPlan, s *ballotSta
 		return problem.Refuse(problem.ClassUsage, "bad-registration", "", "the voter cannot be registered this way: %v", err)
 	}
 	p.registers(s, r, old, in)
-	return nil
+	return o.warnOfAbsence(ctx, p, s)
 }
 
 // voterState returns all registrations of a voter.
