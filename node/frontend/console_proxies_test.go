@@ -154,7 +154,7 @@ func TestOfficersSeeNames(t *testing.T) {
 	emailForm := l.page(ballot+"/voter/"+reg).Value(t, "only")
 	for want, page := range map[string]webtest.Answer{
 		"Cem holds 1 vote for others already": l.Post(l.officer, ballot+"/proxy", "voter", "Ben", "holder", "Cem"),
-		"Nobody in this vote has the name":    l.Post(l.officer, ballot+"/proxy", "voter", "Zed", "holder", "Ben"),
+		"Nobody in this vote has the name":    l.Post(l.officer, ballot+"/proxy", "voter", "Ben", "holder", "Zed"),
 		"Ada gets another way to vote":        l.Post(l.officer, ballot+"/voter/"+reg+"/card"),
 		"Ada is taken off the roll":           l.Get(l.officer, ballot+"/do/withdraw?voter="+reg),
 		"The new card goes to":                l.Post(l.officer, ballot+"/mail/send?kind=card", "only", emailForm, "address", "new@example.org"),

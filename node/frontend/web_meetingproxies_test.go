@@ -78,3 +78,30 @@ func TestProxyConfirmationWarnsOfALostQuorum(t *testing.T) {
 	wantUnseen(t, ask("Ana Lee", "Ben Roe", "no longer counts as present"), "quorum")
 	wantUnseen(t, ask("Ana Lee", "Cy Doe"), "quorum", "is absent")
 }
+
+func TestProxyMistakesAreAnsweredInTheForm(t *testing.T) {
+	t.Parallel()
+	s := newMeetingSite(t)
+	s.Post(s.officer, s.path+"/add", "name", "Ana Lee", "email", "ana@example.org", "sure", "yes")
+	s.appoint("Cy Doe", "Ben Roe")
+	refused := func(path string, fields []string, wants ...string) webtest.Answer {
+		t.Helper()
+		page := s.Post(s.officer, path, fields...).Want(t, http.StatusUnprocessableEntity, wants...)
+		webtest.CheckPage(t, path, page.Text)
+		return page
+	}
+
+	form := s.path + "/proxy"
+	refused(form, []string{"voter", "Zed", "holder", "Ben Roe"}, `id="voter-error"`, `value="Zed"`, `value="Ben Roe"`)
+	refused(form, []string{"voter", "M1", "holder", " "}, `id="holder-error"`, `value="M1"`)
+	refused(form, []string{"voter", "M1", "holder", "Ben Roe"}, `id="holder-error"`, "Ben Roe holds 1 vote for others already")
+	refused(s.path+"/voter/M1/proxy", []string{"holder", "Zed"}, `id="holder-error"`, `value="Zed"`, "History")
+
+	names := []string{"voter", "Cy Doe", "holder", "Ana Lee"}
+	choice := refused(form, names, "Which member do you mean?", "M1", "ana@example.org").Value(t, "holder-choice")
+	step := s.Post(s.officer, form, append(names, "holder-choice", choice)...).Want(t, http.StatusOK, "Ana Lee holds the vote of Cy Doe")
+	for range 2 { // a double click
+		s.Post(s.officer, form, step.FilledForm(t)...).Want(t, http.StatusSeeOther)
+	}
+	s.Get(s.officer, s.path+"/voter/"+choice).Want(t, http.StatusOK, "Also votes for", "Cy Doe")
+}

@@ -178,6 +178,7 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	// Subjects do not import each other. These are the only links between them.
 	homePages.SettingUp = networkPages.SettingUp
 	votePages.ShowMinutes = meetingPages.ShowMinutes
+	votePages.ShowRefusedProxy = meetingPages.ShowRefusedProxy
 	jsonAPI.SubjectRoutes = slices.Concat(votePages.APIRoutes(), filePages.APIRoutes())
 
 	routes := slices.Concat(

@@ -74,7 +74,17 @@ func (r *Registry) ProxiesOf(ctx context.Context, b *ballots.BallotStatus, voter
 	return found, err
 }
 
-// FindVoter looks up a voter by an ID as in [Reissue] or, if the vault is open, by name or number.
+// AmbiguousError reports that a name fits several voters. Its message leaves their names out, because
+// the journal records it.
+type AmbiguousError struct {
+	error
+	Voters []NamedVoter
+}
+
+func (e *AmbiguousError) Unwrap() error { return e.error }
+
+// FindVoter looks up a voter by an ID as in [Reissue] or, if the vault is open, by name or number. It
+// returns an [*AmbiguousError] if several voters fit.
 func (r *Registry) FindVoter(ctx context.Context, ballot, text string, p problem.Progress) (*NamedVoter, error) {
 	found, err := r.voterNamed(ctx, ballot, text, p)
 	if err == nil || r.Vault == nil || text == "" {
@@ -87,7 +97,9 @@ func (r *Registry) FindVoter(ctx context.Context, ballot, text string, p problem
 	case len(some) == 1:
 		return &some[0], nil
 	case len(some) > 1:
-		return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "give the member's full name or number", "%s have that name or number", problem.Plural(len(some), "voter", "voters"))
+		refusal := problem.Refuse(problem.ClassUsage, "ambiguous", "give the member's full name, number or voter ID",
+			"%s have that name or number", problem.Plural(len(some), "voter", "voters"))
+		return nil, &AmbiguousError{refusal.Try(problem.ListVoters, record.Shorten(ballot)), some}
 	case explain.Error(err).Reason == "not-registered":
 		return nil, problem.Refuse(problem.ClassNotFound, "not-registered", "check the spelling, or see who is registered",
 			"nobody in this vote has the name, number or ID %q", record.Shorten(text)).Try(problem.ListVoters, record.Shorten(ballot))

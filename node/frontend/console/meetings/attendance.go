@@ -17,6 +17,7 @@ import (
 type attendanceData struct {
 	ballotpage.View
 	Form    *web.Form
+	Proxy   ballotpage.ProxyForm
 	Open    bool   // the vault is unlocked, so the page shows names
 	Show    string // a key of attendanceFilters; empty for everyone
 	Members []attendingMember
@@ -67,6 +68,16 @@ func (h *Handlers) showAttendanceWith(x *web.Exchange, form *web.Form) error {
 	if err != nil {
 		return err
 	}
+	return x.ShowPageAs(form.Status(), "attendance", data)
+}
+
+// ShowRefusedProxy shows the attendance page with the mistakes in its form for a proxy.
+func (h *Handlers) ShowRefusedProxy(x *web.Exchange, form ballotpage.ProxyForm) error {
+	data, err := h.readAttendance(x, form.Form)
+	if err != nil {
+		return err
+	}
+	data.Proxy = form
 	return x.ShowPageAs(form.Status(), "attendance", data)
 }
 

@@ -1,11 +1,11 @@
 package votes
 
 import (
-	"cmp"
-	"strings"
+	"errors"
 
 	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
@@ -40,30 +40,72 @@ func (c *proxyChange) request(x *web.Exchange) registry.Proxy {
 
 // giveProxy appoints, moves or ends a proxy after one confirmation.
 func (h *Handlers) giveProxy(x *web.Exchange) error {
-	change, err := h.readProxyChange(x)
+	form := ballotpage.TypedProxyForm(x)
+	change, err := h.readProxyChange(x, form)
 	if err != nil {
 		return err
 	}
-	if change.voter.Card == nil {
-		return h.changeDeskProxy(x, change)
+	if form.Failed() {
+		return h.showProxyMistake(x, change, form)
 	}
-	return h.handOverCard(x, change)
+
+	if change.voter.Card == nil {
+		err = h.changeDeskProxy(x, change)
+	} else {
+		err = h.handOverCard(x, change)
+	}
+	refusal, refused := errors.AsType[*problem.RefusedError](err)
+	switch {
+	case !refused:
+		return err
+	case refusal.Reason == "unchanged" && site.IsConfirmed(x): // the button was pressed twice
+		return x.Redirect(change.pathAfterRepeat())
+	case change.holder == nil:
+		form.FailWith("", err)
+	default:
+		form.FailWith("holder", err)
+	}
+	return h.showProxyMistake(x, change, form)
 }
 
-// readProxyChange looks up the members that a request names. The voter is in the path or in the form.
-func (h *Handlers) readProxyChange(x *web.Exchange) (*proxyChange, error) {
+// pathAfterRepeat returns the voter's page. It offers any new card, which may not have been emailed.
+func (c *proxyChange) pathAfterRepeat() string {
+	if c.voter.Card == nil {
+		return c.step().Back
+	}
+	return c.step().Back + "?card=new"
+}
+
+// showProxyMistake shows a refused form on a page that has it.
+func (h *Handlers) showProxyMistake(x *web.Exchange, c *proxyChange, form ballotpage.ProxyForm) error {
+	switch {
+	case c.IsMeeting && x.PathValue("reg") == "":
+		return h.ShowRefusedProxy(x, form)
+	case c.voter == nil: // only a meeting has a form that asks for the voter
+		return web.BadRequest("open the member's page, and appoint the proxy there", "the request names no single member")
+	}
+	return h.showVoterWith(x, voterData{Reg: c.voter.VoterID, ProxyForm: form})
+}
+
+// readProxyChange looks up the members that a request names, and records mistakes in the form. The voter
+// is in the path or in the form.
+func (h *Handlers) readProxyChange(x *web.Exchange, form ballotpage.ProxyForm) (*proxyChange, error) {
 	b, err := h.Ballots.FromPath(x, "voter")
 	if err != nil {
 		return nil, err
 	}
 
 	change := &proxyChange{View: b}
-	voter := cmp.Or(x.PathValue("reg"), strings.TrimSpace(x.PostFormValue("voter")))
-	holder := strings.TrimSpace(x.PostFormValue("holder"))
+	voter := x.PathValue("reg")
+	endsProxy := voter != "" && x.PostFormValue("holder") == "" // only a member's own page ends a proxy
 	return change, h.Ballots.WithRegistry(x, func(r *registry.Registry) (err error) {
-		change.voter, err = r.FindVoter(x.Context(), b.ID.String(), voter, nil)
-		if err == nil && (holder != "" || x.PathValue("reg") == "") { // only a member's own page ends a proxy
-			change.holder, err = r.FindVoter(x.Context(), b.ID.String(), holder, nil)
+		if voter != "" {
+			change.voter, err = r.FindVoter(x.Context(), b.ID.String(), voter, nil)
+		} else {
+			change.voter, err = form.FindMember(x, r, b, "voter")
+		}
+		if err == nil && !endsProxy {
+			change.holder, err = form.FindMember(x, r, b, "holder")
 		}
 		return err
 	})
@@ -75,7 +117,7 @@ func (h *Handlers) changeDeskProxy(x *web.Exchange, c *proxyChange) error {
 	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
 		plan, err := ballotops.GiveProxy.Run(x.Context(), h.Caller(x), r, c.request(x))
 		if err != nil {
-			return err
+			return r.NameVotersInError(x.Context(), c.ID.String(), err)
 		}
 		if site.IsConfirmed(x) {
 			return x.Redirect(step.Back)

@@ -31,6 +31,7 @@ type voterData struct {
 	Unsent  string // why their new card could not be emailed
 	Emails  bool   // a mailbox is set up
 	registry.Proxies
+	ProxyForm ballotpage.ProxyForm
 }
 
 // TrackingCode returns the code of the secret vote that counts, as the member's phone shows it, or "".
@@ -106,7 +107,7 @@ func (h *Handlers) showVoterWith(x *web.Exchange, data voterData) error {
 			return err
 		}
 		if data.Story.Voter == "" {
-			return x.ShowPage("voter", data)
+			return x.ShowPageAs(data.ProxyForm.Status(), "voter", data)
 		}
 		err := r.EachVoter(x.Context(), registry.OfVoters{Ballot: b.ID.String(), Voter: data.Story.Voter}, nil, func(n *registry.NamedVoter) {
 			data.Voter = new(*n)
@@ -126,7 +127,7 @@ func (h *Handlers) showVoterWith(x *web.Exchange, data voterData) error {
 				return err
 			}
 		}
-		return x.ShowPage("voter", data)
+		return x.ShowPageAs(data.ProxyForm.Status(), "voter", data)
 	})
 }
 

@@ -44,6 +44,8 @@ type Handlers struct {
 	Mail    *mail.Service
 	// ShowMinutes shows the result page of a ballot that is a meeting.
 	ShowMinutes func(*web.Exchange, ballotpage.View) error
+	// ShowRefusedProxy shows a meeting's attendance page with the mistakes in its form for a proxy.
+	ShowRefusedProxy func(*web.Exchange, ballotpage.ProxyForm) error
 
 	adding sync.Mutex // keeps a double click from adding a member twice
 }
