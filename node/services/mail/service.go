@@ -135,6 +135,9 @@ type Status struct {
 	Notices map[string]string `json:"notices,omitempty"`
 }
 
+// Paused reports whether messages wait for the mailbox to work again, or for the vault after a restart.
+func (s Status) Paused() bool { return s.NeedsUnlock || (s.Queued > 0 && s.Problem != nil) }
+
 // Status returns the state of the mailbox and the queue. It needs no vault and does not block.
 func (s *Service) Status() Status {
 	c, p := s.config.Load(), s.progress.Load()

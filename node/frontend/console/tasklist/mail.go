@@ -61,8 +61,7 @@ func (v voteProgress) withEmail(t *Task, kind mail.Kind, label, sent string) *Ta
 
 // isPaused reports whether a mailing waits for the mailbox, or for the vault after a restart.
 func (v voteProgress) isPaused(sum mail.Summary) bool {
-	status := v.lister.Mail.Status()
-	return sum.Queued > 0 && (status.Problem != nil || status.NeedsUnlock)
+	return sum.Queued > 0 && v.lister.Mail.Status().Paused()
 }
 
 func (v voteProgress) cardsWithEmail() *Task {

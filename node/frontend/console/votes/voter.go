@@ -30,6 +30,7 @@ type voterData struct {
 	Emailed bool   // their card was just emailed to whoever votes with it
 	Unsent  string // why their new card could not be emailed
 	Emails  bool   // a mailbox is set up
+	Paused  bool   // emails are waiting, and none can be sent now
 	registry.Proxies
 	ProxyForm ballotpage.ProxyForm
 }
@@ -100,7 +101,9 @@ func (h *Handlers) showVoterWith(x *web.Exchange, data voterData) error {
 	}
 	data.View = b
 	data.Page = h.Ballots.VotingPage()
-	data.Emails = h.Mail.Status().Mailbox != nil
+	email := h.Mail.Status()
+	data.Emails = email.Mailbox != nil
+	data.Paused = email.Paused()
 	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
 		data.Story, err = r.Elections.Explain(x.Context(), ballots.ExplainQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}, What: data.Reg, NoProofs: true}, nil)
 		if err != nil {
