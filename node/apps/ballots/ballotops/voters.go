@@ -124,12 +124,24 @@ var (
 			return members.List(v)
 		})
 	SaveMember = operations.Action(&Table, operations.Changing("member saved", users.Officer),
-		func(ctx context.Context, c *operations.Call, v *vault.Vault, m members.Member) error {
-			id, err := members.Save(ctx, v, m)
-			c.On = cmp.Or(m.ID, id).String()
+		func(ctx context.Context, c *operations.Call, v *vault.Vault, in MemberEdit) error {
+			c.On = in.ID.String()
+			if !in.HasNamesake {
+				if err := members.CheckNamesakes(v, in.Member); err != nil {
+					return err
+				}
+			}
+			id, err := members.Save(ctx, v, in.Member)
+			c.On = cmp.Or(in.ID, id).String()
 			return err
 		})
 )
+
+// MemberEdit is a new or changed member of the member list.
+type MemberEdit struct {
+	members.Member
+	HasNamesake bool // the user has confirmed that a member of the same name is another person
+}
 
 // ExportToOriginal writes a ballot and its voters for the original's desktop programs.
 var ExportToOriginal = operations.Define(&Table, operations.Exporting("election export", users.Officer),

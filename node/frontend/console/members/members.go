@@ -115,6 +115,8 @@ type memberData struct {
 	Name   string
 	Form   *web.Form
 	Unlock *site.UnlockPrompt
+	// Namesakes are the members who may be the same person.
+	Namesakes []members.Member
 }
 
 // IsNew reports whether the page adds a member.
@@ -155,7 +157,7 @@ func (h *Handlers) showMember(x *web.Exchange) error {
 	if m.Weight != 0 {
 		form.Values.Set("weight", strconv.FormatInt(m.Weight, 10))
 	}
-	return x.ShowPage("member", memberData{m.ID, m.Person.Name, form, h.UnlockPrompt(form)})
+	return x.ShowPage("member", memberData{ID: m.ID, Name: m.Person.Name, Form: form, Unlock: h.UnlockPrompt(form)})
 }
 
 func (h *Handlers) saveMember(x *web.Exchange) error {
@@ -167,15 +169,22 @@ func (h *Handlers) saveMember(x *web.Exchange) error {
 	h.UnlockWith(x, form)
 	if m := readMemberForm(x, form, old.ID); !form.Failed() {
 		err = h.Vault.Use(func(open *vault.Vault) error {
-			return ballotops.SaveMember.Do(x.Context(), h.Caller(x), open, m)
+			edit := ballotops.MemberEdit{Member: m, HasNamesake: form.Value("namesake") != ""}
+			return ballotops.SaveMember.Do(x.Context(), h.Caller(x), open, edit)
 		})
+	}
+
+	data := memberData{ID: old.ID, Name: old.Person.Name, Form: form, Unlock: h.UnlockPrompt(form)}
+	if doubt, ok := errors.AsType[*members.NamesakeError](err); ok {
+		data.Namesakes = doubt.Others
+		form.Fail("namesake", x.Text("member.namesake"))
 	}
 	if bad, ok := errors.AsType[*vault.FieldError](err); ok {
 		form.Fail(bad.Field, web.Sentence(bad.Detail))
 	}
 	switch {
 	case form.Failed():
-		return x.ShowPageAs(http.StatusUnprocessableEntity, "member", memberData{old.ID, old.Person.Name, form, h.UnlockPrompt(form)})
+		return x.ShowPageAs(http.StatusUnprocessableEntity, "member", data)
 	case err != nil:
 		return err
 	}
