@@ -2,6 +2,7 @@ package members
 
 import (
 	"bytes"
+	"context"
 	"embed"
 	"errors"
 	"net/http"
@@ -34,6 +35,8 @@ type Handlers struct {
 	*site.Site
 	Ballots *ballotpage.Loader
 	Mail    *mail.Service
+
+	saving site.Once[operations.None]
 }
 
 // Routes returns the package's pages and forms.
@@ -151,6 +154,9 @@ func (h *Handlers) showMember(x *web.Exchange) error {
 		return err
 	}
 	form := web.NewForm()
+	if m.ID == uuid.Nil { // repeating an edit does no harm
+		form = site.NewOnceForm()
+	}
 	for _, f := range m.Person.Fields() {
 		form.Values.Set(f.Name, *f.Text)
 	}
@@ -168,10 +174,7 @@ func (h *Handlers) saveMember(x *web.Exchange) error {
 	form := x.TypedForm()
 	h.UnlockWith(x, form)
 	if m := readMemberForm(x, form, old.ID); !form.Failed() {
-		err = h.Vault.Use(func(open *vault.Vault) error {
-			edit := ballotops.MemberEdit{Member: m, HasNamesake: form.Value("namesake") != ""}
-			return ballotops.SaveMember.Do(x.Context(), h.Caller(x), open, edit)
-		})
+		err = h.storeMember(x, ballotops.MemberEdit{Member: m, HasNamesake: form.Value("namesake") != ""})
 	}
 
 	data := memberData{ID: old.ID, Name: old.Person.Name, Form: form, Unlock: h.UnlockPrompt(form)}
@@ -189,6 +192,15 @@ func (h *Handlers) saveMember(x *web.Exchange) error {
 		return err
 	}
 	return x.Redirect("/members?done=saved")
+}
+
+func (h *Handlers) storeMember(x *web.Exchange, edit ballotops.MemberEdit) error {
+	_, err := h.saving.Do(h.Site, x, func(ctx context.Context) (operations.None, error) {
+		return operations.None{}, h.Vault.Use(func(open *vault.Vault) error {
+			return ballotops.SaveMember.Do(ctx, h.Caller(x), open, edit)
+		})
+	})
+	return err
 }
 
 // readMemberForm returns the member that a form describes, and records errors in the form.

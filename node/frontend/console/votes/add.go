@@ -1,6 +1,7 @@
 package votes
 
 import (
+	"context"
 	"errors"
 	"strconv"
 
@@ -36,7 +37,7 @@ func (h *Handlers) showAddMember(x *web.Exchange) error {
 	if !vault.Exists(h.Data) { // the other page makes one
 		return x.Redirect(b.Path() + "/list")
 	}
-	return h.showAddMemberWith(x, b, web.NewForm())
+	return h.showAddMemberWith(x, b, site.NewOnceForm())
 }
 
 func (h *Handlers) showAddMemberWith(x *web.Exchange, b ballotpage.View, form *web.Form) error {
@@ -65,22 +66,25 @@ func (h *Handlers) addMember(x *web.Exchange) error {
 	}
 
 	ask := registry.Addition{Ballot: b.ID.String(), Member: member, Way: form.Value("way"), Confirmed: site.IsConfirmed(x)}
-	added, err := h.registerMember(x, b, ask)
+	added, err := h.adding.Do(h.Site, x, func(ctx context.Context) (addition, error) {
+		return h.addAndEmail(ctx, x, b, ask)
+	})
 	if bad, ok := errors.AsType[*vault.FieldError](err); ok {
 		form.Fail(bad.Field, web.Sentence(bad.Detail))
 	} else if errors.As(err, new(*problem.RefusedError)) {
 		form.FailWith("", err)
 	}
 
+	doubt, doubtful := errors.AsType[*doubtError](err)
 	switch {
+	case doubtful:
+		return site.ShowStep(x, site.Step{Do: "add.do", Who: doubt.Name, Of: b.Title, Back: b.Path() + "/add", Kept: true, Notes: doubt.Doubts})
 	case form.Failed():
 		return h.showAddMemberWith(x, b, form)
 	case err != nil:
 		return err
-	case added.VoterID == "":
-		return site.ShowStep(x, site.Step{Do: "add.do", Who: added.Name, Of: b.Title, Back: b.Path() + "/add", Kept: true, Notes: added.Doubts})
 	}
-	return h.deliverFirstCard(x, b, added)
+	return h.showAddition(x, b, added)
 }
 
 // readChosenMember returns the member whose button was pressed, or else the typed details. The
@@ -112,42 +116,66 @@ func readChosenMember(x *web.Exchange, form *web.Form) (m members.Member) {
 	return m
 }
 
-func (h *Handlers) registerMember(x *web.Exchange, b ballotpage.View, ask registry.Addition) (added *registry.Added, err error) {
-	h.adding.Lock()
-	defer h.adding.Unlock()
-	if h.IsRunning(ballotpage.ListJobName(b.ID)) {
-		return nil, site.ErrJobRunning
-	}
+// addition is the outcome of adding a member. It stays in memory while the vault is locked, so it has
+// no personal data.
+type addition struct {
+	voterID string
+	onPaper bool   // they cannot have emails
+	unsent  string // why their card could not be emailed
+}
 
-	err = h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+// doubtError reports that nobody was added, because the officer has to confirm some doubts first.
+type doubtError struct{ *registry.Added }
+
+func (*doubtError) Error() string { return "the addition needs a confirmation" }
+
+// addAndEmail registers a member, and emails their card if that is possible.
+func (h *Handlers) addAndEmail(ctx context.Context, x *web.Exchange, b ballotpage.View, ask registry.Addition) (addition, error) {
+	if h.IsRunning(ballotpage.ListJobName(b.ID)) {
+		return addition{}, site.ErrJobRunning
+	}
+	var added *registry.Added
+	err := h.Ballots.WithRegistry(x, func(r *registry.Registry) (err error) {
 		if err := h.setVotingPage(x, r); err != nil {
 			return err
 		}
-		added, err = ballotops.AddMember.Run(x.Context(), h.Caller(x), r, ask)
+		added, err = ballotops.AddMember.Run(ctx, h.Caller(x), r, ask)
 		return err
 	})
-	return added, err
-}
-
-// deliverFirstCard emails a new voter's card, or responds with the card to print if they cannot have
-// emails. The voter is on the roll by now, so a failure leads to their page, which offers both ways again.
-func (h *Handlers) deliverFirstCard(x *web.Exchange, b ballotpage.View, added *registry.Added) error {
-	page := voterPath(b.ID.String(), added.VoterID)
-
-	if !added.Emailable || h.Mail.Status().Mailbox == nil {
-		if err := h.sendPrintout(x, PrintRequest{voter: added.VoterID}); err != nil {
-			return x.Redirect(page + "?added&card=new") // the button there reports the error
-		}
-		return nil
+	if err != nil {
+		return addition{}, err
+	}
+	if added.VoterID == "" {
+		return addition{}, &doubtError{added}
 	}
 
-	err := h.Mail.CardObstacle(x.Context())
-	if err == nil {
+	done := addition{voterID: added.VoterID, onPaper: !added.Emailable || h.Mail.Status().Mailbox == nil}
+	if done.onPaper {
+		return done, nil
+	}
+	if err = h.Mail.CardObstacle(ctx); err == nil {
 		card := mail.Mailing{Kind: mail.Card, Of: b.ID.String(), Only: added.VoterID}
-		err = serviceops.SendMail.Do(x.Context(), h.Caller(x), h.sender(x), card)
+		err = serviceops.SendMail.Do(ctx, h.Caller(x), h.sender(x), card)
 	}
 	if err != nil {
-		return h.showVoterWith(x, voterData{Reg: added.VoterID, Added: true, NewCard: true, Unsent: problem.MessageOf(err)})
+		done.unsent = problem.MessageOf(err)
 	}
-	return x.Redirect(page + "?added&emailed")
+	return done, nil
+}
+
+// showAddition responds with a new voter's page, or with their card to print. The voter is on the roll
+// by now, so a failure leads to their page, which offers both ways again.
+func (h *Handlers) showAddition(x *web.Exchange, b ballotpage.View, added addition) error {
+	page := voterPath(b.ID.String(), added.voterID)
+	switch {
+	case added.unsent != "":
+		return h.showVoterWith(x, voterData{Reg: added.voterID, Added: true, NewCard: true, Unsent: added.unsent})
+	case !added.onPaper:
+		return x.Redirect(page + "?added&emailed")
+	}
+
+	if err := h.sendPrintout(x, PrintRequest{voter: added.voterID}); err != nil {
+		return x.Redirect(page + "?added&card=new") // the button there reports the error
+	}
+	return nil
 }

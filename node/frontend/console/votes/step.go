@@ -183,26 +183,31 @@ func (h *Handlers) performStep(x *web.Exchange) error {
 		}
 		return x.Redirect(back)
 	}
-	done, err := ballotops.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a)
+	if err := ballotops.ActInBallot.Do(x.Context(), h.Caller(x), h.Elections(x), a); err != nil {
+		return err
+	}
+
+	// The result of a repeated act names no ballot or voter, so a double click could not use it.
+	b, err := h.Ballots.FromPath(x, "step")
 	if err != nil {
 		return err
 	}
 	switch a.Action {
 	case election.ActionClosing:
-		next := ballots.Act{Action: election.ActionClose, Ballot: done.Ballot.ID.String()}
+		next := ballots.Act{Action: election.ActionClose, Ballot: b.ID.String()}
 		if err := h.startClosing(x, next); err != nil {
 			return err
 		}
 	case election.ActionWithdraw:
-		back += "/voter/" + done.Reg
+		back = voterPath(a.Ballot, a.Voter)
 	case election.ActionResult, election.ActionDecide:
-		if a.At == "" && done.Ballot.ItemOf == nil {
+		if a.At == "" && b.ItemOf == nil {
 			back += "/count"
 		}
 	case election.ActionCertify:
 		back += "/count"
 	case election.ActionOpen:
-		if done.Ballot.IsMeeting {
+		if b.IsMeeting {
 			back += "/chair"
 		}
 	}

@@ -3,7 +3,6 @@ package votes
 import (
 	"embed"
 	"slices"
-	"sync"
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
@@ -47,7 +46,7 @@ type Handlers struct {
 	// ShowRefusedProxy shows a meeting's attendance page with the mistakes in its form for a proxy.
 	ShowRefusedProxy func(*web.Exchange, ballotpage.ProxyForm) error
 
-	adding sync.Mutex // keeps a double click from adding a member twice
+	adding site.Once[addition]
 }
 
 // Routes returns the pages about ballots.
