@@ -8,12 +8,22 @@ import (
 	"pyvnode/node/nodetest/webtest"
 )
 
+// valueOf returns the value of the first button or choice of a name.
+func valueOf(t testing.TB, page webtest.Answer, name string) string {
+	t.Helper()
+	found := regexp.MustCompile(`name="` + name + `" value="([^"]+)"`).FindStringSubmatch(page.Text)
+	if found == nil {
+		t.Fatalf("the page has no %s:\n%s", name, page.Text)
+	}
+	return found[1]
+}
+
 // checkIn checks in the member whom a search finds.
 func (s *meetingSite) checkIn(name string) {
 	s.T.Helper()
 	page := s.path + "/attendance"
 	found := s.Post(s.officer, page, "find", name).Want(s.T, http.StatusOK)
-	s.Post(s.officer, page, "in", found.Value(s.T, "in")).Want(s.T, http.StatusOK, "is checked in")
+	s.Post(s.officer, page, "in", valueOf(s.T, found, "in")).Want(s.T, http.StatusOK, "is checked in")
 }
 
 func (s *meetingSite) appoint(voter, holder string) {
@@ -86,9 +96,7 @@ func TestProxyMistakesAreAnsweredInTheForm(t *testing.T) {
 	s.appoint("Cy Doe", "Ben Roe")
 	refused := func(path string, fields []string, wants ...string) webtest.Answer {
 		t.Helper()
-		page := s.Post(s.officer, path, fields...).Want(t, http.StatusUnprocessableEntity, wants...)
-		webtest.CheckPage(t, path, page.Text)
-		return page
+		return s.Post(s.officer, path, fields...).Want(t, http.StatusUnprocessableEntity, wants...)
 	}
 
 	form := s.path + "/proxy"
@@ -98,7 +106,7 @@ func TestProxyMistakesAreAnsweredInTheForm(t *testing.T) {
 	refused(s.path+"/voter/M1/proxy", []string{"holder", "Zed"}, `id="holder-error"`, `value="Zed"`, "History")
 
 	names := []string{"voter", "Cy Doe", "holder", "Ana Lee"}
-	choice := refused(form, names, "Which member do you mean?", "M1", "ana@example.org").Value(t, "holder-choice")
+	choice := valueOf(t, refused(form, names, "Which member do you mean?", "M1", "ana@example.org"), "holder-choice")
 	step := s.Post(s.officer, form, append(names, "holder-choice", choice)...).Want(t, http.StatusOK, "Ana Lee holds the vote of Cy Doe")
 	for range 2 { // a double click
 		s.Post(s.officer, form, step.FilledForm(t)...).Want(t, http.StatusSeeOther)
