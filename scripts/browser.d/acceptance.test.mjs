@@ -207,6 +207,29 @@ test("the member's link says that the vote was counted", async () => {
   await phone.getByText("Your vote was counted", { exact: true }).locator("visible=true").waitFor();
 });
 
+test("a member recounts from the result email, but not with their card", async () => {
+  const [ballot] = /[0-9a-f]{64}/.exec(page.url());
+  const recount = phone.getByRole("link", { name: "Count it again" });
+  await phone.goto(`${caddy.url}/results/en/elections/${ballot}`);
+  await phone.getByText("A recount in your browser needs the member link.").waitFor();
+  assert.equal(await recount.count(), 0);
+
+  const before = inbox.length;
+  await page.goto(`${node.ready.web}/elections/${ballot}`);
+  await follow("Email the result");
+  await page.getByText("It opens every book and recorded vote").waitFor();
+  await page.getByLabel("Add the member link").check();
+  await looked(page, "result-email");
+  await press(`Send ${emailed} emails`);
+  await until("the results are sent", () => inbox.length === before + emailed);
+
+  await phone.goto(inbox.at(-1).text.match(/^https\S+\/members#\S+$/m)[0], { waitUntil: "commit" });
+  await phone.getByRole("link", { name: /^Elect/ }).click();
+  await recount.click();
+  await phone.getByText("This browser counted 34 votes and got the same result.").waitFor();
+  await phone.context().clearCookies();
+});
+
 test("after a restart, a password still logs in, and the next election takes three screens", async () => {
   for (const tab of [page, phone]) await tab.goto("about:blank"); // result pages poll the proxy
   await node.stop();
