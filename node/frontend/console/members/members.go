@@ -128,7 +128,7 @@ func (d memberData) IsNew() bool { return d.ID == uuid.Nil }
 // Unfolded reports whether one of the rarely used fields has an error.
 func (d memberData) Unfolded() bool {
 	return slices.ContainsFunc(d.Form.Errors, func(e web.FieldError) bool {
-		return !slices.Contains([]string{"name", "email", "number", "phone", "passphrase", "again"}, e.Field)
+		return !slices.Contains([]string{"name", "email", "number", "phone", "namesake", "passphrase", "again"}, e.Field)
 	})
 }
 
