@@ -183,6 +183,8 @@ type MeetingStatus struct {
 	EndedAs string `json:"ended_as,omitempty"`
 	// RevealingWeights is set while a secret item opens only if the chair accepts the risk.
 	RevealingWeights bool `json:"revealing_weights,omitempty"`
+
+	open *election.Item // see CheckCount
 }
 
 // MeetingTrustee is a trustee of a meeting's secret items.
@@ -216,6 +218,9 @@ type AgendaItem struct {
 	Outdated bool `json:"outdated,omitempty"`
 	// Lapses is the number of a tied amendment that is lost if this item opens before a casting vote.
 	Lapses string `json:"lapses,omitempty"`
+	// Awaits is the number of an amendment that is being counted, and may change or outdate this item's
+	// wording. The item cannot open until that count has ended.
+	Awaits string `json:"awaits,omitempty"`
 }
 
 // AttendeesQuestion requests the members of a meeting.
@@ -245,6 +250,8 @@ type Attendee struct {
 	// proxy holder who was present for them.
 	Came          bool   `json:"came,omitempty"`
 	RepresentedBy string `json:"represented_by,omitempty"`
+	// Holders lists the voter IDs of all proxy holders who were present for the member, in turn.
+	Holders []string `json:"holders,omitempty"`
 }
 
 // Attending lists the members who arrive and leave, by voter ID or by their registration's short ID.

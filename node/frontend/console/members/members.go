@@ -2,6 +2,7 @@ package members
 
 import (
 	"bytes"
+	"context"
 	"embed"
 	"errors"
 	"net/http"
@@ -34,6 +35,8 @@ type Handlers struct {
 	*site.Site
 	Ballots *ballotpage.Loader
 	Mail    *mail.Service
+
+	saving site.Once[operations.None]
 }
 
 // Routes returns the package's pages and forms.
@@ -115,6 +118,8 @@ type memberData struct {
 	Name   string
 	Form   *web.Form
 	Unlock *site.UnlockPrompt
+	// Namesakes are the members who may be the same person.
+	Namesakes []members.Member
 }
 
 // IsNew reports whether the page adds a member.
@@ -123,7 +128,7 @@ func (d memberData) IsNew() bool { return d.ID == uuid.Nil }
 // Unfolded reports whether one of the rarely used fields has an error.
 func (d memberData) Unfolded() bool {
 	return slices.ContainsFunc(d.Form.Errors, func(e web.FieldError) bool {
-		return !slices.Contains([]string{"name", "email", "number", "phone", "passphrase", "again"}, e.Field)
+		return !slices.Contains([]string{"name", "email", "number", "phone", "namesake", "passphrase", "again"}, e.Field)
 	})
 }
 
@@ -149,13 +154,16 @@ func (h *Handlers) showMember(x *web.Exchange) error {
 		return err
 	}
 	form := web.NewForm()
+	if m.ID == uuid.Nil { // repeating an edit does no harm
+		form = site.NewOnceForm()
+	}
 	for _, f := range m.Person.Fields() {
 		form.Values.Set(f.Name, *f.Text)
 	}
 	if m.Weight != 0 {
 		form.Values.Set("weight", strconv.FormatInt(m.Weight, 10))
 	}
-	return x.ShowPage("member", memberData{m.ID, m.Person.Name, form, h.UnlockPrompt(form)})
+	return x.ShowPage("member", memberData{ID: m.ID, Name: m.Person.Name, Form: form, Unlock: h.UnlockPrompt(form)})
 }
 
 func (h *Handlers) saveMember(x *web.Exchange) error {
@@ -166,20 +174,33 @@ func (h *Handlers) saveMember(x *web.Exchange) error {
 	form := x.TypedForm()
 	h.UnlockWith(x, form)
 	if m := readMemberForm(x, form, old.ID); !form.Failed() {
-		err = h.Vault.Use(func(open *vault.Vault) error {
-			return ballotops.SaveMember.Do(x.Context(), h.Caller(x), open, m)
-		})
+		err = h.storeMember(x, ballotops.MemberEdit{Member: m, HasNamesake: form.Value("namesake") != ""})
+	}
+
+	data := memberData{ID: old.ID, Name: old.Person.Name, Form: form, Unlock: h.UnlockPrompt(form)}
+	if doubt, ok := errors.AsType[*members.NamesakeError](err); ok {
+		data.Namesakes = doubt.Others
+		form.Fail("namesake", x.Text("member.namesake"))
 	}
 	if bad, ok := errors.AsType[*vault.FieldError](err); ok {
 		form.Fail(bad.Field, web.Sentence(bad.Detail))
 	}
 	switch {
 	case form.Failed():
-		return x.ShowPageAs(http.StatusUnprocessableEntity, "member", memberData{old.ID, old.Person.Name, form, h.UnlockPrompt(form)})
+		return x.ShowPageAs(http.StatusUnprocessableEntity, "member", data)
 	case err != nil:
 		return err
 	}
 	return x.Redirect("/members?done=saved")
+}
+
+func (h *Handlers) storeMember(x *web.Exchange, edit ballotops.MemberEdit) error {
+	_, err := h.saving.Do(h.Site, x, func(ctx context.Context) (operations.None, error) {
+		return operations.None{}, h.Vault.Use(func(open *vault.Vault) error {
+			return ballotops.SaveMember.Do(ctx, h.Caller(x), open, edit)
+		})
+	})
+	return err
 }
 
 // readMemberForm returns the member that a form describes, and records errors in the form.

@@ -30,7 +30,9 @@ type voterData struct {
 	Emailed bool   // their card was just emailed to whoever votes with it
 	Unsent  string // why their new card could not be emailed
 	Emails  bool   // a mailbox is set up
+	Paused  bool   // emails are waiting, and none can be sent now
 	registry.Proxies
+	ProxyForm ballotpage.ProxyForm
 }
 
 // TrackingCode returns the code of the secret vote that counts, as the member's phone shows it, or "".
@@ -67,6 +69,25 @@ func (d voterData) RegistrationText(now *ballots.Registers) string {
 	return "voter.changed"
 }
 
+// WithdrawalText returns the text key of the button that writes a withdrawal, named for its effect.
+// It returns "" if the page has no such button.
+func (d voterData) WithdrawalText() string {
+	votesAtOwnDesk := d.Voter.Desk != nil && *d.Voter.Desk == d.Node
+	switch {
+	case d.Voter.Stands == election.ActionWithdraw:
+		return ""
+	case d.Opened == nil:
+		return "voter.off"
+	case d.IsMeeting:
+		return ""
+	case votesAtOwnDesk:
+		return "desk.withdraw"
+	case d.Voter.Contested:
+		return ""
+	}
+	return "voter.contest"
+}
+
 func (h *Handlers) showVoter(x *web.Exchange) error {
 	query := x.URL.Query()
 	return h.showVoterWith(x, voterData{Reg: x.PathValue("reg"), NewCard: query.Has("card"), Emailed: query.Has("emailed"), Added: query.Has("added")})
@@ -80,14 +101,16 @@ func (h *Handlers) showVoterWith(x *web.Exchange, data voterData) error {
 	}
 	data.View = b
 	data.Page = h.Ballots.VotingPage()
-	data.Emails = h.Mail.Status().Mailbox != nil
+	email := h.Mail.Status()
+	data.Emails = email.Mailbox != nil
+	data.Paused = email.Paused()
 	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
 		data.Story, err = r.Elections.Explain(x.Context(), ballots.ExplainQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}, What: data.Reg, NoProofs: true}, nil)
 		if err != nil {
 			return err
 		}
 		if data.Story.Voter == "" {
-			return x.ShowPage("voter", data)
+			return x.ShowPageAs(data.ProxyForm.Status(), "voter", data)
 		}
 		err := r.EachVoter(x.Context(), registry.OfVoters{Ballot: b.ID.String(), Voter: data.Story.Voter}, nil, func(n *registry.NamedVoter) {
 			data.Voter = new(*n)
@@ -107,7 +130,7 @@ func (h *Handlers) showVoterWith(x *web.Exchange, data voterData) error {
 				return err
 			}
 		}
-		return x.ShowPage("voter", data)
+		return x.ShowPageAs(data.ProxyForm.Status(), "voter", data)
 	})
 }
 
