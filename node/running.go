@@ -71,9 +71,8 @@ type Running struct {
 
 // lifecycle is the state of a node's start and end.
 type lifecycle struct {
-	started       atomic.Bool  // startup has completed
-	stopping      atomic.Bool  // shutdown has begun
-	checking      sync.RWMutex // read-locked by [Running.Answers], so that no check outlives the ledger
+	started       atomic.Bool // startup has completed
+	stopping      atomic.Bool // shutdown has begun
 	serving       sync.WaitGroup
 	failed        chan error    // errors of listeners that failed
 	stopAsked     chan struct{} // receives a value when the operator asks the node to stop
@@ -148,9 +147,7 @@ func (r *Running) start(ctx context.Context) error {
 // stop ends the node's automatic work, then lets requests finish, and closes the ledger last. It also
 // cleans up after a start that has failed.
 func (r *Running) stop() error {
-	r.checking.Lock()
 	r.stopping.Store(true)
-	r.checking.Unlock()
 	if r.core == nil {
 		return r.closeAccounts()
 	}

@@ -80,12 +80,11 @@ func (r *Running) ready() error {
 // Answers is a liveness check. It fails while a commit hangs, and blocks while reading hangs. It
 // succeeds once the node has begun to stop, so that a service manager does not kill a long restart.
 func (r *Running) Answers(ctx context.Context) error {
-	r.checking.RLock()
-	defer r.checking.RUnlock()
+	err := r.host.Reader.Store().Answers(ctx)
 	if r.stopping.Load() {
 		return nil
 	}
-	return r.host.Reader.Store().Answers(ctx)
+	return err
 }
 
 // StoppedWarnings returns the warnings that need no running node, grave ones first. It checks neither

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	ds "github.com/ipfs/go-datastore"
+	"github.com/ipfs/go-datastore/query"
 	pebbleds "github.com/ipfs/go-ds-pebble"
 
 	"pyvnode/ledger/store/raw"
@@ -15,7 +16,7 @@ import (
 
 // DB is an open database. It implements [pyvnode/ledger/store.Datastore] and
 // [pyvnode/ledger/store.Stopper], whose contracts apply. Reads report corruption as a
-// [*raw.DamageError].
+// [*raw.DamageError]. Once Close has begun, calls and running scans return [ErrClosed].
 //
 // It is an interface to keep the library's types out of this package's API. Go would otherwise compile
 // the library's generic code again in every package that mentions a database.
@@ -36,7 +37,7 @@ type DB interface {
 	// Leftovers returns the names of partially written files, such as those left by a full disk. They
 	// are not part of the ledger and are removed when the database is next opened for writing.
 	Leftovers() ([]string, error)
-	// Stats returns the database's statistics.
+	// Stats returns the database's statistics, which are zero once it is closed.
 	Stats() Stats
 	// Snapshot returns a snapshot of the database. Compactions retain its data until it is closed.
 	Snapshot() Snapshot
@@ -60,7 +61,11 @@ type DB interface {
 
 // database implements [DB].
 type database struct {
-	*pebbleds.Datastore
+	// Every use of db and adapter must be between usage.enter and usage.leave.
+	db      *pebble.DB
+	adapter *pebbleds.Datastore
+	usage   *usage
+
 	cache  *pebble.Cache
 	guard  *guard
 	path   string
@@ -105,7 +110,12 @@ type Stats struct {
 
 // Stats implements [DB].
 func (p *database) Stats() Stats {
-	m := p.DB.Metrics()
+	if p.usage.enter() != nil {
+		return Stats{}
+	}
+	defer p.usage.leave()
+
+	m := p.db.Metrics()
 	wal := max(m.WAL.PhysicalSize, m.WAL.Size) // PhysicalSize omits the log that is being written
 	return Stats{
 		Size:              m.DiskSpaceUsage() - m.WAL.PhysicalSize + wal,
@@ -122,7 +132,11 @@ func (p *database) Stats() Stats {
 // Batch returns a batch whose buffer is reused. It raises Pebble's retention limit, which most
 // batches of a busy ledger would exceed.
 func (p *database) Batch(context.Context) (ds.Batch, error) {
-	return &pebbleBatch{p.DB.NewBatch(pebble.WithMaxRetainedSizeBytes(maxRetained)), p}, nil
+	if err := p.usage.enter(); err != nil {
+		return nil, err
+	}
+	defer p.usage.leave()
+	return &pebbleBatch{p.db.NewBatch(pebble.WithMaxRetainedSizeBytes(maxRetained)), p}, nil
 }
 
 // maxRetained is the size in bytes of the largest batch buffer that is kept for reuse. It is twice
@@ -148,7 +162,7 @@ func (b *pebbleBatch) Delete(_ context.Context, key ds.Key) error {
 // Commit commits and syncs the batch in a single guarded call, because each such call starts a
 // goroutine.
 func (b *pebbleBatch) Commit(context.Context) error {
-	return b.p.guard.do(func() error { return errors.Join(b.b.Commit(b.p.write), b.b.Close()) })
+	return b.p.change(func() error { return errors.Join(b.b.Commit(b.p.write), b.b.Close()) })
 }
 
 // Batch is the part of a write batch that [DB.Update] lets its caller fill. It copies its arguments.
@@ -168,10 +182,19 @@ func (u updateBatch) DeleteRange(lower, upper []byte) error {
 	return u.b.DeleteRange(lower, upper, nil)
 }
 
+// change runs a Pebble call that writes; see [guard.do].
+func (p *database) change(call func() error) error {
+	if err := p.usage.enter(); err != nil {
+		return err
+	}
+	defer p.usage.leave()
+	return p.guard.do(call)
+}
+
 // Update implements [DB].
 func (p *database) Update(fill func(Batch) error) error {
-	return p.guard.do(func() error {
-		b := p.DB.NewBatch()
+	return p.change(func() error {
+		b := p.db.NewBatch()
 		if err := fill(updateBatch{b}); err != nil {
 			return errors.Join(err, b.Close())
 		}
@@ -180,7 +203,7 @@ func (p *database) Update(fill func(Batch) error) error {
 }
 
 // Flush implements [DB].
-func (p *database) Flush() error { return p.guard.do(p.DB.Flush) }
+func (p *database) Flush() error { return p.change(p.db.Flush) }
 
 // Sync implements [DB]. Writes are already durable, except in a staging database, so it only
 // reports an earlier failure.
@@ -188,27 +211,58 @@ func (p *database) Sync(context.Context, ds.Key) error { return p.guard.failure(
 
 // Get implements [DB].
 func (p *database) Get(ctx context.Context, key ds.Key) ([]byte, error) {
-	value, err := p.Datastore.Get(ctx, key)
+	if err := p.usage.enter(); err != nil {
+		return nil, err
+	}
+	defer p.usage.leave()
+
+	value, err := p.adapter.Get(ctx, key)
 	if err == nil || errors.Is(err, ds.ErrNotFound) {
 		return value, err
 	}
 	return nil, readError(key.String(), err)
 }
 
+// Has implements [DB].
+func (p *database) Has(ctx context.Context, key ds.Key) (bool, error) {
+	return ds.GetBackedHas(ctx, p, key)
+}
+
+// GetSize implements [DB].
+func (p *database) GetSize(ctx context.Context, key ds.Key) (int, error) {
+	return ds.GetBackedSize(ctx, p, key)
+}
+
+// Query implements [DB]. The adapter ends running queries when it is closed.
+func (p *database) Query(ctx context.Context, q query.Query) (query.Results, error) {
+	if err := p.usage.enter(); err != nil {
+		return nil, err
+	}
+	defer p.usage.leave()
+	return p.adapter.Query(ctx, q)
+}
+
 // Put implements [DB].
 func (p *database) Put(_ context.Context, key ds.Key, value []byte) error {
-	return p.guard.do(func() error { return p.DB.Set(key.Bytes(), value, p.write) })
+	return p.change(func() error { return p.db.Set(key.Bytes(), value, p.write) })
 }
 
 // Delete implements [DB].
 func (p *database) Delete(_ context.Context, key ds.Key) error {
-	return p.guard.do(func() error { return p.DB.Delete(key.Bytes(), p.write) })
+	return p.change(func() error { return p.db.Delete(key.Bytes(), p.write) })
 }
 
-// Close flushes and closes the database. After a failure it leaves the database untouched and
-// returns the failure.
+// Close waits for the calls in progress, and then flushes and closes the database. After a failure it
+// leaves the database untouched and returns the failure.
 func (p *database) Close() error {
-	if err := p.guard.do(p.Datastore.Close); p.guard.failure() != nil {
+	switch err := p.usage.close(); {
+	case errors.Is(err, ErrClosed):
+		return p.guard.failure()
+	case err != nil:
+		p.guard.fail(err) // Pebble stays open for the reader, but can no longer change a file
+	}
+
+	if err := p.guard.do(p.adapter.Close); p.guard.failure() != nil {
 		return err // Pebble may still be using the cache
 	}
 	p.cache.Unref()
@@ -220,16 +274,29 @@ func (p *database) Close() error {
 
 // Scan implements [DB].
 func (p *database) Scan(ctx context.Context, lower, upper string) iter.Seq2[raw.Pair, error] {
-	return scanPebble(ctx, p.DB, lower, upper, false)
+	return scanPebble(ctx, p.db, p.usage, lower, upper, false)
 }
 
 // ScanBackward implements [DB].
 func (p *database) ScanBackward(ctx context.Context, lower, upper string) iter.Seq2[raw.Pair, error] {
-	return scanPebble(ctx, p.DB, lower, upper, true)
+	return scanPebble(ctx, p.db, p.usage, lower, upper, true)
 }
 
-func scanPebble(ctx context.Context, r pebble.Reader, lower, upper string, backward bool) iter.Seq2[raw.Pair, error] {
+// closable is the [usage] of a database or of a snapshot.
+type closable interface {
+	enter() error
+	leave()
+	isClosed() bool
+}
+
+func scanPebble(ctx context.Context, r pebble.Reader, use closable, lower, upper string, backward bool) iter.Seq2[raw.Pair, error] {
 	return func(yield func(raw.Pair, error) bool) {
+		if err := use.enter(); err != nil {
+			yield(raw.Pair{}, err)
+			return
+		}
+		defer use.leave()
+
 		it, err := r.NewIterWithContext(ctx, &pebble.IterOptions{LowerBound: []byte(lower), UpperBound: []byte(upper)})
 		if err != nil {
 			yield(raw.Pair{}, readError(lower, err))
@@ -252,6 +319,10 @@ func scanPebble(ctx context.Context, r pebble.Reader, lower, upper string, backw
 				return
 			}
 			if !yield(raw.Pair{Key: it.Key(), Value: value}, nil) {
+				return
+			}
+			if use.isClosed() {
+				yield(raw.Pair{}, ErrClosed)
 				return
 			}
 		}

@@ -69,7 +69,12 @@ func (p *database) Leftovers() ([]string, error) {
 
 // tables returns the file names of the live sstables.
 func (p *database) tables() (map[string]bool, error) {
-	levels, err := p.DB.SSTables()
+	if err := p.usage.enter(); err != nil {
+		return nil, err
+	}
+	defer p.usage.leave()
+
+	levels, err := p.db.SSTables()
 	if err != nil {
 		return nil, err
 	}

@@ -120,7 +120,16 @@ func Open(path string, o Options) (DB, error) {
 		return nil, errors.Join(err, db.Close())
 	}
 
-	p := &database{Datastore: d, cache: cache, guard: g, path: path, damage: damage, write: &pebble.WriteOptions{Sync: !o.Staging}}
+	p := &database{
+		db:      db,
+		adapter: d,
+		usage:   newUsage(),
+		cache:   cache,
+		guard:   g,
+		path:    path,
+		damage:  damage,
+		write:   &pebble.WriteOptions{Sync: !o.Staging},
+	}
 	if o.FS == vfs.Default && !o.Staging {
 		p.cachePath = filepath.Join(path, CacheDir)
 	}
