@@ -19,7 +19,7 @@ func (n *Node) Holdings(ctx context.Context, s *health.Status) *health.Holdings 
 		h.OriginalClients = new(n.originals.Connections())
 	}
 
-	newest, _, err := n.ledger.Newest(ctx, kindsShown) // a sample, with the newest record of each kind
+	newest, _, err := n.ledger.Newest(ctx, 1)
 	if err != nil && ctx.Err() == nil {
 		n.log.Warn("cannot read the newest record", "error", err)
 	}

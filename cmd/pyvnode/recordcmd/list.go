@@ -96,7 +96,7 @@ after the cursor, and do not wait.`,
 	cli.AddEntriesFlag(flags, &file)
 	cli.AddNetworkFlag(cmd, &network)
 	flags.BoolVar(&witness, "witness", false, "include witness entries, which only say that a node has seen others")
-	flags.BoolVar(&reverse, "reverse", false, "newest first; only with --by arrival")
+	flags.BoolVar(&reverse, "reverse", false, "newest first within each kind; only with --by arrival")
 	flags.BoolVar(&hops, "hops", false, "show hop counts (default: only on a terminal)")
 	addDroppedFlag(flags, &dropped)
 	following.addFlags(flags)

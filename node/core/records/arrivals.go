@@ -1,7 +1,6 @@
 package records
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -14,7 +13,7 @@ import (
 // coalesced while the receiver is busy.
 func (r *Reader) Watch() (changed <-chan struct{}, stop func()) { return r.s.Watch() }
 
-// Arrivals is a feed of the entries that arrive at a node. It reads only the entries it returns,
+// Arrivals is a feed of the entries that arrive at a node. It reads a limited number of each kind,
 // however many arrive, so it never slows down storage. It is not safe for concurrent use.
 type Arrivals struct {
 	r    *Reader
@@ -86,27 +85,27 @@ func (a *Arrivals) arrived(ctx context.Context) (since []newEntries, err error) 
 }
 
 // Next returns the entries that arrived since the last call, newest first and excluding witness
-// entries. If there are more than most, it returns a sample across all kinds and the number
+// entries. If there are more than most, it returns the newest ones and the number
 // omitted. Entries that cannot be read are not retried.
 func (a *Arrivals) Next(ctx context.Context, most int) (entries []Listed, others uint64, err error) {
 	since, err := a.arrived(ctx)
 	if err != nil {
 		return nil, 0, err
 	}
-	slices.SortFunc(since, func(a, b newEntries) int { return cmp.Compare(a.count(), b.count()) })
 
 	var stored []*store.Stored
-	for i, of := range since {
-		share := min(of.count(), uint64((most-len(stored))/(len(since)-i))) // frequent kinds get the quota that rare kinds leave
-		some, err := of.read(ctx, share)
+	for _, of := range since {
+		some, err := of.read(ctx, min(of.count(), uint64(most))) // the newest may all be of one kind
 		if err != nil {
 			return nil, 0, err
 		}
 		stored = append(stored, some...)
-		others += of.count() - share
+		slices.SortStableFunc(stored, func(x, y *store.Stored) int { return a.r.compare(ctx, y.Entry, x.Entry) })
+		stored = stored[:min(len(stored), most)]
+		others += of.count()
 	}
+	others -= uint64(len(stored))
 
-	slices.SortStableFunc(stored, func(x, y *store.Stored) int { return a.r.compare(ctx, y.Entry, x.Entry) })
 	for _, e := range stored {
 		l := a.r.listedStored(ctx, e)
 		l.Says = contentLine(e)

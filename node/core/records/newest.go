@@ -7,8 +7,8 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Newest returns the latest arrivals at this node, newest first and sampled across all kinds, and
-// the number of older entries. Witness entries are excluded.
+// Newest returns the latest arrivals at this node, newest first, and the number of older entries.
+// Witness entries are excluded.
 func (r *Reader) Newest(ctx context.Context, most int) (entries []Listed, older uint64, err error) {
 	all := &Arrivals{r: r, seen: map[string]sequence{}}
 	if entries, older, err = all.Next(ctx, most); err != nil {

@@ -21,7 +21,7 @@ type recordsData struct {
 	Kind    string // the kind to show; empty for all
 	Kinds   []health.KindInfo
 	Found   *feed.Rows[records.Listed]
-	Next    string // where the next page begins; 0 at the end
+	Next    string // where the next page begins; empty at the end
 }
 
 func (h *Handlers) showRecords(x *web.Exchange) error {
@@ -49,11 +49,7 @@ func (h *Handlers) showRecords(x *web.Exchange) error {
 		return err
 	}
 	data.Found = &feed.Rows[records.Listed]{}
-	if data.Kind == "" {
-		data.Found.Rows, data.Found.More, err = r.Newest(x.Context(), p.Rows)
-	} else {
-		data.Found.Rows, data.Next, err = r.Page(x.Context(), records.Paged{Kind: data.Kind, After: p.After, Rows: p.Rows})
-	}
+	data.Found.Rows, data.Next, err = r.Page(x.Context(), records.Paged{Kind: data.Kind, After: p.After, Rows: p.Rows})
 	if err != nil {
 		return err
 	}
