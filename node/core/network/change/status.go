@@ -339,8 +339,10 @@ func History(c *handover.Chain, replaced map[ledger.Hash]map[ledger.Origin]ledge
 	}
 	for i, link := range c.Links {
 		old, next := c.At(i), link.Genesis
-		keys := keysByName(old, next)
-		maps.Copy(keys, replaced[old.Network()])
+		keys, hasTerms := replaced[old.Network()]
+		if !hasTerms {
+			keys = keysByName(old, next)
+		}
 		period := Period{Network: next.Network(), Outcome: outcomeOf(old, next, keys), Certified: &link.Certified}
 		for o := range link.Signatures {
 			period.SignedBy = append(period.SignedBy, cmp.Or(old.Parties[o], next.Parties.Of(o)))
