@@ -36,8 +36,8 @@ entry file, or the address of a running node with /p2p/PEERID. The result is one
   disputed  only one has the evidence against a node
 
 It also shows where each log first differs, and which entries each side lacks. The exit code is 0 if the ledgers are the
-same, 5 if not, and 6 if a peer is unreachable. Ledgers that are the same can still be damaged, forked or out of date:
-check them with "pyvnode audit".`,
+same, 5 if not, 3 if there is no ledger to compare, and 6 if a peer is unreachable. Ledgers that are the same can still
+be damaged, forked or out of date: check them with "pyvnode audit".`,
 		Example: `  pyvnode diff ~/.pyvnode backup.entries
   pyvnode diff ~/.pyvnode /ip4/192.0.2.1/tcp/4711/p2p/12D3KooW...`,
 		Args: terminal.Arguments(cobra.ExactArgs(2)),

@@ -29,7 +29,7 @@ const (
 )
 
 var (
-	errWrongKey = problem.New(problem.ClassDenied, "wrong-key", "this backup is not encrypted for that key or passphrase",
+	errWrongKey = problem.New(problem.ClassDenied, "wrong-key", "wrong passphrase or key for this backup",
 		"use the backup's own passphrase, or a recipient's key and any key that it replaced")
 
 	// ErrNoRecipient is the error of a backup that has neither a passphrase nor a recipient.

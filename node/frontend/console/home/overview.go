@@ -80,7 +80,7 @@ func summarisePartners(s *health.Status) (sum partnerSummary) {
 		case p.Peer != nil:
 			sum.Connected++
 		}
-		if p.VouchesForAll {
+		if p.VouchesForAll && s.Signing != netstatus.SigningWaiting { // a waiting node may lack records
 			sum.Confirmed++
 		}
 		if p.Unvouched > 0 {
