@@ -38,6 +38,7 @@ func (n *Node) Status() health.Status {
 	s.Name = g.Name
 	s.Parties = g.Parties
 	s.Network = g.Network()
+	s.Fingerprint = n.ledger.Fingerprint()
 	s.Process = os.Getpid()
 	s.Data = data
 	s.Started = n.started.UTC()

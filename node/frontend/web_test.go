@@ -20,7 +20,7 @@ func TestLogin(t *testing.T) {
 	s.Post(c, "/login", "name", "anna", "password", "another password", "code", code()).Want(t, http.StatusForbidden, "That did not work.", `value="anna"`)
 	s.Post(c, "/login", "name", "anna", "password", webtest.Password, "code", code()).Want(t, http.StatusSeeOther)
 	s.Get(c, "/").Want(t, http.StatusOK, "<h1>Home</h1>", "anna")
-	s.Get(c, "/network").Want(t, http.StatusOK, s.Node.Status().Digest.String())
+	s.Get(c, "/network").Want(t, http.StatusOK, s.Node.Status().Fingerprint.String())
 	s.Get(c, "/api/v1/status").Want(t, http.StatusOK, `"signing":"ready"`)
 	s.Post(c, "/logout").Want(t, http.StatusSeeOther)
 	s.Get(c, "/").Want(t, http.StatusSeeOther)

@@ -152,9 +152,9 @@ test("the records and the audit cover all three networks", async () => {
 });
 
 test("the page Network claims no equal records while an earlier ledger is missing", async () => {
-  const fingerprint = ours.getByRole("heading", { name: "Fingerprint", exact: true });
+  const checksum = ours.getByRole("heading", { name: "Checksum of the records", exact: true });
   await visit(ours, office, "network");
-  await fingerprint.waitFor();
+  await checksum.waitFor();
 
   // Neither node can fetch the ledger from the other.
   for (const node of [north, office]) {
@@ -168,7 +168,7 @@ test("the page Network claims no equal records while an earlier ledger is missin
   await login(ours, office, anna);
   await visit(ours, office, "network");
   await ours.getByRole("rowheader", { name: "may have older records that are missing here" }).waitFor();
-  assert.equal(await fingerprint.count(), 0);
+  assert.equal(await checksum.count(), 0);
   assert.equal(await ours.getByText(/the same as here|has the same records/).count(), 0);
   await looked(ours, "history-incomplete");
 });

@@ -40,7 +40,7 @@ async function reader(options) {
     return answer.getAttribute("data-answer");
   };
   page.said = () => answer.innerText();
-  page.fingerprint = async () => (await page.locator("tr", { hasText: "Fingerprint of the result" }).locator("td").innerText()).replace(/\s/g, "");
+  page.checksum = async () => (await page.locator("tr", { hasText: "Checksum of the result" }).locator("td").innerText()).replace(/\s/g, "");
   return page;
 }
 
@@ -168,7 +168,7 @@ test("the certificate of a meeting holds, and shows what its minutes say", async
   await page.give("genesis", await readFile(path.join(club.data, "genesis.json"), "utf8"));
   assert.equal(await page.judge(), "holds");
   assert.match(await page.said(), /^Club signed this result\. No partner confirms it[^]*Fee <b>\s+Present: 1 of 1\s+There was no quorum[^]*has no result[^]*not carried/);
-  assert.equal(await page.fingerprint(), (await club.json("election", "summary", "AGM")).digest);
+  assert.equal(await page.checksum(), (await club.json("election", "summary", "AGM")).digest);
   await looked(page, "verify-meeting");
   await page.give("certificate", certificate.replace('"quorum_met":false', '"quorum_met":true'));
   assert.equal(await page.judge(), "certificate");
@@ -183,7 +183,7 @@ test("the certificate of a meeting holds, and shows what its minutes say", async
   await page.leave();
 });
 
-test("a sole party's certificate has the fingerprint of the count, the minutes and the printed sheet", async () => {
+test("a sole party's certificate has the checksum of the count, the minutes and the printed sheet", async () => {
   const club = new Node(network.home, "Choir", "choir");
   await club.run(["network", "create", "--public", "--name", "Choir", "--party", "Choir", "--strength", "1"]);
   await club.run(["election", "define", "--recorded", "--title", "Piano", "--option", "Upright", "--option", "Grand"]);
@@ -195,7 +195,7 @@ test("a sole party's certificate has the fingerprint of the count, the minutes a
   await page.give("certificate", await club.run(["election", "certificate", "Piano"]));
   await page.give("genesis", await readFile(path.join(club.data, "genesis.json"), "utf8"));
   assert.equal(await page.judge(), "holds");
-  assert.equal(await page.fingerprint(), digest);
+  assert.equal(await page.checksum(), digest);
   assert.doesNotMatch(await page.said(), /first choices/);
   await looked(page, "verify-sole-party");
 

@@ -57,7 +57,7 @@ exit code is 4 if it differs.`,
 		},
 	}
 	cmd.Flags().StringVar(&genesis, "genesis", "", "genesis document, chain of handovers or entry file (default: of the data directory)")
-	cmd.Flags().StringVar(&network, "network", "", "ID of the network that you trust")
+	cmd.Flags().StringVar(&network, "network", "", "fingerprint, or a later ID, of the network that you trust")
 	cmd.Flags().StringVar(&content, "content", "", "file to compare with the one that the receipt notarises")
 	return cmd
 }

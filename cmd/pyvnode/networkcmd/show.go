@@ -11,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
@@ -26,6 +27,9 @@ func newNetworkShowCmd(a *cli.App) *cobra.Command {
 		Long: `Shows the genesis document of this node's network, or of FILE: a genesis document or an entry file. The hash identifies
 the network: two nodes are in the same network if it is the same.
 
+A change of parties gives the network a new document and hash. The fingerprint is the hash from before all approved
+changes, and so stays the same. Give it to anybody who verifies receipts, audits or joins.
+
 --document prints the document itself, as stored in this node's ledger, to replace a damaged genesis.json.`,
 		Example: `  pyvnode network show
   pyvnode network show --document > genesis.json`,
@@ -40,11 +44,13 @@ the network: two nodes are in the same network if it is the same.
 					return err
 				})
 			}
-			file := filepath.Join(a.Config.Data(), store.GenesisFile)
+			source := a.Config.Data()
+			file := filepath.Join(source, store.GenesisFile)
 			var g *ledger.Genesis
 			var err error
 			if len(args) > 0 {
-				file = args[0]
+				source = args[0]
+				file = source
 				g, err = records.ReadGenesis(file)
 			} else {
 				g, err = a.OwnGenesis()
@@ -52,26 +58,39 @@ the network: two nodes are in the same network if it is the same.
 			if err != nil {
 				return err
 			}
-			return printGenesis(a, g, file)
+			return printGenesis(a, g, file, fingerprintOf(g, cli.ChainAt(source)))
 		},
 	}
 	cmd.Flags().BoolVar(&document, "document", false, "print the document as stored in the ledger")
 	return cmd
 }
 
-func printGenesis(a *cli.App, g *ledger.Genesis, file string) error {
+// fingerprintOf returns the fingerprint of the network g. It is zero if g has a predecessor, and the chain,
+// which may be nil, does not tell whether that approved the change.
+func fingerprintOf(g *ledger.Genesis, chain *handover.Chain) ledger.Hash {
+	if g.Predecessor == nil {
+		return g.Network()
+	}
+	if chain == nil || chain.Index(g.Network()) < 1 {
+		return ledger.Hash{}
+	}
+	return chain.Root(chain.Index(g.Network())).Network()
+}
+
+func printGenesis(a *cli.App, g *ledger.Genesis, file string, fingerprint ledger.Hash) error {
 	own, hasKey := ledger.Origin{}, false
 	if key, err := identity.Read(a.Config.Data()); err == nil && a.Config.Data() != "" {
 		own, hasKey = ledger.OriginOf(key), true
 	}
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, struct {
-			Network ledger.Hash `json:"network"`
-			File    string      `json:"file"`
-			Member  bool        `json:"member"` // this node may write
+			Network     ledger.Hash `json:"network"`
+			Fingerprint ledger.Hash `json:"fingerprint,omitzero"`
+			File        string      `json:"file"`
+			Member      bool        `json:"member"` // this node may write
 			ledger.GenesisDoc
 			Vouching health.Resilience `json:"vouching"`
-		}{g.Network(), file, hasKey && g.MayWrite(own), g.GenesisDoc, health.ResilienceOf(&g.Rules)})
+		}{g.Network(), fingerprint, file, hasKey && g.MayWrite(own), g.GenesisDoc, health.ResilienceOf(&g.Rules)})
 	}
 	return a.Buffered(func(w io.Writer) error {
 		rows := [][2]string{
@@ -80,6 +99,9 @@ func printGenesis(a *cli.App, g *ledger.Genesis, file string) error {
 			{"file", file},
 			{"strength", strengthText(&g.Rules)},
 			{"max hops", fmt.Sprint(g.MaxHops)},
+		}
+		if !fingerprint.IsZero() {
+			rows = slices.Insert(rows, 1, [2]string{"fingerprint", fingerprint.String()})
 		}
 		for _, kind := range g.PrivateKinds {
 			rows = append(rows, [2]string{"private kind", kind})

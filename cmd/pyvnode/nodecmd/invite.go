@@ -1,6 +1,7 @@
 package nodecmd
 
 import (
+	"cmp"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -16,8 +17,8 @@ func newInviteCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "invite",
 		Short: "Show how others can join the network through this node",
-		Long: `Prints the running node's address, the network ID and the command for joining, with a QR code on a
-terminal. None of it is secret. Confirm the network ID separately, for example by phone, because it authenticates the
+		Long: `Prints the running node's address, the network's fingerprint and the command for joining, with a QR code on a
+terminal. None of it is secret. Confirm the fingerprint separately, for example by phone, because it authenticates the
 genesis document.`,
 		Example: `  pyvnode invite`,
 		Args:    terminal.Arguments(cobra.NoArgs),
@@ -48,7 +49,7 @@ func printInvitation(a *cli.App, i health.Invitation) error {
 		a.Talk(loopbackNote)
 	}
 	err := a.Buffered(func(w io.Writer) error {
-		err := terminal.Pairs(w, [2]string{"name", i.Name}, [2]string{"network", i.Network.String()}, [2]string{"address", i.Address}, [2]string{"to join"})
+		err := terminal.Pairs(w, [2]string{"name", i.Name}, [2]string{"network", cmp.Or(i.Fingerprint, i.Network).String()}, [2]string{"address", i.Address}, [2]string{"to join"})
 		if err != nil {
 			return err
 		}

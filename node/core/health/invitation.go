@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"net/url"
 	"slices"
 
@@ -14,9 +15,10 @@ import (
 // Invitation has the details needed to join a network through a running node. It contains no
 // secret: the genesis document determines who may write.
 type Invitation struct {
-	Name    string      `json:"name"`    // the network's name
-	Network ledger.Hash `json:"network"` // hash of the genesis document, to verify out of band
-	Address string      `json:"address"` // the node's multiaddr
+	Name        string      `json:"name"`        // the network's name
+	Network     ledger.Hash `json:"network"`     // hash of the genesis document, to verify out of band
+	Fingerprint ledger.Hash `json:"fingerprint"` // see [Status]
+	Address     string      `json:"address"`     // the node's multiaddr
 	// Nearby means that only this machine can reach the address.
 	Nearby bool `json:"nearby,omitempty"`
 	// Command is the command line that joins the network, also shown as a QR code.
@@ -42,11 +44,12 @@ func (s *Status) InviteObserver() Invitation {
 
 func (s *Status) invitationTo(address string) Invitation {
 	return Invitation{
-		Name:    s.Name,
-		Network: s.Network,
-		Address: address,
-		Nearby:  address != "" && isLoopback(address),
-		Command: "pyvnode network join --from " + address + " --network " + s.Network.String(),
+		Name:        s.Name,
+		Network:     s.Network,
+		Fingerprint: s.Fingerprint,
+		Address:     address,
+		Nearby:      address != "" && isLoopback(address),
+		Command:     "pyvnode network join --from " + address + " --network " + cmp.Or(s.Fingerprint, s.Network).String(),
 	}
 }
 

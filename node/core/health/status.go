@@ -33,25 +33,27 @@ type Peer struct {
 // Status is a snapshot of a running node's state.
 type Status struct {
 	netstatus.Overview
-	Name     string          `json:"name"` // the network's name
-	Parties  ledger.Parties  `json:"parties,omitempty"`
-	Network  ledger.Hash     `json:"network"`
-	Version  string          `json:"version"`
-	Process  int             `json:"process"`
-	Data     string          `json:"data"`
-	API      string          `json:"api"`
-	Web      string          `json:"web,omitempty"`        // URL of the console
-	Public   string          `json:"web_public,omitempty"` // URL of the public pages
-	CastPage string          `json:"web_cast,omitempty"`   // URL of the voting page
-	Address  *Address        `json:"address,omitempty"`    // the public address; omitted if there is none
-	Metrics  string          `json:"metrics,omitempty"`
-	Legacy   string          `json:"legacy,omitempty"` // listen address for original clients
-	Started  time.Time       `json:"started"`
-	Stopped  string          `json:"stopped,omitempty"` // why the ledger rejects all writes, including entries from peers
-	Space    *store.Space    `json:"space,omitempty"`   // free space on the ledger's disk; omitted if unknown
-	Recovery *store.Recovery `json:"recovery"`
-	Records  uint64          `json:"records"`           // entries that lists show, without witness entries
-	Vouched  *Vouched        `json:"vouched,omitempty"` // omitted if the network has no cosigners
+	Name    string         `json:"name"` // the network's name
+	Parties ledger.Parties `json:"parties,omitempty"`
+	Network ledger.Hash    `json:"network"`
+	// Fingerprint is the network ID that people compare. Unlike Network, it survives approved changes of parties.
+	Fingerprint ledger.Hash     `json:"fingerprint"`
+	Version     string          `json:"version"`
+	Process     int             `json:"process"`
+	Data        string          `json:"data"`
+	API         string          `json:"api"`
+	Web         string          `json:"web,omitempty"`        // URL of the console
+	Public      string          `json:"web_public,omitempty"` // URL of the public pages
+	CastPage    string          `json:"web_cast,omitempty"`   // URL of the voting page
+	Address     *Address        `json:"address,omitempty"`    // the public address; omitted if there is none
+	Metrics     string          `json:"metrics,omitempty"`
+	Legacy      string          `json:"legacy,omitempty"` // listen address for original clients
+	Started     time.Time       `json:"started"`
+	Stopped     string          `json:"stopped,omitempty"` // why the ledger rejects all writes, including entries from peers
+	Space       *store.Space    `json:"space,omitempty"`   // free space on the ledger's disk; omitted if unknown
+	Recovery    *store.Recovery `json:"recovery"`
+	Records     uint64          `json:"records"`           // entries that lists show, without witness entries
+	Vouched     *Vouched        `json:"vouched,omitempty"` // omitted if the network has no cosigners
 	// Awaited lists the ballots that are closing, and the parties that each is waiting for.
 	Awaited []closings.Awaited `json:"awaited,omitempty"`
 	// NotTaken is omitted if no record from an original server was rejected.

@@ -205,6 +205,20 @@ func CheckFinal(s *store.Store, want *ledger.Predecessor) error {
 	return nil
 }
 
+// Fingerprint returns the ID that people compare and give to verifiers. It is that of the earliest network
+// from which only certified handovers lead to r's, and so survives approved changes of parties.
+func (r *Reader) Fingerprint() ledger.Hash {
+	own := r.Genesis().Network()
+	if r.past == nil {
+		return own
+	}
+	chain, err := r.past.source.Chain()
+	if err != nil || chain.Index(own) < 0 { // audits report a damaged chain
+		return own
+	}
+	return chain.Root(chain.Index(own)).Network()
+}
+
 // Ledgers returns a reader for each available network, oldest first and ending with r. The caller
 // must not modify the slice.
 func (r *Reader) Ledgers(ctx context.Context) []*Reader { return r.loadPast(ctx).ledgers }

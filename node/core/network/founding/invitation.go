@@ -1,6 +1,7 @@
 package founding
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"github.com/multiformats/go-multiaddr"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/node/base/problem"
 )
 
@@ -29,6 +31,9 @@ type Invitation struct {
 	Founded *ledger.Hash `json:"founded,omitempty"`
 	// Succeeds is the hash of the new network's predecessor, to which guests may already belong.
 	Succeeds *ledger.Hash `json:"succeeds,omitempty"`
+	// First is the fingerprint of the network Founded or Succeeds, if its parties have changed. The guest's
+	// user compares it, so the guest must verify it against the handovers before it joins.
+	First *ledger.Hash `json:"first,omitempty"`
 	// Handover means that the inviting party proposes a change of the parties of Succeeds. The guest
 	// only proves that it holds its key, and joins once the change is certified.
 	Handover bool `json:"handover,omitempty"`
@@ -45,6 +50,18 @@ func (i *Invitation) String() string {
 		return "" // unreachable: every field can be marshalled
 	}
 	return scheme + base64.RawURLEncoding.EncodeToString(raw) + end
+}
+
+// Fingerprint returns the fingerprint of the existing network that the invitation names, or nil.
+func (i *Invitation) Fingerprint() *ledger.Hash { return cmp.Or(i.First, i.Founded, i.Succeeds) }
+
+// MatchesChain reports whether certified handovers link the invitation's fingerprint to its network.
+func (i *Invitation) MatchesChain(c *handover.Chain) bool {
+	if i.First == nil {
+		return true
+	}
+	network := cmp.Or(i.Founded, i.Succeeds)
+	return network != nil && c.Continues(*i.First) && c.Continues(*network)
 }
 
 func badInvitation(message, hint string) error {

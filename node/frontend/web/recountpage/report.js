@@ -138,7 +138,7 @@ export function detailsOf(report, file) {
     ...books.map(bookSection),
     ...listing(say('unchecked'), limitsOf(report)),
     ...listing(say('other-receipts'), others.map(otherLine)),
-    fingerprintsOf(report),
+    checksumsOf(report),
   ];
 }
 
@@ -210,11 +210,11 @@ function limitsOf({ ballots = [], books, unreadable, partial }) {
 }
 
 /** @param {Report} report */
-function fingerprintsOf({ network, digest, ballots = [] }) {
+function checksumsOf({ network, digest, ballots = [] }) {
   const rows = [
     row(say('network'), code(network)),
     row(say('records'), code(digest)),
     ...ballots.filter((ballot) => ballot.digest).map((ballot) => row(bdi(ballot.title), code(ballot.digest))),
   ];
-  return element('details', {}, element('summary', {}, say('fingerprints')), element('table', {}, element('tbody', {}, rows)));
+  return element('details', {}, element('summary', {}, say('checksums')), element('table', {}, element('tbody', {}, rows)));
 }

@@ -37,12 +37,12 @@ export async function checkCertificate(raw, founding) {
 }
 
 /**
- * fingerprintOf returns the fingerprint that pages, minutes and recounts show for a certified result. For a
+ * checksumOf returns the checksum that pages, minutes and recounts show for a certified result. For a
  * single ballot, that is the digest of its result document, even if the certificate wraps it in a summary.
  * @param {any} document a result document or a summary
  * @returns {string | undefined} undefined for a ballot that has no result
  */
-export function fingerprintOf(document) {
+export function checksumOf(document) {
   const wrapsOneBallot = isSummary(document) && !document.meeting;
   const result = wrapsOneBallot ? document.items[0]?.document : document;
   return result ? digestOf(result) : undefined;

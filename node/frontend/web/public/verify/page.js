@@ -3,7 +3,7 @@ import { hex, utf8 } from '../assets/bytes.js';
 import { bdi, code, element, row, seen, when } from '../assets/elements.js';
 import { peerID } from '../assets/form.js';
 import { Dict } from '../assets/pack.js';
-import { caveatsOf, checkCertificate, fingerprintOf, isCertificate, isSummary } from './certificate.js';
+import { caveatsOf, checkCertificate, checksumOf, isCertificate, isSummary } from './certificate.js';
 import { networksOf } from './chain.js';
 import { checkReceiptFile, endOfSecond, isJSONReceipt, unwrapReceipt } from './existence.js';
 import { formatMoney } from './money.js';
@@ -155,7 +155,7 @@ function held({ genesis, header, dict, content, cosigned, existence, notarised }
       row(say('header'), code(dict.get('header'))),
       row(say('content-id'), code(content)),
       row(say('network-name'), seen(genesis.name)),
-      row(say('number'), code(genesis.network))))),
+      row(say('number'), code(network.first))))),
     element('p', { class: 'soft' }, say('clocks')),
     print,
   ];
@@ -167,7 +167,7 @@ function witnessed({ genesis, origin, place, rewritten }, compared, network) {
   return [
     told(rewritten ? 'bad' : 'warn', rewritten ? say('rewritten', values) : say('witnessed', values), trust(compared, network)),
     element('p', { class: 'soft' }, say('proof-not-checked')),
-    facts('about', row(say('place'), code(place)), row(say('network-name'), seen(genesis.name)), row(say('number'), code(genesis.network))),
+    facts('about', row(say('place'), code(place)), row(say('network-name'), seen(genesis.name)), row(say('number'), code(network.first))),
   ];
 }
 
@@ -176,7 +176,7 @@ function certified({ genesis, document, signed, alone, unproved }, ballot, compa
   const party = (origin) => seen(genesis.parties.get(origin) ?? peerID(origin));
   const values = { Signed: signed.length, Cosigners: genesis.cosigners.length, Network: seen(genesis.name) };
   const caveats = caveatsShown(document, genesis);
-  const fingerprint = fingerprintOf(document);
+  const checksum = checksumOf(document);
   return [
     told(compared && !network.unapproved && !alone && !unproved && caveats.length === 0 ? 'good' : 'warn', alone ? say('certified-alone', values) : say('certified', values), trust(compared, network)),
     unproved ? element('p', {}, element('b', {}, say('unproved'))) : '',
@@ -186,8 +186,8 @@ function certified({ genesis, document, signed, alone, unproved }, ballot, compa
     facts('vouch', signed.map(({ origin, time }) => row(party(origin), ...say('signed'), ' ', moment(time)))),
     element('table', {}, element('tbody', {},
       row(say('ballot'), code(document.ballot)),
-      fingerprint ? row(say('digest'), code(fingerprint)) : '',
-      row(say('number'), code(genesis.network)))),
+      checksum ? row(say('digest'), code(checksum)) : '',
+      row(say('number'), code(network.first)))),
   ];
 }
 

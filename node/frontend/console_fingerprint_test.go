@@ -1,0 +1,16 @@
+package frontend_test
+
+import (
+	"net/http"
+	"testing"
+
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/nodetest/webtest"
+)
+
+func TestNetworkPageCopiesTheFingerprint(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	s.Get(s.Officer("anna", users.Admin), "/network").Want(t, http.StatusOK, `data-copy="`+genesisOf(s).Network().String())
+}
