@@ -126,6 +126,9 @@ func (n consoleNode) Restore(ctx context.Context, from string, alone bool, how b
 	if !n.Vacant() {
 		return founding.ErrInUse
 	}
+	if err := n.Founding().CheckNotWaiting(); err != nil {
+		return err
+	}
 	o := recovery.RestoreOptions{
 		Stores:     Stores,
 		Options:    n.r.o.Options,

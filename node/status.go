@@ -135,6 +135,7 @@ func ledgerWarnings(ctx context.Context, c *settings.Config, o Options) (all []h
 	all = append(all, n.Reader.ForkWarnings(ctx, o.Data)...)
 	all = append(all, datadir.GenesisWarnings(o.Data, n.Genesis())...)
 	all = append(all, datadir.MissingWarnings(n.Reader)...)
+	all = append(all, datadir.AnswerWarnings(datadir.FoundingState(o.Data), n.Store())...)
 	all = append(all, n.safeguards().Warnings()...)
 	all = append(all, keyWarnings(o.Data, n.Reader, n.safeguards())...)
 

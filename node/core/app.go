@@ -90,7 +90,8 @@ func (h *Host) MayWrite() error { return h.writes.check() }
 
 // Sealed reports whether the node has ended its log for a change of parties.
 func (h *Host) Sealed(ctx context.Context) bool {
-	return errors.As(h.writes.gate.Check(ctx), new(*netstatus.NotReadyError))
+	refusal, ok := errors.AsType[*netstatus.NotReadyError](h.writes.gate.Check(ctx))
+	return ok && refusal.State == netstatus.SigningSealed
 }
 
 // ChangePending reports whether a change of parties has been proposed, and not withdrawn.

@@ -23,18 +23,23 @@ import (
 
 // startFounding starts the service that sends and answers invitations.
 func (n *Node) startFounding() {
-	g := n.ledger.Genesis()
+	var first *ledger.Hash
+	if fingerprint := n.ledger.Fingerprint(); fingerprint != n.ledger.Genesis().Network() {
+		first = &fingerprint
+	}
 	n.founding = founding.Start(founding.Options{
-		Dir:        n.o.Data,
-		Key:        n.key,
-		Host:       n.net.Host(),
-		Network:    g.Network(),
-		Private:    g.Private,
-		Vacant:     n.Vacant,
-		KeyFor:     n.keyFor,
-		Addrs:      func() []string { return withoutLoopback(n.net.Overview().Listen) },
-		PartyAddrs: n.partyAddrs,
-		Log:        n.log,
+		First:         first,
+		Dir:           n.o.Data,
+		Key:           n.key,
+		Host:          n.net.Host(),
+		Genesis:       n.ledger.Genesis(),
+		Hold:          n.ledger.Gate.Hold,
+		UnlessCounted: n.parties.unlessCounted,
+		Vacant:        n.Vacant,
+		KeyFor:        n.keyFor,
+		Addrs:         func() []string { return withoutLoopback(n.net.Overview().Listen) },
+		PartyAddrs:    n.partyAddrs,
+		Log:           n.log,
 	})
 }
 
@@ -42,9 +47,7 @@ func (n *Node) startFounding() {
 func (n *Node) Founding() *founding.Service { return n.founding }
 
 // Vacant reports whether the node can still switch to another network.
-func (n *Node) Vacant() bool {
-	return datadir.Provisional(n.ledger.Genesis()) && len(n.ledger.Store().Frontier()) == 0
-}
+func (n *Node) Vacant() bool { return datadir.Vacant(n.ledger.Store()) }
 
 // A newcomer polls for the handover that admits it. The interval grows from admissionSoon to
 // admissionLater, because the parties may take a long time to approve. A long interval does little
@@ -64,6 +67,42 @@ func (p *parties) Invite(ctx context.Context, party string) (string, error) {
 		return "", err
 	}
 	return i.String(), nil
+}
+
+// Uninvite implements [change.Service].
+func (p *parties) Uninvite(ctx context.Context, party string) error {
+	invited := p.Invited()
+	at := slices.IndexFunc(invited, func(i change.Invited) bool { return i.Party == party })
+	if at < 0 {
+		return problem.Refuse(problem.ClassNotFound, "not-found", "see who is invited",
+			"%q has not been invited", party).Try(problem.ShowChange)
+	}
+
+	guest := invited[at]
+	remove := func() error { return p.node.founding.Uninvite(guest.ID) }
+	if guest.Key == nil {
+		return remove()
+	}
+	counted, err := p.UnlessCounted(ctx, *guest.Key, remove)
+	if counted {
+		return problem.Refuse(problem.ClassDenied, "proposal-pending", "withdraw the proposal first",
+			"a pending proposal names the key of %s", party).Try(problem.WithdrawChange)
+	}
+	return err
+}
+
+// unlessCounted implements [founding.Options.UnlessCounted].
+func (p *parties) unlessCounted(ctx context.Context, key ledger.Origin, drop func() error) error {
+	counted, err := p.UnlessCounted(ctx, key, drop)
+	if counted {
+		return founding.ErrCounted
+	}
+	return err
+}
+
+// WithdrawAnswer implements [change.Service].
+func (p *parties) WithdrawAnswer(ctx context.Context, force bool) error {
+	return p.node.founding.Withdraw(ctx, force)
 }
 
 // Invited implements [change.Node].
@@ -145,13 +184,12 @@ func addrsOf(peers ...peer.AddrInfo) (all []string) {
 	return all
 }
 
-// awaited returns the invitation that this node has answered from outside the network, or nil.
+// awaited returns the invitation to a handover that this node has answered from outside the network, or nil.
 func (p *parties) awaited() *founding.Joining {
-	j := p.node.founding.State().HandoverAnswer()
-	if j == nil || j.Withdrawn || *j.Invitation.Succeeds == p.node.ledger.Genesis().Network() || !p.node.Vacant() {
-		return nil
+	if j := p.node.founding.Awaited(); j != nil && j.Invitation.Handover {
+		return j
 	}
-	return j
+	return nil
 }
 
 // awaitAdmission runs until ctx is done. While this node has answered an invitation and waits to be
@@ -193,7 +231,7 @@ func (p *parties) adopt(theirs *handover.Chain) error {
 	}
 	c := handover.NewChain(inviting).Merge(theirs)
 	later := c.Links[c.Index(inviting.Network()):]
-	if len(later) == 0 {
+	if len(later) == 0 || !j.Invitation.MatchesChain(c) {
 		return nil
 	}
 	if !slices.ContainsFunc(later, func(l handover.Link) bool { return l.Genesis.Names(j.Key) }) {

@@ -179,6 +179,7 @@ func (p *parties) Status(ctx context.Context) (*change.Status, error) {
 	if s.State == change.Active && p.node.history.missing {
 		s.State = change.Carrying
 	}
-	s.Answered, s.Warnings = p.answered(), p.Warnings(ctx)
+	s.Answered = p.answered()
+	s.Warnings = append(p.Warnings(ctx), datadir.AnswerWarnings(p.node.founding.State(), p.node.ledger.Store())...)
 	return s, nil
 }

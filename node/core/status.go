@@ -13,6 +13,7 @@ import (
 
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/store"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/p2p"
 	"pyvnode/p2p/netstatus"
@@ -126,6 +127,7 @@ func (n *Node) Warnings(s *health.Status, more ...health.Warning) []health.Warni
 		n.access.warnings(),
 		health.ForeignWarnings(n.o.Data, n.own),
 		n.parties.Warnings(ctx),
+		datadir.AnswerWarnings(n.founding.State(), n.ledger.Store()),
 		n.missingWarnings(),
 	)...)
 	health.SortWarnings(all)
@@ -143,9 +145,9 @@ func (n *Node) overview() netstatus.Overview {
 			s.SigningWhy += "; " + restartHint
 		}
 	}
-	var sealed *netstatus.NotReadyError
-	if s.Signing == netstatus.SigningReady && errors.As(n.ledger.Gate.Check(context.Background()), &sealed) {
-		s.Signing, s.SigningWhy = sealed.State, sealed.Why
+	closed, ok := errors.AsType[*netstatus.NotReadyError](n.ledger.Gate.Check(context.Background()))
+	if ok && (s.Signing == netstatus.SigningReady || closed.State == netstatus.SigningInvited) {
+		s.Signing, s.SigningWhy = closed.State, closed.Why
 	}
 	return s
 }

@@ -16,8 +16,8 @@ import (
 )
 
 // writePath appends admitted records to the node's own log. Two parts can refuse a record: the
-// gate, once the log is sealed for a handover, and the network, while signing could fork the log.
-// The network gossips the records that are appended.
+// gate, once the log is sealed for a handover or while a newcomer waits to join, and the network, while
+// signing could fork the log. The network gossips the records that are appended.
 type writePath struct {
 	gate  *change.Gate
 	net   Network

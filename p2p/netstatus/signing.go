@@ -20,6 +20,8 @@ const (
 	SigningStopped SigningState = "stopped"
 	// The network is changing its parties. The node signs again in the successor.
 	SigningSealed SigningState = "sealed"
+	// The node has answered an invitation, and signs nothing until it is in that network.
+	SigningInvited SigningState = "invited"
 	// Not a member, or no key.
 	SigningNever SigningState = "no-rights"
 )

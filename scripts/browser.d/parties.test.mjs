@@ -63,6 +63,14 @@ test("a newcomer answers an invitation, and is added", async () => {
   await theirs.locator("button.go").click();
   await theirs.getByText("You have answered the invitation").waitFor();
   await looked(theirs, "parties-answered");
+  await press(theirs, "Withdraw your answer");
+  await theirs.getByText("so that they do not count on you").waitFor();
+  await looked(theirs, "parties-withdraw-answer");
+  await theirs.goto(oak.ready.web);
+  await theirs.getByRole("heading", { name: "Waiting to join" }).waitFor();
+  await looked(theirs, "home-invited");
+  await theirs.getByRole("link", { name: "See your answer" }).click();
+  await theirs.getByText("You have answered the invitation").waitFor();
 
   await ours.getByLabel("Add Oak Party").uncheck();
   assert.equal(await ours.getByLabel("Name of the organisation").inputValue(), "Ash"); // the answer has updated the page

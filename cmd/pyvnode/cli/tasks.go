@@ -64,6 +64,7 @@ var commands = map[problem.Task]string{
 	problem.AnswerInvitation: "network answer FILE",
 	problem.InviteParty:      "network invite PARTY",
 	problem.ShowChange:       "network status",
+	problem.WithdrawAnswer:   "network withdraw --answer",
 	problem.WithdrawChange:   "network withdraw",
 
 	problem.MakeRecord:     "mint --payload JSON",

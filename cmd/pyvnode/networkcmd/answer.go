@@ -22,7 +22,8 @@ func newNetworkAnswerCmd(a *cli.App) *cobra.Command {
 node that has stored nothing yet, or that already reads the network. A party answers with its next key, which is created
 if necessary.
 
-Read the printed key to the parties that approve the change. Once they have, the node switches automatically.`,
+Read the printed key to the parties that approve the change. Once they have, the node switches automatically. Until
+then, a new node stores no records and founds no network. To stop waiting, run "pyvnode network withdraw --answer".`,
 		Example: `  pyvnode network answer invitation.txt`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

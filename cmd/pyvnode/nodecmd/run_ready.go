@@ -32,6 +32,9 @@ func printReady(a *cli.App, r *node.Running, f runFlags, founded bool) error {
 	} else if s.SigningWhy != "" {
 		a.Talk("It does not write yet: %s", s.SigningWhy)
 	}
+	if s.Signing == netstatus.SigningInvited {
+		next = "pyvnode network status"
+	}
 	if s.Confirmable && s.Paused != "" && len(s.Named) == 1 {
 		a.Talk("To let it write, %s: pyvnode confirm-only-copy%s", problem.HintSoleParty, a.DataFlag())
 	}

@@ -110,6 +110,7 @@ var events = []event{
 	{"rewrite", 1, everyone | upgraded, (*world).rewrite, [][]string{{"none", "rotate-key", "go-private"}}},
 
 	{"add-party", 2, everyone, (*world).addParty, nil},
+	{"impatient-guest", 1, everyone, (*world).impatientGuest, nil},
 	{"grow", 0, everyone, (*world).grow, nil},
 	{"remove-party", 1, everyone, (*world).removeParty, nil},
 	{"rotate-key", 2, everyone, (*world).rotateKey, nil},

@@ -25,6 +25,25 @@ func (w *world) invite(role string) *machine {
 	return m
 }
 
+// impatientGuest adds a party whose node is restarted and asked to write while it waits to join.
+func (w *world) impatientGuest([]string) {
+	if len(w.partners) == maxPartners {
+		w.removeParty(nil)
+	}
+	m := w.invite("Partner")
+	refusesRecords := func() {
+		_, err := m.try("put", "--kind", "note", "text=early")
+		require(hasReason(err, "not-ready"), "%s did not refuse a record before it joined: %v", m.party, err)
+	}
+
+	refusesRecords()
+	m.stop()
+	refusesRecords()
+	m.startNode()
+	refusesRecords()
+	w.changeParties(append(w.parties(), m), "--add", m.party)
+}
+
 // changeParties proposes and approves a change, and waits until the book continues. next lists the
 // parties afterwards, with the office first.
 func (w *world) changeParties(next []*machine, flags ...string) {

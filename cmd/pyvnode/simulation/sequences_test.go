@@ -28,6 +28,7 @@ var soakSequences = map[string]string{
 	"backup keys":     "gift backup rotate-key backup damage:backup-keys.txt:remove backup restore rebuild-from-backup",
 	"earlier ledger":  "rotate-key backup damage:earlier/*/ledger:empty backup restore",
 	"outdated backup": "unplug add-party vote restore",
+	"newcomer":        "impatient-guest vote impatient-guest",
 	"lost key":        "attach:0 erase-vote vote recover restore recover",
 	"links":           "symlink:vault symlink:identity.pem gift backup damage-backup:0:corrupt",
 	"missing disk":    "unplug rotate-key next-day replug next-day blind-backup",

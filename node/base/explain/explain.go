@@ -216,6 +216,8 @@ func explainSigning(e *netstatus.NotReadyError) *problem.Problem {
 		return (&problem.NotMemberError{}).Explain()
 	case netstatus.SigningSealed:
 		return problem.Because(problem.ClassFailure, "not-ready", "try again in a minute, when the change is complete").Try(problem.ShowChange)
+	case netstatus.SigningInvited:
+		return problem.Because(problem.ClassFailure, "not-ready", problem.HintInvited).Try(problem.WithdrawAnswer)
 	case netstatus.SigningStopped:
 		return problem.Because(problem.ClassDisagree, "own-log-forked", "before anything else, find out who else has this node's key").Try(problem.ShowStatus)
 	}

@@ -67,6 +67,10 @@ const HintContradicted = "keep this node running, and wait until every other par
 const HintAwaitRestart = "restart this node. It needs as much free disk space as its ledger takes, " +
 	"and its log output names any other obstacle"
 
+// HintInvited is the advice for a node that has answered an invitation, and has not joined yet.
+const HintInvited = "keep this node running: it joins by itself once the other parties are ready. " +
+	"To use it without them, withdraw the answer"
+
 // HintAwaitRival is the advice for a node that has set replaced entries aside, and lacks those that took
 // their place.
 const HintAwaitRival = "keep this node running, and wait for the party that has the missing entries. " +

@@ -72,6 +72,7 @@ const (
 	AnswerInvitation Task = "answer-invitation"
 	InviteParty      Task = "invite-party" // the party
 	ShowChange       Task = "show-change"
+	WithdrawAnswer   Task = "withdraw-answer"
 	WithdrawChange   Task = "withdraw-change"
 )
 

@@ -28,6 +28,9 @@ import (
 // means no cosigners. With cosigners, a Quorum of 0 selects the default, and witness entries need
 // no proof of work unless doc says otherwise. In doc.Parties, the zero origin stands for this node.
 func (d Dir) Found(ctx context.Context, doc ledger.GenesisDoc) (*ledger.Genesis, ledger.Origin, error) {
+	if j := d.awaitedAnswer(ctx); j != nil {
+		return nil, ledger.Origin{}, j.FoundingRefusal()
+	}
 	if key, err := identity.Read(d.Path); err == nil && doc.Predecessor != nil {
 		// Validate first: an invalid successor must not set the old ledger aside.
 		if _, err := NewGenesis(ledger.OriginOf(key), doc); err != nil {
@@ -56,6 +59,11 @@ func (d Dir) FoundProvisional(ctx context.Context) (*ledger.Genesis, error) {
 // Join creates an empty ledger for an existing network, and adds peers to the list of peers.
 // If d contains the network's predecessor, that ledger is set aside.
 func (d Dir) Join(ctx context.Context, g *ledger.Genesis, peers ...string) (ledger.Origin, error) {
+	if j := d.awaitedAnswer(ctx); j != nil {
+		if err := j.CheckNetwork(g); err != nil {
+			return ledger.Origin{}, err
+		}
+	}
 	_, own, err := d.initialise(ctx, &g.GenesisDoc, func(ledger.Origin) (*ledger.Genesis, error) {
 		if len(peers) == 0 {
 			return g, nil

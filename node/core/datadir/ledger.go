@@ -70,7 +70,7 @@ type Ledger struct {
 	Importer *intake.Importer
 	Recovery *store.Recovery
 	Keys     *keyindex.Index // nil unless the ledger is open for signing
-	Gate     *change.Gate    // refuses writes during a handover; nil without a key
+	Gate     *change.Gate    // refuses writes during a handover, or before joining; nil without a key
 	Archive  *Archive        // nil in a first network
 	Snapshot bool            // it was read from a running node
 
@@ -143,6 +143,7 @@ func OpenForSigning(ctx context.Context, o Options, g *ledger.Genesis, s Signer)
 	if CertifiedSuccessor(chain, g) != nil {
 		l.Gate.End()
 	}
+	l.holdIfWaiting(o.Data)
 
 	if rollback := detectRollback(ctx, o.Data, l.Reader); rollback != nil {
 		rollback.Alone = rollback.Alone && !s.HasPeers
@@ -248,7 +249,7 @@ func (l *Ledger) NewWriter(rules intake.Rules, submit change.Submit, ready func(
 	return w
 }
 
-// SubmitOffline appends to the node's own log, unless the network is changing its parties. It does not
+// SubmitOffline appends to the node's own log, unless the gate is closed. It does not
 // ask peers for the head of the log, so a running node must not use it.
 func (l *Ledger) SubmitOffline(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error) {
 	if l.Gate == nil {

@@ -39,7 +39,7 @@ func (d Dir) Settle(ctx context.Context, log *slog.Logger) error {
 		if err := d.settleRestored(ctx, log); err != nil {
 			return err
 		}
-		return (&founding.State{}).Write(d.Path)
+		return founding.Recover(d.Path).Write(d.Path) // the backup may have an answer
 	}
 	decided, err := state.Genesis()
 	if err != nil || decided == nil {

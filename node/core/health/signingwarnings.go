@@ -5,6 +5,12 @@ import (
 	"pyvnode/p2p/netstatus"
 )
 
+// The reasons of the warnings about a node that has answered an invitation.
+const (
+	Invited    = "invited"     // it waits to join
+	CannotJoin = "cannot-join" // it has records or a network of its own
+)
+
 func (w *warnings) checkWriting(s *Status) {
 	before := len(w.all)
 	w.checkSigning(s)
@@ -29,6 +35,7 @@ func (w *warnings) checkSigning(s *Status) {
 	case s.Signing == netstatus.SigningStopped:
 		w.grave("own-log-forked", "find out who else has this node's key: a copied or restored directory, or a thief",
 			"this node does not write any more: %s", s.SigningWhy)
+	case s.Signing == netstatus.SigningInvited: // has a warning of its own, which a stopped node gives too
 	case s.AwaitsRestart: // freeing disk space is not enough
 		w.grave("not-writing", problem.HintAwaitRestart, "this node does not write yet: %s", s.SigningWhy)
 	case s.Space.Short(): // reported by checkDiskSpace

@@ -141,6 +141,8 @@ func (s *Status) Sentence() (Mood, string) {
 		return None, "This computer has not been checked. " + agrees
 	case n > 0 && s.Warnings[0].Grave:
 		return Bad, "This computer needs you. " + agrees
+	case s.Signing == netstatus.SigningInvited:
+		return Warn, "This computer has answered an invitation, and waits to join."
 	case n == 1:
 		return Warn, "This computer works. One thing needs attention. " + agrees
 	case n > 1:

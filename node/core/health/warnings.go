@@ -224,7 +224,7 @@ const peerListHint = "ask another node's operator for a peer list, save it as bo
 func (w *warnings) checkNoPeers(s *Status, g *ledger.Genesis, isParty bool) {
 	lacksPeerList := s.NoPeers && (len(s.Named) > 1 || g.Open)
 	switch {
-	case s.Peers > 0, len(s.Full) > 0:
+	case s.Peers > 0, len(s.Full) > 0, s.Signing == netstatus.SigningInvited:
 	case len(s.OtherNetwork) > 0 && len(s.OtherNetwork) >= s.Absent:
 		w.warn("alone", "its peers belong to another network", "alone: no other node is connected").try(problem.ShowPeers)
 	case lacksPeerList && listensOnLoopback(s):

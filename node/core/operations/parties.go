@@ -22,6 +22,15 @@ var (
 		func(ctx context.Context, _ *Call, s change.Service, invitation string) (*change.Answered, error) {
 			return s.Answer(ctx, invitation)
 		})
+	WithdrawAnswer = Action(&Table, Changing("answer withdrawn", users.Admin).OnSocket("/v1/parties/withdraw-answer"),
+		func(ctx context.Context, _ *Call, s change.Service, force bool) error {
+			return s.WithdrawAnswer(ctx, force)
+		})
+	UninviteParty = Action(&Table, Changing("invitation withdrawn", users.Admin).OnSocket("/v1/parties/uninvite"),
+		func(ctx context.Context, c *Call, s change.Service, party string) error {
+			c.On = party
+			return s.Uninvite(ctx, party)
+		})
 	ProposeChange = Define(&Table, Changing("change of parties proposed", users.Admin).OnSocket("/v1/parties/propose"),
 		func(ctx context.Context, c *Call, s change.Service, plan change.Plan) (*change.Proposal, error) {
 			return c.onProposal(s.Propose(ctx, plan))

@@ -68,6 +68,11 @@ var Core = Table{
 		Loss:     "any invitations that were open must be sent again",
 	},
 	{
+		Path: founding.AnswerFile, Scope: ScopeNode, Backup: BackupSecret, Optional: true, Private: true,
+		Check:    CheckJSON,
+		Contents: "a copy of this node's answer to an invitation, so that it still waits to join after a restore",
+	},
+	{
 		Path: datadir.PendingJoinFile, Scope: ScopeNode, Backup: BackupNever,
 		Contents: "a failed `network join`, which `run` and `open` complete instead of creating a network",
 	},

@@ -29,6 +29,7 @@ var taskPages = map[problem.Task]string{
 	problem.FollowChange:        "/parties",
 	problem.AnswerInvitation:    "/parties",
 	problem.InviteParty:         "/parties",
+	problem.WithdrawAnswer:      "/setup",
 	problem.WithdrawChange:      "/parties",
 	problem.ShowPeers:           "/network",
 	problem.ShowRecord:          "/record?ref={place}",

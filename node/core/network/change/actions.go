@@ -173,6 +173,22 @@ func (p *Party) Withdraw(ctx context.Context) (*Proposal, error) {
 	return p.describeNow(ctx, own.ID)
 }
 
+// UnlessCounted calls do, unless the network or a pending proposal names a key. It reports whether one
+// does. This node proposes nothing meanwhile.
+func (p *Party) UnlessCounted(ctx context.Context, key ledger.Origin, do func() error) (counted bool, err error) {
+	p.acting.Lock()
+	defer p.acting.Unlock()
+	s, err := p.state(ctx)
+	if err != nil {
+		return false, err
+	}
+	adds := func(proposal *handover.Proposal) bool { return !proposal.Withdrawn() && proposal.Proposed.Names(key) }
+	if p.genesis.Names(key) || slices.ContainsFunc(s.Proposals, adds) {
+		return true, nil
+	}
+	return false, do()
+}
+
 // Finishing is an administrator's decision to complete a change that does not complete by itself.
 // With no field set, the proposer seals despite loose ends.
 type Finishing struct {

@@ -39,6 +39,11 @@ type Service interface {
 	Invite(ctx context.Context, party string) (string, error)
 	// Answer answers such an invitation, which proves that this node holds its key.
 	Answer(ctx context.Context, invitation string) (*Answered, error)
+	// WithdrawAnswer takes back this node's answer to any invitation. With force, it does so even if the
+	// inviting party may still count on the answer.
+	WithdrawAnswer(ctx context.Context, force bool) error
+	// Uninvite revokes the invitation of a party, and discards its answer.
+	Uninvite(ctx context.Context, party string) error
 	Propose(context.Context, Plan) (*Proposal, error)
 	Approve(context.Context, Approval) (*Proposal, error)
 	Withdraw(context.Context) (*Proposal, error)

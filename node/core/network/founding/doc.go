@@ -12,6 +12,9 @@
 // by phone. Once all parties are verified, the founder creates the network, and the guests fetch
 // the genesis document and everyone's addresses from it.
 //
+// A guest that has answered waits: see waiting.go. It can withdraw its answer until the inviting party
+// has used it: see withdrawal.go.
+//
 // # The phrase
 //
 // Four words carry 32 bits. That suffices only because an attacker cannot search for keys that give

@@ -75,6 +75,12 @@ func (s *Service) exchange(stream network.Stream) error {
 	if err := in.read(first); err != nil {
 		return errors.Join(refusedError{RefusedMessage}, err)
 	}
+	if first.Withdraw {
+		if err := s.dropAnswer(from, first.Token); err != nil {
+			return err
+		}
+		return send(stream, &answer{Withdrawn: true})
+	}
 	if len(first.Commit) == 0 {
 		a, err := s.progress(from, first.Token)
 		if err == nil {
@@ -194,7 +200,7 @@ func (s *Service) progress(from peer.ID, token []byte) (*answer, error) {
 	g := s.state.guest(token)
 	known := g != nil && g.Answer != nil && g.Answer.Node == from
 	a := new(answer)
-	if known && s.state.Decided != nil && sha256.Sum256(s.state.Decided) == s.o.Network {
+	if known && s.state.Decided != nil && sha256.Sum256(s.state.Decided) == s.o.Genesis.Network() {
 		a.Genesis, a.Peers = s.state.Decided, someAddrs(s.o.Addrs())
 		for _, other := range s.state.Plan.Guests {
 			if other != g {

@@ -41,7 +41,17 @@ func start(t testing.TB, name string) *Service {
 		}
 		return all
 	}
-	s := Start(Options{Dir: t.TempDir(), Key: key, Host: h, Addrs: addrs, Vacant: func() bool { return true }, Log: slog.New(slog.DiscardHandler)})
+	s := Start(Options{
+		Dir:           t.TempDir(),
+		Key:           key,
+		Host:          h,
+		Addrs:         addrs,
+		Genesis:       ledgertest.Genesis(t, ledgertest.Doc(name)),
+		Vacant:        func() bool { return true },
+		Hold:          func(error) {},
+		UnlessCounted: func(_ context.Context, _ ledger.Origin, drop func() error) error { return drop() },
+		Log:           slog.New(slog.DiscardHandler),
+	})
 	t.Cleanup(func() {
 		s.Close()
 		must(t, h.Close())
@@ -118,7 +128,7 @@ func TestFounding(t *testing.T) {
 	must(t, founder.Decide(g, peers...))
 	founder.Close() // the node starts again, in that network
 	o := founder.o
-	o.Network = g.Network()
+	o.Genesis = g
 	t.Cleanup(Start(o).Close)
 	for _, guest := range guests {
 		select {
@@ -160,6 +170,7 @@ func TestBetween(t *testing.T) {
 	// Who answers second is refused, and the founder sees it.
 	id := founder.State().Plan.Guests[0].ID()
 	must(t, founder.Renew(id))
+	must(t, guest.Compared(false))
 	refusedAs(t, guest.Answer(t.Context(), real, "Oak"), RefusedUnknown)
 	again := founder.Invitation(founder.State().Plan.Guests[0].ID())
 	must(t, thief.Answer(t.Context(), again, "Oak"))

@@ -15,6 +15,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/network/bootstrap"
 	"pyvnode/p2p"
 )
 
@@ -76,18 +77,27 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 	if i.Node == s.o.Host.ID() {
 		return badInvitation("this invitation came from this node", "give it to the other party")
 	}
-	if !s.o.Vacant() && (i.Succeeds == nil || *i.Succeeds != s.o.Network) {
+
+	s.answering.Lock()
+	defer s.answering.Unlock()
+	if j := s.Awaited(); j != nil && !i.sameInviters(j.Invitation) {
+		return j.FoundingRefusal()
+	}
+	// Hold writes first, or one could arrive between the check and the answer.
+	s.setSending(&Joining{Invitation: i})
+	defer s.setSending(nil)
+	if !s.o.Vacant() && !i.continues(s.o.Genesis.Network()) {
 		return ErrInUse
+	}
+	if state := s.State(); state.Restored || (state.Decided != nil && !s.settled(state)) {
+		return errDecided
 	}
 	if s.mustStayPrivate() && !i.Private {
 		return ErrPublicSuccessor
 	}
-	key := s.o.Key
-	if i.Handover {
-		var err error
-		if key, err = s.o.KeyFor(i); err != nil {
-			return err
-		}
+	key, err := s.keyFor(i)
+	if err != nil {
+		return err
 	}
 
 	// The founder disconnects a peer of another network. If this node has the founder in its peer list,
@@ -103,6 +113,14 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 			return s.explain(i, err)
 		}
 	}
+}
+
+// keyFor returns the key with which this node answers an invitation.
+func (s *Service) keyFor(i *Invitation) (ed25519.PrivateKey, error) {
+	if i.Handover {
+		return s.o.KeyFor(i)
+	}
+	return s.o.Key, nil
 }
 
 // sendAnswer runs one exchange with the founder. Each needs a new nonce, because it reveals its own.
@@ -169,8 +187,11 @@ func (s *Service) explain(i *Invitation, err error) error {
 // Compared records whether both sides saw the same phrase. If not, it discards the answer.
 func (s *Service) Compared(same bool) error {
 	return s.change(func(now *State) error {
-		if now.Joining == nil || now.Decided != nil {
+		if now.Joining == nil || now.Joining.Invitation.Handover || now.Decided != nil {
 			return errDecided
+		}
+		if now.Joining.Same && !same { // the founder may count on the answer by now
+			return usage("withdraw the answer instead", "the words have been confirmed already")
 		}
 		if now.Joining.Same = same; !same {
 			now.Joining = nil
@@ -290,11 +311,29 @@ func (s *Service) JoinFounded(ctx context.Context, i *Invitation) error {
 	if err != nil {
 		return badInvitation("the inviting node sends a different network from the one in the invitation", "ask for a new invitation")
 	}
+	if err := s.checkFingerprint(ctx, i); err != nil {
+		return err
+	}
 	if s.mustStayPrivate() && !g.Private {
 		return ErrPublicSuccessor
 	}
 	return s.Decide(g, i.Addrs...)
 }
 
+// checkFingerprint fetches the handovers of the inviting node, and verifies the invitation against them.
+func (s *Service) checkFingerprint(ctx context.Context, i *Invitation) error {
+	if i.First == nil {
+		return nil
+	}
+	chain, err := bootstrap.FetchChain(ctx, i.info(), nil)
+	if err != nil {
+		return s.explain(i, err)
+	}
+	if !i.MatchesChain(chain) {
+		return badInvitation("the invitation's fingerprint is not that of its network", "ask for a new invitation")
+	}
+	return nil
+}
+
 // mustStayPrivate reports whether the node has a private ledger that a public network would publish.
-func (s *Service) mustStayPrivate() bool { return s.o.Private && !s.o.Vacant() }
+func (s *Service) mustStayPrivate() bool { return s.o.Genesis.Private && !s.o.Vacant() }

@@ -15,9 +15,9 @@ func (s *Service) InviteKey(g *ledger.Genesis, party string) (*Invitation, error
 	party = strings.TrimSpace(party)
 	var id string
 	err := s.change(func(now *State) error {
-		plan := now.HandoverPlan(s.o.Network)
+		plan := now.HandoverPlan(g.Network())
 		if plan == nil {
-			plan = &Plan{Network: g.Name, Party: g.Parties.Of(ledger.OriginOf(s.o.Key)), Succeeds: &s.o.Network, Handover: true, Private: g.Private}
+			plan = &Plan{Network: g.Name, Party: g.Parties.Of(ledger.OriginOf(s.o.Key)), Succeeds: new(g.Network()), Handover: true, Private: g.Private}
 			if err := s.begin(now, plan, nil); err != nil {
 				return err
 			}

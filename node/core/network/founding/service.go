@@ -25,14 +25,20 @@ type Options struct {
 	Key   ed25519.PrivateKey
 	Host  host.Host
 	Addrs func() []string // returns this node's addresses
-	// Network is the node's current network. Guests receive a genesis document only once the node
+	// Genesis is the node's current network. Guests receive a genesis document only once the node
 	// runs in it.
-	Network ledger.Hash
-	// Private means that the current network is private, which a successor inherits.
-	Private bool
+	Genesis *ledger.Genesis
+	// First is the network's fingerprint, or nil if that is its own ID.
+	First *ledger.Hash
 	// Vacant reports whether any network can replace the current one. Otherwise only its successor
 	// can.
 	Vacant func() bool
+	// Hold makes the node refuse writes with the given error, or accept them again if that is nil. It
+	// returns once earlier writes are stored.
+	Hold func(error)
+	// UnlessCounted returns [ErrCounted] if the current network or a pending proposal names a key. Otherwise
+	// it calls drop, and lets no proposal begin meanwhile.
+	UnlessCounted func(ctx context.Context, key ledger.Origin, drop func() error) error
 	// KeyFor returns the key with which this node answers an invitation to a handover.
 	KeyFor func(*Invitation) (ed25519.PrivateKey, error)
 	// PartyAddrs returns the addresses of the other parties, at which a guest learns of the handover.
@@ -50,8 +56,11 @@ type Service struct {
 	wake    chan struct{}
 	decided chan struct{} // closed once a network is chosen
 
+	answering sync.Mutex // serialises answers and withdrawals
+
 	mu      sync.Mutex
 	state   *State
+	sending *Joining                 // the answer that is on its way, or nil
 	served  map[p2p.AddressGroup]int // open streams by address
 	streams int
 }
@@ -62,7 +71,10 @@ func Start(o Options) *Service {
 	if err != nil {
 		// An unreadable state must not stop the node from running.
 		o.Log.Error("the list of parties invited to a new network cannot be read; continuing without it", "error", err)
-		state = new(State)
+		state = Recover(o.Dir)
+	}
+	if err := state.copyAnswer(o.Dir); err != nil {
+		o.Log.Warn("backups may lack this node's answer to an invitation", "error", err)
 	}
 	s := &Service{o: o, wake: make(chan struct{}, 1), decided: make(chan struct{}), state: state, served: map[p2p.AddressGroup]int{}}
 	s.ctx, s.stop = context.WithCancel(context.Background())
@@ -103,6 +115,7 @@ func (s *Service) change(do func(*State) error) error {
 	}
 	had := s.state.Decided != nil
 	s.state = next
+	s.holdWrites()
 	if !had && next.Decided != nil {
 		close(s.decided)
 	}
@@ -120,6 +133,8 @@ func usage(hint, format string, args ...any) error {
 // errDecided means that the network is already chosen, so the plan cannot change.
 var errDecided = usage("load the page again", "this node has its network already")
 
+var errNotReady = usage("wait for them, or take them off the list", "not all parties have answered, or some words are not compared yet")
+
 // Active reports whether this node is in the process of founding or joining a network.
 func (s *Service) Active() bool {
 	state := s.State()
@@ -131,7 +146,7 @@ func (s *Service) Active() bool {
 // settled reports whether the node already runs in the chosen network, so that a new plan can
 // begin.
 func (s *Service) settled(state *State) bool {
-	return state.Decided != nil && sha256.Sum256(state.Decided) == s.o.Network
+	return state.Decided != nil && sha256.Sum256(state.Decided) == s.o.Genesis.Network()
 }
 
 // begin replaces any earlier plan or answer.
@@ -142,6 +157,11 @@ func (s *Service) begin(now *State, plan *Plan, joining *Joining) error {
 	if now.Decided != nil {
 		return errDecided
 	}
+	if plan != nil {
+		if err := s.checkNotWaiting(now); err != nil {
+			return err
+		}
+	}
 	now.Plan, now.Joining = plan, joining
 	return nil
 }
@@ -151,8 +171,8 @@ func (s *Service) begin(now *State, plan *Plan, joining *Joining) error {
 func (s *Service) Begin(network, party string, others []string, public bool) error {
 	p := &Plan{Network: strings.TrimSpace(network), Party: strings.TrimSpace(party), Private: !public}
 	if !s.o.Vacant() {
-		p.Succeeds = &s.o.Network
-		p.Private = s.o.Private
+		p.Succeeds = new(s.o.Genesis.Network())
+		p.Private = s.o.Genesis.Private
 	}
 	if p.Network == "" || len(p.Network) > ledger.MaxName {
 		return usage("give it a name of up to 128 letters", "the network has no name, or one that is too long")
@@ -269,7 +289,7 @@ func (s *Service) Invitation(id string) *Invitation {
 	for _, g := range state.Plan.Guests {
 		if g.ID() == id {
 			return &Invitation{Network: state.Plan.Network, From: state.Plan.Party, To: g.Name, Node: s.o.Host.ID(), Addrs: someAddrs(s.o.Addrs()), Token: g.Token, Succeeds: state.Plan.Succeeds,
-				Handover: state.Plan.Handover, Private: state.Plan.Private}
+				First: s.o.First, Handover: state.Plan.Handover, Private: state.Plan.Private}
 		}
 	}
 	return nil
@@ -280,19 +300,33 @@ func (s *Service) Invitation(id string) *Invitation {
 func (s *Service) ToRead(g *ledger.Genesis, extra ...string) *Invitation {
 	network := g.Network()
 	return &Invitation{Network: g.Name, From: g.Parties[ledger.OriginOf(s.o.Key)], Node: s.o.Host.ID(), Addrs: someAddrs(slices.Concat(extra, s.o.Addrs())), Founded: &network,
-		Private: g.Private}
+		First: s.o.First, Private: g.Private}
 }
 
 // Decide commits the node to a network, from its next start on. peers are addresses of that
-// network's nodes.
+// network's nodes. It fails if the node waits for another network, or g names a guest that has withdrawn.
 func (s *Service) Decide(g *ledger.Genesis, peers ...string) error {
 	return s.change(func(now *State) error {
 		if now.Decided != nil {
 			return errDecided
 		}
+		if err := s.checkDecision(now, g); err != nil {
+			return err
+		}
 		now.Decided, now.Peers = g.Bytes(), peers
 		return nil
 	})
+}
+
+func (s *Service) checkDecision(now *State, g *ledger.Genesis) error {
+	if j := s.promised(now); j != nil {
+		return j.CheckNetwork(g)
+	}
+	foundsWithGuests := now.Plan != nil && !now.Plan.Handover && len(g.Members) > 1 && g.Names(ledger.OriginOf(s.o.Key))
+	if foundsWithGuests && !now.Plan.Ready() {
+		return errNotReady
+	}
+	return nil
 }
 
 // Restored records that a restored backup replaces this node at its next start.
@@ -301,7 +335,11 @@ func (s *Service) Restored() error {
 		if now.Decided != nil {
 			return errDecided
 		}
+		if err := s.checkNotWaiting(now); err != nil {
+			return err
+		}
 		now.Restored = true
+		now.Joining = nil // the backup may have an answer of its own
 		return nil
 	})
 }
@@ -309,7 +347,7 @@ func (s *Service) Restored() error {
 // Members returns the guests' origins, names and addresses. It fails until the plan is ready.
 func (p *Plan) Members() (parties ledger.Parties, peers []string, err error) {
 	if !p.Ready() {
-		return nil, nil, usage("wait for them, or take them off the list", "not all parties have answered, or some words are not compared yet")
+		return nil, nil, errNotReady
 	}
 	parties = ledger.Parties{}
 	for _, g := range p.Guests {
@@ -323,11 +361,14 @@ func (p *Plan) Members() (parties ledger.Parties, peers []string, err error) {
 	return parties, peers, nil
 }
 
-// Abandon discards any plan or answer.
+// Abandon discards any plan, and any answer for which the node does not wait; see [Service.Withdraw].
 func (s *Service) Abandon() error {
 	return s.change(func(now *State) error {
 		if now.Decided != nil {
 			return errDecided
+		}
+		if err := s.checkNotWaiting(now); err != nil {
+			return err
 		}
 		now.Plan, now.Joining = nil, nil
 		return nil

@@ -2,6 +2,10 @@ package founding
 
 import (
 	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -15,6 +19,10 @@ import (
 // File is the file in a data directory that holds the founding state. It contains the tokens, so
 // anyone who reads it can answer open invitations.
 const File = "founding.json"
+
+// AnswerFile holds a copy of a pending answer, so that a restored node still waits to join. Backups leave
+// [File] out, because a restore would revive invitations that have been revoked.
+const AnswerFile = "answer.json"
 
 const (
 	maxFile   = 1 << 20
@@ -101,18 +109,47 @@ func (p *Plan) named(without *Guest) []string {
 	return all
 }
 
-// Read returns the state in a data directory, or an empty state if the file is missing.
+// Read returns the state in a data directory. If [File] is missing, it returns the result of [Recover].
 func Read(dir string) (*State, error) {
 	s := new(State)
-	if _, err := jsonfile.Read(filepath.Join(dir, File), maxFile, s); err != nil {
+	found, err := jsonfile.Read(filepath.Join(dir, File), maxFile, s)
+	if err != nil {
 		return nil, err
+	}
+	if !found {
+		return Recover(dir), nil
 	}
 	return s, nil
 }
 
+// Recover returns a state with only the answer in [AnswerFile], or an empty one if that file is unusable.
+func Recover(dir string) *State {
+	j := new(Joining)
+	found, err := jsonfile.Read(filepath.Join(dir, AnswerFile), maxFile, j)
+	if !found || err != nil || j.Invitation == nil || j.Invitation.check() != nil {
+		return new(State)
+	}
+	return &State{Joining: j}
+}
+
 // Write stores the state in a data directory.
 func (s *State) Write(dir string) error {
-	return jsonfile.WriteIndented(filepath.Join(dir, File), s, 0o600)
+	if err := jsonfile.WriteIndented(filepath.Join(dir, File), s, 0o600); err != nil {
+		return err
+	}
+	return s.copyAnswer(dir)
+}
+
+// copyAnswer brings [AnswerFile] up to date.
+func (s *State) copyAnswer(dir string) error {
+	path := filepath.Join(dir, AnswerFile)
+	if j := s.PendingAnswer(); j != nil {
+		return jsonfile.WriteIndented(path, j, 0o600)
+	}
+	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("remove the copy of the answer: %w", err)
+	}
+	return nil
 }
 
 // clone returns a deep copy.

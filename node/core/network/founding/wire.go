@@ -25,6 +25,8 @@ type request struct {
 	Addrs  []string `json:"addrs,omitempty"`
 	// Private repeats the invitation's field, which shows that the guest's release supports it.
 	Private bool `json:"private,omitempty"`
+	// Withdraw, sent with only the token, asks the founder to drop the guest's answer.
+	Withdraw bool `json:"withdraw,omitempty"`
 }
 
 // answer is a founder's message.
@@ -35,6 +37,8 @@ type answer struct {
 	// is founded.
 	Genesis []byte   `json:"genesis,omitempty"`
 	Peers   []string `json:"peers,omitempty"`
+	// Withdrawn confirms that the founder no longer holds an answer of the guest.
+	Withdrawn bool `json:"withdrawn,omitempty"`
 }
 
 // Refusal is the reason why the founder rejects a request.
@@ -46,6 +50,7 @@ const (
 	RefusedAnswered Refusal = "answered" // already answered by another node
 	RefusedTries    Refusal = "tries"    // too many attempts
 	RefusedName     Refusal = "name"     // the name is taken or invalid
+	RefusedCounted  Refusal = "counted"  // too late to withdraw: the network or a proposal names the guest
 	RefusedBusy     Refusal = "busy"
 	RefusedMessage  Refusal = "message" // malformed message
 )

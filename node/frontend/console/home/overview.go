@@ -12,10 +12,12 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/network/founding"
 	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/practice"
+	"pyvnode/p2p/netstatus"
 )
 
 // overviewData is the data of the home page, "overview".
@@ -25,6 +27,8 @@ type overviewData struct {
 	Partners           partnerSummary
 	Officer, Treasurer bool
 	Admin              bool
+
+	Invitation *founding.Invitation // set while the node waits to join
 
 	Restore     *restoreNotice // nil unless a restore still needs attention
 	Waiting     []pendingTask
@@ -53,7 +57,12 @@ func (d overviewData) Needed() int {
 
 // NothingNeeded reports whether the page may say that nothing needs the user.
 func (d overviewData) NothingNeeded() bool {
-	return d.AllTasks && d.Needed() == 0
+	return d.AllTasks && d.Needed() == 0 && d.Invitation == nil
+}
+
+// MayCreate reports whether the page offers to create votes, meetings and books.
+func (d overviewData) MayCreate() bool {
+	return d.Status.Signing != netstatus.SigningNever && d.Invitation == nil
 }
 
 // partnerSummary counts the other parties for the status line.
@@ -125,11 +134,16 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 	if data.Practice == nil && x.HasRole(operations.VaultUsers) && vault.Exists(h.Data) && !vault.HasRecoveryKey(h.Data) {
 		data.Waiting = append(data.Waiting, pendingTask{Do: x.Text("recoverykey.make"), Path: "/voters/recovery-key", Of: x.Text("voters.title"), What: x.Text("recoverykey.none")})
 	}
-	if data.Admin && h.SettingUp() {
+	if j := h.Node.Founding().Awaited(); j != nil {
+		data.Invitation = j.Invitation
+	} else if data.Admin && h.SettingUp() {
 		data.Waiting = append(data.Waiting, pendingTask{Do: x.Text("overview.set-up"), Path: "/setup", Of: x.Text("overview.vacant"), What: x.Text("overview.vacant-hint")})
 	}
 	data.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(w health.Warning) bool {
 		if w.ToDo != nil && w.ToDo.Task == problem.Invite { // working alone is a choice, which the status line shows
+			return true
+		}
+		if w.Reason == health.Invited { // the page shows the invitation
 			return true
 		}
 		// An administrator already sees the backup among the pending tasks.

@@ -8,6 +8,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/console/site"
@@ -19,6 +20,7 @@ func (h *Handlers) partiesRoutes() []web.Route {
 		{Pattern: "GET /parties", Camera: true, Handle: h.showParties},
 		{Pattern: "GET /api/parts/parties", Quiet: true, Handle: h.followParties},
 		{Pattern: "POST /parties/invite", Needs: users.Admin, Handle: h.inviteParty},
+		{Pattern: "POST /parties/uninvite", Needs: users.Admin, Handle: h.uninviteParty},
 		{Pattern: "POST /parties/propose", Needs: users.Admin, Handle: h.proposeChange},
 		{Pattern: "POST /parties/approve", Needs: users.Admin, Handle: h.approveChange},
 		{Pattern: "POST /parties/withdraw", Needs: users.Admin, Handle: h.withdrawChange},
@@ -55,7 +57,22 @@ func (d partiesData) MayPropose() bool {
 	joining := d.Answered != nil && !d.Answered.Expired && d.Answered.ID != d.Network
 	networkIsOpen := d.State == change.Active || d.State == change.Carrying
 	hasOwnProposal := slices.ContainsFunc(d.Proposals, func(p *change.Proposal) bool { return p.Own })
-	return d.Admin && d.Signer && !joining && networkIsOpen && !hasOwnProposal
+	return d.Admin && d.Signer && !joining && !d.Waits() && networkIsOpen && !hasOwnProposal
+}
+
+// Waits reports whether this node is a newcomer that waits to join.
+func (d partiesData) Waits() bool { return d.warning(health.Invited) != nil }
+
+// CannotJoin returns the warning for a newcomer that has records or a network of its own, or nil.
+func (d partiesData) CannotJoin() *health.Warning { return d.warning(health.CannotJoin) }
+
+func (d partiesData) warning(reason string) *health.Warning {
+	for i, w := range d.Warnings {
+		if w.Reason == reason {
+			return &d.Warnings[i]
+		}
+	}
+	return nil
 }
 
 // Unnamed reports whether this node's party has no name yet.
@@ -130,6 +147,20 @@ func (h *Handlers) inviteParty(x *web.Exchange) error {
 		err = h.becomeReachable(x)
 	}
 	return h.backToParties(x, err)
+}
+
+func (h *Handlers) uninviteParty(x *web.Exchange) error {
+	party := x.PostFormValue("guest")
+	if !site.IsConfirmed(x) {
+		return site.ShowStep(x, site.Step{
+			Do:      "parties.uninvite",
+			Who:     party,
+			Of:      x.Text("parties.title"),
+			Back:    "/parties",
+			Changes: []string{x.Text("parties.uninvite-means")},
+		})
+	}
+	return h.backToParties(x, operations.UninviteParty.Do(x.Context(), h.Caller(x), h.Node.Parties(), party))
 }
 
 // readPlan reads the form that proposes a change.

@@ -33,6 +33,7 @@ func (h *Handlers) setupRoutes() []web.Route {
 		{Pattern: "POST /setup/found", Handle: h.foundPlanned},
 		{Pattern: "POST /setup/invited", MaxBody: 2 * founding.MaxInvitation, Handle: h.readInvitation},
 		{Pattern: "POST /setup/answer", Handle: h.answerInvitation},
+		{Pattern: "POST /setup/withdraw", Handle: h.withdrawAnswer},
 		{Pattern: "POST /setup/compared", Handle: h.comparePhrase},
 	})
 }
@@ -101,6 +102,9 @@ func partiesNow(s health.Status) *web.Form {
 }
 
 func (h *Handlers) showSetup(x *web.Exchange) error {
+	if h.hasAnsweredHandover() {
+		return x.Redirect("/parties")
+	}
 	if !h.SettingUp() && !h.Node.Founding().Active() && !x.URL.Query().Has(next) {
 		return x.Redirect("/")
 	}
@@ -172,6 +176,9 @@ var setupForms = map[string]struct{ step, field string }{
 func (h *Handlers) showSetupProblem(x *web.Exchange, err error) error {
 	if p := explain.Error(err); p.Class == problem.ClassFailure && p.Reason != "ballots-open" {
 		return err
+	}
+	if h.hasAnsweredHandover() {
+		return h.backToParties(x, err)
 	}
 	data, from := h.setupData(), setupForms[x.URL.Path]
 	if data.Step = from.step; from.step != stepJoin || data.Form == nil {

@@ -30,7 +30,7 @@ func (h *Handlers) showStartStep(x *web.Exchange) error {
 	if data.Step = x.PathValue("step"); !slices.Contains(startSteps, data.Step) {
 		return web.ErrNoPage
 	}
-	if !h.SettingUp() {
+	if !h.SettingUp() || h.Node.Founding().Awaited() != nil {
 		return x.Redirect("/setup")
 	}
 	return h.showSetupWith(x, data)
@@ -39,6 +39,9 @@ func (h *Handlers) showStartStep(x *web.Exchange) error {
 // start takes the answer to who will check the records. Alone, the organisation gets a network of
 // its own at once, and goes on to its first vote, meeting or book.
 func (h *Handlers) start(x *web.Exchange) error {
+	if err := h.Node.Founding().CheckNotWaiting(); err != nil { // the form is from before the answer
+		return h.showSetupProblem(x, err)
+	}
 	data, form := h.setupData(), x.TypedForm()
 	data.Form, data.Step = form, stepVote
 	next := "/address?next=/votes/new"

@@ -12,7 +12,7 @@ import (
 // Any other warning may name an address, a path or a command, so a new one is technical by default.
 var officerReasons = []string{
 	"party-away", "cosigner-away", "key-share-lost", "key-share-left",
-	"mail-locked", "address-changed", "unconfirmed-records", "files-to-erase",
+	"mail-locked", "address-changed", "unconfirmed-records", "files-to-erase", health.Invited,
 }
 
 // plainTexts maps the reason of a technical warning to the text key of its effect on officers.
