@@ -145,6 +145,8 @@ func (p *Party) describe(s *netstatus.Overview) (Mood, string) {
 		return Good, "writing"
 	case p.Own && s.Signing == netstatus.SigningNever:
 		return None, "reading and checking; it may not write here"
+	case p.Own && s.Signing == netstatus.SigningInvited:
+		return None, "waiting to join"
 	case p.Own:
 		return Bad, "not writing"
 	case p.Silent != nil && p.Peer != nil:

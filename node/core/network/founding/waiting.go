@@ -48,7 +48,7 @@ func (i *Invitation) sameInviters(other *Invitation) bool {
 	return i.Node == other.Node || (other.Succeeds != nil && i.continues(*other.Succeeds))
 }
 
-// CheckNetwork returns an error unless moving to the network g keeps the promise of the answer.
+// CheckNetwork returns an error unless g is the inviting network, or one that the answer has led to.
 func (j *Joining) CheckNetwork(g *ledger.Genesis) error {
 	i := j.Invitation
 	isPromised := g.Name == i.Network && len(g.Members) > 1
@@ -61,7 +61,7 @@ func (j *Joining) CheckNetwork(g *ledger.Genesis) error {
 	return j.FoundingRefusal()
 }
 
-// waitsFor says what a newcomer waits for, as a predicate of the node.
+// waitsFor describes a newcomer's wait, as the rest of a sentence that begins with "this node".
 func (i *Invitation) waitsFor() string {
 	return fmt.Sprintf("has answered the invitation of %s, and waits to join %q", i.From, i.Network)
 }

@@ -82,7 +82,7 @@ func (s *Service) explainWithdrawal(j *Joining, err error) error {
 	}
 	return problem.Refuse(problem.ClassUnreachable, "unreachable",
 		fmt.Sprintf("tell %s not to add your party, and only then insist", from),
-		"%s may still count on this node: their node %s", from, why).Try(problem.GiveOption, "force")
+		"%s may still count on this node, because theirs %s", from, why).Try(problem.GiveOption, "force")
 }
 
 // dropAnswer is the inviting node's side of a withdrawal. The invitation can then be answered again.
