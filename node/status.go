@@ -80,12 +80,11 @@ func (r *Running) ready() error {
 // Answers is a liveness check. It fails while a commit hangs, and blocks while reading hangs. It
 // succeeds once the node has begun to stop, so that a service manager does not kill a long restart.
 func (r *Running) Answers(ctx context.Context) error {
-	r.checking.RLock()
-	defer r.checking.RUnlock()
+	err := r.host.Reader.Store().Answers(ctx)
 	if r.stopping.Load() {
 		return nil
 	}
-	return r.host.Reader.Store().Answers(ctx)
+	return err
 }
 
 // StoppedWarnings returns the warnings that need no running node, grave ones first. It checks neither
@@ -136,6 +135,7 @@ func ledgerWarnings(ctx context.Context, c *settings.Config, o Options) (all []h
 	all = append(all, n.Reader.ForkWarnings(ctx, o.Data)...)
 	all = append(all, datadir.GenesisWarnings(o.Data, n.Genesis())...)
 	all = append(all, datadir.MissingWarnings(n.Reader)...)
+	all = append(all, datadir.AnswerWarnings(datadir.FoundingState(o.Data), n.Store())...)
 	all = append(all, n.safeguards().Warnings()...)
 	all = append(all, keyWarnings(o.Data, n.Reader, n.safeguards())...)
 
