@@ -199,3 +199,14 @@ func TestImportAccounts(t *testing.T) {
 		t.Errorf("a card's statement: %+v, %v", out, err)
 	}
 }
+
+func TestEmojiColumnIsNoQuestion(t *testing.T) {
+	t.Parallel()
+	file := "Date,Name,Emoji,Amount\n"
+	for day, emoji := range []string{"🍕", "", "", "🍕", "", "", "🚆", ""} {
+		file += fmt.Sprintf("2025-03-%02d,%s,%s,%d.00\n", day+1, memberName(day), emoji, 10+day)
+	}
+	if out := newCharity(t).importOnly("Bank", file); len(out.Lines) != 8 {
+		t.Errorf("the lines are %s", states(out))
+	}
+}
