@@ -161,7 +161,7 @@ func newElectionCloseCmd(a *cli.App) *cobra.Command {
 		Long: `Closes a ballot after "pyvnode election closing". The node waits for every cosigner to report the votes
 it has seen, for at most twice the setting view_after. It shows who is missing, and can be interrupted. The ballot
 closes if enough cosigners have reported and the announcement is vouched for. Otherwise nothing is written, and the
-command says why.`,
+command says why. A ballot that closes by itself may be closed already, and the command then succeeds too.`,
 		Example: `  pyvnode election close 4f1d22
   pyvnode election close 4f1d22 --no-wait`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

@@ -34,6 +34,9 @@ func (o *Office) Act(ctx context.Context, a Act, p problem.Progress) (*Acted, er
 	if err := o.refuseItemAct(ctx, &a); err != nil {
 		return nil, err
 	}
+	if done, err := o.closedByItself(ctx, &a, p); done != nil || err != nil {
+		return done, err
+	}
 	if a.Action == ActionAmend && a.Draft == nil {
 		return o.finishAmending(ctx, &a, p)
 	}

@@ -148,6 +148,29 @@ func (s *ballotState) awaitedWords(left time.Duration) (words []string) {
 	return append(words, fmt.Sprintf("at most %v more", left.Round(time.Second)))
 }
 
+// closedByItself returns the result of a request to close a ballot that this node closes by itself and has
+// closed, or else nil. The node does that right after an officer's closing, so their close would otherwise
+// fail or succeed by chance.
+func (o *OfficeReader) closedByItself(ctx context.Context, a *Act, p problem.Progress) (*Acted, error) {
+	if a.Action != election.ActionClose || a.DryRun {
+		return nil, nil
+	}
+	s, err := o.loadState(ctx, a.Ballot, p)
+	if err != nil || s.closed == nil || s.own != s.Registrar || !s.plan().Autoclose {
+		return nil, err
+	}
+
+	at := *s.closed.Close
+	return &Acted{
+		Action:   a.Action,
+		Ballot:   nameOf(s.Definition),
+		Kind:     election.KindBallot,
+		MustCite: []records.Place{},
+		Changes:  []string{"nothing more: the ballot is closed"},
+		Put:      &records.PutResult{Fate: records.Duplicate, Kind: election.KindBallot, Origin: &at.Origin, Seq: &at.Seq},
+	}, nil
+}
+
 // close plans the close.
 func (o *OfficeReader) close(ctx context.Context, p *recordPlan, s *ballotState) (err error) {
 	if err := s.asRegistrar("close it"); err != nil {

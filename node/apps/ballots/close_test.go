@@ -28,6 +28,25 @@ func TestSolePartyShutsItsDeskBeforeTheClose(t *testing.T) {
 	}
 }
 
+// A running node closes such a ballot at once after its closing, and may be faster than the officer.
+func TestCloseSucceedsIfTheBallotHasClosedByItself(t *testing.T) {
+	t.Parallel()
+	party := nodetest.NewNode(t)
+	e := electionapp.Offline{}.Office(party.Reader, party.Writer, party.Writer)
+	d := ballottest.Roof()
+	d.Closes = "2099-01-01T20:00:00Z"
+	ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: d})
+	ballottest.Act(t, e, ballots.Act{Action: election.ActionRegister, Ballot: d.Title, Register: &ballots.Registering{Commit: ballottest.Commitment, NewCard: true}})
+	ballottest.Act(t, e, ballots.Act{Action: election.ActionOpen, Ballot: d.Title})
+	ballottest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: d.Title})
+
+	first := ballottest.Act(t, e, ballots.Act{Action: election.ActionClose, Ballot: d.Title})
+	second := ballottest.Act(t, e, ballots.Act{Action: election.ActionClose, Ballot: d.Title})
+	if *second.Put.Seq != *first.Put.Seq || second.Ballot.ID != first.Ballot.ID {
+		t.Errorf("the second close is %+v, want the entry of the first: %+v", second.Put, first.Put)
+	}
+}
+
 func TestDescribeDoubt(t *testing.T) {
 	t.Parallel()
 	var q election.QuestionResult
