@@ -62,20 +62,23 @@ var formsWithoutInput = strings.Fields(`
 	/elections/{ballot}/move /elections/{ballot}/voters/reminders /elections/{ballot}/voters/table /files/{id}/erase
 	/live/level /logout /mail/remove /members/table /members/{id}/remove /network/hosts/remove /network/key/dismiss
 	/network/moved /network/observers/remove /network/only-copy /network/unconfirmed /parties/approve /parties/finish
-	/parties/withdraw /practice /practice/end /readers/audience /readers/link /readers/link/replace /readers/republish
-	/records/search/stop /setup/abandon /setup/compared /setup/found /voters/copy /voters/erase /voters/lock
+	/parties/uninvite /parties/withdraw /practice /practice/end /readers/audience /readers/link /readers/link/replace /readers/republish
+	/records/search/stop /setup/abandon /setup/compared /setup/found /setup/withdraw
+	/voters/copy /voters/erase /voters/lock
 	/voters/person/{id}/forget /voters/person/{id}/register /voters/person/{id}/reveal /voters/set-aside
 	/votes/drafts/{id}/delete /votes/drafts/{id}/open
 `)
 
-// logIn makes the user one with every role, who has just given a second code.
+// logIn makes the user one with every role, who has just confirmed their password. Like a node's first user,
+// they have no second factor.
 func (u *carelessUser) logIn(s *webtest.Site) {
 	const allRoles = users.Admin | users.Officer | users.Desk | users.Treasurer | users.Records | users.Files
-	code := s.AddUser("careless", 0)
+	nodetest.Must(s.T, s.Users.Add(s.T.Context(), "careless", webtest.Password, 0))
 	_, err := s.Users.ChangeRoles(s.T.Context(), "careless", allRoles, 0)
 	nodetest.Must(s.T, err)
-	u.Site, u.browser = s, s.Login("careless", code)
-	u.post("/account/factor", "reauth", code()).Want(s.T, http.StatusOK)
+	u.Site, u.browser = s, s.Browser()
+	u.post("/login", "name", "careless", "password", webtest.Password).Want(s.T, http.StatusSeeOther)
+	u.post("/account/factor", "reauth", webtest.Password).Want(s.T, http.StatusOK)
 }
 
 func (u *carelessUser) post(path string, pairs ...string) webtest.Answer {

@@ -85,14 +85,12 @@ func (x *Exchange) loadPage(address string) ([]byte, error) {
 		return nil, errNotAPage
 	}
 
-	r := (&http.Request{
-		Method:     http.MethodGet,
-		URL:        u,
-		Host:       x.Host,
-		RemoteAddr: x.RemoteAddr,
-		Header:     x.Header.Clone(),
-		Body:       http.NoBody,
-	}).WithContext(x.Context())
+	r := x.Clone(x.Context()) // Everything else stays, because it decides whether the user's session is valid.
+	r.Method = http.MethodGet
+	r.URL = u
+	r.Body = http.NoBody
+	r.ContentLength = 0
+	r.Form, r.PostForm, r.MultipartForm = nil, nil, nil
 	r.Header.Del("Accept-Encoding")
 
 	w := &pageRecorder{header: http.Header{}}
