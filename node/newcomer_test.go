@@ -118,6 +118,24 @@ func TestAnswerCannotBeWithdrawnOnceItIsCounted(t *testing.T) {
 	wantReason(t, "withdrawing the invitation", office.core.Parties().Uninvite(ctx, "Oak"), "proposal-pending")
 }
 
+func TestNewcomerAnswersOneInvitationAtATime(t *testing.T) {
+	t.Parallel()
+	ctx, office, oak := t.Context(), runOffice(t), runNewNode(t)
+	must(t, answerChange(t, office, oak))
+	must(t, answerChange(t, office, oak)) // A repeated invitation replaces the first.
+
+	renamed, err := office.core.Founding().InviteKey(office.host.Genesis(), "Oak Party")
+	must(t, err)
+	wantReason(t, "answering under another name", oak.core.Founding().Answer(ctx, renamed, renamed.To), health.Invited)
+
+	partners := *renamed
+	partners.Node = ledgertest.Origin("partner").PeerID()
+	wantReason(t, "answering another party", oak.core.Founding().Answer(ctx, &partners, partners.To), health.Invited)
+
+	must(t, oak.core.Parties().WithdrawAnswer(ctx, false))
+	must(t, oak.core.Founding().Answer(ctx, renamed, renamed.To))
+}
+
 func TestNodeWithAQueuedRecordCannotAnswer(t *testing.T) {
 	t.Parallel()
 	office, oak := runOffice(t), runNewNode(t)

@@ -101,6 +101,7 @@ func (r *Running) withNode(o web.Options) web.Options {
 func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server, error) {
 	o.EarlierMissing = r.core.EarlierMissing()
 	o.OutOfTouch = r.core.OutOfTouch
+	o.Invited = func() bool { return r.core.Founding().Awaited() != nil }
 	if !o.Practice { // which never gets an administrator
 		o.WelcomeFile = filepath.Join(r.o.Data, WelcomeFile)
 	}

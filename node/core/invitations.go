@@ -144,7 +144,15 @@ func (p *parties) answered() *change.Answered {
 		return nil
 	}
 	i := j.Invitation
-	return &change.Answered{Network: i.Network, ID: *i.Succeeds, From: i.From, Party: j.Party, Key: j.Key, Expired: j.Withdrawn}
+	return &change.Answered{
+		Network:     i.Network,
+		ID:          *i.Succeeds,
+		Fingerprint: *i.Fingerprint(),
+		From:        i.From,
+		Party:       j.Party,
+		Key:         j.Key,
+		Expired:     j.Withdrawn,
+	}
 }
 
 // keyFor returns the key with which to answer an invitation. A node that is already a party answers

@@ -55,6 +55,7 @@ func TestNewcomerWaitsInTheConsole(t *testing.T) {
 					t.Errorf("Home offers %q", offer)
 				}
 			}
+			s.Get(admin, "/records").Want(t, http.StatusOK, "has answered an invitation")
 			s.Get(admin, "/setup/vote").Want(t, http.StatusSeeOther)
 			s.Post(admin, "/setup/start", "party", "Oak", "who", "alone").Want(t, http.StatusUnprocessableEntity, "waits to join")
 			s.Get(admin, answerPage).Want(t, http.StatusOK, "Withdraw your answer")

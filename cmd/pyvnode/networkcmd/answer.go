@@ -49,7 +49,7 @@ then, a new node stores no records and founds no network. To stop waiting, run "
 }
 
 func answerRows(a *change.Answered) [][2]string {
-	rows := [][2]string{{"invited by", a.From}, {"invited to", a.Network + ", " + a.ID.String()}, {"party", a.Party}, {"key", a.Key.String()}}
+	rows := [][2]string{{"invited by", a.From}, {"invited to", a.Network + ", " + a.Fingerprint.String()}, {"party", a.Party}, {"key", a.Key.String()}}
 	if a.Expired {
 		rows = append(rows, [2]string{"expired", "the parties have changed without this key; ask for a new invitation"})
 	}

@@ -31,6 +31,7 @@ type layout struct {
 	Behind   bool // the node may lack records after a rollback
 	Counting bool // the states of records are not yet known
 	KeptCopy bool // see [Options]
+	Invited  bool // see [Options]
 	Menu     []menuLink
 	Find     string // path of the search form
 	Help     string // the page's section of the manual; empty for none
@@ -78,6 +79,7 @@ func (x *Exchange) layout(page string, data any) layout {
 		Behind:   x.warnsOfRollback(),
 		Counting: x.warnsOfCounting(),
 		KeptCopy: s.o.KeptCopy && x.LoggedIn(),
+		Invited:  x.LoggedIn() && s.o.Invited != nil && s.o.Invited(),
 	}
 	if s.o.Unnamed {
 		l.Network, l.Name = "pyvnode", "pyvnode"

@@ -48,8 +48,10 @@ type Status struct {
 type Answered struct {
 	Network string      `json:"network"` // its name
 	ID      ledger.Hash `json:"id"`
-	From    string      `json:"from"`
-	Party   string      `json:"party"`
+	// Fingerprint is the network's lasting ID, which people compare.
+	Fingerprint ledger.Hash `json:"fingerprint"`
+	From        string      `json:"from"`
+	Party       string      `json:"party"`
 	// Key is the key that answered. The administrator should confirm it with the approvers.
 	Key ledger.Origin `json:"key"`
 	// Expired means that the network has changed its parties without this key.

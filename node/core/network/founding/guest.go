@@ -80,8 +80,10 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 
 	s.answering.Lock()
 	defer s.answering.Unlock()
-	if j := s.Awaited(); j != nil && !i.sameInviters(j.Invitation) {
-		return j.FoundingRefusal()
+	// Only one node may hold this node's answer, because a withdrawal tells only one.
+	earlier := s.Awaited()
+	if earlier != nil && earlier.Invitation.Node != i.Node {
+		return earlier.FoundingRefusal()
 	}
 	// Hold writes first, or one could arrive between the check and the answer.
 	s.setSending(&Joining{Invitation: i})
@@ -109,6 +111,8 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 		switch {
 		case err == nil:
 			return s.change(func(now *State) error { return s.begin(now, nil, joining) })
+		case earlier != nil && errors.Is(err, refusedError{RefusedAnswered}): // under another name
+			return earlier.FoundingRefusal()
 		case errors.As(err, new(refusedError)), ctx.Err() != nil, attempt == answerAttempts:
 			return s.explain(i, err)
 		}

@@ -43,11 +43,6 @@ func (i *Invitation) continues(network ledger.Hash) bool {
 	return i.Succeeds != nil && *i.Succeeds == network
 }
 
-// sameInviters reports whether two invitations come from one node, or from parties of one network.
-func (i *Invitation) sameInviters(other *Invitation) bool {
-	return i.Node == other.Node || (other.Succeeds != nil && i.continues(*other.Succeeds))
-}
-
 // CheckNetwork returns an error unless g is the inviting network, or one that the answer has led to.
 func (j *Joining) CheckNetwork(g *ledger.Genesis) error {
 	i := j.Invitation
