@@ -86,7 +86,7 @@ func TestElectionPagesEscapeInputAndKeepVotersPrivate(t *testing.T) {
 	made := s.Post(c, ballot+"/voter/"+regOf("plantagenet")+"/card", "key", key.String(), "sure", "yes").Want(t, http.StatusSeeOther).Header.Get("Location")
 	webtest.CheckPage(t, made, s.Get(c, made).Want(t, http.StatusOK, "The new card is ready").Text)
 	s.Post(c, ballot+"/cards/print", "voter", name).Want(t, http.StatusOK, "Zephyrine")
-	s.Post(c, ballot+"/voter/"+regOf("Ben")+"/proxy", "holder", "Nobody").Want(t, http.StatusNotFound)
+	s.Post(c, ballot+"/voter/"+regOf("Ben")+"/proxy", "holder", "Nobody").Want(t, http.StatusUnprocessableEntity)
 	confirm(ballot+"/voter/"+regOf("Ben")+"/proxy", "Carla holds the vote of Ben", "holder", "Carla")
 	s.Get(c, ballot+"/voter/"+regOf("Ben")).Want(t, http.StatusOK, "<dt>Proxy", "Carla</bdi>")
 	s.Get(c, ballot+"/voter/"+regOf("Carla")).Want(t, http.StatusOK, "Also votes for", "Ben</bdi>")

@@ -216,9 +216,9 @@ test("a book starts from its statements, and a later month with savings takes at
     await waitingLine(page, text).getByLabel("Category").selectOption({ label });
     used.clicks += 2; // the list opens outside the page
   };
-  const usual = [...regulars, ["", "TFR 40112233", -100], ["", "gross interest", 1]];
+  const usual = [...regulars, ["", "TFR TO SAVER 40112233", -100], ["", "gross interest", 1]];
   const saved = (month, balance) =>
-    `date,description,amount,balance\n2025-0${month}-25,TFR 40998877,100.00,${balance + 100}.00\n2025-0${month}-28,interest,2.00,${balance + 102}.00\n`;
+    `date,description,amount,balance\n2025-0${month}-25,TFR FROM CURRENT 40998877,100.00,${balance + 100}.00\n2025-0${month}-28,interest,2.00,${balance + 102}.00\n`;
 
   await upload(page, "Bank", statement(3, 100, usual));
   await page.getByRole("checkbox", { name: "Start Bank with 100.00 GBP", checked: true }).waitFor();

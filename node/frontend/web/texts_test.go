@@ -19,6 +19,7 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/node/apps/ballots/announce/sentence"
 	"pyvnode/node/apps/ballots/casting"
+	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/base/text/locale/localetest"
 )
@@ -139,6 +140,13 @@ func TestTexts(t *testing.T) {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
+	}
+	for _, role := range []users.Roles{users.Admin, users.Officer, users.Desk, users.Treasurer, users.Records, users.Files} {
+		key := "administration.role." + role.String()
+		if _, err := english["../console/*"].HTML(nil, key); err != nil {
+			t.Error(err)
+		}
+		used[key] = true
 	}
 	for _, reason := range casting.Reasons() {
 		used["refused."+string(reason)] = true
