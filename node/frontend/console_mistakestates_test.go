@@ -73,7 +73,7 @@ var formsWithoutInput = strings.Fields(`
 // they have no second factor.
 func (u *carelessUser) logIn(s *webtest.Site) {
 	const allRoles = users.Admin | users.Officer | users.Desk | users.Treasurer | users.Records | users.Files
-	nodetest.Must(s.T, s.Users.Add(s.T.Context(), "careless", webtest.Password, 0))
+	nodetest.Must(s.T, s.Users.Add(s.T.Context(), "careless", webtest.Password, users.WebOnly))
 	_, err := s.Users.ChangeRoles(s.T.Context(), "careless", allRoles, 0)
 	nodetest.Must(s.T, err)
 	u.Site, u.browser = s, s.Browser()
@@ -231,7 +231,7 @@ func tryBook(t *testing.T, u *carelessUser) {
 	u.setUpMail(server)
 	header := u.Get(u.browser, "/books/new").Value(t, "header")
 	book := u.post("/books/new", "title", "Relief", "currency", "GBP", "header", header).Header.Get("Location")
-	api := u.Program("careless", false)
+	api := u.As("script", users.Treasurer)
 	api.Send(http.MethodPost, "books", `{"book": "Relief", "batch": [{"organisation": {"legal_name": "Relief Trust"}},
 		{"post": {"type": "donation", "ref": "G", "date": "2025-03-01", "amount": "5", "to": "Bank", "from": "Donations", "donor": "REED TJ"}}]}`).Want(t, http.StatusOK)
 	u.UploadAs(u.browser, book+"/donors", "table",

@@ -208,6 +208,7 @@ test("that was every page", async () => {
   others.push("files"); // files.test.mjs checks its width
   others.push("waiting"); // inbox.test.mjs checks its width
   others.push("review"); // practice.test.mjs checks its width
+  others.push("openjob"); // it is only a heading and a progress bar, which TestProgressOfOpeningAVote renders
   others.push("moved"); // restoredroll.test.mjs checks its width
   others.push("relogin"); // ties.test.mjs checks its width
   others.push("resultlink", "totals"); // resultlink.test.mjs checks their width
