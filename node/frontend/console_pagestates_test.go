@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/network/founding"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
@@ -172,4 +173,24 @@ func TestNewcomerWithRecordsIsToldThatItCannotJoin(t *testing.T) {
 
 	s = webtest.RunSite(t, s.Dir, web.Options{})
 	s.Get(s.Officer("anna", users.Admin), "/parties").Want(t, http.StatusOK, "but cannot join")
+}
+
+func TestRestoreFormKeepsTheLastFailure(t *testing.T) {
+	t.Parallel()
+	s := startVacant(t)
+	admin := s.Officer("anna", users.Admin)
+	s.Post(admin, "/setup/restore", "dir", t.TempDir(), "secret", mailPassphrase, "alone", "yes").Want(t, http.StatusSeeOther)
+	s.WaitFor(admin, "/setup/restore", `class="note bad"`)
+}
+
+func TestEarlierNetworkIsWholeAfterAnApprovedChange(t *testing.T) {
+	t.Parallel()
+	s := startNode(t, networkWith()).Site
+	s.Store("note", "text", "in the earlier network")
+	_, err := s.Node.Core().Parties().Propose(t.Context(), change.Plan{Name: "Renamed"})
+	nodetest.Must(t, err)
+	wantRestartRequest(t, s)
+
+	s = runAgain(t, s)
+	s.Get(s.Officer("anna", users.Admin|users.Treasurer), "/earlier").Want(t, http.StatusOK, "All the earlier records are here.")
 }
