@@ -379,7 +379,8 @@ func (b *BallotStatus) warnOfTrustees(add func(format string, args ...any)) {
 		add("%s opened parts of two counts of the ballot, from which others may learn how single people voted", b.Parties.List(guilty))
 	}
 	if b.Sealed.Count == ceremony.Stuck {
-		add("the trustees opened parts of different counts, and too few are left for any of them: the vote has to be held again")
+		add("trustees signed two histories or opened parts of different counts, and too few are left to open one: " +
+			"the vote has to be held again")
 	}
 }
 

@@ -54,7 +54,8 @@ func (s *SealedStatus) secrecy(parties ledger.Parties) string {
 	case s.Sole():
 		return fmt.Sprintf("the votes are secret; %s holds the only key, and decrypts the totals after the close", parties.List(s.Origins()))
 	case s.Stuck():
-		return "the votes are secret, and nobody can open the count any more: trustees helped to open different ones. The vote has to be held again"
+		return "the votes are secret, and nobody can open the count any more: " +
+			"trustees signed two histories, or helped to open different counts. The vote has to be held again"
 	case s.Closed() && len(s.Awaited()) == 0:
 		return fmt.Sprintf("the votes are secret; the count is opened by %s, once the close is confirmed: %s", by, parties.List(s.Origins()))
 	case s.Closed():
