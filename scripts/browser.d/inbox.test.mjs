@@ -43,7 +43,7 @@ async function startNetwork(t, parties) {
 
 /** Starts a network, and a book without an opening balance. */
 async function startBook(t, parties) {
-  const { network, node, page, used } = await startNetwork(t, parties);
+  const { node, page, used } = await startNetwork(t, parties);
   await page.goto(new URL("books/new", node.ready.web).href);
   await fill(page, { "Name of the book": "Relief", Currency: "GBP" });
   await press(page, "Start the book");
