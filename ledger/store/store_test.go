@@ -369,6 +369,26 @@ func TestRangeIsAllOrNothing(t *testing.T) {
 	}
 }
 
+// TestForkWithinARange: neither entry is stored, so the first must be found in the range itself.
+func TestForkWithinARange(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
+	first := ledgertest.NewNetwork(t, g).Put("bob")
+	header := first.Header
+	header.Time++
+	second := ledger.Sign(ledgertest.Key("bob"), header, first.Record)
+
+	s := open(t, storetest.NewMemory(), g, "alice")
+	_, err := s.IngestRange(t.Context(), []*ledger.Entry{first, second})
+	fork, ok := errors.AsType[*store.ForkError](err)
+	if !ok || fork.Held.Hash != first.Hash || fork.Other.Hash != second.Hash {
+		t.Errorf("the range gave %v, not the fork", err)
+	}
+	if f := s.Frontier(); len(f) != 0 {
+		t.Errorf("%d logs were taken all the same", len(f))
+	}
+}
+
 // TestBadInnerSignature: a range is vouched for by its last signature; a bad one inside is found
 // behind, by VerifySignatures, and by the audit.
 func TestBadInnerSignature(t *testing.T) {
