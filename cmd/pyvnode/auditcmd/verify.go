@@ -44,8 +44,12 @@ exit code is 4 if it differs.`,
   pyvnode verify scan.pdf.receipt --content scan.pdf --network "$NETWORK"`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if _, err := ledger.ParseHash(network); err != nil && cmd.Flags().Changed("network") {
-				return terminal.UsageError("--network: "+err.Error(), "give all 64 digits of the network's ID")
+			if cmd.Flags().Changed("network") {
+				id, err := cli.ParseNetwork(network)
+				if err != nil {
+					return err
+				}
+				network = id.String()
 			}
 			if content == "" && cmd.Flags().Changed("content") {
 				return terminal.UsageError("--content is empty", "name the file to compare")

@@ -29,9 +29,10 @@ func CheckOneStdin(files ...string) error {
 	return nil
 }
 
-// ParseNetwork parses the value of --network.
+// ParseNetwork parses the value of --network. It ignores spaces, because minutes print the ID in groups.
 func ParseNetwork(text string) (*ledger.Hash, error) {
-	hash, err := ledger.ParseHash(strings.ToLower(text))
+	digits := strings.Join(strings.Fields(text), "")
+	hash, err := ledger.ParseHash(strings.ToLower(digits))
 	if err != nil {
 		return nil, terminal.UsageError("--network: "+err.Error(), "\"pyvnode network show\" prints it on every node of the network")
 	}
