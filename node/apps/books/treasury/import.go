@@ -137,7 +137,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 		return nil, err
 	}
 	awaited := ix.awaitingOpening(account)
-	mayRelease := w.mayReleaseLines() || (len(options) > 0 && w.othersWait())
+	mayRelease := w.othersWait()
 	err = w.write(ctx, p)
 	if err == nil && in.keepRules {
 		err = t.addRules(ctx, b, w.file.Import, options)

@@ -80,15 +80,6 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 	return w.ix.store().Forget(ctx, append(gone, superseded...))
 }
 
-// mayReleaseLines reports whether writing this run can make a line ready that it has not decided.
-func (w *writer) mayReleaseLines() bool {
-	isDecided := func(l *model.Line) bool {
-		state := w.out.Lines[l.At].State
-		return state != model.LineWrong && state != model.LineKnown
-	}
-	return w.othersWait() && slices.ContainsFunc(w.Lines, isDecided)
-}
-
 // othersWait reports whether any line of the book waits that is not among this run's.
 func (w *writer) othersWait() bool {
 	handled := map[string]bool{}
