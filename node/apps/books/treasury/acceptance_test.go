@@ -64,6 +64,8 @@ type lazyTreasurer struct {
 	way        int
 	keepsOrder bool // Each account's statements come in order, and none is undone.
 	sorter     *rand.Rand
+
+	hasAllStatements bool
 }
 
 func newLazyTreasurer(t *testing.T, seed, way int) *lazyTreasurer {
@@ -108,6 +110,7 @@ func (y *lazyTreasurer) play() {
 			f.month++
 		}
 	}
+	y.hasAllStatements = true
 	for y.answerOnce() {
 	}
 	if inbox := y.inbox(); inbox.Waiting > 0 || len(inbox.Unread) > 0 {
@@ -197,6 +200,12 @@ func (y *lazyTreasurer) answerPlan(p *planTable) {
 		cells := map[string]string{"what": a.What, "account": a.Account, "fund": a.Fund, "settles": a.Settles, "remember": a.Remember}
 		for column, value := range cells {
 			*p.cell(row, column) = cmp.Or(*p.cell(row, column), value)
+		}
+		if y.hasAllStatements && y.way == withSuggestions && strings.Contains(*p.cell(row, "note"), "no ID shows") {
+			// A suggestion has made the gift pay an invoice, and no part of that can be refunded.
+			*p.cell(row, "what") = model.AsPayment
+			*p.cell(row, "account") = "Aid"
+			*p.cell(row, "fund") = "General"
 		}
 	}
 	y.sorter.Shuffle(len(p.rows), func(i, j int) { p.rows[i], p.rows[j] = p.rows[j], p.rows[i] })

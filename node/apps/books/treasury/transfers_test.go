@@ -21,6 +21,22 @@ func TestBothEndsOfATransferCountOnce(t *testing.T) {
 	y.expectInbox("")
 }
 
+// The statements that have the other ends come later, so the two lines must not be taken for one transfer.
+func TestTransfersOfTwoMonthsStayApart(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.importOnly("Bank", statementHeadings+"2025-04-01,Hope Trust,sent,-70.00\n")
+	y.importOnly("Stripe", statementHeadings+"2025-05-02,Hope Trust,arrived,70.00\n")
+	y.expectWaiting(y.plan().
+		edit("sent", "what=transfer", "account=Stripe", "fund=General").
+		edit("arrived", "what=transfer", "account=Bank", "fund=General"), "may be the same money")
+
+	y.expectWaiting(y.plan(), "may be the same money")
+
+	nodetest.Must(t, y.bookPlan(y.plan().edit("Hope Trust", "settles=none")))
+	y.expectTotals(map[string]int64{"Bank": 4860, "Stripe": 140})
+}
+
 func TestEndsOfATransferMustAgreeOnItsFund(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/apps/books/treasury/model"
 )
 
@@ -217,10 +218,8 @@ func (c *Classifier) pickTransfer(l *model.Line, d *Decision) bool {
 		return false
 	}
 
-	// The person may have said that the line is not this transfer, but a second one.
 	c.listCandidates(l, d)
-	isRuledOut := func(one model.Candidate) bool { return one.Entry == e && !one.Stops }
-	if slices.ContainsFunc(d.Candidates, isRuledOut) {
+	if !mayTake(l, d, e) {
 		return false
 	}
 
@@ -231,6 +230,28 @@ func (c *Classifier) pickTransfer(l *model.Line, d *Decision) bool {
 		c.match(l, d, []*model.Entry{e})
 	}
 	return true
+}
+
+// mayTake reports whether a line's answer can mean an open transfer. The person may have said that it is a
+// second one. If their row did not show it and it is weeks away, it may be another month's. Taking it would
+// leave its true other end without a match, and that end would be booked a second time.
+func mayTake(l *model.Line, d *Decision, e *model.Entry) bool {
+	at := slices.IndexFunc(d.Candidates, func(one model.Candidate) bool { return one.Entry == e })
+	if at < 0 {
+		return true
+	}
+
+	one := &d.Candidates[at]
+	isKeptAnswer := l.TransferWith != "" // It was given before the row had this candidate.
+	isUnseen := d.By == model.ByPerson && (isKeptAnswer || !d.seen.Has(one))
+	if isUnseen && isWeeksAway(l, e) {
+		return false
+	}
+	return one.Stops
+}
+
+func isWeeksAway(l *model.Line, e *model.Entry) bool {
+	return bankfeed.DaysBetween(l.Date, e.Date) > bankfeed.DaysToSend
 }
 
 // contradictsFund reports whether a person's row names another fund than the transfer that it describes.

@@ -55,7 +55,7 @@ func (c *Classifier) suggestCandidate(l *model.Line, d *Decision, one *model.Can
 		why = "the line has its amount, and quotes its reference"
 	case one.SameName:
 		why = "it has the line's amount and name"
-	case one.Kind == model.MayBeEntry && one.Entry.Crosses && c.looksLikeTransfer(l, d, one.Entry.Other):
+	case one.Kind == model.MayBeEntry && c.looksLikeOtherEnd(l, d, one.Entry):
 		why = "the line looks like the other end of this transfer"
 	default:
 		return nil
@@ -63,9 +63,14 @@ func (c *Classifier) suggestCandidate(l *model.Line, d *Decision, one *model.Can
 	return &model.Suggestion{Answer: model.Answer{Settles: one.Ref}, Why: why}
 }
 
-// looksLikeTransfer reports whether a line names another account, or is worded like a transfer with it. A
-// transfer has no name that could be compared.
-func (c *Classifier) looksLikeTransfer(l *model.Line, d *Decision, other string) bool {
+// looksLikeOtherEnd reports whether a line is close to a transfer, and names its other account or is worded
+// like a transfer with it. A transfer has no name that could be compared.
+func (c *Classifier) looksLikeOtherEnd(l *model.Line, d *Decision, e *model.Entry) bool {
+	if !e.Crosses || isWeeksAway(l, e) {
+		return false
+	}
+
+	other := e.Other
 	fits := func(s *model.Suggestion) bool {
 		return s != nil && s.What == model.AsTransfer && cmp.Or(s.Account, other) == other
 	}
