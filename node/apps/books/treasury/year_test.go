@@ -18,6 +18,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/nodetest"
 )
@@ -174,7 +175,11 @@ func (y *importer) workThroughInbox() {
 
 func answerInYear(l *model.ImportedLine, account string) model.Answer {
 	transfer := model.Answer{What: model.AsTransfer, Account: "Bank"}
-	if !slices.ContainsFunc(l.Candidates, func(c model.Candidate) bool { return c.Kind == model.MayBeEntry }) {
+	isOtherEnd := func(c model.Candidate) bool {
+		const longestWay = 7 // days; any other equal transfer is another month's
+		return c.Kind == model.MayBeEntry && bankfeed.DaysBetween(c.Date, l.Date) <= longestWay
+	}
+	if !slices.ContainsFunc(l.Candidates, isOtherEnd) {
 		transfer.Settles = model.None
 	}
 	switch service, _, isPayout := strings.Cut(l.Said, " Payments Ltd"); {
