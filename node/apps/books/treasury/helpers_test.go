@@ -32,8 +32,6 @@ const (
 	textHeadings      = "date,description,amount\n"
 )
 
-var dryRun = treasury.Importing{DryRun: true}
-
 func newImporter(t *testing.T, acts ...books.BookAct) *importer {
 	t.Helper()
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
