@@ -78,6 +78,26 @@ func TestNoneCoversOnlyWhatWasShown(t *testing.T) {
 	y.expectTotals(map[string]int64{"Gifts": 60})
 }
 
+func TestRuleDoesNotReplaceARefusedAnswer(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.addCatchAlls()
+	y.withPayee("Ann Lee", books.NewTransaction{Type: "payment", Ref: "C", From: "Bank", Date: "2025-03-30", Amount: "45"})
+	y.importOnly("Bank", statementHeadings+"2025-04-01,Ann Lee,first,-45\n2025-04-02,Ann Lee,second,-45\n")
+	before := y.transactions()
+
+	plan := y.plan().edit("Ann Lee", "accept=yes")
+	y.expectWaiting(plan, "another line is matched")
+	y.expectWaiting(plan, "answer it again")
+	y.expectWaiting(y.plan(), "answer it again")
+	if y.transactions() != before {
+		t.Error("the line was booked although its answer was refused")
+	}
+
+	nodetest.Must(t, y.bookPlan(y.plan().edit("Ann Lee", "accept=yes")))
+	y.expectTotals(map[string]int64{"Bank": 4910})
+}
+
 func TestOldPlanIsRefused(t *testing.T) {
 	t.Parallel()
 	const plan = "line,date,amount,bank says,what,who,account,fund,category,settles,note,reference\n" +

@@ -17,7 +17,7 @@ func clearingNotes(a *model.Account, e *model.Entry, date book.Date) (notes []bo
 	if e.Cleared == date {
 		return nil
 	}
-	for _, ref := range append([]string{e.Ref}, e.PartRefs...) {
+	for _, ref := range e.Refs() {
 		notes = append(notes, books.BookAct{Clear: &books.NewClearing{Account: a.ID.String(), Of: ref, Date: date.String()}})
 	}
 	return notes

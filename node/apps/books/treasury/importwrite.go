@@ -1,6 +1,7 @@
 package treasury
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -46,6 +47,10 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 			l.Question = ""
 		case model.LineWrong:
 			l.Guess = nil
+			// No rule may book the line later, against a person's answer that was not kept.
+			if l.OverrulesShown && told.Shown.What != "" && l.TransferWith == "" {
+				l.Question = cmp.Or(l.Question, classify.AnswerNotBooked)
+			}
 		}
 		if l.Earlier != nil && !w.sameFile(l.Earlier.Source) {
 			l.Source = l.Earlier.Source

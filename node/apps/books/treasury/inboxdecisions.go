@@ -131,11 +131,12 @@ func (d *Decisions) answerGroup(inbox *Inbox, id string, answers map[string]mode
 	return nil
 }
 
-// withSuggestion fills the empty cells of an answer from its line's suggestion. It adds nothing unless the
-// person who answered has seen that suggestion.
+// withSuggestion fills the empty cells of an answer from its line's suggestion. If the person who answered
+// has seen another suggestion, it marks the answer as outdated instead.
 func withSuggestion(a model.Answer, l *model.ImportedLine) model.Answer {
 	s := l.Suggestion
 	if s == nil || !s.WasSeen(a.Seen) {
+		a.IsOutdated = a.Seen.HasSuggestion()
 		return a
 	}
 	if s.Who != "" && a.Who == l.Answer.Who { // An earlier entry may have a better name than the bank's.

@@ -70,6 +70,21 @@ func TestTransferCorrectsAMistakenOtherEnd(t *testing.T) {
 	y.expectTotals(map[string]int64{"Bank": 4930, "Stripe": 70, "Aid": 430})
 }
 
+func TestCardBillCorrectsATransferToAnotherAccount(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.act(books.BookAct{Account: &books.NewAccount{Label: "Card", Class: "payable", Asset: "USD/2"}})
+	mistaken := y.importOnly("Bank", statementHeadings+"2025-03-26,,sent,-85.00\n").Lines[0].Ref
+	nodetest.Must(t, y.bookPlan(y.plan().edit("sent", "what=transfer", "account=Stripe", "fund=General")))
+	y.importOnly("Card", statementHeadings+"2025-03-04,Corner Store,food,-85.00\n2025-03-27,,received,85.00\n")
+
+	plan := y.plan().edit("food", "what=payment").edit("received", "what=transfer", "account=Bank")
+	y.expectWaiting(plan, "may be the same money")
+	nodetest.Must(t, y.bookPlan(y.plan().edit("received", "settles="+mistaken)))
+	y.expectTotals(map[string]int64{"Bank": 4915, "Stripe": 0, "Card": 0})
+	y.expectInbox("")
+}
+
 func TestExchangeCountsOnce(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)

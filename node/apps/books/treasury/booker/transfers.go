@@ -2,6 +2,7 @@ package booker
 
 import (
 	"cmp"
+	"slices"
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
@@ -30,16 +31,19 @@ func (b *Booker) splitTransfer(l *model.Line, d *model.Outcome) {
 	d.Answer = b.SplitAnswer(l, d.Answer, shares)
 }
 
-// correctOtherEnd handles a transfer whose answer names its other end, which was booked as a gift or a
-// payment. It adds the reversal of that entry, and has that entry's line matched with the transfer.
+// correctOtherEnd handles a transfer whose answer names its other end, which was booked as something
+// else. It adds the reversal of that entry, and has that entry's line matched with the transfer.
 func (b *Booker) correctOtherEnd(act *Act, d *model.Outcome) {
 	if d.What != model.AsTransfer || d.Settles == "" {
 		return
 	}
 	other := b.OtherAccount(b.Label(d.Account))
 	e, _ := b.EntryByRef(d.Settles)
-	if other == nil || e == nil || other.ByKey[e.Key] != e || !e.IsNewMoney() || e.Units != -act.Line.Units {
-		d.Ask("what it settles is not a gift or a payment of its amount in its other account")
+	if other != nil && e != nil {
+		e = other.ByKey[e.Key] // A transfer has an entry in both of its accounts.
+	}
+	if other == nil || e == nil || !b.MayBeMistakenEnd(other, e) || e.Units != -act.Line.Units {
+		d.Ask("what it settles is not a line of its amount in its other account that can still be corrected")
 		return
 	}
 
@@ -47,9 +51,10 @@ func (b *Booker) correctOtherEnd(act *Act, d *model.Outcome) {
 	if e.Date <= b.Balance.Closed { // no day may count both the transfer and the entry that it replaces
 		day = min(day, act.Line.Date)
 	}
-	act.Posts = append(act.Posts, model.Reversal(e.Ref, day))
-	b.Pending.Add(other, e.Fund, e.Date, -e.Units)
-	e.Simple = false // No other line may correct it too.
+	for _, ref := range slices.Backward(e.Refs()) {
+		act.Posts = append(act.Posts, model.Reversal(ref, day))
+	}
+	b.Withdraw(other, e)
 
 	act.End = e.Link
 	if act.End == nil && model.DerivedRef.MatchString(e.Key) {

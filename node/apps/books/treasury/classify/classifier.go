@@ -109,5 +109,8 @@ const (
 	MayBeInBook  = "it may be the same money as something in the book, so say which it settles, or none"
 	LeftForLater = "you left it for later"
 
-	unseenCandidate = "it may be the same money as something that its row did not show, so look at the line again"
+	AnswerNotBooked = "your last answer could not be booked, so answer it again"
+
+	outdatedSuggestion = "the suggestion that you accepted no longer holds, so look at the line again"
+	unseenCandidate    = "it may be the same money as something that its row did not show, so look at the line again"
 )

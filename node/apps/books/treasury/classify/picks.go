@@ -69,6 +69,10 @@ func (c *Classifier) pickNamed(l *model.Line, d *Decision) {
 	if !d.IsSplit() && (c.pickRepeat(l, d) || c.pickEntries(l, d, refs) || c.pickBooked(l, d)) {
 		return
 	}
+	if e := c.Account.ByKey[d.Settles]; e != nil && e.Units == l.Units && e.Link != nil && !d.IsSplit() {
+		d.Ask("another line is matched with entry " + e.Ref)
+		return
+	}
 	if !d.IsSplit() {
 		c.pickDebts(l, d, refs)
 	}

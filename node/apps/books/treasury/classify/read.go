@@ -129,6 +129,12 @@ func (c *Classifier) takeRow(l *model.Line, d *Decision, row model.Answer) {
 		return
 	}
 
+	if row.IsOutdated {
+		l.OverrulesShown = true
+		d.Ask(outdatedSuggestion)
+		return
+	}
+
 	d.seen = row.Seen
 	a, saysNone := withoutNone(row.Cells())
 	d.saysNone = saysNone || (a.What == model.AsExchange && a.Settles != "")
@@ -142,6 +148,7 @@ func (c *Classifier) takeRow(l *model.Line, d *Decision, row model.Answer) {
 		return
 	}
 
+	l.OverrulesShown = true
 	d.Outcome = model.Outcome{Answer: c.LargestPartFirst(l, a)}
 	d.By = model.ByPerson
 	d.rule = nil

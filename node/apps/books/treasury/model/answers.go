@@ -61,6 +61,8 @@ type Answer struct {
 	Seen SeenList `json:"-"`
 	// Accept fills the answer's empty cells from the line's suggestion.
 	Accept bool `json:"-"`
+	// IsOutdated is set if the answer accepts a suggestion that its line no longer has.
+	IsOutdated bool `json:"-"`
 	// Remember is [RememberPayee] or [RememberText] if the answer is to become a rule.
 	Remember string `json:"-"`
 	// more holds the further parts of a split line. It is a pointer so that answers stay

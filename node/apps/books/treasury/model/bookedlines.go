@@ -16,14 +16,33 @@ import (
 // Without that limit, every earlier line of a common amount would stop the entry.
 const DaysBefore = 10
 
-// addOtherEnds lists the lines of an account that were booked as new money, but may be the other end of
-// the line's transfer.
-func (s *search) addOtherEnds(other *Account) {
+// addOtherEnds lists the booked lines of an account that may really be the other end of the line's transfer.
+func (v *View) addOtherEnds(s *search, other *Account) {
 	isCardPurchase := other.Class == book.Payable && s.line.Units > 0
 	if isCardPurchase { // The book has no transfer out of a card.
 		return
 	}
-	s.addBooked(other.ByAmount[-s.line.Units], func(e *Entry) bool { return e.IsNewMoney() && other.HasLine(e) })
+	s.addBooked(other.ByAmount[-s.line.Units], func(e *Entry) bool { return v.MayBeMistakenEnd(other, e) })
+}
+
+// MayBeMistakenEnd reports whether a line of another account may have been booked wrongly, in place of a
+// transfer with this account. Its entry is new money, or a transfer that no third account has confirmed.
+func (v *View) MayBeMistakenEnd(other *Account, e *Entry) bool {
+	if e.isWithdrawn || !other.HasLine(e) {
+		return false
+	}
+	third, farEnd := v.farEnd(e)
+	isUnconfirmed := farEnd != nil && !third.HasLine(farEnd) && farEnd.Reconciled == 0
+	return e.IsNewMoney() || isUnconfirmed
+}
+
+// farEnd returns a transfer's entry in its counter-account, if that is not the view's account.
+func (v *View) farEnd(e *Entry) (*Account, *Entry) {
+	third := v.OtherAccount(e.Other)
+	if third == nil || !e.Crosses {
+		return nil, nil
+	}
+	return third, third.ByKey[e.Key]
 }
 
 // IsNewMoney reports whether an entry is a single gift or payment that can still be corrected.

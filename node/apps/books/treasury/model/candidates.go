@@ -78,7 +78,7 @@ func (v *View) Candidates(l *Line, a Answer, mayRefund bool) []Candidate {
 	s.addDebts(v.Debts, names)
 
 	if other := v.OtherAccount(a.Account); other != nil && a.What == AsTransfer {
-		s.addOtherEnds(other)
+		v.addOtherEnds(&s, other)
 	}
 	if mayRefund {
 		for _, e := range v.refundable(l, cmp.Or(a.Who, l.Party())) {

@@ -54,11 +54,37 @@ func (v *View) FundBalance(a *Account, fund string, day book.Date) (units int64)
 
 // Redate moves a transfer that a line has just been matched with to the line's day.
 func (v *View) Redate(e *Entry, l *Line) {
+	v.untrackTransfer(v.Account, e, e.Date)
 	for _, m := range e.moves {
-		units := m.Units * books.SignOf(v.Account.Class)
-		v.Pending.add(accountFund{v.Account, m.Fund}, e.Date, dayChange{-units, -max(units, 0)})
 		v.Pending.AddTransfer(v.Account, m.Fund, l.Date, m.Units)
 	}
+}
+
+// Withdraw takes an entry of another account out of the balances, because a line of this run reverses it.
+func (v *View) Withdraw(other *Account, e *Entry) {
+	e.isWithdrawn = true
+	third, farEnd := v.farEnd(e)
+	if farEnd == nil {
+		v.Pending.Add(other, e.Fund, e.Date, -e.Units)
+		return
+	}
+	v.untrackTransfer(other, e, e.dayOfLine())
+	v.untrackTransfer(third, farEnd, farEnd.Date)
+}
+
+func (v *View) untrackTransfer(a *Account, e *Entry, day book.Date) {
+	for _, m := range e.moves {
+		units := m.Units * books.SignOf(a.Class)
+		v.Pending.add(accountFund{a, m.Fund}, day, dayChange{-units, -max(units, 0)})
+	}
+}
+
+// dayOfLine returns the day on which a transfer moves its account's money, which is that of the account's own line.
+func (e *Entry) dayOfLine() book.Date {
+	if e.Link != nil {
+		return e.Link.Date
+	}
+	return e.Date
 }
 
 // UntrackWrittenParts takes the parts that an interrupted run has written for a line out of the balances.

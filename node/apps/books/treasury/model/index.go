@@ -33,6 +33,9 @@ type Entry struct {
 	// PaysDebt is set for a payment that reduces a bill, an invoice or a loan.
 	PaysDebt bool
 
+	// isWithdrawn is set once a line of this run reverses the entry.
+	isWithdrawn bool
+
 	// allocated is set if a note has confirmed or changed the debts that the entry settles.
 	allocated bool
 
@@ -211,15 +214,10 @@ func (ix *Index) Load(
 		}
 	}
 
-	// A transfer moves money on the day of each account's own line.
 	for _, a := range ix.OwnAccounts {
 		for _, e := range a.Entries {
-			day := e.Date
-			if e.Link != nil {
-				day = e.Link.Date
-			}
 			for _, m := range e.moves {
-				ix.changes.AddTransfer(a, m.Fund, day, m.Units)
+				ix.changes.AddTransfer(a, m.Fund, e.dayOfLine(), m.Units)
 			}
 		}
 	}

@@ -36,6 +36,8 @@ type Line struct {
 
 	// HasTransferRow is set if an answer of the current call says that the line is a transfer.
 	HasTransferRow bool `json:"-"`
+	// OverrulesShown is set if an answer of the current call differs from what facts and rules say.
+	OverrulesShown bool `json:"-"`
 	// Merges is set once a person has said that the line is the feed line in Repeats.
 	Merges bool `json:"-"`
 

@@ -89,7 +89,7 @@ func (v *View) Related(l *Line) (found []*Entry) {
 // account's side of the transaction, and then that of another own account. The entry is nil if there is none.
 func (v *View) EntryByRef(ref string) (*Entry, EntryPart) {
 	var e *Entry
-	if found := v.Originals.byRef.get(ref, v.Originals.all, (*Entry).refs); len(found) > 0 {
+	if found := v.Originals.byRef.get(ref, v.Originals.all, (*Entry).Refs); len(found) > 0 {
 		e = found[0]
 	} else if e = v.entriesElsewhere()[ref]; e == nil {
 		return nil, EntryPart{}
@@ -101,7 +101,8 @@ func (v *View) EntryByRef(ref string) (*Entry, EntryPart) {
 	return e, EntryPart{ref, e.Fund, e.Units}
 }
 
-func (e *Entry) refs() []string { return append([]string{e.Ref}, e.PartRefs...) }
+// Refs returns the references of the entry's transactions, in the order in which they were written.
+func (e *Entry) Refs() []string { return append(slices.Clone(e.PartRefs), e.Ref) }
 
 func (v *View) entriesElsewhere() map[string]*Entry {
 	if v.Originals.elsewhere != nil {
@@ -114,7 +115,7 @@ func (v *View) entriesElsewhere() map[string]*Entry {
 			continue
 		}
 		for _, e := range a.Entries {
-			for _, ref := range e.refs() {
+			for _, ref := range e.Refs() {
 				if all[ref] == nil || IsOwn(a.BookAccount) {
 					all[ref] = e
 				}

@@ -65,7 +65,7 @@ func (l *ImportedLine) Seen() (seen SeenList) {
 	return seen
 }
 
-func (s *Suggestion) hash() string { return seenHash("suggestion", s.Mark()) }
+func (s *Suggestion) hash() string { return suggestionMark + seenHash("suggestion", s.Mark())[1:] }
 
 // WasSeen reports whether a list has the suggestion.
 func (s *Suggestion) WasSeen(seen SeenList) bool { return seen.has(s.hash()) }

@@ -3,13 +3,17 @@ package model
 import (
 	"encoding/hex"
 	"hash/crc32"
+	"strings"
 )
 
 // SeenList holds a short hash of each candidate and suggestion that was shown for a line. A plan has it at
 // the end of the row's reference, and the register in a hidden field.
 type SeenList string
 
-const seenHashLength = 6
+const (
+	seenHashLength = 6
+	suggestionMark = "s" // replaces the first hexadecimal digit of a suggestion's hash
+)
 
 func seenHash(kind, id string) string {
 	sum := crc32.ChecksumIEEE([]byte(kind + " " + id))
@@ -34,6 +38,9 @@ func (s SeenList) has(hash string) bool {
 
 // Has reports whether the list has a candidate.
 func (s SeenList) Has(c *Candidate) bool { return s.has(c.hash) }
+
+// HasSuggestion reports whether a suggestion was shown.
+func (s SeenList) HasSuggestion() bool { return strings.Contains(string(s), suggestionMark) }
 
 // RuleOut records that a line is not the same money as a candidate, which then no longer stops it.
 func (l *Line) RuleOut(c *Candidate) {
