@@ -61,6 +61,7 @@ type Vault struct {
 	byCommit map[ledger.Hash]*memEntry
 	order    []*memEntry // in insertion order
 	closed   bool
+	lastRead fileState // the files when they were last read to the end
 
 	// chain is the hash chain over the bytes read so far.
 	chain     chain
@@ -222,6 +223,7 @@ func (v *Vault) forgetAll() {
 	}
 	v.file, v.sealer, v.size, v.writes = nil, nil, 0, 0
 	v.chain = chain{}
+	v.lastRead = fileState{}
 	v.withFiles, v.nameRanks = nil, nil
 	v.byName = nil
 	v.byID, v.byCommit, v.order = map[uuid.UUID]*memEntry{}, map[ledger.Hash]*memEntry{}, nil
@@ -322,10 +324,18 @@ func (v *Vault) refresh() error {
 	if v.closed {
 		return ErrLocked
 	}
+	state := v.fileState()
+	if state.equal(v.lastRead) {
+		return nil
+	}
+
 	err := v.catchUp()
 	if errors.As(err, new(*durable.DamageError)) || errors.As(err, new(*RollbackError)) {
 		v.forgetAll()
 		err = v.catchUp()
+	}
+	if err == nil {
+		v.lastRead = state
 	}
 	return err
 }
