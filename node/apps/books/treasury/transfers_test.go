@@ -85,6 +85,21 @@ func TestCardBillCorrectsATransferToAnotherAccount(t *testing.T) {
 	y.expectInbox("")
 }
 
+// The second payout would fit the money that the first is about to take.
+func TestPayoutFollowsAnEarlierOne(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.importAnswered("Stripe", statementHeadings+"2025-03-01,Ann Lee,thanks,50.00\n")
+	y.importOnly("Bank", statementHeadings+"2025-04-01,,first,90.00\n2025-05-01,,second,20.00\n")
+
+	plan := y.plan()
+	for _, text := range []string{"first", "second"} {
+		plan.edit(text, "what=transfer", "account=Stripe", "fund=all")
+	}
+	y.expectWaiting(plan, "it will follow them")
+	y.expectTotals(map[string]int64{"Stripe": 50})
+}
+
 func TestExchangeCountsOnce(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)

@@ -208,7 +208,8 @@ func (w *writer) handle(l *model.Line, d *classify.Decision) {
 func (w *writer) keepTransfer(l *model.Line, a model.Answer) {
 	l.TransferWith = ""
 	l.TransferFund = ""
-	if other := w.OtherAccount(w.Label(a.Account)); other != nil && a.What == model.AsTransfer && !a.IsSplit() {
+	isPlainTransfer := a.What == model.AsTransfer && !a.IsSplit() && a.Settles == ""
+	if other := w.OtherAccount(w.Label(a.Account)); other != nil && isPlainTransfer {
 		l.TransferWith = other.Label
 		l.TransferFund = a.Fund
 	}

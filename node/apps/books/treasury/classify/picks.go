@@ -237,8 +237,8 @@ func (c *Classifier) pickTransfer(l *model.Line, d *Decision) bool {
 }
 
 // mayTake reports whether a line's answer can mean an open transfer. The person may have said that it is a
-// second one. If their row did not show it and it is weeks away, it may be another month's. Taking it would
-// leave its true other end without a match, and that end would be booked a second time.
+// second one. A transfer that is weeks away may be another month's, so only a person who has seen it
+// can take it. A wrong match would leave its true other end to be booked a second time.
 func mayTake(l *model.Line, d *Decision, e *model.Entry) bool {
 	at := slices.IndexFunc(d.Candidates, func(one model.Candidate) bool { return one.Entry == e })
 	if at < 0 {
@@ -247,8 +247,8 @@ func mayTake(l *model.Line, d *Decision, e *model.Entry) bool {
 
 	one := &d.Candidates[at]
 	isKeptAnswer := l.TransferWith != "" // It was given before the row had this candidate.
-	isUnseen := d.By == model.ByPerson && (isKeptAnswer || !d.seen.Has(one))
-	if isUnseen && isWeeksAway(l, e) {
+	isSeen := d.seen.Has(one) && !isKeptAnswer
+	if !isSeen && isWeeksAway(l, e) {
 		return false
 	}
 	return one.Stops

@@ -26,14 +26,10 @@ func (v *View) addOtherEnds(s *search, other *Account) {
 }
 
 // MayBeMistakenEnd reports whether a line of another account may have been booked wrongly, in place of a
-// transfer with this account. Its entry is new money, or a transfer that no third account has confirmed.
+// transfer with this account. Its entry is new money, or a transfer with a third account.
 func (v *View) MayBeMistakenEnd(other *Account, e *Entry) bool {
-	if e.isWithdrawn || !other.HasLine(e) {
-		return false
-	}
-	third, farEnd := v.farEnd(e)
-	isUnconfirmed := farEnd != nil && !third.HasLine(farEnd) && farEnd.Reconciled == 0
-	return e.IsNewMoney() || isUnconfirmed
+	_, farEnd := v.farEnd(e)
+	return !e.isWithdrawn && other.HasLine(e) && (e.IsNewMoney() || farEnd != nil)
 }
 
 // farEnd returns a transfer's entry in its counter-account, if that is not the view's account.

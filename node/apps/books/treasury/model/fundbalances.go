@@ -69,7 +69,7 @@ func (v *View) Withdraw(other *Account, e *Entry) {
 		return
 	}
 	v.untrackTransfer(other, e, e.dayOfLine())
-	v.untrackTransfer(third, farEnd, farEnd.Date)
+	v.untrackTransfer(third, farEnd, farEnd.dayOfLine())
 }
 
 func (v *View) untrackTransfer(a *Account, e *Entry, day book.Date) {

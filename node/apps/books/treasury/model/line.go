@@ -34,6 +34,9 @@ type Line struct {
 	At    int             `json:"-"` // the index of its [ImportedLine] in the run's report
 	waits bool            // it has been classified, and cannot be booked yet
 
+	// waitsToMove is the other account, if the line is a transfer that waits.
+	waitsToMove *Account
+
 	// HasTransferRow is set if an answer of the current call says that the line is a transfer.
 	HasTransferRow bool `json:"-"`
 	// OverrulesShown is set if an answer of the current call differs from what facts and rules say.

@@ -58,10 +58,15 @@ func (v *View) dayIn(a *Account, l *Line) book.Date {
 	return l.Date
 }
 
-// AwaitsEarlierLines reports whether a line waits whose answer can change how a transfer is split. The
-// transfer's own other end does not count. Neither do the other transfers of its day, which would wait for
-// each other.
+// AwaitsEarlierLines reports whether a line waits whose answer can change how a transfer is split. That
+// includes an earlier transfer between the same accounts. The transfer's own other end does not count.
+// Neither do the other transfers of its day, which would wait for each other.
 func (v *View) AwaitsEarlierLines(l *Line, source *Account) bool {
+	isEarlierTransfer := func(w *Line) bool { return w.waitsToMove == source && w.Date < l.Date }
+	if slices.ContainsFunc(v.waiting, isEarlierTransfer) {
+		return true
+	}
+
 	waiting, end := v.waiting, (*Line)(nil)
 	if source != v.Account {
 		waiting, end = source.Waiting, waitingEnd(source, l)

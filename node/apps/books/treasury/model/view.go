@@ -64,6 +64,7 @@ func (v *View) Begin(answers map[string]Answer) {
 	}
 	for _, l := range v.Account.Waiting {
 		if !handled[l.Ref] {
+			l.waitsToMove = v.OtherAccount(l.TransferWith)
 			v.addWaiting(l)
 		}
 	}
@@ -74,6 +75,7 @@ func (v *View) Begin(answers map[string]Answer) {
 func (v *View) Remember(l *Line, d *Outcome, ref string) {
 	switch {
 	case d.Why != "":
+		l.waitsToMove = v.OtherAccount(v.Label(d.Account))
 		v.addWaiting(l)
 	case d.Same != nil:
 		v.addMatched(l, d.Same)
