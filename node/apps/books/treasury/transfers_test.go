@@ -37,6 +37,18 @@ func TestTransfersOfTwoMonthsStayApart(t *testing.T) {
 	y.expectTotals(map[string]int64{"Bank": 4860, "Stripe": 140})
 }
 
+func TestRuleTakesNoTransferOfAnotherMonth(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.importOnly("Bank", statementHeadings+"2025-04-01,Hope Trust,sent,-70.00\n2025-06-01,Hope Trust,sent,-70.00\n")
+	y.importOnly("Stripe", statementHeadings+"2025-04-02,Hope Trust,arrived,70.00\n")
+	plan := y.plan().edit("sent", "what=transfer", "account=Stripe", "fund=General")
+	nodetest.Must(t, y.bookPlan(plan.edit("arrived", "what=transfer", "account=Bank", "fund=General", "remember=yes")))
+
+	y.importOnly("Stripe", statementHeadings+"2025-05-02,Hope Trust,arrived,70.00\n")
+	y.expectWaiting(y.plan(), "may be the same money")
+}
+
 func TestEndsOfATransferMustAgreeOnItsFund(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)

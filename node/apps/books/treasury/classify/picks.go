@@ -247,7 +247,7 @@ func mayTake(l *model.Line, d *Decision, e *model.Entry) bool {
 
 	one := &d.Candidates[at]
 	isKeptAnswer := l.TransferWith != "" // It was given before the row had this candidate.
-	isSeen := d.seen.Has(one) && !isKeptAnswer
+	isSeen := d.By == model.ByPerson && d.seen.Has(one) && !isKeptAnswer
 	if !isSeen && isWeeksAway(l, e) {
 		return false
 	}
