@@ -14,6 +14,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/classify"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
@@ -188,7 +189,7 @@ func (y *lazyTreasurer) answerPlan(p *planTable) {
 	for _, row := range p.rows {
 		suggestion := *p.cell(row, "suggestion")
 		isComplete := suggestion != "" && !strings.HasPrefix(suggestion, "refund:") // That one lacks its original.
-		if y.way == withSuggestions && isComplete {
+		if (y.way == withSuggestions && isComplete) || *p.cell(row, "note") == classify.RuleDecides {
 			*p.cell(row, "accept") = "yes"
 			continue
 		}

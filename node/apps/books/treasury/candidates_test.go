@@ -98,6 +98,20 @@ func TestRuleDoesNotReplaceARefusedAnswer(t *testing.T) {
 	y.expectTotals(map[string]int64{"Bank": 4910})
 }
 
+func TestUneditedPlanLeavesAReleasedLine(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.addCatchAlls()
+	y.enter("G1", "2025-01-03", "20", "General")
+	y.importOnly("Bank", statementHeadings+"2025-04-01,Ann Lee,thanks,20\n")
+	y.cancel("G1")
+
+	y.expectWaiting(y.plan(), "accept it")
+	y.expectTotals(map[string]int64{"Gifts": 0})
+	nodetest.Must(t, y.bookPlan(y.plan().edit("Ann", "accept=yes")))
+	y.expectTotals(map[string]int64{"Gifts": 20})
+}
+
 func TestOldPlanIsRefused(t *testing.T) {
 	t.Parallel()
 	const plan = "line,date,amount,bank says,what,who,account,fund,category,settles,note,reference\n" +

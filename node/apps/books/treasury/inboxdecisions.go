@@ -79,14 +79,32 @@ func (d *Decisions) resolve(inbox *Inbox) (map[string]model.Answer, error) {
 		}
 	}
 
+	isUnedited := d.Rule == nil && isUneditedPlan(inbox, answers)
 	for _, g := range inbox.Groups {
 		for i := range g.Lines {
-			if l := &g.Lines[i]; answers[l.BankRef].Accept {
+			switch l := &g.Lines[i]; {
+			case answers[l.BankRef].Accept:
 				answers[l.BankRef] = withSuggestion(answers[l.BankRef], l)
+			case isUnedited && g.Why == classify.RuleDecides: // An entry or an approval has released it since the rules ran.
+				answers[l.BankRef] = model.Answer{Holds: true}
 			}
 		}
 	}
 	return answers, nil
+}
+
+// isUneditedPlan reports whether some answers are a plan whose rows only repeat what the inbox shows.
+func isUneditedPlan(inbox *Inbox, answers map[string]model.Answer) (isPlan bool) {
+	for _, g := range inbox.Groups {
+		for i := range g.Lines {
+			a, answered := answers[g.Lines[i].BankRef]
+			if answered && (!a.InPlan || a.Accept || a.Remember != "" || a.Mark() != g.Lines[i].Answer.Mark()) {
+				return false
+			}
+			isPlan = isPlan || answered
+		}
+	}
+	return isPlan
 }
 
 // checkRejection returns an error unless the inbox has an item with an ID that can be rejected.
@@ -113,7 +131,8 @@ func (d *Decisions) answerGroup(inbox *Inbox, id string, answers map[string]mode
 		return err
 	}
 	replacesSuggestion := d.Change.What != "" || d.Change.Settles != ""
-	if !replacesSuggestion && !g.Acceptable && (g.Lines[0].Answer.What == "" || d.Change.IsEmpty()) {
+	hasAnswer := g.Acceptable || g.Why == classify.RuleDecides
+	if !replacesSuggestion && !hasAnswer && (g.Lines[0].Answer.What == "" || d.Change.IsEmpty()) {
 		return problem.Refuse(problem.ClassUsage, "usage", "say what its lines are, or what they settle",
 			"group %s has no suggestion: %s", id, g.Why).Try(problem.GiveOption, "what")
 	}

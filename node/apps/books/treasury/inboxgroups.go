@@ -47,7 +47,7 @@ type groupKey struct {
 }
 
 func groupKeyOf(l *model.Line, told *model.ImportedLine) groupKey {
-	k := groupKey{why: cmp.Or(told.Why, "a rule decides it now"), way: classify.WayOf(l)}
+	k := groupKey{why: cmp.Or(told.Why, classify.RuleDecides), way: classify.WayOf(l)}
 	if told.Doubt == model.DoubtFollows && l.FollowsPayment() {
 		k.passive = true
 		return k
@@ -84,6 +84,8 @@ func (w *writer) groups() (groups []InboxGroup) {
 	position := map[groupKey]int{}
 	for _, l := range w.Lines {
 		told := &w.out.Lines[l.At]
+		told.Answer = told.Shown // A line that a rule now decides must not show the details of its dry run.
+		told.Parts = nil
 		k := groupKeyOf(l, told)
 		if _, ok := position[k]; !ok {
 			position[k] = len(groups)

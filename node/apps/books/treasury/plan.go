@@ -102,6 +102,7 @@ func ReadPlan(in sheet.File) (map[string]model.Answer, error) {
 			return nil, problem.Refuse(problem.ClassBad, "bad-table", "correct it; nothing was booked", "row %d of the plan: %s", i+2, why)
 		}
 		a.Seen = model.SeenList(seen)
+		a.InPlan = true
 
 		first, isPart := answers[ref]
 		switch {

@@ -107,6 +107,7 @@ func (c *Classifier) stopForCandidates(d *Decision) {
 const (
 	NoRule       = "no rule says what it is"
 	MayBeInBook  = "it may be the same money as something in the book, so say which it settles, or none"
+	RuleDecides  = "a rule decides it now, so accept it"
 	LeftForLater = "you left it for later"
 
 	AnswerNotBooked = "your last answer could not be booked, so answer it again"

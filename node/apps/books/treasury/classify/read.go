@@ -129,6 +129,11 @@ func (c *Classifier) takeRow(l *model.Line, d *Decision, row model.Answer) {
 		return
 	}
 
+	if row.Holds {
+		d.isFinal = false
+		d.Ask(RuleDecides)
+		return
+	}
 	if row.IsOutdated {
 		l.OverrulesShown = true
 		d.Ask(outdatedSuggestion)

@@ -61,6 +61,10 @@ type Answer struct {
 	Seen SeenList `json:"-"`
 	// Accept fills the answer's empty cells from the line's suggestion.
 	Accept bool `json:"-"`
+	// InPlan is set if the answer is a row of a plan.
+	InPlan bool `json:"-"`
+	// Holds is set if the answer keeps its line waiting, although a rule decides that line.
+	Holds bool `json:"-"`
 	// IsOutdated is set if the answer accepts a suggestion that its line no longer has.
 	IsOutdated bool `json:"-"`
 	// Remember is [RememberPayee] or [RememberText] if the answer is to become a rule.
@@ -154,6 +158,7 @@ func (a Answer) Check(units int64) string {
 func (a Answer) Cells() Answer {
 	a.Seen = ""
 	a.Accept = false
+	a.InPlan = false
 	a.Remember = ""
 	return a
 }
