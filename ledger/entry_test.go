@@ -71,7 +71,7 @@ func TestEntryRoundTrip(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(e, got); diff != "" {
+		if diff := cmp.Diff(e, got, cmp.AllowUnexported(ledger.Entry{})); diff != "" {
 			t.Errorf("decoded entry differs (-want +got):\n%s", diff)
 		}
 	}
