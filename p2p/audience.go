@@ -28,7 +28,7 @@ const (
 // AudienceOf returns the audience of a protocol. Every protocol that a node serves must have one.
 func AudienceOf(name protocol.ID) Audience {
 	switch name {
-	case PackedSyncProtocolID, SyncProtocolID,
+	case RunsSyncProtocolID, PackedSyncProtocolID, SyncProtocolID,
 		LinkProtocolID, PartiesProtocolID, HurryProtocolID, CosignProtocolID, DisclosureProtocolID, FileProtocolID:
 		return AudienceReaders
 	case CastProtocolID, PagesProtocolID, EarlierProtocolID, HasEarlierProtocolID, InspectProtocolID, LapseProtocolID:

@@ -25,7 +25,7 @@ type Client struct {
 	host       host.Host
 	to         peer.AddrInfo
 	codec      *codec
-	network    ledger.Hash
+	genesis    *ledger.Genesis
 	frontier   ledger.Frontier
 	delegation []byte // nil for an anonymous client
 }
@@ -42,7 +42,7 @@ func Dial(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis, key ed25519.
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{host: h, to: to, codec: codec, network: g.Network()}
+	c := &Client{host: h, to: to, codec: codec, genesis: g}
 	if key != nil {
 		c.delegation = delegate(key, h.ID(), to.ID)
 	}
@@ -102,7 +102,7 @@ func (c *Client) Frontier(ctx context.Context) (f ledger.Frontier, err error) {
 		return nil, err
 	}
 	defer func() { end(err) }()
-	own := have{network: c.network}
+	own := have{network: c.genesis.Network()}
 	_, c.frontier, err = s.frontier(&own, nil)
 	if err != nil && !errors.Is(err, store.ErrOtherNetwork) {
 		return nil, NewUnreachableError(c.to, explainRefusal(err))
@@ -171,22 +171,23 @@ func (c *Client) pullFrom(ctx context.Context, o ledger.Origin, from uint64) ite
 			return
 		}
 
-		frames := unpacker{codec: c.codec, read: s.answer}
 		for {
-			kind, body, err := frames.next()
+			kind, body, err := s.answer()
 			if err != nil {
 				yield(nil, err)
 				return
 			}
 			switch kind {
-			case frameEntry:
-				e, err := ledger.DecodeEntry(slices.Clone(body))
+			case frameEntry, framePacked, frameRun:
+				entries, _, err := c.codec.parseEntries(c.genesis, kind, body)
 				if err != nil {
 					yield(nil, err)
 					return
 				}
-				if !yield(e, nil) {
-					return
+				for _, e := range entries {
+					if !yield(e, nil) {
+						return
+					}
 				}
 			case frameBatch:
 				if err := s.send(frameMore, nil); err != nil {

@@ -68,7 +68,7 @@ func TestOnlyReleasesBeforeThePreviousAreRefused(t *testing.T) {
 func TestNodeOfALaterReleaseIsReportedAsTooNew(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		current, other := meetRelease(t, []protocol.ID{"/pyvnode/sync/99"}, []protocol.ID{p2p.SyncProtocolID, p2p.PackedSyncProtocolID})
+		current, other := meetRelease(t, []protocol.ID{"/pyvnode/sync/99"}, []protocol.ID{p2p.SyncProtocolID, p2p.PackedSyncProtocolID, p2p.RunsSyncProtocolID})
 		time.Sleep(time.Minute) // of the bubble's clock
 		if got := current.Overview().TooNew; !slices.Equal(got, []peer.ID{other.Host().ID()}) {
 			t.Errorf("too new: %v", got)

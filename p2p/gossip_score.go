@@ -52,6 +52,7 @@ func scoreParams(n *Network) (*pubsub.PeerScoreParams, *pubsub.PeerScoreThreshol
 		DecayToZero:          0.01,
 		RetainScore:          time.Hour,
 		Topics: map[string]*pubsub.TopicScoreParams{
+			runsTopic + network:     topic(),
 			entriesTopic + network:  topic(),
 			evidenceTopic + network: topic(),
 		},
@@ -66,7 +67,7 @@ func scoreParams(n *Network) (*pubsub.PeerScoreParams, *pubsub.PeerScoreThreshol
 // gossipParams returns GossipSub's defaults with three changes. The mesh degree is four instead of
 // six, and IDONTWANT is sent only when that is cheaper than a duplicate message, which cuts the cost
 // per message by a third for eight nodes on one machine. Messages are kept for three seconds instead
-// of five, because a busy writer's messages take 6 MB a second. Sync recovers any messages lost as a
+// of five, because a busy writer's messages take up to 6 MB a second. Sync recovers any messages lost as a
 // result.
 func gossipParams() pubsub.GossipSubParams {
 	p := pubsub.DefaultGossipSubParams()

@@ -119,13 +119,15 @@ func TestHopsBehindAnOlderSync(t *testing.T) {
 	testHopLine(t, func(l *hopLine) {
 		first := l.start(p2p.Options{}).Put(l, 1)
 		l.extend(1)
+		l.nodes[1].Host().RemoveStreamHandler(p2p.RunsSyncProtocolID)
 		l.nodes[1].Host().RemoveStreamHandler(p2p.PackedSyncProtocolID)
 		l.extend(2)
 		l.expect(first.Ref, store.BySync, 1, 0, 0)
 	})
 }
 
-// TestHopsBehindOlderGossip puts plain GossipSub between two nodes, which forwards a stamp unchanged.
+// TestHopsBehindOlderGossip puts plain GossipSub between two nodes. It forwards a stamp unchanged, and like
+// release 0.9.0 it takes no packed runs, so the node before it has to repeat the writer's run.
 func TestHopsBehindOlderGossip(t *testing.T) {
 	testHopLine(t, func(l *hopLine) {
 		writer := l.start(p2p.Options{})

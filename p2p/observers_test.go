@@ -239,6 +239,7 @@ func TestDistantNewcomer(t *testing.T) {
 	for parties := 1; parties <= 2; parties++ {
 		simulateObserved(t, parties, 0, func(o *observed) {
 			if parties == 1 {
+				o.parties[0].Host().RemoveStreamHandler(p2p.RunsSyncProtocolID)
 				o.parties[0].Host().RemoveStreamHandler(p2p.PackedSyncProtocolID)
 			}
 			o.write(o.parties[0], 5000)

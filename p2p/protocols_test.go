@@ -10,6 +10,7 @@ import (
 // can change them without breaking any test that runs one release only.
 func TestProtocolNames(t *testing.T) {
 	for _, c := range []struct{ got, want string }{
+		{RunsSyncProtocolID, "sync/4"}, {runsTopic, "entries/2/"},
 		{PackedSyncProtocolID, "sync/3"}, {SyncProtocolID, "sync/2"}, {LinkProtocolID, "link/1"},
 		{GenesisProtocolID, "genesis/1"}, {PartiesProtocolID, "parties/1"}, {CastProtocolID, "cast/1"},
 		{BallotsProtocolID, "ballots/3"}, {Ballots4ProtocolID, "ballots/4"}, {Ballots5ProtocolID, "ballots/5"},

@@ -3,7 +3,6 @@ package p2p
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"pyvnode/ledger"
@@ -38,9 +37,8 @@ func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take 
 	s.patience.waited -= time.Duration(asked) * time.Second / startsEachSecond
 
 	p := pullResponse{request: request, expected: entries, next: map[ledger.Origin]uint64{}}
-	frames := unpacker{codec: b.n.codec, read: s.answer}
 	for {
-		kind, body, err := frames.next()
+		kind, body, err := s.answer()
 		if err != nil {
 			if len(p.batch) > 0 {
 				// On a slow link a partial batch may be all that arrives in one turn. The caller
@@ -51,8 +49,8 @@ func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take 
 		}
 
 		switch kind {
-		case frameEntry:
-			err = b.receiveEntry(&p, body, frames.hops)
+		case frameEntry, framePacked, frameRun:
+			err = b.receiveEntries(&p, kind, body)
 		case frameOther:
 			err = p.addOther(body)
 		case frameBatch:
@@ -70,11 +68,14 @@ func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take 
 	}
 }
 
-// receiveEntry adds an entry to the response, and drops the peer if the entry does not decode.
-func (b *neighbour) receiveEntry(p *pullResponse, body []byte, hops uint8) error {
-	err := p.addEntry(body, hops)
+// receiveEntries adds the entries of a frame to the response, and drops the peer if one does not decode.
+func (b *neighbour) receiveEntries(p *pullResponse, kind frameKind, body []byte) error {
+	entries, hops, err := b.n.codec.parseEntries(b.n.genesis, kind, body)
 	if err != nil && !errors.Is(err, errFrame) {
 		b.n.drop(b.id, err)
+	}
+	for i := 0; i < len(entries) && err == nil; i++ {
+		err = p.addEntry(entries[i], hops[i])
 	}
 	return err
 }
@@ -121,13 +122,9 @@ type pullResponse struct {
 }
 
 // addEntry adds an entry to the batch. It must be the next entry of a requested log.
-func (p *pullResponse) addEntry(body []byte, hops uint8) error {
+func (p *pullResponse) addEntry(e *ledger.Entry, hops uint8) error {
 	if len(p.batch) == store.RangeEntries || p.bytes >= store.RangeBytes {
 		return fmt.Errorf("%w: batch exceeds %d entries or %d bytes", errFrame, store.RangeEntries, store.RangeBytes)
-	}
-	e, err := ledger.DecodeEntry(slices.Clone(body))
-	if err != nil {
-		return err
 	}
 	due, asked := p.next[e.Header.Origin]
 	if !asked {
@@ -139,7 +136,7 @@ func (p *pullResponse) addEntry(body []byte, hops uint8) error {
 		return fmt.Errorf("%w: unsolicited entry %d of %v", errFrame, e.Header.Seq, e.Header.Origin)
 	}
 	p.next[e.Header.Origin] = due + 1
-	p.batch, p.bytes = append(p.batch, e), p.bytes+len(body)
+	p.batch, p.bytes = append(p.batch, e), p.bytes+e.Len()
 	p.hops = append(p.hops, hops)
 	return nil
 }

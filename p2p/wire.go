@@ -22,9 +22,9 @@ import (
 //	rows       origin ranges                                → rows frames with the first page of rows
 //	from       log positions; a pull frame follows            (no response)
 //	range      origin ranges; a pull frame follows            (no response)
-//	pull       log positions                                → other for each diverging log; entry or packed
-//	                                                          frames, with batch after at most 256 entries
-//	                                                          or 1 MiB; end
+//	pull       log positions                                → other for each diverging log; entry, packed or
+//	                                                          run frames, with batch after at most 256
+//	                                                          entries or 1 MiB; end
 //	more       credit for one more batch                      (only during a pull)
 //	statement  origin, seq                                  → statement or none
 //	branch     origin, seq, hash, count                     → entry frames (the entry and its disputed
@@ -53,6 +53,7 @@ const (
 	frameRange     frameKind = 16
 	frameAccuse    frameKind = 17
 	framePacked    frameKind = 18
+	frameRun       frameKind = 19
 )
 
 // errFrame is wrapped by all errors for protocol violations.

@@ -10,7 +10,7 @@ import (
 	"pyvnode/ledger"
 )
 
-// The body of a packed frame is compressed with Zstandard (RFC 8878). It expands to at most
+// Release 0.9.0 pulls entries in packed frames. The body of such a frame is compressed with Zstandard (RFC 8878). It expands to at most
 // [packedBytes]: for each entry its hop count, its length as a uvarint, and the entry. Frames are
 // independent of each other, so all pulls share one compressor, and a stalled pull does not pin it.
 
@@ -39,70 +39,52 @@ func newCodec() (*codec, error) {
 	return &codec{encoder, decoder}, nil
 }
 
-// packer encodes the entries of a pull's response as frames.
-type packer struct {
-	codec   *codec // nil for older nodes, which get plain entry frames
-	plain   []byte // content of the next packed frame
-	scratch []byte
-	frames  []byte // ready to be sent
+// packedFramer is the [entryFramer] of [PackedSyncProtocolID].
+type packedFramer struct {
+	codec      *codec
+	plain      []byte // content of the next frame
+	compressed []byte
 }
 
-func (p *packer) add(e *ledger.Entry, hops uint8) {
-	if p.codec == nil {
-		p.scratch = e.Append(p.scratch[:0])
-		p.frames = appendFrame(p.frames, frameEntry, p.scratch)
-		return
-	}
-
+func (p *packedFramer) add(frames []byte, e *ledger.Entry, hops uint8) []byte {
 	if len(p.plain)+1+binary.MaxVarintLen32+e.Len() > packedBytes {
-		p.endFrame()
+		frames = p.flush(frames)
 	}
 	p.plain = appendRun(append(p.plain, hops), e)
+	return frames
 }
 
-// endFrame moves the entries that were added into frames.
-func (p *packer) endFrame() {
+func (p *packedFramer) flush(frames []byte) []byte {
 	if len(p.plain) == 0 {
-		return
+		return frames
 	}
-	p.scratch = p.codec.encoder.EncodeAll(p.plain, p.scratch[:0])
-	p.frames = appendFrame(p.frames, framePacked, p.scratch)
+	p.compressed = p.codec.encoder.EncodeAll(p.plain, p.compressed[:0])
 	p.plain = p.plain[:0]
+	return appendFrame(frames, framePacked, p.compressed)
 }
 
-// unpacker reads the response to a pull, and presents packed frames as entry frames.
-type unpacker struct {
-	codec *codec
-	read  func() (frameKind, []byte, error)
-	plain []byte // content of the last packed frame
-	rest  []byte // the part of plain that has not been returned
-	hops  uint8  // of the last entry; 0 if unknown
-}
+// parsePacked returns the entries in the body of a packed frame, and the hop count of each.
+func (c *codec) parsePacked(body []byte) (entries []*ledger.Entry, hops []uint8, err error) {
+	plain, err := c.decoder.DecodeAll(body, nil)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%w: packed frame: %w", errFrame, err)
+	}
+	if len(plain) == 0 || len(plain) > packedBytes {
+		return nil, nil, fmt.Errorf("%w: packed frame expands to %d bytes, 1 to %d are allowed", errFrame, len(plain), packedBytes)
+	}
 
-// next returns the next frame. Its body is valid until the next call.
-func (u *unpacker) next() (frameKind, []byte, error) {
-	if len(u.rest) == 0 {
-		u.hops = 0
-		kind, body, err := u.read()
-		if err != nil || kind != framePacked {
-			return kind, body, err
+	for len(plain) > 0 {
+		encoded, size := protowire.ConsumeBytes(plain[1:])
+		if size < 0 {
+			return nil, nil, fmt.Errorf("%w: packed frame ends inside an entry", errFrame)
 		}
-
-		u.plain, err = u.codec.decoder.DecodeAll(body, u.plain[:0])
+		e, err := ledger.DecodeEntry(encoded)
 		if err != nil {
-			return 0, nil, fmt.Errorf("%w: packed frame: %w", errFrame, err)
+			return nil, nil, err
 		}
-		if len(u.plain) == 0 || len(u.plain) > packedBytes {
-			return 0, nil, fmt.Errorf("%w: packed frame expands to %d bytes, 1 to %d are allowed", errFrame, len(u.plain), packedBytes)
-		}
-		u.rest = u.plain
+		entries = append(entries, e)
+		hops = append(hops, plain[0])
+		plain = plain[1+size:]
 	}
-
-	entry, size := protowire.ConsumeBytes(u.rest[1:])
-	if size < 0 {
-		return 0, nil, fmt.Errorf("%w: packed frame ends inside an entry", errFrame)
-	}
-	u.hops = u.rest[0]
-	u.rest = u.rest[1+size:]
-	return frameEntry, entry, nil
+	return entries, hops, nil
 }
