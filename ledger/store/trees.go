@@ -84,12 +84,16 @@ func (s *Store) loadTrees() {
 	s.trees.logs = logs
 }
 
-// offer adds published entries to the trees that are up to date.
-func (t *trees) offer(entries []batchEntry) {
+// offer adds published entries to the trees that are up to date. A party's log has a tree from its
+// first entry on, which saves reading the log again once it is long.
+func (t *trees) offer(entries []batchEntry, g *ledger.Genesis) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
 	for _, e := range entries {
+		if e.Header.Seq == 0 && t.logs != nil && g.Names(e.Header.Origin) {
+			t.logs[e.Header.Origin] = new(proof.Nodes)
+		}
 		if nodes := t.logs[e.Header.Origin]; nodes != nil {
 			nodes.Offer(e.Header.Seq, e.Hash)
 		}
@@ -126,6 +130,9 @@ func (s *Store) saveTrees() {
 	blocks := 0
 	t.mu.Lock()
 	for o, nodes := range t.logs {
+		if nodes.Size() < longLog {
+			continue
+		}
 		all[o] = nodes.BlockRoots(ledger.MaxSeq)
 		blocks += len(all[o])
 	}

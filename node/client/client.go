@@ -12,10 +12,10 @@ import (
 	"net/url"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/delay"
+	"pyvnode/ledger/gather"
 )
 
 const (
@@ -40,6 +40,7 @@ type Client struct {
 	api     string
 	token   string
 	network string
+	puts    gather.Gatherer[*sharedPut]
 }
 
 // New returns a client for the node whose console is at nodeURL, such as "http://127.0.0.1:4780". It
@@ -65,44 +66,6 @@ func New(nodeURL, token, network string) (*Client, error) {
 // isWebURL reports whether u is an HTTP or HTTPS URL with a host.
 func isWebURL(u *url.URL) bool {
 	return u.Host != "" && (u.Scheme == "http" || u.Scheme == "https")
-}
-
-// Put stores up to [MaxBatch] records of up to 4 MiB in all, in order. It waits until they reach a state,
-// for 30 seconds or until shortly before the deadline of ctx.
-//
-// The error is nil only if every record reached that state. A batch is not atomic: if the node
-// processed it, Put returns one result for each record, even with an error. See [Temporary] for retries.
-func (c *Client) Put(ctx context.Context, records []Record, wait State) ([]Result, error) {
-	for i, r := range records {
-		if !utf8.ValidString(r.Key) { // encoding/json would replace the invalid bytes, and so merge different keys
-			return nil, &Error{
-				Reason:  "usage",
-				Message: fmt.Sprintf("record %d of %d: the key is not valid UTF-8", i+1, len(records)),
-				Hint:    "encode a binary key in hex; nothing was stored",
-			}
-		}
-	}
-
-	request := map[string]any{"records": records, "wait": wait, "timeout": waitSeconds(ctx)}
-	var response struct{ Results []Result }
-	if err := c.call(ctx, http.MethodPost, batchPath, request, &response); err != nil {
-		return nil, err
-	}
-	if len(response.Results) != len(records) {
-		return nil, fmt.Errorf("the node sent %d results for %d records", len(response.Results), len(records))
-	}
-
-	var err error
-	for i, r := range response.Results {
-		if r.Error == nil {
-			continue
-		}
-		// The first permanent error is returned or, if there is none, the first temporary one.
-		if err == nil || (Temporary(err) && !Temporary(r.Error)) {
-			err = fmt.Errorf("record %d of %d: %w", i+1, len(records), r.Error)
-		}
-	}
-	return response.Results, err
 }
 
 // Follow yields the records after a cursor, and then new ones as they arrive. An empty cursor starts at
@@ -173,10 +136,8 @@ func (c *Client) call(ctx context.Context, method, path string, in, out any) err
 func (c *Client) send(ctx context.Context, method, path string, in, out any) error {
 	var body bytes.Buffer
 	if in != nil {
-		encoder := json.NewEncoder(&body)
-		encoder.SetEscapeHTML(false) // documents are stored as they are sent
-		if err := encoder.Encode(in); err != nil {
-			return fmt.Errorf("encode the request: %w", err)
+		if err := encode(&body, in); err != nil {
+			return err
 		}
 	}
 	request, err := http.NewRequestWithContext(ctx, method, c.api+path, &body)
@@ -195,6 +156,15 @@ func (c *Client) send(ctx context.Context, method, path string, in, out any) err
 	}
 	defer func() { _ = response.Body.Close() }()
 	return decodeResponse(ctx, response, out)
+}
+
+func encode(to io.Writer, in any) error {
+	encoder := json.NewEncoder(to)
+	encoder.SetEscapeHTML(false) // documents are stored as they are sent
+	if err := encoder.Encode(in); err != nil {
+		return fmt.Errorf("encode the request: %w", err)
+	}
+	return nil
 }
 
 func decodeResponse(ctx context.Context, response *http.Response, out any) error {

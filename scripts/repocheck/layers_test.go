@@ -81,6 +81,7 @@ var importRules = []importRule{
 		},
 		except: patterns{
 			"ledger", "ledger/record", "ledger/proof", "ledger/count", "ledger/handover", "ledger/document", "ledger/jsonscan", "ledger/notary", "ledger/delay",
+			"ledger/gather",
 			"github.com/libp2p/go-libp2p/core/crypto/...", "github.com/libp2p/go-libp2p/core/peer/...",
 			"github.com/libp2p/go-libp2p/core/record/...", "github.com/libp2p/go-libp2p/core/internal/...",
 		},

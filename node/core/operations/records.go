@@ -25,7 +25,7 @@ var plainRecords = Spec{Effect: Records, AnyUser: true}
 var (
 	PutRecord = Define(&Table, plainRecords,
 		func(ctx context.Context, _ *Call, w *intake.Writer, in intake.PutRequest) (records.Outcome, error) {
-			return w.Put(ctx, in)
+			return w.PutCombined(ctx, in)
 		})
 	PutMinted = Define(&Table, plainRecords,
 		func(ctx context.Context, _ *Call, w *intake.Writer, in records.Input) (records.Outcome, error) {

@@ -44,6 +44,7 @@ type Writer struct {
 	as      journal.Entry
 
 	submitIf ConditionalSubmitter // nil unless [Writer.WithConditions] was called
+	combiner *combiner            // shared by all writers that derive from one
 
 	throttle *throttle     // nil if no user is limited
 	limiter  *rate.Limiter // nil if the author is not limited
@@ -51,15 +52,20 @@ type Writer struct {
 
 // NewWriter returns a writer for records submitted by the given author.
 func NewWriter(g *ledger.Genesis, submit records.Submitter, by authority.Author, rules Rules) *Writer {
-	return &Writer{genesis: g, submit: submit, by: by, rules: rules}
+	return &Writer{genesis: g, submit: submit, by: by, rules: rules, combiner: &combiner{submit: submit}}
 }
 
 // By returns a writer for a different author.
 func (w *Writer) By(who authority.Author) *Writer {
-	by := NewWriter(w.genesis, w.submit, who, w.rules)
-	by.desk = w.desk
-	by.submitIf = w.submitIf
-	return by
+	return &Writer{
+		genesis:  w.genesis,
+		submit:   w.submit,
+		submitIf: w.submitIf,
+		combiner: w.combiner,
+		by:       who,
+		rules:    w.rules,
+		desk:     w.desk,
+	}
 }
 
 // Serving returns a writer for a node that may act as a ballot's desk. A vote in such a ballot
