@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bookops"
+	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/settings"
@@ -63,6 +64,7 @@ func (r *Running) socketOptions() localapi.Options {
 		localapi.NewService[ballots.Elections](ballotops.Table, elections),
 		localapi.NewService(ballotops.Table, ballots.MeetingsOf(elections)),
 		localapi.NewService[books.Books](bookops.Table, r.books.Books(writer)),
+		localapi.NewService[treasury.BacklogReader](bookops.Table, treasury.Checker{Books: r.books.Books(writer), Dir: r.o.Data}),
 		localapi.NewService(fileops.Table, fileService),
 		localapi.NewService(serviceops.Table, r.audiences(writer)),
 		localapi.NewService(serviceops.Table, r.mail).Explaining(),

@@ -510,6 +510,9 @@ func (s *Server) values(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
+// pageBuffers keeps an export or an audit from making the node collect garbage all the time.
+var pageBuffers = sync.Pool{New: func() any { return new([]byte) }}
+
 func (s *Server) pairs(w http.ResponseWriter, r *http.Request) error {
 	lower, err := queryKey(r, "lower")
 	if err != nil {
@@ -524,7 +527,9 @@ func (s *Server) pairs(w http.ResponseWriter, r *http.Request) error {
 		return &requestError{fmt.Errorf("bytes is not a number from 1 to %d", maxPage)}
 	}
 	return s.withSnapshot(r, func(held store.Reader) error {
-		var page []byte
+		buffer := pageBuffers.Get().(*[]byte)
+		defer pageBuffers.Put(buffer)
+		page := (*buffer)[:0]
 		for pair, err := range held.Scan(r.Context(), lower, upper) {
 			if err != nil {
 				return err
@@ -535,6 +540,8 @@ func (s *Server) pairs(w http.ResponseWriter, r *http.Request) error {
 			}
 			page = appendPair(page, pair)
 		}
+		*buffer = page
+		w.Header().Set("Content-Length", strconv.Itoa(len(page)))
 		_, err := w.Write(page)
 		return err
 	})

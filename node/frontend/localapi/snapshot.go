@@ -85,15 +85,16 @@ func (s *remoteSnapshot) GetMany(ctx context.Context, keys []ds.Key) ([][]byte, 
 	return values, nil
 }
 
-// firstPage is small because most scans are short and there may be one per log.
-const firstPage = 16 << 10
+// A scan's pages grow from firstPage to fullPage. Most scans are short, and there may be one per log. A long
+// one is often stopped after a megabyte, which wastes the rest of its last page.
+const firstPage, fullPage = 16 << 10, 256 << 10
 
 // Scan implements [store.Reader]. It fetches pairs in pages, which are consistent because they come
 // from one snapshot.
 func (s *remoteSnapshot) Scan(ctx context.Context, lower, upper string) iter.Seq2[store.Pair, error] {
 	return func(yield func(store.Pair, error) bool) {
 		from := lower
-		for size := firstPage; ; size = min(2*size, maxPage) {
+		for size := firstPage; ; size = min(2*size, fullPage) {
 			page, answer, err := s.fetch(ctx, http.MethodGet, "/pairs",
 				url.Values{"lower": {hexKey(from)}, "upper": {hexKey(upper)}, "bytes": {fmt.Sprint(size)}}, nil)
 			if err != nil {
@@ -130,11 +131,12 @@ func (s *remoteSnapshot) fetch(ctx context.Context, method, what string, query u
 		return nil, nil, err
 	}
 	defer func() { _ = answer.Body.Close() }()
-	raw, err := io.ReadAll(io.LimitReader(answer.Body, 4*maxPage))
-	if err == nil && len(raw) == 4*maxPage {
+	const maxAnswer = 4 * maxPage
+	raw := bytes.NewBuffer(make([]byte, 0, min(max(answer.ContentLength, 0), maxAnswer)+bytes.MinRead))
+	if _, err = raw.ReadFrom(io.LimitReader(answer.Body, maxAnswer)); err == nil && raw.Len() == maxAnswer {
 		err = errors.New("local API: response too long")
 	}
-	return raw, answer, err
+	return raw.Bytes(), answer, err
 }
 
 func hexKey(key string) string { return hex.EncodeToString([]byte(key)) }

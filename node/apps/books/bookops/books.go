@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/operations"
@@ -61,7 +62,8 @@ var (
 		Query:   "as since until category prefix organisation",
 		Summary: "The book as a file for other programs.",
 	})
-	Journal = operations.Streaming(&Table, books.Books.Journal, operations.Spec{Socket: "/v1/books/journal"})
+	ReadBacklog = operations.Unary(&Table, treasury.BacklogReader.ReadBacklog, operations.Spec{Socket: "/v1/books/backlog"})
+	Journal     = operations.Streaming(&Table, books.Books.Journal, operations.Spec{Socket: "/v1/books/journal"})
 )
 
 func search(b books.Books, ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*books.BookEntries, error) {

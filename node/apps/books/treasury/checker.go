@@ -121,7 +121,7 @@ func (k Checker) addStatements(ctx context.Context, q books.BookQuestion, c *Che
 	if err != nil || len(b.After) > 0 { // A continued book's statements belong to its successor.
 		return err
 	}
-	n, err := readBacklog(ctx, k.Books, k.Dir, b)
+	n, err := k.backlogOf(ctx, q, b)
 	if errors.Is(err, errBadBacklog) {
 		c.Statements = []string{err.Error()}
 		c.Unchecked = true
@@ -152,6 +152,30 @@ func (k Checker) addStatements(ctx context.Context, q books.BookQuestion, c *Che
 		c.Unchecked = c.Unchecked || c.Statements != nil
 	}
 	return err
+}
+
+// BacklogReader is implemented by [Checker], and by the [books.Books] that call a running node.
+type BacklogReader interface {
+	ReadBacklog(context.Context, books.BookQuestion, problem.Progress) (Backlog, error)
+}
+
+// ReadBacklog returns what is open about a book's statements.
+func (k Checker) ReadBacklog(ctx context.Context, q books.BookQuestion, p problem.Progress) (Backlog, error) {
+	b, err := k.Books.Balance(ctx, q, p)
+	if err != nil {
+		return Backlog{}, err
+	}
+	return readBacklog(ctx, k.Books, k.Dir, b)
+}
+
+// backlogOf prefers the answer of a running node, which need not read the whole book for each command.
+func (k Checker) backlogOf(ctx context.Context, q books.BookQuestion, b *books.BookBalance) (Backlog, error) {
+	if node, ok := k.Books.(BacklogReader); ok {
+		if n, err := node.ReadBacklog(ctx, q, nil); err == nil { // Otherwise the cause is found below.
+			return n, nil
+		}
+	}
+	return readBacklog(ctx, k.Books, k.Dir, b)
 }
 
 // describeEntry adds an entry to [books.BookCheck.Entries], unless ref is empty.

@@ -109,10 +109,6 @@ func (h *Handlers) showReport(x *web.Exchange) error {
 	switch as := q.Get("as"); as {
 	case "":
 		data.Sheet = data.Sheet.Bare()
-		if data.Kind != books.AnnualReport {
-			data.More = max(0, len(data.Sheet.Rows)-web.MaxRows)
-			data.Sheet.Rows = data.Sheet.Rows[data.More:] // the newest rows are last
-		}
 		return x.ShowPage("report", data)
 	case "csv":
 		if err := data.Sheet.CSV(&out); err != nil {
@@ -162,12 +158,19 @@ func (h *Handlers) readReport(x *web.Exchange, d *reportData) error {
 	default:
 		err = web.ErrNoPage
 	}
-	if err != nil || (d.Kind != "statement" && d.Kind != "trace") {
+	if err != nil {
 		return err
+	}
+	if x.URL.Query().Get("as") == "" && d.Kind != books.AnnualReport { // Rows that are not shown need no names.
+		d.More = max(0, len(d.Sheet.Rows)-web.MaxRows)
+		d.Sheet.Rows = d.Sheet.Rows[d.More:] // the newest rows are last
+	}
+	if d.Kind != "statement" && d.Kind != "trace" {
+		return nil
 	}
 	d.Locked = d.Own && h.Treasuries.NamesLocked()
 	return h.withReportNames(x, of.Book, func(t *treasury.Treasury) error {
-		return t.Revealer().AddNames(x.Context(), books.EntriesQuestion{BookQuestion: of}, d.Sheet, nil)
+		return t.Revealer().AddNames(x.Context(), d.BookBalance, d.Sheet)
 	})
 }
 

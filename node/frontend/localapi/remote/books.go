@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bookops"
+	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/frontend/localapi"
 )
@@ -76,4 +77,8 @@ func (b booksClient) Transactions(
 
 func (b booksClient) Search(ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*books.BookEntries, error) {
 	return localapi.Call(ctx, b.c, bookops.SearchBook, q, p)
+}
+
+func (b booksClient) ReadBacklog(ctx context.Context, q books.BookQuestion, p problem.Progress) (treasury.Backlog, error) {
+	return localapi.Call(ctx, b.c, bookops.ReadBacklog, q, p)
 }

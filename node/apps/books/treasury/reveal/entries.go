@@ -143,20 +143,20 @@ func (r Reader) Export(ctx context.Context, q books.ExportQuestion, p problem.Pr
 }
 
 // AddNames adds a column with each entry's name and description to a report that has references.
-func (r Reader) AddNames(ctx context.Context, q books.EntriesQuestion, page *paper.Page, p problem.Progress) error {
+func (r Reader) AddNames(ctx context.Context, b *books.BookBalance, page *paper.Page) error {
 	at := slices.IndexFunc(page.Heads, func(h paper.Head) bool { return h.Name == refHeading })
 	if at < 0 || len(page.Rows) == 0 {
 		return nil
 	}
-	q.Corrected = true
-	all, err := r.Search(ctx, q, p)
-	if err != nil {
+	refs := make([]string, len(page.Rows))
+	for i, row := range page.Rows {
+		refs[i] = row[at]
+	}
+	summaries := make(map[string]string, len(refs))
+	if err := r.eachByRef(ctx, b, refs, func(ref string, e *Entry) { summaries[ref] = e.Summary() }); err != nil {
 		return err
 	}
-	summaries := make(map[string]string, len(all.Entries))
-	for i := range all.Entries {
-		summaries[all.Entries[i].Ref] = all.Entries[i].Summary()
-	}
+
 	page.Heads = slices.Insert(page.Heads, at, paper.Head{Name: "who and what", Spare: true})
 	for i, row := range page.Rows {
 		page.Rows[i] = slices.Insert(row, at, summaries[row[at]])
@@ -205,7 +205,16 @@ func amountsOf(all []books.AssetBalance) string {
 
 // NameEntries adds the private names and texts to the descriptions in [books.BookCheck.Entries].
 func (r Reader) NameEntries(ctx context.Context, b *books.BookBalance, c *books.BookCheck) error {
-	entries, err := books.EntriesByRef(ctx, r.Books, books.BookQuestion{Book: b.ID.String()}, slices.Collect(maps.Keys(c.Entries)))
+	return r.eachByRef(ctx, b, slices.Collect(maps.Keys(c.Entries)), func(ref string, e *Entry) {
+		if text := cmp.Or(e.Who, e.Text); text != "" {
+			c.Entries[ref] += ", " + text
+		}
+	})
+}
+
+// eachByRef calls each for the entries with some references, in no particular order.
+func (r Reader) eachByRef(ctx context.Context, b *books.BookBalance, refs []string, each func(ref string, e *Entry)) error {
+	entries, err := books.EntriesByRef(ctx, r.Books, books.BookQuestion{Book: b.ID.String()}, refs)
 	if err != nil {
 		return err
 	}
@@ -218,9 +227,7 @@ func (r Reader) NameEntries(ctx context.Context, b *books.BookBalance, c *books.
 		if err := r.AddDetails(e, named); err != nil {
 			return err
 		}
-		if text := cmp.Or(e.Who, e.Text); text != "" {
-			c.Entries[ref] += ", " + text
-		}
+		each(ref, e)
 	}
 	return nil
 }

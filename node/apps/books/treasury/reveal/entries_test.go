@@ -35,7 +35,7 @@ func TestNamesAreShownOnlyWithTheVault(t *testing.T) {
 		nodetest.Must(t, err)
 
 		report := &paper.Page{Heads: paper.Heads("reference"), Rows: [][]string{{ref}}}
-		nodetest.Must(t, r.AddNames(t.Context(), all, report, nil))
+		nodetest.Must(t, r.AddNames(t.Context(), b, report))
 
 		check := &books.BookCheck{Entries: map[string]string{ref: "a gift"}}
 		nodetest.Must(t, r.NameEntries(t.Context(), b, check))
