@@ -123,7 +123,7 @@ instservice: ## install the program and its systemd service; run it as root, aft
 pictures: build ## run the browser tests and update docs/images
 	scripts/browser bin/pyvnode --pictures
 
-bench: build ## measure the figures in docs/design/benchmarks.md; over four hours and about 7 GB of disk
+bench: build ## run all benchmarks, those of docs/design/benchmarks.md first; over four hours and about 7 GB of disk
 	scripts/bench bin/pyvnode
 
 compare: build ## compare the speed of a node and the original server; needs Python

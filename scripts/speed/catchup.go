@@ -12,6 +12,8 @@ import (
 
 // fill writes single records until the ledger has the chosen number.
 func (r *run) fill() error {
+	before, began := len(r.written), time.Now()
+	var last time.Time
 	for len(r.written) < *records { // CometBFT may drop some
 		var left atomic.Int64
 		left.Store(int64(*records - len(r.written)))
@@ -32,10 +34,12 @@ func (r *run) fill() error {
 		if err := group.Wait(); err != nil {
 			return err
 		}
-		if _, err := r.settle(); err != nil {
+		var err error
+		if last, err = r.settle(); err != nil {
 			return err
 		}
 	}
+	r.report("single records, sustained: records/s", float64(len(r.written)-before)/last.Sub(began).Seconds())
 	return nil
 }
 

@@ -30,6 +30,21 @@ func (r *run) stream(row string, writers int, wait bool) error {
 	})
 }
 
+// streamByClient is like stream without waiting, but uses pyvnode's Go client. CometBFT gets the usual requests,
+// because its client does not combine calls.
+func (r *run) streamByClient() error {
+	const row = "single records through the client"
+	p, ok := r.system.(*pyvnode)
+	if !ok {
+		return r.stream(row, clients, false)
+	}
+	return r.load(row, clients, func(writer int) error {
+		value := newValue()
+		r.remember(value)
+		return p.writeByClient(writer%r.up, value)
+	})
+}
+
 // batches measures clients that send full batches, spread over the first nodes.
 func (r *run) batches(row string, nodes int) error {
 	return r.load(row, batchWriters, func(writer int) error {

@@ -5,8 +5,8 @@
 //	speed [flags] SYSTEM=PROGRAM…
 //
 // SYSTEM is cometbft, cometbft-tuned, or any other name for a build of pyvnode. The systems take turns,
-// each run on a new network, and the medians are printed at the end. A run fails unless every counted
-// record is read back from every running node.
+// each run on a new network, and the medians are printed at the end, with the ratio of the first
+// system to each other one. A run fails unless every counted record is read back from every running node.
 //
 // It needs root, because it runs in namespaces of its own. scripts/bench calls it.
 package main
@@ -27,10 +27,10 @@ import (
 
 var (
 	parties   = flag.Int("parties", 4, "number of cosigners or validators")
-	runs      = flag.Int("runs", 5, "runs of each system")
+	runs      = flag.Int("runs", 7, "runs of each system")
 	chosen    = flag.String("measure", "latency,stream,catchup,down", "measurements of each run, in order")
 	window    = flag.Duration("window", 10*time.Second, "length of one measurement")
-	records   = flag.Int("records", 200_000, "records that \"fill\" writes")
+	records   = flag.Int("records", 200_000, "records that \"fill\" and \"features\" write")
 	entries   = flag.Uint64("entries", 1_000_000, "entries in the ledger of \"aged\" and \"hourly\"")
 	observers = flag.Int("observers", 24, "observers in \"uplink\" and \"audience\"")
 	bridge    = flag.Bool("bridge", false, "give each node an interface on a bridge, instead of loopback")
@@ -110,6 +110,7 @@ func (r *results) add(system, figure string, value float64) {
 func (r *results) print() error {
 	table := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
 	fmt.Fprintf(table, "median (range) of %d\t%s\n", *runs, strings.Join(r.systems, "\t"))
+	first := r.systems[0]
 	for _, figure := range r.figures {
 		fmt.Fprint(table, figure)
 		for _, system := range r.systems {
@@ -117,10 +118,22 @@ func (r *results) print() error {
 			if values := r.values[cell{system, figure}]; len(values) > 0 {
 				fmt.Fprintf(table, "%.0f (%.0f–%.0f)", median(values), slices.Min(values), slices.Max(values))
 			}
+			if ratios := r.ratios(first, system, figure); system != first && len(ratios) > 0 {
+				fmt.Fprintf(table, ", ratio %.2f (%.2f–%.2f)", median(ratios), slices.Min(ratios), slices.Max(ratios))
+			}
 		}
 		fmt.Fprintln(table)
 	}
 	return table.Flush()
+}
+
+// ratios returns one system's figure divided by another's, for each round.
+func (r *results) ratios(system, other, figure string) (ratios []float64) {
+	values, others := r.values[cell{system, figure}], r.values[cell{other, figure}]
+	for i := range min(len(values), len(others)) {
+		ratios = append(ratios, values[i]/others[i])
+	}
+	return ratios
 }
 
 func median(values []float64) float64 {

@@ -16,6 +16,7 @@ var measurements = map[string]func(*run) error{
 	"serial":   func(r *run) error { return r.stream("one client that waits", 1, true) },
 	"waiting":  func(r *run) error { return r.stream("64 clients that wait", clients, true) },
 	"stream":   func(r *run) error { return r.stream("single records", clients, false) },
+	"client":   (*run).streamByClient,
 	"batches":  func(r *run) error { return r.batches("batches", r.up) },
 	"onenode":  func(r *run) error { return r.batches("batches to one node", 1) },
 	"fill":     (*run).fill,
@@ -23,12 +24,15 @@ var measurements = map[string]func(*run) error{
 	"uplink":   onlyPyvnode((*run).uplink),
 	"audience": onlyPyvnode((*run).audience),
 	"catchup":  (*run).catchUp,
+	"disk":     (*run).disk,
 	"restart":  (*run).restart,
 	"aged":     onlyPyvnode((*run).aged),
 	"hourly":   onlyPyvnode((*run).hourly),
 	"follow":   onlyPyvnode((*run).follow),
+	"features": onlyPyvnode((*run).features),
 	"idle":     onlyPyvnode((*run).idle),
 	"cost":     onlyPyvnode((*run).cost),
+	"warmup":   (*run).warmUp,
 	"trickle":  onlyPyvnode((*run).trickle),
 }
 
@@ -70,8 +74,12 @@ func (r *run) down() error {
 }
 
 // trickle writes a record every second to one party, so that all others must write witness entries.
-// Nobody waits for them.
+// Nobody waits for them. It needs -bridge.
 func (r *run) trickle(p *pyvnode) error {
+	_, sentBefore, err := r.traffic()
+	if err != nil {
+		return err
+	}
 	took := make([]float64, *window/time.Second)
 	var group errgroup.Group
 	for i := range took {
@@ -93,6 +101,12 @@ func (r *run) trickle(p *pyvnode) error {
 	if err := group.Wait(); err != nil {
 		return err
 	}
+
+	_, sent, err := r.traffic()
+	if err != nil {
+		return err
+	}
+	r.report("one record a second: bytes sent per record", (sent-sentBefore)/float64(len(took)))
 
 	entries, err := p.at(0, "export", "--raw")
 	if err != nil {

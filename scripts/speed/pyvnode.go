@@ -15,7 +15,7 @@ import (
 )
 
 // pyvnode runs nodes with default settings, apart from their addresses. It uses only commands and
-// routes that release 0.4.0 has too.
+// routes that release 0.9.0 has too.
 type pyvnode struct {
 	program string
 	join    []string         // the command with which a node joins
@@ -45,7 +45,14 @@ func listenAddrs(node int) []string {
 }
 
 func (p *pyvnode) found() error {
-	create := []string{"network", "create", "--public", "--name", "speed"}
+	create := []string{"network", "create", "--name", "speed"}
+	help, err := output(p.program, "network", "create", "--help")
+	if err != nil {
+		return err
+	}
+	if strings.Contains(help, "--public") { // In release 0.9.0, that is the default.
+		create = append(create, "--public")
+	}
 	join := []string{"network", "join", nameOf(0) + "/genesis.json"}
 	for node := range *parties {
 		id, err := p.at(node, "identity", "--create")
@@ -119,6 +126,13 @@ func (p *pyvnode) write(node int, value string, wait bool) (err error) {
 	} else {
 		_, err = p.post(node, value)
 	}
+	return err
+}
+
+// writeByClient stores a record with the Go client, without waiting for its confirmation.
+func (p *pyvnode) writeByClient(node int, value string) error {
+	one := client.Record{Kind: "note", JSON: map[string]string{"v": value}}
+	_, err := p.clients[node].Put(context.Background(), []client.Record{one}, client.Recorded)
 	return err
 }
 
