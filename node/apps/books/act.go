@@ -49,6 +49,9 @@ func (k *Local) Act(ctx context.Context, a BookAct, p problem.Progress) (*BookAc
 	if err := k.requireFindings(ctx, &a); err != nil {
 		return nil, err
 	}
+	if a, err = k.wholeLine(ctx, a); err != nil {
+		return nil, err
+	}
 	if a.Batch != nil {
 		return k.actBatch(ctx, &a, p)
 	}

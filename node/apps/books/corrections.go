@@ -54,10 +54,6 @@ type NewCorrection struct {
 // ReasonUnchanged is the reason for refusing a correction that equals the original.
 const ReasonUnchanged = "unchanged"
 
-// ReturnsLine ends the reference of a correction that cancels the entry of a statement line. The line then
-// waits again, and its next entry gets a new reference.
-const ReturnsLine = "/reversed"
-
 // maxVersions bounds a chain of replaced transactions, which another party's book could make long.
 const maxVersions = 100
 
@@ -123,6 +119,9 @@ func (v *bookView) correctionWarnings(c *correction) (warnings []string) {
 	for _, t := range c.transactions() {
 		warnings = append(warnings, v.keptFactWarnings(t)...)
 		warnings = append(warnings, v.leftFeeWarnings(t)...)
+	}
+	if n := len(c.siblings); n > 0 {
+		warnings = append(warnings, "this also cancels "+problem.Plural(n, "other entry", "other entries")+" of the same statement line")
 	}
 	if c.movedRefs != nil {
 		warnings = append(warnings, fmt.Sprintf("its payments move with it, which corrects %s too", listRefs(c.movedRefs)))
@@ -284,13 +283,15 @@ type correction struct {
 
 	moved     []*book.Transaction // the reversals and replacements of the payments that follow a debt
 	movedRefs []string            // the references of those payments
+
+	siblings []*book.Transaction // the reversals of the other entries of a cancelled statement line
 }
 
 // transactions returns all transactions of the correction. The entry's own come first, so that a
 // repeated request gives them the same headers even after the payments have moved.
 func (c *correction) transactions() []*book.Transaction {
 	if c.replacement == nil {
-		return []*book.Transaction{c.reversal}
+		return append([]*book.Transaction{c.reversal}, c.siblings...)
 	}
 	return append([]*book.Transaction{c.reversal, c.replacement}, c.moved...)
 }
@@ -321,6 +322,7 @@ func (v *bookView) planCorrection(n *NewCorrection) (*correction, error) {
 		return nil, err
 	}
 	if n.Cancel {
+		c.siblings = v.siblingReversals(&of, c.reversal)
 		return c, nil
 	}
 

@@ -83,7 +83,7 @@ func TestRuleDoesNotReplaceARefusedAnswer(t *testing.T) {
 	y := newDebtor(t)
 	y.addCatchAlls()
 	y.withPayee("Ann Lee", books.NewTransaction{Type: "payment", Ref: "C", From: "Bank", Date: "2025-03-30", Amount: "45"})
-	y.importOnly("Bank", statementHeadings+"2025-04-01,Ann Lee,first,-45\n2025-04-02,Ann Lee,second,-45\n")
+	y.importOnly("Bank", statementHeadings+"2025-04-01,Ann Lee,first,-45\n2025-04-01,Ann Lee,second,-45\n")
 	before := y.transactions()
 
 	plan := y.plan().edit("Ann Lee", "accept=yes")
@@ -148,11 +148,38 @@ func TestUnreadableRowStaysListed(t *testing.T) {
 				t.Fatalf("got %q", got)
 			}
 			y.importOnly("Bank", statementHeadings+"2025-05-01,Ann,,5\n")
+			y.importOnly("Bank", statementHeadings+"2025-03-30,Dee,,1\n2025-04-25,Eve,,2\n") // the same days, but other lines
 			if !strings.Contains(y.lockedWarnings(), "read") {
 				t.Errorf("the warnings are %q", y.lockedWarnings())
 			}
 			end(y)
 			y.expectWarnings(books.Days{}, "")
 		})
+	}
+}
+
+func TestLaterRuleLeavesALineWithARefusedAnswer(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.importOnly("Bank", statementHeadings+"2025-03-10,Ann Lee,SO,2000\n")
+	loan := model.Answer{What: model.AsOwed, Account: "No such account", Settles: model.None}
+	if _, err := y.tryDeciding(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}, Change: loan}); err == nil {
+		t.Fatal("the answer was booked")
+	}
+
+	y.addCatchAlls()
+	y.importOnly("Bank", statementHeadings+"2025-04-10,Ann Lee,SO,20\n")
+	y.expectTotals(map[string]int64{"Gifts": 20})
+}
+
+func TestEntryIsSuggestedToItsNearestLine(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.typeWith("Elm Hall", books.NewTransaction{Type: "payment", Date: "2025-03-09", Amount: "20", From: "Bank"})
+	y.importOnly("Bank", statementHeadings+"2025-02-10,Elm Hall,SO,-20\n2025-03-10,Elm Hall,SO,-20\n")
+	for _, l := range y.waiting("") {
+		if isNearest := l.Date.String() == "2025-03-10"; (l.Suggestion != nil) != isNearest {
+			t.Errorf("the line of %v has the suggestion %+v", l.Date, l.Suggestion)
+		}
 	}
 }

@@ -108,8 +108,14 @@ func (ix *bookIndex) returnCancelled(a *model.Account) {
 	for _, i := range a.Imports {
 		for _, row := range i.Rows {
 			e := ix.Cancelled[row.Ref]
-			isGone := e != nil && a.Stored[row.Ref] == nil && !ix.Known[ix.PostingRef(row.Ref)]
+			isGone := e != nil && !ix.Known[ix.PostingRef(row.Ref)]
 			if !isGone || row.Pending || i.Source.Import == model.UnrecordedImport {
+				continue
+			}
+			if other := e.Link; other != nil { // The rule of a transfer's other line must not bring it back.
+				other.Question = cmp.Or(other.Question, model.WasCancelled)
+			}
+			if a.Stored[row.Ref] != nil {
 				continue
 			}
 

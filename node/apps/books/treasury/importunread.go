@@ -59,8 +59,8 @@ func unreadRows(read *bank.Statement) *bankfeed.UnreadRows {
 	return u
 }
 
-// unreadFiles returns an account's files with unreadable rows, unless a later import or one of some
-// reconciliations covers the days of those rows.
+// unreadFiles returns an account's files with unreadable rows, unless a later version of the file or one of
+// some reconciliations covers the days of those rows.
 func unreadFiles(a *model.Account, done []balances.Reconciliation) (all []UnreadFile) {
 	for n, file := range a.Imports {
 		u := file.Unread
@@ -68,7 +68,8 @@ func unreadFiles(a *model.Account, done []balances.Reconciliation) (all []Unread
 			continue
 		}
 		isCorrected := slices.ContainsFunc(a.Imports[n+1:], func(later *bankfeed.Import) bool {
-			return later.First <= u.Since && later.Last >= u.Until && later.Source.Import != model.UnrecordedImport
+			coversDays := later.First <= u.Since && later.Last >= u.Until
+			return coversDays && later.Source.Import != model.UnrecordedImport && shareLine(file, later)
 		})
 		isReconciled := slices.ContainsFunc(done, func(r balances.Reconciliation) bool { return r.Agrees && r.Date >= u.Until })
 		if !isCorrected && !isReconciled {
@@ -76,6 +77,15 @@ func unreadFiles(a *model.Account, done []balances.Reconciliation) (all []Unread
 		}
 	}
 	return all
+}
+
+// shareLine reports whether two files list a common line. A provider's payments and its payouts do not.
+func shareLine(a, b *bankfeed.Import) bool {
+	refs := make(map[string]bool, len(a.Rows))
+	for _, row := range a.Rows {
+		refs[row.Ref] = true
+	}
+	return slices.ContainsFunc(b.Rows, func(row bankfeed.Row) bool { return refs[row.Ref] })
 }
 
 func unreadID(file *bankfeed.Import) string {

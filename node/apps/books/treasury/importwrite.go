@@ -48,7 +48,7 @@ func (w *writer) write(ctx context.Context, p problem.Progress) error {
 		case model.LineWrong:
 			l.Guess = nil
 			// No rule may book the line later, against a person's answer that was not kept.
-			if l.OverrulesShown && told.Shown.What != "" && l.TransferWith == "" {
+			if l.OverrulesShown && l.TransferWith == "" {
 				l.Question = cmp.Or(l.Question, classify.AnswerNotBooked)
 			}
 		}

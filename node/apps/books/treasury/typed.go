@@ -57,7 +57,10 @@ func (t *Treasury) Write(ctx context.Context, a books.BookAct, p problem.Progres
 func needsCheck(a *books.BookAct) bool {
 	if n := a.Correct; n != nil {
 		changesMoney := n.Amount+n.From+n.To+n.Date != ""
-		return changesMoney && !n.Cancel && !report.IsImported(n.Ref) && !strings.EqualFold(n.SameAs, model.None)
+		if report.IsImported(n.Ref) { // Its own statement shows that it repeats no line of that account.
+			changesMoney = n.From+n.To != ""
+		}
+		return changesMoney && !n.Cancel && !strings.EqualFold(n.SameAs, model.None)
 	}
 	if n := a.Post; n != nil {
 		movesMoney := n.Type != string(book.Opening) && n.Type != string(book.Correction)
@@ -73,6 +76,8 @@ type typedItem struct {
 	name      string
 	hasPapers bool // It commits to private documents.
 	number    int  // its position in a batch, from 1; otherwise 0
+	// imported has the postings of the imported entry that it amends. Only other accounts are then checked.
+	imported []books.BookMove
 
 	entries []model.TypedEntry
 }
@@ -185,7 +190,11 @@ func (t *Treasury) amendedItem(ctx context.Context, a *books.BookAct, plan *book
 		return nil, nil
 	}
 	post := &books.NewTransaction{Type: string(book.Correction), Date: cmp.Or(a.Correct.Date, was.Day().String()), SameAs: a.Correct.SameAs}
-	return []typedItem{{post: post, changes: plan.Batch[at].Balances, name: was.Who}}, nil
+	item := typedItem{post: post, changes: plan.Batch[at].Balances, name: was.Who}
+	if report.IsImported(was.Ref) {
+		item.imported = was.Moves
+	}
+	return []typedItem{item}, nil
 }
 
 // newTypedCheck describes the items as the bank would list them, and reads the lines that they may repeat.
@@ -303,7 +312,8 @@ func (item *typedItem) describe(b *books.BookBalance, debts map[book.Asset]*mode
 	}
 
 	for _, key := range own {
-		if moved[key] != 0 {
+		hadPosting := func(m books.BookMove) bool { return m.Asset == key.Asset && (m.From == key.Label || m.To == key.Label) }
+		if moved[key] != 0 && !slices.ContainsFunc(item.imported, hadPosting) {
 			item.entries = append(item.entries, entry(key, moved[key]))
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/model"
 )
@@ -21,6 +22,8 @@ type Classifier struct {
 
 	// picked holds the decisions that Reserve has made.
 	picked map[*model.Line]*Decision
+	// days caches the sorted dates of the lines that have one amount and one name.
+	days map[likeness][]book.Date
 }
 
 // Options holds the settings and the answers for one pass of a [Classifier].

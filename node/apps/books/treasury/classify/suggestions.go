@@ -2,9 +2,11 @@ package classify
 
 import (
 	"cmp"
+	"slices"
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/apps/books/treasury/model"
 )
@@ -53,6 +55,8 @@ func (c *Classifier) suggestCandidate(l *model.Line, d *Decision, one *model.Can
 	switch {
 	case one.Quoted:
 		why = "the line has its amount, and quotes its reference"
+	case one.SameName && one.Kind == model.MayBeEntry && c.hasNearerLine(l, one.Entry):
+		return nil
 	case one.SameName:
 		why = "it has the line's amount and name"
 	case one.Kind == model.MayBeEntry && c.looksLikeOtherEnd(l, d, one.Entry):
@@ -61,6 +65,33 @@ func (c *Classifier) suggestCandidate(l *model.Line, d *Decision, one *model.Can
 		return nil
 	}
 	return &model.Suggestion{Answer: model.Answer{Settles: one.Ref}, Why: why}
+}
+
+// likeness is equal for the lines of a standing order.
+type likeness struct {
+	units int64
+	name  string
+}
+
+// hasNearerLine reports whether a line with the same amount and name is nearer to an entry than l is.
+func (c *Classifier) hasNearerLine(l *model.Line, e *model.Entry) bool {
+	if c.days == nil {
+		c.days = map[likeness][]book.Date{}
+		lines := slices.Clone(c.Lines)
+		SortLines(lines)
+		for _, one := range lines {
+			if one.Matched == nil && one.LeftOut == "" && c.Account.ByKey[one.Ref] == nil {
+				key := likeness{one.Units, one.Subject()}
+				c.days[key] = append(c.days[key], one.Date)
+			}
+		}
+	}
+
+	days := c.days[likeness{l.Units, l.Subject()}]
+	at, _ := slices.BinarySearch(days, e.Date)
+	return slices.ContainsFunc(days[max(at-1, 0):min(at+1, len(days))], func(day book.Date) bool {
+		return bankfeed.DaysBetween(day, e.Date) < bankfeed.DaysBetween(l.Date, e.Date)
+	})
 }
 
 // looksLikeOtherEnd reports whether a line is close to a transfer, and names its other account or is worded

@@ -95,9 +95,10 @@ func (ix *Index) CandidatesOf(t TypedEntry) []Candidate {
 			continue
 		}
 		s.addBooked(a.ByAmount[t.Units], counts)
+		s.addBooked(partsWithAmount(a, t.Units), counts)
 		s.addSums(a, t.Sums)
 		if isBill && t.Subject() != "" {
-			s.addPartPayments(a, counts)
+			s.addOtherPayments(a, counts)
 		}
 	}
 	s.addDebts(t.Debts, nil)
@@ -107,6 +108,25 @@ func (ix *Index) CandidatesOf(t TypedEntry) []Candidate {
 		return c.Kind == MayBeDebt && c.Who != "" && t.Subject() != "" && !t.MayName(c.Who)
 	})
 	return s.sorted()
+}
+
+// partsWithAmount returns the parts of an account's split lines that have an amount, each as an entry.
+func partsWithAmount(a *Account, units int64) (parts []*Entry) {
+	for _, whole := range a.Entries {
+		for _, part := range whole.Parts {
+			if part.Units != units || !DerivedRef.MatchString(whole.Key) {
+				continue
+			}
+			e := *whole
+			e.Key = part.Ref
+			e.Ref = part.Ref
+			e.Fund = part.Fund
+			e.Units = part.Units
+			e.Simple = !whole.PaysDebt && !whole.Crosses
+			parts = append(parts, &e)
+		}
+	}
+	return parts
 }
 
 // addSums lists an account's recent lines that the entry may be a part of.
@@ -121,12 +141,13 @@ func (s *search) addSums(a *Account, sums map[int64][]string) {
 	}
 }
 
-// addPartPayments lists an account's recent entries that have a bill's name, and a smaller amount.
-func (s *search) addPartPayments(a *Account, counts func(*Entry) bool) {
+// addOtherPayments lists an account's recent entries that have a bill's name, but another amount. Each may pay
+// a part of the bill, or several bills.
+func (s *search) addOtherPayments(a *Account, counts func(*Entry) bool) {
 	l := s.line
 	entries := slices.DeleteFunc(slices.Clone(a.Entries), func(e *Entry) bool {
-		isSmaller := (e.Units < 0) == (l.Units < 0) && e.Size() < l.Size()
-		return !isSmaller || !s.isRecent(e) || !counts(e)
+		hasOtherSize := (e.Units < 0) == (l.Units < 0) && e.Size() != l.Size()
+		return !hasOtherSize || !s.isRecent(e) || !counts(e)
 	})
 	s.DescribeAll(entries)
 	for _, e := range entries {

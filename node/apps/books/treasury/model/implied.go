@@ -28,7 +28,7 @@ func (v *View) fillFromSettled(l *Line, a *Answer) {
 	if a.Settles == "" || a.Settles == None {
 		return
 	}
-	if a.What == AsRefund && lineRef.MatchString(a.Settles) { // An undo gives a line's next entry a new reference.
+	if a.What == AsRefund && books.LineOf(a.Settles) != "" { // An undo gives a line's next entry a new reference.
 		a.Settles = v.PostingRef(a.Settles)
 	}
 	if !slices.Contains([]string{"", AsOwed, AsPayment, AsGift, AsIncome}, a.What) {

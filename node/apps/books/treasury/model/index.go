@@ -2,7 +2,6 @@ package model
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -145,9 +144,6 @@ type WrittenPart struct {
 	fund, other string
 }
 
-// lineRef matches the references of a line's transactions, with their versions and parts.
-var lineRef = regexp.MustCompile(`^b-[0-9a-f]{20}([/+~]\d+)*$`)
-
 // EntryKey returns the reference of the line from which a transaction was booked, or else that of its
 // first version. Amending the transaction does not change it.
 func EntryKey(t *books.BookTransaction) string {
@@ -156,8 +152,8 @@ func EntryKey(t *books.BookTransaction) string {
 		ref = t.Replaces[n-1]
 	}
 
-	if len(ref) > LineRefLength && lineRef.MatchString(ref) {
-		return ref[:LineRefLength]
+	if len(ref) > LineRefLength {
+		return cmp.Or(books.LineOf(ref), ref)
 	}
 	return ref
 }
@@ -194,7 +190,7 @@ func (ix *Index) Load(
 		ix.Known[one.Ref] = true
 		if !one.Reversed {
 			ix.add(one, partyOf(one))
-		} else if lineRef.MatchString(one.Ref) {
+		} else if books.LineOf(one.Ref) != "" {
 			ix.Cancelled[EntryKey(one)] = &Entry{party: partyOf(one), commits: one.Commits}
 		}
 	})
@@ -341,6 +337,11 @@ func (ix *Index) place(a *Account, l *Line) {
 		return
 	}
 	if len(l.Matched) == 0 || slices.ContainsFunc(l.Matched, func(key string) bool { return a.ByKey[key] == nil }) {
+		for _, key := range l.Matched {
+			if cancelled := ix.Cancelled[key]; cancelled != nil {
+				cancelled.Link = l
+			}
+		}
 		l.Matched = nil
 		a.Waiting = append(a.Waiting, l)
 	}

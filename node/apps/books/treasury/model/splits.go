@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 )
 
@@ -18,7 +19,7 @@ const MaxParts = 50
 // PartSeparator stands between a line's reference and the number of a further part.
 const PartSeparator = "+"
 
-func isPart(ref string) bool { return lineRef.MatchString(ref) && strings.Contains(ref, PartSeparator) }
+func isPart(ref string) bool { return strings.Contains(ref, PartSeparator) && books.LineOf(ref) != "" }
 
 // And returns an answer that splits a line into a and more parts. Their amounts must add up to the
 // line's.

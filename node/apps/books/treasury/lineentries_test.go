@@ -1,0 +1,115 @@
+package treasury_test
+
+import (
+	"slices"
+	"testing"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/apps/books/treasury/model"
+	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
+)
+
+// importSplit books a line of 300 as gifts of 200 and 100, and returns its reference.
+func (y *importer) importSplit() string {
+	y.t.Helper()
+	line := y.importOnly("Bank", statementHeadings+"2025-03-07,Ann Lee,deposit,300\n").Lines[0].Ref
+	y.decide(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}, Parts: []model.Answer{
+		{What: model.AsGift, Amount: "200", Fund: "Roof"},
+		{What: model.AsGift, Amount: "100", Fund: "General"},
+	}})
+	y.expectTotals(map[string]int64{"Bank": 5300})
+	return line
+}
+
+func TestTypedEntryMayRepeatAPartOfALine(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	part := y.importSplit() + "+2"
+
+	gift := books.NewTransaction{Type: "donation", Date: "2025-03-07", Amount: "100", From: "Gifts", To: "Bank", Fund: "General"}
+	_, err := y.Write(t.Context(), books.BookAct{Book: "Relief", Post: new(gift)}, nil)
+	treasurytest.ExpectRefusal(t, err, part)
+
+	gift.SameAs = part
+	_, err = y.Write(t.Context(), books.BookAct{Book: "Relief", Post: &gift}, nil)
+	nodetest.Must(t, err)
+	y.expectTotals(map[string]int64{"Bank": 5300})
+}
+
+func TestAllEntriesOfALineAreCancelledTogether(t *testing.T) {
+	t.Parallel()
+	for _, suffix := range []string{"", "+2"} {
+		for _, isReversal := range []bool{false, true} {
+			y := newDebtor(t)
+			ref := y.importSplit() + suffix
+			if isReversal {
+				y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: ref}})
+			} else {
+				y.act(books.BookAct{Correct: &books.NewCorrection{Ref: ref, Cancel: true}})
+			}
+			y.expectTotals(map[string]int64{"Bank": 5000})
+
+			y.answer("", model.Answer{What: model.AsGift, Fund: "General"})
+			y.expectTotals(map[string]int64{"Bank": 5300, "Gifts General": 300})
+		}
+	}
+}
+
+func TestRuleDoesNotBringACancelledTransferBack(t *testing.T) {
+	t.Parallel()
+	for _, account := range []string{"Bank", "Stripe"} {
+		y := newDebtor(t)
+		line := y.importOnly("Bank", statementHeadings+"2025-03-02,,Move,-500\n").Lines[0].Ref
+		y.answer("Move", model.Answer{What: model.AsTransfer, Account: "Stripe", Fund: "General"})
+		y.importOnly("Stripe", statementHeadings+"2025-03-03,,Topup,500\n")
+		y.answer("Topup", model.Answer{What: model.AsTransfer, Account: "Bank", Fund: "General", Remember: "yes"})
+
+		y.act(books.BookAct{Correct: &books.NewCorrection{Ref: line, Cancel: true}})
+		y.importOnly(account, statementHeadings+"2025-03-12,,Other,-5\n")
+		y.expectTotals(map[string]int64{"Bank": 5000, "Stripe": 0})
+	}
+}
+
+func TestAmendedTransferMayRepeatALineOfItsNewAccount(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.act(books.BookAct{Account: &books.NewAccount{Label: "Savings", Class: "holding", Asset: "USD/2"}})
+	right := y.importOnly("Savings", statementHeadings+"2025-03-03,,Topup,500\n").Lines[0].Ref
+	y.answer("Topup", model.Answer{What: model.AsTransfer, Account: "Bank", Fund: "General"})
+	wrong := y.importOnly("Bank", statementHeadings+"2025-03-02,,Move,-500\n").Lines[0].Ref
+	y.answer("Move", model.Answer{What: model.AsTransfer, Account: "Stripe", Fund: "General", Settles: model.None})
+
+	amend := treasury.Correction{BookQuestion: relief, Changes: books.NewCorrection{Ref: wrong, To: "Savings"}}
+	_, err := y.Correct(t.Context(), amend, nil)
+	treasurytest.ExpectRefusal(t, err, right)
+
+	amend.Changes.SameAs = right
+	_, err = y.Correct(t.Context(), amend, nil)
+	nodetest.Must(t, err)
+	y.acceptAll()
+	y.expectTotals(map[string]int64{"Bank": 4500, "Savings": 500, "Stripe": 0})
+}
+
+func TestOneLineMayPaySeveralLateBills(t *testing.T) {
+	t.Parallel()
+	for _, account := range []string{"Bank", "Card"} {
+		y := newDebtor(t)
+		y.act(books.BookAct{Account: &books.NewAccount{Label: "Card", Class: "payable", Asset: "USD/2"}})
+		line := y.importAnswered(account, statementHeadings+"2025-03-12,Ace Print,orders,-310\n").Lines[0].Ref
+
+		for i, amount := range []string{"130", "180"} {
+			bill := books.NewTransaction{Debt: books.DebtBill, From: "Bills", Date: "2025-03-01", Amount: amount}
+			candidates := y.typeWith("Ace Print", bill)
+			if i == 0 && !slices.Equal(candidates, []string{line}) {
+				t.Fatalf("%s: the candidates are %q", account, candidates)
+			}
+			if candidates != nil {
+				bill.SameAs = candidates[0]
+				y.typeWith("Ace Print", bill)
+			}
+		}
+		y.expectTotals(map[string]int64{"Aid": 740, "Bills": 430})
+	}
+}
