@@ -99,17 +99,14 @@ func TestOneLineMayPaySeveralLateBills(t *testing.T) {
 		y.act(books.BookAct{Account: &books.NewAccount{Label: "Card", Class: "payable", Asset: "USD/2"}})
 		line := y.importAnswered(account, statementHeadings+"2025-03-12,Ace Print,orders,-310\n").Lines[0].Ref
 
-		for i, amount := range []string{"130", "180"} {
-			bill := books.NewTransaction{Debt: books.DebtBill, From: "Bills", Date: "2025-03-01", Amount: amount}
-			candidates := y.typeWith("Ace Print", bill)
-			if i == 0 && !slices.Equal(candidates, []string{line}) {
-				t.Fatalf("%s: the candidates are %q", account, candidates)
-			}
-			if candidates != nil {
-				bill.SameAs = candidates[0]
-				y.typeWith("Ace Print", bill)
-			}
+		bill := books.NewTransaction{Debt: books.DebtBill, Ref: "P1", From: "Bills", Date: "2025-03-01", Amount: "130"}
+		if got := y.typeWith("Ace Print", bill); !slices.Equal(got, []string{line}) {
+			t.Fatalf("%s: the candidates are %q", account, got)
 		}
-		y.expectTotals(map[string]int64{"Aid": 740, "Bills": 430})
+		bill.SameAs = line
+		y.typeWith("Ace Print", bill)
+		y.typeWith("Ace Print", books.NewTransaction{Debt: books.DebtBill, Ref: "P2", From: "Bills", Date: "2025-03-02", Amount: "230"})
+		y.answer("orders", model.Answer{Settles: "P1,P2"})
+		y.expectTotals(map[string]int64{"Aid": 790, "Bills": 480})
 	}
 }

@@ -83,32 +83,41 @@ func (c *typedCheck) pick(
 		line = candidates[at].Entry
 	}
 
-	switch {
-	case item.entries[0].Account == "":
-		return c.settledBill(ctx, withoutCandidates(a), plan.Ref, item.entries[0].Size(), picked)
+	switch isBill := item.entries[0].Account == ""; {
+	case isBill && len(picked) == 1 && line.Size() > item.entries[0].Size():
+		return c.billAmongOthers(ctx, withoutCandidates(a), picked[0])
+	case isBill:
+		return c.settledBill(ctx, withoutCandidates(a), plan.Ref, picked)
 	case len(picked) > 1:
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name one of them", "only a bill or an invoice can name several lines")
 	}
 	return c.pickLine(ctx, a, item, line)
 }
 
+// billAmongOthers returns one batch that records a bill or an invoice, and cancels a larger payment. Its line
+// then waits, so that it can settle this debt and others.
+func (c *typedCheck) billAmongOthers(ctx context.Context, a books.BookAct, payment *books.BookTransaction) (*books.BookAct, error) {
+	day := books.CorrectionDate(payment.Date, c.Balance.Closed, c.Balance.YearStart)
+	batch := &books.BookAct{
+		Book:   a.Book,
+		DryRun: a.DryRun,
+		Batch:  []books.BookAct{{Header: a.Header, Post: a.Post}, {Post: model.Reversal(payment.Ref, day)}},
+	}
+	return batch, c.firstRefusal(ctx, *batch)
+}
+
 // settledBill returns one batch that records a bill or an invoice, and corrects some payments to settle it.
 //
 // The book cannot correct a card's purchase in that way, nor a large payment without a new approval. Those
 // stay as they are, and a credit note takes their amounts off the bill, so that the spending counts once.
-func (c *typedCheck) settledBill(
-	ctx context.Context, a books.BookAct, ref string, units int64, payments []*books.BookTransaction,
-) (*books.BookAct, error) {
+func (c *typedCheck) settledBill(ctx context.Context, a books.BookAct, ref string, payments []*books.BookTransaction) (*books.BookAct, error) {
 	a.Post.Ref = ref
 	bill := books.BookAct{Header: a.Header, Post: a.Post}
 	corrected := books.BookAct{Book: a.Book, Batch: []books.BookAct{bill}}
 	credited := books.BookAct{Book: a.Book, Batch: []books.BookAct{bill}}
 	for _, payment := range payments {
 		corrected.Batch = append(corrected.Batch, c.settlement(payment, ref)...)
-		if paid := min(payment.Moves[0].Units, units); paid > 0 { // The rest of a larger payment is for something else.
-			credited.Batch = append(credited.Batch, books.BookAct{Post: c.creditNote(payment, ref, paid)})
-			units -= paid
-		}
+		credited.Batch = append(credited.Batch, books.BookAct{Post: c.creditNote(payment, ref)})
 	}
 
 	refused := c.firstRefusal(ctx, corrected)
@@ -171,11 +180,11 @@ func (c *typedCheck) entryOf(t *books.BookTransaction) *model.Entry {
 	return c.ByLabel[model.AccountKey{Label: label, Asset: m.Asset}].ByKey[model.EntryKey(t)]
 }
 
-func (c *typedCheck) creditNote(payment *books.BookTransaction, bill string, units int64) *books.NewTransaction {
+func (c *typedCheck) creditNote(payment *books.BookTransaction, bill string) *books.NewTransaction {
 	return &books.NewTransaction{
 		Type:    string(book.Refund),
 		Date:    books.CorrectionDate(payment.Date, c.Balance.Closed, c.Balance.YearStart).String(),
-		Units:   units,
+		Units:   payment.Moves[0].Units,
 		Target:  bill,
 		Purpose: "paid by entry " + payment.Ref,
 		SameAs:  model.None,
