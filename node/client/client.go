@@ -29,6 +29,7 @@ const (
 
 	batchPath   = "/records/batch"
 	historyPath = "/history"
+	statePath   = "/state"
 	followPath  = "/records/follow"
 )
 

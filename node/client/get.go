@@ -18,6 +18,7 @@ type foundEntry struct {
 	Kind     string
 	ID       string `json:"content_id"`
 	Origin   ledger.Origin
+	Party    string
 	Seq      uint64
 	Network  ledger.Hash
 	Ended    ledger.Hash
@@ -56,6 +57,7 @@ func (c *Client) Get(ctx context.Context, ref string) (*Entry, error) {
 	if err != nil {
 		return nil, err
 	}
+	e.Party = f.Party
 	e.Disputed = f.Disputed
 	e.Counting = f.Standing != nil && f.Standing.Counting
 	if f.confirmed() {
@@ -88,16 +90,18 @@ func newEntry(network ledger.Hash, o ledger.Origin, seq uint64, kind string, r *
 		return nil, fmt.Errorf("decode the record: %w", err)
 	}
 	e := &Entry{
-		Ref:     fmt.Sprintf("%v/%d", o, seq),
-		Origin:  o.String(),
-		Seq:     seq,
-		Kind:    kind,
-		ID:      content.ID.String(),
-		Header:  content.Header.String(),
-		Time:    record.HeaderTime(content.Header),
-		JSON:    content.JSON,
-		Payload: content.Payload,
-		State:   Recorded,
+		Ref:      fmt.Sprintf("%v/%d", o, seq),
+		Origin:   o.String(),
+		Seq:      seq,
+		Kind:     kind,
+		ID:       content.ID.String(),
+		Header:   content.Header.String(),
+		Time:     record.HeaderTime(content.Header),
+		Key:      content.Key(),
+		Replaces: content.Replaces(),
+		JSON:     content.JSON,
+		Payload:  content.Payload,
+		State:    Recorded,
 	}
 	if !network.IsZero() {
 		e.Ref = network.Short() + "/" + e.Ref

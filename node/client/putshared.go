@@ -20,7 +20,7 @@ func mayShareRequest(ctx context.Context, records []Record, wait State) bool {
 	if len(records) != 1 || wait != Recorded {
 		return false
 	}
-	hasCondition := records[0].IfAbsent || records[0].IfNewest != ""
+	hasCondition := records[0].IfAbsent || records[0].IfNewest != "" || records[0].Replaces != nil
 	wantsWarning := ctx.Value(outOfTouchKey{}) != nil
 	return !hasCondition && !wantsWarning
 }

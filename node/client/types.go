@@ -18,8 +18,8 @@ type Record struct {
 	// Key makes retries safe: records with the same Kind, Key and Time are the same record, for all
 	// parties. Its hash is published, so it must not contain a secret. It must be valid UTF-8.
 	Key string `json:"key,omitempty"`
-	// Time is the event's own time. With a Key it is required, and must be identical on every retry.
-	// Otherwise it defaults to the node's clock.
+	// Time is the event's own time. With a Key but no Replaces it is required, and must be identical on
+	// every retry. Otherwise it defaults to the node's clock.
 	Time time.Time `json:"time,omitzero"`
 
 	// IfAbsent stores the record only if the node's party has none with this Kind and Key yet. Otherwise
@@ -29,6 +29,11 @@ type Record struct {
 	// this ID or Ref. The newest is the one that it stored last, whatever its Time. Prefer the ID: after a
 	// restore, a Ref can name another record.
 	IfNewest string `json:"if_newest,omitempty"`
+
+	// Replaces publishes the Key, and stores the record only if it names the key's current records, whichever
+	// parties wrote them. Otherwise the error's reason is "condition-failed". A retry needs no Time. Get the
+	// value from [Row.Replaced] or [Replacing].
+	Replaces *Replaced `json:"replaces,omitempty"`
 }
 
 // State says how safe a stored record is.
@@ -57,6 +62,8 @@ type Result struct {
 	Error *Error `json:"error,omitempty"`
 	// Newest is set if a condition has failed. It names the party's newest record with the key, if any.
 	Newest string `json:"newest,omitempty"`
+	// Current is set if Replaces was out of date. It lists the content IDs of the key's current records.
+	Current *Replaced `json:"current,omitempty"`
 }
 
 // Entry is a record in the ledger.
@@ -64,12 +71,19 @@ type Entry struct {
 	Ref    string `json:"ref,omitempty"`    // the record's place, as NETWORK/ORIGIN/SEQ
 	Origin string `json:"origin,omitempty"` // the peer ID of the node that wrote it
 	Seq    uint64 `json:"seq"`              // its position in that node's log, from 0
+	// Party is the name under which the writer's party first appeared. It survives a new name and a new key,
+	// and is never another party's. It is empty if the writer is no party, or if the node lacks an earlier ledger.
+	Party string `json:"party,omitempty"`
 
 	Kind   string `json:"kind,omitempty"`
 	ID     string `json:"content_id,omitempty"` // the same for all copies of a record
 	Header string `json:"header,omitempty"`     // a UUID
 	// Time is the time that the record's author claims.
 	Time time.Time `json:"time,omitzero"`
+
+	// Key and Replaces are set if the record was put with [Record.Replaces].
+	Key      string   `json:"key,omitempty"`
+	Replaces []string `json:"replaces,omitzero"` // content IDs
 
 	JSON json.RawMessage `json:"json,omitempty"` // the document, if the record has one
 	// Payload holds the fields of a record that has no JSON document.

@@ -20,6 +20,7 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/network/survey"
+	"pyvnode/node/core/records"
 	"pyvnode/p2p"
 	"pyvnode/p2p/netstatus"
 )
@@ -164,6 +165,10 @@ func (p *parties) Present(o ledger.Origin) bool {
 
 func (p *parties) ReplacedKeys(ctx context.Context) map[ledger.Hash]map[ledger.Origin]ledger.Origin {
 	return p.node.ledger.Reader.ReplacedKeys(ctx)
+}
+
+func (p *parties) PartyNames(ctx context.Context) *records.PartyNames {
+	return p.node.ledger.PartyNames(ctx)
 }
 
 func (p *parties) Unfinished(ctx context.Context, kind change.WorkKind) ([]change.Unfinished, error) {

@@ -63,6 +63,10 @@ func (n *Node) Status() health.Status {
 	peers := n.Peers()
 	s.SetDoubts(n.ownDoubt(), peers)
 	s.Named = health.PartiesOf(held, n.host.Live, n.own, &s.Overview, s.Vouched, peers)
+	names := n.ledger.PartyNames(context.Background())
+	for i := range s.Named {
+		s.Named[i].Party = names.Of(s.Named[i].Origin)
+	}
 	s.AddComparisons(n.parties.survey().Comparisons(n.net.Peers()))
 	if s.Kinds, s.KindsAll, err = n.ledger.Kinds(context.Background(), kindsShown); err != nil {
 		n.log.Warn("cannot count the records of each kind", "error", err)

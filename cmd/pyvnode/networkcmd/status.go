@@ -101,6 +101,9 @@ func outcomeRows(o change.Outcome) [][2]string {
 		if p.Was != "" {
 			text += " (formerly " + p.Was + ")"
 		}
+		if p.Party != "" && p.Party != p.Name {
+			text += " (programs see it as " + p.Party + ")"
+		}
 		if !p.Cosigner && o.Cosigners > 0 && p.Change != change.Removed {
 			text += " (not a cosigner)"
 		}

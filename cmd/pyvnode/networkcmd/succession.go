@@ -27,7 +27,8 @@ func planSuccessor(a *cli.App, cmd *cobra.Command, f *networkFlags) (proceed boo
 	}
 
 	a.Talk("Nothing proves which earlier party a new key belongs to. If a party has a new key, keep its name: " +
-		"otherwise --if-absent and --if-newest do not see its earlier records.")
+		"otherwise --if-absent and --if-newest do not see its earlier records. " +
+		"Its new records then name it with a suffix, as in Mill#2, so tell those who run programs.")
 	if s == nil {
 		if !f.private && !f.choosesPublic() {
 			return false, terminal.UsageError("the old ledger is not in this data directory, so it is unknown who could read it",

@@ -12,7 +12,7 @@ import (
 // Commands returns the top-level commands of this package.
 func Commands(a *cli.App) []*cobra.Command {
 	return []*cobra.Command{
-		newPutCmd(a), newMintCmd(a), newGetCmd(a), newHaveCmd(a), newHistoryCmd(a),
+		newPutCmd(a), newMintCmd(a), newGetCmd(a), newHaveCmd(a), newStateCmd(a), newHistoryCmd(a),
 		newListCmd(a), newLogCmd(a), newExportCmd(a), newImportCmd(a),
 	}
 }

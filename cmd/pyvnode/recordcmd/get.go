@@ -119,6 +119,15 @@ func printFound(a *cli.App, w io.Writer, parties ledger.Parties, i int, f record
 	if !f.Ended.IsZero() {
 		rows = append(rows, [2]string{"network", f.Ended.String() + " (before the parties changed)"})
 	}
+	if f.Party != "" && f.Party != parties.Of(f.Origin) { // It has been renamed.
+		rows = append(rows, [2]string{"party", f.Party})
+	}
+	if f.Key != "" {
+		rows = append(rows, [2]string{"key", terminal.Printable(f.Key)})
+	}
+	for _, id := range f.Replaces {
+		rows = append(rows, [2]string{"replaces", id.String()})
+	}
 	if f.Standing != nil {
 		rows = append(rows, [2]string{"vouched", f.Standing.String()})
 	}

@@ -1,6 +1,7 @@
 package recordcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -29,8 +30,8 @@ func newHistoryCmd(a *cli.App) *cobra.Command {
 		Long: `Shows the records that any party has put with this kind and key, including those from before a change of parties.
 Causes come before effects, so each writer's records are in the order in which it stored them, whatever their times.
 
-Each line has the record's state, its place as NETWORK/ORIGIN/SEQ, its time and its contents. "pyvnode put --if-newest"
-takes that place.`,
+Each line has the record's state, its place as NETWORK/ORIGIN/SEQ, its time, its party and its contents.
+"pyvnode put --if-newest" takes that place.`,
 		Example: `  pyvnode history --kind delivery --key order-17
   pyvnode history --kind delivery --key order-17 --format json`,
 		Args: terminal.Arguments(cobra.NoArgs),
@@ -103,7 +104,7 @@ func printHistoryRow(a *cli.App, w io.Writer, e *client.Entry) error {
 	if a.JSON() {
 		return terminal.PrintJSON(w, e)
 	}
-	return terminal.PrintLine(w, "%s %s %s %s", stateText(e), e.Ref, terminal.ShortUTC(e.Time), contentText(e))
+	return terminal.PrintLine(w, "%s %s %s %s %s", stateText(e), e.Ref, terminal.ShortUTC(e.Time), cmp.Or(e.Party, "-"), contentText(e))
 }
 
 func stateText(e *client.Entry) string {

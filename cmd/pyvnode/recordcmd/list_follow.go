@@ -65,12 +65,14 @@ func (f *follower) checkFlags(flags *pflag.FlagSet) error {
 	return nil
 }
 
+const cursorFileWithPipe = "--cursor-file cannot be used with a pipe, because the cursor would pass lines that were never read"
+
 // run prints pages until it has printed limit records, if that is not 0.
 func (f *follower) run(ctx context.Context, a *cli.App, kinds []string, limit int) error {
 	f.request.Query = follow.Query{Kinds: kinds, Confirmed: new(!f.unconfirmed), Limit: limit}
 	f.request.Timeout = new(0.0)
 	if f.cursorFile != "" && terminal.IsPipe(a.Stdout) {
-		return terminal.UsageError("--cursor-file cannot be used with a pipe, because the cursor would pass lines that were never read",
+		return terminal.UsageError(cursorFileWithPipe,
 			`save the "cursor" of each line once it is processed, and give it with --cursor; or redirect the output to a file`)
 	}
 	if err := f.loadCursor(); err != nil {
@@ -151,12 +153,19 @@ func (f *follower) loadCursor() error {
 
 func (f *follower) saveCursor(cursor string) error {
 	if f.cursorFile != "" && cursor != f.saved {
-		if err := durable.WriteFile(f.cursorFile, []byte(cursor+"\n"), 0o600); err != nil {
-			return fmt.Errorf("save the cursor: %w", err)
+		if err := writeCursor(f.cursorFile, cursor); err != nil {
+			return err
 		}
 		f.saved = cursor
 	}
 	f.request.Cursor = cursor
+	return nil
+}
+
+func writeCursor(file, cursor string) error {
+	if err := durable.WriteFile(file, []byte(cursor+"\n"), 0o600); err != nil {
+		return fmt.Errorf("save the cursor: %w", err)
+	}
 	return nil
 }
 

@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/client"
 	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
@@ -26,8 +27,10 @@ type putResult struct {
 	records.PutResult
 	Ref string `json:"ref,omitempty"` // NETWORK/ORIGIN/SEQ, with --json and --batch
 	// Newest is this party's newest record with the key. It is set only if a condition has failed.
-	Newest string            `json:"newest,omitempty"`
-	Error  *terminal.Failure `json:"error,omitempty"` // includes the exit code
+	Newest string `json:"newest,omitempty"`
+	// Current lists the key's current records. It is set only if replaces was out of date.
+	Current *client.Replaced  `json:"current,omitempty"`
+	Error   *terminal.Failure `json:"error,omitempty"` // includes the exit code
 }
 
 func putResultOf(r records.PutResult) putResult {
@@ -65,6 +68,11 @@ with --kind, record objects or packed text. To notarise a PDF, a scan or any oth
 --json stores any JSON document. With --key and --time, repeating the command stores nothing new, on any node. With
 --batch, each line of --file or --stdin is such a request: {"kind": …, "json": …, "key": …, "time": …}.
 
+--replaces makes the document the current value of its key, which "pyvnode state" shows. Give the content IDs of the
+key's current records, whichever parties wrote them, or "none" for a new key. If the key has changed meanwhile, the
+command fails with "condition-failed", and names its current records. It needs no --time, and is safe to repeat.
+"current" replaces whatever this node has, and needs --time. The key itself becomes readable in the ledger.
+
 --if-absent stores the document only if this party has no record with its kind and key yet. --if-newest REF requires
 that the one it stored last is REF, as "pyvnode history" shows it. Other parties' records do not count. Otherwise the
 command fails with "condition-failed", and names the newest record. In a batch, the fields are if_absent and if_newest.
@@ -80,6 +88,7 @@ If the network has other writers, the node must be running, because it checks it
 records while this one is offline.`,
 		Example: `  pyvnode put --kind ballot choice=yes
   pyvnode put --kind delivery --json '{"intact": true}' --key order-17 --time 2026-11-22T18:00:00Z
+  pyvnode put --kind order --json '{"status": "ordered"}' --key A1 --replaces none
   pyvnode put --file gifts.ndjson
   pyvnode mint --kind ballot choice=no | pyvnode put --stdin`,
 		Args: terminal.Arguments(cobra.ArbitraryArgs),

@@ -3,6 +3,7 @@ package recordcmd
 import (
 	"cmp"
 	"context"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -11,6 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/client"
 	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
@@ -22,12 +24,14 @@ type documentFlags struct {
 	json, key, time string
 	ifAbsent        bool
 	ifNewest        string
+	replaces        string
 }
 
 func (d *documentFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&d.json, "json", "", "store this JSON document, which can be any value")
-	flags.StringVar(&d.key, "key", "", "with --json and --time: an idempotency key, which makes the command safe to repeat")
+	flags.StringVar(&d.key, "key", "", "with --json: the name of the thing that the record is about; needs --replaces or --time")
 	flags.StringVar(&d.time, "time", "", "with --json: the event's own time, the same on every retry (default: now)")
+	flags.StringVar(&d.replaces, "replaces", "", `with --key: the content IDs of its current records, separated by commas; or "none", or "current"`)
 	flags.BoolVar(&d.ifAbsent, "if-absent", false, "with --key: store it only if this party has no record with the key yet")
 	flags.StringVar(&d.ifNewest, "if-newest", "", "with --key: store it only if this party's newest record with the key is this content ID or NETWORK/ORIGIN/SEQ")
 }
@@ -45,6 +49,10 @@ func (d *documentFlags) check(cmd *cobra.Command, args []string) error {
 		return terminal.UsageError("--key is empty", "")
 	case (d.ifAbsent || given("if-newest")) && !given("key"):
 		return terminal.UsageError("--if-absent and --if-newest require --key", "with --batch, give if_absent or if_newest on each line")
+	case given("replaces") && !given("key"):
+		return terminal.UsageError("--replaces requires --key", "with --batch, give replaces on each line")
+	case given("replaces") && d.replaces == "":
+		return terminal.UsageError("--replaces is empty", `for a new key, give "none"`)
 	case given("if-newest") && d.ifNewest == "":
 		return terminal.UsageError("--if-newest is empty", "to require that there is no record yet, give --if-absent")
 	case given("batch") && !given("file") && !given("stdin"):
@@ -53,11 +61,24 @@ func (d *documentFlags) check(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
+// replaced returns the value of --replaces, or nil if it was not given.
+func (d *documentFlags) replaced() *client.Replaced {
+	switch d.replaces {
+	case "":
+		return nil
+	case "none":
+		return client.Replacing()
+	case "current":
+		return &client.Replaced{Current: true}
+	}
+	return client.Replacing(strings.Split(d.replaces, ",")...)
+}
+
 func (d *documentFlags) put(ctx context.Context, a *cli.App, kind string, waiting *cli.WaitFlags) (err error) {
 	if kind == "" {
 		return errNoKind
 	}
-	req := intake.PutRequest{Kind: kind, JSON: []byte(d.json), Key: d.key, IfAbsent: d.ifAbsent}
+	req := intake.PutRequest{Kind: kind, JSON: []byte(d.json), Key: d.key, IfAbsent: d.ifAbsent, Replaces: d.replaced()}
 	if d.ifNewest != "" {
 		req.IfNewest = &d.ifNewest
 	}
@@ -86,6 +107,7 @@ func printDocumentPut(a *cli.App, network ledger.Hash, file string, out records.
 
 	result := putResultOf(out.Result(file))
 	result.Newest = intake.NewestOf(out.Err)
+	result.Current = intake.CurrentOf(out.Err)
 	switch out.Fate {
 	case records.Stored:
 		result.Ref = records.PlaceRef(network, out.Ack.Ref)

@@ -20,7 +20,7 @@ func arrangeHelp(root *cobra.Command) {
 }
 
 var rootGroups = []terminal.CommandGroup{
-	{Title: "Store and read records", Commands: "put mint get have history list log file"},
+	{Title: "Store and read records", Commands: "put mint get have state history list log file"},
 	{Title: "Verify the ledger", Commands: "check sync audit download diff frontier evidence receipt verify"},
 	{Title: "Set up and run a node", Commands: "practice init open run stop confirm-only-copy network invite identity service address audience member-link relay"},
 	{Title: "Monitor a node", Commands: "status doctor peers links loglevel journal"},

@@ -95,6 +95,7 @@ var events = []event{
 	{"blind-backup", 2, running | upgraded, (*world).blindBackup, nil},
 	{"backup-during", 2, everyone | upgraded | plugged, (*world).backUpDuring, [][]string{slices.Sorted(maps.Keys(overlapping))}},
 	{"note", 2, running, func(w *world, args []string) { w.note(pick(w.online(), args[0])) }, [][]string{index[:3]}},
+	{"order", 2, running | upgraded, (*world).changeOrder, [][]string{index[:3], index[:2]}},
 	{"restore-partner", 2, intact | upgraded, (*world).restorePartner, [][]string{index[:2]}},
 	{"restore-behind", 2, everyone | upgraded | plugged, (*world).restoreBehind, [][]string{index[:3]}},
 	{"restore-twice", 1, everyone | upgraded, (*world).restoreTwice, [][]string{index[:2]}},

@@ -49,6 +49,7 @@ var invariants = []struct {
 	{"the backup restores all that it was given", func(*world) bool { return true }, (*world).checkBackup},
 	{"a confirmed record never disappears", func(w *world) bool { return len(w.confirmed) > 0 }, (*world).checkConfirmed},
 	{"a follower gets every confirmed record, and any node proves it", (*world).followable, (*world).checkFollower},
+	{"all parties have the same current values", (*world).ordersAreComparable, (*world).checkOrders},
 	{"another backup loses nothing", func(w *world) bool { return !w.unplugged && !w.officeRuns() }, (*world).checkNextBackup},
 }
 

@@ -49,6 +49,8 @@ type world struct {
 	followed string     // everything that the follower of the notes has printed
 	cursor   string     // where the follower continues
 
+	hasOrders bool // some party has put a record with replaces
+
 	replies      map[string]output // of the current round of questions; see machine.reply
 	atRest       bool              // no event is half done
 	forkExposed  bool              // every node has the evidence of a fork, and nobody has dealt with it

@@ -306,7 +306,7 @@ func explainStore(err error) *problem.Problem {
 	case errors.As(err, &duplicate):
 		return problem.Because(problem.ClassFailure, "duplicate", "nothing needs to be done; see the record that is there").Try(problem.ShowRecord, duplicate.Ref.String())
 	case errors.As(err, &conflict):
-		const hint = "a retry with the same key or header must have the same content; see the other record"
+		const hint = "a retry with the same key or header must have the same content, and a new record needs another time; see the other record"
 		return problem.Because(problem.ClassFailure, "header-conflict", hint).Try(problem.ShowRecord, conflict.Ref.String())
 	case errors.As(err, &fork):
 		return problem.Because(problem.ClassBad, "fork", "keep both files: together they prove that this origin signed two histories")

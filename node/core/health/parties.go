@@ -17,6 +17,7 @@ import (
 type Party struct {
 	Origin   ledger.Origin    `json:"origin"`
 	Name     string           `json:"name,omitempty"`
+	Party    string           `json:"party,omitempty"` // its permanent name, which its records carry
 	Own      bool             `json:"own,omitempty"`
 	Cosigner bool             `json:"cosigner,omitempty"`
 	Entries  uint64           `json:"wrote"`              // undisputed entries of its log that are stored here

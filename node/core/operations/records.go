@@ -47,6 +47,10 @@ var (
 		func(ctx context.Context, _ *Call, s *ledgerapi.Service, in ledgerapi.HistoryRequest) (*ledgerapi.HistoryPage, error) {
 			return ledgerapi.History(ctx, s.Keys, in, nil)
 		})
+	State = Define(&Table, Spec{Socket: "/v1/state"},
+		func(ctx context.Context, _ *Call, s *ledgerapi.Service, in ledgerapi.StateRequest) (*client.StatePage, error) {
+			return ledgerapi.State(ctx, &s.Source, s.Keys, in)
+		})
 	Follow = Define(&Table, Spec{MaxBody: follow.MaxCursor + smallBody},
 		func(ctx context.Context, _ *Call, s *ledgerapi.Service, in ledgerapi.FollowRequest) (*follow.Page, error) {
 			return s.Follow(ctx, in)

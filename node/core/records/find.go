@@ -104,6 +104,7 @@ type Found struct {
 	Header     uuid.UUID        `json:"header"`
 	ContentID  record.ContentID `json:"content_id"`
 	Origin     ledger.Origin    `json:"origin"`
+	Party      string           `json:"party,omitempty"` // the permanent name of the origin's party
 	Seq        uint64           `json:"seq"`
 	Hash       ledger.Hash      `json:"hash"`
 	Height     uint64           `json:"height"`
@@ -124,6 +125,10 @@ type Found struct {
 	Record json.RawMessage `json:"record"`
 	JSON   json.RawMessage `json:"json,omitempty"` // the record's JSON document, if it has one
 	Packed []byte          `json:"-"`              // the record in the original protocol's packed form
+
+	// Key and Replaces are set if the record was put with replaces.
+	Key      string             `json:"key,omitempty"`
+	Replaces []record.ContentID `json:"replaces,omitzero"`
 }
 
 // Find returns the entries that match a reference, restricted to kind if it is not empty. They are in
@@ -289,11 +294,13 @@ func (r *Reader) summarise(ctx context.Context, e *store.Stored) (Found, error) 
 
 	h := &e.Header
 	in := r.holder(ctx, e.Entry)
-	return Found{
+	doc, update := document.Split(h.Kind, h.RecordUUID, parsed.Payload())
+	f := Found{
 		Kind:       h.Kind,
 		Header:     h.RecordUUID,
 		ContentID:  id,
 		Origin:     h.Origin,
+		Party:      in.PartyNames(ctx).Of(h.Origin),
 		Seq:        h.Seq,
 		Hash:       e.Hash,
 		Height:     h.Height,
@@ -303,9 +310,14 @@ func (r *Reader) summarise(ctx context.Context, e *store.Stored) (Found, error) 
 		Network:    h.Network,
 		Ended:      in.ended,
 		Record:     text,
-		JSON:       document.Of(h.Kind, parsed.Payload()),
+		JSON:       doc,
 		Packed:     e.Record,
-	}, nil
+	}
+	if update != nil {
+		f.Key = update.Key
+		f.Replaces = append([]record.ContentID{}, update.Replaces...)
+	}
+	return f, nil
 }
 
 // describe builds the result for an entry, checking for duplicates and header conflicts.

@@ -57,6 +57,14 @@ func Shared[T any](e *Earlier, build func() *T) *T {
 // Certified reports whether a quorum of the network's parties signed its successor.
 func (e *Earlier) Certified() bool { return e.Terms != nil }
 
+// replacedKeys returns the new key of each key that a certified successor has replaced.
+func (e *Earlier) replacedKeys() map[ledger.Origin]ledger.Origin {
+	if e.Terms == nil {
+		return nil
+	}
+	return e.Terms.Keys
+}
+
 // EarlierCache is the database cache size for each earlier ledger, in bytes. It is small because a
 // chain can be long.
 const EarlierCache = 4 << 20
@@ -92,6 +100,7 @@ type past struct {
 	ledgers []*Reader       // oldest first, ending with the reader itself
 	stores  []store.Earlier // oldest first, without the reader's own
 	missing *MissingError
+	names   *PartyNames // nil if a ledger is missing
 }
 
 // Link extends r to the earlier networks in source. Call it before r or its store is used.
@@ -118,6 +127,7 @@ func (r *Reader) loadPast(ctx context.Context) *past {
 			p.ledgers = slices.Clone(older.ledgers)
 			p.stores = append(slices.Clone(older.stores), store.Earlier{Store: p.before.s, Own: own})
 			p.missing = older.missing
+			p.names = p.before.PartyNames(ctx).After(r.Genesis(), p.before.replacedKeys())
 		}
 		p.ledgers = append(p.ledgers, r)
 	})
@@ -209,14 +219,19 @@ func CheckFinal(s *store.Store, want *ledger.Predecessor) error {
 // from which only certified handovers lead to r's, and so survives approved changes of parties.
 func (r *Reader) Fingerprint() ledger.Hash {
 	own := r.Genesis().Network()
-	if r.past == nil {
-		return own
-	}
-	chain, err := r.past.source.Chain()
+	chain, err := r.Chain()
 	if err != nil || chain.Index(own) < 0 { // audits report a damaged chain
 		return own
 	}
 	return chain.Root(chain.Index(own)).Network()
+}
+
+// Chain returns the handovers that lead to r's network.
+func (r *Reader) Chain() (*handover.Chain, error) {
+	if r.past == nil {
+		return handover.NewChain(r.Genesis()), nil
+	}
+	return r.past.source.Chain()
 }
 
 // Ledgers returns a reader for each available network, oldest first and ending with r. The caller

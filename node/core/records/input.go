@@ -42,6 +42,8 @@ type Input struct {
 	// its newest one has that content ID, or is at that place, given as NETWORK/ORIGIN/SEQ.
 	IfAbsent bool
 	IfNewest string
+	// Replacing, if not empty, stores the record only as the successor of its key's current records.
+	Replacing Replacing
 
 	// Admitted, if not nil, is called once the record has passed every check, including its author's
 	// role, and before it is stored. Side effects that must precede the record belong here, so that a
@@ -55,6 +57,15 @@ type Input struct {
 	KeptAs string
 	Offset int64
 }
+
+// Replacing says how a record comes to name the current records of its key.
+type Replacing string
+
+// The values of Replacing.
+const (
+	ReplaceListed  Replacing = "listed"  // It must name them already.
+	ReplaceCurrent Replacing = "current" // The node fills them in.
+)
 
 // InputReason is the machine-readable reason for rejecting an input.
 type InputReason string

@@ -177,6 +177,8 @@ var helpSections = map[string]string{
 	"onlycopy":    "restore-and-repair#the-wait-after-a-restore",
 
 	// Records and audits
+	"key":     "current-values#conflicts",
+	"keys":    "current-values#list-the-values",
 	"records": "use-the-console#the-pages",
 	"search":  "use-the-console#the-pages",
 	"live":    "use-the-console#the-pages",

@@ -30,6 +30,7 @@ type wireError struct {
 // errorCodecs lists the errors that callers inspect. The first match is used.
 var errorCodecs = []carrier{
 	typed[*intake.ConditionError]("condition"), // first, because it can wrap a conflict
+	typed[*intake.StaleError]("stale"),
 	typed[*store.DuplicateError]("duplicate"),
 	typed[*store.ConflictError]("conflict"),
 	typed[*store.MissingError]("missing"),

@@ -125,10 +125,14 @@ func (c *Client) submitIf(ctx context.Context, drafts []*ledger.Draft, condition
 	err = readLines(answer.Body, func(line *outcomeLine) bool {
 		if line.End {
 			failed = line.Error.error()
-		} else {
-			results = append(results, store.Appended{Ack: line.Ack, Err: line.Error.error()})
+			return true
 		}
-		return line.End
+		if i := len(results); i < len(drafts) && conditions[i].Replacing != "" {
+			drafts[i].Facts.Header = line.Header
+			drafts[i].Facts.ContentID = line.ContentID
+		}
+		results = append(results, store.Appended{Ack: line.Ack, Err: line.Error.error()})
+		return false
 	})
 	for len(results) < len(drafts) {
 		results = append(results, store.Appended{Err: cmp.Or(failed, err, error(problem.ErrConnectionLost))})
@@ -271,12 +275,13 @@ func draftsIn(body io.Reader, conditional bool) iter.Seq2[records.Input, error] 
 			}
 
 			input := records.Input{
-				Line:     n,
-				Kind:     string(kind),
-				Packed:   true,
-				Text:     packed,
-				IfAbsent: condition.Absent,
-				IfNewest: condition.Newest,
+				Line:      n,
+				Kind:      string(kind),
+				Packed:    true,
+				Text:      packed,
+				IfAbsent:  condition.Absent,
+				IfNewest:  condition.Newest,
+				Replacing: condition.Replacing,
 			}
 			if !yield(input, nil) {
 				return

@@ -67,6 +67,8 @@ type Node interface {
 	// ReplacedKeys returns, for each earlier network whose terms the node holds, the new key of each
 	// key that those terms replaced.
 	ReplacedKeys(context.Context) map[ledger.Hash]map[ledger.Origin]ledger.Origin
+	// PartyNames returns the parties' permanent names, or nil if they are not known.
+	PartyNames(context.Context) *records.PartyNames
 	// Invited returns the invitations for new keys that this node has issued.
 	Invited() []Invited
 	// BeforeSeal is called just before the node seals its log.

@@ -24,6 +24,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/p2p/netstatus"
 )
@@ -139,6 +140,8 @@ func (n *simNode) MaySign() error { return nil }
 func (n *simNode) Present(o ledger.Origin) bool {
 	return slices.ContainsFunc(n.sim.up(), func(other *simNode) bool { return other.own == o })
 }
+
+func (n *simNode) PartyNames(context.Context) *records.PartyNames { return nil }
 
 func (n *simNode) ReplacedKeys(context.Context) map[ledger.Hash]map[ledger.Origin]ledger.Origin {
 	return nil

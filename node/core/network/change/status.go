@@ -141,6 +141,8 @@ type PartyChange struct {
 	Change   string        `json:"change,omitempty"` // Added, Removed, NewKey, or empty
 	Was      string        `json:"was,omitempty"`    // its former name, if that differs
 	Cosigner bool          `json:"cosigner"`
+	// Party is the permanent name that its records will carry. It is set only in a proposal.
+	Party string `json:"party,omitempty"`
 }
 
 // Period is one network in the history of parties.
@@ -209,6 +211,10 @@ func (p *Party) describe(ctx context.Context, s *livehandover.State, of *handove
 		Outcome: outcomeOf(old, of.Proposed, t.Keys), Rules: ruleChanges(old, of.Proposed), Abandon: namesOf(old, t.Abandon),
 		Needed: s.Quorum, ApprovedBy: namesOf(old, approvers), SealedBy: namesOf(old, handover.Undisputed(of.Seals)), SignedBy: []string{},
 		Approved: slices.Contains(approvers, p.own), UnderWay: p.sealedProposal(s) == of, Assembler: old.Parties.Of(p.assembler(of)),
+	}
+	names := p.o.Node.PartyNames(ctx).After(of.Proposed, t.Keys)
+	for i := range d.Parties {
+		d.Parties[i].Party = names.Of(d.Parties[i].Key)
 	}
 	if d.Books, err = p.o.Node.BookChanges(ctx, t, of.Proposed); err != nil {
 		return nil, err

@@ -11,8 +11,6 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
-	"pyvnode/ledger/document"
-	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
@@ -275,10 +273,13 @@ func (p *pager) pass(ctx context.Context, at *position, e *ledger.Entry, confirm
 }
 
 func (p *pager) deliver(ctx context.Context, e *ledger.Entry, state client.State) error {
-	entry, err := EntryOf(e, state, p.held.Disputed(store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq}))
+	entry, err := EntryOf(ctx, p.reader, e)
 	if err != nil {
 		return err
 	}
+	entry.State = state
+	entry.Disputed = p.held.Disputed(store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq})
+
 	routes, err := p.reader.Routes(ctx, []records.Place{records.PlaceOf(e)})
 	if err != nil {
 		return err
@@ -293,33 +294,6 @@ func (p *pager) deliver(ctx context.Context, e *ledger.Entry, state client.State
 		Arrival:   routes[0].Arrival,
 	})
 	return nil
-}
-
-// EntryOf returns an application's view of an entry.
-func EntryOf(e *ledger.Entry, state client.State, disputed bool) (client.Entry, error) {
-	h := &e.Header
-	parsed, err := record.Parse(e.Record)
-	if err != nil {
-		return client.Entry{}, err
-	}
-	content, err := document.Read(h.Kind, parsed)
-	if err != nil {
-		return client.Entry{}, err
-	}
-
-	return client.Entry{
-		Ref:      records.PlaceRef(h.Network, store.Ref{Origin: h.Origin, Seq: h.Seq}),
-		Origin:   h.Origin.String(),
-		Seq:      h.Seq,
-		Kind:     h.Kind,
-		ID:       content.ID.String(),
-		Header:   content.Header.String(),
-		Time:     record.HeaderTime(content.Header),
-		JSON:     content.JSON,
-		Payload:  content.Payload,
-		State:    state,
-		Disputed: disputed,
-	}, nil
 }
 
 // notify adds an event about a log, such as a fork or a retraction. The event's cursor points before

@@ -38,7 +38,7 @@ func (w *Writer) admit(ctx context.Context, checker *ledger.Checker, one *pendin
 		return
 	}
 	out.Header, out.ContentID = d.Facts.Header, d.Facts.ContentID
-	one.condition = Condition{Absent: in.IfAbsent, Newest: in.IfNewest}
+	one.condition = Condition{Absent: in.IfAbsent, Newest: in.IfNewest, Replacing: in.Replacing}
 	if out.Err = one.condition.validate(d.Kind); out.Err != nil {
 		return
 	}
@@ -125,6 +125,10 @@ func (w *Writer) check(ctx context.Context, in *records.Input, d *ledger.Draft, 
 // setOutcome records the store's result for a submitted record.
 func (w *pendingRecord) setOutcome(a store.Appended) {
 	out := &w.out
+	if w.condition.Replacing != "" { // See [ConditionalSubmitter].
+		out.Header = w.draft.Facts.Header
+		out.ContentID = w.draft.Facts.ContentID
+	}
 	if a.Err == nil {
 		out.Fate, out.Ack, out.Err = records.Stored, a.Ack, nil
 		return

@@ -18,11 +18,12 @@ import (
 // ReasonCondition is the reason code of a record whose condition does not hold.
 const ReasonCondition = "condition-failed"
 
-// Condition is what a record requires of this party's newest record with the same key. The zero value
-// requires nothing.
+// Condition is what a record requires of the records with the same key. The zero value requires nothing.
 type Condition struct {
 	Absent bool   // the party has no record with the key
-	Newest string // the record's content ID, or its place as NETWORK/ORIGIN/SEQ
+	Newest string // the content ID of the party's newest record, or its place as NETWORK/ORIGIN/SEQ
+
+	Replacing records.Replacing `json:",omitempty"` // it replaces the current records, whoever wrote them
 }
 
 // IsZero reports whether c requires nothing.
@@ -35,9 +36,11 @@ func (c Condition) validate(kind string) error {
 		return nil
 	case records.IsProtocolKind(kind):
 		return usageError(fmt.Sprintf("records of kind %q cannot have a condition", kind), "")
+	case c.Replacing != "" && (c.Absent || c.Newest != ""):
+		return usageError("a record has both replaces and a condition", "leave out if_absent and if_newest")
 	case c.Absent && c.Newest != "":
 		return usageError("a record has two conditions", "require either that its key is absent, or its newest record")
-	case c.Absent:
+	case c.Absent, c.Replacing != "":
 		return nil
 	}
 
@@ -121,7 +124,8 @@ func (e *ConditionError) Explain() *problem.Problem {
 	return p
 }
 
-// ConditionalSubmitter is like [records.Submitter], with one condition for each draft.
+// ConditionalSubmitter is like [records.Submitter], with one condition for each draft. If a draft
+// replaces records, its Facts afterwards name the record that was stored, or that was there already.
 type ConditionalSubmitter func(ctx context.Context, drafts []*ledger.Draft, conditions []Condition) (records.Waiter, error)
 
 // WithConditions returns a writer that passes records to submit whenever one of them has a condition.

@@ -98,7 +98,9 @@ func (g *KeyGuard) storePart(ctx context.Context, drafts []*ledger.Draft, condit
 	newest := make([]string, len(drafts))
 	var passed []*ledger.Draft
 	for i, d := range drafts {
-		if !conditions[i].IsZero() {
+		if mode := conditions[i].Replacing; mode != "" {
+			results[i].Err = g.prepareReplacement(ctx, d, mode)
+		} else if !conditions[i].IsZero() {
 			newest[i], results[i].Err = g.check(ctx, d, conditions[i])
 		}
 		if results[i].Err == nil {
@@ -121,7 +123,7 @@ func (g *KeyGuard) storePart(ctx context.Context, drafts []*ledger.Draft, condit
 		}
 		results[i] = appended[0]
 		appended = appended[1:]
-		if !conditions[i].IsZero() {
+		if conditions[i].Absent || conditions[i].Newest != "" {
 			results[i].Err = g.explainRefusal(ctx, results[i].Err, newest[i])
 		}
 	}

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"time"
 
+	"pyvnode/ledger/document"
 	"pyvnode/ledger/jsonscan"
 	"pyvnode/ledger/record"
+	"pyvnode/node/client"
 )
 
 // DecodeRequest decodes JSON into req, and rejects unknown fields.
@@ -36,6 +38,7 @@ func ScanRequest(s *jsonscan.Scanner, req *PutRequest) error {
 		{Name: "time", Into: &req.Time},
 		{Name: "if_absent", Into: &req.IfAbsent},
 		{Name: "if_newest", Into: &req.IfNewest},
+		{Name: "replaces", Into: jsonscan.Reader(req.scanReplaces)},
 	})
 
 	switch {
@@ -66,6 +69,25 @@ func (req *PutRequest) scanKey(s *jsonscan.Scanner) error {
 	}
 	if err != nil {
 		return fmt.Errorf(`the field "key": %w`, err)
+	}
+	return nil
+}
+
+// scanReplaces reads the replaced records. It rejects null, which must not turn the check off.
+func (req *PutRequest) scanReplaces(s *jsonscan.Scanner) error {
+	// An ID has 64 digits, so this leaves room for any layout of the longest list.
+	const maxBytes = 8 << 10
+
+	text, err := s.Value()
+	if err != nil {
+		return err
+	}
+	if len(text) > maxBytes {
+		return fmt.Errorf(`the field "replaces" is too long: a record can replace at most %d others`, document.MaxReplaced)
+	}
+	req.Replaces = new(client.Replaced)
+	if err := req.Replaces.UnmarshalJSON(text); err != nil {
+		return fmt.Errorf(`the field "replaces": %w`, err)
 	}
 	return nil
 }

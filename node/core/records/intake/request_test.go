@@ -31,6 +31,9 @@ func FuzzDecodeRequest(f *testing.F) {
 		if errors.Is(err, ErrNotUnicode) {
 			return // the general decoder accepts such a key, and alters it
 		}
+		if err != nil && strings.Contains(err.Error(), `the field "replaces"`) {
+			return // it accepts null and a long list there
+		}
 
 		want := PutRequest{IfNewest: new("\xff")}
 		if wantErr := jsonlimit.UnmarshalStrict([]byte(text), &want); (err == nil) != (wantErr == nil) {

@@ -1,8 +1,8 @@
-// Package keyindex finds the records that were put with a key, in all networks of a chain.
+// Package keyindex finds the records that were put with a key, and its current ones, in all networks of a chain.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// Start with lookup.go, and then index.go.
+// Start with lookup.go and current.go, and then rows.go and index.go.
 //
 // A record's header ends with the hash of its key, but the ledger indexes headers by time. The index
 // by hash is a database of its own, because audits, including those of earlier releases, reject unknown

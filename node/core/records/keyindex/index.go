@@ -23,7 +23,9 @@ const Dir = "key-index"
 
 const (
 	// databaseDir is the database within [Dir]. A new layout of rows needs a new name.
-	databaseDir = "v1"
+	databaseDir = "v2"
+	// formerDir is the database of releases up to 0.9.0, which is deleted.
+	formerDir = "v1"
 
 	cacheBytes = 2 << 20
 	tableBytes = 4 << 20
@@ -161,8 +163,10 @@ func (x *Index) lockDir(database string) (err error) {
 	if err := durable.MkdirAll(database); err != nil || x.unlock != nil {
 		return err
 	}
-	x.unlock, err = durable.LockDir(x.dir, false)
-	return err
+	if x.unlock, err = durable.LockDir(x.dir, false); err != nil {
+		return err
+	}
+	return os.RemoveAll(filepath.Join(x.dir, formerDir))
 }
 
 // loadMarks reads the marks of one network, and checks that its ledger still has those entries.

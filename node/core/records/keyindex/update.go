@@ -7,7 +7,6 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/raw"
-	"pyvnode/node/core/records"
 )
 
 const (
@@ -95,23 +94,24 @@ func (x *Index) update(ctx context.Context) error {
 
 // extend indexes a log up to a size. It writes the rows and the mark atomically.
 func (x *Index) extend(ctx context.Context, s *store.Store, id logID, size uint64) error {
-	batch, err := x.db.Batch(ctx)
-	if err != nil {
-		return indexError{err}
-	}
-
+	rows := rowSet{}
 	var last ledger.Hash
 	for e, err := range s.Log(ctx, id.origin, x.indexed[id], size) {
+		if err == nil {
+			err = rows.add(s.Genesis(), e, false)
+		}
 		if err != nil {
 			return err
 		}
 		last = e.Hash
-		if records.IsProtocolKind(e.Header.Kind) {
-			continue
-		}
+	}
 
-		prefix := KeyOf(e.Header.Kind, e.Header.RecordUUID).prefix(id.network)
-		if err := batch.Put(ctx, raw.Key(entryRow(prefix, e.Citation())), nil); err != nil {
+	batch, err := x.db.Batch(ctx)
+	if err != nil {
+		return indexError{err}
+	}
+	for row := range rows {
+		if err := batch.Put(ctx, raw.Key(row), nil); err != nil {
 			return indexError{err}
 		}
 	}

@@ -16,9 +16,9 @@ import (
 	"pyvnode/node/core/records/keyindex"
 )
 
-// These bound a page of a key's history.
+// These bound a page of a key's history. A page of keys has as many rows.
 const (
-	maxHistoryRows  = 200
+	maxPageRows     = 200
 	maxHistoryBytes = 1 << 20
 )
 
@@ -51,7 +51,7 @@ func History(ctx context.Context, index *keyindex.Index, req HistoryRequest, cov
 	if err != nil {
 		return nil, err
 	}
-	rows := min(cmp.Or(req.Rows, maxHistoryRows), maxHistoryRows)
+	rows := min(cmp.Or(req.Rows, maxPageRows), maxPageRows)
 	matches, err := index.History(ctx, keyindex.NewKey(req.Kind, string(req.Key)), after, rows+1)
 	if err != nil {
 		return nil, err
@@ -60,8 +60,8 @@ func History(ctx context.Context, index *keyindex.Index, req HistoryRequest, cov
 	page := &HistoryPage{Rows: []client.Entry{}}
 	var last *ledger.Entry
 	size := 0
-	for _, m := range matches {
-		if len(page.Rows) == rows || size >= maxHistoryBytes {
+	for i, m := range matches {
+		if i == rows || size >= maxHistoryBytes {
 			page.Next = historyCursorOf(last)
 			break
 		}
@@ -73,7 +73,9 @@ func History(ctx context.Context, index *keyindex.Index, req HistoryRequest, cov
 		if err != nil {
 			return nil, fmt.Errorf("entry %v: %w", m, err)
 		}
-		page.Rows = append(page.Rows, row)
+		if row.Key == "" || row.Key == string(req.Key) { // Another key can have the same hash.
+			page.Rows = append(page.Rows, row)
+		}
 		size += len(last.Record)
 	}
 	return page, nil
@@ -95,23 +97,27 @@ func (req *HistoryRequest) check() error {
 
 // describe returns a matching entry with its state.
 func describe(ctx context.Context, r *records.Reader, m keyindex.Match, e *ledger.Entry, covered Coverage) (client.Entry, error) {
-	disputed := m.In.Store().Disputed(m.Ref())
+	entry, err := follow.EntryOf(ctx, m.In, e)
+	if err != nil {
+		return client.Entry{}, err
+	}
+	entry.Disputed = m.In.Store().Disputed(m.Ref())
+
 	cosigned := covered != nil && m.In == r && covered(ctx, m.Ref())
 	if cosigned || r.IsFinal(ctx, m.In.Ended(), m.Ref()) {
-		return follow.EntryOf(e, client.Confirmed, disputed)
+		entry.State = client.Confirmed
+		return entry, nil
 	}
 
 	standings, err := m.In.Standings(ctx, []records.Place{records.PlaceOf(e)})
 	if err != nil {
 		return client.Entry{}, err
 	}
-	state := client.Recorded
 	if s := standings[0]; s == nil || s.State == records.Confirmed { // nil without cosigners
-		state = client.Confirmed
+		entry.State = client.Confirmed
 	}
-	entry, err := follow.EntryOf(e, state, disputed)
 	entry.Counting = standings[0] != nil && standings[0].Counting
-	return entry, err
+	return entry, nil
 }
 
 // historyCursor names the last entry of a page. It is the same on every node.

@@ -147,7 +147,7 @@ func (w *waiter) result(ctx context.Context, out *records.Outcome) (client.Resul
 	if out.Fate == records.Duplicate {
 		at = out.Held
 	} else if out.Fate != records.Stored {
-		return client.Result{Newest: intake.NewestOf(out.Err)}, out.Err
+		return client.Result{Newest: intake.NewestOf(out.Err), Current: intake.CurrentOf(out.Err)}, out.Err
 	}
 	r := client.Result{
 		Ref:       records.PlaceRef(cmp.Or(out.Ended, w.Reader.Genesis().Network()), at),

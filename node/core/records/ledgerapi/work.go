@@ -76,6 +76,12 @@ func (s *Service) findProof(ctx context.Context, req *intake.PutRequest) (stored
 	if err != nil {
 		return nil, false
 	}
+	if req.Replaces != nil {
+		var isRetry bool
+		if id, isRetry = intake.StoredID(ctx, s.Keys, req); !isRetry {
+			return nil, true
+		}
+	}
 
 	found, _ := s.Reader.Find(ctx, records.Reference{Content: &id}, req.Kind) // at worst, the work is repeated
 	required := s.Reader.Genesis().StrengthOf(req.Kind)

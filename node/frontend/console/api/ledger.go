@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/client"
 	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records/ledgerapi"
 	"pyvnode/node/frontend/web"
@@ -20,6 +21,7 @@ func (h *Handlers) ledgerRoutes() []web.Route {
 		{Pattern: "POST /api/v1/records/batch", MaxBody: operations.PutBatch.Entry.MaxBody, Handle: h.apiPutBatch},
 		{Pattern: "POST /api/v1/records/follow", MaxBody: operations.Follow.Entry.MaxBody, ReadOnly: true, Quiet: true, Handle: h.apiFollow},
 		{Pattern: "GET /api/v1/history", Query: "kind key after rows", Handle: h.apiHistory},
+		{Pattern: "GET /api/v1/state", Query: "kind key prefix party conflicts confirmed after rows", Handle: h.apiState},
 		{Pattern: "GET /api/v1/receipts/{ref}", Query: "kind seen", Handle: h.apiReceipt},
 		{Pattern: "GET /api/v1/receipts/{origin}/{seq}", Query: "network seen", Handle: h.apiReceipt},
 		{Pattern: "GET /api/v1/receipts/{network}/{origin}/{seq}", Query: "seen", Handle: h.apiReceipt},
@@ -102,6 +104,51 @@ func (h *Handlers) apiHistory(x *web.Exchange) error {
 	return x.SendDocuments(page)
 }
 
+func (h *Handlers) apiState(x *web.Exchange) error {
+	req, err := readStateRequest(x)
+	if err != nil {
+		return err
+	}
+
+	x.AllowMoreTime() // the index may have to be built first
+	page, err := operations.State.Run(x.Context(), h.Caller(x), h.Node.Ledger(h.Writer(x)), req)
+	if err != nil {
+		return err
+	}
+	return x.SendDocuments(page)
+}
+
+func readStateRequest(x *web.Exchange) (req ledgerapi.StateRequest, err error) {
+	query := x.URL.Query()
+	for _, name := range []string{"key", "party"} { // A missing value must not widen the answer.
+		if query.Has(name) && query.Get(name) == "" {
+			return req, web.BadRequest("", "%s is empty", name)
+		}
+	}
+	paging, pagingErr := x.ReadPaging()
+	conflicts, conflictsErr := readBool(x, "conflicts", false)
+	confirmed, confirmedErr := readBool(x, "confirmed", true)
+
+	req = ledgerapi.StateRequest{Kind: query.Get("kind"), After: paging.After, Rows: paging.Rows}
+	req.StateFilter = client.StateFilter{
+		Key:         query.Get("key"),
+		Prefix:      query.Get("prefix"),
+		Party:       query.Get("party"),
+		Conflicts:   conflicts,
+		Unconfirmed: !confirmed,
+	}
+	return req, cmp.Or(pagingErr, conflictsErr, confirmedErr)
+}
+
+// readBool returns a query parameter that is true or false, or a default if it is absent.
+func readBool(x *web.Exchange, name string, absent bool) (bool, error) {
+	value, err := strconv.ParseBool(cmp.Or(x.URL.Query().Get(name), strconv.FormatBool(absent)))
+	if err != nil {
+		return false, web.BadRequest("", "%s is neither true nor false", name)
+	}
+	return value, nil
+}
+
 func (h *Handlers) apiReceipt(x *web.Exchange) error {
 	ref, err := h.recordReference(x)
 	if err != nil {
@@ -111,9 +158,9 @@ func (h *Handlers) apiReceipt(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	seen, err := strconv.ParseBool(cmp.Or(x.URL.Query().Get("seen"), "false"))
+	seen, err := readBool(x, "seen", false)
 	if err != nil {
-		return web.BadRequest("", "seen is neither true nor false")
+		return err
 	}
 
 	service := h.Node.Ledger(h.Writer(x))

@@ -108,6 +108,10 @@ var described = map[string]description{
 		summary: "A file's content, which the node verifies before it sends any. Needs the role files.",
 		media:   "application/octet-stream",
 	},
+	"GET /api/v1/state": {
+		summary: "The keys of a kind with their current records, sorted by key. The parameter kind is required.",
+		answer:  client.StatePage{},
+	},
 	"GET /api/v1/history": {
 		summary: "The records that any party has put with a kind and a key, oldest network first, and in each writer's order. Both parameters are required.",
 		answer:  ledgerapi.HistoryPage{},
@@ -165,7 +169,10 @@ var parameters = map[string]string{
 	"no_receipt":   "With true, only payments without a receipt.",
 	"of":           "An account or a fund.",
 	"organisation": "The organisation's identifier in a list of grants, such as GB-CHC-1164883.",
-	"prefix":       "The publisher's 360Giving prefix.",
+	"prefix":       "In an export, the publisher's 360Giving prefix. In a list of keys, only those that begin with this text.",
+	"party":        "Only this party's last record of each key.",
+	"conflicts":    "With true, only the keys that have several current records.",
+	"confirmed":    "With false, unconfirmed records count too.",
 	"ref":          "A transaction's reference.",
 	"since":        "The first day, as YYYY-MM-DD.",
 	"skip":         "Leave out this many of the newest entries.",
@@ -323,6 +330,8 @@ func (s *schemas) of(t reflect.Type) object {
 		return object{"type": "string", "format": "date-time"}
 	case t == reflect.TypeFor[json.RawMessage]():
 		return object{}
+	case t == reflect.TypeFor[*client.Replaced]():
+		return object{"anyOf": []object{{"type": "array", "items": object{"type": "string"}}, {"type": "string", "enum": []string{"current"}}}}
 	case t.Kind() == reflect.Pointer:
 		in := s.of(t.Elem())
 		if text, ok := in["type"].(string); ok {

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
+	"pyvnode/node/core/records/ledgerapi"
 	"pyvnode/node/core/tlog/tiles"
 	"pyvnode/node/frontend/console/feed"
 	"pyvnode/node/frontend/console/site"
@@ -29,6 +30,7 @@ type Node interface {
 	BeginAudit() error
 	Levels() *settings.Levels
 	Tiles() *tiles.Logs
+	Ledger(*intake.Writer) *ledgerapi.Service
 	// Vouchers returns the cosigners that vouch for an entry.
 	Vouchers(o ledger.Origin, seq uint64) map[ledger.Origin]bool
 	// Import adds other parties' entries from a file to their logs.
@@ -50,6 +52,8 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /live", Handle: h.showLive},
 		{Pattern: "POST /live/level", Needs: users.Admin, Handle: h.setLogLevels},
 		{Pattern: "GET /records", Handle: h.showRecords},
+		{Pattern: "GET /records/keys", Handle: h.showKeys},
+		{Pattern: "GET /records/key", Handle: h.showKey},
 		{Pattern: "GET /record", Handle: h.showRecord},
 		{Pattern: "GET /record/file", Handle: h.sendRecord},
 		{Pattern: "GET /receipts/{origin}/{seq}", Handle: h.sendReceipt},

@@ -6,6 +6,8 @@ import (
 	"net/url"
 	"strings"
 
+	"pyvnode/ledger"
+	"pyvnode/ledger/document"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
@@ -22,6 +24,11 @@ type recordsData struct {
 	Kinds   []health.KindInfo
 	Found   *feed.Rows[records.Listed]
 	Next    string // where the next page begins; empty at the end
+}
+
+// MayHaveKeys reports whether the page shows one kind that programs write.
+func (d recordsData) MayHaveKeys() bool {
+	return ledger.CheckKind(d.Kind) == nil && !document.IsBuiltIn(d.Kind)
 }
 
 func (h *Handlers) showRecords(x *web.Exchange) error {
