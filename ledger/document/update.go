@@ -30,7 +30,7 @@ const (
 	replacesField = record.Text("replaces")
 )
 
-// Update is what a document says about its key: the key's name, and the records that it replaces.
+// Update holds a document's published key, and the IDs of the records that the document replaces.
 type Update struct {
 	Key      string
 	Replaces []record.ContentID // sorted, and without repeats

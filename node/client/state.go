@@ -113,8 +113,8 @@ func (c *Client) State(ctx context.Context, kind string, f StateFilter) iter.Seq
 	}
 }
 
-// Current returns one key's current records, including unconfirmed ones. Those are what the key's next record
-// must replace. The row has none if the key is new.
+// Current returns one key's current records, including unconfirmed ones. The key's next record must
+// replace them. The row has none if the key is new.
 func (c *Client) Current(ctx context.Context, kind, key string) (*Row, error) {
 	if key == "" {
 		return nil, &Error{Reason: "usage", Message: "the key is empty"}

@@ -80,6 +80,11 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 		if err != nil {
 			return err
 		}
+		if a.cancelOn != 0 {
+			for _, reversal := range c.transactions() {
+				reversal.Date = a.cancelOn
+			}
+		}
 		corrected = c.of.ID
 		parts, proposals = v.withProposals(a.Header, c.transactions(), c.amendment())
 		noted.Warnings = append(noted.Warnings, v.correctionWarnings(c)...)

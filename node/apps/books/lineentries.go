@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/base/problem"
 )
 
 // A statement line can have several entries, such as a payout that moves two funds. They are cancelled together,
@@ -50,16 +51,25 @@ func (v *bookView) siblingReversals(of *book.Posted, reversal *book.Transaction)
 // returns any other act unchanged.
 func (k *Local) wholeLine(ctx context.Context, a BookAct) (BookAct, error) {
 	n := a.Post
-	if n == nil || n.Type != string(book.Correction) || n.Ref != "" || n.hasAmount() {
+	if n == nil || n.Type != string(book.Correction) || n.hasAmount() {
 		return a, nil
 	}
 	err := k.view(ctx, a.Book, nil, func(v *bookView) error {
 		of, err := v.findTransaction(n.Target)
-		if err == nil && !of.Reversed && v.siblingReversals(&of, v.reversalOf(&of, "")) != nil {
-			a.Post = nil
-			a.Correct = &NewCorrection{Ref: of.Ref, Reason: n.Purpose, Date: n.Date, Cancel: true}
+		if err != nil || of.Reversed || v.siblingReversals(&of, v.reversalOf(&of, "")) == nil {
+			return nil // The act itself reports an unknown entry.
 		}
-		return nil // The act itself reports an unknown entry.
+		if n.Ref != "" {
+			return problem.Refuse(problem.ClassUsage, "usage", "leave the reference out",
+				"the statement line of entry %s has several entries, which are cancelled together", of.Ref)
+		}
+
+		a.Post = nil
+		a.Correct = &NewCorrection{Ref: of.Ref, Reason: n.Purpose, Cancel: true}
+		if n.Date != "" {
+			a.cancelOn, err = readDate(n.Date)
+		}
+		return err
 	})
 	return a, err
 }

@@ -57,6 +57,27 @@ func TestAllEntriesOfALineAreCancelledTogether(t *testing.T) {
 	}
 }
 
+func TestReversalOfASplitLineDropsNoField(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	part := y.importSplit() + "+2"
+
+	_, err := y.Write(t.Context(), books.BookAct{Book: "Relief", Post: &books.NewTransaction{Type: "correction", Target: part, Ref: "mine"}}, nil)
+	treasurytest.ExpectRefusal(t, err, "cancelled together")
+
+	y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: part, Date: "2025-04-02"}})
+	var dates []string
+	err = y.Books.Transactions(t.Context(), books.TransactionsQuestion{BookQuestion: relief}, nil, func(one *books.BookTransaction) error {
+		if one.Target != "" {
+			dates = append(dates, one.Date.String())
+		}
+		return nil
+	})
+	if err != nil || !slices.Equal(dates, []string{"2025-04-02", "2025-04-02"}) {
+		t.Errorf("the reversals have the dates %q, %v", dates, err)
+	}
+}
+
 func TestRuleDoesNotBringACancelledTransferBack(t *testing.T) {
 	t.Parallel()
 	for _, account := range []string{"Bank", "Stripe"} {

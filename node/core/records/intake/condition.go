@@ -18,12 +18,12 @@ import (
 // ReasonCondition is the reason code of a record whose condition does not hold.
 const ReasonCondition = "condition-failed"
 
-// Condition is what a record requires of the records with the same key. The zero value requires nothing.
+// Condition is a precondition on the existing records of a new record's key. The zero value always holds.
 type Condition struct {
 	Absent bool   // the party has no record with the key
 	Newest string // the content ID of the party's newest record, or its place as NETWORK/ORIGIN/SEQ
 
-	Replacing records.Replacing `json:",omitempty"` // it replaces the current records, whoever wrote them
+	Replacing records.Replacing `json:",omitempty"` // the record replaces the current records of all parties
 }
 
 // IsZero reports whether c requires nothing.

@@ -44,7 +44,7 @@ func KeyOf(kind string, header uuid.UUID) Key {
 
 func (k Key) prefix() string { return "/k/" + k.kind + "/" + hex.EncodeToString(k.hash[:]) + "/" }
 
-// nameEnd follows a published key, which has no control characters. A key so sorts before its extensions.
+// nameEnd follows a published key, which has no control characters. It makes a key sort before its extensions.
 const nameEnd = "\x00"
 
 func namesPrefix(kind string) string { return "/n/" + kind + "/" }

@@ -7,7 +7,7 @@ import (
 	"pyvnode/node/frontend/web"
 )
 
-// keysData is what the page "keys" shows: a page of a kind's keys, with their current values.
+// keysData is the data of the page "keys": a page of a kind's keys, with their current values.
 type keysData struct {
 	Query ledgerapi.StateRequest
 	*client.StatePage
@@ -35,7 +35,7 @@ func (h *Handlers) readState(x *web.Exchange, req ledgerapi.StateRequest) (*clie
 	return operations.State.Run(x.Context(), h.Caller(x), h.Node.Ledger(h.Writer(x)), req)
 }
 
-// keyData is what the page "key" shows: a key's current records, and a page of its history.
+// keyData is the data of the page "key": a key's current records, and a page of its history.
 type keyData struct {
 	Kind, Key string
 	Current   []client.Entry

@@ -95,7 +95,7 @@ func (ix *Index) CandidatesOf(t TypedEntry) []Candidate {
 			continue
 		}
 		s.addBooked(a.ByAmount[t.Units], counts)
-		s.addBooked(partsWithAmount(a, t.Units), counts)
+		s.addBooked(a.partsWithAmount(t.Units), counts)
 		s.addSums(a, t.Sums)
 		if isBill && t.Subject() != "" {
 			s.addOtherPayments(a, counts)
@@ -110,23 +110,28 @@ func (ix *Index) CandidatesOf(t TypedEntry) []Candidate {
 	return s.sorted()
 }
 
-// partsWithAmount returns the parts of an account's split lines that have an amount, each as an entry.
-func partsWithAmount(a *Account, units int64) (parts []*Entry) {
+// partsWithAmount returns the parts of the account's split lines that have an amount, each as an entry.
+func (a *Account) partsWithAmount(units int64) []*Entry {
+	if a.partsByAmount != nil {
+		return a.partsByAmount[units]
+	}
+
+	a.partsByAmount = map[int64][]*Entry{}
 	for _, whole := range a.Entries {
+		if whole.Parts == nil || !DerivedRef.MatchString(whole.Key) {
+			continue
+		}
 		for _, part := range whole.Parts {
-			if part.Units != units || !DerivedRef.MatchString(whole.Key) {
-				continue
-			}
 			e := *whole
 			e.Key = part.Ref
 			e.Ref = part.Ref
 			e.Fund = part.Fund
 			e.Units = part.Units
 			e.Simple = !whole.PaysDebt && !whole.Crosses
-			parts = append(parts, &e)
+			a.partsByAmount[part.Units] = append(a.partsByAmount[part.Units], &e)
 		}
 	}
-	return parts
+	return a.partsByAmount[units]
 }
 
 // addSums lists an account's recent lines that the entry may be a part of.

@@ -112,6 +112,8 @@ type Account struct {
 	Doubled  []*Line                  // the booked lines that may be repeats
 	Guessed  []*Line                  // the booked or matched lines whose guesses are still open
 	Imports  []*bankfeed.Import       // oldest first
+
+	partsByAmount map[int64][]*Entry // the cache of [Account.partsWithAmount]
 }
 
 // Index holds a book's accounts with their entries and stored lines.
