@@ -57,6 +57,7 @@ before(async () => {
   await keep("donate", book, "9,999,999,999.99", "--purpose", long, "--donor", long, "--named");
   await keep("pay", book, "1,234,567.89", "--purpose", long, "--recipient", long, "--named");
   await node.run(["put", "--kind", "note", `text=${long}`]);
+  await node.run(["put", "--kind", "order", "--key", long, "--replaces", "none", "--json", JSON.stringify({ text: long })]);
   browser = await open();
 });
 after(async () => {
@@ -123,7 +124,7 @@ test("no page of the console is wider than a telephone", async () => {
   const steps = ["serve", "open", "closing", "close", "sign"].flatMap((step) => ballots.map((ballot) => `elections/${ballot}/do/${step}`));
   const report = { restored: new Date(), backup: new Date(), generation: 1, losses: [{ store: "trustees", message: "key shares are lost" }] };
   await writeFile(path.join(node.data, "restore-report.json"), JSON.stringify(report), { mode: 0o600 }); // as a restore leaves it
-  wrong.push(...(await follow(page, node.ready.web, ...steps, "network/only-copy", "network/observers", "backup/report", "records/search", "find", "voters/recover", "administration/files?user=anna", "no-such-page")));
+  wrong.push(...(await follow(page, node.ready.web, ...steps, "network/only-copy", "network/observers", "backup/report", "records/search", "records/keys?kind=order", `records/key?kind=order&key=${long}`, "find", "voters/recover", "administration/files?user=anna", "no-such-page")));
   await page.goto(new URL("administration", node.ready.web).href);
   await page.locator("summary", { hasText: "anna" }).click();
   wrong.push(...(await fits(page)));
