@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -209,4 +210,26 @@ func TestBookCanBeSetUpWithoutDefaultAccounts(t *testing.T) {
 	s.Get(c, book+"/inbox").Want(t, http.StatusOK, "Overdue for paying out", "31 May 2024")
 	webtest.CheckPage(t, book, s.Get(c, book+"/report/annual").Want(t, http.StatusOK, `-04-06"`, `-04-05"`, "the period is not closed").Text)
 	s.Post(c, book+"/do/cite", "target", "1", "motion", "").Want(t, http.StatusUnprocessableEntity, `id="motion-error"`)
+}
+
+func TestAccountAndFundWithOneNameHaveTheirOwnStatements(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	c := s.Officer("tina", users.Treasurer)
+	book := s.EmptyBook("Parish")
+	for label, class := range map[string]string{"Roof": "holding", "Gifts": "income"} {
+		s.EnterForm(c, book+"/do/account", nil, "label", label, "class", class, "asset", "USD/2")
+	}
+	s.EnterForm(c, book+"/do/fund", nil, "label", "Roof")
+	s.EnterForm(c, book+"/do/donate", nil, "amount", "25")
+
+	for _, page := range []string{"/accounts", "/report/balances"} {
+		links := regexp.MustCompile(`/books/\w+/report/statement\?of=\w+`).FindAllString(s.Get(c, book+page).Text, -1)
+		if links = slices.Compact(slices.Sorted(slices.Values(links))); len(links) < 2 {
+			t.Errorf("%s links to %q", page, links)
+		}
+		for _, link := range links {
+			s.Get(c, link).Want(t, http.StatusOK, "25.00")
+		}
+	}
 }

@@ -180,9 +180,6 @@ func reverseImport(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 	if err != nil {
 		return err
 	}
-	if !a.JSON() {
-		a.WarnBesideFile(done.Warnings)
-	}
 	if done.Shared > 0 {
 		a.Talk("%s, because another imported statement overlaps this one.", problem.Plural(done.Shared, "line stays", "lines stay"))
 	}

@@ -128,6 +128,9 @@ func (v *bookView) correctionWarnings(c *correction) (warnings []string) {
 	if n := len(c.siblings); n > 0 {
 		warnings = append(warnings, "this also cancels "+problem.Plural(n, "other entry", "other entries")+" of the same statement line")
 	}
+	if c.changesLineAmount() {
+		warnings = append(warnings, "this entry came from a statement that has another amount, so the book will differ from that statement")
+	}
 	if c.movedRefs != nil {
 		warnings = append(warnings, fmt.Sprintf("its payments move with it, which corrects %s too", listRefs(c.movedRefs)))
 	}
@@ -301,6 +304,12 @@ func (c *correction) transactions() []*book.Transaction {
 	return append([]*book.Transaction{c.reversal, c.replacement}, c.moved...)
 }
 
+// changesLineAmount reports whether the correction gives a statement line's entry another amount.
+func (c *correction) changesLineAmount() bool {
+	hasSameAmount := func(was, now book.Move) bool { return was.Units == now.Units }
+	return c.replacement != nil && LineOf(c.of.Ref) != "" && !slices.EqualFunc(c.of.Moves, c.replacement.Moves, hasSameAmount)
+}
+
 // amendment describes the correction for its approver.
 func (c *correction) amendment() *book.Amendment {
 	a := &book.Amendment{Of: c.of.ID, Reason: c.reversal.Purpose}
@@ -335,6 +344,9 @@ func (v *bookView) planCorrection(n *NewCorrection) (*correction, error) {
 		return nil, err
 	}
 	if err := v.refuseSecondOpening(c.replacement); err != nil {
+		return nil, err
+	}
+	if err := v.refusePartialAmendment(&of, c.replacement); err != nil {
 		return nil, err
 	}
 	return c, v.movePayments(c)
@@ -507,13 +519,33 @@ func (v *bookView) correctMoves(t *book.Transaction, n *NewCorrection) (err erro
 	if t.Settles != nil && !v.touchesDebt(*m) {
 		t.Settles = nil
 	}
-	if t.Type == book.Transfer && v.Account(m.From).Class == book.Income {
-		t.Type = book.Donation
+	if err := v.correctType(t); err != nil {
+		return err
 	}
 	if n.Amount != "" {
 		m.Units, err = readAmount(asset, n.Amount)
 	}
 	return err
+}
+
+// correctType gives a transfer or a payment with one move the type that its corrected accounts need.
+func (v *bookView) correctType(t *book.Transaction) error {
+	if t.Type != book.Transfer && t.Type != book.Payment {
+		return nil
+	}
+	m := t.Moves[0]
+	switch from, to := v.Account(m.From).Class, v.Account(m.To).Class; {
+	case from == book.Payable && to != book.Spending:
+		return problem.Refuse(problem.ClassFailure, string(book.ReasonUnknownAccount), "name a bank account instead, or an account for spending",
+			"a card such as %s can only pay for spending, so nothing can move from it to %s", v.Label(m.From), v.Label(m.To))
+	case t.Type == book.Transfer && from == book.Income:
+		t.Type = book.Donation
+	case to == book.Payable || to == book.Spending:
+		t.Type = book.Payment
+	case from == book.Holding && to == book.Holding:
+		t.Type = book.Transfer
+	}
+	return nil
 }
 
 // splitVersion splits a reference such as 17/2. A reference without such a suffix is version 1.
@@ -532,6 +564,18 @@ func NextVersion(ref string) string {
 	return base + "/" + strconv.Itoa(version+1)
 }
 
+// previousVersion is the inverse of [NextVersion]. It returns "" for a first version.
+func previousVersion(ref string) string {
+	switch base, version := splitVersion(ref); version {
+	case 1:
+		return ""
+	case 2:
+		return base
+	default:
+		return base + "/" + strconv.Itoa(version-1)
+	}
+}
+
 // freeRef returns ref, or a variant of it if it is taken or too long.
 func (v *bookView) freeRef(ref string) string {
 	const room = len("~1000000")
@@ -545,12 +589,8 @@ func (v *bookView) freeRef(ref string) string {
 // linkByReference marks a transaction such as 17/2 as the replacement of a reversed 17, which is
 // the convention for corrections made in two steps.
 func (v *bookView) linkByReference(plan *BookActed, t *book.Transaction) {
-	ref, version := splitVersion(t.Ref)
-	if version > 2 {
-		ref += "/" + strconv.Itoa(version-1)
-	}
-	i, ok := v.Find(ref)
-	if version == 1 || !ok {
+	i, ok := v.Find(previousVersion(t.Ref))
+	if !ok {
 		return
 	}
 	of := v.Transaction(i)

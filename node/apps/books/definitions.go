@@ -131,6 +131,7 @@ func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 			return nil, err
 		}
 		v.matchFundTerms(t)
+		v.dateReturnedLine(t)
 		v.linkByReference(plan, t)
 		if a.approved != nil {
 			useProposedDate(t, a.Post, a.approved)

@@ -3,9 +3,11 @@ package books
 import (
 	"context"
 	"regexp"
+	"slices"
 	"strings"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 )
 
@@ -27,10 +29,11 @@ func LineOf(ref string) string {
 	return ""
 }
 
-// siblingReversals returns a correction like reversal for each other entry of a transaction's statement line.
-func (v *bookView) siblingReversals(of *book.Posted, reversal *book.Transaction) (all []*book.Transaction) {
+// siblings returns the other entries that a transaction's statement line still has. A credit note has none,
+// because no bank balance depends on it.
+func (v *bookView) siblings(of *book.Posted) (all []book.Posted) {
 	line := LineOf(of.Ref)
-	if line == "" {
+	if line == "" || !slices.ContainsFunc(of.Moves, v.movesMoney) {
 		return nil
 	}
 	for i := range v.Transactions() {
@@ -38,13 +41,64 @@ func (v *bookView) siblingReversals(of *book.Posted, reversal *book.Transaction)
 			continue
 		}
 		if sibling := v.Transaction(i); !sibling.Reversed {
-			t := v.reversalOf(&sibling, reversal.Purpose)
-			t.Ref = v.freeRef(sibling.Ref + ReturnsLine)
-			t.Date = max(t.Date, reversal.Date)
-			all = append(all, t)
+			all = append(all, sibling)
 		}
 	}
 	return all
+}
+
+// hasStatements reports whether an account is a bank account, a cash box or a card.
+func (v *bookView) hasStatements(account record.ContentID) bool {
+	class := v.Account(account).Class
+	return class == book.Holding || class == book.Payable
+}
+
+// movesMoney reports whether a posting changes an account that has statements.
+func (v *bookView) movesMoney(m book.Move) bool {
+	return v.hasStatements(m.From) || v.hasStatements(m.To)
+}
+
+// siblingReversals returns a correction like reversal for each other entry of a transaction's statement line.
+func (v *bookView) siblingReversals(of *book.Posted, reversal *book.Transaction) (all []*book.Transaction) {
+	for _, sibling := range v.siblings(of) {
+		t := v.reversalOf(&sibling, reversal.Purpose)
+		t.Ref = v.freeRef(sibling.Ref + ReturnsLine)
+		t.Date = max(t.Date, reversal.Date)
+		all = append(all, t)
+	}
+	return all
+}
+
+// refusePartialAmendment refuses to change the amount, or the bank account or card, of one of a line's several
+// entries. They would no longer add up to the line.
+func (v *bookView) refusePartialAmendment(of *book.Posted, replacement *book.Transaction) error {
+	keepsAccount := func(was, now record.ContentID) bool {
+		return was == now || (!v.hasStatements(was) && !v.hasStatements(now))
+	}
+	keepsMoney := func(was, now book.Move) bool {
+		return was.Units == now.Units && keepsAccount(was.From, now.From) && keepsAccount(was.To, now.To)
+	}
+	if slices.EqualFunc(of.Moves, replacement.Moves, keepsMoney) || v.siblings(of) == nil {
+		return nil
+	}
+	return problem.Refuse(problem.ClassFailure, "part-of-line", "cancel it, and answer the line again",
+		"entry %s is one of several that add up to a statement line, so its amount and bank account cannot change alone", of.Ref)
+}
+
+// dateReturnedLine moves an entry out of a closed period, if its statement line was cancelled and is booked
+// again. The cancellation has an open date too, so the closed period's figures stay as they are.
+func (v *bookView) dateReturnedLine(t *book.Transaction) {
+	if t.Date > v.Closed() || LineOf(t.Ref) == "" {
+		return
+	}
+	whole, _, _ := strings.Cut(t.Ref, "+")
+	cancellation, ok := v.Find(previousVersion(whole) + ReturnsLine)
+	if !ok {
+		return
+	}
+	t.Replaces = new(v.Transaction(cancellation).ID) // Without this link, the rules ignore Happened.
+	t.Happened = t.Date
+	t.Date = CorrectionDate(t.Date, v.Closed(), v.YearStart())
 }
 
 // wholeLine turns the reversal of one of a line's several entries into the cancellation of all of them. It
@@ -56,7 +110,7 @@ func (k *Local) wholeLine(ctx context.Context, a BookAct) (BookAct, error) {
 	}
 	err := k.view(ctx, a.Book, nil, func(v *bookView) error {
 		of, err := v.findTransaction(n.Target)
-		if err != nil || of.Reversed || v.siblingReversals(&of, v.reversalOf(&of, "")) == nil {
+		if err != nil || of.Reversed || v.siblings(&of) == nil {
 			return nil // The act itself reports an unknown entry.
 		}
 		if n.Ref != "" {

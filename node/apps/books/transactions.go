@@ -184,6 +184,11 @@ func (v *bookView) refundOrCorrect(plan *BookActed, t *book.Transaction, n *NewT
 	if id, err := v.findOne("account", "", name, v.accounts(asset, book.Holding)); err == nil && name != "" {
 		*account = id
 	}
+	if of.Type == book.Payment && v.Account(m.To).Class == book.Payable {
+		return problem.Refuse(problem.ClassFailure, string(book.ReasonUnknownAccount),
+			"import the card's statement, and answer its line as a refund; or refund into a bank account, and pay the card from there",
+			"the counting rules allow no refund to a card such as %s", v.Label(m.To))
+	}
 	for _, back := range of.Refunded {
 		m.Units -= back.Units
 	}

@@ -33,7 +33,7 @@ type Backlog struct {
 	Lines int       `json:"lines"`
 	Since book.Date `json:"since,omitempty"`
 
-	// Closed counts the waiting lines that are dated in a closed period.
+	// Closed counts the waiting lines that are dated in a closed period, and have never been booked.
 	Closed int `json:"closed,omitempty"`
 
 	// Doubled counts the entries that may be in the book twice.
@@ -166,7 +166,7 @@ func (ix *bookIndex) backlog(ctx context.Context) (n Backlog, err error) {
 		for _, l := range a.Waiting {
 			n.Lines++
 			n.Since = min(cmp.Or(n.Since, l.Date), l.Date)
-			if l.Date <= ix.Balance.Closed {
+			if l.Date <= ix.Balance.Closed && ix.Cancelled[l.Ref] == nil {
 				n.Closed++
 			}
 		}

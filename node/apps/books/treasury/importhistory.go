@@ -68,12 +68,6 @@ type PastImport struct {
 
 	// Unrecorded is set if its lines were found by reading the file again; see [Treasury.ReverseFile].
 	Unrecorded bool `json:"unrecorded,omitempty"`
-	// Closed counts the booked lines in a closed period. Once they are reversed, no import can book
-	// them again.
-	Closed int `json:"closed,omitempty"`
-
-	// Warnings says what a reversal cannot restore.
-	Warnings []string `json:"warnings,omitempty"`
 
 	position int
 	notes    []uuid.UUID // the vault entries of the import's rules
@@ -131,9 +125,6 @@ func (ix *bookIndex) summarise(a *model.Account, file *bankfeed.Import, feed map
 		case !counts(f):
 		case l == nil && slices.ContainsFunc(ix.OwnAccounts, isBooked):
 			i.Lines++
-			if row.Date <= ix.Balance.Closed {
-				i.Closed++
-			}
 			if e := a.ByKey[row.Ref]; e != nil {
 				units += e.Units * books.SignOf(a.Class)
 			}

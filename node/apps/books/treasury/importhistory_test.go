@@ -174,19 +174,12 @@ func TestRowsWithoutAmountsAreUnreadable(t *testing.T) {
 	}
 }
 
-func TestUndoWarnsOfClosedLines(t *testing.T) {
+func TestClosedLinesCanBeImportedAgainAfterAnUndo(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)
 	const file = statementHeadings + "2025-01-05,Ann,,10\n2025-02-05,Ann,,20\n"
 	y.importAnswered("Bank", file)
 	y.act(books.BookAct{Close: "2025-01-31"})
-	past, err := y.Imports(t.Context(), relief, nil)
-	nodetest.Must(t, err)
-	dry, err := y.ReverseImport(t.Context(), relief, past[0].ID, true, nil)
-	nodetest.Must(t, err)
-	if past[0].Closed != 1 || !strings.Contains(fmt.Sprint(dry.Warnings), "1 line cannot be booked again") {
-		t.Errorf("%d lines are closed, and the warnings are %q", past[0].Closed, dry.Warnings)
-	}
 
 	y.undo("Bank", file)
 	for _, l := range y.annual("2025").Annual.Lines {
@@ -194,4 +187,7 @@ func TestUndoWarnsOfClosedLines(t *testing.T) {
 			t.Errorf("the year still has gifts of %s", l.Total)
 		}
 	}
+
+	y.importAnswered("Bank", file)
+	y.expectTotals(map[string]int64{"Bank": 5030, "Gifts General": 30})
 }

@@ -98,11 +98,6 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 	})
 	found := ix.summarise(a, file, feed, rules, func(f *bankfeed.Line) bool { return gone[f.Ref] })
 	found.Unrecorded = unrecorded != nil
-	if found.Closed > 0 {
-		found.Warnings = []string{fmt.Sprintf(
-			"the book is closed until %v, so %s cannot be booked again by importing the file. To fix single entries, amend them instead",
-			b.Closed, problem.Plural(found.Closed, "line", "lines"))}
-	}
 	if err := ix.reverseLines(ctx, gone, dryRun, p); err != nil {
 		return nil, err
 	}

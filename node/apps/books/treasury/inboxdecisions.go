@@ -255,7 +255,7 @@ func refuseWaiting(lines []model.ImportedLine) error {
 		facts = append(facts, problem.Plural(later, "line is", "lines are")+" left for later")
 	}
 	if refused != nil {
-		facts = append(facts, problem.Plural(len(refused), "line", "lines")+" cannot be booked as answered: "+listReasons(refused))
+		facts = append(facts, problem.Plural(len(refused), "line still waits", "lines still wait")+": "+listReasons(refused))
 	}
 	return problem.Refuse(problem.ClassBad, "wrong-lines", hint, "%s", strings.Join(facts, ", and "))
 }

@@ -47,7 +47,7 @@ func TestAllEntriesOfALineAreCancelledTogether(t *testing.T) {
 			if isReversal {
 				y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: ref}})
 			} else {
-				y.act(books.BookAct{Correct: &books.NewCorrection{Ref: ref, Cancel: true}})
+				y.cancel(ref)
 			}
 			y.expectTotals(map[string]int64{"Bank": 5000})
 
@@ -87,7 +87,7 @@ func TestRuleDoesNotBringACancelledTransferBack(t *testing.T) {
 		y.importOnly("Stripe", statementHeadings+"2025-03-03,,Topup,500\n")
 		y.answer("Topup", model.Answer{What: model.AsTransfer, Account: "Bank", Fund: "General", Remember: "yes"})
 
-		y.act(books.BookAct{Correct: &books.NewCorrection{Ref: line, Cancel: true}})
+		y.cancel(line)
 		y.importOnly(account, statementHeadings+"2025-03-12,,Other,-5\n")
 		y.expectTotals(map[string]int64{"Bank": 5000, "Stripe": 0})
 	}
@@ -130,4 +130,102 @@ func TestOneLineMayPaySeveralLateBills(t *testing.T) {
 		y.answer("orders", model.Answer{Settles: "P1,P2"})
 		y.expectTotals(map[string]int64{"Aid": 790, "Bills": 480})
 	}
+}
+
+func TestPartOfALineKeepsItsAmountAndBankAccount(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	line := y.importSplit()
+	amend := func(n books.NewCorrection) error {
+		n.SameAs = model.None
+		_, err := y.Correct(t.Context(), treasury.Correction{BookQuestion: relief, Changes: n}, nil)
+		return err
+	}
+
+	for _, ref := range []string{line, line + "+2"} {
+		treasurytest.ExpectRefusal(t, amend(books.NewCorrection{Ref: ref, Amount: "150"}), "one of several")
+		treasurytest.ExpectRefusal(t, amend(books.NewCorrection{Ref: ref, To: "Stripe"}), "one of several")
+	}
+	nodetest.Must(t, amend(books.NewCorrection{Ref: line + "+2", Fund: "Roof"}))
+	y.expectTotals(map[string]int64{"Bank": 5300, "Gifts Roof": 300})
+}
+
+func TestLineOfAClosedPeriodCanBeAnsweredAgain(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	line := y.importSplit()
+	y.act(books.BookAct{Close: "2025-03-31"})
+	y.cancel(line)
+
+	y.decide(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}, Parts: []model.Answer{
+		{What: model.AsGift, Amount: "150", Fund: "Roof"},
+		{What: model.AsGift, Amount: "150", Fund: "General"},
+	}})
+	y.expectTotals(map[string]int64{"Bank": 5300, "Gifts Roof": 150, "Gifts General": 150})
+	err := y.Books.Transactions(t.Context(), books.TransactionsQuestion{BookQuestion: relief}, nil, func(one *books.BookTransaction) error {
+		isNewEntry := books.LineOf(one.Ref) != "" && !one.Reversed
+		if isNewEntry && (one.Date.String() != "2025-12-31" || one.Day().String() != "2025-03-07") {
+			t.Errorf("entry %s is dated %v, and happened on %v", one.Ref, one.Date, one.Day())
+		}
+		return nil
+	})
+	nodetest.Must(t, err)
+}
+
+// cardPaysLateBill books a card's purchase of 130, and then types its bill. It returns the line's reference.
+func (y *importer) cardPaysLateBill(file string) string {
+	y.t.Helper()
+	y.act(books.BookAct{Account: &books.NewAccount{Label: "Card", Class: "payable", Asset: "USD/2"}})
+	line := y.importAnswered("Card", file).Lines[0].Ref
+	y.typeWith("Ace Print", books.NewTransaction{Debt: books.DebtBill, Ref: "P1", From: "Bills", Date: "2025-03-01", Amount: "130", SameAs: line})
+	y.expectTotals(map[string]int64{"Aid": 560, "Bills": 430})
+	return line
+}
+
+func TestLateBillOpensAgainWithoutItsPurchase(t *testing.T) {
+	t.Parallel()
+	const file = statementHeadings + "2025-03-12,Ace Print,orders,-130\n"
+	for name, c := range map[string]struct {
+		undo     func(y *importer, line string)
+		spending int64
+	}{
+		"cancel":      {func(y *importer, line string) { y.cancel(line) }, 560},
+		"undo":        {func(y *importer, _ string) { y.undo("Card", file) }, 560},
+		"credit note": {func(y *importer, line string) { y.cancel(line + "+2") }, 690},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtor(t)
+			c.undo(y, y.cardPaysLateBill(file))
+			y.expectTotals(map[string]int64{"Aid": c.spending, "Bills": 560})
+		})
+	}
+}
+
+func TestPurchaseSettlesOnlyOneLateBill(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.cardPaysLateBill(statementHeadings + "2025-03-12,Ace Print,orders,-130\n")
+	second := books.NewTransaction{Debt: books.DebtBill, Ref: "P2", From: "Bills", Date: "2025-03-10", Amount: "130"}
+	if got := y.typeWith("Ace Print", second); got != nil {
+		t.Errorf("the candidates are %q", got)
+	}
+}
+
+func TestTransferCanBeAmendedIntoACardsBillAndBack(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	y.act(books.BookAct{Account: &books.NewAccount{Label: "Card", Class: "payable", Asset: "USD/2"}})
+	y.act(books.BookAct{Post: &books.NewTransaction{Type: "payment", Ref: "C", Amount: "70", From: "Card", To: "Aid", Fund: "General"}})
+	y.act(books.BookAct{Post: &books.NewTransaction{Type: "transfer", Ref: "T", Amount: "70", From: "Bank", To: "Stripe", Fund: "General"}})
+
+	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: "T", To: "Card"}})
+	y.expectTotals(map[string]int64{"Bank": 4930, "Stripe": 0, "Card": 0})
+	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: "T/2", To: "Stripe"}})
+	y.expectTotals(map[string]int64{"Bank": 4930, "Stripe": 70})
+
+	_, err := y.Write(t.Context(), books.BookAct{Book: "Relief", Correct: &books.NewCorrection{Ref: "T/3", From: "Card"}}, nil)
+	treasurytest.ExpectRefusal(t, err, "can only pay for spending")
+	_, err = y.Write(t.Context(), books.BookAct{Book: "Relief", Post: &books.NewTransaction{Type: "refund", Target: "C"}}, nil)
+	treasurytest.ExpectRefusal(t, err, "no refund to a card")
 }

@@ -29,7 +29,7 @@ func (c *typedCheck) pickLine(ctx context.Context, a books.BookAct, item *typedI
 		return nil, nil
 	case !canReplace:
 		return nil, problem.Refuse(problem.ClassBad, "booked-differently",
-			"if that entry is wrong, amend or cancel it; otherwise the book needs no other",
+			"if that entry is wrong, amend or cancel it; if it is right, there is nothing to add",
 			"entry %s has this money, but in other accounts or funds, so nothing was written", line.Ref)
 	}
 

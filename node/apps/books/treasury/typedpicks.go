@@ -180,14 +180,15 @@ func (c *typedCheck) entryOf(t *books.BookTransaction) *model.Entry {
 	return c.ByLabel[model.AccountKey{Label: label, Asset: m.Asset}].ByKey[model.EntryKey(t)]
 }
 
+// creditNote takes a payment off a bill. It is a further entry of the payment's line, so it is cancelled with it.
 func (c *typedCheck) creditNote(payment *books.BookTransaction, bill string) *books.NewTransaction {
 	return &books.NewTransaction{
 		Type:    string(book.Refund),
+		Ref:     c.PartRef(payment.Ref),
 		Date:    books.CorrectionDate(payment.Date, c.Balance.Closed, c.Balance.YearStart).String(),
 		Units:   payment.Moves[0].Units,
 		Target:  bill,
 		Purpose: "paid by entry " + payment.Ref,
-		SameAs:  model.None,
 	}
 }
 

@@ -2,6 +2,7 @@ package bookpage
 
 import (
 	"embed"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -63,6 +64,33 @@ func (b View) BalancesOf(classes ...string) (some []books.FundBalance) {
 		}
 	}
 	return some
+}
+
+// AccountStatement returns the path of an account's statement. It has the ID, because a fund or a retired
+// account may have the same label.
+func (b View) AccountStatement(label string) string {
+	of := label
+	for _, a := range b.Accounts {
+		if a.Label == label && (of == label || !a.Retired) {
+			of = a.ID.String()
+		}
+	}
+	return b.statementOf(of)
+}
+
+// FundStatement is like [View.AccountStatement], for a fund.
+func (b View) FundStatement(label string) string {
+	of := label
+	for _, f := range b.Funds {
+		if f.Label == label && (of == label || !f.Retired) {
+			of = f.ID.String()
+		}
+	}
+	return b.statementOf(of)
+}
+
+func (b View) statementOf(name string) string {
+	return b.Path() + "/report/statement?of=" + url.QueryEscape(name)
 }
 
 // Owed returns the non-zero liabilities and receivables, by account and fund.

@@ -41,7 +41,7 @@ func (b *Booker) addCardCredit(act *Act, r Row, part linePart, ref string) (why 
 		fund = original.Fund
 	}
 	if through.ByKey[l.Ref] == nil { // An interrupted import may have written it already.
-		credit := b.transaction(l.Date, part.units, &part.Answer, b.partRef(act.ref))
+		credit := b.transaction(l.Date, part.units, &part.Answer, b.PartRef(act.ref))
 		credit.To = through.Label
 		b.addPost(act, credit, part.Answer)
 	}
@@ -57,7 +57,7 @@ func (b *Booker) addCardCredit(act *Act, r Row, part linePart, ref string) (why 
 		pay(fund, part.units, ref)
 	default:
 		if owed > 0 {
-			pay(fund, owed, b.partRef(act.ref))
+			pay(fund, owed, b.PartRef(act.ref))
 		}
 		pay(other, rest, ref)
 

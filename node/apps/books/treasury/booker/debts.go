@@ -83,14 +83,12 @@ func (b *Booker) reopenDebt(act *Act, t *books.NewTransaction, units int64) (why
 // checkCreditNote returns why a payment that has a credit note cannot be refunded yet, or "".
 // Its credit note would stay, and an undo of the refund could not bring that back if it were cancelled here.
 func (b *Booker) checkCreditNote(payment *model.Entry) (why string) {
-	for _, label := range b.Accounts(book.Liability) {
-		account := b.ByLabel[model.AccountKey{Label: label, Asset: b.Account.Asset}]
-		if note := account.ByKey[payment.Key]; note != nil && note.Kind == book.Refund {
-			return "the payment that it returns was booked with a credit note on its bill. Cancel entry " + note.Ref +
-				" to open the bill again, and then answer this line again"
-		}
+	note := b.CreditNoteOf(payment)
+	if note == nil {
+		return ""
 	}
-	return ""
+	return "the payment that it returns was booked with a credit note on its bill. Cancel entry " + note.Ref +
+		" to open the bill again, and then answer this line again"
 }
 
 // takeApprovalOfReturn returns an unused approval that moves a returned payment back to its debt's account, or nil.
@@ -150,7 +148,7 @@ func (b *Booker) addCreditNote(act *Act, debt *model.Debt, units int64, purpose 
 	}
 	act.Posts = append(act.Posts, &books.NewTransaction{
 		Type:    string(book.Refund),
-		Ref:     b.partRef(act.ref),
+		Ref:     b.PartRef(act.ref),
 		Date:    act.Line.Date.String(),
 		Units:   -units,
 		Target:  debt.Ref,

@@ -3,7 +3,6 @@ package booker
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/google/uuid"
@@ -64,7 +63,7 @@ func (b *Booker) addAct(act *Act, r Row) string {
 		}
 		ref := act.ref
 		if i > 0 {
-			ref = b.partRef(ref)
+			ref = b.PartRef(ref)
 		}
 		if why := b.addPartOfRow(act, r, part, ref); why != "" {
 			return why
@@ -256,15 +255,5 @@ func exchanged(t *books.NewTransaction, units int64, other string, asset book.As
 	t.Type, t.Gets = string(book.Exchange), other
 	if units > 0 {
 		t.Units, t.Amount, t.Gets = 0, other, asset.Text(units)
-	}
-}
-
-// partRef reserves a reference for a further part of a line.
-func (b *Booker) partRef(ref string) string {
-	for n := 2; ; n++ {
-		if part := ref + model.PartSeparator + strconv.Itoa(n); !b.Known[part] {
-			b.Known[part] = true
-			return part
-		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 )
 
@@ -43,6 +44,23 @@ func (v *View) farEnd(e *Entry) (*Account, *Entry) {
 
 // IsNewMoney reports whether an entry is a single gift or payment that can still be corrected.
 func (e *Entry) IsNewMoney() bool { return e.Simple && e.Refunded == 0 }
+
+// CreditNoteOf returns the credit notes by which the line of a payment has settled bills, or nil.
+func (ix *Index) CreditNoteOf(payment *Entry) *Entry {
+	line := books.LineOf(payment.Key)
+	for _, a := range ix.OwnAccounts {
+		if note := a.ByKey[line]; note != nil && note.Kind == book.Refund && a.Class == book.Liability {
+			return note
+		}
+	}
+	return nil
+}
+
+// maySettleBill reports whether a booked entry is new money, and has not paid a bill by a credit note.
+func (ix *Index) maySettleBill(a *Account, e *Entry) bool {
+	note := ix.CreditNoteOf(e)
+	return e.IsNewMoney() && (note == nil || note.Size() < a.ByKey[note.Key].Size())
+}
 
 // addBooked lists those of some entries with the line's amount that count, and are recent or have its name.
 func (s *search) addBooked(entries []*Entry, counts func(*Entry) bool) {
@@ -88,12 +106,12 @@ type TypedEntry struct {
 func (ix *Index) CandidatesOf(t TypedEntry) []Candidate {
 	s := search{Index: ix, line: t.Line, asset: t.Asset}
 	isBill := t.Account == ""
-	counts := func(e *Entry) bool { return DerivedRef.MatchString(e.Key) && (!isBill || e.IsNewMoney()) }
 
 	for _, a := range ix.OwnAccounts {
 		if a.Asset != t.Asset || !IsOwn(a.BookAccount) || (!isBill && a.Label != t.Account) {
 			continue
 		}
+		counts := func(e *Entry) bool { return DerivedRef.MatchString(e.Key) && (!isBill || ix.maySettleBill(a, e)) }
 		s.addBooked(a.ByAmount[t.Units], counts)
 		s.addBooked(a.partsWithAmount(t.Units), counts)
 		s.addSums(a, t.Sums)

@@ -202,6 +202,16 @@ func (ix *Index) PostingRef(ref string) string {
 	return current
 }
 
+// PartRef reserves a reference for a further entry of the line that has an entry with the given one.
+func (ix *Index) PartRef(ref string) string {
+	for n := 2; ; n++ {
+		if part := ref + PartSeparator + strconv.Itoa(n); !ix.Known[part] {
+			ix.Known[part] = true
+			return part
+		}
+	}
+}
+
 // Reversal returns the correction after which a line can be imported again.
 func Reversal(ref string, date book.Date) *books.NewTransaction {
 	return &books.NewTransaction{Type: string(book.Correction), Ref: ref + books.ReturnsLine, Target: ref, Date: date.String()}
