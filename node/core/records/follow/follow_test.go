@@ -2,7 +2,6 @@ package follow
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -183,21 +182,6 @@ func TestTwoFinalHistoriesStopTheFollower(t *testing.T) {
 	}
 }
 
-// archive is the earlier network of a node. Its ledger is nil if the node lacks it.
-type archive struct {
-	chain *handover.Chain
-	final *store.Store
-}
-
-func (a archive) Chain() (*handover.Chain, error) { return a.chain, nil }
-
-func (a archive) Open(context.Context, *ledger.Predecessor) (*store.Store, string, error) {
-	if a.final == nil {
-		return nil, "", errors.New("not fetched yet")
-	}
-	return a.final, "", nil
-}
-
 func TestChangeOfParties(t *testing.T) {
 	t.Parallel()
 	doc := ledgertest.Cosigned(ledgertest.Doc("alice", "bob", "carol"))
@@ -219,7 +203,7 @@ func TestChangeOfParties(t *testing.T) {
 		first := ledgertest.NewNetwork(t, chain.Last()).Put("bob")
 		s := newSource(t, chain.Last(), first)
 		s.Chain = chain
-		s.Reader.Link(archive{chain, held})
+		s.Reader.Link(handovertest.Archive{Links: chain, Final: held})
 		return s, first
 	}
 	switched, fresh := successor(final, "alice", "bob")

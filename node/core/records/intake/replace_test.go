@@ -10,6 +10,8 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/document"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/handover/handovertest"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/node/client"
@@ -212,4 +214,14 @@ func TestOnlyPartiesReplaceRecords(t *testing.T) {
 	stranger.put("not-a-member, stored", replacing("1"), version(0, "1", ""))
 	alice.receive(stranger)
 	alice.store(records.Stored, replacing("2"))
+}
+
+func TestReplacingNeedsTheEarlierLedger(t *testing.T) {
+	t.Parallel()
+	doc := ledgertest.Cosigned(ledgertest.Doc("alice"))
+	chain := handovertest.Extend(t, handover.NewChain(ledgertest.Genesis(t, doc)), doc, ledger.Hash{1}, "alice")
+	p := newKeyedParty(t, chain.Last(), "alice")
+	p.reader.Link(handovertest.Archive{Links: chain})
+
+	p.put("earlier-missing", replacing("1"))
 }

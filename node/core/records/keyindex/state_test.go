@@ -2,6 +2,7 @@ package keyindex
 
 import (
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -11,6 +12,8 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/document"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/handover/handovertest"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
@@ -52,31 +55,47 @@ func contentOf(t *testing.T, e *ledger.Entry) document.Content {
 	return c
 }
 
-// stateByTheRule applies the documented rule to the whole ledger.
-func stateByTheRule(t *testing.T, r *records.Reader, f Filter) (rows []string) {
-	c, err := store.CatalogOf(t.Context(), r.Store())
+// counts reports whether a filter selects an entry of one of r's ledgers.
+func counts(t *testing.T, r, in *records.Reader, e *ledger.Entry, f Filter) bool {
+	if e.Header.Kind != "order" || (f.Party != "" && f.Party != e.Header.Origin.String()) {
+		return false
+	}
+	for earlier := range r.History(t.Context()) {
+		if earlier.Reader == in && earlier.Certified() {
+			return true
+		}
+	}
+	standings, err := in.Standings(t.Context(), []records.Place{records.PlaceOf(e)})
 	must(t, err)
+	c, err := store.CatalogOf(t.Context(), in.Store())
+	must(t, err)
+	mayBeConfirmed := in == r && !c.IsDisputed(store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq})
+	return standings[0].State == records.Confirmed || (f.Unconfirmed && mayBeConfirmed)
+}
+
+// stateByTheRule applies the documented rule to the whole chain.
+func stateByTheRule(t *testing.T, r *records.Reader, f Filter) (rows []string) {
 	type version struct {
-		party string
+		party ledger.Origin
 		document.Content
 	}
 	current, published := map[Key][]version{}, map[string]bool{}
 
-	for e, err := range c.Chain(t.Context()) {
+	for _, in := range r.Ledgers(t.Context()) {
+		c, err := store.CatalogOf(t.Context(), in.Store())
 		must(t, err)
-		standings, err := r.Standings(t.Context(), []records.Place{records.PlaceOf(e)})
-		must(t, err)
-		mayBeConfirmed := !c.IsDisputed(store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq})
-		counts := standings[0].State == records.Confirmed || (f.Unconfirmed && mayBeConfirmed)
-		v := version{e.Header.Origin.String(), contentOf(t, e)}
-		if !counts || (f.Party != "" && f.Party != v.party) {
-			continue
-		}
+		for e, err := range c.Chain(t.Context()) {
+			must(t, err)
+			if !counts(t, r, in, e, f) {
+				continue
+			}
 
-		key := KeyOf(e.Header.Kind, e.Header.RecordUUID)
-		isReplaced := func(old version) bool { return old.party == v.party || slices.Contains(v.Replaces(), old.ID.String()) }
-		current[key] = append(slices.DeleteFunc(current[key], isReplaced), v)
-		published[v.Key()] = true
+			v := version{e.Header.Origin, contentOf(t, e)}
+			key := KeyOf(e.Header.Kind, e.Header.RecordUUID)
+			isReplaced := func(old version) bool { return old.party == v.party || slices.Contains(v.Replaces(), old.ID.String()) }
+			current[key] = append(slices.DeleteFunc(current[key], isReplaced), v)
+			published[v.Key()] = true
+		}
 	}
 
 	for _, key := range stateKeys {
@@ -111,44 +130,108 @@ func listState(t *testing.T, x *Index, f Filter) (rows []string) {
 	}
 }
 
-// The histories have partitions and forks, and their entries arrive in a random order. The rule reads only the
-// ledger, so nodes that follow it agree.
+// history is a random chain of networks.
+type history struct {
+	handovertest.Archive
+	entries []*ledger.Entry // of the last network, with partitions and forks
+}
+
+// randomHistory returns a network that has no predecessor, or follows a handover, or a lost quorum.
+func randomHistory(t *testing.T, r *rand.Rand) *history {
+	doc := ledgertest.Cosigned(ledgertest.Doc("alice", "bob"))
+	doc.Members = ledgertest.Doc("alice", "bob", "mallory", "carol").Members
+	first := ledgertest.Genesis(t, doc)
+	doc.Members = ledgertest.Doc("alice", "bob", "mallory", "trudy").Members
+
+	h := new(history)
+	old := ledgertest.NewNetwork(t, first)
+	if r.IntN(3) == 0 {
+		h.Links = handover.NewChain(ledgertest.Genesis(t, doc))
+	} else {
+		h.Archive = endNetwork(t, r, old, doc)
+	}
+
+	g := h.Links.Last()
+	h.entries = ledgertest.ForksOf(t, g, r, 80, func(_ string, before []*ledger.Entry) *ledger.Draft {
+		return randomUpdate(t, g, r, slices.Concat(old.Entries, before))
+	})
+	return h
+}
+
+// endNetwork fills a network with records, and gives it a successor, which its parties may have signed.
+func endNetwork(t *testing.T, r *rand.Rand, old *ledgertest.Network, next ledger.GenesisDoc) handovertest.Archive {
+	g := old.Genesis
+	parties := []string{"alice", "bob", "mallory", "carol"}
+	for range 24 {
+		order := r.Perm(len(parties))
+		old.PutDraft(parties[order[0]], randomUpdate(t, g, r, old.Entries), parties[order[1]])
+	}
+
+	var signers []string
+	if r.IntN(2) == 0 {
+		signers = parties[:2]
+		terms := handovertest.Terms(t, g, "alice", next)
+		for i, action := range []handover.Action{handover.ActionPropose, handover.ActionApprove, handover.ActionSeal, handover.ActionSeal} {
+			old.PutDraft(signers[i%2], handovertest.Draft(t, g, signers[i%2], action, terms), signers[1-i%2])
+		}
+	}
+	final := openStore(t, g, store.Options{}, old.Entries...)
+	return handovertest.Archive{Links: handovertest.Extend(t, handover.NewChain(g), next, final.Held().Digest, signers...), Final: final}
+}
+
+// replay delivers a history's entries in a random order to a node with an empty ledger, and calls check now and
+// then. data keeps its index.
+func (h *history) replay(t *testing.T, r *rand.Rand, data string, check func(indexes ...*Index)) {
+	s := openStore(t, h.Links.Last(), store.Options{})
+	reader := records.NewReader(s, new(ledgertest.Origin("alice")))
+	reader.Link(h.Archive)
+	onDisk, inMemory := New(reader, data, slog.New(slog.DiscardHandler)), New(reader, "", slog.New(slog.DiscardHandler))
+	defer onDisk.Close()
+	defer inMemory.Close()
+
+	for arrival := storetest.NewArrival(s, r, h.entries); arrival.Step(t); {
+		if r.IntN(25) == 0 {
+			check(onDisk, inMemory)
+		}
+	}
+	check(onDisk, inMemory)
+}
+
 func TestStateFollowsTheRule(t *testing.T) {
 	t.Parallel()
-	doc := ledgertest.Cosigned(ledgertest.Doc("alice", "bob"))
-	doc.Members = ledgertest.Doc("alice", "bob", "mallory", "trudy").Members
-	g := ledgertest.Genesis(t, doc)
 	filters := []Filter{{}, {Unconfirmed: true}, {Party: ledgertest.Origin("mallory").String()}}
+	isConflict := func(row string) bool { return strings.Count(row, " ") > 1 }
 
-	conflicts := 0
+	hasConflict := false
 	for seed := range ledgertest.Number(t, "PYVNODE_HISTORIES", 10) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			r := rand.New(rand.NewPCG(uint64(seed), 165))
-			entries := ledgertest.ForksOf(t, g, r, 80, func(_ string, before []*ledger.Entry) *ledger.Draft {
-				return randomUpdate(t, g, r, before)
-			})
-			s := openStore(t, g, store.Options{})
-			indexes := []*Index{openIndex(t, s, t.TempDir()), openIndex(t, s, "")}
-
-			for arrival, more := storetest.NewArrival(s, r, entries), true; more; {
-				if more = arrival.Step(t); more && r.IntN(20) > 0 {
-					continue
-				}
+			rowsByDigest := map[ledger.Hash][]string{}
+			check := func(indexes ...*Index) {
+				reader := indexes[0].reader
 				for _, f := range filters {
-					want := stateByTheRule(t, indexes[0].reader, f)
+					want := stateByTheRule(t, reader, f)
 					for i, x := range indexes {
 						if got := listState(t, x, f); !slices.Equal(got, want) {
 							t.Fatalf("index %d with %+v: got %q, want %q", i, f, got, want)
 						}
 					}
-					if f == (Filter{}) && slices.ContainsFunc(want, func(row string) bool { return strings.Count(row, " ") > 1 }) {
-						conflicts++
-					}
 				}
+
+				rows, digest := listState(t, indexes[0], Filter{}), reader.Store().Held().Digest
+				if before, ok := rowsByDigest[digest]; ok && !slices.Equal(rows, before) {
+					t.Fatalf("one digest has the rows %q and %q", before, rows)
+				}
+				rowsByDigest[digest] = rows
+				hasConflict = hasConflict || slices.ContainsFunc(rows, isConflict)
 			}
+
+			r := rand.New(rand.NewPCG(uint64(seed), 165))
+			h, data := randomHistory(t, r), t.TempDir()
+			h.replay(t, r, data, check)
+			h.replay(t, r, data, check) // As after a restore, the index is ahead of the ledger.
 		})
 	}
-	if conflicts == 0 {
+	if !hasConflict {
 		t.Error("no history has a confirmed conflict")
 	}
 }
