@@ -225,3 +225,25 @@ func TestReplacingNeedsTheEarlierLedger(t *testing.T) {
 
 	p.put("earlier-missing", replacing("1"))
 }
+
+func TestKeysWithOneHashStayApart(t *testing.T) {
+	t.Parallel()
+	keys := []string{"a44b25dadd6d5d83", "a0c523dd8d19a969"} // found by a birthday search
+	if document.KeyHash("order", keys[0]) != document.KeyHash("order", keys[1]) {
+		t.Fatal("the keys have different hashes")
+	}
+	p := newKeyedParty(t, ledgertest.Genesis(t, ledgertest.Doc("alice")), "alice")
+	under := func(key, doc string, ids ...string) intake.PutRequest {
+		req := replacing(doc, ids...)
+		req.Key = key
+		return req
+	}
+
+	first := []string{p.store(records.Stored, under(keys[0], "1")), p.store(records.Stored, under(keys[1], "1"))}
+	for i, key := range keys {
+		if got := p.expectStale(under(key, "2", first[1-i])); !slices.Equal(got, first[i:i+1]) {
+			t.Errorf("key %s has the current records %q, want %s", key, got, first[i])
+		}
+		p.store(records.Stored, under(key, "2", first[i]))
+	}
+}
