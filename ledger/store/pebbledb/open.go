@@ -68,6 +68,13 @@ const memTableDiskFraction = 16
 // frugalTableBytes is the memtable size for bulk imports with little memory.
 const frugalTableBytes = 16 << 20
 
+// OpenMemory returns an empty database that has no files.
+func OpenMemory(o Options) (DB, error) {
+	o.FS = vfs.NewMem()
+	o.Staging = true
+	return Open("memory", o)
+}
+
 // Open opens or creates a Pebble database in a directory. For writing, it locks the directory
 // against other processes. In read-only mode it changes nothing and skips damage where possible;
 // see [DB.Damage]. Callers should handle [ErrNoDatabase], [*LogDamageError],

@@ -12,7 +12,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
-	"pyvnode/node/core/records/keyindex"
+	"pyvnode/node/core/records/logindex"
 )
 
 // ReasonCondition is the reason code of a record whose condition does not hold.
@@ -54,7 +54,7 @@ func (c Condition) validate(kind string) error {
 }
 
 // holds reports whether a valid condition is true of the newest record, which is nil if there is none.
-func (c Condition) holds(ctx context.Context, newest *keyindex.Match) (bool, error) {
+func (c Condition) holds(ctx context.Context, newest *logindex.Match) (bool, error) {
 	if c.Absent || newest == nil {
 		return c.Absent && newest == nil, nil
 	}

@@ -20,6 +20,7 @@ import (
 	"pyvnode/node/client"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/keyindex"
+	"pyvnode/node/core/records/logindex"
 )
 
 // StaleError reports that a record was not stored, because it does not replace its key's current records.
@@ -196,7 +197,7 @@ func (r *replacement) findByTime(ctx context.Context, reader *records.Reader) (f
 			isOwn := e.Header.Origin == in.PartyKey()
 			counts := isOwn || (found == nil && in.Genesis().Names(e.Header.Origin) && !c.IsDisputed(e.Ref()))
 			if counts && content.Update != nil && bytes.Equal(content.JSON, r.doc) {
-				found = &keyindex.Version{Match: keyindex.Match{In: in, Citation: e.Citation()}, Content: content}
+				found = &keyindex.Version{Match: logindex.Match{In: in, Citation: e.Citation()}, Content: content}
 			}
 		}
 	}

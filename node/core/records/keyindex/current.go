@@ -5,17 +5,16 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/document"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/logindex"
 )
 
 // Version is one record of a key.
 type Version struct {
-	Match
+	logindex.Match
 	document.Content
 	Entry     *ledger.Entry
 	Party     string // see [records.PartyNames]
@@ -32,12 +31,9 @@ type Filter struct {
 
 // resolver finds current records. docs/reference/current-values.md has the rule.
 type resolver struct {
-	*view
+	*logindex.View
 	Filter
-	reader *records.Reader
-	kind   string
-	// confirmed caches the number of each log's confirmed entries, so that it cannot change during a lookup.
-	confirmed map[logID]uint64
+	kind string
 }
 
 // withResolver is like [Index.withView]. An empty key stands for all keys of the kind.
@@ -45,8 +41,12 @@ func (x *Index) withResolver(ctx context.Context, kind, key string, f Filter, re
 	if err := x.RequireChain(ctx); err != nil {
 		return err
 	}
-	err := x.withView(ctx, scope{key: NewKey(kind, key), allKeys: key == ""}, func(v *view) error {
-		return read(&resolver{view: v, Filter: f, reader: x.reader, kind: kind, confirmed: map[logID]uint64{}})
+	var only *Key
+	if key != "" {
+		only = new(NewKey(kind, key))
+	}
+	err := x.withView(ctx, kind, only, func(v *logindex.View) error {
+		return read(&resolver{View: v, Filter: f, kind: kind})
 	})
 	if err != nil {
 		return fmt.Errorf("look the key up: %w", err)
@@ -56,10 +56,10 @@ func (x *Index) withResolver(ctx context.Context, kind, key string, f Filter, re
 
 // RequireChain returns an error if the node lacks an earlier ledger, without which no key's state is known.
 func (x *Index) RequireChain(ctx context.Context) error {
-	if x.reader.PartyNames(ctx) != nil {
+	if x.Reader().PartyNames(ctx) != nil {
 		return nil
 	}
-	missing := x.reader.Ledgers(ctx)[0].Genesis().Predecessor
+	missing := x.Reader().Ledgers(ctx)[0].Genesis().Predecessor
 	return problem.Refuse(problem.ClassFailure, problem.EarlierMissing, "wait until this node has fetched it, or ask another node",
 		"current values are not known: this node lacks the ledger of the earlier network %s", missing.Network.Short())
 }
@@ -89,7 +89,7 @@ func (r *resolver) current(ctx context.Context, key string) (current []Version, 
 // lastOfEachParty returns each party's last record of a key that counts, in the order of the key's history.
 func (r *resolver) lastOfEachParty(ctx context.Context, key string) ([]Version, error) {
 	last := map[string]Version{}
-	err := r.walkCounted(ctx, backward(NewKey(r.kind, key).prefix()), func(at row, rest *span) error {
+	err := r.walkCounted(ctx, logindex.Backward(NewKey(r.kind, key).prefix()), func(at logindex.Row, rest *logindex.Span) error {
 		v, err := readVersion(ctx, at.Match)
 		if err != nil {
 			return err
@@ -98,31 +98,31 @@ func (r *resolver) lastOfEachParty(ctx context.Context, key string) ([]Version, 
 			return nil
 		}
 
-		if other, ok := last[v.Party]; !ok || r.compare(v.Match, other.Match) > 0 {
+		if other, ok := last[v.Party]; !ok || r.Compare(v.Match, other.Match) > 0 {
 			last[v.Party] = v
 		}
-		rest.skip(at.log)
+		rest.Skip(at.Log)
 		return nil
 	})
-	return slices.SortedFunc(maps.Values(last), func(a, b Version) int { return r.compare(a.Match, b.Match) }), err
+	return slices.SortedFunc(maps.Values(last), func(a, b Version) int { return r.Compare(a.Match, b.Match) }), err
 }
 
 // isReplaced reports whether a later record that counts names a record as replaced.
 func (r *resolver) isReplaced(ctx context.Context, key string, v *Version) (isReplaced bool, err error) {
-	err = r.walkCounted(ctx, backward(replacedPrefix(r.kind, key, v.ID)), func(by row, rest *span) error {
-		rest.skip(by.log)
-		if r.compare(by.Match, v.Match) > 0 {
+	err = r.walkCounted(ctx, logindex.Backward(replacedPrefix(r.kind, key, v.ID)), func(by logindex.Row, rest *logindex.Span) error {
+		rest.Skip(by.Log)
+		if r.Compare(by.Match, v.Match) > 0 {
 			isReplaced = true
-			rest.stop()
+			rest.Stop()
 		}
 		return nil
 	})
 	return isReplaced, err
 }
 
-// walkCounted is like [view.walk], but visits only the records that count.
-func (r *resolver) walkCounted(ctx context.Context, s span, visit func(row, *span) error) error {
-	return r.walk(ctx, s, func(at row, rest *span) error {
+// walkCounted is like [logindex.View.Walk], but visits only the records that count.
+func (r *resolver) walkCounted(ctx context.Context, s logindex.Span, visit func(logindex.Row, *logindex.Span) error) error {
+	return r.Walk(ctx, s, func(at logindex.Row, rest *logindex.Span) error {
 		counts, err := r.counts(ctx, at.Match)
 		if !counts {
 			return err
@@ -132,38 +132,17 @@ func (r *resolver) walkCounted(ctx context.Context, s span, visit func(row, *spa
 }
 
 // counts reports whether the filter selects a record.
-func (r *resolver) counts(ctx context.Context, m Match) (bool, error) {
+func (r *resolver) counts(ctx context.Context, m logindex.Match) (bool, error) {
 	switch party := m.In.PartyNames(ctx).Of(m.Origin); {
 	case party == "", r.Party != "" && party != r.Party:
 		return false, nil
-	case r.Unconfirmed && m.In == r.reader && !m.IsDisputed():
+	case r.Unconfirmed && r.MayBeConfirmed(m):
 		return true, nil
 	}
-	return r.isConfirmed(ctx, m)
+	return r.IsConfirmed(ctx, m)
 }
 
-// isConfirmed reports whether an entry's writer can no longer take it back.
-func (r *resolver) isConfirmed(ctx context.Context, m Match) (bool, error) {
-	g := m.In.Genesis()
-	if g.Quorum == 0 || r.reader.IsFinal(ctx, m.In.Ended(), m.Ref()) {
-		return !m.IsDisputed(), nil
-	}
-
-	count := m.In.Count()
-	log := logID{g.Network(), m.Origin}
-	if _, ok := r.confirmed[log]; !ok {
-		if _, err := count.Update(ctx, time.Now()); err != nil {
-			return false, fmt.Errorf("count the confirmations: %w", err)
-		}
-		r.confirmed[log] = count.Log(m.Origin).Confirmed
-	}
-	if m.IsDisputed() {
-		return count.Standing(m.Origin, m.Seq, m.Hash).Confirmed, nil
-	}
-	return m.Seq < r.confirmed[log], nil
-}
-
-func readVersion(ctx context.Context, m Match) (v Version, err error) {
+func readVersion(ctx context.Context, m logindex.Match) (v Version, err error) {
 	v.Match = m
 	v.Party = m.In.PartyNames(ctx).Of(m.Origin)
 	if v.Entry, err = m.Read(ctx); err == nil {

@@ -2,227 +2,99 @@ package keyindex
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"log/slog"
-	"os"
-	"path/filepath"
 	"sync/atomic"
+	"time"
 
-	"pyvnode/ledger"
-	"pyvnode/ledger/durable"
-	"pyvnode/ledger/oserror"
-	"pyvnode/ledger/store"
-	"pyvnode/ledger/store/pebbledb"
-	"pyvnode/ledger/store/raw"
+	"github.com/google/uuid"
+
 	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/logindex"
 )
 
 // Dir is the subdirectory of a data directory that holds the index.
 const Dir = "key-index"
 
+var layout = logindex.Layout{Name: "index of keys", Dir: Dir, Version: "v2", Rows: addRows}
+
 const (
-	// databaseDir is the database within [Dir]. A new layout of rows needs a new name.
-	databaseDir = "v2"
-	// formerDir is the database of releases up to 0.9.0, which is deleted.
-	formerDir = "v1"
-
-	cacheBytes = 2 << 20
-	tableBytes = 4 << 20
-
-	// maxOpens stops the rebuilding of an index that keeps failing.
-	maxOpens = 3
+	// maxBacklog is the number of entries that [Index.Run] leaves to the next lookup, so a small ledger has no
+	// index until it needs one.
+	maxBacklog = logindex.BatchEntries
+	// checkInterval limits how often [Index.Run] looks at a busy ledger.
+	checkInterval = time.Second
+	// burstEntries is the growth in one interval at which [Index.Run] pauses, so that it does not slow
+	// down a node that is catching up.
+	burstEntries = 4096
+	// unusedBurstEntries is used instead of burstEntries until the index has had its first lookup.
+	// Indexing costs a busy node a tenth of its throughput, and many nodes never look up a key.
+	unusedBurstEntries = 1024
 )
 
-// Index finds records by key. It opens its database on first use, and is safe for concurrent use.
+// Index finds records by key. It is safe for concurrent use.
 type Index struct {
-	reader *records.Reader
-	dir    string
-	log    *slog.Logger
-	used   atomic.Bool // there has been a lookup
-
-	busy      chan struct{} // a cancelable mutex for the fields below
-	opensLeft int
-	unlock    func() error     // nil unless dir is locked
-	db        pebbledb.DB      // nil unless it is open
-	indexed   map[logID]uint64 // the number of entries of each log that db covers
-}
-
-type logID struct {
-	network ledger.Hash
-	origin  ledger.Origin
+	*logindex.Index
+	log  *slog.Logger
+	used atomic.Bool // there has been a lookup
 }
 
 // New returns the index of the ledger in a data directory, which r reads. If data is empty, the index
 // has no files, and every lookup scans the ledger. Close the index before the ledger.
 func New(r *records.Reader, data string, log *slog.Logger) *Index {
-	x := &Index{
-		reader:  r,
-		dir:     filepath.Join(data, Dir),
-		log:     log,
-		busy:    make(chan struct{}, 1),
-		indexed: map[logID]uint64{},
-	}
-	isEarlier := store.HomeOf(data, r.Genesis().Network()) != data // an earlier network's directory must not change
-	if data != "" && !isEarlier {
-		x.opensLeft = maxOpens
-	}
-	return x
+	return &Index{Index: logindex.New(layout, r, data, log), log: log}
 }
 
-// Reader returns the reader of the indexed ledger.
-func (x *Index) Reader() *records.Reader { return x.reader }
-
-// Close saves and closes the index. A failure is only logged, because the next use repairs it.
-func (x *Index) Close() {
-	x.busy <- struct{}{}
-	defer func() { <-x.busy }()
-
-	x.opensLeft = 0
-	err := x.closeDatabase()
-	if x.unlock != nil {
-		err = errors.Join(err, x.unlock())
-		x.unlock = nil
+// withView calls read with the records of a kind. If key is not nil, read needs only those with that key.
+func (x *Index) withView(ctx context.Context, kind string, key *Key, read func(*logindex.View) error) error {
+	x.used.Store(true)
+	wanted := logindex.Scope{Kind: kind}
+	if key != nil {
+		wanted.Has = func(header uuid.UUID) bool { return KeyOf(kind, header) == *key }
 	}
-	if err != nil {
-		x.log.Warn("cannot save the index of keys", "error", err)
-	}
+	return x.Read(ctx, wanted, read)
 }
 
-// indexError is a failure of the index, as opposed to one of the ledger.
-type indexError struct{ error }
-
-var errOtherLedger = errors.New("it covers entries that are no longer in the ledger")
-
-// withUpdated locks and updates the index, and calls read. If the index turns out to be unusable, it
-// discards it and starts again.
-func (x *Index) withUpdated(ctx context.Context, read func() error) error {
-	select {
-	case x.busy <- struct{}{}:
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-	defer func() { <-x.busy }()
+// Run indexes new entries in the background until ctx is done, so that lookups need not wait for that.
+func (x *Index) Run(ctx context.Context) {
+	changed, stop := x.Reader().Store().Watch()
+	defer stop()
 
 	for {
-		err := x.open(ctx)
-		if err == nil {
-			err = x.update(ctx)
+		before := x.countEntries(ctx)
+		select {
+		case <-time.After(checkInterval):
+		case <-ctx.Done():
+			return
 		}
-		if err == nil {
-			err = read()
+		entries := x.countEntries(ctx)
+		if entries >= before+x.burst() {
+			continue
 		}
 
-		cause, unusable := errors.AsType[indexError](err)
-		switch {
-		case !unusable:
-			return err
-		case ctx.Err() != nil:
-			return ctx.Err()
+		if entries >= x.Indexed()+maxBacklog {
+			if err := x.Update(ctx); err != nil && ctx.Err() == nil {
+				x.log.Warn("cannot update the index of keys", "error", err)
+			}
 		}
-		x.discard(cause.error)
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return
+		}
 	}
 }
 
-// open opens the database, unless it is open or cannot be written.
-func (x *Index) open(ctx context.Context) error {
-	if x.db != nil || x.opensLeft == 0 || x.reader.Store().Space().Short() {
-		return nil
+// burst returns the growth in one interval at which [Index.Run] pauses.
+func (x *Index) burst() uint64 {
+	if x.used.Load() {
+		return burstEntries
 	}
-	path := filepath.Join(x.dir, databaseDir)
-	if err := x.lockDir(path); err != nil {
-		x.log.Warn("cannot use the index of keys, so lookups read the whole ledger", "error", err)
-		x.opensLeft = 0
-		return nil
-	}
-
-	// A crash loses the newest rows together with their marks, so no write-ahead log is needed.
-	db, err := pebbledb.Open(path, pebbledb.Options{
-		Staging:    true,
-		ShortScans: true,
-		CacheBytes: cacheBytes,
-		TableBytes: tableBytes,
-	})
-	x.opensLeft--
-	if err != nil {
-		return indexError{err}
-	}
-	x.db = db
-
-	for _, in := range x.reader.Ledgers(ctx) {
-		// An interruption would leave the database open without its marks.
-		if err := x.loadMarks(context.WithoutCancel(ctx), in.Store()); err != nil {
-			return indexError{err}
-		}
-	}
-	return nil
+	return unusedBurstEntries
 }
 
-// lockDir creates the database's directory, and locks the index against other commands.
-func (x *Index) lockDir(database string) (err error) {
-	if err := durable.MkdirAll(database); err != nil || x.unlock != nil {
-		return err
+func (x *Index) countEntries(ctx context.Context) (n uint64) {
+	for _, in := range x.Reader().Ledgers(ctx) {
+		n += in.Store().Held().Entries
 	}
-	if x.unlock, err = durable.LockDir(x.dir, false); err != nil {
-		return err
-	}
-	return os.RemoveAll(filepath.Join(x.dir, formerDir))
-}
-
-// loadMarks reads the marks of one network, and checks that its ledger still has those entries.
-func (x *Index) loadMarks(ctx context.Context, s *store.Store) error {
-	network := s.Genesis().Network()
-	prefix := markPrefix(network)
-	for row, err := range x.db.Scan(ctx, prefix, raw.After(prefix)) {
-		if err != nil {
-			return err
-		}
-		m, err := parseMark(row.Value)
-		if err != nil {
-			return fmt.Errorf("row %q: %w", row.Key, err)
-		}
-
-		e, err := s.Get(ctx, store.Ref{Origin: m.Origin, Seq: m.Seq})
-		if err != nil || e.Hash != m.Hash {
-			return errOtherLedger
-		}
-		x.indexed[logID{network, m.Origin}] = m.Seq + 1
-	}
-	return nil
-}
-
-// discard stops using the database, and deletes it unless the disk is only full.
-func (x *Index) discard(cause error) {
-	// After a failed write, the database keeps its lock, and opening it again would look like damage.
-	if oserror.IsDiskFull(cause) {
-		x.log.Warn("the disk is full, so lookups by key read the whole ledger until the next start", "error", cause)
-		_ = x.closeDatabase() // it has failed already
-		x.opensLeft = 0
-		return
-	}
-
-	level := slog.LevelWarn
-	if errors.Is(cause, errOtherLedger) { // usual after a restore or a change of parties
-		level = slog.LevelInfo
-	}
-	if damage, ok := errors.AsType[*raw.DamageError](cause); ok { // its own message blames the ledger
-		cause = fmt.Errorf("the index is damaged: %s", damage.Detail)
-	}
-	x.log.Log(context.Background(), level, "the index of keys is discarded, and will be rebuilt", "cause", cause)
-
-	_ = x.closeDatabase() // it has failed already
-	if err := os.RemoveAll(filepath.Join(x.dir, databaseDir)); err != nil {
-		x.log.Warn("cannot delete the index of keys, so lookups read the whole ledger", "error", err)
-		x.opensLeft = 0
-	}
-}
-
-func (x *Index) closeDatabase() error {
-	db := x.db
-	x.db = nil
-	clear(x.indexed)
-	if db == nil {
-		return nil
-	}
-	return db.Close()
+	return n
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -18,6 +19,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/logindex"
 )
 
 const keys = 3
@@ -66,9 +68,9 @@ func fill(t *testing.T, g *ledger.Genesis, from, to int) []*ledger.Entry {
 // check compares the index's answers, in pages of two, with a scan of the ledger.
 func check(t *testing.T, x *Index) {
 	t.Helper()
-	c, err := store.CatalogOf(t.Context(), x.reader.Store())
+	c, err := store.CatalogOf(t.Context(), x.Reader().Store())
 	must(t, err)
-	own, _ := x.reader.Own()
+	own, _ := x.Reader().Own()
 
 	for k := range keys {
 		key := NewKey("order", fmt.Sprint(k))
@@ -84,7 +86,7 @@ func check(t *testing.T, x *Index) {
 			}
 		}
 
-		for after := (Match{}); ; {
+		for after := (logindex.Match{}); ; {
 			page, err := x.History(t.Context(), key, after, 2)
 			must(t, err)
 			if len(page) == 0 {
@@ -94,7 +96,7 @@ func check(t *testing.T, x *Index) {
 				e, err := m.Read(t.Context())
 				must(t, err)
 				got = append(got, e.Hash)
-				after = Match{In: m.In, Citation: e.Citation()}
+				after = logindex.Match{In: m.In, Citation: e.Citation()}
 			}
 		}
 
@@ -115,11 +117,8 @@ func check(t *testing.T, x *Index) {
 func checkIndexed(t *testing.T, x *Index) {
 	t.Helper()
 	check(t, x)
-	var indexed uint64
-	for _, n := range x.indexed {
-		indexed += n
-	}
-	if want := x.reader.Store().Held().Entries; indexed != want {
+	indexed := x.Indexed()
+	if want := x.Reader().Store().Held().Entries; indexed != want {
 		t.Errorf("%d of %d entries are indexed", indexed, want)
 	}
 }
@@ -131,20 +130,22 @@ func TestIndexFollowsALedgerThatChangedWithoutIt(t *testing.T) {
 	data := t.TempDir()
 
 	for _, step := range []struct {
-		name    string
-		entries []*ledger.Entry
-		opens   int
+		name     string
+		entries  []*ledger.Entry
+		rebuilds int
 	}{
-		{"new", entries[:10], 1},
-		{"extended by another program", entries, 1},
-		{"restored from an older backup", entries[:20], 2},
-		{"continued differently", fill(t, g, 100, 140), 2},
+		{"new", entries[:10], 0},
+		{"extended by another program", entries, 0},
+		{"restored from an older backup", entries[:20], 1},
+		{"continued differently", fill(t, g, 100, 140), 1},
 	} {
 		t.Run(step.name, func(t *testing.T) {
-			x := openIndex(t, openStore(t, g, store.Options{}, step.entries...), data)
+			var log strings.Builder
+			x := New(records.NewReader(openStore(t, g, store.Options{}, step.entries...), nil), data, slog.New(slog.NewTextHandler(&log, nil)))
+			defer x.Close()
 			checkIndexed(t, x)
-			if opens := maxOpens - x.opensLeft; opens != step.opens {
-				t.Errorf("the database was opened %d times, want %d", opens, step.opens)
+			if rebuilds := strings.Count(log.String(), "will be rebuilt"); rebuilds != step.rebuilds {
+				t.Errorf("the index was rebuilt %d times, want %d", rebuilds, step.rebuilds)
 			}
 		})
 	}
@@ -165,7 +166,7 @@ func TestDamagedIndexIsRebuilt(t *testing.T) {
 			checkIndexed(t, x)
 			x.Close()
 
-			files, _ := filepath.Glob(filepath.Join(data, Dir, databaseDir, pattern))
+			files, _ := filepath.Glob(filepath.Join(data, Dir, layout.Version, pattern))
 			if len(files) == 0 {
 				t.Fatalf("the index has no file %s", pattern)
 			}
@@ -231,20 +232,15 @@ func TestForksAreSeenAsOtherReadersSeeThem(t *testing.T) {
 
 func TestBusyNodeIndexesOnlyIfKeysAreLookedUp(t *testing.T) {
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
-	entries := fill(t, g, 0, batchEntries)
+	entries := fill(t, g, 0, maxBacklog)
 
 	for _, lookedUp := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			s := openStore(t, g, store.Options{})
 			x := openIndex(t, s, t.TempDir())
 			if lookedUp {
-				_, err := x.History(t.Context(), Key{}, Match{}, 1)
+				_, err := x.History(t.Context(), Key{}, logindex.Match{}, 1)
 				must(t, err)
-			}
-			indexedLogs := func() int {
-				x.busy <- struct{}{}
-				defer func() { <-x.busy }()
-				return len(x.indexed)
 			}
 			go x.Run(t.Context())
 			synctest.Wait()
@@ -253,14 +249,14 @@ func TestBusyNodeIndexesOnlyIfKeysAreLookedUp(t *testing.T) {
 			must(t, err)
 			time.Sleep(checkInterval)
 			synctest.Wait()
-			if indexed := indexedLogs() > 0; indexed != lookedUp {
+			if indexed := x.Indexed() > 0; indexed != lookedUp {
 				t.Errorf("after a lookup: %v; the busy second is indexed: %v", lookedUp, indexed)
 			}
 
 			time.Sleep(checkInterval)
 			synctest.Wait()
-			if n := indexedLogs(); n != 2 {
-				t.Errorf("after a quiet second, %d logs are indexed, want 2", n)
+			if n := x.Indexed(); n != maxBacklog {
+				t.Errorf("after a quiet second, %d entries are indexed", n)
 			}
 		})
 	}
@@ -268,15 +264,15 @@ func TestBusyNodeIndexesOnlyIfKeysAreLookedUp(t *testing.T) {
 
 func TestRunIndexesOnlyALargeBacklog(t *testing.T) {
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
-	entries := fill(t, g, 0, batchEntries)
+	entries := fill(t, g, 0, maxBacklog)
 
 	synctest.Test(t, func(t *testing.T) {
 		s := openStore(t, g, store.Options{})
 		x := openIndex(t, s, t.TempDir())
 		go x.Run(t.Context())
 
-		for part := range slices.Chunk(entries, batchEntries/4) {
-			if x.db != nil {
+		for part := range slices.Chunk(entries, maxBacklog/4) {
+			if x.Indexed() > 0 {
 				t.Errorf("%d entries have an index already", s.Held().Entries)
 			}
 			_, err := s.IngestRange(t.Context(), part)
@@ -284,8 +280,8 @@ func TestRunIndexesOnlyALargeBacklog(t *testing.T) {
 			time.Sleep(2 * checkInterval)
 			synctest.Wait()
 		}
-		if len(x.indexed) != 2 {
-			t.Errorf("%d logs are indexed, want 2", len(x.indexed))
+		if n := x.Indexed(); n != maxBacklog {
+			t.Errorf("%d entries are indexed", n)
 		}
 	})
 }

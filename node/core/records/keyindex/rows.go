@@ -2,29 +2,24 @@ package keyindex
 
 import (
 	"crypto/sha256"
-	"encoding/binary"
 	"encoding/hex"
-	"fmt"
 
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/document"
 	"pyvnode/ledger/record"
-	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/logindex"
 )
 
-// The database has these rows. Only the marks have values.
+// The index has these rows.
 //
 //	/k/KIND/HASH/ PLACE      every record, by the hash of its key
 //	/n/KIND/KEY 0x00 PLACE   every record that publishes its key
 //	/r/DIGEST/ PLACE         the same, for each record that it replaces; see [replacedPrefix]
 //	/u/KIND/ LOG             a log has records of the kind that publish no key
-//	/m/NETWORK/ORIGIN        a mark: the citation of the last indexed entry
 //
-// LOG is the first bytes of the network's ID, and the origin. PLACE is LOG, the height and the sequence number,
-// so the rows of one log are adjacent and in order. A row ends with a dot, because a datastore key must not end
-// with a slash. Rows for /n, /r and /u exist only for the logs of parties.
+// Rows for /n, /r and /u exist only for the logs of parties.
 
 // Key identifies the records of one kind that were put with the same key.
 type Key struct {
@@ -58,76 +53,10 @@ func replacedPrefix(kind, key string, id record.ContentID) string {
 	return "/r/" + string(digest[:20]) + "/"
 }
 
-// networkTag abbreviates a network's ID. It only has to tell apart the networks of one chain.
-type networkTag [8]byte
-
-func tagOf(network ledger.Hash) networkTag { return networkTag(network[:]) }
-
-const (
-	logSize   = len(networkTag{}) + len(ledger.Origin{})
-	placeSize = logSize + 8 + 8
-
-	rowEnd = '.'
-	// disputedEnd ends the row of a disputed entry, which has the entry's hash after its place. Such rows exist
-	// only in a [view].
-	disputedEnd = '#'
-)
-
-// encodePlace returns the end of an entry's rows. The citation must have a hash only if the entry is disputed.
-func encodePlace(network ledger.Hash, c ledger.Citation) string {
-	tag := tagOf(network)
-	place := append(tag[:], c.Origin[:]...)
-	place = binary.BigEndian.AppendUint64(place, c.Height)
-	place = binary.BigEndian.AppendUint64(place, c.Seq)
-	if c.Hash.IsZero() {
-		return string(append(place, rowEnd))
-	}
-	return string(append(append(place, c.Hash[:]...), disputedEnd))
-}
-
-// row is a decoded row that is not a mark.
-type row struct {
-	prefix string // all before the place
-	log    string // the prefix and the log, with which the other rows of that log begin too
-	Match
-}
-
-// decodeRow returns a row, without the reader of its network, and that network's tag.
-func decodeRow(text string) (r row, network networkTag, err error) {
-	end := len(text) - 1
-	if end >= ledger.HashSize && text[end] == disputedEnd {
-		end -= ledger.HashSize
-		copy(r.Hash[:], text[end:])
-	}
-	start := end - placeSize
-	if start < 0 {
-		return r, network, fmt.Errorf("row %q is too short", text)
-	}
-
-	place := []byte(text[start:end])
-	r.prefix = text[:start]
-	r.log = text[:start+logSize]
-	r.Origin = ledger.Origin(place[len(network):])
-	r.Height = binary.BigEndian.Uint64(place[logSize:])
-	r.Seq = binary.BigEndian.Uint64(place[logSize+8:])
-	return r, networkTag(place), nil
-}
-
-// rowSet collects the rows of some entries.
-type rowSet map[string]bool
-
-// add adds the rows of an entry.
-func (rows rowSet) add(g *ledger.Genesis, e *ledger.Entry, isDisputed bool) error {
+// addRows implements [logindex.Layout.Rows].
+func addRows(g *ledger.Genesis, e *ledger.Entry, rows *logindex.Rows) error {
 	h := &e.Header
-	if records.IsProtocolKind(h.Kind) {
-		return nil
-	}
-	at := e.Citation()
-	if !isDisputed {
-		at.Hash = ledger.Hash{}
-	}
-	place := encodePlace(h.Network, at)
-	rows[KeyOf(h.Kind, h.RecordUUID).prefix()+place] = true
+	rows.Add(KeyOf(h.Kind, h.RecordUUID).prefix())
 	if !g.Names(h.Origin) {
 		return nil
 	}
@@ -136,18 +65,18 @@ func (rows rowSet) add(g *ledger.Genesis, e *ledger.Entry, isDisputed bool) erro
 	if document.MayHaveUpdate(e.Record) {
 		parsed, err := record.Parse(e.Record)
 		if err != nil {
-			return fmt.Errorf("entry %v/%d: %w", h.Origin, h.Seq, err)
+			return err
 		}
 		_, update = document.Split(h.Kind, h.RecordUUID, parsed.Payload())
 	}
 	if update == nil {
-		rows[unlistedPrefix(h.Kind)+encodePlace(h.Network, ledger.Citation{Origin: h.Origin})] = true
+		rows.AddLog(unlistedPrefix(h.Kind))
 		return nil
 	}
 
-	rows[namesPrefix(h.Kind)+update.Key+nameEnd+place] = true
+	rows.Add(namesPrefix(h.Kind) + update.Key + nameEnd)
 	for _, id := range replacedOrZero(update) {
-		rows[replacedPrefix(h.Kind, update.Key, id)+place] = true
+		rows.Add(replacedPrefix(h.Kind, update.Key, id))
 	}
 	return nil
 }
@@ -158,27 +87,4 @@ func replacedOrZero(u *document.Update) []record.ContentID {
 		return []record.ContentID{{}}
 	}
 	return u.Replaces
-}
-
-func markPrefix(network ledger.Hash) string { return "/m/" + network.Short() + "/" }
-
-func markRow(network ledger.Hash, o ledger.Origin) string {
-	return markPrefix(network) + hex.EncodeToString(o[:])
-}
-
-// mark is the last indexed entry of a log.
-type mark struct {
-	Origin ledger.Origin
-	Seq    uint64
-	Hash   ledger.Hash
-}
-
-func (m mark) encode() []byte {
-	value, _ := binary.Append(nil, binary.BigEndian, m) // values of a fixed size always encode
-	return value
-}
-
-func parseMark(value []byte) (m mark, err error) {
-	_, err = binary.Decode(value, binary.BigEndian, &m)
-	return m, err
 }

@@ -7,12 +7,13 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/logindex"
 )
 
 // ScanNewest is like [Index.Newest] for many keys, and needs no index: it reads this party's logs once.
 // The result lacks the keys of which the party has no record.
-func ScanNewest(ctx context.Context, r *records.Reader, keys map[Key]bool) (map[Key]Match, error) {
-	newest := map[Key]Match{}
+func ScanNewest(ctx context.Context, r *records.Reader, keys map[Key]bool) (map[Key]logindex.Match, error) {
+	newest := map[Key]logindex.Match{}
 	if len(keys) == 0 {
 		return newest, nil
 	}
@@ -26,10 +27,10 @@ func ScanNewest(ctx context.Context, r *records.Reader, keys map[Key]bool) (map[
 }
 
 // scanNewestIn updates newest with this party's records in one network.
-func scanNewestIn(ctx context.Context, in *records.Reader, keys map[Key]bool, newest map[Key]Match) error {
+func scanNewestIn(ctx context.Context, in *records.Reader, keys map[Key]bool, newest map[Key]logindex.Match) error {
 	note := func(key Key, at ledger.Citation) {
-		if last := newest[key]; keys[key] && (last.In != in || compare(at, last.Citation) > 0) {
-			newest[key] = Match{In: in, Citation: at}
+		if last := newest[key]; keys[key] && (last.In != in || logindex.Compare(at, last.Citation) > 0) {
+			newest[key] = logindex.Match{In: in, Citation: at}
 		}
 	}
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger/document"
+	"pyvnode/node/core/records/logindex"
 )
 
 // These bound the time and the memory for a page. The keys that a query filters out count too.
@@ -73,15 +74,15 @@ type statePager struct {
 // list reads the keys that a record that counts has published, until the page is full.
 func (p *statePager) list(ctx context.Context) error {
 	names := namesPrefix(p.kind)
-	all := forward(names + p.query.Prefix)
-	all.lower = max(all.lower, after(names+p.query.After+nameEnd))
+	all := logindex.Forward(names + p.query.Prefix)
+	all.Skip(names + p.query.After + nameEnd)
 
-	return p.walk(ctx, all, func(at row, rest *span) error {
-		key := strings.TrimSuffix(at.prefix[len(names):], nameEnd)
+	return p.Walk(ctx, all, func(at logindex.Row, rest *logindex.Span) error {
+		key := strings.TrimSuffix(at.Prefix[len(names):], nameEnd)
 		if key != p.lastKey {
 			if p.isFull() {
 				p.page.Last = p.lastKey
-				rest.stop()
+				rest.Stop()
 				return nil
 			}
 			p.lastKey = key
@@ -91,7 +92,7 @@ func (p *statePager) list(ctx context.Context) error {
 		if counts, err := p.counts(ctx, at.Match); !counts {
 			return err
 		}
-		rest.skip(at.prefix)
+		rest.Skip(at.Prefix)
 		return p.read(ctx, key)
 	})
 }
@@ -108,7 +109,7 @@ func (p *statePager) read(ctx context.Context, key string) error {
 	}
 	for i := range current {
 		p.bytesRead += len(current[i].Entry.Record)
-		if current[i].Confirmed, err = p.isConfirmed(ctx, current[i].Match); err != nil {
+		if current[i].Confirmed, err = p.IsConfirmed(ctx, current[i].Match); err != nil {
 			return err
 		}
 	}
@@ -122,7 +123,7 @@ func (p *statePager) read(ctx context.Context, key string) error {
 }
 
 func (p *statePager) findUnlisted(ctx context.Context) error {
-	return p.walk(ctx, forward(unlistedPrefix(p.kind)), func(log row, _ *span) error {
+	return p.Walk(ctx, logindex.Forward(unlistedPrefix(p.kind)), func(log logindex.Row, _ *logindex.Span) error {
 		if p.Party == "" || p.Party == log.In.PartyNames(ctx).Of(log.Origin) {
 			p.page.Unlisted = true
 		}
@@ -144,11 +145,11 @@ func (x *Index) Current(ctx context.Context, kind, key string) (current []Versio
 func (x *Index) FindUpdate(ctx context.Context, kind string, u *document.Update, accept func(*Version) bool) (found *Version, err error) {
 	prefix := replacedPrefix(kind, u.Key, replacedOrZero(u)[0])
 	err = x.withResolver(ctx, kind, u.Key, Filter{Unconfirmed: true}, func(r *resolver) error {
-		return r.walkCounted(ctx, forward(prefix), func(at row, rest *span) error {
+		return r.walkCounted(ctx, logindex.Forward(prefix), func(at logindex.Row, rest *logindex.Span) error {
 			v, err := readVersion(ctx, at.Match)
 			if err == nil && accept(&v) {
 				found = &v
-				rest.stop()
+				rest.Stop()
 			}
 			return err
 		})

@@ -207,7 +207,7 @@ func TestStateFollowsTheRule(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			rowsByDigest := map[ledger.Hash][]string{}
 			check := func(indexes ...*Index) {
-				reader := indexes[0].reader
+				reader := indexes[0].Reader()
 				for _, f := range filters {
 					want := stateByTheRule(t, reader, f)
 					for i, x := range indexes {

@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/follow"
 	"pyvnode/node/core/records/keyindex"
+	"pyvnode/node/core/records/logindex"
 )
 
 // These bound a page of a key's history. A page of keys has as many rows.
@@ -96,7 +97,7 @@ func (req *HistoryRequest) check() error {
 }
 
 // describe returns a matching entry with its state.
-func describe(ctx context.Context, r *records.Reader, m keyindex.Match, e *ledger.Entry, covered Coverage) (client.Entry, error) {
+func describe(ctx context.Context, r *records.Reader, m logindex.Match, e *ledger.Entry, covered Coverage) (client.Entry, error) {
 	entry, err := follow.EntryOf(ctx, m.In, e)
 	if err != nil {
 		return client.Entry{}, err
@@ -132,9 +133,9 @@ func historyCursorOf(e *ledger.Entry) string {
 	return base64.RawURLEncoding.EncodeToString(raw)
 }
 
-func parseHistoryCursor(ctx context.Context, r *records.Reader, text string) (keyindex.Match, error) {
+func parseHistoryCursor(ctx context.Context, r *records.Reader, text string) (logindex.Match, error) {
 	if text == "" {
-		return keyindex.Match{}, nil
+		return logindex.Match{}, nil
 	}
 	const hint = "use the next value of the previous page, or omit it"
 
@@ -144,13 +145,13 @@ func parseHistoryCursor(ctx context.Context, r *records.Reader, text string) (ke
 		_, err = binary.Decode(raw, binary.BigEndian, &c)
 	}
 	if err != nil || len(raw) != binary.Size(c) {
-		return keyindex.Match{}, problem.Refuse(problem.ClassUsage, "bad-cursor", hint, "the cursor is damaged or incomplete")
+		return logindex.Match{}, problem.Refuse(problem.ClassUsage, "bad-cursor", hint, "the cursor is damaged or incomplete")
 	}
 
 	in := r.InNetwork(ctx, c.Network)
 	if in.Genesis().Network() != c.Network {
-		return keyindex.Match{}, problem.Refuse(problem.ClassUsage, "bad-cursor", hint,
+		return logindex.Match{}, problem.Refuse(problem.ClassUsage, "bad-cursor", hint,
 			"the cursor belongs to the network %s, whose ledger this node does not have", c.Network.Short())
 	}
-	return keyindex.Match{In: in, Citation: c.Entry}, nil
+	return logindex.Match{In: in, Citation: c.Entry}, nil
 }
