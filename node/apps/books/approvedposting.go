@@ -113,6 +113,9 @@ func (v *bookView) refuseUnapproved(t *book.Transaction) error {
 			hint = fmt.Sprintf("if proposal %s is for this entry, %s once it is approved; otherwise propose it first", p.ID.String()[:records.ShortBallot], booking)
 		}
 	}
+	if t.Type == book.Correction {
+		return refuse().Try(problem.ProposeCorrection, v.Short(), v.refOf(t.Target))
+	}
 	if !v.hintNamesAccounts(t) {
 		amount := ""
 		if len(t.Moves) == 1 {
@@ -193,6 +196,13 @@ func (v *bookView) useApproval(plan *BookActed, t *book.Transaction, n *NewTrans
 	t.Moves = p.Moves
 	t.Target = p.Target
 	t.Rate = v.exchangeRate(p.Type, p.Moves)
+	if p.Type == book.Correction {
+		of, err := v.findTransaction(v.refOf(p.Target))
+		if err != nil {
+			return err
+		}
+		v.completeReversal(t, n, &of)
+	}
 	useProposedDate(t, n, p)
 	if p.Settles == nil && n.Settles != "" && len(t.Moves) > 0 {
 		v.linkToDebt(t, n.Settles)

@@ -30,6 +30,7 @@ type TransactionsQuestion struct {
 type ImportedFilter struct {
 	Units []int64   `json:"units"`           // without a sign, in ascending order
 	Since book.Date `json:"since,omitempty"` // 0 selects no line for its date
+	Refs  []string  `json:"refs,omitempty"`  // further entries
 }
 
 // selects reports whether a transaction passes the filter, which may be nil.
@@ -41,8 +42,11 @@ func (f *ImportedFilter) selects(t *book.Transaction, hasRef func(string) bool) 
 		return false
 	}
 	_, hasAmount := slices.BinarySearch(f.Units, t.Moves[0].Units)
-	isSplit := len(t.Moves) > 1 || strings.Contains(t.Ref, "+") || hasRef(t.Ref+"+2")
-	return hasAmount || isSplit || (f.Since != 0 && t.Date >= f.Since)
+	isSplit := len(t.Moves) > 1 || strings.Contains(t.Ref, "+")
+	for version := t.Ref; version != "" && !isSplit; version = previousVersion(version) {
+		isSplit = hasRef(version + "+2")
+	}
+	return hasAmount || isSplit || slices.Contains(f.Refs, t.Ref) || (f.Since != 0 && t.Date >= f.Since)
 }
 
 // BookTransaction is a valid transaction of a book.

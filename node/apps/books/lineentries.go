@@ -69,8 +69,8 @@ func (v *bookView) siblingReversals(of *book.Posted, reversal *book.Transaction)
 	return all
 }
 
-// refusePartialAmendment refuses to change the amount, or the bank account or card, of one of a line's several
-// entries. They would no longer add up to the line.
+// refusePartialAmendment refuses to change the date, the amount, or the bank account or card, of one of a line's
+// several entries. They would no longer add up to the line. A line's credit note keeps all its postings.
 func (v *bookView) refusePartialAmendment(of *book.Posted, replacement *book.Transaction) error {
 	keepsAccount := func(was, now record.ContentID) bool {
 		return was == now || (!v.hasStatements(was) && !v.hasStatements(now))
@@ -78,44 +78,58 @@ func (v *bookView) refusePartialAmendment(of *book.Posted, replacement *book.Tra
 	keepsMoney := func(was, now book.Move) bool {
 		return was.Units == now.Units && keepsAccount(was.From, now.From) && keepsAccount(was.To, now.To)
 	}
-	if slices.EqualFunc(of.Moves, replacement.Moves, keepsMoney) || v.siblings(of) == nil {
-		return nil
+	keepsLine := slices.EqualFunc(of.Moves, replacement.Moves, keepsMoney) && dayOf(of.Transaction) == dayOf(replacement)
+	isCreditNote := LineOf(of.Ref) != "" && !slices.ContainsFunc(of.Moves, v.movesMoney)
+
+	switch {
+	case isCreditNote && !slices.Equal(of.Moves, replacement.Moves):
+		return problem.Refuse(problem.ClassFailure, "part-of-line", "amend the payment instead, or cancel it and answer its line again",
+			"entry %s takes a payment off its bill, so its amount, accounts and fund are the bill's", of.Ref)
+	case !keepsLine && v.siblings(of) != nil:
+		return problem.Refuse(problem.ClassFailure, "part-of-line", "cancel it, and answer the line again",
+			"entry %s is one of several that add up to a statement line, so its date, amount and bank account cannot change alone", of.Ref)
 	}
-	return problem.Refuse(problem.ClassFailure, "part-of-line", "cancel it, and answer the line again",
-		"entry %s is one of several that add up to a statement line, so its amount and bank account cannot change alone", of.Ref)
+	return nil
 }
 
-// dateReturnedLine moves an entry out of a closed period, if its statement line was cancelled and is booked
-// again. The cancellation has an open date too, so the closed period's figures stay as they are.
+// dateReturnedLine dates the entry of a statement line that was cancelled, and is booked again. No day may count
+// both entries, and a closed period's figures must stay as they are.
 func (v *bookView) dateReturnedLine(t *book.Transaction) {
-	if t.Date > v.Closed() || LineOf(t.Ref) == "" {
+	if LineOf(t.Ref) == "" {
 		return
 	}
 	whole, _, _ := strings.Cut(t.Ref, "+")
-	cancellation, ok := v.Find(previousVersion(whole) + ReturnsLine)
+	number, ok := v.Find(previousVersion(whole) + ReturnsLine)
 	if !ok {
 		return
 	}
-	t.Replaces = new(v.Transaction(cancellation).ID) // Without this link, the rules ignore Happened.
-	t.Happened = t.Date
-	t.Date = CorrectionDate(t.Date, v.Closed(), v.YearStart())
+
+	cancellation := v.Transaction(number)
+	if day := CorrectionDate(max(t.Date, cancellation.Date), v.Closed(), v.YearStart()); day != t.Date {
+		t.Replaces = &cancellation.ID // Without this link, the rules ignore Happened.
+		t.Happened = t.Date
+		t.Date = day
+	}
 }
 
 // wholeLine turns the reversal of one of a line's several entries into the cancellation of all of them. It
 // returns any other act unchanged.
 func (k *Local) wholeLine(ctx context.Context, a BookAct) (BookAct, error) {
 	n := a.Post
-	if n == nil || n.Type != string(book.Correction) || n.hasAmount() {
+	if n == nil || (n.Type != string(book.Correction) && n.Proposal == "") || n.hasAmount() {
 		return a, nil
 	}
 	err := k.view(ctx, a.Book, nil, func(v *bookView) error {
-		of, err := v.findTransaction(n.Target)
-		if err != nil || of.Reversed || v.siblings(&of) == nil {
+		of, err := v.findTransaction(v.reversedBy(n))
+		if err != nil || of.Reversed || LineOf(of.Ref) == "" {
 			return nil // The act itself reports an unknown entry.
 		}
-		if n.Ref != "" {
+		if n.Ref != "" && n.Ref != of.Ref+ReturnsLine {
 			return problem.Refuse(problem.ClassUsage, "usage", "leave the reference out",
-				"the statement line of entry %s has several entries, which are cancelled together", of.Ref)
+				"entry %s came from a statement line, so its reversal gets a reference that makes the line wait again", of.Ref)
+		}
+		if v.siblings(&of) == nil {
+			return nil
 		}
 
 		a.Post = nil
@@ -126,4 +140,15 @@ func (k *Local) wholeLine(ctx context.Context, a BookAct) (BookAct, error) {
 		return err
 	})
 	return a, err
+}
+
+// reversedBy returns the reference of the entry that a request or its approved proposal reverses, or "".
+func (v *bookView) reversedBy(n *NewTransaction) string {
+	if n.Proposal == "" {
+		return n.Target
+	}
+	if p, err := v.unusedApproval(n.Proposal); err == nil && p.Type == book.Correction {
+		return v.refOf(p.Target)
+	}
+	return ""
 }

@@ -210,7 +210,7 @@ func TestProposeBack(t *testing.T) {
 	act(books.BookAct{Post: &books.NewTransaction{Type: "donation", Amount: "1.250 KWD"}})
 	wrong := books.NewTransaction{Type: "correction", Target: "17"}
 	_, err := b.Act(t.Context(), books.BookAct{Book: "Board", Post: &wrong}, nil)
-	if err == nil || !slices.Contains(explain.Error(err).ToDo.On, "correction") {
+	if err == nil || !slices.Contains(explain.Error(err).ToDo.On, "17") {
 		t.Errorf("a correction of 5000: %v", err)
 	}
 	for want, n := range map[string]books.NewTransaction{

@@ -136,7 +136,7 @@ func TestImportsContinue(t *testing.T) {
 	in.Answers = map[string]model.Answer{lines[3].Ref: {What: model.AsSkipped}}
 	y.expect(in, cleared, april, "booked booked booked skipped")
 	n.act("alice", books.BookAct{Correct: &books.NewCorrection{Ref: lines[1].Ref, Date: "2026-04-20"}},
-		books.BookAct{Post: &books.NewTransaction{Type: "correction", Ref: "cancelled", Target: lines[2].Ref}})
+		books.BookAct{Batch: []books.BookAct{{Post: &books.NewTransaction{Type: "correction", Ref: "cancelled", Target: lines[2].Ref}}}})
 
 	// An import that release 0.2.0 filed under the second ID is recognised, and can be reversed.
 	n = n.carried()

@@ -155,12 +155,7 @@ func (v *bookView) refundOrCorrect(plan *BookActed, t *book.Transaction, n *NewT
 		if n.hasAmount() {
 			return problem.Refuse(problem.ClassUsage, "usage", "leave the amount out", "a correction reverses all of %s", of.Ref)
 		}
-		if n.Ref == "" && report.IsImported(of.Ref) {
-			t.Ref = v.freeRef(of.Ref + ReturnsLine)
-		}
-		if n.Date == "" {
-			t.Date = CorrectionDate(of.Date, v.Closed(), v.YearStart())
-		}
+		v.completeReversal(t, n, &of)
 		v.warnOfEarlierLinks(plan, of.Ref)
 		if !v.inBatch { // that check reads the whole book, which would make undoing an import quadratic
 			plan.Warnings = append(plan.Warnings, v.leftPaymentWarnings(of.Ref, nil)...)
@@ -207,6 +202,16 @@ func (v *bookView) refundOrCorrect(plan *BookActed, t *book.Transaction, n *NewT
 	}
 	t.Moves = []book.Move{m}
 	return nil
+}
+
+// completeReversal gives the reversal of an entry the reference and the date that its request leaves out.
+func (v *bookView) completeReversal(t *book.Transaction, n *NewTransaction, of *book.Posted) {
+	if n.Ref == "" && report.IsImported(of.Ref) {
+		t.Ref = v.freeRef(of.Ref + ReturnsLine)
+	}
+	if n.Date == "" {
+		t.Date = CorrectionDate(of.Date, v.Closed(), v.YearStart())
+	}
 }
 
 // hasAmount reports whether the request specifies an amount.

@@ -168,31 +168,32 @@ const (
 
 // Tasks for books. The first argument is the book.
 const (
-	AddAccount       Task = "add-account" // the account's class and asset
-	AddFund          Task = "add-fund"
-	AddPledge        Task = "add-pledge"
-	AdoptGift        Task = "adopt-gift"       // the entry's position
-	ApproveProposal  Task = "approve-proposal" // the proposal
-	BookTransaction  Task = "book-transaction"
-	BringForward     Task = "bring-forward" // a book of the predecessor network
-	CompareOpening   Task = "compare-opening"
-	CorrectOpening   Task = "correct-opening" // the account
-	CreateBook       Task = "create-book"
-	ListBooks        Task = "list-books"
-	ShowCalendar     Task = "show-calendar"
-	PlanBook         Task = "plan-book"
-	ListTemplates    Task = "list-templates"
-	ListProposals    Task = "list-proposals"
-	Propose          Task = "propose"           // the transaction type
-	ProposeBetween   Task = "propose-between"   // the amount, both accounts, the fund and the transaction type
-	ProposeRepayment Task = "propose-repayment" // the amount, both accounts, the fund and the debt's reference
-	Repay            Task = "repay"             // the amount and the debt's account
-	ShowBalance      Task = "show-balance"
-	ShowInbox        Task = "show-inbox"
-	ShowWaitingLines Task = "show-waiting-lines"
-	ShowOwed         Task = "show-owed"
-	ShowTransactions Task = "show-transactions"
-	UpgradeBook      Task = "upgrade-book"
+	AddAccount        Task = "add-account" // the account's class and asset
+	AddFund           Task = "add-fund"
+	AddPledge         Task = "add-pledge"
+	AdoptGift         Task = "adopt-gift"       // the entry's position
+	ApproveProposal   Task = "approve-proposal" // the proposal
+	BookTransaction   Task = "book-transaction"
+	BringForward      Task = "bring-forward" // a book of the predecessor network
+	CompareOpening    Task = "compare-opening"
+	CorrectOpening    Task = "correct-opening" // the account
+	CreateBook        Task = "create-book"
+	ListBooks         Task = "list-books"
+	ShowCalendar      Task = "show-calendar"
+	PlanBook          Task = "plan-book"
+	ListTemplates     Task = "list-templates"
+	ListProposals     Task = "list-proposals"
+	Propose           Task = "propose"            // the transaction type
+	ProposeBetween    Task = "propose-between"    // the amount, both accounts, the fund and the transaction type
+	ProposeCorrection Task = "propose-correction" // the reference of the entry to cancel
+	ProposeRepayment  Task = "propose-repayment"  // the amount, both accounts, the fund and the debt's reference
+	Repay             Task = "repay"              // the amount and the debt's account
+	ShowBalance       Task = "show-balance"
+	ShowInbox         Task = "show-inbox"
+	ShowWaitingLines  Task = "show-waiting-lines"
+	ShowOwed          Task = "show-owed"
+	ShowTransactions  Task = "show-transactions"
+	UpgradeBook       Task = "upgrade-book"
 )
 
 // ToDo is a task with its arguments, such as a ballot. Empty or missing arguments are left for the

@@ -110,7 +110,7 @@ func TestClosedGapWarnsOnlyAcrossAPeriodsEnd(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
 	// Release 0.9.0 gave a cancellation any reference, and the line then stays out.
-	y.post(books.NewTransaction{Type: "correction", Ref: "cancelled", Target: y.start(february).Lines[1].Ref, Date: "2025-02-20"})
+	y.cancelAsOlderRelease(y.start(february).Lines[1].Ref, "2025-02-20")
 	y.start(march)
 	y.expectWarnings(books.Days{}, "off by 50.00")
 

@@ -341,7 +341,7 @@ func (m *balanceModel) checkMistake() {
 	switch mistake {
 	case "cancelled": // as release 0.9.0 did, after which the line stays out
 		position = max(0, positions[ref])
-		m.post(books.NewTransaction{Type: "correction", Ref: "cancelled", Target: ref})
+		m.cancelAsOlderRelease(ref, "")
 	case "mistyped":
 		position = max(0, positions[ref])
 		m.act(books.BookAct{Correct: &books.NewCorrection{Ref: ref, Amount: "1234"}})

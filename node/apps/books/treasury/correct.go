@@ -79,7 +79,7 @@ func (t *Treasury) checkCorrection(ctx context.Context, in *Correction) error {
 	if !needsCheck(&a) {
 		return nil
 	}
-	plan, err := t.Books.Act(ctx, a, nil)
+	plan, err := t.Books.Act(ctx, withoutCandidates(a), nil)
 	if errors.As(err, new(*problem.RefusedError)) { // The complete request explains that.
 		return nil
 	}

@@ -11,7 +11,6 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/apps/books/treasury/model"
@@ -119,9 +118,12 @@ func (ix *bookIndex) returnCancelled(a *model.Account) {
 				continue
 			}
 
-			about := ix.Describe(e)
+			cells := ix.BankLineOf(e)
+			cells.Date = row.Date
+			cells.Units = row.Units
+			cells.Kind = row.ID.Kind
 			l := &model.Line{
-				Line:    &bank.Line{Date: row.Date, Units: row.Units, Who: about.Who, Text: about.Text, Kind: row.ID.Kind},
+				Line:    cells,
 				Source:  &i.Source,
 				Aligned: true,
 				Ref:     row.Ref,

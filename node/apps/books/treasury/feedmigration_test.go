@@ -11,7 +11,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
@@ -256,7 +255,7 @@ func TestConversionKeepsDecisions(t *testing.T) {
 	y.answerLine("Cy", model.AsGift)
 	y.answerLine("Dee", model.AsGift)
 	cancelled := y.importOnly("Bank", file).Lines[3].Ref
-	y.act(books.BookAct{Post: &books.NewTransaction{Type: string(book.Correction), Ref: "cancelled", Target: cancelled}})
+	y.cancelAsOlderRelease(cancelled, "")
 	y.storeAs040(nil)
 
 	var old []vault.Entry

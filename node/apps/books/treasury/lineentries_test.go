@@ -63,7 +63,7 @@ func TestReversalOfASplitLineDropsNoField(t *testing.T) {
 	part := y.importSplit() + "+2"
 
 	_, err := y.Write(t.Context(), books.BookAct{Book: "Relief", Post: &books.NewTransaction{Type: "correction", Target: part, Ref: "mine"}}, nil)
-	treasurytest.ExpectRefusal(t, err, "cancelled together")
+	treasurytest.ExpectRefusal(t, err, "makes the line wait again")
 
 	y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: part, Date: "2025-04-02"}})
 	var dates []string
@@ -145,6 +145,7 @@ func TestPartOfALineKeepsItsAmountAndBankAccount(t *testing.T) {
 	for _, ref := range []string{line, line + "+2"} {
 		treasurytest.ExpectRefusal(t, amend(books.NewCorrection{Ref: ref, Amount: "150"}), "one of several")
 		treasurytest.ExpectRefusal(t, amend(books.NewCorrection{Ref: ref, To: "Stripe"}), "one of several")
+		treasurytest.ExpectRefusal(t, amend(books.NewCorrection{Ref: ref, Date: "2025-04-01"}), "one of several")
 	}
 	nodetest.Must(t, amend(books.NewCorrection{Ref: line + "+2", Fund: "Roof"}))
 	y.expectTotals(map[string]int64{"Bank": 5300, "Gifts Roof": 300})
@@ -228,4 +229,80 @@ func TestTransferCanBeAmendedIntoACardsBillAndBack(t *testing.T) {
 	treasurytest.ExpectRefusal(t, err, "can only pay for spending")
 	_, err = y.Write(t.Context(), books.BookAct{Book: "Relief", Post: &books.NewTransaction{Type: "refund", Target: "C"}}, nil)
 	treasurytest.ExpectRefusal(t, err, "no refund to a card")
+}
+
+func TestLineReturnsWithTheBanksNameAndFund(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	line := y.importOnly("Bank", "Date,Name,Description,Amount,Campaign\n2025-03-07,Ann Lee,tithe,300,Roof\n").Lines[0].Ref
+	y.decide(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}, Parts: []model.Answer{
+		{What: model.AsGift, Amount: "200", Fund: "Roof", Who: "Bob Ray"},
+		{What: model.AsGift, Amount: "100", Fund: "Roof", Who: "Cy Dee"},
+	}})
+	y.cancel(line)
+
+	if l := y.waiting("tithe")[0]; l.Answer.Who != "Ann Lee" {
+		t.Errorf("the line is from %q", l.Answer.Who)
+	}
+	y.answer("tithe", model.Answer{What: model.AsGift})
+	y.expectTotals(map[string]int64{"Gifts Roof": 300})
+}
+
+func TestLineIsNotBookedAgainBeforeItsCancellation(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	line := y.importAnswered("Bank", statementHeadings+"2025-03-07,Ann Lee,tithe,300\n").Lines[0].Ref
+	y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: line, Date: "2025-04-02"}})
+	y.answer("tithe", model.Answer{What: model.AsGift, Fund: "General"})
+
+	march, err := y.Books.Statement(t.Context(), books.StatementQuestion{BookQuestion: relief, Of: "Bank", Period: books.Period{Until: "2025-03-31"}}, nil)
+	if err != nil || march.Lines[len(march.Lines)-1].Balance != "5300.00" {
+		t.Errorf("March has %+v, %v", march, err)
+	}
+}
+
+func TestLateBillPicksAnyLineThatPaidIt(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		account, row string
+		parts        []model.Answer
+		isOffered    bool
+	}{
+		"a split line":        {"Bank", "2025-03-12,Ace Print,orders,-130", []model.Answer{{Amount: "100"}, {Amount: "30"}}, true},
+		"a card's other fund": {"Card", "2025-03-12,Ace Print,orders,-130", []model.Answer{{Amount: "130", Fund: "Roof"}}, true},
+		"an older line":       {"Bank", "2025-01-12,J Smith,orders,-150", []model.Answer{{Amount: "150"}}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newDebtor(t)
+			y.act(books.BookAct{Account: &books.NewAccount{Label: "Card", Class: "payable", Asset: "USD/2"}})
+			line := y.importOnly(c.account, statementHeadings+c.row+"\n").Lines[0].Ref
+			for i := range c.parts {
+				c.parts[i] = c.parts[i].Filled(model.Answer{What: model.AsPayment, Fund: "General"})
+			}
+			y.decide(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}, Parts: c.parts})
+
+			bill := books.NewTransaction{Debt: books.DebtBill, Ref: "P1", From: "Bills", Date: "2025-03-01", Amount: "130"}
+			if c.isOffered && !slices.Equal(y.typeWith("Ace Print", bill), []string{line}) {
+				t.Fatal("the line is no candidate")
+			}
+			bill.SameAs = line
+			y.typeWith("Ace Print", bill)
+			y.answer("orders", model.Answer{Settles: "P1", Who: "Ace Print"})
+			y.expectTotals(map[string]int64{"Aid": 560, "Aid Roof": 0})
+		})
+	}
+}
+
+func TestLateBillSettlesAClosedPaymentOnItsOwnDate(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	line := y.importAnswered("Bank", statementHeadings+"2025-03-28,Ace Print,orders,-130\n").Lines[0].Ref
+	y.act(books.BookAct{Close: "2025-03-31"})
+	y.typeWith("Ace Print", books.NewTransaction{Debt: books.DebtBill, From: "Bills", Date: "2025-04-02", Amount: "130", SameAs: line})
+
+	april, err := y.Revealer().Owed(t.Context(), books.ReportQuestion{BookQuestion: relief, Period: books.Period{Until: "2025-04-30"}}, nil)
+	if err != nil || len(april.Lines) != 3 {
+		t.Errorf("April owes %+v, %v", april, err)
+	}
 }

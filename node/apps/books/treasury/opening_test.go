@@ -37,6 +37,12 @@ func (y *importer) cancel(ref string) {
 	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: ref, Cancel: true}})
 }
 
+// cancelAsOlderRelease cancels an imported entry without making its line wait again.
+func (y *importer) cancelAsOlderRelease(ref, date string) {
+	y.t.Helper()
+	y.act(books.BookAct{Batch: []books.BookAct{{Post: &books.NewTransaction{Type: "correction", Ref: "cancelled", Target: ref, Date: date}}}})
+}
+
 // start imports a statement of Bank, and confirms its opening balance.
 func (y *importer) start(text string) *treasury.ImportedStatement {
 	y.t.Helper()

@@ -161,7 +161,7 @@ func (t *Treasury) commit(ctx context.Context, a books.BookAct, entries []bookva
 func (t *Treasury) rehearse(ctx context.Context, a *books.BookAct, entries []bookvault.ActEntry, p problem.Progress) (*rehearsal, error) {
 	r := &rehearsal{entries: entries}
 	try := func() (err error) {
-		dry := *a
+		dry := withoutCandidates(*a) // A running node would otherwise report the result of its own pick.
 		dry.DryRun = true
 		r.plan, err = t.Books.Act(ctx, dry, p)
 		return err

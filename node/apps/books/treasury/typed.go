@@ -82,6 +82,14 @@ type typedItem struct {
 	entries []model.TypedEntry
 }
 
+// named returns the references that the item says it is the same as.
+func (item *typedItem) named() (refs []string) {
+	for ref := range strings.FieldsFuncSeq(item.post.SameAs, func(r rune) bool { return r == ',' }) {
+		refs = append(refs, strings.TrimSpace(ref))
+	}
+	return refs
+}
+
 // typedCheck holds what the check of one act has read of the book.
 type typedCheck struct {
 	*bookIndex
@@ -218,6 +226,7 @@ func (t *Treasury) newTypedCheck(ctx context.Context, name books.BookName, items
 	for i := range items {
 		item := &items[i]
 		item.describe(b, debts)
+		filter.Refs = append(filter.Refs, item.named()...)
 		if item.number == 0 && item.isPlain() && len(item.entries) == 1 {
 			item.entries[0].Sums = sumsWith(&item.entries[0], newest)
 		}
@@ -289,7 +298,7 @@ func (item *typedItem) describe(b *books.BookBalance, debts map[book.Asset]*mode
 		l := model.LineNaming(item.name)
 		l.Date = day
 		l.Units = units
-		return model.TypedEntry{Line: l, Asset: key.Asset, Account: key.Label, Debts: new(model.DebtIndex)}
+		return model.TypedEntry{Line: l, Asset: key.Asset, Account: key.Label, Debts: new(model.DebtIndex), Named: item.named()}
 	}
 
 	var own []model.AccountKey

@@ -3,6 +3,7 @@ package treasury
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -71,62 +72,100 @@ func (c *typedCheck) pick(
 
 	var picked []*books.BookTransaction
 	var line *model.Entry
-	for ref := range strings.SplitSeq(item.post.SameAs, ",") {
-		ref = strings.TrimSpace(ref)
+	isEachOneEntry := true // and not a whole line that was split
+	for _, ref := range item.named() {
 		isNamed := func(one model.Candidate) bool { return one.Ref == ref && one.Kind == model.MayBeBooked }
 		at := slices.IndexFunc(candidates, isNamed)
 		if at < 0 {
-			return nil, problem.Refuse(problem.ClassNotFound, "no-such-transaction", "leave it out to see the candidates",
-				"%q is neither an imported entry that this can repeat, nor a debt that it can pay", record.Shorten(ref))
+			return nil, errNotPickable(ref)
 		}
 		picked = append(picked, c.booked[ref])
 		line = candidates[at].Entry
+		isEachOneEntry = isEachOneEntry && line.Size() == c.booked[ref].Moves[0].Units
 	}
 
-	switch isBill := item.entries[0].Account == ""; {
-	case isBill && len(picked) == 1 && line.Size() > item.entries[0].Size():
-		return c.billAmongOthers(ctx, withoutCandidates(a), picked[0])
+	switch isBill := len(picked) > 0 && item.entries[0].Account == ""; {
+	case len(picked) == 0:
+		return nil, errNotPickable(item.post.SameAs)
+	case isBill && (!isEachOneEntry || line.Size() > item.entries[0].Size()):
+		return c.billBeforeLines(ctx, withoutCandidates(a), picked)
 	case isBill:
-		return c.settledBill(ctx, withoutCandidates(a), plan.Ref, picked)
+		return c.settledBill(ctx, withoutCandidates(a), plan, picked)
 	case len(picked) > 1:
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name one of them", "only a bill or an invoice can name several lines")
 	}
 	return c.pickLine(ctx, a, item, line)
 }
 
-// billAmongOthers returns one batch that records a bill or an invoice, and cancels a larger payment. Its line
-// then waits, so that it can settle this debt and others.
-func (c *typedCheck) billAmongOthers(ctx context.Context, a books.BookAct, payment *books.BookTransaction) (*books.BookAct, error) {
-	day := books.CorrectionDate(payment.Date, c.Balance.Closed, c.Balance.YearStart)
-	batch := &books.BookAct{
-		Book:   a.Book,
-		DryRun: a.DryRun,
-		Batch:  []books.BookAct{{Header: a.Header, Post: a.Post}, {Post: model.Reversal(payment.Ref, day)}},
+func errNotPickable(ref string) error {
+	return problem.Refuse(problem.ClassNotFound, "no-such-transaction", "make a dry run without it to see the candidates",
+		"%q is neither an imported entry that this can repeat, nor a debt that it can pay", record.Shorten(ref))
+}
+
+// billBeforeLines returns one batch that records a bill or an invoice, and cancels the lines of some payments.
+// They then wait, so that they can settle this debt and others.
+func (c *typedCheck) billBeforeLines(ctx context.Context, a books.BookAct, payments []*books.BookTransaction) (*books.BookAct, error) {
+	batch := &books.BookAct{Book: a.Book, DryRun: a.DryRun, Batch: []books.BookAct{{Header: a.Header, Post: a.Post}}}
+	for _, ref := range slices.Sorted(maps.Keys(c.booked)) {
+		entry := c.booked[ref]
+		hasSameLine := func(payment *books.BookTransaction) bool { return model.EntryKey(payment) == model.EntryKey(entry) }
+		if !entry.Reversed && slices.ContainsFunc(payments, hasSameLine) {
+			batch.Batch = append(batch.Batch, books.BookAct{Post: model.Reversal(ref, c.correctionDay(entry, a.Post))})
+		}
 	}
-	return batch, c.firstRefusal(ctx, *batch)
+
+	err := c.firstRefusal(ctx, *batch)
+	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && refused.Reason == string(book.ReasonNotApproved) {
+		return nil, problem.Refuse(problem.ClassFailure, refused.Reason,
+			"once that is approved and booked, enter this as a new debt, and let the line settle it; propose the cancellation first",
+			"entry %s must be cancelled for this, which needs an approval, so nothing was written", payments[0].Ref,
+		).Try(problem.ProposeCorrection, c.Balance.ID.String()[:records.ShortBallot], payments[0].Ref)
+	}
+	return batch, err
 }
 
 // settledBill returns one batch that records a bill or an invoice, and corrects some payments to settle it.
 //
-// The book cannot correct a card's purchase in that way, nor a large payment without a new approval. Those
-// stay as they are, and a credit note takes their amounts off the bill, so that the spending counts once.
-func (c *typedCheck) settledBill(ctx context.Context, a books.BookAct, ref string, payments []*books.BookTransaction) (*books.BookAct, error) {
-	a.Post.Ref = ref
+// The book cannot correct a card's purchase in that way, nor a large payment without a new approval. If those
+// are the same spending as the bill, they stay, and a credit note takes their amounts off the bill.
+func (c *typedCheck) settledBill(
+	ctx context.Context, a books.BookAct, plan *books.BookActed, payments []*books.BookTransaction,
+) (*books.BookAct, error) {
+	a.Post.Ref = plan.Ref
 	bill := books.BookAct{Header: a.Header, Post: a.Post}
-	corrected := books.BookAct{Book: a.Book, Batch: []books.BookAct{bill}}
-	credited := books.BookAct{Book: a.Book, Batch: []books.BookAct{bill}}
+	corrected := books.BookAct{Book: a.Book, DryRun: a.DryRun, Batch: []books.BookAct{bill}}
+	credited := books.BookAct{Book: a.Book, DryRun: a.DryRun, Batch: []books.BookAct{bill}}
+	isSameSpending := true
 	for _, payment := range payments {
-		corrected.Batch = append(corrected.Batch, c.settlement(payment, ref)...)
-		credited.Batch = append(credited.Batch, books.BookAct{Post: c.creditNote(payment, ref)})
+		corrected.Batch = append(corrected.Batch, c.settlement(payment, a.Post)...)
+		credited.Batch = append(credited.Batch, books.BookAct{Post: c.creditNote(payment, a.Post)})
+		isSameSpending = isSameSpending && spendsAs(payment, a.Post.Category, plan.Balances)
 	}
 
-	refused := c.firstRefusal(ctx, corrected)
-	batch := &corrected
-	if refused != nil && payments[0].Type == book.Payment && c.firstRefusal(ctx, credited) == nil {
-		batch, refused = &credited, nil
+	switch {
+	case c.firstRefusal(ctx, corrected) == nil:
+		return &corrected, nil
+	case isSameSpending && c.firstRefusal(ctx, credited) == nil:
+		return &credited, nil
 	}
-	batch.DryRun = a.DryRun
-	return batch, refused
+	return c.billBeforeLines(ctx, a, payments)
+}
+
+// spendsAs reports whether a payment has the spending account and the fund of a bill's changes, and its category.
+func spendsAs(payment *books.BookTransaction, category string, changes []books.BalanceChange) bool {
+	m := payment.Moves[0]
+	isSame := func(change books.BalanceChange) bool { return change.Account == m.To && change.Fund == m.Fund }
+	return payment.Type == book.Payment && slices.ContainsFunc(changes, isSame) && (category == "" || category == payment.Category)
+}
+
+// correctionDay returns the date on which a late bill corrects a payment. If the payment's period is closed,
+// that is the first day on which the bill would otherwise count too.
+func (c *typedCheck) correctionDay(payment *books.BookTransaction, bill *books.NewTransaction) book.Date {
+	day := books.CorrectionDate(payment.Date, c.Balance.Closed, c.Balance.YearStart)
+	if billed, err := book.ParseDate(bill.Date); err == nil && payment.Date <= c.Balance.Closed {
+		return min(day, billed)
+	}
+	return day
 }
 
 // firstRefusal simulates a batch, and returns why it cannot be written, or nil.
@@ -145,14 +184,14 @@ func (c *typedCheck) firstRefusal(ctx context.Context, batch books.BookAct) erro
 }
 
 // settlement returns the records that replace a gift or a payment with the payment of a debt.
-func (c *typedCheck) settlement(of *books.BookTransaction, debt string) []books.BookAct {
+func (c *typedCheck) settlement(of *books.BookTransaction, debt *books.NewTransaction) []books.BookAct {
 	e := c.entryOf(of)
-	day := books.CorrectionDate(of.Date, c.Balance.Closed, c.Balance.YearStart).String()
+	day := c.correctionDay(of, debt).String()
 	paid := &books.NewTransaction{
 		Ref:       books.NextVersion(of.Ref),
 		Date:      day,
 		Units:     of.Moves[0].Units,
-		Settles:   debt,
+		Settles:   debt.Ref,
 		Recipient: e.Party(),
 		Commits:   of.Commits,
 	}
@@ -166,7 +205,7 @@ func (c *typedCheck) settlement(of *books.BookTransaction, debt string) []books.
 	return []books.BookAct{
 		{Post: &books.NewTransaction{Type: string(book.Correction), Ref: of.Ref + "/corrected", Target: of.Ref, Date: day}},
 		{Post: paid},
-		{Allocate: &books.NewAllocation{Ref: paid.Ref, Debts: []string{debt}}},
+		{Allocate: &books.NewAllocation{Ref: paid.Ref, Debts: []string{debt.Ref}}},
 	}
 }
 
@@ -181,13 +220,13 @@ func (c *typedCheck) entryOf(t *books.BookTransaction) *model.Entry {
 }
 
 // creditNote takes a payment off a bill. It is a further entry of the payment's line, so it is cancelled with it.
-func (c *typedCheck) creditNote(payment *books.BookTransaction, bill string) *books.NewTransaction {
+func (c *typedCheck) creditNote(payment *books.BookTransaction, bill *books.NewTransaction) *books.NewTransaction {
 	return &books.NewTransaction{
 		Type:    string(book.Refund),
 		Ref:     c.PartRef(payment.Ref),
-		Date:    books.CorrectionDate(payment.Date, c.Balance.Closed, c.Balance.YearStart).String(),
+		Date:    c.correctionDay(payment, bill).String(),
 		Units:   payment.Moves[0].Units,
-		Target:  bill,
+		Target:  bill.Ref,
 		Purpose: "paid by entry " + payment.Ref,
 	}
 }
@@ -219,7 +258,7 @@ func describePick(a, batch *books.BookAct, plan, result *books.BookActed) *books
 	done.Balances = books.NetChanges(result.Batch)
 	switch returnsLine := func(one books.BatchedAct) bool { return strings.HasSuffix(one.Ref, books.ReturnsLine) }; {
 	case slices.ContainsFunc(result.Batch, returnsLine):
-		done.What += "; entry " + a.Post.SameAs + " is cancelled, and its line waits to be matched with its parts"
+		done.What += "; entry " + a.Post.SameAs + " is cancelled, and its line waits for your answer"
 	case report.IsImported(typed.Ref):
 		done.What = "entry " + a.Post.SameAs + " is replaced by " + typed.Ref + ", which says what you typed"
 	default:

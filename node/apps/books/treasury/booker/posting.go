@@ -238,14 +238,12 @@ func (b *Booker) private(l *model.Line, a *model.Answer, ref string) (all []Line
 	}
 
 	// An examiner needs the name that the bank gives, even if the entry has another.
-	columns := model.Excerpt(l.Fund + " " + l.Category)
-	if !strings.EqualFold(name, l.Party()) && !strings.Contains(l.Text, l.Party()) {
-		columns = strings.TrimSpace(model.Excerpt(l.Party()) + " " + columns)
+	kept := bookvault.BankText{Text: l.Text, Fund: model.Excerpt(l.Fund), Category: model.Excerpt(l.Category)}
+	if !strings.EqualFold(name, l.Party()) {
+		kept.Name = new(model.Excerpt(l.Party()))
 	}
-	if columns != "" {
-		add(bookvault.AsPaper, strings.TrimSpace(l.Text+" "+bookvault.ColumnsSeparator+columns))
-	} else if l.Text != "" {
-		add(bookvault.AsPaper, l.Text)
+	if text := kept.String(); text != "" {
+		add(bookvault.AsPaper, text)
 	}
 	return all
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/apps/books/treasury/model"
 )
@@ -58,9 +57,8 @@ func (b *Booker) correctOtherEnd(act *Act, d *model.Outcome) {
 
 	act.End = e.Link
 	if act.End == nil && model.DerivedRef.MatchString(e.Key) {
-		about := b.Describe(e)
 		act.End = &model.Line{
-			Line:   &bank.Line{Date: e.Date, Units: e.Units, Who: about.Who, Text: about.Text},
+			Line:   b.BankLineOf(e),
 			Source: cmp.Or(e.Source, &bankfeed.Source{Account: other.StableID.String()}),
 			Ref:    e.Key,
 		}

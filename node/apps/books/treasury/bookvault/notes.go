@@ -11,15 +11,6 @@ import (
 // StatementNote is the Name of a vault entry whose Notes are a bank's description of a line.
 const StatementNote = "bank statement"
 
-// ColumnsSeparator precedes the bank's name, fund and category in the text that the vault keeps for a line.
-const ColumnsSeparator = "¦ "
-
-// BankText returns the text that the vault keeps for a line, without those further columns.
-func BankText(kept string) string {
-	text, _, _ := strings.Cut(kept, ColumnsSeparator)
-	return strings.TrimSpace(text)
-}
-
 // NewNote returns a vault entry whose Notes hold a value as JSON.
 func NewNote(b *books.BookBalance, name, number string, value any) (vault.Entry, error) {
 	var text strings.Builder

@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/banktext"
+	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/base/problem"
 )
@@ -85,7 +86,8 @@ func (h *History) of(a *model.Account) *precedents {
 			p.add(lineWording(e.Link), answer)
 		case a.Imported(e):
 			// The kept text has the bank's name only if the entry has another.
-			withName, alone := wordingOf(e.Units, e.Kept, who), wordingOf(e.Units, e.Kept)
+			kept := bookvault.ParseBankText(e.Kept).Words()
+			withName, alone := wordingOf(e.Units, kept, who), wordingOf(e.Units, kept)
 			p.add(withName, answer)
 			if alone != withName {
 				p.add(alone, answer)

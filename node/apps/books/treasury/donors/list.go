@@ -165,7 +165,7 @@ func Read(ctx context.Context, from books.Reader, v bookvault.Reader, q books.Bo
 	if v.IsOpen() {
 		err = v.ByCommitments(commits, func(n int, e *vault.Entry) {
 			if e.Person.Name == bookvault.StatementNote {
-				out.Gifts[owners[n]].text = bookvault.BankText(e.Person.Notes)
+				out.Gifts[owners[n]].text = bookvault.ParseBankText(e.Person.Notes).Text
 			}
 		})
 	}

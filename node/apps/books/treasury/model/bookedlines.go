@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bookvault"
 )
 
 // The reverse check: a typed entry, a bill or a transfer's other end may repeat a line that is booked
@@ -45,6 +47,21 @@ func (v *View) farEnd(e *Entry) (*Account, *Entry) {
 // IsNewMoney reports whether an entry is a single gift or payment that can still be corrected.
 func (e *Entry) IsNewMoney() bool { return e.Simple && e.Refunded == 0 }
 
+// BankLineOf returns the statement line from which an entry was booked, as far as the vault has kept it.
+func (ix *Index) BankLineOf(e *Entry) *bank.Line {
+	who := ix.Describe(e).Who
+	kept := bookvault.ParseBankText(e.Kept)
+	return &bank.Line{
+		Date:     e.Date,
+		Units:    e.Units,
+		Who:      *cmp.Or(kept.Name, &who),
+		Text:     kept.Text,
+		Fund:     kept.Fund,
+		Category: kept.Category,
+		Note:     kept.Unlabelled,
+	}
+}
+
 // CreditNoteOf returns the credit notes by which the line of a payment has settled bills, or nil.
 func (ix *Index) CreditNoteOf(payment *Entry) *Entry {
 	line := books.LineOf(payment.Key)
@@ -59,7 +76,8 @@ func (ix *Index) CreditNoteOf(payment *Entry) *Entry {
 // maySettleBill reports whether a booked entry is new money, and has not paid a bill by a credit note.
 func (ix *Index) maySettleBill(a *Account, e *Entry) bool {
 	note := ix.CreditNoteOf(e)
-	return e.IsNewMoney() && (note == nil || note.Size() < a.ByKey[note.Key].Size())
+	isSplitNewMoney := e.Parts != nil && !e.PaysDebt && !e.Crosses && e.Refunded == 0
+	return (e.IsNewMoney() || isSplitNewMoney) && (note == nil || note.Size() < a.ByKey[note.Key].Size())
 }
 
 // addBooked lists those of some entries with the line's amount that count, and are recent or have its name.
@@ -99,6 +117,8 @@ type TypedEntry struct {
 	Debts *DebtIndex
 	// Sums maps the totals that the entry makes with other typed entries to the references of those.
 	Sums map[int64][]string
+	// Named has the references that the user has picked. They count whatever their names and dates.
+	Named []string
 }
 
 // CandidatesOf is like [View.Candidates], for a typed entry. It lists the booked lines that the entry may
@@ -118,6 +138,7 @@ func (ix *Index) CandidatesOf(t TypedEntry) []Candidate {
 		if isBill && t.Subject() != "" {
 			s.addOtherPayments(a, counts)
 		}
+		s.addNamed(a, t.Named, func(e *Entry) bool { return counts(e) && (isBill || e.Units == t.Units) })
 	}
 	s.addDebts(t.Debts, nil)
 
@@ -150,6 +171,19 @@ func (a *Account) partsWithAmount(units int64) []*Entry {
 		}
 	}
 	return a.partsByAmount[units]
+}
+
+// addNamed lists an account's entries with some references, if they count and have the line's direction.
+func (s *search) addNamed(a *Account, refs []string, counts func(*Entry) bool) {
+	for _, ref := range refs {
+		e := a.ByKey[books.LineOf(ref)]
+		isListed := slices.ContainsFunc(s.found, func(c Candidate) bool { return c.Ref == ref })
+		if e != nil && !isListed && slices.Contains(e.Refs(), ref) && (e.Units < 0) == (s.line.Units < 0) && counts(e) {
+			named := *e
+			named.Ref = ref
+			s.addEntry(MayBeBooked, &named)
+		}
+	}
 }
 
 // addSums lists an account's recent lines that the entry may be a part of.

@@ -71,7 +71,7 @@ type Entry struct {
 
 	// These fields are caches, which [Index.Describe] fills.
 	Details *books.PrivateDetails
-	Kept    string // the bank's text with its further columns
+	Kept    string // see [bookvault.BankText]
 
 	// Reconciled is the day of the first reconciliation that covers it, or 0. It is set only if it has no line.
 	Reconciled book.Date
@@ -192,7 +192,10 @@ func (ix *Index) Load(
 		ix.Known[one.Ref] = true
 		if !one.Reversed {
 			ix.add(one, partyOf(one))
-		} else if books.LineOf(one.Ref) != "" {
+			return
+		}
+		saysLess := len(one.Commits) == 0 && ix.Cancelled[EntryKey(one)] != nil // such as a credit note
+		if books.LineOf(one.Ref) != "" && !saysLess {
 			ix.Cancelled[EntryKey(one)] = &Entry{party: partyOf(one), commits: one.Commits}
 		}
 	})
@@ -364,7 +367,7 @@ func (ix *Index) Describe(e *Entry) *books.PrivateDetails {
 			d.Who = e.party
 		}
 		e.Kept = d.Text
-		d.Text = bookvault.BankText(d.Text)
+		d.Text = bookvault.ParseBankText(d.Text).Text
 		e.Details = &d
 	}
 	return e.Details
@@ -386,7 +389,7 @@ func (ix *Index) DescribeAll(entries []*Entry) {
 	err := ix.names.ByCommitments(commits, func(n int, private *vault.Entry) {
 		if i := owners[n]; private.Person.Name == bookvault.StatementNote {
 			entries[i].Kept = private.Person.Notes
-			found[i].Text = bookvault.BankText(private.Person.Notes)
+			found[i].Text = bookvault.ParseBankText(private.Person.Notes).Text
 		} else if private.ID.String() == entries[i].party {
 			found[i].Who = private.Person.Name
 		}
