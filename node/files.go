@@ -7,7 +7,6 @@ func (r *Running) newFiles() *files.App {
 	host := &files.Host{
 		Node:    r.host,
 		Data:    r.host.Data,
-		Own:     r.host.Own,
 		Log:     r.host.Log,
 		Reader:  r.host.Reader,
 		Live:    r.host.Live,

@@ -47,9 +47,11 @@ func eraseOnFullDisk(t *testing.T, disk string) {
 	r, _ := running(t, RunOptions{Options: Options{Data: dir, MinFree: minFree}})
 	p := &fileParty{Running: r, t: t}
 	id := p.add("payslip")
+	missing := p.add("contract")
+	must(t, os.Remove(filepath.Join(dir, files.OwnDir, missing)))
 
-	large := files.Upload{Name: "large", Size: -1, Content: strings.NewReader(strings.Repeat("x", 130<<20))}
-	if _, err := p.service().Add(t.Context(), large); err == nil || !strings.Contains(err.Error(), "128 MiB") {
+	large := files.Upload{Name: "large", Size: -1, Content: strings.NewReader(strings.Repeat("x", 200<<20))}
+	if _, err := p.service().Add(t.Context(), large); err == nil || !strings.Contains(err.Error(), "63 MiB") {
 		t.Errorf("a file that would use up the reserve: %v", err)
 	}
 	if left, err := os.ReadDir(filepath.Join(dir, files.PartialDir)); err != nil || len(left) > 0 {
@@ -64,6 +66,12 @@ func eraseOnFullDisk(t *testing.T, disk string) {
 	must(t, err)
 	if object, err := os.ReadFile(filepath.Join(dir, files.OwnDir, id)); err != nil || string(object) != "pyvnode/file/erased\n" {
 		t.Errorf("the marker is %q, %v", object, err)
+	}
+
+	// Without an object to overwrite, the marker needs room.
+	_, err = localapi.Call(t.Context(), dial(t, dir), fileops.EraseFile, files.EraseRequest{Ref: files.Ref{ID: missing}}, nil)
+	if left, _ := filepath.Glob(filepath.Join(dir, files.Dir, "*", missing+"*")); err == nil || left != nil {
+		t.Errorf("erasing a missing file returns %v, and leaves %q", err, left)
 	}
 
 	must(t, os.Remove(filler))

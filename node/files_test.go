@@ -263,11 +263,16 @@ func TestNoRecordDeletesAFile(t *testing.T) {
 	for _, p := range parties[:2] {
 		p.awaitState(id, files.ToErase)
 		p.awaitWarning("files-to-erase")
-		p.wantContent(id, "contract")
 	}
+	recipient.wantContent(id, "contract")
+	owner.wantLocked(id)
 	if status := recipient.request(owner.host.Streams, id); status != http.StatusNotFound {
 		t.Errorf("a file that is to erase is served with the status %d", status)
 	}
+
+	owner.keep(id)
+	owner.wantContent(id, "contract")
+	recipient.awaitState(id, files.Here)
 }
 
 func TestWrongBytesAreFetchedElsewhere(t *testing.T) {

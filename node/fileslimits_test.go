@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/apps/files"
 	"pyvnode/node/client"
 	"pyvnode/node/core/records"
+	"pyvnode/node/nodetest"
 	"pyvnode/p2p/netstatus"
 )
 
@@ -95,27 +96,23 @@ func TestGenesisRefusesFileBeforeUpload(t *testing.T) {
 	}
 }
 
-func TestLimitOfFilesFromOneParty(t *testing.T) {
-	const limit = 10_000
-	parties := fileParties(t, 3, 0)
+func TestSmallFilesCountTowardsTheQuota(t *testing.T) {
+	parties := fileParties(t, 3, 3*4096)
 	owner, recipient, other := parties[0], parties[1], parties[2]
-	ids := owner.emptyPromises(limit, 1, recipient)
-	for p, dir := range map[*fileParty]string{owner: files.OwnDir, recipient: files.ReceivedDir} {
-		must(t, os.MkdirAll(filepath.Join(p.o.Data, dir), 0o700))
-		for _, id := range ids {
-			must(t, os.WriteFile(filepath.Join(p.o.Data, dir, id), []byte("x"), 0o600))
-		}
+	var ids []string
+	for range 3 {
+		ids = append(ids, owner.add("x", "B"))
+		recipient.awaitState(ids[len(ids)-1], files.Here)
 	}
 
 	content := strings.NewReader("unread")
 	_, err := owner.service().Add(t.Context(), files.Upload{Name: "a", Content: content})
-	if err == nil || !strings.Contains(err.Error(), "10000 files") || content.Len() == 0 {
+	if nodetest.Reason(err) != "file-limit" || content.Len() == 0 {
 		t.Fatalf("one file too many: %v, with %d bytes unread", err, content.Len())
 	}
 
 	// Each node makes room by its own erasures.
 	owner.erase(ids[0])
-	recipient.awaitState(ids[limit-1], files.Here)
 	recipient.awaitState(other.add("from another party", "B"), files.Here)
 	id := owner.add("one more", "B")
 	recipient.awaitWarning("files-not-fetched")

@@ -162,6 +162,9 @@ func (r *Running) stop() error {
 	if r.started.Load() {
 		r.backups.Finish()
 	}
+	if r.files != nil {
+		r.files.Close()
+	}
 	err = errors.Join(err, r.core.Close(), r.closeAccounts())
 
 	if r.started.Load() {

@@ -6,7 +6,7 @@
 // object's SHA-256 reveals nothing about a guessable file once all copies of the object are erased.
 //
 // A [Statement] is a JSON document in a record of [Kind]. It adds a file, or claims that a party has
-// received or erased one. A statement carries its own signature, because a node signs the entries of
+// received, erased or kept one. A statement carries its own signature, because a node signs the entries of
 // all its users, and most of them must not speak for it about files. Any other record of that kind is
 // an ordinary record, so the validity rules know nothing of this package.
 //

@@ -25,6 +25,20 @@ func AddOf(e *ledger.Entry) *Statement {
 	return nil
 }
 
+// FileOf returns the ID of the file that a JSON receipt is for, given its text and its header line. It does not
+// verify the receipt.
+func FileOf(text []byte, line string) (ledger.Hash, error) {
+	r, err := proof.ParseReceipt(text)
+	if err != nil {
+		return ledger.Hash{}, err
+	}
+	add := AddOf(r.Entry)
+	if add == nil || line == "" {
+		return ledger.Hash{}, &proof.ReceiptError{Reason: ReasonFile, Err: errors.New(`it is not a file's receipt, which has the field "file"`)}
+	}
+	return add.FileID(), nil
+}
+
 // CheckLine is like [CheckReceipt] without content, but the line is optional. It is ignored in the
 // receipt of an ordinary record, where another program may have added a field of the same name.
 func CheckLine(e *ledger.Entry, line string) error {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/google/uuid"
 	"github.com/gowebpki/jcs"
 	"github.com/hdevalence/ed25519consensus"
 
@@ -25,10 +26,14 @@ const (
 	Add      Action = "add"
 	Received Action = "received"
 	Erased   Action = "erased"
+	Kept     Action = "kept" // declines an erasure, or takes the party's own back
 )
 
-// maxStatement bounds a statement's length in bytes. One with 64 recipients has about 3,800.
-const maxStatement = 4 << 10
+// MaxIDs is the number of files that one statement can be about.
+const MaxIDs = 512
+
+// maxStatement bounds a statement's length in bytes. One with [MaxIDs] has about 34,600.
+const maxStatement = 36 << 10
 
 // Statement is a party's signed claim about a file.
 type Statement struct {
@@ -40,8 +45,11 @@ type Statement struct {
 	Size   int64           `json:"size,omitzero"`
 	To     []ledger.Origin `json:"to,omitzero"` // sorted as text; empty but not nil without recipients
 
-	// Only [Received] and [Erased] have this field.
-	ID ledger.Hash `json:"id,omitzero"`
+	// A claim has either ID, or IDs and Header. The second form is bound to the record with that header, so
+	// nobody can store it again to undo a later claim. [Kept] has only that form.
+	ID     ledger.Hash   `json:"id,omitzero"`
+	IDs    []ledger.Hash `json:"ids,omitzero"`
+	Header uuid.UUID     `json:"header,omitzero"`
 
 	Signature []byte `json:"sig,omitzero"`
 }
@@ -53,7 +61,15 @@ func (s *Statement) Sign(key ed25519.PrivateKey) json.RawMessage {
 	return s.encode()
 }
 
-// FileID returns the ID of the file that the statement is about.
+// FileIDs returns the IDs of the files that the statement is about.
+func (s *Statement) FileIDs() []ledger.Hash {
+	if s.IDs != nil {
+		return s.IDs
+	}
+	return []ledger.Hash{s.FileID()}
+}
+
+// FileID returns the ID of the file that the statement is about, unless it has IDs.
 func (s *Statement) FileID() ledger.Hash {
 	if s.Action == Add {
 		return sha256.Sum256(s.SignedBytes())
@@ -78,6 +94,24 @@ func (s *Statement) encode() []byte {
 
 // Of returns the statement in an entry, or nil if the entry holds an ordinary record.
 func Of(e *ledger.Entry) *Statement {
+	s := Parse(documentOf(e), e.Header.Origin)
+	if s != nil && s.IDs != nil && s.Header != e.Header.RecordUUID {
+		return nil
+	}
+	return s
+}
+
+// Decode returns the statement in an entry for which [Of] has found one, without verifying it again.
+func Decode(e *ledger.Entry) (*Statement, error) {
+	s := new(Statement)
+	if err := json.Unmarshal(documentOf(e), s); err != nil {
+		return nil, fmt.Errorf("decode the statement in entry %v/%d: %w", e.Header.Origin, e.Header.Seq, err)
+	}
+	return s, nil
+}
+
+// documentOf returns the document in an entry of [Kind], or nil.
+func documentOf(e *ledger.Entry) []byte {
 	if e.Header.Kind != Kind {
 		return nil
 	}
@@ -85,7 +119,7 @@ func Of(e *ledger.Entry) *Statement {
 	if err != nil {
 		return nil
 	}
-	return Parse(document.Of(Kind, r.Payload()), e.Header.Origin)
+	return document.Of(Kind, r.Payload())
 }
 
 // Parse returns the statement in a document of [Kind]. It returns nil unless the document is a
@@ -107,12 +141,19 @@ func Parse(doc []byte, writer ledger.Origin) *Statement {
 
 // wellFormed reports whether the statement has exactly the fields of its action, within their limits.
 func (s *Statement) wellFormed() bool {
+	hasNoObject := s.SHA256.IsZero() && s.Size == 0 && s.To == nil
+	hasNoList := s.IDs == nil && s.Header == uuid.Nil
+	hasID := !s.ID.IsZero() && hasNoList
+	hasList := s.ID.IsZero() && len(s.IDs) > 0 && len(s.IDs) <= MaxIDs && s.Header != uuid.Nil
+
 	switch s.Action {
 	case Add:
 		validSize := s.Size > 0 && s.Size <= MaxHeader+MaxSize
-		return s.ID.IsZero() && !s.SHA256.IsZero() && validSize && validRecipients(s.To)
+		return s.ID.IsZero() && hasNoList && !s.SHA256.IsZero() && validSize && validRecipients(s.To)
 	case Received, Erased:
-		return !s.ID.IsZero() && s.SHA256.IsZero() && s.Size == 0 && s.To == nil
+		return hasNoObject && (hasID || hasList)
+	case Kept:
+		return hasNoObject && hasList
 	}
 	return false
 }

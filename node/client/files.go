@@ -18,8 +18,9 @@ type File struct {
 	ID string `json:"id"`
 	// Name is empty unless the node has the bytes. It is untrusted text, and must not be used as a path.
 	Name string `json:"name,omitempty"`
-	Size int64  `json:"size"` // bytes, including a header line of about 140 bytes and the name
-	// State is here, unconfirmed, waiting, missing, damaged, to-erase, erased, withdrawn, not-recorded or unknown.
+	// Size is that of the content, in bytes. While Name is empty, it can be up to 254 too high.
+	Size int64 `json:"size"`
+	// State is here, unconfirmed, waiting, missing, damaged, to-erase, kept, erased, withdrawn, not-recorded or unknown.
 	State string `json:"state"`
 
 	// The other fields are empty if the file is not recorded.
@@ -39,7 +40,8 @@ type FileParty struct {
 	Own      bool      `json:"own,omitempty"`
 	Received time.Time `json:"says_received,omitzero"`
 	Erased   time.Time `json:"says_erased,omitzero"`
-	CutOff   bool      `json:"cut_off,omitempty"` // it cannot answer: its key has left the network or is frozen
+	Kept     time.Time `json:"says_kept,omitzero"` // it declines to erase the file; Erased is then zero
+	CutOff   bool      `json:"cut_off,omitempty"`  // it cannot answer: its key has left the network or is frozen
 }
 
 // FilePage is a page of files, newest first.
@@ -64,6 +66,8 @@ type Upload struct {
 	// Size is the length of the content, or 0 if it is unknown. With it, a file over a limit is refused
 	// before it is sent. If the content has another length, the upload fails and adds nothing.
 	Size int64
+	// AllowEmpty accepts empty content, which is otherwise refused.
+	AllowEmpty bool
 }
 
 // AddFile streams content to the node, which notarises it. It does not wait for confirmation, and never
@@ -73,20 +77,37 @@ func (c *Client) AddFile(ctx context.Context, u Upload, content io.Reader) (*Fil
 	if u.Salt != "" {
 		query.Set("salt", u.Salt)
 	}
-	if u.Size > 0 {
-		content = &sizedReader{content: content, left: u.Size}
+	if u.AllowEmpty {
+		query.Set("allow-empty", "true")
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, c.api+"/files?"+query.Encode(), io.NopCloser(content))
+	return c.sendFile(ctx, http.MethodPost, "/files?"+query.Encode(), content, u.Size)
+}
+
+// ImportFile gives the node a saved copy of a file that it lacks. The node checks the copy against the ledger.
+func (c *Client) ImportFile(ctx context.Context, r *Receipt, content io.Reader) (*File, error) {
+	id, err := notary.FileOf([]byte(r.Text), r.File)
 	if err != nil {
 		return nil, err
 	}
-	request.ContentLength = max(u.Size, 0)
+	return c.sendFile(ctx, http.MethodPut, filePath(id.String())+"/content?header="+url.QueryEscape(r.File), content, 0)
+}
+
+// sendFile streams content of a size, which is 0 if it is unknown.
+func (c *Client) sendFile(ctx context.Context, method, path string, content io.Reader, size int64) (*File, error) {
+	if size > 0 {
+		content = &sizedReader{content: content, left: size}
+	}
+	request, err := http.NewRequestWithContext(ctx, method, c.api+path, io.NopCloser(content))
+	if err != nil {
+		return nil, err
+	}
+	request.ContentLength = max(size, 0)
 	request.Header.Set("Content-Type", "application/octet-stream")
 	request.Header.Set("Expect", "100-continue")
 
 	response, err := c.stream(request)
 	if errors.Is(err, errWrongSize) { // not a transport error, which would invite a retry
-		return nil, fmt.Errorf("%w, which is %d bytes", errWrongSize, u.Size)
+		return nil, fmt.Errorf("%w, which is %d bytes", errWrongSize, size)
 	}
 	if err != nil {
 		return nil, err
@@ -216,6 +237,15 @@ func (c *Client) EraseFile(ctx context.Context, id string) (*FileErasure, error)
 		return nil, err
 	}
 	return erasure, nil
+}
+
+// KeepFile declines to erase a file, and tells the other parties. The reason stays in the node's journal.
+func (c *Client) KeepFile(ctx context.Context, id, reason string) (*File, error) {
+	f := new(File)
+	if err := c.call(ctx, http.MethodPost, filePath(id)+"/keep", map[string]string{"reason": reason}, f); err != nil {
+		return nil, err
+	}
+	return f, nil
 }
 
 func filePath(id string) string { return "/files/" + url.PathEscape(id) }

@@ -69,6 +69,7 @@ func (n *Node) openHistory(ctx context.Context) {
 	for e := range n.ledger.Reader.History(ctx) {
 		saved := n.cosigning.AddEnded(e.Store(), e.Certified(), checkpointFiles(e.Data))
 		logs := n.tiles.AddEarlier(e.Store(), saved.Checkpoint, e.Certified())
+		logs.SetEarliest(saved.Earliest)
 		n.history.networks = append(n.history.networks, &Earlier{e, logs})
 		o.Ledgers[e.Genesis().Network()] = e
 	}

@@ -265,14 +265,15 @@ func (n *Node) Key() ed25519.PrivateKey { return n.key }
 // Ledger returns the service with which programs put, follow and prove records. It writes through w.
 func (n *Node) Ledger(w *intake.Writer) *ledgerapi.Service {
 	return &ledgerapi.Service{
-		Source:         follow.Source{Reader: n.ledger.Reader, Live: n.host.Live, Chain: n.parties.chain, MaySign: n.net.MaySign},
-		Writer:         w,
-		HurryCosigners: n.net.HurryCosigners,
-		Receipts:       n.tiles.ReceiptsIn,
-		FindSightings:  n.tiles.Sightings,
-		Refused:        n.access.stale.refused.isSet,
-		Keys:           n.ledger.Keys,
-		OutOfTouch:     n.OutOfTouch,
+		Source:           follow.Source{Reader: n.ledger.Reader, Live: n.host.Live, Chain: n.parties.chain, MaySign: n.net.MaySign},
+		Writer:           w,
+		HurryCosigners:   n.net.HurryCosigners,
+		Receipts:         n.tiles.ReceiptsIn,
+		EarliestReceipts: n.tiles.EarliestReceiptsIn,
+		FindSightings:    n.tiles.Sightings,
+		Refused:          n.access.stale.refused.isSet,
+		Keys:             n.ledger.Keys,
+		OutOfTouch:       n.OutOfTouch,
 	}
 }
 

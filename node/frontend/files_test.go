@@ -214,3 +214,26 @@ func TestFilesPageUpdatesNeedTheRole(t *testing.T) {
 	update(n.Officer("sam", users.Files)).Want(t, http.StatusOK, "scan.pdf", "The file is added")
 	update(n.Officer("olga", users.Officer)).Want(t, http.StatusForbidden)
 }
+
+func TestSavedCopyAndKeepingThroughTheClient(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	c := startNode(t, ledger.GenesisDoc{}).connect("writer", users.Files, false)
+	_, err := c.AddFile(ctx, client.Upload{Name: "empty"}, strings.NewReader(""))
+	wantRefusal(t, err, "file-empty")
+	if f, err := c.AddFile(ctx, client.Upload{Name: "empty", AllowEmpty: true}, strings.NewReader("")); err != nil || f.Size != 0 {
+		t.Errorf("the empty file is %+v, %v", f, err)
+	}
+
+	added, err := c.AddFile(ctx, client.Upload{Name: "a & b.txt"}, strings.NewReader("deed"))
+	nodetest.Must(t, err)
+	receipt, err := c.FileReceipt(ctx, added.ID)
+	nodetest.Must(t, err)
+	_, err = c.ImportFile(ctx, receipt, strings.NewReader("dead"))
+	wantRefusal(t, err, "file-differs")
+	if f, err := c.ImportFile(ctx, receipt, strings.NewReader("deed")); err != nil || f.Size != 4 {
+		t.Errorf("the imported file is %+v, %v", f, err)
+	}
+	_, err = c.KeepFile(ctx, added.ID, "tax law")
+	wantRefusal(t, err, "file-not-to-erase")
+}

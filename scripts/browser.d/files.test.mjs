@@ -1,7 +1,7 @@
 // A file is shared and erased in the console, and checked offline by three independent programs.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { readFile, writeFile } from "node:fs/promises";
+import { readFile, truncate, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
@@ -164,18 +164,45 @@ test("a file is shared, checked offline and erased", async (t) => {
     await looked(page, "verify-plain-receipt-arabic");
   });
 
+  await t.test("the page hands the checker over, and takes a saved copy", async () => {
+    await sender.getByText("Let somebody check a file").click();
+    assert.deepEqual(await readFile(await download(sender, "Save the checker")), await readFile(checker));
+
+    await sender.getByText("Put a saved copy back").click();
+    await looked(sender, "files-import");
+    await sender.getByLabel("Its receipt").setInputFiles(receipt);
+    await sender.getByLabel("Your copy").setInputFiles(copy);
+    await press(sender, "Put it back");
+    await sender.waitForURL(/files$/);
+  });
+
+  await t.test("a file over the limit is refused before it is sent", async () => {
+    const large = path.join(network.home, "large.bin");
+    await writeFile(large, "");
+    await truncate(large, 257 << 20);
+    const field = sender.getByLabel("File", { exact: true });
+    await field.setInputFiles(large);
+    assert.match(await field.evaluate((input) => input.validationMessage), /more than 256 MiB/);
+    await field.setInputFiles([]);
+  });
+
   await press(sender, "Erase");
   await sender.getByText("have not said that they erased it: Bakery").waitFor();
   await looked(sender, "files-erase");
   await press(sender, "Erase the file");
   await shows(recipient, "You are asked to erase");
   await recipient.goto(bakery.ready.web);
-  const notice = recipient.getByRole("link", { name: "To keep evidence" });
+  const notice = recipient.getByRole("link", { name: "Keep any that you need" });
   await notice.waitFor();
   await looked(recipient, "files-home");
   await notice.click();
   await shows(recipient, "You are asked to erase");
   await looked(recipient, "files-to-erase");
+  await recipient.getByText("Keep it instead").click();
+  await recipient.getByLabel("Why do you keep it?").fill("tax law");
+  await looked(recipient, "files-keep");
+  await press(recipient, "Keep the file");
+  await shows(sender, "Bakery says it keeps the file");
   await press(recipient, "Erase");
   await press(recipient, "Erase the file");
   await shows(sender, "Bakery says it erased the file");

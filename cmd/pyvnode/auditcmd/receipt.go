@@ -224,7 +224,11 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 				a.Talk("warning: %s names different records, so the first is used. To choose one, give its place from \"pyvnode get\"", req.ref)
 			}
 
-			receipts := func(ended ledger.Hash) records.Receipts { return localapi.ReceiptsIn(c, ended) }
+			receiptsIn := localapi.ReceiptsIn
+			if req.findSightings {
+				receiptsIn = localapi.EarliestReceiptsIn
+			}
+			receipts := func(ended ledger.Hash) records.Receipts { return receiptsIn(c, ended) }
 			receipt, err := r.FindReceipt(ctx, req.ref, req.kind, receipts)
 			if err != nil {
 				return err

@@ -23,6 +23,7 @@ var commands = map[problem.Task]string{
 	problem.DismissRestore:   "restore --dismiss",
 	problem.AddFile:          "file add FILE",
 	problem.EraseFiles:       "file erase --pending",
+	problem.KeepFile:         "file keep ID",
 	problem.ListFiles:        "file list",
 	problem.SaveFileReceipt:  "file receipt ID",
 	problem.ExportEntries:    "export --raw --output FILE",

@@ -70,6 +70,7 @@ later with "pyvnode file receipt".`,
 	flags.StringVar(&f.upload.Name, "name", "", "name that the recipients and the receipt show (default: that of FILE)")
 	flags.StringVar(&f.upload.Salt, "salt", "", "64 random hex digits; repeating the command with them adds nothing new")
 	flags.StringVarP(&f.receipt, "output", "o", "", "file for the receipt (default: FILE.receipt)")
+	flags.BoolVar(&f.upload.AllowEmpty, "allow-empty", false, "accept an empty file")
 	flags.BoolVar(&f.force, "force", false, "replace an existing receipt")
 	flags.DurationVar(&f.timeout, "timeout", time.Minute, "how long to wait for the cosigners")
 	return cmd

@@ -24,7 +24,7 @@ func newEraseCmd(a *cli.App) *cobra.Command {
 ledger. Once the owner has said that, no node fetches or serves the file, and the recipients' copies are "to erase".
 
 No record deletes a file: each party erases its own copy. --pending erases all copies on this node that are to erase. To
-keep one as evidence, name the others by their IDs instead.`,
+keep one as evidence, run "pyvnode file keep" first.`,
 		Example: `  pyvnode file erase 7f3a
   pyvnode file erase --pending`,
 		Args: terminal.Arguments(cobra.ArbitraryArgs),

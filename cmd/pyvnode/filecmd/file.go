@@ -12,7 +12,8 @@ import (
 // Commands returns the top-level commands of this package.
 func Commands(a *cli.App) []*cobra.Command {
 	cmd := cli.Group("file", "Notarise, share and erase files",
-		newAddCmd(a), newListCmd(a), newShowCmd(a), newGetCmd(a), newReceiptCmd(a), newEraseCmd(a))
+		newAddCmd(a), newListCmd(a), newShowCmd(a), newGetCmd(a), newReceiptCmd(a), newEraseCmd(a), newKeepCmd(a),
+		newImportCmd(a))
 	cmd.Long = `The ledger keeps a salted hash of each file. The bytes stay on this node, and go only to the parties that you
 name. These commands need the running node. An ID can be shortened to its first four digits or more. For a guide, see
 "pyvnode help share-files".`

@@ -2,7 +2,6 @@ package filecmd
 
 import (
 	"io"
-	"strconv"
 
 	"github.com/spf13/cobra"
 
@@ -42,7 +41,7 @@ func newListCmd(a *cli.App) *cobra.Command {
 func printFiles(w io.Writer, all []client.File) error {
 	var rows [][]string
 	for _, f := range all {
-		rows = append(rows, []string{f.ID[:shortID], stateName(&f), f.Owner.Party, strconv.FormatInt(f.Size, 10), f.Name})
+		rows = append(rows, []string{f.ID[:shortID], stateName(&f), f.Owner.Party, sizeText(&f), f.Name})
 	}
 	return terminal.RowsOrNone(w, []int{shortID, 12, 14, 9, 25}, []string{"ID", "STATE", "OWNER", "BYTES", "NAME"}, rows)
 }

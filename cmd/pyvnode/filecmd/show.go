@@ -21,7 +21,8 @@ var stateTexts = map[files.State]string{
 	files.Waiting:     "this node fetches it when a party that has it is online, unless the status warns of a limit",
 	files.Missing:     "it is gone from this node's disk, although nobody erased it here",
 	files.Damaged:     "this node's copy differs from the file that was notarised",
-	files.ToErase:     "its owner or this party says erased, but this node still has bytes of it",
+	files.ToErase:     "its owner or this party says erased, but this node or its backups may still have it",
+	files.Kept:        "its owner says erased, and this party keeps its copy",
 	files.Erased:      "this node no longer has the file, and never fetches it again",
 	files.Withdrawn:   "its owner says erased, and this node does not have it",
 	files.NotRecorded: "this node has the bytes, but the ledger has no record of them",
@@ -31,7 +32,7 @@ var stateTexts = map[files.State]string{
 func newShowCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show ID",
-		Short: "Show a file, and who says that they received or erased it",
+		Short: "Show a file, and who says that they received, erased or keep it",
 		Long: `Shows a file's state on this node, and the confirmed statements of its owner and recipients. Statements are claims:
 nothing proves that a party still has a file, or that it kept no copy. Their times are by that party's clock.`,
 		Example: `  pyvnode file show 7f3a`,
@@ -54,7 +55,7 @@ func fileRows(f *client.File) [][2]string {
 		rows = append(rows, [2]string{"name", f.Name})
 	}
 	rows = append(rows,
-		[2]string{"size", fmt.Sprintf("%d bytes, with its header line", f.Size)},
+		[2]string{"size", sizeText(f) + " bytes"},
 		[2]string{"state", stateName(f) + ": " + stateTexts[files.State(f.State)]},
 	)
 	if f.Ref == "" {
@@ -69,11 +70,19 @@ func fileRows(f *client.File) [][2]string {
 	return append(rows, claimRows(f)...)
 }
 
+// sizeText returns a file's size, which is exact only while the node has its name.
+func sizeText(f *client.File) string {
+	if f.Name == "" {
+		return fmt.Sprint("up to ", f.Size)
+	}
+	return fmt.Sprint(f.Size)
+}
+
 func stateName(f *client.File) string { return strings.ReplaceAll(f.State, "-", " ") }
 
-// claimRows returns a row for each recipient, and one for the owner if it has erased the file.
+// claimRows returns a row for each recipient, and one for the owner if it has erased or kept the file.
 func claimRows(f *client.File) (rows [][2]string) {
-	if !f.Owner.Erased.IsZero() {
+	if !f.Owner.Erased.IsZero() || !f.Owner.Kept.IsZero() {
 		rows = append(rows, claimRow(f.Owner))
 	}
 	for _, p := range f.Recipients {
@@ -89,6 +98,9 @@ func claimRow(p client.FileParty) [2]string {
 	}
 	if !p.Erased.IsZero() {
 		claims = append(claims, "erased "+terminal.ShortUTC(p.Erased))
+	}
+	if !p.Kept.IsZero() {
+		claims = append(claims, "kept "+terminal.ShortUTC(p.Kept))
 	}
 
 	switch {

@@ -1,16 +1,16 @@
 package files
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/notary"
@@ -28,6 +28,9 @@ const AllParties = "all"
 // hashes and the proof of work.
 const recordOverhead = 512
 
+var errEmpty = problem.Refuse(problem.ClassUsage, "file-empty", "check that the file could be read; an empty one must be allowed explicitly",
+	"the file is empty, so nothing was added").Try(problem.GiveOption, "allow-empty")
+
 // Upload is a file to add.
 type Upload struct {
 	Name    string
@@ -35,6 +38,9 @@ type Upload struct {
 	Salt    string   // 64 hex digits that make a repeated upload idempotent; random if empty
 	Size    int64    // of the content, or -1 if it is unknown
 	Content io.Reader
+
+	// AllowEmpty accepts empty content, which usually means that the sender could not read its file.
+	AllowEmpty bool
 }
 
 // Add stores a file and records it. It refuses as much as it can before it reads the content, and keeps
@@ -55,22 +61,27 @@ func (s *Service) Add(ctx context.Context, u Upload) (*client.File, error) {
 		return nil, err
 	}
 
-	upload, err := s.app.disk.createUpload()
+	upload, err := s.app.stage(ctx, header, u.Content)
 	if err != nil {
-		return nil, fmt.Errorf("store the file: %w", err)
-	}
-	defer func() { _ = os.Remove(upload.Name()) }() // it is gone after a commit
-	if err := errors.Join(s.receive(ctx, upload, header, u.Content, add), upload.Close()); err != nil {
 		return nil, err
 	}
+	defer upload.discard()
+	if upload.size == int64(len(header.Line())) && !u.AllowEmpty {
+		return nil, errEmpty
+	}
+	add.SHA256 = upload.sum
+	add.Size = upload.size
 
 	// From here on, a caller who leaves must not make it uncertain whether the record was written.
 	ctx = context.WithoutCancel(ctx)
-	it, err := s.record(ctx, upload.Name(), add)
+	it, err := s.record(ctx, upload.path, add)
 	if err != nil {
 		return nil, err
 	}
-	f := s.app.describe(ctx, it)
+	f, err := s.app.describe(ctx, it)
+	if err != nil {
+		return nil, err
+	}
 	f.Warnings = s.RecipientWarnings(f)
 	if slices.Contains(u.To, AllParties) {
 		f.Warnings = append(f.Warnings, s.frozenWarnings(ctx)...)
@@ -163,7 +174,7 @@ func (s *Service) checkRecordable(add notary.Statement) error {
 
 	add.SHA256 = sha256.Sum256(nil)
 	add.Size = notary.MaxSize
-	request, err := s.app.sign(&add)
+	request, err := s.app.sign(&add, time.Now())
 	if err != nil {
 		return err
 	}
@@ -184,34 +195,10 @@ func (s *Service) checkRoom(ctx context.Context, u Upload, header notary.Header)
 		return err
 	}
 
-	all, err := s.app.items(ctx)
-	if err != nil {
-		return err
+	if err := s.app.catchUp(ctx); err != nil || u.Salt != "" {
+		return err // A repetition needs no quota, and only its hash can tell.
 	}
-	mayBeRepeated := func(it item) bool { return it.dir == OwnDir && it.hasObject() && (u.Size < 0 || it.size == size) }
-	if u.Salt != "" && slices.ContainsFunc(all, mayBeRepeated) {
-		return nil // a repetition needs no quota, and only its hash can tell
-	}
-	return s.app.limits.checkQuota(usageOf(all, s.app.own, s.app.own), size)
-}
-
-// receive writes the object durably, and sets its hash and size in add.
-func (s *Service) receive(ctx context.Context, to *os.File, header notary.Header, content io.Reader, add *notary.Statement) error {
-	line := header.Line()
-	sum := sha256.New()
-	out := io.MultiWriter(&spaceGuard{to: to, limits: s.app.limits, data: s.app.host.Data}, sum)
-
-	size, err := copyContext(ctx, out, io.MultiReader(bytes.NewReader(line), io.LimitReader(content, notary.MaxSize+1)))
-	if err != nil {
-		return fmt.Errorf("store the file: %w", err)
-	}
-	if size-int64(len(line)) > notary.MaxSize {
-		return errTooLarge
-	}
-
-	add.SHA256 = ledger.Hash(sum.Sum(nil))
-	add.Size = size
-	return to.Sync()
+	return s.app.checkQuota(ctx, s.app.own, holding{}, size)
 }
 
 // record commits an upload, and then writes its statement unless the ledger has it. In that order, a
@@ -220,9 +207,8 @@ func (s *Service) record(ctx context.Context, upload string, add *notary.Stateme
 	a := s.app
 	a.adding.Lock()
 	defer a.adding.Unlock()
-	defer a.noteChange()
 
-	request, err := a.sign(add)
+	request, err := a.sign(add, time.Now())
 	if err != nil {
 		return item{}, err
 	}
@@ -230,39 +216,19 @@ func (s *Service) record(ctx context.Context, upload string, add *notary.Stateme
 	if err != nil {
 		return item{}, err
 	}
-	if err := s.commit(ctx, upload, before, add.Size); err != nil {
+	if before.isErasedHere() {
+		return item{}, problem.Refuse(problem.ClassFailure, "file-erased", "to add it as a new file, use another salt",
+			"the file %s was erased", before.id.Short())
+	}
+	if err := a.checkQuota(ctx, a.own, before.holding, add.Size); err != nil {
 		return item{}, err
 	}
 
-	if before.add == nil {
-		if err := s.put(ctx, request, before); err != nil {
-			return item{}, err
-		}
+	if err = a.disk.commit(upload, OwnDir, before.id); err == nil && before.add == nil {
+		err = s.put(ctx, request, before)
 	}
-	return a.item(ctx, before.id)
-}
-
-// commit moves an upload into place, if the quota allows it and the file was not erased.
-func (s *Service) commit(ctx context.Context, upload string, before item, size int64) error {
-	a := s.app
-	all, err := a.items(ctx)
-	if err != nil {
-		return err
-	}
-	if err := a.limits.checkQuota(usageOf(all, a.own, a.own).without(before), size); err != nil {
-		return err
-	}
-
-	if before.add != nil && before.withdrawn(a.own) {
-		err = errErased
-	} else {
-		err = a.disk.commit(upload, OwnDir, before.id)
-	}
-	if errors.Is(err, errErased) {
-		return problem.Refuse(problem.ClassFailure, "file-erased", "to add it as a new file, use another salt",
-			"the file %s was erased", before.id.Short())
-	}
-	return err
+	after, lookupErr := a.refresh(ctx, before.id)
+	return after, cmp.Or(err, lookupErr)
 }
 
 // put writes a statement. If the ledger refuses it, put removes the object that the upload created.

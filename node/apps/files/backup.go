@@ -5,10 +5,13 @@ import (
 	"crypto/sha256"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/notary"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/logindex"
 )
 
 // markerVersion is the version of a marker in a backup.
@@ -18,12 +21,22 @@ const markerVersion = "erased"
 // so that damage never replaces a backup's good copy, and a repaired object replaces a damaged one.
 func snapshots(r *records.Reader) func(context.Context, string) (*backup.Snapshot, error) {
 	own, _ := r.Own()
-	statements := newCatalog(r, own)
+	var scan sync.Once
+	var statements *logindex.View
 
 	return func(ctx context.Context, file string) (*backup.Snapshot, error) {
-		_ = statements.update(ctx)                     // a damaged ledger must not keep the files out of the backup
-		id, _ := ledger.ParseHash(filepath.Base(file)) // any other name has no statement
-		return snapshot(ctx, file, statements.get(id).add)
+		// A damaged ledger must not keep the files out of the backup, so errors leave a file without statements.
+		scan.Do(func() { statements, _ = logindex.Scan(ctx, layoutFor(r.Genesis().Network(), own), r, statementScope) })
+		var h history
+		if id, err := ledger.ParseHash(filepath.Base(file)); err == nil && statements != nil {
+			h, _ = readHistory(ctx, r, statements, id)
+		}
+
+		if h.decision(own) == notary.Erased { // A restore may have brought the bytes back.
+			marker := func() ([]byte, error) { return []byte(erasureMarker), nil }
+			return &backup.Snapshot{Version: markerVersion, Files: map[string]func() ([]byte, error){"": marker}}, nil
+		}
+		return snapshot(ctx, file, h.add)
 	}
 }
 

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -10,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
@@ -28,40 +28,42 @@ const (
 // uploadPattern matches the temporary files of uploads.
 const uploadPattern = "upload-*"
 
-// copyBuffer is the number of bytes that are read or written at once.
-const copyBuffer = 256 << 10
-
 var errErased = errors.New("the file was erased")
 
 // holding is what the disk has of one file.
 type holding struct {
-	dir     string    // OwnDir or ReceivedDir; empty if neither has a file for the ID
-	size    int64     // of the object
-	partial int64     // bytes of an unfinished transfer
-	damaged bool      // the object failed its last check
-	checked time.Time // when that check was; zero if there was none
-	marker  bool      // an [erasureMarker] has replaced the object
+	dir     string // OwnDir or ReceivedDir; empty if neither has a file for the ID
+	size    int64  // of the object
+	partial int64  // bytes of an unfinished transfer
+	damaged bool   // the object failed its last check
+	marker  bool   // an [erasureMarker] has replaced the object
+	paths   int    // the number of directories that have a file for the ID
 }
 
 func (h holding) hasObject() bool { return h.size > 0 }
 func (h holding) hasBytes() bool  { return h.size > 0 || h.partial > 0 }
 func (h holding) hasMarker() bool { return h.marker }
 
+// fingerprint returns a text that changes with the holding. It is empty if the disk has nothing.
+func (h holding) fingerprint() string {
+	if h.paths == 0 {
+		return ""
+	}
+	return fmt.Sprint(h)
+}
+
 // disk stores the objects of a data directory.
 type disk struct {
 	data string
 
-	mu     sync.Mutex // also orders commit and erase, so that an object never replaces a marker
-	checks map[ledger.Hash]check
+	mu      sync.Mutex // also orders commit and erase, so that an object never replaces a marker
+	damaged map[ledger.Hash]bool
+	others  map[string][]string // see [disk.otherNames]
 }
 
-// check is the outcome of hashing an object.
-type check struct {
-	at      time.Time
-	damaged bool
+func newDisk(data string) *disk {
+	return &disk{data: data, damaged: map[ledger.Hash]bool{}, others: map[string][]string{}}
 }
-
-func newDisk(data string) *disk { return &disk{data: data, checks: map[ledger.Hash]check{}} }
 
 func (d *disk) path(dir string, id ledger.Hash) string {
 	return filepath.Join(d.data, dir, id.String())
@@ -75,48 +77,73 @@ func (d *disk) stat(id ledger.Hash) (holding, error) {
 }
 
 func (d *disk) statLocked(id ledger.Hash) (holding, error) {
-	h := holding{damaged: d.checks[id].damaged, checked: d.checks[id].at}
+	h := holding{damaged: d.damaged[id]}
 	for _, dir := range []string{PartialDir, ReceivedDir, OwnDir} {
 		info, err := os.Stat(d.path(dir, id))
-		switch {
-		case errors.Is(err, fs.ErrNotExist):
-		case err != nil:
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		if err != nil {
 			return holding{}, err
+		}
+
+		h.paths++
+		switch {
 		case dir == PartialDir:
 			h.partial = info.Size()
-		case h.hasObject(): // a marker must not hide a copy in the other directory
 		case isMarker(d.path(dir, id), info.Size()):
-			h.dir = dir
+			h.dir = cmp.Or(h.dir, dir)
 			h.marker = true
-		case info.Size() > 0 || !h.marker:
+		case !h.hasObject(): // a marker must not hide a copy in the other directory
 			h.dir = dir
 			h.size = info.Size()
-			h.marker = false
 		}
 	}
 	return h, nil
 }
 
-// scan returns the holdings of all files.
-func (d *disk) scan() (map[ledger.Hash]holding, error) {
-	all := map[ledger.Hash]holding{}
+// list calls each with the IDs of all objects, markers and transfers, some at a time.
+func (d *disk) list(each func([]ledger.Hash) error) error {
 	for _, dir := range []string{PartialDir, ReceivedDir, OwnDir} {
-		entries, err := os.ReadDir(filepath.Join(d.data, dir))
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return nil, fmt.Errorf("list the files: %w", err)
-		}
-
-		for _, entry := range entries {
-			id, err := ledger.ParseHash(entry.Name())
-			if err != nil {
-				continue // an upload
+		err := readNames(filepath.Join(d.data, dir), func(names []string) error {
+			var ids []ledger.Hash
+			for _, name := range names {
+				if id, err := ledger.ParseHash(name); err == nil { // otherwise it is an upload or a leftover
+					ids = append(ids, id)
+				}
 			}
-			if all[id], err = d.stat(id); err != nil {
-				return nil, fmt.Errorf("list the files: %w", err)
-			}
+			return each(ids)
+		})
+		if err != nil {
+			return fmt.Errorf("list the files: %w", err)
 		}
 	}
-	return all, nil
+	return nil
+}
+
+// readNames calls each with the names in a directory, some at a time. A missing directory has none.
+func readNames(dir string, each func([]string) error) error {
+	f, err := os.Open(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Close() }()
+
+	for {
+		names, err := f.Readdirnames(batchSize)
+		if err == io.EOF {
+			return nil
+		}
+		if err == nil {
+			err = each(names)
+		}
+		if err != nil {
+			return err
+		}
+	}
 }
 
 // createUpload returns a temporary file, which the caller must commit or remove.
@@ -166,7 +193,7 @@ func (d *disk) commit(temporary, dir string, id ledger.Hash) error {
 	if err := durable.Rename(temporary, path); err != nil {
 		return err
 	}
-	delete(d.checks, id)
+	delete(d.damaged, id)
 	return durable.SyncDir(filepath.Dir(path))
 }
 
@@ -179,16 +206,16 @@ func (d *disk) removeUploads() error {
 	return err
 }
 
-// name returns the name in an object's header, or "" if that cannot be read.
-func (d *disk) name(dir string, id ledger.Hash) string {
+// header returns the header of an object, or the zero value if that cannot be read.
+func (d *disk) header(dir string, id ledger.Hash) notary.Header {
 	f, err := os.Open(d.path(dir, id))
 	if err != nil {
-		return ""
+		return notary.Header{}
 	}
 	defer func() { _ = f.Close() }()
 
 	header, _ := notary.ReadHeader(f) // the check of the object reports damage
-	return header.Name
+	return header
 }
 
 // openVerified opens an object after checking all of it against its statement. The result is
@@ -201,14 +228,22 @@ func (d *disk) openVerified(ctx context.Context, dir string, add *statement) (*o
 
 	header, err := verifyObject(ctx, f, add)
 	if ctx.Err() == nil {
-		d.mu.Lock()
-		d.checks[add.id] = check{at: time.Now(), damaged: err != nil}
-		d.mu.Unlock()
+		d.noteCheck(add.id, err != nil)
 	}
 	if err != nil {
 		return nil, notary.Header{}, errors.Join(err, f.Close())
 	}
 	return f, header, nil
+}
+
+func (d *disk) noteCheck(id ledger.Hash, isDamaged bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if isDamaged {
+		d.damaged[id] = true
+	} else {
+		delete(d.damaged, id)
+	}
 }
 
 func verifyObject(ctx context.Context, f *os.File, add *statement) (notary.Header, error) {
@@ -231,7 +266,7 @@ func checkObject(f *os.File, add *statement, size int64, sum ledger.Hash) (notar
 
 // copyContext is like [io.Copy], but stops when ctx is done.
 func copyContext(ctx context.Context, to io.Writer, from io.Reader) (int64, error) {
-	return io.CopyBuffer(to, contextReader{ctx, from}, make([]byte, copyBuffer))
+	return io.Copy(to, contextReader{ctx, from})
 }
 
 type contextReader struct {

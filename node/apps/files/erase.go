@@ -20,25 +20,33 @@ type EraseRequest struct {
 // ledger as soon as it can write. If this party owns the file, that asks the recipients to erase it too.
 func (s *Service) Erase(ctx context.Context, req EraseRequest, _ problem.Progress) (*client.FileErasure, error) {
 	a := s.app
-	a.adding.Lock() // an upload of the same file may be between its commit and its record
-	defer a.adding.Unlock()
-
 	it, err := s.find(ctx, req.Ref)
 	if err != nil {
 		return nil, err
 	}
-	f := a.describe(ctx, it)
+	a.adding.Lock() // an upload of the same file may be between its commit and its record
+	defer a.adding.Unlock()
+	if it, err = a.item(ctx, it.id); err != nil {
+		return nil, err
+	}
+
+	f, err := a.describe(ctx, it)
+	if err != nil {
+		return nil, err
+	}
 	erasure := &client.FileErasure{File: *f, Remaining: s.remaining(ctx, it, f)}
 	if req.DryRun {
 		return erasure, nil
 	}
 
-	if err := a.disk.erase(it.home(a.own), it.id); err != nil {
+	err = a.disk.erase(it.home(), it.id)
+	_, lookupErr := a.refresh(context.WithoutCancel(ctx), it.id)
+	if err != nil {
 		return nil, fmt.Errorf("erase the file: %w", err)
 	}
 	erasure.File.State = string(Erased)
 	erasure.File.Name = ""
-	return erasure, a.refresh(ctx)
+	return erasure, lookupErr
 }
 
 // MayAsk reports whether other parties can learn of this party's erasures. They cannot once its key has

@@ -13,13 +13,14 @@ import (
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/records/logindex"
 )
 
 const (
 	// After a round that leaves files to fetch, the pause doubles between these bounds.
 	firstRetry = 100 * time.Millisecond
 	lastRetry  = 10 * time.Second
-	// A round ends early once it has spent maxWaste on absent or wrong bytes, and the pause is longer by
+	// A round ends early once it has spent maxWaste without getting bytes, and the pause is longer by
 	// wasteFactor times what it spent.
 	maxWaste    = 200 * time.Millisecond
 	wasteFactor = 10
@@ -35,11 +36,11 @@ type fetcher struct {
 	queues map[ledger.Origin]*queue // by owner
 }
 
-// queue is the work for one owner. The fetcher's mutex guards its fields.
+// queue is the state of one owner's goroutine. The fetcher's mutex guards its fields.
 type queue struct {
-	wanted  []item // newest first
-	usage   usage  // as of the survey that made wanted
-	refused error  // the limit that kept a file out in the last round
+	length  int         // the number of files to fetch, as of the last plan
+	newest  ledger.Hash // the first of those
+	refused error       // the limit that kept a file out in the last round
 	grown   chan struct{}
 }
 
@@ -48,68 +49,74 @@ func newFetcher(a *App) *fetcher { return &fetcher{app: a, queues: map[ledger.Or
 // wait returns once the goroutines have ended, which they do when the context of plan is done.
 func (f *fetcher) wait() { f.workers.Wait() }
 
-// wants reports whether a file is to be fetched.
-func (f *fetcher) wants(it item) bool {
-	return it.transferable(f.app.own) && !it.hasMarker() && !it.isIntact()
-}
-
-// plan replaces the work of all owners with the result of a survey.
-func (f *fetcher) plan(ctx context.Context, all []item) {
-	wanted := map[ledger.Origin][]item{}
-	for _, it := range all {
-		if f.wants(it) {
-			wanted[it.add.party] = append(wanted[it.add.party], it)
+// plan starts or wakes the goroutine of each owner that has new files to fetch.
+func (f *fetcher) plan(ctx context.Context) error {
+	t, err := f.app.totals(ctx)
+	if err != nil {
+		return err
+	}
+	for of, length := range t.Members {
+		owner, ok := of.fetchedOwner()
+		if !ok {
+			continue
+		}
+		ids, _, err := f.app.members(ctx, logindex.Forward(of.prefix()), 1)
+		if err != nil {
+			return err
+		}
+		if ids != nil {
+			f.wake(ctx, owner, length, ids[0])
 		}
 	}
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for owner := range wanted {
-		if f.queues[owner] == nil {
-			q := &queue{grown: make(chan struct{}, 1)}
-			f.queues[owner] = q
-			f.workers.Go(func() { f.work(ctx, q) })
-		}
-	}
-
 	for owner, q := range f.queues {
-		next := wanted[owner]
-		hasNewWork := len(next) > len(q.wanted) || (len(next) > 0 && next[0].id != q.wanted[0].id)
-		q.wanted = next
-		q.usage = usageOf(all, owner, f.app.own)
-		if len(next) == 0 {
+		if t.Members[toFetchOf(owner)] == 0 {
+			q.length = 0
 			q.refused = nil
 		}
-		if hasNewWork && len(q.grown) == 0 {
-			q.grown <- struct{}{}
-		}
 	}
+	return nil
 }
 
-// work fetches one owner's files in rounds, until ctx is done.
-func (f *fetcher) work(ctx context.Context, q *queue) {
-	next := 0 // the position in wanted at which the last round ended early
-	for delay := firstRetry; ; {
-		f.mu.Lock()
-		wanted := q.wanted
-		r := &round{app: f.app, usage: q.usage, failed: map[ledger.Origin]bool{}}
-		f.mu.Unlock()
+func (f *fetcher) wake(ctx context.Context, owner ledger.Origin, length int, newest ledger.Hash) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	q := f.queues[owner]
+	if q == nil {
+		q = &queue{grown: make(chan struct{}, 1)}
+		f.queues[owner] = q
+		f.workers.Go(func() { f.work(ctx, owner, q) })
+	}
+	if length > q.length || newest != q.newest {
+		notify(q.grown)
+	}
+	q.length = length
+	q.newest = newest
+}
 
-		if next >= len(wanted) {
-			next = 0
+// work fetches one owner's files in rounds, newest first, until ctx is done.
+func (f *fetcher) work(ctx context.Context, owner ledger.Origin, q *queue) {
+	all := logindex.Forward(toFetchOf(owner).prefix())
+	rest := all
+	for delay := firstRetry; ; {
+		r := &round{app: f.app, failed: map[ledger.Origin]bool{}}
+		isComplete, err := r.run(ctx, &rest)
+		if err != nil && ctx.Err() == nil {
+			f.app.host.Log.Debug("cannot look for files to fetch", "error", err)
 		}
-		for ; next < len(wanted) && r.mayContinue(ctx); next++ {
-			if it, err := f.app.lastKnown(wanted[next].id); err == nil && f.wants(it) {
-				r.fetch(ctx, it)
-			}
+		if isComplete {
+			rest = all
 		}
 
 		f.mu.Lock()
 		q.refused = r.refused
+		isIdle := q.length == 0
 		f.mu.Unlock()
 
 		var retry <-chan time.Time
-		if len(wanted) > 0 {
+		if !isIdle {
 			retry = time.After(delay + wasteFactor*r.wasted)
 			delay = min(2*delay, lastRetry)
 		}
@@ -117,7 +124,7 @@ func (f *fetcher) work(ctx context.Context, q *queue) {
 		case <-retry:
 		case <-q.grown:
 			delay = firstRetry
-			next = 0
+			rest = all
 		case <-ctx.Done():
 			return
 		}
@@ -145,25 +152,50 @@ func (f *fetcher) warnings() (all []health.Warning) {
 // round is one attempt at each of an owner's files.
 type round struct {
 	app     *App
-	usage   usage
 	failed  map[ledger.Origin]bool // holders that are not asked again in this round
 	refused error
 	wasted  time.Duration
 }
 
-func (r *round) mayContinue(ctx context.Context) bool {
-	return ctx.Err() == nil && r.wasted < maxWaste && r.app.upToDate()
+// run fetches the files in the rest of a list, which it advances. It reports whether it has reached the end.
+func (r *round) run(ctx context.Context, rest *logindex.Span) (isComplete bool, err error) {
+	for r.wasted < maxWaste && r.app.upToDate() {
+		began := time.Now()
+		ids, next, err := r.app.members(ctx, *rest, 1)
+		if ids == nil {
+			return err == nil, err
+		}
+		*rest = next
+
+		before, err := r.app.item(ctx, ids[0])
+		if err != nil {
+			return false, err
+		}
+		if !before.isWanted() {
+			continue
+		}
+		r.fetch(ctx, before)
+
+		// Bytes of an unfinished transfer count towards the quota too, or an owner could fill the disk with those.
+		after, err := r.app.item(ctx, before.id)
+		if err != nil {
+			return false, err
+		}
+		if after.isWanted() && after.partial <= before.partial {
+			r.wasted += min(time.Since(began), maxWaste)
+		}
+	}
+	return false, nil
 }
 
 // fetch asks the possible holders of a file in turn, starting with its owner.
 func (r *round) fetch(ctx context.Context, it item) {
 	a := r.app
-	others := r.usage.without(it)
-	if err := a.limits.checkQuota(others, it.add.Size); err != nil {
-		r.refused = err
-		return
+	err := a.checkQuota(ctx, it.add.party, it.holding, it.add.Size)
+	if err == nil {
+		err = a.limits.checkSpace(a.host.Data, max(0, it.add.Size-it.partial))
 	}
-	if err := a.limits.checkSpace(a.host.Data, max(0, it.add.Size-it.partial)); err != nil {
+	if err != nil {
 		r.refused = err
 		return
 	}
@@ -173,16 +205,9 @@ func (r *round) fetch(ctx context.Context, it item) {
 			continue
 		}
 		if r.ask(ctx, holder, it) {
-			break
+			return
 		}
 	}
-
-	// Bytes of an unfinished transfer count too, or an owner could fill the disk with those.
-	if held, err := a.disk.stat(it.id); err == nil {
-		it.holding = held
-	}
-	r.usage = others
-	r.usage.add(it)
 }
 
 // ask fetches a file from one holder. It reports whether no other holder needs to be asked.
@@ -190,7 +215,6 @@ func (r *round) ask(ctx context.Context, holder ledger.Origin, it item) bool {
 	began := time.Now()
 	err := r.app.transfer(ctx, holder, it)
 	if err == nil || errors.Is(err, errErased) {
-		r.app.noteChange()
 		return true
 	}
 
@@ -202,9 +226,7 @@ func (r *round) ask(ctx context.Context, holder ledger.Origin, it item) bool {
 	case errors.Is(err, notary.ErrMismatch):
 		log.Warn("a party sent wrong bytes for a file")
 		r.wasted += time.Since(began)
-	case errors.Is(err, errAbsent):
-		r.wasted += time.Since(began)
-	default:
+	case !errors.Is(err, errAbsent):
 		log.Debug("a file has not been fetched yet")
 		r.failed[holder] = true
 	}

@@ -16,7 +16,6 @@ import (
 type Host struct {
 	Node
 	Data    string
-	Own     ledger.Origin
 	Log     *slog.Logger
 	Reader  *records.Reader
 	Live    *livecount.Ledger

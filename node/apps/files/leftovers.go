@@ -22,23 +22,13 @@ func isLeftover(name string) bool {
 		(strings.Contains(name, backup.SetAsideInfix) || strings.Contains(name, durable.Unfinished))
 }
 
-// removeLeftovers durably removes the copies of a file that were set aside or left unfinished, alone or
-// with their directory.
-func (d *disk) removeLeftovers(id ledger.Hash) error {
-	names, err := d.findCopies(id)
-	if err != nil {
-		return fmt.Errorf("look for copies that a restore has set aside: %w", err)
-	}
-
-	for _, name := range names {
-		if !isLeftover(name) {
-			continue
-		}
-		leftover := filepath.Join(d.data, name)
-		if err := os.RemoveAll(leftover); err != nil { // an unfinished restore leaves a directory
+// removeAll durably removes files and directories.
+func removeAll(paths []string) error {
+	for _, path := range paths {
+		if err := os.RemoveAll(path); err != nil { // an unfinished restore leaves a directory
 			return err
 		}
-		if err := durable.SyncDir(filepath.Dir(leftover)); err != nil {
+		if err := durable.SyncDir(filepath.Dir(path)); err != nil {
 			return err
 		}
 	}
@@ -54,9 +44,9 @@ func (d *disk) removeConsoleBackups() error {
 	return err
 }
 
-// findCopies returns the slash-separated paths of a file's object, with any suffix on each element.
-// Unlike [fs.Glob], it fails on an unreadable directory, which could hide a copy.
-func (d *disk) findCopies(id ledger.Hash) ([]string, error) {
+// findLeftovers returns the paths of a file's copies that were set aside or left unfinished, alone or with
+// their directory. Unlike [fs.Glob], it fails on an unreadable directory, which could hide a copy.
+func (d *disk) findLeftovers(id ledger.Hash) (paths []string, err error) {
 	levels := [][]string{
 		{Dir},
 		{path.Base(OwnDir), path.Base(ReceivedDir), path.Base(PartialDir)},
@@ -64,23 +54,36 @@ func (d *disk) findCopies(id ledger.Hash) ([]string, error) {
 	}
 
 	names := []string{"."}
-	for _, prefixes := range levels {
+	for level, prefixes := range levels {
 		var next []string
 		for _, dir := range names {
-			found, err := d.childrenWithPrefix(dir, prefixes)
+			children, err := d.otherNames(dir, level == len(levels)-1)
 			if err != nil {
-				return nil, err
+				return nil, fmt.Errorf("look for copies that a restore has set aside: %w", err)
 			}
-			next = append(next, found...)
+			for _, child := range append(children, id.String()) {
+				if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(child, prefix) }) {
+					next = append(next, path.Join(dir, child))
+				}
+			}
 		}
 		names = next
 	}
-	return names, nil
+
+	for _, name := range names {
+		if full := filepath.Join(d.data, name); isLeftover(name) && durable.Exists(full) {
+			paths = append(paths, full)
+		}
+	}
+	return paths, nil
 }
 
-// childrenWithPrefix returns the paths in dir whose names have one of the prefixes. It returns none if
-// dir is not a directory.
-func (d *disk) childrenWithPrefix(dir string, prefixes []string) (names []string, err error) {
+// otherNames returns the names in dir that are not IDs, and none if it is no directory. A directory that
+// hasObjects can be large, so it is read only once: only a restore adds leftovers, and it needs a stopped node.
+func (d *disk) otherNames(dir string, hasObjects bool) (others []string, err error) {
+	if cached, ok := d.others[dir]; ok {
+		return cached, nil
+	}
 	full := filepath.Join(d.data, dir)
 	info, err := os.Stat(full)
 	switch {
@@ -90,11 +93,15 @@ func (d *disk) childrenWithPrefix(dir string, prefixes []string) (names []string
 		return nil, err
 	}
 
-	entries, err := os.ReadDir(full)
-	for _, entry := range entries {
-		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(entry.Name(), prefix) }) {
-			names = append(names, path.Join(dir, entry.Name()))
-		}
+	err = readNames(full, func(names []string) error {
+		others = append(others, slices.DeleteFunc(names, func(name string) bool {
+			_, err := ledger.ParseHash(name)
+			return err == nil
+		})...)
+		return nil
+	})
+	if err == nil && hasObjects {
+		d.others[dir] = slices.Clip(others)
 	}
-	return names, err
+	return others, err
 }

@@ -1,165 +1,166 @@
 package files
 
 import (
-	"cmp"
 	"context"
+	"fmt"
+	"iter"
+	"log/slog"
+	"path/filepath"
 	"slices"
-	"time"
+	"sync"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/notary"
-	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/logindex"
 	"pyvnode/p2p/netstatus"
 )
 
-// State says what this node has of a file.
-type State string
-
-// The states of a file.
-const (
-	Here        State = "here"         // the node has the bytes
-	Unconfirmed State = "unconfirmed"  // this party's record waits for the cosigners
-	Waiting     State = "waiting"      // the node has yet to fetch the bytes
-	Missing     State = "missing"      // the node had the bytes, and no user erased them
-	Damaged     State = "damaged"      // the bytes failed their last check
-	ToErase     State = "to-erase"     // the owner or this party says erased, but the node has bytes
-	Erased      State = "erased"       // a user of this node erased the bytes
-	Withdrawn   State = "withdrawn"    // the owner says erased, and the node has no bytes
-	NotRecorded State = "not-recorded" // the node has bytes, but the ledger has no record of them
-	Unknown     State = "unknown"      // likewise, but the node's copy of the ledger may be incomplete
-)
-
-// item joins what the ledger and the disk have of one file.
-type item struct {
-	id ledger.Hash
-	history
-	holding
-	mayLackRecord bool // see [library.mayLackRecords]
-}
-
-// state returns the file's state for the party own. It is empty if users need not see the file.
-func (it item) state(own ledger.Origin) State {
-	switch {
-	case it.add == nil && it.hasBytes() && it.mayLackRecord:
-		return Unknown
-	case it.add == nil && it.hasBytes():
-		return NotRecorded
-	case it.add == nil, !it.add.confirmed && it.add.party != own:
-		return ""
-	case it.hasBytes() && (it.hasMarker() || it.withdrawn(own)):
-		return ToErase
-	case it.hasMarker(), !it.said(own, notary.Erased).IsZero():
-		return Erased
-	case it.withdrawn(own):
-		return Withdrawn
-	case it.hasObject() && it.isDamaged():
-		return Damaged
-	case it.hasObject() && !it.add.confirmed:
-		return Unconfirmed
-	case it.hasObject():
-		return Here
-	case it.add.party == own, it.claim(own, notary.Received) != nil:
-		return Missing
-	}
-	return Waiting
-}
-
-// isDamaged reports whether the object of a recorded file is known to be wrong.
-func (it item) isDamaged() bool { return it.damaged || it.size != it.add.Size }
-
-// isIntact reports whether the node has a recorded file, and knows of no damage to it.
-func (it item) isIntact() bool { return it.hasObject() && !it.isDamaged() }
-
-// home returns the directory in which the file's object belongs.
-func (it item) home(own ledger.Origin) string {
-	switch {
-	case it.dir != "" && !it.hasMarker():
-		return it.dir
-	case it.add != nil && it.add.party == own:
-		return OwnDir
-	}
-	return ReceivedDir
-}
-
-// owner returns the party to whose quota the file counts. It is zero if that is unknown.
-func (it item) owner(own ledger.Origin) ledger.Origin {
-	switch {
-	case it.add != nil:
-		return it.add.party
-	case it.dir == OwnDir:
-		return own
-	}
-	return ledger.Origin{}
-}
-
-// added returns when the owner recorded the file, or zero.
-func (it item) added() time.Time {
-	if it.add == nil {
-		return time.Time{}
-	}
-	return it.add.time
-}
+// IndexDir is the subdirectory of a data directory that holds the index.
+const IndexDir = "file-index"
 
 // library reads the files of a data directory. It does not need a running node.
 type library struct {
-	reader  *records.Reader
-	own     ledger.Origin
-	catalog *catalog
-	disk    *disk
+	reader *records.Reader
+	own    ledger.Origin
+	index  *logindex.Index
+	disk   *disk
+
+	changed  chan struct{} // has a value after a summary has changed
+	adding   sync.Mutex    // held from an upload's last check of the quota until it is recorded
+	sweeping sync.Mutex    // held during a sweep, and taken before adding
+	start    string        // identifies this library in the index; see [sweepMark]
 }
 
-func newLibrary(data string, r *records.Reader, own ledger.Origin) *library {
-	return &library{reader: r, own: own, catalog: newCatalog(r, own), disk: newDisk(data)}
-}
-
-// item returns the current facts about a file, which may be unknown.
-func (l *library) item(ctx context.Context, id ledger.Hash) (item, error) {
-	if err := l.catalog.update(ctx); err != nil {
-		return item{}, err
+// newLibrary returns a library, whose index the caller must close. That is in memory if indexData is empty.
+func newLibrary(data, indexData string, r *records.Reader, log *slog.Logger) *library {
+	own, _ := r.Own()
+	return &library{
+		reader:  r,
+		own:     own,
+		index:   logindex.New(layoutFor(r.Genesis().Network(), own), r, indexData, log),
+		disk:    newDisk(data),
+		changed: make(chan struct{}, 1),
+		start:   newStart(),
 	}
+}
 
-	it, err := l.lastKnown(id)
-	it.mayLackRecord = it.add == nil && l.mayLackRecords(ctx)
+// isUnused reports whether there have never been files, so that the node needs no index of them.
+func (l *library) isUnused(ctx context.Context) bool {
+	hasStatements := func(in *records.Reader) bool { return in.Store().Count(notary.Kind) > 0 || len(in.Evidence()) > 0 }
+	return !slices.ContainsFunc(l.reader.Ledgers(ctx), hasStatements) && !durable.Exists(filepath.Join(l.disk.data, Dir))
+}
+
+// read calls f with the index, which has all statements but may have outdated summaries.
+func (l *library) read(ctx context.Context, f func(*logindex.View) error) error {
+	if err := l.index.Read(ctx, statementScope, f); err != nil {
+		return fmt.Errorf("look the files up: %w", err)
+	}
+	return nil
+}
+
+// item returns the current facts about a file, which may be unknown. Call it after each change on the disk too,
+// because it updates the file's summary.
+func (l *library) item(ctx context.Context, id ledger.Hash) (it item, err error) {
+	err = l.read(ctx, func(v *logindex.View) error {
+		it, err = l.itemIn(ctx, v, id)
+		return err
+	})
 	return it, err
 }
 
-// mayLackRecords reports whether the node lacks an earlier network's ledger, or is paused after a rollback.
-func (l *library) mayLackRecords(ctx context.Context) bool {
-	isPaused := netstatus.MayLackOwnEntries(health.ReadRestoreState(l.disk.data).Pause())
-	return isPaused || l.reader.Missing(ctx) != nil
-}
-
-// lastKnown is like item, but does not look for new statements.
-func (l *library) lastKnown(id ledger.Hash) (item, error) {
-	held, err := l.disk.stat(id)
-	return item{id: id, history: l.catalog.get(id), holding: held}, err
-}
-
-// items returns the files that have a state, newest first.
-func (l *library) items(ctx context.Context) ([]item, error) {
-	if err := l.catalog.update(ctx); err != nil {
-		return nil, err
-	}
-	holdings, err := l.disk.scan()
+func (l *library) itemIn(ctx context.Context, v *logindex.View, id ledger.Hash) (item, error) {
+	h, err := readHistory(ctx, l.reader, v, id)
 	if err != nil {
-		return nil, err
+		return item{}, err
 	}
+	it := item{id: id, own: l.own, history: h}
+	if it.holding, err = l.disk.stat(id); err != nil {
+		return item{}, err
+	}
+	// A node whose key was replaced still has the files that now belong to the new key.
+	if h.add != nil && !h.add.concerns(l.reader.CurrentKey(ctx, h.add.network, l.own)) {
+		it.add = nil
+	}
+	it.mayLackRecord = it.add == nil && it.hasBytes() && l.mayLackRecords(ctx)
 
-	var all []item
-	for id, h := range l.catalog.all() {
-		all = append(all, item{id: id, history: h, holding: holdings[id]})
-		delete(holdings, id)
+	s := summarise(it)
+	if l.isUndelivered(ctx, h) {
+		s.Lists = append(s.Lists, undeliveredOf(h.add.party))
 	}
-	mayLackRecord := len(holdings) > 0 && l.mayLackRecords(ctx)
-	for id, held := range holdings {
-		all = append(all, item{id: id, holding: held, mayLackRecord: mayLackRecord})
+	changed, err := writeSummary(ctx, v, id, s)
+	if changed {
+		notify(l.changed)
 	}
+	return it, err
+}
 
-	all = slices.DeleteFunc(all, func(it item) bool { return it.state(l.own) == "" })
-	slices.SortFunc(all, func(a, b item) int { return cmp.Or(b.added().Compare(a.added()), a.id.Compare(b.id)) })
-	return all, nil
+// isUndelivered reports whether a recipient of any party's file can still get it, and has not answered.
+func (l *library) isUndelivered(ctx context.Context, h history) bool {
+	isSilent := func(party ledger.Origin) bool {
+		return !h.has(party, notary.Received) && h.decision(party) != notary.Erased && l.mayExchange(ctx, party)
+	}
+	return h.isOffered() && slices.ContainsFunc(h.add.recipients, isSilent)
+}
+
+// members returns the IDs of up to limit rows of a list or of the summaries, and the rest of that span.
+func (l *library) members(ctx context.Context, rows logindex.Span, limit int) (ids []ledger.Hash, rest logindex.Span, err error) {
+	var names []string
+	err = l.read(ctx, func(v *logindex.View) error {
+		names, err = v.Names(ctx, rows, limit)
+		return err
+	})
+	for _, name := range names {
+		id, err := idAtEnd(name)
+		if err != nil {
+			return nil, rows, fmt.Errorf("the index of files has the row %q: %w", name, err)
+		}
+		ids = append(ids, id)
+		rows.Skip(name)
+	}
+	return ids, rows, err
+}
+
+// items yields the current facts about the files in a span of a list. An error ends the sequence.
+func (l *library) items(ctx context.Context, rest logindex.Span) iter.Seq2[item, error] {
+	return func(yield func(item, error) bool) {
+		for {
+			ids, next, err := l.members(ctx, rest, batchSize)
+			if err != nil {
+				yield(item{}, err)
+			}
+			if ids == nil {
+				return
+			}
+			for _, id := range ids {
+				if it, err := l.item(ctx, id); !yield(it, err) || err != nil {
+					return
+				}
+			}
+			rest = next
+		}
+	}
+}
+
+// totals returns the totals of the summaries.
+func (l *library) totals(ctx context.Context) (t totals, err error) {
+	err = l.read(ctx, func(v *logindex.View) error {
+		t, err = readTotals(ctx, v)
+		return err
+	})
+	return t, err
+}
+
+// isPaused reports whether the node may have lost its own newest statements, in a restore or a rollback.
+func (l *library) isPaused() bool {
+	return netstatus.MayLackOwnEntries(health.ReadRestoreState(l.disk.data).Pause())
+}
+
+// mayLackRecords reports whether the node is paused, or lacks an earlier network's ledger.
+func (l *library) mayLackRecords(ctx context.Context) bool {
+	return l.isPaused() || l.reader.Missing(ctx) != nil
 }
 
 // mayExchange reports whether a key may send and receive files: it belongs to a party of the current
@@ -168,69 +169,10 @@ func (l *library) mayExchange(ctx context.Context, key ledger.Origin) bool {
 	return l.reader.Genesis().Names(key) && !slices.Contains(l.reader.FrozenKeys(ctx), key)
 }
 
-// check hashes every recorded file on the disk, and remembers which are damaged.
-func (l *library) check(ctx context.Context, p problem.Progress) error {
-	all, err := l.items(ctx)
-	if err != nil {
-		return err
+// notify gives a channel with room for one value that value, unless it has one.
+func notify(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
 	}
-
-	all = slices.DeleteFunc(all, func(it item) bool { return it.add == nil || !it.hasObject() })
-	for i, it := range all {
-		p.Tell(problem.Work{What: "checking files", Unit: "files", Done: uint64(i), Total: uint64(len(all))})
-		if f, _, err := l.disk.openVerified(ctx, it.dir, it.add); err == nil { // a failure shows in the file's state
-			_ = f.Close() // it was only read
-		}
-		if err := context.Cause(ctx); err != nil {
-			return err
-		}
-	}
-	return nil
 }
-
-// Check hashes the files of a stopped node, and returns the warnings about them.
-func Check(ctx context.Context, data string, r *records.Reader) ([]health.Warning, error) {
-	own, _ := r.Own()
-	l := newLibrary(data, r, own)
-	if err := l.check(ctx, nil); err != nil {
-		return nil, err
-	}
-	all, err := l.items(ctx)
-	return stateWarnings(all, own), err
-}
-
-// stateWarnings returns a warning for each state that needs a person. Everybody who can see the node's
-// status sees them, so they have no names.
-func stateWarnings(all []item, own ledger.Origin) (warnings []health.Warning) {
-	byState := map[State][]ledger.Hash{}
-	for _, it := range all {
-		state := it.state(own)
-		byState[state] = append(byState[state], it.id)
-	}
-
-	warn := func(state State, what, hint string, todo *problem.ToDo) {
-		ids := byState[state]
-		if len(ids) == 0 {
-			return
-		}
-		message := "the file " + ids[0].Short() + " is " + what
-		if len(ids) > 1 {
-			message = problem.Plural(len(ids), "file", "files") + ", such as " + ids[0].Short() + ", are " + what
-		}
-		warnings = append(warnings, health.Warning{
-			Reason:  "files-" + string(state),
-			Message: message,
-			Hint:    hint,
-			ToDo:    todo,
-		})
-	}
-	warn(ToErase, "to erase, as the owner or this party has asked", "to keep evidence, do nothing; otherwise erase", problem.Do(problem.EraseFiles))
-	warn(Missing, "missing from this node's disk", refetchHint, problem.Do(problem.RestoreStore, "", OwnDir))
-	warn(Damaged, "damaged", refetchHint, problem.Do(problem.ListFiles))
-	warn(NotRecorded, "not recorded in the ledger, and so neither notarised nor shared",
-		"download it and add it again, then erase this copy", problem.Do(problem.ListFiles))
-	return warnings
-}
-
-const refetchHint = "the node fetches a shared file again when a party that has it is online; " +
-	"otherwise erase it, or restore it from a backup"

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"context"
 	"fmt"
 	"io"
 
@@ -12,10 +13,12 @@ import (
 )
 
 const (
-	// maxFilesPerOwner limits the files of one owner that a node keeps.
-	maxFilesPerOwner = 10_000
-	// reserveFactor times the ledger's minimum of free space stays free, so that the ledger keeps writing.
-	reserveFactor = 4
+	// minUsage is what the smallest file counts towards a quota, because it takes a block of the disk.
+	minUsage = 4 << 10
+	// Files leave room for the ledger to keep writing: reserveFactor times its minimum of free space on top of
+	// that minimum, but at most 1/reserveFraction of the disk.
+	reserveFactor   = 3
+	reserveFraction = 8
 	// spaceCheckEvery is the number of bytes after which a transfer measures the free space again.
 	spaceCheckEvery = 4 << 20
 )
@@ -29,60 +32,39 @@ type Limits struct {
 	MinFree  uint64 // bytes that the ledger keeps free
 }
 
-// usage is what one owner's files take on this node. Statements without bytes take nothing.
-type usage struct {
-	files int
-	bytes int64
-}
-
-func (u *usage) add(it item) {
-	if it.hasBytes() {
-		u.files++
-		u.bytes += max(it.size, it.partial)
+// usage returns what a file counts towards its owner's quota. A statement without bytes counts nothing.
+func (h holding) usage() int64 {
+	if !h.hasBytes() {
+		return 0
 	}
-}
-
-// without returns the usage apart from a file that is about to be replaced.
-func (u usage) without(it item) usage {
-	var part usage
-	part.add(it)
-	return usage{files: u.files - part.files, bytes: u.bytes - part.bytes}
-}
-
-func usageOf(all []item, owner, own ledger.Origin) (u usage) {
-	for _, it := range all {
-		if it.owner(own) == owner {
-			u.add(it)
-		}
-	}
-	return u
+	return max(h.size, h.partial, minUsage)
 }
 
 var errTooLarge = problem.Refuse(problem.ClassUsage, overLimit, "split it, or compress it; nothing was kept",
 	"the file is larger than the limit of %d MiB", notary.MaxSize>>20)
 
-// checkQuota returns an error unless an owner with some usage may have another object.
-func (l Limits) checkQuota(u usage, size int64) error {
-	if u.files >= maxFilesPerOwner {
-		return problem.Refuse(problem.ClassFailure, overLimit, "erase some of that party's files",
-			"this node has reached its limit of %d files from one party", maxFilesPerOwner)
+// checkQuota returns an error unless an owner may have an object of a size, in place of what the disk has of it.
+func (a *App) checkQuota(ctx context.Context, owner ledger.Origin, replaced holding, size int64) error {
+	t, err := a.totals(ctx)
+	if err != nil {
+		return err
 	}
-	if l.PerOwner > 0 && u.bytes+size > l.PerOwner {
+	if limit := a.limits.PerOwner; limit > 0 && t.Usage[ownerName(owner)]-replaced.usage()+max(size, minUsage) > limit {
 		return problem.Refuse(problem.ClassFailure, overLimit, "erase some of that party's files, or raise the setting "+settings.FilesQuota,
-			"the file would exceed this node's limit of %d MiB from one party", l.PerOwner>>20)
+			"the file would exceed this node's limit of %d MiB from one party", limit>>20)
 	}
 	return nil
 }
 
 // checkSpace returns an error unless the reserve stays free after size more bytes.
 func (l Limits) checkSpace(data string, size int64) error {
-	free, _, err := durable.Disk(data)
+	free, total, err := durable.Disk(data)
 	if err != nil {
 		return fmt.Errorf("measure the free disk space: %w", err)
 	}
-	if reserve := reserveFactor * l.MinFree; free < reserve+uint64(size) {
-		return problem.Refuse(problem.ClassFailure, overLimit, "free some disk space",
-			"the file would leave less than %d MiB free, which is %d times %s", reserve>>20, reserveFactor, settings.MinFree)
+	if reserve := l.MinFree + min(reserveFactor*l.MinFree, total/reserveFraction); free < reserve+uint64(size) {
+		return problem.Refuse(problem.ClassFailure, overLimit, "free some disk space, or lower the setting "+settings.MinFree,
+			"the file would leave less than the %d MiB that stay free for the ledger", reserve>>20)
 	}
 	return nil
 }

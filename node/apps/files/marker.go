@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
@@ -24,42 +25,60 @@ func isMarker(path string, size int64) bool {
 	return string(content) == erasureMarker
 }
 
-// erase leaves no bytes of a file whose object belongs in dir. Its marker is always in [OwnDir], so that a
-// backup keeps an erasure which the node has not been able to announce.
-func (d *disk) erase(dir string, id ledger.Hash) error {
+// erase leaves a marker and no bytes of a file whose object belongs in home. It changes nothing if the disk has
+// no room for the marker, which it needs only if there is no object.
+func (d *disk) erase(home string, id ledger.Hash) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	// The marker comes last, because it makes the node say that the file is erased.
-	if err := d.removeLeftovers(id); err != nil {
+	leftovers, err := d.findLeftovers(id)
+	if err != nil {
 		return err
 	}
-	if err := d.removeConsoleBackups(); err != nil {
-		return err
-	}
-	if err := d.erasePartial(id); err != nil {
-		return err
-	}
-	// A backup keeps its copy of a received file that is merely missing, so that needs a marker too.
-	path := d.path(ReceivedDir, id)
-	if durable.Exists(path) || (dir == ReceivedDir && durable.Exists(filepath.Dir(path))) {
-		if err := overwrite(path, erasureMarker); err != nil {
+	objects := slices.DeleteFunc([]string{d.path(OwnDir, id), d.path(ReceivedDir, id)}, func(path string) bool {
+		return !durable.Exists(path)
+	})
+	var marker *durable.File
+	if len(objects) == 0 {
+		if marker, err = prepareMarker(d.path(home, id)); err != nil {
 			return err
 		}
+		defer func() { _ = marker.Abort() }() // no-op after Commit
 	}
 
-	marker := d.path(OwnDir, id)
-	if err := durable.MkdirAll(filepath.Dir(marker)); err != nil {
+	// The marker comes last, because it makes the node say that the file is erased.
+	if err := errors.Join(removeAll(leftovers), d.removeConsoleBackups(), d.erasePartial(id)); err != nil {
 		return err
 	}
-	if err := overwrite(marker, erasureMarker); err != nil {
+	for _, path := range objects {
+		err = errors.Join(err, overwrite(path, erasureMarker))
+	}
+	if marker != nil {
+		err = marker.Commit()
+	}
+	if err != nil {
 		return err
 	}
-	delete(d.checks, id)
-	if err := durable.SyncDir(filepath.Dir(marker)); err != nil {
-		return err
-	}
+	delete(d.damaged, id)
 	return removals.Note(d.data)
+}
+
+// prepareMarker writes a marker that appears at path once it is committed.
+func prepareMarker(path string) (*durable.File, error) {
+	if err := durable.MkdirAll(filepath.Dir(path)); err != nil {
+		return nil, err
+	}
+	f, err := durable.Create(path, durable.Private)
+	if err != nil {
+		return nil, err
+	}
+	if _, err = f.WriteString(erasureMarker); err == nil {
+		err = f.Sync()
+	}
+	if err != nil {
+		return nil, errors.Join(err, f.Abort())
+	}
+	return f, nil
 }
 
 // erasePartial erases the bytes of an unfinished transfer, if there are any.
@@ -75,17 +94,17 @@ func (d *disk) erasePartial(id ledger.Hash) error {
 	return nil
 }
 
-// overwrite durably replaces a file's content in place, or creates the file. Unlike a rename, that works
-// on a full disk, and also ends any transfer or download that has the file open.
+// overwrite durably replaces a file's content in place. Unlike a rename, that works on a full disk, and also
+// ends any transfer or download that has the file open.
 func overwrite(path, content string) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600)
+	f, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
 		return err
 	}
 
-	err = f.Truncate(int64(len(content)))
-	if err == nil {
-		_, err = f.WriteString(content)
+	// A file system that copies on write can refuse the content, and the file is then still whole.
+	if _, err = f.WriteString(content); err == nil {
+		err = f.Truncate(int64(len(content)))
 	}
 	return errors.Join(err, f.Sync(), f.Close())
 }

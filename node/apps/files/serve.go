@@ -2,6 +2,7 @@ package files
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"net/http"
 	"os"
@@ -20,8 +21,10 @@ const (
 	idleTimeout   = 10 * time.Second
 	// rangeTimeout limits the request for one range, on both sides.
 	rangeTimeout = time.Minute
-	// checkedFor is how long an object is served to new transfers without being hashed again.
+	// checkedFor is how long an object is served to new transfers without being hashed again. The node
+	// remembers that for up to maxChecked objects.
 	checkedFor = time.Minute
+	maxChecked = 1024
 )
 
 // serve answers other parties' requests for objects until ctx is done.
@@ -89,15 +92,17 @@ func (a *App) serveObject(w http.ResponseWriter, r *http.Request) {
 // a damaged copy again and again, and its holder would never learn of the damage.
 func (a *App) openToServe(r *http.Request, it item) (*os.File, error) {
 	begins := strings.HasPrefix(r.Header.Get("Range"), "bytes=0-")
-	if !begins || time.Since(it.checked) < checkedFor {
+	if at, _ := a.checked.Get(it.id); !begins || time.Since(at) < checkedFor {
 		return os.Open(a.disk.path(it.dir, it.id))
 	}
 
 	f, _, err := a.disk.openVerified(r.Context(), it.dir, it.add)
 	if err != nil {
-		a.noteChange()
+		_, lookupErr := a.refresh(r.Context(), it.id)
+		return nil, errors.Join(err, lookupErr)
 	}
-	return f, err
+	a.checked.Add(it.id, time.Now())
+	return f, nil
 }
 
 // authorise returns the requested file, if the node has it and the peer may have it too. libp2p has
@@ -113,7 +118,7 @@ func (a *App) authorise(r *http.Request) (item, bool) {
 	}
 
 	it, err := a.item(r.Context(), id)
-	if err != nil || !it.transferable(a.own) {
+	if err != nil || !it.isTransferable() {
 		return item{}, false
 	}
 	return it, it.add.concerns(peer) && it.isIntact()

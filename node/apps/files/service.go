@@ -1,11 +1,7 @@
 package files
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"io"
-	"os"
 	"slices"
 	"strings"
 
@@ -17,6 +13,7 @@ import (
 	"pyvnode/node/client"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/ledgerapi"
+	"pyvnode/node/core/records/logindex"
 )
 
 // minPrefix is the number of hex digits that an abbreviated ID must have.
@@ -43,25 +40,41 @@ func (s *Service) find(ctx context.Context, ref Ref) (item, error) {
 	if len(prefix) < minPrefix || !isHex { // The message reaches the journal, so it must not quote a name.
 		return item{}, problem.Refuse(problem.ClassUsage, "usage", "", "give at least the first %d digits of the file's ID", minPrefix)
 	}
-	if id, err := ledger.ParseHash(prefix); err == nil {
-		if it, err := s.app.item(ctx, id); err != nil || it.state(s.app.own) != "" {
-			return it, err
-		}
-	}
-
-	all, err := s.app.items(ctx)
-	if err != nil {
+	all, err := s.app.withPrefix(ctx, prefix)
+	switch {
+	case err != nil:
 		return item{}, err
-	}
-	all = slices.DeleteFunc(all, func(it item) bool { return !strings.HasPrefix(it.id.String(), prefix) })
-	switch len(all) {
-	case 0:
+	case len(all) == 0:
 		return item{}, problem.Refuse(problem.ClassNotFound, "not-found", "list this party's files",
 			"this party neither owns nor was sent a file with the ID %q", record.Shorten(ref.ID)).Try(problem.ListFiles)
-	case 1:
-		return all[0], nil
+	case len(all) > 1:
+		return item{}, problem.Refuse(problem.ClassUsage, "ambiguous", "give more digits", "the IDs of %d files begin with %s", len(all), prefix)
 	}
-	return item{}, problem.Refuse(problem.ClassUsage, "ambiguous", "give more digits", "the IDs of %d files begin with %s", len(all), prefix)
+	return all[0], nil
+}
+
+// withPrefix returns the files that have a state, and whose IDs begin with some hex digits.
+func (l *library) withPrefix(ctx context.Context, prefix string) (all []item, err error) {
+	if id, err := ledger.ParseHash(prefix); err == nil {
+		it, err := l.item(ctx, id)
+		if err != nil || it.state() == "" {
+			return nil, err
+		}
+		return []item{it}, nil
+	}
+
+	if err := l.catchUp(ctx); err != nil {
+		return nil, err
+	}
+	for it, err := range l.items(ctx, logindex.Forward(summariesPrefix+prefix)) {
+		if err != nil {
+			return nil, err
+		}
+		if it.state() != "" {
+			all = append(all, it)
+		}
+	}
+	return all, nil
 }
 
 // Show describes one file.
@@ -70,7 +83,17 @@ func (s *Service) Show(ctx context.Context, ref Ref, _ problem.Progress) (*clien
 	if err != nil {
 		return nil, err
 	}
-	return s.app.describe(ctx, it), nil
+	return s.app.describe(ctx, it)
+}
+
+// describeChanged describes a file that the user has just changed.
+func (s *Service) describeChanged(ctx context.Context, before item) (*client.File, error) {
+	ctx = context.WithoutCancel(ctx)
+	it, err := s.app.refresh(ctx, before.id)
+	if err != nil {
+		return nil, err
+	}
+	return s.app.describe(ctx, it)
 }
 
 // ListRequest selects a page of files.
@@ -82,132 +105,56 @@ type ListRequest struct {
 
 // List returns the files that this party owns or was sent, newest first.
 func (s *Service) List(ctx context.Context, req ListRequest, _ problem.Progress) (*client.FilePage, error) {
-	all, err := s.app.settledItems(ctx)
+	page := &client.FilePage{Rows: []client.File{}}
+	if s.app.isUnused(ctx) && req.After == "" {
+		return page, nil
+	}
+	rows, err := s.app.rowsOf(ctx, req)
 	if err != nil {
 		return nil, err
 	}
 
-	if req.After != "" {
-		i := slices.IndexFunc(all, func(it item) bool { return it.id.String() == req.After })
-		if i < 0 {
-			return nil, problem.Refuse(problem.ClassUsage, "usage", "start again without it", "after is not a file in the list")
+	for it, err := range s.app.items(ctx, rows) {
+		switch {
+		case err != nil:
+			return nil, err
+		case it.state() == "" || (req.Pending && it.state() != ToErase):
+			continue
+		case req.Rows > 0 && len(page.Rows) == req.Rows:
+			page.Next = page.Rows[req.Rows-1].ID
+			return page, nil
 		}
-		all = all[i+1:]
-	}
-	if req.Pending {
-		all = slices.DeleteFunc(all, func(it item) bool { return it.state(s.app.own) != ToErase })
-	}
-
-	page := &client.FilePage{Rows: []client.File{}}
-	if req.Rows > 0 && len(all) > req.Rows {
-		all = all[:req.Rows]
-		page.Next = all[len(all)-1].id.String()
-	}
-	for _, it := range all {
-		page.Rows = append(page.Rows, *s.app.describe(ctx, it))
+		f, err := s.app.describe(ctx, it)
+		if err != nil {
+			return nil, err
+		}
+		page.Rows = append(page.Rows, *f)
 	}
 	return page, nil
 }
 
-// describe returns a file as users see it.
-func (l *library) describe(ctx context.Context, it item) *client.File {
-	f := &client.File{ID: it.id.String(), State: string(it.state(l.own)), Size: it.size, Recipients: []client.FileParty{}}
-	if it.hasObject() {
-		f.Name = l.disk.name(it.dir, it.id)
+// rowsOf returns the rows of the index at which a request's page begins.
+func (l *library) rowsOf(ctx context.Context, req ListRequest) (rows logindex.Span, err error) {
+	of := allFiles
+	if req.Pending {
+		of = withState(ToErase)
 	}
-	if it.add == nil {
-		return f
-	}
-
-	former := l.reader.FormerNames(ctx)
-	party := func(key ledger.Origin) client.FileParty {
-		return client.FileParty{
-			Origin:   key.String(),
-			Party:    cmp.Or(l.reader.Genesis().Parties[key], former[key], key.String()),
-			Own:      key == l.own,
-			Received: it.said(key, notary.Received),
-			Erased:   it.said(key, notary.Erased),
-			CutOff:   key != l.own && !l.mayExchange(ctx, key),
-		}
+	rows = logindex.Forward(of.prefix())
+	if err := l.catchUp(ctx); err != nil || req.After == "" {
+		return rows, err
 	}
 
-	f.Size = it.add.Size
-	f.Added = it.add.time.UTC()
-	f.Ref = records.PlaceRef(it.add.network, store.Ref{Origin: it.add.place.Origin, Seq: it.add.place.Seq})
-	f.Owner = party(it.add.party)
-	for _, key := range it.add.recipients {
-		f.Recipients = append(f.Recipients, party(key))
+	var last summary
+	id, badID := ledger.ParseHash(req.After)
+	err = l.read(ctx, func(v *logindex.View) error {
+		last, err = readSummary(ctx, v, id)
+		return err
+	})
+	if err == nil && (badID != nil || !slices.Contains(last.Lists, allFiles)) {
+		err = problem.Refuse(problem.ClassUsage, "usage", "start again without it", "after is not a file in the list")
 	}
-	slices.SortFunc(f.Recipients, func(a, b client.FileParty) int { return strings.Compare(a.Party, b.Party) })
-	return f
-}
-
-// Download is the verified content of a file. The caller must close it.
-type Download struct {
-	*io.SectionReader
-	io.Closer
-	ID   ledger.Hash
-	Name string
-}
-
-// Open verifies a file, and returns its content.
-func (s *Service) Open(ctx context.Context, ref Ref) (*Download, error) {
-	it, err := s.find(ctx, ref)
-	if err != nil {
-		return nil, err
-	}
-	f, header, err := s.open(ctx, it)
-	if err != nil {
-		return nil, err
-	}
-
-	start := int64(len(header.Line()))
-	return &Download{SectionReader: io.NewSectionReader(f, start, it.size-start), Closer: f, ID: it.id, Name: header.Name}, nil
-}
-
-func (s *Service) open(ctx context.Context, it item) (*os.File, notary.Header, error) {
-	if !it.hasObject() {
-		return nil, notary.Header{}, s.absent(it)
-	}
-	if it.add == nil {
-		return s.openUnrecorded(it)
-	}
-
-	f, header, err := s.app.disk.openVerified(ctx, it.dir, it.add)
-	if errors.Is(err, notary.ErrMismatch) {
-		err = problem.Refuse(problem.ClassBad, "file-damaged", refetchHint, "this node's copy of the file %s is damaged", it.id.Short())
-	}
-	if err != nil {
-		return nil, notary.Header{}, errors.Join(err, s.app.refresh(ctx))
-	}
-	return f, header, nil
-}
-
-// openUnrecorded opens an object that has no statement to check it against, so that its owner can add
-// it again.
-func (s *Service) openUnrecorded(it item) (*os.File, notary.Header, error) {
-	f, err := os.Open(s.app.disk.path(it.dir, it.id))
-	if err != nil {
-		return nil, notary.Header{}, err
-	}
-	header, err := notary.ReadHeader(f)
-	if err != nil {
-		return nil, notary.Header{}, errors.Join(err, f.Close())
-	}
-	return f, header, nil
-}
-
-// absent explains why the node has no object of a file.
-func (s *Service) absent(it item) error {
-	switch it.state(s.app.own) {
-	case Waiting:
-		return problem.Refuse(problem.ClassFailure, "file-waiting", "keep this node online together with a party that has it",
-			"the file %s has not arrived yet", it.id.Short())
-	case Missing, NotRecorded, Unknown:
-		s.app.noteChange()
-		return problem.Refuse(problem.ClassFailure, "file-missing", refetchHint, "the file %s is missing from this node's disk", it.id.Short())
-	}
-	return problem.Refuse(problem.ClassNotFound, "file-erased", "", "the file %s was erased", it.id.Short())
+	rows.Skip(last.row(of, id))
+	return rows, err
 }
 
 // Receipt returns the receipt of a file, with its header line and the cosigners' sightings.
@@ -217,11 +164,7 @@ func (s *Service) Receipt(ctx context.Context, ref Ref, _ problem.Progress) (*cl
 		return nil, err
 	}
 	if it.add == nil {
-		hint := "download it, and add it again"
-		if it.mayLackRecord {
-			hint = "keep the file, and wait until this node has caught up, because its ledger may be incomplete"
-		}
-		return nil, problem.Refuse(problem.ClassNotFound, "file-not-recorded", hint, "the ledger has no record of the file %s", it.id.Short())
+		return nil, errNotRecorded(it)
 	}
 
 	// The salt and the name exist only in the object, and a damaged one may have wrong ones.
@@ -264,5 +207,5 @@ func (s *Service) Check(ctx context.Context, _ struct{}, p problem.Progress) (st
 	if err := s.app.check(ctx, p); err != nil {
 		return struct{}{}, err
 	}
-	return struct{}{}, s.app.refresh(ctx)
+	return struct{}{}, s.app.updateWarnings(ctx)
 }

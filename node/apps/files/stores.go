@@ -18,17 +18,21 @@ var Stores = stores.Table{
 		// Each file is a store of its own, so that a missing or damaged one keeps its last copy.
 		Path: OwnDir + "/*", Scope: stores.ScopeNode, Backup: stores.BackupSecret,
 		Collection: collection,
-		Contents:   "the files that this party added, and a marker for each file that it erased",
+		Contents:   "the files that this party added, or markers of their erasure",
 	},
 	{
 		Path: ReceivedDir + "/*", Scope: stores.ScopeNode, Backup: stores.BackupSecret,
 		Collection: collection,
-		Contents:   "the files that other parties shared with this one",
+		Contents:   "the files that other parties shared with this one, or markers of their erasure",
 	},
 	{
 		Path: ReceivedDir, Scope: stores.ScopeNode, Backup: stores.BackupApart, Dir: true,
 		Contents: "their directory",
 		Loss:     "an older release made this backup, without other parties' files: the node fetches them again from a party that still has them",
+	},
+	{
+		Path: IndexDir, Scope: stores.ScopeNode, Backup: stores.BackupNever, Dir: true, Cache: true,
+		Contents: "the index of files and their statements, without names or contents",
 	},
 	{
 		Path: PartialDir, Scope: stores.ScopeTemporary, Backup: stores.BackupNever, Dir: true,
@@ -44,7 +48,7 @@ var collection = &stores.Collection{
 }
 
 // restoredFiles is advice in the report of a restore that brings files back.
-const restoredFiles = "files that were erased since the backup are back. They show as \"to erase\" once another node returns " +
+const restoredFiles = "files that were erased since the backup are back. They are locked, and show as \"to erase\", once another node returns " +
 	"the record of their erasure. If no other node had that record, repeat those erasures yourself"
 
 // reportFiles is the [privacy.Eraser] of the files, which an erasure of people leaves alone.

@@ -20,8 +20,8 @@ import (
 )
 
 // A transfer has one range in flight, which bounds the queue that it builds in front of the ledger's
-// own traffic. The range doubles while it takes less than fastRange, and halves above twice that. The
-// link's round trip does not count, or a distant party would never get a large range.
+// own traffic. The link is idle for a round trip between two ranges, so a range should take one and a half
+// of those, and at least fastRange. It doubles while it takes less, and halves above twice that.
 const (
 	minRange   = 16 << 10
 	firstRange = 64 << 10
@@ -43,7 +43,7 @@ func (a *App) transfer(ctx context.Context, holder ledger.Origin, it item) error
 	}
 	defer transport.CloseIdleConnections()
 
-	t := &transfer{app: a, source: transport, add: it.add, dir: it.home(a.own)}
+	t := &transfer{app: a, source: transport, add: it.add, dir: it.home()}
 	err := t.run(ctx)
 	if errors.Is(err, notary.ErrMismatch) && t.resumed {
 		err = t.run(ctx) // the wrong bytes may have come from another holder
@@ -102,17 +102,16 @@ func (t *transfer) download(ctx context.Context, partial *os.File) (err error) {
 	t.resumed = t.size > 0
 
 	out := io.MultiWriter(&spaceGuard{to: partial, limits: t.app.limits, data: t.app.host.Data}, t.sum)
-	buffer := make([]byte, min(copyBuffer, t.add.Size))
 	for length := int64(firstRange); t.size < t.add.Size; {
 		if err := t.checkWanted(ctx); err != nil {
 			return err
 		}
 
 		began := time.Now()
-		if err := t.fetchRange(ctx, out, min(length, t.add.Size-t.size), buffer); err != nil {
+		if err := t.fetchRange(ctx, out, min(length, t.add.Size-t.size)); err != nil {
 			return err
 		}
-		length = nextRange(length, time.Since(began)-t.roundTrip)
+		length = nextRange(length, time.Since(began), t.roundTrip)
 	}
 	return nil
 }
@@ -123,7 +122,7 @@ func (t *transfer) checkWanted(ctx context.Context) error {
 	switch {
 	case err != nil:
 		return err
-	case it.hasMarker() || !it.transferable(t.app.own):
+	case !it.isTransferable():
 		return errErased
 	case !t.app.upToDate():
 		return errors.New("this node is paused or behind")
@@ -131,19 +130,19 @@ func (t *transfer) checkWanted(ctx context.Context) error {
 	return nil
 }
 
-// nextRange returns the length of the range that follows one which took some time.
-func nextRange(length int64, took time.Duration) int64 {
-	switch {
-	case took < fastRange:
+// nextRange returns the length of the range that follows one which took some time, including a round trip.
+func nextRange(length int64, took, roundTrip time.Duration) int64 {
+	switch busy, wanted := took-roundTrip, max(fastRange, roundTrip*3/2); {
+	case busy < wanted:
 		return min(2*length, maxRange)
-	case took > 2*fastRange:
+	case busy > 2*wanted:
 		return max(length/2, minRange)
 	}
 	return length
 }
 
 // fetchRange writes the next length bytes of the object to out.
-func (t *transfer) fetchRange(ctx context.Context, out io.Writer, length int64, buffer []byte) error {
+func (t *transfer) fetchRange(ctx context.Context, out io.Writer, length int64) error {
 	ctx, cancel := context.WithTimeout(ctx, rangeTimeout)
 	defer cancel()
 
@@ -173,7 +172,7 @@ func (t *transfer) fetchRange(ctx context.Context, out io.Writer, length int64, 
 		return fmt.Errorf("%w: it has another size", errAbsent)
 	}
 
-	n, err := io.CopyBuffer(out, response.Body, buffer)
+	n, err := io.Copy(out, response.Body)
 	t.size += n
 	return err
 }

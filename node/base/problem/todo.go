@@ -61,6 +61,7 @@ const (
 const (
 	AddFile         Task = "add-file" // the file
 	EraseFiles      Task = "erase-files"
+	KeepFile        Task = "keep-file" // its ID
 	ListFiles       Task = "list-files"
 	SaveFileReceipt Task = "save-file-receipt" // the file's ID
 )

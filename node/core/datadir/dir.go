@@ -20,6 +20,9 @@ const CosignedFile = "cosigned.json"
 // receipts after the network has ended.
 const CheckpointsFile = "checkpoints.json"
 
+// CheckpointHistoryDir has the earlier cosigned checkpoints of each party's log.
+const CheckpointHistoryDir = "checkpoint-history"
+
 // SyncLockFile is the lock file that makes checks and syncs take turns.
 const SyncLockFile = "sync.lock"
 

@@ -98,6 +98,10 @@ var Core = Table{
 		Contents: "its cosigned checkpoints, for ledger receipts. Keys that have left cannot sign them again",
 	},
 	{
+		Path: EarlierPattern + datadir.CheckpointHistoryDir + "/*", Scope: ScopeNode, Backup: BackupForNode,
+		Contents: "its earlier checkpoints, which prove by when its records existed",
+	},
+	{
 		Path: EarlierPattern + vault.Dir, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Private: true,
 		Check: vault.Check, Snapshot: snapshotVault, Erase: privacy.FromVault,
 		Contents: "its vault, if the successor was not certified",
@@ -186,6 +190,15 @@ var Core = Table{
 		Path: datadir.CheckpointsFile, Scope: ScopeNetwork, Backup: BackupForNode, FormerlySecret: true, Optional: true, Cache: true,
 		Check:    CheckJSON,
 		Contents: "cosigned checkpoints, for ledger receipts while their writers are offline",
+	},
+	{
+		Path: datadir.CheckpointHistoryDir, Scope: ScopeNetwork, Backup: BackupNever, Dir: true,
+		Contents: "the directory of earlier cosigned checkpoints",
+	},
+	{
+		// Each file is a store of its own, so that a backup writes only what was appended.
+		Path: datadir.CheckpointHistoryDir + "/*", Scope: ScopeNetwork, Backup: BackupForNode, Optional: true,
+		Contents: "those of one party's log, which prove by when its records existed",
 	},
 	{
 		Path: health.AuditFile, Scope: ScopeNetwork, Backup: BackupNever, Cache: true,

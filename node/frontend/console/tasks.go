@@ -47,6 +47,7 @@ var taskPages = map[problem.Task]string{
 	problem.SetRoles:      "/administration",
 
 	problem.EraseFiles: "/files",
+	problem.KeepFile:   "/files",
 	problem.ListFiles:  "/files",
 
 	problem.CreateVault: "/voters",

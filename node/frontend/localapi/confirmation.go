@@ -107,7 +107,8 @@ func (c *Client) await(ctx context.Context, q standingRequest) (s records.Standi
 // receiptRequest asks for the receipt of an entry.
 type receiptRequest struct {
 	store.Ref
-	Ended ledger.Hash `json:"ended,omitzero"` // the entry's network, if it is an earlier one
+	Ended    ledger.Hash `json:"ended,omitzero"`     // the entry's network, if it is an earlier one
+	Earliest bool        `json:"earliest,omitempty"` // with the oldest cosignatures
 }
 
 func (s *Server) receipt(w http.ResponseWriter, r *http.Request) error {
@@ -115,7 +116,11 @@ func (s *Server) receipt(w http.ResponseWriter, r *http.Request) error {
 	if err := readJSON(w, r, maxBody, &q); err != nil {
 		return &requestError{err}
 	}
-	receipt, err := s.o.Receipts(q.Ended)(r.Context(), q.Ref)
+	receipts := s.o.Receipts
+	if q.Earliest {
+		receipts = s.o.EarliestReceipts
+	}
+	receipt, err := receipts(q.Ended)(r.Context(), q.Ref)
 	if err != nil {
 		return err
 	}
@@ -129,9 +134,16 @@ func (c *Client) Receipt(ctx context.Context, at store.Ref) ([]byte, error) {
 
 // ReceiptsIn returns a running node's receipts of an earlier network, or of the current one if ended
 // is zero.
-func ReceiptsIn(c *Client, ended ledger.Hash) records.Receipts {
+func ReceiptsIn(c *Client, ended ledger.Hash) records.Receipts { return receiptsIn(c, ended, false) }
+
+// EarliestReceiptsIn is like [ReceiptsIn], with the cosignatures that prove the earliest time.
+func EarliestReceiptsIn(c *Client, ended ledger.Hash) records.Receipts {
+	return receiptsIn(c, ended, true)
+}
+
+func receiptsIn(c *Client, ended ledger.Hash, earliest bool) records.Receipts {
 	return func(ctx context.Context, at store.Ref) (receipt []byte, err error) {
-		err = c.call(ctx, http.MethodPost, "/v1/receipts", receiptRequest{at, ended}, &receipt)
+		err = c.call(ctx, http.MethodPost, "/v1/receipts", receiptRequest{at, ended, earliest}, &receipt)
 		return receipt, err
 	}
 }

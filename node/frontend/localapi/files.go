@@ -20,6 +20,7 @@ import (
 // The routes that stream a file's content. The other operations on files are RPCs.
 const (
 	uploadPath   = "/v1/files/upload"
+	importPath   = "/v1/files/import"
 	downloadPath = "/v1/files/download"
 )
 
@@ -29,6 +30,29 @@ func (s *Server) uploadFile(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return &requestError{fmt.Errorf("size: %w", err)}
 	}
+	return s.receiveFile(w, r, func(ctx context.Context, content io.Reader) (*client.File, error) {
+		upload := files.Upload{
+			Name:       query.Get("name"),
+			To:         query["to"],
+			Salt:       query.Get("salt"),
+			Size:       size,
+			Content:    content,
+			AllowEmpty: query.Has("allow-empty"),
+		}
+		return fileops.AddFile.Run(ctx, s.caller(r), s.o.Files, upload)
+	})
+}
+
+func (s *Server) importFile(w http.ResponseWriter, r *http.Request) error {
+	query := r.URL.Query()
+	return s.receiveFile(w, r, func(ctx context.Context, content io.Reader) (*client.File, error) {
+		saved := files.Copy{Ref: files.Ref{ID: query.Get("id")}, Header: query.Get("header"), Content: content}
+		return fileops.ImportFile.Run(ctx, s.caller(r), s.o.Files, saved)
+	})
+}
+
+// receiveFile passes a request's body to store, and sends the result.
+func (s *Server) receiveFile(w http.ResponseWriter, r *http.Request, store func(context.Context, io.Reader) (*client.File, error)) error {
 	out, end, err := s.stream(w, r)
 	if err != nil {
 		return err
@@ -36,8 +60,7 @@ func (s *Server) uploadFile(w http.ResponseWriter, r *http.Request) error {
 	defer end()
 	defer context.AfterFunc(out.ctx, func() { _ = out.rc.SetReadDeadline(time.Now()) })() // a stalled pipe must not delay a stop
 
-	upload := files.Upload{Name: query.Get("name"), To: query["to"], Salt: query.Get("salt"), Size: size, Content: out.body}
-	f, err := fileops.AddFile.Run(out.ctx, s.caller(r), s.o.Files, upload)
+	f, err := store(out.ctx, out.body)
 	return errors.Join(err, out.send(responseLine[client.File]{Item: f, End: true, Error: carry(err)}))
 }
 
@@ -62,7 +85,19 @@ func (s *Server) downloadFile(w http.ResponseWriter, r *http.Request) error {
 // UploadFile streams a file to the node.
 func (c *Client) UploadFile(ctx context.Context, u files.Upload) (*client.File, error) {
 	query := url.Values{"name": {u.Name}, "to": u.To, "salt": {u.Salt}, "size": {strconv.FormatInt(u.Size, 10)}}
-	answer, err := c.send(ctx, http.MethodPost, uploadPath+"?"+query.Encode(), io.NopCloser(u.Content))
+	if u.AllowEmpty {
+		query.Set("allow-empty", "")
+	}
+	return c.sendFile(ctx, uploadPath, query, u.Content)
+}
+
+// ImportFile streams a saved copy to the node.
+func (c *Client) ImportFile(ctx context.Context, saved files.Copy) (*client.File, error) {
+	return c.sendFile(ctx, importPath, url.Values{"id": {saved.ID}, "header": {saved.Header}}, saved.Content)
+}
+
+func (c *Client) sendFile(ctx context.Context, path string, query url.Values, content io.Reader) (*client.File, error) {
+	answer, err := c.send(ctx, http.MethodPost, path+"?"+query.Encode(), io.NopCloser(content))
 	if err != nil {
 		return nil, err
 	}

@@ -92,7 +92,9 @@ type Options struct {
 	Stopping func() bool
 	// Receipts returns the receipts of a network of the chain. The zero ID means the current one.
 	Receipts func(network ledger.Hash) records.Receipts
-	Data     string // the data directory, which has the journal
+	// EarliestReceipts is like Receipts, with the cosignatures that prove the earliest time.
+	EarliestReceipts func(network ledger.Hash) records.Receipts
+	Data             string // the data directory, which has the journal
 	// Budget bounds the memory of large requests. If it is nil, the server has one of its own.
 	Budget *inflight.Budget
 	// Count, if not nil, is called after each request, for metrics.
@@ -225,6 +227,7 @@ func (s *Server) routes() http.Handler {
 	handle("GET /v1/snapshots/{id}/pairs", s.pairs)
 	if s.o.Files != nil {
 		handle("POST "+uploadPath, s.uploadFile)
+		handle("POST "+importPath, s.importFile)
 		handle("GET "+downloadPath, s.downloadFile)
 	}
 	for _, service := range s.o.Services {

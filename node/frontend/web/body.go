@@ -181,6 +181,22 @@ func (x *Exchange) LongBody(body io.Reader) io.Reader {
 	return steadyReader{body, http.NewResponseController(x.Answer)}
 }
 
+// ReceiveBody passes the raw body of a Streamed route to save. If that fails, ReceiveBody discards up to limit
+// bytes of the rest, because many clients and proxies read the answer only after they have sent everything.
+func (x *Exchange) ReceiveBody(limit int64, save func(content io.Reader) error) error {
+	body := &errorRecorder{Reader: x.LongBody(x.Body)}
+	err := save(body)
+	if body.err != nil {
+		return BadRequest("send it again", "the request's body was cut off, so nothing was stored")
+	}
+
+	awaitsConsent := !body.wasRead && strings.EqualFold(x.Header.Get("Expect"), "100-continue")
+	if err != nil && !awaitsConsent {
+		_, _ = io.CopyN(io.Discard, body, limit)
+	}
+	return err
+}
+
 // steadyReader renews the deadlines of a connection before each read.
 type steadyReader struct {
 	body    io.Reader
@@ -205,10 +221,12 @@ func bodyError(err error) error {
 // errorRecorder remembers a read error, which tells a broken upload from a failure to store it.
 type errorRecorder struct {
 	io.Reader
-	err error
+	err     error
+	wasRead bool
 }
 
 func (r *errorRecorder) Read(p []byte) (int, error) {
+	r.wasRead = true
 	n, err := r.Reader.Read(p)
 	if err != nil && err != io.EOF {
 		r.err = err

@@ -21,7 +21,7 @@ var (
 		Summary: "The files that this party owns or was sent, newest first",
 	})
 	ShowFile = operations.Unary(&Table, (*files.Service).Show,
-		readsFiles.OnSocket("/v1/files/show").InAPI("GET /files/{id}", "A file, and who says that they received or erased it"))
+		readsFiles.OnSocket("/v1/files/show").InAPI("GET /files/{id}", "A file, and who says that they received, erased or keep it"))
 	FileReceipt = operations.Unary(&Table, (*files.Service).Receipt,
 		readsFiles.OnSocket("/v1/files/receipt").InAPI("GET /files/{id}/receipt", "The receipt of a confirmed file"))
 	AwaitFileReceipt = operations.Unary(&Table, (*files.Service).AwaitReceipt, readsFiles.OnSocket("/v1/files/await"))
@@ -35,6 +35,27 @@ var (
 			}
 			return f, err
 		})
+
+	ImportFile = operations.Define(&Table, operations.Changing("file imported", users.Files),
+		func(ctx context.Context, c *operations.Call, s *files.Service, in files.Copy) (*client.File, error) {
+			f, err := s.Import(ctx, in)
+			if err == nil {
+				c.On = f.ID
+			}
+			return f, err
+		})
+
+	KeepFile = operations.Define(&Table, keepsFile,
+		func(ctx context.Context, c *operations.Call, s *files.Service, in files.KeepRequest) (*client.File, error) {
+			f, err := s.Keep(ctx, in, c.Progress)
+			if err == nil {
+				c.On = f.ID
+				c.Detail = in.Reason
+			}
+			return f, err
+		})
+	keepsFile = operations.Changing("file kept", users.Files).
+			OnSocket("/v1/files/keep").InAPI("POST /files/{id}/keep", "Decline to erase a file, and tell the other parties")
 
 	// OpenFile may return a download with an error. The caller must close it in any case.
 	OpenFile = operations.Define(&Table, operations.Exporting("file downloaded", users.Files),

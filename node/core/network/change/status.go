@@ -241,7 +241,7 @@ func (p *Party) describe(ctx context.Context, s *livehandover.State, of *handove
 		return nil, err
 	}
 	if finish := p.decided().Finish; finish.IsZero() || finish != of.ID {
-		d.LooseEnds, err = p.unfinished(ctx, LooseEnd)
+		d.LooseEnds, err = p.looseEnds(ctx, of)
 	}
 	return d, err
 }

@@ -153,7 +153,7 @@ func (p *Party) sealOwnProposal(ctx context.Context, s *livehandover.State) erro
 		return err
 	}
 	if p.decided().Finish != own.ID {
-		if loose, err := p.unfinished(ctx, LooseEnd); err != nil || len(loose) > 0 {
+		if loose, err := p.looseEnds(ctx, own); err != nil || len(loose) > 0 {
 			return err
 		}
 	}

@@ -3,6 +3,7 @@ package change
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"pyvnode/ledger"
@@ -14,7 +15,8 @@ import (
 type Unfinished struct {
 	Text string // a clause for administrators, such as `the ballot "Roof" must be closed and counted`
 	// Party is responsible for [Blocking] work, or owns [KeyBound] work. A [Notice] has one only if it
-	// assumes that the change waits for that party's blocking work.
+	// assumes that the change waits for that party's blocking work. A [LooseEnd] with one applies only if that
+	// party leaves.
 	Party ledger.Origin
 	// IfAbandoned replaces the text of [Blocking] work when the terms abandon its party.
 	IfAbandoned string
@@ -45,6 +47,12 @@ func (p *Party) unfinished(ctx context.Context, kind WorkKind, except ...ledger.
 		}
 	}
 	return texts, err
+}
+
+// looseEnds returns a description of each loose end of a proposal.
+func (p *Party) looseEnds(ctx context.Context, of *handover.Proposal) ([]string, error) {
+	staying := slices.AppendSeq(slices.Clone(of.Proposed.Named()), maps.Keys(of.Terms.Keys))
+	return p.unfinished(ctx, LooseEnd, staying...)
 }
 
 // losses describes the work that a proposal ends without waiting for it. An error becomes one more

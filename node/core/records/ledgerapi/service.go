@@ -36,8 +36,10 @@ type Service struct {
 	follow.Source
 	Writer   *intake.Writer // has the caller's roles
 	Receipts func(ended ledger.Hash) records.Receipts
-	Refused  func() bool // reports whether the parties of a private network refuse this node
-	Keys     *keyindex.Index
+	// EarliestReceipts is like Receipts, with the cosignatures that prove the earliest time.
+	EarliestReceipts func(ended ledger.Hash) records.Receipts
+	Refused          func() bool // reports whether the parties of a private network refuse this node
+	Keys             *keyindex.Index
 	// FindSightings returns the cosigners' sightings of an entry in this or an earlier network.
 	FindSightings func(ctx context.Context, network ledger.Hash, at records.Place) ([]proof.Sighting, error)
 	// OutOfTouch returns the reason why this node may lack records that others have, or nil.
@@ -105,7 +107,7 @@ func withTimeout(ctx context.Context, seconds *float64) (context.Context, contex
 type Lookup struct {
 	Ref  records.Reference
 	Kind string
-	Seen bool // add the sightings to the receipt
+	Seen bool // prove the earliest time, with the oldest cosignatures and the sightings
 	// Network is the network in which the search starts; zero for the current one.
 	Network ledger.Hash
 }
@@ -121,7 +123,11 @@ func (s *Service) Receipt(ctx context.Context, l Lookup) (*client.Receipt, error
 		return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "name one by its place", "%s names different records", l.Ref)
 	}
 
-	r, err := reader.FindReceipt(ctx, l.Ref, l.Kind, s.Receipts)
+	receipts := s.Receipts
+	if l.Seen {
+		receipts = s.EarliestReceipts
+	}
+	r, err := reader.FindReceipt(ctx, l.Ref, l.Kind, receipts)
 	if err != nil {
 		if p := explain.Error(err); p.Class == problem.ClassPending { // its status, 202, would pass for success
 			err = &problem.RefusedError{Class: problem.ClassFailure, Reason: p.Reason, Detail: p.Message, Hint: p.Hint, ToDo: p.ToDo}

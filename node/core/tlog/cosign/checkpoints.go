@@ -41,8 +41,9 @@ type Checkpoints struct {
 
 // Files names the files of one network. If a name is empty, that state is only kept in memory.
 type Files struct {
-	Signed string // the sizes of the checkpoints that this node has cosigned
-	Kept   string // the checkpoints that a quorum has signed
+	Signed  string // the sizes of the checkpoints that this node has cosigned
+	Kept    string // the newest checkpoints that a quorum has signed
+	History string // the directory of earlier ones
 }
 
 func (s *Service) newCheckpoints(in *store.Store, files Files) *Checkpoints {
@@ -54,6 +55,7 @@ func (s *Service) newCheckpoints(in *store.Store, files Files) *Checkpoints {
 		last:      &signedSizes{file: files.Signed, rules: &in.Genesis().Rules},
 		gathering: make(chan struct{}, 1),
 	}
+	n.kept.history = history{files.History}
 	if err := n.kept.load(); err != nil {
 		s.o.Log.Warn("saved checkpoints are unreadable, and will be requested from peers", "error", err)
 	}
@@ -201,7 +203,8 @@ func (n *Checkpoints) awaitBriefly(ctx context.Context, met func() bool) bool {
 
 // keep verifies a checkpoint and saves it. A full disk does not prevent receipts.
 func (n *Checkpoints) keep(ctx context.Context, c *proof.Signed) error {
-	if err := n.kept.add(ctx, c); err != nil {
+	warn := func(err error) { n.service.o.Log.Warn("cannot save a checkpoint as proof of time", "error", err) }
+	if err := n.kept.add(ctx, c, warn); err != nil {
 		return err
 	}
 	n.save()

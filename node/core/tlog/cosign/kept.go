@@ -22,8 +22,9 @@ const (
 
 // kept has the largest cosigned checkpoint of each log whose entries are in the store.
 type kept struct {
-	store *store.Store
-	file  string // if empty, nothing is saved
+	store   *store.Store
+	file    string // if empty, nothing is saved
+	history history
 
 	saving sync.Mutex // held while writing the file
 
@@ -153,8 +154,9 @@ func (k *kept) size(ctx context.Context, o ledger.Origin) uint64 {
 	return 0
 }
 
-// add verifies a checkpoint, and keeps it if it is the largest of its log.
-func (k *kept) add(ctx context.Context, c *proof.Signed) error {
+// add verifies a checkpoint, and keeps it if it is the largest of its log. If the history cannot take the one
+// that it replaces, add calls warn.
+func (k *kept) add(ctx context.Context, c *proof.Signed, warn func(error)) error {
 	g := k.store.Genesis()
 	if err := c.Enough(g); err != nil {
 		return err
@@ -174,6 +176,11 @@ func (k *kept) add(ctx context.Context, c *proof.Signed) error {
 				delete(k.logs, o)
 				break
 			}
+		}
+	}
+	if old := k.coveringLocked(ctx, c.Origin, 0); old != nil && g.Names(c.Origin) {
+		if err := k.history.noteReplaced(old, c); err != nil {
+			warn(err)
 		}
 	}
 	k.logs[c.Origin] = &keptCheckpoint{Signed: c, held: true}

@@ -36,6 +36,7 @@ type Cosigned func(ctx context.Context, o ledger.Origin, seq uint64) (*proof.Sig
 type Logs struct {
 	store     *store.Store
 	cosigned  Cosigned
+	earliest  Cosigned
 	confirmed func(ledger.Origin) uint64 // nil if the network has ended
 	earlier   *Logs                      // of the previous network; may be nil
 	certified bool                       // a quorum signed this network's successor
@@ -52,12 +53,16 @@ func New(s *store.Store, cosigned Cosigned, confirmed func(ledger.Origin) uint64
 	return &Logs{
 		store:     s,
 		cosigned:  cosigned,
+		earliest:  cosigned,
 		confirmed: confirmed,
 		names:     map[ledger.Hash]ledger.Origin{},
 		main:      map[ledger.Origin]*branch{},
 		side:      map[proof.Checkpoint]*branch{},
 	}
 }
+
+// SetEarliest sets the source of the checkpoints for [Logs.EarliestReceiptsIn]. Call it before l is used.
+func (l *Logs) SetEarliest(earliest Cosigned) { l.earliest = earliest }
 
 // AddEarlier appends the final logs of an earlier network. Call it for the newest network first, and
 // before l is used. It returns the added logs.
@@ -183,10 +188,14 @@ func (l *Logs) branchOf(ctx context.Context, c proof.Checkpoint) (*branch, error
 // Receipt returns an entry's receipt, encoded as a [proof.Receipt]. In a forked log, that is the entry
 // on the cosigned branch. The error may be [store.ErrNotFound] or one from [Cosigned].
 func (l *Logs) Receipt(ctx context.Context, at store.Ref) ([]byte, error) {
+	return l.receipt(ctx, at, l.cosigned)
+}
+
+func (l *Logs) receipt(ctx context.Context, at store.Ref, cosigned Cosigned) ([]byte, error) {
 	if _, err := l.store.Get(ctx, at); err != nil && !l.citesDisputed(at) {
 		return nil, err
 	}
-	c, err := l.cosigned(ctx, at.Origin, at.Seq)
+	c, err := cosigned(ctx, at.Origin, at.Seq)
 	if err != nil {
 		return nil, err
 	}
@@ -207,12 +216,21 @@ func (l *Logs) Receipt(ctx context.Context, at store.Ref) ([]byte, error) {
 
 // ReceiptsIn returns the receipts of this or an earlier network. The zero ID means this one.
 func (l *Logs) ReceiptsIn(network ledger.Hash) records.Receipts {
+	return l.receiptsIn(network, func(in *Logs) Cosigned { return in.cosigned })
+}
+
+// EarliestReceiptsIn is like [Logs.ReceiptsIn], with the oldest cosignatures, which prove the earliest time.
+func (l *Logs) EarliestReceiptsIn(network ledger.Hash) records.Receipts {
+	return l.receiptsIn(network, func(in *Logs) Cosigned { return in.earliest })
+}
+
+func (l *Logs) receiptsIn(network ledger.Hash, source func(*Logs) Cosigned) records.Receipts {
 	return func(ctx context.Context, at store.Ref) ([]byte, error) {
 		in, err := l.in(cmp.Or(network, l.store.Genesis().Network()).String())
 		if err != nil {
 			return nil, err
 		}
-		return in.Receipt(ctx, at)
+		return in.receipt(ctx, at, source(in))
 	}
 }
 

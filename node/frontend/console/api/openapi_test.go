@@ -104,6 +104,10 @@ var described = map[string]description{
 		summary: "Notarise the request's body as a file of up to 256 MiB, and share it. It does not wait for confirmation. Needs the role files.",
 		upload:  true, answer: client.File{},
 	},
+	"PUT /api/v1/files/{id}/content": {
+		summary: "Put a saved copy of a file back, which the node checks against the ledger. Needs the role files.",
+		upload:  true, answer: client.File{},
+	},
 	"GET /api/v1/files/{id}/content": {
 		summary: "A file's content, which the node verifies before it sends any. Needs the role files.",
 		media:   "application/octet-stream",
@@ -138,6 +142,8 @@ var described = map[string]description{
 // parameters are those of queries.
 var parameters = map[string]string{
 	"after":        "Where to go on: the next of the page before, or the id of the last news.",
+	"allow-empty":  "With true, an empty file is accepted.",
+	"header":       "The field file of the file's receipt.",
 	"at":           "A ledger entry, by its hash or its place: only what is in its past counts.",
 	"class":        "Only events of this class.",
 	"from":         "Only records made at this time or later, such as 2026-11-22 or 2026-11-22T18:00:00Z.",

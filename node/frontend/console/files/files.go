@@ -6,12 +6,10 @@ package files
 import (
 	"cmp"
 	"embed"
-	"errors"
-	"io"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/notary"
@@ -23,16 +21,13 @@ import (
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
+	"pyvnode/node/frontend/web/public"
 )
 
 // Files holds the package's templates and texts.
 //
 //go:embed templates/*.html texts/*.json
 var Files embed.FS
-
-// maxUpload leaves room for the form around the largest file, so that the refusal of a file that is
-// just too large names the file's limit.
-const maxUpload = notary.MaxSize + 1<<20
 
 // Node is the part of the running node that this package uses.
 type Node interface {
@@ -50,10 +45,13 @@ func (h *Handlers) Routes() []web.Route {
 	return site.Require(users.Files, []web.Route{
 		{Pattern: "GET /files", Handle: func(x *web.Exchange) error { return h.show(x, nil) }},
 		{Pattern: "GET /api/parts/files", Quiet: true, Handle: h.follow},
-		{Pattern: "POST /files", MaxBody: maxUpload, Streamed: true, Parallel: true, Handle: h.add},
+		{Pattern: "POST /files", MaxBody: anyLength, Streamed: true, Parallel: true, Handle: h.add},
+		{Pattern: "POST /files/import", MaxBody: anyLength, Streamed: true, Parallel: true, Handle: h.importCopy},
+		{Pattern: "GET /files/" + public.VerifierName, Handle: sendVerifier},
 		{Pattern: "GET /files/{id}/content", Handle: h.sendContent},
 		{Pattern: "GET /files/{id}/receipt", Handle: h.sendReceipt},
 		{Pattern: "POST /files/{id}/erase", Handle: h.erase},
+		{Pattern: "POST /files/{id}/keep", Handle: h.keep},
 	})
 }
 
@@ -67,14 +65,18 @@ func refOf(x *web.Exchange) files.Ref { return files.Ref{ID: x.PathValue("id")} 
 // filesData is the data of the page "files".
 type filesData struct {
 	*client.FilePage
-	ToErase  []client.File // the newest of those that are to erase
-	Partners []partner
-	Added    *client.File // the file that the user has just added, or nil
-	Warnings []string     // about its recipients
-	Refusal  string       // why an upload failed
-	MaxMB    int
-	Query    string // the page's query, which its live updates need too
+	ToErase     []client.File // the newest of those that are to erase
+	Partners    []partner
+	Added       *client.File // the file that the user has just added, or nil
+	Warnings    []string     // about its recipients
+	Refusal     string       // why an upload failed
+	MaxSize     int          // bytes
+	Fingerprint ledger.Hash
+	Query       string // the page's query, which its live updates need too
 }
+
+// MaxMB returns the size limit in MiB.
+func (d *filesData) MaxMB() int { return d.MaxSize >> 20 }
 
 // partner is a possible recipient.
 type partner struct {
@@ -139,7 +141,8 @@ func (h *Handlers) show(x *web.Exchange, refusal error) error {
 		return err
 	}
 	data.Partners = h.partners(x)
-	data.MaxMB = notary.MaxSize >> 20
+	data.MaxSize = notary.MaxSize
+	data.Fingerprint = h.Reader().Fingerprint()
 	data.Query = x.URL.Query().Encode()
 
 	if refusal == nil {
@@ -153,25 +156,6 @@ func (h *Handlers) show(x *web.Exchange, refusal error) error {
 	return x.ShowPageAs(http.StatusUnprocessableEntity, "files", data)
 }
 
-// add receives the upload form. Its recipients come before its file, so they are known when that arrives.
-func (h *Handlers) add(x *web.Exchange) error {
-	var added *client.File
-	received, err := x.ReceiveNamedFile("file", func(name string, content io.Reader) (err error) {
-		upload := files.Upload{Name: name, To: x.PostForm["to"], Size: -1, Content: x.LongBody(content)}
-		added, err = fileops.AddFile.Run(x.Context(), h.Caller(x), h.service(x), upload)
-		return err
-	})
-	x.AllowMoreTime()
-
-	switch {
-	case err != nil:
-		return h.show(x, err)
-	case !received:
-		return h.show(x, errors.New(x.Text("files.choose")))
-	}
-	return x.Redirect("/files?added=" + added.ID)
-}
-
 func (h *Handlers) sendContent(x *web.Exchange) error {
 	download, err := fileops.OpenFile.Run(x.Context(), h.Caller(x), h.service(x), refOf(x))
 	if download != nil {
@@ -182,10 +166,7 @@ func (h *Handlers) sendContent(x *web.Exchange) error {
 	}
 
 	x.SetFileHeaders(downloadName(download.Name), "application/octet-stream")
-	x.Answer.Header().Set("Content-Length", strconv.FormatInt(download.Size(), 10))
-	if _, err := io.Copy(web.DownloadWriter(x.Answer), download); err != nil {
-		panic(http.ErrAbortHandler) // so that the client notices
-	}
+	http.ServeContent(web.DownloadWriter(x.Answer), x.Request, "", time.Time{}, download)
 	return nil
 }
 
@@ -203,27 +184,6 @@ func (h *Handlers) sendReceipt(x *web.Exchange) error {
 	return x.SendJSON(receipt)
 }
 
-func (h *Handlers) erase(x *web.Exchange) error {
-	request := files.EraseRequest{Ref: refOf(x), DryRun: !site.IsConfirmed(x)}
-	erasure, err := fileops.EraseFile.Run(x.Context(), h.Caller(x), h.service(x), request)
-	if err != nil {
-		return err
-	}
-	if !request.DryRun {
-		return x.Redirect("/files")
-	}
-
-	f := erasure.File
-	changes := []string{x.Text("files.erases")}
-	if f.Owner.Own && len(f.Recipients) > 0 && h.service(x).MayAsk(x.Context()) {
-		changes = append(changes, x.Text("files.asks"))
-	}
-	return site.ShowStep(x, site.Step{
-		Do:        "files.erase-step",
-		Who:       f.Name,
-		Of:        x.Text("files.title"),
-		Back:      "/files",
-		Changes:   changes,
-		Remaining: erasure.Remaining,
-	})
+func sendVerifier(x *web.Exchange) error {
+	return x.SendFile(public.VerifierName, "text/html; charset=utf-8", public.Verifier())
 }

@@ -253,6 +253,14 @@ document.addEventListener('click', async ({ target }) => {
   setTimeout(() => button.classList.remove('copied'), 1500);
 });
 
+// A file field with data-max-size refuses a larger file before it is sent, with the message in data-too-large.
+document.addEventListener('change', ({ target }) => {
+  if (!(target instanceof HTMLInputElement) || !target.dataset.maxSize) return;
+  const isTooLarge = (target.files?.[0]?.size ?? 0) > Number(target.dataset.maxSize);
+  target.setCustomValidity(isTooLarge ? target.dataset.tooLarge ?? '' : '');
+  target.reportValidity();
+});
+
 // A field with data-filter hides rows of live parts that do not contain its text.
 const filter = document.querySelector('[data-filter]');
 if (filter) {

@@ -1,0 +1,114 @@
+package files
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/notary"
+	"pyvnode/node/base/problem"
+)
+
+// Download is the verified content of a file. The caller must close it.
+type Download struct {
+	*io.SectionReader
+	io.Closer
+	ID   ledger.Hash
+	Name string
+}
+
+// Open verifies a file, and returns its content.
+func (s *Service) Open(ctx context.Context, ref Ref) (*Download, error) {
+	it, err := s.find(ctx, ref)
+	if err != nil {
+		return nil, err
+	}
+	f, header, err := s.open(ctx, it)
+	if err != nil {
+		return nil, err
+	}
+
+	start := int64(len(header.Line()))
+	return &Download{SectionReader: io.NewSectionReader(f, start, it.size-start), Closer: f, ID: it.id, Name: header.Name}, nil
+}
+
+func (s *Service) open(ctx context.Context, it item) (*os.File, notary.Header, error) {
+	if err := s.app.checkReadable(it); err != nil {
+		return nil, notary.Header{}, err
+	}
+	if !it.hasObject() {
+		return nil, notary.Header{}, errAbsentHere(it)
+	}
+	if it.add == nil {
+		return s.openUnrecorded(it)
+	}
+
+	f, header, err := s.app.disk.openVerified(ctx, it.dir, it.add)
+	if err == nil {
+		return f, header, nil
+	}
+
+	now, lookupErr := s.app.refresh(ctx, it.id)
+	switch {
+	case now.isErasedHere():
+		err = errWasErased(it)
+	case errors.Is(err, notary.ErrMismatch):
+		err = problem.Refuse(problem.ClassBad, "file-damaged", refetchHint, "this node's copy of the file %s is damaged", it.id.Short())
+	}
+	return nil, notary.Header{}, errors.Join(err, lookupErr)
+}
+
+// checkReadable returns an error if this party has erased a file, or may have.
+func (l *library) checkReadable(it item) error {
+	switch {
+	case it.isErasedHere() && it.hasObject() && !it.hasMarker():
+		return problem.Refuse(problem.ClassNotFound, "file-erased", "if somebody else signed that with your key, keep the file, which unlocks it",
+			"this party says that it erased the file %s, so the copy that it still has is locked", it.id.Short()).Try(problem.KeepFile, it.id.Short())
+	case it.isErasedHere():
+		return errWasErased(it)
+	case l.isPaused():
+		return problem.Refuse(problem.ClassFailure, "file-paused", "wait until it has its own records back from the other parties",
+			"this node is paused, and cannot know yet whether it has erased the file %s", it.id.Short())
+	}
+	return nil
+}
+
+// openUnrecorded opens an object that has no statement to check it against, so that its owner can add
+// it again.
+func (s *Service) openUnrecorded(it item) (*os.File, notary.Header, error) {
+	f, err := os.Open(s.app.disk.path(it.dir, it.id))
+	if err != nil {
+		return nil, notary.Header{}, err
+	}
+	header, err := notary.ReadHeader(f)
+	if err != nil {
+		return nil, notary.Header{}, errors.Join(err, f.Close())
+	}
+	return f, header, nil
+}
+
+// errAbsentHere explains why the node has no object of a file.
+func errAbsentHere(it item) error {
+	switch it.state() {
+	case Waiting:
+		return problem.Refuse(problem.ClassFailure, "file-waiting", "keep this node online together with a party that has it",
+			"the file %s has not arrived yet", it.id.Short())
+	case Missing, NotRecorded, Unknown:
+		return problem.Refuse(problem.ClassFailure, "file-missing", refetchHint, "the file %s is missing from this node's disk", it.id.Short())
+	}
+	return errWasErased(it)
+}
+
+func errWasErased(it item) error {
+	return problem.Refuse(problem.ClassNotFound, "file-erased", "", "the file %s was erased", it.id.Short())
+}
+
+func errNotRecorded(it item) error {
+	hint := "download it, and add it again"
+	if it.mayLackRecord {
+		hint = "keep the file, and wait until this node has caught up, because its ledger may be incomplete"
+	}
+	return problem.Refuse(problem.ClassNotFound, "file-not-recorded", hint, "the ledger has no record of the file %s", it.id.Short())
+}

@@ -1,0 +1,117 @@
+package files
+
+import (
+	"context"
+	"log/slog"
+
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/logindex"
+)
+
+const refetchHint = "the node fetches a shared file again when a party that has it is online; " +
+	"otherwise import a saved copy, restore it from a backup, or erase it"
+
+// stateWarning is the warning about a state that needs a person.
+type stateWarning struct {
+	state      State
+	what, hint string
+	todo       *problem.ToDo
+}
+
+var stateWarnings = []stateWarning{
+	{ToErase, "to erase, as the owner or this party has asked", "keep any that you need as evidence, and erase the rest", problem.Do(problem.EraseFiles)},
+	{Missing, "missing from this node's disk", refetchHint, problem.Do(problem.RestoreStore, "", OwnDir)},
+	{Damaged, "damaged", refetchHint, problem.Do(problem.ListFiles)},
+	{NotRecorded, "not recorded in the ledger, and so neither notarised nor shared",
+		"download it and add it again, then erase this copy", problem.Do(problem.ListFiles)},
+}
+
+// warnings returns the warnings about the files' states. Everybody who can see the node's status sees them,
+// so they have no names.
+func (l *library) warnings(ctx context.Context) (all []health.Warning, err error) {
+	t, err := l.totals(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, w := range stateWarnings {
+		some, count, err := l.sample(ctx, t, withState(w.state))
+		if err != nil {
+			return nil, err
+		}
+		if count == 0 {
+			continue
+		}
+
+		verb := " is "
+		if count > 1 {
+			verb = " are "
+		}
+		all = append(all, health.Warning{Reason: "files-" + string(w.state), Message: some + verb + w.what, Hint: w.hint, ToDo: w.todo})
+	}
+	return all, nil
+}
+
+// sample returns the size of a list, and a phrase that names its newest file.
+func (l *library) sample(ctx context.Context, t totals, of list) (phrase string, count int, err error) {
+	if t.Members[of] == 0 {
+		return "", 0, nil
+	}
+	ids, _, err := l.members(ctx, logindex.Forward(of.prefix()), 1)
+	switch {
+	case ids == nil:
+		return "", 0, err
+	case t.Members[of] == 1:
+		return "the file " + ids[0].Short(), 1, nil
+	}
+	return problem.Plural(t.Members[of], "file", "files") + ", such as " + ids[0].Short() + ",", t.Members[of], nil
+}
+
+// check hashes every recorded file on the disk, and remembers which are damaged.
+func (l *library) check(ctx context.Context, p problem.Progress) error {
+	if err := l.catchUp(ctx); err != nil {
+		return err
+	}
+	if err := l.sweep(ctx, true); err != nil {
+		return err
+	}
+	t, err := l.totals(ctx)
+	if err != nil {
+		return err
+	}
+
+	work := problem.Work{What: "checking files", Unit: "files", Total: uint64(t.Members[allFiles])}
+	for it, err := range l.items(ctx, logindex.Forward(allFiles.prefix())) {
+		p.Tell(work)
+		work.Done++
+		if err == nil && it.add != nil && it.hasObject() {
+			err = l.checkOne(ctx, it.dir, it.add)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *library) checkOne(ctx context.Context, dir string, add *statement) error {
+	if f, _, err := l.disk.openVerified(ctx, dir, add); err == nil { // a failure shows in the file's state
+		_ = f.Close() // it was only read
+	}
+	_, err := l.item(ctx, add.id)
+	return err
+}
+
+// Check hashes the files of a stopped node, and returns the warnings about them.
+func Check(ctx context.Context, data string, r *records.Reader) ([]health.Warning, error) {
+	l := newLibrary(data, "", r, slog.New(slog.DiscardHandler))
+	defer l.index.Close()
+	if l.isUnused(ctx) {
+		return nil, nil
+	}
+	if err := l.check(ctx, nil); err != nil {
+		return nil, err
+	}
+	return l.warnings(ctx)
+}
