@@ -13,7 +13,7 @@ import (
 func TestOnlyTheNetworkHasAFingerprint(t *testing.T) {
 	t.Parallel()
 	allowed := []string{
-		"invite.network-hash", "invited.number", "invited.join", "invited.change", "minutes.network",
+		"files.hand-over-help", "invite.network-hash", "invited.number", "invited.join", "invited.change", "minutes.network",
 		"verify.network", "verify.compared", "verify.not-compared", "verify.bad-told", "verify.number",
 	}
 	text := regexp.MustCompile(`(?im)^\s*"([a-z-]+)": ".*fingerprint`)

@@ -30,7 +30,8 @@ func (w *world) shareFile([]string) {
 	}
 }
 
-// eraseFile erases the newest file at the office. The partners' copies must stay until they erase them.
+// eraseFile erases the newest file at the office. The partners' copies must stay until they erase them,
+// which some first decline.
 func (w *world) eraseFile([]string) {
 	if len(w.files) == 0 {
 		w.shareFile(nil)
@@ -56,6 +57,12 @@ func (w *world) eraseFile([]string) {
 			require(state == files.ToErase, "the copy is %s", state)
 		})
 		require(partner.fileContent(files.ReceivedDir, f.id) == f.content, "a record has deleted a partner's copy")
+		if w.next()%2 == 0 {
+			partner.run("file", "keep", f.id)
+			partner.run("file", "erase", "--pending", "--yes")
+			require(partner.fileContent(files.ReceivedDir, f.id) == f.content, "a copy that the partner keeps is erased")
+			partner.run("file", "erase", f.id, "--yes")
+		}
 		partner.run("file", "erase", "--pending", "--yes")
 		require(partner.fileContent(files.ReceivedDir, f.id) == "", "the partner's copy is not erased")
 	}
