@@ -157,6 +157,7 @@ var commands = map[problem.Task]string{
 	problem.ListTemplates:     "book templates BOOK",
 	problem.Propose:           "book propose BOOK AMOUNT --type TYPE",
 	problem.ProposeBetween:    "book propose BOOK AMOUNT --from ACCOUNT --to ACCOUNT --fund FUND --type TYPE",
+	problem.CancelEntry:       "book correct BOOK REFERENCE",
 	problem.ProposeCorrection: "book propose BOOK --type correction --of REFERENCE",
 	problem.ProposeRepayment:  "book propose BOOK AMOUNT --from ACCOUNT --to ACCOUNT --fund FUND --settles REFERENCE",
 	problem.Repay:             "book repay BOOK AMOUNT --to ACCOUNT",

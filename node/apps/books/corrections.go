@@ -80,11 +80,6 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 		if err != nil {
 			return err
 		}
-		if a.cancelOn != 0 {
-			for _, reversal := range c.transactions() {
-				reversal.Date = a.cancelOn
-			}
-		}
 		corrected = c.of.ID
 		parts, proposals = v.withProposals(a.Header, c.transactions(), c.amendment())
 		noted.Warnings = append(noted.Warnings, v.correctionWarnings(c)...)
@@ -594,11 +589,17 @@ func (v *bookView) linkByReference(plan *BookActed, t *book.Transaction) {
 		return
 	}
 	of := v.Transaction(i)
-	if !of.Reversed || of.Type != t.Type {
+	day := dayOf(of.Transaction)
+	correction, isCorrected := v.Find(of.Ref + "/corrected")
+	switch {
+	case of.Reversed && of.Type == t.Type:
+		t.Replaces = &of.ID
+	case isCorrected && LineOf(t.Ref) != "" && day <= v.Closed(): // It only keeps the bank's date.
+		t.Replaces = new(v.Transaction(correction).ID)
+	default:
 		return
 	}
-	t.Replaces = &of.ID
-	if day := cmp.Or(of.Happened, of.Date); day <= v.Closed() {
+	if day <= v.Closed() {
 		t.Happened = day
 		plan.Warnings = append(plan.Warnings, "it replaces "+of.Ref+": "+closedPeriodWarning(t))
 	}

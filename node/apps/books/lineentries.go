@@ -124,22 +124,30 @@ func (k *Local) wholeLine(ctx context.Context, a BookAct) (BookAct, error) {
 		if err != nil || of.Reversed || LineOf(of.Ref) == "" {
 			return nil // The act itself reports an unknown entry.
 		}
-		if n.Ref != "" && n.Ref != of.Ref+ReturnsLine {
-			return problem.Refuse(problem.ClassUsage, "usage", "leave the reference out",
-				"entry %s came from a statement line, so its reversal gets a reference that makes the line wait again", of.Ref)
+		if err := v.checkLineReversal(n, &of); err != nil || v.siblings(&of) == nil {
+			return err
 		}
-		if v.siblings(&of) == nil {
-			return nil
-		}
-
 		a.Post = nil
 		a.Correct = &NewCorrection{Ref: of.Ref, Reason: n.Purpose, Cancel: true}
-		if n.Date != "" {
-			a.cancelOn, err = readDate(n.Date)
-		}
-		return err
+		return nil
 	})
 	return a, err
+}
+
+// checkLineReversal refuses a reference or a date for the reversal of a line's entry, unless it is the default.
+// The line waits again only with that reference, and any other date would count its money twice for a while.
+func (v *bookView) checkLineReversal(n *NewTransaction, of *book.Posted) error {
+	day := CorrectionDate(of.Date, v.Closed(), v.YearStart())
+	given, _ := readDate(n.Date) // An invalid date differs too.
+	switch {
+	case n.Ref != "" && n.Ref != of.Ref+ReturnsLine:
+		return problem.Refuse(problem.ClassUsage, "usage", "leave the reference out",
+			"entry %s came from a statement line, so its reversal gets a reference that makes the line wait again", of.Ref)
+	case n.Date != "" && given != day:
+		return problem.Refuse(problem.ClassUsage, "usage", "leave the date out; if the money came back later, book that as a refund",
+			"entry %s came from a statement line, so it is cancelled on %v, where that line is booked again", of.Ref, day)
+	}
+	return nil
 }
 
 // reversedBy returns the reference of the entry that a request or its approved proposal reverses, or "".

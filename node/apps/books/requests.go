@@ -74,9 +74,7 @@ type BookAct struct {
 	// returned as the error, and nothing is written.
 	Batch []BookAct `json:"batch,omitempty"`
 
-	prepared *preparedBody // set for the parts of a correction, and for a book that is carried
-	// cancelOn, if not 0, is the date of the reversals of Correct. See [Local.wholeLine].
-	cancelOn book.Date
+	prepared *preparedBody  // set for the parts of a correction, and for a book that is carried
 	approved *book.Proposed // the proposal whose approval Post uses, although Post does not name it
 }
 

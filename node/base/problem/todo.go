@@ -186,6 +186,7 @@ const (
 	ListProposals     Task = "list-proposals"
 	Propose           Task = "propose"            // the transaction type
 	ProposeBetween    Task = "propose-between"    // the amount, both accounts, the fund and the transaction type
+	CancelEntry       Task = "cancel-entry"       // its reference
 	ProposeCorrection Task = "propose-correction" // the reference of the entry to cancel
 	ProposeRepayment  Task = "propose-repayment"  // the amount, both accounts, the fund and the debt's reference
 	Repay             Task = "repay"              // the amount and the debt's account

@@ -91,6 +91,7 @@ var taskPages = map[problem.Task]string{
 	problem.PlanBook:          "/books/{book}/do/plan",
 	problem.ListTemplates:     "/books/{book}/new",
 	problem.Propose:           "/books/{book}/do/propose",
+	problem.CancelEntry:       "/books/{book}",
 	problem.ProposeCorrection: "/books/{book}",
 	problem.ProposeRepayment:  "/books/{book}/do/propose-repay",
 	problem.Repay:             "/books/{book}/do/repay",

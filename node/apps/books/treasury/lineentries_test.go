@@ -65,17 +65,9 @@ func TestReversalOfASplitLineDropsNoField(t *testing.T) {
 	_, err := y.Write(t.Context(), books.BookAct{Book: "Relief", Post: &books.NewTransaction{Type: "correction", Target: part, Ref: "mine"}}, nil)
 	treasurytest.ExpectRefusal(t, err, "makes the line wait again")
 
-	y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: part, Date: "2025-04-02"}})
-	var dates []string
-	err = y.Books.Transactions(t.Context(), books.TransactionsQuestion{BookQuestion: relief}, nil, func(one *books.BookTransaction) error {
-		if one.Target != "" {
-			dates = append(dates, one.Date.String())
-		}
-		return nil
-	})
-	if err != nil || !slices.Equal(dates, []string{"2025-04-02", "2025-04-02"}) {
-		t.Errorf("the reversals have the dates %q, %v", dates, err)
-	}
+	_, err = y.Write(t.Context(), books.BookAct{Book: "Relief", Post: &books.NewTransaction{Type: "correction", Target: part, Date: "2025-04-02"}}, nil)
+	treasurytest.ExpectRefusal(t, err, "is cancelled on 2025-03-07")
+	y.expectTotals(map[string]int64{"Bank": 5300})
 }
 
 func TestRuleDoesNotBringACancelledTransferBack(t *testing.T) {
@@ -248,16 +240,17 @@ func TestLineReturnsWithTheBanksNameAndFund(t *testing.T) {
 	y.expectTotals(map[string]int64{"Gifts Roof": 300})
 }
 
-func TestLineIsNotBookedAgainBeforeItsCancellation(t *testing.T) {
+func TestLineReturnsWithTheBanksNameAfterARenaming(t *testing.T) {
 	t.Parallel()
 	y := newDebtor(t)
-	line := y.importAnswered("Bank", statementHeadings+"2025-03-07,Ann Lee,tithe,300\n").Lines[0].Ref
-	y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: line, Date: "2025-04-02"}})
-	y.answer("tithe", model.Answer{What: model.AsGift, Fund: "General"})
-
-	march, err := y.Books.Statement(t.Context(), books.StatementQuestion{BookQuestion: relief, Of: "Bank", Period: books.Period{Until: "2025-03-31"}}, nil)
-	if err != nil || march.Lines[len(march.Lines)-1].Balance != "5300.00" {
-		t.Errorf("March has %+v, %v", march, err)
+	line := y.importSplit()
+	for _, ref := range []string{line, line + "+2"} {
+		_, err := y.Correct(t.Context(), treasury.Correction{BookQuestion: relief, Changes: books.NewCorrection{Ref: ref}, Name: new("Bob Ray")}, nil)
+		nodetest.Must(t, err)
+	}
+	y.cancel(line)
+	if l := y.waiting("deposit")[0]; l.Answer.Who != "Ann Lee" {
+		t.Errorf("the line is from %q", l.Answer.Who)
 	}
 }
 

@@ -117,9 +117,9 @@ func (c *typedCheck) billBeforeLines(ctx context.Context, a books.BookAct, payme
 	err := c.firstRefusal(ctx, *batch)
 	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && refused.Reason == string(book.ReasonNotApproved) {
 		return nil, problem.Refuse(problem.ClassFailure, refused.Reason,
-			"once that is approved and booked, enter this as a new debt, and let the line settle it; propose the cancellation first",
+			"once that is done, enter this as a new debt, and let the line settle it; cancel the entry first",
 			"entry %s must be cancelled for this, which needs an approval, so nothing was written", payments[0].Ref,
-		).Try(problem.ProposeCorrection, c.Balance.ID.String()[:records.ShortBallot], payments[0].Ref)
+		).Try(problem.CancelEntry, c.Balance.ID.String()[:records.ShortBallot], payments[0].Ref)
 	}
 	return batch, err
 }

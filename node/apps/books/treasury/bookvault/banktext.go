@@ -10,6 +10,7 @@ const (
 	nameLabel     = "name:"
 	fundLabel     = "fund:"
 	categoryLabel = "category:"
+	noName        = "no name"
 )
 
 // BankText is what the vault keeps of a booked line, for an examiner, and in case the line waits again.
@@ -28,7 +29,11 @@ func (b BankText) String() string {
 	add := func(label, value string) {
 		parts = append(parts, columnSeparator+strings.TrimSpace(label+" "+clean(value)))
 	}
-	if b.Name != nil {
+	switch {
+	case b.Name == nil:
+	case *b.Name == "":
+		add(noName, "")
+	default:
 		add(nameLabel, *b.Name)
 	}
 	if b.Fund != "" {
@@ -46,12 +51,14 @@ func ParseBankText(kept string) (b BankText) {
 	b.Text = strings.TrimSpace(parts[0])
 	for _, part := range parts[1:] {
 		part = strings.TrimSpace(part)
-		switch label, value, _ := strings.Cut(part, " "); label {
-		case nameLabel:
+		switch label, value, _ := strings.Cut(part, " "); {
+		case part == noName:
+			b.Name = new("")
+		case label == nameLabel:
 			b.Name = &value
-		case fundLabel:
+		case label == fundLabel:
 			b.Fund = value
-		case categoryLabel:
+		case label == categoryLabel:
 			b.Category = value
 		default:
 			b.Unlabelled = part

@@ -194,9 +194,9 @@ func (ix *Index) Load(
 			ix.add(one, partyOf(one))
 			return
 		}
-		saysLess := len(one.Commits) == 0 && ix.Cancelled[EntryKey(one)] != nil // such as a credit note
-		if books.LineOf(one.Ref) != "" && !saysLess {
-			ix.Cancelled[EntryKey(one)] = &Entry{party: partyOf(one), commits: one.Commits}
+		// The first entry has the bank's own name and text, unless it is a credit note.
+		if first := ix.Cancelled[EntryKey(one)]; books.LineOf(one.Ref) != "" && (first == nil || first.commits == nil) {
+			ix.Cancelled[EntryKey(one)] = &Entry{party: bookvault.Published(one), commits: one.Commits}
 		}
 	})
 	if err != nil {
