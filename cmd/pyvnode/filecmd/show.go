@@ -23,7 +23,7 @@ var stateTexts = map[files.State]string{
 	files.Damaged:     "this node's copy differs from the file that was notarised",
 	files.ToErase:     "its owner or this party says erased, but this node or its backups may still have it",
 	files.Kept:        "its owner says erased, and this party keeps its copy",
-	files.Erased:      "this node no longer has the file, and never fetches it again",
+	files.Erased:      "this party has erased the file, and does not fetch it",
 	files.Withdrawn:   "its owner says erased, and this node does not have it",
 	files.NotRecorded: "this node has the bytes, but the ledger has no record of them",
 	files.Unknown:     "this node has the bytes, and may yet get their record, because its ledger may be incomplete",

@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/base/chores"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/records/logindex"
 )
 
 const (
@@ -197,11 +198,12 @@ func (a *App) Unfinished(ctx context.Context, kind change.WorkKind) (work []chan
 
 	g := a.host.Genesis()
 	for _, owner := range g.Named() {
-		some, count, err := a.sample(ctx, t, undeliveredOf(owner))
+		ids, _, err := a.members(ctx, logindex.Forward(undeliveredOf(owner).prefix()), 1)
 		if err != nil {
 			return nil, err
 		}
-		if count > 0 && a.mayExchange(ctx, owner) {
+		if ids != nil && a.mayExchange(ctx, owner) {
+			some := someFiles(ids[0], t.Members[undeliveredOf(owner)])
 			text := g.Parties.Of(owner) + " has shared " + some + " with a party that has not said received"
 			work = append(work, change.Unfinished{Text: text, Party: owner})
 		}

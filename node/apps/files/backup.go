@@ -32,7 +32,7 @@ func snapshots(r *records.Reader) func(context.Context, string) (*backup.Snapsho
 			h, _ = readHistory(ctx, r, statements, id)
 		}
 
-		if h.decision(own) == notary.Erased { // A restore may have brought the bytes back.
+		if h.decision(own) == notary.Erased { // A restore may have brought the bytes back, or lost the marker.
 			marker := func() ([]byte, error) { return []byte(erasureMarker), nil }
 			return &backup.Snapshot{Version: markerVersion, Files: map[string]func() ([]byte, error){"": marker}}, nil
 		}

@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/base/removals"
 )
 
@@ -23,6 +24,15 @@ func isMarker(path string, size int64) bool {
 	}
 	content, _ := os.ReadFile(path) // an unreadable marker counts as a damaged object
 	return string(content) == erasureMarker
+}
+
+// checkNotMarker refuses to replace a marker, which may be the only trace of an erasure that the node has not
+// been able to announce.
+func checkNotMarker(path string) error {
+	if info, err := os.Stat(path); err == nil && isMarker(path, info.Size()) {
+		return problem.Refuse(problem.ClassFailure, "file-erased", "", "this node has erased the file %s, so it is not restored", filepath.Base(path))
+	}
+	return nil
 }
 
 // erase leaves a marker and no bytes of a file whose object belongs in home. It changes nothing if the disk has

@@ -41,10 +41,11 @@ var Stores = stores.Table{
 }
 
 var collection = &stores.Collection{
-	IsLeftover: isLeftover,
-	Snapshots:  snapshots,
-	Failed:     "if a file that was not backed up is meant to be erased, erase it again instead of restoring it",
-	Restored:   restoredFiles,
+	IsLeftover:   isLeftover,
+	Snapshots:    snapshots,
+	CheckReplace: checkNotMarker,
+	Failed:       "if a file that was not backed up is meant to be erased, erase it again instead of restoring it",
+	Restored:     restoredFiles,
 }
 
 // restoredFiles is advice in the report of a restore that brings files back.

@@ -1,9 +1,11 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 
+	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
@@ -17,12 +19,12 @@ const refetchHint = "the node fetches a shared file again when a party that has 
 type stateWarning struct {
 	state      State
 	what, hint string
-	todo       *problem.ToDo
+	todo       *problem.ToDo // nil to restore the file
 }
 
 var stateWarnings = []stateWarning{
 	{ToErase, "to erase, as the owner or this party has asked", "keep any that you need as evidence, and erase the rest", problem.Do(problem.EraseFiles)},
-	{Missing, "missing from this node's disk", refetchHint, problem.Do(problem.RestoreStore, "", OwnDir)},
+	{Missing, "missing from this node's disk", refetchHint, nil},
 	{Damaged, "damaged", refetchHint, problem.Do(problem.ListFiles)},
 	{NotRecorded, "not recorded in the ledger, and so neither notarised nor shared",
 		"download it and add it again, then erase this copy", problem.Do(problem.ListFiles)},
@@ -36,36 +38,43 @@ func (l *library) warnings(ctx context.Context) (all []health.Warning, err error
 		return nil, err
 	}
 	for _, w := range stateWarnings {
-		some, count, err := l.sample(ctx, t, withState(w.state))
-		if err != nil {
-			return nil, err
-		}
+		count := t.Members[withState(w.state)]
 		if count == 0 {
 			continue
 		}
-
-		verb := " is "
-		if count > 1 {
-			verb = " are "
+		for newest, err := range l.items(ctx, logindex.Forward(withState(w.state).prefix())) {
+			if err != nil {
+				return nil, err
+			}
+			if newest.state() == w.state {
+				all = append(all, w.about(newest, count))
+				break
+			}
 		}
-		all = append(all, health.Warning{Reason: "files-" + string(w.state), Message: some + verb + w.what, Hint: w.hint, ToDo: w.todo})
 	}
 	return all, nil
 }
 
-// sample returns the size of a list, and a phrase that names its newest file.
-func (l *library) sample(ctx context.Context, t totals, of list) (phrase string, count int, err error) {
-	if t.Members[of] == 0 {
-		return "", 0, nil
+// about returns the warning for a number of files, one of which is the example.
+func (w stateWarning) about(example item, count int) health.Warning {
+	verb := " is "
+	if count > 1 {
+		verb = " are "
 	}
-	ids, _, err := l.members(ctx, logindex.Forward(of.prefix()), 1)
-	switch {
-	case ids == nil:
-		return "", 0, err
-	case t.Members[of] == 1:
-		return "the file " + ids[0].Short(), 1, nil
+	return health.Warning{
+		Reason:  "files-" + string(w.state),
+		Message: someFiles(example.id, count) + verb + w.what,
+		Hint:    w.hint,
+		ToDo:    cmp.Or(w.todo, problem.Do(problem.RestoreStore, "", example.home())),
 	}
-	return problem.Plural(t.Members[of], "file", "files") + ", such as " + ids[0].Short() + ",", t.Members[of], nil
+}
+
+// someFiles names a number of files by one of them.
+func someFiles(example ledger.Hash, count int) string {
+	if count == 1 {
+		return "the file " + example.Short()
+	}
+	return problem.Plural(count, "file", "files") + ", such as " + example.Short() + ","
 }
 
 // check hashes every recorded file on the disk, and remembers which are damaged.

@@ -30,6 +30,8 @@ type Source struct {
 	Check func(path string) error
 	// Snapshot, if not nil, is used instead of Check. It returns nil if the store does not exist.
 	Snapshot func(ctx context.Context, path string) (*Snapshot, error)
+	// IfMissing, if not nil, returns what takes the place of a store that does not exist, or nil.
+	IfMissing func(ctx context.Context) *Snapshot
 }
 
 // Describe returns the backed-up store that contains a slash-separated path of a data directory.
@@ -79,6 +81,9 @@ func AppendOnly(ctx context.Context, path string) (*Snapshot, error) {
 // snapshot checks a store. It returns nil if the store does not exist.
 func (s *Source) snapshot(ctx context.Context) (*Snapshot, error) {
 	if _, err := os.Lstat(s.Path); errors.Is(err, fs.ErrNotExist) {
+		if s.IfMissing != nil {
+			return s.IfMissing(ctx), nil
+		}
 		return nil, nil
 	}
 	if _, err := os.Stat(s.Path); err != nil {

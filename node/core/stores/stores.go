@@ -83,8 +83,11 @@ type Store struct {
 type Collection struct {
 	// IsLeftover reports whether a path of the data directory is a copy that backups must skip.
 	IsLeftover func(name string) bool
-	// Snapshots returns the [Store.Snapshot] of the files, which can check them against the ledger.
+	// Snapshots returns the [Store.Snapshot] of the files, which can check them against the ledger. It is
+	// also asked about a file that is missing.
 	Snapshots func(*records.Reader) func(ctx context.Context, path string) (*backup.Snapshot, error)
+	// CheckReplace returns an error unless a restore may replace the file at a path, which need not exist.
+	CheckReplace func(path string) error
 	// Failed is advice for a backup that could not save one of the files.
 	Failed string
 	// Restored is advice for the report of a restore that brings files back.

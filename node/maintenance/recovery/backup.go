@@ -100,8 +100,28 @@ func (o *BackupOptions) elsewhere(name string) string {
 	return ""
 }
 
+// describer returns the description of the stores for one backup.
+func (o *BackupOptions) describer(reader *records.Reader) backup.Describe {
+	snapshots := map[*stores.Collection]func(context.Context, string) (*backup.Snapshot, error){}
+	for _, c := range o.Stores.Collections() {
+		snapshots[c] = c.Snapshots(reader)
+	}
+
+	return func(name string) (backup.Source, bool) {
+		source, ok := storeTable{o.Stores}.describeStore(name)
+		if s, _ := o.Stores.Find(name); ok && s.Collection != nil {
+			source.Snapshot = snapshots[s.Collection]
+			source.IfMissing = func(ctx context.Context) *backup.Snapshot {
+				snapshot, _ := source.Snapshot(ctx, filepath.Join(o.Data, name)) // an error only confirms that it is missing
+				return snapshot
+			}
+		}
+		return source, ok
+	}
+}
+
 // sources returns the stores to back up besides the ledgers.
-func (o *BackupOptions) sources(ctx context.Context, reader *records.Reader) (all []backup.Source) {
+func (o *BackupOptions) sources(ctx context.Context, reader *records.Reader, describe backup.Describe) (all []backup.Source) {
 	for _, s := range o.Stores {
 		found := maps.Collect(stores.Matches(o.Data, s.Path))
 		if path := o.elsewhere(s.Path); path != "" {
@@ -110,17 +130,12 @@ func (o *BackupOptions) sources(ctx context.Context, reader *records.Reader) (al
 		if len(found) == 0 || (s.Needed != nil && !s.Needed(ctx, reader)) {
 			continue
 		}
-		snapshot := s.Snapshot
-		switch {
-		case s.Path == datadir.CheckpointsFile:
-			snapshot = o.checkpoints
-		case s.Collection != nil:
-			snapshot = s.Collection.Snapshots(reader)
-		}
 		for _, name := range slices.Sorted(maps.Keys(found)) {
-			if source, ok := (storeTable{o.Stores}).describeStore(name); ok {
+			if source, ok := describe(name); ok {
 				source.Path = found[name]
-				source.Snapshot = snapshot
+				if s.Path == datadir.CheckpointsFile {
+					source.Snapshot = o.checkpoints
+				}
 				all = append(all, source)
 			}
 		}
@@ -168,11 +183,12 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	defer earlier.Close()
 	unsaved := saveProofs(ctx, o.Data, earlier.Final) // can create a store, so it must run before o.sources
 
+	describe := o.describer(reader)
 	of := backup.Node{
 		Store:         reader.Store(),
 		Data:          o.Data,
-		Sources:       o.sources(ctx, reader),
-		Describe:      storeTable{o.Stores}.describeStore,
+		Sources:       o.sources(ctx, reader, describe),
+		Describe:      describe,
 		Irreplaceable: []string{vault.Dir},
 		DigestKey:     []byte(rand.Text()),
 		Predecessors:  datadir.Predecessors(o.Data, reader.Genesis()),

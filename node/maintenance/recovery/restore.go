@@ -257,6 +257,11 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 	}
 
 	target := cmp.Or((&BackupOptions{LegacyDir: o.LegacyDir}).elsewhere(name), filepath.Join(o.Data, name))
+	if s.Collection != nil {
+		if err := s.Collection.CheckReplace(target); err != nil {
+			return nil, err
+		}
+	}
 	opts := o.backup()
 	if opts.NodeKeys, err = backup.ReadNodeKeys(o.Data); err != nil {
 		return nil, err
