@@ -78,6 +78,8 @@ type BookTransaction struct {
 	Attached []ledger.Hash `json:"attached,omitempty"`
 	// Replaces are the references of its earlier, corrected versions, newest first.
 	Replaces []string `json:"replaces,omitempty"`
+	// NameFrom are those of Replaces whose corrected name and donor's details apply to it too.
+	NameFrom []string `json:"name_from,omitempty"`
 	// Happened is the date on which the money moved, if a closed period forced a later Date.
 	Happened book.Date `json:"happened,omitempty"`
 	// Cleared has the clearing dates that were noted for it, by account. An empty date means that it

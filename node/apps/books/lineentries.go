@@ -1,6 +1,7 @@
 package books
 
 import (
+	"cmp"
 	"context"
 	"regexp"
 	"slices"
@@ -110,6 +111,20 @@ func (v *bookView) dateReturnedLine(t *book.Transaction) {
 		t.Happened = t.Date
 		t.Date = day
 	}
+}
+
+// nameFrom is like [bookView.earlierRefs], but stops where a statement line got a new name: when it was answered
+// again, or replaced by a typed entry that names somebody.
+func (v *bookView) nameFrom(t *book.Transaction) (refs []string) {
+	party := cmp.Or(t.Donor, t.Recipient)
+	for earlier := range v.replaced(t.Replaces) {
+		hasNewName := party != cmp.Or(earlier.Donor, earlier.Recipient) || v.hasRef(earlier.Ref+ReturnsLine)
+		if hasNewName && LineOf(earlier.Ref) != "" {
+			break
+		}
+		refs = append(refs, earlier.Ref)
+	}
+	return refs
 }
 
 // wholeLine turns the reversal of one of a line's several entries into the cancellation of all of them. It

@@ -56,6 +56,7 @@ func (v *bookView) toTransaction(number int, t *book.Posted) BookTransaction {
 	out.Ended = t.Ended
 	out.Cleared = v.clearingDates(number)
 	out.Replaces = v.earlierRefs(t.Transaction)
+	out.NameFrom = v.nameFrom(t.Transaction)
 	given := map[book.Asset]int64{}
 	isGift := t.Type == book.Donation || t.Type == book.InKind
 	for _, m := range t.Moves {

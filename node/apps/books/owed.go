@@ -246,11 +246,11 @@ func (v *bookView) openLines(items []report.Open, on book.Date) []ReportLine {
 		if line.Who == "" {
 			line.Who = t.Donor
 		}
-		line.NameFrom = v.earlierRefs(t.Transaction)
+		line.NameFrom = v.nameFrom(t.Transaction)
 		if debt, ok := v.linkedDebt(o.Transaction, on); ok && line.Who == "" { // an overpayment
 			named := v.newestVersion(debt)
 			line.Who = named.Recipient
-			line.NameFrom = slices.Concat(line.NameFrom, []string{named.Ref}, v.earlierRefs(named))
+			line.NameFrom = slices.Concat(line.NameFrom, []string{named.Ref}, v.nameFrom(named))
 		}
 		all = append(all, line)
 	}

@@ -106,9 +106,10 @@ type writer struct {
 	Node
 	Options
 	*Catalog
-	last    *Manifest // zero if there is none
-	next    *Manifest
-	extends bool // the ledger continues the segments of last
+	last       *Manifest        // zero if there is none
+	lastCopies map[string]*Copy // the stores of last, by name
+	next       *Manifest
+	extends    bool // the ledger continues the segments of last
 	// damage is the error from opening or reading a damaged current ledger, or nil.
 	damage     error
 	ownerKey   *encryption // for secrets

@@ -37,8 +37,8 @@ const (
 var oldFormats = []string{"pyvnode-backup-1", "pyvnode-backup-2"}
 
 const (
-	// maxManifest is the size limit in bytes. Each log takes about 200 bytes, and each receipt 500.
-	maxManifest = 128 << 20
+	// maxManifest is the size limit in bytes. Each log takes about 200 bytes, and each receipt or file 600.
+	maxManifest = 1 << 30
 	maxNumber   = 999_999_999
 )
 

@@ -30,14 +30,23 @@ var (
 // stores backs up every source, and keeps the copies of stores that have disappeared.
 func (w *writer) stores(ctx context.Context) error {
 	sources := slices.Clone(w.Sources)
+	isSource := map[string]bool{}
+	for _, s := range sources {
+		isSource[s.Name] = true
+	}
 	for _, name := range w.last.storeNames() {
-		s, ok := w.Describe(name)
-		if ok && !slices.ContainsFunc(sources, func(have Source) bool { return have.Name == s.Name }) {
+		if s, ok := w.Describe(name); ok && !isSource[s.Name] {
 			// An empty path marks the store as missing.
 			s.Path = ""
 			sources = append(sources, s)
+			isSource[s.Name] = true
 		}
 	}
+	w.lastCopies = map[string]*Copy{}
+	for i, c := range w.last.Stores {
+		w.lastCopies[c.Name] = &w.last.Stores[i]
+	}
+
 	// Earlier networks' stores come first, so that a store that moved there is not reported as lost.
 	slices.SortStableFunc(sources, func(a, b Source) int { return strings.Count(b.Name, "/") - strings.Count(a.Name, "/") })
 
@@ -145,7 +154,7 @@ func (w *writer) previous(name string) *Copy {
 	if slices.Contains(w.moved, name) {
 		return nil
 	}
-	return w.last.Store(name)
+	return w.lastCopies[name]
 }
 
 // noteMove records the old name of a store that was backed up whole under a new one.

@@ -252,6 +252,12 @@ func TestLineReturnsWithTheBanksNameAfterARenaming(t *testing.T) {
 	if l := y.waiting("deposit")[0]; l.Answer.Who != "Ann Lee" {
 		t.Errorf("the line is from %q", l.Answer.Who)
 	}
+
+	y.answer("deposit", model.Answer{What: model.AsGift, Fund: "General"})
+	list, err := y.Donors(t.Context(), relief, books.Period{}, nil)
+	if err != nil || len(list.Gifts) != 1 || list.Gifts[0].Donor.Name != "Ann Lee" {
+		t.Errorf("the donors are %+v, %v", list, err)
+	}
 }
 
 func TestLateBillPicksAnyLineThatPaidIt(t *testing.T) {

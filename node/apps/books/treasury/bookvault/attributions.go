@@ -34,7 +34,7 @@ type Attributions map[string]uuid.UUID
 // Of returns the private ID or public name of a transaction's donor or payee, or "" if it has none.
 // The name stays with the entry if a correction turns other income into a gift.
 func (a Attributions) Of(t *books.BookTransaction) string {
-	return a.newest(t.Ref, t.Replaces, Published(t))
+	return a.newest(t.Ref, t.NameFrom, Published(t))
 }
 
 // OfDebt is like [Attributions.Of], for an open item whose Who is still the one in the ledger.

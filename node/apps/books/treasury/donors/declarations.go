@@ -51,7 +51,11 @@ func readClaimTerms(v bookvault.Reader, b *books.BookBalance) (claimTerms, error
 // fill sets a gift's terms. A corrected gift keeps those of its earlier versions.
 func (all claimTerms) fill(g *Record, t *books.BookTransaction) {
 	for _, c := range termColumns {
-		for _, ref := range append([]string{t.Ref}, t.Replaces...) {
+		earlier := t.Replaces
+		if c.isDate { // A declaration belongs to its donor.
+			earlier = t.NameFrom
+		}
+		for _, ref := range append([]string{t.Ref}, earlier...) {
 			if value, ok := all[[2]string{c.heading, ref}]; ok {
 				*c.field(&g.Gift) = value
 				break

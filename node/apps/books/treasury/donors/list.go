@@ -132,6 +132,8 @@ func Read(ctx context.Context, from books.Reader, v bookvault.Reader, q books.Bo
 	err = from.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
 		for _, ref := range one.Replaces {
 			out.newest[ref] = one.Ref
+		}
+		for _, ref := range one.NameFrom {
 			corrected[ref] = corrected[ref] || len(one.Given) > 0
 		}
 		if len(one.Given) == 0 || one.Day() < days.Since || one.Day() > days.Until {
