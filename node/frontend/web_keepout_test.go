@@ -329,7 +329,8 @@ func TestPages(t *testing.T) {
 			continue
 		}
 		webtest.CheckHeaders(t, a, "no-store")
-		if !strings.HasPrefix(a.Header.Get("Content-Type"), "text/html") {
+		isDownload := strings.HasPrefix(a.Header.Get("Content-Disposition"), "attachment")
+		if isDownload || !strings.HasPrefix(a.Header.Get("Content-Type"), "text/html") {
 			continue
 		}
 		for _, link := range webtest.CheckPage(t, path, a.Text) {
