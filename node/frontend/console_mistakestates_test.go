@@ -11,13 +11,18 @@ import (
 
 	"filippo.io/age"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/notary"
 	"pyvnode/legacy"
 	"pyvnode/node"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/client"
 	"pyvnode/node/core/backup"
+	"pyvnode/node/core/identity"
+	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
@@ -46,6 +51,7 @@ var formStates = []struct {
 	{"meeting", tryMeeting},
 	{"key share", tryKeyShare},
 	{"book", tryBook},
+	{"file to erase", tryFileToErase},
 	{"locked vault", tryLockedVault},
 	{"earlier network", tryEarlierNetwork},
 }
@@ -256,4 +262,22 @@ func tryEarlierNetwork(t *testing.T, u *carelessUser) {
 	s.Store("note", "text", "in the earlier network")
 	u.logIn(succeedAlone(t, s))
 	u.tryPaths("/earlier")
+}
+
+func tryFileToErase(t *testing.T, u *carelessUser) {
+	n := startNode(t, networkWith())
+	added, err := n.connect("scanner", users.Files, false).AddFile(t.Context(), client.Upload{Name: "deed"}, strings.NewReader("deed"))
+	nodetest.Must(t, err)
+	id, err := ledger.ParseHash(added.ID)
+	nodetest.Must(t, err)
+
+	host := n.Node.Core().Host()
+	key, err := identity.Read(host.Data)
+	nodetest.Must(t, err)
+	erased := (&notary.Statement{Action: notary.Erased, ID: id}).Sign(key)
+	_, err = host.Writer.Put(t.Context(), intake.PutRequest{Kind: notary.Kind, JSON: erased})
+	nodetest.Must(t, err)
+
+	u.logIn(n.Site)
+	u.tryPaths("/files")
 }

@@ -352,6 +352,7 @@ func (ps *parties) nothingLeft() {
 	known := []string{identity.File, store.GenesisFile, store.LedgerDir, "watermark.json", settings.BootstrapFile, datadir.RememberedFile, settings.StartedFile,
 		journal.File, journal.LockFile, health.BacklogFile, "commands.lock", "restart.lock", health.BackupFile, health.RestoreFile, "restore.lock",
 		datadir.CheckpointsFile, datadir.CosignedFile, datadir.FingerprintFile, datadir.SharedFile, keyindex.Dir,
+		datadir.CheckpointHistoryDir,
 		health.ComparisonsFile, health.RestoreHistoryFile, identity.IDFile, backup.KeysFile}
 	for _, p := range ps.all {
 		for _, name := range names(ps.t, p.dir) {

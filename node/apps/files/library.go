@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/notary"
+	"pyvnode/ledger/store"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/logindex"
@@ -49,7 +50,10 @@ func newLibrary(data, indexData string, r *records.Reader, log *slog.Logger) *li
 
 // isUnused reports whether there have never been files, so that the node needs no index of them.
 func (l *library) isUnused(ctx context.Context) bool {
-	hasStatements := func(in *records.Reader) bool { return in.Store().Count(notary.Kind) > 0 || len(in.Evidence()) > 0 }
+	hasStatements := func(in *records.Reader) bool {
+		c, err := store.CatalogOf(ctx, in.Store())
+		return err != nil || c.Count(notary.Kind) > 0 // A lookup reports the error.
+	}
 	return !slices.ContainsFunc(l.reader.Ledgers(ctx), hasStatements) && !durable.Exists(filepath.Join(l.disk.data, Dir))
 }
 

@@ -99,6 +99,10 @@ func (h *Handlers) readBackup(*web.Exchange) (any, error) {
 			data.Warnings = cmp.Or(made, new(backup.Result)).Warnings
 		}
 	}
+	// A download removes the backup, which must not happen while the job still checks it.
+	if isBeingMade := data.Job != nil && !data.Job.Over; isBeingMade {
+		return data, nil
+	}
 	if m, err := backup.Read(filepath.Join(h.Data, backupDir)); err == nil {
 		data.Ready = m.Time
 		data.TooLarge = sizeOfDir(filepath.Join(h.Data, backupDir)) > site.MaxBackupUpload
@@ -107,8 +111,7 @@ func (h *Handlers) readBackup(*web.Exchange) (any, error) {
 	}
 
 	shares, err := backup.SharesIn(filepath.Join(h.Data, backupDir))
-	isBeingMade := data.Job != nil && !data.Job.Over
-	data.Shares = len(shares) > 0 && !isBeingMade
+	data.Shares = len(shares) > 0
 	return data, err
 }
 

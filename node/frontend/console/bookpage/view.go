@@ -66,12 +66,12 @@ func (b View) BalancesOf(classes ...string) (some []books.FundBalance) {
 	return some
 }
 
-// AccountStatement returns the path of an account's statement. It has the ID, because a fund or a retired
-// account may have the same label.
-func (b View) AccountStatement(label string) string {
+// AccountStatement returns the path of the statement of an account in a currency. It has the ID, because a fund
+// or another account may have the same label.
+func (b View) AccountStatement(label, currency string) string {
 	of := label
 	for _, a := range b.Accounts {
-		if a.Label == label && (of == label || !a.Retired) {
+		if a.Label == label && a.Asset.Name() == currency && (of == label || !a.Retired) {
 			of = a.ID.String()
 		}
 	}

@@ -64,6 +64,16 @@ type reportData struct {
 	words    printed.Words // formats dates and amounts
 }
 
+// CurrencyOf returns the currency of a row of the sheet, or "" if it has no such column.
+func (d reportData) CurrencyOf(row []string) string {
+	for i, head := range d.Sheet.Heads {
+		if head.Name == "asset" {
+			return row[i]
+		}
+	}
+	return ""
+}
+
 // Variant implements [web.Varied].
 func (d reportData) Variant() string { return d.Kind }
 
