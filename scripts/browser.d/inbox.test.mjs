@@ -352,7 +352,8 @@ test("payments name their bills, and the year's mistakes are corrected in that y
   }
 
   await page.goto(book);
-  await upload(page, "Bank", "date,payee,amount\n2025-10-05,Pat Print,-85.00\n2025-10-06,Dora Finch,-80.00\n2025-10-07,Northern Water,-35.00\n");
+  const october = "date,payee,amount\n2025-10-05,Pat Print,-85.00\n2025-10-06,Dora Finch,-80.00\n2025-10-07,Northern Water,-35.00\n";
+  await upload(page, "Bank", october);
   await openWaiting(page);
   await looked(page, "register-debts");
   for (const bill of ["B1", "B2"]) await waitingLine(page, "Pat Print").getByRole("checkbox", { name: bill }).check();
@@ -407,8 +408,14 @@ test("payments name their bills, and the year's mistakes are corrected in that y
 
   await page.goto(`${book}/import`);
   await page.locator("details:has(form[action$='/reverse']) > summary").first().click();
-  await page.getByText("3 lines are in a closed period").waitFor();
   await looked(page, "undo-closed");
+  await Promise.all([page.waitForEvent("load"), page.locator("form[action$='/reverse'] button").first().click()]);
+
+  // Although their month is closed, the undone lines can be answered again.
+  await page.goto(book);
+  await upload(page, "Bank", october);
+  await openWaiting(page);
+  await page.getByRole("heading", { name: "3 lines are waiting" }).waitFor();
 });
 
 test("a split above the approval limit offers its proposal, and is booked once that is approved", async (t) => {
