@@ -18,6 +18,7 @@ import (
 	"pyvnode/node/core/privacy"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
+	"pyvnode/node/core/records/ledgerapi"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/reach"
 	"pyvnode/node/maintenance/founder"
@@ -69,6 +70,8 @@ func (n consoleNode) Address() *reach.Service { return n.r.address }
 func (n consoleNode) Visitors() *audience.Gate { return n.r.visitors }
 
 func (n consoleNode) Audiences(w *intake.Writer) *audience.Service { return n.r.audiences(w) }
+
+func (n consoleNode) Ledger(w *intake.Writer) *ledgerapi.Service { return n.r.ledger(w) }
 
 func (n consoleNode) Files(w *intake.Writer) *files.Service { return n.r.files.Service(n.Ledger(w)) }
 

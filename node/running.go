@@ -280,12 +280,12 @@ func (r *Running) openCore(ctx context.Context) (err error) {
 // once, so that the count is under way before the first voter connects.
 func (r *Running) openApps(context.Context) error {
 	r.host = r.core.Host()
+	r.openFiles()
 	r.elections = electionapp.New(r.host, r.o.ViewAfter)
 	r.address = r.newAddress()
 	r.elections.SetOutages(r.address)
 	r.books = bookapp.New(r.host, motions.Finder{Ballots: r.elections.Reader()})
 	r.core.SetBookRoles(r.books)
-	r.files = r.newFiles()
 
 	ctx, cancel := context.WithCancel(context.Background())
 	r.stopElections = cancel

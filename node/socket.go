@@ -54,7 +54,7 @@ func (r *Running) listenSocket(context.Context) error {
 
 func (r *Running) socketOptions() localapi.Options {
 	writer := r.host.Writer.Noting(r.host.Journal, journal.Entry{Way: journal.Socket, Who: "operator"})
-	ledger := r.core.Ledger(writer)
+	ledger := r.ledger(writer)
 	elections := r.elections.Office(writer)
 	fileService := r.files.Service(ledger)
 	services := []localapi.Service{

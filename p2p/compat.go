@@ -136,3 +136,9 @@ func (h compatHost) NewStream(ctx context.Context, id peer.ID, names ...protocol
 	}
 	return h.Host.NewStream(network.WithNoDial(ctx, "gossip follows connections"), id, names...)
 }
+
+// LacksPrivateRecords reports whether a peer is known to run release 0.9.0.
+func LacksPrivateRecords(h host.Host, id peer.ID) bool {
+	listed, _ := h.Peerstore().SupportsProtocols(id, firstSyncProtocolID) // An unknown peer lists none.
+	return len(listed) > 0
+}

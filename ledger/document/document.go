@@ -24,6 +24,8 @@ import (
 
 const (
 	field = record.Text("_JSON")
+	// privateField has the statement of a private record, whose document is outside the ledger.
+	privateField = record.Text("_Private")
 
 	// maxDepth keeps one document from making a whole page of results too deep for a reader's parser.
 	maxDepth = 64
@@ -40,27 +42,52 @@ func IsBuiltIn(kind string) bool { return slices.Contains(builtInKinds, kind) }
 // Payload returns the payload that holds a document. It removes insignificant white space, and changes
 // nothing else.
 func Payload(kind string, doc []byte) (*record.Dict, error) {
-	s := jsonscan.New(doc)
-	if err := check(kind, doc, s); err != nil {
+	doc, err := Compact(kind, doc)
+	if err != nil {
 		return nil, err
-	}
-
-	if s.Spaced() {
-		var compact bytes.Buffer
-		if err := json.Compact(&compact, doc); err != nil {
-			return nil, fmt.Errorf("the document is not JSON: %w", err)
-		}
-		doc = compact.Bytes()
 	}
 	return new(record.Dict).Set(field, record.Text(doc)), nil
 }
 
+// Compact validates a document, and returns it without insignificant white space.
+func Compact(kind string, doc []byte) ([]byte, error) {
+	s := jsonscan.New(doc)
+	if err := check(kind, doc, s); err != nil {
+		return nil, err
+	}
+	if !s.Spaced() {
+		return doc, nil
+	}
+
+	var compact bytes.Buffer
+	if err := json.Compact(&compact, doc); err != nil {
+		return nil, fmt.Errorf("the document is not JSON: %w", err)
+	}
+	return compact.Bytes(), nil
+}
+
 // Of returns the document in a payload, or nil if it is not one that [Payload] would accept.
-func Of(kind string, payload *record.Dict) json.RawMessage {
+func Of(kind string, payload *record.Dict) json.RawMessage { return jsonIn(kind, payload, field) }
+
+// PrivatePayload returns the payload of a private record.
+func PrivatePayload(statement []byte) *record.Dict {
+	return new(record.Dict).Set(privateField, record.Text(statement))
+}
+
+// StatementOf returns the unverified statement in the payload of a private record, or nil for any other payload.
+func StatementOf(kind string, payload *record.Dict) json.RawMessage {
+	return jsonIn(kind, payload, privateField)
+}
+
+// MayBePrivate is a quick test of a packed record. If it is false, the record is not private.
+func MayBePrivate(packed []byte) bool { return bytes.Contains(packed, []byte("'"+privateField+"'")) }
+
+// jsonIn returns the valid JSON in a payload's only field, or nil.
+func jsonIn(kind string, payload *record.Dict, only record.Text) json.RawMessage {
 	var text record.Text
 	for key, value := range payload.All() {
 		switch name, _ := key.(record.Text); name {
-		case field:
+		case only:
 			text, _ = value.(record.Text)
 		case "Default": // see [record.Make]
 		default:

@@ -14,7 +14,9 @@ type Content struct {
 	Header  uuid.UUID
 	JSON    json.RawMessage
 	Payload json.RawMessage
-	Update  *Update // nil unless the document publishes its key
+	Update  *Update // nil unless the record publishes its key
+	// ClaimsPrivacy is set if the payload has the form of a private record. Its statement may be invalid.
+	ClaimsPrivacy bool
 }
 
 // Key returns the key that the record publishes, or "" if there is none.
@@ -46,6 +48,7 @@ func Read(kind string, r *record.Record) (c Content, err error) {
 		return c, err
 	}
 	if c.JSON, c.Update = Split(kind, c.Header, r.Payload()); c.JSON == nil {
+		c.ClaimsPrivacy = StatementOf(kind, r.Payload()) != nil
 		c.Payload, err = record.AppendJSON(nil, r.Payload())
 	}
 	return c, err
@@ -60,10 +63,11 @@ func Parse(kind string, packed []byte) (Content, error) {
 	return Read(kind, r)
 }
 
-// Split returns the document in a record's payload, and its update. Each is nil if there is none.
+// Split returns the document in a record's payload, and its update. Each is nil if there is none. A private
+// record can have an update without a document.
 func Split(kind string, header uuid.UUID, payload *record.Dict) (json.RawMessage, *Update) {
 	doc := Of(kind, payload)
-	if doc == nil {
+	if doc == nil && StatementOf(kind, payload) == nil {
 		return nil, nil
 	}
 	return doc, updateOf(kind, header, payload)

@@ -66,19 +66,14 @@ func CheckKey(key string) error {
 	return nil
 }
 
-// Payload is like the function [Payload], and adds the update.
-func (u *Update) Payload(kind string, doc []byte) (*record.Dict, error) {
-	payload, err := Payload(kind, doc)
-	if err != nil {
-		return nil, err
-	}
-
+// AddTo adds the update to the payload of a document or a private record, and returns that payload.
+func (u *Update) AddTo(payload *record.Dict) *record.Dict {
 	replaces := make(record.List, len(u.Replaces))
 	for i, id := range u.Replaces {
 		replaces[i] = record.Text(id.String())
 	}
 	fields := new(record.Dict).Set(keyField, record.Text(u.Key)).Set(replacesField, replaces)
-	return payload.Set(updateField, fields), nil
+	return payload.Set(updateField, fields)
 }
 
 // MayHaveUpdate is a quick test of a packed record. If it is false, the record has no update.

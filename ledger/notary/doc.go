@@ -10,7 +10,10 @@
 // all its users, and most of them must not speak for it about files. Any other record of that kind is
 // an ordinary record, so the validity rules know nothing of this package.
 //
-// docs/design/formats/files.md specifies both formats.
+// A private record has the application's kind, and a statement in place of its document. The document is an
+// object like a file, and its ID is the record's content ID.
+//
+// docs/design/formats/files.md specifies these formats.
 package notary
 
 // Kind is the kind of the records that hold statements.

@@ -17,14 +17,6 @@ const (
 // UncheckedDelivery is the limit that accompanies the receipt of a file.
 const UncheckedDelivery = "whether anybody got the file: this concerns the record, not the file's delivery"
 
-// AddOf returns the statement in an entry if it adds a file, and nil otherwise.
-func AddOf(e *ledger.Entry) *Statement {
-	if s := Of(e); s != nil && s.Action == Add {
-		return s
-	}
-	return nil
-}
-
 // FileOf returns the ID of the file that a JSON receipt is for, given its text and its header line. It does not
 // verify the receipt.
 func FileOf(text []byte, line string) (ledger.Hash, error) {
@@ -32,21 +24,11 @@ func FileOf(text []byte, line string) (ledger.Hash, error) {
 	if err != nil {
 		return ledger.Hash{}, err
 	}
-	add := AddOf(r.Entry)
-	if add == nil || line == "" {
+	add := Of(r.Entry)
+	if !add.HasObject() || line == "" {
 		return ledger.Hash{}, &proof.ReceiptError{Reason: ReasonFile, Err: errors.New(`it is not a file's receipt, which has the field "file"`)}
 	}
 	return add.FileID(), nil
-}
-
-// CheckLine is like [CheckReceipt] without content, but the line is optional. It is ignored in the
-// receipt of an ordinary record, where another program may have added a field of the same name.
-func CheckLine(e *ledger.Entry, line string) error {
-	if line == "" || AddOf(e) == nil {
-		return nil
-	}
-	_, err := CheckReceipt(e, line, nil)
-	return err
 }
 
 // CheckReceipt checks line, the field "file" of a JSON receipt, against the receipt's verified entry.

@@ -24,6 +24,8 @@ type Action string
 // The actions.
 const (
 	Add      Action = "add"
+	Put      Action = "put"   // like Add, for the document of a private record
+	Share    Action = "share" // adds recipients, which only its writer serves
 	Received Action = "received"
 	Erased   Action = "erased"
 	Kept     Action = "kept" // declines an erasure, or takes the party's own back
@@ -32,26 +34,32 @@ const (
 // MaxIDs is the number of files that one statement can be about.
 const MaxIDs = 512
 
-// maxStatement bounds a statement's length in bytes. One with [MaxIDs] has about 34,600.
-const maxStatement = 36 << 10
+// maxStatement bounds a statement's length in bytes. One with [MaxIDs] and [MaxRecipients] has about 38,200.
+const maxStatement = 40 << 10
 
 // Statement is a party's signed claim about a file.
 type Statement struct {
 	Action Action        `json:"action"`
 	By     ledger.Origin `json:"by"`
 
-	// Only [Add] has these fields. SHA256 and Size describe the object, including its header.
+	// [Add] and [Put] have these fields, and [Share] has To. SHA256 and Size describe the object, including its
+	// header.
 	SHA256 ledger.Hash     `json:"sha256,omitzero"`
 	Size   int64           `json:"size,omitzero"`
 	To     []ledger.Origin `json:"to,omitzero"` // sorted as text; empty but not nil without recipients
 
 	// A claim has either ID, or IDs and Header. The second form is bound to the record with that header, so
-	// nobody can store it again to undo a later claim. [Kept] has only that form.
+	// nobody can store it again to undo a later claim. [Kept] and [Share] have only that form.
 	ID     ledger.Hash   `json:"id,omitzero"`
 	IDs    []ledger.Hash `json:"ids,omitzero"`
 	Header uuid.UUID     `json:"header,omitzero"`
 
+	// [Put] is bound to its record by Kind and Header.
+	Kind string `json:"kind,omitzero"`
+
 	Signature []byte `json:"sig,omitzero"`
+
+	record ledger.Hash // the content ID of a private record
 }
 
 // Sign sets By and Signature, and returns the statement's JSON document.
@@ -71,11 +79,17 @@ func (s *Statement) FileIDs() []ledger.Hash {
 
 // FileID returns the ID of the file that the statement is about, unless it has IDs.
 func (s *Statement) FileID() ledger.Hash {
-	if s.Action == Add {
+	switch s.Action {
+	case Add:
 		return sha256.Sum256(s.SignedBytes())
+	case Put:
+		return s.record
 	}
 	return s.ID
 }
+
+// HasObject reports whether the statement commits to a file or a document. s may be nil.
+func (s *Statement) HasObject() bool { return s != nil && (s.Action == Add || s.Action == Put) }
 
 // SignedBytes returns the message that Signature covers.
 func (s *Statement) SignedBytes() []byte {
@@ -94,8 +108,18 @@ func (s *Statement) encode() []byte {
 
 // Of returns the statement in an entry, or nil if the entry holds an ordinary record.
 func Of(e *ledger.Entry) *Statement {
-	s := Parse(documentOf(e), e.Header.Origin)
-	if s != nil && s.IDs != nil && s.Header != e.Header.RecordUUID {
+	doc, private := textOf(e)
+	if doc == nil {
+		return nil
+	}
+	s := Parse(doc, e.Header.Origin)
+	if s == nil || (s.Header != uuid.Nil && s.Header != e.Header.RecordUUID) {
+		return nil
+	}
+
+	s.record = private
+	isPrivate := !private.IsZero()
+	if isPrivate != (s.Action == Put) || (isPrivate && s.Kind != e.Header.Kind) {
 		return nil
 	}
 	return s
@@ -103,26 +127,36 @@ func Of(e *ledger.Entry) *Statement {
 
 // Decode returns the statement in an entry for which [Of] has found one, without verifying it again.
 func Decode(e *ledger.Entry) (*Statement, error) {
-	s := new(Statement)
-	if err := json.Unmarshal(documentOf(e), s); err != nil {
+	doc, private := textOf(e)
+	s := &Statement{record: private}
+	if err := json.Unmarshal(doc, s); err != nil {
 		return nil, fmt.Errorf("decode the statement in entry %v/%d: %w", e.Header.Origin, e.Header.Seq, err)
 	}
 	return s, nil
 }
 
-// documentOf returns the document in an entry of [Kind], or nil.
-func documentOf(e *ledger.Entry) []byte {
-	if e.Header.Kind != Kind {
-		return nil
+// textOf returns the unverified statement in an entry, or nil. It also returns the content ID of a private record.
+func textOf(e *ledger.Entry) (doc []byte, private ledger.Hash) {
+	kind := e.Header.Kind
+	if kind != Kind && !document.MayBePrivate(e.Record) {
+		return nil, private
 	}
 	r, err := record.Parse(e.Record)
 	if err != nil {
-		return nil
+		return nil, private
 	}
-	return document.Of(Kind, r.Payload())
+	if kind == Kind {
+		return document.Of(Kind, r.Payload()), private
+	}
+
+	id, err := r.ContentID()
+	if err != nil {
+		return nil, private
+	}
+	return document.StatementOf(kind, r.Payload()), ledger.Hash(id)
 }
 
-// Parse returns the statement in a document of [Kind]. It returns nil unless the document is a
+// Parse returns the statement in a JSON document. It returns nil unless the document is a
 // well-formed statement, in RFC 8785 form, that the entry's writer has signed.
 func Parse(doc []byte, writer ledger.Origin) *Statement {
 	s := new(Statement)
@@ -146,10 +180,18 @@ func (s *Statement) wellFormed() bool {
 	hasID := !s.ID.IsZero() && hasNoList
 	hasList := s.ID.IsZero() && len(s.IDs) > 0 && len(s.IDs) <= MaxIDs && s.Header != uuid.Nil
 
+	hasObject := s.ID.IsZero() && !s.SHA256.IsZero() && s.Size > 0 && validRecipients(s.To)
+	if (s.Kind != "") != (s.Action == Put) {
+		return false
+	}
+
 	switch s.Action {
 	case Add:
-		validSize := s.Size > 0 && s.Size <= MaxHeader+MaxSize
-		return s.ID.IsZero() && hasNoList && !s.SHA256.IsZero() && validSize && validRecipients(s.To)
+		return hasObject && hasNoList && s.Size <= MaxHeader+MaxSize
+	case Put:
+		return hasObject && s.IDs == nil && s.Header != uuid.Nil && s.Size <= MaxDocumentObject
+	case Share:
+		return hasList && s.SHA256.IsZero() && s.Size == 0 && len(s.To) > 0 && validRecipients(s.To)
 	case Received, Erased:
 		return hasNoObject && (hasID || hasList)
 	case Kept:
@@ -173,7 +215,7 @@ var ErrMismatch = errors.New("the content differs from the file that was notaris
 // CheckHeader returns an error unless the statement adds a file, and h names its writer as the owner.
 // Without that rule, a party could copy another party's hash, and pass the file off as its own.
 func (s *Statement) CheckHeader(h Header) error {
-	if s == nil || s.Action != Add {
+	if !s.HasObject() {
 		return errors.New("the record does not add a file")
 	}
 	if h.Owner != s.By {

@@ -16,6 +16,7 @@ type ReceiptFile struct {
 	Handovers json.RawMessage // nil if the file has none
 	Seen      json.RawMessage // the input of [Proven.Existence]; nil if the file has none
 	File      string          // the header line of a notarised file; empty if there is none
+	Content   string          // the document of a private record, in base64; likewise
 }
 
 // ParseReceiptFile splits a receipt's file into its parts, and ignores a leading byte order mark. It
@@ -39,6 +40,7 @@ func ParseReceiptFile(raw []byte) (*ReceiptFile, error) {
 
 	parts := &ReceiptFile{Text: []byte(*text), Handovers: members["handovers"], Seen: members["seen"]}
 	_ = json.Unmarshal(members["file"], &parts.File) // anything but a string counts as absent
+	_ = json.Unmarshal(members["content"], &parts.Content)
 	return parts, nil
 }
 

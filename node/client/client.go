@@ -81,6 +81,9 @@ func isWebURL(u *url.URL) bool {
 func (c *Client) Follow(ctx context.Context, cursor string, filter Filter) iter.Seq2[Page, error] {
 	return func(yield func(Page, error) bool) {
 		request := map[string]any{"cursor": cursor, "kinds": filter.Kinds, "confirmed": !filter.Unconfirmed, "timeout": 0}
+		if filter.SkipWaiting {
+			request["skip_waiting"] = true
+		}
 		for {
 			var page Page
 			err := c.call(ctx, http.MethodPost, followPath, request, &page)

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
@@ -13,7 +14,7 @@ import (
 	"pyvnode/ledger/notary"
 )
 
-// File is a notarised file, as one node knows it.
+// File is a notarised file, or the document of a private record, as one node knows it.
 type File struct {
 	ID string `json:"id"`
 	// Name is empty unless the node has the bytes. It is untrusted text, and must not be used as a path.
@@ -29,7 +30,11 @@ type File struct {
 	Owner      FileParty   `json:"owner,omitzero"`
 	Recipients []FileParty `json:"recipients"`
 
-	Warnings []string `json:"warnings,omitempty"` // only after an upload
+	// Only a private record has these fields. ID is then its content ID.
+	Kind string `json:"kind,omitempty"`
+	Key  string `json:"key,omitempty"` // if it was put with replaces
+
+	Warnings []string `json:"warnings,omitempty"` // only after an upload or a share
 }
 
 // FileParty is the owner or a recipient of a file, with its confirmed claims. Nothing proves that a
@@ -40,8 +45,10 @@ type FileParty struct {
 	Own      bool      `json:"own,omitempty"`
 	Received time.Time `json:"says_received,omitzero"`
 	Erased   time.Time `json:"says_erased,omitzero"`
-	Kept     time.Time `json:"says_kept,omitzero"` // it declines to erase the file; Erased is then zero
-	CutOff   bool      `json:"cut_off,omitempty"`  // it cannot answer: its key has left the network or is frozen
+	Kept     time.Time `json:"says_kept,omitzero"`  // it declines to erase the file; Erased is then zero
+	CutOff   bool      `json:"cut_off,omitempty"`   // it cannot answer: its key has left the network or is frozen
+	Observer bool      `json:"observer,omitempty"`  // it cannot answer, because it only copies the ledger
+	SharedBy string    `json:"shared_by,omitempty"` // the holder that has added it as a recipient later
 }
 
 // FilePage is a page of files, newest first.
@@ -84,7 +91,11 @@ func (c *Client) AddFile(ctx context.Context, u Upload, content io.Reader) (*Fil
 }
 
 // ImportFile gives the node a saved copy of a file that it lacks. The node checks the copy against the ledger.
+// For a private record, content is nil, because the receipt has the document.
 func (c *Client) ImportFile(ctx context.Context, r *Receipt, content io.Reader) (*File, error) {
+	if content == nil {
+		content = base64.NewDecoder(base64.StdEncoding, strings.NewReader(r.Content))
+	}
 	id, err := notary.FileOf([]byte(r.Text), r.File)
 	if err != nil {
 		return nil, err
@@ -205,8 +216,17 @@ func (c *Client) File(ctx context.Context, id string) (*File, error) {
 
 // Files returns a page of the party's files. after is empty, or the Next of the previous page.
 func (c *Client) Files(ctx context.Context, after string) (*FilePage, error) {
+	return c.filePage(ctx, url.Values{"after": {after}})
+}
+
+// PrivateRecords is like [Client.Files], for the documents of private records.
+func (c *Client) PrivateRecords(ctx context.Context, after string) (*FilePage, error) {
+	return c.filePage(ctx, url.Values{"after": {after}, "records": {"true"}})
+}
+
+func (c *Client) filePage(ctx context.Context, query url.Values) (*FilePage, error) {
 	page := new(FilePage)
-	if err := c.call(ctx, http.MethodGet, "/files?after="+url.QueryEscape(after), nil, page); err != nil {
+	if err := c.call(ctx, http.MethodGet, "/files?"+query.Encode(), nil, page); err != nil {
 		return nil, err
 	}
 	return page, nil
@@ -222,8 +242,8 @@ func (c *Client) FileReceipt(ctx context.Context, id string) (*Receipt, error) {
 	if err != nil {
 		return nil, err
 	}
-	add := notary.AddOf(v.signed)
-	if r.File == "" || add == nil || !strings.HasPrefix(add.FileID().String(), strings.ToLower(id)) {
+	add := notary.Of(v.signed)
+	if r.File == "" || !add.HasObject() || !strings.HasPrefix(add.FileID().String(), strings.ToLower(id)) {
 		return nil, fmt.Errorf("the node sent a receipt of %s, which does not add the file %s", v.entry.Ref, id)
 	}
 	return r, nil
@@ -237,6 +257,32 @@ func (c *Client) EraseFile(ctx context.Context, id string) (*FileErasure, error)
 		return nil, err
 	}
 	return erasure, nil
+}
+
+// EraseKey is like [Client.EraseFile], for all private records of a key that the node has not erased yet.
+func (c *Client) EraseKey(ctx context.Context, kind, key string) (erased []FileErasure, err error) {
+	var response struct{ Rows []FileErasure }
+	err = c.call(ctx, http.MethodDelete, "/files?"+url.Values{"kind": {kind}, "key": {key}}.Encode(), nil, &response)
+	return response.Rows, err
+}
+
+// Sharing names files or private records, and their further recipients.
+type Sharing struct {
+	IDs []string `json:"ids,omitempty"` // of files or private records
+	// Kind and Key select all private records of a key, instead of IDs.
+	Kind string `json:"kind,omitempty"`
+	Key  string `json:"key,omitempty"`
+	// To has the [Entry.Party] of parties, "all", or admitted observers. An observer can be given by its name only if
+	// this party has admitted it, and otherwise by its peer ID.
+	To []string `json:"to"`
+}
+
+// Share lets more recipients fetch files or documents from this node. That cannot be taken back, and every reader
+// of the ledger sees it.
+func (c *Client) Share(ctx context.Context, s Sharing) ([]File, error) {
+	var page FilePage
+	err := c.call(ctx, http.MethodPost, "/files/share", s, &page)
+	return page.Rows, err
 }
 
 // KeepFile declines to erase a file, and tells the other parties. The reason stays in the node's journal.

@@ -28,7 +28,10 @@ type foundEntry struct {
 		State    State
 		Counting bool
 	}
-	Record json.RawMessage
+	Record  json.RawMessage
+	JSON    json.RawMessage
+	To      []string
+	Private string
 }
 
 func (f *foundEntry) confirmed() bool {
@@ -56,6 +59,9 @@ func (c *Client) Get(ctx context.Context, ref string) (*Entry, error) {
 	e, err := newEntry(cmp.Or(f.Network, f.Ended), f.Origin, f.Seq, f.Kind, r)
 	if err != nil {
 		return nil, err
+	}
+	if f.Private != "" {
+		e.setPrivate(f.Private, f.To, f.JSON)
 	}
 	e.Party = f.Party
 	e.Disputed = f.Disputed
@@ -107,4 +113,12 @@ func newEntry(network ledger.Hash, o ledger.Origin, seq uint64, kind string, r *
 		e.Ref = network.Short() + "/" + e.Ref
 	}
 	return e, nil
+}
+
+// setPrivate replaces the payload of a private record with what is known of its document.
+func (e *Entry) setPrivate(state string, to []string, doc json.RawMessage) {
+	e.Private = state
+	e.To = to
+	e.JSON = doc
+	e.Payload = nil
 }

@@ -34,6 +34,8 @@ type Record struct {
 	// parties wrote them. Otherwise the error's reason is "condition-failed". A retry needs no Time. Get the
 	// value from [Row.Replaced] or [Replacing].
 	Replaces *Replaced `json:"replaces,omitempty"`
+	// Public allows a record of [Client.Put] to replace a private one. Every reader of the ledger gets its document.
+	Public bool `json:"public,omitempty"`
 }
 
 // State says how safe a stored record is.
@@ -48,6 +50,8 @@ const (
 	Confirmed State = "confirmed"
 	// Provable means that the record is confirmed, and that the signatures for its receipt exist.
 	Provable State = "receipt"
+	// Received means that a private record is confirmed, and that each recipient says that it has the document.
+	Received State = "received"
 )
 
 // Result is the outcome of storing one record.
@@ -64,6 +68,8 @@ type Result struct {
 	Newest string `json:"newest,omitempty"`
 	// Current is set if Replaces was out of date. It lists the content IDs of the key's current records.
 	Current *Replaced `json:"current,omitempty"`
+	// Warning names the recipients of a private record that cannot fetch its document until they upgrade.
+	Warning string `json:"warning,omitempty"`
 }
 
 // Entry is a record in the ledger.
@@ -89,10 +95,19 @@ type Entry struct {
 	// Payload holds the fields of a record that has no JSON document.
 	Payload json.RawMessage `json:"payload,omitempty"`
 
+	// To has the recipients that the writer of a private record has named: their Party, or else their peer ID.
+	To []string `json:"to,omitzero"`
+	// Private is set only for a private record. It is [Hidden], or the [File.State] of its document. JSON is empty
+	// unless the node has the document and the caller may read it.
+	Private string `json:"private,omitempty"`
+
 	State    State `json:"state,omitempty"`
 	Disputed bool  `json:"disputed,omitempty"` // its writer has forked the log at or before this entry
 	Counting bool  `json:"counting,omitempty"` // the node has just started, and the state may be higher than State
 }
+
+// Hidden is the [Entry.Private] of a record that is not for this party, or if the caller lacks the role "files".
+const Hidden = "hidden"
 
 // FromNow is a cursor that skips the records that the node could deliver already.
 const FromNow = "now"
@@ -101,6 +116,9 @@ const FromNow = "now"
 type Filter struct {
 	Kinds       []string // empty means all
 	Unconfirmed bool     // deliver records at once; the follower must then handle [EventRetract]
+	// SkipWaiting delivers a private record without its document, instead of waiting for that. It can change
+	// between requests.
+	SkipWaiting bool
 }
 
 // Page is a batch of events.
@@ -109,6 +127,10 @@ type Page struct {
 	Cursor string  `json:"cursor"` // resumes after these events; save it once they are processed
 	More   bool    `json:"more"`   // the page is full, so the next one may follow at once
 	Behind bool    `json:"behind"` // the node lacks entries that the cursor has passed, so some logs wait
+
+	// Waiting has the content IDs of private records whose documents have not arrived. Their writers' logs
+	// are paused.
+	Waiting []string `json:"waiting,omitempty"`
 
 	// OutOfTouch means that other nodes may have newer records, or have confirmed more, because this one
 	// is cut off or catching up. If that lasts, continue at another node.
@@ -121,6 +143,10 @@ type Event struct {
 	Type    EventType `json:"type"`
 	Network string    `json:"network"` // the ID of the network that it concerns
 	Entry
+
+	// Only [EventStatement] has these fields.
+	Action string   `json:"action,omitempty"` // received, share, erased or kept
+	IDs    []string `json:"ids,omitempty"`    // of private records or files
 
 	// These fields say how a record first reached the node that answers, so they differ between nodes.
 	Hops      uint32 `json:"hops"` // transfers between nodes; 0 unless HopsKnown
@@ -142,6 +168,8 @@ const (
 	// EventRetract withdraws the records of Origin from Seq on. Those that remain valid are then
 	// delivered again. It occurs only with [Filter.Unconfirmed].
 	EventRetract EventType = "retract"
+	// EventStatement says that Party has received, erased or kept some documents or files, or shared them with To.
+	EventStatement EventType = "statement"
 )
 
 // Receipt proves that a record is in the ledger. Store or send it as JSON, and check it with [Verify].
@@ -155,4 +183,6 @@ type Receipt struct {
 
 	// File is the header line of a notarised file, with its salt and name; see [VerifyFile].
 	File string `json:"file,omitempty"`
+	// Content is the document of a private record, in base64. [Verify] checks it, and returns it as [Entry.JSON].
+	Content string `json:"content,omitempty"`
 }

@@ -71,7 +71,7 @@ func names(ref string, signed *ledger.Entry, e *Entry) bool {
 }
 
 // Verify checks a receipt offline, and returns the record that it proves. It cannot tell whether the
-// record is true, or whether its writer forked later.
+// record is true, or whether its writer forked later. A private record is [Hidden] unless the receipt has its document.
 //
 // network is the ID of a network that the caller trusts, as 64 hex digits, and must not come from the
 // receipt's sender. The ID changes with the parties, but the first one keeps working: Verify accepts
@@ -136,7 +136,8 @@ func verify(r *Receipt, trusted string) (*verified, error) {
 		return nil, err
 	}
 
-	if err := notary.CheckLine(parsed.Entry, r.File); err != nil {
+	doc, err := notary.CheckFields(parsed.Entry, r.File, r.Content)
+	if err != nil {
 		return nil, err
 	}
 
@@ -147,6 +148,15 @@ func verify(r *Receipt, trusted string) (*verified, error) {
 	e, err := newEntry(h.Network, h.Origin, h.Seq, h.Kind, content)
 	if err != nil {
 		return nil, err
+	}
+	if put := notary.PutOf(parsed.Entry); put != nil {
+		e.setPrivate(Hidden, []string{}, doc)
+		if doc != nil {
+			e.Private = "here"
+		}
+		for _, key := range put.To {
+			e.To = append(e.To, key.String())
+		}
 	}
 	e.State = Provable
 	return &verified{entry: e, signed: parsed.Entry, existence: existence}, nil

@@ -1,6 +1,7 @@
 package auditcmd
 
 import (
+	"encoding/json"
 	"io"
 
 	"pyvnode/cmd/pyvnode/cli"
@@ -15,6 +16,9 @@ type fileReport struct {
 	ID       ledger.Hash `json:"id"`
 	Compared bool        `json:"compared"`
 	Name     string      `json:"name,omitempty"` // only a comparison authenticates it
+
+	isPrivate bool
+	document  json.RawMessage // of a private record, if the receipt has it
 }
 
 // checkFile checks the file of a verified receipt, and compares it with the file at path, unless that
@@ -26,9 +30,8 @@ func checkFile(a *cli.App, receipt *client.Receipt, path string) (*fileReport, e
 	}
 
 	var header notary.Header
-	if path == "" {
-		err = notary.CheckLine(parsed.Entry, receipt.File)
-	} else {
+	doc, err := notary.CheckFields(parsed.Entry, receipt.File, receipt.Content)
+	if err == nil && path != "" {
 		err = a.WithInput(path, func(content io.Reader) (err error) {
 			header, err = notary.CheckReceipt(parsed.Entry, receipt.File, content)
 			return err
@@ -38,14 +41,26 @@ func checkFile(a *cli.App, receipt *client.Receipt, path string) (*fileReport, e
 		return nil, err
 	}
 
-	add := notary.AddOf(parsed.Entry)
-	if add == nil {
+	add := notary.Of(parsed.Entry)
+	if !add.HasObject() {
 		return nil, nil
 	}
-	return &fileReport{ID: add.FileID(), Compared: path != "", Name: header.Name}, nil
+	return &fileReport{
+		ID:        add.FileID(),
+		Compared:  path != "" || doc != nil,
+		Name:      header.Name,
+		isPrivate: add.Action == notary.Put,
+		document:  doc,
+	}, nil
 }
 
 func (f *fileReport) rows() [][2]string {
+	switch {
+	case f.isPrivate && f.document == nil:
+		return [][2]string{{"document", "private, and not in this receipt"}}
+	case f.isPrivate:
+		return [][2]string{{"document", "private; the one below matches the record"}}
+	}
 	rows := [][2]string{{"file", f.ID.String()}}
 	if !f.Compared {
 		return append(rows, [2]string{"content", "file not compared: give it with --content"})

@@ -21,6 +21,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
 	"pyvnode/node/core/operations"
@@ -50,6 +51,9 @@ A receipt also proves by when the record existed, using the times at which the c
 than the record. With --seen, the receipt adds each cosigner's earliest signed sighting of the record that the node finds,
 which usually proves the original day even years later. Such a receipt is JSON, as the HTTP API returns it. The command
 warns about each cosigner of which it finds no sighting.
+
+The receipt of a private record is JSON, and has the whole document if this party may read it. Give it only to people who
+may read that too.
 
 In a private network, a receipt must not reveal other records, so a sighting can be missing or late, but never early.
 If the time matters, fetch a receipt soon after the record is confirmed, and keep it.`,
@@ -110,13 +114,12 @@ The receipt of a file keeps its header line, and so stays JSON too.`,
 			if inPlace && out.force {
 				out.replaced = old
 			}
-			out.private = file.File != ""
 
 			req := receiptRequest{
 				network:       old.Network,
 				ref:           records.PinnedRef(old.Place),
 				keptSightings: file.Seen,
-				keptFile:      file.File,
+				kept:          client.Receipt{File: file.File, Content: file.Content},
 				keepHandovers: file.Handovers != nil && inPlace,
 			}
 			err = makeReceipt(a, cmd, req, &out)
@@ -170,7 +173,7 @@ type receiptOutput struct {
 	print bool
 
 	replaced *records.Receipt // the receipt that file holds now, if it is being renewed in place
-	private  bool             // the receipt has the name and the salt of a notarised file
+	private  bool             // the receipt has the name and the salt of a notarised file, or a private document
 }
 
 func (o *receiptOutput) addFlags(cmd *cobra.Command) {
@@ -206,7 +209,7 @@ type receiptRequest struct {
 
 	findSightings bool
 	keptSightings json.RawMessage // of the receipt that is being renewed
-	keptFile      string          // the header line of that receipt's file
+	kept          client.Receipt  // the File and the Content of that receipt
 	keepHandovers bool            // write JSON even without sightings
 }
 
@@ -241,9 +244,18 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 					return err
 				}
 			}
-			isJSON := seen != nil || req.keepHandovers || req.keptFile != ""
+			file := req.kept
+			file.Seen = seen
+			if receipt.IsPrivate && req.network.IsZero() { // A renewed receipt has what the old one had.
+				if err := attachDocument(ctx, a, c, receipt, &file); err != nil {
+					return err
+				}
+			}
+			out.private = file.File != ""
+
+			isJSON := seen != nil || req.keepHandovers || file.File != ""
 			if isJSON {
-				if receipt, err = asJSONReceipt(a, receipt, seen, req.keptFile); err != nil {
+				if receipt, err = asJSONReceipt(a, receipt, &file); err != nil {
 					return err
 				}
 			}
@@ -255,15 +267,28 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 	})
 }
 
+// attachDocument adds the document of a private record to the file of its receipt, if this party may read it.
+func attachDocument(ctx context.Context, a *cli.App, c *localapi.Client, receipt *records.Receipt, file *client.Receipt) error {
+	doc, err := localapi.Call(ctx, c, fileops.ReadDocument, ledger.Hash(receipt.ContentID), nil)
+	if err == nil {
+		err = ledgerapi.Attach(file, doc)
+	}
+	if err == nil && file.Content == "" {
+		a.Talk("The receipt does not have the private record's document, which is %s.", doc.State)
+	}
+	return err
+}
+
 // asJSONReceipt verifies a receipt with its sightings, if any. The result's Text is the JSON receipt
 // that the HTTP API returns, because the text form has no place for sightings, handovers or a
 // file's header line.
-func asJSONReceipt(a *cli.App, receipt *records.Receipt, seen json.RawMessage, fileHeader string) (*records.Receipt, error) {
+func asJSONReceipt(a *cli.App, receipt *records.Receipt, file *client.Receipt) (*records.Receipt, error) {
 	chain, err := a.ReadChain("")
 	if err != nil {
 		return nil, err
 	}
-	file := &client.Receipt{Text: receipt.Text, Handovers: chain.Bytes(), Seen: seen, File: fileHeader}
+	file.Text = receipt.Text
+	file.Handovers = chain.Bytes()
 	checked, err := checkReceipt(file, chain)
 	if err != nil {
 		return nil, err
@@ -417,7 +442,7 @@ func readReceipt(a *cli.App, file string) (*client.Receipt, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &client.Receipt{Text: string(parts.Text), Handovers: parts.Handovers, Seen: parts.Seen, File: parts.File}, nil
+	return &client.Receipt{Text: string(parts.Text), Handovers: parts.Handovers, Seen: parts.Seen, File: parts.File, Content: parts.Content}, nil
 }
 
 // checkReceipt verifies a receipt against a trusted chain. It ignores the receipt's own handovers.

@@ -104,6 +104,9 @@ func verifyReceipt(a *cli.App, path, genesis, network, contentPath string) error
 	if result.File, err = checkFile(a, file, contentPath); err != nil {
 		return err
 	}
+	if result.File != nil && result.File.isPrivate {
+		result.JSON = result.File.document
+	}
 	if result.File != nil {
 		result.NotChecked = append(result.NotChecked, notary.UncheckedDelivery)
 	}

@@ -13,7 +13,10 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/node/apps/files"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/client"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
 )
@@ -25,6 +28,7 @@ type WaitFlags struct {
 	timeout time.Duration
 	newest  map[logID]awaitedRecord
 	own     ledger.Origin   // set once a record is stored
+	private []ledger.Hash   // the content IDs of private records, with --wait received
 	Others  []records.Place // additional entries to wait for
 	// LikeAPI counts recorded entries as confirmed if the network has no cosigners. Without LikeAPI,
 	// waiting in such a network is a usage error.
@@ -66,6 +70,9 @@ func (w *WaitFlags) Add(out records.Outcome) {
 	default:
 		return
 	}
+	if out.IsPrivate && w.Want == string(client.Received) {
+		w.private = append(w.private, ledger.Hash(out.ContentID))
+	}
 	if w.newest == nil {
 		w.newest = map[logID]awaitedRecord{}
 	}
@@ -81,12 +88,37 @@ func (a *App) PutAndWait(ctx context.Context, w *WaitFlags, put func() error) er
 	if w.Want == "" || w.Want == string(records.Recorded) {
 		return put()
 	}
-	want := records.State(w.Want)
+	if w.Want == string(client.Received) {
+		return a.putAndDeliver(ctx, w, put)
+	}
+	return a.putAndWaitFor(ctx, w, records.State(w.Want), put)
+}
+
+// putAndDeliver waits until the records are confirmed, and the recipients of the private ones say received.
+func (a *App) putAndDeliver(ctx context.Context, w *WaitFlags, put func() error) error {
+	deadline := time.Now().Add(w.timeout)
+	return a.WithClient(ctx, func(c *localapi.Client) error {
+		if err := a.putAndWaitFor(ctx, w, records.Confirmed, put); err != nil {
+			return err
+		}
+		for ids := range slices.Chunk(w.private, client.MaxBatch) {
+			if _, err := localapi.Call(ctx, c, fileops.AwaitReceived, files.Delivery{IDs: ids, Timeout: time.Until(deadline)}, nil); err != nil {
+				return err
+			}
+		}
+		if w.private != nil {
+			a.Talk("Each recipient says received.")
+		}
+		return nil
+	})
+}
+
+func (a *App) putAndWaitFor(ctx context.Context, w *WaitFlags, want records.State, put func() error) error {
 	if w.Want == waitReceipt {
 		want = records.Confirmed
 	}
 	if want != records.Backed && want != records.Confirmed {
-		return terminal.UsageError(fmt.Sprintf("--wait %q: want backed or confirmed", w.Want), "recorded and receipt are valid too")
+		return terminal.UsageError(fmt.Sprintf("--wait %q: want backed or confirmed", w.Want), "recorded, receipt and received are valid too")
 	}
 	if w.timeout <= 0 {
 		return terminal.UsageError(fmt.Sprintf("--timeout %v: want a time such as 30s", w.timeout), "")

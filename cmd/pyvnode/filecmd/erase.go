@@ -3,6 +3,7 @@ package filecmd
 import (
 	"context"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -16,26 +17,27 @@ import (
 )
 
 func newEraseCmd(a *cli.App) *cobra.Command {
-	var pending, yes bool
+	var req files.ListRequest
+	var yes bool
 	cmd := &cobra.Command{
-		Use:   "erase {ID … | --pending}",
+		Use:   "erase {ID … | --pending | --kind KIND --key KEY}",
 		Short: "Erase files from this node, and ask their recipients to do so",
 		Long: `Erases files from this node for good, after asking, and names the traces that remain. The node then says so in the
 ledger. Once the owner has said that, no node fetches or serves the file, and the recipients' copies are "to erase".
 
 No record deletes a file: each party erases its own copy. --pending erases all copies on this node that are to erase. To
-keep one as evidence, run "pyvnode file keep" first.`,
+keep one as evidence, run "pyvnode file keep" first. --kind and --key erase all private records of a key.`,
 		Example: `  pyvnode file erase 7f3a
   pyvnode file erase --pending`,
 		Args: terminal.Arguments(cobra.ArbitraryArgs),
 		RunE: func(cmd *cobra.Command, ids []string) error {
-			if pending == (len(ids) > 0) {
-				return terminal.UsageError("give either IDs or --pending", terminal.HelpHint(cmd))
+			if cli.CountTrue(req.Pending, len(ids) > 0, req.KeyRef != files.KeyRef{}) != 1 {
+				return terminal.UsageError("give either IDs or --pending, or --kind with --key", terminal.HelpHint(cmd))
 			}
 
 			ctx := cmd.Context()
 			return a.WithClient(ctx, func(node *localapi.Client) error {
-				chosen, err := choose(ctx, node, ids)
+				chosen, err := choose(ctx, node, ids, req)
 				if err != nil {
 					return err
 				}
@@ -52,19 +54,20 @@ keep one as evidence, run "pyvnode file keep" first.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&pending, "pending", false, "erase the copies that are to erase")
+	cmd.Flags().BoolVar(&req.Pending, "pending", false, "erase the copies that are to erase")
+	addKeyFlags(cmd.Flags(), &req.KeyRef)
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	return cmd
 }
 
-// choose returns the files with the given IDs or, if there are none, those that are to erase.
-func choose(ctx context.Context, node *localapi.Client, ids []string) (chosen []client.File, err error) {
+// choose returns the files with the given IDs or, if there are none, those of a list that are not erased yet.
+func choose(ctx context.Context, node *localapi.Client, ids []string, list files.ListRequest) (chosen []client.File, err error) {
 	if len(ids) == 0 {
-		page, err := localapi.Call(ctx, node, fileops.ListFiles, files.ListRequest{Pending: true}, nil)
+		page, err := localapi.Call(ctx, node, fileops.ListFiles, list, nil)
 		if err != nil {
 			return nil, err
 		}
-		return page.Rows, nil
+		return slices.DeleteFunc(page.Rows, func(f client.File) bool { return f.State == string(files.Erased) }), nil
 	}
 
 	for _, id := range ids {

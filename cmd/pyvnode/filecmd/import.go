@@ -1,6 +1,7 @@
 package filecmd
 
 import (
+	"context"
 	"os"
 	"strings"
 
@@ -18,17 +19,10 @@ func newImportCmd(a *cli.App) *cobra.Command {
 		Short: "Put a saved copy of a file back",
 		Long: `Checks FILE against the ledger, and stores it on this node in place of a missing or damaged copy. RECEIPT is the
 file's receipt, which has its name and salt. FILE defaults to RECEIPT without ".receipt". A file that this party has
-erased is refused.`,
+erased is refused. A private record needs no FILE, because its receipt has the document.`,
 		Example: `  pyvnode file import contract.pdf.receipt`,
 		Args:    terminal.Arguments(cobra.RangeArgs(1, 2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path, hasDefault := strings.CutSuffix(args[0], ".receipt")
-			if len(args) == 2 {
-				path = args[1]
-			} else if !hasDefault {
-				return terminal.UsageError("no file given", "name it after the receipt")
-			}
-
 			var saved files.Copy
 			err := terminal.WithFile(args[0], func(receipt *os.File) (err error) {
 				saved, err = files.ReadCopy(receipt)
@@ -37,16 +31,30 @@ erased is refused.`,
 			if err != nil {
 				return err
 			}
-			return a.WithClient(cmd.Context(), func(node *localapi.Client) error {
-				return terminal.WithFile(path, func(content *os.File) error {
-					saved.Content = content
-					f, err := node.ImportFile(cmd.Context(), saved)
-					if err != nil {
-						return err
-					}
-					return a.Show(f, fileRows(f)...)
-				})
+			if saved.Content != nil && len(args) == 1 {
+				return importCopy(cmd.Context(), a, saved)
+			}
+
+			path, hasDefault := strings.CutSuffix(args[0], ".receipt")
+			if len(args) == 2 {
+				path = args[1]
+			} else if !hasDefault {
+				return terminal.UsageError("no file given", "name it after the receipt")
+			}
+			return terminal.WithFile(path, func(content *os.File) error {
+				saved.Content = content
+				return importCopy(cmd.Context(), a, saved)
 			})
 		},
 	}
+}
+
+func importCopy(ctx context.Context, a *cli.App, saved files.Copy) error {
+	return a.WithClient(ctx, func(node *localapi.Client) error {
+		f, err := node.ImportFile(ctx, saved)
+		if err != nil {
+			return err
+		}
+		return a.Show(f, fileRows(f)...)
+	})
 }

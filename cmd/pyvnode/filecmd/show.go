@@ -51,8 +51,11 @@ nothing proves that a party still has a file, or that it kept no copy. Their tim
 
 func fileRows(f *client.File) [][2]string {
 	rows := [][2]string{{"file", f.ID}}
-	if f.Name != "" {
-		rows = append(rows, [2]string{"name", f.Name})
+	if f.Kind != "" {
+		rows = [][2]string{{"private", f.ID}}
+	}
+	if name := nameText(f); name != "" {
+		rows = append(rows, [2]string{"name", name})
 	}
 	rows = append(rows,
 		[2]string{"size", sizeText(f) + " bytes"},
@@ -72,7 +75,7 @@ func fileRows(f *client.File) [][2]string {
 
 // sizeText returns a file's size, which is exact only while the node has its name.
 func sizeText(f *client.File) string {
-	if f.Name == "" {
+	if f.Name == "" && f.Kind == "" {
 		return fmt.Sprint("up to ", f.Size)
 	}
 	return fmt.Sprint(f.Size)
@@ -86,7 +89,11 @@ func claimRows(f *client.File) (rows [][2]string) {
 		rows = append(rows, claimRow(f.Owner))
 	}
 	for _, p := range f.Recipients {
-		rows = append(rows, claimRow(p))
+		row := claimRow(p)
+		if p.SharedBy != "" {
+			row[1] += " (shared by " + p.SharedBy + ")"
+		}
+		rows = append(rows, row)
 	}
 	return rows
 }
@@ -106,6 +113,8 @@ func claimRow(p client.FileParty) [2]string {
 	switch {
 	case len(claims) > 0:
 		return [2]string{p.Party + " says", strings.Join(claims, ", ")}
+	case p.Observer:
+		return [2]string{p.Party, "an observer, which cannot answer"}
 	case p.CutOff:
 		return [2]string{p.Party, "no answer, and its key has left the network or is frozen"}
 	}

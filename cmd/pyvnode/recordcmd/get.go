@@ -1,6 +1,7 @@
 package recordcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -12,8 +13,12 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/node/apps/files"
+	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/follow"
+	"pyvnode/node/frontend/localapi"
 )
 
 func newGetCmd(a *cli.App) *cobra.Command {
@@ -53,6 +58,9 @@ dropped. Their status is "dropped".`,
 					find = droppedOf(a, r, file).FindAll
 				}
 				found, err := find(cmd.Context(), ref, kind)
+				if err == nil && file == "" {
+					err = reveal(cmd.Context(), a, r, found)
+				}
 				if err != nil {
 					return err
 				}
@@ -77,6 +85,23 @@ dropped. Their status is "dropped".`,
 	cmd.Flags().BoolVar(&packed, "packed", false, "print only the packed text of the original protocol")
 	addDroppedFlag(cmd.Flags(), &dropped)
 	return cmd
+}
+
+// reveal adds the documents of private records. It asks the running node, which has their index open.
+func reveal(ctx context.Context, a *cli.App, r *records.Reader, found []records.Found) error {
+	if !slices.ContainsFunc(found, func(f records.Found) bool { return f.Private != "" }) {
+		return nil
+	}
+	if node, err := localapi.Dial(ctx, a.Config.Data()); err == nil {
+		defer node.Close()
+		return follow.RevealFound(ctx, func(ctx context.Context, id ledger.Hash) (follow.Document, error) {
+			return localapi.Call(ctx, node, fileops.ReadDocument, id, nil)
+		}, found)
+	}
+
+	documents := files.OpenDocuments(a.Config.Data(), r, a.Log)
+	defer documents.Close()
+	return follow.RevealFound(ctx, documents.Document, found)
 }
 
 func printFound(a *cli.App, w io.Writer, parties ledger.Parties, i int, f records.Found, packed bool) error {
@@ -127,6 +152,9 @@ func printFound(a *cli.App, w io.Writer, parties ledger.Parties, i int, f record
 	}
 	for _, id := range f.Replaces {
 		rows = append(rows, [2]string{"replaces", id.String()})
+	}
+	if f.Private != "" {
+		rows = append(rows, [2]string{"private", f.Private}, [2]string{"to", cmp.Or(strings.Join(f.To, ", "), "nobody else")})
 	}
 	if f.Standing != nil {
 		rows = append(rows, [2]string{"vouched", f.Standing.String()})

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/apps/files"
 	"pyvnode/node/client"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/operations"
@@ -66,9 +68,12 @@ func showHistory(ctx context.Context, a *cli.App, req ledgerapi.HistoryRequest) 
 		index := keyindex.New(r, a.Config.Data(), a.Log)
 		defer index.Close()
 
+		documents := files.OpenDocuments(a.Config.Data(), r, a.Log)
+		defer documents.Close()
+
 		covered := cosign.SavedCoverage(r.Store(), filepath.Join(a.Config.Data(), datadir.CheckpointsFile))
 		return printHistory(a, req, func(req ledgerapi.HistoryRequest) (*ledgerapi.HistoryPage, error) {
-			return ledgerapi.History(ctx, index, req, covered)
+			return ledgerapi.History(ctx, index, documents, req, covered)
 		})
 	}
 	return a.WithSource(ctx, cli.Source{}, running, stopped)
@@ -115,5 +120,9 @@ func stateText(e *client.Entry) string {
 }
 
 func contentText(e *client.Entry) string {
-	return terminal.Printable(string(e.JSON) + string(e.Payload))
+	text := terminal.Printable(string(e.JSON) + string(e.Payload))
+	if e.Private == "" {
+		return text
+	}
+	return strings.TrimSpace("private: " + e.Private + "  " + text)
 }

@@ -34,12 +34,14 @@ type follower struct {
 	cursorGiven bool // an empty cursor means the beginning
 	cursorFile  string
 	unconfirmed bool
+	skipWaiting bool
 	hops        bool // text shows hop counts
 
 	request    ledgerapi.FollowRequest
 	saved      string // the cursor in the file
 	connected  bool   // the node has answered at least once
 	behind     bool
+	waiting    bool
 	outOfTouch bool
 }
 
@@ -48,6 +50,7 @@ func (f *follower) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.cursor, "cursor", "", `start after this cursor, or "now"; one that is saved in --cursor-file takes precedence`)
 	flags.StringVar(&f.cursorFile, "cursor-file", "", "resume at the cursor in this file, and save the progress there")
 	flags.BoolVar(&f.unconfirmed, "unconfirmed", false, "also follow records that are not confirmed, and so may be retracted")
+	flags.BoolVar(&f.skipWaiting, "skip-waiting", false, "follow private records without waiting for their documents")
 }
 
 func (f *follower) wanted() bool { return f.keepGoing || f.cursorGiven || f.cursorFile != "" }
@@ -56,6 +59,9 @@ func (f *follower) checkFlags(flags *pflag.FlagSet) error {
 	f.cursorGiven = flags.Changed("cursor")
 	if f.unconfirmed && !f.wanted() {
 		return terminal.UsageError("--unconfirmed requires --follow, --cursor or --cursor-file", "a plain list has all records")
+	}
+	if f.skipWaiting && !f.wanted() {
+		return terminal.UsageError("--skip-waiting requires --follow, --cursor or --cursor-file", "")
 	}
 	for _, name := range []string{"from", "to", "by", "file", "network", "witness", "reverse", droppedFlag} {
 		if f.wanted() && flags.Changed(name) {
@@ -69,7 +75,7 @@ const cursorFileWithPipe = "--cursor-file cannot be used with a pipe, because th
 
 // run prints pages until it has printed limit records, if that is not 0.
 func (f *follower) run(ctx context.Context, a *cli.App, kinds []string, limit int) error {
-	f.request.Query = follow.Query{Kinds: kinds, Confirmed: new(!f.unconfirmed), Limit: limit}
+	f.request.Query = follow.Query{Kinds: kinds, Confirmed: new(!f.unconfirmed), Limit: limit, SkipWaiting: f.skipWaiting}
 	f.request.Timeout = new(0.0)
 	if f.cursorFile != "" && terminal.IsPipe(a.Stdout) {
 		return terminal.UsageError(cursorFileWithPipe,
@@ -176,6 +182,17 @@ func (f *follower) warn(a *cli.App, page *follow.Page) {
 	}
 	f.behind = page.Behind
 
+	// Documents usually arrive within moments, so a follower that keeps going says so only after a whole wait.
+	isWaiting := page.Waiting != nil && (!f.keepGoing || len(page.Events) == 0)
+	if isWaiting && !f.waiting {
+		a.PrintWarning(health.Warning{
+			Reason:  "waiting-for-document",
+			Message: "the document of the private record " + page.Waiting[0] + " has not arrived, so its writer's later records wait",
+			Hint:    "to go on without it, give --skip-waiting",
+		})
+	}
+	f.waiting = isWaiting
+
 	switch {
 	case page.OutOfTouch && !f.outOfTouch:
 		a.PrintWarning(health.Warning{
@@ -226,6 +243,8 @@ func (f *follower) printEvent(a *cli.App, w io.Writer, e *client.Event, cursor s
 		return terminal.PrintJSON(w, followedEvent{Event: e, Cursor: cursor})
 	case e.Type == client.EventNetwork:
 		return terminal.PrintLine(w, "network %s", e.Network)
+	case e.Type == client.EventStatement:
+		return terminal.PrintLine(w, "statement %s %s %s", terminal.Printable(cmp.Or(e.Party, e.Origin)), e.Action, strings.Join(e.IDs, ","))
 	case e.Type != client.EventRecord:
 		return terminal.PrintLine(w, "%s %s/%d", e.Type, e.Origin, e.Seq)
 	case f.hops:

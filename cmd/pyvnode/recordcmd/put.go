@@ -73,6 +73,11 @@ key's current records, whichever parties wrote them, or "none" for a new key. If
 command fails with "condition-failed", and names its current records. It needs no --time, and is safe to repeat.
 "current" replaces whatever this node has, and needs --time. The key itself becomes readable in the ledger.
 
+--to makes the record private: the ledger gets only a salted hash, and only the parties that you name get the document.
+Every reader of the ledger still sees the writer, the recipients, the kind, the key, the time and the rough size. The
+node must be running. --wait received waits until each recipient says that it has the document. A record without --to
+replaces a private one only with --public. In a batch, the fields are to and public. See "pyvnode help private-records".
+
 --if-absent stores the document only if this party has no record with its kind and key yet. --if-newest REF requires
 that the one it stored last is REF, as "pyvnode history" shows it. Other parties' records do not count. Otherwise the
 command fails with "condition-failed", and names the newest record. In a batch, the fields are if_absent and if_newest.
@@ -89,6 +94,7 @@ records while this one is offline.`,
 		Example: `  pyvnode put --kind ballot choice=yes
   pyvnode put --kind delivery --json '{"intact": true}' --key order-17 --time 2026-11-22T18:00:00Z
   pyvnode put --kind order --json '{"status": "ordered"}' --key A1 --replaces none
+  pyvnode put --kind invoice --json '{"eur": 900}' --key A1 --replaces none --to Buyer
   pyvnode put --file gifts.ndjson
   pyvnode mint --kind ballot choice=no | pyvnode put --stdin`,
 		Args: terminal.Arguments(cobra.ArbitraryArgs),
@@ -132,7 +138,7 @@ records while this one is offline.`,
 	flags.BoolVar(&source.batch, "batch", false, "each line is a request with a JSON document, as in the HTTP API's batches")
 	document.addFlags(flags)
 	waiting.AddFlags(flags)
-	flags.Lookup("wait").Usage = "wait until the records are recorded, backed or confirmed, or have a receipt"
+	flags.Lookup("wait").Usage = "wait until the records are recorded, backed, confirmed or received, or have a receipt"
 	return cmd
 }
 
@@ -180,13 +186,10 @@ func putFiles(ctx context.Context, a *cli.App, w *intake.Writer, kind string, so
 	put := func(name string, in io.Reader) error {
 		p := a.Progress("storing", "records", 0)
 		defer p.Stop()
-		inputs := records.Lines(in, kind)
-		if source.batch {
-			inputs = intake.Requests(ctx, w, inputs)
-		}
 
 		var done uint64
-		sum, err := operations.PutRecords.Run(ctx, a.Caller(), w, operations.RecordStream{Inputs: inputs, FailFast: source.failFast, Report: func(out records.Outcome) error {
+		stream := operations.RecordStream{Inputs: records.Lines(in, kind), AreRequests: source.batch, FailFast: source.failFast}
+		stream.Report = func(out records.Outcome) error {
 			done++
 			p.Set(done)
 			waiting.Add(out)
@@ -194,7 +197,8 @@ func putFiles(ctx context.Context, a *cli.App, w *intake.Writer, kind string, so
 				return printDocumentPut(a, w.Genesis().Network(), name, out)
 			}
 			return printPut(a, a.Stdout, name, out)
-		}})
+		}
+		sum, err := operations.PutRecords.Run(ctx, a.Caller(), w, stream)
 		all.Add(sum)
 		if err == nil && sum.Total() == 0 {
 			empty = append(empty, cmp.Or(name, standardInput))
@@ -240,8 +244,14 @@ func printPut(a *cli.App, w io.Writer, file string, out records.Outcome) error {
 			where = file + " " + where
 		}
 	}
+	if out.Warning != "" {
+		a.Talk("warning: %s", terminal.Printable(out.Warning))
+	}
 	switch out.Fate {
 	case records.Stored:
+		if out.IsPrivate { // The commands for files take the content ID.
+			return terminal.PrintLine(w, "stored %v %v private %v", out.Header, out.Ack.Ref, out.ContentID)
+		}
 		return terminal.PrintLine(w, "stored %v %v", out.Header, out.Ack.Ref)
 	case records.Duplicate:
 		return terminal.PrintLine(w, "duplicate %v of %v", out.Header, records.PlaceRef(out.Ended, out.Held))

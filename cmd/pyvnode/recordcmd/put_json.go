@@ -3,7 +3,9 @@ package recordcmd
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -25,6 +27,8 @@ type documentFlags struct {
 	ifAbsent        bool
 	ifNewest        string
 	replaces        string
+	to              []string
+	public          bool
 }
 
 func (d *documentFlags) addFlags(flags *pflag.FlagSet) {
@@ -32,6 +36,8 @@ func (d *documentFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&d.key, "key", "", "with --json: the name of the thing that the record is about; needs --replaces or --time")
 	flags.StringVar(&d.time, "time", "", "with --json: the event's own time, the same on every retry (default: now)")
 	flags.StringVar(&d.replaces, "replaces", "", `with --key: the content IDs of its current records, separated by commas; or "none", or "current"`)
+	flags.StringArrayVar(&d.to, "to", nil, "with --json: keep the document off the ledger, and give it only to this party, or to all; repeat for more")
+	flags.BoolVar(&d.public, "public", false, "with --replaces: publish the document although it replaces a private record")
 	flags.BoolVar(&d.ifAbsent, "if-absent", false, "with --key: store it only if this party has no record with the key yet")
 	flags.StringVar(&d.ifNewest, "if-newest", "", "with --key: store it only if this party's newest record with the key is this content ID or NETWORK/ORIGIN/SEQ")
 }
@@ -45,6 +51,12 @@ func (d *documentFlags) check(cmd *cobra.Command, args []string) error {
 		return terminal.UsageError("give one of: --json, key=value arguments, --payload, --file, --stdin", terminal.HelpHint(cmd))
 	case !given("json") && (given("key") || given("time")):
 		return terminal.UsageError("--key and --time require --json", terminal.HelpHint(cmd))
+	case !given("json") && (given("to") || given("public")):
+		return terminal.UsageError("--to and --public require --json", "with --batch, give to or public on each line")
+	case given("to") && (len(d.to) == 0 || slices.Contains(d.to, "")):
+		return terminal.UsageError("--to is empty", "name a party, or this one to keep the document on this node")
+	case !utf8.ValidString(d.key) && given("to"):
+		return terminal.UsageError("the key of a private record must be valid UTF-8", "")
 	case given("key") && d.key == "":
 		return terminal.UsageError("--key is empty", "")
 	case (d.ifAbsent || given("if-newest")) && !given("key"):
@@ -78,7 +90,15 @@ func (d *documentFlags) put(ctx context.Context, a *cli.App, kind string, waitin
 	if kind == "" {
 		return errNoKind
 	}
-	req := intake.PutRequest{Kind: kind, JSON: []byte(d.json), Key: d.key, IfAbsent: d.ifAbsent, Replaces: d.replaced()}
+	req := intake.PutRequest{
+		Kind:     kind,
+		JSON:     []byte(d.json),
+		Key:      d.key,
+		IfAbsent: d.ifAbsent,
+		Replaces: d.replaced(),
+		To:       d.to,
+		Public:   d.public,
+	}
 	if d.ifNewest != "" {
 		req.IfNewest = &d.ifNewest
 	}

@@ -10,6 +10,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/apps/files"
 	"pyvnode/node/client"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/operations"
@@ -87,7 +88,10 @@ func (l *stateLister) show(ctx context.Context, a *cli.App) error {
 		if err != nil {
 			return err
 		}
-		source := &follow.Source{Reader: r, Live: r.Count(), Chain: chain}
+		documents := files.OpenDocuments(a.Config.Data(), r, a.Log)
+		defer documents.Close()
+
+		source := &follow.Source{Reader: r, Live: r.Count(), Chain: chain, Documents: documents}
 		return l.print(a, func(req ledgerapi.StateRequest) (*client.StatePage, error) {
 			return ledgerapi.State(ctx, source, index, req)
 		})

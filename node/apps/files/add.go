@@ -9,20 +9,15 @@ import (
 	"io"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/notary"
-	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 )
-
-// AllParties is the recipient that stands for all other parties of the current network.
-const AllParties = "all"
 
 // recordOverhead is an upper bound on the bytes that a record adds to its document: the header, the
 // hashes and the proof of work.
@@ -51,7 +46,7 @@ func (s *Service) Add(ctx context.Context, u Upload) (*client.File, error) {
 		return nil, err
 	}
 	add := &notary.Statement{Action: notary.Add}
-	if add.To, err = s.recipients(ctx, u.To); err != nil {
+	if add.To, err = s.app.recipients(ctx, u.To, s.app.byCurrentName); err != nil {
 		return nil, err
 	}
 	if err := s.checkRecordable(*add); err != nil {
@@ -118,51 +113,6 @@ func (s *Service) headerOf(u Upload) (notary.Header, error) {
 	return header, nil
 }
 
-// Parties returns the other parties with which a file can be shared.
-func (s *Service) Parties(ctx context.Context) []ledger.Origin {
-	return slices.DeleteFunc(slices.Clone(s.app.host.Genesis().Named()), func(party ledger.Origin) bool {
-		return party == s.app.own || !s.app.mayExchange(ctx, party)
-	})
-}
-
-// recipients resolves names to the sorted keys of a statement.
-func (s *Service) recipients(ctx context.Context, names []string) ([]ledger.Origin, error) {
-	refuse := func(format string, args ...any) error {
-		return problem.Refuse(problem.ClassUsage, "file-recipient", "see the network's parties", format, args...).Try(problem.ShowNetwork)
-	}
-
-	g := s.app.host.Genesis()
-	eligible := s.Parties(ctx)
-	to := []ledger.Origin{}
-	for _, name := range names {
-		party, err := g.Parties.Parse(name)
-		switch {
-		case name == AllParties && err == nil:
-			return nil, refuse("%q is also the name of a party, so give peer IDs", name)
-		case name == AllParties:
-			to = append(to, eligible...)
-		case err != nil || !g.Names(party):
-			return nil, refuse("%q is not a party of this network", record.Shorten(name))
-		case party == s.app.own:
-			return nil, refuse("%s is this party, which has the file anyway", g.Parties.Of(party))
-		case !slices.Contains(eligible, party):
-			return nil, refuse("the key of %s is frozen, and must be replaced before it gets files", g.Parties.Of(party))
-		default:
-			to = append(to, party)
-		}
-	}
-
-	slices.SortFunc(to, func(a, b ledger.Origin) int { return strings.Compare(a.String(), b.String()) })
-	to = slices.Compact(to)
-	switch {
-	case len(to) > notary.MaxRecipients:
-		return nil, refuse("the file has %d recipients, and the limit is %d", len(to), notary.MaxRecipients)
-	case len(to) > 0 && !s.app.mayExchange(ctx, s.app.own):
-		return nil, refuse("only a party that the genesis document names can share files")
-	}
-	return to, nil
-}
-
 // checkRecordable returns an error if the ledger would refuse the statement, whatever its content.
 func (s *Service) checkRecordable(add notary.Statement) error {
 	if err := s.ledger.Writer.CheckWritable(notary.Kind); err != nil {
@@ -174,10 +124,7 @@ func (s *Service) checkRecordable(add notary.Statement) error {
 
 	add.SHA256 = sha256.Sum256(nil)
 	add.Size = notary.MaxSize
-	request, err := s.app.sign(&add, time.Now())
-	if err != nil {
-		return err
-	}
+	request := s.app.sign(&add, time.Now())
 	if limit := s.app.host.Genesis().RecordLimit(); len(request.JSON)+recordOverhead > limit {
 		return problem.Refuse(problem.ClassUsage, overLimit, "name fewer recipients",
 			"the file's record may exceed this network's max_record of %d bytes", limit)
@@ -208,10 +155,7 @@ func (s *Service) record(ctx context.Context, upload string, add *notary.Stateme
 	a.adding.Lock()
 	defer a.adding.Unlock()
 
-	request, err := a.sign(add, time.Now())
-	if err != nil {
-		return item{}, err
-	}
+	request := a.sign(add, time.Now())
 	before, err := a.item(ctx, add.FileID())
 	if err != nil {
 		return item{}, err

@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/base/chores"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/logindex"
 )
 
@@ -46,7 +47,7 @@ type App struct {
 // New returns the application, which the caller must attach to the node, and close before the ledger.
 func New(h *Host, limits Limits) *App {
 	a := &App{
-		library:   newLibrary(h.Data, h.Data, h.Reader, h.Log),
+		library:   newLibrary(h.Data, h.Data, h.Reader, h.Access, h.Log),
 		host:      h,
 		limits:    limits,
 		claimsDue: make(chan struct{}, 1),
@@ -116,7 +117,9 @@ func (a *App) pass(ctx context.Context) (more bool, err error) {
 		return false, err
 	}
 
-	notify(a.claimsDue)
+	if records.MayWrite(a.reader) == nil { // An observer cannot answer.
+		notify(a.claimsDue)
+	}
 	if err := a.fetcher.plan(ctx); err != nil {
 		return false, err
 	}
@@ -159,7 +162,7 @@ func (a *App) refresh(ctx context.Context, id ledger.Hash) (item, error) {
 
 // upToDate reports whether the node can expect to know of every erasure. Otherwise it transfers nothing.
 func (a *App) upToDate() bool {
-	if a.host.MayWrite() != nil {
+	if a.host.MayWrite() != nil && (!a.host.Observer() || a.isPaused()) {
 		return false
 	}
 	// Under load, a node lags for moments all the time.
@@ -203,7 +206,11 @@ func (a *App) Unfinished(ctx context.Context, kind change.WorkKind) (work []chan
 			return nil, err
 		}
 		if ids != nil && a.mayExchange(ctx, owner) {
-			some := someFiles(ids[0], t.Members[undeliveredOf(owner)])
+			example, err := a.item(ctx, ids[0])
+			if err != nil {
+				return nil, err
+			}
+			some := someFiles(example, t.Members[undeliveredOf(owner)])
 			text := g.Parties.Of(owner) + " has shared " + some + " with a party that has not said received"
 			work = append(work, change.Unfinished{Text: text, Party: owner})
 		}

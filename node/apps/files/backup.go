@@ -5,10 +5,12 @@ import (
 	"crypto/sha256"
 	"os"
 	"path/filepath"
+	"strconv"
 	"sync"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/notary"
+	"pyvnode/node/apps/files/pack"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/logindex"
@@ -21,15 +23,12 @@ const markerVersion = "erased"
 // so that damage never replaces a backup's good copy, and a repaired object replaces a damaged one.
 func snapshots(r *records.Reader) func(context.Context, string) (*backup.Snapshot, error) {
 	own, _ := r.Own()
-	var scan sync.Once
-	var statements *logindex.View
+	historyOf := backupHistories(r)
 
 	return func(ctx context.Context, file string) (*backup.Snapshot, error) {
-		// A damaged ledger must not keep the files out of the backup, so errors leave a file without statements.
-		scan.Do(func() { statements, _ = logindex.Scan(ctx, layoutFor(r.Genesis().Network(), own), r, statementScope) })
 		var h history
-		if id, err := ledger.ParseHash(filepath.Base(file)); err == nil && statements != nil {
-			h, _ = readHistory(ctx, r, statements, id)
+		if id, err := ledger.ParseHash(filepath.Base(file)); err == nil {
+			h = historyOf(ctx, id)
 		}
 
 		if h.decision(own) == notary.Erased { // A restore may have brought the bytes back, or lost the marker.
@@ -37,6 +36,63 @@ func snapshots(r *records.Reader) func(context.Context, string) (*backup.Snapsho
 			return &backup.Snapshot{Version: markerVersion, Files: map[string]func() ([]byte, error){"": marker}}, nil
 		}
 		return snapshot(ctx, file, h.add)
+	}
+}
+
+// backupHistories returns a function that knows each file's add, and this party's decisions. It reads the ledger once.
+// A damaged ledger must not keep the files out of the backup, so errors leave a file without statements.
+func backupHistories(r *records.Reader) func(context.Context, ledger.Hash) history {
+	own, _ := r.Own()
+	var scan sync.Once
+	var statements *logindex.View
+
+	return func(ctx context.Context, id ledger.Hash) (h history) {
+		scan.Do(func() {
+			layout := logindex.Layout{Rows: func(g *ledger.Genesis, e *ledger.Entry, rows *logindex.Rows) error {
+				s := notary.Of(e)
+				isOwn := r.CurrentKey(ctx, g.Network(), e.Header.Origin) == own
+				isDecision := s != nil && (s.Action == notary.Erased || s.Action == notary.Kept)
+				if (isOwn && isDecision) || s.HasObject() {
+					for _, id := range s.FileIDs() {
+						rows.Add(historyPrefix(s, id) + string(s.Action))
+					}
+				}
+				return nil
+			}}
+			statements, _ = logindex.Scan(ctx, layout, r, logindex.Scope{Kind: notary.Kind})
+		})
+		if statements != nil {
+			h, _ = readHistory(ctx, r, statements, id)
+		}
+		return h
+	}
+}
+
+// packSnapshots returns the [backup.Source.Snapshot] of a node's packs, without the documents that it has erased.
+func packSnapshots(r *records.Reader) func(context.Context, string) (*backup.Snapshot, error) {
+	own, _ := r.Own()
+	historyOf := backupHistories(r)
+
+	return func(ctx context.Context, file string) (*backup.Snapshot, error) {
+		content, err := os.ReadFile(file)
+		if err != nil {
+			return nil, err
+		}
+		content, err = pack.Clean(content, func(id ledger.Hash) bool { return historyOf(ctx, id).decision(own) == notary.Erased })
+		if err != nil {
+			return nil, err
+		}
+
+		hasNotShrunk := func(before string) bool {
+			size, err := strconv.Atoi(before)
+			return err == nil && size <= len(content)
+		}
+		read := func() ([]byte, error) { return content, nil }
+		return &backup.Snapshot{
+			Version: strconv.Itoa(len(content)),
+			Extends: hasNotShrunk,
+			Files:   map[string]func() ([]byte, error){"": read},
+		}, nil
 	}
 }
 

@@ -2,7 +2,6 @@ package files
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"pyvnode/ledger"
@@ -10,7 +9,6 @@ import (
 	"pyvnode/ledger/document"
 	"pyvnode/ledger/notary"
 	"pyvnode/node/base/access/authority"
-	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/core/records/logindex"
 )
@@ -45,7 +43,7 @@ func (a *App) writeClaims(ctx context.Context) {
 // nodes pass a file on until they learn of one. The oldest files come first, so that a flood cannot delay them.
 func (a *App) writeNextClaims(ctx context.Context) (found bool, err error) {
 	for _, action := range []notary.Action{notary.Erased, notary.Received} {
-		ids, _, err := a.members(ctx, logindex.Backward(lacking(action).prefix()), claimsAtOnce)
+		ids, _, err := a.members(ctx, logindex.Backward(lacking(action).prefix()), a.idsPerStatement(0))
 		if err != nil {
 			return false, err
 		}
@@ -61,20 +59,28 @@ func (a *App) claim(ctx context.Context, ids []ledger.Hash, action notary.Action
 	if err := a.host.MayWrite(); err != nil {
 		return err
 	}
+	all, err := a.itemsOf(ctx, ids)
+	if err != nil {
+		return err
+	}
+
 	var requests []intake.PutRequest
-	for _, id := range ids {
-		it, err := a.item(ctx, id)
-		if err != nil {
-			return err
-		}
-		if it.missingClaim() != action {
+	var documents, claimed []ledger.Hash
+	for _, it := range all {
+		switch {
+		case it.missingClaim() != action:
 			continue
+		case it.isDocument():
+			documents = append(documents, it.id)
+		case len(requests) == claimsAtOnce:
+			continue
+		default:
+			requests = append(requests, a.signClaim(it, action))
 		}
-		request, err := a.signClaim(it, action)
-		if err != nil {
-			return err
-		}
-		requests = append(requests, request)
+		claimed = append(claimed, it.id)
+	}
+	if documents != nil {
+		requests = append(requests, a.signList(&notary.Statement{Action: action, IDs: documents}))
 	}
 
 	outcomes, err := a.host.AutomaticWriter().By(authority.Node()).PutBatch(ctx, requests)
@@ -86,37 +92,39 @@ func (a *App) claim(ctx context.Context, ids []ledger.Hash, action notary.Action
 			return out.Err
 		}
 	}
-	for _, id := range ids {
-		if _, err := a.item(ctx, id); err != nil {
-			return err
-		}
-	}
-	return nil
+	_, err = a.itemsOf(ctx, claimed)
+	return err
 }
 
-// signClaim returns the request that stores a claim. It prefers the form that release 0.9.0 reads, which counts
-// only once.
-func (a *App) signClaim(it item, action notary.Action) (intake.PutRequest, error) {
-	now := time.Now()
+// idsPerStatement returns the number of IDs that fit into one record, beside a number of recipients.
+func (a *App) idsPerStatement(recipients int) int {
+	const (
+		otherFields   = 300 // bytes
+		idSize        = 2*ledger.HashSize + len(`"",`)
+		recipientSize = 55
+	)
+	room := a.host.Genesis().RecordLimit() - recordOverhead - otherFields - recipients*recipientSize
+	return min(max(1, room/idSize), notary.MaxIDs)
+}
+
+// signClaim returns the request that stores a claim. For a file, it prefers the form that release 0.9.0 reads, which
+// counts only once.
+func (a *App) signClaim(it item, action notary.Action) intake.PutRequest {
 	if action != notary.Kept && !it.has(a.own, action) {
-		return a.sign(&notary.Statement{Action: action, ID: it.id}, now)
+		return a.sign(&notary.Statement{Action: action, ID: it.id}, time.Now())
 	}
-	header, err := document.Header(notary.Kind, it.id.String(), now)
-	if err != nil {
-		return intake.PutRequest{}, err
-	}
-	return a.sign(&notary.Statement{Action: action, IDs: []ledger.Hash{it.id}, Header: header}, now)
+	return a.signList(&notary.Statement{Action: action, IDs: []ledger.Hash{it.id}})
 }
 
-// sign signs a statement about one file with the node's key, and returns the request that stores it.
-func (a *App) sign(s *notary.Statement, at time.Time) (intake.PutRequest, error) {
-	key, err := identity.Read(a.host.Data)
-	if err != nil {
-		return intake.PutRequest{}, fmt.Errorf("sign a statement about a file: %w", err)
-	}
-	doc := s.Sign(key)
-	if s.By != a.own {
-		return intake.PutRequest{}, fmt.Errorf("sign a statement about a file: %s has changed since the node started", identity.File)
-	}
-	return intake.PutRequest{Kind: notary.Kind, JSON: doc, Key: s.FileIDs()[0].String(), Time: at}, nil
+// signList binds a statement with IDs to a new record, and returns the request that stores it.
+func (a *App) signList(s *notary.Statement) intake.PutRequest {
+	now := time.Now()
+	s.Header, _ = document.Header(notary.Kind, s.IDs[0].String(), now) // The put rejects an invalid time too.
+	return a.sign(s, now)
+}
+
+// sign signs a statement with the node's key, and returns the request that stores it.
+func (a *App) sign(s *notary.Statement, at time.Time) intake.PutRequest {
+	doc := s.Sign(a.host.Key)
+	return intake.PutRequest{Kind: notary.Kind, JSON: doc, Key: s.FileIDs()[0].String(), Time: at}
 }

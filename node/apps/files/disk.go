@@ -32,12 +32,13 @@ var errErased = errors.New("the file was erased")
 
 // holding is what the disk has of one file.
 type holding struct {
-	dir     string // OwnDir or ReceivedDir; empty if neither has a file for the ID
+	dir     string // OwnDir, ReceivedDir or PacksDir; empty if none has anything for the ID
+	frame   place  // of the object, in PacksDir
 	size    int64  // of the object
 	partial int64  // bytes of an unfinished transfer
 	damaged bool   // the object failed its last check
 	marker  bool   // an [erasureMarker] has replaced the object
-	paths   int    // the number of directories that have a file for the ID
+	paths   int    // the number of directories that have something for the ID
 }
 
 func (h holding) hasObject() bool { return h.size > 0 }
@@ -49,7 +50,7 @@ func (h holding) fingerprint() string {
 	if h.paths == 0 {
 		return ""
 	}
-	return fmt.Sprint(h)
+	return fmt.Sprintln(h.dir, h.frame.Pack, h.frame.Offset, h.size, h.partial, h.damaged, h.marker, h.paths)
 }
 
 // disk stores the objects of a data directory.
@@ -69,7 +70,7 @@ func (d *disk) path(dir string, id ledger.Hash) string {
 	return filepath.Join(d.data, dir, id.String())
 }
 
-// stat returns the holding of one file.
+// stat returns the holding of one file, without the packs.
 func (d *disk) stat(id ledger.Hash) (holding, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -206,9 +207,32 @@ func (d *disk) removeUploads() error {
 	return err
 }
 
+// object is an open object, which the caller must close.
+type object struct {
+	*io.SectionReader
+	io.Closer
+}
+
+// open opens the object of a holding.
+func (d *disk) open(id ledger.Hash, h holding) (*object, error) {
+	if h.dir == PacksDir {
+		f, err := os.Open(filepath.Join(d.data, PacksDir, h.frame.Pack))
+		if err != nil {
+			return nil, err
+		}
+		return &object{h.frame.Object(f), f}, nil
+	}
+
+	f, err := os.Open(d.path(h.dir, id))
+	if err != nil {
+		return nil, err
+	}
+	return &object{io.NewSectionReader(f, 0, h.size), f}, nil
+}
+
 // header returns the header of an object, or the zero value if that cannot be read.
-func (d *disk) header(dir string, id ledger.Hash) notary.Header {
-	f, err := os.Open(d.path(dir, id))
+func (d *disk) header(it item) notary.Header {
+	f, err := d.open(it.id, it.holding)
 	if err != nil {
 		return notary.Header{}
 	}
@@ -220,15 +244,15 @@ func (d *disk) header(dir string, id ledger.Hash) notary.Header {
 
 // openVerified opens an object after checking all of it against its statement. The result is
 // remembered, so that a damaged copy is no longer served, and is fetched again.
-func (d *disk) openVerified(ctx context.Context, dir string, add *statement) (*os.File, notary.Header, error) {
-	f, err := os.Open(d.path(dir, add.id))
+func (d *disk) openVerified(ctx context.Context, it item) (*object, notary.Header, error) {
+	f, err := d.open(it.id, it.holding)
 	if err != nil {
 		return nil, notary.Header{}, err
 	}
 
-	header, err := verifyObject(ctx, f, add)
+	header, err := verifyObject(ctx, f, it.add)
 	if ctx.Err() == nil {
-		d.noteCheck(add.id, err != nil)
+		d.noteCheck(it.id, err != nil)
 	}
 	if err != nil {
 		return nil, notary.Header{}, errors.Join(err, f.Close())
@@ -246,7 +270,7 @@ func (d *disk) noteCheck(id ledger.Hash, isDamaged bool) {
 	}
 }
 
-func verifyObject(ctx context.Context, f *os.File, add *statement) (notary.Header, error) {
+func verifyObject(ctx context.Context, f io.ReaderAt, add *statement) (notary.Header, error) {
 	sum := sha256.New()
 	size, err := copyContext(ctx, sum, io.NewSectionReader(f, 0, add.Size+1))
 	if err != nil {
@@ -256,7 +280,7 @@ func verifyObject(ctx context.Context, f *os.File, add *statement) (notary.Heade
 }
 
 // checkObject checks an object that has been hashed, and returns its header.
-func checkObject(f *os.File, add *statement, size int64, sum ledger.Hash) (notary.Header, error) {
+func checkObject(f io.ReaderAt, add *statement, size int64, sum ledger.Hash) (notary.Header, error) {
 	header, err := notary.ReadHeader(f)
 	if err != nil {
 		return notary.Header{}, fmt.Errorf("%w: %w", notary.ErrMismatch, err)

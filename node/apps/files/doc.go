@@ -9,6 +9,9 @@
 //   - A claim that the disk justifies, and the node's log lacks, is written (claims.go).
 //   - A copy of a file that its owner has erased is reported as "to erase" (item.go).
 //
+// The document of a private record is a small file whose ID is the record's content ID. Documents are stored in
+// packs (packs.go), put and fetched in batches (put.go, exchange.go), and read through documents.go.
+//
 // Only [Service.Erase] deletes a file. No record does, so a stolen key cannot destroy the evidence
 // that other parties hold.
 //

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"os"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/notary"
@@ -34,7 +33,7 @@ func (s *Service) Open(ctx context.Context, ref Ref) (*Download, error) {
 	return &Download{SectionReader: io.NewSectionReader(f, start, it.size-start), Closer: f, ID: it.id, Name: header.Name}, nil
 }
 
-func (s *Service) open(ctx context.Context, it item) (*os.File, notary.Header, error) {
+func (s *Service) open(ctx context.Context, it item) (*object, notary.Header, error) {
 	if err := s.app.checkReadable(it); err != nil {
 		return nil, notary.Header{}, err
 	}
@@ -45,7 +44,7 @@ func (s *Service) open(ctx context.Context, it item) (*os.File, notary.Header, e
 		return s.openUnrecorded(it)
 	}
 
-	f, header, err := s.app.disk.openVerified(ctx, it.dir, it.add)
+	f, header, err := s.app.disk.openVerified(ctx, it)
 	if err == nil {
 		return f, header, nil
 	}
@@ -55,7 +54,7 @@ func (s *Service) open(ctx context.Context, it item) (*os.File, notary.Header, e
 	case now.isErasedHere():
 		err = errWasErased(it)
 	case errors.Is(err, notary.ErrMismatch):
-		err = problem.Refuse(problem.ClassBad, "file-damaged", refetchHint, "this node's copy of the file %s is damaged", it.id.Short())
+		err = errDamaged(it)
 	}
 	return nil, notary.Header{}, errors.Join(err, lookupErr)
 }
@@ -65,20 +64,20 @@ func (l *library) checkReadable(it item) error {
 	switch {
 	case it.isErasedHere() && it.hasObject() && !it.hasMarker():
 		return problem.Refuse(problem.ClassNotFound, "file-erased", "if somebody else signed that with your key, keep the file, which unlocks it",
-			"this party says that it erased the file %s, so the copy that it still has is locked", it.id.Short()).Try(problem.KeepFile, it.id.Short())
+			"this party says that it erased %s, so the copy that it still has is locked", it.name()).Try(problem.KeepFile, it.id.Short())
 	case it.isErasedHere():
 		return errWasErased(it)
 	case l.isPaused():
 		return problem.Refuse(problem.ClassFailure, "file-paused", "wait until it has its own records back from the other parties",
-			"this node is paused, and cannot know yet whether it has erased the file %s", it.id.Short())
+			"this node is paused, and cannot know yet whether it has erased %s", it.name())
 	}
 	return nil
 }
 
 // openUnrecorded opens an object that has no statement to check it against, so that its owner can add
 // it again.
-func (s *Service) openUnrecorded(it item) (*os.File, notary.Header, error) {
-	f, err := os.Open(s.app.disk.path(it.dir, it.id))
+func (s *Service) openUnrecorded(it item) (*object, notary.Header, error) {
+	f, err := s.app.disk.open(it.id, it.holding)
 	if err != nil {
 		return nil, notary.Header{}, err
 	}
@@ -94,15 +93,19 @@ func errAbsentHere(it item) error {
 	switch it.state() {
 	case Waiting:
 		return problem.Refuse(problem.ClassFailure, "file-waiting", "keep this node online together with a party that has it",
-			"the file %s has not arrived yet", it.id.Short())
+			"%s has not arrived yet", it.name())
 	case Missing, NotRecorded, Unknown:
-		return problem.Refuse(problem.ClassFailure, "file-missing", refetchHint, "the file %s is missing from this node's disk", it.id.Short())
+		return problem.Refuse(problem.ClassFailure, "file-missing", refetchHint, "%s is missing from this node's disk", it.name())
 	}
 	return errWasErased(it)
 }
 
+func errDamaged(it item) error {
+	return problem.Refuse(problem.ClassBad, "file-damaged", refetchHint, "this node's copy of %s is damaged", it.name())
+}
+
 func errWasErased(it item) error {
-	return problem.Refuse(problem.ClassNotFound, "file-erased", "", "the file %s was erased", it.id.Short())
+	return problem.Refuse(problem.ClassNotFound, "file-erased", "", "%s was erased", it.name())
 }
 
 func errNotRecorded(it item) error {
@@ -110,5 +113,5 @@ func errNotRecorded(it item) error {
 	if it.mayLackRecord {
 		hint = "keep the file, and wait until this node has caught up, because its ledger may be incomplete"
 	}
-	return problem.Refuse(problem.ClassNotFound, "file-not-recorded", hint, "the ledger has no record of the file %s", it.id.Short())
+	return problem.Refuse(problem.ClassNotFound, "file-not-recorded", hint, "the ledger has no record of %s", it.name())
 }

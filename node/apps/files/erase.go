@@ -39,14 +39,47 @@ func (s *Service) Erase(ctx context.Context, req EraseRequest, _ problem.Progres
 		return erasure, nil
 	}
 
-	err = a.disk.erase(it.home(), it.id)
-	_, lookupErr := a.refresh(context.WithoutCancel(ctx), it.id)
+	ctx = context.WithoutCancel(ctx)
+	err = a.erase(ctx, it)
+	_, lookupErr := a.refresh(ctx, it.id)
 	if err != nil {
 		return nil, fmt.Errorf("erase the file: %w", err)
 	}
 	erasure.File.State = string(Erased)
 	erasure.File.Name = ""
 	return erasure, lookupErr
+}
+
+// KeyRef names the private records of a key.
+type KeyRef struct {
+	Kind string `json:"kind,omitempty"`
+	Key  string `json:"key,omitempty"`
+}
+
+// Erasures is the result of erasing the private records of a key.
+type Erasures struct {
+	Rows []client.FileErasure `json:"rows"`
+}
+
+// EraseKey erases those private records of a key that this node has not erased yet. With an error, it returns those
+// that it has erased.
+func (s *Service) EraseKey(ctx context.Context, key KeyRef, p problem.Progress) (*Erasures, error) {
+	all, err := s.withKey(ctx, key)
+	if err != nil {
+		return nil, err
+	}
+	done := &Erasures{Rows: []client.FileErasure{}}
+	for _, it := range all {
+		if it.state() == Erased {
+			continue
+		}
+		erasure, err := s.Erase(ctx, EraseRequest{Ref: Ref{ID: it.id.String()}}, p)
+		if err != nil {
+			return done, err
+		}
+		done.Rows = append(done.Rows, *erasure)
+	}
+	return done, nil
 }
 
 // MayAsk reports whether other parties can learn of this party's erasures. They cannot once its key has
@@ -56,10 +89,18 @@ func (s *Service) MayAsk(ctx context.Context) bool { return s.app.mayExchange(ct
 // remaining returns a sentence for each trace of a file that an erasure on this node leaves.
 func (s *Service) remaining(ctx context.Context, it item, f *client.File) []string {
 	var all []string
-	if it.add != nil {
+	switch {
+	case it.add == nil:
+	case it.isDocument():
+		all = append(all, "The record stays in the ledger, with its writer, kind, key, rough size, time, recipients and salted hash.")
+	default:
 		all = append(all, "The record stays in the ledger, with the file's owner, size, time, recipients and salted hash.")
 	}
-	all = append(all, "Receipts and downloads stay wherever people saved them. A receipt has the file's name, and can confirm a copy.")
+	if it.isDocument() {
+		all = append(all, "Receipts have the whole document. They stay wherever people saved them, as do the copies that programs have read.")
+	} else {
+		all = append(all, "Receipts and downloads stay wherever people saved them. A receipt has the file's name, and can confirm a copy.")
+	}
 
 	if notice := backup.ErasureNotice(s.app.host.Data); notice != "" {
 		all = append(all, notice)
@@ -79,10 +120,12 @@ func (s *Service) remaining(ctx context.Context, it item, f *client.File) []stri
 // otherCopies returns sentences that name the other parties that have not said that they erased a file.
 func (s *Service) otherCopies(ctx context.Context, f *client.File) []string {
 	mayAsk := s.MayAsk(ctx)
-	var silent, cutOff []string
+	var silent, cutOff, observers []string
 	for _, p := range append([]client.FileParty{f.Owner}, f.Recipients...) {
 		switch {
 		case p.Own || !p.Erased.IsZero():
+		case p.Observer:
+			observers = append(observers, p.Party)
 		case mayAsk && p.CutOff:
 			cutOff = append(cutOff, p.Party)
 		default:
@@ -101,6 +144,9 @@ func (s *Service) otherCopies(ctx context.Context, f *client.File) []string {
 	default:
 		all = append(all, "This node cannot ask other parties to erase it, because its key has left the network or is frozen. "+
 			"Ask them yourself: "+strings.Join(silent, ", ")+".")
+	}
+	if len(observers) > 0 {
+		all = append(all, "These observers cannot answer, so ask them yourself: "+strings.Join(observers, ", ")+".")
 	}
 	if len(cutOff) > 0 {
 		all = append(all, "These parties cannot answer, because their keys have left the network or are frozen. "+

@@ -27,24 +27,30 @@ const (
 )
 
 // fetcher fetches the files that the node lacks. Each owner has a goroutine that fetches one file at a
-// time, so one owner's statements cannot delay another's files.
+// time, and another for batches of documents. So one owner's statements cannot delay another's files.
 type fetcher struct {
 	app     *App
 	workers sync.WaitGroup
 
 	mu     sync.Mutex
-	queues map[ledger.Origin]*queue // by owner
+	queues map[list]*queue
 }
 
-// queue is the state of one owner's goroutine. The fetcher's mutex guards its fields.
+// queue is the state of one goroutine. The fetcher's mutex guards its fields.
 type queue struct {
 	length  int         // the number of files to fetch, as of the last plan
 	newest  ledger.Hash // the first of those
-	refused error       // the limit that kept a file out in the last round
+	refused *refusal    // from the last round
 	grown   chan struct{}
 }
 
-func newFetcher(a *App) *fetcher { return &fetcher{app: a, queues: map[ledger.Origin]*queue{}} }
+// refusal is a limit that has kept an owner's file out.
+type refusal struct {
+	owner ledger.Origin
+	err   error
+}
+
+func newFetcher(a *App) *fetcher { return &fetcher{app: a, queues: map[list]*queue{}} }
 
 // wait returns once the goroutines have ended, which they do when the context of plan is done.
 func (f *fetcher) wait() { f.workers.Wait() }
@@ -56,8 +62,7 @@ func (f *fetcher) plan(ctx context.Context) error {
 		return err
 	}
 	for of, length := range t.Members {
-		owner, ok := of.fetchedOwner()
-		if !ok {
+		if !of.isForFetching() {
 			continue
 		}
 		ids, _, err := f.app.members(ctx, logindex.Forward(of.prefix()), 1)
@@ -65,14 +70,14 @@ func (f *fetcher) plan(ctx context.Context) error {
 			return err
 		}
 		if ids != nil {
-			f.wake(ctx, owner, length, ids[0])
+			f.wake(ctx, of, length, ids[0])
 		}
 	}
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for owner, q := range f.queues {
-		if t.Members[toFetchOf(owner)] == 0 {
+	for of, q := range f.queues {
+		if t.Members[of] == 0 {
 			q.length = 0
 			q.refused = nil
 		}
@@ -80,14 +85,14 @@ func (f *fetcher) plan(ctx context.Context) error {
 	return nil
 }
 
-func (f *fetcher) wake(ctx context.Context, owner ledger.Origin, length int, newest ledger.Hash) {
+func (f *fetcher) wake(ctx context.Context, of list, length int, newest ledger.Hash) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	q := f.queues[owner]
+	q := f.queues[of]
 	if q == nil {
 		q = &queue{grown: make(chan struct{}, 1)}
-		f.queues[owner] = q
-		f.workers.Go(func() { f.work(ctx, owner, q) })
+		f.queues[of] = q
+		f.workers.Go(func() { f.work(ctx, of, q) })
 	}
 	if length > q.length || newest != q.newest {
 		notify(q.grown)
@@ -96,13 +101,19 @@ func (f *fetcher) wake(ctx context.Context, owner ledger.Origin, length int, new
 	q.newest = newest
 }
 
-// work fetches one owner's files in rounds, newest first, until ctx is done.
-func (f *fetcher) work(ctx context.Context, owner ledger.Origin, q *queue) {
-	all := logindex.Forward(toFetchOf(owner).prefix())
+// work fetches the files of one list in rounds, until ctx is done. The newest file comes first, but the oldest
+// document, because followers wait for that.
+func (f *fetcher) work(ctx context.Context, of list, q *queue) {
+	all := logindex.Forward(of.prefix())
+	atOnce := 1
+	if of.hasDocuments() {
+		all = logindex.Backward(of.prefix())
+		atOnce = maxDocuments
+	}
 	rest := all
 	for delay := firstRetry; ; {
 		r := &round{app: f.app, failed: map[ledger.Origin]bool{}}
-		isComplete, err := r.run(ctx, &rest)
+		isComplete, err := r.run(ctx, &rest, atOnce)
 		if err != nil && ctx.Err() == nil {
 			f.app.host.Log.Debug("cannot look for files to fetch", "error", err)
 		}
@@ -136,12 +147,16 @@ func (f *fetcher) warnings() (all []health.Warning) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	for _, owner := range slices.SortedFunc(maps.Keys(f.queues), ledger.Origin.Compare) {
-		if refused := f.queues[owner].refused; refused != nil {
-			p := explain.Error(refused)
+	for _, of := range slices.Sorted(maps.Keys(f.queues)) {
+		if refused := f.queues[of].refused; refused != nil {
+			what := "a file"
+			if of.hasDocuments() {
+				what = "a private record"
+			}
+			p := explain.Error(refused.err)
 			all = append(all, health.Warning{
 				Reason:  "files-not-fetched",
-				Message: "a file of " + f.app.host.Genesis().Parties.Of(owner) + " is not fetched: " + p.Message,
+				Message: what + " of " + f.app.host.Genesis().Parties.Of(refused.owner) + " is not fetched: " + p.Message,
 				Hint:    p.Hint,
 			})
 		}
@@ -153,75 +168,116 @@ func (f *fetcher) warnings() (all []health.Warning) {
 type round struct {
 	app     *App
 	failed  map[ledger.Origin]bool // holders that are not asked again in this round
-	refused error
+	refused *refusal
 	wasted  time.Duration
 }
 
 // run fetches the files in the rest of a list, which it advances. It reports whether it has reached the end.
-func (r *round) run(ctx context.Context, rest *logindex.Span) (isComplete bool, err error) {
+func (r *round) run(ctx context.Context, rest *logindex.Span, atOnce int) (isComplete bool, err error) {
 	for r.wasted < maxWaste && r.app.upToDate() {
 		began := time.Now()
-		ids, next, err := r.app.members(ctx, *rest, 1)
+		ids, next, err := r.app.members(ctx, *rest, atOnce)
 		if ids == nil {
 			return err == nil, err
 		}
 		*rest = next
 
-		before, err := r.app.item(ctx, ids[0])
+		wanted, err := r.app.itemsOf(ctx, ids)
 		if err != nil {
 			return false, err
 		}
-		if !before.isWanted() {
+		if wanted = slices.DeleteFunc(wanted, func(it item) bool { return !it.isWanted() }); len(wanted) == 0 {
 			continue
 		}
-		r.fetch(ctx, before)
 
-		// Bytes of an unfinished transfer count towards the quota too, or an owner could fill the disk with those.
-		after, err := r.app.item(ctx, before.id)
-		if err != nil {
+		var gotBytes bool
+		if wanted[0].isDocument() {
+			gotBytes = r.fetchDocuments(ctx, wanted)
+		} else if gotBytes, err = r.fetchFile(ctx, wanted[0]); err != nil {
 			return false, err
 		}
-		if after.isWanted() && after.partial <= before.partial {
+		if !gotBytes {
 			r.wasted += min(time.Since(began), maxWaste)
 		}
 	}
 	return false, nil
 }
 
-// fetch asks the possible holders of a file in turn, starting with its owner.
-func (r *round) fetch(ctx context.Context, it item) {
+// hasRoom reports whether the limits allow an object of a size in place of an item's holding.
+func (r *round) hasRoom(ctx context.Context, it item, size int64) bool {
 	a := r.app
-	err := a.checkQuota(ctx, it.add.party, it.holding, it.add.Size)
+	err := a.checkQuota(ctx, it.add.party, it.holding, size)
 	if err == nil {
-		err = a.limits.checkSpace(a.host.Data, max(0, it.add.Size-it.partial))
+		err = a.limits.checkSpace(a.host.Data, max(0, size-it.partial))
 	}
 	if err != nil {
-		r.refused = err
-		return
+		r.refused = &refusal{it.add.party, err}
 	}
-
-	for _, holder := range slices.Concat([]ledger.Origin{it.add.party}, it.add.recipients) {
-		if holder == a.own || r.failed[holder] || !a.host.Reachable(holder) || !a.mayExchange(ctx, holder) {
-			continue
-		}
-		if r.ask(ctx, holder, it) {
-			return
-		}
-	}
+	return err == nil
 }
 
-// ask fetches a file from one holder. It reports whether no other holder needs to be asked.
-func (r *round) ask(ctx context.Context, holder ledger.Origin, it item) bool {
-	began := time.Now()
-	err := r.app.transfer(ctx, holder, it)
-	if err == nil || errors.Is(err, errErased) {
-		return true
+// mayAsk reports whether a holder is worth asking. An observer is not connected to every party, so it dials.
+func (r *round) mayAsk(ctx context.Context, holder ledger.Origin) bool {
+	a := r.app
+	return !r.failed[holder] && (a.host.Reachable(holder) || a.host.Observer()) && a.mayExchange(ctx, holder)
+}
+
+// fetchFile asks the possible holders of a file in turn, and reports whether it has got any bytes.
+func (r *round) fetchFile(ctx context.Context, it item) (gotBytes bool, err error) {
+	if !r.hasRoom(ctx, it, it.add.Size) {
+		return false, nil
+	}
+	for _, holder := range it.sources(it.own) {
+		if !r.mayAsk(ctx, holder) {
+			continue
+		}
+		began := time.Now()
+		if err := r.app.transfer(ctx, holder, it); err == nil || r.noteFailure(holder, it, began, err) {
+			break
+		}
 	}
 
+	// Bytes of an unfinished transfer count towards the quota too, or an owner could fill the disk with those.
+	after, err := r.app.item(ctx, it.id)
+	return !after.isWanted() || after.partial > it.partial, err
+}
+
+// fetchDocuments asks the possible holders of one owner's documents in turn, and reports whether it has got any.
+func (r *round) fetchDocuments(ctx context.Context, wanted []item) (gotBytes bool) {
+	var size int64
+	var holders []ledger.Origin
+	for _, it := range wanted {
+		size += it.add.Size
+		holders = append(holders, it.sources(it.own)...)
+	}
+	if !r.hasRoom(ctx, wanted[0], size) {
+		return len(wanted) > 1 && r.fetchDocuments(ctx, wanted[:len(wanted)/2])
+	}
+
+	asked := map[ledger.Origin]bool{}
+	for _, holder := range holders {
+		for !asked[holder] && len(wanted) > 0 && r.mayAsk(ctx, holder) {
+			began := time.Now()
+			got, err := r.app.transferDocuments(ctx, holder, wanted)
+			if err != nil {
+				r.noteFailure(holder, wanted[0], began, err)
+			}
+			wanted = slices.DeleteFunc(wanted, func(it item) bool { return slices.Contains(got, it.id) })
+			gotBytes = gotBytes || got != nil
+			asked[holder] = got == nil // A response has a size limit.
+		}
+	}
+	return gotBytes
+}
+
+// noteFailure notes a failed transfer. It reports whether no other holder needs to be asked.
+func (r *round) noteFailure(holder ledger.Origin, it item, began time.Time, err error) bool {
 	log := r.app.host.Log.With("file", it.id, "peer", holder, "error", err)
 	switch {
+	case errors.Is(err, errErased):
+		return true
 	case errors.As(err, new(*problem.RefusedError)):
-		r.refused = err
+		r.refused = &refusal{it.add.party, err}
 		return true
 	case errors.Is(err, notary.ErrMismatch):
 		log.Warn("a party sent wrong bytes for a file")

@@ -16,11 +16,16 @@ import (
 //
 //	/f/ID ACTION PLACE       a statement of which only a party's first counts, because anybody can store it again
 //	/d/ID ACTION PLACE       a decision to erase or keep that is bound to its record, of which the last counts
+//	/h/ID ACTION PLACE       a share
 //	/s/LOG/HEIGHT ID PLACE   every undisputed statement, in the order of its log
 //	/q/ID PLACE              every disputed statement
 
-func firstsPrefix(id ledger.Hash) string    { return "/f/" + string(id[:]) }
+const allFirsts = "/f/"
+
+func firstsPrefix(id ledger.Hash) string    { return allFirsts + string(id[:]) }
 func decisionsPrefix(id ledger.Hash) string { return "/d/" + string(id[:]) }
+
+func sharesPrefix(id ledger.Hash) string { return "/h/" + string(id[:]) }
 
 func newsPrefix(network ledger.Hash, writer ledger.Origin) string {
 	return fmt.Sprintf("/s/%s/%x/", network.Short(), writer[:])
@@ -28,14 +33,15 @@ func newsPrefix(network ledger.Hash, writer ledger.Origin) string {
 
 const disputedPrefix = "/q/"
 
-var statementScope = logindex.Scope{Kind: notary.Kind}
+// maxShares is the number of a log's shares that count for one file. It bounds the cost of a lookup.
+const maxShares = notary.MaxRecipients
 
 // layoutFor returns the layout of a node's index. Its summaries depend on the node's network and key.
 func layoutFor(network ledger.Hash, own ledger.Origin) logindex.Layout {
 	return logindex.Layout{
 		Name:    "index of files",
 		Dir:     IndexDir,
-		Version: fmt.Sprintf("v1-%s-%x", network.Short(), own[:6]),
+		Version: fmt.Sprintf("v2-%s-%x", network.Short(), own[:6]),
 		Derives: true,
 		Rows: func(g *ledger.Genesis, e *ledger.Entry, rows *logindex.Rows) error {
 			if g.Names(e.Header.Origin) || e.Header.Origin == own { // anybody can write to an open network
@@ -52,18 +58,24 @@ func addRows(e *ledger.Entry, rows *logindex.Rows) {
 		return
 	}
 	for _, id := range s.FileIDs() {
-		if s.IDs != nil && s.Action != notary.Received {
-			rows.Add(decisionsPrefix(id) + string(s.Action))
-		} else {
-			rows.Add(firstsPrefix(id) + string(s.Action))
-		}
-
+		rows.Add(historyPrefix(s, id) + string(s.Action))
 		if rows.IsDisputed {
 			rows.Add(disputedPrefix + id.String())
 		} else {
 			rows.Add(fmt.Sprintf("%s%016x%v", newsPrefix(e.Header.Network, e.Header.Origin), e.Header.Height, id))
 		}
 	}
+}
+
+// historyPrefix returns the prefix under which a statement about a file is indexed.
+func historyPrefix(s *notary.Statement, id ledger.Hash) string {
+	switch {
+	case s.Action == notary.Share:
+		return sharesPrefix(id)
+	case s.IDs != nil && s.Action != notary.Received:
+		return decisionsPrefix(id)
+	}
+	return firstsPrefix(id)
 }
 
 // claim locates a statement about a file. It is confirmed, or can still be.
@@ -74,7 +86,7 @@ type claim struct {
 	confirmed bool
 }
 
-// statement is the claim that adds a file, with its contents.
+// statement is a claim that adds a file or a document, or shares it, with its contents.
 type statement struct {
 	*notary.Statement
 	claim
@@ -85,15 +97,43 @@ type statement struct {
 	recipients []ledger.Origin // the keys that To has in the current network
 }
 
-// concerns reports whether a party is the owner or a recipient of the file.
-func (s *statement) concerns(party ledger.Origin) bool {
-	return s.party == party || slices.Contains(s.recipients, party)
-}
-
 // history is what the ledger says about one file.
 type history struct {
-	add    *statement // nil if there is none
-	claims []claim    // oldest first
+	add    *statement   // nil if there is none
+	shares []*statement // those whose writers the file concerns; only this party's own can be unconfirmed
+	claims []claim      // oldest first
+}
+
+// original returns the owner, and the recipients that it named at first.
+func (h history) original() []ledger.Origin {
+	return slices.Concat([]ledger.Origin{h.add.party}, h.add.recipients)
+}
+
+// concerns reports whether a key is that of the owner or a recipient of a recorded file.
+func (h history) concerns(key ledger.Origin) bool {
+	return h.add.party == key || h.senders(key) != nil
+}
+
+// senders returns the parties that have named a key as a recipient.
+func (h history) senders(key ledger.Origin) (parties []ledger.Origin) {
+	for _, s := range h.deliveries() {
+		if slices.Contains(s.recipients, key) {
+			parties = append(parties, s.party)
+		}
+	}
+	return parties
+}
+
+// deliveries returns the statements that name recipients.
+func (h history) deliveries() []*statement { return append([]*statement{h.add}, h.shares...) }
+
+// sources returns the parties that may send the file to a key, starting with the owner. Only the party that has
+// added a recipient serves it.
+func (h history) sources(key ledger.Origin) []ledger.Origin {
+	if original := h.original(); slices.Contains(original, key) {
+		return slices.DeleteFunc(original, func(party ledger.Origin) bool { return party == key })
+	}
+	return h.senders(key)
 }
 
 // readHistory returns the history of a file in the chain that r reads.
@@ -117,7 +157,7 @@ func readHistory(ctx context.Context, r *records.Reader, v *logindex.View, id le
 	inOrder := func(a, b claim) int { return v.Compare(a.Match, b.Match) }
 
 	firsts, err := collect(firstsPrefix(id), logindex.Forward(firstsPrefix(id)), false)
-	if err != nil || firsts == nil {
+	if err != nil {
 		return h, err
 	}
 	for _, c := range slices.SortedFunc(slices.Values(firsts), inOrder) {
@@ -133,10 +173,44 @@ func readHistory(ctx context.Context, r *records.Reader, v *logindex.View, id le
 	h.claims = append(h.claims, decisions...)
 	slices.SortFunc(h.claims, inOrder)
 
-	if i := slices.IndexFunc(h.claims, func(c claim) bool { return c.action == notary.Add }); i >= 0 {
-		h.add, err = readStatement(ctx, r, h.claims[i], id)
+	i := slices.IndexFunc(h.claims, func(c claim) bool { return c.action == notary.Add || c.action == notary.Put })
+	if i < 0 {
+		return h, nil
 	}
-	return h, err
+	if h.add, err = readStatement(ctx, r, h.claims[i], id); err != nil {
+		return h, err
+	}
+	return h, h.readShares(ctx, r, v)
+}
+
+// readShares sets h.shares.
+func (h *history) readShares(ctx context.Context, r *records.Reader, v *logindex.View) error {
+	var pending []*statement
+	read := map[string]int{}
+	err := v.Walk(ctx, logindex.Forward(sharesPrefix(h.add.id)), func(at logindex.Row, rest *logindex.Span) error {
+		if read[at.Log]++; read[at.Log] == maxShares {
+			rest.Skip(at.Log)
+		}
+		confirmed, err := v.IsConfirmed(ctx, at.Match)
+		if own, _ := r.Own(); !confirmed && (at.Origin != own || !v.MayBeConfirmed(at.Match)) {
+			return err
+		}
+		party := r.CurrentKey(ctx, at.In.Genesis().Network(), at.Origin)
+		s, err := readStatement(ctx, r, claim{at.Match, notary.Share, party, confirmed}, h.add.id)
+		pending = append(pending, s)
+		return err
+	})
+
+	// A recipient that one share adds can share the file in turn.
+	for err == nil {
+		i := slices.IndexFunc(pending, func(s *statement) bool { return h.concerns(s.party) })
+		if i < 0 {
+			break
+		}
+		h.shares = append(h.shares, pending[i])
+		pending = slices.Delete(pending, i, i+1)
+	}
+	return err
 }
 
 func readStatement(ctx context.Context, r *records.Reader, c claim, id ledger.Hash) (*statement, error) {

@@ -1,14 +1,17 @@
 package files
 
 import (
+	"crypto/ed25519"
 	"log/slog"
 
 	"github.com/libp2p/go-libp2p/core/host"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
+	"pyvnode/node/core/readers"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
+	"pyvnode/node/core/records/keyindex"
 )
 
 // Host is the part of core.Host that this package uses. Front ends import this package, and must not
@@ -16,9 +19,12 @@ import (
 type Host struct {
 	Node
 	Data    string
+	Key     ed25519.PrivateKey
 	Log     *slog.Logger
 	Reader  *records.Reader
 	Live    *livecount.Ledger
+	Keys    *keyindex.Index
+	Access  *readers.Cache
 	Streams host.Host
 }
 
@@ -27,6 +33,7 @@ type Node interface {
 	Genesis() *ledger.Genesis
 	AutomaticWriter() *intake.Writer
 	MayWrite() error
+	Observer() bool
 	Behind() bool
 	Reachable(party ledger.Origin) bool
 }

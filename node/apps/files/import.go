@@ -1,9 +1,12 @@
 package files
 
 import (
+	"bytes"
 	"context"
+	"encoding/base64"
 	"fmt"
 	"io"
+	"strings"
 
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/notary"
@@ -22,7 +25,7 @@ type Copy struct {
 // maxReceipt is the size limit of a receipt file, in bytes. One can have many handovers.
 const maxReceipt = 2 * (proof.MaxReceipt + handover.MaxChain)
 
-// ReadCopy returns the copy that a receipt file describes, without its content.
+// ReadCopy returns the copy that a receipt file describes. Its content is nil, unless the receipt has a document.
 func ReadCopy(receipt io.Reader) (Copy, error) {
 	raw, err := io.ReadAll(io.LimitReader(receipt, maxReceipt))
 	if err != nil {
@@ -33,7 +36,11 @@ func ReadCopy(receipt io.Reader) (Copy, error) {
 		return Copy{}, err
 	}
 	id, err := notary.FileOf(parts.Text, parts.File)
-	return Copy{Ref: Ref{ID: id.String()}, Header: parts.File}, err
+	c := Copy{Ref: Ref{ID: id.String()}, Header: parts.File}
+	if parts.Content != "" {
+		c.Content = base64.NewDecoder(base64.StdEncoding, strings.NewReader(parts.Content))
+	}
+	return c, err
 }
 
 // Import checks a copy against the ledger, and stores it in place of a missing or damaged one.
@@ -51,14 +58,26 @@ func (s *Service) Import(ctx context.Context, c Copy) (*client.File, error) {
 		return nil, err
 	}
 
-	object, err := a.stage(ctx, header, c.Content)
-	if err != nil {
-		return nil, err
-	}
-	defer object.discard()
-	if it.add.CheckObject(header, object.size, object.sum) != nil {
-		return nil, problem.Refuse(problem.ClassBad, "file-differs", "check that the file and the receipt belong together",
-			"this is not the file %s, so nothing was stored", it.id.Short())
+	var commit func() error
+	if it.isDocument() {
+		object, err := io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(header.Line()), c.Content), notary.MaxDocumentObject+1))
+		if err != nil {
+			return nil, fmt.Errorf("read the document: %w", err)
+		}
+		if _, err := it.add.Document(object); err != nil {
+			return nil, errDiffers(it)
+		}
+		commit = func() error { return a.storeDocuments(ctx, []packedObject{{it.id, object}}) }
+	} else {
+		object, err := a.stage(ctx, header, c.Content)
+		if err != nil {
+			return nil, err
+		}
+		defer object.discard()
+		if it.add.CheckObject(header, object.size, object.sum) != nil {
+			return nil, errDiffers(it)
+		}
+		commit = func() error { return a.disk.commit(object.path, it.home(), it.id) }
 	}
 
 	a.adding.Lock()
@@ -69,10 +88,15 @@ func (s *Service) Import(ctx context.Context, c Copy) (*client.File, error) {
 	if err := s.checkImport(ctx, it); err != nil {
 		return nil, err
 	}
-	if err := a.disk.commit(object.path, it.home(), it.id); err != nil {
+	if err := commit(); err != nil {
 		return nil, err
 	}
 	return s.describeChanged(ctx, it)
+}
+
+func errDiffers(it item) error {
+	return problem.Refuse(problem.ClassBad, "file-differs", "check that the file and the receipt belong together",
+		"this is not %s, so nothing was stored", it.name())
 }
 
 // checkImport returns an error unless the node may store a copy of a file.

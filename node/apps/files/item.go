@@ -32,6 +32,19 @@ type item struct {
 	mayLackRecord bool // see [library.mayLackRecords]
 }
 
+// isDocument reports whether the item is the document of a private record.
+func (it item) isDocument() bool {
+	return it.dir == PacksDir || (it.add != nil && it.add.Action == notary.Put)
+}
+
+// name names the item in a message.
+func (it item) name() string {
+	if it.isDocument() {
+		return "the private record " + it.id.Short()
+	}
+	return "the file " + it.id.Short()
+}
+
 // state returns the file's state. It is empty if users need not see the file.
 func (it item) state() State {
 	switch {
@@ -100,10 +113,18 @@ func (it item) missingClaim() notary.Action {
 	return ""
 }
 
-// home returns the directory in which the file's object belongs.
+// store returns the directory from whose backup the object can be restored.
+func (it item) store() string {
+	if it.isDocument() {
+		return PacksDir
+	}
+	return it.home()
+}
+
+// home returns the directory in which a file's object or marker belongs.
 func (it item) home() string {
 	switch {
-	case it.dir != "":
+	case it.dir != "" && it.dir != PacksDir:
 		return it.dir
 	case it.add != nil && it.isOwn():
 		return OwnDir

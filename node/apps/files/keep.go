@@ -40,14 +40,10 @@ func (s *Service) Keep(ctx context.Context, req KeepRequest, _ problem.Progress)
 	case it.decision(a.own) == notary.Kept:
 		return a.describe(ctx, it)
 	case state != ToErase && state != Erased:
-		return nil, problem.Refuse(problem.ClassFailure, "file-not-to-erase", "", "nobody has asked this party to erase the file %s", it.id.Short())
+		return nil, problem.Refuse(problem.ClassFailure, "file-not-to-erase", "", "nobody has asked this party to erase %s", it.name())
 	}
 
-	request, err := a.signClaim(it, notary.Kept)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := s.ledger.Writer.Put(ctx, request); err != nil {
+	if _, err := s.ledger.Writer.Put(ctx, a.signClaim(it, notary.Kept)); err != nil {
 		return nil, err
 	}
 	return s.describeChanged(ctx, it)

@@ -12,6 +12,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/node/apps/files/pack"
 	"pyvnode/node/core/backup"
 )
 
@@ -45,13 +46,18 @@ func (d *disk) removeConsoleBackups() error {
 }
 
 // findLeftovers returns the paths of a file's copies that were set aside or left unfinished, alone or with
-// their directory. Unlike [fs.Glob], it fails on an unreadable directory, which could hide a copy.
-func (d *disk) findLeftovers(id ledger.Hash) (paths []string, err error) {
-	levels := [][]string{
-		{Dir},
-		{path.Base(OwnDir), path.Base(ReceivedDir), path.Base(PartialDir)},
-		{id.String()},
-	}
+// their directory.
+func (d *disk) findLeftovers(id ledger.Hash) ([]string, error) {
+	return d.leftoversOf(id.String(), path.Base(OwnDir), path.Base(ReceivedDir), path.Base(PartialDir))
+}
+
+// findLeftoverPacks is like [disk.findLeftovers], for all packs.
+func (d *disk) findLeftoverPacks() ([]string, error) { return d.leftoversOf("", path.Base(PacksDir)) }
+
+// leftoversOf returns the leftovers whose names begin with a prefix, in some subdirectories of [Dir]. Unlike
+// [fs.Glob], it fails on an unreadable directory, which could hide a copy.
+func (d *disk) leftoversOf(prefix string, dirs ...string) (paths []string, err error) {
+	levels := [][]string{{Dir}, dirs, {prefix}}
 
 	names := []string{"."}
 	for level, prefixes := range levels {
@@ -61,8 +67,8 @@ func (d *disk) findLeftovers(id ledger.Hash) (paths []string, err error) {
 			if err != nil {
 				return nil, fmt.Errorf("look for copies that a restore has set aside: %w", err)
 			}
-			for _, child := range append(children, id.String()) {
-				if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(child, prefix) }) {
+			for _, child := range append(children, prefix) {
+				if child != "" && slices.ContainsFunc(prefixes, func(start string) bool { return strings.HasPrefix(child, start) }) {
 					next = append(next, path.Join(dir, child))
 				}
 			}
@@ -76,6 +82,26 @@ func (d *disk) findLeftovers(id ledger.Hash) (paths []string, err error) {
 		}
 	}
 	return paths, nil
+}
+
+// wipeIn wipes a document in the packs at or below some paths, which the index does not cover.
+func wipeIn(paths []string, id ledger.Hash) (err error) {
+	wipe := func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		content, err := os.ReadFile(path)
+		for _, f := range pack.Frames(content) {
+			if f.ID == id && f.State == pack.Live {
+				err = errors.Join(err, pack.Wipe(path, f, pack.Erased))
+			}
+		}
+		return err
+	}
+	for _, root := range paths {
+		err = errors.Join(err, filepath.WalkDir(root, wipe))
+	}
+	return err
 }
 
 // otherNames returns the names in dir that are not IDs, and none if it is no directory. A directory that

@@ -10,10 +10,12 @@ import (
 	"sync"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/document"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/notary"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/readers"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/logindex"
 	"pyvnode/p2p/netstatus"
@@ -28,6 +30,8 @@ type library struct {
 	own    ledger.Origin
 	index  *logindex.Index
 	disk   *disk
+	packs  *packs
+	access *readers.Cache
 
 	changed  chan struct{} // has a value after a summary has changed
 	adding   sync.Mutex    // held from an upload's last check of the quota until it is recorded
@@ -36,33 +40,107 @@ type library struct {
 }
 
 // newLibrary returns a library, whose index the caller must close. That is in memory if indexData is empty.
-func newLibrary(data, indexData string, r *records.Reader, log *slog.Logger) *library {
+func newLibrary(data, indexData string, r *records.Reader, access *readers.Cache, log *slog.Logger) *library {
 	own, _ := r.Own()
 	return &library{
 		reader:  r,
 		own:     own,
 		index:   logindex.New(layoutFor(r.Genesis().Network(), own), r, indexData, log),
 		disk:    newDisk(data),
+		packs:   &packs{dir: filepath.Join(data, PacksDir)},
+		access:  access,
 		changed: make(chan struct{}, 1),
 		start:   newStart(),
 	}
 }
 
-// isUnused reports whether there have never been files, so that the node needs no index of them.
+// isUnused reports whether there have never been files or private records. It opens the index only if the ledger has
+// records of an application's kinds.
 func (l *library) isUnused(ctx context.Context) bool {
-	hasStatements := func(in *records.Reader) bool {
-		c, err := store.CatalogOf(ctx, in.Store())
-		return err != nil || c.Count(notary.Kind) > 0 // A lookup reports the error.
+	if durable.Exists(filepath.Join(l.disk.data, Dir)) {
+		return false
 	}
-	return !slices.ContainsFunc(l.reader.Ledgers(ctx), hasStatements) && !durable.Exists(filepath.Join(l.disk.data, Dir))
+	isApplications := func(kind string) bool { return !document.IsBuiltIn(kind) }
+	mayHaveStatements := func(in *records.Reader) bool {
+		c, err := store.CatalogOf(ctx, in.Store())
+		return err != nil || slices.ContainsFunc(c.Kinds(), isApplications) // A lookup reports the error.
+	}
+	if !slices.ContainsFunc(l.reader.Ledgers(ctx), mayHaveStatements) {
+		return true
+	}
+
+	found := false
+	err := l.read(ctx, func(v *logindex.View) error {
+		return v.Walk(ctx, logindex.Forward(allFirsts), func(_ logindex.Row, rest *logindex.Span) error {
+			found = true
+			rest.Stop()
+			return nil
+		})
+	})
+	return err == nil && !found
 }
 
-// read calls f with the index, which has all statements but may have outdated summaries.
+// read calls f with the index, which has all statements and packs, but may have outdated summaries.
 func (l *library) read(ctx context.Context, f func(*logindex.View) error) error {
-	if err := l.index.Read(ctx, statementScope, f); err != nil {
+	err := l.index.Read(ctx, logindex.Scope{}, func(v *logindex.View) error {
+		var scannedBy string
+		err := v.Get(ctx, packsRow, &scannedBy)
+		if err == nil && scannedBy != l.start {
+			err = l.scanPacks(ctx, v)
+		}
+		if err != nil {
+			return err
+		}
+		return f(v)
+	})
+	if err != nil {
 		return fmt.Errorf("look the files up: %w", err)
 	}
 	return nil
+}
+
+func (l *library) scanPacks(ctx context.Context, v *logindex.View) error {
+	if err := l.packs.scan(ctx, v); err != nil {
+		return err
+	}
+	return v.Write(ctx, map[string]any{packsRow: l.start})
+}
+
+// holding returns what the disk has of a file or a document.
+func (l *library) holding(ctx context.Context, v *logindex.View, id ledger.Hash) (holding, error) {
+	h, err := l.disk.stat(id)
+	if err == nil {
+		err = l.packs.addTo(ctx, v, id, &h)
+	}
+	return h, err
+}
+
+// histories returns what the ledger says about some files, whomever they concern.
+func (l *library) histories(ctx context.Context, ids []ledger.Hash) ([]history, error) {
+	all := make([]history, len(ids))
+	err := l.read(ctx, func(v *logindex.View) (err error) {
+		for i, id := range ids {
+			if all[i], err = readHistory(ctx, l.reader, v, id); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return all, err
+}
+
+// itemsOf is like [library.item] for several files.
+func (l *library) itemsOf(ctx context.Context, ids []ledger.Hash) ([]item, error) {
+	all := make([]item, len(ids))
+	err := l.read(ctx, func(v *logindex.View) (err error) {
+		for i, id := range ids {
+			if all[i], err = l.itemIn(ctx, v, id); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return all, err
 }
 
 // item returns the current facts about a file, which may be unknown. Call it after each change on the disk too,
@@ -81,19 +159,17 @@ func (l *library) itemIn(ctx context.Context, v *logindex.View, id ledger.Hash) 
 		return item{}, err
 	}
 	it := item{id: id, own: l.own, history: h}
-	if it.holding, err = l.disk.stat(id); err != nil {
+	if it.holding, err = l.holding(ctx, v, id); err != nil {
 		return item{}, err
 	}
 	// A node whose key was replaced still has the files that now belong to the new key.
-	if h.add != nil && !h.add.concerns(l.reader.CurrentKey(ctx, h.add.network, l.own)) {
+	if h.add != nil && !h.concerns(l.reader.CurrentKey(ctx, h.add.network, l.own)) {
 		it.add = nil
 	}
 	it.mayLackRecord = it.add == nil && it.hasBytes() && l.mayLackRecords(ctx)
 
 	s := summarise(it)
-	if l.isUndelivered(ctx, h) {
-		s.Lists = append(s.Lists, undeliveredOf(h.add.party))
-	}
+	s.Lists = append(s.Lists, l.undelivered(ctx, h)...)
 	changed, err := writeSummary(ctx, v, id, s)
 	if changed {
 		notify(l.changed)
@@ -101,12 +177,23 @@ func (l *library) itemIn(ctx context.Context, v *logindex.View, id ledger.Hash) 
 	return it, err
 }
 
-// isUndelivered reports whether a recipient of any party's file can still get it, and has not answered.
-func (l *library) isUndelivered(ctx context.Context, h history) bool {
-	isSilent := func(party ledger.Origin) bool {
-		return !h.has(party, notary.Received) && h.decision(party) != notary.Erased && l.mayExchange(ctx, party)
+// undelivered returns a list for each party that has named a recipient which can still get the file, and has not
+// answered.
+func (l *library) undelivered(ctx context.Context, h history) (lists []list) {
+	if !h.isOffered() {
+		return nil
 	}
-	return h.isOffered() && slices.ContainsFunc(h.add.recipients, isSilent)
+	isSilent := func(party ledger.Origin) bool {
+		hasAnswered := party == h.add.party || h.has(party, notary.Received) || h.decision(party) == notary.Erased
+		return !hasAnswered && l.mayExchange(ctx, party)
+	}
+	for _, s := range h.deliveries() {
+		of := undeliveredOf(s.party)
+		if slices.ContainsFunc(s.recipients, isSilent) && h.decision(s.party) != notary.Erased && !slices.Contains(lists, of) {
+			lists = append(lists, of)
+		}
+	}
+	return lists
 }
 
 // members returns the IDs of up to limit rows of a list or of the summaries, and the rest of that span.
@@ -171,6 +258,15 @@ func (l *library) mayLackRecords(ctx context.Context) bool {
 // network, and no network has frozen its log.
 func (l *library) mayExchange(ctx context.Context, key ledger.Origin) bool {
 	return l.reader.Genesis().Names(key) && !slices.Contains(l.reader.FrozenKeys(ctx), key)
+}
+
+// mayReceive reports whether a key may fetch files: as a party, or as an admitted observer.
+func (l *library) mayReceive(ctx context.Context, key ledger.Origin) bool {
+	if l.reader.Genesis().Names(key) {
+		return l.mayExchange(ctx, key)
+	}
+	access, err := l.access.State(ctx)
+	return err == nil && access.IsObserver(key)
 }
 
 // notify gives a channel with room for one value that value, unless it has one.

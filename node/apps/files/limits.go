@@ -34,8 +34,8 @@ type Limits struct {
 
 // usage returns what a file counts towards its owner's quota. A statement without bytes counts nothing.
 func (h holding) usage() int64 {
-	if !h.hasBytes() {
-		return 0
+	if !h.hasBytes() || h.dir == PacksDir {
+		return h.size
 	}
 	return max(h.size, h.partial, minUsage)
 }

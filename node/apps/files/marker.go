@@ -1,6 +1,7 @@
 package files
 
 import (
+	"context"
 	"errors"
 	"io/fs"
 	"os"
@@ -9,6 +10,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/node/apps/files/pack"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/removals"
 )
@@ -35,13 +37,19 @@ func checkNotMarker(path string) error {
 	return nil
 }
 
-// erase leaves a marker and no bytes of a file whose object belongs in home. It changes nothing if the disk has
-// no room for the marker, which it needs only if there is no object.
-func (d *disk) erase(home string, id ledger.Hash) error {
+// erase leaves a marker and no bytes of a file. It changes nothing if the disk has
+// no room for the marker, which it needs only if there is no object. A document's frame becomes its own marker,
+// which is left to the caller.
+func (d *disk) erase(it item) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
+	id := it.id
 	leftovers, err := d.findLeftovers(id)
+	if err != nil {
+		return err
+	}
+	leftoverPacks, err := d.findLeftoverPacks()
 	if err != nil {
 		return err
 	}
@@ -49,15 +57,15 @@ func (d *disk) erase(home string, id ledger.Hash) error {
 		return !durable.Exists(path)
 	})
 	var marker *durable.File
-	if len(objects) == 0 {
-		if marker, err = prepareMarker(d.path(home, id)); err != nil {
+	if len(objects) == 0 && it.dir != PacksDir && !it.hasMarker() {
+		if marker, err = prepareMarker(d.path(it.home(), id)); err != nil {
 			return err
 		}
 		defer func() { _ = marker.Abort() }() // no-op after Commit
 	}
 
 	// The marker comes last, because it makes the node say that the file is erased.
-	if err := errors.Join(removeAll(leftovers), d.removeConsoleBackups(), d.erasePartial(id)); err != nil {
+	if err := errors.Join(removeAll(leftovers), wipeIn(leftoverPacks, id), d.removeConsoleBackups(), d.erasePartial(id)); err != nil {
 		return err
 	}
 	for _, path := range objects {
@@ -70,7 +78,18 @@ func (d *disk) erase(home string, id ledger.Hash) error {
 		return err
 	}
 	delete(d.damaged, id)
-	return removals.Note(d.data)
+	return nil
+}
+
+// erase erases a file or a document. The caller must hold l.adding.
+func (l *library) erase(ctx context.Context, it item) error {
+	if err := l.disk.erase(it); err != nil {
+		return err
+	}
+	if err := l.wipeDocument(ctx, it.id, pack.Erased); err != nil {
+		return err
+	}
+	return removals.Note(l.disk.data)
 }
 
 // prepareMarker writes a marker that appears at path once it is committed.

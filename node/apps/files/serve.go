@@ -5,7 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"net/http"
-	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -37,14 +37,16 @@ func (a *App) serve(ctx context.Context) {
 
 	var serving sync.RWMutex // read-locked by each request, because the ledger closes after Run returns
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /{id}", func(w http.ResponseWriter, r *http.Request) {
-		serving.RLock()
-		defer serving.RUnlock()
-		if ctx.Err() != nil {
-			panic(http.ErrAbortHandler)
-		}
-		a.serveObject(w, r)
-	})
+	for pattern, handle := range map[string]http.HandlerFunc{"GET /{id}": a.serveObject, "POST " + objectsPath: a.serveDocuments} {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			serving.RLock()
+			defer serving.RUnlock()
+			if ctx.Err() != nil {
+				panic(http.ErrAbortHandler)
+			}
+			handle(w, r)
+		})
+	}
 	server := &http.Server{
 		Handler:        mux,
 		ReadTimeout:    idleTimeout,
@@ -90,13 +92,13 @@ func (a *App) serveObject(w http.ResponseWriter, r *http.Request) {
 
 // openToServe opens an object, and checks it if a transfer begins. Otherwise a recipient would download
 // a damaged copy again and again, and its holder would never learn of the damage.
-func (a *App) openToServe(r *http.Request, it item) (*os.File, error) {
+func (a *App) openToServe(r *http.Request, it item) (*object, error) {
 	begins := strings.HasPrefix(r.Header.Get("Range"), "bytes=0-")
 	if at, _ := a.checked.Get(it.id); !begins || time.Since(at) < checkedFor {
-		return os.Open(a.disk.path(it.dir, it.id))
+		return a.disk.open(it.id, it.holding)
 	}
 
-	f, _, err := a.disk.openVerified(r.Context(), it.dir, it.add)
+	f, _, err := a.disk.openVerified(r.Context(), it)
 	if err != nil {
 		_, lookupErr := a.refresh(r.Context(), it.id)
 		return nil, errors.Join(err, lookupErr)
@@ -105,21 +107,25 @@ func (a *App) openToServe(r *http.Request, it item) (*os.File, error) {
 	return f, nil
 }
 
-// authorise returns the requested file, if the node has it and the peer may have it too. libp2p has
-// authenticated the peer ID in RemoteAddr.
+// authorise returns the requested file, if the node has it and the peer may have it too.
 func (a *App) authorise(r *http.Request) (item, bool) {
-	peer, err := ledger.ParseOrigin(r.RemoteAddr)
-	if err != nil || !a.mayExchange(r.Context(), peer) {
-		return item{}, false
-	}
+	peer, allowed := a.peerOf(r)
 	id, err := ledger.ParseHash(r.PathValue("id"))
-	if err != nil {
+	if !allowed || err != nil {
 		return item{}, false
 	}
-
 	it, err := a.item(r.Context(), id)
-	if err != nil || !it.isTransferable() {
-		return item{}, false
-	}
-	return it, it.add.concerns(peer) && it.isIntact()
+	return it, err == nil && it.mayBeSentTo(peer) && !it.isDocument()
+}
+
+// peerOf returns the sender of a request, whose peer ID libp2p has authenticated. It reports whether that may fetch
+// files from this node.
+func (a *App) peerOf(r *http.Request) (ledger.Origin, bool) {
+	peer, err := ledger.ParseOrigin(r.RemoteAddr)
+	return peer, err == nil && a.mayReceive(r.Context(), peer)
+}
+
+// mayBeSentTo reports whether this node has an object, and may send it to a peer.
+func (it item) mayBeSentTo(peer ledger.Origin) bool {
+	return it.isTransferable() && it.isIntact() && slices.Contains(it.sources(peer), it.own)
 }

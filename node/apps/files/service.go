@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -77,6 +78,48 @@ func (l *library) withPrefix(ctx context.Context, prefix string) (all []item, er
 	return all, nil
 }
 
+// withKey returns the private records of a key that this party has written or was sent, oldest first.
+func (s *Service) withKey(ctx context.Context, ref KeyRef) (all []item, err error) {
+	req := ledgerapi.HistoryRequest{Kind: ref.Kind, Key: []byte(ref.Key)}
+	if err := s.ledger.Keys.RequireChain(ctx); err != nil {
+		return nil, err
+	}
+	for isFirst := true; isFirst || req.After != ""; isFirst = false {
+		page, err := ledgerapi.History(ctx, s.ledger.Keys, nil, req, nil)
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range page.Rows {
+			if row.Private == "" {
+				continue
+			}
+			found, err := s.app.withPrefix(ctx, row.ID)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, found...)
+		}
+		req.After = page.Next
+	}
+
+	if all == nil { // The message reaches the journal, so it must not quote the key.
+		return nil, problem.Refuse(problem.ClassNotFound, "not-found", "", "this party neither wrote nor was sent a private record with this kind and key")
+	}
+	return all, nil
+}
+
+func (l *library) describeAll(ctx context.Context, all []item) (*client.FilePage, error) {
+	page := &client.FilePage{Rows: []client.File{}}
+	for _, it := range all {
+		f, err := l.describe(ctx, it)
+		if err != nil {
+			return nil, err
+		}
+		page.Rows = append(page.Rows, *f)
+	}
+	return page, nil
+}
+
 // Show describes one file.
 func (s *Service) Show(ctx context.Context, ref Ref, _ problem.Progress) (*client.File, error) {
 	it, err := s.find(ctx, ref)
@@ -98,13 +141,23 @@ func (s *Service) describeChanged(ctx context.Context, before item) (*client.Fil
 
 // ListRequest selects a page of files.
 type ListRequest struct {
-	Pending bool   `json:"pending,omitempty"` // only the files that are to erase
-	After   string `json:"after,omitempty"`   // the value of next in the previous page
-	Rows    int    `json:"rows,omitempty"`    // 0 means all
+	Pending bool   `json:"pending,omitempty"` // only the files and private records that are to erase
+	Records bool   `json:"records,omitempty"` // private records instead of files
+	KeyRef         // all private records of one key, oldest first
+	After   string `json:"after,omitempty"` // the value of next in the previous page
+	Rows    int    `json:"rows,omitempty"`  // 0 means all
 }
 
 // List returns the files that this party owns or was sent, newest first.
 func (s *Service) List(ctx context.Context, req ListRequest, _ problem.Progress) (*client.FilePage, error) {
+	if req.KeyRef != (KeyRef{}) {
+		all, err := s.withKey(ctx, req.KeyRef)
+		if err != nil {
+			return nil, err
+		}
+		return s.app.describeAll(ctx, all)
+	}
+
 	page := &client.FilePage{Rows: []client.File{}}
 	if s.app.isUnused(ctx) && req.After == "" {
 		return page, nil
@@ -136,8 +189,11 @@ func (s *Service) List(ctx context.Context, req ListRequest, _ problem.Progress)
 // rowsOf returns the rows of the index at which a request's page begins.
 func (l *library) rowsOf(ctx context.Context, req ListRequest) (rows logindex.Span, err error) {
 	of := allFiles
-	if req.Pending {
+	switch {
+	case req.Pending:
 		of = withState(ToErase)
+	case req.Records:
+		of = allRecords
 	}
 	rows = logindex.Forward(of.prefix())
 	if err := l.catchUp(ctx); err != nil || req.After == "" {
@@ -150,7 +206,8 @@ func (l *library) rowsOf(ctx context.Context, req ListRequest) (rows logindex.Sp
 		last, err = readSummary(ctx, v, id)
 		return err
 	})
-	if err == nil && (badID != nil || !slices.Contains(last.Lists, allFiles)) {
+	isListed := slices.Contains(last.Lists, allFiles) || slices.Contains(last.Lists, allRecords)
+	if err == nil && (badID != nil || !isListed) {
 		err = problem.Refuse(problem.ClassUsage, "usage", "start again without it", "after is not a file in the list")
 	}
 	rows.Skip(last.row(of, id))
@@ -174,10 +231,13 @@ func (s *Service) Receipt(ctx context.Context, ref Ref, _ problem.Progress) (*cl
 	}
 	_ = f.Close() // it was only read
 
-	lookup := ledgerapi.Lookup{Ref: records.PinnedRef(it.add.place), Kind: notary.Kind, Seen: true, Network: it.add.network}
+	lookup := ledgerapi.Lookup{Ref: records.PinnedRef(it.add.place), Kind: cmp.Or(it.add.Kind, notary.Kind), Seen: true, Network: it.add.network}
 	receipt, err := s.ledger.Receipt(ctx, lookup)
 	if err != nil {
 		return nil, err
+	}
+	if it.isDocument() && receipt.Content == "" {
+		return nil, errWasErased(it)
 	}
 	receipt.File = header.String()
 	return receipt, nil

@@ -31,6 +31,11 @@ var Stores = stores.Table{
 		Loss:     "an older release made this backup, without other parties' files: the node fetches them again from a party that still has them",
 	},
 	{
+		Path: PacksDir + "/*", Scope: stores.ScopeNode, Backup: stores.BackupSecret,
+		Collection: packCollection,
+		Contents:   "the documents of the private records that this party wrote or was sent",
+	},
+	{
 		Path: IndexDir, Scope: stores.ScopeNode, Backup: stores.BackupNever, Dir: true, Cache: true,
 		Contents: "the index of files and their statements, without names or contents",
 	},
@@ -48,12 +53,21 @@ var collection = &stores.Collection{
 	Restored:     restoredFiles,
 }
 
+var packCollection = &stores.Collection{
+	IsLeftover:   isLeftover,
+	Snapshots:    packSnapshots,
+	CheckReplace: func(string) error { return nil },
+	Failed:       "a pack holds the documents of private records, so restore it; the node repairs a damaged document by itself if another party has it",
+	Restored: "private records that were erased since the backup are back. They are locked, and show as \"to erase\", once another node " +
+		"returns the record of their erasure. If no other node had that record, repeat those erasures yourself",
+}
+
 // restoredFiles is advice in the report of a restore that brings files back.
 const restoredFiles = "files that were erased since the backup are back. They are locked, and show as \"to erase\", once another node returns " +
 	"the record of their erasure. If no other node had that record, repeat those erasures yourself"
 
 // reportFiles is the [privacy.Eraser] of the files, which an erasure of people leaves alone.
 func reportFiles(_ context.Context, e *privacy.Erasure, _ string) error {
-	e.Remains("Notarised files are not in the vault, and stay until each is erased.")
+	e.Remains("Notarised files and private records are not in the vault, and stay until each is erased.")
 	return nil
 }

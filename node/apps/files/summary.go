@@ -28,26 +28,36 @@ const (
 // list names a set of files, which the index keeps with the newest first.
 type list string
 
-// allFiles lists the files that have a state.
-const allFiles list = "all"
+// The lists of the files and the private records that have a state.
+const (
+	allFiles   list = "all"
+	allRecords list = "records"
+)
 
 func withState(s State) list             { return list("state-" + s) }
 func lacking(a notary.Action) list       { return list("claim-" + a) }
-func toFetchOf(o ledger.Origin) list     { return list(fetchPrefix + ownerName(o)) }
 func undeliveredOf(o ledger.Origin) list { return list("undelivered-" + ownerName(o)) }
 
 func ownerName(o ledger.Origin) string { return hex.EncodeToString(o[:]) }
 
 const fetchPrefix = "fetch-"
 
-// fetchedOwner is the inverse of [toFetchOf]. It reports false for any other list.
-func (l list) fetchedOwner() (owner ledger.Origin, ok bool) {
-	name, ok := strings.CutPrefix(string(l), fetchPrefix)
-	key, err := hex.DecodeString(name)
-	if !ok || err != nil || len(key) != len(owner) {
-		return owner, false
+// fetchList returns the list in which an item waits to be fetched. Each owner has one for files, and one for documents.
+func fetchList(it item) list {
+	return list(fmt.Sprint(fetchPrefix, it.add.Action, "-", ownerName(it.add.party)))
+}
+
+func (l list) hasDocuments() bool {
+	return strings.HasPrefix(string(l), fetchPrefix+string(notary.Put))
+}
+func (l list) isForFetching() bool { return strings.HasPrefix(string(l), fetchPrefix) }
+
+// mainList returns the list in which users find an item.
+func mainList(it item) list {
+	if it.isDocument() {
+		return allRecords
 	}
-	return ledger.Origin(key), true
+	return allFiles
 }
 
 func (l list) prefix() string { return "/l/" + string(l) + "/" }
@@ -78,7 +88,7 @@ func summarise(it item) summary {
 
 	state := it.state()
 	if state != "" {
-		s.Lists = append(s.Lists, allFiles)
+		s.Lists = append(s.Lists, mainList(it))
 	}
 	if slices.ContainsFunc(stateWarnings, func(w stateWarning) bool { return w.state == state }) {
 		s.Lists = append(s.Lists, withState(state))
@@ -87,7 +97,7 @@ func summarise(it item) summary {
 		s.Lists = append(s.Lists, lacking(action))
 	}
 	if it.isWanted() {
-		s.Lists = append(s.Lists, toFetchOf(it.add.party))
+		s.Lists = append(s.Lists, fetchList(it))
 	}
 	return s
 }

@@ -36,6 +36,9 @@ func (l *library) sweep(ctx context.Context, always bool) error {
 		return err
 	}
 
+	if err := l.read(ctx, func(v *logindex.View) error { return l.scanPacks(ctx, v) }); err != nil {
+		return err
+	}
 	readsLedger := before.Upheaval != now.Upheaval
 	if readsLedger {
 		for _, id := range disputed {
@@ -93,35 +96,50 @@ func (l *library) upheaval(ctx context.Context, v *logindex.View) (text string, 
 // sweepDisk updates the summaries that differ from the disk, or all of them, and adds those that are missing.
 func (l *library) sweepDisk(ctx context.Context, all bool) error {
 	known := 0
-	for rest := logindex.Forward(summariesPrefix); ; {
-		ids, next, err := l.members(ctx, rest, batchSize)
-		if err != nil {
-			return err
-		}
-		if ids == nil {
-			break
-		}
+	err := l.listRows(ctx, summariesPrefix, func(ids []ledger.Hash) error {
 		paths, err := l.compare(ctx, ids, all)
-		if err != nil {
-			return err
-		}
 		known += paths
-		rest = next
+		return err
+	})
+	if err != nil {
+		return err
 	}
 
 	// Counting is much faster than looking each name up.
 	found := 0
-	err := l.disk.list(func(ids []ledger.Hash) error {
+	err = l.listStored(ctx, func(ids []ledger.Hash) error {
 		found += len(ids)
 		return context.Cause(ctx)
 	})
 	if err != nil || found == known {
 		return err
 	}
-	return l.disk.list(func(ids []ledger.Hash) error {
+	return l.listStored(ctx, func(ids []ledger.Hash) error {
 		_, err := l.compare(ctx, ids, false)
 		return err
 	})
+}
+
+// listStored calls each with the IDs of everything on the disk, some at a time.
+func (l *library) listStored(ctx context.Context, each func([]ledger.Hash) error) error {
+	if err := l.disk.list(each); err != nil {
+		return err
+	}
+	return l.listRows(ctx, placesPrefix, each)
+}
+
+// listRows calls each with the IDs of the derived rows with a prefix, some at a time.
+func (l *library) listRows(ctx context.Context, prefix string, each func([]ledger.Hash) error) error {
+	for rest := logindex.Forward(prefix); ; {
+		ids, next, err := l.members(ctx, rest, batchSize)
+		if err != nil || ids == nil {
+			return err
+		}
+		if err := each(ids); err != nil {
+			return err
+		}
+		rest = next
+	}
 }
 
 // compare updates the summaries of some files if they differ from the disk, or in any case if all is set. It
@@ -137,7 +155,7 @@ func (l *library) compare(ctx context.Context, ids []ledger.Hash, all bool) (pat
 			if err != nil {
 				return err
 			}
-			held, err := l.disk.stat(id)
+			held, err := l.holding(ctx, v, id)
 			if err == nil && (all || held.fingerprint() != s.Disk) {
 				_, err = l.itemIn(ctx, v, id)
 			}

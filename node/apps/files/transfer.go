@@ -34,13 +34,7 @@ var errAbsent = errors.New("the party does not have the file")
 // transfer fetches the rest of a file from one holder, verifies it, and stores it. It returns
 // [notary.ErrMismatch] after it has discarded wrong bytes.
 func (a *App) transfer(ctx context.Context, holder ledger.Origin, it item) error {
-	transport := &http.Transport{
-		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-			return gostream.Dial(ctx, a.host.Streams, holder.PeerID(), p2p.FileProtocolID)
-		},
-		DisableCompression:     true,
-		MaxResponseHeaderBytes: maxHTTPHeader,
-	}
+	transport := a.transportTo(holder)
 	defer transport.CloseIdleConnections()
 
 	t := &transfer{app: a, source: transport, add: it.add, dir: it.home()}
@@ -49,6 +43,17 @@ func (a *App) transfer(ctx context.Context, holder ledger.Origin, it item) error
 		err = t.run(ctx) // the wrong bytes may have come from another holder
 	}
 	return err
+}
+
+// transportTo returns a transport to a holder's server, whose idle connections the caller must close.
+func (a *App) transportTo(holder ledger.Origin) *http.Transport {
+	return &http.Transport{
+		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+			return gostream.Dial(ctx, a.host.Streams, holder.PeerID(), p2p.FileProtocolID)
+		},
+		DisableCompression:     true,
+		MaxResponseHeaderBytes: maxHTTPHeader,
+	}
 }
 
 // transfer is the download of one object from one holder.

@@ -3,11 +3,12 @@ package files
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"log/slog"
 
-	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/readers"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/logindex"
 )
@@ -63,18 +64,21 @@ func (w stateWarning) about(example item, count int) health.Warning {
 	}
 	return health.Warning{
 		Reason:  "files-" + string(w.state),
-		Message: someFiles(example.id, count) + verb + w.what,
+		Message: someFiles(example, count) + verb + w.what,
 		Hint:    w.hint,
-		ToDo:    cmp.Or(w.todo, problem.Do(problem.RestoreStore, "", example.home())),
+		ToDo:    cmp.Or(w.todo, problem.Do(problem.RestoreStore, "", example.store())),
 	}
 }
 
-// someFiles names a number of files by one of them.
-func someFiles(example ledger.Hash, count int) string {
-	if count == 1 {
-		return "the file " + example.Short()
+// someFiles names a number of files or private records by one of them.
+func someFiles(example item, count int) string {
+	switch {
+	case count == 1:
+		return example.name()
+	case example.isDocument():
+		return fmt.Sprintf("%d private records or files, such as %s,", count, example.id.Short())
 	}
-	return problem.Plural(count, "file", "files") + ", such as " + example.Short() + ","
+	return fmt.Sprintf("%d files, such as %s,", count, example.id.Short())
 }
 
 // check hashes every recorded file on the disk, and remembers which are damaged.
@@ -90,31 +94,33 @@ func (l *library) check(ctx context.Context, p problem.Progress) error {
 		return err
 	}
 
-	work := problem.Work{What: "checking files", Unit: "files", Total: uint64(t.Members[allFiles])}
-	for it, err := range l.items(ctx, logindex.Forward(allFiles.prefix())) {
-		p.Tell(work)
-		work.Done++
-		if err == nil && it.add != nil && it.hasObject() {
-			err = l.checkOne(ctx, it.dir, it.add)
-		}
-		if err != nil {
-			return err
+	work := problem.Work{What: "checking files", Unit: "files", Total: uint64(t.Members[allFiles] + t.Members[allRecords])}
+	for _, of := range []list{allFiles, allRecords} {
+		for it, err := range l.items(ctx, logindex.Forward(of.prefix())) {
+			p.Tell(work)
+			work.Done++
+			if err == nil && it.add != nil && it.hasObject() {
+				err = l.checkOne(ctx, it)
+			}
+			if err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
-func (l *library) checkOne(ctx context.Context, dir string, add *statement) error {
-	if f, _, err := l.disk.openVerified(ctx, dir, add); err == nil { // a failure shows in the file's state
+func (l *library) checkOne(ctx context.Context, it item) error {
+	if f, _, err := l.disk.openVerified(ctx, it); err == nil { // a failure shows in the file's state
 		_ = f.Close() // it was only read
 	}
-	_, err := l.item(ctx, add.id)
+	_, err := l.item(ctx, it.id)
 	return err
 }
 
 // Check hashes the files of a stopped node, and returns the warnings about them.
 func Check(ctx context.Context, data string, r *records.Reader) ([]health.Warning, error) {
-	l := newLibrary(data, "", r, slog.New(slog.DiscardHandler))
+	l := newLibrary(data, "", r, readers.NewCache(r), slog.New(slog.DiscardHandler))
 	defer l.index.Close()
 	if l.isUnused(ctx) {
 		return nil, nil

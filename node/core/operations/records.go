@@ -14,9 +14,10 @@ import (
 
 // RecordStream is many records to store. Report receives the outcome of each.
 type RecordStream struct {
-	Inputs   iter.Seq2[records.Input, error]
-	FailFast bool
-	Report   func(records.Outcome) error
+	Inputs      iter.Seq2[records.Input, error]
+	AreRequests bool // each input is a line with an [intake.PutRequest]
+	FailFast    bool
+	Report      func(records.Outcome) error
 }
 
 var plainRecords = Spec{Effect: Records, AnyUser: true}
@@ -27,12 +28,19 @@ var (
 		func(ctx context.Context, _ *Call, w *intake.Writer, in intake.PutRequest) (records.Outcome, error) {
 			return w.PutCombined(ctx, in)
 		})
+	PutRequests = Define(&Table, plainRecords,
+		func(ctx context.Context, _ *Call, w *intake.Writer, in []intake.PutRequest) ([]records.Outcome, error) {
+			return w.PutBatch(ctx, in)
+		})
 	PutMinted = Define(&Table, plainRecords,
 		func(ctx context.Context, _ *Call, w *intake.Writer, in records.Input) (records.Outcome, error) {
 			return w.WriteOne(ctx, in)
 		})
 	PutRecords = Define(&Table, plainRecords,
 		func(ctx context.Context, _ *Call, w *intake.Writer, in RecordStream) (records.Summary, error) {
+			if in.AreRequests {
+				return w.WriteRequests(ctx, in.Inputs, in.FailFast, in.Report)
+			}
 			return w.Write(ctx, in.Inputs, in.FailFast, in.Report)
 		})
 )
@@ -45,7 +53,7 @@ var (
 		})
 	History = Define(&Table, Spec{Socket: "/v1/history"},
 		func(ctx context.Context, _ *Call, s *ledgerapi.Service, in ledgerapi.HistoryRequest) (*ledgerapi.HistoryPage, error) {
-			return ledgerapi.History(ctx, s.Keys, in, nil)
+			return ledgerapi.History(ctx, s.Keys, s.Documents, in, nil)
 		})
 	State = Define(&Table, Spec{Socket: "/v1/state"},
 		func(ctx context.Context, _ *Call, s *ledgerapi.Service, in ledgerapi.StateRequest) (*client.StatePage, error) {

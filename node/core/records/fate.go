@@ -99,4 +99,7 @@ type Outcome struct {
 	// Ended is the network of the record at Held, if that is an earlier network.
 	Ended ledger.Hash
 	Err   error // set for every fate except Stored
+
+	IsPrivate bool
+	Warning   string // about the recipients of a private record
 }

@@ -129,6 +129,10 @@ type Found struct {
 	// Key and Replaces are set if the record was put with replaces.
 	Key      string             `json:"key,omitempty"`
 	Replaces []record.ContentID `json:"replaces,omitzero"`
+
+	// To and Private are set for a private record. Private is hidden, or the state of its document.
+	To      []string `json:"to,omitzero"`
+	Private string   `json:"private,omitempty"`
 }
 
 // Find returns the entries that match a reference, restricted to kind if it is not empty. They are in
@@ -312,6 +316,9 @@ func (r *Reader) summarise(ctx context.Context, e *store.Stored) (Found, error) 
 		Record:     text,
 		JSON:       doc,
 		Packed:     e.Record,
+	}
+	if f.To = in.RecipientsOf(ctx, e.Entry); f.To != nil {
+		f.Private = hidden
 	}
 	if update != nil {
 		f.Key = update.Key

@@ -44,6 +44,8 @@ type Input struct {
 	IfNewest string
 	// Replacing, if not empty, stores the record only as the successor of its key's current records.
 	Replacing Replacing
+	// Public allows it to replace a private record, although it is not private.
+	Public bool
 
 	// Admitted, if not nil, is called once the record has passed every check, including its author's
 	// role, and before it is stored. Side effects that must precede the record belong here, so that a

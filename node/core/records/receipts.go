@@ -65,6 +65,8 @@ type Receipt struct {
 	// Existence says by when the record existed. It is left out of the JSON, which can serve as a
 	// receipt, because a verifier would not check a time that it finds there.
 	Existence *proof.Existence `json:"-"`
+	// IsPrivate is set by [Reader.FindReceipt] for a private record.
+	IsPrivate bool `json:"-"`
 }
 
 // Cosigned is a cosigner's signature of a checkpoint.
@@ -98,6 +100,7 @@ func (r *Reader) FindReceipt(ctx context.Context, ref Reference, kind string, in
 		}
 		receipt, err := r.receiptOf(ctx, &f, in(f.Ended))
 		if err == nil {
+			receipt.IsPrivate = f.Private != ""
 			return receipt, nil
 		}
 		firstErr = cmp.Or(firstErr, err)

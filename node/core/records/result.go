@@ -28,12 +28,13 @@ type PutResult struct {
 	Held      string            `json:"held,omitempty"`     // position of the duplicate or conflicting record
 	Ended     ledger.Hash       `json:"ended,omitzero"`     // the network of Held, if that is an earlier one
 	Error     *problem.Problem  `json:"error,omitempty"`    // why it was not stored
+	Warning   string            `json:"warning,omitempty"`  // about the recipients of a private record
 	Why       string            `json:"-"`                  // short, human-readable form of Error
 }
 
 // Result converts an outcome to its API form. file is the source name to display.
 func (o *Outcome) Result(file string) PutResult {
-	r := PutResult{Fate: o.Fate, File: file, Line: o.Line, Kind: o.Kind, Ended: o.Ended}
+	r := PutResult{Fate: o.Fate, File: file, Line: o.Line, Kind: o.Kind, Ended: o.Ended, Warning: o.Warning}
 	if o.Header != (uuid.UUID{}) && o.Fate != Refused {
 		r.Header, r.ContentID = &o.Header, &o.ContentID
 	}

@@ -43,8 +43,43 @@ type outcomeLine struct {
 	Fate      records.Fate     `json:"status,omitempty"`
 	Ack       store.Ack        `json:"ack"`
 	Held      store.Ref        `json:"held"`
+	Ended     ledger.Hash      `json:"ended,omitzero"`
+	IsPrivate bool             `json:"private,omitempty"`
+	Warning   string           `json:"warning,omitempty"`
 	Error     *wireError       `json:"error,omitempty"`
 	End       bool             `json:"end,omitempty"`
+}
+
+func lineOf(o records.Outcome) outcomeLine {
+	return outcomeLine{
+		Line:      o.Line,
+		Kind:      o.Kind,
+		Header:    o.Header,
+		ContentID: o.ContentID,
+		Fate:      o.Fate,
+		Ack:       o.Ack,
+		Held:      o.Held,
+		Ended:     o.Ended,
+		IsPrivate: o.IsPrivate,
+		Warning:   o.Warning,
+		Error:     carry(o.Err),
+	}
+}
+
+func (l *outcomeLine) outcome() records.Outcome {
+	return records.Outcome{
+		Line:      l.Line,
+		Kind:      l.Kind,
+		Header:    l.Header,
+		ContentID: l.ContentID,
+		Fate:      l.Fate,
+		Ack:       l.Ack,
+		Held:      l.Held,
+		Ended:     l.Ended,
+		IsPrivate: l.IsPrivate,
+		Warning:   l.Warning,
+		Err:       l.Error.error(),
+	}
 }
 
 // putRecords stores a stream of records and sends each outcome as soon as the record is durable or
@@ -71,10 +106,7 @@ func (s *Server) putRecords(w http.ResponseWriter, r *http.Request) error {
 
 	err = operations.PutRecords.Do(out.ctx, s.caller(r), s.o.Writer, operations.RecordStream{Inputs: inputs, Report: func(o records.Outcome) error {
 		turns.EndTurn()
-		return out.send(outcomeLine{
-			Line: o.Line, Kind: o.Kind, Header: o.Header, ContentID: o.ContentID,
-			Fate: o.Fate, Ack: o.Ack, Held: o.Held, Error: carry(o.Err),
-		})
+		return out.send(lineOf(o))
 	}})
 	return errors.Join(err, out.send(outcomeLine{End: true, Error: carry(err)}))
 }
@@ -103,8 +135,11 @@ func (c *Client) Writer(ctx context.Context) (*Writer, error) {
 		}
 		return c.submitIf(ctx, drafts, conditions)
 	}
+	putPrivate := func(ctx context.Context, _ *intake.Writer, requests []intake.PutRequest) ([]records.Outcome, error) {
+		return c.putPrivate(ctx, requests)
+	}
 	w := admission.NewWriter(g, sink.submit, authority.Operator())
-	return &Writer{Writer: w.WithConditions(submitIf), sink: sink}, nil
+	return &Writer{Writer: w.WithConditions(submitIf).WithPrivate(putPrivate), sink: sink}, nil
 }
 
 // submitIf is an [intake.ConditionalSubmitter]. It returns once the node has answered.
@@ -282,6 +317,7 @@ func draftsIn(body io.Reader, conditional bool) iter.Seq2[records.Input, error] 
 				IfAbsent:  condition.Absent,
 				IfNewest:  condition.Newest,
 				Replacing: condition.Replacing,
+				Public:    condition.Public,
 			}
 			if !yield(input, nil) {
 				return

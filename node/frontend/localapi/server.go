@@ -217,6 +217,7 @@ func (s *Server) routes() http.Handler {
 	handle("POST /v1/web/login", s.webLogin)
 	handle("POST "+recordsPath, s.putRecords)
 	handle("POST "+conditionalPath, s.putRecords)
+	handle("POST "+privatePath, s.putPrivate)
 	handle("POST /v1/standings", s.standings)
 	handle("POST /v1/await", s.await)
 	handle("POST /v1/receipts", s.receipt)

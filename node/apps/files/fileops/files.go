@@ -2,6 +2,8 @@ package fileops
 
 import (
 	"context"
+	"fmt"
+	"strings"
 
 	"pyvnode/node/apps/files"
 	"pyvnode/node/base/access/users"
@@ -17,8 +19,8 @@ var (
 		Needs:   users.Files,
 		Socket:  "/v1/files/list",
 		Route:   "GET /files",
-		Query:   "pending after rows",
-		Summary: "The files that this party owns or was sent, newest first",
+		Query:   "pending records kind key after rows",
+		Summary: "The files or private records that this party owns or was sent, newest first",
 	})
 	ShowFile = operations.Unary(&Table, (*files.Service).Show,
 		readsFiles.OnSocket("/v1/files/show").InAPI("GET /files/{id}", "A file, and who says that they received, erased or keep it"))
@@ -56,6 +58,41 @@ var (
 		})
 	keepsFile = operations.Changing("file kept", users.Files).
 			OnSocket("/v1/files/keep").InAPI("POST /files/{id}/keep", "Decline to erase a file, and tell the other parties")
+
+	ShareFiles = operations.Define(&Table, sharesFiles,
+		func(ctx context.Context, c *operations.Call, s *files.Service, in client.Sharing) (*client.FilePage, error) {
+			page, err := s.Share(ctx, in, c.Progress)
+			if err == nil {
+				c.On = page.Rows[0].ID
+				c.Detail = fmt.Sprintf("%d in all, with %s", len(page.Rows), strings.Join(in.To, ", "))
+			}
+			return page, err
+		})
+	sharesFiles = operations.Changing("file shared", users.Files).
+			OnSocket("/v1/files/share").InAPI("POST /files/share", "Share files or private records with more parties or observers")
+
+	// ReadDocument and AwaitReceived serve the command line, which assembles its output itself.
+	ReadDocument  = operations.Unary(&Table, (*files.Service).Document, readsFiles.OnSocket("/v1/files/document"))
+	AwaitReceived = operations.Unary(&Table, (*files.Service).AwaitReceived, readsFiles.OnSocket("/v1/files/received"))
+
+	EraseKey = operations.Define(&Table, erasesKey,
+		func(ctx context.Context, c *operations.Call, s *files.Service, in files.KeyRef) (*files.Erasures, error) {
+			erased, err := s.EraseKey(ctx, in, c.Progress)
+			if erased != nil && len(erased.Rows) > 0 {
+				c.On = erased.Rows[0].File.ID
+				c.Detail = fmt.Sprintf("%d private records of one key", len(erased.Rows))
+			}
+			return erased, err
+		})
+	erasesKey = operations.Spec{
+		Effect:  operations.Changes,
+		Journal: "file erased",
+		Lenient: true,
+		Needs:   users.Files,
+		Route:   "DELETE /files",
+		Query:   "kind key",
+		Summary: "Erase all private records of a key from this node",
+	}
 
 	// OpenFile may return a download with an error. The caller must close it in any case.
 	OpenFile = operations.Define(&Table, operations.Exporting("file downloaded", users.Files),

@@ -22,20 +22,34 @@ func EntryOf(ctx context.Context, in *records.Reader, e *ledger.Entry) (client.E
 
 // EntryWith is like [EntryOf], for an entry whose record has been read.
 func EntryWith(ctx context.Context, in *records.Reader, e *ledger.Entry, content document.Content) client.Entry {
+	entry := placeOf(ctx, in, e)
+	entry.Kind = e.Header.Kind
+	entry.ID = content.ID.String()
+	entry.Header = content.Header.String()
+	entry.Time = record.HeaderTime(content.Header)
+	entry.Key = content.Key()
+	entry.Replaces = content.Replaces()
+	entry.JSON = content.JSON
+	entry.Payload = content.Payload
+	entry.State = client.Recorded
+
+	if content.ClaimsPrivacy {
+		entry.To = in.RecipientsOf(ctx, e)
+	}
+	if entry.To != nil {
+		entry.Private = client.Hidden
+		entry.Payload = nil
+	}
+	return entry
+}
+
+// placeOf returns an entry with only its place and its writer.
+func placeOf(ctx context.Context, in *records.Reader, e *ledger.Entry) client.Entry {
 	h := &e.Header
 	return client.Entry{
-		Ref:      records.PlaceRef(h.Network, store.Ref{Origin: h.Origin, Seq: h.Seq}),
-		Origin:   h.Origin.String(),
-		Party:    in.PartyNames(ctx).Of(h.Origin),
-		Seq:      h.Seq,
-		Kind:     h.Kind,
-		ID:       content.ID.String(),
-		Header:   content.Header.String(),
-		Time:     record.HeaderTime(content.Header),
-		Key:      content.Key(),
-		Replaces: content.Replaces(),
-		JSON:     content.JSON,
-		Payload:  content.Payload,
-		State:    client.Recorded,
+		Ref:    records.PlaceRef(h.Network, store.Ref{Origin: h.Origin, Seq: h.Seq}),
+		Origin: h.Origin.String(),
+		Party:  in.PartyNames(ctx).Of(h.Origin),
+		Seq:    h.Seq,
 	}
 }

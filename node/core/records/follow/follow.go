@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/delay"
 	"pyvnode/ledger/handover"
 	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
@@ -16,7 +17,11 @@ import (
 	"pyvnode/node/core/records"
 )
 
-const maxKinds = 64
+const (
+	maxKinds = 64
+	// documentPoll is how often a request looks for an awaited document, whose arrival changes no log.
+	documentPoll = 100 * time.Millisecond
+)
 
 // Source is a ledger to follow.
 type Source struct {
@@ -26,6 +31,8 @@ type Source struct {
 	Chain *handover.Chain
 	// MaySign returns nil once the node expects no more entries of its own log from peers. It may be nil.
 	MaySign func() error
+	// Documents may be nil. All private records are then hidden.
+	Documents Documents
 }
 
 // Query asks for the next page.
@@ -36,6 +43,8 @@ type Query struct {
 	Kinds     []string `json:"kinds,omitempty"`     // only records of these kinds
 	Confirmed *bool    `json:"confirmed,omitempty"` // with false, also unconfirmed records, which can be retracted
 	Limit     int      `json:"limit,omitempty"`     // at most this many records; a page never has more than 1,000
+	// SkipWaiting delivers a private record without its document, instead of pausing its writer's log until that arrives.
+	SkipWaiting bool `json:"skip_waiting,omitempty"`
 
 	EventCursors bool `json:"-"` // also return a cursor for each event
 }
@@ -99,14 +108,19 @@ func (s *Source) Next(ctx context.Context, q Query) (page *Page, err error) {
 	}
 
 	turn := turn{answer: inflight.AnswerOf(ctx), wait: ctx, atLeast: time.Now().Add(turnPatience)}
-	records.Await(ctx, s.Reader.Store(), s.Live, func() bool {
-		page, err = s.read(reading, &q, c, turn)
-		if err != nil || len(page.Events) > 0 || page.More {
-			return true
+	isReady := func() bool { return err != nil || len(page.Events) > 0 || page.More }
+	for {
+		records.Await(ctx, s.Reader.Store(), s.Live, func() bool {
+			if page, err = s.read(reading, &q, c, turn); isReady() {
+				return true
+			}
+			turn.answer.EndTurn()
+			return page.Waiting != nil
+		})
+		if isReady() || page.Waiting == nil || !delay.Sleep(ctx, documentPoll) {
+			break
 		}
-		turn.answer.EndTurn()
-		return false
-	})
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -166,6 +180,7 @@ func (s *Source) read(ctx context.Context, q *Query, c *cursor, t turn) (*Page, 
 		}
 		p := newPager(q, s.Reader, s.Live, c)
 		p.complete = complete
+		p.documents = s.Documents
 		return t.fill(ctx, p)
 	}
 	for e := range s.Reader.History(ctx) {
@@ -196,10 +211,11 @@ func (s *Source) readEarlier(
 		}
 	}
 	p := newPager(q, e.Reader, e.Counted, c)
+	p.documents = s.Documents
 	p.ended = true
 	p.certified = e.Certified()
 	page, err := t.fill(ctx, p)
-	if err != nil || page.More {
+	if err != nil || page.More || page.Waiting != nil {
 		return page, err
 	}
 

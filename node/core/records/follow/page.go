@@ -37,7 +37,8 @@ type pager struct {
 	ended     bool // no more entries will arrive
 	certified bool // a quorum signed this ledger as final
 	// complete is the node's own log, or zero while the node still waits for lost entries of that log.
-	complete ledger.Origin
+	complete  ledger.Origin
+	documents Documents // may be nil
 
 	cursor      *cursor
 	page        Page
@@ -137,7 +138,7 @@ func (p *pager) readLog(ctx context.Context, at *position) error {
 			if err != nil {
 				return err
 			}
-			if err := p.pass(ctx, at, e, e.Header.Seq < confirmed); err != nil || p.page.More {
+			if mayGoOn, err := p.pass(ctx, at, e, e.Header.Seq < confirmed); !mayGoOn {
 				return err
 			}
 		}
@@ -167,7 +168,7 @@ func (p *pager) readDisputed(ctx context.Context, at *position) error {
 		if !at.Last.IsZero() && e.Header.Prev != at.Last {
 			return p.alarm(at.Origin)
 		}
-		if err := p.pass(ctx, at, e, true); err != nil || p.page.More {
+		if mayGoOn, err := p.pass(ctx, at, e, true); !mayGoOn {
 			return err
 		}
 	}
@@ -249,51 +250,90 @@ func (p *pager) rewind(ctx context.Context, at *position, to uint64) error {
 	return nil
 }
 
-// pass moves a position past the next entry, and delivers its record if the query selects it.
-func (p *pager) pass(ctx context.Context, at *position, e *ledger.Entry, confirmed bool) error {
-	at.Passed++
-	at.Last = e.Hash
+// pass moves a position past the next entry, and delivers its events. It leaves the position alone while a document
+// is awaited. It reports whether the log's next entry may follow.
+func (p *pager) pass(ctx context.Context, at *position, e *ledger.Entry, confirmed bool) (mayGoOn bool, err error) {
 	state := client.Recorded
 	if confirmed {
-		at.Confirmed = at.Passed
 		state = client.Confirmed
 	}
-
-	if p.query.selects(e.Header.Kind) {
-		at.Delivered = at.Passed
-		p.cursor.logs[at.Origin] = *at
-		if err := p.deliver(ctx, e, state); err != nil {
-			return fmt.Errorf("entry %v/%d: %w", at.Origin, e.Header.Seq, err)
-		}
-		p.recordsLeft--
+	events, awaited, err := p.eventsOf(ctx, e, state)
+	if err != nil {
+		return false, fmt.Errorf("entry %v/%d: %w", at.Origin, e.Header.Seq, err)
 	}
+	if awaited != nil && !p.query.SkipWaiting {
+		p.page.Waiting = append(p.page.Waiting, awaited...)
+		return false, nil
+	}
+
+	next := *at
+	next.Passed++
+	next.Last = e.Hash
+	if confirmed {
+		next.Confirmed = next.Passed
+	}
+	for i, event := range events {
+		p.cursor.logs[at.Origin] = *at
+		if i == len(events)-1 { // A follower that stops between an entry's events gets both again.
+			next.Delivered = next.Passed
+			p.cursor.logs[at.Origin] = next
+		}
+		p.add(event)
+		if event.Type == client.EventRecord {
+			p.recordsLeft--
+		}
+		if event.Private != "" {
+			p.bytesLeft -= len(event.JSON)
+		}
+	}
+	*at = next
+
 	p.bytesLeft -= len(e.RawHeader) + len(e.Record)
 	p.page.More = p.recordsLeft == 0 || p.bytesLeft <= 0 || p.cursorBytes >= maxCursorBytes
-	return nil
+	return !p.page.More, nil
 }
 
-func (p *pager) deliver(ctx context.Context, e *ledger.Entry, state client.State) error {
+// eventsOf returns the events that the query selects for an entry, and the documents that must arrive first.
+func (p *pager) eventsOf(ctx context.Context, e *ledger.Entry, state client.State) (events []client.Event, awaited []string, err error) {
+	statement, awaited, err := p.statementEvent(ctx, e, state)
+	if statement != nil {
+		events = append(events, *statement)
+	}
+	if err != nil || !p.query.selects(e.Header.Kind) {
+		return events, awaited, err
+	}
+
+	event, err := p.recordEvent(ctx, e, state)
+	if err != nil {
+		return nil, nil, err
+	}
+	isAwaited, err := Reveal(ctx, p.documents, &event.Entry)
+	if isAwaited {
+		awaited = append(awaited, event.ID)
+	}
+	return append(events, event), awaited, err
+}
+
+func (p *pager) recordEvent(ctx context.Context, e *ledger.Entry, state client.State) (client.Event, error) {
 	entry, err := EntryOf(ctx, p.reader, e)
 	if err != nil {
-		return err
+		return client.Event{}, err
 	}
 	entry.State = state
 	entry.Disputed = p.held.Disputed(store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq})
 
 	routes, err := p.reader.Routes(ctx, []records.Place{records.PlaceOf(e)})
 	if err != nil {
-		return err
+		return client.Event{}, err
 	}
-
-	p.add(client.Event{
+	return client.Event{
 		Type:      client.EventRecord,
 		Network:   p.genesis.Network().String(),
 		Entry:     entry,
 		Hops:      routes[0].Hops,
 		HopsKnown: routes[0].HopsKnown,
 		Arrival:   routes[0].Arrival,
-	})
-	return nil
+	}, nil
 }
 
 // notify adds an event about a log, such as a fork or a retraction. The event's cursor points before

@@ -3,7 +3,6 @@ package intake
 import (
 	"cmp"
 	"context"
-	"iter"
 	"slices"
 
 	"pyvnode/ledger"
@@ -14,6 +13,10 @@ import (
 // PutBatch stores records in order, and returns the outcome of each. It submits them together, so that
 // they share one fsync. An error concerns the whole batch, such as a node that cannot write now.
 func (w *Writer) PutBatch(ctx context.Context, requests []PutRequest) ([]records.Outcome, error) {
+	if w.putPrivate != nil && slices.ContainsFunc(requests, PutRequest.IsPrivate) {
+		return w.putPrivate(ctx, w, requests)
+	}
+
 	minting, cancel := context.WithTimeout(ctx, mintTimeout)
 	defer cancel()
 	checker := ledger.Checker{Genesis: w.genesis}
@@ -52,30 +55,4 @@ func (w *Writer) PutBatch(ctx context.Context, requests []PutRequest) ([]records
 		outcomes[i] = batch.records[i].out
 	}
 	return outcomes, journalErr
-}
-
-// Requests reads each line as a [PutRequest], and yields its record for [Writer.Write]. A line's kind
-// is the default for its request.
-func Requests(ctx context.Context, w *Writer, lines iter.Seq2[records.Input, error]) iter.Seq2[records.Input, error] {
-	return func(yield func(records.Input, error) bool) {
-		for in, err := range lines {
-			if err == nil && in.Err == nil {
-				in = w.readRequest(ctx, in)
-			}
-			if !yield(in, err) {
-				return
-			}
-		}
-	}
-}
-
-func (w *Writer) readRequest(ctx context.Context, line records.Input) records.Input {
-	req := PutRequest{Kind: line.Kind}
-	if err := DecodeRequest(line.Text, &req); err != nil {
-		line.Err = &records.InputError{Reason: records.BadLine, Detail: err.Error(), Hint: `a line is like {"kind": "note", "json": true}`}
-		return line
-	}
-	in := w.inputOf(ctx, &req)
-	in.Line = line.Line
-	return in
 }

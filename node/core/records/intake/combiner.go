@@ -26,6 +26,9 @@ type combinedPut struct {
 // PutCombined is like [Writer.Put], but may wait for [gather.MaxDelay] to share a commit with concurrent calls.
 // The record may be submitted under another call's context.
 func (w *Writer) PutCombined(ctx context.Context, req PutRequest) (records.Outcome, error) {
+	if req.IsPrivate() { // Its batch holds a lock, so no other can join it.
+		return w.Put(ctx, req)
+	}
 	combining := *w
 	combining.submit = w.combiner.submitOne
 	return combining.Put(ctx, req)

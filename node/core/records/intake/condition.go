@@ -24,6 +24,7 @@ type Condition struct {
 	Newest string // the content ID of the party's newest record, or its place as NETWORK/ORIGIN/SEQ
 
 	Replacing records.Replacing `json:",omitempty"` // the record replaces the current records of all parties
+	Public    bool              `json:",omitempty"` // those may be private, although the record is not
 }
 
 // IsZero reports whether c requires nothing.

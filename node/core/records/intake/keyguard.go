@@ -98,8 +98,8 @@ func (g *KeyGuard) storePart(ctx context.Context, drafts []*ledger.Draft, condit
 	newest := make([]string, len(drafts))
 	var passed []*ledger.Draft
 	for i, d := range drafts {
-		if mode := conditions[i].Replacing; mode != "" {
-			results[i].Err = g.prepareReplacement(ctx, d, mode)
+		if conditions[i].Replacing != "" {
+			results[i].Err = g.prepareReplacement(ctx, d, conditions[i])
 		} else if !conditions[i].IsZero() {
 			newest[i], results[i].Err = g.check(ctx, d, conditions[i])
 		}

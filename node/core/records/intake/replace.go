@@ -57,7 +57,7 @@ type replacement struct {
 	mode   records.Replacing
 	kind   string
 	header uuid.UUID
-	doc    json.RawMessage
+	doc    json.RawMessage // nil for a private record
 }
 
 func replacementOf(kind string, header uuid.UUID, payload *record.Dict, mode records.Replacing) (*replacement, error) {
@@ -70,7 +70,8 @@ func replacementOf(kind string, header uuid.UUID, payload *record.Dict, mode rec
 
 // prepareReplacement returns an error unless a draft is to be stored, and makes it follow the records that it
 // replaces. For a retry, it returns a [*store.DuplicateError], and gives the draft the stored record's names.
-func (g *KeyGuard) prepareReplacement(ctx context.Context, d *ledger.Draft, mode records.Replacing) error {
+func (g *KeyGuard) prepareReplacement(ctx context.Context, d *ledger.Draft, c Condition) error {
+	mode := c.Replacing
 	r, err := replacementOf(d.Kind, d.Facts.Header, d.Payload, mode)
 	if err != nil {
 		return err
@@ -97,6 +98,10 @@ func (g *KeyGuard) prepareReplacement(ctx context.Context, d *ledger.Draft, mode
 		if err := r.remint(ctx, reader.Genesis(), d, current); err != nil {
 			return err
 		}
+	}
+
+	if err := checkPrivacy(r, current, c.Public); err != nil {
+		return err
 	}
 
 	// Citing a record puts the new entry after it in the key's history.
@@ -137,14 +142,14 @@ func (r *replacement) remint(ctx context.Context, g *ledger.Genesis, d *ledger.D
 	if r.Update, err = document.NewUpdate(r.Key, ids); err != nil {
 		return err
 	}
-	payload, err := r.Payload(r.kind, r.doc)
+	payload, err := document.Payload(r.kind, r.doc)
 	if err != nil {
 		return err
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, mintTimeout)
 	defer cancel()
-	minted, err := livecount.DraftAs(ctx, g, r.header, r.kind, payload, nil, runtime.GOMAXPROCS(0))
+	minted, err := livecount.DraftAs(ctx, g, r.header, r.kind, r.AddTo(payload), nil, runtime.GOMAXPROCS(0))
 	if err != nil {
 		return explainMinting(err)
 	}
@@ -166,6 +171,9 @@ func (r *replacement) refuseRetry(ctx context.Context, index *keyindex.Index, d 
 
 // findStored returns the record that an earlier attempt has stored, or nil.
 func (r *replacement) findStored(ctx context.Context, index *keyindex.Index) (*keyindex.Version, error) {
+	if r.doc == nil { // The [PrivatePutter] finds retries, because only it has the documents.
+		return nil, nil
+	}
 	if r.mode == records.ReplaceCurrent {
 		return r.findByTime(ctx, index.Reader())
 	}

@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger/document"
 	"pyvnode/ledger/jsonscan"
+	"pyvnode/ledger/notary"
 	"pyvnode/ledger/record"
 	"pyvnode/node/client"
 )
@@ -39,6 +40,8 @@ func ScanRequest(s *jsonscan.Scanner, req *PutRequest) error {
 		{Name: "if_absent", Into: &req.IfAbsent},
 		{Name: "if_newest", Into: &req.IfNewest},
 		{Name: "replaces", Into: jsonscan.Reader(req.scanReplaces)},
+		{Name: "to", Into: jsonscan.Reader(req.scanTo)},
+		{Name: "public", Into: &req.Public},
 	})
 
 	switch {
@@ -89,5 +92,22 @@ func (req *PutRequest) scanReplaces(s *jsonscan.Scanner) error {
 	if err := req.Replaces.UnmarshalJSON(text); err != nil {
 		return fmt.Errorf(`the field "replaces": %w`, err)
 	}
+	return nil
+}
+
+// scanTo reads the recipients. Null becomes an empty list, which [PutRequest.check] rejects: it must not publish
+// the document.
+func (req *PutRequest) scanTo(s *jsonscan.Scanner) error {
+	const maxBytes = 64 << 10 // leaves room for the longest names, with escapes
+
+	text, err := s.Value()
+	if err != nil {
+		return err
+	}
+	var to []string
+	if len(text) > maxBytes || json.Unmarshal(text, &to) != nil {
+		return fmt.Errorf(`the field "to" is not a list of up to %d names`, notary.MaxRecipients)
+	}
+	req.To = append([]string{}, to...)
 	return nil
 }

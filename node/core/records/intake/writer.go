@@ -43,8 +43,9 @@ type Writer struct {
 	journal *journal.Journal // nil if writes are not journalled
 	as      journal.Entry
 
-	submitIf ConditionalSubmitter // nil unless [Writer.WithConditions] was called
-	combiner *combiner            // shared by all writers that derive from one
+	submitIf   ConditionalSubmitter // nil unless [Writer.WithConditions] was called
+	putPrivate PrivatePutter        // nil unless [Writer.WithPrivate] was called
+	combiner   *combiner            // shared by all writers that derive from one
 
 	throttle *throttle     // nil if no user is limited
 	limiter  *rate.Limiter // nil if the author is not limited
@@ -58,13 +59,14 @@ func NewWriter(g *ledger.Genesis, submit records.Submitter, by authority.Author,
 // By returns a writer for a different author.
 func (w *Writer) By(who authority.Author) *Writer {
 	return &Writer{
-		genesis:  w.genesis,
-		submit:   w.submit,
-		submitIf: w.submitIf,
-		combiner: w.combiner,
-		by:       who,
-		rules:    w.rules,
-		desk:     w.desk,
+		genesis:    w.genesis,
+		submit:     w.submit,
+		submitIf:   w.submitIf,
+		putPrivate: w.putPrivate,
+		combiner:   w.combiner,
+		by:         who,
+		rules:      w.rules,
+		desk:       w.desk,
 	}
 }
 

@@ -156,3 +156,11 @@ func (x *Index) FindUpdate(ctx context.Context, kind string, u *document.Update,
 	})
 	return found, err
 }
+
+// IDsToReplace returns the content IDs of as many of a key's current records as one record can replace.
+func IDsToReplace(current []Version) (ids []string) {
+	for _, v := range current[:min(len(current), document.MaxReplaced)] {
+		ids = append(ids, v.ID.String())
+	}
+	return ids
+}

@@ -43,8 +43,8 @@ type Coverage func(context.Context, store.Ref) bool
 // History returns a page of the records that any party has put with a key, in any network of the chain.
 //
 // Without a running node, computing a record's state reads other entries. Those reads are skipped if
-// covered reports true for the record. covered may be nil.
-func History(ctx context.Context, index *keyindex.Index, req HistoryRequest, covered Coverage) (*HistoryPage, error) {
+// covered reports true for the record. documents and covered may be nil.
+func History(ctx context.Context, index *keyindex.Index, documents follow.Documents, req HistoryRequest, covered Coverage) (*HistoryPage, error) {
 	if err := req.check(); err != nil {
 		return nil, err
 	}
@@ -71,13 +71,16 @@ func History(ctx context.Context, index *keyindex.Index, req HistoryRequest, cov
 			return nil, err
 		}
 		row, err := describe(ctx, index.Reader(), m, last, covered)
+		if err == nil {
+			_, err = follow.Reveal(ctx, documents, &row)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("entry %v: %w", m, err)
 		}
 		if row.Key == "" || row.Key == string(req.Key) { // Another key can have the same hash.
 			page.Rows = append(page.Rows, row)
 		}
-		size += len(last.Record)
+		size += max(len(last.Record), len(row.JSON))
 	}
 	return page, nil
 }

@@ -22,7 +22,7 @@ const MaxBatchBytes = 4 << 20
 // BatchRequest asks to store records in order.
 type BatchRequest struct {
 	Records Batch        `json:"records"`           // up to 256
-	Wait    client.State `json:"wait,omitempty"`    // recorded (the default), confirmed or receipt
+	Wait    client.State `json:"wait,omitempty"`    // recorded (the default), confirmed, receipt, or received by the recipients
 	Timeout *float64     `json:"timeout,omitempty"` // seconds to wait for that: 30 by default, and at most 50
 }
 
@@ -84,8 +84,8 @@ type BatchResponse struct {
 // reached so far. It clears req.Records, so that a long wait does not keep them in memory.
 func (s *Service) Put(ctx context.Context, req BatchRequest) (*BatchResponse, error) {
 	want := cmp.Or(req.Wait, client.Recorded)
-	if !slices.Contains([]client.State{client.Recorded, client.Confirmed, client.Provable}, want) {
-		return nil, problem.Refuse(problem.ClassUsage, "usage", "use recorded, confirmed or receipt", "cannot wait for %.40q", want)
+	if !slices.Contains([]client.State{client.Recorded, client.Confirmed, client.Provable, client.Received}, want) {
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "use recorded, confirmed, receipt or received", "cannot wait for %.40q", want)
 	}
 	if len(req.Records) == 0 {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "", "the batch has no records")
@@ -155,6 +155,7 @@ func (w *waiter) result(ctx context.Context, out *records.Outcome) (client.Resul
 		Header:    out.Header.String(),
 		State:     client.Recorded,
 		Duplicate: out.Fate == records.Duplicate,
+		Warning:   out.Warning,
 	}
 
 	confirmed, err := w.awaitConfirmed(ctx, out, at)
@@ -169,6 +170,12 @@ func (w *waiter) result(ctx context.Context, out *records.Outcome) (client.Resul
 	default:
 		return r, problem.Refuse(problem.ClassPending, "not-confirmed", "if it has a key, repeat the request to go on waiting",
 			"the record is stored, but not confirmed yet")
+	}
+	if w.want == client.Received && out.IsPrivate {
+		if err = w.AwaitReceived(ctx, ledger.Hash(out.ContentID)); err == nil {
+			r.State = client.Received
+		}
+		return r, err
 	}
 	if w.want != client.Provable {
 		return r, nil

@@ -136,6 +136,15 @@ func (s *Service) Receipt(ctx context.Context, l Lookup) (*client.Receipt, error
 	}
 
 	receipt := &client.Receipt{Text: r.Text, Handovers: s.Chain.Bytes()}
+	if r.IsPrivate && s.Documents != nil {
+		doc, err := s.Documents.Document(ctx, ledger.Hash(r.ContentID))
+		if err == nil {
+			err = Attach(receipt, doc)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
 	if l.Seen {
 		if receipt.Seen, err = s.Sightings(ctx, SightingsRequest{Network: r.Network, Place: r.Place}); err != nil {
 			return nil, err

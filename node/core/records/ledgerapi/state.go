@@ -47,28 +47,45 @@ func State(ctx context.Context, source *follow.Source, index *keyindex.Index, re
 	}
 
 	page := &client.StatePage{
-		Rows:     make([]client.Row, len(found.Keys)),
+		Rows:     []client.Row{},
 		Next:     base64.RawURLEncoding.EncodeToString([]byte(found.Last)),
 		Cursor:   now.Cursor,
 		Unlisted: found.Unlisted,
 	}
+	size := 0
 	for i, key := range found.Keys {
-		page.Rows[i] = rowOf(ctx, key)
+		if size >= maxHistoryBytes { // The index does not know the sizes of private documents.
+			page.Next = base64.RawURLEncoding.EncodeToString([]byte(found.Keys[i-1].Key))
+			break
+		}
+		row, err := rowOf(ctx, source.Documents, key)
+		if err != nil {
+			return nil, err
+		}
+		page.Rows = append(page.Rows, row)
+		for _, e := range row.Current {
+			if e.Private != "" {
+				size += len(e.JSON)
+			}
+		}
 	}
 	return page, nil
 }
 
-func rowOf(ctx context.Context, key keyindex.KeyState) client.Row {
+func rowOf(ctx context.Context, documents follow.Documents, key keyindex.KeyState) (client.Row, error) {
 	row := client.Row{Key: key.Key, Conflict: len(key.Current) > 1}
 	for _, v := range key.Current {
 		entry := follow.EntryWith(ctx, v.In, v.Entry, v.Content)
+		if _, err := follow.Reveal(ctx, documents, &entry); err != nil {
+			return row, err
+		}
 		entry.Disputed = v.IsDisputed()
 		if v.Confirmed {
 			entry.State = client.Confirmed
 		}
 		row.Current = append(row.Current, entry)
 	}
-	return row
+	return row, nil
 }
 
 // Query validates the request, and returns what it asks of the index.

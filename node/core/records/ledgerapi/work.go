@@ -72,6 +72,9 @@ func (s *Service) nextPart(ctx context.Context, batch Batch) Batch {
 // findProof returns a stored copy of a request's record whose proof of work is strong enough, or nil.
 // An invalid request needs no work; the write path reports its error.
 func (s *Service) findProof(ctx context.Context, req *intake.PutRequest) (stored *records.Found, needsWork bool) {
+	if req.IsPrivate() { // Its salt is random, so its content ID is not known yet.
+		return nil, true
+	}
 	id, err := intake.ContentID(req)
 	if err != nil {
 		return nil, false

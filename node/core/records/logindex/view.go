@@ -31,9 +31,14 @@ type viewedNetwork struct {
 
 // Scope selects the records that a lookup may need. A view can have others too.
 type Scope struct {
-	Kind string
+	Kind string                      // empty for all kinds
 	Has  func(header uuid.UUID) bool // nil for all records of the kind
 }
+
+func (s Scope) hasKind(kind string) bool { return s.Kind == "" || s.Kind == kind }
+
+// mayMatch reports whether a ledger has records of the scope's kind.
+func (s Scope) mayMatch(c *store.Catalog) bool { return s.Kind == "" || c.Count(s.Kind) > 0 }
 
 // Read locks and updates the index, and calls read. It calls read again if the index turns out to be unusable.
 func (x *Index) Read(ctx context.Context, wanted Scope, read func(*View) error) error {
@@ -74,7 +79,7 @@ func (x *Index) view(ctx context.Context, wanted Scope) (*View, error) {
 	}
 
 	var err error
-	v.extra, err = x.disputedRows(ctx, catalogs, wanted.Kind)
+	v.extra, err = x.disputedRows(ctx, catalogs, wanted)
 	if len(unindexed.all) > 0 {
 		v.extra = slices.AppendSeq(slices.Clone(v.extra), maps.Keys(unindexed.all))
 		slices.Sort(v.extra)
@@ -85,7 +90,7 @@ func (x *Index) view(ctx context.Context, wanted Scope) (*View, error) {
 
 // addUnindexed adds the rows of the wanted entries that are after the marks, and not disputed.
 func (x *Index) addUnindexed(ctx context.Context, rows *Rows, s *store.Store, c *store.Catalog, wanted Scope) error {
-	if c.Count(wanted.Kind) == 0 {
+	if !wanted.mayMatch(c) {
 		return nil
 	}
 	g := s.Genesis()
@@ -97,7 +102,7 @@ func (x *Index) addUnindexed(ctx context.Context, rows *Rows, s *store.Store, c 
 		}
 
 		for e, err := range s.Log(ctx, log.Origin, from, to) {
-			if err == nil && e.Header.Kind == wanted.Kind && (wanted.Has == nil || wanted.Has(e.Header.RecordUUID)) {
+			if err == nil && wanted.hasKind(e.Header.Kind) && (wanted.Has == nil || wanted.Has(e.Header.RecordUUID)) {
 				err = x.layout.add(rows, g, e, false)
 			}
 			if err != nil {
@@ -115,14 +120,14 @@ type disputedRows struct {
 }
 
 // disputedRows returns the sorted rows of a kind's disputed entries, which the caller must not modify.
-func (x *Index) disputedRows(ctx context.Context, catalogs []*store.Catalog, kind string) ([]string, error) {
-	if cached := x.disputed[kind]; cached != nil && slices.Equal(cached.catalogs, catalogs) {
+func (x *Index) disputedRows(ctx context.Context, catalogs []*store.Catalog, wanted Scope) ([]string, error) {
+	if cached := x.disputed[wanted.Kind]; cached != nil && slices.Equal(cached.catalogs, catalogs) {
 		return cached.sorted, nil
 	}
 
 	rows := newRows()
 	for i, in := range x.reader.Ledgers(ctx) {
-		ofKind := slices.DeleteFunc(catalogs[i].Disputed(), func(d *store.DisputedEntry) bool { return d.Kind != kind })
+		ofKind := slices.DeleteFunc(catalogs[i].Disputed(), func(d *store.DisputedEntry) bool { return !wanted.hasKind(d.Kind) })
 		for e, err := range catalogs[i].Read(ctx, ofKind) {
 			if err == nil {
 				err = x.layout.add(rows, in.Genesis(), e, true)
@@ -134,8 +139,8 @@ func (x *Index) disputedRows(ctx context.Context, catalogs []*store.Catalog, kin
 	}
 
 	sorted := slices.Sorted(maps.Keys(rows.all))
-	if hasRecords := func(c *store.Catalog) bool { return c.Count(kind) > 0 }; slices.ContainsFunc(catalogs, hasRecords) {
-		x.disputed[kind] = &disputedRows{catalogs, sorted} // Callers can ask for any number of unknown kinds.
+	if slices.ContainsFunc(catalogs, wanted.mayMatch) {
+		x.disputed[wanted.Kind] = &disputedRows{catalogs, sorted} // Callers can ask for any number of unknown kinds.
 	}
 	return sorted, nil
 }

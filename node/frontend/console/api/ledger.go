@@ -45,10 +45,11 @@ func (h *Handlers) apiPutBatch(x *web.Exchange) error {
 func (h *Handlers) apiFollow(x *web.Exchange) error {
 	defer web.HoldPoll(x.Context())()
 	answer := x.QueueAnswer()
-	answer.ShareAs(x.WholeBody())
+	writer := h.Writer(x)
+	answer.ShareAs(append(strconv.AppendBool(nil, writer.MayUseDocuments()), x.WholeBody()...))
 
 	ctx := inflight.WithAnswer(x.Context(), answer)
-	page, err := runWaiting(ctx, h, x, h.Node.Ledger(h.Writer(x)), operations.Follow)
+	page, err := runWaiting(ctx, h, x, h.Node.Ledger(writer), operations.Follow)
 	if errors.Is(err, inflight.ErrShared) {
 		return x.SendEncodedJSON(http.StatusOK, answer.Shared())
 	}

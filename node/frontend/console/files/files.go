@@ -80,8 +80,7 @@ func (d *filesData) MaxMB() int { return d.MaxSize >> 20 }
 
 // partner is a possible recipient.
 type partner struct {
-	Key    ledger.Origin
-	Name   string
+	files.Recipient
 	Chosen bool
 }
 
@@ -120,11 +119,9 @@ func (h *Handlers) follow(x *web.Exchange) error {
 
 // partners returns the possible recipients, sorted by name.
 func (h *Handlers) partners(x *web.Exchange) []partner {
-	names := h.Reader().Genesis().Parties
 	var all []partner
-	for _, key := range h.service(x).Parties(x.Context()) {
-		chosen := slices.Contains(x.PostForm["to"], key.String())
-		all = append(all, partner{Key: key, Name: names.Of(key), Chosen: chosen})
+	for _, r := range h.service(x).Recipients(x.Context()) {
+		all = append(all, partner{Recipient: r, Chosen: slices.Contains(x.PostForm["to"], r.Key.String())})
 	}
 
 	slices.SortFunc(all, func(a, b partner) int {

@@ -1,0 +1,259 @@
+package files
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/notary"
+	"pyvnode/node/apps/files/pack"
+	"pyvnode/node/base/access/authority"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/client"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
+	"pyvnode/node/core/records/keyindex"
+	"pyvnode/p2p"
+)
+
+// proofsAtOnce bounds how many proofs of work an erasure or a transfer can wait for.
+const proofsAtOnce = 4
+
+// pendingPut is a request on its way into the ledger. Only a private one has a document.
+type pendingPut struct {
+	request intake.PutRequest
+	out     *records.Outcome // Its Fate is empty until it is decided.
+
+	doc    json.RawMessage
+	header uuid.UUID
+	to     []ledger.Origin
+	object packedObject
+}
+
+func (p *pendingPut) isDecided() bool { return p.out.Fate != "" }
+
+func (p *pendingPut) refuse(err error) {
+	*p.out = records.Outcome{Kind: p.request.Kind, Fate: records.Refused, Err: err}
+}
+
+// Put is an [intake.PrivatePutter]. It journals one line for all requests.
+func (a *App) Put(ctx context.Context, w *intake.Writer, requests []intake.PutRequest) (outcomes []records.Outcome, err error) {
+	err = w.NotedOnce(ctx, "private records", func(records.Writer) (detail string, err error) {
+		outcomes, err = a.putAll(ctx, w, requests)
+		return describeStored(outcomes), err
+	})
+	return outcomes, err
+}
+
+// describeStored says which private records a request has stored.
+func describeStored(outcomes []records.Outcome) string {
+	stored := slices.DeleteFunc(slices.Clone(outcomes), func(out records.Outcome) bool {
+		return !out.IsPrivate || out.Fate != records.Stored
+	})
+	if len(stored) == 0 {
+		return "none stored"
+	}
+	return fmt.Sprintf("%d stored, the first is %v", len(stored), stored[0].ContentID)
+}
+
+func (a *App) putAll(ctx context.Context, w *intake.Writer, requests []intake.PutRequest) ([]records.Outcome, error) {
+	outcomes := make([]records.Outcome, len(requests))
+	all := make([]*pendingPut, len(requests))
+	for i, req := range requests {
+		all[i] = &pendingPut{request: req, out: &outcomes[i]}
+		if !req.IsPrivate() {
+			continue
+		}
+		if err := a.checkPut(ctx, w, all[i]); err != nil {
+			all[i].refuse(err)
+		}
+	}
+
+	for rest := all; len(rest) > 0; {
+		part := a.nextPart(rest)
+		err := a.putPart(ctx, w, part)
+		if err != nil && len(rest) == len(all) {
+			return nil, err
+		}
+		if err != nil {
+			failUndecided(rest, err)
+			break
+		}
+		rest = rest[len(part):]
+	}
+
+	for _, p := range all {
+		if p.doc != nil && (p.out.Fate == records.Stored || p.out.Fate == records.Duplicate) {
+			p.out.IsPrivate = true
+			p.out.Warning = a.upgradeWarning(p.to)
+		}
+	}
+	return outcomes, nil
+}
+
+func failUndecided(all []*pendingPut, err error) {
+	for _, p := range all {
+		if !p.isDecided() {
+			*p.out = records.Outcome{Kind: p.request.Kind, Fate: records.Failed, Err: err}
+		}
+	}
+}
+
+// checkPut validates a private request, and sets its document, header and recipients.
+func (a *App) checkPut(ctx context.Context, w *intake.Writer, p *pendingPut) (err error) {
+	if !w.MayUseDocuments() {
+		return &authority.DeniedError{Kind: p.request.Kind, Roles: users.Files}
+	}
+	for _, kind := range []string{p.request.Kind, notary.Kind} { // Nobody could answer or erase without statements.
+		if err := w.CheckWritable(kind); err != nil {
+			return err
+		}
+	}
+	if p.doc, p.header, err = p.request.PrivateParts(); err != nil {
+		return err
+	}
+	p.to, err = a.recipients(ctx, p.request.To, a.byPermanentName)
+	return err
+}
+
+// nextPart returns the longest prefix in which no request depends on an earlier one with the same key.
+func (a *App) nextPart(all []*pendingPut) []*pendingPut {
+	type key struct{ kind, name string }
+	seen := map[key]bool{}
+	proofs := 0
+	for i, p := range all {
+		k := key{p.request.Kind, p.request.Key}
+		if h := p.request.Header; h != nil {
+			k.name = h.String()
+		}
+		if seen[k] || proofs == proofsAtOnce {
+			return all[:i]
+		}
+		seen[k] = k.name != ""
+		if a.host.Genesis().StrengthOf(k.kind) > 0 {
+			proofs++
+		}
+	}
+	return all
+}
+
+// putPart stores the documents of some requests, and then their records. In that order, a crash leaves bytes that
+// show as not recorded, and never a record without its document.
+func (a *App) putPart(ctx context.Context, w *intake.Writer, part []*pendingPut) error {
+	if err := a.host.MayWrite(); a.isPaused() && err != nil {
+		return err // A retry cannot be recognised yet.
+	}
+	if err := a.catchUp(ctx); err != nil { // for the quota
+		return err
+	}
+	a.adding.Lock()
+	defer a.adding.Unlock()
+
+	objects := a.sealAll(ctx, part)
+	part = slices.DeleteFunc(slices.Clone(part), (*pendingPut).isDecided)
+	if len(part) == 0 {
+		return ctx.Err()
+	}
+	// From here on, a caller who leaves must not make it uncertain whether the records were written.
+	ctx = context.WithoutCancel(ctx)
+	if err := a.storeDocuments(ctx, objects); err != nil {
+		return err
+	}
+
+	requests := make([]intake.PutRequest, len(part))
+	for i, p := range part {
+		requests[i] = p.request
+	}
+	outcomes, err := w.PutBatch(ctx, requests)
+	for i, out := range outcomes {
+		*part[i].out = out
+	}
+	return errors.Join(err, a.settle(ctx, part))
+}
+
+// sealAll seals the private requests that are to be stored, and returns their objects.
+func (a *App) sealAll(ctx context.Context, part []*pendingPut) (objects []packedObject) {
+	var size int64
+	for _, p := range part {
+		if p.doc == nil || p.isDecided() {
+			continue
+		}
+		err := a.findRetry(ctx, p)
+		if err == nil && !p.isDecided() {
+			err = a.seal(ctx, p, size)
+		}
+		if err != nil {
+			p.refuse(err)
+		}
+		if !p.isDecided() {
+			objects = append(objects, p.object)
+			size += int64(len(p.object.bytes))
+		}
+	}
+	return objects
+}
+
+// seal makes a request's object and statement. pending is the size of the objects before it in its part.
+func (a *App) seal(ctx context.Context, p *pendingPut, pending int64) error {
+	object := notary.NewObject(a.own, p.doc)
+	size := int64(len(object))
+	if err := a.checkQuota(ctx, a.own, holding{}, pending+size); err != nil {
+		return err
+	}
+	if err := a.limits.checkSpace(a.host.Data, pending+size); err != nil {
+		return err
+	}
+
+	req := &p.request
+	if req.Replaces != nil && req.Replaces.Current { // The content ID must be final before the object is stored.
+		current, err := a.host.Keys.Current(ctx, req.Kind, req.Key)
+		if err != nil {
+			return err
+		}
+		req.Replaces = client.Replacing(keyindex.IDsToReplace(current)...)
+	}
+
+	put := notary.Statement{Action: notary.Put, SHA256: sha256.Sum256(object), Size: size, To: p.to, Kind: req.Kind, Header: p.header}
+	req.Seal(p.header, put.Sign(a.host.Key))
+	id, err := intake.ContentID(req)
+	p.object = packedObject{ledger.Hash(id), object}
+	return err
+}
+
+// settle wipes the objects of the records that the ledger has refused, and updates the summaries of the others.
+func (a *App) settle(ctx context.Context, part []*pendingPut) (err error) {
+	var ids []ledger.Hash
+	for _, p := range part {
+		if p.doc == nil {
+			continue
+		}
+		ids = append(ids, p.object.id)
+		// After a failure of the disk, the record may still turn up.
+		if p.out.Fate != records.Stored && a.reader.Store().Failure() == nil {
+			err = errors.Join(err, a.wipeDocument(ctx, p.object.id, pack.Void))
+		}
+	}
+	_, lookupErr := a.itemsOf(ctx, ids)
+	return errors.Join(err, lookupErr)
+}
+
+// upgradeWarning names the recipients that are known to run a release without private records and shares.
+func (a *App) upgradeWarning(to []ledger.Origin) string {
+	var old []string
+	for _, key := range to {
+		if p2p.LacksPrivateRecords(a.host.Streams, key.PeerID()) {
+			old = append(old, a.host.Genesis().Parties.Of(key))
+		}
+	}
+	if old == nil {
+		return ""
+	}
+	return "these recipients get nothing until they upgrade from release 0.9.0: " + strings.Join(old, ", ")
+}

@@ -1,0 +1,147 @@
+package files
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/notary"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/readers"
+)
+
+// AllParties is the recipient that stands for all other parties of the current network.
+const AllParties = "all"
+
+// Recipient is a party or an observer to which this party can send files.
+type Recipient struct {
+	Key        ledger.Origin
+	Name       string
+	IsObserver bool
+}
+
+// Recipients returns the other parties with which a file can be shared, and the observers that this party has admitted.
+func (s *Service) Recipients(ctx context.Context) (all []Recipient) {
+	for _, key := range s.app.otherParties(ctx) {
+		all = append(all, Recipient{Key: key, Name: s.app.host.Genesis().Parties.Of(key)})
+	}
+	for _, o := range s.app.ownObservers(ctx) {
+		all = append(all, Recipient{Key: o.Peer, Name: o.Name, IsObserver: true})
+	}
+	return all
+}
+
+func (l *library) otherParties(ctx context.Context) []ledger.Origin {
+	return slices.DeleteFunc(slices.Clone(l.reader.Genesis().Named()), func(party ledger.Origin) bool {
+		return party == l.own || !l.mayExchange(ctx, party)
+	})
+}
+
+// ownObservers returns the observers that this party has admitted. Another party could give its observer any name.
+func (l *library) ownObservers(ctx context.Context) []readers.Observer {
+	access, err := l.access.State(ctx)
+	if err != nil {
+		return nil // They count as unknown.
+	}
+	return slices.DeleteFunc(access.Observers(), func(o readers.Observer) bool { return o.Lapsed || o.By != l.own })
+}
+
+func refuseRecipient(format string, args ...any) error {
+	return problem.Refuse(problem.ClassUsage, "file-recipient", "see the network's parties", format, args...).Try(problem.ShowNetwork)
+}
+
+// partyFinder returns the key of the party with a name. It is zero if there is none.
+type partyFinder func(ctx context.Context, name string) (ledger.Origin, error)
+
+// byCurrentName is the [partyFinder] of uploads.
+func (l *library) byCurrentName(_ context.Context, name string) (ledger.Origin, error) {
+	key, err := l.reader.Genesis().Parties.Parse(name)
+	switch {
+	case err != nil:
+		return ledger.Origin{}, nil
+	case key == l.own:
+		return key, refuseRecipient("%s is this party, which has the file anyway", l.reader.Genesis().Parties.Of(key))
+	}
+	return key, nil
+}
+
+// byPermanentName is the [partyFinder] of programs. It never gives them a party that has taken another's name.
+func (l *library) byPermanentName(ctx context.Context, name string) (ledger.Origin, error) {
+	if key, err := ledger.ParseOrigin(name); err == nil {
+		return key, nil
+	}
+	names := l.reader.PartyNames(ctx)
+	if names == nil && name != AllParties {
+		return ledger.Origin{}, refuseRecipient("this node lacks an earlier network's ledger, and so knows parties only by their peer IDs")
+	}
+
+	g := l.reader.Genesis()
+	if i := slices.IndexFunc(g.Named(), func(key ledger.Origin) bool { return names.Of(key) == name }); i >= 0 {
+		return g.Named()[i], nil
+	}
+	if names.Has(name) {
+		return ledger.Origin{}, refuseRecipient("the party %q has left the network", name)
+	}
+	key, _ := g.Parties.Parse(name) // The party may have been renamed.
+	return key, nil
+}
+
+// recipients resolves names to the sorted keys of a statement, which never has this party's own.
+func (l *library) recipients(ctx context.Context, names []string, find partyFinder) ([]ledger.Origin, error) {
+	to := []ledger.Origin{}
+	for _, name := range names {
+		keys, err := l.resolve(ctx, name, find)
+		if err != nil {
+			return nil, err
+		}
+		to = append(to, keys...)
+	}
+
+	to = slices.DeleteFunc(to, func(key ledger.Origin) bool { return key == l.own })
+	slices.SortFunc(to, func(a, b ledger.Origin) int { return strings.Compare(a.String(), b.String()) })
+	to = slices.Compact(to)
+	switch {
+	case len(to) > notary.MaxRecipients:
+		return nil, refuseRecipient("there are %d recipients, and the limit is %d", len(to), notary.MaxRecipients)
+	case len(to) > 0 && !l.mayExchange(ctx, l.own):
+		return nil, refuseRecipient("only a party that the genesis document names can share files")
+	}
+	return to, nil
+}
+
+// resolve returns the keys for one name.
+func (l *library) resolve(ctx context.Context, name string, find partyFinder) ([]ledger.Origin, error) {
+	var keys []ledger.Origin
+	key, err := find(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	if key != (ledger.Origin{}) {
+		keys = append(keys, key)
+	}
+	for _, o := range l.ownObservers(ctx) {
+		if o.Name == name && o.Peer != key {
+			keys = append(keys, o.Peer)
+		}
+	}
+
+	g := l.reader.Genesis()
+	switch {
+	case name == AllParties && keys == nil:
+		return l.otherParties(ctx), nil
+	case name == AllParties:
+		return nil, refuseRecipient("%q is also the name of a party, so give peer IDs", name)
+	case len(keys) > 1:
+		return nil, refuseRecipient("several parties or observers are called %q, so give a peer ID", name)
+	case keys != nil && (keys[0] == l.own || l.mayReceive(ctx, keys[0])):
+		return keys, nil
+	case keys != nil && g.Names(keys[0]):
+		return nil, refuseRecipient("the key of %s is frozen, and must be replaced before it gets files", g.Parties.Of(keys[0]))
+	case g.Private:
+		return nil, refuseRecipient("%q is not a party of this network, nor an observer that this party has admitted; "+
+			"name another party's observer by its peer ID", record.Shorten(name))
+	}
+	return nil, refuseRecipient("%q is not a party of this network", record.Shorten(name))
+}
