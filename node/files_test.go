@@ -41,7 +41,7 @@ import (
 // fileParty is a running party of a test network.
 type fileParty struct {
 	*Running
-	t       *testing.T
+	t       testing.TB
 	key     ed25519.PrivateKey
 	network hinderedNetwork
 }
@@ -49,13 +49,15 @@ type fileParty struct {
 // fileParties runs a public network whose parties are called A, B and so on.
 func fileParties(t *testing.T, count int, quota int64) []*fileParty {
 	t.Helper()
-	return routedParties(t, count, quota, func(earlier []*fileParty) p2p.Options {
-		o := p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}
-		for _, p := range earlier {
-			o.Peers = append(o.Peers, *host.InfoFromHost(p.host.Streams))
-		}
-		return o
-	})
+	return routedParties(t, count, quota, onLoopback)
+}
+
+func onLoopback(earlier []*fileParty) p2p.Options {
+	o := p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}
+	for _, p := range earlier {
+		o.Peers = append(o.Peers, *host.InfoFromHost(p.host.Streams))
+	}
+	return o
 }
 
 // routedParties is like fileParties. route says how a party reaches those that started before it.
@@ -65,7 +67,11 @@ func routedParties(t *testing.T, count int, quota int64, route func(earlier []*f
 		t.Skip("long test")
 	}
 	t.Parallel()
+	return runParties(t, count, quota, route)
+}
 
+func runParties(t testing.TB, count int, quota int64, route func(earlier []*fileParty) p2p.Options) []*fileParty {
+	t.Helper()
 	doc := ledger.GenesisDoc{Name: "Market", Parties: ledger.Parties{}}
 	parties := make([]*fileParty, count)
 	dirs := make([]string, count)
@@ -100,7 +106,7 @@ func routedParties(t *testing.T, count int, quota int64, route func(earlier []*f
 	return parties
 }
 
-func (p *fileParty) service() *files.Service { return p.files.Service(p.core.Ledger(p.host.Writer)) }
+func (p *fileParty) service() *files.Service { return p.files.Service(p.ledger(p.host.Writer)) }
 
 func (p *fileParty) add(content string, to ...string) string {
 	p.t.Helper()

@@ -126,7 +126,7 @@ func TestSwitchResumes(t *testing.T) {
 }
 
 // eventually waits for a condition on running nodes.
-func eventually(t *testing.T, what string, holds func() bool) {
+func eventually(t testing.TB, what string, holds func() bool) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()

@@ -16,7 +16,8 @@ func TestUpdateSurvivesARecord(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	payload, _ := update.Payload("order", []byte(`{"a": 1}`))
+	payload, _ := document.Payload("order", []byte(`{"a": 1}`))
+	update.AddTo(payload)
 	header, _ := document.Header("order", "Zoë", ledgertest.Start)
 	var checker record.Checker
 	packed, _, _, err := checker.MakeWithoutWork(payload, header)

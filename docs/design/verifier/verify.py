@@ -956,9 +956,9 @@ def tell_receipt(file, g, content=None):
     yield "header", found.record["header"]
     for key, value in found.record["PayLoad"].items():
         yield "", f"{python_repr(key)}: {python_repr(value)}"
-    file_header = receipt_members(raw).get("file")
+    added = notary.read_added(e.kind, found.record["header"], found.record["PayLoad"], e.origin)
     try:
-        yield from notary.describe(notary.read_added(e.kind, found.record["PayLoad"], e.origin), file_header, content)
+        yield from notary.describe(added, receipt_members(raw), content)
     except notary.FileError as error:
         raise Fault(error.reason, str(error)) from error
 

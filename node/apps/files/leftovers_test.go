@@ -37,7 +37,7 @@ func TestEraseRemovesLeftovers(t *testing.T) {
 		}
 	}
 
-	if err := newDisk(data).erase(OwnDir, id); err != nil {
+	if err := newDisk(data).erase(item{id: id, holding: holding{dir: OwnDir}}); err != nil {
 		t.Fatal(err)
 	}
 	for name, want := range stays {
@@ -55,7 +55,7 @@ func TestEraseFailsIfACopyCouldBeHidden(t *testing.T) {
 	}
 
 	d := newDisk(data)
-	if err := d.erase(OwnDir, ledger.Hash{1}); err == nil || !strings.Contains(err.Error(), unreadable) {
+	if err := d.erase(item{id: ledger.Hash{1}}); err == nil || !strings.Contains(err.Error(), unreadable) {
 		t.Errorf("erasing returns %v", err)
 	}
 	if held, err := d.stat(ledger.Hash{1}); err != nil || held.hasMarker() {

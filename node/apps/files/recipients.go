@@ -78,8 +78,10 @@ func (l *library) byPermanentName(ctx context.Context, name string) (ledger.Orig
 	}
 
 	g := l.reader.Genesis()
-	if i := slices.IndexFunc(g.Named(), func(key ledger.Origin) bool { return names.Of(key) == name }); i >= 0 {
-		return g.Named()[i], nil
+	for _, key := range g.Named() {
+		if names.Of(key) == name {
+			return key, nil
+		}
 	}
 	if names.Has(name) {
 		return ledger.Origin{}, refuseRecipient("the party %q has left the network", name)

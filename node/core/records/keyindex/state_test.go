@@ -36,12 +36,12 @@ func randomUpdate(t *testing.T, g *ledger.Genesis, r *rand.Rand, before []*ledge
 	update, err := document.NewUpdate(key, replaces)
 	must(t, err)
 
-	wrap := update.Payload
-	if r.IntN(5) == 0 {
-		wrap = document.Payload
-	}
-	payload, err := wrap("order", []byte([]string{"null", "1", "2", "3"}[r.IntN(4)]))
+	publishesKey := r.IntN(5) != 0
+	payload, err := document.Payload("order", []byte([]string{"null", "1", "2", "3"}[r.IntN(4)]))
 	must(t, err)
+	if publishesKey {
+		update.AddTo(payload)
+	}
 	header, err := document.Header("order", key, ledgertest.Start.Add(time.Duration(len(before))*time.Second))
 	must(t, err)
 	d, err := livecount.DraftAs(t.Context(), g, header, "order", payload, nil, 1)

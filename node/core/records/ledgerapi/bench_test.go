@@ -45,7 +45,7 @@ func BenchmarkHistory(b *testing.B) {
 			random := rand.New(rand.NewPCG(1, 1))
 			lookUp := func() {
 				req := ledgerapi.HistoryRequest{Kind: "order", Key: fmt.Append(nil, random.IntN(keys))}
-				if page, err := ledgerapi.History(b.Context(), index, req, nil); err != nil || len(page.Rows) != len(writers) {
+				if page, err := ledgerapi.History(b.Context(), index, nil, req, nil); err != nil || len(page.Rows) != len(writers) {
 					b.Fatalf("got %+v, %v", page, err)
 				}
 			}

@@ -37,7 +37,7 @@ func TestHistoryCountsOnlyForRecordsWithoutACheckpoint(t *testing.T) {
 	defer index.Close()
 	stateOf := func(key string) client.State {
 		req := ledgerapi.HistoryRequest{Kind: "order", Key: []byte(key)}
-		page, err := ledgerapi.History(t.Context(), index, req, func(_ context.Context, at store.Ref) bool {
+		page, err := ledgerapi.History(t.Context(), index, nil, req, func(_ context.Context, at store.Ref) bool {
 			return at.Seq == 0
 		})
 		if err != nil || len(page.Rows) != 1 {

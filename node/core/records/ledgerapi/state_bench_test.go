@@ -79,8 +79,9 @@ func fillWithUpdates(b *testing.B, data string, count, keys int) {
 		if n >= keys {
 			update.Replaces = []record.ContentID{last}
 		}
-		payload, err := update.Payload("order", []byte(`{"status":"ordered"}`))
+		payload, err := document.Payload("order", []byte(`{"status":"ordered"}`))
 		nodetest.Must(b, err)
+		update.AddTo(payload)
 		header, err := document.Header("order", update.Key, ledgertest.Start.Add(time.Duration(n)*time.Second))
 		nodetest.Must(b, err)
 		draft, err := livecount.DraftAs(b.Context(), g, header, "order", payload, nil, 1)

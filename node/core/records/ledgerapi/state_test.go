@@ -25,8 +25,9 @@ import (
 // confirmedOrder returns the entries with which alice stores the key A1, and another party confirms it.
 func confirmedOrder(t *testing.T, g *ledger.Genesis, value, confirmer string) []*ledger.Entry {
 	update := document.Update{Key: "A1"}
-	payload, err := update.Payload("order", []byte(value))
+	payload, err := document.Payload("order", []byte(value))
 	nodetest.Must(t, err)
+	update.AddTo(payload)
 	header, err := document.Header("order", update.Key, ledgertest.Start)
 	nodetest.Must(t, err)
 	draft, err := livecount.DraftAs(t.Context(), g, header, "order", payload, nil, 1)

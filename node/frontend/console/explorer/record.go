@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/follow"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 )
@@ -44,6 +45,9 @@ func (h *Handlers) showRecord(x *web.Exchange) error {
 		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: err.Error()}
 	}
 	found, err := h.readerFor(x).Find(x.Context(), ref, "")
+	if err == nil {
+		err = follow.RevealFound(x.Context(), h.Node.Ledger(h.Writer(x)).Documents.Document, found)
+	}
 	if err != nil {
 		return err
 	}
@@ -56,7 +60,9 @@ func (h *Handlers) showRecord(x *web.Exchange) error {
 		for _, s := range one.Steps {
 			one.Sound = one.Sound && s.OK
 		}
-		one.Fields = payloadFields(f.Record)
+		if f.Private == "" {
+			one.Fields = payloadFields(f.Record)
+		}
 		g := h.GenesisOf(x, f.Ended)
 		one.Network = g.Network()
 		if f.Ended.IsZero() && !f.Disputed { // the node tracks vouchers only for these

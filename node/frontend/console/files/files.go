@@ -1,4 +1,4 @@
-// Package files serves the console's page for notarised files, and the API routes that stream them.
+// Package files serves the console's page for notarised files and private records, and the API routes that stream them.
 //
 // This package is internal to pyvnode, and can change with every release.
 package files
@@ -52,6 +52,7 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /files/{id}/receipt", Handle: h.sendReceipt},
 		{Pattern: "POST /files/{id}/erase", Handle: h.erase},
 		{Pattern: "POST /files/{id}/keep", Handle: h.keep},
+		{Pattern: "POST /files/{id}/share", Handle: h.share},
 	})
 }
 
@@ -65,6 +66,7 @@ func refOf(x *web.Exchange) files.Ref { return files.Ref{ID: x.PathValue("id")} 
 // filesData is the data of the page "files".
 type filesData struct {
 	*client.FilePage
+	Records     bool          // the list has private records
 	ToErase     []client.File // the newest of those that are to erase
 	Partners    []partner
 	Added       *client.File // the file that the user has just added, or nil
@@ -93,7 +95,7 @@ func (h *Handlers) readFiles(x *web.Exchange) (*filesData, error) {
 	ctx := x.Context()
 	service := h.Node.Files(h.Writer(x))
 
-	page, err := fileops.ListFiles.Run(ctx, h.Caller(x), service, files.ListRequest{After: paging.After, Rows: paging.Rows})
+	page, isOfRecords, err := h.readList(x, service, files.ListRequest{After: paging.After, Rows: paging.Rows})
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +103,7 @@ func (h *Handlers) readFiles(x *web.Exchange) (*filesData, error) {
 	if err != nil {
 		return nil, err
 	}
-	data := &filesData{FilePage: page, ToErase: pending.Rows}
+	data := &filesData{FilePage: page, Records: isOfRecords, ToErase: pending.Rows, Partners: h.partners(x, service)}
 
 	added := x.URL.Query().Get("added")
 	if i := slices.IndexFunc(data.Rows, func(f client.File) bool { return f.ID == added }); i >= 0 {
@@ -111,6 +113,22 @@ func (h *Handlers) readFiles(x *web.Exchange) (*filesData, error) {
 	return data, nil
 }
 
+// readList returns the rows that the query selects, and whether those are private records.
+func (h *Handlers) readList(x *web.Exchange, service *files.Service, req files.ListRequest) (*client.FilePage, bool, error) {
+	query := x.URL.Query()
+	if !query.Has("id") {
+		req.Records = query.Has("records")
+		page, err := fileops.ListFiles.Run(x.Context(), h.Caller(x), service, req)
+		return page, req.Records, err
+	}
+
+	f, err := fileops.ShowFile.Run(x.Context(), h.Caller(x), service, files.Ref{ID: query.Get("id")})
+	if err != nil {
+		return nil, false, err
+	}
+	return &client.FilePage{Rows: []client.File{*f}}, f.Kind != "", nil
+}
+
 // follow keeps the notices and the list up to date. The upload form is in neither, so it keeps its input.
 func (h *Handlers) follow(x *web.Exchange) error {
 	read := func(x *web.Exchange) (any, error) { return h.readFiles(x) }
@@ -118,9 +136,9 @@ func (h *Handlers) follow(x *web.Exchange) error {
 }
 
 // partners returns the possible recipients, sorted by name.
-func (h *Handlers) partners(x *web.Exchange) []partner {
+func (h *Handlers) partners(x *web.Exchange, service *files.Service) []partner {
 	var all []partner
-	for _, r := range h.service(x).Recipients(x.Context()) {
+	for _, r := range service.Recipients(x.Context()) {
 		all = append(all, partner{Recipient: r, Chosen: slices.Contains(x.PostForm["to"], r.Key.String())})
 	}
 
@@ -137,7 +155,6 @@ func (h *Handlers) show(x *web.Exchange, refusal error) error {
 	if err != nil {
 		return err
 	}
-	data.Partners = h.partners(x)
 	data.MaxSize = notary.MaxSize
 	data.Fingerprint = h.Reader().Fingerprint()
 	data.Query = x.URL.Query().Encode()

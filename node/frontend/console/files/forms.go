@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"strings"
@@ -33,24 +34,46 @@ func (h *Handlers) add(x *web.Exchange) error {
 
 // importCopy receives a saved copy. Its receipt comes first, as an ordinary field.
 func (h *Handlers) importCopy(x *web.Exchange) error {
-	received, err := x.ReceiveNamedFile("copy", func(_ string, content io.Reader) error {
+	store := func(content io.Reader) error {
 		saved, err := files.ReadCopy(strings.NewReader(x.PostForm.Get("receipt")))
-		if err != nil {
+		switch {
+		case err != nil:
 			return err
+		case content != nil:
+			saved.Content = x.LongBody(content)
+		case saved.Content == nil:
+			return errors.New(x.Text("files.choose"))
 		}
-		saved.Content = x.LongBody(content)
 		_, err = fileops.ImportFile.Run(x.Context(), h.Caller(x), h.service(x), saved)
 		return err
-	})
+	}
+	received, err := x.ReceiveNamedFile("copy", func(_ string, content io.Reader) error { return store(content) })
 	x.AllowMoreTime()
 
-	switch {
-	case err != nil:
+	if err == nil && !received {
+		err = store(nil)
+	}
+	if err != nil {
 		return h.show(x, err)
-	case !received:
-		return h.show(x, errors.New(x.Text("files.choose")))
 	}
 	return x.Redirect("/files")
+}
+
+// listOf returns the path of the list that has a file or a private record.
+func listOf(f *client.File) string {
+	if f.Kind != "" {
+		return "/files?records=1"
+	}
+	return "/files"
+}
+
+func (h *Handlers) share(x *web.Exchange) error {
+	request := client.Sharing{IDs: []string{x.PathValue("id")}, To: x.PostForm["to"]}
+	page, err := fileops.ShareFiles.Run(x.Context(), h.Caller(x), h.service(x), request)
+	if err != nil {
+		return err
+	}
+	return x.Redirect(listOf(&page.Rows[0]))
 }
 
 func (h *Handlers) keep(x *web.Exchange) error {
@@ -67,20 +90,20 @@ func (h *Handlers) erase(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
+	f := erasure.File
 	if !request.DryRun {
-		return x.Redirect("/files")
+		return x.Redirect(listOf(&f))
 	}
 
-	f := erasure.File
 	changes := []string{x.Text("files.erases")}
 	if f.Owner.Own && len(f.Recipients) > 0 && h.service(x).MayAsk(x.Context()) {
 		changes = append(changes, x.Text("files.asks"))
 	}
 	return site.ShowStep(x, site.Step{
 		Do:        "files.erase-step",
-		Who:       f.Name,
+		Who:       cmp.Or(strings.TrimSpace(f.Kind+" "+f.Key), f.Name),
 		Of:        x.Text("files.title"),
-		Back:      "/files",
+		Back:      listOf(&f),
 		Changes:   changes,
 		Remaining: erasure.Remaining,
 	})

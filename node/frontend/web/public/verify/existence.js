@@ -14,6 +14,7 @@ import { checkSightings } from './sightings.js';
  * @property {Uint8Array} [handovers] the chain that a JSON receipt brings
  * @property {unknown} [sightings] unchecked
  * @property {unknown} [fileHeader] the header line of a notarised file; unchecked
+ * @property {unknown} [document] the document of a private record, in base64; unchecked
  */
 
 /**
@@ -73,6 +74,7 @@ export function unwrapReceipt(raw) {
     handovers: file.handovers ? utf8(JSON.stringify(file.handovers)) : undefined,
     sightings: file.seen ?? undefined,
     fileHeader: file.file,
+    document: file.content,
   };
 }
 

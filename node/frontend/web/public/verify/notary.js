@@ -6,36 +6,40 @@ import { must, originOf, peerID, unbase64 } from '../../assets/form.js';
 import { sha256 } from '../../assets/noble.js';
 import { part } from './receipt.js';
 
-/** @typedef {{sha256: string, size: number}} AddedFile */
+/** @typedef {{sha256: string, size: number, isPrivate: boolean}} AddedFile */
 /** @typedef {{header: {kind: string, origin: string}, dict: any}} ProvenRecord */
+/** @typedef {{name?: string, isPrivate?: boolean, document?: string}} Notarised */
 
 const maxFileObject = (256 << 20) + 512;
+const maxDocumentObject = (59 << 10) + 512;
 const fileBlock = 4 << 20; // bytes that are in memory at once
 const fileHeader = /^pyvnode\/file\/1 (\w+) [0-9a-f]{64} ([^\p{Cc}\p{Cs}]+)$/u;
 
 /**
- * addedFile returns the statement in a record, or undefined if the record adds no file.
+ * addedFile returns the statement in a record, or undefined if the record neither adds a file nor is private.
  * @param {ProvenRecord} proven
  * @returns {Promise<AddedFile | undefined>}
  */
 async function addedFile({ header, dict }) {
   try {
     const payload = dict.get('PayLoad');
-    must(header.kind === 'pyvnode.file');
-    must(payload.pairs.every((/** @type {unknown[]} */ [key]) => key === '_JSON' || key === 'Default'));
+    const isPrivate = header.kind !== 'pyvnode.file';
+    const field = isPrivate ? '_Private' : '_JSON';
+    must(payload.pairs.every((/** @type {unknown[]} */ [key]) => key === field || key === 'Default'));
 
-    const text = payload.get('_JSON');
+    const text = payload.get(field);
     const { sha256: digest, sig, size, to } = JSON.parse(text);
     must(typeof digest === 'string' && /^(?!0{64})[0-9a-f]{64}$/.test(digest));
-    must(Number.isInteger(size) && size > 0 && size <= maxFileObject);
+    must(Number.isInteger(size) && size > 0 && size <= (isPrivate ? maxDocumentObject : maxFileObject));
     must(Array.isArray(to) && to.length <= 64);
     must(to.every((/** @type {string} */ id, /** @type {number} */ i) => originOf(id) && (i === 0 || to[i - 1] < id)));
 
     // With sorted keys and these values, JSON.stringify gives the form of RFC 8785.
-    const start = { action: 'add', by: peerID(header.origin), sha256: digest };
+    const bound = isPrivate ? { header: dict.get('header').toLowerCase(), kind: header.kind } : {};
+    const start = { action: isPrivate ? 'put' : 'add', by: peerID(header.origin), ...bound, sha256: digest };
     must(text === JSON.stringify({ ...start, sig, size, to }));
     must(await isSigned(header.origin, utf8(`pyvnode/file/1\n${JSON.stringify({ ...start, size, to })}`), unbase64(sig)));
-    return { sha256: digest, size };
+    return { sha256: digest, size, isPrivate };
   } catch {
     return undefined; // an ordinary record
   }
@@ -59,22 +63,40 @@ async function isAddedObject(added, line, content) {
 }
 
 /**
- * checkNotarised checks the file of a verified receipt, or fails with a Wrong. It returns undefined if the record
- * adds no file. The result has a name only if the content was compared, because nothing else authenticates it.
- * @param {ProvenRecord} proven
- * @param {unknown} line the receipt's field "file"
- * @param {Blob | undefined} content
- * @returns {Promise<{name?: string} | undefined>}
+ * documentOf returns the document in the field "content" of a private record's receipt, or fails.
+ * @param {AddedFile} added
+ * @param {string} line
+ * @param {string} encoded
  */
-export async function checkNotarised(proven, line, content) {
+async function documentOf(added, line, encoded) {
+  const padded = unbase64(encoded);
+  must(await isAddedObject(added, line, new Blob([padded])));
+  const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(padded).trimEnd();
+  JSON.parse(text);
+  return text;
+}
+
+/**
+ * checkNotarised checks the file or the private document of a verified receipt, or fails with a Wrong. It returns
+ * undefined for an ordinary record. The result has a name only if the content was compared, because nothing else
+ * authenticates it.
+ * @param {ProvenRecord} proven
+ * @param {{fileHeader?: unknown, document?: unknown}} receipt its fields "file" and "content"
+ * @param {Blob | undefined} content
+ * @returns {Promise<Notarised | undefined>}
+ */
+export async function checkNotarised(proven, receipt, content) {
   const added = await addedFile(proven);
-  const hasLine = added && typeof line === 'string' && line !== '';
-  if (!hasLine && !content) return added && {};
+  const line = typeof receipt.fileHeader === 'string' ? receipt.fileHeader : '';
+  const encoded = added?.isPrivate && typeof receipt.document === 'string' ? receipt.document : '';
+  const hasFields = added && (line !== '' || encoded !== '');
+  if (!hasFields && !content) return added && { isPrivate: added.isPrivate };
 
-  const [, owner, name = ''] = (typeof line === 'string' && fileHeader.exec(line)) || [];
+  const [, owner, name = ''] = fileHeader.exec(line) ?? [];
   await part('file', () => must(added && owner === peerID(proven.header.origin) && utf8(name).length <= 255));
-  if (!added || !content) return {};
+  if (!added) return {};
 
-  await part('content', async () => must(await isAddedObject(added, String(line), content)));
-  return { name };
+  if (content) await part('content', async () => must(await isAddedObject(added, line, content)));
+  if (added.isPrivate) return { isPrivate: true, document: await part('content', () => documentOf(added, line, encoded)) };
+  return content ? { name } : {};
 }

@@ -120,11 +120,17 @@ function sightingsShown({ sighted, notShown }, party) {
 }
 
 /**
- * notarisedShown says whether the file of a receipt was compared.
- * @param {{name?: string} | undefined} notarised undefined if the record adds no file
+ * notarisedShown says whether the file of a receipt was compared, or shows its private document.
+ * @param {import('./notary.js').Notarised | undefined} notarised undefined for an ordinary record
  */
 function notarisedShown(notarised) {
   if (!notarised) return [];
+  if (notarised.document !== undefined) {
+    const statement = element('p', {}, element('b', {}, say('private-matches')));
+    return [statement, element('p', {}, code(seen(notarised.document)))];
+  }
+  if (notarised.isPrivate) return [element('p', {}, element('b', {}, say('private-absent')))];
+
   const outcome = notarised.name === undefined ? say('file-not-compared') : say('file-matches', { Name: seen(notarised.name) });
   return [element('p', {}, element('b', {}, outcome), ' ', say('file-limit'))];
 }
@@ -316,7 +322,7 @@ async function judge() {
       return [proven.rewritten ? 'rewritten' : 'holds', () => witnessed(proven, Boolean(number), network)];
     }
     const proven = await checkReceiptFile(receipt, network.document);
-    const notarised = await checkNotarised(proven, receipt.fileHeader, find('#notarised').files[0]);
+    const notarised = await checkNotarised(proven, receipt, find('#notarised').files[0]);
     return ['holds', () => held({ ...proven, notarised }, Boolean(number), network)];
   } catch (error) {
     return [error.reason, () => refused(error.reason, error.values)];
