@@ -207,3 +207,86 @@ test("a file is shared, checked offline and erased", async (t) => {
   await press(recipient, "Erase the file");
   await shows(sender, "Bakery says it erased the file");
 });
+
+test("a private record is read, shared, checked by three verifiers and erased", async (t) => {
+  const network = await found("Trade", ["Supplier", "Buyer", "Haulier"]);
+  const browser = await open();
+  t.after(async () => {
+    await browser.close();
+    await network.end();
+  });
+  const [supplier, buyer, haulier] = network.nodes;
+  const document = '{"eur":900,"for":"<b>Núñez"}';
+  await supplier.run(["put", "--kind", "invoice", "--key", "A1", "--replaces", "none", "--to", "Buyer", "--json", document, "--wait", "received"]);
+
+  const [reader, outsider] = await Promise.all([buyer, haulier].map(async (node) => {
+    const page = await visitor(browser);
+    await login(page, node, await user(node, "sam", "files"));
+    await until("the record is confirmed", async () => (await node.json("state", "--kind", "invoice")).key);
+    await page.goto(new URL("records/keys?kind=invoice", node.ready.web).href);
+    return page;
+  }));
+  await shows(outsider, "Private, and not for you to read");
+  await shows(reader, document);
+  await looked(reader, "private-keys");
+  await reader.getByRole("link", { name: "A1" }).click();
+  await looked(reader, "private-key");
+
+  await reader.goto(new URL("files", buyer.ready.web).href);
+  await reader.getByRole("link", { name: "Private records" }).click();
+  await reader.getByRole("link", { name: "Open", exact: true }).click();
+  await shows(reader, document);
+  await looked(reader, "private-record");
+  await reader.getByRole("link", { name: "Share, prove or erase it" }).click();
+  await reader.getByText("Share it with others").click();
+  await reader.locator("form[action$='/share']").getByLabel("Haulier").check();
+  await looked(reader, "private-share");
+  await press(reader, "Share it");
+  await shows(reader, "Haulier says it received");
+  await outsider.reload();
+  await shows(outsider, document);
+
+  const receipt = await download(reader, "Save the receipt");
+  const genuine = JSON.parse(await readFile(receipt, "utf8"));
+  const altered = Buffer.from(Buffer.from(genuine.content, "base64").toString().replace("900", "100")).toString("base64");
+  const checker = path.join(network.home, "verify.html");
+  await supplier.run(["receipt", "page", "--output", checker]);
+  for (const [changes, status, printed, shown] of [
+    [{}, 0, /"eur": ?900/, /the one that was recorded[^]*"eur":900/],
+    [{ file: undefined, content: undefined }, 0, /not in this receipt/, /does not include its document/],
+    [{ content: altered }, 4, /document\s+differs/, /is not the/],
+    [{ content: undefined }, 4, /document/, /is not the/],
+  ]) {
+    const file = path.join(network.home, "A1.json");
+    await writeFile(file, JSON.stringify({ ...genuine, ...changes }));
+    for (const [program, ...args] of [
+      ["python3", "-B", verifier, "receipt", file, "--genesis", file],
+      [process.env.PYVNODE, "--data", supplier.data, "verify", file],
+    ]) {
+      const result = spawnSync(program, args, { encoding: "utf8" });
+      assert.equal(result.status, status, result.stderr);
+      assert.match(result.stdout + result.stderr, printed);
+    }
+
+    const page = await visitor(browser, { offline: true });
+    await page.goto(pathToFileURL(checker).href);
+    await drop(page, ["receipt", await readFile(file)]);
+    await until("the receipt is read", () => page.locator("#receipt").inputValue());
+    await press(page, "Check");
+    assert.match(await page.locator("[data-answer]:visible").innerText(), shown);
+    if (Object.keys(changes).length === 0) await looked(page, "private-verified");
+    await page.leave();
+  }
+
+  await reader.getByText("Put a saved copy back").click();
+  await reader.getByLabel("Its receipt").setInputFiles(receipt);
+  await press(reader, "Put it back");
+  await reader.waitForURL(/files$/);
+  await reader.getByRole("link", { name: "Private records" }).click();
+  await press(reader, "Erase");
+  await shows(reader, "Receipts have the whole document");
+  await looked(reader, "private-erase");
+  await press(reader, "Erase the file");
+  await reader.goto(new URL("records/keys?kind=invoice", buyer.ready.web).href);
+  await shows(reader, "Private, and erased");
+});

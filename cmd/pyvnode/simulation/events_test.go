@@ -68,6 +68,7 @@ var events = []event{
 	{"erase", 2, running, (*world).erase, [][]string{index}},
 	{"erase-vote", 1, everyone | upgraded, (*world).eraseVote, nil},
 	{"share-file", 0, everyone | upgraded, (*world).shareFile, nil},
+	{"put-private", 0, everyone | upgraded, (*world).putPrivate, nil},
 	{"erase-file", 0, everyone | upgraded, (*world).eraseFile, nil},
 	{"recover", 1, intact | upgraded | plugged, (*world).recoverVault, nil},
 

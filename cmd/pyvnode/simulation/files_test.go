@@ -3,12 +3,17 @@
 package simulation
 
 import (
+	"bytes"
+	"cmp"
+	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"path"
 	"strings"
 
 	"pyvnode/node/apps/files"
+	"pyvnode/node/apps/files/pack"
 )
 
 // sharedFile is a file that the office has added.
@@ -30,7 +35,25 @@ func (w *world) shareFile([]string) {
 	}
 }
 
-// eraseFile erases the newest file at the office. The partners' copies must stay until they erase them,
+// putPrivate stores a private record for all partners, and waits until each has its document.
+func (w *world) putPrivate([]string) {
+	content := fmt.Sprintf(`"invoice %d"`, w.next())
+	out := w.office.run("put", "--kind", "invoice", "--json", content, "--to", files.AllParties, "--wait", "received")
+	type record struct {
+		ID   string `json:"content_id"`
+		JSON json.RawMessage
+	}
+	f := sharedFile{id: decodeLines[record](out)[0].ID, content: content}
+	w.files = append(w.files, f)
+	w.set(fact{kindFile, f.id}, content)
+
+	for _, partner := range w.partners {
+		got := decode[record](partner.run("get", f.id)).JSON
+		require(string(got) == content, "the partner has %s, want %s", got, content)
+	}
+}
+
+// eraseFile erases the newest file or private record at the office. The partners' copies must stay until they erase them,
 // which some first decline.
 func (w *world) eraseFile([]string) {
 	if len(w.files) == 0 {
@@ -74,11 +97,30 @@ func (m *machine) observeFiles(got facts) {
 	for _, entry := range entries {
 		got.put(fact{kindFile, entry.Name()}, m.fileContent(files.OwnDir, entry.Name()))
 	}
+	for id, content := range m.documents() {
+		got.put(fact{kindFile, id}, content)
+	}
+}
+
+// documents returns the documents of private records, by their content IDs.
+func (m *machine) documents() map[string]string {
+	all := map[string]string{}
+	entries, _ := os.ReadDir(m.path(files.PacksDir)) // a lost directory is an absent fact
+	for _, entry := range entries {
+		content, _ := os.ReadFile(m.path(path.Join(files.PacksDir, entry.Name())))
+		for _, f := range pack.Frames(content) {
+			object, _ := io.ReadAll(f.Object(bytes.NewReader(content)))
+			if _, padded, _ := strings.Cut(string(object), "\n"); f.State == pack.Live {
+				all[f.ID.String()] = strings.TrimRight(padded, " ")
+			}
+		}
+	}
+	return all
 }
 
 // fileContent returns the content of an object, or "" if there is none.
 func (m *machine) fileContent(dir, id string) string {
 	object, _ := os.ReadFile(m.path(path.Join(dir, id)))
 	_, content, _ := strings.Cut(string(object), "\n")
-	return content
+	return cmp.Or(content, m.documents()[id])
 }

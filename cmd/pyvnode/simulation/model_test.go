@@ -41,7 +41,7 @@ const (
 	kindGap     kind = "gap"     // set if a ballot warns of a restore
 	kindMeeting kind = "meeting" // the digest of its summary
 	kindMinutes kind = "minutes" // the apologies and notes of a meeting
-	kindFile    kind = "file"    // the content of a file that the office added
+	kindFile    kind = "file"    // the content of a file or a private record that the office added
 	kindUser    kind = "user"    // set if the user exists
 	kindSetting kind = "setting" // its value
 
