@@ -10,7 +10,6 @@ import (
 	"io"
 
 	"github.com/google/uuid"
-	"github.com/gowebpki/jcs"
 	"github.com/hdevalence/ed25519consensus"
 
 	"pyvnode/ledger"
@@ -37,27 +36,22 @@ const MaxIDs = 512
 // maxStatement bounds a statement's length in bytes. One with [MaxIDs] and [MaxRecipients] has about 38,200.
 const maxStatement = 40 << 10
 
-// Statement is a party's signed claim about a file.
+// Statement is a party's signed claim about a file or a private record. Its fields are in the order of RFC 8785.
+//
+// A claim has either ID, or IDs and Header. The second form is bound to the record with that header, so nobody can
+// store it again to undo a later claim. [Kept] and [Share] have only that form. Kind and Header bind a [Put] likewise.
 type Statement struct {
-	Action Action        `json:"action"`
-	By     ledger.Origin `json:"by"`
-
-	// [Add] and [Put] have these fields, and [Share] has To. SHA256 and Size describe the object, including its
-	// header.
-	SHA256 ledger.Hash     `json:"sha256,omitzero"`
-	Size   int64           `json:"size,omitzero"`
-	To     []ledger.Origin `json:"to,omitzero"` // sorted as text; empty but not nil without recipients
-
-	// A claim has either ID, or IDs and Header. The second form is bound to the record with that header, so
-	// nobody can store it again to undo a later claim. [Kept] and [Share] have only that form.
-	ID     ledger.Hash   `json:"id,omitzero"`
-	IDs    []ledger.Hash `json:"ids,omitzero"`
-	Header uuid.UUID     `json:"header,omitzero"`
-
-	// [Put] is bound to its record by Kind and Header.
-	Kind string `json:"kind,omitzero"`
-
-	Signature []byte `json:"sig,omitzero"`
+	Action    Action        `json:"action"`
+	By        ledger.Origin `json:"by"`
+	Header    uuid.UUID     `json:"header,omitzero"`
+	ID        ledger.Hash   `json:"id,omitzero"`
+	IDs       []ledger.Hash `json:"ids,omitzero"`
+	Kind      string        `json:"kind,omitzero"`
+	SHA256    ledger.Hash   `json:"sha256,omitzero"` // of the object of an [Add] or a [Put], including its header
+	Signature []byte        `json:"sig,omitzero"`
+	Size      int64         `json:"size,omitzero"` // of that object
+	// To has the recipients of that object or of a [Share], sorted as text. It is empty but not nil if there are none.
+	To []ledger.Origin `json:"to,omitzero"`
 
 	record ledger.Hash // the content ID of a private record
 }
@@ -98,11 +92,9 @@ func (s *Statement) SignedBytes() []byte {
 	return append([]byte(version+"\n"), unsigned.encode()...)
 }
 
-// encode returns the statement in RFC 8785 form.
+// encode returns a well-formed statement in RFC 8785 form. None of its texts needs an escape.
 func (s *Statement) encode() []byte {
-	// Neither step can fail for a struct of strings and integers.
-	raw, _ := json.Marshal(s)
-	raw, _ = jcs.Transform(raw)
+	raw, _ := json.Marshal(s) // cannot fail for a struct of strings and integers
 	return raw
 }
 

@@ -23,6 +23,7 @@ var sampleSequences = map[string]string{
 var soakSequences = map[string]string{
 	"restored vote":   "open vote backup vote setting user:0 restore:confirm vote crash close",
 	"files":           "add-party share-file share-file backup crash rotate-key erase-file purge restore erase-file",
+	"private-records": "add-party put-private put-private backup crash rotate-key erase-file purge restore erase-file",
 	"current values":  "add-party order:0:0 backup order:1:0 stop-partner order:0:0 rotate-key order:1:0 restore order:0:1",
 	"application":     "application:600",
 	"damaged vault":   "attach:0 backup damage:vault/sealed:corrupt backup repair gift backup damage:vault:rollback damage:vault:remove restore",

@@ -43,6 +43,7 @@ func snapshots(r *records.Reader) func(context.Context, string) (*backup.Snapsho
 // A damaged ledger must not keep the files out of the backup, so errors leave a file without statements.
 func backupHistories(r *records.Reader) func(context.Context, ledger.Hash) history {
 	own, _ := r.Own()
+	reader := newHistoryReader(r)
 	var scan sync.Once
 	var statements *logindex.View
 
@@ -54,7 +55,7 @@ func backupHistories(r *records.Reader) func(context.Context, ledger.Hash) histo
 				isDecision := s != nil && (s.Action == notary.Erased || s.Action == notary.Kept)
 				if (isOwn && isDecision) || s.HasObject() {
 					for _, id := range s.FileIDs() {
-						rows.Add(historyPrefix(s, id) + string(s.Action))
+						addHistoryRows(s, id, rows)
 					}
 				}
 				return nil
@@ -62,7 +63,7 @@ func backupHistories(r *records.Reader) func(context.Context, ledger.Hash) histo
 			statements, _ = logindex.Scan(ctx, layout, r, logindex.Scope{Kind: notary.Kind})
 		})
 		if statements != nil {
-			h, _ = readHistory(ctx, r, statements, id)
+			h, _ = reader.read(ctx, statements, id)
 		}
 		return h
 	}

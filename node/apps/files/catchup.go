@@ -61,6 +61,7 @@ func (l *library) advance(ctx context.Context, v *logindex.View, news string) (r
 	}
 
 	var ids []ledger.Hash
+	wasSeen := p.Seen
 	follow := func(last *string, onlyConfirmed bool) error {
 		rows := logindex.Forward(news)
 		if *last != "" {
@@ -68,13 +69,17 @@ func (l *library) advance(ctx context.Context, v *logindex.View, news string) (r
 		}
 		return v.Walk(ctx, rows, func(at logindex.Row, rest *logindex.Span) error {
 			confirmed, err := v.IsConfirmed(ctx, at.Match)
-			if err != nil || len(ids) == batchSize || (onlyConfirmed && !confirmed) {
+			if err != nil || read == batchSize || (onlyConfirmed && !confirmed) {
 				rest.Stop()
 				return err
 			}
+			read++
+			*last = at.Prefix[len(news):]
+			if isReceived := at.Prefix[len(at.Prefix)-2*ledger.HashSize-1] == markReceived; isReceived && *last <= wasSeen {
+				return nil
+			}
 			id, err := idAtEnd(at.Prefix)
 			ids = append(ids, id)
-			*last = at.Prefix[len(news):]
 			return err
 		})
 	}
@@ -82,7 +87,7 @@ func (l *library) advance(ctx context.Context, v *logindex.View, news string) (r
 		return 0, err
 	}
 	p.Seen = max(p.Seen, p.Confirmed)
-	if err := follow(&p.Seen, false); err != nil || ids == nil {
+	if err := follow(&p.Seen, false); err != nil || read == 0 {
 		return 0, err
 	}
 
@@ -91,5 +96,5 @@ func (l *library) advance(ctx context.Context, v *logindex.View, news string) (r
 			return 0, fmt.Errorf("file %s: %w", id.Short(), err)
 		}
 	}
-	return len(ids), v.Write(ctx, map[string]any{row: p})
+	return read, v.Write(ctx, map[string]any{row: p})
 }

@@ -10,6 +10,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/notary"
+	"pyvnode/node/core/records/logindex"
 )
 
 // Documents are fetched in batches. A request has their IDs. The response has the ID and the object of each that the
@@ -115,7 +116,7 @@ func (a *App) requestDocuments(ctx context.Context, holder ledger.Origin, wanted
 	return io.ReadAll(io.LimitReader(response.Body, maxBatchBytes+ledger.HashSize+notary.MaxDocumentObject))
 }
 
-// storeFetched stores those objects that nobody has erased during their transfer, and returns the IDs of all.
+// storeFetched stores those objects that no user has erased during their transfer, and returns the IDs of all.
 func (a *App) storeFetched(ctx context.Context, objects []packedObject) (ids []ledger.Hash, err error) {
 	for _, o := range objects {
 		ids = append(ids, o.id)
@@ -123,15 +124,22 @@ func (a *App) storeFetched(ctx context.Context, objects []packedObject) (ids []l
 	a.adding.Lock()
 	defer a.adding.Unlock()
 
-	now, err := a.itemsOf(ctx, ids)
+	var wanted []packedObject
+	err = a.read(ctx, func(v *logindex.View) error {
+		wanted = nil
+		for _, o := range objects {
+			held, err := a.holding(ctx, v, o.id)
+			if err != nil {
+				return err
+			}
+			if !held.hasMarker() {
+				wanted = append(wanted, o)
+			}
+		}
+		return nil
+	})
 	if err != nil {
 		return nil, err
-	}
-	var wanted []packedObject
-	for i, it := range now {
-		if it.isWanted() {
-			wanted = append(wanted, objects[i])
-		}
 	}
 	if err := a.storeDocuments(ctx, wanted); err != nil {
 		return nil, err

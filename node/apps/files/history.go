@@ -1,7 +1,6 @@
 package files
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -14,11 +13,21 @@ import (
 
 // The index has these rows for each file that a verified statement is about.
 //
-//	/f/ID ACTION PLACE       a statement of which only a party's first counts, because anybody can store it again
-//	/d/ID ACTION PLACE       a decision to erase or keep that is bound to its record, of which the last counts
-//	/h/ID ACTION PLACE       a share
-//	/s/LOG/HEIGHT ID PLACE   every undisputed statement, in the order of its log
-//	/q/ID PLACE              every disputed statement
+//	/f/ID ACTION PLACE           a statement of which only a party's first counts, because anybody can store it again
+//	/d/ID ACTION PLACE           a decision to erase or keep that is bound to its record, of which the last counts
+//	/h/ID ACTION PLACE           a share
+//	/f/ID more PLACE             each decision and share again, so that most lookups need only one scan
+//	/s/LOG/HEIGHT MARK ID PLACE  every undisputed statement, in the order of its log
+//	/q/ID PLACE                  every disputed statement
+
+// hasMore is the action in the rows that point to decisions and shares.
+const hasMore notary.Action = "more"
+
+// The marks of the rows in the order of a log.
+const (
+	markReceived = 'r' // Its confirmation changes no summary.
+	markOther    = 'o'
+)
 
 const allFirsts = "/f/"
 
@@ -39,10 +48,11 @@ const maxShares = notary.MaxRecipients
 // layoutFor returns the layout of a node's index. Its summaries depend on the node's network and key.
 func layoutFor(network ledger.Hash, own ledger.Origin) logindex.Layout {
 	return logindex.Layout{
-		Name:    "index of files",
-		Dir:     IndexDir,
-		Version: fmt.Sprintf("v2-%s-%x", network.Short(), own[:6]),
-		Derives: true,
+		Name:       "index of files",
+		Dir:        IndexDir,
+		Version:    fmt.Sprintf("v2-%s-%x", network.Short(), own[:6]),
+		Derives:    true,
+		CacheBytes: 16 << 20, // IDs are random, so each lookup reads a block of every level.
 		Rows: func(g *ledger.Genesis, e *ledger.Entry, rows *logindex.Rows) error {
 			if g.Names(e.Header.Origin) || e.Header.Origin == own { // anybody can write to an open network
 				addRows(e, rows)
@@ -57,25 +67,32 @@ func addRows(e *ledger.Entry, rows *logindex.Rows) {
 	if s == nil {
 		return
 	}
+	mark := markOther
+	if s.Action == notary.Received {
+		mark = markReceived
+	}
 	for _, id := range s.FileIDs() {
-		rows.Add(historyPrefix(s, id) + string(s.Action))
+		addHistoryRows(s, id, rows)
 		if rows.IsDisputed {
 			rows.Add(disputedPrefix + id.String())
 		} else {
-			rows.Add(fmt.Sprintf("%s%016x%v", newsPrefix(e.Header.Network, e.Header.Origin), e.Header.Height, id))
+			rows.Add(fmt.Sprintf("%s%016x%c%v", newsPrefix(e.Header.Network, e.Header.Origin), e.Header.Height, mark, id))
 		}
 	}
 }
 
-// historyPrefix returns the prefix under which a statement about a file is indexed.
-func historyPrefix(s *notary.Statement, id ledger.Hash) string {
+// addHistoryRows adds the rows that [historyReader.read] needs of a statement about a file.
+func addHistoryRows(s *notary.Statement, id ledger.Hash, rows *logindex.Rows) {
 	switch {
 	case s.Action == notary.Share:
-		return sharesPrefix(id)
+		rows.Add(sharesPrefix(id) + string(s.Action))
 	case s.IDs != nil && s.Action != notary.Received:
-		return decisionsPrefix(id)
+		rows.Add(decisionsPrefix(id) + string(s.Action))
+	default:
+		rows.Add(firstsPrefix(id) + string(s.Action))
+		return
 	}
-	return firstsPrefix(id)
+	rows.Add(firstsPrefix(id) + string(hasMore))
 }
 
 // claim locates a statement about a file. It is confirmed, or can still be.
@@ -134,104 +151,6 @@ func (h history) sources(key ledger.Origin) []ledger.Origin {
 		return slices.DeleteFunc(original, func(party ledger.Origin) bool { return party == key })
 	}
 	return h.senders(key)
-}
-
-// readHistory returns the history of a file in the chain that r reads.
-func readHistory(ctx context.Context, r *records.Reader, v *logindex.View, id ledger.Hash) (h history, err error) {
-	collect := func(prefix string, rows logindex.Span, wantsConfirmed bool) (all []claim, err error) {
-		var lastLog string
-		err = v.Walk(ctx, rows, func(at logindex.Row, rest *logindex.Span) error {
-			confirmed, err := v.IsConfirmed(ctx, at.Match)
-			if confirmed || (v.MayBeConfirmed(at.Match) && at.Log != lastLog) {
-				party := r.CurrentKey(ctx, at.In.Genesis().Network(), at.Origin)
-				all = append(all, claim{at.Match, notary.Action(at.Prefix[len(prefix):]), party, confirmed})
-				lastLog = at.Log
-			}
-			if confirmed || (lastLog == at.Log && !wantsConfirmed) {
-				rest.Skip(at.Log)
-			}
-			return err
-		})
-		return all, err
-	}
-	inOrder := func(a, b claim) int { return v.Compare(a.Match, b.Match) }
-
-	firsts, err := collect(firstsPrefix(id), logindex.Forward(firstsPrefix(id)), false)
-	if err != nil {
-		return h, err
-	}
-	for _, c := range slices.SortedFunc(slices.Values(firsts), inOrder) {
-		if !h.has(c.party, c.action) {
-			h.claims = append(h.claims, c)
-		}
-	}
-
-	decisions, err := collect(decisionsPrefix(id), logindex.Backward(decisionsPrefix(id)), true)
-	if err != nil {
-		return h, err
-	}
-	h.claims = append(h.claims, decisions...)
-	slices.SortFunc(h.claims, inOrder)
-
-	i := slices.IndexFunc(h.claims, func(c claim) bool { return c.action == notary.Add || c.action == notary.Put })
-	if i < 0 {
-		return h, nil
-	}
-	if h.add, err = readStatement(ctx, r, h.claims[i], id); err != nil {
-		return h, err
-	}
-	return h, h.readShares(ctx, r, v)
-}
-
-// readShares sets h.shares.
-func (h *history) readShares(ctx context.Context, r *records.Reader, v *logindex.View) error {
-	var pending []*statement
-	read := map[string]int{}
-	err := v.Walk(ctx, logindex.Forward(sharesPrefix(h.add.id)), func(at logindex.Row, rest *logindex.Span) error {
-		if read[at.Log]++; read[at.Log] == maxShares {
-			rest.Skip(at.Log)
-		}
-		confirmed, err := v.IsConfirmed(ctx, at.Match)
-		if own, _ := r.Own(); !confirmed && (at.Origin != own || !v.MayBeConfirmed(at.Match)) {
-			return err
-		}
-		party := r.CurrentKey(ctx, at.In.Genesis().Network(), at.Origin)
-		s, err := readStatement(ctx, r, claim{at.Match, notary.Share, party, confirmed}, h.add.id)
-		pending = append(pending, s)
-		return err
-	})
-
-	// A recipient that one share adds can share the file in turn.
-	for err == nil {
-		i := slices.IndexFunc(pending, func(s *statement) bool { return h.concerns(s.party) })
-		if i < 0 {
-			break
-		}
-		h.shares = append(h.shares, pending[i])
-		pending = slices.Delete(pending, i, i+1)
-	}
-	return err
-}
-
-func readStatement(ctx context.Context, r *records.Reader, c claim, id ledger.Hash) (*statement, error) {
-	e, err := c.Read(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("read entry %v: %w", c.Match, err)
-	}
-	s := &statement{
-		claim:   c,
-		id:      id,
-		network: e.Header.Network,
-		place:   records.PlaceOf(e),
-		time:    ledger.EntryTime(&e.Header),
-	}
-	if s.Statement, err = notary.Decode(e); err != nil {
-		return nil, err
-	}
-	for _, key := range s.To {
-		s.recipients = append(s.recipients, r.CurrentKey(ctx, s.network, key))
-	}
-	return s, nil
 }
 
 // has reports whether a party has made a claim, which may be unconfirmed.

@@ -29,6 +29,7 @@ type library struct {
 	reader *records.Reader
 	own    ledger.Origin
 	index  *logindex.Index
+	ledger *historyReader
 	disk   *disk
 	packs  *packs
 	access *readers.Cache
@@ -46,6 +47,7 @@ func newLibrary(data, indexData string, r *records.Reader, access *readers.Cache
 		reader:  r,
 		own:     own,
 		index:   logindex.New(layoutFor(r.Genesis().Network(), own), r, indexData, log),
+		ledger:  newHistoryReader(r),
 		disk:    newDisk(data),
 		packs:   &packs{dir: filepath.Join(data, PacksDir)},
 		access:  access,
@@ -120,7 +122,7 @@ func (l *library) histories(ctx context.Context, ids []ledger.Hash) ([]history, 
 	all := make([]history, len(ids))
 	err := l.read(ctx, func(v *logindex.View) (err error) {
 		for i, id := range ids {
-			if all[i], err = readHistory(ctx, l.reader, v, id); err != nil {
+			if all[i], err = l.ledger.read(ctx, v, id); err != nil {
 				return err
 			}
 		}
@@ -154,7 +156,7 @@ func (l *library) item(ctx context.Context, id ledger.Hash) (it item, err error)
 }
 
 func (l *library) itemIn(ctx context.Context, v *logindex.View, id ledger.Hash) (item, error) {
-	h, err := readHistory(ctx, l.reader, v, id)
+	h, err := l.ledger.read(ctx, v, id)
 	if err != nil {
 		return item{}, err
 	}

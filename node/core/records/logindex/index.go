@@ -36,6 +36,8 @@ type Layout struct {
 	// Derives is set if the caller stores rows of its own with [View.Write]. A scan of the ledger cannot replace
 	// those, so the database is then kept in memory if it cannot be on the disk.
 	Derives bool
+	// CacheBytes is the size of the cache of blocks, or 0 for a small one.
+	CacheBytes int64
 }
 
 // Index opens its database on first use, and is safe for concurrent use.
@@ -153,7 +155,7 @@ func (x *Index) open(ctx context.Context) error {
 	db, err := pebbledb.Open(path, pebbledb.Options{
 		Staging:    true,
 		ShortScans: true,
-		CacheBytes: cacheBytes,
+		CacheBytes: max(cacheBytes, x.layout.CacheBytes),
 		TableBytes: tableBytes,
 	})
 	x.opensLeft--
