@@ -48,11 +48,11 @@ const maxShares = notary.MaxRecipients
 // layoutFor returns the layout of a node's index. Its summaries depend on the node's network and key.
 func layoutFor(network ledger.Hash, own ledger.Origin) logindex.Layout {
 	return logindex.Layout{
-		Name:       "index of files",
-		Dir:        IndexDir,
-		Version:    fmt.Sprintf("v2-%s-%x", network.Short(), own[:6]),
-		Derives:    true,
-		CacheBytes: 16 << 20, // IDs are random, so each lookup reads a block of every level.
+		Name:    "index of files",
+		Dir:     IndexDir,
+		Version: fmt.Sprintf("v2-%s-%x", network.Short(), own[:6]),
+		Derives: true,
+		IsBusy:  true,
 		Rows: func(g *ledger.Genesis, e *ledger.Entry, rows *logindex.Rows) error {
 			if g.Names(e.Header.Origin) || e.Header.Origin == own { // anybody can write to an open network
 				addRows(e, rows)

@@ -20,6 +20,7 @@ import (
 const (
 	cacheBytes = 2 << 20
 	tableBytes = 4 << 20
+	busyFactor = 4 // see [Layout.IsBusy]
 
 	// maxOpens stops the rebuilding of an index that keeps failing.
 	maxOpens = 3
@@ -36,8 +37,8 @@ type Layout struct {
 	// Derives is set if the caller stores rows of its own with [View.Write]. A scan of the ledger cannot replace
 	// those, so the database is then kept in memory if it cannot be on the disk.
 	Derives bool
-	// CacheBytes is the size of the cache of blocks, or 0 for a small one.
-	CacheBytes int64
+	// IsBusy gives the database more memory, because each entry causes many reads and writes at random places.
+	IsBusy bool
 }
 
 // Index opens its database on first use, and is safe for concurrent use.
@@ -152,12 +153,12 @@ func (x *Index) open(ctx context.Context) error {
 	}
 
 	// A crash loses the newest rows together with their marks, so no write-ahead log is needed.
-	db, err := pebbledb.Open(path, pebbledb.Options{
-		Staging:    true,
-		ShortScans: true,
-		CacheBytes: max(cacheBytes, x.layout.CacheBytes),
-		TableBytes: tableBytes,
-	})
+	options := pebbledb.Options{Staging: true, ShortScans: true, CacheBytes: cacheBytes, TableBytes: tableBytes}
+	if x.layout.IsBusy {
+		options.CacheBytes *= busyFactor
+		options.TableBytes *= busyFactor
+	}
+	db, err := pebbledb.Open(path, options)
 	x.opensLeft--
 	if err != nil {
 		return indexError{err}

@@ -152,6 +152,7 @@ var parameters = map[string]string{
 	"network":      "The ID of the network that holds the entry, or its first 12 digits. The default is the newest that has such an entry.",
 	"name":         "The file's name, of at most 255 bytes.",
 	"pending":      "With true, only the files that are to erase.",
+	"records":      "With true, private records instead of files.",
 	"recipient":    "A party that gets the file, by name or peer ID, or all. Repeat it for more.",
 	"salt":         "32 random bytes in hex. Repeating an upload with them gives the same ID, and no second record.",
 	"page":         "For pages: a page of which parts are sent in place of values.",
