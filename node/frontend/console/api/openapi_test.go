@@ -283,7 +283,9 @@ func (s *schemas) operation(r *web.Route, summary string, takes, answer any, sta
 		if name == "rows" {
 			schema = object{"type": "integer", "minimum": 1, "maximum": web.MaxRows, "default": web.DefaultRows}
 		}
-		params = append(params, object{"name": name, "in": "query", "required": name == "topics" || name == "key" || name == "what", "description": parameters[name], "schema": schema})
+		isFilter := r.Pattern == "GET /api/v1/files" || r.Pattern == "GET /api/v1/state"
+		required := name == "topics" || name == "what" || (name == "key" && !isFilter)
+		params = append(params, object{"name": name, "in": "query", "required": required, "description": parameters[name], "schema": schema})
 	}
 	if params != nil {
 		op["parameters"] = params
