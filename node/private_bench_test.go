@@ -2,57 +2,77 @@ package node
 
 import (
 	"fmt"
-	"runtime"
+	"slices"
 	"testing"
 	"time"
 
-	"golang.org/x/sync/errgroup"
+	"github.com/libp2p/go-libp2p/core/host"
+	"github.com/libp2p/go-libp2p/core/peer"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
-	"pyvnode/node/client"
-	"pyvnode/node/core/records/intake"
-	"pyvnode/node/core/records/ledgerapi"
+	"pyvnode/ledger/store"
 	"pyvnode/node/nodetest"
+	"pyvnode/p2p"
 )
 
-// BenchmarkPrivateRecords delivers documents from one party to two others, and waits until both say received. It
-// reports the rate of the first and the last tenth.
-func BenchmarkPrivateRecords(b *testing.B) {
-	const clients = 4
-	batches := ledgertest.Number(b, "PYVNODE_ENTRIES", 1_000_000) / 10 / client.MaxBatch
-	parties := runParties(b, 3, 0, onLoopback)
-	service := parties[0].ledger(parties[0].host.Writer)
+// BenchmarkPrivateSync lets a new observer copy PYVNODE_ENTRIES entries from a public and a private
+// network in turn, so that both see the same load on the machine.
+func BenchmarkPrivateSync(b *testing.B) {
+	entries := ledgertest.Number(b, "PYVNODE_ENTRIES", 100_000)
+	public, private := syncSource(b, false, entries), syncSource(b, true, entries)
 
-	deliver := func() error {
-		batch := make([]intake.PutRequest, client.MaxBatch)
-		for i := range batch {
-			batch[i] = invoice(fmt.Sprintf(`{"number":%d,"eur":900}`, i), "all")
-		}
-		response, err := service.Put(b.Context(), ledgerapi.BatchRequest{Records: batch, Wait: client.Received})
-		if err == nil && !response.Complete {
-			err = fmt.Errorf("not delivered: %+v", response.Results[len(batch)-1])
-		}
-		return err
-	}
-	var rates []float64
+	var publicTime, privateTime time.Duration
 	for b.Loop() {
-		for range 10 {
-			began := time.Now()
-			var sending errgroup.Group
-			sending.SetLimit(clients)
-			for range batches {
-				sending.Go(deliver)
-			}
-			nodetest.Must(b, sending.Wait())
-			rates = append(rates, float64(batches*client.MaxBatch)/time.Since(began).Seconds())
-		}
+		publicTime += timeSync(b, public)
+		privateTime += timeSync(b, private)
+	}
+	b.ReportMetric(float64(entries*b.N)/publicTime.Seconds(), "public-entries/s")
+	b.ReportMetric(float64(entries*b.N)/privateTime.Seconds(), "private-entries/s")
+}
+
+func runOnLoopback(b *testing.B, dir string, peers ...peer.AddrInfo) *Running {
+	r, err := Run(b.Context(), RunOptions{Options: Options{Data: dir}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Peers: peers}})
+	nodetest.Must(b, err)
+	b.Cleanup(func() { _ = r.Close() })
+	return r
+}
+
+func syncSource(b *testing.B, private bool, entries int) *Running {
+	dir := shortTemp(b)
+	g, _, err := FoundNetwork(b.Context(), dir, ledger.GenesisDoc{Name: fmt.Sprint("private=", private), Private: private})
+	nodetest.Must(b, err)
+	r := runOnLoopback(b, dir)
+
+	drafts := make([]*ledger.Draft, entries)
+	for i := range drafts {
+		drafts[i] = ledgertest.Draft(b, g, "note", i)
+	}
+	for batch := range slices.Chunk(drafts, store.RangeEntries) {
+		wait, err := r.host.Writer.Submit(b.Context(), batch...)
+		nodetest.Must(b, err)
+		nodetest.Must(b, wait(b.Context())[len(batch)-1].Err)
+	}
+	return r
+}
+
+func timeSync(b *testing.B, source *Running) time.Duration {
+	ctx, dir, g := b.Context(), shortTemp(b), source.host.Genesis()
+	key, err := DataDir(dir).Join(ctx, g)
+	nodetest.Must(b, err)
+	if g.Private {
+		s, err := source.core.Access().Records.State(ctx)
+		nodetest.Must(b, err)
+		nodetest.Must(b, s.Admit(ctx, source.host.Writer, key, "Observer"))
 	}
 
-	var memory runtime.MemStats
-	runtime.GC()
-	runtime.ReadMemStats(&memory)
-	b.Logf("records a second: %.0f", rates)
-	b.ReportMetric(rates[0], "first/s")
-	b.ReportMetric(rates[len(rates)-1], "last/s")
-	b.ReportMetric(float64(memory.HeapAlloc>>20), "heap-MiB")
+	start := time.Now()
+	r := runOnLoopback(b, dir, *host.InfoFromHost(source.host.Streams))
+	defer r.Close()
+	changed, stop := r.host.Reader.Store().Watch()
+	defer stop()
+	for r.host.Reader.Store().Held().Entries < source.host.Reader.Store().Held().Entries {
+		<-changed
+	}
+	return time.Since(start)
 }

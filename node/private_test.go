@@ -1,242 +1,238 @@
 package node
 
 import (
-	"bytes"
 	"context"
+	"crypto/ed25519"
 	"fmt"
 	"io"
-	"net"
-	"net/http"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/libp2p/go-libp2p/p2p/net/gostream"
+	"github.com/libp2p/go-libp2p/core/host"
+	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/protocol"
+	"github.com/libp2p/go-libp2p/p2p/protocol/identify"
 
 	"pyvnode/ledger"
-	"pyvnode/node/apps/files"
-	"pyvnode/node/base/access/authority"
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/legacy"
+	"pyvnode/legacy/legacytest"
 	"pyvnode/node/base/access/users"
-	"pyvnode/node/base/explain"
-	"pyvnode/node/client"
-	"pyvnode/node/core/records"
-	"pyvnode/node/core/records/follow"
-	"pyvnode/node/core/records/intake"
-	"pyvnode/node/core/records/ledgerapi"
+	"pyvnode/node/core/identity"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/readers"
+	"pyvnode/node/nodetest"
 	"pyvnode/p2p"
 )
 
-func invoice(doc string, to ...string) intake.PutRequest {
-	return intake.PutRequest{Kind: "invoice", JSON: []byte(doc), To: to}
-}
+const peerMarker = "salary-of-the-caretaker"
 
-// store puts some records, and returns their content IDs once they have reached a state.
-func (p *fileParty) store(wait client.State, requests ...intake.PutRequest) (ids []string) {
-	p.t.Helper()
-	response, err := p.ledger(p.host.Writer).Put(p.t.Context(), ledgerapi.BatchRequest{Records: requests, Wait: wait})
-	must(p.t, err)
-	for _, r := range response.Results {
-		if r.Error != nil {
-			p.t.Fatal(r.Error)
-		}
-		ids = append(ids, r.ID)
+// plantPeerMarkers writes the marker in each kind of record, and in the name of a kind.
+func plantPeerMarkers(t *testing.T, r *Running) {
+	t.Helper()
+	for _, kind := range []string{"ballot", "vote", "book", "book-note", "book-rejection", "key-share", "access", peerMarker} {
+		must(t, r.host.Write(t.Context(), kind, ledgertest.Texts("text", peerMarker), nil))
 	}
-	return ids
 }
 
-// invoiceFollower collects a party's events about invoices.
-type invoiceFollower struct {
-	*fileParty
-	query   follow.Query
-	seen    []string
-	waiting []string
+func hasPeerMarker(data []byte) bool {
+	return len(nodetest.FindSecrets(data, peerMarker)) > 0
 }
 
-func (p *fileParty) followInvoices() *invoiceFollower {
-	return &invoiceFollower{fileParty: p, query: follow.Query{Kinds: []string{"invoice"}}}
+// askProtocol returns whatever a node answers to a request before it ends the stream.
+func askProtocol(ctx context.Context, h host.Host, to peer.ID, name protocol.ID, request []byte) []byte {
+	s, err := h.NewStream(ctx, to, name)
+	if err != nil {
+		return nil
+	}
+	defer s.Reset()
+	_, _ = s.Write(request)
+	_ = s.CloseWrite()
+	answer, _ := io.ReadAll(s)
+	return answer
 }
 
-// await follows until a text has been seen. It leaves out the claims of receipt, whose batches vary.
-func (f *invoiceFollower) await(last string) []string {
-	f.t.Helper()
-	eventually(f.t, last, func() bool {
-		page, err := f.ledger(f.host.Writer).Follow(f.t.Context(), ledgerapi.FollowRequest{Query: f.query, Timeout: new(0.0)})
-		must(f.t, err)
-		for _, e := range page.Events {
-			if e.Action != "received" {
-				f.seen = append(f.seen, strings.Join(strings.Fields(fmt.Sprintf("%s %s %s %s", e.Party, e.Action, e.Private, string(e.JSON))), " "))
+// walkProtocols asks every protocol of a node with a key, and returns those that reveal the marker.
+// TestGate in package p2p does the same for the frames of sync, gossip and links.
+func walkProtocols(t *testing.T, r *Running, key ed25519.PrivateKey) (found []protocol.ID) {
+	t.Helper()
+	ctx, g, to := t.Context(), r.host.Genesis(), *host.InfoFromHost(r.host.Streams)
+	if c, err := p2p.Dial(ctx, to, g, key); err == nil {
+		for e, err := range c.Entries(ctx, r.host.Own, 0, 1) {
+			if must(t, err); hasPeerMarker(e.Record) {
+				found = append(found, p2p.InspectProtocolID)
 			}
 		}
-		f.query.Cursor = page.Cursor
-		f.waiting = page.Waiting
-		return slices.Contains(f.seen, last) || slices.Contains(f.waiting, last)
-	})
-	return f.seen
-}
-
-func wantEvents(t *testing.T, got []string, want ...string) {
-	t.Helper()
-	if !slices.Equal(got, want) {
-		t.Errorf("the events are %q, want %q", got, want)
+		must(t, c.Close())
 	}
-}
 
-// fetch asks a holder for a document over the wire, and returns the answer's body.
-func (p *fileParty) fetch(holder *fileParty, id string) string {
-	p.t.Helper()
-	transport := &http.Transport{DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return gostream.Dial(ctx, p.host.Streams, holder.host.Streams.ID(), p2p.FileProtocolID)
-	}}
-	defer transport.CloseIdleConnections()
-	hash, err := ledger.ParseHash(id)
-	must(p.t, err)
-
-	response, err := (&http.Client{Transport: transport}).Post("http://peer/objects", "", bytes.NewReader(hash[:]))
-	must(p.t, err)
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
-	must(p.t, err)
-	return string(body)
-}
-
-func (p *fileParty) packs() (paths []string, content string) {
-	paths, _ = filepath.Glob(filepath.Join(p.o.Data, files.PacksDir, "*"))
-	for _, path := range paths {
-		raw, err := os.ReadFile(path)
-		must(p.t, err)
-		content += string(raw)
-	}
-	return paths, content
-}
-
-func TestDocumentGoesOnlyToItsRecipients(t *testing.T) {
-	parties := fileParties(t, 3, 0)
-	supplier, buyer, haulier := parties[0], parties[1], parties[2]
-	id := supplier.store(client.Received, invoice(`"MARK"`, "B"))[0]
-	haulier.followInvoices().await("A hidden")
-	for _, other := range supplier.store(client.Recorded, slices.Repeat([]intake.PutRequest{invoice("1", "B")}, 20)...) {
-		if f, err := supplier.service().Show(t.Context(), files.Ref{ID: other}, nil); err != nil || len(f.Recipients) != 1 || f.Recipients[0].Party != "B" {
-			t.Fatalf("a name resolves to another party: %+v, %v", f, err)
+	for _, name := range r.host.Streams.Mux().Protocols() {
+		audience := p2p.AudienceOf(name)
+		if audience == p2p.AudienceUndeclared {
+			t.Errorf("%s has no audience: add it to p2p.AudienceOf", name)
 		}
-	}
-	for _, holder := range []*fileParty{supplier, buyer} {
-		if got := haulier.fetch(holder, id); got != "" || holder.request(haulier.host.Streams, id) != http.StatusNotFound {
-			t.Errorf("a party that is no recipient gets %q", got)
+		if name == identify.IDPush { // it never answers, nor closes the stream
+			continue
 		}
-	}
-
-	clerk := buyer.host.Writer.ByUser(authority.Author{Who: "clerk", Roles: users.Records})
-	page, err := buyer.ledger(clerk).Follow(t.Context(), ledgerapi.FollowRequest{Query: follow.Query{Kinds: []string{"invoice"}}})
-	must(t, err)
-	if i := slices.IndexFunc(page.Events, func(e client.Event) bool { return e.ID == id }); page.Events[i].Private != client.Hidden || page.Events[i].JSON != nil {
-		t.Errorf("a user without the role gets %+v", page.Events[i])
-	}
-	if _, err := clerk.Put(t.Context(), invoice("1", "A")); err == nil {
-		t.Error("a user without the role can put a private record")
-	}
-
-	_, err = buyer.service().Share(t.Context(), client.Sharing{IDs: []string{id}, To: []string{"C"}}, nil)
-	must(t, err)
-	haulier.awaitState(id, files.Here)
-	supplier.awaitFile(id, "the owner sees the share", func(f *client.File) bool { return len(f.Recipients) == 2 && f.Recipients[1].SharedBy == "B" })
-	if !strings.Contains(haulier.fetch(buyer, id), "MARK") || haulier.fetch(supplier, id) != "" {
-		t.Error("a later recipient is not served by exactly the holder that added it")
-	}
-}
-
-func TestFollowerWaitsForDocuments(t *testing.T) {
-	parties := fileParties(t, 3, 0)
-	supplier, buyer, haulier := parties[0], parties[1], parties[2]
-	buyer.network.behind.Store(true) // It then transfers nothing.
-	ids := supplier.store(client.Confirmed, invoice("1", "B"), invoice("2"), invoice("3", "B"), invoice("4", "B"))
-	haulier.store(client.Confirmed, invoice("5"))
-
-	patient := buyer.followInvoices()
-	patient.await(ids[0])
-	wantEvents(t, patient.await("C 5"), "C 5")
-	hasty := buyer.followInvoices()
-	hasty.query.SkipWaiting = true
-	hasty.await("A 2")
-
-	supplier.erase(ids[2])
-	buyer.awaitFile(ids[2], "the erasure is known", func(f *client.File) bool { return f.State == string(files.Erased) })
-	buyer.network.behind.Store(false)
-	patient.seen = nil
-	got := slices.DeleteFunc(patient.await("A erased"), func(event string) bool { return event == "B erased" })
-	wantEvents(t, got[:4], "A here 1", "A 2", "A erased", "A here 4")
-}
-
-func TestPrivatePutIsSafeToRetry(t *testing.T) {
-	parties := fileParties(t, 2, 0)
-	supplier := parties[0]
-	at := time.Date(2026, 11, 22, 8, 0, 0, 0, time.UTC)
-	for name, complete := range map[string]func(*intake.PutRequest){
-		"time":    func(r *intake.PutRequest) { r.Time = at },
-		"absent":  func(r *intake.PutRequest) { r.Time, r.IfAbsent = at, true },
-		"listed":  func(r *intake.PutRequest) { r.Replaces = client.Replacing() },
-		"current": func(r *intake.PutRequest) { r.Time, r.Replaces = at, &client.Replaced{Current: true} },
-	} {
-		put := func(doc string, to ...string) (records.Outcome, error) {
-			req := invoice(doc, to...)
-			req.Key = name
-			complete(&req)
-			return supplier.host.Writer.Put(t.Context(), req)
-		}
-		first, err := put(`{"a": 1}`, "B")
+		h, err := p2p.NewClientHostWithKey(key)
 		must(t, err)
-		if again, err := put(`{"a":1}`, "all"); err != nil || again.Fate != records.Duplicate || again.ContentID != first.ContentID {
-			t.Errorf("%s: a retry gives %+v, %v", name, again, err)
+		must(t, h.Connect(ctx, to))
+		for _, request := range [][]byte{nil, g.Predecessor.Network[:], g.Predecessor.Digest[:], []byte("{}\n")} {
+			if name == p2p.EarlierProtocolID {
+				request = slices.Concat(request, make([]byte, 8)) // the offset
+			}
+			answer := askProtocol(ctx, h, to.ID, name, request)
+			refused := g.Private && audience == p2p.AudienceReaders && !r.core.Access().ReadingPeers()[h.ID()]
+			if hasPeerMarker(answer) || (refused && len(answer) > 0) {
+				found = append(found, name)
+				break
+			}
 		}
-		if _, err := put(`"REFUSED"`, "B"); err == nil {
-			t.Errorf("%s: another document is accepted", name)
-		}
-		if _, err := put(`{"a":1}`, "A"); err == nil {
-			t.Errorf("%s: other recipients are accepted", name)
-		}
-
-		supplier.erase(first.ContentID.String())
-		if _, err := put(`{"a":1}`, "B"); err == nil || explain.Error(err).Reason != "file-erased" {
-			t.Errorf("%s: a retry after an erasure gives %v", name, err)
-		}
+		must(t, h.Close())
 	}
-	if _, content := supplier.packs(); strings.Contains(content, "REFUSED") || strings.Contains(content, `"a"`) {
-		t.Errorf("the packs have %q", content)
+	return found
+}
+
+func TestProtocolWalk(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
+	t.Parallel()
+	for _, private := range []bool{false, true} {
+		t.Run(fmt.Sprint("private=", private), func(t *testing.T) {
+			t.Parallel()
+			ctx, dir := t.Context(), shortTempDir(t)
+			_, _, err := FoundNetwork(ctx, dir, ledger.GenesisDoc{Name: "Club", Private: private})
+			must(t, err)
+			p := runParty(t, dir)
+			plantPeerMarkers(t, p.Running)
+			retired, err := identity.Read(dir)
+			must(t, err)
+			_, _, err = identity.CreateNext(dir)
+			must(t, err)
+			_, err = p.core.Parties().Propose(ctx, change.Plan{Replace: []string{p.host.Own.String()}})
+			must(t, err)
+			p.again(t)
+			if private {
+				state := func() *readers.State {
+					s, err := p.core.Access().Records.State(ctx)
+					must(t, err)
+					return s
+				}
+				must(t, state().Admit(ctx, p.host.Writer, ledgertest.Origin("observer"), peerMarker))
+				must(t, state().Admit(ctx, p.host.Writer, ledgertest.Origin("removed"), peerMarker))
+				must(t, state().Remove(ctx, p.host.Writer, ledgertest.Origin("removed")))
+			}
+			must(t, p.Close())
+
+			r, original := legacyNode(t, dir, func(o *RunOptions) {
+				o.Cast, o.Metrics = true, "127.0.0.1:0"
+				o.Network.DropTime = time.Nanosecond // a ban for a malformed request would hide later answers
+			})
+			plantPeerMarkers(t, r)
+			for _, who := range []string{"stranger", "removed", "observer"} {
+				var want []protocol.ID
+				if !private || who == "observer" {
+					want = []protocol.ID{p2p.InspectProtocolID, p2p.EarlierProtocolID}
+				}
+				if got := walkProtocols(t, r, ledgertest.Key(who)); !slices.Equal(got, want) {
+					t.Errorf("%s reads through %v, want %v", who, got, want)
+				}
+			}
+			earlier := []protocol.ID{p2p.EarlierProtocolID}
+			if private && !slices.Equal(walkProtocols(t, r, retired), earlier) {
+				t.Error("a former party must get the ledger that named it, and nothing else")
+			}
+			if got := strings.Contains(page(t, r.Status().Metrics), peerMarker); got == private {
+				t.Errorf("the metrics have the marker: %v", got)
+			}
+			checkOriginalReaders(t, r, original, private)
+		})
 	}
 }
 
-func TestDamagedDocumentIsFetchedAgain(t *testing.T) {
-	parties := fileParties(t, 2, 0)
-	supplier, buyer := parties[0], parties[1]
-	id := supplier.store(client.Received, invoice(`"pay 100"`, "B"))[0]
-	for _, p := range parties {
-		paths, content := p.packs()
-		must(t, os.WriteFile(paths[0], []byte(strings.Replace(content, "pay 100", "pay 900", 1)), 0o600))
-		wantEvents(t, p.followInvoices().await(`A here "pay 100"`), `A here "pay 100"`)
-		if _, content := p.packs(); strings.Contains(content, "pay 900") {
-			t.Error("the damaged copy is still in its pack")
-		}
+// checkOriginalReaders reads through the original protocol, with and without a role.
+func checkOriginalReaders(t *testing.T, r *Running, address string, private bool) {
+	t.Helper()
+	c := legacytest.Dial(t, address)
+	c.StartSession(t)
+	reads := func() bool { return strings.Contains(fmt.Sprintf("%s", c.Call(t, "rabs", "book", "0")), peerMarker) }
+	must(t, r.users.Add(t.Context(), "admin", "1234", users.Administrator))
+	c.Login(t, "admin", "1234")
+	if !reads() {
+		t.Error("an administrator cannot read")
 	}
 
-	supplier.erase(id)
-	buyer.awaitState(id, files.ToErase)
-	buyer.erase(id)
-	for _, p := range parties {
-		if _, content := p.packs(); strings.Contains(content, "pay") {
-			t.Errorf("the packs have %q", content)
+	c.Call(t, "uadd", "clerk", "5678")
+	c.Call(t, "logout")
+	c.Login(t, "clerk", "5678")
+	if !reads() {
+		t.Error("a user whom an original client added cannot read")
+	}
+
+	must(t, r.users.Add(t.Context(), "writer", "5678", 0))
+	c.Call(t, "logout")
+	c.Login(t, "writer", "5678")
+	if got := reads(); got == private {
+		t.Errorf("a user without a role reads: %v", got)
+	}
+	for _, command := range []string{"rlist", "rcount", "rsize", "rget", "rhave"} {
+		if answer := fmt.Sprint(c.Call(t, command, "book")); strings.Contains(answer, "needs a role") != private {
+			t.Errorf("%s answers %s", command, answer)
 		}
 	}
 }
 
-func TestQuotaLimitsDocuments(t *testing.T) {
-	parties := fileParties(t, 2, 1<<20)
-	large := invoice(`"`+strings.Repeat("x", 58<<10)+`"`, "B")
-	outcomes, err := parties[0].host.Writer.PutBatch(t.Context(), slices.Repeat([]intake.PutRequest{large}, 18))
+// Any local program can send uini, so its account must not reach a private ledger unasked.
+func TestInitialUserOfPrivateNetwork(t *testing.T) {
+	t.Parallel()
+	call := func(dir string, policy legacy.UiniPolicy, commands ...[]any) (last string) {
+		r, address := legacyNode(t, dir, func(o *RunOptions) { o.Legacy.Uini = policy })
+		c := legacytest.Dial(t, address)
+		c.StartSession(t)
+		for _, command := range commands {
+			last = fmt.Sprint(c.Call(t, command...))
+		}
+		must(t, r.Close())
+		return last
+	}
+	uini := []any{"uini", "admin", "1234"}
+	login := func(name string) [][]any { return [][]any{{"user", name}, {"pass", "1234"}} }
+
+	named := shortTempDir(t)
+	g, _, err := FoundNetwork(t.Context(), named, ledger.GenesisDoc{Name: "Club", Private: true})
 	must(t, err)
-	if outcomes[16].Err != nil || outcomes[17].Err == nil || explain.Error(outcomes[17].Err).Reason != "file-limit" {
-		t.Fatalf("the last outcomes are %v and %v", outcomes[16].Err, outcomes[17].Err)
+	if got := call(named, legacy.UiniDefault, uini); !strings.Contains(got, "made by the operator") {
+		t.Errorf("by default: %s", got)
 	}
-	parties[1].awaitState(outcomes[16].ContentID.String(), files.Here)
+	if got := call(named, legacy.UiniOn, uini); !strings.Contains(got, "Added initial user") {
+		t.Errorf("with the setting: %s", got)
+	}
+
+	// A successor without a name or records still shows those of its predecessor.
+	successor := shortTempDir(t)
+	before := &ledger.Predecessor{Network: g.Network(), Digest: ledger.Hash{1}}
+	_, _, err = FoundNetwork(t.Context(), successor, ledger.GenesisDoc{Private: true, Predecessor: before})
+	must(t, err)
+	if got := call(successor, legacy.UiniDefault, uini); !strings.Contains(got, "made by the operator") {
+		t.Errorf("in a successor: %s", got)
+	}
+
+	vacant := shortTempDir(t)
+	_, err = DataDir(vacant).FoundProvisional(t.Context())
+	must(t, err)
+	setUp := slices.Concat([][]any{uini}, login("admin"), [][]any{{"aadd", "second", "1234"}})
+	if got := call(vacant, legacy.UiniDefault, setUp...); !strings.Contains(got, "Added admin") {
+		t.Errorf("on a vacant node: %s", got)
+	}
+	_, err = DataDir(vacant).Join(t.Context(), g)
+	must(t, err)
+	for _, name := range []string{"admin", "second"} {
+		if got := call(vacant, legacy.UiniDefault, login(name)...); strings.Contains(got, "Authenticated") {
+			t.Errorf("%s logs in after the node has joined: %s", name, got)
+		}
+	}
 }

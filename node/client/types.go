@@ -68,7 +68,7 @@ type Result struct {
 	Newest string `json:"newest,omitempty"`
 	// Current is set if Replaces was out of date. It lists the content IDs of the key's current records.
 	Current *Replaced `json:"current,omitempty"`
-	// Warning names the recipients of a private record that cannot fetch its document until they upgrade.
+	// Warning names the parties that a private record does not reach, because they are frozen or must upgrade.
 	Warning string `json:"warning,omitempty"`
 }
 

@@ -136,8 +136,10 @@ func testLastRecordsGetReceipts(t *testing.T, names []string) {
 	var writing sync.WaitGroup
 	for i, p := range all {
 		h := p.Host()
+		write := func() bool { return h.Write(t.Context(), "note", ledgertest.Texts("text", "late"), nil) == nil }
+		c.await("the party has a record", write) // The handover may come before the goroutine starts.
 		writing.Go(func() {
-			for h.Write(t.Context(), "note", ledgertest.Texts("text", "late"), nil) == nil {
+			for write() {
 			}
 			for e, err := range h.Reader.Store().Log(t.Context(), h.Own, 0, ledger.MaxSeq) {
 				if err == nil && e.Header.Kind == "note" {

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"io"
 	"os"
-	"slices"
 	"time"
 
 	"pyvnode/ledger"
@@ -78,22 +77,8 @@ func (s *Service) Add(ctx context.Context, u Upload) (*client.File, error) {
 		return nil, err
 	}
 	f.Warnings = s.RecipientWarnings(f)
-	if slices.Contains(u.To, AllParties) {
-		f.Warnings = append(f.Warnings, s.frozenWarnings(ctx)...)
-	}
+	f.Warnings = append(f.Warnings, s.app.frozenWarnings(ctx, u.To, "the file")...)
 	return f, nil
-}
-
-// frozenWarnings names the parties that [AllParties] leaves out.
-func (s *Service) frozenWarnings(ctx context.Context) (warnings []string) {
-	g := s.app.host.Genesis()
-	for _, party := range g.Named() {
-		if !s.app.mayExchange(ctx, party) {
-			warnings = append(warnings, g.Parties.Of(party)+" does not get the file, because its key is frozen")
-		}
-	}
-	slices.Sort(warnings)
-	return warnings
 }
 
 func (s *Service) headerOf(u Upload) (notary.Header, error) {

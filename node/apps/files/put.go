@@ -20,7 +20,6 @@ import (
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/core/records/keyindex"
-	"pyvnode/p2p"
 )
 
 // proofsAtOnce bounds how many proofs of work an erasure or a transfer can wait for.
@@ -92,7 +91,7 @@ func (a *App) putAll(ctx context.Context, w *intake.Writer, requests []intake.Pu
 	for _, p := range all {
 		if p.doc != nil && (p.out.Fate == records.Stored || p.out.Fate == records.Duplicate) {
 			p.out.IsPrivate = true
-			p.out.Warning = a.upgradeWarning(p.to)
+			p.out.Warning = strings.Join(a.deliveryWarnings(ctx, p.request.To, p.to), "; ")
 		}
 	}
 	return outcomes, nil
@@ -147,6 +146,9 @@ func (a *App) nextPart(all []*pendingPut) []*pendingPut {
 // putPart stores the documents of some requests, and then their records. In that order, a crash leaves bytes that
 // show as not recorded, and never a record without its document.
 func (a *App) putPart(ctx context.Context, w *intake.Writer, part []*pendingPut) error {
+	if !slices.ContainsFunc(part, func(p *pendingPut) bool { return p.doc != nil && !p.isDecided() }) {
+		return submit(ctx, w, undecided(part)) // A user who is throttled must not hold the lock.
+	}
 	if err := a.host.MayWrite(); a.isPaused() && err != nil {
 		return err // A retry cannot be recognised yet.
 	}
@@ -157,16 +159,21 @@ func (a *App) putPart(ctx context.Context, w *intake.Writer, part []*pendingPut)
 	defer a.adding.Unlock()
 
 	objects := a.sealAll(ctx, part)
-	part = slices.DeleteFunc(slices.Clone(part), (*pendingPut).isDecided)
-	if len(part) == 0 {
-		return ctx.Err()
-	}
 	// From here on, a caller who leaves must not make it uncertain whether the records were written.
 	ctx = context.WithoutCancel(ctx)
 	if err := a.storeDocuments(ctx, objects); err != nil {
 		return err
 	}
+	part = undecided(part)
+	return errors.Join(submit(ctx, w, part), a.settle(ctx, part))
+}
 
+func undecided(all []*pendingPut) []*pendingPut {
+	return slices.DeleteFunc(slices.Clone(all), (*pendingPut).isDecided)
+}
+
+// submit stores the records of some requests, of which the private ones are sealed.
+func submit(ctx context.Context, w *intake.Writer, part []*pendingPut) error {
 	requests := make([]intake.PutRequest, len(part))
 	for i, p := range part {
 		requests[i] = p.request
@@ -175,7 +182,7 @@ func (a *App) putPart(ctx context.Context, w *intake.Writer, part []*pendingPut)
 	for i, out := range outcomes {
 		*part[i].out = out
 	}
-	return errors.Join(err, a.settle(ctx, part))
+	return err
 }
 
 // sealAll seals the private requests that are to be stored, and returns their objects.
@@ -242,18 +249,4 @@ func (a *App) settle(ctx context.Context, part []*pendingPut) (err error) {
 	}
 	_, lookupErr := a.itemsOf(ctx, ids)
 	return errors.Join(err, lookupErr)
-}
-
-// upgradeWarning names the recipients that are known to run a release without private records and shares.
-func (a *App) upgradeWarning(to []ledger.Origin) string {
-	var old []string
-	for _, key := range to {
-		if p2p.LacksPrivateRecords(a.host.Streams, key.PeerID()) {
-			old = append(old, a.host.Genesis().Parties.Of(key))
-		}
-	}
-	if old == nil {
-		return ""
-	}
-	return "these recipients get nothing until they upgrade from release 0.9.0: " + strings.Join(old, ", ")
 }

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/readers"
+	"pyvnode/p2p"
 )
 
 // AllParties is the recipient that stands for all other parties of the current network.
@@ -146,4 +147,31 @@ func (l *library) resolve(ctx context.Context, name string, find partyFinder) ([
 			"name another party's observer by its peer ID", record.Shorten(name))
 	}
 	return nil, refuseRecipient("%q is not a party of this network", record.Shorten(name))
+}
+
+// frozenWarnings names the parties that [AllParties] leaves out, if that is among some names.
+func (l *library) frozenWarnings(ctx context.Context, names []string, what string) (warnings []string) {
+	if !slices.Contains(names, AllParties) {
+		return nil
+	}
+	g := l.reader.Genesis()
+	for _, party := range g.Named() {
+		if !l.mayExchange(ctx, party) {
+			warnings = append(warnings, g.Parties.Of(party)+" does not get "+what+", because its key is frozen")
+		}
+	}
+	slices.Sort(warnings)
+	return warnings
+}
+
+// deliveryWarnings names the parties that a private record or a share does not reach, given the names that the user
+// gave, and their keys.
+func (a *App) deliveryWarnings(ctx context.Context, names []string, to []ledger.Origin) []string {
+	warnings := a.frozenWarnings(ctx, names, "it")
+	for _, key := range to {
+		if p2p.LacksPrivateRecords(a.host.Streams, key.PeerID()) {
+			warnings = append(warnings, a.nameOf(ctx, key)+" runs release 0.9.0, and gets nothing until it upgrades")
+		}
+	}
+	return warnings
 }

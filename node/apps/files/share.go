@@ -49,8 +49,8 @@ func (s *Service) Share(ctx context.Context, req client.Sharing, _ problem.Progr
 		return nil, err
 	}
 	page, err := a.describeAll(ctx, all)
-	if warning := a.upgradeWarning(to); err == nil && warning != "" {
-		page.Rows[0].Warnings = []string{warning}
+	if err == nil {
+		page.Rows[0].Warnings = a.deliveryWarnings(ctx, req.To, to)
 	}
 	return page, err
 }

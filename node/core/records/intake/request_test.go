@@ -39,6 +39,9 @@ func FuzzDecodeRequest(f *testing.F) {
 		if wantErr := jsonlimit.UnmarshalStrict([]byte(text), &want); (err == nil) != (wantErr == nil) {
 			t.Fatalf("%q gives %v, want %v", text, err, wantErr)
 		}
+		if want.To == nil && got.To != nil && len(got.To) == 0 {
+			want.To = got.To // null must not count as omitted
+		}
 		switch {
 		case want.IfNewest == nil:
 			want.IfNewest = new("")
