@@ -60,7 +60,7 @@ test("a file is shared, checked offline and erased", async (t) => {
   await looked(sender, "files");
 
   await shows(recipient, name);
-  assert.ok(await recipient.getByLabel("Office").isChecked());
+  assert.ok(await recipient.getByLabel("Office").first().isChecked());
   assert.match(await recipient.getByLabel("File", { exact: true }).inputValue(), /draft\.txt$/);
   const copy = await download(recipient, "Download");
   assert.deepEqual(await readFile(copy), content);

@@ -37,7 +37,7 @@ func (d *documentFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&d.time, "time", "", "with --json: the event's own time, the same on every retry (default: now)")
 	flags.StringVar(&d.replaces, "replaces", "", `with --key: the content IDs of its current records, separated by commas; or "none", or "current"`)
 	flags.StringArrayVar(&d.to, "to", nil, "with --json: keep the document off the ledger, and give it only to this party, or to all; repeat for more")
-	flags.BoolVar(&d.public, "public", false, "with --replaces: publish the document although it replaces a private record")
+	flags.BoolVar(&d.public, "public", false, "with --key: publish the document although it replaces a private record")
 	flags.BoolVar(&d.ifAbsent, "if-absent", false, "with --key: store it only if this party has no record with the key yet")
 	flags.StringVar(&d.ifNewest, "if-newest", "", "with --key: store it only if this party's newest record with the key is this content ID or NETWORK/ORIGIN/SEQ")
 }

@@ -102,6 +102,9 @@ func (s *Service) remaining(ctx context.Context, it item, f *client.File) []stri
 		all = append(all, "Receipts and downloads stay wherever people saved them. A receipt has the file's name, and can confirm a copy.")
 	}
 
+	if t, err := s.app.totals(ctx); err == nil && it.add != nil && t.Members[withState(NotRecorded)]+t.Members[withState(Unknown)] > 0 {
+		all = append(all, "This node also has files or documents without a record. One of them may be a copy, so look through those.")
+	}
 	if notice := backup.ErasureNotice(s.app.host.Data); notice != "" {
 		all = append(all, notice)
 	}
@@ -136,6 +139,8 @@ func (s *Service) otherCopies(ctx context.Context, f *client.File) []string {
 	var all []string
 	switch {
 	case len(silent) == 0:
+	case s.app.host.Observer() && s.app.mayReceive(ctx, s.app.own):
+		all = append(all, "An observer cannot write to the ledger, so the parties do not learn of this erasure.")
 	case mayAsk:
 		all = append(all, "These parties have not said that they erased it: "+strings.Join(silent, ", ")+".")
 		if s.app.host.MayWrite() != nil {

@@ -14,11 +14,12 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/node/apps/files/pack"
+	"pyvnode/node/core/records/intake"
 	"pyvnode/node/core/records/logindex"
 )
 
 // PacksDir has the documents of private records, whether this party wrote them or received them.
-const PacksDir = Dir + "/packs"
+const PacksDir = intake.PacksDir
 
 // The index has these derived rows about packs.
 //

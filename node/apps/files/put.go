@@ -33,6 +33,7 @@ type pendingPut struct {
 	doc    json.RawMessage
 	header uuid.UUID
 	to     []ledger.Origin
+	badTo  error // It counts only if the request is not a retry, because the parties may have changed.
 	object packedObject
 }
 
@@ -62,7 +63,10 @@ func describeStored(outcomes []records.Outcome) string {
 	return fmt.Sprintf("%d stored, the first is %v", len(stored), stored[0].ContentID)
 }
 
-func (a *App) putAll(ctx context.Context, w *intake.Writer, requests []intake.PutRequest) ([]records.Outcome, error) {
+// putAll stores requests in parts. Once wait is done, it begins no further part after one with proofs of work.
+func (a *App) putAll(wait context.Context, w *intake.Writer, requests []intake.PutRequest) ([]records.Outcome, error) {
+	// A caller who leaves must not make it uncertain whether a record was written.
+	ctx := context.WithoutCancel(wait)
 	outcomes := make([]records.Outcome, len(requests))
 	all := make([]*pendingPut, len(requests))
 	for i, req := range requests {
@@ -86,6 +90,10 @@ func (a *App) putAll(ctx context.Context, w *intake.Writer, requests []intake.Pu
 			break
 		}
 		rest = rest[len(part):]
+		if wait.Err() != nil && slices.ContainsFunc(part, a.hasCostWork) {
+			failUndecided(rest, context.Cause(wait))
+			break
+		}
 	}
 
 	for _, p := range all {
@@ -95,6 +103,11 @@ func (a *App) putAll(ctx context.Context, w *intake.Writer, requests []intake.Pu
 		}
 	}
 	return outcomes, nil
+}
+
+// hasCostWork reports whether a request was stored with a proof of work.
+func (a *App) hasCostWork(p *pendingPut) bool {
+	return p.out.Fate == records.Stored && a.host.Genesis().StrengthOf(p.request.Kind) > 0
 }
 
 func failUndecided(all []*pendingPut, err error) {
@@ -118,8 +131,8 @@ func (a *App) checkPut(ctx context.Context, w *intake.Writer, p *pendingPut) (er
 	if p.doc, p.header, err = p.request.PrivateParts(); err != nil {
 		return err
 	}
-	p.to, err = a.recipients(ctx, p.request.To, a.byPermanentName)
-	return err
+	p.to, p.badTo = a.recipients(ctx, p.request.To, a.byPermanentName)
+	return nil
 }
 
 // nextPart returns the longest prefix in which no request depends on an earlier one with the same key.
@@ -159,8 +172,6 @@ func (a *App) putPart(ctx context.Context, w *intake.Writer, part []*pendingPut)
 	defer a.adding.Unlock()
 
 	objects := a.sealAll(ctx, part)
-	// From here on, a caller who leaves must not make it uncertain whether the records were written.
-	ctx = context.WithoutCancel(ctx)
 	if err := a.storeDocuments(ctx, objects); err != nil {
 		return err
 	}
@@ -209,6 +220,9 @@ func (a *App) sealAll(ctx context.Context, part []*pendingPut) (objects []packed
 
 // seal makes a request's object and statement. pending is the size of the objects before it in its part.
 func (a *App) seal(ctx context.Context, p *pendingPut, pending int64) error {
+	if p.badTo != nil {
+		return p.badTo
+	}
 	object := notary.NewObject(a.own, p.doc)
 	size := int64(len(object))
 	if err := a.checkQuota(ctx, a.own, holding{}, pending+size); err != nil {

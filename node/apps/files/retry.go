@@ -3,6 +3,7 @@ package files
 import (
 	"bytes"
 	"context"
+	"maps"
 	"slices"
 
 	"pyvnode/ledger"
@@ -36,8 +37,8 @@ func (a *App) findRetry(ctx context.Context, p *pendingPut) error {
 	if err != nil {
 		return errDamaged(it)
 	}
-	sameRecipients := slices.Equal(sortedKeys(it.add.recipients), sortedKeys(p.to))
-	if sameRecipients && bytes.Equal(doc, p.doc) {
+	sameNow := p.badTo == nil && slices.Equal(sortedKeys(it.add.recipients), sortedKeys(p.to))
+	if (sameNow || a.wasAddressedTo(ctx, it.add, p.request.To)) && bytes.Equal(doc, p.doc) {
 		*p.out = records.Outcome{
 			Kind:      p.request.Kind,
 			Header:    earlier.Header,
@@ -48,6 +49,32 @@ func (a *App) findRetry(ctx context.Context, p *pendingPut) error {
 		}
 	}
 	return nil // The ledger refuses any other document as a conflict, or as out of date.
+}
+
+// wasAddressedTo reports whether some names give a record's recipients in that record's own network.
+func (a *App) wasAddressedTo(ctx context.Context, put *statement, names []string) bool {
+	g := put.In.Genesis()
+	keys := append(slices.Clone(put.To), put.By)
+	named := map[ledger.Origin]bool{put.By: true}
+	for _, name := range names {
+		if name == AllParties {
+			for _, key := range g.Named() {
+				if slices.Contains(keys, key) || !slices.Contains(a.reader.FrozenKeys(ctx), key) {
+					named[key] = true
+				}
+			}
+			continue
+		}
+
+		i := slices.IndexFunc(keys, func(key ledger.Origin) bool {
+			return slices.Contains([]string{key.String(), put.In.PartyNames(ctx).Of(key)}, name)
+		})
+		if i < 0 || name == "" {
+			return false
+		}
+		named[keys[i]] = true
+	}
+	return slices.Equal(sortedKeys(slices.Collect(maps.Keys(named))), sortedKeys(keys))
 }
 
 func sortedKeys(keys []ledger.Origin) []ledger.Origin {

@@ -81,8 +81,9 @@ func (l *library) withPrefix(ctx context.Context, prefix string) (all []item, er
 // withKey returns the private records of a key that this party has written or was sent, oldest first.
 func (s *Service) withKey(ctx context.Context, ref KeyRef) (all []item, err error) {
 	req := ledgerapi.HistoryRequest{Kind: ref.Kind, Key: []byte(ref.Key)}
-	if err := s.ledger.Keys.RequireChain(ctx); err != nil {
-		return nil, err
+	if s.app.reader.Missing(ctx) != nil {
+		return nil, problem.Refuse(problem.ClassFailure, problem.EarlierMissing, "list the private records, and give their IDs instead",
+			"this node lacks an earlier network's ledger, so it cannot find all records of a key")
 	}
 	for isFirst := true; isFirst || req.After != ""; isFirst = false {
 		page, err := ledgerapi.History(ctx, s.ledger.Keys, nil, req, nil)

@@ -80,6 +80,7 @@ type Ledger struct {
 	// Rival is the value of [pyvnode/p2p.Options.Rival]. It is nil unless the ledger is open for signing.
 	Rival *ledger.Entry
 
+	data  string // empty unless Keys is set
 	close func() error
 }
 
@@ -140,6 +141,7 @@ func OpenForSigning(ctx context.Context, o Options, g *ledger.Genesis, s Signer)
 		return nil, err
 	}
 	l.Keys = keyindex.New(l.Reader, o.Data, settings.PartLogger(o.Logger, settings.PartStore))
+	l.data = o.Data
 	if CertifiedSuccessor(chain, g) != nil {
 		l.Gate.End()
 	}
@@ -240,7 +242,7 @@ func (l *Ledger) NewWriter(rules intake.Rules, submit change.Submit, ready func(
 	if l.Keys != nil {
 		guard := intake.NewKeyGuard(l.Keys, intake.SubmitTo(submit), ready)
 		w = intake.NewWriter(l.Genesis(), guard.Submit, authority.Operator(), rules)
-		w = w.WithConditions(guard.SubmitIf)
+		w = w.WithConditions(guard.SubmitIf).ProtectingKeys(l.data)
 	}
 
 	if own, ok := l.Own(); ok {

@@ -46,6 +46,8 @@ type Input struct {
 	Replacing Replacing
 	// Public allows it to replace a private record, although it is not private.
 	Public bool
+	// ProtectedKey, if not empty, is the record's key, whose current records must not be private.
+	ProtectedKey string
 
 	// Admitted, if not nil, is called once the record has passed every check, including its author's
 	// role, and before it is stored. Side effects that must precede the record belong here, so that a

@@ -139,7 +139,7 @@ func (c *Client) Writer(ctx context.Context) (*Writer, error) {
 		return c.putPrivate(ctx, requests)
 	}
 	w := admission.NewWriter(g, sink.submit, authority.Operator())
-	return &Writer{Writer: w.WithConditions(submitIf).WithPrivate(putPrivate), sink: sink}, nil
+	return &Writer{Writer: w.WithConditions(submitIf).WithPrivate(putPrivate).ProtectingKeys(c.data), sink: sink}, nil
 }
 
 // submitIf is an [intake.ConditionalSubmitter]. It returns once the node has answered.
@@ -310,14 +310,15 @@ func draftsIn(body io.Reader, conditional bool) iter.Seq2[records.Input, error] 
 			}
 
 			input := records.Input{
-				Line:      n,
-				Kind:      string(kind),
-				Packed:    true,
-				Text:      packed,
-				IfAbsent:  condition.Absent,
-				IfNewest:  condition.Newest,
-				Replacing: condition.Replacing,
-				Public:    condition.Public,
+				Line:         n,
+				Kind:         string(kind),
+				Packed:       true,
+				Text:         packed,
+				IfAbsent:     condition.Absent,
+				IfNewest:     condition.Newest,
+				Replacing:    condition.Replacing,
+				Public:       condition.Public,
+				ProtectedKey: condition.ProtectedKey,
 			}
 			if !yield(input, nil) {
 				return

@@ -250,9 +250,10 @@ func describe(
 		Private: e.Genesis().Private || current.Private,
 		AtDesk:  h.Kind == election.KindVote && desk.Serves("", claims.Event.BUUID),
 	})
-	// A statement about a file is signed for one key. The node writes its claims again by itself, and
-	// lists a file whose record was dropped as not recorded.
-	if need.NodeOnly || h.Kind == handover.Kind || notary.Of(entry) != nil {
+	// The node writes its claims about files again by itself, and lists a file whose record was dropped as not recorded.
+	statement := notary.Of(entry)
+	isAutomatic := statement != nil && statement.Action != notary.Put && statement.Action != notary.Share
+	if need.NodeOnly || h.Kind == handover.Kind || isAutomatic {
 		return false
 	}
 
@@ -271,13 +272,21 @@ func describe(
 		if one.act, one.Says, err = b.Repost(ctx, event.Book, t); err != nil {
 			one.Why = problem.MessageOf(err)
 		}
+	case statement != nil && (one.redated != nil || !keepsKeys(statement, e.Genesis(), current)):
+		one.Why = "it is signed for the keys of the earlier network, so it has to be put or shared again"
 	case !need.None() || claims.HasBallot:
 		one.Why = "it belongs to the earlier network, so it has to be entered again"
 	default:
 		one.packed = entry.Record
-		one.keyed = document.Of(h.Kind, parsed.Payload()) != nil
+		one.keyed = statement.HasObject() || (statement == nil && document.Of(h.Kind, parsed.Payload()) != nil)
 	}
 	return true
+}
+
+// keepsKeys reports whether the parties that a statement names still have the same keys.
+func keepsKeys(s *notary.Statement, earlier, current *ledger.Genesis) bool {
+	hasChanged := func(key ledger.Origin) bool { return earlier.Names(key) && !current.Names(key) }
+	return !hasChanged(s.By) && !slices.ContainsFunc(s.To, hasChanged)
 }
 
 // Resubmit writes records to the current network, and returns those that it could not write, with

@@ -3,12 +3,13 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A pack is a sequence of frames. Each is the byte 0xFF, a [State], the object's ID, length and CRC-32 in hex, and
-// the object. Objects are UTF-8, which never has that byte, so a damaged frame does not hide those after it.
+// A pack is a sequence of frames. Each is the byte 0xFF, a [State], the object's ID and length and a CRC-32 in hex,
+// and the object. Objects are UTF-8, which never has that byte, so a damaged frame does not hide those after it.
 package pack
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -48,7 +49,7 @@ type Frame struct {
 	ID     ledger.Hash `json:"-"`
 	State  State       `json:"-"`
 	Offset int64       `json:"offset"` // of its header
-	Size   int64       `json:"size"`   // the bytes between its header and the next frame
+	Size   int64       `json:"size"`   // of the object; after damage, of all bytes up to the next valid header
 
 	length   int64 // of the object, as it was written
 	checksum uint32
@@ -63,46 +64,65 @@ func (f Frame) Object(pack io.ReaderAt) *io.SectionReader {
 func Append(content []byte, offset int64, id ledger.Hash, object []byte) ([]byte, Frame) {
 	f := Frame{ID: id, State: Live, Offset: offset + int64(len(content)), Size: int64(len(object))}
 	content = append(content, delimiter, byte(Live))
-	content = fmt.Appendf(content, "%v%08x%08x", id, len(object), crc32.ChecksumIEEE(object))
+	content = fmt.Appendf(content, "%v%08x%08x", id, len(object), checksumOf(id, object))
 	return append(content, object...), f
 }
 
-// parseHeader returns the frame with which some bytes begin, without its place.
-func parseHeader(b []byte) (f Frame, ok bool) {
-	if len(b) < headerSize || b[0] != delimiter {
-		return f, false
-	}
-	id, idErr := ledger.ParseHash(string(b[idAt:lengthAt]))
-	length, lengthErr := strconv.ParseUint(string(b[lengthAt:checksumAt]), 16, 32)
-	checksum, checksumErr := strconv.ParseUint(string(b[checksumAt:headerSize]), 16, 32)
-
-	f = Frame{ID: id, State: State(b[stateAt]), length: int64(length), checksum: uint32(checksum)}
-	if f.State != Erased && f.State != Void { // Damage must not hide an object from an erasure.
-		f.State = Live
-	}
-	return f, errors.Join(idErr, lengthErr, checksumErr) == nil
+func checksumOf(id ledger.Hash, object []byte) uint32 {
+	return crc32.Update(crc32.ChecksumIEEE(id[:]), crc32.IEEETable, object)
 }
 
-// Frames returns the frames in a pack's content. Bytes that are no frame count as part of the one before them.
-func Frames(content []byte) (frames []Frame) {
-	for at := 0; ; at++ {
-		skipped := bytes.IndexByte(content[at:], delimiter)
-		if skipped < 0 {
-			break
-		}
-		at += skipped
-		if f, ok := parseHeader(content[at:]); ok {
-			f.Offset = int64(at)
-			frames = append(frames, f)
-		}
+// parseHeader returns the frame for a header, without its place. Even a damaged header has an ID, so that users can
+// see and erase the bytes after it.
+func parseHeader(header []byte) (f Frame, isValid bool) {
+	id, idErr := ledger.ParseHash(string(header[idAt:lengthAt]))
+	if idErr != nil {
+		id = sha256.Sum256(header[idAt:headerSize])
 	}
+	length, lengthErr := strconv.ParseUint(string(header[lengthAt:checksumAt]), 16, 32)
+	checksum, checksumErr := strconv.ParseUint(string(header[checksumAt:headerSize]), 16, 32)
 
-	end := int64(len(content))
-	for i := len(frames) - 1; i >= 0; i-- {
-		frames[i].Size = end - frames[i].Offset - headerSize
-		end = frames[i].Offset
+	f = Frame{ID: id, State: State(header[stateAt]), length: int64(length), checksum: uint32(checksum)}
+	if f.State != Erased && f.State != Void {
+		f.State = Live
+	}
+	return f, header[0] == delimiter && errors.Join(idErr, lengthErr, checksumErr) == nil
+}
+
+// isWhole reports whether some bytes are exactly the frame's object, or its zeros.
+func (f Frame) isWhole(object []byte) bool {
+	if f.State == Live {
+		return checksumOf(f.ID, object) == f.checksum
+	}
+	return bytes.Count(object, []byte{0}) == len(object)
+}
+
+// Frames returns the frames in a pack's content. They cover all of it, apart from an incomplete header at the end.
+func Frames(content []byte) (frames []Frame) {
+	for at := 0; at+headerSize <= len(content); {
+		f, _ := parseHeader(content[at:])
+		f.Offset = int64(at)
+		rest := content[at+headerSize:]
+		if f.Size = f.length; f.length == 0 || f.length > int64(len(rest)) || !f.isWhole(rest[:f.length]) {
+			f.Size = int64(nextHeader(rest))
+		}
+		frames = append(frames, f)
+		at += headerSize + int(f.Size)
 	}
 	return frames
+}
+
+// nextHeader returns the position of the first valid header in some bytes, or else their length.
+func nextHeader(b []byte) int {
+	for at := 0; at+headerSize <= len(b); at++ {
+		if b[at] != delimiter {
+			continue
+		}
+		if _, isValid := parseHeader(b[at:]); isValid {
+			return at
+		}
+	}
+	return len(b)
 }
 
 // Reread returns a frame as it is on the disk now. Its state is [Void] if the pack no longer has it.
@@ -118,11 +138,12 @@ func Reread(path string, f Frame) (Frame, error) {
 	defer func() { _ = file.Close() }()
 
 	header := make([]byte, headerSize)
-	n, err := file.ReadAt(header, f.Offset)
-	if err != nil && err != io.EOF {
+	if _, err := file.ReadAt(header, f.Offset); err == io.EOF {
+		return f, nil
+	} else if err != nil {
 		return f, err
 	}
-	if now, ok := parseHeader(header[:n]); ok && now.ID == f.ID {
+	if now, _ := parseHeader(header); now.ID == f.ID {
 		f.State = now.State
 	}
 	return f, nil
@@ -152,29 +173,21 @@ func Wipe(path string, f Frame, to State) error {
 // selects, leaves out a frame that was not written to its end, and returns an error if any other is damaged.
 func Clean(content []byte, isErased func(ledger.Hash) bool) ([]byte, error) {
 	frames := Frames(content)
-	if len(content) >= headerSize && (frames == nil || frames[0].Offset > 0) {
-		return nil, errors.New("its first document is damaged")
-	}
-
 	end := int64(0)
 	for i, f := range frames {
 		object := content[f.Offset+headerSize:][:f.Size]
-		isLast := i == len(frames)-1
-		if isLast && f.Size >= f.length && f.Size < f.length+headerSize { // The next header is incomplete.
-			object = object[:f.length]
-		}
-
 		switch {
 		case f.State != Live:
+			clear(object)
 		case isErased(f.ID):
 			clear(object)
 			content[f.Offset+stateAt] = byte(Erased)
-		case isLast && f.Size < f.length:
+		case i == len(frames)-1 && f.Size < f.length && !f.isWhole(object):
 			continue
-		case crc32.ChecksumIEEE(object) != f.checksum:
+		case !f.isWhole(object):
 			return nil, fmt.Errorf("the document of the record %s is damaged", f.ID.Short())
 		}
-		end = f.Offset + headerSize + int64(len(object))
+		end = f.Offset + headerSize + f.Size
 	}
 	return content[:end], nil
 }

@@ -41,17 +41,32 @@ func TestWipeLeavesTheOtherObjects(t *testing.T) {
 	}
 }
 
-func TestDamageHidesNoOtherFrame(t *testing.T) {
+func TestDamageHidesNoObject(t *testing.T) {
 	content, frames := sample()
-	for at := frames[1].Offset; at < frames[2].Offset; at++ {
-		damaged := bytes.Clone(content)
-		damaged[at] ^= 0x80
-		got := Frames(damaged)
-		if last := got[len(got)-1]; got[0].ID != frames[0].ID || last.ID != frames[2].ID || last.Size != frames[2].Size {
-			t.Errorf("damage at %d gives %v", at, got)
-		}
-		if _, err := Clean(damaged, keepAll); err == nil && at != frames[1].Offset+stateAt {
-			t.Errorf("damage at %d would be backed up", at)
+	for at := range content {
+		for _, bit := range []byte{0x01, 0x80} {
+			damaged := bytes.Clone(content)
+			damaged[at] ^= bit
+			got := Frames(damaged)
+			if len(got) != len(frames) {
+				t.Fatalf("damage at %d gives %v", at, got)
+			}
+			for i, f := range got {
+				if f.State != Live || f.Offset != frames[i].Offset || f.Size != frames[i].Size {
+					t.Errorf("damage at %d gives %v", at, f)
+				}
+			}
+
+			// A backup may have a damaged header, but only if no object is lost.
+			cleaned, err := Clean(damaged, keepAll)
+			for i, f := range Frames(cleaned) {
+				if f.ID != frames[i].ID || !f.isWhole(cleaned[f.Offset+headerSize:][:f.Size]) {
+					t.Errorf("damage at %d would be backed up", at)
+				}
+			}
+			if err == nil && len(cleaned) != len(content) {
+				t.Errorf("after damage at %d, the backup lacks an object", at)
+			}
 		}
 	}
 }
@@ -75,8 +90,8 @@ func FuzzFrames(f *testing.F) {
 				t.Errorf("the frame %v is outside the pack", frame)
 			}
 		}
-		if cleaned, _ := Clean(content, keepAll); !bytes.HasPrefix(content, cleaned) {
-			t.Error("a backup would differ from the pack")
+		if cleaned, _ := Clean(content, keepAll); len(cleaned) > len(content) {
+			t.Error("a backup would be larger than the pack")
 		}
 	})
 }

@@ -38,7 +38,13 @@ func (w *Writer) admit(ctx context.Context, checker *ledger.Checker, one *pendin
 		return
 	}
 	out.Header, out.ContentID = d.Facts.Header, d.Facts.ContentID
-	one.condition = Condition{Absent: in.IfAbsent, Newest: in.IfNewest, Replacing: in.Replacing, Public: in.Public}
+	one.condition = Condition{
+		Absent:       in.IfAbsent,
+		Newest:       in.IfNewest,
+		Replacing:    in.Replacing,
+		Public:       in.Public,
+		ProtectedKey: in.ProtectedKey,
+	}
 	if out.Err = one.condition.validate(d.Kind); out.Err != nil {
 		return
 	}

@@ -25,6 +25,8 @@ type Condition struct {
 
 	Replacing records.Replacing `json:",omitempty"` // the record replaces the current records of all parties
 	Public    bool              `json:",omitempty"` // those may be private, although the record is not
+	// ProtectedKey is the key of a record without Replacing, if its current records must not be private.
+	ProtectedKey string `json:",omitempty"`
 }
 
 // IsZero reports whether c requires nothing.
@@ -41,7 +43,7 @@ func (c Condition) validate(kind string) error {
 		return usageError("a record has both replaces and a condition", "leave out if_absent and if_newest")
 	case c.Absent && c.Newest != "":
 		return usageError("a record has two conditions", "require either that its key is absent, or its newest record")
-	case c.Absent, c.Replacing != "":
+	case c.Newest == "":
 		return nil
 	}
 

@@ -98,11 +98,7 @@ func (g *KeyGuard) storePart(ctx context.Context, drafts []*ledger.Draft, condit
 	newest := make([]string, len(drafts))
 	var passed []*ledger.Draft
 	for i, d := range drafts {
-		if conditions[i].Replacing != "" {
-			results[i].Err = g.prepareReplacement(ctx, d, conditions[i])
-		} else if !conditions[i].IsZero() {
-			newest[i], results[i].Err = g.check(ctx, d, conditions[i])
-		}
+		newest[i], results[i].Err = g.prepare(ctx, d, conditions[i])
 		if results[i].Err == nil {
 			passed = append(passed, d)
 		}
@@ -128,6 +124,20 @@ func (g *KeyGuard) storePart(ctx context.Context, drafts []*ledger.Draft, condit
 		}
 	}
 	return results, nil
+}
+
+// prepare returns an error unless a draft is to be stored. It returns the place as [KeyGuard.check] does.
+func (g *KeyGuard) prepare(ctx context.Context, d *ledger.Draft, c Condition) (newest string, err error) {
+	if c.Replacing != "" {
+		return "", g.prepareReplacement(ctx, d, c)
+	}
+	if c.ProtectedKey != "" {
+		err = g.checkProtected(ctx, d, c.ProtectedKey)
+	}
+	if err == nil && (c.Absent || c.Newest != "") {
+		return g.check(ctx, d, c)
+	}
+	return "", err
 }
 
 // check returns the place of this party's newest record with a draft's key, and an error unless the

@@ -4,11 +4,14 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"github.com/google/uuid"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/document"
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/notary"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
@@ -67,10 +70,45 @@ func (req *PutRequest) Seal(header uuid.UUID, statement []byte) {
 	req.sealed = &sealed{header, statement}
 }
 
-// checkPrivacy refuses to publish the next value of a key by mistake.
-func checkPrivacy(r *replacement, replaced []keyindex.Version, isPublic bool) error {
-	isPrivate := func(v keyindex.Version) bool { return v.ClaimsPrivacy }
-	if r.doc == nil || isPublic || !slices.ContainsFunc(replaced, isPrivate) {
+// PacksDir is the subdirectory of a data directory that has the documents of private records.
+const PacksDir = "files/packs"
+
+// ProtectingKeys returns a writer that refuses to publish a document under the key of a private record, even without
+// Replaces. That costs a lookup, so it applies only once the data directory has had private documents.
+func (w *Writer) ProtectingKeys(data string) *Writer {
+	protecting := *w
+	protecting.packsDir = filepath.Join(data, PacksDir)
+	return &protecting
+}
+
+// protectedKey returns the value of [Condition.ProtectedKey] for a request.
+func (w *Writer) protectedKey(req *PutRequest) string {
+	isPlain := req.Key != "" && req.Replaces == nil && req.To == nil && req.Kind != notary.Kind
+	if !isPlain || req.Public || w.packsDir == "" || !durable.Exists(w.packsDir) {
+		return ""
+	}
+	return req.Key
+}
+
+// checkProtected returns an error if a draft would follow a private record of its key, unless it is a retry.
+func (g *KeyGuard) checkProtected(ctx context.Context, d *ledger.Draft, key string) error {
+	current, err := g.index.Current(ctx, d.Kind, key)
+	if err != nil {
+		return err
+	}
+	refusal := refuseAfterPrivate(current)
+	if refusal == nil {
+		return nil
+	}
+	if duplicate, _, err := g.findRetry(ctx, d); err != nil || duplicate != nil {
+		return err
+	}
+	return refusal
+}
+
+// refuseAfterPrivate returns the error for a public document if any of its key's current records is private.
+func refuseAfterPrivate(current []keyindex.Version) error {
+	if !slices.ContainsFunc(current, func(v keyindex.Version) bool { return v.ClaimsPrivacy }) {
 		return nil
 	}
 	return problem.Refuse(problem.ClassUsage, "replaces-private", `name its recipients with "to", or publish it for good with "public"`,

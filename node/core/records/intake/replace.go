@@ -100,7 +100,7 @@ func (g *KeyGuard) prepareReplacement(ctx context.Context, d *ledger.Draft, c Co
 		}
 	}
 
-	if err := checkPrivacy(r, current, c.Public); err != nil {
+	if err := refuseAfterPrivate(current); err != nil && r.doc != nil && !c.Public {
 		return err
 	}
 

@@ -45,6 +45,7 @@ type Writer struct {
 
 	submitIf   ConditionalSubmitter // nil unless [Writer.WithConditions] was called
 	putPrivate PrivatePutter        // nil unless [Writer.WithPrivate] was called
+	packsDir   string               // empty unless [Writer.ProtectingKeys] was called
 	combiner   *combiner            // shared by all writers that derive from one
 
 	throttle *throttle     // nil if no user is limited
@@ -63,6 +64,7 @@ func (w *Writer) By(who authority.Author) *Writer {
 		submit:     w.submit,
 		submitIf:   w.submitIf,
 		putPrivate: w.putPrivate,
+		packsDir:   w.packsDir,
 		combiner:   w.combiner,
 		by:         who,
 		rules:      w.rules,

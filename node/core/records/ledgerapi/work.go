@@ -20,6 +20,12 @@ var errBatchTimeout = problem.Refuse(problem.ClassPending, "batch-timeout", "sen
 // that needs them is stored in parts, and only the first part may start after the deadline. Every retry
 // then makes progress.
 func (s *Service) storeBatch(ctx context.Context, batch Batch, deadline time.Time) ([]records.Outcome, error) {
+	if slices.ContainsFunc(batch, intake.PutRequest.IsPrivate) { // The node divides it by itself.
+		ctx, cancel := context.WithDeadlineCause(ctx, deadline, errBatchTimeout)
+		defer cancel()
+		return s.Writer.PutBatch(ctx, batch)
+	}
+
 	outcomes, err := s.Writer.PutBatch(ctx, s.nextPart(ctx, batch))
 	if err != nil {
 		return nil, err
@@ -72,9 +78,6 @@ func (s *Service) nextPart(ctx context.Context, batch Batch) Batch {
 // findProof returns a stored copy of a request's record whose proof of work is strong enough, or nil.
 // An invalid request needs no work; the write path reports its error.
 func (s *Service) findProof(ctx context.Context, req *intake.PutRequest) (stored *records.Found, needsWork bool) {
-	if req.IsPrivate() { // Its salt is random, so its content ID is not known yet.
-		return nil, true
-	}
 	id, err := intake.ContentID(req)
 	if err != nil {
 		return nil, false
