@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -51,7 +52,26 @@ func (a *App) writeNextClaims(ctx context.Context) (found bool, err error) {
 			return true, a.claim(ctx, ids, action)
 		}
 	}
-	return false, nil
+	return false, a.announce(ctx)
+}
+
+// announce says received about one of this party's own private records, if the ledger has no statement yet. Private
+// records can have any kind, so other nodes begin to look for them only then. A network without them saves that work.
+func (a *App) announce(ctx context.Context) error {
+	if a.hasStatements(ctx) {
+		return nil
+	}
+	for it, err := range a.items(ctx, logindex.Forward(allRecords.prefix())) {
+		if err == nil && (it.add == nil || !it.isOwn()) {
+			continue
+		}
+		if err = cmp.Or(err, a.host.MayWrite()); err == nil {
+			request := a.signList(&notary.Statement{Action: notary.Received, IDs: []ledger.Hash{it.id}})
+			_, err = a.host.AutomaticWriter().By(authority.Node()).Put(ctx, request)
+		}
+		return err
+	}
+	return nil
 }
 
 // claim writes a claim about those of some files that still lack it.

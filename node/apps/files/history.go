@@ -29,9 +29,7 @@ const (
 	markOther    = 'o'
 )
 
-const allFirsts = "/f/"
-
-func firstsPrefix(id ledger.Hash) string    { return allFirsts + string(id[:]) }
+func firstsPrefix(id ledger.Hash) string    { return "/f/" + string(id[:]) }
 func decisionsPrefix(id ledger.Hash) string { return "/d/" + string(id[:]) }
 
 func sharesPrefix(id ledger.Hash) string { return "/h/" + string(id[:]) }

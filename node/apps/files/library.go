@@ -10,7 +10,6 @@ import (
 	"sync"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/document"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/notary"
 	"pyvnode/ledger/store"
@@ -56,30 +55,18 @@ func newLibrary(data, indexData string, r *records.Reader, access *readers.Cache
 	}
 }
 
-// isUnused reports whether there have never been files or private records. It opens the index only if the ledger has
-// records of an application's kinds.
+// isUnused reports whether there have never been files or private records, so that the node needs no index of them.
+// See [App.announce].
 func (l *library) isUnused(ctx context.Context) bool {
-	if durable.Exists(filepath.Join(l.disk.data, Dir)) {
-		return false
-	}
-	isApplications := func(kind string) bool { return !document.IsBuiltIn(kind) }
-	mayHaveStatements := func(in *records.Reader) bool {
-		c, err := store.CatalogOf(ctx, in.Store())
-		return err != nil || slices.ContainsFunc(c.Kinds(), isApplications) // A lookup reports the error.
-	}
-	if !slices.ContainsFunc(l.reader.Ledgers(ctx), mayHaveStatements) {
-		return true
-	}
+	return !l.hasStatements(ctx) && !durable.Exists(filepath.Join(l.disk.data, Dir))
+}
 
-	found := false
-	err := l.read(ctx, func(v *logindex.View) error {
-		return v.Walk(ctx, logindex.Forward(allFirsts), func(_ logindex.Row, rest *logindex.Span) error {
-			found = true
-			rest.Stop()
-			return nil
-		})
+// hasStatements reports whether any ledger has a record of [notary.Kind].
+func (l *library) hasStatements(ctx context.Context) bool {
+	return slices.ContainsFunc(l.reader.Ledgers(ctx), func(in *records.Reader) bool {
+		c, err := store.CatalogOf(ctx, in.Store())
+		return err != nil || c.Count(notary.Kind) > 0 // A lookup reports the error.
 	})
-	return err == nil && !found
 }
 
 // read calls f with the index, which has all statements and packs, but may have outdated summaries.
