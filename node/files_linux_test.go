@@ -49,6 +49,7 @@ func eraseOnFullDisk(t *testing.T, disk string) {
 	id := p.add("payslip")
 	missing := p.add("contract")
 	must(t, os.Remove(filepath.Join(dir, files.OwnDir, missing)))
+	private := p.store(client.Recorded, invoice(`"SECRET"`, files.AllParties), invoice(`"kept"`, files.AllParties))[0]
 
 	large := files.Upload{Name: "large", Size: -1, Content: strings.NewReader(strings.Repeat("x", 200<<20))}
 	if _, err := p.service().Add(t.Context(), large); err == nil || !strings.Contains(err.Error(), "63 MiB") {
@@ -68,6 +69,11 @@ func eraseOnFullDisk(t *testing.T, disk string) {
 		t.Errorf("the marker is %q, %v", object, err)
 	}
 
+	_, err = localapi.Call(t.Context(), dial(t, dir), fileops.EraseFile, files.EraseRequest{Ref: files.Ref{ID: private}}, nil)
+	if _, content := p.packs(); err != nil || strings.Contains(content, "SECRET") || !strings.Contains(content, "kept") {
+		t.Errorf("the packs have %q, %v", content, err)
+	}
+
 	// Without an object to overwrite, the marker needs room.
 	_, err = localapi.Call(t.Context(), dial(t, dir), fileops.EraseFile, files.EraseRequest{Ref: files.Ref{ID: missing}}, nil)
 	if left, _ := filepath.Glob(filepath.Join(dir, files.Dir, "*", missing+"*")); err == nil || left != nil {
@@ -75,5 +81,7 @@ func eraseOnFullDisk(t *testing.T, disk string) {
 	}
 
 	must(t, os.Remove(filler))
-	p.awaitFile(id, "the node says erased", func(f *client.File) bool { return !f.Owner.Erased.IsZero() })
+	for _, id := range []string{id, private} {
+		p.awaitFile(id, "the node says erased", func(f *client.File) bool { return !f.Owner.Erased.IsZero() })
+	}
 }

@@ -1,8 +1,10 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -35,8 +37,21 @@ func snapshots(r *records.Reader) func(context.Context, string) (*backup.Snapsho
 			marker := func() ([]byte, error) { return []byte(erasureMarker), nil }
 			return &backup.Snapshot{Version: markerVersion, Files: map[string]func() ([]byte, error){"": marker}}, nil
 		}
-		return snapshot(ctx, file, h.add)
+		snap, err := snapshot(ctx, file, h.add)
+		if err == nil && snap.Version != markerVersion {
+			err = checkNotPaused(file)
+		}
+		return snap, err
 	}
+}
+
+// checkNotPaused keeps an object or a pack out of a backup while its node may not know that it has erased it. The
+// backup that the node was restored from still has it.
+func checkNotPaused(file string) error {
+	if isPaused(filepath.Join(file, "..", "..", "..")) {
+		return errors.New("the node is paused, and cannot know yet whether it has erased this; back up again once it has caught up")
+	}
+	return nil
 }
 
 // backupHistories returns a function that knows each file's add, and this party's decisions. It reads the ledger once.
@@ -76,7 +91,7 @@ func packSnapshots(r *records.Reader) func(context.Context, string) (*backup.Sna
 
 	return func(ctx context.Context, file string) (*backup.Snapshot, error) {
 		content, err := os.ReadFile(file)
-		if err != nil {
+		if err = cmp.Or(err, checkNotPaused(file)); err != nil {
 			return nil, err
 		}
 		content, err = pack.Clean(content, func(id ledger.Hash) bool { return historyOf(ctx, id).decision(own) == notary.Erased })

@@ -79,14 +79,7 @@ func readContent(ctx context.Context, at logindex.Match) (document.Content, erro
 
 // nameOf returns the name of a party or of an observer that this party has admitted, or else the peer ID.
 func (l *library) nameOf(ctx context.Context, key ledger.Origin) string {
-	parties := l.reader.Genesis().Parties
-	if name := parties[key]; name != "" {
-		return name
-	}
-	if name := l.reader.FormerNames(ctx)[key]; name != "" {
-		if _, err := parties.Parse(name); err == nil {
-			return "the former " + name // A newcomer has its name.
-		}
+	if name := cmp.Or(l.reader.Genesis().Parties[key], l.reader.FormerNames(ctx)[key]); name != "" {
 		return name
 	}
 	for _, o := range l.ownObservers(ctx) {

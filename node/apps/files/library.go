@@ -234,8 +234,10 @@ func (l *library) totals(ctx context.Context) (t totals, err error) {
 }
 
 // isPaused reports whether the node may have lost its own newest statements, in a restore or a rollback.
-func (l *library) isPaused() bool {
-	return netstatus.MayLackOwnEntries(health.ReadRestoreState(l.disk.data).Pause())
+func (l *library) isPaused() bool { return isPaused(l.disk.data) }
+
+func isPaused(data string) bool {
+	return netstatus.MayLackOwnEntries(health.ReadRestoreState(data).Pause())
 }
 
 // mayLackRecords reports whether the node is paused, or lacks an earlier network's ledger.
