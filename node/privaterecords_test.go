@@ -240,3 +240,32 @@ func TestQuotaLimitsDocuments(t *testing.T) {
 	}
 	parties[1].awaitState(outcomes[16].ContentID.String(), files.Here)
 }
+
+func TestDamagedHeaderHidesNoDocumentFromAnErasure(t *testing.T) {
+	p := fileParties(t, 1, 0)[0]
+	for name, damage := range map[string]func(header []byte){
+		"state":  func(header []byte) { header[1] = 'v' },
+		"ID":     func(header []byte) { header[2] ^= 0x80 },
+		"zeroed": func(header []byte) { clear(header[:82]) },
+	} {
+		for _, isNoticed := range []bool{false, true} {
+			id := p.store(client.Recorded, invoice(`"MARK"`, "A"))[0]
+			paths, content := p.packs()
+			damaged := []byte(content)
+			damage(damaged[strings.Index(content, id)-2:])
+			must(t, os.WriteFile(paths[0], damaged, 0o600))
+			if isNoticed {
+				_, err := p.service().Check(t.Context(), struct{}{}, nil)
+				must(t, err)
+			}
+
+			p.erase(id)
+			page, err := p.service().List(t.Context(), files.ListRequest{Records: true}, nil)
+			must(t, err)
+			isLeft := slices.ContainsFunc(page.Rows, func(f client.File) bool { return f.State != string(files.Erased) })
+			if _, content := p.packs(); strings.Contains(content, "MARK") || isLeft {
+				t.Fatalf("%s, noticed: %t: the erasure leaves %+v", name, isNoticed, page.Rows)
+			}
+		}
+	}
+}

@@ -24,7 +24,8 @@ func (s *Service) Erase(ctx context.Context, req EraseRequest, _ problem.Progres
 	if err != nil {
 		return nil, err
 	}
-	a.adding.Lock() // an upload of the same file may be between its commit and its record
+	_ = a.sweep(ctx, false) // It finds stray copies. An erasure must work even if that fails.
+	a.adding.Lock()         // an upload of the same file may be between its commit and its record
 	defer a.adding.Unlock()
 	if it, err = a.item(ctx, it.id); err != nil {
 		return nil, err

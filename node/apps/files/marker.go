@@ -86,6 +86,11 @@ func (l *library) erase(ctx context.Context, it item) error {
 	if err := l.disk.erase(it); err != nil {
 		return err
 	}
+	if it.add != nil && it.isDocument() {
+		if err := l.eraseStrays(ctx, it); err != nil {
+			return err
+		}
+	}
 	if err := l.wipeDocument(ctx, it.id, pack.Erased); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -151,19 +152,18 @@ type packedObject struct {
 	bytes []byte
 }
 
-// add durably stores some objects with one fsync, and then wipes any frames that they replace.
-func (p *packs) add(ctx context.Context, v *logindex.View, objects []packedObject) error {
+// add durably stores some objects with one fsync, and returns their earlier frames.
+func (p *packs) add(ctx context.Context, v *logindex.View, objects []packedObject) (replaced []place, _ error) {
 	if p.open == "" || p.size >= pack.MaxSize || !durable.Exists(p.path(p.open)) {
 		p.open = strings.ToLower(rand.Text())
 		p.size = 0
 	}
 	var content []byte
-	var replaced []place
 	frames := make([]pack.Frame, len(objects))
 	for i, o := range objects {
 		old, err := p.find(ctx, v, o.id)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		replaced = append(replaced, old...)
 		content, frames[i] = pack.Append(content, p.size, o.id, o.bytes)
@@ -172,12 +172,9 @@ func (p *packs) add(ctx context.Context, v *logindex.View, objects []packedObjec
 	name := p.open
 	if err := p.write(content); err != nil {
 		p.open = ""
-		return fmt.Errorf("store the documents: %w", err)
+		return nil, fmt.Errorf("store the documents: %w", err)
 	}
-	if err := p.index(ctx, v, name, frames); err != nil {
-		return err
-	}
-	return p.wipe(ctx, v, replaced, pack.Void)
+	return replaced, p.index(ctx, v, name, frames)
 }
 
 // write appends to the open pack. If that fails, it leaves none of the content there.
@@ -231,7 +228,7 @@ func (l *library) wipeDocument(ctx context.Context, id ledger.Hash, to pack.Stat
 	})
 }
 
-// storeDocuments stores verified objects. The caller must hold l.adding.
+// storeDocuments stores verified objects in place of any earlier copies. The caller must hold l.adding.
 func (l *library) storeDocuments(ctx context.Context, objects []packedObject) error {
 	if len(objects) == 0 {
 		return nil
@@ -239,5 +236,18 @@ func (l *library) storeDocuments(ctx context.Context, objects []packedObject) er
 	for _, o := range objects {
 		l.disk.noteCheck(o.id, false)
 	}
-	return l.read(ctx, func(v *logindex.View) error { return l.packs.add(ctx, v, objects) })
+	isCopy := func(other []byte) bool {
+		return slices.ContainsFunc(objects, func(o packedObject) bool { return bytes.Equal(o.bytes, other) })
+	}
+
+	return l.read(ctx, func(v *logindex.View) error {
+		replaced, err := l.packs.add(ctx, v, objects)
+		if err == nil {
+			err = l.wipeStrays(ctx, v, replaced, isCopy)
+		}
+		if err != nil {
+			return err
+		}
+		return l.packs.wipe(ctx, v, replaced, pack.Void)
+	})
 }

@@ -104,7 +104,8 @@ func (s *Service) withKey(ctx context.Context, ref KeyRef) (all []item, err erro
 	}
 
 	if all == nil { // The message reaches the journal, so it must not quote the key.
-		return nil, problem.Refuse(problem.ClassNotFound, "not-found", "", "this party neither wrote nor was sent a private record with this kind and key")
+		return nil, problem.Refuse(problem.ClassNotFound, "not-found", "a document whose record was dropped has no key, and is listed as not recorded",
+			"the ledger has no private record with this kind and key that this party wrote or was sent")
 	}
 	return all, nil
 }

@@ -57,7 +57,8 @@ var packCollection = &stores.Collection{
 	IsLeftover:   isLeftover,
 	Snapshots:    packSnapshots,
 	CheckReplace: func(string) error { return nil },
-	Failed:       "a pack holds the documents of private records, so restore it; the node repairs a damaged document by itself if another party has it",
+	Failed: "a pack holds the documents of private records. The node repairs a damaged one by itself if another party has it. " +
+		"Erase one that is listed as not recorded, and otherwise restore the pack",
 	Restored: "private records that were erased since the backup are back. They are locked, and show as \"to erase\", once another node " +
 		"returns the record of their erasure. If no other node had that record, repeat those erasures yourself",
 }

@@ -34,7 +34,7 @@ const (
 	headerSize = checksumAt + 8
 )
 
-// State says what a frame holds.
+// State says what a frame holds. A frame is [Live] unless its bytes are zeros, whatever its header says.
 type State byte
 
 // The states of a frame.
@@ -63,9 +63,11 @@ func (f Frame) Object(pack io.ReaderAt) *io.SectionReader {
 // Append appends a frame for an object to a pack's content, which starts at an offset of its file.
 func Append(content []byte, offset int64, id ledger.Hash, object []byte) ([]byte, Frame) {
 	f := Frame{ID: id, State: Live, Offset: offset + int64(len(content)), Size: int64(len(object))}
-	content = append(content, delimiter, byte(Live))
-	content = fmt.Appendf(content, "%v%08x%08x", id, len(object), checksumOf(id, object))
-	return append(content, object...), f
+	return append(f.appendHeader(content, checksumOf(id, object)), object...), f
+}
+
+func (f Frame) appendHeader(b []byte, checksum uint32) []byte {
+	return fmt.Appendf(append(b, delimiter, byte(f.State)), "%v%08x%08x", f.ID, f.Size, checksum)
 }
 
 func checksumOf(id ledger.Hash, object []byte) uint32 {
@@ -94,17 +96,25 @@ func (f Frame) isWhole(object []byte) bool {
 	if f.State == Live {
 		return checksumOf(f.ID, object) == f.checksum
 	}
-	return bytes.Count(object, []byte{0}) == len(object)
+	return isZeros(object)
 }
+
+func isZeros(b []byte) bool { return bytes.Count(b, []byte{0}) == len(b) }
 
 // Frames returns the frames in a pack's content. They cover all of it, apart from an incomplete header at the end.
 func Frames(content []byte) (frames []Frame) {
 	for at := 0; at+headerSize <= len(content); {
-		f, _ := parseHeader(content[at:])
+		f, isValid := parseHeader(content[at:])
 		f.Offset = int64(at)
 		rest := content[at+headerSize:]
 		if f.Size = f.length; f.length == 0 || f.length > int64(len(rest)) || !f.isWhole(rest[:f.length]) {
 			f.Size = int64(nextHeader(rest))
+		}
+		switch {
+		case !isZeros(rest[:f.Size]):
+			f.State = Live
+		case !isValid && f.State == Live: // A power cut can leave zeros at the end of a file.
+			f.State = Void
 		}
 		frames = append(frames, f)
 		at += headerSize + int(f.Size)
@@ -143,10 +153,32 @@ func Reread(path string, f Frame) (Frame, error) {
 	} else if err != nil {
 		return f, err
 	}
-	if now, _ := parseHeader(header); now.ID == f.ID {
-		f.State = now.State
+	now, _ := parseHeader(header)
+	if now.ID != f.ID {
+		return f, nil
 	}
-	return f, nil
+	if f.State = now.State; f.State == Live {
+		return f, nil
+	}
+
+	object, err := io.ReadAll(f.Object(file))
+	if !isZeros(object) {
+		f.State = Live
+	}
+	return f, err
+}
+
+// Read returns the bytes at a frame's place, whatever its header says now. It returns none if the pack is gone.
+func Read(path string, f Frame) ([]byte, error) {
+	file, err := os.Open(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = file.Close() }()
+	return io.ReadAll(f.Object(file))
 }
 
 // Wipe durably overwrites a frame's object with zeros, and then sets its state. It needs no free space.
@@ -162,9 +194,10 @@ func Wipe(path string, f Frame, to State) error {
 		return file.Sync()
 	}
 
-	// The state comes last, because it says that the bytes are gone.
+	// The header comes last, because it says that the bytes are gone. Writing all of it repairs any damage.
+	f.State = to
 	if err = write(make([]byte, f.Size), f.Offset+headerSize); err == nil {
-		err = write([]byte{byte(to)}, f.Offset+stateAt)
+		err = write(f.appendHeader(nil, 0), f.Offset)
 	}
 	return errors.Join(err, file.Close())
 }
@@ -178,7 +211,6 @@ func Clean(content []byte, isErased func(ledger.Hash) bool) ([]byte, error) {
 		object := content[f.Offset+headerSize:][:f.Size]
 		switch {
 		case f.State != Live:
-			clear(object)
 		case isErased(f.ID):
 			clear(object)
 			content[f.Offset+stateAt] = byte(Erased)

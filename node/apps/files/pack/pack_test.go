@@ -44,7 +44,7 @@ func TestWipeLeavesTheOtherObjects(t *testing.T) {
 func TestDamageHidesNoObject(t *testing.T) {
 	content, frames := sample()
 	for at := range content {
-		for _, bit := range []byte{0x01, 0x80} {
+		for _, bit := range []byte{0x01, 0x80, byte(Live ^ Erased), byte(Live ^ Void)} {
 			damaged := bytes.Clone(content)
 			damaged[at] ^= bit
 			got := Frames(damaged)
@@ -78,6 +78,14 @@ func TestCleanDropsAnUnfinishedFrameAndErasedObjects(t *testing.T) {
 		if err != nil || int64(len(got)) != frames[2].Offset || bytes.Contains(got, []byte("first")) || !bytes.HasSuffix(got, []byte("second")) {
 			t.Errorf("the first %d bytes give %q: %v", end, got, err)
 		}
+	}
+}
+
+func TestZerosAtTheEndAreNoObject(t *testing.T) {
+	content, frames := sample()
+	content = append(content, make([]byte, 4096)...)
+	if _, err := Clean(content, keepAll); err != nil || Frames(content)[len(frames)].State != Void {
+		t.Errorf("the frames are %v: %v", Frames(content), err)
 	}
 }
 
