@@ -65,7 +65,7 @@ var formsWithoutInput = strings.Fields(`
 	/books/{book}/receipts/{commit}/erase /earlier/books/{book} /elections/{ballot}/agenda
 	/elections/{ballot}/cards/remove /elections/{ballot}/desk/save /elections/{ballot}/do/{action}
 	/elections/{ballot}/key/forget /elections/{ballot}/list/enter /elections/{ballot}/minutes/print
-	/elections/{ballot}/move /elections/{ballot}/voters/reminders /elections/{ballot}/voters/table /files/{id}/erase
+	/elections/{ballot}/move /elections/{ballot}/voters/reminders /elections/{ballot}/voters/table /files/{id}/erase /files/{id}/share
 	/live/level /logout /mail/remove /members/table /members/{id}/remove /network/hosts/remove /network/key/dismiss
 	/network/moved /network/observers/remove /network/only-copy /network/unconfirmed /parties/approve /parties/finish
 	/parties/uninvite /parties/withdraw /practice /practice/end /readers/audience /readers/link /readers/link/replace /readers/republish

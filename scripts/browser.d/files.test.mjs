@@ -6,6 +6,7 @@ import path from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { login, looked, open, visitor } from "./browser.mjs";
+import { expectFailures } from "./failures.mjs";
 import { found, until, user } from "./nodes.mjs";
 
 const name = "<b>Núñez scan.pdf";
@@ -239,6 +240,9 @@ test("a private record is read, shared, checked by three verifiers and erased", 
   await looked(reader, "private-record");
   await reader.getByRole("link", { name: "Share, prove or erase it" }).click();
   await reader.getByText("Share it with others").click();
+  expectFailures(/^4\d\d POST .*\/share/);
+  await press(reader, "Share it");
+  await shows(reader, "at least one other party");
   await reader.locator("form[action$='/share']").getByLabel("Haulier").check();
   await looked(reader, "private-share");
   await press(reader, "Share it");

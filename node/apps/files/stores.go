@@ -69,6 +69,6 @@ const restoredFiles = "files that were erased since the backup are back. They ar
 
 // reportFiles is the [privacy.Eraser] of the files, which an erasure of people leaves alone.
 func reportFiles(_ context.Context, e *privacy.Erasure, _ string) error {
-	e.Remains("Notarised files and private records are not in the vault, and stay until each is erased.")
+	e.Remains("Notarised files are not in the vault, and stay until each is erased. So do private records.")
 	return nil
 }

@@ -49,7 +49,7 @@ type Frame struct {
 	ID     ledger.Hash `json:"-"`
 	State  State       `json:"-"`
 	Offset int64       `json:"offset"` // of its header
-	Size   int64       `json:"size"`   // of the object; after damage, of all bytes up to the next valid header
+	Size   int64       `json:"size"`   // of the object, or of what damage has left of it
 
 	length   int64 // of the object, as it was written
 	checksum uint32
@@ -107,9 +107,7 @@ func Frames(content []byte) (frames []Frame) {
 		f, isValid := parseHeader(content[at:])
 		f.Offset = int64(at)
 		rest := content[at+headerSize:]
-		if f.Size = f.length; f.length == 0 || f.length > int64(len(rest)) || !f.isWhole(rest[:f.length]) {
-			f.Size = int64(nextHeader(rest))
-		}
+		f.Size = f.sizeIn(rest)
 		switch {
 		case !isZeros(rest[:f.Size]):
 			f.State = Live
@@ -120,6 +118,19 @@ func Frames(content []byte) (frames []Frame) {
 		at += headerSize + int(f.Size)
 	}
 	return frames
+}
+
+// sizeIn returns how many of the bytes after its header belong to a frame. After damage it errs on the short side,
+// because wiping a frame must not destroy its neighbour. The rest then becomes a frame of its own.
+func (f Frame) sizeIn(rest []byte) int64 {
+	if f.length > 0 && f.length <= int64(len(rest)) && f.isWhole(rest[:f.length]) {
+		return f.length
+	}
+	next := int64(nextHeader(rest))
+	if leavesRoom := f.length > 0 && f.length+headerSize <= next; leavesRoom && !f.isWhole(rest[:next]) {
+		return f.length
+	}
+	return next
 }
 
 // nextHeader returns the position of the first valid header in some bytes, or else their length.

@@ -81,6 +81,17 @@ func TestCleanDropsAnUnfinishedFrameAndErasedObjects(t *testing.T) {
 	}
 }
 
+func TestDamageAcrossTwoFramesKeepsThemApart(t *testing.T) {
+	for _, lost := range []int64{1, headerSize} {
+		content, frames := sample()
+		clear(content[frames[1].Offset-1 : frames[1].Offset+lost])
+		got := Frames(content)
+		if len(got) != len(frames) || got[0].Size != frames[0].Size || got[1].Size != frames[1].Size {
+			t.Errorf("without %d bytes of the second header, the frames are %v", lost, got)
+		}
+	}
+}
+
 func TestZerosAtTheEndAreNoObject(t *testing.T) {
 	content, frames := sample()
 	content = append(content, make([]byte, 4096)...)
