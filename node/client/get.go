@@ -115,7 +115,7 @@ func newEntry(network ledger.Hash, o ledger.Origin, seq uint64, kind string, r *
 	return e, nil
 }
 
-// setPrivate replaces the payload of a private record with what is known of its document.
+// setPrivate sets a private record's state, recipients and document, and clears its payload.
 func (e *Entry) setPrivate(state string, to []string, doc json.RawMessage) {
 	e.Private = state
 	e.To = to

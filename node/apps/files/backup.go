@@ -65,6 +65,9 @@ func backupHistories(r *records.Reader) func(context.Context, ledger.Hash) histo
 	return func(ctx context.Context, id ledger.Hash) (h history) {
 		scan.Do(func() {
 			layout := logindex.Layout{Rows: func(g *ledger.Genesis, e *ledger.Entry, rows *logindex.Rows) error {
+				if !g.Names(e.Header.Origin) && e.Header.Origin != own { // anybody can write to an open network
+					return nil
+				}
 				s := notary.Of(e)
 				isOwn := r.CurrentKey(ctx, g.Network(), e.Header.Origin) == own
 				isDecision := s != nil && (s.Action == notary.Erased || s.Action == notary.Kept)

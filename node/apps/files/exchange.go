@@ -83,7 +83,8 @@ func (a *App) transferDocuments(ctx context.Context, holder ledger.Origin, wante
 		objects = append(objects, packedObject{it.id, rest[:size]})
 	}
 
-	ids, err := a.storeFetched(ctx, objects)
+	isRepair := slices.ContainsFunc(wanted, func(it item) bool { return it.state() != Waiting })
+	ids, err := a.storeFetched(ctx, objects, isRepair)
 	if err != nil {
 		return nil, err
 	}
@@ -117,7 +118,7 @@ func (a *App) requestDocuments(ctx context.Context, holder ledger.Origin, wanted
 }
 
 // storeFetched stores those objects that no user has erased during their transfer, and returns the IDs of all.
-func (a *App) storeFetched(ctx context.Context, objects []packedObject) (ids []ledger.Hash, err error) {
+func (a *App) storeFetched(ctx context.Context, objects []packedObject, isRepair bool) (ids []ledger.Hash, err error) {
 	for _, o := range objects {
 		ids = append(ids, o.id)
 	}
@@ -141,7 +142,7 @@ func (a *App) storeFetched(ctx context.Context, objects []packedObject) (ids []l
 	if err != nil {
 		return nil, err
 	}
-	if err := a.storeDocuments(ctx, wanted); err != nil {
+	if err := a.storeDocuments(ctx, wanted, isRepair); err != nil {
 		return nil, err
 	}
 	_, err = a.itemsOf(ctx, ids)

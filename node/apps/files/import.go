@@ -67,7 +67,7 @@ func (s *Service) Import(ctx context.Context, c Copy) (*client.File, error) {
 		if _, err := it.add.Document(object); err != nil {
 			return nil, errDiffers(it)
 		}
-		commit = func() error { return a.storeDocuments(ctx, []packedObject{{it.id, object}}) }
+		commit = func() error { return a.storeDocuments(ctx, []packedObject{{it.id, object}}, true) }
 	} else {
 		object, err := a.stage(ctx, header, c.Content)
 		if err != nil {

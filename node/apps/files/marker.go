@@ -37,9 +37,8 @@ func checkNotMarker(path string) error {
 	return nil
 }
 
-// erase leaves a marker and no bytes of a file. It changes nothing if the disk has
-// no room for the marker, which it needs only if there is no object. A document's frame becomes its own marker,
-// which is left to the caller.
+// erase leaves a marker and no bytes of a file. It changes nothing if the disk has no room for the marker, which it
+// needs only if there is no object. The caller wipes a document's frame, which then serves as its marker.
 func (d *disk) erase(it item) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -200,7 +200,7 @@ func (p *packs) write(content []byte) error {
 	return f.Close()
 }
 
-// wipe gives those of some frames that are live a state without bytes.
+// wipe overwrites the live frames among places with zeros, and sets their state.
 func (p *packs) wipe(ctx context.Context, v *logindex.View, places []place, to pack.State) error {
 	for _, at := range places {
 		if at.State != pack.Live {
@@ -228,8 +228,9 @@ func (l *library) wipeDocument(ctx context.Context, id ledger.Hash, to pack.Stat
 	})
 }
 
-// storeDocuments stores verified objects in place of any earlier copies. The caller must hold l.adding.
-func (l *library) storeDocuments(ctx context.Context, objects []packedObject) error {
+// storeDocuments stores verified objects in place of any earlier copies. isRepair says that the node may have had
+// some of them before, and so may have strays. The caller must hold l.adding.
+func (l *library) storeDocuments(ctx context.Context, objects []packedObject, isRepair bool) error {
 	if len(objects) == 0 {
 		return nil
 	}
@@ -242,7 +243,7 @@ func (l *library) storeDocuments(ctx context.Context, objects []packedObject) er
 
 	return l.read(ctx, func(v *logindex.View) error {
 		replaced, err := l.packs.add(ctx, v, objects)
-		if err == nil {
+		if err == nil && (isRepair || replaced != nil) {
 			err = l.wipeStrays(ctx, v, replaced, isCopy)
 		}
 		if err != nil {

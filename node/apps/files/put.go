@@ -90,7 +90,7 @@ func (a *App) putAll(wait context.Context, w *intake.Writer, requests []intake.P
 			break
 		}
 		rest = rest[len(part):]
-		if wait.Err() != nil && slices.ContainsFunc(part, a.hasCostWork) {
+		if wait.Err() != nil && slices.ContainsFunc(part, a.wasStoredWithProof) {
 			failUndecided(rest, context.Cause(wait))
 			break
 		}
@@ -105,8 +105,8 @@ func (a *App) putAll(wait context.Context, w *intake.Writer, requests []intake.P
 	return outcomes, nil
 }
 
-// hasCostWork reports whether a request was stored with a proof of work.
-func (a *App) hasCostWork(p *pendingPut) bool {
+// wasStoredWithProof reports whether a request was stored with a proof of work.
+func (a *App) wasStoredWithProof(p *pendingPut) bool {
 	return p.out.Fate == records.Stored && a.host.Genesis().StrengthOf(p.request.Kind) > 0
 }
 
@@ -172,7 +172,7 @@ func (a *App) putPart(ctx context.Context, w *intake.Writer, part []*pendingPut)
 	defer a.adding.Unlock()
 
 	objects := a.sealAll(ctx, part)
-	if err := a.storeDocuments(ctx, objects); err != nil {
+	if err := a.storeDocuments(ctx, objects, false); err != nil {
 		return err
 	}
 	part = undecided(part)

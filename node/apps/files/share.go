@@ -27,13 +27,18 @@ func (s *Service) Share(ctx context.Context, req client.Sharing, _ problem.Progr
 	}
 
 	var ids, unshared []ledger.Hash
+	seen := map[ledger.Hash]bool{}
 	for _, it := range all {
 		if err := s.checkShare(it); err != nil {
 			return nil, err
 		}
+		if seen[it.id] {
+			continue
+		}
+		seen[it.id] = true
 		ids = append(ids, it.id)
 		isNew := func(key ledger.Origin) bool { return !slices.Contains(it.sources(key), a.own) }
-		if slices.ContainsFunc(to, isNew) && !slices.Contains(unshared, it.id) {
+		if slices.ContainsFunc(to, isNew) {
 			unshared = append(unshared, it.id)
 		}
 	}

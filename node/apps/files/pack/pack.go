@@ -49,7 +49,7 @@ type Frame struct {
 	ID     ledger.Hash `json:"-"`
 	State  State       `json:"-"`
 	Offset int64       `json:"offset"` // of its header
-	Size   int64       `json:"size"`   // of the object, or of what damage has left of it
+	Size   int64       `json:"size"`   // the number of bytes after the header
 
 	length   int64 // of the object, as it was written
 	checksum uint32
