@@ -43,3 +43,22 @@ func TestFileFormsAddAndErase(t *testing.T) {
 	n.Post(clerk, erase, "sure", "yes").Want(t, http.StatusSeeOther)
 	wantRefusal(t, api.DownloadFile(t.Context(), id, io.Discard), "file-erased")
 }
+
+func TestRecordFormStoresOnlyPrivateRecords(t *testing.T) {
+	t.Parallel()
+	n := startNode(t, ledger.GenesisDoc{})
+	clerk := n.Officer("sam", users.Files)
+	form := []string{"kind", "invoice", "key", "A1", "document", `{"eur": 900}`}
+
+	n.Post(loginWithout(n.Site, users.Files), "/files/records", form...).Want(t, http.StatusForbidden)
+	n.Post(clerk, "/files/records", "kind", "invoice", "key", "A1", "document", "900 euros").Want(t, http.StatusBadRequest)
+	for range 2 {
+		n.Post(clerk, "/files/records", form...).Want(t, http.StatusSeeOther)
+	}
+	n.Post(clerk, "/files/records", "kind", "invoice", "key", "A1", "document", `{"eur": 1}`).Want(t, http.StatusConflict)
+
+	page, err := n.connect("reader", users.Files, true).PrivateRecords(t.Context(), "")
+	if err != nil || len(page.Rows) != 1 || page.Rows[0].Key != "A1" {
+		t.Fatalf("the private records are %+v, %v, want only A1", page, err)
+	}
+}

@@ -218,7 +218,20 @@ test("a private record is read, shared, checked by three verifiers and erased", 
   });
   const [supplier, buyer, haulier] = network.nodes;
   const document = '{"eur":900,"for":"<b>Núñez"}';
-  await supplier.run(["put", "--kind", "invoice", "--key", "A1", "--replaces", "none", "--to", "Buyer", "--json", document, "--wait", "received"]);
+  const writer = await visitor(browser);
+  await login(writer, supplier, await user(supplier, "sam", "files"));
+  await writer.goto(new URL("files?records=1", supplier.ready.web).href);
+  await writer.getByText("Add a private record").click();
+  await writer.getByLabel("Kind").fill("invoice");
+  await writer.getByLabel("Key").fill("A1");
+  await writer.getByLabel("Document").fill("900 euros");
+  await writer.getByLabel("Buyer").check();
+  expectFailures(/^4\d\d POST .*\/(records|share)/);
+  await press(writer, "Add the record");
+  await looked(writer, "private-add");
+  await writer.getByLabel("Document").fill(document);
+  await press(writer, "Add the record");
+  await shows(writer, "Buyer says it received");
 
   const [reader, outsider] = await Promise.all([buyer, haulier].map(async (node) => {
     const page = await visitor(browser);
@@ -240,7 +253,6 @@ test("a private record is read, shared, checked by three verifiers and erased", 
   await looked(reader, "private-record");
   await reader.getByRole("link", { name: "Share, prove or erase it" }).click();
   await reader.getByText("Share it with others").click();
-  expectFailures(/^4\d\d POST .*\/share/);
   await press(reader, "Share it");
   await shows(reader, "at least one other party");
   await reader.locator("form[action$='/share']").getByLabel("Haulier").check();
