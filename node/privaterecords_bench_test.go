@@ -45,13 +45,13 @@ func BenchmarkPrivateRecords(b *testing.B) {
 			}
 			nodetest.Must(b, sending.Wait())
 			rates = append(rates, float64(batches*client.MaxBatch)/time.Since(began).Seconds())
+			b.Logf("%.0f records a second", rates[len(rates)-1])
 		}
 	}
 
 	var memory runtime.MemStats
 	runtime.GC()
 	runtime.ReadMemStats(&memory)
-	b.Logf("records a second: %.0f", rates)
 	b.ReportMetric(rates[0], "first/s")
 	b.ReportMetric(rates[len(rates)-1], "last/s")
 	b.ReportMetric(float64(memory.HeapAlloc>>20), "heap-MiB")

@@ -21,6 +21,8 @@ var measurements = map[string]func(*run) error{
 	"onenode":    func(r *run) error { return r.batches("batches to one node", 1) },
 	"replace":    onlyPyvnode((*run).replaceSingly),
 	"replaceall": onlyPyvnode((*run).replaceInBatches),
+	"private":    onlyPyvnode((*run).deliverPrivately),
+	"keyed":      onlyPyvnode((*run).keyedBatches),
 	"fill":       (*run).fill,
 	"slowsync":   onlyPyvnode((*run).slowSync),
 	"uplink":     onlyPyvnode((*run).uplink),

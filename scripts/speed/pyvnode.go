@@ -102,7 +102,7 @@ func (p *pyvnode) connect(node int) error {
 	}
 
 	var account struct{ Token string }
-	if err := p.jsonAt(node, &account, "user", "add", "app", "--program", "--role", "records"); err != nil {
+	if err := p.jsonAt(node, &account, "user", "add", "app", "--program", "--role", "records", "--role", "files"); err != nil {
 		return err
 	}
 	var status struct{ Network string }
