@@ -56,7 +56,7 @@ func (c *BackupContents) Outdated(node BackupContents) string {
 	case c.keepsDestroyedShare(node):
 		return keepsShare
 	case node.Removal != "" && c.Removal != node.Removal:
-		return "is from before an erasure or the removal of a user or token, which a restore would undo"
+		return "is from before an erasure, a change of password or the removal of a user or token, which a restore would undo"
 	}
 	return ""
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/node/base/removals"
 )
 
 func TestMain(m *testing.M) {
@@ -268,6 +269,25 @@ func TestImport(t *testing.T) {
 
 // originalsHash is what the original server's passwd.secret has of the password 1234.
 const originalsHash LegacyHash = "ef7b322469268127a41ac3d2cd45314b5397459333204a2064d40931b6fe23409638ff15"
+
+// A restore would bring back a password that was changed because it had leaked.
+func TestNewPasswordOutdatesBackups(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	old := parsedHash{work: work{memory: 32, time: 1, threads: 2}, salt: []byte("12345678")}
+	old.key = old.work.key("pass", old.salt, 16)
+	writeUsers(t, dir, &account{Name: "bob", Password: old.text()})
+	a, _ := open(t, dir)
+
+	must(t, login(t, a, "bob", "pass"))
+	if removals.Last(dir) != "" {
+		t.Error("a rehash counts as a removal")
+	}
+	must(t, a.SetPassword(t.Context(), "bob", "another password"))
+	if removals.Last(dir) == "" {
+		t.Error("a new password does not count as a removal")
+	}
+}
 
 // TestRehash hashes anew what was hashed with other parameters than today's.
 func TestRehash(t *testing.T) {

@@ -268,8 +268,8 @@ func (f *file) change(ctx context.Context, do func(users map[string]*account) er
 	return nil
 }
 
-// losesAccess reports whether a change deletes or disables an account, or takes a role or a valid token
-// from it. now is the changed account, or nil.
+// losesAccess reports whether a change deletes or disables an account, takes a role or a valid token from it,
+// or replaces its password or second factor. now is the changed account, or nil.
 func (u *account) losesAccess(now *account) bool {
 	if now == nil {
 		return true
@@ -280,7 +280,9 @@ func (u *account) losesAccess(now *account) bool {
 	}
 	isDisabled := now.Flags.Has(Disabled) && !u.Flags.Has(Disabled)
 	lostRoles := u.user().Roles() &^ now.user().Roles()
-	return isDisabled || lostRoles != 0 || slices.ContainsFunc(u.Tokens, isRevoked)
+	hasNewPassword := now.Password != u.Password && now.Generation != u.Generation // A rehash keeps the generation.
+	lostFactor := u.Second != nil && (now.Second == nil || now.Second.Secret != u.Second.Secret)
+	return isDisabled || lostRoles != 0 || hasNewPassword || lostFactor || slices.ContainsFunc(u.Tokens, isRevoked)
 }
 
 // CheckFile reports damage to the [File] at path.
