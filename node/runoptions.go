@@ -73,9 +73,6 @@ type RunOptions struct {
 	// instead of failing.
 	Patience time.Duration
 
-	// UnreachableConfig is [settings.Config.Unreachable], of which the node warns.
-	UnreachableConfig error
-
 	// Disposable means that the node will be deleted soon, so it does not warn that it has no backup.
 	Disposable bool
 
@@ -116,9 +113,9 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 			DHT:      c.Bool(settings.DHT),
 		},
 	}
-	o.UnreachableConfig = c.Unreachable
 	if c.Explicit(settings.Confirmations) { // otherwise a restored node waits for all parties
 		o.Network.Confirmations = c.Int(settings.Confirmations)
+		o.Network.FullPause = c.Source(settings.Confirmations) != settings.FromFlag // It was not chosen for this restore.
 	}
 	for _, name := range []string{settings.Listen, settings.LegacyListen, settings.WebListen, settings.WebPublicListen, settings.WebCastListen} {
 		if !c.Explicit(name) {

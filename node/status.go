@@ -43,7 +43,6 @@ func (r *Running) Status() health.Status {
 		r.mail.Warnings(),
 		r.stores.Warnings(Stores, r.o.Data),
 		r.unconfirmed.Warnings(),
-		health.ConfigWarnings(r.o.UnreachableConfig),
 	)
 	s.Warnings = r.core.Warnings(&s, more...)
 	// The backups are added only now, or the call above would repeat a part of their check.

@@ -47,9 +47,9 @@ func newAddCmd(a *cli.App) *cobra.Command {
 		Long: `Stores FILE on this node, records its salted hash in the ledger, and writes its receipt to FILE.receipt. With the
 file and the receipt, anybody can check offline by when the file existed; see "pyvnode verify". A file can have 256 MiB.
 
-With --to, the named parties fetch the file by themselves. "--to all" means today's other parties. Recipients cannot be
-changed later. Everybody who reads the ledger sees the file's owner, size, time and recipients, but not its name or
-content. Files are not encrypted on disk.
+With --to, the named parties fetch the file by themselves. "--to all" means today's other parties. "pyvnode file share"
+adds recipients later, but none can be removed. Everybody who reads the ledger sees the file's owner, size, time and
+recipients, but not its name or content. Files are not encrypted on disk.
 
 The command waits for the cosigners. After a timeout the file is still stored, and the exit code is 8. Get its receipt
 later with "pyvnode file receipt".`,

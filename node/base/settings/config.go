@@ -80,6 +80,22 @@ func (c *Config) List(name string) []string { return c.value(name).List() }
 // Given reports whether a setting's value comes from a source other than the default.
 func (c *Config) Given(name string) bool { return c.value(name).Source != FromDefault }
 
+// Source returns where a setting's value comes from.
+func (c *Config) Source(name string) Source { return c.value(name).Source }
+
+// UnreachableHint is the advice for [Config.Unreachable].
+const UnreachableHint = "let the node's user read the file and open the directories above it. " +
+	"If there is no such file, set XDG_CONFIG_HOME to a directory that this user can open"
+
+// CheckReachable returns an [*Error] if a configuration file may exist, but was not read. A node must not run without
+// that file, which may turn off a port or turn on backups.
+func (c *Config) CheckReachable() error {
+	if c.Unreachable == nil {
+		return nil
+	}
+	return &Error{Where: "the configuration file cannot be reached", Detail: c.Unreachable.Error(), Hint: UnreachableHint}
+}
+
 // ChangedSince returns the names of the settings whose values differ from those in old.
 func (c *Config) ChangedSince(old *Config) (names []string) {
 	for _, v := range c.values {

@@ -143,7 +143,7 @@ var Table = sync.OnceValue(func() []Setting {
 			Help: "write without first asking other nodes how far this node's log goes"},
 		{Name: Confirmations, Kind: KindInteger, Run: true, Default: "1", Min: 1, Max: 64,
 			Help: "number of other nodes that must report how far this node's log goes before it writes; " +
-				"unless you set it, a restored node waits for all parties"},
+				"unless you give it as a flag, a restored node waits for all parties"},
 		{Name: WitnessAfter, Kind: KindInteger, Run: true, Default: "0", Max: 3600,
 			Help: "seconds after which a cosigner with nothing else to write vouches for others' entries; 0 means at once if a client waits, and otherwise within a budget"},
 		{Name: UserRate, Kind: KindInteger, Run: true, Default: "50", Max: 1_000_000,
