@@ -38,7 +38,7 @@ type Catalog struct {
 // Exists reports whether dir has any file of a backup.
 func Exists(dir string) bool {
 	all, _ := os.ReadDir(dir) // an unreadable backup counts as missing
-	return slices.ContainsFunc(all, func(e fs.DirEntry) bool { return e.Name() == ManifestFile || fileName.MatchString(e.Name()) })
+	return slices.ContainsFunc(all, func(e fs.DirEntry) bool { return e.Name() == ManifestFile || ownName.MatchString(e.Name()) })
 }
 
 // List reads the manifests in dir. It returns an error unless there is at least one generation.
@@ -86,10 +86,10 @@ func scan(dir string) (*Catalog, error) {
 
 	lost := 0 // the highest number of an unreadable manifest
 	for _, e := range entries {
-		number, part := splitName(e.Name())
-		if part == "" || e.IsDir() {
+		if !ownName.MatchString(e.Name()) || e.IsDir() {
 			continue
 		}
+		number, part := splitName(e.Name())
 		c.names = append(c.names, e.Name())
 		if part != manifestPart {
 			continue

@@ -234,3 +234,47 @@ func TestFilesAreSharedOnlyUnderTheSamePassphrase(t *testing.T) {
 		wantRestored(t, dir, RestoreOptions{Describe: describe, Unlock: UnlockWith(step.passphrase)}, "log", log)
 	}
 }
+
+func TestBackupLeavesOtherPeoplesFiles(t *testing.T) {
+	t.Parallel()
+	dir, n := t.TempDir(), node(t)
+	theirs := []string{"pyvnode-20270109-ledger.entries", "pyvnode-20270109-ledger.entries.zst", "pyvnode-270109-data.tar.gz", "pyvnode-000009-notes.part"}
+	for _, name := range theirs {
+		setFile(t, dir, name, "a copy for the auditor")
+	}
+
+	write(t, dir, n)
+	write(t, dir, n)
+	r, err := Write(t.Context(), dir, n, Options{Recipients: owners, Purge: true})
+	must(t, err)
+	if r.Number != 3 {
+		t.Errorf("the third generation has the number %d", r.Number)
+	}
+	for _, name := range theirs {
+		_, err := os.Stat(filepath.Join(dir, name))
+		must(t, err)
+	}
+}
+
+func TestAnotherKeyNeitherReplacesNorPurgesByMistake(t *testing.T) {
+	t.Parallel()
+	dir, n := t.TempDir(), node(t)
+	first := write(t, dir, n)
+
+	_, err := Write(t.Context(), dir, n, Options{Passphrase: "the vault's", WorkFactor: 1, Purge: true})
+	wantReason(t, err, "wrong-key")
+
+	put(t, n.Store, 0, 1)
+	successor := Options{Recipients: []age.Recipient{key(t).Recipient()}, Purge: true}
+	second, err := Write(t.Context(), dir, n, successor)
+	wantReason(t, err, "not-purged")
+	if added := second.Files[len(second.Files)-1]; added.Key == first.Files[0].Key {
+		t.Error("the former owner's copy of the node's key opens the new entries")
+	}
+
+	_, err = Write(t.Context(), dir, n, successor)
+	must(t, err)
+	if got := generations(t, dir); got != 1 {
+		t.Errorf("the repeated purge left %d generations", got)
+	}
+}

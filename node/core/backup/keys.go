@@ -131,10 +131,16 @@ func (w *writer) newOwnerKey() (*encryption, error) {
 			return e, nil
 		}
 	}
-	if len(w.lastPassphraseKeys()) > 0 && !w.New { // a typing error would make a backup that nobody can restore
+	switch { // A typing error would make a backup that nobody can restore.
+	case w.New:
+	case len(w.lastPassphraseKeys()) > 0:
 		return nil, problem.Refuse(problem.ClassDenied, "wrong-key",
 			"try again. To change it, say that it is new: older generations then still need the old one",
 			"the passphrase differs from the last one of the backup in %s", w.dir).Try(problem.GiveOption, "new")
+	case slices.ContainsFunc(w.last.Stores, func(c Copy) bool { return c.secret() }):
+		return nil, problem.Refuse(problem.ClassDenied, "wrong-key",
+			"leave the passphrase out, and give the recipient. To change to a passphrase, say that it is new",
+			"the backup in %s is encrypted for a recipient's key, and has no passphrase", w.dir).Try(problem.GiveOption, "new")
 	}
 
 	key, err := NewIdentity()
@@ -144,6 +150,20 @@ func (w *writer) newOwnerKey() (*encryption, error) {
 	e := encryptionFor(key.Recipient())
 	e.wrapped, err = wrap(key, w.Passphrase, w.WorkFactor)
 	return e, err
+}
+
+// changesOwner reports whether the last generation's secrets were encrypted for another key than the new one's.
+func (w *writer) changesOwner() bool {
+	hasSecrets := false
+	for _, c := range w.last.Stores {
+		for _, it := range c.Items {
+			if it.Key == w.ownerKey.id {
+				return false
+			}
+			hasSecrets = hasSecrets || it.secret()
+		}
+	}
+	return hasSecrets
 }
 
 // lastPassphraseKeys returns the encrypted identities of the newest generation that was made with a passphrase.

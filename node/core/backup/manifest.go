@@ -169,6 +169,14 @@ const (
 // fileName matches backup files. Format 2 put those of each later network in a subdirectory.
 var fileName = regexp.MustCompile(`^(?:[0-9a-f]+/)?pyvnode-([0-9]{6,9})-([\w.-]+)$`)
 
+// ownName matches the files that a backup may delete although no manifest lists them. It is stricter than fileName,
+// because people keep dated copies beside a backup, such as pyvnode-20270109-ledger.entries.
+var ownName = regexp.MustCompile(`^pyvnode-(?:` +
+	`[0-9]{6,9}-manifest\.json\.zst(?:\.damaged)?` +
+	`|[0-9]{6}-(?:ledger|saved|(?:earlier|incomplete|dropped)-[0-9a-f]+)\.entries(?:\.zst|\.[0-9]+\.zst\.age)` +
+	`|[0-9]{6}-(?:store-[\w.-]+|secrets\.tar\.age)` +
+	`)(?:\.[0-9]+\.part)?$`)
+
 // partSuffix matches the end of a file's name that is not in its part name.
 var partSuffix = regexp.MustCompile(`\.zst$|\.[0-9]+\.zst\.age$`)
 

@@ -113,14 +113,14 @@ func (keys NodeKeys) open(files ...File) bool {
 }
 
 // chooseNodeKey selects the key for the new generation's files. A node gets a new one whenever its
-// signing key is replaced, because a thief of that may have the old one too.
+// signing key or the backup's owner is replaced, because a holder of either may have the old one too.
 func (w *writer) chooseNodeKey() (err error) {
 	madeFor := "a node without a key"
 	if w.Origin != nil {
 		madeFor = w.Origin.String()
 	}
 	for _, k := range slices.Backward(w.keys.node) {
-		if k.madeFor == madeFor {
+		if k.madeFor == madeFor && !w.changesOwner() {
 			w.nodeKey = k.encryption()
 			return nil
 		}

@@ -128,6 +128,9 @@ func (w *writer) checkPurge() error {
 	case w.KeepAll:
 		return refuse("the report of a restore is still open, or entries are missing after a rebuild",
 			"check that nothing more is needed from the backup, then dismiss the report").Try(problem.DismissRestore)
+	case w.changesOwner() && !w.New:
+		return refuse("the key that opens the older generations does not open the new one",
+			"test the new generation with its key, then purge again")
 	case slices.ContainsFunc(w.Generations, func(old *Manifest) bool { return !w.next.covers(old) }):
 		return refuse("only older generations have the ledger of an earlier network", "let the node run until it has fetched that ledger")
 	}
@@ -257,7 +260,7 @@ func (w *writer) sweep(sub string, needed map[string]bool, now time.Time) error 
 	for _, e := range entries {
 		name := path.Join(sub, e.Name())
 		isNeeded, listed := needed[name]
-		ours := fileName.MatchString(name) || strings.TrimSuffix(e.Name(), damagedSuffix) == ManifestFile
+		ours := listed || ownName.MatchString(e.Name()) || strings.TrimSuffix(e.Name(), damagedSuffix) == ManifestFile
 		info, err := e.Info()
 		if err != nil || !ours || isNeeded || name == ManifestFile || !info.Mode().IsRegular() {
 			continue

@@ -110,7 +110,7 @@ func (w *writer) store(ctx context.Context, s *Source) error {
 		return nil
 	case snap == nil:
 		err = errMissing
-	case previous == nil || w.accepts(s.Name):
+	case previous == nil || w.accepts(s.Name) || slices.Contains(w.Restored, s.Name):
 	case snap.ID != previous.ID:
 		err = errReplaced
 	case snap.Extends != nil && !snap.Extends(previous.Version):

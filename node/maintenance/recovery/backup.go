@@ -171,7 +171,10 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 		o.KeepAll = true // an old generation may have the entries that the node's log lacks
 	}
 	log, _ := health.ReadBackupLog(o.Data) // a damaged one is replaced
-	o.Expected = o.Expected || log.Destination(dir) != nil
+	if d := log.Destination(dir); d != nil {
+		o.Expected = true
+		o.Restored = d.Restored
+	}
 	if err := o.checkMounted(log, dir); err != nil {
 		return nil, errors.Join(err, o.record(dir, nil, err))
 	}
@@ -297,6 +300,7 @@ func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
 	if r != nil {
 		err = r.Err() // a refused purge is no failure of the backup
 		d.Time = r.Time
+		d.Restored = nil
 		d.Network = r.Held.Network
 		d.Contents = contentsOf(r.Manifest)
 		d.OtherDisk = backup.DiskOf(dir) != "" && !o.holdsData(backup.DiskOf(dir))

@@ -19,6 +19,7 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/removals"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/datadir"
@@ -291,9 +292,15 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 	if aside != "" {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("the replaced copy is now %s: delete it once all is well", aside))
 	}
+	if s.Backup == stores.BackupSecret && s.Collection == nil && undoesRemoval(o.Data, r) {
+		r.Warnings = append(r.Warnings, undoneRemovals)
+	}
+	if err := health.NoteStoreRestored(o.Data, from, root); err != nil {
+		return r, err
+	}
 	switch name {
 	case identity.File:
-		err = finishKeyRepair(o.Data)
+		err = identity.AcceptRestored(o.Data)
 	case vault.Dir:
 		err = o.finishVaultRepair(aside, r)
 	case path.Join(vault.Dir, vault.Sealed):
@@ -337,12 +344,13 @@ func checkOwnBackup(data string, g *ledger.Genesis, m *backup.Manifest) error {
 	return nil
 }
 
-// finishKeyRepair accepts a restored key, and stops the backup's warning from calling it damaged.
-func finishKeyRepair(data string) error {
-	if err := identity.AcceptRestored(data); err != nil {
-		return err
-	}
-	return health.NoteStoreRestored(data, identity.File)
+const undoneRemovals = "this copy is from before an erasure, a change of password or the removal of a user or token. " +
+	"If that concerned this store, it is undone now, so repeat it"
+
+// undoesRemoval reports whether the node has erased or revoked something since a generation.
+func undoesRemoval(data string, r *backup.Result) bool {
+	last := removals.Last(data)
+	return last != "" && last != r.Removal
 }
 
 // finishVaultRepair keeps the outbox if it can, and has the node look for the names that are lost.
@@ -361,6 +369,9 @@ func (o *RestoreOptions) finishVaultRepair(aside string, r *backup.Result) error
 	return health.UpdateRestoreState(data, func(s *health.RestoreState) {
 		report := o.newRestoreReport(r)
 		report.Add(vault.Dir, outdatedClaims)
+		if undoesRemoval(data, r) {
+			report.Add(vault.Dir, undoneRemovals)
+		}
 		if s.RestoreReport != nil {
 			report.Losses = append(s.Losses, report.Losses...)
 		}
