@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"io"
 	"net/http"
+	"strings"
 	"testing"
 
 	"pyvnode/ledger"
@@ -61,4 +62,22 @@ func TestRecordFormStoresOnlyPrivateRecords(t *testing.T) {
 	if err != nil || len(page.Rows) != 1 || page.Rows[0].Key != "A1" {
 		t.Fatalf("the private records are %+v, %v, want only A1", page, err)
 	}
+}
+
+func TestRecordPagesKnowPrivateDocuments(t *testing.T) {
+	t.Parallel()
+	n := startNode(t, ledger.GenesisDoc{})
+	clerk := n.Officer("sam", users.Files)
+	n.Post(clerk, "/files/records", "kind", "invoice", "key", "A1", "document", `"Ida Meyer"`).Want(t, http.StatusSeeOther)
+	page, err := n.connect("reader", users.Files, true).PrivateRecords(t.Context(), "")
+	nodetest.Must(t, err)
+
+	receipt := "/receipts/" + page.Rows[0].Ref
+	n.Get(clerk, receipt).Want(t, http.StatusOK, `"content":`)
+	if text := n.Get(loginWithout(n.Site, users.Files), receipt).Want(t, http.StatusOK).Text; strings.Contains(text, `"content":`) {
+		t.Errorf("a user without the role files gets the document: %s", text)
+	}
+
+	n.Post(clerk, "/records/search", "text", "Ida Meyer").Want(t, http.StatusSeeOther)
+	n.WaitFor(clerk, "/records/search", "1 private record was not searched")
 }

@@ -252,6 +252,9 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 				}
 			}
 			out.private = file.File != ""
+			if out.private && out.print {
+				return terminal.UsageError("a printed receipt cannot prove a private record's document", "leave --print out")
+			}
 
 			isJSON := seen != nil || req.keepHandovers || file.File != ""
 			if isJSON {

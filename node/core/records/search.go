@@ -23,10 +23,13 @@ type Search struct {
 	Begun time.Time `json:"begun"`
 	Done  uint64    `json:"done"` // entries scanned
 	Total uint64    `json:"total"`
-	Under bool      `json:"under_way"`
-	Full  bool      `json:"full,omitempty"` // stopped at MaxHits results; there may be more
-	Error string    `json:"error,omitempty"`
-	Hits  []Listed  `json:"hits"`
+	// Private counts the private records among those scanned. Their documents are not searched, because every user
+	// sees the results.
+	Private uint64   `json:"private,omitempty"`
+	Under   bool     `json:"under_way"`
+	Full    bool     `json:"full,omitempty"` // stopped at MaxHits results; there may be more
+	Error   string   `json:"error,omitempty"`
+	Hits    []Listed `json:"hits"`
 }
 
 // Searches runs a node's searches, one at a time. It is safe for concurrent use.
@@ -90,8 +93,12 @@ func (s *Searches) run(ctx context.Context, is *Search, l Listing, done chan str
 				break
 			}
 		}
+		isPrivate := s.r.RecipientsOf(ctx, e) != nil
 		s.mu.Lock()
 		is.Done++
+		if isPrivate {
+			is.Private++
+		}
 		is.Hits = append(is.Hits, hits...)
 		is.Full = len(is.Hits) == MaxHits
 		s.mu.Unlock()

@@ -13,7 +13,6 @@ import (
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/core/records/ledgerapi"
-	"pyvnode/node/core/tlog/tiles"
 	"pyvnode/node/frontend/console/feed"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
@@ -29,7 +28,6 @@ type Node interface {
 	Audits() *health.Audits
 	BeginAudit() error
 	Levels() *settings.Levels
-	Tiles() *tiles.Logs
 	Ledger(*intake.Writer) *ledgerapi.Service
 	// Vouchers returns the cosigners that vouch for an entry.
 	Vouchers(o ledger.Origin, seq uint64) map[ledger.Origin]bool

@@ -2,13 +2,18 @@ package explorer
 
 import (
 	"encoding/json"
+	"fmt"
+	"path"
 	"strconv"
 	"strings"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/follow"
+	"pyvnode/node/core/records/ledgerapi"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 )
@@ -133,11 +138,20 @@ func (h *Handlers) sendRecord(x *web.Exchange) error {
 	return x.SendFile(f.Header.String()+".json", "application/json", append(raw, '\n'))
 }
 
-// sendReceipt answers with a receipt of an entry, which proves to anybody that it is in the ledger.
+// sendReceipt answers with a receipt of an entry, which proves to anybody that it is in the ledger. It is the API's
+// receipt, so that it has the document of a private record too.
 func (h *Handlers) sendReceipt(x *web.Exchange) error {
-	raw, err := h.Node.Tiles().ReceiptAt(x.Context(), x.PathValue("network"), x.PathValue("origin"), x.PathValue("seq"))
+	ref, err := records.ParseReference(path.Join(x.PathValue("network"), x.PathValue("origin"), x.PathValue("seq")))
+	if err != nil {
+		return fmt.Errorf("%w: %w", store.ErrNotFound, err)
+	}
+	receipt, err := operations.GetReceipt.Run(x.Context(), h.Caller(x), h.Node.Ledger(h.Writer(x)), ledgerapi.Lookup{Ref: ref})
 	if err != nil {
 		return err
 	}
-	return x.SendFile("record.receipt", "text/plain; charset=utf-8", raw)
+	if receipt.Content == "" {
+		return x.SendFile("record.receipt", "text/plain; charset=utf-8", []byte(receipt.Text))
+	}
+	x.SetFileHeaders("record.receipt", "application/json")
+	return x.SendJSON(receipt)
 }

@@ -47,7 +47,7 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /api/parts/files", Quiet: true, Handle: h.follow},
 		{Pattern: "POST /files", MaxBody: anyLength, Streamed: true, Parallel: true, Handle: h.add},
 		{Pattern: "POST /files/import", MaxBody: anyLength, Streamed: true, Parallel: true, Handle: h.importCopy},
-		{Pattern: "POST /files/records", Handle: h.putRecord},
+		{Pattern: "POST /files/records", MaxBody: maxRecordForm, Handle: h.putRecord},
 		{Pattern: "GET /files/" + public.VerifierName, Handle: sendVerifier},
 		{Pattern: "GET /files/{id}/content", Handle: h.sendContent},
 		{Pattern: "GET /files/{id}/receipt", Handle: h.sendReceipt},

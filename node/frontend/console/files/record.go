@@ -4,11 +4,17 @@ import (
 	"encoding/json"
 	"strings"
 
+	"pyvnode/ledger/notary"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
 	"pyvnode/node/core/operations"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/web"
 )
+
+// maxRecordForm allows for a document whose bytes are all percent-encoded.
+const maxRecordForm = 4 * notary.MaxDocument
 
 // putRecord stores a private record as the first value of its key, so a form that is sent twice stores one record.
 func (h *Handlers) putRecord(x *web.Exchange) error {
@@ -25,7 +31,11 @@ func (h *Handlers) putRecord(x *web.Exchange) error {
 	}
 
 	x.AllowMoreTime()
-	if _, err := operations.PutRecord.Run(x.Context(), h.Caller(x), h.Writer(x), request); err != nil {
+	_, err := operations.PutRecord.Run(x.Context(), h.Caller(x), h.Writer(x), request)
+	if err != nil && explain.Error(err).Reason == "condition-failed" {
+		return problem.Refuse(problem.ClassDisagree, "condition-failed", "choose another key", "a record has this kind and key already")
+	}
+	if err != nil {
 		return err
 	}
 	return x.Redirect("/files?records=1")
