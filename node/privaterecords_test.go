@@ -230,6 +230,48 @@ func TestDamagedDocumentIsFetchedAgain(t *testing.T) {
 	}
 }
 
+func (p *fileParty) share(id string, to ...string) {
+	p.t.Helper()
+	_, err := p.service().Share(p.t.Context(), client.Sharing{IDs: []string{id}, To: to}, nil)
+	must(p.t, err)
+}
+
+func TestOwnerFetchesBackWhatItHasShared(t *testing.T) {
+	parties := fileParties(t, 2, 0)
+	owner, holder := parties[0], parties[1]
+	id := owner.store(client.Confirmed, invoice(`"only here at first"`, "A"))[0]
+	owner.share(id, "B")
+	holder.awaitState(id, files.Here)
+
+	paths, _ := owner.packs()
+	must(t, os.Remove(paths[0]))
+	eventually(t, "the owner has the document again", func() bool {
+		_, _ = owner.service().Show(t.Context(), files.Ref{ID: id}, nil)
+		_, content := owner.packs()
+		return strings.Contains(content, "only here at first")
+	})
+}
+
+func TestRecipientsErasureSaysWhomItDoesNotReach(t *testing.T) {
+	parties := fileParties(t, 3, 0)
+	owner, sharer, late := parties[0], parties[1], parties[2]
+	id := owner.store(client.Received, invoice(`"for B"`, "B"))[0]
+	late.network.paused.Store(true)
+	sharer.share(id, "C")
+
+	erasure, err := sharer.service().Erase(t.Context(), files.EraseRequest{Ref: files.Ref{ID: id}}, nil)
+	must(t, err)
+	for _, want := range []string{"A owns it. Ask them yourself: A, C.", "only if another holder shares it: C."} {
+		if text := strings.Join(erasure.Remaining, " "); !strings.Contains(text, want) {
+			t.Errorf("the erasure says %q, without %q", text, want)
+		}
+	}
+	eventually(t, "the recipient stops waiting", func() bool {
+		_, err := late.service().Open(t.Context(), files.Ref{ID: id})
+		return err != nil && strings.Contains(err.Error(), "cannot arrive")
+	})
+}
+
 func TestQuotaLimitsDocuments(t *testing.T) {
 	parties := fileParties(t, 2, 1<<20)
 	large := invoice(`"`+strings.Repeat("x", 58<<10)+`"`, "B")

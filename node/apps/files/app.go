@@ -162,7 +162,7 @@ func (a *App) refresh(ctx context.Context, id ledger.Hash) (item, error) {
 
 // upToDate reports whether the node can expect to know of every erasure. Otherwise it transfers nothing.
 func (a *App) upToDate() bool {
-	if a.host.MayWrite() != nil && (!a.host.Observer() || a.isPaused()) {
+	if a.host.MayWrite() != nil && !a.host.Observer() {
 		return false
 	}
 	// Under load, a node lags for moments all the time.

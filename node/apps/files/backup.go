@@ -39,7 +39,7 @@ func snapshots(r *records.Reader) func(context.Context, string) (*backup.Snapsho
 		}
 		snap, err := snapshot(ctx, file, h.add)
 		if err == nil && snap.Version != markerVersion {
-			err = checkNotPaused(file)
+			err = checkNotPaused(file, r)
 		}
 		return snap, err
 	}
@@ -47,8 +47,8 @@ func snapshots(r *records.Reader) func(context.Context, string) (*backup.Snapsho
 
 // checkNotPaused keeps an object or a pack out of a backup while its node may not know that it has erased it. The
 // backup that the node was restored from still has it.
-func checkNotPaused(file string) error {
-	if isPaused(filepath.Join(file, "..", "..", "..")) {
+func checkNotPaused(file string, r *records.Reader) error {
+	if isPaused(filepath.Join(file, "..", "..", ".."), r) {
 		return errors.New("the node is paused, and cannot know yet whether it has erased this; back up again once it has caught up")
 	}
 	return nil
@@ -94,7 +94,7 @@ func packSnapshots(r *records.Reader) func(context.Context, string) (*backup.Sna
 
 	return func(ctx context.Context, file string) (*backup.Snapshot, error) {
 		content, err := os.ReadFile(file)
-		if err = cmp.Or(err, checkNotPaused(file)); err != nil {
+		if err = cmp.Or(err, checkNotPaused(file, r)); err != nil {
 			return nil, err
 		}
 		content, err = pack.Clean(content, func(id ledger.Hash) bool { return historyOf(ctx, id).decision(own) == notary.Erased })

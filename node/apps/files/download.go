@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/notary"
@@ -92,6 +93,11 @@ func (s *Service) openUnrecorded(it item) (*object, notary.Header, error) {
 func errAbsentHere(it item) error {
 	switch it.state() {
 	case Waiting:
+		hasIt := func(party ledger.Origin) bool { return it.decision(party) != notary.Erased }
+		if !slices.ContainsFunc(it.sources(it.own), hasIt) {
+			return problem.Refuse(problem.ClassFailure, "file-waiting", "ask its owner or another holder to share it",
+				"%s cannot arrive, because the party that shared it has erased its copy", it.name())
+		}
 		return problem.Refuse(problem.ClassFailure, "file-waiting", "keep this node online together with a party that has it",
 			"%s has not arrived yet", it.name())
 	case Missing, NotRecorded, Unknown:
@@ -111,7 +117,7 @@ func errWasErased(it item) error {
 func errNotRecorded(it item) error {
 	hint := "download it, and add it again"
 	if it.mayLackRecord {
-		hint = "keep the file, and wait until this node has caught up, because its ledger may be incomplete"
+		hint = "keep the file, and let this node catch up, because its ledger may be incomplete. If the parties refuse it, ask one to admit it again"
 	}
 	return problem.Refuse(problem.ClassNotFound, "file-not-recorded", hint, "the ledger has no record of %s", it.name())
 }

@@ -3,8 +3,11 @@ package files
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
+	"pyvnode/ledger"
+	"pyvnode/ledger/notary"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
 	"pyvnode/node/core/backup"
@@ -113,7 +116,7 @@ func (s *Service) remaining(ctx context.Context, it item, f *client.File) []stri
 
 	switch {
 	case it.add != nil:
-		return append(all, s.otherCopies(ctx, f)...)
+		return slices.Concat(all, s.otherCopies(ctx, it, f), s.strandedRecipients(ctx, it))
 	case it.mayLackRecord:
 		return append(all, "This node's ledger may be incomplete. "+
 			"If the file's record arrives, the other parties learn of this erasure, and may erase their copies too.")
@@ -122,12 +125,14 @@ func (s *Service) remaining(ctx context.Context, it item, f *client.File) []stri
 }
 
 // otherCopies returns sentences that name the other parties that have not said that they erased a file.
-func (s *Service) otherCopies(ctx context.Context, f *client.File) []string {
+func (s *Service) otherCopies(ctx context.Context, it item, f *client.File) []string {
 	mayAsk := s.MayAsk(ctx)
-	var silent, cutOff, observers []string
+	var silent, keeping, cutOff, observers []string
 	for _, p := range append([]client.FileParty{f.Owner}, f.Recipients...) {
 		switch {
 		case p.Own || !p.Erased.IsZero():
+		case !p.Kept.IsZero():
+			keeping = append(keeping, p.Party)
 		case p.Observer:
 			observers = append(observers, p.Party)
 		case mayAsk && p.CutOff:
@@ -142,6 +147,9 @@ func (s *Service) otherCopies(ctx context.Context, f *client.File) []string {
 	case len(silent) == 0:
 	case s.app.host.Observer() && s.app.mayReceive(ctx, s.app.own):
 		all = append(all, "An observer cannot write to the ledger, so the parties do not learn of this erasure.")
+	case !it.isOwn() && !it.isWithdrawn():
+		all = append(all, "Only its owner's erasure asks the other holders to erase it, and "+f.Owner.Party+" owns it. "+
+			"Ask them yourself: "+strings.Join(silent, ", ")+".")
 	case mayAsk:
 		all = append(all, "These parties have not said that they erased it: "+strings.Join(silent, ", ")+".")
 		if s.app.host.MayWrite() != nil {
@@ -151,6 +159,9 @@ func (s *Service) otherCopies(ctx context.Context, f *client.File) []string {
 		all = append(all, "This node cannot ask other parties to erase it, because its key has left the network or is frozen. "+
 			"Ask them yourself: "+strings.Join(silent, ", ")+".")
 	}
+	if len(keeping) > 0 {
+		all = append(all, "These parties say that they keep it: "+strings.Join(keeping, ", ")+".")
+	}
 	if len(observers) > 0 {
 		all = append(all, "These observers cannot answer, so ask them yourself: "+strings.Join(observers, ", ")+".")
 	}
@@ -159,4 +170,22 @@ func (s *Service) otherCopies(ctx context.Context, f *client.File) []string {
 			"Ask them yourself: "+strings.Join(cutOff, ", ")+".")
 	}
 	return all
+}
+
+// strandedRecipients returns a sentence that names the parties which wait for a file that only this node may send them.
+func (s *Service) strandedRecipients(ctx context.Context, it item) []string {
+	var names []string
+	for _, share := range it.shares {
+		for _, key := range share.recipients {
+			isOnlySource := slices.Equal(it.sources(key), []ledger.Origin{it.own})
+			if isOnlySource && !it.has(key, notary.Received) && s.app.mayExchange(ctx, key) {
+				names = append(names, s.app.nameOf(ctx, key))
+			}
+		}
+	}
+	if names == nil || it.isOwn() || !it.isOffered() {
+		return nil
+	}
+	return []string{"These parties have not received it from this node yet, and get it only if another holder shares it: " +
+		strings.Join(slices.Compact(names), ", ") + "."}
 }

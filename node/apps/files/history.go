@@ -143,12 +143,24 @@ func (h history) senders(key ledger.Origin) (parties []ledger.Origin) {
 func (h history) deliveries() []*statement { return append([]*statement{h.add}, h.shares...) }
 
 // sources returns the parties that may send the file to a key, starting with the owner. Only the party that has
-// added a recipient serves it.
-func (h history) sources(key ledger.Origin) []ledger.Origin {
+// added a recipient serves it. A holder can also fetch a lost copy back from those with which it has shared it.
+func (h history) sources(key ledger.Origin) (parties []ledger.Origin) {
 	if original := h.original(); slices.Contains(original, key) {
-		return slices.DeleteFunc(original, func(party ledger.Origin) bool { return party == key })
+		parties = original
 	}
-	return h.senders(key)
+	parties = append(parties, h.senders(key)...)
+	for _, s := range h.shares {
+		if s.party == key {
+			parties = append(parties, s.recipients...)
+		}
+	}
+
+	seen := map[ledger.Origin]bool{key: true}
+	return slices.DeleteFunc(parties, func(party ledger.Origin) bool {
+		isRepeat := seen[party]
+		seen[party] = true
+		return isRepeat
+	})
 }
 
 // has reports whether a party has made a claim, which may be unconfirmed.

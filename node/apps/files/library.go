@@ -234,10 +234,12 @@ func (l *library) totals(ctx context.Context) (t totals, err error) {
 }
 
 // isPaused reports whether the node may have lost its own newest statements, in a restore or a rollback.
-func (l *library) isPaused() bool { return isPaused(l.disk.data) }
+func (l *library) isPaused() bool { return isPaused(l.disk.data, l.reader) }
 
-func isPaused(data string) bool {
-	return netstatus.MayLackOwnEntries(health.ReadRestoreState(data).Pause())
+// isPaused is false for a node that cannot write, such as an observer. Nothing would ever end its pause.
+func isPaused(data string, r *records.Reader) bool {
+	own, _ := r.Own()
+	return r.Genesis().MayWrite(own) && netstatus.MayLackOwnEntries(health.ReadRestoreState(data).Pause())
 }
 
 // mayLackRecords reports whether the node is paused, or lacks an earlier network's ledger.

@@ -250,9 +250,9 @@ func describe(
 		Private: e.Genesis().Private || current.Private,
 		AtDesk:  h.Kind == election.KindVote && desk.Serves("", claims.Event.BUUID),
 	})
-	// The node writes its claims about files again by itself, and lists a file whose record was dropped as not recorded.
+	// The node says received and erased again by itself, and lists a file whose record was dropped as not recorded.
 	statement := notary.Of(entry)
-	isAutomatic := statement != nil && statement.Action != notary.Put && statement.Action != notary.Share
+	isAutomatic := statement != nil && slices.Contains([]notary.Action{notary.Add, notary.Received, notary.Erased}, statement.Action)
 	if need.NodeOnly || h.Kind == handover.Kind || isAutomatic {
 		return false
 	}
@@ -266,6 +266,9 @@ func describe(
 		says := []rune(string(text))
 		one.Says = string(says[:min(len(says), maxPreview)])
 	}
+	if statement != nil {
+		one.Says = previewOf(statement)
+	}
 	event := book.Decode(h.Kind, parsed)
 	switch t, isTransaction := event.Body.(*book.Transaction); {
 	case isTransaction:
@@ -273,7 +276,7 @@ func describe(
 			one.Why = problem.MessageOf(err)
 		}
 	case statement != nil && (one.redated != nil || !keepsKeys(statement, e.Genesis(), current)):
-		one.Why = "it is signed for the keys of the earlier network, so it has to be put or shared again"
+		one.Why = "it is signed for the keys of the earlier network, so it has to be put, shared or kept again"
 	case !need.None() || claims.HasBallot:
 		one.Why = "it belongs to the earlier network, so it has to be entered again"
 	default:
@@ -281,6 +284,14 @@ func describe(
 		one.keyed = statement.HasObject() || (statement == nil && document.Of(h.Kind, parsed.Payload()) != nil)
 	}
 	return true
+}
+
+// previewOf returns the preview of a statement that a user has made about a private record or a file.
+func previewOf(s *notary.Statement) string {
+	if s.Action == notary.Put {
+		return "a private record"
+	}
+	return fmt.Sprintf("%s: %s, such as %s", s.Action, problem.Plural(len(s.IDs), "file or record", "files or records"), s.IDs[0].Short())
 }
 
 // keepsKeys reports whether the parties that a statement names still have the same keys.

@@ -133,18 +133,23 @@ func (f Frame) sizeIn(rest []byte) int64 {
 	return next
 }
 
-// nextHeader returns the position of the first valid header in some bytes, or else their length.
+// nextHeader returns the position of the first header in some bytes, or else their length. A header whose delimiter is
+// damaged counts if its checksum is right, because its object can still be read.
 func nextHeader(b []byte) int {
 	for at := 0; at+headerSize <= len(b); at++ {
-		if b[at] != delimiter {
+		if b[at] != delimiter && !isHex(b[at+idAt:at+headerSize]) {
 			continue
 		}
-		if _, isValid := parseHeader(b[at:]); isValid {
+		f, isValid := parseHeader(b[at:])
+		rest := b[at+headerSize:]
+		if isValid || (f.length > 0 && f.length <= int64(len(rest)) && checksumOf(f.ID, rest[:f.length]) == f.checksum) {
 			return at
 		}
 	}
 	return len(b)
 }
+
+func isHex(b []byte) bool { return len(bytes.TrimLeft(b, "0123456789abcdef")) == 0 }
 
 // Reread returns a frame as it is on the disk now. Its state is [Void] if the pack no longer has it.
 func Reread(path string, f Frame) (Frame, error) {

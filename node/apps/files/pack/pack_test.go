@@ -92,6 +92,15 @@ func TestDamageAcrossTwoFramesKeepsThemApart(t *testing.T) {
 	}
 }
 
+func TestWrongLengthAndLostDelimiterKeepTheNextFrame(t *testing.T) {
+	content, frames := sample()
+	content[checksumAt-3] = '2'
+	content[frames[1].Offset] ^= 1
+	if got := Frames(content); len(got) != len(frames) || got[0].Size != frames[0].Size {
+		t.Errorf("the frames are %v, want %v", got, frames)
+	}
+}
+
 func TestZerosAtTheEndAreNoObject(t *testing.T) {
 	content, frames := sample()
 	content = append(content, make([]byte, 4096)...)
