@@ -107,6 +107,7 @@ func newElectionOpenCmd(a *cli.App) *cobra.Command {
 and the registrar can no longer remove anyone. Voters registered later are marked as late, and count only if the ballot
 allows that.`)
 	cmd.Flags().BoolVar(&act.WithoutVoters, "without-voters", false, "open it although nobody is registered yet")
+	cmd.Flags().BoolVar(&act.AcceptRisk, "accept-risk", false, "open it despite rare weights, a restored roll or reversed answers")
 	cmd.PostRun = func(cmd *cobra.Command, _ []string) { askForBackup(cmd.Context(), a) }
 	return cmd
 }

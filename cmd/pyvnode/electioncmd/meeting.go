@@ -89,18 +89,19 @@ func chairCommand(a *cli.App, c *ballots.Chairing, action ballots.ChairAction, l
 }
 
 // meetingAct completes a command that writes one record about a meeting.
-func meetingAct(a *cli.App, action election.Action, cmd *cobra.Command) *cobra.Command {
+func meetingAct(a *cli.App, act *ballots.Act, cmd *cobra.Command) *cobra.Command {
 	var w cli.ActionFlags
 	cmd.Args = terminal.Arguments(cobra.ExactArgs(1))
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return runAction(a, cmd, &w, ballots.Act{Action: action, Ballot: args[0]})
+		act.Ballot = args[0]
+		return runAction(a, cmd, &w, *act)
 	}
 	w.AddFlags(cmd.Flags())
 	return cmd
 }
 
 func newMeetingConsentCmd(a *cli.App) *cobra.Command {
-	return meetingAct(a, election.ActionConsent, &cobra.Command{
+	return meetingAct(a, &ballots.Act{Action: election.ActionConsent}, &cobra.Command{
 		Use:   "consent MEETING",
 		Short: "Agree that this node is a trustee of a meeting's secret items",
 		Long: `Lets this node generate a key with the other trustees for each secret item, help to decrypt its totals,
@@ -114,13 +115,16 @@ reveal individual votes.`,
 }
 
 func newMeetingStartCmd(a *cli.App) *cobra.Command {
-	return meetingAct(a, election.ActionOpen, &cobra.Command{
+	act := &ballots.Act{Action: election.ActionOpen}
+	cmd := meetingAct(a, act, &cobra.Command{
 		Use:   "start MEETING",
 		Short: "Open a meeting for check-in",
 		Long: `Opens the meeting, so that members can check in. From then on members can be added but not removed, the meeting's rules are fixed,
 and its items keep their numbers.`,
 		Example: "  pyvnode meeting start 4f1d22",
 	})
+	cmd.Flags().BoolVar(&act.AcceptRisk, "accept-risk", false, "start it although its roll was restored")
+	return cmd
 }
 
 func newMeetingCheckInCmd(a *cli.App) *cobra.Command {

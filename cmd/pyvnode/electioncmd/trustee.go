@@ -60,7 +60,7 @@ Backups have the key share until the node destroys it after the count.`,
 func newTrusteeCountCmd(a *cli.App) *cobra.Command {
 	var w cli.ActionFlags
 	var at string
-	var registrarLost bool
+	var registrarLost, acceptRisk bool
 	cmd := &cobra.Command{
 		Use:   "count BALLOT",
 		Short: "Agree to decrypt the totals of a ballot",
@@ -79,11 +79,18 @@ count.`,
   pyvnode election trustee count 4f1d22 --at 9c01…`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return runAction(a, cmd, &w, ballots.Act{Action: election.ActionCountSum, Ballot: args[0], At: at, RegistrarLost: registrarLost})
+			return runAction(a, cmd, &w, ballots.Act{
+				Action:        election.ActionCountSum,
+				Ballot:        args[0],
+				At:            at,
+				RegistrarLost: registrarLost,
+				AcceptRisk:    acceptRisk,
+			})
 		},
 	}
 	cmd.Flags().StringVar(&at, "at", "", "without a close: decrypt the totals as of this ledger entry, given as ORIGIN/SEQ or a hash prefix")
 	cmd.Flags().BoolVar(&registrarLost, "registrar-lost", false, "with --at: the registrar will never announce the end; this ends the voting")
+	cmd.Flags().BoolVar(&acceptRisk, "accept-risk", false, "agree although the close is not confirmed, so that this may be the wrong count")
 	w.AddFlags(cmd.Flags())
 	return cmd
 }

@@ -63,6 +63,9 @@ func (o *Office) perform(ctx context.Context, a *Act, p problem.Progress) (*Acte
 	if plan.blocked != nil {
 		return nil, plan.blocked
 	}
+	if err := refuseSideEffects(plan.sideEffects); err != nil && !a.AcceptRisk {
+		return nil, err
+	}
 	if o.writer == nil {
 		return nil, errors.ErrUnsupported
 	}

@@ -185,6 +185,8 @@ type Act struct {
 	RegistrarLost bool `json:"registrar_lost,omitempty"`
 	// WithoutVoters opens a ballot with an empty roll, so that every voter is registered late.
 	WithoutVoters bool `json:"without_voters,omitempty"`
+	// AcceptRisk lets open and count-sum go ahead despite a permanent harm, which a dry run describes.
+	AcceptRisk bool `json:"accept_risk,omitempty"`
 
 	// For reschedule: the new end in the format of drafts, its time zone if that differs from the
 	// ballot's, and whether this node then ends the ballot automatically. Omitted fields are

@@ -73,9 +73,15 @@ func (o *OfficeReader) open(ctx context.Context, p *recordPlan, s *ballotState, 
 		return err
 	}
 	for _, warning := range s.draft().reversalWarnings() {
-		p.warnOfRisk(ReversedAnswers, "%s", warning)
+		p.riskSideEffect(ReversedAnswers, sideEffect{reason: "reversed", harm: warning, hint: "amend the ballot, or accept the risk"})
 	}
-	o.warnOfRoll(p, s)
+	for _, c := range o.rollCaveats(s.Definition, nil) {
+		p.riskSideEffect(RestoredRoll, sideEffect{
+			reason: "restored",
+			harm:   c.Text,
+			hint:   "repeat those changes to the roll, and then accept the risk",
+		})
+	}
 	if err := o.refuseWeakerSecrecy(ctx, s.Definition); err != nil { // 0.1.0 wrote such amendments
 		return err
 	}
@@ -110,7 +116,7 @@ func (o *OfficeReader) open(ctx context.Context, p *recordPlan, s *ballotState, 
 	p.changes("the roll is fixed: %s with the weight %d", problem.Plural(uint64(roll.Registered), "voter", "voters"), roll.Weight)
 	p.changes("votes count from then on; the registrar can no longer remove voters or votes")
 	p.comesEarly("voting begins", s.Opens, s.Zone)
-	if err := o.warnOfOpening(ctx, p, s); err != nil {
+	if err := o.checkRollWeights(ctx, p, s); err != nil {
 		return err
 	}
 	if !s.Late {

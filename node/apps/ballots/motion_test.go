@@ -114,6 +114,7 @@ func TestStoredReversedMotion(t *testing.T) {
 	})
 	ballottest.Act(t, e, ballots.Act{Action: election.ActionRegister, Ballot: ballot, Register: &ballots.Registering{Commit: ballottest.Commitment, NewCard: true}})
 	opening := ballottest.Act(t, e, ballots.Act{Action: election.ActionOpen, Ballot: ballot, DryRun: true})
+	refused(t, e, ballots.Act{Action: election.ActionOpen, Ballot: ballot}, "reversed", "look reversed")
 	ballottest.VoteAtDesk(t, e, ballot, ballottest.Choosing("yes", "yes", "no")...)
 	tally := tallyOf(t, e, ballot)
 	if tally.Document.Questions[0].Motion != election.Rejected || !tally.Figures[0].LooksReversed {

@@ -26,6 +26,8 @@ type recordPlan struct {
 
 	// changesProxy is set if the record grants or ends the proxy of Voter.
 	changesProxy bool
+	// sideEffects prevent writing, unless the caller accepts them.
+	sideEffects []sideEffect
 }
 
 // cites requires an entry to be in the record's causal past. Entries of the node's own log always

@@ -236,19 +236,14 @@ func (o *OfficeReader) rollCaveats(def *election.Definition, closed *election.Pl
 	return all
 }
 
-// warnOfRoll asks the officer to check a restored roll while it can still be corrected.
-func (o *OfficeReader) warnOfRoll(p *recordPlan, s *ballotState) {
-	for _, c := range o.rollCaveats(s.Definition, nil) {
-		p.warnOfRisk(RestoredRoll, "%s. Check the roll, and replace those cards again", c.Text)
-	}
-}
-
 // warnOfGaps warns before voting ends that voters can no longer repeat their lost votes afterwards.
 func (o *OfficeReader) warnOfGaps(p *recordPlan, s *ballotState) {
 	for _, c := range o.gapCaveats(s.ID) {
 		p.warnOfRisk(LosesVotes, "%s. Voters can check and repeat their votes only while voting is open", c.Text)
 	}
-	o.warnOfRoll(p, s)
+	for _, c := range o.rollCaveats(s.Definition, nil) {
+		p.warnOfRisk(RestoredRoll, "%s. Check the roll, and replace those cards again", c.Text)
+	}
 
 	if o.unsignedNotice(s.ID) != nil {
 		p.warns("this step writes the notice of missing votes into the ledger for good. " +

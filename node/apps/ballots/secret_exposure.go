@@ -2,6 +2,7 @@ package ballots
 
 import (
 	"context"
+	"fmt"
 	"strconv"
 	"strings"
 	"time"
@@ -11,15 +12,21 @@ import (
 	"pyvnode/node/base/problem"
 )
 
-// warnOfOpening warns of rare weights on the roll of a secret ballot.
-func (o *OfficeReader) warnOfOpening(ctx context.Context, p *recordPlan, s *ballotState) error {
+// checkRollWeights looks for rare weights on the roll of a secret ballot. Once people have voted, the
+// officer could only choose between revealing their votes and having no result.
+func (o *OfficeReader) checkRollWeights(ctx context.Context, p *recordPlan, s *ballotState) error {
 	if s.Sealed == nil || !s.Weights {
 		return nil
 	}
 	votes, err := o.publicVotes(ctx, s, isActive)
 	if rare := trustee.RareWeights(votes); len(rare) > 0 {
-		p.warnOfRisk(RevealsVotes, "fewer than %d voters have %s. Weights are public, so the totals can show how these people voted",
+		harm := fmt.Sprintf("fewer than %d voters have %s. Weights are public, so the totals can show how these people voted",
 			trustee.LeastVotes, weightList(rare))
+		p.riskSideEffect(RevealsVotes, sideEffect{
+			reason: "reveals-votes",
+			harm:   harm,
+			hint:   "define a recorded vote instead, or accept the risk",
+		})
 	}
 	return err
 }

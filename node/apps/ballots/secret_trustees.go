@@ -178,7 +178,11 @@ func (o *Office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 	case r.Close == nil:
 		p.warnOfRisk(WrongCount, "the registrar did not close the ballot: if it still does, with other votes, the count that was opened stands")
 	case worth == Provisional:
-		p.warnOfRisk(WrongCount, "the close is not confirmed yet; if another one counts in the end, this is the wrong count, and nobody can open the right one")
+		p.riskSideEffect(WrongCount, sideEffect{
+			reason: "not-final",
+			harm:   "the close is not confirmed yet; if another one counts in the end, this is the wrong count, and nobody can open the right one",
+			hint:   "wait until it is confirmed, or accept the risk",
+		})
 	}
 	p.next("see whom the count waits for", problem.ShowBallot)
 	return nil

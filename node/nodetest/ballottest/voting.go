@@ -46,7 +46,7 @@ func VoteAtDesk(t *testing.T, e ballots.Elections, ballot string, voters ...Desk
 	}
 	Act(t, e, ballots.Act{Action: election.ActionServe, Ballot: ballot})
 	register(false)
-	Act(t, e, ballots.Act{Action: election.ActionOpen, Ballot: ballot})
+	Act(t, e, ballots.Act{Action: election.ActionOpen, Ballot: ballot, AcceptRisk: true})
 	register(true)
 	for i, v := range voters {
 		if v.Choice != "" {

@@ -25,6 +25,7 @@ func ballotEffects(a *ballots.Act) ignored.Effects {
 		"no_wait":        is(election.ActionClose),
 		"registrar_lost": is(election.ActionCountSum),
 		"without_voters": is(election.ActionOpen),
+		"accept_risk":    is(election.ActionOpen, election.ActionCountSum),
 		"closes":         is(election.ActionReschedule),
 		"zone":           is(election.ActionReschedule),
 		"autoclose":      is(election.ActionReschedule),

@@ -74,7 +74,7 @@ func TestOfficersDecide(t *testing.T) {
 				d.Weights, d.Closes = true, end.UTC().Format(time.RFC3339)
 				w.keyed(d)
 				w.register(c.weights...)
-				if opened := anna.act(ballots.Act{Action: election.ActionOpen}); warns(opened.Warnings, rare) != c.atOpening {
+				if opened := anna.act(ballots.Act{Action: election.ActionOpen, AcceptRisk: c.atOpening}); warns(opened.Warnings, rare) != c.atOpening {
 					t.Errorf("the opening warns: %q", opened.Warnings)
 				}
 				for voter := range 10 {
@@ -125,6 +125,23 @@ func TestCountAfterClosing(t *testing.T) {
 			bert.refused(ballots.Act{Action: election.ActionCountSum, At: at, RegistrarLost: true}, "early-close")
 		}
 		bert.act(ballots.Act{Action: election.ActionCountSum, At: viewed})
+	})
+}
+
+func TestCountWaitsForAConfirmedClose(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 8, "anna", "bert")
+		anna, bert := w.parties[0], w.parties[1]
+		w.keyed(draft())
+		w.vote(2, false)
+		anna.act(ballots.Act{Action: election.ActionClosing})
+		w.pass(2 * time.Minute)
+		anna.act(ballots.Act{Action: election.ActionClose})
+		anna.refused(ballots.Act{Action: election.ActionCountSum}, "not-final")
+
+		w.pass(time.Minute)
+		bert.act(ballots.Act{Action: election.ActionCountSum})
 	})
 }
 

@@ -19,6 +19,9 @@ import (
 // their decryption by this node, the sole trustee.
 const approveField = "approve"
 
+// riskField is sent by a page whose tick box names the risks of its step.
+const riskField = "accept-risk"
+
 // stepTexts are the actions that need a confirmation, with the keys of their titles. The last one concerns one voter.
 var stepTexts = map[election.Action]string{
 	election.ActionServe: "step.serve", election.ActionOpen: "step.open", election.ActionClosing: "step.closing", election.ActionClose: "step.close", election.ActionReschedule: "step.reschedule",
@@ -29,6 +32,7 @@ var stepTexts = map[election.Action]string{
 func (h *Handlers) readAct(x *web.Exchange) (ballots.Act, error) {
 	a := ballots.Act{Action: election.Action(x.PathValue("action")), Ballot: x.PathValue("ballot"), Voter: x.FormValue("voter"), At: strings.TrimSpace(x.FormValue("at"))}
 	a.RegistrarLost = x.FormValue("registrar-lost") != ""
+	a.AcceptRisk = site.IsConfirmed(x) && x.PostFormValue(riskField) != ""
 	if a.Action == election.ActionReschedule {
 		itself := x.FormValue("autoclose") != ""
 		a.Closes, a.Zone, a.Autoclose = x.FormValue("closes"), x.FormValue("zone"), &itself
@@ -64,6 +68,9 @@ func (h *Handlers) confirmStep(x *web.Exchange) error {
 		return err
 	}
 	q.Risk = h.riskOf(x, b, plan)
+	if q.Risk != "" {
+		q.Fields = append(q.Fields, site.Field{Name: riskField, Value: "yes"})
+	}
 	q.Undoable = a.Action == election.ActionWithdraw && b.Opened == nil // "Add a member" brings them back
 	if plan.Contests {
 		q.Do = "voter.contest"
