@@ -281,7 +281,7 @@ func newMeetingNoteCmd(a *cli.App) *cobra.Command {
 
 func addOpeningFlags(cmd *cobra.Command, c *ballots.Chairing) *cobra.Command {
 	cmd.Flags().BoolVar(&c.WithoutQuorum, "without-quorum", false, "open it without a quorum; the result will say so")
-	cmd.Flags().BoolVar(&c.AcceptRisk, "accept-risk", false, "open this and later secret items although rare weights can reveal their votes")
+	cmd.Flags().BoolVar(&c.AcceptRisk, "accept-risk", false, "open it although a tied amendment is lost, or rare weights can reveal the votes of this and later secret items")
 	cmd.Flags().StringVar((*string)(&c.By), "by", "", "hands or paper, if tellers count the votes (default: cards)")
 	return cmd
 }

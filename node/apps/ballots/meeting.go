@@ -322,7 +322,8 @@ type Chairing struct {
 	Question      string `json:"question,omitempty"`
 	Door          bool   `json:"door,omitempty"`
 	WithoutQuorum bool   `json:"without_quorum,omitempty"` // open although the quorum is missed
-	// AcceptRisk opens a secret item although weights could reveal its votes. It holds for the whole meeting.
+	// AcceptRisk opens an item although a tied amendment is lost, or weights could reveal secret votes.
+	// For weights, it holds for the whole meeting.
 	AcceptRisk bool `json:"accept_risk,omitempty"`
 	// NoWait returns once the closing is written. A running node does the rest.
 	NoWait bool `json:"no_wait,omitempty"`

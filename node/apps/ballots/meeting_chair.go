@@ -88,9 +88,6 @@ func (o *OfficeReader) chairWarnings(ctx context.Context, m *sitting, c *Chairin
 		}
 	case item == nil:
 	case c.Action == ChairOpen:
-		if item.Lapses != "" {
-			all = append(all, fmt.Sprintf("amendment %s was tied, and is now lost", item.Lapses))
-		}
 		if item.Secret && c.By == election.ByHands {
 			all = append(all, "the item was planned as a secret ballot, but a show of hands is not secret")
 		}
@@ -248,7 +245,7 @@ func (o *Office) itemToOpen(ctx context.Context, m *sitting, c *Chairing) (*Agen
 		_, err = m.pending(item.ID)
 		return item, err
 	}
-	if err := o.checkWeights(m, item, c.AcceptRisk); err != nil {
+	if err := o.checkItemRisks(m, item, c.AcceptRisk); err != nil {
 		return nil, err
 	}
 	_, err = o.reopenable(ctx, m, item.ID)

@@ -1,11 +1,11 @@
 package ballots
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
 	"pyvnode/node/apps/ballots/trustee"
-	"pyvnode/node/base/problem"
 )
 
 // Weights are public, so the totals of a secret item can show how a member with a rare weight voted.
@@ -34,18 +34,35 @@ func (m *sitting) revealingWeights() []int64 {
 	return slices.Sorted(maps.Keys(present))
 }
 
-// checkWeights refuses to open a secret item whose totals could reveal votes. If the chair accepts
-// that risk, it is saved for the rest of the meeting.
-func (o *Office) checkWeights(m *sitting, item *AgendaItem, accept bool) error {
-	rare := m.revealingWeights()
-	if !item.Secret || len(rare) == 0 {
-		return nil
+// checkItemRisks refuses to open an item if that would lose a tied amendment, or if its totals could
+// reveal secret votes. If the chair accepts the latter, that is saved for the rest of the meeting.
+func (o *Office) checkItemRisks(m *sitting, item *AgendaItem, accept bool) error {
+	var effects []sideEffect
+	if item.Lapses != "" {
+		effects = append(effects, sideEffect{
+			reason: "amendment-first",
+			harm:   fmt.Sprintf("amendment %s is tied, and is lost once item %s opens", item.Lapses, item.Number),
+			hint:   "record a casting vote first, or accept the loss",
+		})
 	}
-	if accept {
+
+	rare := m.revealingWeights()
+	revealsVotes := item.Secret && len(rare) > 0
+	if revealsVotes {
+		effects = append(effects, sideEffect{
+			reason: "reveals-votes",
+			harm: fmt.Sprintf("item %s is secret, but fewer than %d of the people present have %s. "+
+				"Weights are public, so the totals can show how these members voted", item.Number, trustee.LeastVotes, weightList(rare)),
+			hint: "make it a recorded vote, or accept the risk once for this meeting",
+		})
+	}
+
+	switch {
+	case !accept:
+		return refuseSideEffects(effects)
+	case revealsVotes:
 		m.agenda.RiskAccepted = true
 		return o.saveAgenda(m)
 	}
-	return problem.Refuse(problem.ClassFailure, "reveals-votes", "make it a recorded vote, or accept the risk once for this meeting",
-		"item %s is secret, but fewer than %d of the people present have %s. Weights are public, so the totals can show how these members voted",
-		item.Number, trustee.LeastVotes, weightList(rare)).Try(problem.GiveOption, "accept-risk")
+	return nil
 }

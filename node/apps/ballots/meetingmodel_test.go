@@ -107,7 +107,7 @@ func (m *meetingModel) take(item string, wording modelWording, amendment bool) m
 	for {
 		m.comeAndGo()
 		by := []election.Method{"", "", election.ByHands, election.ByPaper}[m.random.IntN(4)]
-		shown := m.do(ballots.Chairing{Action: ballots.ChairOpen, Item: item, By: by}).Item
+		shown := m.do(ballots.Chairing{Action: ballots.ChairOpen, Item: item, By: by, AcceptRisk: true}).Item
 		v := modelVote{ballot: shown.Ballot, wording: wording, amendment: amendment, present: int64(len(m.inRoom))}
 		if m.represented {
 			v.present++

@@ -69,9 +69,12 @@ func (d *chairData) describeOpening(x *web.Exchange, q *site.Step, ask *ballots.
 		q.Notes = append(q.Notes, x.Text("chair.not-secret"))
 		harms = append(harms, x.Text("chair.not-secret-harm"))
 	}
-	if item.Secret && ask.By == "" && d.Meeting.RevealingWeights {
+	revealsVotes := item.Secret && ask.By == "" && d.Meeting.RevealingWeights
+	if revealsVotes {
 		q.Notes = append(q.Notes, x.Text("chair.weights"))
 		harms = append(harms, x.Text("chair.weights-harm"))
+	}
+	if revealsVotes || item.Lapses != "" {
 		q.Fields = append(q.Fields, site.Field{Name: "accept-risk", Value: "yes"})
 	}
 	if a := d.Meeting.Attendance; !a.QuorumMet && a.Present.Number > 0 {
