@@ -134,19 +134,15 @@ record.`,
 
 // trusteeSecret is the output of commands that handle a key share. It contains no secrets.
 type trusteeSecret struct {
-	Ballot   ballots.BallotName `json:"ballot"`
-	Status   string             `json:"status"` // saved, restored, forgotten
-	File     string             `json:"file,omitempty"`
-	Next     string             `json:"next,omitempty"`
-	Warnings []string           `json:"warnings,omitempty"`
+	Ballot ballots.BallotName `json:"ballot"`
+	Status string             `json:"status"` // saved, restored, forgotten
+	File   string             `json:"file,omitempty"`
+	Next   string             `json:"next,omitempty"`
 }
 
 // printSecret prints what was done with a trustee's key share.
 func printSecret(a *cli.App, done trusteeSecret, text string) error {
 	rows := [][2]string{cli.BallotRow(done.Ballot), {"secret", text}}
-	for _, warning := range done.Warnings {
-		rows = append(rows, [2]string{"warning", warning})
-	}
 	if done.Next != "" {
 		rows = append(rows, [2]string{"next", done.Next})
 	}
@@ -193,7 +189,7 @@ Backups have the key share too, and delete it after the count, so you rarely nee
 			if err != nil {
 				return err
 			}
-			return printSecret(a, trusteeSecret{s.BallotName, "saved", args[1], cli.CommandOf(problem.Do(problem.ShowBallot, s.Short())), nil}, "saved to "+args[1]+"; show it to nobody")
+			return printSecret(a, trusteeSecret{s.BallotName, "saved", args[1], cli.CommandOf(problem.Do(problem.ShowBallot, s.Short()))}, "saved to "+args[1]+"; show it to nobody")
 		},
 	}
 }
@@ -234,7 +230,7 @@ again. A sole trustee with a restored key decrypts only after "pyvnode election 
 			if err != nil {
 				return err
 			}
-			return printSecret(a, trusteeSecret{s.BallotName, "restored", args[1], cli.CommandOf(problem.Do(problem.ShowBallot, s.Short())), nil}, "restored; this node goes on as a trustee")
+			return printSecret(a, trusteeSecret{s.BallotName, "restored", args[1], cli.CommandOf(problem.Do(problem.ShowBallot, s.Short()))}, "restored; this node goes on as a trustee")
 		},
 	}
 }
@@ -261,13 +257,10 @@ key shares can read every vote, even years later.`,
 				return err
 			}
 			done := trusteeSecret{Ballot: s.BallotName, Status: "forgotten"}
-			if part.OwesProof() {
-				done.Warnings = []string{"the totals are unproved, and this trustee has published no proof. To add it, restore a saved copy and run the node"}
-			}
 			return printSecret(a, done, "destroyed here; destroy the copies that were saved as well")
 		},
 	}
-	cmd.Flags().BoolVar(&unopened, "unopened", false, "destroy it before the count is final; this trustee can then never help to decrypt")
+	cmd.Flags().BoolVar(&unopened, "unopened", false, "destroy it before the count is final and proved; this trustee can then never help with either")
 	return cmd
 }
 

@@ -97,7 +97,7 @@ func (k *KeyPart) OwesProof() bool {
 }
 
 // Forget destroys the secret, along with those of the ballots that this one superseded. It refuses
-// while the count needs the secret, unless anyway is set.
+// while the count or its proof needs the secret, unless anyway is set.
 func (k *KeyPart) Forget(ctx context.Context, anyway bool) error {
 	if _, err := k.kept.Of(k.of.ID); errors.Is(err, fs.ErrNotExist) {
 		if k.of.Sealed.Destroyed { // the node was quicker
@@ -109,6 +109,11 @@ func (k *KeyPart) Forget(ctx context.Context, anyway bool) error {
 		return problem.Refuse(problem.ClassFailure, "count-not-final", "wait until the count is open and the close is confirmed; or destroy it anyway",
 			"the secret is still needed: without it this trustee can never help to open the count").Try(problem.GiveOption, "unopened")
 	}
+	if k.OwesProof() && !anyway {
+		return problem.Refuse(problem.ClassFailure, "count-not-final", "run the node until it has published the proof; or destroy it anyway",
+			"the totals are unproved, and without the secret this trustee can never add its proof").Try(problem.GiveOption, "unopened")
+	}
+
 	// The definition's own list of amended ballots is only its registrar's claim, and could name a
 	// running ballot of another party.
 	ballots := []record.ContentID{k.of.ID}

@@ -8,6 +8,8 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/node/apps/admission"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/nodetest/ballottest"
@@ -47,6 +49,12 @@ func TestUpgradedTrusteeProvesEarlierCount(t *testing.T) {
 		w.vote(10, true)
 		if s := anna.status(); s.Decryption != election.DecryptionUnproved {
 			t.Fatalf("before the upgrade, the decryption is %q", s.Decryption)
+		}
+
+		share, err := ballots.KeyPartOf(bert.status(), trustee.In(bert.dir))
+		w.must(err)
+		if err := share.Forget(t.Context(), false); err == nil {
+			t.Error("a key share was destroyed before its proof was published")
 		}
 
 		bert.stop()

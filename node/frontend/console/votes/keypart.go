@@ -112,7 +112,8 @@ func (h *Handlers) forgetKeyPart(x *web.Exchange) error {
 		}
 		return site.ShowStep(x, step)
 	}
-	err = ballotops.ForgetKeyShare.Do(x.Context(), h.Caller(x), data.KeyPart, false)
+	givesUpProof := site.IsConfirmed(x) && !data.Needed() // the console never offers to give up the count
+	err = ballotops.ForgetKeyShare.Do(x.Context(), h.Caller(x), data.KeyPart, givesUpProof)
 	if err != nil {
 		return h.showKeyPartProblem(x, data, err)
 	}
