@@ -178,7 +178,7 @@ func TestMeetingOnThreeNodes(t *testing.T) {
 		return r.send(2, r.key(voterID(11)), true, election.ActionCast, election.AttendancePresent) == nil
 	})
 	r.attend(voterIDs(0, 10), nil)
-	r.follow(1, func(s *ballots.MeetingState) bool { return s.Attendance.Present.Number == 11 })
+	r.follow(0, func(s *ballots.MeetingState) bool { return s.Attendance.Present.Number == 11 })
 
 	// Once the chair has accepted the unequal weights, no officer is asked, although the turnout is low.
 	_, err := r.tryChair(ballots.Chairing{Action: ballots.ChairOpen})

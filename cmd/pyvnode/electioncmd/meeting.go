@@ -133,10 +133,7 @@ func newMeetingCheckInCmd(a *cli.App) *cobra.Command {
 		Short: "Record that members have arrived",
 		Long: `Checks members in, by the voter IDs that "pyvnode election voters" lists. Members they represent by
 proxy also count as present. If an item is open, they can still vote in it. Members can also check in with their own
-cards, unless "pyvnode meeting door" is on.
-
-Each call is published at once, so checking members in one by one can link their voter IDs to their names. Name many in
-one call, or use the console, which publishes them together.`,
+cards, unless "pyvnode meeting door" is on.`,
 		Example: "  pyvnode meeting check-in 4f1d22 10231 10240",
 	})
 }

@@ -259,8 +259,8 @@ type Attending struct {
 	Meeting string   `json:"meeting"`
 	In      []string `json:"in,omitempty"`
 	Out     []string `json:"out,omitempty"`
-	// Queue keeps the arrivals at the office until the next item opens, so that the ledger does not
-	// show their order. It has no effect while an item is open.
+	// Queue spells out the default: between items, arrivals stay at the office until the next item
+	// opens, so that the ledger does not show their order.
 	Queue bool `json:"queue,omitempty"`
 }
 

@@ -104,7 +104,7 @@ func (o *Office) Attend(ctx context.Context, a Attending, p problem.Progress) (*
 		if err != nil {
 			return err
 		}
-		if a.Queue && m.openItem() == nil {
+		if m.openItem() == nil {
 			maps.DeleteFunc(changes, func(_ string, c presence) bool { return c.present })
 			if err := o.setArrivals(m, slices.Concat(m.agenda.Arrivals.Voters, a.In)); err != nil {
 				return err

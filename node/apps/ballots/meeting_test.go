@@ -233,7 +233,7 @@ func TestPreparedRollFollowsAttendance(t *testing.T) {
 	o := newMortalOffice(t)
 	o.attend([]string{"v0", "v1", "v2"}, nil)
 	o.chair(chairElection())
-	o.left = 1 + 3 + 4 // the definition, the key and the roll, but not the opening
+	o.left = 1 + 1 + 3 + 4 // the arrivals, the definition, the key and the roll, but not the opening
 	if _, err := ballots.MeetingsOf(o.e).Chair(t.Context(), ballots.Chairing{Meeting: "Meeting", Action: ballots.ChairOpen}, nil); !errors.Is(err, errKilled) {
 		t.Fatal(err)
 	}
@@ -266,10 +266,10 @@ func (o *mortalOffice) refuses(c ballots.Chairing, reason string) {
 	}
 }
 
-// queue checks a member in as the console does, and returns the number present.
+// queue checks a member in, and returns the number present.
 func (o *mortalOffice) queue(voter string) int64 {
 	o.Helper()
-	s, err := ballots.MeetingsOf(o.e).Attend(o.Context(), ballots.Attending{Meeting: "Meeting", In: []string{voter}, Queue: true}, nil)
+	s, err := ballots.MeetingsOf(o.e).Attend(o.Context(), ballots.Attending{Meeting: "Meeting", In: []string{voter}}, nil)
 	nodetest.Must(o.T, err)
 	return s.Attendance.Present.Number
 }

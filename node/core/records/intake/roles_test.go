@@ -117,8 +117,10 @@ func rehearse(t *testing.T) *history {
 	} {
 		ballottest.Act(t, n.elections, a)
 	}
-	_, err := ballots.MeetingsOf(n.elections).Attend(ctx, ballots.Attending{Meeting: "AGM", In: []string{"m0"}}, nil)
+	door := ballots.NewElections(n.Reader, ballots.ElectionOptions{Writer: n.writer, Venue: ballots.NewVenue(t.TempDir())})
+	_, err := door.Attend(ctx, ballots.Attending{Meeting: "AGM", In: []string{"m0"}}, nil)
 	nodetest.Must(t, err)
+	ballottest.Act(t, door, ballots.Act{Ballot: "AGM", Action: election.ActionClosing}) // publishes the check-in
 
 	created, err := n.books.Act(ctx, books.BookAct{Create: &books.NewBook{Title: "Relief"}}, nil)
 	nodetest.Must(t, err)

@@ -53,7 +53,7 @@ func (h *Handlers) changeAttendance(x *web.Exchange) (err error) {
 	form, meeting := x.TypedForm(), x.PathValue("ballot")
 	switch in, out := form.Values["in"], form.Values["out"]; {
 	case len(in)+len(out) > 0:
-		_, err = ballotops.Attend.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ballots.Attending{Meeting: meeting, In: in, Out: out, Queue: true})
+		_, err = ballotops.Attend.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ballots.Attending{Meeting: meeting, In: in, Out: out})
 	case form.Value("door") != "":
 		_, err = ballotops.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ballots.Chairing{Meeting: meeting, Action: ballots.ChairDoor, Door: form.Value("door") == "on"})
 	}
