@@ -13,7 +13,7 @@ func (w *world) writeSecret(out []byte) string {
 func (w *world) eraseVote([]string) {
 	w.openBallot(nil)
 	id := decode[struct{ Ballot string }](w.office.run("election", "status", w.currentBallot())).Ballot
-	w.office.unlocked("vault", "forget", "--ballot", id)
+	w.office.unlocked(w.withNewFlag("--accept-risk", "vault", "forget", "--ballot", id)...)
 	found := w.office.unlocked("vault", "search", "--ballot", id, "--query-file", w.write("query", "Cleo"))
 	require(len(found) == 0, "an erased voter is found: %s", found)
 }

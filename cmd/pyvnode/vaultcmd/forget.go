@@ -23,7 +23,7 @@ const maxForgotten = 8
 func newVaultForgetCmd(a *cli.App) *cobra.Command {
 	var key cli.KeySource
 	var ballot string
-	var members, dryRun bool
+	var members, dryRun, acceptRisk bool
 	cmd := &cobra.Command{
 		Use:   "forget {ID … | --ballot BALLOT | --members}",
 		Short: "Destroy vault entries permanently",
@@ -59,7 +59,7 @@ a while.`,
 			if err != nil {
 				a.Log.Warn("the ledger cannot be read, so entries under a ballot's or book's other IDs are not found", "error", err)
 			}
-			r := privacy.Request{Index: index, Tag: ballot, IDs: ids, DryRun: dryRun}
+			r := privacy.Request{Index: index, Tag: ballot, IDs: ids, DryRun: dryRun, AcceptRisk: acceptRisk}
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error { return forget(cmd.Context(), a, v, r) })
 		},
 	}
@@ -67,6 +67,7 @@ a while.`,
 	cmd.Flags().StringVar(&ballot, "ballot", "", "all vault entries for this ballot or book, by its content ID")
 	cmd.Flags().BoolVar(&members, "members", false, "the whole member list")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only count what would be destroyed")
+	cmd.Flags().BoolVar(&acceptRisk, "accept-risk", false, "with --ballot: although the ballot or meeting has not finished")
 	cmd.MarkFlagsMutuallyExclusive("ballot", "members")
 	return cmd
 }

@@ -21,6 +21,8 @@ type Request struct {
 	Tag    string
 	IDs    []uuid.UUID
 	DryRun bool
+	// AcceptRisk allows erasing the whole compartment of an unfinished vote or meeting.
+	AcceptRisk bool
 }
 
 // Report describes an erasure. It names no person.
@@ -59,6 +61,9 @@ func Erase(ctx context.Context, v *vault.Vault, roles users.Roles, r Request) (R
 			return report, err
 		}
 	}
+	if err := e.refuseUnfinished(); err != nil {
+		return Report{}, err
+	}
 	e.count()
 	if err := e.reportOtherEntries(roles); err != nil {
 		return Report{}, err
@@ -84,6 +89,17 @@ func Erase(ctx context.Context, v *vault.Vault, roles users.Roles, r Request) (R
 	}
 	e.Remains("Anything that was downloaded, printed, emailed or published is not erased.")
 	return e.report, nil
+}
+
+// refuseUnfinished protects a vote or meeting that still needs its voters' names and codes.
+func (e *Erasure) refuseUnfinished() error {
+	c := e.Index.Of(e.Tag)
+	if !e.Whole() || !c.Unfinished || e.DryRun || e.AcceptRisk {
+		return nil
+	}
+	return problem.Refuse(problem.ClassFailure, "not-closed", "wait until it has closed, or accept the risk",
+		"“%s” has not finished. Without the names, nobody could check its roll or send a card again", c.Title).
+		Try(problem.GiveOption, "accept-risk")
 }
 
 // Vault returns the node's own vault.

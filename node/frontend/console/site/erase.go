@@ -19,6 +19,7 @@ func (s *Site) VaultApps() privacy.Apps { return s.apps.InVault }
 // runs op and redirects to next.
 func (s *Site) Erase(x *web.Exchange, op serviceops.Eraser, r privacy.Request, step Step, next string) (err error) {
 	r.Stores, r.DryRun = s.node.PersonalStores(), !IsConfirmed(x)
+	r.AcceptRisk = IsConfirmed(x) // the page shows the warnings, and needs a tick
 	if r.Index, err = s.Compartments(x); err != nil {
 		return err
 	}
