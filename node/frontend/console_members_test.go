@@ -64,14 +64,17 @@ func TestMemberListCanBeEditedUpdatedAndReused(t *testing.T) {
 		Want(t, http.StatusOK, "ben@example.org", "Emil", "1 member is not in this file", "Zephyrine &lt;b&gt;"))
 	apply := []string{"file", page.Value(t, "file"), "apply", page.Value(t, "apply")}
 	s.Post(c, "/members/import", apply...).Want(t, http.StatusUnprocessableEntity, `id="missing-error"`)
-	s.Post(c, "/members/import", append(apply, "missing", "remove")...).Want(t, http.StatusSeeOther)
-	s.Post(c, "/members/import", append(apply, "missing", "remove")...).Want(t, http.StatusUnprocessableEntity, "has changed since the preview")
+	apply = append(apply, "missing", "remove")
+	check(s.Post(c, "/members/import", apply...).Want(t, http.StatusUnprocessableEntity, "could still vote in", `name="accept-risk"`))
+	apply = append(apply, "accept-risk", "yes")
+	s.Post(c, "/members/import", apply...).Want(t, http.StatusSeeOther)
+	s.Post(c, "/members/import", apply...).Want(t, http.StatusUnprocessableEntity, "has changed since the preview")
 	if table := s.Post(c, "/members/table").Want(t, http.StatusOK, "ben@example.org", "Emil").Text; strings.Contains(table, "Zephyrine") {
 		t.Error("a removed member is still in the table")
 	}
 	page = s.Get(c, first+"/list").Want(t, http.StatusOK, "1 person is no longer on your member list", "Zephyrine")
 	s.Get(c, first+regexp.MustCompile(`/voter/[0-9a-f]+`).FindString(page.Text)).Want(t, http.StatusOK, "Zephyrine", "Remove from this vote")
-	s.Confirm(c, ben+"/remove", "Benjamin")
+	s.Confirm(c, ben+"/remove", "Benjamin", "although this member can still vote")
 
 	second := define("Second")
 	check(s.Get(c, second+"/list").Want(t, http.StatusOK, "2 members from your member list"))

@@ -3,6 +3,7 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import test from "node:test";
 import { login, looked, open, visitor } from "./browser.mjs";
+import { expectFailures } from "./failures.mjs";
 import { found, user } from "./nodes.mjs";
 
 test("the console asks instead of guessing", async (t) => {
@@ -27,6 +28,26 @@ test("the console asks instead of guessing", async (t) => {
     await press("Jörg Müller · Ayşe Yılmaz");
     await press("Update the member list");
     await page.getByRole("link", { name: "Ayşe Yılmaz" }).waitFor();
+  });
+
+  await t.test("whether a former member keeps a card", async () => {
+    await node.run(["election", "define", "--title", "Shed", "--motion"]);
+    await withVault("election", "roll", "--members", "--ballot", "Shed", "--cards", path.join(network.home, "cards"));
+    await page.getByRole("link", { name: "Ayşe Yılmaz" }).click();
+    await press("Remove from the member list");
+    await page.getByLabel("although this member can still vote there").waitFor();
+    await looked(page, "ask-leaver");
+
+    await page.goto(`${node.ready.web}/members/import`);
+    await page.getByLabel("Your list of members").setInputFiles({ name: "members.csv", mimeType: "text/csv", buffer: Buffer.from("Name\nJörg Müller\n") });
+    await press("Check the list");
+    await page.getByLabel("Remove them").check();
+    expectFailures(/^422 POST \/members\/import$/);
+    await press("Update the member list");
+    await looked(page, "ask-leavers");
+    await page.getByLabel("although they can still vote there").check();
+    await press("Update the member list");
+    await page.getByRole("link", { name: "Jörg Müller" }).waitFor();
   });
 
   await node.run(["book", "create", "Aid", "--currency", "GBP"]);
@@ -63,6 +84,19 @@ test("the console asks instead of guessing", async (t) => {
     await page.getByText("Everybody can see the weights").waitFor();
     await looked(page, "ask-weights");
     await page.getByRole("checkbox").check();
+    await page.locator("#form button").first().click();
+    await page.locator("button[value=close]").waitFor();
+  });
+
+  await t.test("whether a tied amendment is lost", async () => {
+    const meeting = (command, ...args) => node.run(["meeting", command, "AGM", ...args]);
+    await meeting("stop");
+    await meeting("amend", "1", "--wording", "Warn the manager.");
+    await meeting("open", "--by", "hands");
+    await meeting("close", "--count", "yes=40,no=40");
+    await page.reload();
+    await page.locator("button[value=open]").first().click();
+    await page.getByText("If you go on without a casting vote").waitFor();
     await page.locator("#form button").first().click();
     await page.locator("button[value=close]").waitFor();
   });

@@ -11,8 +11,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/members"
+	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/apps/ballots/roll"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
@@ -69,6 +71,7 @@ type memberImport struct {
 	dryRun                     bool
 	removeMissing, keepMissing bool
 	agreed                     string
+	acceptRisk                 bool
 }
 
 func (m *memberImport) missing() members.Fate {
@@ -115,6 +118,7 @@ are kept. If members are not in the file, give --remove-missing or --keep-missin
 	flags.BoolVar(&m.dryRun, "dry-run", false, "write nothing; show the differences")
 	flags.BoolVar(&m.removeMissing, "remove-missing", false, "remove the members who are not in the file")
 	flags.BoolVar(&m.keepMissing, "keep-missing", false, "keep the members who are not in the file")
+	flags.BoolVar(&m.acceptRisk, "accept-risk", false, "let removed members keep their cards for ballots that have not opened")
 	flags.StringVar(&m.agreed, "agree", "", "confirm the file's open questions; --dry-run shows them, and the word to give")
 	m.list.AddFlags(flags)
 	m.key.AddFlags(flags)
@@ -129,7 +133,10 @@ func importMembers(ctx context.Context, a *cli.App, v *vault.Vault, in io.Reader
 	if m.dryRun {
 		return errors.Join(printUpdate(a, u), u.Err())
 	}
-	err = ballotops.ImportMembers.Do(ctx, a.Caller(), v, ballotops.MemberUpdate{Update: u, Agreed: m.agreed, Missing: m.missing()})
+	update := ballotops.MemberUpdate{Update: u, Agreed: m.agreed, Missing: m.missing(), AcceptRisk: m.acceptRisk}
+	err = a.WithElections(ctx, cli.Source{}, func(e ballots.Elections) error {
+		return ballotops.ImportMembers.Do(ctx, a.Caller(), &registry.Registry{Elections: e, Vault: v}, update)
+	})
 	if err != nil {
 		return err
 	}

@@ -38,6 +38,8 @@ type (
 		Update  *members.Update
 		Agreed  string
 		Missing members.Fate
+		// AcceptRisk lets members who leave the list keep their cards for ballots that have not opened.
+		AcceptRisk bool
 	}
 )
 
@@ -115,9 +117,14 @@ var (
 // The operations on the member list.
 var (
 	ImportMembers = operations.Action(&Table, operations.Changing("members import", users.Officer),
-		func(ctx context.Context, c *operations.Call, v *vault.Vault, in MemberUpdate) error {
+		func(ctx context.Context, c *operations.Call, r *registry.Registry, in MemberUpdate) error {
 			c.Detail = in.Update.Summary()
-			return in.Update.Apply(ctx, v, in.Agreed, in.Missing)
+			if !in.AcceptRisk {
+				if err := r.CheckLeavers(ctx, in.Update.Leavers(in.Missing)); err != nil {
+					return err
+				}
+			}
+			return in.Update.Apply(ctx, r.Vault, in.Agreed, in.Missing)
 		})
 	ExportMembers = operations.Define(&Table, operations.Exporting("members list", users.Officer),
 		func(_ context.Context, _ *operations.Call, v *vault.Vault, _ operations.None) ([]members.Member, error) {

@@ -33,7 +33,8 @@ type Update struct {
 	// them in fields that [roll.Finding.Unquoted] removes.
 	IdentityDoubts []roll.Finding `json:"identity_doubts,omitempty"`
 
-	displaced []Member // the missing members whose numbers the file gives to other people
+	displaced []Member    // the missing members whose numbers the file gives to other people
+	replaced  []uuid.UUID // the members whose rows now describe unrelated people
 }
 
 // Change is a member whose details differ in the file.
@@ -93,6 +94,7 @@ func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
 		kept := old
 		if pair.Unsure && roll.Unrelated(&old.Person, &rows[i].Person) {
 			kept = Member{ID: old.ID}
+			u.replaced = append(u.replaced, old.ID)
 		}
 
 		now := kept.updated(&rows[i], given)
@@ -226,6 +228,17 @@ const (
 	Remove Fate = "remove"
 	Keep   Fate = "keep" // they lose a number that the file gives to somebody else
 )
+
+// Leavers returns the IDs of the members whom [Update.Apply] takes off the list.
+func (u *Update) Leavers(missing Fate) []uuid.UUID {
+	ids := slices.Clone(u.replaced)
+	if missing == Remove {
+		for i := range u.Missing {
+			ids = append(ids, u.Missing[i].ID)
+		}
+	}
+	return ids
+}
 
 // Apply writes the differences atomically. agreed is the Token of the preview that the user confirmed; it
 // may be empty if the file raises no questions. missing may be empty if nobody is missing.

@@ -5,9 +5,13 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/google/uuid"
 
+	"pyvnode/ledger/election"
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/members"
 	"pyvnode/node/apps/ballots/roll"
 	"pyvnode/node/base/problem"
@@ -104,6 +108,56 @@ func (e *importer) countUnlisted(claimed map[string]bool) {
 			e.out.leavers = append(e.out.leavers, Leaver{e.voters[commit].Reg.String(), entry.Person.Name})
 		}
 	}
+}
+
+// ReasonStillOnRoll is the reason of the refusal from [Registry.CheckLeavers].
+const ReasonStillOnRoll = "still-on-roll"
+
+// CheckLeavers refuses to take members off the member list while they are on the roll of a ballot or
+// meeting that has not opened. The opening cannot notice them, because it does not need the vault, and
+// afterwards nobody can be removed.
+func (r *Registry) CheckLeavers(ctx context.Context, ids []uuid.UUID) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	titles, err := r.unopenedRollsOf(ctx, ids)
+	if err != nil || len(titles) == 0 {
+		return err
+	}
+	return problem.Refuse(problem.ClassFailure, ReasonStillOnRoll, "remove them from that vote first, or accept that they keep their cards",
+		"members who leave the list could still vote in %s", strings.Join(titles, ", ")).Try(problem.GiveOption, "accept-risk")
+}
+
+// unopenedRollsOf returns the quoted titles of the unopened ballots in which any of the members can vote.
+func (r *Registry) unopenedRollsOf(ctx context.Context, ids []uuid.UUID) (titles []string, err error) {
+	all, err := r.Elections.List(ctx, ballots.ListBallots{}, nil)
+	if err != nil {
+		return nil, fmt.Errorf("list the ballots: %w", err)
+	}
+	entries, err := r.byCommitment()
+	if err != nil {
+		return nil, fmt.Errorf("read the voters' names: %w", err)
+	}
+
+	for _, b := range all {
+		if b.Phase != election.PhaseDefined {
+			continue
+		}
+		found := false
+		err := r.Elections.Voters(ctx, ballots.VotersQuestion{Ballot: b.ID.String()}, nil, func(v *ballots.Voter) error {
+			if entry := entries[v.Commit]; entry != nil && v.Class != election.OffRoll {
+				found = found || slices.Contains(ids, entry.Member)
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, fmt.Errorf("read the roll of %q: %w", b.Title, err)
+		}
+		if found {
+			titles = append(titles, strconv.Quote(b.Title))
+		}
+	}
+	return titles, nil
 }
 
 // Leaver is a voter who is no longer on the member list.

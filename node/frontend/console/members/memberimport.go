@@ -7,6 +7,8 @@ import (
 
 	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/members"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/peoplefile"
@@ -65,10 +67,17 @@ func (h *Handlers) importMembers(x *web.Exchange) error {
 			return nil
 		}
 		applied = true
-		return ballotops.ImportMembers.Do(x.Context(), h.Caller(x), open,
-			ballotops.MemberUpdate{Update: u, Agreed: form.Value("apply"), Missing: members.Fate(form.Value("missing"))})
+		r := &registry.Registry{Elections: h.Elections(x), Vault: open}
+		return ballotops.ImportMembers.Do(x.Context(), h.Caller(x), r, ballotops.MemberUpdate{
+			Update:     u,
+			Agreed:     form.Value("apply"),
+			Missing:    members.Fate(form.Value("missing")),
+			AcceptRisk: form.Value("accept-risk") != "",
+		})
 	})
 	switch {
+	case isStillOnRoll(err):
+		form.FailWith("accept-risk", err)
 	case errors.As(err, new(*problem.RefusedError)):
 		form.FailWith("list", err)
 	case err != nil:
@@ -77,4 +86,9 @@ func (h *Handlers) importMembers(x *web.Exchange) error {
 		return x.Redirect(cmp.Or(data.Next, "/members?done=imported"))
 	}
 	return x.ShowPageAs(form.Status(), "memberimport", data)
+}
+
+// isStillOnRoll reports whether err is the refusal from [registry.Registry.CheckLeavers].
+func isStillOnRoll(err error) bool {
+	return err != nil && explain.Error(err).Reason == registry.ReasonStillOnRoll
 }

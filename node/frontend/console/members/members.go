@@ -13,8 +13,10 @@ import (
 
 	"pyvnode/node/apps/ballots/ballotops"
 	"pyvnode/node/apps/ballots/members"
+	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/apps/ballots/roll"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/operations"
 	"pyvnode/node/core/privacy"
@@ -235,5 +237,14 @@ func (h *Handlers) removeMember(x *web.Exchange) error {
 	}
 	step := site.Step{Do: "member.remove", Who: m.Person.Name, Of: x.Text("members.title"), Back: "/members/" + m.ID.String(),
 		Changes: []string{x.Text("member.remove-later"), x.Text("member.remove-earlier")}}
-	return h.Erase(x, serviceops.RemoveMember, privacy.Request{IDs: []uuid.UUID{m.ID}}, step, "/members?done=removed")
+
+	ids := []uuid.UUID{m.ID}
+	err = h.Ballots.WithRegistry(x, func(r *registry.Registry) error { return r.CheckLeavers(x.Context(), ids) })
+	if isStillOnRoll(err) {
+		step.Notes = []string{problem.MessageOf(err), x.Text("member.remove-vote-first")}
+		step.Risk = x.Text("member.remove-risk")
+	} else if err != nil {
+		return err
+	}
+	return h.Erase(x, serviceops.RemoveMember, privacy.Request{IDs: ids}, step, "/members?done=removed")
 }

@@ -1,6 +1,8 @@
 package site
 
 import (
+	"cmp"
+
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/privacy"
 	"pyvnode/node/frontend/web"
@@ -41,8 +43,8 @@ func (s *Site) Erase(x *web.Exchange, op serviceops.Eraser, r privacy.Request, s
 		step.Changes = describeErasure(x, c.Kind, report)
 	}
 	step.Remaining = report.Remaining
-	step.Notes = report.Warnings
-	step.Risk = x.Text("step.erase-risk")
+	step.Notes = append(step.Notes, report.Warnings...)
+	step.Risk = cmp.Or(step.Risk, x.Text("step.erase-risk"))
 	return ShowStep(x, step)
 }
 
