@@ -47,10 +47,16 @@ func (s *Service) CardObstacle(ctx context.Context) error {
 	if s.config.Load().Setup == nil {
 		return errNoMailbox
 	}
-	if address := s.o.Status().Address; address != nil && address.AwaitsPhone() {
+	if s.awaitsPhone() {
 		return health.ErrNoPhone
 	}
 	return s.o.VerifyAddress(ctx)
+}
+
+// awaitsPhone reports whether the voting page is behind a tunnel that no other device has tested.
+func (s *Service) awaitsPhone() bool {
+	address := s.o.Status().Address
+	return address != nil && address.AwaitsPhone()
 }
 
 // handOver does the work of [Sender.HandOver]. The caller must hold mu.

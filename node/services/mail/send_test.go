@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
 	"pyvnode/node/nodetest"
 )
 
@@ -19,6 +20,7 @@ func TestSendQueuesEachMessageOnce(t *testing.T) {
 	deliverCards := func(f *fixture) { f.deliver(cards) }
 	removeMailbox := func(f *fixture) { nodetest.Must(f, f.sender.RemoveMailbox()) }
 	breakPage := func(f *fixture) { f.unreachable = &problem.Problem{Reason: "unreachable"} }
+	addTunnel := func(f *fixture) { f.status.Address = &health.Address{Kind: health.AddressProxy} }
 	finishVote := func(f *fixture) {
 		f.openBallot()
 		f.closeBallot()
@@ -57,6 +59,10 @@ func TestSendQueuesEachMessageOnce(t *testing.T) {
 		},
 		"sending needs a mailbox":          {before: steps{removeMailbox}, request: cards, refusal: "no-mailbox"},
 		"cards need a working voting page": {before: steps{breakPage}, request: cards, refusal: "unreachable"},
+		"cards need a tested tunnel":       {before: steps{addTunnel}, request: cards, refusal: "address-no-phone"},
+		"reminders need a tested tunnel": {
+			before: steps{(*fixture).openBallot, addTunnel}, request: Mailing{Kind: Reminder}, refusal: "address-no-phone",
+		},
 		"reminders need a working voting page": {
 			before: steps{(*fixture).openBallot, breakPage}, request: Mailing{Kind: Reminder}, refusal: "unreachable",
 		},

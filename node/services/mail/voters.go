@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/cards"
 	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/base/vault"
@@ -109,9 +110,6 @@ func (a *audience) warnOfLinks(m *Mailing, status *health.Status, doubt string) 
 	}
 	if status.Address != nil && status.Address.Kind == health.AddressLAN {
 		a.Warnings = append(a.Warnings, "the link works only on the Wi-Fi that this computer is using now")
-	}
-	if status.Address != nil && status.Address.AwaitsPhone() {
-		a.Warnings = append(a.Warnings, problem.MessageOf(health.ErrNoPhone))
 	}
 }
 
@@ -343,7 +341,13 @@ func (bm *ballotMailing) blockedForNewMail(kind Kind) *problem.Problem {
 	case !bm.ballot.Is("registrar"):
 		return &problem.Problem{Reason: "not-registrar", Message: "another organisation runs this vote", Hint: "only its organiser can email the members"}
 	}
-	return bm.blocked(kind)
+	if blocked := bm.blocked(kind); blocked != nil {
+		return blocked
+	}
+	if kind.linksToVotingPage() && bm.s.awaitsPhone() {
+		return explain.Error(health.ErrNoPhone)
+	}
+	return nil
 }
 
 // blocked returns the reason why a kind of message cannot be sent now, or nil.

@@ -79,7 +79,6 @@ func TestVotersWarnsOfLinksThatMayNotWork(t *testing.T) {
 	const page = "https://vote.example.org"
 	f := newFixture(t, "name,email\nAda,ada@example.org\n")
 	lan := health.Status{CastPage: page, Address: &health.Address{Kind: health.AddressLAN}}
-	proxy := health.Status{CastPage: page, Address: &health.Address{Kind: health.AddressProxy}}
 	for _, c := range []struct {
 		rule   string
 		kind   Kind
@@ -89,7 +88,6 @@ func TestVotersWarnsOfLinksThatMayNotWork(t *testing.T) {
 		{"a public page needs no warning", Card, health.Status{CastPage: page}, ""},
 		{"a loopback page works on one machine", Card, health.Status{CastPage: "http://localhost"}, "only this machine"},
 		{"a local page works on one network", Card, lan, "only on the Wi-Fi"},
-		{"a proxy needs a first visitor", Card, proxy, "phone"},
 		{"a blocked mailing has no warnings", Reminder, lan, ""},
 	} {
 		f.status = c.status

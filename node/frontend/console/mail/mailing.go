@@ -14,7 +14,6 @@ import (
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
-	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/mail"
@@ -272,9 +271,6 @@ func (h *Handlers) sendMailing(x *web.Exchange) error {
 	}
 	if x.PostForm.Has("only") && m.Only == "" {
 		return h.showMailingWith(x, explain.Error(mail.ErrNobody))
-	}
-	if a := h.Status().Address; a != nil && a.AwaitsPhone() && m.Kind == mail.Card && m.SampleTo == "" && !m.Cancel {
-		return h.showMailingWith(x, explain.Error(health.ErrNoPhone))
 	}
 
 	m.MemberLink = form.Value("member-link") != ""
