@@ -15,6 +15,7 @@ import (
 	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/core/backup"
+	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/reach"
@@ -147,6 +148,34 @@ func TestHeldClosingSurvivesARestartAndARestore(t *testing.T) {
 
 	l.restart(func() { replaceByBackup(t, l.Dir) })
 	wantHeld("a restore", "Extend the deadline")
+}
+
+// A backup that is older than a ballot has no record of the time at which the node last served it.
+func TestRestoreHoldsBackTheClosingWithoutAnOutage(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
+	t.Parallel()
+	l := newLaptop(t)
+	ballot := lastPage(t, l.open(l.draft("cards", "paper", "closes", "2099-01-18T20:00")))
+	l.restart(func() {
+		letDeadlinesPass(t, l.Dir, strings.TrimPrefix(ballot, "/elections/"))
+		replaceByBackup(t, l.Dir)
+		nodetest.Must(t, os.RemoveAll(filepath.Join(l.Dir, reach.StateFile)))
+		backdateBackup := func(s *health.RestoreState) { s.Gap.From = time.Now().Add(-time.Hour) }
+		nodetest.Must(t, health.UpdateRestoreState(l.Dir, backdateBackup))
+	})
+	if s := l.statusOf(ballot); !s.ClosingHeld || s.Phase != election.PhaseOpen {
+		t.Fatalf("held is %v and the phase is %q", s.ClosingHeld, s.Phase)
+	}
+	l.page(ballot, "On hold", "Extend the deadline", "Count the votes now")
+
+	// A new deadline makes up for the restore.
+	l.restart(func() { letDeadlinesPass(t, l.Dir, strings.TrimPrefix(ballot, "/elections/")) })
+	if lost := l.statusOf(ballot).TimeLostToRestore(); lost != 0 {
+		t.Errorf("after the deadline was moved, %v are still lost", lost)
+	}
 }
 
 // TestRestoreGetsOneNotice restores a secret vote that an outage has put on hold. The backup lacks its

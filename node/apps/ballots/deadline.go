@@ -2,6 +2,7 @@ package ballots
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"pyvnode/ledger/election"
@@ -83,5 +84,25 @@ type Outages interface {
 // not vote for a while. Its officer then chooses between extending the deadline and counting.
 func (o *OfficeReader) closingHeld(b *BallotStatus) bool {
 	period, ok := b.VotingPeriod()
-	return ok && b.DeadlinePassed() && o.outages != nil && o.outages.LostTime(period) > 0
+	if !ok || !b.DeadlinePassed() {
+		return false
+	}
+	hadOutage := o.outages != nil && o.outages.LostTime(period) > 0
+	return hadOutage || b.TimeLostToRestore() > 0
+}
+
+// TimeLostToRestore returns the part of the voting period that a restore of this node, the registrar, has
+// undone, unless the deadline was moved afterwards. [Outages] can lack that time, because a backup knows
+// nothing of a ballot that opened later.
+func (b *BallotStatus) TimeLostToRestore() time.Duration {
+	period, ok := b.VotingPeriod()
+	i := slices.IndexFunc(b.Caveats, func(c Caveat) bool { return c.Kind == CaveatRestored && c.Party == b.Registrar })
+	if !ok || i < 0 {
+		return 0
+	}
+
+	restore := b.Caveats[i]
+	from := slices.MaxFunc([]time.Time{restore.From, period.Opened, period.Moved}, time.Time.Compare)
+	until := slices.MinFunc([]time.Time{restore.Until, period.Until}, time.Time.Compare)
+	return max(0, until.Sub(from))
 }

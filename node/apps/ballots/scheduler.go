@@ -179,6 +179,9 @@ func (a *scheduler) due(ctx context.Context, b *livetally.Ballot) (act election.
 	if err := a.checkDeadline(ctx, end); err != nil {
 		return "", at, err
 	}
+	if err := a.MaySign(); err != nil { // a paused node does not show yet that a restore holds the closing
+		return "", at, err
+	}
 	status, err := a.Status(ctx, BallotQuestion{Ballot: b.ID.String()}, nil)
 	if err != nil || status.ClosingHeld || !status.DeadlinePassed() { // an officer may just have extended the deadline
 		return "", at, err

@@ -64,7 +64,6 @@ func (o *OfficeReader) Status(ctx context.Context, q BallotQuestion, p problem.P
 	if b.Moved, err = o.movedEnds(ctx, s); err != nil {
 		return nil, err
 	}
-	b.ClosingHeld = o.closingHeld(b)
 	for _, d := range s.course.Desks {
 		b.Desks = append(b.Desks, DeskStatus{Origin: d.Origin, Own: d.Origin == s.own, Serves: d.Serves, Shut: d.Shut, Frozen: d.Frozen})
 	}
@@ -92,6 +91,7 @@ func (o *OfficeReader) Status(ctx context.Context, q BallotQuestion, p problem.P
 		questions = d.Questions
 	}
 	b.Caveats = o.caveatsOf(r, questions, b.Item, beside)
+	b.ClosingHeld = o.closingHeld(b)
 	b.Warnings = append(b.Warnings, textsOf(b.Caveats)...)
 	o.addAwaited(b, s)
 	b.warn()

@@ -38,7 +38,10 @@ func (l *Lister) LostTime(b ballotpage.View) time.Duration {
 	if !ok {
 		return 0
 	}
-	if !b.ClosingHeld && len(l.Outages(b)) == 0 {
+	switch {
+	case b.ClosingHeld:
+		return max(l.Node.Address().LostTime(period), b.TimeLostToRestore())
+	case len(l.Outages(b)) == 0:
 		return 0
 	}
 	return l.Node.Address().LostTime(period)
