@@ -1,7 +1,6 @@
 package home
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -130,7 +129,7 @@ func (h *Handlers) waitingBallots(ctx context.Context, x *web.Exchange, s *healt
 		return nil, err
 	}
 	listed = slices.DeleteFunc(listed, func(b ballots.ListedBallot) bool { return !b.Official })
-	slices.SortFunc(listed, func(a, b ballots.ListedBallot) int { return cmp.Compare(b.UUID, a.UUID) })
+	slices.Reverse(listed) // newest first
 	own, _ := h.Reader().Own()
 	deciding, err := e.List(ctx, ballots.ListBallots{Deciding: true}, nil)
 	if err != nil {
@@ -142,7 +141,11 @@ func (h *Handlers) waitingBallots(ctx context.Context, x *web.Exchange, s *healt
 		}
 	}
 	restored := health.ReadRestoreState(h.Data).RestoreReport != nil
-	for _, one := range listed[:min(len(listed), waitingBallots)] {
+	for i, one := range listed {
+		isCounted := one.Phase == election.PhaseClosed && !one.Hidden
+		if isCounted && i >= waitingBallots {
+			continue
+		}
 		b, err := e.Status(ctx, ballots.BallotQuestion{Ballot: one.ID.String()}, nil)
 		if err != nil {
 			return all, err
