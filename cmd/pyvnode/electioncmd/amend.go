@@ -45,8 +45,8 @@ rerunning the command without changes.
 after "pyvnode election reschedule". The console updates its own letters when they are opened.
 
 A secret ballot needs a new key. If the trustees are unchanged and had accepted, their nodes generate it automatically.
-Each trustee should then run "pyvnode election trustee save" again. Once a card is registered, a secret ballot must stay
-secret, with no new trustee and no lower threshold. For such a change, define a new ballot.`,
+Once a card is registered, a secret ballot must stay secret, with no new trustee and no lower threshold. For such a
+change, define a new ballot.`,
 		Example: `  pyvnode election amend 4f1d22 --option "ana=Ana Núñez"
   pyvnode election amend 4f1d22 --closes "2026-12-02 20:00"
   pyvnode election amend 4f1d22 --draft > board.json
