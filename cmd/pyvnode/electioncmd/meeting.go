@@ -89,18 +89,19 @@ func chairCommand(a *cli.App, c *ballots.Chairing, action ballots.ChairAction, l
 }
 
 // meetingAct completes a command that writes one record about a meeting.
-func meetingAct(a *cli.App, action election.Action, cmd *cobra.Command) *cobra.Command {
+func meetingAct(a *cli.App, act *ballots.Act, cmd *cobra.Command) *cobra.Command {
 	var w cli.ActionFlags
 	cmd.Args = terminal.Arguments(cobra.ExactArgs(1))
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return runAction(a, cmd, &w, ballots.Act{Action: action, Ballot: args[0]})
+		act.Ballot = args[0]
+		return runAction(a, cmd, &w, *act)
 	}
 	w.AddFlags(cmd.Flags())
 	return cmd
 }
 
 func newMeetingConsentCmd(a *cli.App) *cobra.Command {
-	return meetingAct(a, election.ActionConsent, &cobra.Command{
+	return meetingAct(a, &ballots.Act{Action: election.ActionConsent}, &cobra.Command{
 		Use:   "consent MEETING",
 		Short: "Agree that this node is a trustee of a meeting's secret items",
 		Long: `Lets this node generate a key with the other trustees for each secret item, help to decrypt its totals,
@@ -114,13 +115,16 @@ reveal individual votes.`,
 }
 
 func newMeetingStartCmd(a *cli.App) *cobra.Command {
-	return meetingAct(a, election.ActionOpen, &cobra.Command{
+	act := &ballots.Act{Action: election.ActionOpen}
+	cmd := meetingAct(a, act, &cobra.Command{
 		Use:   "start MEETING",
 		Short: "Open a meeting for check-in",
 		Long: `Opens the meeting, so that members can check in. From then on members can be added but not removed, the meeting's rules are fixed,
 and its items keep their numbers.`,
 		Example: "  pyvnode meeting start 4f1d22",
 	})
+	cmd.Flags().BoolVar(&act.AcceptRisk, "accept-risk", false, "start it although its roll was restored")
+	return cmd
 }
 
 func newMeetingCheckInCmd(a *cli.App) *cobra.Command {
@@ -129,10 +133,7 @@ func newMeetingCheckInCmd(a *cli.App) *cobra.Command {
 		Short: "Record that members have arrived",
 		Long: `Checks members in, by the voter IDs that "pyvnode election voters" lists. Members they represent by
 proxy also count as present. If an item is open, they can still vote in it. Members can also check in with their own
-cards, unless "pyvnode meeting door" is on.
-
-Each call is published at once, so checking members in one by one can link their voter IDs to their names. Name many in
-one call, or use the console, which publishes them together.`,
+cards, unless "pyvnode meeting door" is on.`,
 		Example: "  pyvnode meeting check-in 4f1d22 10231 10240",
 	})
 }
@@ -277,7 +278,7 @@ func newMeetingNoteCmd(a *cli.App) *cobra.Command {
 
 func addOpeningFlags(cmd *cobra.Command, c *ballots.Chairing) *cobra.Command {
 	cmd.Flags().BoolVar(&c.WithoutQuorum, "without-quorum", false, "open it without a quorum; the result will say so")
-	cmd.Flags().BoolVar(&c.AcceptRisk, "accept-risk", false, "open this and later secret items although rare weights can reveal their votes")
+	cmd.Flags().BoolVar(&c.AcceptRisk, "accept-risk", false, "open it although a tied amendment is lost, or rare weights can reveal the votes of this and later secret items")
 	cmd.Flags().StringVar((*string)(&c.By), "by", "", "hands or paper, if tellers count the votes (default: cards)")
 	return cmd
 }

@@ -60,7 +60,7 @@ Backups have the key share until the node destroys it after the count.`,
 func newTrusteeCountCmd(a *cli.App) *cobra.Command {
 	var w cli.ActionFlags
 	var at string
-	var registrarLost bool
+	var registrarLost, acceptRisk bool
 	cmd := &cobra.Command{
 		Use:   "count BALLOT",
 		Short: "Agree to decrypt the totals of a ballot",
@@ -79,11 +79,18 @@ count.`,
   pyvnode election trustee count 4f1d22 --at 9c01…`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return runAction(a, cmd, &w, ballots.Act{Action: election.ActionCountSum, Ballot: args[0], At: at, RegistrarLost: registrarLost})
+			return runAction(a, cmd, &w, ballots.Act{
+				Action:        election.ActionCountSum,
+				Ballot:        args[0],
+				At:            at,
+				RegistrarLost: registrarLost,
+				AcceptRisk:    acceptRisk,
+			})
 		},
 	}
 	cmd.Flags().StringVar(&at, "at", "", "without a close: decrypt the totals as of this ledger entry, given as ORIGIN/SEQ or a hash prefix")
 	cmd.Flags().BoolVar(&registrarLost, "registrar-lost", false, "with --at: the registrar will never announce the end; this ends the voting")
+	cmd.Flags().BoolVar(&acceptRisk, "accept-risk", false, "agree although the close is not confirmed, so that this may be the wrong count")
 	w.AddFlags(cmd.Flags())
 	return cmd
 }
@@ -127,19 +134,15 @@ record.`,
 
 // trusteeSecret is the output of commands that handle a key share. It contains no secrets.
 type trusteeSecret struct {
-	Ballot   ballots.BallotName `json:"ballot"`
-	Status   string             `json:"status"` // saved, restored, forgotten
-	File     string             `json:"file,omitempty"`
-	Next     string             `json:"next,omitempty"`
-	Warnings []string           `json:"warnings,omitempty"`
+	Ballot ballots.BallotName `json:"ballot"`
+	Status string             `json:"status"` // saved, restored, forgotten
+	File   string             `json:"file,omitempty"`
+	Next   string             `json:"next,omitempty"`
 }
 
 // printSecret prints what was done with a trustee's key share.
 func printSecret(a *cli.App, done trusteeSecret, text string) error {
 	rows := [][2]string{cli.BallotRow(done.Ballot), {"secret", text}}
-	for _, warning := range done.Warnings {
-		rows = append(rows, [2]string{"warning", warning})
-	}
 	if done.Next != "" {
 		rows = append(rows, [2]string{"next", done.Next})
 	}
@@ -186,7 +189,7 @@ Backups have the key share too, and delete it after the count, so you rarely nee
 			if err != nil {
 				return err
 			}
-			return printSecret(a, trusteeSecret{s.BallotName, "saved", args[1], cli.CommandOf(problem.Do(problem.ShowBallot, s.Short())), nil}, "saved to "+args[1]+"; show it to nobody")
+			return printSecret(a, trusteeSecret{s.BallotName, "saved", args[1], cli.CommandOf(problem.Do(problem.ShowBallot, s.Short()))}, "saved to "+args[1]+"; show it to nobody")
 		},
 	}
 }
@@ -227,7 +230,7 @@ again. A sole trustee with a restored key decrypts only after "pyvnode election 
 			if err != nil {
 				return err
 			}
-			return printSecret(a, trusteeSecret{s.BallotName, "restored", args[1], cli.CommandOf(problem.Do(problem.ShowBallot, s.Short())), nil}, "restored; this node goes on as a trustee")
+			return printSecret(a, trusteeSecret{s.BallotName, "restored", args[1], cli.CommandOf(problem.Do(problem.ShowBallot, s.Short()))}, "restored; this node goes on as a trustee")
 		},
 	}
 }
@@ -254,13 +257,10 @@ key shares can read every vote, even years later.`,
 				return err
 			}
 			done := trusteeSecret{Ballot: s.BallotName, Status: "forgotten"}
-			if part.OwesProof() {
-				done.Warnings = []string{"the totals are unproved, and this trustee has published no proof. To add it, restore a saved copy and run the node"}
-			}
 			return printSecret(a, done, "destroyed here; destroy the copies that were saved as well")
 		},
 	}
-	cmd.Flags().BoolVar(&unopened, "unopened", false, "destroy it before the count is final; this trustee can then never help to decrypt")
+	cmd.Flags().BoolVar(&unopened, "unopened", false, "destroy it before the count is final and proved; this trustee can then never help with either")
 	return cmd
 }
 

@@ -259,8 +259,8 @@ type Attending struct {
 	Meeting string   `json:"meeting"`
 	In      []string `json:"in,omitempty"`
 	Out     []string `json:"out,omitempty"`
-	// Queue keeps the arrivals at the office until the next item opens, so that the ledger does not
-	// show their order. It has no effect while an item is open.
+	// Queue spells out the default: between items, arrivals stay at the office until the next item
+	// opens, so that the ledger does not show their order.
 	Queue bool `json:"queue,omitempty"`
 }
 
@@ -322,7 +322,8 @@ type Chairing struct {
 	Question      string `json:"question,omitempty"`
 	Door          bool   `json:"door,omitempty"`
 	WithoutQuorum bool   `json:"without_quorum,omitempty"` // open although the quorum is missed
-	// AcceptRisk opens a secret item although weights could reveal its votes. It holds for the whole meeting.
+	// AcceptRisk opens an item although a tied amendment is lost, or weights could reveal secret votes.
+	// For weights, it holds for the whole meeting.
 	AcceptRisk bool `json:"accept_risk,omitempty"`
 	// NoWait returns once the closing is written. A running node does the rest.
 	NoWait bool `json:"no_wait,omitempty"`

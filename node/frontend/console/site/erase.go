@@ -1,6 +1,8 @@
 package site
 
 import (
+	"cmp"
+
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/privacy"
 	"pyvnode/node/frontend/web"
@@ -19,6 +21,7 @@ func (s *Site) VaultApps() privacy.Apps { return s.apps.InVault }
 // runs op and redirects to next.
 func (s *Site) Erase(x *web.Exchange, op serviceops.Eraser, r privacy.Request, step Step, next string) (err error) {
 	r.Stores, r.DryRun = s.node.PersonalStores(), !IsConfirmed(x)
+	r.AcceptRisk = IsConfirmed(x) // the page shows the warnings, and needs a tick
 	if r.Index, err = s.Compartments(x); err != nil {
 		return err
 	}
@@ -40,8 +43,8 @@ func (s *Site) Erase(x *web.Exchange, op serviceops.Eraser, r privacy.Request, s
 		step.Changes = describeErasure(x, c.Kind, report)
 	}
 	step.Remaining = report.Remaining
-	step.Notes = report.Warnings
-	step.Risk = x.Text("step.erase-risk")
+	step.Notes = append(step.Notes, report.Warnings...)
+	step.Risk = cmp.Or(step.Risk, x.Text("step.erase-risk"))
 	return ShowStep(x, step)
 }
 
