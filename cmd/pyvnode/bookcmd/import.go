@@ -42,8 +42,8 @@ func newBookImportCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import BOOK FILE --account ACCOUNT",
 		Short: "Import a bank statement",
-		Long: `Books the lines of a bank statement in the format ` + bank.Formats + `. The book gets the amount
-and date; the bank's other details stay in this node's vault.
+		Long: `Books the lines of a bank statement in the format ` + bank.Formats + `.
+The book gets the amount and date; the bank's other details stay in this node's vault.
 
 A line is booked only by a fact in the file, such as a row's type or ID, or by a rule that you have saved. The others
 wait, and the exit code is 4. Answer them in the console, or with "pyvnode book inbox". The exit code is 9 if the file

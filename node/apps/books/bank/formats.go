@@ -11,7 +11,7 @@ import (
 )
 
 // Formats lists the supported formats under the names that banks use.
-const Formats = "CSV, CAMT.053, MT940, OFX or QIF"
+const Formats = "CSV, XLSX, ODS, CAMT.053, CAMT.052, MT940, OFX or QIF"
 
 const askFor = "download the statement from your bank's website as " + Formats
 
