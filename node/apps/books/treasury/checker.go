@@ -298,8 +298,18 @@ func (k Checker) Search(ctx context.Context, q books.EntriesQuestion, p problem.
 	return books.Search(ctx, k.Books, q, p)
 }
 
-// Act implements [books.Books]. Closing a period repeats the warnings for it.
+// Act implements [books.Books]. It refuses to close an unfinished period, and otherwise repeats the
+// warnings for that period.
 func (k Checker) Act(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
+	if err := k.checkClose(ctx, a.Book, a.Close); err != nil {
+		return nil, err
+	}
+	for i := range a.Batch {
+		if err := k.checkClose(ctx, a.Book, a.Batch[i].Close); err != nil {
+			return nil, err
+		}
+	}
+
 	out, err := k.Books.Act(ctx, a, p)
 	if err != nil || a.Close == "" {
 		return out, err
@@ -318,8 +328,54 @@ func (k Checker) Act(ctx context.Context, a books.BookAct, p problem.Progress) (
 		c.qualify(&out.Reconciliations[i])
 	}
 	out.Warnings = append(out.Warnings, c.Summary()...)
-	if c.Backlog.Lines > 0 {
-		out.Warnings = append(out.Warnings, "lines cannot be booked once their period is closed")
-	}
 	return out, nil
+}
+
+// checkClose refuses to close a period whose figures are known to be wrong, because they could never be
+// corrected. It accepts an empty day.
+func (k Checker) checkClose(ctx context.Context, name, day string) error {
+	if day == "" {
+		return nil
+	}
+	plan, err := k.Books.Act(ctx, books.BookAct{Book: name, Close: day, DryRun: true}, nil)
+	if errors.As(err, new(*problem.RefusedError)) { // The request itself reports that, unless it is a retry.
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	days, err := books.Period{Until: day}.Days()
+	if err != nil {
+		return err
+	}
+	q := books.BookQuestion{Book: name}
+	c, err := k.Review(ctx, q, days)
+	if err != nil {
+		return fmt.Errorf("checking the period: %w", err)
+	}
+
+	switch n := c.Backlog; {
+	case n.Lines > 0:
+		return problem.Refuse(problem.ClassBad, "wrong-lines", "answer or skip the period's lines first",
+			"the period stays open, because statement lines still wait, the oldest from %v", n.Since,
+		).Try(problem.ShowWaitingLines, plan.Book.Short())
+	case len(n.Unread) > 0:
+		return problem.Refuse(problem.ClassBad, "unreadable-lines", "import a corrected file, or dismiss those rows",
+			"the period stays open, because rows of a statement of %s could not be read", n.Unread[0].Account,
+		).Try(problem.ShowWaitingLines, plan.Book.Short())
+	}
+
+	b, err := k.Books.Balance(ctx, q, nil)
+	if err != nil {
+		return err
+	}
+	for _, r := range plan.Reconciliations {
+		// A difference on another day may have its cause outside the period.
+		isOfPeriod := b.Closed < r.StatementDate && r.StatementDate <= r.Date
+		if r.Difference != "" && isOfPeriod {
+			return problem.Refuse(problem.ClassFailure, "differs", "correct the book, or reconcile that day again",
+				"the period stays open, because %s", r.Text)
+		}
+	}
+	return nil
 }

@@ -30,14 +30,6 @@ func TestInbox(t *testing.T) {
 	y.expectTotals(map[string]int64{"Bank": 0})
 	stale := y.expectInbox("40; 1; 1 fee")[:1]
 
-	for until, want := range map[string]bool{"2025-02-28": false, "2025-03-01": true} {
-		closed, err := y.checker().Act(t.Context(), books.BookAct{Book: "Relief", Close: until, DryRun: true}, nil)
-		nodetest.Must(t, err)
-		if strings.Contains(strings.Join(closed.Warnings, "; "), "42 statement lines still wait in the inbox, the oldest from 2025-03-01; lines cannot") != want {
-			t.Errorf("closing %s: %q", until, closed.Warnings)
-		}
-	}
-
 	var backup []vault.Entry
 	for e, err := range y.Vault.All() {
 		nodetest.Must(t, err)
