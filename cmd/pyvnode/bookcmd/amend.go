@@ -123,10 +123,9 @@ func correctInBook(ctx context.Context, a *cli.App, w *bookFlags, in treasury.Co
 		})
 	}
 
-	// The vault has the payee for an approver, and the names of the lines that the entry may repeat.
-	changesMoney := in.Changes.Amount+in.Changes.From+in.Changes.To+in.Changes.Date != ""
-	comparesNames := changesMoney && w.key.File+w.key.Passphrase.File != ""
-	usesNames := w.canOpenVault(a) && (comparesNames || hasApprover(ctx, a, in.BookQuestion))
+	// The vault has the payee for an approver, and the names that the correction is checked against.
+	hasKey := w.key.File+w.key.Passphrase.File != ""
+	usesNames := w.canOpenVault(a) && (hasKey || hasApprover(ctx, a, in.BookQuestion))
 	if in.Name == nil && !usesNames {
 		return correct(nil)
 	}

@@ -59,6 +59,9 @@ func (t *Treasury) Correct(ctx context.Context, in Correction, p problem.Progres
 	if err != nil {
 		return nil, err
 	}
+	if err := c.checkPublicTexts(); err != nil {
+		return nil, err
+	}
 	_, err = t.Books.Act(ctx, c.act(true), p)
 	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && refused.Reason == books.ReasonUnchanged {
 		if in.Name == nil {
@@ -151,6 +154,18 @@ func (t *Treasury) newCorrector(ctx context.Context, in Correction) (c *correcto
 		return nil, err
 	}
 	return c, c.choosePerson(name)
+}
+
+// checkPublicTexts refuses a reason or a new purpose that has the entry's private name, old or new.
+func (c *corrector) checkPublicTexts() error {
+	texts := []string{c.Changes.Reason}
+	if c.Changes.Purpose != nil {
+		texts = append(texts, *c.Changes.Purpose)
+	}
+	if err := refusePublishedName(c.person.Person.Name, texts...); err != nil || c.entry.Public {
+		return err
+	}
+	return refusePublishedName(c.entry.Who, texts...)
 }
 
 // refuseProposedPayee refuses to rename a debt while a proposal would pay it under its present name.

@@ -117,6 +117,9 @@ func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []boo
 		return t.Books.Act(ctx, a, p)
 	}
 
+	if err := checkPublicTexts(&a, entries); err != nil {
+		return nil, err
+	}
 	checked, err := t.checkTyped(ctx, a, plan, entries)
 	switch {
 	case err != nil:

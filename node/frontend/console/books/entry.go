@@ -219,7 +219,8 @@ var errorFields = map[string][]string{
 	"bad-amount": {"amount"}, string(book.ReasonInsufficient): {"amount"}, string(book.ReasonExceedsGift): {"amount"}, string(book.ReasonNotApproved): {"amount"},
 	string(book.ReasonClosedPeriod): {"date", "for"}, string(book.ReasonRefConflict): {"ref"}, string(book.ReasonDuplicate): {"ref"},
 	"no-such-transaction": {"target", "after"}, string(book.ReasonNotRefundable): {"target"}, "already": {"label", "close"}, "not-empty": {"retire"},
-	"ambiguous": nameFields, "bad-year-start": {"year_start"}, "bad-days": {"payout"}, string(books.NotCarried): {"motion"},
+	"personal-data": {"purpose", "reason"},
+	"ambiguous":     nameFields, "bad-year-start": {"year_start"}, "bad-days": {"payout"}, string(books.NotCarried): {"motion"},
 }
 
 var nameFields = []string{donorField.Name, recipientField.Name, "who"}
