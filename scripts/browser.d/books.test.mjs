@@ -335,6 +335,7 @@ test("the audit pack verifies, hledger and beancount agree, and no name is publi
   assert.deepEqual([verified.receipts, verified.no_receipt.length, verified.withheld, verified.held[0].balance], [3, 1, [], "2070.00"]);
 
   const run = (program, ...args) => execFileSync(program, args, { encoding: "utf8", env: { ...process.env, LANG: "C.UTF-8" } }).trim().split("\n").at(-1);
+  await page.getByLabel("Include names").check();
   const journal = await download(() => press(page, "hledger"));
   assert.match(await readFile(journal, "utf8"), /Amina Haddad/);
   assert.match(run("hledger", "-f", journal, "balance", "Assets", "-O", "csv"), /^"total","2070\.00 /);
