@@ -18,3 +18,12 @@ func TestBookExportOmitsNamesByDefault(t *testing.T) {
 		t.Error("the box for names is ticked")
 	}
 }
+
+func TestAnnualReportHasOneDefaultBasis(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	report := s.EmptyBook("Relief") + "/report/annual"
+	c := s.Officer("tina", users.Treasurer)
+	s.Get(c, report).Want(t, http.StatusOK, "Receipts and payments")
+	s.As("shop", users.Treasurer).Send(http.MethodGet, "books/Relief/reports/annual", "").Want(t, http.StatusOK, `"cash"`)
+}

@@ -33,7 +33,7 @@ func newBookReportCmd(a *cli.App) *cobra.Command {
 the period.
 
 ` + aboutVault,
-		Example: `  pyvnode book report "Relief fund" annual --year 2026 --basis cash --as html --output annual.html
+		Example: `  pyvnode book report "Relief fund" annual --year 2026 --as html --output annual.html
   pyvnode book report "Relief fund" receipts --since 2026-12-01 --until 2026-12-31
   pyvnode book report "Relief fund" income --since 2026-01-01 --until 2026-12-31 --currency USD
   pyvnode book report "Relief fund" budget --since 2026-01-01 --until 2026-12-31 --by month
@@ -44,7 +44,7 @@ the period.
 	cli.AddPeriodFlags(cmd, &q.Period)
 	cmd.Flags().StringVar(&q.Year, "year", "", "financial year that begins in this calendar year, instead of --since and --until")
 	cmd.Flags().StringVar(&q.Currency, "currency", "", "convert all amounts to this currency, such as USD")
-	cmd.Flags().StringVar(&q.Basis, "basis", "", "basis of the annual report: cash (receipts and payments), or by default accrual")
+	cmd.Flags().StringVar(&q.Basis, "basis", "", "basis of the annual report: accrual, or by default cash (receipts and payments)")
 	cmd.Flags().StringVar(&q.By, "by", "", "break the budget down by month or year")
 	named := func(args []string) bool { return args[1] == books.OwedReport }
 	return newBookNaming(a, cmd, named, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*books.BookReport, error) {

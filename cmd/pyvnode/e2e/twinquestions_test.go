@@ -23,7 +23,7 @@ var (
 		"book inbox SUBJECT --lines KEY", "book rules SUBJECT KEY", "book entries SUBJECT --corrected KEY",
 		"book entries SUBJECT --no-receipt KEY", "book donors SUBJECT --as csv KEY", "book statements SUBJECT KEY",
 		"book tax-claim SUBJECT --scheme gift-aid KEY", "book export SUBJECT --as csv", "book export SUBJECT --as hledger-cleared",
-		"book report SUBJECT annual --year 2026 KEY", "book report SUBJECT annual --year 2026 --basis cash",
+		"book report SUBJECT annual --year 2026 KEY", "book report SUBJECT annual --year 2026 --basis accrual",
 		"book report SUBJECT receipts --since 2026-01-01 --until 2026-12-31",
 		"book report SUBJECT spending --since 2026-01-01 --until 2026-12-31",
 		"book report SUBJECT budget --since 2026-01-01 --until 2026-12-31",

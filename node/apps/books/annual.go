@@ -142,10 +142,11 @@ type annualSheet struct {
 func (v *bookView) annual(out *BookReport, q *ReportQuestion) (err error) {
 	accounts := report.Annual
 	switch q.Basis {
-	case "", AccrualBasis:
-	case CashBasis:
+	case AccrualBasis:
+	case "", CashBasis:
 		accounts = report.AnnualCash
 		out.Basis = CashBasis
+		out.Guessed = v.guessedPayments(out.Days)
 	default:
 		return problem.Refuse(problem.ClassUsage, "usage", "want cash or accrual", "%q is not an accounting basis", record.Shorten(q.Basis))
 	}

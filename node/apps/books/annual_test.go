@@ -70,7 +70,7 @@ func TestAnnualReport(t *testing.T) {
 		books.BookAct{Post: &books.NewTransaction{Type: "fund-change", Amount: "25", Fund: "General", ToFund: "Wells", Date: "2024-09-01"}},
 		books.BookAct{Post: &books.NewTransaction{Debt: books.DebtBill, Amount: "30", Fund: "General", Category: "rent", Date: "2025-04-05"}},
 		post("donation", "999", "2025-04-06"), books.BookAct{Close: "2025-04-05"})
-	r := reportOf(t, b, books.ReportQuestion{Kind: books.AnnualReport, Year: "2024"})
+	r := reportOf(t, b, books.ReportQuestion{Kind: books.AnnualReport, Year: "2024", Basis: books.AccrualBasis})
 	want := []string{
 		"Income (USD),,,,", "Gifts,300.00,500.00,800.00,200.00", "Total income,300.00,500.00,800.00,200.00",
 		"Spending (USD),,,,", "Aid (no category),7.00,0.00,7.00,0.00", "pumps,0.00,100.00,100.00,0.00", "Rent,90.00,0.00,90.00,40.00",
@@ -85,7 +85,7 @@ func TestAnnualReport(t *testing.T) {
 	if got := fmt.Sprint(r.Page().Title, "; ", r.Annual.Previous, "; ", r.Annual.Closed); got != "Annual report 2024/25; 2023-04-06 to 2024-04-05; true" {
 		t.Error(got)
 	}
-	if other := reportOf(t, b, books.ReportQuestion{Kind: books.AnnualReport, Period: books.Period{Until: "2025-04-05"}}); !reflect.DeepEqual(other, r) {
+	if other := reportOf(t, b, books.ReportQuestion{Kind: books.AnnualReport, Basis: r.Basis, Period: books.Period{Until: "2025-04-05"}}); !reflect.DeepEqual(other, r) {
 		t.Errorf("the year that ends on that day is %v", other.Days)
 	}
 }

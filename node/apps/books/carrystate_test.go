@@ -221,7 +221,7 @@ func (n *network) readAll() map[string]string {
 
 	for _, ask := range []books.ReportQuestion{
 		{Kind: books.ReceiptsReport}, {Kind: books.IncomeReport}, {Kind: books.SpendingReport}, {Kind: books.BudgetReport},
-		{Kind: books.OwedReport}, {Kind: books.AnnualReport}, {Kind: books.AnnualReport, Basis: books.CashBasis, Currency: "USD"},
+		{Kind: books.OwedReport}, {Kind: books.AnnualReport, Basis: books.AccrualBasis}, {Kind: books.AnnualReport, Basis: books.CashBasis, Currency: "USD"},
 	} {
 		ask.BookQuestion, ask.Period = q, year
 		r, err := reader.Report(ctx, ask, nil)

@@ -106,9 +106,6 @@ func (v *bookView) fillReport(out *BookReport, q *ReportQuestion) error {
 	case OwedReport:
 		return v.fillOwed(out, q.Currency)
 	case AnnualReport:
-		if q.Basis == CashBasis {
-			out.Guessed = v.guessedPayments(out.Days)
-		}
 		return v.annual(out, q)
 	case ReceiptsReport:
 		v.fillReceipts(out)

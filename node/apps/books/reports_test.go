@@ -108,7 +108,7 @@ func TestReportKinds(t *testing.T) {
 
 		{
 			"annual accounts on the accrual basis need no guess",
-			books.ReportQuestion{Kind: books.AnnualReport, Year: "2025"},
+			books.ReportQuestion{Kind: books.AnnualReport, Year: "2025", Basis: books.AccrualBasis},
 			[]string{"accrual", "annual accounts"},
 		},
 		{

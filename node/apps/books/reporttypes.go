@@ -57,7 +57,7 @@ type ReportQuestion struct {
 	// Year selects the financial year that begins in this calendar year, instead of Period. Without
 	// either, an [AnnualReport] covers the last year that has ended.
 	Year string `json:"year,omitempty"`
-	// Basis is that of an [AnnualReport]: [CashBasis], or by default [AccrualBasis].
+	// Basis is that of an [AnnualReport]: [AccrualBasis], or by default [CashBasis].
 	Basis string `json:"basis,omitempty"`
 }
 

@@ -94,9 +94,7 @@ func (h *Handlers) showReport(x *web.Exchange) error {
 	if q.Get("as") != "csv" {
 		data.words.Format = x.Format()
 	}
-	if data.Basis = q.Get("basis"); data.Basis == "" && q.Get("as") != "csv" { // links to the spreadsheet keep their basis
-		data.Basis = books.CashBasis
-	}
+	data.Basis = q.Get("basis")
 
 	err = h.readReport(x, &data)
 	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && refused.Reason == "no-plan" && q.Get("as") == "" {
