@@ -132,7 +132,7 @@ func TestErasedNamesAreInNoStore(t *testing.T) {
 	s.UploadAs(treasurer, book+"/receipts?ref=P1", "receipt", "%PDF-1.4 Thornquist").Want(t, http.StatusSeeOther)
 	const statement = "Date,Name,Description,Amount\n2026-04-03,Ulla Thornquist,Gift THORNQUIST ULLA,50.00\n"
 	addCatchAllRules(t, s, treasurer, book)
-	s.Upload(treasurer, book+"/import/write", statement, "account", "Bank").Want(t, http.StatusSeeOther)
+	s.Upload(treasurer, book+"/import/write", statement, "account", "Bank", "left", "-").Want(t, http.StatusSeeOther)
 	s.WaitFor(treasurer, book+"/import", "added to the book.")
 	s.Post(treasurer, book+"/donor?since=", "name", "Ulla Thornquist").Want(t, http.StatusOK, "Thornquist")
 	found, _, err := v.Search(donor, "", 1)

@@ -81,7 +81,7 @@ func TestProgressOfImportingAStatement(t *testing.T) {
 	l, book := newBookOnLaptop(t)
 	addCatchAllRules(t, l.Site, l.officer, book)
 	preview := l.Upload(l.officer, book+"/import", "date,payee,amount\n2025-03-13,Ann,9\n", "account", "Bank")
-	form := url.Values{"list": {preview.Value(t, "list")}, "account": {"Bank"}}
+	form := url.Values{"list": {preview.Value(t, "list")}, "account": {"Bank"}, "left": {"-"}}
 
 	l.whileVaultIsBusy(func() {
 		leave := l.submitAndLeave(book+"/import/write", form)

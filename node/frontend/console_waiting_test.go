@@ -135,7 +135,7 @@ func TestRegisterAnswersCandidates(t *testing.T) {
 	give("Ida Marsh").Want(t, http.StatusSeeOther)
 
 	const file = "date,payee,amount\n2025-03-01,Ida Marsh,10\n2025-03-02,Tom Reed,10\n2025-03-03,Ann Lee,10\n"
-	s.Upload(c, book+"/import/write", file, "account", "Bank").Want(t, http.StatusSeeOther)
+	s.Upload(c, book+"/import/write", file, "account", "Bank", "left", "-").Want(t, http.StatusSeeOther)
 	s.WaitFor(c, book+"/import", "Answer them")
 	register := book + "/register"
 	page := s.Get(c, register).Want(t, http.StatusOK, "It may be the same money as", "<bdi>Tom Reed</bdi>, <bdi>Ann Lee</bdi>")

@@ -39,7 +39,7 @@ func BenchmarkNamedBook(b *testing.B) {
 	c.Timeout = 0
 	s.Post(c, book+"/import/rules", "do", "save", "says", "*amina*", "way", "in", "what", "gift").Want(b, http.StatusSeeOther)
 	s.Post(c, book+"/import/rules", "do", "save", "says", "*", "way", "out", "what", "payment").Want(b, http.StatusSeeOther)
-	s.Upload(c, book+"/import/write", file.String(), "account", account).Want(b, http.StatusSeeOther)
+	s.Upload(c, book+"/import/write", file.String(), "account", account, "left", "-").Want(b, http.StatusSeeOther)
 	for strings.Contains(s.Get(c, book+"/import").Text, "<progress") {
 		time.Sleep(2 * time.Second)
 	}
@@ -70,7 +70,7 @@ func BenchmarkNamedBook(b *testing.B) {
 	for i := range 27 {
 		month += fmt.Sprintf("2026-01-%02d,Ben Ito%d,order,%d.00\n", 1+i, i, 10+i)
 	}
-	s.Upload(c, book+"/import/write", month, "account", account).Want(b, http.StatusSeeOther)
+	s.Upload(c, book+"/import/write", month, "account", account, "left", "-").Want(b, http.StatusSeeOther)
 	s.WaitFor(c, book+"/import", "Answer them")
 	register("register-waiting", "27 lines are waiting")
 }

@@ -141,7 +141,9 @@ func (o *office) addBook() error {
 		return err
 	}
 	o.book = balance.Book
-	return o.timeOnce("import a statement: command", func() error { return o.runCommand("book import Relief statement.csv --account Bank UNLOCK") })
+	return o.timeOnce("import a statement: command", func() error {
+		return o.runCommand("book import Relief statement.csv --account Bank --left - UNLOCK")
+	})
 }
 
 func (o *office) addBallot() error {

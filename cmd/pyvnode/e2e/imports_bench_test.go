@@ -30,7 +30,7 @@ func BenchmarkImports(b *testing.B) {
 		"book account Relief Bank --class holding --asset EUR/2",
 		"book account Relief Gifts --class income --asset EUR/2",
 	}
-	load := []string{"book", "import", "Relief", statement, "--account", "Bank"}
+	load := []string{"book", "import", "Relief", statement, "--account", "Bank", "--left", "-"}
 	ruled := append(slices.Clip(relief), "book rules Relief --key-file key --read "+writeRows(b, 1, "says,way,what", func(int) string { return "*,in,gift" }))
 	booked := fmt.Sprintf("%d booked", rows)
 	b.Run("statement", func(b *testing.B) { benchmarkImport(b, "pyvnode", ruled, booked, load...) })

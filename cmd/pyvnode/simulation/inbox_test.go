@@ -76,14 +76,14 @@ func (w *world) importAnswered(file, account string, amounts []string, flags ...
 }
 
 // byClearedDate are the flags for the statements of Bank.
-var byClearedDate = []string{"--map", "Cleared=date", "--map", "Date=ignore"}
+var byClearedDate = []string{"--map", "Cleared=date", "--map", "Date=ignore", "--left", "-"}
 
 // review imports a statement with a new line and those that already wait.
 func (w *world) review([]string) {
 	id := w.newGiftID()
 	file := w.statement(append(w.facts.ids(kindWaiting), id)...)
 	_, err := w.office.try("book", "import", book, file, "--account", "Bank", "--key-file", "vault.key",
-		"--map", "Cleared=date", "--map", "Date=ignore")
+		"--map", "Cleared=date", "--map", "Date=ignore", "--left", "-")
 	require(hasReason(err, "wrong-lines"), "the line does not wait: %v", err)
 	w.reviewed = true
 	w.set(fact{kindWaiting, id}, "yes")
@@ -127,7 +127,7 @@ func (w *world) overlap([]string) {
 	row := fmt.Sprintf("2025-02-01,%s,,credit %d,%s\n", giftDate, w.next(), w.facts.ids(kindWaiting)[0])
 	file := w.write("overlap.csv", "Date,Cleared,Name,Description,Amount\n"+row)
 	_, err := w.office.try("book", "import", book, file, "--account", "Bank", "--key-file", "vault.key",
-		"--map", "Cleared=date", "--map", "Date=ignore")
+		"--map", "Cleared=date", "--map", "Date=ignore", "--left", "-")
 	require(hasReason(err, "wrong-lines"), "the line does not wait: %v", err)
 	if g := w.office.inbox()[0]; len(g.Lines[0].MayBe) > 0 {
 		w.office.unlocked("book", "inbox", book, "--accept", g.Group, "--settles", g.Lines[0].MayBe[0].Ref)

@@ -124,7 +124,7 @@ func TestImportsContinue(t *testing.T) {
 		may  = "2026-05-01,2026-05-03,Ben,gift,21\n"
 		june = "2026-06-01,2026-06-03,Ben,gift,22\n"
 	)
-	cleared := bank.Mapping{Columns: map[string]bank.Column{"cleared": bank.Date, "date": bank.Ignore}}
+	cleared := bank.Mapping{Out: "-", Columns: map[string]bank.Column{"cleared": bank.Date, "date": bank.Ignore}}
 	n := reliefNetwork(t)
 	y := newTreasurer(n)
 	treasurytest.AddCatchAlls(t, &y.Treasury)
@@ -175,7 +175,7 @@ func TestWaitingLinesContinue(t *testing.T) {
 	review := func(waiting int) []treasury.InboxGroup {
 		t.Helper()
 		in := bankImport
-		if out, err := y.Import(t.Context(), in, strings.NewReader(headings+lines), bank.Mapping{}, &y.deriver, nil); out == nil {
+		if out, err := y.Import(t.Context(), in, strings.NewReader(headings+lines), bank.Mapping{Out: "-"}, &y.deriver, nil); out == nil {
 			t.Fatal(err)
 		}
 		inbox, err := y.Treasury.ListInbox(t.Context(), in.BookQuestion, nil)

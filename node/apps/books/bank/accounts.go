@@ -32,10 +32,10 @@ func (r *parser) accountColumns() []int {
 }
 
 // findNumber makes the unread column that has the selected account's number the account column.
-func (r *parser) findNumber() {
+func (r *parser) findNumber() error {
 	number := key(r.Number)
 	if number == "" || r.format != formatTable || len(r.accountColumns()) > 0 {
-		return
+		return nil
 	}
 	rows := r.moving(func(of *row) bool { return isDay(r.cell(of, Date)) })
 	columns := r.unread(func(i int) bool {
@@ -43,13 +43,33 @@ func (r *parser) findNumber() {
 			r.count(rows, i, func(cell string) bool { return strings.HasSuffix(key(cell), number) }) > 0
 	})
 	if len(columns) != 1 {
-		r.warn("no column is known to hold the account, so %s selects nothing. Name the column with %s",
-			r.Say(SayNumber, r.Number), r.Say(SayColumns, "HEADING="+string(Account)))
-		return
+		return r.askAccountColumn(rows)
 	}
 	name := r.name(columns[0])
 	r.details[columns[0]], r.Told = Account, append(r.Told, name+"="+string(Account))
 	r.Unread = slices.DeleteFunc(r.Unread, func(heading string) bool { return heading == name })
+	return nil
+}
+
+// askAccountColumn asks which column has the account that the mapping selects. It returns nil if no
+// column can, as in another export of an account whose number is remembered.
+func (r *parser) askAccountColumn(rows []*row) error {
+	columns := r.unread(func(i int) bool {
+		hasMeaning := r.details[i] != "" || slices.Contains(r.dated, i) || slices.Contains(r.describing, i)
+		return !hasMeaning && r.count(rows, i, isZero) < len(rows)
+	})
+	if !r.Review || len(columns) == 0 {
+		return nil
+	}
+
+	var choices []Choice
+	none := Choice{Label: "none, because all lines are of this account"}
+	for _, i := range columns {
+		choices = append(choices, r.columnChoice(rows[0], i, Account))
+		none.Answer = none.Answer.With(r.mapped(i, Note))
+	}
+	choices = slices.Insert(choices, min(len(choices), maxChoices-1), none)
+	return r.ask(fmt.Sprintf("which column says whether a line is of the account %s?", shorten(r.Number)), choices...)
 }
 
 // ofAccount sets the account that the following rows belong to.
@@ -125,7 +145,9 @@ func (r *parser) chooseAccount() error {
 	if err := r.markForeign(); err != nil {
 		return err
 	}
-	r.findNumber()
+	if err := r.findNumber(); err != nil {
+		return err
+	}
 	ignore := r.readAccountColumns()
 	accounts := map[string]string{}
 	for i := range r.rows {
@@ -140,8 +162,10 @@ func (r *parser) chooseAccount() error {
 	}
 	if len(accounts) < 2 {
 		for _, account := range accounts {
-			if !selects(r.Number, account) {
-				r.warn("the file is of the account %s, not %s", ending(account), shorten(r.Number))
+			if r.Review && !selects(r.Number, account) {
+				name := ending(account)
+				return r.ask(fmt.Sprintf("the file is of the account %s, not %s; choose another file or account, unless its number has changed", name, shorten(r.Number)),
+					Choice{"this account is now " + name, Mapping{Number: name}})
 			}
 		}
 		return nil

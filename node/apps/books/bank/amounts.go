@@ -44,8 +44,7 @@ func (r *parser) parseAmounts() error {
 		}
 	}
 	r.findReturnedFees()
-	r.warnCents()
-	return nil
+	return r.askCents()
 }
 
 // findReturnedFees marks the fees whose sign is the opposite of that on incoming payments.
@@ -86,16 +85,19 @@ func (r *parser) scale() int64 {
 	return 1
 }
 
-// warnCents reports a table whose amounts could be in cents, as those of many payment services are.
-func (r *parser) warnCents() {
-	if r.format != formatTable || r.Decimal != "" || r.Headings != "" || r.Profile != "" || r.asset.Places() == 0 {
-		return
+// askCents asks about a table whose amounts could be in cents, as those of many payment services are.
+func (r *parser) askCents() error {
+	isConfirmed := r.Decimal != "" || r.Headings != "" || r.Profile != ""
+	if !r.Review || r.format != formatTable || isConfirmed || r.asset.Places() == 0 {
+		return nil
 	}
 	rows := r.moving((*row).hasAmount)
-	if len(rows) > 0 && r.count(rows, r.first(Amount), couldBeCents().MatchString) == len(rows) {
-		r.warn("no amount has decimals, so they are read as whole %s. Confirm that with %s, or say %s",
-			r.asset.Name(), r.Say(SayDecimal, "."), r.Say(SayDecimal, Cents))
+	if len(rows) == 0 || r.count(rows, r.first(Amount), couldBeCents().MatchString) < len(rows) {
+		return nil
 	}
+	return r.ask(fmt.Sprintf("no amount has decimals; what does line %d, %s, count?", rows[0].line, shorten(r.cell(rows[0], Amount))),
+		Choice{"whole " + r.asset.Name(), Mapping{Decimal: "."}},
+		Choice{"cents", Mapping{Decimal: Cents}})
 }
 
 var couldBeCents = sheet.Pattern(`^-?\d{3,}$`)

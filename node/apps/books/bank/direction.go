@@ -185,15 +185,16 @@ func (r *parser) mayHaveCardSigns(rows []*row) bool {
 	return r.has(Cardholder) || r.hasUnsignedPurchases(rows) || slices.ContainsFunc(rows, r.isNegativeReceipt)
 }
 
-// raiseSigns reports the assumption that a file with one sign lists only income, or only a card's
+// raiseSigns asks about the assumption that a file with one sign lists only income, or only a card's
 // purchases.
 func (r *parser) raiseSigns(d *direction) error {
 	if !d.assumed {
 		return nil
 	}
 	if !r.Card {
-		if r.format == formatTable && !r.proven && r.Headings == "" && r.Profile == "" {
-			r.warn("no amount has a sign, so all are read as money in. Confirm that with %s, or say %s", r.Say(SayOut, "-"), r.Say(SayOut, "+"))
+		isConfirmed := r.proven || r.Headings != "" || r.Profile != ""
+		if r.Review && r.format == formatTable && !isConfirmed {
+			return r.askDirection([]direction{{}, {turned: true}})
 		}
 		return nil
 	}

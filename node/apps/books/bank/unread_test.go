@@ -80,9 +80,6 @@ func TestUnreadAccountColumn(t *testing.T) {
 
 func TestAssumedSigns(t *testing.T) {
 	t.Parallel()
-	if s := mustRead(t, "Date,Amount\n2026-06-13,5\n", Mapping{}); amounts(s) != "06-13=500" || len(s.Warnings) != 1 {
-		t.Errorf("%s, %q", amounts(s), s.Warnings)
-	}
 	first := mustRead(t, "Date,Amount\n2026-06-13,5\n", Mapping{Card: true})
 	if amounts(first) != "06-13=-500" || len(first.Warnings) != 1 {
 		t.Errorf("%s, %q", amounts(first), first.Warnings)
@@ -104,8 +101,8 @@ func TestAssumedSigns(t *testing.T) {
 func TestAmountsInCents(t *testing.T) {
 	t.Parallel()
 	const file = "Date,Amount\n2026-06-13,1250\n"
-	for decimal, want := range map[string]string{"": "06-13=125000", ".": "06-13=125000", Cents: "06-13=1250"} {
-		if s := mustRead(t, file, Mapping{Decimal: decimal, Out: "-"}); amounts(s) != want || (len(s.Warnings) > 0) != (decimal == "") {
+	for decimal, want := range map[string]string{".": "06-13=125000", Cents: "06-13=1250"} {
+		if s := mustRead(t, file, Mapping{Decimal: decimal, Out: "-"}); amounts(s) != want || len(s.Warnings) > 0 {
 			t.Errorf("with %q: %s, %q", decimal, amounts(s), s.Warnings)
 		}
 	}

@@ -100,6 +100,7 @@ func (y *importer) file(in treasury.Importing, m bank.Mapping, text string) *tre
 	in.BookQuestion = relief
 	in.Fund = "General"
 	m.Out = "-"
+	m.Decimal = cmp.Or(m.Decimal, ".")
 	out, err := y.Import(y.t.Context(), in, strings.NewReader(text), m, &y.deriver, nil)
 	if out == nil {
 		y.t.Fatalf("%v\n%s", err, text)
@@ -140,6 +141,7 @@ func (y *importer) importAnswered(account, text string) *treasury.ImportedStatem
 // try imports lines into Cash with the obvious answers.
 func (y *importer) try(in treasury.Importing, m bank.Mapping, lines string) (*treasury.ImportedStatement, error) {
 	in.BookQuestion, in.Account, in.Fund = relief, "Cash", "General"
+	m.Out = "-"
 	return treasurytest.ImportAnswered(y.t.Context(), y.Treasury, in, statementHeadings+lines, m, &y.deriver)
 }
 

@@ -130,7 +130,7 @@ func TestReverseUnrecordedImport(t *testing.T) {
 	reverse := func(file string, succeeds bool, left int64) {
 		t.Helper()
 		in := treasury.Importing{BookQuestion: relief, Account: "Bank"}
-		if _, err := y.Treasury.ReverseFile(t.Context(), in, strings.NewReader(file), bank.Mapping{}, &y.deriver, nil); (err == nil) != succeeds {
+		if _, err := y.Treasury.ReverseFile(t.Context(), in, strings.NewReader(file), bank.Mapping{Out: "-"}, &y.deriver, nil); (err == nil) != succeeds {
 			t.Errorf("error: %v", err)
 		}
 		y.expectTotals(map[string]int64{"Bank": left})
