@@ -288,7 +288,7 @@ func (t *Treasury) saveRule(ctx context.Context, d *Decisions, inbox *Inbox, p p
 	}
 	var source string
 	for _, g := range inbox.Groups {
-		set := classify.NewRuleSet(rules, g.Account)
+		set := classify.NewRuleSet(rules, g.Account, b.Accounts)
 		if at := slices.IndexFunc(g.lines, func(l *model.Line) bool { return len(set.Matching(l)) > 0 }); at >= 0 {
 			source = cmp.Or(source, g.lines[at].Source.Import)
 		}

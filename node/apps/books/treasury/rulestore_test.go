@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/apps/books/treasury/classify"
@@ -83,5 +84,33 @@ func TestEachCorrectionOfANameAppliesToLaterGifts(t *testing.T) {
 		if next.Answer.Who != name {
 			t.Errorf("the next gift has the name %q, want %q", next.Answer.Who, name)
 		}
+	}
+}
+
+func TestRuleOfARenamedAccountStopsItsLines(t *testing.T) {
+	t.Parallel()
+	for name, answer := range map[string]model.Answer{
+		"it decides":       {What: model.AsTransfer, Account: "PayPal", Fund: "General"},
+		"it adds a detail": {Category: "savings"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newCharity(t)
+			y.addCatchAlls()
+			rule := classify.Rule{Says: "Monthly", Way: classify.Left, Statement: "Bank", Answer: answer}
+			y.decide(treasury.Decisions{Rule: &rule})
+			y.act(books.BookAct{Rename: &books.NewLabel{Of: "Bank", Label: "Current"}})
+
+			out := y.importOnly("Current", textHeadings+"2025-03-01,Ann,50\n2025-03-02,Monthly,-20\n")
+			if states(out) != "booked wrong" || !strings.Contains(out.Lines[1].Why, `"Bank"`) {
+				t.Fatalf("the lines are %+v", out.Lines)
+			}
+
+			rules := y.rules().Rules
+			rules[0].Statement = "Current"
+			_, err := y.EditRules(t.Context(), treasury.RuleEdit{BookQuestion: relief, Rules: rules, Deriver: &y.deriver}, nil)
+			nodetest.Must(t, err)
+			y.expectInbox("")
+		})
 	}
 }

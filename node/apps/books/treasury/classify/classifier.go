@@ -39,7 +39,7 @@ func New(v *model.View, rules *Rules, history *History, in *Options) *Classifier
 	return &Classifier{
 		View:    v,
 		in:      in,
-		rules:   NewRuleSet(rules.All(), v.Account.Label),
+		rules:   NewRuleSet(rules.All(), v.Account.Label, v.Balance.Accounts),
 		history: history,
 		picked:  map[*model.Line]*Decision{},
 	}

@@ -82,7 +82,18 @@ func splitInFile(l *model.Line) (why string) {
 // nobody has saved it. The rules without a kind add details.
 func (c *Classifier) applyRules(l *model.Line) (d Decision) {
 	found := c.rules.Matching(l)
-	if at := slices.IndexFunc(found, func(r *numberedRule) bool { return r.What != "" }); at >= 0 {
+	at := slices.IndexFunc(found, func(r *numberedRule) bool { return r.What != "" })
+	for i, r := range found {
+		// If the rule were skipped, a wider one would book its lines.
+		wouldApply := i == at || r.What == ""
+		if r.isOrphan && wouldApply {
+			d.Who = l.Party()
+			d.Ask(fmt.Sprintf("rule %d is for the account %q, which the book does not have, so correct that rule", r.number, r.Statement))
+			return d
+		}
+	}
+
+	if at >= 0 {
 		r := found[at]
 		a := r.Generalise()
 		a.Who = r.Who

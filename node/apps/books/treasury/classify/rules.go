@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/apps/books/treasury/model"
@@ -123,6 +124,9 @@ type numberedRule struct {
 	*Rule
 	number   int // its position in the list, from 1
 	patterns []banktext.Phrase
+	// isOrphan is set if no account has the label in Statement, as after a renaming. The rule may then be
+	// meant for any account.
+	isOrphan bool
 }
 
 // onlySuggests returns why the rule may not book a line that it matches, or "" if it may.
@@ -162,13 +166,17 @@ type RuleSet struct {
 // nameAndText holds the words of a line or a rule, without numbers and months.
 type nameAndText struct{ name, text string }
 
-// NewRuleSet prepares the rules that apply to the account with a label.
-func NewRuleSet(rules []Rule, account string) RuleSet {
+// NewRuleSet prepares the rules that apply to the one of a book's accounts that has a label.
+func NewRuleSet(rules []Rule, account string, all []books.BookAccount) RuleSet {
 	set := RuleSet{bySubject: map[banktext.Phrase][]*numberedRule{}, byWording: map[nameAndText][]*numberedRule{}}
 	for i := range rules {
 		r := &numberedRule{Rule: &rules[i], number: i + 1}
 		if r.Statement != "" && !strings.EqualFold(r.Statement, account) {
-			continue
+			isNamed := func(a books.BookAccount) bool { return strings.EqualFold(r.Statement, a.Label) }
+			if slices.ContainsFunc(all, isNamed) {
+				continue
+			}
+			r.isOrphan = true
 		}
 		if r.Field == FieldWording {
 			key := nameAndText{stableText(r.Name), stableText(r.Says)}
