@@ -50,7 +50,7 @@ Spending, Opening balances, Unpaid bills and Owed to us.`,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&s.Currency, "currency", "", "currency of the usual accounts, such as GBP (default: create no accounts)")
-	flags.StringVar(&s.Opening, "opening", "", "opening balance of the account Bank, if no statement gives it; see \"pyvnode book import --opening\"")
+	flags.StringVar(&s.Opening, "opening", "", "opening balance of the account Bank, if no statement gives it; see \"pyvnode book import\"")
 	flags.StringVar(&s.Date, "date", "", "date of the opening balance, YYYY-MM-DD (default: today)")
 	flags.StringVar(&s.YearStart, "year-start", "", "first day of the financial year, MM-DD (default: 01-01)")
 	addBookFlags(flags, &s.NewBook)

@@ -33,6 +33,7 @@ type statementFlags struct {
 	marked  []string
 	types   []string
 	dates   string
+	opening bool
 	reverse bool
 	inYear  bool
 }
@@ -55,8 +56,8 @@ payment from two, the inbox asks. Rerunning the command resumes an interrupted i
 If the file has balances, its lines must add up to them. Otherwise nothing is booked, and the first mismatch is
 reported. Pending and failed lines are skipped.
 
-An account's earliest statement shows what its opening balance should be. --opening confirms that: it adds the opening
-balance, or corrects the one that the account has. It never adds a second, and never changes a closed period.
+An account's earliest statement adds its opening balance, or corrects the one that it has, except in a closed period.
+If the file does not state that amount for certain, confirm it with --opening.
 
 Amounts, signs and dates are inferred from the file's format, balances and headings, or from a profile such as Stripe or
 PayPal. If the file is ambiguous, nothing is booked: the command shows one line and the flags for each interpretation.
@@ -79,6 +80,9 @@ The flags that you choose are saved for the account. Put your own profiles in
 			}
 			if err := cli.CheckOneStdin(s.file, s.key.Passphrase.File); err != nil {
 				return err
+			}
+			if cmd.Flags().Changed("opening") {
+				s.Opening = &s.opening
 			}
 			s.Dates, s.Options = sheet.DateOrder(s.dates), flagOfStatement
 			var ok bool
@@ -109,7 +113,7 @@ The flags that you choose are saved for the account. Put your own profiles in
 	flags.StringArrayVar(&s.Fees, "fee", nil, "words that mark the bank's own fees, if they are not detected; repeat for more")
 	flags.StringArrayVar(&s.own, "transfer", nil, "words that mark money to or from another account of yours, as WORDS=ACCOUNT; repeat for more")
 	flags.BoolVar(new(bool), "review", false, "let the lines wait that no fact or rule decides, which is the default")
-	flags.BoolVar(&s.Opening, "opening", false, "if this is the account's earliest statement, take the opening balance from it, or move that back")
+	flags.BoolVar(&s.opening, "opening", false, "take the opening balance even if it is uncertain; --opening=false leaves it as it is")
 	flags.BoolVar(&s.Alike, "alike", false, "say that no line is the same money as an entry or as a line of another statement")
 	flags.BoolVar(&s.reverse, "reverse", false, "undo this file's import: reverse its lines, and remove its waiting lines and rules")
 	flags.BoolVar(&s.inYear, "in-year", false, "with --reverse: date the reversal of a closed line in its financial year, which is the default")

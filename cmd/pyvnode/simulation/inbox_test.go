@@ -140,7 +140,7 @@ func (w *world) importBalance([]string) {
 	id := w.newGiftID()
 	row := fmt.Sprintf("2025-02-01,%s,%s,gift,%s,%s\n", giftDate, donorOf(id), id, balance)
 	file := w.write("balance.csv", "Date,Cleared,Name,Description,Amount,Balance\n"+row)
-	w.importAnswered(file, "Bank", []string{id}, byClearedDate...)
+	w.importAnswered(file, "Bank", []string{id}, append(byClearedDate, "--opening=false")...)
 
 	w.hasBalances = true
 	w.imported[id] = true

@@ -210,7 +210,7 @@ func (m *balanceModel) keepBook() {
 	}
 	for _, d := range files {
 		m.t.Logf("import\n%s", d.text)
-		out := m.fileIf(m.traits.commands, treasury.Importing{Account: "Bank", Opening: true}, d.text)
+		out := m.fileIf(m.traits.commands, treasury.Importing{Account: "Bank", Opening: new(true)}, d.text)
 		m.t.Logf("%s; %v; %+v", states(out), out.Held, out.Opening)
 		isComplete := !m.shuffled && !forgetsOpening
 		isDoubled := strings.Contains(fmt.Sprint(out.Warnings), "booked twice")

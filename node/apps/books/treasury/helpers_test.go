@@ -99,6 +99,7 @@ func (y *importer) file(in treasury.Importing, m bank.Mapping, text string) *tre
 	y.t.Helper()
 	in.BookQuestion = relief
 	in.Fund = "General"
+	in.Opening = cmp.Or(in.Opening, new(false))
 	m.Out = "-"
 	m.Decimal = cmp.Or(m.Decimal, ".")
 	out, err := y.Import(y.t.Context(), in, strings.NewReader(text), m, &y.deriver, nil)

@@ -28,8 +28,9 @@ type Importing struct {
 	Category string `json:"category,omitempty"` // category for payments
 	Alike    bool   `json:"alike,omitempty"`    // no line is the same money as an entry or another line
 	DryRun   bool   `json:"dry_run,omitempty"`
-	// Opening confirms the change to the opening balance that the statement calls for, if any.
-	Opening bool `json:"opening,omitempty"`
+	// Opening confirms or declines the change to the opening balance that the statement calls for. If it
+	// is nil, the change is made if [OpeningChange.IsCertain].
+	Opening *bool `json:"opening,omitempty"`
 
 	// Answers classifies individual lines, by reference.
 	Answers map[string]model.Answer `json:"-"`

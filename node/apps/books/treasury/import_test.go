@@ -122,7 +122,7 @@ func TestImportedBalance(t *testing.T) {
 		{"2026-12-06,Shop,-900.00,-835.00\n", "The lines that are not booked make up the difference"},
 		{"2026-12-07,Ben,1.00,70.00\n", "70.00 on 2026-12-07 in the file, and 66.00 in the book: off by 4.00. Something from before or beside"},
 	} {
-		out, err := y.Import(t.Context(), treasury.Importing{BookQuestion: q, Account: "Cash"}, strings.NewReader("date,payee,amount,balance\n"+c.text), bank.Mapping{Out: "-"}, &d, nil)
+		out, err := y.Import(t.Context(), treasury.Importing{BookQuestion: q, Account: "Cash", Opening: new(false)}, strings.NewReader("date,payee,amount,balance\n"+c.text), bank.Mapping{Out: "-"}, &d, nil)
 		if out == nil || out.Held == nil {
 			t.Fatalf("%q: no balance is compared: %v", c.text, err)
 		}

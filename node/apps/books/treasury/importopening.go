@@ -106,7 +106,11 @@ func (w *writer) proposeOpening(ctx context.Context, classified bool) error {
 	}
 
 	w.out.Opening = &p.OpeningChange
-	if w.in.Opening && p.Obstacle == "" {
+	isWanted := p.IsCertain()
+	if w.in.Opening != nil {
+		isWanted = *w.in.Opening
+	}
+	if isWanted && p.Obstacle == "" {
 		p.Confirmed = true
 		w.opening = p
 	}
@@ -172,11 +176,12 @@ func (w *writer) rehearseOpening() (acts []books.BookAct) {
 }
 
 // warnOfNoOpening explains why an account's first statement gives no opening balance. It warns only
-// if the user asked for one, and the account seems to need it.
+// if the user has not declined one, and the account seems to need it.
 func (w *writer) warnOfNoOpening() {
 	a := w.Account
 	file := w.file.listed
-	if !w.in.Opening || w.out.Opening != nil || file == nil || file != a.FirstStatement() {
+	isDeclined := w.in.Opening != nil && !*w.in.Opening
+	if isDeclined || w.out.Opening != nil || file == nil || file != a.FirstStatement() {
 		return
 	}
 	if file.Closing == nil && file.PossibleOpenings == nil && !slices.ContainsFunc(a.Entries, a.IsOpening) {

@@ -35,6 +35,9 @@ type OpeningChange struct {
 	Confirmed bool       `json:"confirmed,omitempty"` // the import makes it, or would in a dry run
 }
 
+// IsCertain reports whether the statement itself gives the amount.
+func (o OpeningChange) IsCertain() bool { return !o.Derived && o.Or == "" }
+
 // Describe describes a change to an opening balance.
 func (o OpeningChange) Describe() string {
 	verb := "should open"

@@ -46,7 +46,7 @@ func (y *importer) cancelAsOlderRelease(ref, date string) {
 // start imports a statement of Bank, and confirms its opening balance.
 func (y *importer) start(text string) *treasury.ImportedStatement {
 	y.t.Helper()
-	return y.fileAnswered(treasury.Importing{Account: "Bank", Opening: true}, bank.Mapping{}, text)
+	return y.fileAnswered(treasury.Importing{Account: "Bank", Opening: new(true)}, bank.Mapping{}, text)
 }
 
 // reconcile confirms the proposed reconciliation of Bank, if there is one. It reports false if that differs.
@@ -74,7 +74,7 @@ func (y *importer) expectWarnings(period books.Days, want string) {
 func TestOpeningFollowsTheFirstStatement(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
-	dry := y.fileAnswered(treasury.Importing{Account: "Bank", Opening: true, DryRun: true}, bank.Mapping{}, march)
+	dry := y.fileAnswered(treasury.Importing{Account: "Bank", Opening: new(true), DryRun: true}, bank.Mapping{}, march)
 	if dry.Held.Off != "" || dry.Opening.Amount != "1000.00" || strings.Contains(fmt.Sprint(dry.Warnings), "overdrawn") || y.transactions() > 0 {
 		t.Errorf("the dry run has %v, %+v and %q", dry.Held, dry.Opening, dry.Warnings)
 	}
@@ -321,7 +321,7 @@ func TestOpeningIsTheStatementsWhileALineMayBeAnEarlierEntry(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
 	y.enter("in transit", "2025-03-08", "10", "General")
-	out := y.file(treasury.Importing{Account: "Bank", Fund: "General", Opening: true}, bank.Mapping{}, march)
+	out := y.file(treasury.Importing{Account: "Bank", Fund: "General", Opening: new(true)}, bank.Mapping{}, march)
 	if o := out.Opening; o.Amount != "1000.00" || o.Derived {
 		t.Errorf("the opening balance is %+v", o)
 	}
@@ -335,9 +335,30 @@ func TestOpeningShrinksIfALineIsNotTheEarlierEntry(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
 	y.enter("earlier", "2025-03-08", "10", "General")
-	y.file(treasury.Importing{Account: "Bank", Fund: "General", Opening: true}, bank.Mapping{}, march)
+	y.file(treasury.Importing{Account: "Bank", Fund: "General", Opening: new(true)}, bank.Mapping{}, march)
 
 	y.answer("Ann Reed", model.Answer{What: model.AsGift, Settles: model.None})
 	y.answerLine("Elm Hall", model.AsPayment)
 	y.expectTotals(map[string]int64{"Bank": 980, "Gifts": 20})
+}
+
+func TestImportTakesACertainOpeningByDefault(t *testing.T) {
+	t.Parallel()
+	for name, hasEarlierEntry := range map[string]bool{"stated": false, "derived": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newRoofCharity(t)
+			if hasEarlierEntry {
+				y.enter("G", "2024-06-01", "7", "General")
+			}
+			in := treasury.Importing{BookQuestion: relief, Account: "Bank"}
+			out, err := y.Import(t.Context(), in, strings.NewReader(march), bank.Mapping{}, &y.deriver, nil)
+			if out == nil || out.Opening == nil {
+				t.Fatalf("got %+v, %v", out, err)
+			}
+			if hasOpening := y.totals()[books.OpeningAccount] != 0; hasOpening == hasEarlierEntry {
+				t.Errorf("the book has an opening balance: %v; the import says %+v", hasOpening, out.Opening)
+			}
+		})
+	}
 }

@@ -63,7 +63,7 @@ func TestEarlierMonthKeepsEachFundsBalance(t *testing.T) {
 		y.importAnswered("Bank", march)
 		y.reconcile()
 
-		y.fileIf(!review, treasury.Importing{Account: "Bank", Opening: true}, roofFebruary)
+		y.fileIf(!review, treasury.Importing{Account: "Bank", Opening: new(true)}, roofFebruary)
 		y.acceptAll()
 		want := map[string]int64{"Bank General": 780, "Bank Roof": 200, "Cash": 5}
 		y.expectTotals(want)
@@ -83,7 +83,7 @@ func TestTransferBeforeAStatedBalanceKeepsItsFund(t *testing.T) {
 		fund string // of the balance that is stated for Cash
 	}{
 		"opening not confirmed": {treasury.Importing{}, "General"},
-		"opening confirmed":     {treasury.Importing{Opening: true}, "General"},
+		"opening confirmed":     {treasury.Importing{Opening: new(true)}, "General"},
 		"script":                {treasury.Importing{}, "General"},
 		"restricted cash box":   {treasury.Importing{}, "Roof"},
 	} {

@@ -73,7 +73,7 @@ func (h *Handlers) readStatementForm(x *web.Exchange) (*bankData, error) {
 	data, _ := read.(*bankData)
 	data.Typed = treasury.Importing{BookQuestion: books.BookQuestion{Book: data.ID.String()}, Account: x.PostFormValue("account"), Fund: x.PostFormValue("fund"),
 		From: x.PostFormValue("from"), To: x.PostFormValue("to"), Category: x.PostFormValue("category"), Alike: x.PostFormValue("alike") != ""}
-	data.Typed.Opening = x.PostFormValue("opening") != ""
+	data.Typed.Opening = new(x.PostFormValue("opening") != "")
 	data.Read = bank.Mapping{Dates: sheet.DateOrder(x.PostFormValue("dates")), Decimal: x.PostFormValue("decimal"), Out: strings.TrimSpace(x.PostFormValue("left")), Number: strings.TrimSpace(x.PostFormValue("number"))}
 	data.Read.Options = func(o problem.Option, values ...string) string { return fieldFor(x, o, values) }
 	data.Map, data.Transfers = strings.TrimSpace(x.PostFormValue("map")), strings.TrimSpace(x.PostFormValue("transfer"))
@@ -184,7 +184,7 @@ func (h *Handlers) tryStatement(x *web.Exchange, data *bankData, raw []byte) (er
 	data.List, data.Typed.DryRun = base64.StdEncoding.EncodeToString(raw), true
 	if !data.Answering {
 		// The preview shows any change of the opening balance, and asks the user to accept it.
-		data.Typed.Opening = true
+		data.Typed.Opening = new(true)
 		if err := h.previewLayout(x, data, raw); err != nil {
 			return err
 		}

@@ -63,6 +63,9 @@ func (d *bankData) Routine() bool {
 	return s.Held != nil && s.Held.Explained() && s.Opening == nil && len(d.Warnings())+len(s.Unreadable()) == 0
 }
 
+// TakesOpening reports whether the user has accepted the change to the opening balance.
+func (d *bankData) TakesOpening() bool { return d.Typed.Opening != nil && *d.Typed.Opening }
+
 // Shown returns the first lines that need no answer, beginning with those that would be booked.
 func (d *bankData) Shown() (lines []*model.ImportedLine) {
 	for _, state := range []string{model.LineBooked, model.LineAlike, model.LineSkipped, model.LineKnown} {
