@@ -31,7 +31,7 @@ year if that is past and still open. Donor statements and tax claims keep the or
 the reversal gets that date too, or the last open day of the entry's year if that is earlier.
 If the correction needs approval, it is proposed: run the same command again once it is approved.
 Nothing changes until then, or if any part is refused. A debt that moves to another fund or account takes its payments
-with it.
+with it. An entry that moves to another fund takes its imported fee: give the vault's key, or --fee.
 
 --settles confirms or changes the debt that a payment settles, and reverses nothing. Repeat it for several debts, or give
 "none" for a deposit that stays the payee's credit.
@@ -84,6 +84,7 @@ that the approver gets the payee and invoices.`,
 	flags.BoolVar(&n.InYear, "in-year", false, "if the entry's period is closed, date the correction in its financial year, which is the default")
 	flags.StringArrayVar(&settles, "settles", nil, "reference of the debt that this payment settles, or none; repeat for more")
 	flags.StringVar(&n.Fund, "fund", "", "corrected fund")
+	flags.StringArrayVar(&n.Fees, "fee", nil, "reference of the fee that moves to --fund too, or none (default: the vault finds it)")
 	flags.StringVar(&n.From, "from", "", "corrected source account")
 	flags.StringVar(&n.To, "to", "", "corrected destination account")
 	flags.StringVar(&category, "category", "", "corrected category")
@@ -123,7 +124,7 @@ func correctInBook(ctx context.Context, a *cli.App, w *bookFlags, in treasury.Co
 		})
 	}
 
-	// The vault has the payee for an approver, and the names that the correction is checked against.
+	// The vault has the payee for an approver, the entry's fee, and the names that the correction is checked against.
 	hasKey := w.key.File+w.key.Passphrase.File != ""
 	usesNames := w.canOpenVault(a) && (hasKey || hasApprover(ctx, a, in.BookQuestion))
 	if in.Name == nil && !usesNames {

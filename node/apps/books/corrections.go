@@ -49,6 +49,9 @@ type NewCorrection struct {
 	Commits []ledger.Hash `json:"commits,omitempty"`
 
 	SameAs string `json:"same_as,omitempty"` // as in a [NewTransaction]
+	// Fees has the references of the fees that move to Fund with the entry, or only "none". It is required
+	// if the entry's day has imported fees, unless the vault is open and knows them.
+	Fees []string `json:"fees,omitempty"`
 }
 
 // ReasonUnchanged is the reason for refusing a correction that equals the original.
@@ -79,6 +82,9 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 		c, err := v.planCorrection(a.Correct)
 		if err != nil {
 			return err
+		}
+		if c.movedRefs == nil && !slices.Equal(a.Correct.Fees, []string{NoFees}) {
+			noted.Warnings = append(noted.Warnings, ignoredWithoutMove.Warnings(a.Correct)...)
 		}
 		corrected = c.of.ID
 		parts, proposals = v.withProposals(a.Header, c.transactions(), c.amendment())
@@ -118,7 +124,6 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 func (v *bookView) correctionWarnings(c *correction) (warnings []string) {
 	for _, t := range c.transactions() {
 		warnings = append(warnings, v.keptFactWarnings(t)...)
-		warnings = append(warnings, v.leftFeeWarnings(t)...)
 	}
 	if n := len(c.siblings); n > 0 {
 		warnings = append(warnings, "this also cancels "+problem.Plural(n, "other entry", "other entries")+" of the same statement line")
@@ -127,7 +132,7 @@ func (v *bookView) correctionWarnings(c *correction) (warnings []string) {
 		warnings = append(warnings, "this entry came from a statement that has another amount, so the book will differ from that statement")
 	}
 	if c.movedRefs != nil {
-		warnings = append(warnings, fmt.Sprintf("its payments move with it, which corrects %s too", listRefs(c.movedRefs)))
+		warnings = append(warnings, fmt.Sprintf("its payments or fees move with it, which corrects %s too", listRefs(c.movedRefs)))
 	}
 	return append(warnings, v.leftPaymentWarnings(c.of.Ref, c.replacement)...)
 }
@@ -239,37 +244,6 @@ func NetChanges(batch []BatchedAct) []BalanceChange {
 	return slices.DeleteFunc(all, func(c BalanceChange) bool { return c.Units == 0 })
 }
 
-// leftFeeWarnings warns if a correction moves a gift to another fund, while fees that were imported
-// for the gift's day stay in the old fund. It lists all such fees, because only the vault knows which
-// fee belongs to which gift.
-func (v *bookView) leftFeeWarnings(t *book.Transaction) []string {
-	if t.Type != book.Donation || t.Replaces == nil {
-		return nil
-	}
-	replaced, _ := v.FindID(*t.Replaces)
-	gift := v.Body(replaced)
-	was := gift.Moves[0]
-	if was.Fund == t.Moves[0].Fund {
-		return nil
-	}
-
-	var refs []string
-	for i := range v.Transactions() {
-		fee := v.Body(i)
-		if fee.Type != book.Fee || fee.Date != gift.Date || !report.IsImported(fee.Ref) || v.Transaction(i).Reversed {
-			continue
-		}
-		if fee.Moves[0].From == was.To && fee.Moves[0].Fund == was.Fund {
-			refs = append(refs, fee.Ref)
-		}
-	}
-	if refs == nil {
-		return nil
-	}
-	return []string{fmt.Sprintf("that day's fees stay in %s: %s. If this donation had a fee, correct its fund too, and that of any payout",
-		v.Label(was.Fund), listRefs(refs))}
-}
-
 func closedPeriodWarning(t *book.Transaction) string {
 	text := fmt.Sprintf("its period is closed, so the accounts have it on %v", t.Date)
 	if t.Type == book.Opening {
@@ -284,8 +258,8 @@ type correction struct {
 	reversal    *book.Transaction
 	replacement *book.Transaction // nil if the entry is cancelled
 
-	moved     []*book.Transaction // the reversals and replacements of the payments that follow a debt
-	movedRefs []string            // the references of those payments
+	moved     []*book.Transaction // the reversals and replacements of the payments or fees that follow the entry
+	movedRefs []string            // the references of those payments or fees
 
 	siblings []*book.Transaction // the reversals of the other entries of a cancelled statement line
 }
@@ -342,6 +316,9 @@ func (v *bookView) planCorrection(n *NewCorrection) (*correction, error) {
 		return nil, err
 	}
 	if err := v.refusePartialAmendment(&of, c.replacement); err != nil {
+		return nil, err
+	}
+	if err := v.moveFees(c, n.Fees); err != nil {
 		return nil, err
 	}
 	return c, v.movePayments(c)

@@ -135,7 +135,7 @@ func TestDebtsInReports(t *testing.T) {
 			acts:    after(toRoof),
 			owed:    "GAS 300.00",
 			cash:    "Water 400.00",
-			warning: "its payments move with it, which corrects entry P-TAP too",
+			warning: "its payments or fees move with it, which corrects entry P-TAP too",
 		},
 		"payment and then its bill moved to another fund": {
 			acts: after(amendAct(books.NewCorrection{Ref: "P-TAP", Fund: "Roof"}), toRoof),

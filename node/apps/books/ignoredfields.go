@@ -14,6 +14,8 @@ import (
 var (
 	ignoredByCreate = ignored.Fields("book")
 	ignoredByCancel = ignored.Fields("date", "amount", "from", "to", "fund", "category", "purpose", "recipient", "commits")
+	// ignoredWithoutMove is for a correction that moves no entry to another fund.
+	ignoredWithoutMove = ignored.Fields("fees")
 )
 
 // ignoredFields warns of the fields of an act that its record's body does not reflect.

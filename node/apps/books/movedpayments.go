@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 	"pyvnode/node/base/problem"
 )
 
@@ -45,13 +46,75 @@ func (v *bookView) movePayments(c *correction) error {
 		} else {
 			change.From = to.Account.String()
 		}
-		reversal := v.reversalOf(&payment, c.reversal.Purpose)
-		replacement, err := v.replacement(&payment, change, reversal.Date)
+		if err := v.moveWith(c, &payment, change); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// moveWith adds the correction of another entry to c.
+func (v *bookView) moveWith(c *correction, other *book.Posted, change *NewCorrection) error {
+	reversal := v.reversalOf(other, c.reversal.Purpose)
+	replacement, err := v.replacement(other, change, reversal.Date)
+	if err != nil {
+		return err
+	}
+	c.moved = append(c.moved, reversal, replacement)
+	c.movedRefs = append(c.movedRefs, other.Ref)
+	return nil
+}
+
+// NoFees is the value of [NewCorrection.Fees] that moves no fee.
+const NoFees = "none"
+
+// moveFees adds the fees with some references to a correction that moves a gift or a payment to another
+// fund. Left behind, they would make both funds wrong.
+func (v *bookView) moveFees(c *correction, refs []string) error {
+	canHaveFee := c.of.Type == book.Donation || c.of.Type == book.Payment
+	if !canHaveFee || c.of.Reversed || slices.Equal(refs, []string{NoFees}) {
+		return nil
+	}
+	fund := c.replacement.Moves[0].Fund
+	if fund == c.of.Moves[0].Fund {
+		return nil
+	}
+	if len(refs) == 0 {
+		return v.refuseUnknownFees(c.of.Transaction)
+	}
+
+	for _, ref := range refs {
+		fee, err := v.findTransaction(ref)
 		if err != nil {
 			return err
 		}
-		c.moved = append(c.moved, reversal, replacement)
-		c.movedRefs = append(c.movedRefs, payment.Ref)
+		if fee.Type != book.Fee {
+			return problem.Refuse(problem.ClassUsage, "usage", "correct it by itself", "entry %s is not a fee", fee.Ref)
+		}
+		if err := v.moveWith(c, &fee, &NewCorrection{Fund: fund.String()}); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+// refuseUnknownFees refuses to move an entry whose day, account and fund have imported fees. The ledger
+// does not say which entry a fee belongs to.
+func (v *bookView) refuseUnknownFees(t *book.Transaction) error {
+	m := t.Moves[0]
+	var refs []string
+	for i := range v.Transactions() {
+		fee := v.Body(i)
+		if fee.Type != book.Fee || dayOf(fee) != dayOf(t) || !report.IsImported(fee.Ref) || v.Transaction(i).Reversed {
+			continue
+		}
+		if paid := fee.Moves[0]; paid.Fund == m.Fund && (paid.From == m.To || paid.From == m.From) {
+			refs = append(refs, fee.Ref)
+		}
+	}
+	if refs == nil {
+		return nil
+	}
+	return problem.Refuse(problem.ClassFailure, "ambiguous", `open the vault, which knows its fee; or name that fee, or "none"`,
+		"the fee of entry %s must move with it, and may be %s", t.Ref, listRefs(refs)).Try(problem.GiveOption, "fee", "REFERENCE")
 }

@@ -21,3 +21,6 @@ func (l *Line) Says(phrases ...string) bool {
 		return phrase != "" && strings.Contains(said, " "+phrase+" ")
 	})
 }
+
+// IsRowFee reports whether a text is that of the line which a row's fee column yields.
+func IsRowFee(text string) bool { return text == noteFee }

@@ -12,9 +12,11 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/bookvault"
+	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/apps/books/treasury/reveal"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
@@ -51,6 +53,9 @@ func (t *Treasury) Correct(ctx context.Context, in Correction, p problem.Progres
 	case t.Vault == nil:
 		return t.Write(ctx, in.act(in.DryRun), p)
 	}
+	if err := t.findFees(ctx, &in, p); err != nil {
+		return nil, fmt.Errorf("finding the fees of entry %s: %w", in.Changes.Ref, err)
+	}
 	if err := t.checkCorrection(ctx, &in); err != nil {
 		return nil, err
 	}
@@ -73,6 +78,51 @@ func (t *Treasury) Correct(ctx context.Context, in Correction, p problem.Progres
 	}
 	// Any other refusal is left to the complete request, whose payee can change the outcome.
 	return c.replace(ctx, p)
+}
+
+// findFees names the fees that follow an entry to another fund, unless the correction does so itself. It
+// names none if the vault lacks the statement of an imported entry, so that the book asks for them.
+func (t *Treasury) findFees(ctx context.Context, in *Correction, p problem.Progress) error {
+	n := &in.Changes
+	if n.Fund == "" || n.Cancel || len(n.Fees) > 0 {
+		return nil
+	}
+	b, err := t.Books.Balance(ctx, in.BookQuestion, p)
+	if err != nil {
+		return err
+	}
+	ix, err := t.indexAll(ctx, in.BookQuestion, b, p)
+	if err != nil {
+		return err
+	}
+
+	isKnown := !report.IsImported(n.Ref)
+	for _, a := range ix.OwnAccounts {
+		at := slices.IndexFunc(a.Entries, func(e *model.Entry) bool { return slices.Contains(e.Refs(), n.Ref) })
+		if at < 0 {
+			continue
+		}
+		e := a.Entries[at]
+		fees, isListed := ix.FeesOf(a, e)
+		isKnown = isKnown || isListed
+
+		main := e.MainPart()
+		staysInFund := slices.ContainsFunc(b.Funds, func(f books.BookFund) bool {
+			return f.Label == main.Fund && books.Names(n.Fund, f.ID, f.Label)
+		})
+		if main.Ref != n.Ref || staysInFund || (e.Kind != book.Donation && e.Kind != book.Payment) {
+			continue
+		}
+		for _, fee := range fees {
+			if fee.Fund == main.Fund { // A fee that the treasurer has put elsewhere stays there.
+				n.Fees = append(n.Fees, fee.Ref)
+			}
+		}
+	}
+	if isKnown && len(n.Fees) == 0 {
+		n.Fees = []string{books.NoFees}
+	}
+	return ix.Err
 }
 
 // checkCorrection refuses a correction whose entry may then repeat a booked line. If the correction says

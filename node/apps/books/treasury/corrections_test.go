@@ -1,6 +1,7 @@
 package treasury_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -54,16 +55,40 @@ func TestCorrectedGiftKeepsItsYear(t *testing.T) {
 	}
 }
 
-func TestMovedGiftNamesItsFee(t *testing.T) {
+func TestMovedGiftTakesItsFee(t *testing.T) {
+	t.Parallel()
+	for name, file := range map[string]string{
+		"with IDs": chargeHeadings + chargeRow("2025-03-20", "Ann Reed", 50, 1) + chargeRow("2025-03-20", "Tom Hale", 20, 2),
+		"without IDs": "Date,Name,Gross,Fee,Net\n" +
+			"2025-03-20,Ann Reed,50.00,-1.00,49.00\n2025-03-20,Tom Hale,20.00,-2.00,18.00\n",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newRoofCharity(t)
+			gift := y.importAnswered("Bank", file).Lines[0]
+			move := treasury.Correction{BookQuestion: relief, Changes: books.NewCorrection{Ref: gift.Ref, Fund: "Roof"}}
+
+			locked := treasury.Treasury{Books: y.Books}
+			if _, err := locked.Correct(t.Context(), move, nil); err == nil || !strings.Contains(err.Error(), "fee") {
+				t.Fatalf("without the vault: got %v", err)
+			}
+			_, err := y.Correct(t.Context(), move, nil)
+			nodetest.Must(t, err)
+			y.expectTotals(map[string]int64{"Bank Roof": 49, "Bank General": 18})
+		})
+	}
+}
+
+func TestMovedGiftLeavesOtherFees(t *testing.T) {
 	t.Parallel()
 	y := newRoofCharity(t)
-	lines := y.importAnswered("Bank", "Date,Name,Gross,Fee,Net\n2025-03-20,Ann Reed,50.00,-1.00,49.00\n2025-03-21,Tom Hale,20.00,0.00,20.00\n").Lines
+	y.importOnly("Bank", statementHeadings+"2025-03-20,Ann Reed,thanks,50\n2025-03-20,,Service charge,-2\n")
+	y.acceptAll()
+	found, err := books.Search(t.Context(), y.Books, books.EntriesQuestion{BookQuestion: relief}, nil)
+	nodetest.Must(t, err)
+	gift := found.Entries[slices.IndexFunc(found.Entries, func(e books.BookEntry) bool { return e.Type == "donation" })]
 
-	got := y.warningsOf(books.BookAct{Correct: &books.NewCorrection{Ref: lines[0].Ref, Fund: "Roof"}})
-	if !strings.Contains(got, "fees stay in General: entry "+lines[1].Ref) {
-		t.Errorf("the warnings are %q", got)
-	}
-	if got := y.warningsOf(books.BookAct{Correct: &books.NewCorrection{Ref: lines[2].Ref, Fund: "Roof"}}); strings.Contains(got, "fees") {
-		t.Errorf("a gift without a fee has the warnings %q", got)
-	}
+	_, err = y.Correct(t.Context(), treasury.Correction{BookQuestion: relief, Changes: books.NewCorrection{Ref: gift.Ref, Fund: "Roof"}}, nil)
+	nodetest.Must(t, err)
+	y.expectTotals(map[string]int64{"Bank Roof": 50, "Bank General": -2})
 }

@@ -221,7 +221,8 @@ func (h *Handlers) correctTransaction(x *web.Exchange) error {
 
 	use := h.Treasuries.WithNames
 	mayNeedPayee := data.Own && data.Approver != nil && h.Treasuries.NamesLocked() && data.Entry.Type == book.Payment
-	if in.Name != nil || mayNeedPayee {
+	mayMoveFee := data.Own && in.Changes.Fund != "" && h.Treasuries.NamesLocked()
+	if in.Name != nil || mayNeedPayee || mayMoveFee {
 		use = h.Treasuries.WithVault
 	}
 	var done *books.BookActed

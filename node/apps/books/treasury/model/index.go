@@ -86,6 +86,15 @@ type Entry struct {
 // Size returns the entry's amount without a sign.
 func (e *Entry) Size() int64 { return max(e.Units, -e.Units) }
 
+// MainPart returns the entry's largest transaction, which bears the fee of a split line.
+func (e *Entry) MainPart() EntryPart {
+	if e.Parts == nil {
+		return EntryPart{e.Ref, e.Fund, e.Units}
+	}
+	size := func(part EntryPart) int64 { return max(part.Units, -part.Units) }
+	return slices.MaxFunc(e.Parts, func(a, b EntryPart) int { return cmp.Compare(size(a), size(b)) })
+}
+
 // EntryPart is one transaction of a split [Entry].
 type EntryPart struct {
 	Ref, Fund string // the transaction's reference and fund

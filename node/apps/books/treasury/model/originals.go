@@ -9,6 +9,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury/bankfeed"
 	"pyvnode/node/base/vault"
 )
 
@@ -240,4 +241,36 @@ func (ix *Index) Summary(a *Account, e *Entry) string {
 // DescribeLine describes a line or an entry by a text, its amount without a sign, and its date.
 func DescribeLine(text string, date book.Date, asset book.Asset, units int64) string {
 	return text + ", " + asset.Text(max(units, -units)) + ", " + date.String()
+}
+
+// FeesOf returns the booked fees of an account that belong to an entry's statement line. It reports false
+// if the account's imports do not list that line.
+func (ix *Index) FeesOf(a *Account, e *Entry) (fees []*Entry, known bool) {
+	line := e.Key
+	if e.Link != nil {
+		line = e.Link.Ref
+	}
+	for _, file := range a.Imports {
+		at := slices.IndexFunc(file.Rows, func(row bankfeed.Row) bool { return row.Ref == line })
+		if at < 0 {
+			continue
+		}
+		known = true
+
+		id := file.Rows[at].ID
+		keys := strings.Fields(id.Related + " " + id.ID)
+		isKey := func(key string) bool { return slices.Contains(keys, key) }
+		for _, fee := range a.Entries {
+			if fee.Kind != book.Fee || slices.Contains(fees, fee) {
+				continue
+			}
+			hasID := slices.ContainsFunc(strings.Fields(cmp.Or(fee.ID.Related, fee.ID.ID)), isKey)
+			// Without IDs, only its position links the fee of a row with that row's payment.
+			isNext := at+1 < len(file.Rows) && file.Rows[at+1].Ref == fee.Key
+			if hasID || (len(keys) == 0 && isNext && bank.IsRowFee(ix.Describe(fee).Text)) {
+				fees = append(fees, fee)
+			}
+		}
+	}
+	return fees, known
 }
