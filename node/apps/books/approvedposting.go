@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"pyvnode/ledger/book"
-	"pyvnode/ledger/book/report"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 )
@@ -228,43 +227,7 @@ func (v *bookView) applyApproval(plan *BookActed, t *book.Transaction, p *book.P
 	}
 
 	plan.Warnings = append(plan.Warnings, v.commitmentWarnings(t)...)
-	if !v.inBatch { // An import asks about the debts instead, and the check reads the whole book.
-		plan.Warnings = append(plan.Warnings, v.openDebtWarnings(t)...)
-	}
 	return nil
-}
-
-const debtsStayOpen = "If this payment is for one of them, even for a part, propose it as settling that debt. " +
-	"If it is for several, import the bank statement with a review, and choose the debts there. " +
-	"Booked in any other way, it counts as new spending while the debts stay open"
-
-// PayeeHasDebts returns the warning about new spending whose payee has open debts with some references.
-func PayeeHasDebts(refs []string) string {
-	return "its payee has open debts: " + listRefs(refs) + ". " + debtsStayOpen
-}
-
-// openDebtWarnings warns if an approved payment is new spending, and its payee has open debts. The
-// book cannot compare private names, so it also warns of any debt that may be the payee's.
-func (v *bookView) openDebtWarnings(t *book.Transaction) (warnings []string) {
-	if t.Type != book.Payment || slices.ContainsFunc(t.Moves, v.touchesDebt) {
-		return nil
-	}
-
-	var payees []string
-	for _, debt := range v.owedLines(endOfDays) {
-		isPayable := debt.What == string(report.Owes) && debt.Units > 0
-		switch {
-		case !isPayable || debt.Asset != v.asset(t.Moves[0].From):
-		case !isPublicName(debt.Who) || !isPublicName(t.Recipient):
-			warnings = []string{"the book has open debts, which may be its payee's. " + debtsStayOpen}
-		case !DifferentPayees(debt.Who, t.Recipient):
-			payees = append(payees, debt.Ref)
-		}
-	}
-	if payees != nil {
-		return []string{PayeeHasDebts(payees)}
-	}
-	return warnings
 }
 
 // StillSetAside starts the warning that an approved payment leaves a commitment open.

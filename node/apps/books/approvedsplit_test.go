@@ -1,6 +1,7 @@
 package books_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -51,11 +52,7 @@ func (b *builderBook) actFor(payee string, a books.BookAct) string {
 func (b *builderBook) approveSpending(payee, amount string) {
 	b.t.Helper()
 	proposal := &books.NewTransaction{Type: "payment", Amount: amount, Category: "Repairs", Purpose: "the roof"}
-	warnings := b.actFor(payee, books.BookAct{Propose: proposal})
-	isBuilder := payee == "Best Builders"
-	if warns := strings.Contains(warnings, "open debts"); warns != isBuilder {
-		b.t.Errorf("the proposal to %s has the warnings %q", payee, warnings)
-	}
+	b.actFor(payee, books.BookAct{Propose: proposal})
 	b.approve()
 }
 
@@ -373,28 +370,42 @@ func TestPaymentThatNamesBillsSettlesThem(t *testing.T) {
 	b.expect(0, 0)
 }
 
-func TestBookingAProposalWarnsOfOpenDebts(t *testing.T) {
+func TestBookingAProposalAsksAboutOpenDebts(t *testing.T) {
 	t.Parallel()
-	b := newBuilderBook(t)
-	b.approveSpending("Best Builders", "95")
-	post := &books.NewTransaction{Proposal: b.check("alice").Proposed[0].ID.String()}
-	expectWarning := func(dryRun, want bool) {
-		t.Helper()
-		done, err := b.treasury.Books.Act(t.Context(), books.BookAct{Book: "Relief", DryRun: dryRun, Post: post}, nil)
-		nodetest.Must(t, err)
-		if strings.Contains(strings.Join(done.Warnings, "\n"), "open debts") != want {
-			t.Errorf("the warnings are %q", done.Warnings)
-		}
-	}
+	for name, c := range map[string]struct {
+		payee, sameAs string
+		locked        bool
+		spending      string // empty if the entry is refused
+		bills         int
+	}{
+		"no answer":             {payee: "Best Builders"},
+		"names are locked":      {payee: "Other Traders", locked: true},
+		"another payee":         {payee: "Other Traders", spending: "190.00", bills: 2},
+		"none":                  {payee: "Best Builders", sameAs: "none", spending: "190.00", bills: 2},
+		"one bill":              {payee: "Best Builders", sameAs: "B50", spending: "140.00", bills: 1},
+		"both bills":            {payee: "Best Builders", sameAs: "B50,B45", spending: "95.00"},
+		"both bills, if locked": {payee: "Best Builders", sameAs: "B50,B45", locked: true, spending: "95.00"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := newBuilderBook(t)
+			b.approveSpending(c.payee, "95")
+			writer := *b.treasury
+			if c.locked {
+				writer.Vault = nil
+			}
 
-	expectWarning(true, true)
-	expectWarning(false, true)
-
-	for _, ref := range []string{"B50", "B45"} {
-		b.act("alice", books.BookAct{Post: &books.NewTransaction{Debt: books.DebtRepay, Settles: ref}})
+			post := &books.NewTransaction{Proposal: b.check("alice").Proposed[0].ID.String(), SameAs: c.sameAs}
+			_, err := writer.Write(t.Context(), books.BookAct{Book: "Relief", Post: post}, nil)
+			if c.spending == "" {
+				if repeat, ok := errors.AsType[*treasury.MayRepeatError](err); !ok || len(repeat.Candidates) != 2 {
+					t.Errorf("got %v, want a question about both bills", err)
+				}
+				return
+			}
+			nodetest.Must(t, err)
+			b.expectSpending(c.spending)
+			b.expect(c.bills, 0)
+		})
 	}
-	b.actFor("Best Builders", books.BookAct{Propose: &books.NewTransaction{Type: "payment", Amount: "90"}})
-	b.approve()
-	post.Proposal = b.check("alice").Proposed[0].ID.String()
-	expectWarning(false, false)
 }

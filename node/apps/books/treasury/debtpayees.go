@@ -1,7 +1,6 @@
 package treasury
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,7 +8,6 @@ import (
 	"time"
 
 	"pyvnode/ledger/book"
-	"pyvnode/ledger/book/report"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/apps/books/treasury/bookvault"
@@ -92,39 +90,9 @@ func (c *Checked) addPayees() {
 }
 
 // recipientEntry returns the index of the entry that holds the private name of a single transaction's
-// or proposal's recipient, or -1.
+// recipient, or -1.
 func recipientEntry(a *books.BookAct, entries []bookvault.ActEntry) int {
-	n := cmp.Or(a.Post, a.Propose)
-	return slices.IndexFunc(entries, func(e bookvault.ActEntry) bool { return n != nil && e.ID.String() == n.Recipient })
-}
-
-// openDebtWarnings warns if a proposal of new spending is to a payee who has open debts. Booked by
-// hand, it would leave them open.
-func (t *Treasury) openDebtWarnings(ctx context.Context, a *books.BookAct, payee string, p problem.Progress) ([]string, error) {
-	b, err := t.Books.Balance(ctx, books.BookQuestion{Book: a.Book}, p)
-	if err != nil {
-		return nil, err
-	}
-	n := a.Propose
-	debtAccounts := slices.DeleteFunc(slices.Clone(b.Accounts), func(a books.BookAccount) bool { return !a.Class.Owed() })
-	isTarget := func(a books.BookAccount) bool { return n.To != "" && books.Names(n.To, a.ID, a.Label) }
-	paysDebt := n.Debt != "" || n.Settles != "" || slices.ContainsFunc(debtAccounts, isTarget)
-	if paysDebt || len(debtAccounts) == 0 {
-		return nil, nil
-	}
-
-	open, _, err := t.Revealer().OpenItems(ctx, b, p)
-	payment := model.LineNaming(payee)
-	var refs []string
-	for _, o := range open {
-		if o.What == string(report.Owes) && o.Units > 0 && payment.MayName(o.Who) {
-			refs = append(refs, o.Ref)
-		}
-	}
-	if err != nil || refs == nil {
-		return nil, err
-	}
-	return []string{books.PayeeHasDebts(refs)}, nil
+	return slices.IndexFunc(entries, func(e bookvault.ActEntry) bool { return a.Post != nil && e.ID.String() == a.Post.Recipient })
 }
 
 // withApprovedPayee rewrites a refused transaction so that it uses the private ID of an approved proposal

@@ -177,14 +177,6 @@ func (t *Treasury) rehearse(ctx context.Context, a *books.BookAct, entries []boo
 	}
 	payee := entries[at]
 
-	if a.Propose != nil {
-		if refused != nil {
-			return nil, refused
-		}
-		var err error
-		r.warnings, err = t.openDebtWarnings(ctx, a, payee.Person.Name, p)
-		return r, err
-	}
 	if refused != nil {
 		approved, err := t.withApprovedPayee(ctx, a, &payee)
 		if !approved {

@@ -78,6 +78,8 @@ type typedItem struct {
 	number    int  // its position in a batch, from 1; otherwise 0
 	// imported has the postings of the imported entry that it amends. Only other accounts are then checked.
 	imported []books.BookMove
+	// isApproved is set if it books an approved payment, and settles no commitment.
+	isApproved bool
 
 	entries []model.TypedEntry
 }
@@ -108,6 +110,9 @@ func (t *Treasury) checkTyped(
 	items, err := t.typedItems(ctx, &a, plan, entries)
 	if err != nil {
 		return nil, err
+	}
+	if err := t.addProposals(ctx, a.Book, items); err != nil {
+		return nil, fmt.Errorf("reading the approved payments: %w", err)
 	}
 	c, err := t.newTypedCheck(ctx, plan.Book, items)
 	if err != nil {
@@ -181,6 +186,30 @@ func (t *Treasury) typedItems(
 		}
 	}
 	return items, nil
+}
+
+// addProposals completes the items that book an approved payment, whose requests do not have its payee.
+func (t *Treasury) addProposals(ctx context.Context, name string, items []typedItem) error {
+	if !slices.ContainsFunc(items, func(item typedItem) bool { return item.post.Proposal != "" }) {
+		return nil
+	}
+	proposals, err := t.Revealer().Proposals(ctx, name, nil)
+	if err != nil {
+		return err
+	}
+	for i := range items {
+		item := &items[i]
+		for _, p := range proposals {
+			isNamed := item.post.Proposal != "" && books.Names(item.post.Proposal, p.BookProposal.ID, "")
+			if isNamed && p.Type == book.Payment && item.post.Promise == "" {
+				item.isApproved = true
+				item.name = cmp.Or(item.name, p.Payee)
+				item.post = new(*item.post)
+				item.post.Date = cmp.Or(item.post.Date, p.Date.String())
+			}
+		}
+	}
+	return nil
 }
 
 // amendedItem returns the entry that a correction would book. There is none while it needs an approval.
@@ -304,7 +333,7 @@ func (item *typedItem) describe(b *books.BookBalance, debts map[book.Asset]*mode
 	var own []model.AccountKey
 	var bills []model.TypedEntry
 	moved := map[model.AccountKey]int64{}
-	isNewMoney := item.isPlain()
+	isNewMoney := item.isPlain() || item.isApproved
 	for _, change := range item.changes {
 		a := accountOf(b, change.Account, change.Asset)
 		key, units := model.AccountKey{Label: a.Label, Asset: a.Asset}, change.Units*books.SignOf(a.Class)
@@ -330,7 +359,14 @@ func (item *typedItem) describe(b *books.BookBalance, debts map[book.Asset]*mode
 	case len(own) == 0 && len(bills) == 1 && item.post.Type != string(book.Correction):
 		item.entries = bills
 	case len(item.entries) == 1 && isNewMoney && debts[own[0].Asset] != nil:
-		item.entries[0].Debts = debts[own[0].Asset]
+		e := &item.entries[0]
+		e.Debts = debts[own[0].Asset]
+		// One large payment often covers several bills, so only another name rules a debt out.
+		if item.isApproved {
+			for _, debt := range e.Debts.All {
+				e.Raised = append(e.Raised, debt.Ref)
+			}
+		}
 	}
 }
 

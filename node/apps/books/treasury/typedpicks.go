@@ -70,6 +70,11 @@ func (c *typedCheck) pick(
 			"record %d of the batch names what it is the same as, but a batch can only say none", item.number)
 	}
 
+	namesDebt := func(one model.Candidate) bool { return one.Debt != nil && slices.Contains(item.named(), one.Ref) }
+	if item.isApproved && slices.ContainsFunc(candidates, namesDebt) {
+		return c.creditedDebts(ctx, withoutCandidates(a), plan, item)
+	}
+
 	var picked []*books.BookTransaction
 	var line *model.Entry
 	isEachOneEntry := true // and not a whole line that was split
@@ -95,6 +100,31 @@ func (c *typedCheck) pick(
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name one of them", "only a bill or an invoice can name several lines")
 	}
 	return c.pickLine(ctx, a, item, line)
+}
+
+// creditedDebts returns one batch that books an approved payment, and takes its amount off the bills that it
+// names. The approval is for new spending, so the payment cannot settle them itself.
+func (c *typedCheck) creditedDebts(ctx context.Context, a books.BookAct, plan *books.BookActed, item *typedItem) (*books.BookAct, error) {
+	a.Post.Ref = plan.Ref
+	batch := &books.BookAct{Book: a.Book, DryRun: a.DryRun, Batch: []books.BookAct{{Header: a.Header, Post: a.Post}}}
+	payment := item.entries[0]
+	left := payment.Size()
+	for _, ref := range item.named() {
+		debts := payment.Debts.OpenFor(payment.Line, ref)
+		if len(debts) != 1 || left == 0 {
+			return nil, errNotPickable(ref)
+		}
+		units := min(left, debts[0].Units)
+		left -= units
+		batch.Batch = append(batch.Batch, books.BookAct{Post: &books.NewTransaction{
+			Type:    string(book.Refund),
+			Date:    payment.Date.String(),
+			Units:   units,
+			Target:  ref,
+			Purpose: "paid by entry " + plan.Ref,
+		}})
+	}
+	return batch, c.firstRefusal(ctx, *batch)
 }
 
 func errNotPickable(ref string) error {
@@ -261,6 +291,8 @@ func describePick(a, batch *books.BookAct, plan, result *books.BookActed) *books
 		done.What += "; entry " + a.Post.SameAs + " is cancelled, and its line waits for your answer"
 	case report.IsImported(typed.Ref):
 		done.What = "entry " + a.Post.SameAs + " is replaced by " + typed.Ref + ", which says what you typed"
+	case result.Batch[0].Ref == plan.Ref && a.Post.Proposal != "":
+		done.What += "; a credit note takes it off entry " + a.Post.SameAs
 	default:
 		done.What += ", settled by entry " + a.Post.SameAs
 	}
