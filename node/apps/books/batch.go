@@ -161,6 +161,7 @@ func (s *batchSimulation) apply(ctx context.Context, i int, result *BatchedAct) 
 		s.toMake = append(s.toMake, made)
 	}
 	result.ID, result.Ref = plan.ID, plan.Ref
+	result.MayBe = plan.MayBe
 	result.Balances, result.Warnings, result.Breaches = plan.Balances, plan.Warnings, plan.Breaches
 	return nil
 }

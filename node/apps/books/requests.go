@@ -236,6 +236,8 @@ type BookActed struct {
 	Shortfalls []Shortfall `json:"shortfalls,omitempty"`
 	// Opening is the change that a [NewOpening] makes, or nil if the entries stay as they are.
 	Opening *OpeningCorrection `json:"opening,omitempty"`
+	// MayBe is as in the [BookIncoming] that the record accepts.
+	MayBe string `json:"may_be,omitempty"`
 	// Reconciliations has the bank reconciliations for the last day of a period that is being
 	// closed.
 	Reconciliations []BankReconciliation `json:"reconciliations,omitempty"`
@@ -248,6 +250,7 @@ type BatchedAct struct {
 	Balances []BalanceChange       `json:"balances,omitempty"` // the balances that change, given the preceding records
 	Warnings []string              `json:"warnings,omitempty"`
 	Breaches []BookBreach          `json:"breaches,omitempty"`
+	MayBe    string                `json:"may_be,omitempty"`  // as in a [BookActed]
 	Refused  *problem.RefusedError `json:"refused,omitempty"` // why the book refuses the record
 	Put      *records.PutResult    `json:"put,omitempty"`     // nil if it was not written
 }

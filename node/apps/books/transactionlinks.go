@@ -71,9 +71,7 @@ func (v *bookView) acceptIncoming(plan *BookActed, t *book.Transaction, n *NewTr
 	}
 	if !in.ended.IsZero() {
 		t.Adopts = &in.content
-		if in.mayBe != "" {
-			plan.Warnings = append(plan.Warnings, "entry "+in.mayBe+" has this amount too, and may be the same gift, which would then count twice")
-		}
+		plan.MayBe = in.mayBe
 		return v.adoptGift(in.Unbooked, n)
 	}
 

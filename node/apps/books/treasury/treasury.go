@@ -126,6 +126,8 @@ func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []boo
 		return nil, err
 	case checked == nil:
 		return dropped(&a, plan), nil
+	case checked.Adopted != nil: // The note commits to no vault entry.
+		return t.Books.Act(ctx, *checked, p)
 	}
 
 	entries = r.entries

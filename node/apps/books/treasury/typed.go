@@ -80,6 +80,8 @@ type typedItem struct {
 	imported []books.BookMove
 	// isApproved is set if it books an approved payment, and settles no commitment.
 	isApproved bool
+	// mayBe is the typed entry that may already book the gift that the item takes from the inbox.
+	mayBe string
 
 	entries []model.TypedEntry
 }
@@ -124,6 +126,9 @@ func (t *Treasury) checkTyped(
 		var candidates []model.Candidate
 		for _, e := range item.entries {
 			candidates = append(candidates, c.CandidatesOf(e)...)
+			if item.mayBe != "" {
+				candidates = append(candidates, model.Candidate{Kind: model.MayBeEntry, Ref: item.mayBe, Amount: e.Asset.Text(e.Size())})
+			}
 		}
 		switch {
 		case c.Err != nil:
@@ -176,13 +181,14 @@ func (t *Treasury) typedItems(
 	switch {
 	case a.Post != nil:
 		hasPapers := slices.ContainsFunc(entries, func(e bookvault.ActEntry) bool { return e.As == bookvault.AsPaper })
-		return []typedItem{{post: a.Post, changes: plan.Balances, name: nameOf(0, a.Post), hasPapers: hasPapers}}, nil
+		return []typedItem{{post: a.Post, changes: plan.Balances, name: nameOf(0, a.Post), hasPapers: hasPapers, mayBe: plan.MayBe}}, nil
 	case a.Correct != nil:
 		return t.amendedItem(ctx, a, plan)
 	}
 	for i, one := range a.Batch {
 		if needsCheck(&one) && one.Post != nil && plan.Batch[i].Put == nil {
-			items = append(items, typedItem{post: one.Post, changes: plan.Batch[i].Balances, name: nameOf(i, one.Post), number: i + 1})
+			tried := &plan.Batch[i]
+			items = append(items, typedItem{post: one.Post, changes: tried.Balances, name: nameOf(i, one.Post), number: i + 1, mayBe: tried.MayBe})
 		}
 	}
 	return items, nil

@@ -70,6 +70,10 @@ func (c *typedCheck) pick(
 			"record %d of the batch names what it is the same as, but a batch can only say none", item.number)
 	}
 
+	if item.post.SameAs == item.mayBe {
+		adoption := &books.NewAdoption{Source: item.post.Source, Ref: item.mayBe}
+		return &books.BookAct{Book: a.Book, DryRun: a.DryRun, Header: a.Header, Adopted: adoption}, nil
+	}
 	namesDebt := func(one model.Candidate) bool { return one.Debt != nil && slices.Contains(item.named(), one.Ref) }
 	if item.isApproved && slices.ContainsFunc(candidates, namesDebt) {
 		return c.creditedDebts(ctx, withoutCandidates(a), plan, item)
