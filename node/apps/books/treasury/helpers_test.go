@@ -99,7 +99,9 @@ func (y *importer) file(in treasury.Importing, m bank.Mapping, text string) *tre
 	y.t.Helper()
 	in.BookQuestion = relief
 	in.Fund = "General"
+	in.Opening = cmp.Or(in.Opening, new(false))
 	m.Out = "-"
+	m.Decimal = cmp.Or(m.Decimal, ".")
 	out, err := y.Import(y.t.Context(), in, strings.NewReader(text), m, &y.deriver, nil)
 	if out == nil {
 		y.t.Fatalf("%v\n%s", err, text)
@@ -140,6 +142,7 @@ func (y *importer) importAnswered(account, text string) *treasury.ImportedStatem
 // try imports lines into Cash with the obvious answers.
 func (y *importer) try(in treasury.Importing, m bank.Mapping, lines string) (*treasury.ImportedStatement, error) {
 	in.BookQuestion, in.Account, in.Fund = relief, "Cash", "General"
+	m.Out = "-"
 	return treasurytest.ImportAnswered(y.t.Context(), y.Treasury, in, statementHeadings+lines, m, &y.deriver)
 }
 

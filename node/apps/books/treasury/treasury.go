@@ -117,12 +117,17 @@ func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []boo
 		return t.Books.Act(ctx, a, p)
 	}
 
+	if err := checkPublicTexts(&a, entries); err != nil {
+		return nil, err
+	}
 	checked, err := t.checkTyped(ctx, a, plan, entries)
 	switch {
 	case err != nil:
 		return nil, err
 	case checked == nil:
 		return dropped(&a, plan), nil
+	case checked.Adopted != nil: // The note commits to no vault entry.
+		return t.Books.Act(ctx, *checked, p)
 	}
 
 	entries = r.entries
@@ -174,14 +179,6 @@ func (t *Treasury) rehearse(ctx context.Context, a *books.BookAct, entries []boo
 	}
 	payee := entries[at]
 
-	if a.Propose != nil {
-		if refused != nil {
-			return nil, refused
-		}
-		var err error
-		r.warnings, err = t.openDebtWarnings(ctx, a, payee.Person.Name, p)
-		return r, err
-	}
 	if refused != nil {
 		approved, err := t.withApprovedPayee(ctx, a, &payee)
 		if !approved {

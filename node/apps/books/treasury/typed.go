@@ -78,6 +78,10 @@ type typedItem struct {
 	number    int  // its position in a batch, from 1; otherwise 0
 	// imported has the postings of the imported entry that it amends. Only other accounts are then checked.
 	imported []books.BookMove
+	// isApproved is set if it books an approved payment, and settles no commitment.
+	isApproved bool
+	// mayBe is the typed entry that may already book the gift that the item takes from the inbox.
+	mayBe string
 
 	entries []model.TypedEntry
 }
@@ -109,6 +113,9 @@ func (t *Treasury) checkTyped(
 	if err != nil {
 		return nil, err
 	}
+	if err := t.addProposals(ctx, a.Book, items); err != nil {
+		return nil, fmt.Errorf("reading the approved payments: %w", err)
+	}
 	c, err := t.newTypedCheck(ctx, plan.Book, items)
 	if err != nil {
 		return nil, fmt.Errorf("comparing the entry with the imported lines: %w", err)
@@ -119,6 +126,9 @@ func (t *Treasury) checkTyped(
 		var candidates []model.Candidate
 		for _, e := range item.entries {
 			candidates = append(candidates, c.CandidatesOf(e)...)
+			if item.mayBe != "" {
+				candidates = append(candidates, model.Candidate{Kind: model.MayBeEntry, Ref: item.mayBe, Amount: e.Asset.Text(e.Size())})
+			}
 		}
 		switch {
 		case c.Err != nil:
@@ -171,16 +181,41 @@ func (t *Treasury) typedItems(
 	switch {
 	case a.Post != nil:
 		hasPapers := slices.ContainsFunc(entries, func(e bookvault.ActEntry) bool { return e.As == bookvault.AsPaper })
-		return []typedItem{{post: a.Post, changes: plan.Balances, name: nameOf(0, a.Post), hasPapers: hasPapers}}, nil
+		return []typedItem{{post: a.Post, changes: plan.Balances, name: nameOf(0, a.Post), hasPapers: hasPapers, mayBe: plan.MayBe}}, nil
 	case a.Correct != nil:
 		return t.amendedItem(ctx, a, plan)
 	}
 	for i, one := range a.Batch {
 		if needsCheck(&one) && one.Post != nil && plan.Batch[i].Put == nil {
-			items = append(items, typedItem{post: one.Post, changes: plan.Batch[i].Balances, name: nameOf(i, one.Post), number: i + 1})
+			tried := &plan.Batch[i]
+			items = append(items, typedItem{post: one.Post, changes: tried.Balances, name: nameOf(i, one.Post), number: i + 1, mayBe: tried.MayBe})
 		}
 	}
 	return items, nil
+}
+
+// addProposals completes the items that book an approved payment, whose requests do not have its payee.
+func (t *Treasury) addProposals(ctx context.Context, name string, items []typedItem) error {
+	if !slices.ContainsFunc(items, func(item typedItem) bool { return item.post.Proposal != "" }) {
+		return nil
+	}
+	proposals, err := t.Revealer().Proposals(ctx, name, nil)
+	if err != nil {
+		return err
+	}
+	for i := range items {
+		item := &items[i]
+		for _, p := range proposals {
+			isNamed := item.post.Proposal != "" && books.Names(item.post.Proposal, p.BookProposal.ID, "")
+			if isNamed && p.Type == book.Payment && item.post.Promise == "" {
+				item.isApproved = true
+				item.name = cmp.Or(item.name, p.Payee)
+				item.post = new(*item.post)
+				item.post.Date = cmp.Or(item.post.Date, p.Date.String())
+			}
+		}
+	}
+	return nil
 }
 
 // amendedItem returns the entry that a correction would book. There is none while it needs an approval.
@@ -304,7 +339,7 @@ func (item *typedItem) describe(b *books.BookBalance, debts map[book.Asset]*mode
 	var own []model.AccountKey
 	var bills []model.TypedEntry
 	moved := map[model.AccountKey]int64{}
-	isNewMoney := item.isPlain()
+	isNewMoney := item.isPlain() || item.isApproved
 	for _, change := range item.changes {
 		a := accountOf(b, change.Account, change.Asset)
 		key, units := model.AccountKey{Label: a.Label, Asset: a.Asset}, change.Units*books.SignOf(a.Class)
@@ -330,7 +365,14 @@ func (item *typedItem) describe(b *books.BookBalance, debts map[book.Asset]*mode
 	case len(own) == 0 && len(bills) == 1 && item.post.Type != string(book.Correction):
 		item.entries = bills
 	case len(item.entries) == 1 && isNewMoney && debts[own[0].Asset] != nil:
-		item.entries[0].Debts = debts[own[0].Asset]
+		e := &item.entries[0]
+		e.Debts = debts[own[0].Asset]
+		// One large payment often covers several bills, so only another name rules a debt out.
+		if item.isApproved {
+			for _, debt := range e.Debts.All {
+				e.Raised = append(e.Raised, debt.Ref)
+			}
+		}
 	}
 }
 
