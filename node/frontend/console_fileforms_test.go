@@ -72,6 +72,8 @@ func TestRecordPagesKnowPrivateDocuments(t *testing.T) {
 	page, err := n.connect("reader", users.Files, true).PrivateRecords(t.Context(), "")
 	nodetest.Must(t, err)
 
+	_, place, _ := strings.Cut(page.Rows[0].Ref, "/")
+	n.Get(clerk, "/record/file?ref="+place).Want(t, http.StatusOK, "Ida Meyer")
 	receipt := "/receipts/" + page.Rows[0].Ref
 	n.Get(clerk, receipt).Want(t, http.StatusOK, `"content":`)
 	if text := n.Get(loginWithout(n.Site, users.Files), receipt).Want(t, http.StatusOK).Text; strings.Contains(text, `"content":`) {

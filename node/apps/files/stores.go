@@ -60,7 +60,7 @@ var packCollection = &stores.Collection{
 	Failed: "a pack holds the documents of private records. The node repairs a damaged one by itself if another party has it. " +
 		"Erase one that is listed as not recorded, and otherwise restore the pack",
 	Restored: "private records that were erased since the backup are back. They are locked, and show as \"to erase\", once another node " +
-		"returns the record of their erasure. If no other node had that record, repeat those erasures yourself",
+		"returns the record of their erasure. If no other node had that record, repeat those erasures yourself. An observer must repeat all of its own",
 }
 
 // restoredFiles is advice in the report of a restore that brings files back.

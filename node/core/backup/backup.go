@@ -79,7 +79,7 @@ type Options struct {
 	New bool
 	// AcceptLoss names failed stores whose last good copy need not be kept.
 	AcceptLoss []string
-	// Restored names stores that the operator has restored from this backup, so they may be older than its copies.
+	// Restored names stores that the operator has restored since the last backup, so they may be older than its copies.
 	Restored []string
 	// KeepAll stops generations from expiring.
 	KeepAll bool

@@ -272,6 +272,10 @@ func TestAnotherKeyNeitherReplacesNorPurgesByMistake(t *testing.T) {
 		t.Error("the former owner's copy of the node's key opens the new entries")
 	}
 
+	if elsewhere := write(t, t.TempDir(), n, key(t).Recipient()); elsewhere.Files[0].Key == second.Files[len(second.Files)-1].Key {
+		t.Error("a backup for another recipient has the same key")
+	}
+
 	_, err = Write(t.Context(), dir, n, successor)
 	must(t, err)
 	if got := generations(t, dir); got != 1 {

@@ -40,7 +40,7 @@ type NodeKeys []nodeKey
 
 type nodeKey struct {
 	identity *age.X25519Identity
-	madeFor  string // the node's signing key when this one was generated
+	madeFor  string // the node's signing key, and any recipients, when this one was generated
 }
 
 func (k nodeKey) encryption() *encryption {
@@ -118,6 +118,9 @@ func (w *writer) chooseNodeKey() (err error) {
 	madeFor := "a node without a key"
 	if w.Origin != nil {
 		madeFor = w.Origin.String()
+	}
+	if w.Passphrase == "" {
+		madeFor += " and the recipients " + w.ownerKey.id
 	}
 	for _, k := range slices.Backward(w.keys.node) {
 		if k.madeFor == madeFor && !w.changesOwner() {

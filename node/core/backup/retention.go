@@ -129,7 +129,7 @@ func (w *writer) checkPurge() error {
 		return refuse("the report of a restore is still open, or entries are missing after a rebuild",
 			"check that nothing more is needed from the backup, then dismiss the report").Try(problem.DismissRestore)
 	case w.changesOwner() && !w.New:
-		return refuse("the key that opens the older generations does not open the new one",
+		return refuse("the new generation is encrypted for other keys than the older ones",
 			"test the new generation with its key, then purge again")
 	case slices.ContainsFunc(w.Generations, func(old *Manifest) bool { return !w.next.covers(old) }):
 		return refuse("only older generations have the ledger of an earlier network", "let the node run until it has fetched that ledger")

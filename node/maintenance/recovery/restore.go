@@ -10,6 +10,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"filippo.io/age"
 
@@ -292,10 +293,10 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 	if aside != "" {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("the replaced copy is now %s: delete it once all is well", aside))
 	}
-	if s.Backup == stores.BackupSecret && s.Collection == nil && undoesRemoval(o.Data, r) {
+	if s.Backup == stores.BackupSecret && s.Collection == nil && o.undoesRemoval(r, root) {
 		r.Warnings = append(r.Warnings, undoneRemovals)
 	}
-	if err := health.NoteStoreRestored(o.Data, from, root); err != nil {
+	if err := health.NoteStoreRestored(o.Data, root); err != nil {
 		return r, err
 	}
 	switch name {
@@ -344,13 +345,15 @@ func checkOwnBackup(data string, g *ledger.Genesis, m *backup.Manifest) error {
 	return nil
 }
 
-const undoneRemovals = "this copy is from before an erasure, a change of password or the removal of a user or token. " +
+const undoneRemovals = "this copy may be from before an erasure, a change of password or the removal of a user or token. " +
 	"If that concerned this store, it is undone now, so repeat it"
 
-// undoesRemoval reports whether the node has erased or revoked something since a generation.
-func undoesRemoval(data string, r *backup.Result) bool {
-	last := removals.Last(data)
-	return last != "" && last != r.Removal
+// undoesRemoval reports whether the node has erased or revoked something since a restored copy was made. After a failed
+// backup, that copy is older than its generation.
+func (o *RestoreOptions) undoesRemoval(r *backup.Result, name string) bool {
+	last := removals.Last(o.Data)
+	isCarried := slices.ContainsFunc(r.Failures, func(f backup.Failure) bool { return strings.HasPrefix(f.Store, name) })
+	return last != "" && (last != r.Removal || isCarried)
 }
 
 // finishVaultRepair keeps the outbox if it can, and has the node look for the names that are lost.
@@ -369,7 +372,7 @@ func (o *RestoreOptions) finishVaultRepair(aside string, r *backup.Result) error
 	return health.UpdateRestoreState(data, func(s *health.RestoreState) {
 		report := o.newRestoreReport(r)
 		report.Add(vault.Dir, outdatedClaims)
-		if undoesRemoval(data, r) {
+		if o.undoesRemoval(r, vault.Dir) {
 			report.Add(vault.Dir, undoneRemovals)
 		}
 		if s.RestoreReport != nil {

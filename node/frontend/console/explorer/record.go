@@ -49,10 +49,7 @@ func (h *Handlers) showRecord(x *web.Exchange) error {
 	if err != nil {
 		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: err.Error()}
 	}
-	found, err := h.readerFor(x).Find(x.Context(), ref, "")
-	if err == nil {
-		err = follow.RevealFound(x.Context(), h.Node.Ledger(h.Writer(x)).Documents.Document, found)
-	}
+	found, err := h.find(x, ref)
 	if err != nil {
 		return err
 	}
@@ -81,10 +78,15 @@ func (h *Handlers) showRecord(x *web.Exchange) error {
 	return x.ShowPage("record", data)
 }
 
-// readerFor returns the reader of the network that the query names, or of the current one.
-func (h *Handlers) readerFor(x *web.Exchange) *records.Reader {
+// find returns the records that a reference names, with the private documents that the user may read. It begins in the
+// network that the query names, or in the current one.
+func (h *Handlers) find(x *web.Exchange, ref records.Reference) ([]records.Found, error) {
 	network, _ := ledger.ParseHash(x.URL.Query().Get("network")) // zero if there is none
-	return h.ShownReader().InNetwork(x.Context(), network)
+	found, err := h.ShownReader().InNetwork(x.Context(), network).Find(x.Context(), ref, "")
+	if err != nil {
+		return nil, err
+	}
+	return found, follow.RevealFound(x.Context(), h.Node.Ledger(h.Writer(x)).Documents.Document, found)
 }
 
 // payloadFields returns the fields of a payload in their order. Values other than text are JSON.
@@ -122,7 +124,7 @@ func (h *Handlers) sendRecord(x *web.Exchange) error {
 	if err != nil || ref.Place == nil {
 		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "ref is not the place of an entry"}
 	}
-	found, err := h.readerFor(x).Find(x.Context(), ref, "")
+	found, err := h.find(x, ref)
 	if err != nil {
 		return err
 	}
