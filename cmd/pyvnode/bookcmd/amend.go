@@ -33,6 +33,8 @@ If the correction needs approval, it is proposed: run the same command again onc
 Nothing changes until then, or if any part is refused. A debt that moves to another fund or account takes its payments
 with it. An entry that moves to another fund takes its imported fee: give the vault's key, or --fee.
 
+--purpose and --reason are public, so they need the vault's key if the entry may have a private name.
+
 --settles confirms or changes the debt that a payment settles, and reverses nothing. Repeat it for several debts, or give
 "none" for a deposit that stays the payee's credit.
 
@@ -125,8 +127,8 @@ func correctInBook(ctx context.Context, a *cli.App, w *bookFlags, in treasury.Co
 	}
 
 	// The vault has the payee for an approver, the entry's fee, and the names that the correction is checked against.
-	hasKey := w.key.File+w.key.Passphrase.File != ""
-	usesNames := w.canOpenVault(a) && (hasKey || hasApprover(ctx, a, in.BookQuestion))
+	hasText := treasury.DescribesOtherRecord(&books.BookAct{Correct: &in.Changes})
+	usesNames := w.canOpenVault(a) && (w.hasKey() || hasText || hasApprover(ctx, a, in.BookQuestion))
 	if in.Name == nil && !usesNames {
 		return correct(nil)
 	}

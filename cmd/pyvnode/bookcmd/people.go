@@ -65,15 +65,24 @@ func (b *privateData) name(ctx context.Context, a *cli.App, given, word string) 
 
 // canOpenVault reports whether there is a vault, and the user has given its key or can be asked for it.
 func (b *privateData) canOpenVault(a *cli.App) bool {
-	hasKey := b.key.File != "" || b.key.Passphrase.File != "" || terminal.IsTerminal(a.Stdin)
-	return hasKey && a.Config.DataError() == nil && vault.Exists(a.Config.Data())
+	canGetKey := b.hasKey() || terminal.IsTerminal(a.Stdin)
+	return canGetKey && a.Config.DataError() == nil && vault.Exists(a.Config.Data())
+}
+
+func (b *privateData) hasKey() bool { return b.key.File != "" || b.key.Passphrase.File != "" }
+
+// usesOtherNames reports whether an act needs the private name of something that it settles: for the
+// approver, or to keep that name out of its public text.
+func (b *privateData) usesOtherNames(act *books.BookAct) bool {
+	checksRef := b.hasKey() && act.Post != nil && act.Post.Ref != "" && act.Post.Settles != ""
+	return checksRef || treasury.ProposesDebtPayment(act) || treasury.DescribesOtherRecord(act)
 }
 
 // read returns the data to store in the vault, or nil if there is none. With --named, names go into
 // the record instead.
 func (b *privateData) read(ctx context.Context, a *cli.App, act *books.BookAct) (*treasury.Private, error) {
 	if b.donor == "" && b.recipient == "" && len(b.papers)+len(b.receipts) == 0 {
-		if treasury.ProposesDebtPayment(act) && b.canOpenVault(a) { // the debt's name may have been corrected
+		if b.usesOtherNames(act) && b.canOpenVault(a) {
 			return &treasury.Private{}, nil
 		}
 		return nil, nil

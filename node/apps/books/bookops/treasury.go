@@ -117,6 +117,7 @@ var (
 			if in.Name == nil { // the records are journalled when they are written
 				c.What = ""
 			}
+			t.Locked = isLocked(c, t.Vault)
 			return t.Correct(ctx, in, c.Progress)
 		})
 	ImportStatement = operations.Define(&Table, operations.Changing("book import", users.Treasurer),
@@ -189,20 +190,21 @@ var (
 // socket send a name only when their user has asked to publish it.
 func actInBook(ctx context.Context, c *operations.Call, b books.Books, a books.BookAct) (done *books.BookActed, err error) {
 	copiesPayee := a.Correct != nil || treasury.ProposesDebtPayment(&a)
-	if c.Way != journal.Web || (!copiesPayee && !treasury.NeedsNames(&a)) {
-		return (&treasury.Treasury{Books: b}).Write(ctx, a, c.Progress)
+	usesVault := copiesPayee || treasury.NeedsNames(&a) || treasury.DescribesOtherRecord(&a)
+	if c.Way != journal.Web || !usesVault {
+		return (&treasury.Treasury{Books: b, Locked: isLocked(c, nil)}).Write(ctx, a, c.Progress)
 	}
 	if err := a.Validate(); err != nil {
 		return nil, err
 	}
 
 	act := func(v *vault.Vault) (err error) {
-		t := &treasury.Treasury{Books: b, Vault: v}
+		t := &treasury.Treasury{Books: b, Vault: v, Locked: isLocked(c, v)}
 		switch {
 		case a.Correct != nil:
 			in := treasury.Correction{BookQuestion: books.BookQuestion{Book: a.Book}, Changes: *a.Correct, Header: a.Header, DryRun: a.DryRun}
 			done, err = t.Correct(ctx, in, c.Progress)
-		case v != nil && !treasury.NeedsNames(&a):
+		case v != nil && copiesPayee && !treasury.NeedsNames(&a):
 			done, err = t.Act(ctx, a, treasury.Private{}, c.Progress)
 		default:
 			done, err = t.ActUnnamed(ctx, a, c.Progress)
@@ -215,4 +217,10 @@ func actInBook(ctx context.Context, c *operations.Call, b books.Books, a books.B
 		err = c.Vault.Use(act)
 	}
 	return done, err
+}
+
+// isLocked returns the value of [treasury.Treasury.Locked] for a call with a vault, which may be nil. It is
+// false on the socket, because a command opens the vault itself, and has checked its texts by then.
+func isLocked(c *operations.Call, open *vault.Vault) bool {
+	return open == nil && c.Way != journal.Socket && vault.Exists(c.Data)
 }

@@ -40,7 +40,7 @@ func (c *Correction) act(dryRun bool) books.BookAct {
 }
 
 // Correct makes all changes of a correction, or none. If it needs an approval, the name waits for that
-// too. Without a vault, it can change everything but the name.
+// too. Without a vault, it can change everything but the name and some texts; see [Treasury.Locked].
 //
 // A name alone changes only the vault, and the result then has no Action. The exception is the payee
 // of an approved payment: the entry is replaced, which needs another approval.
@@ -64,7 +64,7 @@ func (t *Treasury) Correct(ctx context.Context, in Correction, p problem.Progres
 	if err != nil {
 		return nil, err
 	}
-	if err := c.checkPublicTexts(); err != nil {
+	if err := t.checkPublicTexts(ctx, new(c.act(true)), []bookvault.ActEntry{{Entry: c.person}}); err != nil {
 		return nil, err
 	}
 	_, err = t.Books.Act(ctx, c.act(true), p)
@@ -204,18 +204,6 @@ func (t *Treasury) newCorrector(ctx context.Context, in Correction) (c *correcto
 		return nil, err
 	}
 	return c, c.choosePerson(name)
-}
-
-// checkPublicTexts refuses a reason or a new purpose that has the entry's private name, old or new.
-func (c *corrector) checkPublicTexts() error {
-	texts := []string{c.Changes.Reason}
-	if c.Changes.Purpose != nil {
-		texts = append(texts, *c.Changes.Purpose)
-	}
-	if err := refusePublishedName(c.person.Person.Name, texts...); err != nil || c.entry.Public {
-		return err
-	}
-	return refusePublishedName(c.entry.Who, texts...)
 }
 
 // refuseProposedPayee refuses to rename a debt while a proposal would pay it under its present name.

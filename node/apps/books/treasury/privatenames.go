@@ -1,16 +1,13 @@
 package treasury
 
 import (
-	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
 	"pyvnode/node/apps/books"
-	"pyvnode/node/apps/books/treasury/banktext"
 	"pyvnode/node/apps/books/treasury/bookvault"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
@@ -96,39 +93,4 @@ func (t *Treasury) storeNames(ctx context.Context, a books.BookAct, fields []nam
 		err = t.Disclose(ctx, books.BookQuestion{Book: b.ID.String()}, p)
 	}
 	return done, err
-}
-
-// apostrophes separates a name from an ending such as 's.
-var apostrophes = strings.NewReplacer("'", " ", "’", " ")
-
-// refusePublishedName refuses public texts of which one has every word of a private name, because no
-// erasure reaches the ledger.
-func refusePublishedName(name string, texts ...string) error {
-	words := banktext.NameWords(name)
-	for _, text := range texts {
-		if banktext.PhraseOf(text, apostrophes.Replace(text)).HasWords(words) {
-			return problem.Refuse(problem.ClassUsage, "personal-data", "leave the name out there, unless the entry is to name them in public",
-				"the description, reference or reason has the entry's private name, and would publish it for good")
-		}
-	}
-	return nil
-}
-
-// checkPublicTexts refuses an act whose purpose or reference repeats its own private donor or recipient.
-func checkPublicTexts(a *books.BookAct, entries []bookvault.ActEntry) error {
-	for i := range entries {
-		e := &entries[i]
-		item := a
-		if len(a.Batch) > 0 {
-			item = &a.Batch[e.Item]
-		}
-		n := cmp.Or(item.Post, item.Propose)
-		if n == nil || e.As == bookvault.AsPaper {
-			continue
-		}
-		if err := refusePublishedName(e.Person.Name, n.Purpose, n.Ref); err != nil {
-			return err
-		}
-	}
-	return nil
 }

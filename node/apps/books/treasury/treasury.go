@@ -27,6 +27,9 @@ import (
 type Treasury struct {
 	Books books.Books
 	Vault *vault.Vault // nil if no names are needed
+	// Locked is set if the node has a vault although Vault is nil. Text that could repeat a private name is
+	// then refused.
+	Locked bool
 
 	// Disclosed, if not nil, has the details that other parties sent with their proposals.
 	Disclosed  *disclosure.Reader
@@ -117,7 +120,7 @@ func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []boo
 		return t.Books.Act(ctx, a, p)
 	}
 
-	if err := checkPublicTexts(&a, entries); err != nil {
+	if err := t.checkPublicTexts(ctx, &a, entries); err != nil {
 		return nil, err
 	}
 	checked, err := t.checkTyped(ctx, a, plan, entries)

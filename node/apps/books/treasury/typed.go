@@ -45,9 +45,9 @@ func refuseRepeat(what string, candidates []model.Candidate) error {
 }
 
 // Write is like [books.Books.Act], but checks a typed entry against the booked lines and the open debts.
-// Without a vault, it compares only amounts and public names.
+// Without a vault, it compares only amounts and public names. It also keeps private names out of public text.
 func (t *Treasury) Write(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
-	if a.Validate() != nil || !needsCheck(&a) {
+	if a.Validate() != nil || (!needsCheck(&a) && !DescribesOtherRecord(&a)) {
 		return t.Books.Act(ctx, a, p)
 	}
 	return t.writeWith(ctx, a, nil, p)
