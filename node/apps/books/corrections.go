@@ -125,7 +125,11 @@ func (v *bookView) correctionWarnings(c *correction) (warnings []string) {
 	for _, t := range c.transactions() {
 		warnings = append(warnings, v.keptFactWarnings(t)...)
 	}
-	if n := len(c.siblings); n > 0 {
+	switch n := len(c.siblings); {
+	case n == 0:
+	case LineOf(c.of.Ref) == "":
+		warnings = append(warnings, "this also cancels "+problem.Plural(n, "credit note", "credit notes")+", so what it paid is owed again")
+	default:
 		warnings = append(warnings, "this also cancels "+problem.Plural(n, "other entry", "other entries")+" of the same statement line")
 	}
 	if c.changesLineAmount() {
@@ -261,7 +265,7 @@ type correction struct {
 	moved     []*book.Transaction // the reversals and replacements of the payments or fees that follow the entry
 	movedRefs []string            // the references of those payments or fees
 
-	siblings []*book.Transaction // the reversals of the other entries of a cancelled statement line
+	siblings []*book.Transaction // the reversals of the entries that are cancelled with it
 }
 
 // transactions returns all transactions of the correction. The entry's own come first, so that a
@@ -316,6 +320,9 @@ func (v *bookView) planCorrection(n *NewCorrection) (*correction, error) {
 		return nil, err
 	}
 	if err := v.refusePartialAmendment(&of, c.replacement); err != nil {
+		return nil, err
+	}
+	if err := v.refuseSplitPair(&of, c.replacement); err != nil {
 		return nil, err
 	}
 	if err := v.moveFees(c, n.Fees); err != nil {

@@ -30,12 +30,15 @@ func LineOf(ref string) string {
 	return ""
 }
 
-// siblings returns the other entries that a transaction's statement line still has. A credit note has none,
-// because no bank balance depends on it.
+// siblings returns the entries that are cancelled with a transaction: the others of its statement line, or
+// the credit notes of a typed payment. A credit note has none, because no bank balance depends on it.
 func (v *bookView) siblings(of *book.Posted) (all []book.Posted) {
 	line := LineOf(of.Ref)
-	if line == "" || !slices.ContainsFunc(of.Moves, v.movesMoney) {
+	if !slices.ContainsFunc(of.Moves, v.movesMoney) {
 		return nil
+	}
+	if line == "" {
+		return v.typedCreditNotes(of)
 	}
 	for i := range v.Transactions() {
 		if ref := v.Body(i).Ref; ref == of.Ref || !strings.HasPrefix(ref, line) || LineOf(ref) != line {
@@ -59,11 +62,13 @@ func (v *bookView) movesMoney(m book.Move) bool {
 	return v.hasStatements(m.From) || v.hasStatements(m.To)
 }
 
-// siblingReversals returns a correction like reversal for each other entry of a transaction's statement line.
+// siblingReversals returns a correction like reversal for each of a transaction's siblings.
 func (v *bookView) siblingReversals(of *book.Posted, reversal *book.Transaction) (all []*book.Transaction) {
 	for _, sibling := range v.siblings(of) {
 		t := v.reversalOf(&sibling, reversal.Purpose)
-		t.Ref = v.freeRef(sibling.Ref + ReturnsLine)
+		if LineOf(sibling.Ref) != "" {
+			t.Ref = v.freeRef(sibling.Ref + ReturnsLine)
+		}
 		t.Date = max(t.Date, reversal.Date)
 		all = append(all, t)
 	}
@@ -71,7 +76,7 @@ func (v *bookView) siblingReversals(of *book.Posted, reversal *book.Transaction)
 }
 
 // refusePartialAmendment refuses to change the date, the amount, or the bank account or card, of one of a line's
-// several entries. They would no longer add up to the line. A line's credit note keeps all its postings.
+// several entries. They would no longer add up to the line.
 func (v *bookView) refusePartialAmendment(of *book.Posted, replacement *book.Transaction) error {
 	keepsAccount := func(was, now record.ContentID) bool {
 		return was == now || (!v.hasStatements(was) && !v.hasStatements(now))
@@ -80,13 +85,7 @@ func (v *bookView) refusePartialAmendment(of *book.Posted, replacement *book.Tra
 		return was.Units == now.Units && keepsAccount(was.From, now.From) && keepsAccount(was.To, now.To)
 	}
 	keepsLine := slices.EqualFunc(of.Moves, replacement.Moves, keepsMoney) && dayOf(of.Transaction) == dayOf(replacement)
-	isCreditNote := LineOf(of.Ref) != "" && !slices.ContainsFunc(of.Moves, v.movesMoney)
-
-	switch {
-	case isCreditNote && !slices.Equal(of.Moves, replacement.Moves):
-		return problem.Refuse(problem.ClassFailure, "part-of-line", "amend the payment instead, or cancel it and answer its line again",
-			"entry %s takes a payment off its bill, so its amount, accounts and fund are the bill's", of.Ref)
-	case !keepsLine && v.siblings(of) != nil:
+	if !keepsLine && LineOf(of.Ref) != "" && v.siblings(of) != nil {
 		return problem.Refuse(problem.ClassFailure, "part-of-line", "cancel it, and answer the line again",
 			"entry %s is one of several that add up to a statement line, so its date, amount and bank account cannot change alone", of.Ref)
 	}
@@ -127,7 +126,7 @@ func (v *bookView) nameFrom(t *book.Transaction) (refs []string) {
 	return refs
 }
 
-// wholeLine turns the reversal of one of a line's several entries into the cancellation of all of them. It
+// wholeLine turns the reversal of an entry that has siblings into the cancellation of all of them. It
 // returns any other act unchanged.
 func (k *Local) wholeLine(ctx context.Context, a BookAct) (BookAct, error) {
 	n := a.Post
@@ -136,7 +135,7 @@ func (k *Local) wholeLine(ctx context.Context, a BookAct) (BookAct, error) {
 	}
 	err := k.view(ctx, a.Book, nil, func(v *bookView) error {
 		of, err := v.findTransaction(v.reversedBy(n))
-		if err != nil || of.Reversed || LineOf(of.Ref) == "" {
+		if err != nil || of.Reversed {
 			return nil // The act itself reports an unknown entry.
 		}
 		if err := v.checkLineReversal(n, &of); err != nil || v.siblings(&of) == nil {
@@ -151,10 +150,15 @@ func (k *Local) wholeLine(ctx context.Context, a BookAct) (BookAct, error) {
 
 // checkLineReversal refuses a reference or a date for the reversal of a line's entry, unless it is the default.
 // The line waits again only with that reference, and any other date would count its money twice for a while.
+// A typed entry may have both, unless it has credit notes.
 func (v *bookView) checkLineReversal(n *NewTransaction, of *book.Posted) error {
 	day := CorrectionDate(of.Date, v.Closed(), v.YearStart())
 	given, _ := readDate(n.Date) // An invalid date differs too.
 	switch {
+	case n.Ref == "" && (n.Date == "" || given == day):
+		return nil
+	case LineOf(of.Ref) == "":
+		return v.refuseLoneReversal(of)
 	case n.Ref != "" && n.Ref != of.Ref+ReturnsLine:
 		return problem.Refuse(problem.ClassUsage, "usage", "leave the reference out",
 			"entry %s came from a statement line, so its reversal gets a reference that makes the line wait again", of.Ref)

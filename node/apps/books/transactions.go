@@ -155,6 +155,11 @@ func (v *bookView) refundOrCorrect(plan *BookActed, t *book.Transaction, n *NewT
 		if n.hasAmount() {
 			return problem.Refuse(problem.ClassUsage, "usage", "leave the amount out", "a correction reverses all of %s", of.Ref)
 		}
+		if v.inBatch { // Otherwise wholeLine has added the credit notes.
+			if err := v.refuseLoneReversal(&of); err != nil {
+				return err
+			}
+		}
 		v.completeReversal(t, n, &of)
 		v.warnOfEarlierLinks(plan, of.Ref)
 		if !v.inBatch { // that check reads the whole book, which would make undoing an import quadratic

@@ -125,7 +125,7 @@ func (c *typedCheck) creditedDebts(ctx context.Context, a books.BookAct, plan *b
 			Date:    payment.Date.String(),
 			Units:   units,
 			Target:  ref,
-			Purpose: "paid by entry " + plan.Ref,
+			Purpose: books.PaidBy(plan.Ref),
 		}})
 	}
 	return batch, c.firstRefusal(ctx, *batch)
@@ -261,7 +261,7 @@ func (c *typedCheck) creditNote(payment *books.BookTransaction, bill *books.NewT
 		Date:    c.correctionDay(payment, bill).String(),
 		Units:   payment.Moves[0].Units,
 		Target:  bill.Ref,
-		Purpose: "paid by entry " + payment.Ref,
+		Purpose: books.PaidBy(payment.Ref),
 	}
 }
 
