@@ -65,3 +65,7 @@ func (v *bookView) privacyWarnings(t *book.Transaction) (warnings []string) {
 	}
 	return warnings
 }
+
+// StatementChecksDir is the directory with the saved checks of the bank statements that the vault holds. It is
+// set aside together with the vault.
+const StatementChecksDir = "waiting-lines"

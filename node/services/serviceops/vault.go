@@ -13,6 +13,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/apps/books"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
@@ -249,7 +250,11 @@ func setVaultAside(_ context.Context, c *operations.Call, m *mail.Service, _ ope
 		return "", vault.ErrNoVault
 	}
 	move := func() (err error) {
-		aside, err = backup.SetAside(filepath.Join(c.Data, vault.Dir))
+		if aside, err = backup.SetAside(filepath.Join(c.Data, vault.Dir)); err != nil {
+			return err
+		}
+		// The checks of the bank statements list lines that only the old vault has.
+		_, err = backup.SetAside(filepath.Join(c.Data, books.StatementChecksDir))
 		return err
 	}
 	if m == nil {

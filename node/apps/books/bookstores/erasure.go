@@ -123,3 +123,17 @@ func eraseDisclosures(_ context.Context, e *privacy.Erasure, dir string) error {
 	}
 	return err
 }
+
+// eraseBacklogs removes the check of the statements of a book whose private details are all erased. Its
+// waiting lines would otherwise still stop a period from being closed.
+func eraseBacklogs(_ context.Context, e *privacy.Erasure, dir string) error {
+	if !e.Whole() || e.DryRun {
+		return nil
+	}
+	for _, id := range e.Tags() {
+		if err := treasury.ForgetBacklog(dir, id); err != nil {
+			return err
+		}
+	}
+	return nil
+}

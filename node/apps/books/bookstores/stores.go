@@ -27,6 +27,7 @@ var Stores = stores.Table{
 	},
 	{
 		Path: treasury.BacklogDir, Scope: stores.ScopeNode, Backup: stores.BackupSecret, Private: true, Dir: true, Optional: true,
+		Erase:    eraseBacklogs,
 		Contents: "the dates, amounts and balances of imported bank statements, and the result of their last check",
 	},
 	{

@@ -25,7 +25,7 @@ import (
 // BacklogDir holds a [Backlog] and a [feedOutline] for each book, named by the book's stable ID. The
 // files contain no personal names, and are kept outside the vault so that reports can warn while the
 // vault is locked. Every use of the inbox updates them.
-const BacklogDir = "waiting-lines"
+const BacklogDir = books.StatementChecksDir
 
 // Backlog holds the open questions and findings about a book's imported statements.
 type Backlog struct {
@@ -257,6 +257,17 @@ const (
 
 func backlogPath(dir string, b *books.BookBalance) string {
 	return filepath.Join(dir, BacklogDir, b.StableIDOf(b.ID).String())
+}
+
+// ForgetBacklog removes a book's files from a [BacklogDir], because the vault no longer has its statements.
+// id is the book's stable ID.
+func ForgetBacklog(dir, id string) error {
+	for _, suffix := range []string{backlogSuffix, outlineSuffix} {
+		if err := os.Remove(filepath.Join(dir, id+suffix)); err != nil && !errors.Is(err, os.ErrNotExist) {
+			return fmt.Errorf("removing the check of the statements: %w", err)
+		}
+	}
+	return nil
 }
 
 // maxBacklogFile limits the size of a file in [BacklogDir]. An outline has a row for every line.
