@@ -163,7 +163,10 @@ func TestApprovedChequeCanBeNewSpending(t *testing.T) {
 	t.Parallel()
 	b := newBuilderBook(t)
 	b.approveSpending("Best Builders", "99")
-	b.importRow("2026-02-01,,CHQ 1002,-99")
+	line := b.importRow("2026-02-01,,CHQ 1002,-99")
+	if b.answer(line, model.Answer{What: model.AsPayment, Settles: model.None}) == nil {
+		t.Fatal("the line was booked without its approval")
+	}
 	nodetest.Must(t, b.settle(b.check("alice").Proposed[0].ID.String()[:8]))
 	b.expectSpending("194.00")
 	b.expect(2, 0)

@@ -73,6 +73,11 @@ func (c *Classifier) pickNamed(l *model.Line, d *Decision) {
 		d.Ask("another line is matched with entry " + e.Ref)
 		return
 	}
+	if bill := c.billLeftOpen(l, refs); bill != nil {
+		d.AskAbout(model.DoubtCandidates, "the approved payment is new spending, but its payee has the open debt "+bill.Ref+
+			". Pick that debt if the line pays it. Otherwise first say none, and then pick the approval")
+		return
+	}
 	if !d.IsSplit() {
 		c.pickDebts(l, d, refs)
 	}
@@ -81,6 +86,32 @@ func (c *Classifier) pickNamed(l *model.Line, d *Decision) {
 	if d.What == "" {
 		d.Ask("what it settles is not open any more, or does not fit its amount")
 	}
+}
+
+// billLeftOpen returns a debt that would count twice, because an answer picks only an approval of new spending
+// to the same payee. It returns nil if there is none, or if the person has ruled it out.
+func (c *Classifier) billLeftOpen(l *model.Line, refs []string) *model.Candidate {
+	var approval *model.Approval
+	for _, ref := range refs {
+		if len(c.Debts.OpenFor(l, ref)) > 0 {
+			return nil
+		}
+		if p := c.ApprovedNamed(ref); p != nil && slices.Contains(c.Accounts(book.Spending), p.Moves[0].To) {
+			approval = p
+		}
+	}
+	if approval == nil {
+		return nil
+	}
+
+	// A picked approval is no candidate any more, so the line's own list lacks the debts of its payee.
+	for _, one := range c.Candidates(l, model.Answer{Who: approval.Payee}, false) {
+		hasPayee := one.Who == "" || approval.Payee == "" || l.MayName(one.Who, approval.Payee)
+		if one.Kind == model.MayBeDebt && one.Stops && hasPayee {
+			return &one
+		}
+	}
+	return nil
 }
 
 // isAmong reports whether one of some references names a candidate, or the approval of its payment.
