@@ -98,6 +98,9 @@ func (v *bookView) moveFees(c *correction, refs []string) error {
 	return nil
 }
 
+// ReasonUnknownFee is the reason for refusing to move an entry whose fee is not known.
+const ReasonUnknownFee = "ambiguous"
+
 // refuseUnknownFees refuses to move an entry whose day, account and fund have imported fees. The ledger
 // does not say which entry a fee belongs to.
 func (v *bookView) refuseUnknownFees(t *book.Transaction) error {
@@ -115,6 +118,6 @@ func (v *bookView) refuseUnknownFees(t *book.Transaction) error {
 	if refs == nil {
 		return nil
 	}
-	return problem.Refuse(problem.ClassFailure, "ambiguous", `open the vault, which knows its fee; or name that fee, or "none"`,
+	return problem.Refuse(problem.ClassFailure, ReasonUnknownFee, `open the vault, which knows its fee; or name that fee, or "none"`,
 		"the fee of entry %s must move with it, and may be %s", t.Ref, listRefs(refs)).Try(problem.GiveOption, "fee", "REFERENCE")
 }

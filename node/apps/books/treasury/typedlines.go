@@ -3,6 +3,8 @@ package treasury
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -33,6 +35,12 @@ func (c *typedCheck) pickLine(ctx context.Context, a books.BookAct, item *typedI
 			"entry %s has this money, but in other accounts or funds, so nothing was written", line.Ref)
 	}
 
+	if !isPart {
+		if err := c.refuseLeftFee(ctx, item, line); err != nil {
+			return nil, err
+		}
+	}
+
 	day := books.CorrectionDate(booked.Date, c.Balance.Closed, c.Balance.YearStart)
 	typed := withoutCandidates(a)
 	reversal := model.Reversal(booked.Ref, day) // The line waits again, for the entries that add up to it.
@@ -46,6 +54,32 @@ func (c *typedCheck) pickLine(ctx context.Context, a books.BookAct, item *typedI
 	}
 	batch := &books.BookAct{Book: a.Book, DryRun: a.DryRun, Batch: both}
 	return batch, c.firstRefusal(ctx, *batch)
+}
+
+// refuseLeftFee refuses to replace a line's entry by one in another fund, if the line may have a fee. Only an
+// amendment takes the fee along.
+func (c *typedCheck) refuseLeftFee(ctx context.Context, item *typedItem, line *model.Entry) error {
+	if slices.ContainsFunc(item.changes, func(change books.BalanceChange) bool { return change.Fund == line.Fund }) {
+		return nil
+	}
+	move := Correction{BookQuestion: c.question, Changes: books.NewCorrection{Ref: line.Ref, Fund: item.changes[0].Fund}}
+	if c.Vault != nil {
+		if err := c.findFees(ctx, &move, nil); err != nil {
+			return fmt.Errorf("finding the fees of entry %s: %w", line.Ref, err)
+		}
+	}
+
+	switch fees := move.Changes.Fees; {
+	case slices.Equal(fees, []string{books.NoFees}):
+		return nil
+	case fees == nil: // Without the statement, the book tells whether the day has any fee.
+		_, err := c.Books.Act(ctx, move.act(true), nil)
+		if refused, ok := errors.AsType[*problem.RefusedError](err); !ok || refused.Reason != books.ReasonUnknownFee {
+			return nil // The replacement's own dry run reports any other problem.
+		}
+	}
+	return problem.Refuse(problem.ClassBad, "booked-differently", "amend the fund of that entry, which moves its fee too",
+		"entry %s has this money in the fund %s, where its fee would stay, so nothing was written", line.Ref, line.Fund)
 }
 
 // hasPostings reports whether a transaction changes the same accounts and funds as a typed entry.

@@ -32,6 +32,23 @@ func (c *Classifier) complete(l *model.Line, d *Decision) {
 		c.completePart(l, d, &parts[i])
 	}
 	d.Answer = parts[0].And(parts[1:]...)
+	c.askAboutLeftFee(l, d)
+}
+
+// askAboutLeftFee makes a cancelled line wait if its new answer would leave its fee in the earlier fund.
+func (c *Classifier) askAboutLeftFee(l *model.Line, d *Decision) {
+	if c.Cancelled[l.Ref] == nil || d.Why != "" || l.FollowsPayment() {
+		return
+	}
+	fees, _ := c.FeesOf(c.Account, &model.Entry{Key: l.Ref})
+	for _, fee := range fees {
+		hasFund := func(part model.Answer) bool { return part.Fund == "" || c.Label(part.Fund) == fee.Fund }
+		if !slices.ContainsFunc(d.Parts(), hasFund) {
+			d.AskAbout(model.DoubtFund, "its fee, entry "+fee.Ref+", is still booked in the fund "+fee.Fund+
+				". Answer with that fund, and then amend the entry's fund, which moves the fee too")
+			return
+		}
+	}
 }
 
 // completePart fills in one part's account, fund and category.
