@@ -162,11 +162,7 @@ func (r *parser) chooseAccount() error {
 	}
 	if len(accounts) < 2 {
 		for _, account := range accounts {
-			if r.Review && !selects(r.Number, account) {
-				name := ending(account)
-				return r.ask(fmt.Sprintf("the file is of the account %s, not %s; choose another file or account, unless its number has changed", name, shorten(r.Number)),
-					Choice{"this account is now " + name, Mapping{Number: name}})
-			}
+			return r.checkOnlyAccount(account)
 		}
 		return nil
 	}
@@ -185,6 +181,24 @@ func (r *parser) chooseAccount() error {
 		r.parts[i].other = r.parts[i].other || !is(r.parts[i].account)
 	}
 	return nil
+}
+
+// checkOnlyAccount asks about a file whose only account is not the selected one, or else not that of the
+// earlier statements.
+func (r *parser) checkOnlyAccount(account string) error {
+	name := ending(account)
+	r.OwnAccount = name
+
+	isExpected := selects(r.Number, account)
+	if r.Number == "" && r.LastAccount != "" {
+		isExpected = key(name) == key(r.LastAccount)
+	}
+	if isExpected || !r.Review {
+		return nil
+	}
+	question := fmt.Sprintf("the file is of the account %s, not %s; choose another file or account, unless its number has changed",
+		name, shorten(cmp.Or(r.Number, r.LastAccount)))
+	return r.ask(question, Choice{"this account is now " + name, Mapping{Number: name}})
 }
 
 // readAccountColumns gives each row the account in the first column that has one. It returns the

@@ -109,6 +109,8 @@ type Statement struct {
 	// Warnings lists what was assumed, and the options that settle it.
 	Warnings []string
 	CardSign string // the next [Mapping.Assumed]
+	// OwnAccount is the name, or the end of the number, of the file's account if it names exactly one.
+	OwnAccount string
 	// Turned means that unsigned amounts were read as money out, with no evidence except [Mapping.Out].
 	Turned bool
 }

@@ -30,6 +30,9 @@ type Mapping struct {
 	// Number selects the account in files that contain several, by name or by the last digits of
 	// its number.
 	Number string `json:"number,omitempty"`
+	// LastAccount is the [Statement.OwnAccount] of the last statement that named one. Unless Number is set, a
+	// statement of another account is a question.
+	LastAccount string `json:"last_account,omitempty"`
 	// Marks maps a status, a currency, or a label such as "Opening balance", to [Booked] or [Skipped].
 	Marks map[string]string `json:"marks,omitempty"`
 	// Sheet selects the sheet of a workbook that has several tables.
@@ -97,27 +100,28 @@ func (m Mapping) With(now Mapping) Mapping {
 	fees := slices.Concat(m.Fees, now.Fees)
 	slices.Sort(fees)
 	return Mapping{
-		Columns:   merge(m.Columns, now.Columns),
-		Transfers: merge(m.Transfers, now.Transfers),
-		Marks:     merge(m.Marks, now.Marks),
-		Types:     merge(m.Types, now.Types),
-		Layouts:   mergeLayouts(m.Layouts, &now),
-		Headings:  cmp.Or(now.Headings, m.Headings),
-		Assumed:   cmp.Or(now.Assumed, m.Assumed),
-		Fees:      slices.Compact(fees),
-		Encoding:  cmp.Or(now.Encoding, m.Encoding),
-		Dates:     cmp.Or(now.Dates, m.Dates),
-		Decimal:   cmp.Or(now.Decimal, m.Decimal),
-		Out:       cmp.Or(now.Out, m.Out),
-		Number:    cmp.Or(now.Number, m.Number),
-		Sheet:     cmp.Or(now.Sheet, m.Sheet),
-		Today:     cmp.Or(now.Today, m.Today),
-		Profiles:  cmp.Or(now.Profiles, m.Profiles),
-		AnyDate:   m.AnyDate || now.AnyDate,
-		Card:      m.Card || now.Card,
-		Review:    m.Review || now.Review,
-		Options:   now.Options,
-		Limit:     now.Limit,
+		Columns:     merge(m.Columns, now.Columns),
+		Transfers:   merge(m.Transfers, now.Transfers),
+		Marks:       merge(m.Marks, now.Marks),
+		Types:       merge(m.Types, now.Types),
+		Layouts:     mergeLayouts(m.Layouts, &now),
+		Headings:    cmp.Or(now.Headings, m.Headings),
+		Assumed:     cmp.Or(now.Assumed, m.Assumed),
+		Fees:        slices.Compact(fees),
+		Encoding:    cmp.Or(now.Encoding, m.Encoding),
+		Dates:       cmp.Or(now.Dates, m.Dates),
+		Decimal:     cmp.Or(now.Decimal, m.Decimal),
+		Out:         cmp.Or(now.Out, m.Out),
+		Number:      cmp.Or(now.Number, m.Number),
+		LastAccount: cmp.Or(now.LastAccount, m.LastAccount),
+		Sheet:       cmp.Or(now.Sheet, m.Sheet),
+		Today:       cmp.Or(now.Today, m.Today),
+		Profiles:    cmp.Or(now.Profiles, m.Profiles),
+		AnyDate:     m.AnyDate || now.AnyDate,
+		Card:        m.Card || now.Card,
+		Review:      m.Review || now.Review,
+		Options:     now.Options,
+		Limit:       now.Limit,
 	}
 }
 

@@ -116,19 +116,20 @@ func Forget(dir, importID string) error {
 // since returns the answers in m that differ from those in old.
 func (m Mapping) since(old Mapping) Mapping {
 	return Mapping{
-		Columns:   changedEntries(old.Columns, m.Columns),
-		Transfers: changedEntries(old.Transfers, m.Transfers),
-		Marks:     changedEntries(old.Marks, m.Marks),
-		Types:     changedEntries(old.Types, m.Types),
-		Fees:      added(old.Fees, m.Fees),
-		Layouts:   added(old.Layouts, m.Layouts),
-		Encoding:  changed(old.Encoding, m.Encoding),
-		Dates:     changed(old.Dates, m.Dates),
-		Decimal:   changed(old.Decimal, m.Decimal),
-		Out:       changed(old.Out, m.Out),
-		Assumed:   changed(old.Assumed, m.Assumed),
-		Number:    changed(old.Number, m.Number),
-		Sheet:     changed(old.Sheet, m.Sheet),
+		Columns:     changedEntries(old.Columns, m.Columns),
+		Transfers:   changedEntries(old.Transfers, m.Transfers),
+		Marks:       changedEntries(old.Marks, m.Marks),
+		Types:       changedEntries(old.Types, m.Types),
+		Fees:        added(old.Fees, m.Fees),
+		Layouts:     added(old.Layouts, m.Layouts),
+		Encoding:    changed(old.Encoding, m.Encoding),
+		Dates:       changed(old.Dates, m.Dates),
+		Decimal:     changed(old.Decimal, m.Decimal),
+		Out:         changed(old.Out, m.Out),
+		Assumed:     changed(old.Assumed, m.Assumed),
+		Number:      changed(old.Number, m.Number),
+		LastAccount: changed(old.LastAccount, m.LastAccount),
+		Sheet:       changed(old.Sheet, m.Sheet),
 	}
 }
 

@@ -190,6 +190,7 @@ func (w *writer) replaceImport(file *bankfeed.Import, feed map[string]*bankfeed.
 	}
 	file.Revision = earlier.Revision
 	file.Notes = earlier.Notes
-	file.Changed = !slices.Equal(file.Rows, earlier.Rows) || !reflect.DeepEqual(file.Header, earlier.Header)
+	w.file.isReadDifferently = !slices.Equal(file.Rows, earlier.Rows)
+	file.Changed = w.file.isReadDifferently || !reflect.DeepEqual(file.Header, earlier.Header)
 	w.Account.Imports[at] = file
 }

@@ -29,7 +29,8 @@ type Importing struct {
 	Alike    bool   `json:"alike,omitempty"`    // no line is the same money as an entry or another line
 	DryRun   bool   `json:"dry_run,omitempty"`
 	// Opening confirms or declines the change to the opening balance that the statement calls for. If it
-	// is nil, the change is made if [OpeningChange.IsCertain].
+	// is nil, the change is made if [OpeningChange.IsCertain], unless an earlier import has read the file
+	// differently, and the amount would change.
 	Opening *bool `json:"opening,omitempty"`
 
 	// Answers classifies individual lines, by reference.
@@ -70,7 +71,8 @@ type ImportedStatement struct {
 	// unrecorded holds those of the file's lines that the [model.UnrecordedImport] lists.
 	unrecorded *bankfeed.Import
 
-	cardSign string // see [bank.Statement.CardSign]
+	cardSign   string // see [bank.Statement.CardSign]
+	ownAccount string // see [bank.Statement.OwnAccount]
 }
 
 // SayAlike is the option to book likely duplicates too.

@@ -30,6 +30,9 @@ type statementFile struct {
 	// misread counts the entries that an earlier import of this file booked, but that the file does
 	// not yield as it is read now.
 	misread int
+
+	// isReadDifferently is set if an earlier import of this file yielded other rows.
+	isReadDifferently bool
 }
 
 // read parses the file into w.Lines. source has the import's defaults.
@@ -59,6 +62,7 @@ func (w *writer) read(file io.Reader, m bank.Mapping, source bankfeed.Source) (*
 	w.out.options = m.Options
 	w.out.importID = ids[0]
 	w.out.cardSign = read.CardSign
+	w.out.ownAccount = read.OwnAccount
 	w.out.Profile = read.Profile
 	w.out.Withheld = read.Withheld
 	w.out.LeftOut = read.LeftOut

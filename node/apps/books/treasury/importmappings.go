@@ -48,6 +48,7 @@ func (t *Treasury) ImportAndRemember(ctx context.Context, in Importing, file io.
 		return out, err
 	}
 	m.Assumed = cmp.Or(out.cardSign, m.Assumed)
+	m.LastAccount = cmp.Or(out.ownAccount, m.LastAccount)
 	if failed := bank.Keep(t.Vault.DataDir(), account.String(), out.importID, m, account.Keys()...); failed != nil {
 		return out, errors.Join(failed, err)
 	}

@@ -106,7 +106,9 @@ func (w *writer) proposeOpening(ctx context.Context, classified bool) error {
 	}
 
 	w.out.Opening = &p.OpeningChange
-	isWanted := p.IsCertain()
+	// A file that has given one amount, and is now read as another, is not certain of either.
+	contradictsItself := w.file.isReadDifferently && p.Was != "" && p.Was != p.Amount
+	isWanted := p.IsCertain() && !contradictsItself
 	if w.in.Opening != nil {
 		isWanted = *w.in.Opening
 	}
