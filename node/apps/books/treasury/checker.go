@@ -365,6 +365,14 @@ func (k Checker) checkClose(ctx context.Context, name, day string) error {
 		).Try(problem.ShowWaitingLines, plan.Book.Short())
 	}
 
+	// A gap that may lie in the period is usually a missing statement, whose lines could never be booked.
+	for _, g := range c.Backlog.Gaps {
+		if g.ClosedOn == 0 {
+			return problem.Refuse(problem.ClassFailure, "differs", "correct the book; if it is right up to "+day+", reconcile the account to that day",
+				"the period stays open, because %s", g)
+		}
+	}
+
 	b, err := k.Books.Balance(ctx, q, nil)
 	if err != nil {
 		return err

@@ -73,3 +73,20 @@ func TestCloseRefusesADifferenceInThePeriod(t *testing.T) {
 	y.enter("rent", "2025-02-10", "-30", "General")
 	y.expectClose("2025-02-28", "")
 }
+
+func TestCloseWaitsForAMissingStatement(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	const headings = "date,payee,amount,balance\n"
+	y.importAnswered("Bank", headings+"2025-01-05,Ann,60.00,60.00\n2025-01-28,Ben,-10.00,50.00\n")
+	y.importAnswered("Bank", headings+"2025-03-05,Ann,50.00,140.00\n2025-03-28,Ben,-10.00,130.00\n")
+	y.expectClose("2025-03-31", "differs")
+	y.expectClose("2025-01-31", "differs")
+
+	y.act(assertion("Bank", "2025-01-31", "50"))
+	y.expectClose("2025-01-31", "")
+	y.expectClose("2025-02-28", "differs")
+
+	y.importAnswered("Bank", headings+"2025-02-05,Ann,50.00,100.00\n2025-02-28,Ben,-10.00,90.00\n")
+	y.expectClose("2025-03-31", "")
+}

@@ -215,14 +215,8 @@ func TestEarlyStatementYieldsToLaterLines(t *testing.T) {
 				t.Errorf("the report passes %q, with the concerns %q", a.Passed, a.Concerns)
 			}
 
-			done, err := y.checker().Act(t.Context(), books.BookAct{Book: "Relief", Close: "2024-12-31", DryRun: true}, nil)
-			if name == "waiting" && reasonOf(t, err) == "wrong-lines" {
-				return
-			}
-			nodetest.Must(t, err)
-			if done.Reconciliations[0].Agrees {
-				t.Errorf("closing has %+v and %q", done.Reconciliations, done.Warnings)
-			}
+			reasons := map[string]string{"waiting": "wrong-lines", "gap": "differs"}
+			y.expectClose("2024-12-31", reasons[name])
 		})
 	}
 }
