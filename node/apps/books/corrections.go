@@ -88,6 +88,8 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 		}
 		corrected = c.of.ID
 		parts, proposals = v.withProposals(a.Header, c.transactions(), c.amendment())
+		parts = c.feesFirst(parts)
+		proposals = c.feesFirst(proposals)
 		noted.Warnings = append(noted.Warnings, v.correctionWarnings(c)...)
 		for _, t := range c.transactions() {
 			for _, note := range v.keptClearings(t) {
@@ -262,8 +264,9 @@ type correction struct {
 	reversal    *book.Transaction
 	replacement *book.Transaction // nil if the entry is cancelled
 
-	moved     []*book.Transaction // the reversals and replacements of the payments or fees that follow the entry
-	movedRefs []string            // the references of those payments or fees
+	moved        []*book.Transaction // the corrections of the payments or fees that follow the entry
+	feeReversals []*book.Transaction // the reversals of those fees, which moved omits
+	movedRefs    []string            // the references of those payments or fees
 
 	siblings []*book.Transaction // the reversals of the entries that are cancelled with it
 }
@@ -274,7 +277,7 @@ func (c *correction) transactions() []*book.Transaction {
 	if c.replacement == nil {
 		return append([]*book.Transaction{c.reversal}, c.siblings...)
 	}
-	return append([]*book.Transaction{c.reversal, c.replacement}, c.moved...)
+	return slices.Concat([]*book.Transaction{c.reversal, c.replacement}, c.moved, c.feeReversals)
 }
 
 // changesLineAmount reports whether the correction gives a statement line's entry another amount.

@@ -46,23 +46,28 @@ func (v *bookView) movePayments(c *correction) error {
 		} else {
 			change.From = to.Account.String()
 		}
-		if err := v.moveWith(c, &payment, change); err != nil {
+		reversal, replacement, err := v.moveWith(c, &payment, change)
+		if err != nil {
 			return err
 		}
+		c.moved = append(c.moved, reversal, replacement)
 	}
 	return nil
 }
 
-// moveWith adds the correction of another entry to c.
-func (v *bookView) moveWith(c *correction, other *book.Posted, change *NewCorrection) error {
-	reversal := v.reversalOf(other, c.reversal.Purpose)
-	replacement, err := v.replacement(other, change, reversal.Date)
-	if err != nil {
-		return err
-	}
-	c.moved = append(c.moved, reversal, replacement)
+// moveWith returns the correction of another entry that follows c's, and notes that entry's reference in c.
+func (v *bookView) moveWith(c *correction, other *book.Posted, change *NewCorrection) (reversal, replacement *book.Transaction, err error) {
+	reversal = v.reversalOf(other, c.reversal.Purpose)
+	replacement, err = v.replacement(other, change, reversal.Date)
 	c.movedRefs = append(c.movedRefs, other.Ref)
-	return nil
+	return reversal, replacement, err
+}
+
+// feesFirst moves the reversals of the fees from the end of a correction's acts to the start. A fee must not be
+// in a fund without its gift, even between two records, because that would be reported as a shortfall.
+func (c *correction) feesFirst(acts []BookAct) []BookAct {
+	others := len(acts) - len(c.feeReversals)
+	return slices.Concat(acts[others:], acts[:others])
 }
 
 // NoFees is the value of [NewCorrection.Fees] that moves no fee.
@@ -91,9 +96,12 @@ func (v *bookView) moveFees(c *correction, refs []string) error {
 		if fee.Type != book.Fee {
 			return problem.Refuse(problem.ClassUsage, "usage", "correct it by itself", "entry %s is not a fee", fee.Ref)
 		}
-		if err := v.moveWith(c, &fee, &NewCorrection{Fund: fund.String()}); err != nil {
+		reversal, replacement, err := v.moveWith(c, &fee, &NewCorrection{Fund: fund.String()})
+		if err != nil {
 			return err
 		}
+		c.feeReversals = append(c.feeReversals, reversal)
+		c.moved = append(c.moved, replacement)
 	}
 	return nil
 }

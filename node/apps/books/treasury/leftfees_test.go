@@ -46,3 +46,16 @@ func TestTypedReplacementLeavesNoFeeBehind(t *testing.T) {
 		treasurytest.ExpectRefusal(t, err, "its fee would stay")
 	}
 }
+
+func TestGiftAndFeeMoveWithoutAShortfall(t *testing.T) {
+	t.Parallel()
+	y, gift, _ := newFeeCharity(t)
+	for _, fund := range []string{"Roof", "General"} {
+		done, err := y.Correct(t.Context(), treasury.Correction{BookQuestion: relief, Changes: books.NewCorrection{Ref: gift, Fund: fund}}, nil)
+		nodetest.Must(t, err)
+		if shortfalls := y.checked(books.Days{}).Shortfalls; len(shortfalls)+len(done.Breaches) > 0 {
+			t.Errorf("moving to %s: got %+v and %+v", fund, shortfalls, done.Breaches)
+		}
+		gift = done.Ref
+	}
+}
