@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/base/problem"
 )
 
 // CardOverpaidWarning returns the warning for a fund that pays other funds' debts on a card.
@@ -28,4 +29,18 @@ func (v *bookView) cardBillWarnings(t *book.Transaction) []string {
 		}
 	}
 	return nil
+}
+
+// explainRepaymentByCard replaces the error for an unknown source account, if a debt is to be paid from a card.
+func (v *bookView) explainRepaymentByCard(err error, n *NewTransaction) error {
+	if n.Debt != DebtRepay || n.From == "" {
+		return err
+	}
+	for _, card := range v.accounts("", book.Payable) {
+		if v.isNamed(card, n.From) {
+			return problem.Refuse(problem.ClassNotFound, "no-such-account", "book an ordinary payment from the card, and pick the bill as the same money",
+				"%s is a card, which the counting rules allow to pay only for spending", v.Label(card))
+		}
+	}
+	return err
 }

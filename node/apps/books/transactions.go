@@ -97,7 +97,7 @@ func (v *bookView) singleMove(plan *BookActed, t *book.Transaction, n *NewTransa
 	givers := v.withoutPool(n, HolderGives, v.filterIncome(n, v.accounts(asset, classes[0]...)))
 	from, err := v.findOne("account", "from", n.From, v.filterByAmount(v.filterByCounterAccount(givers, n.To, others), n.Amount))
 	if err != nil {
-		return err
+		return v.explainRepaymentByCard(err, n)
 	}
 	asset = v.asset(from)
 	others = slices.DeleteFunc(others, func(id record.ContentID) bool { return id == from || v.asset(id) != asset })

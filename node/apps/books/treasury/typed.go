@@ -80,6 +80,7 @@ type typedItem struct {
 	imported []books.BookMove
 	// isApproved is set if it books an approved payment, and settles no commitment.
 	isApproved bool
+	isByCard   bool // It adds to what is owed on a card.
 	// mayBe is the typed entry that may already book the gift that the item takes from the inbox.
 	mayBe string
 
@@ -343,7 +344,8 @@ func (item *typedItem) describe(b *books.BookBalance, debts map[book.Asset]*mode
 	for _, change := range item.changes {
 		a := accountOf(b, change.Account, change.Asset)
 		key, units := model.AccountKey{Label: a.Label, Asset: a.Asset}, change.Units*books.SignOf(a.Class)
-		isNewMoney = isNewMoney && !a.Class.Owed()
+		isNewMoney = isNewMoney && (!a.Class.Owed() || model.IsOwn(&a))
+		item.isByCard = item.isByCard || (a.Class == book.Payable && units < 0)
 		switch {
 		case model.IsOwn(&a):
 			if _, known := moved[key]; !known {

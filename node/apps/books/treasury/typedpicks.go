@@ -41,6 +41,13 @@ func (t *Treasury) withNamedDebt(ctx context.Context, a books.BookAct) (books.Bo
 		return a, nil
 	}
 
+	isCard := func(one books.BookAccount) bool {
+		return one.Class == book.Payable && books.Names(n.From, one.ID, one.Label)
+	}
+	if n.From != "" && slices.ContainsFunc(b.Accounts, isCard) {
+		return t.withBillsSpending(ctx, a)
+	}
+
 	// The debt has the fund, the category and the other account.
 	n.Settles, n.SameAs = n.SameAs, model.None
 	n.Type = ""
@@ -60,6 +67,24 @@ func (t *Treasury) withNamedDebt(ctx context.Context, a books.BookAct) (books.Bo
 	return a, nil
 }
 
+// withBillsSpending gives a card's payment the account, fund and category of the bill that its SameAs names.
+// The payment takes the place of that spending; see [typedCheck.creditedDebts].
+func (t *Treasury) withBillsSpending(ctx context.Context, a books.BookAct) (books.BookAct, error) {
+	bill, err := t.Revealer().Public(ctx, books.BookQuestion{Book: a.Book}, a.Post.SameAs)
+	if err != nil {
+		return a, fmt.Errorf("reading entry %s: %w", a.Post.SameAs, err)
+	}
+	if bill.Type != book.Payment || len(bill.Moves) != 1 {
+		return a, problem.Refuse(problem.ClassUsage, "usage", "pay it from a bank account", "a card can pay only a bill that has a single amount")
+	}
+
+	a.Post = new(*a.Post)
+	a.Post.To = bill.Moves[0].To
+	a.Post.Fund = bill.Moves[0].Fund
+	a.Post.Category = bill.Category
+	return a, nil
+}
+
 // pick is [Treasury.checkTyped] for an item that names booked lines. Their entries settle a bill or an
 // invoice. Any other typed entry names one line.
 func (c *typedCheck) pick(
@@ -75,7 +100,7 @@ func (c *typedCheck) pick(
 		return &books.BookAct{Book: a.Book, DryRun: a.DryRun, Header: a.Header, Adopted: adoption}, nil
 	}
 	namesDebt := func(one model.Candidate) bool { return one.Debt != nil && slices.Contains(item.named(), one.Ref) }
-	if item.isApproved && slices.ContainsFunc(candidates, namesDebt) {
+	if (item.isApproved || item.isByCard) && slices.ContainsFunc(candidates, namesDebt) {
 		return c.creditedDebts(ctx, withoutCandidates(a), plan, item)
 	}
 
@@ -106,8 +131,8 @@ func (c *typedCheck) pick(
 	return c.pickLine(ctx, a, item, line)
 }
 
-// creditedDebts returns one batch that books an approved payment, and takes its amount off the bills that it
-// names. The approval is for new spending, so the payment cannot settle them itself.
+// creditedDebts returns one batch that books a payment, and takes its amount off the bills that it names. A
+// card, or an approval of new spending, cannot settle them itself.
 func (c *typedCheck) creditedDebts(ctx context.Context, a books.BookAct, plan *books.BookActed, item *typedItem) (*books.BookAct, error) {
 	a.Post.Ref = plan.Ref
 	batch := &books.BookAct{Book: a.Book, DryRun: a.DryRun, Batch: []books.BookAct{{Header: a.Header, Post: a.Post}}}
@@ -295,7 +320,7 @@ func describePick(a, batch *books.BookAct, plan, result *books.BookActed) *books
 		done.What += "; entry " + a.Post.SameAs + " is cancelled, and its line waits for your answer"
 	case report.IsImported(typed.Ref):
 		done.What = "entry " + a.Post.SameAs + " is replaced by " + typed.Ref + ", which says what you typed"
-	case result.Batch[0].Ref == plan.Ref && a.Post.Proposal != "":
+	case batch.Batch[1].Post.Purpose == books.PaidBy(plan.Ref):
 		done.What += "; a credit note takes it off entry " + a.Post.SameAs
 	default:
 		done.What += ", settled by entry " + a.Post.SameAs
