@@ -189,9 +189,9 @@ func reverseImport(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 	}
 	if done.Unrecorded {
 		a.Talk("The import was not recorded, so its lines were found by reading the file. Check the account's balance.")
-	}
-	if !s.DryRun {
-		a.Talk("If release 0.4.0 or older imported an overlapping statement, import that again.")
+		if !s.DryRun {
+			a.Talk("If release 0.4.0 or older imported an overlapping statement, import that again.")
+		}
 	}
 
 	lines := fmt.Sprintf("%s from %v to %v, %s %s in all", problem.Plural(done.Lines, "line", "lines"), done.Since, done.Until, done.Net, done.Asset.Name())
