@@ -88,6 +88,8 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 		}
 		corrected = c.of.ID
 		parts, proposals = v.withProposals(a.Header, c.transactions(), c.amendment())
+		parts = c.feesFirst(parts)
+		proposals = c.feesFirst(proposals)
 		noted.Warnings = append(noted.Warnings, v.correctionWarnings(c)...)
 		for _, t := range c.transactions() {
 			for _, note := range v.keptClearings(t) {
@@ -125,7 +127,11 @@ func (v *bookView) correctionWarnings(c *correction) (warnings []string) {
 	for _, t := range c.transactions() {
 		warnings = append(warnings, v.keptFactWarnings(t)...)
 	}
-	if n := len(c.siblings); n > 0 {
+	switch n := len(c.siblings); {
+	case n == 0:
+	case LineOf(c.of.Ref) == "":
+		warnings = append(warnings, "this also cancels "+problem.Plural(n, "credit note", "credit notes")+", so what it paid is owed again")
+	default:
 		warnings = append(warnings, "this also cancels "+problem.Plural(n, "other entry", "other entries")+" of the same statement line")
 	}
 	if c.changesLineAmount() {
@@ -258,10 +264,11 @@ type correction struct {
 	reversal    *book.Transaction
 	replacement *book.Transaction // nil if the entry is cancelled
 
-	moved     []*book.Transaction // the reversals and replacements of the payments or fees that follow the entry
-	movedRefs []string            // the references of those payments or fees
+	moved        []*book.Transaction // the corrections of the payments or fees that follow the entry
+	feeReversals []*book.Transaction // the reversals of those fees, which moved omits
+	movedRefs    []string            // the references of those payments or fees
 
-	siblings []*book.Transaction // the reversals of the other entries of a cancelled statement line
+	siblings []*book.Transaction // the reversals of the entries that are cancelled with it
 }
 
 // transactions returns all transactions of the correction. The entry's own come first, so that a
@@ -270,7 +277,7 @@ func (c *correction) transactions() []*book.Transaction {
 	if c.replacement == nil {
 		return append([]*book.Transaction{c.reversal}, c.siblings...)
 	}
-	return append([]*book.Transaction{c.reversal, c.replacement}, c.moved...)
+	return slices.Concat([]*book.Transaction{c.reversal, c.replacement}, c.moved, c.feeReversals)
 }
 
 // changesLineAmount reports whether the correction gives a statement line's entry another amount.
@@ -316,6 +323,9 @@ func (v *bookView) planCorrection(n *NewCorrection) (*correction, error) {
 		return nil, err
 	}
 	if err := v.refusePartialAmendment(&of, c.replacement); err != nil {
+		return nil, err
+	}
+	if err := v.refuseSplitPair(&of, c.replacement); err != nil {
 		return nil, err
 	}
 	if err := v.moveFees(c, n.Fees); err != nil {

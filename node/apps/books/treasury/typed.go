@@ -45,9 +45,9 @@ func refuseRepeat(what string, candidates []model.Candidate) error {
 }
 
 // Write is like [books.Books.Act], but checks a typed entry against the booked lines and the open debts.
-// Without a vault, it compares only amounts and public names.
+// Without a vault, it compares only amounts and public names. It also keeps private names out of public text.
 func (t *Treasury) Write(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
-	if a.Validate() != nil || !needsCheck(&a) {
+	if a.Validate() != nil || (!needsCheck(&a) && !DescribesOtherRecord(&a)) {
 		return t.Books.Act(ctx, a, p)
 	}
 	return t.writeWith(ctx, a, nil, p)
@@ -80,6 +80,7 @@ type typedItem struct {
 	imported []books.BookMove
 	// isApproved is set if it books an approved payment, and settles no commitment.
 	isApproved bool
+	isByCard   bool // It adds to what is owed on a card.
 	// mayBe is the typed entry that may already book the gift that the item takes from the inbox.
 	mayBe string
 
@@ -343,7 +344,8 @@ func (item *typedItem) describe(b *books.BookBalance, debts map[book.Asset]*mode
 	for _, change := range item.changes {
 		a := accountOf(b, change.Account, change.Asset)
 		key, units := model.AccountKey{Label: a.Label, Asset: a.Asset}, change.Units*books.SignOf(a.Class)
-		isNewMoney = isNewMoney && !a.Class.Owed()
+		isNewMoney = isNewMoney && (!a.Class.Owed() || model.IsOwn(&a))
+		item.isByCard = item.isByCard || (a.Class == book.Payable && units < 0)
 		switch {
 		case model.IsOwn(&a):
 			if _, known := moved[key]; !known {
