@@ -77,3 +77,14 @@ func (v *bookView) refuseLoneReversal(of *book.Posted) error {
 	return problem.Refuse(problem.ClassFailure, "part-of-line", "cancel it by itself, without a date or a reference; or cancel the credit note first",
 		"entry %s pays a bill through the credit note %s, which must be cancelled with it", of.Ref, notes[0].Ref)
 }
+
+// refuseLoneRefund refuses to refund all of a payment whose credit notes would leave its bills paid.
+func (v *bookView) refuseLoneRefund(of *book.Posted) error {
+	for _, note := range v.siblings(of) {
+		if v.isCreditNote(note.Transaction) {
+			return problem.Refuse(problem.ClassFailure, "part-of-line", "cancel the credit note first, which opens the bill again",
+				"entry %s pays a bill through the credit note %s, so a refund of all of it would leave the bill paid", of.Ref, note.Ref)
+		}
+	}
+	return nil
+}

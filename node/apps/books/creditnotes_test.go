@@ -58,6 +58,7 @@ func TestPaymentCannotLeaveItsCreditNotes(t *testing.T) {
 		{Correct: &books.NewCorrection{Ref: "P", Amount: "40"}},
 		{Correct: &books.NewCorrection{Ref: "P", To: "Bills"}},
 		{Post: &books.NewTransaction{Type: "correction", Target: "P", Ref: "undo"}},
+		{Post: &books.NewTransaction{Type: "refund", Target: "P"}},
 		{Batch: []books.BookAct{{Post: &books.NewTransaction{Type: "correction", Target: "P"}}}},
 	} {
 		treasurytest.ExpectRefusal(t, b.write(a), "credit note")

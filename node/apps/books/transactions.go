@@ -192,6 +192,7 @@ func (v *bookView) refundOrCorrect(plan *BookActed, t *book.Transaction, n *NewT
 	for _, back := range of.Refunded {
 		m.Units -= back.Units
 	}
+	rest := m.Units
 	if n.hasAmount() {
 		units, err := n.units(asset)
 		if err != nil {
@@ -204,6 +205,11 @@ func (v *bookView) refundOrCorrect(plan *BookActed, t *book.Transaction, n *NewT
 	}
 	if m.Units == 0 {
 		return problem.Refuse(problem.ClassFailure, string(book.ReasonExceedsGift), "", "all of %s was given back already", of.Ref)
+	}
+	if m.Units == rest {
+		if err := v.refuseLoneRefund(&of); err != nil {
+			return err
+		}
 	}
 	t.Moves = []book.Move{m}
 	return nil

@@ -18,7 +18,7 @@ import (
 )
 
 // No erasure reaches the ledger. So a write is refused if its public text repeats its own private name, or
-// that of an entry, a proposal or a pledge that it corrects or settles.
+// that of any entry, proposal or pledge to which its links lead, however many steps away.
 
 // publicText is the text that one record would publish, and the records that it belongs to.
 type publicText struct {
@@ -114,7 +114,14 @@ func (t *Treasury) checkLinkedNames(ctx context.Context, q books.BookQuestion, t
 // linkedNames returns a name for each record that a text belongs to, and that may have a private one. The
 // name is empty if it cannot be read.
 func (t *Treasury) linkedNames(ctx context.Context, q books.BookQuestion, text *publicText) (names []string, err error) {
-	for _, ref := range text.entries {
+	seen := map[string]bool{"": true}
+	for refs := slices.Clone(text.entries); len(refs) > 0; refs = refs[1:] {
+		ref := refs[0]
+		if seen[ref] {
+			continue
+		}
+		seen[ref] = true
+
 		found, err := t.Revealer().Search(ctx, books.EntriesQuestion{BookQuestion: q, Ref: ref}, nil)
 		if errors.As(err, new(*problem.RefusedError)) { // The write itself explains a wrong reference.
 			continue
@@ -128,6 +135,7 @@ func (t *Treasury) linkedNames(ctx context.Context, q books.BookQuestion, text *
 		if !e.Public && (canBeNamed || e.Hidden || e.Who != "") {
 			names = append(names, e.Who)
 		}
+		refs = slices.Concat(refs, e.Replaces, []string{e.Target, e.Settles, e.SettledFirst})
 	}
 
 	if text.proposal != "" {
