@@ -90,13 +90,10 @@ func (l Ledger) Put(ctx context.Context, kind string, packed []byte, hops uint32
 
 // privacy returns the rule for personal votes that applies to the submitter of a record.
 func (l Ledger) privacy(ctx context.Context, hops uint32) intake.Privacy {
-	if ReadPersonalPolicy(l.data) == PersonalAllowed {
-		return intake.NoPersonalVotesServed
-	}
-	if _, replicated := fromServer(ctx, hops); replicated {
+	if _, replicated := fromServer(ctx, hops); replicated && ReadPersonalPolicy(l.data) == PersonalRefused {
 		return intake.NoPersonalVotes
 	}
-	return intake.PersonalVotesIfAsked
+	return intake.NoPersonalVotesServed
 }
 
 // explain converts a storage error to the corresponding error of package legacy.
