@@ -29,7 +29,6 @@ import (
 // ledger/model has a model of this rule. Change the model first: a test compares the two.
 type headCheck struct {
 	n      *Network
-	wanted int
 	others map[peer.ID]bool // peers whose votes count; set before start
 
 	mu     sync.Mutex
@@ -62,7 +61,7 @@ type headCheck struct {
 }
 
 func newHeadCheck(n *Network) *headCheck {
-	s := &headCheck{n: n, wanted: max(1, n.o.Confirmations), others: map[peer.ID]bool{}, asking: map[peer.ID]bool{},
+	s := &headCheck{n: n, others: map[peer.ID]bool{}, asking: map[peer.ID]bool{},
 		knows: map[peer.ID]bool{}, none: map[peer.ID]bool{}, returned: n.store.OwnLog().Returned}
 	row, _ := n.store.Row(n.own)
 	s.startedEmpty = row.Size() == 0
@@ -142,7 +141,7 @@ func (s *headCheck) wait() {
 		return
 	}
 	s.why = fmt.Sprintf("waiting for %d of the parties or configured peers to report which entries of this node's log they hold; "+
-		"a peer that holds none of a non-empty log counts only as part of a majority", s.wanted)
+		"a peer that holds none of a non-empty log counts only as part of a majority", s.wanted())
 	if netstatus.MayLackOwnEntries(s.pause) {
 		s.why += ". This directory was " + s.pause + `: only if no other node ever had the ledger, start it once with the setting "alone"`
 	}
@@ -204,7 +203,7 @@ func (s *headCheck) confirmable() bool {
 
 // awaited names the parties that a paused node still waits for. The caller holds mu.
 func (s *headCheck) awaited() []string {
-	if s.pause == "" || s.n.o.Confirmations > 0 || s.stage != netstatus.SigningWaiting {
+	if s.pause == "" || s.confirmations() > 0 || s.stage != netstatus.SigningWaiting {
 		return nil
 	}
 	return s.unanswered()
@@ -336,9 +335,21 @@ func (s *headCheck) followOwnLog() {
 	}
 }
 
+// confirmations returns [Options.Confirmations] if it applies to the current wait, and otherwise 0.
+// The caller holds mu.
+func (s *headCheck) confirmations() int {
+	if s.n.o.FullPause && s.pause != "" {
+		return 0
+	}
+	return s.n.o.Confirmations
+}
+
+// wanted returns the least number of votes that the current wait needs. The caller holds mu.
+func (s *headCheck) wanted() int { return max(1, s.confirmations()) }
+
 // enough reports whether the votes suffice. The caller holds mu.
 func (s *headCheck) enough() bool {
-	if s.n.o.Confirmations == 0 && s.allPartiesVoted() { // an offline observer must not prolong the wait
+	if s.confirmations() == 0 && s.allPartiesVoted() { // an offline observer must not prolong the wait
 		return true
 	}
 
@@ -346,11 +357,11 @@ func (s *headCheck) enough() bool {
 	if row, _ := s.n.store.Row(s.n.own); row.Size() == 0 {
 		// The local log is empty, so a peer that has no entry of it agrees, and counts as a full
 		// vote.
-		return answered >= s.wanted || s.nobodyToAsk()
+		return answered >= s.wanted() || s.nobodyToAsk()
 	}
 
-	majorityAnswered := answered >= s.wanted && answered > len(s.others)/2
-	return len(s.knows) >= s.wanted || s.nobodyToAsk() || majorityAnswered
+	majorityAnswered := answered >= s.wanted() && answered > len(s.others)/2
+	return len(s.knows) >= s.wanted() || s.nobodyToAsk() || majorityAnswered
 }
 
 // waitForNewerEntries gives all connected voting peers time to present a newer entry, then enables

@@ -63,6 +63,17 @@ func TestReturnedEntriesPauseTheNode(t *testing.T) {
 	})
 }
 
+func TestStoredConfirmationsDoNotShortenALatePause(t *testing.T) {
+	withRestoreRig(t, threeParties, func(r *restoreRig) {
+		alice := r.start("alice", p2p.Options{Confirmations: 1, FullPause: true})
+		r.start("bob", p2p.Options{}, r.backedUp[0])
+		r.wantRefusal(alice, "have not answered: "+ledgertest.Origin("carol").PeerID().String())
+
+		r.start("carol", p2p.Options{}, r.backedUp...)
+		goesOn(r.T, alice, 3)
+	})
+}
+
 func TestOfflineObserverDoesNotProlongThePause(t *testing.T) {
 	withRestoreRig(t, []string{"alice", "bob"}, func(r *restoreRig) {
 		observer := peer.AddrInfo{ID: ledgertest.Origin("observer").PeerID()}

@@ -52,7 +52,7 @@ func (s *headCheck) becomeReady() {
 // needsOperator reports whether no answer can end the pause. The peers of a sole party are observers,
 // and one observer cannot tell whether another has newer entries. The caller holds mu.
 func (s *headCheck) needsOperator() bool {
-	return netstatus.MayLackOwnEntries(s.pause) && HasSoleParty(s.n.genesis) && s.n.o.Confirmations == 0
+	return netstatus.MayLackOwnEntries(s.pause) && HasSoleParty(s.n.genesis) && s.confirmations() == 0
 }
 
 // HasSoleParty reports whether a network has only one party. No other party's answer can then end a pause.
