@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/original"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/services/practice"
 )
@@ -107,6 +108,11 @@ func (p *PracticeNetwork) create(ctx context.Context) error {
 		if err := n.addAccounts(ctx, p.Password, hasAdapter); err != nil {
 			return err
 		}
+	}
+
+	// The original's sample client writes votes with made-up names.
+	if err := original.SetPersonalPolicy(p.Nodes[0].Data, original.PersonalAllowed); err != nil {
+		return err
 	}
 
 	if err := durable.WriteFile(p.PasswordFile, []byte(PracticeClientPassword+"\n"), 0o600); err != nil {

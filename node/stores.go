@@ -97,7 +97,7 @@ var serviceStores = stores.Table{
 	{
 		Path: original.PersonalFile, Scope: stores.ScopeNode, Backup: stores.BackupForNode,
 		Check:    stores.CheckJSON,
-		Contents: "whether votes with names or birth dates from original servers may be published",
+		Contents: "whether votes with names or birth dates from original servers and clients may be published",
 	},
 	{
 		Path: "copy-to-check", Scope: stores.ScopeTemporary, Backup: stores.BackupNever, Private: true,

@@ -15,8 +15,8 @@ import (
 )
 
 var policyMeanings = map[original.PersonalPolicy]string{
-	original.PersonalAllowed: "this node publishes votes with names or birth dates from original servers",
-	original.PersonalRefused: "this node refuses votes with names or birth dates from original servers",
+	original.PersonalAllowed: "this node publishes votes with names or birth dates from original programs",
+	original.PersonalRefused: "this node refuses votes with names or birth dates from original servers, and in a public network also from original clients",
 }
 
 func newPersonalVotesCmd(a *cli.App) *cobra.Command {
@@ -28,7 +28,8 @@ ledger. ANSWER, yes or no, says whether this node may publish such votes. Withou
 which starts as no.
 
 The answer applies at once to imports, to records that the node fetches from an original server or that one pushes, and
-to "pyvnode legacy sync" with this node as its target. It does not apply to original clients.
+to "pyvnode legacy sync" with this node as its target. In a public network, it also applies to original clients. A ballot
+that this node serves decides for itself whether original clients may send such votes.
 
 An import that refuses such a vote sets the answer to no, and one with --personal sets it to yes. After changing it to
 yes, import or sync again to get the votes that were refused.`,

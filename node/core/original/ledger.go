@@ -90,10 +90,16 @@ func (l Ledger) Put(ctx context.Context, kind string, packed []byte, hops uint32
 
 // privacy returns the rule for personal votes that applies to the submitter of a record.
 func (l Ledger) privacy(ctx context.Context, hops uint32) intake.Privacy {
-	if _, replicated := fromServer(ctx, hops); replicated && ReadPersonalPolicy(l.data) == PersonalRefused {
+	if ReadPersonalPolicy(l.data) == PersonalAllowed {
+		return intake.NoPersonalVotesServed
+	}
+	if _, replicated := fromServer(ctx, hops); replicated {
 		return intake.NoPersonalVotes
 	}
-	return intake.NoPersonalVotesServed
+	if l.w.Genesis().Private { // The original's clients write such votes, and only admitted nodes read them.
+		return intake.NoPersonalVotesServed
+	}
+	return intake.PersonalVotesIfAsked
 }
 
 // explain converts a storage error to the corresponding error of package legacy.

@@ -43,6 +43,11 @@ func newParty(t testing.TB, strength int, private ...string) *party {
 	t.Helper()
 	doc := ledgertest.Doc("alice")
 	doc.Strength, doc.PrivateKinds = strength, private
+	return newPartyOf(t, doc)
+}
+
+func newPartyOf(t testing.TB, doc ledger.GenesisDoc) *party {
+	t.Helper()
 	g := ledgertest.Genesis(t, doc)
 	data := t.TempDir()
 	must(t, store.CreateDir(t.Context(), data, g))

@@ -16,8 +16,8 @@ const PersonalFile = "personal-votes.json"
 
 const maxPersonalFile = 1 << 10 // bytes
 
-// PersonalPolicy says whether a node may publish votes from original servers that contain the voter's
-// name or birth date. It does not apply to original clients.
+// PersonalPolicy says whether a node may publish votes from original programs that contain the voter's
+// name or birth date. It applies to original clients only in a public network.
 type PersonalPolicy string
 
 // The policies.
@@ -49,7 +49,7 @@ func SetPersonalPolicy(data string, p PersonalPolicy) error {
 	return nil
 }
 
-// personalRefusal returns the reply to a server whose vote the policy refuses. It includes the hint,
+// personalRefusal returns the reply to a server or client whose vote the policy refuses. It includes the hint,
 // for which the original protocol has no other place.
 func personalRefusal(commands problem.Commands) error {
 	p := problem.Problem{

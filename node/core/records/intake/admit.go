@@ -117,10 +117,8 @@ func (w *Writer) check(ctx context.Context, in *records.Input, d *ledger.Draft, 
 	if need, err = w.authorize(ctx, claims); err != nil {
 		return need, err
 	}
-	if w.privacy == NoPersonalVotesServed {
-		if err := w.desk.checkPersonal(ctx, claims); err != nil {
-			return need, err
-		}
+	if err := w.checkPersonal(ctx, claims); err != nil {
+		return need, err
 	}
 	if w.journal != nil && !need.None() {
 		return need, w.journal.Ready(RecordPut)

@@ -18,6 +18,7 @@ type Privacy int
 const (
 	AnyVote               Privacy = iota // accept all; the submitter has opted in
 	NoPersonalVotesServed                // refuse them in ballots that this node serves, unless the ballot allows them
+	PersonalVotesIfAsked                 // refuse them, except in a ballot that this node serves and that allows them
 	NoPersonalVotes                      // always refuse them
 )
 
@@ -59,25 +60,28 @@ func CheckAnonymous(kind string, packed []byte) error {
 	return nil
 }
 
-// checkPersonal rejects a vote that identifies its voter if the node serves its ballot and the
-// ballot forbids personal data. Other votes are accepted, as on the original server.
-func (d *Desk) checkPersonal(ctx context.Context, vote *authority.Claims) error {
-	if vote.Personal == "" {
+// checkPersonal rejects a vote that identifies its voter, unless its ballot allows that. If the node does not serve the
+// ballot, the writer's privacy level decides.
+func (w *Writer) checkPersonal(ctx context.Context, vote *authority.Claims) error {
+	if vote.Personal == "" || w.privacy == AnyVote {
 		return nil
 	}
-	if forbidden, err := d.forbidsPersonal(ctx, vote); err != nil || !forbidden {
+	ballot, served, err := w.desk.ballotOf(ctx, &vote.Event)
+	switch {
+	case err != nil:
+		return err
+	case !served && w.privacy == NoPersonalVotesServed:
+		return nil
+	case !served:
+		return anonymousOnly(vote.Personal)
+	}
+
+	e, err := w.desk.event(ctx, authority.KindBallot, ballot)
+	if err != nil {
 		return err
 	}
-	return &PersonalDataError{Field: vote.Personal}
-}
-
-// forbidsPersonal reports whether this node serves the vote's ballot and that ballot forbids
-// publishing birth dates and names.
-func (d *Desk) forbidsPersonal(ctx context.Context, vote *authority.Claims) (bool, error) {
-	ballot, served, err := d.ballotOf(ctx, &vote.Event)
-	if err != nil || !served {
-		return false, err
+	if e.Definition == nil || !e.Definition.Personal {
+		return &PersonalDataError{Field: vote.Personal}
 	}
-	e, err := d.event(ctx, authority.KindBallot, ballot)
-	return e.Definition == nil || !e.Definition.Personal, err
+	return nil
 }
