@@ -1,7 +1,11 @@
 package node
 
 import (
+	"context"
+	"time"
+
 	"pyvnode/node/apps/files"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/core/records/ledgerapi"
 )
@@ -28,4 +32,16 @@ func (r *Running) ledger(w *intake.Writer) *ledgerapi.Service {
 	service := r.core.Ledger(w)
 	service.Documents = r.files.Documents(w)
 	return service
+}
+
+// SyncState reports how far the node has caught up with the peers that have answered since began. Once the ledger is
+// complete, that includes the files.
+func (r *Running) SyncState(ctx context.Context, began time.Time) (health.SyncState, error) {
+	state := r.core.SyncStateSince(began)
+	if !state.Complete() {
+		return state, nil
+	}
+	var err error
+	state.Files, err = r.files.SyncState(ctx)
+	return state, err
 }

@@ -134,9 +134,7 @@ func (r *Running) start(ctx context.Context) error {
 	// after the pages that wait for them.
 	r.core.Attach(r.chores.Context(), r.books)
 	r.core.Attach(r.chores.Context(), audienceApp{r.audiences(nil)})
-	if !r.o.syncOnly {
-		r.core.Attach(r.chores.Context(), r.files)
-	}
+	r.core.Attach(r.chores.Context(), r.files)
 	r.serveRequests()
 	r.core.Start()
 	r.startChores()

@@ -200,6 +200,7 @@ func (o RunOptions) SyncOnly() RunOptions {
 		Levels:        o.Levels,
 		WitnessAfter:  o.WitnessAfter,
 		ViewAfter:     o.ViewAfter,
+		FilesQuota:    o.FilesQuota,
 		FallbackPorts: o.FallbackPorts,
 		Patience:      o.Patience,
 		syncOnly:      true,

@@ -90,7 +90,7 @@ func (r *Running) socketOptions() localapi.Options {
 		Levels:           r.o.Levels,
 		Log:              r.logger(settings.PartAPI),
 		ConfirmOnlyCopy:  r.core.ConfirmOnlyCopy,
-		SyncState:        r.core.SyncStateSince,
+		SyncState:        r.SyncState,
 		Connect:          r.core.AddPeers,
 		Stop:             r.requestStop,
 		Receipts:         r.core.Tiles().ReceiptsIn,

@@ -22,6 +22,7 @@ var followerProtocols = slices.Concat(syncProtocols, rulesProtocols, pubsub.Goss
 	GenesisProtocolID, PartiesProtocolID, InspectProtocolID, LapseProtocolID, CosignProtocolID,
 	EarlierProtocolID, HasEarlierProtocolID,
 	InviteProtocolID, // serves only the holder of an invitation's token
+	FileProtocolID,   // serves only a file's recipients, who may be observers
 })
 
 // newTunnel returns a tunnel that restricts all peers but the known ones: parties and configured peers.

@@ -149,3 +149,24 @@ func TestMovedTunnel(t *testing.T) {
 		return slices.ContainsFunc(auditor.Peers(), func(p netstatus.PeerInfo) bool { return p.Listen == moved.Addrs[0].String() })
 	})
 }
+
+func TestObserverFetchesFilesThroughTheTunnel(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Doc("club"))
+	club := p2ptest.Start(t, g, "club", p2p.Options{Alone: true})
+	club.Host().SetStreamHandler(p2p.FileProtocolID, func(s network.Stream) {
+		_, _ = io.WriteString(s, "a scan")
+		_ = s.Close()
+	})
+	club.Put(t, 1)
+
+	address := tunnelTo(t, club, "127.0.0.1")
+	auditor := p2ptest.Start(t, g, "auditor", p2p.Options{Peers: []peer.AddrInfo{address}})
+	p2ptest.Agree(t, []*p2ptest.Node{club, auditor}, 1)
+
+	s, err := auditor.Host().NewStream(t.Context(), address.ID, p2p.FileProtocolID)
+	must(t, err)
+	if got, err := io.ReadAll(s); string(got) != "a scan" {
+		t.Errorf("the observer gets %q, %v", got, err)
+	}
+}

@@ -209,6 +209,7 @@ func collectAnswers(ctx context.Context, a *cli.App, sync cli.SyncFunc, trust cl
 	case failed == nil:
 		answers.Parties = append([]health.PartySync{}, result.State.Parties...)
 		answers.Withholding = result.State.WithholdingWarning()
+		answers.Files = result.State.Files.Warnings
 		answers.Self = result.Status.ID
 		answers.Disk = result.Status.DiskWarning()
 	case ctx.Err() != nil, errors.As(failed, new(*records.WrongGenesisError)), errors.As(failed, new(*terminal.Failure)):

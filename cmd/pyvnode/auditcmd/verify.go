@@ -1,6 +1,8 @@
 package auditcmd
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
 	"io"
 	"slices"
@@ -26,6 +28,9 @@ func newVerifyCmd(a *cli.App) *cobra.Command {
 		Long: `Verifies the ledger receipt in FILE (- for standard input), and prints the record, its place in the ledger and
 the signers. It needs only the genesis document, from --genesis, which also accepts an entry file, or from the data
 directory. The exit code is 4 if the receipt is invalid.
+
+If the data directory has the receipt's network, the command also looks for the entry in that copy of the ledger. The
+exit code is 4 if the copy has only another entry at that place, because its writer has then signed two histories.
 
 The line "existed by" gives a time before which the record existed, unless all the parties that it names lied or had a
 slow clock. A receipt from "pyvnode receipt --seen" also shows by when each cosigner's node had the record.
@@ -57,7 +62,7 @@ exit code is 4 if it differs.`,
 			if err := cli.CheckOneStdin(args[0], content); err != nil {
 				return err
 			}
-			return verifyReceipt(a, args[0], genesis, network, content)
+			return verifyReceipt(cmd.Context(), a, args[0], genesis, network, content)
 		},
 	}
 	cmd.Flags().StringVar(&genesis, "genesis", "", "genesis document, chain of handovers or entry file (default: of the data directory)")
@@ -73,10 +78,11 @@ type verifiedReceipt struct {
 	existenceReport
 	JSON       json.RawMessage `json:"json,omitempty"` // the record's JSON document, if it has one
 	File       *fileReport     `json:"notarised,omitempty"`
+	Copy       copyState       `json:"copy,omitempty"` // empty unless the data directory has the receipt's network
 	NotChecked []string        `json:"not_checked"`
 }
 
-func verifyReceipt(a *cli.App, path, genesis, network, contentPath string) error {
+func verifyReceipt(ctx context.Context, a *cli.App, path, genesis, network, contentPath string) error {
 	file, chain, err := readWithTrustedChain(a, path, genesis, network)
 	if err != nil {
 		return err
@@ -113,11 +119,13 @@ func verifyReceipt(a *cli.App, path, genesis, network, contentPath string) error
 	if genesis != "" && network == "" {
 		result.NotChecked = append(result.NotChecked, cli.UncheckedNetwork)
 	}
+	contradiction := result.compareWithCopy(ctx, a)
 
 	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, result)
+		return cmp.Or(terminal.PrintJSON(a.Stdout, result), contradiction)
 	}
-	return a.Buffered(func(w io.Writer) error { return printReceipt(w, chain.Find(receipt.Network), result) })
+	err = a.Buffered(func(w io.Writer) error { return printReceipt(w, chain.Find(receipt.Network), result) })
+	return cmp.Or(err, contradiction)
 }
 
 // readWithTrustedChain returns a receipt, and the chain against which to verify it. The receipt's own
@@ -179,6 +187,9 @@ func printReceipt(w io.Writer, g *ledger.Genesis, r *verifiedReceipt) error {
 	rows = append(rows, records.ExistenceRows(r.Existence)...)
 	if r.File != nil {
 		rows = append(rows, r.File.rows()...)
+	}
+	if r.Copy != "" {
+		rows = append(rows, [2]string{"your copy", copyTexts[r.Copy]})
 	}
 	rows = append(rows, cli.NotCheckedRows(r.NotChecked)...)
 	if err := terminal.Pairs(w, rows...); err != nil {

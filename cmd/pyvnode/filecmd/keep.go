@@ -16,7 +16,8 @@ func newKeepCmd(a *cli.App) *cobra.Command {
 		Use:   "keep ID",
 		Short: "Decline to erase a file",
 		Long: `Says in the ledger that this party keeps a file that is to erase. The warning then ends, and "pyvnode file erase
---pending" skips the file. You can still erase it later by its ID.
+--pending" skips the file. You can still erase it later by its ID. An observer cannot write to the ledger, so only its own
+node knows that it keeps the file.
 
 If somebody has signed an erasure with this party's key, this also takes that back, and unlocks this node's copy.`,
 		Example: `  pyvnode file keep 7f3a --reason "tax law"`,

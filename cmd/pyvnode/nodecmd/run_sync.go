@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/ledger/delay"
 	"pyvnode/node"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
@@ -24,6 +25,8 @@ const (
 	syncPatience = time.Minute
 	// earlierPatience replaces it for earlier ledgers, whose transfers time out and are retried slowly.
 	earlierPatience = 10 * time.Minute
+	// filePatience is how long a sync waits for files while no bytes arrive.
+	filePatience = 10 * time.Second
 	// maxEarlierFailures is the number of failed downloads after which earlierPatience no longer applies.
 	maxEarlierFailures = 3
 )
@@ -65,6 +68,7 @@ const (
 // syncSource returns a node's current sync state.
 type syncSource func() (health.SyncState, error)
 
+// stateOf returns the sync state of a node's ledger, without its files.
 func stateOf(r *node.Running) syncSource {
 	began := time.Now()
 	return func() (health.SyncState, error) { return r.Core().SyncStateSince(began), nil }
@@ -140,6 +144,37 @@ func awaitSync(ctx context.Context, a *cli.App, mode syncMode, state syncSource)
 			return s, ctx.Err()
 		}
 	}
+}
+
+// awaitAll waits until a node has caught up with all parties, and then while it fetches the files that were sent to it.
+func awaitAll(ctx context.Context, a *cli.App, state syncSource) (health.SyncState, error) {
+	s, err := awaitSync(ctx, a, syncAllParties, state)
+	if err != nil {
+		return s, err
+	}
+	bar := a.ShowProgress()
+	defer bar.Stop()
+
+	total := s.Files.Waiting
+	for advanced := time.Now(); s.Files.Waiting > 0 && time.Since(advanced) < filePatience; {
+		total = max(total, s.Files.Waiting)
+		bar.Show(problem.Work{What: "fetching files", Unit: "files", Done: uint64(total - s.Files.Waiting), Total: uint64(total)})
+		if !delay.Sleep(ctx, syncPoll) {
+			return s, ctx.Err()
+		}
+		next, err := state()
+		if err != nil {
+			return s, err
+		}
+		if !next.Complete() { // newer entries are arriving
+			continue
+		}
+		if next.Files.Bytes > s.Files.Bytes {
+			advanced = time.Now()
+		}
+		s = next
+	}
+	return s, nil
 }
 
 // hasStalled reports whether to give up a sync, given how long it has made no progress and how long the

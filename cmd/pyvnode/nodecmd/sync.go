@@ -26,15 +26,16 @@ func newSyncCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sync",
 		Short: "Catch up with the network once, and say which parties were reached",
-		Long: `Connects to the network, fetches the entries and evidence that this node lacks, lists the parties that it reached, and
-exits. It serves no console, public pages or original clients, and sends no email. If a node is already running on the
-data directory, it waits for that node to catch up instead.
+		Long: `Connects to the network, fetches the entries, evidence, files and private records that this node lacks, lists the
+parties that it reached, and exits. It serves no console, public pages or original clients, and sends no email. If a
+node is already running on the data directory, it waits for that node to catch up instead.
 
 The first time, give a peer list with --peers to join its network. The list is saved in the data directory.
 
 Only answers that arrive after the command has begun count. The exit code is 0 once a peer has the same ledger, and 6 if
 there is no progress for a minute (ten for an earlier network's ledger), or the parties refuse this node.
-It warns if that peer is not a party. A sync gives no verdict on the ledger; "pyvnode check" does.`,
+It warns if that peer is not a party, and of files that have not arrived or are to erase. A sync gives no verdict
+on the ledger; "pyvnode check" does.`,
 		Example: `  pyvnode sync --peers bootstrap.json
   pyvnode sync`,
 		Args:    terminal.Arguments(cobra.NoArgs),
@@ -90,7 +91,7 @@ func syncRunning(ctx context.Context, a *cli.App, c *localapi.Client, trust cli.
 		return nil, err
 	}
 
-	state, stalled := awaitSync(ctx, a, syncAllParties, func() (health.SyncState, error) {
+	state, stalled := awaitAll(ctx, a, func() (health.SyncState, error) {
 		// Delay the node's restart only during each request, because it must restart to follow a
 		// change of parties.
 		defer localapi.BeginCommand(ctx, a.Config.Data())()
@@ -233,7 +234,8 @@ func syncNetwork(ctx context.Context, a *cli.App, r *node.Running) (*cli.SyncRes
 		ended = r.Wait(running)
 		cancel()
 	})
-	state, stalled := awaitSync(running, a, syncAllParties, stateOf(r))
+	began := time.Now()
+	state, stalled := awaitAll(running, a, func() (health.SyncState, error) { return r.SyncState(running, began) })
 	cancel()
 	waiting.Wait()
 

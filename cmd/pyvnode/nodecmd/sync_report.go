@@ -46,6 +46,10 @@ func reportSync(a *cli.App, result *cli.SyncResult) error {
 	}
 	if report.Synced {
 		report.Warnings = append(report.Warnings, state.Warnings()...)
+		for _, w := range state.Files.Warnings {
+			w.Hint = problem.Commands(cli.CommandOf).Hint(w.Hint, w.ToDo)
+			report.Warnings = append(report.Warnings, w)
+		}
 	}
 	for _, w := range status.With(cli.CommandOf).Warnings {
 		if slices.Contains(syncReasons, w.Reason) {

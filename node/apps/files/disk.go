@@ -22,6 +22,7 @@ const (
 	Dir         = "files"
 	OwnDir      = Dir + "/own"
 	ReceivedDir = Dir + "/received"
+	KeptDir     = Dir + "/kept"    // see [disk.keep]
 	PartialDir  = Dir + "/partial" // uploads, and transfers that can be resumed
 )
 

@@ -30,6 +30,7 @@ type item struct {
 	history // Its add is nil unless the file concerns this party.
 	holding
 	mayLackRecord bool // see [library.mayLackRecords]
+	isKeptLocally bool // see [disk.keep]
 }
 
 // isDocument reports whether the item is the document of a private record.
@@ -61,7 +62,7 @@ func (it item) state() State {
 	}
 
 	wasHere := it.isOwn() || it.has(it.own, notary.Received)
-	isAsked := it.isWithdrawn() && it.decision(it.own) != notary.Kept
+	isAsked := it.isWithdrawn() && !it.isKept()
 	switch {
 	case isAsked && (it.hasBytes() || wasHere): // A backup may still have the bytes.
 		return ToErase
@@ -83,6 +84,9 @@ func (it item) state() State {
 
 // isOwn reports whether this party has added a recorded file.
 func (it item) isOwn() bool { return it.add.party == it.own }
+
+// isKept reports whether this node has declined to erase the file.
+func (it item) isKept() bool { return it.isKeptLocally || it.decision(it.own) == notary.Kept }
 
 // isErasedHere reports whether this party has erased the file. Bytes that a restore has brought back are
 // then locked. They are not deleted, because a thief may have signed the statement.

@@ -2,11 +2,16 @@ package files
 
 import (
 	"context"
+	"fmt"
+	"path/filepath"
 	"unicode/utf8"
 
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/notary"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
+	"pyvnode/node/core/records"
 )
 
 const maxReason = 500 // characters
@@ -18,7 +23,8 @@ type KeepRequest struct {
 }
 
 // Keep says in the ledger that this party keeps a file whose owner has erased it. It also takes back an erasure
-// that was signed with this party's key, as long as no user has erased the file here.
+// that was signed with this party's key, as long as no user has erased the file here. A node that cannot write to
+// the ledger, such as an observer, notes the decision only for itself.
 func (s *Service) Keep(ctx context.Context, req KeepRequest, _ problem.Progress) (*client.File, error) {
 	if utf8.RuneCountInString(req.Reason) > maxReason {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "", "the reason has more than %d characters", maxReason)
@@ -37,14 +43,34 @@ func (s *Service) Keep(ctx context.Context, req KeepRequest, _ problem.Progress)
 	switch state := it.state(); {
 	case it.hasMarker():
 		return nil, errWasErased(it)
-	case it.decision(a.own) == notary.Kept:
+	case it.isKept() && !it.isErasedHere():
 		return a.describe(ctx, it)
 	case state != ToErase && state != Erased:
 		return nil, problem.Refuse(problem.ClassFailure, "file-not-to-erase", "", "nobody has asked this party to erase %s", it.name())
 	}
 
-	if _, err := s.ledger.Writer.Put(ctx, a.signClaim(it, notary.Kept)); err != nil {
+	if records.MayWrite(a.reader) != nil && !it.isErasedHere() {
+		err = a.disk.keep(it.id)
+	} else {
+		_, err = s.ledger.Writer.Put(ctx, a.signClaim(it, notary.Kept))
+	}
+	if err != nil {
 		return nil, err
 	}
 	return s.describeChanged(ctx, it)
 }
+
+// keep notes that this node declines to erase a file, in place of the claim that only a writer can make.
+func (d *disk) keep(id ledger.Hash) error {
+	path := d.path(KeptDir, id)
+	err := durable.MkdirAll(filepath.Dir(path))
+	if err == nil {
+		err = durable.WriteFile(path, nil, durable.Private)
+	}
+	if err != nil {
+		return fmt.Errorf("note that the file is kept: %w", err)
+	}
+	return nil
+}
+
+func (d *disk) isKept(id ledger.Hash) bool { return durable.Exists(d.path(KeptDir, id)) }

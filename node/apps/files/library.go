@@ -156,6 +156,7 @@ func (l *library) itemIn(ctx context.Context, v *logindex.View, id ledger.Hash) 
 		it.add = nil
 	}
 	it.mayLackRecord = it.add == nil && it.hasBytes() && l.mayLackRecords(ctx)
+	it.isKeptLocally = it.add != nil && it.isWithdrawn() && l.disk.isKept(id)
 
 	s := summarise(it)
 	s.Lists = append(s.Lists, l.undelivered(ctx, h)...)

@@ -36,6 +36,10 @@ var Stores = stores.Table{
 		Contents:   "the documents of the private records that this party wrote or was sent",
 	},
 	{
+		Path: KeptDir, Scope: stores.ScopeNode, Backup: stores.BackupSecret, Dir: true, Optional: true,
+		Contents: "the IDs of the files that an observer keeps although their owners have erased them",
+	},
+	{
 		Path: IndexDir, Scope: stores.ScopeNode, Backup: stores.BackupNever, Dir: true, Cache: true,
 		Contents: "the index of files and their statements, without names or contents",
 	},

@@ -36,6 +36,7 @@ type Answers struct {
 	Failure     *problem.Problem // why the node could not ask the parties, or nil
 	Disk        *Warning         // see [Status.DiskWarning]
 	Withholding *Warning         // see [SyncState.WithholdingWarning]
+	Files       []Warning        // see [FileSync]
 }
 
 // AnswersNeeded returns how many other parties must report the same ledger so that at least one of
@@ -117,7 +118,8 @@ type Check struct {
 	disk         *Warning // why the node cannot store entries; nil if Unchecked already has that reason
 	withholding  *Warning // see [Answers.Withholding]
 	halted       *Warning // see haltedWarning
-	acknowledged int      // the number of uncounted ballots and books that the user has acknowledged
+	files        []Warning
+	acknowledged int // the number of uncounted ballots and books that the user has acknowledged
 }
 
 // Conclude combines the verdict on a copy with the parties' answers.
@@ -130,6 +132,7 @@ func Conclude(v *Verdict, answers Answers, now time.Time) *Check {
 		verdict:     v,
 		disk:        answers.Disk,
 		withholding: answers.Withholding,
+		files:       answers.Files,
 		halted:      haltedWarning(answers.Rules, v.checks.Report.Frontier),
 	}
 	c.checkAnswers(answers)
@@ -333,7 +336,7 @@ func (c *Check) Warnings() (all []Warning) {
 			all = append(all, *w)
 		}
 	}
-	return append(all, c.verdict.warnings()...)
+	return slices.Concat(all, c.files, c.verdict.warnings())
 }
 
 // Alerts returns the [Check.Warnings] that a passed check prints when it prints no report. Cron mails

@@ -38,6 +38,15 @@ type SyncState struct {
 	Obstacle string
 	Digest   ledger.Hash
 	Parties  []PartySync // the other parties, sorted by name
+	Files    FileSync    // zero until the ledger is complete
+}
+
+// FileSync says how far a node has fetched the files and private records that were sent to it.
+type FileSync struct {
+	Waiting int   // the number that it has yet to fetch
+	Bytes   int64 // on its disk, including unfinished transfers
+	// Warnings reports the files that wait, or that need a person.
+	Warnings []Warning
 }
 
 // PartySync says whether a node has synced with a party.

@@ -34,7 +34,11 @@ func (s *Server) syncState(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return &requestError{fmt.Errorf("since: %w", err)}
 	}
-	return reply(w, s.o.SyncState(began))
+	state, err := s.o.SyncState(r.Context(), began)
+	if err != nil {
+		return err
+	}
+	return reply(w, state)
 }
 
 // SyncState reports how far the node has caught up with the peers that have answered since began.

@@ -102,7 +102,7 @@ type Options struct {
 	Log   *slog.Logger
 	// ConfirmOnlyCopy ends the wait for peers after a start.
 	ConfirmOnlyCopy func() error
-	SyncState       func(began time.Time) health.SyncState
+	SyncState       func(ctx context.Context, began time.Time) (health.SyncState, error)
 	Connect         func([]peer.AddrInfo) // dials peers in the background
 	Stop            func()                // asks the node to shut down, without waiting
 }
