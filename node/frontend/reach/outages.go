@@ -90,11 +90,11 @@ func (s *Service) CheckDeadline(ctx context.Context, deadline, noticed time.Time
 
 	s.mu.Lock()
 	asleep := s.started.IsZero() || s.started.After(deadline) || noticed.Sub(deadline) > maxLateness
-	needed := s.neededLocked()
+	atPartner := s.isAtPartnerLocked()
 	from := s.checked
 	s.mu.Unlock()
 
-	if asleep && !needed { // voters used a partner's address, or this node has never served one
+	if asleep && atPartner { // Without any address, voters send their votes to the node itself.
 		return
 	}
 	if !asleep && s.worksNow(ctx) {
@@ -117,11 +117,13 @@ func (s *Service) worksNow(ctx context.Context) bool {
 	return s.Status().Problem == nil
 }
 
-// neededLocked reports whether voters depend on this node. A partner's address works without it.
-func (s *Service) neededLocked() bool {
-	atPartner := s.address.Via != "" && !s.state.Offers[s.viaLocked().String()].Forwards
-	return !atPartner && !s.checked.IsZero()
+// isAtPartnerLocked reports whether voters use a partner's address, which works without this node.
+func (s *Service) isAtPartnerLocked() bool {
+	return s.address.Via != "" && !s.state.Offers[s.viaLocked().String()].Forwards
 }
+
+// neededLocked reports whether voters depend on this node's address.
+func (s *Service) neededLocked() bool { return !s.isAtPartnerLocked() && !s.checked.IsZero() }
 
 // sleptLocked reports whether the node has missed its checks, and voters depend on it.
 func (s *Service) sleptLocked(now time.Time) bool {

@@ -146,3 +146,14 @@ func TestShortOutageAtTheDeadline(t *testing.T) {
 		})
 	}
 }
+
+func TestStoppedNodeWithoutAnAddressHasAnOutageAtTheDeadline(t *testing.T) {
+	t.Parallel()
+	s := start(t, Options{})
+	deadline := time.Now().Add(-10 * time.Minute)
+	s.CheckDeadline(t.Context(), deadline, time.Now())
+
+	if s.LostTime(ballots.Period{Opened: deadline.Add(-time.Hour), Until: deadline, Over: true}) == 0 {
+		t.Error("no time was lost")
+	}
+}
