@@ -162,7 +162,7 @@ func startNode(ts *testscript.TestScript, _ bool, args []string) {
 	cmd := exec.Command(cmp.Or(*program, "pyvnode"), append(args[1:], listen...)...)
 	cmd.Dir = ts.MkAbs(".")
 	cmd.Stderr = stderr
-	for _, v := range []string{"PATH", "HOME", "USERPROFILE", "XDG_CONFIG_HOME", "GORACE", "TMPDIR"} {
+	for _, v := range []string{"PATH", "HOME", "USERPROFILE", "XDG_CONFIG_HOME", "GORACE", "TMPDIR", "CACHE_DIRECTORY"} {
 		cmd.Env = append(cmd.Env, v+"="+ts.Getenv(v))
 	}
 	p, err := launch(cmd)
