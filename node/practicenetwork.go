@@ -16,8 +16,8 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/core/original"
 	"pyvnode/node/core/identity"
+	"pyvnode/node/core/original"
 	"pyvnode/node/services/practice"
 )
 
