@@ -73,6 +73,31 @@ func (o *Office) flushArrivals(ctx context.Context, m *sitting) error {
 	return o.overrule(ctx, m, changes)
 }
 
+// flushDeparting writes the queued check-ins by which departing members are present: their own, or
+// their proxy holder's. Otherwise the ledger would never show that these members attended. The rest of
+// the queue stays, because a small batch would identify the others.
+func (o *Office) flushDeparting(ctx context.Context, m *sitting, changes map[string]presence) error {
+	checkIns := map[string]presence{}
+	for _, r := range m.members {
+		if c, ok := changes[r.VoterID]; ok && !c.present && r.queued {
+			checkIns[m.CastBy(r.Registration)] = presence{present: true}
+		}
+	}
+	if len(checkIns) == 0 {
+		return nil
+	}
+
+	if err := o.writeAttendance(ctx, m, checkIns); err != nil {
+		return err
+	}
+	for i := range m.members {
+		if r := &m.members[i]; checkIns[m.CastBy(r.Registration)].present {
+			r.queued = false
+		}
+	}
+	return nil
+}
+
 // settleAttendance writes the attendance that must precede a record about a meeting: the queue before
 // its closing, and a member's departure before their proxy is granted or ended.
 func (o *Office) settleAttendance(ctx context.Context, p *recordPlan) error {

@@ -235,6 +235,10 @@ func (o *Office) answerCheckIns(ctx context.Context, m *sitting) (bool, error) {
 // writeAttendance writes the attend records for changes by voter ID, which replace queued check-ins.
 func (o *Office) writeAttendance(ctx context.Context, m *sitting, changes map[string]presence) error {
 	const overhead, perVoter = 1024, election.MaxName + 80 // bytes
+	if err := o.flushDeparting(ctx, m, changes); err != nil {
+		return err
+	}
+
 	queued := slices.DeleteFunc(slices.Clone(m.agenda.Arrivals.Voters), func(id string) bool {
 		_, changed := changes[id]
 		return changed

@@ -364,7 +364,7 @@ func TestLedgerHidesTheOrderOfCheckIns(t *testing.T) {
 		o.queue(voter)
 		o.restart()
 	}
-	o.attend(nil, []string{"v2"})
+	o.attend(nil, []string{"v2"}) // a departure publishes only that member's check-in
 	o.chair(chairElection())
 	o.chair(ballots.Chairing{Action: ballots.ChairOpen})
 	if present := o.queue("v2"); present != 5 { // a late arrival has to be published in order to vote
@@ -383,7 +383,8 @@ func TestLedgerHidesTheOrderOfCheckIns(t *testing.T) {
 			}
 		}
 	}
-	if want := []string{"[v0 v1 v3] []", "[v2] []", "[v4] []"}; !slices.Equal(got, want) {
+	want := []string{"[v4] []", "[] [v4]", "[v2] []", "[] [v2]", "[v0 v1 v3] []", "[v2] []", "[v4] []"}
+	if !slices.Equal(got, want) {
 		t.Errorf("the ledger has %q, want %q", got, want)
 	}
 }
@@ -471,5 +472,37 @@ func TestRestoredAgendaInAnEarlierOrderFollowsTheLedger(t *testing.T) {
 	}
 	if want := []string{"3 red waiting", "1 green withdrawn", "2 blue open"}; !slices.Equal(got, want) {
 		t.Errorf("the agenda is %q, want %q", got, want)
+	}
+}
+
+func TestQueuedCheckInsCountAsAttended(t *testing.T) {
+	t.Parallel()
+	moveProxy := func(o *mortalOffice, voter, holder string) {
+		card := election.CardKeyOf(ledgertest.Key("new")).String()
+		in := &ballots.Registering{Replaces: voter, Card: card, Proxy: holder}
+		ballottest.Act(o.T, o.e, ballots.Act{Action: election.ActionRegister, Ballot: "Meeting", Register: in})
+	}
+	for name, c := range map[string]struct {
+		change  func(*mortalOffice)
+		present int64
+	}{
+		"a member leaves":        {func(o *mortalOffice) { o.attend(nil, []string{"v1"}) }, 3},
+		"a holder leaves":        {func(o *mortalOffice) { o.attend(nil, []string{"v0"}) }, 2},
+		"a member gives a proxy": {func(o *mortalOffice) { moveProxy(o, "v1", "v4") }, 3},
+		"a proxy moves":          {func(o *mortalOffice) { moveProxy(o, "v5", "v4") }, 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o := newMortalOffice(t)
+			o.attend([]string{"v0", "v1", "v2"}, nil)
+			c.change(o)
+			o.chair(ballots.Chairing{Action: ballots.ChairEnd})
+
+			s, err := ballots.SummaryOf(t.Context(), o.e, ballots.BallotQuestion{Ballot: "Meeting"}, nil)
+			nodetest.Must(t, err)
+			if m := s.Document.Meeting; m.Attended.Number != 4 || m.Attendance.Present.Number != c.present {
+				t.Errorf("%d attended and %d stayed, want 4 and %d", m.Attended.Number, m.Attendance.Present.Number, c.present)
+			}
+		})
 	}
 }
