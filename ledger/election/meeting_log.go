@@ -20,9 +20,11 @@ type MeetingLog struct {
 	Defined         []*Definition // all items in log order, whether opened or not
 	Items           []Item        // the opened items, in the order of their openings
 	Notes           []RecordedNote
+	Attends         int // the number of attend records in session
 
 	roll        *tally              // only its walk is used
 	checkedIn   map[string]bool     // false for those who have left
+	lastAttend  map[string]int      // see LastAttend
 	proxies     map[string]string   // current holders, by voter ID
 	represented map[string][]string // see Holders
 	answered    map[ledger.Hash]bool
@@ -124,6 +126,7 @@ func ReplayMeeting(g *count.Graph, rules *ledger.Rules, ev *Events, meeting reco
 	m := &MeetingLog{
 		Definition: t.def, roll: t.walker(t.number), checkedIn: map[string]bool{}, answered: map[ledger.Hash]bool{},
 		items: map[uint32]*itemLog{}, read: map[uint32]int{}, proxies: map[string]string{}, represented: map[string][]string{},
+		lastAttend: map[string]int{},
 	}
 	m.Extend(tip)
 	return m, nil
@@ -245,6 +248,13 @@ func (m *MeetingLog) applyRemark(r *remark) {
 }
 
 func (m *MeetingLog) applyAttend(a *Attend) {
+	m.Attends++
+	for _, id := range slices.Concat(a.In, a.Out) {
+		if m.roll.active(id) >= 0 {
+			m.lastAttend[id] = m.Attends
+		}
+	}
+
 	for _, id := range a.In {
 		if m.roll.active(id) >= 0 {
 			m.checkedIn[id] = true
@@ -385,6 +395,10 @@ func (m *MeetingLog) Attendance() Attendance {
 	a.QuorumMet = a.MeetsQuorum(m.Definition.Weights)
 	return a
 }
+
+// LastAttend returns the number, from 1, of the last attend record that checked a member in or out. It
+// returns 0 if there is none.
+func (m *MeetingLog) LastAttend(voterID string) int { return m.lastAttend[voterID] }
 
 // Came reports whether a member was ever checked in, and returns the last proxy holder who was
 // present for them, if any.

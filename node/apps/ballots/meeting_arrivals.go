@@ -11,9 +11,22 @@ import (
 // would let anybody who watched the door, or knows the order of a roll call, match voter IDs to names.
 type arrivals struct {
 	Voters []string `json:"voters"` // sorted
-	// Restores counts the office's restores during the meeting. Another one voids the list, because
-	// members may have left since the backup.
-	Restores int `json:"restores,omitempty"`
+	// NextAttend is the number that the meeting's next attend record had when the queue was saved. It
+	// is 0 in the files of 0.9.0.
+	NextAttend int `json:"next_attend,omitempty"`
+}
+
+// dropOverruled removes the members who were checked in or out after the queue was saved. That happens
+// if the agenda comes from a backup, and other parties have returned newer records.
+func (q *arrivals) dropOverruled(m *sitting) {
+	overruled := map[string]bool{}
+	for _, r := range m.members {
+		if q.NextAttend > 0 && r.lastAttend >= q.NextAttend {
+			overruled[r.VoterID] = true
+		}
+	}
+	q.Voters = slices.DeleteFunc(slices.Clone(q.Voters), func(id string) bool { return overruled[id] })
+	q.NextAttend = m.attends + 1
 }
 
 // loadAgenda adds the office's agenda to a meeting's state, and counts queued arrivals as present.
@@ -32,11 +45,11 @@ func (o *OfficeReader) loadAgenda(m *sitting) (err error) {
 	}
 
 	queue := &m.agenda.Arrivals
-	restores := len(slices.DeleteFunc(o.gapCaveats(m.ID), func(c Caveat) bool { return c.Party != m.own }))
-	if queue.Restores < restores || m.closing != nil {
+	if m.closing != nil {
 		queue.Voters = nil
 	}
-	queue.Restores = restores // the number falls if an unsigned notice is withdrawn
+	queue.dropOverruled(m)
+
 	a := &m.attendance
 	for i := range m.members {
 		r := &m.members[i]

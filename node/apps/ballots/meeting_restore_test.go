@@ -65,3 +65,30 @@ func TestSetStaffOnlyKeepsTheAgenda(t *testing.T) {
 		t.Errorf("got staff-only check-in %v and %d items, want false and 1", s.Door, len(s.Agenda))
 	}
 }
+
+// announceRestore writes the notice of a restore into the unfinished ballots, as a restored node does.
+func (o *mortalOffice) announceRestore() {
+	o.Helper()
+	o.restart()
+	nodetest.Must(o.T, o.e.(*ballots.Office).AnnounceGap(o.Context(), health.Gap{Until: time.Now()}))
+}
+
+func TestRestoreKeepsQueuedCheckIns(t *testing.T) {
+	t.Parallel()
+	o := newMortalOffice(t)
+	o.queue("v1")
+	o.attend(nil, []string{"v1"})
+	o.attend([]string{"v1", "v2", "v3"}, nil)
+	restore := o.backUpAgenda()
+	o.attend(nil, []string{"v3"}) // partners return this record
+	restore()
+	o.announceRestore()
+
+	all, err := ballots.MeetingsOf(o.e).Attendees(t.Context(), ballots.AttendeesQuestion{Meeting: "Meeting"}, nil)
+	nodetest.Must(t, err)
+	for _, a := range all {
+		if want := a.VoterID == "v1" || a.VoterID == "v2"; a.Present != want {
+			t.Errorf("%s is present: %v, want %v", a.VoterID, a.Present, want)
+		}
+	}
+}

@@ -29,6 +29,7 @@ type sitting struct {
 	notes           []election.RecordedNote
 	members         []member
 	attendance      Attendance
+	attends         int // see [election.MeetingLog.Attends]
 	agenda          *agenda
 	restored        time.Time    // see [OfficeReader.lastRestore]
 	rows            []AgendaItem // parallel to the agenda's entries as they were loaded
@@ -37,8 +38,9 @@ type sitting struct {
 // member is an active registration of a meeting.
 type member struct {
 	*election.Registration
-	present bool
-	queued  bool // present by a check-in that is not in the ledger yet
+	present    bool
+	queued     bool // present by a check-in that is not in the ledger yet
+	lastAttend int  // see [election.MeetingLog.LastAttend]
 }
 
 // findMeeting looks up a meeting by name.
@@ -59,8 +61,9 @@ func (o *OfficeReader) loadLog(ctx context.Context, b *livetally.Ballot) (*sitti
 		m.defined, m.items = slices.Clone(log.Defined), slices.Clone(log.Items)
 		m.members = make([]member, 0, m.attendance.Members.Number)
 		for r, present := range log.Members() {
-			m.members = append(m.members, member{Registration: r, present: present})
+			m.members = append(m.members, member{Registration: r, present: present, lastAttend: log.LastAttend(r.VoterID)})
 		}
+		m.attends = log.Attends
 		m.notes = slices.Clone(log.Notes)
 	})
 }
