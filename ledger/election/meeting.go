@@ -68,9 +68,10 @@ func (d *Definition) keepsMeeting(old *Definition) bool {
 }
 
 // ConsentPayload returns the payload of the record in which a trustee's officer agrees that its node
-// takes part in all secret items of a meeting.
-func ConsentPayload(meeting record.ContentID) (*record.Dict, error) {
-	return act(ActionConsent).text(fieldSubject, meeting.String()).checked(KindBallot)
+// takes part in all secret items of a meeting. If the subject is an item, the record is the office's,
+// and accepts that weights can reveal the item's votes.
+func ConsentPayload(subject record.ContentID) (*record.Dict, error) {
+	return act(ActionConsent).text(fieldSubject, subject.String()).checked(KindBallot)
 }
 
 // StopPayload returns the payload of a closing that abandons an item.

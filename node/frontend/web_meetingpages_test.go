@@ -145,7 +145,7 @@ func TestMeetingPages(t *testing.T) {
 
 	open(items[1])
 	s.Post(c, chair, "action", "close", "item", items[1].ID, "sure", "yes").Want(t, http.StatusSeeOther)
-	s.WaitFor(c, chair, "Fewer than three people cast")
+	s.WaitFor(c, chair, "The totals could reveal how members voted")
 	s.Post(c, chair, "action", "stop", "item", items[1].ID).Want(t, http.StatusOK, "These votes decide nothing")
 	s.WaitFor(c, "/", "Agree to decrypt the totals")
 	submit("/elections/"+agenda()[1].Ballot.String()+"/do/count-sum").Want(t, http.StatusSeeOther)

@@ -108,8 +108,9 @@ func newMeetingConsentCmd(a *cli.App) *cobra.Command {
 and destroy its key share, all without asking again. Keep the node running during the meeting. The office consents by
 defining the meeting.
 
-Items are decrypted automatically once three votes count. The totals of few votes, or of votes with unequal weights, can
-reveal individual votes.`,
+Totals can reveal individual votes, so the node waits for "pyvnode election trustee count" if fewer than three people
+voted. It also waits if the votes have different weights and fewer than ten people used one of them, unless the chair
+has accepted that risk.`,
 		Example: "  pyvnode meeting consent 4f1d22",
 	})
 }

@@ -112,7 +112,7 @@ func itemText(s *ballots.MeetingStatus, item *ballots.AgendaItem) string {
 		}
 		return text
 	case current && s.Item.NeedsApproval:
-		return text + ": so few have voted that decrypting needs " + cli.CommandOf(problem.Do(problem.CountTrustee, ballots.BallotName{ID: *item.Ballot}.Short()))
+		return text + ": the totals could reveal votes, so decrypting needs " + cli.CommandOf(problem.Do(problem.CountTrustee, ballots.BallotName{ID: *item.Ballot}.Short()))
 	case item.Next && item.Phase == ballots.ItemWaiting:
 		return text + ": next"
 	}

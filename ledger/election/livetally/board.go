@@ -45,7 +45,7 @@ type fact struct {
 type ballot struct {
 	*ballotindex.Ballot
 	serving  map[ledger.Origin]bool // desks that announced they serve it
-	consents map[ledger.Origin]bool // for a meeting: trustees whose officers consented
+	consents map[ledger.Origin]bool // a meeting's trustees whose officers consented, or an item's office
 	closings []*closing             // those that need a response
 	stepped  time.Time              // when this node last saw an open, closing or close
 	gaps     []fact                 // notices of restored nodes

@@ -156,10 +156,25 @@ func (e *Elections) Consented(meeting record.ContentID, party ledger.Origin) boo
 	})
 }
 
-// consented processes a consent, and reports whether a trustee of a meeting wrote it.
+// WeightsAccepted reports whether the office has consented to an item. It thereby says that the chair
+// has accepted that weights can reveal the item's votes.
+func (e *Elections) WeightsAccepted(item record.ContentID) bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	b := e.board.ballots[item]
+	return b != nil && b.Item != nil && b.consents[b.Registrar]
+}
+
+// consented processes a consent, and reports whether a trustee of a meeting, or the office of an item,
+// wrote it.
 func (b *board) consented(f fact) bool {
 	of := b.ballots[*f.event.Consent]
-	if of == nil || of.Meeting == nil || of.Meeting.Sealed == nil || !slices.Contains(of.Meeting.Sealed.Trustees, f.at.Origin) {
+	if of == nil {
+		return false
+	}
+	byTrustee := of.Meeting != nil && of.Meeting.Sealed != nil && slices.Contains(of.Meeting.Sealed.Trustees, f.at.Origin)
+	byOffice := of.Item != nil && of.Registrar == f.at.Origin
+	if !byTrustee && !byOffice {
 		return false
 	}
 	of.consents[f.at.Origin] = true

@@ -145,7 +145,7 @@ type ItemState struct {
 	Voted      int64            `json:"voted"`
 	// Attendance is as of the item's opening.
 	Attendance Attendance `json:"attendance"`
-	// NeedsApproval is set if so few have voted that the trustees' officers decide on the decryption.
+	// NeedsApproval is set if the totals could reveal votes, so the trustees' officers decide on the decryption.
 	NeedsApproval bool `json:"needs_approval,omitempty"`
 }
 

@@ -191,6 +191,9 @@ func (o *Office) openItem(ctx context.Context, c *Chairing, p problem.Progress) 
 			if c.Action == ChairAnnounce {
 				return nil
 			}
+			if err := o.publishAcceptedRisk(ctx, m, step.ready); err != nil {
+				return err
+			}
 			return o.writeOpening(ctx, m, step.ready, p)
 		})
 		switch {

@@ -303,8 +303,8 @@ func (o *OfficeReader) countItem(ctx context.Context, item *election.Item) (*ite
 	case s.worth == Provisional:
 		return c, nil
 	case !s.closed.Known():
-		c.needsApproval = needsApproval(s.closed)
-		return c, nil
+		c.needsApproval, err = o.needsApproval(ctx, s)
+		return c, err
 	default:
 		if c.tally, err = o.Tally(ctx, TallyQuestion{BallotQuestion: BallotQuestion{Ballot: id.String()}}, nil); err != nil {
 			return nil, err

@@ -153,10 +153,10 @@ func (o *Office) supersede(ctx context.Context, m *sitting, item *AgendaItem) er
 }
 
 // canDecrypt reports whether this node's key share and the published partial decryptions suffice for
-// a closed item. A sole trustee's share always would, so it may decline to expose very few votes.
+// a closed item. A sole trustee's share always would, so it may decline to reveal votes.
 func (o *OfficeReader) canDecrypt(ctx context.Context, s *ballotState) (bool, error) {
-	if s.SoleTrustee() && needsApproval(s.closed) {
-		return false, nil
+	if exposed, err := o.needsApproval(ctx, s); err != nil || (exposed && s.SoleTrustee()) {
+		return false, err
 	}
 	shares, err := o.partialDecryptions(ctx, s.ID)
 	if err != nil {
@@ -183,9 +183,12 @@ func (o *OfficeReader) partialDecryptions(ctx context.Context, ballot record.Con
 	return published, nil
 }
 
-// needsApproval reports whether so few voted in a secret item that officers decide on its decryption.
-func needsApproval(r *election.Result) bool {
-	return trustee.Turnout{Item: true, Votes: trustee.VotesOf(r.Sealed)}.Exposure().Any()
+// needsApproval reports whether the totals of a closed item could reveal secret votes, so that officers
+// decide on their decryption.
+func (o *OfficeReader) needsApproval(ctx context.Context, s *ballotState) (bool, error) {
+	own, _ := o.secret(s.ID) // the item's status reports damage
+	c, err := trustee.CountOf(ctx, o.tallies, s.closed, s.worth == Final, own)
+	return c != nil && c.Exposure.Any(), err
 }
 
 // reopenable is like [sitting.pending], but first supersedes an item whose count is stuck.

@@ -506,3 +506,55 @@ func TestQueuedCheckInsCountAsAttended(t *testing.T) {
 		})
 	}
 }
+
+// openWeightedMeeting opens a meeting in which v0 to v9 have the weight 1, and v10 to v19 the weight 25.
+// The first members are present.
+func openWeightedMeeting(t *testing.T, present int) *mortalOffice {
+	t.Helper()
+	p := nodetest.NewNode(t)
+	o := &mortalOffice{T: t, Writer: p.Writer, party: p, data: t.TempDir(), left: -1}
+	o.restart()
+	draft := &ballots.BallotDraft{Title: "Meeting", Weights: true, Meeting: &ballots.DraftMeeting{Secret: true}}
+	o.id = ballottest.Act(t, o.e, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID
+
+	var voters []string
+	for i := range 20 {
+		id := fmt.Sprint("v", i)
+		in := &ballots.Registering{VoterID: id, Commit: id, Card: election.CardKeyOf(ledgertest.Key(id)).String(), Weight: 1}
+		if i >= 10 {
+			in.Weight = 25
+		}
+		ballottest.Act(t, o.e, ballots.Act{Action: election.ActionRegister, Ballot: "Meeting", Register: in})
+		voters = append(voters, id)
+	}
+	ballottest.Act(t, o.e, ballots.Act{Action: election.ActionOpen, Ballot: "Meeting"})
+	o.attend(voters[:present], nil)
+	return o
+}
+
+func TestItemWithARareWeightWaitsForApproval(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		present, votes int
+		accept, waits  bool
+	}{
+		"one vote has another weight": {present: 20, votes: 11, waits: true},
+		"all votes have one weight":   {present: 20, votes: 3},
+		"the chair accepted the risk": {present: 11, votes: 11, accept: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o := openWeightedMeeting(t, c.present)
+			o.chair(chairElection())
+			s, err := o.try(ballots.Chairing{Action: ballots.ChairOpen, AcceptRisk: c.accept})
+			nodetest.Must(t, err)
+			o.vote(s.Item.Ballot, slices.Repeat([]string{"ana"}, c.votes)...)
+
+			s, err = o.try(ballots.Chairing{Action: ballots.ChairClose})
+			nodetest.Must(t, err)
+			if hidden := s.Result == nil; hidden != c.waits || s.Item.NeedsApproval != c.waits {
+				t.Errorf("the totals are hidden: %v, and need approval: %v; want %v", hidden, s.Item.NeedsApproval, c.waits)
+			}
+		})
+	}
+}

@@ -1,16 +1,18 @@
 package ballots
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
 
+	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots/trustee"
 )
 
 // Weights are public, so the totals of a secret item can show how a member with a rare weight voted.
-// A single ballot waits for its officer before it decrypts such totals. That would stall a meeting
-// whose partners are unattended, so the chair decides before anybody votes.
+// Trustees wait for their officers before they decrypt such totals. That stalls a meeting whose
+// partners are unattended, so the chair is asked before anybody votes, if the attendance shows the risk.
 
 // revealingWeights returns the weights that too few of the people present have, in ascending order,
 // unless the chair has accepted that. Weights of absent members count too, because they may yet arrive.
@@ -65,4 +67,17 @@ func (o *Office) checkItemRisks(m *sitting, item *AgendaItem, accept bool) error
 		return o.saveAgenda(m)
 	}
 	return nil
+}
+
+// publishAcceptedRisk tells the trustees of a secret item if the chair has accepted that weights can
+// reveal its votes, so that their nodes do not wait for their officers.
+func (o *Office) publishAcceptedRisk(ctx context.Context, m *sitting, item *election.Definition) error {
+	if !m.agenda.RiskAccepted || item.Sealed == nil || o.tallies.WeightsAccepted(item.ID) {
+		return nil
+	}
+	payload, err := election.ConsentPayload(item.ID)
+	if err != nil {
+		return err
+	}
+	return o.put(ctx, payload)
 }

@@ -58,8 +58,12 @@ func (o *OfficeReader) warnOfClosing(ctx context.Context, p *recordPlan, s *ball
 func (o *OfficeReader) exposure(ctx context.Context, s *ballotState, closing time.Time) (trustee.Exposure, int, error) {
 	votes, err := o.publicVotes(ctx, s, func(r *election.RegState) bool { return r.Decides && r.Stands == election.ActionCast })
 	exposure := trustee.Turnout{
-		Item: s.Item != nil, Weighted: s.Weights, Votes: votes, Roll: int(rollOf(s.word).Registered.Number),
-		Closing: closing, PlannedEnd: s.course.Plan.Closes,
+		Item:       s.Item != nil,
+		Weighted:   s.Weights && !o.tallies.WeightsAccepted(s.ID),
+		Votes:      votes,
+		Roll:       int(rollOf(s.word).Registered.Number),
+		Closing:    closing,
+		PlannedEnd: s.course.Plan.Closes,
 	}.Exposure()
 	own, _ := o.secret(s.ID) // the ballot's status reports damage
 	exposure.Restored = own.WaitsAfterRestore(s.Definition)

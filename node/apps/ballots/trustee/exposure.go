@@ -13,7 +13,7 @@ import (
 const LeastVotes = 10
 
 // LeastItemVotes replaces [LeastVotes] for the items of a meeting, to which the officer has consented
-// as a whole. The chair answers for rare weights before an item opens.
+// as a whole.
 const LeastItemVotes = 3
 
 // earlyBy is how long before the planned end a closing counts as early. It allows for clocks.
@@ -59,7 +59,7 @@ func VotesOf(s *election.SealedVotes) (votes []Vote) {
 // Turnout is what an [Exposure] depends on.
 type Turnout struct {
 	Item       bool      // the ballot is an item of a meeting
-	Weighted   bool      // votes count by weight
+	Weighted   bool      // votes count by weight, and no chair has accepted that weights can reveal them
 	Votes      []Vote    // those that count
 	Roll       int       // how many voters there are
 	Closing    time.Time // zero without a closing
@@ -69,7 +69,12 @@ type Turnout struct {
 // Exposure applies the rules for automatic decryption.
 func (t Turnout) Exposure() Exposure {
 	if t.Item {
-		return Exposure{FewVotes: fewerPeople(t.Votes, LeastItemVotes)}
+		e := Exposure{FewVotes: fewerPeople(t.Votes, LeastItemVotes)}
+		weightsDiffer := slices.ContainsFunc(t.Votes, func(v Vote) bool { return v.Weight != t.Votes[0].Weight })
+		if t.Weighted && weightsDiffer {
+			e.RareWeights = RareWeights(t.Votes)
+		}
+		return e
 	}
 	e := Exposure{FewVotes: fewerPeople(t.Votes, LeastVotes)}
 	if t.Weighted {

@@ -53,8 +53,13 @@ func CountOf(ctx context.Context, e *livetally.Elections, r *election.Result, co
 	if err != nil {
 		return nil, err
 	}
-	t := Turnout{Weighted: r.Definition.Weights, Roll: len(r.Sealed.Voters), PlannedEnd: course.Plan.Closes, Item: r.Definition.Item != nil}
-	t.Votes = VotesOf(r.Sealed)
+	t := Turnout{
+		Item:       r.Definition.Item != nil,
+		Weighted:   r.Definition.Weights && !e.WeightsAccepted(r.Definition.ID),
+		Votes:      VotesOf(r.Sealed),
+		Roll:       len(r.Sealed.Voters),
+		PlannedEnd: course.Plan.Closes,
+	}
 	if r.Closing != nil {
 		if t.Closing, err = e.TimeOf(ctx, *r.Closing); err != nil {
 			return nil, err
