@@ -6,9 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/core/health"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 )
 
 // recordRestore adds a restore to the office's restore history, without writing a notice to the
@@ -90,5 +92,27 @@ func TestRestoreKeepsQueuedCheckIns(t *testing.T) {
 		if want := a.VoterID == "v1" || a.VoterID == "v2"; a.Present != want {
 			t.Errorf("%s is present: %v, want %v", a.VoterID, a.Present, want)
 		}
+	}
+}
+
+func TestCopiedSoleTrusteeWaitsForApproval(t *testing.T) {
+	t.Parallel()
+	o := newMortalOffice(t)
+	o.attend([]string{"v0", "v1", "v2"}, nil)
+	o.chair(chairElection())
+	s, _ := o.chair(ballots.Chairing{Action: ballots.ChairOpen})
+	o.vote(s.Item.Ballot, "ana", "ana", "ben")
+	o.announceRestore() // the key file is as it was, as in a copy of the data directory
+
+	s, _ = o.chair(ballots.Chairing{Action: ballots.ChairClose})
+	if s.Result != nil || !s.Item.NeedsApproval {
+		t.Fatalf("the item is %s, want it to wait for approval", s.Item.Phase)
+	}
+	done := ballottest.Act(t, o.e, ballots.Act{Action: election.ActionCountSum, Ballot: "Chair"})
+	if !strings.Contains(fmt.Sprint(done.Warnings), "the difference between two totals") {
+		t.Errorf("the approval has the warnings %q", done.Warnings)
+	}
+	if tallyOf(t, o.e, "Chair").Sealed.Hides() {
+		t.Error("the approved totals are not decrypted")
 	}
 }

@@ -66,7 +66,7 @@ func (o *OfficeReader) exposure(ctx context.Context, s *ballotState, closing tim
 		PlannedEnd: s.course.Plan.Closes,
 	}.Exposure()
 	own, _ := o.secret(s.ID) // the ballot's status reports damage
-	exposure.Restored = own.WaitsAfterRestore(s.Definition)
+	exposure.Restored = trustee.WaitsAfterRestore(s.Definition, own, o.Gaps(s.ID))
 	return exposure, len(votes), err
 }
 
@@ -80,7 +80,7 @@ func (p *recordPlan) warnOfExposure(e trustee.Exposure, votes int) {
 			trustee.LeastVotes, weightList(e.RareWeights))
 	}
 	if e.Restored {
-		p.warnOfRisk(RevealsVotes, "this node's key was restored. If the old computer has published totals of this vote already, "+
+		p.warnOfRisk(RevealsVotes, "this node's key was restored from a backup or a copy. If the old computer has published totals of this vote already, "+
 			"do not decrypt: the difference between two totals shows how people voted")
 	}
 	if e.EarlyClose {

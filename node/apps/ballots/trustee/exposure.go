@@ -27,8 +27,8 @@ type Exposure struct {
 	// EarlyClose is set if voting ended early while at least half the roll had not voted. The
 	// office may have cast most of the votes itself, with cards that it kept.
 	EarlyClose bool
-	// Restored is set if a sole trustee's key was restored. The lost node may have published other totals,
-	// and the difference would reveal votes.
+	// Restored is set if a sole trustee's key comes from a backup or a copy. The lost node may have
+	// published other totals, and the difference would reveal votes.
 	Restored bool
 }
 

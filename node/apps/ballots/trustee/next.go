@@ -70,18 +70,23 @@ func CountOf(ctx context.Context, e *livetally.Elections, r *election.Result, co
 	}
 	c := &Count{Sum: sum.Hash(), Votes: sum.Votes, Confirmed: confirmed, Exposure: t.Exposure(), Opening: r.Sealed.Opening, sum: sum}
 	c.key = r.Sealed.Key.Key
-	c.Exposure.Restored = own.WaitsAfterRestore(r.Definition)
+	c.Exposure.Restored = WaitsAfterRestore(r.Definition, own, e.Gaps(r.Definition.ID))
 	if t.Item {
 		err = c.addItem(ctx, e, r)
 	}
 	return c, err
 }
 
-// WaitsAfterRestore reports whether a secret, which may be nil, needs its officer's approval to decrypt
-// because it was restored. A trustee with partners learns from them what it has decrypted, and no
-// backup has the key of a meeting's item.
-func (s *Secret) WaitsAfterRestore(d *election.Definition) bool {
-	return s != nil && s.Restored && d.SoleTrustee() && d.Item == nil
+// WaitsAfterRestore reports whether a sole trustee needs its officer's approval to decrypt, because its
+// secret was restored or its data went back to an earlier state during the ballot. A trustee with
+// partners learns from them what it has decrypted. own may be nil, and gaps are the ballot's notices
+// of restores.
+func WaitsAfterRestore(d *election.Definition, own *Secret, gaps map[ledger.Origin]election.Gap) bool {
+	if !d.SoleTrustee() {
+		return false
+	}
+	_, rolledBack := gaps[d.Sealed.Trustees[0]]
+	return rolledBack || (own != nil && own.Restored)
 }
 
 // ByNodes reports whether trustees' nodes name the sum by themselves. Otherwise their officers decide.
