@@ -361,9 +361,10 @@ use "pyvnode election decide" with the item's ballot.`,
 
 func newMeetingEndCmd(a *cli.App) *cobra.Command {
 	return chairCommand(a, new(ballots.Chairing), ballots.ChairEnd, 1, 1, &cobra.Command{
-		Use:     "end MEETING",
-		Short:   "Close a meeting",
-		Long:    "Closes the meeting permanently. No item may be open. Trustees destroy the keys of items that were prepared but never opened.",
+		Use:   "end MEETING",
+		Short: "Close a meeting",
+		Long: `Closes the meeting permanently. No item may be open, or wait for your approval to decrypt its totals. Trustees destroy
+the keys of items that were prepared but never opened.`,
 		Example: "  pyvnode meeting end 4f1d22",
 	})
 }

@@ -293,7 +293,7 @@ const (
 	ChairOpen ChairAction = "open"
 	// ChairClose closes the open item. It uses NoWait, and Figures or Declared.
 	ChairClose ChairAction = "close"
-	// ChairStop abandons the open item, or an Item that cannot be decrypted.
+	// ChairStop abandons the open item, or an Item that cannot be decrypted, even after the meeting.
 	ChairStop ChairAction = "stop"
 	// ChairAmend proposes to amend the motion Item. Text and Amount give the motion as it would
 	// read.

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"pyvnode/ledger/election"
-	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
@@ -84,6 +83,8 @@ func (o *OfficeReader) chairWarnings(ctx context.Context, m *sitting, c *Chairin
 		for _, r := range m.rows {
 			if r.isPending() {
 				all = append(all, fmt.Sprintf("no decision was taken on item %s", r.Number))
+			} else if r.Phase == ItemCounting {
+				all = append(all, fmt.Sprintf("item %s has no result yet: if it cannot be counted, stop it before you sign the minutes", r.Number))
 			}
 		}
 	case item == nil:
@@ -109,7 +110,8 @@ func (o *OfficeReader) chairWarnings(ctx context.Context, m *sitting, c *Chairin
 // applyChairing calls the function that checks and writes an action. It returns the ballot that the
 // action ended, if any.
 func (o *Office) applyChairing(ctx context.Context, m *sitting, c *Chairing) (ended *record.ContentID, err error) {
-	if m.closing != nil && c.Action != ChairEnd && c.Action != ChairClose && !m.changesTopic(c) {
+	endsBallot := c.Action == ChairEnd || c.Action == ChairClose || c.Action == ChairStop
+	if m.closing != nil && !endsBallot && !m.changesTopic(c) {
 		return nil, m.mustBeOpen()
 	}
 	switch c.Action {
@@ -319,16 +321,38 @@ func (o *Office) endMeeting(ctx context.Context, m *sitting) error {
 	return err
 }
 
-// refuseOpenItem refuses to end a meeting while one of its items is open.
-func (o *OfficeReader) refuseOpenItem(ctx context.Context, s *ballotState) error {
+// refuseUnfinishedItem refuses to end a meeting while one of its items is open, or waits for this node's
+// officer to approve its decryption.
+func (o *OfficeReader) refuseUnfinishedItem(ctx context.Context, s *ballotState) error {
 	if s.Meeting == nil {
 		return nil
 	}
-	m, err := o.loadLog(ctx, &livetally.Ballot{ID: s.ID})
-	if err != nil || m.openItem() == nil {
+	m, err := o.loadSitting(ctx, s.ID.String())
+	if err != nil {
 		return err
 	}
-	return m.mayOpen(true)
+	if m.openItem() != nil {
+		return m.mayOpen(true)
+	}
+
+	for _, r := range m.rows {
+		if r.Phase != ItemCounting {
+			continue
+		}
+		item, err := o.loadState(ctx, r.Ballot.String(), nil)
+		if err != nil {
+			return err
+		}
+		trustees, err := o.sealedStatus(ctx, item, item.closed)
+		if err != nil {
+			return err
+		}
+		if trustees != nil && trustees.decides() == election.ActionCountSum {
+			return problem.Refuse(problem.ClassFailure, "not-counted", "first set it aside by stopping it, or agree to decrypt its totals",
+				"item %s is not counted, because its totals could reveal votes", r.Number).Try(problem.CountTrustee, nameOf(item.Definition).Short())
+		}
+	}
+	return nil
 }
 
 // put writes a ballot record that needs no citations.

@@ -370,7 +370,8 @@ func TestLedgerHidesTheOrderOfCheckIns(t *testing.T) {
 	if present := o.queue("v2"); present != 5 { // a late arrival has to be published in order to vote
 		t.Errorf("%d are present, want 5", present)
 	}
-	o.chair(ballots.Chairing{Action: ballots.ChairClose})
+	_, err = o.try(ballots.Chairing{Action: ballots.ChairStop})
+	nodetest.Must(t, err)
 	o.queue("v4")
 	o.chair(ballots.Chairing{Action: ballots.ChairEnd})
 
@@ -556,5 +557,45 @@ func TestItemWithARareWeightWaitsForApproval(t *testing.T) {
 				t.Errorf("the totals are hidden: %v, and need approval: %v; want %v", hidden, s.Item.NeedsApproval, c.waits)
 			}
 		})
+	}
+}
+
+// closeWithTwoVotes closes a secret item whose decryption needs approval.
+func closeWithTwoVotes(t *testing.T) *mortalOffice {
+	t.Helper()
+	o := newMortalOffice(t)
+	o.attend([]string{"v0", "v1", "v2"}, nil)
+	o.chair(chairElection())
+	s, _ := o.chair(ballots.Chairing{Action: ballots.ChairOpen})
+	o.vote(s.Item.Ballot, "ana", "ben")
+	o.chair(ballots.Chairing{Action: ballots.ChairClose})
+	return o
+}
+
+func TestMeetingDoesNotEndWhileAnItemNeedsApproval(t *testing.T) {
+	t.Parallel()
+	o := closeWithTwoVotes(t)
+	o.refuses(ballots.Chairing{Action: ballots.ChairEnd}, "not-counted")
+	o.chair(ballots.Chairing{Action: ballots.ChairStop, Item: "1"})
+	o.chair(ballots.Chairing{Action: ballots.ChairEnd})
+	wantShares(t, trustee.In(o.data))
+}
+
+func TestUncountedItemCanBeSetAsideAfterTheEnd(t *testing.T) {
+	t.Parallel()
+	o := closeWithTwoVotes(t)
+	o.loseKeys()
+	s, err := o.try(ballots.Chairing{Action: ballots.ChairEnd})
+	nodetest.Must(t, err)
+	if !strings.Contains(fmt.Sprint(s.Warnings), "item 1 has no result yet") {
+		t.Errorf("the end has the warnings %q", s.Warnings)
+	}
+
+	_, err = o.try(ballots.Chairing{Action: ballots.ChairStop, Item: "1"})
+	nodetest.Must(t, err)
+	summary, err := ballots.SummaryOf(t.Context(), o.e, ballots.BallotQuestion{Ballot: "Meeting"}, nil)
+	nodetest.Must(t, err)
+	if state := summary.Document.Items[0].State; state != "stopped" {
+		t.Errorf("the summary has the item as %s", state)
 	}
 }

@@ -119,7 +119,7 @@ func (o *Office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 		err = o.challenge(ctx, p, s, a)
 	case election.ActionClosing:
 		if err = o.closing(p, s); err == nil {
-			err = cmp.Or(o.refuseOpenItem(ctx, s), o.warnOfClosing(ctx, p, s))
+			err = cmp.Or(o.refuseUnfinishedItem(ctx, s), o.warnOfClosing(ctx, p, s))
 		}
 	case election.ActionClose:
 		err = o.close(ctx, p, s)

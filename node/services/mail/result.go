@@ -49,7 +49,8 @@ func (r *results) blocked() *problem.Problem {
 	for _, item := range r.items {
 		switch {
 		case item.Phase == ballots.ItemCounting:
-			return &problem.Problem{Reason: "not-counted", Message: "item " + item.Number + " has not been counted yet", Hint: "wait for its result"}
+			return &problem.Problem{Reason: "not-counted", Message: "item " + item.Number + " has not been counted yet",
+				Hint: "wait for its result. If it cannot be counted, set it aside by stopping it"}
 		case item.Result != nil && item.Result.Decryption == election.DecryptionContradicted:
 			return &problem.Problem{Reason: "contradicted", Message: "the keyholders' proofs contradict the result of item " + item.Number,
 				Hint: "see the proved totals on the result page"}

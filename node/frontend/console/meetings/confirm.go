@@ -49,10 +49,12 @@ func (d *chairData) describeEnd(x *web.Exchange, q *site.Step) {
 	for _, item := range d.Meeting.Agenda {
 		if item.Phase == ballots.ItemWaiting || item.Phase == ballots.ItemStopped || item.Phase == ballots.ItemInvalid {
 			left++
+		} else if item.Phase == ballots.ItemCounting {
+			q.Notes = append(q.Notes, x.Text("chair.end-uncounted", "Number", item.Number))
 		}
 	}
 	if left > 0 {
-		q.Notes = []string{x.Text("chair.end-left", "Count", left)}
+		q.Notes = append(q.Notes, x.Text("chair.end-left", "Count", left))
 	}
 }
 
