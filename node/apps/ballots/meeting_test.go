@@ -599,3 +599,27 @@ func TestUncountedItemCanBeSetAsideAfterTheEnd(t *testing.T) {
 		t.Errorf("the summary has the item as %s", state)
 	}
 }
+
+func TestBallotDoesNotOpenWithoutItsKey(t *testing.T) {
+	t.Parallel()
+	o := defineMeeting(t, &ballots.DraftMeeting{Recorded: true})
+	ballottest.Act(t, o.e, ballots.Act{Action: election.ActionDefine, Draft: &motionDraft("Buy a boat", "", true)[0]})
+	o.loseKeys()
+
+	open := ballots.Act{Action: election.ActionOpen, Ballot: "Plan", WithoutVoters: true, AcceptRisk: true}
+	if _, err := o.e.Act(t.Context(), open, nil); err == nil || explain.Error(err).Reason != "no-key" {
+		t.Errorf("the opening returned %v, want no-key", err)
+	}
+	s, err := o.e.Status(t.Context(), ballots.BallotQuestion{Ballot: "Plan"}, nil)
+	nodetest.Must(t, err)
+	if !strings.Contains(s.Secrecy(), "lost the only key") {
+		t.Errorf("the status says %q", s.Secrecy())
+	}
+
+	// An amendment has a new key.
+	draft := motionDraft("Buy a boat", "", true)[0]
+	draft.Title = "Second plan"
+	ballottest.Act(t, o.e, ballots.Act{Action: ballots.ActionAmend, Ballot: "Plan", Draft: &draft})
+	open.Ballot = draft.Title
+	ballottest.Act(t, o.e, open)
+}

@@ -391,9 +391,13 @@ func (o *OfficeReader) openSealed(ctx context.Context, p *recordPlan, s *ballotS
 	if err != nil {
 		return nil, err
 	}
-	if loss, err := o.shareLoss(ctx, s.ID); err != nil {
+	switch loss, err := o.shareLoss(ctx, s.ID); {
+	case err != nil:
 		return nil, err
-	} else if loss != nil {
+	case loss != nil && loss.TooFew():
+		return nil, problem.Refuse(problem.ClassFailure, "no-key", "restore the key first, or amend the ballot, which gives it a new key",
+			"%s", loss.Message(s.parties)).Try(problem.AmendBallot, p.Ballot.Short())
+	case loss != nil:
 		p.warns("%s", loss.Message(s.parties))
 	}
 	var last []election.Place

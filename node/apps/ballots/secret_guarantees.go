@@ -49,6 +49,8 @@ func (s *SealedStatus) secrecy(parties ledger.Parties) string {
 	switch {
 	case s.Void:
 		return "the votes are secret, and are never decrypted: the item was stopped or is invalid"
+	case s.Sole() && s.Trustees[0].Lost:
+		return fmt.Sprintf("the votes are secret; %s has lost the only key, and cannot decrypt the totals until it is restored", parties.List(s.Origins()))
 	case s.Sole() && s.Closed() && s.Officers:
 		return fmt.Sprintf("the votes are secret; the totals are decrypted once the officer of %s approves", parties.List(s.Origins()))
 	case s.Sole():
