@@ -151,4 +151,24 @@ test("a backup during a secret vote has a second file, which brings the key back
   await page.getByRole("button", { name: "Restore the backup" }).click();
   await page.getByRole("button", { name: "Log in" }).waitFor();
   await fresh.run(["election", "trustee", "save", "Roof", path.join(home, "share.json")]);
+
+  // The second file also works by itself, in the command and on the vote's page.
+  const loseKey = () => rm(path.join(fresh.data, "trustees", `${ballot}.json`));
+  await loseKey();
+  await writeFile(path.join(home, "passphrase"), password, { mode: 0o600 });
+  await fresh.run(["election", "trustee", "restore", "Roof", files[1], "--passphrase-file", path.join(home, "passphrase")]);
+
+  await loseKey();
+  await login(page, fresh, await user(fresh, "cy", "officer"));
+  await page.goto(new URL(`elections/${ballot}/key`, fresh.ready.web).href);
+  const restoreKey = async (passphrase) => {
+    await page.getByLabel("The copy that you saved").setInputFiles(files[1]);
+    await page.getByLabel("The backup’s passphrase").fill(passphrase);
+    await page.getByRole("button", { name: "Restore your part" }).click();
+  };
+  await restoreKey("another passphrase");
+  await page.getByText("Wrong passphrase or key").waitFor();
+  await looked(page, "restore-downloaded-key");
+  await restoreKey(password);
+  await until("the key is back", () => existsSync(path.join(fresh.data, "trustees", `${ballot}.json`)));
 });

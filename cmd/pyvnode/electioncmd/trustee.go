@@ -206,19 +206,25 @@ func writeSecret(secret []byte, file string) error {
 	return f.Commit()
 }
 
+// maxKeyFile is the size limit of a file with key shares, in bytes.
+const maxKeyFile = 16 << 20
+
 func newTrusteeRestoreCmd(a *cli.App) *cobra.Command {
-	return &cobra.Command{
+	passphrase := terminal.PasswordSource{Word: "passphrase"}
+	cmd := &cobra.Command{
 		Use:   "restore BALLOT FILE",
 		Short: "Restore a trustee's key share from a saved copy",
 		Long: `Loads this trustee's key share from a FILE written by "pyvnode election trustee save". A restored or
 replaced node needs it to act as a trustee. The node recovers its progress from the ledger and resumes within seconds.
+
+FILE can also be the key that you downloaded with a backup from the console. It needs that backup's passphrase.
 
 If the totals are unproved, a running node uses the key share to publish its proof. It then destroys the key share
 again. A sole trustee with a restored key decrypts only after "pyvnode election trustee count".`,
 		Example: "  pyvnode election trustee restore 4f1d22 /media/stick/board.json",
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			secret, err := trustee.ReadFile(args[1])
+			content, err := durable.ReadFile(args[1], maxKeyFile)
 			if err != nil {
 				return err
 			}
@@ -226,13 +232,19 @@ again. A sole trustee with a restored key decrypts only after "pyvnode election 
 			if err != nil {
 				return err
 			}
-			err = ballotops.RestoreKeyShare.Do(cmd.Context(), a.Caller(), part, ballotops.ShareCopy{File: args[1], Secret: secret})
+			err = ballotops.RestoreKeyShare.Do(cmd.Context(), a.Caller(), part, ballotops.ShareCopy{
+				File:       args[1],
+				Content:    content,
+				Passphrase: func() (string, error) { return passphrase.ReadOnce(cmd.Context(), &a.Terminal) },
+			})
 			if err != nil {
 				return err
 			}
 			return printSecret(a, trusteeSecret{s.BallotName, "restored", args[1], cli.CommandOf(problem.Do(problem.ShowBallot, s.Short()))}, "restored; this node goes on as a trustee")
 		},
 	}
+	passphrase.AddFlag(cmd.Flags())
+	return cmd
 }
 
 func newTrusteeForgetCmd(a *cli.App) *cobra.Command {

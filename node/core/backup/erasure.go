@@ -53,9 +53,13 @@ func ErasureNotice(data string) string {
 // RemoveDownloaded removes the generation from one of the [ConsoleDirs] once it has been downloaded, and the
 // directory too unless key shares still wait there.
 func RemoveDownloaded(dir string) error {
+	if err := saveSharesKey(dir); err != nil {
+		return err
+	}
+
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
-		if !shareName.MatchString(e.Name()) {
+		if !isSharesFile(e.Name()) {
 			err = errors.Join(err, os.Remove(filepath.Join(dir, e.Name())))
 		}
 	}
@@ -69,6 +73,7 @@ func RemoveDownloadedShares(dir string) error {
 	for _, ballot := range ballots {
 		err = errors.Join(err, DestroyShare(dir, ballot))
 	}
+	err = errors.Join(err, os.RemoveAll(filepath.Join(dir, sharesKeyFile)))
 	_ = os.Remove(dir) // fails unless it is empty
 	return err
 }

@@ -2,6 +2,7 @@ package backup
 
 import (
 	"archive/tar"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	"filippo.io/age"
+
+	"pyvnode/ledger/durable"
 	"pyvnode/node/base/problem"
 )
 
@@ -27,17 +31,93 @@ func Pack(ctx context.Context, dir string, to io.Writer) error {
 	return pack(ctx, dir, append(names, ManifestFile), to) // last, as in the directory
 }
 
-// PackShares writes the key shares of a backup as a second archive. They open only with the first one.
+// sharesKeyFile accompanies the key shares of a download. It has the identity that decrypts them,
+// encrypted with the backup's passphrase.
+const sharesKeyFile = "pyvnode-passphrase-key.age"
+
+// isSharesFile reports whether a file belongs in the second archive of a download.
+func isSharesFile(name string) bool { return name == sharesKeyFile || shareName.MatchString(name) }
+
+// saveSharesKey copies the identity of a download's key shares from its manifest to [sharesKeyFile],
+// unless that exists. The manifest is removed when the first file has been downloaded.
+func saveSharesKey(dir string) error {
+	file := filepath.Join(dir, sharesKeyFile)
+	ballots, err := SharesIn(dir)
+	if err != nil || len(ballots) == 0 || durable.Exists(file) {
+		return err
+	}
+	m, err := Read(dir)
+	if err != nil {
+		return err
+	}
+	wrapped := m.Keys[m.share(ballots[0]).Key] // a download has only one passphrase
+	return durable.WriteFile(file, []byte(wrapped), 0o600)
+}
+
+// PackShares writes the key shares of a download as a second archive, which opens with its passphrase.
 func PackShares(ctx context.Context, dir string, to io.Writer) error {
+	if err := saveSharesKey(dir); err != nil {
+		return err
+	}
 	ballots, err := SharesIn(dir)
 	if err != nil {
 		return err
 	}
-	var names []string
+	names := []string{sharesKeyFile}
 	for _, ballot := range ballots {
 		names = append(names, ShareFile(ballot))
 	}
 	return pack(ctx, dir, names, to)
+}
+
+// IsPackedShares reports whether a file is an archive that [PackShares] wrote.
+func IsPackedShares(file []byte) bool {
+	_, err := readMember(file, sharesKeyFile)
+	return err == nil
+}
+
+// OpenPackedShare decrypts the key share of one ballot in an archive that [PackShares] wrote.
+func OpenPackedShare(file []byte, ballot, passphrase string) ([]byte, error) {
+	wrapped, err := readMember(file, sharesKeyFile)
+	if err != nil {
+		return nil, errNoShares
+	}
+	encrypted, err := readMember(file, ShareFile(ballot))
+	if errors.Is(err, io.EOF) {
+		return nil, problem.Refuse(problem.ClassNotFound, "no-key-share", "use the key that was downloaded during this vote",
+			"the file has no key share of the secret ballot %s", shortID(ballot))
+	}
+	if err != nil {
+		return nil, errNoShares
+	}
+
+	identity, err := Passphrase(passphrase)
+	if err != nil {
+		return nil, errWrongKey // it is empty
+	}
+	key, err := unwrap(string(wrapped), identity)
+	if err != nil {
+		return nil, err
+	}
+	share, err := age.Decrypt(bytes.NewReader(encrypted), key)
+	if err != nil {
+		return nil, errNoShares
+	}
+	return io.ReadAll(io.LimitReader(share, maxShare))
+}
+
+// readMember returns a small member of an archive. If there is none of that name, the error is [io.EOF].
+func readMember(file []byte, name string) ([]byte, error) {
+	archive := tar.NewReader(bytes.NewReader(file))
+	for {
+		h, err := archive.Next()
+		if err != nil {
+			return nil, err
+		}
+		if h.Name == name {
+			return io.ReadAll(io.LimitReader(archive, maxShare+maxAgeHeader))
+		}
+	}
 }
 
 func pack(ctx context.Context, dir string, names []string, to io.Writer) error {
@@ -100,7 +180,7 @@ func Unpack(ctx context.Context, from io.Reader, dir string) error {
 // UnpackShares extracts the archive that [PackShares] wrote into dir, beside the unpacked backup.
 func UnpackShares(ctx context.Context, from io.Reader, dir string) error {
 	names, err := unpack(ctx, from, dir, func(h *tar.Header) bool {
-		return isOrdinary(h) && shareName.MatchString(h.Name) && h.Size <= maxShare+maxAgeHeader
+		return isOrdinary(h) && isSharesFile(h.Name) && h.Size <= maxShare+maxAgeHeader
 	})
 	if errors.Is(err, errUnexpected) || (err == nil && len(names) == 0) {
 		return errors.Join(ctx.Err(), errNoShares)

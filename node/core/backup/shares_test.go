@@ -83,6 +83,7 @@ func TestDownloadHasItsKeySharesInASecondFile(t *testing.T) {
 	must(t, err)
 	var first, second bytes.Buffer
 	must(t, Pack(t.Context(), made, &first))
+	must(t, RemoveDownloaded(made))
 	must(t, PackShares(t.Context(), made, &second))
 
 	o := RestoreOptions{Describe: describe, Unlock: UnlockWith("four words")}
@@ -94,6 +95,17 @@ func TestDownloadHasItsKeySharesInASecondFile(t *testing.T) {
 	if restoredShares(t, brought, salvaging) != "" {
 		t.Error("the first file has the share")
 	}
+
+	if !IsPackedShares(second.Bytes()) || IsPackedShares(first.Bytes()) {
+		t.Error("the two files are not told apart")
+	}
+	if share, err := OpenPackedShare(second.Bytes(), ballot, "four words"); string(share) != "the seed" {
+		t.Errorf("the second file alone gives %q, %v", share, err)
+	}
+	_, err = OpenPackedShare(second.Bytes(), ballot, "")
+	wantReason(t, err, "wrong-key")
+	_, err = OpenPackedShare(second.Bytes(), "another", "four words")
+	wantReason(t, err, "no-key-share")
 
 	wantReason(t, UnpackShares(t.Context(), &first, brought), "damaged-backup")
 	must(t, UnpackShares(t.Context(), &second, brought))

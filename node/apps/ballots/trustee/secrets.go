@@ -135,19 +135,6 @@ func Parse(raw []byte) (*Secret, error) {
 	}, nil
 }
 
-// ReadFile reads a secret that was saved to a file.
-func ReadFile(path string) (*Secret, error) {
-	raw, err := durable.ReadFile(path, maxFile)
-	if err != nil {
-		return nil, err
-	}
-	s, err := Parse(raw)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	return s, nil
-}
-
 // Secrets is a node's store of trustee secrets. It is safe for use by several processes.
 type Secrets struct {
 	dir string

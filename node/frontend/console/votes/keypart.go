@@ -87,11 +87,10 @@ func (h *Handlers) restoreKeyPart(x *web.Exchange) error {
 	if err != nil {
 		return h.showKeyPartProblem(x, data, err)
 	}
-	secret, err := trustee.Parse(raw)
-	if err != nil {
-		return h.showKeyPartProblem(x, data, web.BadRequest("take the copy that this party saved", "%v", err))
-	}
-	err = ballotops.RestoreKeyShare.Do(x.Context(), h.Caller(x), data.KeyPart, ballotops.ShareCopy{Secret: secret})
+	err = ballotops.RestoreKeyShare.Do(x.Context(), h.Caller(x), data.KeyPart, ballotops.ShareCopy{
+		Content:    raw,
+		Passphrase: func() (string, error) { return x.PostFormValue("passphrase"), nil },
+	})
 	if err != nil {
 		return h.showKeyPartProblem(x, data, err)
 	}
