@@ -221,7 +221,7 @@ func printActed(a *cli.App, done *ballots.Acted) error {
 			rows = fullBallotRows(done.Ballot)
 		}
 		if done.Definition != nil {
-			rows = append(rows, definitionRows(done.Definition)...)
+			rows = append(rows, definitionRows(done.Definition, false)...)
 		}
 		rows = append(rows, voterRows(done)...)
 		if done.Put != nil {
@@ -282,7 +282,7 @@ func printPlan(a *cli.App, w io.Writer, plan *ballots.Acted) error {
 		rows = append(rows, cli.BallotRow(plan.Ballot))
 	} else if plan.Definition != nil {
 		rows = append(rows, [2]string{"title", plan.Ballot.Title})
-		rows = append(rows, definitionRows(plan.Definition)...)
+		rows = append(rows, definitionRows(plan.Definition, false)...)
 	}
 	rows = append(rows, voterRows(plan)...)
 	for _, at := range plan.MustCite {
@@ -357,8 +357,8 @@ func newBallotQuestion(
 	return cmd
 }
 
-// definitionRows describes a ballot's questions and rules.
-func definitionRows(d *ballots.BallotDraft) (rows [][2]string) {
+// definitionRows describes a ballot's questions and rules. held is [ballots.BallotStatus.ClosingHeld].
+func definitionRows(d *ballots.BallotDraft, held bool) (rows [][2]string) {
 	who := map[string]string{"card": "by card", "desk": "at desks", "both": "by card and at desks"}[d.Voters]
 	if d.Weights {
 		who += "; votes count by weight"
@@ -384,7 +384,7 @@ func definitionRows(d *ballots.BallotDraft) (rows [][2]string) {
 	rows = append(rows, [2]string{"votes", who})
 	if d.Opens != "" || d.Closes != "" {
 		text := strings.TrimSpace(d.Opens + " to " + d.Closes + " " + d.Zone)
-		if d.ClosesItself() {
+		if d.ClosesItself() && !held {
 			text += "; it closes by itself"
 		}
 		rows = append(rows, [2]string{"planned", text})

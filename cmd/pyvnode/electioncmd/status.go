@@ -39,7 +39,7 @@ func ballotRows(s *ballots.BallotStatus, now time.Time) [][2]string {
 	if s.Test {
 		rows = append(rows, [2]string{"test", "this is a rehearsal"})
 	}
-	rows = append(rows, definitionRows(s.Definition)...)
+	rows = append(rows, definitionRows(s.Definition, s.ClosingHeld)...)
 	rows = append(rows, [2]string{"status", statusText(s)})
 	for _, m := range s.Moved {
 		from := problem.TimeInZone(m.From, s.Definition.Zone)

@@ -36,6 +36,8 @@ func TestDeadlineEndsVoting(t *testing.T) {
 			t.Errorf("%+v: %v", step.plan, err)
 		case refused && (refusal.Refusal.Reason != RefusedClosed || !strings.Contains(err.Error(), "at the deadline, on 18 January 2020")):
 			t.Errorf("the refusal is %+v", refusal.Refusal)
+		case refused && !strings.Contains(err.Error(), "may still extend"):
+			t.Errorf("the refusal reads as final: %v", err)
 		}
 	}
 }

@@ -27,7 +27,7 @@ var ended = map[RefusalReason]string{
 // RefuseEnded explains why a card can no longer vote in a ballot. The deadline may be zero; see [Answer].
 func RefuseEnded(d *election.Definition, reason RefusalReason, deadline time.Time) *Refusal {
 	if reason == RefusedClosed && !deadline.IsZero() {
-		return refuse(reason, "%s", ballots.DescribePassedDeadline(deadline, d.Zone))
+		return refuse(reason, "%s. The organiser may still extend it, and you can then vote", ballots.DescribePassedDeadline(deadline, d.Zone))
 	}
 	if reason == RefusedClosed && d.Item != nil {
 		return refuse(reason, "voting on this item was closed or stopped; keep the card for any further vote of the meeting")
