@@ -87,7 +87,8 @@ func (p *recordPlan) warnOfEnd(plan election.Schedule, zone string) {
 	case left <= 0:
 		p.warns("the planned end, %s, is in the past", when)
 	case left < shortVoting && plan.Autoclose:
-		p.warns("the ballot closes by itself in about %s, on %s", Span(left), when)
+		// The text must not change by the minute, because the console asks again if a warning has changed.
+		p.warns("the ballot closes by itself in less than %s, on %s", Span(shortVoting), when)
 	}
 }
 
