@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"regexp"
 
 	"github.com/spf13/cobra"
 
@@ -40,8 +41,13 @@ func FailureOf(err error) *terminal.Failure {
 	if p.Hint == records.HintNoLedger {
 		p.Hint = "name the node's directory with --data; a new node has to join a network first"
 	}
-	return terminal.FailureOf(p.With(CommandOf))
+	f := terminal.FailureOf(p.With(CommandOf))
+	f.Hint = namedOption.ReplaceAllString(f.Hint, "${1} --${2}")
+	return f
 }
+
+// namedOption matches an option in a hint. Hints are shared with the API, so they name it without dashes.
+var namedOption = regexp.MustCompile(`\b(with|use) the option ([a-z-]+)`)
 
 // CommandFailure is like [FailureOf], and adds the hints that depend on which command failed.
 func CommandFailure(cmd *cobra.Command, err error) *terminal.Failure {

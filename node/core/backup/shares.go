@@ -196,7 +196,8 @@ func (r *restorer) readShares() error {
 			r.warn("the key share of the ballot %s is left out: it is not with the backup", shortID(s.Ballot))
 		default:
 			return problem.Refuse(problem.ClassNotFound, "no-key-share",
-				"if the file was deleted after the count, salvage the rest. Otherwise add a downloaded backup's second file",
+				"if the file was deleted after the count, restore the rest with the option salvage. "+
+					"Otherwise add a downloaded backup's second file",
 				"the key share of the secret ballot %s is not with this backup", shortID(s.Ballot)).Try(problem.GiveOption, "key-shares")
 		}
 	}
