@@ -52,19 +52,20 @@ a while.`,
 				}
 				ids = append(ids, id)
 			}
-			if err := vault.CheckBallot(ballot); err != nil {
+			tag, err := ballotID(cmd.Context(), a, ballot)
+			if err != nil {
 				return err
 			}
 			index, err := compartments(cmd.Context(), a)
 			if err != nil {
 				a.Log.Warn("the ledger cannot be read, so entries under a ballot's or book's other IDs are not found", "error", err)
 			}
-			r := privacy.Request{Index: index, Tag: ballot, IDs: ids, DryRun: dryRun, AcceptRisk: acceptRisk}
+			r := privacy.Request{Index: index, Tag: tag, IDs: ids, DryRun: dryRun, AcceptRisk: acceptRisk}
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error { return forget(cmd.Context(), a, v, r) })
 		},
 	}
 	key.AddFlags(cmd.Flags())
-	cmd.Flags().StringVar(&ballot, "ballot", "", "all vault entries for this ballot or book, by its content ID")
+	cmd.Flags().StringVar(&ballot, "ballot", "", "all vault entries for this ballot or book, by its title or content ID")
 	cmd.Flags().BoolVar(&members, "members", false, "the whole member list")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only count what would be destroyed")
 	cmd.Flags().BoolVar(&acceptRisk, "accept-risk", false, "with --ballot: although the ballot or meeting has not finished")

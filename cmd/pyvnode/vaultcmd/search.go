@@ -1,7 +1,6 @@
 package vaultcmd
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -32,13 +31,17 @@ which other users could see. Search by:
   pyvnode vault search --query-file - --ballot 2b3c5d…`,
 		Args: terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := errors.Join(cli.CheckOneStdin(query, key.Passphrase.File), vault.CheckBallot(ballot)); err != nil {
+			if err := cli.CheckOneStdin(query, key.Passphrase.File); err != nil {
 				return err
 			}
 			if limit < 1 || limit > vault.MaxFound {
 				return terminal.UsageError(fmt.Sprintf("--limit is %d; want 1 to %d", limit, vault.MaxFound), "")
 			}
-			aliases := aliasesOf(cmd.Context(), a, ballot)
+			id, err := ballotID(cmd.Context(), a, ballot)
+			if err != nil {
+				return err
+			}
+			aliases := aliasesOf(cmd.Context(), a, id)
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
 				text, err := a.ReadQuery(cmd.Context(), query)
 				if err != nil {
@@ -56,7 +59,7 @@ which other users could see. Search by:
 	key.AddFlags(cmd.Flags())
 	flags := cmd.Flags()
 	flags.StringVar(&query, "query-file", "", "read the search text from the first line of this file; - is standard input")
-	flags.StringVar(&ballot, "ballot", "", "only vault entries for this ballot or book, by its content ID")
+	flags.StringVar(&ballot, "ballot", "", "only vault entries for this ballot or book, by its title or content ID")
 	flags.IntVar(&limit, "limit", 50, "show at most this many")
 	return cmd
 }

@@ -3,6 +3,7 @@ package vaultcmd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"slices"
@@ -145,6 +146,23 @@ func aliasesOf(ctx context.Context, a *cli.App, ballot string) []string {
 		return err
 	})
 	return all
+}
+
+// ballotID returns the ID of the ballot or book that --ballot names by its ID or its exact title.
+func ballotID(ctx context.Context, a *cli.App, name string) (string, error) {
+	if vault.CheckBallot(name) == nil {
+		return name, nil
+	}
+	index, err := compartments(ctx, a)
+	if err != nil {
+		return "", fmt.Errorf("look up the title: %w", err)
+	}
+	tags := index.Titled(name)
+	if len(tags) != 1 {
+		return "", terminal.UsageError("--ballot is neither a content ID nor the title of exactly one ballot or book",
+			"give its exact title, or its content ID of 64 hex digits")
+	}
+	return tags[0], nil
 }
 
 // compartments returns the index of the vault's compartments. After an error it is incomplete.

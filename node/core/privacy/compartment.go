@@ -88,6 +88,16 @@ func (ix Index) Of(tag string) Compartment {
 	}
 }
 
+// Titled returns the first tag of each compartment that has a title.
+func (ix Index) Titled(title string) (tags []string) {
+	for tag, c := range ix.byTag {
+		if c.Title == title && c.Tags[0] == tag {
+			tags = append(tags, tag)
+		}
+	}
+	return tags
+}
+
 // Owned returns the compartments of v that have entries and belong to the roles, oldest first.
 func (ix Index) Owned(v *vault.Vault, roles users.Roles) (all []Compartment, err error) {
 	tags, err := v.Tags()
