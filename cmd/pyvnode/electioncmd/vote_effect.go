@@ -13,9 +13,6 @@ func (v *voteCommand) warnOfEffect(p *casting.Paper) {
 		v.Talk("warning: %s", refused.Message)
 		return
 	}
-	if v.leave && p.Vote != nil && p.Vote.Action != election.ActionCast {
-		v.Talk("warning: this card is not checked in. If staff checked you in, give --check-in first, or ask them to check you out")
-	}
 	if p.Definition.Meeting != nil || (v.action != election.ActionCast && v.action != election.ActionUncast) {
 		return
 	}

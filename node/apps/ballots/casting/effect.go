@@ -16,8 +16,8 @@ func refuseIneffective(d *election.Definition, vote *livetally.VoteState, action
 		return refuse(RefusedReplaced, "%s", ended[RefusedReplaced])
 	case votes && vote.Left == 0:
 		return refuse(RefusedLimit, "the card's vote cannot be changed any more: in this ballot %s", ballots.Replaceable(d.Overwrite))
-	case action == election.ActionUncast && vote.Inherited() && d.Meeting != nil:
-		return refuse(RefusedInherited, "an earlier card checked in: to leave, first check in with this card")
+	case action == election.ActionUncast && d.Meeting != nil && (vote.Inherited() || vote.Action != election.ActionCast):
+		return refuse(RefusedInherited, "this card has not checked in: to leave, first check in with it, or ask staff to check you out")
 	case action == election.ActionUncast && vote.Inherited():
 		return refuse(RefusedInherited, "a vote from before this card was issued still counts, and this card cannot take it back")
 	}
