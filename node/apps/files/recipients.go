@@ -79,16 +79,26 @@ func (l *library) byPermanentName(ctx context.Context, name string) (ledger.Orig
 	}
 
 	g := l.reader.Genesis()
+	shownAs, _ := g.Parties.Parse(name) // The party may have been renamed, or have taken another's name.
+	isTaken := g.Names(shownAs) && names.Of(shownAs) != name
 	for _, key := range g.Named() {
-		if names.Of(key) == name {
+		switch {
+		case names.Of(key) != name:
+		case isTaken:
+			return ledger.Origin{}, refuseRecipient("%q could mean two parties: give %q for the one that had this name first, or %q for the one that has it now",
+				name, g.Parties.Of(key), names.Of(shownAs))
+		default:
 			return key, nil
 		}
 	}
-	if names.Has(name) {
+
+	switch {
+	case names.Has(name) && isTaken:
+		return ledger.Origin{}, refuseRecipient("the party %q has left the network; give %q for the one that has its name now", name, names.Of(shownAs))
+	case names.Has(name):
 		return ledger.Origin{}, refuseRecipient("the party %q has left the network", name)
 	}
-	key, _ := g.Parties.Parse(name) // The party may have been renamed.
-	return key, nil
+	return shownAs, nil
 }
 
 // recipients resolves names to the sorted keys of a statement, which never has this party's own.
