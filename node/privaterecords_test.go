@@ -311,3 +311,21 @@ func TestDamagedHeaderHidesNoDocumentFromAnErasure(t *testing.T) {
 		}
 	}
 }
+
+// A put that is interrupted leaves a document without a record, and its retry has another salt.
+func TestErasureWipesTheCopyOfAnInterruptedPut(t *testing.T) {
+	p := fileParties(t, 1, 0)[0]
+	interrupted := p.store(client.Recorded, invoice(`"MARK"`, "A"))[0]
+	paths, content := p.packs()
+	orphaned := []byte(content)
+	orphaned[strings.Index(content, interrupted)] ^= 0x80
+	must(t, os.WriteFile(paths[0], orphaned, 0o600))
+	_, err := p.service().Check(t.Context(), struct{}{}, nil)
+	must(t, err)
+
+	ids := p.store(client.Recorded, invoice(`"MARK"`, "A"), invoice(`"OTHER"`, "A"))
+	p.erase(ids[0])
+	if _, content := p.packs(); strings.Contains(content, "MARK") || !strings.Contains(content, "OTHER") {
+		t.Errorf("the packs have %q", content)
+	}
+}

@@ -25,6 +25,7 @@ var commands = map[problem.Task]string{
 	problem.EraseFiles:       "file erase --pending",
 	problem.KeepFile:         "file keep ID",
 	problem.ListFiles:        "file list",
+	problem.ListPrivate:      "file list --records",
 	problem.SaveFileReceipt:  "file receipt ID",
 	problem.ExportEntries:    "export --raw --output FILE",
 	problem.ImportFile:       "import FILE",

@@ -106,6 +106,9 @@ func (s *Service) remaining(ctx context.Context, it item, f *client.File) []stri
 		all = append(all, "Receipts and downloads stay wherever people saved them. A receipt has the file's name, and can confirm a copy.")
 	}
 
+	if w := s.ledger.OutOfTouch(); w != nil && f.Key != "" {
+		all = append(all, "This node may lack newer records of this key, so erase the key again when it has caught up: "+w.Message+".")
+	}
 	if t, err := s.app.totals(ctx); err == nil && it.add != nil && t.Members[withState(NotRecorded)]+t.Members[withState(Unknown)] > 0 {
 		all = append(all, "This node also has files or documents without a record. One of them may be a copy, so look through those.")
 	}

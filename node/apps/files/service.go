@@ -85,6 +85,10 @@ func (s *Service) withKey(ctx context.Context, ref KeyRef) (all []item, err erro
 		return nil, problem.Refuse(problem.ClassFailure, problem.EarlierMissing, "list the private records, and give their IDs instead",
 			"this node lacks an earlier network's ledger, so it cannot find all records of a key")
 	}
+	if s.app.isPaused() {
+		return nil, problem.Refuse(problem.ClassFailure, "file-paused", "try again when the node has caught up, or give the records' IDs instead",
+			"this node is paused and may lack its own newest records, so it cannot find all records of a key")
+	}
 	for isFirst := true; isFirst || req.After != ""; isFirst = false {
 		page, err := ledgerapi.History(ctx, s.ledger.Keys, nil, req, nil)
 		if err != nil {

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"bytes"
 	"context"
 	"slices"
 
@@ -14,11 +15,17 @@ import (
 // maxStrays is the number of documents without a record that are compared.
 const maxStrays = 1024
 
-// eraseStrays wipes the strays of a recorded document.
+// eraseStrays wipes the strays of a recorded document. It also wipes the same content under another salt, which an
+// interrupted put leaves without a record.
 func (l *library) eraseStrays(ctx context.Context, it item) error {
+	var content []byte
+	if it.isIntact() {
+		object, _, _ := l.readDocument(ctx, it) // An unreadable document must still be erased.
+		content = contentOf(object)
+	}
 	isCopy := func(object []byte) bool {
 		_, err := it.add.Document(object)
-		return err == nil
+		return err == nil || (content != nil && bytes.Equal(contentOf(object), content))
 	}
 	return l.read(ctx, func(v *logindex.View) error {
 		known, err := l.packs.find(ctx, v, it.id)
@@ -27,6 +34,12 @@ func (l *library) eraseStrays(ctx context.Context, it item) error {
 		}
 		return l.wipeStrays(ctx, v, known, isCopy)
 	})
+}
+
+// contentOf returns an object without its header, which has the salt.
+func contentOf(object []byte) []byte {
+	_, content, _ := bytes.Cut(object, []byte("\n"))
+	return content
 }
 
 // wipeStrays wipes the strays that isCopy selects. known has the places of the documents in question.

@@ -62,6 +62,10 @@ func (w stateWarning) about(example item, count int) health.Warning {
 	if count > 1 {
 		verb = " are "
 	}
+	if example.isDocument() && w.state == NotRecorded {
+		w.hint = "repeat its put unless you have already, and erase this copy"
+		w.todo = problem.Do(problem.ListPrivate)
+	}
 	return health.Warning{
 		Reason:  "files-" + string(w.state),
 		Message: someFiles(example, count) + verb + w.what,

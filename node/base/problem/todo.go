@@ -63,6 +63,7 @@ const (
 	EraseFiles      Task = "erase-files"
 	KeepFile        Task = "keep-file" // its ID
 	ListFiles       Task = "list-files"
+	ListPrivate     Task = "list-private"
 	SaveFileReceipt Task = "save-file-receipt" // the file's ID
 )
 

@@ -46,9 +46,10 @@ var taskPages = map[problem.Task]string{
 	problem.SetPassword:   "/administration",
 	problem.SetRoles:      "/administration",
 
-	problem.EraseFiles: "/files",
-	problem.KeepFile:   "/files",
-	problem.ListFiles:  "/files",
+	problem.EraseFiles:  "/files",
+	problem.KeepFile:    "/files",
+	problem.ListFiles:   "/files",
+	problem.ListPrivate: "/files?records",
 
 	problem.CreateVault: "/voters",
 	problem.SearchVault: "/voters",
