@@ -377,7 +377,9 @@ func TestItemWaitsForItsLostKey(t *testing.T) {
 	wantWarning(true)
 	must(t, restoreKey(saved))
 	wantWarning(false)
-	r.want(r.close(), "yes 3, no 0, abstain 0 of 3: carried")
+	r.chair(ballots.Chairing{Action: ballots.ChairClose})
+	r.act(0, ballots.Act{Action: election.ActionCountSum, Ballot: saved.Ballot.String()}) // A restored key waits for its officer.
+	r.want(r.counted(0), "yes 3, no 0, abstain 0 of 3: carried")
 
 	// Without the copy, the chair stops the item and repeats it.
 	saved = openAndLoseKey()

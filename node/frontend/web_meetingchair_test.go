@@ -65,7 +65,7 @@ func TestMotionWaitsForTheCountOfItsAmendment(t *testing.T) {
 	s.chair(amendment, "close")
 
 	// The count of so few votes waits for the officer's approval.
-	s.WaitFor(s.officer, chair, "They stay encrypted unless you agree")
+	s.WaitFor(s.officer, chair, "they stay encrypted unless you agree")
 	for _, path := range []string{chair, chair + "?item=" + motion} {
 		page := s.Get(s.officer, path).Want(t, http.StatusOK, "is being counted, and may change this item")
 		wantUnseen(t, page, "Buy slates.", "Read it aloud", "Open voting", "has been taken")
