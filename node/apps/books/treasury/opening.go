@@ -110,9 +110,10 @@ func openingOf(a *model.Account) (units int64, day book.Date) {
 // It returns nil if the statement shows no balance, or should not decide the opening balance. That
 // is so if the statement begins before the book's opening entry, and the treasurer has skipped all
 // of its lines up to that entry's date, or one of them cannot be booked because its period is closed.
+// It is also so if the vault has lost an earlier statement.
 func startingBalances(a *model.Account, closed book.Date) []int64 {
 	first := a.FirstStatement()
-	if first == nil || !model.IsOwn(a.BookAccount) || hasClosedLineBeforeOpening(a, first, closed) {
+	if first == nil || !model.IsOwn(a.BookAccount) || hasClosedLineBeforeOpening(a, first, closed) || lacksEarlierStatement(a, first) {
 		return nil
 	}
 	_, day := openingOf(a)
@@ -123,6 +124,15 @@ func startingBalances(a *model.Account, closed book.Date) []int64 {
 		return nil
 	}
 	return a.OpeningsOf(first)
+}
+
+// lacksEarlierStatement reports whether the book has imported entries from before the vault's first statement.
+// That can be so after an erasure or a restore, and with a new vault or treasurer. Transfers do not count, because
+// they may be from another account's statement.
+func lacksEarlierStatement(a *model.Account, first *bankfeed.Import) bool {
+	return slices.ContainsFunc(model.EntriesWithin(a.Entries, 0, first.First-1), func(e *model.Entry) bool {
+		return books.LineOf(e.Ref) != "" && !e.Crosses && e.Source == nil && e.Link == nil && e.From == nil
+	})
 }
 
 // hasClosedLineBeforeOpening reports whether a file has a line that the opening balance includes, and
