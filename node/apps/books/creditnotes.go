@@ -42,6 +42,19 @@ func (v *bookView) typedCreditNotes(of *book.Posted) (notes []book.Posted) {
 	return notes
 }
 
+// creditNoteRefs returns the references of the credit notes in force for a typed or an imported payment.
+func (v *bookView) creditNoteRefs(of *book.Posted) (refs []string) {
+	if of.Type != book.Payment {
+		return nil
+	}
+	for _, note := range v.siblings(of) {
+		if v.isCreditNote(note.Transaction) {
+			refs = append(refs, note.Ref)
+		}
+	}
+	return refs
+}
+
 // refuseSplitPair refuses an amendment after which a payment and its credit notes would not fit each other.
 func (v *bookView) refuseSplitPair(of *book.Posted, replacement *book.Transaction) error {
 	if v.isCreditNote(of.Transaction) {

@@ -69,6 +69,8 @@ type BookEntry struct {
 	ReversedBy string `json:"reversed_by,omitempty"`
 	Reason     string `json:"reason,omitempty"` // why it was reversed
 	ReplacedBy string `json:"replaced_by,omitempty"`
+	// CreditNotes has the references of the credit notes through which a payment pays bills.
+	CreditNotes []string `json:"credit_notes,omitempty"`
 }
 
 // Funds returns the labels of the entry's funds.
@@ -143,8 +145,12 @@ func (v *bookView) search(q *EntriesQuestion) (*BookEntries, error) {
 	for _, h := range hits {
 		out.Entries = append(out.Entries, v.toEntry(h.number, f.fund))
 	}
-	if q.Ref != "" && len(out.Entries) == 1 && out.Entries[0].Reversed {
-		v.addCorrection(&out.Entries[0])
+	if q.Ref != "" && len(out.Entries) == 1 {
+		e := &out.Entries[0]
+		e.CreditNotes = v.creditNoteRefs(new(v.Transaction(hits[0].number)))
+		if e.Reversed {
+			v.addCorrection(e)
+		}
 	}
 	return out, nil
 }

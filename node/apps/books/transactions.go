@@ -174,6 +174,11 @@ func (v *bookView) refundOrCorrect(plan *BookActed, t *book.Transaction, n *NewT
 		return problem.Refuse(problem.ClassFailure, "not-refundable", "correct it and book it again", "transaction %s has %d moves; only one of a single move can be refunded like this", of.Ref, len(of.Moves))
 	}
 	m := of.Moves[0]
+	if v.Account(m.To).Class == book.Liability || v.Account(m.From).Class == book.Receivable {
+		return problem.Refuse(problem.ClassFailure, string(book.ReasonUnknownAccount),
+			"cancel it, dated the day on which the money came back, which opens the debt again; or answer the statement's line as a refund",
+			"entry %s pays a debt, and the counting rules allow no refund of that", of.Ref)
+	}
 	m.From, m.To = m.To, m.From
 	asset := v.asset(m.From)
 	// The money may go back through another holding account. The other side and the fund are the original's.

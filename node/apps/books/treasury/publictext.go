@@ -135,7 +135,7 @@ func (t *Treasury) linkedNames(ctx context.Context, q books.BookQuestion, text *
 		if !e.Public && (canBeNamed || e.Hidden || e.Who != "") {
 			names = append(names, e.Who)
 		}
-		refs = slices.Concat(refs, e.Replaces, []string{e.Target, e.Settles, e.SettledFirst})
+		refs = slices.Concat(refs, e.Replaces, e.CreditNotes, []string{e.Target, e.Settles, e.SettledFirst})
 	}
 
 	if text.proposal != "" {
