@@ -113,3 +113,21 @@ func TestProxyMistakesAreAnsweredInTheForm(t *testing.T) {
 	}
 	s.Get(s.officer, s.path+"/voter/"+choice).Want(t, http.StatusOK, "Also votes for", "Cy Doe")
 }
+
+func TestUndoIsOfferedOnlyForAQueuedCheckIn(t *testing.T) {
+	t.Parallel()
+	s := newMeetingSite(t)
+	item := s.addMotion("Accounts")
+	s.submit(s.path+"/do/open").Want(t, http.StatusSeeOther)
+	attendance := s.path + "/attendance"
+
+	s.checkIn("Ana Lee")
+	voter := valueOf(t, s.Get(s.officer, attendance), "undo")
+	page := s.Post(s.officer, attendance, "undo", voter).Want(t, http.StatusOK, "is undone")
+	wantUnseen(t, page, "Check out", "Undo check-in")
+
+	s.checkIn("Ana Lee")
+	s.chair(item, "announce")
+	page = s.Post(s.officer, attendance, "undo", voter).Want(t, http.StatusUnprocessableEntity, "add a note to the minutes")
+	wantUnseen(t, page, "Undo check-in")
+}

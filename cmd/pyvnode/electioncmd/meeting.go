@@ -134,16 +134,21 @@ func newMeetingCheckInCmd(a *cli.App) *cobra.Command {
 		Short: "Record that members have arrived",
 		Long: `Checks members in, by the voter IDs that "pyvnode election voters" lists. Members they represent by
 proxy also count as present. If an item is open, they can still vote in it. Members can also check in with their own
-cards, unless "pyvnode meeting door" is on.`,
-		Example: "  pyvnode meeting check-in 4f1d22 10231 10240",
+cards, unless "pyvnode meeting door" is on.
+
+If you checked in the wrong member, repeat the command with --undo, so that the minutes do not list them. This works
+for a check-in between items, until the next item is announced or opened.`,
+		Example: `  pyvnode meeting check-in 4f1d22 10231 10240
+  pyvnode meeting check-in 4f1d22 10240 --undo`,
 	})
 }
 
 func newMeetingCheckOutCmd(a *cli.App) *cobra.Command {
 	return attendCommand(a, false, &cobra.Command{
-		Use:     "check-out MEETING VOTER …",
-		Short:   "Record that members have left",
-		Long:    "Checks members out, with the proxies that they hold. They stay on the roll of an item that is open.",
+		Use:   "check-out MEETING VOTER …",
+		Short: "Record that members have left",
+		Long: `Checks members out, with the proxies that they hold. They stay on the roll of an item that is open, and the
+minutes list them as having attended. For a member who was checked in by mistake, use "pyvnode meeting check-in --undo".`,
 		Example: "  pyvnode meeting check-out 4f1d22 10231",
 	})
 }
@@ -154,15 +159,24 @@ func attendCommand(a *cli.App, arrive bool, cmd *cobra.Command) *cobra.Command {
 	var r rollRegistry
 	r.key.AddFlags(cmd.Flags())
 	named := cmd.Flags().Bool("names", false, "also accept members' names and numbers, from the vault")
+	var undo bool
+	if arrive {
+		cmd.Flags().BoolVar(&undo, "undo", false, "take back a mistaken check-in that is not published yet")
+	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if *named {
 			if err := r.resolveMembers(cmd.Context(), a, args[0], args[1:]); err != nil {
 				return err
 			}
 		}
-		in := ballots.Attending{Meeting: args[0], Out: args[1:]}
-		if arrive {
-			in.In, in.Out = in.Out, nil
+		in := ballots.Attending{Meeting: args[0]}
+		switch {
+		case undo:
+			in.Undo = args[1:]
+		case arrive:
+			in.In = args[1:]
+		default:
+			in.Out = args[1:]
 		}
 		print := func(w io.Writer, s *ballots.MeetingStatus) error { return terminal.Pairs(w, meetingRows(s)...) }
 		return inMeeting(cmd.Context(), a, print, func(m ballots.Meetings, p problem.Progress) (*ballots.MeetingStatus, error) {

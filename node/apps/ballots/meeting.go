@@ -238,6 +238,8 @@ type Attendee struct {
 	Proxy   string `json:"proxy,omitempty"` // voter ID of the proxy holder
 	Holds   int    `json:"holds,omitempty"` // the number of proxies that the member holds
 	Present bool   `json:"present"`
+	// Queued is set if the member is present by a check-in that is not published yet, and can be undone.
+	Queued bool `json:"queued,omitempty"`
 	// Signed is set if a check-in signed by the member's own card is in effect.
 	Signed bool `json:"signed"`
 	// SharedDevice is set if the check-in was made at a shared device.
@@ -259,6 +261,9 @@ type Attending struct {
 	Meeting string   `json:"meeting"`
 	In      []string `json:"in,omitempty"`
 	Out     []string `json:"out,omitempty"`
+	// Undo lists members who were checked in by mistake. Their check-ins must still be queued, and are
+	// dropped, so that the minutes do not count them.
+	Undo []string `json:"undo,omitempty"`
 	// Queue spells out the default: between items, arrivals stay at the office until the next item
 	// opens, so that the ledger does not show their order.
 	Queue bool `json:"queue,omitempty"`

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger/election"
+	"pyvnode/node/base/problem"
 )
 
 // arrivals holds the check-ins by staff that are not in the ledger yet. Written one by one, they
@@ -75,6 +76,25 @@ func (o *Office) setArrivals(m *sitting, voters []string) error {
 	}
 	m.agenda.Arrivals.Voters = voters
 	return o.saveAgenda(m)
+}
+
+// undoArrivals drops the voters' queued check-ins without writing a record. It drops none of them
+// unless all are queued.
+func (o *Office) undoArrivals(m *sitting, voters []string) error {
+	for _, r := range m.members {
+		if r.queued || !slices.Contains(voters, r.VoterID) {
+			continue
+		}
+		if r.present {
+			return problem.Refuse(problem.ClassFailure, "not-queued", "check the member out, and add a note to the minutes",
+				"the check-in of voter %s is already published, so it cannot be undone", r.VoterID)
+		}
+		return problem.Refuse(problem.ClassFailure, "not-queued", "if the minutes list the member by mistake, add a note to them",
+			"voter %s is not checked in", r.VoterID)
+	}
+
+	undone := func(id string) bool { return slices.Contains(voters, id) }
+	return o.setArrivals(m, slices.DeleteFunc(slices.Clone(m.agenda.Arrivals.Voters), undone))
 }
 
 // flushArrivals writes the queued check-ins.

@@ -47,7 +47,14 @@ func (o *OfficeReader) Attendees(ctx context.Context, q AttendeesQuestion, p pro
 func (o *OfficeReader) attendees(ctx context.Context, m *sitting) ([]Attendee, error) {
 	all, byID := make([]Attendee, len(m.members)), make(map[string]*Attendee, len(m.members))
 	for i, r := range m.members {
-		all[i] = Attendee{VoterID: r.VoterID, Commit: r.Commit, Weight: r.Weight, Proxy: m.Holder(r.Registration), Present: r.present}
+		all[i] = Attendee{
+			VoterID: r.VoterID,
+			Commit:  r.Commit,
+			Weight:  r.Weight,
+			Proxy:   m.Holder(r.Registration),
+			Present: r.present,
+			Queued:  r.queued,
+		}
 		byID[r.VoterID] = &all[i]
 	}
 	for i := range all {
@@ -100,8 +107,12 @@ func (o *Office) Attend(ctx context.Context, a Attending, p problem.Progress) (*
 	err := o.asOffice(ctx, a.Meeting, p, func(m *sitting) error {
 		a.In = m.voterIDs(a.In)
 		a.Out = m.voterIDs(a.Out)
+		a.Undo = m.voterIDs(a.Undo)
 		changes, err := m.staffChanges(&a)
 		if err != nil {
+			return err
+		}
+		if err := o.undoArrivals(m, a.Undo); err != nil {
 			return err
 		}
 		if m.openItem() == nil {
@@ -175,7 +186,7 @@ func (m *sitting) voterIDs(names []string) []string {
 	return ids
 }
 
-// staffChanges validates a request, and returns its changes by voter ID.
+// staffChanges validates a request, and returns its arrivals and departures by voter ID.
 func (m *sitting) staffChanges(a *Attending) (map[string]presence, error) {
 	if err := m.mustBeOpen(); err != nil {
 		return nil, err
@@ -185,9 +196,10 @@ func (m *sitting) staffChanges(a *Attending) (map[string]presence, error) {
 		holders[r.VoterID] = m.Holder(r.Registration)
 	}
 	changes := map[string]presence{}
-	for i, id := range slices.Concat(a.In, a.Out) {
+	for i, id := range slices.Concat(a.In, a.Out, a.Undo) {
 		holder, known := holders[id]
 		before, twice := changes[id]
+		undoes := i >= len(a.In)+len(a.Out)
 		switch arrives := i < len(a.In); {
 		case !known:
 			return nil, problem.Refuse(problem.ClassNotFound, "not-registered", "see who is registered", "no member has the voter ID %q", record.Shorten(id)).
@@ -195,6 +207,10 @@ func (m *sitting) staffChanges(a *Attending) (map[string]presence, error) {
 		case holder != "":
 			return nil, problem.Refuse(problem.ClassFailure, "represented", "check the holder in or out; or end the proxy, with a new card",
 				"voter %s has given a proxy to voter %s, and is present whenever that voter is", id, holder).Try(problem.VoteInPerson, m.short(), id)
+		case undoes && twice:
+			return nil, problem.Refuse(problem.ClassUsage, "usage", "",
+				"voter %s cannot be checked in or out while their check-in is undone", id)
+		case undoes: // see undoArrivals
 		case twice && before.present != arrives:
 			return nil, problem.Refuse(problem.ClassUsage, "usage", "", "voter %s cannot both arrive and leave", id)
 		default:

@@ -30,7 +30,7 @@ var (
 	})
 	Attend = operations.Unary(&Table, ballots.Meetings.Attend, operations.Spec{
 		Effect: operations.Records, Socket: "/v1/meetings/attend", Route: "POST /meetings/{meeting}/attendance", Needs: users.Officer,
-		Summary: "Check members in and out.",
+		Summary: "Check members in and out, or undo check-ins that are not published yet.",
 	})
 )
 

@@ -22,7 +22,7 @@ type attendanceData struct {
 	Show    string // a key of attendanceFilters; empty for everyone
 	Members []attendingMember
 	Next    int    // where the next page begins; 0 at the end
-	Changed string // name of the member who was just checked in or out
+	Changed string // name of the member whose attendance was just changed
 	Tablet  string // URL of the page for a shared tablet; empty without a voting page
 
 	Searched bool   // Members are the results of a search
@@ -47,13 +47,14 @@ func (h *Handlers) showAttendance(x *web.Exchange) error {
 	return h.showAttendanceWith(x, web.NewForm())
 }
 
-// changeAttendance searches, checks a member in or out, or switches door check-in. Searches are
-// private, so they come in a POST request, and its response is the page itself.
+// changeAttendance searches, checks a member in or out, undoes a check-in, or switches door check-in.
+// Searches are private, so they come in a POST request, and its response is the page itself.
 func (h *Handlers) changeAttendance(x *web.Exchange) (err error) {
 	form, meeting := x.TypedForm(), x.PathValue("ballot")
-	switch in, out := form.Values["in"], form.Values["out"]; {
-	case len(in)+len(out) > 0:
-		_, err = ballotops.Attend.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ballots.Attending{Meeting: meeting, In: in, Out: out})
+	a := ballots.Attending{Meeting: meeting, In: form.Values["in"], Out: form.Values["out"], Undo: form.Values["undo"]}
+	switch {
+	case len(a.In)+len(a.Out)+len(a.Undo) > 0:
+		_, err = ballotops.Attend.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), a)
 	case form.Value("door") != "":
 		_, err = ballotops.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ballots.Chairing{Meeting: meeting, Action: ballots.ChairDoor, Door: form.Value("door") == "on"})
 	}
@@ -154,7 +155,7 @@ func (h *Handlers) readAttendance(x *web.Exchange, form *web.Form) (*attendanceD
 			data.Members = append(data.Members, attendingMember{v, byID[v.VoterID], nameOf(v.Proxy), numbers[v.VoterID]})
 		}
 		if !form.Failed() {
-			data.Changed = nameOf(form.Value("in") + form.Value("out"))
+			data.Changed = nameOf(form.Value("in") + form.Value("out") + form.Value("undo"))
 		}
 		data.Live = data.liveQuery(x)
 		return err
