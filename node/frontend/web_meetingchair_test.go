@@ -66,6 +66,7 @@ func TestMotionWaitsForTheCountOfItsAmendment(t *testing.T) {
 
 	// The count of so few votes waits for the officer's approval.
 	s.WaitFor(s.officer, chair, "they stay encrypted unless you agree")
+	s.Get(s.officer, s.path+"/agenda").Want(t, http.StatusOK, "Waiting for approval")
 	for _, path := range []string{chair, chair + "?item=" + motion} {
 		page := s.Get(s.officer, path).Want(t, http.StatusOK, "is being counted, and may change this item")
 		wantUnseen(t, page, "Buy slates.", "Read it aloud", "Open voting", "has been taken")

@@ -111,7 +111,7 @@ func itemText(s *ballots.MeetingStatus, item *ballots.AgendaItem) string {
 			text += fmt.Sprintf("; %d of the others may have no phone", s.Unassisted)
 		}
 		return text
-	case current && s.Item.NeedsApproval:
+	case item.NeedsApproval:
 		return text + ": the totals could reveal votes, so decrypting needs " + cli.CommandOf(problem.Do(problem.CountTrustee, ballots.BallotName{ID: *item.Ballot}.Short()))
 	case item.Next && item.Phase == ballots.ItemWaiting:
 		return text + ": next"

@@ -212,6 +212,8 @@ type AgendaItem struct {
 	Ballot *record.ContentID `json:"ballot,omitempty"`
 	// Result is set once the item is counted. It has no Bytes.
 	Result *Tally `json:"result,omitempty"`
+	// NeedsApproval is set if the totals could reveal votes, so the trustees' officers decide on the decryption.
+	NeedsApproval bool `json:"needs_approval,omitempty"`
 	// Announced is set if the item is waiting, and a version of it is published.
 	Announced bool `json:"announced,omitempty"`
 	// Outdated marks an amendment whose motion has changed. It must be restated before it can open.

@@ -83,6 +83,9 @@ func (o *OfficeReader) chairWarnings(ctx context.Context, m *sitting, c *Chairin
 		for _, r := range m.rows {
 			if r.isPending() {
 				all = append(all, fmt.Sprintf("no decision was taken on item %s", r.Number))
+			} else if r.NeedsApproval {
+				all = append(all, fmt.Sprintf("item %s has no result yet: it waits for approval, because its totals could reveal votes. "+
+					"Before you sign the minutes, have the trustees' officers agree to decrypt it, or stop it", r.Number))
 			} else if r.Phase == ItemCounting {
 				all = append(all, fmt.Sprintf("item %s has no result yet: if it cannot be counted, stop it before you sign the minutes", r.Number))
 			}

@@ -116,6 +116,7 @@ func (o *OfficeReader) addRows(ctx context.Context, m *sitting) error {
 				return err
 			}
 			row.Ballot, row.Phase, row.Result = &item.Definition.ID, c.phase, c.tally
+			row.NeedsApproval = c.needsApproval
 		}
 		if row.isPending() && m.isWithdrawn(&e) {
 			row.Phase = ItemWithdrawn

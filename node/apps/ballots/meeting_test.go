@@ -581,6 +581,25 @@ func TestMeetingDoesNotEndWhileAnItemNeedsApproval(t *testing.T) {
 	wantShares(t, trustee.In(o.data))
 }
 
+func TestEarlierItemStillSaysThatItNeedsApproval(t *testing.T) {
+	t.Parallel()
+	o := closeWithTwoVotes(t)
+	o.chair(chairElection())
+	s, _ := o.chair(ballots.Chairing{Action: ballots.ChairOpen})
+	if first, second := s.Agenda[0].NeedsApproval, s.Agenda[1].NeedsApproval; !first || second {
+		t.Errorf("the items need approval: %v and %v, want only the first", first, second)
+	}
+
+	_, err := o.try(ballots.Chairing{Action: ballots.ChairStop})
+	nodetest.Must(t, err)
+	o.loseKeys() // otherwise the meeting waits for this node's own officer
+	s, err = o.try(ballots.Chairing{Action: ballots.ChairEnd})
+	nodetest.Must(t, err)
+	if !strings.Contains(fmt.Sprint(s.Warnings), "item 1 has no result yet: it waits for approval") {
+		t.Errorf("the end has the warnings %q", s.Warnings)
+	}
+}
+
 func TestUncountedItemCanBeSetAsideAfterTheEnd(t *testing.T) {
 	t.Parallel()
 	o := closeWithTwoVotes(t)
