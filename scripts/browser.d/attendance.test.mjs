@@ -49,3 +49,20 @@ test("attendance follows check-ins, also after a connection that hung", async (t
   await page.locator(".big").getByText("2").waitFor();
   assert.equal(await warning.count(), 0);
 });
+
+test("undoing a check-in keeps the focus on the member's row", async (t) => {
+  const { nodes: [node], end } = await found("Club", ["Club"]);
+  const browser = await open();
+  t.after(() => browser.close().then(end));
+  const { ballot } = (await node.json("meeting", "define", "--title", "AGM")).ballot;
+  for (const n of ["1", "2"]) await node.run(["election", "register", "AGM", "--voter", `m${n}`, "--commit", n.repeat(64), "--new-card"]);
+  await node.run(["meeting", "start", "AGM"]);
+  await node.run(["meeting", "check-in", "AGM", "m1", "m2"]);
+
+  const page = await visitor(browser);
+  await login(page, node, await user(node, "sam", "officer"));
+  await page.goto(`${node.ready.web}/elections/${ballot}/attendance`);
+  await page.getByRole("button", { name: /^Undo check-in.* m2/ }).click();
+  await page.locator("button:focus", { hasText: /^Check in.* m2/ }).waitFor();
+  await looked(page, "attendance-undone");
+});
