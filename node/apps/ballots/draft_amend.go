@@ -43,7 +43,14 @@ func (o *Office) amend(ctx context.Context, s *ballotState, d *BallotDraft, prog
 	}
 	changes := changesOf(s.draft(), p.Definition, o.reader.Genesis().Parties)
 	if len(changes) == 0 {
-		return nil, problem.Refuse(problem.ClassFailure, "unchanged", "", "this would not change the ballot")
+		// Every amendment has a new key, which is reason enough if the old one is lost.
+		lacksKey, err := o.lacksKeyShares(ctx, s)
+		if err != nil {
+			return nil, err
+		}
+		if !lacksKey {
+			return nil, problem.Refuse(problem.ClassFailure, "unchanged", "", "this would not change the ballot")
+		}
 	}
 	p.Amended = changes
 	for _, c := range changes {

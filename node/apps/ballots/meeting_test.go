@@ -635,10 +635,11 @@ func TestBallotDoesNotOpenWithoutItsKey(t *testing.T) {
 		t.Errorf("the status says %q", s.Secrecy())
 	}
 
-	// An amendment has a new key.
-	draft := motionDraft("Buy a boat", "", true)[0]
-	draft.Title = "Second plan"
-	ballottest.Act(t, o.e, ballots.Act{Action: ballots.ActionAmend, Ballot: "Plan", Draft: &draft})
-	open.Ballot = draft.Title
+	// An amendment has a new key. It needs no other change, but only while the key is lost.
+	amend := ballots.Act{Action: ballots.ActionAmend, Ballot: "Plan", Draft: s.Definition}
+	ballottest.Act(t, o.e, amend)
+	if _, err := o.e.Act(t.Context(), amend, nil); err == nil || explain.Error(err).Reason != "unchanged" {
+		t.Errorf("the second amendment returned %v, want unchanged", err)
+	}
 	ballottest.Act(t, o.e, open)
 }
