@@ -14,6 +14,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
 	"pyvnode/node"
+	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/apps/files"
 	"pyvnode/node/apps/files/fileops"
 	"pyvnode/node/base/problem"
@@ -45,7 +46,7 @@ If the node is stopped, the command checks the data directory and the backup, an
 				}
 				noteOtherVersion(a, s)
 
-				*s = s.With(cli.CommandOf)
+				*s = s.With(doctorCommand)
 				if err := a.Buffered(func(w io.Writer) error { return printWarnings(a, w, s) }); err != nil {
 					return err
 				}
@@ -57,6 +58,15 @@ If the node is stopped, the command checks the data directory and the backup, an
 			return err
 		},
 	}
+}
+
+// doctorCommand is like [cli.CommandOf], but names both commands that restore a lost key share.
+func doctorCommand(do *problem.ToDo) string {
+	if do.Task != problem.RestoreTrustee {
+		return cli.CommandOf(do)
+	}
+	fromBackup := cli.CommandOf(problem.Do(problem.RestoreStore, "", trustee.Dir))
+	return fromBackup + " (stop the node first), or " + cli.CommandOf(do)
 }
 
 // checkFiles has the node hash its files, so that its status includes the damaged ones.
@@ -83,7 +93,7 @@ func examineStopped(ctx context.Context, a *cli.App) error {
 	if _, err := records.OwnGenesis(a.Config.Data()); errors.As(err, new(*records.NoLedgerError)) {
 		return nil
 	}
-	s := health.Status{Warnings: node.StoppedWarnings(ctx, a.Config, a.NodeOptions())}.With(cli.CommandOf)
+	s := health.Status{Warnings: node.StoppedWarnings(ctx, a.Config, a.NodeOptions())}.With(doctorCommand)
 	if a.JSON() {
 		return terminal.EachJSON(a.Stdout, s.Warnings)
 	}

@@ -38,8 +38,10 @@ func (in *ShareCopy) secret(ballot record.ContentID) (*trustee.Secret, error) {
 
 	secret, err := trustee.Parse(raw)
 	if err != nil {
-		return nil, problem.Refuse(problem.ClassFailure, "other-secret",
-			"use the copy that this party saved, or the key that was downloaded with a backup", "the file cannot be used: %v", err)
+		const hint = "use the copy that this party saved, or the key that was downloaded with a backup. " +
+			"For a backup directory, stop the node and restore only its key shares"
+		return nil, problem.Refuse(problem.ClassFailure, "other-secret", hint, "the file cannot be used: %v", err).
+			Try(problem.RestoreStore, "", trustee.Dir)
 	}
 	return secret, nil
 }
