@@ -19,7 +19,8 @@ func refuseIneffective(d *election.Definition, vote *livetally.VoteState, action
 	case action == election.ActionUncast && d.Meeting != nil && (vote.Inherited() || vote.Action != election.ActionCast):
 		return refuse(RefusedInherited, "this card has not checked in: to leave, first check in with it, or ask staff to check you out")
 	case action == election.ActionUncast && vote.Inherited():
-		return refuse(RefusedInherited, "a vote from before this card was issued still counts, and this card cannot take it back")
+		return refuse(RefusedInherited,
+			"a vote from before this card was issued still counts, and this card cannot take it back: to replace it, vote with this card")
 	}
 	return nil
 }

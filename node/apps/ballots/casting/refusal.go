@@ -76,7 +76,7 @@ var refusals = map[RefusalReason]struct {
 	RefusedProof:         {problem.ClassBad, "vote again; if it happens again, use another device", ""},
 	RefusedNumber:        {problem.ClassDenied, "this card has a newer vote; look at it, and vote again if it is not what you want", ""},
 	RefusedLimit:         {problem.ClassDenied, "the last vote with the card stays as it is; if it is wrong, challenge it", problem.ChallengeVote},
-	RefusedInherited:     {problem.ClassDenied, "use this card first, which replaces what was done without it", ""},
+	RefusedInherited:     {problem.ClassDenied, "", ""}, // the message says what to do
 	RefusedClosed:        {problem.ClassDenied, "nothing that is sent now counts", ""},
 	RefusedWithdrawn:     {problem.ClassDenied, "a withdrawal is final", ""},
 	RefusedReplaced:      {problem.ClassDenied, "vote with the new card, or at the desk; this card can still challenge", ""},
