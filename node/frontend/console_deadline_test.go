@@ -196,7 +196,7 @@ func TestRestoreGetsOneNotice(t *testing.T) {
 	})
 	l.WaitFor(l.officer, "/", "These votes were unfinished")
 
-	closing := l.page(ballot+"/do/closing", "cannot be counted without the copy").Text
+	closing := l.page(ballot+"/do/closing", "cannot be counted without it").Text
 	for _, promise := range []string{"then decrypts the totals", "agree to decrypt", "needs your approval"} {
 		if strings.Contains(closing, promise) {
 			t.Errorf("without the key, the confirmation says %q", promise)
@@ -229,8 +229,8 @@ func TestRestoreGetsOneNotice(t *testing.T) {
 	}
 }
 
-// TestPassedDeadlineIsNotCalledOpen restores a vote after its deadline. The node waits, so it cannot
-// record the closing.
+// TestPassedDeadlineIsNotCalledOpen restores a vote after its deadline, without any record of outages. The node was
+// off at the deadline, so the vote waits for its officer.
 func TestPassedDeadlineIsNotCalledOpen(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test")
@@ -242,11 +242,10 @@ func TestPassedDeadlineIsNotCalledOpen(t *testing.T) {
 	nodetest.Must(t, l.Node.Close())
 	letDeadlinesPass(t, l.Dir, strings.TrimPrefix(ballot, "/elections/"))
 	replaceByBackup(t, l.Dir)
-	// A known outage would put the vote on hold instead.
 	nodetest.Must(t, os.RemoveAll(filepath.Join(l.Dir, reach.StateFile)))
 
 	s := webtest.RunSite(t, l.Dir, web.Options{})
-	page := s.Get(s.Officer("petra", users.Officer), ballot).Want(t, http.StatusOK, "Voting closed at the deadline")
+	page := s.Get(s.Officer("petra", users.Officer), ballot).Want(t, http.StatusOK, "Voting has been on hold")
 	wantUnseen(t, page, "Voting is open")
 }
 
