@@ -126,9 +126,9 @@ func startingBalances(a *model.Account, closed book.Date) []int64 {
 	return a.OpeningsOf(first)
 }
 
-// lacksEarlierStatement reports whether the book has imported entries that the vault's first statement should follow.
-// That can be so after an erasure or a restore, and with a new vault or treasurer. Transfers do not count, because
-// they may be from another account's statement.
+// lacksEarlierStatement reports whether the book has entries from a statement that the vault lacks, up to the day
+// on which the vault's first statement begins. That happens after an erasure or a restore, and with a new vault or
+// treasurer. Transfers do not count, because they may be from another account's statement.
 func lacksEarlierStatement(a *model.Account, first *bankfeed.Import) bool {
 	return slices.ContainsFunc(model.EntriesWithin(a.Entries, 0, first.First), func(e *model.Entry) bool {
 		return books.LineOf(e.Ref) != "" && !e.Crosses && e.Source == nil && e.Link == nil && e.From == nil
