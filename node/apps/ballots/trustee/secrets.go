@@ -185,6 +185,22 @@ func (s *Secrets) Ballots() (ballots []record.ContentID, err error) {
 
 // Of returns the secret of a ballot. Without one the error wraps [fs.ErrNotExist].
 func (s *Secrets) Of(ballot record.ContentID) (*Secret, error) {
+	secret, err := s.read(ballot)
+	if !errors.As(err, new(*durable.DamageError)) {
+		return secret, err
+	}
+
+	// A file that [Secrets.Forget] is overwriting looks damaged, so read it again once the lock is free.
+	unlock, lockErr := durable.Lock(context.Background(), filepath.Join(s.dir, lockFile))
+	if lockErr != nil {
+		return nil, errors.Join(err, lockErr)
+	}
+	secret, err = s.read(ballot)
+	return secret, errors.Join(err, unlock())
+}
+
+// read is [Secrets.Of] for a caller that holds the lock.
+func (s *Secrets) read(ballot record.ContentID) (*Secret, error) {
 	file := s.file(ballot)
 	raw, err := durable.ReadFile(file, maxFile)
 	if err != nil {
@@ -265,7 +281,7 @@ func (s *Secrets) Restore(ctx context.Context, secret *Secret) error {
 // noteOpened records that voting has begun in a ballot.
 func (s *Secrets) noteOpened(ctx context.Context, ballot record.ContentID) error {
 	return s.locked(ctx, func() error {
-		secret, err := s.Of(ballot)
+		secret, err := s.read(ballot)
 		if err != nil {
 			return err
 		}
@@ -301,7 +317,7 @@ func (e *OtherSumError) Error() string {
 // different sum was recorded, the error is an [*OtherSumError].
 func (s *Secrets) Give(ctx context.Context, ballot record.ContentID, sum ledger.Hash) (secret *Secret, err error) {
 	err = s.locked(ctx, func() error {
-		if secret, err = s.Of(ballot); err != nil {
+		if secret, err = s.read(ballot); err != nil {
 			return err
 		}
 		switch secret.Sum {
@@ -322,7 +338,7 @@ func (s *Secrets) Give(ctx context.Context, ballot record.ContentID, sum ledger.
 // Decide records the entry as of which the officer approved decryption; nil means the close.
 func (s *Secrets) Decide(ctx context.Context, ballot record.ContentID, counted *election.Place) error {
 	return s.locked(ctx, func() error {
-		secret, err := s.Of(ballot)
+		secret, err := s.read(ballot)
 		if err != nil {
 			return err
 		}
@@ -347,7 +363,7 @@ func samePlace(a, b *election.Place) bool {
 // wraps [fs.ErrNotExist].
 func (s *Secrets) Forget(ctx context.Context, ballot record.ContentID) error {
 	return s.locked(ctx, func() error {
-		secret, err := s.Of(ballot)
+		secret, err := s.read(ballot)
 		mayBeInBackup := !errors.Is(err, fs.ErrNotExist) && (err != nil || !secret.Item)
 		if mayBeInBackup {
 			if err := s.noteDestroyed(ballot); err != nil {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
@@ -106,6 +107,29 @@ func TestDamagedSecrets(t *testing.T) {
 			t.Errorf("%s: %v is not said to be damage", what, err)
 		}
 	}
+}
+
+func TestSecretThatIsBeingDestroyedIsNotDamaged(t *testing.T) {
+	t.Parallel()
+	data := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		s, ballot := In(data), record.ContentID{7}
+		must(t, s.Keep(t.Context(), New(ledger.Hash{1}, ballot, 1)))
+
+		read := make(chan error, 1)
+		must(t, s.locked(t.Context(), func() error {
+			must(t, os.WriteFile(s.file(ballot), make([]byte, 300), 0o600)) // the first half of shred
+			go func() {
+				_, err := In(data).Of(ballot)
+				read <- err
+			}()
+			synctest.Wait()
+			return s.shred(ballot)
+		}))
+		if err := <-read; !errors.Is(err, fs.ErrNotExist) {
+			t.Errorf("Of = %v, want that the secret does not exist", err)
+		}
+	})
 }
 
 func TestForgetOverwritesEveryFileThatHeldTheSeed(t *testing.T) {
