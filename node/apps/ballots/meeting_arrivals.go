@@ -78,6 +78,21 @@ func (o *Office) setArrivals(m *sitting, voters []string) error {
 	return o.saveAgenda(m)
 }
 
+// repeatedCheckIns returns a warning for each of the voters who is already present. Staff who meant
+// another member would otherwise undo this member's real check-in.
+func (m *sitting) repeatedCheckIns(voters []string) (warnings []string) {
+	arriving := make(map[string]bool, len(voters))
+	for _, id := range voters {
+		arriving[id] = true
+	}
+	for _, r := range m.members {
+		if r.present && arriving[r.VoterID] {
+			warnings = append(warnings, "voter "+r.VoterID+" was already checked in, so there is nothing to undo")
+		}
+	}
+	return warnings
+}
+
 // undoArrivals drops the voters' queued check-ins without writing a record. It drops none of them
 // unless all are queued.
 func (o *Office) undoArrivals(m *sitting, voters []string) error {

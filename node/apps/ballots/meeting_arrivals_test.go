@@ -26,6 +26,19 @@ func TestUndoneCheckInIsNeverPublished(t *testing.T) {
 	}
 }
 
+func TestRepeatedCheckInIsReported(t *testing.T) {
+	t.Parallel()
+	o := newMortalOffice(t)
+	o.attend([]string{"v1"}, nil)
+
+	s, err := ballots.MeetingsOf(o.e).Attend(t.Context(), ballots.Attending{Meeting: "Meeting", In: []string{"v1", "v2"}}, nil)
+	nodetest.Must(t, err)
+	warnings := strings.Join(s.Warnings, "\n")
+	if !strings.Contains(warnings, "voter v1 was already checked in") || strings.Contains(warnings, "voter v2") {
+		t.Errorf("warnings = %q, want one about v1 alone", s.Warnings)
+	}
+}
+
 func TestOnlyQueuedCheckInsCanBeUndone(t *testing.T) {
 	t.Parallel()
 	o := newMortalOffice(t)

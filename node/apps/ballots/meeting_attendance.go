@@ -104,6 +104,7 @@ func (o *OfficeReader) attendees(ctx context.Context, m *sitting) ([]Attendee, e
 
 // Attend implements [Meetings].
 func (o *Office) Attend(ctx context.Context, a Attending, p problem.Progress) (*MeetingStatus, error) {
+	var warnings []string
 	err := o.asOffice(ctx, a.Meeting, p, func(m *sitting) error {
 		a.In = m.voterIDs(a.In)
 		a.Out = m.voterIDs(a.Out)
@@ -112,6 +113,7 @@ func (o *Office) Attend(ctx context.Context, a Attending, p problem.Progress) (*
 		if err != nil {
 			return err
 		}
+		warnings = m.repeatedCheckIns(a.In)
 		if err := o.undoArrivals(m, a.Undo); err != nil {
 			return err
 		}
@@ -129,7 +131,13 @@ func (o *Office) Attend(ctx context.Context, a Attending, p problem.Progress) (*
 	if err != nil {
 		return nil, err
 	}
-	return o.Meeting(ctx, MeetingQuestion{Meeting: a.Meeting}, p)
+
+	s, err := o.Meeting(ctx, MeetingQuestion{Meeting: a.Meeting}, p)
+	if err != nil {
+		return nil, err
+	}
+	s.Warnings = append(s.Warnings, warnings...)
+	return s, nil
 }
 
 // overrule writes the changes that staff made. It answers those members' own statements too, or one of
