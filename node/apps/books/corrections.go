@@ -137,6 +137,9 @@ func (v *bookView) correctionWarnings(c *correction) (warnings []string) {
 	if c.changesLineAmount() {
 		warnings = append(warnings, "this entry came from a statement that has another amount, so the book will differ from that statement")
 	}
+	if c.redatedRefs != nil {
+		warnings = append(warnings, fmt.Sprintf("the whole statement line gets the new date, which corrects %s too", listRefs(c.redatedRefs)))
+	}
 	if c.movedRefs != nil {
 		warnings = append(warnings, fmt.Sprintf("its payments or fees move with it, which corrects %s too", listRefs(c.movedRefs)))
 	}
@@ -264,9 +267,10 @@ type correction struct {
 	reversal    *book.Transaction
 	replacement *book.Transaction // nil if the entry is cancelled
 
-	moved        []*book.Transaction // the corrections of the payments or fees that follow the entry
+	moved        []*book.Transaction // the corrections of the payments, fees or siblings that follow the entry
 	feeReversals []*book.Transaction // the reversals of those fees, which moved omits
 	movedRefs    []string            // the references of those payments or fees
+	redatedRefs  []string            // the references of those siblings
 
 	siblings []*book.Transaction // the reversals of the entries that are cancelled with it
 }
@@ -326,6 +330,9 @@ func (v *bookView) planCorrection(n *NewCorrection) (*correction, error) {
 		return nil, err
 	}
 	if err := v.refuseSplitPair(&of, c.replacement); err != nil {
+		return nil, err
+	}
+	if err := v.moveSiblings(c); err != nil {
 		return nil, err
 	}
 	if err := v.moveFees(c, n.Fees); err != nil {

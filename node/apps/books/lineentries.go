@@ -75,8 +75,9 @@ func (v *bookView) siblingReversals(of *book.Posted, reversal *book.Transaction)
 	return all
 }
 
-// refusePartialAmendment refuses to change the date, the amount, or the bank account or card, of one of a line's
-// several entries. They would no longer add up to the line.
+// refusePartialAmendment refuses to change the amount, or the bank account or card, of one of a line's
+// several entries. They would no longer add up to the line. Only a transfer can get another date: see
+// [bookView.moveSiblings].
 func (v *bookView) refusePartialAmendment(of *book.Posted, replacement *book.Transaction) error {
 	keepsAccount := func(was, now record.ContentID) bool {
 		return was == now || (!v.hasStatements(was) && !v.hasStatements(now))
@@ -84,10 +85,34 @@ func (v *bookView) refusePartialAmendment(of *book.Posted, replacement *book.Tra
 	keepsMoney := func(was, now book.Move) bool {
 		return was.Units == now.Units && keepsAccount(was.From, now.From) && keepsAccount(was.To, now.To)
 	}
-	keepsLine := slices.EqualFunc(of.Moves, replacement.Moves, keepsMoney) && dayOf(of.Transaction) == dayOf(replacement)
+	keepsDay := dayOf(of.Transaction) == dayOf(replacement)
+	keepsLine := slices.EqualFunc(of.Moves, replacement.Moves, keepsMoney) && (keepsDay || of.Type == book.Transfer)
 	if !keepsLine && LineOf(of.Ref) != "" && v.siblings(of) != nil {
 		return problem.Refuse(problem.ClassFailure, "part-of-line", "cancel it, and answer the line again",
 			"entry %s is one of several that add up to a statement line, so its date, amount and bank account cannot change alone", of.Ref)
+	}
+	return nil
+}
+
+// moveSiblings gives the other entries of a statement line the new date of one of its transfers. A transfer
+// is on two statements, whose dates may lie in different years.
+func (v *bookView) moveSiblings(c *correction) error {
+	day := dayOf(c.replacement)
+	if c.of.Type != book.Transfer || LineOf(c.of.Ref) == "" || day == dayOf(c.of.Transaction) {
+		return nil
+	}
+	for _, sibling := range v.siblings(&c.of) {
+		if dayOf(sibling.Transaction) == day {
+			continue
+		}
+		reversal := v.reversalOf(&sibling, c.reversal.Purpose)
+		reversal.Date = max(reversal.Date, c.reversal.Date)
+		replacement, err := v.replacement(&sibling, &NewCorrection{Date: day.String()}, reversal.Date)
+		if err != nil {
+			return err
+		}
+		c.moved = append(c.moved, reversal, replacement)
+		c.redatedRefs = append(c.redatedRefs, sibling.Ref)
 	}
 	return nil
 }

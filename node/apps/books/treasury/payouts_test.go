@@ -1,8 +1,10 @@
 package treasury_test
 
 import (
+	"strings"
 	"testing"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury/model"
 	"pyvnode/node/nodetest"
@@ -73,6 +75,54 @@ func TestNextPayoutRepairsAnAmendedGift(t *testing.T) {
 	y.importAnswered("Stripe", statementHeadings+"2025-04-20,Tom Hale,thanks,40\n")
 	nodetest.Must(t, y.payOut("2025-04-30", "40"))
 	y.expectTotals(map[string]int64{"Stripe General": 0, "Stripe Roof": 0, "Bank Roof": 300, "Bank General": 5040})
+}
+
+func TestPayoutOfSeveralFundsChangesItsDateAsAWhole(t *testing.T) {
+	t.Parallel()
+	for name, closed := range map[string]string{"open": "", "closed": "2025-04-15"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newCollector(t)
+			line := y.importOnly("Bank", statementHeadings+"2025-04-10,Stripe,payout,400\n").Lines[0].Ref
+			nodetest.Must(t, y.bookPlan(y.plan().edit("payout", "what=transfer", "account=Stripe")))
+			y.importOnly("Stripe", statementHeadings+"2025-04-08,Hope Trust,sent,-400\n")
+			y.acceptAll()
+			if closed != "" {
+				y.act(books.BookAct{Close: closed})
+			}
+
+			warnings := y.warningsOf(books.BookAct{Correct: &books.NewCorrection{Ref: line, Date: "2025-04-20"}})
+			if !strings.Contains(warnings, "the whole statement line gets the new date") {
+				t.Errorf("the warnings are %q", warnings)
+			}
+			y.expectTotals(map[string]int64{"Stripe General": 0, "Stripe Roof": 0, "Bank Roof": 300})
+			y.expectInbox("")
+
+			entries, err := y.Revealer().Search(t.Context(), books.EntriesQuestion{BookQuestion: relief}, nil)
+			nodetest.Must(t, err)
+			var days []string
+			for _, e := range entries.Entries {
+				if e.Type == book.Transfer && !e.Reversed {
+					days = append(days, e.Date.String())
+				}
+			}
+			if got := strings.Join(days, " "); got != "2025-04-20 2025-04-20" {
+				t.Errorf("the transfers are dated %s", got)
+			}
+		})
+	}
+}
+
+func TestPartOfASplitLineKeepsItsDateAndAmount(t *testing.T) {
+	t.Parallel()
+	y := newDebtor(t)
+	line := y.importSplit()
+	for _, change := range []books.NewCorrection{{Ref: line, Date: "2025-03-08"}, {Ref: line, Amount: "150"}} {
+		_, err := y.checker().Act(t.Context(), books.BookAct{Book: "Relief", Correct: &change}, nil)
+		if err == nil || !strings.Contains(err.Error(), "cannot change alone") {
+			t.Errorf("%+v: %v", change, err)
+		}
+	}
 }
 
 func TestPayoutWaitsForMoneyThatTheBookLacks(t *testing.T) {
