@@ -219,14 +219,6 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 	return a.WithClient(ctx, func(c *localapi.Client) error {
 		return a.WithReader(ctx, func(r *records.Reader) error {
 			r = r.InNetwork(ctx, req.network)
-			ambiguous, err := r.IsAmbiguous(ctx, req.ref, req.kind)
-			if err != nil {
-				return err
-			}
-			if ambiguous {
-				a.Talk("warning: %s names different records, so the first is used. To choose one, give its place from \"pyvnode get\"", req.ref)
-			}
-
 			receiptsIn := localapi.ReceiptsIn
 			if req.findSightings {
 				receiptsIn = localapi.EarliestReceiptsIn

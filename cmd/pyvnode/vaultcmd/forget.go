@@ -2,6 +2,7 @@ package vaultcmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -14,6 +15,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/privacy"
+	"pyvnode/node/core/records"
 	"pyvnode/node/services/serviceops"
 )
 
@@ -57,6 +59,10 @@ a while.`,
 				return err
 			}
 			index, err := compartments(cmd.Context(), a)
+			needsLedger := tag != "" && !members && !errors.As(err, new(*records.NoLedgerError))
+			if err != nil && needsLedger && !acceptRisk {
+				return fmt.Errorf("nothing is erased, because only the ledger can tell whether a ballot has finished: %w", err)
+			}
 			if err != nil {
 				a.Log.Warn("the ledger cannot be read, so entries under a ballot's or book's other IDs are not found", "error", err)
 			}
@@ -68,7 +74,7 @@ a while.`,
 	cmd.Flags().StringVar(&ballot, "ballot", "", "all vault entries for this ballot or book, by its title or content ID")
 	cmd.Flags().BoolVar(&members, "members", false, "the whole member list")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only count what would be destroyed")
-	cmd.Flags().BoolVar(&acceptRisk, "accept-risk", false, "with --ballot: although the ballot or meeting has not finished")
+	cmd.Flags().BoolVar(&acceptRisk, "accept-risk", false, "with --ballot: although it has not finished, or the ledger cannot be read")
 	cmd.MarkFlagsMutuallyExclusive("ballot", "members")
 	return cmd
 }

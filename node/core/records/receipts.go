@@ -76,12 +76,6 @@ type Cosigned struct {
 	Time   problem.Moment `json:"time"`
 }
 
-// Receipt returns a receipt for the first copy of the record that matches a reference. receipts must
-// serve the network that holds the record; see [Found.Ended].
-func (r *Reader) Receipt(ctx context.Context, ref Reference, kind string, receipts Receipts) (*Receipt, error) {
-	return r.FindReceipt(ctx, ref, kind, func(ledger.Hash) Receipts { return receipts })
-}
-
 // FindReceipt returns a receipt for the record that matches a reference. If several parties stored it,
 // any copy will do. in returns the receipts of an earlier network, or of the current one for zero.
 func (r *Reader) FindReceipt(ctx context.Context, ref Reference, kind string, in func(ended ledger.Hash) Receipts) (*Receipt, error) {
@@ -91,6 +85,9 @@ func (r *Reader) FindReceipt(ctx context.Context, ref Reference, kind string, in
 	}
 	if i := slices.IndexFunc(found, func(f Found) bool { return f.Kind != found[0].Kind }); i > 0 {
 		return nil, &problem.Problem{Class: problem.ClassUsage, Reason: "several-kinds", Message: fmt.Sprintf("%s names a %s and a %s", ref, found[0].Kind, found[i].Kind), Hint: "say which kind is meant", ToDo: problem.Do(problem.GiveOption, "kind")}
+	}
+	if ref.Header != nil && haveDifferentContents(found) {
+		return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "name one by its place", "%s names different records", ref)
 	}
 
 	var firstErr error
@@ -108,20 +105,12 @@ func (r *Reader) FindReceipt(ctx context.Context, ref Reference, kind string, in
 	return nil, firstErr
 }
 
-// IsAmbiguous reports whether ref is a header under which writers have stored different contents.
-func (r *Reader) IsAmbiguous(ctx context.Context, ref Reference, kind string) (bool, error) {
-	if ref.Header == nil {
-		return false, nil
-	}
-	found, err := r.Find(ctx, ref, kind)
-	if err != nil {
-		return false, err
-	}
-
+// haveDifferentContents reports whether writers have stored different contents under one header.
+func haveDifferentContents(found []Found) bool {
 	return slices.ContainsFunc(found, func(f Found) bool {
 		losingBranch := f.Disputed && f.Standing != nil && f.Standing.State != Confirmed && !f.Standing.Counting
-		return !losingBranch && f.Kind == found[0].Kind && f.ContentID != found[0].ContentID
-	}), nil
+		return !losingBranch && f.ContentID != found[0].ContentID
+	})
 }
 
 func (r *Reader) receiptOf(ctx context.Context, f *Found, receipts Receipts) (*Receipt, error) {

@@ -139,8 +139,10 @@ func (m *mover) check(ctx context.Context) error {
 	warn := func(text string) { m.done.Warnings = append(m.done.Warnings, text) }
 	for _, d := range m.ballot.Desks {
 		if d.Origin == m.desk && d.Frozen {
-			warn("the log of " + m.done.To + " is frozen: nobody could vote there")
-		} else if d.Origin == m.desk && !d.Serves && m.ballot.Opened != nil {
+			return problem.Refuse(problem.ClassFailure, "not-a-desk", "choose another desk, or give the voters cards",
+				"the log of %s is frozen, so nobody could vote there", m.done.To)
+		}
+		if d.Origin == m.desk && !d.Serves && m.ballot.Opened != nil {
 			warn(m.done.To + " does not serve the ballot yet, as far as this node knows")
 		}
 	}

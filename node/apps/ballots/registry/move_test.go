@@ -34,6 +34,35 @@ func (c *cutOff) Enroll(ctx context.Context, e ballots.Enrolling, p problem.Prog
 	return nil, errors.Join(err, errPower)
 }
 
+// frozenDesks reports that the logs of all desks are frozen.
+type frozenDesks struct{ ballots.Elections }
+
+func (f frozenDesks) Status(ctx context.Context, q ballots.BallotQuestion, p problem.Progress) (*ballots.BallotStatus, error) {
+	s, err := f.Elections.Status(ctx, q, p)
+	if err != nil {
+		return nil, err
+	}
+	for i := range s.Desks {
+		s.Desks[i].Frozen = true
+	}
+	return s, nil
+}
+
+func TestMoveToAFrozenDeskIsRefused(t *testing.T) {
+	t.Parallel()
+	r, ballot := registryOf(t, nodetest.NewNode(t), ballottest.Roof())
+	_, _, err := enter(t, r, ballot, filepath.Join(t.TempDir(), "cards"), "name;card\nAna;card\n")
+	nodetest.Must(t, err)
+	voters, err := r.Voters(t.Context(), registry.OfVoters{Ballot: ballot}, nil)
+	nodetest.Must(t, err)
+
+	r.Elections = frozenDesks{r.Elections}
+	_, err = r.Move(t.Context(), registry.Moving{Ballot: ballot, Voters: []string{voters[0].VoterID}, To: "Town hall"}, nil)
+	if err == nil || !strings.Contains(err.Error(), "is frozen") {
+		t.Errorf("Move = %v, want a refusal of the frozen desk", err)
+	}
+}
+
 // TestMove: the voters of a desk that broke down get cards, or another desk, also after an interruption, and no vote is lost.
 func TestMove(t *testing.T) {
 	t.Parallel()

@@ -47,7 +47,7 @@ var (
 		Summary: "The next tax claim, the donors to confirm, and the recorded claims. It has names, so the vault must be unlocked.",
 	}, draftClaim)
 	RecordClaim = onClaims(operations.Changing("tax claim recorded", users.Treasurer).
-			InAPI("POST /books/{book}/tax-claims", "Record that the claim with this digest is sent. Later claims leave its gifts out."),
+			InAPI("POST /books/{book}/tax-claims", "Record the claim with this digest, before you send it. Later claims leave its gifts out."),
 		func(ctx context.Context, c *operations.Call, t *treasury.Treasury, in SentClaim) (taxclaim.RecordedClaim, error) {
 			draft, err := draftClaim(ctx, c, t, in.ClaimQuestion)
 			if err != nil {

@@ -115,14 +115,6 @@ type Lookup struct {
 // Receipt returns a record's receipt, with the handovers that a verifier needs.
 func (s *Service) Receipt(ctx context.Context, l Lookup) (*client.Receipt, error) {
 	reader := s.Reader.InNetwork(ctx, l.Network)
-	ambiguous, err := reader.IsAmbiguous(ctx, l.Ref, l.Kind)
-	if err != nil {
-		return nil, err
-	}
-	if ambiguous {
-		return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "name one by its place", "%s names different records", l.Ref)
-	}
-
 	receipts := s.Receipts
 	if l.Seen {
 		receipts = s.EarliestReceipts
