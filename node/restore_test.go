@@ -79,7 +79,7 @@ func TestRestoreInPlace(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(fresh, vault.Dir+backup.SetAsideInfix+"1", vault.Sealed)); err != nil {
 		t.Errorf("the vault from before the restore was not kept: %v", err)
 	}
-	must(t, r.core.ConfirmOnlyCopy())
+	must(t, r.core.ConfirmOnlyCopy(t.Context(), true))
 	if is := r.Status(); is.ID != was.ID || is.Digest != was.Digest || is.Entries != 1 || is.Signing != netstatus.SigningReady {
 		t.Errorf("it was %v with %v, and is %v with %v and %d entries, %s", was.ID, was.Digest, is.ID, is.Digest, is.Entries, is.SigningWhy)
 	}

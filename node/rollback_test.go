@@ -169,7 +169,7 @@ func TestSolePartyNeverSettlesItsDoubt(t *testing.T) {
 			if s := r.nodes[0].Status(); s.Paused != netstatus.PauseCopied {
 				r.Fatalf("the running node does not pause at once: %+v", s)
 			}
-			must(r, r.nodes[0].core.ConfirmOnlyCopy())
+			must(r, r.nodes[0].core.ConfirmOnlyCopy(r.Context(), true))
 		}, consequences{Readers: "card", Notice: true, Signed: true}},
 		"an item closes": {func(r *readersRig) {
 			r.add(motion("Roof", false))
@@ -201,7 +201,7 @@ func TestPartnerInDoubtSignsItsNoticeWhenVotingEnds(t *testing.T) {
 	r.stop(1)
 	must(t, datadir.MarkCopied(t.Context(), r.options[1].Data))
 	r.start(1)
-	r.until("the partner may write", func() bool { return r.nodes[1].core.ConfirmOnlyCopy() == nil })
+	r.until("the partner may write", func() bool { return r.nodes[1].core.ConfirmOnlyCopy(r.Context(), true) == nil })
 
 	r.act(0, ballots.Act{Action: election.ActionClosing, Ballot: r.id.String()})
 	r.until("the office has the partner's notice", func() bool {

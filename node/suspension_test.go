@@ -152,7 +152,7 @@ func TestSuspensionOfSolePartyNeedsReview(t *testing.T) {
 	if !datadir.Restored(r.options[0].Data) {
 		t.Error("the observer has ended the pause")
 	}
-	must(t, r.nodes[0].core.ConfirmOnlyCopy())
+	must(t, r.nodes[0].core.ConfirmOnlyCopy(t.Context(), true))
 	r.wantAdmitted(0, "card")
 	r.awaitAdmitted(1, "")
 	_, err := health.DismissRestoreReport(r.options[0].Data)

@@ -114,9 +114,6 @@ func (w *writePath) check() error {
 	return cmp.Or(w.checkDiskWhileWaiting(), w.net.MaySign(), w.store.Taking(), w.gate.Check(context.Background()))
 }
 
-// ConfirmOnlyCopy ends the wait for peers, and returns an error if the node still cannot write.
-func (n *Node) ConfirmOnlyCopy() error { return cmp.Or(n.net.ConfirmOnlyCopy(), n.writes.check()) }
-
 // WriteAsNode appends a record whose author is the node itself. It is for records that the node
 // writes automatically.
 func WriteAsNode(ctx context.Context, w *intake.Writer, content records.ToMake) error {

@@ -58,6 +58,34 @@ func TestOnlyCopyPageNamesTheCause(t *testing.T) {
 	}
 }
 
+func TestCopiedSolePartyMustAskItsObservers(t *testing.T) {
+	t.Parallel()
+	const page = "/network/only-copy"
+	dir, err := os.MkdirTemp("", "w")
+	nodetest.Must(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	_, _, err = node.FoundNetwork(t.Context(), dir, ledger.GenesisDoc{Name: "Relief", Strength: 1, Private: true})
+	nodetest.Must(t, err)
+	var secondFactor func() string
+	t.Run("admit an observer", func(t *testing.T) {
+		s := webtest.RunSite(t, dir, web.Options{})
+		secondFactor = s.AddUser("anna", users.Administrator)
+		form := []string{"name", "Auditor", "peer", ledgertest.Origin("auditor").String(), "sure", "yes"}
+		s.Post(s.Login("anna", secondFactor), "/network/observers", form...).Want(t, http.StatusSeeOther)
+	})
+	nodetest.Must(t, datadir.MarkCopied(t.Context(), dir))
+	s := webtest.RunSite(t, dir, web.Options{})
+	admin := s.Login("anna", secondFactor)
+
+	s.Get(admin, page).Want(t, http.StatusOK, "These observers keep a copy", "Auditor")
+	s.Post(admin, page, "sure", "yes")
+	if datadir.Pause(dir) == "" {
+		t.Fatal("the pause ended although nobody has asked the observer")
+	}
+	s.Post(admin, page, "sure", "yes", "asked", "yes")
+	s.Store("note", "text", "written in the copy")
+}
+
 func TestAdministratorSaysWhetherAnythingWasLost(t *testing.T) {
 	t.Parallel()
 	const page = "/network/moved"

@@ -38,7 +38,7 @@ start() {
 watch() { auditor run >>auditor.log 2>&1 & soon auditor status; }
 has_key() { [ "$(club identity)" = "$1" ] && club status; }
 new_key() { next=$(club identity --next | tail -n 1); club network propose --replace Office; soon has_key "$next"; }
-writes() { club confirm-only-copy || true; club put --kind gift "amount=$1"; }
+writes() { club confirm-only-copy --observers-asked || true; club put --kind gift "amount=$1"; }
 follow() { club network finish --follow; soon cmp club/genesis.json auditor/genesis.json; soon club status; }
 go_back() { club stop; rm -r club; cp -R older club; start; }
 

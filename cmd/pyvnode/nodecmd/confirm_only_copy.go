@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/p2p/netstatus"
 )
@@ -20,6 +21,7 @@ even a reader or a party that joined later. Otherwise writing here forks the nod
 
 func newConfirmOnlyCopyCmd(a *cli.App) *cobra.Command {
 	var yes bool
+	var in operations.OnlyCopy
 	cmd := &cobra.Command{
 		Use:   "confirm-only-copy",
 		Short: "Let the running node write while other parties are offline",
@@ -29,7 +31,8 @@ parties. It needs an answer from at least one peer, if it has any, before you ca
 command asks first.
 
 It refuses while the node's log lacks entries that it once had; see "pyvnode rebuild --help". It also refuses once
-a peer has shown a different entry of the log, even after a restart.
+a peer has shown a different entry of the log, even after a restart. A network's only party that has admitted
+observers must first get its newest records back from them, and then give --observers-asked.
 
 ` + onlyCopyRisk + "\n\n" + pausedRisk,
 		Example: `  pyvnode confirm-only-copy`,
@@ -55,7 +58,7 @@ a peer has shown a different entry of the log, even after a restart.
 					}
 				}
 
-				if err := c.ConfirmOnlyCopy(ctx); err != nil {
+				if err := c.ConfirmOnlyCopy(ctx, in); err != nil {
 					return err
 				}
 				result := map[string]netstatus.SigningState{"signing": netstatus.SigningReady}
@@ -64,5 +67,6 @@ a peer has shown a different entry of the log, even after a restart.
 		},
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
+	cmd.Flags().BoolVar(&in.ObserversAsked, "observers-asked", false, "each observer has returned their records, or no longer has a copy")
 	return cmd
 }

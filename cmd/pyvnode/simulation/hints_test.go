@@ -41,7 +41,13 @@ func (m *machine) tryHint(hint string, flags ...string) output {
 	if strings.Contains(hint, "import any auditor's copy") && m.w.auditor != nil {
 		m.importAuditorsCopy()
 	}
-	return m.exec(append(commandIn(hint), flags...)...)
+
+	command := append(commandIn(hint), flags...)
+	out := m.exec(command...)
+	if out.err != nil && strings.Contains(string(out.stderr), "--observers-asked") {
+		return m.exec(append(command, "--observers-asked")...) // The events have dealt with the auditor's copy.
+	}
+	return out
 }
 
 // hint returns the hint of the first warning whose Reason equals reason, or "" if there is none.

@@ -129,7 +129,7 @@ func (w *world) rewrite(args []string) {
 	w.network = oldNetwork
 	w.office.startNode()
 	w.office.run("restore", "--nothing-lost")
-	w.office.run("confirm-only-copy")
+	w.office.run("confirm-only-copy", "--observers-asked")
 	w.cast(w.cards[title][1], options[1:2])
 	w.office.run("election", "closing", title)
 	w.office.run("election", "close", title)

@@ -47,6 +47,11 @@ type (
 	}
 	// BackupSchedule is the folder of the daily backups, and the public key of their secrets.
 	BackupSchedule struct{ Dir, Recipient string }
+	// OnlyCopy is the operator's word that no other copy of the node has written.
+	OnlyCopy struct {
+		// ObserversAsked means that the observers have returned their newest records.
+		ObserversAsked bool `json:"observers_asked"`
+	}
 	// UserFile is a file that an original client has stored.
 	UserFile struct{ User, Name string }
 )
@@ -130,8 +135,8 @@ var (
 			return datadir.AnswerDoubt(ctx, data, answer)
 		})
 	ConfirmOnlyCopy = Action(&Table, Changing("only copy confirmed", users.Admin),
-		func(_ context.Context, _ *Call, confirm func() error, _ None) error {
-			return confirm()
+		func(ctx context.Context, _ *Call, confirm func(context.Context, bool) error, in OnlyCopy) error {
+			return confirm(ctx, in.ObserversAsked)
 		})
 	StopNode = Action(&Table, Changing("stop requested", users.Admin).Leniently(),
 		func(_ context.Context, _ *Call, stop func(), _ None) error {

@@ -101,7 +101,7 @@ type Options struct {
 	Count func(route string, status int)
 	Log   *slog.Logger
 	// ConfirmOnlyCopy ends the wait for peers after a start.
-	ConfirmOnlyCopy func() error
+	ConfirmOnlyCopy func(ctx context.Context, observersAsked bool) error
 	SyncState       func(ctx context.Context, began time.Time) (health.SyncState, error)
 	Connect         func([]peer.AddrInfo) // dials peers in the background
 	Stop            func()                // asks the node to shut down, without waiting

@@ -56,7 +56,9 @@ type Node interface {
 	// Revocation prepares an entry file that revokes the node's key once it is imported.
 	Revocation() (file []byte, warnings []string, err error)
 	// ConfirmOnlyCopy lets the node write although no peer has answered since it started.
-	ConfirmOnlyCopy() error
+	ConfirmOnlyCopy(ctx context.Context, observersAsked bool) error
+	// ObserversToAsk names the observers that may have newer records than this restored node.
+	ObserversToAsk(context.Context) ([]string, error)
 	// Restart restarts the node with the settings chosen in the console.
 	Restart()
 }

@@ -1,6 +1,8 @@
 package network
 
 import (
+	"strings"
+
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/core/operations"
 	"pyvnode/node/frontend/console/site"
@@ -24,15 +26,22 @@ type onlyCopyData struct {
 	Ready, Confirmable bool
 	Short              bool   // the node's log lacks entries that it once had
 	Paused             string // the cause, such as [netstatus.PauseCopied], or ""
+	Observers          string // the names of those that may have newer records, or ""
 }
 
 func (h *Handlers) showOnlyCopy(x *web.Exchange) error {
+	observers, err := h.Node.ObserversToAsk(x.Context())
+	if err != nil {
+		return err
+	}
+
 	s := h.Node.Status()
 	data := onlyCopyData{
 		Ready:       s.Signing == netstatus.SigningReady,
 		Confirmable: s.Confirmable,
 		Short:       s.OwnMissing > 0,
 		Paused:      s.Paused,
+		Observers:   strings.Join(observers, ", "),
 	}
 	if data.Ready && s.Restored { // the page keeps its title after the confirmation
 		data.Paused = netstatus.PauseRestored
@@ -42,7 +51,8 @@ func (h *Handlers) showOnlyCopy(x *web.Exchange) error {
 
 func (h *Handlers) confirmOnlyCopy(x *web.Exchange) error {
 	if site.IsConfirmed(x) {
-		if err := operations.ConfirmOnlyCopy.Do(x.Context(), h.Caller(x), h.Node.ConfirmOnlyCopy, operations.None{}); err != nil {
+		in := operations.OnlyCopy{ObserversAsked: x.TypedForm().Value("asked") == "yes"}
+		if err := operations.ConfirmOnlyCopy.Do(x.Context(), h.Caller(x), h.Node.ConfirmOnlyCopy, in); err != nil {
 			return err
 		}
 	}
