@@ -36,7 +36,7 @@ The line "existed by" gives a time before which the record existed, unless all t
 slow clock. A receipt from "pyvnode receipt --seen" also shows by when each cosigner's node had the record.
 
 You need not trust the sender, but the genesis document defines the signers, so confirm its network ID independently. If
-the parties have changed, give handovers.json instead. The command then verifies every handover, and also prints the
+the parties have changed since, and the receipt is not in JSON, give handovers.json instead. The command then verifies every handover, and also prints the
 first network's ID.
 
 With --network, the receipt must be from that network, or from one that signed handovers link to it. A receipt in JSON,
@@ -138,7 +138,10 @@ func readWithTrustedChain(a *cli.App, path, genesis, network string) (*client.Re
 			return nil, nil, err
 		}
 		r, err := readReceipt(a, path)
-		return r, chain, err
+		if err != nil {
+			return nil, nil, err
+		}
+		return r, withLaterHandovers(chain, r), nil
 	}
 
 	r, err := readReceipt(a, path)
@@ -151,12 +154,31 @@ func readWithTrustedChain(a *cli.App, path, genesis, network string) (*client.Re
 			return nil, nil, err
 		}
 		r.Handovers = chain.Bytes()
+	} else if own, err := a.ReadChain(""); err == nil { // The trusted ID may be newer than the receipt.
+		if sent, err := handover.ParseChain(r.Handovers); err == nil {
+			r.Handovers = sent.Merge(own).Bytes()
+		}
 	}
 	if _, err := client.Verify(r, network); err != nil {
 		return nil, nil, err
 	}
 	chain, err := handover.ParseChain(r.Handovers)
 	return r, chain, err
+}
+
+// withLaterHandovers extends a trusted chain by the certified handovers in a receipt, if the receipt is from
+// after a change of parties that the chain lacks.
+func withLaterHandovers(trusted *handover.Chain, r *client.Receipt) *handover.Chain {
+	sent, err := handover.ParseChain(r.Handovers)
+	if err != nil {
+		return trusted
+	}
+	network := cli.GenesisFor(sent, []byte(r.Text)).Network()
+	merged := trusted.Merge(sent)
+	if merged.Index(network) > merged.Index(trusted.Last().Network()) {
+		return merged
+	}
+	return trusted
 }
 
 func printReceipt(w io.Writer, g *ledger.Genesis, r *verifiedReceipt) error {
