@@ -44,6 +44,9 @@ func TestPrivateRecordsThroughTheClient(t *testing.T) {
 		nodetest.Must(t, err)
 		receipt, err := c.Receipt(ctx, id)
 		nodetest.Must(t, err)
+		if receipt.Seen == nil {
+			t.Error("the receipt lacks the sightings that prove the record's date")
+		}
 		proven, err := client.Verify(receipt, n.network)
 		nodetest.Must(t, err)
 		for i, e := range []client.Entry{*got, row.Current[0], page.Events[0].Entry, *proven} {

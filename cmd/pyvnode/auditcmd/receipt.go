@@ -52,8 +52,8 @@ than the record. With --seen, the receipt adds each cosigner's earliest signed s
 which usually proves the original day even years later. Such a receipt is JSON, as the HTTP API returns it. The command
 warns about each cosigner of which it finds no sighting.
 
-The receipt of a private record is JSON, and has the whole document if this party may read it. Give it only to people who
-may read that too.
+The receipt of a private record always has the sightings, and has the whole document if this party may read it. Give it
+only to people who may read that too.
 
 In a private network, a receipt must not reveal other records, so a sighting can be missing or late, but never early.
 If the time matters, fetch a receipt soon after the record is confirmed, and keep it.`,
@@ -218,23 +218,9 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 	ctx := cmd.Context()
 	return a.WithClient(ctx, func(c *localapi.Client) error {
 		return a.WithReader(ctx, func(r *records.Reader) error {
-			r = r.InNetwork(ctx, req.network)
-			receiptsIn := localapi.ReceiptsIn
-			if req.findSightings {
-				receiptsIn = localapi.EarliestReceiptsIn
-			}
-			receipts := func(ended ledger.Hash) records.Receipts { return receiptsIn(c, ended) }
-			receipt, err := r.FindReceipt(ctx, req.ref, req.kind, receipts)
+			receipt, seen, err := findReceipt(ctx, c, r.InNetwork(ctx, req.network), req)
 			if err != nil {
 				return err
-			}
-
-			seen := req.keptSightings
-			if req.findSightings {
-				seen, err = localapi.Call(ctx, c, operations.GetSightings, ledgerapi.SightingsRequest{Network: receipt.Network, Place: receipt.Place}, nil)
-				if err != nil {
-					return err
-				}
 			}
 			file := req.kept
 			file.Seen = seen
@@ -260,6 +246,30 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receip
 			return out.write(ctx, a, c, receipt, isJSON)
 		})
 	})
+}
+
+// findReceipt returns a record's receipt, and the sightings that go with it. A new receipt of a private
+// record always has them, as a file's does, because it is kept to prove the document's date.
+func findReceipt(
+	ctx context.Context, c *localapi.Client, r *records.Reader, req receiptRequest,
+) (receipt *records.Receipt, seen json.RawMessage, err error) {
+	receiptsIn := localapi.ReceiptsIn
+	if req.findSightings {
+		receiptsIn = localapi.EarliestReceiptsIn
+	}
+	receipt, err = r.FindReceipt(ctx, req.ref, req.kind, func(ended ledger.Hash) records.Receipts { return receiptsIn(c, ended) })
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case req.findSightings:
+		place := ledgerapi.SightingsRequest{Network: receipt.Network, Place: receipt.Place}
+		seen, err = localapi.Call(ctx, c, operations.GetSightings, place, nil)
+		return receipt, seen, err
+	case receipt.IsPrivate && req.network.IsZero():
+		req.findSightings = true
+		return findReceipt(ctx, c, r, req)
+	}
+	return receipt, req.keptSightings, nil
 }
 
 // attachDocument adds the document of a private record to the file of its receipt, if this party may read it.

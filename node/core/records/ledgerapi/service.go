@@ -126,6 +126,10 @@ func (s *Service) Receipt(ctx context.Context, l Lookup) (*client.Receipt, error
 		}
 		return nil, err
 	}
+	if r.IsPrivate && !l.Seen { // Like a file's receipt, it is kept to prove the document's date.
+		l.Seen = true
+		return s.Receipt(ctx, l)
+	}
 
 	receipt := &client.Receipt{Text: r.Text, Handovers: s.Chain.Bytes()}
 	if r.IsPrivate && s.Documents != nil {
