@@ -113,7 +113,12 @@ func (o *OfficeReader) open(ctx context.Context, p *recordPlan, s *ballotState, 
 		p.next("check members in, then open the first item", problem.OpenItem)
 		return nil
 	}
-	p.changes("the roll is fixed: %s with the weight %d", problem.Plural(uint64(roll.Registered), "voter", "voters"), roll.Weight)
+	voters := problem.Plural(uint64(roll.Registered), "voter", "voters")
+	if s.Late {
+		p.changes("the roll has %s with the weight %d; more can be added, and the result will say so", voters, roll.Weight)
+	} else {
+		p.changes("the roll is fixed: %s with the weight %d", voters, roll.Weight)
+	}
 	p.changes("votes count from then on; the registrar can no longer remove voters or votes")
 	p.comesEarly("voting begins", s.Opens, s.Zone)
 	if err := o.checkRollWeights(ctx, p, s); err != nil {
