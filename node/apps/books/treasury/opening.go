@@ -35,8 +35,12 @@ type OpeningChange struct {
 	Confirmed bool       `json:"confirmed,omitempty"` // the import makes it, or would in a dry run
 }
 
-// IsCertain reports whether the statement itself gives the amount.
-func (o OpeningChange) IsCertain() bool { return !o.Derived && o.Or == "" }
+// IsCertain reports whether the statement itself gives the amount, and does not contradict the book. Only an
+// earlier statement explains another amount. For the same day or a later one, the treasurer must choose.
+func (o OpeningChange) IsCertain() bool {
+	contradictsBook := o.Was != "" && o.Was != o.Amount && o.Date >= o.WasDate
+	return !o.Derived && o.Or == "" && !contradictsBook
+}
 
 // Describe describes a change to an opening balance.
 func (o OpeningChange) Describe() string {
