@@ -15,6 +15,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/durable"
 	"pyvnode/node"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
@@ -40,8 +41,8 @@ backed up, and the exit code is 4. Repair it with "pyvnode restore --only", or g
 ledger needs "pyvnode rebuild" instead.
 
 The backup is encrypted with age (https://age-encryption.org) for a passphrase, for --recipient, or for the setting
-backup_recipients. Without any of these, the command asks for a passphrase, or fails if it has no terminal. The backup
-has everything but the codes of voting cards and the record of email.
+backup_recipients. That setting replaces a passphrase only in backup_dir. Without a key, the command asks for a passphrase,
+or fails if it has no terminal. The backup has everything but the codes of voting cards and the record of email.
 
 The command fails if DIR had a backup that is gone, because its disk may not be mounted, or if the passphrase differs
 from the last one. If you meant that, give --new once. It deletes nothing.
@@ -53,13 +54,16 @@ from the last one. If you meant that, give --new once. It deletes nothing.
 		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			o := recovery.BackupOptionsOf(a.Config, node.Stores)
+			keepsPassphrase := false
 			if len(args) > 0 {
+				// The setting's recipients must not replace the passphrase of another directory.
+				keepsPassphrase = !durable.SameFile(args[0], o.Dir) && backup.HasPassphrase(args[0])
 				o.Dir = args[0]
 			}
 			if err := rejectPrivateKeys(slices.Concat(recipients, acceptLoss, []string{o.Dir, from.File})...); err != nil {
 				return err
 			}
-			lacksKey := len(recipients) == 0 && len(o.Recipients) == 0
+			lacksKey := len(recipients) == 0 && (len(o.Recipients) == 0 || keepsPassphrase)
 			passphrase = passphrase || from.File != "" || (lacksKey && terminal.IsTerminal(a.Stdin))
 
 			switch {
@@ -78,6 +82,9 @@ from the last one. If you meant that, give --new once. It deletes nothing.
 				}
 			case len(recipients) > 0:
 				o.Recipients, err = backupRecipients(recipients)
+			case keepsPassphrase && len(o.Recipients) > 0:
+				err = terminal.UsageError("the backup in "+o.Dir+" has a passphrase",
+					"give it with --passphrase-file, or change to a key with --recipient")
 			case lacksKey:
 				err = backup.ErrNoRecipient
 			}

@@ -114,6 +114,19 @@ func (m *Manifest) RecipientsOf(store string) string {
 	return c.Items[0].Key
 }
 
+// HasPassphrase reports whether the newest generation in dir was made with a passphrase. It returns false if
+// there is none, or if its manifest cannot be read.
+func HasPassphrase(dir string) bool {
+	m, err := Read(dir)
+	if err != nil {
+		return false
+	}
+	if m.NodeKeys == nil { // an older format
+		return len(m.Keys) > 0
+	}
+	return m.Keys[m.NodeKeys.Key] != ""
+}
+
 // newOwnerKey returns the encryption for the passphrase, or else for the recipients.
 func (w *writer) newOwnerKey() (*encryption, error) {
 	if w.Passphrase == "" {
