@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"errors"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -49,7 +48,7 @@ func snapshots(r *records.Reader) func(context.Context, string) (*backup.Snapsho
 // backup that the node was restored from still has it.
 func checkNotPaused(file string, r *records.Reader) error {
 	if isPaused(filepath.Join(file, "..", "..", ".."), r) {
-		return errors.New("the node is paused, and cannot know yet whether it has erased this; back up again once it has caught up")
+		return backup.ErrPaused
 	}
 	return nil
 }
@@ -97,9 +96,13 @@ func packSnapshots(r *records.Reader) func(context.Context, string) (*backup.Sna
 		if err = cmp.Or(err, checkNotPaused(file, r)); err != nil {
 			return nil, err
 		}
-		content, err = pack.Clean(content, func(id ledger.Hash) bool { return historyOf(ctx, id).decision(own) == notary.Erased })
-		if err != nil {
-			return nil, err
+		content, damage := pack.Clean(content, func(id ledger.Hash) bool { return historyOf(ctx, id).decision(own) == notary.Erased })
+		if damage != nil {
+			since := func(version string) []byte {
+				size, _ := strconv.ParseInt(version, 10, 64) // Without a version, all frames are new.
+				return pack.After(content, size)
+			}
+			return nil, &backup.PartialDamage{Err: damage, Version: strconv.Itoa(len(content)), Since: since}
 		}
 
 		hasNotShrunk := func(before string) bool {

@@ -58,11 +58,11 @@ var collection = &stores.Collection{
 }
 
 var packCollection = &stores.Collection{
-	IsLeftover:   isLeftover,
-	Snapshots:    packSnapshots,
-	CheckReplace: func(string) error { return nil },
+	IsLeftover: isLeftover,
+	Snapshots:  packSnapshots,
+	Merger:     packMerger,
 	Failed: "a pack holds the documents of private records. The node repairs a damaged one by itself if another party has it. " +
-		"Erase one that is listed as not recorded, and otherwise restore the pack",
+		"Erase one that is listed as not recorded. Otherwise restore the pack, which replaces only its damaged and lost documents",
 	Restored: "private records that were erased since the backup are back. They are locked, and show as \"to erase\", once another node " +
 		"returns the record of their erasure. If no other node had that record, repeat those erasures yourself. An observer must repeat all of its own",
 }

@@ -131,6 +131,9 @@ type Failure struct {
 	Kept    time.Time `json:"kept,omitzero"` // time of the last good copy; zero if there is none
 }
 
+// NeedsRepair reports whether the store is damaged or lost, and does not just wait for the end of a pause.
+func (f Failure) NeedsRepair() bool { return f.Message != ErrPaused.Error() }
+
 func (f Failure) String() string {
 	if f.Kept.IsZero() {
 		return fmt.Sprintf("%s: %s (the backup has no good copy)", f.Store, f.Message)
@@ -354,7 +357,11 @@ func (m *Manifest) Err() error {
 			"not backed up: %s", strings.Join(lines, "; "))
 	}
 
-	first := m.Failures[0]
+	repairable := slices.IndexFunc(m.Failures, Failure.NeedsRepair)
+	if repairable < 0 {
+		return refuse("Nothing needs repair. Back up again once the node is no longer paused").Try(problem.BackUp)
+	}
+	first := m.Failures[repairable]
 	isEarlier, _ := path.Match(earlierStore("*"), first.Store) // the pattern is valid
 	if first.Store == store.LedgerDir || isEarlier {
 		return refuse("Now " + problem.HintRebuild).Try(problem.RebuildLedger)

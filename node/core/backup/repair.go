@@ -1,7 +1,9 @@
 package backup
 
 import (
+	"bytes"
 	"context"
+	"crypto/rand"
 	"errors"
 	"io"
 	"io/fs"
@@ -77,31 +79,102 @@ func RepairMissing(ctx context.Context, from, data, dir string, o RestoreOptions
 	return r.result(), restored, nil
 }
 
+// MergeFunc returns the content of a file after a repair from its copy in a backup. If the file is missing,
+// current is empty.
+type MergeFunc func(current, saved []byte) ([]byte, error)
+
+// RepairByMerging merges the backup's copies into the files at or below a path of a data directory, if accept
+// allows the generation. It returns the names of the files that it has changed, also with an error.
+func RepairByMerging(ctx context.Context, from, data, name string, merge MergeFunc, o RestoreOptions, accept func(*Manifest) error) (_ *Result, changed []string, err error) {
+	r, err := newRestorer(ctx, from, o)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := accept(r.m); err != nil {
+		return nil, nil, err
+	}
+
+	for _, c := range r.m.Stores {
+		if !within(c.Name, name) || !filepath.IsLocal(c.Name) {
+			continue
+		}
+		err := r.withCopy(ctx, c.Name, filepath.Join(data, filepath.FromSlash(c.Name)), func(staged, target string) error {
+			isChanged, err := mergeInto(target, staged, merge)
+			if isChanged {
+				changed = append(changed, c.Name)
+			}
+			return err
+		})
+		if err != nil {
+			return nil, changed, err
+		}
+	}
+	return r.result(), changed, nil
+}
+
+// mergeInto merges a staged file into target, atomically, and reports whether that has changed target.
+func mergeInto(target, staged string, merge MergeFunc) (bool, error) {
+	saved, err := os.ReadFile(staged)
+	if err != nil {
+		return false, err
+	}
+	current, err := os.ReadFile(target)
+	isMissing := errors.Is(err, fs.ErrNotExist)
+	if err != nil && !isMissing {
+		return false, err
+	}
+	merged, err := merge(current, saved)
+	if err != nil || (!isMissing && bytes.Equal(merged, current)) {
+		return false, err
+	}
+
+	// A second restore may be staging the same file, and must not overwrite this result.
+	result := staged + "." + rand.Text()
+	if err := durable.WriteFile(result, merged, durable.Private); err != nil {
+		return false, err
+	}
+	if err := durable.Give(result, staged); err != nil {
+		return false, err
+	}
+	if err := durable.Rename(result, target); err != nil {
+		return false, err
+	}
+	return true, durable.SyncDir(filepath.Dir(target))
+}
+
 // repair replaces target by the copy of one store.
 func (r *restorer) repair(ctx context.Context, name, target string) (aside string, err error) {
+	err = r.withCopy(ctx, name, target, func(staged, target string) (err error) {
+		if aside, err = SetAside(target); err != nil {
+			aside = ""
+			return err
+		}
+		return errors.Join(durable.Rename(staged, target), durable.SyncDir(filepath.Dir(target)))
+	})
+	return aside, err
+}
+
+// withCopy stages the copy of one store beside target, and calls install with both paths.
+func (r *restorer) withCopy(ctx context.Context, name, target string, install func(staged, target string) error) (err error) {
 	if linked, err := filepath.EvalSymlinks(target); err == nil { // stay on the disk that the link chose
 		target = linked
 	}
 
 	staging := target + durable.Unfinished + "1"
 	if err := os.RemoveAll(staging); err != nil {
-		return "", err
+		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(staging)) }()
 	r.only = name
 	if err := r.stage(ctx, staging); err != nil {
-		return "", err
+		return err
 	}
 	staged := filepath.Join(staging, filepath.FromSlash(name))
 	if _, err := os.Lstat(staged); err != nil {
-		return "", problem.Refuse(problem.ClassNotFound, "no-backup", "check the name, or try an older generation",
+		return problem.Refuse(problem.ClassNotFound, "no-backup", "check the name, or try an older generation",
 			"generation %d has no copy of %s", r.m.Number, name)
 	}
-
-	if aside, err = SetAside(target); err != nil {
-		return "", err
-	}
-	return aside, errors.Join(durable.Rename(staged, target), durable.SyncDir(filepath.Dir(target)))
+	return install(staged, target)
 }
 
 // ErrNeedsOwner is the error of [Catalog.RestoreFile] for a store that only the backup's owner can decrypt.

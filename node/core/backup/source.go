@@ -55,6 +55,21 @@ type Snapshot struct {
 	Main string
 }
 
+// PartialDamage is the error of a [Source.Snapshot] for a damaged file that only grows, and whose other
+// parts are still usable. The backup fails, but adds those parts to its last good copy.
+type PartialDamage struct {
+	Err     error
+	Version string // see [Snapshot]
+	// Since returns the usable content that the file has gained since a version, or all of it for "".
+	Since func(version string) []byte
+}
+
+func (d *PartialDamage) Error() string { return d.Err.Error() }
+
+// ErrPaused is the error of a [Source.Snapshot] for a store that is intact, but must wait for the end of
+// the node's pause.
+var ErrPaused = errors.New("the node is paused, and cannot know yet whether it has erased this")
+
 // AppendOnly is a [Source.Snapshot] for a file that only grows. The version is an unkeyed hash, so
 // the file must be impossible to guess.
 func AppendOnly(ctx context.Context, path string) (*Snapshot, error) {

@@ -145,7 +145,47 @@ func (w *writer) store(ctx context.Context, s *Source) error {
 		w.warn("the cache %s is not backed up: %v", s.Name, err)
 		return nil
 	}
+	if damage, ok := errors.AsType[*PartialDamage](err); ok {
+		return w.keepUsableParts(ctx, s, damage)
+	}
 	return w.keepLastGood(ctx, s, err)
+}
+
+// keepUsableParts records the failure of a damaged file. It keeps the file's last good copy, and appends
+// the usable content that is newer. If the operator has accepted the loss, it saves only the usable content.
+func (w *writer) keepUsableParts(ctx context.Context, s *Source, damage *PartialDamage) error {
+	good := w.lastGoodCopy(ctx, s.Name)
+	var kept time.Time
+	if good != nil {
+		kept = good.Time
+	}
+	if !w.fail(s.Name, damage, kept) || good == nil {
+		var before Item // lets an unchanged file share the pieces of the last generation
+		if good != nil {
+			before = good.Items[0]
+		}
+		it, err := w.item(ctx, s, before, writeBytes(damage.Since("")))
+		w.next.Stores = append(w.next.Stores, Copy{Name: s.Name, Time: w.Now().UTC(), Version: damage.Version, Items: []Item{it}})
+		return err
+	}
+
+	it := &good.Items[0]
+	switch newer := damage.Since(good.Version); {
+	case len(newer) == 0:
+	case it.Key != w.keyFor(s).id: // All pieces of an item have the same key.
+		w.warn("the newer content of %s is not backed up until you repair it, because its last good copy has another key", s.Name)
+	default:
+		added, err := w.item(ctx, s, Item{}, writeBytes(newer))
+		if err != nil {
+			return err
+		}
+		it.Pieces = slices.Concat(it.Pieces, added.Pieces)
+		it.Length += added.Length
+		it.Digest = ledger.Hash{} // The node cannot read the older pieces, so the repaired file is written afresh.
+		good.Version = damage.Version
+	}
+	w.next.Stores = append(w.next.Stores, *good)
+	return nil
 }
 
 // previous returns the last generation's copy of a store. It returns nil if there is none, or if that
@@ -316,10 +356,7 @@ func (w *writer) item(ctx context.Context, s *Source, it Item, content func(io.W
 		part += ".tar"
 	}
 	part += ".age"
-	key := w.nodeKey
-	if s.Secret {
-		key = w.ownerKey
-	}
+	key := w.keyFor(s)
 	fresh.Key = key.id
 	if _, valid := splitName(nameOf(1, part)); valid != part {
 		return it, sourceError{errors.New("it has an unexpected name")}
@@ -352,6 +389,14 @@ func (w *writer) item(ctx context.Context, s *Source, it Item, content func(io.W
 	it.Digest = rest.digest()
 	it.Pieces = append(slices.Clip(it.Pieces), piece)
 	return it, nil
+}
+
+// keyFor returns the key that encrypts a store in the new generation.
+func (w *writer) keyFor(s *Source) *encryption {
+	if s.Secret {
+		return w.ownerKey
+	}
+	return w.nodeKey
 }
 
 var errChanged = errors.New("it changed while it was being read; try again")

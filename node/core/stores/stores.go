@@ -88,6 +88,9 @@ type Collection struct {
 	Snapshots func(*records.Reader) func(ctx context.Context, path string) (*backup.Snapshot, error)
 	// CheckReplace returns an error unless a restore may replace the file at a path, which need not exist.
 	CheckReplace func(path string) error
+	// Merger is set instead of CheckReplace if each file holds many objects. A restore then merges the backup's
+	// copy into the file, and never replaces the file as a whole.
+	Merger func(ctx context.Context, data string, r *records.Reader) (backup.MergeFunc, error)
 	// Failed is advice for a backup that could not save one of the files.
 	Failed string
 	// Restored is advice for the report of a restore that brings files back.

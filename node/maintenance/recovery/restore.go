@@ -230,6 +230,7 @@ func VerifyBackup(ctx context.Context, from string, o RestoreOptions) (*backup.R
 
 // RestoreStore replaces one store of a stopped node, or one file of it, by its copy in a backup. The
 // old content is set aside. For a [stores.Collection], it restores only the files that are missing.
+// If the collection has a Merger, it merges the copies into the files instead.
 func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *backup.Result, err error) {
 	g, err := records.OwnGenesis(o.Data)
 	if err != nil {
@@ -238,19 +239,23 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 
 	name = path.Clean(filepath.ToSlash(name))
 	s, root := o.Stores.Find(name)
-	_, isCollection := maps.Collect(o.Stores.Collections())[name]
+	collection, isCollection := maps.Collect(o.Stores.Collections())[name]
 	isRestorable := root != "" && s.Backup != stores.BackupNever && s.Scope != stores.ScopeNetwork
 	if !isRestorable && !isCollection && name != trustee.Dir {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name a path in the data directory, such as vault; a damaged ledger needs a rebuild",
 			"%q is not a store that can be restored by itself", name)
 	}
+	accept := func(m *backup.Manifest) error { return checkOwnBackup(o.Data, g, m) }
+	if c := cmp.Or(collection, s.Collection); c != nil && c.Merger != nil {
+		return restoreByMerging(ctx, from, name, c, o, accept)
+	}
+
 	unlock, err := durable.LockDir(filepath.Join(o.Data, store.LedgerDir), false)
 	if err != nil {
 		return nil, fmt.Errorf("stop the node first: %s is %w", o.Data, err)
 	}
 	defer func() { err = errors.Join(err, unlock()) }()
 
-	accept := func(m *backup.Manifest) error { return checkOwnBackup(o.Data, g, m) }
 	switch {
 	case isCollection:
 		return restoreMissingFiles(ctx, from, name, o, accept)
@@ -316,6 +321,33 @@ func restoreMissingFiles(ctx context.Context, from, dir string, o RestoreOptions
 	if err == nil && restored == 0 {
 		return nil, problem.Refuse(problem.ClassNotFound, "no-backup", "try an older generation. To replace a damaged file, add its full ID to the path",
 			"generation %d has no file that this node lacks", r.Number)
+	}
+	return r, err
+}
+
+// restoreByMerging repairs one file of a collection, or all of them. The ledger says which objects are erased.
+func restoreByMerging(ctx context.Context, from, name string, c *stores.Collection, o RestoreOptions, accept func(*backup.Manifest) error) (_ *backup.Result, err error) {
+	l, err := datadir.OpenForReading(ctx, o.Options) // its lock keeps the node from starting
+	if errors.Is(err, durable.ErrLocked) {
+		return nil, fmt.Errorf("stop the node first: %w", err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, l.Close()) }()
+
+	merge, err := c.Merger(ctx, o.Data, l.Reader)
+	if err != nil {
+		return nil, err
+	}
+	r, changed, err := backup.RepairByMerging(ctx, from, o.Data, name, merge, o.backup(), accept)
+	for _, file := range changed {
+		err = errors.Join(err, health.NoteStoreRestored(o.Data, file))
+	}
+	if err == nil && changed == nil {
+		return nil, problem.Refuse(problem.ClassNotFound, "no-backup",
+			"check the name, or try an older generation. If no backup has a damaged document, erase its record",
+			"generation %d has nothing in %s that this node lacks and has not erased", r.Number, name)
 	}
 	return r, err
 }

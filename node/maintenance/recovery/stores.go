@@ -56,7 +56,7 @@ func (t storeTable) isBackedUp(name string) bool {
 // adviceOn returns the advice of the collections whose files are among the failures.
 func (t storeTable) adviceOn(failures []backup.Failure) (advice []string) {
 	for _, f := range failures {
-		if s, _ := t.Find(f.Store); s.Collection != nil && !slices.Contains(advice, s.Collection.Failed) {
+		if s, _ := t.Find(f.Store); s.Collection != nil && f.NeedsRepair() && !slices.Contains(advice, s.Collection.Failed) {
 			advice = append(advice, s.Collection.Failed)
 		}
 	}

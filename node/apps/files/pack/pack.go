@@ -41,7 +41,7 @@ type State byte
 const (
 	Live   State = 'o' // an object
 	Erased State = 'e' // zeros, and the object must not be fetched again
-	Void   State = 'v' // zeros, because the object was refused or replaced
+	Void   State = 'v' // zeros, because the object was refused or replaced, or a backup or restore left it out
 )
 
 // Frame locates an object in a pack.
@@ -216,26 +216,4 @@ func Wipe(path string, f Frame, to State) error {
 		err = write(f.appendHeader(nil, 0), f.Offset)
 	}
 	return errors.Join(err, file.Close())
-}
-
-// Clean returns a pack's content for a backup, and overwrites its argument. It wipes the objects that isErased
-// selects, leaves out a frame that was not written to its end, and returns an error if any other is damaged.
-func Clean(content []byte, isErased func(ledger.Hash) bool) ([]byte, error) {
-	frames := Frames(content)
-	end := int64(0)
-	for i, f := range frames {
-		object := content[f.Offset+headerSize:][:f.Size]
-		switch {
-		case f.State != Live:
-		case isErased(f.ID):
-			clear(object)
-			content[f.Offset+stateAt] = byte(Erased)
-		case i == len(frames)-1 && f.Size < f.length && !f.isWhole(object):
-			continue
-		case !f.isWhole(object):
-			return nil, fmt.Errorf("the document of the record %s is damaged", f.ID.Short())
-		}
-		end = f.Offset + headerSize + f.Size
-	}
-	return content[:end], nil
 }

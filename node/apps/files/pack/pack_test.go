@@ -60,6 +60,9 @@ func TestDamageHidesNoObject(t *testing.T) {
 			// A backup may have a damaged header, but only if no object is lost.
 			cleaned, err := Clean(damaged, keepAll)
 			for i, f := range Frames(cleaned) {
+				if f.isPlaceholder() && err != nil {
+					continue
+				}
 				if f.ID != frames[i].ID || !f.isWhole(cleaned[f.Offset+headerSize:][:f.Size]) {
 					t.Errorf("damage at %d would be backed up", at)
 				}
