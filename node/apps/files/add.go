@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"pyvnode/ledger"
@@ -45,8 +46,11 @@ func (s *Service) Add(ctx context.Context, u Upload) (*client.File, error) {
 		return nil, err
 	}
 	add := &notary.Statement{Action: notary.Add}
-	if add.To, err = s.app.recipients(ctx, u.To, s.app.byCurrentName); err != nil {
+	if add.To, err = s.app.recipients(ctx, u.To); err != nil {
 		return nil, err
+	}
+	if len(add.To) == 0 && len(u.To) > 0 && !slices.Contains(u.To, AllParties) {
+		return nil, refuseRecipient("%s is this party, which has the file anyway", s.app.nameOf(ctx, s.app.own))
 	}
 	if err := s.checkRecordable(*add); err != nil {
 		return nil, err

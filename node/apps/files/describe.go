@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger/document"
 	"pyvnode/ledger/notary"
 	"pyvnode/node/client"
+	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/logindex"
 )
 
@@ -79,7 +80,7 @@ func readContent(ctx context.Context, at logindex.Match) (document.Content, erro
 
 // nameOf returns the name of a party or of an observer that this party has admitted, or else the peer ID.
 func (l *library) nameOf(ctx context.Context, key ledger.Origin) string {
-	if name := cmp.Or(l.reader.Genesis().Parties[key], l.reader.FormerNames(ctx)[key]); name != "" {
+	if name := partyName(ctx, l.reader, key); name != "" {
 		return name
 	}
 	for _, o := range l.ownObservers(ctx) {
@@ -88,6 +89,24 @@ func (l *library) nameOf(ctx context.Context, key ledger.Origin) string {
 		}
 	}
 	return key.String()
+}
+
+// partyName returns the latest name of a current or former party, or "". If that name could also mean another party,
+// it returns the permanent name.
+func partyName(ctx context.Context, r *records.Reader, key ledger.Origin) string {
+	parties := r.Genesis().Parties
+	name := cmp.Or(parties[key], r.FormerNames(ctx)[key])
+	holder, err := parties.Parse(name)
+	if isTaken := r.PartyNames(ctx).Has(name) || (err == nil && holder != key); !isTaken {
+		return name
+	}
+
+	for _, in := range slices.Backward(r.Ledgers(ctx)) {
+		if permanent := in.PartyNames(ctx).Of(key); permanent != "" {
+			return permanent
+		}
+	}
+	return name
 }
 
 // describeParty returns a party with its confirmed claims about a file.

@@ -131,7 +131,7 @@ func (a *App) checkPut(ctx context.Context, w *intake.Writer, p *pendingPut) (er
 	if p.doc, p.header, err = p.request.PrivateParts(); err != nil {
 		return err
 	}
-	p.to, p.badTo = a.recipients(ctx, p.request.To, a.byPermanentName)
+	p.to, p.badTo = a.recipients(ctx, p.request.To)
 	return nil
 }
 

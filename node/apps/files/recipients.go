@@ -26,7 +26,7 @@ type Recipient struct {
 // Recipients returns the other parties with which a file can be shared, and the observers that this party has admitted.
 func (s *Service) Recipients(ctx context.Context) (all []Recipient) {
 	for _, key := range s.app.otherParties(ctx) {
-		all = append(all, Recipient{Key: key, Name: s.app.host.Genesis().Parties.Of(key)})
+		all = append(all, Recipient{Key: key, Name: s.app.nameOf(ctx, key)})
 	}
 	for _, o := range s.app.ownObservers(ctx) {
 		all = append(all, Recipient{Key: o.Peer, Name: o.Name, IsObserver: true})
@@ -53,23 +53,9 @@ func refuseRecipient(format string, args ...any) error {
 	return problem.Refuse(problem.ClassUsage, "file-recipient", "see the network's parties", format, args...).Try(problem.ShowNetwork)
 }
 
-// partyFinder returns the key of the party with a name. It is zero if there is none.
-type partyFinder func(ctx context.Context, name string) (ledger.Origin, error)
-
-// byCurrentName is the [partyFinder] of uploads.
-func (l *library) byCurrentName(_ context.Context, name string) (ledger.Origin, error) {
-	key, err := l.reader.Genesis().Parties.Parse(name)
-	switch {
-	case err != nil:
-		return ledger.Origin{}, nil
-	case key == l.own:
-		return key, refuseRecipient("%s is this party, which has the file anyway", l.reader.Genesis().Parties.Of(key))
-	}
-	return key, nil
-}
-
-// byPermanentName is the [partyFinder] of programs. It never gives them a party that has taken another's name.
-func (l *library) byPermanentName(ctx context.Context, name string) (ledger.Origin, error) {
+// findParty returns the key of the party with a name, or zero if there is none. It never returns a party that has
+// taken another's name.
+func (l *library) findParty(ctx context.Context, name string) (ledger.Origin, error) {
 	if key, err := ledger.ParseOrigin(name); err == nil {
 		return key, nil
 	}
@@ -102,10 +88,10 @@ func (l *library) byPermanentName(ctx context.Context, name string) (ledger.Orig
 }
 
 // recipients resolves names to the sorted keys of a statement, which never has this party's own.
-func (l *library) recipients(ctx context.Context, names []string, find partyFinder) ([]ledger.Origin, error) {
+func (l *library) recipients(ctx context.Context, names []string) ([]ledger.Origin, error) {
 	to := []ledger.Origin{}
 	for _, name := range names {
-		keys, err := l.resolve(ctx, name, find)
+		keys, err := l.resolve(ctx, name)
 		if err != nil {
 			return nil, err
 		}
@@ -125,9 +111,9 @@ func (l *library) recipients(ctx context.Context, names []string, find partyFind
 }
 
 // resolve returns the keys for one name.
-func (l *library) resolve(ctx context.Context, name string, find partyFinder) ([]ledger.Origin, error) {
+func (l *library) resolve(ctx context.Context, name string) ([]ledger.Origin, error) {
 	var keys []ledger.Origin
-	key, err := find(ctx, name)
+	key, err := l.findParty(ctx, name)
 	if err != nil {
 		return nil, err
 	}
@@ -151,7 +137,7 @@ func (l *library) resolve(ctx context.Context, name string, find partyFinder) ([
 	case keys != nil && (keys[0] == l.own || l.mayReceive(ctx, keys[0])):
 		return keys, nil
 	case keys != nil && g.Names(keys[0]):
-		return nil, refuseRecipient("the key of %s is frozen, and must be replaced before it gets files", g.Parties.Of(keys[0]))
+		return nil, refuseRecipient("the key of %s is frozen, and must be replaced before it gets files", l.nameOf(ctx, keys[0]))
 	case g.Private:
 		return nil, refuseRecipient("%q is not a party of this network, nor an observer that this party has admitted; "+
 			"name another party's observer by its peer ID", record.Shorten(name))
@@ -164,10 +150,9 @@ func (l *library) frozenWarnings(ctx context.Context, names []string, what strin
 	if !slices.Contains(names, AllParties) {
 		return nil
 	}
-	g := l.reader.Genesis()
-	for _, party := range g.Named() {
+	for _, party := range l.reader.Genesis().Named() {
 		if !l.mayExchange(ctx, party) {
-			warnings = append(warnings, g.Parties.Of(party)+" does not get "+what+", because its key is frozen")
+			warnings = append(warnings, l.nameOf(ctx, party)+" does not get "+what+", because its key is frozen")
 		}
 	}
 	slices.Sort(warnings)

@@ -14,7 +14,7 @@ import (
 // shares any. Repeating it stores nothing new.
 func (s *Service) Share(ctx context.Context, req client.Sharing, _ problem.Progress) (*client.FilePage, error) {
 	a := s.app
-	to, err := a.recipients(ctx, req.To, a.byPermanentName)
+	to, err := a.recipients(ctx, req.To)
 	if err != nil {
 		return nil, err
 	}
