@@ -21,7 +21,7 @@ type File struct {
 	Name string `json:"name,omitempty"`
 	// Size is that of the content, in bytes. While Name is empty, it can be up to 254 too high.
 	Size int64 `json:"size"`
-	// State is here, unconfirmed, waiting, missing, damaged, to-erase, kept, erased, withdrawn, not-recorded or unknown.
+	// State is here, unconfirmed, waiting, undelivered, missing, damaged, to-erase, kept, erased, withdrawn, not-recorded or unknown.
 	State string `json:"state"`
 
 	// The other fields are empty if the file is not recorded.

@@ -19,6 +19,7 @@ var stateTexts = map[files.State]string{
 	files.Here:        "this node has the file",
 	files.Unconfirmed: "this node has the file, and its record waits for the cosigners",
 	files.Waiting:     "this node fetches it when a party that has it is online, unless the status warns of a limit",
+	files.Undelivered: "it never arrived, and no party can send it to this node any more",
 	files.Missing:     "it is gone from this node's disk, although nobody erased it here",
 	files.Damaged:     "this node's copy differs from the file that was notarised",
 	files.ToErase:     "its owner or this party says erased, but this node or its backups may still have it",

@@ -2,6 +2,7 @@ package files
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -186,7 +187,7 @@ func (a *App) Warnings() []health.Warning {
 }
 
 // Unfinished implements core.App. Transfers and claims continue in the next network, but nobody fetches from a
-// party that has left.
+// party that has left. An observer never says received, so every file that was sent to one counts.
 func (a *App) Unfinished(ctx context.Context, kind change.WorkKind) (work []change.Unfinished, err error) {
 	if kind != change.LooseEnd || a.isUnused(ctx) {
 		return nil, nil
@@ -199,20 +200,36 @@ func (a *App) Unfinished(ctx context.Context, kind change.WorkKind) (work []chan
 		return nil, err
 	}
 
-	g := a.host.Genesis()
-	for _, owner := range g.Named() {
-		ids, _, err := a.members(ctx, logindex.Forward(undeliveredOf(owner).prefix()), 1)
-		if err != nil {
-			return nil, err
+	access, err := a.access.State(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	type delivery struct {
+		of   list
+		whom string // describes the recipients of the files in the list
+	}
+	for _, sender := range a.host.Genesis().Named() {
+		if !a.mayExchange(ctx, sender) {
+			continue
 		}
-		if ids != nil && a.mayExchange(ctx, owner) {
-			example, err := a.item(ctx, ids[0])
-			if err != nil {
-				return nil, err
+		deliveries := []delivery{{undeliveredOf(sender), "a party that has not said received"}}
+		for _, o := range access.Observers() {
+			if !o.Lapsed {
+				whom := fmt.Sprintf("the observer %q, which cannot say received: ask it to sync first", o.Name)
+				deliveries = append(deliveries, delivery{sentToObserver(sender, o.Peer), whom})
 			}
-			some := someFiles(example, t.Members[undeliveredOf(owner)])
-			text := g.Parties.Of(owner) + " has shared " + some + " with a party that has not said received"
-			work = append(work, change.Unfinished{Text: text, Party: owner})
+		}
+
+		for _, d := range deliveries {
+			for example, err := range a.items(ctx, logindex.Forward(d.of.prefix())) {
+				if err != nil {
+					return nil, err
+				}
+				text := a.nameOf(ctx, sender) + " has shared " + someFiles(example, t.Members[d.of]) + " with " + d.whom
+				work = append(work, change.Unfinished{Text: text, Party: sender})
+				break
+			}
 		}
 	}
 	return work, nil

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/notary"
@@ -93,13 +92,11 @@ func (s *Service) openUnrecorded(it item) (*object, notary.Header, error) {
 func errAbsentHere(it item) error {
 	switch it.state() {
 	case Waiting:
-		hasIt := func(party ledger.Origin) bool { return it.decision(party) != notary.Erased }
-		if !slices.ContainsFunc(it.sources(it.own), hasIt) {
-			return problem.Refuse(problem.ClassFailure, "file-waiting", "ask its owner or another holder to share it",
-				"%s cannot arrive, because the party that shared it has erased its copy", it.name())
-		}
 		return problem.Refuse(problem.ClassFailure, "file-waiting", "keep this node online together with a party that has it",
 			"%s has not arrived yet", it.name())
+	case Undelivered:
+		return problem.Refuse(problem.ClassFailure, "file-undelivered", "ask a holder in the network to share it, or import a saved copy",
+			"%s cannot arrive: the parties that could send it have left, are frozen or have erased it, or they refuse this node", it.name())
 	case Missing, NotRecorded, Unknown:
 		return problem.Refuse(problem.ClassFailure, "file-missing", refetchHint, "%s is missing from this node's disk", it.name())
 	}

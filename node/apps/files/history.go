@@ -48,7 +48,7 @@ func layoutFor(network ledger.Hash, own ledger.Origin) logindex.Layout {
 	return logindex.Layout{
 		Name:    "index of files",
 		Dir:     IndexDir,
-		Version: fmt.Sprintf("v2-%s-%x", network.Short(), own[:6]),
+		Version: fmt.Sprintf("v3-%s-%x", network.Short(), own[:6]),
 		Derives: true,
 		IsBusy:  true,
 		Rows: func(g *ledger.Genesis, e *ledger.Entry, rows *logindex.Rows) error {

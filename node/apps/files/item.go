@@ -13,6 +13,7 @@ const (
 	Here        State = "here"         // the node has the bytes
 	Unconfirmed State = "unconfirmed"  // this party's record waits for the cosigners
 	Waiting     State = "waiting"      // the node has yet to fetch the bytes
+	Undelivered State = "undelivered"  // the node never had the bytes, and no party can send them
 	Missing     State = "missing"      // the node had the bytes, and no user erased them
 	Damaged     State = "damaged"      // the bytes failed their last check
 	ToErase     State = "to-erase"     // the owner or this party says erased, but the node has or had bytes
@@ -31,6 +32,7 @@ type item struct {
 	holding
 	mayLackRecord bool // see [library.mayLackRecords]
 	isKeptLocally bool // see [disk.keep]
+	hasNoSource   bool // the node lacks an intact copy, and no party can send one; see [library.hasSource]
 }
 
 // isDocument reports whether the item is the document of a private record.
@@ -78,6 +80,8 @@ func (it item) state() State {
 		return Here
 	case wasHere:
 		return Missing
+	case it.hasNoSource:
+		return Undelivered
 	}
 	return Waiting
 }
@@ -96,7 +100,7 @@ func (it item) isErasedHere() bool { return it.hasMarker() || it.decision(it.own
 func (it item) isTransferable() bool { return it.isOffered() && !it.isErasedHere() }
 
 // isWanted reports whether the file is to be fetched.
-func (it item) isWanted() bool { return it.isTransferable() && !it.isIntact() }
+func (it item) isWanted() bool { return it.isTransferable() && !it.isIntact() && !it.hasNoSource }
 
 // isDamaged reports whether the object of a recorded file is known to be wrong.
 func (it item) isDamaged() bool { return it.damaged || it.size != it.add.Size }

@@ -157,6 +157,7 @@ func (l *library) itemIn(ctx context.Context, v *logindex.View, id ledger.Hash) 
 	}
 	it.mayLackRecord = it.add == nil && it.hasBytes() && l.mayLackRecords(ctx)
 	it.isKeptLocally = it.add != nil && it.isWithdrawn() && l.disk.isKept(id)
+	it.hasNoSource = it.add != nil && !it.isIntact() && !l.hasSource(ctx, h)
 
 	s := summarise(it)
 	s.Lists = append(s.Lists, l.undelivered(ctx, h)...)
@@ -167,23 +168,46 @@ func (l *library) itemIn(ctx context.Context, v *logindex.View, id ledger.Hash) 
 	return it, err
 }
 
-// undelivered returns a list for each party that has named a recipient which can still get the file, and has not
-// answered.
+// hasSource reports whether a party may still send a recorded file to this node.
+func (l *library) hasSource(ctx context.Context, h history) bool {
+	if l.isShutOut(ctx) {
+		return false
+	}
+	return l.reader.Missing(ctx) != nil || slices.ContainsFunc(h.sources(l.own), func(party ledger.Origin) bool {
+		return l.mayExchange(ctx, party) && h.decision(party) != notary.Erased
+	})
+}
+
+// isShutOut reports whether this node is known to get no files, because it has left or is not admitted.
+func (l *library) isShutOut(ctx context.Context) bool {
+	if l.reader.Missing(ctx) != nil { // The admission may be in the missing ledger.
+		return health.HasMarker(l.disk.data, health.RefusedFile)
+	}
+	return !l.mayReceive(ctx, l.own)
+}
+
+// undelivered returns the lists of a file's deliveries that no recipient has answered. A recipient that is not a
+// party gets a list of its own, because an observer can be admitted and removed without a statement about the file.
 func (l *library) undelivered(ctx context.Context, h history) (lists []list) {
 	if !h.isOffered() {
 		return nil
 	}
-	isSilent := func(party ledger.Origin) bool {
-		hasAnswered := party == h.add.party || h.has(party, notary.Received) || h.decision(party) == notary.Erased
-		return !hasAnswered && l.mayExchange(ctx, party)
-	}
 	for _, s := range h.deliveries() {
-		of := undeliveredOf(s.party)
-		if slices.ContainsFunc(s.recipients, isSilent) && h.decision(s.party) != notary.Erased && !slices.Contains(lists, of) {
-			lists = append(lists, of)
+		if h.decision(s.party) == notary.Erased {
+			continue
+		}
+		for _, key := range s.recipients {
+			switch {
+			case key == h.add.party || h.has(key, notary.Received) || h.decision(key) == notary.Erased:
+			case !l.reader.Genesis().Names(key):
+				lists = append(lists, sentToObserver(s.party, key))
+			case l.mayExchange(ctx, key):
+				lists = append(lists, undeliveredOf(s.party))
+			}
 		}
 	}
-	return lists
+	slices.Sort(lists)
+	return slices.Compact(lists)
 }
 
 // members returns the IDs of up to limit rows of a list or of the summaries, and the rest of that span.

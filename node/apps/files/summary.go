@@ -38,6 +38,10 @@ func withState(s State) list             { return list("state-" + s) }
 func lacking(a notary.Action) list       { return list("claim-" + a) }
 func undeliveredOf(o ledger.Origin) list { return list("undelivered-" + ownerName(o)) }
 
+func sentToObserver(sender, observer ledger.Origin) list {
+	return list("observer-" + ownerName(sender) + "-" + ownerName(observer))
+}
+
 func ownerName(o ledger.Origin) string { return hex.EncodeToString(o[:]) }
 
 const fetchPrefix = "fetch-"

@@ -67,11 +67,15 @@ func (l *library) sweepMarks(ctx context.Context) (before, now sweepMark, disput
 }
 
 // upheaval describes the rare events that can change any file's state: forks, the confirmation of their
-// branches, and an incomplete ledger. It is empty if there are none.
+// branches, an incomplete ledger, and a change of this node's admission. It is empty if there are none.
 func (l *library) upheaval(ctx context.Context, v *logindex.View) (text string, disputed []ledger.Hash, err error) {
 	var events []string
 	if l.mayLackRecords(ctx) {
 		events = append(events, "incomplete")
+	}
+	// An observer's admission is an event too, because its first sweep may follow lookups without one.
+	if isShutOut := l.isShutOut(ctx); isShutOut || !l.reader.Genesis().Names(l.own) {
+		events = append(events, fmt.Sprint("shut out: ", isShutOut))
 	}
 	for _, in := range l.reader.Ledgers(ctx) {
 		for _, fork := range in.Evidence() {

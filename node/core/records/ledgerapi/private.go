@@ -29,7 +29,7 @@ func Attach(receipt *client.Receipt, doc follow.Document) error {
 		return nil
 	}
 	switch doc.State {
-	case "waiting", "missing", "damaged":
+	case "waiting", "undelivered", "missing", "damaged":
 		return problem.Refuse(problem.ClassFailure, "file-"+doc.State, "ask again once this node has it, or ask another holder",
 			"the receipt would lack the record's document, which is %s", doc.State)
 	}
