@@ -7,6 +7,7 @@ import (
 	"pyvnode/node/apps/files"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records/intake"
+	"pyvnode/node/core/records/keyindex"
 	"pyvnode/node/core/records/ledgerapi"
 )
 
@@ -22,6 +23,9 @@ func (r *Running) openFiles() {
 		Keys:    r.core.Ledger(r.host.Writer).Keys,
 		Access:  r.core.Access().Records,
 		Streams: r.host.Streams,
+	}
+	if host.LastCopy = r.core.LastCopy(); host.LastCopy != nil {
+		host.Keys = keyindex.New(host.LastCopy, "", r.host.Log) // It has no files to close.
 	}
 	r.files = files.New(host, files.Limits{PerOwner: r.o.FilesQuota, MinFree: r.o.MinFree})
 	r.host.Writer = r.host.Writer.WithPrivate(r.files.Put)

@@ -33,6 +33,7 @@ type history struct {
 	service  *earlier.Service // serves earlier ledgers, and those proposed as final (cuts)
 	missing  bool             // the ledger of an earlier network is being fetched
 	kept     *datadir.Ledger  // see [Node.KeptCopy]
+	lastCopy *records.Reader  // see [Node.LastCopy]
 	fetched  atomic.Uint64    // entries of earlier ledgers received so far
 	failures atomic.Int64     // downloads of earlier ledgers that began and failed
 }
@@ -88,6 +89,7 @@ func (n *Node) openHistory(ctx context.Context) {
 			"network", missing.Network.Short(), "reason", missing.Cause)
 		n.history.missing = true
 		n.history.kept = n.openKeptCopy(ctx, missing)
+		n.useLastCopy(ctx)
 		o.FetchMissing = func(ctx context.Context, s *earlier.Service) error {
 			return n.fetchEarlier(ctx, s, &missing.Predecessor)
 		}

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/store"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/change"
@@ -22,6 +24,27 @@ func (n *Node) KeptCopy() *records.Reader {
 		return nil
 	}
 	return n.history.kept.Reader
+}
+
+// LastCopy returns the [Node.KeptCopy] if the node had no newer entries when it started, and otherwise nil. A
+// former party or a lapsed observer of a private network never gets any, so its files and receipts depend on this copy.
+func (n *Node) LastCopy() *records.Reader { return n.history.lastCopy }
+
+// useLastCopy sets the [Node.LastCopy], if there is one, and makes its receipts available.
+func (n *Node) useLastCopy(ctx context.Context) {
+	kept := n.KeptCopy()
+	hasEntries := func(r *records.Reader) bool { return r.Holding().Entries > 0 }
+	if kept == nil || !n.ledger.Genesis().Private || slices.ContainsFunc(n.ledger.Reader.Ledgers(ctx), hasEntries) {
+		return
+	}
+
+	n.history.lastCopy = kept
+	for _, r := range slices.Backward(kept.Ledgers(ctx)) {
+		// The copy may not be final, so the node must not sign checkpoints of it as it does for a certified one.
+		data := store.EarlierData(n.o.Data, r.Genesis().Network())
+		saved := n.cosigning.AddEnded(r.Store(), false, checkpointFiles(data))
+		n.tiles.AddEarlier(r.Store(), saved.Checkpoint, true).SetEarliest(saved.Earliest)
+	}
 }
 
 // openKeptCopy opens the ledger for [Node.KeptCopy], or returns nil if there is none.

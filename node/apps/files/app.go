@@ -47,8 +47,9 @@ type App struct {
 
 // New returns the application, which the caller must attach to the node, and close before the ledger.
 func New(h *Host, limits Limits) *App {
+	own, _ := h.Reader.Own()
 	a := &App{
-		library:   newLibrary(h.Data, h.Data, h.Reader, h.Access, h.Log),
+		library:   newLibrary(h, own, h.Data),
 		host:      h,
 		limits:    limits,
 		claimsDue: make(chan struct{}, 1),
@@ -163,7 +164,7 @@ func (a *App) refresh(ctx context.Context, id ledger.Hash) (item, error) {
 
 // upToDate reports whether the node can expect to know of every erasure. Otherwise it transfers nothing.
 func (a *App) upToDate() bool {
-	if a.host.MayWrite() != nil && !a.host.Observer() {
+	if a.hasOnlyLastCopy() || (a.host.MayWrite() != nil && !a.host.Observer()) {
 		return false
 	}
 	// Under load, a node lags for moments all the time.

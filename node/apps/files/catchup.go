@@ -33,7 +33,7 @@ func (l *library) catchUp(ctx context.Context) (err error) {
 // files. It reports whether some may be left.
 func (l *library) step(ctx context.Context) (more bool, err error) {
 	err = l.read(ctx, func(v *logindex.View) error {
-		for _, in := range l.reader.Ledgers(ctx) {
+		for _, in := range l.copied.Ledgers(ctx) {
 			writers := in.Genesis().Named()
 			if !in.Genesis().Names(l.own) {
 				writers = append(slices.Clip(writers), l.own)

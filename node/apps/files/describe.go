@@ -80,7 +80,7 @@ func readContent(ctx context.Context, at logindex.Match) (document.Content, erro
 
 // nameOf returns the name of a party or of an observer that this party has admitted, or else the peer ID.
 func (l *library) nameOf(ctx context.Context, key ledger.Origin) string {
-	if name := partyName(ctx, l.reader, key); name != "" {
+	if name := partyName(ctx, l.copied, key); name != "" {
 		return name
 	}
 	for _, o := range l.ownObservers(ctx) {

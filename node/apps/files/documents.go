@@ -16,6 +16,7 @@ import (
 	"pyvnode/ledger/notary"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/core/readers"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/follow"
@@ -34,8 +35,18 @@ func (a *App) Documents(w *intake.Writer) *Documents {
 }
 
 // OpenDocuments returns the private records of a stopped node, for its operator. Close them before the ledger.
+// r may read the node's last copy of an earlier network, and the node may then be running.
 func OpenDocuments(data string, r *records.Reader, log *slog.Logger) *Documents {
-	return &Documents{library: newLibrary(data, data, r, readers.NewCache(r), log), mayRead: true}
+	own, hasOwn := r.Own()
+	indexData := data
+	if !hasOwn { // The directory of an earlier network has no key, and the index on the disk is not for it.
+		indexData = ""
+		if key, err := identity.Read(data); err == nil {
+			own = ledger.OriginOf(key)
+		}
+	}
+	h := &Host{Data: data, Reader: r, Access: readers.NewCache(r), Log: log}
+	return &Documents{library: newLibrary(h, own, indexData), mayRead: true}
 }
 
 // Close closes the result of [OpenDocuments].

@@ -26,6 +26,10 @@ type Host struct {
 	Keys    *keyindex.Index
 	Access  *readers.Cache
 	Streams host.Host
+
+	// LastCopy is the newest ledger of a node that has copied nothing since a change of parties, or nil. Keys is
+	// then an index of it.
+	LastCopy *records.Reader
 }
 
 // Node has the methods of a [Host].

@@ -1,10 +1,10 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
-	"log/slog"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -25,7 +25,9 @@ const IndexDir = "file-index"
 
 // library reads the files of a data directory. It does not need a running node.
 type library struct {
-	reader *records.Reader
+	reader *records.Reader // of the current network, which decides who may write and exchange files
+	// copied has the statements. It is the same as reader, unless the node has only a [Host.LastCopy].
+	copied *records.Reader
 	own    ledger.Origin
 	index  *logindex.Index
 	ledger *historyReader
@@ -39,21 +41,30 @@ type library struct {
 	start    string        // identifies this library in the index; see [sweepMark]
 }
 
-// newLibrary returns a library, whose index the caller must close. That is in memory if indexData is empty.
-func newLibrary(data, indexData string, r *records.Reader, access *readers.Cache, log *slog.Logger) *library {
-	own, _ := r.Own()
+// newLibrary returns the library of a host's Data, Reader, LastCopy, Access and Log. The caller must close its
+// index, which is in memory if indexData is empty.
+func newLibrary(h *Host, own ledger.Origin, indexData string) *library {
+	copied := cmp.Or(h.LastCopy, h.Reader)
+	layout := layoutFor(h.Reader.Genesis().Network(), own)
+	if h.LastCopy != nil {
+		layout.Version += "-last-copy"
+	}
 	return &library{
-		reader:  r,
+		reader:  h.Reader,
+		copied:  copied,
 		own:     own,
-		index:   logindex.New(layoutFor(r.Genesis().Network(), own), r, indexData, log),
-		ledger:  newHistoryReader(r),
-		disk:    newDisk(data),
-		packs:   &packs{dir: filepath.Join(data, PacksDir)},
-		access:  access,
+		index:   logindex.New(layout, copied, indexData, h.Log),
+		ledger:  newHistoryReader(copied),
+		disk:    newDisk(h.Data),
+		packs:   &packs{dir: filepath.Join(h.Data, PacksDir)},
+		access:  h.Access,
 		changed: make(chan struct{}, 1),
 		start:   newStart(),
 	}
 }
+
+// hasOnlyLastCopy reports whether the statements come from a [Host.LastCopy].
+func (l *library) hasOnlyLastCopy() bool { return l.copied != l.reader }
 
 // isUnused reports whether there have never been files or private records, so that the node needs no index of them.
 // See [App.announce].
@@ -63,7 +74,7 @@ func (l *library) isUnused(ctx context.Context) bool {
 
 // hasStatements reports whether any ledger has a record of [notary.Kind].
 func (l *library) hasStatements(ctx context.Context) bool {
-	return slices.ContainsFunc(l.reader.Ledgers(ctx), func(in *records.Reader) bool {
+	return slices.ContainsFunc(l.copied.Ledgers(ctx), func(in *records.Reader) bool {
 		c, err := store.CatalogOf(ctx, in.Store())
 		return err != nil || c.Count(notary.Kind) > 0 // A lookup reports the error.
 	})
@@ -152,7 +163,7 @@ func (l *library) itemIn(ctx context.Context, v *logindex.View, id ledger.Hash) 
 		return item{}, err
 	}
 	// A node whose key was replaced still has the files that now belong to the new key.
-	if h.add != nil && !h.concerns(l.reader.CurrentKey(ctx, h.add.network, l.own)) {
+	if h.add != nil && !h.concerns(l.copied.CurrentKey(ctx, h.add.network, l.own)) {
 		it.add = nil
 	}
 	it.mayLackRecord = it.add == nil && it.hasBytes() && l.mayLackRecords(ctx)

@@ -81,7 +81,7 @@ func (l *library) withPrefix(ctx context.Context, prefix string) (all []item, er
 // withKey returns the private records of a key that this party has written or was sent, oldest first.
 func (s *Service) withKey(ctx context.Context, ref KeyRef) (all []item, err error) {
 	req := ledgerapi.HistoryRequest{Kind: ref.Kind, Key: []byte(ref.Key)}
-	if s.app.reader.Missing(ctx) != nil {
+	if s.app.copied.Missing(ctx) != nil {
 		return nil, problem.Refuse(problem.ClassFailure, problem.EarlierMissing, "list the private records, and give their IDs instead",
 			"this node lacks an earlier network's ledger, so it cannot find all records of a key")
 	}
@@ -90,7 +90,7 @@ func (s *Service) withKey(ctx context.Context, ref KeyRef) (all []item, err erro
 			"this node is paused and may lack its own newest records, so it cannot find all records of a key")
 	}
 	for isFirst := true; isFirst || req.After != ""; isFirst = false {
-		page, err := ledgerapi.History(ctx, s.ledger.Keys, nil, req, nil)
+		page, err := ledgerapi.History(ctx, s.app.host.Keys, nil, req, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -238,7 +238,7 @@ func (s *Service) Receipt(ctx context.Context, ref Ref, _ problem.Progress) (*cl
 	_ = f.Close() // it was only read
 
 	lookup := ledgerapi.Lookup{Ref: records.PinnedRef(it.add.place), Kind: cmp.Or(it.add.Kind, notary.Kind), Seen: true, Network: it.add.network}
-	receipt, err := s.ledger.Receipt(ctx, lookup)
+	receipt, err := s.receipts().Receipt(ctx, lookup)
 	if err != nil {
 		return nil, err
 	}
@@ -247,6 +247,19 @@ func (s *Service) Receipt(ctx context.Context, ref Ref, _ problem.Progress) (*cl
 	}
 	receipt.File = header.String()
 	return receipt, nil
+}
+
+// receipts returns the service that makes the receipts of files.
+func (s *Service) receipts() *ledgerapi.Service {
+	if !s.app.hasOnlyLastCopy() {
+		return s.ledger
+	}
+	inCopy := *s.ledger
+	inCopy.Reader = s.app.copied
+	inCopy.EarliestReceipts = func(ended ledger.Hash) records.Receipts {
+		return s.ledger.EarliestReceipts(cmp.Or(ended, s.app.copied.Genesis().Network()))
+	}
+	return &inCopy
 }
 
 // AwaitReceipt is like [Service.Receipt], but first waits for the cosigners until ctx is done.

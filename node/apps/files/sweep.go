@@ -77,7 +77,7 @@ func (l *library) upheaval(ctx context.Context, v *logindex.View) (text string, 
 	if isShutOut := l.isShutOut(ctx); isShutOut || !l.reader.Genesis().Names(l.own) {
 		events = append(events, fmt.Sprint("shut out: ", isShutOut))
 	}
-	for _, in := range l.reader.Ledgers(ctx) {
+	for _, in := range l.copied.Ledgers(ctx) {
 		for _, fork := range in.Evidence() {
 			events = append(events, fmt.Sprintf("%v/%d", fork.Origin(), fork.Seq()))
 		}

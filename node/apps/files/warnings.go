@@ -124,7 +124,8 @@ func (l *library) checkOne(ctx context.Context, it item) error {
 
 // Check hashes the files of a stopped node, and returns the warnings about them.
 func Check(ctx context.Context, data string, r *records.Reader) ([]health.Warning, error) {
-	l := newLibrary(data, "", r, readers.NewCache(r), slog.New(slog.DiscardHandler))
+	own, _ := r.Own()
+	l := newLibrary(&Host{Data: data, Reader: r, Access: readers.NewCache(r), Log: slog.New(slog.DiscardHandler)}, own, "")
 	defer l.index.Close()
 	if l.isUnused(ctx) {
 		return nil, nil
