@@ -2,6 +2,7 @@ package auditcmd
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -217,7 +218,7 @@ type receiptRequest struct {
 func makeReceipt(a *cli.App, cmd *cobra.Command, req receiptRequest, out *receiptOutput) error {
 	ctx := cmd.Context()
 	return a.WithClient(ctx, func(c *localapi.Client) error {
-		return a.WithReader(ctx, func(r *records.Reader) error {
+		return a.WithFileReader(ctx, "", func(r *records.Reader) error {
 			receipt, seen, err := findReceipt(ctx, c, r.InNetwork(ctx, req.network), req)
 			if err != nil {
 				return err
@@ -257,7 +258,9 @@ func findReceipt(
 	if req.findSightings {
 		receiptsIn = localapi.EarliestReceiptsIn
 	}
-	receipt, err = r.FindReceipt(ctx, req.ref, req.kind, func(ended ledger.Hash) records.Receipts { return receiptsIn(c, ended) })
+	receipt, err = r.FindReceipt(ctx, req.ref, req.kind, func(ended ledger.Hash) records.Receipts {
+		return receiptsIn(c, cmp.Or(ended, r.Genesis().Network())) // r may be the last copy of an earlier network.
+	})
 	switch {
 	case err != nil:
 		return nil, nil, err
