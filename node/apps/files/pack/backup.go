@@ -59,14 +59,19 @@ func Clean(content []byte, isErased func(ledger.Hash) bool) (cleaned []byte, dam
 	return cleaned, damage
 }
 
-// After returns the frames of a pack's content that do not end within its first n bytes.
+// After returns what must be appended to a copy of a pack's first n bytes: the frames that do not end within
+// them, and an empty [Erased] frame for each earlier erasure, because the copy may still have that object.
 func After(content []byte, n int64) []byte {
+	var later, erasures []byte
 	for _, f := range Frames(content) {
-		if f.end() > n {
-			return content[f.Offset:]
+		switch {
+		case f.end() > n:
+			later = append(later, f.bytesIn(content)...)
+		case f.State == Erased:
+			erasures = Frame{ID: f.ID}.appendWiped(erasures, Erased)
 		}
 	}
-	return nil
+	return append(later, erasures...)
 }
 
 // Merge returns the content of a pack after a repair from a saved copy. Intact frames stay as they are, whether live or

@@ -49,6 +49,20 @@ func TestRepairAndBackupKeepOlderAndNewerObjects(t *testing.T) {
 	}
 }
 
+func TestBackupOfADamagedPackNotesLaterErasures(t *testing.T) {
+	saved, frames := sample()
+	erased := frames[0].ID
+	current, _ := Clean(saved, func(id ledger.Hash) bool { return id == erased })
+
+	backup := slices.Concat(saved, After(current, int64(len(saved))))
+	if !slices.ContainsFunc(Frames(backup), func(f Frame) bool { return f.ID == erased && f.State == Erased }) {
+		t.Errorf("the backup %q does not know of the erasure", backup)
+	}
+	if _, err := Clean(backup, keepAll); err != nil {
+		t.Errorf("the restored pack would be damaged: %v", err)
+	}
+}
+
 func TestMergeRestoresNoWipedObject(t *testing.T) {
 	saved, frames := sample()
 	current := bytes.Clone(saved)
