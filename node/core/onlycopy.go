@@ -20,7 +20,7 @@ func (n *Node) ConfirmOnlyCopy(ctx context.Context, observersAsked bool) error {
 	}
 	if len(observers) > 0 && !observersAsked {
 		return problem.Refuse(problem.ClassFailure, "not-ready",
-			"have each of them sync with this node, or import their export. Then confirm again",
+			"have each of them sync with this node, or import their export. Then restart this node, and confirm again",
 			"these observers may have newer records, and writing without those would freeze this node's log for good: %s",
 			strings.Join(observers, ", ")).Try(problem.GiveOption, "observers-asked")
 	}
