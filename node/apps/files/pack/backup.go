@@ -83,12 +83,22 @@ func Merge(current, saved []byte, stateFor func(ledger.Hash) State) (merged []by
 	frames := Frames(current)
 	unmatched := map[int64]Frame{} // by offset
 	offsets := map[ledger.Hash]int64{}
+	erased := map[ledger.Hash]bool{}
 	for _, f := range frames {
 		unmatched[f.Offset] = f
 		offsets[f.ID] = f.Offset
+		erased[f.ID] = erased[f.ID] || f.State == Erased
 	}
 
 	for _, old := range Frames(saved) {
+		if old.State == Erased && old.Size == 0 { // a note from [After], which has no place in the pack
+			if !erased[old.ID] {
+				merged = append(merged, old.bytesIn(saved)...)
+			}
+			erased[old.ID] = true
+			continue
+		}
+
 		// Damage can change a frame's ID. It can also move the frame, by adding or removing bytes before it.
 		f, isFound := unmatched[old.Offset]
 		if offset, hasID := offsets[old.ID]; hasID && (!isFound || f.ID != old.ID) {
