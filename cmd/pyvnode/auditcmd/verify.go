@@ -36,8 +36,8 @@ The line "existed by" gives a time before which the record existed, unless all t
 slow clock. A receipt from "pyvnode receipt --seen" also shows by when each cosigner's node had the record.
 
 You need not trust the sender, but the genesis document defines the signers, so confirm its network ID independently. If
-the parties have changed since, and the receipt is not in JSON, give handovers.json instead. The command then verifies every handover, and also prints the
-first network's ID.
+the parties have changed, give handovers.json instead, unless the receipt is in JSON and so includes the handovers. The
+command then verifies every handover, and also prints the first network's ID.
 
 With --network, the receipt must be from that network, or from one that signed handovers link to it. A receipt in JSON,
 as the HTTP API returns it, includes the genesis document and the handovers, so it then needs no --genesis.

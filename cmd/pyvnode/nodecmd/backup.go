@@ -41,8 +41,9 @@ backed up, and the exit code is 4. Repair it with "pyvnode restore --only", or g
 ledger needs "pyvnode rebuild" instead.
 
 The backup is encrypted with age (https://age-encryption.org) for a passphrase, for --recipient, or for the setting
-backup_recipients. That setting replaces a passphrase only in backup_dir. Without a key, the command asks for a passphrase,
-or fails if it has no terminal. The backup has everything but the codes of voting cards and the record of email.
+backup_recipients. Without any of these, the command asks for a passphrase, or fails if it has no terminal. If DIR already
+has a passphrase and is not backup_dir, the command ignores the setting, so that the passphrase keeps working. The backup
+has everything but the codes of voting cards and the record of email.
 
 The command fails if DIR had a backup that is gone, because its disk may not be mounted, or if the passphrase differs
 from the last one. If you meant that, give --new once. It deletes nothing.
