@@ -197,23 +197,36 @@ func Read(path string, f Frame) ([]byte, error) {
 	return io.ReadAll(f.Object(file))
 }
 
-// Wipe durably overwrites a frame's object with zeros, and then sets its state. It needs no free space.
+// Wipe durably overwrites a frame's object with zeros, and sets its state. It needs no free space.
 func Wipe(path string, f Frame, to State) error {
 	file, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
 		return err
 	}
-	write := func(b []byte, at int64) error {
-		if _, err := file.WriteAt(b, at); err != nil {
-			return err
+	for _, w := range f.wipeSteps(to) {
+		if _, err = file.WriteAt(w.bytes, w.offset); err == nil {
+			err = file.Sync()
 		}
-		return file.Sync()
-	}
-
-	// The header comes last, because it says that the bytes are gone. Writing all of it repairs any damage.
-	f.State = to
-	if err = write(make([]byte, f.Size), f.Offset+headerSize); err == nil {
-		err = write(f.appendHeader(nil, 0), f.Offset)
+		if err != nil {
+			break
+		}
 	}
 	return errors.Join(err, file.Close())
+}
+
+// write is a change to a pack.
+type write struct {
+	offset int64
+	bytes  []byte
+}
+
+// wipeSteps returns the writes that wipe a frame. After each one the frame is either intact or wiped, so neither
+// a crash nor a concurrent backup finds it damaged.
+func (f Frame) wipeSteps(to State) []write {
+	f.State = to
+	return []write{
+		{f.Offset + stateAt, []byte{byte(to)}}, // It has no effect while the object is there.
+		{f.Offset + headerSize, make([]byte, f.Size)},
+		{f.Offset, f.appendHeader(nil, 0)}, // Writing all of the header repairs any damage.
+	}
 }

@@ -41,6 +41,21 @@ func TestWipeLeavesTheOtherObjects(t *testing.T) {
 	}
 }
 
+func TestInterruptedWipeIsNoDamage(t *testing.T) {
+	content, frames := sample()
+	for i, w := range frames[1].wipeSteps(Erased) {
+		copy(content[w.offset:], w.bytes)
+
+		want := Erased
+		if bytes.Contains(content, []byte("second")) {
+			want = Live
+		}
+		if _, err := Clean(content, keepAll); err != nil || Frames(content)[1].State != want {
+			t.Errorf("after write %d, the frame is %c, want %c: %v", i+1, Frames(content)[1].State, want, err)
+		}
+	}
+}
+
 func TestDamageHidesNoObject(t *testing.T) {
 	content, frames := sample()
 	for at := range content {
