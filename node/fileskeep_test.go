@@ -135,6 +135,27 @@ func TestErasureIsAnnouncedBeforeAcknowledgements(t *testing.T) {
 	}
 }
 
+func TestOwnerAnnouncesAnErasureBeforeTheRecordIsConfirmed(t *testing.T) {
+	parties := fileParties(t, 2, 0)
+	owner, recipient := parties[0], parties[1]
+	must(t, recipient.Close())
+
+	private := owner.store(client.Recorded, invoice(`"SECRET"`, "B"))[0]
+	file := owner.add("mistake", "B")
+	for _, id := range []string{private, file} {
+		owner.awaitState(id, files.Unconfirmed)
+		owner.erase(id)
+		eventually(t, "the ledger has the erasure", func() bool {
+			var statements strings.Builder
+			_, err := owner.host.Reader.ExportLines(t.Context(), &statements, notary.Kind, func(uint64) {})
+			must(t, err)
+			return slices.ContainsFunc(strings.Split(statements.String(), "\n"), func(line string) bool {
+				return strings.Contains(line, string(notary.Erased)) && strings.Contains(line, id)
+			})
+		})
+	}
+}
+
 func TestUndeliveredFileIsALooseEndOfItsOwner(t *testing.T) {
 	parties := fileParties(t, 3, 0)
 	owner, recipient, other := parties[0], parties[1], parties[2]

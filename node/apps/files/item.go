@@ -108,10 +108,11 @@ func (it item) isDamaged() bool { return it.damaged || it.size != it.add.Size }
 // isIntact reports whether the node has a recorded file, and knows of no damage to it.
 func (it item) isIntact() bool { return it.hasObject() && !it.isDamaged() }
 
-// missingClaim returns the claim that the disk justifies and the node's log lacks, or "".
+// missingClaim returns the claim that the disk justifies and the node's log lacks, or "". An owner does not wait
+// for its record to be confirmed: until the ledger has the erasure, a restore could undo it.
 func (it item) missingClaim() notary.Action {
 	switch {
-	case it.add == nil || !it.add.confirmed || it.decision(it.own) == notary.Erased:
+	case it.add == nil, !it.add.confirmed && !it.isOwn(), it.decision(it.own) == notary.Erased:
 		return ""
 	case it.hasMarker() && !it.hasBytes(), it.state() == Withdrawn:
 		return notary.Erased
