@@ -5,11 +5,17 @@ import (
 	"os"
 	"path/filepath"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/durable/jsonfile"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/core/identity"
 )
 
-// lastDataFile returns the file that names the data directory with which the service last ran. It is outside that
+const maxLastDataFile = 64 << 10 // bytes
+
+// lastDataFile returns the file that describes the data directory with which the service last ran. It is outside that
 // directory, so that it is there when the directory's disk is not. The result is "" unless systemd runs the node.
 func lastDataFile() string {
 	cache := os.Getenv("CACHE_DIRECTORY")
@@ -19,25 +25,57 @@ func lastDataFile() string {
 	return filepath.Join(cache, "last-data")
 }
 
+// dataState describes a data directory.
+type dataState struct {
+	Path       string `json:"path"`
+	Key        string `json:"key"`      // the node's public key, or "" if that cannot be read
+	HasOwnDisk bool   `json:"own_disk"` // it is not on the disk of the [lastDataFile]
+}
+
+func stateOf(data string) dataState {
+	state := dataState{Path: data, HasOwnDisk: backup.DiskOf(data) != backup.DiskOf(lastDataFile())}
+	if key, err := identity.Read(data); err == nil {
+		state.Key = ledger.OriginOf(key).String()
+	}
+	return state
+}
+
 // NoteData remembers that the service has run with a data directory.
 func NoteData(data string) error {
 	path := lastDataFile()
 	if path == "" {
 		return nil
 	}
-	if err := durable.WriteFile(path, []byte(data), durable.Private); err != nil {
+	if err := jsonfile.Write(path, stateOf(data), durable.Private); err != nil {
 		return fmt.Errorf("remember the data directory: %w", err)
 	}
 	return nil
 }
 
-// CheckFirstStart returns an error if the service has run with a data directory before. Call it for an empty
-// directory: a new node there would overwrite the real one's files as soon as their disk was mounted.
-func CheckFirstStart(data string) error {
-	if last, _ := os.ReadFile(lastDataFile()); string(last) != data { // without the file, it is the first start
+// CheckDataDisk returns an error if the disk of the service's data directory seems not to be mounted. A node that ran
+// below the mount point would take the real one's place, and its records would vanish when the disk was mounted.
+func CheckDataDisk(data string, isEmpty bool) error {
+	path := lastDataFile()
+	if path == "" {
 		return nil
 	}
-	return problem.Refuse(problem.ClassNotFound, "no-ledger",
-		"mount its disk or restore a backup, and start the service again; to begin as a new node instead, create a key",
-		"%s has no node any more, although the service has run with one there", data).Try(problem.CreateIdentity)
+	var last dataState
+	_, _ = jsonfile.Read(path, maxLastDataFile, &last) // Without a usable file, this counts as the first start.
+	if last.Path != data {
+		return nil
+	}
+
+	now := stateOf(data)
+	isOtherNode := now.Key != "" && now.Key != last.Key
+	switch {
+	case last.HasOwnDisk && !now.HasOwnDisk && (isEmpty || isOtherNode):
+		return problem.Refuse(problem.ClassNotFound, "no-ledger",
+			"mount its disk or restore a backup, and start the service again; to go on without that node, delete "+path,
+			"%s is no longer on a disk of its own, and lacks the node that the service last ran", data)
+	case isEmpty:
+		return problem.Refuse(problem.ClassNotFound, "no-ledger",
+			"mount its disk or restore a backup, and start the service again; to begin as a new node instead, create a key",
+			"%s has no node any more, although the service has run with one there", data).Try(problem.CreateIdentity)
+	}
+	return nil
 }
