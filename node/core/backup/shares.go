@@ -40,6 +40,9 @@ type Shares struct {
 	Live      []LiveShare
 	Destroyed []string // IDs of the ballots whose shares the node has destroyed on purpose
 	Damage    error    // why Live may be incomplete
+	// IsCounted reports whether the backup's ledger has all that a ballot needs from the node's share. It is asked
+	// about shares that only the directory has, and may be nil.
+	IsCounted func(ballot string) bool
 }
 
 // LiveShare is a key share that a node holds.
@@ -127,9 +130,17 @@ func (w *writer) saveShare(ctx context.Context, live LiveShare) (SavedShare, err
 // isSpent reports whether the new generation makes a ballot's key share unnecessary. A generation whose
 // ledger is damaged may lack the count.
 func (w *writer) isSpent(ballot string) bool {
-	isLive := slices.ContainsFunc(w.Shares.Live, func(s LiveShare) bool { return s.Ballot == ballot })
-	isGivenUp := !isLive && w.Shares.Store != "" && w.accepts(w.Shares.Store)
-	return isGivenUp || (w.damage == nil && slices.Contains(w.Shares.Destroyed, ballot))
+	switch {
+	case slices.ContainsFunc(w.Shares.Live, func(s LiveShare) bool { return s.Ballot == ballot }):
+		return false
+	case w.Shares.Store != "" && w.accepts(w.Shares.Store):
+		return true
+	case w.damage != nil:
+		return false
+	case slices.Contains(w.Shares.Destroyed, ballot):
+		return true
+	}
+	return w.Shares.IsCounted != nil && w.Shares.IsCounted(ballot)
 }
 
 // destroySpentShares runs once the new generation is durable.

@@ -186,6 +186,7 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	defer earlier.Close()
 	unsaved := saveProofs(ctx, o.Data, earlier.Final) // can create a store, so it must run before o.sources
 
+	o.shares.IsCounted = countedIn(ctx, o.Data, reader)
 	describe := o.describer(reader)
 	of := backup.Node{
 		Store:         reader.Store(),

@@ -9,12 +9,17 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"sync"
 
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/election/livetally"
+	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/backup"
+	"pyvnode/node/core/records"
 	"pyvnode/node/core/stores"
 )
 
@@ -60,6 +65,26 @@ func addShares(shares *backup.Shares, secrets *trustee.Secrets) error {
 		failed = errors.Join(failed, unreadable[ballot])
 	}
 	return errors.Join(failed, err)
+}
+
+// countedIn returns the [backup.Shares.IsCounted] of a ledger. A node that has lost a share, or was restored from
+// a copy without it, never destroys it, so only the ledger can tell that the backup's copy is spent.
+func countedIn(ctx context.Context, data string, reader *records.Reader) func(ballot string) bool {
+	own, _ := reader.Own()
+	load := sync.OnceValues(func() (*livetally.Elections, error) {
+		elections := livetally.New(reader.Store(), livecount.New(reader.Store(), own), own)
+		return elections, elections.Update(ctx)
+	})
+
+	return func(ballot string) bool {
+		id, parseErr := record.ParseContentID(ballot)
+		elections, err := load()
+		if parseErr != nil || err != nil {
+			return false
+		}
+		isSpent, _ := trustee.IsSpent(ctx, trustee.Options{Secrets: trustee.In(data), Elections: elections, Own: own}, id)
+		return isSpent // After an error, the share stays.
+	}
 }
 
 // destroyUndownloadedShares destroys the copies of destroyed key shares that still wait to be downloaded

@@ -193,14 +193,7 @@ func (r *runner) destroySpentKey(ctx context.Context, id record.ContentID) (done
 	if err != nil {
 		return false, err
 	}
-	seen, err := Look(ctx, r.Elections, &Secret{Ballot: id})
-	if err != nil || seen.decrypted() == nil {
-		return false, err
-	}
-	if !seen.decrypted().Confirmed && !def.SoleTrustee() {
-		return false, nil
-	}
-	if owed, err := r.owesProof(ctx, def, seen, seen.decrypted()); owed || err != nil {
+	if spent, err := r.isSpent(ctx, def); !spent || err != nil {
 		return false, err
 	}
 	for _, ballot := range append(slices.Clone(def.Amends), id) {
@@ -214,6 +207,32 @@ func (r *runner) destroySpentKey(ctx context.Context, id record.ContentID) (done
 	}
 	r.Logger.Info("destroyed the key of a counted ballot", "ballot", id)
 	return true, nil
+}
+
+// isSpent reports whether a ballot is counted, and needs no proof from this node any more.
+func (r *runner) isSpent(ctx context.Context, def *election.Definition) (bool, error) {
+	seen, err := Look(ctx, r.Elections, &Secret{Ballot: def.ID})
+	if err != nil || seen.decrypted() == nil {
+		return false, err
+	}
+	if !seen.decrypted().Confirmed && !def.SoleTrustee() {
+		return false, nil
+	}
+	owed, err := r.owesProof(ctx, def, seen, seen.decrypted())
+	return !owed && err == nil, err
+}
+
+// IsSpent reports whether [Run] would destroy this node's key share of a ballot, if it had that share.
+func IsSpent(ctx context.Context, o Options, ballot record.ContentID) (bool, error) {
+	newest, err := o.Elections.Newest(ctx, ballot)
+	if err != nil {
+		return false, err
+	}
+	def, err := o.Elections.Definition(ctx, newest)
+	if err != nil || def.Sealed == nil {
+		return false, err
+	}
+	return (&runner{Options: o}).isSpent(ctx, def)
 }
 
 // decrypted returns the count whose totals are public, or nil.
