@@ -3,6 +3,7 @@ package nodecmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -122,7 +123,7 @@ directory was only moved, and otherwise --lost.`,
 	flags.IntVar(&o.Generation, "generation", 0, "restore this generation instead of the newest; see backup --list")
 	flags.BoolVar(&o.Salvage, "salvage", false, "take the newest intact copy of each part of a damaged backup")
 	flags.BoolVar(&dryRun, "dry-run", false, "only test the backup and its key")
-	flags.StringVar(&only, "only", "", "replace just this `store` of a stopped node, such as vault, and set the old one aside")
+	flags.Var((*storeName)(&only), "only", "replace just this `store` of a stopped node, such as vault, and set the old one aside")
 	flags.BoolVar(&dismiss, "dismiss", false, "dismiss the report of the last restore; takes no DIR")
 	flags.BoolVar(&force, "force", false, "with --dismiss: let the node run although an import has contradicted its log")
 	flags.BoolVar(&copied, "copied", false, "treat the stopped node as a copy, after cloning or rolling back its machine; takes no DIR")
@@ -143,6 +144,20 @@ func (l *fileList) Set(name string) error {
 	if name != "" {
 		*l = append(*l, name)
 	}
+	return nil
+}
+
+// storeName is a string flag that may be given only once. Otherwise a restore would silently leave a store out.
+type storeName string
+
+func (s *storeName) String() string { return string(*s) }
+func (*storeName) Type() string     { return "string" }
+
+func (s *storeName) Set(name string) error {
+	if *s != "" {
+		return errors.New("restore one store at a time")
+	}
+	*s = storeName(name)
 	return nil
 }
 
