@@ -33,7 +33,8 @@ type dataState struct {
 }
 
 func stateOf(data string) dataState {
-	state := dataState{Path: data, HasOwnDisk: backup.DiskOf(data) != backup.DiskOf(lastDataFile())}
+	path, _ := filepath.Abs(data) // Without a working directory, the node cannot start.
+	state := dataState{Path: path, HasOwnDisk: backup.DiskOf(data) != backup.DiskOf(lastDataFile())}
 	if key, err := identity.Read(data); err == nil {
 		state.Key = ledger.OriginOf(key).String()
 	}
@@ -61,11 +62,11 @@ func CheckDataDisk(data string, isEmpty bool) error {
 	}
 	var last dataState
 	_, _ = jsonfile.Read(path, maxLastDataFile, &last) // Without a usable file, this counts as the first start.
-	if last.Path != data {
+	now := stateOf(data)
+	if last.Path != now.Path {
 		return nil
 	}
 
-	now := stateOf(data)
 	isOtherNode := now.Key != "" && now.Key != last.Key
 	switch {
 	case last.HasOwnDisk && !now.HasOwnDisk && (isEmpty || isOtherNode):
