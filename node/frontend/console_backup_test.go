@@ -17,6 +17,7 @@ import (
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
+	"pyvnode/node/frontend/localapi/remote"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/maintenance/recovery"
 	"pyvnode/node/nodetest"
@@ -49,6 +50,34 @@ func TestBackupDownloadRequiresReauthentication(t *testing.T) {
 	}
 	s.Get(admin, "/backup/file").Want(t, http.StatusNotFound) // once it is saved, nothing is left of it here
 	s.Get(s.Officer("olga", users.Officer), "/backup").Want(t, http.StatusForbidden)
+}
+
+func TestVoteNeedsBackupUntilBothFilesAreDownloaded(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
+	t.Parallel()
+	s := startNode(t, networkWith()).Site
+	code := s.AddUser("anna", users.Administrator)
+	admin := s.Login("anna", code)
+	officer := s.Officer("olga", users.Officer)
+	elections := remote.Elections(dialSite(t, s))
+	ballot := defineSecretVote(t, elections)
+	openSecretVote(t, elections, ballot)
+	const task = "Download a backup"
+	s.WaitFor(officer, "/elections/"+ballot, task)
+
+	const passphrase = "four words for later"
+	s.Post(admin, "/backup", "passphrase", passphrase, "again", passphrase, "code", code()).Want(t, http.StatusSeeOther)
+	s.WaitFor(admin, "/backup", "Your backup is ready.")
+	for _, file := range []string{"/backup/file", "/backup/key-shares"} {
+		s.Get(officer, "/elections/"+ballot).Want(t, http.StatusOK, task)
+		s.Get(admin, file).Want(t, http.StatusOK)
+	}
+	if page := s.Get(officer, "/elections/"+ballot).Want(t, http.StatusOK); strings.Contains(page.Text, task) {
+		t.Error("the task remains after both downloads")
+	}
 }
 
 const backupQualified = "That does not cover the parts that are named below."

@@ -57,7 +57,7 @@ func TestOnlyOfficerCanAcceptTrusteeRole(t *testing.T) {
 	s.Get(officer, "/").Want(t, http.StatusOK, asked, `href="`+ballot+`/do/key-offer"`)
 	page := s.Get(officer, ballot).Want(t, http.StatusOK, ballot+"/do/key-offer", "Auditors", "Has to accept")
 	webtest.CheckPage(t, ballot, page.Text)
-	s.Step(officer, ballot+"/do/key-offer", "2 of the 2 keyholders", "Your backups have your part")
+	s.Step(officer, ballot+"/do/key-offer", "2 of the 2 keyholders", "in each backup that you make")
 	page = s.Get(officer, ballot).Want(t, http.StatusOK, "Accepted", ballot+"/key")
 	if strings.Contains(page.Text, ballot+"/do/key-offer") || strings.Contains(s.Get(officer, "/").Text, asked) {
 		t.Error("the officer is asked again after accepting")
@@ -67,7 +67,7 @@ func TestOnlyOfficerCanAcceptTrusteeRole(t *testing.T) {
 	// The part of the key is saved, and given back to a machine that lost it.
 	key := ballot + "/key"
 	s.Get(desk, key).Want(t, http.StatusForbidden)
-	webtest.CheckPage(t, key, s.Get(officer, key).Want(t, http.StatusOK, "in its backups", "needed until the result is final").Text)
+	webtest.CheckPage(t, key, s.Get(officer, key).Want(t, http.StatusOK, "Make a backup once voting has opened", "needed until the result is final").Text)
 	s.Post(officer, key+"/save", "code", "000000").Want(t, http.StatusOK, "Wrong or already used code")
 	code := s.AddUser("otto", 0)
 	_, err = s.Users.ChangeRoles(t.Context(), "otto", users.Officer, 0)

@@ -63,8 +63,7 @@ func RemoveDownloaded(dir string) error {
 			err = errors.Join(err, os.Remove(filepath.Join(dir, e.Name())))
 		}
 	}
-	_ = os.Remove(dir) // fails unless it is empty
-	return err
+	return errors.Join(err, finishDownload(dir))
 }
 
 // RemoveDownloadedShares is like [RemoveDownloaded] for the key shares.
@@ -74,6 +73,23 @@ func RemoveDownloadedShares(dir string) error {
 		err = errors.Join(err, DestroyShare(dir, ballot))
 	}
 	err = errors.Join(err, os.RemoveAll(filepath.Join(dir, sharesKeyFile)))
-	_ = os.Remove(dir) // fails unless it is empty
-	return err
+	return errors.Join(err, finishDownload(dir))
+}
+
+// finishDownload removes one of the [ConsoleDirs] if it is empty, and then records that its backup is downloaded.
+func finishDownload(dir string) error {
+	if isEmpty := os.Remove(dir) == nil; !isEmpty {
+		return nil
+	}
+	data := filepath.Dir(dir)
+	log, _ := health.ReadBackupLog(data) // the node's status reports damage
+	if !log.Undownloaded {
+		return nil
+	}
+
+	log.Undownloaded = false
+	if err := log.Write(data); err != nil {
+		return fmt.Errorf("record that the backup is downloaded: %w", err)
+	}
+	return nil
 }

@@ -130,6 +130,9 @@ func (c *BackupCheck) Warnings(now time.Time) []Warning {
 	case c.Status.Every == 0 && c.Log.Contents.lacksOpenShare(c.Node):
 		w.warn(KeyShareUnsaved, "back up now, or turn on automatic backups",
 			"a secret ballot has opened since the last backup: if this computer is lost, so is its key").try(problem.BackUp)
+	case c.Status.Every == 0 && c.Log.Undownloaded && len(c.Node.OpenShares) > 0:
+		w.warn(KeyShareUnsaved, "download both files on the console's Backup page, or back up again",
+			"the last backup is not fully downloaded: if this computer is lost, so is the key of a secret ballot").try(problem.BackUp)
 	case stale >= 0:
 		dir := c.Log.Destinations[stale].Dir
 		w.warn(BackupOutdated, "back up there again, which deletes it", "the backup in %s %s", dir, keepsShare).try(problem.BackUp, dir)

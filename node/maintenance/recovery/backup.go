@@ -318,6 +318,7 @@ func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
 			Destinations: log.Destinations,
 			NodeFailure:  log.NodeFailure,
 			Contents:     d.Contents,
+			Undownloaded: o.download,
 		}
 		if !o.download {
 			// A download does not stay on the disk to which it was written.

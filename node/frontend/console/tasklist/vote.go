@@ -183,8 +183,12 @@ func (v voteProgress) acceptKey() *Task {
 		return nil
 	}
 	t := v.task("tasks.accept", stateOf(state != ballots.TrusteeAccepts, true), v.action("step.accept", "/do/key-offer"))
-	if t.Urgent = true; t.State == taskDone {
-		t.Path, t.Detail = v.Path()+"/key", v.x.Text("tasks.accepted")
+	t.Urgent = true
+	if t.State == taskDone {
+		t.Path = v.Path() + "/key"
+	}
+	if state == ballots.TrusteeHolds && !v.Sealed.Destroyed {
+		t.Detail = v.x.Text("tasks.accepted")
 	}
 	return t
 }
