@@ -3,6 +3,7 @@ package node
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -26,6 +27,7 @@ import (
 	"pyvnode/node/core/records/follow"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/core/records/ledgerapi"
+	"pyvnode/node/core/records/logindex"
 	"pyvnode/p2p"
 )
 
@@ -250,6 +252,26 @@ func TestOwnerFetchesBackWhatItHasShared(t *testing.T) {
 		_, content := owner.packs()
 		return strings.Contains(content, "only here at first")
 	})
+}
+
+func TestPrivatePutCanBeCancelledWhileAnIndexIsBusy(t *testing.T) {
+	p := fileParties(t, 1, 0)[0]
+	request := invoice(`"first"`, files.AllParties)
+	request.Key = "A-1"
+	request.Time = time.Now()
+	request.Replaces = client.Replacing()
+
+	must(t, p.ledger(p.host.Writer).Keys.Read(t.Context(), logindex.Scope{}, func(*logindex.View) error {
+		ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+		defer cancel()
+		if _, err := p.host.Writer.PutBatch(ctx, []intake.PutRequest{request}); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("the put gives %v", err)
+		}
+		return nil
+	}))
+	if _, content := p.packs(); content != "" {
+		t.Errorf("the packs have %q", content)
+	}
 }
 
 func TestRecipientsErasureSaysWhomItDoesNotReach(t *testing.T) {

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -79,6 +80,10 @@ func (a *App) putAll(wait context.Context, w *intake.Writer, requests []intake.P
 		}
 	}
 
+	if err := a.updateIndexes(wait, undecided(all)); err != nil {
+		return nil, cmp.Or(context.Cause(wait), err)
+	}
+
 	for rest := all; len(rest) > 0; {
 		part := a.nextPart(rest)
 		err := a.putPart(ctx, w, part)
@@ -103,6 +108,20 @@ func (a *App) putAll(wait context.Context, w *intake.Writer, requests []intake.P
 		}
 	}
 	return outcomes, nil
+}
+
+// updateIndexes updates the indexes that some requests need. After an upgrade or a restore that reads the whole ledger,
+// so it must happen while the caller can still leave, and the node can still stop.
+func (a *App) updateIndexes(ctx context.Context, all []*pendingPut) error {
+	if slices.ContainsFunc(all, func(p *pendingPut) bool { return p.request.Replaces != nil }) {
+		if err := a.host.Keys.Update(ctx); err != nil {
+			return err
+		}
+	}
+	if slices.ContainsFunc(all, func(p *pendingPut) bool { return p.doc != nil }) {
+		return a.catchUp(ctx) // for the quota
+	}
+	return nil
 }
 
 // wasStoredWithProof reports whether a request was stored with a proof of work.
@@ -164,9 +183,6 @@ func (a *App) putPart(ctx context.Context, w *intake.Writer, part []*pendingPut)
 	}
 	if err := a.host.MayWrite(); a.isPaused() && err != nil {
 		return err // A retry cannot be recognised yet.
-	}
-	if err := a.catchUp(ctx); err != nil { // for the quota
-		return err
 	}
 	a.adding.Lock()
 	defer a.adding.Unlock()
