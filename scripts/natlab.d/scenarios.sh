@@ -170,14 +170,22 @@ scenario_late_wifi() {
     timed "connected by mDNS" linked direct office north
 }
 
-# One party behind NAT still runs release 0.1.0.
+# latest_release builds the latest release from history, and prints the path of its program.
+latest_release() (
+    set -e
+    mkdir "$lab/release"
+    cd "$lab/release"
+    # shellcheck source=scripts/released.sh
+    . "$here/released.sh"
+    commit=$(releases | sed -n 1p)
+    build "$commit" >&2
+    echo "$built/$commit"
+)
+
+# One party behind NAT still runs the latest release.
 scenario_old_release() {
-    local old=${OLD-${XDG_CACHE_HOME:-$HOME/.cache}/pyvnode-releases/eaa4505a}
-    if [ ! -x "$old" ]; then
-        mkdir "$lab/source"
-        git -C "$lab_files/../.." archive eaa4505a | tar x -C "$lab/source"
-        (cd "$lab/source" && CGO_ENABLED=0 go build -trimpath -buildvcs=false -o "$old" ./cmd/pyvnode)
-    fi
+    local old
+    old=${OLD:-$(latest_release)}
     server office 81; home north 72; home south 73
     ln -s "$old" "$lab/south.program"
     create office north south
