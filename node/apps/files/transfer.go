@@ -22,6 +22,9 @@ import (
 // A transfer has one range in flight, which bounds the queue that it builds in front of the ledger's
 // own traffic. The link is idle for a round trip between two ranges, so a range should take one and a half
 // of those, and at least fastRange. It doubles while it takes less, and halves above twice that.
+//
+// Only the body is timed. A busy node is slow to respond whatever the length, and shorter ranges would
+// make the transfer wait for it more often.
 const (
 	minRange   = 16 << 10
 	firstRange = 64 << 10
@@ -65,6 +68,7 @@ type transfer struct {
 
 	sum       hash.Hash
 	size      int64 // bytes on the disk and in sum
+	length    int64 // of the next range
 	resumed   bool
 	roundTrip time.Duration // the shortest wait for a response so far
 }
@@ -107,16 +111,14 @@ func (t *transfer) download(ctx context.Context, partial *os.File) (err error) {
 	t.resumed = t.size > 0
 
 	out := io.MultiWriter(&spaceGuard{to: partial, limits: t.app.limits, data: t.app.host.Data}, t.sum)
-	for length := int64(firstRange); t.size < t.add.Size; {
+	t.length = firstRange
+	for t.size < t.add.Size {
 		if err := t.checkWanted(ctx); err != nil {
 			return err
 		}
-
-		began := time.Now()
-		if err := t.fetchRange(ctx, out, min(length, t.add.Size-t.size)); err != nil {
+		if err := t.fetchRange(ctx, out); err != nil {
 			return err
 		}
-		length = nextRange(length, time.Since(began), t.roundTrip)
 	}
 	return nil
 }
@@ -135,9 +137,9 @@ func (t *transfer) checkWanted(ctx context.Context) error {
 	return nil
 }
 
-// nextRange returns the length of the range that follows one which took some time, including a round trip.
-func nextRange(length int64, took, roundTrip time.Duration) int64 {
-	switch busy, wanted := took-roundTrip, max(fastRange, roundTrip*3/2); {
+// nextRange returns the length of the range that follows one whose body kept the link busy for some time.
+func nextRange(length int64, busy, roundTrip time.Duration) int64 {
+	switch wanted := max(fastRange, roundTrip*3/2); {
 	case busy < wanted:
 		return min(2*length, maxRange)
 	case busy > 2*wanted:
@@ -146,8 +148,8 @@ func nextRange(length int64, took, roundTrip time.Duration) int64 {
 	return length
 }
 
-// fetchRange writes the next length bytes of the object to out.
-func (t *transfer) fetchRange(ctx context.Context, out io.Writer, length int64) error {
+// fetchRange writes the next range of the object to out, and adapts the length of the following one.
+func (t *transfer) fetchRange(ctx context.Context, out io.Writer) error {
 	ctx, cancel := context.WithTimeout(ctx, rangeTimeout)
 	defer cancel()
 
@@ -155,6 +157,7 @@ func (t *transfer) fetchRange(ctx context.Context, out io.Writer, length int64) 
 	if err != nil {
 		return err
 	}
+	length := min(t.length, t.add.Size-t.size)
 	span := fmt.Sprintf("%d-%d", t.size, t.size+length-1)
 	request.Header.Set("Range", "bytes="+span)
 
@@ -164,7 +167,8 @@ func (t *transfer) fetchRange(ctx context.Context, out io.Writer, length int64) 
 		return err
 	}
 	defer func() { _ = response.Body.Close() }()
-	if waited := time.Since(sent); t.roundTrip == 0 || waited < t.roundTrip {
+	responded := time.Now()
+	if waited := responded.Sub(sent); t.roundTrip == 0 || waited < t.roundTrip {
 		t.roundTrip = waited
 	}
 
@@ -179,5 +183,6 @@ func (t *transfer) fetchRange(ctx context.Context, out io.Writer, length int64) 
 
 	n, err := io.Copy(out, response.Body)
 	t.size += n
+	t.length = nextRange(t.length, time.Since(responded), t.roundTrip)
 	return err
 }
